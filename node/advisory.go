@@ -19,18 +19,18 @@ type replicatedLocks struct {
 	send session.Sender
 }
 
-var _ session.Network = replicatedLocks{}
+var _ session.AdvisoryNetwork = replicatedLocks{}
 
-// Space implements session.Network.
+// Space implements session.AdvisoryNetwork.
 func (a replicatedLocks) Space(role string) (_ string, err error) {
 	defer app.Recover(&err)
 	m, err := auth.LoadMembership(a.app.Snapshot().Reader(units.KindAuth), role)
 	return cmp.Or(m.Org, role), err
 }
 
-// Do implements session.Network.
+// Do implements session.AdvisoryNetwork.
 func (a replicatedLocks) Do(ctx context.Context, role string, steps []tx.LockStep) ([]bool, error) {
-	done, err := a.send.Send(ctx, session.Write{Role: role, Beside: tx.Beside{Locks: steps}})
+	done, err := a.send.Send(ctx, session.Write{Role: role, SideEffects: tx.Beside{Locks: steps}})
 	if err != nil {
 		return nil, err
 	}
@@ -41,11 +41,11 @@ func (a replicatedLocks) Do(ctx context.Context, role string, steps []tx.LockSte
 	return succeeded, nil
 }
 
-// List implements session.Network.
-func (a replicatedLocks) List(space string) (out []session.Taken, err error) {
+// List implements session.AdvisoryNetwork.
+func (a replicatedLocks) List(space string) (out []session.AdvisoryLockInfo, err error) {
 	defer app.Recover(&err)
 	for _, h := range execute.List(a.app.Snapshot().Reader(units.KindLanes), space) {
-		t := session.Taken{Lock: h.Lock}
+		t := session.AdvisoryLockInfo{Lock: h.Lock}
 		if h.Signer == a.key {
 			t.PID = h.Session
 		}
@@ -54,7 +54,7 @@ func (a replicatedLocks) List(space string) (out []session.Taken, err error) {
 	return out, nil
 }
 
-// Freed implements session.Network. It checks the lock again after each new block.
+// Freed implements session.AdvisoryNetwork. It checks the lock again after each new block.
 func (a replicatedLocks) Freed(
 	ctx context.Context, space string, l tx.Lock, session uint32,
 ) (err error) {

@@ -171,10 +171,10 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
-	n.sessions.Advisory = &session.Locks{
-		Network: replicatedLocks{from, to}, Names: &n.sessions.Locks,
+	n.sessions.Advisory = &session.AdvisoryLocks{
+		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}
-	n.channels.Of(n.key)
+	n.channels.SetGatewayKey(n.key)
 	n.sessions.Channels = n.channels
 	return nil
 }

@@ -146,8 +146,8 @@ func (s *state) Analyze(p plan.Node, clock func() int64, watch func(held int64) 
 }
 
 // Running implements session.Inspector.
-func (s *state) Running(view uint32) *session.Running {
-	return (*session.Running)(s.app.Running(view))
+func (s *state) Running(view uint32) *session.RunningView {
+	return (*session.RunningView)(s.app.Running(view))
 }
 
 // Erasures implements session.Inspector.
@@ -200,7 +200,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 		out.Changed, out.Returned = append(out.Changed, op.Rows), append(out.Returned, op.Returned)
 		out.Columns, out.Height = append(out.Columns, op.Columns), max(out.Height, op.Height)
 		if len(op.Drawn) > 0 {
-			out.Drawn = op.Drawn
+			out.LastValues = op.Drawn
 		}
 		out.Notices = append(out.Notices, writepath.Notices(op.Notices)...)
 		out.Notices = append(out.Notices, s.appendNotices(&op)...)

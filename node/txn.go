@@ -38,7 +38,7 @@ type txnState struct {
 	*writepath.Trial
 }
 
-var _ session.Bringer = (*txnState)(nil)
+var _ session.LoadImporter = (*txnState)(nil)
 
 // Find implements session.Finder. It declines, because a point lookup in the underlying snapshot
 // would miss the transaction's own writes.
@@ -73,7 +73,7 @@ func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	return writepath.Notices(list), err
 }
 
-// Bring implements session.Bringer.
+// Bring implements session.LoadImporter.
 func (t *txnState) Bring(from session.State, load uint64) (err error) {
 	defer app.Recover(&err)
 	if now, ok := from.(*state); ok {
@@ -82,7 +82,7 @@ func (t *txnState) Bring(from session.State, load uint64) (err error) {
 	return nil
 }
 
-// Loading implements session.Bringer.
+// Loading implements session.LoadImporter.
 func (t *txnState) Loading(from session.State, load uint64) bool {
 	now, ok := from.(*state)
 	return ok && optimistic.On(now.Snapshot).Loading(load)

@@ -12,8 +12,8 @@ import (
 
 // materializer is a session that can materialize the result of a query for a cursor.
 type materializer interface {
-	Hold(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
-		*session.Held, []*pgwire.Error, error,
+	Materialize(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
+		*session.HeldAnswer, []*pgwire.Error, error,
 	)
 }
 
@@ -108,7 +108,7 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 		if !ok {
 			return &pgwire.Error{SQLState: "0A000", Message: "cursors are not supported here"}
 		}
-		a, notices, err := of.Hold(ctx, d.Prepared, args)
+		a, notices, err := of.Materialize(ctx, d.Prepared, args)
 		if err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 // cursor is a position in a materialized result. With n rows, position 0 is before the first row
 // and n+1 is after the last.
 type cursor struct {
-	answer  *session.Held
+	answer  *session.HeldAnswer
 	columns []pgwire.Column
 	text    string
 	scroll  bool

@@ -24,7 +24,7 @@ func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
 		return nil, err
 	}
 	return &action{s, r.statementText(), tag, func(context.Context, pgwire.RowWriter) error {
-		return s.host.Own().Listen(channel, on)
+		return s.host.Resources().Listen(channel, on)
 	}}, nil
 }
 
@@ -47,7 +47,7 @@ func (s *connection) notify(r *reader) (pgwire.Statement, error) {
 	return &action{
 		s, r.statementText(), "NOTIFY",
 		func(ctx context.Context, _ pgwire.RowWriter) error {
-			return s.host.Own().Host.Notify(ctx, channel, payload)
+			return s.host.Resources().Host.Notify(ctx, channel, payload)
 		},
 	}, nil
 }

@@ -251,7 +251,7 @@ func (d *discardAllStatement) Execute(
 	if err == nil {
 		d.s.names.DeallocateAll()
 		d.s.closeAll()
-		err = d.s.host.Own().Discard()
+		err = d.s.host.Resources().Discard()
 	}
 	return tag, err
 }

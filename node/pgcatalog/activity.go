@@ -9,8 +9,6 @@ import (
 	"weir/stream/value"
 )
 
-type Activity = activityActivity
-
 // activity returns the rows of pg_stat_activity. A role sees the details of its own sessions, and
 // an organisation also those of its sub-roles.
 func (t *tables) activity() (out []row) {

@@ -7,7 +7,7 @@ import (
 )
 
 // Activity describes the current or most recent statement of a session, for pg_stat_activity.
-type activityActivity struct {
+type Activity struct {
 	PID                     uint32
 	Role, Application       string
 	Client                  string // host:port, or "" if unknown
@@ -21,7 +21,7 @@ type activityActivity struct {
 }
 
 // PublicRow returns the columns of pg_stat_activity that PostgreSQL shows to other roles.
-func (a *activityActivity) PublicRow() map[string]any {
+func (a *Activity) PublicRow() map[string]any {
 	return map[string]any{
 		"pid": int(a.PID), "usename": a.Role, "application_name": a.Application,
 		"query": "<insufficient privilege>",
@@ -30,7 +30,7 @@ func (a *activityActivity) PublicRow() map[string]any {
 
 // Row returns the columns of pg_stat_activity by name, except those for the database and the role's
 // OID.
-func (a *activityActivity) Row() map[string]any {
+func (a *Activity) Row() map[string]any {
 	r := map[string]any{
 		"pid": int(a.PID), "usename": a.Role, "application_name": a.Application,
 		"state": a.State, "query": a.Query, "backend_type": "client backend",

@@ -59,7 +59,7 @@ var charsets = map[string]*charset{
 	"win1258":     {"WIN1258", charmap.Windows1258},
 }
 
-// findCharset looks up an encoding by name, ignoring case, spaces, hyphens and underscores.
+// find looks up an encoding by name, ignoring case, spaces, hyphens and underscores.
 func find(name string) (c *charset, ok bool) {
 	clean := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
 	c, ok = charsets[clean]

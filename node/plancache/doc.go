@@ -1,14 +1,19 @@
-// Package plancache spares a session parsing and binding the queries that it repeats with other
-// values.
+// Package plancache implements a session's plan cache, which avoids parsing and binding queries
+// that are repeated with different values.
 //
-//	text ─► its shape, without the literals ─► known? ─► its plan, with these values in the filter
-//	                                             └ no ─► parse, bind ─► kept if only values vary
+//	text ─► key, without the literals ─► cached? ─► the cached plan, with the new values
+//	                                        └ no ─► parse and bind ─► cache it if possible
 //
-// Kept are queries over one relation whose WHERE compares columns with literals or parameters,
-// under AND. What the binder makes of these does not depend on the values. It reads nothing but a
-// statement, a catalog and options, so a plan is used again only with the same catalog and equal
-// options: role, search path, rules and types of parameters are among them. Rights are no part of a
-// plan, and are asked for at each execution.
+// The cache has two levels. A query template, keyed by the text with its literals removed, saves
+// parsing. Templates are evicted in LRU order. Each template holds a few bound plans, which save
+// binding.
 //
-// What it must never do: give another statement, or another error, than sql.Bind.
+// The plan cache accepts queries over one relation whose WHERE clause is a conjunction that
+// compares columns with literals or parameters. For such a query, the structure of the plan does
+// not depend on the values. The binder reads only the statement, the catalog and its options, so a
+// plan is reused only with the same catalog and equal options. The options include the role, the
+// search path, the protocol version's rules and the parameter types. Privileges are not part of a
+// plan, and are checked at every execution.
+//
+// The package must never return a different statement or a different error than sql.Bind would.
 package plancache

@@ -9,16 +9,11 @@ import (
 	"weir/stream/sql"
 )
 
-// FORMER PACKAGE parser parses the SQL texts of clients on goroutines that do nothing else, which
-// have the large stack that the grammar needs.
-//
-// It decides nothing: what comes out is what sql.Parse says.
-
-// parsing takes texts to goroutines that do nothing but parse. The grammar needs a large stack, and
-// the collector takes that from a session between its statements: growing it anew takes as long as
-// parsing itself.
-var parsing = sync.OnceValue(func() chan<- *parsed {
-	jobs := make(chan *parsed)
+// parseWorkers returns the job channel of a pool of goroutines that only parse. The grammar needs a
+// large stack. The garbage collector shrinks a session's stack between statements, and growing it
+// again takes as long as the parsing itself.
+var parseWorkers = sync.OnceValue(func() chan<- *parseJob {
+	jobs := make(chan *parseJob)
 	for range runtime.GOMAXPROCS(0) {
 		go func() {
 			for p := range jobs {
@@ -29,36 +24,37 @@ var parsing = sync.OnceValue(func() chan<- *parsed {
 	return jobs
 })
 
-// parsed is a text with its statements, once done is closed.
-type parsed struct {
-	text  string
-	raws  []sql.Raw
-	err   error
-	fault any // what the parser panicked with
-	done  chan struct{}
+// parseJob is a text to parse. Its results are valid once done is closed.
+type parseJob struct {
+	text     string
+	raws     []sql.Raw
+	err      error
+	panicked any // the parser's panic, if any
+	done     chan struct{}
 }
 
-func (p *parsed) run() {
+func (p *parseJob) run() {
 	defer close(p.done)
 	defer func() {
 		if r := recover(); r != nil {
-			p.fault = fmt.Sprintf("%v\n%s", r, debug.Stack())
+			p.panicked = fmt.Sprintf("%v\n%s", r, debug.Stack())
 		}
 	}()
 	p.raws, p.err = sql.Parse(p.text)
 }
 
-// parseParser parses where there is room for it: here, if all those goroutines are busy.
-func parseParser(text string) ([]sql.Raw, error) {
-	p := &parsed{text: text, done: make(chan struct{})}
+// parseOnWorker is sql.Parse on an idle worker, or on the calling goroutine if all workers are
+// busy.
+func parseOnWorker(text string) ([]sql.Raw, error) {
+	p := &parseJob{text: text, done: make(chan struct{})}
 	select {
-	case parsing() <- p:
+	case parseWorkers() <- p:
 	default:
 		return sql.Parse(text)
 	}
 	<-p.done
-	if p.fault != nil {
-		panic(p.fault)
+	if p.panicked != nil {
+		panic(p.panicked)
 	}
 	return p.raws, p.err
 }

@@ -8,7 +8,8 @@ import (
 	"weir/stream/sql"
 )
 
-// BenchmarkParse parses as sessions do that wait between their statements while the collector runs.
+// BenchmarkParse imitates sessions that are idle between statements while the garbage collector
+// runs.
 func BenchmarkParse(b *testing.B) {
 	const sessions = 64
 	for _, one := range []struct {
@@ -16,7 +17,7 @@ func BenchmarkParse(b *testing.B) {
 		parse func(string) error
 	}{
 		{"on the session's stack", func(s string) error { _, err := sql.Parse(s); return err }},
-		{"on a parser's stack", func(s string) error { _, err := parseParser(s); return err }},
+		{"on a parser's stack", func(s string) error { _, err := parseOnWorker(s); return err }},
 	} {
 		b.Run(one.name, func(b *testing.B) {
 			turns := make([]chan bool, sessions)

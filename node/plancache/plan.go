@@ -13,36 +13,36 @@ import (
 	"weir/stream/value"
 )
 
-// kept is a query as it was bound for some values.
-type kept struct {
-	cat     weak.Pointer[catalog.Catalog] // an idle session keeps no catalog of the past alive
+// cachedPlan is a query as it was bound for one set of values.
+type cachedPlan struct {
+	cat     weak.Pointer[catalog.Catalog] // weak, so that an idle session does not pin an old catalog
 	options sql.Options                   // without Args
 	args    []value.Datum
 	query   sql.Select
-	terms   []expr.Expr // of its filter
+	terms   []expr.Expr // the conjuncts of its filter
 }
 
-// Bind is sql.Bind.
+// Bind is equivalent to sql.Bind, but uses and fills the plan cache.
 func (r *Raw) Bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
-	if r.shape == nil || o.Parts != nil || o.Calls != nil {
+	if r.template == nil || o.Parts != nil || o.Calls != nil {
 		return r.bind(cat, o)
 	}
-	k := r.shape.find(cat, o)
+	k := r.template.find(cat, o)
 	if k != nil {
-		if q := r.filled(k, o.Args); q != nil {
+		if q := r.instantiate(k, o.Args); q != nil {
 			return q, nil
 		}
 	}
 	stmt, err := r.bind(cat, o)
 	if q, ok := stmt.(*sql.Select); ok && err == nil && k == nil {
-		r.learn(q, cat, o)
+		r.cachePlan(q, cat, o)
 	}
 	return stmt, err
 }
 
 func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
-	if r.shape != nil && r.Tree == nil {
-		raws, err := parseParser(r.whole)
+	if r.template != nil && r.Tree == nil {
+		raws, err := parseOnWorker(r.queryString)
 		if err != nil {
 			return nil, err
 		}
@@ -51,46 +51,48 @@ func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 	return sql.Bind(r.Raw, cat, o)
 }
 
-// find returns what was bound with the same catalog and options, nil if nothing.
-func (s *shape) find(cat *catalog.Catalog, o sql.Options) *kept {
+// find returns the plan that was bound with the same catalog and options, or nil.
+func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 	args := o.Args
 	o.Args = nil
 	for _, k := range s.plans {
 		differs := func(i int) bool { return args != nil && args[i] != k.args[i] }
 		if k.cat.Value() == cat && (k.args == nil) == (args == nil) && len(k.args) == len(args) &&
-			!slices.ContainsFunc(s.counts, differs) && reflect.DeepEqual(&k.options, &o) {
+			!slices.ContainsFunc(s.limitParams, differs) && reflect.DeepEqual(&k.options, &o) {
 			return k
 		}
 	}
 	return nil
 }
 
-// learn keeps a query whose filter has the terms of the shape, each value as it was given.
-func (r *Raw) learn(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
+// cachePlan caches a bound query if the conjuncts of its filter correspond to the template's terms
+// and contain each value unchanged.
+func (r *Raw) cachePlan(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 	filter, scan := filterOf(q.Plan)
 	if filter == nil || len(q.Views) > 0 || len(q.Notices) > 0 || q.Draws || q.Lock != nil ||
 		q.Keys != nil || len(q.SettingUses) > 0 || o.Args != nil && len(o.Args) != len(q.Params) {
 		return
 	}
-	k := &kept{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}
+	k := &cachedPlan{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}
 	k.options.Args, k.options.Path = nil, slices.Clone(o.Path)
 	k.options.ParamTypes = slices.Clone(o.ParamTypes)
-	if k.terms = termsOf(filter.Pred, nil); len(k.terms) != len(r.shape.terms) {
+	if k.terms = termsOf(filter.Pred, nil); len(k.terms) != len(r.template.terms) {
 		return
 	}
-	for i, t := range r.shape.terms {
+	for i, t := range r.template.terms {
 		if t.column != "" && !r.matches(k, t, k.terms[i], scan) {
 			return
 		}
 	}
-	s := r.shape
-	s.plans = slices.DeleteFunc(s.plans, func(old *kept) bool { return old.cat != k.cat })
+	s := r.template
+	s.plans = slices.DeleteFunc(s.plans, func(old *cachedPlan) bool { return old.cat != k.cat })
 	if s.plans = append(s.plans, k); len(s.plans) > MaxPlans {
 		s.plans = slices.Delete(s.plans, 0, 1)
 	}
 }
 
-// filterOf returns the only filter of a plan, which is over its only scan; nil if there is none.
+// filterOf returns the filter and the scan of a plan that has a single filter directly over a
+// single scan. It returns nil for any other plan.
 func filterOf(n plan.Node) (*plan.Filter, *plan.Scan) {
 	switch n := n.(type) {
 	case *plan.Sort, *plan.Project, *plan.Aggregate:
@@ -114,8 +116,8 @@ func termsOf(e expr.Expr, out []expr.Expr) []expr.Expr {
 	return out
 }
 
-// matches reports whether a term was bound as a comparison with its own value.
-func (r *Raw) matches(k *kept, t term, bound expr.Expr, scan *plan.Scan) bool {
+// matches reports whether a term was bound as a comparison of its column with its value.
+func (r *Raw) matches(k *cachedPlan, t term, bound expr.Expr, scan *plan.Scan) bool {
 	call, ok := bound.(*expr.Call)
 	if !ok || !strings.HasPrefix(string(call.Fn), t.function) || len(call.Args) != 2 {
 		return false
@@ -125,29 +127,32 @@ func (r *Raw) matches(k *kept, t term, bound expr.Expr, scan *plan.Scan) bool {
 	if !constant || len(columns) != 1 || scan.Fields[columns[0]].Name != t.column {
 		return false
 	}
-	if !plain(scan.Fields[columns[0]].Type) || !plain(c.T) ||
-		t.param && !plain(k.query.Params[t.index]) {
+	if !comparesDirectly(scan.Fields[columns[0]].Type) || !comparesDirectly(c.T) ||
+		t.param && !comparesDirectly(k.query.Params[t.index]) {
 		return false
 	}
 	d, ok := r.valueOf(k, t, k.args, c.T)
 	return ok && d == c.D
 }
 
-// plain reports whether a type is compared with values as they are: none that is padded, has labels
-// or a spelling of its own.
-func plain(t value.Type) bool {
+// comparesDirectly reports whether values are compared with the type without any conversion. That
+// excludes padded, enum and text-backed types.
+func comparesDirectly(t value.Type) bool {
 	n, padded := t.Length()
 	return t == value.Of(t.Kind) || t == value.UnboundedVarchar() || n > 0 && !padded
 }
 
-// valueOf is the value of a term as one of a type; not ok if that is the binder's to say.
-func (r *Raw) valueOf(k *kept, t term, args []value.Datum, as value.Type) (value.Datum, bool) {
+// valueOf returns the value of a term, converted to a type. It returns false if the conversion
+// needs the binder.
+func (r *Raw) valueOf(
+	k *cachedPlan, t term, args []value.Datum, as value.Type,
+) (value.Datum, bool) {
 	var d value.Datum
 	switch {
 	case !t.param:
 		d = r.literals[t.index].Datum
 	case args == nil:
-		return d, true // it stands as NULL
+		return d, true // an unbound parameter is NULL in the plan
 	case args[t.index].Kind != k.query.Params[t.index].Kind:
 		return d, false
 	default:
@@ -156,8 +161,8 @@ func (r *Raw) valueOf(k *kept, t term, args []value.Datum, as value.Type) (value
 	switch {
 	case d.Kind.IsInteger() && as.Kind.IsInteger():
 		_, most := d.Kind.IntRange()
-		_, room := as.Kind.IntRange()
-		return value.NewInt(as.Kind, d.I), most <= room
+		_, limit := as.Kind.IntRange()
+		return value.NewInt(as.Kind, d.I), most <= limit
 	case d.Kind == value.Text && as.Kind == value.UUID && !t.param:
 		d, err := value.Parse(d.S, as)
 		return d, err == nil
@@ -165,11 +170,11 @@ func (r *Raw) valueOf(k *kept, t term, args []value.Datum, as value.Type) (value
 	return d, d.Kind == as.Kind
 }
 
-// filled is a kept query with the values of this text and these parameters; nil if one of them
-// needs the binder.
-func (r *Raw) filled(k *kept, args []value.Datum) *sql.Select {
+// instantiate returns a copy of a cached query with this statement's literals and the given
+// parameters. It returns nil if one of the values needs the binder.
+func (r *Raw) instantiate(k *cachedPlan, args []value.Datum) *sql.Select {
 	terms := slices.Clone(k.terms)
-	for i, t := range r.shape.terms {
+	for i, t := range r.template.terms {
 		if t.column == "" {
 			continue
 		}
@@ -187,16 +192,17 @@ func (r *Raw) filled(k *kept, args []value.Datum) *sql.Select {
 	return &q
 }
 
-// withTerms is a plan with other terms in its filter.
+// withTerms returns a copy of a plan with different conjuncts in its filter.
 func withTerms(n plan.Node, terms []expr.Expr) plan.Node {
 	if f, ok := n.(*plan.Filter); ok {
-		return &plan.Filter{Input: f.Input, Pred: replaced(f.Pred, &terms)}
+		return &plan.Filter{Input: f.Input, Pred: replaceTerms(f.Pred, &terms)}
 	}
 	return n.With([]plan.Node{withTerms(n.Children()[0], terms)})
 }
 
-// replaced takes from the front of terms one for each of a condition.
-func replaced(e expr.Expr, terms *[]expr.Expr) expr.Expr {
+// replaceTerms replaces each conjunct of a condition with the next element of terms, which it
+// consumes.
+func replaceTerms(e expr.Expr, terms *[]expr.Expr) expr.Expr {
 	and, ok := e.(*expr.And)
 	if !ok {
 		e, *terms = (*terms)[0], (*terms)[1:]
@@ -204,7 +210,7 @@ func replaced(e expr.Expr, terms *[]expr.Expr) expr.Expr {
 	}
 	args := make([]expr.Expr, len(and.Args))
 	for i, a := range and.Args {
-		args[i] = replaced(a, terms)
+		args[i] = replaceTerms(a, terms)
 	}
 	return &expr.And{Args: args}
 }

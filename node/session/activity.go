@@ -4,15 +4,13 @@ import (
 	"time"
 )
 
-// Activity knows what sessions do.
-type Activity = activityActivity
-
-// running notes that the session runs a statement, until the returned function is called.
-func (s *session) running(text string) (done func(*error)) {
-	start, ended := time.Now(), s.does.Runs(text)
+// trackStatement records that the session is running a statement, until the returned function is
+// called with the statement's error.
+func (s *session) trackStatement(text string) (done func(*error)) {
+	start, ended := time.Now(), s.activity.beginStatement(text)
 	return func(err *error) {
 		ended(s.TxStatus())
-		s.Activity.Took(clipped(text), s.role, s.pid, time.Since(start))
-		s.Activity.Ended(time.Since(start), Refusal(*err))
+		s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, time.Since(start))
+		s.Activity.reportDone(time.Since(start), Refusal(*err))
 	}
 }

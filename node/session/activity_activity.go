@@ -13,41 +13,39 @@ import (
 	"weir/node/pgwire"
 )
 
-// FORMER PACKAGE activity knows what sessions do, for pg_stat_activity, and logs statements that
-// take long.
-
-// loggedBytes is how much of a statement's text stands in the log and in pg_stat_activity, as
-// PostgreSQL's track_activity_query_size.
+// loggedBytes is the length to which a statement's text is truncated in the log and in
+// pg_stat_activity, like PostgreSQL's track_activity_query_size.
 const loggedBytes = 1024
 
-// activityActivity knows what sessions do, for pg_stat_activity, and logs statements that take
-// long.
-type activityActivity struct {
+// Activity tracks the statements of a node's sessions for pg_stat_activity, and logs slow
+// statements.
+type Activity struct {
 	Log  *slog.Logger
-	Slow time.Duration // what takes as long is logged; 0: nothing
-	// Done, if set, is told of each statement of a session that has ended; 0: it was refused before it
-	// ran.
+	Slow time.Duration // statements that take at least this long are logged; 0 disables logging
+	// Done, if set, is called when a session's statement ends. took is 0 if the statement failed
+	// before it ran.
 	Done func(took time.Duration, err error)
 
 	mu       sync.Mutex
-	sessions map[*Session]bool
+	sessions map[*activityEntry]bool
 }
 
-// Session is what one session does; nil is that of nobody. Tell alone may touch it.
-type Session struct {
-	of *activityActivity
+// activityEntry is one session's row of pg_stat_activity. It is nil for an anonymous session, and
+// must be modified only through update.
+type activityEntry struct {
+	activity *Activity
 	pgcatalog.Activity
 }
 
-// Connected notes a session, until Gone.
-func (a *activityActivity) Connected(p pgwire.StartupParams) *Session {
+// register adds an entry for a new session.
+func (a *Activity) register(p pgwire.StartupParams) *activityEntry {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.sessions == nil {
-		a.sessions = map[*Session]bool{}
+		a.sessions = map[*activityEntry]bool{}
 	}
 	now := time.Now()
-	s := &Session{a, pgcatalog.Activity{
+	s := &activityEntry{a, pgcatalog.Activity{
 		PID: p.PID, Role: p.User, Application: p.ApplicationName, Client: p.Client, State: "idle",
 		Connected: now, StateChange: now,
 	}}
@@ -55,34 +53,34 @@ func (a *activityActivity) Connected(p pgwire.StartupParams) *Session {
 	return s
 }
 
-// Gone forgets the session.
-func (s *Session) Gone() {
+// unregister removes the entry.
+func (s *activityEntry) unregister() {
 	if s != nil {
-		s.of.mu.Lock()
-		defer s.of.mu.Unlock()
-		delete(s.of.sessions, s)
+		s.activity.mu.Lock()
+		defer s.activity.mu.Unlock()
+		delete(s.activity.sessions, s)
 	}
 }
 
-// Tell changes what is said of the session.
-func (s *Session) Tell(change func(*pgcatalog.Activity)) {
+// update modifies the entry under the lock.
+func (s *activityEntry) update(change func(*pgcatalog.Activity)) {
 	if s != nil {
-		s.of.mu.Lock()
-		defer s.of.mu.Unlock()
+		s.activity.mu.Lock()
+		defer s.activity.mu.Unlock()
 		change(&s.Activity)
 	}
 }
 
-// Runs notes that the session runs a statement, until the returned function is called with the
-// status that the session has then.
-func (s *Session) Runs(text string) (done func(status byte)) {
-	text, start := clipped(text), time.Now()
-	s.Tell(func(a *pgcatalog.Activity) {
+// beginStatement marks the session as active, until the returned function is called with the
+// session's transaction status after the statement.
+func (s *activityEntry) beginStatement(text string) (done func(status byte)) {
+	text, start := truncateStatement(text), time.Now()
+	s.update(func(a *pgcatalog.Activity) {
 		a.State, a.Query, a.QueryStart, a.StateChange = "active", text, start, start
 	})
 	return func(status byte) {
 		now := time.Now()
-		s.Tell(func(a *pgcatalog.Activity) {
+		s.update(func(a *pgcatalog.Activity) {
 			a.StateChange = now
 			switch status {
 			case pgwire.TxIdle:
@@ -100,8 +98,8 @@ func (s *Session) Runs(text string) (done func(status byte)) {
 	}
 }
 
-// List is what all sessions do, in the order in which they came.
-func (a *activityActivity) List() (out []pgcatalog.Activity) {
+// List returns the entries of all sessions, in the order in which they connected.
+func (a *Activity) List() (out []pgcatalog.Activity) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for one := range a.sessions {
@@ -113,21 +111,22 @@ func (a *activityActivity) List() (out []pgcatalog.Activity) {
 	return out
 }
 
-// Ended tells Done of a statement.
-func (a *activityActivity) Ended(took time.Duration, err error) {
+// reportDone calls Done, if it is set.
+func (a *Activity) reportDone(took time.Duration, err error) {
 	if a.Done != nil {
 		a.Done(took, err)
 	}
 }
 
-// Timed logs a statement of nobody if it takes long, when the returned function is called.
-func (a *activityActivity) Timed(text string) (done func()) {
+// Timed starts timing a statement that has no session. The returned function logs the statement if
+// it was slow.
+func (a *Activity) Timed(text string) (done func()) {
 	start := time.Now()
-	return func() { a.Took(clipped(text), "", 0, time.Since(start)) }
+	return func() { a.logIfSlow(truncateStatement(text), "", 0, time.Since(start)) }
 }
 
-// Took logs a statement that took long.
-func (a *activityActivity) Took(text, role string, pid uint32, d time.Duration) {
+// logIfSlow logs a statement if it took at least Slow.
+func (a *Activity) logIfSlow(text, role string, pid uint32, d time.Duration) {
 	if a.Log == nil || a.Slow == 0 || d < a.Slow {
 		return
 	}
@@ -138,8 +137,8 @@ func (a *activityActivity) Took(text, role string, pid uint32, d time.Duration) 
 	a.Log.Log(context.Background(), slog.LevelWarn, "slow statement", fields...)
 }
 
-// clipped is the beginning of a text, whole characters.
-func clipped(text string) string {
+// truncateStatement shortens text to at most loggedBytes, without splitting a character.
+func truncateStatement(text string) string {
 	if len(text) <= loggedBytes {
 		return text
 	}

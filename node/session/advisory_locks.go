@@ -14,54 +14,60 @@ import (
 )
 
 const (
-	// renewEvery is how often a node renews the locks of its sessions, which lapse after a minute.
-	renewEvery = 20 * time.Second
-	// maxLocks is how many locks a session may have, since each of its transactions names all of
-	// them; else 53200.
-	maxLocks = 200
+	// advisoryRenewInterval is how often a node renews the advisory locks of its sessions. A lock that
+	// is not renewed expires after a minute.
+	advisoryRenewInterval = 20 * time.Second
+	// maxAdvisoryLocks limits the advisory locks of one session, because each of its transactions
+	// lists all of them. Exceeding it fails with SQLSTATE 53200.
+	maxAdvisoryLocks = 200
 )
 
-// database is its number in pg_database.
-const database = 5
+// databaseOID is the OID of the database in pg_database.
+const databaseOID = 5
 
-// stepsAtOnce is how many steps go into one body.
-const stepsAtOnce = 500
+// maxLockStepsPerTxn is the maximum number of lock operations that are sent in one transaction.
+const maxLockStepsPerTxn = 500
 
-// Network is where all nodes agree on locks.
-type Network interface {
-	// Space is whose locks a role takes.
+// AdvisoryNetwork provides access to the advisory locks in the replicated state.
+type AdvisoryNetwork interface {
+	// Namespace returns the namespace of a role's locks. The roles of one organisation share a
+	// namespace.
 	Space(role string) (string, error)
-	// Do takes steps of a role into the network, and says for each whether its session had the lock.
-	Do(ctx context.Context, role string, steps []tx.LockStep) (had []bool, err error)
-	// List are the locks of a space. Those of this node's sessions have their numbers, others 0.
-	List(space string) ([]Taken, error)
-	// Freed waits for a block after which nobody else has a lock.
+	// Apply commits lock operations for a role, and reports for each whether its session held the
+	// lock.
+	Do(ctx context.Context, role string, steps []tx.LockStep) (succeeded []bool, err error)
+	// List returns the locks in a namespace. PID is set for the sessions of this node and is 0 for
+	// others.
+	List(space string) ([]AdvisoryLockInfo, error)
+	// AwaitRelease waits for a block after which no other session holds a lock that conflicts with l.
 	Freed(ctx context.Context, space string, l tx.Lock, session uint32) error
 }
 
-// Taken is a lock that a session has, or for which it waits.
-type Taken struct {
+// AdvisoryLockInfo describes a lock that a session holds or is waiting for.
+type AdvisoryLockInfo struct {
 	tx.Lock
 	PID   uint32
 	Waits bool
 }
 
-// Locks are those of a node's sessions.
-type Locks struct {
-	Network Network
-	Names   *RowLockLocks // in which sessions of the node wait for each other
-	Every   time.Duration // between renewals; 0: renewEvery
+// AdvisoryLocks manages the advisory locks of a node's sessions, and renews them while they are
+// held.
+type AdvisoryLocks struct {
+	Network       AdvisoryNetwork
+	Local         *RowLockTable // the lock table in which this node's sessions wait for each other
+	RenewInterval time.Duration // 0 means advisoryRenewInterval
 
 	mu       sync.Mutex
-	sessions map[*AdvisorySession]bool    // that have locks
-	waiting  map[*AdvisorySession]tx.Lock // for which they wait
+	sessions map[*AdvisorySession]bool    // the sessions that hold locks
+	waiting  map[*AdvisorySession]tx.Lock // the lock that each session is waiting for
 	closed   bool
-	stop     context.CancelFunc // of the renewals; nil: there are none
+	stop     context.CancelFunc // stops renewLoop; nil if it is not running
 	running  sync.WaitGroup
 }
 
-// Close returns when what sessions have given back is known to the network, or cannot be any more.
-func (n *Locks) Close() {
+// Close stops the renewals, and waits until the releases in progress have been committed or have
+// failed.
+func (n *AdvisoryLocks) Close() {
 	n.mu.Lock()
 	n.closed = true
 	if n.stop != nil {
@@ -71,8 +77,8 @@ func (n *Locks) Close() {
 	n.running.Wait()
 }
 
-// beside runs f in a goroutine for which Close waits.
-func (n *Locks) beside(f func()) {
+// background runs f in a goroutine that Close waits for.
+func (n *AdvisoryLocks) background(f func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if !n.closed {
@@ -80,14 +86,15 @@ func (n *Locks) beside(f func()) {
 	}
 }
 
-// has notes whether a session has locks, and renews them as long as one has.
-func (n *Locks) has(s *AdvisorySession, some bool) {
+// setHolder records whether a session holds any locks. It keeps renewLoop running while any session
+// does.
+func (n *AdvisoryLocks) setHolder(s *AdvisorySession, holdsLocks bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
-	case some && n.sessions == nil:
+	case holdsLocks && n.sessions == nil:
 		n.sessions = map[*AdvisorySession]bool{s: true}
-	case some:
+	case holdsLocks:
 		n.sessions[s] = true
 	default:
 		delete(n.sessions, s)
@@ -98,15 +105,15 @@ func (n *Locks) has(s *AdvisorySession, some bool) {
 	} else if len(n.sessions) > 0 && n.stop == nil && !n.closed {
 		var ctx context.Context
 		ctx, n.stop = context.WithCancel(context.Background())
-		n.running.Go(func() { n.renew(ctx) })
+		n.running.Go(func() { n.renewLoop(ctx) })
 	}
 }
 
-// renew renews all locks now and then.
-func (n *Locks) renew(ctx context.Context) {
-	every := n.Every
+// renewLoop periodically renews all locks until ctx is done.
+func (n *AdvisoryLocks) renewLoop(ctx context.Context) {
+	every := n.RenewInterval
 	if every == 0 {
-		every = renewEvery
+		every = advisoryRenewInterval
 	}
 	ticks := time.NewTicker(every)
 	defer ticks.Stop()
@@ -119,20 +126,20 @@ func (n *Locks) renew(ctx context.Context) {
 		n.mu.Lock()
 		sessions := slices.Collect(maps.Keys(n.sessions))
 		n.mu.Unlock()
-		byRole := map[string][]held{}
+		byRole := map[string][]sessionLock{}
 		for _, s := range sessions {
 			byRole[s.role] = append(byRole[s.role], s.all()...)
 		}
 		for role, list := range byRole {
-			for part := range slices.Chunk(list, stepsAtOnce) {
-				n.renewed(ctx, role, part)
+			for part := range slices.Chunk(list, maxLockStepsPerTxn) {
+				n.renew(ctx, role, part)
 			}
 		}
 	}
 }
 
-// alive reports whether a session has a lock.
-func (n *Locks) alive(t Taken) bool {
+// heldByLiveSession reports whether a current session of this node holds the lock.
+func (n *AdvisoryLocks) heldByLiveSession(t AdvisoryLockInfo) bool {
 	n.mu.Lock()
 	sessions := slices.Collect(maps.Keys(n.sessions))
 	n.mu.Unlock()
@@ -141,32 +148,32 @@ func (n *Locks) alive(t Taken) bool {
 	})
 }
 
-// held is a lock of a session.
-type held struct {
-	of *AdvisorySession
+// sessionLock is a lock together with the session that holds it.
+type sessionLock struct {
+	session *AdvisorySession
 	tx.Lock
 }
 
-// renewed renews some locks, and ends sessions that have lost one. What does not reach the network
-// is tried again the next time.
-func (n *Locks) renewed(ctx context.Context, role string, list []held) {
+// renew renews a list of locks, and terminates the sessions that have lost one. If the renewal
+// cannot be committed, it is retried at the next interval.
+func (n *AdvisoryLocks) renew(ctx context.Context, role string, list []sessionLock) {
 	steps := make([]tx.LockStep, len(list))
 	for i, h := range list {
-		steps[i] = h.of.step(h.Lock, weirv1.LockAction_LOCK_ACTION_RENEW)
+		steps[i] = h.session.step(h.Lock, weirv1.LockAction_LOCK_ACTION_RENEW)
 	}
-	had, err := n.Network.Do(ctx, role, steps)
+	succeeded, err := n.Network.Do(ctx, role, steps)
 	if err != nil {
 		return
 	}
 	for i, h := range list {
-		if !had[i] && h.of.holds(h.Lock) {
-			h.of.client.Terminate(h.of.pid, lapsed())
+		if !succeeded[i] && h.session.holds(h.Lock) {
+			h.session.client.Terminate(h.session.pid, lockExpiredError())
 		}
 	}
 }
 
-// lapsed ends the connection of a session that has lost a lock.
-func lapsed() *pgwire.Error {
+// lockExpiredError returns the fatal error for a session that has lost an advisory lock.
+func lockExpiredError() *pgwire.Error {
 	rej := tx.LockLapsed()
 	return &pgwire.Error{
 		Severity: "FATAL", SQLState: rej.SQLState, Message: rej.Message, Detail: rej.Detail,
@@ -174,8 +181,8 @@ func lapsed() *pgwire.Error {
 	}
 }
 
-// waits notes that a session waits for a lock, until the returned function is called.
-func (n *Locks) waits(s *AdvisorySession, l tx.Lock) (done func()) {
+// trackWait records that a session is waiting for a lock, until the returned function is called.
+func (n *AdvisoryLocks) trackWait(s *AdvisorySession, l tx.Lock) (done func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.waiting == nil {
@@ -189,8 +196,8 @@ func (n *Locks) waits(s *AdvisorySession, l tx.Lock) (done func()) {
 	}
 }
 
-// Rows are the locks that a role sees, as pg_locks has them.
-func (n *Locks) Rows(role string) (out []map[string]any) {
+// Rows returns the rows of pg_locks that a role can see.
+func (n *AdvisoryLocks) Rows(role string) (out []map[string]any) {
 	space, err := n.Network.Space(role)
 	if err != nil {
 		return nil
@@ -199,22 +206,23 @@ func (n *Locks) Rows(role string) (out []map[string]any) {
 	if err != nil {
 		return nil
 	}
-	all = slices.DeleteFunc(all, func(t Taken) bool { // what sessions here have just given back
-		return t.PID != 0 && !n.alive(t)
+	all = slices.DeleteFunc(all, func(t AdvisoryLockInfo) bool {
+		// omit locks whose release has not committed yet
+		return t.PID != 0 && !n.heldByLiveSession(t)
 	})
 	n.mu.Lock()
 	for s, l := range n.waiting {
-		if s.space == space {
-			all = append(all, Taken{l, s.pid, true})
+		if s.namespace == space {
+			all = append(all, AdvisoryLockInfo{l, s.pid, true})
 		}
 	}
 	n.mu.Unlock()
-	slices.SortFunc(all, func(a, b Taken) int {
-		return cmp.Or(compare(a.Lock, b.Lock), cmp.Compare(a.PID, b.PID))
+	slices.SortFunc(all, func(a, b AdvisoryLockInfo) int {
+		return cmp.Or(compareLocks(a.Lock, b.Lock), cmp.Compare(a.PID, b.PID))
 	})
 	for _, t := range all {
 		r := map[string]any{
-			"locktype": "advisory", "database": database,
+			"locktype": "advisory", "database": databaseOID,
 			"classid": int(uint32(t.Key >> 32)), "objid": int(uint32(t.Key)),
 			"objsubid": 1, "pid": int(t.PID), "mode": "ExclusiveLock", "granted": !t.Waits,
 		}
@@ -229,8 +237,8 @@ func (n *Locks) Rows(role string) (out []map[string]any) {
 	return out
 }
 
-// compare puts locks in one order.
-func compare(a, b tx.Lock) int {
+// compareLocks defines a total order on locks.
+func compareLocks(a, b tx.Lock) int {
 	order := func(l tx.Lock) (n int) {
 		if l.Pair {
 			n = 2

@@ -11,44 +11,50 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// FORMER PACKAGE advisory takes and keeps the advisory locks of a node's sessions.
+// This file implements the advisory locks of one session.
 //
-//	pg_advisory_lock ─> those of this node, in turn (rowlock) ─> a body that takes it (app/execute)
-//	                             another node has it: wait for the blocks that follow ─┘
+// A session first acquires a lock in the node's local lock table, which queues the sessions of this
+// node. It then commits a transaction that acquires the lock in the replicated state (see
+// app/execute). If a session on another node holds it there, the session waits for later blocks and
+// tries again. A lock therefore excludes the sessions of all nodes. Because acquisition waits for a
+// block, the new holder sees everything that the previous holder wrote.
 //
-// The network has the last word, so a lock holds against sessions of all nodes. Taking one waits
-// for its block: what the last holder has written can be read then. Each body that a session sends
-// holds its locks, so one that has lost a lock, because its node did not reach the network for a
-// minute, writes no more; its connection ends. Giving a lock back needs no answer and happens
-// beside the session.
+// Locks are leases that the node renews. Every transaction of the session asserts that it still
+// holds its locks. This fences a session whose node could not reach the network for a minute: its
+// writes fail and its connection is terminated. Releasing a lock needs no result, so it happens in
+// the background.
 //
-// Sessions that wait for each other on one node are found (40P01); between nodes lock_timeout ends
-// that.
+// Deadlocks between the sessions of one node are detected (SQLSTATE 40P01). A deadlock across nodes
+// ends only through lock_timeout.
 
-// AdvisorySession has the locks of one session. But for all, holds and step, its methods belong to
-// the session's goroutine.
+// AdvisorySession holds the advisory locks of one session. Except for all, holds and step, its
+// methods must be called from the session's goroutine.
 type AdvisorySession struct {
-	node   *Locks
-	role   string
-	space  string // whose locks it takes; "": it has not asked for any
-	pid    uint32
-	owner  *Owner
-	client *pgwire.Connection
+	node      *AdvisoryLocks
+	role      string
+	namespace string // the lock namespace; "" until the first lock is requested
+	pid       uint32
+	owner     *LockOwner
+	client    *pgwire.Connection
 
 	mu    sync.Mutex
-	locks map[tx.Lock]*lock
+	locks map[tx.Lock]*advisoryHold
 }
 
-// lock is one that the session has taken, several times perhaps.
-type lock struct {
-	session, block int    // how often for the session, and for its transaction
-	hand           *Owner // has its name among the sessions of the node
+// advisoryHold counts how often the session has acquired one lock.
+type advisoryHold struct {
+	session, txn int        // acquisitions at session level and at transaction level
+	owner        *LockOwner // owns the lock's entry in the local lock table
 }
 
-// Open returns the locks of a session, whose rows an owner has.
-func (n *Locks) Open(role string, owner *Owner, client *pgwire.Connection) *AdvisorySession {
+// Open returns the advisory lock state for a new session. owner is the owner of the session's row
+// locks, so that deadlock detection covers both kinds of lock.
+func (n *AdvisoryLocks) Open(
+	role string, owner *LockOwner, client *pgwire.Connection,
+) *AdvisorySession {
 	return &AdvisorySession{
-		node: n, role: role, pid: owner.PID, owner: owner, client: client, locks: map[tx.Lock]*lock{},
+		node: n, role: role, pid: owner.PID, owner: owner, client: client,
+		locks: map[tx.Lock]*advisoryHold{},
 	}
 }
 
@@ -56,20 +62,20 @@ func (s *AdvisorySession) step(l tx.Lock, do weirv1.LockAction) tx.LockStep {
 	return tx.LockStep{Lock: l, Action: do, Session: s.pid}
 }
 
-// sorted are the locks of the session, in one order.
+// sorted returns the session's locks in a deterministic order.
 func (s *AdvisorySession) sorted() (out []tx.Lock) {
 	for l := range s.locks {
 		out = append(out, l)
 	}
-	slices.SortFunc(out, compare)
+	slices.SortFunc(out, compareLocks)
 	return out
 }
 
-func (s *AdvisorySession) all() (out []held) {
+func (s *AdvisorySession) all() (out []sessionLock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range s.sorted() {
-		out = append(out, held{s, l})
+		out = append(out, sessionLock{s, l})
 	}
 	return out
 }
@@ -80,79 +86,82 @@ func (s *AdvisorySession) holds(l tx.Lock) bool {
 	return s.locks[l] != nil
 }
 
-// Lock takes a lock, for the transaction or for the session. It waits for others unless it only
-// tries; send sends the step in the name of the session.
+// Lock acquires a lock at transaction level or at session level, and reports whether it succeeded.
+// It waits for other holders unless try is set. send commits a lock operation on behalf of the
+// session.
 func (s *AdvisorySession) Lock(
-	ctx context.Context, l tx.Lock, block, try bool, send func(context.Context, tx.LockStep) error,
+	ctx context.Context, l tx.Lock, forTxn, try bool, send func(context.Context, tx.LockStep) error,
 ) (bool, error) {
 	if s.locks[l] == nil {
-		if len(s.locks) >= maxLocks {
+		if len(s.locks) >= maxAdvisoryLocks {
 			return false, &pgwire.Error{
-				SQLState: "53200", Message: fmt.Sprintf("a session has at most %d advisory locks", maxLocks),
-				Hint: "Release some of them.",
+				SQLState: "53200", Message: fmt.Sprintf("a session can hold at most %d advisory locks",
+					maxAdvisoryLocks),
+				Hint: "The limit is fixed. Release the locks that you no longer need.",
 			}
 		}
-		hand, err := s.take(ctx, l, try, send)
-		if hand == nil || err != nil {
+		child, err := s.acquire(ctx, l, try, send)
+		if child == nil || err != nil {
 			return false, err
 		}
 		s.mu.Lock()
-		s.locks[l] = &lock{hand: hand}
+		s.locks[l] = &advisoryHold{owner: child}
 		s.mu.Unlock()
-		s.node.has(s, true)
+		s.node.setHolder(s, true)
 	}
-	if block {
-		s.locks[l].block++
+	if forTxn {
+		s.locks[l].txn++
 	} else {
 		s.locks[l].session++
 	}
 	return true, nil
 }
 
-// take takes a lock that the session does not have; nil: others have it.
-func (s *AdvisorySession) take(
+// acquire acquires a lock that the session does not hold yet, and returns its owner in the local
+// lock table. It returns nil if try is set and another session holds the lock.
+func (s *AdvisorySession) acquire(
 	ctx context.Context, l tx.Lock, try bool, send func(context.Context, tx.LockStep) error,
-) (*Owner, error) {
-	if s.space == "" {
+) (*LockOwner, error) {
+	if s.namespace == "" {
 		space, err := s.node.Network.Space(s.role)
 		if err != nil {
 			return nil, err
 		}
-		s.space = space
+		s.namespace = space
 	}
-	defer s.node.waits(s, l)()
-	name := []string{named(fmt.Sprintf("%s %d %v", s.space, l.Key, l.Pair))}
-	rows := RowLockRows{Written: name}
+	defer s.node.trackWait(s, l)()
+	name := []string{nonRowLockName(fmt.Sprintf("%s %d %v", s.namespace, l.Key, l.Pair))}
+	rows := RowLockSet{Exclusive: name}
 	if l.Shared {
-		rows = RowLockRows{Needed: name}
+		rows = RowLockSet{Shared: name}
 	}
-	hand := s.owner.Hand()
-	for s.node.Names.Take(hand, rows) != nil {
+	child := s.owner.NewChild()
+	for s.node.Local.TryAcquire(child, rows) != nil {
 		if try {
 			return nil, nil
 		}
-		if err := s.node.Names.Wait(ctx, hand, rows); err != nil {
+		if err := s.node.Local.Wait(ctx, child, rows); err != nil {
 			return nil, err
 		}
 	}
 	for {
 		err := send(ctx, s.step(l, weirv1.LockAction_LOCK_ACTION_TAKE))
 		if err == nil {
-			return hand, nil
+			return child, nil
 		}
 		taken := tx.AsReject(err) != nil && tx.AsReject(err).SQLState == "55P03"
-		if taken && s.free(ctx, l) {
+		if taken && s.releaseOrphans(ctx, l) {
 			continue
 		}
 		if taken && !try {
-			if err = s.node.Network.Freed(ctx, s.space, l, s.pid); err == nil {
+			if err = s.node.Network.Freed(ctx, s.namespace, l, s.pid); err == nil {
 				continue
 			}
 		}
 		if tx.AsReject(err) != nil {
-			s.node.Names.Release(hand, 0)
-		} else { // perhaps it has it, or will
-			s.giveBack([]tx.Lock{l}, []*Owner{hand})
+			s.node.Local.Release(child, 0)
+		} else { // the outcome is unknown, so the lock may have been acquired
+			s.releaseInBackground([]tx.Lock{l}, []*LockOwner{child})
 		}
 		if taken && try {
 			return nil, nil
@@ -161,17 +170,18 @@ func (s *AdvisorySession) take(
 	}
 }
 
-// free takes a lock back from sessions of this node that are gone since the node was restarted, and
-// reports whether there were any. Those that there are have its name, so this one would wait.
-func (s *AdvisorySession) free(ctx context.Context, l tx.Lock) (any bool) {
-	list, err := s.node.Network.List(s.space)
+// releaseOrphans releases a lock on behalf of sessions that existed before this node restarted, and
+// reports whether there were any. The holder cannot be a live session of this node, because that
+// would have blocked the caller in the local lock table.
+func (s *AdvisorySession) releaseOrphans(ctx context.Context, l tx.Lock) (released bool) {
+	list, err := s.node.Network.List(s.namespace)
 	if err != nil {
 		return false
 	}
 	var steps []tx.LockStep
 	for _, t := range list {
 		if t.Key != l.Key || t.Pair != l.Pair || t.Shared && l.Shared || t.PID == 0 || t.PID == s.pid ||
-			s.node.alive(t) {
+			s.node.heldByLiveSession(t) {
 			continue
 		}
 		steps = append(steps, tx.LockStep{
@@ -181,31 +191,31 @@ func (s *AdvisorySession) free(ctx context.Context, l tx.Lock) (any bool) {
 	if len(steps) == 0 {
 		return false
 	}
-	had, err := s.node.Network.Do(ctx, s.role, steps[:min(len(steps), stepsAtOnce)])
-	return err == nil && slices.Contains(had, true)
+	succeeded, err := s.node.Network.Do(ctx, s.role, steps[:min(len(steps), maxLockStepsPerTxn)])
+	return err == nil && slices.Contains(succeeded, true)
 }
 
-// Unlock gives a lock of the session back, and reports whether it had it.
+// Unlock releases one session-level acquisition of a lock, and reports whether the session had one.
 func (s *AdvisorySession) Unlock(l tx.Lock) bool {
 	h := s.locks[l]
 	if h == nil || h.session == 0 {
 		return false
 	}
 	h.session--
-	s.drop(false)
+	s.releaseUnused(false)
 	return true
 }
 
-// UnlockAll gives all locks of the session back, but for those of its transaction.
+// UnlockAll releases all session-level locks. Transaction-level locks remain held.
 func (s *AdvisorySession) UnlockAll() {
 	for _, h := range s.locks {
 		h.session = 0
 	}
-	s.drop(false)
+	s.releaseUnused(false)
 }
 
-// Steps are what a body of the session has to say of its locks: that it still holds them, and, if
-// it ends the transaction, that this gives its own back.
+// Steps returns the lock operations to include in a transaction of the session. They assert that it
+// still holds each lock. If end is set, they also release the transaction-level locks.
 func (s *AdvisorySession) Steps(end bool) (out []tx.LockStep) {
 	if len(s.locks) == 0 {
 		return nil
@@ -221,67 +231,69 @@ func (s *AdvisorySession) Steps(end bool) (out []tx.LockStep) {
 	return out
 }
 
-// End ends a transaction. applied: a body with its Steps has applied.
+// End releases the transaction-level locks. applied means that a transaction with the operations
+// from Steps has committed, which has already released them in the replicated state.
 func (s *AdvisorySession) End(applied bool) {
 	for _, h := range s.locks {
-		h.block = 0
+		h.txn = 0
 	}
-	s.drop(applied)
+	s.releaseUnused(applied)
 }
 
-// Close gives everything back.
+// Close releases all locks.
 func (s *AdvisorySession) Close() {
 	for _, h := range s.locks {
-		h.session, h.block = 0, 0
+		h.session, h.txn = 0, 0
 	}
-	s.drop(false)
+	s.releaseUnused(false)
 }
 
-// drop forgets the locks that nothing needs any more. The network knows of it, or is told.
-func (s *AdvisorySession) drop(known bool) {
+// releaseUnused releases the locks whose counts are zero. Unless alreadyReleased is set, it
+// releases them in the replicated state too.
+func (s *AdvisorySession) releaseUnused(alreadyReleased bool) {
 	if len(s.locks) == 0 {
 		return
 	}
 	var gone []tx.Lock
-	var hands []*Owner
+	var children []*LockOwner
 	s.mu.Lock()
 	for _, l := range s.sorted() {
-		if h := s.locks[l]; h.session+h.block == 0 {
-			gone, hands = append(gone, l), append(hands, h.hand)
+		if h := s.locks[l]; h.session+h.txn == 0 {
+			gone, children = append(gone, l), append(children, h.owner)
 			delete(s.locks, l)
 		}
 	}
 	left := len(s.locks)
 	s.mu.Unlock()
 	if left == 0 {
-		s.node.has(s, false)
+		s.node.setHolder(s, false)
 	}
-	if !known {
-		s.giveBack(gone, hands)
+	if !alreadyReleased {
+		s.releaseInBackground(gone, children)
 		return
 	}
-	for _, h := range hands {
-		s.node.Names.Release(h, 0)
+	for _, h := range children {
+		s.node.Local.Release(h, 0)
 	}
 }
 
-// giveBack lets the network know of locks that the session has no more, and then the other sessions
-// of the node. One that cannot be given back lapses.
-func (s *AdvisorySession) giveBack(list []tx.Lock, hands []*Owner) {
+// releaseInBackground releases locks in the replicated state, and then in the local lock table. A
+// lock whose release fails expires eventually.
+func (s *AdvisorySession) releaseInBackground(list []tx.Lock, children []*LockOwner) {
 	if len(list) == 0 {
 		return
 	}
 	steps := make([]tx.LockStep, len(list))
 	for i, l := range list {
 		steps[i] = s.step(l, weirv1.LockAction_LOCK_ACTION_RELEASE)
-		s.node.Names.Part(hands[i])
+		s.node.Local.Detach(children[i])
 	}
-	s.node.beside(func() {
-		for part := range slices.Chunk(steps, stepsAtOnce) {
+	s.node.background(func() {
+		for part := range slices.Chunk(steps, maxLockStepsPerTxn) {
 			_, _ = s.node.Network.Do(context.Background(), s.role, part)
 		}
-		for _, h := range hands {
-			s.node.Names.Release(h, 0)
+		for _, h := range children {
+			s.node.Local.Release(h, 0)
 		}
 	})
 }

@@ -14,15 +14,15 @@ import (
 	"weir/stream/state"
 )
 
-// agreement is what the nodes of a test agree on; each has a key.
-type agreement struct {
+// lockState is the replicated state that the nodes of a test share. Each node has its own key.
+type lockState struct {
 	mu    sync.Mutex
 	state *replicated.Overlay
 	next  *sync.Cond
 }
 
 type node struct {
-	*agreement
+	*lockState
 	key byte
 }
 
@@ -53,11 +53,11 @@ func (n node) Do(_ context.Context, _ string, steps []tx.LockStep) ([]bool, erro
 	return had, nil
 }
 
-func (n node) List(string) (out []Taken, err error) {
+func (n node) List(string) (out []AdvisoryLockInfo, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, h := range execute.List(n.state, "org") {
-		t := Taken{Lock: h.Lock}
+		t := AdvisoryLockInfo{Lock: h.Lock}
 		if h.Signer == n.owner(0).Signer {
 			t.PID = h.Session
 		}
@@ -77,21 +77,21 @@ func (n node) Freed(_ context.Context, _ string, l tx.Lock, session uint32) erro
 	}
 }
 
-func start(a *agreement, key byte) *Locks {
-	return &Locks{Network: node{a, key}, Names: &RowLockLocks{}}
+func start(a *lockState, key byte) *AdvisoryLocks {
+	return &AdvisoryLocks{Network: node{a, key}, Local: &RowLockTable{}}
 }
 
-func agree() *agreement {
-	a := &agreement{state: replicated.NewOverlay(state.Version{})}
+func newLockState() *lockState {
+	a := &lockState{state: replicated.NewOverlay(state.Version{})}
 	a.next = sync.NewCond(&a.mu)
 	return a
 }
 
-func advisorySession(n *Locks, pid uint32) *AdvisorySession {
-	return n.Open("role", newOwner(pid), nil)
+func advisorySession(n *AdvisoryLocks, pid uint32) *AdvisorySession {
+	return n.Open("role", newLockOwner(pid), nil)
 }
 
-// takes takes a lock for the session, or only tries.
+// takes acquires a session-level lock, or only tries to.
 func takes(t *testing.T, s *AdvisorySession, key int64, try bool) bool {
 	t.Helper()
 	got, err := s.Lock(t.Context(), tx.Lock{Key: key}, false, try,
@@ -105,10 +105,10 @@ func takes(t *testing.T, s *AdvisorySession, key int64, try bool) bool {
 	return got
 }
 
-// TestNodes: a session waits for one of another node; what the sessions of a node had before it was
-// killed is free for those that it has now, and only what is gone.
+// TestNodes checks that a session waits for a session on another node. After a node restarts, its
+// new sessions can acquire the locks of its former sessions, but not those of live ones.
 func TestNodes(t *testing.T) {
-	a := agree()
+	a := newLockState()
 	here, there := start(a, 1), start(a, 2)
 	one, two := advisorySession(here, 1), advisorySession(there, 1)
 	if !takes(t, one, 7, false) || takes(t, two, 7, true) {
@@ -119,7 +119,7 @@ func TestNodes(t *testing.T) {
 	if one.Unlock(tx.Lock{Key: 7}); !<-got || takes(t, one, 7, true) {
 		t.Fatal("the lock did not go to who has waited")
 	}
-	again := start(a, 2) // two is gone
+	again := start(a, 2) // node two has restarted
 	if !takes(t, advisorySession(again, 5), 7, true) {
 		t.Error("a session that is gone has a lock")
 	}
@@ -128,17 +128,17 @@ func TestNodes(t *testing.T) {
 	}
 }
 
-// TestLimitOfLocks: a session has maxLocks locks, and no more.
+// TestLimitOfLocks checks that a session can hold exactly maxAdvisoryLocks locks.
 func TestLimitOfLocks(t *testing.T) {
-	s := advisorySession(start(agree(), 1), 1)
-	for i := range maxLocks {
+	s := advisorySession(start(newLockState(), 1), 1)
+	for i := range maxAdvisoryLocks {
 		takes(t, s, int64(i), false)
 	}
 	_, err := s.Lock(t.Context(), tx.Lock{Key: -1}, false, false, nil)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "53200" {
 		t.Errorf("one more: %v", err)
 	}
-	takes(t, s, 0, false) // once more
+	takes(t, s, 0, false) // a lock that is already held does not count again
 	if s.Close(); len(s.all()) > 0 {
 		t.Error("it has locks after its end")
 	}

@@ -18,122 +18,127 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE bulk takes a COPY into a table that is more than one transaction can carry.
+// This file implements bulk loads, for a COPY into a table that is too large for one transaction.
 //
-//	COPY data, piece by piece ─> rows, typed ─> parts ── some under way ──> validators (app/dml)
-//	                                              └ the session's COPY t FROM 'load:...' ──┘
+// The rows are parsed as they arrive and are sent in parts, each in its own transaction. Validators
+// stage the parts (see app/dml). Finally the session executes COPY t FROM 'load:...', which
+// attaches all staged rows to the table atomically.
 //
-// The client is read only as fast as parts are taken, so memory does not grow with the data. The
-// first error ends a load, and it is dropped; if its node goes away, validators do that themselves.
+// The client is read only as fast as parts are committed, so memory use does not grow with the
+// data. The first error ends the load and drops it. If the node fails, validators eventually drop
+// the load themselves.
 //
-// What it must never do: show a row before it is attached; keep rows that have been sent.
+// Rows must never be visible before they are attached, and the node must not retain rows that it
+// has sent.
 
 const (
-	// underWay is how many parts of a load are under way at a time.
-	underWay = 2
-	// partBytes is about how long a part is at most, before it is packed.
+	// maxPartsInFlight is the number of parts of a load that may be uncommitted at a time.
+	maxPartsInFlight = 2
+	// partBytes is the approximate maximum size of a part before compression.
 	partBytes = 1 << 20
-	// partRoom is how many bytes of a transaction a part leaves to the rest.
-	partRoom = 16 << 10
-	// dropWait bounds how long a node tries to drop a load that nobody wants any more.
+	// partReserve is the number of bytes of a transaction that are reserved for fields other than the
+	// part's rows.
+	partReserve = 16 << 10
+	// dropWait is how long a node tries to drop an abandoned load.
 	dropWait = time.Minute
 )
 
-// BulkSender takes parts to the validators.
+// BulkSender is a Sender that can submit the parts of a bulk load.
 type BulkSender interface {
-	// Stage returns after the block that has taken a part. A refusal is a *tx.Reject. began is what
-	// now() gives in defaults.
+	// Stage submits a part and returns the height of the block that committed it. A rejection is
+	// returned as a *tx.Reject. began is the value of now() in column defaults.
 	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
-	// Shared reports whether the last blocks had other transactions than parts.
+	// HasOtherWriters reports whether recent blocks contained transactions other than parts of loads.
 	Shared() bool
 }
 
-// loadBulk is a load of one session.
-type loadBulk struct {
-	// Height is that of the last block that has taken a part.
+// bulkLoad is a bulk load in progress.
+type bulkLoad struct {
+	// Height is the height of the last block that committed a part.
 	Height int64
-	// Rows is how many rows it has.
+	// Rows is the number of rows sent so far.
 	Rows int64
 
-	ctx    context.Context
-	to     BulkSender
-	role   string
-	began  int64
-	limits tx.Limits
-	target *target
-	id     uint64
-	crowd  func() error // refuses more rows than a table takes that is not empty
+	ctx        context.Context
+	to         BulkSender
+	role       string
+	began      int64
+	limits     tx.Limits
+	target     *bulkTarget
+	id         uint64
+	checkLarge func() error // called once the load exceeds table.StatementRows
 
-	pace  pace
-	cols  []*value.Vec // of the next part
-	size  int          // bytes of its data
-	lines []int32      // of each of its rows, behind first
-	first int
-	sent  []bulkPart
-	taken bool // some part
+	pace     partSizer
+	cols     []*value.Vec // the rows of the next part
+	size     int          // their size in bytes
+	lines    []int32      // the line number of each of those rows, relative to first
+	first    int
+	inFlight []bulkPart
+	staged   bool // at least one part has been committed
 }
 
-// bulkPart is one that is under way.
+// bulkPart is a part that is in flight.
 type bulkPart struct {
-	done  chan outcome
+	done  chan partResult
 	first int
 	lines []int32
 }
 
-type outcome struct {
+type partResult struct {
 	height int64
 	took   time.Duration
 	err    error
 }
 
-// rowError is an error of a row that ends in a line of the data.
-type rowError struct {
+// lineError is the error of a row, with the line of the COPY data at which the row ends.
+type lineError struct {
 	Line int
 	Err  error
 }
 
-func (e *rowError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Err) }
-func (e *rowError) Unwrap() error { return e.Err }
+func (e *lineError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Err) }
+func (e *lineError) Unwrap() error { return e.Err }
 
-// newBulk begins a load of a role. crowd is asked before the table gets more rows than one that has
-// rows already can take.
-func newBulk(
-	ctx context.Context, to BulkSender, role string, t *target, began int64, lim tx.Limits,
-	crowd func() error,
-) *loadBulk {
+// newBulkLoad starts a load for a role. checkLarge is called when the load grows beyond the number
+// of rows that a non-empty table accepts, and can refuse it.
+func newBulkLoad(
+	ctx context.Context, to BulkSender, role string, t *bulkTarget, began int64, lim tx.Limits,
+	checkLarge func() error,
+) *bulkLoad {
 	var id [8]byte
-	_, _ = rand.Read(id[:]) // it never fails
-	l := &loadBulk{
-		ctx: ctx, to: to, role: role, began: began, limits: lim, target: t, crowd: crowd,
-		id: binary.BigEndian.Uint64(id[:])>>1 | 1, pace: pace{rows: leastRows},
+	_, _ = rand.Read(id[:]) // never fails
+	l := &bulkLoad{
+		ctx: ctx, to: to, role: role, began: began, limits: lim, target: t, checkLarge: checkLarge,
+		id: binary.BigEndian.Uint64(id[:])>>1 | 1, pace: partSizer{rows: minPartRows},
 	}
-	l.begin()
+	l.beginPart()
 	return l
 }
 
-// begin begins the next part.
-func (l *loadBulk) begin() {
+// beginPart starts an empty part.
+func (l *bulkLoad) beginPart() {
 	l.cols, l.size, l.lines = make([]*value.Vec, len(l.target.types)), 0, nil
-	for i, at := range l.target.place {
+	for i, at := range l.target.payloadIndex {
 		l.cols[at] = value.NewVec(l.target.types[i], 0)
 	}
 }
 
-// Copy takes the data of a COPY, of which the session has read the first already.
-func (l *loadBulk) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
+// Copy loads the data of a COPY. head is the data that the session has already read, and more
+// returns the rest.
+func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
 	n := len(l.target.columns) - len(l.target.Fill)
 	rows := format.NewCopyStream(f, l.target.columns[:n], l.target.types[:n])
 	rows.Settings = l.target.Settings
 	add := func(vals []value.Datum) error { return l.add(vals, rows.Line) }
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {
-			if _, ok := errors.AsType[*rowError](err); !ok && !l.stopped(err) {
-				err = &rowError{rows.Line, err}
+			if _, ok := errors.AsType[*lineError](err); !ok && !l.isAbort(err) {
+				err = &lineError{rows.Line, err}
 			}
 			return err
 		}
 		if last {
-			return l.end()
+			return l.finish()
 		}
 		var err error
 		if head, err = more(); errors.Is(err, pgwire.ErrCopyDone) {
@@ -144,15 +149,15 @@ func (l *loadBulk) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) 
 	}
 }
 
-// stopped reports whether an error is none of a row's.
-func (l *loadBulk) stopped(err error) bool {
+// isAbort reports whether an error was caused by something other than an invalid row.
+func (l *bulkLoad) isAbort(err error) bool {
 	_, bad := errors.AsType[*value.Error](err)
 	_, wrong := errors.AsType[*pgwire.Error](err)
 	return !bad && !wrong
 }
 
-// add adds a row, and sends a part that is full.
-func (l *loadBulk) add(vals []value.Datum, line int) error {
+// add adds a row, and sends the current part if it is full.
+func (l *bulkLoad) add(vals []value.Datum, line int) error {
 	size := 0
 	if len(l.target.Fill) > 0 {
 		vals = slices.Concat(vals, l.target.Fill)
@@ -161,7 +166,7 @@ func (l *loadBulk) add(vals []value.Datum, line int) error {
 		return value.ErrInfinite
 	}
 	for i, d := range vals {
-		l.cols[l.target.place[i]].AppendDatum(d)
+		l.cols[l.target.payloadIndex[i]].AppendDatum(d)
 		size += 8 + len(d.S)
 	}
 	l.size += size
@@ -175,8 +180,8 @@ func (l *loadBulk) add(vals []value.Datum, line int) error {
 	return l.flush()
 }
 
-// flush sends the rows that wait.
-func (l *loadBulk) flush() error {
+// flush sends the buffered rows.
+func (l *bulkLoad) flush() error {
 	n := len(l.lines)
 	if n == 0 {
 		return nil
@@ -184,18 +189,18 @@ func (l *loadBulk) flush() error {
 	if err := l.send(l.cols, l.lines); err != nil {
 		return err
 	}
-	l.begin()
-	if l.crowd != nil && l.Rows > table.StatementRows {
-		if err := l.crowd(); err != nil {
+	l.beginPart()
+	if l.checkLarge != nil && l.Rows > table.StatementRows {
+		if err := l.checkLarge(); err != nil {
 			return err
 		}
-		l.crowd = nil
+		l.checkLarge = nil
 	}
 	return nil
 }
 
-// send sends rows as a part, or as several if they are too long for one.
-func (l *loadBulk) send(cols []*value.Vec, lines []int32) error {
+// send sends rows as one part, or splits them recursively if they are too large for one.
+func (l *bulkLoad) send(cols []*value.Vec, lines []int32) error {
 	p, n := l.target.part, len(lines)
 	p.Load, p.First, p.Rows = l.id, uint64(l.Rows)+1, uint32(n)
 	p.Payload = tx.RowFormat(l.limits.Rules).Payload(tx.AcceptedNumbers(l.limits.Rules, cols), n)
@@ -203,7 +208,7 @@ func (l *loadBulk) send(cols []*value.Vec, lines []int32) error {
 	if !long {
 		p.Pack()
 	}
-	if (long || len(p.Payload) > l.limits.TxBytes-partRoom-len(p.Table)) && n > 1 {
+	if (long || len(p.Payload) > l.limits.TxBytes-partReserve-len(p.Table)) && n > 1 {
 		for _, half := range [2][2]int{{0, n / 2}, {n / 2, n}} {
 			some := make([]*value.Vec, len(cols))
 			for i, v := range cols {
@@ -215,52 +220,53 @@ func (l *loadBulk) send(cols []*value.Vec, lines []int32) error {
 		}
 		return nil
 	}
-	if len(l.sent) == underWay || l.target.inTurn && len(l.sent) > 0 {
+	if len(l.inFlight) == maxPartsInFlight || l.target.sequential && len(l.inFlight) > 0 {
 		if err := l.await(); err != nil {
 			return err
 		}
 	}
-	one := bulkPart{make(chan outcome, 1), l.first, lines}
+	one := bulkPart{make(chan partResult, 1), l.first, lines}
 	go func() {
 		begun := time.Now()
 		height, err := l.to.Stage(l.ctx, l.role, &p, l.began)
-		one.done <- outcome{height, time.Since(begun), err}
+		one.done <- partResult{height, time.Since(begun), err}
 	}()
-	l.sent, l.Rows = append(l.sent, one), l.Rows+int64(n)
+	l.inFlight, l.Rows = append(l.inFlight, one), l.Rows+int64(n)
 	return nil
 }
 
-// await waits for the first part that is under way.
-func (l *loadBulk) await() error {
-	one := l.sent[0]
-	l.sent = l.sent[1:]
+// await waits for the oldest part in flight.
+func (l *bulkLoad) await() error {
+	one := l.inFlight[0]
+	l.inFlight = l.inFlight[1:]
 	done := <-one.done
 	l.Height = max(l.Height, done.height)
-	l.pace.took(done.took, l.to.Shared(), int(l.limits.BatchRows))
+	l.pace.observe(done.took, l.to.Shared(), int(l.limits.BatchRows))
 	err := done.err
 	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
-		return &rowError{one.first + int(one.lines[rej.Row-1]), err}
+		return &lineError{one.first + int(one.lines[rej.Row-1]), err}
 	}
-	l.taken = l.taken || err == nil
+	l.staged = l.staged || err == nil
 	return err
 }
 
-// end waits until all parts are taken.
-func (l *loadBulk) end() error {
+// finish sends the remaining rows and waits until all parts are committed.
+func (l *bulkLoad) finish() error {
 	err := l.flush()
-	for err == nil && len(l.sent) > 0 {
+	for err == nil && len(l.inFlight) > 0 {
 		err = l.await()
 	}
 	return err
 }
 
-// Attach is the statement that gives the table the rows.
-func (l *loadBulk) Attach() string {
+// AttachStatement returns the statement that attaches the staged rows to the table.
+func (l *bulkLoad) AttachStatement() string {
 	return fmt.Sprintf("COPY %s FROM 'load:%d'", l.target.Into, l.id)
 }
 
-// Work is what that statement does at most: it inserts few rows, and judges the parents of many.
-func (l *loadBulk) Work() uint64 {
+// Work returns an upper bound on the work of that statement. A small load is inserted row by row.
+// For a large one, only the parents of its foreign keys are checked.
+func (l *bulkLoad) Work() uint64 {
 	if l.Rows > table.StatementRows {
 		parents := len(l.target.Def.References) * (dml.MaxParents + 1)
 		return min(uint64(parents*dml.ParentWork), l.limits.Work)
@@ -272,24 +278,24 @@ func (l *loadBulk) Work() uint64 {
 	return uint64(l.Rows) * uint64(perRow)
 }
 
-// Table is the one that the rows are for.
-func (l *loadBulk) Table() *catalog.Relation { return l.target.Def }
+// Table returns the target table.
+func (l *bulkLoad) Table() *catalog.Relation { return l.target.Def }
 
-// Number is that of the load.
-func (l *loadBulk) Number() uint64 { return l.id }
+// ID returns the ID of the load.
+func (l *bulkLoad) ID() uint64 { return l.id }
 
-// Drop drops a load that has failed. It returns at once; what is under way must be decided first,
-// or it would begin the load again.
-func (l *loadBulk) Drop() {
+// Drop discards a failed load in the background. It first waits for the parts in flight, because a
+// part that committed later would start the load again.
+func (l *bulkLoad) Drop() {
 	go func() {
-		for len(l.sent) > 0 {
-			_ = l.await() // the session has its error
+		for len(l.inFlight) > 0 {
+			_ = l.await() // the session already has an error
 		}
-		if !l.taken {
+		if !l.staged {
 			return
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(l.ctx), dropWait)
 		defer cancel()
-		_, _ = l.to.Stage(ctx, l.role, &tx.Part{Load: l.id}, 0) // else validators drop it in time
+		_, _ = l.to.Stage(ctx, l.role, &tx.Part{Load: l.id}, 0) // on failure, the load expires
 	}()
 }

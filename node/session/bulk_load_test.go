@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// parts notes what is staged, one part at a time.
+// parts is a BulkSender that records the staged parts. It supports one part at a time.
 type parts []tx.Part
 
 func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (int64, error) {
@@ -19,8 +19,8 @@ func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (int64, 
 
 func (*parts) Shared() bool { return false }
 
-// TestPartsUnpackWithinLimit: rows that pack into one transaction are still cut by what they unpack
-// to.
+// TestPartsUnpackWithinLimit checks that rows which fit in one transaction when compressed are
+// still split by their uncompressed size.
 func TestPartsUnpackWithinLimit(t *testing.T) {
 	lim, text := tx.DefaultLimits(), value.Of(value.Text)
 	lim.RawPayload = 40_000
@@ -29,12 +29,12 @@ func TestPartsUnpackWithinLimit(t *testing.T) {
 		col.AppendBytes([]byte(strings.Repeat("x", 1000)))
 	}
 	var sent parts
-	target := &target{types: []value.Type{text}, place: []int{0}, inTurn: true}
-	l := newBulk(t.Context(), &sent, "r", target, 0, lim, nil)
+	target := &bulkTarget{types: []value.Type{text}, payloadIndex: []int{0}, sequential: true}
+	l := newBulkLoad(t.Context(), &sent, "r", target, 0, lim, nil)
 	if err := l.send([]*value.Vec{col}, make([]int32, 100)); err != nil {
 		t.Fatal(err)
 	}
-	if err := l.end(); err != nil || len(sent) != 4 {
+	if err := l.finish(); err != nil || len(sent) != 4 {
 		t.Fatalf("%d parts, %v", len(sent), err)
 	}
 	for _, p := range sent {

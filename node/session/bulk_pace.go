@@ -3,33 +3,35 @@ package session
 import "time"
 
 const (
-	// leastRows is how many rows a part has at least, while there are so many.
-	leastRows = 512
-	// patience is how many times as long as the quickest part a part may take, while others write,
-	// before the next ones get smaller.
-	patience = 2
+	// minPartRows is the minimum number of rows in a part, except for the last.
+	minPartRows = 512
+	// maxSlowdown is how many times longer than the fastest part a part may take, while other clients
+	// are writing, before the parts are made smaller.
+	maxSlowdown = 2
 )
 
-// pace finds how many rows a part can have while blocks stay short for others who write: with more
-// rows parts take longer, first by little, and then by as much as validators have to do. The first
-// part is the smallest, and so tells how long a write takes without the load.
-type pace struct {
-	rows  int
-	least time.Duration
+// partSizer adapts the number of rows in a part, so that blocks stay fast for other writers. The
+// latency of a part grows slowly with its size at first, and then in proportion to the validators'
+// work. The first part is the smallest, so its latency approximates that of a write without the
+// load.
+type partSizer struct {
+	rows    int
+	fastest time.Duration
 }
 
-// took notes how long a part was under way, and whether others have written lately.
-func (p *pace) took(d time.Duration, shared bool, most int) {
-	if p.least == 0 || d < p.least {
-		p.least = d
+// observe adjusts the part size, given the latency of a part and whether other clients have written
+// recently.
+func (p *partSizer) observe(d time.Duration, otherWriters bool, maxRows int) {
+	if p.fastest == 0 || d < p.fastest {
+		p.fastest = d
 	}
 	switch {
-	case !shared:
+	case !otherWriters:
 		p.rows *= 2
-	case d > patience*p.least:
+	case d > maxSlowdown*p.fastest:
 		p.rows -= p.rows / 8
 	default:
 		p.rows += p.rows / 8
 	}
-	p.rows = min(max(p.rows, leastRows), most)
+	p.rows = min(max(p.rows, minPartRows), maxRows)
 }

@@ -5,13 +5,14 @@ import (
 	"time"
 )
 
-// TestPace: while others write, parts grow until they take twice as long as the quickest one.
+// TestPace checks that, while other clients write, parts grow until they take twice as long as the
+// fastest one.
 func TestPace(t *testing.T) {
 	const most = 8192
-	p := pace{rows: leastRows}
+	p := partSizer{rows: minPartRows}
 	work := func(perRow time.Duration, shared bool) {
 		for range 100 {
-			p.took(50*time.Millisecond+time.Duration(p.rows)*perRow, shared, most)
+			p.observe(50*time.Millisecond+time.Duration(p.rows)*perRow, shared, most)
 		}
 	}
 	if work(0, true); p.rows != most {
@@ -20,7 +21,7 @@ func TestPace(t *testing.T) {
 	if work(25*time.Microsecond, true); p.rows < 1700 || p.rows > 2300 {
 		t.Errorf("%d rows where 2,000 double the time", p.rows)
 	}
-	if work(time.Millisecond, true); p.rows != leastRows {
+	if work(time.Millisecond, true); p.rows != minPartRows {
 		t.Errorf("busy ones get %d rows", p.rows)
 	}
 	if work(time.Millisecond, false); p.rows != most {

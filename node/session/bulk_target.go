@@ -12,43 +12,45 @@ import (
 	"weir/stream/value"
 )
 
-// target is a table that takes rows in parts.
-type target struct {
+// bulkTarget describes the table that a bulk load fills.
+type bulkTarget struct {
 	Def *catalog.Relation
-	// Into is its name in a statement.
+	// Into is the table's name as it is written in a statement.
 	Into string
-	// Fill are the values of the last columns, which the data do not have.
+	// Fill holds the values of the trailing columns, which the data does not contain.
 	Fill []value.Datum
-	// Settings are those under which the data are read. Finite: the network has no infinite times.
+	// Settings control how the data is parsed. Finite means that the protocol version does not support
+	// infinite dates and times.
 	Settings value.Settings
 	Finite   bool
 
-	part    tx.Part // what all parts have in common
-	columns []string
-	types   []value.Type // of the columns that COPY names, in its order
-	place   []int        // of each of them in the payload
-	inTurn  bool         // one part at a time: rows may draw from a sequence, in their order
+	part         tx.Part // the fields that all parts share
+	columns      []string
+	types        []value.Type // the types of the columns, in the order in which COPY lists them
+	payloadIndex []int        // the index of each of those columns in the payload
+	// send one part at a time, so that sequence defaults follow the row order
+	sequential bool
 }
 
-// targetOf returns a table, to be filled in some columns. A transaction may have made it, or
-// changed it: so now is the catalog as it sees that, and agreed the one that validators have. bind
-// binds a statement over the latter. It is nil if validators cannot judge the rows before the
-// transaction ends.
-func targetOf(
-	st *sql.Copy, now, agreed *catalog.Catalog, bind func(text string) (sql.Statement, error),
-) *target {
+// newBulkTarget returns the target for a COPY. The open transaction may have created or altered the
+// table, so it takes two catalogs: now as the transaction sees it, and committed as validators see
+// it. bind binds a statement against the latter. The result is nil if validators cannot validate
+// the rows before the transaction commits.
+func newBulkTarget(
+	st *sql.Copy, now, committed *catalog.Catalog, bind func(text string) (sql.Statement, error),
+) *bulkTarget {
 	def := now.ByID(st.Table)
 	if def == nil || def.Kind != catalog.Table || def.System() || catalog.IsTemporary(def.ID) {
 		return nil
 	}
-	t := &target{Def: def, Into: st.Into, columns: st.Columns, types: st.Types}
+	t := &bulkTarget{Def: def, Into: st.Into, columns: st.Columns, types: st.Types}
 	at := make([]int, len(st.Columns))
 	for i, name := range st.Columns {
 		at[i] = slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == name })
 	}
 	given := slices.Sorted(slices.Values(at))
 	for _, c := range at {
-		t.place = append(t.place, slices.Index(given, c))
+		t.payloadIndex = append(t.payloadIndex, slices.Index(given, c))
 	}
 	if len(given) < len(def.ShownColumns()) {
 		t.part.Columns = make([]byte, (len(def.Columns)+7)/8)
@@ -62,19 +64,19 @@ func targetOf(
 			defaults = true
 			e, _, err := expr.DecodeExpr(c.Default)
 			_, constant := e.(expr.Const)
-			t.inTurn = t.inTurn || err != nil || !constant && !c.Computed
+			t.sequential = t.sequential || err != nil || !constant && !c.Computed
 		}
 	}
-	if was := agreed.ByID(def.ID); was != nil && was.Named() == def.Named() {
+	if was := committed.ByID(def.ID); was != nil && was.Named() == def.Named() {
 		if _, ok := dml.Fits(was, def); ok && was.Version == def.Version {
 			t.part.Relation, t.part.SchemaVersion = def.ID, def.Version
 			return t
 		}
 	}
-	if defaults { // the block may have made what they draw from
+	if defaults { // they may use sequences that the transaction created
 		return nil
 	}
-	t.part.Table = describe(def, now)
+	t.part.Table = validationDDL(def, now)
 	stmt, err := bind(t.part.Table)
 	made, ok := stmt.(*sql.CreateTable)
 	if err != nil || !ok {
@@ -86,17 +88,18 @@ func targetOf(
 	return t
 }
 
-// Takes refuses more rows than one statement inserts, unless the table can exchange all of its rows
-// for them.
-func (t *target) Takes(empty bool) error {
+// CheckLarge returns an error unless the table accepts more rows than one statement can insert.
+// That requires replacing its entire contents with the load.
+func (t *bulkTarget) CheckLarge(empty bool) error {
 	if !empty || t.Def.Versioned || len(t.Def.References) > 0 && t.part.Relation == 0 {
 		return dml.TooMany(t.Def, empty)
 	}
 	return nil
 }
 
-// describe is the CREATE TABLE of a table as far as its rows are judged by it.
-func describe(def *catalog.Relation, cat *catalog.Catalog) string {
+// validationDDL returns a CREATE TABLE statement with the columns and constraints against which a
+// table's staged rows are validated.
+func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 	var parts []string
 	names := func(columns []int) string {
 		list := make([]string, len(columns))

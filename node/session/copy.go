@@ -14,8 +14,9 @@ import (
 	"weir/stream/value"
 )
 
-// MaxCopyIntoTable is how much one COPY can bring into a table on any network, written as INSERTs.
-// Newer rules allow more: what one transaction carries; else 54000.
+// MaxCopyIntoTable is the size, as INSERT statements, that one COPY into a table may have on every
+// network. Newer protocol versions allow more. A COPY beyond the network's limit fails with
+// SQLSTATE 54000.
 const MaxCopyIntoTable = 120 << 10
 
 var (
@@ -24,27 +25,27 @@ var (
 	_ pgwire.CopyIn        = (*prepared)(nil)
 )
 
-// copies returns the statement if it is COPY.
-func (p *prepared) copies() (*sql.Copy, bool) {
+// asCopy returns the statement if it is a COPY.
+func (p *prepared) asCopy() (*sql.Copy, bool) {
 	st, ok := p.stmt.(*sql.Copy)
 	return st, ok
 }
 
 // CopiesOut implements pgwire.CopyOut.
 func (p *prepared) CopiesOut() bool {
-	st, ok := p.copies()
+	st, ok := p.asCopy()
 	return ok && st.Query != nil
 }
 
 // CopyFormat implements pgwire.CopyFormatted.
 func (p *prepared) CopyFormat() pgwire.CopyFormat {
-	st, _ := p.copies()
-	return formatOf(st)
+	st, _ := p.asCopy()
+	return copyFormat(st)
 }
 
 // CopiesIn implements pgwire.CopyIn.
 func (p *prepared) CopiesIn() int {
-	st, ok := p.copies()
+	st, ok := p.asCopy()
 	if !ok || st.Query != nil {
 		return 0
 	}
@@ -56,7 +57,7 @@ func (p *prepared) CopyIn(
 	ctx context.Context, data pgwire.CopyData, out pgwire.RowWriter,
 ) (tag string, err error) {
 	if tag, err = p.copyIn(ctx, data, out); err != nil {
-		p.s.fail()
+		p.s.abortTxn()
 	}
 	return tag, Refusal(err)
 }
@@ -64,17 +65,17 @@ func (p *prepared) CopyIn(
 func (p *prepared) copyIn(
 	ctx context.Context, more pgwire.CopyData, out pgwire.RowWriter,
 ) (string, error) {
-	st, _ := p.copies()
-	if err := p.s.writable(st); err != nil {
+	st, _ := p.asCopy()
+	if err := p.s.checkWritable(st); err != nil {
 		return "", err
 	}
-	load, err := p.s.large(ctx, st)
+	load, err := p.s.prepareBulkLoad(ctx, st)
 	if err != nil {
 		return "", err
 	}
-	data, whole, err := collect(more, load != nil)
-	if err == nil && !whole {
-		return p.s.load(ctx, st, load, data, more, out)
+	data, complete, err := bufferCopyData(more, load != nil)
+	if err == nil && !complete {
+		return p.s.bulkCopy(ctx, st, load, data, more, out)
 	}
 	if err == nil && !st.Binary {
 		err = checkText(data)
@@ -82,7 +83,7 @@ func (p *prepared) copyIn(
 	if err != nil {
 		return "", err
 	}
-	rows, err := format.ReadCopy(data, formatOf(st))
+	rows, err := format.ReadCopy(data, copyFormat(st))
 	if err != nil {
 		return "", err
 	}
@@ -91,19 +92,21 @@ func (p *prepared) copyIn(
 		err = p.s.copyIn(ctx, texts, out)
 	}
 	if bad, ok := errors.AsType[*badText](err); ok {
-		err = p.s.badRowOf(ctx, bad, st, rows, ends)
+		err = p.s.findBadRow(ctx, bad, st, rows, ends)
 	}
 	if err != nil {
-		return "", inLine(err, st, rows)
+		return "", withCopyLine(err, st, rows)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
 }
 
-// badText is the error of a text of bulk.InsertTexts that cannot be bound.
+// badText is the error of a statement from insertTexts that cannot be bound, with the statement's
+// index.
 type badText struct{ badRow }
 
-// badRowOf finds the row that keeps a text from being bound: ends says where the rows of each end.
-func (s *session) badRowOf(
+// findBadRow finds the row that prevents a statement from being bound. ends is the second result of
+// insertTexts.
+func (s *session) findBadRow(
 	ctx context.Context, bad *badText, st *sql.Copy, rows [][]*string, ends []int,
 ) error {
 	state, err := s.newest(ctx)
@@ -128,7 +131,7 @@ func (s *session) bindText(state State, text string) (sql.Statement, error) {
 	return b.stmt, nil
 }
 
-// copyIn sends INSERTs as one transaction.
+// copyIn executes the INSERT statements of a COPY.
 func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWriter) error {
 	state, err := s.newest(ctx)
 	if err != nil {
@@ -155,22 +158,22 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 		}
 	}
 	if into != nil {
-		return s.copyRows(ctx, state, into, given, out)
+		return s.copyIntoStream(ctx, state, into, given, out)
 	}
 	if s.status == pgwire.TxBlock {
-		return s.copyInBlock(ctx, texts, bound, out)
+		return s.copyInTxn(ctx, texts, bound, out)
 	}
-	if s.block.Private() {
-		insert := func() error { return s.copyInBlock(ctx, texts, bound, out) }
+	if s.txn.HasTemporaries() {
+		insert := func() error { return s.copyInTxn(ctx, texts, bound, out) }
 		_, err := s.runImplicitTxn(ctx, insert, out)
 		return err
 	}
-	q := body{Limits: state.TxLimits()}
+	q := txnBuffer{Limits: state.TxLimits()}
 	for _, text := range texts {
-		if q.Add(Statement{Text: text}, false) != nil {
+		if q.Add(bufferedStatement{Text: text}, false) != nil {
 			return &pgwire.Error{
 				SQLState: "54000", Message: "the data exceed the size limit of a transaction",
-				Hint: "COPY them in parts, or COPY them into a stream and use " +
+				Hint: "Split the COPY into smaller ones, or copy into a stream and use " +
 					"INSERT INTO ... SELECT.",
 			}
 		}
@@ -179,19 +182,19 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 	if err != nil {
 		return err
 	}
-	return tell(done.Notices, out)
+	return sendNotices(done.Notices, out)
 }
 
-// copyInBlock inserts rows into a table in a transaction block.
-func (s *session) copyInBlock(
+// copyInTxn executes the INSERT statements of a COPY into a table in the open transaction.
+func (s *session) copyInTxn(
 	ctx context.Context, texts []string, bound []*sql.Insert, out pgwire.RowWriter,
 ) (err error) {
 	for i, text := range texts {
-		one := Statement{Text: text}
+		one := bufferedStatement{Text: text}
 		if s.inOptimisticTxn() {
-			_, err = s.try(ctx, one, bound[i], out)
+			_, err = s.runInTxn(ctx, one, bound[i], out)
 		} else {
-			err = s.block.Queue.Add(one, false)
+			err = s.txn.Buffer.Add(one, false)
 		}
 		if err != nil {
 			return err

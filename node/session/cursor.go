@@ -8,28 +8,28 @@ import (
 	"weir/stream/value"
 )
 
-// Hold answers the query of a statement that this session has prepared, for whoever gives its rows
-// later: cursors (node/commands). What a block is shown by it counts as by the query itself. The
-// caller frees the answer.
-func (s *session) Hold(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
-	*Held, []*pgwire.Error, error,
+// Materialize evaluates a prepared query and returns its entire result, for a cursor (see
+// node/commands). In a transaction it takes the same locks and records the same result digest as
+// executing the query would. The caller must free the result.
+func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
+	*HeldAnswer, []*pgwire.Error, error,
 ) {
-	own, ok := p.(*prepared)
-	if !ok || queryOf(own.stmt) == nil || len(own.stmt.Common().Parts) > 0 {
+	stmt, ok := p.(*prepared)
+	if !ok || queryOf(stmt.stmt) == nil || len(stmt.stmt.Common().Parts) > 0 {
 		return nil, nil, &pgwire.Error{
-			SQLState: "0A000", Message: "only the rows of a query that changes nothing can be held",
+			SQLState: "0A000", Message: "a cursor requires a query that does not modify data",
 		}
 	}
-	b, err := own.again(ctx, args)
+	b, err := stmt.rebind(ctx, args)
 	if err != nil {
 		return nil, nil, err
 	}
 	q := queryOf(b.stmt)
 	switch {
 	case s.inOptimisticTxn() && q.Keys != nil:
-		_, err = s.hold(ctx, q, silent{})
+		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
 	case s.validatesRead(b):
-		_, err = own.write(ctx, (*session).writeOptimistic, b, args, silent{})
+		_, err = stmt.write(ctx, (*session).writeOptimistic, b, args, discardAllWriter{})
 	}
 	if err == nil {
 		err = b.state.MayRead(s.role, q.Plan)
@@ -41,11 +41,11 @@ func (s *session) Hold(ctx context.Context, p pgwire.Prepared, args []value.Datu
 	if err == nil {
 		a.Check = func() error { return CheckErased(b.state, q.Plan) }
 	}
-	return a, append(s.lagNotices(own.raw), notices...), err
+	return a, append(s.lagNotices(stmt.raw), notices...), err
 }
 
-// silent takes rows that are shown later.
-type silent struct{ nobody }
+// discardAllWriter is a discardWriter that also discards batches.
+type discardAllWriter struct{ discardWriter }
 
 // Batch implements pgwire.RowWriter.
-func (silent) Batch(*batch.Batch) error { return nil }
+func (discardAllWriter) Batch(*batch.Batch) error { return nil }

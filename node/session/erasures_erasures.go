@@ -5,24 +5,22 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE erasures writes the rows of SHOW ERASURES.
-
 // erasuresName is the name under which SHOW lists erasures.
 const erasuresName = "erasures"
 
-// erasuresErasure is a row of SHOW ERASURES. The last two fields are this node's word, the others
-// are agreed.
-type erasuresErasure struct {
+// Erasure is a row of SHOW ERASURES. InLedger and InBlocks describe this node's storage, and the
+// other fields come from the replicated state.
+type Erasure struct {
 	Stream                   string
 	First, Last              uint64 // offsets
-	Height                   int64  // of the request
+	Height                   int64  // the height of the request
 	AtMicros, DeadlineMicros int64
-	Done                     int64 // the height at which the rows were erased, 0: not yet
+	Done                     int64 // the height at which the rows were erased, or 0 if still pending
 	InLedger, InBlocks       bool
 }
 
-// columns are the columns of SHOW ERASURES.
-var columns = []pgwire.Column{
+// erasureColumns describes the columns of SHOW ERASURES.
+var erasureColumns = []pgwire.Column{
 	{Name: "stream", Type: value.Of(value.Text)},
 	{Name: "first_offset", Type: value.Of(value.Int8)},
 	{Name: "last_offset", Type: value.Of(value.Int8)},
@@ -35,7 +33,7 @@ var columns = []pgwire.Column{
 }
 
 // writeErasures writes a row for each erasure.
-func writeErasures(all []erasuresErasure, out pgwire.RowWriter) error {
+func writeErasures(all []Erasure, out pgwire.RowWriter) error {
 	for _, e := range all {
 		done := value.Datum{}
 		if e.Done > 0 {

@@ -1,4 +1,52 @@
 package session
 
-// Refusal turns a refusal into what a client sees; other errors stay as they are.
-func Refusal(err error) error { return refusalOf(err) }
+import (
+	"context"
+	"errors"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/engine"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// ClientError converts a rejection by validators, a binder error, a value error or a cancellation
+// to the *pgwire.Error that the client sees. It must return internal errors unchanged, so that
+// package pgwire logs them and does not reveal their details.
+func Refusal(err error) error {
+	if e, ok := errors.AsType[*sql.Error](err); ok {
+		return &pgwire.Error{
+			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,
+			Position: e.Position,
+		}
+	}
+	if e, ok := errors.AsType[*value.Error](err); ok {
+		return &pgwire.Error{SQLState: e.SQLState, Message: e.Msg}
+	}
+	if e := tx.AsReject(err); e != nil {
+		return &pgwire.Error{
+			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,
+			Schema: e.Schema, Table: e.Table, Column: e.Column, DataType: e.DataType,
+			Constraint: e.Constraint,
+		}
+	}
+	if errors.Is(err, context.Canceled) {
+		return &pgwire.Error{SQLState: "57014", Message: "canceling statement due to user request"}
+	}
+	return err
+}
+
+// evaluationError converts an error of the query engine to the error that the client sees.
+func evaluationError(err error) error {
+	if errors.Is(err, engine.ErrTooManyRows) {
+		return &pgwire.Error{SQLState: "54000", Message: engine.ErrTooManyRows.Error()}
+	}
+	if errors.Is(err, engine.ErrTooManyRounds) {
+		return &pgwire.Error{SQLState: "54001", Message: engine.ErrTooManyRounds.Error()}
+	}
+	if why, ok := engine.IsUnsupported(err); ok {
+		return &pgwire.Error{SQLState: "0A000", Message: why}
+	}
+	return err
+}

@@ -13,11 +13,11 @@ import (
 	"weir/stream/value"
 )
 
-// explain answers EXPLAIN, a row a line.
+// explain executes EXPLAIN. It returns one row for each line of output.
 func (s *session) explain(
 	ctx context.Context, state State, st *sql.Explain, out pgwire.RowWriter,
 ) (string, error) {
-	g, err := s.explained(ctx, state, st)
+	g, err := s.explainGraph(ctx, state, st)
 	if err != nil {
 		return "", err
 	}
@@ -38,7 +38,7 @@ func (s *session) explain(
 		text = g.Text()
 	}
 	if st.Query && st.Format == sql.FormatText && st.What != sql.ExplainLogical {
-		for _, line := range Reads(state, st.Plan) {
+		for _, line := range describeAccessPaths(state, st.Plan) {
 			text += line + "\n"
 		}
 		for _, line := range executor.Lines() {
@@ -71,12 +71,13 @@ func (s *session) executors(state State, st *sql.Explain) []engine.Executor {
 	return []engine.Executor{engine.Circuit}
 }
 
-// explained draws what the binder cannot print by itself; nil if there is nothing to draw.
-func (s *session) explained(
+// explainGraph returns the graph for the forms of EXPLAIN that the binder cannot print by itself,
+// or nil for the others.
+func (s *session) explainGraph(
 	ctx context.Context, state State, st *sql.Explain,
 ) (*Graph, error) {
 	if st.What == sql.ExplainRunning {
-		from, err := inspector(state)
+		from, err := asInspector(state)
 		if err != nil {
 			return nil, err
 		}
@@ -86,34 +87,35 @@ func (s *session) explained(
 		}
 		d := *v.Drawing
 		if state.MayRead(s.role, &plan.Scan{Relation: st.View}) != nil {
-			d.Marks = nil // they are times of its rows
+			d.Marks = nil // watermarks reveal values of the rows
 		}
-		return diagramRunning(state.Catalog(), v.Def, &d, v.Status), nil
+		return runningViewGraph(state.Catalog(), v.Def, &d, v.Status), nil
 	}
 	if st.Plan == nil || st.Text != "" {
 		return nil, nil
 	}
 	switch {
 	case st.Analyze:
-		return s.analyzed(ctx, state, st)
+		return s.analyze(ctx, state, st)
 	case st.What == sql.ExplainCircuit:
 		d, err := engine.Draw(st.Plan)
 		if err != nil {
-			return nil, ofQuery(err)
+			return nil, evaluationError(err)
 		}
-		return circuit(state.Catalog(), d), nil
+		return circuitGraph(state.Catalog(), d), nil
 	case st.What == sql.ExplainLogical:
-		return Plan(st.Logical), nil
+		return planGraph(st.Logical), nil
 	default:
-		return Plan(st.Plan), nil
+		return planGraph(st.Plan), nil
 	}
 }
 
-// analyzed runs a query and draws what each operator did.
-func (s *session) analyzed(
+// analyze runs a query for EXPLAIN ANALYZE, and returns its graph with the row count and time of
+// each operator.
+func (s *session) analyze(
 	ctx context.Context, state State, st *sql.Explain,
 ) (*Graph, error) {
-	from, err := inspector(state)
+	from, err := asInspector(state)
 	if err == nil {
 		err = state.MayRead(s.role, st.Plan)
 	}
@@ -127,10 +129,10 @@ func (s *session) analyzed(
 		return a, err
 	})
 	if err != nil {
-		return nil, ofQuery(err)
+		return nil, evaluationError(err)
 	}
 	defer a.Free()
-	g := circuit(state.Catalog(), d)
+	g := circuitGraph(state.Catalog(), d)
 	for i := range g.Nodes {
 		g.Nodes[i].Rows = &d.Nodes[i].Rows
 		g.Nodes[i].Micros = float64(d.Nodes[i].Nanos) / 1000

@@ -16,18 +16,19 @@ const UnknownLag = time.Duration(math.MaxInt64)
 // SyncWait is how long a linearizable read waits for the network's confirmation.
 const SyncWait = 10 * time.Second
 
-// Freshness tells how far a node may be behind its network.
+// Freshness reports how far a node may be behind its network.
 type Freshness interface {
 	// Lag returns an upper bound on the age of the oldest write that the node lacks, or UnknownLag,
-	// and whether that is unusual enough for a warning. limit is the lag that the caller accepts, 0
-	// for any: the node may take a moment to prove that it is within it.
+	// and whether the lag deserves a warning. limit is the lag that the caller accepts, or 0 for any.
+	// The node may wait briefly to establish that it is within the limit.
 	Lag(ctx context.Context, limit time.Duration) (lag time.Duration, warn bool)
 	// Sync returns once the node has every write that any node acknowledged before the call.
 	Sync(ctx context.Context) error
 }
 
-// CheckFresh comes before a read of the newest state. It returns a warning if the node lags, and
-// 57P03 if it lags by more than maxLag, or cannot confirm a linearizable read.
+// CheckFresh is called before reading the newest state. It returns a warning if the node lags. It
+// fails with SQLSTATE 57P03 if the node lags by more than maxLag or cannot confirm a linearizable
+// read.
 func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, linearizable bool) (
 	warning *pgwire.Error, err error,
 ) {
@@ -48,7 +49,7 @@ func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, lineari
 	if maxLag > 0 && lag > maxLag {
 		return nil, &pgwire.Error{
 			SQLState: "57P03", Message: message,
-			Detail: fmt.Sprintf("%s is %s.", MaxLag, shownTime(maxLag)),
+			Detail: fmt.Sprintf("%s is %s.", MaxLag, formatDuration(maxLag)),
 			Hint:   "Ask another node, or accept older answers with SET weir.max_lag.",
 		}
 	}
@@ -84,29 +85,29 @@ func (n *Sessions) sync(ctx context.Context) error {
 	return out
 }
 
-// refresh applies the session's settings before a statement chooses its state. A transaction that
-// has its state already keeps the warning that came with it.
-func (s *session) refresh(ctx context.Context) (err error) {
-	if s.vars == nil || s.block.Trial != nil || s.asOf != nil {
+// checkFreshness enforces weir.max_lag and weir.linearizable before a statement chooses its state.
+// A transaction that already has a snapshot keeps the warning from the time that it was taken.
+func (s *session) checkFreshness(ctx context.Context) (err error) {
+	if s.vars == nil || s.txn.Local != nil || s.asOf != nil {
 		return nil
 	}
-	ctx, cancel := s.vars.Timed(ctx)
+	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
-	s.lagging, err = s.CheckFresh(ctx, s.vars.Duration(MaxLag),
+	s.lagWarning, err = s.CheckFresh(ctx, s.vars.Duration(MaxLag),
 		s.vars[linearizable] == onOff[true])
 	return err
 }
 
-// lagNotices has the warning for a statement that reads the state of a lagging node.
+// lagNotices returns the warning for a statement that reads the state of a lagging node.
 func (s *session) lagNotices(raw *plancache.Raw) []*pgwire.Error {
-	if s.lagging == nil || raw.Clauses.AsOf != nil {
+	if s.lagWarning == nil || raw.Clauses.AsOf != nil {
 		return nil
 	}
-	return []*pgwire.Error{s.lagging}
+	return []*pgwire.Error{s.lagWarning}
 }
 
-// local reports whether a statement concerns only the session. It runs however far the node lags,
-// and does not choose the snapshot of its transaction.
+// isSessionLocal reports whether a statement affects only the session. Such a statement runs
+// however far the node lags, and does not take the snapshot of its transaction.
 func local(raw *plancache.Raw) bool {
 	switch firstWord(raw) {
 	case "SET", "RESET", "SHOW", "DISCARD", "DEALLOCATE", "BEGIN", "START", "COMMIT", "END",
@@ -116,10 +117,10 @@ func local(raw *plancache.Raw) bool {
 	return false
 }
 
-// localState is the state that a local statement is bound over.
+// localState returns the state against which a session-local statement is bound.
 func (s *session) localState(ctx context.Context) (State, error) {
-	if s.block.Trial != nil || s.asOf != nil {
+	if s.txn.Local != nil || s.asOf != nil {
 		return s.newest(ctx)
 	}
-	return s.Node.Newest(WithLag(ctx, MaxTimeout), s.wrote)
+	return s.Node.Newest(WithLag(ctx, MaxTimeout), s.lastWrite)
 }

@@ -8,28 +8,30 @@ import (
 	"weir/stream/value"
 )
 
-// Host is a session of NewSession in which another room runs statements of its own.
+// Host is the interface through which other packages, such as node/commands and node/subscribe, run
+// their own statements in a session from NewSession.
 type Host interface {
 	pgwire.Session
 	pgwire.Joiner
 	pgwire.Whole
-	// Bound is the query of a statement that this session has prepared, as an execution binds it. It
-	// refuses one that the role may not read.
+	// Bound binds a prepared query as an execution would, and returns it without running it. It fails
+	// if the role may not read the query's relations.
 	Bound(ctx context.Context, p pgwire.Prepared, args []value.Datum) (*Query, error)
-	// Run runs a statement under statement_timeout. A failure fails the transaction block.
+	// Run calls do as a statement of the session, under statement_timeout. An error aborts the open
+	// transaction.
 	Run(ctx context.Context, text string, do func(context.Context) error) error
-	// ReadAsOf makes the transaction block that has begun read a height.
+	// ReadAsOf makes the open transaction read the state at a height.
 	ReadAsOf(ctx context.Context, height int64) error
-	// Own is what the session has beside its transaction.
-	Own() *CallSession
+	// Resources returns the session's advisory locks and notification channels.
+	Resources() *Resources
 }
 
 // Bound implements Host.
 func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
 	*Query, error,
 ) {
-	if own, ok := p.(*prepared); ok {
-		b, err := own.again(ctx, args)
+	if stmt, ok := p.(*prepared); ok {
+		b, err := stmt.rebind(ctx, args)
 		if err != nil {
 			return nil, err
 		}
@@ -42,25 +44,26 @@ func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Dat
 	}
 }
 
-// Run implements Host. What waits for changes is not slow, so no log tells of it.
+// Run implements Host. It does not log slow statements, because these statements may wait for
+// changes.
 func (s *session) Run(ctx context.Context, text string, do func(context.Context) error) error {
-	ended := s.does.Runs(text)
+	ended := s.activity.beginStatement(text)
 	defer func() { ended(s.TxStatus()) }()
-	ctx, cancel := s.vars.Timed(ctx)
+	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
-	err := s.allowed(&plancache.Raw{})
+	err := s.checkNotAborted(&plancache.Raw{})
 	if err == nil {
 		err = do(ctx)
 	}
 	if err != nil {
-		s.fail()
+		s.abortTxn()
 	}
 	return Refusal(err)
 }
 
 // ReadAsOf implements Host.
 func (s *session) ReadAsOf(ctx context.Context, height int64) error {
-	if s.status != pgwire.TxBlock || !s.block.Queue.Empty() {
+	if s.status != pgwire.TxBlock || !s.txn.Buffer.Empty() {
 		return &pgwire.Error{
 			SQLState: "25001", Message: "a snapshot must be set at the beginning of a transaction block",
 			Hint: "Begin with BEGIN ISOLATION LEVEL REPEATABLE READ.",

@@ -68,18 +68,19 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 	switch st := b.stmt.(type) {
 	case *sql.Select:
 		switch {
-		case b.system && s.own != nil && plan.Draws(st.Plan):
+		case b.system && s.resources != nil && plan.Draws(st.Plan):
 			return modeSessionCall
 		case !b.system && s.readsPendingWrites(b.state.Catalog(), st.Plan):
 			return modeCommitThenRead
 		case st.Draws:
-			_, local := over(b.state)
-			if local && !st.Sets && s.status != pgwire.TxBlock && !s.block.Private() {
+			_, local := asOptimistic(b.state)
+			if local && !st.Sets && s.status != pgwire.TxBlock && !s.txn.HasTemporaries() {
 				return modeVolatileRead
 			}
-			// Otherwise it is executed like a write: it changes data, may share sequences with the
-			// writes of its transaction, or needs validators to evaluate it.
-		case st.Keys != nil && st.AsOf == nil && (s.inOptimisticTxn() || s.status == 0 && s.Locks.Any()):
+			// Otherwise it is executed like a write: it changes data, may share sequences with the writes of
+			// its transaction, or needs validators to evaluate it.
+		case st.Keys != nil && st.AsOf == nil &&
+			(s.inOptimisticTxn() || s.status == 0 && s.RowLocks.Any()):
 			return modeLockingRead
 		case s.validatesRead(b):
 			return modeOptimistic
@@ -95,7 +96,7 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 			return modeUtility // only a warning
 		}
 	default:
-		if !changes(st) {
+		if !isWrite(st) {
 			return modeUtility
 		}
 	}
@@ -111,17 +112,17 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 }
 
 // inOptimisticTxn reports whether a transaction is open that uses optimistic concurrency.
-func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && s.ahead }
+func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && s.optimistic }
 
 // validatesRead reports whether validators must check the result digest of a plain query.
 func (s *session) validatesRead(b *bound) bool {
-	return s.inOptimisticTxn() && !b.system && s.vars.Level() == serializable
+	return s.inOptimisticTxn() && !b.system && s.vars.Isolation() == serializable
 }
 
 // readsPendingWrites reports whether a query in an implicit transaction with uncommitted writes
 // reads a stream or a view. Those show the effect of a write only after it has committed.
 func (s *session) readsPendingWrites(cat *catalog.Catalog, p plan.Node) bool {
-	return s.implicit && !s.block.Queue.Empty() &&
+	return s.implicit && !s.txn.Buffer.Empty() &&
 		slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
 			def := cat.ByID(id)
 			return def == nil || def.Kind != catalog.Table
@@ -134,9 +135,9 @@ func (s *session) readsPendingWrites(cat *catalog.Catalog, p plan.Node) bool {
 func (s *session) needsLocalRun(b *bound, text string) bool {
 	cat := b.state.Catalog()
 	_, temporary := sql.Temporary(cat, b.stmt)
-	return temporary || s.block.Private() ||
-		s.Locks.Any() && skips(b.stmt, text) ||
-		s.Leases.Serves(b.stmt) ||
+	return temporary || s.txn.HasTemporaries() ||
+		s.RowLocks.Any() && usesSkipLocked(b.stmt, text) ||
+		s.Sequences.Covers(b.stmt) ||
 		s.Foretell && resultDependsOnData(cat, b.stmt)
 }
 
@@ -144,5 +145,5 @@ func (s *session) needsLocalRun(b *bound, text string) bool {
 // by running it.
 func resultDependsOnData(cat *catalog.Catalog, stmt sql.Statement) bool {
 	_, createAs := stmt.(*sql.CreateTableAs)
-	return createAs || !defines(stmt) && plainInsert(stmt, cat) == nil
+	return createAs || !isDDL(stmt) && asSimpleInsert(stmt, cat) == nil
 }

@@ -9,22 +9,23 @@ import (
 	"weir/stream/sql"
 )
 
-// optimisticNode serves the states of light as those of a network with optimistic concurrency.
-type optimisticNode struct{ *light }
+// optimisticNode serves the states of a fakeNode as those of a network with optimistic concurrency.
+type optimisticNode struct{ *fakeNode }
 
 func (n optimisticNode) Newest(context.Context, int64) (State, error) {
-	return optimisticState{rows: n.states[len(n.states)-1]}, nil
+	return panickingState{fakeState: n.states[len(n.states)-1]}, nil
 }
 
-// optimisticState is a Ground. Choosing a mode must not run anything, so Try panics.
-type optimisticState struct{ *rows }
+// panickingState is an OptimisticState whose BeginLocal panics, because choosing a mode must not
+// run anything.
+type panickingState struct{ *fakeState }
 
-func (optimisticState) Try(string, int64, bool, Temporary) (Trial, error) {
+func (panickingState) Try(string, int64, bool, Temporary) (Trial, error) {
 	panic("a statement was run")
 }
 
-func (o optimisticState) TxLimits() tx.Limits {
-	limits := o.rows.TxLimits()
+func (o panickingState) TxLimits() tx.Limits {
+	limits := o.fakeState.TxLimits()
 	limits.Rules.Programs = true
 	return limits
 }
@@ -57,7 +58,7 @@ type modeCase struct {
 }
 
 func TestChooseMode(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "CREATE STREAM s (n int)")
 	for _, c := range []modeCase{
 		{"idle", func(*testing.T, *session) {}, map[string]execMode{
@@ -72,7 +73,7 @@ func TestChooseMode(t *testing.T) {
 			"WITH d AS (" + sqlRemove + " RETURNING id) SELECT * FROM d": modeDirect,
 		}},
 		{"another session holds a row lock", func(_ *testing.T, s *session) {
-			s.Locks.Take(newOwner(2), RowLockRows{Written: []string{"row"}})
+			s.RowLocks.TryAcquire(newLockOwner(2), RowLockSet{Exclusive: []string{"row"}})
 		}, map[string]execMode{
 			sqlQuery: modeRead, sqlForUpdate: modeLockingRead, sqlRemove: modeDirect,
 			sqlSkipLocked: modeImplicitTxn,

@@ -12,101 +12,83 @@ import (
 	"weir/stream/value"
 )
 
-// Queries runs the queries of sessions, and Held is what one holds.
-type (
-	Queries = queryQueries
-	Held    = queryHeld
-)
-
-// Node has the states that statements read.
+// Node provides the read snapshots that statements run against.
 type Node interface {
-	// Newest waits until a height has been committed, and returns the state after the last block.
+	// Newest waits until the given height has been committed, and returns the state after the last
+	// block.
 	Newest(ctx context.Context, height int64) (State, error)
-	// At returns the state after a block of the past.
+	// At returns the state after a past block.
 	At(ctx context.Context, height int64) (State, error)
-	// HasRole reports whether the network has a role, whose sessions may read.
+	// HasRole reports whether the network has a role with the given name.
 	HasRole(role string) (bool, error)
 }
 
-// What statements read and run over; see package block.
-type (
-	State  = TxnState
-	Ground = txnGround
-	Trial  = txnTrial
-	// Temporary are the temporary relations of a session.
-	Temporary = txnTemporary
-	Ran       = txnRan
-)
-
-// Sender takes changes into the network.
+// Sender signs writes and submits them to the network.
 type Sender interface {
-	// Send returns after the block that decides a write. A refusal is a *tx.Reject; 08007 says that
-	// the outcome is not known. The end of ctx is a wish: its cause is the error only if the write
-	// never happens.
+	// Send submits a write and returns after the block that decides it. A rejection is returned as a
+	// *tx.Reject, and SQLSTATE 08007 means that the outcome is unknown. Cancelling ctx is only a
+	// request: Send returns the cause of ctx only if the write will never be applied.
 	Send(ctx context.Context, w Write) (*Outcome, error)
-	// Number gives a transaction its number before it is sent. One that writes must end with Send or
-	// with Forget.
+	// NewTxnID assigns an ID to a transaction before it is sent. If writes is set, the caller must
+	// eventually pass the ID to Send or ReleaseTxnID.
 	Number(writes bool) uint64
-	// Forget ends a transaction that is not sent.
+	// ReleaseTxnID ends a transaction that will not be sent.
 	Forget(number uint64)
-	// Fate says what became of a transaction, as pg_xact_status does: "" if this node cannot know.
+	// TxnStatus returns the status of a transaction as pg_xact_status does, or "" if this node cannot
+	// know it.
 	Fate(ctx context.Context, number uint64) (string, error)
 }
 
-// Write is what a role changes, all or nothing: rows of streams, each stream at most once, and then
-// statements.
+// Write is a set of changes that a role makes atomically: first rows for streams, with each stream
+// at most once, and then statements.
 type Write struct {
-	Role       string
-	Rows       []Rows
-	Statements []string
-	Paths      [][]string     // along which the names of each are looked up; nil: that of the role
-	Wait       time.Duration  // for the block that decides it
-	Number     uint64         // that Sender.Number gave it; 0: none
-	Uncounted  bool           // nobody asks what its statements have changed
-	Numbers    [][]tx.Numbers // that each statement brings; nil: none does
-	Lease      *tx.Numbers    // it does nothing but take so many from a sequence; nil: no lease
-	Ahead      *Ahead         // of a block whose statements have run before; nil: they have not
-	Beside     tx.Beside      // messages, and what becomes of advisory locks
+	Role           string
+	Rows           []Rows
+	Statements     []string
+	Paths          [][]string     // the search path of each statement; nil means the role's default
+	Wait           time.Duration  // how long to wait for the outcome
+	Number         uint64         // from Sender.NewTxnID, or 0
+	Uncounted      bool           // the caller does not need the statements' row counts
+	SequenceValues [][]tx.Numbers // the sequence values that each statement uses, or nil
+	Lease          *tx.Numbers    // if set, the write only leases this many values of a sequence
+	Ahead          *LocalRun      // set if the statements have already run locally
+	SideEffects    tx.Beside      // notifications and advisory lock operations
 }
 
-// Rows are rows of one stream.
-type Rows = BufferRows
-
-// Outcome is what the network did.
+// Outcome is the result of a committed write.
 type Outcome struct {
-	Height   int64             // of the block
-	Changed  []int64           // rows that each operation has changed
-	Returned [][][]value.Datum // what each gives back
-	Columns  [][]tx.Column     // of Returned; nil: as the session has bound them
-	Notices  []*pgwire.Error
-	Drawn    []tx.Drawn // the last numbers of sequences, the latest one last
+	Height     int64             // the height of its block
+	Changed    []int64           // the number of rows that each operation changed
+	Returned   [][][]value.Datum // the rows that each operation returned
+	Columns    [][]tx.Column     // the columns of Returned; nil means as the session bound them
+	Notices    []*pgwire.Error
+	LastValues []tx.Drawn // the last value taken from each sequence, most recent last
 }
 
-// Inspector is a State of a node that executes blocks, which can tell more than others.
+// Inspector is the State of a node that executes blocks. It provides information that a light node
+// does not have.
 type Inspector interface {
 	State
-	// Analyze is Query, and counts the rows and the time of each operator.
+	// Analyze is like Query, but also measures the rows and the time of each operator.
 	Analyze(p plan.Node, clock func() int64, watch func(held int64) error) (
 		*engine.Answer, *engine.Drawing, error,
 	)
-	// Running draws a view as the last block left it, nil if there is none.
-	Running(view uint32) *Running
-	// Erasures lists which rows of streams were erased, or will be.
+	// Running describes a view's circuit after the last block. It returns nil if there is no such
+	// view.
+	Running(view uint32) *RunningView
+	// Erasures lists the completed and pending erasures of streams.
 	Erasures() []Erasure
 }
 
-// Running is a view as it runs on this node.
-type Running struct {
+// RunningView describes a view as it runs on this node.
+type RunningView struct {
 	*engine.Drawing
 	Def    *catalog.Relation
 	Status catalog.Status
 }
 
-// Erasure is a row of SHOW ERASURES.
-type Erasure = erasuresErasure
-
-// inspector returns a state that can tell more, or a refusal.
-func inspector(s State) (Inspector, error) {
+// asInspector returns a state as an Inspector, or an error if it is not one.
+func asInspector(s State) (Inspector, error) {
 	if i, ok := s.(Inspector); ok {
 		return i, nil
 	}

@@ -7,73 +7,76 @@ import (
 	"weir/node/pgwire"
 )
 
-// Channels are those on which sessions of a node listen. The zero value has none.
+// Channels routes committed notifications to the listening sessions of a node. The zero value is
+// ready to use.
 type Channels struct {
-	mu  sync.Mutex
-	key [tx.KeySize]byte // of the node's gateway, which numbers the sessions
-	by  map[string]map[*Mailbox]bool
+	mu sync.Mutex
+	// the node's gateway key, which identifies messages from its own sessions
+	key       [tx.KeySize]byte
+	listeners map[string]map[*Mailbox]bool
 }
 
-// Of says whose sessions are this node's.
-func (c *Channels) Of(key [tx.KeySize]byte) {
+// SetGatewayKey sets the key with which this node's sessions sign.
+func (c *Channels) SetGatewayKey(key [tx.KeySize]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.key = key
 }
 
-// Committed tells listeners of a block. It must come before whoever waits for the block is told, so
-// that who has sent a message himself has it before his answer.
+// Committed delivers the notifications of a block. It must be called before the writers waiting for
+// that block are woken, so that a session receives its own notification before the result of its
+// statement.
 func (c *Channels) Committed(b *tx.Committed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.by) == 0 {
+	if len(c.listeners) == 0 {
 		return
 	}
 	for i := range b.Txs {
-		c.applied(b.Txs[i].Ops)
+		c.deliver(b.Txs[i].Ops)
 	}
 }
 
-// applied tells listeners of a transaction. Equal messages come once.
-func (c *Channels) applied(ops []tx.OpResult) {
-	var before map[[2]string]bool
+// deliver delivers the notifications of one transaction. Duplicates are delivered once.
+func (c *Channels) deliver(ops []tx.OpResult) {
+	var seen map[[2]string]bool
 	for i := range ops {
-		said := ops[i].Said
-		if said == nil || len(c.by[said.Channel]) == 0 {
+		msg := ops[i].Said
+		if msg == nil || len(c.listeners[msg.Channel]) == 0 {
 			continue
 		}
-		is := [2]string{said.Channel, said.Payload}
-		if before[is] {
+		key := [2]string{msg.Channel, msg.Payload}
+		if seen[key] {
 			continue
 		}
-		if before == nil {
-			before = map[[2]string]bool{}
+		if seen == nil {
+			seen = map[[2]string]bool{}
 		}
-		before[is] = true
-		n := pgwire.Notification{Channel: said.Channel, Payload: said.Payload}
-		if said.Signer == c.key {
-			n.PID = said.Session
+		seen[key] = true
+		n := pgwire.Notification{Channel: msg.Channel, Payload: msg.Payload}
+		if msg.Signer == c.key {
+			n.PID = msg.Session
 		}
-		for m := range c.by[said.Channel] {
+		for m := range c.listeners[msg.Channel] {
 			m.put(n)
 		}
 	}
 }
 
-// listen enters a mailbox for a channel, or takes it out. The caller has the lock.
+// listen subscribes a mailbox to a channel, or unsubscribes it. The caller must hold mu.
 func (c *Channels) listen(m *Mailbox, channel string, on bool) {
 	if on {
-		if c.by == nil {
-			c.by = map[string]map[*Mailbox]bool{}
+		if c.listeners == nil {
+			c.listeners = map[string]map[*Mailbox]bool{}
 		}
-		if c.by[channel] == nil {
-			c.by[channel] = map[*Mailbox]bool{}
+		if c.listeners[channel] == nil {
+			c.listeners[channel] = map[*Mailbox]bool{}
 		}
-		c.by[channel][m], m.on[channel] = true, true
+		c.listeners[channel][m], m.on[channel] = true, true
 		return
 	}
 	delete(m.on, channel)
-	if delete(c.by[channel], m); len(c.by[channel]) == 0 {
-		delete(c.by, channel)
+	if delete(c.listeners[channel], m); len(c.listeners[channel]) == 0 {
+		delete(c.listeners, channel)
 	}
 }

@@ -8,79 +8,82 @@ import (
 	"weir/node/pgwire"
 )
 
-// FORMER PACKAGE notify hands the messages of NOTIFY to the sessions of this node that listen.
+// This file and notify_channels.go implement LISTEN and NOTIFY for the sessions of one node.
 //
-//	a committed block ─> Channels ─> the Mailbox of each session ─> its client
+//	a committed block ─> Channels ─> the Mailbox of each listening session ─> its client
 //
-// A message comes after what its transaction has changed can be read, in the order of the blocks,
-// once for each transaction, and never within a transaction block of the client. Nobody asks again
-// and again: a Mailbox has a token when there is news. What a client does not take is bounded, and
-// then ends its connection: a program that connects again knows that it has missed something, one
-// that lost messages silently would not.
+// A notification is delivered after the changes of its transaction are visible, in block order and
+// once per transaction. It is never delivered while the client is in a transaction. There is no
+// polling: a Mailbox signals a channel when it has notifications.
 //
-// It knows neither blocks nor SQL, and keeps nothing on disk: who does not listen gets nothing.
+// A mailbox is bounded, and an overflow terminates the connection. A client that has to reconnect
+// knows that it missed something, whereas it would not notice notifications that were dropped
+// silently. Nothing is stored on disk, so a session receives only what is sent while it listens.
 
 const (
-	// maxChannels is on how many channels a session may listen; else 53400.
+	// maxChannels limits the channels on which a session may listen. Exceeding it fails with SQLSTATE
+	// 53400.
 	maxChannels = 1000
-	// waitingBytes is how much may wait for a client that does not take it, or is in a transaction
-	// block; beyond it the connection ends with 53400.
-	waitingBytes = 4 << 20
+	// maxMailboxBytes limits the notifications queued for a client that is not reading or is in a
+	// transaction. Beyond it, the connection is terminated with SQLSTATE 53400.
+	maxMailboxBytes = 4 << 20
 )
 
-// messageBytes is more than a message takes beside its text.
-const messageBytes = 64
+// notificationOverhead is an upper bound on the memory of a notification, excluding its text.
+const notificationOverhead = 64
 
-// Mailbox has the messages for a session. Its changes belong to the session's goroutine.
+// Mailbox queues the notifications for one session. Only the session's goroutine may change its
+// subscriptions.
 type Mailbox struct {
-	of      *Channels
-	news    chan struct{}
-	pending []change // of the transaction block
+	channels *Channels
+	wakeup   chan struct{}
+	pending  []listenChange // applied when the open transaction commits
 
-	// Under Channels.mu:
-	on      map[string]bool
-	waiting []pgwire.Notification
-	bytes   int
-	full    bool
+	// Channels.mu guards the remaining fields.
+	on         map[string]bool
+	waiting    []pgwire.Notification
+	bytes      int
+	overflowed bool
 }
 
-// change is a LISTEN or UNLISTEN, which a transaction block does when it commits.
-type change struct {
-	channel string // "": all
+// listenChange is a LISTEN or UNLISTEN. In a transaction it takes effect at commit.
+type listenChange struct {
+	channel string // "" means all channels
 	on      bool
 }
 
-// Open returns a mailbox of a session that does not listen yet.
+// Open returns a mailbox for a new session, without any subscriptions.
 func (c *Channels) Open() *Mailbox {
-	return &Mailbox{of: c, news: make(chan struct{}, 1), on: map[string]bool{}}
+	return &Mailbox{channels: c, wakeup: make(chan struct{}, 1), on: map[string]bool{}}
 }
 
-// put adds a message. The caller has the lock.
+// put queues a notification. The caller must hold Channels.mu.
 func (m *Mailbox) put(n pgwire.Notification) {
-	if m.bytes += len(n.Channel) + len(n.Payload) + messageBytes; m.bytes > waitingBytes {
-		m.full, m.waiting = true, nil
+	if m.bytes += len(n.Channel) + len(n.Payload) + notificationOverhead; m.bytes > maxMailboxBytes {
+		m.overflowed, m.waiting = true, nil
 	}
-	if !m.full {
+	if !m.overflowed {
 		m.waiting = append(m.waiting, n)
 	}
 	select {
-	case m.news <- struct{}{}:
+	case m.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// News has a token when there may be something to Take.
-func (m *Mailbox) News() <-chan struct{} { return m.news }
+// Wakeup returns a channel that is signalled when Take may have results.
+func (m *Mailbox) Wakeup() <-chan struct{} { return m.wakeup }
 
-// Take returns what has come. An error says that there was too much.
+// Take removes and returns the queued notifications. It returns a fatal error if the mailbox has
+// overflowed.
 func (m *Mailbox) Take() ([]pgwire.Notification, error) {
-	m.of.mu.Lock()
-	defer m.of.mu.Unlock()
-	if m.full {
+	m.channels.mu.Lock()
+	defer m.channels.mu.Unlock()
+	if m.overflowed {
 		return nil, &pgwire.Error{
 			Severity: "FATAL", SQLState: "53400",
-			Message: "terminating connection because too many notifications wait for it",
-			Detail:  fmt.Sprintf("They have more than %d bytes.", waitingBytes),
+			Message: "terminating connection because too many notifications are queued for it",
+			Detail:  fmt.Sprintf("They exceed the fixed limit of %d bytes.", maxMailboxBytes),
 			Hint:    "Connect again, and listen outside of long transactions.",
 		}
 	}
@@ -89,57 +92,61 @@ func (m *Mailbox) Take() ([]pgwire.Notification, error) {
 	return out, nil
 }
 
-// Channels are those on which the session listens.
+// Channels returns the channels on which the session listens, in sorted order.
 func (m *Mailbox) Channels() []string {
-	m.of.mu.Lock()
-	defer m.of.mu.Unlock()
+	m.channels.mu.Lock()
+	defer m.channels.mu.Unlock()
 	return slices.Sorted(maps.Keys(m.on))
 }
 
-// Listen begins to listen on a channel, when the transaction block commits if there is one.
-func (m *Mailbox) Listen(channel string, block bool) error {
-	m.of.mu.Lock()
+// Listen subscribes to a channel. In a transaction, that takes effect at commit.
+func (m *Mailbox) Listen(channel string, inTxn bool) error {
+	m.channels.mu.Lock()
 	many := !m.on[channel] && len(m.on)+len(m.pending) >= maxChannels
-	m.of.mu.Unlock()
+	m.channels.mu.Unlock()
 	if many {
 		return &pgwire.Error{
-			SQLState: "53400", Message: fmt.Sprintf("a session listens on at most %d channels", maxChannels),
+			SQLState: "53400", Message: fmt.Sprintf("a session can listen on at most %d channels",
+				maxChannels),
 		}
 	}
-	m.change(change{channel, true}, block)
+	m.change(listenChange{channel, true}, inTxn)
 	return nil
 }
 
-// Unlisten ends that, for "" on all channels.
-func (m *Mailbox) Unlisten(channel string, block bool) { m.change(change{channel, false}, block) }
+// Unlisten unsubscribes from a channel, or from all channels if it is "".
+func (m *Mailbox) Unlisten(channel string, inTxn bool) {
+	m.change(listenChange{channel, false}, inTxn)
+}
 
-func (m *Mailbox) change(c change, block bool) {
-	if m.pending = append(m.pending, c); !block {
+func (m *Mailbox) change(c listenChange, inTxn bool) {
+	if m.pending = append(m.pending, c); !inTxn {
 		m.End(true)
 	}
 }
 
-// End ends a transaction.
+// End applies the pending LISTEN and UNLISTEN statements if the transaction committed, and
+// otherwise discards them.
 func (m *Mailbox) End(committed bool) {
 	if len(m.pending) == 0 {
 		return
 	}
-	m.of.mu.Lock()
-	defer m.of.mu.Unlock()
+	m.channels.mu.Lock()
+	defer m.channels.mu.Unlock()
 	for _, c := range m.pending {
 		if !committed {
 			break
 		}
 		if c.channel != "" {
-			m.of.listen(m, c.channel, c.on)
+			m.channels.listen(m, c.channel, c.on)
 			continue
 		}
 		for channel := range m.on {
-			m.of.listen(m, channel, false)
+			m.channels.listen(m, channel, false)
 		}
 	}
 	m.pending = nil
 }
 
-// Close ends the mailbox.
+// Close unsubscribes from all channels.
 func (m *Mailbox) Close() { m.Unlisten("", false) }

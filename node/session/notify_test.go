@@ -10,7 +10,7 @@ import (
 	"weir/node/pgwire"
 )
 
-// block is one with a transaction for each list of messages, written channel=payload.
+// block returns a block with one transaction for each list of messages, written as channel=payload.
 func block(txs ...[]string) *tx.Committed {
 	b := &tx.Committed{}
 	for i, list := range txs {
@@ -36,11 +36,11 @@ func notifyTold(t *testing.T, m *Mailbox) string {
 	return fmt.Sprint(all)
 }
 
-// TestMessages: in order, once for each transaction, with the session if it is this node's, and
-// only to who listens.
+// TestMessages checks that notifications reach only listeners, in order and once per transaction,
+// and carry the PID if the sender is on this node.
 func TestMessages(t *testing.T) {
 	var c Channels
-	c.Of([tx.KeySize]byte{1})
+	c.SetGatewayKey([tx.KeySize]byte{1})
 	a, b := c.Open(), c.Open()
 	if err := a.Listen("x", false); err != nil {
 		t.Fatal(err)
@@ -52,20 +52,19 @@ func TestMessages(t *testing.T) {
 	if got := notifyTold(t, b); got != "[]" {
 		t.Error(got)
 	}
-	<-a.News()
+	<-a.Wakeup()
 	select {
-	case <-a.News():
+	case <-a.Wakeup():
 		t.Error("old news")
 	default:
 	}
 	a.Unlisten("", false)
-	if c.Committed(block([]string{"x=3"})); notifyTold(t, a) != "[]" || len(c.by) != 0 {
+	if c.Committed(block([]string{"x=3"})); notifyTold(t, a) != "[]" || len(c.listeners) != 0 {
 		t.Error("it listens still")
 	}
 }
 
-// TestBlocks: a transaction block begins and ends to listen when it commits.
-func TestBlocks(t *testing.T) {
+func TestListenTakesEffectAtCommit(t *testing.T) {
 	var c Channels
 	m := c.Open()
 	for _, committed := range []bool{false, true} {
@@ -91,7 +90,7 @@ func notifyRefused(err error) bool {
 	return ok && e.SQLState == "53400"
 }
 
-// TestNotifyLimits: as much as may be waits, and as many channels as there may be are listened on.
+// TestNotifyLimits checks the exact limits on queued bytes and on channels.
 func TestNotifyLimits(t *testing.T) {
 	var c Channels
 	m := c.Open()
@@ -106,14 +105,14 @@ func TestNotifyLimits(t *testing.T) {
 	if err := m.Listen("more", false); !notifyRefused(err) {
 		t.Errorf("one more: %v", err)
 	}
-	each := messageBytes + 1 + 935
-	for range waitingBytes / each {
+	each := notificationOverhead + 1 + 935
+	for range maxMailboxBytes / each {
 		c.Committed(block([]string{"1=" + strings.Repeat("x", 935)}))
 	}
 	if _, err := m.Take(); err != nil {
 		t.Error(err)
 	}
-	for range waitingBytes/each + 1 {
+	for range maxMailboxBytes/each + 1 {
 		c.Committed(block([]string{"1=" + strings.Repeat("x", 935)}))
 	}
 	if _, err := m.Take(); !notifyRefused(err) {

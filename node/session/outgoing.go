@@ -10,13 +10,14 @@ import (
 	"weir/stream/value"
 )
 
-// outgoing is the text of a prepared statement for validators, with the values of its parameters.
-func (s *session) outgoing(ctx context.Context, p *prepared, b *bound, args []value.Datum) (
+// validatorText returns the text of a prepared statement as validators receive it, with the
+// parameter values inlined.
+func (s *session) validatorText(ctx context.Context, p *prepared, b *bound, args []value.Datum) (
 	string, error,
 ) {
-	text, err := inlined(p, args)
-	if err == nil && s.misnumbers(ctx, b) {
-		text, err = s.asValues(ctx, b, text)
+	text, err := inlineParams(p, args)
+	if err == nil && s.numbersOutOfOrder(ctx, b) {
+		text, err = s.rewriteAsValues(ctx, b, text)
 	}
 	if err != nil {
 		return "", err
@@ -24,8 +25,9 @@ func (s *session) outgoing(ctx context.Context, p *prepared, b *bound, args []va
 	return s.withSettings(b.state, b.stmt, text)
 }
 
-// withSettings makes validators read the text of a statement as the session has bound it. From
-// version 3 on they get the settings with it; before, the text must not depend on any.
+// withSettings rewrites a statement so that validators interpret it as the session bound it. From
+// protocol version 3 on, the settings are sent with the statement. In earlier versions, the text
+// must not depend on any setting.
 func (s *session) withSettings(state State, stmt sql.Statement, text string) (string, error) {
 	info := stmt.Common()
 	bind := func(text string) (sql.Statement, error) {
@@ -42,15 +44,15 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 		return b.stmt, nil
 	}
 	var err error
-	switch travel := state.TxLimits().Rules.SessionZones; {
-	case !travel && len(info.SettingUses) == 0:
+	switch sendsSettings := state.TxLimits().Rules.SessionZones; {
+	case !sendsSettings && len(info.SettingUses) == 0:
 		return text, nil
-	case !travel:
-		if plain := plainInsert(stmt, state.Catalog()); plain != nil {
-			return plain.Text(), nil // its values have been computed
+	case !sendsSettings:
+		if insert := asSimpleInsert(stmt, state.Catalog()); insert != nil {
+			return insert.Text(), nil // its values have already been computed
 		}
-		return explicit.Statement(text, defines(stmt), bind)
-	case len(info.SettingUses) > 0 && defines(stmt): // its text is stored, and shown to others
+		return explicit.Statement(text, isDDL(stmt), bind)
+	case len(info.SettingUses) > 0 && isDDL(stmt): // its text is stored and shown to other sessions
 		text, err = explicit.Literals(text, bind)
 	}
 	return sql.WithSettings(text, info.Settings), err

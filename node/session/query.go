@@ -16,9 +16,9 @@ type Query struct {
 	State State
 }
 
-// Ask binds a text that must be one query, for doors without connections: HTTP and proofs. It
-// reads the state that the text would read as the first one of a connection.
-// Whose question it is stands in the context; one who may not read what the query reads gets 42501.
+// BindQuery binds text, which must be a single query, for callers without a connection: the HTTP
+// API and proofs. It uses the state that the query would read as the first statement of a
+// connection. The caller's role comes from ctx, and a missing privilege results in SQLSTATE 42501.
 func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
 	raws, err := plancache.Parse(text)
 	if err != nil {
@@ -36,7 +36,7 @@ func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
 	if !ok || st.Sets {
 		what, hint := b.stmt.Tag(), "Run it with weir sql, or sign it as a transaction."
 		if ok {
-			what = "what changes data"
+			what = "a statement that changes data"
 		}
 		switch b.stmt.(type) {
 		case *sql.Show, *sql.Explain:
@@ -57,12 +57,12 @@ func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
 	return &Query{st, b.state}, nil
 }
 
-// Answer evaluates the query. The notices say what the relations that it reads do not have any
-// more. The caller frees the answer.
-func (n *Sessions) Answer(ctx context.Context, q *Query) (*Held, []*pgwire.Error, error) {
+// Answer evaluates a query. The notices report rows that are missing from the relations that it
+// reads. The caller must free the result.
+func (n *Sessions) Answer(ctx context.Context, q *Query) (*HeldAnswer, []*pgwire.Error, error) {
 	a, err := n.Queries.Answer(ctx, q.State, q.Plan)
 	if err != nil {
-		return nil, nil, ofQuery(err)
+		return nil, nil, evaluationError(err)
 	}
 	missing, err := q.State.Notices(q.Plan)
 	if err != nil {
@@ -72,11 +72,14 @@ func (n *Sessions) Answer(ctx context.Context, q *Query) (*Held, []*pgwire.Error
 	return a, missing, nil
 }
 
-// rowsAtOnce is how many rows of an answer are made ready for the client at a time.
-const rowsAtOnce = 1024
+// resultBatchRows is the maximum number of rows in one batch sent to the client.
+const resultBatchRows = 1024
 
-// answered answers a query, and gives the notices about what is missing. The caller frees it.
-func (s *session) answered(ctx context.Context, q *Query, out pgwire.RowWriter) (*Held, error) {
+// runQuery checks privileges, evaluates a query, and sends the notices about missing rows. The
+// caller must free the result.
+func (s *session) runQuery(
+	ctx context.Context, q *Query, out pgwire.RowWriter,
+) (*HeldAnswer, error) {
 	if err := q.State.MayRead(s.role, q.Plan); err != nil {
 		return nil, err
 	}
@@ -84,30 +87,30 @@ func (s *session) answered(ctx context.Context, q *Query, out pgwire.RowWriter) 
 	if err != nil {
 		return nil, err
 	}
-	if err := tell(missing, out); err != nil {
+	if err := sendNotices(missing, out); err != nil {
 		a.Free()
 		return nil, err
 	}
 	return a, nil
 }
 
-// selectRows sends the answer of a query.
+// selectRows runs a query and sends its rows to the client.
 func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter) (string, error) {
-	a, err := s.answered(ctx, q, out)
+	a, err := s.runQuery(ctx, q, out)
 	if err != nil {
 		return "", err
 	}
 	defer a.Free()
-	for lo := 0; lo < a.Len(); lo += rowsAtOnce {
+	for lo := 0; lo < a.Len(); lo += resultBatchRows {
 		if ctx.Err() != nil {
 			return "", context.Cause(ctx)
 		}
-		if lo > 0 { // a slow client may have taken any time
+		if lo > 0 { // rows may have been erased while a slow client was reading
 			if err := CheckErased(q.State, q.Plan); err != nil {
 				return "", err
 			}
 		}
-		if err := out.Batch(a.Batch(lo, min(lo+rowsAtOnce, a.Len()))); err != nil {
+		if err := out.Batch(a.Batch(lo, min(lo+resultBatchRows, a.Len()))); err != nil {
 			return "", err
 		}
 	}

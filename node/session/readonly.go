@@ -7,15 +7,16 @@ import (
 	"weir/stream/sql"
 )
 
-// writable refuses what changes the network in a transaction that is read-only.
-func (s *session) writable(stmt sql.Statement) error {
+// checkWritable returns an error if the statement writes to the network and the transaction or the
+// node is read-only.
+func (s *session) checkWritable(stmt sql.Statement) error {
 	what := stmt.Tag()
 	if c, ok := stmt.(*sql.Copy); ok && c.Query == nil {
 		what = "COPY FROM"
-	} else if !changes(stmt) || !defines(stmt) && statementTemporary(stmt) {
+	} else if !isWrite(stmt) || !isDDL(stmt) && onlyTemporary(stmt) {
 		return nil
 	}
-	if s.vars[ReadOnly] == "on" {
+	if s.vars[transactionReadOnly] == "on" {
 		return cannotWrite(what)
 	}
 	return s.ReadOnly

@@ -8,10 +8,10 @@ import (
 	"weir/stream/value"
 )
 
-// returned gives the rows of RETURNING of a committed operation in the columns that the client
-// expects. Another session's ALTER TABLE may have been ordered between the description of the
-// statement and its execution, and a committed statement must not fail. If the client has no
-// description yet, out gets the new one; otherwise columns are matched by name, with a warning.
+// returned returns the RETURNING rows of a committed operation, in the columns that the client
+// expects. Another session's ALTER TABLE may have been ordered between the statement's description
+// and its execution, and a committed statement must not fail. If the client has not received a
+// description yet, out gets the new one. Otherwise the columns are matched by name, with a warning.
 func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWriter) (
 	rows [][]value.Datum, warnings []*pgwire.Error,
 ) {
@@ -40,7 +40,7 @@ func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWrit
 	}}
 }
 
-// convertRows matches columns by name, and converts values through their texts.
+// convertRows matches columns by name, and converts values through their text form.
 func convertRows(rows [][]value.Datum, from, to []pgwire.Column) [][]value.Datum {
 	out := make([][]value.Datum, len(rows))
 	for i := range out {

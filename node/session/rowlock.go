@@ -9,190 +9,199 @@ import (
 	"weir/node/pgwire"
 )
 
-// FORMER PACKAGE rowlock makes sessions of one node wait for each other's rows, as those of
-// PostgreSQL do.
+// This file implements row locks, which make the sessions of one node wait for each other as in
+// PostgreSQL.
 //
-// A transaction block holds the rows that it has written, or named FOR UPDATE, until it ends. Who
-// wants one of them waits for its owner; of owners that wait for each other in a circle the last
-// one is refused (40P01). Rows are names here: nobody reads or writes them.
+// A transaction locks the rows that it writes or selects FOR UPDATE, and holds the locks until it
+// ends. A session that needs a locked row waits for its owner. Deadlocks are detected in the
+// wait-for graph, and the session that would close a cycle fails with SQLSTATE 40P01. The lock
+// table identifies rows by opaque names and never accesses them.
 //
-// It keeps nothing right: validators judge every transaction, those of other nodes too. Without it
-// the second of two blocks would fail with 40001, where programs expect to wait.
+// Correctness does not depend on these locks, because validators run conflict detection on the
+// transactions of all nodes. Without them, the second of two conflicting transactions would fail
+// with SQLSTATE 40001, whereas clients expect it to wait.
 
-// RowLockLocks are the rows that the blocks of a node hold. The zero value holds none.
-type RowLockLocks struct {
-	mu      sync.Mutex
-	rows    map[string]*rowLockRow
-	named   int               // of rows: names that are no rows, see Named
-	waiting map[uint32]*Owner // by its session
+// RowLockTable is the lock table of a node. The zero value is an empty table.
+type RowLockTable struct {
+	mu   sync.Mutex
+	rows map[string]*lockEntry
+	// the number of entries in rows that are not rows; see nonRowLockName
+	nonRows int
+	waiting map[uint32]*LockOwner // the waiting owners, by session PID
 }
 
-// named is the name of something that sessions wait for and that is no row, such as an advisory
-// lock.
-func named(what string) string { return notRow + what }
+// nonRowLockName returns the lock name for something other than a row, such as an advisory lock.
+func nonRowLockName(what string) string { return nonRowPrefix + what }
 
-// notRow opens such names. Those of rows begin with a unit, or with a dash.
-const notRow = "\x00"
+// nonRowPrefix starts those names. The name of a row starts with its unit or with keyLockPrefix.
+const nonRowPrefix = "\x00"
 
-// Stays is the name by which those need a row who refer to it, and which who deletes it writes.
-func Stays(row string) string { return stays + row }
+// keyLockName returns the name of the lock on a row's existence. A transaction that references the
+// row takes it in shared mode, and one that deletes the row takes it in exclusive mode.
+func keyLockName(row string) string { return keyLockPrefix + row }
 
-const stays = "-"
+const keyLockPrefix = "-"
 
-// rowLockRow has one owner, or some who only need that it stays.
-type rowLockRow struct {
-	owner  *Owner
-	shared []*Owner
+// lockEntry is one lock. It has an exclusive owner or any number of shared owners.
+type lockEntry struct {
+	owner  *LockOwner
+	shared []*LockOwner
 }
 
-// Owner is a session, which has rows in a transaction block. All but PID is under Locks.mu.
-type Owner struct {
-	PID uint32 // of the session
+// LockOwner holds locks on behalf of a session. RowLockTable.mu guards all fields except PID.
+type LockOwner struct {
+	PID uint32 // the session's PID
 
-	of      *Owner                   // that of the session's rows, if this has something else
-	rows    []rowLockHeld            // in the order in which it took them
-	waits   *Owner                   // for whom it waits
-	waiters map[*Owner]chan struct{} // who wait for it; closed when it lets go of rows
+	parent   *LockOwner                   // for a child, the owner of the session's row locks
+	held     []heldLock                   // in order of acquisition
+	waitsFor *LockOwner                   // the owner that it is waiting for
+	waiters  map[*LockOwner]chan struct{} // each channel is closed when this owner releases locks
 }
 
-// rowLockHeld is a row that somebody has.
-type rowLockHeld struct {
+// heldLock is a lock that an owner holds.
+type heldLock struct {
 	name   string
 	shared bool
 }
 
-// newOwner returns one that holds nothing.
-func newOwner(pid uint32) *Owner {
-	return &Owner{PID: pid, waiters: map[*Owner]chan struct{}{}}
+// newLockOwner returns an owner that holds no locks.
+func newLockOwner(pid uint32) *LockOwner {
+	return &LockOwner{PID: pid, waiters: map[*LockOwner]chan struct{}{}}
 }
 
-// Hand returns another owner of the same session, for what it has beside the rows of its block.
-func (o *Owner) Hand() *Owner {
-	h := newOwner(o.PID)
-	h.of = o
+// NewChild returns another owner for the same session, for locks that outlive its transaction. A
+// child never conflicts with its parent, and they count as one in deadlock detection.
+func (o *LockOwner) NewChild() *LockOwner {
+	h := newLockOwner(o.PID)
+	h.parent = o
 	return h
 }
 
-// session is the owner that waits for all of its session.
-func (o *Owner) session() *Owner {
-	if o.of != nil {
-		return o.of
+// root returns the owner that represents the entire session in the wait-for graph.
+func (o *LockOwner) root() *LockOwner {
+	if o.parent != nil {
+		return o.parent
 	}
 	return o
 }
 
-// Part makes a hand an owner by itself: it is about to let go of what it has, whatever its session
-// does next.
-func (l *RowLockLocks) Part(hand *Owner) {
+// Detach separates a child from its session. It is used when the child is about to release its
+// locks whatever the session does next, so that waiting for it cannot be a deadlock.
+func (l *RowLockTable) Detach(child *LockOwner) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	hand.of = nil
+	child.parent = nil
 }
 
-// RowLockRows are names of rows that a statement has written, and of those that have to stay for
-// it.
-type RowLockRows struct{ Written, Needed []string }
+// RowLockSet names the locks that a statement needs: exclusive locks on the rows that it writes,
+// and shared locks on the rows that it depends on.
+type RowLockSet struct{ Exclusive, Shared []string }
 
-// Take gives rows to o, all or none: then it returns who holds one of them.
-func (l *RowLockLocks) Take(o *Owner, r RowLockRows) (holder *Owner) {
+// TryAcquire acquires all the locks for o and returns nil. If one of them is unavailable, it
+// acquires none and returns the holder.
+func (l *RowLockTable) TryAcquire(o *LockOwner, r RowLockSet) (holder *LockOwner) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if holder = l.holder(o, r); holder != nil {
 		return holder
 	}
-	for _, name := range r.Written {
-		if at := l.at(name); at.owner == nil {
-			at.owner, o.rows = o, append(o.rows, rowLockHeld{name, false})
+	for _, name := range r.Exclusive {
+		if at := l.entry(name); at.owner == nil {
+			at.owner, o.held = o, append(o.held, heldLock{name, false})
 		}
 	}
-	for _, name := range r.Needed {
-		if at := l.at(name); at.owner == nil && !slices.Contains(at.shared, o) {
-			at.shared, o.rows = append(at.shared, o), append(o.rows, rowLockHeld{name, true})
+	for _, name := range r.Shared {
+		if at := l.entry(name); at.owner == nil && !slices.Contains(at.shared, o) {
+			at.shared, o.held = append(at.shared, o), append(o.held, heldLock{name, true})
 		}
 	}
 	return nil
 }
 
-func (l *RowLockLocks) at(name string) *rowLockRow {
+func (l *RowLockTable) entry(name string) *lockEntry {
 	if l.rows == nil {
-		l.rows = map[string]*rowLockRow{}
+		l.rows = map[string]*lockEntry{}
 	}
 	if l.rows[name] == nil {
-		l.rows[name] = &rowLockRow{}
-		if strings.HasPrefix(name, notRow) {
-			l.named++
+		l.rows[name] = &lockEntry{}
+		if strings.HasPrefix(name, nonRowPrefix) {
+			l.nonRows++
 		}
 	}
 	return l.rows[name]
 }
 
-// Holder returns who beside o holds one of some rows, nil if nobody does.
-func (l *RowLockLocks) Holder(o *Owner, r RowLockRows) *Owner {
+// Holder returns an owner from another session that holds a lock conflicting with r, or nil.
+func (l *RowLockTable) Holder(o *LockOwner, r RowLockSet) *LockOwner {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.holder(o, r)
 }
 
-func (l *RowLockLocks) holder(o *Owner, r RowLockRows) *Owner {
-	for _, name := range r.Written {
+func (l *RowLockTable) holder(o *LockOwner, r RowLockSet) *LockOwner {
+	for _, name := range r.Exclusive {
 		at := l.rows[name]
 		if at == nil {
 			continue
 		}
-		if at.owner != nil && at.owner.session() != o.session() {
+		if at.owner != nil && at.owner.root() != o.root() {
 			return at.owner
 		}
 		for _, h := range at.shared {
-			if h.session() != o.session() {
+			if h.root() != o.root() {
 				return h
 			}
 		}
 	}
-	for _, name := range r.Needed {
+	for _, name := range r.Shared {
 		if at := l.rows[name]; at != nil && at.owner != nil &&
-			at.owner.session() != o.session() {
+			at.owner.root() != o.root() {
 			return at.owner
 		}
 	}
 	return nil
 }
 
-// Written are the rows that others than o have written.
-func (l *RowLockLocks) Written(o *Owner) (out []string) {
+// ExclusiveOfOthers returns the names of the row locks that owners other than o hold exclusively.
+func (l *RowLockTable) ExclusiveOfOthers(o *LockOwner) (out []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for name, at := range l.rows {
-		if at.owner != nil && at.owner != o && !strings.HasPrefix(name, notRow) {
+		if at.owner != nil && at.owner != o && !strings.HasPrefix(name, nonRowPrefix) {
 			out = append(out, name)
 		}
 	}
 	return out
 }
 
-// Held are the rows that o cannot have, if it would take each as take says.
-func (l *RowLockLocks) Held(o *Owner, take func(rows ...string) RowLockRows) (out []string) {
+// Unavailable returns the rows that o could not lock. locksFor returns the locks that it would need
+// for a row.
+func (l *RowLockTable) Unavailable(
+	o *LockOwner, locksFor func(rows ...string) RowLockSet,
+) (out []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for name := range l.rows {
-		row := strings.TrimPrefix(name, stays)
-		if !strings.HasPrefix(name, notRow) && l.holder(o, take(row)) != nil {
+		row := strings.TrimPrefix(name, keyLockPrefix)
+		if !strings.HasPrefix(name, nonRowPrefix) && l.holder(o, locksFor(row)) != nil {
 			out = append(out, row)
 		}
 	}
 	return out
 }
 
-// Any reports whether somebody holds a row.
-func (l *RowLockLocks) Any() bool {
+// Any reports whether any row is locked.
+func (l *RowLockTable) Any() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.rows) > l.named
+	return len(l.rows) > l.nonRows
 }
 
-// Wait returns when whoever holds one of some rows has let go of rows, at once if nobody holds
-// one. If that one waits for o, be it through others, o is refused.
-func (l *RowLockLocks) Wait(ctx context.Context, o *Owner, r RowLockRows) error {
-	free, err := l.queue(o, r)
+// Wait blocks until the holder of a lock that conflicts with r releases locks, and returns
+// immediately if there is no conflict. The caller must then try again. Wait fails with a deadlock
+// error if the holder is waiting for o, directly or indirectly.
+func (l *RowLockTable) Wait(ctx context.Context, o *LockOwner, r RowLockSet) error {
+	free, err := l.enqueue(o, r)
 	if free == nil {
 		return err
 	}
@@ -204,85 +213,85 @@ func (l *RowLockLocks) Wait(ctx context.Context, o *Owner, r RowLockRows) error 
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if o = o.session(); o.waits != nil {
-		delete(o.waits.waiters, o)
-		o.waits = nil
+	if o = o.root(); o.waitsFor != nil {
+		delete(o.waitsFor.waiters, o)
+		o.waitsFor = nil
 	}
 	delete(l.waiting, o.PID)
 	return err
 }
 
-// queue makes o one of those who wait, and returns what will be closed for it; nil if it need not
-// wait or must not.
-func (l *RowLockLocks) queue(o *Owner, r RowLockRows) (free chan struct{}, err error) {
+// enqueue registers o as a waiter, and returns the channel that is closed to wake it. The channel
+// is nil if there is no conflict or if waiting would deadlock.
+func (l *RowLockTable) enqueue(o *LockOwner, r RowLockSet) (free chan struct{}, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	holder := l.holder(o, r)
 	if holder == nil {
 		return nil, nil
 	}
-	o = o.session()
-	for h := holder; h != nil; h = h.session().waits {
-		if h.session() == o {
+	o = o.root()
+	for h := holder; h != nil; h = h.root().waitsFor {
+		if h.root() == o {
 			return nil, &pgwire.Error{
 				SQLState: "40P01", Message: "deadlock detected",
-				Detail: "The transaction waits for one that waits for it.",
+				Detail: "The transaction is waiting for another one that is waiting for it.",
 				Hint:   "Retry the transaction.",
 			}
 		}
 	}
 	if l.waiting == nil {
-		l.waiting = map[uint32]*Owner{}
+		l.waiting = map[uint32]*LockOwner{}
 	}
 	free = make(chan struct{})
-	o.waits, holder.waiters[o], l.waiting[o.PID] = holder, free, o
+	o.waitsFor, holder.waiters[o], l.waiting[o.PID] = holder, free, o
 	return free, nil
 }
 
-// WaitsFor returns the session that has what another one wants, 0 if that one does not wait.
-func (l *RowLockLocks) WaitsFor(pid uint32) uint32 {
+// WaitsFor returns the PID of the session that a session is waiting for, or 0.
+func (l *RowLockTable) WaitsFor(pid uint32) uint32 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if o := l.waiting[pid]; o != nil && o.waits != nil {
-		return o.waits.PID
+	if o := l.waiting[pid]; o != nil && o.waitsFor != nil {
+		return o.waitsFor.PID
 	}
 	return 0
 }
 
-// Holds returns how many rows o has taken, for Release.
-func (l *RowLockLocks) Holds(o *Owner) int {
+// Count returns the number of locks that o holds, for a later call of Release.
+func (l *RowLockTable) Count(o *LockOwner) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(o.rows)
+	return len(o.held)
 }
 
-// Release lets go of the rows that o has taken since it had so many. Who waits for it looks again.
-func (l *RowLockLocks) Release(o *Owner, had int) {
+// Release releases all locks of o except the first keep that it acquired, and wakes its waiters.
+func (l *RowLockTable) Release(o *LockOwner, keep int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(o.rows) <= had {
+	if len(o.held) <= keep {
 		return
 	}
-	for _, h := range o.rows[had:] {
+	for _, h := range o.held[keep:] {
 		at := l.rows[h.name]
 		if h.shared {
-			at.shared = slices.DeleteFunc(at.shared, func(s *Owner) bool { return s == o })
+			at.shared = slices.DeleteFunc(at.shared, func(s *LockOwner) bool { return s == o })
 		} else {
 			at.owner = nil
 		}
 		if at.owner == nil && len(at.shared) == 0 {
 			delete(l.rows, h.name)
-			if strings.HasPrefix(h.name, notRow) {
-				l.named--
+			if strings.HasPrefix(h.name, nonRowPrefix) {
+				l.nonRows--
 			}
 		}
 	}
-	o.rows = o.rows[:had]
-	if had == 0 {
-		o.rows = nil // a large block must not stay
+	o.held = o.held[:keep]
+	if keep == 0 {
+		o.held = nil // free the memory of a large transaction
 	}
 	for w, free := range o.waiters {
-		w.waits = nil // else it would seem to wait for what o does next
+		w.waitsFor = nil // a stale edge could cause a false deadlock
 		close(free)
 	}
 	clear(o.waiters)

@@ -8,28 +8,29 @@ import (
 	"weir/node/pgwire"
 )
 
-func rowLockWritten(names ...string) RowLockRows { return RowLockRows{Written: names} }
+func exclusiveLocks(names ...string) RowLockSet { return RowLockSet{Exclusive: names} }
 
-// TestWaitsForWhoHoldsTheRow: nothing is taken while one row is held, and all of it afterwards.
-func TestWaitsForWhoHoldsTheRow(t *testing.T) {
-	var l RowLockLocks
-	a, b := newOwner(1), newOwner(2)
-	if h := l.Take(a, rowLockWritten("x", "y", "x")); h != nil {
+// TestWaitForRowLock checks that no lock is acquired while one is unavailable, and all are acquired
+// afterwards.
+func TestWaitForRowLock(t *testing.T) {
+	var l RowLockTable
+	a, b := newLockOwner(1), newLockOwner(2)
+	if h := l.TryAcquire(a, exclusiveLocks("x", "y", "x")); h != nil {
 		t.Fatal("a free row is held")
 	}
-	if h := l.Take(b, rowLockWritten("z", "y")); h != a {
+	if h := l.TryAcquire(b, exclusiveLocks("z", "y")); h != a {
 		t.Fatalf("y is held by %v", h)
 	}
-	if h := l.Take(a, rowLockWritten("z")); h != nil {
+	if h := l.TryAcquire(a, exclusiveLocks("z")); h != nil {
 		t.Fatal("b holds a row of those that it did not get")
 	}
 	done := make(chan error)
-	go func() { done <- l.Wait(t.Context(), b, rowLockWritten("z", "y")) }()
+	go func() { done <- l.Wait(t.Context(), b, exclusiveLocks("z", "y")) }()
 	l.Release(a, 0)
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	if h := l.Take(b, rowLockWritten("z", "y")); h != nil {
+	if h := l.TryAcquire(b, exclusiveLocks("z", "y")); h != nil {
 		t.Fatal("a row is still held")
 	}
 	if l.Release(b, 0); l.Any() {
@@ -37,25 +38,25 @@ func TestWaitsForWhoHoldsTheRow(t *testing.T) {
 	}
 }
 
-// TestSeveralNeedARow: those that need a row do not wait for each other, and who writes it waits
-// for all of them.
-func TestSeveralNeedARow(t *testing.T) {
-	var l RowLockLocks
-	a, b, c := newOwner(1), newOwner(2), newOwner(3)
-	need := RowLockRows{Needed: []string{"parent"}}
-	if l.Take(a, need) != nil || l.Take(b, need) != nil || l.Take(a, need) != nil {
+// TestSharedRowLocks checks that shared locks do not conflict with each other, and that an
+// exclusive lock waits for all of them.
+func TestSharedRowLocks(t *testing.T) {
+	var l RowLockTable
+	a, b, c := newLockOwner(1), newLockOwner(2), newLockOwner(3)
+	need := RowLockSet{Shared: []string{"parent"}}
+	if l.TryAcquire(a, need) != nil || l.TryAcquire(b, need) != nil || l.TryAcquire(a, need) != nil {
 		t.Fatal("they wait for each other")
 	}
-	for _, o := range []*Owner{a, b} {
-		if h := l.Take(c, rowLockWritten("parent")); h != o {
+	for _, o := range []*LockOwner{a, b} {
+		if h := l.TryAcquire(c, exclusiveLocks("parent")); h != o {
 			t.Fatalf("held by %v", h)
 		}
 		l.Release(o, 0)
 	}
-	if h := l.Take(c, rowLockWritten("parent")); h != nil {
+	if h := l.TryAcquire(c, exclusiveLocks("parent")); h != nil {
 		t.Fatalf("held by %v", h)
 	}
-	if h := l.Take(newOwner(4), need); h != c {
+	if h := l.TryAcquire(newLockOwner(4), need); h != c {
 		t.Errorf("a row that goes is free: %v", h)
 	}
 	if l.Release(c, 0); l.Any() {
@@ -63,31 +64,31 @@ func TestSeveralNeedARow(t *testing.T) {
 	}
 }
 
-// TestCircleIsRefused: of three that would wait for each other the last one hears of it.
-func TestCircleIsRefused(t *testing.T) {
-	var l RowLockLocks
-	o := []*Owner{newOwner(1), newOwner(2), newOwner(3)}
+// TestDeadlockIsDetected checks that the last of three sessions in a cycle gets the error.
+func TestDeadlockIsDetected(t *testing.T) {
+	var l RowLockTable
+	o := []*LockOwner{newLockOwner(1), newLockOwner(2), newLockOwner(3)}
 	names := []string{"x", "y", "z"}
 	for i, name := range names {
-		l.Take(o[i], rowLockWritten(name))
+		l.TryAcquire(o[i], exclusiveLocks(name))
 	}
 	waits := func(i int) bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return o[i].waits != nil
+		return o[i].waitsFor != nil
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	done := make(chan error)
 	for i := range 2 {
-		go func() { done <- l.Wait(ctx, o[i], rowLockWritten(names[i+1])) }()
+		go func() { done <- l.Wait(ctx, o[i], exclusiveLocks(names[i+1])) }()
 	}
 	for !waits(0) || !waits(1) {
 		if t.Context().Err() != nil {
 			t.Fatal("nobody waits")
 		}
 	}
-	e, ok := errors.AsType[*pgwire.Error](l.Wait(ctx, o[2], rowLockWritten("x")))
+	e, ok := errors.AsType[*pgwire.Error](l.Wait(ctx, o[2], exclusiveLocks("x")))
 	if !ok || e.SQLState != "40P01" {
 		t.Errorf("the circle gives %v", e)
 	}
@@ -99,39 +100,40 @@ func TestCircleIsRefused(t *testing.T) {
 	}
 }
 
-// TestHands: what a session has beside its rows is no row, and stays when its block ends; a circle
-// of both is found, and what a hand is about to let go of makes none.
-func TestHands(t *testing.T) {
-	var l RowLockLocks
-	a, b := newOwner(1), newOwner(2)
-	name := named("lock")
-	hand := a.Hand()
-	if l.Take(hand, rowLockWritten(name)) != nil || l.Take(a.Hand(), rowLockWritten(name)) != nil {
+// TestChildOwners checks that a child's locks are not row locks and outlive the transaction. A
+// cycle through a child and a row lock is a deadlock, unless the child is detached.
+func TestChildOwners(t *testing.T) {
+	var l RowLockTable
+	a, b := newLockOwner(1), newLockOwner(2)
+	name := nonRowLockName("lock")
+	hand := a.NewChild()
+	if l.TryAcquire(hand, exclusiveLocks(name)) != nil ||
+		l.TryAcquire(a.NewChild(), exclusiveLocks(name)) != nil {
 		t.Fatal("a session waits for itself")
 	}
-	if l.Any() || len(l.Written(b))+len(l.Held(b, rowLockWritten)) > 0 {
+	if l.Any() || len(l.ExclusiveOfOthers(b))+len(l.Unavailable(b, exclusiveLocks)) > 0 {
 		t.Error("a lock is taken for a row")
 	}
-	l.Take(b, rowLockWritten("x"))
+	l.TryAcquire(b, exclusiveLocks("x"))
 	l.Release(a, 0)
-	if h := l.Take(b.Hand(), rowLockWritten(name)); h != hand {
+	if h := l.TryAcquire(b.NewChild(), exclusiveLocks(name)); h != hand {
 		t.Errorf("held by %v", h)
 	}
 	done := make(chan error)
-	go func() { done <- l.Wait(t.Context(), b.Hand(), rowLockWritten(name)) }()
+	go func() { done <- l.Wait(t.Context(), b.NewChild(), exclusiveLocks(name)) }()
 	for l.WaitsFor(2) == 0 {
 		if t.Context().Err() != nil {
 			t.Fatal("nobody waits")
 		}
 	}
-	if e, ok := errors.AsType[*pgwire.Error](l.Wait(t.Context(), a, rowLockWritten("x"))); !ok ||
+	if e, ok := errors.AsType[*pgwire.Error](l.Wait(t.Context(), a, exclusiveLocks("x"))); !ok ||
 		e.SQLState != "40P01" {
 		t.Errorf("the circle gives %v", e)
 	}
-	l.Part(hand)
+	l.Detach(hand)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := l.Wait(ctx, a, rowLockWritten("x")); !errors.Is(err, context.Canceled) {
+	if err := l.Wait(ctx, a, exclusiveLocks("x")); !errors.Is(err, context.Canceled) {
 		t.Errorf("there is no circle any more: %v", err)
 	}
 	l.Release(hand, 0)
@@ -140,16 +142,16 @@ func TestHands(t *testing.T) {
 	}
 }
 
-// TestSavepointGivesRowsBack: what a block has taken behind a savepoint is free when it goes back
-// there, and who waited for that is told; what it had before stays.
-func TestSavepointGivesRowsBack(t *testing.T) {
-	var l RowLockLocks
-	a, b := newOwner(1), newOwner(2)
-	l.Take(a, RowLockRows{Needed: []string{"x"}})
-	at := l.Holds(a)
-	l.Take(a, rowLockWritten("x", "y"))
+// TestRollbackToSavepointReleasesLocks checks that the locks acquired after a savepoint are
+// released and their waiters woken, while earlier locks remain held.
+func TestRollbackToSavepointReleasesLocks(t *testing.T) {
+	var l RowLockTable
+	a, b := newLockOwner(1), newLockOwner(2)
+	l.TryAcquire(a, RowLockSet{Shared: []string{"x"}})
+	at := l.Count(a)
+	l.TryAcquire(a, exclusiveLocks("x", "y"))
 	done := make(chan error)
-	go func() { done <- l.Wait(t.Context(), b, rowLockWritten("y")) }()
+	go func() { done <- l.Wait(t.Context(), b, exclusiveLocks("y")) }()
 	for l.WaitsFor(2) == 0 {
 		if t.Context().Err() != nil {
 			t.Fatal("nobody waits")
@@ -162,13 +164,14 @@ func TestSavepointGivesRowsBack(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	if h := l.Take(b, rowLockWritten("y")); h != nil {
+	if h := l.TryAcquire(b, exclusiveLocks("y")); h != nil {
 		t.Errorf("y is held by %v", h)
 	}
-	if h := l.Take(b, rowLockWritten("x")); h != a {
+	if h := l.TryAcquire(b, exclusiveLocks("x")); h != a {
 		t.Errorf("x is held by %v", h)
 	}
-	if got := l.Held(b, rowLockWritten); len(got) != 1 || got[0] != "x" || len(l.Written(b)) != 0 {
+	if got := l.Unavailable(b, exclusiveLocks); len(got) != 1 || got[0] != "x" ||
+		len(l.ExclusiveOfOthers(b)) != 0 {
 		t.Errorf("b cannot take %v", got)
 	}
 }

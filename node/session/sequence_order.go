@@ -8,12 +8,14 @@ import (
 	"weir/stream/sql"
 )
 
-// Programs order rows by their ids, so the numbers that one node gives must ascend. Validators
-// give a statement outside of a block the numbers behind all leases. So while a lease lasts, such a
-// statement takes its numbers from it where it can; where it has not, the rest of the lease goes.
+// Clients order rows by their IDs, so the sequence values from one node must ascend. For a write
+// outside a transaction, validators generate values above all leases. While the node has cached
+// values, such a write therefore uses the cache if it can. If it cannot, the rest of the cached
+// values are discarded.
 
-// Serves reports whether a statement inserts VALUES with numbers of a sequence that has a lease.
-func (r *Room) Serves(stmt sql.Statement) (leased bool) {
+// Covers reports whether a statement is an INSERT ... VALUES that uses a sequence with cached
+// values.
+func (r *Room) Covers(stmt sql.Statement) (leased bool) {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || !st.Draws || len(st.Rows) == 0 {
 		return false
@@ -21,20 +23,24 @@ func (r *Room) Serves(stmt sql.Statement) (leased bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, e := range st.Rows[0] {
-		eachSequence(e, func(id uint32) { leased = leased || r.of[id] != nil && len(r.of[id].left) > 0 })
+		eachSequence(e, func(id uint32) {
+			leased = leased ||
+				r.sequences[id] != nil && len(r.sequences[id].left) > 0
+		})
 	}
 	return leased
 }
 
-// Passed gives up the leases of sequences from which validators have drawn.
-func (r *Room) Passed(list []tx.Drawn) {
+// DiscardPassed discards the cached values of sequences from which validators have generated later
+// values.
+func (r *Room) DiscardPassed(list []tx.Drawn) {
 	for _, d := range list {
 		r.drop(d.Sequence)
 	}
 }
 
-// Loaded gives up the leases of the sequences that a table's defaults draw from.
-func (r *Room) Loaded(def *catalog.Relation) {
+// DiscardForTable discards the cached values of the sequences that a table's defaults use.
+func (r *Room) DiscardForTable(def *catalog.Relation) {
 	for _, c := range def.Columns {
 		if e, _, err := expr.DecodeExpr(c.Default); err == nil {
 			eachSequence(e, r.drop)
@@ -45,12 +51,12 @@ func (r *Room) Loaded(def *catalog.Relation) {
 func (r *Room) drop(sequence uint32) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.of[sequence]; p != nil {
+	if p := r.sequences[sequence]; p != nil {
 		p.left = nil
 	}
 }
 
-// eachSequence visits the sequences from which an expression takes a next number.
+// eachSequence calls visit for each sequence on which an expression calls nextval.
 func eachSequence(e expr.Expr, visit func(id uint32)) {
 	expr.Walk(e, func(e expr.Expr) bool {
 		if c, ok := e.(*expr.Call); ok && c.Fn == volatile.Next {

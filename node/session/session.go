@@ -18,32 +18,32 @@ import (
 	"weir/stream/value"
 )
 
-// Database is the name of the one database of a network. Programs also connect to the one that
-// every PostgreSQL has for looking around before theirs exists; here that is the same.
+// Database is the name of a network's only database. Maintenance is accepted as an alias, because
+// clients connect to that database of PostgreSQL before their own exists.
 const (
 	Database    = "weir"
 	Maintenance = "postgres"
 )
 
-// Sessions answers the statements of clients over one node.
+// Sessions holds the state that all sessions of a node share, and creates the sessions.
 type Sessions struct {
 	Node      Node
 	Sender    Sender
-	Freshness Freshness // nil: the node never lags
+	Freshness Freshness // nil if the node never lags
 	Queries   Queries
 	Activity  Activity
-	ReadOnly  error        // refuses every write; nil allows writes
-	Locks     RowLockLocks // rows of transaction blocks
-	Blocks    Blocks       // memory of transaction blocks
-	Leases    Room         // numbers of sequences
-	Advisory  *Locks       // nil: there are none
-	Channels  *Channels    // nil: nobody can listen
-	Foretell  bool         // the Sender cannot report results: see needsLocalRun
+	ReadOnly  error          // if set, every write fails with this error
+	RowLocks  RowLockTable   // the row locks of open transactions
+	TxnMemory TxnMemory      // the memory of open transactions
+	Sequences Room           // leased sequence values
+	Advisory  *AdvisoryLocks // nil if advisory locks are not supported
+	Channels  *Channels      // nil if LISTEN is not supported
+	Foretell  bool           // the Sender cannot report results; see needsLocalRun
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)
 
-// NewSession implements pgwire.Backend: the user is the role.
+// NewSession implements pgwire.Backend. The user name is the session's role.
 func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire.Session, error) {
 	if !slices.Contains([]string{"", Database, Maintenance, p.User}, p.Database) {
 		return nil, &pgwire.Error{
@@ -67,48 +67,48 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	}
 	s := &session{
 		Sessions: n, role: p.User, vars: newSettings(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
-		outside: vars{},
+		outerVars: Vars{},
 	}
 	s.initial = maps.Clone(s.vars)
-	s.block = newTxn(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
+	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
-	s.client.OnError(s.fail)
+	s.client.OnError(s.abortTxn)
 	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
-	s.does = n.Activity.Connected(p)
-	s.opened()
+	s.activity = n.Activity.register(p)
+	s.initResources()
 	return s, nil
 }
 
-// session is one connection, or one query of nobody: see Ask. It never reads below the height of
-// its own last write, and a transaction block reads as of its BEGIN.
+// session is the state of one connection, or of a single query without a connection; see BindQuery.
+// It never reads a state older than its own last write.
 type session struct {
 	*Sessions
-	role  string
-	vars  vars // nil: of nobody, who cannot ask about himself
-	pid   uint32
-	wrote int64 // height of the last write
+	role      string
+	vars      Vars // nil for BindQuery, whose queries cannot read the system catalogs
+	pid       uint32
+	lastWrite int64 // the height of its last write
 
-	initial vars          // as the connection began
-	lagging *pgwire.Error // the warning about the state that was chosen last; nil: none
+	initial    Vars          // the settings at connection time
+	lagWarning *pgwire.Error // the warning for the most recently chosen state, or nil
 
-	drawn []tx.Numbers    // the last numbers of sequences, the latest one last
-	known plancache.Known // the queries that it repeats
+	lastValues []tx.Numbers    // the last value taken from each sequence, most recent last
+	plans      plancache.Cache // the plan cache
 
-	client *pgwire.Connection // nil: none
-	does   *Session           // for others to see
-	own    *CallSession       // nil: it is that of nobody
+	client    *pgwire.Connection // nil without a connection
+	activity  *activityEntry     // its row of pg_stat_activity
+	resources *Resources         // nil without a connection
 
-	status   byte  // pgwire's transaction status; 0 is idle
-	asOf     State // in a block: the state at BEGIN
-	block    Block // what it has done so far
-	implicit bool  // in a block: of the statements of one message
-	ahead    bool  // in a block: its statements run at once
+	status     byte        // pgwire's transaction status, or 0 if no transaction is open
+	asOf       State       // the transaction's fixed read snapshot, if it has one
+	txn        transaction // what the transaction has done so far
+	implicit   bool        // the transaction is implicit
+	optimistic bool        // the transaction's statements run locally at once
 
-	inserted []insertedRow // in a block that is not tried: see expected
-	outside  vars          // in a block: what variables were before it set them for itself
-	undo     vars          // in a block that has set variables: what they are after a rollback
-	number   uint64        // in a block: what pg_current_xact_id has told; 0: nobody has asked
+	inserted     []insertedRow // the rows inserted in modeBuffered; see estimateRowCount
+	outerVars    Vars          // the values of settings before SET LOCAL changed them
+	rollbackVars Vars          // the settings to restore on rollback; nil if none changed
+	txnID        uint64        // the transaction's ID, or 0 if none has been assigned
 }
 
 var _ pgwire.Session = (*session)(nil)
@@ -121,32 +121,33 @@ func (s *session) TxStatus() byte {
 	return s.status
 }
 
-// Close implements pgwire.Session. What a block has buffered is forgotten.
+// Close implements pgwire.Session. It rolls back any open transaction.
 func (s *session) Close() {
-	s.own.Close()
-	s.forgetNumber()
-	s.block.Reset()
-	s.block.LetGo()
-	s.does.Gone()
+	s.resources.Close()
+	s.releaseTxnID()
+	s.txn.Reset()
+	s.txn.Release()
+	s.activity.unregister()
 }
 
-// bound is a statement with the state that it reads.
+// bound is a bound statement together with the state that it reads.
 type bound struct {
 	stmt   sql.Statement
 	state  State
-	system bool // it reads what stands beside the catalog, with the rows of now
+	system bool // it reads system catalogs, whose current rows are embedded in the plan
 
-	vectors []uint32 // of the columns of a system query: see pgcatalog.Vectors
-	path    []string // along which names were looked up; nil: public alone
-	text    string   // of the variable that says so
-	send    []string // the same for validators; nil: that of the role
+	vectors       []uint32 // the catalog types of a system query's columns; see pgcatalog.Vectors
+	path          []string // the search path that was used; nil means only public
+	pathSetting   string   // the value of search_path that it came from
+	validatorPath []string // the search path to send to validators; nil means the role's default
 
-	ordered plan.Node      // the source of an INSERT in its written order: see checkInsertOrder
-	formats value.Settings // of the session when it was bound
+	ordered plan.Node      // the source of an INSERT in its written order; see checkRowOrder
+	formats value.Settings // the session's format settings at bind time
 }
 
-// bind chooses the state that a statement reads, and binds it over that state's catalog, for its
-// description. Queries of connections see the relations and functions of the system too.
+// bind chooses the state that a statement reads and binds the statement against that state's
+// catalog, in order to describe it. The queries of a connection can also use the system catalogs
+// and their functions.
 func (s *session) bind(ctx context.Context, raw *plancache.Raw, o sql.Options) (*bound, error) {
 	state, err := s.stateFor(ctx, raw)
 	if err != nil {
@@ -155,42 +156,44 @@ func (s *session) bind(ctx context.Context, raw *plancache.Raw, o sql.Options) (
 	return s.bindOver(state, raw, o, pgcatalog.Transactions{})
 }
 
-// stateFor is the state that a statement reads: what AS OF HEIGHT asks for, else the newest.
+// stateFor returns the state that a statement reads: the one that AS OF HEIGHT specifies, or else
+// the session's current one.
 func (s *session) stateFor(ctx context.Context, raw *plancache.Raw) (State, error) {
 	if h := raw.Clauses.AsOf; h != nil {
-		return s.Node.At(ctx, int64(*h)) // the grammar takes no more than 63 bits
+		return s.Node.At(ctx, int64(*h)) // the grammar allows at most 63 bits
 	}
 	if local(raw) {
 		return s.localState(ctx)
 	}
-	if err := s.refresh(ctx); err != nil {
+	if err := s.checkFreshness(ctx); err != nil {
 		return nil, err
 	}
 	return s.newest(ctx)
 }
 
-// newest is the state that a statement reads that asks for no height.
+// newest returns the state for a statement without AS OF HEIGHT. That is the open transaction's
+// local state or snapshot if it has one, and otherwise the node's newest state.
 func (s *session) newest(ctx context.Context) (State, error) {
-	if s.block.Trial != nil {
-		return s.block.Trial, nil
+	if s.txn.Local != nil {
+		return s.txn.Local, nil
 	}
 	if s.asOf != nil {
 		return s.asOf, nil
 	}
-	state, err := s.Node.Newest(s.vars.WithLag(ctx), s.wrote)
+	state, err := s.Node.Newest(s.vars.WithLag(ctx), s.lastWrite)
 	if err == nil {
-		state, err = s.block.See(state)
+		state, err = s.txn.WithTemporaries(state)
 	}
-	if err == nil && s.ahead && s.vars.Level() != readCommitted {
-		s.asOf = state // the first statement of a block chooses
+	if err == nil && s.optimistic && s.vars.Isolation() != readCommitted {
+		s.asOf = state // the first statement takes the transaction's snapshot
 	}
 	return state, err
 }
 
 func (s *session) bindOver(
-	state State, raw *plancache.Raw, o sql.Options, asked pgcatalog.Transactions,
+	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
 ) (*bound, error) {
-	own, err := state.Path(s.role)
+	rolePath, err := state.Path(s.role)
 	if err != nil {
 		return nil, err
 	}
@@ -203,24 +206,24 @@ func (s *session) bindOver(
 	o.Role, o.Members, o.Schemas = s.role, rules.Members, rules.Schemas
 	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
 	if o.Features = txsql.Features(rules); raw.ReadOnly() {
-		o.Features = sql.AllFeatures() // where validators replay a query, they bind its text themselves
+		o.Features = sql.AllFeatures() // validators that replay a query bind its text themselves
 		o.Collations = true
 	}
-	o.StrictStatements = true // refuse here what validators of earlier versions would get wrong
+	o.StrictStatements = true // refuse what validators of earlier protocol versions would get wrong
 	o.Settings = s.vars.Formats()
-	b := &bound{state: state, text: s.vars[searchPath], formats: o.Settings}
+	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings}
 	if o.Schemas {
-		if b.path = s.vars.Path(own); !slices.Equal(b.path, own) {
-			b.send = b.path
+		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
+			b.validatorPath = b.path
 		}
 		o.Path = b.path
 	}
-	if s.vars != nil && raw.Asks() {
-		source := s.source(state)
-		if source.Settings, err = s.shown(state, own); err != nil {
+	if s.vars != nil && raw.UsesSystemCatalog() {
+		source := s.catalogSource(state)
+		if source.Settings, err = s.visibleSettings(state, rolePath); err != nil {
 			return nil, err
 		}
-		source.Transactions, source.Path = asked, o.Path
+		source.Transactions, source.Path = xacts, o.Path
 		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
 			stmt, err := raw.Bind(cat, o)
 			if err != nil {
@@ -234,13 +237,12 @@ func (s *session) bindOver(
 		}
 	}
 	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
-		err = b.withoutRowOrder(raw, o)
+		err = b.checkRowOrder(raw, o)
 	}
 	return b, err
 }
 
-// queryOf is the query that a statement answers, as rows or as COPY data; nil if it is another
-// one.
+// queryOf returns the query of a SELECT or COPY TO, or nil for any other statement.
 func queryOf(stmt sql.Statement) *sql.Select {
 	switch st := stmt.(type) {
 	case *sql.Select:
@@ -251,21 +253,21 @@ func queryOf(stmt sql.Statement) *sql.Select {
 	return nil
 }
 
-// source is what the session's queries can learn about it and the catalog.
-func (s *session) source(state State) pgcatalog.Source {
+// catalogSource returns the information from which the session's system catalogs are computed.
+func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
 		Version: "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 	}
-	if s.role != "" { // see Guest
-		out.Functions = s.own.Functions()
+	if s.role != "" { // not for an Anonymous session
+		out.Functions = s.resources.Functions()
 		if s.Advisory != nil {
 			out.Locks = func() []map[string]any { return s.Advisory.Rows(s.role) }
 		}
 		out.Sessions = func() []pgcatalog.Activity {
 			all := s.Activity.List()
 			for i := range all {
-				all[i].WaitsFor = s.Locks.WaitsFor(all[i].PID)
+				all[i].WaitsFor = s.RowLocks.WaitsFor(all[i].PID)
 			}
 			return all
 		}
@@ -273,9 +275,9 @@ func (s *session) source(state State) pgcatalog.Source {
 	return out
 }
 
-// allowed refuses everything but the end of a block that has failed.
-// It comes before any other error but one of syntax, as in PostgreSQL.
-func (s *session) allowed(raw *plancache.Raw) error {
+// checkNotAborted refuses all statements in an aborted transaction, except those that end it or
+// roll it back. As in PostgreSQL, only a syntax error takes precedence over this error.
+func (s *session) checkNotAborted(raw *plancache.Raw) error {
 	if s.status != pgwire.TxFailed {
 		return nil
 	}
@@ -289,10 +291,10 @@ func (s *session) allowed(raw *plancache.Raw) error {
 	}
 }
 
-// fail marks a block as failed: only its end is accepted then.
-func (s *session) fail() {
+// abortTxn marks the open transaction, if any, as aborted.
+func (s *session) abortTxn() {
 	if s.status == pgwire.TxBlock {
 		s.status = pgwire.TxFailed
-		s.block.Failed()
+		s.txn.ReleaseAfterAbort()
 	}
 }

@@ -18,41 +18,41 @@ import (
 	"weir/stream/value"
 )
 
-// light is a node without application and ledger: it holds the rows of some heights. At height h
-// the table t has the rows 1 to h.
-type light struct {
-	states []*rows // of the heights from 1
-	asked  []int64 // what sessions wanted to have been committed
+// fakeNode is a Node and Sender without an application or a ledger. At height h, its table t has
+// the rows 1 to h.
+type fakeNode struct {
+	states []*fakeState // by height, starting at 1
+	asked  []int64      // the heights that sessions waited for
 	sent   []string
 	bodies int
 
-	numbers uint64   // given
-	open    []uint64 // those that were neither sent nor forgotten
+	numbers uint64   // the number of transaction IDs assigned
+	open    []uint64 // the IDs that were neither sent nor released
 }
 
-// rows is a State, and no Inspector.
-type rows struct {
+// fakeState is a State that is not an Inspector.
+type fakeState struct {
 	*machine.Machine
 	height int64
 }
 
-func (r *rows) Catalog() *catalog.Catalog { return r.Cat }
+func (r *fakeState) Catalog() *catalog.Catalog { return r.Cat }
 
-func (r *rows) Status(id uint32) (catalog.Status, bool) {
+func (r *fakeState) Status(id uint32) (catalog.Status, bool) {
 	return catalog.Status{State: catalog.Live}, r.Cat.ByID(id) != nil
 }
 
-func (r *rows) Indexes(id uint32) []*catalog.Index { return r.Cat.Indexes(id) }
+func (r *fakeState) Indexes(id uint32) []*catalog.Index { return r.Cat.Indexes(id) }
 
-func (r *rows) StepLimits() (rows, debt uint64) { return 1, 1 }
+func (r *fakeState) StepLimits() (rows, debt uint64) { return 1, 1 }
 
-func (r *rows) Keeps(uint32) (entries, limit, late uint64) { return 3, 400, 5 }
+func (r *fakeState) Keeps(uint32) (entries, limit, late uint64) { return 3, 400, 5 }
 
-func (r *rows) Height() int64 { return r.height }
+func (r *fakeState) Height() int64 { return r.height }
 
-func (r *rows) Now() int64 { return r.height * 1_000_000 }
+func (r *fakeState) Now() int64 { return r.height * 1_000_000 }
 
-func (r *rows) Query(p plan.Node, watch func(int64) error) (*engine.Answer, error) {
+func (r *fakeState) Query(p plan.Node, watch func(int64) error) (*engine.Answer, error) {
 	res, err := r.Machine.Answer(p, watch)
 	if err == nil && res.Fault != nil {
 		return nil, res.Fault
@@ -60,26 +60,26 @@ func (r *rows) Query(p plan.Node, watch func(int64) error) (*engine.Answer, erro
 	return res, err
 }
 
-func (r *rows) Path(string) ([]string, error)   { return nil, nil }
-func (r *rows) MayRead(string, plan.Node) error { return nil }
+func (r *fakeState) Path(string) ([]string, error)   { return nil, nil }
+func (r *fakeState) MayRead(string, plan.Node) error { return nil }
 
-// TxLimits has few operations, so that one more than a body has is soon sent.
-func (r *rows) TxLimits() tx.Limits {
+// TxLimits allows few operations, so that tests can easily exceed the limit.
+func (r *fakeState) TxLimits() tx.Limits {
 	lim := tx.DefaultLimits()
 	lim.Operations = 1024
 	return lim
 }
 
-func (r *rows) Judge(Rows) (int, error) { return 0, nil }
+func (r *fakeState) Judge(Rows) (int, error) { return 0, nil }
 
-func (r *rows) Notices(plan.Node) ([]*pgwire.Error, error) {
+func (r *fakeState) Notices(plan.Node) ([]*pgwire.Error, error) {
 	return []*pgwire.Error{{Severity: "NOTICE", SQLState: "01000", Message: "light"}}, nil
 }
 
-// grow commits a block: another row, and what DDL says.
-func (l *light) grow(t *testing.T, ddl string) {
+// grow commits a block that adds a row and executes ddl.
+func (l *fakeNode) grow(t *testing.T, ddl string) {
 	t.Helper()
-	next := &rows{machine.New(engine.Limits{}), int64(len(l.states) + 1)}
+	next := &fakeState{machine.New(engine.Limits{}), int64(len(l.states) + 1)}
 	next.Machine.Now = next.Now()
 	if err := next.Exec("CREATE TABLE t (id bigint PRIMARY KEY); " + ddl); err != nil {
 		t.Fatal(err)
@@ -95,21 +95,21 @@ func (l *light) grow(t *testing.T, ddl string) {
 	l.states = append(l.states, next)
 }
 
-func (l *light) Newest(_ context.Context, height int64) (State, error) {
+func (l *fakeNode) Newest(_ context.Context, height int64) (State, error) {
 	l.asked = append(l.asked, height)
 	return l.states[len(l.states)-1], nil
 }
 
-func (l *light) At(_ context.Context, height int64) (State, error) {
+func (l *fakeNode) At(_ context.Context, height int64) (State, error) {
 	if height < 1 || height > int64(len(l.states)) {
 		return nil, &pgwire.Error{SQLState: "22023", Message: "not kept"}
 	}
 	return l.states[height-1], nil
 }
 
-func (l *light) HasRole(role string) (bool, error) { return role == "ann", nil }
+func (l *fakeNode) HasRole(role string) (bool, error) { return role == "ann", nil }
 
-func (l *light) Number(writes bool) uint64 {
+func (l *fakeNode) Number(writes bool) uint64 {
 	l.numbers++
 	if writes {
 		l.open = append(l.open, l.numbers)
@@ -117,18 +117,18 @@ func (l *light) Number(writes bool) uint64 {
 	return l.numbers
 }
 
-func (l *light) Forget(number uint64) {
+func (l *fakeNode) Forget(number uint64) {
 	l.open = slices.DeleteFunc(l.open, func(n uint64) bool { return n == number })
 }
 
-func (l *light) Fate(_ context.Context, number uint64) (string, error) {
+func (l *fakeNode) Fate(_ context.Context, number uint64) (string, error) {
 	if slices.Contains(l.open, number) {
 		return "in progress", nil
 	}
 	return map[uint64]string{77: "committed"}[number], nil
 }
 
-func (l *light) Send(_ context.Context, w Write) (*Outcome, error) {
+func (l *fakeNode) Send(_ context.Context, w Write) (*Outcome, error) {
 	for _, r := range w.Rows {
 		l.sent = append(l.sent, fmt.Sprintf("%s: %d rows", w.Role, r.N))
 	}
@@ -146,17 +146,17 @@ func (l *light) Send(_ context.Context, w Write) (*Outcome, error) {
 	}, nil
 }
 
-// sent takes an answer as text.
-type sent struct{ text string }
+// textWriter collects a result as text.
+type textWriter struct{ text string }
 
-func (w *sent) Row(row []value.Datum) error {
+func (w *textWriter) Row(row []value.Datum) error {
 	for _, d := range row {
 		w.text += string(value.AppendText(nil, d)) + " "
 	}
 	return nil
 }
 
-func (w *sent) Batch(b *batch.Batch) error {
+func (w *textWriter) Batch(b *batch.Batch) error {
 	for i := range b.Len {
 		if err := w.Row(b.Row(i)); err != nil {
 			return err
@@ -165,12 +165,12 @@ func (w *sent) Batch(b *batch.Batch) error {
 	return nil
 }
 
-func (w *sent) Notice(n *pgwire.Error) error {
+func (w *textWriter) Notice(n *pgwire.Error) error {
 	w.text += "(" + n.Message + ") "
 	return nil
 }
 
-func connect(t *testing.T, l *light) pgwire.Session {
+func connect(t *testing.T, l *fakeNode) pgwire.Session {
 	t.Helper()
 	s, err := (&Sessions{Node: l, Sender: l}).NewSession(t.Context(),
 		pgwire.StartupParams{User: "ann"})
@@ -180,10 +180,10 @@ func connect(t *testing.T, l *light) pgwire.Session {
 	return s
 }
 
-// ask runs a text and returns its tags, answers and the SQLSTATE of its error.
+// ask runs a query string and returns its command tags, its results and the SQLSTATE of its error.
 func ask(t *testing.T, s pgwire.Session, text string) string {
 	t.Helper()
-	w := &sent{}
+	w := &textWriter{}
 	err := func() error {
 		all, err := s.Parse(text)
 		if err != nil {
@@ -205,7 +205,7 @@ func ask(t *testing.T, s pgwire.Session, text string) string {
 	return strings.TrimSpace(w.text + code(err))
 }
 
-// code is the SQLSTATE of a refusal, the text of another error.
+// code returns the SQLSTATE of a client error, or the text of any other error.
 func code(err error) string {
 	if e, ok := errors.AsType[*pgwire.Error](Refusal(err)); ok {
 		return e.SQLState
@@ -216,10 +216,10 @@ func code(err error) string {
 	return ""
 }
 
-// TestDoorsAgree: a connection and a single query answer the same to the same text, at the same
-// height, or refuse it alike.
-func TestDoorsAgree(t *testing.T) {
-	l := &light{}
+// TestConnectionAndSingleQueryAgree checks that a connection and BindQuery return the same result
+// or the same error for the same text at the same height.
+func TestConnectionAndSingleQueryAgree(t *testing.T) {
+	l := &fakeNode{}
 	for range 5 {
 		l.grow(t, "")
 	}
@@ -239,7 +239,7 @@ func TestDoorsAgree(t *testing.T) {
 		if got := ask(t, connect(t, l), text); got != want {
 			t.Errorf("%s: %s, want %s", text, got, want)
 		}
-		w := &sent{}
+		w := &textWriter{}
 		n := &Sessions{Node: l}
 		q, err := n.Ask(t.Context(), text)
 		if err == nil {
@@ -260,7 +260,7 @@ func TestDoorsAgree(t *testing.T) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
-	// Who reads the hint gets on with it.
+	// The hint must tell the user how to proceed.
 	for text, want := range map[string]string{
 		"DELETE FROM t": "weir sql", "SHOW TABLES": "psql", "EXPLAIN SELECT 1": "psql",
 	} {
@@ -272,10 +272,10 @@ func TestDoorsAgree(t *testing.T) {
 	}
 }
 
-// TestStates: a block reads as of its BEGIN, unless a query names a height; a session waits for the
-// height of its own last write.
+// TestStates checks that a transaction reads as of its BEGIN unless a query specifies a height, and
+// that a session waits for the height of its last write.
 func TestStates(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "")
 	l.grow(t, "")
 	s := connect(t, l)
@@ -311,10 +311,10 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// TestPreparedFollowsTheCatalog: a query is bound again when the catalog is another one, and
-// refused if it has other columns then.
+// TestPreparedFollowsTheCatalog checks that a query is bound again when the catalog changes, and
+// fails if its columns change.
 func TestPreparedFollowsTheCatalog(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "CREATE TABLE u (a int PRIMARY KEY)")
 	s := connect(t, l)
 	prepare := func(text string) pgwire.Prepared {
@@ -331,12 +331,12 @@ func TestPreparedFollowsTheCatalog(t *testing.T) {
 	rows, columns := prepare("SELECT count(*) FROM t"), prepare("SELECT * FROM u")
 	named := prepare("SELECT current_setting('application_name')")
 	for _, p := range []pgwire.Prepared{rows, columns} {
-		if b, err := p.(*prepared).again(t.Context(), nil); err != nil || b.stmt != p.(*prepared).stmt {
+		if b, err := p.(*prepared).rebind(t.Context(), nil); err != nil || b.stmt != p.(*prepared).stmt {
 			t.Errorf("bound again over the same catalog, %v", err)
 		}
 	}
 	l.grow(t, "CREATE TABLE u (a int PRIMARY KEY, b int)")
-	w := &sent{}
+	w := &textWriter{}
 	if _, err := rows.Execute(t.Context(), nil, w); err != nil || w.text != "(light) 2 " {
 		t.Errorf("%s, %v", w.text, err)
 	}
@@ -352,10 +352,10 @@ func TestPreparedFollowsTheCatalog(t *testing.T) {
 	}
 }
 
-// TestLightNode: what only a node knows that executes blocks is refused by others; psql and drivers
-// work with them.
+// TestLightNode checks that a node which does not execute blocks refuses the statements that need
+// an Inspector, and still works with psql and drivers.
 func TestLightNode(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t")
 	s := connect(t, l)
 	for text, want := range map[string]string{
@@ -381,9 +381,10 @@ func TestLightNode(t *testing.T) {
 	}
 }
 
-// TestReadOnlySessionCannotWrite does what drivers and tools do that promise to change nothing.
+// TestReadOnlySessionCannotWrite tries the ways in which drivers and tools make a session
+// read-only.
 func TestReadOnlySessionCannotWrite(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "")
 	for _, c := range []struct {
 		before, options string
@@ -420,9 +421,10 @@ func TestReadOnlySessionCannotWrite(t *testing.T) {
 	}
 }
 
-// TestMessageIsOneTransaction: what psql -c sends at once is sent as one body.
+// TestMessageIsOneTransaction checks that the statements of one psql -c are sent as one
+// transaction.
 func TestMessageIsOneTransaction(t *testing.T) {
-	l := &light{}
+	l := &fakeNode{}
 	l.grow(t, "CREATE STREAM s (v int)")
 	for _, c := range []struct{ text, want string }{
 		{"INSERT INTO t VALUES (1); DELETE FROM t", "[INSERT 0 1 DELETE 1]"},
@@ -453,7 +455,8 @@ func TestMessageIsOneTransaction(t *testing.T) {
 	}
 }
 
-// together runs the statements of a text as one message, and returns their tags or the SQLSTATE.
+// together runs the statements of a query string as one message, and returns their command tags or
+// the SQLSTATE.
 func together(t *testing.T, s pgwire.Session, text string) string {
 	t.Helper()
 	all, err := s.Parse(text)

@@ -8,60 +8,58 @@ import (
 	"weir/stream/sql"
 )
 
-// vars are the session variables that clients set and read.
-type vars = Vars
-
-// place is where the session sets variables.
-func (s *session) place() Place {
-	pinned := s.block.Trial != nil || s.asOf != nil
-	return Place{
-		Vars: s.vars, Outside: s.outside, Initial: s.initial, Block: s.status != 0,
-		Read: s.ahead && pinned, Pinned: pinned, Role: s.role,
+// varScope returns the context in which the session sets variables.
+func (s *session) varScope() varScope {
+	pinned := s.txn.Local != nil || s.asOf != nil
+	return varScope{
+		Vars: s.vars, Outer: s.outerVars, Initial: s.initial, InTxn: s.status != 0,
+		HasRead: s.optimistic && pinned, Pinned: pinned, Role: s.role,
 	}
 }
 
-// changing is place for a change that a rollback of the block undoes.
-func (s *session) changing() Place {
-	if s.status != 0 && s.undo == nil {
-		s.undo = maps.Clone(s.vars)
+// varScopeForUpdate is like varScope, but first saves the settings so that a rollback can restore
+// them.
+func (s *session) varScopeForUpdate() varScope {
+	if s.status != 0 && s.rollbackVars == nil {
+		s.rollbackVars = maps.Clone(s.vars)
 	}
-	return s.place()
+	return s.varScope()
 }
 
-// restore gives the variables earlier values, if there are any.
-func (s *session) restore(earlier vars) {
+// restoreVars replaces the settings with an earlier copy, unless that is nil.
+func (s *session) restoreVars(earlier Vars) {
 	if earlier != nil {
 		clear(s.vars)
 		maps.Copy(s.vars, earlier)
 	}
 }
 
-// show answers SHOW.
+// show executes SHOW.
 func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) error {
 	state, err := s.localState(ctx)
 	if err != nil {
 		return err
 	}
-	own, err := state.Path(s.role)
+	rolePath, err := state.Path(s.role)
 	if err != nil {
 		return err
 	}
-	all, err := s.shown(state, own)
+	all, err := s.visibleSettings(state, rolePath)
 	if err != nil {
 		return err
 	}
-	return show(all, st, out)
+	return writeSettings(all, st, out)
 }
 
-// shown are the settings that SHOW and pg_settings list: the session's, and the network's as of a
-// state. own is the search path of the role.
-func (s *session) shown(state State, own []string) (vars, error) {
+// visibleSettings returns the settings that SHOW and pg_settings list: those of the session, and
+// the network's parameters in the given state. rolePath is the role's default search path.
+func (s *session) visibleSettings(state State, rolePath []string) (Vars, error) {
 	network, ok := state.(interface {
 		Voted() (map[string]string, error)
 	})
 	if !ok {
-		return s.vars.Shown(own), nil
+		return s.vars.Displayed(rolePath), nil
 	}
 	voted, err := network.Voted()
-	return s.vars.Shown(own).With(voted), err
+	return s.vars.Displayed(rolePath).With(voted), err
 }

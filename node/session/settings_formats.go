@@ -9,19 +9,20 @@ import (
 	"weir/stream/value"
 )
 
-// Formats are the settings that change how values are read, computed and written.
+// Formats returns the settings that affect how values are parsed, computed and formatted.
 func (v Vars) Formats() (s value.Settings) {
 	for _, name := range value.SettingNames() {
 		if text := v[name]; text != "" && text != s.Get(name) {
-			_, _ = s.Set(name, text) // Vars hold only what Checked has returned
+			_, _ = s.Set(name, text) // cannot fail, because Normalize has validated the value
 		}
 	}
 	return s
 }
 
-// supported lists, for settings that change results in PostgreSQL and have no other effect here,
-// the values that give Weir's results: in lower case, without hyphens and underscores.
-var supported = map[string][]string{
+// supportedValues covers the settings that change results in PostgreSQL but have no effect in Weir.
+// It lists the values under which PostgreSQL gives Weir's results, in lower case and without
+// hyphens or underscores.
+var supportedValues = map[string][]string{
 	"client_encoding":             {"utf8", "unicode", "sqlascii"},
 	"standard_conforming_strings": {"on"},
 	"array_nulls":                 {"on"},
@@ -34,26 +35,26 @@ var supported = map[string][]string{
 	"lc_time":                     {"c", "", "posix", "c.utf8", "enus", "enus.utf8"},
 }
 
-// Checked returns the value of a setting that changes results as SHOW spells it, or refuses it. The
-// values of other settings come back as they are.
-func (v Vars) Checked(name, text string) (string, error) {
+// Normalize validates the value of a setting that affects results, and returns it as SHOW displays
+// it. It returns the values of other settings unchanged.
+func (v Vars) Normalize(name, text string) (string, error) {
 	if slices.Contains(value.SettingNames(), name) {
 		s := v.Formats()
 		shown, err := s.Set(name, text)
 		if err != nil {
 			return "", &pgwire.Error{
 				SQLState: err.SQLState,
-				Message:  fmt.Sprintf("invalid value for parameter %q: %q", shownName(name), text),
+				Message:  fmt.Sprintf("invalid value for parameter %q: %q", settingDisplayName(name), text),
 			}
 		}
 		return shown, nil
 	}
-	values := supported[name]
+	values := supportedValues[name]
 	if values == nil {
 		return text, nil
 	}
 	word := strings.NewReplacer("-", "", "_", "", "'", "").Replace(strings.ToLower(text))
-	if on, ok := switches[word]; ok {
+	if on, ok := boolSpellings[word]; ok {
 		word, text = onOff[on], onOff[on]
 	}
 	switch {
@@ -62,7 +63,7 @@ func (v Vars) Checked(name, text string) (string, error) {
 			SQLState: "0A000", Message: fmt.Sprintf("%s = %q is not supported", name, text),
 			Hint: fmt.Sprintf("Use %s = %s.", name, strings.ToUpper(values[0])),
 		}
-	case word == "sqlascii": // which asks for no conversion
+	case word == "sqlascii": // means no conversion
 		return "SQL_ASCII", nil
 	case name == "client_encoding":
 		return "UTF8", nil

@@ -2,24 +2,24 @@ package session
 
 import "strings"
 
-// The settings that isolate a transaction, and those to come.
+// The settings for the isolation level of the current transaction and of later ones.
 const (
-	Isolation        = "transaction_isolation"
-	defaultIsolation = "default_transaction_isolation"
+	transactionIsolation = "transaction_isolation"
+	defaultIsolation     = "default_transaction_isolation"
 )
 
-// Level says how a transaction block is isolated.
-type Level int
+// IsolationLevel is the isolation level of a transaction.
+type IsolationLevel int
 
-// The levels. Nobody reads what is not committed, so READ UNCOMMITTED is the first of them too.
+// The isolation levels. As in PostgreSQL, READ UNCOMMITTED behaves like READ COMMITTED.
 const (
-	readCommitted Level = iota
+	readCommitted IsolationLevel = iota
 	repeatableRead
 	serializable
 )
 
-// parseLevel reads a level.
-func parseLevel(text string) (l Level, ok bool) {
+// parseLevel parses the name of an isolation level.
+func parseLevel(text string) (l IsolationLevel, ok bool) {
 	switch strings.ToLower(text) {
 	case "read committed", "read uncommitted", "":
 		return readCommitted, true
@@ -31,8 +31,8 @@ func parseLevel(text string) (l Level, ok bool) {
 	return readCommitted, false
 }
 
-// Level is how the transaction is isolated.
-func (v Vars) Level() Level {
-	l, _ := parseLevel(v[Isolation])
+// Isolation returns the isolation level of the current transaction.
+func (v Vars) Isolation() IsolationLevel {
+	l, _ := parseLevel(v[transactionIsolation])
 	return l
 }

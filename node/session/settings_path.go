@@ -10,38 +10,38 @@ import (
 	"weir/stream/catalog"
 )
 
-// searchPath has the schemas in which names are looked up that are written without one. Until a
-// session sets it, it is empty and stands for the path of the role.
+// searchPath is the setting that lists the schemas in which unqualified names are looked up. Until
+// the session sets it, it is empty, which means the role's default path.
 const searchPath = "search_path"
 
-// user stands for the schema of the role's organisation.
-const user = "$user"
+// userSchema is the search path entry for the schema of the role's organisation.
+const userSchema = "$user"
 
-// Path reads the search path. own is that of the role: the schema of its organisation, then public;
-// nil stands for public alone.
-func (v Vars) Path(own []string) []string {
+// Path parses the search path. rolePath is the role's default, which is the schema of its
+// organisation followed by public. A nil path means only public.
+func (v Vars) Path(rolePath []string) []string {
 	if v[searchPath] == "" {
-		return own
+		return rolePath
 	}
 	out := []string{}
 	for _, name := range catalog.Listed(v[searchPath]) {
 		switch {
-		case name == user && len(own) > 0:
-			out = append(out, own[0])
-		case name != user && name != "":
+		case name == userSchema && len(rolePath) > 0:
+			out = append(out, rolePath[0])
+		case name != userSchema && name != "":
 			out = append(out, name)
 		}
 	}
-	if own == nil && slices.Equal(out, []string{catalog.PublicName}) {
+	if rolePath == nil && slices.Equal(out, []string{catalog.PublicName}) {
 		return nil
 	}
-	if len(out) == 0 { // a statement without one has that of the role
+	if len(out) == 0 { // an empty path would be taken for the role's default
 		return []string{"pg_catalog"}
 	}
 	return out
 }
 
-// checkPath judges a search path, and returns it as it is kept.
+// checkPath validates a search path, and returns the value to store.
 func checkPath(text string) (string, error) {
 	if text == "" {
 		return `""`, nil
@@ -63,14 +63,14 @@ func checkPath(text string) (string, error) {
 	return text, nil
 }
 
-// Shown are the variables as SHOW tells them.
-func (v Vars) Shown(own []string) Vars {
+// Displayed returns the settings as SHOW displays them, with the default search path filled in.
+func (v Vars) Displayed(rolePath []string) Vars {
 	if v[searchPath] != "" {
 		return v
 	}
 	out := maps.Clone(v)
-	if out[searchPath] = catalog.PublicName; own != nil {
-		out[searchPath] = `"` + user + `", ` + catalog.PublicName
+	if out[searchPath] = catalog.PublicName; rolePath != nil {
+		out[searchPath] = `"` + userSchema + `", ` + catalog.PublicName
 	}
 	return out
 }

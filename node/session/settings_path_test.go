@@ -9,8 +9,8 @@ import (
 	"weir/node/pgwire"
 )
 
-// TestPath: a session that has set no path has that of its role. Public alone is nothing to tell
-// validators in a network without other schemas.
+// TestPath checks that a session uses its role's search path by default. In a network without
+// schemas, a path of only public is not sent to validators.
 func TestPath(t *testing.T) {
 	own := []string{"alpha", "public"}
 	for _, c := range []struct {
@@ -31,7 +31,7 @@ func TestPath(t *testing.T) {
 		if got := fmt.Sprint(v.Path(c.own)); got != c.want {
 			t.Errorf("%q of %v: %s, want %s", c.set, c.own, got, c.want)
 		}
-		if got := v.Shown(c.own)[searchPath]; got != c.shown {
+		if got := v.Displayed(c.own)[searchPath]; got != c.shown {
 			t.Errorf("%q of %v is shown as %s, want %s", c.set, c.own, got, c.shown)
 		}
 	}

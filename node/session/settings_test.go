@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// TestTimesOfSettings: they are read as PostgreSQL reads them.
+// TestTimesOfSettings checks that durations are parsed as in PostgreSQL.
 func TestTimesOfSettings(t *testing.T) {
 	for _, c := range []struct {
 		name, text string
@@ -30,7 +30,7 @@ func TestTimesOfSettings(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		0: "0", 1500 * time.Millisecond: "1500ms", 90 * time.Second: "90s", 48 * time.Hour: "2d",
 	} {
-		if got := shownTime(d); got != want {
+		if got := formatDuration(d); got != want {
 			t.Errorf("%v is %s, want %s", d, got, want)
 		}
 	}

@@ -8,10 +8,11 @@ import (
 	"weir/node/pgwire"
 )
 
-// Vars are the session variables that clients set and read.
+// Vars holds the settings of a session, keyed by their lower-case names.
 type Vars map[string]string
 
-// newSettings has the variables of a session that begins.
+// newSettings returns the settings of a new session: the defaults, overridden by the valid values
+// in the startup message.
 func newSettings(p pgwire.StartupParams) Vars {
 	v := Vars{
 		"application_name": p.ApplicationName, "client_encoding": "UTF8",
@@ -24,23 +25,23 @@ func newSettings(p pgwire.StartupParams) Vars {
 		"transaction_read_only": "off", "is_superuser": "off", "statement_timeout": "0",
 		"lock_timeout": "0", "lc_collate": "C", "lc_ctype": "C", "bytea_output": "hex",
 		"jit": "off", "wal_level": "logical", "wal_segment_size": "16MB", "data_directory_mode": "0700",
-		commitWait: defaultCommitWait, blockTimeout: defaultBlockTimeout, sessionTimeout: "0",
+		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
 		MaxLag: "0", linearizable: "off",
 	}
-	for k, x := range asked(p.Options) {
-		x, err := v.Checked(k, x)
+	for k, x := range startupSettings(p.Options) {
+		x, err := v.Normalize(k, x)
 		if err != nil {
 			continue
 		}
-		if isTime(k) {
+		if isDuration(k) {
 			d, err := ParseTime(k, x)
 			if err != nil {
 				continue
 			}
-			x = shownTime(d)
+			x = formatDuration(d)
 		}
-		if k == ReadOnly || k == defaultReadOnly || k == linearizable {
-			on, known := switches[strings.ToLower(x)]
+		if k == transactionReadOnly || k == defaultReadOnly || k == linearizable {
+			on, known := boolSpellings[strings.ToLower(x)]
 			if !known {
 				continue
 			}
@@ -49,29 +50,29 @@ func newSettings(p pgwire.StartupParams) Vars {
 		if _, err := checkPath(x); k == searchPath && err != nil {
 			continue
 		}
-		if _, known := v[k]; known && !constant(k) {
+		if _, known := v[k]; known && !isReadOnlySetting(k) {
 			v[k] = x
 		}
 	}
-	v[ReadOnly], v[Isolation] = v[defaultReadOnly], v[defaultIsolation]
+	v[transactionReadOnly], v[transactionIsolation] = v[defaultReadOnly], v[defaultIsolation]
 	return v
 }
 
-// checkSettings refuses a startup message that asks for a value which SET would refuse, of a
-// setting that changes results.
+// checkSettings refuses a startup message with an invalid or unsupported value for a setting that
+// affects results.
 func checkSettings(p pgwire.StartupParams) error {
-	all := asked(p.Options)
+	all := startupSettings(p.Options)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if _, err := (Vars{}).Checked(name, all[name]); err != nil {
+		if _, err := (Vars{}).Normalize(name, all[name]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// asked are the settings of a startup message, by names in lower case: those in "options", which
-// PGOPTIONS fills with -c name=value, and above them its parameters.
-func asked(params map[string]string) map[string]string {
+// startupSettings returns the settings in a startup message, keyed by lower-case name. Parameters
+// of the message override those in "options", which PGOPTIONS fills with -c name=value.
+func startupSettings(params map[string]string) map[string]string {
 	out := map[string]string{}
 	for _, word := range strings.Fields(strings.ReplaceAll(params["options"], `\ `, "\x00")) {
 		word = strings.TrimPrefix(strings.TrimPrefix(word, "-c"), "--")
@@ -81,8 +82,8 @@ func asked(params map[string]string) map[string]string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(params)) {
 		key, to := strings.ToLower(name), params[name]
-		if key == "datestyle" && out[key] != "" { // its two parts are set separately
-			if both, err := (Vars{key: out[key]}).Checked(key, to); err == nil {
+		if key == "datestyle" && out[key] != "" { // the style and the field order are set independently
+			if both, err := (Vars{key: out[key]}).Normalize(key, to); err == nil {
 				to = both
 			}
 		}
@@ -91,8 +92,8 @@ func asked(params map[string]string) map[string]string {
 	return out
 }
 
-// constant reports whether nobody can set a variable.
-func constant(name string) bool {
+// isReadOnlySetting reports whether a setting cannot be changed.
+func isReadOnlySetting(name string) bool {
 	switch name {
 	case "server_version", "server_version_num", "server_encoding", "integer_datetimes",
 		"max_index_keys", "max_identifier_length", "is_superuser", "lc_collate", "lc_ctype",
@@ -102,8 +103,8 @@ func constant(name string) bool {
 	return false
 }
 
-// shownName is how PostgreSQL spells a variable.
-func shownName(name string) string {
+// settingDisplayName returns the name of a setting with PostgreSQL's capitalisation.
+func settingDisplayName(name string) string {
 	for _, n := range []string{"TimeZone", "DateStyle", "IntervalStyle"} {
 		if strings.EqualFold(n, name) {
 			return n

@@ -6,10 +6,11 @@ import (
 	"weir/app/auth"
 )
 
-// Voted reports whether a setting is a parameter of the network, which only a vote changes.
-func Voted(name string) bool { return auth.IsVoted(name) }
+// isNetworkParameter reports whether a name is a parameter of the network, which only a vote can
+// change.
+func isNetworkParameter(name string) bool { return auth.IsVoted(name) }
 
-// With returns the variables together with the parameters of the network.
+// With returns a copy of the settings that includes the network's parameters.
 func (v Vars) With(voted map[string]string) Vars {
 	out := make(Vars, len(v)+len(voted))
 	maps.Copy(out, v)

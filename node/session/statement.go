@@ -18,38 +18,38 @@ import (
 
 // Parse implements pgwire.Session.
 func (s *session) Parse(text string) ([]pgwire.Statement, error) {
-	raws, err := s.known.Parse(text)
+	raws, err := s.plans.Parse(text)
 	if err != nil {
-		s.fail()
-		s.Activity.Ended(0, Refusal(err))
+		s.abortTxn()
+		s.Activity.reportDone(0, Refusal(err))
 		return nil, Refusal(err)
 	}
 	out := make([]pgwire.Statement, len(raws))
 	for i := range raws {
-		out[i] = &statement{s, &raws[i]}
+		out[i] = &parsedStatement{s, &raws[i]}
 	}
 	return out, nil
 }
 
-// statement is one parsed statement of a session.
-type statement struct {
+// parsedStatement is a statement of a session that has been parsed but not bound.
+type parsedStatement struct {
 	s   *session
 	raw *plancache.Raw
 }
 
 // Prepare implements pgwire.Statement.
-func (t *statement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+func (t *parsedStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	p, err := t.prepare(ctx, oids)
 	if err != nil {
-		t.s.fail()
-		t.s.Activity.Ended(0, Refusal(err))
+		t.s.abortTxn()
+		t.s.Activity.reportDone(0, Refusal(err))
 		return nil, Refusal(err)
 	}
 	return p, nil
 }
 
-func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, error) {
-	if err := t.s.allowed(t.raw); err != nil {
+func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared, error) {
+	if err := t.s.checkNotAborted(t.raw); err != nil {
 		return nil, err
 	}
 	var declared []value.Type
@@ -72,7 +72,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 		}
 	}
 	for _, oid := range oids {
-		t, _ := format.TypeByOID(oid) // unknown: to be inferred
+		t, _ := format.TypeByOID(oid) // an unknown type is inferred
 		declared = append(declared, t)
 	}
 	b, err := t.s.bind(ctx, raw, sql.Options{ParamTypes: declared})
@@ -81,45 +81,46 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 	}
 	p := &prepared{s: t.s, raw: raw, stmt: b.stmt, vectors: b.vectors}
 	if !b.system {
-		p.cat, p.over = b.state.Catalog(), b
+		p.cat, p.bound = b.state.Catalog(), b
 	}
 	return p, nil
 }
 
-// prepared is one bound statement of a session.
+// prepared is a prepared statement of a session.
 type prepared struct {
-	s    *session
-	raw  *plancache.Raw
-	stmt sql.Statement    // bound for its description
-	cat  *catalog.Catalog // that it was bound over; nil: with the system beside it
-	over *bound           // with it; nil: the same
+	s     *session
+	raw   *plancache.Raw
+	stmt  sql.Statement    // as bound for its description
+	cat   *catalog.Catalog // the catalog that it was bound against; nil for a system query
+	bound *bound           // the result of that binding; nil for a system query
 
-	vectors []uint32 // see bound
+	vectors []uint32 // see bound.vectors
 }
 
 var _ pgwire.CatalogParams = (*prepared)(nil)
 
-// again binds the statement for an execution, since the catalog may have changed and the values of
-// its parameters are known only now. One without any stays as it is over the same catalog.
-func (p *prepared) again(ctx context.Context, args []value.Datum) (*bound, error) {
+// rebind binds the statement for one execution, because the catalog may have changed and the
+// parameter values are now known. A statement without parameters reuses its binding if the catalog
+// and the relevant settings are unchanged.
+func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, error) {
 	state, err := p.s.stateFor(ctx, p.raw)
 	if err != nil {
 		return nil, err
 	}
 	_, query := p.stmt.(*sql.Select)
-	if (query || changes(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
-		p.over.text == p.s.vars[searchPath] && p.over.formats == p.s.vars.Formats() {
-		b := *p.over
+	if (query || isWrite(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
+		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
+		b := *p.bound
 		b.state = state
 		return &b, nil
 	}
-	var asked pgcatalog.Transactions
-	if p.raw.Asks() {
-		if asked, err = p.s.transactions(ctx, p.raw.Text, args); err != nil {
+	var xacts pgcatalog.Transactions
+	if p.raw.UsesSystemCatalog() {
+		if xacts, err = p.s.lookupXacts(ctx, p.raw.Text, args); err != nil {
 			return nil, err
 		}
 	}
-	b, err := p.s.bindOver(state, p.raw, sql.Options{ParamTypes: p.Params(), Args: args}, asked)
+	b, err := p.s.bindOver(state, p.raw, sql.Options{ParamTypes: p.Params(), Args: args}, xacts)
 	if err != nil {
 		return nil, err
 	}
@@ -152,9 +153,9 @@ func (p *prepared) Columns() []pgwire.Column {
 		return []pgwire.Column{{Name: "QUERY PLAN", Type: value.Of(value.Text)}}
 	case *sql.Show:
 		if strings.ToLower(st.Name) == erasuresName {
-			return columns
+			return erasureColumns
 		}
-		return variablesColumns(st)
+		return showColumns(st)
 	}
 	if r := returning(p.stmt); r != nil {
 		return fieldColumns(r.Columns)
@@ -174,9 +175,9 @@ func fieldColumns(fields []plan.Field) []pgwire.Column {
 func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	defer p.s.running(p.raw.Text)(&err)
+	defer p.s.trackStatement(p.raw.Text)(&err)
 	if tag, err = p.run(ctx, args, out); err != nil {
-		p.s.fail()
+		p.s.abortTxn()
 		return "", Refusal(err)
 	}
 	return tag, nil
@@ -186,15 +187,15 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	string, error,
 ) {
 	s := p.s
-	if err := s.allowed(p.raw); err != nil {
+	if err := s.checkNotAborted(p.raw); err != nil {
 		return "", err
 	}
-	if err := s.writable(p.stmt); err != nil {
+	if err := s.checkWritable(p.stmt); err != nil {
 		return "", err
 	}
-	ctx, cancel := s.vars.Timed(ctx)
+	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
-	b, err := p.again(ctx, args)
+	b, err := p.rebind(ctx, args)
 	if err != nil {
 		return "", err
 	}
@@ -202,7 +203,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return "", err
 	}
 	if b.system && pgcatalog.CallsSetConfig(p.raw.Text) {
-		out = &variablesRows{RowWriter: out, Place: s.changing()}
+		out = &setConfigWriter{RowWriter: out, scope: s.varScopeForUpdate()}
 	}
 	query, _ := b.stmt.(*sql.Select)
 	var write writeFunc
@@ -211,21 +212,21 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return s.runUtility(ctx, b, out)
 	case modeRead:
 		tag, err := s.selectRows(ctx, &Query{query, b.state}, out)
-		return tag, aboutRows(p.raw.Text, err)
+		return tag, withXactStatusHint(p.raw.Text, err)
 	case modeSessionCall:
-		n, err := s.calls(ctx, &Query{query, b.state}, out)
+		n, err := s.runSessionCall(ctx, &Query{query, b.state}, out)
 		return fmt.Sprintf("SELECT %d", n), err
 	case modeCommitThenRead:
-		if err := s.next(ctx); err != nil {
+		if err := s.commitAndContinue(ctx); err != nil {
 			return "", err
 		}
 		return p.run(ctx, args, out)
 	case modeVolatileRead:
 		return s.readVolatile(ctx, p, b, args, out)
 	case modeLockingRead:
-		return s.hold(ctx, query, out)
+		return s.selectForUpdate(ctx, query, out)
 	case modeAppend:
-		return s.append(ctx, b.state, b.stmt.(*sql.Insert), out)
+		return s.appendToStream(ctx, b.state, b.stmt.(*sql.Insert), out)
 	case modeDirect:
 		write = (*session).writeDirect
 	case modeOptimistic:
@@ -257,50 +258,51 @@ func (s *session) runUtility(ctx context.Context, b *bound, out pgwire.RowWriter
 	return s.control(ctx, b.stmt, out)
 }
 
-// send sends what a session changes, and remembers the height of it.
+// send submits a write, and records its height so that later statements see it.
 func (s *session) send(ctx context.Context, w Write) (*Outcome, error) {
 	w.Role, w.Wait = s.role, s.vars.Duration(commitWait)
-	if w.Beside.Locks == nil {
-		w.Beside.Locks = s.own.Steps(false)
+	if w.SideEffects.Locks == nil {
+		w.SideEffects.Locks = s.resources.Steps(false)
 	}
 	done, err := s.Sender.Send(ctx, w)
 	if err != nil {
-		return nil, s.own.Sent(err)
+		return nil, s.resources.ConvertSendError(err)
 	}
-	s.wrote = max(s.wrote, done.Height)
-	s.drew(done.Drawn)
+	s.lastWrite = max(s.lastWrite, done.Height)
+	s.recordLastValues(done.LastValues)
 	if w.Ahead == nil {
-		s.Leases.Passed(done.Drawn)
+		s.Sequences.DiscardPassed(done.LastValues)
 	}
 	return done, nil
 }
 
-// writeOf is what sends rows and statements.
-func writeOf(rows []Rows, list []Statement) Write {
+// newWrite returns the Write for a list of stream rows and statements.
+func newWrite(rows []Rows, list []bufferedStatement) Write {
 	w := Write{Rows: rows}
 	for _, one := range list {
 		w.Statements, w.Paths = append(w.Statements, one.Text), append(w.Paths, one.Path)
-		numbers := one.Known
-		if one.Draw != nil {
-			numbers = append(numbers[:len(numbers):len(numbers)], one.Draw.Took()...)
+		numbers := one.LastValues
+		if one.Volatile != nil {
+			numbers = append(numbers[:len(numbers):len(numbers)], one.Volatile.Took()...)
 		}
-		w.Numbers = append(w.Numbers, numbers)
+		w.SequenceValues = append(w.SequenceValues, numbers)
 	}
 	return w
 }
 
-// beginResult gives the notices that come before a statement runs, and guards the rows of a query.
+// beginResult sends the notices that precede a statement's result. For a query, it also arranges
+// the check for erased rows.
 func (s *session) beginResult(raw *plancache.Raw, b *bound, out pgwire.RowWriter) error {
 	q := queryOf(b.stmt)
-	if err := tellBound(b.stmt, out); err != nil || q == nil {
+	if err := sendBindNotices(b.stmt, out); err != nil || q == nil {
 		return err
 	}
 	checkOnResume(b.state, q, out)
-	return tell(s.lagNotices(raw), out)
+	return sendNotices(s.lagNotices(raw), out)
 }
 
-// tellBound gives the notices that binding a statement has made.
-func tellBound(stmt sql.Statement, out pgwire.RowWriter) error {
+// sendBindNotices sends the notices that binding a statement produced.
+func sendBindNotices(stmt sql.Statement, out pgwire.RowWriter) error {
 	for _, n := range stmt.Common().Notices {
 		err := out.Notice(&pgwire.Error{
 			Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Detail: n.Detail,
@@ -313,7 +315,7 @@ func tellBound(stmt sql.Statement, out pgwire.RowWriter) error {
 	return nil
 }
 
-func tell(notices []*pgwire.Error, out pgwire.RowWriter) error {
+func sendNotices(notices []*pgwire.Error, out pgwire.RowWriter) error {
 	for _, n := range notices {
 		if err := out.Notice(n); err != nil {
 			return err

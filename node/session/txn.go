@@ -8,119 +8,120 @@ import (
 	"weir/node/pgwire"
 )
 
-// FORMER PACKAGE block runs the statements of a transaction block at once, before anything is sent.
+// This file implements the node's side of optimistic concurrency control. See the package
+// documentation for an overview.
 //
-//	a statement -> Block.Run -> a Trial over the newest state -> rows, counts, errors at once
-//	                  |  ^ somebody holds a row: wait, and run again
-//	COMMIT ------> Block.Body -> what to send: the statements, with digests of what was shown
+//	a statement ──> transaction.Run ──> LocalTxn over a snapshot ──> rows, counts and errors
+//	                   │  ^ a row is locked: wait, and run again
+//	COMMIT ───────> transaction.PrepareCommit ──> the statements with their result digests
 //
-// Whoever came between and would have changed what was shown makes the block fail with 40001,
-// never apply in another way. Blocks of one node wait for each other's rows (package rowlock), as
-// those of PostgreSQL do. A block that is too old to apply runs again at COMMIT, over the newest
-// state.
-//
-// It knows nothing of connections: which statements are run, and what their answers look like to a
-// client, is the business of package session.
+// If a concurrent write would change a result that the client has seen, conflict detection makes
+// the transaction fail with SQLSTATE 40001. It never commits with different results.
 
-// txnSession is what a block asks of the session that it belongs to.
+// txnSession is the part of a session that its transaction needs.
 type txnSession interface {
-	// Reads is the state that the next statement reads.
-	Reads(ctx context.Context) (TxnState, error)
-	// Latest is the newest state. It has all that the session has written.
-	Latest(ctx context.Context) (TxnState, error)
-	// Variables are those of the session.
+	// ReadState returns the state that the next statement reads.
+	ReadState(ctx context.Context) (State, error)
+	// Latest returns the node's newest state, which includes all of the session's committed writes.
+	Latest(ctx context.Context) (State, error)
+	// Variables returns the session's settings.
 	Variables() Vars
-	// Lease takes numbers from a sequence for this node.
+	// Lease leases count values of a sequence for this node.
 	Lease(ctx context.Context, sequence, count uint32) (tx.Numbers, error)
 }
 
-// Block is what a transaction block of a session has done. A session has one at a time, so it is
-// used again; Reset makes it a new one.
-type Block struct {
-	Queue body     // what COMMIT will send
-	Trial txnTrial // what it has done so far; nil: nothing
+// transaction holds the state of a session's open transaction, explicit or implicit, and the
+// session's temporary relations. A session reuses one value for all of its transactions; see Reset.
+type transaction struct {
+	Buffer txnBuffer // what COMMIT will send
+	Local  Trial     // the local state with its writes; nil until a statement has run
 
-	session    txnSession
-	role       string
-	queries    *queryQueries
-	locks      *RowLockLocks
-	owner      *Owner // of the rows that it has written
-	savepoints []savepoint
-	caught     *Statement   // the one that has failed the block; see catch
-	memory     memoryBlock  // that it takes
-	temporary  txnTemporary // nil: the session has none
-	kept       memoryBlock  // that those take
-	seen       txnTrial     // the last state with them
-	room       *Blocks
-	ends       []func() // what is to be done behind it
+	session         txnSession
+	role            string
+	queries         *Queries
+	locks           *RowLockTable
+	owner           *LockOwner // the owner of its row locks
+	savepoints      []savepoint
+	caught          *bufferedStatement // the statement that aborted the transaction; see recordError
+	memory          memoryAccount      // the memory of its write set
+	temporary       Temporary          // the session's temporary relations, or nil
+	temporaryMemory memoryAccount      // the memory of those relations
+	withTemporaries Trial              // caches the result of WithTemporaries
+	nodeMemory      *TxnMemory
+	cleanups        []func() // run after the transaction has ended
 }
 
-// newTxn returns the block of a session.
+// newTxn returns the transaction state for a new session.
 func newTxn(
-	s txnSession, role string, pid uint32, q *queryQueries, l *RowLockLocks, r *Blocks,
-) Block {
-	return Block{
-		session: s, role: role, queries: q, locks: l, room: r, owner: newOwner(pid),
+	s txnSession, role string, pid uint32, q *Queries, l *RowLockTable, r *TxnMemory,
+) transaction {
+	return transaction{
+		session: s, role: role, queries: q, locks: l, nodeMemory: r, owner: newLockOwner(pid),
 	}
 }
 
-// Reset forgets what the block has done. It still has its rows: see LetGo.
-func (b *Block) Reset() {
-	b.Queue, b.Trial, b.savepoints, b.caught = body{}, nil, nil, nil
-	b.memory.End()
+// Reset discards the transaction's writes and savepoints. Its row locks remain held until Release.
+func (txn *transaction) Reset() {
+	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
+	txn.memory.Release()
 }
 
-// snapshot reports whether the block has one state for all that it reads.
-func (b *Block) snapshot() bool { return b.session.Variables().Level() != readCommitted }
+// usesSnapshot reports whether the transaction reads from a single snapshot, as it does under
+// REPEATABLE READ and SERIALIZABLE.
+func (txn *transaction) usesSnapshot() bool {
+	return txn.session.Variables().Isolation() != readCommitted
+}
 
-// opened returns what the block has done so far, and begins that with its first statement.
-func (b *Block) opened(ctx context.Context) (txnTrial, error) {
-	if b.Trial != nil {
-		return b.Trial, nil
+// localTxn returns the transaction's local state, which it creates for the first statement.
+func (txn *transaction) localTxn(ctx context.Context) (Trial, error) {
+	if txn.Local != nil {
+		return txn.Local, nil
 	}
-	state, err := b.session.Reads(ctx)
+	state, err := txn.session.ReadState(ctx)
 	if err != nil {
 		return nil, err
 	}
-	g, _ := over(state)
+	g, _ := asOptimistic(state)
 	if g == nil {
 		return nil, &pgwire.Error{
-			SQLState: "0A000", Message: "a transaction block that reads the past cannot write",
+			SQLState: "0A000", Message: "cannot write in a transaction that reads a past state",
 		}
 	}
-	t, err := g.Try(b.role, 0, b.snapshot(), b.temporary)
+	t, err := g.Try(txn.role, 0, txn.usesSnapshot(), txn.temporary)
 	if err != nil {
 		return nil, err
 	}
-	b.Trial, b.Queue.Limits = t, t.TxLimits()
-	for i := range b.savepoints { // set before the first statement
-		if b.all() {
-			b.savepoints[i].undo = t.Mark()
+	txn.Local, txn.Buffer.Limits = t, t.TxLimits()
+	for i := range txn.savepoints { // savepoints that were set before the first statement
+		if txn.sendsSavepoints() {
+			txn.savepoints[i].undo = t.Mark()
 		}
 	}
 	return t, nil
 }
 
-// runs runs a statement in a trial with the numbers that it draws.
-func (b *Block) runs(ctx context.Context, t txnTrial, one Statement) (*txnRan, error) {
-	return runs(ctx, t, one, b.session.Lease)
+// runIn runs a statement in t, leasing sequence values through the session.
+func (txn *transaction) runIn(
+	ctx context.Context, t Trial, one bufferedStatement,
+) (*RunResult, error) {
+	return runWithRefill(ctx, t, one, txn.session.Lease)
 }
 
-// runs runs a statement in a trial, as often as numbers are missing for it. Run again, it draws
-// what it has drawn before.
-func runs(
-	ctx context.Context, t txnTrial, one Statement,
+// runWithRefill runs a statement in t. Whenever the cached sequence values run out, it leases more
+// and runs the statement again with the same earlier values.
+func runWithRefill(
+	ctx context.Context, t Trial, one bufferedStatement,
 	lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
-) (*txnRan, error) {
+) (*RunResult, error) {
 	for {
-		if one.Draw != nil {
-			one.Draw.Again()
+		if one.Volatile != nil {
+			one.Volatile.Rewind()
 		}
-		done, err := t.Run(one.Text, one.Path, one.Draw)
-		if err == nil || one.Draw == nil {
+		done, err := t.Run(one.Text, one.Path, one.Volatile)
+		if err == nil || one.Volatile == nil {
 			return done, err
 		}
-		if more, failed := one.Draw.Fill(ctx, lease); failed != nil {
+		if more, failed := one.Volatile.Fill(ctx, lease); failed != nil {
 			return nil, failed
 		} else if !more {
 			return nil, err
@@ -128,90 +129,95 @@ func runs(
 	}
 }
 
-// rerun goes on over the newest state, if there is a newer one.
-func (b *Block) rerun(ctx context.Context) error {
-	now, marks, err := b.again(ctx)
+// rebase moves the transaction to the newest state, if there is a newer one, by replaying it.
+func (txn *transaction) rebase(ctx context.Context) error {
+	now, marks, err := txn.replay(ctx)
 	if now == nil || err != nil {
 		return err
 	}
-	for i := range b.savepoints {
-		b.savepoints[i].undo = marks[i]
+	for i := range txn.savepoints {
+		txn.savepoints[i].undo = marks[i]
 	}
-	b.Trial = now
+	txn.Local = now
 	return nil
 }
 
-// again runs the block once more over the newest state, nil if there is no newer one, and marks its
-// savepoints. The program would be shown the same, or it is refused.
-func (b *Block) again(ctx context.Context) (now txnTrial, marks []func(), err error) {
-	state, err := b.session.Latest(ctx)
-	if err != nil || b.Trial == nil || state.Height() <= b.Trial.Height() {
+// replay runs the buffered statements again over the newest state, and returns the new local state
+// with an undo function for each savepoint. now is nil if there is no newer state. This is conflict
+// detection on the node: it fails if any result differs from the one that the client saw.
+func (txn *transaction) replay(ctx context.Context) (now Trial, marks []func(), err error) {
+	state, err := txn.session.Latest(ctx)
+	if err != nil || txn.Local == nil || state.Height() <= txn.Local.Height() {
 		return nil, nil, err
 	}
-	g, ok := over(state)
+	g, ok := asOptimistic(state)
 	if !ok {
 		return nil, nil, nil
 	}
-	now, err = g.Try(b.role, b.Trial.Began(), b.snapshot(), b.temporary)
+	now, err = g.Try(txn.role, txn.Local.Began(), txn.usesSnapshot(), txn.temporary)
 	if err != nil {
 		return nil, nil, err
 	}
-	marks = make([]func(), len(b.savepoints))
+	marks = make([]func(), len(txn.savepoints))
 	mark := func(done int) {
-		for i := range b.savepoints {
-			if len(b.savepoints[i].queue.Statements) == done && marks[i] == nil {
+		for i := range txn.savepoints {
+			if len(txn.savepoints[i].buffer.Statements) == done && marks[i] == nil {
 				marks[i] = now.Mark()
 			}
 		}
 	}
-	for i, one := range b.Queue.Statements {
+	for i, one := range txn.Buffer.Statements {
 		mark(i)
-		done, err := b.runs(ctx, now, one)
-		if fails(one, err) {
+		done, err := txn.runIn(ctx, now, one)
+		if failsAsRecorded(one, err) {
 			continue
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		if len(one.Shown) > 0 && !bytes.Equal(done.Shown, one.Shown) {
+		if len(one.Digest) > 0 && !bytes.Equal(done.Digest, one.Digest) {
 			return nil, nil, tx.ShownDiffers()
 		}
 	}
-	mark(len(b.Queue.Statements))
+	mark(len(txn.Buffer.Statements))
 	return now, marks, nil
 }
 
-// Ahead is what a write says of statements that a program has seen the results of.
-type Ahead struct {
-	Shown [][]byte // a digest for each statement; empty: whatever it shows will do
-	Began int64    // what now() gave
-	Found bool     // digests cover the rows that UPDATE and DELETE found, too
-	Work  uint64   // that the statements have done
+// LocalRun describes the local execution of a write's statements, whose results the client has
+// seen. Validators use it to reproduce those results and to detect conflicts.
+type LocalRun struct {
+	Digests [][]byte // the result digest of each statement; an empty one accepts any result
+	Began   int64    // the value of now()
+	Found   bool     // the digests also cover the rows that UPDATE and DELETE matched
+	Work    uint64   // the work that the statements used
 }
 
-// Body is what the block sends, with what its program was shown; ahead is nil if nothing was. A
-// block that has read what is different by now runs again first: then the program hears at once
-// what would refuse it, and no block of the network carries a body that is doomed.
-func (b *Block) Body(ctx context.Context) (list []Statement, ahead *Ahead, err error) {
-	if b.Trial != nil {
-		now, err := b.session.Latest(ctx)
-		if err == nil && !b.Trial.Stands(now) {
-			err = b.rerun(ctx)
+// PrepareCommit returns the statements to send and the description of their local run, which is nil
+// if they did not run locally. If any data that the transaction read has changed, it replays the
+// transaction first. The client then learns of a conflict immediately, and no block has to carry a
+// transaction that is certain to be rejected.
+func (txn *transaction) PrepareCommit(
+	ctx context.Context,
+) (list []bufferedStatement, run *LocalRun, err error) {
+	if txn.Local != nil {
+		now, err := txn.session.Latest(ctx)
+		if err == nil && !txn.Local.Stands(now) {
+			err = txn.rebase(ctx)
 		}
 		if err != nil {
 			return nil, nil, err
 		}
 	}
-	list, _ = b.Queue.Gathered()
-	if b.Trial == nil {
+	list, _ = txn.Buffer.Coalesce()
+	if txn.Local == nil {
 		return list, nil, nil
 	}
-	if err := b.Trial.Settle(); err != nil {
+	if err := txn.Local.CheckDeferred(); err != nil {
 		return nil, nil, err
 	}
-	ahead = &Ahead{Began: b.Trial.Began(), Found: b.snapshot(), Work: b.Trial.Work()}
+	run = &LocalRun{Began: txn.Local.Began(), Found: txn.usesSnapshot(), Work: txn.Local.Work()}
 	for _, one := range list {
-		ahead.Shown = append(ahead.Shown, one.Shown)
+		run.Digests = append(run.Digests, one.Digest)
 	}
-	return list, ahead, nil
+	return list, run, nil
 }

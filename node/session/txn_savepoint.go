@@ -8,39 +8,40 @@ import (
 	"weir/stream/sql"
 )
 
-// MaxSavepoints bounds the savepoints of a transaction block; else 54000.
+// MaxSavepoints limits the savepoints of a transaction. Exceeding it fails with SQLSTATE 54000.
 const MaxSavepoints = 1000
 
-// savepoint is how far a transaction block was at SAVEPOINT.
+// savepoint records the state of a transaction at a SAVEPOINT statement.
 type savepoint struct {
-	name  string
-	queue body
-	rows  int    // that it had
-	undo  func() // takes back what came later; nil: the block had done nothing
-	also  func() // the same for what the session keeps beside the block
+	name        string
+	buffer      txnBuffer
+	locks       int    // the number of row locks held
+	undo        func() // undoes later writes; nil if no statement had run
+	undoSession func() // restores the session's own state, such as its settings
 }
 
-// Savepoint runs SAVEPOINT, RELEASE and ROLLBACK TO. also takes back what the session keeps beside
-// the block.
-func (b *Block) Savepoint(st *sql.Savepoint, also func()) error {
+// Savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO. For a new savepoint, undoSession restores
+// the state that the session keeps outside the transaction.
+func (txn *transaction) Savepoint(st *sql.Savepoint, undoSession func()) error {
 	if st.Do == sql.SavepointSet {
-		if len(b.savepoints) == MaxSavepoints {
+		if len(txn.savepoints) == MaxSavepoints {
 			return &pgwire.Error{
 				SQLState: "54000",
-				Message:  fmt.Sprintf("a transaction block has at most %d savepoints", MaxSavepoints),
+				Message:  fmt.Sprintf("a transaction can have at most %d savepoints", MaxSavepoints),
 			}
 		}
 		at := savepoint{
-			name: st.Name, queue: b.Queue.Clone(), rows: b.locks.Holds(b.owner), also: also,
+			name: st.Name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
+			undoSession: undoSession,
 		}
-		if b.Trial != nil {
-			at.undo = b.Trial.Mark()
+		if txn.Local != nil {
+			at.undo = txn.Local.Mark()
 		}
-		b.savepoints = append(b.savepoints, at)
-		return b.set()
+		txn.savepoints = append(txn.savepoints, at)
+		return txn.bufferSavepoint()
 	}
-	at := len(b.savepoints) - 1
-	for at >= 0 && b.savepoints[at].name != st.Name {
+	at := len(txn.savepoints) - 1
+	for at >= 0 && txn.savepoints[at].name != st.Name {
 		at--
 	}
 	if at < 0 {
@@ -49,58 +50,58 @@ func (b *Block) Savepoint(st *sql.Savepoint, also func()) error {
 		}
 	}
 	if st.Do == sql.SavepointRelease {
-		b.savepoints = b.savepoints[:at]
+		txn.savepoints = txn.savepoints[:at]
 		return nil
 	}
-	err := b.back(&b.savepoints[at])
-	b.savepoints = b.savepoints[:at+1]
+	err := txn.rollbackTo(&txn.savepoints[at])
+	txn.savepoints = txn.savepoints[:at+1]
 	return err
 }
 
-// back returns to a savepoint.
-func (b *Block) back(to *savepoint) (err error) {
-	if b.all() {
-		was := to.queue.Clone()
-		b.Queue.Rows, b.Queue.Messages = was.Rows, was.Messages
-		err = b.backTo(to)
+// rollbackTo rolls back to a savepoint.
+func (txn *transaction) rollbackTo(to *savepoint) (err error) {
+	if txn.sendsSavepoints() {
+		was := to.buffer.Clone()
+		txn.Buffer.Rows, txn.Buffer.Messages = was.Rows, was.Messages
+		err = txn.bufferRollback(to)
 	} else {
-		b.Queue = to.queue.Clone()
+		txn.Buffer = to.buffer.Clone()
 	}
 	if to.undo != nil {
 		to.undo()
 	} else {
-		b.Trial = nil
+		txn.Local = nil
 	}
-	to.also()
-	b.locks.Release(b.owner, to.rows)
+	to.undoSession()
+	txn.locks.Release(txn.owner, to.locks)
 	return err
 }
 
-// Failed lets others have the rows that the block has taken since its last savepoint: it can only
-// go back there.
-func (b *Block) Failed() {
+// ReleaseAfterAbort releases the row locks acquired since the last savepoint, because an aborted
+// transaction must roll back at least that far.
+func (txn *transaction) ReleaseAfterAbort() {
 	rows := 0
-	if n := len(b.savepoints); n > 0 {
-		rows = b.savepoints[n-1].rows
+	if n := len(txn.savepoints); n > 0 {
+		rows = txn.savepoints[n-1].locks
 	}
-	b.locks.Release(b.owner, rows)
+	txn.locks.Release(txn.owner, rows)
 }
 
-// Owner has the rows of the block.
-func (b *Block) Owner() *Owner { return b.owner }
+// Owner returns the owner of the transaction's row locks.
+func (txn *transaction) Owner() *LockOwner { return txn.owner }
 
-// Refresh lets the next statement see what others have written, unless the block has one state for
-// all that it reads.
-func (b *Block) Refresh(ctx context.Context) error {
-	if b.Trial == nil || b.snapshot() {
+// Refresh makes the writes of others visible to the next statement, unless the transaction reads
+// from a single snapshot.
+func (txn *transaction) Refresh(ctx context.Context) error {
+	if txn.Local == nil || txn.usesSnapshot() {
 		return nil
 	}
-	return b.rerun(ctx)
+	return txn.rebase(ctx)
 }
 
-// LetGo lets others have the rows of a block that has ended, and drops the loads that it has not
-// used.
-func (b *Block) LetGo() {
-	b.locks.Release(b.owner, 0)
-	b.end()
+// Release releases the row locks of a finished transaction, and drops the bulk loads that it did
+// not attach.
+func (txn *transaction) Release() {
+	txn.locks.Release(txn.owner, 0)
+	txn.runCleanups()
 }

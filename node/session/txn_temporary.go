@@ -6,67 +6,67 @@ import (
 	"weir/node/pgwire"
 )
 
-// txnTemporary are the temporary relations of a session, which no other one sees. They never
-// change: each transaction leaves the next ones.
-type txnTemporary interface{ Size() int64 }
+// TempRelations holds the temporary relations of a session, which no other session sees. A value is
+// immutable, and each transaction produces a new one.
+type Temporary interface{ Size() int64 }
 
-// Private reports whether the session has temporary relations.
-func (b *Block) Private() bool { return b.temporary != nil }
+// HasTemporaries reports whether the session has temporary relations.
+func (txn *transaction) HasTemporaries() bool { return txn.temporary != nil }
 
-// See returns a state with the temporary relations of the session.
-func (b *Block) See(state TxnState) (TxnState, error) {
-	g, ok := over(state)
-	if b.temporary == nil || !ok {
+// WithTemporaries returns state overlaid with the session's temporary relations.
+func (txn *transaction) WithTemporaries(state State) (State, error) {
+	g, ok := asOptimistic(state)
+	if txn.temporary == nil || !ok {
 		return state, nil
 	}
-	if b.seen == nil || b.seen.Height() != state.Height() {
-		t, err := g.Try(b.role, 0, false, b.temporary)
+	if txn.withTemporaries == nil || txn.withTemporaries.Height() != state.Height() {
+		t, err := g.Try(txn.role, 0, false, txn.temporary)
 		if err != nil {
 			return nil, err
 		}
-		b.seen = t
+		txn.withTemporaries = t
 	}
-	return b.seen, nil
+	return txn.withTemporaries, nil
 }
 
-// Left judges what waits for the end of the transaction, and returns what leaves the temporary
-// relations as it has them.
-func (b *Block) Left(ctx context.Context) (keep func(), err error) {
-	if b.Trial == nil {
+// PrepareTemporaries checks deferred constraints and the memory limit before a commit. It returns a
+// function that installs the transaction's temporary relations once the commit has succeeded.
+func (txn *transaction) PrepareTemporaries(ctx context.Context) (keep func(), err error) {
+	if txn.Local == nil {
 		return func() {}, nil
 	}
-	if b.Queue.Empty() { // else Body has
-		if err := b.Trial.Settle(); err != nil {
+	if txn.Buffer.Empty() { // otherwise PrepareCommit has checked them
+		if err := txn.Local.CheckDeferred(); err != nil {
 			return nil, err
 		}
 	}
-	left := b.Trial.Left()
+	left := txn.Local.TemporariesAtCommit()
 	if left != nil {
-		if err := b.kept.Hold(b.room, left.Size()); err != nil {
+		if err := txn.temporaryMemory.Resize(txn.nodeMemory, left.Size()); err != nil {
 			return nil, err
 		}
 	}
-	return func() { b.leave(left) }, nil
+	return func() { txn.setTemporaries(left) }, nil
 }
 
-func (b *Block) leave(t txnTemporary) {
-	if b.temporary, b.seen = t, nil; t == nil {
-		b.kept.End()
+func (txn *transaction) setTemporaries(t Temporary) {
+	if txn.temporary, txn.withTemporaries = t, nil; t == nil {
+		txn.temporaryMemory.Release()
 	}
 }
 
-// Forget drops the temporary relations of the session.
-func (b *Block) Forget() { b.leave(nil) }
+// DropTemporaries drops the session's temporary relations.
+func (txn *transaction) DropTemporaries() { txn.setTemporaries(nil) }
 
-// told refuses a statement that leaves something behind in temporary relations which validators
-// would have to compare.
-func (b *Block) told(done *txnRan) error {
-	if !done.Untold || b.session.Variables().Level() != serializable {
+// checkValidated refuses, under SERIALIZABLE, a statement that copies replicated data into
+// temporary relations. Validators do not see that statement, so they could not validate its reads.
+func (txn *transaction) checkValidated(done *RunResult) error {
+	if !done.Unvalidated || txn.session.Variables().Isolation() != serializable {
 		return nil
 	}
 	return &pgwire.Error{
 		SQLState: "0A000",
-		Message:  "a serializable transaction cannot fill temporary relations from others",
+		Message:  "a serializable transaction cannot fill temporary relations from permanent ones",
 		Hint:     "Use REPEATABLE READ.",
 	}
 }

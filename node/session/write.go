@@ -12,7 +12,7 @@ import (
 // writeFunc executes a statement that is sent to validators, and returns its command tag. There is
 // one for each of the modes Direct, Optimistic, ImplicitTxn and Buffered.
 type writeFunc func(
-	s *session, ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
+	s *session, ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error)
 
 // write renders the statement as validators will receive it, and executes it with run. If the
@@ -24,55 +24,55 @@ func (p *prepared) write(
 		return "", err
 	}
 	s := p.s
-	text, err := s.outgoing(ctx, p, b, args)
+	text, err := s.validatorText(ctx, p, b, args)
 	if err == nil {
-		tag, err = run(s, ctx, Statement{
-			Text: text, Path: b.send, Known: s.recalled(b.stmt),
-			Plain: plainInsert(b.stmt, b.state.Catalog()),
+		tag, err = run(s, ctx, bufferedStatement{
+			Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
+			Insert: asSimpleInsert(b.stmt, b.state.Catalog()),
 		}, b.stmt, out)
 	}
 	if err != nil {
-		return s.selected(ctx, b, err, out)
+		return s.retryAsBulkLoad(ctx, b, err, out)
 	}
 	return tag, nil
 }
 
 // writeDirect sends a statement as a transaction of its own, and returns the validators' result.
 func (s *session) writeDirect(
-	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error) {
-	if !defines(stmt) {
-		if err := s.block.Await(ctx, one); err != nil {
+	if !isDDL(stmt) {
+		if err := s.txn.AwaitRowLocks(ctx, one); err != nil {
 			return "", err
 		}
 	}
-	done, err := s.send(ctx, writeOf(nil, []Statement{one}))
+	done, err := s.send(ctx, newWrite(nil, []bufferedStatement{one}))
 	if err != nil {
 		return "", err
 	}
 	rows, warnings := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
-	return Tag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
+	return commandTag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
 }
 
 // writeOptimistic runs a statement locally in the open transaction, and queues it for COMMIT.
 func (s *session) writeOptimistic(
-	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error) {
-	n, err := s.try(ctx, one, stmt, out)
-	return Tag(stmt, n), err
+	n, err := s.runInTxn(ctx, one, stmt, out)
+	return commandTag(stmt, n), err
 }
 
 // writeImplicitTxn is writeOptimistic in a transaction of its own. The client receives the result
 // only after the commit. Without optimistic concurrency (protocol version 1) it is writeDirect.
 func (s *session) writeImplicitTxn(
-	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (tag string, err error) {
 	var a pgwire.Answer
 	ok, err := s.runImplicitTxn(ctx, func() (err error) {
 		a = pgwire.Answer{}
-		tag, err = s.writeOptimistic(ctx, one, stmt, &collected{&a})
+		tag, err = s.writeOptimistic(ctx, one, stmt, &resultCollector{&a})
 		return err
-	}, &collected{&a})
+	}, &resultCollector{&a})
 	if !ok {
 		return s.writeDirect(ctx, one, stmt, out)
 	}
@@ -84,7 +84,7 @@ func (s *session) writeImplicitTxn(
 
 // writeBuffered queues a statement for COMMIT without running it, and estimates its row count.
 func (s *session) writeBuffered(
-	ctx context.Context, one Statement, stmt sql.Statement, _ pgwire.RowWriter,
+	ctx context.Context, one bufferedStatement, stmt sql.Statement, _ pgwire.RowWriter,
 ) (string, error) {
 	if returning(stmt) != nil {
 		return "", &pgwire.Error{
@@ -92,12 +92,12 @@ func (s *session) writeBuffered(
 			Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",
 		}
 	}
-	return Tag(stmt, s.expected(ctx, stmt)), s.block.Queue.Add(one, defines(stmt))
+	return commandTag(stmt, s.expected(ctx, stmt)), s.txn.Buffer.Add(one, isDDL(stmt))
 }
 
 // deliver sends the notices and then the rows of a statement to the client.
 func deliver(notices []*pgwire.Error, rows [][]value.Datum, out pgwire.RowWriter) error {
-	if err := tell(notices, out); err != nil {
+	if err := sendNotices(notices, out); err != nil {
 		return err
 	}
 	for _, r := range rows {
@@ -108,31 +108,31 @@ func deliver(notices []*pgwire.Error, rows [][]value.Datum, out pgwire.RowWriter
 	return nil
 }
 
-// retries limits the attempts of an implicit transaction that keeps conflicting.
-const retries = 20
+// maxConflictRetries limits the attempts of an implicit transaction that keeps conflicting.
+const maxConflictRetries = 20
 
 // runImplicitTxn calls run in a new implicit transaction and commits it, and starts again after a
 // conflict (SQLSTATE 40001). ok is false if no optimistic transaction could be opened.
 func (s *session) runImplicitTxn(
 	ctx context.Context, run func() error, out pgwire.RowWriter,
 ) (ok bool, err error) {
-	for range retries {
+	for range maxConflictRetries {
 		if !s.Open(ctx) {
 			return false, nil
 		}
 		if err = run(); err != nil {
-			_, _ = s.rollback(nobody{})
+			_, _ = s.rollback(discardWriter{})
 		} else {
 			_, err = s.commit(ctx, out)
 		}
 		if e, differs := errors.AsType[*pgwire.Error](Refusal(err)); !differs || e.SQLState != "40001" {
 			return true, err
 		}
-		state, failed := s.Node.Newest(ctx, s.wrote)
+		state, failed := s.Node.Newest(ctx, s.lastWrite)
 		if failed != nil {
 			return true, failed
 		}
-		s.wrote = state.Height() + 1 // at the latest that has what came between
+		s.lastWrite = state.Height() + 1 // the next block is certain to include the conflicting write
 	}
 	return true, err
 }

@@ -68,7 +68,7 @@ func (g *Gateway) Write(ctx context.Context, what session.Write) (app.TxResult, 
 func (g *Gateway) Stage(ctx context.Context, role string, part *tx.Part, began int64) (
 	app.TxResult, error,
 ) {
-	return g.write(ctx, session.Write{Role: role, Ahead: &session.Ahead{Began: began}}, part)
+	return g.write(ctx, session.Write{Role: role, Ahead: &session.LocalRun{Began: began}}, part)
 }
 
 func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) (
@@ -89,7 +89,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	if s := g.sub.app.Snapshot(); s != nil {
 		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
 	}
-	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.Beside.Empty() {
+	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty() {
 		w.Alone = w.Number != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
 	} else {
@@ -164,7 +164,7 @@ func (g *Gateway) try(w *write, lanes []*pipeline) (app.TxResult, error) {
 		ops, payloads = append(ops, op), append(payloads, payload)
 	}
 	ops = append(ops, writepath.StatementOps(&w.Write)...)
-	ops = append(ops, w.Beside.Ops()...)
+	ops = append(ops, w.SideEffects.Ops()...)
 	if w.part != nil {
 		ops, payloads = append(ops, tx.StageOp(w.part)), append(payloads, w.part.Payload)
 	}

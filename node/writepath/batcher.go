@@ -24,7 +24,7 @@ const headerReserve = 4 << 10
 type Batcher[P Pending] struct {
 	// Holds are the watermark holds of the COPY statements that use the lane. The lane lock guards
 	// them.
-	Holds session.Lane
+	Holds session.LaneHolds
 
 	ctx      context.Context
 	relation uint32

@@ -17,10 +17,10 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 		}
 		op := tx.StatementAlong(text, path)
 		if w.Ahead != nil {
-			op.GetStatement().Shown = w.Ahead.Shown[i]
+			op.GetStatement().Shown = w.Ahead.Digests[i]
 		}
-		if i < len(w.Numbers) {
-			tx.Bring(op.GetStatement(), w.Numbers[i])
+		if i < len(w.SequenceValues) {
+			tx.Bring(op.GetStatement(), w.SequenceValues[i])
 		}
 		ops = append(ops, op)
 	}
@@ -61,7 +61,8 @@ func RaiseWork(w *session.Write, work *uint64, blockWork uint64) *tx.Reject {
 // maxWork returns the work available to the statements of a write that is alone in a block. Each
 // operation and each appended row costs one unit.
 func maxWork(w *session.Write, blockWork uint64) uint64 {
-	fixed := uint64(len(w.Rows) + len(w.Statements) + len(w.Beside.Messages) + len(w.Beside.Locks))
+	fixed := uint64(len(w.Rows) + len(w.Statements) + len(w.SideEffects.Messages) +
+		len(w.SideEffects.Locks))
 	for i := range w.Rows {
 		fixed += uint64(w.Rows[i].N)
 	}

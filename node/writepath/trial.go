@@ -40,7 +40,9 @@ func BeginTrial(
 func (t *Trial) Exclusive() {}
 
 // Run implements session.Trial.
-func (t *Trial) Run(text string, path []string, from *session.Draw) (ran *session.Ran, err error) {
+func (t *Trial) Run(
+	text string, path []string, from *session.Draw,
+) (ran *session.RunResult, err error) {
 	var volatile optimistic.Draws
 	if from != nil { // a nil pointer must not become a non-nil interface
 		volatile = from
@@ -50,10 +52,10 @@ func (t *Trial) Run(text string, path []string, from *session.Draw) (ran *sessio
 		if rej != nil {
 			return rej
 		}
-		ran = &session.Ran{
-			Count: done.Rows, Returned: done.Returned, Notices: Notices(done.Notices), Shown: done.Shown,
-			Rows: session.RowLockRows{Written: done.Wrote, Needed: done.Needs}, Drawn: done.Drawn,
-			Text: done.Text, Untold: done.Untold,
+		ran = &session.RunResult{
+			Count: done.Rows, Returned: done.Returned, Notices: Notices(done.Notices), Digest: done.Shown,
+			Locks: session.RowLockSet{Exclusive: done.Wrote, Shared: done.Needs}, LastValues: done.Drawn,
+			Text: done.Text, Unvalidated: done.Untold,
 		}
 		return nil
 	})
@@ -72,11 +74,11 @@ func (t *Trial) RowName(table uint32, key []value.Datum) string { return t.Txn.R
 // Hide implements session.Trial.
 func (t *Trial) Hide(rows []string) { t.Txn.Hide(rows) }
 
-// Settle implements session.Trial.
-func (t *Trial) Settle() error { return t.guard(t.Txn.Settle) }
+// CheckDeferred implements session.Trial.
+func (t *Trial) CheckDeferred() error { return t.guard(t.Txn.Settle) }
 
-// Left implements session.Trial.
-func (t *Trial) Left() session.Temporary {
+// TemporariesAtCommit implements session.Trial.
+func (t *Trial) TemporariesAtCommit() session.Temporary {
 	if left := t.Txn.Left(); left != nil {
 		return left
 	}

@@ -55,7 +55,7 @@ func Parse(t value.Type, b []byte, what string) (value.Datum, error) {
 		return parseArray(t, b, what)
 	}
 	if t.Spelling() > 0 {
-		return parseSpelled(t, b, what)
+		return parseTextBacked(t, b, what)
 	}
 	return parseBinary(t.Kind, b, what)
 }

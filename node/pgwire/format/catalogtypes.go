@@ -63,16 +63,16 @@ func appendElem(dst []byte, oid uint32, d value.Datum) []byte {
 	case oid == OIDChar && d.S == "":
 		return append(dst, 0)
 	}
-	if t, ok := spelledByOID(oid); ok {
-		return appendSpelled(dst, t.Spelling(), d.S)
+	if t, ok := textBackedByOID(oid); ok {
+		return appendTextBacked(dst, t.Spelling(), d.S)
 	}
 	return AppendBinary(dst, d)
 }
 
 // parseElem decodes the binary form of a value or array element of the type oid.
 func parseElem(k value.Kind, oid uint32, b []byte, what string) (value.Datum, error) {
-	if t, ok := spelledByOID(oid); ok && k == value.Text {
-		return parseSpelled(t, b, what)
+	if t, ok := textBackedByOID(oid); ok && k == value.Text {
+		return parseTextBacked(t, b, what)
 	}
 	switch oid {
 	case OIDOid:

@@ -14,7 +14,7 @@ type Column struct {
 func AppendColumn(dst []byte, c Column, d value.Datum, format int16) []byte {
 	switch {
 	case format == Binary && c.Type.Spelling() > 0 && d.Kind == value.Text:
-		return appendSpelled(dst, c.Type.Spelling(), d.S)
+		return appendTextBacked(dst, c.Type.Spelling(), d.S)
 	case d.Kind == value.Text && c.Type.Declared():
 		return c.Type.Padded(dst, []byte(d.S))
 	case c.As != 0 && d.Kind == c.Type.Kind: // the kinds differ for the column names in a COPY header
@@ -31,7 +31,7 @@ func AppendVec(dst []byte, c *value.Vec, i int, format int16) []byte {
 	k := c.Type.Kind
 	switch {
 	case format == Binary && c.Type.Spelling() > 0:
-		return appendSpelled(dst, c.Type.Spelling(), string(c.Text(i)))
+		return appendTextBacked(dst, c.Type.Spelling(), string(c.Text(i)))
 	case k == value.Text && c.Type.Declared():
 		return c.Type.Padded(dst, c.Text(i))
 	case k == value.Text, k == value.JSONB && format == Text,

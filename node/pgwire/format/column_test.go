@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestVectorsLookLikePostgreSQLs: they have blanks in between and start at 0, and an oid has 4
-// bytes.
+// TestVectorsLookLikePostgreSQLs checks that vectors are separated by spaces and have the lower
+// bound 0, and that an oid has 4 bytes.
 func TestVectorsLookLikePostgreSQLs(t *testing.T) {
 	numbers := value.NewArray(value.Of(value.Int8), []value.Datum{
 		value.NewInt8(5), value.NewInt8(1 << 31),
@@ -24,7 +24,7 @@ func TestVectorsLookLikePostgreSQLs(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("% x", got)
 	}
-	want[19] = 1 // as an array
+	want[19] = 1 // the lower bound of an ordinary array
 	back, err := Parse(value.ArrayOf(value.Of(value.Int8)), want, "oid[]")
 	if err != nil || value.Format(back) != "{5,2147483648}" {
 		t.Error(back, err)

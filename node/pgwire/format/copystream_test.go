@@ -10,7 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// FuzzCopyStream cuts data into pieces: their rows, and their error, are those of the whole.
+// FuzzCopyStream checks that parsing data in chunks gives the same rows and the same error as
+// parsing it at once.
 func FuzzCopyStream(f *testing.F) {
 	head := CopySignature + "\x00\x00\x00\x00\x00\x00\x00\x01x"
 	row := "\x00\x02\x00\x00\x00\x01b\x00\x00\x00\x01a"
@@ -74,7 +75,7 @@ func FuzzCopyStream(f *testing.F) {
 	})
 }
 
-// TestCopyStreamLines: an error is about the line that the stream has come to.
+// TestCopyStreamLines checks that Line is the line of the error.
 func TestCopyStreamLines(t *testing.T) {
 	csv := CopyFormat{CSV: true, Delimiter: ',', Header: true}
 	for _, c := range []struct {
@@ -97,7 +98,7 @@ func TestCopyStreamLines(t *testing.T) {
 	}
 }
 
-// TestCopyRowLimit: a row may come in pieces, up to a limit.
+// TestCopyRowLimit checks that a row may span chunks, up to MaxCopyRow.
 func TestCopyRowLimit(t *testing.T) {
 	for n, want := range map[int]string{MaxCopyRow: "", MaxCopyRow + 1: "54000"} {
 		s := NewCopyStream(TextCopy, []string{"a"}, []value.Type{value.Of(value.Text)})

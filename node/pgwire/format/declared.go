@@ -2,7 +2,7 @@ package format
 
 import "weir/stream/value"
 
-// OIDs of the texts that programs declare, which are all of kind text.
+// The OIDs of the declared types that Weir stores as text.
 const (
 	OIDVarchar  uint32 = 1043
 	OIDVarchars uint32 = 1015
@@ -12,13 +12,13 @@ const (
 	OIDJSONs    uint32 = 199
 )
 
-// declaredInfo is how a text with a modifier is named on the wire; ok is false for other types.
+// declaredInfo returns the wire type of a text type with a modifier. ok is false for other types.
 func declaredInfo(t value.Type) (info typeInfo, ok bool) {
 	if t.Kind != value.Text || !t.Declared() {
 		return info, false
 	}
 	if s := t.Spelling(); s > 0 {
-		return spelledInfos[s], true
+		return textBackedInfos[s], true
 	}
 	if t.IsJSON() {
 		return typeInfo{OIDJSON, -1, OIDJSONs}, true
@@ -29,7 +29,7 @@ func declaredInfo(t value.Type) (info typeInfo, ok bool) {
 	return typeInfo{OIDVarchar, -1, OIDVarchars}, true
 }
 
-// declaredModifier is atttypmod of a type that is declared.
+// declaredModifier returns the atttypmod of a type with a modifier.
 func declaredModifier(t value.Type) int32 {
 	if n, _ := t.Length(); n > 0 {
 		return int32(n) + 4

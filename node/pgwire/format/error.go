@@ -2,7 +2,7 @@ package format
 
 import "fmt"
 
-// SQLSTATEs of values that cannot be read.
+// The SQLSTATEs for invalid input.
 const (
 	stateProtocol     = "08P01" // protocol_violation
 	stateUnsupported  = "0A000" // feature_not_supported
@@ -11,21 +11,22 @@ const (
 	stateBadCopy      = "22P04" // bad_copy_file_format
 )
 
-// Error is what a client sees in an ErrorResponse or, with a severity of NOTICE or WARNING, in
-// a NoticeResponse. Position is 1-based in characters of the query string, 0 for none. An empty
-// Severity means ERROR.
+// Error is the content of an ErrorResponse or, with a severity of NOTICE or WARNING, of a
+// NoticeResponse. Position is a 1-based character offset in the query string, or 0 for none. An
+// empty Severity means ERROR.
 type Error struct {
 	Severity, SQLState, Message, Detail, Hint string
 	Position                                  int
-	Where                                     string // CONTEXT in psql, such as the line of a COPY
+	// shown as CONTEXT by psql, such as the line of a COPY
+	Where string
 
-	// What the error is about, by name. Programs read it to tell which constraint was violated.
+	// The names of the objects involved. Clients use them to identify a violated constraint.
 	Schema, Table, Column, DataType, Constraint string
 }
 
 func (e *Error) Error() string { return e.Message + " (SQLSTATE " + e.SQLState + ")" }
 
-// Errorf makes an Error.
+// Errorf returns an Error with the given SQLSTATE and a formatted message.
 func Errorf(state, text string, args ...any) *Error {
 	return &Error{SQLState: state, Message: fmt.Sprintf(text, args...)}
 }

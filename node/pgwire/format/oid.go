@@ -95,7 +95,7 @@ func TypeByOID(oid uint32) (t value.Type, ok bool) {
 	case oidJSONs:
 		return value.ArrayOf(value.Of(value.JSONB)), true
 	}
-	if t, ok := spelledByOID(oid); ok {
+	if t, ok := textBackedByOID(oid); ok {
 		return t, true
 	}
 	if oid > firstEnum && oid <= firstEnum+value.MaxEnum {

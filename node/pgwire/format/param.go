@@ -12,7 +12,7 @@ const (
 	Binary int16 = 1
 )
 
-// ParseText reads the text form of a value, as PostgreSQL's input function of its type.
+// ParseText parses the text form of a value, as PostgreSQL's input function for its type does.
 type ParseText func(t value.Type, text string) (value.Datum, error)
 
 func ParseValue(t value.Type, text string) (value.Datum, error) {
@@ -23,7 +23,8 @@ func ParseValue(t value.Type, text string) (value.Datum, error) {
 	return d, nil
 }
 
-// Codes spreads format codes over n values: none means text for all, one is meant for all.
+// Codes expands the format codes of a Bind message to n values. No code means text for all of them,
+// and a single code applies to all.
 func Codes(codes []int16, n int, what string) ([]int16, error) {
 	for _, c := range codes {
 		if c != Text && c != Binary {
@@ -49,8 +50,8 @@ func Codes(codes []int16, n int, what string) ([]int16, error) {
 	return out, nil
 }
 
-// ParseParams reads the parameters of a Bind; nil is NULL. What it returns shares nothing with
-// raw. oids are the types in which the client sends them.
+// ParseParams decodes the parameters of a Bind message, in which nil means NULL. oids lists the
+// types in which the client sends them. The result does not alias raw.
 func ParseParams(
 	types []value.Type, oids []uint32, codes []int16, raw [][]byte, parse ParseText,
 ) ([]value.Datum, error) {

@@ -12,7 +12,7 @@ func appendTyped(dst []byte, t value.Type, d value.Datum) []byte {
 		return appendRecord(dst, t, d)
 	}
 	if s := t.Spelling(); s > 0 {
-		return appendSpelled(dst, s, d.S)
+		return appendTextBacked(dst, s, d.S)
 	}
 	if t.Kind == value.Array && t.ElemType().Declared() {
 		return appendDims(dst, value.ArrayElems(d), OID(t.ElemType()), value.ArrayDims(d))

@@ -1,0 +1,158 @@
+package session
+
+import (
+	"context"
+	"fmt"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// appendToStream executes an INSERT into a stream. It sends the rows as a batch in the gateway
+// key's lane for the session's role, or buffers them if a transaction is open.
+func (s *session) appendToStream(ctx context.Context, state State, st *sql.Insert,
+	out pgwire.RowWriter,
+) (string, error) {
+	given, err := s.insertRows(ctx, state, st)
+	if err != nil {
+		return "", err
+	}
+	if st.Rows == nil {
+		missing, err := state.Notices(st.Source)
+		if err == nil {
+			err = sendNotices(missing, out)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	if len(given) == 0 {
+		return "INSERT 0 0", nil
+	}
+	if len(given) > int(tx.DefaultLimits().BatchRows) {
+		return "", &pgwire.Error{
+			SQLState: "54000",
+			Message: fmt.Sprintf("an INSERT can have at most %d rows",
+				tx.DefaultLimits().BatchRows),
+			Hint: "Split the statement, or use weir load.",
+		}
+	}
+	r, err := streamRows(state, st, given)
+	if err != nil {
+		return "", err
+	}
+	if err := s.ensureStreamCommitted(ctx, st); err != nil {
+		return "", err
+	}
+	tag := fmt.Sprintf("INSERT 0 %d", r.N)
+	if s.status == pgwire.TxBlock {
+		return tag, s.txn.Buffer.AddRows(r)
+	}
+	done, err := s.send(ctx, Write{Rows: []Rows{r}})
+	if err != nil {
+		return "", err
+	}
+	return tag, sendNotices(done.Notices, out)
+}
+
+// ensureStreamCommitted makes sure that a stream was created in an earlier transaction than the one
+// with its rows. It commits an implicit transaction that created the stream, and fails in an
+// explicit one.
+func (s *session) ensureStreamCommitted(ctx context.Context, st *sql.Insert) error {
+	if s.txn.Local == nil {
+		return nil
+	}
+	state, err := s.Node.Newest(ctx, s.lastWrite)
+	if err != nil || state.Catalog().ByID(st.Target) != nil {
+		return err
+	}
+	if s.implicit {
+		return s.commitAndContinue(ctx)
+	}
+	return &pgwire.Error{
+		SQLState: "55000", Message: fmt.Sprintf(
+			"cannot insert into stream %q in the transaction that creates it", st.Name),
+		Hint: "Create it in a transaction of its own.",
+	}
+}
+
+// streamRows converts rows to a batch for their stream and validates it. If a row is invalid, it
+// returns a *badRow and none are inserted.
+func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error) {
+	def := state.Catalog().ByID(st.Target)
+	if def == nil {
+		return Rows{}, tx.Rejectf(tx.CodeUnknownRelation, "%q does not exist", st.Name)
+	}
+	types := make([]value.Type, len(def.Columns))
+	for i, c := range def.Columns {
+		types[i] = c.Type
+	}
+	if err := computeGenerated(def, given); err != nil {
+		return Rows{}, err
+	}
+	b := batch.FromRows(types, given, nil)
+	r := Rows{Relation: def.ID, Version: def.Version, Cols: b.Cols, N: b.Len}
+	if at, err := state.Judge(r); err != nil {
+		return Rows{}, &badRow{At: at, Err: err}
+	}
+	return r, nil
+}
+
+// computeGenerated computes the generated columns of rows for a stream. Validators only check them.
+func computeGenerated(def *catalog.Relation, rows [][]value.Datum) error {
+	for c, column := range def.Columns {
+		if !column.Computed {
+			continue
+		}
+		e, _, err := expr.DecodeExpr(column.Default)
+		if err != nil {
+			return fmt.Errorf("generated column %q: %w", column.Name, err)
+		}
+		for i, row := range rows {
+			d, fault := expr.EvalRow(e, row, expr.Env{})
+			if fault != nil {
+				return &badRow{At: i, Err: fault}
+			}
+			row[c] = d
+		}
+	}
+	return nil
+}
+
+// insertRows returns the rows of an INSERT: those of VALUES in written order, or those of its query
+// in result order.
+func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
+	[][]value.Datum, error,
+) {
+	if st.Rows == nil {
+		if err := state.MayRead(s.role, st.Source); err != nil {
+			return nil, err
+		}
+		a, err := s.Queries.Answer(ctx, state, st.Source)
+		if err != nil {
+			return nil, evaluationError(err)
+		}
+		defer a.Free()
+		res := a.Rows()
+		for i, r := range res.Rows { // drop the hidden columns, which come last
+			res.Rows[i] = r[:len(res.Visible)]
+		}
+		return res.Rows, nil
+	}
+	out := make([][]value.Datum, len(st.Rows))
+	for i, list := range st.Rows {
+		for _, e := range list {
+			d, fault := expr.EvalRow(e, nil, expr.Env{Now: state.Now()})
+			if fault != nil {
+				return nil, fault
+			}
+			out[i] = append(out[i], d)
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,122 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// A COPY that fits in one transaction is converted to INSERT statements with untyped literals. They
+// are sent in one transaction, so the COPY is atomic. Several statements may be needed, because
+// each has its own size limits.
+const (
+	copyTextBytes  = 60 << 10 // below the limit of 64 KiB for a statement
+	copyTextTokens = 16_000   // below the limit of 16,384 tokens
+
+	// maxInlineCopyBytes is the size of COPY data above which a bulk load is used, if one is possible.
+	maxInlineCopyBytes = 128 << 10
+)
+
+// insertTexts returns INSERT statements for the rows. ends[i] is the index after the last row of
+// statement i.
+func insertTexts(st *sql.Copy, rows [][]*string) (out []string, ends []int, err error) {
+	names := make([]string, len(st.Columns))
+	for i, c := range st.Columns {
+		names[i] = expr.QuoteIdent(c)
+	}
+	head := "INSERT INTO " + st.Into + " (" + strings.Join(names, ", ") +
+		")" + map[bool]string{true: " OVERRIDING SYSTEM VALUE"}[st.Identity] + " VALUES "
+	var b strings.Builder
+	tokens := 0
+	for i, row := range rows {
+		if len(row) != len(st.Columns) {
+			return nil, nil, &badRow{i, columnCountError(st, row)}
+		}
+		var one strings.Builder
+		for c, v := range row {
+			one.WriteString([]string{"(", ", "}[min(c, 1)])
+			if v == nil {
+				one.WriteString("NULL")
+				continue
+			}
+			one.WriteString("'" + strings.ReplaceAll(*v, "'", "''") + "'")
+		}
+		need := 2*len(row) + 2
+		if b.Len() > 0 && (b.Len()+one.Len() > copyTextBytes || tokens+need > copyTextTokens) {
+			out, ends, tokens = append(out, b.String()), append(ends, i), 0
+			b.Reset()
+		}
+		if b.Len() == 0 {
+			b.WriteString(head)
+			tokens = len(names) * 2
+		} else {
+			b.WriteString(", ")
+		}
+		b.WriteString(one.String() + ")")
+		tokens += need
+	}
+	if b.Len() > 0 {
+		out, ends = append(out, b.String()), append(ends, len(rows))
+	}
+	return out, ends, nil
+}
+
+func columnCountError(st *sql.Copy, row []*string) error {
+	e := &pgwire.Error{SQLState: "22P04", Message: "extra data after last expected column"}
+	if len(row) < len(st.Columns) {
+		e.Message = fmt.Sprintf("missing data for column %q", st.Columns[len(row)])
+	}
+	return e
+}
+
+// badRow is the error of a row, with the row's index.
+type badRow struct {
+	At  int
+	Err error
+}
+
+func (e *badRow) Error() string { return e.Err.Error() }
+func (e *badRow) Unwrap() error { return e.Err }
+
+// bufferCopyData reads COPY data into memory. If a bulk load is possible, it stops after
+// maxInlineCopyBytes and reports that the data is not complete. Otherwise it fails beyond
+// pgwire.MaxCopyBytes.
+func bufferCopyData(
+	more pgwire.CopyData, canBulkLoad bool,
+) (data []byte, complete bool, err error) {
+	limit := pgwire.MaxCopyBytes
+	if canBulkLoad {
+		limit = maxInlineCopyBytes
+	}
+	for {
+		next, err := more()
+		switch {
+		case errors.Is(err, pgwire.ErrCopyDone):
+			return data, true, nil
+		case err != nil:
+			return nil, false, err
+		}
+		if data = append(data, next...); len(data) <= limit {
+			continue
+		}
+		if canBulkLoad {
+			return data, false, nil
+		}
+		return nil, false, &pgwire.Error{
+			SQLState: "54000", Message: fmt.Sprintf("COPY data exceeds the fixed limit of %d bytes", limit),
+		}
+	}
+}
+
+// checkText returns an error if data is not valid text.
+func checkText(data []byte) error {
+	if err := value.CheckText(string(data)); err != nil {
+		return err
+	}
+	return nil
+}

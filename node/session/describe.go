@@ -1,0 +1,45 @@
+package session
+
+import (
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// Origins implements pgwire.Origins for statements that read or write stored relations.
+func (p *prepared) Origins() []pgwire.Origin {
+	if p.cat == nil {
+		return nil
+	}
+	switch st := p.stmt.(type) {
+	case *sql.Select:
+		return pgcatalog.Origins(p.cat, st.Plan)
+	case *sql.Insert:
+		return pgcatalog.Returned(p.cat, st.Target, st.Returning)
+	case *sql.Update:
+		return pgcatalog.Returned(p.cat, st.Target, st.Returning)
+	case *sql.Delete:
+		return pgcatalog.Returned(p.cat, st.Target, st.Returning)
+	}
+	return nil
+}
+
+// Constant implements pgwire.Constant.
+func (p *prepared) Constant() bool {
+	st, ok := p.stmt.(*sql.Select)
+	if !ok || st.Sets {
+		return returning(p.stmt) != nil || ok
+	}
+	n := st.Plan
+	for {
+		switch of := n.(type) {
+		case *plan.Values:
+			return true
+		case *plan.Project:
+			n = of.Input
+		default:
+			return false
+		}
+	}
+}

@@ -1,0 +1,238 @@
+package session
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"weir/app/tx"
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// This file implements the session functions: the PostgreSQL functions with side effects on this
+// session or another one, such as the advisory lock functions, pg_notify, pg_sleep and
+// pg_cancel_backend. The engine evaluates a query that uses them row by row, and calls back into
+// functionCaller.Ask for each call.
+//
+// These functions are added to the catalog only while a session binds a query. Views and statements
+// that validators execute therefore cannot call them.
+
+// FunctionHost is the part of a session that the session functions need.
+type FunctionHost interface {
+	// SendLockStep commits an advisory lock operation.
+	SendLockStep(ctx context.Context, l tx.LockStep) error
+	// Refresh makes the writes of others visible to the next statement, if the isolation level allows
+	// it.
+	Refresh(ctx context.Context) error
+	// Notify sends a notification, at commit if a transaction is open.
+	Notify(ctx context.Context, channel, payload string) error
+	// Variables returns the session's settings.
+	Variables() Vars
+	// TxStatus returns the transaction status of the wire protocol.
+	TxStatus() byte
+}
+
+// Resources holds the state of a session that outlives its transactions and that the session
+// functions act on: its advisory locks, its LISTEN channels and its connection.
+type Resources struct {
+	Host FunctionHost
+	Role string
+	// nil if advisory locks are not supported
+	Locks    *AdvisorySession
+	Mail     *Mailbox                    // nil if LISTEN is not supported
+	Client   *pgwire.Connection          // nil if there is no connection
+	Sessions func() []pgcatalog.Activity // lists the node's sessions
+	// evaluates a subplan without session functions
+	Run func(context.Context, plan.Node) (*engine.Rows, error)
+}
+
+// Answer evaluates a query that calls session functions, writes its rows to out and returns their
+// number.
+func (s *Resources) Answer(ctx context.Context, p plan.Node, out pgwire.RowWriter) (int, error) {
+	c := &functionCaller{Resources: s, ctx: ctx, out: out}
+	h := engine.Host{Env: expr.Env{Draws: c}, Run: func(p plan.Node) (*engine.Rows, error) {
+		return s.Run(ctx, p)
+	}}
+	rows, err := h.Answer(p)
+	if c.failed != nil {
+		err = c.failed
+	}
+	if err != nil {
+		return 0, err
+	}
+	for _, r := range rows.Rows {
+		if err := out.Row(r[:len(rows.Visible)]); err != nil {
+			return 0, err
+		}
+	}
+	return len(rows.Rows), nil
+}
+
+// functionCaller executes the session function calls of one query.
+type functionCaller struct {
+	fn.Draws // always nil: a query with nextval or random cannot use session functions
+	*Resources
+	ctx    context.Context
+	out    pgwire.RowWriter
+	failed error // the original error, which a *value.Error cannot represent
+}
+
+var _ fn.Asked = (*functionCaller)(nil)
+
+// Ask implements fn.Asked.
+func (c *functionCaller) Ask(name, a, b string) (string, *value.Error) {
+	out, err := c.call(name, a, b)
+	if err == nil {
+		return out, nil
+	}
+	c.failed = err
+	return "", value.Errorf("XX000", "%v", err)
+}
+
+func (c *functionCaller) call(name, a, b string) (string, error) {
+	switch name {
+	case "pg_notify":
+		return "", c.Host.Notify(c.ctx, a, b)
+	case "pg_sleep", "pg_sleep_for", "pg_sleep_until":
+		return "", sleep(c.ctx, name, a)
+	case "pg_cancel_backend", "pg_terminate_backend":
+		return boolResult(c.signal(name, a))
+	}
+	if c.Locks == nil && name != "pg_advisory_unlock_all" {
+		return "", &pgwire.Error{
+			SQLState: "0A000", Message: "advisory locks are not supported here",
+			Hint: "They require a full node and protocol version 2 or later.",
+		}
+	}
+	if name == "pg_advisory_unlock_all" {
+		if c.Locks != nil {
+			c.Locks.UnlockAll()
+		}
+		return "", nil
+	}
+	return c.lock(name, a, b)
+}
+
+func boolResult(is bool, err error) (string, error) { return strconv.FormatBool(is), err }
+
+// lock executes the advisory lock function with the given name.
+func (c *functionCaller) lock(name, a, b string) (string, error) {
+	l := tx.Lock{Shared: strings.HasSuffix(name, "_shared"), Pair: b != ""}
+	l.Key, _ = strconv.ParseInt(a, 10, 64)
+	if l.Pair {
+		low, _ := strconv.ParseInt(b, 10, 32)
+		l.Key = l.Key<<32 | int64(uint32(low))
+	}
+	if strings.HasPrefix(name, "pg_advisory_unlock") {
+		if c.Locks.Unlock(l) {
+			return "true", nil
+		}
+		mode := "ExclusiveLock"
+		if l.Shared {
+			mode = "ShareLock"
+		}
+		return "false", c.out.Notice(&pgwire.Error{
+			Severity: "WARNING", SQLState: "01000", Message: "you don't own a lock of type " + mode,
+		})
+	}
+	try := strings.HasPrefix(name, "pg_try")
+	ctx, cancel := c.Host.Variables().WithLockTimeout(c.ctx)
+	defer cancel()
+	got, err := c.Locks.Lock(ctx, l, strings.Contains(name, "_xact_"), try, c.Host.SendLockStep)
+	if err == nil && got {
+		err = c.Host.Refresh(c.ctx)
+	}
+	if try {
+		return boolResult(got, err)
+	}
+	return "", err
+}
+
+// sleep implements pg_sleep and its variants. It returns early if the statement is cancelled.
+func sleep(ctx context.Context, name, arg string) error {
+	var d time.Duration
+	switch name {
+	case "pg_sleep":
+		seconds, _ := strconv.ParseFloat(arg, 64)
+		d = time.Duration(min(max(seconds, 0), (1<<62)/1e9) * 1e9)
+	case "pg_sleep_for":
+		i, err := value.Parse(arg, value.Of(value.Interval))
+		if err != nil {
+			return err
+		}
+		now := time.Now().UnixMicro()
+		at, err := value.AddInterval(now, i.V)
+		if err != nil {
+			return err
+		}
+		d = time.Duration(min(max(at-now, 0), (1<<62)/1000)) * time.Microsecond
+	default:
+		at, err := value.Parse(arg, value.Of(value.TimestampTZ))
+		if err != nil {
+			return err
+		}
+		d = time.Until(time.UnixMicro(at.I))
+	}
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// signal implements pg_cancel_backend and pg_terminate_backend, for sessions of the same role.
+func (c *functionCaller) signal(name, arg string) (bool, error) {
+	pid, _ := strconv.ParseInt(arg, 10, 32)
+	for _, a := range c.Sessions() {
+		if int64(a.PID) != pid {
+			continue
+		}
+		if name == "pg_cancel_backend" {
+			if a.Role != c.Role {
+				return false, notMemberError("query is being canceled")
+			}
+			return c.Client.Cancel(a.PID), nil
+		}
+		if a.Role != c.Role {
+			return false, notMemberError("process is being terminated")
+		}
+		return c.Client.Terminate(a.PID, &pgwire.Error{
+			Severity: "FATAL", SQLState: "57P01",
+			Message: "terminating connection due to administrator command",
+		}), nil
+	}
+	return false, c.out.Notice(&pgwire.Error{
+		Severity: "WARNING", SQLState: "01000",
+		Message: "PID " + strconv.FormatInt(pid, 10) + " is not a PostgreSQL backend process",
+	})
+}
+
+func notMemberError(what string) error {
+	return &pgwire.Error{SQLState: "42501", Message: "must be a member of the role whose " + what}
+}
+
+// checkMessage validates the channel and the payload of a notification as PostgreSQL does.
+func checkMessage(channel, payload string) error {
+	why := ""
+	switch {
+	case channel == "":
+		why = "channel name cannot be empty"
+	case len(channel) > tx.ChannelBytes:
+		why = "channel name too long"
+	case len(payload) > tx.MessageBytes:
+		why = "payload string too long"
+	default:
+		return nil
+	}
+	return &pgwire.Error{SQLState: "22023", Message: why}
+}

@@ -1,0 +1,98 @@
+package session
+
+import (
+	"context"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/engine"
+	"weir/stream/plan"
+)
+
+var _ FunctionHost = (*session)(nil)
+
+// Resources implements Host.
+func (s *session) Resources() *Resources { return s.resources }
+
+// initResources creates the Resources of a connection's session.
+func (s *session) initResources() {
+	s.resources = &Resources{
+		Host: s, Role: s.role, Client: s.client, Sessions: s.Activity.List, Run: s.evaluate,
+	}
+	if s.Advisory != nil {
+		s.resources.Locks = s.Advisory.Open(s.role, s.txn.Owner(), s.client)
+	}
+	if s.Channels != nil {
+		s.resources.Mail = s.Channels.Open()
+	}
+	s.client.SetIdleHandler(s.resources)
+}
+
+// evaluate evaluates a plan that calls no session functions.
+func (s *session) evaluate(ctx context.Context, p plan.Node) (*engine.Rows, error) {
+	state, err := s.newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a, err := s.Queries.Answer(ctx, state, p)
+	if err != nil {
+		return nil, evaluationError(err)
+	}
+	defer a.Free()
+	return a.Rows(), nil
+}
+
+// runSessionCall executes a query in modeSessionCall. Outside a transaction it opens an implicit
+// one, so that the notifications of several calls are sent together.
+func (s *session) runSessionCall(ctx context.Context, q *Query, out pgwire.RowWriter) (int, error) {
+	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+		return 0, err
+	}
+	standalone := s.Open(ctx)
+	n, err := s.resources.Answer(ctx, q.Plan, out)
+	if standalone {
+		if ended := s.End(ctx, err != nil); err == nil {
+			err = ended
+		}
+	}
+	return n, err
+}
+
+// SendLockStep implements FunctionHost.
+func (s *session) SendLockStep(ctx context.Context, l tx.LockStep) error {
+	return s.sendSideEffects(ctx, tx.Beside{Locks: append(s.resources.Steps(false), l)})
+}
+
+// Notify implements FunctionHost.
+func (s *session) Notify(ctx context.Context, channel, payload string) error {
+	if err := checkMessage(channel, payload); err != nil {
+		return err
+	}
+	m := tx.Message{Channel: channel, Payload: payload, Session: s.pid}
+	if s.inOptimisticTxn() {
+		return s.txn.Buffer.AddMessage(m)
+	}
+	return s.sendSideEffects(ctx, tx.Beside{Messages: []tx.Message{m}})
+}
+
+// sendSideEffects commits notifications or lock operations in a transaction of their own.
+func (s *session) sendSideEffects(ctx context.Context, effects tx.Beside) error {
+	state, err := s.newest(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Channels == nil || !state.TxLimits().Rules.Programs {
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "NOTIFY and advisory locks are not supported here",
+			Hint: "They require a full node and protocol version 2 or later.",
+		}
+	}
+	_, err = s.send(ctx, Write{SideEffects: effects})
+	return err
+}
+
+// Refresh implements FunctionHost.
+func (s *session) Refresh(ctx context.Context) error { return s.txn.Refresh(ctx) }
+
+// Variables implements FunctionHost and txnSession.
+func (s *session) Variables() Vars { return s.vars }

@@ -1,0 +1,222 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
+	"weir/node/plancache"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+var _ pgwire.Joiner = (*session)(nil)
+
+// Joins implements pgwire.Joiner. Outside a transaction, the INSERT, UPDATE and DELETE statements
+// of one message are sent together as one transaction.
+func (s *session) Joins(one pgwire.Statement) bool {
+	t, ok := one.(*parsedStatement)
+	return ok && s.status == 0 && changesRows(t.raw)
+}
+
+// changesRows reports whether a statement is an INSERT, UPDATE or DELETE. It does not bind the
+// statement, which may depend on earlier DDL in the same message.
+func changesRows(raw *plancache.Raw) bool {
+	word := firstWord(raw)
+	return word == "INSERT" || word == "UPDATE" || word == "DELETE"
+}
+
+func firstWord(raw *plancache.Raw) string {
+	word, _, _ := strings.Cut(raw.Canonical, " ")
+	return strings.ToUpper(word)
+}
+
+// Together implements pgwire.Joiner. It sends the calls as one transaction, or as several if they
+// exceed the limits of one. Their results are then those that validators computed. If the calls
+// need a local run, they use an implicit transaction instead.
+func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
+	_ []pgwire.Answer, err error,
+) {
+	ctx, cancel := s.vars.WithStatementTimeout(ctx)
+	defer cancel()
+	rowsLocked := s.RowLocks.Any() // a call may have to wait for a row lock
+	if s.status != 0 || len(calls) == 1 &&
+		(rowsLocked || s.mayNeedLocalRun(calls[0].Prepared.(*prepared).stmt)) {
+		return s.executeEach(ctx, calls)
+	}
+	var answers []pgwire.Answer
+	var commitResult pgwire.Answer
+	ok := false
+	if rowsLocked || s.Foretell || s.txn.HasTemporaries() {
+		ok, err = s.runImplicitTxn(ctx, func() (err error) {
+			answers, err = s.executeEach(ctx, calls)
+			return err
+		}, &resultCollector{&commitResult})
+	}
+	if ok {
+		if err == nil {
+			answers[0].Notices = append(answers[0].Notices, commitResult.Notices...)
+		}
+		return answers, Refusal(err)
+	}
+	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
+	m := &pipelineBatch{s: s}
+	for _, c := range calls {
+		if err := m.add(ctx, c); err != nil {
+			return nil, Refusal(err)
+		}
+	}
+	if err := m.send(ctx); err != nil {
+		return nil, Refusal(err)
+	}
+	return m.answers, nil
+}
+
+// mayNeedLocalRun reports whether an INSERT may need more than execution by validators: cached
+// sequence values, or evaluation of its query on this node.
+func (s *session) mayNeedLocalRun(stmt sql.Statement) bool {
+	st, ok := stmt.(*sql.Insert)
+	return ok && st.Kind == catalog.Table && (st.Rows == nil || s.Sequences.Covers(st))
+}
+
+// pipelineBatch collects the calls of a pipeline for one transaction. It also holds the results of
+// the transactions that it has already sent.
+type pipelineBatch struct {
+	s       *session
+	buffer  txnBuffer
+	stmts   []sql.Statement
+	rows    []int64 // the row count of each statement, if it is known in advance
+	at      []int   // each statement's index in buffer.Statements, or -1 for a stream insert
+	answers []pgwire.Answer
+}
+
+// add adds a call. It first sends the calls so far if the new one does not fit, or if it must see
+// their effects.
+func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
+	p := c.Prepared.(*prepared)
+	b, err := p.rebind(ctx, c.Args)
+	if err == nil && len(m.stmts) > 0 && needsEarlierCommit(b) {
+		if err = m.send(ctx); err == nil {
+			b, err = p.rebind(ctx, c.Args)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if err := m.s.checkWritable(b.stmt); err != nil {
+		return err
+	}
+	if m.buffer.Limits.Operations == 0 {
+		m.buffer.Limits = b.state.TxLimits()
+	}
+	err = m.put(ctx, b, p, c.Args)
+	if !errors.Is(err, errTxnTooLarge) || len(m.stmts) == 0 {
+		return err
+	}
+	if err := m.send(ctx); err != nil {
+		return err
+	}
+	m.buffer.Limits = b.state.TxLimits()
+	return m.put(ctx, b, p, c.Args)
+}
+
+// needsEarlierCommit reports whether a statement could miss the effects of earlier statements in
+// the same transaction. Writes to tables are visible immediately, but streams and views change only
+// at commit. The query of an INSERT into a stream is evaluated before the transaction is sent, so
+// it sees none of its writes.
+func needsEarlierCommit(b *bound) bool {
+	var p plan.Node
+	early := false
+	switch st := b.stmt.(type) {
+	case *sql.Insert:
+		p, early = st.Source, st.Kind == catalog.Stream
+	case *sql.Update:
+		p = sql.Changed(b.state.Catalog().ByID(st.Target), st)
+	case *sql.Delete:
+		p = sql.Changed(b.state.Catalog().ByID(st.Target), st)
+	}
+	return p != nil && slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+		return early || b.state.Catalog().ByID(id).Kind != catalog.Table
+	})
+}
+
+func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []value.Datum) error {
+	rows, at := int64(0), len(m.buffer.Statements)
+	if st, ok := b.stmt.(*sql.Insert); ok && st.Kind == catalog.Stream {
+		given, err := m.s.insertRows(ctx, b.state, st)
+		if err != nil {
+			return err
+		}
+		if rows, at = int64(len(given)), -1; rows > 0 {
+			r, err := streamRows(b.state, st, given)
+			if err != nil {
+				return err
+			}
+			if err := m.buffer.AddRows(r); err != nil {
+				return err
+			}
+		}
+	} else {
+		text, err := m.s.validatorText(ctx, p, b, args)
+		if err != nil {
+			return err
+		}
+		insert := asSimpleInsert(b.stmt, b.state.Catalog())
+		err = m.buffer.Add(bufferedStatement{
+			Text: text, Path: b.validatorPath, Insert: insert, LastValues: m.s.lastValuesFor(b.stmt),
+		}, false)
+		if err != nil {
+			return err
+		}
+		if insert != nil {
+			rows = insert.N
+		}
+	}
+	m.stmts, m.rows, m.at = append(m.stmts, b.stmt), append(m.rows, rows), append(m.at, at)
+	return nil
+}
+
+// inlineParams returns the text of a statement with its parameters replaced by literals.
+func inlineParams(p *prepared, args []value.Datum) (string, error) {
+	if len(args) == 0 {
+		return p.raw.Text, nil
+	}
+	literals := make([]string, len(args))
+	for i, a := range args {
+		literals[i] = pgcatalog.Literal(a, p.Params()[i])
+	}
+	return sql.Inline(p.raw.Text, literals)
+}
+
+// send sends the buffered calls as one transaction and records their results.
+func (m *pipelineBatch) send(ctx context.Context) error {
+	done := &Outcome{}
+	list, indexes := m.buffer.Coalesce()
+	if len(m.buffer.Rows)+len(list) > 0 {
+		var err error
+		if done, err = m.s.send(ctx, newWrite(m.buffer.Rows, list)); err != nil {
+			return err
+		}
+	}
+	for i, stmt := range m.stmts {
+		a := pgwire.Answer{}
+		n := m.rows[i]
+		if at := m.at[i]; at >= 0 && indexes[at] >= 0 {
+			op := len(m.buffer.Rows) + indexes[at]
+			n = done.Changed[op]
+			a.Rows, a.Notices = done.returned(op, (&prepared{stmt: stmt}).Columns(), nil)
+		}
+		if i == 0 {
+			a.Notices = append(a.Notices, done.Notices...)
+		}
+		a.Tag = commandTag(stmt, n)
+		m.answers = append(m.answers, a)
+	}
+	*m = pipelineBatch{s: m.s, answers: m.answers}
+	return nil
+}

@@ -1,0 +1,76 @@
+package session
+
+import (
+	"context"
+	"fmt"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// This file supplies statements with the values of volatile functions: sequence values and random
+// numbers. For a write outside a transaction, validators generate them and return them with the
+// result. For queries and inside a transaction, they come from this node; see VolatileSource.
+
+// newVolatileSource returns the source of volatile values for a statement. Inside a transaction,
+// random values are derived from the transaction ID, so that validators compute the same ones.
+func (s *session) newVolatileSource(stmt sql.Statement) *Draw {
+	d := &Draw{Room: &s.Sequences, Last: s.lastValues}
+	if st, ok := stmt.(*sql.Insert); ok {
+		d.Rows = uint32(len(st.Rows))
+	}
+	if s.status == pgwire.TxBlock {
+		d.Number = func() uint64 {
+			if s.txnID == 0 {
+				s.txnID = s.Sender.Number(true)
+			}
+			return s.txnID
+		}
+	}
+	return d
+}
+
+// recordLastValues records the values that currval and lastval return from now on.
+func (s *session) recordLastValues(list []tx.Drawn) {
+	if len(list) == 0 {
+		return
+	}
+	s.lastValues = nil
+	for _, d := range list {
+		s.lastValues = append(s.lastValues, tx.Numbers{Sequence: d.Sequence, First: d.Last})
+	}
+}
+
+// lastValuesFor returns the session's last sequence values if the statement calls currval or
+// lastval, because validators then need them.
+func (s *session) lastValuesFor(stmt sql.Statement) []tx.Numbers {
+	if stmt.Common().Recalls {
+		return s.lastValues
+	}
+	return nil
+}
+
+// readVolatile executes a query in modeVolatileRead. Nothing is sent to validators, except for a
+// request for more sequence values if the cache of this node runs out.
+func (s *session) readVolatile(
+	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
+) (string, error) {
+	text, err := s.validatorText(ctx, p, b, args)
+	if err != nil {
+		return "", err
+	}
+	t, err := b.state.(Ground).Try(s.role, 0, false, nil)
+	if err != nil {
+		return "", err
+	}
+	done, err := runWithRefill(ctx, t,
+		bufferedStatement{Text: text, Path: b.validatorPath, Volatile: s.newVolatileSource(b.stmt)},
+		s.Lease)
+	if err != nil {
+		return "", err
+	}
+	s.recordLastValues(done.LastValues)
+	return fmt.Sprintf("SELECT %d", done.Count), deliver(nil, done.Returned, out)
+}

@@ -1,0 +1,143 @@
+package session
+
+import (
+	"context"
+	"crypto/rand"
+
+	"weir/app/tx"
+)
+
+// VolatileSource supplies one statement with sequence values and with the seed for its random
+// values. It records the sequence values, so that the statement gets the same ones when it runs
+// again and so that they can be sent to validators.
+type Draw struct {
+	Room *Room
+	// TxnID returns the transaction's ID, from which random values are derived. It is nil for a
+	// statement that is not sent, whose seed is then random.
+	Number func() uint64
+	// Last holds the session's last value from each sequence, most recent last.
+	Last []tx.Numbers
+
+	Rows uint32 // the number of rows that the statement is known to insert; a minimum for leases
+
+	sequences map[uint32]*sequenceValues
+	order     []uint32 // the sequences, in order of first use
+	exhausted uint32   // the sequence whose cached values ran out, or 0
+	epoch     uint32   // the epoch of that sequence
+}
+
+// sequenceValues holds the values that a statement has taken from one sequence.
+type sequenceValues struct {
+	ranges []tx.Numbers
+	next   int    // index of the range with the next value
+	used   uint32 // values already used from that range
+	total  uint32
+	step   int64
+}
+
+// Next returns the next value of a sequence with the given epoch and increment. ok is false if the
+// cache has none left, in which case the caller should Refill and run the statement again.
+func (d *Draw) Next(sequence, epoch uint32, step int64) (n int64, ok bool) {
+	s := d.sequences[sequence]
+	if s == nil {
+		if d.sequences == nil {
+			d.sequences = map[uint32]*sequenceValues{}
+		}
+		s = &sequenceValues{step: step}
+		d.sequences[sequence], d.order = s, append(d.order, sequence)
+	}
+	if s.next == len(s.ranges) {
+		more, ok := tx.Numbers{}, false
+		if d.Room != nil {
+			more, ok = d.Room.take(sequence, epoch, 1, step)
+		}
+		if !ok {
+			d.exhausted, d.epoch = sequence, epoch
+			return 0, false
+		}
+		if i := len(s.ranges) - 1; i >= 0 && s.ranges[i].Epoch == more.Epoch &&
+			s.ranges[i].First+int64(s.ranges[i].Count)*step == more.First {
+			s.ranges[i].Count++
+			s.next, s.used = i, s.ranges[i].Count-1
+		} else {
+			s.ranges = append(s.ranges, more)
+		}
+	}
+	l := s.ranges[s.next]
+	n = l.First + int64(s.used)*step
+	if s.used++; s.used == l.Count {
+		s.next, s.used = s.next+1, 0
+	}
+	s.total++
+	return n, true
+}
+
+// Known returns the session's last sequence values, for currval and lastval.
+func (d *Draw) Known() []tx.Numbers { return d.Last }
+
+// Rewind makes Next return the recorded values again from the start.
+func (d *Draw) Rewind() {
+	for _, id := range d.order {
+		s := d.sequences[id]
+		s.next, s.used, s.total = 0, 0, 0
+	}
+	d.exhausted = 0
+}
+
+// Refill leases more values of the sequence that ran out during the last run. more is false if none
+// ran out.
+func (d *Draw) Fill(
+	ctx context.Context, lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
+) (more bool, err error) {
+	if d.exhausted == 0 {
+		return false, nil
+	}
+	// a statement that has used many values may need many more
+	least := max(d.Rows, 4*d.sequences[d.exhausted].total, 1)
+	err = d.Room.fill(ctx, d.exhausted, d.epoch, least, lease)
+	d.Rewind()
+	return err == nil, err
+}
+
+// Used returns the ranges of values that the statement has used, in order.
+func (d *Draw) Took() (out []tx.Numbers) {
+	for _, id := range d.order {
+		s := d.sequences[id]
+		out = append(out, s.ranges[:s.next]...)
+		if s.used > 0 {
+			part := s.ranges[s.next]
+			part.Count = s.used
+			out = append(out, part)
+		}
+	}
+	return out
+}
+
+// mergeUsed returns the ranges of values that several statements have used, for the statement that
+// they are coalesced into.
+func mergeUsed(list []*Draw) (out []tx.Numbers) {
+	last := map[uint32]int{} // index of each sequence's last range in out
+	for _, d := range list {
+		for _, n := range d.Took() {
+			i, ok := last[n.Sequence]
+			if ok && out[i].Epoch == n.Epoch &&
+				out[i].First+int64(out[i].Count)*d.sequences[n.Sequence].step == n.First {
+				out[i].Count += n.Count
+				continue
+			}
+			last[n.Sequence], out = len(out), append(out, n)
+		}
+	}
+	return out
+}
+
+// Seed returns the seed for random values. of derives the seed that validators will use from the
+// transaction ID.
+func (d *Draw) Seed(of func(nonce uint64) []byte) []byte {
+	if d.Number != nil {
+		return of(d.Number())
+	}
+	var b [32]byte
+	_, _ = rand.Read(b[:]) // never fails
+	return b[:]
+}

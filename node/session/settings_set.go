@@ -1,0 +1,121 @@
+package session
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/sql"
+)
+
+// varScope is the context in which SET, set_config and BEGIN change a session's settings.
+type varScope struct {
+	Vars    Vars   // the current settings
+	Outer   Vars   // the values before SET LOCAL changed them in this transaction
+	Initial Vars   // the values that RESET restores; nil means the defaults
+	Role    string // the session's role
+	InTxn   bool   // a transaction is open
+	HasRead bool   // the transaction has run a query or a write
+	Pinned  bool   // the transaction's read snapshot has been chosen
+}
+
+// Assign executes a SET statement and returns the setting's new value. SET LOCAL lasts only until
+// the end of the transaction.
+func (p varScope) Assign(st *sql.Set) (now string, err error) {
+	if st.Also != nil {
+		if _, err := p.Assign(st.Also); err != nil {
+			return "", err
+		}
+	}
+	name, before := strings.ToLower(st.Name), maps.Clone(p.Vars)
+	if err := p.set(st); err != nil {
+		return "", err
+	}
+	now = p.Vars[name]
+	switch {
+	case !st.Local:
+		delete(p.Outer, name)
+	case !p.InTxn: // the transaction ends with this statement
+		p.replaceAll(before)
+	default:
+		if _, kept := p.Outer[name]; !kept {
+			p.Outer[name] = before[name]
+		}
+	}
+	return now, nil
+}
+
+func (p varScope) replaceAll(v Vars) {
+	clear(p.Vars)
+	maps.Copy(p.Vars, v)
+}
+
+// set validates and stores the value of a setting.
+func (p varScope) set(st *sql.Set) error {
+	name := strings.ToLower(st.Name)
+	if isReadOnlySetting(name) {
+		return &pgwire.Error{
+			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed", name),
+		}
+	}
+	if isNetworkParameter(name) {
+		return &pgwire.Error{
+			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed now", name),
+			Hint: fmt.Sprintf("A vote changes it: CALL propose($$ALTER SYSTEM SET %s = ...$$).", name),
+		}
+	}
+	if st.Reset {
+		defaults := p.Initial
+		if defaults == nil {
+			defaults = newSettings(pgwire.StartupParams{})
+		}
+		if name == "all" {
+			p.replaceAll(defaults)
+			return nil
+		}
+		if _, known := defaults[name]; !known {
+			delete(p.Vars, name)
+			return nil
+		}
+		if p.Vars[name] = defaults[name]; name == defaultReadOnly && !p.InTxn {
+			p.Vars[transactionReadOnly] = defaults[name]
+		}
+		return nil
+	}
+	to, err := p.Vars.Normalize(name, strings.Trim(st.Value, "'"))
+	if err != nil {
+		return err
+	}
+	if (name == "role" && to != "none" || name == "session_authorization") && to != p.Role {
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "changing the role of a session is not supported",
+			Hint: fmt.Sprintf("Connect as %q.", to),
+		}
+	}
+	if isDuration(name) {
+		d, err := ParseTime(name, to)
+		if err != nil {
+			return err
+		}
+		to = formatDuration(d)
+	}
+	if name == searchPath {
+		path, err := checkPath(to)
+		if err != nil {
+			return err
+		}
+		to = path
+	}
+	if name == transactionReadOnly || name == defaultReadOnly {
+		return p.setReadOnly(name, to)
+	}
+	if name == transactionIsolation || name == defaultIsolation {
+		return p.setIsolation(name, to)
+	}
+	if name == linearizable {
+		return p.setLinearizable(to)
+	}
+	p.Vars[name] = to
+	return nil
+}

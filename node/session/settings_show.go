@@ -1,0 +1,50 @@
+package session
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// writeSettings writes the result of SHOW. SHOW ALL has a row for each setting.
+func writeSettings(vars Vars, st *sql.Show, out pgwire.RowWriter) error {
+	name := strings.ToLower(st.Name)
+	if name == "all" {
+		for _, k := range slices.Sorted(maps.Keys(vars)) {
+			err := out.Row([]value.Datum{value.NewText(k), value.NewText(vars[k]), value.NewText("")})
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if voted, ok := strings.CutPrefix(name, "weir."); ok && isNetworkParameter(voted) {
+		name = voted // the prefix is needed for views, since SHOW VIEWS lists the views
+	}
+	v, ok := vars[name]
+	if !ok {
+		return &pgwire.Error{
+			SQLState: "42704",
+			Message:  fmt.Sprintf("unrecognized configuration parameter %q", st.Name),
+		}
+	}
+	return out.Row([]value.Datum{value.NewText(v)})
+}
+
+// showColumns returns the result columns of SHOW.
+func showColumns(st *sql.Show) []pgwire.Column {
+	text := value.Of(value.Text)
+	if strings.ToLower(st.Name) == "all" {
+		return []pgwire.Column{
+			{Name: "name", Type: text},
+			{Name: "setting", Type: text},
+			{Name: "description", Type: text},
+		}
+	}
+	return []pgwire.Column{{Name: settingDisplayName(st.Name), Type: text}}
+}

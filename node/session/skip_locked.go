@@ -1,0 +1,94 @@
+package session
+
+import (
+	"context"
+	"strings"
+
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
+	"weir/node/plancache"
+	"weir/stream/expr"
+	"weir/stream/sql"
+)
+
+// Clients take jobs from a queue with a single statement: UPDATE jobs ... WHERE id = (SELECT id
+// FROM jobs ... FOR UPDATE SKIP LOCKED). Only this node knows which rows are locked, so it
+// evaluates the subquery itself and sends the resulting rows to validators as part of the
+// statement.
+
+// usesSkipLocked reports whether a statement is a write with a SKIP LOCKED subquery.
+func usesSkipLocked(stmt sql.Statement, text string) bool {
+	_, _, ok := sql.Skipping(text)
+	return ok && isWrite(stmt) && !isDDL(stmt)
+}
+
+// inlineSkipLocked replaces each SKIP LOCKED subquery in text with its rows, and locks them. A
+// correlated subquery is left in place, and the statement then waits for its rows instead of
+// skipping them.
+func (s *session) inlineSkipLocked(ctx context.Context, text string) (string, error) {
+	for {
+		lo, hi, ok := sql.Skipping(text)
+		if !ok {
+			return text, nil
+		}
+		rows, err := s.lockAndInline(ctx, text[lo:hi])
+		if rows == "" || err != nil {
+			return text, err
+		}
+		text = text[:lo] + rows + text[hi:]
+	}
+}
+
+// lockAndInline runs a locking subquery and returns a query that produces the same rows from
+// constants. It returns "" if the subquery cannot run on its own.
+func (s *session) lockAndInline(ctx context.Context, text string) (string, error) {
+	state, err := s.newest(ctx)
+	if err != nil {
+		return "", err
+	}
+	raws, err := plancache.Parse(text)
+	if err != nil {
+		return "", err
+	}
+	b, err := s.bindOver(state, &raws[0], sql.Options{}, pgcatalog.Transactions{})
+	if err != nil {
+		return "", nil //nolint:nilerr // the statement as a whole may be right
+	}
+	q, ok := b.stmt.(*sql.Select)
+	if !ok || q.Keys == nil {
+		return "", nil
+	}
+	var a pgwire.Answer
+	err = s.txn.SelectForUpdate(ctx, q, false, func(state State) error {
+		a = pgwire.Answer{}
+		_, err := s.selectRows(ctx, &Query{q, state}, &resultCollector{&a})
+		return err
+	})
+	if err != nil {
+		return "", evaluationError(err)
+	}
+	return valuesQuery(q, &a), nil
+}
+
+// valuesQuery returns a query that produces the given rows with the columns of q.
+func valuesQuery(q *sql.Select, a *pgwire.Answer) string {
+	var names, none, rows []string
+	for _, f := range q.Columns {
+		name := expr.QuoteIdent(f.Name)
+		names, none = append(names, name), append(none, "NULL::"+f.Type.String()+" AS "+name)
+	}
+	if len(a.Rows) == 0 {
+		return "SELECT " + strings.Join(none, ", ") + " WHERE false"
+	}
+	for _, r := range a.Rows {
+		list := make([]string, len(r))
+		for i, d := range r {
+			if list[i] = pgcatalog.Literal(d, q.Columns[i].Type); d.IsNull() {
+				list[i] += "::" + q.Columns[i].Type.String()
+			}
+		}
+		rows = append(rows, "("+strings.Join(list, ", ")+")")
+	}
+	return "SELECT * FROM (VALUES " + strings.Join(rows, ", ") + ") AS picked (" +
+		strings.Join(names, ", ") + ")"
+}

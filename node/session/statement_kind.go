@@ -1,0 +1,71 @@
+package session
+
+import (
+	"fmt"
+
+	"weir/stream/sql"
+)
+
+// This file classifies bound statements by their type.
+
+// isWrite reports whether a statement changes the replicated state.
+func isWrite(stmt sql.Statement) bool {
+	switch st := stmt.(type) {
+	case *sql.CreateSchema:
+		return !st.Exists
+	case *sql.Select:
+		return st.Sets
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.CreateStream, *sql.CreateTable,
+		*sql.CreateView, *sql.CreatePlainView, *sql.CreateEnum, *sql.Alter, *sql.RenameIndex,
+		*sql.Truncate, *sql.Attach,
+		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
+		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
+		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem, *sql.Call,
+		*sql.DropSchema, *sql.GrantSchema, *sql.SetConstraints, *sql.CreateSequence,
+		*sql.AlterSequence:
+		return true
+	}
+	return false
+}
+
+// isDDL reports whether a write changes anything other than rows.
+func isDDL(stmt sql.Statement) bool {
+	switch stmt.(type) {
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Select:
+		return false
+	default:
+		return true
+	}
+}
+
+// commandTag returns the command tag of a statement that affected n rows. A negative n is reported
+// as 0.
+func commandTag(stmt sql.Statement, n int64) string {
+	switch stmt.(type) {
+	case *sql.Insert:
+		return fmt.Sprintf("INSERT 0 %d", max(n, 0))
+	case *sql.Update, *sql.Delete, *sql.CreateTableAs, *sql.Select:
+		return fmt.Sprintf("%s %d", stmt.Tag(), max(n, 0))
+	default:
+		return stmt.Tag()
+	}
+}
+
+// returning returns the RETURNING clause of a statement, or nil.
+func returning(stmt sql.Statement) *sql.Returning {
+	switch st := stmt.(type) {
+	case *sql.Insert:
+		return st.Returning
+	case *sql.Update:
+		return st.Returning
+	case *sql.Delete:
+		return st.Returning
+	}
+	return nil
+}
+
+// onlyTemporary reports whether a statement changes only temporary relations.
+func onlyTemporary(stmt sql.Statement) bool {
+	all, _ := sql.Temporary(nil, stmt)
+	return all
+}

@@ -1,0 +1,212 @@
+package session
+
+import (
+	"slices"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/value"
+)
+
+// txnBuffer collects the stream rows, statements and notifications that are sent to the validators
+// as one transaction. It enforces the protocol's size limits, taking into account that adjacent
+// INSERT statements will be coalesced.
+type txnBuffer struct {
+	Limits     tx.Limits
+	Rows       []Rows // at most one entry per stream
+	Statements []bufferedStatement
+	Messages   []tx.Message // sent by NOTIFY
+
+	size       int // bytes of the statements and messages, as sent
+	operations int // number of operations that they need
+	lastSize   int // bytes of the last operation, while more rows can be coalesced into it
+	tokens     int // tokens in the rows of the last operation
+	ddl, dml   bool
+}
+
+// Rows is a batch of rows for one stream, stored by column.
+type Rows struct {
+	Relation, Version uint32 // the stream's ID and schema version
+	Cols              []*value.Vec
+	N                 int
+	Hold              WatermarkHold // set for one part of a COPY
+}
+
+// Slice returns the rows in the range [from, to).
+func (r Rows) Slice(from, to int) Rows {
+	cols := make([]*value.Vec, len(r.Cols))
+	for i, c := range r.Cols {
+		cols[i] = c.Slice(from, to)
+	}
+	return Rows{Relation: r.Relation, Version: r.Version, Cols: cols, N: to - from}
+}
+
+// bufferedStatement is a statement that validators will execute when the transaction commits.
+type bufferedStatement struct {
+	Text     string
+	Path     []string      // the search path; nil means the role's default
+	Digest   []byte        // the result digest; empty accepts any result
+	Insert   *simpleInsert // set if the statement is a simple INSERT
+	ReadOnly bool          // it changes nothing and is sent only to validate its digest
+	// Volatile supplied the statement's sequence and random values when it ran locally, and is nil if
+	// it has not. LastValues are the session's earlier sequence values, which validators need for
+	// currval and lastval.
+	Volatile   *Draw
+	LastValues []tx.Numbers
+
+	rewritten string // the text for validators, if it differs from Text
+	localOnly bool   // it involves only temporary relations and is not sent
+}
+
+// setValidatorText sets the text that validators execute. An empty text means that the statement is
+// not sent.
+func (s *bufferedStatement) setValidatorText(text string) {
+	if s.localOnly = text == ""; s.localOnly || text != s.Text {
+		s.rewritten, s.Insert = text, nil
+	}
+}
+
+// validatorText returns the text that validators execute.
+func (s *bufferedStatement) validatorText() string {
+	if s.rewritten != "" {
+		return s.rewritten
+	}
+	return s.Text
+}
+
+// coalescesWith reports whether the next statement's rows can be merged into this INSERT.
+func (s *bufferedStatement) coalescesWith(next bufferedStatement) bool {
+	return s.Insert != nil && next.Insert != nil && s.Insert.into == next.Insert.into
+}
+
+// Empty reports whether there is nothing to send. A transaction that only reads needs no consensus.
+func (q *txnBuffer) Empty() bool {
+	return len(q.Rows)+len(q.Messages) == 0 &&
+		!slices.ContainsFunc(q.Statements,
+			func(s bufferedStatement) bool { return !s.ReadOnly && !s.localOnly })
+}
+
+// Clone returns a copy to which rows and statements can be added independently.
+func (q *txnBuffer) Clone() txnBuffer {
+	out := *q
+	out.Statements, out.Rows = slices.Clone(q.Statements), slices.Clone(q.Rows)
+	out.Messages = slices.Clone(q.Messages)
+	for i := range out.Rows { // AddRows replaces the elements of Cols
+		out.Rows[i].Cols = slices.Clone(out.Rows[i].Cols)
+	}
+	return out
+}
+
+// AddRows adds rows for a stream. Rows for the same stream are merged into one batch, because a
+// transaction may use each lane only once.
+func (q *txnBuffer) AddRows(r Rows) error {
+	if q.ddl && !q.Limits.Rules.Programs {
+		return mixedDDLError()
+	}
+	q.dml = true
+	i := slices.IndexFunc(q.Rows, func(o Rows) bool { return o.Relation == r.Relation })
+	if i < 0 {
+		if q.full(0) || len(q.Rows) == tx.MaxAppends {
+			return errTxnTooLarge
+		}
+		q.Rows = append(q.Rows, r)
+		return nil
+	}
+	into := &q.Rows[i]
+	if into.Version != r.Version {
+		return &pgwire.Error{
+			SQLState: "40001", Message: "the columns of the stream have changed since the transaction began",
+		}
+	}
+	if into.N+r.N > int(q.Limits.BatchRows) {
+		return errTxnTooLarge
+	}
+	for c, v := range into.Cols {
+		joined := value.NewVec(v.Type, into.N+r.N)
+		joined.AppendVec(v)
+		joined.AppendVec(r.Cols[c])
+		into.Cols[c] = joined
+	}
+	into.N += r.N
+	return nil
+}
+
+// AddMessage adds a notification, unless an identical one is already buffered.
+func (q *txnBuffer) AddMessage(m tx.Message) error {
+	if slices.Contains(q.Messages, m) {
+		return nil
+	}
+	bytes := len(m.Channel) + len(m.Payload)
+	if q.full(bytes) || q.size+bytes > q.Limits.HeaderBytes-headerReserve {
+		return errTxnTooLarge
+	}
+	q.size, q.operations = q.size+bytes+operationBytes, q.operations+1
+	q.Messages = append(q.Messages, m)
+	return nil
+}
+
+// Add adds a statement. ddl specifies whether it is a DDL statement.
+func (q *txnBuffer) Add(s bufferedStatement, ddl bool) error {
+	if s.localOnly {
+		q.Statements = append(q.Statements, s)
+		return nil
+	}
+	if (ddl && q.dml || !ddl && q.ddl) && !q.Limits.Rules.Programs {
+		return mixedDDLError()
+	}
+	if n := len(q.Statements); n > 0 && q.Statements[n-1].coalescesWith(s) &&
+		q.lastSize+len(", ")+len(s.Insert.rows) <= q.Limits.SQLBytes &&
+		q.tokens+s.Insert.tokens <= maxInsertTokens {
+		if q.size+len(s.Insert.rows) > q.maxTextBytes() {
+			return errTxnTooLarge
+		}
+		q.size, q.lastSize = q.size+len(", ")+len(s.Insert.rows), q.lastSize+len(", ")+len(s.Insert.rows)
+		q.Statements, q.tokens = append(q.Statements, s), q.tokens+s.Insert.tokens
+		return nil
+	}
+	if q.full(len(s.validatorText())) {
+		return errTxnTooLarge
+	}
+	q.size, q.operations, q.lastSize = q.size+len(s.validatorText())+operationBytes, q.operations+1,
+		len(s.validatorText())
+	if s.Insert != nil {
+		q.lastSize, q.tokens = max(q.lastSize, len(s.Insert.into)+len(s.Insert.rows)), s.Insert.tokens
+	}
+	q.ddl, q.dml = q.ddl || ddl, q.dml || !ddl
+	q.Statements = append(q.Statements, s)
+	return nil
+}
+
+const (
+	// operationBytes is an upper bound on the encoded size of an operation, excluding its text.
+	operationBytes = 48
+	// headerReserve is the number of bytes of a transaction that are reserved for fields other than
+	// rows and statements.
+	headerReserve = 4 << 10
+)
+
+// full reports whether another operation with a text of the given size would exceed the limits of a
+// transaction. The size limit never applies to the first statement.
+func (q *txnBuffer) full(bytes int) bool {
+	return len(q.Rows)+q.operations >= q.Limits.Operations || len(q.Statements) > 0 &&
+		q.size+bytes+operationBytes > q.maxTextBytes()
+}
+
+// maxTextBytes returns the limit on the total size of the statements. Whether they fit in the
+// header after compression is known only when they are sent.
+func (q *txnBuffer) maxTextBytes() int {
+	return max(q.Limits.HeaderBytes-headerReserve, q.Limits.TextBytes)
+}
+
+func mixedDDLError() error {
+	return &pgwire.Error{
+		SQLState: "25001",
+		Message:  "a transaction cannot contain both DDL and changes to rows",
+		Hint:     "Use a separate transaction for each.",
+	}
+}
+
+// errTxnTooLarge means that the buffer has reached a limit of a transaction.
+var errTxnTooLarge = &pgwire.Error{
+	SQLState: "54000", Message: "the transaction exceeds the size limit",
+}

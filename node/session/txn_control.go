@@ -1,0 +1,189 @@
+package session
+
+import (
+	"context"
+	"maps"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/sql"
+)
+
+// control executes the statements that affect only the session: transaction control, SET, SHOW and
+// DISCARD.
+func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.RowWriter) (
+	string, error,
+) {
+	switch st := stmt.(type) {
+	case *sql.Begin:
+		return s.begin(ctx, st, out)
+	case *sql.Commit:
+		end := func() (string, error) { return s.commit(ctx, out) }
+		return s.endAndChain(ctx, st.Chain, st.Tag(), out, end)
+	case *sql.Rollback:
+		end := func() (string, error) { return s.rollback(out) }
+		return s.endAndChain(ctx, st.Chain, st.Tag(), out, end)
+	case *sql.Savepoint:
+		return stmt.Tag(), s.savepoint(st)
+	case *sql.Set:
+		_, err := s.varScopeForUpdate().Assign(st)
+		return stmt.Tag(), err
+	case *sql.Show:
+		if strings.ToLower(st.Name) == erasuresName {
+			return "SHOW", s.showErasures(ctx, out)
+		}
+		return "SHOW", s.show(ctx, st, out)
+	case *sql.Discard:
+		if st.What == "ALL" || st.What == "TEMP" {
+			s.txn.DropTemporaries()
+		}
+		if st.What == "ALL" && s.status == 0 {
+			s.restoreVars(s.initial)
+		}
+	case *sql.Release:
+		if st.What == sql.RefreshTag && !s.implicit && !s.txn.Buffer.Empty() {
+			return "", &pgwire.Error{
+				SQLState: "25001", Message: "cannot refresh a view after writes of the same transaction",
+				Hint: "Views are updated when the transaction commits.",
+			}
+		}
+	case *sql.Deallocate, *sql.CreateSchema: // nothing to do
+	default:
+		return "", &pgwire.Error{SQLState: "0A000", Message: stmt.Tag() + " is not supported"}
+	}
+	return stmt.Tag(), nil
+}
+
+func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter) (string, error) {
+	if s.implicit && s.status == pgwire.TxBlock {
+		s.implicit = false // the implicit transaction becomes an explicit one
+		return st.Tag(), s.setModes(st)
+	}
+	if s.status != 0 {
+		return st.Tag(), out.Notice(&pgwire.Error{
+			Severity: "WARNING", SQLState: "25001",
+			Message: "there is already a transaction in progress",
+		})
+	}
+	state, err := s.localState(ctx)
+	if err != nil {
+		return "", err
+	}
+	if _, s.optimistic = asOptimistic(state); !s.optimistic {
+		// without optimistic concurrency, the snapshot is taken at BEGIN
+		if err := s.checkFreshness(ctx); err != nil {
+			return "", err
+		}
+		if state, err = s.newest(ctx); err != nil {
+			return "", err
+		}
+		s.asOf = state
+	}
+	s.status, s.txn.Buffer.Limits = pgwire.TxBlock, state.TxLimits()
+	return st.Tag(), s.setModes(st)
+}
+
+// endAndChain ends a transaction with end. For AND CHAIN it then begins another with the same
+// modes.
+func (s *session) endAndChain(
+	ctx context.Context, chain bool, what string, out pgwire.RowWriter, end func() (string, error),
+) (string, error) {
+	if chain && s.status == 0 {
+		return "", &pgwire.Error{
+			SQLState: "25P01", Message: what + " AND CHAIN can only be used in transaction blocks",
+		}
+	}
+	next := sql.Begin{ReadOnly: s.vars[transactionReadOnly], Isolation: s.vars[transactionIsolation]}
+	tag, err := end()
+	if chain && err == nil {
+		_, err = s.begin(ctx, &next, out)
+	}
+	return tag, err
+}
+
+// setModes applies the access mode and the isolation level that BEGIN specifies.
+func (s *session) setModes(st *sql.Begin) error {
+	return s.varScope().SetModes(st.ReadOnly, st.Isolation)
+}
+
+// commit sends everything that the transaction has buffered as one atomic write. An aborted
+// transaction is rolled back instead.
+func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, err error) {
+	failed, empty, idle := s.status == pgwire.TxFailed, s.txn.Buffer.Empty(), s.status == 0
+	defer func() {
+		s.txn.Release()
+		s.resources.End(err == nil && !failed, err == nil && !failed && !empty)
+	}()
+	var w Write
+	keepTemporaries := func() {}
+	if !failed && !empty {
+		if w, err = s.commitWrite(ctx); err == nil {
+			s.txnID = 0 // the write now owns the ID, so resetTxn must not release it
+		}
+	}
+	if !failed && err == nil {
+		keepTemporaries, err = s.txn.PrepareTemporaries(ctx)
+	}
+	undo := s.rollbackVars
+	defer func() {
+		if err != nil || failed {
+			s.undoSettings(undo)
+		}
+	}()
+	s.resetTxn()
+	switch {
+	case err != nil:
+		return "", err
+	case idle:
+		return "COMMIT", out.Notice(&pgwire.Error{
+			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
+		})
+	case failed:
+		return "ROLLBACK", nil
+	case empty:
+		keepTemporaries()
+		return "COMMIT", nil
+	}
+	done, err := s.send(ctx, w)
+	if err != nil {
+		return "", err
+	}
+	keepTemporaries()
+	return "COMMIT", sendNotices(done.Notices, out)
+}
+
+func (s *session) rollback(out pgwire.RowWriter) (string, error) {
+	idle, undo := s.status == 0, s.rollbackVars
+	s.resetTxn()
+	s.undoSettings(undo)
+	s.txn.Release()
+	s.resources.End(false, false)
+	if idle {
+		return "ROLLBACK", out.Notice(&pgwire.Error{
+			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
+		})
+	}
+	return "ROLLBACK", nil
+}
+
+func (s *session) resetTxn() {
+	maps.Copy(s.vars, s.outerVars)
+	clear(s.outerVars)
+	s.rollbackVars = nil
+	s.txn.Reset()
+	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
+	s.releaseTxnID()
+	s.resetModes()
+}
+
+// undoSettings restores the settings after a transaction that did not commit.
+func (s *session) undoSettings(before Vars) {
+	s.restoreVars(before)
+	s.resetModes()
+}
+
+// resetModes sets the modes of the next transaction to the session's defaults.
+func (s *session) resetModes() {
+	s.vars[transactionReadOnly] = s.vars[defaultReadOnly]
+	s.vars[transactionIsolation] = s.vars[defaultIsolation]
+}

@@ -1,0 +1,158 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// SelectForUpdate runs a query with a locking clause, and calls sendRows to send its rows to the
+// client. The rows stay locked until the transaction ends. Other sessions of this node wait for
+// them, and if another node changes one, COMMIT fails with SQLSTATE 40001. standalone means that
+// the transaction consists of only this query, so there is nothing to validate.
+func (txn *transaction) SelectForUpdate(
+	ctx context.Context, q *sql.Select, standalone bool, sendRows func(State) error,
+) error {
+	waiting, cancel := txn.session.Variables().WithLockTimeout(ctx)
+	defer cancel()
+	wanted := func(names ...string) RowLockSet { return locksFor(q.Lock[0].Strength, names) }
+	for try := 1; ; try++ {
+		t, err := txn.localTxn(ctx)
+		if err != nil {
+			return err
+		}
+		if err := t.MayRead(txn.role, q.Plan); err != nil {
+			return err
+		}
+		undo := t.Mark()
+		if q.Lock[0].Wait == sql.SkipLocked {
+			t.Hide(txn.locks.Unavailable(txn.owner, wanted))
+		}
+		keys, names, err := txn.rowsToLock(ctx, t, q)
+		if err != nil {
+			undo()
+			return err
+		}
+		rows := wanted(names...)
+		if txn.locks.TryAcquire(txn.owner, rows) == nil {
+			err := sendRows(t)
+			if undo(); err != nil || standalone {
+				return err
+			}
+			return txn.validateLockedRows(ctx, t.Catalog(), q, keys)
+		}
+		undo()
+		switch wait := q.Lock[0].Wait; {
+		case wait == sql.SkipLocked && try < 10: // a row was locked in the meantime, so skip it too
+			continue
+		case wait == sql.NoWait:
+			return &pgwire.Error{
+				SQLState: "55P03", Message: fmt.Sprintf("could not obtain lock on row in relation %q",
+					t.Catalog().ByID(q.Held[0].Relation).Name),
+			}
+		}
+		if err := txn.locks.Wait(waiting, txn.owner, rows); err != nil {
+			return err
+		}
+		if !txn.usesSnapshot() {
+			if err := txn.rebase(ctx); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// locksFor returns the locks that a locking clause takes on rows. FOR UPDATE also blocks
+// transactions that reference a row, and FOR KEY SHARE blocks only those that delete it.
+func locksFor(s sql.LockStrength, names []string) RowLockSet {
+	keyLocks := make([]string, len(names))
+	for i, name := range names {
+		keyLocks[i] = keyLockName(name)
+	}
+	switch s {
+	case sql.ForUpdate:
+		return RowLockSet{Exclusive: append(keyLocks, names...)}
+	case sql.ForNoKeyUpdate:
+		return RowLockSet{Exclusive: names}
+	case sql.ForShare:
+		return RowLockSet{Shared: names}
+	default:
+		return RowLockSet{Shared: keyLocks}
+	}
+}
+
+// rowsToLock returns the primary keys of the rows that a query locks, by table, and their lock
+// names.
+func (txn *transaction) rowsToLock(ctx context.Context, t Trial, q *sql.Select) (
+	keys [][][]value.Datum, names []string, err error,
+) {
+	a, err := txn.queries.Answer(ctx, t, q.Keys)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer a.Free()
+	rows := a.Rows()
+	keys = make([][][]value.Datum, len(q.Held))
+	for _, r := range rows.Rows {
+		r = r[:len(rows.Visible)]
+		at := len(r)
+		for i := len(q.Held) - 1; i >= 0; i-- {
+			h := q.Held[i]
+			at -= h.Columns
+			key := r[at : at+h.Columns]
+			if slices.ContainsFunc(key, value.Datum.IsNull) { // from the nullable side of an outer join
+				continue
+			}
+			keys[i], names = append(keys[i], key), append(names, t.RowName(h.Relation, key))
+		}
+	}
+	return keys, names, nil
+}
+
+// validateLockedRows buffers a query for the locked rows, with its result digest. Validators then
+// detect a conflict if another node changes one of the rows.
+func (txn *transaction) validateLockedRows(
+	ctx context.Context, cat *catalog.Catalog, q *sql.Select, keys [][][]value.Datum,
+) error {
+	for i, h := range q.Held {
+		if len(keys[i]) == 0 {
+			continue
+		}
+		one := bufferedStatement{Text: rowsByKeyQuery(cat, cat.ByID(h.Relation), keys[i]), ReadOnly: true}
+		done, err := txn.Run(ctx, one)
+		if err != nil {
+			return err
+		}
+		one.Digest = done.Digest
+		if err := txn.Buffer.Add(one, false); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rowsByKeyQuery returns a query for the rows of a table with the given primary keys.
+func rowsByKeyQuery(cat *catalog.Catalog, def *catalog.Relation, keys [][]value.Datum) string {
+	columns := make([]string, len(def.Key))
+	for c, k := range def.Key {
+		columns[c] = expr.QuoteIdent(def.Columns[k].Name)
+	}
+	rows := make([]string, len(keys))
+	for n, key := range keys {
+		vals := make([]string, len(key))
+		for c, d := range key {
+			vals[c] = pgcatalog.Literal(d, def.Columns[def.Key[c]].Type)
+		}
+		rows[n] = "(" + strings.Join(vals, ", ") + ")"
+	}
+	return "SELECT * FROM " + sql.Written(cat, def) + " WHERE (" + strings.Join(columns, ", ") +
+		") IN (" + strings.Join(rows, ", ") + ")"
+}

@@ -1,0 +1,88 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"weir/node/pgwire"
+	"weir/stream/batch"
+	"weir/stream/value"
+)
+
+var _ pgwire.Whole = (*session)(nil)
+
+// BeginImplicit implements pgwire.ImplicitTxnSession.
+func (s *session) Open(ctx context.Context) bool {
+	if s.status != 0 {
+		return false
+	}
+	state, err := s.newest(ctx)
+	if err != nil {
+		return false
+	}
+	if _, ok := asOptimistic(state); !ok {
+		return false
+	}
+	s.status, s.optimistic, s.implicit = pgwire.TxBlock, true, true
+	s.txn.Buffer.Limits = state.TxLimits()
+	return true
+}
+
+// EndImplicit implements pgwire.ImplicitTxnSession.
+func (s *session) End(ctx context.Context, failed bool) error {
+	if !s.implicit {
+		return nil
+	}
+	var err error
+	if failed || s.status == pgwire.TxFailed {
+		_, err = s.rollback(discardWriter{})
+	} else {
+		_, err = s.commit(ctx, discardWriter{})
+	}
+	return Refusal(err)
+}
+
+// commitAndContinue commits the implicit transaction and begins another for the rest of the
+// message.
+func (s *session) commitAndContinue(ctx context.Context) error {
+	if _, err := s.commit(ctx, discardWriter{}); err != nil {
+		return err
+	}
+	s.Open(ctx)
+	return nil
+}
+
+// executeEach executes calls one by one and collects their results.
+func (s *session) executeEach(ctx context.Context, calls []pgwire.Call) ([]pgwire.Answer, error) {
+	out := make([]pgwire.Answer, len(calls))
+	for i, c := range calls {
+		var err error
+		if out[i].Tag, err = c.Prepared.Execute(ctx, c.Args, &resultCollector{&out[i]}); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// resultCollector is a row writer that stores a statement's rows and notices.
+type resultCollector struct{ *pgwire.Answer }
+
+// Row implements pgwire.RowWriter.
+func (c *resultCollector) Row(row []value.Datum) error {
+	c.Rows = append(c.Rows, slices.Clone(row))
+	return nil
+}
+
+// Batch implements pgwire.RowWriter.
+func (c *resultCollector) Batch(b *batch.Batch) error {
+	for i := range b.Len {
+		c.Rows = append(c.Rows, b.Row(i))
+	}
+	return nil
+}
+
+// Notice implements pgwire.RowWriter.
+func (c *resultCollector) Notice(n *pgwire.Error) error {
+	c.Notices = append(c.Notices, n)
+	return nil
+}

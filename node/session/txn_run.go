@@ -1,0 +1,126 @@
+package session
+
+import (
+	"bytes"
+	"context"
+
+	"weir/app/tx"
+)
+
+// Run runs a statement locally and locks the rows that it wrote. If another session of this node
+// holds one of those locks, Run undoes the statement, waits for the lock and runs the statement
+// again.
+func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunResult, error) {
+	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
+	defer cancel()
+	for {
+		t, err := txn.localTxn(ctx)
+		if err != nil {
+			return nil, err
+		}
+		undo := t.Mark()
+		done, err := txn.runIn(ctx, t, one)
+		if err == nil && txn.locks.TryAcquire(txn.owner, done.Locks) == nil {
+			if err := txn.checkValidated(done); err != nil {
+				return nil, err
+			}
+			return done, txn.memory.Resize(txn.nodeMemory, t.Size())
+		}
+		needed, duplicateKey := txn.blockedOn(ctx, t, one, done, err)
+		if undo(); needed == nil {
+			txn.recordError(one, err)
+			return nil, err
+		}
+		if err := txn.locks.Wait(ctx, txn.owner, *needed); err != nil {
+			return nil, err
+		}
+		if !txn.usesSnapshot() {
+			err = txn.rebase(ctx)
+		} else if err = txn.checkAfterWait(ctx, one, done); duplicateKey && err == nil {
+			// the row still exists in its own snapshot
+			err = tx.ShownDiffers()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// checkAfterWait is called after a transaction with a snapshot has waited for a row lock. It
+// reports a conflict if the transaction or the statement would have a different result over the
+// newest state.
+func (txn *transaction) checkAfterWait(
+	ctx context.Context, one bufferedStatement, done *RunResult,
+) error {
+	now, _, err := txn.replay(ctx)
+	if now == nil || err != nil {
+		return err
+	}
+	ran, err := txn.runIn(ctx, now, one)
+	if err == nil && done != nil && !bytes.Equal(ran.Digest, done.Digest) {
+		err = tx.ShownDiffers()
+	}
+	return err
+}
+
+// blockedOn returns the row locks that a statement must wait for, or nil if its error is final. A
+// unique violation is not final if it disappears without the rows that other transactions have
+// locked, because those may be about to be deleted. duplicateKey reports that case.
+func (txn *transaction) blockedOn(
+	ctx context.Context, t Trial, one bufferedStatement, done *RunResult, err error,
+) (
+	rows *RowLockSet, duplicateKey bool,
+) {
+	if err == nil {
+		return &done.Locks, false
+	}
+	rej := tx.AsReject(err)
+	if rej == nil || rej.SQLState != "23505" {
+		return nil, false
+	}
+	others := txn.locks.ExclusiveOfOthers(txn.owner)
+	if len(others) == 0 {
+		return nil, false
+	}
+	undo := t.Mark()
+	defer undo()
+	t.Hide(others)
+	if done, err = txn.runIn(ctx, t, one); err != nil ||
+		txn.locks.Holder(txn.owner, done.Locks) == nil {
+		return nil, false
+	}
+	return &done.Locks, true
+}
+
+// AwaitRowLocks waits until no transaction of this node holds a lock on the rows that a statement
+// outside a transaction would write. It finds those rows with a dry run, which it skips if no row
+// is locked. It takes no locks, and validators decide the statement's outcome.
+func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement) error {
+	if !txn.locks.Any() {
+		return nil
+	}
+	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
+	defer cancel()
+	for {
+		state, err := txn.session.ReadState(ctx)
+		if err != nil {
+			return err
+		}
+		g, ok := asOptimistic(state)
+		if !ok {
+			return nil
+		}
+		t, err := g.Try(txn.role, 0, false, txn.temporary)
+		if err != nil {
+			return nil //nolint:nilerr // the block says what is wrong with it
+		}
+		done, err := txn.runIn(ctx, t, one)
+		needed, _ := txn.blockedOn(ctx, t, one, done, err)
+		if needed == nil || txn.locks.Holder(txn.owner, *needed) == nil {
+			return nil
+		}
+		if err := txn.locks.Wait(ctx, txn.owner, *needed); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,126 @@
+package session
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// This file connects a session to its transaction. If the protocol version and the state support
+// optimistic concurrency, each statement of a transaction runs locally at once.
+
+var _ txnSession = (*session)(nil)
+
+// ReadState implements txnSession.
+func (s *session) ReadState(ctx context.Context) (State, error) { return s.newest(ctx) }
+
+// Latest implements txnSession.
+func (s *session) Latest(ctx context.Context) (State, error) {
+	return s.Node.Newest(ctx, s.lastWrite)
+}
+
+// Lease implements txnSession.
+func (s *session) Lease(ctx context.Context, sequence, count uint32) (n tx.Numbers, err error) {
+	done, err := s.send(ctx, Write{Lease: &tx.Numbers{Sequence: sequence, Count: count}})
+	if err != nil {
+		return n, err
+	}
+	got := done.Returned[0][0]
+	return tx.Numbers{
+		Sequence: sequence, First: got[0].I, Count: uint32(got[1].I), Epoch: uint32(got[2].I),
+	}, nil
+}
+
+// runInTxn runs a statement locally in the open transaction, sends its result to the client and
+// buffers it for COMMIT. It returns the row count.
+func (s *session) runInTxn(
+	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
+) (int64, error) {
+	if usesSkipLocked(stmt, one.Text) {
+		text, err := s.inlineSkipLocked(ctx, one.Text)
+		if err != nil {
+			return 0, err
+		}
+		one.Text = text
+	}
+	one.Volatile, one.LastValues = s.newVolatileSource(stmt), s.lastValuesFor(stmt)
+	done, err := s.txn.Run(ctx, one)
+	if err != nil {
+		return 0, err
+	}
+	s.recordLastValues(done.LastValues)
+	one.setValidatorText(done.Text)
+	_, query := stmt.(*sql.Select)
+	one.ReadOnly = query && !stmt.Common().Sets
+	if !stmt.Common().Draws || !query || s.vars.Isolation() == serializable {
+		one.Digest = done.Digest
+	}
+	if err := s.txn.Buffer.Add(one, isDDL(stmt)); err != nil {
+		return 0, err // the caller aborts the transaction
+	}
+	return done.Count, deliver(done.Notices, done.Returned, out)
+}
+
+// commitWrite returns the write that commits the open transaction.
+func (s *session) commitWrite(ctx context.Context) (Write, error) {
+	list, localRun, err := s.txn.PrepareCommit(ctx)
+	w := newWrite(s.txn.Buffer.Rows, list)
+	w.Number, w.Uncounted, w.Ahead = s.txnID, true, localRun
+	w.SideEffects = tx.Beside{Messages: s.txn.Buffer.Messages, Locks: s.resources.Steps(true)}
+	return w, err
+}
+
+// selectForUpdate runs a query with a locking clause. Outside a transaction it opens one for the
+// duration of the statement.
+func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire.RowWriter) (
+	tag string, err error,
+) {
+	standalone := s.Open(ctx)
+	err = s.txn.SelectForUpdate(ctx, q, standalone, func(state State) (err error) {
+		tag, err = s.selectRows(ctx, &Query{q, state}, out)
+		return err
+	})
+	if standalone {
+		_, _ = s.rollback(discardWriter{})
+	}
+	return tag, evaluationError(err)
+}
+
+// savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO.
+func (s *session) savepoint(st *sql.Savepoint) error {
+	if s.status == 0 {
+		return &pgwire.Error{
+			SQLState: "25P01",
+			Message:  savepointWords[st.Do] + " can only be used in transaction blocks",
+		}
+	}
+	inserted := slices.Clone(s.inserted)
+	now, outside := maps.Clone(s.vars), maps.Clone(s.outerVars)
+	err := s.txn.Savepoint(st, func() {
+		s.inserted, s.outerVars = slices.Clone(inserted), maps.Clone(outside)
+		s.restoreVars(now)
+	})
+	if err == nil && st.Do == sql.SavepointRollback {
+		s.status = pgwire.TxBlock
+	}
+	return err
+}
+
+var savepointWords = map[sql.SavepointAction]string{
+	sql.SavepointSet: "SAVEPOINT", sql.SavepointRelease: "RELEASE SAVEPOINT",
+	sql.SavepointRollback: "ROLLBACK TO SAVEPOINT",
+}
+
+// discardWriter discards rows and notices.
+type discardWriter struct{ pgwire.RowWriter }
+
+// Notice implements pgwire.RowWriter.
+func (discardWriter) Notice(*pgwire.Error) error { return nil }
+
+// Row implements pgwire.RowWriter.
+func (discardWriter) Row([]value.Datum) error { return nil }
