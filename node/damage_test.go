@@ -244,14 +244,14 @@ func (v *victim) files(t *testing.T, pattern string) []string {
 // recover repeatedly starts the node and applies the remedy that it suggests, until the node runs.
 func (v *victim) recover(t *testing.T, together []corruption, files []string) {
 	t.Helper()
-	var said []string
+	var output []string
 	for range len(together) + 2 {
 		err := v.try(t)
 		if err == nil {
 			break
 		}
 		text := err.Error()
-		said = append(said, text)
+		output = append(output, text)
 		wrong := ""
 		for _, f := range maintenance.Examine(v.home) {
 			if !f.OK {
@@ -264,7 +264,7 @@ func (v *victim) recover(t *testing.T, together []corruption, files []string) {
 				if !strings.Contains(wrong, way) {
 					t.Errorf("%v: weir start says %q, weir doctor %q", files, text, wrong)
 				}
-				said = append(said, v.follow(t, way, together))
+				output = append(output, v.follow(t, way, together))
 				followed = true
 				break
 			}
@@ -274,16 +274,17 @@ func (v *victim) recover(t *testing.T, together []corruption, files []string) {
 		}
 	}
 	if heightOf(v.member) == 0 {
-		t.Fatalf("%v: it does not run after %q", files, said)
+		t.Fatalf("%v: it does not run after %q", files, output)
 	}
 	for _, i := range together {
-		named := slices.ContainsFunc(strings.Split(strings.Join(said, "\n"), "\n"), func(s string) bool {
-			return strings.HasPrefix(s, i.part+": ") && strings.Contains(s, i.remedy) ||
-				i.remedy == mend && strings.HasPrefix(s, "repaired "+i.part+": ") ||
-				i.remedy == mend && strings.HasPrefix(s, i.part+": ") && strings.Contains(s, join)
-		})
+		named := slices.ContainsFunc(strings.Split(strings.Join(output, "\n"), "\n"),
+			func(s string) bool {
+				return strings.HasPrefix(s, i.part+": ") && strings.Contains(s, i.remedy) ||
+					i.remedy == mend && strings.HasPrefix(s, "repaired "+i.part+": ") ||
+					i.remedy == mend && strings.HasPrefix(s, i.part+": ") && strings.Contains(s, join)
+			})
 		if i.part != "" && !named {
-			t.Errorf("%s is never told with %q: %q", i.part, i.remedy, said)
+			t.Errorf("%s is never told with %q: %q", i.part, i.remedy, output)
 		}
 	}
 }
@@ -329,8 +330,8 @@ func (v *victim) follow(t *testing.T, way string, together []corruption) string 
 // the process exits.
 func (v *victim) try(t *testing.T) error {
 	t.Helper()
-	cmd, said := v.command(), &bytes.Buffer{}
-	cmd.Stderr = said
+	cmd, output := v.command(), &bytes.Buffer{}
+	cmd.Stderr = output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -342,7 +343,7 @@ func (v *victim) try(t *testing.T) error {
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		select {
 		case <-ended:
-			return errors.New(said.String())
+			return errors.New(output.String())
 		case <-time.After(50 * time.Millisecond):
 		}
 		if h := heightOf(v.member); h >= want {

@@ -41,8 +41,8 @@ func TestDumpRestores(t *testing.T) {
 	}
 	n.psql(t, psql, `DROP VIEW pair; DROP TABLE child; DROP TABLE parent;
 		DROP SCHEMA other; DROP TYPE mood; DROP FUNCTION twice;`)
-	if said := n.psql(t, psql, string(out)); strings.Contains(said, "ERROR") {
-		t.Error(said)
+	if output := n.psql(t, psql, string(out)); strings.Contains(output, "ERROR") {
+		t.Error(output)
 	}
 	if after := n.psql(t, psql, look); after != before || !strings.Contains(after, "REFERENCES") ||
 		strings.Contains(after, "ERROR") {

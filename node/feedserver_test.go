@@ -45,7 +45,7 @@ func serveFeeds(address string) func(subscribe.Source, session.Node) {
 	return func(s subscribe.Source, states session.Node) {
 		go func() {
 			err := http.ListenAndServe(address, feedServer{s, states})
-			_, _ = io.WriteString(os.Stderr, "the door of feeds: "+err.Error()+"\n")
+			_, _ = io.WriteString(os.Stderr, "feed server: "+err.Error()+"\n")
 		}()
 	}
 }

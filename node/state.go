@@ -102,7 +102,7 @@ func (s *state) MayRead(role string, p plan.Node) (err error) {
 // Now implements session.State.
 func (s *state) Now() int64 { return s.TimeMicros }
 
-// ValidateRows implements session.State. It validates against the newest state, regardless of which
+// Judge implements session.State. It validates against the newest state, regardless of which
 // state the session reads.
 func (s *state) Judge(r session.Rows) (row int, err error) {
 	row, rej := s.app.Snapshot().Judge(r.Relation, r.Version, r.Cols, r.N)
@@ -245,8 +245,8 @@ func undecided(err error) error {
 	if u, ok := errors.AsType[*writepath.UndecidedError](err); ok {
 		return writepath.OutcomeUnknown(u.SignedTx, "")
 	}
-	if errors.Is(err, submit.ErrLate) {
-		return writepath.IDExpired(submit.AskedBlocks)
+	if errors.Is(err, submit.ErrIDExpired) {
+		return writepath.IDExpired(submit.ReservedIDBlocks)
 	}
 	if errors.Is(err, writepath.ErrNotSent) {
 		return &pgwire.Error{

@@ -13,13 +13,13 @@ import (
 
 var _ session.Ground = (*state)(nil)
 
-// Try implements session.Ground.
-func (s *state) Try(role string, began int64, found bool, own session.Temporary) (
+// Try implements session.OptimisticState.
+func (s *state) Try(role string, began int64, repeatable bool, temp session.Temporary) (
 	_ session.Trial, err error,
 ) {
 	defer app.Recover(&err)
-	t, err := writepath.BeginTrial(optimistic.On(s.Snapshot), recovering, s.key, role, began, found,
-		own)
+	t, err := writepath.BeginTrial(optimistic.On(s.Snapshot), recovering, s.key, role, began,
+		repeatable, temp)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ var _ session.LoadImporter = (*txnState)(nil)
 // would miss the transaction's own writes.
 func (t *txnState) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 
-// Stands implements session.Trial.
+// Stands implements session.LocalTxn.
 func (t *txnState) Stands(now session.State) bool {
 	s, ok := now.(*state)
 	return ok && t.Txn.Stands(s.Snapshot)

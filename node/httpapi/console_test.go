@@ -166,12 +166,12 @@ func TestEnter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keeper, err := authn.Open(n.Home, new(config.Access), slog.New(slog.DiscardHandler))
+	authenticator, err := authn.Open(n.Home, new(config.Access), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	at := &url.URL{Scheme: "http", Host: n.HTTP}
-	locked := httptest.NewServer(keeper.Handler(httputil.NewSingleHostReverseProxy(at)))
+	locked := httptest.NewServer(authenticator.Handler(httputil.NewSingleHostReverseProxy(at)))
 	t.Cleanup(locked.Close)
 	home := locked.URL
 	b := browser.Open(t, home)

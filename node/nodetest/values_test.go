@@ -31,7 +31,7 @@ func TestProofsKeepValues(t *testing.T) {
 
 func TestOlderNetworksWarnOfRewrittenIntervals(t *testing.T) {
 	const warning = "on this protocol version the view stores an interval of 45 days as " +
-		"1 mon 15 days. Select the key of its table and group by no interval, or upgrade to version 3."
+		"1 mon 15 days. Select the table's key and avoid grouping by intervals, or upgrade to version 3."
 	n := startViewNet(t, 2)
 	n.run("CREATE TABLE loan (id int PRIMARY KEY, took interval)")
 	n.warns("CREATE MATERIALIZED VIEW keyless AS SELECT took FROM loan", warning)

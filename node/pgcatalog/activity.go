@@ -1,13 +1,61 @@
 package pgcatalog
 
 import (
+	"net"
 	"strconv"
+	"time"
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
+
+// Activity describes the current or most recent statement of a session, for pg_stat_activity.
+type Activity struct {
+	PID                     uint32
+	Role, Application       string
+	Client                  string // host:port, or "" if unknown
+	State                   string // as in PostgreSQL: active, idle or idle in transaction
+	Query                   string
+	Connected               time.Time
+	TxnStart                time.Time // start of the explicit transaction, or zero if there is none
+	QueryStart, StateChange time.Time // when the query started, and when State last changed
+	// the session that holds the row lock this one is waiting for, or 0
+	WaitsFor uint32
+}
+
+// PublicRow returns the columns of pg_stat_activity that PostgreSQL shows to other roles.
+func (a *Activity) PublicRow() map[string]any {
+	return map[string]any{
+		"pid": int(a.PID), "usename": a.Role, "application_name": a.Application,
+		"query": "<insufficient privilege>",
+	}
+}
+
+// Row returns the columns of pg_stat_activity by name, except those for the database and the role's
+// OID.
+func (a *Activity) Row() map[string]any {
+	r := map[string]any{
+		"pid": int(a.PID), "usename": a.Role, "application_name": a.Application,
+		"state": a.State, "query": a.Query, "backend_type": "client backend",
+		"backend_start": a.Connected, "state_change": a.StateChange,
+	}
+	if host, port, err := net.SplitHostPort(a.Client); err == nil {
+		r["client_addr"] = host
+		r["client_port"], _ = strconv.Atoi(port)
+	}
+	if !a.QueryStart.IsZero() {
+		r["query_start"] = a.QueryStart
+	}
+	if !a.TxnStart.IsZero() {
+		r["xact_start"] = a.TxnStart
+	}
+	if a.WaitsFor != 0 {
+		r["wait_event_type"], r["wait_event"] = "Lock", "tuple"
+	}
+	return r
+}
 
 // activity returns the rows of pg_stat_activity. A role sees the details of its own sessions, and
 // an organisation also those of its sub-roles.

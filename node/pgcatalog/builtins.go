@@ -9,10 +9,9 @@ import (
 )
 
 // This file lists Weir's built-in functions in pg_proc, where they appear with user-defined ones.
-const (
-	firstBuiltin = 1 << 30 // the first OID; they differ from PostgreSQL's
-	recordType   = 2249
-)
+
+// firstBuiltin is the OID of the first built-in function. The OIDs differ from PostgreSQL's.
+const firstBuiltin = 1 << 30
 
 // builtins holds the catalog entries of the built-in functions. They never change, so they are
 // computed once.

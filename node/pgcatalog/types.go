@@ -14,9 +14,9 @@ import (
 
 // The OIDs of PostgreSQL's pseudo-types, which polymorphic functions use.
 const (
-	anyElement     = 2283
-	anyArray       = 2277
-	typeRecordType = 2249
+	anyElement = 2283
+	anyArray   = 2277
+	recordType = 2249
 )
 
 // Declared lists the types that Weir stores as text but that columns can be declared with, as they
@@ -70,7 +70,7 @@ func OID(t value.Type) int {
 	case t.Kind == value.Array && t.Elem == value.Null:
 		return anyArray
 	case t.Kind == value.Record:
-		return typeRecordType
+		return recordType
 	}
 	return int(pgwire.OID(t))
 }
@@ -82,7 +82,7 @@ func typeName(t value.Type) string {
 		return "anyelement"
 	case anyArray:
 		return "anyarray"
-	case typeRecordType:
+	case recordType:
 		return "record"
 	}
 	return t.String()

@@ -1,8 +1,149 @@
 package session
 
 import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
 	"time"
+
+	"weir/node/pgcatalog"
+	"weir/node/pgwire"
 )
+
+// loggedBytes is the length to which a statement's text is truncated in the log and in
+// pg_stat_activity, like PostgreSQL's track_activity_query_size.
+const loggedBytes = 1024
+
+// Activity tracks the statements of a node's sessions for pg_stat_activity, and logs slow
+// statements.
+type Activity struct {
+	Log  *slog.Logger
+	Slow time.Duration // statements that take at least this long are logged; 0 disables logging
+	// Done, if set, is called when a session's statement ends. took is 0 if the statement failed
+	// before it ran.
+	Done func(took time.Duration, err error)
+
+	mu       sync.Mutex
+	sessions map[*activityEntry]bool
+}
+
+// activityEntry is one session's row of pg_stat_activity. It is nil for an anonymous session, and
+// must be modified only through update.
+type activityEntry struct {
+	activity *Activity
+	pgcatalog.Activity
+}
+
+// register adds an entry for a new session.
+func (a *Activity) register(p pgwire.StartupParams) *activityEntry {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.sessions == nil {
+		a.sessions = map[*activityEntry]bool{}
+	}
+	now := time.Now()
+	s := &activityEntry{a, pgcatalog.Activity{
+		PID: p.PID, Role: p.User, Application: p.ApplicationName, Client: p.Client, State: "idle",
+		Connected: now, StateChange: now,
+	}}
+	a.sessions[s] = true
+	return s
+}
+
+// unregister removes the entry.
+func (s *activityEntry) unregister() {
+	if s != nil {
+		s.activity.mu.Lock()
+		defer s.activity.mu.Unlock()
+		delete(s.activity.sessions, s)
+	}
+}
+
+// update modifies the entry under the lock.
+func (s *activityEntry) update(change func(*pgcatalog.Activity)) {
+	if s != nil {
+		s.activity.mu.Lock()
+		defer s.activity.mu.Unlock()
+		change(&s.Activity)
+	}
+}
+
+// beginStatement marks the session as active, until the returned function is called with the
+// session's transaction status after the statement.
+func (s *activityEntry) beginStatement(text string) (done func(status byte)) {
+	text, start := truncateStatement(text), time.Now()
+	s.update(func(a *pgcatalog.Activity) {
+		a.State, a.Query, a.QueryStart, a.StateChange = "active", text, start, start
+	})
+	return func(status byte) {
+		now := time.Now()
+		s.update(func(a *pgcatalog.Activity) {
+			a.StateChange = now
+			switch status {
+			case pgwire.TxIdle:
+				a.State, a.TxnStart = "idle", time.Time{}
+				return
+			case pgwire.TxFailed:
+				a.State = "idle in transaction (aborted)"
+			default:
+				a.State = "idle in transaction"
+			}
+			if a.TxnStart.IsZero() {
+				a.TxnStart = start
+			}
+		})
+	}
+}
+
+// List returns the entries of all sessions, in the order in which they connected.
+func (a *Activity) List() (out []pgcatalog.Activity) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for one := range a.sessions {
+		out = append(out, one.Activity)
+	}
+	slices.SortFunc(out, func(x, y pgcatalog.Activity) int {
+		return cmp.Or(x.Connected.Compare(y.Connected), cmp.Compare(x.PID, y.PID))
+	})
+	return out
+}
+
+// reportDone calls Done, if it is set.
+func (a *Activity) reportDone(took time.Duration, err error) {
+	if a.Done != nil {
+		a.Done(took, err)
+	}
+}
+
+// Timed starts timing a statement that has no session. The returned function logs the statement if
+// it was slow.
+func (a *Activity) Timed(text string) (done func()) {
+	start := time.Now()
+	return func() { a.logIfSlow(truncateStatement(text), "", 0, time.Since(start)) }
+}
+
+// logIfSlow logs a statement if it took at least Slow.
+func (a *Activity) logIfSlow(text, role string, pid uint32, d time.Duration) {
+	if a.Log == nil || a.Slow == 0 || d < a.Slow {
+		return
+	}
+	fields := []any{"took", d.Round(time.Millisecond), "statement", text}
+	if role != "" {
+		fields = append(fields, "role", role, "pid", pid)
+	}
+	a.Log.Log(context.Background(), slog.LevelWarn, "slow statement", fields...)
+}
+
+// truncateStatement shortens text to at most loggedBytes, without splitting a character.
+func truncateStatement(text string) string {
+	if len(text) <= loggedBytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:loggedBytes], "")
+}
 
 // trackStatement records that the session is running a statement, until the returned function is
 // called with the statement's error.

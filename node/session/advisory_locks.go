@@ -30,16 +30,16 @@ const maxLockStepsPerTxn = 500
 
 // AdvisoryNetwork provides access to the advisory locks in the replicated state.
 type AdvisoryNetwork interface {
-	// Namespace returns the namespace of a role's locks. The roles of one organisation share a
+	// Space returns the namespace of a role's locks. The roles of one organisation share a
 	// namespace.
 	Space(role string) (string, error)
-	// Apply commits lock operations for a role, and reports for each whether its session held the
+	// Do commits lock operations for a role, and reports for each whether its session held the
 	// lock.
 	Do(ctx context.Context, role string, steps []tx.LockStep) (succeeded []bool, err error)
 	// List returns the locks in a namespace. PID is set for the sessions of this node and is 0 for
 	// others.
 	List(space string) ([]AdvisoryLockInfo, error)
-	// AwaitRelease waits for a block after which no other session holds a lock that conflicts with l.
+	// Freed waits for a block after which no other session holds a lock that conflicts with l.
 	Freed(ctx context.Context, space string, l tx.Lock, session uint32) error
 }
 

@@ -48,7 +48,7 @@ type BulkSender interface {
 	// Stage submits a part and returns the height of the block that committed it. A rejection is
 	// returned as a *tx.Reject. began is the value of now() in column defaults.
 	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
-	// HasOtherWriters reports whether recent blocks contained transactions other than parts of loads.
+	// Shared reports whether recent blocks contained transactions other than parts of loads.
 	Shared() bool
 }
 

@@ -108,7 +108,7 @@ func (s *session) lagNotices(raw *plancache.Raw) []*pgwire.Error {
 
 // isSessionLocal reports whether a statement affects only the session. Such a statement runs
 // however far the node lags, and does not take the snapshot of its transaction.
-func local(raw *plancache.Raw) bool {
+func isSessionLocal(raw *plancache.Raw) bool {
 	switch firstWord(raw) {
 	case "SET", "RESET", "SHOW", "DISCARD", "DEALLOCATE", "BEGIN", "START", "COMMIT", "END",
 		"ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE":

@@ -16,7 +16,7 @@ func (n optimisticNode) Newest(context.Context, int64) (State, error) {
 	return panickingState{fakeState: n.states[len(n.states)-1]}, nil
 }
 
-// panickingState is an OptimisticState whose BeginLocal panics, because choosing a mode must not
+// panickingState is an OptimisticState whose Try panics, because choosing a mode must not
 // run anything.
 type panickingState struct{ *fakeState }
 

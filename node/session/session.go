@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	txsql "weir/app/statement"
+	"weir/app/statement"
 	"weir/app/tx"
 	_ "weir/node/collation" // for sql.Options.Collations
 	"weir/node/pgcatalog"
@@ -105,7 +105,7 @@ type session struct {
 	implicit   bool        // the transaction is implicit
 	optimistic bool        // the transaction's statements run locally at once
 
-	inserted     []insertedRow // the rows inserted in modeBuffered; see estimateRowCount
+	inserted     []insertedRow // the rows inserted in modeBuffered; see session.expected
 	outerVars    Vars          // the values of settings before SET LOCAL changed them
 	rollbackVars Vars          // the settings to restore on rollback; nil if none changed
 	txnID        uint64        // the transaction's ID, or 0 if none has been assigned
@@ -162,7 +162,7 @@ func (s *session) stateFor(ctx context.Context, raw *plancache.Raw) (State, erro
 	if h := raw.Clauses.AsOf; h != nil {
 		return s.Node.At(ctx, int64(*h)) // the grammar allows at most 63 bits
 	}
-	if local(raw) {
+	if isSessionLocal(raw) {
 		return s.localState(ctx)
 	}
 	if err := s.checkFreshness(ctx); err != nil {
@@ -205,7 +205,7 @@ func (s *session) bindOver(
 	}
 	o.Role, o.Members, o.Schemas = s.role, rules.Members, rules.Schemas
 	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
-	if o.Features = txsql.Features(rules); raw.ReadOnly() {
+	if o.Features = statement.Features(rules); raw.ReadOnly() {
 		o.Features = sql.AllFeatures() // validators that replay a query bind its text themselves
 		o.Collations = true
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/auth"
 	"weir/node/pgwire"
 )
 
@@ -111,4 +112,34 @@ func settingDisplayName(name string) string {
 		}
 	}
 	return strings.ToLower(name)
+}
+
+// The settings that make the current transaction, and later ones, read-only.
+const (
+	transactionReadOnly = "transaction_read_only"
+	defaultReadOnly     = "default_transaction_read_only"
+)
+
+// linearizable makes a statement see every write that any node acknowledged before it began.
+const linearizable = "weir.linearizable"
+
+// boolSpellings lists the accepted values of a Boolean setting, and onOff how SHOW displays them.
+var (
+	boolSpellings = map[string]bool{
+		"on": true, "true": true, "yes": true, "1": true, "t": true, "y": true,
+		"off": false, "false": false, "no": false, "0": false, "f": false, "n": false,
+	}
+	onOff = map[bool]string{true: "on", false: "off"}
+)
+
+// isNetworkParameter reports whether a name is a parameter of the network, which only a vote can
+// change.
+func isNetworkParameter(name string) bool { return auth.IsVoted(name) }
+
+// With returns a copy of the settings that includes the network's parameters.
+func (v Vars) With(voted map[string]string) Vars {
+	out := make(Vars, len(v)+len(voted))
+	maps.Copy(out, v)
+	maps.Copy(out, voted)
+	return out
 }

@@ -52,7 +52,7 @@ func (s *session) lockAndInline(ctx context.Context, text string) (string, error
 	}
 	b, err := s.bindOver(state, &raws[0], sql.Options{}, pgcatalog.Transactions{})
 	if err != nil {
-		return "", nil //nolint:nilerr // the statement as a whole may be right
+		return "", nil //nolint:nilerr // the subquery may be correlated
 	}
 	q, ok := b.stmt.(*sql.Select)
 	if !ok || q.Keys == nil {

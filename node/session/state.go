@@ -28,7 +28,7 @@ type State interface {
 	Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error)
 	// Executors returns the preferred executor for a plan, followed by its fallbacks.
 	Executors(p plan.Node) []engine.Executor
-	// ValidateRows returns the index of the first row that its stream would reject, and the reason.
+	// Judge returns the index of the first row that its stream would reject, and the reason.
 	// The check is advisory: validators decide when they execute the block.
 	Judge(r Rows) (row int, err error)
 	// Notices returns warnings about rows that are missing from the relations that a plan reads.
@@ -39,7 +39,7 @@ type State interface {
 // are sent.
 type Ground interface {
 	State
-	// BeginLocal starts a local transaction for a role. began is the value of now(), or 0 for the
+	// Try starts a local transaction for a role. began is the value of now(), or 0 for the
 	// state's block time. If repeatable is set, result digests also cover the rows that UPDATE and
 	// DELETE match. temp holds the session's temporary relations, and may be nil.
 	Try(role string, began int64, repeatable bool, temp Temporary) (Trial, error)
@@ -61,7 +61,7 @@ type Trial interface {
 	// TemporariesAtCommit returns the session's temporary relations with the transaction's changes, or
 	// nil if there are none.
 	TemporariesAtCommit() Temporary
-	// StillValid reports whether everything that the transaction has read is unchanged in a later
+	// Stands reports whether everything that the transaction has read is unchanged in a later
 	// state.
 	Stands(now State) bool
 	Began() int64

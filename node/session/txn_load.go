@@ -6,7 +6,7 @@ import "context"
 // snapshot was taken.
 type LoadImporter interface {
 	Bring(from State, load uint64) error
-	// HasLoad reports whether a load still exists in the given state.
+	// Loading reports whether a load still exists in the given state.
 	Loading(from State, load uint64) bool
 }
 

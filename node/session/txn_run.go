@@ -112,7 +112,7 @@ func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement
 		}
 		t, err := g.Try(txn.role, 0, false, txn.temporary)
 		if err != nil {
-			return nil //nolint:nilerr // the block says what is wrong with it
+			return nil //nolint:nilerr // validators will report the error
 		}
 		done, err := txn.runIn(ctx, t, one)
 		needed, _ := txn.blockedOn(ctx, t, one, done, err)

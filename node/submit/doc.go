@@ -1,20 +1,29 @@
-// Package submit takes signed bodies into the network and tells whoever waits what became of them.
+// Package submit submits signed transactions to the network and reports their outcome to whoever is
+// waiting.
 //
-//	signed elsewhere ----------> Submitter --> app.Offer --> the node's pool --> a block
-//	rows, statements --> Gateway --'  ^                                            |
-//	                                  '----------------- Hub <-- app.Commit <------'
+//	signed elsewhere ----------> Submitter --> app.Offer --> mempool --> a block
+//	rows, statements --> Gateway --'  ^                                     |
+//	                                  '---------- Hub <-- app.Commit <------'
 //
-// A Gateway signs for sessions that hold no key. Rows that sessions of one role insert into a
-// stream at the same time share bodies, several of which are under way; what is refused together is
-// sent again one by one, and what no block has taken is signed anew. So a session hears of its own
-// rows alone, and within a limit. A Submitter returns what the block did that decided the body, or
-// that none can any more; waiting is by being told, never by asking again. A Hub has the last
-// blocks for everyone who follows them.
+// A [Submitter] passes a signed transaction to the mempool. It returns the transaction's result
+// when a block decides it, or a rejection when it expires. Waiters are woken by commits and never
+// poll.
 //
-// A transaction has a number that names the blocks in which it can be. So a Gateway finds in the
-// results of blocks what became of it, whichever node has signed it, and writes nothing down.
+// A [Hub] receives each committed block, wakes the waiters, and retains recent blocks for
+// everything that follows the chain.
 //
-// Batching, cancellation and transaction IDs are shared with the light node: see node/writepath.
+// A [Gateway] signs with the node's gateway key for sessions that have no key of their own. It uses
+// group commit: rows that sessions of one role insert into a stream concurrently share a
+// transaction, and several transactions per lane are in flight. If a shared transaction is
+// rejected, its writes are retried one by one. If a transaction expires, it is signed again. A
+// session therefore sees only the outcome of its own rows, within a time limit.
 //
-// It knows nothing of SQL, and of the state only where a lane stands.
+// A transaction ID encodes the range of blocks that can contain the transaction. A Gateway can
+// therefore find the status of a transaction that any node signed by searching the results of those
+// blocks, and needs no index on disk.
+//
+// Batching, cancellation and transaction IDs are shared with the light node; see node/writepath.
+//
+// The package does not interpret SQL. It reads the replicated state only for lane positions, limits
+// and the keys of gateways.
 package submit

@@ -17,28 +17,29 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// ValidBlocks is how many blocks ahead the gateway's transactions expire. One that has not come
-// into a block by then is signed anew.
+// ValidBlocks is the number of blocks after which a gateway's transaction expires. If no block has
+// included it by then, the write is signed again.
 const ValidBlocks = 30
 
-// Gateway signs what sessions without a key of their own write. The ledger shows it: the writer
-// is gw/<node>, and the role is the session's.
+// Gateway signs the writes of sessions that have no key of their own. The ledger records the writer
+// gw/<node> together with the session's role.
 type Gateway struct {
 	name   string // the node's name in genesis
 	key    ed25519.PrivateKey
 	domain tx.Domain
 	sub    *Submitter
-	ctx    context.Context // ends with the gateway
-	Close  func()          // tells everyone who waits that the outcome is not known
+	ctx    context.Context // cancelled when the gateway is closed
+	Close  func()          // stops the gateway; writes in flight report an unknown outcome
 
 	mu        sync.Mutex
 	pipelines map[tx.Lane]*pipeline
 
-	ids    *txIDs
-	asking chan struct{} // has a token while a question about a transaction is answered
+	ids       *txIDs
+	searching chan struct{} // a semaphore that allows one status search at a time
 }
 
-// NewGateway returns the gateway that genesis, whose application state this is, calls name.
+// NewGateway returns the gateway of the node with the given name. state is the application state
+// from the genesis file.
 func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, s *Submitter) (
 	*Gateway, error,
 ) {
@@ -48,18 +49,18 @@ func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, 
 	}
 	g := &Gateway{
 		name: name, key: key, domain: d, sub: s, pipelines: map[tx.Lane]*pipeline{},
-		ids: newTxIDs(genesis.Gateways), asking: make(chan struct{}, 1),
+		ids: newTxIDs(genesis.Gateways), searching: make(chan struct{}, 1),
 	}
 	g.ctx, g.Close = context.WithCancel(context.Background())
 	return g, nil
 }
 
-// Key is the public key by which the network knows the gateway.
+// Key returns the gateway's public key.
 func (g *Gateway) Key() [32]byte { return [32]byte(g.key.Public().(ed25519.PublicKey)) }
 
-// Write takes a write into the network and returns what the block that decides it did. A refusal is
-// a *tx.Reject, an outcome that is not known a *writepath.UndecidedError. If ctx ends, its cause
-// is the error only if the write will never be applied.
+// Write signs and submits a write, and returns its result once a block has decided it. A rejection
+// is returned as a *tx.Reject, and an unknown outcome as a *writepath.UndecidedError. If ctx ends,
+// its cause is returned only if the write will never be applied.
 func (g *Gateway) Write(ctx context.Context, what session.Write) (app.TxResult, error) {
 	return g.write(ctx, what, nil)
 }
@@ -78,12 +79,12 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 		g.Forget(what.Number)
 		return app.TxResult{}, context.Cause(ctx)
 	}
-	if g.place() < 0 { // the node joined later
+	if g.gatewayNumber() < 0 { // the node joined after genesis and is not registered
 		g.Forget(what.Number)
 		return app.TxResult{}, tx.Rejectf(tx.CodeKeyNotInRole, "sessions of this node are read-only, "+
-			"because the network does not know its gateway: weir org register tells it. Write through "+
-			"another node, or sign with "+
-			"a key of your own, as weir load and weir sql --key do")
+			"because the network does not know its gateway key. Register the node with weir org "+
+			"register, write through another node, or sign with your own key using weir load or "+
+			"weir sql --key")
 	}
 	w := &write{Request: writepath.NewRequest[app.TxResult](what), part: part}
 	if s := g.sub.app.Snapshot(); s != nil {
@@ -128,7 +129,7 @@ func (g *Gateway) sendAlone(w *write) {
 	}
 	defer writepath.LockLanes(batchers)()
 	for w.Begin() {
-		r, err := g.try(w, lanes)
+		r, err := g.attempt(w, lanes)
 		more := err == nil && g.declareMore(w, &r)
 		if more || err == nil && retryable(&r) {
 			if !w.Retry() {
@@ -147,8 +148,8 @@ func (g *Gateway) sendAlone(w *write) {
 	}
 }
 
-// try sends a write and waits for its fate.
-func (g *Gateway) try(w *write, lanes []*pipeline) (app.TxResult, error) {
+// attempt sends one transaction for a write and waits for its result.
+func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
 	var ops []*weirv1.Operation
 	var payloads [][]byte
 	for i, l := range lanes {
@@ -174,43 +175,43 @@ func (g *Gateway) try(w *write, lanes []*pipeline) (app.TxResult, error) {
 	}
 	defer b.forget()
 	select {
-	case r := <-b.fate:
+	case r := <-b.result:
 		return r, nil
 	case <-g.ctx.Done():
 		return app.TxResult{}, g.ctx.Err()
 	}
 }
 
-// body is a signed transaction under way.
-type body struct {
+// signedTxn is a transaction in flight.
+type signedTxn struct {
 	writes []*write
-	before lanePosition // where its lane must stand
+	before lanePosition // the lane position that it continues from
 	until  uint64
-	fate   <-chan app.TxResult
+	result <-chan app.TxResult
 	forget func()
 }
 
-// send signs a body and hands it to the network.
+// send signs a transaction and submits it.
 func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, of []*write) (
-	b *body, err error,
+	b *signedTxn, err error,
 ) {
 	defer app.Recover(&err)
 	s := g.sub.app.Snapshot()
 	if s == nil {
 		return nil, tx.Rejectf(tx.CodePoolFull, "the network has no block yet")
 	}
-	b = &body{writes: of, until: uint64(s.Height() + ValidBlocks)}
+	b = &signedTxn{writes: of, until: uint64(s.Height() + ValidBlocks)}
 	id := of[0].Number
 	if id == 0 {
 		id = g.ids.next(b.until, kindImmediate)
 	} else if b.until > writepath.ValidUntil(id) {
-		return nil, ErrLate
+		return nil, ErrIDExpired
 	}
 	h := &weirv1.Header{
 		Role: role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: of[0].work,
 	}
-	if ahead := of[0].Ahead; ahead != nil {
-		h.Began, h.Repeatable = uint64(ahead.Began), ahead.Found
+	if run := of[0].Ahead; run != nil {
+		h.Began, h.Repeatable = uint64(run.Began), run.Found
 	}
 	tx.Pack(h, s.TxLimits())
 	raw, err := tx.Sign(g.key, g.domain, h, payloads)
@@ -221,13 +222,13 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 	for _, w := range of {
 		w.Signed(writepath.SignedTx{Hash: hash, ID: id, Until: b.until})
 	}
-	b.fate, b.forget, err = g.sub.post(g.ctx, raw)
+	b.result, b.forget, err = g.sub.post(g.ctx, raw)
 	return b, err
 }
 
-// nextBlock waits for a block, or for a second.
+// nextBlock waits for the next block, but at most for a second.
 func (g *Gateway) nextBlock() {
 	ctx, cancel := context.WithTimeout(g.ctx, time.Second)
 	defer cancel()
-	_ = g.sub.hub.Reach(ctx, g.sub.hub.Height()+1) // whoever waits for the write has a limit
+	_ = g.sub.hub.Reach(ctx, g.sub.hub.Height()+1) // the waiting session has its own time limit
 }

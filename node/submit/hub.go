@@ -9,26 +9,27 @@ import (
 	"weir/app/tx"
 )
 
-// KeptBlocks is how many committed blocks the feed of events can go back.
+// KeptBlocks is the number of recent blocks that a Hub retains.
 const KeptBlocks = 4096
 
-// Hub tells waiters what committed blocks did. Its publisher never blocks.
+// Hub distributes the results of committed blocks to waiting goroutines. Publishing a block never
+// blocks.
 type Hub struct {
-	mu      sync.Mutex
-	waiting map[[32]byte][]waiter
-	blocks  []*app.Committed // the last ones, ascending by height
-	heights chan struct{}    // closed and replaced at every block
-	height  int64
-	shared  int64 // the last height with a transaction that is no part of a load
+	mu             sync.Mutex
+	waiting        map[[32]byte][]waiter
+	blocks         []*app.Committed // the recent blocks, in ascending order of height
+	heights        chan struct{}    // closed and replaced at every block
+	height         int64
+	lastOtherWrite int64 // the last height with a transaction other than a part of a bulk load
 }
 
-// waiter waits for the fate of a transaction that is valid until a height.
+// waiter waits for the result of a transaction that is valid until a height.
 type waiter struct {
-	fate  chan app.TxResult
-	until uint64
+	result chan app.TxResult
+	until  uint64
 }
 
-// NewHub returns one that has seen no block.
+// NewHub returns a Hub that has not seen any block.
 func NewHub() *Hub {
 	return &Hub{
 		waiting: map[[32]byte][]waiter{},
@@ -36,17 +37,17 @@ func NewHub() *Hub {
 	}
 }
 
-// Committed takes over what a block did and wakes everyone who waits for it.
+// Committed publishes the results of a block and wakes all waiters.
 func (h *Hub) Committed(c *app.Committed) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, r := range c.Txs {
 		for _, w := range h.waiting[r.Hash] {
-			w.fate <- r // has room for one, and gets one
+			w.result <- r // cannot block: the channel has capacity 1 and receives one value
 		}
 		delete(h.waiting, r.Hash)
 		if len(r.Ops) != 1 || !r.Ops[0].Part {
-			h.shared = c.Height
+			h.lastOtherWrite = c.Height
 		}
 	}
 	h.expire(uint64(c.Height))
@@ -58,24 +59,25 @@ func (h *Hub) Committed(c *app.Committed) {
 	h.heights = make(chan struct{})
 }
 
-// sharedBlocks is for how many blocks a writer counts as present.
-const sharedBlocks = 16
+// recentWriterBlocks is the number of blocks for which a writer counts as active.
+const recentWriterBlocks = 16
 
-// Shared reports whether the last blocks had other transactions than parts of loads.
+// Shared reports whether recent blocks contained transactions other than parts of bulk loads.
 func (h *Hub) Shared() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.height-h.shared < sharedBlocks
+	return h.height-h.lastOtherWrite < recentWriterBlocks
 }
 
-// expire tells those whose transaction can be in no later block. Pools drop it without a word.
+// expire rejects the waiters whose transactions cannot be in any later block. Mempools drop such
+// transactions silently.
 func (h *Hub) expire(height uint64) {
 	for hash, list := range h.waiting {
 		left := slices.DeleteFunc(list, func(w waiter) bool {
 			if w.until > height {
 				return false
 			}
-			w.fate <- app.TxResult{Hash: hash, Rejected: tx.Rejectf(tx.CodeExpired,
+			w.result <- app.TxResult{Hash: hash, Rejected: tx.Rejectf(tx.CodeExpired,
 				"the transaction was valid until block %d, but no block included it", w.until)}
 			return true
 		})
@@ -85,7 +87,8 @@ func (h *Hub) expire(height uint64) {
 	}
 }
 
-// withoutRows is a block without the rows of RETURNING: only who waited for them gets them.
+// withoutRows returns a copy of a block's results without the rows of RETURNING, which only the
+// transactions' waiters receive.
 func withoutRows(c *app.Committed) *app.Committed {
 	out := *c
 	out.Txs = slices.Clone(c.Txs)
@@ -101,16 +104,16 @@ func withoutRows(c *app.Committed) *app.Committed {
 	return &out
 }
 
-// Waits tells whether somebody waits for the fate of a transaction.
+// Waits reports whether any goroutine is waiting for a transaction.
 func (h *Hub) Waits(hash [32]byte) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return len(h.waiting[hash]) > 0
 }
 
-// expect registers for the fate of a transaction that is valid until a height. It comes with the
-// block of that height at the latest. forget must be called.
-func (h *Hub) expect(hash [32]byte, until uint64) (fate <-chan app.TxResult, forget func()) {
+// expect registers a waiter for a transaction that is valid until a height. The result arrives at
+// the latest with the block at that height. The caller must call forget.
+func (h *Hub) expect(hash [32]byte, until uint64) (result <-chan app.TxResult, forget func()) {
 	w := make(chan app.TxResult, 1)
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -119,7 +122,7 @@ func (h *Hub) expect(hash [32]byte, until uint64) (fate <-chan app.TxResult, for
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		for i, other := range h.waiting[hash] {
-			if other.fate == w {
+			if other.result == w {
 				h.waiting[hash] = append(h.waiting[hash][:i], h.waiting[hash][i+1:]...)
 				break
 			}
@@ -130,8 +133,8 @@ func (h *Hub) expect(hash [32]byte, until uint64) (fate <-chan app.TxResult, for
 	}
 }
 
-// Next returns the oldest kept block above a height, or waits for it. gone reports that blocks
-// between them are no longer kept.
+// Next returns the oldest retained block above a height, and waits if there is none yet. gone
+// reports that blocks in between are no longer retained.
 func (h *Hub) Next(ctx context.Context, after int64) (c *app.Committed, gone bool, err error) {
 	for {
 		h.mu.Lock()
@@ -151,7 +154,7 @@ func (h *Hub) Next(ctx context.Context, after int64) (c *app.Committed, gone boo
 	}
 }
 
-// Height is that of the last committed block.
+// Height returns the height of the last committed block.
 func (h *Hub) Height() int64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -175,7 +178,7 @@ func (h *Hub) Reach(ctx context.Context, height int64) error {
 	}
 }
 
-// next is closed with the next block.
+// next returns a channel that is closed when the next block is committed.
 func (h *Hub) next() <-chan struct{} {
 	h.mu.Lock()
 	defer h.mu.Unlock()

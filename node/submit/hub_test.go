@@ -15,9 +15,9 @@ func committedBlock(height int64, txs ...app.TxResult) *app.Committed {
 	return &app.Committed{Height: height, Txs: txs}
 }
 
-// TestHubTellsWhoWaits: everyone who waits for a transaction is told once, with the rows that it
-// returned, which blocks do not keep.
-func TestHubTellsWhoWaits(t *testing.T) {
+// TestHubWakesWaiters checks that each waiter for a transaction receives its result once, including
+// the returned rows, which the retained blocks omit.
+func TestHubWakesWaiters(t *testing.T) {
 	h := NewHub()
 	hash := [32]byte{1}
 	first, forgetFirst := h.expect(hash, 9)
@@ -52,7 +52,8 @@ func TestHubTellsWhoWaits(t *testing.T) {
 	}
 }
 
-// TestHubFollows: blocks are given in order, and who asks for more than is kept is told so.
+// TestHubFollows checks that blocks are returned in order, and that a gap is reported to a reader
+// that has fallen too far behind.
 func TestHubFollows(t *testing.T) {
 	h := NewHub()
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
@@ -82,20 +83,21 @@ func TestHubFollows(t *testing.T) {
 	}
 }
 
-// TestWhoeverWaitsIsToldOfTheEnd: pools drop what has expired without a word.
-func TestWhoeverWaitsIsToldOfTheEnd(t *testing.T) {
+// TestWaitersLearnOfExpiry checks that the hub reports expired transactions, which mempools drop
+// silently.
+func TestWaitersLearnOfExpiry(t *testing.T) {
 	h := NewHub()
-	fate, forget := h.expect([32]byte{1}, 5)
+	result, forget := h.expect([32]byte{1}, 5)
 	defer forget()
 	h.Committed(committedBlock(4))
 	select {
-	case r := <-fate:
+	case r := <-result:
 		t.Fatalf("told %+v while block 5 could have it", r)
 	default:
 	}
 	h.Committed(committedBlock(5))
 	select {
-	case r := <-fate:
+	case r := <-result:
 		if r.Rejected == nil || r.Rejected.Code != tx.CodeExpired {
 			t.Errorf("told %+v", r)
 		}

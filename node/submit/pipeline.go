@@ -26,7 +26,7 @@ const (
 // lanePosition is the end of a lane: the position that the next batch must continue from.
 type lanePosition struct {
 	seq  uint64
-	hash [32]byte // of the last payload
+	hash [32]byte // the hash of the last payload
 }
 
 // pipeline sends the batches of one lane, with several transactions in flight. Each batch includes
@@ -39,7 +39,7 @@ type pipeline struct {
 
 	// The lane lock of the Batcher guards the remaining fields.
 	end       lanePosition // after all transactions in flight
-	inFlight  []*body
+	inFlight  []*signedTxn
 	orphans   []orphan
 	lingering <-chan time.Time // nil if the next batch may be sent
 	stalled   bool             // nothing can be sent before the next block
@@ -130,7 +130,7 @@ func (p *pipeline) appendOp(r session.Rows) (
 ) {
 	rules := p.g.sub.app.Snapshot().Rules()
 	if !rules.Exact {
-		r.Cols = former(r.Cols)
+		r.Cols = roundJSONNumbers(r.Cols)
 	}
 	spec := tx.Spec{
 		Relation: r.Relation, SchemaVersion: r.Version, Writer: p.lane.Writer,
@@ -180,7 +180,7 @@ func (p *pipeline) await() {
 		added = nil
 	}
 	select {
-	case r := <-p.inFlight[0].fate:
+	case r := <-p.inFlight[0].result:
 		p.complete(&r)
 	case <-added:
 	case <-p.lingering:

@@ -15,70 +15,70 @@ import (
 	"weir/app/tx"
 )
 
-// Chain is what a Submitter needs of CometBFT.
+// Chain is the part of CometBFT that a Submitter needs.
 type Chain interface {
 	SubmitTx(ctx context.Context, raw []byte) (code uint32, log string, err error)
-	// Results returns what became of the transactions of a committed block, unless this node does not
-	// keep that.
-	Results(height int64) (did []*abci.ExecTxResult, kept bool, err error)
+	// Results returns the results of the transactions in a committed block. kept is false if this node
+	// does not retain them.
+	Results(height int64) (results []*abci.ExecTxResult, kept bool, err error)
 	// Block returns a committed block.
 	Block(height int64) (*types.Block, error)
-	// CatchingUp reports whether the network has blocks that this node fetches first.
+	// CatchingUp reports whether the node is still fetching blocks from its peers.
 	CatchingUp() bool
 }
 
-// Submitter takes transactions into the network and tells their fate.
+// Submitter submits transactions to the network and reports their results.
 type Submitter struct {
 	app   *app.App
 	hub   *Hub
 	chain Chain
-	since atomic.Uint64 // height at which the node had all blocks for the first time; 0: not yet
+	since atomic.Uint64 // the height at which the node first caught up, or 0 if it has not
 
-	release chan struct{} // has one token when waiting batches may have become next
+	release chan struct{} // signalled when out-of-order batches may have become ready
 }
 
-// New returns a Submitter for a node's application, whose blocks h is told of.
+// New returns a Submitter for a node's application. h must receive the application's committed
+// blocks.
 func New(a *app.App, h *Hub, c Chain) *Submitter {
 	return &Submitter{app: a, hub: h, chain: c, release: make(chan struct{}, 1)}
 }
 
-// Submit hands a transaction to the network and returns what the block that decides it did. A
-// rejection at the door comes back as a result too, and so does the end of its validity. When ctx
-// ends first, the outcome is unknown.
+// Submit submits a transaction and returns its result once a block has decided it. Rejection at
+// admission and expiry are also returned as results. If ctx ends first, the outcome is unknown.
 func (s *Submitter) Submit(ctx context.Context, raw []byte) (app.TxResult, error) {
-	fate, forget, err := s.post(ctx, raw)
+	result, forget, err := s.post(ctx, raw)
 	if err != nil {
 		return app.TxResult{}, err
 	}
 	defer forget()
 	select {
-	case r := <-fate:
+	case r := <-result:
 		return r, nil
 	case <-ctx.Done():
 		return app.TxResult{}, ctx.Err()
 	}
 }
 
-// post hands a transaction to the network and returns where its fate will come. forget must be
-// called.
+// post submits a transaction and returns the channel on which its result will arrive. The caller
+// must call forget.
 func (s *Submitter) post(ctx context.Context, raw []byte) (
-	fate <-chan app.TxResult, forget func(), err error,
+	result <-chan app.TxResult, forget func(), err error,
 ) {
 	offered, err := s.app.Offer(raw)
 	if rej := tx.AsReject(err); rej != nil {
-		return known(app.TxResult{Hash: offered.Hash, Rejected: rej})
+		return immediateResult(app.TxResult{Hash: offered.Hash, Rejected: rej})
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	if offered.Resend != nil {
-		return known(*offered.Resend)
+		return immediateResult(*offered.Resend)
 	}
-	fate, forget = s.hub.expect(offered.Hash, offered.Until)
+	result, forget = s.hub.expect(offered.Hash, offered.Until)
 	if offered.Waiting {
-		return fate, forget, nil
+		return result, forget, nil
 	}
-	rej, err := s.pass(ctx, raw)
+	rej, err := s.addToMempool(ctx, raw)
 	if err != nil || rej != nil {
 		forget()
 	}
@@ -86,28 +86,29 @@ func (s *Submitter) post(ctx context.Context, raw []byte) (
 		return nil, nil, err
 	}
 	if rej != nil {
-		return known(app.TxResult{Hash: offered.Hash, Rejected: rej})
+		return immediateResult(app.TxResult{Hash: offered.Hash, Rejected: rej})
 	}
 	s.wake()
-	return fate, forget, nil
+	return result, forget, nil
 }
 
-// known is a fate that needs no block.
-func known(r app.TxResult) (fate <-chan app.TxResult, forget func(), err error) {
+// immediateResult returns the values of post for a result that is known without a block.
+func immediateResult(r app.TxResult) (result <-chan app.TxResult, forget func(), err error) {
 	c := make(chan app.TxResult, 1)
 	c <- r
 	return c, func() {}, nil
 }
 
-// pass puts a transaction into the node's pool. One that the pool holds already is fine: its fate
-// is being waited for. The pool looks at its own limits before it asks the application.
-func (s *Submitter) pass(ctx context.Context, raw []byte) (*tx.Reject, error) {
+// addToMempool adds a transaction to the node's mempool. A duplicate is not an error, because the
+// caller waits for the result of the copy that is already there. The mempool checks its own limits
+// before it calls the application.
+func (s *Submitter) addToMempool(ctx context.Context, raw []byte) (*tx.Reject, error) {
 	code, log, err := s.chain.SubmitTx(ctx, raw)
 	if errors.Is(err, mempool.ErrTxInCache) {
 		return nil, nil
 	}
 	if full, ok := errors.AsType[mempool.ErrMempoolIsFull](err); ok {
-		return tx.Rejectf(tx.CodePoolFull, "the pool of this node is full: %d transactions, %d bytes",
+		return tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
 			full.NumTxs, full.TxsBytes), nil
 	}
 	if long, ok := errors.AsType[mempool.ErrTxTooLarge](err); ok {
@@ -115,7 +116,7 @@ func (s *Submitter) pass(ctx context.Context, raw []byte) (*tx.Reject, error) {
 			long.Actual, long.Max), nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the pool: %w", err)
+		return nil, fmt.Errorf("add the transaction to the mempool: %w", err)
 	}
 	if code != 0 {
 		info, _ := tx.Info(code)
@@ -126,7 +127,7 @@ func (s *Submitter) pass(ctx context.Context, raw []byte) (*tx.Reject, error) {
 	return nil, nil
 }
 
-// wake asks for a look at the batches that wait for their predecessors.
+// wake makes Run check the batches that are waiting for their predecessors.
 func (s *Submitter) wake() {
 	select {
 	case s.release <- struct{}{}:
@@ -134,7 +135,8 @@ func (s *Submitter) wake() {
 	}
 }
 
-// Run passes on what has waited for its predecessors, until ctx ends.
+// Run moves batches that arrived out of order to the mempool once their predecessors are there. It
+// also records when the node has caught up. It returns when ctx is done.
 func (s *Submitter) Run(ctx context.Context) {
 	for {
 		select {
@@ -152,10 +154,10 @@ func (s *Submitter) Run(ctx context.Context) {
 			if err != nil {
 				break
 			}
-			_, err = s.pass(ctx, raw)
+			_, err = s.addToMempool(ctx, raw)
 		}
 		if len(txs) > 0 {
-			s.wake() // the next ones may be next now
+			s.wake() // their successors may now be ready
 		}
 	}
 }

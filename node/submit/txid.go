@@ -8,12 +8,12 @@ import (
 	"weir/node/writepath"
 )
 
-// AskedBlocks is how many blocks a transaction block may go on after its number was asked for; a
-// later COMMIT is ErrLate.
-const AskedBlocks = 1000
+// ReservedIDBlocks is the number of blocks for which a transaction may stay open after it has
+// reserved its ID. A later COMMIT fails with ErrIDExpired.
+const ReservedIDBlocks = 1000
 
-// ErrLate is that of a write that comes too late for its number. Nothing of it was sent.
-var ErrLate = errors.New("the ID of the transaction has expired")
+// ErrIDExpired means that a write's reserved ID expired before it was signed. Nothing was sent.
+var ErrIDExpired = errors.New("the ID of the transaction has expired")
 
 // The tag of a transaction ID (see writepath.IDGenerator) is the number of the gateway that signs,
 // followed by the kind of ID. An ID therefore determines the signer and the blocks in which the
@@ -49,30 +49,30 @@ func decodeID(id uint64) txID {
 func (n txID) first() uint64 {
 	span := uint64(ValidBlocks)
 	if n.kind == kindReserved {
-		span += AskedBlocks
+		span += ReservedIDBlocks
 	}
 	return n.until - min(n.until, span) + 1
 }
 
 // txIDs issues the transaction IDs of a gateway.
 type txIDs struct {
-	gateways  []auth.Gateway // of the genesis file
+	gateways  []auth.Gateway // from the genesis file
 	generator writepath.IDGenerator
 
-	mu    sync.Mutex
-	place int             // the number of this gateway, or -1 if not known yet; see Gateway.place
-	open  map[uint64]bool // reserved IDs whose transactions have not ended
+	mu            sync.Mutex
+	gatewayNumber int             // the number of this gateway, or -1 if not known yet
+	open          map[uint64]bool // reserved IDs whose transactions have not ended
 }
 
 func newTxIDs(genesis []auth.Gateway) *txIDs {
-	return &txIDs{gateways: genesis, open: map[uint64]bool{}, place: -1}
+	return &txIDs{gateways: genesis, open: map[uint64]bool{}, gatewayNumber: -1}
 }
 
 // next returns an ID that is valid up to height until.
 func (s *txIDs) next(until uint64, kind idKind) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	gateway := uint64(max(s.place, 0)) // a gateway without a number signs nothing
+	gateway := uint64(max(s.gatewayNumber, 0)) // a gateway without a number signs nothing
 	id := s.generator.Next(until, gateway<<kindBits|uint64(kind), tagBits)
 	if kind == kindReserved {
 		s.open[id] = true
@@ -86,18 +86,18 @@ func (s *txIDs) isOpen(id uint64) bool {
 	return s.open[id]
 }
 
-// Number gives a transaction the number under which its write will go out, or one that writes
-// nothing its own. One that writes must be sent or forgotten.
+// Number issues a transaction ID. If writes is set, the ID is reserved for the transaction's write,
+// and the caller must eventually send that write or call Forget.
 func (g *Gateway) Number(writes bool) uint64 {
-	until := g.height() + AskedBlocks + ValidBlocks
-	g.place()
+	until := g.height() + ReservedIDBlocks + ValidBlocks
+	g.gatewayNumber()
 	if writes {
 		return g.ids.next(until, kindReserved)
 	}
 	return g.ids.next(until, kindReadOnly)
 }
 
-// height is that of the last block whose results can be read.
+// height returns the height of the last block whose results can be read.
 func (g *Gateway) height() uint64 {
 	if s := g.sub.app.Snapshot(); s != nil {
 		return uint64(s.Height())
@@ -112,8 +112,8 @@ func (g *Gateway) forgetWhenDecided(w *write) {
 	}
 }
 
-// Forget ends a number whose write was not sent, or is decided. While the gateway closes, bodies
-// may be under way of which nobody hears here.
+// Forget releases a reserved ID whose write was not sent or has been decided. It does nothing while
+// the gateway is closing, because transactions may then still be in flight unobserved.
 func (g *Gateway) Forget(id uint64) {
 	if g.ctx.Err() != nil {
 		return

@@ -10,8 +10,9 @@ import (
 	"weir/node/writepath"
 )
 
-// run writes statements, and returns what became of them and how many bodies it took.
-func (b *byHand) run(statements ...string) (rej *tx.Reject, bodies int) {
+// run writes statements, and returns their rejection, if any, and the number of transactions that
+// were needed.
+func (b *manualChain) run(statements ...string) (rej *tx.Reject, txns int) {
 	b.t.Helper()
 	before := b.bodies
 	var err error
@@ -24,10 +25,11 @@ func (b *byHand) run(statements ...string) (rej *tx.Reject, bodies int) {
 	return rej, b.bodies - before
 }
 
-// TestMoreWorkIsDeclared: a statement that needs more than its first body declares is signed anew,
-// and nobody sees that. Rows that stand in the text need one body, however many they are.
+// TestMoreWorkIsDeclared checks that a statement which needs more work than first declared is
+// signed again transparently. Rows that are written in the statement's text need only one attempt,
+// however many there are.
 func TestMoreWorkIsDeclared(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	for _, c := range []struct {
 		text   string
 		bodies int
@@ -38,22 +40,23 @@ func TestMoreWorkIsDeclared(t *testing.T) {
 		{"DELETE FROM t WHERE id = 1", 1},
 		{"DELETE FROM t WHERE id > 10", 3},
 	} {
-		if rej, bodies := b.run(c.text); rej != nil || bodies != c.bodies {
-			t.Errorf("%s: %v, in %d bodies, not %d", c.text, rej, bodies, c.bodies)
+		if rej, txns := b.run(c.text); rej != nil || txns != c.bodies {
+			t.Errorf("%s: %v, in %d bodies, not %d", c.text, rej, txns, c.bodies)
 		}
 	}
 	many := "INSERT INTO t VALUES (1000000)"
 	for i := range 4000 {
 		many += fmt.Sprintf(",(%d)", 2_000_000+i)
 	}
-	if rej, bodies := b.run(many); rej != nil || bodies != 1 {
-		t.Errorf("4,001 rows: %v, in %d bodies", rej, bodies)
+	if rej, txns := b.run(many); rej != nil || txns != 1 {
+		t.Errorf("4,001 rows: %v, in %d bodies", rej, txns)
 	}
 }
 
-// TestTooMuchWorkIsRefused: what a whole block cannot do is not tried for ever.
+// TestTooMuchWorkIsRefused checks that a statement which exceeds the work of an entire block is not
+// retried forever.
 func TestTooMuchWorkIsRefused(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	w := &write{Request: writepath.NewRequest[app.TxResult](Write{
 		Statements: []string{"DELETE FROM t"},
 	})}

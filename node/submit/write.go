@@ -9,8 +9,8 @@ import (
 // write is a request to the gateway.
 type write struct {
 	*writepath.Request[app.TxResult]
-	part *tx.Part // of a bulk load; if set, the write has no other operation
-	work uint64   // declared for its statements; 0 declares nothing
+	part *tx.Part // a part of a bulk load; if set, the write has no other operation
+	work uint64   // the work declared for its statements; 0 declares nothing
 }
 
 // retryable reports whether the gateway should sign a write again without telling the client.

@@ -30,8 +30,8 @@ type (
 	Rows  = session.Rows
 )
 
-// byHand is a network of one whose blocks are made by the test: the application is the real one.
-type byHand struct {
+// manualChain is a single-node network with the real application, whose blocks the test commits.
+type manualChain struct {
 	t    *testing.T
 	app  *app.App
 	hub  *Hub
@@ -40,26 +40,26 @@ type byHand struct {
 	mu     sync.Mutex
 	pool   [][]byte
 	height int64
-	bodies int  // that came into blocks
-	lossy  bool // what is submitted is lost
+	bodies int  // transactions included in blocks
+	lossy  bool // drop submitted transactions
 	full   bool
 	kept   map[int64]decided
-	asked  int // how many blocks were read
+	asked  int // the number of blocks read
 	behind bool
 
-	keys    map[string]ed25519.PrivateKey // of gateways
+	keys    map[string]ed25519.PrivateKey // the gateway keys
 	domain  tx.Domain
 	genesis []byte
 }
 
-// decided is a kept block.
+// decided is a retained block.
 type decided struct {
 	txs [][]byte
 	did []*abci.ExecTxResult
 }
 
-// gateway returns one of a node of the network, as it is after a start.
-func (b *byHand) gateway(name string) *Gateway {
+// gateway returns a newly started gateway for a node of the network.
+func (b *manualChain) gateway(name string) *Gateway {
 	b.t.Helper()
 	g, err := NewGateway(name, b.keys[name], b.domain, b.genesis, New(b.app, b.hub, b))
 	if err != nil {
@@ -70,7 +70,7 @@ func (b *byHand) gateway(name string) *Gateway {
 }
 
 // Results implements Chain.
-func (b *byHand) Results(h int64) ([]*abci.ExecTxResult, bool, error) {
+func (b *manualChain) Results(h int64) ([]*abci.ExecTxResult, bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.asked++
@@ -79,20 +79,20 @@ func (b *byHand) Results(h int64) ([]*abci.ExecTxResult, bool, error) {
 }
 
 // Block implements Chain.
-func (b *byHand) Block(h int64) (*types.Block, error) {
+func (b *manualChain) Block(h int64) (*types.Block, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return &types.Block{Data: types.Data{Txs: types.ToTxs(b.kept[h].txs)}}, nil
 }
 
 // CatchingUp implements Chain.
-func (b *byHand) CatchingUp() bool {
+func (b *manualChain) CatchingUp() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.behind
 }
 
-func newByHand(t *testing.T, version uint32) *byHand {
+func newManualChain(t *testing.T, version uint32) *manualChain {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -113,7 +113,7 @@ func newByHand(t *testing.T, version uint32) *byHand {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &byHand{t: t, hub: NewHub(), genesis: state, kept: map[int64]decided{}}
+	b := &manualChain{t: t, hub: NewHub(), genesis: state, kept: map[int64]decided{}}
 	domain := tx.Domain{ChainID: "by-hand", GenesisHash: sha256.Sum256(state)}
 	b.app, err = app.New(app.Config{
 		Domain: domain, Store: store.NewMemory(), OnCommit: b.hub.Committed, Wants: b.hub.Waits,
@@ -145,7 +145,7 @@ func newByHand(t *testing.T, version uint32) *byHand {
 }
 
 // SubmitTx implements Chain.
-func (b *byHand) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
+func (b *manualChain) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.full {
@@ -161,15 +161,15 @@ func (b *byHand) SubmitTx(ctx context.Context, raw []byte) (uint32, string, erro
 	return 0, "", nil
 }
 
-// set changes what the pool does.
-func (b *byHand) set(lossy, full bool) {
+// set makes the mempool drop transactions or report that it is full.
+func (b *manualChain) set(lossy, full bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.lossy, b.full = lossy, full
 }
 
-// block makes one of what the pool holds.
-func (b *byHand) block() {
+// block commits a block with the transactions in the mempool.
+func (b *manualChain) block() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	ctx := context.Background()
@@ -196,8 +196,8 @@ func (b *byHand) block() {
 	}
 }
 
-// blocksUntil makes blocks until f returns.
-func (b *byHand) blocksUntil(f func()) {
+// blocksUntil commits blocks until f returns.
+func (b *manualChain) blocksUntil(f func()) {
 	b.t.Helper()
 	done := make(chan struct{})
 	go func() { defer close(done); f() }()
@@ -213,8 +213,8 @@ func (b *byHand) blocksUntil(f func()) {
 	}
 }
 
-// rows are one row of a stream, whose value may be NULL.
-func (b *byHand) rows(stream string, v *int) Rows {
+// rows returns one row for a stream. A nil value is NULL.
+func (b *manualChain) rows(stream string, v *int) Rows {
 	def := b.app.Snapshot().Catalog.Lookup(stream)
 	col := value.NewVec(value.Of(value.Int4), 1)
 	if v == nil {
@@ -225,14 +225,14 @@ func (b *byHand) rows(stream string, v *int) Rows {
 	return Rows{Relation: def.ID, Version: def.Version, Cols: []*value.Vec{col}, N: 1}
 }
 
-func (b *byHand) insert(ctx context.Context, stream string, v *int, wait time.Duration) (
+func (b *manualChain) insert(ctx context.Context, stream string, v *int, wait time.Duration) (
 	app.TxResult, error,
 ) {
 	return b.gate.Write(ctx, Write{Role: "weir", Rows: []Rows{b.rows(stream, v)}, Wait: wait})
 }
 
-// wantRows fails unless a stream has so many rows.
-func (b *byHand) wantRows(stream string, want uint64) {
+// wantRows fails the test unless a stream has the given number of rows.
+func (b *manualChain) wantRows(stream string, want uint64) {
 	b.t.Helper()
 	s := b.app.Snapshot()
 	lane, err := s.Lane(tx.Lane{
@@ -243,9 +243,10 @@ func (b *byHand) wantRows(stream string, want uint64) {
 	}
 }
 
-// TestInsertsOfManySessionsShareBodies: each is told of its own row, however many share a body.
-func TestInsertsOfManySessionsShareBodies(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+// TestInsertsOfManySessionsShareTransactions checks that each session gets the receipt for its own
+// row, however many share a transaction.
+func TestInsertsOfManySessionsShareTransactions(t *testing.T) {
+	b := newManualChain(t, protocol.Newest)
 	before := b.bodies
 	var mu sync.Mutex
 	at := map[uint64]bool{}
@@ -262,7 +263,7 @@ func TestInsertsOfManySessionsShareBodies(t *testing.T) {
 			at[r.Ops[0].FirstOffset] = true
 		})
 	}
-	time.Sleep(50 * time.Millisecond) // so that all wait
+	time.Sleep(50 * time.Millisecond) // let all inserts queue up
 	b.blocksUntil(all.Wait)
 	b.wantRows("a", 300)
 	if n := b.bodies - before; n > 20 {
@@ -270,10 +271,11 @@ func TestInsertsOfManySessionsShareBodies(t *testing.T) {
 	}
 }
 
-// TestOneBadRowDoesNotFailItsNeighbours: every row is in once, and the bad ones are in not at all,
-// though all rows are equal, so that a body that was given up looks like the ones that follow.
+// TestOneBadRowDoesNotFailItsNeighbours checks that each valid row is applied exactly once and no
+// invalid row is applied. The rows are identical, so an abandoned transaction looks like the ones
+// that follow it.
 func TestOneBadRowDoesNotFailItsNeighbours(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	one := 1
 	var all sync.WaitGroup
 	for i := range 200 {
@@ -293,9 +295,10 @@ func TestOneBadRowDoesNotFailItsNeighbours(t *testing.T) {
 	b.wantRows("a", 196)
 }
 
-// TestLostBodyIsSignedAnew: nobody sees that the pool dropped a body, and those behind it.
-func TestLostBodyIsSignedAnew(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+// TestLostTransactionIsSignedAgain checks that sessions do not notice when the mempool drops a
+// transaction and thereby invalidates its successors.
+func TestLostTransactionIsSignedAgain(t *testing.T) {
+	b := newManualChain(t, protocol.Newest)
 	b.set(true, false)
 	var all sync.WaitGroup
 	for i := range 20 {
@@ -319,20 +322,21 @@ func TestLostBodyIsSignedAnew(t *testing.T) {
 	b.wantRows("a", 20)
 }
 
-// TestCanceledInsertIsNeverAppliedLater: a wish that comes too late gets the verdict.
+// TestCanceledInsertIsNeverAppliedLater also checks that a cancellation which comes too late
+// returns the real outcome.
 func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	for _, lost := range []bool{false, true} {
 		b.set(lost, false)
 		ctx, cancel := context.WithCancel(t.Context())
-		time.AfterFunc(400*time.Millisecond, cancel) // when it has been sent
+		time.AfterFunc(400*time.Millisecond, cancel) // after the insert has been sent
 		var err error
 		ended := make(chan struct{})
 		go func() { defer close(ended); _, err = b.insert(ctx, "a", new(int), 0) }()
 		time.Sleep(450 * time.Millisecond)
 		select {
 		case <-ended:
-			t.Fatalf("answered %v before its fate was known", err)
+			t.Fatalf("answered %v before its outcome was known", err)
 		default:
 		}
 		b.blocksUntil(func() { <-ended })
@@ -347,9 +351,10 @@ func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
 	b.wantRows("a", 1)
 }
 
-// TestInsertWithoutBlocksIsAnswered within its limit, and keeps the lane: the next one goes behind.
+// TestInsertWithoutBlocksIsAnswered checks that an insert returns within its time limit when no
+// blocks are made. It keeps its position in the lane, and the next insert follows it.
 func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	_, err := b.insert(t.Context(), "a", new(int), 500*time.Millisecond)
 	u, ok := errors.AsType[*writepath.UndecidedError](err)
 	if !ok || u.Hash == [32]byte{} || u.Until != uint64(b.height)+ValidBlocks {
@@ -363,9 +368,10 @@ func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
 	b.wantRows("a", 2)
 }
 
-// TestFullPoolIsNoInternalError: it is 53000, whoever of both pools is full first.
+// TestFullPoolIsNoInternalError checks for SQLSTATE 53000, whether CometBFT's or the application's
+// limit is reached first.
 func TestFullPoolIsNoInternalError(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+	b := newManualChain(t, protocol.Newest)
 	b.set(false, true)
 	_, err := b.insert(t.Context(), "a", new(int), 0)
 	if rej := tx.AsReject(err); rej == nil || rej.SQLState != "53000" {
@@ -373,9 +379,10 @@ func TestFullPoolIsNoInternalError(t *testing.T) {
 	}
 }
 
-// TestBodiesOfSeveralStreamsDoNotWaitForEachOther: they take their lanes in one order.
-func TestBodiesOfSeveralStreamsDoNotWaitForEachOther(t *testing.T) {
-	b := newByHand(t, protocol.Newest)
+// TestMultiStreamWritesDoNotDeadlock checks that writes to several streams lock their lanes in a
+// consistent order.
+func TestMultiStreamWritesDoNotDeadlock(t *testing.T) {
+	b := newManualChain(t, protocol.Newest)
 	var all sync.WaitGroup
 	for i := range 30 {
 		all.Go(func() {

@@ -9,7 +9,7 @@
 // A [Request] is one write of a session. It synchronises cancellation with signing, so that a write
 // reported as cancelled is never applied later. A [Batcher] implements group commit: inserts that
 // arrive for a lane while the sender is busy are combined into one batch. An [IDGenerator] issues
-// transaction IDs. A [Trial] runs the statements of a transaction on a snapshot before they are
+// transaction IDs. A [LocalTxn] runs the statements of a transaction on a snapshot before they are
 // sent, which is the first phase of optimistic concurrency control.
 //
 // The package holds no keys and performs no input or output. It must not import consensus, which a

@@ -6,9 +6,10 @@ import (
 	"weir/stream/value"
 )
 
-// former returns columns as version 1 of the rules takes them: numbers in a jsonb that no numeric
-// has room for are rounded. What is too great for that stays, and is refused.
-func former(cols []*value.Vec) []*value.Vec {
+// roundJSONNumbers converts columns to the form that protocol version 1 accepts, by rounding the
+// numbers in a jsonb that do not fit a numeric. A number that is too large to round is left
+// unchanged, and will be rejected.
+func roundJSONNumbers(cols []*value.Vec) []*value.Vec {
 	cols = slices.Clone(cols)
 	for c, v := range cols {
 		if v.Type.Kind != value.JSONB || !v.HasWideJSON() {

@@ -7,27 +7,27 @@ import (
 	"weir/stream/value"
 )
 
-// Guard calls a function that reads the snapshot of a Trial, and converts its panics to errors.
+// Guard calls a function that reads the snapshot of a LocalTxn, and converts its panics to errors.
 type Guard func(run func() error) error
 
-// Trial runs the statements of an open transaction on a snapshot, with the code that validators
-// use. It implements the methods of session.Trial that do not depend on where the snapshot comes
+// LocalTxn runs the statements of an open transaction on a snapshot, with the code that validators
+// use. It implements the methods of session.LocalTxn that do not depend on where the snapshot comes
 // from. A node and a light node embed it and add the methods that read.
 type Trial struct {
 	Txn   *optimistic.Trial // the write set and the results so far
 	guard Guard
 }
 
-// BeginTrial starts a transaction that key will sign. For role, began, found and temp, see
-// session.Ground.
+// BeginLocalTxn starts a transaction that key will sign. For role, began, repeatable and temp, see
+// session.OptimisticState.
 func BeginTrial(
-	on optimistic.Ground, guard Guard, key auth.Key, role string, began int64, found bool,
+	on optimistic.Ground, guard Guard, key auth.Key, role string, began int64, repeatable bool,
 	temp session.Temporary,
 ) (*Trial, error) {
 	t := &Trial{guard: guard}
 	tables, _ := temp.(*optimistic.Temporaries)
 	err := guard(func() (err error) {
-		t.Txn, err = optimistic.Begin(on, key, role, began, found, tables)
+		t.Txn, err = optimistic.Begin(on, key, role, began, repeatable, tables)
 		return err
 	})
 	if err != nil {
@@ -36,10 +36,11 @@ func BeginTrial(
 	return t, nil
 }
 
-// Exclusive implements queries.Exclusive.
+// Exclusive marks t as a state that changes between queries, so that a session waits for a
+// cancelled query to finish.
 func (t *Trial) Exclusive() {}
 
-// Run implements session.Trial.
+// Run implements session.LocalTxn.
 func (t *Trial) Run(
 	text string, path []string, from *session.Draw,
 ) (ran *session.RunResult, err error) {
@@ -62,22 +63,22 @@ func (t *Trial) Run(
 	return ran, err
 }
 
-// Mark implements session.Trial.
+// Mark implements session.LocalTxn.
 func (t *Trial) Mark() (undo func()) {
 	m := t.Txn.Mark()
 	return func() { t.Txn.Undo(m) }
 }
 
-// RowName implements session.Trial.
+// RowName implements session.LocalTxn.
 func (t *Trial) RowName(table uint32, key []value.Datum) string { return t.Txn.RowName(table, key) }
 
-// Hide implements session.Trial.
+// Hide implements session.LocalTxn.
 func (t *Trial) Hide(rows []string) { t.Txn.Hide(rows) }
 
-// CheckDeferred implements session.Trial.
+// CheckDeferred implements session.LocalTxn.
 func (t *Trial) CheckDeferred() error { return t.guard(t.Txn.Settle) }
 
-// TemporariesAtCommit implements session.Trial.
+// TemporariesAtCommit implements session.LocalTxn.
 func (t *Trial) TemporariesAtCommit() session.Temporary {
 	if left := t.Txn.Left(); left != nil {
 		return left
@@ -85,11 +86,11 @@ func (t *Trial) TemporariesAtCommit() session.Temporary {
 	return nil
 }
 
-// Size implements session.Trial.
+// Size implements session.LocalTxn.
 func (t *Trial) Size() int64 { return t.Txn.Size() }
 
-// Began implements session.Trial.
+// Began implements session.LocalTxn.
 func (t *Trial) Began() int64 { return t.Txn.Began() }
 
-// Work implements session.Trial.
+// Work implements session.LocalTxn.
 func (t *Trial) Work() uint64 { return t.Txn.Work() }
