@@ -68,14 +68,10 @@ func (c *rowCounter) begin() *countBudget {
 // sweep removes the counts that the current request did not use. The request has listed all
 // relations, so those counts belong to dropped ones.
 func (c *rowCounter) sweep() {
-	maps.DeleteFunc(c.trees, func(_ ledger.Unit,
-		one *treeCount,
-	) bool {
+	maps.DeleteFunc(c.trees, func(_ ledger.Unit, one *treeCount) bool {
 		return one.request != c.request
 	})
-	maps.DeleteFunc(c.logs, func(_ ledger.Unit,
-		one *logCount,
-	) bool {
+	maps.DeleteFunc(c.logs, func(_ ledger.Unit, one *logCount) bool {
 		return one.request != c.request
 	})
 }
