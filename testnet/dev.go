@@ -9,9 +9,9 @@ import (
 	"os"
 )
 
-// OpenSingle opens the network of one node in a directory, or makes it, and returns its ports. pg
-// and http are those that somebody has asked for, 0 for any. Two networks run beside each other: a
-// new one takes free ports where the usual ones are taken.
+// OpenSingle opens the single-node network in a directory, creating it if necessary, and returns
+// its ports. pg and http are the requested ports, or 0 for any. A new network uses free ports if
+// the default ones are taken, so that several networks can run at once.
 func OpenSingle(o Options, pg, http int) (Ports, error) {
 	if _, err := os.Stat(o.Dir); errors.Is(err, fs.ErrNotExist) {
 		usual := DefaultPorts()
@@ -39,7 +39,7 @@ func OpenSingle(o Options, pg, http int) (Ports, error) {
 	return p, nil
 }
 
-// Taken reports whether somebody on this machine listens on a port.
+// Taken reports whether a port on the loopback interface is in use.
 func Taken(port int) bool {
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	if err != nil {

@@ -2,14 +2,14 @@ package testnet
 
 import "weir/node/setup"
 
-// MakeHomes is a HomesFunc: it makes the homes that nodes of this version run.
+// MakeHomes is the HomesFunc that creates homes for nodes of this version.
 func MakeHomes(n *Network, appState []byte) error {
 	nodes := make([]setup.Node, len(n.Nodes))
 	for i, one := range n.Nodes {
 		nodes[i] = setup.Node{
 			Home: one.Home, Name: NodeName(i), PG: one.Ports.PG, HTTP: one.Ports.HTTP, P2P: one.Ports.P2P,
 			Metrics: one.Ports.Metrics,
-			Quiet:   one.Home == n.Dir, // in this terminal, where its log would bury everything
+			Quiet:   one.Home == n.Dir, // it shares the terminal, where its log would drown other output
 		}
 	}
 	return setup.Found(n.Dir, n.ChainID, nodes, appState)

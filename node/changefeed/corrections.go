@@ -15,23 +15,23 @@ import (
 	"weir/stream/value"
 )
 
-// correctedRows are the changes of a stream with corrections: of each height the rows that came,
-// then those that were retracted. A correction has its height and stays for good, so the newest
-// state has them all.
+// correctedRows reads the changes of a stream that allows corrections. For each height it returns
+// the appended rows first and then the retracted ones. A correction records its height and is never
+// deleted, so the newest state contains all of them.
 type correctedRows struct {
 	log *logRows
 
-	root    ledger.Hash // of the corrections from which pending was made
+	root    ledger.Hash // root of the corrections from which pending was built
 	pending []retraction
-	open    int64 // the height whose rows have been given but not all its retractions; 0: none
+	open    int64 // height whose appends have been returned but not all its retractions, or 0
 }
 
-// retraction names a correction that has yet to be given.
+// retraction identifies a correction that has not been returned yet.
 type retraction struct{ height, offset int64 }
 
-func (t *correctedRows) place() *place { return t.log.place() }
+func (t *correctedRows) position() *position { return t.log.position() }
 
-// corrections reads those of a stream in one state.
+// corrections reads the corrections of a stream in one read snapshot.
 type corrections struct {
 	stream *catalog.Relation
 	rows   ledger.Reader
@@ -44,7 +44,7 @@ func (c *corrections) decode(entry []byte) []value.Datum {
 	return vals
 }
 
-// of returns the correction of an offset, nil if there is none.
+// of returns the correction of the row at offset, or nil if there is none.
 func (c *corrections) of(offset int64) (vals []value.Datum) {
 	key := row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(offset)})
 	c.rows.ProbeSorted([][]byte{key}, func(_ int, entry []byte) {
@@ -55,7 +55,7 @@ func (c *corrections) of(offset int64) (vals []value.Datum) {
 	return vals
 }
 
-// read opens the corrections in the last state that has the stream, and brings pending up to date.
+// read opens the corrections in the newest state that contains the stream, and refreshes pending.
 func (t *correctedRows) read() (*corrections, error) {
 	now := t.log.source.app.Snapshot()
 	if err := t.log.noteEnd(now); err != nil {
@@ -77,7 +77,7 @@ func (t *correctedRows) readAt(now *app.Snapshot) (*corrections, error) {
 	unit := units.RowsOf(def)
 	c := &corrections{stream: stream, rows: now.Version.Reader(unit), shape: shape}
 	root, _ := now.Version.Root(unit)
-	if t.log.at.also = unit; root == t.root || t.open != 0 {
+	if t.log.at.corrections = unit; root == t.root || t.open != 0 {
 		return c, nil
 	}
 	var pending []retraction
@@ -95,7 +95,7 @@ func (t *correctedRows) readAt(now *app.Snapshot) (*corrections, error) {
 	return c, nil
 }
 
-func (t *correctedRows) next(ctx context.Context, tip int64) (*part, error) {
+func (t *correctedRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 	c, err := t.read()
 	switch {
 	case err != nil:
@@ -113,19 +113,20 @@ func (t *correctedRows) next(ctx context.Context, tip int64) (*part, error) {
 	}
 	height := t.pending[0].height
 	p, err := t.log.next(ctx, height)
-	if err != nil || p != nil && (p.height < height || !p.whole) {
+	if err != nil || p != nil && (p.height < height || !p.complete) {
 		return p, err
 	}
 	t.open, t.log.at.height, t.log.at.within = height, height-1, true
 	if p == nil {
 		return t.retracted(c), nil
 	}
-	p.whole = false
+	p.complete = false
 	return p, nil
 }
 
-// remaining are the rows of a part of a snapshot that had not been retracted by its height.
-func (c *corrections) remaining(p *part) *batch.Batch {
+// remaining returns the rows of a chunk of the initial snapshot that had not been retracted at the
+// snapshot's height.
+func (c *corrections) remaining(p *rawChunk) *batch.Batch {
 	var sel []int32
 	for i, offset := range p.rows.Cols[len(p.def.Columns)+catalog.HiddenOffset].Ints[:p.rows.Len] {
 		if vals := c.of(offset); vals == nil || vals[catalog.CorrectedHeight].I > p.height {
@@ -135,13 +136,13 @@ func (c *corrections) remaining(p *part) *batch.Batch {
 	return p.rows.Select(sel)
 }
 
-// retracted returns the next rows that the open height has retracted. Erased ones are left out.
-func (t *correctedRows) retracted(c *corrections) *part {
+// retracted returns the next rows that were retracted at the open height, omitting erased rows.
+func (t *correctedRows) retracted(c *corrections) *rawChunk {
 	types := typesOf(c.stream)
 	columns := c.stream.RetractedColumns(c.stream.Version)[:len(types)]
 	rows, size := batch.NewBuilder(types, 0), 0
 	more := func() bool { return len(t.pending) > 0 && t.pending[0].height == t.open }
-	for ; more() && rows.Len() < PieceRows && size < PieceBytes; t.pending = t.pending[1:] {
+	for ; more() && rows.Len() < ChunkRows && size < ChunkBytes; t.pending = t.pending[1:] {
 		vals := c.of(t.pending[0].offset)
 		if vals[catalog.CorrectedErased].Bool() {
 			continue
@@ -152,8 +153,8 @@ func (t *correctedRows) retracted(c *corrections) *part {
 		}
 		rows.Add(picked, -1)
 	}
-	p := &part{def: c.stream, rows: rows.Batch(), height: t.open, whole: !more()}
-	if p.whole {
+	p := &rawChunk{def: c.stream, rows: rows.Batch(), height: t.open, complete: !more()}
+	if p.complete {
 		t.log.at.height, t.log.at.within, t.open = t.open, false, 0
 	}
 	return p

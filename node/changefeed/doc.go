@@ -1,21 +1,22 @@
-// Package changefeed gives the changes of relations out of a node's ledger: it implements
+// Package changefeed reads the changes of relations from a node's ledger. It implements
 // subscribe.Source.
 //
-//	ledger: what each block did ─> tables, views: trees ──.    a piece of at most 64 KiB of rows
-//	                               streams: logs ─────────┴─> query ─> subscribe.Feed ─> a reader
-//	hub of committed blocks ─────> watch: who waits for a relation that has changed?
+//	ledger ─┬─> trees of tables and views ─┬─> chunk of at most 64 KiB ─> query ─> subscriber
+//	        └─> logs of streams ───────────┘
+//	committed blocks ─> watcher: wakes the subscribers whose relation has changed
 //
-// A feed is a place: a height, and a key or a row in the block above it. Nothing is kept ready for
-// a reader, so a slow one costs no more than a fast one, and holds back neither blocks nor pruning.
-// Near the tip a step compares two versions that are in memory. Readers that are further behind
-// walk over the stored changes of blocks; WalksMax of them do so at a time, and those that stand at
-// one place share a walk.
+// The only state of a changefeed is its position: a height, and a key or an offset within the next
+// block. Nothing is buffered for a subscriber, so a slow one costs no more than a fast one and
+// delays neither blocks nor pruning. Near the newest block, a changefeed compares two versions that
+// are in memory. Subscribers that are further behind replay the stored changes of blocks with a
+// ledger.Walk. At most MaxWalks walks exist at a time, and subscribers at the same position share
+// one.
 //
-// The query is evaluated over batches of changes by the engine's own operators, so a feed shows
-// what SELECT shows. It keeps the columns that it began with.
+// The engine's operators evaluate the query over batches of changes, so a changefeed returns the
+// same values as SELECT. Its columns are fixed when it is opened.
 //
-// What it must never do: change the ledger; make a block wait; poll.
+// The package must never modify the ledger, delay a block, or poll.
 //
-// Invariant: the rows as of a height and the changes of the blocks above it, up to any other one,
-// add up to the rows as of that one.
+// Invariant: for any heights a < b, the rows as of a plus the changes of the blocks after a up to b
+// equal the rows as of b.
 package changefeed

@@ -10,34 +10,34 @@ import (
 	"weir/stream/catalog"
 )
 
-// reloadAfter is from how many blocks on it is cheaper to read the catalog again than their
-// changes.
+// reloadAfter is the number of blocks beyond which rereading the catalog is cheaper than applying
+// each block's changes to it.
 const reloadAfter = 16
 
-// failures follows the error counts of a view and of the views below it, so that each piece of a
-// feed is checked as of its own height.
+// failures tracks the error counts of a view and of the views that it reads, so that each chunk of
+// a changefeed is checked as of its own height.
 type failures struct {
 	view    uint32
-	schemas *catalog.Catalog // for their names
+	schemas *catalog.Catalog // resolves the names of schemas
 	height  int64
-	lives   map[uint32]life // as of height, of the relations that the last check has passed
+	states  map[uint32]relationState // the relations that the last check visited, as of height
 	warner  subscribe.Warner
 }
 
-// check gives a piece its warnings, or refuses it under on_error = 'fail'.
+// check attaches warnings to a chunk, or returns an error under on_error = 'fail'.
 func (f *failures) check(led *ledger.Ledger, p *subscribe.Piece) error {
-	if f.lives != nil && p.Height == f.height {
+	if f.states != nil && p.Height == f.height {
 		return nil
 	}
 	list, err := f.at(led, p.Height)
 	if err != nil {
-		f.lives = nil
+		f.states = nil
 		return err
 	}
 	if rej := entries.Incomplete(list, f.schemas); rej != nil {
 		return &pgwire.Error{
 			SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
-			Hint: rej.Hint + " Begin again with a snapshot when the rows are corrected.",
+			Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
 		}
 	}
 	var now []*pgwire.Error
@@ -50,31 +50,31 @@ func (f *failures) check(led *ledger.Ledger, p *subscribe.Piece) error {
 	return nil
 }
 
-// at moves on to a height, and returns the failures there.
+// at advances to height and returns the failures as of that height.
 func (f *failures) at(led *ledger.Ledger, height int64) (list []catalog.Failure, err error) {
-	before, from := f.lives, f.height
+	before, from := f.states, f.height
 	if height-from > reloadAfter {
 		before = nil
 	}
-	f.lives, f.height = map[uint32]life{}, height
+	f.states, f.height = map[uint32]relationState{}, height
 	list = catalog.Failures([]uint32{f.view}, func(id uint32) (*catalog.Relation, uint64) {
-		l, known := f.lives[id]
+		l, known := f.states[id]
 		if known || err != nil {
 			return l.def, l.errors
 		}
 		if l, known = before[id]; !known {
 			var v *ledger.Version
 			if v, err = led.At(uint64(height)); err == nil {
-				l, err = lifeAt(v, id)
+				l, err = relationStateAt(v, id)
 			}
 		}
 		for h := from + 1; known && err == nil && h <= height && l.isView(); h++ {
 			l, err = l.next(led, id, h)
 		}
-		f.lives[id] = l
+		f.states[id] = l
 		return l.def, l.errors
 	})
 	return list, err
 }
 
-func (l *life) isView() bool { return l.def != nil && l.def.Kind == catalog.View }
+func (l *relationState) isView() bool { return l.def != nil && l.def.Kind == catalog.View }

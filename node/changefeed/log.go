@@ -14,22 +14,22 @@ import (
 	"weir/stream/catalog"
 )
 
-// logRows are the rows of a stream, or those beside it that were late or rejected. The leaves of a
-// log have the heights at which they came, so rows are there for as long as the stream keeps them,
-// however little the ledger keeps of its past.
+// logRows reads the rows of a stream, or its late or rejected rows. Log leaves record the height at
+// which they were appended, so rows can be read for as long as the stream retains them, regardless
+// of how many past versions the ledger retains.
 type logRows struct {
-	at     place
+	at     position
 	source *Source
-	scan   bool   // the rows up to the height are given first, as of that
-	leaf   uint64 // the next one
-	offset uint64 // of the next row
-	open   int64  // the height of which some has been given, 0: none
+	scan   bool   // the initial snapshot, all rows up to at.height, is being returned
+	leaf   uint64 // index of the next leaf
+	offset uint64 // offset of the next row
+	open   int64  // height that has been partly returned, or 0
 	def    *catalog.Relation
-	end    *end // of a stream that was dropped
+	end    *streamEnd // set if the stream was dropped
 }
 
-// end is the block that dropped a stream, and the state before it.
-type end struct {
+// streamEnd holds the height at which a stream was dropped, and the state before that block.
+type streamEnd struct {
 	height int64
 	last   *app.Snapshot
 }
@@ -39,9 +39,9 @@ func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, 
 	if def.Of != 0 {
 		of = def.Of
 	}
-	t := &logRows{source: s, scan: r.Snapshot, at: place{
+	t := &logRows{source: s, scan: r.Snapshot, at: position{
 		height: r.After, within: r.Snapshot, relation: def.ID, unit: units.Log(of),
-		life: life{def: def},
+		state: relationState{def: def},
 	}}
 	if now.Catalog.ByID(def.ID) == nil {
 		if err := t.findEnd(now.Height()); err != nil {
@@ -50,10 +50,10 @@ func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, 
 		now = t.end.last
 	}
 	var err error
-	if t.at.life, err = lifeAt(now.Version, def.ID); err != nil {
+	if t.at.state, err = relationStateAt(now.Version, def.ID); err != nil {
 		return nil, err
 	}
-	if err := t.at.life.answers(now.Height()); err != nil {
+	if err := t.at.state.checkReadable(now.Height()); err != nil {
 		return nil, err
 	}
 	log := t.log(now)
@@ -67,9 +67,9 @@ func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, 
 	return t, t.seek(log)
 }
 
-// log is what rows are read from. As of a height it is the log as it was then: whoever has to begin
-// again in the middle of a snapshot finds each row at its place, though the stream has forgotten
-// some since.
+// log returns the log to read from. The initial snapshot reads the log as it was at the snapshot's
+// height, so that a subscriber that restarts in the middle of it finds every row at the same
+// position, even if retention has removed some since.
 func (t *logRows) log(now *app.Snapshot) *eventlog.Log {
 	if t.scan && t.end == nil {
 		if then, err := t.source.ledger().At(uint64(t.at.height)); err == nil {
@@ -79,12 +79,12 @@ func (t *logRows) log(now *app.Snapshot) *eventlog.Log {
 	return now.Version.Log(t.at.unit)
 }
 
-// seek goes to the first leaf above the height at which the feed begins.
+// seek finds, by binary search, the first leaf above the changefeed's starting height.
 func (t *logRows) seek(log *eventlog.Log) error {
 	lo, hi := t.leaf, log.Size()
 	for lo < hi {
 		mid := lo + (hi-lo)/2
-		a, err := t.source.pages.leaf(log, mid)
+		a, err := t.source.batches.leaf(log, mid)
 		switch {
 		case err != nil:
 			return err
@@ -94,8 +94,8 @@ func (t *logRows) seek(log *eventlog.Log) error {
 			lo = mid + 1
 		}
 	}
-	if lo == log.Kept().From && lo > 0 { // what came before it may have been above too
-		return gone(t.at.height)
+	if lo == log.Kept().From && lo > 0 { // leaves removed by retention may be above it too
+		return prunedError(t.at.height)
 	}
 	if t.leaf, t.offset = lo, log.Next(); lo < log.Size() {
 		first, _, err := log.Offsets(lo)
@@ -105,9 +105,9 @@ func (t *logRows) seek(log *eventlog.Log) error {
 	return nil
 }
 
-func (t *logRows) place() *place { return &t.at }
+func (t *logRows) position() *position { return &t.at }
 
-func (t *logRows) next(ctx context.Context, tip int64) (*part, error) {
+func (t *logRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -118,20 +118,20 @@ func (t *logRows) next(ctx context.Context, tip int64) (*part, error) {
 	if t.end != nil {
 		now, tip = t.end.last, min(tip, t.end.height-1)
 		if !t.scan && t.at.height >= tip && t.at.height == t.end.height-1 {
-			return nil, dropped(t.at.life.def, t.end.height)
+			return nil, dropped(t.at.state.def, t.end.height)
 		}
 	}
-	if def := now.Catalog.ByID(t.at.relation); def != t.def { // it may have got columns
-		l, err := lifeAt(now.Version, t.at.relation)
+	if def := now.Catalog.ByID(t.at.relation); def != t.def { // columns may have been added
+		l, err := relationStateAt(now.Version, t.at.relation)
 		if err != nil {
 			return nil, err
 		}
-		t.def, t.at.life = def, l
+		t.def, t.at.state = def, l
 	}
 	return t.read(now, tip)
 }
 
-// noteEnd looks for the end of a stream that a state no longer has.
+// noteEnd sets t.end if the stream no longer exists in now.
 func (t *logRows) noteEnd(now *app.Snapshot) error {
 	if t.end != nil || now.Catalog.ByID(t.at.relation) != nil {
 		return nil
@@ -141,7 +141,7 @@ func (t *logRows) noteEnd(now *app.Snapshot) error {
 
 // findEnd finds the block that dropped the stream.
 func (t *logRows) findEnd(newest int64) error {
-	l := t.at.life
+	l := t.at.state
 	for height := t.at.height + 1; height <= newest; height++ {
 		next, err := l.next(t.source.ledger(), t.at.relation, height)
 		if err != nil {
@@ -155,24 +155,24 @@ func (t *logRows) findEnd(newest int64) error {
 		if err != nil {
 			return dropped(l.def, height)
 		}
-		t.end = &end{height, last}
+		t.end = &streamEnd{height, last}
 		return nil
 	}
-	return dropped(t.at.life.def, newest)
+	return dropped(t.at.state.def, newest)
 }
 
-// read reads rows of one height, up to tip.
-func (t *logRows) read(now *app.Snapshot, tip int64) (*part, error) {
-	p := &part{def: t.def, height: t.open, whole: true}
+// read returns rows of a single height, which is at most tip.
+func (t *logRows) read(now *app.Snapshot, tip int64) (*rawChunk, error) {
+	p := &rawChunk{def: t.def, height: t.open, complete: true}
 	log := t.log(now)
 	if log != nil && log.Kept().Offset > t.offset {
-		return nil, gone(t.at.height)
+		return nil, prunedError(t.at.height)
 	}
-	g := picked{kind: t.def.Shown()}
+	g := logChunk{kind: t.def.Shown()}
 	for ; log != nil && t.leaf < log.Size(); t.leaf++ {
-		a, err := t.source.pages.leaf(log, t.leaf)
+		a, err := t.source.batches.leaf(log, t.leaf)
 		if err != nil {
-			return nil, t.forgotten(err)
+			return nil, t.readError(err)
 		}
 		height := a.Height
 		if t.scan && height <= t.at.height {
@@ -187,40 +187,40 @@ func (t *logRows) read(now *app.Snapshot, tip int64) (*part, error) {
 		}
 		p.height = height
 		if g.full() {
-			p.whole = false
+			p.complete = false
 			break
 		}
-		behind := a.FirstOffset + uint64(a.Rows)
+		endOffset := a.FirstOffset + uint64(a.Rows)
 		if now.ErasedLeaf(a.Relation, t.leaf) != nil {
-			t.offset = behind
+			t.offset = endOffset
 			continue
 		}
-		b, err := t.source.pages.rows(now, log, t.at.unit, t.leaf)
+		b, err := t.source.batches.rows(now, log, t.at.unit, t.leaf)
 		if errors.Is(err, eventlog.ErrErased) {
-			t.offset = behind
+			t.offset = endOffset
 			continue
 		}
 		if err != nil {
-			return nil, t.forgotten(err)
+			return nil, t.readError(err)
 		}
-		if t.offset = g.pick(b, t.offset); t.offset < behind {
-			p.whole = false
+		if t.offset = g.pick(b, t.offset); t.offset < endOffset {
+			p.complete = false
 			break
 		}
 	}
 	p.rows = batch.Concat(typesOf(t.def), g.parts...)
-	return t.pass(p, tip), nil
+	return t.advance(p, tip), nil
 }
 
-// pass moves the place behind a part; one without rows at the end is nothing.
-func (t *logRows) pass(p *part, tip int64) *part {
+// advance moves the position past p. It returns nil if p is empty because the tip was reached.
+func (t *logRows) advance(p *rawChunk, tip int64) *rawChunk {
 	switch {
 	case t.scan:
-		p.height, t.scan, t.at.within = t.at.height, !p.whole, !p.whole
+		p.height, t.scan, t.at.within = t.at.height, !p.complete, !p.complete
 	case p.height == 0:
 		t.at.height = max(t.at.height, tip)
 		return nil
-	case p.whole:
+	case p.complete:
 		t.at.height, t.open, t.at.within = p.height, 0, false
 	default:
 		t.open, t.at.within = p.height, true
@@ -228,35 +228,37 @@ func (t *logRows) pass(p *part, tip int64) *part {
 	return p
 }
 
-// forgotten is a record that went while it was read.
-func (t *logRows) forgotten(err error) error {
+// readError converts an error from reading the log, where retention may have removed the record in
+// the meantime.
+func (t *logRows) readError(err error) error {
 	if errors.Is(err, eventlog.ErrForgotten) {
-		return gone(t.at.height)
+		return prunedError(t.at.height)
 	}
 	return fmt.Errorf("rows of relation %d: %w", t.at.relation, err)
 }
 
-// picked are the rows of a piece.
-type picked struct {
+// logChunk accumulates the rows of a chunk.
+type logChunk struct {
 	kind  catalog.Kind
 	parts []*batch.Batch
 	bytes int64
 	rows  int
 }
 
-func (g *picked) full() bool { return g.rows >= PieceRows || g.bytes >= PieceBytes }
+func (g *logChunk) full() bool { return g.rows >= ChunkRows || g.bytes >= ChunkBytes }
 
-// pick takes rows from an offset on while there is room, and returns the offset behind them.
-func (g *picked) pick(a *appended, from uint64) uint64 {
-	room := min(PieceRows-g.rows, int((PieceBytes-g.bytes)/a.size)+1)
-	sel := logrows.Select(a.Leaf, g.kind, int64(from)-1, room)
+// pick adds rows of a batch, starting at offset from, until the chunk is full. It returns the
+// offset at which to resume.
+func (g *logChunk) pick(a *decodedBatch, from uint64) uint64 {
+	capacity := min(ChunkRows-g.rows, int((ChunkBytes-g.bytes)/a.size)+1)
+	sel := logrows.Select(a.Leaf, g.kind, int64(from)-1, capacity)
 	if len(sel) > 0 {
 		rows := a.stream.Rows(a.cols, a.Leaf, g.kind, sel)
 		rows.Ord = nil
 		g.parts, g.rows = append(g.parts, rows), g.rows+len(sel)
 		g.bytes += a.size * int64(len(sel))
 	}
-	if len(sel) < room {
+	if len(sel) < capacity {
 		return a.FirstOffset + uint64(a.Rows)
 	}
 	return a.FirstOffset + uint64(sel[len(sel)-1]) + 1

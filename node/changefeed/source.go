@@ -18,40 +18,42 @@ import (
 	"weir/stream/engine"
 )
 
-// Limits of feeds.
+// Limits of changefeeds.
 const (
-	// PieceBytes is how many bytes of stored rows a piece is made of. It has one row at least.
-	PieceBytes = 64 << 10
-	// PieceRows is how many rows a piece is made of.
-	PieceRows = 2048
-	// MadeRows and MadeBytes are how much the query of a feed may make of one piece; else 54000.
-	MadeRows  = 100_000
-	MadeBytes = 16 << 20
-	// WalksMax is how many walks over stored changes there are at a time; who needs one more waits.
-	WalksMax = 16
-	// Told is how often a feed whose relation does not change says how far it has come.
-	Told = time.Second
+	// ChunkBytes limits the bytes of stored rows in a chunk, which always has room for one row.
+	ChunkBytes = 64 << 10
+	// ChunkRows limits the number of rows in a chunk.
+	ChunkRows = 2048
+	// MaxOutputRows and MaxOutputBytes limit the output of a changefeed's query for one chunk.
+	// Exceeding them is SQLSTATE 54000.
+	MaxOutputRows  = 100_000
+	MaxOutputBytes = 16 << 20
+	// MaxWalks limits the concurrent walks over stored changes. Further subscribers wait.
+	MaxWalks = 16
+	// ProgressInterval is how often a changefeed reports progress while its relation is unchanged.
+	ProgressInterval = time.Second
 )
 
-// Heights tells of committed blocks.
+// Heights lets a Source wait for committed blocks.
 type Heights interface {
 	// Reach waits until a height has been committed.
 	Reach(ctx context.Context, height int64) error
 }
 
-// Source reads changes out of the ledger of an application.
+// Source opens changefeeds on the ledger of an application.
 type Source struct {
 	app     *app.App
 	heights Heights
-	walks   walks
-	watch   watch
-	pages   appends
-	steps   chan struct{} // has room for the queries that may run at a time
+	walks   walkPool
+	watch   watcher
+	batches batchCache
+	steps   chan struct{} // semaphore that limits concurrent query evaluations
 }
 
 var _ subscribe.Source = (*Source)(nil)
 
-// New returns the source of a node. It needs no end: without readers nothing runs.
+// New returns the Source of a node. It need not be closed, since it runs nothing without
+// subscribers.
 func New(a *app.App, heights Heights) *Source {
 	s := &Source{app: a, heights: heights, steps: make(chan struct{}, runtime.GOMAXPROCS(0))}
 	s.walks.source, s.watch.source = s, s
@@ -60,7 +62,7 @@ func New(a *app.App, heights Heights) *Source {
 
 func (s *Source) ledger() *ledger.Ledger { return s.app.Ledger() }
 
-// height is that of the last committed block, 0 before the first.
+// height returns the height of the last committed block, or 0 if there is none.
 func (s *Source) height() int64 {
 	if now := s.app.Snapshot(); now != nil {
 		return now.Height()
@@ -68,19 +70,19 @@ func (s *Source) height() int64 {
 	return 0
 }
 
-// Open implements subscribe.Source. It waits for a height that is to come.
+// Open implements subscribe.Source. If the starting height is in the future, Open waits for it.
 func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Feed, err error) {
-	defer func() { err = s.pruned(err, place{height: r.After}) }()
+	defer func() { err = s.pruned(err, position{height: r.After}) }()
 	defer app.Recover(&err)
 	query, err := engine.NewLinear(r.Query)
 	if why, ok := engine.IsUnsupported(err); ok {
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "changes of this query cannot be followed: " + why,
-			Hint: "Make it a materialized view, and follow that.",
+			Hint: "Create a materialized view for the query, and subscribe to the view.",
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("compile the query of a feed: %w", err)
+		return nil, fmt.Errorf("compile the query of a changefeed: %w", err)
 	}
 	if err := s.heights.Reach(ctx, r.After); err != nil {
 		return nil, err
@@ -89,7 +91,7 @@ func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Fee
 	if def == nil {
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
-	f := &feed{source: s, query: query, upTo: r.UpTo, told: r.After, fresh: true}
+	f := &changefeed{source: s, query: query, upTo: r.UpTo, reported: r.After, fresh: true}
 	if def.Kind == catalog.View {
 		f.failed = &failures{view: def.ID, schemas: r.Catalog}
 	}
@@ -108,9 +110,9 @@ func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Fee
 	return f, nil
 }
 
-// Still reports whether the block of a height has surely left the rows of a relation as they were,
-// if it has left its definition, def, as it was. It takes two look-ups, where a feed has to be
-// opened and read.
+// Still reports whether the block at height certainly left the rows of a relation unchanged, given
+// that it left the definition def unchanged. It costs two lookups, which is much less than opening
+// and reading a changefeed.
 func (s *Source) Still(def *catalog.Relation, height int64) bool {
 	unit := units.RowsOf(def)
 	if def.Log() {
@@ -129,9 +131,9 @@ func (s *Source) Still(def *catalog.Relation, height int64) bool {
 	return was == is && !def.Corrected()
 }
 
-// pruned makes gone of the error of a reader from under whom a place went: its height has left what
-// is kept, and so have pages that were to be read.
-func (s *Source) pruned(err error, at place) error {
+// pruned replaces err with the error of prunedError if the likely cause is that the position's
+// height, and with it the pages to be read, have been pruned.
+func (s *Source) pruned(err error, at position) error {
 	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, context.Canceled) ||
 		errors.Is(err, context.DeadlineExceeded) {
 		return err
@@ -139,15 +141,16 @@ func (s *Source) pruned(err error, at place) error {
 	if _, ok := errors.AsType[*pgwire.Error](err); ok {
 		return err
 	}
-	if errors.Is(err, ledger.ErrOutside) || errors.Is(s.kept(at), ledger.ErrOutside) {
-		return gone(at.height)
+	if errors.Is(err, ledger.ErrOutside) || errors.Is(s.checkRetained(at), ledger.ErrOutside) {
+		return prunedError(at.height)
 	}
 	return err
 }
 
-// kept returns ledger.ErrOutside for a place whose height or unit is no longer kept.
-func (s *Source) kept(at place) (err error) {
-	defer app.Recover(&err) // the store may be why somebody asks
+// checkRetained returns ledger.ErrOutside if the height or unit of a position is no longer
+// retained.
+func (s *Source) checkRetained(at position) (err error) {
+	defer app.Recover(&err) // a storage fault may be the reason for this call
 	oldest, err := s.ledger().Oldest()
 	switch {
 	case err != nil:
@@ -159,11 +162,11 @@ func (s *Source) kept(at place) (err error) {
 	return err
 }
 
-// gone refuses heights that are no longer kept.
-func gone(after int64) error {
+// prunedError reports that the changes above a height are no longer retained.
+func prunedError(after int64) error {
 	return &pgwire.Error{
 		SQLState: "55000",
 		Message:  fmt.Sprintf("this node no longer has the changes above height %d", after),
-		Hint:     "Begin with a snapshot.",
+		Hint:     "Start with a snapshot.",
 	}
 }

@@ -9,59 +9,59 @@ import (
 	"weir/stream/catalog"
 )
 
-// place is where a feed stands.
-type place struct {
-	height   int64 // all up to this height has been given
-	within   bool  // and some of what comes next
-	relation uint32
-	unit     ledger.Unit
-	also     ledger.Unit // of the corrections of a stream; zero: there are none
-	life     life
+// position records how far a changefeed has read.
+type position struct {
+	height      int64 // all changes up to this height have been returned
+	within      bool  // part of the snapshot or of the next block has been returned too
+	relation    uint32
+	unit        ledger.Unit
+	corrections ledger.Unit // unit of a stream's corrections; zero if it has none
+	state       relationState
 }
 
-// treeRows are the changes of a table, a view or an error relation.
+// treeRows reads the changes of a table, a view or an error relation.
 type treeRows struct {
-	at     place
-	source *Source
-	scan   bool   // the rows as of the height are given first
-	key    []byte // where the next piece begins
-	done   uint64 // copies of its rows that were given
-	moved  bool   // rows of the next block have got other keys: see lateKey
-	again  bool   // and come now
-	after  *life  // as the next block leaves the relation; nil: not read yet
+	at         position
+	source     *Source
+	scan       bool           // the initial snapshot, the rows as of at.height, is being returned
+	key        []byte         // key at which the next chunk begins
+	done       uint64         // copies of that key's rows already returned
+	moved      bool           // the next block changes the keys of rows; see addedKey
+	secondPass bool           // the new versions of those rows are being returned
+	after      *relationState // state after the next block; nil until it has been read
 }
 
-func (s *Source) openTree(def *catalog.Relation, r subscribe.Request) (rows, error) {
+func (s *Source) openTree(def *catalog.Relation, r subscribe.Request) (changeReader, error) {
 	v, err := s.ledger().At(uint64(r.After))
 	if err != nil {
 		return nil, err
 	}
-	l, err := lifeAt(v, def.ID)
+	l, err := relationStateAt(v, def.ID)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.answers(r.After); err != nil {
+	if err := l.checkReadable(r.After); err != nil {
 		return nil, err
 	}
 	if replaced(l.def, def) {
-		return nil, l.goesOn(&life{def: def, state: catalog.Live}, r.After+1)
+		return nil, l.checkContinues(&relationState{def: def, state: catalog.Live}, r.After+1)
 	}
 	if !v.Keeps(units.RowsOf(l.def)) {
-		return nil, gone(r.After)
+		return nil, prunedError(r.After)
 	}
 	if err := s.app.Snapshot().KeyErasedAfter(l.def, r.After); err != nil {
-		return nil, gone(r.After)
+		return nil, prunedError(r.After)
 	}
 	return &treeRows{
-		source: s, scan: r.Snapshot, at: place{
-			height: r.After, within: r.Snapshot, relation: def.ID, unit: units.RowsOf(l.def), life: l,
+		source: s, scan: r.Snapshot, at: position{
+			height: r.After, within: r.Snapshot, relation: def.ID, unit: units.RowsOf(l.def), state: l,
 		},
 	}, nil
 }
 
-func (t *treeRows) place() *place { return &t.at }
+func (t *treeRows) position() *position { return &t.at }
 
-func (t *treeRows) next(ctx context.Context, tip int64) (*part, error) {
+func (t *treeRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 	if t.scan {
 		return t.snapshot(ctx)
 	}
@@ -70,11 +70,11 @@ func (t *treeRows) next(ctx context.Context, tip int64) (*part, error) {
 			return nil, err
 		}
 		if t.after == nil {
-			next, err := t.at.life.next(t.source.ledger(), t.at.relation, t.at.height+1)
+			next, err := t.at.state.next(t.source.ledger(), t.at.relation, t.at.height+1)
 			if err != nil {
 				return nil, err
 			}
-			if err := t.at.life.goesOn(&next, t.at.height+1); err != nil {
+			if err := t.at.state.checkContinues(&next, t.at.height+1); err != nil {
 				return nil, err
 			}
 			t.after = &next
@@ -87,31 +87,31 @@ func (t *treeRows) next(ctx context.Context, tip int64) (*part, error) {
 	return nil, nil
 }
 
-// snapshot gives rows as of the height at which the feed begins.
-func (t *treeRows) snapshot(ctx context.Context) (*part, error) {
+// snapshot returns the next chunk of the rows as of the starting height.
+func (t *treeRows) snapshot(ctx context.Context) (*rawChunk, error) {
 	w, err := t.source.walks.at(ctx, t.at.unit, t.at.height)
 	if err != nil {
 		return nil, err
 	}
-	g, err := newGather(t.at.life.def, t.done)
+	g, err := newCollector(t.at.state.def, t.done)
 	if err != nil {
 		return nil, err
 	}
 	w.Scan(t.key, func(key, entry []byte) bool { return g.add(key, nil, entry) })
-	p := &part{def: t.at.life.def, rows: g.rows.Batch(), height: t.at.height, whole: !g.stop}
+	p := &rawChunk{def: t.at.state.def, rows: g.rows.Batch(), height: t.at.height, complete: !g.stop}
 	t.key, t.done, t.scan, t.at.within = g.key, g.done, g.stop, g.stop
 	return p, nil
 }
 
-// changes gives those of the next block, nil if there are none.
-func (t *treeRows) changes(ctx context.Context) (*part, error) {
-	g, err := newGather(t.after.def, t.done)
+// changes returns the next chunk of the next block's changes, or nil if the block has none.
+func (t *treeRows) changes(ctx context.Context) (*rawChunk, error) {
+	g, err := newCollector(t.after.def, t.done)
 	if err != nil {
 		return nil, err
 	}
-	g.again = t.again
+	g.secondPass = t.secondPass
 	if unit := units.RowsOf(t.after.def); unit != t.at.unit {
-		g.other = true
+		g.newStorage = true
 		err = t.differences(unit, g)
 	} else {
 		var w *ledger.Walk
@@ -124,16 +124,16 @@ func (t *treeRows) changes(ctx context.Context) (*part, error) {
 	}
 	if t.moved = t.moved || g.moved; !g.stop {
 		g.stop, g.key, g.done = t.moved, nil, 0
-		t.moved, t.again = false, t.moved
+		t.moved, t.secondPass = false, t.moved
 	}
-	p := &part{
-		def: t.after.def, rows: g.rows.Batch(), height: t.at.height + 1, whole: !g.stop,
+	p := &rawChunk{
+		def: t.after.def, rows: g.rows.Batch(), height: t.at.height + 1, complete: !g.stop,
 	}
 	none := p.rows.Len == 0 && !t.at.within
 	t.key, t.done, t.at.within = g.key, g.done, g.stop
-	if p.whole {
+	if p.complete {
 		t.at.height++
-		t.at.life, t.at.unit, t.after = *t.after, units.RowsOf(t.after.def), nil
+		t.at.state, t.at.unit, t.after = *t.after, units.RowsOf(t.after.def), nil
 	}
 	if none {
 		return nil, nil
@@ -141,8 +141,9 @@ func (t *treeRows) changes(ctx context.Context) (*part, error) {
 	return p, nil
 }
 
-// differences gathers how the rows differ that a relation has got in the place of others.
-func (t *treeRows) differences(unit ledger.Unit, g *gather) error {
+// differences collects the differences between the relation's old storage and its new storage,
+// unit.
+func (t *treeRows) differences(unit ledger.Unit, g *collector) error {
 	old, err := t.source.ledger().At(uint64(t.at.height))
 	if err != nil {
 		return err

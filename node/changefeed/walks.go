@@ -9,41 +9,42 @@ import (
 	"weir/ledger"
 )
 
-// How walks over stored changes are shared out.
+// Scheduling of walks over stored changes.
 const (
-	// walkIdle is after how long one goes that nobody goes on with, and walkTurn how long one may go
-	// on while others wait for theirs: both longer by walkWorth times what it took to begin, so that
-	// most of the work is going on, however slow the machine is.
-	walkIdle  = time.Second
-	walkTurn  = 5 * time.Second
-	walkWorth = 4
-	// trailLen is how many places of a walk are kept, for readers who come close behind.
-	trailLen = 8
+	// walkIdle is how long an unused walk is kept, and walkTurn is how long a walk may continue while
+	// other subscribers wait for one. Both are extended by walkCostFactor times the time that the walk
+	// took to start, so that start-up remains a small share of the work even on a slow machine.
+	walkIdle       = time.Second
+	walkTurn       = 5 * time.Second
+	walkCostFactor = 4
+	// walkWindow is the number of recent heights that a walk retains for subscribers close behind.
+	walkWindow = 8
 )
 
-// walks are the trees from which readers go on that are far behind. A reader keeps none itself.
-type walks struct {
+// walkPool shares walks over stored changes among the subscribers that are far behind. A subscriber
+// does not hold on to a walk between chunks.
+type walkPool struct {
 	source *Source
 	mu     sync.Mutex
-	all    []*trail
+	all    []*sharedWalk
 	sweeps bool
 }
 
-// trail is a walk with the last places where it was.
-type trail struct {
+// sharedWalk is a walk together with its trees at the last few heights.
+type sharedWalk struct {
 	unit        ledger.Unit
-	first, last int64 // heights that it has, or will have; under walks.mu, as the times are
+	first, last int64 // heights that it covers or will cover; walkPool.mu guards these and the times
 	begun, used time.Time
 	users       int
-	cost        time.Duration // of beginning
+	cost        time.Duration // time taken to start
 
-	mu    sync.Mutex // held while it begins or goes on
+	mu    sync.Mutex // held while the walk starts or advances
 	start int64
 	at    []*ledger.Walk
 }
 
-// at returns the tree of a unit as of a height. It waits while there are too many walks.
-func (w *walks) at(ctx context.Context, u ledger.Unit, height int64) (*ledger.Walk, error) {
+// at returns the tree of a unit as of height. It waits if it needs a new walk and the pool is full.
+func (w *walkPool) at(ctx context.Context, u ledger.Unit, height int64) (*ledger.Walk, error) {
 	led := w.source.ledger()
 	if led.Near(uint64(height)) {
 		return led.Walk(u, uint64(height))
@@ -55,7 +56,7 @@ func (w *walks) at(ctx context.Context, u ledger.Unit, height int64) (*ledger.Wa
 			if at != nil || err != nil {
 				return at, err
 			}
-			continue // others have gone on with it meanwhile
+			continue // other subscribers have advanced the walk past height
 		}
 		wait := time.NewTimer(again)
 		select {
@@ -67,25 +68,25 @@ func (w *walks) at(ctx context.Context, u ledger.Unit, height int64) (*ledger.Wa
 	}
 }
 
-// find returns a trail that has a place or comes to it next, or begins one. Without room it says
-// when there may be some.
-func (w *walks) find(u ledger.Unit, height int64) (*trail, time.Duration) {
+// find returns a walk that covers height or reaches it next, or else starts one. If the pool is
+// full, it returns nil and the time after which to retry.
+func (w *walkPool) find(u ledger.Unit, height int64) (*sharedWalk, time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := time.Now()
 	for _, t := range w.all {
 		if t.unit == u && t.first <= height && height <= t.last+1 {
 			t.users, t.last = t.users+1, max(t.last, height)
-			t.first = max(t.first, t.last-trailLen+1)
+			t.first = max(t.first, t.last-walkWindow+1)
 			return t, 0
 		}
 	}
-	if len(w.all) == WalksMax {
+	if len(w.all) == MaxWalks {
 		if again := w.evict(now); again > 0 {
 			return nil, again
 		}
 	}
-	t := &trail{unit: u, begun: now, users: 1, first: height, last: height, start: height}
+	t := &sharedWalk{unit: u, begun: now, users: 1, first: height, last: height, start: height}
 	w.all = append(w.all, t)
 	if !w.sweeps {
 		w.sweeps = true
@@ -94,14 +95,14 @@ func (w *walks) find(u ledger.Unit, height int64) (*trail, time.Duration) {
 	return t, 0
 }
 
-// evict ends the walk that nobody has used for the longest time, or whose turn is over. It returns
-// how long it takes until there is one, or 0.
-func (w *walks) evict(now time.Time) time.Duration {
+// evict removes a walk that has been idle for too long or whose turn is over, and returns 0. If
+// there is none, it returns the time until there will be one.
+func (w *walkPool) evict(now time.Time) time.Duration {
 	best, least := 0, time.Duration(1<<62)
 	for i, t := range w.all {
 		left := t.idle(now)
 		if t.cost > 0 {
-			left = min(left, t.begun.Add(walkTurn+walkWorth*t.cost).Sub(now))
+			left = min(left, t.begun.Add(walkTurn+walkCostFactor*t.cost).Sub(now))
 		}
 		if left < least {
 			best, least = i, left
@@ -114,34 +115,36 @@ func (w *walks) evict(now time.Time) time.Duration {
 	return 0
 }
 
-// idle is how long a walk stays if nobody goes on with it.
-func (t *trail) idle(now time.Time) time.Duration {
+// idle returns how much longer a walk is kept if it is not used.
+func (t *sharedWalk) idle(now time.Time) time.Duration {
 	if t.users > 0 {
 		return walkIdle
 	}
-	return t.used.Add(walkIdle + walkWorth*t.cost).Sub(now)
+	return t.used.Add(walkIdle + walkCostFactor*t.cost).Sub(now)
 }
 
-// reach returns the place of a trail at a height, nil if it is no longer kept.
-func (w *walks) reach(t *trail, led *ledger.Ledger, height int64) (at *ledger.Walk, err error) {
-	whole := false
-	defer func() { // also of a Fault
+// reach returns the tree of t at height, or nil if t has moved too far past it.
+func (w *walkPool) reach(
+	t *sharedWalk, led *ledger.Ledger, height int64,
+) (at *ledger.Walk, err error) {
+	ok := false
+	defer func() { // also runs if a storage fault panics
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if t.users, t.used = t.users-1, time.Now(); t.cost == 0 {
 			t.cost = t.used.Sub(t.begun)
 		}
-		if !whole {
-			w.all = slices.DeleteFunc(w.all, func(o *trail) bool { return o == t })
+		if !ok {
+			w.all = slices.DeleteFunc(w.all, func(o *sharedWalk) bool { return o == t })
 		}
 	}()
 	at, err = t.reach(led, height)
-	whole = err == nil
+	ok = err == nil
 	return at, err
 }
 
-// reach goes on to a height, if need be.
-func (t *trail) reach(led *ledger.Ledger, height int64) (*ledger.Walk, error) {
+// reach advances the walk to height if necessary.
+func (t *sharedWalk) reach(led *ledger.Ledger, height int64) (*ledger.Walk, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.at == nil {
@@ -156,7 +159,7 @@ func (t *trail) reach(led *ledger.Ledger, height int64) (*ledger.Walk, error) {
 		if err != nil {
 			return nil, err
 		}
-		if t.at = append(t.at, next); len(t.at) > trailLen {
+		if t.at = append(t.at, next); len(t.at) > walkWindow {
 			t.at = append([]*ledger.Walk(nil), t.at[1:]...)
 		}
 	}
@@ -168,11 +171,11 @@ func (t *trail) reach(led *ledger.Ledger, height int64) (*ledger.Walk, error) {
 	return nil, nil
 }
 
-// sweep ends walks that nobody goes on with: they hold memory.
-func (w *walks) sweep() {
+// sweep removes idle walks to free their memory.
+func (w *walkPool) sweep() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	var left []*trail
+	var left []*sharedWalk
 	for _, t := range w.all {
 		if t.idle(time.Now()) > 0 {
 			left = append(left, t)

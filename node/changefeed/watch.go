@@ -10,114 +10,116 @@ import (
 	"weir/stream/catalog"
 )
 
-// watch wakes readers whose relation may have changed. All who wait for one relation share a bell,
-// and one goroutine judges the bells at each block, while there are any: a reader who waits costs a
-// block nothing.
-type watch struct {
-	source *Source
-	mu     sync.Mutex
-	bells  map[state]*bell
-	runs   bool
-	stop   func() // has the goroutine end
-	judged int64  // the last height for which bells were judged
+// watcher wakes the subscribers whose relation may have changed. All subscribers that wait for the
+// same relation share one signal. While there are signals, a single goroutine checks them after
+// each block, so waiting subscribers add no cost to block execution.
+type watcher struct {
+	source  *Source
+	mu      sync.Mutex
+	signals map[watchKey]*signal
+	runs    bool
+	stop    func() // stops the goroutine
+	checked int64  // last height at which the signals were checked
 }
 
-// state is what a relation that does not change looks like.
-type state struct {
+// watchKey identifies a relation and its contents, by their Merkle roots.
+type watchKey struct {
 	relation uint32
 	unit     ledger.Unit
 	root     ledger.Hash
-	also     ledger.Unit // see place
+	also     ledger.Unit // see position.corrections
 	alsoRoot ledger.Hash
 }
 
-// roots are those that the units have in a version.
-func (s *state) roots(v *ledger.Version) (root, also ledger.Hash) {
+// roots returns the roots of the two units in v.
+func (s *watchKey) roots(v *ledger.Version) (root, also ledger.Hash) {
 	if root, _ = v.Root(s.unit); s.also != (ledger.Unit{}) {
 		also, _ = v.Root(s.also)
 	}
 	return root, also
 }
 
-// bell rings when a relation no longer has a state.
-type bell struct {
-	raw     []byte // its definition
-	from    int64  // it has had the state from this height
-	clean   int64  // to this one
+// signal fires when a relation no longer matches a watchKey.
+type signal struct {
+	raw     []byte // the relation's encoded definition
+	from    int64  // first height at which the relation is known to match
+	clean   int64  // last such height
 	waiting int
-	rung    chan struct{}
+	fired   chan struct{}
 }
 
-// wait returns when a relation may have changed since a place, which must be near the tip. The
-// place moves on over the blocks that have left the relation as it was, also when ctx ends.
-func (w *watch) wait(ctx context.Context, at *place) error {
+// wait blocks until the relation may have changed since a position, which must be near the newest
+// block. It advances the position over the blocks that left the relation unchanged, even if ctx is
+// cancelled.
+func (w *watcher) wait(ctx context.Context, at *position) error {
 	v, err := w.source.ledger().At(uint64(at.height))
 	if err != nil {
 		return err
 	}
-	s := state{relation: at.relation, unit: at.unit, also: at.also}
+	s := watchKey{relation: at.relation, unit: at.unit, also: at.corrections}
 	s.root, s.alsoRoot = s.roots(v)
 	b := w.join(s, at)
 	if b == nil {
 		return nil
 	}
 	select {
-	case <-b.rung:
+	case <-b.fired:
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	at.height = max(at.height, b.clean)
-	if b.waiting--; b.waiting == 0 && w.bells[s] == b {
-		delete(w.bells, s)
+	if b.waiting--; b.waiting == 0 && w.signals[s] == b {
+		delete(w.signals, s)
 	}
-	if len(w.bells) == 0 {
-		w.stop() // the next block may never come
+	if len(w.signals) == 0 {
+		w.stop() // do not wait for the next block, which may never come
 	}
 	return err
 }
 
-// join returns the bell for a state, nil if there are blocks that were judged without it.
-func (w *watch) join(s state, at *place) *bell {
+// join registers a waiter and returns the signal for s. It returns nil if blocks after the position
+// have already been checked without that signal.
+func (w *watcher) join(s watchKey, at *position) *signal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	b := w.bells[s]
+	b := w.signals[s]
 	switch {
-	case b != nil && b.from > at.height || b == nil && w.runs && w.judged > at.height:
+	case b != nil && b.from > at.height || b == nil && w.runs && w.checked > at.height:
 		return nil
 	case b == nil:
-		b = &bell{raw: at.life.raw, from: at.height, clean: at.height, rung: make(chan struct{})}
-		if w.bells == nil {
-			w.bells = map[state]*bell{}
+		b = &signal{raw: at.state.raw, from: at.height, clean: at.height, fired: make(chan struct{})}
+		if w.signals == nil {
+			w.signals = map[watchKey]*signal{}
 		}
-		w.bells[s] = b
+		w.signals[s] = b
 	}
 	b.waiting++
 	if !w.runs {
 		ctx, stop := context.WithCancel(context.Background())
-		w.runs, w.stop, w.judged = true, stop, at.height
+		w.runs, w.stop, w.checked = true, stop, at.height
 		go w.run(ctx, at.height)
 	}
 	return b
 }
 
-// run judges the bells at each block above a height, until there are none.
-func (w *watch) run(ctx context.Context, height int64) {
+// run checks the signals after each block above height, until none are left.
+func (w *watcher) run(ctx context.Context, height int64) {
 	for {
 		height++
 		err := w.source.heights.Reach(ctx, height)
 		w.mu.Lock()
 		if err == nil {
-			err = w.judge(height)
+			err = w.check(height)
 		}
-		if err != nil { // those who wait will see for themselves
-			for s, b := range w.bells {
-				w.ring(s, b)
+		if err != nil { // the waiters will run into the error themselves
+			for s, b := range w.signals {
+				w.fire(s, b)
 			}
 		}
-		w.judged = height
-		w.runs = len(w.bells) > 0
+		w.checked = height
+		w.runs = len(w.signals) > 0
 		runs := w.runs
 		w.mu.Unlock()
 		if !runs {
@@ -126,30 +128,30 @@ func (w *watch) run(ctx context.Context, height int64) {
 	}
 }
 
-func (w *watch) ring(s state, b *bell) {
-	close(b.rung)
-	delete(w.bells, s)
+func (w *watcher) fire(s watchKey, b *signal) {
+	close(b.fired)
+	delete(w.signals, s)
 }
 
-// judge rings the bells of relations that the block of a height has changed.
-func (w *watch) judge(height int64) (err error) {
+// check fires the signals of the relations that the block at height changed.
+func (w *watcher) check(height int64) (err error) {
 	defer app.Recover(&err)
 	v, err := w.source.ledger().At(uint64(height))
 	if err != nil {
 		return err
 	}
-	for s, b := range w.bells {
+	for s, b := range w.signals {
 		if b.clean >= height {
 			continue
 		}
 		root, also := s.roots(v)
-		l, err := lifeAt(v, s.relation)
+		l, err := relationStateAt(v, s.relation)
 		if err != nil {
 			return err
 		}
 		if root != s.root || also != s.alsoRoot ||
 			l.state != catalog.Live || !bytes.Equal(l.raw, b.raw) {
-			w.ring(s, b)
+			w.fire(s, b)
 			continue
 		}
 		b.clean = height

@@ -5,7 +5,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// Shown is what the catalog of a state says about the store.
+// Shown returns the publications and slots as pg_catalog lists them at the given height.
 func (s *Store) Shown(cat *catalog.Catalog, height int64) *pgcatalog.Replication {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,10 +12,10 @@ import (
 	"weir/stream/value"
 )
 
-// plugin is the only form in which changes are sent.
+// plugin is the only supported output plugin.
 const plugin = "pgoutput"
 
-// command reads a statement of the replication protocol, nil if it is SQL.
+// command parses a command of the replication protocol. It returns nil if the text is SQL.
 func (s *connection) command(r *reader) (*action, error) {
 	switch {
 	case r.Word("identify_system"):
@@ -46,7 +46,7 @@ func columns(names ...string) (out []pgwire.Column) {
 	return out
 }
 
-// texts are the values of a row, "" for NULL.
+// texts builds a row of text values, in which "" becomes NULL.
 func texts(all ...string) (out []value.Datum) {
 	for _, text := range all {
 		if text == "" {
@@ -73,7 +73,7 @@ func (s *connection) identify() *action {
 	return a
 }
 
-// What CREATE_REPLICATION_SLOT does with the snapshot that fits the slot.
+// Values of the SNAPSHOT option of CREATE_REPLICATION_SLOT.
 const (
 	snapshotExport  = "export"
 	snapshotUse     = "use"
@@ -88,7 +88,7 @@ func (s *connection) create(r *reader) (*action, error) {
 	}
 	one.Temporary = r.Word("temporary")
 	if r.Word("physical") {
-		return nil, unsupported("physical replication is not supported", "Make a LOGICAL slot.")
+		return nil, unsupported("physical replication is not supported", "Create a LOGICAL slot.")
 	}
 	if !r.Word("logical") {
 		return nil, r.Syntax()
@@ -118,7 +118,7 @@ func (s *connection) create(r *reader) (*action, error) {
 		case "snapshot":
 			snapshot = value
 			known = value == snapshotExport || value == snapshotUse || value == snapshotNothing
-		case "two_phase", "failover", "reserve_wal": // say what to do with what does not occur here
+		case "two_phase", "failover", "reserve_wal": // ignored: they concern features that Weir lacks
 		default:
 			return &pgwire.Error{SQLState: "42601", Message: fmt.Sprintf("unrecognized option: %s", name)}
 		}
@@ -158,7 +158,7 @@ func (s *connection) plugin(r *reader) error {
 	return err
 }
 
-// createSlot makes a slot that begins behind the newest block.
+// createSlot creates a slot that is positioned after the newest block.
 func (s *connection) createSlot(
 	ctx context.Context, one Slot, snapshot string, out pgwire.RowWriter,
 ) error {
@@ -187,13 +187,14 @@ func (s *connection) drop(r *reader) (*action, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Word("wait") // a slot is free as soon as its reader has left
+	r.Word("wait") // ignored: a slot is free as soon as its client disconnects
 	return &action{tag: "DROP_REPLICATION_SLOT", run: func(context.Context, pgwire.RowWriter) error {
 		return s.Store.dropSlot(name, s.role, s.pid)
 	}}, r.end()
 }
 
-// read tells where a slot is; PostgreSQL does so for physical ones alone.
+// read parses READ_REPLICATION_SLOT, which returns the position of a slot. PostgreSQL supports it
+// only for physical slots.
 func (s *connection) read(r *reader) (*action, error) {
 	name, err := r.Name()
 	if err != nil {
@@ -243,7 +244,7 @@ func (s *connection) start(r *reader) (*action, error) {
 		case "publication_names":
 			of, err = names(value)
 			return err
-		case "messages", "streaming", "two_phase", "origin": // of what does not occur here
+		case "messages", "streaming", "two_phase", "origin": // ignored: these never occur in Weir
 		case "binary":
 			if value != "false" && value != "off" && value != "0" {
 				return unsupported("values are sent as text", "Leave out the option binary.")
@@ -271,8 +272,8 @@ func (s *connection) start(r *reader) (*action, error) {
 	}, r.end()
 }
 
-// checkVersion takes the versions of pgoutput that PostgreSQL 15 speaks. Without large transactions
-// that are sent before they are committed they are all the same.
+// checkVersion accepts the pgoutput protocol versions of PostgreSQL 15. They are equivalent here,
+// because Weir never streams a transaction before it is committed.
 func checkVersion(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 || n > 3 {

@@ -12,21 +12,23 @@ import (
 	"weir/stream/value"
 )
 
-// Backend gives connections sessions that know publications beside everything that those of Backend
-// know; and replication, if the client asks for it when it connects.
+// Backend extends the sessions of subscribe.Backend with statements for publications and, if the
+// client asks for it at startup, with the replication protocol.
 type Backend struct {
 	*subscribe.Backend
 	Store *Store
-	// Changes are read a few blocks at a time, so that those who count readers must not count these.
+	// Changes opens a short-lived changefeed for every few blocks, so it must not be a Source that
+	// counts its changefeeds as subscribers.
 	Changes subscribe.Source
-	System  uint64 // a number that tells the network from others
-	// Time is when a block was made, in microseconds since 1970. The newest ones ask their state.
+	System  uint64 // identifies the network, as the systemid of IDENTIFY_SYSTEM
+	// Time returns the time of a block in microseconds since 1970. It is not called for a block whose
+	// state is at hand.
 	Time func(height int64) (int64, error)
-	// Reader, if set, is told of each reader that begins, and where.
+	// Reader, if set, is called with the starting height whenever a client starts replication.
 	Reader func(after int64) Reader
 }
 
-// Reader notes how far a reader is.
+// Reader records the progress of a replication client.
 type Reader interface {
 	At(height int64)
 	End(reason string)
@@ -36,11 +38,11 @@ var _ pgwire.Backend = (*Backend)(nil)
 
 // NewSession implements pgwire.Backend.
 func (b *Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire.Session, error) {
-	speaks := false
+	replicating := false
 	switch strings.ToLower(p.Options["replication"]) {
 	case "", "false", "off", "no", "0":
 	case "database":
-		speaks = true
+		replicating = true
 	default:
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "physical replication is not supported",
@@ -52,11 +54,12 @@ func (b *Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwir
 		return nil, err
 	}
 	return &connection{
-		Backend: b, inner: s.(inner), host: s.(inner).Host(), role: p.User, pid: p.PID, speaks: speaks,
+		Backend: b, inner: s.(inner), host: s.(inner).Host(), role: p.User, pid: p.PID,
+		replicating: replicating,
 	}, nil
 }
 
-// inner is a session with cursors.
+// inner is the wrapped session, which supports cursors over changefeeds.
 type inner interface {
 	pgwire.Session
 	pgwire.Joiner
@@ -65,14 +68,14 @@ type inner interface {
 	Follows(cursor string) bool
 }
 
-// connection is a session that knows publications.
+// connection is a session that supports publications.
 type connection struct {
 	*Backend
-	inner  inner
-	host   session.Host
-	role   string
-	pid    uint32
-	speaks bool // the replication protocol too
+	inner       inner
+	host        session.Host
+	role        string
+	pid         uint32
+	replicating bool // the replication protocol is enabled
 }
 
 var (
@@ -80,10 +83,10 @@ var (
 	_ pgwire.Joiner  = (*connection)(nil)
 )
 
-// Host is the session beneath, for rooms that add statements of their own.
+// Host returns the underlying session, for packages that add their own statements.
 func (s *connection) Host() session.Host { return s.host }
 
-// Follows reports whether a cursor over changes has a name.
+// Follows reports whether the named cursor is open on a changefeed.
 func (s *connection) Follows(cursor string) bool { return s.inner.Follows(cursor) }
 
 // TxStatus implements pgwire.Session.
@@ -106,26 +109,27 @@ func (s *connection) End(ctx context.Context, failed bool) error { return s.inne
 // Close implements pgwire.Session.
 func (s *connection) Close() {
 	s.inner.Close()
-	s.Store.leave(s.pid)
+	s.Store.dropTemporary(s.pid)
 }
 
-// commands matches statements of the replication protocol.
+// commands matches the commands of the replication protocol.
 var commands = regexp.MustCompile(`(?i)^\s*(?:identify_system|start_replication|` +
 	`\w+_replication_slot|base_backup|timeline_history|upload_manifest)\b`)
 
-// may matches texts that may have a statement of this package.
-var may = regexp.MustCompile(`(?i)\bpublication\b|\bsnapshot\b|\bpg_\w*replication_slot\w*\s*\(|` +
-	`\bpg_get_publication_tables\b`)
+// candidate matches SQL text that may contain a statement of this package.
+var candidate = regexp.MustCompile(
+	`(?i)\bpublication\b|\bsnapshot\b|\bpg_\w*replication_slot\w*\s*\(|` +
+		`\bpg_get_publication_tables\b`)
 
-// hinted finds, much faster than may, a word that is in every text which that matches.
-func hinted(text string) bool {
+// hasKeyword is a fast prefilter for candidate: it is true for every text that candidate matches.
+func hasKeyword(text string) bool {
 	text = strings.ToLower(text)
 	return strings.Contains(text, "lication") || strings.Contains(text, "snapshot")
 }
 
 // Parse implements pgwire.Session.
 func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
-	if s.speaks && commands.MatchString(text) {
+	if s.replicating && commands.MatchString(text) {
 		r := newReader(text, commandTokens(text))
 		do, err := s.command(r)
 		if err != nil {
@@ -135,52 +139,54 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 			return []pgwire.Statement{&statement{s, text, do}}, nil
 		}
 	}
-	if !hinted(text) || !may.MatchString(text) {
+	if !hasKeyword(text) || !candidate.MatchString(text) {
 		return s.inner.Parse(text)
 	}
 	toks, err := parse.Tokens(text)
-	if err == nil && published.MatchString(text) {
-		text = plain(text, toks)
+	if err == nil && publicationTablesCall.MatchString(text) {
+		text = rewritePublicationTables(text, toks)
 		toks, err = parse.Tokens(text)
 	}
 	if err != nil {
-		return s.inner.Parse(text) // which says what is wrong
+		return s.inner.Parse(text) // the session reports the syntax error
 	}
-	return s.cut(text, toks)
+	return s.split(text, toks)
 }
 
-// refuse fails a transaction block that is open, as any statement does.
+// refuse reports err through the session, so that it aborts an open explicit transaction like any
+// other failed statement.
 func (s *connection) refuse(text string, err error) error {
 	return s.host.Run(context.Background(), text, func(context.Context) error { return err })
 }
 
-// cut finds the statements of this package in a text, and leaves the others to the session.
-func (s *connection) cut(text string, toks []parse.Token) ([]pgwire.Statement, error) {
+// split parses the statements of this package in text, and passes the others to the wrapped
+// session.
+func (s *connection) split(text string, toks []parse.Token) ([]pgwire.Statement, error) {
 	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
-		own := text[one[0].Start:one[len(one)-1].End]
+		source := text[one[0].Start:one[len(one)-1].End]
 		do, err := s.statement(newReader(text, one))
 		if err != nil {
-			return nil, s.refuse(own, err)
+			return nil, s.refuse(source, err)
 		}
 		if do == nil {
 			return nil, nil
 		}
-		return &statement{s, own, do}, nil
+		return &statement{s, source, do}, nil
 	}, s.inner.Parse)
 }
 
-// action is what a statement does. It may have rows.
+// action is the executable form of a statement. It may return rows.
 type action struct {
 	tag     string
 	columns []pgwire.Column
 	run     func(ctx context.Context, out pgwire.RowWriter) error
-	stream  speech // instead of run
+	stream  copyBothFunc // set instead of run for START_REPLICATION
 }
 
-// speech is what a statement does that speaks both ways.
-type speech func(ctx context.Context, begin func() (pgwire.Peer, error)) error
+// copyBothFunc executes a statement that uses the CopyBoth subprotocol.
+type copyBothFunc func(ctx context.Context, begin func() (pgwire.Peer, error)) error
 
-// statement is one of this package's.
+// statement is a statement that this package executes.
 type statement struct {
 	s    *connection
 	text string
@@ -210,12 +216,12 @@ func (t *statement) Execute(ctx context.Context, _ []value.Datum, out pgwire.Row
 	})
 }
 
-// streaming is a statement that speaks both ways.
+// streaming is a statement that uses the CopyBoth subprotocol.
 type streaming struct{ *statement }
 
 var _ pgwire.CopyBoth = (*streaming)(nil)
 
-// Execute implements pgwire.Prepared, for the extended protocol.
+// Execute implements pgwire.Prepared. It is reached only through the extended protocol, and fails.
 func (*streaming) Execute(context.Context, []value.Datum, pgwire.RowWriter) (string, error) {
 	return "", unsupported("START_REPLICATION needs the simple query protocol", "")
 }

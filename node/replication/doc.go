@@ -1,16 +1,18 @@
-// Package replication sends the changes of relations as PostgreSQL's logical replication does, for
-// the programs that know its pgoutput: postgres (npm), Debezium, pg_recvlogical, subscriptions.
+// Package replication implements PostgreSQL's logical replication with the pgoutput plugin, for
+// clients such as postgres (npm), Debezium, pg_recvlogical and PostgreSQL subscriptions.
 //
 //	CREATE PUBLICATION ──> Store <── CREATE_REPLICATION_SLOT, confirmed positions
 //	                         │
-//	subscribe.Source ── feeds of some blocks ── merged by height ── pgoutput ──> START_REPLICATION
+//	subscribe.Source ── changefeeds ── merged by height ── pgoutput ──> START_REPLICATION
 //
-// A block is a transaction, and a position is a height: the messages of a block are numbered below
-// it (LSN), every time alike, and no two changes share a number. Relations are published as a block
-// leaves them. One that comes to be, or that a block fills anew, comes whole.
+// Each block is sent as one transaction. An LSN consists of the block's height and the number of a
+// message within the block. The numbering is deterministic, and no two changes share an LSN.
+// Relations are published with the definition that they have after each block. A relation that a
+// block creates or rebuilds is sent in full.
 //
-// Publications and slots are this node's, in one file (Store). A slot is a place to go on from.
+// Publications and slots are local to a node, which keeps them in one file (Store). A slot only
+// records the position from which to resume.
 //
-// What it must never do: hold back blocks or the past for a slot; keep changes for a slow reader;
-// send what the role may not read.
+// The package must never delay blocks or pruning for a slot, buffer changes for a slow client, or
+// send data that the role may not read.
 package replication

@@ -9,23 +9,23 @@ import (
 	"weir/stream/value"
 )
 
-// sink counts messages.
+// sink is a peer that counts the messages sent to it.
 type sink int
 
 func (s *sink) Said() <-chan []byte { return nil }
 func (s *sink) Send([]byte) error   { *s++; return nil }
 func (s *sink) Flush() error        { return nil }
 
-// TestMaxChanges sends the last change that a block can have, and one more.
+// TestMaxChanges checks the limit on the changes of a block at n and n+1.
 func TestMaxChanges(t *testing.T) {
 	id := value.Of(value.Int8)
 	r := &catalog.Relation{
 		ID: 1, Name: "t", Key: []int{0}, Columns: []catalog.Column{{Name: "id", Type: id}},
 	}
-	s := &shape{Relation: r, schema: "public", columns: []int{0}, key: []bool{true}}
+	s := &relationInfo{Relation: r, schema: "public", columns: []int{0}, key: []bool{true}}
 	rows := batch.FromRows([]value.Type{id}, [][]value.Datum{{value.NewInt8(1)}}, nil)
 	out := new(sink)
-	x := &transaction{stream: &stream{with: out, known: map[uint32]*shape{}}, height: 5}
+	x := &transaction{stream: &stream{peer: out, known: map[uint32]*relationInfo{}}, height: 5}
 	x.number = firstChange + 2*(MaxChanges-1)
 	insert := func(b []byte) []byte { return s.insert(b, rows, 0) }
 	if err := x.change(s, insert); err != nil || *out != 2 || x.sent >= at(5, commitNumber) {
@@ -36,12 +36,12 @@ func TestMaxChanges(t *testing.T) {
 	}
 }
 
-// TestMaxPublicationTables names as many relations as may be, and one more.
+// TestMaxPublicationTables checks the limit on the tables of a publication at n and n+1.
 func TestMaxPublicationTables(t *testing.T) {
-	if err := tooLong(make([]uint32, MaxPublicationTables)); err != nil {
+	if err := checkTableCount(make([]uint32, MaxPublicationTables)); err != nil {
 		t.Error(err)
 	}
-	if err := tooLong(make([]uint32, MaxPublicationTables+1)); err == nil {
+	if err := checkTableCount(make([]uint32, MaxPublicationTables+1)); err == nil {
 		t.Error("one too many is taken")
 	}
 }
@@ -62,7 +62,7 @@ func TestLSN(t *testing.T) {
 	}
 }
 
-// FuzzCommand reads what clients may send in the replication protocol.
+// FuzzCommand parses arbitrary replication commands.
 func FuzzCommand(f *testing.F) {
 	for _, text := range []string{
 		`START_REPLICATION SLOT "a""b" LOGICAL 0/1 ("proto_version" '1', publication_names 'p,"Q"')`,

@@ -8,30 +8,31 @@ import (
 	"weir/node/pgwire"
 )
 
-// LSN is a position: a height, and the number of a message in the transaction of its block.
+// LSN is a log sequence number: a height in the upper bits, and the number of a message within that
+// block's transaction in the lower bits.
 type LSN uint64
 
-// How the messages of a block are numbered. Every change has two numbers and stands at the second,
-// as readers have kept such places. The description of its relation stands there too: whether a
-// reader needs that is not the same each time.
+// Numbering of the messages of a block. Each change occupies two numbers and is sent with the
+// second, for compatibility with positions that clients have stored. The Relation message before a
+// change has the same LSN as the change, because whether it is sent depends on the connection.
 const (
 	heightShift = 24
 	beginNumber = 1
 	firstChange = 2
-	endNumber   = 1<<heightShift - 1 // of COMMIT, and of all up to the end of a block
-	// commitNumber is where the transaction was committed, which BEGIN names.
+	endNumber   = 1<<heightShift - 1 // the COMMIT message, and the end of the block
+	// commitNumber is the commit position, which the BEGIN message announces.
 	commitNumber = endNumber - 1
 )
 
-// MaxChanges is how many changes one block can have; a reader of more gets 54000.
+// MaxChanges is the largest number of changes in one block. Exceeding it is SQLSTATE 54000.
 const MaxChanges = (commitNumber - firstChange) / 2
 
 func at(height int64, number uint64) LSN { return LSN(uint64(height)<<heightShift | number) }
 
-// End is the position behind everything up to a height.
+// End returns the position after all changes up to height.
 func End(height int64) LSN { return at(height, endNumber) }
 
-// after is the last height of which a reader has everything who has come to this position.
+// after returns the last height that a client at this position has received completely.
 func (l LSN) after() int64 {
 	height := int64(l >> heightShift)
 	if l&endNumber < commitNumber {
@@ -40,10 +41,10 @@ func (l LSN) after() int64 {
 	return max(0, height)
 }
 
-// String is how PostgreSQL writes it.
+// String formats the LSN as PostgreSQL does.
 func (l LSN) String() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32(l)) }
 
-// parseLSN reads it.
+// parseLSN parses the format of LSN.String.
 func parseLSN(text string) (LSN, error) {
 	high, low, ok := strings.Cut(text, "/")
 	h, err := strconv.ParseUint(high, 16, 32)
@@ -56,10 +57,10 @@ func parseLSN(text string) (LSN, error) {
 	return LSN(h<<32 | l), nil
 }
 
-// snapshotName names the state of a height, for SET TRANSACTION SNAPSHOT.
+// snapshotName returns the identifier of the state at height for SET TRANSACTION SNAPSHOT.
 func snapshotName(height int64) string { return fmt.Sprintf("h%d", height) }
 
-// parseSnapshot reads such a name.
+// parseSnapshot returns the height that a snapshot identifier names.
 func parseSnapshot(name string) (int64, error) {
 	digits, ok := strings.CutPrefix(name, "h")
 	height, err := strconv.ParseInt(digits, 10, 64)

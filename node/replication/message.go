@@ -11,32 +11,35 @@ import (
 	"weir/stream/catalog"
 )
 
-// The messages of pgoutput (PostgreSQL's manual, "Logical Replication Message Formats") in version
-// 1 of its protocol. Weir has no types of users, so nobody needs a Type. pgx has types for the wire
-// around them but none for these, and pglogrepl only reads them.
+// This file encodes the messages of version 1 of the pgoutput protocol (see "Logical Replication
+// Message Formats" in PostgreSQL's manual). Weir publishes no user-defined types, so it sends no
+// Type messages. pgx covers only the enclosing wire protocol, and pglogrepl can only decode these
+// messages.
 
-// epoch is where times of the protocol begin, 2000-01-01, in microseconds since 1970.
+// epoch is the protocol's time origin, 2000-01-01, in microseconds since 1970.
 const epoch = 946_684_800_000_000
 
-// envelope begins a message of the stream, which stands at a position.
+// envelope appends the XLogData header for a message at pos.
 func envelope(dst []byte, pos LSN, now int64) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, 'w'), uint64(pos))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(pos))
 	return binary.BigEndian.AppendUint64(dst, uint64(now-epoch))
 }
 
-// keepalive says up to where a reader has everything, and may want to hear from him.
-func keepalive(dst []byte, pos LSN, now int64, asks bool) []byte {
+// keepalive appends a keepalive message, which reports that everything up to pos has been sent, and
+// optionally requests a reply.
+func keepalive(dst []byte, pos LSN, now int64, wantsReply bool) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, 'k'), uint64(pos))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(now-epoch))
-	if asks {
+	if wantsReply {
 		return append(dst, 1)
 	}
 	return append(dst, 0)
 }
 
-// status is what a reader says about himself: up to where he has kept everything.
-func status(data []byte) (kept LSN, asks, ok bool) {
+// status parses a standby status update, in which the client confirms the position up to which it
+// has flushed all changes.
+func status(data []byte) (confirmed LSN, wantsReply, ok bool) {
 	if len(data) != 34 || data[0] != 'r' {
 		return 0, false, false
 	}
@@ -60,17 +63,17 @@ func truncate(dst []byte, id uint32) []byte {
 	return binary.BigEndian.AppendUint32(append(dst, 0), id)
 }
 
-// shape is a relation as readers see it.
-type shape struct {
+// relationInfo describes a relation as replication clients see it.
+type relationInfo struct {
 	*catalog.Relation
 	schema  string
-	columns []int  // those that * shows
-	key     []bool // of each, whether it is of the replica identity
-	full    bool   // there is no key that readers see: a row is told by all of its columns
+	columns []int  // the columns that SELECT * returns
+	key     []bool // for each of columns, whether it is part of the replica identity
+	full    bool   // REPLICA IDENTITY FULL: with no visible key, all columns identify a row
 }
 
-func shapeOf(cat *catalog.Catalog, r *catalog.Relation) *shape {
-	s := &shape{
+func relationInfoOf(cat *catalog.Catalog, r *catalog.Relation) *relationInfo {
+	s := &relationInfo{
 		Relation: r, schema: cat.SchemaName(r.Schema),
 		full: pgcatalog.ReplicaIdentity(r) == pgcatalog.IdentityFull,
 	}
@@ -86,8 +89,8 @@ func shapeOf(cat *catalog.Catalog, r *catalog.Relation) *shape {
 	return s
 }
 
-// equal reports whether readers see no difference.
-func (s *shape) equal(o *shape) bool {
+// equal reports whether s and o look the same to clients.
+func (s *relationInfo) equal(o *relationInfo) bool {
 	return s.schema == o.schema && s.Name == o.Name && s.full == o.full &&
 		slices.Equal(s.key, o.key) && slices.EqualFunc(s.columns, o.columns, func(a, b int) bool {
 		x, y := s.Columns[a], o.Columns[b]
@@ -95,8 +98,8 @@ func (s *shape) equal(o *shape) bool {
 	})
 }
 
-// describe is the message that a reader needs before changes of the relation.
-func (s *shape) describe(dst []byte) []byte {
+// describe appends the Relation message, which must precede the changes of the relation.
+func (s *relationInfo) describe(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint32(append(dst, 'R'), s.ID)
 	dst = append(append(dst, s.schema...), 0)
 	dst = append(append(dst, s.Name...), 0)
@@ -115,28 +118,28 @@ func (s *shape) describe(dst []byte) []byte {
 	return dst
 }
 
-func (s *shape) insert(dst []byte, b *batch.Batch, row int) []byte {
+func (s *relationInfo) insert(dst []byte, b *batch.Batch, row int) []byte {
 	return s.row(binary.BigEndian.AppendUint32(append(dst, 'I'), s.ID), 'N', b, row)
 }
 
-// update is that of a row whose key stays as it is, so it needs no old one.
-func (s *shape) update(dst []byte, b *batch.Batch, row int) []byte {
+// update appends an Update message. The key is unchanged, so the old row is not included.
+func (s *relationInfo) update(dst []byte, b *batch.Batch, row int) []byte {
 	return s.row(binary.BigEndian.AppendUint32(append(dst, 'U'), s.ID), 'N', b, row)
 }
 
-func (s *shape) delete(dst []byte, b *batch.Batch, row int) []byte {
-	what := byte('K')
+func (s *relationInfo) delete(dst []byte, b *batch.Batch, row int) []byte {
+	kind := byte('K')
 	if s.full {
-		what = 'O'
+		kind = 'O'
 	}
-	return s.row(binary.BigEndian.AppendUint32(append(dst, 'D'), s.ID), what, b, row)
+	return s.row(binary.BigEndian.AppendUint32(append(dst, 'D'), s.ID), kind, b, row)
 }
 
-// row appends the columns of a row, or of its key alone.
-func (s *shape) row(dst []byte, what byte, b *batch.Batch, row int) []byte {
-	dst = binary.BigEndian.AppendUint16(append(dst, what), uint16(len(s.columns)))
+// row appends the TupleData of a row, or of its key only if kind is 'K'.
+func (s *relationInfo) row(dst []byte, kind byte, b *batch.Batch, row int) []byte {
+	dst = binary.BigEndian.AppendUint16(append(dst, kind), uint16(len(s.columns)))
 	for i, c := range b.Cols {
-		if what == 'K' && !s.key[i] || c.IsNull(row) {
+		if kind == 'K' && !s.key[i] || c.IsNull(row) {
 			dst = append(dst, 'n')
 			continue
 		}
@@ -148,8 +151,8 @@ func (s *shape) row(dst []byte, what byte, b *batch.Batch, row int) []byte {
 	return dst
 }
 
-// sameKey reports whether two rows are the old and the new one of a key.
-func (s *shape) sameKey(a *batch.Batch, i int, b *batch.Batch, j int) bool {
+// sameKey reports whether two rows have the same replica identity key.
+func (s *relationInfo) sameKey(a *batch.Batch, i int, b *batch.Batch, j int) bool {
 	if s.full {
 		return false
 	}

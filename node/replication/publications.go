@@ -18,13 +18,12 @@ func findPublication(all []Publication, name string) (int, bool) {
 func noPublication(name string) error {
 	return &pgwire.Error{
 		SQLState: "42704", Message: fmt.Sprintf("publication %q does not exist", name),
-		Hint: "Publications belong to a node: CREATE PUBLICATION at this one.",
+		Hint: "Publications are local to a node. Run CREATE PUBLICATION on this node.",
 	}
 }
 
-// createPublication makes a publication.
 func (s *Store) createPublication(p Publication) error {
-	if err := tooLong(p.Relations); err != nil {
+	if err := checkTableCount(p.Relations); err != nil {
 		return err
 	}
 	return s.change(true, func(all *stored) error {
@@ -42,19 +41,19 @@ func (s *Store) createPublication(p Publication) error {
 	})
 }
 
-// ownPublication finds a publication that a role may change.
+// ownPublication returns the index of the named publication, which role must own.
 func ownPublication(all []Publication, name, role string) (int, error) {
 	i, found := findPublication(all, name)
 	if !found {
 		return 0, noPublication(name)
 	}
 	if owner := all[i].Owner; owner != role {
-		return 0, noRight("publication", name, owner)
+		return 0, notOwner("publication", name, owner)
 	}
 	return i, nil
 }
 
-// alterPublication changes what a publication has.
+// alterPublication applies change to a publication that role owns.
 func (s *Store) alterPublication(
 	name, role string, change func(p *Publication) error,
 ) error {
@@ -66,15 +65,16 @@ func (s *Store) alterPublication(
 		if err := change(&all.Publications[i]); err != nil {
 			return err
 		}
-		return tooLong(all.Publications[i].Relations)
+		return checkTableCount(all.Publications[i].Relations)
 	})
 }
 
-// dropPublications drops all of some publications or none. missing: some may not exist.
-func (s *Store) dropPublications(names []string, role string, missing bool) error {
+// dropPublications atomically drops the named publications. If ifExists is set, it skips those that
+// do not exist.
+func (s *Store) dropPublications(names []string, role string, ifExists bool) error {
 	return s.change(true, func(all *stored) error {
 		for _, name := range names {
-			if _, found := findPublication(all.Publications, name); !found && missing {
+			if _, found := findPublication(all.Publications, name); !found && ifExists {
 				continue
 			}
 			i, err := ownPublication(all.Publications, name, role)
@@ -87,19 +87,19 @@ func (s *Store) dropPublications(names []string, role string, missing bool) erro
 	})
 }
 
-func tooLong(relations []uint32) error {
+func checkTableCount(relations []uint32) error {
 	if len(relations) > MaxPublicationTables {
 		return &pgwire.Error{
 			SQLState: "54000",
-			Message:  fmt.Sprintf("a publication can name %d tables", MaxPublicationTables),
+			Message:  fmt.Sprintf("a publication can name at most %d tables", MaxPublicationTables),
 			Hint:     "Use FOR ALL TABLES.",
 		}
 	}
 	return nil
 }
 
-// Of are the relations of a publication in a catalog, by id. FOR ALL TABLES has tables and streams,
-// as PostgreSQL's has no views.
+// Of returns the relations of the publication in cat, ordered by id. As in PostgreSQL, FOR ALL
+// TABLES excludes views; it covers tables and streams.
 func (p *Publication) Of(cat *catalog.Catalog) (out []*catalog.Relation) {
 	if p.All {
 		for _, r := range cat.All() {
@@ -118,7 +118,7 @@ func (p *Publication) Of(cat *catalog.Catalog) (out []*catalog.Relation) {
 	return out
 }
 
-// named returns publications by their names.
+// named looks up publications by name.
 func (s *Store) named(names []string) (out []Publication, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

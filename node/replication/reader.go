@@ -10,22 +10,22 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// reader reads one statement.
+// reader parses one statement.
 type reader struct{ subscribe.Reader }
 
 func newReader(text string, toks []parse.Token) *reader {
 	return &reader{subscribe.Reader{Text: text, Tokens: toks}}
 }
 
-// command matches a token of the replication protocol's own grammar, which has positions.
+// command matches one token of the replication protocol's grammar, which includes LSN literals.
 var command = regexp.MustCompile(`^(?:(\s+)|"((?:[^"]|"")*)"|'((?:[^']|'')*)'|` +
 	`([0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8})|([A-Za-z_][A-Za-z0-9_$]*)|([0-9]+)|(.))`)
 
-// commandTokens cuts a command.
+// commandTokens splits a replication command into tokens.
 func commandTokens(text string) (out []parse.Token) {
 	for at := 0; at < len(text); {
 		m := command.FindStringSubmatchIndex(text[at:])
-		if m == nil { // a line break within no token cannot be: it is a space
+		if m == nil { // unreachable: "." matches all but a line break, which is white space
 			break
 		}
 		t := parse.Token{Start: at, End: at + m[1]}
@@ -52,7 +52,7 @@ func commandTokens(text string) (out []parse.Token) {
 	return out
 }
 
-// value reads a token of one of some kinds.
+// value consumes a token of one of the given kinds.
 func (r *reader) value(kinds ...parse.TokenKind) (string, error) {
 	text, ok := r.Value(kinds...)
 	if !ok {
@@ -61,7 +61,7 @@ func (r *reader) value(kinds ...parse.TokenKind) (string, error) {
 	return text, nil
 }
 
-// end refuses what stands behind a statement.
+// end returns a syntax error if anything but semicolons follows the statement.
 func (r *reader) end() error {
 	for r.Sign(";") {
 	}
@@ -71,7 +71,7 @@ func (r *reader) end() error {
 	return r.Syntax()
 }
 
-// options reads (name [value], ...), if it stands here.
+// options parses an optional list of the form (name [value], ...).
 func (r *reader) options(read func(name, value string) error) error {
 	if !r.Sign("(") {
 		return nil
@@ -103,7 +103,7 @@ func unsupported(message, hint string) error {
 	return &pgwire.Error{SQLState: "0A000", Message: message, Hint: hint}
 }
 
-// names cuts a list of names, as publication_names has them. Each counts once.
+// names parses the value of publication_names, and removes duplicates.
 func names(list string) (out []string, err error) {
 	r := newReader(list, commandTokens(list))
 	for {

@@ -9,7 +9,7 @@ import (
 	"weir/node/pgwire"
 )
 
-// slotName is what PostgreSQL allows.
+// slotName matches the slot names that PostgreSQL allows.
 var slotName = regexp.MustCompile(`^[a-z0-9_]{1,63}$`)
 
 func findSlot(all []*Slot, name string) (int, bool) {
@@ -24,14 +24,14 @@ func noSlot(name string) error {
 	}
 }
 
-func inUse(s *Slot) error { // Debezium looks for these words
+func inUse(s *Slot) error { // Debezium matches this message
 	return &pgwire.Error{
 		SQLState: "55006",
 		Message:  fmt.Sprintf("replication slot %q is active for PID %d", s.Name, s.user),
 	}
 }
 
-// createSlot makes a slot. A temporary one ends with its session.
+// createSlot creates a slot. A temporary slot is dropped when its session ends.
 func (s *Store) createSlot(one Slot) error {
 	if !slotName.MatchString(one.Name) {
 		return &pgwire.Error{
@@ -55,8 +55,9 @@ func (s *Store) createSlot(one Slot) error {
 	return s.change(!one.Temporary, add)
 }
 
-// own returns a slot that a role may use and nobody else uses now. The store is locked.
-func own(all *stored, name, role string, pid uint32) (int, *Slot, error) {
+// usableSlot returns the named slot if role owns it and no other session is using it. The caller
+// holds the store's lock.
+func usableSlot(all *stored, name, role string, pid uint32) (int, *Slot, error) {
 	i, found := findSlot(all.Slots, name)
 	if !found {
 		return 0, nil, noSlot(name)
@@ -64,7 +65,7 @@ func own(all *stored, name, role string, pid uint32) (int, *Slot, error) {
 	one := all.Slots[i]
 	switch {
 	case one.Owner != role:
-		return 0, nil, noRight("replication slot", name, one.Owner)
+		return 0, nil, notOwner("replication slot", name, one.Owner)
 	case one.busy || one.Temporary && one.user != pid:
 		return 0, nil, inUse(one)
 	}
@@ -73,7 +74,7 @@ func own(all *stored, name, role string, pid uint32) (int, *Slot, error) {
 
 func (s *Store) dropSlot(name, role string, pid uint32) error {
 	return s.change(true, func(all *stored) error {
-		i, _, err := own(all, name, role, pid)
+		i, _, err := usableSlot(all, name, role, pid)
 		if err == nil {
 			all.Slots = slices.Delete(all.Slots, i, i+1)
 		}
@@ -81,11 +82,11 @@ func (s *Store) dropSlot(name, role string, pid uint32) error {
 	})
 }
 
-// acquire gives a slot to a session that reads it, and says from where it goes on.
+// acquire marks a slot as in use by a session, and returns the position from which to resume.
 func (s *Store) acquire(name, role string, pid uint32) (*Slot, LSN, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, one, err := own(&s.all, name, role, pid)
+	_, one, err := usableSlot(&s.all, name, role, pid)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -101,8 +102,8 @@ func (s *Store) release(one *Slot) {
 	}
 }
 
-// keep takes it that a reader has everything up to a position. A place never goes back.
-func (s *Store) keep(one *Slot, pos LSN) {
+// confirm records that the client has flushed everything up to pos. A slot never moves backwards.
+func (s *Store) confirm(one *Slot, pos LSN) {
 	s.mu.Lock()
 	further := pos > one.Kept
 	one.Kept = max(one.Kept, pos)
@@ -113,20 +114,20 @@ func (s *Store) keep(one *Slot, pos LSN) {
 	}
 }
 
-// advance does so for a slot that nobody reads, and returns its place.
+// advance confirms pos for a slot that is not in use, and returns the slot's new position.
 func (s *Store) advance(name, role string, pid uint32, pos LSN) (LSN, error) {
 	one, _, err := s.acquire(name, role, pid)
 	if err != nil {
 		return 0, err
 	}
 	defer s.release(one)
-	s.keep(one, pos)
+	s.confirm(one, pos)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return one.Kept, nil
 }
 
-// slot returns a copy of a slot, nil if there is none.
+// slot returns a copy of the named slot, or nil if it does not exist.
 func (s *Store) slot(name string) *Slot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,9 +139,9 @@ func (s *Store) slot(name string) *Slot {
 	return &one
 }
 
-// leave ends the temporary slots of a session.
-func (s *Store) leave(pid uint32) {
-	_ = s.change(false, func(all *stored) error { // which cannot fail
+// dropTemporary drops the temporary slots of a session.
+func (s *Store) dropTemporary(pid uint32) {
+	_ = s.change(false, func(all *stored) error { // cannot fail
 		all.Slots = slices.DeleteFunc(all.Slots, func(one *Slot) bool {
 			return one.Temporary && one.user == pid
 		})

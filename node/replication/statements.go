@@ -11,7 +11,7 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// statement reads a statement of SQL that is this package's, nil for any other.
+// statement parses an SQL statement that this package handles. It returns nil for any other.
 func (s *connection) statement(r *reader) (*action, error) {
 	switch {
 	case r.Word("create", "publication"):
@@ -52,7 +52,7 @@ func (s *connection) createPublication(r *reader) (*action, error) {
 	case r.Word("for", "tables", "in", "schema"):
 		return nil, unsupported("FOR TABLES IN SCHEMA is not supported", "Name the tables.")
 	}
-	if err := r.publishes("with"); err != nil {
+	if err := r.parameters("with"); err != nil {
 		return nil, err
 	}
 	create := func(ctx context.Context, _ pgwire.RowWriter) error {
@@ -82,7 +82,7 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 			})
 		}
 	default:
-		if err := r.publishes("set"); err != nil {
+		if err := r.parameters("set"); err != nil {
 			return nil, err
 		}
 		return &action{tag: "ALTER PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
@@ -137,7 +137,7 @@ func (s *connection) dropPublication(r *reader) (*action, error) {
 	}}, r.end()
 }
 
-// tables reads a list of relations, each as it is written.
+// tables parses a list of relations, and returns their names as written.
 func (r *reader) tables() (out []string, err error) {
 	for {
 		r.Word("table")
@@ -154,8 +154,8 @@ func (r *reader) tables() (out []string, err error) {
 		out = append(out, r.Text[r.Tokens[first].Start:r.Tokens[r.At-1].End])
 		r.Sign("*")
 		if r.Sign("(") || r.Word("where") {
-			return nil, unsupported("a publication has all rows and columns of a table",
-				"Make a materialized view of those that you want, and publish that.")
+			return nil, unsupported("row filters and column lists are not supported in publications",
+				"Publish a materialized view of the rows and columns that you want.")
 		}
 		if !r.Sign(",") {
 			return out, nil
@@ -163,8 +163,8 @@ func (r *reader) tables() (out []string, err error) {
 	}
 }
 
-// publishes reads the parameters of a publication behind a word.
-func (r *reader) publishes(word string) error {
+// parameters parses the parameters of a publication if the keyword word comes next.
+func (r *reader) parameters(word string) error {
 	if !r.Word(word) {
 		return nil
 	}
@@ -173,10 +173,11 @@ func (r *reader) publishes(word string) error {
 		case "publish":
 			for _, op := range []string{"insert", "update", "delete"} {
 				if !strings.Contains(value, op) {
-					return unsupported("a publication has all changes", "Leave out the parameter publish.")
+					return unsupported("a publication must publish insert, update and delete",
+						"Leave out the parameter publish.")
 				}
 			}
-		case "publish_via_partition_root": // there are no partitions
+		case "publish_via_partition_root": // ignored: Weir has no partitions
 		default:
 			return &pgwire.Error{
 				SQLState: "42601", Message: fmt.Sprintf("unrecognized publication parameter: %q", name),
@@ -186,8 +187,8 @@ func (r *reader) publishes(word string) error {
 	})
 }
 
-// relations are the ids of relations, ascending. The session finds them, and judges whether its
-// role may read them.
+// relations resolves names to relation ids, in ascending order. The session resolves each name and
+// checks that its role may read the relation.
 func (s *connection) relations(ctx context.Context, tables []string) (out []uint32, err error) {
 	for _, name := range tables {
 		all, err := s.host.Parse("TABLE " + name)
@@ -221,7 +222,7 @@ func (s *connection) setSnapshot(r *reader) (*action, error) {
 	}}, r.end()
 }
 
-// arguments reads the arguments of a function, all of them strings.
+// arguments parses the n arguments of a function, which must be string literals.
 func (r *reader) arguments(n int) (out []string, err error) {
 	for i := range n {
 		open := ","
@@ -233,7 +234,7 @@ func (r *reader) arguments(n int) (out []string, err error) {
 		}
 		text, ok := r.Value(parse.String)
 		if !ok {
-			return nil, unsupported("functions of replication slots take strings, no parameters or columns",
+			return nil, unsupported("replication slot functions accept only string literals",
 				"Write the name of the slot into the statement.")
 		}
 		if r.Sign("::") || r.Sign(":") {

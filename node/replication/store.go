@@ -14,30 +14,30 @@ import (
 	"weir/node/pgwire"
 )
 
-// How many there may be at a node; one more is 53400.
+// Limits per node. Exceeding MaxSlots or MaxPublications is SQLSTATE 53400.
 const (
 	MaxSlots             = 100
 	MaxPublications      = 100
-	MaxPublicationTables = 1000 // that one publication names
+	MaxPublicationTables = 1000 // tables named by one publication
 )
 
-// Publication is a choice of relations.
+// Publication is a named set of relations.
 type Publication struct {
 	Name      string
 	Owner     string
-	All       bool     // tables and streams, those to come too
+	All       bool     // all tables and streams, including future ones
 	Relations []uint32 `json:",omitempty"` // ids, ascending
 }
 
-// Slot is a reader's place.
+// Slot is a replication slot, which records the position of a client.
 type Slot struct {
 	Name      string
 	Owner     string
 	Temporary bool `json:"-"`
-	Kept      LSN  // the reader has everything up to here
+	Kept      LSN  // the client has confirmed everything up to here
 
-	user uint32 // the process that reads it now, or whose temporary slot it is; 0: none
-	busy bool   // it is being read
+	user uint32 // PID of the session that uses the slot or owns it as a temporary slot, or 0
+	busy bool   // a session is using the slot
 }
 
 // Store keeps the publications and slots of a node in a file.
@@ -45,15 +45,15 @@ type Store struct {
 	path string
 	log  *slog.Logger
 
-	changes sync.Mutex // held while the lists change, or the file
+	changes sync.Mutex // serialises changes of the lists and writes of the file
 	mu      sync.Mutex
 	all     stored
-	dirty   bool // positions have changed that the file does not have yet
-	saves   bool // and somebody writes it
+	dirty   bool // some positions have not been written to the file yet
+	saves   bool // a goroutine is writing the file
 	saving  sync.WaitGroup
 }
 
-// stored is what the file says. Both lists are sorted by name.
+// stored is the content of the file. Both lists are sorted by name.
 type stored struct {
 	Publications []Publication
 	Slots        []*Slot
@@ -62,7 +62,7 @@ type stored struct {
 // FileName is the name of the file in a node's home.
 const FileName = "replication.json"
 
-// Open reads the store of a home.
+// Open loads the store from a node's home.
 func Open(home string, log *slog.Logger) (*Store, error) {
 	s := &Store{path: filepath.Join(home, FileName), log: log}
 	text, err := os.ReadFile(s.path)
@@ -78,10 +78,10 @@ func Open(home string, log *slog.Logger) (*Store, error) {
 	return s, nil
 }
 
-// Close waits until the file has the last positions.
+// Close waits until the latest positions have been written to the file.
 func (s *Store) Close() { s.saving.Wait() }
 
-// write puts the file in its place, whole or not at all.
+// write replaces the file atomically.
 func (s *Store) write() error {
 	s.mu.Lock()
 	now := stored{Publications: s.all.Publications}
@@ -112,7 +112,8 @@ func (s *Store) write() error {
 	return nil
 }
 
-// change changes the lists, and the file if it has what changes; or leaves both as they were.
+// change applies f to the lists, and rewrites the file if inFile is set. On error, it leaves both
+// unchanged.
 func (s *Store) change(inFile bool, f func(*stored) error) error {
 	s.changes.Lock()
 	defer s.changes.Unlock()
@@ -132,7 +133,8 @@ func (s *Store) change(inFile bool, f func(*stored) error) error {
 	return err
 }
 
-// save writes positions beside whoever reads on. Those that come meanwhile go together.
+// save writes the positions in the background. Updates that arrive during a write are coalesced
+// into the next one.
 func (s *Store) save() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,7 +148,7 @@ func (s *Store) save() {
 			err := s.write()
 			s.changes.Unlock()
 			if err != nil {
-				s.log.Warn("positions of replication slots are not kept", "err", err)
+				s.log.Warn("cannot save the positions of replication slots", "err", err)
 			}
 			s.mu.Lock()
 			if !s.dirty {
@@ -159,7 +161,7 @@ func (s *Store) save() {
 	})
 }
 
-func noRight(what, name, owner string) error {
+func notOwner(what, name, owner string) error {
 	return &pgwire.Error{
 		SQLState: "42501", Message: fmt.Sprintf("must be owner of %s %s", what, name),
 		Detail: "It belongs to " + owner + ".",
@@ -168,7 +170,8 @@ func noRight(what, name, owner string) error {
 
 func tooMany(what string, most int) error {
 	return &pgwire.Error{
-		SQLState: "53400", Message: fmt.Sprintf("this node has %d %s, the limit", most, what),
-		Hint: "Drop those that nobody uses.",
+		SQLState: "53400", Message: fmt.Sprintf("this node has reached the fixed limit of %d %s", most,
+			what),
+		Hint: "Drop those that are no longer used.",
 	}
 }

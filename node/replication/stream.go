@@ -13,35 +13,36 @@ import (
 	"weir/stream/catalog"
 )
 
-// How a reader and the node hear of one another.
+// Timing of the messages between the node and a replication client.
 const (
-	// Beat is how often a reader hears up to where he has everything, and has to answer.
-	Beat = 10 * time.Second
-	// Silence is how long he may say nothing; as wal_sender_timeout of PostgreSQL.
-	Silence = time.Minute
-	// quiet is after how long he hears of blocks that have nothing for him.
-	quiet = time.Second / 2
-	// lastWords is how long the node listens to one who has not said that he leaves.
-	lastWords = 100 * time.Millisecond
-	// stride is how many blocks are read at a time: between them the node listens.
-	stride = 1000
+	// KeepaliveInterval is how often the node sends a keepalive that requests a reply.
+	KeepaliveInterval = 10 * time.Second
+	// SenderTimeout is how long a client may stay silent, like PostgreSQL's wal_sender_timeout.
+	SenderTimeout = time.Minute
+	// progressInterval is the minimum time between keepalives that report blocks without changes.
+	progressInterval = time.Second / 2
+	// drainTimeout is how long the node waits for final status updates from a client that has not
+	// announced the end of the stream.
+	drainTimeout = 100 * time.Millisecond
+	// blocksPerRound is how many blocks are sent before the node checks for client messages.
+	blocksPerRound = 1000
 )
 
-// stream is a reader of a slot.
+// stream is the state of one START_REPLICATION command, like PostgreSQL's walsender.
 type stream struct {
 	*connection
-	with   pgwire.Peer
-	warned map[uint32]*subscribe.Warner // by relation
-	slot   *Slot
-	of     []string          // publications
-	state  session.State     // up to which everything is sent
-	last   []member          // as of that; nil: not known
-	sent   LSN               // the last position that the reader has heard of
-	known  map[uint32]*shape // relations as they were described to him
-	buf    []byte
-	heard  time.Time
-	beat   time.Time // when he was last asked to answer
-	told   time.Time // when he last heard up to where he has everything
+	peer          pgwire.Peer
+	warned        map[uint32]*subscribe.Warner // by relation id
+	slot          *Slot
+	publications  []string                 // names of the publications
+	state         session.State            // everything up to this state has been sent
+	last          []publishedRelation      // published relations as of state; nil if not yet known
+	sent          LSN                      // last position sent to the client
+	known         map[uint32]*relationInfo // relations as last described to the client
+	buf           []byte
+	lastReceived  time.Time
+	lastPing      time.Time // when a reply was last requested
+	lastKeepalive time.Time // when the last keepalive was sent
 }
 
 var errSilent = &pgwire.Error{
@@ -49,14 +50,14 @@ var errSilent = &pgwire.Error{
 	Message: "terminating walsender process due to replication timeout",
 }
 
-// follow sends changes until the reader has enough.
+// follow streams changes until the client ends the stream.
 func (s *connection) follow(
 	ctx context.Context, begin func() (pgwire.Peer, error), slot string, from LSN, of []string,
 ) error {
 	if _, err := s.Store.named(of); err != nil {
 		return err
 	}
-	one, kept, err := s.Store.acquire(slot, s.role, s.pid)
+	one, confirmed, err := s.Store.acquire(slot, s.role, s.pid)
 	if err != nil {
 		return err
 	}
@@ -64,23 +65,23 @@ func (s *connection) follow(
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	f := &stream{
-		connection: s, slot: one, of: of, known: map[uint32]*shape{},
-		heard: time.Now(), beat: time.Now(),
+		connection: s, slot: one, publications: of, known: map[uint32]*relationInfo{},
+		lastReceived: time.Now(), lastPing: time.Now(),
 	}
-	pos := max(kept, from)
+	pos := max(confirmed, from)
 	if f.state, err = subscribe.StateAt(ctx, s.Sessions.Node, pos.after()); err != nil {
 		return s.removed(ctx, pos, err)
 	}
-	if f.with, err = begin(); err != nil {
+	if f.peer, err = begin(); err != nil {
 		return err
 	}
 	f.sent = pos
-	reader := Reader(nobody{})
+	reader := Reader(noopReader{})
 	if s.Reader != nil {
 		reader = s.Reader(pos.after())
 	}
 	err = f.run(ctx, reader)
-	f.part()
+	f.drain()
 	if err != nil && ctx.Err() == nil {
 		reader.End("refused")
 		return s.removed(ctx, End(f.state.Height()), err)
@@ -89,13 +90,14 @@ func (s *connection) follow(
 	return err
 }
 
-type nobody struct{}
+type noopReader struct{}
 
-func (nobody) At(int64)   {}
-func (nobody) End(string) {}
+func (noopReader) At(int64)   {}
+func (noopReader) End(string) {}
 
-// removed says that changes are no longer kept in the words by which Debezium knows that it needs a
-// new snapshot. A segment of 16 MiB is a block here.
+// removed replaces err, if the changes after pos have been pruned, with PostgreSQL's message for a
+// removed WAL segment, from which Debezium concludes that it needs a new snapshot. One block
+// corresponds to one WAL segment of 16 MiB.
 func (s *connection) removed(ctx context.Context, pos LSN, err error) error {
 	now, failed := s.Sessions.Node.Newest(ctx, 0)
 	if failed != nil || pos.after() > now.Height() {
@@ -109,11 +111,12 @@ func (s *connection) removed(ctx context.Context, pos LSN, err error) error {
 			"requested WAL segment %08X%08X%08X has already been removed",
 			1, uint32(pos>>32), uint32(pos)>>heightShift),
 		Detail: fmt.Sprintf("This node no longer has the changes above block %d.", pos.after()),
-		Hint:   "Begin with a new slot and a snapshot.",
+		Hint:   "Create a new slot and start with a snapshot.",
 	}
 }
 
-// next waits for the block behind the last one that was sent.
+// next returns a channel that delivers the newest state once a block after the last one sent has
+// been committed.
 func (s *stream) next(ctx context.Context) <-chan session.State {
 	out, node, height := make(chan session.State, 1), s.Sessions.Node, s.state.Height()+1
 	go func() {
@@ -129,7 +132,7 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 	if s.Stopping != nil {
 		stopping = s.Stopping.Done()
 	}
-	ticks := time.NewTicker(Beat)
+	ticks := time.NewTicker(KeepaliveInterval)
 	defer ticks.Stop()
 	for next := s.next(ctx); ; {
 		select {
@@ -138,25 +141,25 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 				if err := s.advance(ctx, now); err != nil {
 					return err
 				}
-				if over, err := s.listen(); over || err != nil {
+				if over, err := s.poll(); over || err != nil {
 					return err
 				}
 				reader.At(s.state.Height())
 			}
-			if s.sent < End(s.state.Height()) && time.Since(s.told) > quiet {
-				if err := s.tell(false); err != nil {
+			if s.sent < End(s.state.Height()) && time.Since(s.lastKeepalive) > progressInterval {
+				if err := s.sendKeepalive(false); err != nil {
 					return err
 				}
 			}
-			if err := s.with.Flush(); err != nil {
+			if err := s.peer.Flush(); err != nil {
 				return err
 			}
 			next = s.next(ctx)
-		case data, ok := <-s.with.Said():
+		case data, ok := <-s.peer.Said():
 			if !ok {
 				return nil
 			}
-			if err := s.hear(data); err != nil {
+			if err := s.receive(data); err != nil {
 				return err
 			}
 		case <-ticks.C:
@@ -171,15 +174,15 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 	}
 }
 
-// listen takes what the reader has said meanwhile.
-func (s *stream) listen() (over bool, err error) {
+// poll handles the client's pending messages without blocking.
+func (s *stream) poll() (over bool, err error) {
 	for {
 		select {
-		case data, ok := <-s.with.Said():
+		case data, ok := <-s.peer.Said():
 			if !ok {
 				return true, nil
 			}
-			if err := s.hear(data); err != nil {
+			if err := s.receive(data); err != nil {
 				return false, err
 			}
 		default:
@@ -188,18 +191,19 @@ func (s *stream) listen() (over bool, err error) {
 	}
 }
 
-// part takes the last words of a reader who has left: what he has kept, he does not want again.
-func (s *stream) part() {
-	late := time.NewTimer(lastWords)
+// drain handles the final status updates of a departing client, so that the changes that it has
+// confirmed are not sent again.
+func (s *stream) drain() {
+	late := time.NewTimer(drainTimeout)
 	defer late.Stop()
 	for {
 		select {
-		case data, ok := <-s.with.Said():
+		case data, ok := <-s.peer.Said():
 			if !ok {
 				return
 			}
-			if kept, _, ok := status(data); ok {
-				s.Store.keep(s.slot, min(kept, s.sent))
+			if confirmed, _, ok := status(data); ok {
+				s.Store.confirm(s.slot, min(confirmed, s.sent))
 			}
 		case <-late.C:
 			return
@@ -207,69 +211,70 @@ func (s *stream) part() {
 	}
 }
 
-// hear takes a message of the reader.
-func (s *stream) hear(data []byte) error {
-	s.heard = time.Now()
-	kept, asks, ok := status(data)
+// receive handles a message from the client.
+func (s *stream) receive(data []byte) error {
+	s.lastReceived = time.Now()
+	confirmed, wantsReply, ok := status(data)
 	if !ok {
-		return nil // feedback for standbys that answer queries
+		return nil // hot standby feedback, which is ignored
 	}
-	s.Store.keep(s.slot, min(kept, s.sent))
-	if asks {
-		return s.tell(false)
+	s.Store.confirm(s.slot, min(confirmed, s.sent))
+	if wantsReply {
+		return s.sendKeepalive(false)
 	}
 	return nil
 }
 
-// tick sends a keepalive when it is time.
+// tick sends a keepalive if one is due, and fails if the client has timed out.
 func (s *stream) tick() error {
 	now := time.Now()
 	switch {
-	case now.Sub(s.beat) < Beat-Beat/10:
+	case now.Sub(s.lastPing) < KeepaliveInterval-KeepaliveInterval/10:
 		return nil
-	case now.Sub(s.heard) > Silence:
+	case now.Sub(s.lastReceived) > SenderTimeout:
 		return errSilent
 	}
-	s.beat = now
-	return s.tell(true)
+	s.lastPing = now
+	return s.sendKeepalive(true)
 }
 
-// tell says up to where the reader has everything, so that his place moves on over blocks that
-// change nothing.
-func (s *stream) tell(asks bool) error {
-	s.sent, s.told = max(s.sent, End(s.state.Height())), time.Now()
-	s.buf = keepalive(s.buf[:0], s.sent, s.told.UnixMicro(), asks)
-	if err := s.with.Send(s.buf); err != nil {
+// sendKeepalive reports the position up to which everything has been sent, so that the client can
+// advance over blocks without changes.
+func (s *stream) sendKeepalive(wantsReply bool) error {
+	s.sent, s.lastKeepalive = max(s.sent, End(s.state.Height())), time.Now()
+	s.buf = keepalive(s.buf[:0], s.sent, s.lastKeepalive.UnixMicro(), wantsReply)
+	if err := s.peer.Send(s.buf); err != nil {
 		return err
 	}
-	return s.with.Flush()
+	return s.peer.Flush()
 }
 
-// advance sends the next blocks, up to a newer state.
+// advance sends the next run of blocks, at most up to newest.
 func (s *stream) advance(ctx context.Context, newest session.State) error {
-	all, err := s.Store.named(s.of)
+	all, err := s.Store.named(s.publications)
 	if err != nil {
 		return err
 	}
 	was := s.last
 	if was == nil {
-		if was, err = members(all, s.state, s.role); err != nil {
+		if was, err = publishedRelations(all, s.state, s.role); err != nil {
 			return err
 		}
 	}
 	from, to := s.state.Height(), newest
-	if to.Height() > from+stride {
-		if to, err = s.Sessions.Node.At(ctx, from+stride); err != nil {
+	if to.Height() > from+blocksPerRound {
+		if to, err = s.Sessions.Node.At(ctx, from+blocksPerRound); err != nil {
 			return err
 		}
 	}
 	for {
-		now, err := members(all, to, s.role)
+		now, err := publishedRelations(all, to, s.role)
 		if err != nil {
 			return err
 		}
-		// A block that does more to relations than to change their rows comes alone.
-		if to.Height() == from+1 || slices.EqualFunc(was, now, member.same) {
+		// A block that changes a definition or rebuilds a relation is sent on its own. Halve the range
+		// until that holds.
+		if to.Height() == from+1 || slices.EqualFunc(was, now, publishedRelation.same) {
 			return s.blocks(ctx, was, now, to)
 		}
 		if to, err = s.Sessions.Node.At(ctx, from+(to.Height()-from)/2); err != nil {
@@ -278,8 +283,10 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 	}
 }
 
-// blocks sends what the blocks up to a state have done to relations.
-func (s *stream) blocks(ctx context.Context, was, now []member, to session.State) (err error) {
+// blocks sends the changes of the published relations in the blocks up to the state to.
+func (s *stream) blocks(
+	ctx context.Context, was, now []publishedRelation, to session.State,
+) (err error) {
 	var all []*changes
 	defer func() {
 		for _, c := range all {
@@ -287,18 +294,18 @@ func (s *stream) blocks(ctx context.Context, was, now []member, to session.State
 		}
 	}()
 	for _, m := range now {
-		i, found := slices.BinarySearchFunc(was, m.ID, func(o member, id uint32) int {
+		i, found := slices.BinarySearchFunc(was, m.ID, func(o publishedRelation, id uint32) int {
 			return cmp.Compare(o.ID, id)
 		})
-		if !m.live || found && m.same(was[i]) && s.still(m.Relation, to.Height()) {
+		if !m.live || found && m.same(was[i]) && s.unchanged(m.Relation, to.Height()) {
 			continue
 		}
-		c := &changes{shape: s.shape(to.Catalog(), m.Relation), warn: s.warner(m.ID)}
+		c := &changes{relationInfo: s.infoOf(to.Catalog(), m.Relation), warn: s.warner(m.ID)}
 		open := subscribe.Request{
 			Query: scan(m.Relation), Catalog: to.Catalog(), After: s.state.Height(), UpTo: to.Height(),
 		}
-		if !found && s.state.Catalog().ByID(m.ID) == nil || found && m.anew(was[i]) {
-			open.After, open.Snapshot, c.anew = to.Height(), true, found
+		if !found && s.state.Catalog().ByID(m.ID) == nil || found && m.rebuilt(was[i]) {
+			open.After, open.Snapshot, c.rebuilt = to.Height(), true, found
 		}
 		if c.feed, err = s.Changes.Open(ctx, open); err != nil {
 			return err
@@ -307,15 +314,15 @@ func (s *stream) blocks(ctx context.Context, was, now []member, to session.State
 		if err = c.next(ctx); err != nil {
 			return err
 		}
-		if c.anew && c.piece == nil { // it is empty now
-			c.piece = &subscribe.Piece{Height: to.Height(), Rows: none, Whole: true}
+		if c.rebuilt && c.chunk == nil { // the rebuilt relation is empty
+			c.chunk = &subscribe.Piece{Height: to.Height(), Rows: noRows, Whole: true}
 		}
 	}
 	for {
 		height := int64(-1)
 		for _, c := range all {
-			if c.piece != nil && (height < 0 || c.piece.Height < height) {
-				height = c.piece.Height
+			if c.chunk != nil && (height < 0 || c.chunk.Height < height) {
+				height = c.chunk.Height
 			}
 		}
 		if height < 0 {
@@ -328,11 +335,11 @@ func (s *stream) blocks(ctx context.Context, was, now []member, to session.State
 	}
 }
 
-// warner returns what sends the warnings of a relation. Its feed is opened again for each run of
-// blocks, and would repeat them.
+// warner returns a function that sends the warnings of a relation. It suppresses the repetitions
+// that result from reopening the changefeed for each run of blocks.
 func (s *stream) warner(relation uint32) func([]*pgwire.Error) error {
 	return func(list []*pgwire.Error) error {
-		to, ok := s.with.(interface{ Notice(*pgwire.Error) error })
+		to, ok := s.peer.(interface{ Notice(*pgwire.Error) error })
 		if !ok {
 			return nil
 		}
@@ -351,26 +358,28 @@ func (s *stream) warner(relation uint32) func([]*pgwire.Error) error {
 	}
 }
 
-// still reports whether the next block, which goes up to a height, has left a relation alone. At
-// the tip most blocks leave most tables alone, and a feed for each would cost more than the rest.
-func (s *stream) still(r *catalog.Relation, height int64) bool {
+// unchanged reports whether height is that of the next block and that block did not change r. When
+// a client has caught up, most blocks leave most tables unchanged, and opening a changefeed for
+// each table would dominate the cost.
+func (s *stream) unchanged(r *catalog.Relation, height int64) bool {
 	source, ok := s.Changes.(interface {
 		Still(def *catalog.Relation, height int64) bool
 	})
 	return ok && height == s.state.Height()+1 && source.Still(r, height)
 }
 
-// shape returns how a relation looks now: the same one until that changes.
-func (s *stream) shape(cat *catalog.Catalog, r *catalog.Relation) *shape {
-	made := shapeOf(cat, r)
+// infoOf returns the current description of a relation. It returns the same pointer until the
+// description changes.
+func (s *stream) infoOf(cat *catalog.Catalog, r *catalog.Relation) *relationInfo {
+	made := relationInfoOf(cat, r)
 	if old := s.known[r.ID]; old != nil && old.equal(made) {
 		return old
 	}
 	return made
 }
 
-// made is when a block was made.
-func (s *stream) made(ctx context.Context, height int64, to session.State) (int64, error) {
+// blockTime returns the time of the block at height.
+func (s *stream) blockTime(ctx context.Context, height int64, to session.State) (int64, error) {
 	if height == to.Height() {
 		return to.Now(), nil
 	}

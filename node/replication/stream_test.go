@@ -19,8 +19,8 @@ func expect(t *testing.T, got, want string) {
 	}
 }
 
-// TestStream follows a table and a view: what a block does to them is one transaction, also where
-// the old and the new row of a key come in different pieces.
+// TestStream replicates a table and a view. A block's changes to both form one transaction, even if
+// the old and the new row of a key are in different chunks.
 func TestStream(t *testing.T) {
 	for rows := 1; rows <= 3; rows++ {
 		n := newNetwork(t, tables)
@@ -33,7 +33,7 @@ func TestStream(t *testing.T) {
 		}
 		r := follow(t, c, "s", "0/0", "p")
 		n.Block(t, "", change(1, 1, "a"), change(1, 2, "b"))
-		n.Block(t, "") // nobody hears of it
+		n.Block(t, "") // an empty block sends nothing
 		n.Block(t, "", change(-1, 1, "a"), change(1, 1, "b"), change(-1, 2, "b"))
 		expect(t, r.transaction(t), `B 2 xid 2
 			R public.t d id*:20 v:25
@@ -51,8 +51,8 @@ func TestStream(t *testing.T) {
 	}
 }
 
-// TestCatchUp reads many blocks that have changed several relations. Whoever went from one to the
-// other in each block would lose his place in all of them each time, and never catch up.
+// TestCatchUp replays many blocks that change several relations. A sender that switched between the
+// relations at every block would lose its ledger walks each time, and never catch up.
 func TestCatchUp(t *testing.T) {
 	n := newNetwork(t, tables)
 	c := n.connect(t, "ann")
@@ -73,7 +73,8 @@ func TestCatchUp(t *testing.T) {
 	}
 }
 
-// TestRelations follows all tables while they come and go. A view is in no such publication.
+// TestRelations replicates FOR ALL TABLES while tables are created and dropped. Such a publication
+// excludes views.
 func TestRelations(t *testing.T) {
 	n := newNetwork(t, tables)
 	c := n.connect(t, "ann")
@@ -99,7 +100,7 @@ func TestRelations(t *testing.T) {
 		C 4`)
 }
 
-// TestRefusals has what clients match, and what rights forbid.
+// TestRefusals checks the error messages that clients match, and the privilege checks.
 func TestRefusals(t *testing.T) {
 	n := newNetwork(t, tables+"; CREATE TABLE secret (id bigint PRIMARY KEY)")
 	ann, bob := n.connect(t, "ann"), n.connect(t, "bob")
@@ -116,7 +117,8 @@ func TestRefusals(t *testing.T) {
 		},
 		{"DROP PUBLICATION p", `42704 publication "p" does not exist`},
 		{"DROP PUBLICATION IF EXISTS p", ""},
-		{"DROP PUBLICATION everything, p", `42704 publication "p" does not exist`}, // and keeps the other
+		// and does not drop the other
+		{"DROP PUBLICATION everything, p", `42704 publication "p" does not exist`},
 		{
 			"ALTER PUBLICATION everything ADD TABLE t",
 			`55000 publication "everything" is defined as FOR ALL TABLES`,
@@ -158,8 +160,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestTextStays: a string is no statement, whatever it says.
-func TestTextStays(t *testing.T) {
+// TestStringsAreNotRewritten checks that the content of a string literal is not taken for SQL.
+func TestStringsAreNotRewritten(t *testing.T) {
 	c := newNetwork(t, tables).connect(t, "ann")
 	const text = "x from pg_get_publication_tables(1); CREATE PUBLICATION p"
 	if got := ask(t, c, "SELECT '"+text+"' -- from pg_get_publication_tables(2)"); got != text {
@@ -167,14 +169,15 @@ func TestTextStays(t *testing.T) {
 	}
 }
 
-// TestGone reads on behind rows that the role may not read, and below what is kept.
-func TestGone(t *testing.T) {
+// TestUnreadableHistory resumes from before rows that the role may not read, and from a pruned
+// height.
+func TestUnreadableHistory(t *testing.T) {
 	n := newNetwork(t, tables+"; CREATE TABLE secret (id bigint PRIMARY KEY)")
 	ann := n.connect(t, "ann")
 	ask(t, ann, "CREATE PUBLICATION everything FOR ALL TABLES")
 	ask(t, ann, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput")
 	n.Block(t, "", feedtest.Change{Table: "secret", Weight: 1, Row: change(1, 1, "").Row[:1]})
-	n.Drop(t, "secret") // which opens nothing to those who read the past
+	n.Drop(t, "secret") // dropping it must not expose its past rows
 	n.Block(t, "", change(1, 1, "a"))
 	r := follow(t, ann, "s", "0/0", "everything")
 	if got := r.transaction(t); !strings.HasPrefix(got, "B 4 ") {
@@ -195,7 +198,7 @@ func TestGone(t *testing.T) {
 	}
 }
 
-// TestLimits makes as many slots and publications as there may be, and one more.
+// TestLimits checks the limits on slots and publications at n and n+1.
 func TestLimits(t *testing.T) {
 	n := newNetwork(t, tables)
 	c := n.connect(t, "ann")
@@ -220,9 +223,10 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// TestResume ends readers and servers at random, in order or not. What each keeps, and then gets
-// from there, is every change once; what was not kept comes again. One who was cut off says himself
-// where he is, as his last words may be lost.
+// TestResume stops clients and servers at random, cleanly or abruptly. The changes that a client
+// confirmed, plus those it receives after resuming, must contain every change exactly once;
+// unconfirmed changes are sent again. After an abrupt disconnection the client passes its position
+// explicitly, because its last status update may have been lost.
 func TestResume(t *testing.T) {
 	n := newNetwork(t, tables)
 	ask(t, n.connect(t, "ann"), "CREATE PUBLICATION p FOR TABLE t")
@@ -244,7 +248,7 @@ func TestResume(t *testing.T) {
 			if !strings.Contains(got, fmt.Sprintf("I t N %d x\n", next)) {
 				t.Fatalf("got\n%s\nwant row %d", got, next)
 			}
-			if random.IntN(4) == 0 { // it was not kept
+			if random.IntN(4) == 0 { // the client does not confirm it
 				break
 			}
 			mine = r.last

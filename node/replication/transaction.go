@@ -13,39 +13,39 @@ import (
 	"weir/stream/batch"
 )
 
-var none = &batch.Batch{}
+var noRows = &batch.Batch{}
 
-// aheadBytes is how much of each relation is read ahead of what is sent. Far behind the newest
-// block feeds take turns at a few places: one that came back for each block would wait a second
-// each time.
+// aheadBytes is how much of each relation is read ahead of sending. Far behind the newest block,
+// changefeeds compete for a small pool of ledger walks, and one that needed a walk again for every
+// block would wait a second each time.
 const aheadBytes = 16 << 10
 
-// changes are those of one relation in some blocks.
+// changes reads the changes of one relation in a run of blocks.
 type changes struct {
-	*shape
-	feed  subscribe.Feed
-	warn  func([]*pgwire.Error) error
-	anew  bool               // all of its rows go first
-	piece *subscribe.Piece   // the next one with rows; nil: there are no more
-	ahead []*subscribe.Piece // behind it
-	end   error              // of the feed, behind those; nil: it goes on
+	*relationInfo
+	feed    subscribe.Feed
+	warn    func([]*pgwire.Error) error
+	rebuilt bool               // the relation was rebuilt, so a Truncate message comes first
+	chunk   *subscribe.Piece   // next chunk with rows, or nil at the end
+	ahead   []*subscribe.Piece // chunks read ahead
+	end     error              // error that ended the changefeed after those chunks, or nil
 }
 
-// next goes to the next piece with rows.
+// next advances to the next chunk that has rows.
 func (c *changes) next(ctx context.Context) error {
 	if len(c.ahead) == 0 {
 		c.read(ctx)
 	}
-	c.piece = nil
+	c.chunk = nil
 	if len(c.ahead) > 0 {
-		c.piece, c.ahead = c.ahead[0], c.ahead[1:]
+		c.chunk, c.ahead = c.ahead[0], c.ahead[1:]
 	} else if !errors.Is(c.end, io.EOF) {
 		return c.end
 	}
 	return nil
 }
 
-// read reads ahead.
+// read fills the read-ahead buffer.
 func (c *changes) read(ctx context.Context) {
 	for size := int64(0); c.end == nil && size < aheadBytes; {
 		var p *subscribe.Piece
@@ -53,26 +53,26 @@ func (c *changes) read(ctx context.Context) {
 			c.end = c.warn(p.Warnings)
 		}
 		if c.end == nil && p.Rows != nil && p.Rows.Len > 0 {
-			own := *p
-			own.Rows = subscribe.Owned(p.Rows)
-			c.ahead, size = append(c.ahead, &own), size+own.Rows.Size()
+			copied := *p
+			copied.Rows = subscribe.Owned(p.Rows)
+			c.ahead, size = append(c.ahead, &copied), size+copied.Rows.Size()
 		}
 	}
 }
 
-// transaction is a block that is being sent.
+// transaction is a block that is being sent as a transaction.
 type transaction struct {
 	*stream
 	height int64
-	number uint64 // of the next change
+	number uint64 // number of the next change
 	clock  int64
 }
 
-// transaction sends what a block has done to all relations, in the order of their ids.
+// transaction sends one block's changes to all relations, in the order of their ids.
 func (s *stream) transaction(
 	ctx context.Context, all []*changes, height int64, to session.State,
 ) error {
-	micros, err := s.made(ctx, height, to)
+	micros, err := s.blockTime(ctx, height, to)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (s *stream) transaction(
 		return err
 	}
 	for _, c := range all {
-		if c.piece != nil && c.piece.Height == height {
+		if c.chunk != nil && c.chunk.Height == height {
 			if err := t.relation(ctx, c); err != nil {
 				return err
 			}
@@ -91,24 +91,24 @@ func (s *stream) transaction(
 	return t.send(endNumber, func(b []byte) []byte { return commit(b, height, micros) })
 }
 
-// send sends a message under a number.
+// send sends a message at the LSN that has the given number within the block.
 func (t *transaction) send(number uint64, message func([]byte) []byte) error {
 	t.sent = at(t.height, number)
 	t.buf = message(envelope(t.buf[:0], t.sent, t.clock))
-	return t.with.Send(t.buf)
+	return t.peer.Send(t.buf)
 }
 
-// change sends a message about a relation, which the reader has to know.
-func (t *transaction) change(s *shape, message func([]byte) []byte) error {
+// change sends a change to a relation, preceded by a Relation message if the client needs one.
+func (t *transaction) change(s *relationInfo, message func([]byte) []byte) error {
 	if t.number >= commitNumber-1 {
 		return &pgwire.Error{
 			SQLState: "54000", Message: fmt.Sprintf("block %d has more than %d changes", t.height,
 				MaxChanges),
-			Hint: "Begin with a new slot and a snapshot.",
+			Hint: "Create a new slot and start with a snapshot.",
 		}
 	}
 	t.number += 2
-	if t.known[s.ID] != s { // at the place of the change, as Debezium wants it
+	if t.known[s.ID] != s { // Debezium requires it at the LSN of the change
 		if err := t.send(t.number-1, s.describe); err != nil {
 			return err
 		}
@@ -117,40 +117,42 @@ func (t *transaction) change(s *shape, message func([]byte) []byte) error {
 	return t.send(t.number-1, message)
 }
 
-// relation sends the changes of one relation. The old and the new row of a key are an update; a
-// piece may end between the two.
+// relation sends the changes of one relation. A retraction and an insertion with the same key
+// become one Update message, even if they are in different chunks.
 func (t *transaction) relation(ctx context.Context, c *changes) error {
-	if c.anew {
-		c.anew = false
-		if err := t.change(c.shape, func(b []byte) []byte { return truncate(b, c.ID) }); err != nil {
+	if c.rebuilt {
+		c.rebuilt = false
+		if err := t.change(c.relationInfo,
+			func(b []byte) []byte { return truncate(b, c.ID) }); err != nil {
 			return err
 		}
 	}
-	var old *batch.Batch // whose row is gone
+	var old *batch.Batch // holds a retracted row that may yet turn out to be updated
 	row := 0
-	gone := func() error {
+	flushDelete := func() error {
 		if old == nil {
 			return nil
 		}
 		from := old
 		old = nil
-		return t.change(c.shape, func(b []byte) []byte { return c.delete(b, from, row) })
+		return t.change(c.relationInfo, func(b []byte) []byte { return c.delete(b, from, row) })
 	}
-	for c.piece != nil && c.piece.Height == t.height {
-		rows := c.piece.Rows
+	for c.chunk != nil && c.chunk.Height == t.height {
+		rows := c.chunk.Rows
 		for i := range rows.Len {
 			message := c.insert
 			if old != nil && rows.Weight(i) > 0 && c.sameKey(old, row, rows, i) {
 				old, message = nil, c.update
 			}
-			if err := gone(); err != nil {
+			if err := flushDelete(); err != nil {
 				return err
 			}
 			if rows.Weight(i) < 0 {
 				old, row = rows, i
 				continue
 			}
-			if err := t.change(c.shape, func(b []byte) []byte { return message(b, rows, i) }); err != nil {
+			if err := t.change(c.relationInfo,
+				func(b []byte) []byte { return message(b, rows, i) }); err != nil {
 				return err
 			}
 		}
@@ -158,5 +160,5 @@ func (t *transaction) relation(ctx context.Context, c *changes) error {
 			return err
 		}
 	}
-	return gone()
+	return flushDelete()
 }

@@ -9,8 +9,9 @@ import (
 	"weir/node/session"
 )
 
-// StateAt is the state that a feed begins with: that of a height, or the newest for a negative one.
-// Who comes from another node can know more than this one, so it waits for a height that is near.
+// StateAt returns the state at which a changefeed starts: the state at height, or the newest state
+// if height is negative. A client that comes from another node may be ahead of this one, so StateAt
+// waits for a height in the near future.
 func StateAt(ctx context.Context, node session.Node, height int64) (session.State, error) {
 	now, err := node.Newest(ctx, 0)
 	if height < 0 || err != nil {
@@ -32,14 +33,15 @@ func StateAt(ctx context.Context, node session.Node, height int64) (session.Stat
 	if height > now.Height() {
 		return nil, &pgwire.Error{
 			SQLState: "55000",
-			Message:  fmt.Sprintf("block %d is yet to come: the newest is %d", height, now.Height()),
+			Message: fmt.Sprintf("block %d has not been committed yet: the newest is %d", height,
+				now.Height()),
 		}
 	}
 	s, err := node.At(ctx, height)
 	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "22023" {
 		return nil, &pgwire.Error{
 			SQLState: "55000", Message: e.Message,
-			Hint: "Ask another node, or begin with a snapshot of a newer height.",
+			Hint: "Try another node, or start with a snapshot at a newer height.",
 		}
 	}
 	return s, err

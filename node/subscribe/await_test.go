@@ -11,7 +11,8 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// TestStateAt: a node waits for a block that is 1,000 away, and refuses one that is further.
+// TestStateAt checks that a node waits for a height up to 1,000 blocks ahead, and rejects one
+// beyond that.
 func TestStateAt(t *testing.T) {
 	n := feedtest.New(t, tables)
 	for ahead, waits := range map[int64]bool{1000: true, 1001: false} {

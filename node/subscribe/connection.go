@@ -10,20 +10,19 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// Backend gives connections sessions that know SUBSCRIBE and cursors beside everything that
-// those of Sessions know.
+// Backend extends the sessions of Sessions with SUBSCRIBE and cursors.
 type Backend struct {
 	*session.Sessions
 	Source   Source
-	Stopping context.Context // once it ends, so do all statements that wait for changes
+	Stopping context.Context // when cancelled, ends all statements that wait for changes
 }
 
 var _ pgwire.Backend = (*Backend)(nil)
 
-// ErrStopping is what the reader of a node that stops is told.
+// ErrStopping is the error that subscribers receive when the node shuts down.
 var ErrStopping = &pgwire.Error{
 	SQLState: "57P01", Message: "terminating connection due to administrator command",
-	Hint: "Go on at another node, above the last whole height.",
+	Hint: "Resume on another node, after the last complete height.",
 }
 
 // NewSession implements pgwire.Backend.
@@ -41,7 +40,7 @@ func (b *Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwir
 	}, nil
 }
 
-// connection is a session with cursors.
+// connection is a session that supports SUBSCRIBE and cursors.
 type connection struct {
 	host     session.Host
 	node     session.Node
@@ -55,7 +54,7 @@ var (
 	_ pgwire.Joiner  = (*connection)(nil)
 )
 
-// Host is the session beneath, for rooms that add statements of their own.
+// Host returns the underlying session, for packages that add their own statements.
 func (s *connection) Host() session.Host { return s.host }
 
 // TxStatus implements pgwire.Session.
@@ -81,7 +80,7 @@ func (s *connection) Close() {
 	s.host.Close()
 }
 
-// run runs one of this package's statements.
+// run executes one of this package's statements, and cancels it if the node shuts down.
 func (s *connection) run(ctx context.Context, text string, do func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -93,12 +92,12 @@ func (s *connection) run(ctx context.Context, text string, do func(context.Conte
 
 // Parse implements pgwire.Session.
 func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
-	if !may(text) {
+	if !mayConcern(text) {
 		return s.host.Parse(text)
 	}
 	parts, rest, err := parseSyntax(text)
 	if e, ok := errors.AsType[*parse.Error](err); ok && e.SQLState[:2] == "54" {
-		return s.host.Parse(text) // which has its own words for what is too long
+		return s.host.Parse(text) // the session reports exceeded limits itself
 	}
 	if err != nil {
 		return nil, s.run(context.Background(), text, func(context.Context) error { return err })
@@ -117,10 +116,10 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 			continue
 		}
 		if len(others) == 0 {
-			return nil, errors.New("the session has found fewer statements")
+			return nil, errors.New("the session parsed fewer statements than expected")
 		}
 		if out[i], others = others[0], others[1:]; p.Ends || p.Discards {
-			out[i] = &ending{s, out[i], p.Discards}
+			out[i] = &txnEnd{s, out[i], p.Discards}
 		}
 	}
 	return out, nil

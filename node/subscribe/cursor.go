@@ -7,38 +7,39 @@ import (
 	"weir/stream/batch"
 )
 
-// place is up to where a cursor has given everything.
-type place struct {
-	after    int64 // a height
-	snapshot bool  // and nothing yet: the rows as of that height come first
-	rows     int64 // of the next height that were given too
+// position records how much a cursor has returned.
+type position struct {
+	after    int64 // last complete height
+	snapshot bool  // the snapshot as of that height has not been completed yet
+	rows     int64 // rows already returned of the snapshot or of the next height
 }
 
-// cursor gives changes piece by piece. What it keeps is a place: the feed and what was read ahead
-// of it can be had again at any time.
+// cursor returns changes in response to FETCH. Its only essential state is a position, from which
+// the changefeed and the read-ahead buffer can be recreated at any time.
 type cursor struct {
-	form    *form
+	form    *resultFormat
 	source  Source
 	node    session.Node
 	request Request
 	hold    bool
-	inBlock bool // it was declared in the transaction block that is open
+	inTxn   bool // declared in the current explicit transaction
 
-	at    place
-	live  *changes // nil: to be opened at the place
-	skip  int64    // rows that the live feed has yet to pass over
-	ahead []*chunk // read, and not given
-	end   error    // what comes behind that; io.EOF: UP TO is reached
+	at    position
+	live  *changes       // nil if the changefeed must be reopened at the position
+	skip  int64          // rows that the reopened changefeed must still skip
+	ahead []*resultChunk // chunks read ahead but not yet returned
+	end   error          // error that follows those chunks; io.EOF if UP TO was reached
 }
 
-// rewind forgets what was read beyond the place.
+// rewind discards everything that was read beyond the position.
 func (c *cursor) rewind() {
 	c.close()
 	c.live, c.ahead, c.end = nil, nil, nil
 }
 
-// dropErased forgets what was read ahead if rows of it may have been erased since. In the middle of
-// a height it fails instead: the place counts rows, and would no longer name the same row.
+// dropErased discards the read-ahead buffer if some of its rows may have been erased since. In the
+// middle of a height it fails instead, because the position counts rows and would no longer
+// identify the same row.
 func (c *cursor) dropErased() error {
 	for _, ch := range c.ahead {
 		if err := session.CheckErased(ch.readAt, c.request.Query); err != nil {
@@ -58,7 +59,7 @@ func (c *cursor) close() {
 	}
 }
 
-// open opens the feed at the place, if there is none.
+// open opens the changefeed at the position, unless it is already open.
 func (c *cursor) open(ctx context.Context) error {
 	if c.live != nil {
 		return nil
@@ -69,12 +70,12 @@ func (c *cursor) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.live, c.skip = c.form.over(feed), c.at.rows
+	c.live, c.skip = c.form.wrap(feed), c.at.rows
 	return nil
 }
 
-// next returns the next piece: what was read ahead, else of the feed.
-func (c *cursor) next(ctx context.Context) (*chunk, error) {
+// next returns the next chunk, from the read-ahead buffer if possible.
+func (c *cursor) next(ctx context.Context) (*resultChunk, error) {
 	if len(c.ahead) > 0 {
 		ch := c.ahead[0]
 		c.ahead = c.ahead[1:]
@@ -83,14 +84,14 @@ func (c *cursor) next(ctx context.Context) (*chunk, error) {
 	return c.read(ctx)
 }
 
-// read reads the feed.
-func (c *cursor) read(ctx context.Context) (*chunk, error) {
+// read returns the next chunk of the changefeed.
+func (c *cursor) read(ctx context.Context) (*resultChunk, error) {
 	if c.end != nil {
 		return nil, c.end
 	}
 	ch, err := c.live.next(ctx)
 	if err == nil {
-		ch.readAt, err = c.node.Newest(context.WithoutCancel(ctx), 0) // which waits for nothing
+		ch.readAt, err = c.node.Newest(context.WithoutCancel(ctx), 0) // does not block
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -106,9 +107,9 @@ func (c *cursor) read(ctx context.Context) (*chunk, error) {
 	return ch, nil
 }
 
-// whole reads the next height ahead, and reports whether all of it is there and has no more than
-// some rows. An error is that of ctx.
-func (c *cursor) whole(ctx context.Context, most int64) (bool, error) {
+// nextHeightFits reads the next height into the read-ahead buffer, and reports whether it is
+// complete and has at most limit rows. The only error that it returns is that of ctx.
+func (c *cursor) nextHeightFits(ctx context.Context, limit int64) (bool, error) {
 	rows, bytes := int64(0), int64(0)
 	short, cancel := context.WithTimeout(ctx, aheadWait)
 	defer cancel()
@@ -116,7 +117,7 @@ func (c *cursor) whole(ctx context.Context, most int64) (bool, error) {
 		if i == len(c.ahead) {
 			ch, err := c.read(short)
 			if err != nil {
-				return false, ctx.Err() // else the next FETCH tells it
+				return false, ctx.Err() // the next FETCH reports any other error
 			}
 			ch.rows = Owned(ch.rows)
 			c.ahead = append(c.ahead, ch)
@@ -125,13 +126,13 @@ func (c *cursor) whole(ctx context.Context, most int64) (bool, error) {
 		if ch.rows != nil {
 			rows, bytes = rows+int64(ch.rows.Len), bytes+ch.rows.Size()
 		}
-		if ch.whole || rows > most || bytes > aheadBytes {
-			return ch.whole && rows <= most, nil
+		if ch.complete || rows > limit || bytes > aheadBytes {
+			return ch.complete && rows <= limit, nil
 		}
 	}
 }
 
-// Owned is a copy of rows that outlives their piece.
+// Owned returns a copy of b that remains valid after the next call of Changefeed.Next.
 func Owned(b *batch.Batch) *batch.Batch {
 	if b == nil {
 		return nil

@@ -8,10 +8,10 @@ import (
 	"weir/stream/value"
 )
 
-// declare is DECLARE.
+// declare is a prepared DECLARE.
 type declare struct {
 	*prepared
-	st *Declare
+	st *declareStmt
 }
 
 // Columns implements pgwire.Prepared.
@@ -28,7 +28,8 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 		}
 		if len(s.cursors) == MaxCursors {
 			return &pgwire.Error{
-				SQLState: "53400", Message: fmt.Sprintf("the session has %d cursors, the limit", MaxCursors),
+				SQLState: "53400", Message: fmt.Sprintf("the session has reached the fixed limit of %d cursors",
+					MaxCursors),
 				Hint: "CLOSE those that you do not need.",
 			}
 		}
@@ -38,8 +39,8 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 		}
 		s.cursors[name] = &cursor{
 			form: p.form, source: s.source, node: s.node, request: r, hold: p.st.Hold,
-			inBlock: s.TxStatus() != pgwire.TxIdle,
-			at:      place{after: r.After, snapshot: r.Snapshot}, live: live,
+			inTxn: s.TxStatus() != pgwire.TxIdle,
+			at:    position{after: r.After, snapshot: r.Snapshot}, live: live,
 		}
 		return nil
 	})

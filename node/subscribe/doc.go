@@ -1,16 +1,24 @@
-// Package subscribe gives clients the changes of a relation as they come: SUBSCRIBE in SQL, live in
-// psql through COPY, by cursors for every driver, and over HTTP.
+// Package subscribe delivers changefeeds to clients: through SUBSCRIBE in SQL, through COPY for
+// live output in psql, through cursors for any driver, and over HTTP.
 //
 //	psql, drivers ── SUBSCRIBE, DECLARE, FETCH ──.
-//	HTTP ─────────── GET /v1/changes ────────────┴─> Source.Open ─> Feed.Next, piece by piece
+//	HTTP ─────────── GET /v1/changes ────────────┴─> Source.Open ─> Changefeed.Next
 //
-// A Source is a node, which reads its ledger (node/changefeed), or a process that keeps verified
-// copies. Positions are heights: whoever comes back with the last whole height gets what is above
-// it, no row twice and none left out. Nothing is kept for a reader but its place.
+// A Source is either a node, which reads its ledger (node/changefeed), or a process that keeps
+// verified replicas. Positions are heights. A client that resumes with the last complete height
+// that it received gets every later change exactly once. The server keeps nothing for a subscriber
+// except its position.
 //
-// The statements of this package are found before the session reads a text (syntax). What they
-// query is bound by the session, so names, rights and parameters are its own.
+// # Parsing
 //
-// What it must never do: buffer changes for a slow reader; hold back blocks or the past; take these
-// statements to the grammar that transactions use, whose refusals are agreed.
+// SUBSCRIBE, DECLARE, FETCH and CLOSE are extracted from the query text before the session parses
+// it. The text is tokenised and split into statements; this package parses those four, and passes
+// the rest to the session. The query inside a SUBSCRIBE is passed on with every character at its
+// original position, so that error positions match the text that the client sent. The session binds
+// that query, so names, privileges and parameters work as in any other statement. Reader and Share
+// also serve other small node-local grammars, such as that of node/replication.
+//
+// The package must never buffer changes for a slow subscriber, or delay blocks or pruning. Its
+// statements must never be added to the grammar of transactions, because that grammar's rejections
+// are part of consensus.
 package subscribe

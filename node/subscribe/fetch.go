@@ -10,12 +10,12 @@ import (
 	"weir/stream/value"
 )
 
-// fetch is FETCH.
+// fetch is a prepared FETCH.
 type fetch struct {
 	s      *connection
 	text   string
-	st     *Fetch
-	cursor *cursor // that it was prepared for
+	st     *fetchStmt
+	cursor *cursor // the cursor for which it was prepared
 }
 
 // Params implements pgwire.Prepared.
@@ -24,7 +24,7 @@ func (*fetch) Params() []value.Type { return nil }
 // Columns implements pgwire.Prepared.
 func (p *fetch) Columns() []pgwire.Column { return p.cursor.form.columns }
 
-// Execute implements pgwire.Prepared. If it fails, the cursor stays where it was.
+// Execute implements pgwire.Prepared. If it fails, the cursor's position is unchanged.
 func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
@@ -37,12 +37,12 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 		if !sameColumns(c.form.columns, p.Columns()) {
 			return &pgwire.Error{
 				SQLState: "0A000", Message: "cached plan must not change result type",
-				Hint: "Prepare the statement again: the cursor was declared anew.",
+				Hint: "The cursor has been declared again. Prepare the statement again.",
 			}
 		}
 		now, err := p.s.node.Newest(ctx, 0)
 		if err == nil {
-			err = p.s.source.judge(now, c.request.Query) // of what was read ahead, too
+			err = p.s.source.checkAccess(now, c.request.Query) // also covers the rows read ahead
 		}
 		if err == nil {
 			err = c.dropErased()
@@ -50,12 +50,12 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 		if err != nil {
 			return err
 		}
-		f := &fetching{cursor: c, st: p.st, out: out, newest: now.Height()}
+		f := &fetchRun{cursor: c, st: p.st, out: out, newest: now.Height()}
 		if err = f.run(ctx); err != nil {
 			c.rewind()
 			return err
 		}
-		n = f.given
+		n = f.returned
 		return nil
 	})
 	if err != nil {
@@ -64,19 +64,19 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 	return fmt.Sprintf("FETCH %d", n), nil
 }
 
-// fetching is one FETCH.
-type fetching struct {
+// fetchRun is one execution of a FETCH.
+type fetchRun struct {
 	*cursor
-	st     *Fetch
-	out    pgwire.RowWriter
-	newest int64 // it does not wait for blocks above this one, once it has given a row
-	given  int64
-	to     place
+	st       *fetchStmt
+	out      pgwire.RowWriter
+	newest   int64 // once a row has been returned, FETCH does not wait for blocks above this height
+	returned int64
+	to       position
 }
 
-// run gives rows until the count is reached or nothing more is there. The first height may come in
-// parts, others come whole or not at all.
-func (f *fetching) run(ctx context.Context) error {
+// run returns rows until the count is reached or no more are available. The first height may be
+// returned in part; later heights are returned completely or not at all.
+func (f *fetchRun) run(ctx context.Context) error {
 	if f.st.Count == 0 {
 		return nil
 	}
@@ -88,30 +88,30 @@ func (f *fetching) run(ctx context.Context) error {
 		first, cancel = context.WithTimeout(ctx, f.st.Timeout)
 	}
 	defer cancel()
-	for f.to = f.at; f.given < f.st.Count; {
+	for f.to = f.at; f.returned < f.st.Count; {
 		between := f.to.rows == 0 && !f.to.snapshot
 		wait := ctx
 		switch {
-		case between && f.to.after >= f.newest && f.given > 0:
+		case between && f.to.after >= f.newest && f.returned > 0:
 			f.at = f.to
 			return nil
 		case between && f.to.after >= f.newest:
-			wait = first // for a block that is not there yet
-		case between && f.given > 0:
-			if ok, err := f.whole(ctx, f.st.Count-f.given); !ok || err != nil {
+			wait = first // the next block does not exist yet
+		case between && f.returned > 0:
+			if ok, err := f.nextHeightFits(ctx, f.st.Count-f.returned); !ok || err != nil {
 				f.at = f.to
 				return err
 			}
 		}
 		ch, err := f.next(wait)
 		switch {
-		case err != nil && ctx.Err() == nil && wait.Err() != nil: // the timeout
+		case err != nil && ctx.Err() == nil && wait.Err() != nil: // the FETCH timed out
 			f.at = f.to
 			return nil
 		case err != nil:
-			return f.over(err)
+			return f.endError(err)
 		}
-		if err := f.give(ch); err != nil {
+		if err := f.emit(ch); err != nil {
 			return err
 		}
 	}
@@ -119,40 +119,41 @@ func (f *fetching) run(ctx context.Context) error {
 	return nil
 }
 
-// over is the error of a FETCH behind the last row.
-func (f *fetching) over(err error) error {
+// endError converts io.EOF into the error for a FETCH past the last row.
+func (f *fetchRun) endError(err error) error {
 	if !errors.Is(err, io.EOF) {
 		return err
 	}
 	return &pgwire.Error{
 		SQLState: "24000",
-		Message: fmt.Sprintf("cursor %q has given all changes up to height %d", f.st.Name,
+		Message: fmt.Sprintf("cursor %q has returned all changes up to height %d", f.st.Name,
 			f.request.UpTo),
 		Hint: "CLOSE it.",
 	}
 }
 
-// give writes a piece, or as much of it as the count allows.
-func (f *fetching) give(ch *chunk) error {
+// emit writes a chunk, or as much of it as the count allows.
+func (f *fetchRun) emit(ch *resultChunk) error {
 	if err := ch.warn(f.out); err != nil {
 		return err
 	}
 	if ch.rows != nil {
-		if room := f.st.Count - f.given; int64(ch.rows.Len) > room {
+		if remaining := f.st.Count - f.returned; int64(ch.rows.Len) > remaining {
 			rest := *ch
-			rest.rows = Owned(ch.rows.Slice(int(room), ch.rows.Len))
-			f.ahead = append([]*chunk{&rest}, f.ahead...)
-			ch = &chunk{height: ch.height, rows: ch.rows.Slice(0, int(room))}
+			rest.rows = Owned(ch.rows.Slice(int(remaining), ch.rows.Len))
+			f.ahead = append([]*resultChunk{&rest}, f.ahead...)
+			ch = &resultChunk{height: ch.height, rows: ch.rows.Slice(0, int(remaining))}
 		}
 		if err := f.out.Batch(ch.rows); err != nil {
 			return err
 		}
-		f.given += int64(ch.rows.Len)
+		f.returned += int64(ch.rows.Len)
 		f.to.rows += int64(ch.rows.Len)
 	}
-	if ch.whole {
-		next := place{after: ch.height}
-		if f.skip > 0 && !f.to.snapshot { // rows of a height above this one were given
+	if ch.complete {
+		next := position{after: ch.height}
+		if f.skip > 0 && !f.to.snapshot {
+			// rows of a later height were returned before the changefeed was reopened
 			next.rows = f.to.rows
 		}
 		f.to = next

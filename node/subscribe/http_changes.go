@@ -10,16 +10,16 @@ import (
 	"weir/stream/value"
 )
 
-// httpChanges are rows of a feed, of which some columns are shown.
+// httpChanges holds rows of a changefeed and the indexes of their visible columns.
 type httpChanges struct {
-	rows  *batch.Batch
-	shown []int
+	rows    *batch.Batch
+	visible []int
 }
 
 func (c httpChanges) empty() bool { return c.rows == nil || c.rows.Len == 0 }
 
-// appendTo appends an event with these changes, as encoding/json writes an api.Changes. There can
-// be millions of rows, so no value gets memory of its own.
+// appendTo appends an event with these changes, encoded as encoding/json would encode an
+// api.Changes. It avoids an allocation per value, since there can be millions of rows.
 func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 	to = strconv.AppendInt(append(to, `{"height":`...), e.Height, 10)
 	if e.Snapshot {
@@ -32,7 +32,7 @@ func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 		}
 		to = strconv.AppendInt(append(to, `{"diff":`...), c.rows.Weight(i), 10)
 		to = append(to, `,"row":[`...)
-		for at, col := range c.shown {
+		for at, col := range c.visible {
 			if at > 0 {
 				to = append(to, ',')
 			}
@@ -51,25 +51,25 @@ func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 	return append(to, "}\n"...)
 }
 
-// appendValue appends the text of a value in quotes.
+// appendValue appends the text form of a value as a JSON string.
 func appendValue(to []byte, d value.Datum) []byte {
 	from := len(to)
 	to = value.AppendText(append(to, '"'), d)
 	for _, b := range to[from+1:] {
-		if b < ' ' || b == '"' || b == '\\' || b == 0xe2 { // U+2028 begins with it
+		if b < ' ' || b == '"' || b == '\\' || b == 0xe2 { // 0xe2 is the first byte of U+2028
 			return appendQuoted(to[:from], string(to[from+1:]))
 		}
 	}
 	return append(to, '"')
 }
 
-// appendQuoted appends any text.
+// appendQuoted appends text as a JSON string, with escapes.
 func appendQuoted(to []byte, text string) []byte {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(text); err != nil {
-		panic(err) // a text always encodes
+		panic(err) // encoding a string cannot fail
 	}
 	return append(to, strings.TrimSuffix(b.String(), "\n")...)
 }

@@ -13,7 +13,7 @@ import (
 	"weir/stream/value/valuetest"
 )
 
-// TestChanges: events are written as encoding/json writes them.
+// TestChanges checks that events are encoded exactly as by encoding/json.
 func TestChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		types := valuetest.Types(t, 4)

@@ -12,23 +12,24 @@ import (
 	"weir/client/api"
 )
 
-// The media types of a feed.
+// Media types of a changefeed.
 const (
 	typeEvents = "text/event-stream"
 	typeLines  = "application/x-ndjson"
 )
 
-// errReader marks a reader that is gone or too slow; nothing can be told to it any more.
-var errReader = errors.New("the reader of changes has disconnected")
+// errDisconnected marks a client that has disconnected or is too slow, so that nothing more can be
+// sent to it.
+var errDisconnected = errors.New("the subscriber has disconnected")
 
-// writer writes one reader's feed.
+// writer writes the events of one HTTP changefeed.
 type writer struct {
-	w     http.ResponseWriter
-	rc    *http.ResponseController
-	limit time.Duration
-	lines bool // of JSON, instead of events
-	part  bool // the last event was not the last of its height
-	buf   bytes.Buffer
+	w       http.ResponseWriter
+	rc      *http.ResponseController
+	limit   time.Duration
+	lines   bool // newline-delimited JSON instead of server-sent events
+	partial bool // the last event did not complete its height
+	buf     bytes.Buffer
 }
 
 func newWriter(w http.ResponseWriter, r *http.Request, limit time.Duration) *writer {
@@ -40,21 +41,22 @@ func newWriter(w http.ResponseWriter, r *http.Request, limit time.Duration) *wri
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_ = out.rc.SetReadDeadline(time.Time{}) // it would look like a reader who left
+	_ = out.rc.SetReadDeadline(time.Time{}) // a read timeout would look like a disconnection
 	return out
 }
 
-// close lifts the last event's limit, which would else fall on the connection's next request.
+// close clears the write deadline, which would otherwise apply to the connection's next request.
 func (o *writer) close() { _ = o.rc.SetWriteDeadline(time.Time{}) }
 
-// send writes an event, with changes if there are any.
+// send writes an event, with its rows if there are any.
 func (o *writer) send(c *api.Changes, rows httpChanges) error {
 	o.buf.Reset()
 	silent := c.Columns == nil && rows.empty()
 	switch {
 	case o.lines:
 		o.event(c, rows)
-	case silent && c.Whole && !o.part: // a browser resumes there; its page is told nothing
+	case silent && c.Whole && !o.partial:
+		// advances the browser's resume id without dispatching an event
 		fmt.Fprintf(&o.buf, ":\nid: %d\n\n", c.Height)
 	case silent && !c.Whole:
 		o.buf.WriteString(":\n\n")
@@ -66,11 +68,11 @@ func (o *writer) send(c *api.Changes, rows httpChanges) error {
 		o.event(c, rows)
 		o.buf.WriteByte('\n')
 	}
-	o.part = !rows.empty() && !c.Whole || o.part && silent && !c.Whole
+	o.partial = !rows.empty() && !c.Whole || o.partial && silent && !c.Whole
 	return o.write()
 }
 
-// warn writes the warnings of a piece, if it has any.
+// warn writes the warnings of a chunk, if it has any.
 func (o *writer) warn(p *Piece) error {
 	if p.Warnings == nil {
 		return nil
@@ -89,7 +91,7 @@ func (o *writer) warn(p *Piece) error {
 	return o.write()
 }
 
-// fail writes the error that ends the feed.
+// fail writes the error that ends the changefeed.
 func (o *writer) fail(e *api.Error) error {
 	o.buf.Reset()
 	if o.lines {
@@ -102,7 +104,7 @@ func (o *writer) fail(e *api.Error) error {
 	return o.write()
 }
 
-// event appends an event and a line end.
+// event appends an event and a newline to the buffer.
 func (o *writer) event(c *api.Changes, rows httpChanges) {
 	if rows.empty() {
 		o.json(c)
@@ -111,23 +113,23 @@ func (o *writer) event(c *api.Changes, rows httpChanges) {
 	o.buf.Write(rows.appendTo(o.buf.AvailableBuffer(), c))
 }
 
-// json appends a value and a line end.
+// json appends a value and a newline to the buffer.
 func (o *writer) json(v any) {
 	enc := json.NewEncoder(&o.buf)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
-		panic(err) // structs of texts and numbers always encode
+		panic(err) // encoding structs of strings and numbers cannot fail
 	}
 }
 
-// write sends what is in the buffer under the limit.
+// write sends the buffer within the write timeout.
 func (o *writer) write() error {
 	_ = o.rc.SetWriteDeadline(time.Now().Add(o.limit))
 	if _, err := o.w.Write(o.buf.Bytes()); err != nil {
-		return errors.Join(errReader, err)
+		return errors.Join(errDisconnected, err)
 	}
 	if err := o.rc.Flush(); err != nil {
-		return errors.Join(errReader, err)
+		return errors.Join(errDisconnected, err)
 	}
 	return nil
 }

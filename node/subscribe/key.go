@@ -8,9 +8,9 @@ import (
 	"weir/stream/plan"
 )
 
-// keyOf are the columns of a query that tell the rows of its relation apart, nil: not all are
-// there. A PRIMARY KEY that came later than its table is none for plans, as rows are kept by their
-// numbers.
+// keyOf returns the columns of a query that form the key of its relation, or nil if some are
+// missing. A PRIMARY KEY that was added to an existing table needs special handling: such a table
+// is stored by row number, so plans do not know the key.
 func keyOf(cat *catalog.Catalog, query plan.Node) []int {
 	inputs := plan.Inputs(query)
 	if len(inputs) != 1 {

@@ -2,18 +2,19 @@ package subscribe
 
 import "time"
 
-// Limits of readers. What a node keeps of the past for them is its Source's affair.
+// Limits of subscribers. How much history is available to them depends on the Source.
 const (
-	// MaxCursors is how many cursors a session can have; one more is 53400.
+	// MaxCursors limits the cursors of a session. Exceeding it is SQLSTATE 53400.
 	MaxCursors = 16
-	// IdleWait is after how long a reader hears of the newest height while nothing changes.
+	// IdleWait is the interval at which a subscriber is sent the newest height while nothing changes.
 	IdleWait = 10 * time.Second
-	// aheadBytes is how much of the next height a FETCH reads before it knows that it is not too much.
+	// aheadBytes limits how much a FETCH reads ahead to find out whether the next height fits.
 	aheadBytes = 256 << 10
-	// aheadWait is how long a FETCH that has rows reads on before it gives them.
+	// aheadWait limits how long a FETCH that already has rows reads ahead before it returns them.
 	aheadWait = time.Second
-	// AheadWait is how long a node waits for a height that others already have; then it is refused.
+	// AheadWait is how long a node waits for a requested height that it has not reached, before it
+	// fails the request.
 	AheadWait = 10 * time.Second
-	// aheadBlocks is how far above this node's newest height it waits for one.
+	// aheadBlocks is how far a requested height may be above the newest for the node to wait for it.
 	aheadBlocks = 1000
 )

@@ -22,7 +22,8 @@ import (
 	"weir/stream/batch"
 )
 
-// TestLive: rows come while the statement runs, until the client cancels it; the session goes on.
+// TestLive checks that rows arrive while the statement runs, and that the session remains usable
+// after the client cancels it.
 func TestLive(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1)
@@ -68,7 +69,7 @@ func TestLive(t *testing.T) {
 	}
 	other := n.connect(t)
 	done := make(chan string, 1)
-	go func() { done <- said(t, other, "SUBSCRIBE t") }()
+	go func() { done <- respond(t, other, "SUBSCRIBE t") }()
 	for open, _ := n.Feeds(); open == 0; open, _ = n.Feeds() {
 		time.Sleep(time.Millisecond)
 	}
@@ -87,7 +88,7 @@ func TestLive(t *testing.T) {
 	})
 }
 
-// TestPsql: COPY prints changes as they come, and Ctrl-C ends it.
+// TestPsql checks that COPY prints changes as they happen, and that Ctrl-C ends it.
 func TestPsql(t *testing.T) {
 	for _, program := range []string{"psql", "stdbuf"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -98,7 +99,7 @@ func TestPsql(t *testing.T) {
 	n.put(t, "a,\tb", 1)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "stdbuf", "-oL", "psql", "-X", n.url, "-c", // a line at a time
+	cmd := exec.CommandContext(ctx, "stdbuf", "-oL", "psql", "-X", n.url, "-c", // line-buffered
 		"COPY (SUBSCRIBE t WITH (PROGRESS)) TO STDOUT WITH (FORMAT csv, HEADER)")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -123,13 +124,13 @@ func TestPsql(t *testing.T) {
 	want("3,f,1,2,c", "3,t,,,")
 	_ = cmd.Process.Signal(syscall.SIGINT)
 	rest, _ := io.ReadAll(out)
-	_ = cmd.Wait() // its status is that of a cancelled statement
+	_ = cmd.Wait() // it exits with the status of a cancelled statement
 	if len(rest) > 0 || !strings.Contains(told.String(), "canceling statement due to user request") {
 		t.Errorf("%q, %q", rest, told.String())
 	}
 }
 
-// TestCopyFormats: COPY has its options, also for the columns that tell of the change.
+// TestCopyFormats checks that the options of COPY also apply to the weir_ columns.
 func TestCopyFormats(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1, 2)
@@ -154,7 +155,8 @@ func TestCopyFormats(t *testing.T) {
 	}
 }
 
-// TestDriverCursors: the extended protocol prepares, binds and suspends cursors like queries.
+// TestDriverCursors checks that the extended protocol prepares, binds and suspends cursors like
+// queries.
 func TestDriverCursors(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1, 2, 3)
@@ -195,7 +197,7 @@ func TestDriverCursors(t *testing.T) {
 	}
 }
 
-// failing is a client that leaves after some batches.
+// failing is a client that disconnects after a number of batches.
 type failing struct {
 	left int
 	rows [][]string
@@ -221,7 +223,7 @@ func (f *failing) Batch(b *batch.Batch) error {
 	return nil
 }
 
-// run runs one statement of a session.
+// run executes one statement in a session.
 func run(t *testing.T, s pgwire.Session, text string, out pgwire.RowWriter) error {
 	t.Helper()
 	all, err := s.Parse(text)
@@ -236,7 +238,8 @@ func run(t *testing.T, s pgwire.Session, text string, out pgwire.RowWriter) erro
 	return err
 }
 
-// TestFailedFetch: a FETCH that fails moves nothing, wherever it does: the next one gives the same.
+// TestFailedFetch checks that a FETCH that fails at any point leaves the cursor unchanged, so that
+// the next FETCH returns the same rows.
 func TestFailedFetch(t *testing.T) {
 	n := &served{Network: feedtest.New(t, tables)}
 	n.put(t, "a", 1, 2, 3, 4, 5, 6, 7, 8)
@@ -283,23 +286,26 @@ func TestFailedFetch(t *testing.T) {
 	}
 }
 
-// talkative is a source whose feeds first say that nothing has changed up to where they begin.
-type talkative struct{ subscribe.Source }
+// earlyProgressSource is a Source whose changefeeds first report progress up to their starting
+// height.
+type earlyProgressSource struct{ subscribe.Source }
 
-func (s talkative) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (s earlyProgressSource) Open(
+	ctx context.Context, r subscribe.Request,
+) (subscribe.Feed, error) {
 	f, err := s.Source.Open(ctx, r)
 	if err != nil || r.Snapshot {
 		return f, err
 	}
-	return &saying{f, &subscribe.Piece{Height: r.After, Whole: true}}, nil
+	return &earlyProgressFeed{f, &subscribe.Piece{Height: r.After, Whole: true}}, nil
 }
 
-type saying struct {
+type earlyProgressFeed struct {
 	subscribe.Feed
 	first *subscribe.Piece
 }
 
-func (f *saying) Next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *earlyProgressFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 	if p := f.first; p != nil {
 		f.first = nil
 		return p, nil
@@ -307,13 +313,13 @@ func (f *saying) Next(ctx context.Context) (*subscribe.Piece, error) {
 	return f.Feed.Next(ctx)
 }
 
-// TestPartOfBlock: a cursor that stands in the middle of a block, and has to open its feed anew,
-// gives no row twice, whatever the feed says of the blocks before.
+// TestPartOfBlock checks that a cursor that reopens its changefeed in the middle of a block returns
+// no row twice, even if the changefeed first reports progress for earlier blocks.
 func TestPartOfBlock(t *testing.T) {
 	n := &served{Network: feedtest.New(t, tables)}
 	n.put(t, "a", 1, 2, 3, 4, 5, 6)
 	b := &subscribe.Backend{
-		Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: talkative{n},
+		Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: earlyProgressSource{n},
 	}
 	s, err := b.NewSession(t.Context(), pgwire.StartupParams{User: "ann"})
 	if err != nil {
@@ -342,8 +348,9 @@ func TestPartOfBlock(t *testing.T) {
 	}
 }
 
-// TestUpsertsAcrossPieces: the old and the new row of a key are one upsert, wherever a piece ends.
-func TestUpsertsAcrossPieces(t *testing.T) {
+// TestUpsertsAcrossChunks checks that the old and the new row of a key form one upsert, wherever
+// the chunk boundary is.
+func TestUpsertsAcrossChunks(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1, 2, 3, 4)
 	n.Block(t, "", change(-1, 1, "a"), change(1, 1, "b"), change(-1, 2, "a"), change(-1, 3, "a"),
@@ -357,7 +364,8 @@ func TestUpsertsAcrossPieces(t *testing.T) {
 	}
 }
 
-// TestEnds: a dropped relation ends its feeds with a word; a node that stops does, too.
+// TestEnds checks that changefeeds end with an error when the relation is dropped or the node shuts
+// down.
 func TestEnds(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1)
@@ -373,12 +381,13 @@ func TestEnds(t *testing.T) {
 		{"FETCH 5 c", "42P01 the relation was dropped at height 4"},
 	})
 	time.AfterFunc(20*time.Millisecond, n.stop)
-	if got := said(t, c, "SUBSCRIBE t"); !strings.HasPrefix(got, "57P01 terminating connection") {
+	if got := respond(t, c, "SUBSCRIBE t"); !strings.HasPrefix(got, "57P01 terminating connection") {
 		t.Errorf("a node that stops: %s", got)
 	}
 }
 
-// TestSlowReader: who takes nothing is cut off, and nothing of his feed stays.
+// TestSlowReader checks that a client that stops reading is disconnected, and that its changefeed
+// is closed.
 func TestSlowReader(t *testing.T) {
 	n := serve(t)
 	var rows []feedtest.Change

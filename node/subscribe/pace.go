@@ -7,22 +7,22 @@ import (
 	"weir/stream/batch"
 )
 
-// Paced tells a reader in good time, and not too often, that nothing has changed: middle boxes cut
-// connections that are silent, and a reader's place has to move on.
+// Paced wraps a changefeed so that it reports progress regularly, but not too often, while nothing
+// changes. Proxies close silent connections, and the subscriber's position needs to advance.
 //
-// Beyond the pieces of the feed there is one without rows for each IdleWait: whole, for the height
-// of the last whole one. Before there is any it is not whole.
+// After each IdleWait without output, it returns an empty chunk at the height of the previous
+// chunk. That chunk is marked complete only if the previous chunk was.
 func Paced(f Feed) Feed { return &paced{Feed: f, first: true, last: time.Now()} }
 
 type paced struct {
 	Feed
-	first bool      // no whole piece has come
-	part  bool      // the last piece with rows was not whole
-	at    int64     // height of the last piece
-	last  time.Time // when the reader has last heard something
+	first   bool      // no complete chunk has been read yet
+	partial bool      // the last chunk did not complete its height
+	at      int64     // height of the last chunk
+	last    time.Time // when a chunk was last returned
 }
 
-// Next implements Feed.
+// Next implements Changefeed.
 func (f *paced) Next(ctx context.Context) (*Piece, error) {
 	for {
 		short, cancel := context.WithDeadline(ctx, f.last.Add(IdleWait))
@@ -35,12 +35,12 @@ func (f *paced) Next(ctx context.Context) (*Piece, error) {
 		now := time.Now()
 		if late {
 			f.last = now
-			return &Piece{Height: f.at, Rows: &batch.Batch{}, Whole: !f.first && !f.part}, nil
+			return &Piece{Height: f.at, Rows: &batch.Batch{}, Whole: !f.first && !f.partial}, nil
 		}
 		empty := (p.Rows == nil || p.Rows.Len == 0) && p.Warnings == nil
-		said := empty && p.Whole && !f.first && !f.part && now.Sub(f.last) < IdleWait
-		f.at, f.part, f.first = p.Height, !p.Whole, f.first && !p.Whole
-		if !said {
+		redundant := empty && p.Whole && !f.first && !f.partial && now.Sub(f.last) < IdleWait
+		f.at, f.partial, f.first = p.Height, !p.Whole, f.first && !p.Whole
+		if !redundant {
 			f.last = now
 			return p, nil
 		}

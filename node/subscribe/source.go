@@ -10,52 +10,55 @@ import (
 	"weir/stream/plan"
 )
 
-// Source has the changes of relations.
+// Source opens changefeeds.
 type Source interface {
-	// Open begins a feed. It refuses with a *pgwire.Error: 0A000 a query that needs state, 55000 a
-	// height below those that are kept, or a relation that does not answer.
+	// Open opens a changefeed. It fails with a *pgwire.Error: SQLSTATE 0A000 for a query that needs
+	// operator state, and 55000 for a pruned height or a relation that is not readable.
 	Open(ctx context.Context, r Request) (Feed, error)
 }
 
-// Request says what a reader wants.
+// Request specifies a changefeed.
 type Request struct {
-	// Query filters and projects the rows of one relation; its visible columns are those of the feed.
+	// Query filters and projects the rows of one relation. Its visible columns are the columns of the
+	// changefeed.
 	Query plan.Node
-	// Catalog is what Query was bound over.
+	// Catalog is the catalog against which Query was bound.
 	Catalog *catalog.Catalog
-	// After is a height: the feed has the changes of the blocks above it.
+	// After is the starting height. The changefeed delivers the changes of later blocks.
 	After int64
-	// Snapshot makes it begin with all rows as of After, each with weight 1.
+	// Snapshot makes the changefeed start with all rows as of After, each with weight 1.
 	Snapshot bool
-	// UpTo is the last height; 0: the feed goes on.
+	// UpTo is the last height to deliver, or 0 for no end.
 	UpTo int64
 }
 
-// Feed is a place in the changes of a relation. It belongs to one reader.
+// Changefeed iterates over the changes of a relation on behalf of one subscriber.
 type Feed interface {
-	// Next waits for the next piece. After the last one of a feed with an end it returns io.EOF. An
-	// error of ctx moves nothing: the next call goes on at the same place. A relation that is dropped,
-	// replaced or suspended ends the feed with a *pgwire.Error that names the height.
+	// Next waits for the next chunk. It returns io.EOF after the last chunk of a bounded changefeed.
+	// If ctx is cancelled, the position does not move, and the next call continues from there. If the
+	// relation is dropped, replaced or suspended, the changefeed ends with a *pgwire.Error that names
+	// the height.
 	Next(ctx context.Context) (*Piece, error)
 	Close()
 }
 
-// Piece is a part of what one block changed, net: a row that came and went in the same block is not
-// in it. Rows ascend by key, the old one of a key before the new one; those of a stream by offset.
+// Chunk is part of the net changes of one block: a row that was inserted and deleted in the same
+// block does not appear. Rows are ordered by key, with the old row of a key before the new one. The
+// rows of a stream are ordered by offset.
 //
-// A whole piece without rows says that nothing has changed up to its height. A feed that waits for
-// the next block has given one for the newest before: a reader's place has to move on, or the past
-// would go from under whoever follows a relation that seldom changes.
+// A complete chunk without rows reports that nothing has changed up to its height. A changefeed
+// returns such a chunk for the newest block before it waits for the next. Otherwise the position of
+// a subscriber to a rarely changing relation would fall behind and be pruned.
 type Piece struct {
 	Height int64
-	Rows   *batch.Batch // with weights -1 and 1; valid until the next call of Next
-	Whole  bool         // nothing more of this height, nor of any below, will come
-	// Warnings say which views below the feed have left out failed rows as of Height. They come with
-	// the first piece, and again when they change.
+	Rows   *batch.Batch // weights are -1 or 1; valid until the next call of Next
+	Whole  bool         // no more changes at or below this height will follow
+	// Warnings lists the views read by the changefeed that have omitted rows because of errors, as of
+	// Height. It is set in the first chunk, and again whenever the list changes.
 	Warnings []*pgwire.Error
 }
 
-// Warner keeps a feed from repeating its warnings.
+// Warner suppresses the repeated warnings of a changefeed.
 type Warner struct{ last []*pgwire.Error }
 
 // Changed returns the current warnings if they differ from those of the last call.

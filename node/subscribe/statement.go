@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// statement is one of this package's.
+// statement is a statement that this package executes.
 type statement struct {
 	s    *connection
 	part part
@@ -18,26 +18,26 @@ type statement struct {
 func (t *statement) Prepare(ctx context.Context, oids []uint32) (p pgwire.Prepared, err error) {
 	err = t.s.run(ctx, t.part.Text, func(ctx context.Context) error {
 		switch st := t.part.Statement.(type) {
-		case *subscribe:
+		case *subscribeStmt:
 			p, err = t.subscribe(ctx, st, oids)
-		case *Declare:
+		case *declareStmt:
 			var of *prepared
 			of, err = t.subscribe(ctx, st.Of, oids)
 			p = &declare{of, st}
-		case *Fetch:
+		case *fetchStmt:
 			var c *cursor
 			c, err = t.s.cursor(st.Name)
 			p = &fetch{t.s, t.part.Text, st, c}
-		case *close:
-			p = &closing{t.s, t.part.Text, st}
+		case *closeStmt:
+			p = &preparedClose{t.s, t.part.Text, st}
 		}
 		return err
 	})
 	return p, err
 }
 
-// subscribe has the session prepare the query of a SUBSCRIBE.
-func (t *statement) subscribe(ctx context.Context, st *subscribe, oids []uint32) (
+// subscribe prepares a SUBSCRIBE, whose query the session prepares.
+func (t *statement) subscribe(ctx context.Context, st *subscribeStmt, oids []uint32) (
 	*prepared, error,
 ) {
 	if _, err := StateAt(ctx, t.s.node, st.AsOf); err != nil {
@@ -51,7 +51,7 @@ func (t *statement) subscribe(ctx context.Context, st *subscribe, oids []uint32)
 	if err != nil {
 		return nil, err
 	}
-	f, err := newForm(q.State.Catalog(), q.Plan, st)
+	f, err := newResultFormat(q.State.Catalog(), q.Plan, st)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (t *statement) subscribe(ctx context.Context, st *subscribe, oids []uint32)
 	return out, nil
 }
 
-// prepare has the session prepare one statement.
+// prepare prepares one statement through the session.
 func (t *statement) prepare(ctx context.Context, text string, oids []uint32) (
 	pgwire.Prepared, error,
 ) {
@@ -77,21 +77,21 @@ func (t *statement) prepare(ctx context.Context, text string, oids []uint32) (
 	return all[0].Prepare(ctx, oids)
 }
 
-// closing is CLOSE.
-type closing struct {
+// preparedClose is a prepared CLOSE.
+type preparedClose struct {
 	s    *connection
 	text string
-	st   *close
+	st   *closeStmt
 }
 
 // Params implements pgwire.Prepared.
-func (*closing) Params() []value.Type { return nil }
+func (*preparedClose) Params() []value.Type { return nil }
 
 // Columns implements pgwire.Prepared.
-func (*closing) Columns() []pgwire.Column { return nil }
+func (*preparedClose) Columns() []pgwire.Column { return nil }
 
 // Execute implements pgwire.Prepared.
-func (p *closing) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWriter) (
+func (p *preparedClose) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWriter) (
 	string, error,
 ) {
 	if p.st.All {
@@ -109,30 +109,31 @@ func (p *closing) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWrit
 	})
 }
 
-// ending is a statement of the session that may end a transaction block, or forget everything.
-type ending struct {
+// txnEnd wraps a statement of the session that may end an explicit transaction, or DISCARD ALL, in
+// order to close the affected cursors.
+type txnEnd struct {
 	s *connection
 	pgwire.Statement
 	discards bool
 }
 
 // Prepare implements pgwire.Statement.
-func (t *ending) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+func (t *txnEnd) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	p, err := t.Statement.Prepare(ctx, oids)
 	if err != nil {
 		return nil, err
 	}
-	return &ends{p, t}, nil
+	return &preparedTxnEnd{p, t}, nil
 }
 
-type ends struct {
+type preparedTxnEnd struct {
 	pgwire.Prepared
-	t *ending
+	t *txnEnd
 }
 
-// Execute implements pgwire.Prepared. A cursor without HOLD ends with its block, and every one that
-// was declared in a block that is rolled back.
-func (p *ends) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
+// Execute implements pgwire.Prepared. The end of an explicit transaction closes the cursors that
+// were declared in it: all of them after a rollback, and otherwise those without HOLD.
+func (p *preparedTxnEnd) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
 	s, inside := p.t.s, p.t.s.TxStatus() != pgwire.TxIdle
@@ -142,18 +143,18 @@ func (p *ends) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		s.closeAll(func(*cursor) bool { return true })
 	case inside && s.TxStatus() == pgwire.TxIdle:
 		undone := err != nil || tag == "ROLLBACK"
-		s.closeAll(func(c *cursor) bool { return c.inBlock && (undone || !c.hold) })
+		s.closeAll(func(c *cursor) bool { return c.inTxn && (undone || !c.hold) })
 		for _, c := range s.cursors {
-			c.inBlock = false
+			c.inTxn = false
 		}
 	}
 	return tag, err
 }
 
-// Follows reports whether a cursor has a name.
+// Follows reports whether the named cursor exists.
 func (s *connection) Follows(name string) bool { return s.cursors[name] != nil }
 
-// cursor finds a cursor.
+// cursor returns the named cursor.
 func (s *connection) cursor(name string) (*cursor, error) {
 	if c := s.cursors[name]; c != nil {
 		return c, nil
@@ -163,7 +164,7 @@ func (s *connection) cursor(name string) (*cursor, error) {
 	}
 }
 
-// closeAll closes some cursors.
+// closeAll closes the cursors for which the predicate is true.
 func (s *connection) closeAll(which func(*cursor) bool) {
 	for name, c := range s.cursors {
 		if which(c) {

@@ -19,11 +19,11 @@ import (
 	"weir/stream/value"
 )
 
-// served is a network with a door for PostgreSQL clients.
+// served is a test network with a listener for PostgreSQL clients.
 type served struct {
 	*feedtest.Network
 	url  string
-	stop func() // all statements that wait for changes
+	stop func() // ends all statements that wait for changes
 }
 
 const tables = `CREATE TABLE t (id bigint PRIMARY KEY, v text);
@@ -57,12 +57,12 @@ func serve(t *testing.T) *served {
 	return n
 }
 
-// sender takes nothing: transactions are not what is tested here.
+// sender is a stub, since these tests submit no transactions.
 type sender struct{ session.Sender }
 
 func (sender) Forget(uint64) {}
 
-// put commits a block in which rows of t come (id > 0) or go (id < 0).
+// put commits a block that inserts (id > 0) or deletes (id < 0) rows of t.
 func (n *served) put(t *testing.T, v string, ids ...int64) int64 {
 	t.Helper()
 	var all []feedtest.Change
@@ -86,8 +86,9 @@ func (n *served) connect(t *testing.T) *pgx.Conn {
 	return c
 }
 
-// said runs a text in the simple protocol: the rows of each statement and its tag, or an error.
-func said(t *testing.T, c *pgx.Conn, text string) string {
+// respond runs text through the simple protocol, and returns each statement's rows and command tag,
+// or the error.
+func respond(t *testing.T, c *pgx.Conn, text string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -126,26 +127,26 @@ func refused(err error) string {
 	return fmt.Sprint(err)
 }
 
-// step is a text and what is said to it.
+// step is a query text and its expected response.
 type step struct{ text, want string }
 
 func check(t *testing.T, c *pgx.Conn, steps []step) {
 	t.Helper()
 	for _, s := range steps {
-		if got := said(t, c, s.text); got != s.want {
+		if got := respond(t, c, s.text); got != s.want {
 			t.Errorf("%s:\n got %s\nwant %s", s.text, got, s.want)
 		}
 	}
 }
 
-// TestStatements: what SUBSCRIBE gives in its forms, up to a height.
+// TestStatements checks the output of each form of SUBSCRIBE, up to a fixed height.
 func TestStatements(t *testing.T) {
 	n := serve(t)
-	n.put(t, "a", 1, 2, 3, 4) // 2
-	n.put(t, "a", -2)         // 3
-	n.put(t, "b", 2)          // 4
-	n.put(t, "c", 9)          // 5
-	n.put(t, "c", -9)         // 6
+	n.put(t, "a", 1, 2, 3, 4) // height 2
+	n.put(t, "a", -2)         // height 3
+	n.put(t, "b", 2)          // height 4
+	n.put(t, "c", 9)          // height 5
+	n.put(t, "c", -9)         // height 6
 	c := n.connect(t)
 	check(t, c, []step{
 		{"SUBSCRIBE t UP TO HEIGHT 6", "6 1 1 a, 6 1 2 b, 6 1 3 a, 6 1 4 a, SUBSCRIBE 4"},
@@ -177,7 +178,7 @@ func TestStatements(t *testing.T) {
 	})
 }
 
-// TestRefusals: wrong statements, with their words.
+// TestRefusals checks the error messages of invalid statements.
 func TestRefusals(t *testing.T) {
 	n := serve(t)
 	n.Block(t, "CREATE TABLE secret (id int PRIMARY KEY)")
@@ -228,12 +229,13 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestCursors: FETCH gives whole heights where it can, and ends with its block or the session.
+// TestCursors checks that FETCH returns complete heights where possible, and that a cursor is
+// closed with its transaction or session.
 func TestCursors(t *testing.T) {
 	n := serve(t)
-	n.put(t, "a", 1, 2, 3, 4, 5) // 2
-	n.put(t, "b", 6, 7)          // 3
-	n.put(t, "c", 8, 9)          // 4
+	n.put(t, "a", 1, 2, 3, 4, 5) // height 2
+	n.put(t, "b", 6, 7)          // height 3
+	n.put(t, "c", 8, 9)          // height 4
 	c := n.connect(t)
 	check(t, c, []step{
 		{"DECLARE c CURSOR FOR SUBSCRIBE t AS OF HEIGHT 2 UP TO HEIGHT 5", "DECLARE CURSOR"},
@@ -241,14 +243,14 @@ func TestCursors(t *testing.T) {
 		{"FETCH 0 c", "FETCH 0"},
 		{"FETCH c", "2 1 1 a, FETCH 1"},
 		{"FETCH 2 c", "2 1 2 a, 2 1 3 a, FETCH 2"},
-		// Height 3 has two rows, and there is room for one.
+		// Height 3 has two rows, but only one more fits.
 		{"FETCH 3 FROM c", "2 1 4 a, 2 1 5 a, FETCH 2"},
 		{"FETCH 3 FROM c", "3 1 6 b, 3 1 7 b, FETCH 2"},
 		{"FETCH ALL c", "4 1 8 c, 4 1 9 c, FETCH 2"},
 		{"FETCH 1 c WITH (timeout = '20ms')", "FETCH 0"},
 	})
-	n.put(t, "d", 10) // 5
-	n.put(t, "e", 11) // 6
+	n.put(t, "d", 10) // height 5
+	n.put(t, "e", 11) // height 6
 	check(t, c, []step{
 		{"FETCH ALL c WITH (timeout = 0)", "5 1 10 d, FETCH 1"},
 		{"FETCH 1 c", `24000 cursor "c" has given all changes up to height 5 CLOSE it.`},
@@ -287,7 +289,7 @@ func TestCursors(t *testing.T) {
 
 type datum = value.Datum
 
-// change is a row of t that comes or goes.
+// change returns an insertion or deletion of a row of t.
 func change(weight, id int64, v string) feedtest.Change {
 	row := []datum{value.NewInt8(id), value.NewText(v)}
 	return feedtest.Change{Table: "t", Weight: weight, Row: row}

@@ -7,26 +7,26 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// declare reads DECLARE c CURSOR [WITH HOLD] FOR SUBSCRIBE ...
-func (r *reader) declare() (*Declare, error) {
+// declare parses DECLARE c CURSOR [WITH HOLD] FOR SUBSCRIBE ...
+func (r *reader) declare() (*declareStmt, error) {
 	r.At++
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
 	for r.Word("insensitive") || r.Word("asensitive") || r.Word("no", "scroll") {
-		continue // what every cursor is here
+		continue // these options describe every cursor in Weir
 	}
 	switch {
 	case r.Word("binary"), r.Word("scroll"):
-		return nil, r.refuse(r.At-1, "0A000", "cursors are neither BINARY nor SCROLL", "")
+		return nil, r.refuse(r.At-1, "0A000", "BINARY and SCROLL cursors are not supported", "")
 	case r.Word("subscription", "cursor"):
 		return nil, r.refuse(r.At-2, "0A000", "SUBSCRIPTION CURSOR is not supported",
 			"Use DECLARE c CURSOR FOR SUBSCRIBE v.")
 	case !r.Word("cursor"):
 		return nil, r.Syntax()
 	}
-	st := &Declare{Name: name, Hold: r.Word("with", "hold")}
+	st := &declareStmt{Name: name, Hold: r.Word("with", "hold")}
 	if !st.Hold {
 		r.Word("without", "hold")
 	}
@@ -38,20 +38,20 @@ func (r *reader) declare() (*Declare, error) {
 	}
 	if t := r.Tokens[r.At]; t.Kind != parse.Word || t.Text != "subscribe" {
 		return nil, r.refuse(r.At, "0A000", "a cursor can only be declared for SUBSCRIBE",
-			"Run the query itself: its rows come as the client takes them.")
+			"Run the query directly. Its rows are sent as the client reads them.")
 	}
 	st.Of, err = r.subscribe()
 	return st, err
 }
 
-// fetch reads FETCH [NEXT | n | ALL | FORWARD [n | ALL]] [FROM | IN] c [WITH (timeout = '1s')].
-func (r *reader) fetch() (*Fetch, error) {
+// fetch parses FETCH [NEXT | n | ALL | FORWARD [n | ALL]] [FROM | IN] c [WITH (timeout = '1s')].
+func (r *reader) fetch() (*fetchStmt, error) {
 	r.At++
-	st := &Fetch{Count: 1}
+	st := &fetchStmt{Count: 1}
 	if r.backward() {
 		return nil, r.refuse(r.At, "55000", "cursor can only scan forward", "")
 	}
-	// A cursor may be called next, all or forward.
+	// A cursor may be named next, all or forward.
 	if last := r.At+1 >= len(r.Tokens) || r.Tokens[r.At+1].Text == "with"; !last && !r.Word("next") {
 		r.Word("forward")
 		text, number := r.Value(parse.Number)
@@ -62,7 +62,7 @@ func (r *reader) fetch() (*Fetch, error) {
 		case number:
 			st.Count = n
 		case r.Word("all"):
-			st.Count = all
+			st.Count = fetchAll
 		}
 	}
 	if !r.Word("from") {
@@ -93,10 +93,10 @@ func (r *reader) fetch() (*Fetch, error) {
 	return st, r.end()
 }
 
-// backward reports whether the direction that stands here is not forward.
+// backward reports whether the next token starts a direction other than forward.
 func (r *reader) backward() bool {
 	if r.At+1 >= len(r.Tokens) || r.Tokens[r.At+1].Text == "with" {
-		return false // it is the name of a cursor
+		return false // the token is the name of the cursor
 	}
 	t := r.Tokens[r.At]
 	if t.Kind == parse.Sign {
@@ -110,15 +110,15 @@ func (r *reader) backward() bool {
 	return r.Tokens[r.At].Text == "forward" && r.Tokens[r.At+1].Text == "-"
 }
 
-// close reads CLOSE c and CLOSE ALL.
-func (r *reader) close() (*close, error) {
+// close parses CLOSE c and CLOSE ALL.
+func (r *reader) close() (*closeStmt, error) {
 	r.At++
 	if r.Word("all") {
-		return &close{All: true}, r.end()
+		return &closeStmt{All: true}, r.end()
 	}
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	return &close{Name: name}, r.end()
+	return &closeStmt{Name: name}, r.end()
 }

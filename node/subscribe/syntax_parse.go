@@ -8,49 +8,41 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// FORMER PACKAGE syntax finds SUBSCRIBE, DECLARE, FETCH and CLOSE among the statements of a text.
-//
-//	text ─> tokens ─> one Part a statement ─┬─> one of the four, read
-//	                                        └─> anything else: left to the session, see Rest
-//
-// These statements are a node's own: the grammar that transactions use must never learn them,
-// because its refusals are agreed. The query inside a SUBSCRIBE is handed on as a text with every
-// character at its old place, so that positions in errors fit what the client has sent.
-//
-// Statements and Reader serve other small grammars of a node as well (node/replication).
-//
-// Nothing here knows a catalog, a session or a feed.
+// This file finds SUBSCRIBE, DECLARE, FETCH and CLOSE among the statements of a query text. Parsing
+// needs no catalog, session or changefeed.
 
-// own are the first words of statements that concern this package.
-var own = []string{
+// firstWords lists the first keywords of the statements that this package must inspect.
+var firstWords = []string{
 	"subscribe", "declare", "fetch", "close", "move", "copy", "create", "alter", "drop", "explain",
 	"begin", "start", "commit", "end", "rollback", "abort", "discard",
 }
 
-// may reports whether a text may have a statement that concerns this package. It costs next to
-// nothing for the single statements that most texts are.
-func may(text string) bool {
+// mayConcern reports whether text may contain a statement that this package must inspect. It is
+// nearly free for the common case of a single statement.
+func mayConcern(text string) bool {
 	text = strings.TrimLeft(text, " \t\r\n")
 	end := strings.IndexFunc(text, func(r rune) bool { return r|0x20 < 'a' || r|0x20 > 'z' })
 	if end < 0 {
 		end = len(text)
 	}
-	if end == 0 || slices.Contains(own, strings.ToLower(text[:end])) { // 0: a comment, perhaps
+	if end == 0 || slices.Contains(firstWords, strings.ToLower(text[:end])) {
+		// end is 0 if the text starts with a comment
 		return true
 	}
 	at := strings.IndexByte(text, ';')
 	return at >= 0 && strings.TrimSpace(text[at+1:]) != ""
 }
 
-// parseSyntax cuts a text into its statements and reads those that are this package's. rest is the
-// text without them, every character at its place; "" if none is. An error is a *parse.Error.
+// parseSyntax splits text into statements, and parses those that belong to this package. rest is
+// the text with those statements blanked out, or "" if there are none. Errors are of type
+// *parse.Error.
 func parseSyntax(text string) (parts []part, rest string, err error) {
 	toks, err := parse.Tokens(text)
 	if err != nil {
 		return nil, "", err
 	}
 	var others []span
-	at := 0 // up to where the text is looked at
+	at := 0 // end of the last statement of this package
 	for one := range statements(toks) {
 		r := &reader{Reader{Text: text, Tokens: one}}
 		part, err := r.part()
@@ -66,18 +58,19 @@ func parseSyntax(text string) (parts []part, rest string, err error) {
 	if len(others) == 0 {
 		return parts, "", nil
 	}
-	return parts, only(text, append(others, span{from: at, to: len(text)})...), nil
+	return parts, blankExcept(text, append(others, span{from: at, to: len(text)})...), nil
 }
 
-// span is a range of bytes of a text that stays, or has as many characters of another text.
+// span is a byte range of a text that is kept, or replaced by instead, which must have the same
+// number of characters.
 type span struct {
 	from, to int
 	instead  string
 }
 
-// only returns the text up to the last of some spans, which ascend, with a space for each character
-// between them.
-func only(text string, keep ...span) string {
+// blankExcept returns text up to the end of the last span, with a space for every character outside
+// the spans. The spans must be in ascending order.
+func blankExcept(text string, keep ...span) string {
 	var b strings.Builder
 	at := 0
 	for _, s := range keep {
@@ -91,7 +84,7 @@ func only(text string, keep ...span) string {
 	return b.String()
 }
 
-// part reads a statement.
+// part classifies a statement, and parses it if it belongs to this package.
 func (r *reader) part() (p part, err error) {
 	p.Text = r.Text[r.Tokens[0].Start:r.Tokens[len(r.Tokens)-1].End]
 	switch first := r.Tokens[0]; {
@@ -111,13 +104,14 @@ func (r *reader) part() (p part, err error) {
 	case first.Text == "discard":
 		p.Discards = r.Tokens[len(r.Tokens)-1].Text == "all"
 	default:
-		err = r.instead()
+		err = r.rejectAlternatives()
 	}
 	return p, err
 }
 
-// instead refuses what others have for the same purpose, and names what there is here.
-func (r *reader) instead() error {
+// rejectAlternatives rejects the statements that other systems use for changefeeds, with a hint at
+// Weir's equivalent.
+func (r *reader) rejectAlternatives() error {
 	const use = "Follow its changes with SUBSCRIBE v, or with DECLARE c CURSOR FOR SUBSCRIBE v."
 	second := ""
 	if len(r.Tokens) > 1 && r.Tokens[1].Kind == parse.Word {
@@ -126,7 +120,7 @@ func (r *reader) instead() error {
 	switch first := r.Tokens[0].Text; {
 	case second == "subscription" && (first == "create" || first == "alter" || first == "drop"):
 		return r.refuse(0, "0A000", strings.ToUpper(first)+" SUBSCRIPTION is not supported",
-			"A relation needs none. "+use)
+			"A relation needs no subscription object. "+use)
 	case first == "explain" && second == "subscribe":
 		return r.refuse(0, "0A000", "EXPLAIN SUBSCRIBE is not supported", "EXPLAIN its query.")
 	case first == "move":

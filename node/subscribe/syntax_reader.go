@@ -7,10 +7,10 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// reader reads one statement of a text.
+// reader parses one statement.
 type reader struct{ Reader }
 
-// end refuses what stands behind a statement.
+// end returns a syntax error if any token follows the statement.
 func (r *reader) end() error {
 	if r.Done() {
 		return nil
@@ -18,14 +18,14 @@ func (r *reader) end() error {
 	return r.Syntax()
 }
 
-// refuse is the error of a token.
+// refuse returns an error that points at the token with index at.
 func (r *reader) refuse(at int, state, message, hint string) error {
 	e := parse.SyntaxError(r.Text, r.Tokens, at)
 	e.SQLState, e.Message, e.Hint = state, message, hint
 	return e
 }
 
-// height reads a height.
+// height parses a height.
 func (r *reader) height() (int64, error) {
 	text, ok := r.Value(parse.Number)
 	if !ok {
@@ -38,8 +38,8 @@ func (r *reader) height() (int64, error) {
 	return h, nil
 }
 
-// truth reads what may follow the name of an option: = true, false, or nothing, which is true.
-func (r *reader) truth() (bool, error) {
+// boolean parses the value of a boolean option. An option without a value is true.
+func (r *reader) boolean() (bool, error) {
 	if !r.Sign("=") && (r.Done() || r.Tokens[r.At].Text == "," || r.Tokens[r.At].Text == ")") {
 		return true, nil
 	}
@@ -57,7 +57,7 @@ func (r *reader) truth() (bool, error) {
 	return false, r.Syntax()
 }
 
-// options reads WITH (...), if it stands here: read gets each name.
+// options parses an optional WITH (...), and calls read after each name.
 func (r *reader) options(read func(name string) error) error {
 	if !r.Word("with") {
 		return nil
@@ -82,7 +82,7 @@ func (r *reader) options(read func(name string) error) error {
 	}
 }
 
-// unknown refuses the option that was read last.
+// unknown returns the error for an unrecognised option, whose name was just consumed.
 func (r *reader) unknown(name, known string) error {
 	return r.refuse(r.At-1, "42601", "unrecognized option "+strconv.Quote(name), known)
 }

@@ -9,8 +9,9 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// Share divides the statements of a text between two grammars: own reads one, or returns nil for
-// one that is left to others. Those get the text with every character at its place.
+// Share divides the statements of a text between two parsers. own parses one statement, or returns
+// nil to leave it to others. others receives the text with own's statements blanked out, so that
+// character positions are preserved.
 func Share(
 	text string, toks []parse.Token, own func(one []parse.Token) (pgwire.Statement, error),
 	others func(text string) ([]pgwire.Statement, error),
@@ -42,7 +43,7 @@ func Share(
 			continue
 		}
 		if len(left) == 0 {
-			return nil, errors.New("the session has found fewer statements")
+			return nil, errors.New("the session parsed fewer statements than expected")
 		}
 		out[i], left = left[0], left[1:]
 	}

@@ -2,53 +2,56 @@ package subscribe
 
 import "time"
 
-// Statement is one that a node runs itself: *Subscribe, *Declare, *Fetch or *Close.
+// Statement is a parsed SUBSCRIBE, DECLARE, FETCH or CLOSE. These run on the node, outside
+// consensus.
 type Statement interface{ isStatement() }
 
-// subscribe asks for the changes of a relation.
-type subscribe struct {
-	Query      string // for the session, with AS OF HEIGHT where the statement has it
-	Copy       string // COPY of another query in the same format, for the session; "": no COPY
-	AsOf, UpTo int64  // heights; -1: not given
-	Upsert     bool   // ENVELOPE UPSERT
-	NoSnapshot bool   // WITH (SNAPSHOT = false)
-	Progress   bool   // WITH (PROGRESS)
+// subscribeStmt is a parsed SUBSCRIBE.
+type subscribeStmt struct {
+	Query string // query for the session to bind, including any AS OF HEIGHT
+	// COPY of a dummy query with the same options, for the session to parse; "" without COPY
+	Copy       string
+	AsOf, UpTo int64 // heights; -1 if absent
+	Upsert     bool  // ENVELOPE UPSERT
+	NoSnapshot bool  // WITH (SNAPSHOT = false)
+	Progress   bool  // WITH (PROGRESS)
 }
 
-// Declare names a cursor over changes.
-type Declare struct {
+// declareStmt is a parsed DECLARE, which names a cursor over a changefeed.
+type declareStmt struct {
 	Name string
-	Hold bool // it outlives its transaction block
-	Of   *subscribe
+	Hold bool // the cursor outlives its transaction
+	Of   *subscribeStmt
 }
 
-// Fetch takes rows from a cursor.
-type Fetch struct {
+// fetchStmt is a parsed FETCH.
+type fetchStmt struct {
 	Name    string
-	Count   int64 // of rows at most; All for what there is
+	Count   int64 // maximum number of rows, or fetchAll
 	Timeout time.Duration
-	Waits   bool // Timeout is given; else it waits until there is a row
+	Waits   bool // Timeout was specified; otherwise FETCH waits until there is a row
 }
 
-// all is the count of FETCH ALL.
-const all = int64(1<<63 - 1)
+// fetchAll is the count of FETCH ALL.
+const fetchAll = int64(1<<63 - 1)
 
-// close ends a cursor, or all.
-type close struct {
+// closeStmt is a parsed CLOSE.
+type closeStmt struct {
 	Name string
 	All  bool
 }
 
-func (*subscribe) isStatement() {}
-func (*Declare) isStatement()   {}
-func (*Fetch) isStatement()     {}
-func (*close) isStatement()     {}
+func (*subscribeStmt) isStatement() {}
+func (*declareStmt) isStatement()   {}
+func (*fetchStmt) isStatement()     {}
+func (*closeStmt) isStatement()     {}
 
-// part is a statement of a text.
+// part is one statement of a query text.
 type part struct {
 	Text string // as written
-	// Statement is nil for one that is the session's.
+	// Statement is nil if the statement belongs to the session.
 	Statement Statement
-	// Ends: the session's statement may end a transaction block. Discards: it is DISCARD ALL.
+	// Ends is set if the session's statement may end an explicit transaction, and Discards if it is
+	// DISCARD ALL.
 	Ends, Discards bool
 }

@@ -6,8 +6,8 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// subscribe reads SUBSCRIBE, from that word to the end of the statement.
-func (r *reader) subscribe() (*subscribe, error) {
+// subscribe parses from the keyword SUBSCRIBE to the end of the statement.
+func (r *reader) subscribe() (*subscribeStmt, error) {
 	st, query, err := r.changes()
 	if err == nil {
 		err = r.end()
@@ -15,13 +15,14 @@ func (r *reader) subscribe() (*subscribe, error) {
 	if err != nil {
 		return nil, err
 	}
-	st.Query = only(r.Text, query...) + st.asOf()
+	st.Query = blankExcept(r.Text, query...) + st.asOf()
 	return st, nil
 }
 
-// copy reads COPY (SUBSCRIBE ...) TO STDOUT: the session reads its options, over a SELECT 1.
-func (r *reader) copy() (*subscribe, error) {
-	r.At-- // at SUBSCRIBE
+// copy parses COPY (SUBSCRIBE ...) TO STDOUT. The session parses the options of COPY, with SELECT 1
+// in place of the SUBSCRIBE.
+func (r *reader) copy() (*subscribeStmt, error) {
+	r.At-- // back to SUBSCRIBE
 	st, query, err := r.changes()
 	if err != nil {
 		return nil, err
@@ -29,24 +30,25 @@ func (r *reader) copy() (*subscribe, error) {
 	if !r.Sign(")") {
 		return nil, r.Syntax()
 	}
-	st.Query = only(r.Text, query...) + st.asOf()
-	st.Copy = only(
+	st.Query = blankExcept(r.Text, query...) + st.asOf()
+	st.Copy = blankExcept(
 		r.Text, span{from: r.Tokens[0].Start, to: r.Tokens[1].End},
-		span{from: r.Tokens[2].Start, to: r.Tokens[2].End, instead: "SELECT 1 "}, // as long as SUBSCRIBE
+		// same length as SUBSCRIBE
+		span{from: r.Tokens[2].Start, to: r.Tokens[2].End, instead: "SELECT 1 "},
 		span{from: r.Tokens[r.At-1].Start, to: r.Tokens[len(r.Tokens)-1].End},
 	)
 	return st, nil
 }
 
-func (s *subscribe) asOf() string {
+func (s *subscribeStmt) asOf() string {
 	if s.AsOf < 0 {
 		return ""
 	}
 	return fmt.Sprintf(" AS OF HEIGHT %d", s.AsOf)
 }
 
-// changes reads from SUBSCRIBE to the last of its clauses, and says where its query stands.
-func (r *reader) changes() (st *subscribe, query []span, err error) {
+// changes parses from SUBSCRIBE to the last of its clauses, and returns the spans of its query.
+func (r *reader) changes() (st *subscribeStmt, query []span, err error) {
 	begin := r.Tokens[r.At]
 	r.At++
 	r.Word("to")
@@ -54,17 +56,17 @@ func (r *reader) changes() (st *subscribe, query []span, err error) {
 		query, err = r.query()
 	} else {
 		query, err = r.relation()
-		table := span{from: begin.Start, to: begin.End, instead: "TABLE    "} // as long as SUBSCRIBE
+		table := span{from: begin.Start, to: begin.End, instead: "TABLE    "} // same length as SUBSCRIBE
 		query = append([]span{table}, query...)
 	}
-	st = &subscribe{AsOf: -1, UpTo: -1}
+	st = &subscribeStmt{AsOf: -1, UpTo: -1}
 	if err == nil {
 		err = r.clauses(st)
 	}
 	return st, query, err
 }
 
-// query finds the parenthesis that closes the query, which the session reads.
+// query skips to the parenthesis that closes the query, and returns the query's span.
 func (r *reader) query() ([]span, error) {
 	first := r.At
 	for depth := 1; !r.Done(); r.At++ {
@@ -87,7 +89,7 @@ func (r *reader) query() ([]span, error) {
 	return nil, r.Syntax()
 }
 
-// relation reads the name of a relation, perhaps with its schema.
+// relation parses the name of a relation, which may be qualified by a schema.
 func (r *reader) relation() ([]span, error) {
 	first := r.At
 	for {
@@ -100,8 +102,8 @@ func (r *reader) relation() ([]span, error) {
 	}
 }
 
-// clauses reads what may follow the query, in any order.
-func (r *reader) clauses(st *subscribe) (err error) {
+// clauses parses the clauses after the query, in any order.
+func (r *reader) clauses(st *subscribeStmt) (err error) {
 	with := false
 	for err == nil {
 		switch {
@@ -126,16 +128,16 @@ func (r *reader) clauses(st *subscribe) (err error) {
 	return err
 }
 
-func (s *subscribe) option(r *reader) func(name string) error {
+func (s *subscribeStmt) option(r *reader) func(name string) error {
 	return func(name string) error {
 		on := true
 		var err error
 		switch name {
 		case "snapshot":
-			on, err = r.truth()
+			on, err = r.boolean()
 			s.NoSnapshot = !on
 		case "progress":
-			s.Progress, err = r.truth()
+			s.Progress, err = r.boolean()
 		default:
 			return r.unknown(name, "The options are SNAPSHOT and PROGRESS.")
 		}

@@ -11,8 +11,8 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// told is how a statement was understood.
-func told(text string) string {
+// describe parses text, and renders the result for comparison.
+func describe(text string) string {
 	parts, rest, err := parseSyntax(text)
 	if e, ok := errors.AsType[*parse.Error](err); ok {
 		return strings.TrimSpace(fmt.Sprintf("%s %s @%d %s", e.SQLState, e.Message, e.Position, e.Hint))
@@ -23,13 +23,13 @@ func told(text string) string {
 	var out []string
 	for _, p := range parts {
 		switch st := p.Statement.(type) {
-		case *subscribe:
-			out = append(out, st.told())
-		case *Declare:
-			out = append(out, fmt.Sprintf("declare %q hold=%v %s", st.Name, st.Hold, st.Of.told()))
-		case *Fetch:
+		case *subscribeStmt:
+			out = append(out, st.describe())
+		case *declareStmt:
+			out = append(out, fmt.Sprintf("declare %q hold=%v %s", st.Name, st.Hold, st.Of.describe()))
+		case *fetchStmt:
 			out = append(out, fmt.Sprintf("fetch %q %d %v %v", st.Name, st.Count, st.Timeout, st.Waits))
-		case *close:
+		case *closeStmt:
 			out = append(out, fmt.Sprintf("close %q all=%v", st.Name, st.All))
 		default:
 			out = append(out, fmt.Sprintf("other ends=%v discards=%v", p.Ends, p.Discards))
@@ -41,7 +41,7 @@ func told(text string) string {
 	return strings.Join(out, "; ")
 }
 
-func (s *subscribe) told() string {
+func (s *subscribeStmt) describe() string {
 	out := "[" + strings.Join(strings.Fields(s.Query), " ") + "]"
 	if s.Copy != "" {
 		out += " " + strings.Join(strings.Fields(s.Copy), " ")
@@ -62,14 +62,14 @@ func (s *subscribe) told() string {
 }
 
 func TestParse(t *testing.T) {
-	understands(t, read)
-	understands(t, syntaxRefused)
+	checkParses(t, read)
+	checkParses(t, syntaxRefused)
 }
 
-func understands(t *testing.T, texts map[string]string) {
+func checkParses(t *testing.T, texts map[string]string) {
 	t.Helper()
 	for text, want := range texts {
-		if got := told(text); got != want {
+		if got := describe(text); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", text, got, want)
 		}
 	}
@@ -153,14 +153,15 @@ var syntaxRefused = map[string]string{
 	"EXPLAIN SUBSCRIBE v": "0A000 EXPLAIN SUBSCRIBE is not supported @1 EXPLAIN its query.",
 }
 
-// TestPlaces: whatever stands in the query or in other statements keeps its character position.
-func TestPlaces(t *testing.T) {
+// TestCharacterPositions checks that the inner query and the other statements keep their character
+// positions.
+func TestCharacterPositions(t *testing.T) {
 	const text = `SELECT 'ä€😀'; SUBSCRIBE /* é */ (SELECT ü FROM v) UP TO HEIGHT 5; SELECT "ß"`
 	parts, rest, err := parseSyntax(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	query := parts[1].Statement.(*subscribe).Query
+	query := parts[1].Statement.(*subscribeStmt).Query
 	for _, c := range []struct{ in, word string }{
 		{query, "SELECT ü"}, {query, "FROM v"}, {rest, `"ß"`},
 	} {
@@ -171,20 +172,20 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-func TestMay(t *testing.T) {
+func TestMayConcern(t *testing.T) {
 	for text, want := range map[string]bool{
 		"SELECT 1": false, "INSERT INTO t VALUES (1);": false, "  update t set a = 1 ; \n": false,
 		"SUBSCRIBE v": true, "\n fetch c": true, "SELECT 1; CLOSE c": true, "-- x\nCLOSE c": true,
 		"/* */ FETCH c": true, "": true, "Discard All": true, "fetcher": false,
 	} {
-		if may(text) != want {
+		if mayConcern(text) != want {
 			t.Errorf("%q: %v", text, !want)
 		}
 	}
 }
 
-// FuzzParse: no text panics; what is left of it for the session has as many statements as there are
-// parts that are not this package's.
+// FuzzParse checks that no input panics, and that the text left for the session has one statement
+// for each part that does not belong to this package.
 func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"SUBSCRIBE (SELECT * FROM v) ENVELOPE UPSERT AS OF HEIGHT 1 UP TO HEIGHT 2 WITH (PROGRESS)",
@@ -205,7 +206,7 @@ func FuzzParse(f *testing.F) {
 				continue
 			}
 			own = true
-			if !may(text) {
+			if !mayConcern(text) {
 				t.Errorf("%q is passed on", text)
 			}
 		}

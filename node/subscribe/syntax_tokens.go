@@ -6,8 +6,7 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// statements cuts the tokens of a text into those of each statement. Nothing between two semicolons
-// is none.
+// statements splits tokens at semicolons, and skips empty statements.
 func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	return func(yield func([]parse.Token) bool) {
 		first := 0
@@ -23,14 +22,15 @@ func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	}
 }
 
-// Reader reads the tokens of one statement, for grammars that are a node's own.
+// Reader consumes the tokens of one statement, for the hand-written parsers of node-local
+// statements.
 type Reader struct {
-	Text   string // the whole text
+	Text   string // the entire query text
 	Tokens []parse.Token
-	At     int // the next one
+	At     int // index of the next token
 }
 
-// Word passes over the unquoted words, if they stand here.
+// Word consumes the given sequence of unquoted words, and reports whether it was present.
 func (r *Reader) Word(words ...string) bool {
 	if r.At+len(words) > len(r.Tokens) {
 		return false
@@ -44,7 +44,7 @@ func (r *Reader) Word(words ...string) bool {
 	return true
 }
 
-// Sign passes over a character, if it stands here.
+// Sign consumes the punctuation character c, and reports whether it was present.
 func (r *Reader) Sign(c string) bool {
 	text, ok := r.Value(parse.Sign)
 	if ok && text != c {
@@ -53,7 +53,7 @@ func (r *Reader) Sign(c string) bool {
 	return ok && text == c
 }
 
-// Value passes over a token of one of some kinds, if one stands here.
+// Value consumes the next token if it is of one of the given kinds.
 func (r *Reader) Value(kinds ...parse.TokenKind) (text string, ok bool) {
 	if r.Done() {
 		return "", false
@@ -67,7 +67,7 @@ func (r *Reader) Value(kinds ...parse.TokenKind) (text string, ok bool) {
 	return "", false
 }
 
-// Name reads a name.
+// Name consumes an identifier.
 func (r *Reader) Name() (string, error) {
 	if !r.Done() && !r.Tokens[r.At].Reserved {
 		if name, ok := r.Value(parse.Word, parse.Quoted); ok {
@@ -77,8 +77,8 @@ func (r *Reader) Name() (string, error) {
 	return "", r.Syntax()
 }
 
-// Done reports whether all tokens are read.
+// Done reports whether all tokens have been consumed.
 func (r *Reader) Done() bool { return r.At == len(r.Tokens) }
 
-// Syntax is the error of the next token.
+// Syntax returns a syntax error at the next token.
 func (r *Reader) Syntax() error { return parse.SyntaxError(r.Text, r.Tokens, r.At) }

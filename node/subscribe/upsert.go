@@ -11,16 +11,17 @@ const (
 	stateDelete = "delete"
 )
 
-// upserts turns the old and the new row of a key into one. A piece may end between the two.
+// upserts merges the old and the new row of a key into one upsert, even if they are in different
+// chunks.
 type upserts struct {
-	*form
-	old *batch.Batch // the old row at the end of the last piece, whose new one may still come
+	*resultFormat
+	old *batch.Batch // retraction at the end of the previous chunk, whose new row may follow
 }
 
-// rows are what a piece does to each key, nil for nothing.
+// rows returns one result row for each key that a chunk changes, or nil if there are no changes.
 func (u *upserts) rows(p *Piece) *batch.Batch {
 	b := p.Rows
-	switch none := b == nil || b.Len == 0; { // a batch without rows may have no columns either
+	switch none := b == nil || b.Len == 0; { // an empty batch may lack columns too
 	case none && u.old == nil:
 		return nil
 	case none:
@@ -43,9 +44,9 @@ func (u *upserts) rows(p *Piece) *batch.Batch {
 	return u.states(p.Height, b, sel)
 }
 
-// sameKey reports whether a row and the next have one key.
+// sameKey reports whether rows i and i+1 have the same key.
 func (u *upserts) sameKey(b *batch.Batch, i int) bool {
-	for _, c := range u.shown[:u.key] {
+	for _, c := range u.visible[:u.key] {
 		if !value.Equal(b.Cols[c].Datum(i), b.Cols[c].Datum(i+1)) {
 			return false
 		}
@@ -53,7 +54,8 @@ func (u *upserts) sameKey(b *batch.Batch, i int) bool {
 	return true
 }
 
-// states are some rows with their states; those that go have their key alone.
+// states returns the selected rows with their weir_state. In deletions, all but the key columns are
+// NULL.
 func (u *upserts) states(height int64, b *batch.Batch, sel []int32) *batch.Batch {
 	states := value.NewVec(value.Of(value.Text), len(sel))
 	for _, s := range sel {
@@ -64,7 +66,7 @@ func (u *upserts) states(height int64, b *batch.Batch, sel []int32) *batch.Batch
 		}
 	}
 	cols := append(u.head(height, len(sel)), states)
-	for at, c := range u.shown {
+	for at, c := range u.visible {
 		if at < u.key {
 			cols = append(cols, b.Cols[c].Gather(sel))
 			continue

@@ -7,10 +7,10 @@ import (
 	"weir/stream/value"
 )
 
-// TestUpsertWithoutRows gives pieces that only say how far the feed has come.
+// TestUpsertWithoutRows checks chunks that only report progress.
 func TestUpsertWithoutRows(t *testing.T) {
 	types := []value.Type{value.Of(value.Text), value.Of(value.Int8)}
-	u := upserts{form: &form{types: types, shown: []int{0, 1}, key: 1}}
+	u := upserts{resultFormat: &resultFormat{types: types, visible: []int{0, 1}, key: 1}}
 	for _, rows := range []*batch.Batch{nil, {}} {
 		if got := u.rows(&Piece{Height: 3, Rows: rows, Whole: true}); got != nil {
 			t.Errorf("%d rows come of none", got.Len)

@@ -20,18 +20,17 @@ import (
 	"weir/app/tx"
 )
 
-// committee is the validators as CometBFT has them: an update of one block holds from the second
-// next.
+// committee simulates CometBFT's validator set, in which an update at height h takes effect at h+2.
 type committee struct {
 	founders []members.Founder
-	keys     map[string]ed25519.PrivateKey // of validators, by name
-	names    map[string]string             // by address
-	sets     []*types.ValidatorSet         // of the last block, this one and the next
-	silent   map[string]bool               // names of those who do not vote
-	faults   []abci.Misbehavior            // for the next block
+	keys     map[string]ed25519.PrivateKey // validator keys, by name
+	names    map[string]string             // validator names, by address
+	sets     []*types.ValidatorSet         // sets for the previous, the current and the next block
+	silent   map[string]bool               // names of the validators that do not vote
+	faults   []abci.Misbehavior            // evidence for the next block
 }
 
-// newCommittee has a validator of the same power for each name.
+// newCommittee returns a set with one validator for each name, all of equal power.
 func newCommittee(names []string) *committee {
 	c := &committee{
 		keys: map[string]ed25519.PrivateKey{}, names: map[string]string{}, silent: map[string]bool{},
@@ -48,7 +47,7 @@ func newCommittee(names []string) *committee {
 	return c
 }
 
-// key is that of the validator of a name.
+// key returns the deterministic key of the named validator.
 func (c *committee) key(name string) ed25519.PrivateKey {
 	if c.keys[name] == nil {
 		seed := sha256.Sum256([]byte("validator " + name))
@@ -68,7 +67,8 @@ func publicKey(k ed25519.PrivateKey) auth.Key { return auth.Key(k.Public().(ed25
 
 func (c *committee) name(v *types.Validator) string { return c.names[v.Address.String()] }
 
-// votes are those of the last commit. The silent must leave more than two thirds.
+// votes returns the votes of the last commit. It fails unless the validators that are not silent
+// have more than two thirds of the power.
 func (c *committee) votes(height int64) (out abci.CommitInfo, err error) {
 	if height == 1 {
 		return out, nil
@@ -87,13 +87,13 @@ func (c *committee) votes(height int64) (out abci.CommitInfo, err error) {
 		})
 	}
 	if signed*3 <= c.sets[0].TotalVotingPower()*2 {
-		err = fmt.Errorf("the chain stands still: only %d of %d voting power signed", signed,
+		err = fmt.Errorf("the chain is halted: only %d of %d voting power signed", signed,
 			c.sets[0].TotalVotingPower())
 	}
 	return out, err
 }
 
-// advance takes the updates of a block, as CometBFT does.
+// advance applies the validator updates of a block, as CometBFT does.
 func (c *committee) advance(updates []abci.ValidatorUpdate) error {
 	next := c.sets[2].Copy()
 	changes, err := types.PB2TM.ValidatorUpdates(updates)
@@ -109,7 +109,7 @@ func (c *committee) advance(updates []abci.ValidatorUpdate) error {
 	return nil
 }
 
-// accuse makes the next block carry evidence that a validator has signed twice.
+// accuse adds evidence that a validator has double-signed to the next block.
 func (c *committee) accuse(name string, height int64, at time.Time) {
 	address := comet.PubKey(c.key(name).Public().(ed25519.PublicKey)).Address()
 	c.faults = append(c.faults, abci.Misbehavior{
@@ -118,8 +118,8 @@ func (c *committee) accuse(name string, height int64, at time.Time) {
 	})
 }
 
-// ready is the statement by which an organisation brings a validator. The vote in it is signed as
-// its own signer does.
+// ready returns the CALL with which an organisation registers a validator. The vote in it is signed
+// in the same way as by the validator's signer.
 func (c *committee) ready(d tx.Domain, org, name, node string, height int64) string {
 	key, hash := c.key(name), members.ReadyHash(d, org)
 	vote := &cmtproto.Vote{
@@ -132,7 +132,7 @@ func (c *committee) ready(d tx.Domain, org, name, node string, height int64) str
 	return fmt.Sprintf("CALL ready('%x', '%s', %d, '%x')", key.Public(), node, height, signature)
 }
 
-// String lists the validators to come with their power, the greatest first.
+// String lists the validators of the next block, in descending order of power.
 func (c *committee) String() string {
 	vals := slices.Clone(c.sets[2].Validators)
 	slices.SortFunc(vals, func(a, b *types.Validator) int {

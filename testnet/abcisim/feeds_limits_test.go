@@ -76,18 +76,18 @@ func TestFeedLimits(t *testing.T) {
 	rows := func(from, n int) string {
 		return strings.ReplaceAll(manyRows(from, n), ")", ", '')")
 	}
-	run("INSERT INTO t VALUES " + rows(0, changefeed.PieceRows))
-	check("SELECT k FROM t", changefeed.PieceRows)
-	check("SELECT one FROM same", changefeed.PieceRows)
-	run("INSERT INTO t VALUES " + rows(changefeed.PieceRows, changefeed.PieceRows+1))
-	check("SELECT k FROM t", changefeed.PieceRows, 1)
-	check("SELECT one FROM same", changefeed.PieceRows, 1)
-	run("INSERT INTO s VALUES " + manyRows(0, changefeed.PieceRows))
-	check("SELECT k FROM s", changefeed.PieceRows)
-	run("INSERT INTO s VALUES " + manyRows(0, changefeed.PieceRows+1))
-	check("SELECT k FROM s", changefeed.PieceRows, 1)
+	run("INSERT INTO t VALUES " + rows(0, changefeed.ChunkRows))
+	check("SELECT k FROM t", changefeed.ChunkRows)
+	check("SELECT one FROM same", changefeed.ChunkRows)
+	run("INSERT INTO t VALUES " + rows(changefeed.ChunkRows, changefeed.ChunkRows+1))
+	check("SELECT k FROM t", changefeed.ChunkRows, 1)
+	check("SELECT one FROM same", changefeed.ChunkRows, 1)
+	run("INSERT INTO s VALUES " + manyRows(0, changefeed.ChunkRows))
+	check("SELECT k FROM s", changefeed.ChunkRows)
+	run("INSERT INTO s VALUES " + manyRows(0, changefeed.ChunkRows+1))
+	check("SELECT k FROM s", changefeed.ChunkRows, 1)
 
-	wide := strings.Repeat("x", changefeed.PieceBytes/8)
+	wide := strings.Repeat("x", changefeed.ChunkBytes/8)
 	for k := range 9 {
 		run(fmt.Sprintf("INSERT INTO t VALUES (%d, '%s')", -k-1, wide))
 	}
@@ -100,19 +100,19 @@ func TestFeedLimits(t *testing.T) {
 	made := func(n int) string {
 		return fmt.Sprintf("SELECT generate_series(1, %d) FROM t WHERE s = 'z'", n)
 	}
-	check(made(changefeed.MadeRows), changefeed.MadeRows)
-	_, err := x.pieces(source, made(changefeed.MadeRows+1), x.LastBlock.Height-1)
+	check(made(changefeed.MaxOutputRows), changefeed.MaxOutputRows)
+	_, err := x.pieces(source, made(changefeed.MaxOutputRows+1), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
-		t.Errorf("%d rows of one: %v", changefeed.MadeRows+1, err)
+		t.Errorf("%d rows of one: %v", changefeed.MaxOutputRows+1, err)
 	}
 	long := func(n int) string { // a KiB each, and some bytes more
 		return fmt.Sprintf("SELECT repeat(s, 1024) FROM (SELECT s, generate_series(1, %d) FROM t "+
 			"WHERE s = 'z') x", n)
 	}
-	check(long(changefeed.MadeBytes>>10*9/10), changefeed.MadeBytes>>10*9/10)
-	_, err = x.pieces(source, long(changefeed.MadeBytes>>10), x.LastBlock.Height-1)
+	check(long(changefeed.MaxOutputBytes>>10*9/10), changefeed.MaxOutputBytes>>10*9/10)
+	_, err = x.pieces(source, long(changefeed.MaxOutputBytes>>10), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
-		t.Errorf("%d bytes of one row: %v", changefeed.MadeBytes, err)
+		t.Errorf("%d bytes of one row: %v", changefeed.MaxOutputBytes, err)
 	}
 }
 
@@ -121,12 +121,12 @@ func TestFeedLimits(t *testing.T) {
 func TestFeedWalks(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	var ddl strings.Builder
-	for i := range changefeed.WalksMax + 1 {
+	for i := range changefeed.MaxWalks + 1 {
 		fmt.Fprintf(&ddl, "CREATE TABLE t%d (k int PRIMARY KEY);", i)
 	}
 	x.Exec(ddl.String(), false)
 	from := x.LastBlock.Height
-	for i := range changefeed.WalksMax + 1 {
+	for i := range changefeed.MaxWalks + 1 {
 		x.Exec(fmt.Sprintf("INSERT INTO t%d VALUES (1), (2)", i), true)
 	}
 	for range 70 { // out of memory
@@ -148,16 +148,16 @@ func TestFeedWalks(t *testing.T) {
 		}
 		return f
 	}
-	for i := range changefeed.WalksMax {
+	for i := range changefeed.MaxWalks {
 		if p, err := open(i).Next(t.Context()); err != nil || p.Rows.Len != 2 {
 			t.Fatal(p, err)
 		}
 	}
-	last := open(changefeed.WalksMax)
+	last := open(changefeed.MaxWalks)
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if p, err := last.Next(short); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("reader %d did not wait: %v, %v", changefeed.WalksMax+1, p, err)
+		t.Errorf("reader %d did not wait: %v, %v", changefeed.MaxWalks+1, p, err)
 	}
 	if p, err := last.Next(t.Context()); err != nil || p.Rows.Len != 2 {
 		t.Error("it moved on while it waited: ", p, err)

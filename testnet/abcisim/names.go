@@ -10,8 +10,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// checkNames compares the names in the catalog unit with what there is. Networks of version 1 have
-// none.
+// checkNames checks that the name index in the catalog unit matches the objects in the catalog.
+// Protocol version 1 has no name index.
 func checkNames(snap *app.Snapshot) error {
 	var want, got [][]byte
 	if snap.Rules().Names {

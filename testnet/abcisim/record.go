@@ -14,13 +14,13 @@ import (
 
 var recordTo = flag.String("record", "", "folder to which tests write their chains")
 
-// chainsOf counts the chains of each test.
+// chainsOf counts the chains that each test has recorded.
 var chainsOf = struct {
 	sync.Mutex
 	test map[string]int
 }{test: map[string]int{}}
 
-// record writes the blocks of a simulation at the end of its test, if -record asks for it.
+// record saves the blocks of a simulation at the end of its test, if the -record flag is set.
 func record(t *testing.T, s *sim) {
 	if *recordTo == "" {
 		return

@@ -176,7 +176,7 @@ func (s *sim) step() error {
 	s.tick()
 	s.generate()
 	if s.council != nil {
-		s.stir()
+		s.disturbValidators()
 	}
 	txs, err := s.propose()
 	if err != nil {

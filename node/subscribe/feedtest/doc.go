@@ -1,8 +1,8 @@
-// Package feedtest is a network of one process for the tests of change feeds: an engine without
-// ledger, application or consensus, which keeps the state of every height.
+// Package feedtest is an in-process fake network for changefeed tests. It runs the engine without a
+// ledger, application or consensus, and keeps the state of every height.
 //
-//	Network.Block(SQL, rows) ─> a height ─> session.Node for sessions, subscribe.Source for feeds
+//	Network.Block(SQL, rows) ─> a height ─> session.Node and subscribe.Source
 //
-// Its source compares the answers of neighbouring states, so it knows nothing that a ledger knows:
-// what it says and what a node's own source says must be the same.
+// Its Source computes changes by comparing query results at consecutive heights. It is thus
+// independent of the ledger, and a reference that a node's Source must agree with.
 package feedtest

@@ -17,44 +17,44 @@ import (
 	"weir/stream/value"
 )
 
-// Network is a network of one node. Every role whose name does not begin with "no" exists, and may
-// read all but relations called secret.
+// Network is a fake network of one node. Every role exists unless its name starts with "no", and
+// may read every relation except one named secret.
 type Network struct {
-	// PieceRows is how many rows a piece of a feed has at most; 0: 3.
+	// ChunkRows limits the rows in a chunk of a changefeed. Zero means 3.
 	PieceRows int
 
 	mu     sync.Mutex
-	states []*state // of the heights from 1
+	states []*state // one for each height, starting at 1
 	grown  chan struct{}
-	low    int64 // heights below it are not kept
-	open   int   // feeds
+	low    int64 // lower heights are pruned
+	open   int   // number of open changefeeds
 	opened int
-	closed string // a relation that nobody may read any more
+	closed string // relation on which all privileges were revoked
 }
 
 var _ session.Node = (*Network)(nil)
 
-// New makes a network whose first block runs some DDL.
+// New returns a network whose first block executes ddl.
 func New(t testing.TB, ddl string) *Network {
 	n := &Network{grown: make(chan struct{})}
 	n.Block(t, ddl)
 	return n
 }
 
-// Change is a row of a table that comes (+1) or goes (-1).
+// Change is the insertion (weight +1) or deletion (weight -1) of a row of a table.
 type Change struct {
 	Table  string
 	Weight int64
 	Row    []value.Datum
 }
 
-// Block commits a block: first DDL, then rows.
+// Block commits a block that executes ddl and then applies changes. It returns the block's height.
 func (n *Network) Block(t testing.TB, ddl string, changes ...Change) int64 {
 	t.Helper()
 	return n.commit(t, block{ddl: ddl, changes: changes})
 }
 
-// Drop commits a block that drops a relation, and the views that read it.
+// Drop commits a block that drops a relation and the views that read it.
 func (n *Network) Drop(t testing.TB, relation string) int64 {
 	t.Helper()
 	return n.commit(t, block{drop: relation})
@@ -69,7 +69,7 @@ func (n *Network) commit(t testing.TB, last block) int64 {
 		next.blocks = append(next.blocks, n.states[len(n.states)-1].blocks...)
 	}
 	next.blocks = append(next.blocks, last)
-	for _, b := range next.blocks { // each height has a machine of its own, which no later one changes
+	for _, b := range next.blocks { // replay on a new machine, so that earlier states stay immutable
 		if err := b.apply(next.Machine); err != nil {
 			t.Fatal(err)
 		}
@@ -84,7 +84,7 @@ func (n *Network) commit(t testing.TB, last block) int64 {
 type block struct {
 	ddl     string
 	changes []Change
-	drop    string // a relation
+	drop    string // name of a relation to drop
 }
 
 func (b *block) apply(m *machine.Machine) error {
@@ -114,7 +114,7 @@ func (b *block) apply(m *machine.Machine) error {
 	return nil
 }
 
-// Revoke commits a block that takes the right to read a relation from everybody.
+// Revoke commits a block that revokes everyone's privilege to read a relation.
 func (n *Network) Revoke(t testing.TB, relation string) int64 {
 	n.mu.Lock()
 	n.closed = relation
@@ -122,14 +122,14 @@ func (n *Network) Revoke(t testing.TB, relation string) int64 {
 	return n.Block(t, "")
 }
 
-// Forget lets go of the heights below one.
+// Forget prunes the heights below the given one.
 func (n *Network) Forget(below int64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.low = below
 }
 
-// Feeds is how many feeds are open now, and how many were opened.
+// Feeds returns the number of changefeeds that are open, and the number ever opened.
 func (n *Network) Feeds() (open, opened int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -175,12 +175,12 @@ func (n *Network) HasRole(role string) (bool, error) {
 	return len(role) < 2 || role[:2] != "no", nil
 }
 
-// state is what the network has at a height.
+// state is the state of the network at one height.
 type state struct {
 	*machine.Machine
 	height int64
 	blocks []block
-	closed string // a relation that nobody may read
+	closed string // relation that no role may read
 }
 
 func (s *state) Catalog() *catalog.Catalog { return s.Cat }

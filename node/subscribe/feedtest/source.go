@@ -35,38 +35,38 @@ func (n *Network) Open(_ context.Context, r subscribe.Request) (subscribe.Feed, 
 	defer n.mu.Unlock()
 	if r.After < n.low {
 		return nil, &pgwire.Error{
-			SQLState: "55000", Hint: "Begin with a snapshot.",
+			SQLState: "55000", Hint: "Start with a snapshot.",
 			Message: fmt.Sprintf("the changes above height %d are no longer kept", r.After),
 		}
 	}
 	n.open++
 	n.opened++
-	f := &feed{n: n, r: r, at: r.After, types: plan.Types(r.Query.Schema()), told: -1}
+	f := &changefeed{n: n, r: r, at: r.After, types: plan.Types(r.Query.Schema()), reported: -1}
 	if r.Snapshot {
 		f.at--
 	}
 	return f, nil
 }
 
-// feed is a place: a height, and how many rows above it were given.
-type feed struct {
-	n     *Network
-	r     subscribe.Request
-	at    int64 // the last whole height
-	given int
-	told  int64 // the last height for which a piece has come
-	types []value.Type
+// changefeed keeps only a position: a height, and the number of rows returned from the next.
+type changefeed struct {
+	n        *Network
+	r        subscribe.Request
+	at       int64 // last complete height
+	returned int
+	reported int64 // last height for which a chunk was returned
+	types    []value.Type
 }
 
-// Close implements subscribe.Feed.
-func (f *feed) Close() {
+// Close implements subscribe.Changefeed.
+func (f *changefeed) Close() {
 	f.n.mu.Lock()
 	defer f.n.mu.Unlock()
 	f.n.open--
 }
 
-// Next implements subscribe.Feed.
-func (f *feed) Next(ctx context.Context) (*subscribe.Piece, error) {
+// Next implements subscribe.Changefeed.
+func (f *changefeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 	for {
 		if f.r.UpTo > 0 && f.at >= f.r.UpTo {
 			return nil, io.EOF
@@ -76,8 +76,8 @@ func (f *feed) Next(ctx context.Context) (*subscribe.Piece, error) {
 			return nil, err
 		}
 		if f.at >= now.height {
-			if f.told < f.at && f.at > f.r.After { // nothing has changed for some time
-				f.told = f.at
+			if f.reported < f.at && f.at > f.r.After { // report progress over blocks without changes
+				f.reported = f.at
 				return &subscribe.Piece{Height: f.at, Whole: true}, nil
 			}
 			if _, err := f.n.reach(ctx, f.at+1); err != nil {
@@ -98,21 +98,21 @@ func (f *feed) Next(ctx context.Context) (*subscribe.Piece, error) {
 		if most == 0 {
 			most = 3
 		}
-		end := min(f.given+most, len(rows))
+		end := min(f.returned+most, len(rows))
 		p := &subscribe.Piece{
 			Height: f.at + 1, Whole: end == len(rows),
-			Rows: batch.FromRows(f.types, rows[f.given:end], weights[f.given:end]),
+			Rows: batch.FromRows(f.types, rows[f.returned:end], weights[f.returned:end]),
 		}
-		if f.given = end; p.Whole {
-			f.at, f.given = f.at+1, 0
-			f.told = f.at
+		if f.returned = end; p.Whole {
+			f.at, f.returned = f.at+1, 0
+			f.reported = f.at
 		}
 		return p, nil
 	}
 }
 
-// changes are the rows that a block took away and those that it brought.
-func (f *feed) changes(height int64) (rows [][]value.Datum, weights []int64, err error) {
+// changes returns the rows that the block at height deleted and inserted.
+func (f *changefeed) changes(height int64) (rows [][]value.Datum, weights []int64, err error) {
 	now, err := f.rows(height)
 	if err != nil {
 		return nil, nil, err
@@ -123,7 +123,7 @@ func (f *feed) changes(height int64) (rows [][]value.Datum, weights []int64, err
 			return nil, nil, err
 		}
 	}
-	compare := func(a, b [][]value.Datum) [][]value.Datum { // what a has and b does not
+	compare := func(a, b [][]value.Datum) [][]value.Datum { // multiset difference a - b
 		b = slices.Clone(b)
 		return slices.DeleteFunc(slices.Clone(a), func(row []value.Datum) bool {
 			i := slices.IndexFunc(b, func(o []value.Datum) bool {
@@ -144,7 +144,8 @@ func (f *feed) changes(height int64) (rows [][]value.Datum, weights []int64, err
 		order[i] = i
 	}
 	key := plan.Derive(f.r.Query).Key
-	slices.SortStableFunc(order, func(a, b int) int { // the old row of a key stands before the new one
+	slices.SortStableFunc(order, func(a, b int) int {
+		// stable, so the old row of a key precedes the new one
 		for _, k := range key {
 			if c := value.CompareNulls(rows[a][k], rows[b][k], false); c != 0 {
 				return c
@@ -159,8 +160,8 @@ func (f *feed) changes(height int64) (rows [][]value.Datum, weights []int64, err
 	return sorted, of, nil
 }
 
-// rows are those of the query as of a height.
-func (f *feed) rows(height int64) ([][]value.Datum, error) {
+// rows returns the result of the query as of height.
+func (f *changefeed) rows(height int64) ([][]value.Datum, error) {
 	s, err := f.n.At(context.Background(), height)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ const ddl = `CREATE TABLE t (id bigint PRIMARY KEY, v text);
 	CREATE TABLE "Odd ""name" (id bigint PRIMARY KEY); CREATE TABLE secret (id bigint PRIMARY KEY);
 	CREATE MATERIALIZED VIEW counts AS SELECT v, count(*) AS n FROM t GROUP BY v`
 
-// httpServe runs the API with the door alone, and returns its URL.
+// httpServe starts an HTTP API with only the changefeed endpoint, and returns its URL.
 func httpServe(t *testing.T, n *feedtest.Network, d subscribe.Door) string {
 	t.Helper()
 	d.Sessions, d.Source = &session.Sessions{Node: n}, n
@@ -56,7 +56,7 @@ func row(weight, id int64, v string) feedtest.Change {
 	}
 }
 
-// source reads events as a browser's EventSource does.
+// source reads events like a browser's EventSource.
 type source struct {
 	t      *testing.T
 	url    string
@@ -65,7 +65,7 @@ type source struct {
 	lines  *bufio.Scanner
 }
 
-// open connects, with the last id if there was one.
+// open connects, and sends the last event id if there is one.
 func (s *source) open() {
 	s.t.Helper()
 	req, err := http.NewRequestWithContext(s.t.Context(), "GET", s.url, nil)
@@ -85,7 +85,7 @@ func (s *source) open() {
 	s.body, s.lines = res.Body, bufio.NewScanner(res.Body)
 }
 
-// next dispatches an event: its type and its data.
+// next returns the type and data of the next event.
 func (s *source) next() (name string, e api.Changes) {
 	s.t.Helper()
 	id, data := s.lastID, ""
@@ -114,7 +114,7 @@ func (s *source) next() (name string, e api.Changes) {
 	return "end", e
 }
 
-func httpTold(e api.Changes) string {
+func formatEvent(e api.Changes) string {
 	out := strconv.FormatInt(e.Height, 10)
 	for _, c := range e.Columns {
 		out += " " + c.Name + ":" + c.Type
@@ -138,7 +138,8 @@ func httpTold(e api.Changes) string {
 	return out
 }
 
-// TestEvents: whoever comes back with the last id gets whole heights, none twice.
+// TestEvents checks that a client that reconnects with the last id receives each height completely
+// and exactly once.
 func TestEvents(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	n.PieceRows = 2
@@ -147,8 +148,8 @@ func TestEvents(t *testing.T) {
 	want := func(texts ...string) {
 		t.Helper()
 		for _, w := range texts {
-			if name, e := s.next(); name != "changes" || httpTold(e) != w {
-				t.Errorf("%s: %s, want %s", name, httpTold(e), w)
+			if name, e := s.next(); name != "changes" || formatEvent(e) != w {
+				t.Errorf("%s: %s, want %s", name, formatEvent(e), w)
 			}
 		}
 	}
@@ -177,7 +178,7 @@ func TestEvents(t *testing.T) {
 	}
 }
 
-// get asks once, for an answer that ends.
+// get sends one request whose response is finite.
 func get(t *testing.T, url string, header ...string) (status int, body string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -201,12 +202,12 @@ func get(t *testing.T, url string, header ...string) (status int, body string) {
 	return res.StatusCode, string(all)
 }
 
-// TestAnswers: parameters, lines of JSON, and every way to ask wrongly.
-func TestAnswers(t *testing.T) {
+// TestResponses checks the parameters, the NDJSON format and all kinds of invalid request.
+func TestResponses(t *testing.T) {
 	n := feedtest.New(t, ddl)
-	n.Block(t, "", row(1, 1, "a"), row(1, 2, "b")) // 2
-	n.Block(t, "", row(-1, 1, "a"))                // 3
-	n.Block(t, "")                                 // 4
+	n.Block(t, "", row(1, 1, "a"), row(1, 2, "b")) // height 2
+	n.Block(t, "", row(-1, 1, "a"))                // height 3
+	n.Block(t, "")                                 // height 4
 	url := httpServe(t, n, subscribe.Door{})
 	const lines = "application/x-ndjson"
 	for ask, want := range map[string]string{
@@ -260,8 +261,9 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// TestReaders: the last reader that there is room for is served, one more is not, until one leaves.
-func TestReaders(t *testing.T) {
+// TestSubscriberLimit checks that a subscriber beyond the limit is rejected until another
+// disconnects.
+func TestSubscriberLimit(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	url := httpServe(t, n, subscribe.Door{Readers: 2}) + "?relation=t"
 	var all []*source
@@ -286,7 +288,7 @@ func TestReaders(t *testing.T) {
 	all[1].body.Close()
 }
 
-// TestHTTPSlowReader: who takes nothing is cut off.
+// TestHTTPSlowReader checks that a client that stops reading is disconnected.
 func TestHTTPSlowReader(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	n.PieceRows = 2
@@ -301,7 +303,8 @@ func TestHTTPSlowReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if err := conn.(*net.TCPConn).SetReadBuffer(4096); err != nil { // else the system takes it all
+	if err := conn.(*net.TCPConn).SetReadBuffer(4096); err != nil {
+		// or the kernel would buffer everything
 		t.Fatal(err)
 	}
 	fmt.Fprintf(conn, "GET %s?relation=t&snapshot=1 HTTP/1.1\r\nHost: x\r\n\r\n", api.PathChanges)
@@ -313,7 +316,7 @@ func TestHTTPSlowReader(t *testing.T) {
 	}
 }
 
-// TestCurl: the command of the manual prints changes as they come.
+// TestCurl checks that the curl command in the manual prints changes as they happen.
 func TestCurl(t *testing.T) {
 	curl, err := exec.LookPath("curl")
 	if err != nil {

@@ -11,13 +11,13 @@ import (
 	"weir/stream/plan"
 )
 
-// Guarded is a source for one reader, whose feeds end when he may no longer read what they show. He
-// is judged at each new height, by the newest rights, so that nothing is shown that was taken back
-// before.
+// Guarded is a Source for one subscriber, whose changefeeds end when it loses the privilege to read
+// them. Privileges are checked against the newest state whenever the height advances, so that no
+// rows are delivered after a revocation.
 type Guarded struct {
 	Source
 	Node session.Node
-	// MayRead refuses a plan that the reader may not read by the rights of a state.
+	// MayRead returns an error if the subscriber may not read p under the privileges of now.
 	MayRead func(now session.State, p plan.Node) error
 }
 
@@ -30,8 +30,9 @@ func (g Guarded) Open(ctx context.Context, r Request) (Feed, error) {
 	return &guarded{Feed: f, source: g, query: r.Query, bound: r.Catalog, checked: r.Catalog}, nil
 }
 
-// judge refuses a reader who may no longer read, with the height at which that was seen.
-func (g Guarded) judge(now session.State, query plan.Node) error {
+// checkAccess returns an error, which names the height of now, if the subscriber may not read
+// query.
+func (g Guarded) checkAccess(now session.State, query plan.Node) error {
 	err := session.Refusal(g.MayRead(now, query))
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		ended := *e
@@ -43,17 +44,17 @@ func (g Guarded) judge(now session.State, query plan.Node) error {
 
 type guarded struct {
 	Feed
-	source Guarded
-	query  plan.Node
-	judged int64 // the newest height by whose rights the reader was judged
-	ended  error
+	source        Guarded
+	query         plan.Node
+	checkedHeight int64 // newest height at which privileges were checked
+	ended         error
 
-	bound   *catalog.Catalog // that the query was bound over
-	checked *catalog.Catalog // of the last piece that was checked at its own height, at first bound
-	changed bool             // since then, a relation below the query was dropped or redefined
+	bound   *catalog.Catalog // catalog against which the query was bound
+	checked *catalog.Catalog // catalog of the last chunk that checkAt checked; initially bound
+	changed bool             // a relation that the query reads was dropped or redefined after checked
 }
 
-// Next implements Feed.
+// Next implements Changefeed.
 func (f *guarded) Next(ctx context.Context) (*Piece, error) {
 	if f.ended != nil {
 		return nil, f.ended
@@ -62,11 +63,11 @@ func (f *guarded) Next(ctx context.Context) (*Piece, error) {
 	if err != nil {
 		return nil, err
 	}
-	now, err := f.source.Node.Newest(context.WithoutCancel(ctx), 0) // which waits for nothing
-	if err == nil && now.Height() > f.judged {
-		f.judged = now.Height()
+	now, err := f.source.Node.Newest(context.WithoutCancel(ctx), 0) // does not block
+	if err == nil && now.Height() > f.checkedHeight {
+		f.checkedHeight = now.Height()
 		f.changed = f.changed || redefined(f.query, f.checked, now.Catalog())
-		err = f.source.judge(now, f.query)
+		err = f.source.checkAccess(now, f.query)
 	}
 	if err == nil && f.changed && p.Rows.Len > 0 {
 		err = f.checkAt(ctx, now, p.Height)
@@ -78,8 +79,8 @@ func (f *guarded) Next(ctx context.Context) (*Piece, error) {
 	return p, nil
 }
 
-// checkAt checks a piece by the definitions of its own height. The newest state does not know who
-// read a relation that was dropped, nor what a view showed before it was replaced.
+// checkAt checks privileges against the definitions at a chunk's own height. The newest state does
+// not record who could read a dropped relation, or what a view read before it was replaced.
 func (f *guarded) checkAt(ctx context.Context, now session.State, height int64) (err error) {
 	at := now
 	if height != now.Height() {
@@ -97,18 +98,18 @@ func (f *guarded) checkAt(ctx context.Context, now session.State, height int64) 
 			}
 		case is.PlanHash != was.PlanHash || is.Owner != was.Owner:
 			return &pgwire.Error{
-				SQLState: "55000", Hint: "Begin again with a snapshot.",
-				Message: fmt.Sprintf("view %q has another query or owner at height %d", was.Name, height),
+				SQLState: "55000", Hint: "Restart with a snapshot.",
+				Message: fmt.Sprintf("view %q has a different query or owner at height %d", was.Name, height),
 			}
 		}
 	}
 	f.checked = at.Catalog()
 	f.changed = redefined(f.query, f.checked, now.Catalog())
-	return f.source.judge(at, f.query)
+	return f.source.checkAccess(at, f.query)
 }
 
-// redefined reports whether a relation that a query reads, directly or through views, was dropped
-// between two catalogs, or is a view that got another definition.
+// redefined reports whether a relation that query reads, directly or through views, was dropped
+// between the two catalogs, or is a view whose definition or owner changed.
 func redefined(query plan.Node, then, now *catalog.Catalog) bool {
 	if then == now {
 		return false

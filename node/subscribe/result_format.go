@@ -9,24 +9,27 @@ import (
 	"weir/stream/value"
 )
 
-// form is how changes stand in the rows of a result:
+// resultFormat lays out changes as result rows. The columns are, without and with ENVELOPE UPSERT:
 //
 //	weir_height, weir_progressed with PROGRESS, weir_diff, then the visible columns
 //	weir_height, weir_progressed with PROGRESS, weir_state, then the key, then the other columns
-type form struct {
+type resultFormat struct {
 	columns  []pgwire.Column
 	progress bool
 	upsert   bool
-	shown    []int        // columns of the query, in the order of the result
-	key      int          // how many of them are the key; only with upsert
-	types    []value.Type // of all columns of the query
+	visible  []int        // columns of the query, in result order
+	key      int          // number of leading key columns, for upsert only
+	types    []value.Type // types of all columns of the query
 }
 
-// newForm says what the rows of a SUBSCRIBE look like.
-func newForm(cat *catalog.Catalog, query plan.Node, st *subscribe) (*form, error) {
+// newResultFormat returns the result format of a SUBSCRIBE.
+func newResultFormat(
+	cat *catalog.Catalog, query plan.Node, st *subscribeStmt,
+) (*resultFormat, error) {
 	fields := query.Schema()
-	f := &form{
-		progress: st.Progress, upsert: st.Upsert, shown: plan.Visible(fields), types: plan.Types(fields),
+	f := &resultFormat{
+		progress: st.Progress, upsert: st.Upsert, visible: plan.Visible(fields),
+		types: plan.Types(fields),
 	}
 	f.columns = append(f.columns, pgwire.Column{Name: "weir_height", Type: value.Of(value.Int8)})
 	if f.progress {
@@ -40,23 +43,23 @@ func newForm(cat *catalog.Catalog, query plan.Node, st *subscribe) (*form, error
 	} else {
 		f.columns = append(f.columns, pgwire.Column{Name: "weir_diff", Type: value.Of(value.Int8)})
 	}
-	for _, i := range f.shown {
+	for _, i := range f.visible {
 		f.columns = append(f.columns, pgwire.Column{Name: fields[i].Name, Type: fields[i].Type})
 	}
 	return f, nil
 }
 
-// keyFirst puts the columns of the key before the others.
-func (f *form) keyFirst(key []int, fields []plan.Field) error {
+// keyFirst moves the key columns before the others.
+func (f *resultFormat) keyFirst(key []int, fields []plan.Field) error {
 	no := &parse.Error{
 		SQLState: "0A000", Message: "ENVELOPE UPSERT needs a query that shows the key of its relation",
-		Hint: "Without ENVELOPE UPSERT each change has its old and its new row.",
+		Hint: "Select the key columns, or omit ENVELOPE UPSERT to get the old and the new rows.",
 	}
 	if key == nil {
 		return no
 	}
 	isKey := make([]bool, len(fields))
-	order := make([]int, 0, len(f.shown))
+	order := make([]int, 0, len(f.visible))
 	for _, k := range key {
 		if fields[k].Hidden {
 			return no
@@ -67,31 +70,31 @@ func (f *form) keyFirst(key []int, fields []plan.Field) error {
 		isKey[k] = true
 	}
 	f.key = len(order)
-	for _, i := range f.shown {
+	for _, i := range f.visible {
 		if !isKey[i] {
 			order = append(order, i)
 		}
 	}
-	f.shown = order
+	f.visible = order
 	return nil
 }
 
-// rows are changes with their height and what each does.
-func (f *form) rows(height int64, changes *batch.Batch) *batch.Batch {
+// rows prefixes changes with their height and weight.
+func (f *resultFormat) rows(height int64, changes *batch.Batch) *batch.Batch {
 	diffs := make([]int64, changes.Len)
 	for i := range diffs {
 		diffs[i] = changes.Weight(i)
 	}
 	cols := f.head(height, changes.Len)
 	cols = append(cols, value.NewVecInts(value.Of(value.Int8), diffs, nil))
-	for _, i := range f.shown {
+	for _, i := range f.visible {
 		cols = append(cols, changes.Cols[i])
 	}
 	return batch.New(cols)
 }
 
-// head are the columns that are equal in all rows of a height.
-func (f *form) head(height int64, n int) []*value.Vec {
+// head returns the leading columns, which are constant within a height.
+func (f *resultFormat) head(height int64, n int) []*value.Vec {
 	heights := make([]int64, n)
 	for i := range heights {
 		heights[i] = height
@@ -104,8 +107,8 @@ func (f *form) head(height int64, n int) []*value.Vec {
 	return cols
 }
 
-// progressed is the row that says that a height is whole.
-func (f *form) progressed(height int64) []value.Datum {
+// progressed returns the progress row that marks a height as complete.
+func (f *resultFormat) progressed(height int64) []value.Datum {
 	row := make([]value.Datum, len(f.columns))
 	row[0], row[1] = value.NewInt8(height), value.NewBool(true)
 	return row

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestRevoked: a feed ends when its reader loses the right to read, and so does a cursor, with what
-// was read ahead of it.
+// TestRevoked checks that revoking the privilege to read ends a changefeed, and also a cursor,
+// including the rows that it has read ahead.
 func TestRevoked(t *testing.T) {
 	n := serve(t)
 	n.put(t, "a", 1, 2, 3)
@@ -17,7 +17,7 @@ func TestRevoked(t *testing.T) {
 	})
 	done, other := make(chan string, 1), n.connect(t)
 	_, before := n.Feeds()
-	go func() { done <- said(t, other, "SUBSCRIBE t WITH (SNAPSHOT = false)") }()
+	go func() { done <- respond(t, other, "SUBSCRIBE t WITH (SNAPSHOT = false)") }()
 	for _, opened := n.Feeds(); opened == before; _, opened = n.Feeds() {
 		time.Sleep(time.Millisecond)
 	}

@@ -20,53 +20,54 @@ import (
 	"weir/stream/sql"
 )
 
-// FORMER PACKAGE httpfeed serves change feeds over HTTP.
+// This file serves changefeeds over HTTP.
 //
 //	GET /v1/changes ?relation=v | ?query=SELECT ... [&after=H] [&snapshot=1] [&upto=H]
-//	  text/event-stream      events "changes"; the last of a height has the height as its id
-//	  application/x-ndjson   the same, a line each
+//	  text/event-stream      "changes" events; the last one of a height has the height as its id
+//	  application/x-ndjson   the same events, one per line
 //
-// A browser that comes back sends the last id as Last-Event-ID, and gets what is above that height:
-// whole heights, none twice. The shapes are in client/api.
+// A browser that reconnects sends the last id as Last-Event-ID, and receives each later height
+// completely and exactly once. The JSON types are in client/api.
 //
-// Names, search path and rights are those of who asks without a session, as for /v1/query.
+// As for /v1/query, the search path and privileges are those of the caller, who has no session.
 //
-// Invariants: the number of readers is bounded; a reader who takes nothing for a time is cut off; a
-// reader holds up nobody.
+// Invariants: the number of subscribers is bounded, a subscriber that stops reading is disconnected
+// after a timeout, and no subscriber delays anything else.
 
-// Door serves the changes of a source. Zero limits are those of /v1/events.
+// Endpoint serves the changefeeds of a Source over HTTP. Limits that are zero default to those of
+// /v1/events.
 type Door struct {
 	Sessions *session.Sessions
 	Source   Source
 	Log      *slog.Logger
-	Readers  int           // how many there may be at once; more are 503
-	Write    time.Duration // how long an event may take to send
+	Readers  int           // maximum concurrent subscribers; more get status 503
+	Write    time.Duration // timeout for writing one event
 }
 
-// Route is where the API has it.
+// Route returns the endpoint's route in the HTTP API.
 func (d Door) Route() httpapi.Route {
-	like := httpapi.DefaultLimits()
+	defaults := httpapi.DefaultLimits()
 	if d.Readers == 0 {
-		d.Readers = like.EventStreams
+		d.Readers = defaults.EventStreams
 	}
 	if d.Write == 0 {
-		d.Write = like.EventWrite
+		d.Write = defaults.EventWrite
 	}
 	if d.Log == nil {
 		d.Log = slog.New(slog.DiscardHandler)
 	}
-	places := make(chan struct{}, d.Readers)
+	slots := make(chan struct{}, d.Readers)
 	return httpapi.Route{
 		Pattern: "GET " + api.PathChanges,
 		Handle: func(w http.ResponseWriter, r *http.Request) error {
 			select {
-			case places <- struct{}{}:
-				defer func() { <-places }()
+			case slots <- struct{}{}:
+				defer func() { <-slots }()
 				return d.serve(w, r)
 			default:
 				return &api.Error{
 					Status: http.StatusServiceUnavailable, SQLState: "53300",
-					Message: fmt.Sprintf("this node already has %d readers of changes", d.Readers),
+					Message: fmt.Sprintf("this node has reached its limit of %d HTTP changefeeds", d.Readers),
 					Hint:    "Try again later, or use another node.",
 				}
 			}
@@ -74,26 +75,26 @@ func (d Door) Route() httpapi.Route {
 	}
 }
 
-// serve sends changes until the reader leaves or the feed ends.
+// serve sends changes until the client disconnects or the changefeed ends.
 func (d Door) serve(w http.ResponseWriter, r *http.Request) error {
-	a, err := httpRead(r)
+	a, err := parseHTTPParams(r)
 	if err != nil {
 		return err
 	}
-	if a.again && a.upTo >= 0 && a.after == a.upTo {
-		w.WriteHeader(http.StatusNoContent) // a browser does not come back for more then
+	if a.resuming && a.upTo >= 0 && a.after == a.upTo {
+		w.WriteHeader(http.StatusNoContent) // this status stops a browser from reconnecting
 		return nil
 	}
-	q, err := d.ask(r.Context(), a)
+	q, err := d.bind(r.Context(), a)
 	if err != nil {
-		return refusal(err)
+		return apiError(err)
 	}
 	open := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: a.snapshot,
 	}
 	if a.upTo >= 0 {
 		if open.UpTo = a.upTo; open.UpTo < open.After {
-			return wrong(fmt.Sprintf("upto must not be below %d, the newest block", open.After))
+			return badRequest(fmt.Sprintf("upto must not be below %d, the newest block", open.After))
 		}
 	}
 	source := Guarded{
@@ -103,31 +104,31 @@ func (d Door) serve(w http.ResponseWriter, r *http.Request) error {
 	}
 	feed, err := source.Open(r.Context(), open)
 	if err != nil {
-		return refusal(err)
+		return apiError(err)
 	}
 	defer feed.Close()
 	out := newWriter(w, r, d.Write)
 	defer out.close()
-	if err := out.send(first(q), httpChanges{}); err != nil {
-		return nil // there is nobody to tell
+	if err := out.send(headerEvent(q), httpChanges{}); err != nil {
+		return nil // the client is gone
 	}
-	err = follow(r.Context(), Paced(feed), plan.Visible(q.Plan.Schema()), open, out)
-	if err == nil || r.Context().Err() != nil || errors.Is(err, errReader) {
+	err = sendChunks(r.Context(), Paced(feed), plan.Visible(q.Plan.Schema()), open, out)
+	if err == nil || r.Context().Err() != nil || errors.Is(err, errDisconnected) {
 		return nil
 	}
-	e, ok := errors.AsType[*api.Error](refusal(err))
+	e, ok := errors.AsType[*api.Error](apiError(err))
 	if !ok {
-		d.Log.Error("a change feed failed on this node", "error", err)
+		d.Log.Error("a changefeed failed on this node", "error", err)
 		e = &api.Error{
 			SQLState: "58000", Message: "internal error of this node", Hint: "Ask another node.",
 		}
 	}
-	_ = out.fail(e) // the reader may have left
+	_ = out.fail(e) // the client may have disconnected
 	return nil
 }
 
-// first is the event that begins a feed.
-func first(q *session.Query) *api.Changes {
+// headerEvent returns the first event of a changefeed, which lists its columns.
+func headerEvent(q *session.Query) *api.Changes {
 	c := &api.Changes{Height: q.State.Height()}
 	for _, f := range q.Columns {
 		c.Columns = append(c.Columns, api.Column{Name: f.Name, Type: f.Type.String()})
@@ -135,15 +136,15 @@ func first(q *session.Query) *api.Changes {
 	return c
 }
 
-// follow sends the pieces of a feed.
-func follow(
+// sendChunks sends the chunks of a changefeed.
+func sendChunks(
 	ctx context.Context, feed Feed, shown []int, open Request, out *writer,
 ) error {
-	whole := int64(-1)
+	complete := int64(-1)
 	for {
 		p, err := feed.Next(ctx)
 		if errors.Is(err, io.EOF) {
-			if whole < open.UpTo {
+			if complete < open.UpTo {
 				return out.send(&api.Changes{Height: open.UpTo, Whole: true}, httpChanges{})
 			}
 			return nil
@@ -155,7 +156,7 @@ func follow(
 			return err
 		}
 		if p.Whole {
-			whole = p.Height
+			complete = p.Height
 		}
 		c := &api.Changes{
 			Height: p.Height, Whole: p.Whole, Snapshot: open.Snapshot && p.Height == open.After,
@@ -166,32 +167,32 @@ func follow(
 	}
 }
 
-// asked is what a request asks for.
-type asked struct {
+// httpParams holds the parameters of a request.
+type httpParams struct {
 	relation, query string
-	after, upTo     int64 // -1: not given
+	after, upTo     int64 // -1 if absent
 	snapshot        bool
-	again           bool // somebody comes back
+	resuming        bool // the client is reconnecting with Last-Event-ID
 }
 
-// httpRead reads the parameters of a request. Who comes back has what came before: neither ?after=
-// nor ?snapshot= of the same address mean anything then.
-func httpRead(r *http.Request) (a asked, err error) {
+// parseHTTPParams parses the parameters of a request. A reconnecting client reuses its original
+// URL, so Last-Event-ID overrides ?after= and ?snapshot=.
+func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 	q := r.URL.Query()
-	a = asked{relation: q.Get("relation"), query: q.Get("query"), after: -1, upTo: -1}
+	a = httpParams{relation: q.Get("relation"), query: q.Get("query"), after: -1, upTo: -1}
 	if (a.relation == "") == (a.query == "") {
-		return a, wrong("name what to follow with relation= or query=, one of them")
+		return a, badRequest("specify exactly one of relation= and query=")
 	}
 	switch q.Get("snapshot") {
 	case "", "0", "false":
 	case "1", "true":
 		a.snapshot = true
 	default:
-		return a, wrong("snapshot must be 1 or 0")
+		return a, badRequest("snapshot must be 1 or 0")
 	}
 	after := q.Get("after")
 	if last := r.Header.Get("Last-Event-ID"); last != "" {
-		after, a.snapshot, a.again = last, false, true
+		after, a.snapshot, a.resuming = last, false, true
 	}
 	for _, h := range []struct {
 		name, text string
@@ -201,21 +202,21 @@ func httpRead(r *http.Request) (a asked, err error) {
 			continue
 		}
 		if *h.to, err = strconv.ParseInt(h.text, 10, 64); err != nil || *h.to < 0 {
-			return a, wrong(h.name + " must be a block height")
+			return a, badRequest(h.name + " must be a block height")
 		}
 	}
 	if a.upTo >= 0 && a.upTo < a.after {
-		return a, wrong("upto must not be below after")
+		return a, badRequest("upto must not be below after")
 	}
 	return a, nil
 }
 
-func wrong(message string) error {
+func badRequest(message string) error {
 	return &api.Error{Status: http.StatusBadRequest, SQLState: "22023", Message: message}
 }
 
-// ask binds what a request asks for, as of the height that it begins with.
-func (d Door) ask(ctx context.Context, a asked) (*session.Query, error) {
+// bind binds the requested query as of the starting height.
+func (d Door) bind(ctx context.Context, a httpParams) (*session.Query, error) {
 	state, err := StateAt(ctx, d.Sessions.Node, a.after)
 	if err != nil {
 		return nil, err
@@ -244,16 +245,17 @@ func (d Door) ask(ctx context.Context, a asked) (*session.Query, error) {
 	}
 	q, err := d.Sessions.Ask(ctx, fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height()))
 	if err != nil {
-		if _, plain := d.Sessions.Ask(ctx, text); plain != nil { // which has no words about heights
+		if _, plain := d.Sessions.Ask(ctx, text); plain != nil {
+			// prefer an error that does not mention AS OF
 			err = plain
 		}
 		return nil, err
 	}
-	return q, nil // and the caller may read it
+	return q, nil // Ask has also checked the caller's privileges
 }
 
-// refusal turns a refusal into the API's; other errors stay as they are.
-func refusal(err error) error {
+// apiError converts an SQL error into an api.Error, and returns other errors unchanged.
+func apiError(err error) error {
 	e, ok := errors.AsType[*pgwire.Error](session.Refusal(err))
 	if !ok {
 		return err

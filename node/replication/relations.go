@@ -12,32 +12,35 @@ import (
 	"weir/stream/plan"
 )
 
-// member is a published relation as a block has left it.
-type member struct {
+// publishedRelation is a published relation as of a height.
+type publishedRelation struct {
 	*catalog.Relation
-	live bool // it answers
+	live bool // the relation is readable
 }
 
-// same reports whether nothing has happened to a relation but changes of its rows.
-func (m member) same(o member) bool {
+// same reports whether m and o differ at most by ordinary changes of rows.
+func (m publishedRelation) same(o publishedRelation) bool {
 	return m.ID == o.ID && m.Version == o.Version && m.live == o.live && m.Name == o.Name &&
-		m.Schema == o.Schema && !m.anew(o)
+		m.Schema == o.Schema && !m.rebuilt(o)
 }
 
-// anew reports whether a relation has other rows than before, which are no changes of those: it has
-// come to be, answers again, was truncated or written anew, or is a view with another query.
-func (m member) anew(old member) bool {
+// rebuilt reports whether the rows of a relation were replaced wholesale since old: it was created,
+// became readable again, was truncated or rewritten, or is a view whose query changed.
+func (m publishedRelation) rebuilt(old publishedRelation) bool {
 	return m.live && !old.live || m.Storage != old.Storage || m.Kind == catalog.View &&
 		(m.PlanHash != old.PlanHash || m.SQL != old.SQL)
 }
 
-// members are the relations of publications in a state, by id. Those of FOR ALL TABLES that the
-// role may not read are left out. The state is asked for that, as it still knows what was dropped.
-func members(all []Publication, state session.State, role string) (out []member, err error) {
+// publishedRelations returns the relations of the publications in state, ordered by id. For FOR ALL
+// TABLES, it omits the relations that the role may not read. Privileges are checked against state,
+// which still knows the relations that have been dropped since.
+func publishedRelations(
+	all []Publication, state session.State, role string,
+) (out []publishedRelation, err error) {
 	cat := state.Catalog()
 	for _, p := range all {
 		for _, r := range p.Of(cat) {
-			i, found := slices.BinarySearchFunc(out, r.ID, func(m member, id uint32) int {
+			i, found := slices.BinarySearchFunc(out, r.ID, func(m publishedRelation, id uint32) int {
 				return cmp.Compare(m.ID, id)
 			})
 			if found {
@@ -52,13 +55,13 @@ func members(all []Publication, state session.State, role string) (out []member,
 				return nil, session.Refusal(err)
 			}
 			st, known := state.Status(r.ID)
-			out = slices.Insert(out, i, member{r, !known || st.State == catalog.Live})
+			out = slices.Insert(out, i, publishedRelation{r, !known || st.State == catalog.Live})
 		}
 	}
 	return out, nil
 }
 
-// scan reads the columns of a relation that * shows.
+// scan returns a plan that reads the columns that SELECT * returns.
 func scan(r *catalog.Relation) plan.Node {
 	out := &plan.Scan{
 		Relation: r.ID, Name: r.Name, Version: r.Version, Stored: r.Stored(), AppendOnly: r.AppendOnly,

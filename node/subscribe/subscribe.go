@@ -12,18 +12,18 @@ import (
 	"weir/stream/value"
 )
 
-// chunk is a piece in the form of a result.
-type chunk struct {
-	height int64
-	rows   *batch.Batch // nil: none
-	whole  bool
-	readAt session.State // of a cursor: the newest state when it was read
+// resultChunk is a Chunk converted to result rows.
+type resultChunk struct {
+	height   int64
+	rows     *batch.Batch // nil if there are no rows
+	complete bool
+	readAt   session.State // for cursors, the newest state when the chunk was read
 
 	warnings []*pgwire.Error
 }
 
 // warn sends the warnings of a chunk.
-func (c *chunk) warn(out pgwire.RowWriter) error {
+func (c *resultChunk) warn(out pgwire.RowWriter) error {
 	for _, w := range c.warnings {
 		if err := out.Notice(w); err != nil {
 			return err
@@ -33,17 +33,19 @@ func (c *chunk) warn(out pgwire.RowWriter) error {
 	return nil
 }
 
-// changes are a feed in the form of a result.
+// changes converts a changefeed to result rows.
 type changes struct {
 	Feed
-	*form
+	*resultFormat
 	upserts upserts
 }
 
-func (f *form) over(feed Feed) *changes { return &changes{feed, f, upserts{form: f}} }
+func (f *resultFormat) wrap(feed Feed) *changes {
+	return &changes{feed, f, upserts{resultFormat: f}}
+}
 
-// next returns the next piece. Its rows are valid until the next call.
-func (c *changes) next(ctx context.Context) (*chunk, error) {
+// next returns the next chunk. Its rows are valid until the next call.
+func (c *changes) next(ctx context.Context) (*resultChunk, error) {
 	p, err := c.Next(ctx)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -51,12 +53,12 @@ func (c *changes) next(ctx context.Context) (*chunk, error) {
 		}
 		return nil, err
 	}
-	out := &chunk{height: p.Height, whole: p.Whole, warnings: p.Warnings}
+	out := &resultChunk{height: p.Height, complete: p.Whole, warnings: p.Warnings}
 	switch {
 	case c.upsert:
 		out.rows = c.upserts.rows(p)
 	case p.Rows != nil && p.Rows.Len > 0:
-		out.rows = c.form.rows(p.Height, p.Rows)
+		out.rows = c.resultFormat.rows(p.Height, p.Rows)
 	}
 	if out.rows != nil && out.rows.Len == 0 {
 		out.rows = nil
@@ -64,8 +66,8 @@ func (c *changes) next(ctx context.Context) (*chunk, error) {
 	return out, nil
 }
 
-// request is what a SUBSCRIBE asks of a source.
-func request(q *session.Query, st *subscribe) (Request, error) {
+// request builds the Request for a SUBSCRIBE.
+func request(q *session.Query, st *subscribeStmt) (Request, error) {
 	r := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
 	}
@@ -73,7 +75,7 @@ func request(q *session.Query, st *subscribe) (Request, error) {
 		if r.UpTo = st.UpTo; r.UpTo < r.After {
 			return r, &pgwire.Error{
 				SQLState: "22023",
-				Message: fmt.Sprintf("UP TO HEIGHT %d is below the height with which it begins, %d", r.UpTo,
+				Message: fmt.Sprintf("UP TO HEIGHT %d is below the starting height %d", r.UpTo,
 					r.After),
 			}
 		}
@@ -81,14 +83,14 @@ func request(q *session.Query, st *subscribe) (Request, error) {
 	return r, nil
 }
 
-// prepared is SUBSCRIBE, and COPY of it.
+// prepared is a prepared SUBSCRIBE or COPY (SUBSCRIBE ...).
 type prepared struct {
 	s *connection
 	pgwire.Prepared
-	st   *subscribe
+	st   *subscribeStmt
 	text string
-	form *form
-	copy pgwire.CopyFormatted // nil: the rows are a result
+	form *resultFormat
+	copy pgwire.CopyFormatted // nil unless the statement is a COPY
 }
 
 var (
@@ -114,7 +116,7 @@ func (p *prepared) CopyFormat() pgwire.CopyFormat {
 	return f
 }
 
-// Execute implements pgwire.Prepared: it goes on until UP TO is reached or the client has enough.
+// Execute implements pgwire.Prepared. It runs until UP TO is reached or the client cancels it.
 func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
@@ -137,7 +139,7 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 	return fmt.Sprintf("SUBSCRIBE %d", n), nil
 }
 
-// open opens the feed that the statement asks for.
+// open opens the changefeed that the statement requests.
 func (p *prepared) open(ctx context.Context, args []value.Datum) (*changes, Request, error) {
 	q, err := p.s.host.Bound(ctx, p.Prepared, args)
 	if err != nil {
@@ -151,10 +153,10 @@ func (p *prepared) open(ctx context.Context, args []value.Datum) (*changes, Requ
 	if err != nil {
 		return nil, r, err
 	}
-	return p.form.over(feed), r, nil
+	return p.form.wrap(feed), r, nil
 }
 
-// stream writes all changes as they come, and returns how many rows they were.
+// stream writes changes as they arrive, and returns the number of rows written.
 func (c *changes) stream(ctx context.Context, out pgwire.RowWriter) (n int, err error) {
 	if c.progress {
 		c.Feed = Paced(c.Feed)
@@ -175,7 +177,7 @@ func (c *changes) stream(ctx context.Context, out pgwire.RowWriter) (n int, err 
 				return n, err
 			}
 		}
-		if !ch.whole {
+		if !ch.complete {
 			continue
 		}
 		if c.progress {

@@ -27,7 +27,7 @@ import (
 const tables = `CREATE TABLE t (id bigint PRIMARY KEY, v text);
 	CREATE MATERIALIZED VIEW counts AS SELECT v, count(*) AS n FROM t GROUP BY v`
 
-// served is a network whose clients know replication.
+// served is a test network that serves replication clients.
 type served struct {
 	*feedtest.Network
 	home, address string
@@ -35,7 +35,7 @@ type served struct {
 	turns         turns
 }
 
-// turns counts how often readers go from one relation to another.
+// turns is a Source that counts how often reading switches from one relation to another.
 type turns struct {
 	subscribe.Source
 	last, n atomic.Int64
@@ -59,7 +59,7 @@ func (f *turn) Next(ctx context.Context) (*subscribe.Piece, error) {
 	return f.Feed.Next(ctx)
 }
 
-// sender takes nothing: transactions are not what is tested here.
+// sender is a stub, since these tests submit no transactions.
 type sender struct{ session.Sender }
 
 func (sender) Forget(uint64) {}
@@ -72,7 +72,7 @@ func newNetwork(t *testing.T, ddl string) *served {
 	return n
 }
 
-// start serves until stop, from what is in the home.
+// start serves from the store in the home until stop is called.
 func (n *served) start(t *testing.T) {
 	t.Helper()
 	store, err := replication.Open(n.home, slog.New(slog.DiscardHandler))
@@ -112,7 +112,7 @@ func (n *served) start(t *testing.T) {
 	t.Cleanup(n.stop)
 }
 
-// connect connects a role that speaks replication.
+// connect opens a replication connection as role.
 func (n *served) connect(t *testing.T, role string) *pgconn.PgConn {
 	t.Helper()
 	c, err := pgconn.Connect(t.Context(),
@@ -130,7 +130,8 @@ func change(weight, id int64, v string) feedtest.Change {
 	}
 }
 
-// ask runs a text in the simple protocol: the values of its rows, or SQLSTATE and message.
+// ask runs text through the simple protocol, and returns the values of the rows, or the SQLSTATE
+// and message of the error.
 func ask(t *testing.T, c *pgconn.PgConn, text string) string {
 	t.Helper()
 	all, err := c.Exec(t.Context(), text).ReadAll()
@@ -151,16 +152,16 @@ func ask(t *testing.T, c *pgconn.PgConn, text string) string {
 	return strings.Join(out, " ")
 }
 
-// reader follows a slot.
+// reader is a client that reads a slot.
 type reader struct {
 	*pgconn.PgConn
-	last  uint64 // position of the last message
+	last  uint64 // LSN of the last message
 	names map[uint32]string
 
-	described bool // that was the description of a relation, which stands where its change does
+	described bool // the last message was a Relation message, which shares the LSN of its change
 }
 
-// follow begins to read a slot.
+// follow starts replication from a slot.
 func follow(t *testing.T, c *pgconn.PgConn, slot, from, publications string) *reader {
 	t.Helper()
 	c.Frontend().SendQuery(&pgproto3.Query{String: fmt.Sprintf(
@@ -189,8 +190,8 @@ func (r *reader) receive(t *testing.T) pgproto3.BackendMessage {
 	return m
 }
 
-// next returns the next message in words, an error as its SQLSTATE and text. Keepalives are passed
-// over. Positions ascend, and no two changes may share one.
+// next returns the next message as text, or an error as its SQLSTATE and message. It skips
+// keepalives, and checks that LSNs ascend and that no two changes share one.
 func (r *reader) next(t *testing.T) string {
 	t.Helper()
 	for {
@@ -226,7 +227,7 @@ func (r *reader) transaction(t *testing.T) string {
 	}
 }
 
-// keep says that everything up to a position is kept.
+// confirm reports that everything up to pos has been flushed.
 func (r *reader) keep(t *testing.T, pos uint64) {
 	t.Helper()
 	data := make([]byte, 34)
@@ -240,7 +241,7 @@ func (r *reader) keep(t *testing.T, pos uint64) {
 	}
 }
 
-// leave ends the reading in order.
+// leave ends replication cleanly.
 func (r *reader) leave(t *testing.T) {
 	t.Helper()
 	r.Frontend().Send(&pgproto3.CopyDone{})
@@ -254,7 +255,7 @@ func (r *reader) leave(t *testing.T) {
 	}
 }
 
-// words reads a message of pgoutput by its description in PostgreSQL's manual.
+// decode renders a pgoutput message as text, following the format in PostgreSQL's manual.
 func (r *reader) words(b []byte) string {
 	u32 := func() uint32 { n := binary.BigEndian.Uint32(b); b = b[4:]; return n }
 	u16 := func() int { n := binary.BigEndian.Uint16(b); b = b[2:]; return int(n) }

@@ -14,28 +14,28 @@ import (
 	"weir/stream/value"
 )
 
-// appendsKept is how many batches of streams are kept as rows for who reads them next: readers of
-// one stream come at the same time, and a batch can be more than a piece.
-const appendsKept = 4
+// batchCacheSize is the number of decoded stream batches that are cached. Subscribers of a stream
+// tend to read the same batch at the same time, and one batch can span several chunks.
+const batchCacheSize = 4
 
-// appends reads batches of streams.
-type appends struct {
-	mu   sync.Mutex
-	kept []*appended // the newest first
+// batchCache reads and decodes batches of streams, and caches the most recent ones.
+type batchCache struct {
+	mu     sync.Mutex
+	cached []*decodedBatch // newest first
 }
 
-// appended is a batch of a stream.
-type appended struct {
+// decodedBatch is a batch of a stream with its decoded columns.
+type decodedBatch struct {
 	*leaf.Leaf
 	unit   ledger.Unit
 	index  uint64
 	stream *logrows.Stream
 	cols   []*value.Vec
-	size   int64 // of a row, about; never 0
+	size   int64 // approximate bytes per row; never 0
 }
 
-// leaf reads what is said of a batch.
-func (c *appends) leaf(log *eventlog.Log, index uint64) (*leaf.Leaf, error) {
+// leaf reads the log leaf that describes a batch.
+func (c *batchCache) leaf(log *eventlog.Log, index uint64) (*leaf.Leaf, error) {
 	raw, err := log.Leaf(index)
 	if err != nil {
 		return nil, err
@@ -43,9 +43,9 @@ func (c *appends) leaf(log *eventlog.Log, index uint64) (*leaf.Leaf, error) {
 	return leaf.Decode(raw)
 }
 
-// rows reads a batch with its rows.
-func (c *appends) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, index uint64) (
-	*appended, error,
+// rows returns a batch with its decoded rows.
+func (c *batchCache) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, index uint64) (
+	*decodedBatch, error,
 ) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,13 +54,13 @@ func (c *appends) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, inde
 		return nil, err
 	}
 	def := now.Catalog.ByID(lf.Relation)
-	for _, a := range c.kept {
+	for _, a := range c.cached {
 		if a.unit == u && a.index == index && a.stream.Def == def {
 			return a, nil
 		}
 	}
-	a := &appended{Leaf: lf, unit: u, index: index}
-	for _, k := range c.kept {
+	a := &decodedBatch{Leaf: lf, unit: u, index: index}
+	for _, k := range c.cached {
 		if k.stream.Def == def {
 			a.stream = k.stream
 		}
@@ -78,7 +78,7 @@ func (c *appends) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, inde
 		return nil, fmt.Errorf("payload %d: %w", index, err)
 	}
 	a.size = int64(zstd.Length(payload))/max(1, int64(lf.Rows)) + 1
-	c.kept = append([]*appended{a}, c.kept[:min(len(c.kept), appendsKept-1)]...)
+	c.cached = append([]*decodedBatch{a}, c.cached[:min(len(c.cached), batchCacheSize-1)]...)
 	return a, nil
 }
 

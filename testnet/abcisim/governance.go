@@ -13,11 +13,11 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// epochMS is how long an epoch of a walk is: a few blocks.
+// epochMS is the length of an epoch in a random walk, which amounts to a few blocks.
 const epochMS = 10_000
 
-// govern gives the network of a walk validators who come, go, are silent and misbehave, if its
-// rules know members. They have a source of randomness of their own.
+// govern sets up validators that join, leave, fall silent and misbehave during a random walk, if
+// the protocol version supports membership. They use a separate random number generator.
 func (s *sim) govern() error {
 	if !protocol.For(s.opts.version()).Members {
 		return nil
@@ -48,7 +48,7 @@ func (s *sim) govern() error {
 	return err
 }
 
-// calls are what the members do in a block, as its proposer has it from them.
+// calls returns the members' governance transactions for the next block.
 func (s *sim) calls() (txs [][]byte, err error) {
 	if s.council == nil || s.lots.IntN(3) > 0 {
 		return nil, nil
@@ -63,7 +63,7 @@ func (s *sim) calls() (txs [][]byte, err error) {
 
 func validatorName(i int) string { return fmt.Sprintf("v%d", i) }
 
-// act is a statement about a validator that is there, was there or comes.
+// act returns a random CALL about a current, former or future validator.
 func (s *sim) act() string {
 	name := validatorName(s.lots.IntN(12))
 	address := members.AddressOf(publicKey(s.council.key(name)))
@@ -79,8 +79,8 @@ func (s *sim) act() string {
 	}
 }
 
-// checkUnits adds up the units that are free, bonded and on their way back: none comes, none is
-// lost.
+// checkUnits checks that the free, bonded and unbonding units of stake add up to the initial
+// supply.
 func (s *sim) checkUnits() error {
 	snap, sum := s.nodes[0].app.Snapshot(), uint64(0)
 	for _, t := range []struct {
@@ -97,8 +97,8 @@ func (s *sim) checkUnits() error {
 	return nil
 }
 
-// stir lets other validators be silent from time to time, and now and then one misbehave.
-func (s *sim) stir() {
+// disturbValidators occasionally changes which validators are silent, or makes one misbehave.
+func (s *sim) disturbValidators() {
 	if s.lots.IntN(12) == 0 {
 		clear(s.council.silent)
 		for range s.lots.IntN(4) {
@@ -111,7 +111,7 @@ func (s *sim) stir() {
 	s.council.wake()
 }
 
-// wake lets silent validators vote until there are enough votes for a block.
+// wake makes silent validators vote until there is a quorum.
 func (c *committee) wake() {
 	for _, v := range slices.Backward(c.sets[0].Validators) {
 		if _, err := c.votes(2); err == nil {

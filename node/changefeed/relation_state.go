@@ -11,19 +11,19 @@ import (
 	"weir/stream/catalog"
 )
 
-// life is what the ledger says of a relation as of a height.
-type life struct {
-	def    *catalog.Relation // nil: there is none
-	raw    []byte            // the definition as it is stored
+// relationState is the definition and status of a relation as of a height.
+type relationState struct {
+	def    *catalog.Relation // nil if the relation does not exist
+	raw    []byte            // the encoded definition
 	state  catalog.State
 	reason string
-	errors uint64 // rows that a view has left out
+	errors uint64 // number of rows that a view has omitted because of errors
 }
 
 var catalogUnit = units.System(units.KindCatalog)
 
-// lifeAt reads it from a version.
-func lifeAt(v *ledger.Version, id uint32) (l life, err error) {
+// relationStateAt reads the state of a relation from a ledger version.
+func relationStateAt(v *ledger.Version, id uint32) (l relationState, err error) {
 	keys := [][]byte{
 		units.CatalogKey(id, catalog.LeafDefinition), units.CatalogKey(id, catalog.LeafStatus),
 	}
@@ -35,8 +35,8 @@ func lifeAt(v *ledger.Version, id uint32) (l life, err error) {
 	return l, err
 }
 
-// next is what it is after the block of a height.
-func (l life) next(led *ledger.Ledger, id uint32, height int64) (life, error) {
+// next returns the state after the block at height.
+func (l relationState) next(led *ledger.Ledger, id uint32, height int64) (relationState, error) {
 	var failed error
 	lo, hi := units.CatalogRange(id)
 	err := led.Wrote(catalogUnit, uint64(height), lo, hi, func(key, value []byte) {
@@ -50,8 +50,8 @@ func (l life) next(led *ledger.Ledger, id uint32, height int64) (life, error) {
 	return l, err
 }
 
-// set takes a leaf of the catalog over.
-func (l *life) set(key, leaf []byte) error {
+// set updates l from a leaf of the catalog.
+func (l *relationState) set(key, leaf []byte) error {
 	switch kind := catalog.LeafKind(key[len(key)-1]); {
 	case kind == catalog.LeafDefinition && bytes.Equal(leaf, l.raw):
 	case kind == catalog.LeafDefinition && leaf == nil:
@@ -72,8 +72,9 @@ func (l *life) set(key, leaf []byte) error {
 	return nil
 }
 
-// answers refuses a relation that does not answer at a height. Errors of a view always do.
-func (l *life) answers(height int64) error {
+// checkReadable returns an error if the relation cannot be read at height. The error relation of a
+// view is readable regardless of the view's status.
+func (l *relationState) checkReadable(height int64) error {
 	switch {
 	case l.def == nil:
 		return &pgwire.Error{
@@ -85,36 +86,36 @@ func (l *life) answers(height int64) error {
 		return &pgwire.Error{
 			SQLState: "55000", Message: fmt.Sprintf(
 				"materialized view %q is still being filled at height %d", l.def.Name, height),
-			Hint: "Begin again once it answers.",
+			Hint: "Subscribe again when the backfill has finished.",
 		}
 	}
 	return &pgwire.Error{
 		SQLState: "55000", Message: fmt.Sprintf(
 			"materialized view %q is suspended since height %d: %s", l.def.Name, height, l.reason),
-		Hint: "Begin again with a snapshot when it has been resumed.",
+		Hint: "Restart with a snapshot after the view has been resumed.",
 	}
 }
 
-// goesOn tells whether a feed can go on behind the block of a height, after which a relation is as
-// next says.
-func (l *life) goesOn(next *life, height int64) error {
+// checkContinues returns an error if a changefeed cannot continue past the block at height, which
+// leaves the relation in state next.
+func (l *relationState) checkContinues(next *relationState, height int64) error {
 	switch {
 	case next.def == nil:
 		return dropped(l.def, height)
 	case l.def == next.def || !replaced(l.def, next.def):
-		return next.answers(height)
+		return next.checkReadable(height)
 	}
 	if l.def.Kind == catalog.Table {
 		return &pgwire.Error{
 			SQLState: "55000",
-			Message:  fmt.Sprintf("a column of %q got another type at height %d", l.def.Name, height),
-			Hint:     "Begin again with a snapshot.",
+			Message:  fmt.Sprintf("a column of %q changed its type at height %d", l.def.Name, height),
+			Hint:     "Restart with a snapshot.",
 		}
 	}
 	return &pgwire.Error{
 		SQLState: "55000",
 		Message:  fmt.Sprintf("materialized view %q was replaced at height %d", l.def.Name, height),
-		Hint:     "Begin again with a snapshot: it may have other columns.",
+		Hint:     "Restart with a snapshot. The view may have different columns.",
 	}
 }
 
@@ -124,11 +125,11 @@ func dropped(def *catalog.Relation, height int64) error {
 	}
 }
 
-// replaced tells whether a view has got another query. One that was only made anew, since a view
-// that it reads was replaced, has other rows under the same columns. A table is replaced when a
-// column gets another type.
+// replaced reports whether a view has a different query, or a column of a table has a different
+// type. A view that was only rebuilt because a view it reads was replaced does not count: its rows
+// change, but its columns do not.
 func replaced(old, now *catalog.Relation) bool {
-	if old.Kind == catalog.Table { // stored rows cannot be read by its next definition
+	if old.Kind == catalog.Table { // the new definition cannot decode the stored rows
 		return !slices.EqualFunc(old.Columns, now.Columns[:min(len(old.Columns), len(now.Columns))],
 			func(a, b catalog.Column) bool { return a.Type.Loose() == b.Type.Loose() })
 	}
