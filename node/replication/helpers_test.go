@@ -207,7 +207,7 @@ func (r *reader) next(t *testing.T) string {
 				t.Errorf("position %x after %x", pos, r.last)
 			}
 			r.last, r.described = pos, m.Data[25] == 'R'
-			return r.words(m.Data[25:])
+			return r.decode(m.Data[25:])
 		default:
 			t.Fatalf("%#v", m)
 		}
@@ -228,7 +228,7 @@ func (r *reader) transaction(t *testing.T) string {
 }
 
 // confirm reports that everything up to pos has been flushed.
-func (r *reader) keep(t *testing.T, pos uint64) {
+func (r *reader) confirm(t *testing.T, pos uint64) {
 	t.Helper()
 	data := make([]byte, 34)
 	data[0] = 'r'
@@ -256,7 +256,7 @@ func (r *reader) leave(t *testing.T) {
 }
 
 // decode renders a pgoutput message as text, following the format in PostgreSQL's manual.
-func (r *reader) words(b []byte) string {
+func (r *reader) decode(b []byte) string {
 	u32 := func() uint32 { n := binary.BigEndian.Uint32(b); b = b[4:]; return n }
 	u16 := func() int { n := binary.BigEndian.Uint16(b); b = b[2:]; return int(n) }
 	text := func() string { s, rest, _ := strings.Cut(string(b), "\x00"); b = []byte(rest); return s }

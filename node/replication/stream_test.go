@@ -113,7 +113,7 @@ func TestRefusals(t *testing.T) {
 		{"CREATE PUBLICATION everything", `42710 publication "everything" already exists`},
 		{
 			"CREATE PUBLICATION p FOR TABLE t (id)",
-			"0A000 a publication has all rows and columns of a table",
+			"0A000 row filters and column lists are not supported in publications",
 		},
 		{"DROP PUBLICATION p", `42704 publication "p" does not exist`},
 		{"DROP PUBLICATION IF EXISTS p", ""},
@@ -129,7 +129,7 @@ func TestRefusals(t *testing.T) {
 		{"DROP_REPLICATION_SLOT q", `42704 replication slot "q" does not exist`},
 		{
 			"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots",
-			"0A000 functions of replication slots take strings, no parameters or columns",
+			"0A000 replication slot functions accept only string literals",
 		},
 		{"READ_REPLICATION_SLOT s", "logical 0/1FFFFFF 1"},
 		{"IDENTIFY_SYSTEM", "7 1 0/1FFFFFF weir"},
@@ -217,7 +217,7 @@ func TestLimits(t *testing.T) {
 		"CREATE_REPLICATION_SLOT more LOGICAL pgoutput": "replication slots",
 		"CREATE PUBLICATION more":                       "publications",
 	} {
-		if got := ask(t, c, text); got != "53400 this node has 100 "+want+", the limit" {
+		if got := ask(t, c, text); got != "53400 this node has reached the fixed limit of 100 "+want {
 			t.Error(got)
 		}
 	}
@@ -252,7 +252,7 @@ func TestResume(t *testing.T) {
 				break
 			}
 			mine = r.last
-			r.keep(t, mine)
+			r.confirm(t, mine)
 			next++
 		}
 		if from = 0; random.IntN(2) == 0 {

@@ -231,7 +231,7 @@ func TestResponses(t *testing.T) {
 		}
 	}
 	n.Forget(2)
-	const both = "400 22023 name what to follow with relation= or query=, one of them"
+	const both = "400 22023 specify exactly one of relation= and query="
 	for ask, want := range map[string]string{
 		"":                             both,
 		"relation=t&query=TABLE+t":     both,

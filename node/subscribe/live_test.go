@@ -268,7 +268,7 @@ func TestFailedFetch(t *testing.T) {
 				got = append(got, strings.Join(row, " "))
 			}
 			if err != nil {
-				if !strings.HasPrefix(err.Error(), `cursor "c" has given all changes up to height 4`) {
+				if !strings.HasPrefix(err.Error(), `cursor "c" has returned all changes up to height 4`) {
 					t.Fatal(err)
 				}
 				break

@@ -185,7 +185,7 @@ func TestRefusals(t *testing.T) {
 	n.put(t, "a", 1)
 	n.Forget(2)
 	c := n.connect(t)
-	const another = "Ask another node, or begin with a snapshot of a newer height."
+	const another = "Try another node, or start with a snapshot at a newer height."
 	check(t, c, []step{
 		{"SUBSCRIBE nowhere", `42P01 relation "nowhere" does not exist`},
 		{"SUBSCRIBE (SELECT nothing FROM t)", `42703 column "nothing" does not exist`},
@@ -198,21 +198,21 @@ func TestRefusals(t *testing.T) {
 		{"SUBSCRIBE pg_class", "0A000 only queries over stored relations can be followed"},
 		{
 			"SUBSCRIBE t UP TO HEIGHT 2",
-			"22023 UP TO HEIGHT 2 is below the height with which it begins, 3",
+			"22023 UP TO HEIGHT 2 is below the starting height 3",
 		},
 		{"SUBSCRIBE t AS OF HEIGHT 1", "55000 height 1 is not kept " + another},
-		{"SUBSCRIBE t AS OF HEIGHT 99999", "55000 block 99999 is yet to come: the newest is 3"},
+		{"SUBSCRIBE t AS OF HEIGHT 99999", "55000 block 99999 has not been committed yet: the newest is 3"},
 		{
 			"SUBSCRIBE (SELECT v FROM t) ENVELOPE UPSERT",
 			"0A000 ENVELOPE UPSERT needs a query that shows the key of its relation " +
-				"Without ENVELOPE UPSERT each change has its old and its new row.",
+				"Select the key columns, or omit ENVELOPE UPSERT to get the old and the new rows.",
 		},
 		{"SUBSCRIBE (SELECT id FROM t WHERE id = $1)", "42P02 there is no parameter $1"},
 		{"FETCH c", `34000 cursor "c" does not exist`},
 		{"CLOSE c", `34000 cursor "c" does not exist`},
 		{
 			"SELECT 1; CREATE SUBSCRIPTION s FROM t",
-			"0A000 CREATE SUBSCRIPTION is not supported A relation needs none. " +
+			"0A000 CREATE SUBSCRIPTION is not supported A relation needs no subscription object. " +
 				"Follow its changes with SUBSCRIBE v, or with DECLARE c CURSOR FOR SUBSCRIBE v.",
 		},
 		{"BEGIN", "BEGIN"},
@@ -253,8 +253,8 @@ func TestCursors(t *testing.T) {
 	n.put(t, "e", 11) // height 6
 	check(t, c, []step{
 		{"FETCH ALL c WITH (timeout = 0)", "5 1 10 d, FETCH 1"},
-		{"FETCH 1 c", `24000 cursor "c" has given all changes up to height 5 CLOSE it.`},
-		{"FETCH 1 c", `24000 cursor "c" has given all changes up to height 5 CLOSE it.`},
+		{"FETCH 1 c", `24000 cursor "c" has returned all changes up to height 5 CLOSE it.`},
+		{"FETCH 1 c", `24000 cursor "c" has returned all changes up to height 5 CLOSE it.`},
 		{"CLOSE c; FETCH c", `CLOSE CURSOR; 34000 cursor "c" does not exist`},
 		{
 			"BEGIN; DECLARE a CURSOR FOR SUBSCRIBE t; " +
@@ -280,7 +280,7 @@ func TestCursors(t *testing.T) {
 	check(t, c, []step{
 		{
 			"DECLARE more CURSOR FOR SUBSCRIBE t",
-			"53400 the session has 16 cursors, the limit CLOSE those that you do not need.",
+			"53400 the session has reached the fixed limit of 16 cursors CLOSE those that you do not need.",
 		},
 		{"CLOSE ALL", "CLOSE CURSOR ALL"},
 		{"DECLARE more CURSOR FOR SUBSCRIBE t", "DECLARE CURSOR"},

@@ -131,7 +131,7 @@ var syntaxRefused = map[string]string{
 	"DECLARE c CURSOR FOR SELECT 1": "" +
 		"0A000 a cursor can only be declared for SUBSCRIBE @22 Run the query " +
 		"itself: its rows come as the client takes them.",
-	"DECLARE c SCROLL CURSOR FOR SUBSCRIBE v": "0A000 cursors are neither BINARY nor SCROLL @11",
+	"DECLARE c SCROLL CURSOR FOR SUBSCRIBE v": "0A000 BINARY and SCROLL cursors are not supported @11",
 	"DECLARE c CURSOR SUBSCRIBE v":            `42601 syntax error at or near "SUBSCRIBE" @18`,
 	"DECLARE c CURSOR FOR":                    "42601 syntax error at end of input @21",
 	"DECLARE c SUBSCRIPTION CURSOR FOR s": "" +
@@ -147,7 +147,7 @@ var syntaxRefused = map[string]string{
 	"CLOSE":     "42601 syntax error at end of input @6",
 	"CLOSE a b": `42601 syntax error at or near "b" @9`,
 	"CREATE SUBSCRIPTION s FROM v": "" +
-		"0A000 CREATE SUBSCRIPTION is not supported @1 A relation needs none. Follow " +
+		"0A000 CREATE SUBSCRIPTION is not supported @1 A relation needs no subscription object. Follow " +
 		"its changes with SUBSCRIBE v, or with DECLARE c CURSOR FOR SUBSCRIBE v.",
 	"MOVE 3 FROM c":       "0A000 MOVE is not supported @1 Use FETCH.",
 	"EXPLAIN SUBSCRIBE v": "0A000 EXPLAIN SUBSCRIBE is not supported @1 EXPLAIN its query.",

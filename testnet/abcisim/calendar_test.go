@@ -10,11 +10,12 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// TUMBLE gives the days, weeks and months that Go's time package does, also where clocks change.
+// TUMBLE yields the same days, weeks and months as Go's time package, including across daylight
+// saving changes.
 func TestCalendarWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
 	x.Block(nil)
-	x.SkipChecks = true // nothing is stored that a proof could be about
+	x.SkipChecks = true // there are no stored rows to prove
 	const times = "(SELECT * FROM generate_series(timestamptz '%s', '%s', '7 hours') AS g (ts))"
 	zones := []string{"Europe/Berlin", "America/Los_Angeles", "Australia/Lord_Howe", "UTC"}
 	for _, name := range zones {
@@ -70,15 +71,15 @@ func (x *Script) wantRows(query, want string) {
 	}
 }
 
-// A view with a condition on the day or month of now() has the rows of its query at all times,
-// before and after each boundary.
+// A view that filters on the day or month of now() equals its query at all times, before and after
+// each boundary.
 func TestViewsFollowTheCalendar(t *testing.T) {
 	for _, zone := range []string{"UTC", "Europe/Berlin", "Asia/Tokyo"} {
 		t.Run(zone, func(t *testing.T) { followCalendar(t, inZone(zone)) })
 	}
 }
 
-// inZone is what a session in a time zone puts before its statements.
+// inZone returns the prefix that a session in the given time zone adds to its statements.
 func inZone(name string) string { return "SET STATEMENT timezone = '" + name + "' FOR " }
 
 func calendarQueries() (queries []string) {
@@ -120,8 +121,8 @@ func followCalendar(t *testing.T, session string) {
 	for i, q := range queries {
 		x.MustExec(session + fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
 	}
-	x.awaitFills()
-	x.SkipChecks = true // queries with now() have no proof
+	x.awaitBackfills()
+	x.SkipChecks = true // queries that call now() are not provable
 	for _, boundary := range []string{
 		"2026-01-04 15:00", "2026-01-04 23:00", "2026-01-05 00:00", "2026-01-31 15:00",
 		"2026-01-31 23:00", "2026-02-01 00:00", "2026-03-01 00:00", "2026-03-28 23:00",

@@ -15,8 +15,8 @@ import (
 
 var constraintSeed = flag.Uint64("constraints.seed", 1, "seed of TestConstraintsEqualPostgres")
 
-// TestConstraintsEqualPostgres sends random transactions to tables that refer to each other in all
-// ways, and asks PostgreSQL what it makes of them: the same error, or the same rows.
+// TestConstraintsEqualPostgres runs random transactions on tables with all kinds of foreign keys
+// between them, and requires the same error or the same rows as PostgreSQL.
 func TestConstraintsEqualPostgres(t *testing.T) {
 	pg := postgres.Start(t)
 	for round := range uint64(2) {
@@ -26,8 +26,9 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 			x := newScript(t, &datadriven.TestData{})
 			both := func(text string) {
 				ours := x.Exec(text, true)
-				theirs := asked(t, pg, text)
-				if ours = failure(ours); strings.Contains(text, ";") { // of several faults any may come first
+				theirs := postgresError(t, pg, text)
+				if ours = failure(ours); strings.Contains(text, ";") {
+					// with several violations, any may be reported first
 					ours, _, _ = strings.Cut(ours, "\n")
 					theirs, _, _ = strings.Cut(theirs, "\n")
 				}
@@ -36,12 +37,12 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 				}
 			}
 			for _, table := range []string{"c", "b", "a"} {
-				asked(t, pg, "DROP TABLE IF EXISTS "+table)
+				postgresError(t, pg, "DROP TABLE IF EXISTS "+table)
 			}
 			both(referring(rnd))
 			for i := range 60 {
 				if i%4 == 0 {
-					both(family)
+					both(seedRows)
 				}
 				both(changes(rnd))
 				for _, table := range []string{"a", "b", "c"} {
@@ -55,7 +56,7 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 	}
 }
 
-// referring makes three tables with foreign keys to each other and themselves.
+// referring returns the DDL of three tables with foreign keys to each other and to themselves.
 func referring(rnd *rand.Rand) string {
 	acts := func() string {
 		list := []string{"NO ACTION", "RESTRICT", "CASCADE", "SET NULL", "SET DEFAULT"}
@@ -71,14 +72,14 @@ CREATE TABLE c (id int PRIMARY KEY, b int DEFAULT 2, up int REFERENCES c` + acts
 ALTER TABLE c ADD FOREIGN KEY (b) REFERENCES b` + acts()
 }
 
-// family are rows that refer to each other.
-const family = `INSERT INTO a VALUES (0, 0), (1, 1), (2, 2), (3, 3), (4, 4) ON CONFLICT DO NOTHING;
+// seedRows inserts rows that reference each other.
+const seedRows = `INSERT INTO a VALUES (0, 0), (1, 1), (2, 2), (3, 3), (4, 4) ON CONFLICT DO NOTHING;
 INSERT INTO b VALUES (0, 0, 0), (1, 1, 1), (2, 2, 2), (3, 0, 1), (4, NULL, 2)
   ON CONFLICT DO NOTHING;
 INSERT INTO c VALUES (0, 0, NULL), (1, 1, 0), (2, 2, 1), (3, NULL, 2), (4, 3, 4)
   ON CONFLICT DO NOTHING`
 
-// changes is a transaction of a few statements, each about one row.
+// changes returns a transaction of a few single-row statements.
 func changes(rnd *rand.Rand) string {
 	columns := map[string][]string{"a": {"id", "u"}, "b": {"id", "a", "u"}, "c": {"id", "b", "up"}}
 	val := func(key bool) string {
@@ -106,7 +107,7 @@ func changes(rnd *rand.Rand) string {
 	return strings.Join(out, ";\n")
 }
 
-// failure is the first error of an answer, with its detail.
+// failure returns the first error in the output, with its detail.
 func failure(answer string) string {
 	_, after, ok := strings.Cut(answer, "ERROR ")
 	if !ok {
@@ -115,8 +116,8 @@ func failure(answer string) string {
 	return strings.TrimSpace(after)
 }
 
-// asked runs a transaction in PostgreSQL and returns its error.
-func asked(t *testing.T, pg *pgconn.PgConn, text string) string {
+// postgresError runs a transaction in PostgreSQL and returns its error.
+func postgresError(t *testing.T, pg *pgconn.PgConn, text string) string {
 	t.Helper()
 	_, err := pg.Exec(t.Context(), "BEGIN; "+text+"; COMMIT").ReadAll()
 	if err == nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// expectCorrected is expect for rows of which some are retractions, with a negative value. A window
-// whose rows are all retracted has no row.
+// expectCorrected is like expect, but rows with a negative value are retractions. A window whose
+// rows are all retracted produces no row.
 func (c closingView) expectCorrected(rows []arrival, watermark time.Time) (string, uint64) {
 	sums := map[string]int{}
 	for _, r := range rows {
@@ -33,8 +33,8 @@ func (c closingView) expectCorrected(rows []arrival, watermark time.Time) (strin
 	return out.String(), missed
 }
 
-// followingViews take every correction. Each must equal its query, which finds the retracted rows
-// in another way.
+// followingViews apply every correction. Each must equal its query, which excludes retracted rows
+// by a different mechanism.
 var followingViews = []string{
 	"SELECT v, ts FROM s",
 	"SELECT count(*) AS n, min(v) AS least, max(ts) AS last FROM s",
@@ -46,8 +46,8 @@ var followingViews = []string{
 	"SELECT window_end, sum(v) AS v FROM HOP(s, ts, INTERVAL '6 hours', INTERVAL '1 day') GROUP BY 1",
 }
 
-// A retraction reaches exactly the windows that are open, and every view without windows that
-// close, whether the view was always there or is filled afterwards.
+// A retraction affects exactly the windows that are still open, and every view without closing
+// windows, whether the view existed from the start or is backfilled later.
 func TestRetractionReachesOpenWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
 	exec := x.MustExec
@@ -60,7 +60,7 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 			FROM s GROUP BY 1;
 		CREATE MATERIALIZED VIEW sliding AS SELECT window_end, sum(v)
 			FROM HOP(s, ts, INTERVAL '6 hours', INTERVAL '1 day') GROUP BY 1`)
-	// Below HOP, an expression that can fail admits only changes whose windows are all open.
+	// Below HOP, an expression that can fail accepts only changes whose windows are all open.
 	views := slices.DeleteFunc(closingViews(), func(c closingView) bool {
 		return strings.Contains(c.query, "v + 0")
 	})
@@ -106,8 +106,8 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 	}
 }
 
-// appendAndRetract writes rows out of order to s, the one at offset n with the value n + 1, and
-// retracts a third of them. It returns both kinds of events, and the last watermark.
+// appendAndRetract appends rows to s out of order, with the value n+1 at offset n, and retracts a
+// third of them. It returns the appends and retractions, and the last watermark.
 func (x *Script) appendAndRetract(rng *rand.Rand) (events []arrival, watermark time.Time) {
 	clock := x.now.Add(3 * day).Truncate(time.Hour)
 	x.now = clock.Add(30 * day)

@@ -13,9 +13,9 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// ours are statements of the scenarios that mean something else in PostgreSQL, or nothing, and are
-// not sent there: docs/sql/differences.md says why.
-var ours = map[string]bool{
+// weirOnly lists the scenario statements that PostgreSQL lacks or interprets differently, and that
+// are not sent to it. docs/sql/differences.md has the reasons.
+var weirOnly = map[string]bool{
 	"DELETE FROM v": true, "CREATE VIEW rows AS SELECT t FROM t": true,
 	"CREATE VIEW c AS SELECT k FROM t WITH CHECK OPTION":                         true,
 	"CREATE OR REPLACE VIEW w AS SELECT key, total, more FROM w":                 true,
@@ -36,9 +36,8 @@ var ours = map[string]bool{
 	"ALTER TYPE mood RENAME VALUE 'sad' TO 'blue'":                               true,
 }
 
-// TestDefinitionsEqualPostgres runs the scenarios about definitions on PostgreSQL 15: statements
-// must end as they do here, with as many rows or the same SQLSTATE, and queries give the same
-// rows.
+// TestDefinitionsEqualPostgres runs the DDL scenarios on PostgreSQL 15. Statements must have the
+// same row count or SQLSTATE as in Weir, and queries the same rows.
 func TestDefinitionsEqualPostgres(t *testing.T) {
 	c := postgres.Start(t)
 	for _, name := range []string{
@@ -56,10 +55,10 @@ func TestDefinitionsEqualPostgres(t *testing.T) {
 			datadriven.RunTest(t, "testdata/sql/"+name, func(t *testing.T, d *datadriven.TestData) string {
 				switch {
 				case d.Cmd == "exec" && d.HasArg("atomic"):
-					wrong = append(wrong, compareBlock(t, c, d)...)
+					wrong = append(wrong, compareTxn(t, c, d)...)
 				case d.Cmd == "exec":
 					wrong = append(wrong, compareStatements(t, c, d)...)
-				case d.Cmd == "query" && !ours[d.Input]:
+				case d.Cmd == "query" && !weirOnly[d.Input]:
 					want := strings.Split(strings.TrimSuffix(d.Expected, "\n"), "\n")
 					if d.Expected == "" {
 						want = nil
@@ -75,7 +74,7 @@ func TestDefinitionsEqualPostgres(t *testing.T) {
 	}
 }
 
-// run gives the answer of one text: its rows, then "ok" with their number, or the SQLSTATE.
+// run executes text, and returns its rows followed by "ok" and their count, or by the SQLSTATE.
 func run(t *testing.T, c *pgconn.PgConn, text string) (out []string) {
 	t.Helper()
 	results, err := c.Exec(t.Context(), text).ReadAll()
@@ -102,7 +101,7 @@ func run(t *testing.T, c *pgconn.PgConn, text string) (out []string) {
 	return out
 }
 
-// outcomes cuts what is expected of a command into what each statement gives.
+// outcomes splits the expected output of a command into the output of each statement.
 func outcomes(expected string) (out [][]string) {
 	for line := range strings.Lines(expected) {
 		line = strings.TrimSuffix(line, "\n")
@@ -125,12 +124,12 @@ func compareStatements(
 		t.Fatalf("%s: %d statements, %d outcomes", d.Pos, len(statements), len(want))
 	}
 	for i, text := range statements {
-		if ours[text] {
+		if weirOnly[text] {
 			continue
 		}
 		got := run(t, c, text)
 		if strings.HasPrefix(text, "CREATE MATERIALIZED VIEW") && strings.HasPrefix(got[0], "ok") {
-			got = []string{"ok 0"} // it says how many rows it has
+			got = []string{"ok 0"} // PostgreSQL reports a row count here
 		}
 		if strings.HasPrefix(text, "WITH") && !slices.ContainsFunc(got, func(line string) bool {
 			return !strings.HasPrefix(line, "  ")
@@ -143,7 +142,7 @@ func compareStatements(
 	return wrong
 }
 
-// refresh brings materialized views up to date, as they are here with every block.
+// refresh refreshes PostgreSQL's materialized views, which Weir updates in every block.
 func refresh(t *testing.T, c *pgconn.PgConn) {
 	for _, line := range run(t, c,
 		"SELECT format('%I.%I', schemaname, matviewname) FROM pg_matviews") {
@@ -151,8 +150,8 @@ func refresh(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// compareBlock runs a body as a transaction block: it ends with the first error, or not at all.
-func compareBlock(t *testing.T, c *pgconn.PgConn, d *datadriven.TestData) []string {
+// compareTxn runs an atomic command as an explicit transaction, which stops at the first error.
+func compareTxn(t *testing.T, c *pgconn.PgConn, d *datadriven.TestData) []string {
 	got := run(t, c, "BEGIN;"+strings.TrimSuffix(strings.TrimSpace(d.Input), ";")+";COMMIT")
 	if strings.HasPrefix(got[0], "ERROR") {
 		run(t, c, "ROLLBACK")
@@ -180,7 +179,7 @@ func compareAnswer(
 		slices.Sort(want)
 		slices.Sort(got)
 	} else if !query {
-		slices.Sort(got) // rows of RETURNING come before their number there
+		slices.Sort(got) // PostgreSQL sends the rows of RETURNING before their count
 		slices.Sort(want)
 	}
 	if !slices.Equal(want, got) {

@@ -8,8 +8,9 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// TestRestartWhileRowsWait: state that nothing reads again waits for its turn when there is much. A
-// node that restarts meanwhile forgets the same with each block, or its app hash differs.
+// TestRestartWhileRowsWait checks the gradual freeing of operator state that is no longer needed. A
+// node that restarts in the middle must free the same entries in each block, or its app hash would
+// diverge.
 func TestRestartWhileRowsWait(t *testing.T) {
 	for _, c := range []struct {
 		name, view string
@@ -29,7 +30,7 @@ func TestRestartWhileRowsWait(t *testing.T) {
 
 func restartWhileRowsWait(t *testing.T, query string, n int) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
-		{Key: "drain_rows", Vals: []string{"1"}}, // 100 entries a block
+		{Key: "drain_rows", Vals: []string{"1"}}, // 100 entries per block
 		{Key: "checkpoint_blocks", Vals: []string{"3"}},
 	}})
 	run := func(text string) {

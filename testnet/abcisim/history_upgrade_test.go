@@ -6,15 +6,15 @@ import (
 	"weir/app/protocol"
 )
 
-// A history from version 2 keeps one version for each block, and can be read at a time, pruned,
-// erased from, and replaced by one with a version for each transaction.
+// A history created under protocol version 2 keeps one version per block. It can be read as of a
+// time, pruned, erased from, and replaced by a history with one version per transaction.
 func TestHistoryAfterUpgrade(t *testing.T) {
 	x := votedUpgrade(t, protocol.UpgradeName("", 3), "")
 	for _, org := range fourOrgs {
 		x.supports(org)
 	}
-	x.says("alpha", "CREATE TABLE old (id int PRIMARY KEY, n int) WITH (history = true)", "ok 0\n")
-	x.says("alpha", "INSERT INTO old VALUES (1, 1), (2, 1)", "ok 2\n")
+	x.execAs("alpha", "CREATE TABLE old (id int PRIMARY KEY, n int) WITH (history = true)", "ok 0\n")
+	x.execAs("alpha", "INSERT INTO old VALUES (1, 1), (2, 1)", "ok 2\n")
 	if x.nodes[0].rules != 2 {
 		t.Fatal("the table was made after the upgrade")
 	}
@@ -27,16 +27,16 @@ func TestHistoryAfterUpgrade(t *testing.T) {
 			t.Errorf("%s gives\n%swant\n%s", query, got, want)
 		}
 	}
-	x.says("alpha", "UPDATE old SET n = 2", "ok 2\n")
+	x.execAs("alpha", "UPDATE old SET n = 2", "ok 2\n")
 	has("SELECT sum(n) FROM alpha.old FOR SYSTEM_TIME AS OF now()", "  4\n")
 	has("SELECT count(*) FROM alpha.old FOR SYSTEM_TIME AS OF '2000-01-01'", "  0\n")
-	x.says("alpha", "ERASE FROM old WHERE id = 1",
+	x.execAs("alpha", "ERASE FROM old WHERE id = 1",
 		"ok 0\nNOTICE 00000: versions erased from \"old\": 3\n")
-	x.says("alpha", "ALTER TABLE old SET (history_retention = '1 microsecond')", "ok 0\n")
+	x.execAs("alpha", "ALTER TABLE old SET (history_retention = '1 microsecond')", "ok 0\n")
 	x.Block(nil)
 	has("SELECT id, n FROM alpha.old_history", "  2 | 2\n")
-	x.says("alpha", "ALTER TABLE old DROP SYSTEM VERSIONING", "ok 0\n")
-	x.says("alpha", "ALTER TABLE old ADD SYSTEM VERSIONING", "ok 0\n")
-	x.says("alpha", "UPDATE old SET n = 3", "ok 1\n")
+	x.execAs("alpha", "ALTER TABLE old DROP SYSTEM VERSIONING", "ok 0\n")
+	x.execAs("alpha", "ALTER TABLE old ADD SYSTEM VERSIONING", "ok 0\n")
+	x.execAs("alpha", "UPDATE old SET n = 3", "ok 1\n")
 	has("SELECT n, weir_role FROM alpha.old_history ORDER BY 1", "  2 | NULL\n  3 | alpha\n")
 }

@@ -11,8 +11,9 @@ import (
 	"weir/stream/value"
 )
 
-// TestRareKinds has the views and bodies that no scenario has, so that the recorded chains of a
-// version have all. After each block the oracle judges the views.
+// TestRareKinds exercises the kinds of view and transaction that no scenario uses, so that the
+// recorded chains of a protocol version cover all kinds. The views are compared with the oracle
+// after each block.
 func TestRareKinds(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.ExecAndRestart("CREATE TABLE edges (a int, b int, at timestamptz, PRIMARY KEY (a, b))", "ok")

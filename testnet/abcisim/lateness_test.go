@@ -17,9 +17,9 @@ import (
 // closingView is a view with the columns (window end, sum), and a model of its windows.
 type closingView struct {
 	query    string
-	ends     func(t time.Time) []time.Time // of the windows that contain t
+	ends     func(t time.Time) []time.Time // returns the ends of the windows that contain t
 	lateness time.Duration
-	session  string // settings under which it is created
+	session  string // settings under which the view is created
 }
 
 func hopping(slide, size time.Duration) func(time.Time) []time.Time {
@@ -49,7 +49,7 @@ func closingViews() []closingView {
 	)
 	daily, sliding := hopping(day, day), hopping(6*time.Hour, day)
 	over := func(format, from string) string { return fmt.Sprintf(format, from) }
-	const local = "(ts AT TIME ZONE 'Europe/Berlin')" // an hour ahead, in January
+	const local = "(ts AT TIME ZONE 'Europe/Berlin')" // one hour ahead of UTC in January
 	there := inZone("Europe/Berlin")
 	berlin := func(t time.Time) []time.Time {
 		return []time.Time{daily(t.Add(time.Hour))[0].Add(-time.Hour)}
@@ -91,13 +91,14 @@ func closingViews() []closingView {
 	}
 }
 
-// arrival is a row with the watermark before its transaction.
+// arrival is a row together with the watermark before its transaction.
 type arrival struct {
 	at, watermark time.Time
 	v             int
 }
 
-// expect returns the rows of a view at a watermark, and how many rows some window has missed.
+// expect returns the rows of the view at a watermark, and the number of rows that were too late for
+// at least one window.
 func (c closingView) expect(rows []arrival, watermark time.Time) (string, uint64) {
 	sums, missed := map[string]int{}, uint64(0)
 	for _, r := range rows {
@@ -120,8 +121,9 @@ func (c closingView) expect(rows []arrival, watermark time.Time) (string, uint64
 	return out.String(), missed
 }
 
-// awaitFills makes blocks until all views are filled, and then compares them with the oracle.
-func (x *Script) awaitFills() {
+// awaitBackfills commits blocks until all backfills are complete, and then compares the views with
+// the oracle.
+func (x *Script) awaitBackfills() {
 	for x.SkipChecks = true; strings.Contains(x.status(), "backfilling"); {
 		x.Block(nil)
 	}
@@ -129,8 +131,8 @@ func (x *Script) awaitFills() {
 	x.Block(nil)
 }
 
-// A window has exactly the rows that arrived before it closed, in a view that was always there and
-// in one that is created afterwards, however the transactions are divided into blocks.
+// A window contains exactly the rows that arrived before it closed. This holds for existing and for
+// backfilled views, however the transactions are divided into blocks.
 func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
 	exec := x.MustExec
@@ -179,7 +181,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 		}
 	}
 	create("later")
-	x.awaitFills()
+	x.awaitBackfills()
 	snap := x.nodes[0].app.Snapshot()
 	for i, c := range views {
 		want, missed := c.expect(rows, watermark)
@@ -200,8 +202,8 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	}
 }
 
-// Streams that follow block time write nothing unless a view reads them, and each such view pays
-// for one step a second, however many blocks there are in it.
+// A stream whose watermark follows block time writes nothing unless a view reads it. Each such view
+// is charged one step per second, regardless of the number of blocks in that second.
 func TestIdleStreamsAreMetered(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "checkpoint_blocks", Vals: []string{"1000"}},

@@ -21,10 +21,10 @@ import (
 
 var migrations = flag.Int("migrations", 12, "networks that TestMigrations tries")
 
-// TestMigrations sends transactions of several random statements, definitions and rows together,
-// also to relations of version 1 and to views that are being filled or replaced. After each block
-// the views are what the oracle makes of their inputs, names and indexes are whole, and a node that
-// starts again agrees. For a longer run: -migrations 10000.
+// TestMigrations sends random transactions that mix DDL and DML, including on relations from
+// protocol version 1 and on views that are being backfilled or replaced. After each block, the
+// views must equal the oracle's, names and indexes must be consistent, and a restarted node must
+// agree. For a longer run, use -migrations 10000.
 func TestMigrations(t *testing.T) {
 	text, err := os.ReadFile("testdata/migrations.txt")
 	if err != nil {
@@ -48,8 +48,8 @@ func TestMigrations(t *testing.T) {
 	}
 }
 
-// migrated is a network with some relations. The seed picks its version; one of version 1 then
-// moves to version 2.
+// migrated returns a network with some relations. The seed selects the protocol version; a network
+// of version 1 is then upgraded to version 2.
 func migrated(t *testing.T, seed int, setup string) *Script {
 	version := []uint32{protocol.Newest, protocol.Stable, protocol.First}[seed%3]
 	x := Restarting(t, version, fmt.Sprint("backfill_rows=", 1+seed%2*100))
@@ -105,8 +105,8 @@ func (m *migration) body(statements ...string) []byte {
 	return m.Sign(ops, nil)
 }
 
-// longer returns statements with one more that is accepted behind them, if it finds one. The bodies
-// by which it asks end with a statement that fails, so they leave nothing.
+// longer tries to extend statements by one more that is accepted after them. Its probing
+// transactions end with a failing statement, so they have no effect.
 func (m *migration) longer(statements []string) []string {
 	var tries []string
 	var txs [][]byte
@@ -130,7 +130,7 @@ func (m *migration) longer(statements []string) []string {
 	return statements
 }
 
-// transact sends up to four statements together, and returns how many have applied.
+// transact sends up to four statements in one transaction, and returns how many were applied.
 func (m *migration) transact() int {
 	var statements []string
 	for range 1 + m.draw.IntN(4) {

@@ -14,8 +14,9 @@ import (
 	"weir/stream/sql"
 )
 
-// Evidence says which relation a name means. Two organisations have a table of the same name, and
-// public has one more: a file that leaves out what stands earlier in the search path is refused.
+// A proof file establishes which relation a name refers to. Two organisations and the schema public
+// each have a table of the same name, and a file that omits an earlier match in the search path
+// must be rejected.
 func TestNamesAreProven(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "orgs", Vals: []string{"alpha", "beta"}},
@@ -52,10 +53,10 @@ type nameCase struct {
 	about, text string
 	path        []string
 	change      func(e *verify.Evidence)
-	says        string // "": accepted
+	says        string // expected error, or "" if the file is accepted
 }
 
-// nameCases are files about tables of the organisations alpha and beta.
+// nameCases returns proof files about tables of the organisations alpha and beta.
 func nameCases(t *testing.T, snap *app.Snapshot) []nameCase {
 	along := func(path ...string) []string { return path }
 	return []nameCase{
@@ -105,7 +106,8 @@ func nameCases(t *testing.T, snap *app.Snapshot) []nameCase {
 	}
 }
 
-// functionCases are files about calls: a node must not choose which function they mean.
+// functionCases returns proof files with function calls, whose resolution a node must not be able
+// to choose.
 func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
 	both, beta := []string{"alpha", "beta"}, []string{"beta"}
 	const call = "SELECT f(id) FROM t"
@@ -131,12 +133,12 @@ func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
 	}
 }
 
-// functionsOf makes two functions f for each organisation, which differ from those of the others.
+// functionsOf creates two functions named f for each organisation, with different bodies for each.
 func (x *Script) functionsOf(orgs ...string) {
 	x.t.Helper()
 	for _, org := range orgs {
 		d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}}
-		x.actor = x.acts(d)
+		x.actor = x.actorOf(d)
 		said := x.Exec("CREATE FUNCTION f(x int) RETURNS int LANGUAGE SQL RETURN x + length('"+org+"');"+
 			"CREATE FUNCTION f(x bigint) RETURNS bigint LANGUAGE SQL RETURN -x", false)
 		if strings.Contains(said, "ERROR") {
@@ -145,12 +147,12 @@ func (x *Script) functionsOf(orgs ...string) {
 	}
 }
 
-// tablesOf makes a table t for each organisation, and u in another schema of its own.
+// tablesOf creates, for each organisation, a table t, and a table u in a second schema.
 func (x *Script) tablesOf(orgs ...string) {
 	x.t.Helper()
 	for _, org := range orgs {
 		d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}}
-		x.actor = x.acts(d)
+		x.actor = x.actorOf(d)
 		said := x.Exec("CREATE SCHEMA "+org+"_shop; CREATE TABLE t (id int PRIMARY KEY);"+
 			"CREATE TABLE "+org+"_shop.u (id int PRIMARY KEY); INSERT INTO t VALUES (1)", false)
 		if strings.Contains(said, "ERROR") {
@@ -168,7 +170,7 @@ func namesOf(t *testing.T, snap *app.Snapshot, text string, path []string) *veri
 	return e.Names
 }
 
-// proofs are those of schemas, whose names ascend.
+// proofs returns the proofs of the named schemas, which must be in ascending order.
 func proofs(t *testing.T, snap *app.Snapshot, names ...string) (out []verify.Schema) {
 	t.Helper()
 	for _, name := range names {

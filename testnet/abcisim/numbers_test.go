@@ -11,7 +11,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestTrailingZerosInPayloads: to versions 1 and 2 such a jsonb is malformed, as it always was.
+// TestTrailingZerosInPayloads checks that protocol versions 1 and 2 still reject as malformed a
+// jsonb number with trailing zeros.
 func TestTrailingZerosInPayloads(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))

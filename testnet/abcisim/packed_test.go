@@ -17,7 +17,7 @@ import (
 const visits = "CREATE STREAM visits (at timestamp, url text NOT NULL, n int, " +
 	"WATERMARK FOR at AS at)"
 
-// visitRows are 200 rows of visits from a minute on, some of them late and some without a url.
+// visitRows returns 200 rows of visits starting at a minute. Some are late, and some have no url.
 func visitRows(minute int) []*value.Vec {
 	var rows [][]value.Datum
 	for i := range 200 {
@@ -35,7 +35,7 @@ func visitRows(minute int) []*value.Vec {
 	return batch.FromRows(types, rows, nil).Cols
 }
 
-// packedSpec is a payload in its frame.
+// packedSpec returns a batch whose payload is compressed into a Zstandard frame.
 func packedSpec(t *testing.T, payload []byte) tx.Spec {
 	s := tx.Spec{Payload: payload}
 	if s.Pack(protocol.For(2)); s.RawLength == 0 {
@@ -44,7 +44,7 @@ func packedSpec(t *testing.T, payload []byte) tx.Spec {
 	return s
 }
 
-// batchOf200 sends a payload of 200 rows as the next of a relation's lane, and returns the code.
+// batchOf200 sends 200 rows as the next batch of a relation's lane, and returns the result code.
 func (x *Script) batchOf200(relation string, s tx.Spec) uint32 {
 	def := x.nodes[0].app.Snapshot().Catalog.Find(relation)
 	lane, writer := x.lane(def.ID)
@@ -62,8 +62,8 @@ func (x *Script) batchOf200(relation string, s tx.Spec) uint32 {
 	return 0
 }
 
-// TestPackedRows: however rows are sent, views, history and proofs have the same of them, also
-// after a restart.
+// TestPackedRows checks that views, history and proofs do not depend on how rows are compressed,
+// even after a restart.
 func TestPackedRows(t *testing.T) {
 	answers := func(format row.Format, pack bool) string {
 		x := NewScript(t, "backfill_rows=8192")
@@ -118,7 +118,8 @@ func TestPackedRows(t *testing.T) {
 	}
 }
 
-// TestPackedRefused: a payload is one frame of rows exactly when its header says so.
+// TestPackedRefused checks that a payload must be one Zstandard frame exactly if its header
+// declares one.
 func TestPackedRefused(t *testing.T) {
 	x := NewScript(t, "")
 	x.Exec(visits, false)
@@ -151,8 +152,9 @@ func TestPackedRefused(t *testing.T) {
 	}
 }
 
-// TestPackedAroundUpgrade: frames and format 2 are refused by version 1, and in the first block of
-// version 2, whose proposal nobody has bounded.
+// TestPackedAroundUpgrade checks that compressed payloads and payload format 2 are rejected under
+// protocol version 1, and in the first block of version 2, whose proposal was not checked against
+// the new limits.
 func TestPackedAroundUpgrade(t *testing.T) {
 	for _, c := range []struct {
 		spec tx.Spec
@@ -176,7 +178,8 @@ func TestPackedAroundUpgrade(t *testing.T) {
 	}
 }
 
-// TestPackedWork: checkpoints come by what a restart has to decode, not by what was sent.
+// TestPackedWork checks that checkpoints are scheduled by the decompressed size, which a restart
+// has to decode.
 func TestPackedWork(t *testing.T) {
 	raw := row.Format2.Payload(visitRows(0), 200)
 	checkpoints := func(s tx.Spec) (at []uint64) {
@@ -194,8 +197,8 @@ func TestPackedWork(t *testing.T) {
 	}
 }
 
-// TestFirstReader: rows are left out of a step only while nothing reads them. Each block is checked
-// against the oracle.
+// TestFirstReader checks that rows are omitted from a step only while no view reads them. Each
+// block is checked against the oracle.
 func TestFirstReader(t *testing.T) {
 	x := NewScript(t, "backfill_rows=8192")
 	statement := func(text string) []byte {

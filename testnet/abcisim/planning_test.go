@@ -12,7 +12,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// doubling is a condition over the column b whose tree doubles with each level.
+// doubling returns a condition on the column b whose expression tree doubles with each level.
 func doubling(levels int) string {
 	return strings.Repeat("b BETWEEN SYMMETRIC (", levels) + "b" + strings.Repeat(") AND b", levels)
 }
@@ -35,8 +35,9 @@ func (x *Script) proposed(txs ...[]byte) int {
 	return len(r.Txs)
 }
 
-// TestExpensivePlanning: a network that meters planning rejects the statement in its block. On
-// others a node neither admits nor proposes it, but accepts a block that has it.
+// TestExpensivePlanning checks a statement that is very expensive to plan. A network that meters
+// planning rejects it in the block. On older networks, a node neither admits nor proposes it, but
+// accepts a block that contains it.
 func TestExpensivePlanning(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
@@ -68,8 +69,8 @@ func TestExpensivePlanning(t *testing.T) {
 	}
 }
 
-// TestProposalsBoundPlanning: on version 2, statements that declare little work and are expensive
-// to plan do not all go into one block.
+// TestProposalsBoundPlanning checks that, under protocol version 2, a proposer limits the
+// statements in a block that declare little work but are expensive to plan.
 func TestProposalsBoundPlanning(t *testing.T) {
 	x := NewScript(t, "version=2")
 	x.Exec("CREATE TABLE t (id int PRIMARY KEY, b boolean)", false)
@@ -83,9 +84,9 @@ func TestProposalsBoundPlanning(t *testing.T) {
 	}
 }
 
-// TestPlanningBehindBindingIsWork: views that a statement reads before they are filled, or makes
-// start again, are planned out of its budget.
-func TestPlanningBehindBindingIsWork(t *testing.T) {
+// TestIndirectPlanningIsMetered checks that a statement is charged for planning the views that it
+// reads before their backfill is complete, or that it restarts.
+func TestIndirectPlanningIsMetered(t *testing.T) {
 	x := NewScript(t, "")
 	x.Block(nil)
 	x.Exec("CREATE TABLE t (id int PRIMARY KEY, b boolean);"+

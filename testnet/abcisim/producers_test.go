@@ -19,17 +19,17 @@ import (
 	"weir/stream/value"
 )
 
-// crowd is one node with a stream, to which many producers append in turn.
-type crowd struct {
+// producerBench is one node with a stream to which many producers append in turn.
+type producerBench struct {
 	sim
 	b      *testing.B
 	height int64
 	turn   int
-	lanes  [][2]scriptedSeq // of each producer: that of its rows, and that of its position
+	lanes  [][2]scriptedSeq // for each producer, the lanes of its rows and of its position
 }
 
-func newCrowd(b *testing.B, producers int) *crowd {
-	c := &crowd{sim: sim{now: start}, b: b, lanes: make([][2]scriptedSeq, producers)}
+func newProducerBench(b *testing.B, producers int) *producerBench {
+	c := &producerBench{sim: sim{now: start}, b: b, lanes: make([][2]scriptedSeq, producers)}
 	var g auth.Genesis
 	var err error
 	if c.world, err = newWorld(rand.New(rand.NewPCG(1, 1)), protocol.Newest); err == nil {
@@ -56,8 +56,8 @@ func newCrowd(b *testing.B, producers int) *crowd {
 	return c
 }
 
-// block executes and commits a block, all of which must apply. It returns the processor time.
-func (c *crowd) block(txs ...[]byte) time.Duration {
+// block executes and commits a block whose transactions must all succeed, and returns the CPU time.
+func (c *producerBench) block(txs ...[]byte) time.Duration {
 	c.height++
 	c.now = c.now.Add(time.Millisecond)
 	began := cputime.Now()
@@ -69,9 +69,10 @@ func (c *crowd) block(txs ...[]byte) time.Duration {
 	return took
 }
 
-// next is a body of the producer that is furthest behind, so that it moves the stream's watermark:
-// one row, and the position in its source, as loads and gateways send it.
-func (c *crowd) next() []byte {
+// next returns a transaction of the producer that is furthest behind, which therefore advances the
+// stream's watermark. Like those of loads and gateways, it has one row and the position in the
+// source.
+func (c *producerBench) next() []byte {
 	i := c.turn % len(c.lanes)
 	c.turn++
 	name, lanes, stream := fmt.Sprint("p", i), &c.lanes[i], c.world.stream
@@ -111,8 +112,8 @@ func (c *crowd) next() []byte {
 	return raw
 }
 
-// appends runs blocks of a size, and returns the microseconds of processor time for one append.
-func (c *crowd) appends(blocks, size int) float64 {
+// appends runs blocks of the given size, and returns the CPU time per append in microseconds.
+func (c *producerBench) appends(blocks, size int) float64 {
 	var took time.Duration
 	for range blocks {
 		txs := make([][]byte, size)
@@ -124,13 +125,13 @@ func (c *crowd) appends(blocks, size int) float64 {
 	return float64(took.Microseconds()) / float64(blocks*size)
 }
 
-// BenchmarkProducers reports what appends and blocks cost a node, signatures included, by the
-// number of producers that a stream has. Run it with -benchtime 1x.
+// BenchmarkProducers reports a node's cost per append and per block, including signature checks,
+// for different numbers of producers. Run it with -benchtime 1x.
 func BenchmarkProducers(b *testing.B) {
 	for _, n := range []int{100, 10_000, 100_000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			for b.Loop() {
-				c := newCrowd(b, n)
+				c := newProducerBench(b, n)
 				b.ReportMetric(c.appends(n/100, 100), "us/first-append")
 				b.ReportMetric(c.appends(50, 100), "us/append")
 				var empty time.Duration

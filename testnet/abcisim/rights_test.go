@@ -19,22 +19,23 @@ import (
 // docs/operations/members.md summarises it under "Who may do what".
 const rightsFile = "testdata/rights"
 
-// actors are the columns of the table of rights: role/key, and a vote of all for the network.
+// actors are the columns of the privilege matrix: role/key, or the network, which acts by unanimous
+// vote.
 var actors = []string{
 	"alpha/alpha-admin", "alpha/alpha", "alpha/node-alpha", "alpha_part/alpha-part",
 	"beta/beta-admin", "beta/beta", "beta/node-beta", "beta_part/beta-part", "vote",
 }
 
-// elsewhere are statements that no transaction carries: the node that answers runs them.
-var elsewhere = map[string]bool{
+// nodeLocal lists the statements that a node executes itself, and that no transaction carries.
+var nodeLocal = map[string]bool{
 	"Select": true, "Explain": true, "Begin": true, "Commit": true, "Rollback": true, "Set": true,
 	"Show": true, "Discard": true, "Deallocate": true, "Release": true, "Savepoint": true,
 	"Copy": true, "CopyRows": true,
 }
 
-// TestRights runs every kind of statement and procedure in the name of each of two organisations,
-// their keys, nodes and parts, and of the network, and compares what comes of it with a table: yes,
-// or the SQLSTATE of the refusal. A statement that has no row fails the test.
+// TestRights runs every kind of statement and procedure as each of two organisations, their keys,
+// nodes and sub-roles, and as the network. It compares the outcomes, "yes" or an SQLSTATE, with the
+// privilege matrix. A kind of statement that is missing from the matrix fails the test.
 func TestRights(t *testing.T) {
 	text, err := os.ReadFile(rightsFile)
 	if err != nil {
@@ -56,14 +57,14 @@ func TestRights(t *testing.T) {
 			}
 			result := x.attempt(who, statement, seen)
 			if result == "yes" || who == "vote" {
-				x = nil // refusals change nothing
+				x = nil // only a successful statement requires a fresh network
 			}
 			out.WriteString(" " + result + " |")
 		}
 		out.WriteString("\n")
 	}
 	for _, kind := range kinds(t) {
-		if !seen[kind] && !elsewhere[kind] {
+		if !seen[kind] && !nodeLocal[kind] {
 			t.Errorf("%s has no row for %s", rightsFile, kind)
 		}
 	}
@@ -87,8 +88,9 @@ func compareRights(t *testing.T, want, got string) {
 	}
 }
 
-// rightsNetwork is one in which alpha owns one of each, its part a table, and gamma can vote too.
-// Its blocks are always the same: once is enough to check their views.
+// rightsNetwork returns a network in which alpha owns one object of each kind, its sub-role owns a
+// table, and gamma can vote too. The blocks are the same each time, so the views are checked only
+// once.
 func rightsNetwork(t *testing.T, known bool) *Script {
 	t.Helper()
 	x := newScript(t, &datadriven.TestData{
@@ -99,8 +101,8 @@ func rightsNetwork(t *testing.T, known bool) *Script {
 	x.nodes = x.nodes[:1]
 	must := func(who, text string) {
 		x.actor = x.named(who)
-		if said := x.Exec(x.cast.write(text), false); strings.Contains(said, "ERROR") {
-			t.Fatalf("%s as %s: %s", text, who, said)
+		if output := x.Exec(x.keyring.expand(text), false); strings.Contains(output, "ERROR") {
+			t.Fatalf("%s as %s: %s", text, who, output)
 		}
 	}
 	x.Block(nil)
@@ -120,10 +122,11 @@ func rightsNetwork(t *testing.T, known bool) *Script {
 	return x
 }
 
-// attempt runs a statement in somebody's name: "yes", or the SQLSTATE of its refusal.
+// attempt runs a statement as who, and returns "yes" or the SQLSTATE of the rejection.
 func (x *Script) attempt(who, text string, seen map[string]bool) string {
-	text = x.cast.write(text)
-	view, operation := strings.CutPrefix(text, "operation suspend_view ") // no SQL
+	text = x.keyring.expand(text)
+	// this operation has no SQL form
+	view, operation := strings.CutPrefix(text, "operation suspend_view ")
 	if who == "vote" && operation {
 		return "-"
 	}
@@ -158,26 +161,26 @@ func (x *Script) attempt(who, text string, seen map[string]bool) string {
 	return outcome(x.Exec(text, false))
 }
 
-func outcome(said string) string {
-	if state, refused := strings.CutPrefix(said, "ERROR "); refused {
+func outcome(output string) string {
+	if state, refused := strings.CutPrefix(output, "ERROR "); refused {
 		return state[:5]
 	}
 	return "yes"
 }
 
-// decide lets all organisations agree that the network does something.
+// decide has the network execute a statement by a vote of all organisations.
 func (x *Script) decide(text string) string {
 	quoted := strings.ReplaceAll(text, "'", "''")
 	x.actor = x.named("alpha/alpha-admin")
-	if said := outcome(x.Exec("CALL propose('"+quoted+"')", false)); said != "yes" {
-		return said
+	if output := outcome(x.Exec("CALL propose('"+quoted+"')", false)); output != "yes" {
+		return output
 	}
 	for _, org := range []string{"beta", "gamma"} {
 		x.actor = x.named(org + "/" + org + "-admin")
 		x.Exec("CALL vote(3, true)", false)
 	}
-	said := x.Query("SELECT state, code FROM weir_proposals WHERE id = 3")
-	state, code, _ := strings.Cut(strings.TrimSpace(said), " | ")
+	output := x.Query("SELECT state, code FROM weir_proposals WHERE id = 3")
+	state, code, _ := strings.Cut(strings.TrimSpace(output), " | ")
 	if state == "failed" {
 		return code
 	}
@@ -189,7 +192,7 @@ var (
 	procedure = regexp.MustCompile(`(?m)^	"(\w+)": +\{`)
 )
 
-// kinds are the statements and procedures that the source has.
+// kinds lists the kinds of statement and the procedures in the source code.
 func kinds(t *testing.T) (out []string) {
 	t.Helper()
 	files, err := filepath.Glob("../../stream/sql/statement/*.go")

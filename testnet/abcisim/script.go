@@ -43,17 +43,17 @@ type Script struct {
 
 	*sim
 	t    *testing.T
-	seqs map[tx.Lane]*scriptedSeq // lanes, without a role those of the writer "script"
-	// places are the lanes of its positions, by the relation that they are about.
-	places   map[uint32]scriptedSeq
-	rows     int    // inserted by the command rows
-	whole    bool   // one bad row refuses a body
-	actor    *actor // who signs, in a network of organisations
-	bits     int    // exactly so many zero bits begin the signing digests; 0: any
-	cast     cast
-	path     []string         // along which names are looked up; nil: that of the role
-	compared *catalog.Catalog // the last one that was compared with the ledger
-	metered  bool             // the network began with metered execution
+	seqs map[tx.Lane]*scriptedSeq // lanes; those of the writer "script" have no role
+	// positionLanes are the script's lanes into weir_positions, by the relation that they describe.
+	positionLanes map[uint32]scriptedSeq
+	rows          int    // number of rows inserted by the rows command
+	whole         bool   // batches are atomic: one bad row rejects the transaction
+	actor         *actor // the signer, in a network of organisations
+	bits          int    // exact number of leading zero bits of signing digests; 0 for any
+	keyring       keyring
+	path          []string         // search path; nil for the role's default
+	compared      *catalog.Catalog // last catalog that was compared with the ledger
+	metered       bool             // the network started with metered execution
 }
 
 type scriptedSeq struct {
@@ -64,39 +64,52 @@ type scriptedSeq struct {
 // RunScripts runs each scenario file under dir as a subtest; -rewrite updates their expected
 // output. The commands are:
 //
-//	network [version=n] [role=r] [members] [parameter=n ...]: starts over with a version of the
-//	  rules, else the newest, another name for the role fleet, the organisations alpha and beta, and
-//	  parameters
-//	exec [atomic] [version=n] [fleet] [as=role/key] [whole] [work=n] [stamp=n]: statements, each a
-//	  body and a block of its own, or all one; rows of streams are sent under a schema version; as a
-//	  role that may create, not govern, or as any other; all rows of a stream or none; declaring so
-//	  much work; with so many zero bits before the signing digest
-//	together: bodies of one block, each on a line of its own: role/key: statement
-//	exec path=(a, b), query path=(a, b): names are looked up in these schemas
-//	position of=relation [delete] [fleet] [column=value ...]: changes a row of weir_positions; a
-//	  column that is not named has what is true
-//	query: a SELECT over the first node; a verifier must come to the same rows by the evidence
-//	feed [snapshot=h] [after=h] [to=h]: what a feed of a SELECT gives, to the last height or its end
-//	paths: where a SELECT reads
-//	indexes: every index
-//	explain: EXPLAIN on the first node
-//	status: the state of every view
-//	network orgs=(alpha, ...) [parameter=n]: organisations, each with a node, its gateway and a
-//	  validator; <alpha> is the address of the validator, <admin alpha> the organisation's admin key
-//	exec as=alpha [gateway]: signed with the admin key of an organisation, or by its node's gateway
-//	ready as=alpha validator=name: the organisation brings a validator
-//	unbond as=alpha units=n: takes units back from the organisation's own validator
-//	epoch [n=1] [silent=(name, ...)] [accuse=(name, ...)]: ends epochs, and shows who validates then
-//	lock do=take|renew|hold|release session=n key=n [pair] [shared]: what a session does with an
-//	  advisory lock, in one body with statements
-//	notify channel=name: sends a message
-//	version: of the rules, as the first node's state has it and as the next header does
-//	restart: the second node crashes and starts again
-//	erasures: what was erased
-//	blocks n=3 [wait=60]: empty blocks, after so many seconds
-//	stage load=n [of=table [version=n]] [first=n] [drop]: a part of a load, as x.stage says
-//	loads: those that there are
-//	rows n=10: inserts so many rows of one integer into a column
+//	network [version=n] [role=r] [members] [parameter=n ...]
+//	  Starts a new network. version defaults to the newest protocol version, role renames the role
+//	  fleet, and members creates the organisations alpha and beta.
+//	network orgs=(alpha, ...) [parameter=n ...]
+//	  Starts a network of organisations, each with a node, a gateway key and a validator. In the
+//	  text, <alpha> stands for the validator's address and <admin alpha> for the admin key.
+//	exec [atomic] [version=n] [fleet] [as=role/key] [gateway] [checkNoBrokenView] [work=n] [stamp=n]
+//	  Runs each statement in a transaction and block of its own, or all in one if atomic. version
+//	  is the schema version of stream rows. fleet signs as a role that may create but not govern;
+//	  as signs as another role, or with an organisation's admin key or gateway key. whole applies
+//	  all rows of a batch or none. work is the declared work, and stamp is the number of leading
+//	  zero bits of the signing digest.
+//	exec path=(a, b), query path=(a, b)
+//	  Sets the search path.
+//	together
+//	  Runs several transactions in one block, one per line, as role/key: statement.
+//	query
+//	  Runs a SELECT on the first node, and checks that its proof verifies with the same rows.
+//	feed [snapshot=h] [after=h] [to=h]
+//	  Prints the changefeed of a SELECT, up to the last height or the error that ends it.
+//	position of=relation [delete] [fleet] [column=value ...]
+//	  Changes a row of weir_positions. Columns that are not named get their correct values.
+//	paths, explain
+//	  Print the access paths of a SELECT, and the output of EXPLAIN on the first node.
+//	indexes, status, erasures, loads
+//	  List all indexes, the states of views, the erasures, and the staged loads.
+//	ready as=alpha validator=name
+//	  Registers a validator of an organisation.
+//	unbond as=alpha units=n
+//	  Unbonds stake from the organisation's own validator.
+//	epoch [n=1] [silent=(name, ...)] [accuse=(name, ...)]
+//	  Runs to the end of n epochs, and prints the resulting validator sets.
+//	lock do=take|renew|hold|release session=n key=n [pair] [shared]
+//	  Sends an advisory lock operation, in one transaction with the statements of the input.
+//	notify channel=name
+//	  Sends a notification.
+//	version
+//	  Prints the protocol version in the first node's state and in the next header.
+//	restart
+//	  Crashes and restarts the second node.
+//	blocks n=3 [wait=60]
+//	  Advances block time by wait seconds, and commits n empty blocks.
+//	stage load=n [of=table [version=n]] [first=n] [drop]
+//	  Sends a part of a staged load; see Script.stage.
+//	rows n=10
+//	  Inserts n rows into one integer column.
 func RunScripts(t *testing.T, dir string) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		var x *Script
@@ -110,7 +123,7 @@ func RunScripts(t *testing.T, dir string) {
 	})
 }
 
-// scriptWindow is how many heights the nodes of a script can go back to.
+// scriptWindow is the number of past heights that the nodes of a script retain.
 const scriptWindow = 200
 
 func newScript(t *testing.T, d *datadriven.TestData) *Script {
@@ -122,7 +135,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 	rng := rand.New(rand.NewPCG(3, 17))
 	x := &Script{
 		sim: &sim{rng: rng, now: start}, t: t, metered: protocol.For(version).MeteredExecution,
-		seqs: map[tx.Lane]*scriptedSeq{}, places: map[uint32]scriptedSeq{},
+		seqs: map[tx.Lane]*scriptedSeq{}, positionLanes: map[uint32]scriptedSeq{},
 	}
 	var err error
 	if x.world, err = newWorld(rng, version); err != nil {
@@ -135,7 +148,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 	g.Roles[0].Rights = []string{"CREATE"}
 	g.Roles[1].Keys[0].Key = auth.Key(x.world.owner.Public().(ed25519.PublicKey))
 	if d.HasArg("orgs") {
-		x.found(d, &g)
+		x.setUpOrgs(d, &g)
 	}
 	if d.Cmd == "network" {
 		for _, a := range d.CmdArgs {
@@ -185,14 +198,14 @@ func (x *Script) command(d *datadriven.TestData) string {
 		return ""
 	case "exec":
 		x.options(d)
-		return x.read(x.Exec(x.write(d.Input), d.HasArg("atomic")))
+		return x.abbreviateKeys(x.Exec(x.expandNames(d.Input), d.HasArg("atomic")))
 	case "together":
-		return x.read(x.together(x.write(d.Input)))
+		return x.abbreviateKeys(x.together(x.expandNames(d.Input)))
 	case "query":
 		x.options(d)
-		return x.read(x.Query(x.write(d.Input)))
+		return x.abbreviateKeys(x.Query(x.expandNames(d.Input)))
 	case "feed":
-		return x.feed(d)
+		return x.changefeed(d)
 	case "paths":
 		return x.paths(d.Input)
 	case "indexes":
@@ -219,7 +232,7 @@ func (x *Script) command(d *datadriven.TestData) string {
 	case "position":
 		return x.position(d)
 	case "lock", "notify":
-		return x.beside(d)
+		return x.sideEffect(d)
 	case "version":
 		info, err := x.nodes[0].app.Info(x.t.Context(), &abci.RequestInfo{})
 		if err != nil {
@@ -239,7 +252,7 @@ func (x *Script) command(d *datadriven.TestData) string {
 	return "unknown command " + d.Cmd
 }
 
-// erasures says what was erased.
+// erasures lists the erasures.
 func (x *Script) erasures() string {
 	var out strings.Builder
 	for _, e := range x.nodes[0].app.Snapshot().Erasures() {
@@ -250,7 +263,7 @@ func (x *Script) erasures() string {
 	return out.String()
 }
 
-// blocks makes blocks without transactions.
+// blocks commits empty blocks.
 func (x *Script) blocks(d *datadriven.TestData) string {
 	n, wait := 1, 0
 	d.MaybeScanArgs(x.t, "n", &n)
@@ -262,12 +275,12 @@ func (x *Script) blocks(d *datadriven.TestData) string {
 	return ""
 }
 
-// options reads how a command sends statements.
+// options applies the arguments of a command that control how statements are sent.
 func (x *Script) options(d *datadriven.TestData) {
 	x.SchemaVersion, x.AsFleet, x.whole = 0, d.HasArg("fleet"), d.HasArg("whole")
 	x.DeclaredWork, x.actor = 0, nil
 	if d.HasArg("as") {
-		x.actor = x.acts(d)
+		x.actor = x.actorOf(d)
 	}
 	d.MaybeScanArgs(x.t, "version", &x.SchemaVersion)
 	d.MaybeScanArgs(x.t, "work", &x.DeclaredWork)
@@ -300,8 +313,8 @@ func (x *Script) Exec(text string, atomic bool) string {
 			ops = append(ops, op)
 			continue
 		}
-		said := x.notices(r)
-		out.WriteString(x.Send([]*weirv1.Operation{op}, payload) + said)
+		notices := x.notices(r)
+		out.WriteString(x.Send([]*weirv1.Operation{op}, payload) + notices)
 	}
 	if atomic {
 		out.WriteString(x.Send(ops, nil))
@@ -309,7 +322,8 @@ func (x *Script) Exec(text string, atomic bool) string {
 	return out.String()
 }
 
-// operation turns a statement into what a gateway makes of it: rows of a stream become a batch.
+// operation converts a statement to an operation as a node does for a session: an INSERT into a
+// stream becomes a batch.
 func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 	snap := x.nodes[0].app.Snapshot()
 	cat := catalog.New()
@@ -322,7 +336,7 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 		if r.Settings != nil {
 			r.Text = sql.WithSettings(r.Text, *r.Settings)
 		}
-		return tx.StatementAlong(r.Text, x.path), nil, nil // what is wrong with it the block will say
+		return tx.StatementAlong(r.Text, x.path), nil, nil // block execution reports any error
 	}
 	def := cat.ByID(in.Target)
 	rows := make([][]value.Datum, len(in.Rows))
@@ -345,14 +359,14 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 	return x.AppendOp(def, rows)
 }
 
-// reading says how such a session binds a query.
+// reading returns the options with which a session of the script's role binds a query.
 func (x *Script) reading() sql.Options {
 	o := x.binding()
 	o.Features = sql.AllFeatures()
 	return o
 }
 
-// binding says how a session of the script's role binds statements.
+// binding returns the options with which a session of the script's role binds statements.
 func (x *Script) binding() sql.Options {
 	o := sql.Options{Role: "weir", Path: x.path}
 	snap := x.nodes[0].app.Snapshot()
@@ -399,7 +413,7 @@ func (x *Script) AppendOp(def *catalog.Relation, rows [][]value.Datum) (
 	return op, payload, nil
 }
 
-// Sign makes the transaction of one body.
+// Sign returns a signed transaction with the given operations.
 func (x *Script) Sign(ops []*weirv1.Operation, payload []byte) []byte {
 	x.world.nonce++
 	payloads := [][]byte{}
@@ -432,10 +446,11 @@ func (x *Script) Sign(ops []*weirv1.Operation, payload []byte) []byte {
 	}
 }
 
-// firstBlockWork is what a body declares before there is a state to read block_work from.
+// firstBlockWork is the work that a transaction declares before there is a state from which to read
+// block_work.
 const firstBlockWork = 60_000
 
-// declared is the work that a body declares for its SQL.
+// declared returns the work that a transaction declares for its SQL.
 func (x *Script) declared(ops []*weirv1.Operation) uint64 {
 	snap := x.nodes[0].app.Snapshot()
 	if snap == nil && x.metered && ops[len(ops)-1].GetStatement() != nil {
@@ -450,12 +465,12 @@ func (x *Script) declared(ops []*weirv1.Operation) uint64 {
 	return snap.TxLimits().Work - uint64(len(ops))
 }
 
-// Send runs one body in one block.
+// Send runs one transaction in a block of its own.
 func (x *Script) Send(ops []*weirv1.Operation, payload []byte) string {
 	x.Block([][]byte{x.Sign(ops, payload)})
 	res := x.LastBlock.Txs[0]
 	if res.Rejected != nil {
-		x.goBack(ops)
+		x.rewindLanes(ops)
 		return describe(res.Rejected)
 	}
 	var out strings.Builder
@@ -471,8 +486,8 @@ func (x *Script) Send(ops []*weirv1.Operation, payload []byte) string {
 	return out.String()
 }
 
-// goBack forgets the numbers of batches that were refused.
-func (x *Script) goBack(ops []*weirv1.Operation) {
+// rewindLanes takes back the sequence numbers of rejected batches.
+func (x *Script) rewindLanes(ops []*weirv1.Operation) {
 	for _, op := range ops {
 		if r := op.GetAppend().GetRows(); r != nil {
 			s, _ := x.lane(r.GetRelation())
@@ -508,7 +523,7 @@ func (x *Script) Block(txs [][]byte) {
 	}
 }
 
-// manyRows is the rest of an INSERT of n rows of one integer, from a number on.
+// manyRows returns a VALUES list of n consecutive integers, starting at from.
 func manyRows(from, n int) string {
 	list := make([]string, n)
 	for i := range list {
@@ -517,7 +532,7 @@ func manyRows(from, n int) string {
 	return strings.Join(list, ",")
 }
 
-// paths says where a query reads.
+// paths returns the access paths of a query.
 func (x *Script) paths(text string) string {
 	snap := x.nodes[0].app.Snapshot()
 	raws, err := sql.Parse(text)
@@ -531,7 +546,8 @@ func (x *Script) paths(text string) string {
 	return describePaths(snap, st.(*sql.Select).Plan)
 }
 
-// Query answers over the first node, and proves the answer if it can be.
+// Query runs a query on the first node, and verifies a proof of the result if the query is
+// provable.
 func (x *Script) Query(text string) string {
 	snap := x.nodes[0].app.Snapshot()
 	raws, err := sql.Parse(text)
@@ -564,7 +580,7 @@ func (x *Script) Query(text string) string {
 	for _, n := range notices {
 		fmt.Fprintf(&out, "NOTICE %s: %s\nHINT: %s\n", n.SQLState, n.Message, n.Hint)
 	}
-	for _, r := range shown(res) {
+	for _, r := range visibleRows(res) {
 		out.WriteString(line(r))
 	}
 	return out.String()
@@ -603,7 +619,7 @@ func line(vals []value.Datum) string {
 	return "  " + strings.Join(parts, " | ") + "\n"
 }
 
-// describe writes a refusal as a client sees it.
+// describe formats an error as a client sees it.
 func describe(err error) string {
 	state, msg, detail, hint := "?????", err.Error(), "", ""
 	switch e := err.(type) {

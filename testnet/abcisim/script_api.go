@@ -120,7 +120,7 @@ func (x *Script) UseWriter(name string) {
 }
 
 // ExpandKeys replaces each <name> in text with the public key or validator address of that name.
-func (x *Script) ExpandKeys(text string) string { return x.write(text) }
+func (x *Script) ExpandKeys(text string) string { return x.expandNames(text) }
 
 // Domain returns the signing domain of the network.
 func (x *Script) Domain() tx.Domain { return x.world.domain }

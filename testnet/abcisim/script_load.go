@@ -18,8 +18,8 @@ import (
 	"weir/stream/value"
 )
 
-// stage sends parts of a load. The input is a query for its rows, behind the CREATE TABLE of a
-// table that is yet to be made; of=table names one that is there.
+// stage sends parts of a staged load. The input is a query that produces the rows. It is preceded
+// by a CREATE TABLE, unless of=table names an existing table.
 func (x *Script) stage(d *datadriven.TestData) string {
 	if d.Cmd == "loads" {
 		return x.loads()
@@ -87,7 +87,7 @@ func (x *Script) bound(text string, cat *catalog.Catalog, o sql.Options) sql.Sta
 	return stmt
 }
 
-// loads lists the loads that there are.
+// loads lists the staged loads.
 func (x *Script) loads() string {
 	var out strings.Builder
 	for _, l := range dml.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta)) {

@@ -13,11 +13,11 @@ import (
 	"weir/app/members"
 )
 
-// actor signs for an organisation.
+// actor is a signer: a role, a key and a writer.
 type actor struct {
 	role   string
 	key    ed25519.PrivateKey
-	writer string // "": that of the script
+	writer string // "" for the script's default writer
 }
 
 // OrgKey returns the admin key of an organisation.
@@ -26,8 +26,8 @@ func OrgKey(org string) ed25519.PrivateKey { return keyOf("admin " + org) }
 // GatewayKey returns the gateway key of an organisation's node.
 func GatewayKey(org string) ed25519.PrivateKey { return keyOf("gateway " + org) }
 
-// found makes a genesis state of organisations, with a validator of the same name each.
-func (x *Script) found(d *datadriven.TestData, g *auth.Genesis) {
+// setUpOrgs fills the genesis state with organisations, each with a validator of the same name.
+func (x *Script) setUpOrgs(d *datadriven.TestData, g *auth.Genesis) {
 	arg, _ := d.Arg("orgs")
 	x.council = newCommittee(arg.Vals)
 	g.Roles, g.Gateways = nil, nil
@@ -47,8 +47,8 @@ func (x *Script) found(d *datadriven.TestData, g *auth.Genesis) {
 	}
 }
 
-// acts is who signs a command.
-func (x *Script) acts(d *datadriven.TestData) *actor {
+// actorOf returns the signer that a command specifies.
+func (x *Script) actorOf(d *datadriven.TestData) *actor {
 	who := ""
 	d.ScanArgs(x.t, "as", &who)
 	if d.HasArg("gateway") {
@@ -57,25 +57,25 @@ func (x *Script) acts(d *datadriven.TestData) *actor {
 	return x.named(who)
 }
 
-// ready lets a validator sign that it works, as its own signer does, and hands that in.
+// ready submits a validator's signed statement of readiness.
 func (x *Script) ready(d *datadriven.TestData) string {
 	name, node := "", ""
 	d.ScanArgs(x.t, "validator", &name)
-	x.actor = x.acts(d)
+	x.actor = x.actorOf(d)
 	node = x.actor.role
 	d.MaybeScanArgs(x.t, "node", &node)
 	height := int64(len(x.history))
 	return x.Exec(x.council.ready(x.world.domain, x.actor.role, name, node, height), false)
 }
 
-// memberNames are what a script of organisations writes for an address, <name> for that of a
-// validator, and for a key, <admin name> for that of an organisation.
+// memberNames matches the placeholders in a script with organisations: <name> for a validator's
+// address, and <admin name> for an organisation's admin key.
 var memberNames = regexp.MustCompile(`<(admin )?([a-z0-9]+)>`)
 
-// write puts addresses and keys in the place of names.
-func (x *Script) write(text string) string {
-	if x.cast != nil || x.council == nil {
-		return x.cast.write(text)
+// expandNames replaces placeholders with addresses and keys.
+func (x *Script) expandNames(text string) string {
+	if x.keyring != nil || x.council == nil {
+		return x.keyring.expand(text)
 	}
 	return memberNames.ReplaceAllStringFunc(text, func(name string) string {
 		name = strings.Trim(name, "<>")
@@ -86,10 +86,10 @@ func (x *Script) write(text string) string {
 	})
 }
 
-// read puts names in the place of addresses and keys.
-func (x *Script) read(text string) string {
-	if x.cast != nil || x.council == nil {
-		return x.cast.read(text)
+// abbreviateKeys replaces addresses and keys with their placeholders.
+func (x *Script) abbreviateKeys(text string) string {
+	if x.keyring != nil || x.council == nil {
+		return x.keyring.abbreviate(text)
 	}
 	//weir:unordered addresses differ
 	for address, name := range x.council.names {
@@ -98,16 +98,16 @@ func (x *Script) read(text string) string {
 	return text
 }
 
-// unbond takes units back from the validator that has the name of its organisation.
+// unbond unbonds stake from the validator that has the name of its organisation.
 func (x *Script) unbond(d *datadriven.TestData) string {
-	x.actor = x.acts(d)
+	x.actor = x.actorOf(d)
 	units := 0
 	d.ScanArgs(x.t, "units", &units)
 	return x.Exec(fmt.Sprintf("CALL unbond('%s', %d)",
 		members.AddressOf(publicKey(x.council.key(x.actor.role))), units), false)
 }
 
-// epoch makes blocks until the time of an epoch has passed.
+// epoch commits blocks until n epochs have passed, and prints each new validator set.
 func (x *Script) epoch(d *datadriven.TestData) string {
 	n := 1
 	d.MaybeScanArgs(x.t, "n", &n)

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// position changes a row of weir_positions about the script's lane in a relation. The arguments
-// say what it has instead of what is true: role, writer, storage, seq, relation.
+// position changes the row of weir_positions for the script's lane in a relation. The arguments
+// role, writer, storage, seq and relation override the correct values.
 func (x *Script) position(d *datadriven.TestData) string {
 	cat := x.nodes[0].app.Snapshot().Catalog
 	def, about := cat.Lookup("weir_positions"), uint32(1)
@@ -21,7 +21,7 @@ func (x *Script) position(d *datadriven.TestData) string {
 		return "there is no weir_positions\n"
 	}
 	name, role, by, source := "", "weir", "script", "a"
-	lane := x.places
+	lane := x.positionLanes
 	if x.AsFleet = d.HasArg("fleet"); x.AsFleet {
 		role, by, lane = "fleet", "w0", map[uint32]scriptedSeq{}
 	}

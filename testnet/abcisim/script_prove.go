@@ -18,7 +18,7 @@ import (
 	"weir/stream/value"
 )
 
-// signer is the only validator of a chain that exists in its header alone.
+// signer is the only validator of a fake chain that consists of one header.
 type signer struct {
 	key ed25519.PrivateKey
 	set comet.Set
@@ -33,7 +33,7 @@ func (s *signer) root() comet.Root {
 	return comet.Root{Genesis: &comet.Genesis{ChainID: "sim", InitialHeight: 1, Set: s.set}}
 }
 
-// sign makes the header above a state.
+// sign returns a signed header that carries the app hash of snap.
 func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	set, hash := s.set.Hash(), snap.AppHash()
 	h := comet.Header{
@@ -53,8 +53,8 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	return comet.SignedHeader{Header: h, Commit: c}
 }
 
-// shown are the rows of an answer as a client sees them.
-func shown(res *engine.Rows) [][]value.Datum {
+// visibleRows returns the rows of a result without hidden columns.
+func visibleRows(res *engine.Rows) [][]value.Datum {
 	out := make([][]value.Datum, len(res.Rows))
 	for i, r := range res.Rows {
 		for _, v := range res.Visible {
@@ -64,9 +64,9 @@ func shown(res *engine.Rows) [][]value.Datum {
 	return out
 }
 
-// unproven reports whether a node may refuse to prove an answer that it gives: since no verifier
-// can evaluate the query, or since rows are gone, of which the answer's notices tell.
-func unproven(err error, notices []app.Notice) bool {
+// unprovable reports whether err is a valid reason for not proving a result: verifiers cannot
+// evaluate the query, or rows have been removed and the result's notices report that.
+func unprovable(err error, notices []app.Notice) bool {
 	if rej := tx.AsReject(err); rej != nil {
 		return rej.SQLState == "55000" && len(notices) > 0
 	}
@@ -74,13 +74,13 @@ func unproven(err error, notices []app.Notice) bool {
 	return errors.As(err, &e) && e.SQLState == "0A000"
 }
 
-// prove proves the answer that the first node gave, from a header of its own, and fails the test
-// unless a verifier has the same rows in the same order.
+// prove builds a proof of the first node's result under a header that it signs itself. It fails the
+// test unless verification yields the same rows in the same order.
 func (x *Script) prove(text string, res *engine.Rows, notices []app.Notice) {
 	x.t.Helper()
 	snap := x.nodes[0].app.Snapshot()
 	e, err := evidence.Of(snap, queryAs(x.t, snap, text, x.reading()), text)
-	if unproven(err, notices) {
+	if unprovable(err, notices) {
 		return
 	}
 	if err != nil {
@@ -99,8 +99,8 @@ func (x *Script) prove(text string, res *engine.Rows, notices []app.Notice) {
 		x.t.Errorf("%s: %v", text, err)
 		return
 	}
-	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(shown(res)); got != want {
-		x.t.Errorf("%s: proven are %s, answered %s", text, got, want)
+	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(visibleRows(res)); got != want {
+		x.t.Errorf("%s: the proof yields %s, the node returned %s", text, got, want)
 	}
 	if _, err := verdict.Under(file, s.root(), verify.Options{}); err != nil {
 		x.t.Errorf("%s: %v", text, err)

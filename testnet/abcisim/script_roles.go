@@ -14,10 +14,10 @@ import (
 	"weir/stream/sql"
 )
 
-// cast are the keys of scripts by name. A script writes <name> for the public one.
-type cast map[string]ed25519.PrivateKey
+// keyring holds the keys of a script by name. A script writes <name> for the public key.
+type keyring map[string]ed25519.PrivateKey
 
-func (c cast) key(name string) ed25519.PrivateKey {
+func (c keyring) key(name string) ed25519.PrivateKey {
 	if c[name] == nil {
 		seed := sha256.Sum256([]byte("abcisim " + name))
 		c[name] = ed25519.NewKeyFromSeed(seed[:])
@@ -25,14 +25,14 @@ func (c cast) key(name string) ed25519.PrivateKey {
 	return c[name]
 }
 
-func (c cast) public(name string) auth.Key {
+func (c keyring) public(name string) auth.Key {
 	return auth.Key(c.key(name).Public().(ed25519.PublicKey))
 }
 
 var keyNames = regexp.MustCompile(`<([a-z0-9-]+)>`)
 
-// write puts keys in the place of their names.
-func (c cast) write(text string) string {
+// expand replaces placeholders with public keys.
+func (c keyring) expand(text string) string {
 	if c == nil {
 		return text
 	}
@@ -42,8 +42,8 @@ func (c cast) write(text string) string {
 	})
 }
 
-// read puts names in the place of keys.
-func (c cast) read(text string) string {
+// abbreviate replaces public keys with their placeholders.
+func (c keyring) abbreviate(text string) string {
 	//weir:unordered keys differ
 	for name := range c {
 		key := c.public(name)
@@ -52,11 +52,11 @@ func (c cast) read(text string) string {
 	return text
 }
 
-// twoMembers are the organisations alpha and beta. Each has an admin key, another key, a node with
-// a gateway, and a part with a key that is one producer.
+// twoMembers sets up the organisations alpha and beta. Each has an admin key, an ordinary key, a
+// node with a gateway key, and a sub-role whose key may write as a single producer.
 func (x *Script) twoMembers(g *auth.Genesis) {
-	c := cast{}
-	x.cast, g.Roles, g.Gateways = c, nil, nil
+	c := keyring{}
+	x.keyring, g.Roles, g.Gateways = c, nil, nil
 	for _, org := range []string{"alpha", "beta"} {
 		node := "node-" + org
 		g.Gateways = append(g.Gateways, auth.Gateway{Node: node, Key: c.public(node)})
@@ -73,24 +73,26 @@ func (x *Script) twoMembers(g *auth.Genesis) {
 	}
 }
 
-// named is who a command names: an organisation with its admin key, or role/key in a network of two
-// members; there the key of a role has its name, with a dash for the underscore of a part.
+// named returns the signer with the given name: an organisation with its admin key or, in a network
+// from twoMembers, role/key. The key defaults to the role's name, with a dash in place of the
+// underscore of a sub-role.
 func (x *Script) named(who string) *actor {
-	if x.cast == nil {
+	if x.keyring == nil {
 		return &actor{role: who, key: OrgKey(who)}
 	}
 	role, key, found := strings.Cut(who, "/")
 	if !found {
 		key = strings.ReplaceAll(role, "_", "-")
 	}
-	a := &actor{role: role, key: x.cast.key(key), writer: "p"}
+	a := &actor{role: role, key: x.keyring.key(key), writer: "p"}
 	if strings.HasPrefix(key, "node-") {
 		a.writer = auth.GatewayPrefix + key
 	}
 	return a
 }
 
-// lane is that of the script in a relation: of the writer "script", or of whoever a command names.
+// lane returns the current signer's lane in a relation, and its writer, which is "script" by
+// default.
 func (x *Script) lane(relation uint32) (*scriptedSeq, string) {
 	at := tx.Lane{Relation: relation, Writer: "script"}
 	if x.actor != nil && x.actor.writer != "" {
@@ -102,7 +104,8 @@ func (x *Script) lane(relation uint32) (*scriptedSeq, string) {
 	return x.seqs[at], at.Writer
 }
 
-// together runs one block of bodies of several signers: on each line role/key: statement.
+// together runs one block with transactions of several signers. Each line of text has the form
+// role/key: statement.
 func (x *Script) together(text string) string {
 	var txs [][]byte
 	var out strings.Builder

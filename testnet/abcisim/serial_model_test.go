@@ -9,19 +9,19 @@ import (
 	"pgregory.net/rapid"
 )
 
-// null is NULL among the integers of serial.
+// null represents NULL among the integers of the model.
 const null = -1 << 40
 
-// serial is what the tables of TestSerial have after statements that run one after the other.
+// serial models the tables of TestSerial under serial execution.
 type serial struct {
-	parents  map[int64][2]int64 // a: id -> n, u
-	children map[int64][2]int64 // b: id -> a, v
-	log      [][2]int64         // l: n, s
-	action   string             // of b's foreign key
-	deferred bool               // which is judged at COMMIT
+	parents  map[int64][2]int64 // table a: id -> n, u
+	children map[int64][2]int64 // table b: id -> a, v
+	log      [][2]int64         // table l: n, s
+	action   string             // referential action of b's foreign key
+	deferred bool               // the foreign key is checked at COMMIT
 }
 
-// serialTables are the definitions of the model's tables.
+// serialTables returns the DDL of the model's tables.
 func serialTables(action string, deferred bool) string {
 	if deferred {
 		action += " DEFERRABLE INITIALLY DEFERRED"
@@ -51,11 +51,11 @@ func (m *serial) clone() *serial {
 	return &out
 }
 
-// answer is what a statement shows.
+// answer is the result of a statement.
 type answer struct {
 	failed string // SQLSTATE
 	count  int64
-	rows   [][]int64 // in no order
+	rows   [][]int64 // unordered
 }
 
 func (a answer) String() string { return fmt.Sprintf("%s %d %v", a.failed, a.count, a.rows) }
@@ -70,24 +70,25 @@ func (a answer) equal(b answer) bool {
 	return slices.EqualFunc(x, y, slices.Equal)
 }
 
-// step is a statement and what it does to the model, which gets the answer that Weir has given, for
-// the numbers of the sequence.
+// step is a statement and its effect on the model. The model receives Weir's result, from which it
+// takes sequence values.
 type step struct {
 	text  string
-	reads bool // it changes nothing
-	holds bool // it is compared at every level, as FOR UPDATE is
-	// found is what the program has read of the row of a that it now replaces; id is that row.
+	reads bool // the statement is read-only
+	holds bool // the result is validated at every isolation level, as with FOR UPDATE
+	// found is the value that the client read from the row of a that it now overwrites, and id
+	// identifies that row.
 	found *int64
 	id    int64
 	run   func(m *serial, given answer) answer
 }
 
-// on runs a step; a failed one changes nothing.
+// on applies the step to the model. A failed step changes nothing.
 func (s *step) on(m *serial, given answer) answer {
 	before := *m.clone()
 	out := s.run(m, given)
 	if out.failed == "" {
-		out.failed = m.judge()
+		out.failed = m.checkConstraints()
 	}
 	if out.failed != "" {
 		*m = before
@@ -96,8 +97,8 @@ func (s *step) on(m *serial, given answer) answer {
 	return out
 }
 
-// judge finds the constraint that the rows break.
-func (m *serial) judge() string {
+// checkConstraints returns the error of a violated constraint, or "".
+func (m *serial) checkConstraints() string {
 	seen := map[int64]bool{}
 	for _, r := range m.parents {
 		if r[0] >= 40 {
@@ -111,11 +112,11 @@ func (m *serial) judge() string {
 	if m.deferred {
 		return ""
 	}
-	return m.settle()
+	return m.checkForeignKey()
 }
 
-// settle finds a child without its parent.
-func (m *serial) settle() string {
+// checkForeignKey returns an error if a child row has no parent, or "".
+func (m *serial) checkForeignKey() string {
 	for _, r := range m.children {
 		if _, ok := m.parents[r[0]]; !ok && r[0] != null {
 			return "23503"
@@ -124,7 +125,7 @@ func (m *serial) settle() string {
 	return ""
 }
 
-// removed does what the foreign key does when a parent goes.
+// removed applies the foreign key's action for a deleted parent.
 func (m *serial) removed(id int64) {
 	for k, r := range m.children {
 		switch {
@@ -144,12 +145,13 @@ func sqlInt(n int64) string {
 	return fmt.Sprint(n)
 }
 
-// count is the answer of a change without RETURNING.
+// count returns the result of a write without RETURNING.
 func count(n int) answer { return answer{count: int64(n)} }
 
 func rowsAnswer(rows [][]int64) answer { return answer{count: int64(len(rows)), rows: rows} }
 
-// below draws a number below n, each as often: rapid's own prefers small ones.
+// below returns a uniformly distributed number below n. The generators of rapid favour small
+// numbers.
 func below(t *rapid.T, n int) int {
 	out := 0
 	for bit := 1; bit < 8*n; bit *= 2 {
@@ -160,7 +162,8 @@ func below(t *rapid.T, n int) int {
 	return out % n
 }
 
-// anyStep draws a statement. seen is what the block has read of a's column n and not changed since.
+// anyStep generates a statement. seen holds the values of a.n that the transaction has read and not
+// changed since.
 func anyStep(t *rapid.T, seen map[int64]int64) *step {
 	i, k := int64(below(t, 5)), int64(below(t, 5))
 	all := []func(i, k int64) *step{
@@ -180,7 +183,7 @@ func anyStep(t *rapid.T, seen map[int64]int64) *step {
 	return replace(id, seen[id])
 }
 
-// replace writes what the program has computed from what it has read before.
+// replace writes a value that the client computed from an earlier read.
 func replace(id, was int64) *step {
 	return &step{
 		text: fmt.Sprintf("UPDATE a SET n = %d WHERE id = %d", was+1, id), found: &was, id: id,
@@ -273,7 +276,7 @@ func addReturning(i, k int64) *step {
 	}
 }
 
-// addAll changes all that its condition finds.
+// addAll updates all rows that match a condition.
 func addAll(_, k int64) *step {
 	return &step{
 		text: fmt.Sprintf("UPDATE a SET n = n + 1 WHERE n >= %d RETURNING id, n", k),
@@ -290,7 +293,7 @@ func addAll(_, k int64) *step {
 	}
 }
 
-// setCount writes what another table says.
+// setCount writes a value computed from another table.
 func setCount(i, _ int64) *step {
 	return &step{
 		text: fmt.Sprintf("UPDATE a SET n = (SELECT count(*) FROM b) WHERE id = %d", i),
@@ -404,7 +407,7 @@ func deleteChildren(_, k int64) *step {
 	}
 }
 
-// copyParents inserts what a query finds.
+// copyParents inserts the result of a query.
 func copyParents(_, k int64) *step {
 	return &step{
 		text: fmt.Sprintf("INSERT INTO b SELECT id, id, n FROM a WHERE n >= %d "+
@@ -428,7 +431,7 @@ func copyParents(_, k int64) *step {
 	}
 }
 
-// addLog draws two numbers of the sequence. Which ones is Weir's business, but no two are equal.
+// addLog takes two values from the sequence. Weir chooses them, but they must be unique.
 func addLog(_, k int64) *step {
 	return &step{
 		text: fmt.Sprintf("INSERT INTO l (n) VALUES (%d), (%d) RETURNING n, s", k, k+1),
@@ -486,7 +489,7 @@ func deleteLog(_, k int64) *step {
 	}
 }
 
-// tables are the model's rows as queries for them give these, in order.
+// tables returns the model's rows in the order in which the comparison queries return them.
 func (m *serial) tables() map[string][][]int64 {
 	out := map[string][][]int64{}
 	for id, r := range m.parents {
@@ -495,7 +498,7 @@ func (m *serial) tables() map[string][][]int64 {
 	for id, r := range m.children {
 		out["b"] = append(out["b"], []int64{id, r[0], r[1]})
 	}
-	for _, r := range m.log { // in order of arrival
+	for _, r := range m.log { // in insertion order
 		out["l"] = append(out["l"], []int64{r[0], r[1]})
 	}
 	for _, t := range []string{"a", "b"} {

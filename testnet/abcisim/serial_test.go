@@ -24,14 +24,16 @@ import (
 	"weir/stream/value"
 )
 
-// TestSerial lets sessions of several nodes run random transaction blocks at the three levels, and
-// statements outside of blocks, and runs those that the network commits one after the other in a
-// naive model. What the network has told the programs must be what the model says, as far as their
-// level promises it, and so must the rows. The same bodies in other blocks give the same rows.
+// TestSerial runs random explicit transactions at the three isolation levels, and autocommit
+// statements, in sessions on several nodes. It replays the committed ones serially in a naive
+// model. The results that the clients saw must match the model as far as their isolation level
+// guarantees, and so must the final rows. Dividing the same transactions into different blocks must
+// yield the same rows.
 //
 //	go test ./testnet/abcisim -run TestSerial -rapid.checks 10000 -rapid.seed 7
 func TestSerial(t *testing.T) {
-	if f := flag.Lookup("rapid.checks"); f.Value.String() == f.DefValue { // of other tests, too many
+	if f := flag.Lookup("rapid.checks"); f.Value.String() == f.DefValue {
+		// the default is too slow for this test
 		if err := f.Value.Set("15"); err != nil {
 			t.Fatal(err)
 		}
@@ -53,33 +55,33 @@ func TestSerial(t *testing.T) {
 	t.Logf("committed %v, refused %v", committed, refused)
 }
 
-// programs are some sessions, and the network that they write to.
+// programs is a set of client sessions and the network that they write to.
 type programs struct {
 	*Script
 	rt       *rapid.T
 	model    *serial
 	deferred bool
 	sessions []*program
-	sent     []*program      // whose bodies wait for a block
-	states   []*app.Snapshot // after the last blocks, for nodes that are behind
+	sent     []*program      // sessions whose transactions wait for a block
+	states   []*app.Snapshot // states after the last few blocks, to simulate lagging nodes
 	leases   session.Room
 
-	committed, refused map[string]int // by level; by SQLSTATE
+	committed, refused map[string]int // counts by isolation level, and by SQLSTATE
 }
 
-// levels are those of transaction blocks, and a statement without one.
+// levels lists the isolation levels, and autocommit.
 var levels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE", "AUTOCOMMIT"}
 
-// program is a session. It has a transaction block while level is not empty.
+// program is a client session. It is in an explicit transaction while level is not empty.
 type program struct {
 	level string
 	trial *optimistic.Trial
 	saved *savepoint
-	ops   []*weirv1.Operation // what COMMIT sends
-	raw   []byte              // the same, signed
+	ops   []*weirv1.Operation // operations that COMMIT sends
+	raw   []byte              // the signed transaction
 
-	seen map[int64]int64 // what it has read of a's column n, and not changed since
-	past []event         // all that it was shown, in order
+	seen map[int64]int64 // values of a.n that it has read and not changed since
+	past []event         // all results that it has seen, in order
 }
 
 type savepoint struct {
@@ -87,7 +89,7 @@ type savepoint struct {
 	ops  int
 }
 
-// event is a statement and its answer, or a savepoint that was set or gone back to.
+// event is a statement with its result, a SAVEPOINT or a ROLLBACK TO.
 type event struct {
 	*step
 	answer
@@ -99,7 +101,7 @@ func newPrograms(t *testing.T, rt *rapid.T, action string, deferred bool) *progr
 		Script: newScript(t, &datadriven.TestData{}), rt: rt, model: newSerial(action, deferred),
 		deferred: deferred,
 	}
-	p.SkipChecks = true // this test compares rows by itself
+	p.SkipChecks = true // this test does its own comparison
 	if out := p.Exec(serialTables(action, deferred), true); strings.Contains(out, "ERROR") {
 		rt.Fatal(out)
 	}
@@ -110,7 +112,7 @@ func newPrograms(t *testing.T, rt *rapid.T, action string, deferred bool) *progr
 	return p
 }
 
-// move lets a session take its next step, or the network decide a block.
+// move advances a random session by one step, or commits a block.
 func (p *programs) move() {
 	at := below(p.rt, len(p.sessions)+1)
 	if at == len(p.sessions) {
@@ -119,7 +121,7 @@ func (p *programs) move() {
 	}
 	s := p.sessions[at]
 	if slices.Contains(p.sent, s) {
-		return // it waits for its answer
+		return // the session is waiting for its commit
 	}
 	if s.level == "" {
 		p.begin(s)
@@ -129,9 +131,9 @@ func (p *programs) move() {
 	case do == 0:
 		s.past = append(s.past, event{set: true})
 		s.saved = &savepoint{s.trial.Mark(), len(s.ops)}
-		s.says("SAVEPOINT s")
+		s.addControl("SAVEPOINT s")
 	case do == 1 && s.saved != nil:
-		s.back()
+		s.rollBackToSavepoint()
 	case do <= 3:
 		p.commit(s)
 	default:
@@ -139,15 +141,15 @@ func (p *programs) move() {
 	}
 }
 
-// begin begins a transaction block over the state of some node, which may be behind, or sends a
-// statement without one.
+// begin starts an explicit transaction on the state of a possibly lagging node, or sends an
+// autocommit statement.
 func (p *programs) begin(s *program) {
 	*s = program{level: levels[below(p.rt, len(levels))], seen: map[int64]int64{}}
 	if s.level == "AUTOCOMMIT" {
 		one := anyStep(p.rt, nil)
 		s.past = []event{{step: one}}
 		s.ops = []*weirv1.Operation{tx.StatementOp(one.text)}
-		if one.reads { // nobody sends these
+		if one.reads { // reads are not sent to the network
 			*s = program{}
 			return
 		}
@@ -165,7 +167,7 @@ func (p *programs) begin(s *program) {
 
 func (p *programs) key() auth.Key { return auth.Key(p.world.owner.Public().(ed25519.PublicKey)) }
 
-// run runs a statement in a session's block, as sessions do.
+// run executes a statement in a session's explicit transaction, as a real session does.
 func (p *programs) run(s *program, one *step) {
 	draw := &session.Draw{Room: &p.leases, Number: func() uint64 { return 1 }}
 	done, rej := s.trial.Run(one.text, nil, draw)
@@ -187,7 +189,7 @@ func (p *programs) run(s *program, one *step) {
 			tx.Bring(op.GetStatement(), draw.Took())
 			s.ops = append(s.ops, op)
 		}
-		if s.back(); s.saved == nil {
+		if s.rollBackToSavepoint(); s.saved == nil {
 			*s = program{}
 		}
 		return
@@ -204,7 +206,7 @@ func (p *programs) run(s *program, one *step) {
 	s.ops = append(s.ops, op)
 }
 
-// reads notes which rows the program knows.
+// reads records which rows the client has seen.
 func (s *program) reads(one *step, a answer) {
 	if !one.reads {
 		clear(s.seen)
@@ -217,8 +219,8 @@ func (s *program) reads(one *step, a answer) {
 	}
 }
 
-// back is ROLLBACK TO the savepoint, if there is one.
-func (s *program) back() {
+// rollBackToSavepoint executes ROLLBACK TO if there is a savepoint.
+func (s *program) rollBackToSavepoint() {
 	if s.saved == nil {
 		return
 	}
@@ -227,18 +229,18 @@ func (s *program) back() {
 	if s.level != "SERIALIZABLE" {
 		s.ops = s.ops[:s.saved.ops]
 	}
-	s.says("ROLLBACK TO s")
+	s.addControl("ROLLBACK TO s")
 	clear(s.seen)
 }
 
-// says adds to the body how its program goes back.
-func (s *program) says(text string) {
+// addControl adds a savepoint statement to the transaction's body.
+func (s *program) addControl(text string) {
 	if s.level == "SERIALIZABLE" {
 		s.ops = append(s.ops, tx.StatementOp(text))
 	}
 }
 
-// lease takes numbers from a sequence, in a block of its own.
+// lease reserves sequence values in a block of its own.
 func (p *programs) lease(_ context.Context, sequence, count uint32) (n tx.Numbers, err error) {
 	p.execs([][]byte{p.Sign([]*weirv1.Operation{tx.LeaseOp(sequence, count)}, nil)})
 	if rej := p.LastBlock.Txs[0].Rejected; rej != nil {
@@ -250,7 +252,7 @@ func (p *programs) lease(_ context.Context, sequence, count uint32) (n tx.Number
 	}, nil
 }
 
-// commit sends a session's block.
+// commit submits a session's transaction.
 func (p *programs) commit(s *program) {
 	writes := slices.ContainsFunc(s.past, func(e event) bool { return e.step != nil && !e.reads })
 	if rej := s.trial.Settle(); rej != nil || !writes || len(s.ops) == 0 {
@@ -273,7 +275,8 @@ func (p *programs) send(s *program, h *weirv1.Header) {
 	p.sent = append(p.sent, s)
 }
 
-// execs runs a block. Some come at the same time as the one before, so that recut may join them.
+// execs executes a block. Some blocks get the same time as their predecessor, so that recut can
+// merge them.
 func (p *programs) execs(txs [][]byte) {
 	if rapid.Bool().Draw(p.rt, "later") {
 		p.now = p.now.Add(time.Second)
@@ -286,7 +289,7 @@ func (p *programs) execs(txs [][]byte) {
 	}
 }
 
-// decide runs a block with what was sent, in some order, and the model after it.
+// decide executes the pending transactions in a block, in random order, and then in the model.
 func (p *programs) decide() {
 	sent := rapid.Permutation(p.sent).Draw(p.rt, "order")
 	txs := make([][]byte, len(sent))
@@ -296,14 +299,14 @@ func (p *programs) decide() {
 	p.sent = nil
 	p.execs(txs)
 	for i, s := range sent {
-		p.judge(s, &p.LastBlock.Txs[i])
+		p.checkAgainstModel(s, &p.LastBlock.Txs[i])
 		*s = program{}
 	}
 	p.compare()
 }
 
-// judge runs a transaction in the model, if the network has committed it.
-func (p *programs) judge(s *program, res *tx.Result) {
+// checkAgainstModel replays a transaction in the model if the network committed it.
+func (p *programs) checkAgainstModel(s *program, res *tx.Result) {
 	if s.level == "AUTOCOMMIT" {
 		a := answer{}
 		if res.Rejected != nil {
@@ -329,20 +332,20 @@ func (p *programs) judge(s *program, res *tx.Result) {
 		}
 		lost := e.found != nil && kept[i] && p.model.parents[e.id][0] != *e.found
 		if lost && s.level != "READ COMMITTED" {
-			p.rt.Fatalf("a lost update:\n%s", s.story(i, "the row has another value"))
+			p.rt.Fatalf("a lost update:\n%s", s.transcript(i, "the row has another value"))
 		}
 		p.model.deferred = p.deferred && s.level != "AUTOCOMMIT"
 		a := e.on(p.model, e.answer)
 		if !a.equal(e.answer) && (s.level == "SERIALIZABLE" || kept[i] && (!e.reads || e.holds)) {
-			p.rt.Fatalf("%s", s.story(i, "one after the other they give "+a.String()))
+			p.rt.Fatalf("%s", s.transcript(i, "one after the other they give "+a.String()))
 		}
 	}
-	if rej := p.model.settle(); rej != "" {
-		p.rt.Fatalf("a child has no parent:\n%s", s.story(len(s.past)-1, rej))
+	if rej := p.model.checkForeignKey(); rej != "" {
+		p.rt.Fatalf("a child has no parent:\n%s", s.transcript(len(s.past)-1, rej))
 	}
 }
 
-// kept says which events no ROLLBACK TO has taken back.
+// kept reports, for each event, whether it survived all ROLLBACK TO statements.
 func (s *program) kept() []bool {
 	out, saved := make([]bool, len(s.past)), 0
 	for i, e := range s.past {
@@ -358,8 +361,8 @@ func (s *program) kept() []bool {
 	return out
 }
 
-// story is what a program has seen, up to an event.
-func (s *program) story(to int, but string) string {
+// transcript formats the results that a session saw, up to an event.
+func (s *program) transcript(to int, but string) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s\n", s.level)
 	for i, e := range s.past {
@@ -397,7 +400,7 @@ func (p *programs) compare() {
 	}
 }
 
-// serialOrder are the tables of the model, and how their rows are asked for.
+// serialOrder maps the model's tables to the ORDER BY with which they are read.
 var serialOrder = map[string]string{"a": " ORDER BY id", "b": " ORDER BY id", "l": ""}
 
 func integers(rows [][]value.Datum) [][]int64 {

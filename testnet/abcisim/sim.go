@@ -72,7 +72,7 @@ type sim struct {
 type node struct {
 	app   *app.App
 	store *store.Memory
-	// dieAt counts down the named steps of writing a checkpoint; at 0 the process dies there.
+	// crashAt counts down the named steps of writing a checkpoint; at 0 the process dies there.
 	// Below 0 it lives.
 	dieAt int
 	// versions is how many committed versions the node keeps readable.

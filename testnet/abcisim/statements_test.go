@@ -23,17 +23,17 @@ import (
 	"weir/stream/sql"
 )
 
-// maxBlockTime is the processor time that one node may take for a block, whatever is in it.
+// maxBlockTime is the CPU time that a node may spend on any block.
 const maxBlockTime = 5 * time.Second
 
-// statementFiles have statements, by file, in an order in which they make sense.
+// statementFiles lists files whose statements can be executed in order.
 var statementFiles = []string{
 	"testdata/sql/*", "../../app/members/testdata/*", "../../app/writeset/testdata/*",
 	"../../app/execute/testdata/*", "../../stream/streamtest/testdata/scenarios/*",
 	"../../stream/sql/testdata/bind/*", "../../stream/sql/testdata/postgres/*",
 }
 
-// recordedStatements are those of the scenarios and golden files.
+// recordedStatements returns the statements of the scenarios and golden files, grouped by file.
 func recordedStatements(t testing.TB) (out [][]string) {
 	for _, pattern := range statementFiles {
 		files, err := filepath.Glob(pattern)
@@ -43,9 +43,9 @@ func recordedStatements(t testing.TB) (out [][]string) {
 		for _, file := range files {
 			content, err := os.ReadFile(file)
 			if err != nil {
-				continue // a folder
+				continue // a directory
 			}
-			if !strings.Contains(string(content), "\n----") { // a statement a line
+			if !strings.Contains(string(content), "\n----") { // one statement per line
 				out = append(out, strings.Split(strings.TrimSpace(string(content)), "\n"))
 				continue
 			}
@@ -55,12 +55,12 @@ func recordedStatements(t testing.TB) (out [][]string) {
 	return out
 }
 
-// directives are the statements of a data-driven test.
+// directives returns the statements of a data-driven test.
 func directives(content string) (out []string) {
 	parts := strings.Split(content, "\n----")
 	for _, part := range parts[:len(parts)-1] {
 		input := part[strings.LastIndex(part, "\n\n")+1:]
-		_, input, _ = strings.Cut(strings.TrimSpace(input), "\n") // behind the command
+		_, input, _ = strings.Cut(strings.TrimSpace(input), "\n") // skip the command line
 		raws, err := sql.Parse(input)
 		if err != nil && input != "" {
 			out = append(out, input)
@@ -72,7 +72,7 @@ func directives(content string) (out []string) {
 	return out
 }
 
-// relations are what the golden files of binding read.
+// relations creates the relations that the binder's golden files read.
 const relations = `
 CREATE STREAM flights (id bigint NOT NULL, origin text NOT NULL, dest text, delay int,
   fare numeric(10,2),
@@ -95,16 +95,16 @@ INSERT INTO t SELECT n, chr(97 + n % 3), n % 3, n - 5, n * 1000, n / 4.0,
   timestamp '2026-01-01' + n * interval '1 minute' FROM generate_series(1, 12) AS g (n);
 INSERT INTO seats SELECT n / 6, n % 6, 'x' || n FROM generate_series(1, 200) AS g (n)`
 
-// tried is a network of two nodes that executes whatever it is given, a statement a block.
-type tried struct {
+// statementRunner is a network of two nodes that executes arbitrary statements, one per block.
+type statementRunner struct {
 	*Script
-	refused map[uint32]int // how many statements, by code
+	refused map[uint32]int // number of rejected statements, by code
 	slowest time.Duration
 }
 
-func newTried(t *testing.T) *tried {
+func newStatementRunner(t *testing.T) *statementRunner {
 	t.Helper()
-	x := &tried{newScript(t, &datadriven.TestData{}), map[uint32]int{}, 0}
+	x := &statementRunner{newScript(t, &datadriven.TestData{}), map[uint32]int{}, 0}
 	raws, err := sql.Parse(relations)
 	if err != nil {
 		t.Fatal(err)
@@ -117,9 +117,9 @@ func newTried(t *testing.T) *tried {
 	return x
 }
 
-// run executes a text as the statement of a body. The nodes must agree, break nothing, and be done
-// in time.
-func (x *tried) run(text string) (code uint32) {
+// run executes text in a transaction. The nodes must agree, must not panic, and must finish in
+// time.
+func (x *statementRunner) run(text string) (code uint32) {
 	x.t.Helper()
 	defer func() {
 		if p := recover(); p != nil {
@@ -143,7 +143,7 @@ func (x *tried) run(text string) (code uint32) {
 		x.t.Errorf("%s\ntook %v", text, took)
 	}
 	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
-		x.goBack(ops)
+		x.rewindLanes(ops)
 		code = rej.Code
 		if code == tx.CodeInternal {
 			x.t.Errorf("%s\n%s %s", text, describe(rej), rej.Detail)
@@ -153,8 +153,9 @@ func (x *tried) run(text string) (code uint32) {
 	return code
 }
 
-// operationOf is a batch for the rows of VALUES that go into a stream, else the statement.
-func (x *tried) operationOf(text string) (*weirv1.Operation, []byte) {
+// operationOf returns a batch for an INSERT ... VALUES into a stream, and otherwise a statement
+// operation.
+func (x *statementRunner) operationOf(text string) (*weirv1.Operation, []byte) {
 	if snap := x.nodes[0].app.Snapshot(); snap != nil {
 		raws, err := sql.Parse(text)
 		if err == nil && len(raws) == 1 {
@@ -170,8 +171,8 @@ func (x *tried) operationOf(text string) (*weirv1.Operation, []byte) {
 	return tx.StatementOp(text), nil
 }
 
-// whole fails if a view broke.
-func (x *tried) whole() {
+// checkNoBrokenView fails the test if a view was suspended by an internal error.
+func (x *statementRunner) checkNoBrokenView() {
 	x.t.Helper()
 	snap := x.nodes[0].app.Snapshot()
 	for _, r := range snap.Catalog.All() {
@@ -181,8 +182,8 @@ func (x *tried) whole() {
 	}
 }
 
-// mill makes statements out of others.
-type mill struct {
+// mutator derives new statements from existing ones.
+type mutator struct {
 	rng  *rand.Rand
 	all  []string
 	made int
@@ -190,7 +191,7 @@ type mill struct {
 
 var words = regexp.MustCompile(`'[^']*'|\w+|\s+|.`)
 
-// extremes are values that statements seldom have.
+// extremes are boundary values that ordinary statements rarely contain.
 var extremes = []string{
 	"0", "-1", "2147483647", "-9223372036854775808", "9223372036854775807", "1e300", "0.1e-30", "NULL",
 	"''", "'NaN'::float8", "'infinity'::timestamp", "repeat('x', 60000)", "generate_series(1, 99999)",
@@ -198,7 +199,7 @@ var extremes = []string{
 	"interval '300000 years'", "'{}'::int[]", "'[1,2]'::jsonb",
 }
 
-// wraps are statements around a query.
+// wraps are templates of statements around a query.
 var wraps = []string{
 	"INSERT INTO seats SELECT row_number() OVER (), 7, 'w' FROM (%s) AS q ON CONFLICT DO NOTHING",
 	"DELETE FROM seats WHERE EXISTS (%s) AND seat = 3", "UPDATE seats SET holder = (%s LIMIT 1)",
@@ -207,15 +208,15 @@ var wraps = []string{
 	"INSERT INTO airports (code) SELECT (q)::text FROM (%s) AS q ON CONFLICT (code) DO NOTHING",
 }
 
-// other changes a statement, with pieces of any.
-func (m *mill) other(text string) string {
+// mutate changes a statement, using fragments of other statements.
+func (m *mutator) mutate(text string) string {
 	for range 1 + m.rng.IntN(3) {
 		text = m.change(text)
 	}
 	return text
 }
 
-func (m *mill) change(text string) string {
+func (m *mutator) change(text string) string {
 	parts := words.FindAllString(text, -1)
 	if len(parts) == 0 {
 		return "SELECT 1"
@@ -240,8 +241,8 @@ func (m *mill) change(text string) string {
 	return m.wrapped(text)
 }
 
-// run makes a statement that a body may have out of a query.
-func (m *mill) run(text string) string {
+// run turns a query into a statement that a transaction can carry.
+func (m *mutator) run(text string) string {
 	word, _, _ := strings.Cut(strings.TrimSpace(text), " ")
 	switch strings.ToUpper(word) {
 	case "SELECT", "WITH", "VALUES":
@@ -250,7 +251,7 @@ func (m *mill) run(text string) string {
 	return text
 }
 
-func (m *mill) wrapped(query string) string {
+func (m *mutator) wrapped(query string) string {
 	m.made++
 	w := wraps[m.rng.IntN(len(wraps))]
 	if !strings.Contains(w, "[2]") {
@@ -259,8 +260,8 @@ func (m *mill) wrapped(query string) string {
 	return fmt.Sprintf(w, query, m.made)
 }
 
-// span is a random piece of up to most parts.
-func (m *mill) span(parts []string, most int) (from, to int) {
+// span returns a random range of at most most parts.
+func (m *mutator) span(parts []string, most int) (from, to int) {
 	if len(parts) == 0 {
 		return 0, 0
 	}
@@ -273,27 +274,27 @@ var (
 	statementSeed = flag.Uint64("statement-seed", 1, "with which it begins")
 )
 
-// TestAnyStatement runs the statements of all scenarios and golden files, and others made of their
-// pieces, file by file and each file on a network of its own: no node may panic, disagree or take
-// long, and no statement or view may break.
+// TestAnyStatement runs the statements of all scenarios and golden files, and mutations of them,
+// with a separate network for each file. No node may panic, disagree or take too long, and no
+// statement or view may hit an internal error.
 func TestAnyStatement(t *testing.T) {
 	files := recordedStatements(t)
-	m := &mill{rng: rand.New(rand.NewPCG(*statementSeed, 23))}
+	m := &mutator{rng: rand.New(rand.NewPCG(*statementSeed, 23))}
 	for _, f := range files {
 		m.all = append(m.all, f...)
 	}
 	for tried, codes := 0, map[uint32]int{}; ; {
-		x := newTried(t)
+		x := newStatementRunner(t)
 		for _, text := range files[m.rng.IntN(len(files))] {
 			x.run(m.run(text))
 			for range m.rng.IntN(4) {
-				x.run(m.run(m.other(text)))
+				x.run(m.run(m.mutate(text)))
 			}
 			if len(x.history) > 100 {
 				break
 			}
 		}
-		x.whole()
+		x.checkNoBrokenView()
 		for code, n := range x.refused {
 			tried, codes[code] = tried+n, codes[code]+n
 		}
@@ -304,7 +305,7 @@ func TestAnyStatement(t *testing.T) {
 	}
 }
 
-// largeStatements are near the limits of what a statement may say.
+// largeStatements returns statements near the size limits.
 func largeStatements() []string {
 	const most = 60
 	list := func(n int, join, format string) string {
@@ -334,9 +335,10 @@ func largeStatements() []string {
 	}
 }
 
-// TestLargeStatements runs them alone, and a body with as many statements as one may have.
+// TestLargeStatements runs each large statement alone, and a transaction with the maximum number of
+// statements.
 func TestLargeStatements(t *testing.T) {
-	x := newTried(t)
+	x := newStatementRunner(t)
 	for _, text := range largeStatements() {
 		if code := x.run(text); code != 0 {
 			t.Errorf("%.80s: %s", text, describe(x.LastBlock.Txs[0].Rejected))
@@ -362,11 +364,11 @@ func TestLargeStatements(t *testing.T) {
 			t.Errorf("%d times %s: %v after %v", c.n, c.text, rej, cputime.Now()-began)
 		}
 	}
-	x.whole()
+	x.checkNoBrokenView()
 }
 
-// FuzzStatement runs one statement on a network of its own. It begins with one of every third file;
-// TestAnyStatement has the others.
+// FuzzStatement runs one statement on a fresh network. The seed corpus has one statement from every
+// third file; TestAnyStatement covers the rest.
 func FuzzStatement(f *testing.F) {
 	for i, file := range recordedStatements(f) {
 		if len(file) > 0 && i%3 == 0 {
@@ -374,9 +376,9 @@ func FuzzStatement(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		x := newTried(t)
+		x := newStatementRunner(t)
 		x.run(text)
-		x.run("INSERT INTO seats VALUES (1000, 1, 'later')") // a view may read it
-		x.whole()
+		x.run("INSERT INTO seats VALUES (1000, 1, 'later')") // a new view may read the row
+		x.checkNoBrokenView()
 	})
 }

@@ -9,8 +9,8 @@ import (
 	"weir/app/units"
 )
 
-// checkStored compares the catalog that a node works with to the one that it would read from the
-// ledger after a restart.
+// checkStored compares a node's in-memory catalog with the one that it would read from the ledger
+// after a restart.
 func checkStored(snap *app.Snapshot) error {
 	stored, err := entries.ReadCatalog(snap.Reader(units.KindCatalog))
 	if err != nil {
@@ -19,23 +19,24 @@ func checkStored(snap *app.Snapshot) error {
 	for _, r := range stored.Relations {
 		r.Plan = stored.Plans[r.ID]
 		if field := differs(r, snap.Catalog.ByID(r.ID)); field != "" {
-			return fmt.Errorf("the ledger has another %s of relation %s than the node", field, r.Name)
+			return fmt.Errorf("ledger and memory differ in %s of relation %s", field, r.Name)
 		}
 	}
 	for _, f := range stored.Functions {
 		if field := differs(f, snap.Catalog.FunctionByID(f.ID)); field != "" {
-			return fmt.Errorf("the ledger has another %s of function %s than the node", field, f.Name)
+			return fmt.Errorf("ledger and memory differ in %s of function %s", field, f.Name)
 		}
 	}
 	for _, x := range stored.Indexes {
 		if field := differs(x, snap.Catalog.IndexByID(x.ID)); field != "" {
-			return fmt.Errorf("the ledger has another %s of index %s than the node", field, x.Name)
+			return fmt.Errorf("ledger and memory differ in %s of index %s", field, x.Name)
 		}
 	}
 	return nil
 }
 
-// differs names an exported field in which two structs differ. An empty list is like none.
+// differs returns the name of an exported field in which two structs differ, or "". Empty and nil
+// slices are equal.
 func differs[T any](a, b *T) string {
 	if b == nil {
 		return "id"

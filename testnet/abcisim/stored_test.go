@@ -23,8 +23,8 @@ func numberedList(n int, format string) string {
 	return strings.Join(list, ", ")
 }
 
-// TestLongDefinitionIsRefused: a plan, a definition or a function that no leaf can hold stopped all
-// validators.
+// TestLongDefinitionIsRefused is a regression test: a plan, definition or function too large for a
+// tree leaf halted all validators.
 func TestLongDefinitionIsRefused(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := Restarting(t, version)
@@ -42,7 +42,7 @@ func TestLongDefinitionIsRefused(t *testing.T) {
 	}
 }
 
-// TestLimitOfLeaves: at n and n+1.
+// TestLimitOfLeaves checks the size limit of catalog leaves at n and n+1.
 func TestLimitOfLeaves(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
@@ -58,7 +58,8 @@ func TestLimitOfLeaves(t *testing.T) {
 	x.ExecAndRestart(view("c", left+1), "has 1000001 bytes, more than 1000000")
 }
 
-// TestWidestRelationsOpenAgain: a node could not start with what these statements had stored.
+// TestWidestRelationsOpenAgain is a regression test: a node could not restart after these
+// statements.
 func TestWidestRelationsOpenAgain(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.Block(nil) // a script declares no work in the first block
@@ -75,9 +76,10 @@ func TestWidestRelationsOpenAgain(t *testing.T) {
 	x.ExecAndRestart("INSERT INTO child VALUES (1)", "ok 1")
 }
 
-// TestWordsOfAFaultAreNoState: a node that has seen a row break a constraint has the refusal; one
-// that has started since names the constraint.
-func TestWordsOfAFaultAreNoState(t *testing.T) {
+// TestErrorTextIsNotState checks that the text of a constraint violation is node-local. A node that
+// saw the violation reports the full error, and one that has restarted since only names the
+// constraint.
+func TestErrorTextIsNotState(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.SkipChecks = true
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY)", "ok")
@@ -95,7 +97,8 @@ func TestWordsOfAFaultAreNoState(t *testing.T) {
 	}
 }
 
-// TestLongEntrySuspendsItsView: a row or a result that no checkpoint holds stopped all validators.
+// TestLongEntrySuspendsItsView is a regression test: a row or result too large for a checkpoint
+// halted all validators.
 func TestLongEntrySuspendsItsView(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		for query, rows := range map[string]string{
@@ -105,7 +108,7 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 				"repeat('x', 20000) || i FROM generate_series(1, 60) i",
 		} {
 			if protocol.For(version).LongKeys && !strings.Contains(query, "string_agg") {
-				continue // such rows fit
+				continue // these rows fit
 			}
 			x := Restarting(t, version)
 			x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
@@ -116,7 +119,7 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			}
 			x.ExecAndRestart("UPDATE d SET body = 'short'", "ok")
 			x.ExecAndRestart("ALTER MATERIALIZED VIEW v RESUME", "ok")
-			for range 4 { // these networks fill views slowly
+			for range 4 { // backfills are slow on these networks
 				x.Block(nil)
 			}
 			if said := x.Query("SELECT count(*) FROM v"); strings.Contains(said, "ERROR") {
@@ -126,14 +129,15 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 	}
 }
 
-// TestLongDefinitionOfALoad: one that no leaf could hold stopped all validators.
+// TestLongDefinitionOfALoad is a regression test: a staged load with a definition too large for a
+// tree leaf halted all validators.
 func TestLongDefinitionOfALoad(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.Block(nil) // a script declares no work in the first block
 	x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 30_000)+"'", "ok")
 	part := func(load string, calls, more int) string {
-		// The text of the load has the comment once; nothing else has it.
+		// The comment appears once in the text of the load, and nowhere else.
 		return x.stage(&datadriven.TestData{
 			Cmd: "stage", CmdArgs: arguments("load=" + load),
 			Input: "CREATE TABLE c /*" + strings.Repeat("y", 20_000+more) + "*/ (body text CHECK (NOT " +
@@ -155,8 +159,9 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 	x.ExecAndRestart("", "")
 }
 
-// TestCircleThroughAPlainView: a view that came to depend on itself stopped all validators.
-func TestCircleThroughAPlainView(t *testing.T) {
+// TestCycleThroughPlainView is a regression test: a view that was redefined to depend on itself
+// halted all validators.
+func TestCycleThroughPlainView(t *testing.T) {
 	x := Restarting(t, protocol.Newest, "backfill_rows=1")
 	x.ExecAndRestart(
 		`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;

@@ -12,19 +12,20 @@ import (
 
 var fourOrgs = []string{"alpha", "beta", "gamma", "delta"}
 
-// votedUpgrade is a network of version 2 whose vote has planned version 3 for block 14.
+// votedUpgrade returns a network of protocol version 2 that has voted to upgrade to version 3 at
+// block 14.
 func votedUpgrade(t *testing.T, name, parameters string) *Script {
 	x := NewScript(t, "version=2 orgs=(alpha, beta, gamma, delta) "+parameters)
-	x.says("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
-	x.says("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
-	x.says("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(3, 14, '%s')$$)", name),
+	x.execAs("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
+	x.execAs("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
+	x.execAs("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(3, 14, '%s')$$)", name),
 		"ok 0\nNOTICE 00000: this is proposal 1\n")
-	x.says("beta", "CALL vote(1, true)", "ok 0\n")
-	x.says("gamma", "CALL vote(1, true)", "ok 0\n")
+	x.execAs("beta", "CALL vote(1, true)", "ok 0\n")
+	x.execAs("gamma", "CALL vote(1, true)", "ok 0\n")
 	return x
 }
 
-// TestCrashesAroundVote moves a network to version 3, which a vote has planned and all nodes know.
+// TestCrashesAroundVote crashes nodes around a voted upgrade to version 3, which all nodes support.
 func TestCrashesAroundVote(t *testing.T) {
 	for _, every := range []string{"1", "100"} {
 		x := votedUpgrade(t, protocol.UpgradeName("", 3), "checkpoint_blocks="+every)
@@ -32,7 +33,7 @@ func TestCrashesAroundVote(t *testing.T) {
 			x.supports(org)
 		}
 		for i := range 8 {
-			x.says("alpha", fmt.Sprintf("INSERT INTO t VALUES (%d)", i), "ok 1\n")
+			x.execAs("alpha", fmt.Sprintf("INSERT INTO t VALUES (%d)", i), "ok 1\n")
 		}
 		if x.nodes[0].rules != 3 {
 			t.Fatalf("after block %d the network has version %d", len(x.history), x.nodes[0].rules)
@@ -41,8 +42,8 @@ func TestCrashesAroundVote(t *testing.T) {
 	}
 }
 
-// TestOtherDraftIsNotExecuted: a node announces version 3 only for its own draft, and stops before
-// the first block if the others move to another one.
+// TestOtherDraftIsNotExecuted checks that a node announces version 3 only for the draft that it
+// implements, and stops before the first block if the network upgrades to a different draft.
 func TestOtherDraftIsNotExecuted(t *testing.T) {
 	for name, want := range map[string]uint32{
 		protocol.UpgradeName("ours", 3):                   protocol.Newest,
@@ -67,10 +68,11 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 	}
 }
 
-// TestPackedRowsInFirstBlockOfVersion3: version 2 has frames already, so the upgrade refuses none.
+// TestPackedRowsInFirstBlockOfVersion3 checks that the upgrade rejects no compressed payloads,
+// since version 2 already supports them.
 func TestPackedRowsInFirstBlockOfVersion3(t *testing.T) {
 	x := votedUpgrade(t, protocol.UpgradeName("", 3), "")
-	x.says("alpha", visits, "ok 0\n")
+	x.execAs("alpha", visits, "ok 0\n")
 	for _, org := range fourOrgs {
 		x.supports(org)
 	}
@@ -86,8 +88,8 @@ func TestPackedRowsInFirstBlockOfVersion3(t *testing.T) {
 	}
 }
 
-// says runs a statement that an organisation signs.
-func (x *Script) says(org, statement, want string) {
+// execAs runs a statement signed by an organisation, and checks its output.
+func (x *Script) execAs(org, statement, want string) {
 	x.t.Helper()
 	x.actor = x.named(org)
 	if got := x.Exec(statement, false); got != want {
@@ -95,7 +97,7 @@ func (x *Script) says(org, statement, want string) {
 	}
 }
 
-// supports lets the node of an organisation say that it knows version 3.
+// supports makes an organisation's node announce its support for version 3.
 func (x *Script) supports(org string) {
 	x.t.Helper()
 	x.actor = &actor{role: org, key: GatewayKey(org)}

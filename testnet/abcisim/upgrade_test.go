@@ -8,7 +8,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// TestCrashesAroundUpgrade moves a network from version 1 of the rules to version 2.
+// TestCrashesAroundUpgrade crashes nodes around the upgrade from protocol version 1 to version 2.
 func TestCrashesAroundUpgrade(t *testing.T) {
 	for _, every := range []string{"1", "100"} {
 		x := NewScript(t, "version=1 checkpoint_blocks="+every)
@@ -23,9 +23,9 @@ func TestCrashesAroundUpgrade(t *testing.T) {
 	}
 }
 
-// crashAround lets nodes die at each step of writing a checkpoint in the first block of a
-// version, in the one before and in the one after. Each begins again from its last checkpoint,
-// executes what follows, and must say what the others said.
+// crashAround crashes nodes at each step of writing a checkpoint, in the first block of a version
+// and in the blocks before and after it. Each node restarts from its last checkpoint and replays
+// the later blocks, and its results must match the others'.
 func (x *Script) crashAround(first int64, version uint64) {
 	x.t.Helper()
 	for h := first - 1; h <= first+1; h++ {
@@ -62,11 +62,11 @@ func (x *Script) crashAround(first int64, version uint64) {
 	}
 }
 
-// TestJoinBeforeUpgrade lets a node join by a snapshot of version 1 once the others run by version
-// 2: it moves at the same height.
+// TestJoinBeforeUpgrade has a node join from a version 1 snapshot while the others run version 2.
+// It must upgrade at the same height.
 func TestJoinBeforeUpgrade(t *testing.T) {
 	x := NewScript(t, "version=1 checkpoint_blocks=3")
-	x.nodes[0].snapshots = 100 // of the first checkpoint alone
+	x.nodes[0].snapshots = 100 // snapshot only the first checkpoint
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)
 	}

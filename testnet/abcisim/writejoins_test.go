@@ -11,8 +11,9 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// TestIgnoredJoinConditionReplays: on versions 1 and 2 a node neither admits nor proposes a DELETE
-// whose join condition would be ignored, but accepts and replays a block that has one.
+// TestIgnoredJoinConditionReplays checks that, under protocol versions 1 and 2, a node neither
+// admits nor proposes a DELETE whose join condition would be ignored, but accepts and replays a
+// block that contains one.
 func TestIgnoredJoinConditionReplays(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))

@@ -50,7 +50,7 @@ func (c *Config) Check() error {
 		return fmt.Errorf("a batch of %d rows, but it must be 1 to %d", c.Batch, client.MaxBatchRows)
 	case c.Rate < 0:
 		return fmt.Errorf("a rate of %d rows a second, but it must not be negative", c.Rate)
-	case loads[c.Rows].source == nil:
+	case workloads[c.Rows].source == nil:
 		return fmt.Errorf("rows %q are not known: they must be small or nexmark", c.Rows)
 	}
 	return nil
@@ -92,7 +92,7 @@ func prepare(ctx context.Context, cfg Config) (c *client.Client, stream string, 
 	}
 	stream = fmt.Sprintf("bench_%d", time.Now().UnixMilli())
 	signer, err := c.NewSigner(ctx, cfg.Key, cfg.Role)
-	statements := loads[cfg.Rows].declare(stream)
+	statements := workloads[cfg.Rows].declare(stream)
 	if cfg.BlockBytes > 0 {
 		statements = append(statements, // the only organisation's proposal passes at once
 			fmt.Sprintf("CALL propose($$ALTER SYSTEM SET block_bytes = %d$$)", cfg.BlockBytes))
@@ -160,7 +160,7 @@ func throughput(
 	got, err := newWriters(cfg, stream).send(ctx, c, plain)
 	return append([]Figure{
 		{name, got.perSecond, "events/s"},
-		{name + ": one row beside it, p50", ms(quantile(got.beside, 0.5)), "ms"},
+		{name + ": one row beside it, p50", ms(quantile(got.latencies, 0.5)), "ms"},
 	}, got.used.figures(name, got.rows, len(cfg.Metrics))...), err
 }
 

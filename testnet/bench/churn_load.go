@@ -14,31 +14,31 @@ import (
 )
 
 const (
-	// inserters insert one row after the other; the bulk of the rows has a writer of its own.
+	// inserters is the number of writers that insert single rows. One more writer sends the bulk load.
 	inserters = 4
-	// churnNoteBytes is the length of the text that makes up most of a row of the bulk, churnRowBytes
-	// about what such a row takes.
+	// churnNoteBytes is the length of the text column of a bulk row, and churnRowBytes is the
+	// approximate size of the row.
 	churnNoteBytes = 160
 	churnRowBytes  = churnNoteBytes + 16
 	bulkBatch      = 1000
 )
 
-// churnLoad writes rows until it is told to end.
+// churnLoad writes rows until it is stopped.
 type churnLoad struct {
 	net  *churnNetwork
-	rate float64 // bytes a second of the bulk
+	rate float64 // bytes per second of the bulk load
 	fail context.CancelCauseFunc
 	end  chan struct{}
 	wg   sync.WaitGroup
 
 	mu      sync.Mutex
-	inserts []moment
-	bulk    []moment           // batches
-	rows    [1 + inserters]int // that were acknowledged, by writer; the first is the bulk
+	inserts []sample
+	bulk    []sample           // acknowledged bulk batches
+	rows    [1 + inserters]int // acknowledged rows, by writer; writer 0 is the bulk load
 }
 
-// newLoad declares what it writes to.
-func newLoad(
+// newChurnLoad creates the stream and the view that the load uses.
+func newChurnLoad(
 	ctx context.Context, net *churnNetwork, rate float64, fail context.CancelCauseFunc,
 ) (*churnLoad, error) {
 	for _, sql := range []string{
@@ -53,7 +53,7 @@ func newLoad(
 	return &churnLoad{net: net, rate: rate, fail: fail, end: make(chan struct{})}, nil
 }
 
-// begin starts all writers. They send to the first two nodes, which stay.
+// begin starts all writers. They send to the first two nodes, which never leave.
 func (l *churnLoad) begin(ctx context.Context) {
 	nodes := l.net.URLs()[:2]
 	for w := range 1 + inserters {
@@ -65,13 +65,13 @@ func (l *churnLoad) begin(ctx context.Context) {
 	}
 }
 
-// stop ends the writers, once all that they have sent is acknowledged.
+// stop stops the writers, and waits until all their rows are acknowledged.
 func (l *churnLoad) stop() {
 	close(l.end)
 	l.wg.Wait()
 }
 
-// write is one writer: the bulk, if it is the first.
+// write runs one writer. Writer 0 sends the bulk load.
 func (l *churnLoad) write(ctx context.Context, nodes []string, writer int) error {
 	c, err := client.New(nodes...)
 	if err != nil {
@@ -102,11 +102,11 @@ func (l *churnLoad) acknowledged(writer, rows int) {
 	defer l.mu.Unlock()
 	l.rows[writer] += rows
 	if writer == 0 {
-		l.bulk = append(l.bulk, moment{at: time.Now()})
+		l.bulk = append(l.bulk, sample{at: time.Now()})
 	}
 }
 
-// ended reports whether the writers are to end.
+// ended reports whether stop has been called.
 func (l *churnLoad) ended() bool {
 	select {
 	case <-l.end:
@@ -116,7 +116,7 @@ func (l *churnLoad) ended() bool {
 	}
 }
 
-// insert writes one row after the other, each once the one before is committed.
+// insert writes single rows, and waits for each to be committed.
 func (l *churnLoad) insert(w *client.Writer, writer int) error {
 	for id := 0; !l.ended(); id++ {
 		began := time.Now()
@@ -127,13 +127,13 @@ func (l *churnLoad) insert(w *client.Writer, writer int) error {
 			return err
 		}
 		l.mu.Lock()
-		l.inserts = append(l.inserts, moment{time.Now(), time.Since(began)})
+		l.inserts = append(l.inserts, sample{time.Now(), time.Since(began)})
 		l.mu.Unlock()
 	}
 	return nil
 }
 
-// fill writes the bulk at its rate.
+// fill writes the bulk load at the configured rate.
 func (l *churnLoad) fill(w *client.Writer) error {
 	pause := time.Duration(bulkBatch * churnRowBytes / l.rate * float64(time.Second))
 	next := time.Now()
@@ -141,7 +141,7 @@ func (l *churnLoad) fill(w *client.Writer) error {
 		if err := w.Write(churnRows(w.Schema(), 0, id, bulkBatch, churnNoteBytes)); err != nil {
 			return err
 		}
-		// What the network did not take in time is not sent later: the rate would rise.
+		// Do not catch up after a stall, which would exceed the rate.
 		if next = next.Add(pause); time.Until(next) < -time.Second {
 			next = time.Now()
 		}
@@ -150,7 +150,8 @@ func (l *churnLoad) fill(w *client.Writer) error {
 	return w.Flush()
 }
 
-// churnRows makes rows from number first on. Texts differ, so that nothing shrinks them.
+// churnRows generates n rows with ids from first. The texts are pseudo-random, to defeat
+// compression.
 func churnRows(s *client.Schema, writer, first, n, bytes int) []*value.Vec {
 	cols := s.NewColumns(n)
 	note := make([]byte, 0, bytes+16)
@@ -167,8 +168,8 @@ func churnRows(s *client.Schema, writer, first, n, bytes int) []*value.Vec {
 	return cols
 }
 
-// check compares what a node has with what was acknowledged, row numbers included. No writer may
-// run.
+// check compares the count and the sum of ids of each writer's rows on a node with the acknowledged
+// rows. The writers must have stopped.
 func (l *churnLoad) check(ctx context.Context, url string) error {
 	c, err := client.New(url)
 	if err != nil {
@@ -189,8 +190,8 @@ func (l *churnLoad) check(ctx context.Context, url string) error {
 		}
 	}
 	if got != want {
-		return fmt.Errorf("the node at %s has not the rows that were acknowledged; it has, by writer, "+
-			"their count and the sum of their numbers\n%swant\n%s", url, got, want)
+		return fmt.Errorf("the node at %s does not have the acknowledged rows; by writer,"+
+			"it has these counts and sums of ids:\n%swant\n%s", url, got, want)
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"weir/client"
 )
 
-// programDir has the program that the tests' nodes run.
+// programDir contains the weir executable that the tests build.
 var programDir string
 
 func TestMain(m *testing.M) {
@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// appHash is what node i has computed after a block.
+// appHash returns the app hash that node i computed for a height.
 func appHash(t *testing.T, net *churnNetwork, i int, height int64) ([]byte, error) {
 	t.Helper()
 	c, err := client.New(net.Nodes[i].HTTP())

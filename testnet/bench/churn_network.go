@@ -16,21 +16,21 @@ import (
 	"weir/testnet"
 )
 
-// churnUpWait is how long a node may take until it has all blocks.
+// churnUpWait is how long a node may take to catch up.
 const churnUpWait = 3 * time.Minute
 
-// churnNetwork is a network of processes whose validators change. Its methods are for one
-// goroutine.
+// churnNetwork is a network of processes whose validator set changes. It is not safe for concurrent
+// use.
 type churnNetwork struct {
 	*testnet.Network
-	Client *client.Client // of node 0
-	Key    *client.Key    // of the organisation that runs all nodes, its admin key too
+	Client *client.Client // connected to node 0
+	Key    *client.Key    // key and admin key of the organisation that runs all nodes
 	signer *client.Signer
-	ports  testnet.Ports // of node 0
+	ports  testnet.Ports // ports of node 0
 }
 
-// startChurn founds a network of n validators in a new directory, and waits until all of them
-// answer. ports are those of node 0.
+// startChurn creates a network of n validators in a new directory, and waits until all are ready.
+// ports are the ports of node 0.
 func startChurn(
 	ctx context.Context, dir, weir string, n int, ports testnet.Ports,
 ) (net *churnNetwork, err error) {
@@ -77,7 +77,7 @@ func (n *churnNetwork) End() error {
 	return n.Down()
 }
 
-// churnSnapshotOften makes a node offer each of its checkpoints.
+// churnSnapshotOften configures a node to offer every checkpoint as a snapshot.
 func churnSnapshotOften(home string) error {
 	c, err := config.Load(home)
 	if err != nil {
@@ -87,7 +87,7 @@ func churnSnapshotOften(home string) error {
 	return c.Write(home)
 }
 
-// synced waits until a node has all blocks.
+// synced waits until a node has caught up.
 func (n *churnNetwork) synced(ctx context.Context, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, churnUpWait)
 	defer cancel()
@@ -95,13 +95,13 @@ func (n *churnNetwork) synced(ctx context.Context, i int) error {
 	return err
 }
 
-// Exec runs a statement that the organisation signs.
+// Exec runs a statement signed by the organisation.
 func (n *churnNetwork) Exec(ctx context.Context, sql string) error {
 	_, err := n.signer.Exec(ctx, sql)
 	return err
 }
 
-// Decide runs a statement in the name of the network, by a vote.
+// Decide proposes a governance statement, and checks that the vote has passed.
 func (n *churnNetwork) Decide(ctx context.Context, sql string) error {
 	if err := n.Exec(ctx, "CALL propose("+quoted(sql)+")"); err != nil {
 		return err
@@ -113,10 +113,10 @@ func (n *churnNetwork) Decide(ctx context.Context, sql string) error {
 	return err
 }
 
-// quoted writes a text as a constant of SQL.
+// quoted returns s as an SQL string literal.
 func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// table asks for rows and returns their texts, empty for NULL.
+// table runs a query and returns its values as text, with "" for NULL.
 func (n *churnNetwork) table(ctx context.Context, query string) (out [][]string, err error) {
 	res, err := n.Client.Query(ctx, query)
 	if err != nil {
@@ -134,13 +134,13 @@ func (n *churnNetwork) table(ctx context.Context, query string) (out [][]string,
 	return out, nil
 }
 
-// validator is what the network has about one.
+// validator holds the state and voting power of a validator.
 type validator struct {
 	State string
 	Power int64
 }
 
-// Validators returns them by address.
+// Validators returns the validators by address.
 func (n *churnNetwork) Validators(ctx context.Context) (map[string]validator, error) {
 	rows, err := n.table(ctx, "SELECT validator, state, power FROM weir_validators")
 	if err != nil {
@@ -157,15 +157,16 @@ func (n *churnNetwork) Validators(ctx context.Context) (map[string]validator, er
 	return out, nil
 }
 
-// Until waits until the validators are as somebody wants them, which what says.
+// Until waits until the validator set satisfies a predicate. what describes the condition for the
+// error message.
 func (n *churnNetwork) Until(
-	ctx context.Context, what string, will func(map[string]validator) bool,
+	ctx context.Context, what string, done func(map[string]validator) bool,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, churnUpWait)
 	defer cancel()
 	for {
 		all, err := n.Validators(ctx)
-		if err == nil && will(all) {
+		if err == nil && done(all) {
 			return nil
 		}
 		select {
@@ -177,8 +178,9 @@ func (n *churnNetwork) Until(
 	}
 }
 
-// equal reports whether so many validators have power, and all the same.
-func equal(count int) func(map[string]validator) bool {
+// equalPower returns a predicate that holds if exactly count validators have power, and all have
+// the same.
+func equalPower(count int) func(map[string]validator) bool {
 	return func(all map[string]validator) bool {
 		powers, have := map[int64]bool{}, 0
 		for _, v := range all {
@@ -202,7 +204,7 @@ func (n *churnNetwork) Remove(i int) error {
 	return nil
 }
 
-// Pass waits until so many further blocks are there.
+// Pass waits for the given number of further blocks.
 func (n *churnNetwork) Pass(ctx context.Context, blocks int64) error {
 	ctx, cancel := context.WithTimeout(ctx, churnUpWait)
 	defer cancel()

@@ -15,13 +15,13 @@ import (
 	"weir/testnet"
 )
 
-// testPorts are not where the tests of other packages look.
+// testPorts is the start of a port range that the tests of other packages do not use.
 const testPorts = 28_500
 
-// networks counts those of the tests, which run beside one another.
+// networks counts the test networks, which run in parallel.
 var networks atomic.Int32
 
-// program builds what nodes run, once.
+// program builds the weir executable once.
 var program = sync.OnceValues(func() (string, error) {
 	to := filepath.Join(programDir, "weir")
 	out, err := exec.Command("go", "build", "-o", to, "weir/cmd/weir").CombinedOutput()
@@ -31,11 +31,11 @@ var program = sync.OnceValues(func() (string, error) {
 	return to, err
 })
 
-// found starts a network of n validators, which has an election each second.
-func found(t *testing.T, n int) *churnNetwork {
+// startTestNetwork starts a network of n validators with an election every second.
+func startTestNetwork(t *testing.T, n int) *churnNetwork {
 	t.Helper()
 	longtest.Require(t, "runs a network of processes")
-	t.Parallel() // it waits most of the time
+	t.Parallel() // the tests mostly wait
 	weir, err := program()
 	if err != nil {
 		t.Fatal(err)
@@ -63,14 +63,14 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// elect gives the network a policy by which its nodes have these powers, and waits until they do.
-// There is no election after that, which would jail those who are silent.
+// elect installs a policy that gives the nodes these powers, and waits until it takes effect. It
+// then disables elections, which would jail silent validators.
 func elect(t *testing.T, net *churnNetwork, powers ...int64) {
 	t.Helper()
 	policy, want := "SELECT validator, CASE node", map[string]int64{}
 	for i, p := range powers {
 		policy += fmt.Sprintf(" WHEN '%s' THEN %d", testnet.NodeName(i), p)
-		address, err := Address(net.Nodes[i].Home)
+		address, err := validatorAddress(net.Nodes[i].Home)
 		must(t, err)
 		want[address] = p
 	}
@@ -87,13 +87,13 @@ func elect(t *testing.T, net *churnNetwork, powers ...int64) {
 			return true
 		}))
 	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
-	must(t, net.Pass(t.Context(), 3)) // the powers hold
+	must(t, net.Pass(t.Context(), 3)) // until the new powers are in effect
 }
 
-// noEpoch is a year, the longest epoch.
+// noEpoch is the longest possible epoch, one year.
 const noEpoch = 365 * 24 * 60 * 60 * 1000
 
-// kill ends nodes, all at once.
+// kill kills the nodes at the same time.
 func kill(t *testing.T, net *churnNetwork, nodes ...int) {
 	t.Helper()
 	for _, i := range nodes {
@@ -101,7 +101,7 @@ func kill(t *testing.T, net *churnNetwork, nodes ...int) {
 	}
 }
 
-// revive starts nodes, and waits until the network goes on and they have its blocks.
+// revive starts the nodes, and waits until the chain advances and they have caught up.
 func revive(t *testing.T, net *churnNetwork, nodes ...int) {
 	t.Helper()
 	for _, i := range nodes {
@@ -114,15 +114,15 @@ func revive(t *testing.T, net *churnNetwork, nodes ...int) {
 	agree(t, net)
 }
 
-// goesOn checks that blocks come and statements are committed.
-func goesOn(t *testing.T, net *churnNetwork, table string) {
+// requireProgress checks that blocks and statements are committed.
+func requireProgress(t *testing.T, net *churnNetwork, table string) {
 	t.Helper()
 	must(t, net.Exec(t.Context(), "CREATE TABLE "+table+" (id bigint PRIMARY KEY)"))
 	must(t, net.Pass(t.Context(), 5))
 }
 
-// standsStill checks that no block comes. The last one from before may be under way.
-func standsStill(t *testing.T, net *churnNetwork) {
+// requireHalt checks that no block is committed, apart from one that may have been in progress.
+func requireHalt(t *testing.T, net *churnNetwork) {
 	t.Helper()
 	time.Sleep(time.Second)
 	before, err := net.Client.Status(t.Context())
@@ -135,7 +135,7 @@ func standsStill(t *testing.T, net *churnNetwork) {
 	}
 }
 
-// agree checks that all nodes that run have the same state at the newest common height.
+// agree checks that all running nodes have the same state at their newest common height.
 func agree(t *testing.T, net *churnNetwork) {
 	t.Helper()
 	height := int64(1 << 62)
@@ -162,51 +162,51 @@ func agree(t *testing.T, net *churnNetwork) {
 	}
 }
 
-// TestOneOfFour: without one of four validators blocks go on, without two they do not, until one of
-// them is back. It is so for the founders, and after an election in which one had a new key.
+// TestOneOfFour checks that a network of four validators continues with one down, and halts with
+// two down until one returns. It checks this for the initial validators and after a key rotation.
 func TestOneOfFour(t *testing.T) {
-	net := found(t, 4)
+	net := startTestNetwork(t, 4)
 	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
 	for round, table := range []string{"founders", "elected"} {
 		if round > 0 {
-			old, err := Address(net.Nodes[1].Home)
+			old, err := validatorAddress(net.Nodes[1].Home)
 			must(t, err)
 			must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 1000"))
-			r := &churnRun{net: net, turn: []int{1, 3}, jailed: time.Now()} // beside nodes 0 and 2
+			r := &churnRun{net: net, turn: []int{1, 3}, jailed: time.Now()} // nodes 0 and 2 do not change
 			must(t, r.replace(t.Context()))
 			must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
-			if now, err := Address(net.Nodes[1].Home); err != nil || now == old {
+			if now, err := validatorAddress(net.Nodes[1].Home); err != nil || now == old {
 				t.Fatalf("node 1 has the key %s, as before: %v", now, err)
 			}
 		}
 		kill(t, net, 3)
-		goesOn(t, net, table)
+		requireProgress(t, net, table)
 		kill(t, net, 2)
-		standsStill(t, net)
+		requireHalt(t, net)
 		revive(t, net, 2)
 		revive(t, net, 3)
 	}
 }
 
-// TestOneThird: blocks go on while those that are down have less than a third of the power, and
-// stand still when it is a third.
+// TestOneThird checks that the chain continues while less than a third of the voting power is down,
+// and halts at exactly a third.
 func TestOneThird(t *testing.T) {
-	net := found(t, 5)
+	net := startTestNetwork(t, 5)
 	elect(t, net, 201, 200, 200, 150, 149)
 	kill(t, net, 3, 4)
-	goesOn(t, net, "less")
+	requireProgress(t, net, "less")
 	revive(t, net, 3, 4)
 
 	elect(t, net, 200, 200, 200, 150, 150)
 	kill(t, net, 3, 4)
-	standsStill(t, net)
+	requireHalt(t, net)
 	revive(t, net, 4, 3)
 }
 
-// TestIdleNetworkWithOneDown: the network writes nothing while nothing happens, whoever is missing,
-// and makes as many blocks as with all validators.
+// TestIdleNetworkWithOneDown checks that an idle network with a validator down does not change its
+// state, and produces as many blocks as with all validators.
 func TestIdleNetworkWithOneDown(t *testing.T) {
-	net := found(t, 4)
+	net := startTestNetwork(t, 4)
 	const idle = 40 // blocks between two checkpoints
 	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET idle_blocks = ", idle)))
 	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 10000"))
@@ -214,7 +214,7 @@ func TestIdleNetworkWithOneDown(t *testing.T) {
 	all := blocksIn(t, net, 15*time.Second)
 	kill(t, net, 3)
 	proven := "4"
-	for proven != "3" { // the network notes once, at the end of an epoch, that one is silent
+	for proven != "3" { // the silent validator is recorded once, at the end of an epoch
 		must(t, net.Pass(t.Context(), 3))
 		rows, err := net.table(t.Context(), "SELECT count(*) FROM weir_validators WHERE proven")
 		must(t, err)
@@ -231,7 +231,7 @@ func TestIdleNetworkWithOneDown(t *testing.T) {
 		t.Errorf("%.2f blocks a second without one validator, %.2f with all", rate, all)
 	}
 	changes, last := []int64{}, ""
-	for h := before.Height; h <= before.Height+2*idle; h++ { // one hash to compare with, and 2*idle
+	for h := before.Height; h <= before.Height+2*idle; h++ { // a reference hash, and 2*idle more
 		hash, err := appHash(t, net, 0, h)
 		must(t, err)
 		if last != "" && last != string(hash) {
@@ -250,7 +250,7 @@ func TestIdleNetworkWithOneDown(t *testing.T) {
 	}
 }
 
-// blocksIn returns how many blocks a second come.
+// blocksIn measures the blocks per second over d.
 func blocksIn(t *testing.T, net *churnNetwork, d time.Duration) float64 {
 	t.Helper()
 	before, err := net.Client.Status(t.Context())

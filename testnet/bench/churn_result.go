@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Phase is what was measured while something changed, or nothing.
+// Phase holds the measurements for one kind of membership change, or for the steady state.
 type Phase struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
@@ -14,31 +14,32 @@ type Phase struct {
 	Inserts float64 `json:"inserts_per_second"`
 	P50     float64 `json:"insert_p50_ms"`
 	P99     float64 `json:"insert_p99_ms"`
-	Pause   float64 `json:"longest_pause_ms"` // between two blocks
+	Pause   float64 `json:"longest_pause_ms"` // longest interval between two blocks
 }
 
-// Arrival is how long validators of one kind took from the call of ready to their first signature.
+// Arrival holds the times that validators of one kind took from CALL ready to their first
+// signature.
 type Arrival struct {
 	Name    string    `json:"name"`
 	Seconds []float64 `json:"seconds"`
 }
 
-// ChurnResult is what Run has measured.
+// ChurnResult is the result of the churn benchmark.
 type ChurnResult struct {
 	Phases   []Phase   `json:"phases"`
 	Arrivals []Arrival `json:"arrivals"`
-	Rows     int       `json:"rows"`   // all of them are there
-	Blocks   int       `json:"blocks"` // on all nodes with the same hashes
+	Rows     int       `json:"rows"`   // rows written, all verified to be present
+	Blocks   int       `json:"blocks"` // blocks whose hashes were verified to be equal on all nodes
 }
 
-// span is a time in which something changed.
+// span is a named interval of the benchmark.
 type span struct {
 	name     string
 	from, to time.Time
 }
 
-// phases sums up what happened in spans, those of one name together.
-func phases(spans []span, blocks, inserts, bulk []moment) (out []Phase) {
+// phases aggregates the measurements within spans, combining spans of the same name.
+func phases(spans []span, blocks, inserts, bulk []sample) (out []Phase) {
 	var names []string
 	for _, s := range spans {
 		if !slices.Contains(names, s.name) {
@@ -70,8 +71,8 @@ func phases(spans []span, blocks, inserts, bulk []moment) (out []Phase) {
 	return out
 }
 
-// within returns how long those took that ended in a span.
-func within(all []moment, s span) (took []time.Duration) {
+// within returns the durations of the events that ended within a span.
+func within(all []sample, s span) (took []time.Duration) {
 	for _, m := range all {
 		if !m.at.Before(s.from) && m.at.Before(s.to) {
 			took = append(took, m.took)
@@ -80,7 +81,7 @@ func within(all []moment, s span) (took []time.Duration) {
 	return took
 }
 
-// churnQuantile is the least of sorted times that so many of a hundred do not exceed; 0 of none.
+// churnQuantile returns the nearest-rank percentile of sorted durations, or 0 if there are none.
 func churnQuantile(sorted []time.Duration, percent int) time.Duration {
 	if len(sorted) == 0 {
 		return 0

@@ -26,32 +26,33 @@ import (
 )
 
 var (
-	domain     = tx.Domain{ChainID: "largebench", GenesisHash: sha256.Sum256([]byte("largebench"))}
-	key        = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	largeBegin = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	largeDomain = tx.Domain{ChainID: "largebench", GenesisHash: sha256.Sum256([]byte("largebench"))}
+	largeKey    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	largeBegin  = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
-// cacheBytes is the page cache of a node: small, so that it does not hide reads of state.
-const cacheBytes = 16 << 20
+// largeCacheBytes is the size of a node's page cache. It is small, so that it does not hide reads
+// of operator state.
+const largeCacheBytes = 16 << 20
 
-// node is one application.
-type node struct {
+// largeNode is one application of the large-state benchmark.
+type largeNode struct {
 	app *app.App
 	cfg app.Config
 	dir string
 	kv  *store.Pebble
 
-	took []time.Duration // by each block since the last look
-	used time.Duration   // processor time of the process during them
-	most int             // memory of its state after one of them
+	took []time.Duration // duration of each block since the last reset
+	used time.Duration   // CPU time of the process during those blocks
+	peak int             // peak memory of operator state after those blocks
 }
 
-func (n *node) open() error {
+func (n *largeNode) open() error {
 	kv, err := store.OpenPebble("state", n.dir)
 	if err != nil {
 		return err
 	}
-	n.cfg.Domain, n.cfg.Store, n.cfg.CacheBytes = domain, kv, cacheBytes
+	n.cfg.Domain, n.cfg.Store, n.cfg.CacheBytes = largeDomain, kv, largeCacheBytes
 	n.kv, n.cfg.Beside = kv, func(f func()) { go f() }
 	if n.app, err = app.New(n.cfg); err != nil {
 		n.app = nil
@@ -60,7 +61,7 @@ func (n *node) open() error {
 	return nil
 }
 
-func (n *node) close() error {
+func (n *largeNode) close() error {
 	a := n.app
 	if n.app = nil; a == nil {
 		return nil
@@ -68,8 +69,8 @@ func (n *node) close() error {
 	return a.Close()
 }
 
-// forget takes the files of a closed node out of the system's cache.
-func (n *node) forget() error {
+// evictFiles evicts the files of a closed node from the operating system's cache.
+func (n *largeNode) evictFiles() error {
 	return filepath.WalkDir(n.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -78,30 +79,30 @@ func (n *node) forget() error {
 	})
 }
 
-// found gives a new node its genesis.
-func (n *node) found(checkpointBlocks int) error {
+// initChain initialises a new node with the genesis state.
+func (n *largeNode) initChain(checkpointBlocks int) error {
 	params := auth.DefaultParameters()
 	params.CheckpointBlocks = uint64(checkpointBlocks)
-	params.ViewEntries = 2 * (maxMiB << 20) / rowMemory // the default ends at 22 GiB
+	params.ViewEntries = 2 * (maxMiB << 20) / rowMemory // the default allows only 22 GiB
 	genesis, err := json.Marshal(auth.Genesis{
 		ProtocolVersion: auth.ProtocolVersion, Parameters: params,
 		Gateways: []auth.Gateway{}, Roles: []auth.Role{{
 			Name: "weir", Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
 			Keys: []auth.RoleKey{{
-				Key: auth.Key(key.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
+				Key: auth.Key(largeKey.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
 			}},
 		}},
 	})
 	if err == nil {
 		_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
-			ChainId: domain.ChainID, AppStateBytes: genesis, Time: largeBegin, InitialHeight: 1,
+			ChainId: largeDomain.ChainID, AppStateBytes: genesis, Time: largeBegin, InitialHeight: 1,
 		})
 	}
 	return err
 }
 
 // execute executes a block and returns its app hash.
-func (n *node) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byte, error) {
+func (n *largeNode) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byte, error) {
 	start, used := time.Now(), cputime.Now()
 	r, err := n.app.FinalizeBlock(ctx, b)
 	if err == nil {
@@ -111,7 +112,7 @@ func (n *node) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byt
 		return nil, err
 	}
 	n.took, n.used = append(n.took, time.Since(start)), n.used+cputime.Now()-used
-	n.most = max(n.most, n.app.StateUsage().Memory)
+	n.peak = max(n.peak, n.app.StateUsage().Memory)
 	for _, t := range r.TxResults {
 		if t.Code != 0 {
 			return nil, fmt.Errorf("block %d refused a transaction: %s", b.Height, t.Log)
@@ -120,27 +121,26 @@ func (n *node) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byt
 	return r.AppHash, ctx.Err()
 }
 
-// largeChain makes the blocks of one client, and has them executed by its nodes.
+// largeChain builds the blocks of one client, and executes them on its nodes.
 type largeChain struct {
-	nodes  []*node
+	nodes  []*largeNode
 	height int64
 	nonce  uint64
 	lanes  map[string]largeLane // by stream
-	txs    [][]byte             // of the next block
-	// since are the blocks above the first node's last durable checkpoint.
+	txs    [][]byte             // transactions of the next block
+	// since holds the blocks after the first node's last durable checkpoint.
 	since []*abci.RequestFinalizeBlock
 }
 
-// largeLane is where the client's rows of a stream stand.
 type largeLane struct {
 	rows uint64
 	last [32]byte // payload of the batch before
 }
 
-// send adds a transaction of one operation to the next block.
+// send adds a transaction with one operation to the next block.
 func (c *largeChain) send(op *weirv1.Operation, payloads ...[]byte) error {
 	c.nonce++
-	raw, err := tx.Sign(key, domain, &weirv1.Header{
+	raw, err := tx.Sign(largeKey, largeDomain, &weirv1.Header{
 		Role: "weir", ValidUntil: uint64(c.height) + 100, Nonce: c.nonce,
 		Operations: []*weirv1.Operation{op},
 	}, payloads)
@@ -158,7 +158,7 @@ func (c *largeChain) insert(stream string, n int, cols ...*value.Vec) error {
 	}), payload)
 }
 
-// block has all nodes execute what was sent; each comes first in turn.
+// block executes the pending transactions on all nodes, and rotates which node goes first.
 func (c *largeChain) block(ctx context.Context) error {
 	c.height++
 	hash := sha256.Sum256(fmt.Append(nil, c.height))

@@ -14,28 +14,28 @@ import (
 	"weir/testnet"
 )
 
-// LightConfig says what Light measures.
+// LightConfig configures Light.
 type LightConfig struct {
-	Rows   int       // of the table
-	Panels int       // queries that are repeated each second
-	Runs   int       // light nodes that are started, one after the other
-	Weir   string    // the program that all nodes run
-	Out    io.Writer // takes a progress bar
+	Rows   int       // rows in the table
+	Panels int       // range queries that are repeated every second, like dashboard panels
+	Runs   int       // light nodes to start, one after another
+	Weir   string    // path of the weir executable
+	Out    io.Writer // receives a progress bar
 }
 
-// The bounds of a LightConfig, and what each run measures.
+// Bounds of a LightConfig, and the size of each run.
 const (
 	MaxLightRows = 1_000_000
 	MaxPanels    = 100
 	MaxRuns      = 1000
 
 	panelRows   = 100
-	panelRounds = 2 // seconds for which panels follow changes
+	panelRounds = 2 // seconds during which the panels follow changes
 	fromNode    = 100
 	fromCopy    = 500
 )
 
-// Check refuses what cannot be measured.
+// Check validates the configuration.
 func (c *LightConfig) Check() error {
 	switch {
 	case c.Panels < 1 || c.Panels > MaxPanels:
@@ -49,7 +49,7 @@ func (c *LightConfig) Check() error {
 	return nil
 }
 
-// Spread is what many measurements of one thing have given.
+// Spread summarises the distribution of repeated measurements.
 type Spread struct {
 	Name    string  `json:"name"`
 	Least   float64 `json:"least"`
@@ -59,20 +59,19 @@ type Spread struct {
 	Samples int     `json:"samples"`
 }
 
-// lightBench is one measurement under way.
+// lightBench is the state of a running light node benchmark.
 type lightBench struct {
 	LightConfig
 	signer  *client.Signer
 	genesis string
-	wire    *wire
+	proxy   *countingProxy
 	bar     *term.Progress
-	changes int // of the row that changes in each panel
+	changes int // number of updates so far to one row of each panel
 
-	first, far, near, follow, anew, kept []float64 // what was measured
+	first, far, near, follow, anew, kept []float64 // samples; see spreads
 }
 
-// Light measures light nodes of a network of one node: processes on this machine, which are gone
-// afterwards.
+// Light measures light nodes against a temporary single-node network on this machine.
 func Light(ctx context.Context, cfg LightConfig) (all []Spread, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
@@ -82,10 +81,11 @@ func Light(ctx context.Context, cfg LightConfig) (all []Spread, err error) {
 			return err
 		}
 		b := &lightBench{LightConfig: cfg, genesis: net.Genesis()}
-		if b.wire, err = newWire(strings.TrimPrefix(net.Nodes[0].HTTP(), "http://")); err != nil {
+		if b.proxy, err = newCountingProxy(strings.TrimPrefix(net.Nodes[0].HTTP(),
+			"http://")); err != nil {
 			return err
 		}
-		defer b.wire.Close()
+		defer b.proxy.Close()
 		c, err := client.New(net.URLs()...)
 		if err != nil {
 			return err
@@ -110,7 +110,7 @@ func Light(ctx context.Context, cfg LightConfig) (all []Spread, err error) {
 	return all, err
 }
 
-// fill makes the table.
+// fill creates and populates the table.
 func (b *lightBench) fill(ctx context.Context) error {
 	_, err := b.signer.Exec(ctx, "CREATE TABLE bench (id bigint PRIMARY KEY, note text, n bigint)")
 	if err != nil {
@@ -136,7 +136,7 @@ func (b *lightBench) measure(ctx context.Context) error {
 	each := 1 + fromNode + fromCopy + b.Panels*(1+panelRounds) + 1
 	b.bar = term.NewProgress(b.Out, "answers", uint64(b.Runs*each))
 	defer b.bar.Finish()
-	args := []string{"--trust", b.genesis, "--node", "http://" + b.wire.Addr().String()}
+	args := []string{"--trust", b.genesis, "--node", "http://" + b.proxy.Addr().String()}
 	for range b.Runs {
 		if err := withLight(ctx, b.Weir, args, func(n *lightNode) error {
 			if err := b.byKey(ctx, n); err != nil {
@@ -155,8 +155,8 @@ func (b *lightBench) measure(ctx context.Context) error {
 	return nil
 }
 
-// byKey reads single rows: the first one, others that the light node does not have yet, and one
-// again and again.
+// byKey measures point lookups: the first one, lookups of rows that the light node has not cached,
+// and repeated lookups of one row.
 func (b *lightBench) byKey(ctx context.Context, n *lightNode) error {
 	ask := func(id int) error {
 		var note string
@@ -185,11 +185,11 @@ func (b *lightBench) byKey(ctx context.Context, n *lightNode) error {
 	return nil
 }
 
-// panels reads rows each second, of which one has changed in each panel. The first time there is
-// no copy of them.
+// panels reads all panels once a second, after changing one row in each. In the first round, the
+// rows are not cached yet.
 func (b *lightBench) panels(ctx context.Context, n *lightNode) error {
 	for round := range 1 + panelRounds {
-		next, before := time.After(time.Second), b.wire.bytes.Load()
+		next, before := time.After(time.Second), b.proxy.bytes.Load()
 		r, err := b.signer.Exec(ctx, b.change())
 		if err != nil {
 			return err
@@ -212,16 +212,16 @@ func (b *lightBench) panels(ctx context.Context, n *lightNode) error {
 		if round == 0 {
 			to = &b.anew
 		}
-		*to = append(*to, float64(b.wire.bytes.Load()-before)/1000)
+		*to = append(*to, float64(b.proxy.bytes.Load()-before)/1000)
 	}
 	return nil
 }
 
-// from is the key of the first row of a panel.
+// from returns the key of the first row of a panel.
 func (b *lightBench) from(panel int) int { return 1 + panel*(b.Rows/b.Panels) }
 
-// change changes the row in the middle of each panel. An UPDATE of these keys would read the whole
-// table.
+// change returns an upsert of the middle row of each panel. An UPDATE of these keys would scan the
+// entire table.
 func (b *lightBench) change() string {
 	rows := make([]string, b.Panels)
 	for p := range rows {
@@ -231,7 +231,7 @@ func (b *lightBench) change() string {
 		" ON CONFLICT (id) DO UPDATE SET n = bench.n + 1"
 }
 
-// panel reads the rows of one, and checks that they have the last change.
+// panel reads the rows of one panel, and checks that they include the latest change.
 func (b *lightBench) panel(ctx context.Context, n *lightNode, p int) error {
 	from := b.from(p)
 	rows, err := n.sql.Query(ctx, "SELECT id, note, n FROM bench WHERE id BETWEEN $1 AND $2", from,
@@ -256,11 +256,11 @@ func (b *lightBench) panel(ctx context.Context, n *lightNode, p int) error {
 	return rows.Err()
 }
 
-// keep waits until the light node has all rows, and reads them.
+// keep waits until the light node has a replica of the table, and reads it.
 func (b *lightBench) keep(ctx context.Context, n *lightNode) error {
-	// A query before that would have its rows fetched once more. The file gets its name when all rows
-	// are there.
-	if err := wait(ctx, func() (bool, error) {
+	// An earlier query would fetch the rows a second time. The replica's file gets its final name once
+	// it is complete.
+	if err := poll(ctx, func() (bool, error) {
 		files, err := filepath.Glob(filepath.Join(n.home, "light", "*", "keep", "*"))
 		return slices.ContainsFunc(files, func(name string) bool {
 			return !strings.HasSuffix(name, ".new")

@@ -12,12 +12,12 @@ import (
 	"weir/testnet"
 )
 
-// upWait is how long a network may take to answer.
+// upWait is how long a network may take to become ready.
 const upWait = time.Minute
 
-// temporary lays out a network of processes of the program weir on this machine, which are gone
-// after its use. Beside its folder is room for other homes, and above its ports are those of one
-// more node.
+// temporary lays out a network of weir processes on this machine, calls use, and removes the
+// network. The network's parent directory is available for further homes, and the ports of one more
+// node are free above its own.
 func temporary(nodes int, weir string, use func(*testnet.Network) error) (err error) {
 	dir, err := os.MkdirTemp("", "weir-bench-")
 	if err != nil {
@@ -39,7 +39,7 @@ func temporary(nodes int, weir string, use func(*testnet.Network) error) (err er
 	return use(net)
 }
 
-// start starts all nodes and waits until they answer.
+// start starts all nodes and waits until they are ready.
 func start(ctx context.Context, net *testnet.Network) error {
 	for i := range net.Nodes {
 		if err := net.Start(i, true); err != nil {
@@ -56,7 +56,7 @@ func start(ctx context.Context, net *testnet.Network) error {
 	return nil
 }
 
-// Local runs Network or Steady on a temporary network. Its nodes, key and role go into cfg.
+// Local runs Network or Steady on a temporary network, whose nodes, key and role it sets in cfg.
 func Local[T any](ctx context.Context, nodes int, weir string, cfg Config,
 	measure func(context.Context, Config) (T, error),
 ) (figures T, err error) {

@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// Median is a figure of several runs: its Value is their median.
+// Median summarises a figure over several runs. Its Value is the median.
 type Median struct {
 	Figure
 	Least float64 `json:"least"`
 	Most  float64 `json:"most"`
 }
 
-// MediansOf sums up runs that have the same figures in the same order.
+// MediansOf summarises runs that have the same figures in the same order.
 func MediansOf(runs [][]Figure) []Median {
 	out := make([]Median, len(runs[0]))
 	for i, f := range runs[0] {
@@ -29,10 +29,10 @@ func MediansOf(runs [][]Figure) []Median {
 	return out
 }
 
-// Machine says on what figures were measured.
+// Machine returns a figure that describes the machine.
 func Machine() Figure {
 	what := runtime.GOOS + "/" + runtime.GOARCH + ", " + runtime.Version()
-	info, _ := os.ReadFile("/proc/cpuinfo") // other systems go without the model
+	info, _ := os.ReadFile("/proc/cpuinfo") // on other systems, the model is omitted
 	if _, rest, ok := strings.Cut(string(info), "model name\t: "); ok {
 		model, _, _ := strings.Cut(rest, "\n")
 		what = model + ", " + what

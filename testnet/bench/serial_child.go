@@ -21,20 +21,21 @@ import (
 	"weir/internal/cputime"
 )
 
-// settle is how long a child runs before it counts.
-const settle = 2 * time.Second
+// childWarmUp is how long a child process runs before measuring begins.
+const childWarmUp = 2 * time.Second
 
-// Child is the gateway: "serve PORT ADDRESS", or "record SECONDS PORT...".
+// SerialChild runs the gateway in a child process. args is "serve PORT ADDRESS" or "record SECONDS
+// PORT...".
 func Child(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 3 && args[0] == "serve":
-		o, err := open(ctx, &settings.Source{
-			From: fmt.Sprintf("serial:%s?%d,8n1", args[1], speed), Serve: []string{"tcp:" + args[2]},
+		o, err := openSerial(ctx, &settings.Source{
+			From: fmt.Sprintf("serial:%s?%d,8n1", args[1], serialBaud), Serve: []string{"tcp:" + args[2]},
 		}, nil)
 		if err != nil {
 			return err
 		}
-		return o.Receive(ctx, &counter{})
+		return o.Receive(ctx, &byteCounter{})
 	case len(args) > 2 && args[0] == "record":
 		seconds, err := strconv.Atoi(args[1])
 		if err != nil {
@@ -42,10 +43,12 @@ func Child(ctx context.Context, args []string) error {
 		}
 		return recordAll(ctx, time.Duration(seconds)*time.Second, args[2:])
 	}
-	return errors.New("this is for weir bench line itself")
+	return errors.New("this command is for internal use by weir bench line")
 }
 
-func open(ctx context.Context, s *settings.Source, to source.Receiver) (*source.Opened, error) {
+func openSerial(
+	ctx context.Context, s *settings.Source, to source.Receiver,
+) (*source.Opened, error) {
 	at, err := settings.Parse(s.From)
 	if err != nil {
 		return nil, err
@@ -58,13 +61,13 @@ func open(ctx context.Context, s *settings.Source, to source.Receiver) (*source.
 	return serial.Open(ctx, s, at, source.Env{Log: log, Record: to})
 }
 
-// counter counts what is recorded, on its way to a spool.
-type counter struct {
+// byteCounter counts the recorded bytes on their way to a spool.
+type byteCounter struct {
 	source.Receiver
 	bytes *atomic.Int64
 }
 
-func (c *counter) Add(r record.Record) error {
+func (c *byteCounter) Add(r record.Record) error {
 	if c.Receiver == nil {
 		return nil
 	}
@@ -72,7 +75,7 @@ func (c *counter) Add(r record.Record) error {
 	return c.Receiver.Add(r)
 }
 
-func recordAll(ctx context.Context, long time.Duration, ports []string) error {
+func recordAll(ctx context.Context, duration time.Duration, ports []string) error {
 	dir, err := os.MkdirTemp("", "weir-bench-")
 	if err != nil {
 		return err
@@ -87,40 +90,41 @@ func recordAll(ctx context.Context, long time.Duration, ports []string) error {
 	defer running.Wait()
 	defer stop()
 	var bytes atomic.Int64
-	room := &spool.Room{Max: 1 << 30, Segment: 256 << 10}
+	limit := &spool.Room{Max: 1 << 30, Segment: 256 << 10}
 	for i, port := range ports {
 		to, err := spool.Open(spool.Options{
-			Dir: filepath.Join(dir, strconv.Itoa(i)), Clock: times, Room: room,
+			Dir: filepath.Join(dir, strconv.Itoa(i)), Clock: times, Room: limit,
 			Log: func(string, ...any) {},
 		})
 		if err != nil {
 			return err
 		}
 		defer to.Close()
-		o, err := open(ctx, &settings.Source{
+		o, err := openSerial(ctx, &settings.Source{
 			From: fmt.Sprintf("serial:%s?%d,8n1", port, recordSpeed), Record: "bench.log",
-		}, &counter{to, &bytes})
+		}, &byteCounter{to, &bytes})
 		if err != nil {
 			return err
 		}
-		running.Go(func() { _ = o.Receive(ctx, &counter{}) }) // until ctx ends
+		running.Go(func() { _ = o.Receive(ctx, &byteCounter{}) }) // runs until ctx is cancelled
 	}
-	time.Sleep(settle)
+	time.Sleep(childWarmUp)
 	began, used, before := time.Now(), cputime.Now(), bytes.Load()
 	select {
-	case <-time.After(long):
+	case <-time.After(duration):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	took := time.Since(began).Seconds()
-	return json.NewEncoder(os.Stdout).Encode(usage{
+	return json.NewEncoder(os.Stdout).Encode(childUsage{
 		Core:   (cputime.Now() - used).Seconds() / took,
-		Memory: memory(), Bytes: float64(bytes.Load()-before) / took,
+		Memory: anonymousRSS(), Bytes: float64(bytes.Load()-before) / took,
 	})
 }
 
-// memory is what the process has in memory beside its program, of which weir-bench is a large one.
-func memory() float64 {
+// anonymousRSS returns the resident memory of the process without its executable, which is large
+// for weir-bench.
+func anonymousRSS() float64 {
 	text, _ := os.ReadFile("/proc/self/status")
 	for line := range strings.Lines(string(text)) {
 		if rest, ok := strings.CutPrefix(line, "RssAnon:"); ok {

@@ -15,30 +15,30 @@ import (
 	"github.com/creack/pty"
 )
 
-// FORMER PACKAGE linebench measures serial lines: how much later a program gets by the gateway what
-// a device has said, beside ser2net and socat, and what it costs to record many lines.
+// The serial benchmarks measure the latency from a serial device to a TCP client through the
+// gateway, compared with ser2net and socat, and the cost of recording many serial ports.
 //
-// The devices are virtual ports, which hand bytes on at once, so all delay is that of the server.
-// The gateway is a process of its own, as the others are: Child runs there.
+// The devices are pseudo-terminals, which pass bytes on immediately, so all latency is the
+// server's. Like the other servers, the gateway runs in a separate process (SerialChild).
 
 const (
-	// speed is what the ports are set to: servers wait for two characters of it.
-	speed    = 115_200
-	message  = 32
-	interval = 5 * time.Millisecond
-	warm     = 50 // messages that do not count
+	// serialBaud is the speed of the ports. Servers wait for two character times at this speed.
+	serialBaud      = 115_200
+	messageBytes    = 32
+	messageInterval = 5 * time.Millisecond
+	warmUpMessages  = 50 // initial messages that are not measured
 )
 
-// SerialConfig says what to measure with.
+// SerialConfig configures SerialDelays and SerialRecording.
 type SerialConfig struct {
-	Messages int // for each server
-	Lines    int // that are recorded
-	Seconds  int // for which they are
-	// Self is the program and its arguments that call Child with what is appended.
+	Messages int // messages per server
+	Lines    int // number of ports to record
+	Seconds  int // duration of the recording
+	// Self is a command line that calls SerialChild with any further arguments.
 	Self []string
 }
 
-// Check refuses what cannot be measured.
+// Check validates the configuration.
 func (c *SerialConfig) Check() error {
 	switch {
 	case c.Messages < 100 || c.Messages > 1_000_000:
@@ -51,33 +51,33 @@ func (c *SerialConfig) Check() error {
 	return nil
 }
 
-// server is a program that serves a port by TCP.
-type server struct {
+// serialServer is a program that serves a serial port over TCP.
+type serialServer struct {
 	name    string
 	command func(dir, port, host, number string) ([]string, error)
 }
 
-func (c *SerialConfig) servers() []server {
-	return []server{
+func (c *SerialConfig) servers() []serialServer {
+	return []serialServer{
 		{"weir", func(_, port, host, number string) ([]string, error) {
 			return append(slices.Clone(c.Self), "serve", port, net.JoinHostPort(host, number)), nil
 		}},
 		{"ser2net", func(dir, port, host, number string) ([]string, error) {
 			file := filepath.Join(dir, "ser2net.yaml")
 			text := fmt.Sprintf("connection: &c\n  accepter: tcp,%s,%s\n"+
-				"  connector: serialdev,%s,%dn81,local\n", host, number, port, speed)
+				"  connector: serialdev,%s,%dn81,local\n", host, number, port, serialBaud)
 			return []string{"ser2net", "-n", "-c", file}, os.WriteFile(file, []byte(text), 0o600)
 		}},
 		{"socat", func(_, port, host, number string) ([]string, error) {
 			return []string{
-				"socat", fmt.Sprintf("%s,rawer,b%d", port, speed),
+				"socat", fmt.Sprintf("%s,rawer,b%d", port, serialBaud),
 				fmt.Sprintf("TCP-LISTEN:%s,bind=%s,reuseaddr,nodelay", number, host),
 			}, nil
 		}},
 	}
 }
 
-// Delays measures how long a message is on its way, by each server that is installed.
+// SerialDelays measures the latency of messages through each server that is installed.
 func Delays(ctx context.Context, cfg SerialConfig, progress func()) ([]Figure, error) {
 	var out []Figure
 	for _, s := range cfg.servers() {
@@ -99,7 +99,7 @@ func Delays(ctx context.Context, cfg SerialConfig, progress func()) ([]Figure, e
 	return out, nil
 }
 
-func (s *server) measure(
+func (s *serialServer) measure(
 	ctx context.Context, messages int, progress func(),
 ) (took []time.Duration, err error) {
 	device, port, err := pty.Open()
@@ -125,8 +125,8 @@ func (s *server) measure(
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	var said bytes.Buffer
-	cmd.Stderr = &said
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (s *server) measure(
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 		if err != nil {
-			err = fmt.Errorf("%w: %s", err, said.String())
+			err = fmt.Errorf("%w: %s", err, stderr.String())
 		}
 	}()
 	conn, err := connect(ctx, at)
@@ -142,7 +142,7 @@ func (s *server) measure(
 		return nil, err
 	}
 	defer conn.Close()
-	time.Sleep(time.Second) // until the port is open and set
+	time.Sleep(time.Second) // let the server open and configure the port
 	return exchange(device, conn, messages, progress)
 }
 
@@ -159,8 +159,8 @@ func exchange(
 	device io.Writer, conn net.Conn, messages int, progress func(),
 ) ([]time.Duration, error) {
 	took := make([]time.Duration, 0, messages)
-	sent, got := make([]byte, message), make([]byte, message)
-	for i := range messages + warm {
+	sent, got := make([]byte, messageBytes), make([]byte, messageBytes)
+	for i := range messages + warmUpMessages {
 		began := time.Now()
 		if _, err := device.Write(sent); err != nil {
 			return nil, err
@@ -169,11 +169,11 @@ func exchange(
 		if _, err := io.ReadFull(conn, got); err != nil {
 			return nil, err
 		}
-		if i >= warm {
+		if i >= warmUpMessages {
 			took = append(took, time.Since(began))
 			progress()
 		}
-		time.Sleep(interval)
+		time.Sleep(messageInterval)
 	}
 	return took, nil
 }

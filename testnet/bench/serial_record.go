@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// Each line says burst characters every burstTime, which is all that 9,600 baud carry. That is
-	// how a UART hands them over.
+	// Each port sends burst characters every burstTime, which saturates 9,600 baud. A UART delivers
+	// characters in such bursts.
 	recordSpeed = 9600
 	burst       = 10
 	burstTime   = burst * 10 * time.Second / recordSpeed
 )
 
-// usage is what a child has needed.
-type usage struct{ Core, Memory, Bytes float64 }
+// childUsage is the resource usage that a child process reports.
+type childUsage struct{ Core, Memory, Bytes float64 }
 
-// Records measures what it costs to record lines that never pause.
+// SerialRecording measures the cost of recording ports that send continuously.
 func Records(ctx context.Context, cfg SerialConfig) ([]Figure, error) {
 	args := append(slices.Clone(cfg.Self), "record", fmt.Sprint(cfg.Seconds))
 	var devices []*os.File
@@ -43,18 +43,18 @@ func Records(ctx context.Context, cfg SerialConfig) ([]Figure, error) {
 		for next := time.Now(); ctx.Err() == nil; next = next.Add(burstTime) {
 			time.Sleep(time.Until(next))
 			for _, d := range devices {
-				_, _ = d.Write(text) // what is not read is not counted
+				_, _ = d.Write(text) // only bytes that are read are counted
 			}
 		}
 	}()
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Stderr = os.Stderr
-	said, err := cmd.Output()
+	output, err := cmd.Output()
 	if err != nil {
 		return nil, err
 	}
-	var u usage
-	if err := json.Unmarshal(said, &u); err != nil {
+	var u childUsage
+	if err := json.Unmarshal(output, &u); err != nil {
 		return nil, err
 	}
 	name := func(what string) string {

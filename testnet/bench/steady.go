@@ -7,21 +7,21 @@ import (
 	"weir/client"
 )
 
-// SteadyParts is in how many parts Steady reports its time.
+// SteadyParts is the number of intervals that Steady reports.
 const SteadyParts = 10
 
-// Part is a part of the time under load. Processor time, disk and memory are those of one
-// validator, the last two in bytes at the end of the part.
+// Part holds the measurements of one interval of Steady. CPU time, disk and memory are per
+// validator; disk and memory are in bytes at the end of the interval.
 type Part struct {
 	Seconds   float64 `json:"until_second"`
 	PerSecond float64 `json:"rows_per_second"`
 	Micros    float64 `json:"cpu_us_per_row"`
-	P50       float64 `json:"p50_ms"` // of one row beside the load
+	P50       float64 `json:"p50_ms"` // latency of single-row writes during the load
 	Disk      float64 `json:"disk_bytes"`
 	Memory    float64 `json:"resident_bytes"`
 }
 
-// Steady keeps a network under load for one phase, and calls progress after each part of it.
+// Steady keeps a network under load for one phase, and calls progress after each interval.
 func Steady(ctx context.Context, cfg Config, views bool, progress func()) ([]Part, error) {
 	c, stream, err := prepare(ctx, cfg)
 	if err != nil {
@@ -43,7 +43,7 @@ func Steady(ctx context.Context, cfg Config, views bool, progress func()) ([]Par
 		parts[i] = Part{
 			Seconds: time.Since(start).Seconds(), PerSecond: got.perSecond,
 			Micros: 1e6 * got.used.validators / validators / float64(max(got.rows, 1)),
-			P50:    ms(quantile(got.beside, 0.5)), Memory: got.used.resident / validators,
+			P50:    ms(quantile(got.latencies, 0.5)), Memory: got.used.resident / validators,
 		}
 		if parts[i].Disk, err = disk(ctx, c); err != nil {
 			return nil, err
@@ -53,7 +53,7 @@ func Steady(ctx context.Context, cfg Config, views bool, progress func()) ([]Par
 	return parts, viewsLive(ctx, c, stream)
 }
 
-// disk is how many bytes the data of a node take.
+// disk returns the size of a node's data in bytes.
 func disk(ctx context.Context, c *client.Client) (bytes float64, err error) {
 	status, err := c.Status(ctx)
 	if err != nil {

@@ -6,12 +6,13 @@ import (
 	"strings"
 )
 
-// Stolen begins to watch how much processor time the host of a virtual machine gives to others. A
-// tenth of it can halve what a network takes, since validators wait for each other. The function
-// that it returns gives the share so far, or nothing where the system does not tell.
+// Stolen starts measuring steal time: the CPU time that the host of a virtual machine gives to
+// other guests. A steal time of 10% can halve a network's throughput, since validators wait for
+// each other. The returned function reports the share so far, or nil if the system does not provide
+// it.
 func Stolen() func() []Figure {
 	return stolenBy(func() string {
-		stat, _ := os.ReadFile("/proc/stat") // only Linux has it
+		stat, _ := os.ReadFile("/proc/stat") // Linux only
 		return string(stat)
 	})
 }
@@ -28,8 +29,8 @@ func stolenBy(stat func() string) func() []Figure {
 	}
 }
 
-// ticks reads the first line of /proc/stat. Its eighth number is what was stolen; those behind it
-// are parts of the first two.
+// ticks parses the first line of /proc/stat. The eighth number is the steal time. Later numbers are
+// already included in the first two.
 func ticks(stat string) (stolen, all float64) {
 	line, _, _ := strings.Cut(stat, "\n")
 	words := strings.Fields(line)

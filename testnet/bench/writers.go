@@ -14,7 +14,8 @@ import (
 	"weir/stream/value"
 )
 
-// writers put load on a stream. Their rows go on from one phase to the next, so none comes late.
+// writers generate load on a stream. Event times continue from one phase to the next, so no row is
+// late.
 type writers struct {
 	cfg     Config
 	stream  string
@@ -25,17 +26,20 @@ func newWriters(cfg Config, stream string) *writers {
 	return &writers{cfg, stream, make([]func(int) []*value.Vec, cfg.Writers)}
 }
 
-// sent is what came of a phase under load.
-type sent struct {
-	rows      int // that were acknowledged
+// phaseResult is the result of one phase under load.
+type phaseResult struct {
+	rows      int // acknowledged rows
 	perSecond float64
-	used      used
-	beside    []time.Duration // how long single rows of another writer took meanwhile, ascending
+	used      resourceUsage
+	latencies []time.Duration // sorted latencies of another writer's single rows during the phase
 }
 
-// send sends for one phase, and single rows to the stream probed beside it.
-func (w *writers) send(ctx context.Context, c *client.Client, probed string) (s sent, err error) {
-	before, err := usedBy(ctx, w.cfg.Metrics)
+// send generates load for one phase, and concurrently measures the latency of single rows on the
+// stream probed.
+func (w *writers) send(
+	ctx context.Context, c *client.Client, probed string,
+) (s phaseResult, err error) {
+	before, err := readUsage(ctx, w.cfg.Metrics)
 	if err != nil {
 		return s, err
 	}
@@ -47,19 +51,19 @@ func (w *writers) send(ctx context.Context, c *client.Client, probed string) (s 
 			errs[i] = w.flood(ctx, i, start, func(_ *api.Receipt, n int) { rows.Add(int64(n)) })
 		})
 	}
-	probe.Go(func() { s.beside, errs[w.cfg.Writers] = singleRows(ctx, c, w.cfg, probed) })
+	probe.Go(func() { s.latencies, errs[w.cfg.Writers] = singleRows(ctx, c, w.cfg, probed) })
 	all.Wait()
 	s.rows = int(rows.Load())
 	s.perSecond = float64(s.rows) / time.Since(start).Seconds()
 	probe.Wait()
-	s.used, errs[w.cfg.Writers+1] = usedBy(ctx, w.cfg.Metrics)
+	s.used, errs[w.cfg.Writers+1] = readUsage(ctx, w.cfg.Metrics)
 	s.used = s.used.since(before)
 	return s, cmp.Or(errs...)
 }
 
-// flood is one writer for one phase. Writers prefer different nodes.
+// flood runs one writer for one phase. Each writer prefers a different node.
 func (w *writers) flood(
-	ctx context.Context, i int, start time.Time, told func(*api.Receipt, int),
+	ctx context.Context, i int, start time.Time, acknowledged func(*api.Receipt, int),
 ) error {
 	cfg := w.cfg
 	home := i % len(cfg.Nodes)
@@ -70,16 +74,16 @@ func (w *writers) flood(
 	defer c.Close()
 	out, err := c.NewWriter(ctx, client.WriterConfig{
 		Key: cfg.Key, Role: cfg.Role, Writer: fmt.Sprintf("bench-%d", i), Relation: w.stream,
-		Acknowledged: told,
+		Acknowledged: acknowledged,
 	})
 	if err != nil {
 		return err
 	}
 	defer out.Close()
 	if w.sources[i] == nil {
-		w.sources[i] = loads[cfg.Rows].source(i, out.Schema())
+		w.sources[i] = workloads[cfg.Rows].source(i, out.Schema())
 	}
-	var turn time.Duration // writers that keep a rate take turns
+	var turn time.Duration // interval between batches of all writers, if the rate is limited
 	if cfg.Rate > 0 {
 		turn = time.Duration(cfg.Batch) * time.Second / time.Duration(cfg.Rate)
 	}
@@ -100,7 +104,8 @@ func (w *writers) flood(
 	return out.Flush()
 }
 
-// singleRows commits one row after the other for a phase, and returns their times, ascending.
+// singleRows commits single rows one after another for one phase, and returns their sorted
+// latencies.
 func singleRows(
 	ctx context.Context, c *client.Client, cfg Config, stream string,
 ) (took []time.Duration, err error) {
@@ -111,7 +116,7 @@ func singleRows(
 		return nil, err
 	}
 	defer w.Close()
-	next := loads[cfg.Rows].source(0, w.Schema())
+	next := workloads[cfg.Rows].source(0, w.Schema())
 	for end := time.Now().Add(cfg.Phase); time.Now().Before(end); {
 		start := time.Now()
 		if err := w.Write(next(1)); err != nil {

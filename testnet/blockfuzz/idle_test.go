@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// BenchmarkInsertBesideIdleViews executes and commits blocks of one insert that reaches one view.
+// BenchmarkInsertBesideIdleViews executes and commits blocks with one insert that affects only one
+// of many views.
 func BenchmarkInsertBesideIdleViews(b *testing.B) {
 	for _, views := range []int{1, 1000} {
 		b.Run(fmt.Sprint(views), func(b *testing.B) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// relations exist from the start, all with the same columns.
+// relations lists the relations that exist from the start. All have the same columns.
 var relations = []string{"t", "u", "h", "k", "s"}
 
 const columns = "a int, b int, x text, ts timestamptz"
@@ -19,17 +19,17 @@ var schema = []string{
 	"CREATE STREAM s (id int, " + columns + ", WATERMARK FOR ts AS ts - INTERVAL '1 second')",
 }
 
-// kind is a family of operations. Its text has these placeholders:
+// kind is a template for a family of operations. Its text may contain these placeholders:
 //
-//	$R, $O      the relation and the other one
-//	$N, $W, $K  Rows, Width and Count
-//	$I          a number that is new for each repetition
-//	$F          the first of $N ids that are new for each repetition
-//	$V          the last view that was asked for
-//	[sep|text]  text Count times, with # for its number, joined by sep
+//	$R, $O           the step's relation and its other relation
+//	$N, $W, $K       Rows, Width and Count
+//	$I               a number that is unique to each repetition
+//	$F               the first of $N ids that are unique to each repetition
+//	$V               the view that was defined last
+//	[sep|text]       text repeated Count times, with # for the index, joined by sep
 //	{in|left|right}  in, nested Count times between left and right
 //
-// A semicolon separates statements. Kinds without a text send typed rows.
+// Semicolons separate statements. Kinds without a text send batches of rows.
 type kind struct{ name, text string }
 
 const (
@@ -196,7 +196,7 @@ var statements = []kind{
 
 var allKinds = slices.Concat(definitions, views, loads, statements)
 
-// expand returns the statements of a kind. vars are pairs of placeholders and their values.
+// expand returns the statements of a kind. vars holds pairs of placeholders and their values.
 func (k kind) expand(count int, vars ...string) []string {
 	var b strings.Builder
 	text := strings.NewReplacer(vars...).Replace(k.text)

@@ -14,46 +14,45 @@ import (
 	"weir/internal/cputime"
 )
 
-// The bounds of a block, on a machine on which the reference workload takes ReferenceTime. The
-// times of units are processor time of all threads, the garbage collector's included.
+// Bounds on a block, for a machine on which the reference workload takes ReferenceTime. Times per
+// unit are the CPU time of all threads, including the garbage collector.
 const (
-	// BlockTime and BlockMemory hold for any block with the default parameters.
+	// BlockTime and BlockMemory bound any block under the default parameters.
 	BlockTime   = 3 * time.Second
 	BlockMemory = 1 << 30
-	// These hold for each unit of work that a block has counted, beside FixedTime and FixedAllocation
-	// for the block.
+	// A block may use these amounts per unit of metered work, plus FixedTime and FixedAllocation.
 	TxUnitTime      = 1300 * time.Nanosecond
 	ViewUnitTime    = 500 * time.Nanosecond
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 48 << 20
-	// FillRowUnits is how many units each of backfill_rows stands for.
+	// FillRowUnits is the number of work units that one row of backfill_rows corresponds to.
 	FillRowUnits = 8
-	// ReferenceTime is what reference takes on the machine of docs/reference/performance.md.
+	// ReferenceTime is the duration of reference on the machine of docs/reference/performance.md.
 	ReferenceTime = 32 * time.Millisecond
 )
 
-// Block is what one block did and took.
+// Block holds the result and the resource usage of one block.
 type Block struct {
 	*tx.Committed
-	Time time.Duration // of the processor
-	// Elapsed is by the clock, or Time if that is less: then the block has waited for other processes.
+	Time time.Duration // CPU time
+	// Elapsed is the wall-clock time, capped at Time so as to exclude waiting for other processes.
 	Elapsed   time.Duration
 	Allocated uint64
-	Memory    uint64 // by which the live heap grew at most
+	Memory    uint64 // peak growth of the live heap
 }
 
-// txUnits is the work that the block has counted outside of views.
+// txUnits returns the block's metered work outside views.
 func (b *Block) txUnits() uint64 { return b.TxWork + FillRowUnits*b.FillRows }
 
-// Load is the greatest ratio of what the block took to a bound; above 1 it breaks that bound.
+// Load returns the highest ratio of the block's usage to a bound. A value above 1 is a violation.
 func (b *Block) Load() float64 {
 	allowed := FixedTime + time.Duration(b.txUnits())*TxUnitTime + time.Duration(b.Work)*ViewUnitTime
 	return max(b.Size(), float64(b.Time)/float64(allowed),
 		float64(b.Allocated)/float64(FixedAllocation+(b.txUnits()+b.Work)*UnitAllocation))
 }
 
-// Size is Load for BlockTime and BlockMemory alone.
+// Size is like Load, but considers only BlockTime and BlockMemory.
 func (b *Block) Size() float64 {
 	return max(float64(b.Elapsed)/float64(BlockTime), float64(b.Memory)/BlockMemory)
 }
@@ -80,7 +79,7 @@ func heap() (allocated, live uint64) {
 	return samples[0].Value.Uint64(), samples[1].Value.Uint64()
 }
 
-// measure runs a block. The live heap is known after each garbage collection.
+// measure runs a block and measures it. The live heap is only updated by garbage collections.
 func measure(block func()) (b Block) {
 	allocated, live := heap()
 	peak, done := live, make(chan struct{})
@@ -109,7 +108,8 @@ func measure(block func()) (b Block) {
 	return b
 }
 
-// slowdown is how many times longer this machine takes now than that of ReferenceTime, at least 1.
+// slowdown returns how much slower this machine currently is than the reference machine, but at
+// least 1.
 func slowdown() float64 {
 	var times []time.Duration
 	for range 5 {
@@ -122,7 +122,7 @@ func slowdown() float64 {
 	return max(1, float64(times[len(times)/2])/float64(ReferenceTime))
 }
 
-// reference does what blocks mostly do: it hashes, fills a map and sorts.
+// reference is a workload that resembles block execution: it hashes, fills a map and sorts.
 func reference() {
 	const n = 50_000
 	seen, keys := map[string]int{}, make([]string, 0, n)

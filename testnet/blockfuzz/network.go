@@ -33,7 +33,7 @@ type network struct {
 
 const role = "weir"
 
-// newNetwork starts a network of the newest version whose budgets are the defaults divided by
+// newNetwork starts a network of the newest protocol version, with the default budgets divided by
 // scale.
 func newNetwork(scale uint64) (*network, error) {
 	seed := sha256.Sum256([]byte("blockfuzz"))
@@ -76,7 +76,7 @@ func newNetwork(scale uint64) (*network, error) {
 	return n, n.commit()
 }
 
-// inParallel spreads work over the processors, as a node does.
+// inParallel runs work on all processors, as a node does.
 func inParallel(n int, f func(i int)) {
 	var wg sync.WaitGroup
 	workers := min(n, runtime.GOMAXPROCS(0))
@@ -95,11 +95,11 @@ type body struct {
 	ops      []*weirv1.Operation
 	payloads [][]byte
 	sql      bool
-	bytes    int // of its statements
+	bytes    int // total length of its statements
 	rows     int
 }
 
-// sign signs a body that declares so much work for its SQL.
+// sign signs a transaction that declares the given work for its SQL.
 func (n *network) sign(b *body, work uint64) ([]byte, error) {
 	n.nonce++
 	h := &weirv1.Header{
@@ -112,7 +112,7 @@ func (n *network) sign(b *body, work uint64) ([]byte, error) {
 	return tx.Sign(n.key, n.domain, h, b.payloads)
 }
 
-// propose returns those of some transactions that fit a block.
+// propose returns the subset of txs that fits in a block.
 func (n *network) propose(txs [][]byte) ([][]byte, error) {
 	r, err := n.app.PrepareProposal(context.Background(), &abci.RequestPrepareProposal{
 		Txs: txs, MaxTxBytes: 4 << 20, Height: n.height + 1, Time: n.now,

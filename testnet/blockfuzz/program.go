@@ -8,25 +8,26 @@ import (
 	"strings"
 )
 
-// Program is what one member sends to a new network.
+// Program is the sequence of operations that one member sends to a new network.
 type Program []Step
 
 // Step is one kind of operation with its sizes.
 type Step struct {
-	Kind string // a name in kinds
-	// Rel and Other pick the relations that it works on.
+	Kind string // name of an entry of allKinds
+	// Rel and Other are the indexes of the relations that the step uses.
 	Rel, Other int
-	// Rows, Width and Count are a number of rows, of bytes in a value, and of parts (columns, indexes,
-	// levels of nesting). Each kind uses those that it has a use for.
+	// Rows is a number of rows, Width the bytes in a value, and Count a number of parts (columns,
+	// indexes or levels of nesting). Each kind ignores the sizes that it does not need.
 	Rows, Width, Count int
-	Repeat             int // how often it is sent
+	Repeat             int // number of repetitions
 	Join               Join
 }
 
-// Join says what a step shares with the one before.
+// Join specifies whether a step shares a block or a transaction with the previous step.
 type Join int
 
-// Repetitions of a step are in one transaction with OneTx and SameTx, else each in its own.
+// With OneTx and SameTx, all repetitions of a step are in one transaction. Otherwise each has its
+// own.
 const (
 	NewBlock Join = iota
 	OneTx         // in a new block
@@ -34,7 +35,7 @@ const (
 	SameTx
 )
 
-// The greatest sizes of a step.
+// Maximum sizes of a step.
 const (
 	maxRows   = 131_072
 	maxWidth  = 60_000
@@ -42,7 +43,7 @@ const (
 	maxRepeat = 8192
 )
 
-// String gives the program as Go source, to be pasted into a test.
+// String returns the program as Go source, to be pasted into a test.
 func (p Program) String() string {
 	var b strings.Builder
 	b.WriteString("Program{\n")
@@ -53,14 +54,14 @@ func (p Program) String() string {
 	return b.String() + "}"
 }
 
-// Generate draws a program: mostly definitions first, then rows, then anything.
+// Generate returns a random program, typically with DDL first, then rows, then any kind of step.
 func Generate(r *rand.Rand) Program {
 	var p Program
 	focus := r.IntN(len(relations))
 	add := func(n int, from ...[]kind) {
 		all := slices.Concat(from...)
 		for range n {
-			s := drawStep(r, all[r.IntN(len(all))].name)
+			s := randomStep(r, all[r.IntN(len(all))].name)
 			if r.IntN(4) > 0 {
 				s.Rel = focus
 			}
@@ -74,7 +75,7 @@ func Generate(r *rand.Rand) Program {
 	return p
 }
 
-func drawStep(r *rand.Rand, name string) Step {
+func randomStep(r *rand.Rand, name string) Step {
 	s := Step{
 		Kind: name, Rel: r.IntN(len(relations)), Other: r.IntN(len(relations)),
 		Rows: logUniform(r, maxRows), Width: logUniform(r, maxWidth), Count: logUniform(r, maxCount),
@@ -93,7 +94,7 @@ func logUniform(r *rand.Rand, most int) int {
 	return int(math.Exp(r.Float64() * math.Log(float64(most))))
 }
 
-// Mutate returns a program with one or two changes, most of which make something larger.
+// Mutate returns a copy of the program with one or two changes, which usually increase a size.
 func (p Program) Mutate(r *rand.Rand) Program {
 	out := slices.Clone(p)
 	for range 1 + r.IntN(2) {
@@ -118,7 +119,7 @@ func (p Program) Mutate(r *rand.Rand) Program {
 		case 7:
 			s.Join = Join(r.IntN(4))
 		default:
-			added := drawStep(r, allKinds[r.IntN(len(allKinds))].name)
+			added := randomStep(r, allKinds[r.IntN(len(allKinds))].name)
 			added.Rel = s.Rel
 			out = slices.Insert(out, r.IntN(len(out)+1), added)
 		}

@@ -17,21 +17,22 @@ import (
 	"weir/stream/value"
 )
 
-// run is a program under way.
+// run is the state of a running program.
 type run struct {
 	*network
-	pending []*body // of the next block
+	pending []*body // transactions of the next block
 	serial  int     // see $I
 	nextID  int     // see $F
 	view    string  // see $V
 	blocks  []Block
 }
 
-// idleBlocks is how many empty blocks follow a program, for backfills and for rows that time moves.
+// idleBlocks is the number of empty blocks after a program, in which backfills and time-dependent
+// views run.
 const idleBlocks = 3
 
-// Run executes a program on a new network whose budgets are the defaults divided by scale, and
-// returns what each of its blocks took.
+// Run executes a program on a new network, with the default budgets divided by scale, and returns
+// the measurements of each block.
 func Run(p Program, scale int) ([]Block, error) {
 	n, err := newNetwork(uint64(scale))
 	if err != nil {
@@ -63,14 +64,14 @@ func Run(p Program, scale int) ([]Block, error) {
 	return r.blocks, r.app.Close()
 }
 
-// defines reports whether the next block may change the columns that typed rows must have.
+// defines reports whether the pending transactions may change the columns that batches must have.
 func (r *run) defines() bool {
 	return slices.ContainsFunc(r.pending, func(b *body) bool {
 		return b.sql && strings.HasPrefix(b.ops[0].GetStatement().GetSql(), "ALTER")
 	})
 }
 
-// A block cannot hold more than this, so no more is generated for it.
+// Limits on generated blocks and transactions. Anything larger would not fit in a block.
 const (
 	blockTexts = 8 << 20
 	blockRows  = 2_000_000
@@ -108,7 +109,7 @@ func (r *run) step(s Step) {
 	}
 }
 
-// add adds statements to the last transaction, or to a new one.
+// add appends statements to the last transaction if join is set, and otherwise to a new one.
 func (r *run) add(statements []string, join bool) {
 	for _, text := range statements {
 		var b *body
@@ -127,8 +128,8 @@ func (r *run) add(statements []string, join bool) {
 var packer, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false),
 	zstd.WithSingleSegment(true))
 
-// typed adds a compressed batch of rows for a stream or a table, from a producer of its own. It has
-// the first schema version, so that the network fills in all later columns.
+// typed adds a compressed batch for a stream or table, from a new producer. The batch uses the
+// first schema version, so that the network has to fill in all later columns.
 func (r *run) typed(def *catalog.Relation, s Step) {
 	if def == nil {
 		return
@@ -174,8 +175,8 @@ func (r *run) typed(def *catalog.Relation, s Step) {
 	})
 }
 
-// flush executes as many of the pending transactions as one block takes. Those with SQL share its
-// work equally.
+// flush executes as many of the pending transactions as fit in one block. Those with SQL get equal
+// shares of the block's work.
 func (r *run) flush() error {
 	if len(r.pending) == 0 {
 		return nil
@@ -188,7 +189,7 @@ func (r *run) flush() error {
 	}
 	var txs [][]byte
 	for _, b := range r.pending {
-		// A body that cannot be signed, for its size, is one that no member can send.
+		// Skip a transaction that is too large to sign, since no member could send it.
 		if raw, err := r.sign(b, max(tx.UndeclaredWork, left/max(1, shares))); err == nil {
 			txs = append(txs, raw)
 		}
@@ -201,8 +202,8 @@ func (r *run) flush() error {
 	return r.block(txs)
 }
 
-// block executes and measures one block. Writing a checkpoint, which a node does beside later
-// blocks, is not part of it.
+// block executes and measures one block. The measurement excludes checkpoints, which a node writes
+// in the background.
 func (r *run) block(txs [][]byte) error {
 	var err error
 	b := measure(func() { err = r.finalize(txs) })

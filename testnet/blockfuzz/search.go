@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// Finding is a program with its worst block.
+// Finding is a program together with its worst blocks.
 type Finding struct {
 	Program Program
-	Block   Block // by Load
-	// Slowest and Largest are the blocks that took most time and most memory.
+	Block   Block // the block with the highest Load
+	// Slowest and Largest are the blocks that took the most time and the most memory.
 	Slowest, Largest Block
 }
 
-// Failed reports whether the block breaks a bound or has contained a panic.
+// Failed reports whether the worst block exceeds a bound or had a contained panic.
 func (f *Finding) Failed() bool { return f.Block.Load() > 1 || len(f.Block.Panics) > 0 }
 
-// worstOf picks the worst blocks of a program, whose times are divided by slower.
+// worstOf selects the worst blocks of a program, after dividing their times by slower.
 func worstOf(p Program, blocks []Block, slower float64) (f Finding) {
 	for i, b := range blocks {
 		b.Elapsed = time.Duration(float64(b.Elapsed) / slower)
@@ -47,8 +47,8 @@ func (f *Finding) String() string {
 	return text
 }
 
-// Try runs a program and returns its worst block. A block beyond a bound is measured again, and the
-// best of three runs counts: a garbage collection or a neighbour may have fallen into it.
+// Try runs a program and returns its worst block. If that exceeds a bound, the best of three runs
+// counts, since a garbage collection or another process may have interfered.
 func Try(p Program, scale int) (best Finding, err error) {
 	for run := range 3 {
 		runtime.GC()
@@ -73,9 +73,9 @@ func Try(p Program, scale int) (best Finding, err error) {
 	return best, nil
 }
 
-// Search draws the program of a seed and mutates it some times, going on from the worse of each
-// two. It stops at the first failure, which it shrinks. trying is told of each program before it
-// runs.
+// Search generates the program for a seed and mutates it repeatedly, keeping each mutation that
+// makes it worse. It stops at the first failure, and shrinks that program. It calls trying with
+// each program before running it.
 func Search(seed uint64, mutations, scale int, trying func(Program)) (Finding, error) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	try := func(p Program) (Finding, error) {

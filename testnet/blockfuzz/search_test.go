@@ -19,7 +19,7 @@ var (
 	scaleFlag = flag.Int("scale", 0, "divide the default budgets by this; 0: 1 with -search, else 10")
 )
 
-// watch ends the process if a program runs away, since its block would never return.
+// watch exits the process if a program runs for too long, since its block might never return.
 func watch(t *testing.T) (trying func(Program)) {
 	type current struct {
 		program Program
@@ -43,13 +43,13 @@ func watch(t *testing.T) (trying func(Program)) {
 			}
 		}
 	}()
-	// As in a node, a small heap is not collected over and over.
+	// Collect a small heap less often, as a node does.
 	ballast := debug.SetGCPercent(200)
 	t.Cleanup(func() { debug.SetGCPercent(ballast) })
 	return func(p Program) { now.Store(&current{p, cputime.Now()}) }
 }
 
-// TestSearch fails if some block takes more time or memory than its work allows.
+// TestSearch fails if it finds a block that takes more time or memory than its metered work allows.
 func TestSearch(t *testing.T) {
 	scale, seeds, mutations := 10, uint64(12), 4
 	if *searchFor > 0 {
@@ -84,8 +84,8 @@ func TestSearch(t *testing.T) {
 		slowest.Program, &largest.Largest, largest.Program)
 }
 
-// TestEveryKindRuns keeps the generator from testing syntax errors: with small sizes, each kind is
-// accepted for some relation.
+// TestEveryKindRuns checks that each kind, with small sizes, is accepted for some relation, so that
+// the fuzzer does not merely produce syntax errors.
 func TestEveryKindRuns(t *testing.T) {
 	for _, k := range allKinds {
 		var why string

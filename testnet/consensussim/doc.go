@@ -1,7 +1,7 @@
-// Package consensussim compares families of consensus by a simulation: validators who vote, chosen
-// in several ways, and proof of work.
+// Package consensussim compares families of consensus protocols by simulation: BFT voting with
+// several ways of choosing validators, and proof of work.
 //
-// All have the same machines, distances and users. What is simulated is when messages arrive and
-// blocks are found; no blocks are made, and nothing is signed. The same seed gives the same
-// figures.
+// All families have the same machines, network latencies and clients. Only the arrival times of
+// messages and the discovery times of blocks are simulated; no blocks are built and nothing is
+// signed. The results are deterministic for a given seed.
 package consensussim

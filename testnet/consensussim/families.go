@@ -7,32 +7,32 @@ import (
 	"time"
 )
 
-// Family is a way to agree, with an example of who takes part.
+// Family is a consensus protocol with an example set of participants.
 type Family struct {
 	Name   string
-	Powers []float64     // of the validators who vote; none: proof of work
-	Down   int           // the last so many of them do not run
-	Block  time.Duration // proof of work: mean time between blocks
+	Powers []float64     // voting powers of the validators; nil for proof of work
+	Down   int           // number of validators, from the end of Powers, that are down
+	Block  time.Duration // mean block interval, for proof of work
 }
 
-// Result is what a family costs, and how safe it is.
+// Result holds the latency, cost and fault tolerance of a family.
 type Result struct {
 	Family  string  `json:"family"`
 	Median  float64 `json:"seconds_to_finality_p50"`
 	P99     float64 `json:"seconds_to_finality_p99"`
-	CPU     float64 `json:"cpu_seconds_per_block"` // of all machines together
+	CPU     float64 `json:"cpu_seconds_per_block"` // total of all machines
 	Members int     `json:"members"`
-	Stop    int     `json:"members_who_can_stop_it"` // the fewest
+	Stop    int     `json:"members_who_can_stop_it"` // fewest members that can halt the chain
 }
 
-// Options say what is simulated.
+// Options configure a simulation.
 type Options struct {
 	Seed   uint64
 	Blocks int
-	Verify time.Duration // processor time for one signature
+	Verify time.Duration // CPU time to verify one signature
 }
 
-// The machines that find blocks by proof of work.
+// The machines that mine under proof of work.
 const (
 	miners     = 10
 	minerCores = 2
@@ -42,7 +42,7 @@ const (
 func All() []Family {
 	uneven := make([]float64, 100)
 	for i := range uneven {
-		uneven[i] = math.Pow(float64(i+1), -0.8) // stakes are about as uneven on known networks
+		uneven[i] = math.Pow(float64(i+1), -0.8) // roughly the stake distribution of public networks
 	}
 	return []Family{
 		{Name: "authority: 4 equal validators", Powers: equal(4)},
@@ -64,14 +64,15 @@ func Run(f Family, o Options) Result {
 	res := Result{Family: f.Name}
 	var waits []float64
 	if f.Powers == nil {
-		waits = worked(r, f, o.Blocks)
+		waits = simulateMining(r, f, o.Blocks)
 		res.Members, res.Stop = miners, miners/2+1
 		res.CPU = miners * minerCores * f.Block.Seconds()
 	} else {
-		waits = voted(r, f, o.Blocks)
-		res.Members, res.Stop = len(f.Powers), stop(f)
+		waits = simulateVoting(r, f, o.Blocks)
+		res.Members, res.Stop = len(f.Powers), haltThreshold(f)
 		running := float64(len(f.Powers) - f.Down)
-		// Each checks the votes of two rounds, and those that the next block has of the second one.
+		// Each validator verifies the votes of both rounds, and the second round's again in the next
+		// block.
 		res.CPU = 3 * running * running * o.Verify.Seconds()
 	}
 	slices.Sort(waits)
@@ -79,9 +80,9 @@ func Run(f Family, o Options) Result {
 	return res
 }
 
-// stop returns how many running validators together can stop the chain: those without whom the
-// others have no more than two thirds of the power.
-func stop(f Family) int {
+// haltThreshold returns the smallest number of running validators that can halt the chain, by
+// leaving the others with at most two thirds of the power.
+func haltThreshold(f Family) int {
 	total, running := 0.0, 0.0
 	for i, p := range f.Powers {
 		if total += p; i < len(f.Powers)-f.Down {

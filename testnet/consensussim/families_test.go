@@ -9,7 +9,7 @@ import (
 
 var small = Options{Seed: 1, Blocks: 200, Verify: 75 * time.Microsecond}
 
-// TestSameSeedSameFigures runs everything twice.
+// TestSameSeedSameFigures checks that the simulation is deterministic.
 func TestSameSeedSameFigures(t *testing.T) {
 	for _, f := range All() {
 		if a, b := Run(f, small), Run(f, small); !reflect.DeepEqual(a, b) {
@@ -18,7 +18,7 @@ func TestSameSeedSameFigures(t *testing.T) {
 	}
 }
 
-// TestReversal compares with Rosenfeld's table 1.
+// TestReversal compares reversal with table 1 of Rosenfeld's paper.
 func TestReversal(t *testing.T) {
 	for _, c := range []struct {
 		n       int
@@ -33,8 +33,9 @@ func TestReversal(t *testing.T) {
 	}
 }
 
-// TestWhoCanStop: a third of the power, or what is missing to it if some are down already.
-func TestWhoCanStop(t *testing.T) {
+// TestHaltThreshold checks that halting the chain takes a third of the power, including that of
+// validators that are already down.
+func TestHaltThreshold(t *testing.T) {
 	want := []int{2, 1, 4, 6, 3, 7, 6, 6}
 	for i, f := range All() {
 		if got := Run(f, small).Stop; got != want[i] {
@@ -43,14 +44,14 @@ func TestWhoCanStop(t *testing.T) {
 	}
 }
 
-// TestVotesCrossTheSea: with four validators in three regions no block is final before three
-// messages between regions have passed, and hardly any takes a second.
-func TestVotesCrossTheSea(t *testing.T) {
+// TestCrossRegionLatency checks that, with four validators in three regions, finality takes at
+// least three message delays between regions, and rarely a second.
+func TestCrossRegionLatency(t *testing.T) {
 	res := Run(All()[0], small)
 	if res.Median < 3*far || res.P99 > 1 {
 		t.Errorf("%+v", res)
 	}
-	if down := Run(All()[1], small); down.P99 < patience {
+	if down := Run(All()[1], small); down.P99 < proposeTimeout {
 		t.Errorf("with a proposer down: %+v", down)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Sizes of the drawing.
+// Dimensions of the plot.
 const (
 	plotWidth, plotHeight = 34 * vg.Centimeter, 9 * vg.Centimeter
 	margin                = 2 * vg.Millimeter
@@ -22,7 +22,7 @@ const (
 
 var ink = color.RGBA{R: 0x1f, G: 0x5f, B: 0x9f, A: 0xff}
 
-// panel is one of the drawings beside each other: a value of each family, or a range.
+// panel is one of the side-by-side charts. It shows a value or a range for each family.
 type panel struct {
 	title, axis string
 	values      func(Result) []float64
@@ -43,17 +43,17 @@ var panels = []panel{
 	},
 }
 
-// Plot draws results into a file whose name says the format (.svg, .png, .pdf).
+// Plot draws results into a file, whose extension (.svg, .png or .pdf) selects the format.
 func Plot(results []Result, file string) error {
 	canvas, err := draw.NewFormattedCanvas(plotWidth, plotHeight,
 		strings.TrimPrefix(filepath.Ext(file), "."))
 	if err != nil {
 		return err
 	}
-	whole := draw.New(canvas)
-	whole.SetColor(color.White)
-	whole.Fill(whole.Rectangle.Path())
-	names := 7 * vg.Centimeter // room that the first panel has for them
+	page := draw.New(canvas)
+	page.SetColor(color.White)
+	page.Fill(page.Rectangle.Path())
+	names := 7 * vg.Centimeter // space for the family names in the first panel
 	width := (plotWidth - names) / vg.Length(len(panels))
 	for i, pan := range panels {
 		p, err := pan.plot(results, i == 0)
@@ -65,20 +65,20 @@ func Plot(results []Result, file string) error {
 			from += names
 		}
 		to := names + vg.Length(i+1)*width
-		p.Draw(draw.Crop(whole, from+margin, to-plotWidth-margin, margin, -margin))
+		p.Draw(draw.Crop(page, from+margin, to-plotWidth-margin, margin, -margin))
 	}
 	f, err := os.Create(file)
 	if err != nil {
 		return err
 	}
 	if _, err = canvas.WriteTo(f); err != nil {
-		_ = f.Close() // the first error tells more
+		_ = f.Close() // the write error is more informative
 		return err
 	}
 	return f.Close()
 }
 
-// plot draws one panel, a line for each family from the top, on a logarithmic scale.
+// plot draws one panel on a logarithmic scale, with one row per family from the top.
 func (pan panel) plot(results []Result, named bool) (*plot.Plot, error) {
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text = pan.title, pan.axis
@@ -114,12 +114,12 @@ func (pan panel) plot(results []Result, named bool) (*plot.Plot, error) {
 		p.Add(line, marks, label)
 	}
 	p.NominalY(names...)
-	p.X.Min, p.X.Max = least/1.5, most*6 // room for the last label
+	p.X.Min, p.X.Max = least/1.5, most*6 // leave space for the last label
 	p.Y.Min, p.Y.Max = -0.5, float64(len(results))-0.5
 	return p, nil
 }
 
-// decades marks the powers of ten.
+// decades puts ticks at the powers of ten.
 type decades struct{}
 
 // Ticks implements plot.Ticker.

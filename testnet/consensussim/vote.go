@@ -6,24 +6,24 @@ import (
 	"slices"
 )
 
-// Times in seconds.
+// Parameters of the simulation. Times are in seconds.
 const (
-	near, far = 0.010, 0.075 // one way within one of three regions, and between them
-	jitter    = 0.1          // mean delay on top, as a part of it
-	pause     = 0.2          // between a block and the next proposal
-	patience  = 2.0          // for a proposer who is down
-	users     = 5            // writes between two proposals
+	near, far      = 0.010, 0.075 // one-way latency within and between the three regions
+	jitter         = 0.1          // mean extra delay, as a fraction of the latency
+	pause          = 0.2          // delay between a commit and the next proposal
+	proposeTimeout = 2.0          // timeout for a proposer that is down
+	users          = 5            // writes between two proposals
 )
 
-// network is a set of validators who vote.
+// network is a set of voting validators.
 type network struct {
 	r      *rand.Rand
 	powers []float64
 	total  float64
-	up     int // the first so many run
+	up     int // number of running validators, which come first in powers
 }
 
-// delay draws how long a message takes.
+// delay returns a random latency for a message.
 func (n *network) delay(from, to int) float64 {
 	switch {
 	case from == to:
@@ -34,8 +34,8 @@ func (n *network) delay(from, to int) float64 {
 	return far * (1 + jitter*n.r.ExpFloat64())
 }
 
-// gather returns when each validator has votes with more than two thirds of the power, given when
-// each one sends its own.
+// gather returns the time at which each validator has votes from more than two thirds of the power,
+// given the time at which each sends its own.
 func (n *network) gather(sent []float64) []float64 {
 	type vote struct{ at, power float64 }
 	all := make([]float64, n.up)
@@ -62,9 +62,9 @@ func (n *network) gather(sent []float64) []float64 {
 	return all
 }
 
-// voted returns how long writes take until the node that took them knows that they are final. Each
-// block is proposed, and voted on in two rounds, as in PBFT and CometBFT.
-func voted(r *rand.Rand, f Family, blocks int) (waits []float64) {
+// simulateVoting returns, for each write, the time until the node that received it knows that it is
+// final. As in PBFT and CometBFT, each block is proposed and then voted on in two rounds.
+func simulateVoting(r *rand.Rand, f Family, blocks int) (waits []float64) {
 	n := &network{r: r, powers: f.Powers, up: len(f.Powers) - f.Down}
 	for _, p := range f.Powers {
 		n.total += p
@@ -77,7 +77,7 @@ func voted(r *rand.Rand, f Family, blocks int) (waits []float64) {
 	now, turn := 0.0, 0
 	for range blocks {
 		for ; turn%len(f.Powers) >= n.up; turn++ {
-			now += patience
+			now += proposeTimeout
 		}
 		proposer := turn % len(f.Powers)
 		turn++
@@ -88,7 +88,7 @@ func voted(r *rand.Rand, f Family, blocks int) (waits []float64) {
 		final := n.gather(n.gather(got))
 		var late []write
 		for _, w := range writes {
-			if w.at+n.delay(w.by, proposer) > now { // for the next proposal
+			if w.at+n.delay(w.by, proposer) > now { // too late for this proposal
 				late = append(late, w)
 				continue
 			}

@@ -16,18 +16,18 @@ import (
 	"weir/testnet"
 )
 
-// The organisations of the example, each a role with a validator and a key of its own.
+// The organisations of the example. Each is a role with its own validator and key.
 const (
-	operator = iota // of the charging points
-	provider        // whose customers charge there
-	supplier        // of the energy
+	operator = iota // operates the charging points
+	provider        // roaming provider, whose customers charge there
+	supplier        // supplies the energy
 	parties
 )
 
 var partyNames = [parties]string{"operator", "provider", "supplier"}
 
-// Charging tells how three organisations that do not trust one another bill charging sessions, from
-// the records that meters sign to a bill that is proven.
+// Charging demonstrates how three organisations that do not trust one another bill charging
+// sessions, from the records that meters sign to a proven bill.
 func Charging(ctx context.Context, o Options) (err error) {
 	dir, err := os.MkdirTemp("", "weir-demo-")
 	if err != nil {
@@ -77,17 +77,17 @@ type charging struct {
 	story
 	party   [parties]party
 	meters  *meters
-	genesis []byte // the file that all trust
-	altered string // a record whose meter has signed another value
+	genesis []byte // the genesis file, which is the trust root
+	altered string // a record that was altered after its meter signed it
 }
 
 type party struct {
 	key    *client.Key
-	client *client.Client // asks its own validator
+	client *client.Client // connected to the party's own validator
 	signer *client.Signer
 }
 
-// start makes a network of three organisations, and runs it.
+// start creates and starts a network of three organisations.
 func (c *charging) start(ctx context.Context) error {
 	for i := range c.party {
 		k, err := client.GenerateKey(partyNames[i])
@@ -134,7 +134,7 @@ func (c *charging) start(ctx context.Context) error {
 	return nil
 }
 
-// homes makes the homes, with three organisations in genesis instead of one.
+// homes creates the nodes' homes, with three organisations in the genesis file instead of one.
 func (c *charging) homes(n *testnet.Network, appState []byte) error {
 	g, err := auth.Parse(appState)
 	if err != nil {
@@ -162,7 +162,7 @@ func (c *charging) homes(n *testnet.Network, appState []byte) error {
 	return testnet.MakeHomes(n, state)
 }
 
-// declare creates the relations, each in the name of its owner.
+// declare creates the relations, each as its owner.
 func (c *charging) declare(ctx context.Context) (err error) {
 	if c.meters, err = newMeters(); err != nil {
 		return err
@@ -195,7 +195,7 @@ func (c *charging) declare(ctx context.Context) (err error) {
 	return nil
 }
 
-// exec runs a statement in the name of a party, and waits until all validators have its block.
+// exec runs a statement as a party, and waits until all validators have committed its block.
 func (c *charging) exec(ctx context.Context, who int, sql string) (*api.Receipt, error) {
 	r, err := c.party[who].signer.Exec(ctx, sql)
 	if err != nil {

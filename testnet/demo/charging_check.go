@@ -11,7 +11,7 @@ import (
 	"weir/edge/frame"
 )
 
-// settle shows the bills, which are a view.
+// settle prints the bills, which are the rows of a view.
 func (c *charging) settle(ctx context.Context) error {
 	const all = "SELECT * FROM settlement ORDER BY month, payer"
 	res, err := c.party[provider].client.Query(ctx, all)
@@ -24,7 +24,7 @@ func (c *charging) settle(ctx context.Context) error {
 	return err
 }
 
-// november returns how many euros the provider has to pay for that month.
+// november returns the provider's bill for November, in euros.
 func (c *charging) november(ctx context.Context) (string, error) {
 	res, err := c.party[provider].client.Query(ctx,
 		"SELECT eur FROM settlement WHERE month = '2022-11-01' AND payer = 'provider'")
@@ -37,20 +37,21 @@ func (c *charging) november(ctx context.Context) (string, error) {
 	return *res.Rows[0][0], nil
 }
 
-// proven fetches an answer with its evidence, and believes the evidence alone.
+// proven fetches the proof file of a query, and returns the rows that it verifies offline.
 func (c *charging) proven(ctx context.Context, sql string) (*Proven, []byte, error) {
-	evidence, err := c.party[provider].client.Prove(ctx, sql)
+	proof, err := c.party[provider].client.Prove(ctx, sql)
 	if err != nil {
 		return nil, nil, err
 	}
-	p, err := c.Verify(evidence, c.genesis)
+	p, err := c.Verify(proof, c.genesis)
 	if err != nil {
-		return nil, nil, fmt.Errorf("valid evidence was refused: %w", err)
+		return nil, nil, fmt.Errorf("a valid proof was rejected: %w", err)
 	}
-	return p, evidence, nil
+	return p, proof, nil
 }
 
-// unsigned returns the records in the network that their meters have not signed.
+// unsigned returns the number of stored records, and those that lack a valid signature of their
+// meter.
 func (c *charging) unsigned(ctx context.Context) (checked int, bad []string, err error) {
 	registered, _, err := c.proven(ctx, provenMeters)
 	if err != nil {
@@ -75,7 +76,7 @@ func (c *charging) unsigned(ctx context.Context) (checked int, bad []string, err
 	return len(records.Answer.Rows), bad, nil
 }
 
-// check is what every party can do at any time.
+// check verifies the signatures of all records, as any party can at any time.
 func (c *charging) check(ctx context.Context) error {
 	start := time.Now()
 	n, bad, err := c.unsigned(ctx)
@@ -90,7 +91,7 @@ func (c *charging) check(ctx context.Context) error {
 	return nil
 }
 
-// forge writes a record that no meter has signed, finds it, disputes it, and sends the right one.
+// forge writes an altered record, detects and disputes it, and then sends the correct one.
 func (c *charging) forge(ctx context.Context) error {
 	before, err := c.november(ctx)
 	if err != nil {
@@ -144,17 +145,17 @@ func (c *charging) forge(ctx context.Context) error {
 	return nil
 }
 
-// proveBill proves the bills, and shows that no digit of them can be changed.
+// proveBill proves the bills, and shows that an altered proof is rejected.
 func (c *charging) proveBill(ctx context.Context) error {
-	p, evidence, err := c.proven(ctx, provenBill)
+	p, proof, err := c.proven(ctx, provenBill)
 	if err != nil {
 		return err
 	}
 	c.say("   %s\n", provenBill)
 	c.table(&p.Answer)
-	c.say("   %d bytes of evidence, verified offline, relying on:\n", len(evidence))
+	c.say("   %d bytes of evidence, verified offline, relying on:\n", len(proof))
 	for _, s := range p.ReliedOn {
 		c.say("     - %s\n", s)
 	}
-	return c.refuseForged(evidence, c.genesis)
+	return c.refuseForged(proof, c.genesis)
 }

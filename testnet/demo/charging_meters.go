@@ -13,22 +13,22 @@ import (
 	"weir/edge/decode"
 )
 
-// realMeters has records of real meters with their keys.
+// realMeters contains records of real meters, with their public keys.
 //
 //go:embed meters.txt
 var realMeters string
 
 const (
 	ownMeters   = 3
-	ownSessions = 60 // of each, over two months
+	ownSessions = 60 // per meter, over two months
 )
 
-// meters are those of the operator's charging points: real ones, whose records are public, and
-// others that the example runs itself.
+// meters holds the meters of the operator's charging points: real ones, whose records are public,
+// and simulated ones.
 type meters struct {
 	keys    [][2]string // serial number and public key
 	records []string
-	real    int // how many of the records are of real meters
+	real    int // number of records from real meters
 }
 
 func newMeters() (*meters, error) {
@@ -61,7 +61,7 @@ func newMeters() (*meters, error) {
 	return m, nil
 }
 
-// run lets a meter sign its sessions.
+// run simulates a meter, which signs a record for each session.
 func (m *meters) run(n int) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -88,8 +88,8 @@ func (m *meters) run(n int) error {
 	return nil
 }
 
-// payload is what a meter signs of a session. The fourth card is of no customer of the provider.
-// What the second reading lacks is as in the first.
+// payload returns the OCMF payload that a meter signs for a session. Card 4 does not belong to a
+// customer of the provider. The second reading inherits omitted fields from the first.
 func payload(serial string, page, card int, begin, end time.Time, from, to int) string {
 	const form = "2006-01-02T15:04:05,000-0700 S"
 	return fmt.Sprintf(`{"FV":"1.0","GI":"weir demo","GS":"%s","PG":"T%d","MS":"%s","IS":true,`+
@@ -98,7 +98,7 @@ func payload(serial string, page, card int, begin, end time.Time, from, to int) 
 		begin.Format(form), from, end.Format(form), to)
 }
 
-// insert is the statement that publishes the keys.
+// insert returns the statement that publishes the meters' keys.
 func (m *meters) insert() string {
 	rows := make([]string, len(m.keys))
 	for i, k := range m.keys {

@@ -16,7 +16,7 @@ import (
 	"weir/edge/settings"
 )
 
-// texts are records in memory.
+// texts is a gateway source that reads records from memory.
 type texts struct {
 	list []string
 	at   int64
@@ -40,8 +40,8 @@ func (t *texts) Read(_ context.Context, most int) (out []record.Record, err erro
 	return out, nil
 }
 
-// gateway brings records in as weir edge does, and returns how many were refused. Signatures are
-// checked by it.
+// gateway ingests records as weir edge does, including the signature check, and returns the number
+// rejected.
 func (c *charging) gateway(ctx context.Context, list []string) (refused int, err error) {
 	keys := filepath.Join(c.dir, "meters")
 	var lines strings.Builder
@@ -54,7 +54,7 @@ func (c *charging) gateway(ctx context.Context, list []string) (refused int, err
 	return c.pump(ctx, "gateway", frame.Rule{Fields: frame.OCMF, Keys: keys}, list)
 }
 
-// pump brings records in by a rule.
+// pump ingests records with the given framing rule.
 func (c *charging) pump(ctx context.Context, writer string, rule frame.Rule, list []string) (
 	refused int, err error,
 ) {
@@ -83,7 +83,7 @@ func (c *charging) pump(ctx context.Context, writer string, rule frame.Rule, lis
 	return refused, c.reach(ctx, st.Height)
 }
 
-// send lets the gateway send all records, one of which was altered on its way.
+// send sends all records through the gateway, after altering one of them.
 func (c *charging) send(ctx context.Context) error {
 	m := c.meters
 	list := append([]string{}, m.records...)

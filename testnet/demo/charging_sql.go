@@ -1,6 +1,7 @@
 package demo
 
-// The relations of the example. What an organisation makes is in the schema of its name.
+// The tables and streams of the example. Each organisation creates its relations in the schema of
+// its name.
 const (
 	createRecords = `CREATE STREAM records (
   record text NOT NULL, meter text, ended timestamptz)`
@@ -16,7 +17,8 @@ const (
   valid_from timestamptz PRIMARY KEY, eur_per_kwh numeric(8,4) NOT NULL) WITH SYSTEM VERSIONING`
 )
 
-// The views. They read what the meters have signed, and nothing that a gateway says beside it.
+// The views. They read only the signed record, and ignore the columns that the gateway derives from
+// it.
 const (
 	createReadings = `CREATE MATERIALIZED VIEW readings AS
 SELECT coalesce(nullif(p ->> 'MS', ''), p ->> 'GS') AS meter, p ->> 'ID' AS card,
@@ -55,7 +57,7 @@ FROM operator.sessions AS s
      ASOF JOIN supplier.energy_prices AS e ON s.began >= e.valid_from GROUP BY 1`
 )
 
-// The questions that the parties ask.
+// The queries that the parties prove.
 const (
 	provenRecords = "SELECT record FROM operator.records"
 	provenMeters  = "SELECT serial, public_key FROM operator.meters"

@@ -8,7 +8,7 @@ import (
 	"weir/edge/decode"
 )
 
-// The records of the example are what their meters have signed.
+// TestMeters checks that all records of the example have valid signatures.
 func TestMeters(t *testing.T) {
 	m, err := newMeters()
 	if err != nil {
@@ -37,7 +37,7 @@ func TestMeters(t *testing.T) {
 	}
 }
 
-// docs/guides/charging.md shows the views as they are.
+// TestPageShowsTheViews checks that docs/guides/charging.md quotes the current views.
 func TestPageShowsTheViews(t *testing.T) {
 	page, err := os.ReadFile("../../docs/guides/charging.md")
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Named finds queries by name, such as q5; no name means all.
+// Named looks up queries by name, such as q5. It returns all queries if names is empty.
 func Named(names []string) ([]Query, error) {
 	all := Queries()
 	if len(names) == 0 {
@@ -23,9 +23,9 @@ func Named(names []string) ([]Query, error) {
 	return out, nil
 }
 
-// BenchAll runs Bench for one query after the other, repeat times each, and takes the medians. It
-// calls progress when a query begins, with no events, and after each step with those since the call
-// before; an error of progress ends it. o.Progress is not used.
+// BenchAll runs Bench repeat times for each query, and returns the medians. It calls progress with
+// 0 events when a query starts, and after each step with the events since the previous call. An
+// error from progress aborts it. o.Progress is ignored.
 func BenchAll(
 	queries []Query, repeat int, o Options, progress func(query string, events int) error,
 ) (out []Result, err error) {

@@ -8,14 +8,14 @@ import (
 	"weir/internal/term"
 )
 
-// Row is one measured query, as --output json prints it.
+// Row holds the measurements of one query, as --output json prints them.
 type Row struct {
 	Query          string  `json:"query"`
 	Events         int     `json:"events"`
 	PerSecond      float64 `json:"events_per_second"`
 	CPUMicros      float64 `json:"cpu_us_per_event"`
 	SinceMicros    float64 `json:"cpu_us_per_event_since_the_row_before"`
-	LeastMicros    float64 `json:"least_cpu_us_per_event_since_the_row_before"` // of all runs
+	LeastMicros    float64 `json:"least_cpu_us_per_event_since_the_row_before"` // over all runs
 	MostMicros     float64 `json:"most_cpu_us_per_event_since_the_row_before"`
 	Machine        string  `json:"machine,omitempty"`
 	GenerateMicros float64 `json:"generate_cpu_us_per_event_since_the_row_before"`
@@ -31,7 +31,7 @@ type Row struct {
 	StateRoot      string  `json:"state_root,omitempty"`
 }
 
-// Rows are results as they are printed.
+// Rows converts results for printing.
 func Rows(results []Result) []Row {
 	rows := make([]Row, len(results))
 	for i, r := range results {
@@ -52,7 +52,7 @@ func Rows(results []Result) []Row {
 type column struct {
 	name string
 	cell func(r Row) string
-	// shown says whether a row has something in it; nil: always.
+	// shown reports whether a row has a value in this column. If nil, the column is always printed.
 	shown func(r Row) bool
 }
 
@@ -89,7 +89,7 @@ func columns() []column {
 	}
 }
 
-// WriteTable writes rows as a table, with the columns that have something in them.
+// WriteTable writes rows as a table, and omits columns without values.
 func WriteTable(w io.Writer, rows []Row) {
 	var header []string
 	var right []bool

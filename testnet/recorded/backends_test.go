@@ -9,9 +9,9 @@ import (
 	"weir/ledger/store"
 )
 
-// TestBackends replays the chains on each storage backend, and then verifies the hashes of all that
-// the ledger has written there. The chains sync thousands of checkpoints, so only the long tests
-// replay all of them; other runs take every eighth.
+// TestBackends replays the chains on each storage backend, and then verifies the hashes of
+// everything that the ledger has written. The chains sync thousands of checkpoints, so only the
+// long tests replay all of them; other runs take every eighth.
 func TestBackends(t *testing.T) {
 	files, err := filepath.Glob("testdata/*/*.chain")
 	if err != nil {

@@ -15,26 +15,26 @@ import (
 	"weir/app/tx"
 )
 
-// Start is what a validator takes from genesis.json.
+// Start holds the values that a validator reads from genesis.json.
 type Start struct {
 	Domain   tx.Domain
 	Founders []members.Founder
 	Init     *abci.RequestInitChain `json:"-"`
 }
 
-// Block is a decided block, and what all validators must make of it.
+// Block is a committed block and the response that every validator must compute for it.
 type Block struct {
 	Request *abci.RequestFinalizeBlock
 	Agreed  *abci.ResponseFinalizeBlock
 }
 
-// Chain is a network from its first block on.
+// Chain is the history of a network from its first block.
 type Chain struct {
 	Start
 	Blocks []Block
 }
 
-// Read reads the file of a chain.
+// Read reads a chain from a file.
 func Read(path string) (*Chain, error) {
 	packed, err := os.ReadFile(path)
 	if err != nil {

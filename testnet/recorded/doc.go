@@ -1,11 +1,12 @@
-// Package recorded keeps chains of a frozen version of the rules, and executes them again.
+// Package recorded stores chains of a frozen protocol version, and replays them as a regression
+// test for determinism.
 //
-//	a test with -record DIR -> Keep -> DIR/NAME.chain
-//	testdata/version2/*.chain -> Read -> Replay: the same app hashes and results?
+//	a test with -record DIR -> Save -> DIR/NAME.chain
+//	testdata/version2/*.chain -> Read -> Replay, which compares app hashes and results
 //
-// The files hold the bytes of blocks, not what makes them, so no later change of a client or a
-// test moves them. They are for whoever writes another validator, too: docs/spec/README.md has
-// their format.
+// The files contain the bytes of the blocks rather than the inputs that produced them, so changes
+// to clients or tests cannot affect them. They also serve as test vectors for other
+// implementations; docs/spec/README.md specifies their format.
 //
-// A chain that is there never changes. Chains may be added.
+// A recorded chain must never change, but new chains may be added.
 package recorded

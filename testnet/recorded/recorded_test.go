@@ -17,8 +17,9 @@ import (
 	"weir/stream/plan"
 )
 
-// TestVersion2 executes the chains of version 2. A failure is a change of rules that are frozen:
-// networks that run by them would fork. scripts/determinism runs it on other processors too.
+// TestVersion2 replays the chains of protocol version 2. A failure means that frozen rules have
+// changed, which would fork networks that use them. scripts/determinism also runs it on other
+// architectures.
 func TestVersion2(t *testing.T) {
 	files, err := filepath.Glob("testdata/version2/*.chain")
 	if err != nil {
@@ -52,7 +53,7 @@ func TestVersion2(t *testing.T) {
 	}
 }
 
-// TestOtherResultIsFound: a replay compares more than the app hash.
+// TestOtherResultIsFound checks that a replay compares more than the app hash.
 func TestOtherResultIsFound(t *testing.T) {
 	c, err := Read("testdata/version2/home.chain")
 	if err != nil {
@@ -66,7 +67,7 @@ func TestOtherResultIsFound(t *testing.T) {
 	}
 }
 
-// used are the kinds of things that chains have.
+// used is the set of features that the chains exercise.
 type used map[string]bool
 
 func (u used) add(format string, args ...any) { u[fmt.Sprintf(format, args...)] = true }
@@ -134,7 +135,7 @@ func (u used) catalog(t *testing.T, s *app.Snapshot) {
 	}
 }
 
-// allKinds is what version 2 has.
+// allKinds lists the features of protocol version 2.
 func allKinds() []string {
 	all := []string{"misbehaviour", "other validators"}
 	list := func(prefix, words string) {
@@ -156,7 +157,7 @@ func allKinds() []string {
 			all = append(all, fmt.Sprintf("field %s.%s", m.Name(), m.Fields().Get(k).Name()))
 		}
 	}
-	// Validators of version 2 refuse the operation run, and holds.
+	// Validators of version 2 reject the operation run, and holds.
 	return slices.DeleteFunc(all, func(kind string) bool {
 		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.") ||
 			kind == "field Append.hold"

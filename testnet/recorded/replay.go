@@ -15,17 +15,17 @@ import (
 	"weir/ledger/store"
 )
 
-// Replay executes the chain, and fails at the first block that comes out differently. each, if set,
-// sees the state after every block.
+// Replay executes the chain, and fails at the first block whose response differs from the recorded
+// one. If each is not nil, it is called with the state after every block.
 func (c *Chain) Replay(ctx context.Context, each func(Block, *app.Snapshot)) error {
 	return c.ReplayOn(ctx, store.NewMemory(), each)
 }
 
-// ReplayOn is Replay with the ledger in kv, which must be empty.
+// ReplayOn is like Replay, but stores the ledger in kv, which must be empty.
 func (c *Chain) ReplayOn(ctx context.Context, kv store.KV, each func(Block, *app.Snapshot)) error {
 	return c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, s *app.Snapshot) error {
 		if got.String() != b.Agreed.String() {
-			return fmt.Errorf("it gives\n%s\nbut was recorded with\n%s", got, b.Agreed)
+			return fmt.Errorf("the response is\n%s\nbut the recorded one is\n%s", got, b.Agreed)
 		}
 		if each != nil {
 			each(*b, s)
@@ -34,13 +34,13 @@ func (c *Chain) ReplayOn(ctx context.Context, kv store.KV, each func(Block, *app
 	})
 }
 
-// Keep writes a chain into a folder, unless one of its name is there. Its blocks need no more than
-// the app hash in Agreed: the rest is found by executing them.
+// Save writes the chain to a directory, and fails if a chain of that name exists. Each block needs
+// only the app hash in Agreed; Save computes the rest by executing the blocks.
 func (c *Chain) Keep(ctx context.Context, dir, name string) error {
 	kv := store.NewMemory()
 	err := c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, _ *app.Snapshot) error {
 		if !bytes.Equal(got.AppHash, b.Agreed.AppHash) {
-			return fmt.Errorf("it gives the app hash %x, not %x", got.AppHash, b.Agreed.AppHash)
+			return fmt.Errorf("the app hash is %x, not %x", got.AppHash, b.Agreed.AppHash)
 		}
 		b.Agreed = got
 		return nil
@@ -58,7 +58,7 @@ func (c *Chain) Keep(ctx context.Context, dir, name string) error {
 
 func (c *Chain) execute(
 	ctx context.Context, kv store.KV,
-	judge func(*Block, *abci.ResponseFinalizeBlock, *app.Snapshot) error,
+	check func(*Block, *abci.ResponseFinalizeBlock, *app.Snapshot) error,
 ) (err error) {
 	a, err := app.New(app.Config{Domain: c.Domain, Founders: c.Founders, Store: kv})
 	if err != nil {
@@ -75,7 +75,7 @@ func (c *Chain) execute(
 			_, err = a.Commit(ctx, &abci.RequestCommit{})
 		}
 		if err == nil {
-			err = judge(b, agreed(res), a.Snapshot())
+			err = check(b, agreed(res), a.Snapshot())
 		}
 		if err != nil {
 			return fmt.Errorf("block %d: %w", b.Request.Height, err)
@@ -84,7 +84,8 @@ func (c *Chain) execute(
 	return nil
 }
 
-// agreed is the part of a response that later headers depend on. Messages may change.
+// agreed returns the part of a response that later headers depend on. It excludes error messages,
+// which may change.
 func agreed(res *abci.ResponseFinalizeBlock) *abci.ResponseFinalizeBlock {
 	out := &abci.ResponseFinalizeBlock{
 		AppHash: res.AppHash, ValidatorUpdates: res.ValidatorUpdates,

@@ -1,2 +1,3 @@
-// Package scenario upgrades a network under load, one node after the other. It has tests alone.
+// Package scenario contains end-to-end tests of networks of several processes: rolling upgrades
+// under load, and health reporting while nodes are down. It has no other code.
 package scenario

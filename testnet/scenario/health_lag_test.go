@@ -17,18 +17,18 @@ import (
 	"weir/testnet"
 )
 
-// FORMER PACKAGE health tests what a network of four says about itself when some of it stops: its
-// nodes are processes of the test program, which are killed and paused like those of weir testnet.
+// The health tests check what a network of four nodes reports while some of them are down. The
+// nodes are processes of the test binary, which are killed and paused like those of weir testnet.
 
 const count = "SELECT count(*) FROM t"
 
-// session is a connection that remembers the SQLSTATEs of its warnings.
+// session is a connection that records the SQLSTATEs of its warnings.
 type session struct {
 	*pgconn.PgConn
 	warnings []string
 }
 
-// connect waits for a node to accept a session that begins with options.
+// connect waits until a node accepts a session with the given startup options.
 func connect(t *testing.T, n *testnet.Network, i int, options string) *session {
 	t.Helper()
 	conf, err := pgconn.ParseConfig(
@@ -50,7 +50,7 @@ func connect(t *testing.T, n *testnet.Network, i int, options string) *session {
 	}
 }
 
-// run returns the values that statements give, then their warnings and their error.
+// run executes statements, and returns their values, warnings and error as text.
 func (s *session) run(t *testing.T, sql string) string {
 	t.Helper()
 	s.warnings = nil
@@ -77,7 +77,7 @@ func (s *session) want(t *testing.T, sql, want string) {
 	}
 }
 
-// postQuery returns the status, the warning header and the body of the answer.
+// postQuery returns the status, the warning header and the body of the response.
 func postQuery(t *testing.T, node *testnet.Node, params, sql string) string {
 	t.Helper()
 	res, err := http.Post(node.HTTP()+api.PathQuery+params, "application/json",
@@ -104,12 +104,13 @@ func startFour(t *testing.T, firstPort int) *testnet.Network {
 	return n
 }
 
-// A node that had restarted, or was cut off, answered from its old state without a word.
+// Regression test: a node that had restarted or was partitioned answered from stale state without a
+// warning.
 func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs four validators for 25 s")
 	}
-	t.Parallel() // it waits most of the time
+	t.Parallel() // the test mostly waits
 	n := startFour(t, testPorts+200)
 	writer, strict := connect(t, n, 0, ""), connect(t, n, 3, "-c weir.linearizable=on")
 	writer.want(t, "CREATE TABLE t (id int)", "")
@@ -120,7 +121,7 @@ func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 		strict.want(t, count, fmt.Sprint(i))
 	}
 
-	// An idle network does not lag, even by less than the interval between its blocks.
+	// A node of an idle network has no lag, even if max_lag is below the block interval.
 	idle := connect(t, n, 1, "-c weir.max_lag=1ms")
 	time.Sleep(1500 * time.Millisecond)
 	until(t, time.Minute, func() string { return strings.TrimPrefix(idle.run(t, count), "20") })
@@ -140,7 +141,7 @@ func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	testCutOff(t, n, cut)
 }
 
-// testCutOff takes away the peers of the last node, whose table has 40 rows.
+// testCutOff removes all peers of the last node, whose table has 40 rows.
 func testCutOff(t *testing.T, n *testnet.Network, cut *session) {
 	for i := range 3 {
 		must(t, n.Pause(i))
@@ -164,7 +165,7 @@ func testCutOff(t *testing.T, n *testnet.Network, cut *session) {
 		}
 	}
 
-	// Its last block is recent, but after a restart it cannot know what it has missed.
+	// The node's last block is recent, but after a restart it cannot know what it has missed.
 	must(t, n.Restart(3, true))
 	connect(t, n, 3, "").want(t, count, "40 01000")
 	connect(t, n, 3, "-c weir.max_lag=1h").want(t, count, "57P03")

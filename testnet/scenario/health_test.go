@@ -22,8 +22,8 @@ import (
 	"weir/testnet"
 )
 
-// startChild runs a node and exits if it is called as weir start, as a network calls its copy of
-// this program.
+// startChild runs a node and exits if the test binary was invoked as weir start, which is how a
+// test network starts its nodes.
 func startChild() {
 	if len(os.Args) > 3 && os.Args[1] == "start" {
 		if err := start(os.Args[3]); err != nil {
@@ -51,15 +51,15 @@ func start(home string) error {
 	})
 }
 
-// testPorts is where this package looks for ports.
+// testPorts is the start of this package's port range.
 const testPorts = 26_100
 
-// TestHealth: a network at rest is live and ready. With two of four stopped no node can do its
-// work, but a restart would help none of them, and the network says which two it misses. When they
-// are back, all is well.
+// TestHealth checks that an idle network is live and ready. With two of four nodes stopped, the
+// others are not ready but still live, since a restart would not help, and they report which
+// validators are missing. All recover when the two return.
 func TestHealth(t *testing.T) {
 	longtest.Require(t, "runs four validators for 20 s")
-	t.Parallel() // it waits most of the time
+	t.Parallel() // the test mostly waits
 	ports, err := testnet.FreePortsFrom(testPorts, 4)
 	must(t, err)
 	n, err := testnet.Create(testnet.Options{
@@ -83,7 +83,7 @@ func TestHealth(t *testing.T) {
 			return "no validator is known yet"
 		}
 		for _, v := range now.Validators {
-			// A vote for the last block may come too late for the next one to record it.
+			// A vote for the last block may arrive too late to be included in the next.
 			if v.Signed == 0 || v.Signed >= now.Height {
 				return "no block has a signature of " + v.Name + " yet"
 			}
@@ -128,7 +128,7 @@ func network(t *testing.T, n *testnet.Network) *api.Network {
 	return out
 }
 
-// both asks for a path on the port of the HTTP API and on that of metrics.
+// both requests a path on the ports of the HTTP API and of the metrics.
 func both(t *testing.T, n *testnet.Network, path, want string) {
 	t.Helper()
 	for _, port := range []int{n.Nodes[0].Ports.HTTP, n.Nodes[0].Ports.Metrics} {
@@ -138,7 +138,7 @@ func both(t *testing.T, n *testnet.Network, path, want string) {
 	}
 }
 
-// ask returns the status and the text of an answer.
+// ask returns the status and body of a response.
 func ask(port int, path string) string {
 	res, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d%s", port, path))
 	if err != nil {
@@ -152,7 +152,7 @@ func ask(port int, path string) string {
 	return fmt.Sprintf("%d %s", res.StatusCode, strings.TrimSpace(string(body)))
 }
 
-// until waits until wrong has nothing to say any more.
+// until polls wrong until it returns "".
 func until(t *testing.T, limit time.Duration, wrong func() string) {
 	t.Helper()
 	for end := time.Now().Add(limit); ; time.Sleep(100 * time.Millisecond) {

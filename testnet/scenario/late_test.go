@@ -15,9 +15,9 @@ import (
 	"weir/testnet"
 )
 
-// TestLateRelease moves a network to version 2 while one of four nodes runs the release that does
-// not know it. That one stops before the first block of version 2, gets the program of today
-// late, and goes on. The first release refuses a home that has moved.
+// TestLateRelease upgrades a network to protocol version 2 while one of four nodes runs the first
+// release. That node stops before the first block of version 2, and continues once it gets the
+// current binary. The first release refuses to open an upgraded home.
 func TestLateRelease(t *testing.T) {
 	longtest.Require(t, "builds two programs and runs four validators")
 	t.Parallel()
@@ -58,7 +58,7 @@ func TestLateRelease(t *testing.T) {
 	agree(t, n)
 }
 
-// begins is the height at which version 2 began.
+// begins returns the first height of protocol version 2.
 func begins(t *testing.T, n *testnet.Network) int64 {
 	t.Helper()
 	c, err := client.New(n.Nodes[0].HTTP())
@@ -77,7 +77,7 @@ func begins(t *testing.T, n *testnet.Network) int64 {
 	return at
 }
 
-// stateHeight is the last block that consensus of a stopped node has executed.
+// stateHeight returns the last height in the consensus state of a stopped node.
 func stateHeight(t *testing.T, home string) int64 {
 	t.Helper()
 	stores, err := consensus.OpenStores(home)
@@ -92,7 +92,7 @@ func stateHeight(t *testing.T, home string) int64 {
 	return h
 }
 
-// restart runs a stopped node and waits until it has what the others have.
+// restart starts a stopped node and waits until it has caught up.
 func restart(t *testing.T, n *testnet.Network, i int) {
 	t.Helper()
 	if err := n.Start(i, false); err != nil {
@@ -107,7 +107,7 @@ func restart(t *testing.T, n *testnet.Network, i int) {
 	}
 }
 
-// refuses runs a program that must not open a home, and says so.
+// refuses checks that a binary refuses to open a home, with a suitable message.
 func refuses(t *testing.T, program, home string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)

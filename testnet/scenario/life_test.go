@@ -10,18 +10,18 @@ import (
 	"weir/internal/longtest"
 )
 
-// notAllowed is how scripts/network-life ends where a machine gives no network namespaces.
+// notAllowed is the exit status of scripts/network-life if network namespaces are unavailable.
 const notAllowed = 75
 
-// TestNetworkLife runs the script in which a network of organisations, each in a network namespace
-// of its own, lives through a newcomer, a removal, a validator that signs twice and an upgrade,
-// while rows are written. The script checks that no acknowledged row is lost.
+// TestNetworkLife runs scripts/network-life. In it, a network of organisations, each in its own
+// network namespace, admits a member, removes one, handles a double-signing validator and is
+// upgraded, all under a write load. The script checks that no acknowledged row is lost.
 func TestNetworkLife(t *testing.T) {
 	longtest.Require(t, "runs six nodes for two minutes")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}
-	t.Parallel() // it waits most of the time
+	t.Parallel() // the test mostly waits
 	out, err := exec.CommandContext(t.Context(), "../../scripts/network-life", today(t),
 		today(t)).CombinedOutput()
 	if e, ok := errors.AsType[*exec.ExitError](err); ok && e.ExitCode() == notAllowed {

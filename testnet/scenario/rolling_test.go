@@ -19,13 +19,14 @@ import (
 	"weir/testnet"
 )
 
-// firstRelease is the commit of the release that knows version 1 of the rules alone.
+// firstRelease is the commit of the release that supports only protocol version 1.
 const firstRelease = "939663c"
 
-// TestRollingUpgrade runs four validators of the first release under load. Each gets the program of
-// today while the others go on; then the network moves to version 2 of the rules, and by a vote to
-// version 3. The nodes get a program that knows one version more, and a vote moves the network to
-// that. No acknowledged row is lost, all nodes agree, and evidence from before still holds.
+// TestRollingUpgrade runs four validators of the first release under load, and replaces their
+// binaries one at a time with the current one. The network then upgrades to protocol version 2, and
+// by a vote to version 3. Finally the nodes get a binary that supports one more version, and a vote
+// upgrades to that. No acknowledged row may be lost, all nodes must agree, and earlier proof files
+// must still verify.
 func TestRollingUpgrade(t *testing.T) {
 	longtest.Require(t, "builds three programs and runs four validators")
 	t.Parallel()
@@ -74,7 +75,7 @@ func TestRollingUpgrade(t *testing.T) {
 	t.Logf("%d inserts; the longest pause took %v", l.done.Load(), l.pause)
 }
 
-// run runs a program to its end and returns what it prints.
+// run runs a program to completion and returns its output.
 func run(t *testing.T, program string, args ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
@@ -86,7 +87,7 @@ func run(t *testing.T, program string, args ...string) string {
 	return out.String()
 }
 
-// programs are built once for all tests.
+// programs holds the binaries, which are built once for all tests.
 var programs struct {
 	today, next sync.Once
 	dir         string
@@ -104,7 +105,7 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// today is the program of today, and next one that knows a further version of the rules.
+// today returns the current binary, and next one that supports a further protocol version.
 func today(t *testing.T) string {
 	t.Helper()
 	to := filepath.Join(programs.dir, "today")
@@ -121,7 +122,7 @@ func next(t *testing.T) string {
 	return to
 }
 
-// old builds the program of the first release from the repository's history.
+// old builds the binary of the first release from the repository's history.
 func old(t *testing.T, dir string) string {
 	t.Helper()
 	source := filepath.Join(dir, "source")
@@ -146,10 +147,10 @@ func old(t *testing.T, dir string) string {
 	return to
 }
 
-// beginning is held from finding free ports until a network listens on them.
+// beginning is held from choosing free ports until a network listens on them.
 var beginning sync.Mutex
 
-// begin makes a network with a program, in which each node has a copy of its own.
+// begin creates a network in which each node has its own copy of the binary.
 func begin(t *testing.T, program, dir string) *testnet.Network {
 	t.Helper()
 	beginning.Lock()
@@ -166,7 +167,7 @@ func begin(t *testing.T, program, dir string) *testnet.Network {
 	return n
 }
 
-// replace gives nodes another program, one after the other.
+// replace replaces the binary of the given nodes, one at a time.
 func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes ...int) {
 	t.Helper()
 	for _, i := range nodes {
@@ -179,7 +180,7 @@ func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes 
 			err = os.WriteFile(to+".new", text, 0o700)
 		}
 		if err == nil {
-			err = os.Rename(to+".new", to) // the others still run the old one
+			err = os.Rename(to+".new", to) // the other nodes still run the old binary
 		}
 		if err == nil {
 			err = n.Start(i, false)
@@ -197,7 +198,7 @@ func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes 
 	}
 }
 
-// wait waits until all nodes run by a version of the rules.
+// wait waits until all nodes run the given protocol version.
 func wait(t *testing.T, n *testnet.Network, version int64) (st *api.Status) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -212,7 +213,7 @@ func wait(t *testing.T, n *testnet.Network, version int64) (st *api.Status) {
 	return st
 }
 
-// agree compares what the nodes say of a height that all have.
+// agree compares the nodes' app hashes at a height that all have reached.
 func agree(t *testing.T, n *testnet.Network) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -229,7 +230,7 @@ func agree(t *testing.T, n *testnet.Network) {
 			height = first.Height
 		}
 		if _, err := n.WaitFor(ctx, node.Index, func(st *api.Status) bool {
-			return st.Height >= height // it may be some blocks behind
+			return st.Height >= height // the node may be a few blocks behind
 		}); err != nil {
 			t.Fatal(err)
 		}
@@ -247,13 +248,13 @@ func agree(t *testing.T, n *testnet.Network) {
 	}
 }
 
-// loaded is a writer that goes on whatever happens to single nodes.
+// loaded is a writer that keeps going when individual nodes fail.
 type loaded struct {
 	t     *testing.T
 	done  atomic.Int64
 	stop  context.CancelFunc
 	gone  chan struct{}
-	pause time.Duration // the longest between two answers
+	pause time.Duration // longest interval between two acknowledgements
 }
 
 func load(t *testing.T, n *testnet.Network, key *client.Key) *loaded {
@@ -275,7 +276,7 @@ func load(t *testing.T, n *testnet.Network, key *client.Key) *loaded {
 		defer close(l.gone)
 		defer c.Close()
 		for last := time.Now(); ctx.Err() == nil; last = time.Now() {
-			// t.Context ends only with the test: a row under way is waited for.
+			// t.Context is not cancelled by end, so an insert in flight completes.
 			_, err := s.Exec(t.Context(), fmt.Sprintf("INSERT INTO numbers VALUES (%d)", l.done.Load()))
 			if err != nil {
 				t.Errorf("insert %d: %v", l.done.Load(), err)
@@ -288,7 +289,7 @@ func load(t *testing.T, n *testnet.Network, key *client.Key) *loaded {
 	return l
 }
 
-// await waits for so many more rows.
+// await waits until the given number of further rows are acknowledged.
 func (l *loaded) await(rows int64) {
 	l.t.Helper()
 	end := time.Now().Add(2 * time.Minute)

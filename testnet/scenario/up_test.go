@@ -7,11 +7,12 @@ import (
 	"weir/internal/longtest"
 )
 
-// TestUpMovesItsNetwork starts a network of the first release with the program of today. It moves
-// to version 2 by itself, but not while the nodes of the first release still run.
+// TestUpMovesItsNetwork starts a network of the first release with the current binary. The network
+// upgrades to protocol version 2 automatically, but not while nodes of the first release are
+// running.
 func TestUpMovesItsNetwork(t *testing.T) {
 	longtest.Require(t, "builds two programs and runs four validators")
-	dir := t.TempDir() // not in parallel: another test would take the ports of the stopped network
+	dir := t.TempDir() // not parallel: another test could take the stopped network's ports
 	first, today := old(t, dir), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
 	t.Cleanup(func() {
@@ -20,7 +21,8 @@ func TestUpMovesItsNetwork(t *testing.T) {
 		}
 	})
 	run(t, today, "testnet", "up", "--dir", n.Dir)
-	run(t, first, "sql", "--home", n.Dir, "--node", n.Nodes[0].HTTP(), "-c", // refused if it is there
+	// fails if the table exists
+	run(t, first, "sql", "--home", n.Dir, "--node", n.Nodes[0].HTTP(), "-c",
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
 	run(t, today, "testnet", "down", "--dir", n.Dir)
 	run(t, today, "testnet", "up", "--dir", n.Dir)

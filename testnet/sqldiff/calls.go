@@ -8,14 +8,15 @@ import (
 	"weir/stream/value"
 )
 
-// functions are those of Weir's library that PostgreSQL has too, and that SQL calls by name.
+// functions lists the functions of Weir's library that PostgreSQL also has and that SQL calls by
+// name.
 var functions = sync.OnceValue(func() []library.Function {
 	return slices.DeleteFunc(library.Catalog(), func(f library.Function) bool {
 		return f.Own || f.Unnamed
 	})
 })
 
-// unbounded are functions whose results depend on the moment, or grow with a random argument.
+// unbounded lists the functions that are volatile, or whose results grow with a random argument.
 var unbounded = []string{
 	"random", "gen_random_uuid", "now", "generate_series", "factorial", "array_fill",
 }
@@ -27,8 +28,8 @@ var kindTypes = map[value.Kind]string{
 	value.Interval: "interval", value.UUID: "uuid", value.JSONB: "jsonb",
 }
 
-// argumentType returns nil for a type that the grammar does not have. Polymorphic arguments are
-// integers.
+// argumentType maps a type to the grammar's, or returns nil if the grammar lacks it. Polymorphic
+// arguments become integers.
 func argumentType(t value.Type) *sqlType {
 	switch {
 	case t.Kind == value.Null:
@@ -41,7 +42,7 @@ func argumentType(t value.Type) *sqlType {
 	return types[kindTypes[t.Kind]]
 }
 
-// call is a query that calls a function of the library on literals.
+// call generates a query that calls a library function with literal arguments.
 func (g *generator) call(e *env) *node {
 	f := pick(g, functions())
 	form := pick(g, f.Forms)
@@ -50,9 +51,9 @@ func (g *generator) call(e *env) *node {
 		return nil
 	}
 	if f.Name == "to_char" && form.Args[0].Kind == value.Interval {
-		return nil // negative ones are padded differently; the grammar has the others
+		return nil // negative intervals are padded differently; the grammar covers the others
 	}
-	varying := 0 // the argument of an aggregate that differs from row to row
+	varying := 0 // index of the aggregate's argument that varies between rows
 	if form.Ordered {
 		varying = len(form.Args) - 1
 	}

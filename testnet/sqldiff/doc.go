@@ -1,17 +1,17 @@
-// Package sqldiff is a differential tester for whole SQL programs. It generates statements from a
-// grammar, sends each to Weir and to PostgreSQL 15 over the wire, and compares the outcome, the
-// rows, and then every table and view.
+// Package sqldiff is a differential tester for entire SQL programs. It generates statements from a
+// grammar, sends each to Weir and to PostgreSQL 15 over the wire protocol, and compares the
+// outcome, the rows, and then every table and view.
 //
 //	grammar/*.txt + seed + current schema ─► statement ─► Weir, PostgreSQL ─► Difference ─► shrink
 //
 // A statement is a derivation tree, so shrinking needs no knowledge of SQL: it drops statements,
 // optional parts and list items, and replaces a node by a descendant of the same rule.
 //
-// The grammar yields only programs whose result PostgreSQL defines or that programs rely on: rows
-// are cut or numbered only under a total order, and a write whose join matches a row twice is
-// skipped. A refusal by Weir is not silent, so it is counted and reported, but is no difference.
-// PostgreSQL has a plain view wherever Weir has a materialized one.
+// The grammar yields only programs whose result PostgreSQL defines or that applications rely on:
+// rows are limited or numbered only under a total order, and a write whose join matches a row twice
+// is skipped. An error that only Weir raises is visible to the user, so it is counted and reported
+// but is not a difference. PostgreSQL gets a plain view wherever Weir has a materialized one.
 //
 // The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node, and
-// TestSearchPrograms runs for as long as its flags say.
+// TestSearchPrograms runs for as long as its flags specify.
 package sqldiff

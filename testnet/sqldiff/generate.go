@@ -6,14 +6,14 @@ import (
 	"strconv"
 )
 
-// generator makes the statements of one program.
+// generator generates the statements of one program.
 type generator struct {
 	grammar   grammar
 	rand      *rand.Rand
 	schema    *schema
-	referring map[string]bool // columns that have been given a foreign key
-	names     int             // how many names have been made
-	used      []*production   // by the current statement
+	referring map[string]bool // columns that already have a foreign key
+	names     int             // number of names generated
+	used      []*production   // productions of the current statement
 }
 
 // env is the context of an expansion. A production works on a copy, so a hook that changes it
@@ -23,9 +23,9 @@ type env struct {
 	wanted []column  // the columns that a query must yield
 	scope  *scope    // shared with enclosing productions until a hook opens a new one
 	target *relation // the table that the statement changes
-	column string    // of the target, that was named last
-	depth  int       // of expressions
-	levels int       // of rules
+	column string    // the column of target that was named last
+	depth  int       // nesting depth of expressions
+	levels int       // nesting depth of rules
 }
 
 type scope struct {
@@ -34,7 +34,7 @@ type scope struct {
 	with  []*relation
 }
 
-// maxLevels ends recursion in the grammar: a deeper expansion fails, and another one is tried.
+// maxLevels limits recursion in the grammar. A deeper expansion fails, and another is tried.
 const maxLevels = 24
 
 func pick[T any](g *generator, from []T) T { return from[g.rand.IntN(len(from))] }
@@ -46,7 +46,7 @@ func (g *generator) name(prefix string) string {
 	return prefix + strconv.Itoa(g.names)
 }
 
-// statement expands a rule. It reports false if the schema has nothing that the rule needs.
+// statement expands a rule. It returns false if the schema lacks an object that the rule needs.
 func (g *generator) statement(rule string) (statement, bool) {
 	g.used = g.used[:0]
 	root := g.expand(rule, &env{scope: &scope{}, typ: types["int"]})
@@ -58,7 +58,7 @@ func (g *generator) statement(rule string) (statement, bool) {
 	return s, true
 }
 
-// expand returns nil if the symbol cannot be expanded here.
+// expand expands a symbol. It returns nil if that is impossible in this context.
 func (g *generator) expand(symbol string, e *env) (n *node) {
 	switch {
 	case symbol == "T":
@@ -126,7 +126,7 @@ func (g *generator) part(p part, e *env) *node {
 	return g.expand(p.symbol, e)
 }
 
-// list joins n items by commas. It is nil if an item is.
+// list joins n items with commas. It returns nil if any item is nil.
 func list(n int, item func(i int) *node) *node {
 	l := &node{list: true, children: make([]*node, n)}
 	for i := range n {
@@ -137,7 +137,7 @@ func list(n int, item func(i int) *node) *node {
 	return l
 }
 
-// expression makes an expression of a type. The deeper it stands, the likelier it is a leaf.
+// expression generates an expression of type t. The probability of a leaf grows with the depth.
 func (g *generator) expression(t *sqlType, e env) (n *node) {
 	e.typ = t
 	e.depth++
@@ -169,7 +169,7 @@ func (g *generator) quoted(e *env) *node {
 	return &node{quoted: true, text: g.value(e.typ)}
 }
 
-// value is the text form of a value of a type.
+// value returns a random value of type t in text form.
 func (g *generator) value(t *sqlType) string {
 	return g.expand(t.name+".value", &env{scope: &scope{}}).String()
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// In the files of the grammar, a rule is a name on a line of its own, and indented productions:
+// In the grammar files, a rule is a name on its own line, followed by indented productions:
 //
 //	3 text       a production of weight 3
 //	= a | b      a production of weight 1 for each value, taken literally
@@ -19,29 +19,29 @@ import (
 //
 //	<rule>       also <rule?>, which is optional, and <rule,>, a list of one to three
 //	<^rule>      expanded before the others, since it brings names into scope
-//	<@hook>      what depends on the schema or the scope; see hooks.go
-//	<int>, <T>   an expression of a type, or of the current type
-//	(:a|b:)      one of the texts
-//	#flag        marks the statement; see flags
+//	<@hook>      text that depends on the schema or the scope; see hooks.go
+//	<int>, <T>   an expression of the named type, or of the current type
+//	(:a|b:)      one of the alternatives
+//	#flag        sets a flag on the statement; see flags
 //
 //go:embed grammar/*.txt
 var grammarFiles embed.FS
 
-// flags say how a statement is compared.
+// flags describe properties of a statement that affect the comparison.
 type flags uint16
 
 const (
-	reads     flags = 1 << iota // it changes nothing
+	reads     flags = 1 << iota // it is read-only
 	ordered                     // the order of its rows is defined
 	lazy                        // whether it fails depends on the plan
 	defines                     // it may change the schema
 	joined                      // it writes values of a join, which must match each row at most once
 	reordered                   // PostgreSQL checks its unique keys row by row, in physical order
 	calls                       // it calls a function of Weir's library, which may have more overloads
-	leases                      // it takes numbers from a lease of the node
-	cascades                    // Weir may drop more views with a column, and says so
+	leases                      // it takes sequence values that the node has cached
+	cascades                    // Weir may drop additional views with a column, with a notice
 	upserts                     // it has ON CONFLICT DO UPDATE
-	refused                     // of scripts: Weir does not support it
+	refused                     // in scripts only: Weir does not support it
 )
 
 var flagNames = map[string]flags{
@@ -57,7 +57,7 @@ type production struct {
 	parts      []part
 }
 
-// part is a choice of texts, or a symbol.
+// part is either a choice of texts or a symbol.
 type part struct {
 	texts                 []string
 	symbol                string
@@ -96,7 +96,8 @@ func loadGrammar() (grammar, error) {
 	return g, nil
 }
 
-// without removes the productions that match as "rule: text", but leaves each rule one.
+// without removes the productions for which pattern matches "rule: text", unless that would leave a
+// rule without any.
 func (g grammar) without(pattern *regexp.Regexp) {
 	for rule, all := range g {
 		kept := slices.DeleteFunc(slices.Clone(all), func(p *production) bool {

@@ -10,7 +10,7 @@ import (
 // nothing suitable.
 type hook func(g *generator, e *env) *node
 
-// settingHooks yield no text and change the env, so they are expanded first.
+// settingHooks produce no text but modify the env, so they are expanded first.
 var settingHooks = []string{
 	"@type", "@key", "@wants", "@wants_one", "@nested", "@closed", "@local", "@shallow", "@excluded",
 }
@@ -30,8 +30,8 @@ func init() {
 		"@sortable": func(g *generator, e *env) *node { return g.canonical(e.typ, e) },
 		"@call":     (*generator).call,
 
-		// Scopes: a nested one sees the enclosing query, a closed one does not, and a local one has
-		// the relations of this query alone.
+		// Scopes: a nested scope sees the enclosing query, a closed one does not, and a local one has
+		// only the relations of the current query.
 		"@nested": setting(func(_ *generator, e *env) {
 			e.scope = &scope{outer: e.scope, with: e.scope.with}
 		}),
@@ -70,7 +70,7 @@ func init() {
 		"@unique":      func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
 		"@constraint":  func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
 
-		// Definitions.
+		// DDL.
 		"@new_table":  (*generator).newTable,
 		"@new_column": (*generator).newColumn,
 		"@name":       func(g *generator, _ *env) *node { return text(g.name("")) },
@@ -100,7 +100,7 @@ func (g *generator) anyType() *sqlType {
 	return types[p.text]
 }
 
-// keyType picks a comparable type, mostly that of a column in scope.
+// keyType picks a comparable type, usually that of a column in scope.
 func (g *generator) keyType(e *env) *sqlType {
 	for {
 		t := g.anyType()
@@ -140,7 +140,7 @@ func (g *generator) column(e *env) *node {
 	return g.oneOf(names)
 }
 
-// table is an item of FROM: a table, a view or a WITH query.
+// table generates a FROM item: a table, a view or a WITH query.
 func (g *generator) table(e *env) *node {
 	all := slices.Concat(g.schema.tables, g.schema.tables, g.schema.views)
 	if len(e.scope.with) > 0 && !g.oneIn(4) {
@@ -154,7 +154,7 @@ func (g *generator) table(e *env) *node {
 	return text(r.name + " " + alias)
 }
 
-// derived is the alias of a subquery that has yielded the wanted columns.
+// derived generates the alias of a subquery that yields the wanted columns.
 func (g *generator) derived(e *env) *node {
 	alias := g.name("a")
 	e.scope.add(alias, e.wanted)
@@ -168,7 +168,7 @@ func (g *generator) cte(e *env) *node {
 	return sequence(text(r.name+" ("), g.expand("@names", e), text(")"))
 }
 
-// wants picks the columns of a query, mostly of types that some table has.
+// wants picks the columns of a query, usually with types that some table has.
 func (g *generator) wants(e *env) {
 	e.wanted = nil
 	from := &env{scope: &scope{from: g.schema.tables}}
@@ -179,7 +179,8 @@ func (g *generator) wants(e *env) {
 
 type itemFunc func(g *generator, e *env, c column) *node
 
-// eachWanted lists an item for each wanted column. Shrinking leaves its length alone.
+// eachWanted returns a hook that lists one item per wanted column. Shrinking does not shorten the
+// list.
 func eachWanted(item itemFunc) hook {
 	return func(g *generator, e *env) *node {
 		n := &node{}

@@ -9,29 +9,29 @@ import (
 	"strings"
 )
 
-// Report counts what the programs have covered.
+// Report records the coverage of the programs that have run.
 type Report struct {
 	Programs   int
 	Statements int // sent to both systems
-	Accepted   int // by both
-	Refused    int // by Weir alone
+	Accepted   int // accepted by both
+	Refused    int // rejected only by Weir
 
 	grammar  grammar
-	draws    map[*production]int
+	uses     map[*production]int
 	accepts  map[*production]int
-	called   map[string]bool // in a statement that both accepted
+	called   map[string]bool // functions called in a statement that both accepted
 	refusals map[string]*refusal
 }
 
-// refusal is one kind of error that only Weir gives.
+// refusal is one kind of error that only Weir raises.
 type refusal struct {
 	count   int
-	example string // the shortest
+	example string // the shortest statement that raised it
 }
 
 func newReport(g grammar) *Report {
 	return &Report{
-		grammar: g, draws: map[*production]int{}, accepts: map[*production]int{},
+		grammar: g, uses: map[*production]int{}, accepts: map[*production]int{},
 		called: map[string]bool{}, refusals: map[string]*refusal{},
 	}
 }
@@ -74,21 +74,22 @@ func (r *Report) refusal(req request, weir, postgres *result) {
 	r.refusals[key] = one
 }
 
-func (r *Report) drawn(productions []*production, accepted bool) {
+func (r *Report) countUses(productions []*production, accepted bool) {
 	for _, p := range productions {
-		if r.draws[p]++; accepted {
+		if r.uses[p]++; accepted {
 			r.accepts[p]++
 		}
 	}
 }
 
-// Summary is the counts in one line.
+// Summary returns the counts on one line.
 func (r *Report) Summary() string {
 	return fmt.Sprintf("%d programs, %d statements: %d accepted by both, %d refused by Weir alone",
 		r.Programs, r.Statements, r.Accepted, r.Refused)
 }
 
-// String lists the refusals, and the productions and functions that were not covered.
+// String lists the errors that only Weir raised, and the productions and functions that were not
+// covered.
 func (r *Report) String() string {
 	var b strings.Builder
 	fmt.Fprintln(&b, r.Summary())
@@ -98,7 +99,7 @@ func (r *Report) String() string {
 	}
 	for _, rule := range slices.Sorted(maps.Keys(r.grammar)) {
 		for _, p := range r.grammar[rule] {
-			if r.draws[p] == 0 {
+			if r.uses[p] == 0 {
 				fmt.Fprintf(&b, "never drawn: %s: %s\n", rule, p.text)
 			} else if r.accepts[p] == 0 {
 				fmt.Fprintf(&b, "never accepted by both: %s: %s\n", rule, p.text)

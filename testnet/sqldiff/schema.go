@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// schema is what a program has defined so far, as PostgreSQL's catalog has it.
+// schema holds the objects that a program has defined so far, read from PostgreSQL's catalog.
 type schema struct {
 	tables, views []*relation
 	sequences     []string
@@ -16,17 +16,17 @@ type schema struct {
 type relation struct {
 	name        string
 	columns     []column
-	keys        []string // the column lists of unique indexes without a condition
+	keys        []string // column lists of the unique indexes that are not partial
 	constraints []string
 }
 
 type column struct {
-	name     string
-	typ      *sqlType
-	required bool // NOT NULL without a default
-	always   bool // GENERATED ALWAYS
-	draws    bool // its default comes from a sequence
-	rounded  bool // its default is fitted to a type modifier
+	name      string
+	typ       *sqlType
+	required  bool // NOT NULL without a default
+	always    bool // GENERATED ALWAYS
+	sequenced bool // its default comes from a sequence
+	rounded   bool // its default is coerced to a type modifier
 }
 
 const schemaQuery = `
@@ -70,7 +70,7 @@ func readSchema(ctx context.Context, postgres *server) (*schema, error) {
 			if t := typeOf(uint32(oid)); t != nil {
 				r.columns = append(r.columns, column{
 					name: name, typ: t, required: strings.Contains(attributes, "r"),
-					always: strings.Contains(attributes, "a"), draws: strings.Contains(attributes, "d"),
+					always: strings.Contains(attributes, "a"), sequenced: strings.Contains(attributes, "d"),
 					rounded: strings.Contains(attributes, "m"),
 				})
 			}

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// RunScript compares a written program: one statement on each line, with the flags of the grammar,
-// and comments behind "--". It is stricter than Run: both systems must give the same SQLSTATE,
-// unless a line is marked #refused, and then Weir must fail.
+// RunScript compares a hand-written program with one statement per line, the flags of the grammar,
+// and comments after "--". It is stricter than Run: both systems must return the same SQLSTATE,
+// unless a line is marked #refused, in which case Weir must fail.
 func (t *Tester) RunScript(ctx context.Context, script string) error {
 	r := &run{weir: t.weir, postgres: t.postgres, strict: true}
 	if err := r.begin(ctx); err != nil {

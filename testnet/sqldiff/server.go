@@ -16,10 +16,10 @@ import (
 // server is a connection to one of the two systems.
 type server struct {
 	*pgconn.PgConn
-	statements map[string]bool // prepared by name
+	statements map[string]bool // names of the prepared statements
 }
 
-// result is what a statement returned.
+// result is the response to a statement.
 type result struct {
 	err   error
 	tag   string
@@ -30,7 +30,7 @@ type result struct {
 
 const null = "<null>"
 
-// state is the SQLSTATE of an error, "" for success.
+// state returns the SQLSTATE of the error, or "" for success.
 func (r *result) state() string {
 	if e, ok := errors.AsType[*pgconn.PgError](r.err); ok {
 		return e.Code
@@ -75,7 +75,7 @@ func read(rd *pgconn.ResultReader) *result {
 	return r
 }
 
-// script runs statements in one message. After an error, the last result has it.
+// script sends several statements in one message. An error is in the last result.
 func (s *server) script(ctx context.Context, sql string) (out []*result) {
 	all := s.Exec(ctx, sql)
 	for all.NextResult() {
@@ -104,7 +104,7 @@ func (s *server) send(ctx context.Context, r request) *result {
 	return s.exec(ctx, r.sql)
 }
 
-// prepared runs a query that is planned once.
+// prepared runs a query as a named prepared statement, so that it is planned only once.
 func (s *server) prepared(ctx context.Context, name, sql string) *result {
 	if !s.statements[name] {
 		if _, err := s.Prepare(ctx, name, sql, nil); err != nil {
@@ -115,7 +115,7 @@ func (s *server) prepared(ctx context.Context, name, sql string) *result {
 	return read(s.ExecPrepared(ctx, name, nil, nil, nil))
 }
 
-// compare names what differs between two successful results, or returns "".
+// compare returns the aspect in which two successful results differ, or "".
 func compare(a, b *result, inOrder bool) string {
 	if !inOrder {
 		slices.SortFunc(a.rows, slices.Compare)
@@ -135,27 +135,27 @@ func compare(a, b *result, inOrder bool) string {
 	return ""
 }
 
-// readAs maps types to one that drivers read in the same way: varchar, char and regtype to text,
-// and so their arrays.
+// readAs maps types to an equivalent that drivers read in the same way: varchar, char and regtype
+// to text, and likewise their arrays.
 var readAs = map[uint32]uint32{1042: 25, 1043: 25, 2206: 25, 1014: 1009, 1015: 1009}
 
-// sameType passes over user types, whose numbers differ.
+// sameType compares type OIDs, ignoring user-defined types, whose OIDs differ.
 func sameType(weir, postgres uint32) bool {
 	return postgres >= oidFirstUser ||
 		cmp.Or(readAs[weir], weir) == cmp.Or(readAs[postgres], postgres)
 }
 
-// dropCommonRows makes both results begin at the first row that differs.
+// dropCommonRows trims both results to start at the first row that differs.
 func dropCommonRows(a, b *result) {
 	for len(a.rows) > 0 && len(b.rows) > 0 && slices.Equal(a.rows[0], b.rows[0]) {
 		a.rows, b.rows = a.rows[1:], b.rows[1:]
 	}
 }
 
-// maxDigits is how many digits a numeric of Weir has.
+// maxDigits is the precision of Weir's numeric.
 const maxDigits = 38
 
-// sameRow allows for the last digits of floats, and for the digits that a numeric cannot hold.
+// sameRow compares rows, with a tolerance for floats and for numerics beyond Weir's precision.
 func sameRow(oids []uint32, a, b []string) bool {
 	for i := range a {
 		// A result that mixes char(n) and text is padded only in PostgreSQL.

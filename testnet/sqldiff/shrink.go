@@ -16,7 +16,7 @@ type shrinker struct {
 }
 
 // shrink returns a smaller program with the same kind of difference. It removes runs of statements
-// as in delta debugging (Zeller and Hildebrandt, 2002), and then simplifies the trees of the rest.
+// by delta debugging (Zeller and Hildebrandt, 2002), and then simplifies the trees of the rest.
 func (t *Tester) shrink(ctx context.Context, program []statement, d *Difference) (
 	[]statement, *Difference,
 ) {
@@ -59,7 +59,7 @@ func (s *shrinker) dropStatements(ctx context.Context, program []statement) []st
 	return program
 }
 
-// simplify tries smaller forms of a node in place, and then of its children.
+// simplify tries smaller forms of a node in place, and then recurses into its children.
 func (s *shrinker) simplify(ctx context.Context, program []statement, n *node) {
 	for again := true; again; {
 		again = false

@@ -9,7 +9,7 @@ import (
 
 // node is a node of a derivation tree.
 type node struct {
-	symbol   string // nodes of one symbol can stand for each other
+	symbol   string // nodes with the same symbol are interchangeable
 	text     string
 	children []*node
 	flags    flags
@@ -55,7 +55,7 @@ func (n *node) String() string {
 	return b.String()
 }
 
-// child returns the text of the child of a symbol.
+// child returns the text of the child with the given symbol.
 func (n *node) child(symbol string) string {
 	return n.children[slices.IndexFunc(n.children, func(c *node) bool {
 		return c.symbol == symbol
@@ -73,7 +73,7 @@ type request struct {
 	sql      string
 	params   [][]byte
 	prepared bool
-	data     string // of COPY FROM STDIN
+	data     string // data for COPY FROM STDIN
 }
 
 const copyData = " DATA "
@@ -107,8 +107,8 @@ func (s statement) flags() (f flags) {
 	return f
 }
 
-// ambiguity is a query that has a row if the join of a write matches a row of its target twice.
-// PostgreSQL then uses any of the matches.
+// ambiguity returns a query that yields a row if the join of a write matches a target row twice, in
+// which case PostgreSQL uses an arbitrary match.
 func (s statement) ambiguity() (query string) {
 	s.root.walk(func(n *node) {
 		if n.flags&joined != 0 {

@@ -9,11 +9,11 @@ import (
 	"strings"
 )
 
-// Difference is a statement after which Weir and PostgreSQL disagree without an error saying so, or
-// that ends in an internal error.
+// Difference describes a statement after which Weir silently disagrees with PostgreSQL, or that
+// causes an internal error.
 type Difference struct {
 	Kind           string
-	Program        []string // the last statement shows it
+	Program        []string // the last statement shows the difference
 	Weir, Postgres string
 }
 
@@ -27,10 +27,11 @@ func differ(kind string, weir, postgres *result) *Difference {
 	return &Difference{Kind: kind, Weir: weir.String(), Postgres: postgres.String()}
 }
 
-// maxRows ends a program whose joins would take long.
+// maxRows is the relation size at which a program ends, because its joins would take too long.
 const maxRows = 150
 
-// errDiverged ends a program whose states may differ for a harmless reason, or are too large.
+// errDiverged ends a program whose two states may differ for a harmless reason, or have grown too
+// large.
 var errDiverged = errors.New("the states have diverged")
 
 // run is one execution of a program on both systems.
@@ -38,10 +39,10 @@ type run struct {
 	weir, postgres *server
 	schema         *schema
 	report         *Report // nil while shrinking
-	inherited      flags   // from the queries of views
-	restarts       int     // of sequences
+	inherited      flags   // flags inherited from the queries of views
+	restarts       int     // number of times that the sequences were realigned
 	strict         bool    // see RunScript
-	changedSchema  bool    // the open transaction has
+	changedSchema  bool    // the open transaction has run DDL
 }
 
 // Transaction statuses of the wire protocol.
@@ -53,7 +54,7 @@ func (r *run) both(ctx context.Context, sql string) error {
 	return errors.Join(r.weir.exec(ctx, sql).err, r.postgres.exec(ctx, sql).err)
 }
 
-// begin gives both systems an empty schema.
+// begin resets both systems to an empty schema.
 func (r *run) begin(ctx context.Context) error {
 	r.schema = &schema{}
 	for _, sql := range []string{
@@ -68,8 +69,8 @@ func (r *run) begin(ctx context.Context) error {
 	return nil
 }
 
-// step runs a statement and compares all that it may have changed. It reports whether both systems
-// accepted it. The error is a *Difference, errDiverged or a broken connection.
+// step runs a statement and compares everything that it may have changed. It reports whether both
+// systems accepted it. The error is a *Difference, errDiverged or a connection error.
 func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) {
 	f, req := s.flags()|r.inherited, s.request()
 	if f&defines != 0 && strings.Contains(req.sql, "VIEW") {
@@ -130,8 +131,8 @@ func (r *run) ambiguous(ctx context.Context, s statement) bool {
 	return res.err != nil || len(res.rows) > 0
 }
 
-// rehearse finds out what PostgreSQL makes of a statement that Weir has refused, and leaves
-// PostgreSQL as if it had refused it too.
+// rehearse returns PostgreSQL's response to a statement that Weir has rejected, and leaves
+// PostgreSQL as if it had rejected the statement too.
 func (r *run) rehearse(ctx context.Context, req request) *result {
 	const check = "SET CONSTRAINTS ALL IMMEDIATE"
 	pg := r.postgres
@@ -154,7 +155,7 @@ func (r *run) rehearse(ctx context.Context, req request) *result {
 	return res
 }
 
-// outcome compares what the two systems said to a statement.
+// outcome compares the responses of the two systems to a statement.
 func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) error {
 	switch w, p := weir.state(), postgres.state(); {
 	case w == connectionFailure || p == connectionFailure:
@@ -176,7 +177,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 		}
 		return nil
 	case p[:2] == "22" && strings.HasSuffix(weir.tag, " 0"): // PostgreSQL folds constants first
-	case p[:2] == "22" && f&upserts != 0: // also those of a DO UPDATE that no row reaches
+	case p[:2] == "22" && f&upserts != 0: // even in a DO UPDATE that no row reaches
 	case !tolerated(f, p) && !lenient.MatchString(postgres.err.Error()):
 		return differ("accepted, not "+p, weir, postgres)
 	case p == uniqueViolation:
@@ -194,18 +195,19 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 
 const uniqueViolation, queryCanceled = "23505", "57014"
 
-// lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
+// lenient matches PostgreSQL's errors for statements that have only one sensible meaning, and that
+// Weir accepts.
 var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
 		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
 		`can only be updated to DEFAULT|automatically to type json|operator does not exist: .*mood`)
 
-// tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
+// tolerated reports whether Weir may succeed where PostgreSQL fails with the given SQLSTATE.
 func tolerated(f flags, state string) bool {
 	switch {
 	case state == "0A000", state == "55006", state == "42P17", state == "XX000":
-		// Limits and faults of PostgreSQL, such as pending trigger events.
+		// Limitations and bugs of PostgreSQL, such as pending trigger events.
 		return true
 	case state == "42883" || state == "42725":
 		return f&calls != 0
@@ -215,7 +217,7 @@ func tolerated(f flags, state string) bool {
 	return f&lazy != 0 && (state[:2] == "22" || state == "21000")
 }
 
-// checkKeys checks Weir's unique keys after an UPDATE that PostgreSQL could not do row by row.
+// checkKeys checks Weir's unique keys after an UPDATE that failed PostgreSQL's row-by-row check.
 func (r *run) checkKeys(ctx context.Context) error {
 	for _, t := range r.schema.tables {
 		for _, key := range t.keys {
@@ -229,8 +231,8 @@ func (r *run) checkKeys(ctx context.Context) error {
 	return nil
 }
 
-// alignSequences restarts the sequences of both systems at the same number. Gaps are not defined:
-// a failed statement uses up numbers, and a node leases some for transactions and nextval.
+// alignSequences restarts the sequences of both systems at the same value. Gaps are unspecified: a
+// failed statement consumes values, and a node caches values for transactions and nextval.
 func (r *run) alignSequences(ctx context.Context) error {
 	if len(r.schema.sequences) == 0 {
 		return nil
@@ -246,8 +248,8 @@ func (r *run) alignSequences(ctx context.Context) error {
 	return nil
 }
 
-// visible is the schema without the views that may differ now: a materialized view shows the
-// changes of a transaction only after COMMIT, and plain views may read it.
+// visible returns the schema without the views that may currently differ. A materialized view
+// reflects a transaction only after COMMIT, and plain views may read such a view.
 func (r *run) visible() *schema {
 	if r.postgres.TxStatus() == idle ||
 		!slices.ContainsFunc(r.schema.views, func(v *relation) bool { return materialized(v.name) }) {

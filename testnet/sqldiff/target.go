@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// The hooks about the table that a statement changes or defines.
+// This file contains the hooks for the table that a statement changes or defines.
 
 // target picks a table and brings it into scope, under an alias or with bare column names.
 func (g *generator) target(e *env, alias string) *node {
@@ -20,13 +20,13 @@ func (g *generator) target(e *env, alias string) *node {
 	return text(e.target.name + " AS " + alias)
 }
 
-// inserted picks the columns of an INSERT. Those that a query yields must be sortable.
+// inserted picks the columns of an INSERT. If a query supplies them, they must be sortable.
 func (g *generator) inserted(e *env, sortable bool) *node {
 	e.wanted = nil
 	for _, c := range e.target.columns {
 		switch {
 		case sortable && !c.typ.comparable():
-		case c.always && !g.oneIn(30), c.draws && !g.oneIn(5):
+		case c.always && !g.oneIn(30), c.sequenced && !g.oneIn(5):
 		case c.required || !g.oneIn(5):
 			e.wanted = append(e.wanted, c)
 		}
@@ -40,9 +40,9 @@ func (g *generator) inserted(e *env, sortable bool) *node {
 	return sequence(text("("), g.expand("@names", e), text(")"))
 }
 
-// noSequence fails if the rows of an INSERT would get numbers by their order.
+// noSequence fails if the rows of an INSERT would get sequence values that depend on their order.
 func (g *generator) noSequence(e *env) *node {
-	if slices.ContainsFunc(e.target.columns, func(c column) bool { return c.draws }) {
+	if slices.ContainsFunc(e.target.columns, func(c column) bool { return c.sequenced }) {
 		return nil
 	}
 	return text("")
@@ -61,8 +61,8 @@ func (g *generator) own(e *env) *node {
 	return text(c.name)
 }
 
-// retyped is own for ALTER TYPE. It avoids defaults that the old type has rounded: Weir keeps the
-// rounded value, PostgreSQL the written one.
+// retyped is like own, for ALTER TYPE. It avoids columns whose default the old type has rounded,
+// because Weir keeps the rounded value and PostgreSQL the original.
 func (g *generator) retyped(e *env) *node {
 	n := g.own(e)
 	if n == nil || slices.ContainsFunc(e.target.columns, func(c column) bool {
@@ -75,7 +75,7 @@ func (g *generator) retyped(e *env) *node {
 
 var tsvEscapes = strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`)
 
-// copyRows makes the data of a COPY in the formats csv and text.
+// copyRows generates the data of a COPY in csv or text format.
 func (g *generator) copyRows(e *env, csv bool) *node {
 	n := &node{}
 	for range 1 + g.rand.IntN(4) {
@@ -121,8 +121,8 @@ func (g *generator) newColumn(e *env) *node {
 	return text(c.name)
 }
 
-// parent is a key of the current type that a foreign key can refer to. A column gets one
-// foreign key at most: the order in which two would act is not defined.
+// parent picks a key of the current type for a foreign key to reference. A column gets at most one
+// foreign key, because the order of two referential actions is unspecified.
 func (g *generator) parent(e *env) *node {
 	if g.referring[e.column] {
 		return nil
@@ -139,7 +139,7 @@ func (g *generator) parent(e *env) *node {
 	return g.oneOf(keys)
 }
 
-// view is "VIEW v1" or "MATERIALIZED VIEW m2" for an existing view.
+// view returns "VIEW v1" or "MATERIALIZED VIEW m2" for an existing view.
 func (g *generator) view(*env) *node {
 	if len(g.schema.views) == 0 {
 		return nil

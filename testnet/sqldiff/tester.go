@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Tester runs programs. It owns the schema p of both databases.
+// Tester runs programs. It owns the schema p in both databases.
 type Tester struct {
 	Report *Report
 
@@ -29,17 +29,18 @@ func New(weir, postgres *pgconn.PgConn) (*Tester, error) {
 	}, nil
 }
 
-// Continue makes the tester add to the report of an earlier one.
+// Continue makes the tester add to the report of an earlier tester.
 func (t *Tester) Continue(r *Report) { t.Report, t.grammar = r, r.grammar }
 
-// Without leaves out the productions that match as "rule: text", to search past a known difference.
+// Without excludes the productions for which pattern matches "rule: text", to search past a known
+// difference.
 func (t *Tester) Without(pattern *regexp.Regexp) { t.grammar.without(pattern) }
 
 // programLength is the number of statements that a program tries to generate.
 const programLength = 150
 
-// Run generates and runs the program of a seed. If the systems differ, the error is a *Difference,
-// whose program has been shrunk if shrink accepts it.
+// Run generates and runs the program for a seed. If the systems differ, it returns a *Difference,
+// whose program has been shrunk if shrink returned true for it.
 func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) bool) error {
 	r := &run{weir: t.weir, postgres: t.postgres, report: t.Report}
 	if err := r.begin(ctx); err != nil {
@@ -58,7 +59,7 @@ func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) 
 		}
 		program = append(program, s)
 		accepted, err := r.step(ctx, s)
-		t.Report.drawn(g.used, accepted)
+		t.Report.countUses(g.used, accepted)
 		if d, ok := errors.AsType[*Difference](err); ok {
 			if shrink(d) {
 				program, d = t.shrink(ctx, program, d)
@@ -78,7 +79,7 @@ func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) 
 	return nil
 }
 
-// nextRule is the start symbol of the i-th statement.
+// nextRule returns the start symbol for statement i.
 func (r *run) nextRule(i int) string {
 	switch status := r.postgres.TxStatus(); {
 	case i == 0:

@@ -2,13 +2,13 @@ package sqldiff
 
 import "slices"
 
-// sqlType is a family of types whose expressions mix. The grammar has the rules <name>.type,
-// <name>.value and <name>.expression for each.
+// sqlType is a family of types that can be mixed in expressions. For each, the grammar has the
+// rules <name>.type, <name>.value and <name>.expression.
 type sqlType struct {
 	name, sql string
 	oids      []uint32
-	// canonical wraps an expression so that equal values also have equal texts. Otherwise DISTINCT
-	// and ORDER BY could pick any of 1.0 and 1.00.
+	// canonical holds the text before and after an expression that makes equal values print equally.
+	// Otherwise DISTINCT and ORDER BY could pick either 1.0 or 1.00.
 	canonical [2]string
 }
 
@@ -47,10 +47,10 @@ var types = func() map[string]*sqlType {
 	return byName
 }()
 
-// comparable reports whether values of the type have equality and an order.
+// comparable reports whether values of the type support equality and ordering.
 func (t *sqlType) comparable() bool { return t.name != "json" }
 
-// typeOf returns nil for a type that the grammar does not have.
+// typeOf returns the type with the given OID, or nil if the grammar lacks it.
 func typeOf(oid uint32) *sqlType {
 	if oid >= oidFirstUser {
 		return types["enum"]

@@ -26,7 +26,7 @@ func main() {
 	}
 }
 
-// round is the number of events in which each kind comes: a person, then auctions, then bids.
+// round is the number of events in one cycle of the generator: a person, then auctions, then bids.
 const round = 50
 
 func write(to io.Writer, events int) error {

@@ -17,36 +17,36 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE largebench measures a view whose state is larger than the memory that it gets: an
-// application with its ledger on disk, without consensus and without connections.
+// The large-state benchmark measures a view whose operator state exceeds the buffer pool. It runs
+// an application with its ledger on disk, without consensus or connections.
 //
-//	orders, payments ──► the same blocks ─┬─► a node with a budget ──► restart
+//	orders, payments ──► the same blocks ─┬─► a node with a memory limit ──► restart
 //	                                      └─► its twin with all state in memory
 //
-// The two execute each block one after the other, so their times suffer from the same neighbours,
-// and must give the same app hash. The operating system may have the store's files in its cache,
-// unless Config.Uncached takes them out.
+// The two nodes execute each block in turn, so other load on the machine affects both equally, and
+// they must compute the same app hash. The operating system may cache the store's files unless
+// LargeConfig.Uncached is set.
 
-// LargeConfig says what to measure with.
+// LargeConfig configures LargeState.
 type LargeConfig struct {
-	Dir        string // where the stores go; "": a temporary folder
-	StateMiB   int    // the budget
-	Times      int    // the state is so many times the budget
-	Rate       int    // events a second
-	Blocks     int    // that are measured for each kind of traffic
+	Dir        string // directory for the stores; "" for a temporary one
+	StateMiB   int    // size of the buffer pool
+	Times      int    // size of the state, as a multiple of StateMiB
+	Rate       int    // events per second
+	Blocks     int    // blocks measured for each kind of traffic
 	Checkpoint int    // blocks between two checkpoints
-	Alone      bool   // there is no twin
-	Start      bool   // only the start is measured, without twin and traffic
-	Uncached   bool   // a restart finds no file in the cache of the system; Linux only
+	Alone      bool   // run without the twin
+	Start      bool   // measure only the restart, without twin or traffic
+	Uncached   bool   // evict the files from the OS cache before a restart; Linux only
 	Progress   func(rows int)
 
-	// Each spreads work over processors, as a node does; nil: not.
+	// Each runs work in parallel, as a node does. If nil, work runs sequentially.
 	Each func(n int, f func(i int))
 }
 
-// Bounds of a configuration.
+// Bounds of a LargeConfig.
 const (
-	maxMiB  = 1 << 16 // of the whole state
+	maxMiB  = 1 << 16 // total state
 	minRate = 2 * blocksPerSecond
 	maxRate = 2 * batchRows * blocksPerSecond
 )
@@ -56,11 +56,11 @@ const (
 	blockTime       = time.Second / blocksPerSecond
 	batchRows       = 4000
 	largeNoteBytes  = 88
-	rowMemory       = 120    // what an order takes in the state, about
-	recentOrders    = 10_000 // that payments of recent orders are for
+	rowMemory       = 120    // approximate bytes of state per order
+	recentOrders    = 10_000 // number of orders that count as recent
 )
 
-// Check refuses what cannot be measured.
+// Check validates the configuration.
 func (c *LargeConfig) Check() error {
 	switch {
 	case c.StateMiB < 1 || c.Times < 1 || c.StateMiB > maxMiB/c.Times:
@@ -74,7 +74,7 @@ func (c *LargeConfig) Check() error {
 	return nil
 }
 
-// Rows is how many rows a measurement sends.
+// Rows returns the number of rows that the benchmark sends.
 func (c *LargeConfig) Rows() int {
 	if c.Start {
 		return c.orders()
@@ -84,19 +84,20 @@ func (c *LargeConfig) Rows() int {
 
 func (c *LargeConfig) orders() int { return (c.StateMiB << 20) / rowMemory * c.Times }
 
-// The view keeps every row of both streams, and has one row itself. Orders are forgotten at once,
-// or the disk would have each of them twice.
-var definitions = []string{
+// largeDDL creates a one-row view whose join keeps every row of both streams as state. The stream
+// of orders has a short retention, or each order would be on disk twice.
+var largeDDL = []string{
 	"CREATE STREAM orders (id bigint NOT NULL, note bytea NOT NULL) WITH (retention_bytes = '1 MB')",
 	"CREATE STREAM payments (id bigint NOT NULL, note bytea NOT NULL)",
 	"CREATE MATERIALIZED VIEW paid AS SELECT count(*) AS n " +
 		"FROM orders o JOIN payments p ON o.id = p.id AND o.note <> p.note",
 }
 
-// traffic is half orders, half payments. Each has its ids among the newest, or anywhere.
+// traffic is a workload of half orders and half payments. The ids of each are either recent or
+// uniformly random.
 type traffic struct {
 	name             string
-	orders, payments bool // anywhere
+	orders, payments bool // use uniformly random ids
 }
 
 var traffics = []traffic{
@@ -105,7 +106,7 @@ var traffics = []traffic{
 	{"old keys written", true, true},
 }
 
-// largeRun is one measurement under way.
+// largeRun is the state of a running large-state benchmark.
 type largeRun struct {
 	largeChain
 	cfg   LargeConfig
@@ -119,7 +120,8 @@ func (r *largeRun) add(name string, value float64, unit string) {
 	r.out = append(r.out, Figure{Name: name, Value: value, Unit: unit})
 }
 
-// MeasureLarge fills the state, sends each kind of traffic, and restarts the node with the budget.
+// LargeState fills the state, sends each kind of traffic, and restarts the node that has the memory
+// limit.
 func MeasureLarge(ctx context.Context, cfg LargeConfig) (figures []Figure, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
@@ -144,14 +146,14 @@ func MeasureLarge(ctx context.Context, cfg LargeConfig) (figures []Figure, err e
 		if budget == 0 && cfg.Alone {
 			break
 		}
-		n := &node{dir: filepath.Join(dir, fmt.Sprint(i)), cfg: app.Config{
+		n := &largeNode{dir: filepath.Join(dir, fmt.Sprint(i)), cfg: app.Config{
 			StateBytes: budget, Each: cfg.Each, Now: func() int64 { return time.Now().UnixMicro() },
 		}}
 		r.nodes = append(r.nodes, n)
 		if err := n.open(); err != nil {
 			return nil, err
 		}
-		if err := n.found(cfg.Checkpoint); err != nil {
+		if err := n.initChain(cfg.Checkpoint); err != nil {
 			return nil, err
 		}
 	}
@@ -180,7 +182,7 @@ func (r *largeRun) rows(stream string, n int, id func() int64) error {
 	ids, notes := value.NewVec(value.Of(value.Int8), n), value.NewVec(value.Of(value.Bytea), n)
 	var note [largeNoteBytes]byte
 	for range n {
-		_, _ = r.bytes.Read(note[:]) // it never fails
+		_, _ = r.bytes.Read(note[:]) // never fails
 		ids.AppendInt(id())
 		notes.AppendBytes(note[:])
 	}
@@ -198,10 +200,11 @@ func (r *largeRun) recentOrder() int64 {
 	return r.next - 1 - r.rng.Int64N(min(r.next, recentOrders))
 }
 
-// fill sends orders until the state has its size, and small blocks until all of it is packed.
+// fill sends orders until the state has the configured size, and then small blocks until a
+// checkpoint covers all of it.
 func (r *largeRun) fill(ctx context.Context) error {
 	used := cputime.Now()
-	for _, sql := range definitions {
+	for _, sql := range largeDDL {
 		if err := errors.Join(r.send(tx.StatementOp(sql)), r.block(ctx)); err != nil {
 			return err
 		}
@@ -246,7 +249,7 @@ func (r *largeRun) fill(ctx context.Context) error {
 	return nil
 }
 
-// traffic measures blocks that come at their pace.
+// traffic measures blocks that arrive at a fixed rate.
 func (r *largeRun) traffic(ctx context.Context, t traffic) error {
 	order, payment, half := r.newOrder, r.recentOrder, r.cfg.Rate/blocksPerSecond/2
 	if t.orders {
@@ -256,7 +259,7 @@ func (r *largeRun) traffic(ctx context.Context, t traffic) error {
 		payment = r.anyOrder
 	}
 	for _, n := range r.nodes {
-		n.took, n.used, n.most = nil, 0, 0
+		n.took, n.used, n.peak = nil, 0, 0
 	}
 	n := r.nodes[0]
 	before, start := n.app.StateUsage(), time.Now()
@@ -270,17 +273,17 @@ func (r *largeRun) traffic(ctx context.Context, t traffic) error {
 	events := float64(2 * half * r.cfg.Blocks)
 	for i, n := range r.nodes {
 		name := t.name + []string{"", ", all in memory"}[i]
-		r.add(name+": block p50", largeQuantile(n.took, 0.50), "us")
-		r.add(name+": block p99", largeQuantile(n.took, 0.99), "us")
+		r.add(name+": block p50", quantileMicros(n.took, 0.50), "us")
+		r.add(name+": block p99", quantileMicros(n.took, 0.99), "us")
 		r.add(name+": processor time", float64(n.used.Microseconds())/events, "us/event")
 	}
 	r.add(t.name+": chunks read", 1000*float64(n.app.StateUsage().Reads-before.Reads)/events,
 		"/1,000 events")
-	r.add(t.name+": most state in memory", mib(n.most), "MiB")
+	r.add(t.name+": most state in memory", mib(n.peak), "MiB")
 	return nil
 }
 
-// restart opens the node with the budget again, and executes the blocks above its checkpoint.
+// restart reopens the node that has the memory limit, and replays the blocks after its checkpoint.
 func (r *largeRun) restart(ctx context.Context, after string) error {
 	n := r.nodes[0]
 	want := n.app.Snapshot().AppHash()
@@ -288,8 +291,8 @@ func (r *largeRun) restart(ctx context.Context, after string) error {
 		return err
 	}
 	if r.cfg.Uncached {
-		if err := n.forget(); err != nil {
-			return fmt.Errorf("emptying the cache of the system: %w", err)
+		if err := n.evictFiles(); err != nil {
+			return fmt.Errorf("evict files from the OS cache: %w", err)
 		}
 	}
 	start, used := time.Now(), cputime.Now()
@@ -310,7 +313,7 @@ func (r *largeRun) restart(ctx context.Context, after string) error {
 	}
 	r.add(fmt.Sprintf("%s: %d blocks again", name, r.height-from), largeMs(time.Since(opened)), "ms")
 	if n.app.Snapshot().AppHash() != want {
-		return errors.New("the restart gave another app hash")
+		return errors.New("the app hash differs after the restart")
 	}
 	return nil
 }
@@ -318,8 +321,8 @@ func (r *largeRun) restart(ctx context.Context, after string) error {
 func mib(bytes int) float64           { return float64(bytes) / (1 << 20) }
 func largeMs(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// largeQuantile of durations in microseconds.
-func largeQuantile(d []time.Duration, q float64) float64 {
+// quantileMicros returns a quantile of the durations, in microseconds.
+func quantileMicros(d []time.Duration, q float64) float64 {
 	d = slices.Sorted(slices.Values(d))
 	return float64(d[int(q*float64(len(d)-1))].Microseconds())
 }

@@ -9,10 +9,10 @@ import (
 	"weir/node/subscribe"
 )
 
-// TestFeedSnapshotStays: whoever asks for the rows of a stream as of a height gets the same ones
-// when he has to ask again, though the stream has forgotten them meanwhile: he passes over those
-// that he has, by their number.
-func TestFeedSnapshotStays(t *testing.T) {
+// TestFeedSnapshotIsStable checks that the snapshot of a stream at a height has the same rows when
+// it is requested again, even if retention has removed them since. A resuming client skips rows by
+// count, and relies on this.
+func TestFeedSnapshotIsStable(t *testing.T) {
 	x := retaining(t, 5)
 	snap := x.nodes[0].app.Snapshot()
 	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})

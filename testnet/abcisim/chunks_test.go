@@ -8,10 +8,10 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// Queries read tables and streams in pieces, of which a node keeps the columns. Their answers are
-// those that the verifier computes from proven rows: the first time, from the cache, and after rows
-// and definitions have changed.
-func TestCachedColumnsChangeNoAnswer(t *testing.T) {
+// Queries read tables and streams in chunks, whose decoded columns a node caches. Results must
+// equal those that the verifier computes from proven rows: on the first read, from the cache, and
+// after rows and definitions have changed.
+func TestColumnCacheKeepsResults(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network"})
 	for _, change := range []string{
 		`CREATE TABLE t (id int PRIMARY KEY, k int, v text);
@@ -50,9 +50,10 @@ func TestCachedColumnsChangeNoAnswer(t *testing.T) {
 	}
 }
 
-// A query sums up a large relation in parts, and leaves out rows by bounds of integers and times.
-// Its answers and errors are those that the verifier computes from all rows at once.
-func TestPartsChangeNoAnswer(t *testing.T) {
+// A query aggregates a large relation chunk by chunk, and skips chunks by the zone maps of integer
+// and time columns. Its results and errors must equal those that the verifier computes from all
+// rows at once.
+func TestChunkedExecutionKeepsResults(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network"})
 	x.SkipChecks = true
 	setup := `CREATE STREAM s (id int, k int, n bigint, day date, f float8);
@@ -88,9 +89,9 @@ func TestPartsChangeNoAnswer(t *testing.T) {
 	}
 }
 
-// Small batches of a stream are cached together, and passed over by their least and greatest value.
-// The answers stay those of the verifier while the last piece grows and batches are erased.
-func TestPiecesOfSmallBatches(t *testing.T) {
+// Small batches of a stream are cached as one chunk, and skipped by its zone map. Results must
+// equal the verifier's while the last chunk grows and batches are erased.
+func TestChunksOfSmallBatches(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network"})
 	next := 0
 	insert := func(sizes ...int) (text string) {

@@ -11,15 +11,14 @@ import (
 	"weir/stream/sql"
 )
 
-func (x *Script) beside(d *datadriven.TestData) string {
+func (x *Script) sideEffect(d *datadriven.TestData) string {
 	if d.Cmd == "lock" {
 		return x.lock(d)
 	}
 	return x.notify(d)
 }
 
-// lock does something with an advisory lock, in one body with the statement of the input, if there
-// is one.
+// lock sends an advisory lock operation, in one transaction with any statements in the input.
 func (x *Script) lock(d *datadriven.TestData) string {
 	x.options(d)
 	step := tx.LockStep{Lock: tx.Lock{Pair: d.HasArg("pair"), Shared: d.HasArg("shared")}}
@@ -40,15 +39,15 @@ func (x *Script) lock(d *datadriven.TestData) string {
 	return x.Send(ops, nil)
 }
 
-// notify sends a message on a channel, and says what nodes tell their listeners.
+// notify sends a notification on a channel, and returns it as nodes deliver it to listeners.
 func (x *Script) notify(d *datadriven.TestData) string {
 	x.options(d)
 	m := tx.Message{Payload: d.Input, Session: 7}
 	d.ScanArgs(x.t, "channel", &m.Channel)
 	out := x.Send((&tx.Beside{Messages: []tx.Message{m}}).Ops(), nil)
 	if res := x.LastBlock.Txs[0]; res.Rejected == nil {
-		said := res.Ops[0].Said
-		out += fmt.Sprintf("%s: %s, from session %d\n", said.Channel, said.Payload, said.Session)
+		sent := res.Ops[0].Said
+		out += fmt.Sprintf("%s: %s, from session %d\n", sent.Channel, sent.Payload, sent.Session)
 	}
 	return out
 }

@@ -10,18 +10,19 @@ import (
 	"weir/testnet/nexmark"
 )
 
-// load is a kind of rows. Its views total an amount by a place, and by hours of a time.
-type load struct {
+// workload describes the rows of a benchmark. Its views aggregate the column amount by the column
+// place, and by hourly windows of the column time.
+type workload struct {
 	columns             string
 	place, amount, time string
-	// source gives the rows of one writer, so many at a time.
+	// source returns a generator of one writer's rows, which produces n rows per call.
 	source func(writer int, s *client.Schema) func(n int) []*value.Vec
 }
 
-// loads are the kinds of rows by their names; "" is the first.
-var loads = map[string]load{"": small, "small": small, "nexmark": bids}
+// workloads maps names to workloads. The empty name selects the default.
+var workloads = map[string]workload{"": small, "small": small, "nexmark": bids}
 
-var small = load{
+var small = workload{
 	columns: "id bigint, place text, amount int, at timestamp",
 	place:   "place", amount: "amount", time: "at",
 	source: func(_ int, s *client.Schema) func(int) []*value.Vec {
@@ -33,30 +34,31 @@ var small = load{
 	},
 }
 
-// bids are those of Nexmark's generator, as weir bench nexmark has them.
-var bids = load{
+// bids is the bid stream of the Nexmark generator, as in weir bench nexmark.
+var bids = workload{
 	columns: "auction bigint, bidder bigint, price bigint, channel text, url text, " +
 		"date_time timestamp, extra text",
 	place: "channel", amount: "price", time: "date_time",
 	source: func(writer int, _ *client.Schema) func(int) []*value.Vec {
 		g := nexmark.New(nexmark.Config{Seed: uint64(writer + 1)})
 		return func(n int) []*value.Vec {
-			const events, bids = 50, 46 // of so many events so many are bids
+			const events, bids = 50, 46 // 46 of every 50 events are bids
 			cols := g.Next((n+bids-1)/bids*events).Bids.Slice(0, n).Cols
 			return cols[:len(cols)-catalog.NumHidden]
 		}
 	},
 }
 
-// views are the names of the views that declare makes.
+// views lists the name suffixes of the views that declare creates.
 var views = []string{"totals", "most", "hours"}
 
-// viewed ends the name of the stream that three views read.
+// viewed is the name suffix of the stream that the three views read.
 const viewed = "_viewed"
 
-// declare is the DDL of a benchmark: two equal streams, one of which three views read: totals
-// per place, the greatest amount per place, and counts per place and hour on window close.
-func (l load) declare(stream string) []string {
+// declare returns the DDL of a benchmark: two identical streams, and three views over one of them.
+// The views compute the total per place, the maximum per place, and counts per place and hour on
+// window close.
+func (l workload) declare(stream string) []string {
 	columns := " (" + l.columns + ", WATERMARK FOR " + l.time + " AS " + l.time +
 		" - INTERVAL '1 minute')"
 	v := stream + viewed
@@ -75,15 +77,15 @@ func (l load) declare(stream string) []string {
 	}
 }
 
-// places is how many places events come from; firstTime is the event time of the first one, and
-// each is a tenth of a second after the one before.
+// places is the number of distinct values of the column place. firstTime is the event time of the
+// first row, and pace is the interval between rows, both in microseconds.
 const (
 	places    = 200
 	firstTime = 1_700_000_000_000_000
 	pace      = 100_000
 )
 
-// rows makes n rows from number first on.
+// rows generates n rows with ids from first.
 func rows(s *client.Schema, first, n int) []*value.Vec {
 	cols, place := s.NewColumns(n), append(make([]byte, 0, 16), "place "...)
 	for i := range n {

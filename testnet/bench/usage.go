@@ -11,13 +11,13 @@ import (
 	"weir/internal/cputime"
 )
 
-// used is what has been used so far: seconds of processor time by the producers and by all
-// validators, and bytes that validators have sent to one another; and what memory they hold now.
-type used struct{ producers, validators, sent, resident float64 }
+// resourceUsage holds the cumulative CPU seconds of the producers and of all validators, the bytes
+// that validators have sent to each other, and their current resident memory.
+type resourceUsage struct{ producers, validators, sent, resident float64 }
 
-// usedBy asks validators for their metrics.
-func usedBy(ctx context.Context, metrics []string) (used, error) {
-	u := used{producers: cputime.Now().Seconds()}
+// readUsage reads the resource usage from the validators' metrics endpoints.
+func readUsage(ctx context.Context, metrics []string) (resourceUsage, error) {
+	u := resourceUsage{producers: cputime.Now().Seconds()}
 	for _, url := range metrics {
 		text, err := fetch(ctx, url)
 		if err != nil {
@@ -52,16 +52,16 @@ func fetch(ctx context.Context, url string) (string, error) {
 	return string(text), err
 }
 
-// since is what has been used since an earlier moment.
-func (u used) since(before used) used {
+// since returns the usage accumulated since before.
+func (u resourceUsage) since(before resourceUsage) resourceUsage {
 	u.producers -= before.producers
 	u.validators -= before.validators
 	u.sent -= before.sent
 	return u
 }
 
-// figures are what each of some events has cost, with so many validators.
-func (u used) figures(name string, events, validators int) []Figure {
+// figures returns the cost per event and validator.
+func (u resourceUsage) figures(name string, events, validators int) []Figure {
 	if validators == 0 {
 		return nil
 	}

@@ -17,8 +17,8 @@ import (
 	"weir/stream/sql"
 )
 
-// pieces reads a feed of a query to the last height.
-func (x *Script) pieces(s *changefeed.Source, query string, after int64) (
+// chunks reads the changefeed of a query up to the last height.
+func (x *Script) chunks(s *changefeed.Source, query string, after int64) (
 	out []subscribe.Piece, err error,
 ) {
 	snap := x.nodes[0].app.Snapshot()
@@ -48,8 +48,8 @@ func (x *Script) pieces(s *changefeed.Source, query string, after int64) (
 	}
 }
 
-// TestFeedLimits: a piece has so many rows, or so many bytes of them, and the next one goes on
-// behind it; a query makes so many rows of a piece.
+// TestFeedLimits checks the limits on the rows and bytes of a chunk, that the next chunk resumes
+// correctly, and the limit on a query's output per chunk.
 func TestFeedLimits(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	run := func(text string) {
@@ -63,7 +63,7 @@ func TestFeedLimits(t *testing.T) {
 	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	check := func(query string, want ...int) {
 		t.Helper()
-		got, err := x.pieces(source, query, x.LastBlock.Height-1)
+		got, err := x.chunks(source, query, x.LastBlock.Height-1)
 		var rows []int
 		for _, p := range got {
 			rows = append(rows, p.Rows.Len)
@@ -92,7 +92,7 @@ func TestFeedLimits(t *testing.T) {
 		run(fmt.Sprintf("INSERT INTO t VALUES (%d, '%s')", -k-1, wide))
 	}
 	run("UPDATE t SET s = s || 'y' WHERE k < 0 AND k > -5")
-	check("SELECT k, s FROM t", 8) // the eighth fills it
+	check("SELECT k, s FROM t", 8) // the eighth row fills the chunk
 	run("UPDATE t SET s = s || 'y' WHERE k < 0 AND k > -6")
 	check("SELECT k, s FROM t", 8, 2)
 
@@ -101,23 +101,23 @@ func TestFeedLimits(t *testing.T) {
 		return fmt.Sprintf("SELECT generate_series(1, %d) FROM t WHERE s = 'z'", n)
 	}
 	check(made(changefeed.MaxOutputRows), changefeed.MaxOutputRows)
-	_, err := x.pieces(source, made(changefeed.MaxOutputRows+1), x.LastBlock.Height-1)
+	_, err := x.chunks(source, made(changefeed.MaxOutputRows+1), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
 		t.Errorf("%d rows of one: %v", changefeed.MaxOutputRows+1, err)
 	}
-	long := func(n int) string { // a KiB each, and some bytes more
+	long := func(n int) string { // slightly more than 1 KiB each
 		return fmt.Sprintf("SELECT repeat(s, 1024) FROM (SELECT s, generate_series(1, %d) FROM t "+
 			"WHERE s = 'z') x", n)
 	}
 	check(long(changefeed.MaxOutputBytes>>10*9/10), changefeed.MaxOutputBytes>>10*9/10)
-	_, err = x.pieces(source, long(changefeed.MaxOutputBytes>>10), x.LastBlock.Height-1)
+	_, err = x.chunks(source, long(changefeed.MaxOutputBytes>>10), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
 		t.Errorf("%d bytes of one row: %v", changefeed.MaxOutputBytes, err)
 	}
 }
 
-// TestFeedWalks: so many readers that are far behind go on side by side, and one more gets its turn
-// when one of them stands still.
+// TestFeedWalks checks that MaxWalks subscribers that are far behind proceed concurrently, and that
+// one more proceeds once one of them is idle.
 func TestFeedWalks(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	var ddl strings.Builder
@@ -129,7 +129,7 @@ func TestFeedWalks(t *testing.T) {
 	for i := range changefeed.MaxWalks + 1 {
 		x.Exec(fmt.Sprintf("INSERT INTO t%d VALUES (1), (2)", i), true)
 	}
-	for range 70 { // out of memory
+	for range 70 { // push the versions out of memory
 		x.Block(nil)
 	}
 	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})

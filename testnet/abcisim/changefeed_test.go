@@ -21,7 +21,7 @@ import (
 	"weir/stream/value"
 )
 
-// seenRelation is a relation as SELECT showed it at a height.
+// seenRelation holds the rows that SELECT returned for a relation at a height.
 type seenRelation struct {
 	def  *catalog.Relation
 	cat  *catalog.Catalog
@@ -29,34 +29,34 @@ type seenRelation struct {
 	rows [][]value.Datum
 }
 
-// follower is a reader of a relation that adds up what it gets.
+// follower is a subscriber that sums the changes it receives.
 type follower struct {
 	feed   subscribe.Feed
 	on     *node
-	over   *app.App // when it was opened
+	over   *app.App // the application on which the changefeed was opened
 	scan   *plan.Scan
 	def    *catalog.Relation
 	rows   map[string]int
-	height int64 // the last whole one
-	within int64 // pieces of this height have come, 0: none
-	begun  bool  // the snapshot is whole
+	height int64 // last complete height
+	within int64 // height that has been partly received, or 0
+	begun  bool  // the snapshot is complete
 	cat    *catalog.Catalog
 }
 
-// followers reads the relations of a walk through feeds.
+// followers subscribes to the relations of a random walk.
 type followers struct {
 	*sim
 	t       *testing.T
-	heights []map[uint32]*seenRelation // from 1
+	heights []map[uint32]*seenRelation // starting at height 1
 	sources map[*app.App]*changefeed.Source
 	open    []*follower
 
 	checked, ended, resumed, logs, gone int
 }
 
-// TestFeeds walks, and follows relations from random heights on nodes that keep much, little or
-// nothing of the past, and crash: the rows at the beginning and the changes since add up to what
-// SELECT showed at every height, through definitions, backfills, new columns and erasures.
+// TestFeeds runs a random walk, and subscribes to relations from random heights on nodes that crash
+// and that retain much, little or no history. At every height, the snapshot plus the changes must
+// equal the result of SELECT, across DDL, backfills, added columns and erasures.
 func TestFeeds(t *testing.T) {
 	var sum followers
 	for seed := range uint64(1) {
@@ -147,7 +147,7 @@ func (f *followers) finish(r *follower) error {
 	return f.refused(r, err, r.height, false)
 }
 
-// look notes what SELECT shows.
+// look records the result of SELECT for every relation.
 func (f *followers) look() error {
 	snap, seen := f.nodes[0].app.Snapshot(), map[uint32]*seenRelation{}
 	for _, def := range snap.Catalog.All() {
@@ -174,7 +174,7 @@ func (f *followers) source(a *app.App) *changefeed.Source {
 	return f.sources[a]
 }
 
-// begin opens a feed of some relation from some height.
+// begin opens a changefeed on a random relation from a random height.
 func (f *followers) begin() error {
 	height := 1 + f.rng.IntN(len(f.heights))
 	if f.rng.IntN(2) == 0 {
@@ -203,7 +203,7 @@ func (f *followers) begin() error {
 	return f.refused(r, err, int64(height), !seen.live)
 }
 
-// scanOf reads all columns of a relation.
+// scanOf returns a scan of all columns of a relation.
 func scanOf(def *catalog.Relation) *plan.Scan {
 	scan := &plan.Scan{
 		Relation: def.ID, Name: def.Name, Version: def.Version, Key: def.Key,
@@ -223,10 +223,10 @@ func (f *followers) reopen(r *follower, q subscribe.Request) (err error) {
 	return err
 }
 
-// follow reads what has come, and tells whether the feed goes on.
+// follow reads the available changes, and reports whether the changefeed is still open.
 func (f *followers) follow(r *follower) (bool, error) {
 	leaves := r.begun && r.within == 0 && f.rng.IntN(5) == 0
-	if r.over != r.on.app || leaves { // the node has died, or the reader
+	if r.over != r.on.app || leaves { // the node has crashed or the subscriber disconnects
 		if r.within != 0 || !r.begun {
 			return false, nil // a snapshot cannot be resumed
 		}
@@ -252,7 +252,7 @@ func (f *followers) follow(r *follower) (bool, error) {
 	return true, nil
 }
 
-// take adds a piece, and compares the sum once a height is whole.
+// take adds a chunk, and compares the sum whenever a height is complete.
 func (f *followers) take(r *follower, p *subscribe.Piece) error {
 	if p.Height <= r.height || p.Height < r.within {
 		return fmt.Errorf("a piece after height %d", r.height)
@@ -296,8 +296,8 @@ func (f *followers) take(r *follower, p *subscribe.Piece) error {
 	return nil
 }
 
-// sameLog: rows of a log never go from a feed, but SELECT no longer shows what was forgotten or
-// erased. What it shows must have come, once.
+// sameLog compares the rows of a stream. A changefeed never retracts rows that retention or erasure
+// removes, so it only requires that each row of SELECT was received exactly once.
 func (f *followers) sameLog(r *follower, seen *seenRelation) error {
 	now := f.nodes[0].app.Snapshot()
 	for _, row := range seen.rows {
@@ -316,7 +316,7 @@ func (f *followers) sameLog(r *follower, seen *seenRelation) error {
 	return nil
 }
 
-// forgot tells whether the stream no longer has a row.
+// forgot reports whether retention has removed the row at offset.
 func (f *followers) forgot(now *app.Snapshot, offset uint64) bool {
 	return offset < now.KeptFrom(f.world.stream) ||
 		slices.ContainsFunc(now.Erasures(), func(e app.Erasure) bool {
@@ -324,7 +324,7 @@ func (f *followers) forgot(now *app.Snapshot, offset uint64) bool {
 		})
 }
 
-// known are the columns of a row that a feed began with.
+// known projects a row onto the columns with which the changefeed was opened.
 func known(scan *plan.Scan, def *catalog.Relation, row []value.Datum) (out []value.Datum) {
 	for i, c := range def.RowSpace() {
 		if slices.ContainsFunc(scan.Fields, func(x plan.Field) bool { return x.Name == c.Name }) {
@@ -336,7 +336,8 @@ func known(scan *plan.Scan, def *catalog.Relation, row []value.Datum) (out []val
 
 var atHeight = regexp.MustCompile(`height (\d+)`)
 
-// refused judges why a feed ended, or did not begin, behind a height.
+// refused checks that there was a valid reason for a changefeed to end, or fail to open, after a
+// height.
 func (f *followers) refused(r *follower, err error, after int64, must bool) error {
 	e, ok := errors.AsType[*pgwire.Error](err)
 	if !ok || errors.Is(err, io.EOF) {
@@ -347,7 +348,7 @@ func (f *followers) refused(r *follower, err error, after int64, must bool) erro
 		return fmt.Errorf("no height: %w", err)
 	}
 	height, _ := strconv.ParseInt(at[1], 10, 64)
-	if e.Hint == "Begin with a snapshot." {
+	if e.Hint == "Start with a snapshot." {
 		f.gone++
 		if r.on.window == 1000 && !r.def.Log() {
 			return fmt.Errorf("height %d is kept: %w", after, err)

@@ -6,12 +6,12 @@ import (
 	"weir/app/tx"
 )
 
-// TestFeedStatementsInTransactions: SUBSCRIBE and cursors are a node's own. A transaction that
-// carries their texts gets the code that it has always had: codes are agreed, and validators of
-// different releases must come to the same one.
+// TestFeedStatementsInTransactions checks the rejection code of a transaction that contains
+// SUBSCRIBE or a cursor statement, which only nodes execute. The code must never change, since
+// validators of different releases have to agree on it.
 func TestFeedStatementsInTransactions(t *testing.T) {
-	x := newTried(t)
-	for _, c := range []struct{ text, state string }{ // all have the code of a failed statement
+	x := newStatementRunner(t)
+	for _, c := range []struct{ text, state string }{ // all get the code of a failed statement
 		{"SUBSCRIBE t", "42601"},
 		{"SUBSCRIBE TO t AS OF HEIGHT 1 WITH (PROGRESS)", "42601"},
 		{"SUBSCRIBE (SELECT * FROM t)", "42601"},

@@ -13,7 +13,7 @@ import (
 	"weir/node/subscribe"
 )
 
-// counting counts those who wait for a block.
+// counting counts the callers that are waiting for a block.
 type counting struct {
 	committed
 	waiting *atomic.Int64
@@ -25,8 +25,8 @@ func (c counting) Reach(ctx context.Context, height int64) error {
 	return c.committed.Reach(ctx, height)
 }
 
-// TestIdleFeedLeavesNothing: when the last reader has left, nobody waits for the next block, which
-// a node that has stopped will never have.
+// TestIdleFeedLeavesNothing checks that nothing waits for the next block after the last subscriber
+// has left. On a stopped node, such a goroutine would leak.
 func TestIdleFeedLeavesNothing(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	x.Exec("CREATE TABLE t (k int PRIMARY KEY)", false)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestCheck(t *testing.T) {
+func TestChurnConfigCheck(t *testing.T) {
 	for _, c := range []struct {
 		validators int
 		epoch      time.Duration
@@ -35,26 +35,26 @@ func TestMemory(t *testing.T) {
 	say := func(kib int) string {
 		return fmt.Sprintf("MemTotal:  9 kB\nMemAvailable:   %d kB\nBuffers: 1 kB\n", kib)
 	}
-	if err := enough(say(needed << 10)); err != nil {
+	if err := checkMeminfo(say(churnMemoryMiB << 10)); err != nil {
 		t.Error(err)
 	}
 	want := "the network needs 4096 MiB of memory, but 4095 are free: stop other programs, or use " +
 		"another machine"
-	if err := enough(say(needed<<10 - 1)); err == nil || err.Error() != want {
+	if err := checkMeminfo(say(churnMemoryMiB<<10 - 1)); err == nil || err.Error() != want {
 		t.Errorf("%v, want %q", err, want)
 	}
 }
 
-// TestPhases sums up two spans of one name and one of another.
+// TestPhases aggregates two spans with one name and a third with another.
 func TestPhases(t *testing.T) {
 	start := time.Now()
 	at := func(s int) time.Time { return start.Add(time.Duration(s) * time.Second) }
-	var blocks, inserts, bulk []moment
+	var blocks, inserts, bulk []sample
 	for s := range 40 {
-		blocks = append(blocks, moment{at(s), time.Duration(s) * time.Millisecond})
-		inserts = append(inserts, moment{at(s), time.Duration(100-s) * time.Millisecond})
+		blocks = append(blocks, sample{at(s), time.Duration(s) * time.Millisecond})
+		inserts = append(inserts, sample{at(s), time.Duration(100-s) * time.Millisecond})
 		if s%2 == 0 {
-			bulk = append(bulk, moment{at: at(s)})
+			bulk = append(bulk, sample{at: at(s)})
 		}
 	}
 	got := phases([]span{

@@ -17,19 +17,19 @@ import (
 	"weir/stream/plan"
 )
 
-// FORMER PACKAGE feedbench measures change feeds on an application with its ledger on disk, without
-// consensus and without connections: what reading changes costs, near the tip and far behind it,
-// what idle and stopped readers hold, and what blocks feel of them.
+// The changefeed benchmark runs an application with its ledger on disk, without consensus or
+// connections. It measures the cost of reading changes near the newest block and far behind it, the
+// memory of idle and stalled subscribers, and the effect of subscribers on block execution.
 
-// FeedConfig says what to measure with.
+// ChangefeedConfig configures Changefeeds.
 type FeedConfig struct {
-	Dir      string      // where the store goes; "": a temporary folder
-	Keys     int         // rows of the view that is followed
-	Batch    int         // rows that a block changes
-	Progress func(n int) // is called with the rows that were written
+	Dir      string      // directory for the store; "" for a temporary one
+	Keys     int         // number of rows in the subscribed view
+	Batch    int         // number of rows that each block changes
+	Progress func(n int) // called with the number of rows just written
 }
 
-// Check refuses what cannot be measured.
+// Check validates the configuration.
 func (c *FeedConfig) Check() error {
 	if c.Keys < 1000 || c.Keys > 10_000_000 {
 		return fmt.Errorf("%d keys, but there must be 1000 to 10000000", c.Keys)
@@ -40,33 +40,34 @@ func (c *FeedConfig) Check() error {
 	return nil
 }
 
-// nearBlocks is how many blocks a reader at the tip reads: fewer than stay in memory.
+// nearBlocks is the number of blocks that a subscriber near the newest block reads. That many
+// versions stay in memory.
 const nearBlocks = 50
 
-// run is one measurement under way.
-type run struct {
-	*chain
+// changefeedRun is the state of a running changefeed benchmark.
+type changefeedRun struct {
+	*changefeedChain
 	cfg          FeedConfig
 	rng          *rand.Rand
-	events, idle uint32 // streams
+	events, idle uint32 // stream ids
 	out          []Figure
 }
 
-func (r *run) add(name string, value float64, unit string) {
+func (r *changefeedRun) add(name string, value float64, unit string) {
 	r.out = append(r.out, Figure{Name: name, Value: value, Unit: unit})
 }
 
-// Feeds measures them.
+// Changefeeds runs the changefeed benchmark.
 func Feeds(ctx context.Context, cfg FeedConfig) (figures []Figure, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
-	c, err := newChain(cfg.Dir)
+	c, err := newChangefeedChain(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, c.close()) }()
-	r := &run{chain: c, cfg: cfg, rng: rand.New(rand.NewPCG(1, 2))}
+	r := &changefeedRun{changefeedChain: c, cfg: cfg, rng: rand.New(rand.NewPCG(1, 2))}
 	for _, step := range []func(context.Context) error{r.fill, r.changes, r.readers, r.blocks} {
 		if err := errors.Join(step(ctx), ctx.Err()); err != nil {
 			return nil, err
@@ -75,8 +76,8 @@ func Feeds(ctx context.Context, cfg FeedConfig) (figures []Figure, err error) {
 	return r.out, nil
 }
 
-// fill makes a view with all keys.
-func (r *run) fill(ctx context.Context) error {
+// fill creates the view and populates it with all keys.
+func (r *changefeedRun) fill(ctx context.Context) error {
 	for _, sql := range []string{
 		"CREATE STREAM events (k bigint, amount bigint)", "CREATE STREAM idle (k bigint, amount bigint)",
 		"CREATE MATERIALIZED VIEW totals AS SELECT k, count(*) AS n, sum(amount) AS total " +
@@ -100,14 +101,14 @@ func (r *run) fill(ctx context.Context) error {
 	return nil
 }
 
-// change changes rows of the view in one block.
-func (r *run) change() (time.Duration, error) {
+// change commits a block that changes random rows of the view.
+func (r *changefeedRun) change() (time.Duration, error) {
 	r.cfg.Progress(r.cfg.Batch)
 	return r.insert(r.events, r.cfg.Batch, func() int64 { return 1 + r.rng.Int64N(int64(r.cfg.Keys)) })
 }
 
-// open begins a feed of all columns of a relation.
-func (r *run) open(name string, after, upTo int64) (subscribe.Feed, error) {
+// open opens a changefeed on all columns of a relation.
+func (r *changefeedRun) open(name string, after, upTo int64) (subscribe.Feed, error) {
 	cat := r.app.Snapshot().Catalog
 	return r.source.Open(context.Background(), subscribe.Request{
 		Query: scan(cat.Lookup(name)), Catalog: cat, After: after, UpTo: upTo,
@@ -123,8 +124,8 @@ func scan(def *catalog.Relation) plan.Node {
 	return n
 }
 
-// read reads the changes of some blocks, and returns how many there are a second of one processor.
-func (r *run) read(name string, after, upTo int64) (float64, error) {
+// read reads the changes of a range of blocks, and returns the changes per CPU second.
+func (r *changefeedRun) read(name string, after, upTo int64) (float64, error) {
 	runtime.GC()
 	start, rows := cputime.Now(), 0
 	f, err := r.open(name, after, upTo)
@@ -148,15 +149,15 @@ func (r *run) read(name string, after, upTo int64) (float64, error) {
 	}
 }
 
-// changes measures one reader near the tip, and one far behind.
-func (r *run) changes(context.Context) error {
+// changes measures one subscriber near the newest block, and one far behind.
+func (r *changefeedRun) changes(context.Context) error {
 	from := r.height
 	for range nearBlocks {
 		if _, err := r.change(); err != nil {
 			return err
 		}
 	}
-	if err := r.app.Drain(); err != nil { // a checkpoint beside would count
+	if err := r.app.Drain(); err != nil { // a background checkpoint would add to the CPU time
 		return err
 	}
 	for _, m := range []struct{ name, relation string }{{"view", "totals"}, {"stream", "events"}} {
@@ -176,25 +177,26 @@ func (r *run) changes(context.Context) error {
 	return err
 }
 
-// readers measures the memory of those who wait, and of one who has stopped in the midst.
-func (r *run) readers(ctx context.Context) error {
+// readers measures the memory of idle subscribers, and of one that stalls in the middle of reading.
+func (r *changefeedRun) readers(ctx context.Context) error {
 	for _, n := range []int{200, 1000} {
 		ctx, cancel := context.WithCancel(ctx)
-		wait, err := r.wait(ctx, "totals", n)
+		wait, err := r.subscribe(ctx, "totals", n)
 		for i := 0; i < 3 && err == nil; i++ {
 			_, err = r.insert(r.idle, 1, func() int64 { return 0 })
 		}
-		with := held()
+		with := memoryInUse()
 		cancel()
 		wait()
 		if err != nil {
 			return err
 		}
-		// What the blocks let go of would hide what the readers take: see who has left.
-		r.add(fmt.Sprintf("memory of %d idle readers", n), float64(with-held())/(1<<20), "MiB")
+		// Compare with the memory after the subscribers have left. Memory freed by the blocks would
+		// distort a comparison with the start.
+		r.add(fmt.Sprintf("memory of %d idle readers", n), float64(with-memoryInUse())/(1<<20), "MiB")
 	}
-	for _, name := range []string{"", "memory of a stopped reader"} { // the first warms the cache
-		before := settled()
+	for _, name := range []string{"", "memory of a stopped reader"} { // the first pass warms the cache
+		before := settledMemory()
 		f, err := r.open("totals", r.height-100, 0)
 		if err == nil {
 			_, err = f.Next(ctx)
@@ -203,19 +205,20 @@ func (r *run) readers(ctx context.Context) error {
 			return err
 		}
 		if name != "" {
-			r.add(name, float64(settled()-before)/(1<<20), "MiB")
+			r.add(name, float64(settledMemory()-before)/(1<<20), "MiB")
 		}
 		runtime.KeepAlive(f)
 	}
 	return nil
 }
 
-// settled is the memory in use once it no longer falls: a reader who stands still loses his walk.
-func settled() int64 {
-	low := held()
+// settledMemory waits until memory use stops falling, which it does when a stalled subscriber's
+// ledger walk is evicted, and returns it.
+func settledMemory() int64 {
+	low := memoryInUse()
 	for i := range 20 {
 		time.Sleep(time.Second)
-		now := held()
+		now := memoryInUse()
 		if i >= 5 && now > low-100_000 {
 			break
 		}
@@ -224,8 +227,10 @@ func settled() int64 {
 	return low
 }
 
-// wait makes readers of a relation who take all that comes.
-func (r *run) wait(ctx context.Context, relation string, n int) (done func(), err error) {
+// subscribe starts n subscribers that consume all changes of a relation.
+func (r *changefeedRun) subscribe(
+	ctx context.Context, relation string, n int,
+) (done func(), err error) {
 	var all sync.WaitGroup
 	for range n {
 		f, err := r.open(relation, r.height, 0)
@@ -245,8 +250,8 @@ func (r *run) wait(ctx context.Context, relation string, n int) (done func(), er
 	return all.Wait, nil
 }
 
-// held is the memory in use.
-func held() int64 {
+// memoryInUse returns the live heap and stack memory.
+func memoryInUse() int64 {
 	var m runtime.MemStats
 	runtime.GC()
 	runtime.GC()
@@ -254,9 +259,10 @@ func held() int64 {
 	return int64(m.HeapAlloc + m.StackInuse)
 }
 
-// blocks compares how long they take without readers, with one that reads all and with many that
-// wait. They take turns, as a checkpoint or a busy machine would fall on one of them.
-func (r *run) blocks(ctx context.Context) error {
+// blocks compares block execution times with no subscriber, one active subscriber and many idle
+// ones. The cases are interleaved, so that a checkpoint or a busy machine does not affect only one
+// of them.
+func (r *changefeedRun) blocks(ctx context.Context) error {
 	took := map[string][]time.Duration{}
 	for range 4 {
 		for _, who := range []string{"without readers", "with one reader", "with 1000 idle readers"} {
@@ -264,9 +270,9 @@ func (r *run) blocks(ctx context.Context) error {
 			done, err := func() {}, error(nil)
 			switch who {
 			case "with one reader":
-				done, err = r.wait(ctx, "totals", 1)
+				done, err = r.subscribe(ctx, "totals", 1)
 			case "with 1000 idle readers":
-				done, err = r.wait(ctx, "idle", 1000)
+				done, err = r.subscribe(ctx, "idle", 1000)
 			}
 			for i := 0; i < 8 && err == nil; i++ {
 				var one time.Duration

@@ -24,7 +24,7 @@ import (
 	"weir/stream/value"
 )
 
-// voting is a network of one organisation, whose proposals pass at once.
+// voting returns a network of one organisation, whose proposals pass immediately.
 func voting(t *testing.T, more ...string) *Script { return votingAt(t, protocol.Newest, more...) }
 
 func votingAt(t *testing.T, version uint32, more ...string) *Script {
@@ -38,7 +38,7 @@ func setting(name string, n uint64) string {
 	return fmt.Sprintf("CALL propose('ALTER SYSTEM SET %s = %d')", name, n)
 }
 
-// until signs a statement that is valid for some blocks.
+// until signs a statement that is valid for the given number of blocks.
 func (x *Script) until(blocks int, text string) []byte {
 	x.world.nonce++
 	raw, err := tx.Sign(x.actor.key, x.world.domain, &weirv1.Header{
@@ -51,9 +51,10 @@ func (x *Script) until(blocks int, text string) []byte {
 	return raw
 }
 
-// TestSignerWithAllItsRecordsComesBack: expired records are forgotten only by blocks that have a
-// transaction, and pools took none of a signer without room. If nobody else wrote, it never could.
-func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
+// TestSignerRecoversFromRecordLimit is a regression test. Only non-empty blocks remove expired
+// transaction records, and mempools rejected signers at their record limit. Such a signer was
+// locked out until another one wrote.
+func TestSignerRecoversFromRecordLimit(t *testing.T) {
 	x := votingAt(t, protocol.Stable, "signer_records=1")
 	var got []uint32
 	for i := range 7 {
@@ -64,7 +65,8 @@ func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
 	}
 }
 
-// TestPoolFollowsVotes: a pool kept the limits with which its node had started.
+// TestPoolFollowsVotes is a regression test: the mempool ignored votes and kept the limits with
+// which its node had started.
 func TestPoolFollowsVotes(t *testing.T) {
 	x := voting(t)
 	x.ExecAndRestart(setting("valid_until_ahead", 5000), "ok")
@@ -73,15 +75,15 @@ func TestPoolFollowsVotes(t *testing.T) {
 	}
 }
 
-// TestVoteLeavesRoomForSignatures: clients sign for 800 blocks, so none of them could have undone a
-// vote for fewer.
+// TestVoteLeavesRoomForSignatures checks that a vote cannot limit the validity of transactions to
+// fewer than 800 blocks. Clients sign for 800 blocks, so they could not undo such a vote.
 func TestVoteLeavesRoomForSignatures(t *testing.T) {
 	x := voting(t)
 	x.ExecAndRestart(setting("valid_until_ahead", 999), "22023")
 	x.ExecAndRestart(setting("valid_until_ahead", 1000), "ok")
 }
 
-// proposes puts a transaction into a block without any node's admission, and returns its code.
+// proposes executes a transaction in a block, bypassing CheckTx, and returns its code.
 func (x *Script) proposes(raw []byte) uint32 {
 	x.Block([][]byte{raw})
 	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
@@ -90,8 +92,9 @@ func (x *Script) proposes(raw []byte) uint32 {
 	return 0
 }
 
-// ends are the least and the greatest value that a vote can give a parameter beside the others.
-func ends(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
+// bounds returns the lowest and the highest value that a vote can give a parameter, given the
+// others.
+func bounds(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
 	reach := func(far uint64) uint64 {
 		near := now
 		for max(near, far)-min(near, far) > 1 {
@@ -110,9 +113,9 @@ func ends(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
 	return reach(0), reach(1 << 62)
 }
 
-// TestEndsOfParameters votes each parameter to both ends of its range in version 2, whose nodes
-// no longer admit all of them. Blocks go on, a node that starts again agrees, and the next vote
-// undoes it.
+// TestEndsOfParameters votes each parameter to both ends of its range in protocol version 2,
+// including values that current nodes no longer admit. The chain must continue, a restarted node
+// must agree, and the next vote must be able to undo the change.
 func TestEndsOfParameters(t *testing.T) {
 	p := votingAt(t, protocol.Stable).nodes[0].app.Snapshot().Params()
 	text, _ := json.Marshal(p)
@@ -122,10 +125,10 @@ func TestEndsOfParameters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			x := votingAt(t, protocol.Stable)
 			x.Exec(busy, true)
-			least, greatest := ends(p, name, was)
+			least, greatest := bounds(p, name, was)
 			for i, n := range []uint64{least, greatest, was} {
 				for tries := 0; x.proposes(x.until(2, setting(name, n))) != 0; tries++ {
-					if tries == 120 { // the records of the statements before have expired
+					if tries == 120 { // the records of earlier statements have expired
 						t.Fatalf("no vote for %d gets through", n)
 					}
 				}
@@ -133,7 +136,7 @@ func TestEndsOfParameters(t *testing.T) {
 					t.Fatalf("it is not %d", n)
 				}
 				if n != was {
-					x.works(i)
+					x.exercise(i)
 				}
 			}
 		})
@@ -145,8 +148,8 @@ const busy = `CREATE STREAM s (n int CHECK (length(n::text) < 9), at timestamptz
 	CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 	CREATE MATERIALIZED VIEW v AS SELECT n, count(*) AS c FROM s GROUP BY n`
 
-// works does some of everything. Limits may refuse any of it.
-func (x *Script) works(round int) {
+// exercise runs a mix of all kinds of operation, any of which may be rejected by a limit.
+func (x *Script) exercise(round int) {
 	got := x.Exec(fmt.Sprintf(`INSERT INTO s VALUES (1, now()), (2, now());
 		INSERT INTO s VALUES (3, now()); INSERT INTO t VALUES (%d1, %[1]d1), (%[1]d2, %[1]d2);
 		CREATE MATERIALIZED VIEW w%[1]d AS SELECT id, c FROM t JOIN v ON id = c`, round), false)
@@ -160,7 +163,7 @@ func (x *Script) works(round int) {
 	x.ExecAndRestart("", "")
 }
 
-// unchecked signs a body that tx.Sign refuses, since it is beyond the limits of a new network.
+// unchecked signs a transaction that tx.Sign would refuse because it exceeds the default limits.
 func (x *Script) unchecked(op *weirv1.Operation, payload []byte) []byte {
 	header, err := proto.MarshalOptions{Deterministic: true}.Marshal(&weirv1.Header{
 		Signer: x.actor.key[tx.KeySize:], Role: x.actor.role, ValidUntil: uint64(len(x.history) + 9),
@@ -178,18 +181,18 @@ var roomy = []string{
 	"tx_bytes=4194304", "block_bytes=4194304", "raw_payload_bytes=4194304", "block_work=20000000",
 }
 
-// appends sends rows in one batch, and returns the code.
+// appends sends rows in one batch, and returns the result code.
 func (x *Script) appends(stream string, rows [][]value.Datum) uint32 {
 	op, payload, _ := x.AppendOp(x.nodes[0].app.Snapshot().Catalog.Lookup(stream), rows)
 	code := x.Submit(x.unchecked(op, payload))
 	if code != 0 {
-		x.goBack([]*weirv1.Operation{op})
+		x.rewindLanes([]*weirv1.Operation{op})
 	}
 	return code
 }
 
-// TestPayloadThatNoLogHolds: where tx_bytes allowed more than a MiB, such a batch stopped all
-// validators.
+// TestPayloadThatNoLogHolds is a regression test: if tx_bytes allowed it, a payload of more than 1
+// MiB halted all validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
 	x := votingAt(t, protocol.Stable, roomy...)
 	x.ExecAndRestart("CREATE STREAM s (t text)", "ok")
@@ -197,7 +200,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 	for i := range rows {
 		rows[i] = []value.Datum{value.NewText(strings.Repeat(string(rune('a'+i)), 50_000+i))}
 	}
-	rows[0][0] = value.NewText(strings.Repeat("x", 48_000)) // about as long as it will be
+	rows[0][0] = value.NewText(strings.Repeat("x", 48_000)) // roughly the final length
 	types := []value.Type{value.Of(value.Text)}
 	over := len(row.EncodePayload(batch.FromRows(types, rows, nil).Cols, 21)) - eventlog.PayloadMax
 	for i, want := range []uint32{tx.CodePayloadTooLarge, 0} {
@@ -209,8 +212,9 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 	x.ExecAndRestart("", "")
 }
 
-// TestGreatestBatch: a batch of as many rows as batch_rows can be stopped all validators if one was
-// rejected. Else it is kept, read by views, proven, fetched by a node that joins, and erased.
+// TestGreatestBatch sends a batch with the largest possible batch_rows. One rejected row in such a
+// batch used to halt all validators. A valid batch must be stored, read by views, proven,
+// transferred to a joining node, and erased.
 func TestGreatestBatch(t *testing.T) {
 	const n = 1 << 20
 	x := votingAt(t, protocol.Stable, roomy...)
@@ -226,7 +230,7 @@ func TestGreatestBatch(t *testing.T) {
 		rows[i] = []value.Datum{value.NewBool(i%3 == 0)}
 	}
 	x.SkipChecks = true
-	// The leaf has 201 bytes, and a bit for each row.
+	// A log leaf takes 201 bytes plus one bit per row.
 	const most = 8 * (eventlog.LeafMax - 201)
 	bad := append([][]value.Datum{{value.NullDatum}}, rows[:most]...)
 	got := []uint32{x.appends("s", bad), x.appends("s", rows), x.appends("s", bad[:most])}
@@ -248,8 +252,9 @@ func TestGreatestBatch(t *testing.T) {
 	x.ExecAndRestart("", "")
 }
 
-// TestDropRoleSeesItsBody: a role went although the same body had given it a table, which nobody
-// could drop then; and stayed although the body had dropped all that it owned.
+// TestDropRoleSeesItsBody is a regression test: DROP ROLE ignored earlier statements of its
+// transaction. It dropped a role that had just received a table, leaving the table impossible to
+// drop, and refused to drop a role whose objects had just been dropped.
 func TestDropRoleSeesItsBody(t *testing.T) {
 	x := voting(t)
 	x.ExecAndRestart("CREATE ROLE part; CREATE TABLE t (id int); CREATE TABLE u (id int)", "ok")

@@ -12,8 +12,8 @@ import (
 	"weir/stream/sql"
 )
 
-// pooled makes a network of two members, in which alpha's part may write to a table, and a body of
-// it that waits in the pool.
+// pooled returns a network of two members in which alpha's sub-role may write to a table, and a
+// transaction of that sub-role that waits in the mempool.
 func pooled(t *testing.T, setup string) (x *Script, waiting []byte) {
 	t.Helper()
 	x = newScript(t, &datadriven.TestData{
@@ -34,12 +34,12 @@ func pooled(t *testing.T, setup string) (x *Script, waiting []byte) {
 	return x, waiting
 }
 
-// TestRevokedInThePool: a proposal with a transaction of a key that was dropped meanwhile is
-// accepted, since rights are no reason to refuse a block. The transaction changes nothing.
-func TestRevokedInThePool(t *testing.T) {
+// TestRevokedInMempool checks that a block proposal is accepted even if a transaction's key has
+// been dropped since, because privileges never invalidate a block. The transaction has no effect.
+func TestRevokedInMempool(t *testing.T) {
 	x, waiting := pooled(t, "CREATE TABLE u (id int PRIMARY KEY)")
 	x.actor = x.named("alpha/alpha-admin")
-	drop := x.cast.write("CALL drop_key('alpha_part', '<alpha-part>')")
+	drop := x.keyring.expand("CALL drop_key('alpha_part', '<alpha-part>')")
 	if said := x.Exec(drop, false); said != "ok 0\n" {
 		t.Fatal(said)
 	}
@@ -60,9 +60,9 @@ func TestRevokedInThePool(t *testing.T) {
 	}
 }
 
-// TestQuotaIsForetold: the pool refuses rows for which no block will have room, and takes them once
-// there is some.
-func TestQuotaIsForetold(t *testing.T) {
+// TestMempoolChecksQuota checks that the mempool rejects rows that would exceed the quota, and
+// accepts them once they fit.
+func TestMempoolChecksQuota(t *testing.T) {
 	x, _ := pooled(t, "ALTER ROLE alpha_part SET rows_per_minute = 2")
 	x.actor = x.named("alpha")
 	if said := x.Exec("CREATE STREAM s (id int); GRANT INSERT ON s TO alpha_part", false); said !=

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestMeasure runs a small measurement, in which twins and restarts must agree, and refuses what
-// cannot be measured.
-func TestMeasure(t *testing.T) {
+// TestLargeState runs a small benchmark, in which the twins and the restarted node must agree, and
+// checks that invalid configurations are rejected.
+func TestLargeState(t *testing.T) {
 	cfg := LargeConfig{
 		Dir: t.TempDir(), StateMiB: 2, Times: 3, Rate: 2000, Blocks: 3, Checkpoint: 4,
 		Progress: func(int) {},

@@ -17,7 +17,7 @@ import (
 	"weir/ledger/store"
 )
 
-// twins is a network whose nodes give the state of views all memory, none, and 1 MiB.
+// twins is a network whose three nodes have unlimited, no and 1 MiB of memory for operator state.
 type twins struct {
 	*Script
 	keys *rand.Rand
@@ -42,7 +42,7 @@ func newTwins(t *testing.T, version, define string) *twins {
 	return x
 }
 
-// insert adds n rows of random keys, with notes of so many bytes.
+// insert adds n rows with random keys and notes of the given length.
 func (x *twins) insert(n, note int) {
 	x.t.Helper()
 	at, rows := x.now.UTC().Format("2006-01-02 15:04:05"), make([]string, n)
@@ -52,21 +52,21 @@ func (x *twins) insert(n, note int) {
 	x.MustExec("INSERT INTO s VALUES " + strings.Join(rows, ","))
 }
 
-// idle makes blocks that move no view, until two checkpoints have come.
+// idle commits blocks that change no view until two checkpoints have been written.
 func (x *twins) idle() {
 	for range 6 {
 		x.MustExec(fmt.Sprintf("CREATE TABLE t%d (n int PRIMARY KEY)", len(x.history)))
 	}
 }
 
-// back starts a node again below its last checkpoint, as weir rollback does.
-func (x *twins) back(n *node) error {
+// rollBack restarts a node from before its last checkpoint, as weir rollback does.
+func (x *twins) rollBack(n *node) error {
 	_, err := ledger.Open(n.store, ledger.Options{Below: uint64(n.app.Durable())})
 	return errors.Join(err, x.crash(n))
 }
 
-// dieAt lets a node die at a step of writing the next checkpoint.
-func (x *twins) dieAt(n *node, step int) error {
+// crashAt crashes a node at the given step of writing the next checkpoint.
+func (x *twins) crashAt(n *node, step int) error {
 	behind := n.app.Durable()
 	n.dieAt = step
 	for h := int64(n.app.Ledger().Height()); h < int64(len(x.history)); h++ {
@@ -93,8 +93,8 @@ CREATE MATERIALIZED VIEW gaps AS SELECT k, at - lag(at) OVER (PARTITION BY k ORD
 CREATE MATERIALIZED VIEW visits AS SELECT k, window_end
   FROM SESSION(%[1]s, at, INTERVAL '5 seconds', k)`
 
-// TestTwinsOfMemory: how much memory a node gives to the state of views changes no app hash,
-// through a death at each step of a checkpoint, restarts, a join, a rollback, and a replaced view.
+// TestTwinsOfMemory checks that the size of the buffer pool affects no app hash, across a crash at
+// each step of a checkpoint, restarts, a joining node, a rollback and a replaced view.
 func TestTwinsOfMemory(t *testing.T) {
 	for version, onTime := range map[string]string{"1": "s", "2": "s_on_time"} {
 		t.Run("version "+version, func(t *testing.T) {
@@ -116,9 +116,9 @@ func TestTwinsOfMemory(t *testing.T) {
 					x.insert(30, 300)
 				}
 				x.nodes = all
-				check(errors.Join(x.dieAt(n, step), x.crash(all[2-step%2])))
+				check(errors.Join(x.crashAt(n, step), x.crash(all[2-step%2])))
 			}
-			check(errors.Join(x.back(x.nodes[1]), x.join(newNode(), false, &joins{})))
+			check(errors.Join(x.rollBack(x.nodes[1]), x.join(newNode(), false, &joins{})))
 			x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW kinds AS " +
 				"SELECT k % 50 AS g, count(DISTINCT k + 1) AS n FROM s GROUP BY 1")
 			for range 7 {
@@ -139,8 +139,8 @@ func TestTwinsOfMemory(t *testing.T) {
 
 func (x *twins) usage(node int) app.StateUsage { return x.nodes[node].app.StateUsage() }
 
-// TestDamagedStateStopsTheNode: a flipped bit in a page that is not in memory is an error of this
-// node that names the page. It is neither another answer nor a suspended view.
+// TestDamagedStateStopsTheNode checks that a flipped bit in an evicted page causes a node-local
+// error that names the page, rather than a wrong result or a suspended view.
 func TestDamagedStateStopsTheNode(t *testing.T) {
 	x := newTwins(t, "2",
 		"CREATE MATERIALIZED VIEW v AS SELECT k, count(DISTINCT note) AS n FROM s GROUP BY k")
@@ -152,7 +152,7 @@ func TestDamagedStateStopsTheNode(t *testing.T) {
 	}
 	var b store.Batch
 	err := n.store.Scan([]byte{'p'}, []byte{'q'}, func(key, page []byte) error {
-		if page[0] == 3 && page[1] == 0 && len(page) > 1000 { // a leaf of operator state
+		if page[0] == 3 && page[1] == 0 && len(page) > 1000 { // a leaf page of operator state
 			page = append([]byte(nil), page...)
 			page[len(page)-1] ^= 1
 			b.Set(append([]byte(nil), key...), page)
@@ -174,8 +174,9 @@ func TestDamagedStateStopsTheNode(t *testing.T) {
 	}
 }
 
-// TestStateLimitAfterColdStart: a node that has read none of a view's state counts it as the others
-// do, long entries too, and suspends the view with the same row. From 80 % on it warns.
+// TestStateLimitAfterColdStart checks that a node that has loaded none of a view's state accounts
+// for it as the others do, including long entries, and suspends the view at the same row. It warns
+// from 80% of the limit.
 func TestStateLimitAfterColdStart(t *testing.T) {
 	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), Script: newScript(t, &datadriven.TestData{
 		Cmd: "network", CmdArgs: []datadriven.CmdArg{
@@ -184,14 +185,15 @@ func TestStateLimitAfterColdStart(t *testing.T) {
 	})}
 	x.MustExec(
 		"CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
-	rows := []string{"('" + strings.Repeat("l", 10*128) + "')"} // ten entries, and a little
+	// counts as slightly more than ten entries
+	rows := []string{"('" + strings.Repeat("l", 10*128) + "')"}
 	for i := range 989 {
 		rows = append(rows, fmt.Sprintf("('%d')", i))
 	}
 	for _, c := range []struct {
 		rows []string
 		near int
-	}{{rows[:790], 0}, {rows[790:791], 1}, {rows[791:], 1}} { // 799 entries, 800, 999
+	}{{rows[:790], 0}, {rows[790:791], 1}, {rows[791:], 1}} { // 799, 800 and 999 entries
 		x.MustExec("INSERT INTO s VALUES " + strings.Join(c.rows, ","))
 		if near := x.usage(0).NearLimit; len(near) != c.near {
 			t.Errorf("after %s these are near the limit: %q", c.rows[len(c.rows)-1], near)

@@ -15,9 +15,9 @@ import (
 	"weir/stream/sql"
 )
 
-// feed reads the changes of a query on the second node, which crashes all the time: each height
-// that has some, and how the feed ends if it does before the last one.
-func (x *Script) feed(d *datadriven.TestData) string {
+// changefeed reads the changes of a query on the second node, which crashes before every command.
+// It prints each height that has changes, and the error if the changefeed ends early.
+func (x *Script) changefeed(d *datadriven.TestData) string {
 	a := x.nodes[1].app
 	last := int(a.Snapshot().Height())
 	after, height := 0, -1
@@ -64,7 +64,8 @@ func (x *Script) feed(d *datadriven.TestData) string {
 	}
 }
 
-// committed tells feeds of the blocks of one application, which come while nobody waits.
+// committed implements changefeed.Heights for an application that commits no blocks while a
+// changefeed waits.
 type committed struct{ a *app.App }
 
 func (c committed) Reach(ctx context.Context, height int64) error {

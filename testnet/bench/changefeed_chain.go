@@ -23,8 +23,8 @@ import (
 	"weir/stream/value"
 )
 
-// chain is an application that executes blocks of one client.
-type chain struct {
+// changefeedChain is an application that executes the blocks of one client.
+type changefeedChain struct {
 	app    *app.App
 	kv     *store.Pebble
 	dir    string
@@ -34,20 +34,20 @@ type chain struct {
 	key    ed25519.PrivateKey
 	height int64
 	nonce  uint64
-	lanes  map[uint32]lane // by stream
+	lanes  map[uint32]lane // by stream id
 }
 
-// lane is where the client's rows of a stream stand.
+// lane is the client's position in its lane of a stream.
 type lane struct {
 	rows uint64
-	last [32]byte // payload of the batch before
+	last [32]byte // hash of the previous batch's payload
 }
 
-// begin is the block time of the first block.
-var begin = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+// genesisTime is the genesis time of the chains that run without consensus.
+var genesisTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func newChain(dir string) (c *chain, err error) {
-	c = &chain{
+func newChangefeedChain(dir string) (c *changefeedChain, err error) {
+	c = &changefeedChain{
 		hub: submit.NewHub(), key: ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)),
 		lanes:  map[uint32]lane{},
 		domain: tx.Domain{ChainID: "feedbench", GenesisHash: sha256.Sum256([]byte("feedbench"))},
@@ -82,7 +82,7 @@ func newChain(dir string) (c *chain, err error) {
 	})
 	if err == nil {
 		_, err = c.app.InitChain(context.Background(), &abci.RequestInitChain{
-			ChainId: c.domain.ChainID, AppStateBytes: genesis, Time: begin, InitialHeight: 1,
+			ChainId: c.domain.ChainID, AppStateBytes: genesis, Time: genesisTime, InitialHeight: 1,
 		})
 	}
 	if err != nil {
@@ -91,10 +91,10 @@ func newChain(dir string) (c *chain, err error) {
 	return c, nil
 }
 
-func (c *chain) close() error { return errors.Join(c.app.Close(), os.RemoveAll(c.dir)) }
+func (c *changefeedChain) close() error { return errors.Join(c.app.Close(), os.RemoveAll(c.dir)) }
 
-// sign makes a transaction of one operation.
-func (c *chain) sign(op *weirv1.Operation, payloads ...[]byte) ([]byte, error) {
+// sign returns a signed transaction with one operation.
+func (c *changefeedChain) sign(op *weirv1.Operation, payloads ...[]byte) ([]byte, error) {
 	c.nonce++
 	return tx.Sign(c.key, c.domain, &weirv1.Header{
 		Role: "weir", ValidUntil: uint64(c.height) + 100, Nonce: c.nonce,
@@ -103,7 +103,7 @@ func (c *chain) sign(op *weirv1.Operation, payloads ...[]byte) ([]byte, error) {
 }
 
 // exec runs a statement in a block of its own.
-func (c *chain) exec(sql string) error {
+func (c *changefeedChain) exec(sql string) error {
 	raw, err := c.sign(tx.StatementOp(sql))
 	if err != nil {
 		return err
@@ -112,12 +112,12 @@ func (c *chain) exec(sql string) error {
 	return err
 }
 
-// block executes one and returns how long it took.
-func (c *chain) block(txs ...[]byte) (time.Duration, error) {
+// block executes and commits a block, and returns how long that took.
+func (c *changefeedChain) block(txs ...[]byte) (time.Duration, error) {
 	c.height++
 	start := time.Now()
 	r, err := c.app.FinalizeBlock(context.Background(), &abci.RequestFinalizeBlock{
-		Txs: txs, Height: c.height, Time: begin.Add(time.Duration(c.height) * time.Second),
+		Txs: txs, Height: c.height, Time: genesisTime.Add(time.Duration(c.height) * time.Second),
 		Hash: hashOf(c.height),
 	})
 	if err == nil {
@@ -140,8 +140,9 @@ func hashOf(height int64) []byte {
 	return sum[:]
 }
 
-// insert appends n rows (key, amount) to a stream, in a block of their own. Keys come from next.
-func (c *chain) insert(stream uint32, n int, next func() int64) (time.Duration, error) {
+// insert appends n rows (key, amount) to a stream in a block of their own. It calls next for each
+// key.
+func (c *changefeedChain) insert(stream uint32, n int, next func() int64) (time.Duration, error) {
 	var txs [][]byte
 	for n > 0 {
 		part := min(n, 8000)

@@ -21,8 +21,8 @@ import (
 	"weir/testnet"
 )
 
-// Address is that of the validator key in a home.
-func Address(home string) (string, error) {
+// validatorAddress returns the address of the validator key in a home.
+func validatorAddress(home string) (string, error) {
 	key, _, err := consensus.SignReady(home, "", 0, [32]byte{})
 	if err != nil {
 		return "", err
@@ -30,8 +30,8 @@ func Address(home string) (string, error) {
 	return members.AddressOf([32]byte(key)), nil
 }
 
-// Ready says that node i is ready to validate with the key in a home, which is the node's own, or
-// has the key that it gets next. A validator that was jailed comes back by it.
+// Ready announces that node i is ready to validate with the key in home, which is either the node's
+// home or the directory of its next key. It also reinstates a jailed validator.
 func (n *churnNetwork) Ready(ctx context.Context, i int, home string) (address string, err error) {
 	st, err := n.Client.Status(ctx)
 	if err != nil {
@@ -47,16 +47,16 @@ func (n *churnNetwork) Ready(ctx context.Context, i int, home string) (address s
 		key, quoted(testnet.NodeName(i)), st.Height, vote))
 }
 
-// Leave takes a validator out with the next election.
+// Leave removes a validator at the next election.
 func (n *churnNetwork) Leave(ctx context.Context, address string) error {
 	return n.Exec(ctx, "CALL leave("+quoted(address)+")")
 }
 
-// Join adds a node, which gets its state from the others, and waits until it has all blocks.
+// Join adds a node, which fetches a snapshot from the others, and waits until it has caught up.
 func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 	i = len(n.Nodes)
 	if i >= testnet.MaxNodes {
-		return 0, fmt.Errorf("the network has had %d nodes, the most that it can", i)
+		return 0, fmt.Errorf("the network has reached the fixed limit of %d nodes", i)
 	}
 	st, err := n.WaitReady(ctx, 0)
 	if err != nil {
@@ -107,7 +107,7 @@ func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 	return i, n.synced(ctx, i)
 }
 
-// peers are the addresses of all nodes that run.
+// peers returns the addresses of all running nodes.
 func (n *churnNetwork) peers() (out []string, err error) {
 	for i, node := range n.Nodes {
 		if !n.Running(i) {
@@ -122,14 +122,14 @@ func (n *churnNetwork) peers() (out []string, err error) {
 	return out, nil
 }
 
-// NewKey makes a validator key for node i and returns the directory that has it.
+// NewKey generates a validator key for node i, and returns the directory that contains it.
 func (n *churnNetwork) NewKey(i int) (home string, err error) {
 	home = n.Nodes[i].Home + ".next"
 	_, err = consensus.Prepare(consensus.InitOptions{Home: home})
 	return home, err
 }
 
-// TakeKey stops node i, gives it the validator key that NewKey has made, and starts it again.
+// TakeKey stops node i, installs the validator key from NewKey, and restarts the node.
 func (n *churnNetwork) TakeKey(ctx context.Context, i int, from string) error {
 	if err := n.Stop(i); err != nil {
 		return err
@@ -149,7 +149,7 @@ func (n *churnNetwork) TakeKey(ctx context.Context, i int, from string) error {
 	return n.synced(ctx, i)
 }
 
-// commit is what CometBFT has about the signatures below a block.
+// commit is the part of CometBFT's /commit response that identifies a block and its signatures.
 type commit struct {
 	ID struct {
 		Hash api.Hex `json:"hash"`
@@ -161,13 +161,13 @@ type commit struct {
 	} `json:"signatures"`
 }
 
-// signed is the flag of a signature for the block, rather than for none.
-const signed = 2
+// flagCommit marks a signature for the block, as opposed to a nil vote.
+const flagCommit = 2
 
-// errNoCommit says that a height has no commit yet.
+// errNoCommit reports that a height has not been committed yet.
 var errNoCommit = errors.New("there is no such block yet")
 
-// commitOf asks the CometBFT of a node for the commit of a height.
+// commitOf fetches the commit of a height from a node's CometBFT RPC.
 func commitOf(ctx context.Context, rpc string, height int64) (*commit, error) {
 	url := fmt.Sprintf("http://%s/commit?height=%d", rpc, height)
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -199,8 +199,8 @@ func commitOf(ctx context.Context, rpc string, height int64) (*commit, error) {
 	return answer.Result.Header.Commit, nil
 }
 
-// FirstSigned waits for the first block above a height that a validator signs, and returns when it
-// did.
+// FirstSigned waits for the first block above a height that a validator signs, and returns the time
+// of the signature.
 func (n *churnNetwork) FirstSigned(
 	ctx context.Context, address string, above int64,
 ) (time.Time, error) {
@@ -215,7 +215,7 @@ func (n *churnNetwork) FirstSigned(
 			return time.Time{}, fmt.Errorf("wait until validator %s signs: %w", address, err)
 		default:
 			for _, s := range c.Signatures {
-				if s.Flag == signed && strings.EqualFold(s.Validator, address) {
+				if s.Flag == flagCommit && strings.EqualFold(s.Validator, address) {
 					return s.Time, nil
 				}
 			}

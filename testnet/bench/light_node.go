@@ -20,7 +20,7 @@ import (
 	"weir/testnet"
 )
 
-// lightNode is a process of weir light in a home of its own.
+// lightNode is a weir light process with its own home.
 type lightNode struct {
 	home  string
 	began time.Time
@@ -28,8 +28,8 @@ type lightNode struct {
 	api   *client.Client
 }
 
-// withLight starts a light node for the time of its use. If that fails, the error has what the
-// process said.
+// withLight runs use with a new light node. If that fails, the error includes the output of the
+// process.
 func withLight(ctx context.Context, weir string, args []string, use func(*lightNode) error) error {
 	home, err := os.MkdirTemp("", "weir-bench-light-")
 	if err != nil {
@@ -55,12 +55,12 @@ func withLight(ctx context.Context, weir string, args []string, use func(*lightN
 	if err = n.connect(ctx, out); err == nil {
 		err = use(n)
 		n.api.Close()
-		_ = n.sql.Close(ctx) // the process ends now
+		_ = n.sql.Close(ctx) // the process is about to be killed
 	}
 	end()
 	_ = cmd.Wait() // it was killed
 	if err != nil && ctx.Err() == nil && log.Len() > 0 {
-		err = fmt.Errorf("%w; weir light said:\n%s", err, log.Bytes())
+		err = fmt.Errorf("%w; output of weir light:\n%s", err, log.Bytes())
 	}
 	return err
 }
@@ -71,7 +71,7 @@ func (n *lightNode) connect(ctx context.Context, out io.Reader) (err error) {
 	var at [2]string
 	for i := range at {
 		if !lines.Scan() {
-			return errors.Join(errors.New("weir light has ended"), lines.Err())
+			return errors.Join(errors.New("weir light exited"), lines.Err())
 		}
 		at[i] = strings.TrimPrefix(lines.Text(), "psql ")
 	}
@@ -84,20 +84,20 @@ func (n *lightNode) connect(ctx context.Context, out io.Reader) (err error) {
 	return err
 }
 
-// reach waits until the light node has verified the state of a height.
+// reach waits until the light node has verified the state at height.
 func (n *lightNode) reach(ctx context.Context, height int64) error {
-	return wait(ctx, func() (bool, error) {
+	return poll(ctx, func() (bool, error) {
 		now, err := n.api.AppHash(ctx, 0)
 		return err == nil && now.Height >= height, err
 	})
 }
 
-// wait waits until something is so.
-func wait(ctx context.Context, so func() (bool, error)) error {
+// poll calls done until it returns true or fails, for at most upWait.
+func poll(ctx context.Context, done func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, upWait)
 	defer cancel()
 	for {
-		if ok, err := so(); ok || err != nil {
+		if ok, err := done(); ok || err != nil {
 			return err
 		}
 		select {
@@ -108,37 +108,37 @@ func wait(ctx context.Context, so func() (bool, error)) error {
 	}
 }
 
-// wire stands between light nodes and a node, and counts the bytes that they get from it.
-type wire struct {
+// countingProxy is a TCP proxy that counts the bytes that light nodes receive from a node.
+type countingProxy struct {
 	net.Listener
 	node  string
 	bytes atomic.Int64
 }
 
-func newWire(node string) (*wire, error) {
+func newCountingProxy(node string) (*countingProxy, error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	w := &wire{Listener: ln, node: node}
+	w := &countingProxy{Listener: ln, node: node}
 	go func() {
 		for {
 			c, err := ln.Accept()
 			if err != nil {
-				return // it was closed
+				return // the listener was closed
 			}
-			go w.carry(c)
+			go w.forward(c)
 		}
 	}()
 	return w, nil
 }
 
-// carry joins a connection to one to the node, until either end closes its own.
-func (w *wire) carry(light net.Conn) {
+// forward relays a connection to the node until either side closes it.
+func (w *countingProxy) forward(light net.Conn) {
 	defer light.Close()
 	node, err := net.Dial("tcp", w.node)
 	if err != nil {
-		return // as the node would have refused it
+		return // closing the connection passes the failure on
 	}
 	go func() {
 		defer node.Close()
@@ -148,7 +148,7 @@ func (w *wire) carry(light net.Conn) {
 }
 
 // Write implements io.Writer.
-func (w *wire) Write(b []byte) (int, error) {
+func (w *countingProxy) Write(b []byte) (int, error) {
 	w.bytes.Add(int64(len(b)))
 	return len(b), nil
 }

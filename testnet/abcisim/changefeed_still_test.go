@@ -8,8 +8,8 @@ import (
 	"weir/node/changefeed"
 )
 
-// TestStill: a relation is still after a block if, and only if, the block has left its rows as they
-// were, at the newest height and far behind it. Of a height that is not there nobody can say so.
+// TestStill checks that Source.Still is true exactly if a block left a relation's rows unchanged,
+// both at the newest height and far behind it. It is false for a height that does not exist.
 func TestStill(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	blocks := []struct{ sql, moved string }{
@@ -20,7 +20,7 @@ func TestStill(t *testing.T) {
 		{"INSERT INTO t VALUES (1, 1), (2, 2)", "t sums"},
 		{"INSERT INTO other VALUES (1)", "other"},
 		{"INSERT INTO s VALUES (1)", "s"},
-		{"UPDATE t SET k = 3 WHERE k = 1", "t"}, // the view counts as before
+		{"UPDATE t SET k = 3 WHERE k = 1", "t"}, // the view's count does not change
 		{"DELETE FROM t", "t sums"},
 	}
 	for _, b := range blocks {
@@ -49,7 +49,7 @@ func TestStill(t *testing.T) {
 	if source.Still(cat.Lookup("t"), last+1) || source.Still(cat.Lookup("t"), 0) {
 		t.Error("a relation is still after a block that is not there")
 	}
-	for range 70 { // out of memory
+	for range 70 { // push the versions out of memory
 		x.Block(nil)
 	}
 	check()

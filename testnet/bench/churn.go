@@ -14,41 +14,41 @@ import (
 	"weir/testnet"
 )
 
-// FORMER PACKAGE churn measures a network whose validators change while rows are written.
+// The churn benchmark measures a network whose validator set changes under a write load. Over many
+// epochs, validators join, leave, replace their keys and are jailed, and the benchmark reports
+// block rate, insert latency and pauses for each kind of change.
 //
-//	Network  processes on this machine, whose validators join, leave and get new keys
-//	Run      epoch after epoch of that: blocks, inserts and pauses, by what changes meanwhile
+// While it runs, it checks that all nodes compute the same app hash at each height and that the
+// chain does not halt. At the end, it checks that every acknowledged row is present.
 //
-// While it runs it checks that all nodes have one app hash for each height and that blocks go on,
-// and at the end that every acknowledged row is there.
-//
-// All validators belong to one organisation, whose vote decides alone. What it must never do: stop
-// node 0, which answers its questions.
+// All validators belong to one organisation, so its vote alone decides. The benchmark must never
+// stop node 0, which answers its queries.
 
 const (
-	// MinValidators and MaxValidators bound how many found the network. With fewer, one that is jailed
-	// and one that leaves would be missed.
+	// MinValidators and MaxValidators bound the initial number of validators. A smaller network could
+	// not spare both one that is jailed and one that leaves.
 	MinValidators, MaxValidators = 5, 7
-	// minEpoch and maxEpoch bound epochs: with shorter ones more nodes would join in ten minutes than
-	// a network can have, and nobody waits for longer ones.
+	// minEpoch and maxEpoch bound the epoch length. With shorter epochs, more nodes would join in ten
+	// minutes than a test network can have; longer ones take too long to wait for.
 	minEpoch, maxEpoch = 3 * time.Second, 2 * time.Minute
-	// churnMaxRate bounds what is written, in MB a second.
+	// churnMaxRate bounds the write rate, in MB/s.
 	churnMaxRate = 100
-	// jail is how long a validator that was jailed cannot come back.
-	jail = 10 * time.Minute
+	// jailPeriod is how long a jailed validator must wait before it can return.
+	jailPeriod = 10 * time.Minute
 )
 
-// ChurnConfig says how to measure.
+// ChurnConfig configures Churn.
 type ChurnConfig struct {
-	Weir       string        // the program that nodes run
-	Validators int           // that found the network
-	Epoch      time.Duration // after each the network elects its validators
-	Rate       float64       // MB a second that are written
-	Short      bool          // one change of each kind, without the way back of who was jailed
-	Out        io.Writer     // takes a line for each change
+	Weir       string        // path of the weir executable
+	Validators int           // initial number of validators
+	Epoch      time.Duration // interval between elections
+	Rate       float64       // write rate in MB/s
+	// make one change of each kind, and skip the return of the jailed validator
+	Short bool
+	Out   io.Writer // receives a line for each change
 }
 
-// Check refuses what cannot be measured.
+// Check validates the configuration.
 func (c *ChurnConfig) Check() error {
 	switch {
 	case c.Validators < MinValidators || c.Validators > MaxValidators:
@@ -62,20 +62,20 @@ func (c *ChurnConfig) Check() error {
 	return nil
 }
 
-// churnRun is a measurement under way.
+// churnRun is the state of a running churn benchmark.
 type churnRun struct {
 	ChurnConfig
 	net      *churnNetwork
-	watch    *watch
-	follow   context.Context // of the watch
+	watch    *blockMonitor
+	follow   context.Context // context of the block monitor
 	spans    []span
 	arrivals []Arrival
-	turn     []int // the validators that can change, whose turn it is first
-	silent   int   // the node that is jailed
+	turn     []int // queue of the validators that may change
+	silent   int   // the node that gets jailed
 	jailed   time.Time
 }
 
-// RunChurn measures a network of its own, which is gone afterwards.
+// Churn runs the churn benchmark on a temporary network.
 func RunChurn(ctx context.Context, cfg ChurnConfig) (res *ChurnResult, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
@@ -98,24 +98,24 @@ func RunChurn(ctx context.Context, cfg ChurnConfig) (res *ChurnResult, err error
 	}
 	defer func() { err = errors.Join(err, net.End()) }()
 	r := &churnRun{ChurnConfig: cfg, net: net, silent: cfg.Validators - 1}
-	for i := 2; i < r.silent; i++ { // the first two stay
+	for i := 2; i < r.silent; i++ { // the first two never change
 		r.turn = append(r.turn, i)
 	}
-	return measure(ctx, r)
+	return measureChurn(ctx, r)
 }
 
-// measure lets the validators change while rows are written, and checks what has become of them.
-func measure(ctx context.Context, r *churnRun) (*ChurnResult, error) {
+// measureChurn changes the validator set under load, and then verifies the written rows.
+func measureChurn(ctx context.Context, r *churnRun) (*ChurnResult, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	follow, leave := context.WithCancel(ctx)
 	defer leave()
-	r.follow, r.watch = follow, newWatch(fail)
+	r.follow, r.watch = follow, newBlockMonitor(fail)
 	for i, url := range r.net.URLs() {
 		r.watch.follow(follow, url, i == 0)
 	}
 	r.watch.guard(follow)
-	l, err := newLoad(ctx, r.net, r.Rate*1e6, fail)
+	l, err := newChurnLoad(ctx, r.net, r.Rate*1e6, fail)
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func measure(ctx context.Context, r *churnRun) (*ChurnResult, error) {
 	}
 	leave()
 	r.watch.wg.Wait()
-	if cause := context.Cause(ctx); cause != nil { // it explains what failed after it
+	if cause := context.Cause(ctx); cause != nil { // the root cause of any later error
 		return nil, cause
 	}
 	if err != nil {
@@ -147,11 +147,11 @@ func measure(ctx context.Context, r *churnRun) (*ChurnResult, error) {
 	return res, nil
 }
 
-// changes lets one validator after the other come, go and change.
+// changes applies one membership change after another.
 func (r *churnRun) changes(ctx context.Context) error {
 	for _, set := range []string{
 		fmt.Sprintf("epoch_ms = %d", r.Epoch.Milliseconds()),
-		"checkpoint_blocks = 100", // so that who joins has few blocks to catch up
+		"checkpoint_blocks = 100", // so that joining nodes have few blocks to replay
 	} {
 		if err := r.net.Decide(ctx, "ALTER SYSTEM SET "+set); err != nil {
 			return err
@@ -175,14 +175,14 @@ func (r *churnRun) changes(ctx context.Context) error {
 		switch {
 		case r.Short:
 			return nil
-		case time.Since(r.jailed) > jail+5*time.Second:
+		case time.Since(r.jailed) > jailPeriod+5*time.Second:
 			return r.during(ctx, "one comes back", r.comeBack)
 		}
 		steps = append([]step{join}, round...)
 	}
 }
 
-// during measures what happens while something changes.
+// during runs a change, and records its time span under name.
 func (r *churnRun) during(
 	ctx context.Context, name string, change func(context.Context) error,
 ) error {
@@ -199,7 +199,7 @@ func (r *churnRun) during(
 	return nil
 }
 
-// quiet lets three epochs pass, and the first checkpoint, from which others can join.
+// quiet waits for three epochs, and for the first checkpoint, from which new nodes can join.
 func (r *churnRun) quiet(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -223,8 +223,8 @@ func (r *churnRun) join(ctx context.Context) error {
 	return r.arrive(ctx, "a new one", i, r.net.Nodes[i].Home, nil)
 }
 
-// arrive says that the key in a home is ready, and waits until it has signed and has the power of
-// the others. Between the election and that, the node may have to be changed.
+// arrive announces the key in home as ready, and waits until it has signed a block and has the same
+// power as the others. elected, if not nil, runs after the announcement, to reconfigure the node.
 func (r *churnRun) arrive(
 	ctx context.Context, kind string, i int, home string, elected func(address string) error,
 ) error {
@@ -249,9 +249,9 @@ func (r *churnRun) arrive(
 	r.arrived(kind, first.Sub(began))
 	count := len(r.turn) + 2
 	if r.jailed.IsZero() {
-		count++ // the one that is to be silent
+		count++ // the validator that is yet to be jailed
 	}
-	return r.net.Until(ctx, fmt.Sprint(count, " validators have the same power"), equal(count))
+	return r.net.Until(ctx, fmt.Sprint(count, " validators have the same power"), equalPower(count))
 }
 
 func (r *churnRun) arrived(kind string, took time.Duration) {
@@ -264,14 +264,14 @@ func (r *churnRun) arrived(kind string, took time.Duration) {
 	r.arrivals = append(r.arrivals, Arrival{kind, []float64{took.Seconds()}})
 }
 
-// next takes the validator whose turn it is to change.
+// next dequeues the next validator to change.
 func (r *churnRun) next() (i int, address string, err error) {
 	i, r.turn = r.turn[0], r.turn[1:]
-	address, err = Address(r.net.Nodes[i].Home)
+	address, err = validatorAddress(r.net.Nodes[i].Home)
 	return i, address, err
 }
 
-// leave takes a validator out, and its node once it has no power.
+// leave removes a validator, and its node once it has no power.
 func (r *churnRun) leave(ctx context.Context) error {
 	i, address, err := r.next()
 	if err != nil {
@@ -286,7 +286,7 @@ func (r *churnRun) leave(ctx context.Context) error {
 	return r.net.Remove(i)
 }
 
-// gone waits until a validator has left, and the blocks that it still has to sign are there.
+// gone waits until a validator has left and the last blocks that it must sign are committed.
 func (r *churnRun) gone(ctx context.Context, address string) error {
 	err := r.net.Until(ctx, address+" has left", func(all map[string]validator) bool {
 		return all[address].State == members.Gone
@@ -297,8 +297,8 @@ func (r *churnRun) gone(ctx context.Context, address string) error {
 	return r.net.Pass(ctx, 3)
 }
 
-// replace gives a node another validator key: the new one is elected with the epoch in which the
-// old one goes.
+// replace rotates a node's validator key. The new key is elected in the epoch in which the old one
+// leaves.
 func (r *churnRun) replace(ctx context.Context) error {
 	i, old, err := r.next()
 	if err != nil {
@@ -320,10 +320,10 @@ func (r *churnRun) replace(ctx context.Context) error {
 	})
 }
 
-// jail stops a validator until the others have jailed it. They would not with the first validators
-// alone: the network could bear fewer failures without it.
+// jail stops a validator until the network has jailed it. Another validator must have joined first,
+// since the network does not jail one if that would reduce its fault tolerance.
 func (r *churnRun) jail(ctx context.Context) error {
-	address, err := Address(r.net.Nodes[r.silent].Home)
+	address, err := validatorAddress(r.net.Nodes[r.silent].Home)
 	if err != nil {
 		return err
 	}
@@ -344,7 +344,7 @@ func (r *churnRun) jail(ctx context.Context) error {
 	return r.net.synced(ctx, r.silent)
 }
 
-// comeBack lets the validator that was jailed validate again.
+// comeBack reinstates the jailed validator.
 func (r *churnRun) comeBack(ctx context.Context) error {
 	r.turn = append(r.turn, r.silent)
 	return r.arrive(ctx, "one that was jailed", r.silent, r.net.Nodes[r.silent].Home, nil)
