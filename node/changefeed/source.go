@@ -20,7 +20,7 @@ import (
 
 // Limits of changefeeds.
 const (
-	// ChunkBytes limits the bytes of stored rows in a chunk, which always has room for one row.
+	// ChunkBytes limits the bytes of stored rows in a chunk, which can always hold one row.
 	ChunkBytes = 64 << 10
 	// ChunkRows limits the number of rows in a chunk.
 	ChunkRows = 2048

@@ -273,7 +273,7 @@ func TestSubscriberLimit(t *testing.T) {
 		s.next()
 		all = append(all, s)
 	}
-	if status, body := get(t, url); status != 503 || !strings.Contains(body, "already has 2 readers") {
+	if status, body := get(t, url); status != 503 || !strings.Contains(body, "limit of 2 HTTP") {
 		t.Errorf("a third reader: %d %s", status, body)
 	}
 	all[0].body.Close()

@@ -201,7 +201,10 @@ func TestRefusals(t *testing.T) {
 			"22023 UP TO HEIGHT 2 is below the starting height 3",
 		},
 		{"SUBSCRIBE t AS OF HEIGHT 1", "55000 height 1 is not kept " + another},
-		{"SUBSCRIBE t AS OF HEIGHT 99999", "55000 block 99999 has not been committed yet: the newest is 3"},
+		{
+			"SUBSCRIBE t AS OF HEIGHT 99999",
+			"55000 block 99999 has not been committed yet: the newest is 3",
+		},
 		{
 			"SUBSCRIBE (SELECT v FROM t) ENVELOPE UPSERT",
 			"0A000 ENVELOPE UPSERT needs a query that shows the key of its relation " +

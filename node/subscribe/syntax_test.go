@@ -130,7 +130,7 @@ var syntaxRefused = map[string]string{
 	"SUBSCRIBE v WITH (progress) WITH (progress)": `42601 syntax error at or near "WITH" @29`,
 	"DECLARE c CURSOR FOR SELECT 1": "" +
 		"0A000 a cursor can only be declared for SUBSCRIBE @22 Run the query " +
-		"itself: its rows come as the client takes them.",
+		"directly. Its rows are sent as the client reads them.",
 	"DECLARE c SCROLL CURSOR FOR SUBSCRIBE v": "0A000 BINARY and SCROLL cursors are not supported @11",
 	"DECLARE c CURSOR SUBSCRIBE v":            `42601 syntax error at or near "SUBSCRIBE" @18`,
 	"DECLARE c CURSOR FOR":                    "42601 syntax error at end of input @21",

@@ -42,7 +42,7 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 			both(referring(rnd))
 			for i := range 60 {
 				if i%4 == 0 {
-					both(seedRows)
+					both(seedSQL)
 				}
 				both(changes(rnd))
 				for _, table := range []string{"a", "b", "c"} {
@@ -72,8 +72,8 @@ CREATE TABLE c (id int PRIMARY KEY, b int DEFAULT 2, up int REFERENCES c` + acts
 ALTER TABLE c ADD FOREIGN KEY (b) REFERENCES b` + acts()
 }
 
-// seedRows inserts rows that reference each other.
-const seedRows = `INSERT INTO a VALUES (0, 0), (1, 1), (2, 2), (3, 3), (4, 4) ON CONFLICT DO NOTHING;
+// seedSQL inserts rows that reference each other.
+const seedSQL = `INSERT INTO a VALUES (0, 0), (1, 1), (2, 2), (3, 3), (4, 4) ON CONFLICT DO NOTHING;
 INSERT INTO b VALUES (0, 0, 0), (1, 1, 1), (2, 2, 2), (3, 0, 1), (4, NULL, 2)
   ON CONFLICT DO NOTHING;
 INSERT INTO c VALUES (0, 0, NULL), (1, 1, 0), (2, 2, 1), (3, NULL, 2), (4, 3, 4)

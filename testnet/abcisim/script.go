@@ -70,7 +70,7 @@ type scriptedSeq struct {
 //	network orgs=(alpha, ...) [parameter=n ...]
 //	  Starts a network of organisations, each with a node, a gateway key and a validator. In the
 //	  text, <alpha> stands for the validator's address and <admin alpha> for the admin key.
-//	exec [atomic] [version=n] [fleet] [as=role/key] [gateway] [checkNoBrokenView] [work=n] [stamp=n]
+//	exec [atomic] [version=n] [fleet] [as=role/key] [gateway] [whole] [work=n] [stamp=n]
 //	  Runs each statement in a transaction and block of its own, or all in one if atomic. version
 //	  is the schema version of stream rows. fleet signs as a role that may create but not govern;
 //	  as signs as another role, or with an organisation's admin key or gateway key. whole applies

@@ -62,9 +62,9 @@ func phases(spans []span, blocks, inserts, bulk []sample) (out []Phase) {
 		slices.Sort(took)
 		p.Blocks, p.Inserts = float64(len(in))/p.Seconds, float64(len(took))/p.Seconds
 		p.Written = float64(batches*bulkBatch*churnRowBytes) / 1e6 / p.Seconds
-		p.P50, p.P99 = churnMs(churnQuantile(took, 50)), churnMs(churnQuantile(took, 99))
+		p.P50, p.P99 = ms(churnQuantile(took, 50)), ms(churnQuantile(took, 99))
 		if len(in) > 0 {
-			p.Pause = churnMs(slices.Max(in))
+			p.Pause = ms(slices.Max(in))
 		}
 		out = append(out, p)
 	}
@@ -88,5 +88,3 @@ func churnQuantile(sorted []time.Duration, percent int) time.Duration {
 	}
 	return sorted[(len(sorted)*percent+99)/100-1]
 }
-
-func churnMs(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

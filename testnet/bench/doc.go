@@ -1,12 +1,18 @@
-// Package bench measures networks from outside, as their users see them, and the engine alone.
+// Package bench contains Weir's benchmarks. Most measure a network from outside, as its clients see
+// it; the others run the application or the engine without consensus.
 //
-//	Network  a running one: idle blocks, latency, throughput of several writers
-//	Steady   a running one under load for long, part by part
-//	Local    either on a network that it runs for the time of it
-//	Join     restarts and state sync with much state
-//	Light    light nodes: first answer, rows by key, panels, copies
-//	Engine   the stream engine on one core, without consensus or disk
+//	Network          a running network: idle blocks, latency, throughput of several writers
+//	Steady           a running network under sustained load, interval by interval
+//	Local            runs Network or Steady on a temporary network
+//	Join             restarts and state sync with a large state
+//	Churn            a network whose validator set changes under load
+//	Light            light nodes: first result, point lookups, repeated queries, replicas
+//	Changefeeds      the cost of subscribers, without consensus
+//	LargeState       a view whose state exceeds the buffer pool, without consensus
+//	SerialDelays     the gateway's latency from a serial port to a TCP client
+//	SerialRecording  the gateway's cost of recording many serial ports
+//	Engine           the stream engine on one core, without consensus or disk
 //
-// It makes streams and tables of its own. Its figures are of this machine at this moment: compare
-// them only within one run, or with care.
+// The benchmarks create their own streams and tables. Their figures depend on the machine and its
+// current load, so compare them across runs only with care.
 package bench

@@ -132,7 +132,7 @@ func MeasureLarge(ctx context.Context, cfg LargeConfig) (figures []Figure, err e
 		return nil, err
 	}
 	r := &largeRun{
-		cfg: cfg, largeChain: largeChain{lanes: map[string]largeLane{}},
+		cfg: cfg, largeChain: largeChain{lanes: map[string]lane{}},
 		bytes: rand.NewChaCha8([32]byte{}),
 	}
 	r.rng = rand.New(r.bytes)
@@ -300,8 +300,8 @@ func (r *largeRun) restart(ctx context.Context, after string) error {
 		return err
 	}
 	opened, name := time.Now(), "restart after "+after
-	r.add(name+": open", largeMs(opened.Sub(start)), "ms")
-	r.add(name+": open, processor time", largeMs(cputime.Now()-used), "ms")
+	r.add(name+": open", ms(opened.Sub(start)), "ms")
+	r.add(name+": open, processor time", ms(cputime.Now()-used), "ms")
 	from := n.app.Durable()
 	for _, b := range r.since {
 		if b.Height <= from {
@@ -311,15 +311,14 @@ func (r *largeRun) restart(ctx context.Context, after string) error {
 			return err
 		}
 	}
-	r.add(fmt.Sprintf("%s: %d blocks again", name, r.height-from), largeMs(time.Since(opened)), "ms")
+	r.add(fmt.Sprintf("%s: %d blocks again", name, r.height-from), ms(time.Since(opened)), "ms")
 	if n.app.Snapshot().AppHash() != want {
 		return errors.New("the app hash differs after the restart")
 	}
 	return nil
 }
 
-func mib(bytes int) float64           { return float64(bytes) / (1 << 20) }
-func largeMs(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+func mib(bytes int) float64 { return float64(bytes) / (1 << 20) }
 
 // quantileMicros returns a quantile of the durations, in microseconds.
 func quantileMicros(d []time.Duration, q float64) float64 {

@@ -28,7 +28,6 @@ import (
 var (
 	largeDomain = tx.Domain{ChainID: "largebench", GenesisHash: sha256.Sum256([]byte("largebench"))}
 	largeKey    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	largeBegin  = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
 // largeCacheBytes is the size of a node's page cache. It is small, so that it does not hide reads
@@ -95,7 +94,7 @@ func (n *largeNode) initChain(checkpointBlocks int) error {
 	})
 	if err == nil {
 		_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
-			ChainId: largeDomain.ChainID, AppStateBytes: genesis, Time: largeBegin, InitialHeight: 1,
+			ChainId: largeDomain.ChainID, AppStateBytes: genesis, Time: genesisTime, InitialHeight: 1,
 		})
 	}
 	return err
@@ -126,15 +125,10 @@ type largeChain struct {
 	nodes  []*largeNode
 	height int64
 	nonce  uint64
-	lanes  map[string]largeLane // by stream
-	txs    [][]byte             // transactions of the next block
+	lanes  map[string]lane // by stream
+	txs    [][]byte        // transactions of the next block
 	// since holds the blocks after the first node's last durable checkpoint.
 	since []*abci.RequestFinalizeBlock
-}
-
-type largeLane struct {
-	rows uint64
-	last [32]byte // payload of the batch before
 }
 
 // send adds a transaction with one operation to the next block.
@@ -151,7 +145,7 @@ func (c *largeChain) send(op *weirv1.Operation, payloads ...[]byte) error {
 // insert sends rows to a stream.
 func (c *largeChain) insert(stream string, n int, cols ...*value.Vec) error {
 	at, payload := c.lanes[stream], row.EncodePayload(cols, n)
-	c.lanes[stream] = largeLane{at.rows + uint64(n), sha256.Sum256(payload)}
+	c.lanes[stream] = lane{at.rows + uint64(n), sha256.Sum256(payload)}
 	return c.send(tx.AppendOp(tx.Spec{
 		Relation: c.nodes[0].app.Snapshot().Catalog.Lookup(stream).ID, SchemaVersion: 1, Writer: "w",
 		FirstSeq: at.rows + 1, Rows: uint32(n), Previous: at.last, Payload: payload,
@@ -163,7 +157,7 @@ func (c *largeChain) block(ctx context.Context) error {
 	c.height++
 	hash := sha256.Sum256(fmt.Append(nil, c.height))
 	b := &abci.RequestFinalizeBlock{
-		Txs: c.txs, Height: c.height, Time: largeBegin.Add(time.Duration(c.height) * blockTime),
+		Txs: c.txs, Height: c.height, Time: genesisTime.Add(time.Duration(c.height) * blockTime),
 		Hash: hash[:],
 	}
 	c.txs = nil

@@ -54,15 +54,15 @@ func Charging(ctx context.Context, o Options) (err error) {
 	}{
 		{"An operator of charging points, a roaming provider and an energy supplier start a validator " +
 			"each", c.start},
-		{"Each creates tables of its own, and the views that bill", c.declare},
-		{"The operator's gateway checks what the meters have signed, and sends it", c.send},
+		{"Each creates its own tables and the billing views", c.declare},
+		{"The operator's gateway verifies and sends the meters' signed records", c.send},
 		{"Read the bills", c.settle},
 		{"The provider checks every record behind its bills, without a server", c.check},
 		{
-			"The operator writes an altered record past its gateway, and the provider disputes it",
+			"The operator bypasses its gateway with an altered record, and the provider disputes it",
 			c.forge,
 		},
-		{"Prove the bills of November, and verify them without a server", c.proveBill},
+		{"Prove the bills for November, and verify them without a server", c.proveBill},
 	} {
 		if err := c.step(ctx, step.title, step.do); err != nil {
 			return err

@@ -84,9 +84,9 @@ func (c *charging) check(ctx context.Context) error {
 		return err
 	}
 	if len(bad) > 0 {
-		return fmt.Errorf("%d records are not what their meters have signed", len(bad))
+		return fmt.Errorf("%d records lack a valid signature of their meter", len(bad))
 	}
-	c.say("   %d records, proven to be all that there are: each is what its meter has signed, "+
+	c.say("   %d records, proven to be complete; each has a valid signature of its meter, "+
 		"checked in %.1f s\n", n, time.Since(start).Seconds())
 	return nil
 }
@@ -105,7 +105,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.say("   the provider's bill of November rises from %s to %s euros\n", before, raised)
+	c.say("   the provider's bill for November rises from %s to %s euros\n", before, raised)
 	_, bad, err := c.unsigned(ctx)
 	if err != nil {
 		return err
@@ -117,7 +117,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.say("   the check finds it: meter %s has not signed its record %s like that\n",
+	c.say("   the check detects it: meter %s did not sign this version of record %s\n",
 		r.Payload.Meter(), r.Payload.Page)
 	if _, err := c.exec(ctx, provider, fmt.Sprintf(
 		"INSERT INTO disputes VALUES ('%x', 'not signed by the meter')", sha256.Sum256([]byte(bad[0]))),
@@ -131,7 +131,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if again != before {
 		return fmt.Errorf("the disputed record still counts: %s, not %s", again, before)
 	}
-	c.say("   with the dispute it is %s euros again\n", again)
+	c.say("   after the dispute, the bill is %s euros again\n", again)
 	list := append(append([]string{}, c.meters.records...), c.meters.records[len(c.meters.records)-1])
 	if _, err := c.gateway(ctx, list); err != nil {
 		return err
@@ -140,7 +140,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.say("   the operator sends the record as the meter has signed it, and the bill is %s euros\n",
+	c.say("   the operator sends the original signed record, and the bill is %s euros\n",
 		right)
 	return nil
 }
@@ -153,7 +153,7 @@ func (c *charging) proveBill(ctx context.Context) error {
 	}
 	c.say("   %s\n", provenBill)
 	c.table(&p.Answer)
-	c.say("   %d bytes of evidence, verified offline, relying on:\n", len(proof))
+	c.say("   proof of %d bytes, verified offline, relying on:\n", len(proof))
 	for _, s := range p.ReliedOn {
 		c.say("     - %s\n", s)
 	}

@@ -91,7 +91,7 @@ func (c *charging) send(ctx context.Context) error {
 	end := strings.LastIndex(*last, `"RV":`) + len(`"RV":`)
 	*last = (*last)[:end] + "9" + (*last)[end:]
 	c.altered = *last
-	c.say("   %d records are on their way, and somebody alters one of them\n", len(list))
+	c.say("   %d records are sent, and one of them is altered in transit\n", len(list))
 	refused, err := c.gateway(ctx, list)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (c *charging) send(ctx context.Context) error {
 	if refused != 1 {
 		return fmt.Errorf("the gateway refused %d records, not the one that was altered", refused)
 	}
-	c.say("   %d are in: %d of real meters by KEBA, DZG, eBZ, LEM and NZR, and %d of meters that "+
-		"this example runs\n", len(list)-refused, m.real, len(list)-refused-m.real)
+	c.say("   %d accepted: %d from real meters by KEBA, DZG, eBZ, LEM and NZR, and %d from "+
+		"simulated meters\n", len(list)-refused, m.real, len(list)-refused-m.real)
 	return nil
 }

@@ -125,12 +125,12 @@ func (d *story) prove(ctx context.Context) error {
 	start := time.Now()
 	proven, err := d.Verify(evidence, genesis)
 	if err != nil {
-		return fmt.Errorf("valid evidence was refused: %w", err)
+		return fmt.Errorf("a valid proof was rejected: %w", err)
 	}
 	took := time.Since(start)
 	d.say("   %s\n", provenQuery)
 	d.table(&proven.Answer)
-	d.say("   %d bytes of evidence, verified offline in %.1f ms, relying on:\n", len(evidence),
+	d.say("   proof of %d bytes, verified offline in %.1f ms, relying on:\n", len(evidence),
 		1e3*took.Seconds())
 	for _, s := range proven.ReliedOn {
 		d.say("     - %s\n", s)
@@ -145,7 +145,7 @@ func (d *story) refuseForged(evidence, genesis []byte) error {
 	forged[at] ^= 1
 	_, err := d.Verify(forged, genesis)
 	if err == nil {
-		return fmt.Errorf("evidence with a flipped bit in byte %d was accepted", at)
+		return fmt.Errorf("a proof with a flipped bit in byte %d was accepted", at)
 	}
 	d.say("   with one bit of byte %d flipped: %v\n", at, err)
 	return nil

@@ -60,7 +60,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		title string
 		do    func(context.Context) error
 	}{
-		{"Four organisations start one validator each", d.startNetwork},
+		{"Start a network of four validators", d.startNetwork},
 		{"Create a stream and three views, and admit five producers", d.declare},
 		{"Five producers load 20,000 signed flight records, and a validator crashes", d.loadFlights},
 		{"The crashed validator catches up", d.catchUp},

@@ -61,7 +61,7 @@ func TestOtherResultIsFound(t *testing.T) {
 	}
 	b := c.Blocks[slices.IndexFunc(c.Blocks, func(b Block) bool { return len(b.Request.Txs) > 0 })]
 	b.Agreed.TxResults[0].Code++
-	want := fmt.Sprintf("block %d: it gives", b.Request.Height)
+	want := fmt.Sprintf("block %d: the response is", b.Request.Height)
 	if err := c.Replay(t.Context(), nil); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("it says: %v", err)
 	}

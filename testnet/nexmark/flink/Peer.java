@@ -28,16 +28,16 @@ import org.apache.flink.table.functions.ScalarFunction;
 import org.apache.flink.table.types.DataType;
 
 /**
- * Peer EVENTS_FILE QUERIES_FILE QUERY N RUNS runs a query of Nexmark in a Flink of one process and one slot, with
- * its state on the heap. For each run it prints the processor microseconds of an event, from event N to event 3N,
- * so that starting, planning and compiling do not count, and without what it costs to make the rows.
+ * Peer EVENTS_FILE QUERIES_FILE QUERY N RUNS runs a Nexmark query in a single-process Flink with one slot and
+ * heap state. For each run, it prints the CPU microseconds per event from event N to event 3N, which excludes
+ * start-up, planning and compilation. The cost of building the rows is subtracted.
  */
 public final class Peer {
     static final OperatingSystemMXBean SYSTEM = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-    // Flink's tasks run in this process, so they see these.
+    // Flink's tasks run in this process, so they share these fields.
     static Path file;
-    static volatile long warm, began; // N, and the processor time at that event
+    static volatile long warm, began; // N, and the CPU time at that event
     static volatile double measured;
     static Object kept;
 
@@ -56,14 +56,14 @@ public final class Peer {
         System.exit(0);
     }
 
-    /** What it costs to make the rows, without Flink. */
+    /** Measures the cost of building the rows, without Flink. */
     static double read() throws IOException {
         Reader reader = new Reader();
         for (long i = 0; i < 3 * warm; i++) kept = reader.map(i);
         return measured;
     }
 
-    /** The settings are those that the benchmark's authors give Flink, but for the state, which is faster so. */
+    /** Uses the settings of the benchmark's authors, except for heap state, which is faster. */
     static void run(String text, String query) throws Exception {
         TableEnvironment tables = TableEnvironment.create(Configuration.fromMap(Map.of(
                 "parallelism.default", "1",
@@ -82,7 +82,7 @@ public final class Peer {
         tables.sqlQuery(part(text, query)).executeInsert(TableDescriptor.forConnector("blackhole").build()).await();
     }
 
-    /** The lines between "-- NAME" and the next such line. */
+    /** Returns the lines between "-- NAME" and the next such line. */
     static String part(String text, String name) {
         return text.split("(?m)^-- " + name + "\n")[1].split("(?m)^-- q\\d+\n")[0];
     }
@@ -95,7 +95,7 @@ public final class Peer {
         }
     }
 
-    /** Makes a row of each event: its kind, then a person, an auction and a bid, of which two are NULL. */
+    /** Converts each event to a row: its kind, then a person, an auction and a bid, two of which are NULL. */
     static final class Reader implements GeneratorFunction<Long, RowData> {
         static final String[] COLUMNS = {"nsssssts", "nssnnttnns", "nnnssts"}; // number, string, time
 

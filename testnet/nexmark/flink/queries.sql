@@ -1,5 +1,5 @@
--- The queries of Nexmark in Flink's SQL, in the forms that https://github.com/nexmark/nexmark (Apache-2.0) gives them.
--- q10 writes no files. q13 is a plain join, as Weir's is. Flink cannot run q6.
+-- The Nexmark queries in Flink SQL, taken from https://github.com/nexmark/nexmark (Apache-2.0).
+-- q10 writes no files. q13 is a plain join, as in Weir. Flink cannot run q6.
 -- schema
 CREATE TABLE events (
   kind INT,
