@@ -1,4 +1,4 @@
-// Where questions are typed: a text field that completes names, and shows where an error is.
+// The query editor: a text area with name completion, and a marker for the position of an error.
 import { html, Component } from "./html.js";
 import { keywords, quoted } from "./sql.js";
 import { codes, plain } from "./text.js";
@@ -6,7 +6,10 @@ import { codes, plain } from "./text.js";
 const OFFERED = 8;
 const word = /[\p{L}_][\p{L}\p{N}_$]*$/u;
 
-/** What the word before the caret may become: columns of relations in the text, relations, words of SQL. */
+/**
+ * Returns completions for the word before the caret: columns of the relations in the text, relations, and SQL
+ * keywords.
+ */
 export function offers(text, at, tables) {
   const begun = text.slice(0, at).match(word)?.[0].toLowerCase();
   if (!begun || /^[\p{L}\p{N}_$]/u.test(text.slice(at))) return { begun: "", list: [] };
@@ -24,7 +27,7 @@ export class Editor extends Component {
   state = { list: [], begun: "", chosen: -1 };
   field = null;
 
-  /** Typed text has its offers; a moved caret has none. */
+  /** Typing updates the completions; moving the caret closes them. */
   input = (e) => {
     this.props.onText(e.target.value);
     this.setState({ ...offers(e.target.value, e.target.selectionStart, this.props.tables), chosen: -1 });
@@ -59,7 +62,7 @@ export class Editor extends Component {
 
   render({ text }, { list, chosen }) {
     return html`<div class="editor">
-      <textarea class="sql" aria-label="Question in SQL" ref=${(e) => { this.field = e; }} rows=${Math.max(4, text.split("\n").length)}
+      <textarea class="sql" aria-label="SQL query" ref=${(e) => { this.field = e; }} rows=${Math.max(4, text.split("\n").length)}
         spellcheck="false" autocapitalize="off" autocomplete="off" value=${text} aria-autocomplete="list" aria-controls="offers"
         aria-activedescendant=${chosen >= 0 ? `offer-${chosen}` : null}
         onInput=${this.input} onKeyDown=${this.key} onClick=${this.close} onBlur=${() => setTimeout(this.close, 200)}></textarea>
@@ -71,7 +74,7 @@ export class Editor extends Component {
   }
 }
 
-/** The line of a text in which an error is, with its place marked. Positions count characters from 1. */
+/** Shows the line that contains an error, and marks its position. Positions count characters from 1. */
 export function Place({ text, position }) {
   const all = [...text];
   if (!position || position > all.length) return null;

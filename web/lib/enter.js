@@ -1,4 +1,4 @@
-// A node that listens beyond its own machine lets in whoever has a token. It stays in this tab.
+// The sign-in form of a node that requires a token. The token is stored only for this tab.
 import { html } from "./html.js";
 import { Note, sentence } from "./parts.js";
 import { plain } from "./text.js";
@@ -10,9 +10,9 @@ export function Enter({ error, onEnter }) {
     node.enter(new FormData(e.target).get("token"));
     onEnter();
   };
-  return html`<${Note} title="This node wants to know who you are.">
-    ${node.known() && plain(sentence(error.message))} Enter the token that you were given. ${plain(error.hint ?? "")}
+  return html`<${Note} title="This node requires authentication.">
+    ${node.known() && plain(sentence(error.message))} Enter your access token. ${plain(error.hint ?? "")}
     <form class="actions" onSubmit=${submit}>
       <label>Token <input type="password" name="token" autocomplete="off" required /></label>
-      <button class="main">Enter</button></form><//>`;
+      <button class="main">Sign in</button></form><//>`;
 }

@@ -1,4 +1,4 @@
-// What a stream takes in: up to when it is complete, and what it had to set aside.
+// Ingestion figures of a stream: its watermark, and its late and rejected rows.
 import { html } from "./html.js";
 import { Rolling } from "./parts.js";
 import { count, plain, span, stamp } from "./text.js";
@@ -8,10 +8,10 @@ export const Figure = ({ title, value, children }) => html`<div class="figure">
 
 export const link = (relation) => `#/data/${encodeURIComponent(relation.text)}`;
 
-/** How far a watermark is behind the block that it stands in. */
+/** Describes how far a watermark lags behind the block time. */
 export function behind(mark, tables) {
   const late = tables.time - Date.parse(mark.upto);
-  return late > 0 ? `${span(late)} behind.` : "Nothing is behind.";
+  return late > 0 ? `${span(late)} behind.` : "No lag.";
 }
 
 export function Intake({ relation, tables }) {
@@ -19,14 +19,14 @@ export function Intake({ relation, tables }) {
   return html`<div class="figures">
     ${mark?.upto ? html`<${Figure} title="Complete up to" value=${stamp(mark.upto, tables.time)}>
         By ${plain(mark.column)}. ${behind(mark, tables)}
-        ${mark.waits > 0 && ` The stream waits ${span(mark.waits * 1000)} for slow senders.`}<//>`
+        ${mark.waits > 0 && ` The stream waits ${span(mark.waits * 1000)} for slow producers.`}<//>`
       : html`<${Figure} title="Rows" value=${count(relation.rows ?? 0)}>
-        ${mark ? "No row has come yet." : "Without a watermark, no row is late."}<//>`}
-    <${Figure} title="Came too late" value=${count(relation.late ?? 0)}>
-      ${relation.late ? html`Windows that had closed leave them out. ${late && html`<a href=${link(late)}>See them</a>`}`
-        : "All rows came in time."}<//>
+        ${mark ? "No rows have arrived yet." : "Without a watermark, no row is late."}<//>`}
+    <${Figure} title="Late rows" value=${count(relation.late ?? 0)}>
+      ${relation.late ? html`Windows that had already closed omit them. ${late && html`<a href=${link(late)}>See them</a>`}`
+        : "All rows arrived on time."}<//>
     <${Figure} title="Rejected" value=${count(relation.rejected ?? 0)}>
-      ${relation.rejected ? html`They break a rule of the stream. ${bad && html`<a href=${link(bad)}>See them</a>`}`
-        : "All rows fit the stream."}<//>
+      ${relation.rejected ? html`They violate a rule of the stream. ${bad && html`<a href=${link(bad)}>See them</a>`}`
+        : "No rows were rejected."}<//>
   </div>`;
 }

@@ -1,56 +1,56 @@
-// The network as this page sees it: `world`, drawn anew when something has changed. Blocks come in
-// one stream per browser: one tab reads it and tells the others, since a browser opens only six
-// connections to a node.
+// Maintains `world`, the page's model of the network, and triggers a render when it changes. A browser
+// opens only six connections to a node, so one tab reads the event stream of blocks and broadcasts them
+// to the others.
 import * as node from "./node.js";
 import { byName } from "./text.js";
 import { Tables } from "./tables.js";
 
-const PAST = [180, 60, 20, 5]; // blocks to begin with: a node that has begun anew has fewer
-const FRESH = 5_000; // milliseconds that a block may be old and count as one that has just come
-const KEPT = 2_400; // blocks that the page remembers: two minutes of a busy network
-const DRAWS = 250; // milliseconds between drawings, at least
-const CALM = 1_000; // milliseconds between questions while blocks come
-const WORRY = 2_000; // and while none comes, to learn who is missing
+const PAST = [180, 60, 20, 5]; // numbers of past blocks to try to load; a restarted node retains fewer
+const FRESH = 5_000; // maximum age in milliseconds of a block that counts as new
+const KEPT = 2_400; // blocks kept in memory: two minutes of a busy network
+const DRAWS = 250; // minimum milliseconds between renders
+const CALM = 1_000; // milliseconds between polls while blocks arrive
+const WORRY = 2_000; // milliseconds between polls without blocks, to find the silent validators
 
 const wait = (ms) => new Promise((done) => setTimeout(done, ms));
 
 class World {
   connection = "open";
-  heard = Date.now(); // when the node last answered
-  skew = 0; // of this clock against that of the node, in milliseconds
+  heard = Date.now(); // when the node last responded
+  skew = 0; // offset of the local clock from the node's, in milliseconds
   blocks = [];
   validators = [];
   problem = "";
   tables = new Tables();
 
-  /** Takes a block in order. Who signed it is known with the next one. */
+  /** Appends a block, unless it is already known. Its signers arrive with the next block. */
   add(b) {
     const last = this.blocks.at(-1), time = Date.parse(b.time) + this.skew;
-    const fresh = Date.now() - time < FRESH; // else it is told late: the node or this page was away
+    const fresh = Date.now() - time < FRESH; // otherwise the node or this page was offline
     if (last && b.height <= last.height) return false;
     if (last?.height === b.height - 1) {
       if (b.signed) last.signers = new Set(b.signed);
-      if (!fresh) last.at = time; // the time of a block is when most had signed the one before
+      if (!fresh) last.at = time; // a block's time is the median time of the votes for its predecessor
     }
-    // A light node says who signed the header that proves the block.
+    // A light node reports the signers of the header that proves the block.
     this.blocks.push({ ...b, rows: b.rows ?? 0, signers: b.proven ? new Set(b.proven) : null, at: fresh ? Date.now() : time });
     if (this.blocks.length > KEPT) this.blocks.splice(0, this.blocks.length - KEPT);
     return true;
   }
 
-  /** A light node serves this page: it validates nothing, and has verified what it says. */
+  /** Whether a light node serves this page. It is not a validator, and it has verified its data. */
   get light() { return !this.status.validator; }
 
-  /** The newest block, and the newest one of which it is known who signed it. */
+  /** The newest block, and the newest block whose signers are known. */
   get last() { return this.blocks.at(-1); }
   get sealed() { return this.blocks.findLast((b) => b.signers) ?? this.last; }
 
-  /** For each validator, whether it signed a block. */
+  /** Returns, for each validator, whether it signed a block. */
   signed(block) { return this.validators.map((v) => !!block?.signers?.has(v.address)); }
 
   ask({ now, problem = "", validators, said_by: saidBy = "" }) {
     this.skew = Date.now() - Date.parse(now);
-    this.saidBy = saidBy; // the node whose word it is, told by a light node
+    this.saidBy = saidBy; // on a light node, the node that supplied these unverified values
     this.problem = problem;
     this.validators = validators.map((v) => ({
       ...v, name: v.name || v.address.slice(0, 8), last_seen: v.last_seen && Date.parse(v.last_seen) + this.skew,
@@ -58,7 +58,7 @@ class World {
   }
 }
 
-/** Begins to follow the node. `draw` is called with the world, a few times a second at most. */
+/** Starts following the node. `draw` is called with the world, at most a few times per second. */
 export async function follow(draw) {
   const world = new World(), channel = new BroadcastChannel("weir blocks"), early = [];
   let drawn, timer;
@@ -66,7 +66,7 @@ export async function follow(draw) {
     timer ??= setTimeout(() => { timer = null; drawn = Date.now(); draw(world); }, DRAWS - (Date.now() - drawn));
   };
   const take = (b) => { if (world.add(b)) change(); };
-  channel.onmessage = (e) => early.push(e.data); // another tab's, for when the blocks before are here
+  channel.onmessage = (e) => early.push(e.data); // buffer another tab's blocks until the earlier ones are loaded
 
   try {
     [world.status] = await Promise.all([node.status(), look(world)]);
@@ -84,7 +84,7 @@ export async function follow(draw) {
   return world;
 }
 
-/** The blocks of the last minutes. */
+/** Loads the blocks of the last few minutes. */
 async function past(world) {
   const { height } = world.status;
   for (const many of height ? PAST : []) {
@@ -102,34 +102,34 @@ async function past(world) {
   }
 }
 
-/** Reads the stream of blocks once this tab is the one that does. */
+/** Waits until this tab holds the lock, and then reads the event stream of blocks. */
 async function lead(world, take, change) {
   const read = async () => {
     for (let pause = 500; ; pause = Math.min(2 * pause, 8_000)) {
       try {
         await node.blocks(world.last?.height ?? world.status.height, undefined, (b) => { pause = 500; take(b); });
       } catch (error) {
-        if (error.status === 410) await again(world); // too long away
+        if (error.status === 410) await again(world); // the node no longer retains the next block
         change();
       }
       await wait(pause);
     }
   };
-  // Locks need a safe origin: https, or this machine. Elsewhere each tab reads for itself.
+  // Web Locks need a secure context: HTTPS or localhost. Elsewhere, each tab reads its own stream.
   if (navigator.locks) await navigator.locks.request("weir blocks", read);
   else await read();
 }
 
-/** Begins anew with the blocks that the node has now. */
+/** Restarts from the blocks that the node currently retains. */
 async function again(world) {
   try {
     world.status = await node.status();
     world.blocks = [];
     await past(world);
-  } catch { /* the next try comes soon */ }
+  } catch { /* the caller retries */ }
 }
 
-/** Who validates, and whether the node answers. */
+/** Fetches the validators, which also shows whether the node responds. */
 async function look(world) {
   try {
     world.ask(await node.network());
@@ -141,7 +141,7 @@ async function look(world) {
   world.heard = Date.now();
 }
 
-/** Asks on as long as somebody looks: with new blocks, and to learn why there are none. */
+/** Polls while the page is visible: after new blocks, and during a halt to find its cause. */
 async function watch(world, change) {
   let seen = -1, asked = 0;
   for (; ; await wait(200)) {
@@ -156,14 +156,14 @@ async function watch(world, change) {
       await world.tables.refresh(world.last);
       world.connection = "open";
     } catch (error) {
-      if (node.locked(error)) location.reload(); // the token has ended: the page asks for another
+      if (node.locked(error)) location.reload(); // the token is no longer valid, so ask for another
       world.connection = "lost";
     }
     change();
   }
 }
 
-/** A node that comes back may be of another network. */
+/** Reloads the page if the node belongs to a different network after reconnecting. */
 async function back(world) {
   const before = world.status;
   world.status = await node.status();

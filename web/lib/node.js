@@ -1,8 +1,9 @@
-// Questions to the node that serves this page. Answers are its word, until a proof is checked.
+// Client for the HTTP API of the node that serves this page. Responses are unverified unless a proof is
+// checked.
 
-const PATIENCE = 5_000; // milliseconds for small questions; a query has the node's own limit
+const TIMEOUT = 5_000; // timeout in milliseconds of small requests; the node limits queries itself
 
-/** What the node refused, with its reason, or that it did not answer. */
+/** An error response from the node, or a failure to reach it. */
 export class Refusal extends Error {
   constructor(message, { sqlstate = "", hint = "", position = 0, status = 0 } = {}) {
     super(message);
@@ -10,23 +11,23 @@ export class Refusal extends Error {
   }
 }
 
-const silent = () => new Refusal("This node does not answer.", { hint: "The page tries again by itself." });
+const silent = () => new Refusal("This node is not responding.", { hint: "The page retries automatically." });
 
 const TOKEN = "weir token";
 
 let token = "";
-try { token = sessionStorage.getItem(TOKEN) ?? ""; } catch { /* a browser that keeps nothing asks each time */ }
+try { token = sessionStorage.getItem(TOKEN) ?? ""; } catch { /* without storage, ask on every load */ }
 
-/** Whether the node refuses whoever asks, or his token: another one may help. */
+/** Whether an error is an authentication or authorisation failure, which another token may fix. */
 export const locked = (error) => error?.status === 401 || error?.status === 403;
 
 /** Whether this tab has a token. */
 export const known = () => token !== "";
 
-/** Keeps the token with which this tab comes in. */
+/** Stores the token for this tab. */
 export function enter(text) {
   token = text.trim();
-  try { sessionStorage.setItem(TOKEN, token); } catch { /* it is asked for again */ }
+  try { sessionStorage.setItem(TOKEN, token); } catch { /* ask again on the next load */ }
 }
 
 async function call(path, { headers, ...options } = {}) {
@@ -39,21 +40,21 @@ async function call(path, { headers, ...options } = {}) {
     throw silent();
   }
   if (response.ok) return response;
-  const said = await response.json().catch(() => ({}));
-  throw new Refusal(said.message ?? `The node answered ${response.status}.`, { ...said, status: response.status });
+  const body = await response.json().catch(() => ({}));
+  throw new Refusal(body.message ?? `The node returned status ${response.status}.`, { ...body, status: response.status });
 }
 
-const get = async (path) => (await call(path, { signal: AbortSignal.timeout(PATIENCE) })).json();
+const get = async (path) => (await call(path, { signal: AbortSignal.timeout(TIMEOUT) })).json();
 const post = (path, sql, signal) =>
   call(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
 
 export const status = () => get("/v1/status");
 export const network = () => get("/v1/network");
-/** @param brief leaves out definitions, which change seldom */
+/** @param brief omits the definitions, which rarely change */
 export const relations = (brief) => get(`/v1/relations${brief ? "?brief=1" : ""}`);
 export const genesis = async () => new Uint8Array(await (await call("/v1/genesis")).arrayBuffer());
 
-/** Rows as text, with the height that they are of and the milliseconds that it took. */
+/** Runs a query, and returns its rows as text, their height, and the elapsed milliseconds. */
 export async function query(sql, signal) {
   const began = performance.now();
   const answer = await (await post("/v1/query", sql, signal)).json();
@@ -61,8 +62,8 @@ export async function query(sql, signal) {
 }
 
 /**
- * What has changed in a relation above a height, up to another: [{ height, diff, row }]. The request
- * ends with that height, so no page holds a connection. Beyond `most` changes it is given up.
+ * Returns the changes of a relation after one height and up to another, as [{ height, diff, row }], or null if
+ * there are more than `most`. The request ends at that height, so it does not hold a connection open.
  */
 export async function changes(text, after, upto, most) {
   const enough = new AbortController(), out = [];
@@ -80,7 +81,7 @@ export async function changes(text, after, upto, most) {
   return out;
 }
 
-/** The parts of an answer that ends late or never, as they come. */
+/** Yields the parts of a streaming response, split at the delimiter `end`, as they arrive. */
 async function* lines(response, end) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   for (let rest = ""; ;) {
@@ -92,11 +93,11 @@ async function* lines(response, end) {
   }
 }
 
-/** The file that proves an answer. */
+/** Returns the proof file of a query. */
 export const prove = async (sql, signal) =>
   new Uint8Array(await (await post("/v1/prove", sql, signal)).arrayBuffer());
 
-/** Reads blocks above a height until the caller aborts or the node ends; throws what went wrong. */
+/** Reads the blocks after a height until the caller aborts or the stream ends. Throws on errors. */
 export async function blocks(after, signal, take) {
   const response = await call(`/v1/events?after=${after}`, { signal });
   for await (const event of lines(response, "\n\n")) {

@@ -1,54 +1,60 @@
-// The rows of a relation as they change. With each block the page asks what has changed since the one
-// before, with the old values, and then for the rows that it shows. Such a request ends at once: a feed
-// that stays open would take one of the six connections that a browser has to a node.
+// Shows the rows of a relation and updates them live. After each block, the page fetches the changes
+// since the previous one, which include the old values, and then the rows to display. These requests
+// end immediately; an open changefeed would occupy one of the browser's six connections to the node.
 import { Component, html } from "./html.js";
 import * as node from "./node.js";
 import { quoted } from "./sql.js";
 import { Failure, Part, Rows } from "./parts.js";
 import { count, isNumber, some } from "./text.js";
 
-const SHOWN = 12, MOST = 200; // rows at first, and altogether
-const WHOLE = 1_000; // rows that a proof may have beside those that are shown
-const OFTEN = 1_000; // milliseconds between questions
-const LATEST = 8, NOTED = 2_000; // changes that are listed; that are read at once
-const FRESH = 4_000; // milliseconds for which a change is marked
-const SORTED = 20_000; // rows up to which a view is sorted by what it counts
+const SHOWN = 12, MOST = 200; // rows shown initially, and at most
+const WHOLE = 1_000; // largest relation that a proof may include in full
+const OFTEN = 1_000; // milliseconds between polls
+const LATEST = 8, NOTED = 2_000; // changes that are listed, and that are fetched at once
+const FRESH = 4_000; // milliseconds for which a change is highlighted
+const SORTED = 20_000; // largest view that is sorted by its measure
 
-/** The key of a relation among the columns that its rows have. */
+/** Returns the visible key columns of a relation. */
 const keyOf = (relation) => relation.key.filter((k) => k < relation.columns.length);
 
-/** The column that a view counts in, if its groups can be compared by it; else -1. */
+/** Returns the index of an integer column by which a view's groups can be ranked, or -1. */
 export function measure(relation) {
   const { kind, columns } = relation, key = keyOf(relation);
   if (kind !== "view" || relation.of || !key.length || key.some((k) => columns[k].type.startsWith("timestamp"))) return -1;
   return columns.findIndex((c, i) => !key.includes(i) && (c.type === "bigint" || c.type === "integer"));
 }
 
-/** The question for the rows that are worth seeing: the newest, the greatest, or the first by key. */
+/** Returns a query for the most interesting rows: the newest, the largest, or the first by key. */
 export function question(relation, limit = MOST) {
   if (relation.kind === "stream") {
     return `SELECT weir_offset, * FROM ${relation.text} WHERE weir_offset >= ${Math.max(0, relation.next - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
   }
-  const timed = relation.columns[relation.key[0]]; // windows: the newest first, as with late rows
+  const timed = relation.columns[relation.key[0]]; // windows are sorted newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
     : relation.rows <= SORTED && (timed?.type.startsWith("timestamp") ? timed : relation.columns[measure(relation)])?.name;
   const order = by ? ` ORDER BY ${quoted(by)} DESC` : "";
   return `SELECT * FROM ${relation.text}${order} LIMIT ${limit}`;
 }
 
-/** The same for a proof: in the order of the key it needs the rows that it shows, in any other order all. */
+/**
+ * Like question, but for a proof. In key order a proof needs only the displayed rows; in any other order it
+ * needs all.
+ */
 export function provable(relation, limit) {
   const { key, columns, rows, kind } = relation;
   if (kind === "stream" || !key.length || rows <= WHOLE) return question(relation, limit);
   return `SELECT * FROM ${relation.text} ORDER BY ${key.map((k) => quoted(columns[k].name)).join(", ")} LIMIT ${limit}`;
 }
 
-/** Changes as a reader sees them: what a row was, and what it is; null for a row that came or went. */
+/**
+ * Pairs the changes of each key into `before` and `now`, which are null for an insertion and a deletion
+ * respectively.
+ */
 function paired(list, keyOf) {
   const out = new Map();
   for (const { height, diff, row } of list) {
     const key = keyOf(row), one = out.get(key) ?? { key, before: diff < 0 ? row : null };
-    out.delete(key); // the newest last
+    out.delete(key); // move the key to the end
     out.set(key, { ...one, height, now: diff > 0 ? row : null });
   }
   return [...out.values()];
@@ -56,7 +62,7 @@ function paired(list, keyOf) {
 
 export class Live extends Component {
   marks = new Map(); // key of a row -> { at, before }
-  latest = []; // changes, the newest first
+  latest = []; // recent changes, newest first
 
   constructor({ relation }) {
     super();
@@ -67,7 +73,7 @@ export class Live extends Component {
   componentDidUpdate() { this.look(); }
   componentWillUnmount() { this.gone = true; clearTimeout(this.timer); }
 
-  /** Asks if a block has come since the last answer. */
+  /** Refreshes the rows if there has been a block since the last refresh. */
   async look() {
     const { relation, world: { tables: { height } } } = this.props;
     if (this.asking || this.gone || height === this.height || Date.now() - (this.asked ?? 0) < OFTEN) return;
@@ -77,7 +83,7 @@ export class Live extends Component {
         const answer = await node.query(question(relation));
         if (!this.gone) this.setState({ answer, error: null });
         clearTimeout(this.timer);
-        this.timer = setTimeout(() => this.setState({}), FRESH + 50); // marks go
+        this.timer = setTimeout(() => this.setState({}), FRESH + 50); // remove the highlights
       }
       this.height = height;
     } catch (error) {
@@ -86,7 +92,7 @@ export class Live extends Component {
     this.asking = false;
   }
 
-  /** Whether the rows are others than at the last answer. Notes what has changed. */
+  /** Returns whether the rows have changed since the last refresh, and records the changes. */
   async changed(relation, height) {
     const now = Date.now(), first = this.height === undefined;
     for (const [key, { at }] of this.marks) if (now - at > FRESH) this.marks.delete(key);
@@ -99,7 +105,7 @@ export class Live extends Component {
       return first || seen !== relation.next;
     }
     if (first || relation.of) return true;
-    // Too many at once, or too old to be told: the rows are asked for all the same.
+    // If the changes are too many or no longer available, the rows are refreshed without highlights.
     const list = await node.changes(relation.text, this.height, height, NOTED).catch(() => null);
     const pairs = paired(list ?? [], this.keyOf);
     for (const { key, before } of pairs) this.marks.set(key, { at: now, before: this.marks.get(key)?.before ?? before });
@@ -107,7 +113,7 @@ export class Live extends Component {
     return !list || list.length > 0;
   }
 
-  /** The value that a cell had a moment ago: undefined if the same, null if its row is new. */
+  /** Returns the previous value of a cell: undefined if it is unchanged, and null if its row is new. */
   was = (row, i) => {
     const mark = this.marks.get(this.keyOf(row));
     if (!mark || Date.now() - mark.at > FRESH) return undefined;
@@ -117,21 +123,21 @@ export class Live extends Component {
 
   render({ relation }, { answer, error, all }) {
     if (error && !answer) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
-    if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Asking.</p><//>`;
+    if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Loading.</p><//>`;
     const { columns, rows } = answer, by = measure(relation), stream = relation.kind === "stream";
-    const note = stream ? "The newest first. Those that have just come are marked."
-      : relation.of ? "" : "What changed in the last seconds is marked, with the value before.";
+    const note = stream ? "Newest first. New rows are highlighted."
+      : relation.of ? "" : "Recent changes are highlighted, with the previous value.";
     const rest = rows.length < (relation.rows ?? 0) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
     return html`<${Part} title="Rows" note=${note}>
       ${rows.length ? html`<${Rows} caption="Rows" columns=${columns} rows=${all ? rows : rows.slice(0, SHOWN)} keyOf=${this.keyOf}
-        was=${this.was} bar=${by >= 0 && relation.rows <= SORTED && isNumber(columns[by].type) ? by : -1} />` : html`<p>There are none.</p>`}
+        was=${this.was} bar=${by >= 0 && relation.rows <= SORTED && isNumber(columns[by].type) ? by : -1} />` : html`<p>There are no rows.</p>`}
       ${rows.length > SHOWN && html`<button class="quiet" onClick=${() => this.setState({ all: !all })}>
         ${all ? "Show fewer" : `Show ${rest}`}</button>`}<//>
       ${this.latest.length > 0 && relation.rows > MOST && html`<${Latest} columns=${columns} latest=${this.latest} />`}`;
   }
 }
 
-/** Of more rows than are in sight, those that changed last. */
+/** Lists the latest changes of a relation that has too many rows to display. */
 const Latest = ({ columns, latest }) => html`<${Part} title="Latest changes" note="Since this page was opened">
   <${Rows} caption="Latest changes" columns=${[{ name: "block", type: "text" }, { name: "row", type: "text" }, ...columns]}
-    rows=${latest.map(({ height, before, now }) => [count(height), !before ? "came" : now ? "changed" : "went", ...(now ?? before)])} /><//>`;
+    rows=${latest.map(({ height, before, now }) => [count(height), !before ? "inserted" : now ? "updated" : "deleted", ...(now ?? before)])} /><//>`;

@@ -1,13 +1,13 @@
-// What the network keeps: relations with their definitions and numbers. Definitions are asked for
-// again only when there are others.
+// Caches the relations with their definitions and statistics. Definitions are fetched again only when
+// they change.
 import { byName } from "./text.js";
 import * as node from "./node.js";
 
-const OFTEN = 2_000; // milliseconds between questions
+const OFTEN = 2_000; // milliseconds between polls
 
 export class Tables {
   height = -1;
-  time = 0; // of the block that the numbers are of
+  time = 0; // block time of the statistics
   all = [];
   known = false;
   #by = new Map();
@@ -15,7 +15,7 @@ export class Tables {
 
   get empty() { return this.known && this.all.every((r) => r.system); }
   named = (text) => this.#by.get(text);
-  /** What belongs to a relation: its late, rejected or erroneous rows. */
+  /** Returns a companion of a relation, such as its late, rejected or failed rows. */
   part = (of, part) => this.all.find((r) => r.of === of.id && r.part === part);
   get views() { return this.all.filter((r) => r.kind === "view" && !r.of); }
   get streams() { return this.all.filter((r) => r.kind === "stream"); }
@@ -23,7 +23,7 @@ export class Tables {
   get system() { return this.all.filter((r) => r.system && !r.of); }
   get parts() { return this.all.filter((r) => r.of); }
 
-  /** Asks for what a block may have changed. */
+  /** Refreshes the relations if a block may have changed them. */
   async refresh(last) {
     const counting = this.all.some((r) => r.rows === undefined);
     if (this.known && ((last?.height ?? 0) <= this.height && !counting || Date.now() - this.#asked < OFTEN)) return;

@@ -1,10 +1,10 @@
-// Checks proofs in this browser. The checker is that of `weir verify`, as WebAssembly in a worker of
-// its own; it is loaded with the first proof. It gets the file and what its reader trusts, and
-// nothing else: no node has a say.
+// Verifies proofs in the browser. The verifier of `weir verify` runs as WebAssembly in a Web Worker,
+// which is loaded for the first proof. It receives only the proof file and the trust root, so no node
+// can influence the result.
 
 const WORKER = new URL("../verify/verify-worker.js", import.meta.url);
 
-// A page under `require-trusted-types-for 'script'` starts no worker from a plain text.
+// Under `require-trusted-types-for 'script'`, a worker cannot be started from a plain string.
 const address = globalThis.trustedTypes
   ? trustedTypes.createPolicy("weir-verifier", { createScriptURL: () => WORKER.href }).createScriptURL("")
   : WORKER.href;
@@ -20,7 +20,7 @@ function start() {
   };
   worker.onerror = (e) => {
     e.preventDefault();
-    for (const answer of waiting.values()) answer({ error: { kind: "broken", message: "The checker could not be started." } });
+    for (const answer of waiting.values()) answer({ error: { kind: "broken", message: "The verifier could not be started." } });
     waiting.clear();
     worker = null;
   };
@@ -28,8 +28,8 @@ function start() {
 
 /**
  * @param file the bytes of a proof
- * @param genesis the bytes of the genesis file that the reader trusts
- * @returns what `weir verify --output json` prints, or { refused: { kind, message } }; and `ms`
+ * @param genesis the bytes of the genesis file that the user trusts
+ * @returns the output of `weir verify --output json`, or { refused: { kind, message } }; both with the elapsed `ms`
  */
 export async function verify(file, genesis) {
   if (!worker) start();

@@ -1,23 +1,23 @@
-// Checks evidence files in a browser, in a Worker of its own: `new Worker("verify/verify-worker.js")`.
-// It is what `weir verify` runs, as WebAssembly, and asks nobody: no node has a say in the verdict.
+// Verifies proof files in a Web Worker: `new Worker("verify/verify-worker.js")`. It runs the code of
+// `weir verify` as WebAssembly and contacts no node, so no node can influence the verdict.
 //
-//   in   { id, file, genesis }   file: bytes of an evidence file
-//        { id, file, header }    genesis: bytes of the genesis.json that the reader trusts,
-//                                or header: "HEIGHT:HASH" of the header that he trusts
-//   out  { id, verdict }         what `weir verify --output json` prints: sql, answer, relied_on, ...
-//        { id, error }           { kind, message }: the file proves nothing, and why
+//   in   { id, file, genesis }   file: bytes of a proof file
+//        { id, file, header }    genesis: bytes of the genesis.json that the user trusts,
+//                                or header: "HEIGHT:HASH" of a trusted header
+//   out  { id, verdict }         the output of `weir verify --output json`: sql, answer, relied_on, ...
+//        { id, error }           { kind, message }: why verification failed
 //
-// `kind` is the code of a refusal, such as chain, incomplete, malformed, trust; or "broken" when the
-// checker itself could not be started. Bytes are Uint8Array. Messages are answered in their order.
-// The program, 3 MB, is loaded with the first message; one instance serves all.
+// `kind` is an error code such as chain, incomplete, malformed or trust, or "broken" if the verifier
+// could not be started. Bytes are Uint8Array. Messages are answered in order. The 3 MB module is loaded
+// on the first message, and one instance handles all of them.
 //
-// A server sends verify.wasm.gz as verify.wasm, with `Content-Encoding: gzip` or without it. A page
-// that has no server sends { id, program } first: the bytes of verify.wasm.gz.
+// A server serves verify.wasm.gz as verify.wasm, with or without `Content-Encoding: gzip`. A page
+// without a server first sends { id, program } with the bytes of verify.wasm.gz.
 "use strict";
 
 let given = null, ready = null;
 
-// Under `require-trusted-types-for 'script'` a worker imports nothing by a plain text.
+// Under `require-trusted-types-for 'script'`, a worker cannot import a script from a plain string.
 const loader = globalThis.trustedTypes
   ? trustedTypes.createPolicy("weir-loader", { createScriptURL: () => "wasm_exec.js" }).createScriptURL("")
   : "wasm_exec.js";
@@ -36,13 +36,13 @@ async function program() {
   return bytes;
 }
 
-/** Starts the program, which puts `weirVerify` into the global scope and waits. */
+/** Starts the Go program, which defines the global `weirVerify` and then blocks. */
 async function start() {
   if (!globalThis.Go) importScripts(loader);
   const go = new Go();
   const { instance } = await WebAssembly.instantiate(await program(), go.importObject);
   given = null;
-  go.run(instance).finally(() => { ready = null; }); // it ends only if it broke: the next one is new
+  go.run(instance).finally(() => { ready = null; }); // it exits only on a crash; restart it for the next message
 }
 
 async function answer({ id, file, genesis, header, program }) {
@@ -50,15 +50,15 @@ async function answer({ id, file, genesis, header, program }) {
     given = program;
     return;
   }
-  let said;
+  let result;
   try {
     await (ready ??= start());
-    said = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? ""));
+    result = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? ""));
   } catch (e) {
     ready = null;
-    said = { error: { kind: "broken", message: `the checker could not be started: ${e.message}` } };
+    result = { error: { kind: "broken", message: `the verifier could not be started: ${e.message}` } };
   }
-  postMessage({ id, ...said });
+  postMessage({ id, ...result });
 }
 
 let last = Promise.resolve();

@@ -1,12 +1,13 @@
-// One page that checks a proof without a server. Text of users becomes text nodes and nothing else.
+// A standalone page that verifies a proof without a server. Untrusted text only ever becomes text
+// nodes.
 "use strict";
 
 const SVG = "http://www.w3.org/2000/svg";
 const MOST = { trust: 4 << 20, proof: 64 << 20 }; // bytes
-const ROWS = 500; // rows that the table shows at first
+const ROWS = 500; // rows that the table shows initially
 const hidden = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** An element; strings among its children become text. */
+/** Creates an element. Strings among its children become text nodes. */
 function el(name, kind, ...children) {
   const e = document.createElement(name);
   if (kind) e.className = kind;
@@ -14,7 +15,7 @@ function el(name, kind, ...children) {
   return e;
 }
 
-/** Text of users: what cannot be seen, or turns the direction of reading, shows as its code. */
+/** Renders untrusted text. Invisible and bidirectional control characters appear as their code points. */
 function plain(value) {
   const text = String(value), parts = [];
   let from = 0;
@@ -38,7 +39,7 @@ const part = (title, note, ...children) => {
   return s;
 };
 
-/** The checker, in a worker of its own: see verify-worker.js. */
+/** Runs the verifier in a Web Worker; see verify-worker.js. */
 const checker = (() => {
   const text = (id) => document.getElementById(id).textContent;
   const source = URL.createObjectURL(new Blob([text("worker")], { type: "text/javascript" }));
@@ -58,28 +59,28 @@ const checker = (() => {
   });
 })();
 
-/** What went wrong, and what to do. The words on the left are the checker's. */
+/** Maps the verifier's error kinds to a title and advice. */
 const reasons = {
-  trust: ["This is no genesis file.", "It is called genesis.json and names the network. Ask a member whom you trust for it."],
-  chain: ["This proof is from another network.", "It may be right there. To check it, drop the genesis file of that network."],
+  trust: ["This is not a genesis file.", "Get the network’s genesis.json from a member that you trust."],
+  chain: ["This proof is from another network.", "It may be valid for that network. To verify it, drop the genesis file of that network."],
   malformed: ["This is not a proof.", "Proofs are files that end in .weir, from the console or from weir prove."],
-  sql: ["The question in this file is not the one that was proven.", "Do not rely on it. Ask the question yourself."],
+  sql: ["The query in this file is not the one that was proven.", "Do not rely on it. Run the query yourself."],
   version: ["This verifier is too old for this proof.", "Check the file with weir verify of the release that made it, or a newer one."],
-  broken: ["The checker could not be started.", "Try another browser, or check the file with weir verify."],
+  broken: ["The verifier could not be started.", "Try another browser, or check the file with weir verify."],
 };
-const otherwise = ["This file proves nothing.", "Something in it was changed, or never signed. Ask the sender for it again, or ask the question yourself."];
+const otherwise = ["This file proves nothing.", "Something in it was changed, or never signed. Ask the sender for it again, or run the query yourself."];
 
-/** Refusals that a verifier also reports for valid SQL that is newer than itself. */
+/** Error kinds that a verifier also reports for valid SQL features that are newer than the verifier. */
 const maybeNewer = ["catalog", "plan", "row", "evaluation", "sql"];
 const ifNewer = " If the query uses recent SQL features, this verifier may be too old: check the file with weir verify.";
 
 function refused({ kind, message }) {
   const [title, todo] = reasons[kind] ?? otherwise;
   return [el("section", "state stop", el("div", "", el("h2", "", title), el("p", "", todo + (maybeNewer.includes(kind) ? ifNewer : "")))),
-    part("The checker says", "", el("p", "soft", plain(message)))];
+    part("Verifier message", "", el("p", "soft", plain(message)))];
 }
 
-/** One stroke for each validator, struck through because this machine has checked the signatures. */
+/** Draws one stroke for each validator, struck through because this browser has verified the signatures. */
 function tally(signed, of) {
   const n = Math.min(of, 8), full = Math.floor(signed * n / of), x = (i) => n === 1 ? 12 : 4 + 16 * i / (n - 1);
   const svg = document.createElementNS(SVG, "svg");
@@ -99,13 +100,13 @@ function tally(signed, of) {
 function table({ columns, rows }) {
   if (!rows.length) return el("p", "", "No row matches, and none is missing.");
   const side = columns.map((c) => /^(bigint|integer|smallint|numeric|real|double)/.test(c.type) ? "number" : "");
-  const row = (r) => el("tr", "", r.map((v, i) => el("td", side[i], v === null ? el("span", "soft", "no value") : plain(v))));
+  const row = (r) => el("tr", "", r.map((v, i) => el("td", side[i], v === null ? el("span", "soft", "NULL") : plain(v))));
   const body = el("tbody", "", rows.slice(0, ROWS).map(row));
   const scroll = el("div", "scroll", el("table", "",
     el("thead", "", el("tr", "", columns.map((c, i) => el("th", side[i], plain(c.name))))), body));
   scroll.tabIndex = 0;
   scroll.role = "region";
-  scroll.ariaLabel = scroll.firstChild.ariaLabel = "Rows of the answer";
+  scroll.ariaLabel = scroll.firstChild.ariaLabel = "Result rows";
   if (rows.length <= ROWS) return scroll;
   const more = el("button", "", `Show the other ${some(rows.length - ROWS, "row")}`);
   more.onclick = () => { body.append(...rows.slice(ROWS).map(row)); more.remove(); };
@@ -114,21 +115,21 @@ function table({ columns, rows }) {
 
 function proven(v) {
   const { answer, header, signers = [], validators = 0 } = v;
-  const title = v.consistency ? "This is proven." : "This answer is proven.";
+  const title = v.consistency ? "This is proven." : "This result is proven.";
   const list = (texts) => el("ul", "", texts.map((t) => el("li", "", plain(t))));
   return [
     el("section", "state", validators ? tally(signers.length, validators) : [], el("h2", "", title, " ", el("span", "soft",
       validators ? `${count(signers.length)} of ${some(validators, "validator")} signed it.` : ""))),
-    v.consistency ? part("What it says", "", list(v.consistency)) : [
-      part("Question", "As it is written, this is what was worked out.", el("pre", "", plain(v.sql))),
-      part("Answer", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
+    v.consistency ? part("Statement", "", list(v.consistency)) : [
+      part("Query", "Exactly this query was evaluated.", el("pre", "", plain(v.sql))),
+      part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
     part("Signed", `Block ${count(header.height)}, ${when(header.time)}`,
       signers.length ? el("ul", "signers", signers.map((s) => el("li", "", plain(s.name || "Validator"), " ",
         el("span", "soft", short(s.address))))) : [],
-      el("p", "soft", `Hash of the block: ${short(header.hash)}. A file keeps only as many signatures as are needed.`)),
-    part("You trust", "The answer is right as long as this is.",
+      el("p", "soft", `Hash of the block: ${short(header.hash)}. A proof file contains only as many signatures as are needed.`)),
+    part("You trust", "The result is correct if these assumptions hold.",
       list([...v.relied_on, ...(v.complete_from ?? []), ...(v.through ?? []).map((t) => `read through index ${t}`),
-        ...(v.errors ? [`${some(v.errors, "row")} raised errors and are not in the answer`] : [])])),
+        ...(v.errors ? [`${some(v.errors, "row")} raised errors and are not in the result`] : [])])),
   ].flat();
 }
 
@@ -138,7 +139,7 @@ let asked = 0;
 async function check() {
   const mine = ++asked;
   if (!files.trust || !files.proof) return;
-  show.replaceChildren(part("Verdict", "", el("p", "soft", "Checking it on this machine.")));
+  show.replaceChildren(part("Verdict", "", el("p", "soft", "Verifying it on this machine.")));
   const { verdict, error } = await checker(files.proof, files.trust);
   if (mine === asked) show.replaceChildren(...(error ? refused(error) : proven(verdict)));
 }
@@ -149,7 +150,7 @@ async function take(which, file) {
   files[which] = long ? null : new Uint8Array(await file.arrayBuffer());
   label.classList.add("taken");
   title.replaceChildren(...plain(file.name));
-  note.textContent = long ? "This file is too long." : `${some(file.size, "byte")}. Drop another, or choose one.`;
+  note.textContent = long ? "This file is too large." : `${some(file.size, "byte")}. Drop another, or choose one.`;
   show.replaceChildren();
   await check();
 }
@@ -159,7 +160,7 @@ for (const which of Object.keys(files)) {
   input.onchange = () => { if (input.files[0]) take(which, input.files[0]); };
 }
 
-/** The whole page takes dropped files, both at once too. */
+/** Files can be dropped anywhere on the page, including both at once. */
 ondragover = (e) => { e.preventDefault(); document.body.classList.add("over"); };
 ondragleave = (e) => { if (!e.relatedTarget) document.body.classList.remove("over"); };
 ondrop = async (e) => {
