@@ -1,5 +1,5 @@
-# The image of Weir: the program, and two folders that its user may write to. There is no shell.
-# In the folder that the archive for Linux makes:
+# The Weir image contains the executable and two directories that its user can write to, but no shell.
+# Build it in the directory of the unpacked Linux archive:
 #
 #   docker build -t weir:@VERSION@ -f container/Dockerfile .
 FROM scratch AS folders
@@ -17,8 +17,8 @@ USER 65532:65532
 WORKDIR /var/lib/weir
 VOLUME /var/lib/weir
 
-# PostgreSQL's protocol, the HTTP API, and metrics. The last has no password: publish it on loopback
-# alone.
+# PostgreSQL protocol, HTTP API and metrics. The metrics port has no authentication, so publish it only
+# on loopback.
 EXPOSE 9347 9348 9349
 HEALTHCHECK --start-period=1m CMD ["weir", "status"]
 ENTRYPOINT ["weir"]

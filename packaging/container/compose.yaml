@@ -1,10 +1,10 @@
-# The network of one organisation: one validator, whose answers anybody can check.
+# A network of one organisation with a single validator. Anyone can verify its proofs.
 name: weir
 
 services:
-  init: # makes keys and genesis file at the first start, and leaves them alone at the next ones
+  init: # creates the keys and the genesis file on the first start only
     image: weir:@VERSION@
-    pull_policy: never # it is built here: see Dockerfile
+    pull_policy: never # built locally; see Dockerfile
     command: [init, --if-not-exists, --chain-id, readings-1, --tls, weir]
     network_mode: none
     volumes: [data:/var/lib/weir]
@@ -17,7 +17,7 @@ services:
       init: {condition: service_completed_successfully}
     restart: unless-stopped
     stop_grace_period: 1m
-    ports: # on this machine alone; weir.toml says how to let clients in
+    ports: # loopback only; weir.toml explains how to authorise clients
       - 127.0.0.1:9347:9347 # PostgreSQL's protocol
       - 127.0.0.1:9348:9348 # HTTP API
       - 127.0.0.1:9349:9349 # metrics and health checks

@@ -1,5 +1,5 @@
-# The network of one organisation: one validator, whose answers anybody can check.
-# Nothing outside the cluster reaches it. Inside, a client needs the label weir-client: "true", and a
+# A network of one organisation with a single validator. Anyone can verify its proofs. It is not
+# reachable from outside the cluster. Inside, a client needs the label weir-client: "true", and a
 # password for PostgreSQL or a token for HTTP:
 #
 #   kubectl exec -it weir-0 -- weir passwd weir
@@ -9,16 +9,16 @@ kind: ConfigMap
 metadata:
   name: weir
 data:
-  weir.toml: | # what is left out has its default
+  weir.toml: | # omitted settings have their defaults
     [listen]
     pg = "0.0.0.0:9347"
     http = "0.0.0.0:9348"
-    metrics = "0.0.0.0:9349" # it has no password, and names views
+    metrics = "0.0.0.0:9349" # unauthenticated, and reveals the names of views
 
     [access]
-    trust_local = true # commands in the pod, and who comes by kubectl port-forward, prove nothing
+    trust_local = true # commands in the pod and kubectl port-forward need no credentials
 
-    [tls] # weir init --tls makes both files
+    [tls] # weir init --tls creates both files
     cert = "config/tls.pem"
     key = "config/tls.key"
 ---
@@ -53,7 +53,7 @@ metadata:
   name: weir
 spec:
   serviceName: weir
-  replicas: 1 # two processes with one validator's key would sign against each other
+  replicas: 1 # two processes with the same validator key would double-sign
   selector:
     matchLabels: {app: weir}
   template:
@@ -71,8 +71,8 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       initContainers:
-        - name: init # makes keys and genesis file at the first start alone
-          image: weir:@VERSION@ # as your registry has it
+        - name: init # creates the keys and the genesis file on the first start only
+          image: weir:@VERSION@ # adjust to your registry
           args: [init, --if-not-exists, --chain-id, readings-1, --tls, weir]
           securityContext: &closed
             allowPrivilegeEscalation: false
@@ -89,11 +89,11 @@ spec:
             - {name: postgresql, containerPort: 9347}
             - {name: http, containerPort: 9348}
             - {name: metrics, containerPort: 9349}
-          startupProbe: # a start may execute blocks again before it answers
+          startupProbe: # the node may replay blocks before it responds
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             failureThreshold: 360
-          livenessProbe: # fails only if the other nodes go on without this one
+          livenessProbe: # fails only if this node is stuck while the others make progress
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 30
             timeoutSeconds: 5

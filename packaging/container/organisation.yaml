@@ -1,18 +1,18 @@
-# The node of one organisation in a network of several. docs/operations/network.md says how the organisations
-# found it. The home, with all keys but the admin key, comes from the secret weir-home at the first
-# start:
+# The node of one organisation in a network of several. docs/operations/network.md explains how to found
+# the network. On the first start, the home, with all keys except the admin key, is unpacked from the
+# secret weir-home:
 #
 #   tar cf home.tar -C /srv/alpha .
 #   kubectl create secret generic weir-home --from-file=home.tar
 #
-# The other organisations reach ports 26656 and 9348; restrict them to their addresses.
+# The other organisations connect to ports 26656 and 9348. Restrict those ports to their addresses.
 apiVersion: v1
 kind: Service
 metadata:
   name: weir-peers
 spec:
-  type: LoadBalancer # its address is that of weir org new --address
-  loadBalancerSourceRanges: ["192.0.2.0/24"] # those of the other organisations
+  type: LoadBalancer # its address must match weir org new --address
+  loadBalancerSourceRanges: ["192.0.2.0/24"] # the addresses of the other organisations
   externalTrafficPolicy: Local
   selector: {app: weir}
   ports:
@@ -24,7 +24,7 @@ kind: Service
 metadata:
   name: weir
 spec:
-  clusterIP: None # the pod has a name of its own
+  clusterIP: None # headless, so that the pod gets its own DNS name
   selector: {app: weir}
   ports:
     - {name: http, port: 9348, targetPort: http}
@@ -35,7 +35,7 @@ metadata:
   name: weir
 spec:
   serviceName: weir
-  replicas: 1 # two processes with one validator's key would sign against each other
+  replicas: 1 # two processes with the same validator key would double-sign
   selector:
     matchLabels: {app: weir}
   template:
@@ -53,7 +53,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       initContainers:
-        - name: home # unpacks it at the first start alone: a later one would forget what was signed
+        - name: home # first start only: unpacking again would reset the signing state
           image: busybox:1.37.0
           command:
             - sh
@@ -69,17 +69,17 @@ spec:
             - {name: home, mountPath: /home, readOnly: true}
       containers:
         - name: node
-          image: weir:@VERSION@ # as your registry has it
+          image: weir:@VERSION@ # adjust to your registry
           args: [start]
           securityContext: *closed
           ports:
             - {name: peers, containerPort: 26656}
             - {name: http, containerPort: 9348}
-          startupProbe: # a start may execute blocks again before it answers
+          startupProbe: # the node may replay blocks before it responds
             httpGet: {path: /livez, port: http, scheme: HTTPS}
             periodSeconds: 10
             failureThreshold: 360
-          livenessProbe: # fails only if the other nodes go on without this one
+          livenessProbe: # fails only if this node is stuck while the others make progress
             httpGet: {path: /livez, port: http, scheme: HTTPS}
             periodSeconds: 30
             timeoutSeconds: 5

@@ -1,4 +1,4 @@
-// What makes and checks a release, apart from what Weir is built from.
+// Tools that build and check a release, kept separate from Weir's own dependencies.
 module tools
 
 go 1.26.8

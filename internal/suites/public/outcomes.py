@@ -1,6 +1,6 @@
 """Writes the outcome of each test as a line of JSON, from within pytest and from within Django's runner.
 
-A test gets SUITES_TEST_SECONDS; after that it fails, and the next one runs.
+A test that takes longer than SUITES_TEST_SECONDS fails, and the next one runs.
 """
 import json
 import os
@@ -11,18 +11,18 @@ _seconds = int(os.environ.get("SUITES_TEST_SECONDS", "60"))
 
 
 class TooLong(BaseException):
-    """The test has had its time. No `except Exception` of a suite may swallow it."""
+    """A test has timed out. It derives from BaseException, so that `except Exception` cannot swallow it."""
 
 
-def _ring(signum, frame):
-    raise TooLong(f"no end after {_seconds} s")
+def _on_timeout(signum, frame):
+    raise TooLong(f"timed out after {_seconds} s")
 
 
-signal.signal(signal.SIGALRM, _ring)
+signal.signal(signal.SIGALRM, _on_timeout)
 
 
 def begin():
-    # Again each second, for a suite that cleans up in `finally` and waits there too.
+    # Repeat every five seconds, in case the suite also blocks in a `finally` clause.
     signal.setitimer(signal.ITIMER_REAL, _seconds, 5)
 
 
@@ -31,7 +31,7 @@ def end():
 
 
 def _server_error(error):
-    """The error of the server below what an ORM made of it, if there is one."""
+    """Returns the server error that an ORM has wrapped, or None."""
     seen = set()
     todo = [error]
     while todo:

@@ -1,9 +1,9 @@
-"""Sends statements that clients have sent to PostgreSQL to both servers, and compares errors and rows.
+"""Replays statements from PostgreSQL logs on both servers, and compares errors and rows.
 
     scripts/suites --replay FOLDER
 
 FOLDER has setup.sql and recorded/*.log: the log of a PostgreSQL with `log_statement = all` and
-`log_line_prefix = '@@%a|%p| '`, one file for each client. Each gets new databases.
+`log_line_prefix = '@@%a|%p| '`, one file for each client. Each file runs on new databases.
 """
 import collections
 import glob
@@ -11,12 +11,12 @@ import os
 import pathlib
 import re
 
-# Numbers that each server gives by itself: OIDs of what a client has made, ids of processes.
+# Matches numbers that differ between servers: the OIDs of user objects, and process ids.
 OWN_NUMBERS = re.compile(r"\b\d{5,}\b")
 
 
 def statements(path):
-    """The statements of a log with their process, parameters put in."""
+    """Yields the process id and text of each statement in a log, with its parameters substituted."""
     process = text = None
     for entry in re.split(r"^@@", pathlib.Path(path).read_text(errors="replace"), flags=re.M)[1:]:
         head = re.match(r"[^|]*\|(\d+)\| (.*)", entry, re.S)
@@ -33,13 +33,13 @@ def statements(path):
 
 
 class Sessions:
-    """A connection to a server for each process of the log."""
+    """Holds one connection to a server for each process in the log."""
 
     def __init__(self, port):
         self.port, self.open = port, {}
 
     def send(self, process, text):
-        """What a statement gives: its error, or its rows in an order of their own."""
+        """Returns the error of a statement, or its rows, which are sorted unless it has ORDER BY."""
         import psycopg
 
         connection = self.open.get(process)
@@ -52,7 +52,7 @@ class Sessions:
             return "error", "", str(e)
         if result.error_field(67):
             return "error", result.error_field(67).decode(), (result.error_field(77) or b"").decode()
-        if result.status in (3, 4, 8):  # COPY: not of interest here
+        if result.status in (3, 4, 8):  # COPY is not compared
             connection.close()
             return "copy", [], ""
         rows = [tuple(cell(result.get_value(r, c)) for c in range(result.nfields)) for r in range(result.ntuples)]
@@ -66,14 +66,14 @@ def cell(value):
 
 
 def only(one, other):
-    """What one server gave and not the other."""
+    """Describes the part of one response that the other lacks."""
     if one[0] == other[0] == "rows":
         return f"{one[2]}: {[row for row in one[1] if row not in other[1]]}"
     return str(one)
 
 
 def replay(folder, servers, out):
-    """Prints how many statements of each client agree, and writes the others, errors first."""
+    """Prints how many statements of each client agree, and writes the differences to a file."""
     counts, differ = {}, collections.OrderedDict()
     setup = (pathlib.Path(folder) / "setup.sql").read_text()
     for path in sorted(glob.glob(f"{folder}/recorded/*.log")):
@@ -108,4 +108,4 @@ def replay(folder, servers, out):
                 file.write(f"    {name}: {text[:1500]}\n")
                 file.write(f"        PostgreSQL {there[:600]}\n        Weir       {here[:600]}\n")
     good, total = (sum(n) for n in zip(*counts.values()))
-    print(f"{'all':<20}{good:>5} of {total:>5}\n\nwhat differs: {out}")
+    print(f"{'all':<20}{good:>5} of {total:>5}\n\ndifferences: {out}")

@@ -27,7 +27,7 @@ PGX = "v5.12.0"
 PYTHON = ["psycopg[binary]==3.3.10", "pytest==9.2.0", f"sqlalchemy=={SQLALCHEMY}", f"django=={DJANGO}",
           "alembic==1.20.1", "flask==3.1.3"]
 
-# The parts of a suite run one by one, each on a new database, and are kept one by one.
+# Each part of a suite runs on a new database, and its results are cached separately.
 PARTS = {
     "sqlalchemy": ["cte", "ddl", "dialect", "insert", "reflection", "results", "rowcount", "select",
                    "sequence", "table_via_select", "types", "unicode_ddl", "update_delete"],
@@ -52,7 +52,7 @@ def free_port():
 
 
 def stop(process):
-    """Ends a process that was started as a group, and its children."""
+    """Stops a process that leads a process group, together with its children."""
     with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGINT)
     try:
@@ -63,13 +63,13 @@ def stop(process):
 
 
 def psql(port, database, text):
-    """Runs statements. What a server refuses, the tests that need it will tell."""
+    """Runs statements and ignores errors, which show up in the tests that depend on them."""
     subprocess.run(["psql", "-qX", "-h", "127.0.0.1", "-p", str(port), "-U", "weir", "-d", database,
                     "-c", text], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
 class Postgres:
-    """A PostgreSQL 15 of this run alone; each part of a suite has a new database in it."""
+    """A private PostgreSQL 15 instance, with a new database for each part of a suite."""
 
     name = "postgres"
 
@@ -148,15 +148,15 @@ def wait_for(port, process, log):
     ask = ["psql", "-qX", "-h", "127.0.0.1", "-p", str(port), "-U", "weir", "-c", "SELECT 1"]
     for database in ["weir", "postgres"] * 300:
         if process.poll() is not None:
-            sys.exit(f"suites: a server ended, see {log}")
+            sys.exit(f"suites: a server exited, see {log}")
         if subprocess.run([*ask, database], capture_output=True).returncode == 0:
             return
         time.sleep(0.2)
-    sys.exit(f"suites: a server does not answer, see {log}")
+    sys.exit(f"suites: a server is not responding, see {log}")
 
 
 class Suites:
-    """The suites as installed in the folder of work."""
+    """Installs and runs the suites in the work directory."""
 
     def __init__(self, work):
         self.work = work
@@ -169,7 +169,7 @@ class Suites:
             return
         call(sys.executable, "-m", "venv", "--clear", self.work / "python")
         call(self.python, "-m", "pip", "install", "-q", *PYTHON)
-        # Wheels have no tests, or not all of what they need; source archives do.
+        # Wheels lack some or all of the test files, so download the source archives.
         for name, version in (("sqlalchemy", SQLALCHEMY), ("django", DJANGO)):
             call(self.python, "-m", "pip", "download", "-q", "--no-deps", "--no-binary", name,
                  "-d", self.work, f"{name}=={version}", env=os.environ | {"DISABLE_SQLALCHEMY_CEXT": "1"})
@@ -225,7 +225,7 @@ class Suites:
             try:
                 process.wait(max(1, deadline - time.monotonic()))
             except subprocess.TimeoutExpired:
-                print(f"    stopped at its limit, see {log}")
+                print(f"    stopped at the time limit, see {log}")
             finally:
                 stop(process)
 
@@ -275,7 +275,7 @@ class Suites:
         env |= {"PGX_TEST_DATABASE": address, "PGX_TEST_TCP_CONN_STRING": address}
         log = out.with_suffix(".log")
         done, unwanted = {}, [p.pattern for suite, p in left_out() if suite == "pgx"]
-        # A test that hangs ends the process of all: the others go on in the next one.
+        # A hanging test ends the whole process, so run the remaining tests in a new one.
         while time.monotonic() < deadline:
             log.write_bytes(b"")
             skip = "|".join([*unwanted, *sorted(f"^{t}$" for t in done if "/" not in t)])
@@ -292,7 +292,7 @@ class Suites:
 
 
 def go_outcomes(log):
-    """Reads what test2json wrote: test -> its line."""
+    """Parses the output of test2json into a dictionary from test names to outcomes."""
     texts, outcomes, begun, late = collections.defaultdict(str), {}, set(), set()
     for line in log.read_text(errors="replace").splitlines():
         with contextlib.suppress(ValueError):
@@ -304,13 +304,13 @@ def go_outcomes(log):
                 begun.add(test)
             elif action == "output":
                 texts[test] += event["Output"]
-                late.update(re.findall(r"^\t\t(Test\S+) \(\d", event["Output"]))  # when the time was over
+                late.update(re.findall(r"^\t\t(Test\S+) \(\d", event["Output"]))  # running at the timeout
             elif action in ("pass", "fail", "skip"):
                 outcomes[test] = action
     lines = {}
     for test in begun:
         if late and test not in outcomes and test not in late:
-            continue  # it waited for its turn, and has it in the next process
+            continue  # it had not started yet, and runs in the next process
         outcome, text = outcomes.get(test, "hang"), texts[test]
         if "panic: test timed out" in text:
             outcome = "hang"
@@ -321,7 +321,7 @@ def go_outcomes(log):
 
 
 def database_message(text):
-    """The error of the server that a program has printed, else its last words."""
+    """Returns the server error in a program's output, or else the last line."""
     found = re.search(r"(?:.*(?:ERROR|FATAL): )?(.*?) \(SQLSTATE (\w{5})\)", text)
     if found:
         return {"message": found[1], "sqlstate": found[2], "text": text[-3000:]}
@@ -333,13 +333,13 @@ def go_message(text):
     if "(SQLSTATE " in text:
         return database_message(text)
     error = re.search(r"Error:\s+(.*(?:\n\s+\S.*){0,3})|_test\.go:\d+: (.*)|panic: (.*)", text)
-    message = next((g for g in error.groups() if g), "") if error else "no end"
+    message = next((g for g in error.groups() if g), "") if error else "did not finish"
     return {"message": re.sub(r"\s+", " ", message)[:300], "text": text[-3000:]}
 
 
 def read(path):
-    """The outcomes of a part: test -> line. Of a test with subtests only those count, and folders for
-    one run are no part of a name."""
+    """Reads the outcomes of a part, by test name. A test with subtests is represented only by those, and
+    temporary directories are removed from names."""
     lines = {}
     with contextlib.suppress(FileNotFoundError):
         for text in path.read_text().splitlines():
@@ -356,7 +356,7 @@ def left_out():
 
 
 def compare(results, names):
-    """Prints the table, and writes what fails on Weir alone, the most frequent cause first."""
+    """Prints the table, and writes the tests that fail only on Weir, most frequent cause first."""
     excluded = left_out()
     print(f"{'suite':<12}{'PostgreSQL 15':>14}{'Weir':>8}{'share':>9}")
     causes = collections.defaultdict(list)
@@ -383,20 +383,20 @@ def compare(results, names):
             out.write(f"{len(tests):5} {state} {kind}  [{', '.join(f'{k} {n}' for k, n in where.items())}]\n")
             for name, part, test, mine in tests[:3]:
                 out.write(f"        {name} {part} {test}: {mine.get('message', '')[:200]!r}\n")
-    print(f"\nwhat fails on Weir alone, by cause: {results / 'failures.txt'}")
+    print(f"\nfailures only on Weir, by cause: {results / 'failures.txt'}")
 
 
 def main():
     options = argparse.ArgumentParser(prog="scripts/suites", description=__doc__)
     options.add_argument("names", nargs="*", metavar="NAME", help=", ".join(PARTS))
-    options.add_argument("--weir", type=pathlib.Path, help="the program, instead of building it")
+    options.add_argument("--weir", type=pathlib.Path, help="use this weir executable instead of building one")
     options.add_argument("--dir", type=pathlib.Path, default=pathlib.Path.home() / ".cache/weir-suites",
                          help="where suites, servers and results are kept (default %(default)s)")
     options.add_argument("--part", action="append", help="only this part of a suite; may be repeated")
     options.add_argument("--replay", metavar="FOLDER", help="send recorded statements instead: see replay.py")
     options.add_argument("--on", choices=["postgres", "weir"], help="run on this server only")
-    options.add_argument("--minutes", type=float, default=10, help="limit of a part (default %(default)s)")
-    options.add_argument("--table", action="store_true", help="print the table of what is there, run nothing")
+    options.add_argument("--minutes", type=float, default=10, help="time limit per part (default %(default)s)")
+    options.add_argument("--table", action="store_true", help="print the cached results without running anything")
     chosen = options.parse_args()
     names = chosen.names or list(PARTS)
     if unknown := set(names) - set(PARTS):
@@ -428,7 +428,7 @@ def built(chosen, work):
 def replay_all(chosen, work):
     suites = Suites(work)
     suites.install_python()
-    if pathlib.Path(sys.prefix) != work / "python":  # the one that has psycopg
+    if pathlib.Path(sys.prefix) != work / "python":  # the virtual environment has psycopg
         os.execv(suites.python, [str(suites.python), *sys.argv])
     servers = Postgres(work), Weir(work, built(chosen, work))
     try:

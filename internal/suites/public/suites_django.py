@@ -1,4 +1,4 @@
-"""Settings of Django's own tests, and their runner."""
+"""Settings and test runner for Django's test suite."""
 import os
 import unittest
 
@@ -12,7 +12,7 @@ DATABASES = {
         "PORT": os.environ["PGPORT"],
         "USER": os.environ["PGUSER"],
         "NAME": os.environ["PGDATABASE"],
-        "TEST": {"NAME": os.environ["PGDATABASE"]},  # with --keepdb: the database is new already
+        "TEST": {"NAME": os.environ["PGDATABASE"]},  # used with --keepdb, since the database is already fresh
     },
     "other": {"ENGINE": "django.db.backends.sqlite3"},
 }

@@ -1,4 +1,4 @@
-"""A plugin of pytest for SQLAlchemy's suite."""
+"""A pytest plugin for SQLAlchemy's suite."""
 import re
 
 import outcomes
@@ -7,7 +7,7 @@ import pytest
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session):
-    # The dialect suite itself uses neither citext nor hstore, only other tests of SQLAlchemy do.
+    # Only SQLAlchemy's other tests use citext and hstore; the dialect suite does not.
     from sqlalchemy.dialects.postgresql import provision
 
     provision._extensions.clear()
@@ -20,7 +20,7 @@ def pytest_runtest_protocol(item):
     yield
     outcomes.end()
     error = item.suites_error
-    # The names have the version of the server, and for the comparison they must be equal.
+    # Remove the server version from test names, so that they match between servers.
     name = re.sub(r"_postgresql\+psycopg_[0-9_]+", "", item.nodeid)
     if error is None:
         outcomes.write(name, "pass")
