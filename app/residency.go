@@ -32,7 +32,7 @@ type residency struct {
 	limit int
 	now   func() int64
 
-	bufferPool state.Pot
+	bufferPool state.BufferPool
 	checkpoint uint64 // height of the last checkpoint reported to the states
 
 	// These counters are atomic because views run concurrently.
@@ -69,13 +69,13 @@ func newResidency(x *replicated.State, led *ledger.Ledger, limit int, now func()
 // Evict evicts chunks until the memory limit holds or nothing more can be evicted. It is called
 // after Open and after every Commit.
 func (s *residency) Evict() residencyUsage {
-	var all []state.Kept
+	var all []state.PooledState
 	checkpoint, inner, entries := s.led.Checkpointed(), 0, map[uint32]uint64{}
 	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) {
 		if checkpoint != s.checkpoint {
 			r.Checkpointed()
 		}
-		all = append(all, state.Kept{Runs: r, Store: &residencyStore{s, s.unit(id)}})
+		all = append(all, state.PooledState{Runs: r, Store: &residencyStore{s, s.unit(id)}})
 		n := state.Entries([]state.Operator{r})
 		inner += innerBytes(r, int(n))
 		entries[id.Relation] += n
@@ -83,7 +83,7 @@ func (s *residency) Evict() residencyUsage {
 	// Keep a positive limit positive: a limit of 0 evicts even the chunks that every block needs.
 	s.checkpoint, s.bufferPool.Limit = checkpoint, max(min(1, s.limit), s.limit-inner)
 	p := s.led.Packed()
-	u := s.bufferPool.Settle(all, p == nil || p.Height != checkpoint)
+	u := s.bufferPool.Evict(all, p == nil || p.Height != checkpoint)
 	if u.Away > 0 {
 		s.x.Engine.SavedAll()
 	}

@@ -62,21 +62,22 @@ func BenchmarkColdChunks(b *testing.B) {
 	s := &packedStore{b, layout.Packed{
 		States: map[layout.Unit]*pages.State{{}: stored}, Keeper: layout.StateKeeper{KV: db},
 	}}
-	r, pot := &state.Runs{}, state.Pot{}
+	r, pot := &state.Runs{}, state.BufferPool{}
 	r.Apply(all)
 	r.Apply(first)
 	r.Accept()
 	r.Checkpointed()
-	states, keys, rng := []state.Kept{{Runs: r, Store: s}}, make([][]byte, 25), rand.NewPCG(1, 2)
-	pot.Settle(states, false)
+	states, keys, rng := []state.PooledState{{Runs: r, Store: s}}, make([][]byte, 25),
+		rand.NewPCG(1, 2)
+	pot.Evict(states, false)
 	b.ReportAllocs()
 	used := cputime.Now()
 	for b.Loop() {
 		for i, part := 0, len(all)/len(keys); i < len(keys); i++ {
 			keys[i] = all[i*part+int(rng.Uint64()%uint64(part))].Key
 		}
-		r.Version().AnnounceKeys(keys)
-		pot.Settle(states, false)
+		r.Version().PrefetchKeys(keys)
+		pot.Evict(states, false)
 	}
 	b.ReportMetric(float64((cputime.Now()-used).Microseconds())/float64(r.Usage().Reads), "us/chunk")
 }

@@ -159,7 +159,7 @@ type BlockSummary struct {
 
 // Summary returns the metadata of the block at a height, or nil if this node does not have the
 // block.
-func (b *Attendance) Head(height int64) *BlockSummary {
+func (b *Attendance) Summary(height int64) *BlockSummary {
 	b.mu.Lock()
 	c := b.view
 	b.mu.Unlock()

@@ -51,7 +51,7 @@ type Config struct {
 	// Executed, if set, is told how long each block took that came since the start.
 	Executed func(time.Duration)
 	// Stall, if set, logs where a block fails or does not end.
-	Stall *Monitor
+	Stall *StallMonitor
 
 	fs disk.FS // of tests: below the stores
 }
@@ -153,7 +153,7 @@ func (c *Config) monitored() abci.Application {
 }
 
 // noteInterrupted tells the monitor of a last block that was stored and never finished.
-func (n *Node) noteInterrupted(m *Monitor) error {
+func (n *Node) noteInterrupted(m *StallMonitor) error {
 	st, err := n.states.Load()
 	last := blocks.LoadBlockStoreState(n.copied["blockstore"]).Height
 	if err == nil && last > st.LastBlockHeight {

@@ -27,7 +27,7 @@ const slowBlock = 10 * time.Second
 //   - It never finishes. A timer logs this repeatedly.
 //   - It kills the process, by running out of memory or stack. Nothing can be logged then, so the
 //     next start logs each transaction of the interrupted block before executing it.
-type Monitor struct {
+type StallMonitor struct {
 	log         *slog.Logger
 	slow        time.Duration
 	interrupted int64 // height of the block that the last run did not finish, or 0
@@ -37,15 +37,17 @@ type Monitor struct {
 }
 
 // NewStallMonitor returns a StallMonitor that writes to log.
-func NewStall(log *slog.Logger) *Monitor { return &Monitor{log: log, slow: slowBlock} }
+func NewStallMonitor(log *slog.Logger) *StallMonitor {
+	return &StallMonitor{log: log, slow: slowBlock}
+}
 
 // Interrupted records the height of a stored block whose execution never finished. It must be
 // called before any block is executed.
-func (m *Monitor) Interrupted(height int64) { m.interrupted = height }
+func (m *StallMonitor) Interrupted(height int64) { m.interrupted = height }
 
 // Executing is called by the application with each transaction before executing it, and with nil
 // afterwards.
-func (m *Monitor) Executing(raw []byte) {
+func (m *StallMonitor) Executing(raw []byte) {
 	m.tx.Store(&raw)
 	r := m.block.Load()
 	switch {
@@ -58,7 +60,7 @@ func (m *Monitor) Executing(raw []byte) {
 }
 
 // position returns log attributes that identify the block and its current transaction.
-func (m *Monitor) position(r *abci.RequestFinalizeBlock) []any {
+func (m *StallMonitor) position(r *abci.RequestFinalizeBlock) []any {
 	raw := *m.tx.Load()
 	if raw == nil {
 		return []any{"height", r.Height, "transaction", "none"}
@@ -69,11 +71,11 @@ func (m *Monitor) position(r *abci.RequestFinalizeBlock) []any {
 }
 
 // Watch wraps app so that the monitor observes its blocks.
-func (m *Monitor) Watch(app abci.Application) abci.Application { return &stallApp{app, m} }
+func (m *StallMonitor) Watch(app abci.Application) abci.Application { return &stallApp{app, m} }
 
 type stallApp struct {
 	abci.Application
-	*Monitor
+	*StallMonitor
 }
 
 // FinalizeBlock implements abci.Application.
@@ -103,7 +105,9 @@ func (w *stallApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlo
 }
 
 // report logs a slow block repeatedly until ended is closed.
-func (m *Monitor) report(r *abci.RequestFinalizeBlock, began time.Time, ended <-chan struct{}) {
+func (m *StallMonitor) report(
+	r *abci.RequestFinalizeBlock, began time.Time, ended <-chan struct{},
+) {
 	tick := time.NewTicker(m.slow)
 	defer tick.Stop()
 	for {

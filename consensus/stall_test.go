@@ -26,7 +26,7 @@ func (l lines) Write(b []byte) (int, error) {
 // faulty is an application that calls a function in its second transaction or after the last one.
 type faulty struct {
 	abci.BaseApplication
-	m         *Monitor
+	m         *StallMonitor
 	in, after func()
 }
 
@@ -58,9 +58,9 @@ func (f *faulty) execute(t *testing.T) (panicked any) {
 
 var second = fmt.Sprintf("height=7 transaction=1 hash=%x", sha256.Sum256([]byte("b")))
 
-func monitor() (*Monitor, lines) {
+func monitor() (*StallMonitor, lines) {
 	log := make(lines, 16)
-	m := NewStall(slog.New(slog.NewTextHandler(log, nil)))
+	m := NewStallMonitor(slog.New(slog.NewTextHandler(log, nil)))
 	m.slow = time.Hour
 	return m, log
 }

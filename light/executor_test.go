@@ -27,7 +27,7 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 	n := w.light(t, w.root, w.url)
 	n.reach(t, w)
 	for _, text := range []string{"SELECT * FROM t WHERE id = 1", "SELECT count(*) FROM t"} {
-		q, err := n.sessions.Ask(t.Context(), text)
+		q, err := n.sessions.BindQuery(t.Context(), text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.Free()
-		guest := n.sessions.Guest(q.State)
+		guest := n.sessions.Anonymous(q.State)
 		defer guest.Close()
 		stmts, err := guest.Parse("EXPLAIN " + text)
 		if err != nil {

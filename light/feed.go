@@ -28,11 +28,11 @@ type feedSource struct{ l *Light }
 
 var _ subscribe.Source = feedSource{}
 
-// pieceRows is the maximum number of rows in a subscribe.Piece.
+// pieceRows is the maximum number of rows in a subscribe.Chunk.
 const pieceRows = 2048
 
 // Open implements subscribe.Source.
-func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Changefeed, error) {
 	query, err := engine.NewLinear(r.Query)
 	if why, ok := engine.IsUnsupported(err); ok {
 		return nil, &pgwire.Error{
@@ -103,8 +103,8 @@ func (f *diffFeed) begin(ctx context.Context) error {
 	return nil
 }
 
-// Next implements subscribe.Feed.
-func (f *diffFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
+// Next implements subscribe.Changefeed.
+func (f *diffFeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	if f.ended != nil {
 		return nil, f.ended
 	}
@@ -120,9 +120,9 @@ func (f *diffFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 		}
 	}
 	n := min(pieceRows, f.next.Len)
-	p := &subscribe.Piece{Height: f.at, Rows: f.next.Slice(0, n), Whole: n == f.next.Len}
+	p := &subscribe.Chunk{Height: f.at, Rows: f.next.Slice(0, n), Complete: n == f.next.Len}
 	p.Warnings = f.warner.Changed(f.warnings)
-	if f.next = f.next.Slice(n, f.next.Len); p.Whole {
+	if f.next = f.next.Slice(n, f.next.Len); p.Complete {
 		f.next = nil
 	}
 	return p, nil
@@ -192,11 +192,11 @@ func (f *diffFeed) retracted(ctx context.Context, s *state) (*batch.Batch, error
 	}
 	a, err := s.answer(p, env, func(int64) error { return context.Cause(ctx) })
 	if err != nil || a.Len() == 0 {
-		return batch.Concat(f.types), session.Refusal(err)
+		return batch.Concat(f.types), session.ClientError(err)
 	}
 	rows, err := f.query.Step(stream, a.Batch(0, a.Len()), *env)
 	if err != nil || rows.Len == 0 {
-		return batch.Concat(f.types), session.Refusal(err)
+		return batch.Concat(f.types), session.ClientError(err)
 	}
 	return rows.Negate(), nil
 }
@@ -221,8 +221,8 @@ func (f *diffFeed) checkRelation(s *state) error {
 // answer evaluates the query in state s. If the relation has not changed, it returns the previous
 // batch itself.
 func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
-	if rej := entries.NotLive(f.r.Query, s.catalog, s.Status); rej != nil {
-		return nil, session.Refusal(rej)
+	if rej := entries.CheckLive(f.r.Query, s.catalog, s.Status); rej != nil {
+		return nil, session.ClientError(rej)
 	}
 	f.warnings = s.failedRows(f.r.Query)
 	env, err := s.env(ctx, f.r.Query)
@@ -238,7 +238,7 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 	}
 	a, err := s.answer(f.r.Query, env, func(int64) error { return context.Cause(ctx) })
 	if err != nil {
-		return nil, session.Refusal(err)
+		return nil, session.ClientError(err)
 	}
 	return a.Batch(0, a.Len()), nil
 }
@@ -281,5 +281,5 @@ func (f *diffFeed) compare(rows *batch.Batch, a, b int) int {
 	return int(rows.Weight(a) - rows.Weight(b))
 }
 
-// Close implements subscribe.Feed.
+// Close implements subscribe.Changefeed.
 func (f *diffFeed) Close() { f.rows, f.next, f.ended = nil, nil, io.EOF }

@@ -134,7 +134,7 @@ func (f *fetcher) request(ctx context.Context, open []*rangeFetch) error {
 			bad, err = f.accept(a, asked)
 			return err
 		})
-		return lightclient.Judge(err, "rows of "+bad, f.at.State(), b)
+		return lightclient.AsInvalidResponse(err, "rows of "+bad, f.at.State(), b)
 	})
 	if err != nil {
 		return noNodeError(err)

@@ -25,7 +25,7 @@ import (
 )
 
 // headers returns the URL of a proxy that alters the headers that it sends.
-func (w *world) headers(t *testing.T, change func(way *ranges.Way)) string {
+func (w *world) headers(t *testing.T, change func(way *ranges.HeaderChain)) string {
 	t.Helper()
 	to, err := url.Parse(w.url)
 	if err != nil {
@@ -48,7 +48,7 @@ func (w *world) headers(t *testing.T, change func(way *ranges.Way)) string {
 		}
 		defer res.Body.Close()
 		b, _ := io.ReadAll(res.Body)
-		if way, err := ranges.DecodeWay(b); err == nil {
+		if way, err := ranges.DecodeHeaderChain(b); err == nil {
 			change(way)
 			b = way.Append(nil)
 		}
@@ -74,21 +74,21 @@ func (w *world) sign(s *comet.SignedHeader) {
 func testHeaders(t *testing.T, w *world) {
 	const text = "SELECT count(*) FROM usage"
 	want := w.honest(t, text)
-	var first atomic.Pointer[ranges.Way]
-	for name, change := range map[string]func(way *ranges.Way){
-		"1 another chain id": func(way *ranges.Way) {
+	var first atomic.Pointer[ranges.HeaderChain]
+	for name, change := range map[string]func(way *ranges.HeaderChain){
+		"1 another chain id": func(way *ranges.HeaderChain) {
 			way.Chain.Final.Header.ChainID = "other"
 			w.sign(&way.Chain.Final)
 		},
-		"9 a time an hour ahead": func(way *ranges.Way) {
+		"9 a time an hour ahead": func(way *ranges.HeaderChain) {
 			way.Chain.Final.Header.Time.Seconds += 3600
 			w.sign(&way.Chain.Final)
 		},
-		"another app hash, not signed": func(way *ranges.Way) {
+		"another app hash, not signed": func(way *ranges.HeaderChain) {
 			way.Chain.Final.Header.AppHash[0] ^= 1
 		},
-		"another time of the state": func(way *ranges.Way) { way.Before.Time.Seconds-- },
-		"10, 11 an old header for ever": func(way *ranges.Way) {
+		"another time of the state": func(way *ranges.HeaderChain) { way.Before.Time.Seconds-- },
+		"10, 11 an old header for ever": func(way *ranges.HeaderChain) {
 			if !first.CompareAndSwap(nil, way) {
 				*way = *first.Load()
 			}
@@ -135,11 +135,11 @@ func testHeaders(t *testing.T, w *world) {
 
 // testFork checks that two signed headers at one height stop the light node, which saves both.
 func testFork(t *testing.T, w *world) {
-	forged := w.headers(t, func(way *ranges.Way) {
+	forged := w.headers(t, func(way *ranges.HeaderChain) {
 		way.Chain.Final.Header.AppHash[0] ^= 1
 		w.sign(&way.Chain.Final)
 	})
-	again := w.headers(t, func(way *ranges.Way) { // a witness that repeats the first node
+	again := w.headers(t, func(way *ranges.HeaderChain) { // a witness that repeats the first node
 		way.Chain.Final.Header.AppHash[0] ^= 1
 		w.sign(&way.Chain.Final)
 	})
@@ -165,7 +165,8 @@ func testFork(t *testing.T, w *world) {
 			t.Errorf("it answers: %s", got)
 		}
 	}
-	past := w.headers(t, func(way *ranges.Way) { // a fork at a header that only a statement requests
+	past := w.headers(t, func(way *ranges.HeaderChain) {
+		// a fork at a header that only a statement requests
 		if top := &way.Chain.Final; top.Header.Height <= early {
 			top.Header.AppHash[0] ^= 1
 			w.sign(top)

@@ -156,7 +156,7 @@ func (d *httpBackend) verified(
 			return err
 		}
 		if err := check(b); err != nil {
-			return &lightclient.Lie{About: about, File: b, Why: err}
+			return &lightclient.InvalidResponse{About: about, File: b, Why: err}
 		}
 		file = b
 		return nil

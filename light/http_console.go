@@ -22,7 +22,7 @@ import (
 // Routes returns the routes of the console, of the endpoints that its pages call, and of
 // changefeeds.
 func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
-	feeds := subscribe.Door{Sessions: d.Sessions, Source: d.Changes, Log: log}
+	feeds := subscribe.Endpoint{Sessions: d.Sessions, Source: d.Changes, Log: log}
 	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(),
 		httpapi.Route{Pattern: "GET " + api.PathGenesis, Handle: d.sendGenesis},
 		httpapi.Route{

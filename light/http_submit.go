@@ -43,7 +43,7 @@ func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, err
 			return nil
 		}
 		done, err = d.recorded(ctx, t, reported.Height)
-		return lightclient.Judge(err, "receipts", reported.Height, raw)
+		return lightclient.AsInvalidResponse(err, "receipts", reported.Height, raw)
 	})
 	switch {
 	case done != nil:
@@ -78,7 +78,7 @@ func (d *httpBackend) recorded(ctx context.Context, t *tx.Tx, height int64) (*ap
 		return nil, err
 	}
 	if f.Applied == 0 {
-		return nil, &lightclient.Lie{
+		return nil, &lightclient.InvalidResponse{
 			About: "receipts", Height: height, File: t.Raw,
 			Why: fmt.Errorf("the network has no record of the transaction at height %d", f.AsOf),
 		}

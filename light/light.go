@@ -58,7 +58,7 @@ func (l *Light) Newest(ctx context.Context, height int64) (session.State, error)
 
 // At implements session.Node.
 func (l *Light) At(ctx context.Context, height int64) (session.State, error) {
-	head, err := l.Follower.At(lightclient.Hearing(ctx, noticesOf(ctx).warn), height)
+	head, err := l.Follower.At(lightclient.OnInvalidResponse(ctx, noticesOf(ctx).warn), height)
 	if err != nil {
 		return nil, toSQLError(noNodeError(err))
 	}
@@ -90,7 +90,7 @@ func (l *Light) StateAt(ctx context.Context, head *lightclient.Head) (session.St
 
 func (l *Light) open(ctx context.Context, head *lightclient.Head) (*state, error) {
 	v := noticesOf(ctx)
-	k, err := l.loadMetadata(lightclient.Hearing(ctx, v.warn), head)
+	k, err := l.loadMetadata(lightclient.OnInvalidResponse(ctx, v.warn), head)
 	if err != nil {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ var systemUnits = [...]struct {
 }{
 	{units.KindCatalog, "the catalog"},
 	{units.KindAuth, "roles"},
-	{units.KindKept, "stream retention"},
+	{units.KindRetention, "stream retention"},
 }
 
 // allKeys is the range of all user keys of a unit.
@@ -99,7 +99,7 @@ func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, er
 	if k.params, err = auth.LoadParameters(roles); err != nil {
 		return nil, err
 	}
-	err = entries.ReadKept(kept, func(id uint32, s *entries.Segment, e *entries.Erased) error {
+	err = entries.ReadRetention(kept, func(id uint32, s *entries.Segment, e *entries.Erased) error {
 		if k.retained[id] == nil {
 			k.retained[id] = &retention{}
 		}

@@ -24,7 +24,7 @@ type noticesKey struct{}
 // noticesOf returns the notices of the session to which ctx belongs. An HTTP query has no session.
 // Its response already includes the height, so it receives only warnings.
 func noticesOf(ctx context.Context) *sessionNotices {
-	if values := pgwire.Room(ctx); values != nil {
+	if values := pgwire.Locals(ctx); values != nil {
 		v, _ := values.LoadOrStore(noticesKey{}, &sessionNotices{})
 		return v.(*sessionNotices)
 	}
@@ -32,7 +32,7 @@ func noticesOf(ctx context.Context) *sessionNotices {
 }
 
 // warn queues a warning about an invalid response for the session's next result.
-func (v *sessionNotices) warn(lie *lightclient.Caught) {
+func (v *sessionNotices) warn(lie *lightclient.FaultyNode) {
 	v.add(&pgwire.Error{
 		Severity: "WARNING", SQLState: "01000", Message: lie.Error(),
 		Detail: "The node is excluded for an hour. Its response is saved in " + lie.Kept + ".",

@@ -50,7 +50,7 @@ func (v Verified) NewReader(ctx context.Context) *StateReader {
 }
 
 func (r *StateReader) get(wants []*rangeFetch) {
-	ctx := lightclient.Hearing(r.Ctx, r.s.notices.warn)
+	ctx := lightclient.OnInvalidResponse(r.Ctx, r.s.notices.warn)
 	if err := r.fetch(ctx, wants); err != nil {
 		invariant.Raise(err)
 	}

@@ -88,7 +88,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	sessions := &session.Sessions{
 		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
-		Queries:  session.Queries{Each: queryBytes, All: queriesBytes},
+		Queries:  session.QueryRunner{Each: queryBytes, All: queriesBytes},
 		Activity: session.Activity{Log: o.Log, Slow: time.Second},
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -98,7 +98,7 @@ func Run(ctx context.Context, o Options) error {
 			o.close()
 			return err
 		}
-		sessions.ReadOnly, sessions.Foretell = nil, true
+		sessions.ReadOnly, sessions.RunWritesLocally = nil, true
 	}
 	failures := make(chan error, 3)
 	var running sync.WaitGroup
@@ -182,11 +182,11 @@ var errNoKey = &pgwire.Error{
 	Hint: "Start it with weir light --key NAME.",
 }
 
-// Number implements session.Sender.
-func (readOnlySender) Number(bool) uint64 { return 0 }
+// NewTxnID implements session.Sender.
+func (readOnlySender) NewTxnID(bool) uint64 { return 0 }
 
-// Forget implements session.Sender.
-func (readOnlySender) Forget(uint64) {}
+// ReleaseTxnID implements session.Sender.
+func (readOnlySender) ReleaseTxnID(uint64) {}
 
-// Fate implements session.Sender.
-func (readOnlySender) Fate(context.Context, uint64) (string, error) { return "", nil }
+// TxnStatus implements session.Sender.
+func (readOnlySender) TxnStatus(context.Context, uint64) (string, error) { return "", nil }

@@ -77,7 +77,7 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 			}
 			rows, err := u.read(ctx, fmt.Sprintf("SELECT key_id, envelope FROM %s WHERE key_id IN (%s)",
 				table, strings.Join(list, ", ")))
-			if e, ok := session.Refusal(err).(*pgwire.Error); ok && e.SQLState == "42P01" {
+			if e, ok := session.ClientError(err).(*pgwire.Error); ok && e.SQLState == "42P01" {
 				return out, nil // no table, so nothing has been sealed
 			}
 			if err != nil {
@@ -95,7 +95,7 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 
 // read runs a query without decrypting any column.
 func (u *unsealer) read(ctx context.Context, text string) (*batch.Batch, error) {
-	q, err := u.reads.Ask(ctx, text)
+	q, err := u.reads.BindQuery(ctx, text)
 	if err != nil {
 		return nil, err
 	}
@@ -196,8 +196,8 @@ func sealedAt(def *catalog.Relation, column string) int {
 	})
 }
 
-func (u *unsealer) place(def *catalog.Relation, column string) sealed.Place {
-	return sealed.Place{
+func (u *unsealer) place(def *catalog.Relation, column string) sealed.Location {
+	return sealed.Location{
 		Genesis: u.genesis, Relation: def.ID, Column: uint16(sealedAt(def, column)),
 	}
 }
@@ -206,7 +206,7 @@ func (u *unsealer) place(def *catalog.Relation, column string) sealed.Place {
 type decryptedColumn struct {
 	at     int // index among the relation's columns
 	name   string
-	place  sealed.Place
+	place  sealed.Location
 	as     value.Type
 	opener *sealed.Opener
 }
@@ -285,7 +285,7 @@ func (s *state) open(ctx context.Context, relation uint32, parts []logBatch) ([]
 	}
 	parts = slices.Clone(parts)
 	for _, c := range s.opened[relation] {
-		var closed sealed.Closed
+		var closed sealed.Failures
 		for i := range parts {
 			rows := *parts[i].Rows
 			values, some, err := c.opener.Open(ctx, c.place, c.as, rows.Cols[c.at])

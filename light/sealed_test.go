@@ -43,7 +43,7 @@ func testSealed(t *testing.T, w *world) {
 			t.Fatal(fault)
 		}
 		seal := func(relation string) string {
-			col, err := key.SealColumn(sealed.Place{
+			col, err := key.SealColumn(sealed.Location{
 				Genesis: w.root.Genesis.Hash, Relation: w.relation(t, relation).ID, Column: 1,
 			}, value.FromDatums(as, n))
 			if err != nil {

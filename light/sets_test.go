@@ -68,7 +68,7 @@ func (c *fakeValidators) vote(s *comet.SignedHeader, i int) {
 }
 
 // way re-signs a real chain of trust with these validators.
-func (c *fakeValidators) way(way *ranges.Way) {
+func (c *fakeValidators) way(way *ranges.HeaderChain) {
 	chain := &way.Chain
 	if a := chain.Anchor; a != nil {
 		hash := c.after.Hash()
@@ -114,7 +114,7 @@ func testSets(t *testing.T, w *world) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			bad := w.headers(t, func(way *ranges.Way) {
+			bad := w.headers(t, func(way *ranges.HeaderChain) {
 				c.way(way)
 				lie(&way.Chain)
 			})

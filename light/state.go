@@ -99,9 +99,9 @@ func (s *state) Path(role string) ([]string, error) {
 // when rows are fetched.
 func (s *state) MayRead(string, plan.Node) error { return nil }
 
-// Judge implements session.State. It validates the rows against the newest state, whichever state
-// the session is reading.
-func (s *state) Judge(r session.Rows) (int, error) {
+// ValidateRows implements session.State. It validates the rows against the newest state, whichever
+// state the session is reading.
+func (s *state) ValidateRows(r session.Rows) (int, error) {
 	if s.l.validate == nil {
 		return 0, nil
 	}
@@ -128,10 +128,10 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 		if k := s.retained[def.ID]; k != nil && !seen[def.ID] {
 			seen[def.ID] = true
 			if _, from, ok := k.from(); ok && from > 0 {
-				out = append(out, notice(entries.Forgotten(def, uint64(from), fmt.Sprint("offset ", from))))
+				out = append(out, notice(entries.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from))))
 			}
 			if len(k.erased) > 0 {
-				out = append(out, notice(entries.Missing(def, k.erased)))
+				out = append(out, notice(entries.ErasedNotice(def, k.erased)))
 			}
 		}
 	}
@@ -163,7 +163,7 @@ func notice(n tx.Notice) *pgwire.Error {
 
 // Query implements session.State.
 func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if rej := entries.NotLive(p, s.catalog, s.Status); rej != nil {
+	if rej := entries.CheckLive(p, s.catalog, s.Status); rej != nil {
 		return nil, rej
 	}
 	ctx, cancel := watchContext(watch)
@@ -219,7 +219,7 @@ func watchContext(watch func(held int64) error) (context.Context, func()) {
 
 // env fetches the rows that a plan needs and returns the environment for evaluating it.
 func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
-	ctx = lightclient.Hearing(ctx, s.notices.warn)
+	ctx = lightclient.OnInvalidResponse(ctx, s.notices.warn)
 	rows := &fetchedRows{
 		relations: map[uint32]rangeSet{}, indexes: map[uint32]rangeSet{}, joined: map[uint32]bool{},
 		replicas: map[proof.Unit]stored.Reader{}, s: s,

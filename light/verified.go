@@ -74,7 +74,7 @@ func (l *Light) StateBefore(ctx context.Context, height int64) (Verified, error)
 // WithWarnings returns a context in which invalid responses from nodes are reported as warnings to
 // the session of ctx.
 func (l *Light) WithWarnings(ctx context.Context) context.Context {
-	return lightclient.Hearing(ctx, noticesOf(ctx).warn)
+	return lightclient.OnInvalidResponse(ctx, noticesOf(ctx).warn)
 }
 
 // TakeNotices returns and clears the session's pending notices: the basis of its results, and
@@ -206,19 +206,19 @@ func (o overlaid) Relation(id uint32) stored.Reader {
 // submitted. It must be called before the first session starts.
 func (l *Light) SetTry(try Try) { l.try = try }
 
-// Try begins an explicit transaction on a state; see session.Ground.
+// Try begins an explicit transaction on a state; see session.OptimisticState.
 type Try func(
-	on Verified, role string, began int64, found bool, own session.Temporary,
-) (session.Trial, error)
+	on Verified, role string, began int64, found bool, own session.TempRelations,
+) (session.LocalTxn, error)
 
 // txnState is a state on which explicit transactions can execute their statements.
 type txnState struct{ *state }
 
-var _ session.Ground = txnState{}
+var _ session.OptimisticState = txnState{}
 
-// Try implements session.Ground.
-func (g txnState) Try(role string, began int64, found bool, own session.Temporary) (
-	session.Trial, error,
+// BeginLocal implements session.OptimisticState.
+func (g txnState) BeginLocal(role string, began int64, found bool, own session.TempRelations) (
+	session.LocalTxn, error,
 ) {
 	return g.l.try(Verified(g), role, began, found, own)
 }

@@ -21,15 +21,17 @@ type replicatedLocks struct {
 
 var _ session.AdvisoryNetwork = replicatedLocks{}
 
-// Space implements session.AdvisoryNetwork.
-func (a replicatedLocks) Space(role string) (_ string, err error) {
+// Namespace implements session.AdvisoryNetwork.
+func (a replicatedLocks) Namespace(role string) (_ string, err error) {
 	defer app.Recover(&err)
 	m, err := auth.LoadMembership(a.app.Snapshot().Reader(units.KindAuth), role)
 	return cmp.Or(m.Org, role), err
 }
 
-// Do implements session.AdvisoryNetwork.
-func (a replicatedLocks) Do(ctx context.Context, role string, steps []tx.LockStep) ([]bool, error) {
+// Apply implements session.AdvisoryNetwork.
+func (a replicatedLocks) Apply(
+	ctx context.Context, role string, steps []tx.LockStep,
+) ([]bool, error) {
 	done, err := a.send.Send(ctx, session.Write{Role: role, SideEffects: tx.Beside{Locks: steps}})
 	if err != nil {
 		return nil, err
@@ -44,7 +46,7 @@ func (a replicatedLocks) Do(ctx context.Context, role string, steps []tx.LockSte
 // List implements session.AdvisoryNetwork.
 func (a replicatedLocks) List(space string) (out []session.AdvisoryLockInfo, err error) {
 	defer app.Recover(&err)
-	for _, h := range execute.List(a.app.Snapshot().Reader(units.KindLanes), space) {
+	for _, h := range execute.ListLocks(a.app.Snapshot().Reader(units.KindLanes), space) {
 		t := session.AdvisoryLockInfo{Lock: h.Lock}
 		if h.Signer == a.key {
 			t.PID = h.Session
@@ -54,15 +56,15 @@ func (a replicatedLocks) List(space string) (out []session.AdvisoryLockInfo, err
 	return out, nil
 }
 
-// Freed implements session.AdvisoryNetwork. It checks the lock again after each new block.
-func (a replicatedLocks) Freed(
+// AwaitRelease implements session.AdvisoryNetwork. It checks the lock again after each new block.
+func (a replicatedLocks) AwaitRelease(
 	ctx context.Context, space string, l tx.Lock, session uint32,
 ) (err error) {
 	defer app.Recover(&err)
-	own := execute.Owner{Signer: a.key, Session: session}
+	own := execute.LockOwner{Signer: a.key, Session: session}
 	for {
 		s := a.app.Snapshot()
-		_, taken := execute.Holder(s.Reader(units.KindLanes), space, l, own, s.TimeMicros)
+		_, taken := execute.LockHolder(s.Reader(units.KindLanes), space, l, own, s.TimeMicros)
 		if !taken {
 			return nil
 		}

@@ -241,7 +241,7 @@ func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err er
 // Prove implements httpapi.Querier.
 func (b *backend) Prove(ctx context.Context, text string) (_ []byte, err error) {
 	defer b.count.recordQuery(monitor.Proof, time.Now(), &err)
-	q, err := b.sessions.Ask(ctx, text)
+	q, err := b.sessions.BindQuery(ctx, text)
 	if err != nil {
 		return nil, apiError(err)
 	}
@@ -325,7 +325,7 @@ func (b *backend) block(c *app.Committed) api.Block {
 			}
 		}
 	}
-	if h := b.chain.Attendance().Head(c.Height); h != nil { // else it is pruned
+	if h := b.chain.Attendance().Summary(c.Height); h != nil { // else it is pruned
 		out.Hash, out.Proposer = h.Hash, h.Proposer
 		for _, who := range h.Signed {
 			out.Signed = append(out.Signed, who)

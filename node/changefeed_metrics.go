@@ -23,7 +23,9 @@ func (n *assembly) meteredSource(endpoint string) subscribe.Source {
 }
 
 // Open implements subscribe.Source.
-func (c meteredSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (c meteredSource) Open(
+	ctx context.Context, r subscribe.Request,
+) (subscribe.Changefeed, error) {
 	f, err := c.Source.Open(ctx, r)
 	if err != nil {
 		return nil, err
@@ -32,15 +34,15 @@ func (c meteredSource) Open(ctx context.Context, r subscribe.Request) (subscribe
 }
 
 type meteredFeed struct {
-	subscribe.Feed
+	subscribe.Changefeed
 	reader *monitor.Feed
 }
 
-// Next implements subscribe.Feed.
-func (f *meteredFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
-	p, err := f.Feed.Next(ctx)
+// Next implements subscribe.Changefeed.
+func (f *meteredFeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
+	p, err := f.Changefeed.Next(ctx)
 	switch {
-	case err == nil && p.Whole:
+	case err == nil && p.Complete:
 		f.reader.At(p.Height)
 	case errors.Is(err, io.EOF):
 		f.reader.End("complete")
@@ -50,8 +52,8 @@ func (f *meteredFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 	return p, err
 }
 
-// Close implements subscribe.Feed.
+// Close implements subscribe.Changefeed.
 func (f *meteredFeed) Close() {
-	f.Feed.Close()
+	f.Changefeed.Close()
 	f.reader.End("client")
 }

@@ -295,7 +295,7 @@ func (v *victim) follow(t *testing.T, way string, together []corruption) string 
 	var out strings.Builder
 	switch way {
 	case mend:
-		err := maintenance.Mend(t.Context(), v.home, &out)
+		err := maintenance.Repair(t.Context(), v.home, &out)
 		if err != nil && strings.Contains(err.Error(), join) {
 			return out.String() + err.Error() + v.follow(t, join, together)
 		}

@@ -95,7 +95,7 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		if got := strings.Join(explainedExecutors(t, c, q.text), ", "); got != q.explained {
 			t.Errorf("%s: EXPLAIN names %q, want %q", q.text, got, q.explained)
 		}
-		query, err := sessions.Ask(t.Context(), q.text)
+		query, err := sessions.BindQuery(t.Context(), q.text)
 		if err != nil {
 			t.Fatal(q.text, err)
 		}

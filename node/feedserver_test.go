@@ -89,7 +89,7 @@ func (d feedServer) serve(ctx context.Context, q url.Values, send func(feedLine)
 		if err != nil {
 			return err
 		}
-		l := feedLine{Height: p.Height, Whole: p.Whole}
+		l := feedLine{Height: p.Height, Whole: p.Complete}
 		for i := range p.Rows.Len {
 			row := p.Rows.Row(i)
 			l.Rows = append(l.Rows, feedRow{

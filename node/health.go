@@ -17,7 +17,7 @@ import (
 // health returns the sources from which the health checks report on the node and its network.
 func (n *assembly) health() *monitor.Node {
 	return &monitor.Node{
-		ChainID: n.gen.Domain.ChainID, Book: n.chain.Attendance(), Store: n.kv.Failure,
+		ChainID: n.gen.Domain.ChainID, Attendance: n.chain.Attendance(), Store: n.kv.Failure,
 		Joining: func() string {
 			st, err := n.chain.Status()
 			switch j := st.Joining; {
@@ -57,7 +57,8 @@ func validators(
 		return list
 	}
 	ctx := context.Background()
-	q, err := reads.Ask(ctx, "SELECT validator, coalesce(node, ''), org FROM public.weir_validators")
+	q, err := reads.BindQuery(ctx,
+		"SELECT validator, coalesce(node, ''), org FROM public.weir_validators")
 	if err != nil {
 		return list
 	}

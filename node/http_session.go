@@ -24,18 +24,18 @@ var sessionSQLStates = []string{"25006", "42P01", "42883", "42703"}
 // inSession retries, in an anonymous session, an HTTP statement that failed as a plain query. If a
 // session cannot answer it either, inSession returns the original error.
 func (b *backend) inSession(ctx context.Context, text string, refused error) (*api.Result, error) {
-	no, ok := errors.AsType[*pgwire.Error](session.Refusal(refused))
+	no, ok := errors.AsType[*pgwire.Error](session.ClientError(refused))
 	if !ok || !slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
 	}
-	if err := authn.Known(ctx); err != nil {
+	if err := authn.RequireAuthenticated(ctx); err != nil {
 		return nil, err
 	}
 	at, err := b.sessions.Node.Newest(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	guest := b.sessions.Guest(&systemOnly{at.(*state)})
+	guest := b.sessions.Anonymous(&systemOnly{at.(*state)})
 	defer guest.Close()
 	stmts, err := guest.Parse(text)
 	if err != nil || len(stmts) != 1 {

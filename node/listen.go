@@ -76,7 +76,7 @@ func open(address string) (net.Listener, error) {
 }
 
 func (n *assembly) servePG(ctx context.Context, start func(string, func() error), ln net.Listener,
-	authenticator *authn.Doors, tlsConfig *tls.Config,
+	authenticator *authn.Authenticator, tlsConfig *tls.Config,
 ) {
 	srv := pgwire.New(pgwire.Config{
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
@@ -92,11 +92,11 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 }
 
 func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() error), ln net.Listener,
-	authenticator *authn.Doors, tlsConfig *tls.Config,
+	authenticator *authn.Authenticator, tlsConfig *tls.Config,
 ) {
 	back := n.backend()
 	api := httpapi.Options{
-		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.Asks(tlsConfig),
+		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
 		Guard: func(next http.Handler) http.Handler {
 			next = authenticator.Handler(next)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
@@ -114,7 +114,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 
 // routes returns the HTTP routes that other packages implement.
 func (n *assembly) routes(b *backend) []httpapi.Route {
-	changes := subscribe.Door{
+	changes := subscribe.Endpoint{
 		Sessions: n.sessions, Source: n.meteredSource(monitor.HTTP),
 		Log: n.opts.Log,
 	}

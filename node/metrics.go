@@ -160,12 +160,12 @@ func (c *nodeMetrics) committed(h *submit.Hub) func(*app.Committed) {
 
 // statement records a statement received over the PostgreSQL protocol.
 func (c *nodeMetrics) statement(took time.Duration, err error) {
-	c.Asked(monitor.PostgreSQL, took, sqlstate(err))
+	c.Queried(monitor.PostgreSQL, took, sqlstate(err))
 }
 
 // recordQuery records a query received at another endpoint.
 func (c *nodeMetrics) recordQuery(endpoint string, begun time.Time, err *error) {
-	c.Asked(endpoint, time.Since(begun), sqlstate(*err))
+	c.Queried(endpoint, time.Since(begun), sqlstate(*err))
 }
 
 // submitted records a session's write, if it was committed or rejected.

@@ -72,7 +72,7 @@ func (c *peerAllowlist) addresses() []string {
 		return c.founders
 	}
 	ctx := context.Background()
-	q, err := c.reads.Ask(ctx, "SELECT address FROM weir_nodes WHERE address IS NOT NULL")
+	q, err := c.reads.BindQuery(ctx, "SELECT address FROM weir_nodes WHERE address IS NOT NULL")
 	if err != nil {
 		return c.founders
 	}

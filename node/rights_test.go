@@ -476,7 +476,7 @@ func (w *leakProbe) rangeRequests(t *testing.T) (out []probe) {
 	}
 	for id := secret.ID; id <= last.ID; id++ {
 		tree(units.Index(id), false)
-		tree(proof.NewUnit(units.KindJudged, secret.Storage, id), false)
+		tree(proof.NewUnit(units.KindConstraint, secret.Storage, id), false)
 		out = append(out, probe{api.PathRanges, logRange(id, w.now, 0), id == w.relation(t, "events").ID})
 	}
 	return out

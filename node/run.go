@@ -143,8 +143,8 @@ func (o *Options) openStore() (*store.Store, error) {
 }
 
 // monitor returns one that the application tells of each transaction.
-func (o *Options) monitor(conf *app.Config) *consensus.Monitor {
-	m := consensus.NewStall(o.Log)
+func (o *Options) monitor(conf *app.Config) *consensus.StallMonitor {
+	m := consensus.NewStallMonitor(o.Log)
 	conf.Executing = func(raw []byte) {
 		if m.Executing(raw); raw != nil && o.Fault != nil {
 			o.Fault(raw)
@@ -188,8 +188,8 @@ func (n *assembly) closeSessions() {
 // application is what weir.toml says about the state machine. Its budgets of memory count on a
 // limit for the collector, which is set with them.
 func (o *Options) application(ctx context.Context) app.Config {
-	config.Limit()
-	config.Relax()
+	config.LimitMemory()
+	config.TuneGC()
 	return app.Config{
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
@@ -206,7 +206,7 @@ func sessions(o *Options, from session.Node, to session.Sender) *session.Session
 	}
 	return &session.Sessions{
 		Node: from, Sender: to,
-		Queries:  session.Queries{Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20},
+		Queries:  session.QueryRunner{Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20},
 		Activity: session.Activity{Log: o.Log, Slow: time.Duration(q.Slow)},
 	}
 }

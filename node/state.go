@@ -102,10 +102,10 @@ func (s *state) MayRead(role string, p plan.Node) (err error) {
 // Now implements session.State.
 func (s *state) Now() int64 { return s.TimeMicros }
 
-// Judge implements session.State. It validates against the newest state, regardless of which
+// ValidateRows implements session.State. It validates against the newest state, regardless of which
 // state the session reads.
-func (s *state) Judge(r session.Rows) (row int, err error) {
-	row, rej := s.app.Snapshot().Judge(r.Relation, r.Version, r.Cols, r.N)
+func (s *state) ValidateRows(r session.Rows) (row int, err error) {
+	row, rej := s.app.Snapshot().ValidateRows(r.Relation, r.Version, r.Cols, r.N)
 	if rej != nil {
 		return row, rej
 	}
@@ -225,17 +225,17 @@ func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64)
 	return done.Ops[0].Height, nil
 }
 
-// Shared implements session.BulkSender.
-func (s sender) Shared() bool { return s.hub.Shared() }
+// HasOtherWriters implements session.BulkSender.
+func (s sender) HasOtherWriters() bool { return s.hub.Shared() }
 
-// Number implements session.Sender.
-func (s sender) Number(writes bool) uint64 { return s.gate.Number(writes) }
+// NewTxnID implements session.Sender.
+func (s sender) NewTxnID(writes bool) uint64 { return s.gate.Number(writes) }
 
-// Forget implements session.Sender.
-func (s sender) Forget(number uint64) { s.gate.Forget(number) }
+// ReleaseTxnID implements session.Sender.
+func (s sender) ReleaseTxnID(number uint64) { s.gate.Forget(number) }
 
-// Fate implements session.Sender.
-func (s sender) Fate(ctx context.Context, number uint64) (_ string, err error) {
+// TxnStatus implements session.Sender.
+func (s sender) TxnStatus(ctx context.Context, number uint64) (_ string, err error) {
 	defer app.Recover(&err)
 	return s.gate.Fate(ctx, number)
 }

@@ -11,14 +11,15 @@ import (
 	"weir/stream/plan"
 )
 
-var _ session.Ground = (*state)(nil)
+var _ session.OptimisticState = (*state)(nil)
 
-// Try implements session.OptimisticState.
-func (s *state) Try(role string, began int64, repeatable bool, temp session.Temporary) (
-	_ session.Trial, err error,
+// BeginLocal implements session.OptimisticState.
+func (s *state) BeginLocal(role string, began int64, repeatable bool, temp session.TempRelations) (
+	_ session.LocalTxn, err error,
 ) {
 	defer app.Recover(&err)
-	t, err := writepath.BeginTrial(optimistic.On(s.Snapshot), recovering, s.key, role, began,
+	t, err := writepath.BeginLocalTxn(optimistic.FromSnapshot(s.Snapshot), recovering, s.key, role,
+		began,
 		repeatable, temp)
 	if err != nil {
 		return nil, err
@@ -35,7 +36,7 @@ func recovering(run func() error) (err error) {
 // txnState is a snapshot of this node overlaid with the write set of an open transaction.
 type txnState struct {
 	*state
-	*writepath.Trial
+	*writepath.LocalTxn
 }
 
 var _ session.LoadImporter = (*txnState)(nil)
@@ -44,10 +45,10 @@ var _ session.LoadImporter = (*txnState)(nil)
 // would miss the transaction's own writes.
 func (t *txnState) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 
-// Stands implements session.LocalTxn.
-func (t *txnState) Stands(now session.State) bool {
+// StillValid implements session.LocalTxn.
+func (t *txnState) StillValid(now session.State) bool {
 	s, ok := now.(*state)
-	return ok && t.Txn.Stands(s.Snapshot)
+	return ok && t.Txn.StillValid(s.Snapshot)
 }
 
 // Catalog implements pgcatalog.State.
@@ -73,17 +74,17 @@ func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	return writepath.Notices(list), err
 }
 
-// Bring implements session.LoadImporter.
-func (t *txnState) Bring(from session.State, load uint64) (err error) {
+// ImportLoad implements session.LoadImporter.
+func (t *txnState) ImportLoad(from session.State, load uint64) (err error) {
 	defer app.Recover(&err)
 	if now, ok := from.(*state); ok {
-		t.Txn.Bring(optimistic.On(now.Snapshot), load)
+		t.Txn.ImportLoad(optimistic.FromSnapshot(now.Snapshot), load)
 	}
 	return nil
 }
 
-// Loading implements session.LoadImporter.
-func (t *txnState) Loading(from session.State, load uint64) bool {
+// HasLoad implements session.LoadImporter.
+func (t *txnState) HasLoad(from session.State, load uint64) bool {
 	now, ok := from.(*state)
-	return ok && optimistic.On(now.Snapshot).Loading(load)
+	return ok && optimistic.FromSnapshot(now.Snapshot).HasLoad(load)
 }

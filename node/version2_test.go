@@ -84,5 +84,5 @@ func recordHome(t *testing.T, dir string) {
 		c.Blocks = append(c.Blocks, b)
 	}
 	must(stores.Close())
-	must(c.Keep(t.Context(), *recordTo, "home"))
+	must(c.Save(t.Context(), *recordTo, "home"))
 }

@@ -35,7 +35,7 @@ func TestSettingsShowVotedParameters(t *testing.T) {
 		show("SHOW signer_records", "2000")
 		show("SELECT current_setting('signer_records')", "2000")
 		show(`SELECT concat_ws(' ', setting, min_val, vartype) FROM pg_settings
-			WHERE name = 'signer_records'`, fmt.Sprint("2000 ", auth.LeastVotedAhead, " integer"))
+			WHERE name = 'signer_records'`, fmt.Sprint("2000 ", auth.MinVotedAhead, " integer"))
 		wantState(t, c, "55P02", "SET signer_records = 5")
 	}
 }

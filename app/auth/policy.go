@@ -33,7 +33,7 @@ func LoadPolicy(r Reader) (string, error) {
 
 // MinVotedAhead is the lowest valid_until_ahead that a vote can set. With a lower value, every
 // transaction that clients sign would be refused, including the next vote.
-const LeastVotedAhead = 1000
+const MinVotedAhead = 1000
 
 // Set returns a copy of p with one parameter changed, after validating the parameters together.
 func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
@@ -55,8 +55,8 @@ func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 	if err == nil {
 		err = p.Check()
 	}
-	if err == nil && name == "valid_until_ahead" && n < LeastVotedAhead {
-		err = bad("a vote cannot set it below %d: clients sign that far ahead", LeastVotedAhead)
+	if err == nil && name == "valid_until_ahead" && n < MinVotedAhead {
+		err = bad("a vote cannot set it below %d: clients sign that far ahead", MinVotedAhead)
 	}
 	if err != nil {
 		rej := tx.RejectSQL("22023", "invalid value for parameter "+strconv.Quote(name)+": "+value)

@@ -27,9 +27,9 @@ func safeRange(b bound, standard uint64, defaults *Parameters) (lo, hi uint64) {
 	case "signer_records":
 		// A client's transaction stays on record for up to MinVotedAhead blocks. With fewer records, a
 		// key that sends one transaction per block would lock itself out.
-		return LeastVotedAhead, b.max
+		return MinVotedAhead, b.max
 	case "valid_until_ahead":
-		return LeastVotedAhead, b.max
+		return MinVotedAhead, b.max
 	case "block_work":
 		return 1 << 16, Headroom * standard // a vote needs work too
 	case "block_transactions":

@@ -32,7 +32,7 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 		return rej
 	}
 	def := rel.Def
-	uniques, ok := dml.Fits(l.Def, def)
+	uniques, ok := dml.LoadFits(l.Def, def)
 	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID {
 		return dml.DefinitionChanged(def.Name)
 	}
@@ -45,7 +45,7 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	case few:
 		return d.insertLoad(l, rel)
 	}
-	return dml.TooMany(def, empty)
+	return dml.LoadTooLarge(def, empty)
 }
 
 func isEmpty(s *writeset.State, def *catalog.Relation) bool {

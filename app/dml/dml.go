@@ -164,7 +164,7 @@ func writer(
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)
 		w.KeepHistory(history, s.Rows(def.ID), s.Stamp())
 	}
-	w.Evaluate(s.Env())
+	w.SetEnv(s.Env())
 	if ck != nil && s.X.Rules.Programs {
 		w.Watch = ck.Watch(rel)
 	}

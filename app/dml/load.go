@@ -102,7 +102,7 @@ func (l *Load) checkOwner(s *writeset.State) *tx.Reject {
 }
 
 // Loads returns all loads in the meta unit, ordered by id.
-func All(meta *replicated.Overlay) []*Load {
+func Loads(meta *replicated.Overlay) []*Load {
 	var out []*Load
 	for _, key := range meta.Keys(units.LoadKeys) {
 		out = append(out, decodeLoad(units.LoadOf(key), meta.Get(key)))
@@ -170,7 +170,7 @@ func (l *Load) Refers(table *catalog.Relation) bool {
 
 // LoadFits reports whether rows validated under the definition loaded are also valid for table. It
 // returns the table's unique constraints, updated to refer to the load's entries.
-func Fits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok bool) {
+func LoadFits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok bool) {
 	if len(loaded.Uniques) != len(table.Uniques) || !bytes.Equal(shape(loaded), shape(table)) {
 		return nil, false
 	}

@@ -90,7 +90,7 @@ func loadOrg(s *writeset.State) string {
 
 // checkLoadLimits rejects additional loads or bytes that would exceed an organisation's limits.
 func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reject {
-	for _, l := range All(s.System(units.KindMeta)) {
+	for _, l := range Loads(s.System(units.KindMeta)) {
 		if l.Org == org {
 			loads, size = loads+1, size+l.Bytes
 		}
@@ -200,7 +200,7 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	rel, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
 	w := table.NewWriter(rel, s.Overlay(units.RowsOf(l.Def)), s.Now)
-	w.Evaluate(s.Env())
+	w.SetEnv(s.Env())
 	next := int64(p.op.GetFirst())
 	w.Number = func() int64 { return next }
 	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
@@ -240,7 +240,7 @@ func (p *Part) Def() *catalog.Relation { return p.load.Def }
 
 // LoadTooLarge returns the rejection for a load that is too large to insert row by row and whose
 // storage the table cannot adopt.
-func TooMany(def *catalog.Relation, empty bool) *tx.Reject {
+func LoadTooLarge(def *catalog.Relation, empty bool) *tx.Reject {
 	limit := strconv.Itoa(table.StatementRows)
 	rej := tx.RejectSQL("54000", "cannot copy more than "+limit+" rows into "+
 		strconv.Quote(def.Name)+" at once: it has rows already")

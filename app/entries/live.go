@@ -7,7 +7,7 @@ import (
 )
 
 // CheckLive rejects a query that reads a relation which is not live (55000) or is Incomplete.
-func NotLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
+func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
 	read := plan.Inputs(p)
 	for _, id := range read {
 		def := cat.ByID(id)

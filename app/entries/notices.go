@@ -9,7 +9,7 @@ import (
 
 // ExpiredNotice warns that a stream's rows below offset kept have expired. from describes the first
 // retained row.
-func Forgotten(def *catalog.Relation, kept uint64, from string) tx.Notice {
+func ExpiredNotice(def *catalog.Relation, kept uint64, from string) tx.Notice {
 	return tx.Notice{
 		SQLState: "01000",
 		Message:  fmt.Sprintf("stream %q no longer has its rows below offset %d", def.Name, kept),
@@ -18,7 +18,7 @@ func Forgotten(def *catalog.Relation, kept uint64, from string) tx.Notice {
 }
 
 // ErasedNotice warns that rows of a stream were erased.
-func Missing(def *catalog.Relation, erased []Erased) tx.Notice {
+func ErasedNotice(def *catalog.Relation, erased []Erased) tx.Notice {
 	rows := uint64(0)
 	for _, e := range erased {
 		rows += e.Last - e.Offset

@@ -44,7 +44,7 @@ func decodeSegment(first uint64, b []byte) (s Segment, ok bool) {
 
 // ReadRetention decodes the retention unit. It calls visit for each log segment and each erasure,
 // in stream order, with the other argument nil.
-func ReadKept(r Scanner, visit func(stream uint32, s *Segment, e *Erased) error) (err error) {
+func ReadRetention(r Scanner, visit func(stream uint32, s *Segment, e *Erased) error) (err error) {
 	r.Scan([]byte{units.Tag}, []byte{units.Tag + 1}, func(key, value []byte) bool {
 		if len(key) != 1+4+1+8 || key[5] > 1 {
 			err = fmt.Errorf("segments: a key of %d bytes", len(key))

@@ -48,7 +48,7 @@ func TestReadRetention(t *testing.T) {
 		{"a short key", unit{{key(0, 2)[1:], segment.Encode()}}, nil, false},
 	} {
 		var got []any
-		err := ReadKept(c.unit, func(stream uint32, s *Segment, e *Erased) error {
+		err := ReadRetention(c.unit, func(stream uint32, s *Segment, e *Erased) error {
 			if s != nil {
 				got = append(got, *s)
 			} else {

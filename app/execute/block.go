@@ -162,7 +162,7 @@ func (b *Block) Seal() {
 	if checkpoint {
 		b.retention().AdvanceErasures()
 	}
-	b.apply(units.System(units.KindKept), b.retentionUnit.Net())
+	b.apply(units.System(units.KindRetention), b.retentionUnit.Net())
 	if checkpoint {
 		b.saveCounts()
 		b.ledger.Checkpoint(uint64(b.height))
@@ -185,7 +185,7 @@ func (b *Block) idleCheckpointDue() bool {
 func (b *Block) writeSystem() {
 	overlays := b.system()
 	for _, kind := range systemKinds {
-		if kind != units.KindKept {
+		if kind != units.KindRetention {
 			b.apply(units.System(kind), (*overlays[kind]).Net())
 		}
 	}
@@ -219,14 +219,14 @@ func (b *Block) system() map[byte]**replicated.Overlay {
 	return map[byte]**replicated.Overlay{
 		units.KindMeta: &b.meta, units.KindAuth: &b.auth, units.KindLanes: &b.lanes,
 		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers,
-		units.KindKept: &b.retentionUnit,
+		units.KindRetention: &b.retentionUnit,
 	}
 }
 
 // systemKinds lists, in order, the system units for which a block keeps overlays.
 var systemKinds = [...]byte{
 	units.KindMeta, units.KindAuth, units.KindLanes, units.KindCatalog, units.KindProducers,
-	units.KindKept,
+	units.KindRetention,
 }
 
 // relation returns the definition of a relation that must exist.

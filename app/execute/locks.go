@@ -45,7 +45,7 @@ type LockStore interface {
 }
 
 // LockOwner identifies a session by its signer's key and a number that the signer chose.
-type Owner struct {
+type LockOwner struct {
 	Signer  [tx.KeySize]byte
 	Session uint32
 }
@@ -53,7 +53,7 @@ type Owner struct {
 // HeldLock is a lock that a session holds.
 type HeldLock struct {
 	tx.Lock
-	Owner
+	LockOwner
 	Until int64 // expiry, in block time
 }
 
@@ -79,7 +79,7 @@ func lockKey(org string, l tx.Lock) []byte {
 	return append(binary.BigEndian.AppendUint64(b, uint64(l.Key)), boolByte(l.Shared))
 }
 
-func heldKey(org string, l tx.Lock, o Owner) []byte {
+func heldKey(org string, l tx.Lock, o LockOwner) []byte {
 	return binary.BigEndian.AppendUint32(append(lockKey(org, l), o.Signer[:]...), o.Session)
 }
 
@@ -107,7 +107,7 @@ func prefixEnd(prefix []byte) []byte {
 	return out
 }
 
-func ownerOf(key []byte) (o Owner) {
+func ownerOf(key []byte) (o LockOwner) {
 	at := len(key) - ownerSize
 	copy(o.Signer[:], key[at:])
 	o.Session = binary.BigEndian.Uint32(key[at+tx.KeySize:])
@@ -116,11 +116,11 @@ func ownerOf(key []byte) (o Owner) {
 
 // TakeLock acquires a lock for a session. It fails if another session holds the lock in a
 // conflicting mode, or if the organisation holds too many locks.
-func Take(st LockStore, org string, l tx.Lock, o Owner, now int64) *tx.Reject {
-	if Renew(st, org, l, o, now) {
+func TakeLock(st LockStore, org string, l tx.Lock, o LockOwner, now int64) *tx.Reject {
+	if RenewLock(st, org, l, o, now) {
 		return nil
 	}
-	if _, ok := Holder(st, org, l, o, now); ok {
+	if _, ok := LockHolder(st, org, l, o, now); ok {
 		rej := tx.RejectSQL("55P03", "could not obtain the advisory lock")
 		rej.Detail = "Another session has it."
 		return rej
@@ -144,13 +144,15 @@ func Take(st LockStore, org string, l tx.Lock, o Owner, now int64) *tx.Reject {
 }
 
 // LockHolder returns a session other than o that holds the lock in a conflicting mode.
-func Holder(r LockReader, org string, l tx.Lock, o Owner, now int64) (other Owner, ok bool) {
+func LockHolder(
+	r LockReader, org string, l tx.Lock, o LockOwner, now int64,
+) (other LockOwner, ok bool) {
 	for _, key := range conflictingKeys(r, org, l) {
 		if other = ownerOf(key); other != o && int64(binary.BigEndian.Uint64(r.Get(key))) > now {
 			return other, true
 		}
 	}
-	return Owner{}, false
+	return LockOwner{}, false
 }
 
 // conflictingKeys returns the keys of the holders whose mode conflicts with l, even if they have
@@ -170,12 +172,12 @@ func conflictingKeys(r LockReader, org string, l tx.Lock) (keys [][]byte) {
 }
 
 // holdsLock reports whether a session holds a lock and nobody else has taken it in the meantime.
-func holdsLock(r LockReader, org string, l tx.Lock, o Owner) bool {
+func holdsLock(r LockReader, org string, l tx.Lock, o LockOwner) bool {
 	return r.Get(heldKey(org, l, o)) != nil
 }
 
 // RenewLock extends a session's lease on a lock, and reports whether the session holds it.
-func Renew(st LockStore, org string, l tx.Lock, o Owner, now int64) bool {
+func RenewLock(st LockStore, org string, l tx.Lock, o LockOwner, now int64) bool {
 	key := heldKey(org, l, o)
 	old := st.Get(key)
 	if old == nil {
@@ -193,7 +195,7 @@ func extendLease(st LockStore, key []byte, now int64) {
 }
 
 // ReleaseLock releases a session's lock, and reports whether the session held it.
-func Release(st LockStore, org string, l tx.Lock, o Owner) bool {
+func ReleaseLock(st LockStore, org string, l tx.Lock, o LockOwner) bool {
 	if !holdsLock(st, org, l, o) {
 		return false
 	}
@@ -235,13 +237,16 @@ func sweepLocks(st LockStore, now int64) {
 }
 
 // ListLocks returns the locks of an organisation in key order.
-func List(r LockReader, org string) (out []HeldLock) {
+func ListLocks(r LockReader, org string) (out []HeldLock) {
 	lo := orgLocksPrefix(org)
 	r.Scan(lo, prefixEnd(lo), func(key, value []byte) bool {
 		l := key[len(lo):]
 		out = append(out, HeldLock{
-			Lock:  tx.Lock{Pair: l[0] == 1, Key: int64(binary.BigEndian.Uint64(l[1:])), Shared: l[9] == 1},
-			Owner: ownerOf(key), Until: int64(binary.BigEndian.Uint64(value)),
+			Lock: tx.Lock{
+				Pair: l[0] == 1, Key: int64(binary.BigEndian.Uint64(l[1:])),
+				Shared: l[9] == 1,
+			},
+			LockOwner: ownerOf(key), Until: int64(binary.BigEndian.Uint64(value)),
 		})
 		return true
 	})

@@ -14,7 +14,7 @@ import (
 
 func empty() *replicated.Overlay { return replicated.NewOverlay(state.Version{}) }
 
-func owner(session uint32) Owner { return Owner{Session: session} }
+func owner(session uint32) LockOwner { return LockOwner{Session: session} }
 
 // TestLocksAreExclusive takes, shares, renews, expires and releases locks at random. It checks that
 // no two sessions hold conflicting locks, and that deleted locks leave no entries.
@@ -29,18 +29,18 @@ func TestLocksAreExclusive(t *testing.T) {
 			}
 			o := owner(rapid.Uint32Range(1, 3).Draw(t, "session"))
 			had := holdsLock(st, org, l, o)
-			_, taken := Holder(st, org, l, o, now)
+			_, taken := LockHolder(st, org, l, o, now)
 			switch rapid.IntRange(0, 4).Draw(t, "do") {
 			case 0, 1:
-				if rej := Take(st, org, l, o, now); (rej == nil) != (had || !taken) {
+				if rej := TakeLock(st, org, l, o, now); (rej == nil) != (had || !taken) {
 					t.Fatalf("%v: had it %v, somebody else %v", rej, had, taken)
 				}
 			case 2:
-				if Renew(st, org, l, o, now) != had {
+				if RenewLock(st, org, l, o, now) != had {
 					t.Fatal("renewed what it had not")
 				}
 			case 3:
-				if Release(st, org, l, o) != had || holdsLock(st, org, l, o) {
+				if ReleaseLock(st, org, l, o) != had || holdsLock(st, org, l, o) {
 					t.Fatal("gave back what it had not")
 				}
 			case 4:
@@ -60,13 +60,14 @@ func TestLocksAreExclusive(t *testing.T) {
 // check fails if two sessions hold conflicting locks.
 func check(t *rapid.T, st LockReader, now int64) {
 	for _, org := range []string{"a", "ab"} {
-		all := List(st, org)
+		all := ListLocks(st, org)
 		if n := lockCount(st, org); int(n) != len(all) {
 			t.Fatalf("%d locks are counted as %d", len(all), n)
 		}
 		for _, x := range all {
 			for _, y := range all {
-				if x.Key == y.Key && x.Pair == y.Pair && x.Owner != y.Owner && !(x.Shared && y.Shared) &&
+				if x.Key == y.Key && x.Pair == y.Pair && x.LockOwner != y.LockOwner &&
+					!(x.Shared && y.Shared) &&
 					x.Until > now && y.Until > now {
 					t.Fatalf("both have it: %v, %v", x, y)
 				}
@@ -78,16 +79,17 @@ func check(t *rapid.T, st LockReader, now int64) {
 // TestLockExpiry checks that a lock is held until the exact microsecond of its expiry.
 func TestLockExpiry(t *testing.T) {
 	st, l := empty(), tx.Lock{Key: 7}
-	if rej := Take(st, "o", l, owner(1), 10); rej != nil {
+	if rej := TakeLock(st, "o", l, owner(1), 10); rej != nil {
 		t.Fatal(rej)
 	}
-	if rej := Take(st, "o", l, owner(2), 10+lockLeaseMicros-1); rej == nil || rej.SQLState != "55P03" {
+	if rej := TakeLock(st, "o", l, owner(2), 10+lockLeaseMicros-1); rej == nil ||
+		rej.SQLState != "55P03" {
 		t.Errorf("taken too early: %v", rej)
 	}
-	if rej := Take(st, "other", l, owner(2), 10); rej != nil {
+	if rej := TakeLock(st, "other", l, owner(2), 10); rej != nil {
 		t.Errorf("the lock of another organisation: %v", rej)
 	}
-	if rej := Take(st, "o", l, owner(2), 10+lockLeaseMicros); rej != nil {
+	if rej := TakeLock(st, "o", l, owner(2), 10+lockLeaseMicros); rej != nil {
 		t.Errorf("it has not lapsed: %v", rej)
 	}
 	if holdsLock(st, "o", l, owner(1)) {
@@ -101,7 +103,7 @@ func TestMaxLocks(t *testing.T) {
 	st.Set(countKey("o"), binary.BigEndian.AppendUint32(nil, MaxLocks-1))
 	for i, want := range []string{"<nil>", "53200"} {
 		got := "<nil>"
-		if rej := Take(st, "o", tx.Lock{Key: int64(i)}, owner(1), 1); rej != nil {
+		if rej := TakeLock(st, "o", tx.Lock{Key: int64(i)}, owner(1), 1); rej != nil {
 			got = rej.SQLState
 		}
 		if got != want {

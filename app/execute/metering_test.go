@@ -50,7 +50,7 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 				t.Fatal(x.LastBlock.Txs[0].Rejected)
 			}
 		}
-		if least := max(500, batch.KeptWeight*60000/batch.UnitBytes); hi < least {
+		if least := max(500, batch.StoredByteWeight*60000/batch.UnitBytes); hi < least {
 			t.Errorf("%s passes with %d units", insert, hi)
 		}
 	}

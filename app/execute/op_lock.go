@@ -27,14 +27,14 @@ func (b *Block) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
 	}
 	org := cmp.Or(b.s.Member.Org, b.s.Member.Role)
 	l := tx.Lock{Key: op.GetKey(), Pair: op.GetPair(), Shared: op.GetShared()}
-	o := Owner{Signer: t.Signer(), Session: op.GetSession()}
+	o := LockOwner{Signer: t.Signer(), Session: op.GetSession()}
 	switch op.GetAction() {
 	case weirv1.LockAction_LOCK_ACTION_TAKE:
-		return lockEffect{true}, Take(b.lanes, org, l, o, b.now)
+		return lockEffect{true}, TakeLock(b.lanes, org, l, o, b.now)
 	case weirv1.LockAction_LOCK_ACTION_RENEW:
-		return lockEffect{Renew(b.lanes, org, l, o, b.now)}, nil
+		return lockEffect{RenewLock(b.lanes, org, l, o, b.now)}, nil
 	case weirv1.LockAction_LOCK_ACTION_RELEASE:
-		return lockEffect{Release(b.lanes, org, l, o)}, nil
+		return lockEffect{ReleaseLock(b.lanes, org, l, o)}, nil
 	case weirv1.LockAction_LOCK_ACTION_HOLD:
 		if holdsLock(b.lanes, org, l, o) {
 			return lockEffect{true}, nil

@@ -63,7 +63,7 @@ func (b *Block) applyLoads() {
 	if !b.x.Rules.Programs || len(b.results) == 0 {
 		return
 	}
-	for _, l := range dml.All(b.meta) {
+	for _, l := range dml.Loads(b.meta) {
 		if l.Expired(uint64(b.height)) {
 			dropLoadEffect{l}.apply(b, 0)
 			break
@@ -72,7 +72,7 @@ func (b *Block) applyLoads() {
 	if !b.loading {
 		return
 	}
-	for _, l := range dml.All(b.meta) {
+	for _, l := range dml.Loads(b.meta) {
 		b.apply(units.RowsOf(l.Def), b.s.Overlay(units.RowsOf(l.Def)).Net())
 	}
 }

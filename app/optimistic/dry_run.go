@@ -31,7 +31,7 @@ const (
 // slowly or incorrectly, and leaves all other failures to block execution. It changes no state.
 func DryRun(snap *replicated.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
 	defer replicated.Recover(&err)
-	tr, err := Begin(On(snap), t.Signer(), t.Header.GetRole(), 0, false, nil)
+	tr, err := Begin(FromSnapshot(snap), t.Signer(), t.Header.GetRole(), 0, false, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func DryRun(snap *replicated.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
 	return rej, nil
 }
 
-func (t *Trial) dryRun(body *tx.Tx) (rej *tx.Reject) {
+func (t *Txn) dryRun(body *tx.Tx) (rej *tx.Reject) {
 	defer func() {
 		if invariant.Contain(recover()) != nil {
 			rej = nil // block execution contains the panic too
@@ -80,7 +80,7 @@ func (t *Trial) dryRun(body *tx.Tx) (rej *tx.Reject) {
 
 // indexFillBytes returns the bytes that one block would copy into the new indexes. It stops
 // counting above DryRunIndexBytes.
-func (t *Trial) indexFillBytes() (size int64) {
+func (t *Txn) indexFillBytes() (size int64) {
 	t.s.Budget = nil
 	rows := int64(t.s.X.Params.BackfillRows)
 	for _, x := range t.s.Catalog().Indexes(0) {

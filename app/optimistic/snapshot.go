@@ -56,7 +56,7 @@ func (s *trackedSnapshot) unchangedIn(now *replicated.Snapshot) bool {
 
 // StillValid reports whether everything that the transaction has read is unchanged in a later
 // snapshot, so that its statements would have the same results there.
-func (t *Trial) Stands(now *replicated.Snapshot) bool {
+func (t *Txn) StillValid(now *replicated.Snapshot) bool {
 	s, ok := t.on.Base.(*trackedSnapshot)
 	return ok && s.unchangedIn(now)
 }

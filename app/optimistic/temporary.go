@@ -48,14 +48,14 @@ func (n *names) isLocal(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Rej
 
 // withoutCharge switches to a separate budget, for work that validators will not repeat. The
 // returned function restores the transaction's budget to before.
-func (t *Trial) withoutCharge(before batch.Budget) func() {
+func (t *Txn) withoutCharge(before batch.Budget) func() {
 	of := t.s.Budget
 	t.s.Budget = t.budget()
 	return func() { *of, t.s.Budget = before, of }
 }
 
 // atCommit records the ON COMMIT action of a new temporary table.
-func (t *Trial) atCommit(stmt sql.Statement) {
+func (t *Txn) atCommit(stmt sql.Statement) {
 	do := stmt.Common().AtCommit
 	if do == sql.KeepRows {
 		return
@@ -70,11 +70,11 @@ func (t *Trial) atCommit(stmt sql.Statement) {
 
 // TemporariesAtCommit returns the session's temporary relations as they will be after the
 // transaction commits.
-func (t *Trial) Left() *writeset.Temporaries { return t.s.TemporariesAtCommit() }
+func (t *Txn) TemporariesAtCommit() *writeset.Temporaries { return t.s.TemporariesAtCommit() }
 
 // inlineTemporaries rewrites a statement to include the rows of the temporary relations that it
 // reads.
-func (t *Trial) inlineTemporaries(text string, read []*catalog.Relation) (string, *tx.Reject) {
+func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, *tx.Reject) {
 	if len(read) == 0 {
 		return text, nil
 	}

@@ -23,7 +23,7 @@ import (
 )
 
 // ReadSnapshot is the immutable replicated state, as of some block, on which a transaction runs.
-type Ground struct {
+type ReadSnapshot struct {
 	X      *replicated.State
 	Base   writeset.Base
 	Height int64
@@ -31,14 +31,14 @@ type Ground struct {
 }
 
 // FromSnapshot returns a ReadSnapshot for a snapshot of this node's state.
-func On(snap *replicated.Snapshot) Ground {
-	return Ground{snap.State(), newTrackedSnapshot(snap), snap.Height(), snap.TimeMicros}
+func FromSnapshot(snap *replicated.Snapshot) ReadSnapshot {
+	return ReadSnapshot{snap.State(), newTrackedSnapshot(snap), snap.Height(), snap.TimeMicros}
 }
 
 // Txn is an optimistic transaction in progress: a read snapshot plus the write set of its
 // statements so far.
-type Trial struct {
-	on         Ground
+type Txn struct {
+	on         ReadSnapshot
 	s          *writeset.State
 	repeatable bool // result digests also cover the rows that UPDATE and DELETE find
 	began      int64
@@ -52,12 +52,13 @@ type Trial struct {
 // the snapshot's block time. With repeatable, conflict detection also covers the rows that UPDATE
 // and DELETE find. temp holds the session's temporary relations, and may be nil.
 func Begin(
-	on Ground, key auth.Key, role string, began int64, repeatable bool, temp *writeset.Temporaries,
-) (*Trial, error) {
+	on ReadSnapshot, key auth.Key, role string, began int64, repeatable bool,
+	temp *writeset.Temporaries,
+) (*Txn, error) {
 	if began == 0 {
 		began = on.Now
 	}
-	t := &Trial{on: on, repeatable: repeatable, began: began, key: key, epochs: map[uint32]uint32{}}
+	t := &Txn{on: on, repeatable: repeatable, began: began, key: key, epochs: map[uint32]uint32{}}
 	t.s = writeset.New(on.X, on.Base, on.Height+1, on.Now)
 	m, err := auth.CheckMember(t.s.System(units.KindAuth), key, role)
 	if err != nil {
@@ -70,7 +71,7 @@ func Begin(
 }
 
 // budget returns the work budget for all statements of a transaction.
-func (t *Trial) budget() *batch.Budget {
+func (t *Txn) budget() *batch.Budget {
 	b := &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
 	if t.on.X.Rules.MeteredExecution {
 		b.Meter()
@@ -83,21 +84,21 @@ type Result struct {
 	Rows     int64           // row count of the command tag
 	Returned [][]value.Datum // rows of a query or of RETURNING
 	Notices  []tx.Notice
-	Shown    []byte   // the result digest; empty for most DDL
-	Wrote    []string // names of the rows that it wrote
-	Needs    []string // names of the rows that must continue to exist
+	Digest   []byte   // the result digest; empty for most DDL
+	Written  []string // names of the rows that it wrote
+	Needed   []string // names of the rows that must continue to exist
 	// Text is the statement to send to validators, or "" if they need not run it.
 	Text string
 	// Unvalidated is set if the statement read replicated relations but is not sent to validators, so
 	// that conflict detection does not cover it.
-	Untold bool
+	Unvalidated bool
 	// Drawn holds the last value taken from each sequence, most recent last.
 	Drawn []tx.Drawn
 }
 
 // Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
 // changes nothing.
-func (t *Trial) Run(text string, path []string, from Draws) (res *Result, rej *tx.Reject) {
+func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result, rej *tx.Reject) {
 	m := t.s.Mark()
 	var names names
 	defer func() {
@@ -109,7 +110,7 @@ func (t *Trial) Run(text string, path []string, from Draws) (res *Result, rej *t
 			of := *rej
 			of.Private, rej = len(names.temporary) > 0, &of
 		} else {
-			res.Wrote, res.Needs = t.s.WrittenSince(m), t.s.NeededSince(m)
+			res.Written, res.Needed = t.s.WrittenSince(m), t.s.NeededSince(m)
 		}
 	}()
 	before := *t.s.Budget
@@ -131,7 +132,7 @@ func (t *Trial) Run(text string, path []string, from Draws) (res *Result, rej *t
 		return nil, rej
 	}
 	if local {
-		res.Shown, res.Untold = nil, len(names.network) > 0
+		res.Digest, res.Unvalidated = nil, len(names.network) > 0
 		return res, nil
 	}
 	res.Text, rej = t.inlineTemporaries(text, names.temporary)
@@ -139,7 +140,7 @@ func (t *Trial) Run(text string, path []string, from Draws) (res *Result, rej *t
 }
 
 // run executes a bound statement.
-func (t *Trial) run(stmt sql.Statement, from Draws) (res *Result, rej *tx.Reject) {
+func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx.Reject) {
 	t.s.Digest = table.NewResultDigest(t.repeatable)
 	t.s.Calls = t.s.NewCalls(replicated.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
 	t.setVolatile(from)
@@ -158,7 +159,7 @@ func (t *Trial) run(stmt sql.Statement, from Draws) (res *Result, rej *tx.Reject
 	case rej != nil:
 		return nil, rej
 	case ok:
-		return &Result{Rows: c.Rows(), Returned: c.Returned(), Shown: t.s.Digest.Sum(c.Rows())}, nil
+		return &Result{Rows: c.Rows(), Returned: c.Returned(), Digest: t.s.Digest.Sum(c.Rows())}, nil
 	case members.Handles(stmt):
 		of := t.s.Members()
 		rej = members.Run(of, t.s.Member, stmt)
@@ -178,13 +179,13 @@ func (t *Trial) run(stmt sql.Statement, from Draws) (res *Result, rej *tx.Reject
 	t.atCommit(stmt)
 	res = &Result{Rows: defs.Rows, Notices: defs.Notices}
 	if _, ok := stmt.(*sql.CreateTableAs); ok { // other DDL has no row count
-		res.Shown = t.s.Digest.Sum(defs.Rows)
+		res.Digest = t.s.Digest.Sum(defs.Rows)
 	}
 	return res, nil
 }
 
 // read executes a query as validators will, and computes its result digest.
-func (t *Trial) read(q *sql.Select) (*Result, *tx.Reject) {
+func (t *Txn) read(q *sql.Select) (*Result, *tx.Reject) {
 	rows, rej := t.s.Answer(q.Plan)
 	if rej != nil {
 		return nil, rej
@@ -193,11 +194,11 @@ func (t *Trial) read(q *sql.Select) (*Result, *tx.Reject) {
 		t.s.Digest.Row(r)
 	}
 	n := int64(len(rows.Rows))
-	return &Result{Rows: n, Returned: rows.Rows, Shown: t.s.Digest.Sum(n)}, nil
+	return &Result{Rows: n, Returned: rows.Rows, Digest: t.s.Digest.Sum(n)}, nil
 }
 
 // MayRead returns an error unless the role may read all relations in p.
-func (t *Trial) MayRead(p plan.Node) error {
+func (t *Txn) MayRead(p plan.Node) error {
 	if rej := t.s.MayRead(p); rej != nil {
 		return rej
 	}
@@ -206,7 +207,7 @@ func (t *Trial) MayRead(p plan.Node) error {
 
 // Answer evaluates a query over the snapshot and the write set, without a result digest. watch is
 // called as described for engine.Env.
-func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
+func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
 	defer replicated.Recover(&err)
 	defer t.unmetered()()
 	p, rej := t.s.Readable(p)
@@ -224,48 +225,48 @@ func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Ans
 
 // Executors returns the executors that Answer tries for a plan. A transaction supports neither
 // point lookups nor column batches.
-func (t *Trial) Executors(p plan.Node) []engine.Executor {
+func (t *Txn) Executors(p plan.Node) []engine.Executor {
 	return t.s.Engine().Executors(p, engine.Env{})
 }
 
 // unmetered stops charging the budget until restore is called. It is for reads that validators will
 // not repeat.
-func (t *Trial) unmetered() (restore func()) {
+func (t *Txn) unmetered() (restore func()) {
 	budget := t.s.Budget
 	t.s.Budget = nil
 	return func() { t.s.Budget = budget }
 }
 
 // Mark returns a savepoint for Undo.
-func (t *Trial) Mark() writeset.Mark { return t.s.Mark() }
+func (t *Txn) Mark() writeset.Mark { return t.s.Mark() }
 
 // Undo rolls back to a savepoint.
-func (t *Trial) Undo(m writeset.Mark) { t.s.Undo(m) }
+func (t *Txn) Undo(m writeset.Mark) { t.s.Undo(m) }
 
 // Catalog returns the catalog, including the transaction's DDL.
-func (t *Trial) Catalog() *catalog.Catalog { return t.s.Catalog() }
+func (t *Txn) Catalog() *catalog.Catalog { return t.s.Catalog() }
 
 // Changed reports whether the transaction has written to or redefined a relation that p reads.
-func (t *Trial) Changed(p plan.Node) bool {
+func (t *Txn) Changed(p plan.Node) bool {
 	return slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
 		return t.s.Written(id) || t.s.Catalog().ByID(id) != t.on.X.Catalog.ByID(id)
 	})
 }
 
 // Began returns the value of now() in the transaction.
-func (t *Trial) Began() int64 { return t.began }
+func (t *Txn) Began() int64 { return t.began }
 
 // Work returns the work of the statements so far, which the transaction must declare.
-func (t *Trial) Work() uint64 {
+func (t *Txn) Work() uint64 {
 	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))
 }
 
 // Hide makes the named rows invisible, as if they did not exist. Undo to an earlier mark restores
 // them.
-func (t *Trial) Hide(rows []string) { t.s.Hide(rows) }
+func (t *Txn) Hide(rows []string) { t.s.Hide(rows) }
 
 // CheckDeferred runs the deferred constraint checks.
-func (t *Trial) Settle() error {
+func (t *Txn) CheckDeferred() error {
 	if rej := dml.CheckDeferred(t.s); rej != nil {
 		return rej
 	}
@@ -273,7 +274,7 @@ func (t *Trial) Settle() error {
 }
 
 // RowName returns the name, for locking, of the table row with the given key.
-func (t *Trial) RowName(table uint32, key []value.Datum) string { return t.s.RowName(table, key) }
+func (t *Txn) RowName(table uint32, key []value.Datum) string { return t.s.RowName(table, key) }
 
 // Size returns the approximate memory use of the transaction, in bytes.
-func (t *Trial) Size() int64 { return t.s.Size() }
+func (t *Txn) Size() int64 { return t.s.Size() }

@@ -10,7 +10,7 @@ import (
 
 // VolatileSource supplies the values of volatile functions such as nextval and random, in a form
 // that validators can reproduce.
-type Draws interface {
+type VolatileSource interface {
 	// Next returns the next value that the node has leased from a sequence in the given epoch. ok is
 	// false if there is none.
 	Next(sequence, epoch uint32, step int64) (n int64, ok bool)
@@ -22,7 +22,7 @@ type Draws interface {
 }
 
 // setVolatile sets the source of volatile values for the next statement.
-func (t *Trial) setVolatile(from Draws) {
+func (t *Txn) setVolatile(from VolatileSource) {
 	if from == nil { // no client sees the results
 		t.s.Leases, t.s.Seed = nil, func() ([]byte, *value.Error) {
 			return writeset.SeedOf(t.key, 0),
@@ -39,8 +39,8 @@ func (t *Trial) setVolatile(from Draws) {
 
 // leases implements writeset.Leases.
 type leases struct {
-	t    *Trial
-	from Draws
+	t    *Txn
+	from VolatileSource
 }
 
 // Take implements writeset.Leases. A sequence that the transaction has created or set generates its
@@ -59,7 +59,7 @@ func (l leases) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 }
 
 // epoch returns the epoch of a sequence in the snapshot, or 0 if it does not exist there.
-func (t *Trial) epoch(id uint32) uint32 {
+func (t *Txn) epoch(id uint32) uint32 {
 	if e, ok := t.epochs[id]; ok {
 		return e
 	}
@@ -68,7 +68,7 @@ func (t *Trial) epoch(id uint32) uint32 {
 		e = 1
 		t.on.Base.Reader(units.System(units.KindMeta)).ProbeSorted(
 			[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {
-				e = writeset.Decode(leaf, def.Sequence).Epoch
+				e = writeset.DecodeCounter(leaf, def.Sequence).Epoch
 			})
 	}
 	t.epochs[id] = e

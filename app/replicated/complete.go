@@ -41,10 +41,10 @@ func (s *Snapshot) NoticesOver(cat *catalog.Catalog, p plan.Node) (out []tx.Noti
 			if err != nil {
 				return nil, err
 			}
-			out = append(out, entries.Forgotten(def, kept, from))
+			out = append(out, entries.ExpiredNotice(def, kept, from))
 		}
 		if list := s.erased[id]; len(list) > 0 {
-			out = append(out, entries.Missing(def, list))
+			out = append(out, entries.ErasedNotice(def, list))
 		}
 	}
 	return out, nil

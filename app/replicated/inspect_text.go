@@ -41,8 +41,8 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 	system := map[byte]string{
 		units.KindMeta: "chain and counters", units.KindAuth: "roles and keys", units.KindLanes: "lanes",
 		units.KindCatalog: "catalog", units.KindProducers: "watermarks of producers",
-		units.KindKept:     "segments and erasures of streams",
-		ledger.KindJournal: "journal of operator states",
+		units.KindRetention: "segments and erasures of streams",
+		ledger.KindJournal:  "journal of operator states",
 	}
 	switch k := u.Kind(); {
 	case system[k] != "":

@@ -44,7 +44,7 @@ func (l *Leaves) Bound(_ ledger.Unit, raw []byte) (snapshot.Bound, error) {
 func (l *Leaves) segments(u ledger.Unit) (*Segments, error) {
 	if l.kept == nil && l.err == nil {
 		x := &State{Segments: map[uint32]*Segments{}}
-		l.err = x.loadSegments(scanned{l.trees, units.System(units.KindKept)})
+		l.err = x.loadSegments(scanned{l.trees, units.System(units.KindRetention)})
 		l.kept = x
 	}
 	if l.err != nil {

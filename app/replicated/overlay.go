@@ -95,7 +95,7 @@ func (o *Overlay) Set(key, value []byte) {
 		if _, again := o.cur[string(key)]; again {
 			work = RewriteWork
 		}
-		o.charge(work, batch.KeptWeight*int64(len(key)+len(value)))
+		o.charge(work, batch.StoredByteWeight*int64(len(key)+len(value)))
 	}
 	o.size += cost(len(key), value)
 	o.set(string(key), value)
@@ -104,7 +104,7 @@ func (o *Overlay) Set(key, value []byte) {
 // Queue is like Set, for entries that are rarely read in the same block, such as index entries. The
 // write is applied lazily, on the next access. The overlay retains both key and value.
 func (o *Overlay) Queue(key, value []byte) {
-	o.charge(IndexWork, batch.KeptWeight*int64(len(key)+len(value)))
+	o.charge(IndexWork, batch.StoredByteWeight*int64(len(key)+len(value)))
 	o.size += cost(len(key), value)
 	o.queued = append(o.queued, queuedWrite{key, value})
 }

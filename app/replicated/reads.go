@@ -77,7 +77,7 @@ func FailOnFault(rows *engine.Rows, err error) (*engine.Rows, error) {
 // Readable returns an error if p reads a relation that is unavailable: 55000 if it is not live, or
 // ErrNotKept if its rows at this height have been pruned.
 func (s *Snapshot) Readable(p plan.Node) error {
-	if rej := entries.NotLive(p, s.Catalog, s.Status); rej != nil {
+	if rej := entries.CheckLive(p, s.Catalog, s.Status); rej != nil {
 		return rej
 	}
 	return s.checkRetained(p)

@@ -56,7 +56,7 @@ func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
 		return nil, err
 	}
 	x.Status = l.Statuses
-	if err := x.loadSegments(v.Reader(units.System(units.KindKept))); err != nil {
+	if err := x.loadSegments(v.Reader(units.System(units.KindRetention))); err != nil {
 		return nil, err
 	}
 	next := meta.Get(units.MetaNextID)

@@ -46,7 +46,7 @@ func (s *Segments) Grow(index uint64, payload int, now int64) {
 
 // loadSegments restores the segments and erasures of all logs.
 func (x *State) loadSegments(r ledger.Reader) error {
-	return entries.ReadKept(r, func(id uint32, one *Segment, e *Erased) error {
+	return entries.ReadRetention(r, func(id uint32, one *Segment, e *Erased) error {
 		s := x.Segments[id]
 		if s == nil {
 			s = &Segments{}

@@ -92,19 +92,21 @@ func (r *Relation) Refusal(cols []*value.Vec, i int, version uint32, now, ahead 
 // ValidateRows returns the first row that an Append to a stream would have had rejected in the
 // snapshot's block, and the reason. It is a check before sending; the block that includes the rows
 // has the final say.
-func (s *Snapshot) Judge(stream, version uint32, cols []*value.Vec, n int) (
+func (s *Snapshot) ValidateRows(stream, version uint32, cols []*value.Vec, n int) (
 	row int, rej *tx.Reject,
 ) {
 	r := s.rels[stream]
 	if r == nil || r.Def.Kind != catalog.Stream || r.Def.Version != version {
 		return 0, nil // dropped or altered; block execution reports it
 	}
-	return r.Judge(cols, n, s.TimeMicros, int64(s.params.MaxAheadMS)*1000)
+	return r.ValidateRows(cols, n, s.TimeMicros, int64(s.params.MaxAheadMS)*1000)
 }
 
 // ValidateRows returns the first invalid row, and the reason, for rows of the stream's newest
 // schema version. now is the block time, and ahead is the limit on event times after it.
-func (r *Relation) Judge(cols []*value.Vec, n int, now, ahead int64) (row int, rej *tx.Reject) {
+func (r *Relation) ValidateRows(
+	cols []*value.Vec, n int, now, ahead int64,
+) (row int, rej *tx.Reject) {
 	version := r.Def.Version
 	var out value.Bitmap
 	for _, wm := range r.Def.Watermarks {

@@ -82,7 +82,7 @@ func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *W
 }
 
 // SetEnv sets the environment of expressions, in which now() may differ from block time.
-func (w *Writer) Evaluate(env expr.Env) { w.env = env }
+func (w *Writer) SetEnv(env expr.Env) { w.env = env }
 
 // Rows returns the number of rows inserted, updated or deleted.
 func (w *Writer) Rows() int64 { return w.rows }
@@ -267,7 +267,7 @@ func (w *Writer) pay(entry []byte) {
 // overlays.
 func (w *Writer) chargeCopies(entry []byte) {
 	late := int64(w.LateIndexes)
-	w.Wide.Charge(late*replicated.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
+	w.Wide.Charge(late*replicated.IndexWork, (1+late*batch.StoredByteWeight)*int64(len(entry)))
 }
 
 // KiBWork is the work for each full KiB of a row from a payload, which defaults can make far larger

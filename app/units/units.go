@@ -13,17 +13,17 @@ import (
 // The kinds of unit. They are frozen, because a unit's name is part of every proof. The ledger
 // defines further kinds; see proof.Unit.
 const (
-	KindMeta      = 0x01 // chain, protocol version, counters
-	KindAuth      = 0x02 // roles, keys, grants
-	KindLanes     = 0x03 // lanes and receipts; nonce and rejection records
-	KindCatalog   = 0x05 // definition, status and plan of every relation
-	KindProducers = 0x06 // watermarks
-	KindKept      = 0x07 // log segments and erasures of streams
-	KindRows      = 0x10 // rows of a table, view or error relation, by storage id
-	KindIndex     = 0x11 // entries of an index, by index id
-	KindJudged    = 0x12 // entries of a constraint, by storage id and constraint id
-	KindLog       = 0x40 // log of a stream, by relation id
-	KindOperator  = 0x50 // state of a view's operator, by storage id and operator
+	KindMeta       = 0x01 // chain, protocol version, counters
+	KindAuth       = 0x02 // roles, keys, grants
+	KindLanes      = 0x03 // lanes and receipts; nonce and rejection records
+	KindCatalog    = 0x05 // definition, status and plan of every relation
+	KindProducers  = 0x06 // watermarks
+	KindRetention  = 0x07 // log segments and erasures of streams
+	KindRows       = 0x10 // rows of a table, view or error relation, by storage id
+	KindIndex      = 0x11 // entries of an index, by index id
+	KindConstraint = 0x12 // entries of a constraint, by storage id and constraint id
+	KindLog        = 0x40 // log of a stream, by relation id
+	KindOperator   = 0x50 // state of a view's operator, by storage id and operator
 )
 
 // System returns the only unit of a system kind.
@@ -47,7 +47,7 @@ func Constraint(table *catalog.Relation, constraint uint32) proof.Unit {
 	if u := table.UniqueBy(constraint); u != nil {
 		constraint = u.Unit()
 	}
-	return proof.NewUnit(KindJudged, table.StorageID(), constraint)
+	return proof.NewUnit(KindConstraint, table.StorageID(), constraint)
 }
 
 // Log returns the unit of a stream's log.

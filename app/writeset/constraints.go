@@ -41,7 +41,7 @@ func (t *Timings) Deferred(id uint32, timing catalog.Timing) bool {
 			return t.All
 		}
 	}
-	return timing == catalog.InitiallyDelayed
+	return timing == catalog.InitiallyDeferred
 }
 
 // With returns the timings after SET CONSTRAINTS for the given constraints, or for all if ids is
@@ -71,7 +71,7 @@ func (s *State) ConstraintUnits() []ledger.Unit {
 	var out []ledger.Unit
 	//weir:unordered the units are sorted below
 	for u := range s.overlays {
-		if u[0] == units.KindJudged {
+		if u[0] == units.KindConstraint {
 			out = append(out, u)
 		}
 	}

@@ -30,7 +30,7 @@ func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 
 // answer evaluates a plan that may call volatile functions.
 func (s *State) answer(p plan.Node) (*engine.Rows, *tx.Reject) {
-	h := engine.Host{Env: s.Env(), Run: func(p plan.Node) (*engine.Rows, error) {
+	h := engine.VolatileEvaluator{Env: s.Env(), Run: func(p plan.Node) (*engine.Rows, error) {
 		rows, rej := s.run(p)
 		if rej != nil {
 			return nil, rej

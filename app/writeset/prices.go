@@ -45,7 +45,7 @@ func (s *State) NewCalls(perCall, total int64) *expr.Meter {
 // ChargeDefinition charges for encoding, decoding, compiling and storing a definition of the given
 // size.
 func (s *State) ChargeDefinition(size int) {
-	s.Budget.Charge(definitionWork+int64(size/definitionBytes), batch.KeptWeight*int64(size))
+	s.Budget.Charge(definitionWork+int64(size/definitionBytes), batch.StoredByteWeight*int64(size))
 }
 
 // ChargeCatalog charges for the given number of passes over the catalog.

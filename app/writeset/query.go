@@ -115,7 +115,7 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 		return nil, rej
 	}
 	visited := int64(0)
-	rej := entries.NotLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
+	rej := entries.CheckLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
 		visited++
 		return s.status(id)
 	})

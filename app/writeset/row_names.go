@@ -33,7 +33,7 @@ func (s *State) WrittenSince(m Mark) (out []string) {
 		if units.IsTemporary(u) {
 			continue // private to the session
 		}
-		if u[0] != units.KindRows && (u[0] != units.KindJudged || !s.ofUnique(u)) {
+		if u[0] != units.KindRows && (u[0] != units.KindConstraint || !s.ofUnique(u)) {
 			continue
 		}
 		o.Since(mark, func(key string) {

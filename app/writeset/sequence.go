@@ -23,7 +23,7 @@ const counterSize = 8 + 1 + 4
 func newCounter(s *catalog.Sequence) Counter { return Counter{Last: s.Start, Epoch: 1} }
 
 // DecodeCounter decodes a stored counter. If b is nil, it returns the initial state of s.
-func Decode(b []byte, s *catalog.Sequence) Counter {
+func DecodeCounter(b []byte, s *catalog.Sequence) Counter {
 	if b == nil {
 		return newCounter(s)
 	}

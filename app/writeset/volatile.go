@@ -67,7 +67,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 
 // Counter returns the current state of a sequence.
 func (s *State) Counter(def *catalog.Relation) Counter {
-	return Decode(s.meta(def.ID).Get(units.SequenceKey(def.ID)), def.Sequence)
+	return DecodeCounter(s.meta(def.ID).Get(units.SequenceKey(def.ID)), def.Sequence)
 }
 
 // SetCounter stores the state of a sequence.

@@ -52,7 +52,7 @@ func (c *truncatedWriter) Write(b []byte) (int, error) {
 
 func feedHandler(t *testing.T, n *feedtest.Network) http.Handler {
 	t.Helper()
-	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
+	d := subscribe.Endpoint{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(nil, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
 }
 

@@ -9,7 +9,7 @@ import (
 // Append is the fast path for unambiguous fields, which are the majority. It appends the field to
 // col and returns true, or returns false if the caller must use Datum. The value is the same as
 // Datum would return.
-func (r *Reading) Append(col *value.Vec, text string) bool {
+func (r *Parser) Append(col *value.Vec, text string) bool {
 	switch col.Type.Kind {
 	case value.Text:
 		if !plainText(text) {

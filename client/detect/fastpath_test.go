@@ -23,7 +23,7 @@ func FuzzAppend(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, typ := range types {
-			col, r := value.NewVec(typ, 2), NewReading(Options{})
+			col, r := value.NewVec(typ, 2), NewParser(Options{})
 			if !r.Append(col, text) {
 				if col.Len() > 0 {
 					t.Errorf("%q as %v is refused and appended", text, typ)

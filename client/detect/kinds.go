@@ -70,7 +70,7 @@ func KindsOf(text string) Kinds {
 }
 
 func numberKinds(text string) Kinds {
-	r := &Reading{}
+	r := &Parser{}
 	bare := r.bare(text)
 	for _, mark := range []byte(".,") {
 		plain, ok := plainNumber(bare, mark)
@@ -94,7 +94,7 @@ func numberKinds(text string) Kinds {
 
 func dateKinds(text string) Kinds {
 	for _, order := range []string{"dmy", "mdy", "ymd"} {
-		r := &Reading{}
+		r := &Parser{}
 		r.dates.answer = order
 		if strings.Count(text, "-")+strings.Count(text, ".")+strings.Count(text, "/") < 2 {
 			return 0
@@ -163,7 +163,7 @@ func inferHeader(head []byte, separator byte, opt Options) (*header, []string, i
 		}
 		var cols []Column
 		for _, n := range names {
-			if n != "" && !Passed(opt.Ignore, n) {
+			if n != "" && !IsIgnored(opt.Ignore, n) {
 				cols = append(cols, Column{Name: n, Type: value.Of(value.Text)})
 			}
 		}

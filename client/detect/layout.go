@@ -25,7 +25,7 @@ type Layout struct {
 }
 
 // IsIgnored reports whether name is in the list of columns to ignore.
-func Passed(ignore []string, name string) bool {
+func IsIgnored(ignore []string, name string) bool {
 	return slices.ContainsFunc(ignore, func(l string) bool { return Fold(l) == Fold(name) })
 }
 
@@ -49,7 +49,7 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 		switch {
 		case name == "":
 			h.Ignored, h.unnamed = append(h.Ignored, f), append(h.unnamed, f)
-		case Passed(ignore, name):
+		case IsIgnored(ignore, name):
 			h.Ignored = append(h.Ignored, f)
 		case c < 0:
 			others = append(others, f)

@@ -56,7 +56,7 @@ func Fold(name string) string {
 
 // FindColumn returns the index of the column that a name refers to, or -1 if there is none or the
 // name is ambiguous.
-func Named(cols []Column, name string) int {
+func FindColumn(cols []Column, name string) int {
 	if c := matchColumn(cols, name, Fold); c >= 0 {
 		return c
 	}

@@ -11,7 +11,7 @@ import (
 // Parser converts the fields of a file to values. If the options do not specify the date order or
 // the decimal mark, the caller first parses the entire file with Learn set and then calls Resolve.
 // Fields that parse under only one of the candidates decide the setting.
-type Reading struct {
+type Parser struct {
 	// Learn makes Datum record which candidates the fields determine.
 	Learn bool
 	// Line is the line number of the current fields. Rows is set if it counts table rows instead of
@@ -47,8 +47,8 @@ type sample struct {
 }
 
 // NewParser returns a Parser with the given options.
-func NewReading(opt Options) *Reading {
-	r := &Reading{zoneName: opt.Zone, units: opt.Unit}
+func NewParser(opt Options) *Parser {
+	r := &Parser{zoneName: opt.Zone, units: opt.Unit}
 	r.dates.answer, r.decimal.answer = opt.Dates, opt.Decimal
 	if opt.Zone != "" {
 		r.zone = zone.Find(opt.Zone)
@@ -56,7 +56,7 @@ func NewReading(opt Options) *Reading {
 	return r
 }
 
-func (r *Reading) location(line int) string {
+func (r *Parser) location(line int) string {
 	if r.Rows {
 		return fmt.Sprintf("row %d", line)
 	}
@@ -64,14 +64,14 @@ func (r *Reading) location(line int) string {
 }
 
 // Unresolved reports whether a field depended on a setting that is not known yet.
-func (r *Reading) Open() bool {
+func (r *Parser) Unresolved() bool {
 	return r.refusal != nil || r.dates.unresolved() || r.decimal.unresolved()
 }
 
 func (q *ambiguity) unresolved() bool { return q.needed && q.answer == "" }
 
 // Datum parses a field as type t. If that fails, reason explains why.
-func (r *Reading) Datum(text string, t value.Type) (d value.Datum, reason string) {
+func (r *Parser) Datum(text string, t value.Type) (d value.Datum, reason string) {
 	switch t.Kind {
 	case value.Int2, value.Int4, value.Int8, value.Numeric, value.Float4, value.Float8:
 		return r.number(text, t)
@@ -96,7 +96,7 @@ var boolWords = map[string]bool{
 
 // Typed parses a field from a typed format, such as a workbook, whose values have been formatted as
 // SQL literals.
-func (r *Reading) Typed(text string, t value.Type) (d value.Datum, reason string) {
+func (r *Parser) Typed(text string, t value.Type) (d value.Datum, reason string) {
 	switch t.Kind {
 	case value.Timestamp, value.TimestampTZ, value.Date:
 		if len(text) > 5 && text[4] == '-' {
@@ -126,7 +126,7 @@ func parse(text string, t value.Type) (value.Datum, string) {
 }
 
 // number parses a number whose decimal mark may be a comma.
-func (r *Reading) number(text string, t value.Type) (value.Datum, string) {
+func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 	bare := r.bare(text)
 	if r.decimal.answer != "," && !r.Learn {
 		d, err := value.Parse(bare, t)
@@ -154,7 +154,7 @@ func (r *Reading) number(text string, t value.Type) (value.Datum, string) {
 
 // bare strips the unit from a number and converts the accounting notations 5.00- and (5.00) to a
 // leading sign.
-func (r *Reading) bare(text string) string {
+func (r *Parser) bare(text string) string {
 	if n := len(text); n > 0 && text[0]-'0' <= 9 && text[n-1]-'0' <= 9 {
 		return text
 	}
@@ -201,7 +201,7 @@ func unitHint(text, reason string) string {
 }
 
 // parseDate parses a date, with or without a time.
-func (r *Reading) parseDate(text string, t value.Type) (value.Datum, string) {
+func (r *Parser) parseDate(text string, t value.Type) (value.Datum, string) {
 	if len(text) > 5 && text[4] == '-' {
 		if t.Kind == value.Timestamp {
 			if micros, ok := PlainTime(text); ok {
@@ -242,7 +242,7 @@ func PlainTime(text string) (micros int64, ok bool) {
 }
 
 // plainTime is PlainTime with a cache for the date, which consecutive fields often share.
-func (r *Reading) plainTime(text string) (micros int64, ok bool) {
+func (r *Parser) plainTime(text string) (micros int64, ok bool) {
 	if len(text) > 10 && text[:10] == r.day {
 		clock, ok := plainClock(text[10:])
 		return r.midnight + clock, ok
@@ -297,7 +297,7 @@ func plainClock(text string) (micros int64, ok bool) {
 // records a field that only one candidate accepts as a sample for that candidate, and a field with
 // differing results as an example of the ambiguity. needed specifies whether the field requires an
 // answer.
-func (q *ambiguity) try(r *Reading, text string, needed bool, answers []string,
+func (q *ambiguity) try(r *Parser, text string, needed bool, answers []string,
 	read func(answer string) (value.Datum, string),
 ) (d value.Datum, reason string) {
 	if q.answer != "" {
@@ -377,7 +377,7 @@ func inOrder(parts [3]string, order string) string {
 
 // parseZoned parses a date in any unambiguous format. A timestamp with an offset is converted to
 // UTC.
-func (r *Reading) parseZoned(text string, t value.Type) (value.Datum, string) {
+func (r *Parser) parseZoned(text string, t value.Type) (value.Datum, string) {
 	named := t.Kind != value.Date && hasZone(text)
 	switch {
 	case t.Kind == value.Timestamp && named:
@@ -410,7 +410,7 @@ func hasZone(text string) bool {
 }
 
 // parseLocal parses a local time in the time zone given by the options.
-func (r *Reading) parseLocal(text string) (value.Datum, string) {
+func (r *Parser) parseLocal(text string) (value.Datum, string) {
 	d, reason := parse(text, value.Of(value.Timestamp))
 	if reason != "" {
 		return d, reason
@@ -473,7 +473,7 @@ func plainNumber(text string, decimal byte) (string, bool) {
 
 // Resolve ends the learning pass and decides the unresolved settings from the samples. It returns a
 // *Refusal if the file is ambiguous or inconsistent.
-func (r *Reading) Resolve() error {
+func (r *Parser) Resolve() error {
 	r.Learn = false
 	if r.refusal != nil {
 		return r.refusal
@@ -492,7 +492,7 @@ func (q *ambiguity) option(o *Options) *string {
 	return &o.Dates
 }
 
-func (q *ambiguity) resolve(r *Reading, what, flag string) error {
+func (q *ambiguity) resolve(r *Parser, what, flag string) error {
 	if !q.unresolved() {
 		return nil
 	}
@@ -525,7 +525,7 @@ func (q *ambiguity) resolve(r *Reading, what, flag string) error {
 
 // LateAmbiguity returns the error for a file whose first ambiguous field comes after the rows that
 // were sampled.
-func (r *Reading) LateAmbiguity() error {
+func (r *Parser) LateAmbiguity() error {
 	if r.refusal != nil {
 		return r.refusal
 	}
@@ -534,7 +534,7 @@ func (r *Reading) LateAmbiguity() error {
 }
 
 // Notes describes the settings that were detected.
-func (r *Reading) Notes() (notes []string) {
+func (r *Parser) Notes() (notes []string) {
 	if a := r.dates.answer; a != "" && r.dates.needed {
 		notes = append(notes, "dates are "+a)
 	}

@@ -46,12 +46,12 @@ func fetch(ctx context.Context, n *Node, root comet.Root, height int64) (*Head, 
 		return nil, err
 	}
 	h, err := verifyChain(b, root, height)
-	return h, Judge(err, "headers", max(height, root.Height), b)
+	return h, AsInvalidResponse(err, "headers", max(height, root.Height), b)
 }
 
 // verifyChain verifies an encoded chain of headers that leads from root to the given height.
 func verifyChain(b []byte, root comet.Root, height int64) (*Head, error) {
-	w, err := ranges.DecodeWay(b)
+	w, err := ranges.DecodeHeaderChain(b)
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func Dial(
 }
 
 // InvalidResponse is the error for a response whose proof fails verification.
-type Lie struct {
+type InvalidResponse struct {
 	About  string // what was requested, such as "rows of usage"
 	Height int64
 	File   []byte // the raw response
@@ -77,7 +77,9 @@ type Lie struct {
 }
 
 // Error implements error.
-func (l *Lie) Error() string { return fmt.Sprintf("%s fail verification: %v", l.About, l.Why) }
+func (l *InvalidResponse) Error() string {
+	return fmt.Sprintf("%s fail verification: %v", l.About, l.Why)
+}
 
 // ErrNobody reports that no node returned a verifiable response. It is wrapped together with the
 // error of the last node.
@@ -120,36 +122,36 @@ func (n *Nodes) Try(
 	one, cancel := context.WithTimeout(ctx, n.Wait)
 	defer cancel()
 	err := ask(one, node)
-	if invalid, ok := errors.AsType[*Lie](err); ok {
+	if invalid, ok := errors.AsType[*InvalidResponse](err); ok {
 		savedAs := n.ban(node, invalid)
-		if handler, ok := ctx.Value(handlerKey{}).(func(*Caught)); ok {
-			handler(&Caught{node.URL, invalid, savedAs})
+		if handler, ok := ctx.Value(handlerKey{}).(func(*FaultyNode)); ok {
+			handler(&FaultyNode{node.URL, invalid, savedAs})
 		}
 	}
 	return err
 }
 
 // FaultyNode identifies a node together with its invalid response.
-type Caught struct {
+type FaultyNode struct {
 	URL string
-	*Lie
+	*InvalidResponse
 	Kept string // the file in which the response is saved
 }
 
 // Error implements error.
-func (c *Caught) Error() string {
+func (c *FaultyNode) Error() string {
 	return fmt.Sprintf("%s sent %s that fail verification", c.URL, c.About)
 }
 
 type handlerKey struct{}
 
 // OnInvalidResponse returns a context that makes requests report each invalid response to handler.
-func Hearing(ctx context.Context, handler func(*Caught)) context.Context {
+func OnInvalidResponse(ctx context.Context, handler func(*FaultyNode)) context.Context {
 	return context.WithValue(ctx, handlerKey{}, handler)
 }
 
 // ban excludes a node for LeftOut, saves its invalid response, and returns the name of the file.
-func (n *Nodes) ban(node *Node, invalid *Lie) (savedAs string) {
+func (n *Nodes) ban(node *Node, invalid *InvalidResponse) (savedAs string) {
 	node.bannedUntil.Store(time.Now().Add(LeftOut).UnixNano())
 	host := node.URL
 	if u, err := url.Parse(node.URL); err == nil {
@@ -164,7 +166,7 @@ func (n *Nodes) ban(node *Node, invalid *Lie) (savedAs string) {
 	if err != nil {
 		name = "nowhere: " + err.Error()
 	}
-	n.Log.Warn((&Caught{URL: node.URL, Lie: invalid}).Error(),
+	n.Log.Warn((&FaultyNode{URL: node.URL, InvalidResponse: invalid}).Error(),
 		"why", Plain(invalid.Why.Error()), "kept in", name, "left out for", LeftOut)
 	return name
 }
@@ -198,9 +200,9 @@ func Plain(text string) string {
 
 // AsInvalidResponse wraps a verification failure in an *InvalidResponse, and returns other errors
 // unchanged.
-func Judge(err error, about string, height int64, file []byte) error {
+func AsInvalidResponse(err error, about string, height int64, file []byte) error {
 	if _, ok := errors.AsType[*refusal.Error](err); ok {
-		return &Lie{About: about, Height: height, File: file, Why: err}
+		return &InvalidResponse{About: about, Height: height, File: file, Why: err}
 	}
 	return err
 }

@@ -73,7 +73,7 @@ func (f *Follower) witness(ctx context.Context, root comet.Root, h *Head, from *
 // too, either from root or from the original trust root; otherwise it is an InvalidResponse.
 func (f *Follower) compare(ctx context.Context, n *Node, root comet.Root, h *Head) error {
 	other, err := fetch(ctx, n, root, h.Header.Height)
-	if _, invalid := errors.AsType[*Lie](err); invalid && root.Height != f.Root.Height {
+	if _, invalid := errors.AsType[*InvalidResponse](err); invalid && root.Height != f.Root.Height {
 		if again, err2 := fetch(ctx, n, f.Root, h.Header.Height); err2 == nil {
 			other, err = again, nil
 		}

@@ -60,7 +60,7 @@ func tableStatement(relation string, cols []Column, key []string) (
 	}
 	parts := make([]string, len(key))
 	for i, k := range key {
-		at := detect.Named(names, k)
+		at := detect.FindColumn(names, k)
 		if at < 0 {
 			return "", nil, fmt.Errorf("--primary-key: the file has no column %q", k)
 		}

@@ -65,7 +65,7 @@ func describe(in io.ReaderAt, config FileConfig) ([]Column, error) {
 	}
 	config.Checked = maxChecked
 	f := &File{
-		limit: math.MaxInt64, config: config, parser: detect.NewReading(config.Options),
+		limit: math.MaxInt64, config: config, parser: detect.NewParser(config.Options),
 		schema: &rows.Schema{Relation: &api.Relation{}},
 	}
 	var err error
@@ -192,7 +192,7 @@ func jsonKinds(text io.Reader, ignore []string) (cols []column, err error) {
 			if err = errors.Join(err, d.Decode(&raw)); err != nil {
 				return nil, &rows.InputError{Line: lines.Line(), Reason: "the line is not a JSON object"}
 			}
-			if detect.Passed(ignore, name.(string)) {
+			if detect.IsIgnored(ignore, name.(string)) {
 				continue
 			}
 			at, known := index[name.(string)]

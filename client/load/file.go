@@ -62,7 +62,7 @@ type File struct {
 	limit       int64 // number of text bytes to load
 	pendingLine int   // number of the last line, if it is held back as incomplete
 	layout      *detect.Layout
-	parser      *detect.Reading
+	parser      *detect.Parser
 	checked     []chunk  // validated rows that have not been returned yet
 	at          int      // rows already returned from the first chunk
 	started     bool     // some rows have been returned
@@ -133,7 +133,7 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 		return nil, err
 	}
 	f := &File{
-		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewReading(config.Options),
+		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewParser(config.Options),
 	}
 	if err := f.detectFormat(in); err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 		return nil, err
 	}
 	bad, err := f.check()
-	if err == nil && f.parser.Open() {
+	if err == nil && f.parser.Unresolved() {
 		f.parser.Learn = true
 		if _, err = f.check(); err == nil {
 			err = f.parser.Resolve()
@@ -172,7 +172,7 @@ var errEmpty = &rows.InputError{Line: 1, Reason: "the file has no header with co
 func wasLoaded(in io.ReaderAt, schema *rows.Schema, config FileConfig) bool {
 	config.Checked, config.Follow = headBytes, false
 	f := &File{
-		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewReading(config.Options),
+		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewParser(config.Options),
 	}
 	if f.detectFormat(in) != nil {
 		return false
@@ -295,7 +295,7 @@ func (f *File) check() (*BadRows, error) {
 		if err := f.fill(&next, checkRows); err != nil {
 			return nil, err
 		}
-		if _, read = f.rows.Position(); f.parser.Open() && !f.parser.Learn {
+		if _, read = f.rows.Position(); f.parser.Unresolved() && !f.parser.Learn {
 			return bad, nil
 		}
 		if !f.parser.Learn && len(next.ends) > 0 {
@@ -415,7 +415,7 @@ func (f *File) next(to *chunk, maxRows int) error {
 		return nil
 	}
 	err := f.fill(to, maxRows)
-	if err == nil && f.parser.Open() {
+	if err == nil && f.parser.Unresolved() {
 		err = f.parser.LateAmbiguity()
 	}
 	return err

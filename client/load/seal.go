@@ -89,7 +89,7 @@ func canonicalType(text string) string {
 type sealer struct {
 	job     *Job
 	columns []sealedColumn
-	place   sealed.Place
+	place   sealed.Location
 	ready   bool // the keys have been published
 }
 

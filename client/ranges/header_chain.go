@@ -8,18 +8,20 @@ import (
 // HeaderChain leads from a trusted header, or from genesis, to a newer header. That header commits
 // to the state after the preceding block, so the preceding header is included as Before to supply
 // the block time. The newer header authenticates it by its hash.
-type Way struct {
+type HeaderChain struct {
 	Chain  comet.Chain
 	Before comet.Header
 }
 
 // Append appends the encoding.
-func (w *Way) Append(b []byte) []byte { return comet.AppendHeader(w.Chain.Append(b), &w.Before) }
+func (w *HeaderChain) Append(b []byte) []byte {
+	return comet.AppendHeader(w.Chain.Append(b), &w.Before)
+}
 
 // DecodeHeaderChain decodes the output of HeaderChain.Append. Errors are of type *refusal.Error.
-func DecodeWay(b []byte) (*Way, error) {
+func DecodeHeaderChain(b []byte) (*HeaderChain, error) {
 	r := wire.NewReader(b)
-	w := &Way{Chain: comet.DecodeChain(r)}
+	w := &HeaderChain{Chain: comet.DecodeChain(r)}
 	w.Before = comet.DecodeHeader(r)
 	if err := r.Done(); err != nil {
 		return nil, err

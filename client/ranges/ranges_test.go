@@ -54,8 +54,8 @@ func TestRoundTrip(t *testing.T) {
 		}
 		cut(t, b, func(b []byte) error { _, err := DecodeAnswer(b); return err })
 	}
-	w := (&Way{Chain: comet.Chain{}}).Append(nil)
-	cut(t, w, func(b []byte) error { _, err := DecodeWay(b); return err })
+	w := (&HeaderChain{Chain: comet.Chain{}}).Append(nil)
+	cut(t, w, func(b []byte) error { _, err := DecodeHeaderChain(b); return err })
 }
 
 func cut(t *testing.T, b []byte, decode func([]byte) error) {
@@ -123,7 +123,7 @@ func FuzzDecode(f *testing.F) {
 		if a, err := DecodeAnswer(b); err == nil && !bytes.Equal(a.Append(nil), b) {
 			t.Errorf("another encoding of %+v", a)
 		}
-		if w, err := DecodeWay(b); err == nil && !bytes.Equal(w.Append(nil), b) {
+		if w, err := DecodeHeaderChain(b); err == nil && !bytes.Equal(w.Append(nil), b) {
 			t.Errorf("another encoding of %+v", w)
 		}
 	})

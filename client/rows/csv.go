@@ -16,14 +16,14 @@ type CSV struct {
 	*detect.Records
 	Schema     *Schema
 	Layout     *detect.Layout
-	Parser     *detect.Reading // nil if all values are in SQL syntax
+	Parser     *detect.Parser  // nil if all values are in SQL syntax
 	Options    *detect.Options // how to treat NULL markers and blank rows
 	Transcoded bool            // converted from another encoding, so U+FFFD marks invalid bytes
 	// Typed is set for text that was converted from a workbook or Parquet file, in which unquoted
 	// fields are typed values. See package load.
 	Typed bool
 
-	plain *detect.Reading
+	plain *detect.Parser
 }
 
 // NewCSV returns a Source for a CSV file whose first line names the columns, in any order. A column
@@ -131,7 +131,7 @@ func (s *CSV) Next(cols []*value.Vec) error {
 	}
 	if s.plain == nil {
 		if s.plain = s.Parser; s.plain == nil {
-			s.plain = detect.NewReading(detect.Options{})
+			s.plain = detect.NewParser(detect.Options{})
 		}
 	}
 	before := cols[0].Len()

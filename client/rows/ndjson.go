@@ -24,7 +24,7 @@ type JSON struct {
 	object string         // the last object, verbatim
 	fields []detect.Field // scratch space of the fast path, in column order
 
-	parser     *detect.Reading
+	parser     *detect.Parser
 	names      []detect.Column // set together with parser, to match names loosely
 	ignore     []string
 	transcoded bool // converted from another encoding, so U+FFFD marks invalid bytes
@@ -41,7 +41,7 @@ func NewNDJSON(in io.Reader, schema *Schema) Source {
 // NewJSON returns a lenient NDJSON reader, which matches member names loosely and parses strings
 // with parser. transcoded specifies that U+FFFD marks invalid bytes.
 func NewJSON(
-	in io.Reader, schema *Schema, parser *detect.Reading, ignore []string, transcoded bool,
+	in io.Reader, schema *Schema, parser *detect.Parser, ignore []string, transcoded bool,
 ) *JSON {
 	return &JSON{
 		lines: detect.NewLines(in), schema: schema, parser: parser, names: schema.Columns(),
@@ -148,11 +148,11 @@ func (s *JSON) rename(members map[string]json.RawMessage) {
 	}
 	if len(s.ignore) > 0 {
 		maps.DeleteFunc(members, func(name string, _ json.RawMessage) bool {
-			return detect.Passed(s.ignore, name)
+			return detect.IsIgnored(s.ignore, name)
 		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		c := detect.Named(s.names, name)
+		c := detect.FindColumn(s.names, name)
 		if c < 0 || s.names[c].Name == name {
 			continue
 		}

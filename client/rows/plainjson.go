@@ -8,7 +8,7 @@ import (
 )
 
 // defaultParser is a parser with no options.
-var defaultParser = detect.NewReading(detect.Options{})
+var defaultParser = detect.NewParser(detect.Options{})
 
 // plainObject is the fast path for typical machine-written objects, whose names equal the column
 // names and whose values are simple. It appends the row and returns true, or appends nothing and

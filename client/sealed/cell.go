@@ -31,14 +31,14 @@ var (
 
 // SealColumn seals every value of a column. It seals NULLs too, to hide which values are missing.
 // It fails if a value is too long.
-func (k *Key) SealColumn(loc Place, col *value.Vec) (*value.Vec, error) {
+func (k *Key) SealColumn(loc Location, col *value.Vec) (*value.Vec, error) {
 	rows := col.Len()
 	nonces := make([]byte, nonceSize*rows)
 	rand.Read(nonces) // never returns an error; it crashes the program instead
 	return k.seal(loc, col, nonces)
 }
 
-func (k *Key) seal(loc Place, col *value.Vec, nonces []byte) (*value.Vec, error) {
+func (k *Key) seal(loc Location, col *value.Vec, nonces []byte) (*value.Vec, error) {
 	out := value.NewVec(value.Of(value.Bytea), col.Len())
 	additionalData, cols := loc.bytes(), []*value.Vec{col}
 	var plain []byte

@@ -13,10 +13,10 @@ import (
 	"weir/stream/value/valuetest"
 )
 
-var here = Place{Genesis: sha256.Sum256([]byte("genesis")), Relation: 1024, Column: 2}
+var here = Location{Genesis: sha256.Sum256([]byte("genesis")), Relation: 1024, Column: 2}
 
 // openOne opens a single cell at a location.
-func openOne(k *Key, p Place, cell []byte) (*value.Vec, error) {
+func openOne(k *Key, p Location, cell []byte) (*value.Vec, error) {
 	if id, err := keyIn(cell); err != nil || id != k.id {
 		return nil, errNoCell
 	}
@@ -96,7 +96,7 @@ func TestNoOtherCellOpens(t *testing.T) {
 			t.Errorf("opens with %d bytes in place of %d", len(other), len(cell))
 		}
 	}
-	places := map[string]Place{"network": here, "relation": here, "column": here}
+	places := map[string]Location{"network": here, "relation": here, "column": here}
 	for name, p := range places {
 		switch name {
 		case "network":

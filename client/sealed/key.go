@@ -50,14 +50,14 @@ func keyOf(secret [KeySize]byte) *Key {
 func (k *Key) ID() KeyID { return k.id }
 
 // Location identifies the column to which a cell is bound.
-type Place struct {
+type Location struct {
 	Genesis  [sha256.Size]byte // hash of the network's genesis file
 	Relation uint32            // relation ID
 	Column   uint16            // zero-based index in the relation
 }
 
 // bytes returns the additional authenticated data for a cell at this location.
-func (p Place) bytes() []byte {
+func (p Location) bytes() []byte {
 	b := append([]byte(domain), p.Genesis[:]...)
 	b = binary.BigEndian.AppendUint32(b, p.Relation)
 	return binary.BigEndian.AppendUint16(b, p.Column)

@@ -87,7 +87,7 @@ func (k Keyring) Key(u Use, now time.Time) (p Published, err error) {
 		err = os.MkdirAll(k.dir, 0o700)
 	}
 	if err == nil {
-		err = atomicfile.File(p.File, append(text, '\n'))
+		err = atomicfile.Write(p.File, append(text, '\n'))
 	}
 	if err != nil {
 		return p, fmt.Errorf("store this month's sealing key: %w", err)

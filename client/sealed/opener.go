@@ -37,13 +37,13 @@ func NewOpener(envelopes Envelopes, identities ...age.Identity) *Opener {
 }
 
 // Failures counts the cells that could not be opened and are returned as NULL.
-type Closed struct {
+type Failures struct {
 	Count int
 	Why   error // the error of the first one
 }
 
 // Notice returns a message for the user, or "" if all cells were opened.
-func (c Closed) Notice(column string) string {
+func (c Failures) Notice(column string) string {
 	switch c.Count {
 	case 0:
 		return ""
@@ -57,9 +57,9 @@ func (c Closed) Notice(column string) string {
 // Open decrypts a column of cells that was read from loc, as values of the given type. A cell that
 // is NULL or cannot be opened yields NULL.
 func (o *Opener) Open(
-	ctx context.Context, loc Place, as value.Type, cells *value.Vec,
-) (*value.Vec, Closed, error) {
-	out, failures := value.NewVec(as, cells.Len()), Closed{}
+	ctx context.Context, loc Location, as value.Type, cells *value.Vec,
+) (*value.Vec, Failures, error) {
+	out, failures := value.NewVec(as, cells.Len()), Failures{}
 	err := o.each(ctx, loc, cells, func(r *reader, err error) bool {
 		if err == nil && r != nil {
 			err = r.appendTo(out)
@@ -80,7 +80,7 @@ func (o *Opener) Open(
 
 // TypeOf returns the type, without its modifier, of the first cell that can be opened. ok is false
 // if there is none.
-func (o *Opener) TypeOf(ctx context.Context, loc Place, cells *value.Vec) (
+func (o *Opener) TypeOf(ctx context.Context, loc Location, cells *value.Vec) (
 	as value.Type, ok bool, err error,
 ) {
 	err = o.each(ctx, loc, cells, func(r *reader, err error) bool {
@@ -96,7 +96,7 @@ func (o *Opener) TypeOf(ctx context.Context, loc Place, cells *value.Vec) (
 // each decrypts cells and calls to for each, until it returns false. to receives the reader that
 // holds the value, nil for NULL, or the reason why the cell cannot be opened.
 func (o *Opener) each(
-	ctx context.Context, loc Place, cells *value.Vec, to func(r *reader, err error) bool,
+	ctx context.Context, loc Location, cells *value.Vec, to func(r *reader, err error) bool,
 ) error {
 	keys, err := o.find(ctx, cells)
 	if err != nil {

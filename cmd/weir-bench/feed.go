@@ -11,7 +11,7 @@ import (
 )
 
 func (sh *shell) feedCommand() *cobra.Command {
-	cfg := bench.FeedConfig{}
+	cfg := bench.ChangefeedConfig{}
 	cmd := &cobra.Command{
 		Use:   "feed",
 		Short: "Measure changefeeds: throughput, memory per subscriber, effect on blocks",
@@ -27,7 +27,7 @@ func (sh *shell) feedCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+246*cfg.Batch))
 		cfg.Progress = func(n int) { bar.Add(uint64(n)) }
-		figures, err := bench.Feeds(ctx, cfg)
+		figures, err := bench.Changefeeds(ctx, cfg)
 		bar.Finish()
 		return figures, err
 	})

@@ -31,7 +31,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
 		cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
-		figures, err := bench.MeasureLarge(ctx, cfg)
+		figures, err := bench.LargeState(ctx, cfg)
 		bar.Finish()
 		return figures, err
 	})

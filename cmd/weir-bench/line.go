@@ -31,12 +31,12 @@ func (sh *shell) lineCommand() *cobra.Command {
 		}
 		cfg.Self = []string{self, "line", "child"}
 		bar := term.NewProgress(sh.Err, "messages", uint64(3*cfg.Messages))
-		figures, err := bench.Delays(ctx, cfg, func() { bar.Add(1) })
+		figures, err := bench.SerialDelays(ctx, cfg, func() { bar.Add(1) })
 		bar.Finish()
 		if err != nil {
 			return nil, err
 		}
-		records, err := bench.Records(ctx, cfg)
+		records, err := bench.SerialRecording(ctx, cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -48,7 +48,7 @@ func (sh *shell) lineCommand() *cobra.Command {
 	cmd.AddCommand(&cobra.Command{
 		Use: "child", Hidden: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return bench.Child(cmd.Context(), args)
+			return bench.SerialChild(cmd.Context(), args)
 		},
 	})
 	return cmd

@@ -16,7 +16,7 @@ import (
 )
 
 func main() {
-	config.Relax() // use the same settings as a node
+	config.TuneGC() // use the same settings as a node
 	os.Exit(run(cli.Context(), os.Args[1:], os.Stdout, os.Stderr))
 }
 

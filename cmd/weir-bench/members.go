@@ -32,7 +32,7 @@ func (sh *shell) membersCommand() *cobra.Command {
 			if cfg.Weir, err = sh.weirBinary(); err != nil {
 				return nil, err
 			}
-			return bench.RunChurn(cmd.Context(), cfg)
+			return bench.Churn(cmd.Context(), cfg)
 		})
 		if err != nil {
 			return err

@@ -26,12 +26,12 @@ func (sh *shell) doctorCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			dir, err := sh.homeDir()
 			if err == nil && mend {
-				err = maintenance.Mend(cmd.Context(), dir, sh.err)
+				err = maintenance.Repair(cmd.Context(), dir, sh.err)
 			}
 			if err != nil {
 				return err
 			}
-			found := append(maintenance.Examine(dir), maintenance.CheckupExamine(cmd.Context(), dir)...)
+			found := append(maintenance.Examine(dir), maintenance.ExamineNetwork(cmd.Context(), dir)...)
 			wrong := 0
 			for _, f := range found {
 				if !f.OK {

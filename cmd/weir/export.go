@@ -22,7 +22,7 @@ type exportFlags struct {
 	decimal   string
 	csv       format.Options
 
-	position sink.Place // the parsed value of after
+	position sink.Position // the parsed value of after
 	source   string
 }
 
@@ -94,7 +94,7 @@ func (f *exportFlags) check(changed func(string) bool) (err error) {
 	if f.after == "" {
 		return nil
 	}
-	if f.position, err = sink.ParsePlace(f.after); err != nil {
+	if f.position, err = sink.ParsePosition(f.after); err != nil {
 		return cli.Usagef("--after: %v", err)
 	}
 	if f.to != "-" {

@@ -54,8 +54,8 @@ func (sh *shell) runExport(ctx context.Context, f *exportFlags) error {
 	}
 	start, res := time.Now(), exportResult{To: what}
 	o := sink.Options{
-		Patient: f.follow, Log: sh.logf,
-		Committed: func(at sink.Place, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
+		Retry: f.follow, Log: sh.logf,
+		Committed: func(at sink.Position, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
 	bar := exportProgress{to: sh.err}
 	if what != "" && !f.follow {
@@ -106,7 +106,7 @@ type exportProgress struct {
 	bar   *term.Progress
 }
 
-func (p *exportProgress) add(part *sink.Part) {
+func (p *exportProgress) add(part *sink.Chunk) {
 	if !part.Snapshot {
 		return
 	}

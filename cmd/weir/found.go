@@ -95,13 +95,13 @@ func readNetwork(plan string, files []string) (*setup.Network, error) {
 		}
 		all = append(all, o)
 	}
-	return setup.FoundingFound(p, all)
+	return setup.NewNetwork(p, all)
 }
 
 func newFoundResult(n *setup.Network) *foundResult {
 	res := &foundResult{
 		ChainID: n.ChainID, GenesisTime: n.Plan.GenesisTime, Policy: n.Plan.Policy,
-		Stoppers: n.Stoppers(), Warnings: slices.Concat([]string{}, n.Warnings()),
+		Stoppers: n.MinToHalt(), Warnings: slices.Concat([]string{}, n.Warnings()),
 		Fingerprint: n.Fingerprint(),
 	}
 	for _, o := range n.Organisations {

@@ -154,7 +154,7 @@ func (f *joinFlags) defaultPeers(genesis []byte, m *setup.Members) error {
 	if err != nil {
 		return err
 	}
-	m.Apart = len(known) > 0
+	m.Remote = len(known) > 0
 	if len(f.peers) == 0 {
 		f.peers = known
 	}

@@ -46,7 +46,7 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	if file == "" {
 		file = os.Getenv(trustVariable)
 	}
-	return c, authn.Introduce(c, home, file)
+	return c, authn.ConfigureClient(c, home, file)
 }
 
 // findRole sets the defaults of --role and --key to the organisation that owns the home.

@@ -27,7 +27,7 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 	if err != nil {
 		return err
 	}
-	warning, err := c.CheckDoors()
+	warning, err := c.CheckListeners()
 	if err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func (b *subscribeNode) Status(ctx context.Context) (*api.Status, error) {
 
 func serveFeed(t *testing.T, n *feedtest.Network) string {
 	t.Helper()
-	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
+	d := subscribe.Endpoint{Sessions: &session.Sessions{Node: n}, Source: n}
 	routes := []httpapi.Route{d.Route()}
 	srv := httptest.NewServer(httpapi.New(&subscribeNode{n: n}, httpapi.Options{Routes: routes}))
 	t.Cleanup(srv.Close)

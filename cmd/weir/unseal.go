@@ -42,7 +42,7 @@ type unsealer struct {
 // sealedColumn is a sealed column of a relation.
 type sealedColumn struct {
 	name     string
-	location sealed.Place
+	location sealed.Location
 	as       *value.Type // nil for the type with which it was sealed
 	opener   *sealed.Opener
 }

@@ -90,5 +90,5 @@ func writeSeen(path string, seen []verdict.Header) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return atomicfile.File(path, append(b, '\n'))
+	return atomicfile.Write(path, append(b, '\n'))
 }

@@ -30,7 +30,7 @@ type Decoder struct {
 	schema  *client.Schema
 	cols    []detect.Column
 	opt     detect.Options
-	reading *detect.Reading
+	reading *detect.Parser
 	format  format
 
 	// The columns that receive record metadata, or -1 if there is no such column.
@@ -56,7 +56,7 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 		return nil, fmt.Errorf("source %s, frame %q: %s", s.Name, rule,
 			strings.TrimPrefix(err.Error(), "--"))
 	}
-	z.reading = detect.NewReading(z.opt)
+	z.reading = detect.NewParser(z.opt)
 	for i, c := range schema.Relation.Columns {
 		z.cols = append(z.cols, detect.Column{Name: c.Name, Type: schema.Types[i], NotNull: c.NotNull})
 	}
@@ -65,15 +65,15 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 	}
 	var err error
 	switch {
-	case s.Match != "" && rule.Fields != "" && rule.Fields != frame.Text:
-		err = fmt.Errorf("match applies only to text frames, not to %s", rule.Fields)
+	case s.Match != "" && rule.Format != "" && rule.Format != frame.Text:
+		err = fmt.Errorf("match applies only to text frames, not to %s", rule.Format)
 	case s.Match != "":
 		z.format, err = newPatternFormat(z, s.Match)
-	case rule.Fields == frame.JSON || s.Registers != nil:
+	case rule.Format == frame.JSON || s.Registers != nil:
 		z.format = newJSONFormat(z)
-	case rule.Fields == frame.CSV:
+	case rule.Format == frame.CSV:
 		z.format, err = newCSVFormat(z)
-	case rule.Fields == frame.OCMF:
+	case rule.Format == frame.OCMF:
 		z.format, err = newOCMFFormat(z)
 	default:
 		z.format, err = newTextFormat(z)
@@ -84,7 +84,7 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 	return z, nil
 }
 
-var _ ingest.Shape = (*Decoder)(nil)
+var _ ingest.Decoder = (*Decoder)(nil)
 
 // findMetadataColumns finds the columns that receive a record's key, partition, offset, time of
 // receipt and clock status.
@@ -121,7 +121,7 @@ func (s *Decoder) findMetadataColumns(from *settings.Source) (err error) {
 		// Default to the time of receipt only for text, where the settings determine whether a record has
 		// a timestamp. In other formats a field may be missing by mistake. Polled readings also take the
 		// time of receipt, since they are as old as the response.
-		if len(names) != 1 || s.rule.Fields != "" && s.rule.Fields != frame.Text {
+		if len(names) != 1 || s.rule.Format != "" && s.rule.Format != frame.Text {
 			s.time = -1
 		}
 		return nil
@@ -244,8 +244,8 @@ func (s *Decoder) set(i int, text string, row []value.Datum) error {
 		}
 	}
 	d, reason := s.reading.Datum(text, t)
-	if s.reading.Open() {
-		s.reading = detect.NewReading(s.opt)
+	if s.reading.Unresolved() {
+		s.reading = detect.NewParser(s.opt)
 		reason = fmt.Sprintf("%q is ambiguous: add %s to the frame", text,
 			disambiguatingOption(t, reason))
 	}
@@ -300,12 +300,12 @@ func (s *Decoder) columnError(i int, reason string) error {
 
 // ignored reports whether the rule allows a field without a matching column to be ignored.
 func (s *Decoder) ignored(name string) bool {
-	return slices.Contains(s.rule.Ignore, "*") || detect.Passed(s.rule.Ignore, name)
+	return slices.Contains(s.rule.Ignore, "*") || detect.IsIgnored(s.rule.Ignore, name)
 }
 
 // columnForField returns the column for the named field, or -1 if the field is ignored.
 func (s *Decoder) columnForField(name string) (int, error) {
-	i := detect.Named(s.cols, name)
+	i := detect.FindColumn(s.cols, name)
 	if i >= 0 && !s.isMetadata(i) {
 		return i, nil
 	}

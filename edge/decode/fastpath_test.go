@@ -30,7 +30,7 @@ func FuzzParseFast(f *testing.F) {
 			if !ok {
 				continue
 			}
-			want, reason := detect.NewReading(detect.Options{}).Datum(text, typ)
+			want, reason := detect.NewParser(detect.Options{}).Datum(text, typ)
 			if reason != "" || got != want {
 				t.Errorf("%q as %v: %s, not %s %s", text, typ, value.Format(got), value.Format(want),
 					reason)

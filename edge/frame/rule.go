@@ -52,7 +52,7 @@ type Rule struct {
 	Chars float64
 	Quiet time.Duration
 
-	Fields    Format
+	Format    Format
 	Separator byte     // CSV field separator
 	Columns   []string // CSV column names, in field order
 	Ignore    []string // fields to ignore; * ignores all without a matching column
@@ -110,10 +110,10 @@ func (r *Rule) set(name, v string, hasValue bool) (err error) {
 	if plain := Format(name); !hasValue {
 		switch plain {
 		case Text, JSON, CSV, OCMF:
-			if r.Fields != "" {
-				return fmt.Errorf("%s and %s exclude each other", r.Fields, name)
+			if r.Format != "" {
+				return fmt.Errorf("%s and %s exclude each other", r.Format, name)
 			}
-			r.Fields = plain
+			r.Format = plain
 			return nil
 		}
 	}
@@ -236,9 +236,9 @@ func (r *Rule) check() error {
 		return fmt.Errorf("order must be big or little, not %q", l.Order)
 	case r.Epoch != "" && r.Epoch != "s" && r.Epoch != "ms" && r.Epoch != "us":
 		return fmt.Errorf("epoch must be s, ms or us, not %q", r.Epoch)
-	case r.Fields != OCMF && r.Keys != "":
+	case r.Format != OCMF && r.Keys != "":
 		return fmt.Errorf("keys belongs to ocmf")
-	case r.Fields != CSV && (r.Separator != 0 || r.Columns != nil):
+	case r.Format != CSV && (r.Separator != 0 || r.Columns != nil):
 		return fmt.Errorf("separator and columns belong to csv")
 	}
 	return nil

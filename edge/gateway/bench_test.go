@@ -25,7 +25,7 @@ match = '^(?P<id>\d+): (?P<kg>[0-9.]+) kg$'
 time = "received"
 to = ["plant.weights"]
 wait = "`+wait+`"
-`, map[string]source.Open{"stdin": source.From(in)}))
+`, map[string]source.Open{"stdin": source.FromReader(in)}))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -75,7 +75,7 @@ func timeColumn(of func(r *record.Record) time.Time) column {
 
 // trafficDecoder returns the decoder factory for the recorded traffic of a serial line.
 func trafficDecoder(name string) decoderFactory {
-	return func(s *client.Schema) (ingest.Shape, error) {
+	return func(s *client.Schema) (ingest.Decoder, error) {
 		return newBuiltinDecoder(s, map[string]column{
 			"source":    textColumn(func(*record.Record) string { return name }),
 			"received":  timeColumn(func(r *record.Record) time.Time { return r.At }),

@@ -21,7 +21,7 @@ func damage(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	s, err := spool.Open(spool.Options{
-		Dir: dir, Clock: c, Room: &spool.Room{Max: 1 << 30, Segment: 1 << 16}, Log: t.Logf,
+		Dir: dir, Clock: c, Capacity: &spool.Capacity{Max: 1 << 30, Segment: 1 << 16}, Log: t.Logf,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -68,8 +68,8 @@ name = "whole"
 from = "stdin:"
 match = '^(?P<n>\d+)$'
 to = ["plant.got"]
-`, map[string]source.Open{"stdin": source.From(strings.NewReader("1\n2\n"))})
-	cfg.Patient = true
+`, map[string]source.Open{"stdin": source.FromReader(strings.NewReader("1\n2\n"))})
+	cfg.Retry = true
 	g, err := gateway.New(cfg)
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ const (
 )
 
 // decoderFactory creates a decoder for a relation's schema.
-type decoderFactory func(*client.Schema) (ingest.Shape, error)
+type decoderFactory func(*client.Schema) (ingest.Decoder, error)
 
 // flow ingests the records of a source, or of one of its partitions, into one relation.
 type flow struct {
@@ -73,7 +73,7 @@ func (in *input) newFlow(
 		load = client.KeysIn(dir).Load
 	}
 	var err error
-	if f.key, err = load(in.settings.Key); err != nil && in.g.Patient {
+	if f.key, err = load(in.settings.Key); err != nil && in.g.Retry {
 		err = fmt.Errorf("%w. With a configuration file, weir edge enrol creates the keys and prints "+
 			"the SQL that authorises them", err)
 	}
@@ -100,7 +100,7 @@ func (f *flow) run(ctx context.Context) error {
 		f.setState(err.Error())
 		err = f.withGrantHint(ctx, err)
 		var refused *api.Error
-		if isPermanent(err) || !f.in.g.Patient && errors.As(err, &refused) && refused.Status < 500 {
+		if isPermanent(err) || !f.in.g.Retry && errors.As(err, &refused) && refused.Status < 500 {
 			err = fmt.Errorf("source %q, relation %s: %w", f.in.settings.Name, f.to, err)
 			f.in.g.logFailure(err)
 			return err
@@ -195,14 +195,14 @@ func (f *flow) attempt(ctx context.Context) error {
 	return ingest.Run(ctx, f.reader, ingest.Config{
 		Client: c, Writer: writer,
 		Wait: f.in.wait(),
-		Shape: func(s *client.Schema) (ingest.Shape, error) {
+		NewDecoder: func(s *client.Schema) (ingest.Decoder, error) {
 			decoder, err := f.newDecoder(s)
 			if err != nil {
 				return nil, err
 			}
 			return guardFuture(decoder, s, f.in.settings), nil
 		},
-		Aside:           f.addDeadLetter,
+		DeadLetter:      f.addDeadLetter,
 		SyncDeadLetters: f.in.deadLetters.Sync,
 		Gap: func(ctx context.Context, r *record.Record) error {
 			f.gaps.Add(1)

@@ -18,7 +18,7 @@ const maxAhead = 5 * time.Minute
 
 // futureGuard is a decoder that rejects rows whose timestamp is more than maxAhead in the future.
 type futureGuard struct {
-	ingest.Shape
+	ingest.Decoder
 	column int
 	name   string
 	now    func() time.Time
@@ -26,7 +26,7 @@ type futureGuard struct {
 
 // guardFuture wraps decoder in a futureGuard on the timestamp column that the settings name, or
 // else on the relation's only timestamp column. If there is neither, it returns decoder unchanged.
-func guardFuture(decoder ingest.Shape, schema *client.Schema, s *settings.Source) ingest.Shape {
+func guardFuture(decoder ingest.Decoder, schema *client.Schema, s *settings.Source) ingest.Decoder {
 	column, count := -1, 0
 	for i, t := range schema.Types {
 		if t.Kind != value.TimestampTZ && t.Kind != value.Timestamp {
@@ -45,7 +45,7 @@ func guardFuture(decoder ingest.Shape, schema *client.Schema, s *settings.Source
 }
 
 func (p *futureGuard) Decode(r *record.Record, row []value.Datum) error {
-	if err := p.Shape.Decode(r, row); err != nil {
+	if err := p.Decoder.Decode(r, row); err != nil {
 		return err
 	}
 	at, now := row[p.column], p.now()

@@ -26,13 +26,13 @@ type Config struct {
 	Connect  func(settings.Network) (*client.Client, error)
 	// FullBinary names a program that supports more kinds of sources and sinks, for use in error
 	// messages. It is empty if there is none.
-	Larger string
+	FullBinary string
 	// LoadKey loads a key for a network that does not specify a key directory.
 	LoadKey func(name string) (*client.Key, error)
 	// Retry makes the gateway retry after the network rejects a request, since an administrator may
 	// fix the cause. If it is false, the first rejection stops the gateway.
-	Patient bool
-	Log     func(format string, args ...any)
+	Retry bool
+	Log   func(format string, args ...any)
 }
 
 // Gateway runs sources and sinks.
@@ -40,7 +40,7 @@ type Gateway struct {
 	Config
 	clock      *spool.Clock
 	clockReady chan struct{} // closed once rows no longer have to wait for a correct clock
-	capacity   *spool.Room
+	capacity   *spool.Capacity
 	clients    map[string]*client.Client
 	inputs     []*input
 	outputs    []*output
@@ -61,7 +61,7 @@ func New(cfg Config) (*Gateway, error) {
 	g := &Gateway{
 		Config: cfg, clockReady: make(chan struct{}), opened: make(chan struct{}),
 		clients:  map[string]*client.Client{},
-		capacity: &spool.Room{Max: int64(cfg.Settings.Spool.Max), Segment: spool.DefaultSegment},
+		capacity: &spool.Capacity{Max: int64(cfg.Settings.Spool.Max), Segment: spool.DefaultSegment},
 	}
 	each := g.capacity.Max / int64(segmentsPerSpool*max(1, len(cfg.Settings.Source)))
 	g.capacity.Segment = max(minSegmentSize, min(spool.DefaultSegment, each))
@@ -143,7 +143,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	for _, in := range g.inputs {
 		defer in.close()
 		err := in.open(ctx)
-		if err != nil && (!g.Patient || !isPermanent(err)) {
+		if err != nil && (!g.Retry || !isPermanent(err)) {
 			return fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
 		in.broken = err // the other sources still run
@@ -163,7 +163,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	for _, in := range g.inputs {
 		running.Go(func() {
 			err := in.run(ctx)
-			if err != nil && !g.Patient {
+			if err != nil && !g.Retry {
 				cancel()
 			}
 			failed.add(err)
@@ -175,7 +175,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	running.Wait()
 	cancel()
 	clocks.Wait()
-	if failed.err != nil && !g.Patient {
+	if failed.err != nil && !g.Retry {
 		for _, in := range g.inputs {
 			if hint := in.backlogHint(); hint != "" {
 				return fmt.Errorf("%w. %s", failed.err, hint)
@@ -189,7 +189,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 // spooled for a misspelt relation, and could later be submitted along with the repeated input. The
 // check is skipped with Retry, because the relations may still be created.
 func (g *Gateway) check(ctx context.Context) error {
-	if g.Patient {
+	if g.Retry {
 		return nil
 	}
 	for _, in := range g.inputs {
@@ -205,7 +205,7 @@ func (g *Gateway) check(ctx context.Context) error {
 // logFailure logs the error that stopped one component while the others continue. Without Retry it
 // does nothing, because Run returns the error.
 func (g *Gateway) logFailure(err error) {
-	if g.Patient {
+	if g.Retry {
 		g.Log("%v", err)
 	}
 }

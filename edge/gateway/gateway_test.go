@@ -95,7 +95,7 @@ to = ["plant.got"]
 name = "out"
 from = "plant.got"
 to = "files:`+filepath.Join(home, "out")+`?format=csv&every=1s"
-`, map[string]source.Open{"stdin": source.From(strings.NewReader("1\n2\n3\n"))})
+`, map[string]source.Open{"stdin": source.FromReader(strings.NewReader("1\n2\n3\n"))})
 	cfg.Sinks = map[string]sink.Open{"files": files.Open}
 	g, err := gateway.New(cfg)
 	if err != nil {
@@ -130,7 +130,7 @@ name = "numbers"
 from = "stdin:"
 match = '^(?P<n>\d+)$'
 to = ["plant.got"]
-`, map[string]source.Open{"stdin": source.From(strings.NewReader("1\n2\nthree\n4"))}))
+`, map[string]source.Open{"stdin": source.FromReader(strings.NewReader("1\n2\nthree\n4"))}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ name = "a"
 from = "stdin:"
 to = ["r"]
 `
-	kinds := map[string]source.Open{"stdin": source.From(nil)}
+	kinds := map[string]source.Open{"stdin": source.FromReader(nil)}
 	for size, ok := range map[int]bool{511: false, 512: true} {
 		_, err := gateway.New(configOf(t, t.TempDir(), fmt.Sprintf(text, size), kinds))
 		if (err == nil) != ok {

@@ -26,7 +26,7 @@ type input struct {
 	settings    *settings.Source
 	rule        frame.Rule
 	extractID   func(body []byte) []byte // nil if the source has no id setting
-	source      *source.Opened
+	source      *source.Instance
 	replays     []replay     // only for replayable sources
 	spool       *spool.Spool // nil for replayable sources
 	record      *spool.Spool // traffic of a serial line; nil unless it is recorded
@@ -43,13 +43,13 @@ type input struct {
 // advance independently.
 type replay struct {
 	to     string
-	source *source.Opened
+	source *source.Instance
 }
 
 // newInput validates the settings of a source.
 func (g *Gateway) newInput(s *settings.Source) (*input, error) {
 	in := &input{g: g, settings: s, gaps: map[gapsKey]*gapWriter{}}
-	if _, _, err := lookupKind(g.Sources, g.Larger, s.From); err != nil {
+	if _, _, err := lookupKind(g.Sources, g.FullBinary, s.From); err != nil {
 		return nil, err
 	}
 	var err error
@@ -70,7 +70,7 @@ func (in *input) spoolDir(name string) string {
 	if dir == "" {
 		dir = filepath.Join(in.g.Home, settings.DefaultSpool)
 	}
-	if !in.g.Patient && len(in.settings.To) > 0 {
+	if !in.g.Retry && len(in.settings.To) > 0 {
 		name += "." + url.PathEscape(strings.Join(in.settings.To, ","))
 	}
 	return filepath.Join(dir, name)
@@ -102,7 +102,7 @@ func (in *input) wait() time.Duration { return max(1, time.Duration(*in.settings
 // records a gap for the time during which the gateway was not running.
 func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.Spool, error) {
 	return spool.Open(spool.Options{
-		Dir: in.spoolDir(name), Clock: in.g.clock, Room: in.g.capacity, Redelivers: redelivers,
+		Dir: in.spoolDir(name), Clock: in.g.clock, Capacity: in.g.capacity, Redelivers: redelivers,
 		RecordDowntime: recordDowntime,
 		Deduplicate:    in.settings.ID != "", Log: in.log, Wait: in.wait(),
 	})
@@ -126,7 +126,7 @@ func (in *input) open(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	open, at, err := lookupKind(in.g.Sources, in.g.Larger, s.From)
+	open, at, err := lookupKind(in.g.Sources, in.g.FullBinary, s.From)
 	if err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (in *input) find(ctx context.Context, r replay) (flows []*flow, err error) 
 
 // decoderFor returns the decoder factory for the records of a partition.
 func (in *input) decoderFor(part string) decoderFactory {
-	return func(schema *client.Schema) (ingest.Shape, error) {
+	return func(schema *client.Schema) (ingest.Decoder, error) {
 		return decode.New(in.rule, in.settings, part, schema)
 	}
 }
@@ -264,7 +264,7 @@ func (in *input) receiveWithRetry(ctx context.Context, to source.Receiver) error
 	logged := ""
 	for wait := minBackoff; ; wait = min(2*wait, maxBackoff) {
 		err := in.source.Receive(ctx, to)
-		if err == nil || ctx.Err() != nil || !in.g.Patient {
+		if err == nil || ctx.Err() != nil || !in.g.Retry {
 			return err
 		}
 		if text := err.Error(); text != logged {
@@ -288,7 +288,7 @@ func (discard) Sync() error             { return nil }
 
 // close releases everything that open acquired.
 func (in *input) close() {
-	opened := []*source.Opened{in.source}
+	opened := []*source.Instance{in.source}
 	for i := 1; i < len(in.replays); i++ {
 		opened = append(opened, in.replays[i].source)
 	}

@@ -66,7 +66,7 @@ func idExtractor(s *settings.Source, rule frame.Rule) (func(body []byte) []byte,
 			}
 			return nil
 		}, nil
-	case rule.Fields == frame.JSON:
+	case rule.Format == frame.JSON:
 		return func(body []byte) []byte {
 			var members map[string]json.RawMessage
 			if json.Unmarshal(body, &members) != nil {
@@ -74,7 +74,7 @@ func idExtractor(s *settings.Source, rule frame.Rule) (func(body []byte) []byte,
 			}
 			return members[s.ID]
 		}, nil
-	case rule.Fields == frame.CSV:
+	case rule.Format == frame.CSV:
 		field := slices.Index(rule.Columns, s.ID)
 		if field < 0 {
 			return nil, fmt.Errorf("id names %q, which is not in the frame's columns=", s.ID)

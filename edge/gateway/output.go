@@ -33,7 +33,7 @@ type output struct {
 }
 
 func (g *Gateway) newOutput(s *settings.Sink) (*output, error) {
-	open, at, err := lookupKind(g.Sinks, g.Larger, s.To)
+	open, at, err := lookupKind(g.Sinks, g.FullBinary, s.To)
 	return &output{
 		g: g, settings: s, open: open, address: at, at: SinkStatus{Name: s.Name, From: s.From},
 	}, err
@@ -61,7 +61,7 @@ func (o *output) run(ctx context.Context) error {
 	})
 	if err == nil {
 		err = sink.Run(ctx, o.g.clients[network], changes.Feed{Relation: relation}, to, sink.Options{
-			Patient: true, Log: o.log, Committed: func(at sink.Place, changes int64) {
+			Retry: true, Log: o.log, Committed: func(at sink.Position, changes int64) {
 				o.mu.Lock()
 				defer o.mu.Unlock()
 				o.at.State, o.at.Height, o.at.Changes = "", at.Height, o.at.Changes+changes

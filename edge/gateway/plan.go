@@ -81,8 +81,8 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 }
 
 // openDryRun opens the source in dry-run mode, without spools.
-func (in *input) openDryRun(ctx context.Context) (*source.Opened, error) {
-	open, at, err := lookupKind(in.g.Sources, in.g.Larger, in.settings.From)
+func (in *input) openDryRun(ctx context.Context) (*source.Instance, error) {
+	open, at, err := lookupKind(in.g.Sources, in.g.FullBinary, in.settings.From)
 	if err != nil {
 		return nil, err
 	}

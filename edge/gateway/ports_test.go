@@ -199,8 +199,8 @@ name = "numbers"
 from = "stdin:"
 wait = "10ms"
 to = ["test.got", "plant.got"]
-`, map[string]source.Open{"stdin": source.From(from)})
-	cfg.Patient = true // as with a configuration file
+`, map[string]source.Open{"stdin": source.FromReader(from)})
+	cfg.Retry = true // as with a configuration file
 	g, _ := start(t, cfg)
 	if _, err := io.WriteString(to, "1\n2\n"); err != nil {
 		t.Fatal(err)
@@ -233,7 +233,7 @@ to = ["plant.got"]
 		in[i] = to
 		t.Cleanup(func() { _ = to.Close() })
 		return start(t, w.config(t, homes[i], text, map[string]source.Open{
-			"stdin": source.From(from),
+			"stdin": source.FromReader(from),
 		}))
 	}
 	say := func(i int, line string) {

@@ -127,7 +127,7 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 		err = os.MkdirAll(dir, 0o700)
 	}
 	if err == nil {
-		err = atomicfile.File(path, text)
+		err = atomicfile.Write(path, text)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("serve the status: %w", err), l.Close())
@@ -140,7 +140,7 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 }
 
 // QueryStatus returns the status of every gateway that is running with the given home.
-func Ask(ctx context.Context, home string) ([]Status, error) {
+func QueryStatus(ctx context.Context, home string) ([]Status, error) {
 	files, err := filepath.Glob(filepath.Join(home, runningDir, "edge-*.json"))
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ import (
 )
 
 // TryResult is the outcome of decoding one record for one relation in a dry run.
-type Tried struct {
+type TryResult struct {
 	Source string    `json:"source"`
 	To     string    `json:"to"`
 	Row    []TryCell `json:"row,omitempty"`
@@ -35,13 +35,13 @@ type TryCell struct {
 // Try is a dry run. It reads the sources and passes the rows that they would produce to show, until
 // the sources end or ctx is done. It signs and stores nothing. Because there is no spool, it never
 // acknowledges a message to its sender.
-func (g *Gateway) Try(ctx context.Context, show func(Tried)) (err error) {
+func (g *Gateway) Try(ctx context.Context, show func(TryResult)) (err error) {
 	var running sync.WaitGroup
 	var mu sync.Mutex
 
 	errs := make(chan error, len(g.inputs))
 	for _, in := range g.inputs {
-		t := &dryRun{in: in, show: func(t Tried) {
+		t := &dryRun{in: in, show: func(t TryResult) {
 			mu.Lock()
 			defer mu.Unlock()
 			show(t)
@@ -62,8 +62,8 @@ func (g *Gateway) Try(ctx context.Context, show func(Tried)) (err error) {
 // dryRun decodes and shows the records of one source.
 type dryRun struct {
 	in     *input
-	show   func(Tried)
-	opened *source.Opened
+	show   func(TryResult)
+	opened *source.Instance
 	to     []*dryRunTarget
 	mu     sync.Mutex
 }
@@ -72,7 +72,7 @@ type dryRun struct {
 type dryRunTarget struct {
 	name    string
 	schema  *client.Schema
-	decoder ingest.Shape
+	decoder ingest.Decoder
 	row     []value.Datum
 }
 
@@ -169,7 +169,7 @@ func (t *dryRun) Add(r record.Record) error {
 		r.At = time.Now()
 	}
 	for _, to := range t.to {
-		out := Tried{Source: t.in.settings.Name, To: to.name}
+		out := TryResult{Source: t.in.settings.Name, To: to.name}
 		if r.Gap != nil {
 			out.Cause = "a gap: " + r.Gap.Cause
 		} else if err := to.decoder.Decode(&r, to.row); err != nil {

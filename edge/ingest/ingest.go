@@ -51,7 +51,7 @@ type Reader interface {
 }
 
 // Decoder turns records into rows.
-type Shape interface {
+type Decoder interface {
 	// Decode fills row with one value per column. For a tombstone, it fills only the key. It returns a
 	// *record.DecodeError if the record is invalid, and record.ErrHeader if the record is a header to
 	// be skipped.
@@ -63,13 +63,13 @@ type Config struct {
 	Client *client.Client
 	// Writer identifies the relation and the producer. No other process may write as the same
 	// producer.
-	Writer client.WriterConfig
-	Shape  func(*client.Schema) (Shape, error)
-	Wait   time.Duration // how long rows are collected into a batch; 0 means DefaultWait
-	Batch  int           // maximum rows per batch; 0 means client.DefaultBatchRows
+	Writer     client.WriterConfig
+	NewDecoder func(*client.Schema) (Decoder, error)
+	Wait       time.Duration // how long rows are collected into a batch; 0 means DefaultWait
+	Batch      int           // maximum rows per batch; 0 means client.DefaultBatchRows
 	// DeadLetter stores a record that could not become a row. After a restart, it may be called again
 	// for the same record.
-	Aside func(r *record.Record, cause error) error
+	DeadLetter func(r *record.Record, cause error) error
 	// SyncDeadLetters, if set, makes all dead letters durable. It is called before a position beyond
 	// them is signed.
 	SyncDeadLetters func() error
@@ -127,7 +127,7 @@ type ingester struct {
 	from     Reader
 	began    time.Time // when the position was first read from the network
 	w        *client.Writer
-	decoder  Shape
+	decoder  Decoder
 	row      []value.Datum
 	ops      []row.Op // operation of each row; nil for a stream
 	cols     []*value.Vec
@@ -150,7 +150,7 @@ func (p *ingester) attempt(ctx context.Context) (err error) {
 		return err
 	}
 	schema := p.w.Schema()
-	if p.decoder, err = p.Shape(schema); err != nil {
+	if p.decoder, err = p.NewDecoder(schema); err != nil {
 		return err
 	}
 	p.row, p.cols, p.nexts = make([]value.Datum, len(schema.Types)), schema.NewColumns(p.Batch), nil
@@ -269,7 +269,7 @@ func (p *ingester) add(ctx context.Context, r *record.Record) error {
 			return err
 		}
 		p.unsynced = true
-		return p.Aside(r, err)
+		return p.DeadLetter(r, err)
 	}
 	for i, c := range p.cols {
 		c.AppendDatum(p.row[i])

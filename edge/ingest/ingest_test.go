@@ -100,9 +100,9 @@ func TestKilledAnywhere(t *testing.T) {
 	run := func(ctx context.Context) error {
 		return ingest.Run(ctx, &numbers{count: count}, ingest.Config{
 			Client: c, Batch: 100,
-			Writer: client.WriterConfig{Key: key, Role: "weir", Writer: "p", Relation: "got"},
-			Shape:  func(*client.Schema) (ingest.Shape, error) { return number{}, nil },
-			Aside: func(r *record.Record, _ error) error {
+			Writer:     client.WriterConfig{Key: key, Role: "weir", Writer: "p", Relation: "got"},
+			NewDecoder: func(*client.Schema) (ingest.Decoder, error) { return number{}, nil },
+			DeadLetter: func(r *record.Record, _ error) error {
 				if string(r.Body) == "n" {
 					t.Error("a header was put aside")
 				}
@@ -213,8 +213,8 @@ func TestTable(t *testing.T) {
 			Writer: client.WriterConfig{
 				Key: key, Role: "weir", Writer: "p", Relation: "got", Replace: true,
 			},
-			Shape: func(*client.Schema) (ingest.Shape, error) { return pair{}, nil },
-			Aside: func(r *record.Record, cause error) error {
+			NewDecoder: func(*client.Schema) (ingest.Decoder, error) { return pair{}, nil },
+			DeadLetter: func(r *record.Record, cause error) error {
 				refused[r.Next/2-1] = true
 				if !strings.Contains(cause.Error(), "violates check constraint") {
 					t.Error(cause)

@@ -46,7 +46,7 @@ func serve(node, address string) error {
 		return err
 	}
 	f := changes.Feed{Relation: "t"}
-	return sink.Run(context.Background(), c, f, to, sink.Options{Patient: true})
+	return sink.Run(context.Background(), c, f, to, sink.Options{Retry: true})
 }
 
 // process is a sink in a child process.

@@ -47,18 +47,18 @@ func (t *target) runKey() string { return t.positionKey() + "/run" }
 func (t *target) probeKey() string { return t.positionKey() + "/look" }
 
 // Position fences previous producers of this sink, and then reads the stored position.
-func (t *target) Position(ctx context.Context) (sink.Place, error) {
+func (t *target) Position(ctx context.Context) (sink.Position, error) {
 	t.disconnect()
 	ctx, cancel := context.WithTimeoutCause(ctx, brokerTimeout, errNoResponse)
 	defer cancel()
 	at, err := t.fenceAndRead(ctx)
 	if err != nil && ctx.Err() != nil {
-		return sink.Place{}, context.Cause(ctx)
+		return sink.Position{}, context.Cause(ctx)
 	}
 	return at, t.classify(err)
 }
 
-func (t *target) fenceAndRead(ctx context.Context) (at sink.Place, err error) {
+func (t *target) fenceAndRead(ctx context.Context) (at sink.Position, err error) {
 	if t.begun {
 		if err := t.checkNotFenced(ctx); err != nil {
 			return at, err
@@ -92,7 +92,7 @@ func (t *target) fenceAndRead(ctx context.Context) (at sink.Place, err error) {
 		return at, err
 	}
 	t.begun = true
-	return sink.Place(found), nil
+	return sink.Position(found), nil
 }
 
 // checkNotFenced fails if another process has taken over the sink. It must not fence that process

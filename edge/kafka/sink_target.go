@@ -100,7 +100,7 @@ func (l *jsonEncoder) encode() ([]byte, error) {
 }
 
 // Write produces changes asynchronously. It blocks while too many records are in flight.
-func (t *target) Write(ctx context.Context, p *sink.Part) error {
+func (t *target) Write(ctx context.Context, p *sink.Chunk) error {
 	for i := range p.Changes.Changes {
 		r, err := t.record(p, i)
 		if err != nil {
@@ -126,7 +126,7 @@ func (t *target) Write(ctx context.Context, p *sink.Part) error {
 }
 
 // record builds the Kafka record for change i.
-func (t *target) record(p *sink.Part, i int) (r *kgo.Record, err error) {
+func (t *target) record(p *sink.Chunk, i int) (r *kgo.Record, err error) {
 	c := &p.Changes.Changes[i]
 	number := func(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
 	r = &kgo.Record{Topic: t.Topic, Headers: []kgo.RecordHeader{
@@ -178,7 +178,7 @@ func (t *target) sent(r *kgo.Record, err error) {
 }
 
 // Commit writes the position and commits the transaction.
-func (t *target) Commit(ctx context.Context, at sink.Place) error {
+func (t *target) Commit(ctx context.Context, at sink.Position) error {
 	if t.held != nil {
 		if err := t.write(ctx, t.held); err != nil {
 			return err

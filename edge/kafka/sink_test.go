@@ -134,15 +134,15 @@ func TestRecords(t *testing.T) {
  {"id":4,"v":"last"} height=7 index=5 diff=-1`,
 	} {
 		to := openSink(t, k, topic)
-		if at, err := to.Position(t.Context()); err != nil || at != (sink.Place{}) {
+		if at, err := to.Position(t.Context()); err != nil || at != (sink.Position{}) {
 			t.Fatal(at, err)
 		}
 		one := *rel
 		if topic == "keyless" {
 			one.Key = nil
 		}
-		err := errors.Join(to.Begin(t.Context(), &one), to.Write(t.Context(), &sink.Part{Changes: all}),
-			to.Commit(t.Context(), sink.Place{Height: 7, Index: 5}))
+		err := errors.Join(to.Begin(t.Context(), &one), to.Write(t.Context(), &sink.Chunk{Changes: all}),
+			to.Commit(t.Context(), sink.Position{Height: 7, Index: 5}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +153,7 @@ func TestRecords(t *testing.T) {
 		if strings.Join(got, "\n") != want {
 			t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), want)
 		}
-		if at, err := to.Position(t.Context()); err != nil || at != (sink.Place{Height: 7, Index: 5}) {
+		if at, err := to.Position(t.Context()); err != nil || at != (sink.Position{Height: 7, Index: 5}) {
 			t.Errorf("the place is %v: %v", at, err)
 		}
 	}
@@ -171,7 +171,7 @@ func TestLargeRow(t *testing.T) {
 	write := func(topic string, size int) error {
 		to := openSink(t, k, topic)
 		defer func() { _ = to.Close() }() // an open transaction would block the next test
-		row := &sink.Part{Changes: &api.Changes{
+		row := &sink.Chunk{Changes: &api.Changes{
 			Height: 2, Whole: true, Changes: []api.RowChange{
 				{Diff: 1, Row: texts("1", strings.Repeat("v", size))},
 			},
@@ -182,7 +182,7 @@ func TestLargeRow(t *testing.T) {
 		if err := errors.Join(to.Begin(t.Context(), rel), to.Write(t.Context(), row)); err != nil {
 			return err
 		}
-		return to.Commit(t.Context(), sink.Place{Height: 2})
+		return to.Commit(t.Context(), sink.Position{Height: 2})
 	}
 	if err := errors.Join(write("small", 999_000), write("large", 2_999_000)); err != nil {
 		t.Error(err)
@@ -209,7 +209,7 @@ func TestTwoPrograms(t *testing.T) {
 	if _, err := old.Position(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	row := &sink.Part{Changes: &api.Changes{
+	row := &sink.Chunk{Changes: &api.Changes{
 		Height: 2, Whole: true, Changes: []api.RowChange{{Diff: 1, Row: texts("1")}},
 	}}
 	if err := errors.Join(old.Begin(t.Context(), rel), old.Write(t.Context(), row)); err != nil {
@@ -219,7 +219,7 @@ func TestTwoPrograms(t *testing.T) {
 	if at, err := young.Position(t.Context()); err != nil || at.Height != 0 {
 		t.Fatal(at, err)
 	}
-	if err := old.Commit(t.Context(), sink.Place{Height: 2}); err == nil {
+	if err := old.Commit(t.Context(), sink.Position{Height: 2}); err == nil {
 		t.Error("a fenced program commits")
 	}
 	_, err := old.Position(t.Context())
@@ -227,7 +227,7 @@ func TestTwoPrograms(t *testing.T) {
 		t.Error(err)
 	}
 	err = errors.Join(young.Begin(t.Context(), rel), young.Write(t.Context(), row),
-		young.Commit(t.Context(), sink.Place{Height: 2}))
+		young.Commit(t.Context(), sink.Position{Height: 2}))
 	if err != nil {
 		t.Error("the younger one does not go on: ", err)
 	}

@@ -12,7 +12,7 @@ import (
 // OpenSource implements source.Open for kafka:BROKER,.../TOPIC.
 func OpenSource(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	address, err := Parse(at)
 	if err != nil {
 		return nil, err
@@ -36,5 +36,5 @@ func OpenSource(
 	if err := address.Done("accept-gap", "group", "since"); err != nil {
 		return nil, err
 	}
-	return &source.Opened{Find: t.find, Close: t.close}, nil
+	return &source.Instance{Find: t.find, Close: t.close}, nil
 }

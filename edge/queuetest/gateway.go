@@ -113,11 +113,11 @@ func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 						Key: g.Key, Role: "weir", Writer: "s-" + p.Name, Relation: g.Relation,
 						Replace: true,
 					},
-					Shape: func(schema *client.Schema) (ingest.Shape, error) {
+					NewDecoder: func(schema *client.Schema) (ingest.Decoder, error) {
 						return decode.New(rule, s, p.Name, schema)
 					},
-					Committed: g.Committed,
-					Aside:     func(_ *record.Record, cause error) error { return cause },
+					Committed:  g.Committed,
+					DeadLetter: func(_ *record.Record, cause error) error { return cause },
 				})
 				if err != nil && ctx.Err() == nil && !strings.Contains(err.Error(), "connection refused") {
 					log("%v", err)

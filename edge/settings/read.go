@@ -201,7 +201,7 @@ func (s *Settings) Relation(to string) (network, relation string) {
 
 // SingleSource returns the settings for a gateway with one source that is given on the command
 // line.
-func Line(network Network, in Source) (*Settings, error) {
+func SingleSource(network Network, in Source) (*Settings, error) {
 	s := &Settings{Network: map[string]Network{"": network}, Source: []Source{in}}
 	s.applyDefaults()
 	return s, s.Check()

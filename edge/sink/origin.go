@@ -20,7 +20,7 @@ func origin(of *api.Status, f changes.Feed) string {
 }
 
 // checkOrigin rejects a target that holds changes from a different origin.
-func (p Place) checkOrigin(of string) error {
+func (p Position) checkOrigin(of string) error {
 	if p.Height == 0 || p.Of == "" || p.Of == of {
 		return nil
 	}

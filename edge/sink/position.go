@@ -10,7 +10,7 @@ import (
 )
 
 // String formats a position as ParsePosition expects it, such as 120 or 120,4.
-func (p Place) String() string {
+func (p Position) String() string {
 	if p.Index == 0 {
 		return strconv.FormatInt(p.Height, 10)
 	}
@@ -18,21 +18,21 @@ func (p Place) String() string {
 }
 
 // ParsePosition parses HEIGHT or HEIGHT,INDEX.
-func ParsePlace(text string) (p Place, err error) {
+func ParsePosition(text string) (p Position, err error) {
 	height, index, within := strings.Cut(text, ",")
 	p.Height, err = strconv.ParseInt(height, 10, 64)
 	if err == nil && within {
 		p.Index, err = strconv.ParseInt(index, 10, 64)
 	}
 	if err != nil || p.Height < 1 {
-		return Place{},
+		return Position{},
 			fmt.Errorf("%q is not a position: write a height, or a height and an index such as 120,4", text)
 	}
 	return p, nil
 }
 
 // feedStart returns the changefeed position that resumes after p.
-func (p Place) feedStart() changes.Place {
+func (p Position) feedStart() changes.Place {
 	switch {
 	case p.Height == 0:
 		return changes.Place{Snapshot: true}
@@ -47,8 +47,8 @@ func (p Place) feedStart() changes.Place {
 }
 
 // advance moves p past a changefeed event, and returns the event as a Chunk.
-func (p *Place) advance(e *api.Changes) *Part {
-	part := &Part{Changes: e, of: p.Of}
+func (p *Position) advance(e *api.Changes) *Chunk {
+	part := &Chunk{Changes: e, of: p.Of}
 	if p.Height == e.Height && p.Index != SnapshotStarted {
 		part.before = max(p.Index, -p.Index)
 	}

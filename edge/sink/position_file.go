@@ -35,16 +35,16 @@ func OpenPositionFile(name string) (*PositionFile, error) {
 }
 
 // Load returns the position that was saved last, or the zero Position.
-func (f *PositionFile) Load() (Place, error) {
+func (f *PositionFile) Load() (Position, error) {
 	text, err := io.ReadAll(io.NewSectionReader(f.f, 0, math.MaxInt64))
 	if err != nil {
-		return Place{}, err
+		return Position{}, err
 	}
 	line := strings.Trim(string(text[:min(positionWidth, len(text))]), " \n\x00")
 	if line == "" {
-		return Place{}, nil
+		return Position{}, nil
 	}
-	at, err := ParsePlace(line)
+	at, err := ParsePosition(line)
 	if err != nil {
 		return at, Permanent("%s: %w", f.f.Name(), err)
 	}
@@ -58,7 +58,7 @@ func (f *PositionFile) Load() (Place, error) {
 // Save stores a position durably. The position has a fixed length and is within one sector, so a
 // crash leaves either the old or the new value. The origin never changes, and is synced first so
 // that a position never exists without it.
-func (f *PositionFile) Save(at Place) error {
+func (f *PositionFile) Save(at Position) error {
 	if f.of != at.Of {
 		_, err := f.f.WriteAt([]byte(at.Of+"\n"), positionWidth+1)
 		if err := errors.Join(err, f.f.Sync()); err != nil {

@@ -17,13 +17,13 @@ import (
 // Options configures Run.
 type Options struct {
 	// Retry makes Run retry after transient errors. Otherwise it returns the first error.
-	Patient bool
+	Retry bool
 	// Log receives messages for the operator, such as the reason for a retry.
 	Log func(format string, args ...any)
 	// Written is called for each chunk that has been written but not yet committed.
-	Written func(p *Part)
+	Written func(p *Chunk)
 	// Committed is called after each commit, with the new position and the number of changes.
-	Committed func(at Place, changes int64)
+	Committed func(at Position, changes int64)
 }
 
 func (o *Options) applyDefaults() {
@@ -31,10 +31,10 @@ func (o *Options) applyDefaults() {
 		o.Log = func(string, ...any) {}
 	}
 	if o.Written == nil {
-		o.Written = func(*Part) {}
+		o.Written = func(*Chunk) {}
 	}
 	if o.Committed == nil {
-		o.Committed = func(Place, int64) {}
+		o.Committed = func(Position, int64) {}
 	}
 }
 
@@ -61,7 +61,7 @@ func Run(
 			return errors.Join(err, ctx.Err())
 		case errors.Is(err, errRestart):
 			continue
-		case errors.As(err, &refused) || !o.Patient:
+		case errors.As(err, &refused) || !o.Retry:
 			return err
 		}
 		if text := err.Error(); text != logged { // log a recurring error only once
@@ -83,13 +83,13 @@ type run struct {
 	client *client.Client
 	feed   changes.Feed
 	target Target
-	wait   *backoff.Pause
+	wait   *backoff.Backoff
 
 	reload bool // the target's rows must be replaced
 
 	events    <-chan *api.Changes
-	at        Place // position after the last written change
-	committed Place
+	at        Position // position after the last written change
+	committed Position
 	written   int64 // changes written since the last commit
 	replacing bool  // the next commit must contain the entire snapshot
 	policy    CommitPolicy
@@ -108,7 +108,7 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	r.at, r.written, r.due, r.policy = r.committed, 0, nil, r.target.CommitPolicy()
 	r.reload, r.replacing = r.reload || r.replacing, false
 	if r.reload {
-		r.at, f.From = Place{Of: r.at.Of}, changes.Place{Height: f.UpTo, Snapshot: true}
+		r.at, f.From = Position{Of: r.at.Of}, changes.Place{Height: f.UpTo, Snapshot: true}
 	} else if r.at.Height > 0 || f.From.Height == 0 {
 		f.From = r.at.feedStart()
 	}

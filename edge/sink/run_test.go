@@ -26,7 +26,7 @@ type memory struct {
 	group sink.CommitPolicy
 	fails func() bool
 
-	place, there sink.Place
+	place, there sink.Position
 	rows, next   map[string]int64
 	begun        int
 	key          []int
@@ -39,7 +39,7 @@ func (m *memory) fail() error {
 	return nil
 }
 
-func (m *memory) Position(context.Context) (sink.Place, error) {
+func (m *memory) Position(context.Context) (sink.Position, error) {
 	m.next, m.there = maps.Clone(m.rows), m.place
 	if m.next == nil {
 		m.next = map[string]int64{}
@@ -52,7 +52,7 @@ func (m *memory) Begin(_ context.Context, rel *api.Relation) error {
 	return m.fail()
 }
 
-func (m *memory) Write(_ context.Context, p *sink.Part) error {
+func (m *memory) Write(_ context.Context, p *sink.Chunk) error {
 	for i, c := range p.Changes.Changes {
 		if p.Index(i) == 0 || (p.Index(i) < 0) != p.Snapshot {
 			return sink.Permanent("index %d", p.Index(i))
@@ -65,7 +65,7 @@ func (m *memory) Write(_ context.Context, p *sink.Part) error {
 	return m.fail()
 }
 
-func (m *memory) Commit(_ context.Context, at sink.Place) error {
+func (m *memory) Commit(_ context.Context, at sink.Position) error {
 	if err := m.fail(); err != nil {
 		return err
 	}
@@ -111,14 +111,14 @@ func TestRun(t *testing.T) {
 				}
 				for range 3 { // stop at arbitrary points
 					ctx, kill := context.WithTimeout(t.Context(), time.Duration(r.IntN(4))*time.Millisecond)
-					err := sink.Run(ctx, c, changes.Feed{Relation: "t"}, m, sink.Options{Patient: true})
+					err := sink.Run(ctx, c, changes.Feed{Relation: "t"}, m, sink.Options{Retry: true})
 					if !errors.Is(err, context.DeadlineExceeded) {
 						t.Fatal(err)
 					}
 					kill()
 				}
 				f := changes.Feed{Relation: "t", UpTo: last}
-				if err := sink.Run(t.Context(), c, f, m, sink.Options{Patient: true}); err != nil {
+				if err := sink.Run(t.Context(), c, f, m, sink.Options{Retry: true}); err != nil {
 					t.Fatal(err)
 				}
 				if m.place.String() != fmt.Sprint(last) || !maps.Equal(m.rows, rows.Count()) {
@@ -157,17 +157,17 @@ func TestPruned(t *testing.T) {
 	if err := run(plain, last); err == nil || !strings.Contains(err.Error(), want) {
 		t.Error(err)
 	}
-	ahead := &replaceable{memory{place: sink.Place{Height: 5000}, rows: map[string]int64{"1=x": 1}}}
+	ahead := &replaceable{memory{place: sink.Position{Height: 5000}, rows: map[string]int64{"1=x": 1}}}
 	err := run(ahead, 0)
 	if err == nil || !strings.Contains(err.Error(), "the network is at") || len(ahead.rows) != 1 {
 		t.Errorf("a target of another network: %v, %v", err, ahead.rows)
 	}
 	n.Drop(t, "t")
-	err = sink.Run(t.Context(), c, changes.Feed{Relation: "t"}, able, sink.Options{Patient: true})
+	err = sink.Run(t.Context(), c, changes.Feed{Relation: "t"}, able, sink.Options{Retry: true})
 	if err == nil || !strings.Contains(err.Error(), "the target keeps what it has up to block") {
 		t.Error(err)
 	}
-	err = sink.Run(t.Context(), c, changes.Feed{Relation: "x"}, &memory{}, sink.Options{Patient: true})
+	err = sink.Run(t.Context(), c, changes.Feed{Relation: "x"}, &memory{}, sink.Options{Retry: true})
 	if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "42P01" {
 		t.Error(err)
 	}
@@ -194,7 +194,7 @@ func TestNetworkRecreated(t *testing.T) {
 	defer c.Close()
 	m := &memory{}
 	err = sink.Run(t.Context(), c, changes.Feed{Relation: "t"}, m, sink.Options{
-		Patient: true, Committed: func(at sink.Place, _ int64) {
+		Retry: true, Committed: func(at sink.Position, _ int64) {
 			if at.Height == last {
 				now.Store(anew)
 				go srv.CloseClientConnections()
@@ -211,18 +211,18 @@ func TestNetworkRecreated(t *testing.T) {
 
 // TestPosition checks that formatting and parsing a position round-trips.
 func TestPosition(t *testing.T) {
-	for _, p := range []sink.Place{
+	for _, p := range []sink.Position{
 		{Height: 120},
 		{Height: 120, Index: 4},
 		{Height: 1, Index: -9},
 		{Height: 5, Index: sink.SnapshotStarted},
 	} {
-		if got, err := sink.ParsePlace(p.String()); err != nil || got != p {
+		if got, err := sink.ParsePosition(p.String()); err != nil || got != p {
 			t.Errorf("%v: %v, %v", p, got, err)
 		}
 	}
 	for _, text := range []string{"", "0", "-1", "1,", "1,2,3", "x", " 1"} {
-		if _, err := sink.ParsePlace(text); err == nil {
+		if _, err := sink.ParsePosition(text); err == nil {
 			t.Errorf("%q is a place", text)
 		}
 	}

@@ -17,13 +17,13 @@ import (
 type Target interface {
 	// Position returns the position up to which the target has committed changes, or the zero Position
 	// if it has none. It connects if necessary, and discards uncommitted writes.
-	Position(ctx context.Context) (Place, error)
+	Position(ctx context.Context) (Position, error)
 	// Begin prepares the target to receive rows with the columns of rel, after its position.
 	Begin(ctx context.Context, rel *api.Relation) error
 	// Write writes changes in order. The chunk remains valid until Commit returns.
-	Write(ctx context.Context, p *Part) error
+	Write(ctx context.Context, p *Chunk) error
 	// Commit makes all written changes durable, atomically with the position after them.
-	Commit(ctx context.Context, at Place) error
+	Commit(ctx context.Context, at Position) error
 	// CommitPolicy tells Run when to commit.
 	CommitPolicy() CommitPolicy
 	Close() error
@@ -51,7 +51,7 @@ type Env struct {
 // Position identifies a point in a changefeed by two numbers, which can be stored in a table, a
 // line of output or a file name. It means the same on every node, because all nodes deliver the
 // same changes in the same order.
-type Place struct {
+type Position struct {
 	Height int64
 	// Index is 0 if all changes of Height have been delivered. Otherwise it is the index of the last
 	// delivered change.
@@ -68,7 +68,7 @@ type Place struct {
 const SnapshotStarted = math.MinInt64
 
 // Chunk is a part of a block's changes, or of the initial snapshot.
-type Part struct {
+type Chunk struct {
 	*api.Changes
 	// before is the number of changes at this height that precede the chunk.
 	before int64
@@ -76,13 +76,13 @@ type Part struct {
 }
 
 // PositionAfter returns the position after change i.
-func (p *Part) PositionAfter(i int) Place {
-	return Place{Height: p.Height, Index: p.Index(i), Of: p.of}
+func (p *Chunk) PositionAfter(i int) Position {
+	return Position{Height: p.Height, Index: p.Index(i), Of: p.of}
 }
 
 // Index returns the index of change i within its height. Changes count up from 1, and snapshot rows
 // count down from -1.
-func (p *Part) Index(i int) int64 {
+func (p *Chunk) Index(i int) int64 {
 	if n := p.before + int64(i) + 1; !p.Snapshot {
 		return n
 	}

@@ -20,7 +20,7 @@ import (
 // has --follow.
 func OpenFile(
 	_ context.Context, s *settings.Source, at settings.Address, _ Env,
-) (*Opened, error) {
+) (*Instance, error) {
 	if err := at.Only(); err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func OpenFile(
 		return nil, err
 	}
 	l := &logReader{path: path}
-	return &Opened{Partitions: []Partition{{Reader: l}}, Close: l.close}, nil
+	return &Instance{Partitions: []Partition{{Reader: l}}, Close: l.close}, nil
 }
 
 // logReader implements ingest.Reader for a log file.

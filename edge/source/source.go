@@ -15,7 +15,7 @@ import (
 // must not access a device or server; that is left to the functions of the Instance.
 type Open func(
 	ctx context.Context, s *settings.Source, at settings.Address, env Env,
-) (*Opened, error)
+) (*Instance, error)
 
 // Env is the environment that the gateway provides to a source.
 type Env struct {
@@ -44,7 +44,7 @@ type Destination struct {
 }
 
 // Instance is a source that is ready to run. One of Partitions, Find, Receive and Replicate is set.
-type Opened struct {
+type Instance struct {
 	Partitions []Partition
 	// Find asks a server for the source's partitions. If the server does not respond, it logs that and
 	// retries until ctx is done.

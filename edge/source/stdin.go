@@ -14,10 +14,10 @@ import (
 //
 // A pipe or terminal cannot be replayed, so a power failure loses data that was read but not yet
 // synced. The source ends with its input, and the gateway exits once all records are committed.
-func From(in io.Reader) Open {
+func FromReader(in io.Reader) Open {
 	return func(
 		_ context.Context, s *settings.Source, at settings.Address, _ Env,
-	) (*Opened, error) {
+	) (*Instance, error) {
 		if err := at.Only(); err != nil {
 			return nil, err
 		}
@@ -43,6 +43,6 @@ func From(in io.Reader) Open {
 				return nil
 			}
 		}
-		return &Opened{Receive: receive, Redelivers: true}, nil
+		return &Instance{Receive: receive, Redelivers: true}, nil
 	}
 }

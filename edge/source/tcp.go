@@ -46,7 +46,7 @@ type tcp struct {
 // source stops reading, which makes senders wait.
 func OpenTCP(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
-) (*Opened, error) {
+) (*Instance, error) {
 	if err := at.Only("connect", "ack"); err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func OpenTCP(
 	if err != nil {
 		return nil, err
 	}
-	return &Opened{Receive: receive, Redelivers: true, Counters: func() map[string]int64 {
+	return &Instance{Receive: receive, Redelivers: true, Counters: func() map[string]int64 {
 		return map[string]int64{"connected": t.connected.Load(), "broken": t.broken.Load()}
 	}}, nil
 }

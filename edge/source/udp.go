@@ -23,7 +23,7 @@ const udpBufferSize = 4 << 20
 // recorded as a gap.
 func OpenUDP(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
-) (*Opened, error) {
+) (*Instance, error) {
 	if err := at.Only(); err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func OpenUDP(
 	if err != nil {
 		return nil, err
 	}
-	return &Opened{Receive: func(ctx context.Context, to Receiver) error {
+	return &Instance{Receive: func(ctx context.Context, to Receiver) error {
 		conn, err := new(net.ListenConfig).ListenPacket(ctx, "udp", address)
 		if err != nil {
 			return err

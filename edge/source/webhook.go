@@ -63,12 +63,12 @@ type httpSource struct {
 // the id setting names a column that identifies messages.
 func OpenWebhook(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
-) (*Opened, error) {
+) (*Instance, error) {
 	h, err := newHTTPSource(s, at, env)
 	if err != nil {
 		return nil, err
 	}
-	return &Opened{Receive: h.receive, Redelivers: true, Counters: func() map[string]int64 {
+	return &Instance{Receive: h.receive, Redelivers: true, Counters: func() map[string]int64 {
 		return map[string]int64{"refused": h.refused.Load()}
 	}}, nil
 }

@@ -60,7 +60,7 @@ func decompress(coding string, sent []byte) ([]byte, error) {
 
 // split splits a message into records.
 func (h *httpSource) split(contentType string, body []byte) (out []record.Record, err error) {
-	if h.rule.Fields == frame.JSON {
+	if h.rule.Format == frame.JSON {
 		if strings.HasPrefix(strings.ToLower(contentType), "multipart/") {
 			return nil, &refusal{
 				http.StatusUnsupportedMediaType,

@@ -28,7 +28,7 @@ type DamagedRange struct {
 // range with a gap, so that a gateway can continue after it and report the loss. The original file
 // is kept with the suffix .damaged.
 func Check(dir string, repair bool) (*Report, error) {
-	s := &Spool{Options: Options{Dir: dir, Room: new(Room), Log: func(string, ...any) {}}}
+	s := &Spool{Options: Options{Dir: dir, Capacity: new(Capacity), Log: func(string, ...any) {}}}
 	if _, err := os.Stat(filepath.Join(dir, "id")); err != nil {
 		return nil, fmt.Errorf("%s is not a spool: %w", dir, err)
 	}

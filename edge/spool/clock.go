@@ -99,7 +99,7 @@ func (c *Clock) Confirm() error {
 		err = os.MkdirAll(filepath.Dir(c.path), 0o700)
 	}
 	if err == nil {
-		err = atomicfile.File(c.path, text)
+		err = atomicfile.Write(c.path, text)
 	}
 	if err != nil {
 		return fmt.Errorf("write the clock file: %w", err)

@@ -63,7 +63,7 @@ func (s *Spool) saveSeen() {
 	for i := range s.seen.ring {
 		text = append(text, s.seen.ring[(s.seen.at+i)%len(s.seen.ring)][:]...)
 	}
-	if err := atomicfile.File(s.seenPath(), text); err != nil {
+	if err := atomicfile.Write(s.seenPath(), text); err != nil {
 		s.Log("cannot save the message IDs, so duplicates may go undetected after a restart: %v", err)
 	}
 }

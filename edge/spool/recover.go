@@ -54,7 +54,7 @@ func (s *Spool) identify() error {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		text = []byte(strings.ToLower(rand.Text()))
-		err = atomicfile.File(path, text)
+		err = atomicfile.Write(path, text)
 	}
 	if err != nil {
 		return fmt.Errorf("read or create the ID of the spool: %w", err)
@@ -82,7 +82,7 @@ func (s *Spool) list() error {
 		s.segments = append(s.segments, &segment{
 			first: first, size: info.Size(), path: filepath.Join(s.Dir, f.Name()),
 		})
-		s.Room.release(-info.Size())
+		s.Capacity.release(-info.Size())
 	}
 	slices.SortFunc(s.segments, func(a, b *segment) int { return cmp.Compare(a.first, b.first) })
 	return nil

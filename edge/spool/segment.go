@@ -18,7 +18,7 @@ const (
 )
 
 // Capacity is the disk space that the spools of a gateway share.
-type Room struct {
+type Capacity struct {
 	Max     int64
 	Segment int64 // size of a segment file, unless a record needs more
 
@@ -27,7 +27,7 @@ type Room struct {
 }
 
 // reserve reserves size bytes in dir, or returns the reason why it cannot.
-func (r *Room) reserve(dir string, size int64) error {
+func (r *Capacity) reserve(dir string, size int64) error {
 	free, total := space(dir)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -43,14 +43,14 @@ func (r *Room) reserve(dir string, size int64) error {
 }
 
 // release frees reserved bytes. A negative size reserves bytes without checking the limit.
-func (r *Room) release(size int64) {
+func (r *Capacity) release(size int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.used -= size
 }
 
 // Used returns the number of bytes that the spools occupy.
-func (r *Room) Used() int64 {
+func (r *Capacity) Used() int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.used
@@ -82,15 +82,15 @@ func (s *Spool) grow(first, size int64) bool {
 	if n := len(s.segments); n > 0 && s.last().first == first && !s.drop(n-1) {
 		return false // the last segment is empty but too small, and must be replaced
 	}
-	size = max(size, s.Room.Segment)
-	err := s.Room.reserve(s.Dir, size)
+	size = max(size, s.Capacity.Segment)
+	err := s.Capacity.reserve(s.Dir, size)
 	if err != nil {
 		s.trim(true)
-		err = s.Room.reserve(s.Dir, size)
+		err = s.Capacity.reserve(s.Dir, size)
 	}
 	if err == nil {
 		if err = s.create(first, size); err != nil {
-			s.Room.release(size)
+			s.Capacity.release(size)
 		}
 	}
 	if err == nil {
@@ -138,7 +138,7 @@ func (s *Spool) drop(i int) bool {
 		s.Log("a file of the spool cannot be deleted: %v", err)
 		return false
 	}
-	s.Room.release(g.size)
+	s.Capacity.release(g.size)
 	s.segments = append(s.segments[:i:i], s.segments[i+1:]...)
 	return true
 }

@@ -23,9 +23,9 @@ const (
 
 // Options configures a Spool.
 type Options struct {
-	Dir   string
-	Clock *Clock
-	Room  *Room // shared by all spools of a gateway
+	Dir      string
+	Clock    *Clock
+	Capacity *Capacity // shared by all spools of a gateway
 	// Redelivers means that senders resend a record that Add refuses. Otherwise the record is lost,
 	// and a gap is recorded.
 	Redelivers bool

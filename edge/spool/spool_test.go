@@ -25,7 +25,7 @@ func begin(t testing.TB, dir string, change ...func(*Options)) *Spool {
 		t.Fatal(err)
 	}
 	o := Options{
-		Dir: dir, Clock: c, Room: &Room{Max: 1 << 30, Segment: 16 << 10}, Log: t.Logf,
+		Dir: dir, Clock: c, Capacity: &Capacity{Max: 1 << 30, Segment: 16 << 10}, Log: t.Logf,
 	}
 	for _, f := range change {
 		f(&o)
@@ -244,7 +244,7 @@ func TestFailedSync(t *testing.T) {
 func TestAddAllIsAtomic(t *testing.T) {
 	const size = 4096
 	s := begin(t, t.TempDir(), func(o *Options) {
-		o.Room, o.Redelivers = &Room{Max: size, Segment: size}, true
+		o.Capacity, o.Redelivers = &Capacity{Max: size, Segment: size}, true
 	})
 	rows := func(n int) []record.Record {
 		return slices.Repeat([]record.Record{{Body: make([]byte, 256-headerSize-maxPrefix)}}, n)
@@ -266,8 +266,8 @@ func TestAddAllIsAtomic(t *testing.T) {
 func TestFull(t *testing.T) {
 	const size, body = 4096, 1024 - headerSize
 	dir := t.TempDir()
-	room := &Room{Max: 2 * size, Segment: size}
-	s := begin(t, dir, func(o *Options) { o.Room = room })
+	room := &Capacity{Max: 2 * size, Segment: size}
+	s := begin(t, dir, func(o *Options) { o.Capacity = room })
 	s.NewReader(true)
 	full := record.Record{Body: make([]byte, body)}
 	for i := range 8 {
@@ -287,7 +287,7 @@ func TestFull(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s = begin(t, dir, func(o *Options) { o.Room = &Room{Max: 2 * size, Segment: size} })
+	s = begin(t, dir, func(o *Options) { o.Capacity = &Capacity{Max: 2 * size, Segment: size} })
 	r := s.NewReader(true)
 	got, missing := all(t, r)
 	if len(got) != 8 || missing != 0 {
@@ -306,7 +306,8 @@ func TestFull(t *testing.T) {
 // TestReaders checks that a network that is not required does not block the others.
 func TestReaders(t *testing.T) {
 	const size = 4096
-	s := begin(t, t.TempDir(), func(o *Options) { o.Room = &Room{Max: 3 * size, Segment: size} })
+	s := begin(t, t.TempDir(),
+		func(o *Options) { o.Capacity = &Capacity{Max: 3 * size, Segment: size} })
 	plant, test := s.NewReader(true), s.NewReader(false)
 	for i := range 100 {
 		if err := s.Add(record.Record{Body: make([]byte, 500)}); err != nil {
@@ -355,7 +356,10 @@ func TestForeignPosition(t *testing.T) {
 // and after a restart.
 func TestDeduplicate(t *testing.T) {
 	dir := t.TempDir()
-	keyed := func(o *Options) { o.Deduplicate, o.Room = true, &Room{Max: 1 << 20, Segment: 4096} }
+	keyed := func(o *Options) {
+		o.Deduplicate, o.Capacity = true,
+			&Capacity{Max: 1 << 20, Segment: 4096}
+	}
 	s := begin(t, dir, keyed)
 	r := s.NewReader(true)
 	message := func(i int) record.Record {
@@ -441,7 +445,7 @@ func TestThreeDaysOffline(t *testing.T) {
 	}
 	c.Now = func() Stamp { return now }
 	s := begin(t, filepath.Join(dir, "s"), func(o *Options) {
-		o.Clock, o.Room = c, &Room{Max: 64 << 10, Segment: 16 << 10}
+		o.Clock, o.Capacity = c, &Capacity{Max: 64 << 10, Segment: 16 << 10}
 	})
 	r := s.NewReader(true)
 	for i := range count {

@@ -8,7 +8,7 @@ import (
 )
 
 // Write replaces the contents of a file atomically. If it fails, the file is unchanged.
-func File(path string, text []byte) error {
+func Write(path string, text []byte) error {
 	next, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp") // mode 0600
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)

@@ -15,7 +15,7 @@ func TestFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "one")
 	for _, text := range []string{"a longer text", "short"} {
-		if err := File(path, []byte(text)); err != nil {
+		if err := Write(path, []byte(text)); err != nil {
 			t.Fatal(err)
 		}
 		info, err := os.Stat(path)
@@ -26,7 +26,8 @@ func TestFile(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "two"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if File(filepath.Join(dir, "two"), nil) == nil || File(filepath.Join(dir, "no", "1"), nil) == nil {
+	if Write(filepath.Join(dir, "two"), nil) == nil ||
+		Write(filepath.Join(dir, "no", "1"), nil) == nil {
 		t.Error("a folder is replaced by a file, or a file has no folder")
 	}
 	if left, _ := os.ReadDir(dir); len(left) != 2 {
@@ -45,7 +46,7 @@ func TestOwner(t *testing.T) {
 		t.Skip("this system does not let root give a folder away: ", err)
 	}
 	path := filepath.Join(dir, "one")
-	if err := File(path, []byte("text")); err != nil {
+	if err := Write(path, []byte("text")); err != nil {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(path)

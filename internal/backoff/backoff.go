@@ -12,16 +12,16 @@ const (
 )
 
 // Backoff holds the delay for one sequence of retries.
-type Pause struct{ next time.Duration }
+type Backoff struct{ next time.Duration }
 
 // New returns a Backoff with the initial delay.
-func New() *Pause { return &Pause{next: initialDelay} }
+func New() *Backoff { return &Backoff{next: initialDelay} }
 
 // Reset restores the initial delay.
-func (p *Pause) Reset() { p.next = initialDelay }
+func (p *Backoff) Reset() { p.next = initialDelay }
 
 // Wait sleeps for the current delay and doubles it. It returns ctx.Err() if ctx is done first.
-func (p *Pause) Wait(ctx context.Context) error {
+func (p *Backoff) Wait(ctx context.Context) error {
 	t := time.NewTimer(p.next)
 	defer t.Stop()
 	p.next = min(2*p.next, maxDelay)

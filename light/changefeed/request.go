@@ -43,7 +43,8 @@ func (w *follower) requestAll(
 		if err != nil {
 			return err
 		}
-		err = lightclient.Judge(ranges.Check(b, check), "changes of "+w.at.def.Name, q.Height, b)
+		err = lightclient.AsInvalidResponse(ranges.Check(b, check), "changes of "+w.at.def.Name, q.Height,
+			b)
 		if err != nil {
 			return fmt.Errorf("%s: %w", n.URL, err)
 		}

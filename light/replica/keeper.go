@@ -263,7 +263,7 @@ func (u *Unit) fetch(ctx context.Context, head *lightclient.Head) error {
 			return err
 		}
 		err = ranges.Check(b, func(a *ranges.Answer) error { return u.accept(a, head) })
-		return lightclient.Judge(err, "rows of "+u.about, head.State(), b)
+		return lightclient.AsInvalidResponse(err, "rows of "+u.about, head.State(), b)
 	})
 }
 

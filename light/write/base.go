@@ -31,10 +31,10 @@ type verifiedBase struct {
 // need.
 func (s *Sender) newBase(
 	ctx context.Context, v light.Verified,
-) (*verifiedBase, optimistic.Ground, error) {
+) (*verifiedBase, optimistic.ReadSnapshot, error) {
 	x, err := s.rules.state(v)
 	g := &verifiedBase{StateReader: v.NewReader(ctx), v: v, units: map[ledger.Unit]ledger.Reader{}}
-	return g, optimistic.Ground{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
+	return g, optimistic.ReadSnapshot{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
 }
 
 // withTimeout applies readWait to all reads until end is called.
@@ -77,7 +77,7 @@ func (g *verifiedBase) owner(u ledger.Unit) *catalog.Relation {
 		if x := cat.IndexByID(uint32(u.ID())); x != nil {
 			return cat.ByID(x.Of)
 		}
-	case units.KindRows, units.KindJudged:
+	case units.KindRows, units.KindConstraint:
 		for _, def := range cat.All() {
 			if def.Stored() && def.StorageID() == u.ID() {
 				return def

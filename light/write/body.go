@@ -54,7 +54,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	if err != nil {
 		return nil, err
 	}
-	id := jobs[0].Number
+	id := jobs[0].TxnID
 	if id == 0 {
 		id = s.ids.Next(h.ValidUntil, 0, 0)
 	} else if last := writepath.ValidUntil(id); last <= uint64(v.Height()) {
@@ -159,8 +159,8 @@ func (s *Sender) operations(
 		h.Operations = append(h.Operations, tx.AppendOp(spec))
 	}
 	h.Operations = append(h.Operations, writepath.StatementOps(&jobs[0].Write)...)
-	if ahead := jobs[0].Ahead; ahead != nil {
-		h.Began, h.Repeatable = uint64(ahead.Began), ahead.Found
+	if ahead := jobs[0].LocalRun; ahead != nil {
+		h.Began, h.Repeatable = uint64(ahead.Began), ahead.Repeatable
 	}
 	return payloads, nil
 }

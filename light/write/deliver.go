@@ -119,7 +119,7 @@ func (s *Sender) submitTo(ctx context.Context, b *body, at int) (a attempt) {
 		from = a.status.AsOf + 1
 	}
 	if a.receipt.Code == 0 && a.status.Applied == 0 {
-		lie := &lightclient.Lie{
+		lie := &lightclient.InvalidResponse{
 			About: "receipts", Height: a.receipt.Height, File: b.Raw,
 			Why: fmt.Errorf("the network has no record of the transaction at height %d", a.status.AsOf),
 		}

@@ -83,7 +83,7 @@ func sequenceState(
 	}
 	v.NewReader(ctx).Unit(units.System(units.KindMeta), nil).ProbeSorted(
 		[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {
-			c = writeset.Decode(leaf, def.Sequence)
+			c = writeset.DecodeCounter(leaf, def.Sequence)
 		})
 	return c, nil
 }

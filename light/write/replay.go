@@ -218,7 +218,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	r.read(id)
 	w := table.NewWriter(rel, r.over[id], r.v.Now())
 	w.Lenient = !r.v.Rules().Exact
-	w.Evaluate(r.env)
+	w.SetEnv(r.env)
 	return w, nil
 }
 

@@ -65,7 +65,7 @@ func (s *Sender) key() auth.Key { return auth.Key(s.Key.Public()) }
 
 // Send implements session.Sender.
 func (s *Sender) Send(ctx context.Context, w session.Write) (*session.Outcome, error) {
-	defer s.Forget(w.Number)
+	defer s.ReleaseTxnID(w.TxnID)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -92,13 +92,13 @@ func (s *Sender) checkRole(role string) error {
 // submit sends a write and waits for its outcome.
 func (s *Sender) submit(ctx context.Context, w session.Write) (*session.Outcome, error) {
 	j := newJob(ctx, w)
-	if len(w.Statements) > 0 && !w.Uncounted {
+	if len(w.Statements) > 0 && !w.IgnoreCounts {
 		var err error
 		if j.expected, err = s.predict(ctx, w); err != nil {
 			return nil, err
 		}
 	}
-	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.Number == 0 && w.Ahead == nil {
+	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.TxnID == 0 && w.LocalRun == nil {
 		s.lane(w.Role, w.Rows[0].Relation).Add(j)
 	} else {
 		go s.sendAlone(j)

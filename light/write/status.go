@@ -49,8 +49,8 @@ func (n *issuedIDs) of(id uint64) string {
 	return n.status[id]
 }
 
-// Number implements session.Sender.
-func (s *Sender) Number(writes bool) uint64 {
+// NewTxnID implements session.Sender.
+func (s *Sender) NewTxnID(writes bool) uint64 {
 	now, err := s.l.Newest(s.ctx, 0)
 	if err != nil {
 		return 0
@@ -63,12 +63,12 @@ func (s *Sender) Number(writes bool) uint64 {
 	return id
 }
 
-// Forget implements session.Sender.
-func (s *Sender) Forget(id uint64) { s.issued.end(id, writepath.Aborted) }
+// ReleaseTxnID implements session.Sender.
+func (s *Sender) ReleaseTxnID(id uint64) { s.issued.end(id, writepath.Aborted) }
 
-// Fate implements session.Sender. It determines the status of transactions signed here from the
-// network's records.
-func (s *Sender) Fate(ctx context.Context, id uint64) (string, error) {
+// TxnStatus implements session.Sender. It determines the status of transactions signed here from
+// the network's records.
+func (s *Sender) TxnStatus(ctx context.Context, id uint64) (string, error) {
 	signed := s.journal.byID(id)
 	if len(signed) == 0 {
 		return s.issued.of(id), nil

@@ -15,19 +15,19 @@ import (
 // txn is a verified state overlaid with the write set of an open transaction.
 type txn struct {
 	light.Verified
-	*writepath.Trial
+	*writepath.LocalTxn
 	base *verifiedBase
 
 	sender *Sender
 	start  light.Verified // the state at which the transaction began
 }
 
-var _ session.Trial = (*txn)(nil)
+var _ session.LocalTxn = (*txn)(nil)
 
 // try begins an explicit transaction; see session.Ground.
 func (s *Sender) try(
-	v light.Verified, role string, began int64, found bool, own session.Temporary,
-) (t session.Trial, err error) {
+	v light.Verified, role string, began int64, found bool, own session.TempRelations,
+) (t session.LocalTxn, err error) {
 	defer recoverError(&err)
 	if err := s.checkRole(role); err != nil {
 		return nil, err
@@ -36,23 +36,23 @@ func (s *Sender) try(
 	if err != nil {
 		return nil, err
 	}
-	b, err := writepath.BeginTrial(on, g.guard, s.key(), role, began, found, own)
+	b, err := writepath.BeginLocalTxn(on, g.guard, s.key(), role, began, found, own)
 	if err != nil {
 		return nil, withKeyHint(err)
 	}
 	return &txn{v.WithTime(b.Began()), b, g, s, v}, nil
 }
 
-// Try implements session.Ground.
-func (t *txn) Try(role string, began int64, found bool, own session.Temporary) (
-	session.Trial, error,
+// BeginLocal implements session.Ground.
+func (t *txn) BeginLocal(role string, began int64, found bool, own session.TempRelations) (
+	session.LocalTxn, error,
 ) {
 	return t.sender.try(t.start, role, began, found, own)
 }
 
-// Stands implements session.Trial. It always returns false, because the transaction's reads were
-// fetched from one state and must be repeated on another.
-func (t *txn) Stands(session.State) bool { return false }
+// StillValid implements session.LocalTxn. It always returns false, because the transaction's reads
+// were fetched from one state and must be repeated on another.
+func (t *txn) StillValid(session.State) bool { return false }
 
 // Catalog implements pgcatalog.State.
 func (t *txn) Catalog() *catalog.Catalog { return t.Txn.Catalog() }
@@ -97,5 +97,5 @@ func (s *Sender) retrace(
 			return rej
 		}
 	}
-	return b.Settle()
+	return b.CheckDeferred()
 }

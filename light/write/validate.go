@@ -24,7 +24,7 @@ func (s *Sender) validate(now light.Verified, r session.Rows) (row int, err erro
 		return 0, err
 	}
 	ahead := int64(now.Parameters().MaxAheadMS) * 1000
-	row, rej := rel.Judge(r.Cols, r.N, now.Now(), ahead)
+	row, rej := rel.ValidateRows(r.Cols, r.N, now.Now(), ahead)
 	return row, rejectError(rej)
 }
 

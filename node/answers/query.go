@@ -15,7 +15,7 @@ import (
 // Query runs text, which must be a single query. Use Error to convert its errors for the client.
 func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, error) {
 	defer n.Activity.Timed(text)()
-	q, err := n.Ask(ctx, text)
+	q, err := n.BindQuery(ctx, text)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func Error(err error) error {
 			Expected: e.Expected,
 		}
 	}
-	if e, ok := errors.AsType[*pgwire.Error](session.Refusal(err)); ok {
+	if e, ok := errors.AsType[*pgwire.Error](session.ClientError(err)); ok {
 		out := &api.Error{
 			SQLState: e.SQLState, Message: e.Message, Hint: e.Hint, Position: e.Position,
 		}

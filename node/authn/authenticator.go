@@ -22,7 +22,7 @@ import (
 )
 
 // Authenticator authenticates the clients of a node, using the credential files in its home.
-type Doors struct {
+type Authenticator struct {
 	access    *config.Access
 	secret    []byte // for the mock verifiers of unknown roles
 	passwords *file[password]
@@ -31,18 +31,18 @@ type Doors struct {
 	members   *file[member] // certificates of members' nodes, which may connect anonymously
 }
 
-var _ pgwire.Keeper = (*Doors)(nil)
+var _ pgwire.Authenticator = (*Authenticator)(nil)
 
 // Open loads the credential files of a home, and fails if one is unreadable. If access is nil, no
 // authentication is required.
-func Open(home string, access *config.Access, log *slog.Logger) (*Doors, error) {
+func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator, error) {
 	_, err1 := readFile(filepath.Join(home, PasswordsFile), parsePassword)
 	_, err2 := Clients(home)
 	_, err3 := Tokens(home)
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
-	d := &Doors{
+	d := &Authenticator{
 		access: access, secret: secretOf(home),
 		passwords: lineFile(home, PasswordsFile, parsePassword, log),
 		clients:   lineFile(home, ClientsFile, parseClient, log),
@@ -90,7 +90,7 @@ func loadMembers(path string) (out []member, err error) {
 }
 
 // trusts reports whether a client at addr needs no credentials.
-func (d *Doors) trusts(addr net.Addr) bool {
+func (d *Authenticator) trusts(addr net.Addr) bool {
 	return d.access == nil || d.access.TrustLocal && isLocal(addr)
 }
 
@@ -108,8 +108,8 @@ func authError(message, hint string) error {
 	return &pgwire.Error{SQLState: "28000", Message: message, Hint: hint}
 }
 
-// Admit implements pgwire.Keeper.
-func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
+// Admit implements pgwire.Authenticator.
+func (d *Authenticator) Admit(v pgwire.AuthRequest) (*scram.StoredCredentials, error) {
 	if d.trusts(v.Addr) {
 		return nil, nil
 	}
@@ -134,7 +134,7 @@ func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
 }
 
 // rolesOf returns the roles that a client's certificate authenticates.
-func (d *Doors) rolesOf(state *tls.ConnectionState) (roles []string, err error) {
+func (d *Authenticator) rolesOf(state *tls.ConnectionState) (roles []string, err error) {
 	if state == nil || len(state.PeerCertificates) == 0 {
 		return nil, nil
 	}

@@ -40,7 +40,7 @@ func newHome(t *testing.T) string {
 	return home
 }
 
-func open(t *testing.T, home string) *authn.Doors {
+func open(t *testing.T, home string) *authn.Authenticator {
 	t.Helper()
 	d, err := authn.Open(home, new(config.Access), slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -334,7 +334,7 @@ func TestCertificates(t *testing.T) {
 			t.Errorf("%s, at PostgreSQL's port: %s, want %s", name, got, c.pg)
 		}
 	}
-	_, err = d.Admit(pgwire.Visitor{User: "alice", Addr: remoteAddr})
+	_, err = d.Admit(pgwire.AuthRequest{User: "alice", Addr: remoteAddr})
 	if err == nil || !strings.Contains(err.Error(), "need TLS") {
 		t.Errorf("without TLS from another machine: %v", err)
 	}
@@ -342,7 +342,7 @@ func TestCertificates(t *testing.T) {
 
 // admitAlice connects as alice on the PostgreSQL port. It returns "" if she is admitted, and
 // "password" if one is required.
-func admitAlice(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
+func admitAlice(t *testing.T, d *authn.Authenticator, shown tls.Certificate) string {
 	t.Helper()
 	state := &tls.ConnectionState{}
 	for _, raw := range shown.Certificate {
@@ -352,7 +352,7 @@ func admitAlice(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
 		}
 		state.PeerCertificates = append(state.PeerCertificates, one)
 	}
-	verifier, err := d.Admit(pgwire.Visitor{User: "alice", Addr: remoteAddr, TLS: state})
+	verifier, err := d.Admit(pgwire.AuthRequest{User: "alice", Addr: remoteAddr, TLS: state})
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		return e.Message
 	}
@@ -366,7 +366,7 @@ func admitAlice(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
 }
 
 // serve runs a TLS server that responds with the role of each request.
-func serve(t *testing.T, home string, d *authn.Doors) (url string) {
+func serve(t *testing.T, home string, d *authn.Authenticator) (url string) {
 	t.Helper()
 	settings, err := authn.Server(home, config.TLS{
 		Cert: authn.CertFile, Key: authn.KeyFile,
@@ -374,7 +374,7 @@ func serve(t *testing.T, home string, d *authn.Doors) (url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ln, err := tls.Listen("tcp", "127.0.0.1:0", d.Asks(settings))
+	ln, err := tls.Listen("tcp", "127.0.0.1:0", d.RequestClientCerts(settings))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -105,7 +105,7 @@ func MayFetch(ctx context.Context, state CallerState, relation uint32) error {
 
 // RequireAuthenticated returns an error if the caller has not presented the credentials that the
 // node requires.
-func Known(ctx context.Context) error {
+func RequireAuthenticated(ctx context.Context) error {
 	if CallerOf(ctx).Unauthenticated {
 		return authRequired("query more than the members of the network")
 	}

@@ -55,7 +55,7 @@ func Trust(home string, certs []byte) error {
 // ConfigureClient makes c trust the certificates in file and present the home's certificate, if
 // there is one. If file is empty, c trusts the certificates that the home trusts, or else the
 // system roots.
-func Introduce(c *client.Client, home, file string) error {
+func ConfigureClient(c *client.Client, home, file string) error {
 	cert := filepath.Join(home, CertFile)
 	for _, name := range []string{filepath.Join(home, MembersFile), cert} {
 		if file == "" && exists(name) {

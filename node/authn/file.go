@@ -143,5 +143,5 @@ func writeFile[T any](path, head string, entries []T, text func(T) string) error
 		return fmt.Errorf("%s would have %d bytes, but the fixed limit is %d", path, b.Len(),
 			MaxFileBytes)
 	}
-	return atomicfile.File(path, []byte(b.String()))
+	return atomicfile.Write(path, []byte(b.String()))
 }

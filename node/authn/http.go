@@ -44,7 +44,7 @@ var openTables = []string{
 var scopedRoutes = []string{api.PathQuery, api.PathProve, api.PathChanges, api.PathRanges}
 
 // Handler authenticates each request and stores its Caller in the request's context.
-func (d *Doors) Handler(next http.Handler) http.Handler {
+func (d *Authenticator) Handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c, apiErr := d.callerOf(r)
 		if apiErr != nil {
@@ -57,7 +57,7 @@ func (d *Doors) Handler(next http.Handler) http.Handler {
 }
 
 // recheck returns an error if a request that authenticated as role would no longer do so.
-func (d *Doors) recheck(r *http.Request, role string) error {
+func (d *Authenticator) recheck(r *http.Request, role string) error {
 	switch now, apiErr := d.callerOf(r); {
 	case apiErr != nil:
 		return apiErr
@@ -73,7 +73,7 @@ func unauthorized(message, hint string) *api.Error {
 	}
 }
 
-func (d *Doors) callerOf(r *http.Request) (Caller, *api.Error) {
+func (d *Authenticator) callerOf(r *http.Request) (Caller, *api.Error) {
 	if text := r.Header.Get("Authorization"); text != "" {
 		return d.bearer(r, text)
 	}
@@ -94,7 +94,7 @@ func (d *Doors) callerOf(r *http.Request) (Caller, *api.Error) {
 }
 
 // bearer returns the caller for a bearer token.
-func (d *Doors) bearer(r *http.Request, text string) (Caller, *api.Error) {
+func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error) {
 	kind, token, _ := strings.Cut(text, " ")
 	digest, ok := digestOf(strings.TrimSpace(token))
 	if !ok || !strings.EqualFold(kind, "Bearer") {
@@ -122,7 +122,7 @@ func (d *Doors) bearer(r *http.Request, text string) (Caller, *api.Error) {
 }
 
 // isMember reports whether the client presented the certificate of a member's node.
-func (d *Doors) isMember(r *http.Request) bool {
+func (d *Authenticator) isMember(r *http.Request) bool {
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 ||
 		checkValidity(r.TLS.PeerCertificates[0]) != nil {
 		return false
@@ -134,7 +134,7 @@ func (d *Doors) isMember(r *http.Request) bool {
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists
 // only the members' certificates as acceptable, so that browsers do not prompt their users for one.
-func (d *Doors) Asks(c *tls.Config) *tls.Config {
+func (d *Authenticator) RequestClientCerts(c *tls.Config) *tls.Config {
 	if c == nil || c.GetConfigForClient == nil {
 		return c
 	}

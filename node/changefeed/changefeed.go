@@ -47,7 +47,7 @@ type rawChunk struct {
 }
 
 // Next implements subscribe.Changefeed.
-func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Piece, err error) {
+func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 	defer func() {
 		if err != nil && f.ended == nil {
 			err = f.source.pruned(err, *f.from.position())
@@ -67,7 +67,7 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Piece, err error) {
 	return p, err
 }
 
-func (f *changefeed) next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *changefeed) next(ctx context.Context) (*subscribe.Chunk, error) {
 	for f.ended == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -104,14 +104,14 @@ func (f *changefeed) next(ctx context.Context) (*subscribe.Piece, error) {
 }
 
 // progress returns an empty chunk, which reports that nothing else has changed up to height.
-func (f *changefeed) progress(height int64) *subscribe.Piece {
+func (f *changefeed) progress(height int64) *subscribe.Chunk {
 	f.reported, f.fresh, f.begun = height, false, false
-	return &subscribe.Piece{Height: height, Rows: &batch.Batch{}, Whole: true}
+	return &subscribe.Chunk{Height: height, Rows: &batch.Batch{}, Complete: true}
 }
 
 // chunk applies the query to p. It returns nil if the result has nothing to report.
-func (f *changefeed) chunk(p *rawChunk) (*subscribe.Piece, error) {
-	out := &subscribe.Piece{Height: p.height, Rows: &batch.Batch{}, Whole: p.complete}
+func (f *changefeed) chunk(p *rawChunk) (*subscribe.Chunk, error) {
+	out := &subscribe.Chunk{Height: p.height, Rows: &batch.Batch{}, Complete: p.complete}
 	if p.rows != nil && p.rows.Len > 0 {
 		made, err := f.source.step(f.query, p)
 		if err != nil {

@@ -25,7 +25,7 @@ type failures struct {
 }
 
 // check attaches warnings to a chunk, or returns an error under on_error = 'fail'.
-func (f *failures) check(led *ledger.Ledger, p *subscribe.Piece) error {
+func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 	if f.states != nil && p.Height == f.height {
 		return nil
 	}

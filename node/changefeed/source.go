@@ -71,7 +71,9 @@ func (s *Source) height() int64 {
 }
 
 // Open implements subscribe.Source. If the starting height is in the future, Open waits for it.
-func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Feed, err error) {
+func (s *Source) Open(
+	ctx context.Context, r subscribe.Request,
+) (_ subscribe.Changefeed, err error) {
 	defer func() { err = s.pruned(err, position{height: r.After}) }()
 	defer app.Recover(&err)
 	query, err := engine.NewLinear(r.Query)

@@ -30,7 +30,7 @@ func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire
 type inner interface {
 	pgwire.Session
 	pgwire.Joiner
-	pgwire.Whole
+	pgwire.ImplicitTxnSession
 	Host() session.Host
 	// Follows reports whether a changefeed cursor with the given name exists.
 	Follows(cursor string) bool

@@ -71,7 +71,7 @@ func IsLocal(listen string) bool {
 // CheckListeners returns an error if other machines can reach a listener that lacks TLS or
 // authentication. A weir.toml that predates the [tls] and [access] sections gets a warning instead,
 // so that its node keeps running.
-func (c *Config) CheckDoors() (warning string, err error) {
+func (c *Config) CheckListeners() (warning string, err error) {
 	var open []string
 	for _, listener := range []struct{ what, listen string }{
 		{"PostgreSQL clients connect", c.Listen.PG}, {"the HTTP API listens", c.Listen.HTTP},

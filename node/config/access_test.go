@@ -35,7 +35,8 @@ func TestListeners(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if warning, err := conf.CheckDoors(); (warning != "") != c.warned || (err != nil) != c.refused {
+		if warning, err := conf.CheckListeners(); (warning != "") != c.warned ||
+			(err != nil) != c.refused {
 			t.Errorf("%q: warning %q, %v", c.text, warning, err)
 		}
 	}
@@ -84,7 +85,7 @@ func TestContainers(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		warning, err := c.CheckDoors()
+		warning, err := c.CheckListeners()
 		if err != nil || c.Access == nil || !c.Encrypted() || IsLocal(c.Listen.PG) ||
 			!strings.Contains(warning, "metrics on 0.0.0.0:9349") {
 			t.Errorf("%s: %+v: %q, %v", name, c.Listen, warning, err)

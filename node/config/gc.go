@@ -23,7 +23,7 @@ const profileEvery = 8 << 20
 
 // TuneGC makes the garbage collector leave at least minHeadroom between collections, unless GOGC is
 // set. The memory limit still applies.
-var Relax = sync.OnceFunc(func() {
+var TuneGC = sync.OnceFunc(func() {
 	if runtime.MemProfileRate == 512<<10 { // otherwise GODEBUG has set a rate
 		runtime.MemProfileRate = profileEvery
 	}

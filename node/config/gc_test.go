@@ -33,7 +33,7 @@ func TestHeadroomFollowsTheHeap(t *testing.T) {
 		}
 		t.Fatalf("the heap grows by %d %%", now[0].Value.Uint64())
 	}
-	Relax()
+	TuneGC()
 	large := make([]byte, minHeadroom)
 	reaches(func(percent uint64) bool { return percent == 100 })
 	runtime.KeepAlive(large)

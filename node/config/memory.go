@@ -38,7 +38,7 @@ func Available() int64 {
 
 // LimitMemory sets the Go runtime's soft memory limit to 90% of the available memory, unless
 // GOMEMLIMIT is set.
-func Limit() {
+func LimitMemory() {
 	if n := Available(); n != Unknown && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(n / 10 * 9)
 	}

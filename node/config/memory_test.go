@@ -64,11 +64,11 @@ func TestLimit(t *testing.T) {
 	const set = 300 << 20 // as the runtime does for GOMEMLIMIT
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(set))
 	t.Setenv("GOMEMLIMIT", "300MiB")
-	if Limit(); debug.SetMemoryLimit(-1) != set || Available() != set {
+	if LimitMemory(); debug.SetMemoryLimit(-1) != set || Available() != set {
 		t.Errorf("under GOMEMLIMIT the limit is %d, of %d", debug.SetMemoryLimit(-1), Available())
 	}
 	t.Setenv("GOMEMLIMIT", "")
-	if Limit(); Available() != Unknown && debug.SetMemoryLimit(-1) != Available()/10*9 {
+	if LimitMemory(); Available() != Unknown && debug.SetMemoryLimit(-1) != Available()/10*9 {
 		t.Errorf("the limit is %d, of %d", debug.SetMemoryLimit(-1), Available())
 	}
 }

@@ -15,7 +15,7 @@ import (
 // header that does not exist yet, so that clients can follow the chain by long polling.
 //
 // Errors: *api.Error for headers that this node does not have; ctx.Err().
-func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.Way, err error) {
+func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.HeaderChain, err error) {
 	defer func() {
 		if errors.Is(err, consensus.ErrNoBlock) {
 			err = &api.Error{
@@ -42,7 +42,7 @@ func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.Way, e
 		}
 		height = st.Height
 	}
-	w = &ranges.Way{}
+	w = &ranges.HeaderChain{}
 	if trust > 0 {
 		w.Chain, err = p.chainFrom(trust, height)
 	} else {

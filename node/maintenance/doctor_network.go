@@ -41,7 +41,7 @@ type networkChecker struct {
 // ExamineNetwork runs the checks of weir doctor that concern a node's place in a network of several
 // organisations. It changes nothing. It returns no findings for a network that was not created by
 // weir found, because such nodes either run on one machine or were configured by hand.
-func CheckupExamine(ctx context.Context, dir string) (out []Finding) {
+func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	g, err := home.ReadGenesis(dir)
 	if err != nil {
 		return nil // already reported by Examine
@@ -182,7 +182,7 @@ func connect(dir string) (*client.Client, error) {
 	if err != nil || !conf.Encrypted() {
 		return cl, err
 	}
-	if err := authn.Introduce(cl, dir, ""); err != nil {
+	if err := authn.ConfigureClient(cl, dir, ""); err != nil {
 		cl.Close()
 		return nil, err
 	}

@@ -23,7 +23,7 @@ const repairRounds = 8
 // each repair to out. It deletes nothing: damaged stores are moved to data/damaged.
 //
 // Errors: ErrRunning, ctx.Err(), I/O errors; any remaining damage, with its remedy.
-func Mend(ctx context.Context, dir string, out io.Writer) error {
+func Repair(ctx context.Context, dir string, out io.Writer) error {
 	for range repairRounds {
 		found, err := FindDamage(ctx, dir, true)
 		if err != nil || len(found) == 0 {

@@ -20,8 +20,8 @@ type Member struct{ Node, Organisation string }
 
 // Node holds the sources from which a node's health is computed.
 type Node struct {
-	ChainID string
-	Book    interface {
+	ChainID    string
+	Attendance interface {
 		Report() consensus.AttendanceReport
 	}
 	// Block returns the last block that is visible to readers. The height is 0 before the first block.
@@ -36,7 +36,7 @@ type Node struct {
 
 // Network returns the state of the network as seen from this node.
 func (n *Node) Network() *api.Network {
-	r := n.Book.Report()
+	r := n.Attendance.Report()
 	return n.network(&r)
 }
 
@@ -98,7 +98,7 @@ func ignore(error) error { return nil }
 // live serves the liveness probe. It fails only if the peers have advanced without this node, since
 // a restart does not help when the entire network has halted.
 func (n *Node) live(w http.ResponseWriter, _ *http.Request) error {
-	r := n.Book.Report()
+	r := n.Attendance.Report()
 	if !r.LeftBehind || n.Joining() != "" {
 		return writeProbe(w, "")
 	}
@@ -109,7 +109,7 @@ func (n *Node) live(w http.ResponseWriter, _ *http.Request) error {
 
 // ready serves the readiness probe.
 func (n *Node) ready(w http.ResponseWriter, _ *http.Request) error {
-	r := n.Book.Report()
+	r := n.Attendance.Report()
 	if err := n.Store(); err != nil {
 		return writeProbe(w, "The ledger's store cannot write. See the node's log for the cause.")
 	}

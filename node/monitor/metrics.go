@@ -165,7 +165,7 @@ const (
 
 // Queried records a statement's duration, which is 0 if it never ran, and its SQLSTATE, which is
 // empty on success.
-func (m *Metrics) Asked(endpoint string, d time.Duration, sqlstate string) {
+func (m *Metrics) Queried(endpoint string, d time.Duration, sqlstate string) {
 	if d > 0 {
 		m.query.WithLabelValues(endpoint).Observe(d.Seconds())
 	}

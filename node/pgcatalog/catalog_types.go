@@ -53,7 +53,7 @@ func Vectors(text string, n plan.Node) (out []uint32) {
 	for _, o := range OriginOf(n) {
 		as := uint32(0)
 		if types := special[o.Relation]; types != nil {
-			as = catalogTypeOIDs[types[o.Place]]
+			as = catalogTypeOIDs[types[o.Index]]
 		}
 		if plain && (as == pgwire.OIDVector || as == pgwire.OIDOidVector) {
 			as = 0

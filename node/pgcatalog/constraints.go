@@ -73,7 +73,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 }
 
 func (c *constraint) setTiming(at catalog.Timing) {
-	c.deferrable, c.deferred = at != catalog.Immediate, at == catalog.InitiallyDelayed
+	c.deferrable, c.deferred = at != catalog.Immediate, at == catalog.InitiallyDeferred
 }
 
 // constraints returns the rows of pg_constraint.

@@ -16,7 +16,7 @@ import (
 // Column identifies a column of a relation. Relation is 0 for a computed column.
 type Column struct {
 	Relation uint32
-	Place    int
+	Index    int
 }
 
 // OriginOf returns the source of each visible output column of a plan.
@@ -69,7 +69,7 @@ func Origins(cat *catalog.Catalog, n plan.Node) (out []pgwire.Origin) {
 		if r := cat.ByID(o.Relation); r != nil && visibleColumns[r.ID] == nil {
 			visibleColumns[r.ID] = visible(r)
 		}
-		if at := slices.Index(visibleColumns[o.Relation], o.Place); at >= 0 {
+		if at := slices.Index(visibleColumns[o.Relation], o.Index); at >= 0 {
 			out[i] = pgwire.Origin{Relation: o.Relation, Column: uint16(at + 1)}
 		}
 	}

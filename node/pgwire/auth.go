@@ -10,15 +10,15 @@ import (
 )
 
 // Authenticator decides whether a client may connect, before a session is created.
-type Keeper interface {
+type Authenticator interface {
 	// Admit returns an *Error to refuse a client, nil credentials to admit it without a password, or
 	// the SCRAM verifier against which it must authenticate. For an unknown user it returns a verifier
 	// that matches no password, so that clients cannot find out which users exist.
-	Admit(v Visitor) (*scram.StoredCredentials, error)
+	Admit(v AuthRequest) (*scram.StoredCredentials, error)
 }
 
 // AuthRequest describes a client that is requesting a session.
-type Visitor struct {
+type AuthRequest struct {
 	User string
 	Addr net.Addr             // the client's address
 	TLS  *tls.ConnectionState // nil for an unencrypted connection
@@ -36,7 +36,7 @@ func (c *conn) authenticate(user string) error {
 	if c.server.config.Keeper == nil {
 		return nil
 	}
-	verifier, err := c.server.config.Keeper.Admit(Visitor{user, c.net.RemoteAddr(), c.tls})
+	verifier, err := c.server.config.Keeper.Admit(AuthRequest{user, c.net.RemoteAddr(), c.tls})
 	if err != nil {
 		e := *wireError(err)
 		e.Severity = severityFatal

@@ -18,7 +18,7 @@ type CopyBoth interface {
 // Peer is the client in copy-both mode. It must be used by only one goroutine.
 type Peer interface {
 	// Messages delivers the client's CopyData messages. It is closed after the last one.
-	Said() <-chan []byte
+	Messages() <-chan []byte
 	// Send buffers a message until the next Flush. It does not retain data.
 	Send(data []byte) error
 	Flusher
@@ -99,9 +99,9 @@ func (c *conn) receive() (pgproto3.FrontendMessage, error) {
 	return m, err
 }
 
-func (p *peer) Said() <-chan []byte    { return p.messages }
-func (p *peer) Send(data []byte) error { return p.out.send(&pgproto3.CopyData{Data: data}) }
-func (p *peer) Flush() error           { return p.out.flush() }
+func (p *peer) Messages() <-chan []byte { return p.messages }
+func (p *peer) Send(data []byte) error  { return p.out.send(&pgproto3.CopyData{Data: data}) }
+func (p *peer) Flush() error            { return p.out.flush() }
 
 // Notice sends a notice between CopyData messages.
 func (p *peer) Notice(n *Error) error {

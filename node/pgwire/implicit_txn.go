@@ -4,19 +4,19 @@ import "context"
 
 // ImplicitTxnSession is a Session that can run the statements of one Query message, or all
 // statements up to a Sync, in one implicit transaction, even if some of them read.
-type Whole interface {
+type ImplicitTxnSession interface {
 	// BeginImplicit starts the transaction. It returns false if the session is already in a
 	// transaction or does not support implicit ones.
-	Open(ctx context.Context) bool
+	BeginImplicit(ctx context.Context) bool
 	// EndImplicit commits the transaction, or rolls it back if a statement failed. If BEGIN has turned
 	// it into an explicit transaction, it stays open.
-	End(ctx context.Context, failed bool) error
+	EndImplicit(ctx context.Context, failed bool) error
 }
 
 // beginImplicit starts an implicit transaction for several statements.
 func (c *conn) beginImplicit() {
-	if w, ok := c.session.(Whole); ok && !c.whole {
-		c.whole = w.Open(c.ctx)
+	if w, ok := c.session.(ImplicitTxnSession); ok && !c.whole {
+		c.whole = w.BeginImplicit(c.ctx)
 	}
 }
 
@@ -29,6 +29,6 @@ func (c *conn) endImplicit(failed bool) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	var err error
-	c.cancelable(cancel, func() { err = c.session.(Whole).End(ctx, failed) })
+	c.cancelable(cancel, func() { err = c.session.(ImplicitTxnSession).EndImplicit(ctx, failed) })
 	return err
 }

@@ -19,8 +19,8 @@ import (
 // server_version; a nil Logger discards.
 type Config struct {
 	Backend   Backend
-	TLS       *tls.Config // nil: encryption is refused
-	Keeper    Keeper      // nil: whoever names a role of the backend is let in
+	TLS       *tls.Config   // nil: encryption is refused
+	Keeper    Authenticator // nil: whoever names a role of the backend is let in
 	ParseText ParseText
 	Version   string
 	Limits    Limits

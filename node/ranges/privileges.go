@@ -22,7 +22,7 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 	for i := range q.Trees {
 		u := q.Trees[i].Unit
 		switch u.Kind() {
-		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindKept, units.KindLanes,
+		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention, units.KindLanes,
 			units.KindLog:
 		case units.KindProducers:
 			id, ok := streamOf(&q.Trees[i])
@@ -30,7 +30,7 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 				return badRequest("watermarks must be requested for one stream at a time")
 			}
 			wanted = append(wanted, id)
-		case units.KindRows, units.KindIndex, units.KindJudged:
+		case units.KindRows, units.KindIndex, units.KindConstraint:
 			def := relationOf(cat, u)
 			if def == nil {
 				def = s.formerTable(cat, u, q.Height)

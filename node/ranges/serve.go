@@ -28,7 +28,7 @@ const (
 
 // Way provides chains of trust to headers; see evidence.Prover.
 type Way interface {
-	Way(ctx context.Context, height, trust int64) (*ranges.Way, error)
+	Way(ctx context.Context, height, trust int64) (*ranges.HeaderChain, error)
 }
 
 // Server serves the requests of light nodes.

@@ -63,7 +63,7 @@ func (b *Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwir
 type inner interface {
 	pgwire.Session
 	pgwire.Joiner
-	pgwire.Whole
+	pgwire.ImplicitTxnSession
 	Host() session.Host
 	Follows(cursor string) bool
 }
@@ -100,11 +100,13 @@ func (s *connection) Together(ctx context.Context, calls []pgwire.Call) ([]pgwir
 	return s.inner.Together(ctx, calls)
 }
 
-// Open implements pgwire.Whole.
-func (s *connection) Open(ctx context.Context) bool { return s.inner.Open(ctx) }
+// BeginImplicit implements pgwire.ImplicitTxnSession.
+func (s *connection) BeginImplicit(ctx context.Context) bool { return s.inner.BeginImplicit(ctx) }
 
-// End implements pgwire.Whole.
-func (s *connection) End(ctx context.Context, failed bool) error { return s.inner.End(ctx, failed) }
+// EndImplicit implements pgwire.ImplicitTxnSession.
+func (s *connection) EndImplicit(ctx context.Context, failed bool) error {
+	return s.inner.EndImplicit(ctx, failed)
+}
 
 // Close implements pgwire.Session.
 func (s *connection) Close() {

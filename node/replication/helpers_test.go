@@ -41,28 +41,28 @@ type turns struct {
 	last, n atomic.Int64
 }
 
-func (s *turns) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (s *turns) Open(ctx context.Context, r subscribe.Request) (subscribe.Changefeed, error) {
 	f, err := s.Source.Open(ctx, r)
 	return &turn{f, s, int64(plan.Inputs(r.Query)[0])}, err
 }
 
 type turn struct {
-	subscribe.Feed
+	subscribe.Changefeed
 	of       *turns
 	relation int64
 }
 
-func (f *turn) Next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *turn) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	if f.of.last.Swap(f.relation) != f.relation {
 		f.of.n.Add(1)
 	}
-	return f.Feed.Next(ctx)
+	return f.Changefeed.Next(ctx)
 }
 
 // sender is a stub, since these tests submit no transactions.
 type sender struct{ session.Sender }
 
-func (sender) Forget(uint64) {}
+func (sender) ReleaseTxnID(uint64) {}
 
 func newNetwork(t *testing.T, ddl string) *served {
 	t.Helper()

@@ -12,9 +12,9 @@ import (
 // sink is a peer that counts the messages sent to it.
 type sink int
 
-func (s *sink) Said() <-chan []byte { return nil }
-func (s *sink) Send([]byte) error   { *s++; return nil }
-func (s *sink) Flush() error        { return nil }
+func (s *sink) Messages() <-chan []byte { return nil }
+func (s *sink) Send([]byte) error       { *s++; return nil }
+func (s *sink) Flush() error            { return nil }
 
 // TestMaxChanges checks the limit on the changes of a block at n and n+1.
 func TestMaxChanges(t *testing.T) {

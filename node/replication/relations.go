@@ -47,12 +47,12 @@ func publishedRelations(
 				continue
 			}
 			err := state.MayRead(role, scan(r))
-			if e, ok := errors.AsType[*pgwire.Error](session.Refusal(err)); ok && p.All &&
+			if e, ok := errors.AsType[*pgwire.Error](session.ClientError(err)); ok && p.All &&
 				e.SQLState == "42501" {
 				continue
 			}
 			if err != nil {
-				return nil, session.Refusal(err)
+				return nil, session.ClientError(err)
 			}
 			st, known := state.Status(r.ID)
 			out = slices.Insert(out, i, publishedRelation{r, !known || st.State == catalog.Live})

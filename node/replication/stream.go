@@ -155,7 +155,7 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 				return err
 			}
 			next = s.next(ctx)
-		case data, ok := <-s.peer.Said():
+		case data, ok := <-s.peer.Messages():
 			if !ok {
 				return nil
 			}
@@ -178,7 +178,7 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 func (s *stream) poll() (over bool, err error) {
 	for {
 		select {
-		case data, ok := <-s.peer.Said():
+		case data, ok := <-s.peer.Messages():
 			if !ok {
 				return true, nil
 			}
@@ -198,7 +198,7 @@ func (s *stream) drain() {
 	defer late.Stop()
 	for {
 		select {
-		case data, ok := <-s.peer.Said():
+		case data, ok := <-s.peer.Messages():
 			if !ok {
 				return
 			}
@@ -315,7 +315,7 @@ func (s *stream) blocks(
 			return err
 		}
 		if c.rebuilt && c.chunk == nil { // the rebuilt relation is empty
-			c.chunk = &subscribe.Piece{Height: to.Height(), Rows: noRows, Whole: true}
+			c.chunk = &subscribe.Chunk{Height: to.Height(), Rows: noRows, Complete: true}
 		}
 	}
 	for {

@@ -24,7 +24,7 @@ func expect(t *testing.T, got, want string) {
 func TestStream(t *testing.T) {
 	for rows := 1; rows <= 3; rows++ {
 		n := newNetwork(t, tables)
-		n.PieceRows = rows
+		n.ChunkRows = rows
 		c := n.connect(t, "ann")
 		ask(t, c, "CREATE PUBLICATION p FOR TABLE t, public.counts")
 		const create = "CREATE_REPLICATION_SLOT s TEMPORARY LOGICAL pgoutput NOEXPORT_SNAPSHOT"

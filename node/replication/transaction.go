@@ -23,11 +23,11 @@ const aheadBytes = 16 << 10
 // changes reads the changes of one relation in a run of blocks.
 type changes struct {
 	*relationInfo
-	feed    subscribe.Feed
+	feed    subscribe.Changefeed
 	warn    func([]*pgwire.Error) error
 	rebuilt bool               // the relation was rebuilt, so a Truncate message comes first
-	chunk   *subscribe.Piece   // next chunk with rows, or nil at the end
-	ahead   []*subscribe.Piece // chunks read ahead
+	chunk   *subscribe.Chunk   // next chunk with rows, or nil at the end
+	ahead   []*subscribe.Chunk // chunks read ahead
 	end     error              // error that ended the changefeed after those chunks, or nil
 }
 
@@ -48,7 +48,7 @@ func (c *changes) next(ctx context.Context) error {
 // read fills the read-ahead buffer.
 func (c *changes) read(ctx context.Context) {
 	for size := int64(0); c.end == nil && size < aheadBytes; {
-		var p *subscribe.Piece
+		var p *subscribe.Chunk
 		if p, c.end = c.feed.Next(ctx); c.end == nil && p.Warnings != nil {
 			c.end = c.warn(p.Warnings)
 		}

@@ -152,6 +152,6 @@ func (s *session) trackStatement(text string) (done func(*error)) {
 	return func(err *error) {
 		ended(s.TxStatus())
 		s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, time.Since(start))
-		s.Activity.reportDone(time.Since(start), Refusal(*err))
+		s.Activity.reportDone(time.Since(start), ClientError(*err))
 	}
 }

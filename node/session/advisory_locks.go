@@ -30,17 +30,17 @@ const maxLockStepsPerTxn = 500
 
 // AdvisoryNetwork provides access to the advisory locks in the replicated state.
 type AdvisoryNetwork interface {
-	// Space returns the namespace of a role's locks. The roles of one organisation share a
+	// Namespace returns the namespace of a role's locks. The roles of one organisation share a
 	// namespace.
-	Space(role string) (string, error)
-	// Do commits lock operations for a role, and reports for each whether its session held the
+	Namespace(role string) (string, error)
+	// Apply commits lock operations for a role, and reports for each whether its session held the
 	// lock.
-	Do(ctx context.Context, role string, steps []tx.LockStep) (succeeded []bool, err error)
+	Apply(ctx context.Context, role string, steps []tx.LockStep) (succeeded []bool, err error)
 	// List returns the locks in a namespace. PID is set for the sessions of this node and is 0 for
 	// others.
 	List(space string) ([]AdvisoryLockInfo, error)
-	// Freed waits for a block after which no other session holds a lock that conflicts with l.
-	Freed(ctx context.Context, space string, l tx.Lock, session uint32) error
+	// AwaitRelease waits for a block after which no other session holds a lock that conflicts with l.
+	AwaitRelease(ctx context.Context, space string, l tx.Lock, session uint32) error
 }
 
 // AdvisoryLockInfo describes a lock that a session holds or is waiting for.
@@ -161,7 +161,7 @@ func (n *AdvisoryLocks) renew(ctx context.Context, role string, list []sessionLo
 	for i, h := range list {
 		steps[i] = h.session.step(h.Lock, weirv1.LockAction_LOCK_ACTION_RENEW)
 	}
-	succeeded, err := n.Network.Do(ctx, role, steps)
+	succeeded, err := n.Network.Apply(ctx, role, steps)
 	if err != nil {
 		return
 	}
@@ -198,7 +198,7 @@ func (n *AdvisoryLocks) trackWait(s *AdvisorySession, l tx.Lock) (done func()) {
 
 // Rows returns the rows of pg_locks that a role can see.
 func (n *AdvisoryLocks) Rows(role string) (out []map[string]any) {
-	space, err := n.Network.Space(role)
+	space, err := n.Network.Namespace(role)
 	if err != nil {
 		return nil
 	}

@@ -123,7 +123,7 @@ func (s *AdvisorySession) acquire(
 	ctx context.Context, l tx.Lock, try bool, send func(context.Context, tx.LockStep) error,
 ) (*LockOwner, error) {
 	if s.namespace == "" {
-		space, err := s.node.Network.Space(s.role)
+		space, err := s.node.Network.Namespace(s.role)
 		if err != nil {
 			return nil, err
 		}
@@ -154,7 +154,7 @@ func (s *AdvisorySession) acquire(
 			continue
 		}
 		if taken && !try {
-			if err = s.node.Network.Freed(ctx, s.namespace, l, s.pid); err == nil {
+			if err = s.node.Network.AwaitRelease(ctx, s.namespace, l, s.pid); err == nil {
 				continue
 			}
 		}
@@ -191,7 +191,7 @@ func (s *AdvisorySession) releaseOrphans(ctx context.Context, l tx.Lock) (releas
 	if len(steps) == 0 {
 		return false
 	}
-	succeeded, err := s.node.Network.Do(ctx, s.role, steps[:min(len(steps), maxLockStepsPerTxn)])
+	succeeded, err := s.node.Network.Apply(ctx, s.role, steps[:min(len(steps), maxLockStepsPerTxn)])
 	return err == nil && slices.Contains(succeeded, true)
 }
 
@@ -290,7 +290,7 @@ func (s *AdvisorySession) releaseInBackground(list []tx.Lock, children []*LockOw
 	}
 	s.node.background(func() {
 		for part := range slices.Chunk(steps, maxLockStepsPerTxn) {
-			_, _ = s.node.Network.Do(context.Background(), s.role, part)
+			_, _ = s.node.Network.Apply(context.Background(), s.role, part)
 		}
 		for _, h := range children {
 			s.node.Local.Release(h, 0)

@@ -26,13 +26,13 @@ type node struct {
 	key byte
 }
 
-func (n node) owner(session uint32) execute.Owner {
-	return execute.Owner{Signer: [32]byte{n.key}, Session: session}
+func (n node) owner(session uint32) execute.LockOwner {
+	return execute.LockOwner{Signer: [32]byte{n.key}, Session: session}
 }
 
-func (n node) Space(string) (string, error) { return "org", nil }
+func (n node) Namespace(string) (string, error) { return "org", nil }
 
-func (n node) Do(_ context.Context, _ string, steps []tx.LockStep) ([]bool, error) {
+func (n node) Apply(_ context.Context, _ string, steps []tx.LockStep) ([]bool, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	defer n.next.Broadcast()
@@ -40,14 +40,14 @@ func (n node) Do(_ context.Context, _ string, steps []tx.LockStep) ([]bool, erro
 	for i, s := range steps {
 		switch s.Action {
 		case weirv1.LockAction_LOCK_ACTION_TAKE:
-			if rej := execute.Take(n.state, "org", s.Lock, n.owner(s.Session), 0); rej != nil {
+			if rej := execute.TakeLock(n.state, "org", s.Lock, n.owner(s.Session), 0); rej != nil {
 				return nil, rej
 			}
 			had[i] = true
 		case weirv1.LockAction_LOCK_ACTION_RENEW:
-			had[i] = execute.Renew(n.state, "org", s.Lock, n.owner(s.Session), 0)
+			had[i] = execute.RenewLock(n.state, "org", s.Lock, n.owner(s.Session), 0)
 		case weirv1.LockAction_LOCK_ACTION_RELEASE:
-			had[i] = execute.Release(n.state, "org", s.Lock, n.owner(s.Session))
+			had[i] = execute.ReleaseLock(n.state, "org", s.Lock, n.owner(s.Session))
 		}
 	}
 	return had, nil
@@ -56,7 +56,7 @@ func (n node) Do(_ context.Context, _ string, steps []tx.LockStep) ([]bool, erro
 func (n node) List(string) (out []AdvisoryLockInfo, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, h := range execute.List(n.state, "org") {
+	for _, h := range execute.ListLocks(n.state, "org") {
 		t := AdvisoryLockInfo{Lock: h.Lock}
 		if h.Signer == n.owner(0).Signer {
 			t.PID = h.Session
@@ -66,11 +66,11 @@ func (n node) List(string) (out []AdvisoryLockInfo, err error) {
 	return out, nil
 }
 
-func (n node) Freed(_ context.Context, _ string, l tx.Lock, session uint32) error {
+func (n node) AwaitRelease(_ context.Context, _ string, l tx.Lock, session uint32) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for {
-		if _, taken := execute.Holder(n.state, "org", l, n.owner(session), 0); !taken {
+		if _, taken := execute.LockHolder(n.state, "org", l, n.owner(session), 0); !taken {
 			return nil
 		}
 		n.next.Wait()
@@ -96,7 +96,7 @@ func takes(t *testing.T, s *AdvisorySession, key int64, try bool) bool {
 	t.Helper()
 	got, err := s.Lock(t.Context(), tx.Lock{Key: key}, false, try,
 		func(ctx context.Context, step tx.LockStep) error {
-			_, err := s.node.Network.Do(ctx, s.role, []tx.LockStep{step})
+			_, err := s.node.Network.Apply(ctx, s.role, []tx.LockStep{step})
 			return err
 		})
 	if err != nil {

@@ -97,7 +97,7 @@ func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error
 	}
 	b := batch.FromRows(types, given, nil)
 	r := Rows{Relation: def.ID, Version: def.Version, Cols: b.Cols, N: b.Len}
-	if at, err := state.Judge(r); err != nil {
+	if at, err := state.ValidateRows(r); err != nil {
 		return Rows{}, &badRow{At: at, Err: err}
 	}
 	return r, nil

@@ -125,8 +125,8 @@ func (s *session) retryAsBulkLoad(
 	if sel == nil || s.vars.Isolation() == serializable {
 		return "", refused
 	}
-	if s.Open(ctx) {
-		defer func() { err = cmp.Or(err, s.End(ctx, err != nil)) }()
+	if s.BeginImplicit(ctx) {
+		defer func() { err = cmp.Or(err, s.EndImplicit(ctx, err != nil)) }()
 	}
 	if _, ok := s.Sender.(BulkSender); !ok || !s.inOptimisticTxn() {
 		return "", refused
@@ -170,8 +170,8 @@ func (s *session) attach(ctx context.Context, l *bulkLoad, out pgwire.RowWriter)
 		return err
 	}
 	done, err := s.send(ctx, Write{
-		Statements: []string{one.Text}, Uncounted: true,
-		Ahead: &LocalRun{Digests: [][]byte{nil}, Work: l.Work()},
+		Statements: []string{one.Text}, IgnoreCounts: true,
+		LocalRun: &LocalRun{Digests: [][]byte{nil}, Work: l.Work()},
 	})
 	if err != nil {
 		return err

@@ -48,8 +48,8 @@ type BulkSender interface {
 	// Stage submits a part and returns the height of the block that committed it. A rejection is
 	// returned as a *tx.Reject. began is the value of now() in column defaults.
 	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
-	// Shared reports whether recent blocks contained transactions other than parts of loads.
-	Shared() bool
+	// HasOtherWriters reports whether recent blocks contained transactions other than parts of loads.
+	HasOtherWriters() bool
 }
 
 // bulkLoad is a bulk load in progress.
@@ -241,7 +241,7 @@ func (l *bulkLoad) await() error {
 	l.inFlight = l.inFlight[1:]
 	done := <-one.done
 	l.Height = max(l.Height, done.height)
-	l.pace.observe(done.took, l.to.Shared(), int(l.limits.BatchRows))
+	l.pace.observe(done.took, l.to.HasOtherWriters(), int(l.limits.BatchRows))
 	err := done.err
 	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
 		return &lineError{one.first + int(one.lines[rej.Row-1]), err}

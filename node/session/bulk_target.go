@@ -68,7 +68,7 @@ func newBulkTarget(
 		}
 	}
 	if was := committed.ByID(def.ID); was != nil && was.Named() == def.Named() {
-		if _, ok := dml.Fits(was, def); ok && was.Version == def.Version {
+		if _, ok := dml.LoadFits(was, def); ok && was.Version == def.Version {
 			t.part.Relation, t.part.SchemaVersion = def.ID, def.Version
 			return t
 		}
@@ -82,7 +82,7 @@ func newBulkTarget(
 	if err != nil || !ok {
 		return nil
 	}
-	if _, ok := dml.Fits(made.Relation, def); !ok {
+	if _, ok := dml.LoadFits(made.Relation, def); !ok {
 		return nil
 	}
 	return t
@@ -92,7 +92,7 @@ func newBulkTarget(
 // That requires replacing its entire contents with the load.
 func (t *bulkTarget) CheckLarge(empty bool) error {
 	if !empty || t.Def.Versioned || len(t.Def.References) > 0 && t.part.Relation == 0 {
-		return dml.TooMany(t.Def, empty)
+		return dml.LoadTooLarge(t.Def, empty)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func (p *prepared) CopyIn(
 	if tag, err = p.copyIn(ctx, data, out); err != nil {
 		p.s.abortTxn()
 	}
-	return tag, Refusal(err)
+	return tag, ClientError(err)
 }
 
 func (p *prepared) copyIn(
@@ -178,7 +178,7 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 			}
 		}
 	}
-	done, err := s.send(ctx, Write{Statements: texts, Uncounted: true})
+	done, err := s.send(ctx, Write{Statements: texts, IgnoreCounts: true})
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func withCopyLine(err error, st *sql.Copy, rows [][]*string) error {
 }
 
 func errorAtLine(err error, st *sql.Copy, line int) error {
-	e, ok := Refusal(err).(*pgwire.Error)
+	e, ok := ClientError(err).(*pgwire.Error)
 	if !ok {
 		return err
 	}

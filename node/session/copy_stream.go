@@ -79,7 +79,7 @@ func withProgress(err error, sent, next, all int) error {
 		return err
 	}
 	detail := fmt.Sprintf("The first %d of %d rows were committed", sent, all)
-	e, ok := Refusal(err).(*pgwire.Error)
+	e, ok := ClientError(err).(*pgwire.Error)
 	if !ok || e.SQLState == "08007" {
 		detail += fmt.Sprintf("; the outcome of the next %d is not known", next)
 	}

@@ -67,7 +67,7 @@ func TestInterruptedCopyReportsCommittedRows(t *testing.T) {
 			"The first 10 of 30 rows were committed; the outcome of the next 5 is not known. Wait.",
 		},
 	} {
-		e, ok := errors.AsType[*pgwire.Error](Refusal(withProgress(c.err, c.sent, 5, 30)))
+		e, ok := errors.AsType[*pgwire.Error](ClientError(withProgress(c.err, c.sent, 5, 30)))
 		if !ok || e.SQLState != c.state || e.Detail != c.say {
 			t.Errorf("%v after %d rows: %+v", c.err, c.sent, e)
 		}

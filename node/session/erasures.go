@@ -73,7 +73,7 @@ func (s *session) showErasures(ctx context.Context, out pgwire.RowWriter) error 
 // erased. Code that delivers a result in several batches calls it before each one.
 func CheckErased(state State, p plan.Node) error {
 	if s, ok := state.(interface{ CheckErased(plan.Node) error }); ok {
-		return Refusal(s.CheckErased(p))
+		return ClientError(s.CheckErased(p))
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 // ClientError converts a rejection by validators, a binder error, a value error or a cancellation
 // to the *pgwire.Error that the client sees. It must return internal errors unchanged, so that
 // package pgwire logs them and does not reveal their details.
-func Refusal(err error) error {
+func ClientError(err error) error {
 	if e, ok := errors.AsType[*sql.Error](err); ok {
 		return &pgwire.Error{
 			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,

@@ -57,9 +57,12 @@ type Resources struct {
 // number.
 func (s *Resources) Answer(ctx context.Context, p plan.Node, out pgwire.RowWriter) (int, error) {
 	c := &functionCaller{Resources: s, ctx: ctx, out: out}
-	h := engine.Host{Env: expr.Env{Draws: c}, Run: func(p plan.Node) (*engine.Rows, error) {
-		return s.Run(ctx, p)
-	}}
+	h := engine.VolatileEvaluator{
+		Env: expr.Env{Draws: c},
+		Run: func(p plan.Node) (*engine.Rows, error) {
+			return s.Run(ctx, p)
+		},
+	}
 	rows, err := h.Answer(p)
 	if c.failed != nil {
 		err = c.failed
@@ -77,16 +80,16 @@ func (s *Resources) Answer(ctx context.Context, p plan.Node, out pgwire.RowWrite
 
 // functionCaller executes the session function calls of one query.
 type functionCaller struct {
-	fn.Draws // always nil: a query with nextval or random cannot use session functions
+	fn.VolatileSource // always nil: a query with nextval or random cannot use session functions
 	*Resources
 	ctx    context.Context
 	out    pgwire.RowWriter
 	failed error // the original error, which a *value.Error cannot represent
 }
 
-var _ fn.Asked = (*functionCaller)(nil)
+var _ fn.SessionCaller = (*functionCaller)(nil)
 
-// Ask implements fn.Asked.
+// Ask implements fn.SessionCaller.
 func (c *functionCaller) Ask(name, a, b string) (string, *value.Error) {
 	out, err := c.call(name, a, b)
 	if err == nil {

@@ -48,10 +48,10 @@ func (s *session) runSessionCall(ctx context.Context, q *Query, out pgwire.RowWr
 	if err := q.State.MayRead(s.role, q.Plan); err != nil {
 		return 0, err
 	}
-	standalone := s.Open(ctx)
+	standalone := s.BeginImplicit(ctx)
 	n, err := s.resources.Answer(ctx, q.Plan, out)
 	if standalone {
-		if ended := s.End(ctx, err != nil); err == nil {
+		if ended := s.EndImplicit(ctx, err != nil); err == nil {
 			err = ended
 		}
 	}

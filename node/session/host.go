@@ -13,7 +13,7 @@ import (
 type Host interface {
 	pgwire.Session
 	pgwire.Joiner
-	pgwire.Whole
+	pgwire.ImplicitTxnSession
 	// Bound binds a prepared query as an execution would, and returns it without running it. It fails
 	// if the role may not read the query's relations.
 	Bound(ctx context.Context, p pgwire.Prepared, args []value.Datum) (*Query, error)
@@ -58,7 +58,7 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	if err != nil {
 		s.abortTxn()
 	}
-	return Refusal(err)
+	return ClientError(err)
 }
 
 // ReadAsOf implements Host.

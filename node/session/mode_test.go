@@ -20,7 +20,7 @@ func (n optimisticNode) Newest(context.Context, int64) (State, error) {
 // run anything.
 type panickingState struct{ *fakeState }
 
-func (panickingState) Try(string, int64, bool, Temporary) (Trial, error) {
+func (panickingState) BeginLocal(string, int64, bool, TempRelations) (LocalTxn, error) {
 	panic("a statement was run")
 }
 
@@ -78,7 +78,7 @@ func TestChooseMode(t *testing.T) {
 			sqlQuery: modeRead, sqlForUpdate: modeLockingRead, sqlRemove: modeDirect,
 			sqlSkipLocked: modeImplicitTxn,
 		}},
-		{"light node", func(_ *testing.T, s *session) { s.Foretell = true }, map[string]execMode{
+		{"light node", func(_ *testing.T, s *session) { s.RunWritesLocally = true }, map[string]execMode{
 			sqlQuery: modeRead, sqlInsert: modeDirect, sqlCreate: modeDirect, sqlAppendRow: modeAppend,
 			sqlRemove: modeImplicitTxn, sqlInsert + " RETURNING id": modeImplicitTxn,
 			"CREATE TABLE u AS " + sqlQuery: modeImplicitTxn,
@@ -95,7 +95,7 @@ func TestChooseMode(t *testing.T) {
 			sqlQuery: modeOptimistic, sqlForUpdate: modeLockingRead, sqlSystem: modeRead,
 		}},
 		{"implicit transaction with a write", func(t *testing.T, s *session) {
-			s.Open(t.Context())
+			s.BeginImplicit(t.Context())
 			ask(t, s, sqlAppendRow)
 		}, map[string]execMode{
 			sqlReadOfStream: modeCommitThenRead, sqlQuery: modeRead, sqlRemove: modeOptimistic,

@@ -29,14 +29,14 @@ type Sender interface {
 	// *tx.Reject, and SQLSTATE 08007 means that the outcome is unknown. Cancelling ctx is only a
 	// request: Send returns the cause of ctx only if the write will never be applied.
 	Send(ctx context.Context, w Write) (*Outcome, error)
-	// Number assigns an ID to a transaction before it is sent. If writes is set, the caller must
+	// NewTxnID assigns an ID to a transaction before it is sent. If writes is set, the caller must
 	// eventually pass the ID to Send or Forget.
-	Number(writes bool) uint64
-	// Forget ends a transaction that will not be sent.
-	Forget(number uint64)
-	// Fate returns the status of a transaction as pg_xact_status does, or "" if this node cannot
+	NewTxnID(writes bool) uint64
+	// ReleaseTxnID ends a transaction that will not be sent.
+	ReleaseTxnID(number uint64)
+	// TxnStatus returns the status of a transaction as pg_xact_status does, or "" if this node cannot
 	// know it.
-	Fate(ctx context.Context, number uint64) (string, error)
+	TxnStatus(ctx context.Context, number uint64) (string, error)
 }
 
 // Write is a set of changes that a role makes atomically: first rows for streams, with each stream
@@ -47,11 +47,11 @@ type Write struct {
 	Statements     []string
 	Paths          [][]string     // the search path of each statement; nil means the role's default
 	Wait           time.Duration  // how long to wait for the outcome
-	Number         uint64         // from Sender.Number, or 0
-	Uncounted      bool           // the caller does not need the statements' row counts
+	TxnID          uint64         // from Sender.NewTxnID, or 0
+	IgnoreCounts   bool           // the caller does not need the statements' row counts
 	SequenceValues [][]tx.Numbers // the sequence values that each statement uses, or nil
 	Lease          *tx.Numbers    // if set, the write only leases this many values of a sequence
-	Ahead          *LocalRun      // set if the statements have already run locally
+	LocalRun       *LocalRun      // set if the statements have already run locally
 	SideEffects    tx.Beside      // notifications and advisory lock operations
 }
 

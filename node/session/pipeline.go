@@ -52,7 +52,7 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	var answers []pgwire.Answer
 	var commitResult pgwire.Answer
 	ok := false
-	if rowsLocked || s.Foretell || s.txn.HasTemporaries() {
+	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() {
 		ok, err = s.runImplicitTxn(ctx, func() (err error) {
 			answers, err = s.executeEach(ctx, calls)
 			return err
@@ -62,17 +62,17 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 		if err == nil {
 			answers[0].Notices = append(answers[0].Notices, commitResult.Notices...)
 		}
-		return answers, Refusal(err)
+		return answers, ClientError(err)
 	}
 	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
 	m := &pipelineBatch{s: s}
 	for _, c := range calls {
 		if err := m.add(ctx, c); err != nil {
-			return nil, Refusal(err)
+			return nil, ClientError(err)
 		}
 	}
 	if err := m.send(ctx); err != nil {
-		return nil, Refusal(err)
+		return nil, ClientError(err)
 	}
 	return m.answers, nil
 }

@@ -19,7 +19,7 @@ type Query struct {
 // BindQuery binds text, which must be a single query, for callers without a connection: the HTTP
 // API and proofs. It uses the state that the query would read as the first statement of a
 // connection. The caller's role comes from ctx, and a missing privilege results in SQLSTATE 42501.
-func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
+func (n *Sessions) BindQuery(ctx context.Context, text string) (*Query, error) {
 	raws, err := plancache.Parse(text)
 	if err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ type Finder interface {
 // QueryRunner evaluates queries and enforces their memory limits, from the first row until the
 // client has received the last. A query that is cancelled, times out or exceeds a limit stops soon
 // afterwards. The zero value has no limits.
-type Queries struct {
+type QueryRunner struct {
 	Each, All int64 // limits in bytes for one query and for all together; 0 means none
 	held      atomic.Int64
 	running   sync.WaitGroup
@@ -54,7 +54,7 @@ func (h *HeldAnswer) Free() { h.memory.set(0) }
 
 // queryMemory is the memory account of one query.
 type queryMemory struct {
-	runner *Queries
+	runner *QueryRunner
 	held   int64
 }
 
@@ -103,7 +103,7 @@ func (l *queryMemory) hold(ctx context.Context, a *engine.Answer, err error) (*H
 
 // Answer evaluates a plan. It returns as soon as ctx is done; the evaluation stops a little later,
 // and its memory is counted until then. The caller must free the result.
-func (q *Queries) Answer(
+func (q *QueryRunner) Answer(
 	ctx context.Context, state queryState, p plan.Node,
 ) (*HeldAnswer, error) {
 	if f, ok := state.(Finder); ok {
@@ -124,7 +124,7 @@ func (q *Queries) Answer(
 }
 
 // Run calls query in a separate goroutine, under the memory limits.
-func (q *Queries) Run(ctx context.Context,
+func (q *QueryRunner) Run(ctx context.Context,
 	query func(watch func(held int64) error) (*engine.Answer, error),
 ) (*HeldAnswer, error) {
 	type result struct {
@@ -175,7 +175,7 @@ func recoverQuery(f func() (*engine.Answer, error)) (a *engine.Answer, err error
 }
 
 // MemoryInUse returns the number of bytes that all queries hold.
-func (q *Queries) MemoryInUse() int64 { return q.held.Load() }
+func (q *QueryRunner) MemoryInUse() int64 { return q.held.Load() }
 
 // Wait returns when no query is running.
-func (q *Queries) Wait() { q.running.Wait() }
+func (q *QueryRunner) Wait() { q.running.Wait() }

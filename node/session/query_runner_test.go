@@ -36,7 +36,7 @@ func TestCanceledQueryEnds(t *testing.T) {
 		},
 	} {
 		ctx, cancel := end()
-		q, err := n.Ask(ctx, endless)
+		q, err := n.BindQuery(ctx, endless)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -63,7 +63,7 @@ func TestMemoryOfQueries(t *testing.T) {
 	}
 	n := &Sessions{Node: l, Sender: l}
 	answer := func() (*HeldAnswer, string) {
-		q, err := n.Ask(t.Context(), "SELECT id FROM t")
+		q, err := n.BindQuery(t.Context(), "SELECT id FROM t")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +71,7 @@ func TestMemoryOfQueries(t *testing.T) {
 		return a, code(err)
 	}
 	most := int64(0) // the query's peak memory use
-	q, err := n.Ask(t.Context(), "SELECT id FROM t")
+	q, err := n.BindQuery(t.Context(), "SELECT id FROM t")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +178,7 @@ func TestFoundAnswers(t *testing.T) {
 		batch.FromRows(plan.Types(fields), [][]value.Datum{{value.NewText("row")}}, nil))
 	found := finder(func() *engine.Answer { return a })
 
-	q := &Queries{Each: a.Size()}
+	q := &QueryRunner{Each: a.Size()}
 	held, err := q.Answer(t.Context(), found, nil)
 	if err != nil || held.Len() != 1 || q.MemoryInUse() != a.Size() {
 		t.Fatalf("%v, holding %d bytes", err, q.MemoryInUse())

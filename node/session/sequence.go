@@ -16,15 +16,15 @@ import (
 
 // newVolatileSource returns the source of volatile values for a statement. Inside a transaction,
 // random values are derived from the transaction ID, so that validators compute the same ones.
-func (s *session) newVolatileSource(stmt sql.Statement) *Draw {
-	d := &Draw{Room: &s.Sequences, Last: s.lastValues}
+func (s *session) newVolatileSource(stmt sql.Statement) *VolatileSource {
+	d := &VolatileSource{Cache: &s.Sequences, Last: s.lastValues}
 	if st, ok := stmt.(*sql.Insert); ok {
 		d.Rows = uint32(len(st.Rows))
 	}
 	if s.status == pgwire.TxBlock {
-		d.Number = func() uint64 {
+		d.TxnID = func() uint64 {
 			if s.txnID == 0 {
-				s.txnID = s.Sender.Number(true)
+				s.txnID = s.Sender.NewTxnID(true)
 			}
 			return s.txnID
 		}
@@ -61,7 +61,7 @@ func (s *session) readVolatile(
 	if err != nil {
 		return "", err
 	}
-	t, err := b.state.(Ground).Try(s.role, 0, false, nil)
+	t, err := b.state.(OptimisticState).BeginLocal(s.role, 0, false, nil)
 	if err != nil {
 		return "", err
 	}

@@ -21,7 +21,7 @@ const (
 // sent. No other node can get the values of a lease, so they remain valid whatever commits in
 // between. The cache is not part of the replicated state, and a lease that is not used up leaves a
 // gap in the sequence. The zero value is an empty cache.
-type Room struct {
+type SequenceCache struct {
 	mu        sync.Mutex
 	sequences map[uint32]*sequenceLeases
 }
@@ -36,7 +36,7 @@ type sequenceLeases struct {
 }
 
 // leasesOf returns the entry of a sequence, creating it if necessary. The caller must hold mu.
-func (r *Room) leasesOf(sequence uint32) *sequenceLeases {
+func (r *SequenceCache) leasesOf(sequence uint32) *sequenceLeases {
 	p := r.sequences[sequence]
 	if p == nil {
 		p = &sequenceLeases{turn: make(chan struct{}, 1)}
@@ -51,7 +51,7 @@ func (r *Room) leasesOf(sequence uint32) *sequenceLeases {
 
 // take removes up to count values from one lease of the given epoch or a later one. ok is false if
 // there are none.
-func (r *Room) take(sequence, epoch, count uint32, step int64) (n tx.Numbers, ok bool) {
+func (r *SequenceCache) take(sequence, epoch, count uint32, step int64) (n tx.Numbers, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.leasesOf(sequence)
@@ -73,7 +73,7 @@ func (r *Room) take(sequence, epoch, count uint32, step int64) (n tx.Numbers, ok
 
 // fill requests a lease unless at least the given number of values is cached. Only one request per
 // sequence is in flight at a time.
-func (r *Room) fill(
+func (r *SequenceCache) fill(
 	ctx context.Context, sequence, epoch, least uint32,
 	lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
 ) error {

@@ -15,7 +15,7 @@ import (
 
 // Covers reports whether a statement is an INSERT ... VALUES that uses a sequence with cached
 // values.
-func (r *Room) Covers(stmt sql.Statement) (leased bool) {
+func (r *SequenceCache) Covers(stmt sql.Statement) (leased bool) {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || !st.Draws || len(st.Rows) == 0 {
 		return false
@@ -33,14 +33,14 @@ func (r *Room) Covers(stmt sql.Statement) (leased bool) {
 
 // DiscardPassed discards the cached values of sequences from which validators have generated later
 // values.
-func (r *Room) DiscardPassed(list []tx.Drawn) {
+func (r *SequenceCache) DiscardPassed(list []tx.Drawn) {
 	for _, d := range list {
 		r.drop(d.Sequence)
 	}
 }
 
 // DiscardForTable discards the cached values of the sequences that a table's defaults use.
-func (r *Room) DiscardForTable(def *catalog.Relation) {
+func (r *SequenceCache) DiscardForTable(def *catalog.Relation) {
 	for _, c := range def.Columns {
 		if e, _, err := expr.DecodeExpr(c.Default); err == nil {
 			eachSequence(e, r.drop)
@@ -48,7 +48,7 @@ func (r *Room) DiscardForTable(def *catalog.Relation) {
 	}
 }
 
-func (r *Room) drop(sequence uint32) {
+func (r *SequenceCache) drop(sequence uint32) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p := r.sequences[sequence]; p != nil {

@@ -10,11 +10,11 @@ import (
 // VolatileSource supplies one statement with sequence values and with the seed for its random
 // values. It records the sequence values, so that the statement gets the same ones when it runs
 // again and so that they can be sent to validators.
-type Draw struct {
-	Room *Room
+type VolatileSource struct {
+	Cache *SequenceCache
 	// TxnID returns the transaction's ID, from which random values are derived. It is nil for a
 	// statement that is not sent, whose seed is then random.
-	Number func() uint64
+	TxnID func() uint64
 	// Last holds the session's last value from each sequence, most recent last.
 	Last []tx.Numbers
 
@@ -37,7 +37,7 @@ type sequenceValues struct {
 
 // Next returns the next value of a sequence with the given epoch and increment. ok is false if the
 // cache has none left, in which case the caller should Refill and run the statement again.
-func (d *Draw) Next(sequence, epoch uint32, step int64) (n int64, ok bool) {
+func (d *VolatileSource) Next(sequence, epoch uint32, step int64) (n int64, ok bool) {
 	s := d.sequences[sequence]
 	if s == nil {
 		if d.sequences == nil {
@@ -48,8 +48,8 @@ func (d *Draw) Next(sequence, epoch uint32, step int64) (n int64, ok bool) {
 	}
 	if s.next == len(s.ranges) {
 		more, ok := tx.Numbers{}, false
-		if d.Room != nil {
-			more, ok = d.Room.take(sequence, epoch, 1, step)
+		if d.Cache != nil {
+			more, ok = d.Cache.take(sequence, epoch, 1, step)
 		}
 		if !ok {
 			d.exhausted, d.epoch = sequence, epoch
@@ -73,10 +73,10 @@ func (d *Draw) Next(sequence, epoch uint32, step int64) (n int64, ok bool) {
 }
 
 // Known returns the session's last sequence values, for currval and lastval.
-func (d *Draw) Known() []tx.Numbers { return d.Last }
+func (d *VolatileSource) Known() []tx.Numbers { return d.Last }
 
 // Rewind makes Next return the recorded values again from the start.
-func (d *Draw) Rewind() {
+func (d *VolatileSource) Rewind() {
 	for _, id := range d.order {
 		s := d.sequences[id]
 		s.next, s.used, s.total = 0, 0, 0
@@ -86,7 +86,7 @@ func (d *Draw) Rewind() {
 
 // Refill leases more values of the sequence that ran out during the last run. more is false if none
 // ran out.
-func (d *Draw) Fill(
+func (d *VolatileSource) Refill(
 	ctx context.Context, lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
 ) (more bool, err error) {
 	if d.exhausted == 0 {
@@ -94,13 +94,13 @@ func (d *Draw) Fill(
 	}
 	// a statement that has used many values may need many more
 	least := max(d.Rows, 4*d.sequences[d.exhausted].total, 1)
-	err = d.Room.fill(ctx, d.exhausted, d.epoch, least, lease)
+	err = d.Cache.fill(ctx, d.exhausted, d.epoch, least, lease)
 	d.Rewind()
 	return err == nil, err
 }
 
 // Used returns the ranges of values that the statement has used, in order.
-func (d *Draw) Took() (out []tx.Numbers) {
+func (d *VolatileSource) Used() (out []tx.Numbers) {
 	for _, id := range d.order {
 		s := d.sequences[id]
 		out = append(out, s.ranges[:s.next]...)
@@ -115,10 +115,10 @@ func (d *Draw) Took() (out []tx.Numbers) {
 
 // mergeUsed returns the ranges of values that several statements have used, for the statement that
 // they are coalesced into.
-func mergeUsed(list []*Draw) (out []tx.Numbers) {
+func mergeUsed(list []*VolatileSource) (out []tx.Numbers) {
 	last := map[uint32]int{} // index of each sequence's last range in out
 	for _, d := range list {
-		for _, n := range d.Took() {
+		for _, n := range d.Used() {
 			i, ok := last[n.Sequence]
 			if ok && out[i].Epoch == n.Epoch &&
 				out[i].First+int64(out[i].Count)*d.sequences[n.Sequence].step == n.First {
@@ -133,9 +133,9 @@ func mergeUsed(list []*Draw) (out []tx.Numbers) {
 
 // Seed returns the seed for random values. of derives the seed that validators will use from the
 // transaction ID.
-func (d *Draw) Seed(of func(nonce uint64) []byte) []byte {
-	if d.Number != nil {
-		return of(d.Number())
+func (d *VolatileSource) Seed(of func(nonce uint64) []byte) []byte {
+	if d.TxnID != nil {
+		return of(d.TxnID())
 	}
 	var b [32]byte
 	_, _ = rand.Read(b[:]) // never fails

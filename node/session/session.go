@@ -27,18 +27,18 @@ const (
 
 // Sessions holds the state that all sessions of a node share, and creates the sessions.
 type Sessions struct {
-	Node      Node
-	Sender    Sender
-	Freshness Freshness // nil if the node never lags
-	Queries   Queries
-	Activity  Activity
-	ReadOnly  error          // if set, every write fails with this error
-	RowLocks  RowLockTable   // the row locks of open transactions
-	TxnMemory TxnMemory      // the memory of open transactions
-	Sequences Room           // leased sequence values
-	Advisory  *AdvisoryLocks // nil if advisory locks are not supported
-	Channels  *Channels      // nil if LISTEN is not supported
-	Foretell  bool           // the Sender cannot report results; see needsLocalRun
+	Node             Node
+	Sender           Sender
+	Freshness        Freshness // nil if the node never lags
+	Queries          QueryRunner
+	Activity         Activity
+	ReadOnly         error          // if set, every write fails with this error
+	RowLocks         RowLockTable   // the row locks of open transactions
+	TxnMemory        TxnMemory      // the memory of open transactions
+	Sequences        SequenceCache  // leased sequence values
+	Advisory         *AdvisoryLocks // nil if advisory locks are not supported
+	Channels         *Channels      // nil if LISTEN is not supported
+	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)

@@ -70,7 +70,7 @@ func (r *fakeState) TxLimits() tx.Limits {
 	return lim
 }
 
-func (r *fakeState) Judge(Rows) (int, error) { return 0, nil }
+func (r *fakeState) ValidateRows(Rows) (int, error) { return 0, nil }
 
 func (r *fakeState) Notices(plan.Node) ([]*pgwire.Error, error) {
 	return []*pgwire.Error{{Severity: "NOTICE", SQLState: "01000", Message: "light"}}, nil
@@ -109,7 +109,7 @@ func (l *fakeNode) At(_ context.Context, height int64) (State, error) {
 
 func (l *fakeNode) HasRole(role string) (bool, error) { return role == "ann", nil }
 
-func (l *fakeNode) Number(writes bool) uint64 {
+func (l *fakeNode) NewTxnID(writes bool) uint64 {
 	l.numbers++
 	if writes {
 		l.open = append(l.open, l.numbers)
@@ -117,11 +117,11 @@ func (l *fakeNode) Number(writes bool) uint64 {
 	return l.numbers
 }
 
-func (l *fakeNode) Forget(number uint64) {
+func (l *fakeNode) ReleaseTxnID(number uint64) {
 	l.open = slices.DeleteFunc(l.open, func(n uint64) bool { return n == number })
 }
 
-func (l *fakeNode) Fate(_ context.Context, number uint64) (string, error) {
+func (l *fakeNode) TxnStatus(_ context.Context, number uint64) (string, error) {
 	if slices.Contains(l.open, number) {
 		return "in progress", nil
 	}
@@ -135,9 +135,9 @@ func (l *fakeNode) Send(_ context.Context, w Write) (*Outcome, error) {
 	for _, s := range w.Statements {
 		l.sent = append(l.sent, w.Role+": "+s)
 	}
-	if l.bodies++; w.Number != 0 {
-		l.sent = append(l.sent, fmt.Sprintf("as %d", w.Number))
-		l.Forget(w.Number)
+	if l.bodies++; w.TxnID != 0 {
+		l.sent = append(l.sent, fmt.Sprintf("as %d", w.TxnID))
+		l.ReleaseTxnID(w.TxnID)
 	}
 	ops := len(w.Rows) + len(w.Statements)
 	return &Outcome{
@@ -207,7 +207,7 @@ func ask(t *testing.T, s pgwire.Session, text string) string {
 
 // code returns the SQLSTATE of a client error, or the text of any other error.
 func code(err error) string {
-	if e, ok := errors.AsType[*pgwire.Error](Refusal(err)); ok {
+	if e, ok := errors.AsType[*pgwire.Error](ClientError(err)); ok {
 		return e.SQLState
 	}
 	if err != nil {
@@ -241,7 +241,7 @@ func TestConnectionAndSingleQueryAgree(t *testing.T) {
 		}
 		w := &textWriter{}
 		n := &Sessions{Node: l}
-		q, err := n.Ask(t.Context(), text)
+		q, err := n.BindQuery(t.Context(), text)
 		if err == nil {
 			var tag string
 			if tag, err = (&session{Sessions: n}).selectRows(t.Context(), q, w); err == nil {
@@ -256,7 +256,7 @@ func TestConnectionAndSingleQueryAgree(t *testing.T) {
 		"SELECT 1; SELECT 2": "42601", "DELETE FROM t": "25006", "SELECT $1::int": "08P01",
 		"SELECT * FROM weir_views": "42P01",
 	} {
-		if _, err := (&Sessions{Node: l}).Ask(t.Context(), text); code(err) != want {
+		if _, err := (&Sessions{Node: l}).BindQuery(t.Context(), text); code(err) != want {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
@@ -264,7 +264,7 @@ func TestConnectionAndSingleQueryAgree(t *testing.T) {
 	for text, want := range map[string]string{
 		"DELETE FROM t": "weir sql", "SHOW TABLES": "psql", "EXPLAIN SELECT 1": "psql",
 	} {
-		_, err := (&Sessions{Node: l}).Ask(t.Context(), text)
+		_, err := (&Sessions{Node: l}).BindQuery(t.Context(), text)
 		var refused *pgwire.Error
 		if !errors.As(err, &refused) || !strings.Contains(refused.Hint, want) {
 			t.Errorf("%s: %+v, want a hint at %s", text, err, want)

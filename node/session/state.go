@@ -28,28 +28,28 @@ type State interface {
 	Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error)
 	// Executors returns the preferred executor for a plan, followed by its fallbacks.
 	Executors(p plan.Node) []engine.Executor
-	// Judge returns the index of the first row that its stream would reject, and the reason.
+	// ValidateRows returns the index of the first row that its stream would reject, and the reason.
 	// The check is advisory: validators decide when they execute the block.
-	Judge(r Rows) (row int, err error)
+	ValidateRows(r Rows) (row int, err error)
 	// Notices returns warnings about rows that are missing from the relations that a plan reads.
 	Notices(p plan.Node) ([]*pgwire.Error, error)
 }
 
 // OptimisticState is a State over which the statements of a transaction can run locally before they
 // are sent.
-type Ground interface {
+type OptimisticState interface {
 	State
-	// Try starts a local transaction for a role. began is the value of now(), or 0 for the
+	// BeginLocal starts a local transaction for a role. began is the value of now(), or 0 for the
 	// state's block time. If repeatable is set, result digests also cover the rows that UPDATE and
 	// DELETE match. temp holds the session's temporary relations, and may be nil.
-	Try(role string, began int64, repeatable bool, temp Temporary) (Trial, error)
+	BeginLocal(role string, began int64, repeatable bool, temp TempRelations) (LocalTxn, error)
 }
 
 // LocalTxn is a read snapshot overlaid with the write set of an open transaction.
-type Trial interface {
-	Ground
+type LocalTxn interface {
+	OptimisticState
 	// Run runs one statement. A rejection is returned as a *tx.Reject.
-	Run(text string, path []string, from *Draw) (*RunResult, error)
+	Run(text string, path []string, from *VolatileSource) (*RunResult, error)
 	// Mark returns a function that undoes all changes made after the call.
 	Mark() (undo func())
 	// RowName returns the lock name of the table row with the given primary key.
@@ -60,10 +60,10 @@ type Trial interface {
 	CheckDeferred() error
 	// TemporariesAtCommit returns the session's temporary relations with the transaction's changes, or
 	// nil if there are none.
-	TemporariesAtCommit() Temporary
-	// Stands reports whether everything that the transaction has read is unchanged in a later
+	TemporariesAtCommit() TempRelations
+	// StillValid reports whether everything that the transaction has read is unchanged in a later
 	// state.
-	Stands(now State) bool
+	StillValid(now State) bool
 	Began() int64
 	// Size returns the approximate memory use of the transaction in bytes.
 	Size() int64
@@ -85,7 +85,7 @@ type RunResult struct {
 
 // asOptimistic returns a state as an OptimisticState. It returns false if the state or the protocol
 // version does not support optimistic concurrency.
-func asOptimistic(state State) (Ground, bool) {
-	g, ok := state.(Ground)
+func asOptimistic(state State) (OptimisticState, bool) {
+	g, ok := state.(OptimisticState)
 	return g, ok && state.TxLimits().Rules.Programs
 }

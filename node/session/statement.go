@@ -21,8 +21,8 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 	raws, err := s.plans.Parse(text)
 	if err != nil {
 		s.abortTxn()
-		s.Activity.reportDone(0, Refusal(err))
-		return nil, Refusal(err)
+		s.Activity.reportDone(0, ClientError(err))
+		return nil, ClientError(err)
 	}
 	out := make([]pgwire.Statement, len(raws))
 	for i := range raws {
@@ -42,8 +42,8 @@ func (t *parsedStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Pr
 	p, err := t.prepare(ctx, oids)
 	if err != nil {
 		t.s.abortTxn()
-		t.s.Activity.reportDone(0, Refusal(err))
-		return nil, Refusal(err)
+		t.s.Activity.reportDone(0, ClientError(err))
+		return nil, ClientError(err)
 	}
 	return p, nil
 }
@@ -178,7 +178,7 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 	defer p.s.trackStatement(p.raw.Text)(&err)
 	if tag, err = p.run(ctx, args, out); err != nil {
 		p.s.abortTxn()
-		return "", Refusal(err)
+		return "", ClientError(err)
 	}
 	return tag, nil
 }
@@ -270,7 +270,7 @@ func (s *session) send(ctx context.Context, w Write) (*Outcome, error) {
 	}
 	s.lastWrite = max(s.lastWrite, done.Height)
 	s.recordLastValues(done.LastValues)
-	if w.Ahead == nil {
+	if w.LocalRun == nil {
 		s.Sequences.DiscardPassed(done.LastValues)
 	}
 	return done, nil
@@ -283,7 +283,7 @@ func newWrite(rows []Rows, list []bufferedStatement) Write {
 		w.Statements, w.Paths = append(w.Statements, one.Text), append(w.Paths, one.Path)
 		numbers := one.LastValues
 		if one.Volatile != nil {
-			numbers = append(numbers[:len(numbers):len(numbers)], one.Volatile.Took()...)
+			numbers = append(numbers[:len(numbers):len(numbers)], one.Volatile.Used()...)
 		}
 		w.SequenceValues = append(w.SequenceValues, numbers)
 	}

@@ -34,26 +34,26 @@ type txnSession interface {
 // session's temporary relations. A session reuses one value for all of its transactions; see Reset.
 type transaction struct {
 	Buffer txnBuffer // what COMMIT will send
-	Local  Trial     // the local state with its writes; nil until a statement has run
+	Local  LocalTxn  // the local state with its writes; nil until a statement has run
 
 	session         txnSession
 	role            string
-	queries         *Queries
+	queries         *QueryRunner
 	locks           *RowLockTable
 	owner           *LockOwner // the owner of its row locks
 	savepoints      []savepoint
 	caught          *bufferedStatement // the statement that aborted the transaction; see recordError
 	memory          memoryAccount      // the memory of its write set
-	temporary       Temporary          // the session's temporary relations, or nil
+	temporary       TempRelations      // the session's temporary relations, or nil
 	temporaryMemory memoryAccount      // the memory of those relations
-	withTemporaries Trial              // caches the result of WithTemporaries
+	withTemporaries LocalTxn           // caches the result of WithTemporaries
 	nodeMemory      *TxnMemory
 	cleanups        []func() // run after the transaction has ended
 }
 
 // newTxn returns the transaction state for a new session.
 func newTxn(
-	s txnSession, role string, pid uint32, q *Queries, l *RowLockTable, r *TxnMemory,
+	s txnSession, role string, pid uint32, q *QueryRunner, l *RowLockTable, r *TxnMemory,
 ) transaction {
 	return transaction{
 		session: s, role: role, queries: q, locks: l, nodeMemory: r, owner: newLockOwner(pid),
@@ -73,7 +73,7 @@ func (txn *transaction) usesSnapshot() bool {
 }
 
 // localTxn returns the transaction's local state, which it creates for the first statement.
-func (txn *transaction) localTxn(ctx context.Context) (Trial, error) {
+func (txn *transaction) localTxn(ctx context.Context) (LocalTxn, error) {
 	if txn.Local != nil {
 		return txn.Local, nil
 	}
@@ -87,7 +87,7 @@ func (txn *transaction) localTxn(ctx context.Context) (Trial, error) {
 			SQLState: "0A000", Message: "cannot write in a transaction that reads a past state",
 		}
 	}
-	t, err := g.Try(txn.role, 0, txn.usesSnapshot(), txn.temporary)
+	t, err := g.BeginLocal(txn.role, 0, txn.usesSnapshot(), txn.temporary)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (txn *transaction) localTxn(ctx context.Context) (Trial, error) {
 
 // runIn runs a statement in t, leasing sequence values through the session.
 func (txn *transaction) runIn(
-	ctx context.Context, t Trial, one bufferedStatement,
+	ctx context.Context, t LocalTxn, one bufferedStatement,
 ) (*RunResult, error) {
 	return runWithRefill(ctx, t, one, txn.session.Lease)
 }
@@ -110,7 +110,7 @@ func (txn *transaction) runIn(
 // runWithRefill runs a statement in t. Whenever the cached sequence values run out, it leases more
 // and runs the statement again with the same earlier values.
 func runWithRefill(
-	ctx context.Context, t Trial, one bufferedStatement,
+	ctx context.Context, t LocalTxn, one bufferedStatement,
 	lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
 ) (*RunResult, error) {
 	for {
@@ -121,7 +121,7 @@ func runWithRefill(
 		if err == nil || one.Volatile == nil {
 			return done, err
 		}
-		if more, failed := one.Volatile.Fill(ctx, lease); failed != nil {
+		if more, failed := one.Volatile.Refill(ctx, lease); failed != nil {
 			return nil, failed
 		} else if !more {
 			return nil, err
@@ -145,7 +145,7 @@ func (txn *transaction) rebase(ctx context.Context) error {
 // replay runs the buffered statements again over the newest state, and returns the new local state
 // with an undo function for each savepoint. now is nil if there is no newer state. This is conflict
 // detection on the node: it fails if any result differs from the one that the client saw.
-func (txn *transaction) replay(ctx context.Context) (now Trial, marks []func(), err error) {
+func (txn *transaction) replay(ctx context.Context) (now LocalTxn, marks []func(), err error) {
 	state, err := txn.session.Latest(ctx)
 	if err != nil || txn.Local == nil || state.Height() <= txn.Local.Height() {
 		return nil, nil, err
@@ -154,7 +154,7 @@ func (txn *transaction) replay(ctx context.Context) (now Trial, marks []func(), 
 	if !ok {
 		return nil, nil, nil
 	}
-	now, err = g.Try(txn.role, txn.Local.Began(), txn.usesSnapshot(), txn.temporary)
+	now, err = g.BeginLocal(txn.role, txn.Local.Began(), txn.usesSnapshot(), txn.temporary)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -186,10 +186,10 @@ func (txn *transaction) replay(ctx context.Context) (now Trial, marks []func(), 
 // LocalRun describes the local execution of a write's statements, whose results the client has
 // seen. Validators use it to reproduce those results and to detect conflicts.
 type LocalRun struct {
-	Digests [][]byte // the result digest of each statement; an empty one accepts any result
-	Began   int64    // the value of now()
-	Found   bool     // the digests also cover the rows that UPDATE and DELETE matched
-	Work    uint64   // the work that the statements used
+	Digests    [][]byte // the result digest of each statement; an empty one accepts any result
+	Began      int64    // the value of now()
+	Repeatable bool     // the digests also cover the rows that UPDATE and DELETE matched
+	Work       uint64   // the work that the statements used
 }
 
 // PrepareCommit returns the statements to send and the description of their local run, which is nil
@@ -201,7 +201,7 @@ func (txn *transaction) PrepareCommit(
 ) (list []bufferedStatement, run *LocalRun, err error) {
 	if txn.Local != nil {
 		now, err := txn.session.Latest(ctx)
-		if err == nil && !txn.Local.Stands(now) {
+		if err == nil && !txn.Local.StillValid(now) {
 			err = txn.rebase(ctx)
 		}
 		if err != nil {
@@ -215,7 +215,7 @@ func (txn *transaction) PrepareCommit(
 	if err := txn.Local.CheckDeferred(); err != nil {
 		return nil, nil, err
 	}
-	run = &LocalRun{Began: txn.Local.Began(), Found: txn.usesSnapshot(), Work: txn.Local.Work()}
+	run = &LocalRun{Began: txn.Local.Began(), Repeatable: txn.usesSnapshot(), Work: txn.Local.Work()}
 	for _, one := range list {
 		run.Digests = append(run.Digests, one.Digest)
 	}

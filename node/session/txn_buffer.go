@@ -51,7 +51,7 @@ type bufferedStatement struct {
 	// Volatile supplied the statement's sequence and random values when it ran locally, and is nil if
 	// it has not. LastValues are the session's earlier sequence values, which validators need for
 	// currval and lastval.
-	Volatile   *Draw
+	Volatile   *VolatileSource
 	LastValues []tx.Numbers
 
 	rewritten string // the text for validators, if it differs from Text

@@ -150,7 +150,7 @@ func (q *txnBuffer) coalesceFrom(from int) (n int, text string) {
 	return n, b.String()
 }
 
-func volatileSourcesOf(list []bufferedStatement) (out []*Draw) {
+func volatileSourcesOf(list []bufferedStatement) (out []*VolatileSource) {
 	for _, s := range list {
 		if s.Volatile != nil {
 			out = append(out, s.Volatile)

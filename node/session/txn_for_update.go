@@ -91,7 +91,7 @@ func locksFor(s sql.LockStrength, names []string) RowLockSet {
 
 // rowsToLock returns the primary keys of the rows that a query locks, by table, and their lock
 // names.
-func (txn *transaction) rowsToLock(ctx context.Context, t Trial, q *sql.Select) (
+func (txn *transaction) rowsToLock(ctx context.Context, t LocalTxn, q *sql.Select) (
 	keys [][][]value.Datum, names []string, err error,
 ) {
 	a, err := txn.queries.Answer(ctx, t, q.Keys)

@@ -9,10 +9,10 @@ import (
 	"weir/stream/value"
 )
 
-var _ pgwire.Whole = (*session)(nil)
+var _ pgwire.ImplicitTxnSession = (*session)(nil)
 
 // BeginImplicit implements pgwire.ImplicitTxnSession.
-func (s *session) Open(ctx context.Context) bool {
+func (s *session) BeginImplicit(ctx context.Context) bool {
 	if s.status != 0 {
 		return false
 	}
@@ -29,7 +29,7 @@ func (s *session) Open(ctx context.Context) bool {
 }
 
 // EndImplicit implements pgwire.ImplicitTxnSession.
-func (s *session) End(ctx context.Context, failed bool) error {
+func (s *session) EndImplicit(ctx context.Context, failed bool) error {
 	if !s.implicit {
 		return nil
 	}
@@ -39,7 +39,7 @@ func (s *session) End(ctx context.Context, failed bool) error {
 	} else {
 		_, err = s.commit(ctx, discardWriter{})
 	}
-	return Refusal(err)
+	return ClientError(err)
 }
 
 // commitAndContinue commits the implicit transaction and begins another for the rest of the
@@ -48,7 +48,7 @@ func (s *session) commitAndContinue(ctx context.Context) error {
 	if _, err := s.commit(ctx, discardWriter{}); err != nil {
 		return err
 	}
-	s.Open(ctx)
+	s.BeginImplicit(ctx)
 	return nil
 }
 

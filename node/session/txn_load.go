@@ -5,9 +5,9 @@ import "context"
 // LoadImporter is implemented by a LocalTxn that can use a bulk load which was staged after its
 // snapshot was taken.
 type LoadImporter interface {
-	Bring(from State, load uint64) error
-	// Loading reports whether a load still exists in the given state.
-	Loading(from State, load uint64) bool
+	ImportLoad(from State, load uint64) error
+	// HasLoad reports whether a load still exists in the given state.
+	HasLoad(from State, load uint64) bool
 }
 
 // ImportLoad makes a staged load visible to the transaction. If the load has not been attached when
@@ -27,14 +27,14 @@ func (txn *transaction) ImportLoad(ctx context.Context, load uint64, drop func()
 	}
 	txn.cleanups = append(txn.cleanups, func() {
 		ctx := context.WithoutCancel(ctx)
-		if now, err := txn.session.Latest(ctx); err == nil && to.Loading(now, load) {
+		if now, err := txn.session.Latest(ctx); err == nil && to.HasLoad(now, load) {
 			drop()
 		}
 	})
 	if state.Height() <= t.Height() {
 		return nil
 	}
-	return to.Bring(state, load)
+	return to.ImportLoad(state, load)
 }
 
 // runCleanups runs the functions that were registered for the end of the transaction.

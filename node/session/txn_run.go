@@ -67,7 +67,7 @@ func (txn *transaction) checkAfterWait(
 // unique violation is not final if it disappears without the rows that other transactions have
 // locked, because those may be about to be deleted. duplicateKey reports that case.
 func (txn *transaction) blockedOn(
-	ctx context.Context, t Trial, one bufferedStatement, done *RunResult, err error,
+	ctx context.Context, t LocalTxn, one bufferedStatement, done *RunResult, err error,
 ) (
 	rows *RowLockSet, duplicateKey bool,
 ) {
@@ -110,7 +110,7 @@ func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement
 		if !ok {
 			return nil
 		}
-		t, err := g.Try(txn.role, 0, false, txn.temporary)
+		t, err := g.BeginLocal(txn.role, 0, false, txn.temporary)
 		if err != nil {
 			return nil //nolint:nilerr // validators will report the error
 		}

@@ -70,7 +70,7 @@ func (s *session) runInTxn(
 func (s *session) commitWrite(ctx context.Context) (Write, error) {
 	list, localRun, err := s.txn.PrepareCommit(ctx)
 	w := newWrite(s.txn.Buffer.Rows, list)
-	w.Number, w.Uncounted, w.Ahead = s.txnID, true, localRun
+	w.TxnID, w.IgnoreCounts, w.LocalRun = s.txnID, true, localRun
 	w.SideEffects = tx.Beside{Messages: s.txn.Buffer.Messages, Locks: s.resources.Steps(true)}
 	return w, err
 }
@@ -80,7 +80,7 @@ func (s *session) commitWrite(ctx context.Context) (Write, error) {
 func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	standalone := s.Open(ctx)
+	standalone := s.BeginImplicit(ctx)
 	err = s.txn.SelectForUpdate(ctx, q, standalone, func(state State) (err error) {
 		tag, err = s.selectRows(ctx, &Query{q, state}, out)
 		return err

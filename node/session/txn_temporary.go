@@ -8,7 +8,7 @@ import (
 
 // TempRelations holds the temporary relations of a session, which no other session sees. A value is
 // immutable, and each transaction produces a new one.
-type Temporary interface{ Size() int64 }
+type TempRelations interface{ Size() int64 }
 
 // HasTemporaries reports whether the session has temporary relations.
 func (txn *transaction) HasTemporaries() bool { return txn.temporary != nil }
@@ -20,7 +20,7 @@ func (txn *transaction) WithTemporaries(state State) (State, error) {
 		return state, nil
 	}
 	if txn.withTemporaries == nil || txn.withTemporaries.Height() != state.Height() {
-		t, err := g.Try(txn.role, 0, false, txn.temporary)
+		t, err := g.BeginLocal(txn.role, 0, false, txn.temporary)
 		if err != nil {
 			return nil, err
 		}
@@ -49,7 +49,7 @@ func (txn *transaction) PrepareTemporaries(ctx context.Context) (keep func(), er
 	return func() { txn.setTemporaries(left) }, nil
 }
 
-func (txn *transaction) setTemporaries(t Temporary) {
+func (txn *transaction) setTemporaries(t TempRelations) {
 	if txn.temporary, txn.withTemporaries = t, nil; t == nil {
 		txn.temporaryMemory.Release()
 	}

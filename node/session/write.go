@@ -117,7 +117,7 @@ func (s *session) runImplicitTxn(
 	ctx context.Context, run func() error, out pgwire.RowWriter,
 ) (ok bool, err error) {
 	for range maxConflictRetries {
-		if !s.Open(ctx) {
+		if !s.BeginImplicit(ctx) {
 			return false, nil
 		}
 		if err = run(); err != nil {
@@ -125,7 +125,8 @@ func (s *session) runImplicitTxn(
 		} else {
 			_, err = s.commit(ctx, out)
 		}
-		if e, differs := errors.AsType[*pgwire.Error](Refusal(err)); !differs || e.SQLState != "40001" {
+		if e, differs := errors.AsType[*pgwire.Error](ClientError(err)); !differs ||
+			e.SQLState != "40001" {
 			return true, err
 		}
 		state, failed := s.Node.Newest(ctx, s.lastWrite)

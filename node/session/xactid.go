@@ -29,10 +29,10 @@ func (s *session) lookupXacts(ctx context.Context, text string, args []value.Dat
 		s.txn.Buffer.Empty(): // no ID before the first write, as in PostgreSQL
 	case request == pgcatalog.NoXactID:
 	case s.status == 0:
-		t.XactID = s.Sender.Number(false)
+		t.XactID = s.Sender.NewTxnID(false)
 	default:
 		if s.txnID == 0 {
-			s.txnID = s.Sender.Number(true)
+			s.txnID = s.Sender.NewTxnID(true)
 		}
 		t.XactID = s.txnID
 	}
@@ -52,7 +52,7 @@ func (s *session) lookupXacts(ctx context.Context, text string, args []value.Dat
 	}
 	t.Statuses = map[uint64]string{}
 	for _, id := range candidates {
-		if t.Statuses[id], err = s.Sender.Fate(ctx, id); err != nil {
+		if t.Statuses[id], err = s.Sender.TxnStatus(ctx, id); err != nil {
 			return t, err
 		}
 	}
@@ -74,7 +74,7 @@ func withXactStatusHint(text string, err error) error {
 // releaseTxnID releases the ID of a transaction that was not sent.
 func (s *session) releaseTxnID() {
 	if s.txnID != 0 {
-		s.Sender.Forget(s.txnID)
+		s.Sender.ReleaseTxnID(s.txnID)
 		s.txnID = 0
 	}
 }

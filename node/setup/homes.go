@@ -28,7 +28,7 @@ type Node struct {
 
 // Members holds what a joining node needs to know about a network of several organisations.
 type Members struct {
-	Apart        bool   // the nodes run on separate machines
+	Remote       bool   // the nodes run on separate machines
 	Certificates []byte // PEM certificates of the header servers; nil pins none
 }
 
@@ -101,7 +101,7 @@ func Join(
 	o := consensus.InitOptions{
 		Home: n.Home, Port: n.P2P, Genesis: genesis, Peers: peers, Join: from,
 	}
-	if m.Apart {
+	if m.Remote {
 		o.Profile = consensus.Production
 	}
 	made, err := consensus.InitHome(o)
@@ -114,7 +114,7 @@ func Join(
 	if _, err = client.HomeKeys(n.Home).Create(GatewayKey); err != nil {
 		return "", err
 	}
-	if m.Apart { // its loopback address is useless to other machines
+	if m.Remote { // its loopback address is useless to other machines
 		made.Peer = made.NodeID
 	}
 	return made.Peer, m.Write(n.Home)

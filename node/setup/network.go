@@ -31,7 +31,7 @@ type Network struct {
 }
 
 // NewNetwork computes the network of a plan. The order of the organisations does not matter.
-func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
+func NewNetwork(p *Plan, all []*Organisation) (*Network, error) {
 	all = slices.Clone(all)
 	slices.SortFunc(all, func(a, b *Organisation) int { return strings.Compare(a.Name, b.Name) })
 	if err := errors.Join(checkListed(p, all), checkDistinct(all)); err != nil {

@@ -48,7 +48,7 @@ func mustSucceed(t *testing.T, err error) {
 func TestSameBytesEverywhere(t *testing.T) {
 	all := organisations(t)
 	if *rewrite {
-		n, err := FoundingFound(plan(t, "", ""), all)
+		n, err := NewNetwork(plan(t, "", ""), all)
 		mustSucceed(t, err)
 		mustSucceed(t, os.WriteFile("testdata/genesis.json", n.Genesis, 0o644))
 	}
@@ -57,13 +57,13 @@ func TestSameBytesEverywhere(t *testing.T) {
 	for range 4 {
 		all = append(all[1:], all[0])
 		for _, order := range [][]*Organisation{all, {all[2], all[0], all[3], all[1]}} {
-			n, err := FoundingFound(plan(t, "", ""), order)
+			n, err := NewNetwork(plan(t, "", ""), order)
 			mustSucceed(t, err)
 			if !bytes.Equal(n.Genesis, want) {
 				t.Fatalf("the genesis file is\n%s\nnot that of testdata", n.Genesis)
 			}
-			if n.Stoppers() != 2 || len(n.Warnings()) != 0 {
-				t.Errorf("%d can stop it, warnings %q", n.Stoppers(), n.Warnings())
+			if n.MinToHalt() != 2 || len(n.Warnings()) != 0 {
+				t.Errorf("%d can stop it, warnings %q", n.MinToHalt(), n.Warnings())
 			}
 		}
 	}
@@ -83,7 +83,7 @@ func TestOtherInputsOtherChain(t *testing.T) {
 		"time":      plan(t, "09:00:00Z", "09:00:01Z"),
 		"parameter": plan(t, "# batch_rows = 8192", "batch_rows = 8191"),
 	} {
-		n, err := FoundingFound(p, all)
+		n, err := NewNetwork(p, all)
 		mustSucceed(t, err)
 		if other, ok := seen[n.ChainID]; ok {
 			t.Errorf("%s and %s have the chain id %s", what, other, n.ChainID)
@@ -92,12 +92,12 @@ func TestOtherInputsOtherChain(t *testing.T) {
 	}
 	moved := *all[0]
 	moved.Address = "alpha.example:26657"
-	n, err := FoundingFound(plan(t, "", ""), append([]*Organisation{&moved}, all[1:]...))
+	n, err := NewNetwork(plan(t, "", ""), append([]*Organisation{&moved}, all[1:]...))
 	mustSucceed(t, err)
 	if other, ok := seen[n.ChainID]; ok {
 		t.Errorf("another address and %s have the chain id %s", other, n.ChainID)
 	}
-	n, err = FoundingFound(plan(t, "09:00:00Z", "10:00:00+01:00"), all)
+	n, err = NewNetwork(plan(t, "09:00:00Z", "10:00:00+01:00"), all)
 	if mustSucceed(t, err); seen[n.ChainID] != "example" {
 		t.Errorf("another zone gives the chain id %s", n.ChainID)
 	}
@@ -117,7 +117,7 @@ func TestRefusedFiles(t *testing.T) {
 	} {
 		all := organisations(t)
 		change(all)
-		if _, err := FoundingFound(plan(t, "", ""), all); err == nil ||
+		if _, err := NewNetwork(plan(t, "", ""), all); err == nil ||
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want an error with %q", err, want)
 		}
@@ -164,13 +164,13 @@ func TestRefusedFiles(t *testing.T) {
 func TestProtocolVersion(t *testing.T) {
 	want, err := os.ReadFile("testdata/genesis.json")
 	mustSucceed(t, err)
-	second, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 2"),
+	second, err := NewNetwork(plan(t, "# protocol_version = 2", "protocol_version = 2"),
 		organisations(t))
 	mustSucceed(t, err)
 	if !bytes.Equal(second.Genesis, want) {
 		t.Errorf("the genesis file is\n%s\nnot that of testdata", second.Genesis)
 	}
-	third, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 3"),
+	third, err := NewNetwork(plan(t, "# protocol_version = 2", "protocol_version = 3"),
 		organisations(t))
 	mustSucceed(t, err)
 	if third.ChainID == second.ChainID || len(third.Warnings()) != 1 ||
@@ -196,7 +196,7 @@ func TestRefusedPlans(t *testing.T) {
 	} {
 		p, err := parsePlan([]byte(strings.Replace(Example, c.old, c.now, 1)))
 		if err == nil {
-			_, err = FoundingFound(p, organisations(t))
+			_, err = NewNetwork(p, organisations(t))
 		}
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want an error with %q", c.now, err, c.want)
@@ -222,8 +222,8 @@ func TestPowerByStake(t *testing.T) {
 		got := ""
 		if err == nil {
 			var n *Network
-			if n, err = FoundingFound(p, organisations(t)); err == nil {
-				got = fmt.Sprint(n.Powers, n.Stoppers())
+			if n, err = NewNetwork(p, organisations(t)); err == nil {
+				got = fmt.Sprint(n.Powers, n.MinToHalt())
 			}
 		}
 		if err != nil {
@@ -244,7 +244,7 @@ func TestInstall(t *testing.T) {
 		t.Error("keys are made twice in one home")
 	}
 	p := plan(t, `"alpha", "beta", "gamma", "delta"`, `"omega"`)
-	n, err := FoundingFound(p, []*Organisation{o})
+	n, err := NewNetwork(p, []*Organisation{o})
 	mustSucceed(t, err)
 	if len(n.Warnings()) != 1 {
 		t.Errorf("one organisation: warnings %q", n.Warnings())
@@ -259,7 +259,7 @@ func TestInstall(t *testing.T) {
 		t.Error(err)
 	}
 	all := organisations(t)
-	others, err := FoundingFound(plan(t, "", ""), slices.Clone(all))
+	others, err := NewNetwork(plan(t, "", ""), slices.Clone(all))
 	mustSucceed(t, err)
 	if _, err := others.Install(dir); err == nil || !strings.Contains(err.Error(), "belongs to none") {
 		t.Errorf("a network of others: %v", err)

@@ -38,7 +38,7 @@ func powers(p *Plan, all []*Organisation) ([]int64, error) {
 
 // MinToHalt returns the smallest number of organisations that together have a third of the voting
 // power, and so can halt the network.
-func (n *Network) Stoppers() int {
+func (n *Network) MinToHalt() int {
 	list, total, have := slices.Clone(n.Powers), int64(0), int64(0)
 	slices.Sort(list)
 	for _, p := range list {

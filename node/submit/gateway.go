@@ -69,18 +69,18 @@ func (g *Gateway) Write(ctx context.Context, what session.Write) (app.TxResult, 
 func (g *Gateway) Stage(ctx context.Context, role string, part *tx.Part, began int64) (
 	app.TxResult, error,
 ) {
-	return g.write(ctx, session.Write{Role: role, Ahead: &session.LocalRun{Began: began}}, part)
+	return g.write(ctx, session.Write{Role: role, LocalRun: &session.LocalRun{Began: began}}, part)
 }
 
 func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) (
 	app.TxResult, error,
 ) {
 	if err := ctx.Err(); err != nil {
-		g.Forget(what.Number)
+		g.Forget(what.TxnID)
 		return app.TxResult{}, context.Cause(ctx)
 	}
 	if g.gatewayNumber() < 0 { // the node joined after genesis and is not registered
-		g.Forget(what.Number)
+		g.Forget(what.TxnID)
 		return app.TxResult{}, tx.Rejectf(tx.CodeKeyNotInRole, "sessions of this node are read-only, "+
 			"because the network does not know its gateway key. Register the node with weir org "+
 			"register, write through another node, or sign with your own key using weir load or "+
@@ -91,16 +91,16 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
 	}
 	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty() {
-		w.Alone = w.Number != 0 // the ID belongs to this write only
+		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
 	} else {
 		go g.sendAlone(w)
 	}
 	r, err := w.Await(ctx, g.ctx.Done())
-	if _, inFlight := errors.AsType[*writepath.UndecidedError](err); inFlight && w.Number != 0 {
+	if _, inFlight := errors.AsType[*writepath.UndecidedError](err); inFlight && w.TxnID != 0 {
 		go g.forgetWhenDecided(w)
 	} else {
-		g.Forget(w.Number)
+		g.Forget(w.TxnID)
 	}
 	return r, err
 }
@@ -201,7 +201,7 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 		return nil, tx.Rejectf(tx.CodePoolFull, "the network has no block yet")
 	}
 	b = &signedTxn{writes: of, until: uint64(s.Height() + ValidBlocks)}
-	id := of[0].Number
+	id := of[0].TxnID
 	if id == 0 {
 		id = g.ids.next(b.until, kindImmediate)
 	} else if b.until > writepath.ValidUntil(id) {
@@ -210,8 +210,8 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 	h := &weirv1.Header{
 		Role: role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: of[0].work,
 	}
-	if run := of[0].Ahead; run != nil {
-		h.Began, h.Repeatable = uint64(run.Began), run.Found
+	if run := of[0].LocalRun; run != nil {
+		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
 	}
 	tx.Pack(h, s.TxLimits())
 	raw, err := tx.Sign(g.key, g.domain, h, payloads)

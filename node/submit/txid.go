@@ -108,7 +108,7 @@ func (g *Gateway) height() uint64 {
 // forgetWhenDecided releases the ID of a write that timed out in flight, once it is decided.
 func (g *Gateway) forgetWhenDecided(w *write) {
 	if w.AwaitLate(g.ctx.Done()) {
-		g.Forget(w.Number)
+		g.Forget(w.TxnID)
 	}
 }
 

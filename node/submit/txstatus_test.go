@@ -102,7 +102,7 @@ func TestNumberIsKnownBeforeCommit(t *testing.T) {
 	wantStatus(t, other, "a query", b.gate.Number(false), writepath.Committed)
 
 	b.blocksUntil(func() {
-		w := Write{Role: "weir", Rows: []Rows{b.rows("b", new(int))}, Number: sent}
+		w := Write{Role: "weir", Rows: []Rows{b.rows("b", new(int))}, TxnID: sent}
 		if _, err := b.gate.Write(t.Context(), w); err != nil {
 			t.Error(err)
 		}
@@ -124,7 +124,7 @@ func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
 	numbers, bodies := make([]uint64, sessions), b.bodies
 	write := func(i int, wait time.Duration) error {
 		numbers[i] = b.gate.Number(true)
-		w := Write{Role: "weir", Rows: []Rows{b.rows("b", &i)}, Number: numbers[i], Wait: wait}
+		w := Write{Role: "weir", Rows: []Rows{b.rows("b", &i)}, TxnID: numbers[i], Wait: wait}
 		_, err := b.gate.Write(t.Context(), w)
 		return err
 	}
@@ -187,7 +187,7 @@ func TestLimitsOfNumbers(t *testing.T) {
 	inTime, late := b.gate.Number(true), b.gate.Number(true)
 	b.blocks(ReservedIDBlocks)
 	write := func(id uint64) (err error) {
-		w := Write{Role: "weir", Rows: []Rows{b.rows("b", new(int))}, Number: id}
+		w := Write{Role: "weir", Rows: []Rows{b.rows("b", new(int))}, TxnID: id}
 		_, err = b.gate.Write(t.Context(), w)
 		return err
 	}

@@ -68,11 +68,13 @@ func (s *connection) Together(ctx context.Context, calls []pgwire.Call) ([]pgwir
 	return s.host.Together(ctx, calls)
 }
 
-// Open implements pgwire.Whole.
-func (s *connection) Open(ctx context.Context) bool { return s.host.Open(ctx) }
+// BeginImplicit implements pgwire.Whole.
+func (s *connection) BeginImplicit(ctx context.Context) bool { return s.host.BeginImplicit(ctx) }
 
-// End implements pgwire.Whole.
-func (s *connection) End(ctx context.Context, failed bool) error { return s.host.End(ctx, failed) }
+// EndImplicit implements pgwire.Whole.
+func (s *connection) EndImplicit(ctx context.Context, failed bool) error {
+	return s.host.EndImplicit(ctx, failed)
+}
 
 // Close implements pgwire.Session.
 func (s *connection) Close() {

@@ -36,7 +36,7 @@ import (
 
 // Endpoint serves the changefeeds of a Source over HTTP. Limits that are zero default to those of
 // /v1/events.
-type Door struct {
+type Endpoint struct {
 	Sessions *session.Sessions
 	Source   Source
 	Log      *slog.Logger
@@ -45,7 +45,7 @@ type Door struct {
 }
 
 // Route returns the endpoint's route in the HTTP API.
-func (d Door) Route() httpapi.Route {
+func (d Endpoint) Route() httpapi.Route {
 	defaults := httpapi.DefaultLimits()
 	if d.Readers == 0 {
 		d.Readers = defaults.EventStreams
@@ -76,7 +76,7 @@ func (d Door) Route() httpapi.Route {
 }
 
 // serve sends changes until the client disconnects or the changefeed ends.
-func (d Door) serve(w http.ResponseWriter, r *http.Request) error {
+func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	a, err := parseHTTPParams(r)
 	if err != nil {
 		return err
@@ -138,7 +138,7 @@ func headerEvent(q *session.Query) *api.Changes {
 
 // sendChunks sends the chunks of a changefeed.
 func sendChunks(
-	ctx context.Context, feed Feed, shown []int, open Request, out *writer,
+	ctx context.Context, feed Changefeed, shown []int, open Request, out *writer,
 ) error {
 	complete := int64(-1)
 	for {
@@ -155,11 +155,11 @@ func sendChunks(
 		if err := out.warn(p); err != nil {
 			return err
 		}
-		if p.Whole {
+		if p.Complete {
 			complete = p.Height
 		}
 		c := &api.Changes{
-			Height: p.Height, Whole: p.Whole, Snapshot: open.Snapshot && p.Height == open.After,
+			Height: p.Height, Whole: p.Complete, Snapshot: open.Snapshot && p.Height == open.After,
 		}
 		if err := out.send(c, httpChanges{p.Rows, shown}); err != nil {
 			return err
@@ -216,7 +216,7 @@ func badRequest(message string) error {
 }
 
 // bind binds the requested query as of the starting height.
-func (d Door) bind(ctx context.Context, a httpParams) (*session.Query, error) {
+func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error) {
 	state, err := StateAt(ctx, d.Sessions.Node, a.after)
 	if err != nil {
 		return nil, err
@@ -243,9 +243,9 @@ func (d Door) bind(ctx context.Context, a httpParams) (*session.Query, error) {
 		}
 		text = "TABLE " + sql.Written(cat, def)
 	}
-	q, err := d.Sessions.Ask(ctx, fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height()))
+	q, err := d.Sessions.BindQuery(ctx, fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height()))
 	if err != nil {
-		if _, plain := d.Sessions.Ask(ctx, text); plain != nil {
+		if _, plain := d.Sessions.BindQuery(ctx, text); plain != nil {
 			// prefer an error that does not mention AS OF
 			err = plain
 		}
@@ -256,7 +256,7 @@ func (d Door) bind(ctx context.Context, a httpParams) (*session.Query, error) {
 
 // apiError converts an SQL error into an api.Error, and returns other errors unchanged.
 func apiError(err error) error {
-	e, ok := errors.AsType[*pgwire.Error](session.Refusal(err))
+	e, ok := errors.AsType[*pgwire.Error](session.ClientError(err))
 	if !ok {
 		return err
 	}

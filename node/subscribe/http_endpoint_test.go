@@ -27,7 +27,7 @@ const ddl = `CREATE TABLE t (id bigint PRIMARY KEY, v text);
 	CREATE MATERIALIZED VIEW counts AS SELECT v, count(*) AS n FROM t GROUP BY v`
 
 // httpServe starts an HTTP API with only the changefeed endpoint, and returns its URL.
-func httpServe(t *testing.T, n *feedtest.Network, d subscribe.Door) string {
+func httpServe(t *testing.T, n *feedtest.Network, d subscribe.Endpoint) string {
 	t.Helper()
 	d.Sessions, d.Source = &session.Sessions{Node: n}, n
 	srv := httpapi.New(nil, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
@@ -142,9 +142,9 @@ func formatEvent(e api.Changes) string {
 // and exactly once.
 func TestEvents(t *testing.T) {
 	n := feedtest.New(t, ddl)
-	n.PieceRows = 2
+	n.ChunkRows = 2
 	n.Block(t, "", row(1, 1, "a"), row(1, 2, "b"), row(1, 3, "c"))
-	s := &source{t: t, url: httpServe(t, n, subscribe.Door{}) + "?relation=t&snapshot=1"}
+	s := &source{t: t, url: httpServe(t, n, subscribe.Endpoint{}) + "?relation=t&snapshot=1"}
 	want := func(texts ...string) {
 		t.Helper()
 		for _, w := range texts {
@@ -208,7 +208,7 @@ func TestResponses(t *testing.T) {
 	n.Block(t, "", row(1, 1, "a"), row(1, 2, "b")) // height 2
 	n.Block(t, "", row(-1, 1, "a"))                // height 3
 	n.Block(t, "")                                 // height 4
-	url := httpServe(t, n, subscribe.Door{})
+	url := httpServe(t, n, subscribe.Endpoint{})
 	const lines = "application/x-ndjson"
 	for ask, want := range map[string]string{
 		"relation=counts&after=2&upto=4": `{"height":2,"columns":[{"name":"v","type":"text"},` +
@@ -265,7 +265,7 @@ func TestResponses(t *testing.T) {
 // disconnects.
 func TestSubscriberLimit(t *testing.T) {
 	n := feedtest.New(t, ddl)
-	url := httpServe(t, n, subscribe.Door{Readers: 2}) + "?relation=t"
+	url := httpServe(t, n, subscribe.Endpoint{Readers: 2}) + "?relation=t"
 	var all []*source
 	for range 2 {
 		s := &source{t: t, url: url}
@@ -291,13 +291,13 @@ func TestSubscriberLimit(t *testing.T) {
 // TestHTTPSlowReader checks that a client that stops reading is disconnected.
 func TestHTTPSlowReader(t *testing.T) {
 	n := feedtest.New(t, ddl)
-	n.PieceRows = 2
+	n.ChunkRows = 2
 	var rows []feedtest.Change
 	for id := range int64(6) {
 		rows = append(rows, row(1, id, strings.Repeat("x", 1<<20)))
 	}
 	n.Block(t, "", rows...)
-	url := httpServe(t, n, subscribe.Door{Write: 50 * time.Millisecond})
+	url := httpServe(t, n, subscribe.Endpoint{Write: 50 * time.Millisecond})
 	conn, err := net.Dial("tcp", strings.Split(url, "/")[2])
 	if err != nil {
 		t.Fatal(err)
@@ -325,7 +325,7 @@ func TestCurl(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, curl, "-sN", httpServe(t, n, subscribe.Door{})+"?relation=t")
+	cmd := exec.CommandContext(ctx, curl, "-sN", httpServe(t, n, subscribe.Endpoint{})+"?relation=t")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 func TestHTTPRevoked(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	n.Block(t, "", row(1, 1, "a"))
-	s := &source{t: t, url: httpServe(t, n, subscribe.Door{}) + "?relation=t&snapshot=1"}
+	s := &source{t: t, url: httpServe(t, n, subscribe.Endpoint{}) + "?relation=t&snapshot=1"}
 	s.open()
 	for range 2 { // the columns and the snapshot
 		if name, e := s.next(); name != "changes" {

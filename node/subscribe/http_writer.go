@@ -73,7 +73,7 @@ func (o *writer) send(c *api.Changes, rows httpChanges) error {
 }
 
 // warn writes the warnings of a chunk, if it has any.
-func (o *writer) warn(p *Piece) error {
+func (o *writer) warn(p *Chunk) error {
 	if p.Warnings == nil {
 		return nil
 	}

@@ -23,7 +23,7 @@ func keyOf(cat *catalog.Catalog, query plan.Node) []int {
 	var key []int
 	from, shown := pgcatalog.OriginOf(query), plan.Visible(query.Schema())
 	for _, c := range def.ShownKey() {
-		i := slices.Index(from, pgcatalog.Column{Relation: def.ID, Place: c})
+		i := slices.Index(from, pgcatalog.Column{Relation: def.ID, Index: c})
 		if i < 0 {
 			return nil
 		}

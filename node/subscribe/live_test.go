@@ -247,7 +247,7 @@ func TestFailedFetch(t *testing.T) {
 	n.put(t, "b", 10)
 	b := &subscribe.Backend{Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: n}
 	for pieces := 1; pieces < 5; pieces++ {
-		n.PieceRows = pieces
+		n.ChunkRows = pieces
 		s, err := b.NewSession(t.Context(), pgwire.StartupParams{User: "ann"})
 		if err != nil {
 			t.Fatal(err)
@@ -292,25 +292,25 @@ type earlyProgressSource struct{ subscribe.Source }
 
 func (s earlyProgressSource) Open(
 	ctx context.Context, r subscribe.Request,
-) (subscribe.Feed, error) {
+) (subscribe.Changefeed, error) {
 	f, err := s.Source.Open(ctx, r)
 	if err != nil || r.Snapshot {
 		return f, err
 	}
-	return &earlyProgressFeed{f, &subscribe.Piece{Height: r.After, Whole: true}}, nil
+	return &earlyProgressFeed{f, &subscribe.Chunk{Height: r.After, Complete: true}}, nil
 }
 
 type earlyProgressFeed struct {
-	subscribe.Feed
-	first *subscribe.Piece
+	subscribe.Changefeed
+	first *subscribe.Chunk
 }
 
-func (f *earlyProgressFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *earlyProgressFeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	if p := f.first; p != nil {
 		f.first = nil
 		return p, nil
 	}
-	return f.Feed.Next(ctx)
+	return f.Changefeed.Next(ctx)
 }
 
 // TestPartOfBlock checks that a cursor that reopens its changefeed in the middle of a block returns
@@ -356,7 +356,7 @@ func TestUpsertsAcrossChunks(t *testing.T) {
 	n.Block(t, "", change(-1, 1, "a"), change(1, 1, "b"), change(-1, 2, "a"), change(-1, 3, "a"),
 		change(1, 3, "c"), change(-1, 4, "a"))
 	c := n.connect(t)
-	for n.PieceRows = 1; n.PieceRows < 8; n.PieceRows++ {
+	for n.ChunkRows = 1; n.ChunkRows < 8; n.ChunkRows++ {
 		check(t, c, []step{{
 			"SUBSCRIBE t ENVELOPE UPSERT AS OF HEIGHT 2 UP TO HEIGHT 3 WITH (SNAPSHOT = false)",
 			"3 upsert 1 b, 3 delete 2 -, 3 upsert 3 c, 3 delete 4 -, SUBSCRIBE 4",

@@ -12,10 +12,10 @@ import (
 //
 // After each IdleWait without output, it returns an empty chunk at the height of the previous
 // chunk. That chunk is marked complete only if the previous chunk was.
-func Paced(f Feed) Feed { return &paced{Feed: f, first: true, last: time.Now()} }
+func Paced(f Changefeed) Changefeed { return &paced{Changefeed: f, first: true, last: time.Now()} }
 
 type paced struct {
-	Feed
+	Changefeed
 	first   bool      // no complete chunk has been read yet
 	partial bool      // the last chunk did not complete its height
 	at      int64     // height of the last chunk
@@ -23,10 +23,10 @@ type paced struct {
 }
 
 // Next implements Changefeed.
-func (f *paced) Next(ctx context.Context) (*Piece, error) {
+func (f *paced) Next(ctx context.Context) (*Chunk, error) {
 	for {
 		short, cancel := context.WithDeadline(ctx, f.last.Add(IdleWait))
-		p, err := f.Feed.Next(short)
+		p, err := f.Changefeed.Next(short)
 		late := err != nil && short.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err != nil && !late {
@@ -35,11 +35,11 @@ func (f *paced) Next(ctx context.Context) (*Piece, error) {
 		now := time.Now()
 		if late {
 			f.last = now
-			return &Piece{Height: f.at, Rows: &batch.Batch{}, Whole: !f.first && !f.partial}, nil
+			return &Chunk{Height: f.at, Rows: &batch.Batch{}, Complete: !f.first && !f.partial}, nil
 		}
 		empty := (p.Rows == nil || p.Rows.Len == 0) && p.Warnings == nil
-		redundant := empty && p.Whole && !f.first && !f.partial && now.Sub(f.last) < IdleWait
-		f.at, f.partial, f.first = p.Height, !p.Whole, f.first && !p.Whole
+		redundant := empty && p.Complete && !f.first && !f.partial && now.Sub(f.last) < IdleWait
+		f.at, f.partial, f.first = p.Height, !p.Complete, f.first && !p.Complete
 		if !redundant {
 			f.last = now
 			return p, nil

@@ -22,18 +22,19 @@ type Guarded struct {
 }
 
 // Open implements Source.
-func (g Guarded) Open(ctx context.Context, r Request) (Feed, error) {
+func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	f, err := g.Source.Open(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return &guarded{Feed: f, source: g, query: r.Query, bound: r.Catalog, checked: r.Catalog}, nil
+	return &guarded{Changefeed: f, source: g, query: r.Query, bound: r.Catalog, checked: r.Catalog},
+		nil
 }
 
 // checkAccess returns an error, which names the height of now, if the subscriber may not read
 // query.
 func (g Guarded) checkAccess(now session.State, query plan.Node) error {
-	err := session.Refusal(g.MayRead(now, query))
+	err := session.ClientError(g.MayRead(now, query))
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		ended := *e
 		ended.Message = fmt.Sprintf("%s at height %d", e.Message, now.Height())
@@ -43,7 +44,7 @@ func (g Guarded) checkAccess(now session.State, query plan.Node) error {
 }
 
 type guarded struct {
-	Feed
+	Changefeed
 	source        Guarded
 	query         plan.Node
 	checkedHeight int64 // newest height at which privileges were checked
@@ -55,11 +56,11 @@ type guarded struct {
 }
 
 // Next implements Changefeed.
-func (f *guarded) Next(ctx context.Context) (*Piece, error) {
+func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 	if f.ended != nil {
 		return nil, f.ended
 	}
-	p, err := f.Feed.Next(ctx)
+	p, err := f.Changefeed.Next(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 type Source interface {
 	// Open opens a changefeed. It fails with a *pgwire.Error: SQLSTATE 0A000 for a query that needs
 	// operator state, and 55000 for a pruned height or a relation that is not readable.
-	Open(ctx context.Context, r Request) (Feed, error)
+	Open(ctx context.Context, r Request) (Changefeed, error)
 }
 
 // Request specifies a changefeed.
@@ -33,12 +33,12 @@ type Request struct {
 }
 
 // Changefeed iterates over the changes of a relation on behalf of one subscriber.
-type Feed interface {
+type Changefeed interface {
 	// Next waits for the next chunk. It returns io.EOF after the last chunk of a bounded changefeed.
 	// If ctx is cancelled, the position does not move, and the next call continues from there. If the
 	// relation is dropped, replaced or suspended, the changefeed ends with a *pgwire.Error that names
 	// the height.
-	Next(ctx context.Context) (*Piece, error)
+	Next(ctx context.Context) (*Chunk, error)
 	Close()
 }
 
@@ -49,10 +49,10 @@ type Feed interface {
 // A complete chunk without rows reports that nothing has changed up to its height. A changefeed
 // returns such a chunk for the newest block before it waits for the next. Otherwise the position of
 // a subscriber to a rarely changing relation would fall behind and be pruned.
-type Piece struct {
-	Height int64
-	Rows   *batch.Batch // weights are -1 or 1; valid until the next call of Next
-	Whole  bool         // no more changes at or below this height will follow
+type Chunk struct {
+	Height   int64
+	Rows     *batch.Batch // weights are -1 or 1; valid until the next call of Next
+	Complete bool         // no more changes at or below this height will follow
 	// Warnings lists the views read by the changefeed that have omitted rows because of errors, as of
 	// Height. It is set in the first chunk, and again whenever the list changes.
 	Warnings []*pgwire.Error

@@ -35,12 +35,12 @@ func (c *resultChunk) warn(out pgwire.RowWriter) error {
 
 // changes converts a changefeed to result rows.
 type changes struct {
-	Feed
+	Changefeed
 	*resultFormat
 	upserts upserts
 }
 
-func (f *resultFormat) wrap(feed Feed) *changes {
+func (f *resultFormat) wrap(feed Changefeed) *changes {
 	return &changes{feed, f, upserts{resultFormat: f}}
 }
 
@@ -53,7 +53,7 @@ func (c *changes) next(ctx context.Context) (*resultChunk, error) {
 		}
 		return nil, err
 	}
-	out := &resultChunk{height: p.Height, complete: p.Whole, warnings: p.Warnings}
+	out := &resultChunk{height: p.Height, complete: p.Complete, warnings: p.Warnings}
 	switch {
 	case c.upsert:
 		out.rows = c.upserts.rows(p)
@@ -159,7 +159,7 @@ func (p *prepared) open(ctx context.Context, args []value.Datum) (*changes, Requ
 // stream writes changes as they arrive, and returns the number of rows written.
 func (c *changes) stream(ctx context.Context, out pgwire.RowWriter) (n int, err error) {
 	if c.progress {
-		c.Feed = Paced(c.Feed)
+		c.Changefeed = Paced(c.Changefeed)
 	}
 	for {
 		ch, err := c.next(ctx)

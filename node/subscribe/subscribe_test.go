@@ -60,7 +60,7 @@ func serve(t *testing.T) *served {
 // sender is a stub, since these tests submit no transactions.
 type sender struct{ session.Sender }
 
-func (sender) Forget(uint64) {}
+func (sender) ReleaseTxnID(uint64) {}
 
 // put commits a block that inserts (id > 0) or deletes (id < 0) rows of t.
 func (n *served) put(t *testing.T, v string, ids ...int64) int64 {

@@ -19,7 +19,7 @@ type upserts struct {
 }
 
 // rows returns one result row for each key that a chunk changes, or nil if there are no changes.
-func (u *upserts) rows(p *Piece) *batch.Batch {
+func (u *upserts) rows(p *Chunk) *batch.Batch {
 	b := p.Rows
 	switch none := b == nil || b.Len == 0; { // an empty batch may lack columns too
 	case none && u.old == nil:
@@ -33,7 +33,7 @@ func (u *upserts) rows(p *Piece) *batch.Batch {
 	for i := range b.Len {
 		switch last := i+1 == b.Len; {
 		case b.Weight(i) > 0:
-		case last && !p.Whole:
+		case last && !p.Complete:
 			u.old = b.Select([]int32{int32(i)})
 			continue
 		case !last && b.Weight(i+1) > 0 && u.sameKey(b, i):

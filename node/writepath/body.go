@@ -16,8 +16,8 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 			path = w.Paths[i]
 		}
 		op := tx.StatementAlong(text, path)
-		if w.Ahead != nil {
-			op.GetStatement().Shown = w.Ahead.Digests[i]
+		if w.LocalRun != nil {
+			op.GetStatement().Shown = w.LocalRun.Digests[i]
 		}
 		if i < len(w.SequenceValues) {
 			tx.Bring(op.GetStatement(), w.SequenceValues[i])
@@ -37,8 +37,8 @@ func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {
 		return 0
 	}
 	work := tx.FirstWork(r, w.Statements)
-	if w.Ahead != nil {
-		work = w.Ahead.Work + w.Ahead.Work/4 // a margin for rows committed since the statements ran
+	if w.LocalRun != nil {
+		work = w.LocalRun.Work + w.LocalRun.Work/4 // a margin for rows committed since the statements ran
 	}
 	if work <= tx.UndeclaredWork {
 		return 0

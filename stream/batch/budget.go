@@ -26,7 +26,7 @@ const (
 	UnitBytes = 256
 	// StoredByteWeight is the factor by which a stored byte is charged, since it is copied, hashed and
 	// written to disk.
-	KeptWeight = 4
+	StoredByteWeight = 4
 )
 
 // Meter enables metering, and sets the byte budget in proportion to the remaining work.

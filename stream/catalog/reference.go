@@ -58,7 +58,7 @@ func ReadReferences(rd *canon.Reader, lastColumn, lastParentColumn int) (out []R
 		f.Parent, f.To = rd.U32(), readColumns(rd, lastParentColumn)
 		f.OnDelete, f.OnUpdate = Action(rd.Byte()), Action(rd.Byte())
 		f.Set, f.Full, f.Timing = readColumns(rd, lastColumn), rd.Bool(), Timing(rd.Byte())
-		if f.Timing > InitiallyDelayed || len(f.Columns) == 0 || len(f.Columns) != len(f.To) {
+		if f.Timing > InitiallyDeferred || len(f.Columns) == 0 || len(f.Columns) != len(f.To) {
 			rd.Fail(canon.ErrValue)
 		}
 		out = append(out, f)

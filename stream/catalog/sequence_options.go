@@ -33,11 +33,11 @@ const (
 
 // NewSequence returns a sequence of type t with the default options.
 func NewSequence(t value.Kind) *Sequence {
-	return &Sequence{Type: t, Start: 1, Increment: 1, Min: 1, Max: GreatestOf(t)}
+	return &Sequence{Type: t, Start: 1, Increment: 1, Min: 1, Max: MaxOfType(t)}
 }
 
 // MaxOfType returns the maximum of an integer type. The minimum is -MaxOfType(t) - 1.
-func GreatestOf(t value.Kind) int64 {
+func MaxOfType(t value.Kind) int64 {
 	switch t {
 	case value.Int2:
 		return math.MaxInt16
@@ -50,7 +50,7 @@ func GreatestOf(t value.Kind) int64 {
 // As returns a copy of the sequence with type t. Bounds that were the limits of the old type, or
 // that do not fit in the new one, become the limits of the new type.
 func (s *Sequence) As(t value.Kind) *Sequence {
-	next, old, limit := *s, GreatestOf(s.Type), GreatestOf(t)
+	next, old, limit := *s, MaxOfType(s.Type), MaxOfType(t)
 	next.Type = t
 	if s.Max == old || s.Max > limit {
 		next.Max = limit

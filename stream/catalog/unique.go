@@ -11,9 +11,9 @@ type Timing uint8
 
 // The constraint timings.
 const (
-	Immediate        Timing = 0 // at the end of each statement
-	Deferrable       Timing = 1 // like Immediate, unless SET CONSTRAINTS defers it
-	InitiallyDelayed Timing = 2 // at commit, unless SET CONSTRAINTS makes it immediate
+	Immediate         Timing = 0 // at the end of each statement
+	Deferrable        Timing = 1 // like Immediate, unless SET CONSTRAINTS defers it
+	InitiallyDeferred Timing = 2 // at commit, unless SET CONSTRAINTS makes it immediate
 )
 
 // Unique is a unique constraint: no two rows of a table may be equal in Columns. By default, a row
@@ -81,7 +81,7 @@ func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 		if b&16 != 0 {
 			u.Where = []byte(rd.String())
 		}
-		if u.Timing > InitiallyDelayed || len(u.Columns) == 0 {
+		if u.Timing > InitiallyDeferred || len(u.Columns) == 0 {
 			rd.Fail(canon.ErrValue)
 		}
 		out = append(out, u)

@@ -135,7 +135,8 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 // of its indexes.
 func chargeStore(ctx *operator.Context, rows *batch.Batch, trees int64) {
 	if rows != nil {
-		ctx.Charge(trees*(TreeWork+StoreWork*int64(rows.Len)), trees*batch.KeptWeight*rows.MeteredBytes())
+		ctx.Charge(trees*(TreeWork+StoreWork*int64(rows.Len)),
+			trees*batch.StoredByteWeight*rows.MeteredBytes())
 	}
 }
 

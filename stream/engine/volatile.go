@@ -18,7 +18,7 @@ import (
 
 // VolatileEvaluator evaluates plans that call volatile functions. It has no access to stored state
 // or sessions: Run evaluates the non-volatile subplans, and Env supplies the volatile values.
-type Host struct {
+type VolatileEvaluator struct {
 	// Run returns all rows of a non-volatile plan, with hidden columns after the visible ones.
 	Run func(p plan.Node) (*Rows, error)
 	Env expr.Env
@@ -28,7 +28,7 @@ type Host struct {
 }
 
 // Answer evaluates a plan and returns all its rows, with hidden columns after the visible ones.
-func (h *Host) Answer(p plan.Node) (*Rows, error) {
+func (h *VolatileEvaluator) Answer(p plan.Node) (*Rows, error) {
 	if !plan.Draws(p) {
 		return h.Run(p)
 	}
@@ -95,7 +95,7 @@ func splitVolatile(p *plan.Project, input plan.Node) (below *plan.Project, es []
 
 // projectVolatile evaluates es, the expressions of projection p, for each row in order. It puts
 // hidden columns after the visible ones.
-func (h *Host) projectVolatile(
+func (h *VolatileEvaluator) projectVolatile(
 	p *plan.Project, es []expr.Expr, in *Rows,
 ) (*Rows, error) {
 	fields := p.Schema()
@@ -126,7 +126,7 @@ func (h *Host) projectVolatile(
 
 // materializeVolatile replaces each volatile projection and filter in a plan with a Values node
 // that contains its rows.
-func (h *Host) materializeVolatile(p plan.Node) (plan.Node, error) {
+func (h *VolatileEvaluator) materializeVolatile(p plan.Node) (plan.Node, error) {
 	if !plan.Draws(p) {
 		return p, nil
 	}
@@ -182,7 +182,7 @@ func (h *Host) materializeVolatile(p plan.Node) (plan.Node, error) {
 }
 
 // once evaluates a subquery on first use and returns the cached rows afterwards.
-func (h *Host) once(n *plan.Once) (plan.Node, error) {
+func (h *VolatileEvaluator) once(n *plan.Once) (plan.Node, error) {
 	rows, ok := h.Once[n.Number]
 	if !ok {
 		p, err := h.materializeVolatile(n.Input)

@@ -119,7 +119,7 @@ func spellings(t term) []term {
 func skipFunction(fn expr.Func) bool {
 	name, _, _ := strings.Cut(string(fn), "(")
 	f, _ := library.Find(fn)
-	return f.Draws || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
+	return f.Volatile || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
 		strings.Contains(name, ".") || // a variant: package node compares those
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
 		name == "enum_ranks" || name == "enum_labels" ||

@@ -145,7 +145,7 @@ func Draws(e Expr) bool {
 	Walk(e, func(e Expr) bool {
 		if c, ok := e.(*Call); ok && !found {
 			f, _ := library.Find(c.Fn)
-			found = f != nil && f.Draws
+			found = f != nil && f.Volatile
 		}
 		return !found
 	})
@@ -169,7 +169,7 @@ func Random(e Expr) bool {
 	Walk(e, func(e Expr) bool {
 		if c, ok := e.(*Call); ok && !found && c.Fn != volatile.Next {
 			f, _ := library.Find(c.Fn)
-			found = f != nil && f.Draws
+			found = f != nil && f.Volatile
 		}
 		return !found
 	})
@@ -186,7 +186,7 @@ func IsConst(e Expr) bool {
 			constant = false
 		case *Call:
 			f, _ := library.Find(e.Fn)
-			constant = constant && e.Fn != times.NowFunc && (f == nil || !f.Draws && !f.Ambient)
+			constant = constant && e.Fn != times.NowFunc && (f == nil || !f.Volatile && !f.Ambient)
 		}
 		return constant
 	})

@@ -40,7 +40,7 @@ func (f *Form) Since2() *Form {
 }
 
 // InVersion1 reports whether f exists in protocol version 1.
-func (f *Form) Former() bool { return f.About == nil || !f.Later }
+func (f *Form) InVersion1() bool { return f.About == nil || !f.Later }
 
 // Under assigns topic t to those of the given functions that have no topic yet, and returns all of
 // them.

@@ -50,7 +50,7 @@ type Form struct {
 	// Total is set if the function never raises an error.
 	Total bool
 	// Volatile is set if the result differs from call to call (see VolatileSource).
-	Draws bool
+	Volatile bool
 	// Ambient is set if the result also depends on the Env, so that a call is never constant.
 	Ambient bool
 	// ExactArrays is set if array arguments are not implicitly cast, as with PostgreSQL's anyarray.
@@ -184,10 +184,10 @@ type Appender func(x *Context, dst []byte, args []Operand, i int) ([]byte, *valu
 
 // Env is the environment in which an expression is evaluated.
 type Env struct {
-	Now   int64  // block time, in microseconds since 1970-01-01 UTC
-	Role  string // the role that signs the write, or "" if there is none
-	Meter *Meter // charged for calls; nil if they are not metered
-	Draws Draws  // nil if volatile functions are not allowed
+	Now   int64          // block time, in microseconds since 1970-01-01 UTC
+	Role  string         // the role that signs the write, or "" if there is none
+	Meter *Meter         // charged for calls; nil if they are not metered
+	Draws VolatileSource // nil if volatile functions are not allowed
 	// Watermarks is set if the time arguments are watermarks. These may be outside the range of their
 	// type, and no value represents infinity.
 	Watermarks bool

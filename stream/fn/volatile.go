@@ -4,7 +4,7 @@ import "weir/stream/value"
 
 // VolatileSource supplies the values of volatile functions, which differ from call to call:
 // sequence values and random bits. If an Env has no source, calls of volatile functions fail.
-type Draws interface {
+type VolatileSource interface {
 	// Next advances the sequence with the given relation id and returns its new value.
 	Next(sequence uint32) (int64, *value.Error)
 	// Last returns the value that the session or transaction most recently obtained from the sequence,
@@ -21,7 +21,7 @@ type Draws interface {
 
 // SessionCaller is implemented by the VolatileSource of a session. It provides functions that
 // validators cannot run, such as pg_sleep.
-type Asked interface {
+type SessionCaller interface {
 	// Ask calls the named session function with up to two arguments in text form.
 	Ask(name, a, b string) (string, *value.Error)
 }
@@ -29,6 +29,6 @@ type Asked interface {
 // MarkVolatile marks f as volatile. Its calls are never constant-folded, and are evaluated exactly
 // once per row.
 func (f *Form) MarkVolatile() *Form {
-	f.Draws, f.Hidden = true, true
+	f.Volatile, f.Hidden = true, true
 	return f
 }

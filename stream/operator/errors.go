@@ -53,7 +53,7 @@ func NewErrors() *Errors { return &Errors{} }
 func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i int, weight int64) {
 	e.input = row.AppendRow(e.input[:0], cols, i)
 	if e.ctx != nil {
-		e.ctx.Charge(int64(ErrorWork+len(cols)), batch.KeptWeight*int64(len(e.input)))
+		e.ctx.Charge(int64(ErrorWork+len(cols)), batch.StoredByteWeight*int64(len(e.input)))
 	}
 	e.input = CutErrorInput(e.input)
 	e.text = e.text[:0]

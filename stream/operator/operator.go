@@ -171,7 +171,7 @@ func (c *Context) Wrote(changes []state.Change) {
 		size += int64(len(changes[i].Key) + len(changes[i].Value))
 	}
 	c.Entries, c.Bytes = c.Entries+int64(len(changes)), c.Bytes+size
-	c.Charge(EntryWork*int64(len(changes)), batch.KeptWeight*size)
+	c.Charge(EntryWork*int64(len(changes)), batch.StoredByteWeight*size)
 	if c.Freeing != nil {
 		*c.Freeing += int64(len(changes))
 	}

@@ -21,14 +21,14 @@ const (
 // every block needs are not reloaded for every block.
 //
 // The limit is therefore soft: the pool can exceed it, and a step never fails for lack of memory.
-type Pot struct {
+type BufferPool struct {
 	// Limit is in bytes. If it is 0, every chunk that is not pinned is evicted after each block.
 	Limit int
 	hand  int // the CLOCK hand: index of the next state to evict from
 }
 
 // PooledState is an operator state together with the store that holds its checkpoints.
-type Kept struct {
+type PooledState struct {
 	Runs  *Runs
 	Store Store
 }
@@ -64,7 +64,7 @@ func (r *Runs) Checkpointed() { r.turn++ }
 // It must be called between blocks, when no state has unaccepted changes. It invalidates all
 // earlier versions: afterwards only the accepted version may be read, and callers must obtain it
 // from the state again.
-func (p *Pot) Settle(states []Kept, packing bool) (all Usage) {
+func (p *BufferPool) Evict(states []PooledState, packing bool) (all Usage) {
 	lag := lagOf(packing)
 	for _, k := range states {
 		if s := k.Runs.cur.shelf; s != nil {

@@ -62,7 +62,7 @@ func (c *checkpoint) open(n int) *Runs {
 type chain struct {
 	r       *Runs
 	store   checkpoint
-	pool    Pot
+	pool    BufferPool
 	space   int
 	cur     map[string]string
 	packing map[string]string // the last checkpoint, until the store has received it
@@ -163,7 +163,7 @@ func (c *chain) block(t *rapid.T) {
 		c.r.Checkpointed()
 	}
 	c.pool.Limit = rapid.SampledFrom([]int{0, 0, 1, 20_000}).Draw(t, "limit")
-	u := c.pool.Settle([]Kept{{c.r, &c.store}}, c.packing != nil)
+	u := c.pool.Evict([]PooledState{{c.r, &c.store}}, c.packing != nil)
 	if v := c.r.cur; v.shelf != nil {
 		var again tally
 		for _, br := range v.branches {
@@ -261,10 +261,10 @@ func TestOneReadForABatch(t *testing.T) {
 // and the rest are evicted.
 func TestBufferPool(t *testing.T) {
 	stores := []*checkpoint{numbered(100_000), numbered(100_000)}
-	all := []Kept{{stores[0].written(), stores[0]}, {stores[1].written(), stores[1]}}
-	p := Pot{Limit: 2 << 20}
+	all := []PooledState{{stores[0].written(), stores[0]}, {stores[1].written(), stores[1]}}
+	p := BufferPool{Limit: 2 << 20}
 	hot := [][]byte{stores[0].entries[5].Key, stores[0].entries[70_000].Key}
-	p.Settle(all, false)
+	p.Evict(all, false)
 	for i := range 100 {
 		calls := stores[0].calls
 		all[0].Runs.Version().ProbeSorted(hot, func(int, []byte) {})
@@ -274,7 +274,7 @@ func TestBufferPool(t *testing.T) {
 		from := i * 1000
 		all[1].Runs.Version().Scan(stores[1].entries[from].Key, stores[1].entries[from+999].Key,
 			func(_, _ []byte) bool { return true })
-		u := p.Settle(all, false)
+		u := p.Evict(all, false)
 		if u.Memory > p.Limit || u.Memory < p.Limit*9/10 || u.Held != 0 || u.Away < 4<<20 {
 			t.Fatalf("block %d: %+v", i, u)
 		}
@@ -284,14 +284,14 @@ func TestBufferPool(t *testing.T) {
 	r.Accept()
 	for i, packing := range []bool{false, true} {
 		// before the checkpoint, and while it is being written
-		if u := p.Settle(all, packing); u.Held < 3_200_000 || u.Memory < u.Held {
+		if u := p.Evict(all, packing); u.Held < 3_200_000 || u.Memory < u.Held {
 			t.Fatalf("%d: %+v", i, u)
 		}
 		if !packing {
 			r.Checkpointed()
 		}
 	}
-	if u := p.Settle(all, false); u.Held != 0 || u.Memory > p.Limit {
+	if u := p.Evict(all, false); u.Held != 0 || u.Memory > p.Limit {
 		t.Fatalf("after the checkpoint: %+v", u)
 	}
 }
@@ -303,8 +303,8 @@ func TestSmallStatesStay(t *testing.T) {
 		r, held := c.written(), &Runs{}
 		held.Apply(other.entries)
 		held.Accept()
-		p := Pot{Limit: 2 << 20}
-		if p.Settle([]Kept{{r, c}, {held, other}}, false); stays != (r.Usage().Away == 0) {
+		p := BufferPool{Limit: 2 << 20}
+		if p.Evict([]PooledState{{r, c}, {held, other}}, false); stays != (r.Usage().Away == 0) {
 			t.Errorf("%d entries: %+v", entries, r.Usage())
 		}
 	}

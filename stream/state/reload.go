@@ -153,7 +153,7 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 func (v Version) Prefetch(n int, key func(i int) []byte) { v.fetch(n, key) }
 
 // PrefetchKeys is like Prefetch for a slice of keys.
-func (v Version) AnnounceKeys(keys [][]byte) {
+func (v Version) PrefetchKeys(keys [][]byte) {
 	v.fetch(len(keys), func(i int) []byte { return keys[i] })
 }
 

@@ -22,8 +22,8 @@ func BenchmarkBlockOverLargeState(b *testing.B) {
 				c.entries = append(c.entries, Change{key(i), []byte{1}})
 			}
 			r.Checkpointed()
-			p, all, writes := Pot{Limit: 1 << 30}, []Kept{{r, c}}, make([]Change, 25)
-			p.Settle(all, false)
+			p, all, writes := BufferPool{Limit: 1 << 30}, []PooledState{{r, c}}, make([]Change, 25)
+			p.Evict(all, false)
 			for b.Loop() {
 				for i := range writes {
 					writes[i], next = Change{key(next), []byte{1}}, next+1
@@ -31,7 +31,7 @@ func BenchmarkBlockOverLargeState(b *testing.B) {
 				r.Apply(writes)
 				r.Version().Changes(r.Accepted(), func(_, _ []byte) {})
 				r.Accept()
-				p.Settle(all, false)
+				p.Evict(all, false)
 			}
 		})
 	}

@@ -19,7 +19,7 @@ import (
 
 // chunks reads the changefeed of a query up to the last height.
 func (x *Script) chunks(s *changefeed.Source, query string, after int64) (
-	out []subscribe.Piece, err error,
+	out []subscribe.Chunk, err error,
 ) {
 	snap := x.nodes[0].app.Snapshot()
 	raws, err := sql.Parse(query)
@@ -68,7 +68,7 @@ func TestFeedLimits(t *testing.T) {
 		for _, p := range got {
 			rows = append(rows, p.Rows.Len)
 		}
-		if err != nil || fmt.Sprint(rows) != fmt.Sprint(want) || !got[len(got)-1].Whole {
+		if err != nil || fmt.Sprint(rows) != fmt.Sprint(want) || !got[len(got)-1].Complete {
 			t.Errorf("%s at height %d: pieces of %d rows, want %d, %v", query, x.LastBlock.Height, rows,
 				want, err)
 		}
@@ -133,7 +133,7 @@ func TestFeedWalks(t *testing.T) {
 		x.Block(nil)
 	}
 	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
-	open := func(i int) subscribe.Feed {
+	open := func(i int) subscribe.Changefeed {
 		snap := x.nodes[0].app.Snapshot()
 		raws, _ := sql.Parse(fmt.Sprintf("SELECT k FROM t%d", i))
 		st, err := sql.Bind(raws[0], snap.Catalog, x.binding())

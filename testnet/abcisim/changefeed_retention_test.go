@@ -30,7 +30,7 @@ func TestFeedSnapshotIsStable(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if n += p.Rows.Len; p.Whole {
+			if n += p.Rows.Len; p.Complete {
 				return n
 			}
 		}

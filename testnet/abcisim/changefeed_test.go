@@ -31,7 +31,7 @@ type seenRelation struct {
 
 // follower is a subscriber that sums the changes it receives.
 type follower struct {
-	feed   subscribe.Feed
+	feed   subscribe.Changefeed
 	on     *node
 	over   *app.App // the application on which the changefeed was opened
 	scan   *plan.Scan
@@ -134,7 +134,7 @@ func (f *followers) finish(r *follower) error {
 	}
 	err := f.reopen(r, subscribe.Request{After: r.height, UpTo: last})
 	for err == nil {
-		var p *subscribe.Piece
+		var p *subscribe.Chunk
 		if p, err = r.feed.Next(context.Background()); err == nil {
 			if err := f.take(r, p); err != nil {
 				return fmt.Errorf("%s at height %d: %w", r.def.Name, p.Height, err)
@@ -253,7 +253,7 @@ func (f *followers) follow(r *follower) (bool, error) {
 }
 
 // take adds a chunk, and compares the sum whenever a height is complete.
-func (f *followers) take(r *follower, p *subscribe.Piece) error {
+func (f *followers) take(r *follower, p *subscribe.Chunk) error {
 	if p.Height <= r.height || p.Height < r.within {
 		return fmt.Errorf("a piece after height %d", r.height)
 	}
@@ -268,7 +268,7 @@ func (f *followers) take(r *follower, p *subscribe.Piece) error {
 			delete(r.rows, key)
 		}
 	}
-	if r.within = p.Height; !p.Whole {
+	if r.within = p.Height; !p.Complete {
 		return nil
 	}
 	r.within, r.height, r.begun = 0, p.Height, true

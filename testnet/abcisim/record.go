@@ -39,7 +39,7 @@ func record(t *testing.T, s *sim) {
 				Request: b.request(int64(i + 1)), Agreed: &abci.ResponseFinalizeBlock{AppHash: b.appHash},
 			})
 		}
-		if err := c.Keep(context.Background(), *recordTo, name); err != nil {
+		if err := c.Save(context.Background(), *recordTo, name); err != nil {
 			t.Errorf("recording %s: %v", name, err)
 		}
 	})

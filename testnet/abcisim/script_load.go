@@ -90,7 +90,7 @@ func (x *Script) bound(text string, cat *catalog.Catalog, o sql.Options) sql.Sta
 // loads lists the staged loads.
 func (x *Script) loads() string {
 	var out strings.Builder
-	for _, l := range dml.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta)) {
+	for _, l := range dml.Loads(x.nodes[0].app.Snapshot().Reader(units.KindMeta)) {
 		fmt.Fprintf(&out, "%d: %d rows, %d bytes, last at %d\n", l.ID, l.Rows, l.Bytes, l.Seen)
 	}
 	return out.String()

@@ -64,7 +64,7 @@ type programs struct {
 	sessions []*program
 	sent     []*program      // sessions whose transactions wait for a block
 	states   []*app.Snapshot // states after the last few blocks, to simulate lagging nodes
-	leases   session.Room
+	leases   session.SequenceCache
 
 	committed, refused map[string]int // counts by isolation level, and by SQLSTATE
 }
@@ -75,7 +75,7 @@ var levels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE", "AUTO
 // program is a client session. It is in an explicit transaction while level is not empty.
 type program struct {
 	level string
-	trial *optimistic.Trial
+	trial *optimistic.Txn
 	saved *savepoint
 	ops   []*weirv1.Operation // operations that COMMIT sends
 	raw   []byte              // the signed transaction
@@ -157,7 +157,7 @@ func (p *programs) begin(s *program) {
 		return
 	}
 	behind := below(p.rt, len(p.states))
-	on := optimistic.On(p.states[len(p.states)-1-behind])
+	on := optimistic.FromSnapshot(p.states[len(p.states)-1-behind])
 	found := s.level != "READ COMMITTED"
 	var err error
 	if s.trial, err = optimistic.Begin(on, p.key(), "weir", 0, found, nil); err != nil {
@@ -169,10 +169,10 @@ func (p *programs) key() auth.Key { return auth.Key(p.world.owner.Public().(ed25
 
 // run executes a statement in a session's explicit transaction, as a real session does.
 func (p *programs) run(s *program, one *step) {
-	draw := &session.Draw{Room: &p.leases, Number: func() uint64 { return 1 }}
+	draw := &session.VolatileSource{Cache: &p.leases, TxnID: func() uint64 { return 1 }}
 	done, rej := s.trial.Run(one.text, nil, draw)
 	for rej != nil {
-		more, err := draw.Fill(p.t.Context(), p.lease)
+		more, err := draw.Refill(p.t.Context(), p.lease)
 		if err != nil {
 			p.rt.Fatal(err)
 		}
@@ -186,7 +186,7 @@ func (p *programs) run(s *program, one *step) {
 		if s.level == "SERIALIZABLE" {
 			op := tx.StatementOp(one.text)
 			op.GetStatement().Shown = tx.ShownError(rej)
-			tx.Bring(op.GetStatement(), draw.Took())
+			tx.Bring(op.GetStatement(), draw.Used())
 			s.ops = append(s.ops, op)
 		}
 		if s.rollBackToSavepoint(); s.saved == nil {
@@ -201,8 +201,8 @@ func (p *programs) run(s *program, one *step) {
 		return
 	}
 	op := tx.StatementOp(one.text)
-	op.GetStatement().Shown = done.Shown
-	tx.Bring(op.GetStatement(), draw.Took())
+	op.GetStatement().Shown = done.Digest
+	tx.Bring(op.GetStatement(), draw.Used())
 	s.ops = append(s.ops, op)
 }
 
@@ -255,7 +255,7 @@ func (p *programs) lease(_ context.Context, sequence, count uint32) (n tx.Number
 // commit submits a session's transaction.
 func (p *programs) commit(s *program) {
 	writes := slices.ContainsFunc(s.past, func(e event) bool { return e.step != nil && !e.reads })
-	if rej := s.trial.Settle(); rej != nil || !writes || len(s.ops) == 0 {
+	if rej := s.trial.CheckDeferred(); rej != nil || !writes || len(s.ops) == 0 {
 		*s = program{}
 		return
 	}

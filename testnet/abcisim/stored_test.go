@@ -145,7 +145,7 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 		})
 	}
 	part("1", 16, 0)
-	first := dml.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta))[0]
+	first := dml.Loads(x.nodes[0].app.Snapshot().Reader(units.KindMeta))[0]
 	left := dml.MaxDefinitionBytes - len(catalog.AppendDefinition(nil, first.Def))
 	for _, c := range [][2]string{
 		{part("2", 16, left), "ok 1"},

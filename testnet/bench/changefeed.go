@@ -22,7 +22,7 @@ import (
 // memory of idle and stalled subscribers, and the effect of subscribers on block execution.
 
 // ChangefeedConfig configures Changefeeds.
-type FeedConfig struct {
+type ChangefeedConfig struct {
 	Dir      string      // directory for the store; "" for a temporary one
 	Keys     int         // number of rows in the subscribed view
 	Batch    int         // number of rows that each block changes
@@ -30,7 +30,7 @@ type FeedConfig struct {
 }
 
 // Check validates the configuration.
-func (c *FeedConfig) Check() error {
+func (c *ChangefeedConfig) Check() error {
 	if c.Keys < 1000 || c.Keys > 10_000_000 {
 		return fmt.Errorf("%d keys, but there must be 1000 to 10000000", c.Keys)
 	}
@@ -47,7 +47,7 @@ const nearBlocks = 50
 // changefeedRun is the state of a running changefeed benchmark.
 type changefeedRun struct {
 	*changefeedChain
-	cfg          FeedConfig
+	cfg          ChangefeedConfig
 	rng          *rand.Rand
 	events, idle uint32 // stream ids
 	out          []Figure
@@ -58,7 +58,7 @@ func (r *changefeedRun) add(name string, value float64, unit string) {
 }
 
 // Changefeeds runs the changefeed benchmark.
-func Feeds(ctx context.Context, cfg FeedConfig) (figures []Figure, err error) {
+func Changefeeds(ctx context.Context, cfg ChangefeedConfig) (figures []Figure, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (r *changefeedRun) change() (time.Duration, error) {
 }
 
 // open opens a changefeed on all columns of a relation.
-func (r *changefeedRun) open(name string, after, upTo int64) (subscribe.Feed, error) {
+func (r *changefeedRun) open(name string, after, upTo int64) (subscribe.Changefeed, error) {
 	cat := r.app.Snapshot().Catalog
 	return r.source.Open(context.Background(), subscribe.Request{
 		Query: scan(cat.Lookup(name)), Catalog: cat, After: after, UpTo: upTo,

@@ -76,7 +76,7 @@ type churnRun struct {
 }
 
 // Churn runs the churn benchmark on a temporary network.
-func RunChurn(ctx context.Context, cfg ChurnConfig) (res *ChurnResult, err error) {
+func Churn(ctx context.Context, cfg ChurnConfig) (res *ChurnResult, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}

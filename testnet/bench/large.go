@@ -122,7 +122,7 @@ func (r *largeRun) add(name string, value float64, unit string) {
 
 // LargeState fills the state, sends each kind of traffic, and restarts the node that has the memory
 // limit.
-func MeasureLarge(ctx context.Context, cfg LargeConfig) (figures []Figure, err error) {
+func LargeState(ctx context.Context, cfg LargeConfig) (figures []Figure, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ func TestLargeState(t *testing.T) {
 		Dir: t.TempDir(), StateMiB: 2, Times: 3, Rate: 2000, Blocks: 3, Checkpoint: 4,
 		Progress: func(int) {},
 	}
-	figures, err := MeasureLarge(t.Context(), cfg)
+	figures, err := LargeState(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestLargeState(t *testing.T) {
 		t.Errorf("%v", got)
 	}
 	cfg.Start, cfg.Uncached = true, runtime.GOOS == "linux"
-	figures, err = MeasureLarge(t.Context(), cfg)
+	figures, err = LargeState(t.Context(), cfg)
 	has := func(prefix string) bool {
 		return slices.ContainsFunc(figures, func(f Figure) bool {
 			return strings.HasPrefix(f.Name, prefix)

@@ -26,7 +26,7 @@ const childWarmUp = 2 * time.Second
 
 // SerialChild runs the gateway in a child process. args is "serve PORT ADDRESS" or "record SECONDS
 // PORT...".
-func Child(ctx context.Context, args []string) error {
+func SerialChild(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 3 && args[0] == "serve":
 		o, err := openSerial(ctx, &settings.Source{
@@ -48,7 +48,7 @@ func Child(ctx context.Context, args []string) error {
 
 func openSerial(
 	ctx context.Context, s *settings.Source, to source.Receiver,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	at, err := settings.Parse(s.From)
 	if err != nil {
 		return nil, err
@@ -90,10 +90,10 @@ func recordAll(ctx context.Context, duration time.Duration, ports []string) erro
 	defer running.Wait()
 	defer stop()
 	var bytes atomic.Int64
-	limit := &spool.Room{Max: 1 << 30, Segment: 256 << 10}
+	limit := &spool.Capacity{Max: 1 << 30, Segment: 256 << 10}
 	for i, port := range ports {
 		to, err := spool.Open(spool.Options{
-			Dir: filepath.Join(dir, strconv.Itoa(i)), Clock: times, Room: limit,
+			Dir: filepath.Join(dir, strconv.Itoa(i)), Clock: times, Capacity: limit,
 			Log: func(string, ...any) {},
 		})
 		if err != nil {

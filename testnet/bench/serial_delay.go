@@ -78,7 +78,7 @@ func (c *SerialConfig) servers() []serialServer {
 }
 
 // SerialDelays measures the latency of messages through each server that is installed.
-func Delays(ctx context.Context, cfg SerialConfig, progress func()) ([]Figure, error) {
+func SerialDelays(ctx context.Context, cfg SerialConfig, progress func()) ([]Figure, error) {
 	var out []Figure
 	for _, s := range cfg.servers() {
 		if _, err := exec.LookPath(s.name); err != nil && s.name != "weir" {

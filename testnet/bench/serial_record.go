@@ -24,7 +24,7 @@ const (
 type childUsage struct{ Core, Memory, Bytes float64 }
 
 // SerialRecording measures the cost of recording ports that send continuously.
-func Records(ctx context.Context, cfg SerialConfig) ([]Figure, error) {
+func SerialRecording(ctx context.Context, cfg SerialConfig) ([]Figure, error) {
 	args := append(slices.Clone(cfg.Self), "record", fmt.Sprint(cfg.Seconds))
 	var devices []*os.File
 	for range cfg.Lines {

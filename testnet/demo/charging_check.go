@@ -97,7 +97,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	unchecked := frame.Rule{Fields: frame.OCMF}
+	unchecked := frame.Rule{Format: frame.OCMF}
 	if _, err := c.pump(ctx, "clerk", unchecked, []string{c.altered}); err != nil {
 		return err
 	}

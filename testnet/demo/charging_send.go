@@ -51,7 +51,7 @@ func (c *charging) gateway(ctx context.Context, list []string) (refused int, err
 	if err := os.WriteFile(keys, []byte(lines.String()), 0o600); err != nil {
 		return 0, fmt.Errorf("store the keys of the meters: %w", err)
 	}
-	return c.pump(ctx, "gateway", frame.Rule{Fields: frame.OCMF, Keys: keys}, list)
+	return c.pump(ctx, "gateway", frame.Rule{Format: frame.OCMF, Keys: keys}, list)
 }
 
 // pump ingests records with the given framing rule.
@@ -64,10 +64,10 @@ func (c *charging) pump(ctx context.Context, writer string, rule frame.Rule, lis
 		Writer: client.WriterConfig{
 			Key: p.key, Role: partyNames[operator], Writer: writer, Relation: "operator.records",
 		},
-		Shape: func(schema *client.Schema) (ingest.Shape, error) {
+		NewDecoder: func(schema *client.Schema) (ingest.Decoder, error) {
 			return decode.New(rule, &settings.Source{Name: "points"}, "", schema)
 		},
-		Aside: func(_ *record.Record, cause error) error {
+		DeadLetter: func(_ *record.Record, cause error) error {
 			refused++
 			c.say("   refused: %v\n", cause)
 			return nil

@@ -36,7 +36,7 @@ func (c *Chain) ReplayOn(ctx context.Context, kv store.KV, each func(Block, *app
 
 // Save writes the chain to a directory, and fails if a chain of that name exists. Each block needs
 // only the app hash in Agreed; Save computes the rest by executing the blocks.
-func (c *Chain) Keep(ctx context.Context, dir, name string) error {
+func (c *Chain) Save(ctx context.Context, dir, name string) error {
 	kv := store.NewMemory()
 	err := c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, _ *app.Snapshot) error {
 		if !bytes.Equal(got.AppHash, b.Agreed.AppHash) {

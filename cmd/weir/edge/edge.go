@@ -98,7 +98,7 @@ func (sh Shell) loadSettings(
 	if in.Name == "" {
 		in.Name = at.Kind
 	}
-	s, err = settings.Line(settings.Network{Nodes: l.nodes, Role: l.role}, in)
+	s, err = settings.SingleSource(settings.Network{Nodes: l.nodes, Role: l.role}, in)
 	return s, false, err
 }
 
@@ -113,8 +113,8 @@ func (sh Shell) gateway(fileOrAddress string, l *sourceFlags) (*gateway.Gateway,
 		return nil, err
 	}
 	g, err := gateway.New(gateway.Config{
-		Settings: s, Home: home, Sources: sh.sources(), Sinks: sh.Sinks, Larger: sh.Larger,
-		Patient: file, Log: sh.log, LoadKey: sh.LoadKey,
+		Settings: s, Home: home, Sources: sh.sources(), Sinks: sh.Sinks, FullBinary: sh.Larger,
+		Retry: file, Log: sh.log, LoadKey: sh.LoadKey,
 		Connect: func(n settings.Network) (*client.Client, error) { return sh.connect(n, file) },
 	})
 	if err != nil {

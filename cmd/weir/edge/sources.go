@@ -22,7 +22,7 @@ func (sh Shell) sources() map[string]source.Open {
 		"mqtt":     mqtt.Open,
 		"rfc2217":  serial.Open,
 		"serial":   serial.Open,
-		"stdin":    source.From(sh.In),
+		"stdin":    source.FromReader(sh.In),
 		"tcp":      source.OpenTCP,
 		"udp":      source.OpenUDP,
 	}

@@ -27,7 +27,7 @@ func (sh Shell) statusCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			all, err := gateway.Ask(cmd.Context(), home)
+			all, err := gateway.QueryStatus(cmd.Context(), home)
 			if err != nil {
 				return err
 			}

@@ -35,7 +35,7 @@ func (sh Shell) tryCommand() *cobra.Command {
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
 			shown := 0
-			return g.Try(ctx, func(t gateway.Tried) {
+			return g.Try(ctx, func(t gateway.TryResult) {
 				if maxRows > 0 && shown == maxRows {
 					return
 				}
@@ -52,7 +52,7 @@ func (sh Shell) tryCommand() *cobra.Command {
 }
 
 // printTried prints one record, as a JSON object or as column=value pairs.
-func (sh Shell) printTried(t *gateway.Tried) {
+func (sh Shell) printTried(t *gateway.TryResult) {
 	if sh.JSON() {
 		_ = json.NewEncoder(sh.Out).Encode(t) // write errors are ignored, as with fmt.Fprintf
 		return

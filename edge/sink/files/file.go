@@ -27,16 +27,16 @@ type File struct {
 }
 
 // Position implements sink.Target.
-func (f *File) Position(context.Context) (sink.Place, error) {
+func (f *File) Position(context.Context) (sink.Position, error) {
 	switch {
 	case f.w == nil:
-		return sink.Place{}, nil
+		return sink.Position{}, nil
 	case f.Name == "" || f.pipe:
-		return sink.Place{},
+		return sink.Position{},
 			sink.Permanent("the output is incomplete and cannot be resumed: run the export again")
 	}
 	f.w = nil
-	return sink.Place{}, f.Close()
+	return sink.Position{}, f.Close()
 }
 
 // CommitPolicy implements sink.Target.
@@ -77,10 +77,10 @@ func (f *File) open() (err error) {
 }
 
 // Write implements sink.Target.
-func (f *File) Write(_ context.Context, p *sink.Part) error { return write(f.w, p, false) }
+func (f *File) Write(_ context.Context, p *sink.Chunk) error { return write(f.w, p, false) }
 
 // Commit implements sink.Target.
-func (f *File) Commit(context.Context, sink.Place) error {
+func (f *File) Commit(context.Context, sink.Position) error {
 	if err := f.w.Close(); err != nil || f.file == nil || f.pipe {
 		return err
 	}

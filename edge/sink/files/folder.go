@@ -36,7 +36,7 @@ type Folder struct {
 	Every time.Duration
 
 	positionFile *sink.PositionFile
-	at           sink.Place // position after the last finished file
+	at           sink.Position // position after the last finished file
 	rel          *api.Relation
 	file         *os.File // the file being written, or nil
 	counter      countingWriter
@@ -114,15 +114,15 @@ func (f *Folder) CommitPolicy() sink.CommitPolicy {
 }
 
 // Position implements sink.Target.
-func (f *Folder) Position(context.Context) (sink.Place, error) {
+func (f *Folder) Position(context.Context) (sink.Position, error) {
 	f.abort()
 	if err := os.MkdirAll(f.Dir, 0o755); err != nil {
-		return sink.Place{}, sink.Permanent("%w", err)
+		return sink.Position{}, sink.Permanent("%w", err)
 	}
 	if f.positionFile == nil {
 		file, err := sink.OpenPositionFile(filepath.Join(f.Dir, "."+f.Name+".place"))
 		if err != nil {
-			return sink.Place{}, err
+			return sink.Position{}, err
 		}
 		f.positionFile = file
 	}
@@ -132,11 +132,11 @@ func (f *Folder) Position(context.Context) (sink.Place, error) {
 	}
 	files, err := os.ReadDir(f.Dir)
 	if err != nil {
-		return sink.Place{}, err
+		return sink.Position{}, err
 	}
 	for _, entry := range files {
 		if err := f.recoverEntry(entry); err != nil {
-			return sink.Place{}, err
+			return sink.Position{}, err
 		}
 	}
 	return f.at, nil
@@ -183,7 +183,7 @@ func (f *Folder) Begin(_ context.Context, rel *api.Relation) error {
 }
 
 // Write implements sink.Target.
-func (f *Folder) Write(_ context.Context, p *sink.Part) error {
+func (f *Folder) Write(_ context.Context, p *sink.Chunk) error {
 	if f.file == nil {
 		from := f.at.Height + 1
 		if from == 1 {
@@ -204,7 +204,7 @@ func (f *Folder) Write(_ context.Context, p *sink.Part) error {
 }
 
 // Commit implements sink.Target.
-func (f *Folder) Commit(_ context.Context, at sink.Place) error {
+func (f *Folder) Commit(_ context.Context, at sink.Position) error {
 	if f.file != nil {
 		if err := errors.Join(f.w.Close(), f.file.Sync(), f.file.Close()); err != nil {
 			return err

@@ -16,13 +16,13 @@ type Lines struct {
 	Out    io.Writer
 	Format string
 	format.Options
-	At sink.Place // position after the last line written
+	At sink.Position // position after the last line written
 
 	w format.Writer
 }
 
 // Position implements sink.Target.
-func (l *Lines) Position(context.Context) (sink.Place, error) { return l.At, nil }
+func (l *Lines) Position(context.Context) (sink.Position, error) { return l.At, nil }
 
 // CommitPolicy implements sink.Target.
 func (l *Lines) CommitPolicy() sink.CommitPolicy { return sink.CommitPolicy{} }
@@ -39,7 +39,7 @@ func (l *Lines) Begin(_ context.Context, rel *api.Relation) (err error) {
 
 // Write implements sink.Target. Errors are permanent, because a partly written line cannot be taken
 // back and nothing may follow it.
-func (l *Lines) Write(_ context.Context, p *sink.Part) error {
+func (l *Lines) Write(_ context.Context, p *sink.Chunk) error {
 	if err := errors.Join(write(l.w, p, true), l.w.Flush()); err != nil {
 		return sink.Permanent("%w", err)
 	}
@@ -50,7 +50,7 @@ func (l *Lines) Write(_ context.Context, p *sink.Part) error {
 }
 
 // Commit implements sink.Target. The lines have already been written.
-func (l *Lines) Commit(_ context.Context, at sink.Place) error {
+func (l *Lines) Commit(_ context.Context, at sink.Position) error {
 	l.At = at
 	return nil
 }

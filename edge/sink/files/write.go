@@ -9,7 +9,7 @@ import (
 
 // write writes the changes of a chunk. If changes is false, the output has no weir_diff column and
 // a deletion is an error.
-func write(w format.Writer, p *sink.Part, changes bool) error {
+func write(w format.Writer, p *sink.Chunk, changes bool) error {
 	r := format.Row{Height: p.Height}
 	for i := range p.Changes.Changes {
 		c := &p.Changes.Changes[i]

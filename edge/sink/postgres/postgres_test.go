@@ -129,8 +129,9 @@ func types(t *testing.T, c *pgconn.PgConn) {
 	defer to.Close()
 	write := func(height int64, snapshot bool, all ...api.RowChange) {
 		t.Helper()
-		p := &sink.Part{Changes: &api.Changes{Height: height, Snapshot: snapshot, Changes: all}}
-		err := errors.Join(to.Write(t.Context(), p), to.Commit(t.Context(), sink.Place{Height: height}))
+		p := &sink.Chunk{Changes: &api.Changes{Height: height, Snapshot: snapshot, Changes: all}}
+		err := errors.Join(to.Write(t.Context(), p),
+			to.Commit(t.Context(), sink.Position{Height: height}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -188,7 +189,7 @@ func refusals(t *testing.T, c *pgconn.PgConn) {
 		}
 		defer to.Close()
 		f := changes.Feed{Relation: "t", UpTo: last}
-		return sink.Run(t.Context(), client, f, to, sink.Options{Patient: true})
+		return sink.Run(t.Context(), client, f, to, sink.Options{Retry: true})
 	}
 	rows(t, c, `CREATE TABLE narrow (id bigint PRIMARY KEY); CREATE TABLE keyless (id bigint, v text);
 		CREATE TABLE full_one (id bigint PRIMARY KEY, v text); INSERT INTO full_one VALUES (1, 'x')`)
@@ -241,8 +242,9 @@ func enums(t *testing.T, c *pgconn.PgConn) {
 	for i, all := range [][]api.RowChange{
 		{{Diff: 1, Row: old}}, {{Diff: -1, Row: old}, {Diff: 1, Row: now}},
 	} {
-		p := &sink.Part{Changes: &api.Changes{Height: int64(i + 1), Changes: all}}
-		err := errors.Join(to.Write(t.Context(), p), to.Commit(t.Context(), sink.Place{Height: p.Height}))
+		p := &sink.Chunk{Changes: &api.Changes{Height: int64(i + 1), Changes: all}}
+		err := errors.Join(to.Write(t.Context(), p),
+			to.Commit(t.Context(), sink.Position{Height: p.Height}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -256,10 +258,10 @@ func enums(t *testing.T, c *pgconn.PgConn) {
 // and stops.
 func twoPrograms(t *testing.T, c *pgconn.PgConn) {
 	a, b := open(t, c), open(t, c)
-	if err := a.Commit(t.Context(), sink.Place{Height: 7}); err != nil {
+	if err := a.Commit(t.Context(), sink.Position{Height: 7}); err != nil {
 		t.Fatal(err)
 	}
-	err := b.Commit(t.Context(), sink.Place{Height: 7})
+	err := b.Commit(t.Context(), sink.Position{Height: 7})
 	if err == nil || !strings.Contains(err.Error(), "another program writes as the sink") {
 		t.Error(err)
 	}
@@ -272,12 +274,12 @@ func restart(t *testing.T, c *pgconn.PgConn) {
 	ctx, stop := context.WithCancel(t.Context())
 	to, lost := open(t, c), false
 	o := sink.Options{
-		Patient: true,
+		Retry: true,
 		Log: func(format string, args ...any) {
 			lost = true
 			t.Logf(format, args...)
 		},
-		Committed: func(at sink.Place, _ int64) {
+		Committed: func(at sink.Position, _ int64) {
 			if at.Height == last {
 				stop()
 			}

@@ -27,7 +27,7 @@ type Target struct {
 
 	conn *pgx.Conn
 	tx   pgx.Tx // nil if no transaction is open
-	at   sink.Place
+	at   sink.Position
 	rel  *api.Relation
 	sql  statements
 	copy []byte
@@ -47,20 +47,20 @@ func (t *Target) CommitPolicy() sink.CommitPolicy {
 }
 
 // Position implements sink.Target.
-func (t *Target) Position(ctx context.Context) (sink.Place, error) {
+func (t *Target) Position(ctx context.Context) (sink.Position, error) {
 	t.rollback(ctx)
 	if t.conn == nil {
 		conn, err := pgx.ConnectConfig(ctx, t.config)
 		if netErr, ok := errors.AsType[*net.OpError](err); ok {
 			// report one error, not one per connection attempt
-			return sink.Place{}, fmt.Errorf("no answer from PostgreSQL: %w", netErr)
+			return sink.Position{}, fmt.Errorf("no answer from PostgreSQL: %w", netErr)
 		}
 		if err != nil {
-			return sink.Place{}, classify(err)
+			return sink.Position{}, classify(err)
 		}
 		t.conn = conn
 	}
-	t.at = sink.Place{}
+	t.at = sink.Position{}
 	err := pgx.BeginFunc(ctx, t.conn, func(tx pgx.Tx) error {
 		// The advisory lock keeps sinks that start together from racing to create the table.
 		const make = `SELECT pg_advisory_xact_lock(hashtext('weir_position'));
@@ -88,7 +88,7 @@ func (t *Target) Position(ctx context.Context) (sink.Place, error) {
 
 // lockPosition locks the sink's row and returns its position. This waits for any transaction that a
 // killed predecessor left open.
-func (t *Target) lockPosition(ctx context.Context, tx pgx.Tx) (at sink.Place, err error) {
+func (t *Target) lockPosition(ctx context.Context, tx pgx.Tx) (at sink.Position, err error) {
 	const lock = "SELECT height, index, relation FROM weir_position WHERE sink = $1 FOR UPDATE"
 	err = tx.QueryRow(ctx, lock, t.name).Scan(&at.Height, &at.Index, &at.Of)
 	return at, err
@@ -228,7 +228,7 @@ func (t *Target) Replace(ctx context.Context) error {
 }
 
 // Commit implements sink.Target.
-func (t *Target) Commit(ctx context.Context, at sink.Place) error {
+func (t *Target) Commit(ctx context.Context, at sink.Position) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // Write implements sink.Target.
-func (t *Target) Write(ctx context.Context, p *sink.Part) error {
+func (t *Target) Write(ctx context.Context, p *sink.Chunk) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}

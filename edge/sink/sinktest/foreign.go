@@ -29,7 +29,7 @@ func Foreign(t *testing.T, open sink.Open, address, dir string) {
 				t.Error(err)
 			}
 		}()
-		return sink.Run(t.Context(), Client(t, n), f, to, sink.Options{Patient: true})
+		return sink.Run(t.Context(), Client(t, n), f, to, sink.Options{Retry: true})
 	}
 	if err := run(one, changes.Feed{Relation: "t", UpTo: 2}); err != nil {
 		t.Fatal(err)

@@ -53,7 +53,7 @@ func serve(open sink.Open) error {
 	}
 	f := changes.Feed{Relation: "t", UpTo: upTo}
 	err = sink.Run(context.Background(), c, f, to, sink.Options{
-		Patient: true, Committed: func(at sink.Place, _ int64) { fmt.Println(at) },
+		Retry: true, Committed: func(at sink.Position, _ int64) { fmt.Println(at) },
 	})
 	if err != nil {
 		return err

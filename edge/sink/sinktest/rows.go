@@ -92,7 +92,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 
 // Handler returns the HTTP API of a network.
 func Handler(n *feedtest.Network) http.Handler {
-	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
+	d := subscribe.Endpoint{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(&backend{n: n}, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
 }
 

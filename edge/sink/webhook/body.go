@@ -20,8 +20,8 @@ type body struct {
 	rows    format.Writer // writes to buf
 	changes int
 
-	first int64      // index of the first change
-	last  sink.Place // position after the last change
+	first int64         // index of the first change
+	last  sink.Position // position after the last change
 }
 
 func (b *body) begin(name string, rel *api.Relation) (err error) {
@@ -43,7 +43,7 @@ func quoted(text string) []byte {
 }
 
 // add appends change i of a chunk.
-func (b *body) add(p *sink.Part, i int) error {
+func (b *body) add(p *sink.Chunk, i int) error {
 	c := &p.Changes.Changes[i]
 	b.last = p.PositionAfter(i)
 	if b.changes == 0 {

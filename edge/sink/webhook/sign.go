@@ -34,7 +34,7 @@ func loadOrCreateKey(dir, name string) (*keys.Key, error) {
 		return nil, err
 	}
 	text := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public})
-	return key, atomicfile.File(filepath.Join(dir, name+".pem"), text)
+	return key, atomicfile.Write(filepath.Join(dir, name+".pem"), text)
 }
 
 // signature returns the Standard Webhooks signature of a request, using Ed25519.

@@ -68,7 +68,7 @@ func Open(_ context.Context, name string, at settings.Address, env sink.Env) (si
 func (t *Target) CommitPolicy() sink.CommitPolicy { return sink.CommitPolicy{} }
 
 // Position implements sink.Target.
-func (t *Target) Position(context.Context) (at sink.Place, err error) {
+func (t *Target) Position(context.Context) (at sink.Position, err error) {
 	if t.key == nil {
 		if err := os.MkdirAll(t.dir, 0o700); err != nil {
 			return at, sink.Permanent("%w", err)
@@ -93,7 +93,7 @@ func (t *Target) Begin(_ context.Context, rel *api.Relation) error {
 }
 
 // Write implements sink.Target.
-func (t *Target) Write(ctx context.Context, p *sink.Part) error {
+func (t *Target) Write(ctx context.Context, p *sink.Chunk) error {
 	for i := range p.Changes.Changes {
 		if err := t.body.add(p, i); err != nil {
 			return sink.Permanent("%w", err)
@@ -108,7 +108,7 @@ func (t *Target) Write(ctx context.Context, p *sink.Part) error {
 }
 
 // Commit implements sink.Target.
-func (t *Target) Commit(ctx context.Context, at sink.Place) error {
+func (t *Target) Commit(ctx context.Context, at sink.Position) error {
 	if t.body.changes > 0 {
 		if err := t.send(ctx); err != nil {
 			return err

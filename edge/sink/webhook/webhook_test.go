@@ -196,7 +196,7 @@ func TestForeign(t *testing.T) {
 func TestRequestChanges(t *testing.T) {
 	for _, count := range []int{webhook.RequestChanges, webhook.RequestChanges + 1} {
 		n := feedtest.New(t, ddl)
-		n.PieceRows = 7
+		n.ChunkRows = 7
 		last := n.Block(t, "", sinktest.Many(count)...)
 		var got []int
 		srv := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -230,7 +230,7 @@ func run(
 	}
 	defer to.Close()
 	f := changes.Feed{Relation: "t", UpTo: upTo}
-	return sink.Run(ctx, sinktest.Client(t, n), f, to, sink.Options{Patient: true})
+	return sink.Run(ctx, sinktest.Client(t, n), f, to, sink.Options{Retry: true})
 }
 
 // TestSize checks that no change is added to a request that has reached RequestBytes.

@@ -33,7 +33,7 @@ type meter struct {
 // Open implements source.Open.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	m := &meter{registers: s.Registers, log: env.Log, device: at.Options.Get("device")}
 	var err error
 	if m.mode, err = source.SerialMode(&at, initialMode); err != nil {
@@ -74,7 +74,7 @@ func Open(
 			return rfc2217.Dial(ctx, at.Target)
 		}
 	}
-	return &source.Opened{Receive: func(ctx context.Context, to source.Receiver) error {
+	return &source.Instance{Receive: func(ctx context.Context, to source.Receiver) error {
 		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: m.poll, Log: env.Log})
 	}}, nil
 }

@@ -42,12 +42,12 @@ type device struct {
 // Open implements source.Open.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	d, every, err := newDevice(s, at)
 	if err != nil {
 		return nil, err
 	}
-	return &source.Opened{
+	return &source.Instance{
 		Receive: func(ctx context.Context, to source.Receiver) error {
 			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.poll, Log: env.Log})
 		},

@@ -42,7 +42,7 @@ type broker struct {
 // Open implements source.Open.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	b, err := newBroker(s, at)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func Open(
 	if b.log = env.Log; env.DryRun { // do not take over the session of a running gateway
 		b.client, b.qos, b.keep = b.client+"-try", 0, 0
 	}
-	return &source.Opened{Receive: b.receive, Redelivers: b.qos > 0}, nil
+	return &source.Instance{Receive: b.receive, Redelivers: b.qos > 0}, nil
 }
 
 // options lists the valid address options.

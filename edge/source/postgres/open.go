@@ -24,7 +24,7 @@ type replicator struct {
 // Open implements source.Open. Options that the source does not know are connection parameters.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	f := &replicator{name: s.Name, log: env.Log, leftOut: map[string]bool{}}
 	rest := url.Values{}
 	for key, values := range at.Options {
@@ -53,7 +53,7 @@ func Open(
 	} {
 		f.config.RuntimeParams[name] = value
 	}
-	return &source.Opened{Replicate: f.run}, nil
+	return &source.Instance{Replicate: f.run}, nil
 }
 
 // connect opens a connection. A replication connection supports only the simple query protocol.

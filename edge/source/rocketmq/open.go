@@ -19,7 +19,7 @@ const defaultPort = "9876"
 // Open implements source.Open for rocketmq:NAMESERVER,.../TOPIC.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	err := at.Only("accept-gap", "access-key", "anew", "group", "secret-file", "since")
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func Open(
 		}
 	}
 	t.login, err = readLogin(at.Options.Get("access-key"), at.Options.Get("secret-file"))
-	return &source.Opened{Find: t.find, Close: t.close}, err
+	return &source.Instance{Find: t.find, Close: t.close}, err
 }
 
 // invalidInTopic reports whether r is not allowed in a topic name.

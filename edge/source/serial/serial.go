@@ -31,7 +31,7 @@ type port struct {
 // Open implements source.Open. It prepares the line and its endpoints.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
-) (*source.Opened, error) {
+) (*source.Instance, error) {
 	p := &port{name: s.Name, reads: len(s.To) > 0, dir: env.Dir, log: env.Log}
 	var err error
 	if p.rule, err = frame.Parse(s.Frame); err != nil {
@@ -53,7 +53,7 @@ func Open(
 		p.line.Record = env.Record
 	}
 	p.line.Log = env.Log
-	return &source.Opened{Receive: p.receive, Counters: p.counters}, nil
+	return &source.Instance{Receive: p.receive, Counters: p.counters}, nil
 }
 
 // parse converts the address of a port to the configuration of a line.

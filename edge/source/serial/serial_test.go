@@ -51,7 +51,7 @@ func (k *fakeSpool) String() string {
 	return strings.Join(out, " ")
 }
 
-func open(t *testing.T, s settings.Source, record source.Receiver) (*source.Opened, error) {
+func open(t *testing.T, s settings.Source, record source.Receiver) (*source.Instance, error) {
 	t.Helper()
 	at, err := settings.Parse(s.From)
 	if err != nil {

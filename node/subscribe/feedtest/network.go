@@ -21,7 +21,7 @@ import (
 // may read every relation except one named secret.
 type Network struct {
 	// ChunkRows limits the rows in a chunk of a changefeed. Zero means 3.
-	PieceRows int
+	ChunkRows int
 
 	mu     sync.Mutex
 	states []*state // one for each height, starting at 1
@@ -196,7 +196,7 @@ func (s *state) Height() int64                              { return s.height }
 func (s *state) Now() int64                                 { return s.height * 1_000_000 }
 func (s *state) Path(string) ([]string, error)              { return nil, nil }
 func (s *state) TxLimits() tx.Limits                        { return tx.DefaultLimits() }
-func (s *state) Judge(session.Rows) (int, error)            { return 0, nil }
+func (s *state) ValidateRows(session.Rows) (int, error)     { return 0, nil }
 func (s *state) Notices(plan.Node) ([]*pgwire.Error, error) { return nil, nil }
 
 func (s *state) MayRead(role string, p plan.Node) error {

@@ -16,7 +16,7 @@ import (
 var _ subscribe.Source = (*Network)(nil)
 
 // Open implements subscribe.Source.
-func (n *Network) Open(_ context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (n *Network) Open(_ context.Context, r subscribe.Request) (subscribe.Changefeed, error) {
 	err := error(nil)
 	plan.Walk(r.Query, func(p plan.Node) {
 		switch p.(type) {
@@ -66,7 +66,7 @@ func (f *changefeed) Close() {
 }
 
 // Next implements subscribe.Changefeed.
-func (f *changefeed) Next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *changefeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	for {
 		if f.r.UpTo > 0 && f.at >= f.r.UpTo {
 			return nil, io.EOF
@@ -78,7 +78,7 @@ func (f *changefeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 		if f.at >= now.height {
 			if f.reported < f.at && f.at > f.r.After { // report progress over blocks without changes
 				f.reported = f.at
-				return &subscribe.Piece{Height: f.at, Whole: true}, nil
+				return &subscribe.Chunk{Height: f.at, Complete: true}, nil
 			}
 			if _, err := f.n.reach(ctx, f.at+1); err != nil {
 				return nil, err
@@ -94,16 +94,16 @@ func (f *changefeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 			f.at++
 			continue
 		}
-		most := f.n.PieceRows
+		most := f.n.ChunkRows
 		if most == 0 {
 			most = 3
 		}
 		end := min(f.returned+most, len(rows))
-		p := &subscribe.Piece{
-			Height: f.at + 1, Whole: end == len(rows),
+		p := &subscribe.Chunk{
+			Height: f.at + 1, Complete: end == len(rows),
 			Rows: batch.FromRows(f.types, rows[f.returned:end], weights[f.returned:end]),
 		}
-		if f.returned = end; p.Whole {
+		if f.returned = end; p.Complete {
 			f.at, f.returned = f.at+1, 0
 			f.reported = f.at
 		}

@@ -36,7 +36,7 @@ type Function struct {
 	// Total is set if the function never raises an error.
 	Total bool
 	// OrderSensitive is set if the result depends on the order of rows that tie in ORDER BY.
-	SeesOrder bool
+	OrderSensitive bool
 	// Mergeable is set if applying the function to its own partial results yields the result over all
 	// rows.
 	Mergeable bool

@@ -17,7 +17,7 @@ var _ = declare(Function{
 			{Call: "array_agg(x ORDER BY x)", Want: "{1,2,NULL}", Over: "(2), (NULL), (1)"},
 		},
 	},
-	Name: "array_agg", ID: ArrayAgg, Family: Ordered, Nulls: true, SeesOrder: true,
+	Name: "array_agg", ID: ArrayAgg, Family: Ordered, Nulls: true, OrderSensitive: true,
 	Forms: []Form{{Args: kinds(Any), Array: true}},
 	Naive: listed,
 })

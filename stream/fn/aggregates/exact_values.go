@@ -27,13 +27,15 @@ var (
 	// JSONAgg builds a json array. Its second argument is the separator that precedes each non-NULL
 	// value after the first.
 	JSONAgg = declare(Function{
-		Name: "json_agg", ID: 48, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
+		Name: "json_agg", ID: 48, Internal: true, Family: Ordered, Nulls: true, OrderSensitive: true,
 		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonArrayNaive,
 	})
 	// JSONObjectAgg builds a json object from keys and json values.
 	JSONObjectAgg = declare(Function{
-		Name: "json_object_agg", ID: 49, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
-		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonObjectNaive,
+		Name: "json_object_agg", ID: 49, Internal: true, Family: Ordered, Nulls: true,
+		OrderSensitive: true,
+		Forms:          []Form{{Args: kinds(Any, value.Text), Result: value.Text}},
+		Naive:          jsonObjectNaive,
 	})
 )
 

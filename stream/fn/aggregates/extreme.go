@@ -30,7 +30,7 @@ var (
 			},
 		},
 		Name: "first_value", ID: FirstValue, Family: Extreme, Nulls: true, IgnoresDuplicates: true,
-		SeesOrder: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
+		OrderSensitive: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
@@ -41,7 +41,7 @@ var (
 		},
 		Name: "last_value", ID: LastValue, Family: Extreme, Last: true, Nulls: true,
 		IgnoresDuplicates: true,
-		SeesOrder:         true, Forms: []Form{{Args: kinds(Any)}}, Naive: lastNaive,
+		OrderSensitive:    true, Forms: []Form{{Args: kinds(Any)}}, Naive: lastNaive,
 	})
 )
 

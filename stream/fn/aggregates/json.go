@@ -17,7 +17,7 @@ var (
 				{Call: "jsonb_agg(x ORDER BY x)", Want: "[1, 2, null]", Over: "(2), (NULL), (1)"},
 			},
 		},
-		Name: "jsonb_agg", ID: JSONBAgg, Family: Ordered, Nulls: true, SeesOrder: true,
+		Name: "jsonb_agg", ID: JSONBAgg, Family: Ordered, Nulls: true, OrderSensitive: true,
 		Forms: []Form{{Args: kinds(Any), Result: value.JSONB}},
 		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, false) },
 	})
@@ -28,7 +28,7 @@ var (
 				{Call: "jsonb_object_agg(x, y)", Want: `{"a": 1, "b": 2}`, Over: "('a', 1), ('b', 2)"},
 			},
 		},
-		Name: "jsonb_object_agg", ID: JSONBObjectAgg, Family: Ordered, Nulls: true, SeesOrder: true,
+		Name: "jsonb_object_agg", ID: JSONBObjectAgg, Family: Ordered, Nulls: true, OrderSensitive: true,
 		Forms: []Form{{Args: kinds(Any, Any), Result: value.JSONB}},
 		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, true) },
 	})

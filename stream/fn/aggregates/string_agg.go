@@ -14,7 +14,7 @@ var _ = declare(Function{
 			{Call: "string_agg(x, ', ' ORDER BY x)", Want: "a, b", Over: "('b'), ('a')"},
 		},
 	},
-	Name: "string_agg", ID: StringAgg, Family: Ordered, SeesOrder: true,
+	Name: "string_agg", ID: StringAgg, Family: Ordered, OrderSensitive: true,
 	Forms: []Form{
 		{Args: kinds(value.Text, value.Text), Result: value.Text},
 		{Args: kinds(value.Bytea, value.Bytea), Result: value.Bytea},

@@ -49,8 +49,8 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 func IsSet(name string) bool { return len(setLibrary.scalars.byName[name]) > 0 }
 
 // IsSetInVersion1 reports whether name is a set-returning function in protocol version 1.
-func FormerSet(name string) bool {
-	return IsSet(name) && setLibrary.scalars.byName[name][0].Former()
+func IsSetInVersion1(name string) bool {
+	return IsSet(name) && setLibrary.scalars.byName[name][0].InVersion1()
 }
 
 // ResolveSet selects the overload of a set-returning function by the same rules as Resolve, and

@@ -36,7 +36,7 @@ func numberFormats() []*fn.Form {
 				}
 				return f.write(n, a[0])
 			}, f.kind, t).
-				Describe("Writes a number, a time or an interval in a format.",
+				Describe("Converts a number, time or interval to a string according to a format.",
 					"to_char(1234.5, 'FM9,999.00')", "1,234.50"))
 	}
 	return append(fs, fn.Define("to_number", value.Numeric,
@@ -51,7 +51,7 @@ func numberFormats() []*fn.Form {
 			d, err := readNumber(n, a[0].S)
 			return value.NewDecimal(d), err
 		}, t, t).
-		Describe("Reads a number that is written in a format.",
+		Describe("Converts a string to a number according to a format.",
 			"to_number('12,454.8-', '99G999D9S')", "-12454.8"))
 }
 

@@ -20,7 +20,8 @@ func byteaMore() []*fn.Form {
 			}
 			return value.NewInt4(int32(a[0].S[a[1].I])), nil
 		}, b, i4).
-			Describe("Gives a byte of a bytea, counted from 0.", `get_byte('\x1234567890', 4)`, "144"),
+			Describe("Extracts the nth byte of a bytea, counted from 0.", `get_byte('\x1234567890', 4)`,
+				"144"),
 		fn.Define("set_byte", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if err := checkIndex(a[1].I, len(a[0].S)); err != nil {
 				return value.NullDatum, err
@@ -29,7 +30,7 @@ func byteaMore() []*fn.Form {
 			out[a[1].I] = byte(a[2].I)
 			return value.NewBytea(out), nil
 		}, b, i4, i4).
-			Describe("Sets a byte of a bytea, counted from 0, to a number.",
+			Describe("Sets the nth byte of a bytea, counted from 0.",
 				`set_byte('\x1234567890', 4, 64)`, `\x1234567840`),
 		fn.Define("get_bit", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if err := checkIndex(a[1].I, 8*len(a[0].S)); err != nil {
@@ -37,9 +38,10 @@ func byteaMore() []*fn.Form {
 			}
 			return value.NewInt4(int32(a[0].S[a[1].I/8] >> (a[1].I % 8) & 1)), nil
 		}, b, i8).
-			Describe("Gives a bit of a bytea, counted from 0.", `get_bit('\x1234567890'::bytea, 30)`, "1"),
+			Describe("Extracts the nth bit of a bytea, counted from 0.",
+				`get_bit('\x1234567890'::bytea, 30)`, "1"),
 		fn.Define("set_bit", b, setBit, b, i8, i4).
-			Describe("Sets a bit of a bytea, counted from 0, to 0 or 1.",
+			Describe("Sets the nth bit of a bytea, counted from 0.",
 				`set_bit('\x1234567890'::bytea, 30, 0)`, `\x1234563890`),
 		fn.Define("bit_count", i8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			n := 0
@@ -48,7 +50,7 @@ func byteaMore() []*fn.Form {
 			}
 			return value.NewInt8(int64(n)), nil
 		}, b).Safe().
-			Describe("Counts the bits of a bytea that are set.", `bit_count('\x1234567890'::bytea)`, "15"),
+			Describe("Returns the number of bits set in a bytea.", `bit_count('\x1234567890'::bytea)`, "15"),
 		fn.Define("position", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt4(int32(strings.Index(a[0].S, a[1].S) + 1)), nil
 		}, b, b).Safe(),

@@ -22,7 +22,7 @@ func encodings() []*fn.Form {
 			}
 			return value.NullDatum, errEncoding(a[1].S)
 		}, b, t).
-			Describe("Writes a bytea as text in hex, base64 or escape format.",
+			Describe("Encodes a bytea as text in hex, base64 or escape format.",
 				`encode('123\000\001', 'base64')`, "MTIzAAE="),
 		fn.Define("decode", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			switch fn.MapASCII(a[1].S, 'A', 'Z') {
@@ -35,7 +35,7 @@ func encodings() []*fn.Form {
 			}
 			return value.NullDatum, errEncoding(a[1].S)
 		}, t, t).
-			Describe("Reads a bytea from text in hex, base64 or escape format.",
+			Describe("Decodes a bytea from text in hex, base64 or escape format.",
 				"decode('MTIzAAE=', 'base64')", `\x3132330001`),
 		fn.Define("convert_from", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if !isUTF8(a[1].S) {
@@ -46,7 +46,7 @@ func encodings() []*fn.Form {
 			}
 			return value.NewText(a[0].S), nil
 		}, b, t).
-			Describe("Reads a bytea as text in an encoding, which must be UTF8.",
+			Describe("Converts a bytea to a string. The encoding must be UTF8.",
 				`convert_from('\x636166c3a9', 'UTF8')`, "café"),
 		fn.Define("convert_to", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if !isUTF8(a[1].S) {
@@ -54,7 +54,7 @@ func encodings() []*fn.Form {
 			}
 			return value.NewBytea([]byte(a[0].S)), nil
 		}, t, t).
-			Describe("Gives the bytes of a text in an encoding, which must be UTF8.",
+			Describe("Converts a string to a bytea. The encoding must be UTF8.",
 				"convert_to('café', 'UTF8')", `\x636166c3a9`),
 	}
 }

@@ -15,7 +15,7 @@ func textFormats() []*fn.Form {
 	return []*fn.Form{
 		fn.Define("format", value.Text, formatText, value.Text).Callable(),
 		fn.Define("format", value.Text, formatText, value.Text, value.Text).Callable().AnyKind().
-			Describe("Writes arguments into a text: %s as they are, %I as names and %L as literals of SQL.",
+			Describe("Formats arguments: %s as plain strings, %I as SQL identifiers, %L as SQL literals.",
 				"format('Hello %s, %1$s', 'World')", "Hello World, World").
 			Example("format('INSERT INTO %I VALUES (%L)', 'Foo bar', 'O''Reilly')",
 				`INSERT INTO "Foo bar" VALUES ('O''Reilly')`),
@@ -219,21 +219,22 @@ func (f *formatter) pad(s string, width int64, left bool) {
 func quoteFunctions() []*fn.Form {
 	t := value.Text
 	fs := []*fn.Form{textMap("quote_ident", QuoteIdent).
-		Describe("Writes a text as a name of SQL, in quotes if it needs them.",
+		Describe("Quotes a string as an SQL identifier, if quotes are needed.",
 			"quote_ident('Foo bar')", `"Foo bar"`)}
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
 			fn.Define("quote_literal", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return fn.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).
-				Describe("Writes a value as a literal of SQL.", "quote_literal('O''Reilly')", "'O''Reilly'"),
+				Describe("Quotes a value as an SQL string literal.", "quote_literal('O''Reilly')",
+					"'O''Reilly'"),
 			fn.Define("quote_nullable", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				if a[0].IsNull() {
 					return value.NewText("NULL"), nil
 				}
 				return fn.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).Callable().
-				Describe("Writes a value as a literal of SQL, and NULL as the word.",
+				Describe("Quotes a value as an SQL string literal, or returns the word NULL.",
 					"quote_nullable(NULL)", "NULL"))
 	}
 	return fs

@@ -60,18 +60,18 @@ func regexPositions(by compiler) []*fn.Form {
 		return fs[len(fs)-1]
 	}
 	add("regexp_count", i4, regexCount, []fn.Shape{t, t, i4, t}, 3, checkPositions(2, 0, 0, 0, 0)).
-		Describe("Counts the matches of a regular expression, from a position on.",
+		Describe("Counts the matches of a regular expression, optionally from a start position.",
 			`regexp_count('123456789012', '\d\d\d', 2)`, "3")
 	add("regexp_instr", i4, regexInstr, []fn.Shape{t, t, i4, i4, i4, t, i4}, 5,
 		checkPositions(2, 3, 4, 6, 1)).
 		Describe(
-			"Gives the position of a match of a regular expression, or of a group in it; 0 if there "+
+			"Returns the position of a regular expression match or capture group, or 0 if there "+
 				"is none.",
 			"regexp_instr('ABCDEF', 'c(.)(..)', 1, 1, 0, 'i')", "3").
 		Example("regexp_instr('ABCDEF', 'c(.)(..)', 1, 1, 0, 'i', 2)", "5")
 	add("regexp_substr", t, regexSubstr, []fn.Shape{t, t, i4, i4, t, i4}, 4,
 		checkPositions(2, 3, 0, 5, 1)).
-		Describe("Gives the text of a match of a regular expression, or of a group in it.",
+		Describe("Returns the substring of a regular expression match or capture group.",
 			"regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i')", "CDEF").
 		Example("regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i', 2)", "EF")
 	return append(fs, regexReplacers(by)...)
@@ -91,8 +91,8 @@ func regexReplacers(by compiler) []*fn.Form {
 	}
 	o.flags = 3
 	return append(fs, regexFunction(o, t, regexReplace, t, t, t, t).
-		Describe("Replaces the first match of a regular expression, all of them with the flag g, or the "+
-			"one with a number.",
+		Describe("Replaces the first match of a regular expression, all matches with the g flag, or the "+
+			"nth match.",
 			"regexp_replace('Thomas', '.[mN]a.', 'M')", "ThM").
 		Example(`regexp_replace('foobarbaz', 'b(..)', 'X\1Y', 'g')`, "fooXarYXazY"))
 }

@@ -16,7 +16,7 @@ func textMore() []*fn.Form {
 		fn.Define("overlay", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return overlay(a[0].S, a[1].S, a[2].I, int64(utf8.RuneCountInString(a[1].S)))
 		}, t, t, i4).
-			Describe("Replaces the part that begins at a position, as long as the new text or as a given "+
+			Describe("Replaces the substring at a position. By default it has the replacement's "+
 				"length.",
 				"overlay('Txxxxas' PLACING 'hom' FROM 2 FOR 4)", "Thomas"),
 		fn.Define("overlay", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -26,11 +26,11 @@ func textMore() []*fn.Form {
 			return fn.TextResult(translate(a[0].S, a[1].S, a[2].S))
 		}, t, t, t).Costs(pairsWork).
 			Describe(
-				"Replaces each character of a set by the one at its place in another set, or removes it "+
+				"Replaces each character in one set with the corresponding one in another, or deletes it "+
 					"if there is none.",
 				"translate('12345', '143', 'ax')", "a2x5"),
 		textMap("initcap", initcap).
-			Describe("Writes the first letter of each word in upper case and the others in lower case.",
+			Describe("Converts the first letter of each word to upper case and the rest to lower case.",
 				"initcap('hi THOMAS')", "Hi Thomas"),
 		fn.Define("ascii", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].S == "" {
@@ -39,11 +39,11 @@ func textMore() []*fn.Form {
 			r, _ := utf8.DecodeRuneInString(a[0].S)
 			return value.NewInt4(r), nil
 		}, t).Safe().
-			Describe("Gives the Unicode code point of the first character.", "ascii('x')", "120"),
+			Describe("Returns the Unicode code point of the first character.", "ascii('x')", "120"),
 		fn.Define("chr", t, chr, i4).
-			Describe("Gives the character with a Unicode code point.", "chr(65)", "A"),
+			Describe("Returns the character with the given Unicode code point.", "chr(65)", "A"),
 		measure("bit_length", t, func(b []byte) int { return 8 * len(b) }).
-			Describe("Counts the bits of a text or bytea.", "bit_length('jose')", "32"),
+			Describe("Returns the number of bits in a string or bytea.", "bit_length('jose')", "32"),
 		measure("bit_length", value.Bytea, func(b []byte) int { return 8 * len(b) }),
 	}
 	for _, k := range []fn.Shape{value.Int4, value.Int8} {
@@ -55,7 +55,7 @@ func textMore() []*fn.Form {
 				}
 				return value.NewText(strconv.FormatUint(u, 16)), nil
 			}, k).Safe().
-				Describe("Writes an integer in hexadecimal.", "to_hex(2147483647)", "7fffffff"))
+				Describe("Converts an integer to hexadecimal.", "to_hex(2147483647)", "7fffffff"))
 	}
 	return fs
 }

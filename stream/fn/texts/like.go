@@ -42,16 +42,16 @@ func likeFunctions() []*fn.Form {
 	return []*fn.Form{
 		likePlain("like", false, false).Operator("~~").As("%s LIKE %s").
 			Describe(
-				"Tests whether a text matches a pattern, in which % stands for any characters and _ for "+
+				"Tests whether a string matches a pattern, in which % matches any characters and _ exactly "+
 					"one.",
 				"'abc' LIKE 'a%'", "t"),
 		likePlain("not_like", false, true).Operator("!~~").As("%s NOT LIKE %s").
-			Describe("Tests whether a text does not match a pattern of LIKE.", "'abc' NOT LIKE 'a_'", "t"),
+			Describe("Tests whether a string does not match a LIKE pattern.", "'abc' NOT LIKE 'a_'", "t"),
 		likePlain("ilike", true, false).Operator("~~*").As("%s ILIKE %s").
-			Describe("Tests whether a text matches a pattern of LIKE, without regard to case.",
+			Describe("Tests whether a string matches a LIKE pattern, case-insensitively.",
 				"'ABC' ILIKE 'a%'", "t"),
 		likePlain("not_ilike", true, true).Operator("!~~*").As("%s NOT ILIKE %s").
-			Describe("Tests whether a text does not match a pattern of ILIKE.", "'ABC' NOT ILIKE 'b%'", "t"),
+			Describe("Tests whether a string does not match an ILIKE pattern.", "'ABC' NOT ILIKE 'b%'", "t"),
 		likeEscaped("like", false, exact).
 			Example("'50%' LIKE '%#%' ESCAPE '#'", "t"),
 		likeEscaped("not_like", true, exact),

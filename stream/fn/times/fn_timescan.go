@@ -22,7 +22,7 @@ func timeReaders() []*fn.Form {
 				}
 				return value.NewDate(days), err
 			}, t, t).
-			Describe("Reads a date that is written in a format.",
+			Describe("Converts a string to a date according to a format.",
 				"to_date('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05"),
 		fn.Define("to_timestamp", value.TimestampTZ,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -37,7 +37,7 @@ func timeReaders() []*fn.Form {
 				v, err := value.TimestampFromParts(days, inDay)
 				return value.NewTimestampTZ(v), err
 			}, t, t).
-			Describe("Reads a timestamptz that is written in a format, or makes one of the seconds since "+
+			Describe("Converts a string to a timestamptz according to a format, or converts seconds since "+
 				"1970-01-01 00:00 UTC.",
 				"to_timestamp('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05 00:00:00+00"),
 	}

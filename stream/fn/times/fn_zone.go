@@ -97,8 +97,8 @@ func zoneFunctions() []*fn.Form {
 				}
 				return shift(a[1].I, z)
 			}, t, k).
-				Describe("Converts a timestamptz to the local time of a zone, and a timestamp, which is local "+
-					"time there, to a timestamptz.",
+				Describe("Converts a timestamptz to local time in a zone, or a timestamp that is local "+
+					"time in that zone to a timestamptz.",
 					"timestamptz '2024-07-01 12:00+00' AT TIME ZONE 'Europe/Berlin'", "2024-07-01 14:00:00").
 				Example("timezone('Europe/Berlin', timestamp '2024-07-01 14:00')", "2024-07-01 12:00:00+00"),
 			fn.Define("timezone", to, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

@@ -9,14 +9,14 @@ import (
 
 // The IDs by which plans and column defaults refer to the functions.
 const (
-	Next   fn.Func = "nextval(int8)"
-	Last   fn.Func = "currval(int8)" // with the argument 0: lastval()
-	Set    fn.Func = "setval(int8,int8,bool)"
-	Stands fn.Func = "sequence_last(int8)"   // last_value of a sequence
-	Called fn.Func = "sequence_called(int8)" // is_called of a sequence
-	Random fn.Func = "random()"
-	UUID   fn.Func = "gen_random_uuid()"
-	Ask    fn.Func = "ask(text,text,text)" // calls a session function by name; see fn.SessionCaller
+	Next      fn.Func = "nextval(int8)"
+	Last      fn.Func = "currval(int8)" // with the argument 0: lastval()
+	Set       fn.Func = "setval(int8,int8,bool)"
+	LastValue fn.Func = "sequence_last(int8)"   // last_value of a sequence
+	Called    fn.Func = "sequence_called(int8)" // is_called of a sequence
+	Random    fn.Func = "random()"
+	UUID      fn.Func = "gen_random_uuid()"
+	Ask       fn.Func = "ask(text,text,text)" // calls a session function by name; see fn.SessionCaller
 
 	// Let and LetValue are evaluated by package expr itself (see expr.NewLet).
 	Let      fn.Func = "let()"
@@ -28,38 +28,41 @@ type datums = []value.Datum
 // Functions returns the volatile functions. They are hidden: the binder refers to them by ID.
 func Functions() []*fn.Form {
 	return []*fn.Form{
-		define("nextval", value.Int8, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
+		define("nextval", value.Int8, func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
 			n, err := d.Next(uint32(a[0].I))
 			return value.NewInt8(n), err
 		}, value.Int8),
-		define("currval", value.Int8, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
+		define("currval", value.Int8, func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
 			n, err := d.Last(uint32(a[0].I))
 			return value.NewInt8(n), err
 		}, value.Int8),
-		define("setval", value.Int8, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
+		define("setval", value.Int8, func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
 			return a[1], d.Set(uint32(a[0].I), a[1].I, a[2].Bool())
 		}, value.Int8, value.Int8, value.Bool),
-		define("sequence_last", value.Int8, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
-			n, _, err := d.Counter(uint32(a[0].I))
-			return value.NewInt8(n), err
-		}, value.Int8),
-		define("sequence_called", value.Bool, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
-			_, called, err := d.Counter(uint32(a[0].I))
-			return value.NewBool(called), err
-		}, value.Int8),
-		define("random", value.Float8, func(d fn.Draws, _ datums) (value.Datum, *value.Error) {
+		define("sequence_last", value.Int8,
+			func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
+				n, _, err := d.Counter(uint32(a[0].I))
+				return value.NewInt8(n), err
+			}, value.Int8),
+		define("sequence_called", value.Bool,
+			func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
+				_, called, err := d.Counter(uint32(a[0].I))
+				return value.NewBool(called), err
+			}, value.Int8),
+		define("random", value.Float8, func(d fn.VolatileSource, _ datums) (value.Datum, *value.Error) {
 			bits, err := d.Random()
 			n := binary.BigEndian.Uint64(bits[:]) >> 11 // the 53 bits that fit in a float8 mantissa
 			return value.NewFloat(value.Float8, float64(float64(n)/(1<<53))), err
 		}),
-		define("gen_random_uuid", value.UUID, func(d fn.Draws, _ datums) (value.Datum, *value.Error) {
-			bits, err := d.Random()
-			bits[6] = bits[6]&0x0f | 0x40 // version 4
-			bits[8] = bits[8]&0x3f | 0x80 // RFC 4122 variant
-			return value.NewBytes(value.UUID, bits[:]), err
-		}),
-		define("ask", value.Text, func(d fn.Draws, a datums) (value.Datum, *value.Error) {
-			s, ok := d.(fn.Asked)
+		define("gen_random_uuid", value.UUID,
+			func(d fn.VolatileSource, _ datums) (value.Datum, *value.Error) {
+				bits, err := d.Random()
+				bits[6] = bits[6]&0x0f | 0x40 // version 4
+				bits[8] = bits[8]&0x3f | 0x80 // RFC 4122 variant
+				return value.NewBytes(value.UUID, bits[:]), err
+			}),
+		define("ask", value.Text, func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
+			s, ok := d.(fn.SessionCaller)
 			if !ok {
 				return value.NullDatum, unsupported(a[0].S)
 			}
@@ -73,7 +76,7 @@ func Functions() []*fn.Form {
 
 // define declares a volatile function that is implemented by calling the Env's volatile source.
 func define(
-	name string, result fn.Shape, call func(fn.Draws, datums) (value.Datum, *value.Error),
+	name string, result fn.Shape, call func(fn.VolatileSource, datums) (value.Datum, *value.Error),
 	args ...fn.Shape,
 ) *fn.Form {
 	return fn.Define(name, result, func(x *fn.Context, a datums) (value.Datum, *value.Error) {
@@ -93,6 +96,6 @@ func unsupported(name string) *value.Error {
 }
 
 // unbound is the placeholder implementation of the forms that only expr.EvalRow can evaluate.
-func unbound(fn.Draws, datums) (value.Datum, *value.Error) {
+func unbound(fn.VolatileSource, datums) (value.Datum, *value.Error) {
 	return value.NullDatum, unsupported("let")
 }

@@ -11,7 +11,7 @@ func (a *Aggregate) prefetch(groups [][]byte) {
 			continue
 		}
 		v := a.runs[from.at].before
-		v.AnnounceKeys(groups)
+		v.PrefetchKeys(groups)
 		if from.kind == fromRun || a.calls[c].Func.Def().Last {
 			v.Prefetch(len(groups), func(i int) []byte { return state.Successor(groups[i]) })
 		}

@@ -212,8 +212,8 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 		spec: j.spec, left: j.left.rows.Version(), right: j.right.rows.Version(),
 		most: ctx.FreeAllowance(),
 	}
-	f.left.AnnounceKeys(groups)
-	f.right.AnnounceKeys(groups)
+	f.left.PrefetchKeys(groups)
+	f.right.PrefetchKeys(groups)
 	for _, g := range groups {
 		f.moment = j.left.appendTime(append(f.moment[:0], g...), value.NewInt(kind, w))
 		if j.spec.Future {

@@ -80,8 +80,8 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 
 // prefetch loads the state of the given partitions, which will be read in this order.
 func (m *Match) prefetch(keys [][]byte) {
-	m.rows.Version().AnnounceKeys(keys)
-	m.finalized.Version().AnnounceKeys(keys)
+	m.rows.Version().PrefetchKeys(keys)
+	m.finalized.Version().PrefetchKeys(keys)
 }
 
 // absorb adds a delta to the state and returns the sorted keys of the partitions that it touches.

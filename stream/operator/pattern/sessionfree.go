@@ -103,7 +103,7 @@ func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 // start, in ascending order.
 func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
 	var sessions, rows, starts operator.ChangeList
-	s.rows.Version().AnnounceKeys(closed)
+	s.rows.Version().PrefetchKeys(closed)
 	cur := s.rows.Version().Cursor()
 	ends := make([]int64, len(closed))
 	s.open.Version().ProbeSorted(closed, func(i int, end []byte) {

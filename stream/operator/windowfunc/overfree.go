@@ -74,7 +74,7 @@ func (o *Over) free(ctx *operator.Context, w int64) {
 	}
 	slices.SortFunc(parts, bytes.Compare)
 	parts = slices.CompactFunc(parts, bytes.Equal)
-	o.rows.Version().AnnounceKeys(parts)
+	o.rows.Version().PrefetchKeys(parts)
 	var writes []state.Change
 	most := ctx.FreeAllowance()
 	for _, p := range parts {

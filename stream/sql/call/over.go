@@ -44,7 +44,7 @@ func (b *Binder) overCall(
 		err = b.windowFunction(&call, f, rule, inner)
 	} else {
 		err = b.overAggregate(&call, f, inner)
-		if !b.Options.Former && err == nil && library.AggregateNamed(name).SeesOrder {
+		if !b.Options.Former && err == nil && library.AggregateNamed(name).OrderSensitive {
 			call.Agg.Order = w.Order // the rows of a frame are in window order
 		}
 	}

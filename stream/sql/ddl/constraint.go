@@ -54,7 +54,7 @@ func (b *Binder) constraintColumns(
 func timingOf(c *ast.Constraint) catalog.Timing {
 	switch {
 	case c.Initdeferred:
-		return catalog.InitiallyDelayed
+		return catalog.InitiallyDeferred
 	case c.Deferrable:
 		return catalog.Deferrable
 	}

@@ -121,7 +121,7 @@ func (b *Binder) likeIdentity(src *catalog.Relation, from int, r *catalog.Relati
 func likeUnique(src *catalog.Relation, u catalog.Unique) constraintDecl {
 	c := ast.NewConstraint(ast.CONSTR_UNIQUE)
 	c.Keys, c.NullsNotDistinct = ast.NewNodeList(), u.NullsNotDistinct
-	c.Deferrable, c.Initdeferred = u.Timing != catalog.Immediate, u.Timing == catalog.InitiallyDelayed
+	c.Deferrable, c.Initdeferred = u.Timing != catalog.Immediate, u.Timing == catalog.InitiallyDeferred
 	for _, i := range u.Columns {
 		c.Keys.Append(ast.NewString(src.Columns[i].Name))
 	}

@@ -16,7 +16,7 @@ func (b *Binder) sequence(r *catalog.Relation) (plan.Node, []string) {
 	p := &plan.Project{
 		Input: scope.OneRow(), Names: []string{"last_value", "log_cnt", "is_called"},
 		Exprs: []expr.Expr{
-			&expr.Call{Fn: volatile.Stands, Args: id, T: scope.Int8Type},
+			&expr.Call{Fn: volatile.LastValue, Args: id, T: scope.Int8Type},
 			expr.Const{D: value.NewInt8(0), T: scope.Int8Type},
 			&expr.Call{Fn: volatile.Called, Args: id, T: scope.BoolType},
 		},

@@ -130,7 +130,7 @@ func (r *ranker) keys(keys []plan.SortKey) []plan.SortKey {
 func (r *ranker) call(c *plan.AggCall) bool {
 	f := c.Func.Def()
 	ofEnum := c.Arg >= 0 && plan.HasRank(r.fields[c.Arg].Type)
-	if ofEnum && c.Distinct && f.SeesOrder && len(c.OrderBy) == 0 { // DISTINCT sorts its values
+	if ofEnum && c.Distinct && f.OrderSensitive && len(c.OrderBy) == 0 { // DISTINCT sorts its values
 		c.OrderBy = []plan.SortKey{{Col: c.Arg}}
 	}
 	c.OrderBy = r.keys(c.OrderBy)

@@ -64,7 +64,7 @@ func (r *resolver) topN(n *plan.TopN) orderedNode {
 // it sorts them instead.
 func isList(c plan.AggCall) bool {
 	f := c.Func.Def()
-	return f.Family == aggregates.Ordered && f.SeesOrder && !c.Distinct
+	return f.Family == aggregates.Ordered && f.OrderSensitive && !c.Distinct
 }
 
 // orderLists adds the order of the input to list aggregates, and reports whether any call changed.

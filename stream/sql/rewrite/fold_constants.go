@@ -42,7 +42,7 @@ func (r rewriter) fold(e expr.Expr) expr.Expr {
 }
 
 func (r rewriter) call(e *expr.Call) expr.Expr {
-	if f, _ := library.Find(e.Fn); e.Fn == times.NowFunc || f != nil && (f.Draws || f.Ambient) {
+	if f, _ := library.Find(e.Fn); e.Fn == times.NowFunc || f != nil && (f.Volatile || f.Ambient) {
 		return e
 	}
 	for _, a := range e.Args {

@@ -12,7 +12,7 @@ import (
 // IsSet reports whether f calls a set-returning function.
 func (b *Binder) IsSet(f *ast.FuncCall) bool {
 	if b.Options.Former {
-		return library.FormerSet(CalledName(f))
+		return library.IsSetInVersion1(CalledName(f))
 	}
 	return library.IsSet(CalledName(f))
 }

@@ -302,7 +302,7 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	}
 	fn, casts, result, err := library.Resolve(name, types)
 	if err == nil && b.Options.Former {
-		if f, _ := library.Find(fn); !f.Former() {
+		if f, _ := library.Find(fn); !f.InVersion1() {
 			err = library.NoFunction(name, types)
 		}
 	}

@@ -51,7 +51,7 @@ func (b Binder) options(
 		v, _ := d.Arg.(*ast.Boolean)
 		s.Cycle = v != nil && v.BoolVal
 	}
-	least, greatest := int64(1), catalog.GreatestOf(s.Type)
+	least, greatest := int64(1), catalog.MaxOfType(s.Type)
 	if s.Increment < 0 {
 		least, greatest = -greatest-1, -1
 	}
@@ -122,7 +122,7 @@ func (b Binder) setType(d *ast.DefElem, s *catalog.Sequence) error {
 		return b.Errorf(d.Location(), scope.StateBadParameter,
 			"sequence type must be smallint, integer, or bigint")
 	}
-	was, now := catalog.GreatestOf(s.Type), catalog.GreatestOf(t.Kind)
+	was, now := catalog.MaxOfType(s.Type), catalog.MaxOfType(t.Kind)
 	if s.Type = t.Kind; s.Max == was {
 		s.Max = now
 	}
@@ -135,7 +135,7 @@ func (b Binder) setType(d *ast.DefElem, s *catalog.Sequence) error {
 // checkBounds rejects inconsistent MINVALUE, MAXVALUE, START and RESTART values.
 func (b Binder) checkBounds(s *catalog.Sequence, restart *int64) error {
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
-	greatest := catalog.GreatestOf(s.Type)
+	greatest := catalog.MaxOfType(s.Type)
 	last := s.Start
 	if restart != nil {
 		last = *restart

@@ -13,7 +13,7 @@ func (m *Machine) accept() {
 	if m.Eng.Accept(); !m.Leaving {
 		return
 	}
-	var all []state.Kept
+	var all []state.PooledState
 	stores := map[*state.Runs]*stored{}
 	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) {
 		s := m.stores[r]
@@ -28,10 +28,10 @@ func (m *Machine) accept() {
 		s.Runs, s.reads = state.Runs{}, &m.Reads
 		s.Apply(entries)
 		r.Checkpointed()
-		stores[r], all = s, append(all, state.Kept{Runs: r, Store: s})
+		stores[r], all = s, append(all, state.PooledState{Runs: r, Store: s})
 	})
 	m.stores = stores
-	new(state.Pot).Settle(all, false)
+	new(state.BufferPool).Evict(all, false)
 	m.Eng.SavedAll()
 }
 
