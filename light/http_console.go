@@ -93,9 +93,9 @@ func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations
 		return nil, answers.Error(err)
 	}
 	var reported api.Relations
-	out := &api.Relations{Height: s.Height(), BlockTime: s.Head().Now, Relations: []api.Listed{}}
+	out := &api.Relations{Height: s.Height(), BlockTime: s.Head().Now, Relations: []api.RelationInfo{}}
 	out.SaidBy = d.fetchUnverified(ctx, api.PathRelations+"?brief=1", &reported)
-	numbers := map[uint32]*api.Listed{}
+	numbers := map[uint32]*api.RelationInfo{}
 	for i := range reported.Relations {
 		numbers[reported.Relations[i].ID] = &reported.Relations[i]
 	}

@@ -122,7 +122,7 @@ func testPromise(t *testing.T, w *world) {
 	const text = "SELECT name FROM usage WHERE id BETWEEN 109 AND 111 ORDER BY id"
 	got := psql(t, pg, text, text)
 	const rows = "name 109\nname 110\nname 111\n"
-	caught := bad + " sent rows of usage that do not prove"
+	caught := bad + " sent rows of usage that fail verification"
 	for _, once := range []string{
 		"WARNING:  " + caught, "NOTICE:  height ", ", verified, 2 witnesses",
 	} {

@@ -182,16 +182,16 @@ func (n *network) checkTokens(t *testing.T, ca string) {
 	for _, c := range []struct{ token, text, want string }{
 		{"", "SELECT 1 FROM weir_orgs LIMIT 1", ""},
 		{"", "SELECT version FROM weir_upgrade", ""},
-		{"", "SELECT * FROM open", "who reads open has to say who he is"},
-		{"", "SELECT name, definition FROM weir_views", "has to say who he is"},
-		{"", "SELECT relname FROM pg_class", "has to say who he is"},
+		{"", "SELECT * FROM open", "authentication is required to read open"},
+		{"", "SELECT name, definition FROM weir_views", "authentication is required"},
+		{"", "SELECT relname FROM pg_class", "authentication is required"},
 		{beta, "SELECT * FROM open", ""},
 		{beta, "SELECT * FROM closed", "permission denied for closed"},
 		{token(authn.Token{Role: "weir"}), "SELECT * FROM closed", ""},
 		{token(authn.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM open", ""},
 		{
 			token(authn.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM closed",
-			"the token does not read closed",
+			"the token does not allow reading closed",
 		},
 		{
 			token(authn.Token{Role: "weir", Expires: time.Now().Add(-time.Hour)}), "SELECT * FROM open",

@@ -53,7 +53,7 @@ func TestHistoryKeepsEveryCommit(t *testing.T) {
 	}
 	file, root := n.prove(t, fmt.Sprintf("SELECT balance FROM account FOR SYSTEM_TIME AS OF '%s'",
 		first.Format(time.RFC3339Nano)))
-	if rep, err := verdict.Under(file, root, verify.Options{}); err != nil ||
+	if rep, err := verdict.VerifyWithRoot(file, root, verify.Options{}); err != nil ||
 		len(rep.Answer.Rows) != 1 || *rep.Answer.Rows[0][0] != "0" {
 		t.Errorf("the proof gives %+v, %v", rep, err)
 	}

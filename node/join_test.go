@@ -269,7 +269,7 @@ func provesFromGenesis(t *testing.T, m *member) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := verdict.Judge(file, verdict.Options{Genesis: genesis})
+	v, err := verdict.Verify(file, verdict.Options{Genesis: genesis})
 	if err != nil || len(v.Answer.Rows) != 1 {
 		t.Errorf("what it proves: %+v, %v", v, err)
 	}

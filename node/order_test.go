@@ -132,7 +132,7 @@ func TestProofsKeepOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := verdict.Under(file, n.Root(t), verify.Options{})
+		v, err := verdict.VerifyWithRoot(file, n.Root(t), verify.Options{})
 		if err != nil {
 			t.Fatalf("%s: %v", query, err)
 		}

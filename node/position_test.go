@@ -91,7 +91,7 @@ func count(ctx context.Context, n *network, key *client.Key, stream string, batc
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if !client.Moved(err) {
+		if !client.IsLaneConflict(err) {
 			return err
 		}
 	}

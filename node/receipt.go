@@ -38,7 +38,7 @@ func (s sender) appendNotices(op *app.OpResult) (out []*pgwire.Error) {
 	}
 	var r api.Receipt
 	addRowCounts(&r, op, j)
-	var sum api.Judged
+	var sum api.RowOutcomes
 	sum.Add(&r)
 	if lines := sum.LateRows(def.Name); len(lines) > 0 {
 		out = append(out, newNotice("NOTICE", lines...))

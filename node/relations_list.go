@@ -23,7 +23,8 @@ func listRelations(
 	left := c.begin()
 	defer c.end()
 	out := &api.Relations{
-		Height: s.Height(), BlockTime: time.UnixMicro(s.TimeMicros).UTC(), Relations: []api.Listed{},
+		Height: s.Height(), BlockTime: time.UnixMicro(s.TimeMicros).UTC(),
+		Relations: []api.RelationInfo{},
 	}
 	waits := pgcatalog.Waits{Catalog: s.Catalog, Streams: s}
 	for _, def := range answers.All(s.Catalog) {
@@ -44,7 +45,7 @@ func listRelations(
 }
 
 // describeRelation returns the list entry of a relation, without its row counts.
-func describeRelation(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
+func describeRelation(s *app.Snapshot, def *catalog.Relation, brief bool) api.RelationInfo {
 	one := answers.Listed(s.Catalog, s.Status, def, brief)
 	if one.State != "" {
 		one.Late = s.LeftOut(def.ID)
@@ -62,7 +63,7 @@ func describeRelation(s *app.Snapshot, def *catalog.Relation, brief bool) api.Li
 
 // count fills in the row counts of an entry, if they are complete.
 func (c *rowCounter) count(
-	one *api.Listed, s *app.Snapshot, def *catalog.Relation, left *countBudget,
+	one *api.RelationInfo, s *app.Snapshot, def *catalog.Relation, left *countBudget,
 ) error {
 	if def.Stored() {
 		if n, all := c.countTree(s.Version, def, left); all {

@@ -49,7 +49,7 @@ func TestRelations(t *testing.T) {
 			}
 		}
 	}
-	brief := map[string]api.Listed{}
+	brief := map[string]api.RelationInfo{}
 	for _, r := range n.relationsList(t, "?brief=1").Relations {
 		if r.SQL != "" || r.Columns != nil {
 			t.Errorf("%s has a definition", r.Name)

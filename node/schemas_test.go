@@ -57,7 +57,7 @@ func TestSchemasOfOrganisations(t *testing.T) {
 	// name order.
 	for query, want := range map[string]string{"TABLE bills": "1", "TABLE weir.bills": "0"} {
 		file, root := n.prove(t, query)
-		v, err := verdict.Under(file, root, verify.Options{})
+		v, err := verdict.VerifyWithRoot(file, root, verify.Options{})
 		if err != nil {
 			t.Errorf("%s: %v", query, err)
 			continue

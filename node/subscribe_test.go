@@ -55,7 +55,7 @@ func TestSubscribe(t *testing.T) {
 	followed, ended := newSums(), make(chan error, 1)
 	reached := make(chan int64, 1000)
 	go func() {
-		from := changes.Place{Snapshot: true}
+		from := changes.Position{Snapshot: true}
 		ended <- changes.Follow(ctx, http, changes.Feed{Relation: "per_item", From: from},
 			func(e *api.Changes) error {
 				for _, one := range e.Changes {

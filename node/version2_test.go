@@ -32,7 +32,7 @@ func TestVersion2(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, rows := range map[string]int{"view.weir": 3, "stream.weir": 4, "functions.weir": 3} {
-		v, err := verdict.Under(readFile(t, version2, file), root, verify.Options{})
+		v, err := verdict.VerifyWithRoot(readFile(t, version2, file), root, verify.Options{})
 		if err != nil || len(v.Answer.Rows) != rows {
 			t.Errorf("%s: %+v, %v", file, v, err)
 		}

@@ -31,7 +31,7 @@ func TestLeftToWeir(t *testing.T) {
 		t.Fatal(err)
 	}
 	if run([]string{"check", file}, nil, &told, &told) == 0 ||
-		!strings.Contains(told.String(), "the program weir has more") {
+		!strings.Contains(told.String(), "the program weir supports more") {
 		t.Error(told.String())
 	}
 }

@@ -413,7 +413,7 @@ func testEarlier(t *testing.T, w *singleNode, first, last int64) {
 func testEnds(t *testing.T, w *singleNode) {
 	for i, c := range []struct{ change, want string }{
 		{"DROP TABLE %s", "was dropped "},
-		{"DROP TABLE %[1]s; CREATE TABLE %[1]s (id bigint PRIMARY KEY)", "was dropped and made anew "},
+		{"DROP TABLE %[1]s; CREATE TABLE %[1]s (id bigint PRIMARY KEY)", "was dropped and recreated "},
 		{"ALTER MATERIALIZED VIEW %s_v SUSPEND", "was suspended "},
 		{
 			"CREATE OR REPLACE MATERIALIZED VIEW %[1]s_v AS SELECT id + 1 AS id FROM %[1]s",

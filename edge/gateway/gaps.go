@@ -71,7 +71,7 @@ func (f *flow) recordGap(ctx context.Context, r *record.Record, writer client.Wr
 			return nil
 		}
 		to.w = nil
-		if !client.Moved(err) || time.Now().After(end) {
+		if !client.IsLaneConflict(err) || time.Now().After(end) {
 			return fmt.Errorf("write a gap to %s: %w", f.in.settings.Gaps, err)
 		}
 		if err := wait.Wait(ctx); err != nil {

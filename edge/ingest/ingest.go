@@ -104,7 +104,7 @@ func Run(ctx context.Context, from Reader, cfg Config) error {
 		if p.narrow(err, p.Batch) {
 			continue
 		}
-		if !client.Moved(err) {
+		if !client.IsLaneConflict(err) {
 			return err
 		}
 		// Transactions of a killed predecessor may be committed after this process has read the position,

@@ -18,7 +18,7 @@ const shrinkFactor = 16
 
 // narrow shrinks the batch size if err is a rejection, and reports whether the caller should retry.
 func (s *rejectionSearch) narrow(err error, maxRows int) bool {
-	if !client.Refused(err) {
+	if !client.IsRowError(err) {
 		return false
 	}
 	if s.limit == 1 {

@@ -32,18 +32,18 @@ func ParsePosition(text string) (p Position, err error) {
 }
 
 // feedStart returns the changefeed position that resumes after p.
-func (p Position) feedStart() changes.Place {
+func (p Position) feedStart() changes.Position {
 	switch {
 	case p.Height == 0:
-		return changes.Place{Snapshot: true}
+		return changes.Position{Snapshot: true}
 	case p.Index == SnapshotStarted:
-		return changes.Place{Height: p.Height, Snapshot: true}
+		return changes.Position{Height: p.Height, Snapshot: true}
 	case p.Index < 0:
-		return changes.Place{Height: p.Height, Snapshot: true, Rows: -p.Index}
+		return changes.Position{Height: p.Height, Snapshot: true, Rows: -p.Index}
 	case p.Index > 0:
-		return changes.Place{Height: p.Height - 1, Rows: p.Index}
+		return changes.Position{Height: p.Height - 1, Rows: p.Index}
 	}
-	return changes.Place{Height: p.Height}
+	return changes.Position{Height: p.Height}
 }
 
 // advance moves p past a changefeed event, and returns the event as a Chunk.

@@ -108,7 +108,7 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	r.at, r.written, r.due, r.policy = r.committed, 0, nil, r.target.CommitPolicy()
 	r.reload, r.replacing = r.reload || r.replacing, false
 	if r.reload {
-		r.at, f.From = Position{Of: r.at.Of}, changes.Place{Height: f.UpTo, Snapshot: true}
+		r.at, f.From = Position{Of: r.at.Of}, changes.Position{Height: f.UpTo, Snapshot: true}
 	} else if r.at.Height > 0 || f.From.Height == 0 {
 		f.From = r.at.feedStart()
 	}

@@ -19,6 +19,6 @@
 //
 //   - Create a package edge/source/KIND with a function Open of type source.Open.
 //   - Add the package to internal/lint/layers.txt.
-//   - Register the kind in cmd/weir/edge/kinds.go. If it needs a large library, register it in
-//     cmd/weir/kinds.go instead, which keeps it out of the small binary weir-edge.
+//   - Register the kind in cmd/weir/edge/sources.go. If it needs a large library, register it in
+//     cmd/weir/connectors.go instead, which keeps it out of the small binary weir-edge.
 package source

@@ -149,7 +149,7 @@ func lateNotices(
 	if err != nil {
 		return nil
 	}
-	lines := (&api.Judged{Late: uint64(a.Rows().Rows[0][0].I)}).LateRows(def.Name)
+	lines := (&api.RowOutcomes{Late: uint64(a.Rows().Rows[0][0].I)}).LateRows(def.Name)
 	if len(lines) == 0 {
 		return nil
 	}

@@ -147,7 +147,7 @@ func (w *world) reach(t testing.TB, at string) {
 
 var (
 	heights = regexp.MustCompile(`(?m)^NOTICE:  00000: height .*\n|` +
-		`^WARNING:  01000: http.* sent receipts that do not prove\nDETAIL: .*\n|` +
+		`^WARNING:  01000: http.* sent receipts that fail verification\nDETAIL: .*\n|` +
 		`^DETAIL:  A node reported this; it is not verified.\n`)
 	place = regexp.MustCompile(`psql:<stdin>:\d+: `)
 )

@@ -34,8 +34,8 @@ func schema(cat *catalog.Catalog, def *catalog.Relation) string {
 func Listed(
 	cat *catalog.Catalog, status func(view uint32) (catalog.Status, bool), def *catalog.Relation,
 	brief bool,
-) api.Listed {
-	one := api.Listed{
+) api.RelationInfo {
+	one := api.RelationInfo{
 		Relation: api.Relation{ID: def.ID, Name: def.Name, Kind: Kind(def), Version: def.Version},
 		Text:     expr.QuoteIdent(def.Name), Of: def.Of, Part: parts[def.Kind],
 		System: def.System(), Schema: schema(cat, def),

@@ -40,8 +40,8 @@ func TestStateOnDisk(t *testing.T) {
 			8000*i)
 	}
 	b.Ask("Page.navigate", map[string]any{"url": n.URL() + "/#/network"}, nil)
-	b.Shows("all in memory", "more than the 1.0 MB that state_mib gives",
-		"cannot leave before the next checkpoint", "settled: 80 % or more of the entries")
+	b.Shows("all in memory", "more than the 1.0 MB that state_mib allows",
+		"cannot be evicted before the next checkpoint", "settled: 80 % or more of the entries")
 
 	open(b, "data/settled")
 	b.Shows("keeps 24,000 entries")
@@ -50,14 +50,14 @@ func TestStateOnDisk(t *testing.T) {
 	}
 	run("INSERT INTO paid SELECT 2000 * g FROM generate_series(1, 10) g")
 	// without reloading the page
-	b.Shows("keeps 24,070 entries", "pairs rows", "% of it on disk only", "reads so far")
+	b.Shows("keeps 24,070 entries", "joins rows", "% of it on disk only", "reads so far")
 	if b.Run(`[...document.querySelectorAll(".circuit g")].every((g) => {
 		const all = g.getBBox(), box = g.querySelector("rect").getBBox();
 		return all.width <= box.width && all.height <= box.height; })`) != true {
 		t.Error("a text of the circuit leaves its box")
 	}
 	open(b, "network")
-	b.Shows("on disk only", "of the 1.0 MB that state_mib gives", "times since the start")
+	b.Shows("on disk only", "of the 1.0 MB that state_mib allows", "times since the start")
 	for _, fault := range b.Faults() {
 		t.Error(fault)
 	}

@@ -51,7 +51,7 @@ func TestConsole(t *testing.T) {
 	home := n.URL()
 	b := browser.Open(t, home)
 	b.Ask("Page.navigate", map[string]any{"url": home + "/"}, nil)
-	b.Shows("The one validator is well.", "This network keeps no data yet.", "CREATE STREAM readings")
+	b.Shows("The validator is healthy.", "This network has no data yet.", "CREATE STREAM readings")
 
 	ctx := t.Context()
 	conn, err := pgx.Connect(ctx, n.DSN("weir")+"?default_query_exec_mode=simple_protocol")
@@ -66,13 +66,13 @@ func TestConsole(t *testing.T) {
 		}
 	}
 
-	b.Shows("3 rows came into the stream flights", "airports", "meters")
+	b.Shows("3 rows in the stream flights", "airports", "meters")
 	open(b, "data")
 	b.Shows(markup, "pace_errors", "About the network")
 	open(b, "data/airports")
-	b.Shows("is a view of 2 rows", "LAX", "counts by group", "CREATE MATERIALIZED VIEW airports")
+	b.Shows("is a view of 2 rows", "LAX", "aggregates by group", "CREATE MATERIALIZED VIEW airports")
 	open(b, "data/pace")
-	b.Shows("1 row could not be worked out.", "division by zero")
+	b.Shows("1 row raised an error.", "division by zero")
 	open(b, "data/"+url.PathEscape(`"`+markup+`"`))
 	b.Shows("is a table of 2 rows", "reportU+202Etxt.exe", "</script><script>alert(2)</script>",
 		"All 60,000 characters")
@@ -113,7 +113,7 @@ func ask(b *browser.Page) {
 	}
 	b.Until(`document.querySelector("textarea").value.endsWith("FROM airports")`)
 	b.Run(`document.querySelector("button.main").click()`)
-	b.Shows("1 row as of block", "So far the answer is one node’s word.")
+	b.Shows("1 row as of block", "This result has not been verified yet.")
 	b.Run(`(() => { const t = document.querySelector("textarea"); t.focus(); t.select(); })()`)
 	b.Ask("Input.insertText", map[string]any{"text": "SELECT nme FROM airports"}, nil)
 	b.Run(`document.querySelector("button.main").click()`)
@@ -125,11 +125,11 @@ func ask(b *browser.Page) {
 func prove(b *browser.Page, genesis string) {
 	b.T.Helper()
 	b.Run(`document.querySelector(".samples button").click()`)
-	b.Shows("So far the answer is one node’s word.")
+	b.Shows("This result has not been verified yet.")
 	b.Run(`document.querySelector("button.sign").click()`)
 	b.Shows("Which network do you trust?")
 	b.Choose(".file input", genesis)
-	b.Shows("Proven.", "The question, as it is written,",
+	b.Shows("Proven.", "The query, exactly as written,",
 		"1 of 1 validators signed that block.")
 	if b.Run(`document.querySelectorAll(".proof .strike").length`) != 1.0 {
 		b.T.Error("the signatures are checked, and the tally is not struck through")
@@ -178,18 +178,18 @@ func TestEnter(t *testing.T) {
 	b.Ask("Page.navigate", map[string]any{"url": home + "/"}, nil)
 	enter := func(token string) {
 		t.Helper()
-		b.Shows("This node wants to know who you are.")
+		b.Shows("This node requires authentication.")
 		b.Run(`(() => { document.querySelector("[name=token]").value = "` + token + `";
 			document.querySelector("form").requestSubmit(); })()`)
 	}
 	enter("weir_" + strings.Repeat("A", 43))
 	b.Shows("This node does not know the token.")
 	enter(secret)
-	b.Shows("The one validator is well.")
+	b.Shows("The validator is healthy.")
 	if err := authn.RevokeToken(n.Home, made.ID()); err != nil {
 		t.Fatal(err)
 	}
-	b.Shows("This node wants to know who you are.", "This node does not know the token.")
+	b.Shows("This node requires authentication.", "This node does not know the token.")
 	for _, fault := range b.Faults() {
 		t.Error(fault)
 	}

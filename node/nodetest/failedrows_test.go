@@ -38,7 +38,7 @@ func (n *viewNet) height() int64 {
 // warnings.
 func (n *viewNet) feedWarnings(relation string, from int64) (warnings []string, err error) {
 	feed := changes.Feed{
-		Relation: relation, From: changes.Place{Height: from, Snapshot: true}, UpTo: n.height(),
+		Relation: relation, From: changes.Position{Height: from, Snapshot: true}, UpTo: n.height(),
 	}
 	err = changes.Follow(n.t.Context(), n.web, feed, func(e *api.Changes) error {
 		warnings = append(warnings, e.Warnings...)
@@ -108,7 +108,7 @@ func TestProofCannotHideFailedRows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := verdict.Under(cut, n.Root(t), verify.Options{}); err == nil {
+		if _, err := verdict.VerifyWithRoot(cut, n.Root(t), verify.Options{}); err == nil {
 			t.Errorf("a proof with only the views %v below was accepted", kept)
 		}
 	}

@@ -209,7 +209,7 @@ func TestProofCarriesItsZone(t *testing.T) {
 	if file, err = verify.Build(e); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := verdict.Under(file, n.Root(t), verify.Options{}); err == nil {
+	if _, err := verdict.VerifyWithRoot(file, n.Root(t), verify.Options{}); err == nil {
 		t.Error("a proof whose text names another zone than its plan was accepted")
 	}
 }

@@ -128,7 +128,7 @@ func (n *viewNet) proven(query string) (*verdict.Verdict, []byte) {
 	if err != nil {
 		n.t.Fatalf("%.200s: %v", query, err)
 	}
-	v, err := verdict.Under(file, n.Root(n.t), verify.Options{})
+	v, err := verdict.VerifyWithRoot(file, n.Root(n.t), verify.Options{})
 	if err != nil {
 		n.t.Fatalf("%.200s: %v", query, err)
 	}

@@ -37,7 +37,7 @@ func TestNamesAreProven(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		_, err = verdict.Under(b, s.root(), verify.Options{})
+		_, err = verdict.VerifyWithRoot(b, s.root(), verify.Options{})
 		return err
 	}
 	for _, c := range append(nameCases(t, snap), functionCases(t, snap)...) {
@@ -126,10 +126,10 @@ func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
 		}, "is not proven"},
 		{"a schema that hides the function", "SELECT f(1)", beta, func(e *verify.Evidence) {
 			e.Names.Path, e.Names.Schemas = both, proofs(t, snap, "alpha", "beta")
-		}, "the functions that its calls can mean"},
+		}, "the functions that its calls can resolve to"},
 		{"functions of no use", "SELECT f(1)", beta, func(e *verify.Evidence) {
 			e.SQL = "SELECT 1 + 4 AS f"
-		}, "the functions that its calls can mean"},
+		}, "the functions that its calls can resolve to"},
 	}
 }
 

@@ -102,7 +102,7 @@ func (x *Script) prove(text string, res *engine.Rows, notices []app.Notice) {
 	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(visibleRows(res)); got != want {
 		x.t.Errorf("%s: the proof yields %s, the node returned %s", text, got, want)
 	}
-	if _, err := verdict.Under(file, s.root(), verify.Options{}); err != nil {
+	if _, err := verdict.VerifyWithRoot(file, s.root(), verify.Options{}); err != nil {
 		x.t.Errorf("%s: %v", text, err)
 	}
 }

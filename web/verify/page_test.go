@@ -50,7 +50,7 @@ func TestPage(t *testing.T) {
 	b.Ask("Page.navigate", map[string]any{"url": "file://" + page}, nil)
 	until(b, "document.readyState + !!document.querySelector('#proof input')", "completetrue")
 	for _, step := range []struct{ name, genesis, proof, says string }{
-		{"proven", genesis, put("bills.weir", bills), "This answer is proven."},
+		{"proven", genesis, put("bills.weir", bills), "This result is proven."},
 		{"spoiled", genesis, put("spoiled.weir", spoiled), "This file proves nothing."},
 		{
 			"foreign", put("other.json", foreign), put("bills.weir", bills),

@@ -203,7 +203,7 @@ func TestOneLine(t *testing.T) {
 	}
 	const waits = "1 record waits in "
 	out, status := feed(`{"kg":1}`, "weights")
-	_, sql, _ := strings.Cut(out, "admits this source with: ")
+	_, sql, _ := strings.Cut(out, "can authorise this source with: ")
 	sql, _, ok := strings.Cut(sql, ";")
 	if status == 0 || !ok || !strings.Contains(out, waits) {
 		t.Fatal(status, out)

@@ -33,7 +33,7 @@ func TestFile(t *testing.T) {
 	write := func(relation, name string) error {
 		f := &files.File{Name: name, Format: "csv"}
 		from := changes.Feed{Relation: relation, UpTo: last}
-		from.From = changes.Place{Height: last, Snapshot: true}
+		from.From = changes.Position{Height: last, Snapshot: true}
 		err := sink.Run(t.Context(), c, from, f, sink.Options{})
 		if err := f.Close(); err != nil {
 			t.Error(err)

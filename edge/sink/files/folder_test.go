@@ -115,7 +115,7 @@ func TestSize(t *testing.T) {
 	for size, want := range map[int64]int{1: 1 + 3, 1 << 20: 1 + 1} { // the first file is the snapshot
 		sub := filepath.Join(dir, fmt.Sprint(size))
 		f := &files.Folder{Dir: sub, Name: "t", Format: "csv", Size: size, Every: time.Hour}
-		from := changes.Feed{Relation: "t", UpTo: last, From: changes.Place{Height: 2, Snapshot: true}}
+		from := changes.Feed{Relation: "t", UpTo: last, From: changes.Position{Height: 2, Snapshot: true}}
 		if err := sink.Run(t.Context(), c, from, f, sink.Options{}); err != nil {
 			t.Fatal(err)
 		}

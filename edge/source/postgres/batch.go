@@ -170,11 +170,11 @@ func (s *session) write(
 	if err := s.fillUnchanged(ctx, p.changes); err != nil {
 		return err
 	}
-	parts, index := make([]client.Together, len(p.touched)), map[*table]int{}
+	parts, index := make([]client.TableChange, len(p.touched)), map[*table]int{}
 	for i, t := range p.touched {
 		at := t.position
 		at.Next, at.Rows = position(t)
-		parts[i] = client.Together{Writer: t.w, At: at}
+		parts[i] = client.TableChange{Writer: t.w, At: at}
 		index[t] = i
 	}
 	for _, c := range p.changes {
