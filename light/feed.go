@@ -37,7 +37,7 @@ func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Ch
 	if why, ok := engine.IsUnsupported(err); ok {
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "changes of this query cannot be followed: " + why,
-			Hint: "Make it a materialized view, and follow that.",
+			Hint: "Create a materialized view for the query, and subscribe to the view.",
 		}
 	}
 	if err != nil {

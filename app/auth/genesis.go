@@ -187,7 +187,7 @@ func (g *Genesis) checkMembers() error {
 		case has && several && r.In == "" && !r.Governs():
 			return bad("role %q must name its organisation with \"in\"", r.Name)
 		case admin && !r.Governs():
-			return bad("role %q has an admin key, but is no organisation", r.Name)
+			return bad("role %q has an admin key, but is not an organisation", r.Name)
 		}
 	}
 	if !has && (g.Policy != "" || len(g.Units) > 0) {
@@ -264,7 +264,7 @@ func checkWriters(writers []string, lim tx.Limits) error {
 			return err
 		}
 		if seen[w] || strings.HasPrefix(w, GatewayPrefix) || w == AnyWriter && len(writers) > 1 {
-			return bad("writer %q is repeated, belongs to a gateway, or stands beside *", w)
+			return bad("writer %q is repeated, belongs to a gateway, or is listed together with *", w)
 		}
 		seen[w] = true
 	}

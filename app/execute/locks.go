@@ -135,7 +135,7 @@ func TakeLock(st LockStore, org string, l tx.Lock, o LockOwner, now int64) *tx.R
 	if n >= MaxLocks {
 		rej := tx.RejectSQL("53200",
 			"the organisation has reached the fixed limit of "+strconv.Itoa(MaxLocks)+" advisory locks")
-		rej.Hint = "Release some of them."
+		rej.Hint = "Release some of the locks first."
 		return rej
 	}
 	st.Set(countKey(org), binary.BigEndian.AppendUint32(nil, n+1))

@@ -79,7 +79,7 @@ func (p *Pool) orgOf(t *tx.Tx) string {
 // checkCapacity refuses a transaction if the mempool, or its organisation's share of it, is full.
 func (p *Pool) checkCapacity(t *tx.Tx) error {
 	if len(p.order) >= p.limits.Transactions || p.bytes+t.Memory() > p.limits.Bytes {
-		return tx.Rejectf(tx.CodePoolFull, "the pool of this node is full: %d transactions, %d bytes",
+		return tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
 			len(p.order), p.bytes)
 	}
 	if p.members == nil {

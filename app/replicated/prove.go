@@ -47,7 +47,7 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 				erased.First, erased.Last), hint)
 	case errors.Is(err, logproof.ErrTooLarge):
 		return nil, tooMany(def, "54000",
-			fmt.Sprintf("the evidence of the rows of %q is larger than %d MiB", def.Name, tree.ProofMax>>20),
+			fmt.Sprintf("the proof of the rows of %q is larger than %d MiB", def.Name, tree.ProofMax>>20),
 			fmt.Sprintf("Ask for fewer rows: restrict weir_offset, which goes from %d to %d.",
 				log.Kept().Offset, max(log.Next(), 1)-1))
 	}

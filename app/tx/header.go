@@ -67,7 +67,7 @@ func checkStatement(s *weirv1.Statement, lim Limits) *Reject {
 			n, lim.SQLBytes)
 	}
 	if n := len(s.GetShown()); n != 0 && n != ShownSize {
-		return Rejectf(CodeMalformed, "the digest of what was shown has %d bytes, not %d", n, ShownSize)
+		return Rejectf(CodeMalformed, "the result digest has %d bytes, not %d", n, ShownSize)
 	}
 	if rej := checkNumbers(s.GetNumbers()); rej != nil {
 		return rej

@@ -15,7 +15,7 @@ import (
 // StatusSearchBlocks is the maximum number of blocks that one status lookup searches.
 const StatusSearchBlocks = ReservedIDBlocks + ValidBlocks
 
-// Fate returns the status of the transaction with the given ID, whichever node signed it. It
+// TxnStatus returns the status of the transaction with the given ID, whichever node signed it. It
 // returns "" if this node cannot know, because it does not retain the blocks or the network cannot
 // have issued the ID.
 func (g *Gateway) Fate(ctx context.Context, id uint64) (string, error) {

@@ -177,7 +177,7 @@ func (c AggCall) checkOrder(in []Field) error {
 			return errors.New("WITHIN GROUP orders by another column than the argument")
 		}
 		if c.Distinct && k.Col != c.Arg && k.Col != c.Extra && !c.takesRanked(in) {
-			return errors.New("DISTINCT aggregate orders by what is no argument")
+			return errors.New("DISTINCT aggregate orders by a non-argument")
 		}
 	}
 	return nil

@@ -69,7 +69,7 @@ func timeColumn(fields []Field, col int) error {
 		return err
 	}
 	if k := fields[col].Type.Kind; k != value.Timestamp && k != value.TimestampTZ {
-		return errors.New("time column is no timestamp")
+		return errors.New("time column is not a timestamp")
 	}
 	return nil
 }

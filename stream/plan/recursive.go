@@ -69,7 +69,7 @@ func (n *Recursive) check() error {
 		return errors.New("recursion reads itself other than once")
 	}
 	if !Linear(n.Step) {
-		return errors.New("recursion reads itself where more rows may take rows away")
+		return errors.New("the recursive term is not monotonic: more input rows could retract rows")
 	}
 	return sameTypes(n.Init, n.Step)
 }

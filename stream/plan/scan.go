@@ -74,7 +74,7 @@ func (n *Scan) check() error {
 			return err
 		}
 		if !timeKind(n.Fields[c].Type) {
-			return errors.New("column with a watermark is no time")
+			return errors.New("column with a watermark is not a timestamp")
 		}
 		if i > 0 && n.Frozen[i-1] >= c {
 			return errors.New("columns with a watermark are not in order")

@@ -95,7 +95,7 @@ func (n *Window) check() error {
 		}
 	case Hop, Cumulate:
 		if n.SizeMicros%n.SlideMicros != 0 {
-			return errors.New("window size is no multiple of its step")
+			return errors.New("window size is not a multiple of its step")
 		}
 	default:
 		return errors.New("unknown window kind")

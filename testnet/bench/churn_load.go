@@ -190,7 +190,7 @@ func (l *churnLoad) check(ctx context.Context, url string) error {
 		}
 	}
 	if got != want {
-		return fmt.Errorf("the node at %s does not have the acknowledged rows; by writer,"+
+		return fmt.Errorf("the node at %s does not have the acknowledged rows; by writer, "+
 			"it has these counts and sums of ids:\n%swant\n%s", url, got, want)
 	}
 	return nil

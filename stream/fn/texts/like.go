@@ -122,7 +122,7 @@ func likeEscaped(name string, not bool, match func(text, pattern string) matched
 			if err != nil {
 				return value.NullDatum, err
 			}
-			if a[0].IsNull() { // the pattern is judged all the same, as in PostgreSQL
+			if a[0].IsNull() { // the pattern is validated all the same, as in PostgreSQL
 				return value.NullDatum, nil
 			}
 			ok, err := likeResult(match(a[0].S, p))

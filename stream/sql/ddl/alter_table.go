@@ -139,7 +139,7 @@ func (b *Binder) addColumn(r *catalog.Relation, n *ast.ColumnDef, missingOK bool
 	if c.NotNull && len(c.Fill) == 0 {
 		e := b.Errorf(at, "23502", "column %q of relation %q contains null values", n.Colname,
 			r.Name)
-		e.Hint = "Give the column a DEFAULT for the rows that there are."
+		e.Hint = "Give the column a DEFAULT for the existing rows."
 		return e
 	}
 	return nil

@@ -202,7 +202,7 @@ func (m *asofMatch) versions(s *joinSides, right plan.Node, table *versioned) er
 	col := versionTime(m.b.markEventTime(right))
 	if col < 0 {
 		e := m.b.Errorf(m.clause.At, scope.StateUnsupported,
-			"FOR SYSTEM_TIME AS OF is not supported over rows without a time of their own")
+			"FOR SYSTEM_TIME AS OF is not supported over rows that have no time column")
 		e.Hint = "Use a table WITH (history = true), or a stream of versions and ASOF JOIN."
 		return e
 	}

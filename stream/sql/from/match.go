@@ -39,7 +39,7 @@ func (b *Binder) matchRecognize(
 	n.Pattern, n.Symbols = pattern, mb.symbols
 	if pattern.Empty() {
 		return nil, nil, b.Unsupported(m.At, "a pattern that matches no rows at all is",
-			"Let it begin with a symbol that must come, or use + instead of *.")
+			"Begin the pattern with a required symbol, or use + instead of *.")
 	}
 	if err := mb.subset(n, m.Subsets); err != nil {
 		return nil, nil, err
@@ -245,7 +245,7 @@ func (mb *matchBinder) measures(n *plan.Match, list []parse.NamedExpr) error {
 		}
 		if len(mb.final) > 0 {
 			return mb.b.Errorf(mb.final[0], scope.StateSyntax,
-				"FINAL stands before FIRST, LAST, PREV, NEXT, an aggregate or a column")
+				"FINAL must precede FIRST, LAST, PREV, NEXT, an aggregate or a column")
 		}
 		if s, err = mb.b.DefaultToText(s); err != nil {
 			return err

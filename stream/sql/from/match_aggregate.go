@@ -44,7 +44,7 @@ func (mb *matchBinder) aggregateForm(f *ast.FuncCall, name string) error {
 	}
 	if !parse.IsNil(f.AggFilter) {
 		return mb.b.Unsupported(f.Location(), "FILTER in MATCH_RECOGNIZE is",
-			"Give the rows a symbol of their own.")
+			"Define a separate symbol for these rows.")
 	}
 	if scope.HasItems(f.AggOrder) || f.AggWithinGroup {
 		return mb.b.Unsupported(f.Location(), "ORDER BY in an aggregate of MATCH_RECOGNIZE is", "")

@@ -124,7 +124,7 @@ func (b *Binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 		}
 		if b.Consume(p.Keys[0].At); len(keys) > 0 {
 			return b.Errorf(p.Keys[0].At, scope.StateSyntax,
-				"the keys of a session stand in PARTITION BY or behind the gap, not in both")
+				"session keys go in PARTITION BY or after the gap, not in both")
 		}
 		for _, k := range p.Keys {
 			ref := ast.NewColumnRef(ast.NewString(k.Name))

@@ -244,7 +244,7 @@ func (b *Binder) EmitsOnce(n plan.Node) error {
 		return nil
 	}
 	return b.Unsupported(b.Raw.Clauses.EmitAt,
-		"EMIT ON WINDOW CLOSE below what takes rows away again is", emitHint)
+		"EMIT ON WINDOW CLOSE below an operator that retracts rows is", emitHint)
 }
 
 // mayBeAbsent reports whether an outer join can leave a column NULL: such rows would never leave.

@@ -38,7 +38,7 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 	if err != nil {
 		e := l.b.Errorf(0, scope.StateUnsupported,
 			"this subquery over the row around it is not supported")
-		e.Hint = "Join what the subquery reads in FROM and group the result."
+		e.Hint = "Rewrite the subquery as a join in FROM, and group the result."
 		return nil, e
 	}
 	l.b.PayPlan(node)
