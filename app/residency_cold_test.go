@@ -62,14 +62,14 @@ func BenchmarkColdChunks(b *testing.B) {
 	s := &packedStore{b, layout.Packed{
 		States: map[layout.Unit]*pages.State{{}: stored}, Keeper: layout.StateKeeper{KV: db},
 	}}
-	r, pot := &state.Runs{}, state.BufferPool{}
+	r, pool := &state.Runs{}, state.BufferPool{}
 	r.Apply(all)
 	r.Apply(first)
 	r.Accept()
 	r.Checkpointed()
 	states, keys, rng := []state.PooledState{{Runs: r, Store: s}}, make([][]byte, 25),
 		rand.NewPCG(1, 2)
-	pot.Evict(states, false)
+	pool.Evict(states, false)
 	b.ReportAllocs()
 	used := cputime.Now()
 	for b.Loop() {
@@ -77,7 +77,7 @@ func BenchmarkColdChunks(b *testing.B) {
 			keys[i] = all[i*part+int(rng.Uint64()%uint64(part))].Key
 		}
 		r.Version().PrefetchKeys(keys)
-		pot.Evict(states, false)
+		pool.Evict(states, false)
 	}
 	b.ReportMetric(float64((cputime.Now()-used).Microseconds())/float64(r.Usage().Reads), "us/chunk")
 }

@@ -79,7 +79,7 @@ func TestValuesStayWhatTheyWere(t *testing.T) {
 		},
 		{
 			"bytes that are no UTF-8 are refused", "ndjson", "v text", "{\"v\":\"Z\xfcrich\"}",
-			`line 1: byte 0xfc behind "{\"v\":\"Z" is not UTF-8`,
+			`line 1: byte 0xfc after "{\"v\":\"Z" is not UTF-8`,
 		},
 		{
 			"lines of JSON may end with CR", "ndjson", "v text", "{\"v\":1}\r{\"v\":2}\r\n{\"v\":3}",

@@ -60,7 +60,8 @@ func serveRPC(
 	limits.WriteTimeout = max(limits.WriteTimeout, c.TimeoutBroadcastTxCommit+time.Second)
 	s := &rpcServer{}
 	for address := range strings.SplitSeq(addresses, ",") {
-		if address = strings.TrimSpace(address); address == "" || access == RemoteOnly && local(address) {
+		if address = strings.TrimSpace(address); address == "" ||
+			access == RemoteOnly && isLocalAddress(address) {
 			continue
 		}
 		ln, err := server.Listen(address, c.MaxOpenConnections)
@@ -81,7 +82,7 @@ func serveRPC(
 
 // isLocalAddress reports whether an address such as tcp://127.0.0.1:26657 is reachable only from
 // this machine.
-func local(address string) bool {
+func isLocalAddress(address string) bool {
 	network, rest, _ := strings.Cut(address, "://")
 	host, _, _ := net.SplitHostPort(rest)
 	return network == "unix" || host == "localhost" || net.ParseIP(host).IsLoopback()

@@ -36,9 +36,9 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.Free()
-		guest := n.sessions.Anonymous(q.State)
-		defer guest.Close()
-		stmts, err := guest.Parse("EXPLAIN " + text)
+		anonymous := n.sessions.Anonymous(q.State)
+		defer anonymous.Close()
+		stmts, err := anonymous.Parse("EXPLAIN " + text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -35,9 +35,9 @@ func (b *backend) inSession(ctx context.Context, text string, refused error) (*a
 	if err != nil {
 		return nil, err
 	}
-	guest := b.sessions.Anonymous(&systemOnly{at.(*state)})
-	defer guest.Close()
-	stmts, err := guest.Parse(text)
+	anonymous := b.sessions.Anonymous(&systemOnly{at.(*state)})
+	defer anonymous.Close()
+	stmts, err := anonymous.Parse(text)
 	if err != nil || len(stmts) != 1 {
 		return nil, refused
 	}

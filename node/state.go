@@ -237,7 +237,7 @@ func (s sender) ReleaseTxnID(number uint64) { s.gate.Forget(number) }
 // TxnStatus implements session.Sender.
 func (s sender) TxnStatus(ctx context.Context, number uint64) (_ string, err error) {
 	defer app.Recover(&err)
-	return s.gate.Fate(ctx, number)
+	return s.gate.TxnStatus(ctx, number)
 }
 
 // undecided converts the timeouts of a write to the errors that a client sees.

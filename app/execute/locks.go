@@ -224,7 +224,7 @@ func lockCount(r LockReader, org string) uint32 {
 	return 0
 }
 
-// maxSweptLocks deletes expired locks, oldest first.
+// sweepLocks deletes expired locks, oldest first.
 func sweepLocks(st LockStore, now int64) {
 	var expired [][]byte
 	st.Scan([]byte{kindExpiry}, expiryKey(uint64(now)+1, nil), func(key, _ []byte) bool {

@@ -1,6 +1,7 @@
 package optimistic
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -96,8 +97,8 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 		return "", tx.RejectSQL("0A000", "this statement cannot read temporary relations")
 	}
 	if limit := t.on.X.TxLimits().SQLBytes; len(out) > limit {
-		rej := tx.RejectSQL("54000", "the temporary relations that the statement reads are too large to "+
-			"be sent with it")
+		rej := tx.RejectSQL("54000", fmt.Sprintf("the temporary relations that the statement reads "+
+			"are too large to be sent with it; the fixed limit is %d bytes", limit))
 		rej.Hint = "Use an ordinary table, or smaller steps."
 		return "", rej
 	}

@@ -3,8 +3,8 @@ package replicated
 import "weir/stream/catalog"
 
 // The prices of accessing replicated state in a transaction with a metered budget. Overlay and
-// History charge them, so no caller can read or write for free. Stored bytes count batch.KeptWeight
-// times.
+// History charge them, so no caller can read or write for free. Stored bytes count
+// batch.StoredByteWeight times.
 const (
 	// WriteWork is the work of writing or deleting a key.
 	WriteWork = 2

@@ -285,7 +285,10 @@ func (w *Writer) spent() *tx.Reject {
 
 // BudgetExceeded returns the rejection for a statement that has exhausted its budget.
 func BudgetExceeded() *tx.Reject {
-	return tx.RejectSQL("54000", "the statement exceeds its work budget")
+	rej := tx.RejectSQL("54000", "the statement exceeds its work budget")
+	rej.Hint = "A transaction may use at most block_work units (2,000,000 by default). " +
+		"Change fewer rows at a time, or raise the parameter by a vote."
+	return rej
 }
 
 // take decodes an entry that was looked up by key, and charges for its size.

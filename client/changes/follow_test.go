@@ -234,7 +234,7 @@ func TestLongEvent(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	err = changes.Follow(ctx, c, changes.Feed{Relation: "t"}, func(*api.Changes) error { return nil })
-	if err == nil || !strings.Contains(err.Error(), "more than 64 MiB") {
+	if err == nil || !strings.Contains(err.Error(), "limit of 64 MiB") {
 		t.Error(err)
 	}
 }

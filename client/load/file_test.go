@@ -34,7 +34,7 @@ var openFileCases = []struct {
 		"years of two digits", readingColumns, "at,meter,kwh\n26/01/02,m1,1.5\n",
 		detect.Options{},
 		`line 2: "26/01/02" is 2002-01-26 00:00:00 or 2026-01-02 00:00:00: ` +
-			"say --dates dmy for the first, --dates ymd for the second",
+			"use --dates dmy for the first, --dates ymd for the second",
 	},
 	{
 		"plain", readingColumns, "at,meter,kwh\n2026-01-31 00:00:00,m1,1.5\n",
@@ -96,7 +96,7 @@ var openFileCases = []struct {
 		"dates of two readings", readingColumns, "at,meter,kwh\n03/04/2026,m1,1.5\n",
 		detect.Options{},
 		`line 2: "03/04/2026" is 2026-04-03 00:00:00 or 2026-03-04 00:00:00: ` +
-			"say --dates dmy for the first, --dates mdy for the second",
+			"use --dates dmy for the first, --dates mdy for the second",
 	},
 	{
 		"dates settled by the flag", readingColumns, "at,meter,kwh\n03/04/2026,m1,1.5\n",
@@ -113,7 +113,7 @@ var openFileCases = []struct {
 		"numbers of two readings", readingColumns, "at;meter;kwh\n2026-01-31;m1;1,250\n",
 		detect.Options{},
 		`line 2: "1,250" is 1250.000 or 1.250: ` +
-			"say --decimal . for the first, --decimal , for the second",
+			"use --decimal . for the first, --decimal , for the second",
 	},
 	{
 		"thousands points", readingColumns, "at;meter;kwh\n2026-01-31;m1;1.250\n2026-01-31;m1;1.250,5\n",

@@ -102,7 +102,7 @@ func (p *fixture) rows(sql, want string) {
 // loading a file that was saved again with more rows adds only those.
 func TestLoadKindsOfFiles(t *testing.T) {
 	p := newFixture(t)
-	samples := os.DirFS(filepath.Join(sourceFolder, "..", "files", "testdata"))
+	samples := os.DirFS(filepath.Join(sourceFolder, "testdata"))
 	if err := os.CopyFS("samples", samples); err != nil {
 		t.Fatal(err)
 	}

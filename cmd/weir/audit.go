@@ -22,7 +22,7 @@ func (sh *shell) auditCommand() *cobra.Command {
 			"header, and each checkpoint with the recomputed state. Exit status 0 means that all of\n" +
 			"them match. It also works on a home that was restored from a backup. Blocks that read\n" +
 			"rows which were later erased cannot be re-executed: it lists them and continues from the\n" +
-			"next checkpoint.\n" + besideHelp,
+			"next checkpoint.\n" + runningNodeHelp,
 		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -18,7 +18,7 @@ func (sh *shell) backupCommand() *cobra.Command {
 		Short: "Back up the last checkpoint of a node to a directory",
 		Long: "Writes the last checkpoint of the node in --home, and the blocks after it, to a\n" +
 			"directory. Backups are incremental: earlier ones are kept, and only changed data is\n" +
-			"written.\n" + besideHelp,
+			"written.\n" + runningNodeHelp,
 		Example: "  weir backup --home /srv/weir --to /backups/weir",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

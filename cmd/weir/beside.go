@@ -10,8 +10,8 @@ import (
 	"weir/node/home"
 )
 
-// besideHelp ends the description of a command that reads a home.
-const besideHelp = "While the node runs, the command reads a temporary copy of its home."
+// runningNodeHelp ends the description of a command that reads a home.
+const runningNodeHelp = "While the node runs, the command reads a temporary copy of its home."
 
 // beside calls f with a home that f only reads. If the node of the home runs, that is a frozen copy
 // of it, which goes when f returns.

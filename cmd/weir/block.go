@@ -18,7 +18,7 @@ func (sh *shell) blockCommand() *cobra.Command {
 		Short: "Print the transactions of a stored block, with their SQL",
 		Long: "Prints a block stored in --home: index, hash, role, SQL and outcome of each\n" +
 			"transaction. It executes nothing, so it also shows a block that halts the network.\n" +
-			besideHelp,
+			runningNodeHelp,
 		Example: "  weir block --home /srv/weir\n" +
 			"  weir block --home /srv/weir --height 1200 --output json",
 		Args: cobra.NoArgs,

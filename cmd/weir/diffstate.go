@@ -23,7 +23,7 @@ func (sh *shell) diffStateCommand() *cobra.Command {
 		Long: "Compares the ledgers of two homes, or one ledger at two heights, and prints the first\n" +
 			"row that differs in each table, view and stream. Without --height it compares them at\n" +
 			"the last checkpoint of the home that is behind. Exit status 0 means no difference.\n" +
-			besideHelp,
+			runningNodeHelp,
 		Example: "  weir diff-state /srv/weir /srv/other\n" +
 			"  weir diff-state /srv/weir /srv/other --height 1200\n" +
 			"  weir diff-state /srv/weir --height 1200,1250",

@@ -19,7 +19,7 @@ func (sh *shell) fsckCommand() *cobra.Command {
 		Short: "Check the integrity of all of a node's data",
 		Long: "Reads every byte of the ledger in --home and compares it with its hashes, compares\n" +
 			"indexes with their relations, and reads all stored blocks. It writes nothing. Exit\n" +
-			"status 0 means that nothing is damaged.\n" + besideHelp,
+			"status 0 means that nothing is damaged.\n" + runningNodeHelp,
 		Example: "  weir fsck --home /srv/weir\n  weir fsck --home /srv/weir --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

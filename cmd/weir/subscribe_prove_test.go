@@ -283,7 +283,7 @@ func testTampering(t *testing.T, w *singleNode) {
 			if status == 0 || !strings.HasPrefix(want, out.String()) || out.String() == want {
 				t.Errorf("status %d, it printed %q", status, out.String())
 			}
-			if said := errOut.String(); !strings.Contains(said, bad+": changes of "+l.relation+" do not") {
+			if said := errOut.String(); !strings.Contains(said, bad+": changes of "+l.relation+" fail") {
 				t.Errorf("the node is not named: %s", said)
 			}
 			out.Reset()

@@ -61,7 +61,7 @@ func TestRefused(t *testing.T) {
 		"[[source]\n":                  "line 1",
 		"spool = {max = \"much\"}\n":   `"much" is not a size`,
 		source + "gaps = \"\"\nto = 1": "line 6",
-		"[[source]]\nname = \"a b\"\n": `is not "a b"`,
+		"[[source]]\nname = \"a b\"\n": `not "a b"`,
 		"[[source]]\nname = \"" + strings.Repeat("a", 33) + "\"\n":          "1 to 32 letters",
 		"[[source]]\nname = \"a\"\n":                                        "has no address",
 		"[[source]]\nname = \"a\"\nfrom = \"tcp:1\"\n":                      "has no target",

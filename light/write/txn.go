@@ -24,7 +24,7 @@ type txn struct {
 
 var _ session.LocalTxn = (*txn)(nil)
 
-// try begins an explicit transaction; see session.Ground.
+// try begins an explicit transaction; see session.OptimisticState.
 func (s *Sender) try(
 	v light.Verified, role string, began int64, found bool, own session.TempRelations,
 ) (t session.LocalTxn, err error) {
@@ -43,7 +43,7 @@ func (s *Sender) try(
 	return &txn{v.WithTime(b.Began()), b, g, s, v}, nil
 }
 
-// BeginLocal implements session.Ground.
+// BeginLocal implements session.OptimisticState.
 func (t *txn) BeginLocal(role string, began int64, found bool, own session.TempRelations) (
 	session.LocalTxn, error,
 ) {

@@ -119,7 +119,7 @@ func TestViewTextFollowsRenames(t *testing.T) {
 			}
 			restored := n.restored(version)
 			restored.refuses("BEGIN; INSERT INTO price VALUES (1); REFRESH MATERIALIZED VIEW m0", "25001",
-				"when it commits")
+				"when the transaction commits")
 			restored.run("ROLLBACK")
 			for _, v := range views {
 				restored.expect(viewContents(v), n.run(viewContents(v)))

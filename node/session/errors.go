@@ -40,7 +40,10 @@ func ClientError(err error) error {
 // evaluationError converts an error of the query engine to the error that the client sees.
 func evaluationError(err error) error {
 	if errors.Is(err, engine.ErrTooManyRows) {
-		return &pgwire.Error{SQLState: "54000", Message: engine.ErrTooManyRows.Error()}
+		return &pgwire.Error{
+			SQLState: "54000", Message: engine.ErrTooManyRows.Error(),
+			Hint: "The limit is fixed at 5,000,000 rows. Narrow the query, or use a materialized view.",
+		}
 	}
 	if errors.Is(err, engine.ErrTooManyRounds) {
 		return &pgwire.Error{SQLState: "54001", Message: engine.ErrTooManyRounds.Error()}

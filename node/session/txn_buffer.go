@@ -209,4 +209,6 @@ func mixedDDLError() error {
 // errTxnTooLarge means that the buffer has reached a limit of a transaction.
 var errTxnTooLarge = &pgwire.Error{
 	SQLState: "54000", Message: "the transaction exceeds the size limit",
+	Hint: "A transaction holds at most 16,384 statements, 4 MiB of text, and batch_rows rows " +
+		"for each stream (less on protocol version 1). Split it into smaller ones.",
 }

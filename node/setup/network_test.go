@@ -213,7 +213,7 @@ func TestPowerByStake(t *testing.T) {
 	}{
 		{"alpha = 33, beta = 32, gamma = 25, delta = 10", "[1320 1280 400 1000] 2"},
 		{"alpha = 333, beta = 333, gamma = 333, delta = 1", "[1332 1332 4 1332] 2"},
-		{"alpha = 1, beta = 1, gamma = 1, delta = 0", "must give delta some"},
+		{"alpha = 1, beta = 1, gamma = 1, delta = 0", "must give delta a stake"},
 		{"alpha = 2, beta = 2, gamma = 1, delta = 1", "alpha would have 2 of 6 units"},
 		{"alpha = 332, beta = 334, gamma = 333, delta = 1", "beta would have 334 of 1000 units"},
 	} {

@@ -1,5 +1,5 @@
-// Package submit submits signed transactions to the network and reports their outcome to whoever is
-// waiting.
+// Package submit submits signed transactions to the network and reports their outcome to the
+// callers that are waiting.
 //
 //	signed elsewhere ----------> Submitter --> app.Offer --> mempool --> a block
 //	rows, statements --> Gateway --'  ^                                     |

@@ -18,7 +18,7 @@ const StatusSearchBlocks = ReservedIDBlocks + ValidBlocks
 // TxnStatus returns the status of the transaction with the given ID, whichever node signed it. It
 // returns "" if this node cannot know, because it does not retain the blocks or the network cannot
 // have issued the ID.
-func (g *Gateway) Fate(ctx context.Context, id uint64) (string, error) {
+func (g *Gateway) TxnStatus(ctx context.Context, id uint64) (string, error) {
 	n, open := decodeID(id), g.ids.isOpen(id)
 	_, known := g.keyAt(n.gateway)
 	now := g.height() // read last, so that these blocks include a transaction that just ended

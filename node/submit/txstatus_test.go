@@ -14,7 +14,7 @@ import (
 // wantStatus fails the test unless a gateway reports the given status for a transaction.
 func wantStatus(t *testing.T, g *Gateway, what string, id uint64, want string) {
 	t.Helper()
-	if got, err := g.Fate(t.Context(), id); err != nil || got != want {
+	if got, err := g.TxnStatus(t.Context(), id); err != nil || got != want {
 		t.Errorf("%s is %q, want %q: %v", what, got, want, err)
 	}
 }

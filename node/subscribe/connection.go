@@ -68,10 +68,10 @@ func (s *connection) Together(ctx context.Context, calls []pgwire.Call) ([]pgwir
 	return s.host.Together(ctx, calls)
 }
 
-// BeginImplicit implements pgwire.Whole.
+// BeginImplicit implements pgwire.ImplicitTxnSession.
 func (s *connection) BeginImplicit(ctx context.Context) bool { return s.host.BeginImplicit(ctx) }
 
-// EndImplicit implements pgwire.Whole.
+// EndImplicit implements pgwire.ImplicitTxnSession.
 func (s *connection) EndImplicit(ctx context.Context, failed bool) error {
 	return s.host.EndImplicit(ctx, failed)
 }

@@ -23,7 +23,7 @@ type DrawnNode struct {
 	In       []int  // numbers of the nodes that feed it
 	// Entries and Bytes are the size of its state.
 	Entries, Bytes int
-	// Usage is where that state is on this node, if a state.Pot has it.
+	// Usage is where that state is on this node, if a state.BufferPool has it.
 	Usage state.Usage
 	// Rows and Nanos are what a run of a query counted: rows put out, and time taken.
 	Rows, Nanos int64

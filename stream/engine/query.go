@@ -21,7 +21,7 @@ import (
 
 // ErrTooManyRows is the rejection of a query that reads or makes more than Env.MaxRows rows;
 // SQLSTATE 54000.
-var ErrTooManyRows = errors.New("the query reads or makes more rows than the limit allows")
+var ErrTooManyRows = errors.New("the query reads or produces more rows than the limit allows")
 
 // ErrTooManyBytes is the rejection of a metered query with an operator beyond its limit of bytes.
 var ErrTooManyBytes = value.Errorf(value.StateTooLarge,

@@ -120,8 +120,8 @@ func TestReadout(t *testing.T) {
 		t.Errorf("got %v: %v", values, err)
 	}
 	for in, want := range map[string]string{
-		"1.8.0\r\n!": "no value",
-		"1.8.0(1":    "no value",
+		"1.8.0\r\n!": "not a value",
+		"1.8.0(1":    "not a value",
 	} {
 		if _, err := parseReadout(framed(in)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", in, err, want)

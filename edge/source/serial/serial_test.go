@@ -133,7 +133,7 @@ func TestOpenRefuses(t *testing.T) {
 		"turns, first, all or none": {From: "serial:/dev/ttyS0", Write: "some"},
 		"record_first needs record": {From: "serial:/dev/ttyS0", RecordFirst: true},
 		"a line is served by":       {From: "serial:/dev/ttyS0", Serve: []string{"ftp:21"}},
-		"no address":                {From: "rfc2217:host"},
+		"not an address":            {From: "rfc2217:host"},
 	} {
 		if _, err := open(t, s, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %s", s, err, want)

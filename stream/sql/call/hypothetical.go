@@ -101,7 +101,7 @@ func (h hypotheticalRow) either(a, b ast.Node) ast.Node {
 }
 
 func (h hypotheticalRow) isNull(v ast.Node) ast.Node {
-	return besideNull(ast.AEXPR_NOT_DISTINCT, v, h.f.Location())
+	return withNull(ast.AEXPR_NOT_DISTINCT, v, h.f.Location())
 }
 
 // compare returns the conditions under which a row sorts before the hypothetical row, and under

@@ -70,9 +70,9 @@ func (r regr) nullif(v ast.Node) ast.Node {
 }
 
 // isKnown is v IS DISTINCT FROM NULL.
-func isKnown(v ast.Node, at int) ast.Node { return besideNull(ast.AEXPR_DISTINCT, v, at) }
+func isKnown(v ast.Node, at int) ast.Node { return withNull(ast.AEXPR_DISTINCT, v, at) }
 
-func besideNull(kind ast.A_Expr_Kind, v ast.Node, at int) ast.Node {
+func withNull(kind ast.A_Expr_Kind, v ast.Node, at int) ast.Node {
 	null := ast.NewA_Const(nil, at)
 	null.Isnull = true
 	return ast.NewA_Expr(kind, ast.NewNodeList(ast.NewString("=")), v, null, at)
