@@ -126,7 +126,9 @@ func (b *Binder) constraintName(
 }
 
 // unique binds UNIQUE, and a PRIMARY KEY on a table whose rows are stored by row number.
-func (b *Binder) unique(r *catalog.Relation, c constraintDecl) error {
+// Like PostgreSQL, it skips an unnamed duplicate of the constraints from r.Uniques[first] on, which
+// the same statement has declared.
+func (b *Binder) unique(r *catalog.Relation, c constraintDecl, first int) error {
 	if scope.HasItems(c.Including) || c.Indexname != "" {
 		return b.Unsupported(c.Location(), "INCLUDE and USING INDEX are", "")
 	}
@@ -137,6 +139,14 @@ func (b *Binder) unique(r *catalog.Relation, c constraintDecl) error {
 	u := catalog.Unique{
 		Columns: columns, Timing: timingOf(c.Constraint), NullsNotDistinct: c.NullsNotDistinct,
 		Primary: c.Contype == ast.CONSTR_PRIMARY,
+	}
+	duplicate := func(o catalog.Unique) bool {
+		return slices.Equal(o.Columns, columns) && o.Timing == u.Timing &&
+			o.NullsNotDistinct == u.NullsNotDistinct
+	}
+	if b.Options.StrictStatements && !u.Primary && c.Conname == "" &&
+		slices.ContainsFunc(r.Uniques[first:], duplicate) {
+		return nil
 	}
 	named, label := joinColumnNames(r, columns), "key"
 	if u.Primary {
@@ -261,6 +271,7 @@ func (b *Binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 // bindConstraints binds the unique constraints and then the foreign keys of a table whose columns
 // and primary key are complete.
 func (b *Binder) bindConstraints(r *catalog.Relation, list []constraintDecl) error {
+	first := len(r.Uniques)
 	for _, foreign := range []bool{false, true} {
 		for _, c := range list {
 			var err error
@@ -270,7 +281,7 @@ func (b *Binder) bindConstraints(r *catalog.Relation, list []constraintDecl) err
 			case foreign:
 				err = b.reference(r, c)
 			default:
-				err = b.unique(r, c)
+				err = b.unique(r, c, first)
 			}
 			if err != nil {
 				return err

@@ -1,0 +1,3 @@
+CREATE TABLE t (a int UNIQUE, b int, UNIQUE (a))
+ALTER TABLE t DROP CONSTRAINT t_a_key
+INSERT INTO t VALUES (1, 1), (1, 2)
