@@ -118,7 +118,7 @@ func (sh *shell) nexmark(ctx context.Context, f nexmarkFlags) error {
 	return sh.Print(rows, func() { nexmark.WriteTable(sh.Out, rows) })
 }
 
-// nexmarkEarlier reads what earlier runs printed.
+// nexmarkEarlier reads the results of earlier runs from files written with --output json.
 func nexmarkEarlier(files []string) (rows []nexmark.Row, err error) {
 	for _, name := range files {
 		b, err := os.ReadFile(name)

@@ -37,7 +37,7 @@ func infoSchemaType(t value.Type) map[string]any {
 }
 
 // addDeclaredType adds the length, precision and name of a declared type, such as varchar(n), to
-// those columns.
+// line, which is a row of information_schema.columns.
 func addDeclaredType(line map[string]any, t value.Type) {
 	if !t.Declared() {
 		return

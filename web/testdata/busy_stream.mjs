@@ -1,4 +1,4 @@
-// Looks at a stream that gets more rows than a page shows, for an hour.
+// Simulates watching, for an hour, a stream that receives more rows than the page displays.
 import { Live } from "../lib/rows.js";
 
 const relation = { kind: "stream", key: [], columns: [], next: 0 };

@@ -1,10 +1,11 @@
-// Opens the console's world while another tab of the browser tells of new blocks, and says what it
-// has: the past is whole, and a tab that was refused draws nothing.
+// Loads the console's state while another browser tab broadcasts new blocks, and prints the result.
+// The list of past blocks must be complete, and a tab whose request was refused must render
+// nothing.
 import { follow } from "../lib/live.js";
 
 const block = (height) => ({ height, time: new Date().toISOString(), txs: 0, rows: 0, signed: [] });
 const wait = (ms) => new Promise((done) => setTimeout(done, ms));
-const other = new BroadcastChannel("weir blocks"); // of the other tab
+const other = new BroadcastChannel("weir blocks"); // simulates the other tab
 let refuses = true;
 
 globalThis.document = { hidden: true };
@@ -16,7 +17,7 @@ const answers = {
 globalThis.fetch = async (path) => {
   if (path === "/v1/status") {
     other.postMessage(block(50));
-    await wait(50); // so that it comes first
+    await wait(50); // let the broadcast arrive before the response
   }
   if (refuses && path === "/v1/relations") return new Response("{}", { status: 401 });
   if (answers[path]) return Response.json(answers[path]);

@@ -1,4 +1,4 @@
-"""Makes the workbooks and Parquet files of the corpus, as people's programs do:
+"""Generates the test workbooks and Parquet files with commonly used libraries:
 
     pip install openpyxl pyarrow && python make.py
 """
@@ -23,7 +23,7 @@ def book(name, fill, **kwargs):
 
 
 def settle(name, replace=()):
-    """Writes the archive again with a fixed time, so that a second run gives the same bytes."""
+    """Rewrites the archive with a fixed timestamp, so that the output is reproducible."""
     parts = []
     with zipfile.ZipFile(name) as z:
         for i in z.infolist():
@@ -122,7 +122,7 @@ REL = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 
 
 def excel(name, shared, styles, sheet):
-    """Writes a workbook as Excel and LibreOffice do, with texts that cells share."""
+    """Writes a workbook as Excel and LibreOffice do, with a shared string table."""
     with zipfile.ZipFile(name, "w") as z:
         for part, text in {
             "[Content_Types].xml": "<Types/>",

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The brokers that tests run. scripts/peers copies the jars of each to a folder of its own:
+<!-- The brokers that tests run. scripts/peers copies the jars of each to a separate folder:
        mvn -f edge/queuetest/testdata dependency:copy-dependencies -Dpeers=FOLDER -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

@@ -1,4 +1,4 @@
-"""Uses a virtual port as programs use a real one."""
+"""Uses a virtual serial port in the same way as a physical one."""
 import sys
 import serial
 

@@ -1,4 +1,4 @@
-"""Sets a port by RFC 2217 and talks through it, as programs with pyserial do."""
+"""Configures a serial port over RFC 2217 and exchanges data through it, using pyserial."""
 import sys
 import serial
 

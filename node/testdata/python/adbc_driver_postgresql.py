@@ -1,4 +1,4 @@
-"""ADBC: every result without parameters comes as COPY data in binary format."""
+"""ADBC, which fetches the result of every query without parameters by binary COPY."""
 import sys
 
 from adbc_driver_postgresql import dbapi

@@ -1,4 +1,4 @@
-"""asyncpg with a pool, which resets a connection each time that it comes back."""
+"""asyncpg with a pool, which resets a connection each time it is released."""
 import asyncio
 import sys
 

@@ -1,5 +1,5 @@
-// Prints what sql.subscribe of the npm package postgres says about a publication, a line of JSON for
-// each change, until its input ends: node postgres.js URL PUBLICATION
+// Subscribes to a publication with sql.subscribe of the npm package postgres, and prints a line of
+// JSON for each change until stdin is closed. Usage: node postgres.js URL PUBLICATION
 const { pathToFileURL } = require('url')
 const [url, publications] = process.argv.slice(2)
 

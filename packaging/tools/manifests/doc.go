@@ -1,6 +1,6 @@
-// Command manifests checks the files of packaging/container as those read them who run containers:
-// the Dockerfile with BuildKit's parser, compose.yaml with that of Docker Compose, kubernetes.yaml
-// strictly with the types of the Kubernetes API. Usage, in packaging/tools:
+// Command manifests validates the files in packaging/container with the parsers of the tools that
+// consume them: the Dockerfile with BuildKit, compose.yaml with Docker Compose, and the Kubernetes
+// manifests by strict decoding into the Kubernetes API types. Run it in packaging/tools:
 //
 //	go run ./manifests ../container
 package main

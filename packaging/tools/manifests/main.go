@@ -85,7 +85,8 @@ func compose(path string) error {
 	return nil
 }
 
-// kubernetes reads a manifest. Its services are for the cluster alone, but for some ports.
+// kubernetes validates a Kubernetes manifest. A LoadBalancer service may expose only the ports
+// listed in open, and must restrict its source ranges.
 func kubernetes(path string, open ...int32) error {
 	text, err := os.ReadFile(path)
 	if err != nil {

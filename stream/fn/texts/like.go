@@ -9,7 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-// MaxPattern bounds the bytes of a LIKE pattern: matching takes text length times pattern length.
+// MaxPattern is the maximum length of a LIKE pattern in bytes. It is limited because matching takes
+// time proportional to the text length times the pattern length.
 const MaxPattern = 1024
 
 var (
@@ -24,18 +25,18 @@ var (
 	}
 )
 
-// matched is the answer of one matching step.
+// matched is the result of one matching step.
 type matched int8
 
 const (
 	matchNo    matched = iota
-	matchYes           // the whole text matches
-	matchAbort         // nor does any later position of the text
+	matchYes           // the entire text matches
+	matchAbort         // no match here or at any later position of the text
 	matchBad           // the pattern ends with the escape character
 )
 
-// likeFunctions are LIKE and ILIKE, plain and with an escape character (third argument). Case is
-// that of ASCII.
+// likeFunctions returns the forms of LIKE and ILIKE, with and without an escape character as the
+// third argument. ILIKE folds only ASCII letters.
 func likeFunctions() []*fn.Form {
 	exact := func(text, pattern string) matched { return matchLike(text, pattern, false) }
 	folded := func(text, pattern string) matched { return matchLike(text, pattern, true) }
@@ -59,8 +60,8 @@ func likeFunctions() []*fn.Form {
 	}
 }
 
-// plainLike returns the test of a pattern that is a text with at most a % at each end; nil for any
-// other.
+// plainLike returns a fast test, and the literal to pass to it, for a pattern that is a literal
+// with an optional % at each end. It returns nil for any other pattern.
 func plainLike(pattern []byte) (test func(text, part []byte) bool, part []byte) {
 	part, anyStart := bytes.CutPrefix(pattern, []byte("%"))
 	part, anyEnd := bytes.CutSuffix(part, []byte("%"))
@@ -122,7 +123,7 @@ func likeEscaped(name string, not bool, match func(text, pattern string) matched
 			if err != nil {
 				return value.NullDatum, err
 			}
-			if a[0].IsNull() { // the pattern is validated all the same, as in PostgreSQL
+			if a[0].IsNull() { // as in PostgreSQL, checked after validating the pattern
 				return value.NullDatum, nil
 			}
 			ok, err := likeResult(match(a[0].S, p))
@@ -130,8 +131,9 @@ func likeEscaped(name string, not bool, match func(text, pattern string) matched
 		}, t, t, t).Callable()
 }
 
-// escapePattern rewrites a pattern whose escape character is esc ("": none) to backslashes.
-// Source: do_like_escape of PostgreSQL's like_match.c.
+// escapePattern rewrites a pattern with the escape character esc to use backslash escapes. An empty
+// esc means that the pattern has no escape character. It follows do_like_escape in PostgreSQL's
+// like_match.c.
 func escapePattern(p, esc string) (string, *value.Error) {
 	switch {
 	case esc == "":
@@ -179,7 +181,7 @@ func likeResult(m matched) (bool, *value.Error) {
 	return m == matchYes, nil
 }
 
-// foldByte is c, or its lower case when fold.
+// foldByte returns c, converted to ASCII lower case if fold is set.
 func foldByte(c byte, fold bool) byte {
 	if fold && c >= 'A' && c <= 'Z' {
 		return c + 'a' - 'A'
@@ -187,8 +189,8 @@ func foldByte(c byte, fold bool) byte {
 	return c
 }
 
-// matchLike matches backslash-escaped patterns. Source: MatchText of PostgreSQL's like_match.c;
-// matchAbort keeps it from trying more than text times pattern positions.
+// matchLike matches t against the backslash-escaped pattern p. It follows MatchText in PostgreSQL's
+// like_match.c. Returning matchAbort limits backtracking to len(t) * len(p) steps.
 func matchLike[S, P fn.BytesOrString](t S, p P, fold bool) matched {
 	for len(t) > 0 && len(p) > 0 {
 		switch p[0] {
@@ -223,7 +225,7 @@ func matchLike[S, P fn.BytesOrString](t S, p P, fold bool) matched {
 	return matchAbort
 }
 
-// matchRest matches what follows a % of the pattern.
+// matchRest matches p, the rest of a pattern after a %, against the suffixes of t.
 func matchRest[S, P fn.BytesOrString](t S, p P, fold bool) matched {
 	for len(p) > 0 && (p[0] == '%' || p[0] == '_') {
 		if p[0] == '_' {

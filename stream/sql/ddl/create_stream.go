@@ -46,7 +46,7 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 	return &statement.CreateStream{Relation: r}, nil
 }
 
-// watermarks binds all WATERMARK FOR clauses, each on a column of its own.
+// watermarks binds all WATERMARK FOR clauses. Each must name a different column.
 func (b *Binder) watermarks(r *catalog.Relation) error {
 	for _, raw := range b.Raw.Clauses.Watermarks {
 		w, err := b.watermark(raw, r)
@@ -105,7 +105,7 @@ func (b *Binder) watermark(
 		"Write WATERMARK FOR ts AS ts - INTERVAL '5 minutes'.")
 }
 
-// correctionsOption reads WITH (corrections = true).
+// correctionsOption binds the option WITH (corrections = true).
 func (b *Binder) correctionsOption(r *catalog.Relation, d *ast.DefElem) error {
 	if !b.Options.Corrections {
 		return b.NeedsVersion3(d.Location(), "a stream with corrections")

@@ -1,4 +1,5 @@
-// Runs the module in DIR: node judge.js DIR GENESIS FILE...; one JSON answer a line.
+// Runs the WebAssembly verifier in DIR and prints one line of JSON for each file. Usage: node
+// judge.js DIR GENESIS FILE...
 const fs = require("fs"), zlib = require("zlib"), path = require("path");
 const dir = process.argv[2];
 require(path.join(dir, "wasm_exec.js"));

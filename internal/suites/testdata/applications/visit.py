@@ -1,9 +1,9 @@
-"""Visits an application as a browser does, and prints a line of JSON for each thing that it tries.
+"""Exercises an application as a browser would, and prints a line of JSON for each step.
 
     visit.py URL
 
-The applications are written for PostgreSQL, each as its framework's manual has it, with the same routes:
-POST /signup, /login, /notes, GET /notes, PUT and DELETE /notes/ID.
+The applications are written for PostgreSQL, each following its framework's manual. All have the
+same routes: POST /signup, /login, /notes, GET /notes, PUT and DELETE /notes/ID.
 """
 import http.cookiejar
 import json

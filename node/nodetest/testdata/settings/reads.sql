@@ -1,4 +1,4 @@
--- Each statement runs under each line of variants.sql.
+-- Each statement runs once with the settings on each line of variants.sql.
 SELECT current_setting('TimeZone'), current_setting('DateStyle'), current_setting('IntervalStyle');
 SELECT id, tz, ts, d, iv, tz::text, ts::text, d::text, iv::text FROM moments ORDER BY id;
 SELECT id, tz::timestamp, tz::date, tz::time, tz::timetz, ts::timestamptz, d::timestamptz, tz::timestamp(0) FROM moments ORDER BY id;

@@ -1,4 +1,4 @@
--- Networks of version 2 store the same rows.
+-- Networks on protocol version 2 store the same rows.
 SET TIME ZONE 'Europe/Berlin'; SET datestyle = 'ISO, DMY';
 CREATE TABLE w (id int PRIMARY KEY, tz timestamptz DEFAULT '01.02.2026 10:00', ts timestamp, d date, made timestamp DEFAULT now(), day date DEFAULT current_date, at timestamptz DEFAULT now());
 INSERT INTO w (id, tz, ts, d) VALUES (1, '2026-03-01 00:30', '03.04.2026 05:06', '03.04.2026'), (2, timestamp '2026-07-01 00:30', timestamptz '2026-07-01 23:30Z', '2026-07-01 23:30Z'::timestamptz);

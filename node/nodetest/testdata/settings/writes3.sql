@@ -1,4 +1,4 @@
--- These need version 3.
+-- These statements require protocol version 3.
 SET TIME ZONE 'America/New_York'; SET datestyle = 'SQL, DMY';
 CREATE TABLE e (id int PRIMARY KEY, tz timestamptz, t text, old timestamp, utc timestamp DEFAULT (now() AT TIME ZONE 'UTC'), at timestamptz DEFAULT now());
 INSERT INTO e (id, tz, t, old) SELECT 1, g, g, g FROM generate_series(timestamptz '08.03.2026', '08.03.2026', '1 day') g;

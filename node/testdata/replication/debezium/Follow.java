@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Runs Debezium's connector for PostgreSQL with the properties of a file. It prints each event as a
- * line of JSON, and "kept" as soon as the offset behind the last one is in its file. Then it waits
- * for a line; without one to come it ends.
+ * Runs Debezium's PostgreSQL connector, configured by a properties file. It prints each event as a
+ * line of JSON, and prints "kept" once the offset after a batch is saved in the offset file. It
+ * then waits for a line on stdin, and exits if stdin is closed.
  */
 public class Follow {
   public static void main(String[] args) throws Exception {

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What Follow.java needs: Debezium's engine and its connector for PostgreSQL. -->
+<!-- Dependencies of Follow.java: the Debezium engine and its PostgreSQL connector. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>weir</groupId>

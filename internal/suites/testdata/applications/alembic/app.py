@@ -1,4 +1,4 @@
-"""Notes, with Flask and SQLAlchemy."""
+"""A note-taking application that uses Flask and SQLAlchemy."""
 import os
 
 from flask import Flask, abort, g, jsonify, request

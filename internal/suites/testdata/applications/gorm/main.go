@@ -1,4 +1,4 @@
-// Notes, with GORM.
+// A note-taking application that uses GORM.
 package main
 
 import (
@@ -58,7 +58,8 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	// Twice, as at each start of a program: the second time there is nothing to do.
+	// Migrate twice, as an application does when it restarts. The second run must find nothing to
+	// change.
 	for range 2 {
 		if err := db.AutoMigrate(&User{}, &Session{}, &Tag{}, &Note{}); err != nil {
 			log.Fatal(err)

@@ -1,4 +1,4 @@
-// Notes, with node-postgres over tables as Prisma makes them.
+// A note-taking application that uses node-postgres, with tables in the form that Prisma creates.
 const crypto = require('node:crypto')
 const fs = require('node:fs')
 const http = require('node:http')

@@ -1,5 +1,5 @@
-// Command trees reads SQL texts, a JSON string each, and prints for each the tree that the grammar
-// it is built with makes of it, or the refusal.
+// Command trees reads SQL texts, each as a JSON string, and prints the parse tree or the error for
+// each, using the grammar that it was built with.
 package main
 
 import (
@@ -35,7 +35,7 @@ func main() {
 	}
 }
 
-// print writes a value with all that it leads to.
+// print writes a value recursively, following pointers and interfaces.
 func print(out io.Writer, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Interface, reflect.Pointer:
