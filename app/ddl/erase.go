@@ -53,7 +53,7 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
 		Message:  fmt.Sprintf("rows with weir_offset BETWEEN %d AND %d are erased", e.Offset, e.Last-1),
-		Hint: "SHOW ERASURES tells when nodes have erased their copies; operators have to " +
+		Hint: "SHOW ERASURES reports when nodes have erased their copies; operators have to " +
 			"erase blocks and backups.",
 	})
 	d.addStep(func(b Block) { b.Erase(def, *e) })

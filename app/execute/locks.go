@@ -122,7 +122,7 @@ func TakeLock(st LockStore, org string, l tx.Lock, o LockOwner, now int64) *tx.R
 	}
 	if _, ok := LockHolder(st, org, l, o, now); ok {
 		rej := tx.RejectSQL("55P03", "could not obtain the advisory lock")
-		rej.Detail = "Another session has it."
+		rej.Detail = "Another session holds the lock."
 		return rej
 	}
 	for _, old := range conflictingKeys(st, org, l) {

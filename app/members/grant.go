@@ -81,10 +81,10 @@ func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 	case auth.Closed:
 		return &tx.Notice{
 			SQLState: "00000", Message: "only the owner and roles with SELECT read " + name + " now",
-			Hint: "GRANT SELECT ... TO PUBLIC lets everybody read it again.",
+			Hint: "GRANT SELECT ... TO PUBLIC lets every role read it again.",
 		}, nil
 	case auth.Open:
-		message := "everybody still reads " + name
+		message := "every role can still read " + name
 		inherits, err := auth.InheritsReaders(s.Auth, def.ID)
 		if inherits {
 			message = "the roles that read its inputs still read " + name

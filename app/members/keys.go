@@ -38,7 +38,7 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 	switch {
 	case old != nil && !old[keyStolen].IsNull():
 		return tx.RejectSQL("22023", "the key was dropped as stolen from role "+
-			strconv.Quote(of.Name)+" and cannot come back")
+			strconv.Quote(of.Name)+" and cannot be added again")
 	case old != nil && old[keyAdmin].Bool() && !k.Admin:
 		if rej := s.requireOtherAdmin(of, k.Key); rej != nil {
 			return rej

@@ -91,7 +91,7 @@ func (p *Pool) checkCapacity(t *tx.Tx) error {
 		u.bytes+t.Memory() <= int(p.members.Of(org, uint64(p.limits.Bytes))) {
 		return nil
 	}
-	return tx.Rejectf(tx.CodePoolFull, "organisation %q has filled its part of this node's pool: "+
+	return tx.Rejectf(tx.CodePoolFull, "organisation %q has filled its share of this node's mempool: "+
 		"%d transactions, %d bytes", org, u.count, u.bytes)
 }
 

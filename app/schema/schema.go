@@ -127,7 +127,7 @@ func (n *Network) MayDrop(cat *catalog.Catalog, schemas []uint32) *tx.Reject {
 		if name := cat.SchemaName(id); n.several() && slices.Contains(n.Orgs, name) {
 			rej := tx.RejectSQL("2BP01", "cannot drop schema "+name+
 				" because the organisation of its name requires it")
-			rej.Hint = "Drop what it contains instead."
+			rej.Hint = "Drop the objects in it instead."
 			return rej
 		}
 	}

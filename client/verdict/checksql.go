@@ -41,7 +41,7 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 	}
 	for _, n := range q.Missing {
 		if !slices.Contains(rep.Missing, n) {
-			return fmt.Errorf("it may mean another relation %q, which stands earlier in the search path",
+			return fmt.Errorf("it may mean another relation %q, which is earlier in the search path",
 				n.Name)
 		}
 	}

@@ -226,7 +226,7 @@ func (c *Splitter) length(data []byte) int {
 	}
 	if n += int64(l.Add); n < int64(l.At+l.Size) || n > MaxFrame {
 		if c.lost == "" {
-			c.lost = fmt.Sprintf("a frame cannot have %d bytes, as it says", n)
+			c.lost = fmt.Sprintf("the frame declares an invalid length of %d bytes", n)
 		}
 		return 0
 	}

@@ -107,8 +107,9 @@ func newHTTPSource(s *settings.Source, at settings.Address, env Env) (*httpSourc
 	ip := net.ParseIP(host)
 	if h.token == nil && h.secret == nil && !at.Options.Has("open") && host != "localhost" &&
 		(ip == nil || !ip.IsLoopback()) {
-		return nil, fmt.Errorf("anybody who reaches %s could write: add token=FILE or hmac=FILE, or "+
-			"open if that is meant", h.address)
+		return nil,
+			fmt.Errorf("any client that can reach %s could write: add token=FILE or hmac=FILE, or "+
+				"open if that is meant", h.address)
 	}
 	return h, nil
 }

@@ -77,7 +77,7 @@ func (s *session) ensureStreamCommitted(ctx context.Context, st *sql.Insert) err
 	return &pgwire.Error{
 		SQLState: "55000", Message: fmt.Sprintf(
 			"cannot insert into stream %q in the transaction that creates it", st.Name),
-		Hint: "Create it in a transaction of its own.",
+		Hint: "Create it in a separate transaction.",
 	}
 }
 

@@ -160,7 +160,7 @@ func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
 		op, payload, end := l.appendOp(w.Rows[i])
 		if l.revivesOrphan(end) {
 			return app.TxResult{Rejected: tx.Rejectf(tx.CodeSeqConflict,
-				"a batch that was given up would apply behind this one")}, nil
+				"an abandoned batch would apply after this one")}, nil
 		}
 		ops, payloads = append(ops, op), append(payloads, payload)
 	}

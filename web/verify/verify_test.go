@@ -106,7 +106,7 @@ func TestProgram(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	args := []string{"testdata/judge.js", dir, genesisFile}
+	args := []string{"testdata/check.js", dir, genesisFile}
 	for i, file := range files {
 		name := filepath.Join(dir, string(rune('a'+i)))
 		if err := os.WriteFile(name, file, 0o600); err != nil {

@@ -81,7 +81,7 @@ func (s *session) fetchBase(ctx context.Context, c *change) error {
 	}
 	if len(rows) == 0 {
 		return fmt.Errorf("the database has changed the row of table %s with key %s, which the network "+
-			"lacks: somebody else has deleted it there. Run TRUNCATE %s there, and the table will be "+
+			"lacks: another client has deleted it there. Run TRUNCATE %s there, and the table will be "+
 			"copied again",
 			c.t.name, c.t.keyText(c.base), relationSQL(c.t.name))
 	}

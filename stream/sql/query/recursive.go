@@ -188,7 +188,7 @@ func (b *Binder) checkLinear(n plan.Node, all bool, at int) error {
 	})
 	if selves > 1 {
 		return b.Unsupported(at, "a subquery over the rows of the recursion itself is",
-			"Join what the subquery reads.")
+			"Rewrite the subquery as a join.")
 	}
 	if b.Volatile(n) {
 		return b.Unsupported(at, "a volatile function in a recursive term is",

@@ -1,5 +1,5 @@
 // Runs the WebAssembly verifier in DIR and prints one line of JSON for each file. Usage: node
-// judge.js DIR GENESIS FILE...
+// check.js DIR GENESIS FILE...
 const fs = require("fs"), zlib = require("zlib"), path = require("path");
 const dir = process.argv[2];
 require(path.join(dir, "wasm_exec.js"));
