@@ -85,6 +85,8 @@ func TestScripts(t *testing.T) {
 		"second_tab": "refused with 401\ndrawn 0 times\n5 blocks, drawn 1 times\n",
 		// The memory of a page that stays open is bounded.
 		"busy_stream": "1000 rows are marked\n",
+		// A number never loses digits without showing it.
+		"cut_fraction": "12.99 0.1234 9.477… 1.23456e+20\n",
 	} {
 		out, err := exec.CommandContext(t.Context(), node, "testdata/"+script+".mjs").Output()
 		if no, ok := errors.AsType[*exec.ExitError](err); ok && bytes.Contains(no.Stderr,
