@@ -133,15 +133,22 @@ func (b *Page) send(method string, params any) chan json.RawMessage {
 // Ask sends a DevTools command, waits for the response and decodes it.
 func (b *Page) Ask(method string, params, into any) {
 	b.T.Helper()
+	if raw := b.wait(method, params); into != nil {
+		if err := json.Unmarshal(raw, into); err != nil {
+			b.T.Fatalf("%s: %v: %s", method, err, raw)
+		}
+	}
+}
+
+// wait sends a DevTools command and returns its result, which is empty if the command failed.
+func (b *Page) wait(method string, params any) json.RawMessage {
+	b.T.Helper()
 	select {
 	case raw := <-b.send(method, params):
-		if into != nil {
-			if err := json.Unmarshal(raw, into); err != nil {
-				b.T.Fatalf("%s: %v: %s", method, err, raw)
-			}
-		}
+		return raw
 	case <-time.After(time.Minute):
 		b.T.Fatalf("%s: Chromium does not answer", method)
+		return nil
 	}
 }
 
@@ -203,23 +210,40 @@ func (b *Page) dispatch(m *message) {
 // Run evaluates an expression in the page.
 func (b *Page) Run(expression string) any {
 	b.T.Helper()
-	var got struct {
+	value, ok := b.evaluate(expression)
+	if !ok {
+		b.T.Fatalf("%s: Chromium could not evaluate it", expression)
+	}
+	return value
+}
+
+// evaluate is like Run, but ok is false if Chromium returns an error, as it does when the page
+// navigates during the call.
+func (b *Page) evaluate(expression string) (value any, ok bool) {
+	b.T.Helper()
+	var got *struct {
 		Result           struct{ Value any }
 		ExceptionDetails *struct{ Exception struct{ Description string } }
 	}
-	b.Ask("Runtime.evaluate", map[string]any{
+	raw := b.wait("Runtime.evaluate", map[string]any{
 		"expression": expression, "returnByValue": true, "awaitPromise": true,
-	}, &got)
+	})
+	if json.Unmarshal(raw, &got) != nil || got == nil {
+		return nil, false
+	}
 	if e := got.ExceptionDetails; e != nil {
 		b.T.Fatalf("%s: %s", expression, e.Exception.Description)
 	}
-	return got.Result.Value
+	return got.Result.Value, true
 }
 
 // Until waits until an expression is true.
 func (b *Page) Until(expression string) {
 	b.T.Helper()
-	for end := time.Now().Add(30 * time.Second); b.Run(expression) != true; {
+	for end := time.Now().Add(30 * time.Second); ; {
+		if value, _ := b.evaluate(expression); value == true {
+			return
+		}
 		if time.Now().After(end) {
 			b.T.Fatalf("never true: %s\n%v", expression, b.Run("document.body.innerText"))
 		}

@@ -176,8 +176,11 @@ func TestOverFrees(t *testing.T) {
 			frame(plan.Frame{Mode: plan.FrameGroups, Start: preceding(three), End: current}), 3,
 		},
 		"1 ms": {frame(plan.Frame{
-			Start: plan.Bound{plan.Preceding, value.NewInterval(value.IntervalValue{Micros: 1000})},
-			End:   current,
+			Start: plan.Bound{
+				Kind:   plan.Preceding,
+				Offset: value.NewInterval(value.IntervalValue{Micros: 1000}),
+			},
+			End: current,
 		}), 0},
 	} {
 		op := NewOver(1, OverSpec{Order: order, Calls: []OverCall{c.call}, Timed: 3})
