@@ -99,6 +99,9 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		sessions.ReadOnly, sessions.RunWritesLocally = nil, true
+		if sender, ok := sessions.Sender.(interface{ Close() }); ok {
+			defer sender.Close() // so that the home is unlocked when Run returns
+		}
 	}
 	failures := make(chan error, 3)
 	var running sync.WaitGroup

@@ -30,6 +30,8 @@ func (o Options) Sender(ctx context.Context, l *light.Light) (session.Sender, er
 
 // Sender signs and submits the writes of sessions. It implements session.Sender.
 type Sender struct {
+	closed sync.Once
+
 	l *light.Light
 	Options
 	ctx     context.Context // cancelled when the light node stops
@@ -54,12 +56,15 @@ func New(ctx context.Context, l *light.Light, o Options) (*Sender, error) {
 	if err != nil {
 		return nil, err
 	}
-	context.AfterFunc(ctx, j.close)
 	s := &Sender{l: l, Options: o, ctx: ctx, journal: j, lanes: map[laneID]*laneSender{}}
+	context.AfterFunc(ctx, s.Close)
 	l.SetValidator(s.validate)
 	l.SetTry(s.try)
 	return s, nil
 }
+
+// Close closes the journal, and returns once another Sender can open it.
+func (s *Sender) Close() { s.closed.Do(s.journal.close) }
 
 func (s *Sender) key() auth.Key { return auth.Key(s.Key.Public()) }
 
