@@ -124,6 +124,13 @@ type Rules struct {
 	// StrictStatements: no clause is ignored, and writes and ALTER TABLE are validated as PostgreSQL
 	// does.
 	StrictStatements bool
+	// MoreDML: there are MERGE, assignments to subscripts, ctid and function-style casts.
+	MoreDML bool
+	// MoreDDL: there are indexes on expressions and storage options, and a plain view can be replaced
+	// while materialized views read it.
+	MoreDDL bool
+	// FlinkSQL: statements may use the syntax, types and functions of Flink SQL.
+	FlinkSQL bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -174,6 +181,9 @@ func For(version uint32) Rules {
 		r.Corrections = true
 		r.EventTime = true
 		r.StrictStatements = true
+		r.MoreDML = true
+		r.MoreDDL = true
+		r.FlinkSQL = true
 	}
 	return r
 }

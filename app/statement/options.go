@@ -28,5 +28,8 @@ func Features(r protocol.Rules) sql.Features {
 		Corrections:      r.Corrections,
 		EventTime:        r.EventTime,
 		StrictStatements: r.StrictStatements,
+		MoreDML:          r.MoreDML,
+		MoreDDL:          r.MoreDDL,
+		FlinkSQL:         r.FlinkSQL,
 	}
 }

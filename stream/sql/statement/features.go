@@ -14,6 +14,9 @@ type Features struct {
 	Corrections      bool
 	EventTime        bool
 	StrictStatements bool
+	MoreDML          bool
+	MoreDDL          bool
+	FlinkSQL         bool
 }
 
 // AllFeatures returns all features enabled. It is for queries that no validator replays, which can
@@ -22,6 +25,6 @@ func AllFeatures() Features {
 	return Features{
 		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
-		StrictStatements: true,
+		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true,
 	}
 }
