@@ -79,12 +79,19 @@ func (b *Binder) scalarCall(
 	if s, ok, err := b.volatileCall(f, name, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.functionCast(f, name, c); ok {
+		return s, err
+	}
 	switch name {
 	case "now", "transaction_timestamp", "statement_timestamp", "current_timestamp":
 		if f.Args == nil || len(f.Args.Items) == 0 {
 			return b.blockTime(value.TimestampTZ, at, c)
 		}
-	case "clock_timestamp", "timeofday", "random", "gen_random_uuid", "setseed":
+	case "clock_timestamp":
+		if !scope.HasItems(f.Args) || !b.Options.MoreDML {
+			return b.otherClock(name+"()", value.TimestampTZ, at, c)
+		}
+	case "timeofday", "random", "gen_random_uuid", "setseed":
 		return scope.Scalar{}, b.Unsupported(at, name+"() is", "Every validator must get the same value.")
 	case "timezone":
 		return b.atTimeZone(f, c)
@@ -117,7 +124,8 @@ func (b *Binder) scalarCall(
 			return s, err
 		}
 	}
-	return b.UserCall(at, name, args, c)
+	s, err := b.UserCall(at, name, args, c)
+	return s, b.withCastHint(err, name, len(args))
 }
 
 // ageOf binds age(x), which subtracts x from midnight of the current date.
@@ -141,6 +149,9 @@ func (b *Binder) ageOf(x scope.Scalar, c *expression.Context) (scope.Scalar, err
 func (b *Binder) ValueFunction(
 	f *ast.SQLValueFunction, c *expression.Context,
 ) (scope.Scalar, error) {
+	if kind, ok := roundedTimes[f.Op]; ok {
+		return b.roundedTime(f, kind, c)
+	}
 	kind := value.TimestampTZ
 	switch f.Op {
 	case ast.SVFOP_CURRENT_TIMESTAMP:

@@ -122,5 +122,7 @@ var ValueFunctionNames = map[ast.SQLValueFunctionOp]string{
 	ast.SVFOP_CURRENT_TIME: "current_time", ast.SVFOP_CURRENT_ROLE: "current_role",
 	ast.SVFOP_CURRENT_USER: "current_user", ast.SVFOP_USER: "user",
 	ast.SVFOP_SESSION_USER: "session_user", ast.SVFOP_CURRENT_CATALOG: "current_catalog",
-	ast.SVFOP_CURRENT_SCHEMA: "current_schema",
+	ast.SVFOP_CURRENT_SCHEMA: "current_schema", ast.SVFOP_CURRENT_TIMESTAMP_N: "current_timestamp",
+	ast.SVFOP_CURRENT_TIME_N: "current_time", ast.SVFOP_LOCALTIMESTAMP_N: "localtimestamp",
+	ast.SVFOP_LOCALTIME_N: "localtime",
 }
