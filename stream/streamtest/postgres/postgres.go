@@ -79,8 +79,9 @@ func (s *Server) Start(t testing.TB) {
 	_ = s.Connect(t, "postgres").Close(context.Background())
 }
 
-// Kill simulates a crash of the server, so that the next Start runs crash recovery.
-func (s *Server) Kill() { s.stop(syscall.SIGKILL) }
+// Kill simulates a crash of the server, so that the next Start runs crash recovery. It uses an
+// immediate shutdown: after SIGKILL, orphaned backends could keep the next server from starting.
+func (s *Server) Kill() { s.stop(syscall.SIGQUIT) }
 
 func (s *Server) stop(signal syscall.Signal) {
 	if s.running != nil {
