@@ -22,6 +22,7 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/client/api"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/consensus"
@@ -171,6 +172,30 @@ func waitHeight(t *testing.T, m *member, height int64) []byte {
 	return nil
 }
 
+// expectSameHash compares the app hashes of a founder and of a node that is joining, at the founder's
+// current height or a later one. The joining node has no heights below its snapshot, which may be
+// taken at any time.
+func expectSameHash(t *testing.T, founder, joining *member) {
+	t.Helper()
+	c, err := client.New("http://" + joining.http)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	least := statusOf(t, founder)
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
+		var got *api.AppHash
+		if got, err = c.AppHash(t.Context(), 0); err == nil && got.Height >= least {
+			if want := waitHeight(t, founder, got.Height); !bytes.Equal(want, got.AppHash) {
+				t.Fatalf("height %d: app hash %x, the others have %x", got.Height, got.AppHash, want)
+			}
+			return
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+	t.Fatalf("the joining node does not reach height %d: %v", least, err)
+}
+
 // TestJoinByStateSync lets a fifth node join a running network of four without a block that is
 // below its snapshot; then it has the views and app hashes of the others.
 func TestJoinByStateSync(t *testing.T) {
@@ -194,15 +219,9 @@ func TestJoinByStateSync(t *testing.T) {
 	insert(14)
 	fifth := joinFifth(t, nodes, homes, base+40)
 	insert(3)
-	st := statusOf(t, nodes[0])
-	if want, got := waitHeight(t, nodes[0], st), waitHeight(t, fifth, st); !bytes.Equal(want, got) {
-		t.Fatalf("height %d: app hash %x, the others have %x", st, got, want)
-	}
+	expectSameHash(t, nodes[0], fifth)
 	insert(5)
-	st = statusOf(t, nodes[0])
-	if want, got := waitHeight(t, nodes[3], st), waitHeight(t, fifth, st); !bytes.Equal(want, got) {
-		t.Fatalf("height %d: app hash %x, the others have %x", st, got, want)
-	}
+	expectSameHash(t, nodes[3], fifth)
 	rows := func(m *member) string { return usageRows(t, &m.network) }
 	if a, b := rows(nodes[1]), rows(fifth); a != b || a == "" {
 		t.Errorf("the view is %q, at the others %q", b, a)
@@ -221,10 +240,7 @@ func TestJoinByStateSync(t *testing.T) {
 	insert(9)
 	startsOver(t, fifth, nodes)
 	insert(2)
-	st = statusOf(t, nodes[0])
-	if want, got := waitHeight(t, nodes[2], st), waitHeight(t, fifth, st); !bytes.Equal(want, got) {
-		t.Fatalf("height %d: app hash %x, the others have %x", st, got, want)
-	}
+	expectSameHash(t, nodes[2], fifth)
 	if a, b := rows(nodes[1]), rows(fifth); a != b {
 		t.Errorf("the view is %q, at the others %q", b, a)
 	}
@@ -234,8 +250,8 @@ func TestJoinByStateSync(t *testing.T) {
 	}
 }
 
-// startsOver runs a node that has fallen behind with its ledger alone. The others have no block 2
-// any more, whose header it trusted.
+// startsOver runs a node that has fallen behind with its ledger alone. The others may no longer
+// have the header that it trusted.
 func startsOver(t *testing.T, m *member, others []*member) {
 	t.Helper()
 	for _, name := range []string{"blockstore.db", "state.db", "evidence.db", "cs.wal"} {
@@ -243,7 +259,7 @@ func startsOver(t *testing.T, m *member, others []*member) {
 			t.Fatal(err)
 		}
 	}
-	height := statusOf(t, others[0])
+	height := statusOf(t, others[2])
 	if err := consensus.SetJoin(m.home, &consensus.Join{
 		RPC:    []string{others[0].rpc, others[1].rpc},
 		Height: height, Hash: header(t, others[2].rpc, height),
@@ -335,7 +351,7 @@ func overTLS(t *testing.T, m *member) (url string, cert []byte) {
 		&pem.Block{Type: "CERTIFICATE", Bytes: front.Certificate().Raw})
 }
 
-// joinFifth makes and runs a fifth node, which trusts the header of height 2. It takes headers from
+// joinFifth makes and runs a fifth node, which trusts a recent header. It takes headers from
 // the HTTP API of one node, and compares them with CometBFT's RPC of another.
 func joinFifth(t *testing.T, nodes []*member, homes []consensus.Home, port int) *member {
 	t.Helper()
@@ -348,10 +364,11 @@ func joinFifth(t *testing.T, nodes []*member, homes []consensus.Home, port int) 
 		peers = append(peers, h.Peer)
 	}
 	url, cert := overTLS(t, nodes[0])
+	height := statusOf(t, nodes[2]) // an old one could be pruned before the node has fetched it
 	joined, err := consensus.InitHome(consensus.InitOptions{
 		Home: t.TempDir(), Port: port, Genesis: genesis, Peers: peers,
 		Join: &consensus.Join{
-			RPC: []string{url, nodes[1].rpc}, Height: 2, Hash: header(t, nodes[2].rpc, 2),
+			RPC: []string{url, nodes[1].rpc}, Height: height, Hash: header(t, nodes[2].rpc, height),
 		},
 	})
 	if err != nil {
