@@ -3,6 +3,7 @@ package nodetest
 import (
 	"fmt"
 	"net"
+	"testing"
 )
 
 // Each network takes a group of consecutive ports from a range that no other package uses. The
@@ -37,6 +38,10 @@ func ports(t host) int {
 	t.Fatalf("no %d free ports in a row from %d to %d", portsPerNetwork, firstPort, lastPort)
 	return 0
 }
+
+// ReservePorts returns the first of four consecutive ports that no other test takes until this one
+// ends.
+func ReservePorts(t testing.TB) int { return ports(t) }
 
 func free(port, n int) bool {
 	for i := range n {

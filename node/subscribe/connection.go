@@ -33,7 +33,7 @@ func (b *Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwir
 	}
 	return &connection{
 		host: s.(session.Host), node: b.Sessions.Node, stopping: b.Stopping,
-		cursors: map[string]*cursor{},
+		cursors: map[string]*cursor{}, wire: pgwire.ConnectionOf(ctx),
 		source: Guarded{b.Source, b.Sessions.Node, func(now session.State, query plan.Node) error {
 			return now.MayRead(p.User, query)
 		}},
@@ -47,6 +47,7 @@ type connection struct {
 	source   Guarded
 	stopping context.Context
 	cursors  map[string]*cursor
+	wire     *pgwire.Connection // nil for a session without a connection
 }
 
 var (

@@ -37,11 +37,35 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 		if err != nil {
 			return err
 		}
-		s.cursors[name] = &cursor{
+		c := &cursor{
 			form: p.form, source: s.source, node: s.node, request: r, hold: p.st.Hold,
 			inTxn: s.TxStatus() != pgwire.TxIdle,
 			at:    position{after: r.After, snapshot: r.Snapshot}, live: live,
 		}
+		if s.wire != nil {
+			if err := s.wire.Declare(name, portal{s, c, p.text}, c.hold || !c.inTxn); err != nil {
+				c.close()
+				return err
+			}
+		}
+		s.cursors[name] = c
 		return nil
 	})
 }
+
+// portal presents a cursor to the wire protocol. Drivers such as psycopg describe a cursor as a
+// portal before they fetch from it.
+type portal struct {
+	s    *connection
+	c    *cursor
+	text string
+}
+
+// Columns implements pgwire.Cursor.
+func (p portal) Columns() []pgwire.Column { return p.c.form.columns }
+
+// Describe implements pgwire.Cursor.
+func (p portal) Describe() (text string, scroll bool) { return p.text, false }
+
+// Close implements pgwire.Cursor.
+func (p portal) Close() { p.s.closeAll(func(c *cursor) bool { return c == p.c }) }

@@ -170,6 +170,7 @@ func (s *connection) closeAll(which func(*cursor) bool) {
 		if which(c) {
 			delete(s.cursors, name)
 			c.close()
+			s.wire.CloseCursor(name)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"weir/internal/longtest"
+	"weir/node/nodetest"
 	"weir/testnet"
 )
 
@@ -64,20 +65,25 @@ func startDev(t *testing.T) *dev {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports, err := testnet.FreePorts(1)
+	base := nodetest.ReservePorts(t)
+	d := &dev{binary: binary, home: t.TempDir(), port: strconv.Itoa(base)}
+	d.httpURL = "http://127.0.0.1:" + strconv.Itoa(base+1)
+	// weir dev would take the peer ports from a range in which other tests look for theirs.
+	_, err = testnet.SingleOf(testnet.Options{
+		Dir: filepath.Join(d.home, "dev"), ChainID: "weir-dev", Homes: testnet.MakeHomes,
+		Ports: testnet.Ports{
+			PG: base, HTTP: base + 1, P2P: base + 2, RPC: base + 3, Metrics: nodetest.ReservePorts(t),
+		},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	http := "127.0.0.1:" + strconv.Itoa(ports.HTTP)
-	d := &dev{binary: binary, home: t.TempDir(), port: strconv.Itoa(ports.PG)}
-	d.httpURL = "http://" + http
 	log, err := os.Create(filepath.Join(d.home, "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(t.Context(), binary, "dev", "--home", d.home,
-		"--pg", "127.0.0.1:"+d.port, "--http", http)
+	cmd := exec.CommandContext(t.Context(), binary, "dev", "--home", d.home)
 	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
