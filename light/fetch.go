@@ -146,16 +146,20 @@ func (f *fetcher) request(ctx context.Context, open []*rangeFetch) error {
 }
 
 // noNodeError converts the failure of all nodes into an SQL error, with the last node's error as
-// its detail. Other errors are returned unchanged.
+// its detail. A denial of access is passed on as such. Other errors are returned unchanged.
 func noNodeError(err error) error {
 	if !errors.Is(err, lightclient.ErrNobody) {
 		return err
 	}
-	out := &pgwire.Error{SQLState: "58000", Message: lightclient.ErrNobody.Error()}
 	e, ok := errors.AsType[*api.Error](err)
-	if ok && e.SQLState == "42501" { // clients recognise a missing privilege by this SQLSTATE
-		out.SQLState, out.Hint = e.SQLState, lightclient.Plain(e.Hint)
+	if ok && (e.SQLState == "42501" || e.SQLState == "28000") {
+		return &pgwire.Error{
+			SQLState: e.SQLState, Message: lightclient.Plain(e.Message), Hint: lightclient.Plain(e.Hint),
+			Detail: "A full node refused the light node's request. Give weir light a token for a role " +
+				"with SELECT, using --token.",
+		}
 	}
+	out := &pgwire.Error{SQLState: "58000", Message: lightclient.ErrNobody.Error()}
 	if ok {
 		out.Detail = "The last node reported: " + lightclient.Plain(e.Message)
 	} else {

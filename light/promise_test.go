@@ -244,7 +244,7 @@ func testToken(t *testing.T, w *world) {
 		t.Fatal(err)
 	}
 	for token, want := range map[string][2]string{
-		token: {"1000", "7"}, "": {"1000", "permission denied for closed"},
+		token: {"1000", "7"}, "": {"1000", "ERROR:  permission denied for closed"},
 		single: {"the token does not allow reading usage", "7"},
 	} {
 		pg, _ := w.serve(t, io.Discard, token, nil, w.url)

@@ -82,7 +82,7 @@ func (l *InvalidResponse) Error() string {
 }
 
 // ErrNobody reports that no node returned a verifiable response. It is wrapped together with the
-// error of the last node.
+// error of the last node, or of the first that denied permission.
 var ErrNobody = errors.New("no node gave a provable answer")
 
 // Ask calls ask for each node in turn until it succeeds. A node that sends an invalid proof is
@@ -107,7 +107,9 @@ func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Nod
 		if fork, ok := errors.AsType[*Fork](err); ok {
 			return fork
 		}
-		last = err
+		if !refusedWith(last, "42501") { // a missing privilege explains more than a node that is down
+			last = err
+		}
 	}
 	if last == nil {
 		return fmt.Errorf("%w: each of them has sent an invalid proof within the last hour", ErrNobody)
