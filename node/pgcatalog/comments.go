@@ -14,7 +14,7 @@ func (t *tables) descriptions() []row {
 	for _, r := range t.Catalog().All() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {
-			if r.Comments.On(catalog.OnColumn, uint32(w.Column), "") != "" {
+			if r.Comments.On(catalog.OnColumn, uint32(w.Column), "") != "" || Dumping(t.Settings) {
 				continue
 			}
 			delay := value.NewInterval(value.IntervalValue{Micros: w.DelayMicros})

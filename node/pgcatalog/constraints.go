@@ -41,9 +41,10 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 				index: keyIndex + int(r.ID),
 			})
 		}
-		for i, c := range r.Checks {
+		for i, c := range t.checks(r) {
 			visit(constraint{
-				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr), check: c.SQL,
+				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
+				check: checkText(r, c),
 			})
 		}
 		for _, u := range r.Uniques {

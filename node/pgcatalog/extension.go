@@ -44,7 +44,7 @@ func (t *tables) dependencies() (out []row) {
 				"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classTable,
 				"refobjid": int(r.ID), "deptype": "i",
 			})
-			for _, id := range dependenciesOf(r) {
+			for _, id := range t.dependenciesOf(r) {
 				out = append(out, row{
 					"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classTable,
 					"refobjid": int(id), "deptype": "n",
@@ -60,14 +60,20 @@ func (t *tables) dependencies() (out []row) {
 				})
 			}
 		}
-		if r.Kind == catalog.Table {
-			continue
+		if r.Kind == catalog.Table || r.Kind == catalog.PlainView && Dumping(t.Settings) {
+			continue // pg_dump can postpone the query of a plain view only if just its rule has dependencies
 		}
-		for _, id := range dependenciesOf(r) { // pg_dump orders views by these rows
+		for _, id := range t.dependenciesOf(r) { // pg_dump orders views by these rows
 			out = append(out, row{
 				"classid": classTable, "objid": int(r.ID), "refclassid": classTable, "refobjid": int(id),
 				"deptype": "n",
 			})
+			if Dumping(t.Settings) && t.Catalog().ByID(id).Kind == catalog.PlainView {
+				out = append(out, row{ // not the stand-in for a postponed query
+					"classid": classTable, "objid": int(r.ID), "refclassid": classRule,
+					"refobjid": ruleOf + int(id), "deptype": "n",
+				})
+			}
 		}
 	}
 	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies())
@@ -92,7 +98,16 @@ func (t *tables) keyDependencies() (out []row) {
 		if r.Kind != catalog.View && r.Kind != catalog.PlainView {
 			continue
 		}
-		for _, table := range deparse.KeysNeeded(r, t.Catalog()) {
+		tables := deparse.KeysNeeded(r, t.Catalog())
+		if r.Kind == catalog.View { // its key and its plan derive from the keys of its inputs
+			for _, id := range t.dependenciesOf(r) {
+				tables = append(tables, t.Catalog().ByID(id))
+			}
+		}
+		for _, table := range tables {
+			if table == nil || keys[table.ID] == 0 {
+				continue
+			}
 			out = append(out, row{
 				"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classConstraint,
 				"refobjid": keys[table.ID], "deptype": "n",
@@ -118,8 +133,15 @@ func (t *tables) functionDependencies() (out []row) {
 	return out
 }
 
-// dependenciesOf returns the relations that a definition reads or names, each once.
-func dependenciesOf(r *catalog.Relation) []uint32 {
-	isInput := func(id uint32) bool { return slices.Contains(r.Inputs, id) }
-	return slices.Concat(r.Inputs, slices.DeleteFunc(slices.Clone(r.Uses), isInput))
+// dependenciesOf returns the relations that a definition reads or names, each once. A relation
+// that the network creates automatically is represented by the one with which it is created.
+func (t *tables) dependenciesOf(r *catalog.Relation) []uint32 {
+	ids := slices.Concat(r.Inputs, r.Uses)
+	for i, id := range ids {
+		if in := t.Catalog().ByID(id); in != nil && in.Of != 0 && autoCreated(in) {
+			ids[i] = in.Of
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }

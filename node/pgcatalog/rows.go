@@ -135,7 +135,7 @@ func reloptions(r *catalog.Relation) (list []string) {
 			list = append(list, name+"="+to)
 		}
 	}
-	return list
+	return append(list, viewOptions(r)...)
 }
 
 func (t *tables) classes() (out []row) {
@@ -151,7 +151,7 @@ func (t *tables) classes() (out []row) {
 		if list := reloptions(r); list != nil {
 			c["reloptions"] = list
 		}
-		c["relchecks"], c["relreplident"] = len(r.Checks), ReplicaIdentity(r)
+		c["relchecks"], c["relreplident"] = len(t.checks(r)), ReplicaIdentity(r)
 		// The default, of which pg_dump says nothing. Only that asks whether a view is populated.
 		if r.Kind == catalog.Table || strings.Contains(t.Text, "relispopulated") {
 			c["relreplident"] = IdentityKey

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"slices"
 	"strings"
 
 	"weir/internal/invariant"
@@ -51,15 +52,30 @@ func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	names := make([]string, len(def.Columns))
-	for i, c := range def.Columns {
-		names[i] = c.Name
-	}
-	text := expr.Print(e, names)
+	text := expr.Print(e, quotedNames(def))
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
 	return word + text
+}
+
+// quotedNames returns the names of a relation's columns as identifiers.
+func quotedNames(r *catalog.Relation) []string {
+	names := make([]string, len(r.Columns))
+	for i, c := range r.Columns {
+		names[i] = expr.QuoteIdent(c.Name)
+	}
+	return names
+}
+
+// checkText returns the condition of a CHECK constraint. Its stored text does not quote names.
+func checkText(r *catalog.Relation, c catalog.Check) string {
+	names := quotedNames(r)
+	if !slices.ContainsFunc(checkColumns(c.Expr), func(i int) bool { return names[i][0] == '"' }) {
+		return c.SQL
+	}
+	e, _, _ := expr.DecodeExpr(c.Expr) // checkColumns has decoded it
+	return expr.Print(e, names)
 }
 
 // Literal formats a value as a typed SQL literal.

@@ -49,11 +49,7 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
 	if c.Computed {
-		names := make([]string, len(r.Columns))
-		for i, c := range r.Columns {
-			names[i] = c.Name
-		}
-		return expr.Print(e, names)
+		return expr.Print(e, quotedNames(r))
 	}
 	return Default(e, nameResolver{
 		Sequence: func(id uint32) string {

@@ -236,6 +236,10 @@ func (s *session) bindOver(
 			}
 		}
 	}
+	if pgcatalog.RestatesKey(&raw.Raw, state.Catalog()) {
+		b.stmt = &sql.Release{What: "ALTER TABLE"}
+		return b, nil
+	}
 	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
 		err = b.checkRowOrder(raw, o)
 	}

@@ -20,6 +20,11 @@ import (
 func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 	raws, err := s.plans.Parse(text)
 	if err != nil {
+		if other := pgcatalog.EmitWithData(text); other != text {
+			raws, err = s.plans.Parse(other)
+		}
+	}
+	if err != nil {
 		s.abortTxn()
 		s.Activity.reportDone(0, ClientError(err))
 		return nil, ClientError(err)
@@ -54,7 +59,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	}
 	var declared []value.Type
 	raw := t.raw
-	text, oids := pgcatalog.WithoutVoid(pgcatalog.WithData(raw.Text), oids)
+	text, oids := pgcatalog.WithoutVoid(pgcatalog.Restored(raw.Text), oids)
 	if text != raw.Text {
 		again, err := plancache.Parse(text)
 		if err != nil {
@@ -298,6 +303,11 @@ func (s *session) beginResult(raw *plancache.Raw, b *bound, out pgwire.RowWriter
 		return err
 	}
 	checkOnResume(b.state, q, out)
+	if _, copies := b.stmt.(*sql.Copy); copies && pgcatalog.Dumping(s.vars) {
+		if err := sendNotices(pgcatalog.DumpWarnings(b.state, q.Plan), out); err != nil {
+			return err
+		}
+	}
 	return sendNotices(s.lagNotices(raw), out)
 }
 
