@@ -81,6 +81,11 @@ func (c *Client) Identify(cert, key string) error {
 // machine: to the nodes of some URLs, or to all. It is to be called before the first request.
 func (c *Client) Authorize(token string, at ...string) error { return c.tokens.Add(token, at) }
 
+// TLSConfig returns a copy of the configuration that Trust and Identify have made, or nil.
+func (c *Client) TLSConfig() *tls.Config {
+	return c.http.Transport.(*http.Transport).TLSClientConfig.Clone()
+}
+
 // Node returns the base URL of the node that the next request goes to.
 func (c *Client) Node() string { return c.nodes[int(c.next.Load())%len(c.nodes)] }
 

@@ -54,6 +54,7 @@ func SetGenesis(home string, genesis []byte, others []string) error {
 	}
 	conf.P2P.PersistentPeers = strings.Join(others, ",")
 	conf.P2P.UnconditionalPeerIDs = strings.Join(ids, ",")
+	separateRPC(conf)
 	if err := writeConfig(conf); err != nil {
 		return err
 	}

@@ -56,6 +56,14 @@ func FreePorts(n int) (Ports, error) {
 	return FreePortsFrom(searchFrom, n)
 }
 
+// ChoosePorts returns the ports for n nodes from base on, or FreePorts if base is 0.
+func ChoosePorts(base, n int) (Ports, error) {
+	if base == 0 {
+		return FreePorts(n)
+	}
+	return PortsAt(base), nil
+}
+
 // FreePortsFrom returns the first free ports for n nodes from a base on.
 func FreePortsFrom(from, n int) (Ports, error) {
 	for base := from; base+PortStep*n < searchTo; base += PortStep * MaxNodes {

@@ -12,10 +12,11 @@ import (
 
 func (sh *shell) demoCommand() *cobra.Command {
 	var keep bool
+	var basePort int
 	run := func(story func(context.Context, demo.Options) error) func(*cobra.Command, []string) error {
 		return func(cmd *cobra.Command, _ []string) error {
 			return story(cmd.Context(), demo.Options{
-				Out: sh.out, Keep: keep, Homes: sh.parts.homes,
+				Out: sh.out, Keep: keep, BasePort: basePort, Homes: sh.parts.homes,
 				Verify: func(evidence, genesis []byte) (*demo.Proven, error) {
 					v, err := sh.parts.verify(evidence, verdict.Options{
 						Genesis: genesis, Now: time.Now(),
@@ -53,6 +54,8 @@ func (sh *shell) demoCommand() *cobra.Command {
 	}
 	for _, c := range []*cobra.Command{cmd, charging} {
 		c.Flags().BoolVar(&keep, "keep", false, "keep the network running and print how to use it")
+		c.Flags().IntVar(&basePort, "base-port", 0,
+			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
 	cmd.AddCommand(charging)
 	return cmd

@@ -22,10 +22,7 @@ func TestFoundNetwork(t *testing.T) {
 		t.Skip("network namespaces are those of Linux")
 	}
 	t.Parallel() // it mostly waits
-	weir := filepath.Join(t.TempDir(), "weir")
-	if out, err := exec.Command("go", "build", "-o", weir, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	weir := buildWeir(t)
 	out, err := exec.CommandContext(t.Context(), "../../scripts/found-network", weir).CombinedOutput()
 	if e, ok := errors.AsType[*exec.ExitError](err); ok && e.ExitCode() == notAllowed {
 		t.Skipf("%s", out)
@@ -43,6 +40,49 @@ func TestFoundNetwork(t *testing.T) {
 	} {
 		if !strings.Contains(string(out), line) {
 			t.Errorf("the script does not say %q:\n%s", line, out)
+		}
+	}
+}
+
+func buildWeir(t *testing.T) string {
+	t.Helper()
+	weir := filepath.Join(t.TempDir(), "weir")
+	if out, err := exec.Command("go", "build", "-o", weir, ".").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return weir
+}
+
+// TestMembersShareAMachine checks that their ports do not collide, that weir sql writes when the
+// nodes require authentication, and that OpenSSL verifies each node with members.pem.
+func TestMembersShareAMachine(t *testing.T) {
+	longtest.Require(t, "runs three nodes")
+	for _, program := range []string{"unshare", "ip", "psql", "python3"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+	}
+	if out, err := exec.Command("unshare", "-rn", "true").CombinedOutput(); err != nil {
+		t.Skipf("no network namespace, in which the default ports would be free: %s", out)
+	}
+	t.Parallel()
+	script, err := filepath.Abs("testdata/one_machine.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), "unshare", "-rn", script, buildWeir(t))
+	cmd.Dir = t.TempDir()
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	want := []string{"password authentication failed", "PGPASSWORD", "INSERT 0 1"}
+	for _, org := range []string{"alpha", "beta", "gamma"} {
+		want = append(want, org+" writes", "psql verifies "+org, "Python verifies "+org)
+	}
+	for _, line := range want {
+		if !strings.Contains(string(out), line) {
+			t.Errorf("the script does not print %q:\n%s", line, out)
 		}
 	}
 }

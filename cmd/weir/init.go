@@ -27,6 +27,7 @@ func (sh *shell) initCommand() *cobra.Command {
 	var chainID, host string
 	var unlessThere bool
 	var protocolVersion uint32
+	var basePort int
 	var storage config.Storage
 	cmd := &cobra.Command{
 		Use:   "init",
@@ -59,7 +60,7 @@ func (sh *shell) initCommand() *cobra.Command {
 				}
 			}
 			net, err := testnet.SingleOf(testnet.Options{
-				Dir: home, ChainID: chainID, Ports: testnet.DefaultPorts(), Homes: sh.parts.homes,
+				Dir: home, ChainID: chainID, Ports: portsFrom(basePort), Homes: sh.parts.homes,
 				Protocol: cmp.Or(protocolVersion, protocol.Stable),
 			})
 			if err != nil {
@@ -79,12 +80,22 @@ func (sh *shell) initCommand() *cobra.Command {
 	cmd.Flags().StringVar(&chainID, "chain-id", "weir-local", "name of the new network")
 	cmd.Flags().Uint32Var(&protocolVersion, "protocol", 0,
 		"initial protocol version (0: the newest frozen version)")
+	cmd.Flags().IntVar(&basePort, "base-port", 0,
+		"first of the node's five ports (default: the standard ports)")
 	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave an existing home unchanged")
 	cmd.Flags().StringVar(&host, "tls", "",
 		"generate a certificate for this host name and for localhost")
 	cmd.Flags().StringVar(&storage.Backend, "storage", config.BackendPebble,
 		"storage backend: pebble or goleveldb")
 	return cmd
+}
+
+// portsFrom returns the ports that --base-port specifies.
+func portsFrom(base int) testnet.Ports {
+	if base == 0 {
+		return testnet.DefaultPorts()
+	}
+	return testnet.PortsAt(base)
 }
 
 // certify gives a home a certificate of its own, if it has none.

@@ -19,6 +19,7 @@ import (
 // of the machine.
 type tokens struct {
 	flags []string // FILE, or URL=FILE
+	used  bool     // a token has been read
 	first string   // the first --node, to which a plain FILE applies
 }
 
@@ -96,5 +97,6 @@ func (t *tokens) read(c *client.Client, node, file string) error {
 	if err := c.Authorize(string(text), node); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+	t.used = true
 	return nil
 }

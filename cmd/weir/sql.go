@@ -145,6 +145,11 @@ func (r *runner) run(ctx context.Context, statement string) error {
 		if errors.As(err, &no) && no.SQLState == notAQuery {
 			break
 		}
+		// Without a token the HTTP API is anonymous, whereas a session has the role's privileges.
+		denied := no != nil && (no.SQLState == "42501" || no.SQLState == "28000")
+		if denied && r.f.key == "" && !r.sh.tokens.used && r.connect(ctx) == nil {
+			break
+		}
 		if err != nil {
 			return err
 		}
@@ -182,7 +187,7 @@ const notAQuery = "25006"
 // connect opens the session, with the first node that has one.
 func (r *runner) connect(ctx context.Context) (err error) {
 	if r.session == nil {
-		r.session, err = openSession(ctx, r.f.nodes, r.f.role, r.sh.connect)
+		r.session, err = r.sh.openSession(ctx, r.f.nodes, r.f.role)
 	}
 	return err
 }

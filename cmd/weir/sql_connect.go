@@ -1,47 +1,114 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"strconv"
 	"strings"
 
-	"weir/client"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/client/api"
+	"weir/node/authn"
+	"weir/node/config"
+	"weir/node/pgwire"
 )
 
 // openSession opens a session for a role on the first of the nodes that accepts it. A node is given
-// either as the URL of its HTTP API, for which connect creates a client, or as
-// postgres://host:port.
-func openSession(
-	ctx context.Context, nodes []string, role string, connect func(...string) (*client.Client, error),
-) (s *sqlSession, err error) {
+// either as the URL of its HTTP API or as postgres://host:port.
+func (sh *shell) openSession(ctx context.Context, nodes []string, role string) (
+	s *sqlSession, err error,
+) {
 	for _, node := range nodes {
-		var address string
-		if address, err = locatePG(ctx, node, connect); err != nil {
+		var c *pgconn.Config
+		if c, err = sh.sessionConfig(ctx, node, role); err != nil {
 			return nil, err
 		}
-		if s, err = dialSession(ctx, address, role); err == nil {
+		if s, err = dialSession(ctx, c); err == nil {
 			return s, nil
 		}
+	}
+	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "28P01" {
+		e.Hint = "Put the password into PGPASSWORD or ~/.pgpass, use --home with the node's own " +
+			"home, or sign with --key."
 	}
 	return nil, err
 }
 
-// locatePG returns the address of a node's PostgreSQL listener. It asks the node, and falls back to
-// pgAddress for older releases.
-func locatePG(
-	ctx context.Context, node string, connect func(...string) (*client.Client, error),
-) (string, error) {
-	if u, err := url.Parse(node); err == nil && strings.HasPrefix(u.Scheme, "http") {
-		c, err := connect(node)
-		if err != nil {
-			return "", err
-		}
-		defer c.Close()
-		if st, err := c.Status(ctx); err == nil && st.SessionsPort > 0 {
-			return net.JoinHostPort(u.Hostname(), strconv.Itoa(st.SessionsPort)), nil
-		}
+// sessionConfig returns the address and the credentials for a session. Passwords come from libpq's
+// usual sources, except on the home's own node.
+func (sh *shell) sessionConfig(ctx context.Context, node, role string) (*pgconn.Config, error) {
+	u, err := url.Parse(node)
+	if err != nil {
+		return nil, fmt.Errorf("invalid node address: %w", err)
 	}
-	return pgAddress(node)
+	to := url.URL{Scheme: "postgres", User: url.User(role), Path: "weir"}
+	params := url.Values{"application_name": {"weir sql"}, "sslmode": {"disable"}}
+	var encrypted *tls.Config
+	if strings.HasPrefix(u.Scheme, "http") {
+		to.Host, encrypted, err = sh.locatePG(ctx, node, u)
+	} else {
+		params.Del("sslmode")
+		for name, values := range u.Query() {
+			params[name] = values
+		}
+		to.Host, err = pgAddress(node)
+	}
+	if err != nil {
+		return nil, err
+	}
+	to.RawQuery = params.Encode()
+	c, err := pgconn.ParseConfig(to.String())
+	if err != nil {
+		return nil, fmt.Errorf("invalid session address: %w", err)
+	}
+	if password := sh.operatorPassword(node); password != "" {
+		c.Password, c.RuntimeParams[pgwire.OperatorParam] = password, "on"
+		c.RequireAuth = "none,scram-sha-256" // never send it in the clear
+	}
+	if c.TLSConfig = cmp.Or(encrypted, c.TLSConfig); encrypted != nil && c.Password == "" {
+		// Nodes of older releases encrypt only their HTTP API.
+		c.Fallbacks = []*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port}}
+	}
+	return c, nil
+}
+
+// operatorPassword returns the password for a node if that is the home's own node, or else "".
+func (sh *shell) operatorPassword(node string) string {
+	home, err := sh.homeDir()
+	if err != nil {
+		return ""
+	}
+	if c, err := config.Load(home); err != nil || c.URL() != node {
+		return ""
+	}
+	password, _ := authn.OperatorPassword(home) // without it, the role's password applies
+	return password
+}
+
+// locatePG returns the address of the PostgreSQL listener of the node with an HTTP API at u, and
+// the TLS configuration for it, if any. It asks the node, and falls back to pgAddress for older
+// releases.
+func (sh *shell) locatePG(ctx context.Context, node string, u *url.URL) (
+	address string, encrypted *tls.Config, err error,
+) {
+	c, err := sh.connect(node)
+	if err != nil {
+		return "", nil, err
+	}
+	defer c.Close()
+	if u.Scheme == "https" {
+		encrypted = cmp.Or(c.TLSConfig(), new(tls.Config))
+		encrypted.ServerName = u.Hostname()
+	}
+	if st, err := c.Status(ctx); err == nil && st.SessionsPort > 0 {
+		return net.JoinHostPort(u.Hostname(), strconv.Itoa(st.SessionsPort)), encrypted, nil
+	}
+	address, err = pgAddress(node)
+	return address, encrypted, err
 }

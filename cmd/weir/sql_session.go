@@ -56,14 +56,8 @@ func pgAddress(node string) (string, error) {
 	return net.JoinHostPort(u.Hostname(), strconv.FormatUint(port-1, 10)), nil
 }
 
-// dialSession opens a session for a role.
-func dialSession(ctx context.Context, address, role string) (*sqlSession, error) {
-	to := url.URL{Scheme: "postgres", User: url.User(role), Host: address, Path: "weir"}
-	to.RawQuery = "sslmode=disable&application_name=weir+sql"
-	c, err := pgconn.ParseConfig(to.String())
-	if err != nil {
-		return nil, fmt.Errorf("invalid session address: %w", err)
-	}
+// dialSession opens a session.
+func dialSession(ctx context.Context, c *pgconn.Config) (*sqlSession, error) {
 	s := &sqlSession{config: c}
 	c.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {
 		s.notices = append(s.notices, n.Severity+": "+n.Message)

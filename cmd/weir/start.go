@@ -2,13 +2,16 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"weir/consensus"
 	"weir/node/maintenance"
+	"weir/node/setup"
 )
 
 func (sh *shell) startCommand() *cobra.Command {
@@ -37,10 +40,35 @@ func (sh *shell) startCommand() *cobra.Command {
 					stop()
 				}()
 			}
-			return maintenance.Explain(home, sh.parts.run(ctx, home))
+			return maintenance.Explain(home, sh.runOnSharedMachine(ctx, home))
 		},
 	}
 	cmd.Flags().BoolVar(&stopAtEOF, "stop-at-eof", false, "stop when standard input ends")
 	_ = cmd.Flags().MarkHidden("stop-at-eof") // for programs that start nodes; the flag exists
 	return cmd
+}
+
+// runOnSharedMachine runs a node. If this is its first start and another member on this machine has
+// taken the default ports, the node moves to others. That is decided here rather than when the home
+// is created, because homes are often edited or copied elsewhere before they run.
+func (sh *shell) runOnSharedMachine(ctx context.Context, home string) (err error) {
+	slot := setup.SharedMachineSlot(home)
+	if slot == 0 {
+		return sh.parts.run(ctx, home)
+	}
+	const attempts = 4 // nodes that start together race for the ports
+	for range attempts {
+		to, moveErr := setup.MoveClientPorts(home, slot)
+		if moveErr != nil {
+			return moveErr
+		}
+		if to != nil {
+			fmt.Fprintf(sh.err, "The default ports are in use, so weir.toml now has pg = %q, http = %q "+
+				"and metrics = %q.\n", to.PG, to.HTTP, to.Metrics)
+		}
+		if err = sh.parts.run(ctx, home); !errors.Is(err, syscall.EADDRINUSE) {
+			break
+		}
+	}
+	return err
 }

@@ -85,11 +85,9 @@ func (sh *shell) openOrCreate(f *testnetFlags, nodes, basePort int, protocolVers
 	if files, err := os.ReadDir(dir); err == nil && len(files) > 0 {
 		return testnet.Open(dir)
 	}
-	ports := testnet.PortsAt(basePort)
-	if basePort == 0 {
-		if ports, err = testnet.FreePorts(nodes); err != nil {
-			return nil, err
-		}
+	ports, err := testnet.ChoosePorts(basePort, nodes)
+	if err != nil {
+		return nil, err
 	}
 	return testnet.Create(testnet.Options{
 		Dir: dir, ChainID: "weir-testnet", Nodes: nodes, Ports: ports, Homes: sh.parts.homes,

@@ -1,6 +1,7 @@
 package authn
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/xdg-go/scram"
 
@@ -24,7 +26,8 @@ import (
 // Authenticator authenticates the clients of a node, using the credential files in its home.
 type Authenticator struct {
 	access    *config.Access
-	secret    []byte // for the mock verifiers of unknown roles
+	secret    []byte                          // for the mock verifiers of unknown roles
+	operator  func() *scram.StoredCredentials // nil if the home has no operator password
 	passwords *file[password]
 	clients   *file[Client]
 	tokens    *file[Token]
@@ -44,6 +47,7 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 	}
 	d := &Authenticator{
 		access: access, secret: secretOf(home),
+		operator:  sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
 		passwords: lineFile(home, PasswordsFile, parsePassword, log),
 		clients:   lineFile(home, ClientsFile, parseClient, log),
 		tokens:    lineFile(home, TokensFile, parseToken, log),
@@ -125,6 +129,9 @@ func (d *Authenticator) Admit(v pgwire.AuthRequest) (*scram.StoredCredentials, e
 		return nil, nil
 	}
 	verifier := mockVerifier(d.secret, v.User)
+	if v.Operator {
+		return cmp.Or(d.operator(), verifier), nil
+	}
 	for _, p := range d.passwords.read() { // no early exit, so timing does not reveal the role
 		if p.role == v.User {
 			verifier = &p.StoredCredentials

@@ -43,7 +43,9 @@ func MakeCertificate(home, host string) ([]byte, error) {
 	}
 	now := time.Now().UTC().Truncate(time.Hour)
 	t := &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: host},
+		// OpenSSL looks up a trusted certificate by its subject and tries only the first match, so
+		// nodes that share a host need different subjects.
+		SerialNumber: serial, Subject: pkix.Name{CommonName: host, SerialNumber: serial.Text(16)},
 		NotBefore: now.Add(-24 * time.Hour), NotAfter: now.AddDate(validYears, 0, 0),
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},

@@ -22,7 +22,13 @@ type AuthRequest struct {
 	User string
 	Addr net.Addr             // the client's address
 	TLS  *tls.ConnectionState // nil for an unencrypted connection
+	// Operator is set if the client will authenticate with the node's operator password instead of
+	// the user's password.
+	Operator bool
 }
+
+// OperatorParam is the startup parameter that sets AuthRequest.Operator, if its value is "on".
+const OperatorParam = "weir.operator"
 
 // The SASL mechanisms of RFC 5802 and RFC 7677 that PostgreSQL supports. The second adds channel
 // binding to the server's certificate.
@@ -32,11 +38,13 @@ const (
 )
 
 // authenticate authenticates the client as user.
-func (c *conn) authenticate(user string) error {
+func (c *conn) authenticate(user string, operator bool) error {
 	if c.server.config.Keeper == nil {
 		return nil
 	}
-	verifier, err := c.server.config.Keeper.Admit(AuthRequest{user, c.net.RemoteAddr(), c.tls})
+	verifier, err := c.server.config.Keeper.Admit(AuthRequest{
+		User: user, Addr: c.net.RemoteAddr(), TLS: c.tls, Operator: operator,
+	})
 	if err != nil {
 		e := *wireError(err)
 		e.Severity = severityFatal

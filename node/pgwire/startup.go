@@ -47,7 +47,8 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 	if err := c.negotiate(m, newer); err != nil {
 		return err
 	}
-	if err := c.authenticate(p.User); err != nil {
+	delete(p.Options, OperatorParam)
+	if err := c.authenticate(p.User, m.Parameters[OperatorParam] == "on"); err != nil {
 		return err
 	}
 	if err := c.server.register(c); err != nil {

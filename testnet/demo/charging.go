@@ -96,7 +96,7 @@ func (c *charging) start(ctx context.Context) error {
 		}
 		c.party[i].key = k
 	}
-	ports, err := testnet.FreePorts(parties)
+	ports, err := testnet.ChoosePorts(c.BasePort, parties)
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,8 @@ type Options struct {
 	Out   io.Writer
 	Keep  bool // leave the network up
 	Homes testnet.HomesFunc
+	// BasePort is the first port of the first node, or 0 for any free ports.
+	BasePort int
 	// Verify checks evidence against the bytes of a trusted genesis file, offline.
 	Verify func(evidence, genesis []byte) (*Proven, error)
 }
@@ -117,7 +119,7 @@ func (d *story) startNetwork(ctx context.Context) error {
 			Role: producerRole, Key: k, Writers: []string{writer(p)},
 		})
 	}
-	ports, err := testnet.FreePorts(validators)
+	ports, err := testnet.ChoosePorts(d.BasePort, validators)
 	if err != nil {
 		return err
 	}
