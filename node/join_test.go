@@ -172,9 +172,9 @@ func waitHeight(t *testing.T, m *member, height int64) []byte {
 	return nil
 }
 
-// expectSameHash compares the app hashes of a founder and of a node that is joining, at the founder's
-// current height or a later one. The joining node has no heights below its snapshot, which may be
-// taken at any time.
+// expectSameHash compares the app hashes of a founder and of a node that is joining, at the
+// founder's current height or a later one. The joining node has no heights below its snapshot,
+// which may be taken at any time.
 func expectSameHash(t *testing.T, founder, joining *member) {
 	t.Helper()
 	c, err := client.New("http://" + joining.http)
