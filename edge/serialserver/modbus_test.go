@@ -2,7 +2,6 @@ package serialserver
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"io"
 	"net"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/simonvetter/modbus"
 
+	"weir/edge/rtu"
 	"weir/edge/serialport"
 	"weir/edge/serialport/porttest"
 )
@@ -23,7 +23,7 @@ func meter(device porttest.Device) {
 		if _, err := io.ReadFull(device, request); err != nil {
 			return
 		}
-		if !validCRC(request) || request[0] != 7 {
+		if !bytes.Equal(request, rtu.Frame(request[:6])) || request[0] != 7 {
 			continue
 		}
 		answer := []byte{7, 3, 2, 0, 100 + request[3]}
@@ -33,8 +33,7 @@ func meter(device porttest.Device) {
 		case request[3] > 99:
 			answer = []byte{7, 0x83, 2}
 		}
-		sum := crc(answer)
-		device.Write(append(answer, byte(sum), byte(sum>>8)))
+		device.Write(rtu.Frame(answer))
 	}
 }
 
@@ -98,13 +97,6 @@ func TestModbus(t *testing.T) {
 	}
 }
 
-// TestChecksum checks the example in the specification of Modbus over serial lines.
-func TestChecksum(t *testing.T) {
-	if got := crc([]byte{0x02, 0x07}); got != 0x1241 {
-		t.Errorf("%#x", got)
-	}
-}
-
 // TestNoModbus checks that connections that speak another protocol are closed.
 func TestNoModbus(t *testing.T) {
 	t.Parallel()
@@ -118,25 +110,36 @@ func TestNoModbus(t *testing.T) {
 	}
 }
 
-// TestFindResponse finds responses of unit 7 to function 3, whatever bytes precede them.
-func TestFindResponse(t *testing.T) {
-	framed := func(b ...byte) []byte { return binary.LittleEndian.AppendUint16(b, crc(b)) }
-	answer, request := framed(7, 3, 2, 0, 9), framed(7, 3, 0, 1, 0, 1)
-	for _, c := range []struct {
-		name string
-		got  []byte
-		want []byte
-	}{
-		{"alone", answer, answer[:5]},
-		{"behind noise", append([]byte{0xFF, 7, 3}, answer...), answer[:5]},
-		{"behind the echo of the request", append(request, answer...), answer[:5]},
-		{"a refusal", framed(7, 0x83, 2), []byte{7, 0x83, 2}},
-		{"half", answer[:6], nil},
-		{"of another unit", framed(8, 3, 2, 0, 9), nil},
-		{"damaged", append([]byte{7, 3, 2, 0, 8}, answer[5:]...), nil},
-	} {
-		if got := findResponse(c.got, 7, 3); !bytes.Equal(got, c.want) {
-			t.Errorf("%s: %x, want %x", c.name, got, c.want)
+// The device holds back its first response until the next request arrives, which another client
+// has caused.
+func TestModbusLateResponseReachesNoOtherClient(t *testing.T) {
+	t.Parallel()
+	port, open := fake(serialport.Mode{Speed: 115_200, Bits: 8, Parity: serialport.Even, Stop: 1})
+	r := run(t, serialport.Config{Open: open, Mode: port.Device().Mode()}, "modbus:0?timeout=300ms")
+	go func() {
+		var held []byte
+		for request, n := make([]byte, 8), 0; ; n++ {
+			if _, err := io.ReadFull(port.Device(), request); err != nil {
+				return
+			}
+			answer := append([]byte{7, request[1], 2 * request[5]}, make([]byte, 2*request[5])...)
+			answer[4] = 100 + request[3]
+			if held = append(held, rtu.Frame(answer)...); n > 0 {
+				port.Device().Write(held)
+				held = nil
+			}
 		}
+	}()
+	url := "tcp://" + r.at["modbus"]
+	_, err := modbusClient(t, url).ReadRegister(1, modbus.HOLDING_REGISTER)
+	if !errors.Is(err, modbus.ErrGWTargetFailedToRespond) {
+		t.Fatal(err)
+	}
+	got, c := uint16(0), modbusClient(t, url)
+	for try := 0; try < 100 && err != nil; try++ { // a busy machine can cause more timeouts
+		got, err = c.ReadRegister(2, modbus.HOLDING_REGISTER)
+	}
+	if got != 102 {
+		t.Errorf("register 2 is %d: %v", got, err)
 	}
 }

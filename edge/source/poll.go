@@ -45,60 +45,80 @@ type PollConfig struct {
 //
 // The times are aligned to the clock rather than to the start: an interval of 15 minutes polls at
 // 10:00, 10:15 and so on. After a slow poll, the next one is at the first such time that has not
-// passed. Failed polls become gaps, and consecutive failures after the first are merged.
+// passed. Failed and skipped polls become gaps, and consecutive ones after the first are merged.
 func RunPoll(ctx context.Context, to Receiver, cfg PollConfig) error {
-	var gap *record.Gap // missed polls that are not recorded yet
-	logged := ""
-	write := func() error {
-		if gap == nil {
-			return nil
-		}
-		g := gap
-		gap = nil
-		return addOrDrop(to, record.Record{Gap: g})
-	}
-	for {
-		at, err := awaitNextPoll(ctx, cfg.Every)
+	missed := missedPolls{to: to, log: cfg.Log}
+	for now := time.Now(); ; {
+		at, err := awaitNextPoll(ctx, now, cfg.Every)
 		if err != nil {
-			return write()
+			return missed.flush()
 		}
-		answers, err := cfg.Poll(ctx)
+		answers, failed := cfg.Poll(ctx)
 		if ctx.Err() != nil {
-			return write()
+			return missed.flush()
 		}
-		if err == nil {
-			if logged != "" {
-				cfg.Log("the device answers again")
-			}
-			logged = ""
-			if err := write(); err != nil {
-				return err
-			}
+		now = time.Now()
+		if failed != nil {
+			missed.add(at, at, 1)
+		}
+		if skipped := now.Sub(at) / cfg.Every; skipped > 0 {
+			missed.add(at.Add(cfg.Every), at.Add(skipped*cfg.Every), int64(skipped))
+			failed = errors.Join(failed, fmt.Errorf("a poll took longer than the interval of %v",
+				cfg.Every))
+		}
+		if err := missed.report(failed); err != nil {
+			return err
 		}
 		for _, body := range answers {
 			if err := addOrDrop(to, record.Record{Body: body}); err != nil {
 				return err
 			}
 		}
-		if err == nil {
-			continue
-		}
-		first, text := logged == "", strings.ReplaceAll(err.Error(), "\n", "; ")
-		if text != logged {
-			cfg.Log("%s", text)
-			logged = text
-		}
-		if gap == nil {
-			gap = &record.Gap{Since: at}
-		}
-		gap.Until, gap.Cause = at, text
-		gap.Missing++
-		if first || at.Sub(gap.Since) >= maxOpenGap { // make the first failure visible immediately
-			if err := write(); err != nil {
-				return err
-			}
-		}
 	}
+}
+
+// missedPolls merges consecutive missed polls into gaps.
+type missedPolls struct {
+	to     Receiver
+	log    func(format string, args ...any)
+	gap    *record.Gap // not recorded yet
+	logged string      // cause of the last miss; empty after a success
+}
+
+func (m *missedPolls) add(since, until time.Time, polls int64) {
+	if m.gap == nil {
+		m.gap = &record.Gap{Since: since}
+	}
+	m.gap.Until = until
+	m.gap.Missing += polls
+}
+
+// report logs a change of the cause, and records the gap if it has just begun, has ended or is old.
+func (m *missedPolls) report(cause error) error {
+	if cause == nil {
+		if m.logged != "" {
+			m.log("the device answers again")
+		}
+		m.logged = ""
+		return m.flush()
+	}
+	first := m.logged == ""
+	if m.gap.Cause = strings.ReplaceAll(cause.Error(), "\n", "; "); m.gap.Cause != m.logged {
+		m.logged = m.gap.Cause
+		m.log("%s", m.logged)
+	}
+	if first || m.gap.Until.Sub(m.gap.Since) >= maxOpenGap {
+		return m.flush()
+	}
+	return nil
+}
+
+func (m *missedPolls) flush() error {
+	g := m.gap
+	if m.gap = nil; g == nil {
+		return nil
+	}
+	return addOrDrop(m.to, record.Record{Gap: g})
 }
 
 // addOrDrop adds a record, and ignores a full spool, which counts the dropped records itself.
@@ -109,12 +129,11 @@ func addOrDrop(to Receiver, r record.Record) error {
 	return nil
 }
 
-// awaitNextPoll sleeps until the next multiple of the interval, and returns that time.
-func awaitNextPoll(ctx context.Context, every time.Duration) (time.Time, error) {
-	now := time.Now()
+// awaitNextPoll sleeps until the first multiple of the interval after now, and returns that time.
+func awaitNextPoll(ctx context.Context, now time.Time, every time.Duration) (time.Time, error) {
 	wait := now.Truncate(every).Add(every).Sub(now)
 	at := now.Add(wait) // keeps the monotonic reading, in case the clock is set
-	timer := time.NewTimer(wait)
+	timer := time.NewTimer(time.Until(at))
 	defer timer.Stop()
 	select {
 	case <-timer.C:

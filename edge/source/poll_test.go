@@ -49,6 +49,34 @@ func testGaps(t *testing.T) {
 	}
 }
 
+func TestPollsSkippedAfterASlowOneAreAGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		var got recordList
+		var polled []time.Time
+		err := RunPoll(ctx, &got, PollConfig{
+			Every: time.Second, Log: t.Logf,
+			Poll: func(context.Context) ([][]byte, error) {
+				switch polled = append(polled, time.Now()); len(polled) {
+				case 1:
+					time.Sleep(2500 * time.Millisecond)
+				case 3:
+					stop()
+				}
+				return [][]byte{{'{', '}'}}, nil
+			},
+		})
+		if err != nil || len(got) != 3 || got[0].Gap == nil {
+			t.Fatalf("got %+v: %v", got, err)
+		}
+		if g := got[0].Gap; g.Missing != 2 || g.Since.Sub(polled[0]) != time.Second ||
+			polled[1].Sub(g.Until) != time.Second {
+			t.Errorf("got the gap %+v between polls at %v", g, polled)
+		}
+	})
+}
+
 func TestParsePollInterval(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": defaultPollInterval, "100ms": minPollInterval, "99ms": 0, "15m": 15 * time.Minute, "x": 0,

@@ -5,6 +5,10 @@
 // together, even across small holes. If a device rejects the addresses in a hole, each contiguous
 // range is read separately from then on.
 //
-// The source needs exclusive use of a serial port. To share the line with other programs, poll it
-// through the Modbus bridge of package serialserver.
+// The source must never take a late response for the response to a later request. Modbus TCP has
+// transaction numbers for that purpose, and package rtu does without them.
+//
+// The sources of one process that use RTU on the same port or address share a link and take turns.
+// A serial port is locked against other programs. To share the line with them, poll it through the
+// Modbus bridge of package serialserver.
 package modbus

@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"net"
+	"strconv"
 	"strings"
 	"time"
 
-	"github.com/simonvetter/modbus"
-
+	"weir/edge/rtu"
 	"weir/edge/serialport"
 	"weir/edge/settings"
 	"weir/edge/source"
@@ -26,12 +24,15 @@ const (
 	lineTimeout    = 300 * time.Millisecond
 	// maxExchangeChars is the maximum combined length of a request and its response, in characters.
 	maxExchangeChars = 8 + 5 + 2*MaxWords
+	// minSilence is the pause between frames that the specification sets for fast lines.
+	minSilence = 1750 * time.Microsecond
 )
 
-// device is a Modbus connection and the units to poll through it.
+// device is a Modbus endpoint and the units to poll through it.
 type device struct {
-	client    *modbus.ModbusClient
-	open      bool
+	endpoint
+	timing    rtu.Timing
+	link      *link // set while the source runs
 	units     []uint8
 	registers []register
 	plan      []request
@@ -47,46 +48,42 @@ func Open(
 	if err != nil {
 		return nil, err
 	}
-	return &source.Instance{
-		Receive: func(ctx context.Context, to source.Receiver) error {
-			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.poll, Log: env.Log})
-		},
-		Close: d.close,
-	}, nil
+	return &source.Instance{Receive: func(ctx context.Context, to source.Receiver) (err error) {
+		if d.link, err = acquireLink(d.endpoint); err != nil {
+			return err
+		}
+		defer d.link.release()
+		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.poll, Log: env.Log})
+	}}, nil
 }
 
 func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration, error) {
-	serial := strings.HasPrefix(at.Target, "/")
-	conf := modbus.ClientConfiguration{
-		URL: "tcp://" + at.Target, Logger: log.New(io.Discard, "", 0), Timeout: networkTimeout,
-	}
-	options := []string{"unit", "every", "timeout", "rtu"}
+	d := &device{timing: rtu.Timing{Timeout: networkTimeout, Late: rtu.DefaultLate}}
 	var err error
-	if serial {
-		options = []string{"unit", "every", "timeout", "9600,8n1"}
-		err = configureSerial(&conf, &at)
-	} else if _, _, e := net.SplitHostPort(at.Target); e != nil {
-		conf.URL += ":" + DefaultPort
+	if strings.HasPrefix(at.Target, "/") || strings.HasPrefix(at.Target, ".") {
+		err = d.parseSerial(&at)
+	} else {
+		err = d.parseNetwork(&at)
 	}
-	if err = errors.Join(err, at.Only(options...)); err != nil {
+	if err != nil {
 		return nil, 0, err
 	}
-	if at.Options.Has("rtu") {
-		conf.URL = "rtuovertcp" + strings.TrimPrefix(conf.URL, "tcp")
-	}
-	if text := at.Options.Get("timeout"); text != "" {
-		if conf.Timeout, err = time.ParseDuration(text); err != nil || conf.Timeout <= 0 {
-			return nil, 0, fmt.Errorf("timeout must be a time such as 500ms, not %q", text)
+	for name, to := range map[string]*time.Duration{
+		"timeout": &d.timing.Timeout, "late": &d.timing.Late,
+	} {
+		if text := at.Options.Get(name); text != "" {
+			if *to, err = time.ParseDuration(text); err != nil || *to <= 0 {
+				return nil, 0, fmt.Errorf("%s must be a time such as 500ms, not %q", name, text)
+			}
 		}
 	}
-	if serial { // the library's timeout includes both transmissions
-		conf.Timeout += maxExchangeChars * 12 * time.Second / time.Duration(conf.Speed)
+	if d.serial() {
+		d.timing.Timeout += maxExchangeChars * d.mode.Char()
 	}
 	every, err := source.ParsePollInterval(at.Options.Get("every"))
 	if err != nil {
 		return nil, 0, err
 	}
-	d := &device{}
 	if d.units, err = settings.Units(at.Options.Get("unit")); err != nil {
 		return nil, 0, err
 	}
@@ -97,38 +94,34 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 		return nil, 0, err
 	}
 	d.plan = plan(d.registers, maxHole)
-	if d.client, err = modbus.NewClient(&conf); err != nil {
-		return nil, 0, fmt.Errorf("%q is not the address of a Modbus device: %w", at.Target, err)
-	}
 	return d, every, nil
 }
 
-// configureSerial applies the serial mode in the address options to conf.
-func configureSerial(conf *modbus.ClientConfiguration, at *settings.Address) error {
+func (d *device) parseSerial(at *settings.Address) error {
 	m, err := source.SerialMode(at, serialport.DefaultMode)
+	if err == nil && (m.Parity == serialport.Mark || m.Parity == serialport.Space ||
+		m.Flow != serialport.NoFlow) {
+		err = fmt.Errorf("%s is not a valid mode for Modbus: the parity must be none, even or odd, "+
+			"without flow control", m)
+	}
 	if err != nil {
 		return err
 	}
-	parity := map[serialport.Parity]uint{
-		serialport.None: modbus.PARITY_NONE, serialport.Even: modbus.PARITY_EVEN,
-		serialport.Odd: modbus.PARITY_ODD,
-	}
-	p, ok := parity[m.Parity]
-	if !ok || m.Flow != serialport.NoFlow {
-		return fmt.Errorf(
-			"%s is not a valid mode for Modbus: the parity must be none, even or odd, without flow "+
-				"control", m)
-	}
-	conf.URL, conf.Timeout = "rtu://"+at.Target, lineTimeout
-	conf.Speed, conf.DataBits, conf.StopBits = uint(m.Speed), uint(m.Bits), uint(m.Stop)
-	conf.Parity = p
-	return nil
+	d.endpoint = endpoint{address: at.Target, mode: m, rtu: true}
+	d.timing.Timeout, d.timing.Silence = lineTimeout, max(minSilence, 7*m.Char()/2)
+	return at.Only("unit", "every", "timeout", "late", "9600,8n1")
 }
 
-func (d *device) close() error {
-	if !d.open {
-		return nil
+func (d *device) parseNetwork(at *settings.Address) (err error) {
+	d.endpoint = endpoint{address: at.Target, rtu: at.Options.Has("rtu")}
+	host, port, bare := net.SplitHostPort(at.Target)
+	if bare != nil {
+		host, port = strings.Trim(at.Target, "[]"), DefaultPort
+		d.address = net.JoinHostPort(host, port)
 	}
-	d.open = false
-	return d.client.Close()
+	if _, bad := strconv.ParseUint(port, 10, 16); bad != nil || host == "" && bare != nil {
+		err = fmt.Errorf("%q is not the address of a Modbus device: write it as modbus:10.0.0.5:502 "+
+			"or modbus:/dev/ttyUSB0", at.Target)
+	}
+	return errors.Join(err, at.Only("unit", "every", "timeout", "late", "rtu"))
 }

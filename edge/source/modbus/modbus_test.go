@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"sync"
@@ -108,15 +109,17 @@ func TestNetwork(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	records, ended := make(recordChan), make(chan error, 1)
 	go func() { ended <- o.Receive(ctx, records) }()
-	for range 2 {
-		if r := <-records; string(r.Body) != want {
+	for rows := 0; rows < 2; {
+		if r := <-records; r.Gap != nil {
+			continue // a busy machine skips polls
+		} else if rows++; string(r.Body) != want {
 			t.Fatalf("got %s\nwant %s", r.Body, want)
 		}
 	}
 	m.mu.Lock()
 	// One rejected request across the hole, then one on each side of it; later polls use only those
 	// two.
-	if m.requests > 6 {
+	if m.requests > 7 {
 		t.Errorf("%d requests for holding registers, want few", m.requests)
 	}
 	m.mu.Unlock()
@@ -125,7 +128,7 @@ func TestNetwork(t *testing.T) {
 	}
 	for r := range records {
 		if r.Gap != nil {
-			if r.Gap.Missing != 1 || r.Gap.Cause == "" {
+			if r.Gap.Missing < 1 || r.Gap.Cause == "" {
 				t.Errorf("got the gap %+v", r.Gap)
 			}
 			break
@@ -138,10 +141,12 @@ func TestNetwork(t *testing.T) {
 		}
 	}
 	stop()
+	go func() {
+		for range records { // the source may be adding a record
+		}
+	}()
+	defer close(records)
 	if err := <-ended; err != nil {
-		t.Error(err)
-	}
-	if err := o.Close(); err != nil {
 		t.Error(err)
 	}
 	_ = server.Stop()
@@ -165,12 +170,7 @@ func TestIdleConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.Stop() }()
-	at, _ := settings.Parse("modbus:" + address)
-	d, _, err := newDevice(&settings.Source{Registers: registers[:1]}, at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer d.close()
+	d := start(t, address, registers[0])
 	for range 3 {
 		if _, err := d.poll(t.Context()); err != nil {
 			t.Error(err)
@@ -191,21 +191,19 @@ func TestDisturbedLine(t *testing.T) {
 	asked := make(chan byte, 10)
 	go func() {
 		for q, n := make([]byte, 8), 0; ; n++ {
-			if _, err := readFull(far, q); err != nil {
+			if _, err := io.ReadFull(far, q); err != nil {
 				return
 			}
 			if asked <- q[0]; n > 0 && q[0] == 1 {
 				a := []byte{1, 3, 4, 0, 1, 0xe2, 0x40}
+				if q[1] != 3 {
+					a = []byte{1, q[1] | 0x80, 1}
+				}
 				_, _ = far.Write(binary.LittleEndian.AppendUint16(a, crc(a)))
 			}
 		}
 	}()
-	at, _ := settings.Parse("modbus:" + near.Name() + "?19200,8n1&unit=1,9&timeout=300ms")
-	d, _, err := newDevice(&settings.Source{Registers: registers[:1]}, at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer d.close()
+	d := start(t, near.Name()+"?19200,8n1&unit=1,9&timeout=500ms", registers[0])
 	for range 2 {
 		answers, err := d.poll(t.Context())
 		if len(answers) != 1 || err == nil || strings.Contains(err.Error(), "unit 1:") {
@@ -216,7 +214,7 @@ func TestDisturbedLine(t *testing.T) {
 	for len(asked) > 0 {
 		got = append(got, <-asked)
 	}
-	if want := "\x01\x01\x09\x09\x01\x09"; string(got) != want {
+	if want := "\x01\x01\x01\x09\x09\x01\x09"; string(got) != want { // with probes
 		t.Errorf("units %d were asked, want %d", got, []byte(want))
 	}
 }
@@ -231,22 +229,16 @@ func TestSlowLine(t *testing.T) {
 	defer near.Close()
 	defer far.Close()
 	go func() {
-		if _, err := readFull(far, make([]byte, 8)); err == nil {
+		if _, err := io.ReadFull(far, make([]byte, 8)); err == nil {
 			time.Sleep(500 * time.Millisecond)
 			a := append([]byte{1, 3, 100}, make([]byte, 100)...)
 			_, _ = far.Write(binary.LittleEndian.AppendUint16(a, crc(a)))
 		}
 	}()
-	at, _ := settings.Parse("modbus:" + near.Name() + "?2400,8n1")
-	d, _, err := newDevice(&settings.Source{
-		Registers: []settings.Register{{Name: "a", At: 40001}, {Name: "b", At: 40050}},
-	}, at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer d.close()
+	d := start(t, near.Name()+"?2400,8n1", settings.Register{Name: "a", At: 40001},
+		settings.Register{Name: "b", At: 40050})
 	d.plan = plan(d.registers, 50)
-	if _, err := d.tryUnit(1); err != nil {
+	if _, err := d.tryUnit(t.Context(), 1); err != nil {
 		t.Error(err)
 	}
 }
@@ -262,7 +254,7 @@ func TestSerialLine(t *testing.T) {
 	go func() {
 		q := make([]byte, 8)
 		for {
-			if _, err := readFull(far, q); err != nil {
+			if _, err := io.ReadFull(far, q); err != nil {
 				return
 			}
 			words, _ := holding(binary.BigEndian.Uint16(q[2:]), binary.BigEndian.Uint16(q[4:]))
@@ -273,15 +265,7 @@ func TestSerialLine(t *testing.T) {
 			_, _ = far.Write(binary.LittleEndian.AppendUint16(a, crc(a)))
 		}
 	}()
-	at, err := settings.Parse("modbus:" + near.Name() + "?19200,8e1&unit=1-2&timeout=5s")
-	if err != nil {
-		t.Fatal(err)
-	}
-	d, _, err := newDevice(&settings.Source{Registers: registers[:3]}, at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer d.close()
+	d := start(t, near.Name()+"?19200,8e1&unit=1-2&timeout=5s", registers[:3]...)
 	answers, err := d.poll(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -291,15 +275,6 @@ func TestSerialLine(t *testing.T) {
 		`{"unit":2,"kwh":1234.56,"swapped":123456,"i":-0.001}]` {
 		t.Errorf("got %s", got)
 	}
-}
-
-func readFull(from interface{ Read([]byte) (int, error) }, p []byte) (n int, err error) {
-	for n < len(p) && err == nil {
-		var more int
-		more, err = from.Read(p[n:])
-		n += more
-	}
-	return n, err
 }
 
 func crc(data []byte) uint16 {
@@ -356,6 +331,8 @@ func TestInvalidSettings(t *testing.T) {
 		{"modbus:h?unit=256", ok, "numbers from 0 to 255"},
 		{"modbus:h?every=1ms", ok, "at least 100ms"},
 		{"modbus:h?baud=9600", ok, `no option "baud"`},
+		{"modbus:h:x", ok, "not the address"},
+		{"modbus:h?late=0s", ok, "late must be"},
 		{"modbus:h?timeout=0s", ok, "a time such as 500ms"},
 		{"modbus:/dev/x?9600,8n1,rtscts", ok, "without flow control"},
 		{"modbus:h", settings.Register{Name: "a", At: 7}, "such as 40001"},

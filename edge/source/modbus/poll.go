@@ -2,12 +2,12 @@ package modbus
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
 
-	"github.com/simonvetter/modbus"
-
+	"weir/edge/rtu"
 	"weir/edge/source"
 )
 
@@ -40,64 +40,59 @@ func (d *device) poll(ctx context.Context) (answers [][]byte, err error) {
 // pollUnit reads the registers of one unit. It retries once if the unit responded to the previous
 // poll, because lines are noisy and many devices close idle connections.
 func (d *device) pollUnit(ctx context.Context, unit uint8) ([]string, error) {
-	values, err := d.tryUnit(unit)
+	values, err := d.tryUnit(ctx, unit)
 	if noResponse(err) && !d.silent[unit] && ctx.Err() == nil {
-		values, err = d.tryUnit(unit)
+		values, err = d.tryUnit(ctx, unit)
 	}
 	d.silent[unit] = noResponse(err)
 	return values, err
 }
 
-func (d *device) tryUnit(unit uint8) ([]string, error) {
-	if !d.open {
-		if err := d.client.Open(); err != nil {
-			return nil, fmt.Errorf("open the line: %w", err)
-		}
-		d.open = true
-	}
-	if err := d.client.SetUnitId(unit); err != nil {
-		return nil, err
-	}
-	values, err := d.readRegisters()
-	if errors.Is(err, modbus.ErrIllegalDataAddress) && !d.split {
+func (d *device) tryUnit(ctx context.Context, unit uint8) ([]string, error) {
+	values, err := d.readRegisters(ctx, unit)
+	if errors.Is(err, illegalAddress) && !d.split {
 		// The device may lack the registers in the holes, so stop reading across them.
 		d.split, d.plan = true, plan(d.registers, 0)
-		values, err = d.readRegisters()
-	}
-	if err != nil && !isException(err) {
-		_ = d.close() // a late response must not be taken for the next one
+		values, err = d.readRegisters(ctx, unit)
 	}
 	return values, err
 }
 
-// noResponse reports whether err means that the device sent no complete response.
+// noResponse reports whether err means that the device sent no usable response.
 func noResponse(err error) bool {
-	return err != nil && (!isException(err) || errors.Is(err, modbus.ErrGWTargetFailedToRespond))
+	code, ok := errors.AsType[exception](err)
+	return err != nil && (!ok || code == targetSilent)
 }
 
-// isException reports whether err is an exception response from the device or from a Modbus
-// gateway.
-func isException(err error) bool {
-	for _, exception := range []error{
-		modbus.ErrIllegalFunction, modbus.ErrIllegalDataAddress, modbus.ErrIllegalDataValue,
-		modbus.ErrServerDeviceFailure, modbus.ErrAcknowledge, modbus.ErrServerDeviceBusy,
-		modbus.ErrMemoryParityError, modbus.ErrGWPathUnavailable, modbus.ErrGWTargetFailedToRespond,
-	} {
-		if errors.Is(err, exception) {
-			return true
-		}
+// exception is the code of an exception response from a device or a Modbus gateway.
+type exception byte
+
+const (
+	illegalAddress exception = 2
+	targetSilent   exception = 11
+)
+
+var exceptionNames = map[exception]string{
+	1: "illegal function", illegalAddress: "illegal data address", 3: "illegal data value",
+	4: "device failure", 5: "acknowledge", 6: "device busy", 8: "memory parity error",
+	10: "gateway path unavailable", targetSilent: "the device behind the gateway does not answer",
+}
+
+func (e exception) Error() string {
+	if name := exceptionNames[e]; name != "" {
+		return fmt.Sprintf("%s (exception %d)", name, byte(e))
 	}
-	return false
+	return fmt.Sprintf("exception %d", byte(e))
 }
 
-func (d *device) readRegisters() ([]string, error) {
+func (d *device) readRegisters(ctx context.Context, unit uint8) ([]string, error) {
 	values := make([]string, len(d.registers))
 	for _, q := range d.plan {
-		kind, name := modbus.HOLDING_REGISTER, "holding"
+		function, name := byte(rtu.ReadHoldingRegisters), "holding"
 		if q.input {
-			kind, name = modbus.INPUT_REGISTER, "input"
+			function, name = rtu.ReadInputRegisters, "input"
 		}
-		words, err := d.client.ReadRegisters(q.from, uint16(q.words), kind)
+		words, err := d.read(ctx, unit, function, q)
 		if err != nil {
 			return nil, fmt.Errorf("read %d %s registers from %d: %w", q.words, name, q.from, err)
 		}
@@ -107,4 +102,23 @@ func (d *device) readRegisters() ([]string, error) {
 		}
 	}
 	return values, nil
+}
+
+func (d *device) read(ctx context.Context, unit, function byte, q request) ([]uint16, error) {
+	response, err := d.link.exchange(ctx, d.timing,
+		rtu.ReadRequest(unit, function, q.from, uint16(q.words)))
+	switch {
+	case err != nil:
+		return nil, err
+	case response[1] == function|rtu.Exception: // a gateway may send it under its own unit ID
+		return nil, exception(response[2])
+	case response[0] != unit || response[1] != function || int(response[2]) != 2*q.words ||
+		len(response) != 3+2*q.words:
+		return nil, errors.New("the response does not fit the request")
+	}
+	words := make([]uint16, q.words)
+	for i := range words {
+		words[i] = binary.BigEndian.Uint16(response[3+2*i:])
+	}
+	return words, nil
 }
