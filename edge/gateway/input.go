@@ -101,11 +101,14 @@ func (in *input) wait() time.Duration { return max(1, time.Duration(*in.settings
 // newSpool opens a spool for input that cannot be replayed. If recordDowntime is set, the spool
 // records a gap for the time during which the gateway was not running.
 func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.Spool, error) {
-	return spool.Open(spool.Options{
+	o := spool.Options{
 		Dir: in.spoolDir(name), Clock: in.g.clock, Capacity: in.g.capacity, Redelivers: redelivers,
-		RecordDowntime: recordDowntime,
-		Deduplicate:    in.settings.ID != "", Log: in.log, Wait: in.wait(),
-	})
+		RecordDowntime: recordDowntime, Log: in.log, Wait: in.wait(),
+	}
+	if name == in.settings.Name { // recorded traffic has no IDs
+		o.ID = in.extractID
+	}
+	return spool.Open(o)
 }
 
 // open opens the source, its dead-letter file and its spools, and prepares the flows to its
@@ -242,9 +245,6 @@ func (in *input) receive(ctx context.Context) error {
 	var to source.Receiver = discard{}
 	if in.spool != nil {
 		to = in.spool
-		if in.extractID != nil {
-			to = idReceiver{in.spool, in.extractID}
-		}
 	}
 	err := in.receiveWithRetry(ctx, to)
 	for _, s := range []*spool.Spool{in.spool, in.record} {

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -11,44 +10,12 @@ import (
 
 	"weir/client/detect"
 	"weir/edge/frame"
-	"weir/edge/record"
 	"weir/edge/settings"
-	"weir/edge/source"
 )
 
-// idReceiver extracts each message's ID into the record's key, so that the spool can discard
-// duplicates. It cannot use a decoder, because it must work before the relation's columns can be
-// fetched from the network.
-type idReceiver struct {
-	source.Receiver
-	find func(body []byte) []byte
-}
-
-func (n idReceiver) Add(r record.Record) error {
-	n.setID(&r)
-	return n.Receiver.Add(r)
-}
-
-// AddAll supports source.AddAll.
-func (n idReceiver) AddAll(records []record.Record) error {
-	for i := range records {
-		n.setID(&records[i])
-	}
-	return source.AddAll(n.Receiver, records)
-}
-
-func (n idReceiver) setID(r *record.Record) {
-	if r.Gap != nil {
-		return
-	}
-	if r.Key = n.find(r.Body); len(r.Key) > sha256.Size {
-		sum := sha256.Sum256(r.Key)
-		r.Key = sum[:]
-	}
-}
-
 // idExtractor returns a function that extracts the ID field from a record body. That function
-// returns nil if the record has no ID.
+// returns nil if the record has no ID. It cannot use a decoder, because the spool needs it before
+// the relation's columns can be fetched from the network.
 func idExtractor(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, error) {
 	switch {
 	case s.Match != "":

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 
 	"weir/internal/atomicfile"
+
+	"weir/edge/record"
 )
 
 // DedupWindow is the number of recent message IDs that a spool remembers for deduplication.
@@ -56,7 +58,7 @@ func (s *Spool) seenPath() string { return filepath.Join(s.Dir, "seen") }
 // saveSeen saves the hashes to a file. It is called before a segment is deleted, since its IDs
 // could not be recovered afterwards.
 func (s *Spool) saveSeen() {
-	if !s.Deduplicate {
+	if s.ID == nil {
 		return
 	}
 	text := make([]byte, 0, len(s.seen.ring)*sumSize)
@@ -68,9 +70,23 @@ func (s *Spool) saveSeen() {
 	}
 }
 
+// idOf returns the ID of a record, or nil. It shortens a long ID to its hash, because the saved
+// hashes were computed in that way.
+func (s *Spool) idOf(r *record.Record) []byte {
+	if s.ID == nil || r.Gap != nil {
+		return nil
+	}
+	id := s.ID(r.Body)
+	if len(id) > sha256.Size {
+		sum := sha256.Sum256(id)
+		return sum[:]
+	}
+	return id
+}
+
 // loadSeen rebuilds the set from the saved hashes and the IDs in all segments.
 func (s *Spool) loadSeen() error {
-	if !s.Deduplicate {
+	if s.ID == nil {
 		return nil
 	}
 	s.seen = &dedupSet{known: map[[sumSize]byte]struct{}{}}
@@ -83,8 +99,10 @@ func (s *Spool) loadSeen() error {
 	}
 	for i := range s.segments {
 		_, err := s.scan(i, func(e *entry, _ int64) {
-			if r, err := unpack(e, s.Clock); err == nil && r.Key != nil {
-				s.seen.add(r.Key)
+			if r, err := unpack(e, s.Clock); err == nil {
+				if id := s.idOf(&r); id != nil {
+					s.seen.add(id)
+				}
 			}
 		})
 		if err != nil {

@@ -33,9 +33,10 @@ type Options struct {
 	RecordDowntime bool
 	// Wait is the group commit delay. Zero means 100 ms, which is also the maximum.
 	Wait time.Duration
-	// Deduplicate discards a record whose key is among the last DedupWindow keys.
-	Deduplicate bool
-	Log         func(format string, args ...any)
+	// ID, if set, returns the ID in a record's body, or nil. A record is discarded if its ID is among
+	// the last DedupWindow IDs.
+	ID  func(body []byte) []byte
+	Log func(format string, args ...any)
 }
 
 // Spool is the durable queue of one source. It implements source.Receiver.
@@ -147,7 +148,8 @@ func (s *Spool) await() error {
 
 // add adds a record, or returns source.ErrFull if there is no space.
 func (s *Spool) add(r *record.Record, hasSpace bool) error {
-	if s.Deduplicate && r.Key != nil && s.seen.has(r.Key) {
+	id := s.idOf(r)
+	if id != nil && s.seen.has(id) {
 		return nil
 	}
 	e := entry{at: stamp(s.Clock, r.At), kind: kindGap}
@@ -171,8 +173,8 @@ func (s *Spool) add(r *record.Record, hasSpace bool) error {
 		}
 		return source.ErrFull
 	}
-	if s.Deduplicate && r.Key != nil {
-		s.seen.add(r.Key)
+	if id != nil {
+		s.seen.add(id)
 	}
 	return nil
 }

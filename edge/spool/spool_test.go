@@ -357,13 +357,13 @@ func TestForeignPosition(t *testing.T) {
 func TestDeduplicate(t *testing.T) {
 	dir := t.TempDir()
 	keyed := func(o *Options) {
-		o.Deduplicate, o.Capacity = true,
-			&Capacity{Max: 1 << 20, Segment: 4096}
+		o.ID = func(body []byte) []byte { return body[300:] }
+		o.Capacity = &Capacity{Max: 1 << 20, Segment: 4096}
 	}
 	s := begin(t, dir, keyed)
 	r := s.NewReader(true)
 	message := func(i int) record.Record {
-		return record.Record{Key: fmt.Append(nil, "message ", i), Body: make([]byte, 300)}
+		return record.Record{Key: []byte("topic"), Body: fmt.Append(make([]byte, 300), "message ", i)}
 	}
 	for i := range 50 {
 		if err := errors.Join(s.Add(message(i)), s.Add(message(i)), s.Sync()); err != nil {
