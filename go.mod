@@ -15,6 +15,7 @@ require (
 	github.com/cosmos/ics23/go v0.11.0
 	github.com/creack/pty v1.1.24 // virtual serial ports
 	github.com/eclipse/paho.golang v0.23.0 // MQTT 5 with receipts that we give ourselves; used under its BSD licence
+	github.com/eclipse/paho.mqtt.golang v1.5.2 // MQTT 3.1.1, which paho.golang lacks; used under its BSD licence
 	github.com/google/btree v1.1.3 // ordered maps that are copied at once: the rows of temporary tables
 	github.com/hashicorp/golang-lru/v2 v2.0.7
 	github.com/jackc/pglogrepl v0.0.0-20251213150135-2e8d0df862c1 // logical replication of PostgreSQL; its author tags no releases
@@ -26,7 +27,7 @@ require (
 	github.com/pelletier/go-toml/v2 v2.4.3
 	github.com/pierrec/lz4/v4 v4.1.34 // bodies that producers of RocketMQ have packed
 	github.com/prometheus/client_golang v1.24.1 // GET /metrics; CometBFT's series come by it too
-	github.com/simonvetter/modbus v1.6.4 // Modbus RTU and TCP
+	github.com/simonvetter/modbus v1.6.4 // tests: an independent Modbus client and server
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
 	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // options for cosmos-db's goleveldb, in the version that cosmos-db pins

@@ -1,10 +1,15 @@
-// Package mqtt implements the mqtt: source, which subscribes to topics on an MQTT 5 broker.
+// Package mqtt implements the mqtt: source, which subscribes to topics on a broker that speaks
+// MQTT 5 or 3.1.1.
 //
-// A message is acknowledged only after it is durable in the spool. With QoS 1 and 2 none is lost,
-// because the broker retains the session and all unacknowledged messages while the gateway is down.
-// A message whose acknowledgement was lost is redelivered, and the duplicate is discarded if the id
-// setting names a column that identifies it. With QoS 0, delivery is at most once.
+// A message is acknowledged only after it is durable in the spool. With QoS 1 and 2, the broker
+// keeps the session and all unacknowledged messages while the gateway is down. A message whose
+// acknowledgement was lost is redelivered, and the duplicate is discarded if the id setting names a
+// column that identifies it. With QoS 0, delivery is at most once.
 //
-// MQTT 3.1.1 is not supported. The client library implements only MQTT 5, which brokers have
-// supported since 2019.
+// The source stores what it expects of the session in a file. When the broker has lost the session,
+// or did not keep messages for it, the time without a connection becomes a gap. The file also names
+// the subscriptions to end after a change of the settings, and the topics whose retained messages
+// have been read.
+//
+// The source must never pass on a message that matches none of the configured topics.
 package mqtt

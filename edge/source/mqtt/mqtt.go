@@ -24,11 +24,19 @@ const (
 	MaxTopics = 64
 )
 
+// The values of the option version.
+const (
+	version5   = "5"
+	version311 = "3.1.1"
+)
+
 // broker holds the connection settings and subscriptions of a source.
 type broker struct {
 	address  string
 	host     string
-	topics   []string
+	version  string   // version5, version311, or empty for the newest that the broker speaks
+	topics   []string // the configured filters
+	filters  []string // the subscriptions that cover topics without overlapping
 	qos      byte
 	client   string // client ID, which identifies the session
 	keep     time.Duration
@@ -37,6 +45,7 @@ type broker struct {
 	tls      *tls.Config // nil without TLS
 	messages source.MessageSplitter
 	log      func(format string, args ...any)
+	dir      string // where the state of the session is stored; empty in a dry run
 }
 
 // Open implements source.Open.
@@ -47,15 +56,18 @@ func Open(
 	if err != nil {
 		return nil, err
 	}
-	if b.log = env.Log; env.DryRun { // do not take over the session of a running gateway
-		b.client, b.qos, b.keep = b.client+"-try", 0, 0
+	if b.log, b.dir = env.Log, env.Dir; env.DryRun { // do not take over a running gateway's session
+		b.client, b.qos, b.dir = b.client+"-try", 0, ""
+	}
+	if b.qos == 0 {
+		b.keep = 0
 	}
 	return &source.Instance{Receive: b.receive, Redelivers: b.qos > 0}, nil
 }
 
 // options lists the valid address options.
 var options = []string{
-	"qos", "topic", "client", "keep", "user", "password_file", "tls", "ca", "cert", "key",
+	"qos", "topic", "client", "keep", "user", "password_file", "tls", "ca", "cert", "key", "version",
 }
 
 func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
@@ -74,6 +86,14 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 		return nil, fmt.Errorf("%d topics, but a source has 1 to %d: write them as "+
 			"mqtt:broker:1883/plant/+/kwh?topic=plant/state", len(b.topics), MaxTopics)
 	}
+	var err error
+	if b.filters, err = disjoint(b.topics); err != nil {
+		return nil, err
+	}
+	b.version = at.Options.Get("version")
+	if b.version != "" && b.version != version5 && b.version != version311 {
+		return nil, fmt.Errorf("version must be %s or %s, not %q", version5, version311, b.version)
+	}
 	if at.Options.Has("client") {
 		b.client = at.Options.Get("client")
 	}
@@ -86,7 +106,6 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 		return nil, fmt.Errorf("qos must be 0, 1 or 2, not %q", qos)
 	}
 	if text := at.Options.Get("keep"); text != "" {
-		var err error
 		if b.keep, err = time.ParseDuration(text); err != nil || b.keep < 0 {
 			return nil, fmt.Errorf("keep must be a time such as 168h, not %q", text)
 		}
@@ -98,7 +117,6 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 		}
 		b.password = []byte(strings.TrimRight(string(text), "\r\n"))
 	}
-	var err error
 	if b.messages, err = source.NewMessageSplitter(s.Frame); err != nil {
 		return nil, err
 	}
@@ -142,7 +160,10 @@ func (b *broker) parseTLS(at settings.Address) error {
 
 // receive receives messages, reconnecting with backoff, until ctx is done.
 func (b *broker) receive(ctx context.Context, to source.Receiver) error {
-	s := newSession(b, to)
+	s, err := newSession(b, to)
+	if err != nil {
+		return err
+	}
 	defer s.close()
 	wait, logged := backoff.New(), ""
 	for {
@@ -166,8 +187,8 @@ func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 	}
 }
 
-// receiverError wraps an error from the spool. Unlike an error from the broker, it stops the
-// source.
+// receiverError wraps an error from the spool or the state file. Unlike an error from the broker,
+// it stops the source.
 type receiverError struct{ err error }
 
 func (e *receiverError) Error() string { return e.err.Error() }

@@ -147,6 +147,9 @@ type disk struct {
 func (d *disk) Add(r record.Record) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if r.Gap != nil {
+		return fmt.Errorf("a gap: %s", r.Gap.Cause)
+	}
 	if !strings.HasPrefix(string(r.Key), "plant/") {
 		return errors.New("a message without its topic")
 	}
@@ -182,19 +185,21 @@ func (d *disk) has() int {
 
 // No message is lost while the gateway is killed and the broker is restarted.
 func TestNothingIsLost(t *testing.T) {
-	for _, qos := range []byte{1, 2} {
-		t.Run(fmt.Sprintf("QoS %d", qos), func(t *testing.T) {
+	for i := range 4 {
+		qos, version := byte(1+i%2), versions[i/2]
+		t.Run(fmt.Sprintf("MQTT %s, QoS %d", version, qos), func(t *testing.T) {
 			t.Parallel()
 			m := newBrokerProcess(t, "allow_anonymous false\npassword_file "+passwords(t))
 			const count = 600
-			at, err := settings.Parse(fmt.Sprintf("mqtt:%s/plant/+/kwh?qos=%d&user=meter&password_file=%s",
-				m.address, qos, m.write("secret", "correct horse\n")))
+			at, err := settings.Parse(fmt.Sprintf(
+				"mqtt:%s/plant/+/kwh?qos=%d&version=%s&user=meter&password_file=%s",
+				m.address, qos, version, m.write("secret", "correct horse\n")))
 			if err != nil {
 				t.Fatal(err)
 			}
-			d := &disk{kept: map[string]int{}, full: 1}
+			d, env := &disk{kept: map[string]int{}, full: 1}, source.Env{Log: t.Logf, Dir: t.TempDir()}
 			run := func(until func() bool) {
-				o, err := Open(t.Context(), &settings.Source{Name: "plant"}, at, source.Env{Log: t.Logf})
+				o, err := Open(t.Context(), &settings.Source{Name: "plant"}, at, env)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -297,6 +302,8 @@ func TestSecured(t *testing.T) {
 		"keyfile %[1]s/key.pem\nallow_anonymous false\npassword_file %[2]s", dir, passwords(t)))
 	for _, c := range []struct{ options, password, want string }{
 		{"&ca=" + ca, "wrong", "refuses the connection"},
+		{"&version=3.1.1&ca=" + ca, "wrong", "refuses the connection"},
+		{"&version=3.1.1&ca=" + ca, "correct horse", ""},
 		{"&tls", "correct horse", "certificate"},
 		{"&ca=" + ca, "correct horse", ""},
 	} {
@@ -310,7 +317,10 @@ func TestSecured(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.log = t.Logf
-		s := newSession(b, &disk{kept: map[string]int{}})
+		s, err := newSession(b, &disk{kept: map[string]int{}})
+		if err != nil {
+			t.Fatal(err)
+		}
 		var up bool
 		// A successful connection ends only with the timeout, which may be too short on a busy machine.
 		for wait := 300 * time.Millisecond; wait < 30*time.Second && !up; wait *= 3 {
@@ -359,13 +369,16 @@ func certificate(t *testing.T, dir string) string {
 
 func TestInvalidSettings(t *testing.T) {
 	for address, want := range map[string]string{
-		"mqtt:b":                     "0 topics",
-		"mqtt:/t":                    "no broker",
-		"mqtt:b/t?qos=3":             "qos must be",
-		"mqtt:b/t?keep=x":            "keep must be",
-		"mqtt:b/t?password=x":        `no option "password"`,
-		"mqtt:b/t?password_file=/no": "read the password",
-		"mqtt:b/t?ca=/no":            "read the CA certificate",
+		"mqtt:b":                        "0 topics",
+		"mqtt:/t":                       "no broker",
+		"mqtt:b/t?qos=3":                "qos must be",
+		"mqtt:b/t?version=4":            "version must be",
+		"mqtt:b/a/#/b":                  "not a valid topic filter",
+		"mqtt:b/$share/g/a/+?topic=a/b": "overlap",
+		"mqtt:b/t?keep=x":               "keep must be",
+		"mqtt:b/t?password=x":           `no option "password"`,
+		"mqtt:b/t?password_file=/no":    "read the password",
+		"mqtt:b/t?ca=/no":               "read the CA certificate",
 	} {
 		at, err := settings.Parse(address)
 		if err != nil {

@@ -2,197 +2,112 @@ package mqtt
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
+	"slices"
 	"sync"
 	"time"
 
-	"github.com/eclipse/paho.golang/packets"
-	"github.com/eclipse/paho.golang/paho"
-	"github.com/eclipse/paho.golang/paho/session/state"
+	paho5 "github.com/eclipse/paho.golang/paho/session/state"
 
-	"weir/edge/frame"
+	"weir/edge/record"
 	"weir/edge/source"
 )
 
 const (
-	// receiveMaximum is the maximum number of unacknowledged messages in flight.
-	receiveMaximum = 1000
-	// keepAlive is the MQTT keep-alive interval in seconds.
-	keepAlive = 30
-	dialWait  = 10 * time.Second
-	// ackInterval is how often the client sends pending acknowledgements.
-	ackInterval    = 5 * time.Millisecond
 	fullRetryDelay = time.Second
+	// heartbeatInterval is how often the state records that the connection works. After a crash, a gap
+	// may start up to this much too early.
+	heartbeatInterval = time.Minute
 )
 
-// session is the state that outlives a connection. It tracks received messages, so that QoS 2
-// delivers each exactly once.
+// session is the state that outlives a connection.
 type session struct {
 	*broker
-	to    source.Receiver
-	state *state.State
+	to      source.Receiver
+	started time.Time
+	retry   bool // this is not the first attempt to connect
+	// packets5 and packets311 track received messages, so that QoS 2 delivers each exactly once.
+	packets5   *paho5.State
+	packets311 unreleased
+	logged     map[string]bool
+
+	mu    sync.Mutex
+	state state
 }
 
-func newSession(b *broker, to source.Receiver) *session {
-	return &session{broker: b, to: to, state: state.NewInMemory()}
+func newSession(b *broker, to source.Receiver) (*session, error) {
+	s := &session{
+		broker: b, to: to, started: time.Now(), packets5: paho5.NewInMemory(), logged: map[string]bool{},
+	}
+	return s, s.state.load(b.dir)
 }
 
-func (s *session) close() { _ = s.state.Close() }
+func (s *session) close() { _ = s.packets5.Close() }
+
+// update changes the state and stores it.
+func (s *session) update(change func(st *state)) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(&s.state)
+	return s.state.save(s.dir)
+}
+
+// logOnce logs a message unless one with the same format has been logged.
+func (s *session) logOnce(format string, args ...any) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.logged[format] {
+		s.logged[format] = true
+		s.log(format, args...)
+	}
+}
 
 // run handles one connection. up reports whether the broker accepted it and its subscriptions.
-func (s *session) run(ctx context.Context) (up bool, err error) {
-	conn, err := s.dial(ctx)
+func (s *session) run(outer context.Context) (up bool, err error) {
+	defer func() { s.retry = true }()
+	ctx, cancel := context.WithCancelCause(outer)
+	defer cancel(nil)
+	in := newInbox(s, cancel)
+	c, t, err := s.connect(ctx, handler{func(m message) { in.receive(ctx, m) }, cancel})
 	if err != nil {
 		return false, err
 	}
-	defer conn.Close()
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	queue := make(chan *paho.Publish, receiveMaximum)
-	var storing sync.Mutex // held while a message is being spooled
-	c := paho.NewClient(paho.ClientConfig{
-		Conn: packets.NewThreadSafeConn(conn), Session: s.state,
-		EnableManualAcknowledgment: true, SendAcksInterval: ackInterval,
-		OnClientError: func(err error) { cancel(fmt.Errorf("the connection broke: %w", err)) },
-		OnServerDisconnect: func(d *paho.Disconnect) {
-			cancel(fmt.Errorf("the broker ended the connection: %s", reason(d.ReasonCode)))
-		},
-		OnPublishReceived: []func(paho.PublishReceived) (bool, error){
-			func(p paho.PublishReceived) (bool, error) {
-				storing.Lock()
-				defer storing.Unlock()
-				if ctx.Err() != nil {
-					return true, nil // the broker will redeliver it
-				}
-				if err := s.store(ctx, p.Packet); err != nil {
-					cancel(err)
-				} else if p.Packet.QoS > 0 {
-					queue <- p.Packet // never blocks: sized for receiveMaximum
-				}
-				return true, nil
-			},
-		},
-	})
-	if err := s.begin(ctx, c); err != nil {
-		return false, err
+	before := s.state
+	if before.Connected.IsZero() && before.Filters == nil && t.resumed {
+		// The session is older than the state, and presumably had the same settings.
+		before.Topics, before.Filters = s.topics, s.topics
 	}
-	s.ackLoop(ctx, cancel, c, queue)
-	storing.Lock() // acknowledge the last messages, or they would be redelivered
-	if s.syncAndAck(c, queue) == nil {
-		time.Sleep(10 * ackInterval)
+	if t.version != version5 || !t.resumed || before.Loss != "" ||
+		!slices.Equal(before.Filters, s.filters) {
+		in.read = before.Topics
 	}
-	storing.Unlock()
-	_ = c.Disconnect(&paho.Disconnect{})
-	<-c.Done()
-	return true, context.Cause(ctx)
-}
-
-func (s *session) dial(ctx context.Context) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: dialWait}
-	if s.tls == nil {
-		return dialer.DialContext(ctx, "tcp", s.address)
+	var acking sync.WaitGroup
+	acking.Go(func() { in.run(ctx) })
+	if err := s.subscribe(ctx, c, t, before); err != nil {
+		cancel(err)
+	} else {
+		up = true
+		s.heartbeat(ctx, cancel, in)
 	}
-	conf := s.tls.Clone()
-	conf.ServerName = s.host
-	return (&tls.Dialer{NetDialer: dialer, Config: conf}).DialContext(ctx, "tcp", s.address)
-}
-
-// begin connects, resuming the session, and subscribes.
-func (s *session) begin(ctx context.Context, c *paho.Client) error {
-	expiry, maxInFlight := uint32(min(s.broker.keep/time.Second, 1<<32-1)), uint16(receiveMaximum)
-	connect := &paho.Connect{
-		ClientID: s.client, KeepAlive: keepAlive, CleanStart: s.qos == 0,
-		Properties: &paho.ConnectProperties{SessionExpiryInterval: &expiry, ReceiveMaximum: &maxInFlight},
-	}
-	if s.user != "" {
-		connect.UsernameFlag, connect.Username = true, s.user
-	}
-	if s.password != nil {
-		connect.PasswordFlag, connect.Password = true, s.password
-	}
-	if ack, err := c.Connect(ctx, connect); err != nil {
-		if ack != nil && ack.ReasonCode >= 0x80 {
-			return fmt.Errorf("the broker refuses the connection: %s", reason(ack.ReasonCode))
-		}
-		return fmt.Errorf("connect: %w", err)
-	}
-	subscribe := &paho.Subscribe{}
-	for _, t := range s.topics {
-		subscribe.Subscriptions = append(subscribe.Subscriptions, paho.SubscribeOptions{
-			Topic: t, QoS: s.qos, RetainHandling: 1, // send retained messages only for a new subscription
+	acking.Wait()
+	c.disconnect()
+	if up {
+		err = s.update(func(st *state) {
+			if st.Connected = in.lastAlive(); outer.Err() != nil {
+				st.Connected = time.Now()
+			}
 		})
 	}
-	ack, err := c.Subscribe(ctx, subscribe)
-	if ack != nil {
-		for i, code := range ack.Reasons {
-			if code >= 0x80 {
-				err = fmt.Errorf("the broker refuses the topic %q: %s", s.topics[i], reason(code))
-				break
-			}
-		}
-	}
-	if err != nil {
-		_ = c.Disconnect(&paho.Disconnect{})
-		<-c.Done()
-	}
-	return err
+	return up, errors.Join(context.Cause(ctx), err)
 }
 
-// reason describes an MQTT reason code.
-func reason(code byte) string {
-	text := map[byte]string{
-		0x84: "it does not speak MQTT 5", 0x85: "the client's name is not valid",
-		0x86: "the user or the password is wrong", 0x87: "not authorized", 0x88: "it is unavailable",
-		0x89: "it is busy", 0x8a: "banned", 0x8b: "it is shutting down",
-		0x8e: "another program has connected by the same name: give each its own with client=NAME",
-		0x8f: "the filter is not valid", 0x97: "over quota",
-		0x9e: "no shared subscriptions", 0xa2: "no wildcards",
-	}[code]
-	if text == "" {
-		return fmt.Sprintf("code %#02x", code)
-	}
-	return text
-}
-
-// store passes the records of a message to the receiver. With QoS 1 or 2, it waits while the spool
-// is full.
-func (s *session) store(ctx context.Context, p *paho.Publish) (err error) {
-	s.messages.Each(p.Payload, func(f frame.Frame) {
-		if err != nil {
-			return
-		}
-		r := f.Record(time.Time{})
-		r.Key = []byte(p.Topic)
-		err = s.to.Add(r)
-		for errors.Is(err, source.ErrFull) && p.QoS > 0 {
-			select {
-			case <-time.After(fullRetryDelay):
-				err = s.to.Add(r)
-			case <-ctx.Done():
-				err = ctx.Err()
-			}
-		}
-		if errors.Is(err, source.ErrFull) {
-			err = nil // the spool counts dropped records
-		}
-	})
-	if err != nil && ctx.Err() == nil {
-		return &receiverError{err}
-	}
-	return err
-}
-
-// ackLoop acknowledges spooled messages until ctx is done.
-func (s *session) ackLoop(
-	ctx context.Context, cancel context.CancelCauseFunc, c *paho.Client, queue chan *paho.Publish,
-) {
-	for {
+// heartbeat records from time to time that the connection works, until ctx is done.
+func (s *session) heartbeat(ctx context.Context, cancel context.CancelCauseFunc, in *inbox) {
+	for ticks := time.Tick(heartbeatInterval); ; {
 		select {
-		case p := <-queue:
-			if err := s.syncAndAck(c, queue, p); err != nil {
+		case <-ticks:
+			if err := s.update(func(st *state) { st.Connected = in.lastAlive() }); err != nil {
 				cancel(err)
 			}
 		case <-ctx.Done():
@@ -201,21 +116,132 @@ func (s *session) ackLoop(
 	}
 }
 
-// syncAndAck syncs the spool, and then acknowledges the messages in all, followed by those in the
-// queue. One sync thus covers many messages (group commit).
-func (s *session) syncAndAck(
-	c *paho.Client, queue <-chan *paho.Publish, all ...*paho.Publish,
-) error {
-	for len(queue) > 0 {
-		all = append(all, <-queue)
+// subscribe brings the subscriptions of the session in line with the settings, and records what may
+// have been lost since the last connection.
+func (s *session) subscribe(ctx context.Context, c client, t terms, before state) error {
+	stale := slices.DeleteFunc(slices.Clone(before.Filters), func(f string) bool {
+		return slices.Contains(s.filters, f)
+	})
+	// The broker reveals a lost session only once, so that is stored first.
+	loss := s.loss(t, before, stale)
+	err := s.update(func(st *state) { st.Filters, st.Loss = slices.Concat(stale, s.filters), loss })
+	if err != nil {
+		return err
 	}
-	if err := s.to.Sync(); err != nil {
-		return &receiverError{err}
-	}
-	for _, p := range all {
-		if err := c.Ack(p); err != nil {
-			return fmt.Errorf("acknowledge a message: %w", err)
+	if t.resumed && len(stale) > 0 {
+		if err := c.unsubscribe(ctx, stale); err != nil {
+			return fmt.Errorf("end the subscriptions to %q: %w", stale, err)
 		}
 	}
+	granted, err := s.request(ctx, c)
+	if err != nil {
+		return err
+	}
+	granted = min(granted, t.maxQoS)
+	now := time.Now()
+	if t.keep < s.keep {
+		s.logOnce("the broker keeps messages for only %v while the gateway is away, not for %v", t.keep,
+			s.keep)
+	}
+	if loss != "" {
+		since := before.Connected
+		if since.IsZero() || s.qos == 0 && since.Before(s.started) { // the spool covers the downtime
+			since = s.started
+		}
+		if err := s.addGap(ctx, since, now, loss); err != nil {
+			return err
+		}
+	}
+	if granted < s.qos {
+		cause := fmt.Sprintf("the broker grants only QoS %d instead of %d, so messages may %s", granted,
+			s.qos, [...]string{"be lost", "arrive twice"}[granted])
+		if s.logOnce("%s", cause); before.Asked != s.qos || before.Granted != granted {
+			if err := s.addGap(ctx, now, now, cause); err != nil {
+				return err
+			}
+		}
+	}
+	return s.update(func(st *state) {
+		st.Topics, st.Filters, st.Asked, st.Granted = s.topics, s.filters, s.qos, granted
+		st.Connected, st.Loss = now, ""
+	})
+}
+
+// request subscribes, and returns the lowest QoS that the broker has granted.
+func (s *session) request(ctx context.Context, c client) (byte, error) {
+	codes, err := c.subscribe(ctx, s.filters, s.qos)
+	if err == nil && len(codes) != len(s.filters) {
+		err = fmt.Errorf("%d answers for %d topics", len(codes), len(s.filters))
+	}
+	if err != nil {
+		return 0, fmt.Errorf("subscribe: %w", err)
+	}
+	for i, code := range codes {
+		if code < firstFailure {
+			continue
+		}
+		err := fmt.Errorf("the broker refuses the topic %q: %s", s.filters[i], reason(code))
+		if !slices.Contains(s.topics, s.filters[i]) {
+			err = fmt.Errorf("%w; it stands for topics that overlap, so write filters that do not", err)
+		}
+		return 0, err
+	}
+	return slices.Min(codes), nil
+}
+
+// loss returns why messages may have been lost since the last connection, or "".
+func (s *session) loss(t terms, before state, stale []string) string {
+	const notKept = ", so it kept no messages while the gateway was not connected"
+	replaced := slices.ContainsFunc(stale, func(f string) bool {
+		return overlapsAny(s.topics, pattern(f))
+	})
+	switch {
+	case before.Loss != "":
+		return before.Loss
+	case replaced && t.resumed:
+		return "the subscriptions were replaced because the topics have changed"
+	case before.Connected.IsZero(), s.qos == 0 && !s.retry:
+		return ""
+	case before.Asked == 0 || s.qos == 0:
+		return "the broker was asked for QoS 0" + notKept
+	case !t.resumed && time.Since(before.Connected) >= t.keep:
+		return fmt.Sprintf("the session has expired: the broker keeps it for %v", t.keep)
+	case !t.resumed:
+		return "the broker has lost the session, and the messages that waited in it"
+	case before.Granted == 0 || t.maxQoS == 0:
+		return "the broker grants only QoS 0" + notKept
+	case before.Connected.Sub(before.LastQoS0) < s.keep:
+		return "some messages are published with QoS 0, which the broker does not keep while the " +
+			"gateway is not connected"
+	}
+	return ""
+}
+
+func (s *session) addGap(ctx context.Context, since, until time.Time, cause string) error {
+	err := s.add(ctx, record.Record{Gap: &record.Gap{Since: since, Until: until, Cause: cause}})
+	if err != nil || s.dir == "" {
+		return err
+	}
+	if err := s.to.Sync(); err != nil { // before the state forgets the gap
+		return &receiverError{err}
+	}
 	return nil
+}
+
+// add passes a record to the receiver. If the spool is full, it waits, unless the source has QoS 0;
+// the spool then counts the dropped record.
+func (s *session) add(ctx context.Context, r record.Record) error {
+	for {
+		switch err := s.to.Add(r); {
+		case err == nil || errors.Is(err, source.ErrFull) && s.qos == 0:
+			return nil
+		case !errors.Is(err, source.ErrFull):
+			return &receiverError{err}
+		}
+		select {
+		case <-time.After(fullRetryDelay):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 }
