@@ -244,6 +244,7 @@ func (r *run) begin(ctx context.Context, e *api.Changes) error {
 	if err := r.target.Begin(ctx, rel); err != nil {
 		return err
 	}
+	r.policy = r.target.CommitPolicy()
 	if !r.reload {
 		return nil
 	}

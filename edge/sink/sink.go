@@ -24,7 +24,7 @@ type Target interface {
 	Write(ctx context.Context, p *Chunk) error
 	// Commit makes all written changes durable, atomically with the position after them.
 	Commit(ctx context.Context, at Position) error
-	// CommitPolicy tells Run when to commit.
+	// CommitPolicy tells Run when to commit. It may change with Begin.
 	CommitPolicy() CommitPolicy
 	Close() error
 }

@@ -203,6 +203,9 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 	}
 	switch m := m.(type) {
 	case *pgproto3.Query:
+		if c.out.charset != nil {
+			return c.encodedQuery(m.String)
+		}
 		return c.simple(m.String)
 	case *pgproto3.Flush:
 		if err := c.runDeferred(); err != nil {
@@ -218,6 +221,9 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 		return c.ready()
 	case *pgproto3.CopyData, *pgproto3.CopyDone, *pgproto3.CopyFail:
 		return nil // leftovers of a COPY that failed
+	}
+	if c.out.charset != nil {
+		return fatalf(stateUnsupported, "the extended query protocol needs client_encoding UTF8")
 	}
 	return c.extended(m)
 }

@@ -21,6 +21,9 @@ type Peer interface {
 	Messages() <-chan []byte
 	// Send buffers a message until the next Flush. It does not retain data.
 	Send(data []byte) error
+	// Encode converts the UTF-8 text at buf[start:] to the client's encoding, and returns the changed
+	// buf. It fails with SQLSTATE 22P05 if the encoding lacks a character.
+	Encode(buf []byte, start int) ([]byte, error)
 	Flusher
 }
 

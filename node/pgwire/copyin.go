@@ -42,7 +42,7 @@ func (c *conn) takeCopy(p *portal, in CopyIn) error {
 func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter) (string, error) {
 	ask := &pgproto3.CopyInResponse{ColumnFormatCodes: make([]uint16, p.CopiesIn())}
 	binary := p.CopyFormat().Binary != nil
-	code, err := findCharset(p.CopyFormat().Encoding)
+	code, err := c.out.copyCharset(p.CopyFormat().Encoding)
 	if err != nil {
 		return "", err
 	}

@@ -29,7 +29,7 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 		w.format = f.CopyFormat()
 	}
 	var err error
-	if w.charset, err = findCharset(w.format.Encoding); err != nil {
+	if w.charset, err = w.out.copyCharset(w.format.Encoding); err != nil {
 		return err
 	}
 	m := &pgproto3.CopyOutResponse{ColumnFormatCodes: make([]uint16, len(w.columns))} // all text

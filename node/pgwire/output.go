@@ -12,6 +12,7 @@ import (
 type output struct {
 	conn    net.Conn
 	timeout time.Duration
+	charset *charset // the client's encoding; nil for UTF-8
 	buf     []byte
 	held    bool  // nothing is written: answers are still missing in buf
 	err     error // the first write error; nothing is written after it
@@ -25,6 +26,9 @@ func (e *writeError) Unwrap() error { return e.err }
 
 // send appends a message and writes when enough has come together.
 func (o *output) send(m pgproto3.BackendMessage) error {
+	if o.charset != nil {
+		m = o.encodeMessage(m)
+	}
 	buf, err := m.Encode(o.buf)
 	if err != nil {
 		return errorf(stateInternal, "encode %T: %v", m, err)

@@ -161,6 +161,11 @@ func (w *resultWriter) shut(at int) {
 
 // finish closes the DataRow, writes when enough has come together, and pauses at the limit.
 func (w *resultWriter) finish(start int) error {
+	if w.out.charset != nil && !w.copy {
+		if err := w.out.encodeRow(start); err != nil {
+			return err
+		}
+	}
 	binary.BigEndian.PutUint32(w.out.buf[start+1:], uint32(len(w.out.buf)-start-1))
 	if err := w.ctx.Err(); err != nil {
 		w.out.buf = w.out.buf[:start]

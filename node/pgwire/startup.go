@@ -54,6 +54,7 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 	if err := c.server.register(c); err != nil {
 		return err
 	}
+	c.adoptEncoding(p.Options)
 	p.PID = c.pid
 	if at := c.net.RemoteAddr(); at != nil {
 		p.Client = at.String()

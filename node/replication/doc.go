@@ -10,9 +10,12 @@
 // Relations are published with the definition that they have after each block. A relation that a
 // block creates or rebuilds is sent in full.
 //
+// A subscriber checks its unique constraints after each row, so the changes of a relation in a
+// block are sent as deletes, updates in the order of package applyorder, and inserts.
+//
 // Publications and slots are local to a node, which keeps them in one file (Store). A slot only
 // records the position from which to resume.
 //
-// The package must never delay blocks or pruning for a slot, buffer changes for a slow client, or
-// send data that the role may not read.
+// The package must never delay blocks or pruning for a slot, buffer later blocks for a slow client,
+// or send data that the role may not read.
 package replication

@@ -16,6 +16,8 @@ func (s *sink) Messages() <-chan []byte { return nil }
 func (s *sink) Send([]byte) error       { *s++; return nil }
 func (s *sink) Flush() error            { return nil }
 
+func (s *sink) Encode(buf []byte, _ int) ([]byte, error) { return buf, nil }
+
 // TestMaxChanges checks the limit on the changes of a block at n and n+1.
 func TestMaxChanges(t *testing.T) {
 	id := value.Of(value.Int8)
@@ -25,6 +27,7 @@ func TestMaxChanges(t *testing.T) {
 	s := &relationInfo{Relation: r, schema: "public", columns: []int{0}, key: []bool{true}}
 	rows := batch.FromRows([]value.Type{id}, [][]value.Datum{{value.NewInt8(1)}}, nil)
 	out := new(sink)
+	s.text = &textEncoder{peer: out}
 	x := &transaction{stream: &stream{peer: out, known: map[uint32]*relationInfo{}}, height: 5}
 	x.number = firstChange + 2*(MaxChanges-1)
 	insert := func(b []byte) []byte { return s.insert(b, rows, 0) }

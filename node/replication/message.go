@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -63,9 +64,32 @@ func truncate(dst []byte, id uint32) []byte {
 	return binary.BigEndian.AppendUint32(append(dst, 0), id)
 }
 
+// textEncoder converts names and values to the client's encoding. It keeps the first error, after
+// which no message may be sent.
+type textEncoder struct {
+	peer pgwire.Peer
+	err  error
+}
+
+// encode converts the text at dst[start:].
+func (e *textEncoder) encode(dst []byte, start int) []byte {
+	out, err := e.peer.Encode(dst, start)
+	if err != nil {
+		e.err = cmp.Or(e.err, err)
+		return dst[:start]
+	}
+	return out
+}
+
+// appendName appends a string with its terminator.
+func (e *textEncoder) appendName(dst []byte, name string) []byte {
+	return append(e.encode(append(dst, name...), len(dst)), 0)
+}
+
 // relationInfo describes a relation as replication clients see it.
 type relationInfo struct {
 	*catalog.Relation
+	text    *textEncoder
 	schema  string
 	columns []int  // the columns that SELECT * returns
 	key     []bool // for each of columns, whether it is part of the replica identity
@@ -101,8 +125,7 @@ func (s *relationInfo) equal(o *relationInfo) bool {
 // describe appends the Relation message, which must precede the changes of the relation.
 func (s *relationInfo) describe(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint32(append(dst, 'R'), s.ID)
-	dst = append(append(dst, s.schema...), 0)
-	dst = append(append(dst, s.Name...), 0)
+	dst = s.text.appendName(s.text.appendName(dst, s.schema), s.Name)
 	dst = append(dst, pgcatalog.ReplicaIdentity(s.Relation)[0])
 	dst = binary.BigEndian.AppendUint16(dst, uint16(len(s.columns)))
 	for i, c := range s.columns {
@@ -111,7 +134,7 @@ func (s *relationInfo) describe(dst []byte) []byte {
 			flags = 1
 		}
 		col := s.Columns[c]
-		dst = append(append(append(dst, flags), col.Name...), 0)
+		dst = s.text.appendName(append(dst, flags), col.Name)
 		dst = binary.BigEndian.AppendUint32(dst, pgwire.OID(col.Type))
 		dst = binary.BigEndian.AppendUint32(dst, uint32(pgwire.TypeModifier(col.Type)))
 	}
@@ -145,7 +168,7 @@ func (s *relationInfo) row(dst []byte, kind byte, b *batch.Batch, row int) []byt
 		}
 		dst = append(dst, 't', 0, 0, 0, 0)
 		start := len(dst)
-		dst = format.AppendVec(dst, c, row, format.Text)
+		dst = s.text.encode(format.AppendVec(dst, c, row, format.Text), start)
 		binary.BigEndian.PutUint32(dst[start-4:], uint32(len(dst)-start))
 	}
 	return dst

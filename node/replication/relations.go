@@ -21,7 +21,8 @@ type publishedRelation struct {
 // same reports whether m and o differ at most by ordinary changes of rows.
 func (m publishedRelation) same(o publishedRelation) bool {
 	return m.ID == o.ID && m.Version == o.Version && m.live == o.live && m.Name == o.Name &&
-		m.Schema == o.Schema && !m.rebuilt(o)
+		m.Schema == o.Schema && !m.rebuilt(o) &&
+		slices.EqualFunc(m.Uniques, o.Uniques, func(a, b catalog.Unique) bool { return a.ID == b.ID })
 }
 
 // rebuilt reports whether the rows of a relation were replaced wholesale since old: it was created,

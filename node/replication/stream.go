@@ -40,6 +40,7 @@ type stream struct {
 	sent          LSN                      // last position sent to the client
 	known         map[uint32]*relationInfo // relations as last described to the client
 	buf           []byte
+	text          textEncoder
 	lastReceived  time.Time
 	lastPing      time.Time // when a reply was last requested
 	lastKeepalive time.Time // when the last keepalive was sent
@@ -75,7 +76,7 @@ func (s *connection) follow(
 	if f.peer, err = begin(); err != nil {
 		return err
 	}
-	f.sent = pos
+	f.sent, f.text.peer = pos, f.peer
 	reader := Reader(noopReader{})
 	if s.Reader != nil {
 		reader = s.Reader(pos.after())
@@ -305,7 +306,7 @@ func (s *stream) blocks(
 			Query: scan(m.Relation), Catalog: to.Catalog(), After: s.state.Height(), UpTo: to.Height(),
 		}
 		if !found && s.state.Catalog().ByID(m.ID) == nil || found && m.rebuilt(was[i]) {
-			open.After, open.Snapshot, c.rebuilt = to.Height(), true, found
+			open.After, open.Snapshot, c.snapshot, c.rebuilt = to.Height(), true, true, found
 		}
 		if c.feed, err = s.Changes.Open(ctx, open); err != nil {
 			return err
@@ -372,7 +373,9 @@ func (s *stream) unchanged(r *catalog.Relation, height int64) bool {
 // description changes.
 func (s *stream) infoOf(cat *catalog.Catalog, r *catalog.Relation) *relationInfo {
 	made := relationInfoOf(cat, r)
+	made.text = &s.text
 	if old := s.known[r.ID]; old != nil && old.equal(made) {
+		*old = *made // its constraints may have changed
 		return old
 	}
 	return made

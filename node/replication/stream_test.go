@@ -44,8 +44,8 @@ func TestStream(t *testing.T) {
 			I counts N b 1
 			C 2`)
 		expect(t, r.transaction(t), `B 4 xid 4
-			U t N 1 b
 			D t K 2 -
+			U t N 1 b
 			D counts K a -
 			C 4`)
 	}

@@ -11,6 +11,7 @@ import (
 	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 )
 
 var noRows = &batch.Batch{}
@@ -23,12 +24,13 @@ const aheadBytes = 16 << 10
 // changes reads the changes of one relation in a run of blocks.
 type changes struct {
 	*relationInfo
-	feed    subscribe.Changefeed
-	warn    func([]*pgwire.Error) error
-	rebuilt bool               // the relation was rebuilt, so a Truncate message comes first
-	chunk   *subscribe.Chunk   // next chunk with rows, or nil at the end
-	ahead   []*subscribe.Chunk // chunks read ahead
-	end     error              // error that ended the changefeed after those chunks, or nil
+	feed     subscribe.Changefeed
+	warn     func([]*pgwire.Error) error
+	snapshot bool               // the changefeed has all rows as of one block
+	rebuilt  bool               // the relation was rebuilt, so a Truncate message comes first
+	chunk    *subscribe.Chunk   // next chunk with rows, or nil at the end
+	ahead    []*subscribe.Chunk // chunks read ahead
+	end      error              // error that ended the changefeed after those chunks, or nil
 }
 
 // next advances to the next chunk that has rows.
@@ -63,9 +65,10 @@ func (c *changes) read(ctx context.Context) {
 // transaction is a block that is being sent as a transaction.
 type transaction struct {
 	*stream
-	height int64
-	number uint64 // number of the next change
-	clock  int64
+	catalog *catalog.Catalog
+	height  int64
+	number  uint64 // number of the next change
+	clock   int64
 }
 
 // transaction sends one block's changes to all relations, in the order of their ids.
@@ -76,7 +79,7 @@ func (s *stream) transaction(
 	if err != nil {
 		return err
 	}
-	t := &transaction{s, height, firstChange, time.Now().UnixMicro()}
+	t := &transaction{s, to.Catalog(), height, firstChange, time.Now().UnixMicro()}
 	err = t.send(beginNumber, func(b []byte) []byte { return begin(b, height, micros) })
 	if err != nil {
 		return err
@@ -95,6 +98,9 @@ func (s *stream) transaction(
 func (t *transaction) send(number uint64, message func([]byte) []byte) error {
 	t.sent = at(t.height, number)
 	t.buf = message(envelope(t.buf[:0], t.sent, t.clock))
+	if err := t.text.err; err != nil {
+		return err
+	}
 	return t.peer.Send(t.buf)
 }
 
@@ -117,8 +123,7 @@ func (t *transaction) change(s *relationInfo, message func([]byte) []byte) error
 	return t.send(t.number-1, message)
 }
 
-// relation sends the changes of one relation. A retraction and an insertion with the same key
-// become one Update message, even if they are in different chunks.
+// relation sends the changes of one relation.
 func (t *transaction) relation(ctx context.Context, c *changes) error {
 	if c.rebuilt {
 		c.rebuilt = false
@@ -127,38 +132,24 @@ func (t *transaction) relation(ctx context.Context, c *changes) error {
 			return err
 		}
 	}
-	var old *batch.Batch // holds a retracted row that may yet turn out to be updated
-	row := 0
-	flushDelete := func() error {
-		if old == nil {
-			return nil
-		}
-		from := old
-		old = nil
-		return t.change(c.relationInfo, func(b []byte) []byte { return c.delete(b, from, row) })
+	// The rows of a stream keep their order of arrival.
+	if !c.snapshot && !c.AppendOnly && c.Kind != catalog.Stream {
+		return t.sorted(ctx, c)
 	}
-	for c.chunk != nil && c.chunk.Height == t.height {
-		rows := c.chunk.Rows
-		for i := range rows.Len {
-			message := c.insert
-			if old != nil && rows.Weight(i) > 0 && c.sameKey(old, row, rows, i) {
-				old, message = nil, c.update
-			}
-			if err := flushDelete(); err != nil {
-				return err
-			}
-			if rows.Weight(i) < 0 {
-				old, row = rows, i
-				continue
-			}
-			if err := t.change(c.relationInfo,
-				func(b []byte) []byte { return message(b, rows, i) }); err != nil {
-				return err
-			}
+	return c.each(ctx, t.height, func(old, now rowAt) error {
+		return t.sendRow(c.relationInfo, old, now)
+	})
+}
+
+// sendRow sends a delete, an insert or an update, depending on which rows are given.
+func (t *transaction) sendRow(s *relationInfo, old, now rowAt) error {
+	return t.change(s, func(b []byte) []byte {
+		switch {
+		case now.Batch == nil:
+			return s.delete(b, old.Batch, old.i)
+		case old.Batch == nil:
+			return s.insert(b, now.Batch, now.i)
 		}
-		if err := c.next(ctx); err != nil {
-			return err
-		}
-	}
-	return flushDelete()
+		return s.update(b, now.Batch, now.i)
+	})
 }

@@ -46,6 +46,7 @@ func Open(_ context.Context, name string, at settings.Address, _ sink.Env) (sink
 	config.RuntimeParams["application_name"] = "weir " + name
 	config.RuntimeParams["timezone"] = "UTC"
 	config.RuntimeParams["datestyle"] = "ISO"
+	config.RuntimeParams["client_encoding"] = "UTF8" // the default is that of the database
 	t.config = config
 	return t, nil
 }

@@ -51,8 +51,12 @@ func TestPostgres(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *pgconn.PgConn){
 		"kills": kills, "types": types, "refusals": refusals, "two programs": twoPrograms,
 		"restart": restart, "another network": foreign, "quiet": quiet, "enums": enums,
+		"unique values change hands": uniqueValuesChangeHands, "random constraints": randomConstraints,
+		"swap is refused with advice": swapIsRefusedWithAdvice, "own parent": ownParent,
+		"new row before old row": newRowBeforeOldRow, "parent comes later": parentComesLater,
+		"LATIN1 is not garbled": latin1IsNotGarbled,
 	} {
-		rows(t, c, "DROP TABLE IF EXISTS t, weir_position")
+		rows(t, c, "DROP TABLE IF EXISTS t, other, weir_position")
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}
 }

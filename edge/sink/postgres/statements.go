@@ -9,67 +9,91 @@ import (
 	"weir/client/api"
 )
 
-// statements holds the SQL for one target table. Values are passed as one text array per column.
+// statements builds the SQL for one target table. Values are passed as one text array per column.
 type statements struct {
-	table          string
-	key            []int // empty if the table is append-only
-	create         string
-	copy           string
-	insert         string // upsert by key
-	remove         string // delete by keys that contain no NULL
-	removeNullable string // delete by keys that may contain NULL
+	table        string
+	all          []int // the numbers of all columns
+	key          []int // empty if the table is append-only
+	names, types []string
+	create       string
+	copy         string
+	upsert       string
 }
 
 func newStatements(table string, rel *api.Relation, key []int) statements {
 	s := statements{table: table, key: key}
-	names := make([]string, len(rel.Columns))
-	var defined, set, args, cast []string
+	var defined, set, cast []string
 	for i, c := range rel.Columns {
-		names[i] = pgx.Identifier{c.Name}.Sanitize()
-		defined = append(defined, names[i]+" "+c.Type)
-		args = append(args, fmt.Sprintf("$%d::text[]", i+1))
+		name := pgx.Identifier{c.Name}.Sanitize()
+		s.all, s.names, s.types = append(s.all, i), append(s.names, name), append(s.types, c.Type)
+		defined = append(defined, name+" "+c.Type)
 		cast = append(cast, fmt.Sprintf("c%d::%s", i, c.Type))
-		set = append(set, fmt.Sprintf("%s = EXCLUDED.%[1]s", names[i]))
+		set = append(set, fmt.Sprintf("%s = EXCLUDED.%[1]s", name))
 	}
-	all := strings.Join(names, ", ")
+	all := strings.Join(s.names, ", ")
 	s.copy = fmt.Sprintf("COPY %s (%s) FROM STDIN", table, all)
 	if len(key) == 0 {
 		s.create = fmt.Sprintf("CREATE TABLE %s (%s)", table, strings.Join(defined, ", "))
 		return s
 	}
-	var keys, keyArgs, equal, same []string
-	notNull := true
-	for n, i := range key {
-		keys = append(keys, names[i])
-		keyArgs = append(keyArgs, fmt.Sprintf("$%d::text[]", n+1))
-		equal = append(equal, fmt.Sprintf("t.%s = k%d::%s", names[i], n, rel.Columns[i].Type))
-		same = append(same, fmt.Sprintf("t.%s IS NOT DISTINCT FROM k%d::%s", names[i], n,
-			rel.Columns[i].Type))
-		notNull = notNull && rel.Columns[i].NotNull
-	}
-	unique := "UNIQUE NULLS NOT DISTINCT" // a view's key may contain NULL
-	if notNull {
-		unique = "PRIMARY KEY"
+	var keys []string
+	unique := "PRIMARY KEY"
+	for _, i := range key {
+		if keys = append(keys, s.names[i]); !rel.Columns[i].NotNull {
+			unique = "UNIQUE NULLS NOT DISTINCT" // a view's key may contain NULL
+		}
 	}
 	by := strings.Join(keys, ", ")
 	s.create = fmt.Sprintf("CREATE TABLE %s (%s, %s (%s))", table, strings.Join(defined, ", "), unique,
 		by)
-	s.insert = fmt.Sprintf("INSERT INTO %s (%s) SELECT %s FROM unnest(%s) AS new (%s) "+
-		"ON CONFLICT (%s) DO UPDATE SET %s", table, all, strings.Join(cast, ", "),
-		strings.Join(args, ", "), numbered("c", len(names)), by, strings.Join(set, ", "))
-	const remove = "DELETE FROM %s t USING unnest(%s) AS old (%s) WHERE %s"
-	old := numbered("k", len(key))
-	from := strings.Join(keyArgs, ", ")
-	s.remove = fmt.Sprintf(remove, table, from, old, strings.Join(equal, " AND "))
-	s.removeNullable = fmt.Sprintf(remove, table, from, old, strings.Join(same, " AND "))
+	// The condition makes the deletes of write run before the first row is inserted.
+	s.upsert = fmt.Sprintf("INSERT INTO %s (%s) SELECT %s FROM unnest(%s) AS new (%s) "+
+		"WHERE (TABLE weir_deleted) >= 0 ON CONFLICT (%s) DO UPDATE SET %s", table, all,
+		strings.Join(cast, ", "), numbered("$%d::text[]", 1, len(s.all)), numbered("c%d", 0, len(s.all)),
+		by, strings.Join(set, ", "))
 	return s
 }
 
-// numbered returns a list of n numbered names, such as "c0, c1".
-func numbered(name string, n int) string {
+// write returns a statement that deletes rows and upserts others. Its parameters are the columns of
+// the upserts, then the keys without NULL if plain is set, then those with NULL if nullable is.
+func (s *statements) write(plain, nullable bool) string {
+	with, count, parameter := "WITH ", "0", len(s.all)+1
+	for i, operator := range []string{"=", "IS NOT DISTINCT FROM"} {
+		if i == 0 && plain || i == 1 && nullable {
+			with += fmt.Sprintf("weir_delete%d AS (DELETE FROM %s t USING unnest(%s) AS old (%s) "+
+				"WHERE %s RETURNING 1), ", i, s.table, numbered("$%d::text[]", parameter, len(s.key)),
+				numbered("k%d", 0, len(s.key)), s.sameKey(operator))
+			count += fmt.Sprintf(" + (SELECT count(*) FROM weir_delete%d)", i)
+			parameter += len(s.key)
+		}
+	}
+	return fmt.Sprintf("%sweir_deleted AS (SELECT %s) %s", with, count, s.upsert)
+}
+
+// park returns a statement that sets a column of some rows to one of temporaryValues, or to NULL.
+// Its parameters are all new values of the column, and the keys of the rows.
+func (s *statements) park(column int, value string) string {
+	value = strings.NewReplacer("{column}", s.names[column], "{table}", s.table).Replace(value)
+	return fmt.Sprintf("WITH weir_new (v) AS (SELECT unnest($1::text[])::%s) "+
+		"UPDATE %s t SET %s = %s FROM unnest(%s) WITH ORDINALITY AS old (%s, n) WHERE %s",
+		s.types[column], s.table, s.names[column], value, numbered("$%d::text[]", 2, len(s.key)),
+		numbered("k%d", 0, len(s.key)), s.sameKey("="))
+}
+
+// sameKey returns the condition that joins the table t with the keys in old.
+func (s *statements) sameKey(operator string) string {
+	terms := make([]string, len(s.key))
+	for n, i := range s.key {
+		terms[n] = fmt.Sprintf("t.%s %s old.k%d::%s", s.names[i], operator, n, s.types[i])
+	}
+	return strings.Join(terms, " AND ")
+}
+
+// numbered returns a list of n items that are numbered from first, such as "c0, c1".
+func numbered(format string, first, n int) string {
 	out := make([]string, n)
 	for i := range out {
-		out[i] = fmt.Sprint(name, i)
+		out[i] = fmt.Sprintf(format, first+i)
 	}
 	return strings.Join(out, ", ")
 }

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/jackc/pgx/v5"
@@ -31,6 +33,11 @@ type Target struct {
 	rel  *api.Relation
 	sql  statements
 	copy []byte
+
+	constraints constraints
+	ownKey      bool // the option key names other columns than the relation's key
+	pending     pending
+	orphaned    time.Time // when a foreign key was first violated since the last commit, or zero
 }
 
 var _ sink.Replacer = (*Target)(nil)
@@ -41,7 +48,7 @@ const busyRows = 50_000
 // CommitPolicy implements sink.Target.
 func (t *Target) CommitPolicy() sink.CommitPolicy {
 	if t.rows > 0 {
-		return sink.CommitPolicy{Rows: t.rows, Eager: true, SplitBlocks: true}
+		return sink.CommitPolicy{Rows: t.rows, Eager: true, SplitBlocks: !t.wholeBlocks()}
 	}
 	return sink.CommitPolicy{Rows: busyRows, Eager: true}
 }
@@ -104,6 +111,11 @@ func (t *Target) begin(ctx context.Context) error {
 		return classify(err)
 	}
 	t.tx = tx
+	if t.constraints.any {
+		if _, err := tx.Exec(ctx, "SET CONSTRAINTS ALL DEFERRED"); err != nil {
+			return classify(err)
+		}
+	}
 	now, err := t.lockPosition(ctx, tx)
 	if err != nil {
 		return classify(err)
@@ -147,6 +159,10 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	} else if err := t.castEnums(ctx, key); err != nil {
 		return classify(err)
 	}
+	t.ownKey = len(key) > 0 && !slices.Equal(key, rel.Key)
+	if t.constraints, err = readConstraints(ctx, t.tx, t.sql.table, rel, key); err != nil {
+		return classify(err)
+	}
 	if t.at.Height == 0 {
 		var hasRows bool
 		err := t.tx.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+t.sql.table+")").Scan(&hasRows)
@@ -159,8 +175,10 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 					"empty the table, or name another one with ?table=", t.sql.table, t.name)
 		}
 	}
-	if err := t.apply(ctx, nil, nil); err != nil { // an empty write checks the columns and the key
-		return err
+	if len(key) > 0 {
+		if err := t.write(ctx, nil, nil); err != nil { // an empty write checks the columns and the key
+			return classify(err)
+		}
 	}
 	tx := t.tx
 	t.tx = nil
@@ -232,21 +250,24 @@ func (t *Target) Commit(ctx context.Context, at sink.Position) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
+	if err := t.flush(ctx, 0); err != nil {
+		return err
+	}
 	_, err := t.tx.Exec(ctx, "UPDATE weir_position SET height = $2, index = $3, relation = $4 "+
 		"WHERE sink = $1", t.name, at.Height, at.Index, at.Of)
 	if err == nil {
 		err = t.tx.Commit(ctx)
 	}
 	if err != nil {
-		return classify(err)
+		return t.classify(err)
 	}
-	t.tx, t.at = nil, at
+	t.tx, t.at, t.orphaned = nil, at, time.Time{}
 	return nil
 }
 
 // rollback aborts the open transaction, and forgets the connection if it has been closed.
 func (t *Target) rollback(ctx context.Context) {
-	if t.tx != nil {
+	if t.pending = (pending{}); t.tx != nil {
 		_ = t.tx.Rollback(ctx)
 		t.tx = nil
 	}
@@ -261,6 +282,32 @@ func (t *Target) Close() error {
 		return nil
 	}
 	return t.conn.Close(context.Background())
+}
+
+// foreignKeyWait is how long a change that violates a foreign key is retried. The other table may
+// be written by another sink, which is just behind.
+const foreignKeyWait = 5 * time.Minute
+
+// classify classifies an error from writing rows.
+func (t *Target) classify(err error) error {
+	pg, ok := errors.AsType[*pgconn.PgError](err)
+	switch {
+	case !ok:
+		return err
+	case errors.Is(err, errNoTemporaryValue) && (pg.Code[:2] == "22" || pg.Code[:2] == "23"):
+		return fmt.Errorf("%w; %w", errNoTemporaryValue, classify(pg))
+	case isConflict(err) && len(t.constraints.uniques) > 0:
+		return fmt.Errorf("%w; drop that constraint if the rows of %s violate it, or else make it "+
+			"DEFERRABLE", classify(pg), cmp.Or(t.rel.Name, "the query"))
+	case pg.Code == "23503":
+		if t.orphaned.IsZero() {
+			t.orphaned = time.Now()
+		}
+		if time.Since(t.orphaned) < foreignKeyWait {
+			return errors.New(classify(pg).Error())
+		}
+	}
+	return classify(err)
 }
 
 // classify marks the PostgreSQL errors that a retry cannot fix as permanent.

@@ -4,103 +4,97 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"slices"
 
 	"weir/client/api"
 	"weir/edge/sink"
 )
 
-// Write implements sink.Target.
+// Write implements sink.Target. It collects the changes of a block, because their order matters.
 func (t *Target) Write(ctx context.Context, p *sink.Chunk) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
-	all := p.Changes.Changes
-	if p.Snapshot || len(t.sql.key) == 0 {
-		return t.append(ctx, p.Height, all)
+	if p.Height != t.pending.height {
+		if err := t.flush(ctx, 0); err != nil {
+			return err
+		}
+		t.pending.height = p.Height
 	}
-	// Only the last change to each key matters. In an update, the old row precedes the new one.
-	last := make(map[string]int, len(all))
-	var key []byte
-	for i := range all {
-		key = t.appendKey(key[:0], all[i].Row)
-		last[string(key)] = i
+	if p.Snapshot && !t.constraints.selfRef || len(t.sql.key) == 0 {
+		return t.append(ctx, p.Height, p.Changes.Changes)
 	}
-	var deletes, upserts []int
-	for i := range all {
-		key = t.appendKey(key[:0], all[i].Row)
-		switch {
-		case last[string(key)] != i:
-		case all[i].Diff < 0:
-			deletes = append(deletes, i)
-		default:
-			upserts = append(upserts, i)
+	for _, c := range p.Changes.Changes {
+		t.pending.add(c, t.sql.key)
+	}
+	if !t.wholeBlocks() && len(t.pending.changes) > busyRows {
+		return t.flush(ctx, 1) // the last change may be the first half of an update
+	}
+	return nil
+}
+
+// wholeBlocks reports whether a part of a block's changes cannot be applied without the rest. With
+// the option key, the new row of an update may precede the old one.
+func (t *Target) wholeBlocks() bool { return t.constraints.any || t.ownKey }
+
+// pending holds the net changes that have been written but not applied, in their order of arrival.
+type pending struct {
+	height  int64
+	changes []change
+	byKey   map[string]int
+}
+
+func (p *pending) add(c api.RowChange, key []int) {
+	name := string(appendKey(nil, c.Row, key))
+	i, ok := p.byKey[name]
+	if !ok {
+		if p.byKey == nil {
+			p.byKey = map[string]int{}
+		}
+		i, p.changes = len(p.changes), append(p.changes, change{})
+		p.byKey[name] = i
+	}
+	net := &p.changes[i]
+	if c.Diff > 0 {
+		net.now = c.Row
+		return
+	}
+	if net.old == nil {
+		net.old = c.Row
+	}
+	if slices.EqualFunc(net.now, c.Row, equal) { // a stream's row that is corrected in its own block
+		net.now = nil
+	}
+}
+
+// flush applies the pending changes, except for the last few.
+func (t *Target) flush(ctx context.Context, keep int) error {
+	all := t.pending.changes
+	if len(all) == 0 {
+		return nil
+	}
+	t.pending = pending{height: t.pending.height}
+	for _, c := range all[len(all)-keep:] {
+		for _, half := range []api.RowChange{{Diff: -1, Row: c.old}, {Diff: 1, Row: c.now}} {
+			if half.Row != nil {
+				t.pending.add(half, t.sql.key)
+			}
 		}
 	}
-	return t.apply(ctx, rowsOf(all, deletes), rowsOf(all, upserts))
+	return t.classify(t.apply(ctx, all[:len(all)-keep]))
 }
 
-func rowsOf(all []api.RowChange, which []int) [][]*string {
-	out := make([][]*string, len(which))
-	for i, at := range which {
-		out[i] = all[at].Row
-	}
-	return out
-}
-
-// appendKey appends an unambiguous encoding of the row's key.
-func (t *Target) appendKey(to []byte, row []*string) []byte {
-	for _, k := range t.sql.key {
-		if row[k] == nil {
+// appendKey appends an unambiguous encoding of some columns of a row.
+func appendKey(to []byte, r row, columns []int) []byte {
+	for _, k := range columns {
+		if r[k] == nil {
 			to = append(to, 0)
 			continue
 		}
-		to = binary.AppendUvarint(to, uint64(len(*row[k]))+1)
-		to = append(to, *row[k]...)
+		to = binary.AppendUvarint(to, uint64(len(*r[k]))+1)
+		to = append(to, *r[k]...)
 	}
 	return to
-}
-
-// apply deletes rows by key and then upserts others.
-func (t *Target) apply(ctx context.Context, deletes, upserts [][]*string) error {
-	if len(t.sql.key) == 0 {
-		return nil
-	}
-	var plainKeys, nullKeys [][]*string // keys without and with NULL
-	for _, row := range deletes {
-		key, to := make([]*string, len(t.sql.key)), &plainKeys
-		for i, k := range t.sql.key {
-			if key[i] = row[k]; key[i] == nil {
-				to = &nullKeys
-			}
-		}
-		*to = append(*to, key)
-	}
-	for _, s := range []struct {
-		sql    string
-		rows   [][]*string
-		width  int
-		always bool // run even without rows, so that the server checks the statement
-	}{
-		{t.sql.remove, plainKeys, len(t.sql.key), false},
-		{t.sql.removeNullable, nullKeys, len(t.sql.key), false},
-		{t.sql.insert, upserts, len(t.rel.Columns), deletes == nil && upserts == nil},
-	} {
-		if len(s.rows) == 0 && !s.always {
-			continue
-		}
-		args := make([]any, s.width)
-		for c := range args {
-			texts := make([]*string, len(s.rows))
-			for i, row := range s.rows {
-				texts[i] = row[c]
-			}
-			args[c] = texts
-		}
-		if _, err := t.tx.Exec(ctx, s.sql, args...); err != nil {
-			return classify(err)
-		}
-	}
-	return nil
 }
 
 // append loads rows with COPY. They must not conflict with existing rows.
@@ -120,7 +114,7 @@ func (t *Target) append(ctx context.Context, height int64, all []api.RowChange) 
 		t.copy = append(t.copy, '\n')
 	}
 	_, err := t.tx.Conn().PgConn().CopyFrom(ctx, bytes.NewReader(t.copy), t.sql.copy)
-	return classify(err)
+	return t.classify(err)
 }
 
 // appendCopy appends a value in the text format of COPY.
