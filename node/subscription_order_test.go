@@ -14,7 +14,7 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-func execAll(t *testing.T, c *pgconn.PgConn, texts ...string) {
+func runEach(t *testing.T, c *pgconn.PgConn, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if _, err := answer(t, c, text); err != nil {
@@ -47,14 +47,14 @@ type subscriberScene struct {
 func newSubscriberScene(t *testing.T, encoding, both, onWeir, onPG string) *subscriberScene {
 	s := new(subscriberScene)
 	s.server = postgres.StartServer(t, "fsync=off", "wal_retrieve_retry_interval=100")
-	execAll(t, s.server.Connect(t, "postgres"),
+	runEach(t, s.server.Connect(t, "postgres"),
 		"CREATE DATABASE d TEMPLATE template0 ENCODING "+encoding)
 	n := newNetwork(t)
 	s.weir, s.pg = n.connect(t).PgConn(), s.server.Connect(t, "d")
-	execAll(t, s.weir, strings.Split(both, ";")...)
-	execAll(t, s.weir, onWeir, "CREATE PUBLICATION p FOR ALL TABLES")
+	runEach(t, s.weir, strings.Split(both, ";")...)
+	runEach(t, s.weir, onWeir, "CREATE PUBLICATION p FOR ALL TABLES")
 	host, port, _ := strings.Cut(n.pg, ":")
-	execAll(t, s.pg, "SET client_encoding = UTF8", both, onPG, fmt.Sprintf(
+	runEach(t, s.pg, "SET client_encoding = UTF8", both, onPG, fmt.Sprintf(
 		"CREATE SUBSCRIPTION s CONNECTION 'host=%s port=%s user=weir dbname=weir' PUBLICATION p", host,
 		port))
 	awaitSubscriber(t, s.server, func(string) bool {
@@ -88,7 +88,7 @@ func TestUniqueColumnDoesNotStopASubscriber(t *testing.T) {
 		CREATE TABLE seat (id int PRIMARY KEY, line int, n int)`,
 		"INSERT INTO seat SELECT i, i / 3, i % 3 FROM generate_series(0, 8) i",
 		"ALTER TABLE seat ADD UNIQUE (line, n)")
-	execAll(t, s.weir, "INSERT INTO usr (id, mail) VALUES (2, 'a@x')",
+	runEach(t, s.weir, "INSERT INTO usr (id, mail) VALUES (2, 'a@x')",
 		"BEGIN; UPDATE usr SET mail = 'old@x' WHERE id = 2; "+
 			"INSERT INTO usr (id, mail) VALUES (1, 'a@x'); COMMIT",
 		"BEGIN; UPDATE seat SET n = n + 1; INSERT INTO seat VALUES (-1, 0, 0); COMMIT")
@@ -100,7 +100,7 @@ func TestUniqueColumnDoesNotStopASubscriber(t *testing.T) {
 			rows = append(rows, fmt.Sprintf("(%d, nullif('%d', '0'), %d, %d.%s, %t)", id, mail[id],
 				pair[id]/3, pair[id]%3, "00"[r.IntN(2):], pair[id]%3 == active))
 		}
-		execAll(t, s.weir, "BEGIN; DELETE FROM usr; INSERT INTO usr VALUES "+strings.Join(rows, ", ")+
+		runEach(t, s.weir, "BEGIN; DELETE FROM usr; INSERT INTO usr VALUES "+strings.Join(rows, ", ")+
 			"; COMMIT")
 	}
 	s.awaitEqual(t, "SELECT * FROM usr ORDER BY id")
@@ -110,9 +110,9 @@ func TestUniqueColumnDoesNotStopASubscriber(t *testing.T) {
 func TestLatin1SubscriberGetsTheSameText(t *testing.T) {
 	s := newSubscriberScene(t, "LATIN1", `CREATE TABLE "städte" (id int PRIMARY KEY, "größe" text)`,
 		`INSERT INTO "städte" VALUES (1, 'Zürich')`, "SELECT")
-	execAll(t, s.weir, `INSERT INTO "städte" VALUES (2, 'Genève')`)
+	runEach(t, s.weir, `INSERT INTO "städte" VALUES (2, 'Genève')`)
 	s.awaitEqual(t, `SELECT * FROM "städte" ORDER BY id`)
-	execAll(t, s.weir, `INSERT INTO "städte" VALUES (3, 'Łódź')`)
+	runEach(t, s.weir, `INSERT INTO "städte" VALUES (3, 'Łódź')`)
 	awaitSubscriber(t, s.server, func(log string) bool {
 		return strings.Contains(log, `has no equivalent in encoding "LATIN1"`)
 	})
