@@ -1,210 +1,150 @@
 package detect
 
 import (
-	"bytes"
-	"errors"
-	"io"
+	"regexp"
+	"strconv"
 	"strings"
 
 	"weir/stream/value"
 )
 
-// Kinds is the set of types as which a field can be parsed. The set of a column is the intersection
-// over its fields.
-type Kinds uint8
+// Kinds is the set of types that hold a field without rounding it. The set of a column is the
+// intersection over its fields.
+type Kinds uint16
 
 // The types, narrowest first.
 const (
 	IsBool Kinds = 1 << iota
 	IsInt
 	IsNumber
+	IsFloat
 	IsDate
 	IsTimestamp
 	IsTimestampTZ
+	IsTime
+	IsInterval
 	// AnyKind is the set of a column that has no values.
-	AnyKind = IsBool | IsInt | IsNumber | IsDate | IsTimestamp | IsTimestampTZ
+	AnyKind = 1<<iota - 1
 )
 
-// Type returns the narrowest type that can hold all values.
+// kindTypes lists the type of each bit of Kinds.
+var kindTypes = [...]value.Kind{
+	value.Bool, value.Int8, value.Numeric, value.Float8, value.Date, value.Timestamp,
+	value.TimestampTZ, value.Time, value.Interval,
+}
+
+// Type returns the narrowest type that can hold all values. It has no precision or scale, which
+// would round the values of later files.
 func (k Kinds) Type() value.Type {
-	if k == AnyKind { // no value
-		return value.Of(value.Text)
-	}
-	for _, t := range []struct {
-		is   Kinds
-		kind value.Kind
-	}{
-		{IsBool, value.Bool},
-		{IsInt, value.Int8},
-		{IsNumber, value.Numeric},
-		{IsDate, value.Date},
-		{IsTimestamp, value.Timestamp},
-		{IsTimestampTZ, value.TimestampTZ},
-	} {
-		if k&t.is != 0 {
-			return value.Of(t.kind)
+	for bit, kind := range kindTypes {
+		if k&(1<<bit) != 0 && k != AnyKind {
+			return value.Of(kind)
 		}
 	}
 	return value.Of(value.Text)
 }
 
-// KindsOf returns the types as which a field can be parsed. Digits with leading zeros count as
-// text, because they are typically postcodes or article numbers.
-func KindsOf(text string) Kinds {
+// maxScalar is the length of the longest text that KindsOf examines.
+const maxScalar = 400
+
+// KindsOf returns the types as which a field of a text file can be parsed. Digits with leading
+// zeros count as text, because they are typically postcodes or article numbers.
+func (r *Parser) KindsOf(text string) Kinds {
 	text = strings.TrimSpace(text)
-	switch strings.ToLower(text) {
-	case "true", "false", "wahr", "falsch", "vrai", "faux":
-		return IsBool
-	case "":
+	if len(text) > maxScalar {
 		return 0
 	}
-	last := rune(text[len(text)-1])
-	if strings.IndexAny(text, "0123456789-+(\u2212") != 0 ||
-		last >= 'A' && !strings.ContainsRune("ZMm", last) {
+	if !strings.ContainsAny(text, "0123456789") {
+		switch strings.ToLower(text) {
+		case "true", "false", "wahr", "falsch", "vrai", "faux":
+			return IsBool
+		}
 		return 0
 	}
-	if kinds := numberKinds(text); kinds != 0 {
-		return kinds
+	if len(text) > 8 && text[0] == '+' && strings.Trim(text[1:], "0123456789 ") == "" {
+		return 0 // a telephone number
 	}
-	return dateKinds(text)
+	bare := r.bare(text)
+	if strings.Trim(bare, "0123456789+-.,'eE \u00a0\u202f") == "" {
+		for _, mark := range []byte(".,") {
+			if plain, ok := plainNumber(bare, mark); ok {
+				if kinds := NumberKinds(plain); kinds != 0 {
+					if plain != bare { // 1,250 is an integer only under one decimal mark
+						kinds &^= IsInt
+					}
+					return kinds
+				}
+			}
+		}
+	}
+	return r.Zoned(dateKinds(text))
 }
 
-func numberKinds(text string) Kinds {
-	r := &Parser{}
-	bare := r.bare(text)
-	for _, mark := range []byte(".,") {
-		plain, ok := plainNumber(bare, mark)
-		if !ok {
-			continue
-		}
-		digits := strings.TrimLeft(plain, "+-")
-		integer, fraction, _ := strings.Cut(digits, ".")
-		if integer == "" || integer[0] == '0' && integer != "0" ||
-			len(integer)+len(fraction) > value.MaxPrecision ||
-			strings.Trim(integer+fraction, "0123456789") != "" {
-			return 0
-		}
-		if _, ok := plainInt(text); ok {
-			return IsInt | IsNumber
-		}
-		return IsNumber
+// NumberKinds returns the types that hold a number in SQL syntax.
+func NumberKinds(text string) (kinds Kinds) {
+	digits := strings.TrimLeft(text, "+-")
+	if len(digits) > 1 && digits[0] == '0' && digits[1]-'0' <= 9 {
+		return 0
 	}
-	return 0
+	if strings.Trim(digits, "0123456789") == "" {
+		if _, err := strconv.ParseInt(text, 10, 64); err == nil {
+			kinds = IsInt
+		}
+	}
+	for _, is := range []Kinds{IsNumber, IsFloat} {
+		t := is.Type()
+		if d, err := value.Parse(text, t); err == nil && !rounds(text, t, d) {
+			kinds |= is
+		}
+	}
+	return kinds
 }
+
+// Zoned turns timestamps into timestamps with a time zone if the options name one.
+func (r *Parser) Zoned(k Kinds) Kinds {
+	if r.zone != nil && k&IsTimestamp != 0 {
+		return k&^IsTimestamp | IsTimestampTZ
+	}
+	return k
+}
+
+var (
+	yearFirst = regexp.MustCompile(`^\d{4}[-/.]\d\d?[-/.]\d`)
+	// namedMonth matches 31 Jan 2026, 31-Jan-2026 and January 31, 2026.
+	namedMonth = regexp.MustCompile(`^(\d\d?[ -][A-Za-z]{3,9}[ -]|[A-Za-z]{3,9} \d\d?,? )\d{4}\b`)
+)
 
 func dateKinds(text string) Kinds {
+	// SQL accepts much else as a date, such as the version number 1.2.3.
+	if _, mark, _ := dateParts(text); mark == 0 && !yearFirst.MatchString(text) &&
+		!namedMonth.MatchString(text) {
+		return 0
+	}
+	kinds, t := IsDate|IsTimestamp, value.Of(value.Timestamp)
+	if hasZone(text) {
+		kinds, t = IsTimestampTZ, value.Of(value.TimestampTZ)
+	} else if strings.Contains(text, ":") {
+		kinds = IsTimestamp
+	}
 	for _, order := range []string{"dmy", "mdy", "ymd"} {
 		r := &Parser{}
 		r.dates.answer = order
-		if strings.Count(text, "-")+strings.Count(text, ".")+strings.Count(text, "/") < 2 {
-			return 0
-		}
-		if hasZone(text) {
-			if _, reason := r.parseDate(text, value.Of(value.TimestampTZ)); reason == "" {
-				return IsTimestampTZ
-			}
-			continue
-		}
-		if _, reason := r.parseDate(text, value.Of(value.Timestamp)); reason == "" {
-			if strings.ContainsAny(text, ":") {
-				return IsTimestamp
-			}
-			return IsDate | IsTimestamp
+		if _, reason := r.parseDate(text, t); reason == "" {
+			return kinds
 		}
 	}
 	return 0
 }
 
-// InferLayout finds the separator and the header of a file for which no relation exists yet. The
-// header is the first line that consists of names and whose field count matches most of the lines
-// below it.
-func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
-	var best *header
-	var names []string
-	bestFit := 0
-	for _, separator := range separators(head, opt) {
-		h, found, fit := inferHeader(head, separator, opt)
-		if h != nil && (best == nil || h.Width > best.Width && fit*2 >= bestFit) {
-			best, names, bestFit = h, found, fit
-		}
-	}
-	if best == nil {
-		return nil, nil, refuse("the file has no header: its first line must name the columns")
-	}
-	return &best.Layout, names, nil
+// nullWords lists the strings that people commonly write for a missing value.
+var nullWords = map[string]bool{
+	"n/a": true, "na": true, "nan": true, "null": true, "none": true, "nil": true, "-": true,
+	"--": true, "?": true, ".": true, "k.a.": true, "unknown": true, "missing": true, `\n`: true,
 }
 
-// inferHeader finds the header for one separator. It also returns the column names and the number
-// of records whose field count matches.
-func inferHeader(head []byte, separator byte, opt Options) (*header, []string, int) {
-	var records [][]Field
-	var lines []int
-	var raws []string
-	r := NewRecords(bytes.NewReader(head), separator)
-	r.SkipSpace = true
-	for len(records) < 1000 {
-		record, err := r.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			continue
-		}
-		records = append(records, append([]Field(nil), record...))
-		lines, raws = append(lines, r.Line()), append(raws, r.Raw())
-	}
-	if len(records) > 1 && len(head) >= 1<<16 {
-		records = records[:len(records)-1] // the last record may be truncated
-	}
-	for i, record := range records[:min(len(records), MaxAbove+1)] {
-		names := namesOf(record)
-		if names == nil {
-			continue
-		}
-		var cols []Column
-		for _, n := range names {
-			if n != "" && !IsIgnored(opt.Ignore, n) {
-				cols = append(cols, Column{Name: n, Type: value.Of(value.Text)})
-			}
-		}
-		h := readHeader(record, cols, opt.Ignore)
-		fit := 0
-		for _, below := range records[i+1:] {
-			if len(below) > 1 == (len(record) > 1) && h.CheckWidth(below) == "" {
-				fit++
-			}
-		}
-		if below := len(records) - i - 1; fit*2 < below || below > 0 && fit == 0 {
-			continue
-		}
-		h.Separator, h.Line, h.Header = separator, lines[i], raws[i]
-		h.SkipSpace = strings.Count(raws[i], string(separator)) > 0 &&
-			strings.Count(raws[i], string(separator)) == strings.Count(raws[i], string(separator)+" ")
-		out := make([]string, len(cols))
-		for i, c := range cols {
-			out[i] = c.Name
-		}
-		return h, out, fit
-	}
-	return nil, nil, 0
-}
-
-// namesOf returns the fields of a record as column names, or nil if they cannot be a header.
-func namesOf(record []Field) []string {
-	names := make([]string, len(record))
-	seen := map[string]bool{}
-	for i, f := range record {
-		names[i] = strings.TrimSpace(f.Text)
-		if names[i] == "" {
-			continue
-		}
-		if k := KindsOf(names[i]); k != 0 || seen[Fold(names[i])] || len(names[i]) > 200 {
-			return nil
-		}
-		seen[Fold(names[i])] = true
-	}
-	if len(seen) == 0 || len(seen) < (len(record)+1)/2 {
-		return nil
-	}
-	return names
+// MayMeanNull reports whether text is a common way to write a missing value, or an error of a
+// spreadsheet.
+func MayMeanNull(text string) bool {
+	word := strings.ToLower(strings.TrimSpace(text))
+	return word == "" || nullWords[word] || word[0] == '#'
 }

@@ -21,6 +21,7 @@ type Layout struct {
 	Fields    []int  // field index of each column, or -1 if the file lacks it
 	Width     int    // number of fields in the header
 	Ignored   []int  // indexes of the skipped fields, named or not
+	Declared  bool   // the names come from the file's schema, so every record is a row
 	unnamed   []int  // the subset of Ignored that has no name
 }
 
@@ -75,6 +76,8 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 // separators returns the candidate separators of a file.
 func separators(head []byte, opt Options) []byte {
 	switch {
+	case opt.Cells:
+		return []byte(",")
 	case opt.Separator == "tab":
 		return []byte("\t")
 	case opt.Separator != "":
@@ -91,13 +94,13 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 	best := &header{}
 	for _, separator := range separators(head, opt) {
 		r := NewRecords(bytes.NewReader(head), separator)
-		r.SkipSpace = true
-		for range MaxAbove + 1 {
+		r.SkipSpace, r.Counted = true, opt.Cells
+		for range max(MaxAbove+1, opt.Header) {
 			record, err := r.Next()
 			if errors.Is(err, io.EOF) {
 				break
 			}
-			if err != nil {
+			if err != nil || opt.Header > 0 && r.Line() != opt.Header {
 				continue
 			}
 			h := readHeader(record, cols, opt.Ignore)
@@ -107,11 +110,25 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 				best = h
 				best.Separator, best.Line = separator, r.Line()
 				best.Header = strings.Clone(r.Raw())
-				best.SkipSpace = spaced(r, separator)
+				best.SkipSpace = !opt.Cells && spaced(r, separator)
 			}
 		}
 	}
 	return best.validate(relation, cols)
+}
+
+// DeclaredLayout returns the layout of a file whose schema names its columns. line is the header
+// for a file of bad rows.
+func DeclaredLayout(
+	names []string, line, relation string, cols []Column, opt Options,
+) (*Layout, error) {
+	record := make([]Field, len(names))
+	for i, name := range names {
+		record[i].Text = name
+	}
+	h := readHeader(record, cols, opt.Ignore)
+	h.Separator, h.Line, h.Header, h.Declared = ',', 1, line, true
+	return h.validate(relation, cols)
 }
 
 // spaced reports whether a space follows each separator in the current record and in the next one.

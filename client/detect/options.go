@@ -19,6 +19,18 @@ type Options struct {
 	Null      []string // strings that mean NULL when unquoted
 	Unit      []string // units to strip from numbers: €, kWh, %
 	EmptyRows string   // skip or null: how to treat a row of only separators
+	Header    int      // line number of the header
+	// Cells is set for the text of a workbook. Its records are numbered as rows, and omit trailing
+	// empty cells.
+	Cells bool
+}
+
+// location names a line or row for a message.
+func (o *Options) location(line int) string {
+	if o.Cells {
+		return fmt.Sprintf("row %d", line)
+	}
+	return fmt.Sprintf("line %d", line)
 }
 
 // Column is a column of the target relation.

@@ -24,6 +24,7 @@ type Parser struct {
 	zoneName       string
 	units          []string
 	refusal        *Refusal
+	rounded        bool // see Rounded
 	shifted        bool // a timestamp with an offset was converted to UTC
 
 	day      string // date of the last timestamp that plainTime parsed
@@ -57,10 +58,7 @@ func NewParser(opt Options) *Parser {
 }
 
 func (r *Parser) location(line int) string {
-	if r.Rows {
-		return fmt.Sprintf("row %d", line)
-	}
-	return fmt.Sprintf("line %d", line)
+	return (&Options{Cells: r.Rows}).location(line)
 }
 
 // Unresolved reports whether a field depended on a setting that is not known yet.
@@ -82,7 +80,7 @@ func (r *Parser) Datum(text string, t value.Type) (d value.Datum, reason string)
 			return value.NewBool(truth), ""
 		}
 	}
-	return parse(text, t)
+	return r.parse(text, t)
 }
 
 // boolWords lists spellings of true and false that spreadsheets and people use, in addition to
@@ -103,8 +101,10 @@ func (r *Parser) Typed(text string, t value.Type) (d value.Datum, reason string)
 			return r.parseZoned(text, t)
 		}
 		return r.parseDate(text, t)
+	case value.Int2, value.Int4, value.Int8:
+		text = wholeNumber(text)
 	}
-	return parse(text, t)
+	return r.parse(text, t)
 }
 
 // Parse parses a value for a relation as SQL does. A relation without a storage ID, which dates
@@ -125,16 +125,33 @@ func parse(text string, t value.Type) (value.Datum, string) {
 	return d, ""
 }
 
+// parse parses text in SQL syntax, and records whether t rounds it.
+func (r *Parser) parse(text string, t value.Type) (value.Datum, string) {
+	d, reason := parse(text, t)
+	if reason == "" && rounds(text, t, d) {
+		r.rounded = true
+	}
+	return d, reason
+}
+
+// parseNumber is parse for a number of a text file.
+func (r *Parser) parseNumber(text string, t value.Type) (value.Datum, string) {
+	if isInteger(t) {
+		text = withoutZeroFraction(text)
+	}
+	return r.parse(text, t)
+}
+
 // number parses a number whose decimal mark may be a comma.
 func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 	bare := r.bare(text)
 	if r.decimal.answer != "," && !r.Learn {
-		d, err := value.Parse(bare, t)
-		if err == nil {
+		d, reason := r.parseNumber(bare, t)
+		if reason == "" {
 			return d, ""
 		}
 		if !strings.ContainsAny(bare, ", '\u00a0\u202f") {
-			return d, unitHint(text, err.Msg)
+			return d, unitHint(text, reason)
 		}
 	}
 	marks := []string{".", ","}
@@ -144,10 +161,12 @@ func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 		if !ok {
 			return value.NullDatum, "\"" + text + "\" is not a number with the decimal mark " + mark
 		}
-		return parse(plain, t)
+		return r.parseNumber(plain, t)
 	})
 	if reason != "" && r.decimal.answer != "," {
-		_, reason = parse(text, t) // report the error that SQL would
+		if _, inSQL := parse(text, t); inSQL != "" { // report the error that SQL would
+			reason = inSQL
+		}
 	}
 	return d, unitHint(text, reason)
 }
@@ -187,17 +206,26 @@ func unitHint(text, reason string) string {
 	if reason == "" {
 		return ""
 	}
+	unit := UnitOf(text)
+	if unit == "" {
+		return reason
+	}
+	return fmt.Sprintf("%q has the unit %q: to load the number alone, use --unit %q", text,
+		unit, unit)
+}
+
+// UnitOf returns the unit that precedes or follows a number, or "" if text has another form.
+func UnitOf(text string) string {
 	const digits = "0123456789.,'-+() \u00a0\u202f\u2212"
 	whole := strings.TrimSpace(text)
 	unit := strings.Trim(whole, digits)
 	before, after, _ := strings.Cut(whole, unit)
 	letters := strings.Trim(strings.ToLower(unit), "abcdefghijklmnopqrstuvwxyz/") == ""
-	if unit == "" || unit == whole || before != "" && after != "" ||
+	if unit == whole || before != "" && after != "" ||
 		letters && !strings.ContainsAny(before+after, " \u00a0\u202f") {
-		return reason
+		return ""
 	}
-	return fmt.Sprintf("%q has the unit %q: to load the number alone, use --unit %q", text,
-		unit, unit)
+	return unit
 }
 
 // parseDate parses a date, with or without a time.
@@ -381,16 +409,16 @@ func (r *Parser) parseZoned(text string, t value.Type) (value.Datum, string) {
 	named := t.Kind != value.Date && hasZone(text)
 	switch {
 	case t.Kind == value.Timestamp && named:
-		d, reason := parse(text, value.Of(value.TimestampTZ))
+		d, reason := r.parse(text, value.Rounded(value.TimestampTZ, t.Digits()))
 		if reason != "" {
 			return d, reason
 		}
 		r.shifted = r.shifted || !strings.HasSuffix(text, "Z")
 		return value.NewTimestamp(d.I), ""
 	case t.Kind == value.TimestampTZ && !named:
-		return r.parseLocal(text)
+		return r.parseLocal(text, t.Digits())
 	}
-	return parse(text, t)
+	return r.parse(text, t)
 }
 
 // hasZone reports whether a time zone follows the time of day.
@@ -409,9 +437,10 @@ func hasZone(text string) bool {
 	return false
 }
 
-// parseLocal parses a local time in the time zone given by the options.
-func (r *Parser) parseLocal(text string) (value.Datum, string) {
-	d, reason := parse(text, value.Of(value.Timestamp))
+// parseLocal parses a local time in the time zone given by the options, with the given number of
+// fractional digits.
+func (r *Parser) parseLocal(text string, digits int) (value.Datum, string) {
+	d, reason := r.parse(text, value.Rounded(value.Timestamp, digits))
 	if reason != "" {
 		return d, reason
 	}

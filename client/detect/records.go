@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"weir/stream/value"
 )
 
 // MaxRecord is the maximum size of a CSV record in bytes, including quotes.
@@ -14,6 +16,8 @@ const MaxRecord = 1 << 20
 type Field struct {
 	Text   string
 	Quoted bool
+	// Kind is the type of a workbook's cell if it is not a string, and otherwise value.Null.
+	Kind value.Kind
 }
 
 // RecordError describes a malformed CSV record. Reading can continue with the next record.

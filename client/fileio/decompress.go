@@ -63,6 +63,27 @@ func IsCompressed(in io.ReaderAt) bool {
 	return err != nil && !errors.Is(err, io.EOF)
 }
 
+// IsWorkbook reports whether an archive is an Excel workbook.
+func IsWorkbook(z *zip.Reader) bool {
+	return slices.ContainsFunc(z.File, func(f *zip.File) bool {
+		name := strings.ToLower(f.Name)
+		return name == "xl/workbook.xml" || name == `xl\workbook.xml`
+	})
+}
+
+// isTable reports whether a file is a workbook or Parquet file.
+func isTable(in io.ReaderAt) bool {
+	head := make([]byte, 5)
+	n, _ := in.ReadAt(head, 0) // the next read reports an error
+	if bytes.HasPrefix(head, []byte("PK\x03\x04")) {
+		z, err := Archive(in)
+		return err == nil && IsWorkbook(z)
+	}
+	// A line may begin with PAR1 too, but a Thrift structure begins with a control character.
+	return n == len(head) && string(head[:4]) == "PAR1" && head[4] == 0x15 ||
+		bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0"))
+}
+
 // Archive opens a zip archive.
 func Archive(in io.ReaderAt) (*zip.Reader, error) {
 	size, err := Size(in)

@@ -26,6 +26,10 @@ const (
 // been lost.
 var ErrGone = errors.New("the file that was being read is gone")
 
+// ErrNotLines reports a file in a binary format, whose bytes must not be taken for lines.
+var ErrNotLines = errors.New("the file is a workbook or Parquet file, not lines of text: load it " +
+	"with weir load, whose --follow also watches a directory for new files")
+
 // Line is a complete line.
 type Line struct {
 	Next int64  // the position after the line
@@ -162,6 +166,9 @@ func (l *Lines) open(file File, base int64) error {
 	info, err := f.Stat()
 	if err == nil && file.Info != nil && !os.SameFile(info, file.Info) {
 		err = fs.ErrNotExist // rotated again in the meantime
+	}
+	if err == nil && isTable(f) {
+		err = fmt.Errorf("%s: %w", file.Name, ErrNotLines)
 	}
 	var in io.Reader
 	if err == nil {

@@ -3,6 +3,7 @@ package load
 import (
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,23 +16,28 @@ type badFile struct {
 	path string // set at the first bad row
 	rows int
 	out  *os.File
+
+	seed    maphash.Seed
+	written map[writtenRow]bool
 }
 
-// once returns a variant of add that writes each line of an input file only once, because a retried
-// load reports the same bad rows again.
-func (b *badFile) once() func(BadRow) error {
-	has := map[int]bool{}
-	return func(row BadRow) error {
-		if has[row.Cause.Line] {
-			return nil
-		}
-		has[row.Cause.Line] = true
-		return b.add(row)
-	}
+// writtenRow identifies a bad row by its line number and the hash of its text.
+type writtenRow struct {
+	line int
+	text uint64
 }
 
-// add writes a row, preceded by the header if it is the first.
+// add writes a row, preceded by the header if it is the first. It writes each row only once,
+// because a load that reopens its file reports the same bad rows again.
 func (b *badFile) add(row BadRow) error {
+	if b.written == nil {
+		b.seed, b.written = maphash.MakeSeed(), map[writtenRow]bool{}
+	}
+	id := writtenRow{row.Cause.Line, maphash.String(b.seed, row.raw)}
+	if b.written[id] {
+		return nil
+	}
+	b.written[id] = true
 	text := row.Text + "\n"
 	if b.out == nil {
 		if err := b.create(); err != nil {
@@ -69,12 +75,4 @@ func (b *badFile) close() error {
 		return err
 	}
 	return nil
-}
-
-// discard removes the file, because its rows are about to be read again.
-func (b *badFile) discard() error {
-	if b.out == nil {
-		return nil
-	}
-	return errors.Join(b.close(), os.Remove(b.path))
 }

@@ -12,7 +12,7 @@ func TestBadRowsFileIsNotOverwritten(t *testing.T) {
 	dir := t.TempDir()
 	for _, text := range []string{"first", "second", "third"} {
 		b := &badFile{name: filepath.Join(dir, "export.csv")}
-		if err := b.add(BadRow{Header: "v,cause", Text: text}); err != nil {
+		if err := b.add(BadRow{Header: "v,cause", Text: text, Cause: errEmpty}); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.close(); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"weir/client/detect"
 	"weir/client/fileio"
+	"weir/stream/value"
 )
 
 // content describes how to convert the bytes of a file to text.
@@ -20,9 +21,13 @@ type content struct {
 	in      io.ReaderAt
 	metered *meter // wraps in, to measure progress
 	// open returns the text from its beginning, as UTF-8 without a byte-order mark.
-	open             func(in io.ReaderAt) (io.Reader, error)
+	open func(in io.ReaderAt) (io.Reader, error)
+	// typed returns the rows of a workbook or Parquet file, and is nil for text. It is given the
+	// type of the column into which each field is loaded.
+	typed            func(io.ReaderAt, *detect.Layout, []value.Type) (typedRows, error)
+	declared         *parquetTable // the schema, if the file has one
 	json             bool
-	typed            bool // a workbook or Parquet file, whose values have types
+	array            bool // one JSON array, whose elements have been put on a line each
 	transcoded       bool // converted from another encoding, so U+FFFD marks invalid bytes
 	notes            []string
 	lastLineComplete *atomic.Bool // for a followed file: treat the last line as complete
@@ -138,7 +143,7 @@ func legacyOfficeError(in io.ReaderAt) error {
 
 // archiveKind determines the format of a zip archive from its members.
 func archiveKind(z *zip.Reader) (fileKind, error) {
-	if isWorkbook(z) {
+	if fileio.IsWorkbook(z) {
 		return fileWorkbook, nil
 	}
 	for _, f := range z.File {
@@ -173,23 +178,9 @@ func (f *File) contentOf(in io.ReaderAt) (c content, err error) {
 	}
 	switch kind {
 	case fileParquet:
-		c.typed = true
-		if f.config.EmptyRows == "" {
-			f.config.EmptyRows = "null"
-		}
-		c.open = func(in io.ReaderAt) (io.Reader, error) {
-			size, err := fileio.Size(in)
-			if err != nil {
-				return nil, err
-			}
-			t, err := openParquet(in, size)
-			if err != nil {
-				return nil, err
-			}
-			return t.Text(), nil
-		}
+		err = f.openParquet(&c)
 	case fileWorkbook:
-		c.typed = true
+		f.config.Cells = true
 		err = f.openSheet(&c)
 	default:
 		c.json = f.config.JSON
@@ -211,6 +202,8 @@ func (f *File) openText(c *content) error {
 	if c.transcoded = text.Name != ""; c.transcoded {
 		c.notes = append(c.notes, text.Name)
 	}
+	array := c.json && !f.config.Follow && isArray(c.in, text)
+	c.array = array
 	c.open = func(in io.ReaderAt) (io.Reader, error) {
 		if f.config.Follow {
 			return &growingReader{in: in, text: text, lastLineComplete: c.lastLineComplete}, nil
@@ -219,94 +212,41 @@ func (f *File) openText(c *content) error {
 		if err != nil {
 			return nil, err
 		}
-		return text.Reader(bufio.NewReaderSize(unpacked, 64<<10)), nil
+		characters := text.Reader(bufio.NewReaderSize(unpacked, 64<<10))
+		if array {
+			return newArrayReader(characters), nil
+		}
+		return characters, nil
 	}
 	return nil
 }
 
-// openSheet selects the sheet whose header names the columns.
-func (f *File) openSheet(c *content) error {
-	z, err := fileio.Archive(c.in)
+// openParquet reads the schema of a Parquet file.
+func (f *File) openParquet(c *content) error {
+	if f.config.EmptyRows == "" {
+		f.config.EmptyRows = "null"
+	}
+	size, err := fileio.Size(c.in)
 	if err != nil {
 		return err
 	}
-	book, err := openWorkbook(z)
+	table, err := openParquet(c.in, size)
 	if err != nil {
 		return err
 	}
-	sheets, err := f.sheets(book)
-	if err != nil {
-		return err
-	}
-	if len(book.Sheets) > 1 {
-		c.notes = append(c.notes, fmt.Sprintf("sheet %q", sheets[0].Name))
-	}
-	if len(sheets) > 1 {
-		c.notes = append(c.notes, fmt.Sprintf("%d other sheets have the same columns: load them with "+
-			"--sheet %q and so on", len(sheets)-1, sheets[1].Name))
-	}
-	sheet := sheets[0]
-	c.open = func(in io.ReaderAt) (io.Reader, error) {
+	c.declared = table
+	c.open = func(io.ReaderAt) (io.Reader, error) { return table.Text(), nil }
+	c.typed = func(in io.ReaderAt, _ *detect.Layout, targets []value.Type) (typedRows, error) {
+		metered, err := openParquet(in, size)
+		if err != nil {
+			return nil, err
+		}
 		if m, ok := in.(*meter); ok {
-			m.read.Store(m.Size()) // archive members are not read sequentially
+			m.read.Store(0) // the footer has been read
 		}
-		return book.Text(sheet)
+		return metered.rows(targets), nil
 	}
 	return nil
-}
-
-// sheets returns the sheets whose headers match the relation, considering only the configured sheet
-// if there is one.
-func (f *File) sheets(book *workbook) (fit []worksheet, err error) {
-	var first error
-	var names []string
-	for _, s := range book.Sheets {
-		names = append(names, fmt.Sprintf("%q", s.Name))
-		if f.config.Sheet != "" && s.Name != f.config.Sheet || f.config.Sheet == "" && s.Hidden {
-			continue
-		}
-		text, err := book.Text(s)
-		if err != nil {
-			return nil, err
-		}
-		head, err := io.ReadAll(io.LimitReader(text, headBytes))
-		if err != nil {
-			return nil, err
-		}
-		if err := f.checkHeader(head); err != nil {
-			if first == nil && len(bytes.TrimSpace(head)) > 0 {
-				first = fmt.Errorf("sheet %q: %w", s.Name, err)
-			}
-			continue
-		}
-		fit = append(fit, s)
-	}
-	switch {
-	case len(fit) > 0:
-		return fit, nil
-	case first != nil:
-		return nil, first
-	case f.config.Sheet != "":
-		return nil, fmt.Errorf("the workbook has no sheet %q with cells; its sheets are %s",
-			f.config.Sheet,
-			strings.Join(names, ", "))
-	}
-	return nil,
-		fmt.Errorf("the workbook has no visible sheet with cells; select one of %s with --sheet",
-			strings.Join(names, ", "))
-}
-
-// checkHeader returns an error if a sheet has no header that matches the relation or, if the
-// relation does not exist yet, no header at all.
-func (f *File) checkHeader(head []byte) error {
-	opt := f.config.Options
-	opt.Separator = ","
-	if len(f.schema.Types) == 0 {
-		_, _, err := detect.InferLayout(head, opt)
-		return err
-	}
-	_, err := detect.FindLayout(head, f.schema.Relation.Name, f.schema.Columns(), opt)
-	return err
 }
 
 // growingReader reads the complete lines of a growing file. It returns io.EOF after the last one,
@@ -400,7 +340,7 @@ func (g *growingReader) completeEnd() (int64, error) {
 	return g.at, nil
 }
 
-// Format determines from --format or from the file name whether a text file is NDJSON or CSV.
+// Format determines from --format or from the file name whether a text file is JSON or CSV.
 func Format(format, file string) (json bool, err error) {
 	if format == "" {
 		format = filepath.Ext(trimCompressedExt(file))
@@ -408,13 +348,13 @@ func Format(format, file string) (json bool, err error) {
 	switch strings.ToLower(strings.TrimPrefix(format, ".")) {
 	case "csv", "tsv", "txt", "tab":
 		return false, nil
-	case "ndjson", "jsonl":
+	case "ndjson", "jsonl", "json":
 		return true, nil
 	case "xlsx", "xlsm", "xls", "parquet":
 		return false, fmt.Errorf("the name of %s says %s, but the file is text: use --format csv or "+
 			"--format ndjson", file, strings.TrimPrefix(filepath.Ext(file), "."))
 	}
-	return false, fmt.Errorf("the name of %s says neither CSV nor NDJSON: use --format", file)
+	return false, fmt.Errorf("the name of %s says neither CSV nor JSON: use --format", file)
 }
 
 // compressedExts lists the extensions of compressed files. They are only stripped to find the

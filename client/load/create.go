@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,7 +12,6 @@ import (
 	"unicode"
 
 	"weir/client/api"
-	"weir/client/detect"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -21,7 +21,8 @@ import (
 const maxDisorder = 24 * time.Hour
 
 // Statement returns a CREATE STREAM or CREATE TABLE statement that fits the rows of a file, and
-// notes for the user. The statement is empty if the relation exists.
+// notes for the user. The statement is empty if the relation exists. Statement fails if the load
+// would refuse the file, so that no relation is left behind.
 func (j Job) Statement(ctx context.Context, name string) (sql string, notes []string, err error) {
 	relation := j.Writer.Relation
 	_, err = j.Client.Relation(ctx, relation)
@@ -37,7 +38,17 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 	if config.JSON, err = isJSON(in, j.Format, name); err != nil {
 		return "", nil, err
 	}
-	cols, err := Describe(in, config)
+	if j.SkipBad { // the load sets them aside
+		config.OnBadRow = func(BadRow) error { return nil }
+	}
+	if !j.SkipBad && !j.Writer.Replace {
+		config.trackedKeys = math.MaxInt
+	}
+	cols, err := Describe(in, config, j.Key...)
+	if growing, _ := in.growing(); growing && !j.Complete && errors.As(err, new(*BadRows)) {
+		config.Growing = true // the bad row may be a last line that is still being written
+		cols, err = Describe(in, config, j.Key...)
+	}
 	if err != nil {
 		return "", nil, err
 	}
@@ -48,22 +59,17 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 	return sql, notes, nil
 }
 
-// tableStatement returns a CREATE TABLE statement. Key columns may be named as in the file or as in
-// the statement.
+// tableStatement returns a CREATE TABLE statement.
 func tableStatement(relation string, cols []Column, key []string) (
 	sql string, notes []string, err error,
 ) {
-	lines, notes, _ := columnDefinitions(cols)
-	names := make([]detect.Column, len(cols))
-	for i, c := range cols {
-		names[i] = detect.Column{Name: c.Name, Type: c.Type}
+	schema, err := schemaFor(cols, key)
+	if err != nil {
+		return "", nil, err
 	}
+	lines, notes, _ := columnDefinitions(cols)
 	parts := make([]string, len(key))
-	for i, k := range key {
-		at := detect.FindColumn(names, k)
-		if at < 0 {
-			return "", nil, fmt.Errorf("--primary-key: the file has no column %q", k)
-		}
+	for i, at := range schema.Relation.Key {
 		if cols[at].Nulls {
 			return "", nil, fmt.Errorf("--primary-key: column %s has no value in some rows", cols[at].Name)
 		}
@@ -75,12 +81,17 @@ func tableStatement(relation string, cols []Column, key []string) (
 
 // create assembles a CREATE statement from the lines of its definition.
 func create(kind, relation string, lines []string) string {
-	var name []string
-	for _, part := range strings.Split(relation, ".") {
-		name = append(name, parse.QuoteIdent(part))
-	}
-	return "CREATE " + kind + " " + strings.Join(name, ".") + " (\n  " +
+	return "CREATE " + kind + " " + quoteRelation(relation) + " (\n  " +
 		strings.Join(lines, ",\n  ") + "\n)"
+}
+
+// quoteRelation quotes a name that may have a schema.
+func quoteRelation(relation string) string {
+	parts := strings.Split(relation, ".")
+	for i, part := range parts {
+		parts[i] = parse.QuoteIdent(part)
+	}
+	return strings.Join(parts, ".")
 }
 
 // columnDefinitions returns the definitions of a file's columns, notes about them, and the
@@ -91,9 +102,8 @@ func columnDefinitions(cols []Column) (lines, notes []string, times []Column) {
 		if c.Type.Kind == value.Timestamp || c.Type.Kind == value.TimestampTZ {
 			times = append(times, c)
 		}
-		if c.Outlier != "" {
-			notes = append(notes, fmt.Sprintf("%s is text because of %q in line %d: if that means no "+
-				"value, use --null %q", identifier(c.Name), c.Outlier, c.OutlierLine, c.Outlier))
+		if c.Note != "" {
+			notes = append(notes, identifier(c.Name)+" "+c.Note)
 		}
 	}
 	return lines, notes, times

@@ -8,9 +8,9 @@ import (
 func TestStatement(t *testing.T) {
 	for text, want := range map[string]string{
 		"id,ZIP code,Zähler,order,kWh\n1,01234,a,x,\"1,250.5\"\n": "id bigint, zip_code text, " +
-			"zähler text, \"order\" text, kwh numeric(8,1)",
+			"zähler text, \"order\" text, kwh numeric",
 		"Zahlungsempfänger*in;Betrag (€);Gläubiger-ID;1. Rate;Preis €;Preis $\nx;1,50;a;2;3;4\n": "" +
-			"zahlungsempfänger_in text, betrag numeric(9,2), gläubiger_id text, _1_rate bigint, " +
+			"zahlungsempfänger_in text, betrag numeric, gläubiger_id text, _1_rate bigint, " +
 			"\"Preis €\" bigint, \"Preis $\" bigint",
 		"a,b,c\n1,true,2026-01-31\n2,false,\n": "a bigint, b boolean, c date",
 		"a,b\n1,2026-01-31T10:00:00Z\n2,2026-01-30T10:00:00Z\n": "a bigint, b timestamptz, " +
@@ -18,8 +18,8 @@ func TestStatement(t *testing.T) {
 		"from,to\n2026-01-31 10:00,2026-01-31 11:00\n": "\"from\" timestamp, \"to\" timestamp " +
 			"-- no watermark, because 2 columns are times",
 		"a,b\n1,2\n2,x\n3,4\n":             "a bigint, b text -- b is text because of \"x\" in line 3",
-		"Title;;\na;b\n1,5;1e10\n":         "a numeric(8,1), b text",
-		"a;b\n;1\n;99999999999999999999\n": "a text, b numeric(23,0)",
+		"Title;;\na;b\n1,5;1e10\n":         "a numeric, b numeric",
+		"a;b\n;1\n;99999999999999999999\n": "a text, b numeric -- a is text",
 	} {
 		cols, err := Describe(strings.NewReader(text), FileConfig{})
 		if err != nil {

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,46 +23,53 @@ type Column struct {
 	// Disorder is the most by which a timestamp is earlier than the maximum of the preceding rows, in
 	// microseconds.
 	Disorder int64
-	// Outlier is the field that forced the column to be text although earlier values had a narrower
-	// type.
-	Outlier     string
-	OutlierLine int
+	// Note explains a type that the user may not expect. It is a sentence that lacks its subject, the
+	// name of the column.
+	Note string
 	// Key is set if the values are unique, so that the column could be a primary key. It is determined
 	// only for the first column and for a column named id.
 	Key bool
 }
 
-// column accumulates the properties of a Column while the file is read.
-type column struct {
-	Column
-	kinds  detect.Kinds
-	nested bool
+// ColumnType is a type that the user has chosen for a new column.
+type ColumnType struct {
+	Column string
+	Type   value.Type
 }
 
-// observe narrows the column's candidate types by one field.
-func (c *column) observe(text string, kinds detect.Kinds, line int) {
-	if kinds &= c.kinds; kinds == 0 && c.kinds != 0 && c.kinds != detect.AnyKind {
-		c.Outlier, c.OutlierLine = text, line
+// ParseColumnTypes parses the arguments of --type, such as price=numeric(12,2).
+func ParseColumnTypes(texts []string) (list []ColumnType, err error) {
+	for _, text := range texts {
+		at := strings.LastIndexByte(text, '=')
+		if at <= 0 {
+			return nil, fmt.Errorf("--type: %q does not name a column and its type, as in "+
+				"'price=numeric(12,2)'", text)
+		}
+		t, err := ParseType(text[at+1:])
+		if err != nil {
+			return nil, fmt.Errorf("--type: %w", err)
+		}
+		list = append(list, ColumnType{strings.TrimSpace(text[:at]), t})
 	}
-	c.kinds = kinds
+	return list, nil
 }
 
-// Describe reads an entire file for which no relation exists yet, and infers types that can hold
-// all of its values. It never chooses a floating-point type, because floating-point sums depend on
-// the order of the rows.
-func Describe(in io.ReaderAt, config FileConfig) ([]Column, error) {
-	cols, err := describe(in, config)
+// Describe reads an entire file for which no relation exists yet. It takes the types from the
+// file's schema if it has one, and otherwise infers types that hold all values. It then reads the
+// file as a load would, into a table if there is a primary key, and fails where the load would.
+func Describe(in io.ReaderAt, config FileConfig, key ...string) ([]Column, error) {
+	cols, err := describe(in, config, key)
 	return cols, config.collectRefusals(err, func(config FileConfig) error {
-		_, err := describe(in, config)
+		_, err := describe(in, config, key)
 		return err
 	})
 }
 
-func describe(in io.ReaderAt, config FileConfig) ([]Column, error) {
+func describe(in io.ReaderAt, config FileConfig, key []string) ([]Column, error) {
 	if err := config.Check(); err != nil {
 		return nil, err
 	}
-	config.Checked = maxChecked
+	config.Checked, config.Resume = maxChecked, Resume{}
 	f := &File{
 		limit: math.MaxInt64, config: config, parser: detect.NewParser(config.Options),
 		schema: &rows.Schema{Relation: &api.Relation{}},
@@ -77,204 +83,267 @@ func describe(in io.ReaderAt, config FileConfig) ([]Column, error) {
 			return nil, err
 		}
 	}
-	cols, err := f.kinds()
+	profile := f.profileTable
+	if f.json {
+		profile = f.profileJSON
+	}
+	profiles, err := profile()
 	if err != nil {
 		return nil, err
 	}
-	names := make([]string, len(cols))
-	for i, c := range cols {
-		names[i] = c.Name
-	}
-	rel := &api.Relation{Name: "the new stream"}
-	for i, name := range detect.ColumnNames(names) {
-		c := &cols[i]
-		c.Name = name
-		t := c.kinds.Type()
-		if c.nested {
-			t = value.Of(value.JSONB)
-		}
-		rel.Columns = append(rel.Columns, api.RelationColumn{Name: c.Name, Type: t.String()})
-	}
-	schema, err := rows.NewSchema(rel)
+	cols, err := f.columnsOf(profiles)
 	if err != nil {
-		return nil, errors.New("the file has no columns with names")
+		return nil, err
 	}
-	config.Resume = Resume{}
-	// bad rows are reported when the file is loaded
-	config.OnBadRow = func(BadRow) error { return nil }
+	schema, err := schemaFor(cols, key)
+	if err != nil {
+		return nil, err
+	}
 	src, err := openOnce(in, schema, config)
 	if err != nil {
 		return nil, err
 	}
-	out := make([]Column, len(cols))
-	for i, c := range cols {
-		out[i] = c.Column
-	}
-	return out, measure(src, schema, out)
+	return cols, measure(src, schema, cols)
 }
 
-// kinds reads all fields and computes the candidate types of each column.
-func (f *File) kinds() ([]column, error) {
+// columnsOf chooses the names and types of the columns.
+func (f *File) columnsOf(profiles []*profile) ([]Column, error) {
+	if len(profiles) == 0 {
+		return nil, errors.New("the file has no columns with names")
+	}
+	names := make([]string, len(profiles))
+	for i, p := range profiles {
+		names[i] = p.name
+	}
+	cols, named := make([]Column, len(names)), make([]detect.Column, len(names))
+	for i, name := range detect.ColumnNames(names) {
+		cols[i].Name, named[i].Name = name, name
+		cols[i].Type, cols[i].Note = profiles[i].infer(name, f.lineWord())
+	}
+	for _, chosen := range f.config.Types {
+		at := detect.FindColumn(named, chosen.Column)
+		if at < 0 {
+			return nil, fmt.Errorf("--type: the file has no column %q", chosen.Column)
+		}
+		cols[at].Type, cols[at].Note = chosen.Type, ""
+	}
+	return cols, nil
+}
+
+// schemaFor returns the schema that a relation with these columns will have. Key columns may be
+// named as in the file or as in the relation.
+func schemaFor(cols []Column, key []string) (*rows.Schema, error) {
+	rel := &api.Relation{Name: "the new relation"}
+	for _, c := range cols {
+		rel.Columns = append(rel.Columns, api.RelationColumn{Name: c.Name, Type: c.Type.String()})
+	}
+	schema, err := rows.NewSchema(rel)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range key {
+		at := detect.FindColumn(schema.Columns(), name)
+		if at < 0 {
+			return nil, fmt.Errorf("--primary-key: the file has no column %q", name)
+		}
+		rel.Kind, rel.Key = "table", append(rel.Key, at)
+	}
+	return schema, nil
+}
+
+// newProfiles finds the header of any file but JSON, and returns an empty profile for each column.
+func (f *File) newProfiles() (profiles []*profile, err error) {
+	if f.declared == nil {
+		head, err := f.head()
+		if err != nil {
+			return nil, err
+		}
+		var names []string
+		f.layout, names, err = detect.InferLayout(head, f.config.Options)
+		for _, name := range names {
+			profiles = append(profiles, newProfile(name, f.parser))
+		}
+		return profiles, err
+	}
+	var cols []detect.Column
+	for _, c := range f.declared.columns {
+		name := strings.TrimSpace(c.name)
+		if name == "" || detect.IsIgnored(f.config.Ignore, name) {
+			continue
+		}
+		if c.append == nil {
+			return nil, fmt.Errorf("column %s is a map, a list of lists or structures, or of another "+
+				"type that cannot be loaded: leave it out with --ignore %[1]q", name)
+		}
+		p := newProfile(name, f.parser)
+		if p.declared = c.sqlType(); p.declared.Kind == value.Timestamp && f.config.Zone != "" {
+			p.declared = value.Of(value.TimestampTZ)
+		}
+		profiles, cols = append(profiles, p), append(cols, detect.Column{Name: name})
+	}
+	if len(cols) > 0 {
+		f.layout, err = detect.DeclaredLayout(f.declared.names(), "", "", cols, f.config.Options)
+	}
+	return profiles, err
+}
+
+// profileTable reads all fields of any file but JSON.
+func (f *File) profileTable() ([]*profile, error) {
+	profiles, err := f.newProfiles()
+	if err != nil || len(profiles) == 0 {
+		return nil, err
+	}
+	table, err := f.table()
+	if err != nil {
+		return nil, err
+	}
+	var first []detect.Field // observed last, after it has been compared with the other rows
+	firstLine := 0
+	for {
+		record, err := table.Record()
+		switch {
+		case errors.Is(err, io.EOF):
+			if err := f.refuseUnits(profiles, first, firstLine); err != nil {
+				return nil, err
+			}
+			f.observe(profiles, first, firstLine)
+			return profiles, nil
+		case errors.As(err, new(*rows.InputError)): // reported when the rows are parsed
+		case err != nil:
+			return nil, err
+		case first == nil:
+			first, firstLine = slices.Clone(record), table.Line()
+		default:
+			f.observe(profiles, record, table.Line())
+		}
+	}
+}
+
+// valueOf returns the field of a record for column i, and whether it has a value.
+func (f *File) valueOf(record []detect.Field, i int) (field detect.Field, ok bool) {
+	if at := f.layout.Fields[i]; at >= 0 && at < len(record) {
+		field = record[at]
+	}
+	return field, field.Text != "" && !slices.Contains(f.config.Null, field.Text) &&
+		(f.typed == nil || field.Quoted || field.Text[0] != '#')
+}
+
+// observe adds the values of a record to the profiles.
+func (f *File) observe(profiles []*profile, record []detect.Field, line int) {
+	for i, p := range profiles {
+		switch field, ok := f.valueOf(record, i); {
+		case !ok || f.declared != nil && p.declared.Kind != value.Text:
+		case f.typed == nil:
+			p.observeText(field.Text, detect.AnyKind, line)
+		case field.Quoted:
+			p.observeText(field.Text, 0, line)
+		default:
+			p.observeTyped(field.Text, field.Kind, line)
+		}
+	}
+}
+
+// refuseUnits returns an error if the first row looks like units or a second header: it has only
+// text, also in a column in which all other rows have numbers or dates.
+func (f *File) refuseUnits(profiles []*profile, first []detect.Field, line int) error {
+	if f.config.SkipFirst >= 0 || f.declared != nil {
+		return nil
+	}
+	example, isRow := "", true // isRow: it may be a row whose numbers are missing
+	for i, p := range profiles {
+		field, ok := f.valueOf(first, i)
+		switch typed := p.kinds != 0 && p.values > 0; {
+		case !ok:
+			isRow = isRow && p.values == 0
+		case field.Kind != value.Null || f.parser.KindsOf(field.Text) != 0:
+			return nil
+		case typed:
+			isRow = isRow && detect.MayMeanNull(field.Text)
+			if example == "" {
+				example = fmt.Sprintf("%q in column %s", field.Text, p.name)
+			}
+		}
+	}
+	if example == "" || isRow {
+		return nil
+	}
+	return &detect.Refusal{Reason: fmt.Sprintf("%s %d looks like units or a second header, because "+
+		"it has only text, such as %s: use --skip-first 1 to leave it out, --header %[2]d if it names "+
+		"the columns, or --skip-first 0 to load it", f.lineWord(), line, example)}
+}
+
+// profileJSON reads all members of a JSON file.
+func (f *File) profileJSON() (profiles []*profile, err error) {
 	text, err := f.characters()
 	if err != nil {
 		return nil, err
 	}
-	if f.json {
-		return jsonKinds(text, f.config.Ignore)
-	}
-	head, err := io.ReadAll(io.LimitReader(text, headBytes))
-	if err != nil {
-		return nil, fmt.Errorf("read the file: %w", err)
-	}
-	opt := f.config.Options
-	if f.typed {
-		opt.Separator = ","
-	}
-	layout, names, err := detect.InferLayout(head, opt)
-	if err != nil {
-		return nil, err
-	}
-	cols := make([]column, len(names))
-	for i, name := range names {
-		cols[i] = column{Column: Column{Name: name}, kinds: detect.AnyKind}
-	}
-	r := detect.NewRecords(io.MultiReader(bytes.NewReader(head), text), layout.Separator)
-	r.SkipSpace, r.Counted = layout.SkipSpace, f.typed
-	for {
-		record, err := r.Next()
-		if errors.Is(err, io.EOF) {
-			return cols, nil
-		}
-		if errors.As(err, new(*detect.RecordError)) || err == nil &&
-			(r.Line() <= layout.Line || layout.CheckWidth(record) != "") {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		for i, at := range layout.Fields {
-			if at >= len(record) || record[at].Text == "" ||
-				slices.Contains(f.config.Null, record[at].Text) ||
-				f.typed && !record[at].Quoted && record[at].Text[0] == '#' {
-				continue
-			}
-			kinds := detect.Kinds(0)
-			if !f.typed || !record[at].Quoted {
-				kinds = detect.KindsOf(record[at].Text)
-			}
-			cols[i].observe(record[at].Text, kinds, r.Line())
-		}
-	}
-}
-
-// jsonKinds is kinds for NDJSON. A JSON string is either text or a date or timestamp.
-func jsonKinds(text io.Reader, ignore []string) (cols []column, err error) {
-	index := map[string]int{}
-	lines := detect.NewLines(text)
-	for {
+	byName := map[string]*profile{}
+	var invalid error // the first line that is no object
+	for lines := detect.NewLines(text); ; {
 		line, err := lines.Next()
-		if errors.Is(err, io.EOF) {
-			return cols, nil
-		}
-		if err != nil {
+		switch {
+		case errors.Is(err, io.EOF) && len(profiles) == 0:
+			return nil, invalid
+		case errors.Is(err, io.EOF):
+			return profiles, nil
+		case err != nil:
 			return nil, err
 		}
-		if strings.TrimSpace(line) == "" {
+		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		d := json.NewDecoder(strings.NewReader(line))
-		if open, err := d.Token(); err != nil || open != json.Delim('{') {
-			return nil, &rows.InputError{Line: lines.Line(), Reason: "the line is not a JSON object"}
-		}
-		for d.More() {
-			name, err := d.Token()
-			var raw json.RawMessage
-			if err = errors.Join(err, d.Decode(&raw)); err != nil {
-				return nil, &rows.InputError{Line: lines.Line(), Reason: "the line is not a JSON object"}
+		if line[0] != '{' || !json.Valid([]byte(line)) { // reported when the rows are parsed
+			if invalid == nil {
+				invalid = &rows.InputError{
+					Line: lines.Line(), Row: f.array,
+					Reason: "not a JSON object; a file must have one array of objects, or one on each line",
+				}
 			}
-			if detect.IsIgnored(ignore, name.(string)) {
+			continue
+		}
+		for name, member := range value.JSONParts(line) {
+			name = value.UnquoteJSON(name)
+			if detect.IsIgnored(f.config.Ignore, name) {
 				continue
 			}
-			at, known := index[name.(string)]
-			if !known {
-				at, index[name.(string)] = len(cols), len(cols)
-				cols = append(cols, column{Column: Column{Name: name.(string)}, kinds: detect.AnyKind})
+			if byName[name] == nil {
+				byName[name] = newProfile(name, f.parser)
+				profiles = append(profiles, byName[name])
 			}
-			cols[at].observeJSON(raw, lines.Line())
+			byName[name].observeJSON(member, f.config.Null, lines.Line())
 		}
 	}
 }
 
-func (c *column) observeJSON(raw json.RawMessage, line int) {
-	text := string(raw)
-	switch raw[0] {
-	case 'n':
-		return
-	case '{', '[':
-		c.nested, c.kinds = true, 0
-	case '"':
-		if json.Unmarshal(raw, &text) == nil {
-			c.observe(text, detect.KindsOf(text)&(detect.IsDate|detect.IsTimestamp|detect.IsTimestampTZ),
-				line)
-		}
-	default:
-		c.observe(text, detect.KindsOf(text), line)
-	}
-}
-
-// measure determines the precision and scale of numbers, the disorder of timestamps, and which
-// columns are unique or have NULLs.
+// measure determines the disorder of timestamps, and which columns are unique or have NULLs.
 func measure(src *File, schema *rows.Schema, out []Column) error {
-	type sizes struct{ whole, fraction int }
-	numbers, latest := make([]sizes, len(out)), make([]int64, len(out))
+	latest := make([]int64, len(out))
 	for i := range latest {
 		latest[i] = math.MinInt64
 	}
-	cols, keys := schema.NewColumns(checkRows), newKeyCandidates(schema)
+	rows, keys := chunk{cols: schema.NewColumns(checkRows)}, newKeyCandidates(schema)
 	for {
-		for _, c := range cols {
-			c.Reset()
-		}
-		n, err := src.Fill(cols, checkRows)
-		if err != nil {
+		rows.reset()
+		if err := src.next(&rows, checkRows); err != nil {
 			return err
 		}
-		if n == 0 {
+		if len(rows.ends) == 0 {
 			keys.report(out)
-			break
+			return nil
 		}
-		keys.observe(cols)
-		for i, c := range cols {
+		keys.observe(rows.cols)
+		for i, c := range rows.cols {
 			out[i].Nulls = out[i].Nulls || c.HasNulls()
-			switch c.Type.Kind {
-			case value.Numeric:
-				var digits []byte
-				for row, d := range c.Decs {
-					if !c.IsNull(row) {
-						digits = d.Abs().AppendText(digits[:0])
-						integer, _, _ := bytes.Cut(digits, []byte("."))
-						numbers[i].whole = max(numbers[i].whole, len(integer))
-						numbers[i].fraction = max(numbers[i].fraction, int(d.Scale))
-					}
-				}
-			case value.Timestamp, value.TimestampTZ:
-				for row, at := range c.Ints {
-					if !c.IsNull(row) {
-						latest[i] = max(latest[i], at)
-						out[i].Disorder = max(out[i].Disorder, latest[i]-at)
-					}
+			if c.Type.Kind != value.Timestamp && c.Type.Kind != value.TimestampTZ {
+				continue
+			}
+			for row, at := range c.Ints {
+				if !c.IsNull(row) {
+					latest[i] = max(latest[i], at)
+					out[i].Disorder = max(out[i].Disorder, latest[i]-at)
 				}
 			}
 		}
 	}
-	for i := range out {
-		if out[i].Type = schema.Types[i]; out[i].Type.Kind != value.Numeric {
-			continue
-		}
-		const headroom, least = 3, 7 // digits before the decimal point
-		scale := numbers[i].fraction
-		precision := min(value.MaxPrecision, scale+max(numbers[i].whole+headroom, least))
-		out[i].Type.Precision, out[i].Type.Scale = uint8(precision), uint8(scale)
-	}
-	return nil
 }

@@ -1,4 +1,4 @@
-// Package load loads CSV, NDJSON, Excel and Parquet files into a stream or table, each row exactly
+// Package load loads CSV, JSON, Excel and Parquet files into a stream or table, each row exactly
 // once. A file may be compressed, partly loaded already, contain bad rows, or still be growing.
 //
 //	file --> OpenFile --> loader --> client.Writer     Job.Run: load a file once
@@ -12,10 +12,13 @@
 //
 // # Formats
 //
-// Workbooks and Parquet files are converted to typed CSV text, in which strings are quoted and all
-// other values are not. Header detection, bad rows and resumption therefore work in the same way
-// for every format. The conversion is repeated to compute fingerprints, which costs time but no
-// memory or disk space.
+// Every format is read as records of fields, which package rows converts to values. The fields of
+// workbooks and Parquet files keep their types: only strings are interpreted as in CSV, and the
+// schema of a Parquet file replaces the header. A JSON array is read as one element per line.
+// Job.Statement reads the same records as the load does.
+//
+// A workbook or Parquet file also has a text, which is like CSV. Positions and fingerprints refer
+// to it, and bad rows are written in it.
 //
 // Package detect infers the format from the data. Where the data is ambiguous, the load is refused
 // with the flag that resolves it; nothing is guessed.

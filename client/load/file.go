@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"weir/client/detect"
@@ -28,7 +29,7 @@ const (
 // FileConfig specifies how a file is read.
 type FileConfig struct {
 	detect.Options
-	JSON  bool   // a text file is NDJSON rather than CSV
+	JSON  bool   // a text file is JSON rather than CSV
 	Sheet string // workbook sheet; empty for the first with a matching header
 	// OnBadRow receives each bad row verbatim, and the other rows are loaded. If it is nil, a bad row
 	// causes the file to be refused.
@@ -40,15 +41,27 @@ type FileConfig struct {
 	// SkipLast is the number of lines to skip at the end of the file. If it is negative, meaning
 	// unspecified, a file whose last line looks like a total is refused.
 	SkipLast int
+	// SkipFirst is the number of lines to skip below the header. If it is negative, meaning
+	// unspecified, Describe refuses a file whose first row looks like units.
+	SkipFirst int
+	// Exact makes a row bad if its columns would round a value.
+	Exact bool
+	// TrustFormulas loads the stored values of formulas that may not have been calculated.
+	TrustFormulas bool
+	// Types overrides the types that Describe infers.
+	Types []ColumnType
 	// Growing is set if the file may still be being written. An unterminated last line is then held
 	// back.
 	Growing bool
-	// Rejection is the reason why the network rejected the first uncommitted row. If it is set, that
-	// row is treated as bad.
-	Rejection string
 	// Follow is set if rows will be appended after the current end; see File.More.
 	Follow bool
 	Resume
+
+	trackedKeys int  // how many primary keys to remember, to find duplicates within the file
+	keepOrigins bool // fill chunk.origins
+	// countFrom is the offset at which a load began, if it has reopened the file since. The rounded
+	// values of the rows that it has committed are counted again.
+	countFrom *int64
 }
 
 // File is a client.Source that reads a file. It infers the encoding, separator, header, date order
@@ -56,6 +69,7 @@ type FileConfig struct {
 type File struct {
 	content
 	rows   rows.Reader
+	source typedRows // below rows, for a typed file
 	config FileConfig
 	schema *rows.Schema
 
@@ -70,7 +84,9 @@ type File struct {
 	bad         int      // bad rows read
 	blank       []BadRow // trailing blank rows, which are bad only if a row follows
 	end         bool
-	seen        int64 // end offset of the last row read, including bad rows
+	seen        int64   // end offset of the last row read, including bad rows
+	keys        *keySet // nil if duplicate keys are left to the network
+	rounding    rounding
 	marks
 }
 
@@ -78,6 +94,14 @@ type File struct {
 type chunk struct {
 	cols []*value.Vec
 	ends []int64
+	// origins is what a bad row needs if the network rejects the row; see FileConfig.keepOrigins.
+	origins []origin
+}
+
+// origin is the line number and the text of a row.
+type origin struct {
+	line int
+	raw  string
 }
 
 // BadRow is a row that cannot be loaded. Text and Header have an extra column named cause, which is
@@ -86,13 +110,15 @@ type BadRow struct {
 	Header string // CSV only
 	Text   string
 	Cause  *rows.InputError
+	raw    string // Text without the cause
 }
 
 // BadRows is the error for a file that is refused because of bad rows.
 type BadRows struct {
 	Listed []*rows.InputError // the first MaxListed
 	Count  int
-	Last   int // how many are at the end of the file, where a total would be
+	Last   int  // how many are at the end of the file, where a total would be
+	First  bool // the first row is bad and may have units
 }
 
 func (e *BadRows) Error() string {
@@ -107,6 +133,9 @@ func (e *BadRows) Error() string {
 		if more := e.Count - len(e.Listed); more > 0 {
 			fmt.Fprintf(&b, "\n  and %d more", more)
 		}
+	}
+	if e.First {
+		b.WriteString("\nif the first row has units or is part of the header, use --skip-first 1")
 	}
 	if e.Last > 0 {
 		fmt.Fprintf(&b, "\nto leave out the end of the file, such as a total, use --skip-last %d", e.Last)
@@ -138,7 +167,7 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 	if err := f.detectFormat(in); err != nil {
 		return nil, err
 	}
-	f.parser.Rows = f.typed
+	f.parser.Rows = f.countsRows()
 	if err := f.resume(); err != nil {
 		return nil, err
 	}
@@ -181,11 +210,15 @@ func wasLoaded(in io.ReaderAt, schema *rows.Schema, config FileConfig) bool {
 	return err == nil && known != nil
 }
 
-// canGrow reports whether a file is uncompressed text, the only format that can be appended to.
-func canGrow(in io.ReaderAt) bool {
+// canGrow reports whether a file is uncompressed lines, the only format that can be appended to.
+func canGrow(in io.ReaderAt, json bool) bool {
 	kind, err := kindOf(in)
-	return err == nil && kind == fileText && !fileio.IsCompressed(in)
+	return err == nil && kind == fileText && !fileio.IsCompressed(in) &&
+		!(json && isArray(in, &detect.Text{}))
 }
+
+// countsRows reports whether messages number the rows of the file rather than its lines.
+func (f *File) countsRows() bool { return f.typed != nil || f.array }
 
 // detectFormat determines the container format, the encoding and the layout.
 func (f *File) detectFormat(in io.ReaderAt) (err error) {
@@ -197,7 +230,7 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 			return err
 		}
 	}
-	if f.config.Growing && !f.config.Follow && !f.typed {
+	if f.config.Growing && !f.config.Follow && f.typed == nil {
 		if err := f.holdPartialLine(); err != nil {
 			return err
 		}
@@ -205,27 +238,33 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 	if f.json {
 		return nil
 	}
-	text, err := f.characters()
-	if err != nil {
+	name, cols := f.schema.Relation.Name, f.schema.Columns()
+	if t := f.declared; t != nil {
+		f.layout, err = detect.DeclaredLayout(t.names(), t.header(), name, cols, f.config.Options)
 		return err
 	}
-	head, err := io.ReadAll(io.LimitReader(text, headBytes))
+	head, err := f.head()
 	if err != nil {
-		return fmt.Errorf("read the file: %w", err)
+		return err
 	}
 	if len(head) == 0 {
 		return errEmpty
 	}
-	f.layout, err = f.findLayout(head)
+	f.layout, err = detect.FindLayout(head, name, cols, f.config.Options)
 	return err
 }
 
-func (f *File) findLayout(head []byte) (*detect.Layout, error) {
-	opt := f.config.Options
-	if f.typed {
-		opt.Separator = ","
+// head returns the part of the text that is searched for the header.
+func (f *File) head() ([]byte, error) {
+	text, err := f.characters()
+	if err != nil {
+		return nil, err
 	}
-	return detect.FindLayout(head, f.schema.Relation.Name, f.schema.Columns(), opt)
+	head, err := io.ReadAll(io.LimitReader(text, headBytes))
+	if err != nil {
+		return nil, fmt.Errorf("read the file: %w", err)
+	}
+	return head, nil
 }
 
 // characters returns the text to load from its beginning, as UTF-8 without a byte-order mark.
@@ -238,34 +277,73 @@ func (f *File) characters() (io.Reader, error) {
 }
 
 // rewind positions the row reader at the first row.
-func (f *File) rewind() error {
+func (f *File) rewind() (err error) {
 	f.metered.read.Store(0)
+	f.checked, f.end, f.good, f.bad, f.blank = nil, false, 0, 0, nil
+	f.rounding = rounding{Rounding: rows.Rounding{Refuse: f.config.Exact}}
+	f.keys = newKeySet(f.schema, f.config.trackedKeys, f.lineWord())
+	if !f.json {
+		f.rows, err = f.table()
+		return err
+	}
 	text, err := f.open(f.metered)
 	if err != nil {
 		return err
 	}
-	if f.limit < math.MaxInt64 {
-		text = io.LimitReader(text, f.limit)
+	objects := rows.NewJSON(io.LimitReader(text, f.limit), f.schema, f.parser, f.config.Ignore,
+		f.transcoded)
+	objects.Rounding, objects.Null = &f.rounding.Rounding, f.config.Null
+	objects.More(f.config.Follow)
+	f.rows = objects
+	return nil
+}
+
+// lineWord returns what messages call a line of the file.
+func (f *File) lineWord() string {
+	if f.countsRows() {
+		return "row"
 	}
-	f.checked, f.end, f.good, f.bad, f.blank = nil, false, 0, 0, nil
-	if f.json {
-		f.rows = rows.NewJSON(text, f.schema, f.parser, f.config.Ignore, f.transcoded)
-		f.rows.More(f.config.Follow)
-		return nil
+	return "line"
+}
+
+// table returns a reader for the rows below the header of any file but JSON.
+func (f *File) table() (*rows.CSV, error) {
+	records, err := f.records()
+	if err != nil {
+		return nil, err
 	}
-	table := &rows.CSV{
-		Records: detect.NewRecords(text, f.layout.Separator), Schema: f.schema, Layout: f.layout,
-		Parser: f.parser, Options: &f.config.Options, Transcoded: f.transcoded, Typed: f.typed,
-	}
-	table.SkipSpace, table.Counted = f.layout.SkipSpace, f.typed
-	table.More(f.config.Follow)
-	for table.Line() < f.layout.Line {
-		if _, err := table.Records.Next(); err != nil && !errors.As(err, new(*detect.RecordError)) {
-			return err
+	records.More(f.config.Follow)
+	for records.Line() < f.layout.Line {
+		if _, err := records.Next(); err != nil && !errors.As(err, new(*detect.RecordError)) {
+			return nil, err
 		}
 	}
-	f.rows = table
-	return nil
+	return &rows.CSV{
+		Records: records, Schema: f.schema, Layout: f.layout, Parser: f.parser,
+		Options: &f.config.Options, Transcoded: f.transcoded, Typed: f.typed != nil,
+		Skip: f.config.SkipFirst, Rounding: &f.rounding.Rounding,
+	}, nil
+}
+
+// records returns a reader for all records, including the header.
+func (f *File) records() (_ rows.Records, err error) {
+	if f.typed != nil {
+		targets := make([]value.Type, f.layout.Width)
+		for i, t := range f.schema.Types {
+			if at := f.layout.Fields[i]; at >= 0 {
+				targets[at] = t
+			}
+		}
+		f.source, err = f.typed(f.metered, f.layout, targets)
+		return &typedRecords{in: f.source, limit: f.limit}, err
+	}
+	text, err := f.open(f.metered)
+	if err != nil {
+		return nil, err
+	}
+	records := detect.NewRecords(io.LimitReader(text, f.limit), f.layout.Separator)
+	records.SkipSpace = f.layout.SkipSpace
+	return records, nil
 }
 
 // check parses and buffers the rows in the first config.Checked bytes, and returns the bad ones.
@@ -281,6 +359,9 @@ func (f *File) check() (*BadRows, error) {
 	f.config.OnBadRow = func(row BadRow) error {
 		if bad.Count++; bad.Count <= MaxListed {
 			bad.Listed = append(bad.Listed, row.Cause)
+		}
+		if bad.Count == 1 {
+			bad.First = f.good == 0 && f.mayBeUnits(row)
 		}
 		if bad.Last++; f.good > lastGood {
 			bad.Last, lastGood = 1, f.good
@@ -302,9 +383,10 @@ func (f *File) check() (*BadRows, error) {
 			f.checked = append(f.checked, next)
 		}
 	}
-	if !f.end || f.good > lastGood || f.good == 0 || f.json {
+	if !f.end || f.good > lastGood || f.good == 0 || f.json || f.declared != nil {
 		bad.Last = 0
 	}
+	bad.First = bad.First && f.good > 0
 	if f.parser.Learn || onBadRow == nil || f.config.MaxBad.Exceeded(f.bad, f.good) {
 		return bad, nil
 	}
@@ -316,6 +398,18 @@ func (f *File) check() (*BadRows, error) {
 	return bad, nil
 }
 
+// mayBeUnits reports whether a bad row at the top of the file has no number or date.
+func (f *File) mayBeUnits(row BadRow) bool {
+	if f.json || f.declared != nil || f.from.Next > 0 || f.config.SkipFirst >= 0 ||
+		row.Cause.Column == "" {
+		return false
+	}
+	record, _ := detect.NewRecords(strings.NewReader(row.raw), f.layout.Separator).Next()
+	return !slices.ContainsFunc(record, func(field detect.Field) bool {
+		return f.parser.KindsOf(field.Text) != 0
+	})
+}
+
 // badRow appends the cause to the text of a row.
 func (f *File) badRow(row string, why *rows.InputError) BadRow {
 	if f.json {
@@ -324,11 +418,11 @@ func (f *File) badRow(row string, why *rows.InputError) BadRow {
 			cause, _ := json.Marshal(why.Error())
 			text = object + `,"cause":` + string(cause) + "}"
 		}
-		return BadRow{Text: text, Cause: why}
+		return BadRow{Text: text, Cause: why, raw: row}
 	}
 	separator := string(f.layout.Separator)
 	return BadRow{
-		Header: f.layout.Header + separator + "cause", Cause: why,
+		Header: f.layout.Header + separator + "cause", Cause: why, raw: row,
 		Text: row + separator + `"` + strings.ReplaceAll(why.Error(), `"`, `""`) + `"`,
 	}
 }
@@ -340,6 +434,7 @@ const maxBlank = 10_000
 // fill reads rows from the file. It reports bad rows and skips rows that are already committed.
 func (f *File) fill(to *chunk, maxRows int) error {
 	for len(to.ends) < maxRows {
+		f.rounding.Last = f.rounding.Last[:0]
 		err := f.rows.Next(to.cols)
 		line, end := f.rows.Position()
 		bad, isBad := errors.AsType[*rows.InputError](err)
@@ -354,19 +449,20 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		case err != nil && !isBad:
 			return err
 		case committed:
-			for _, c := range to.cols {
-				c.Truncate(len(to.ends))
+			if from := f.config.countFrom; err == nil && from != nil && end > *from && line >= f.first {
+				f.rounding.count(line)
 			}
+			to.dropPartial()
 			continue
 		case isBad && bad.Blank && len(f.blank) < maxBlank:
 			f.blank = append(f.blank, f.badRow(f.rows.Raw(), bad))
 			continue
 		}
-		if err == nil && f.good+f.bad == 0 && f.config.Rejection != "" {
-			for _, c := range to.cols {
-				c.Truncate(len(to.ends))
+		if err == nil && f.keys != nil {
+			if reason := f.keys.add(to.cols, len(to.ends), line); reason != "" {
+				to.dropPartial()
+				isBad, bad = true, &rows.InputError{Line: line, Reason: reason, Row: f.countsRows()}
 			}
-			isBad, bad = true, &rows.InputError{Line: line, Reason: f.config.Rejection, Row: f.typed}
 		}
 		for _, row := range f.blank {
 			if err := f.reportBadRow(row); err != nil {
@@ -381,10 +477,29 @@ func (f *File) fill(to *chunk, maxRows int) error {
 			continue
 		}
 		to.ends = append(to.ends, end)
+		if f.config.keepOrigins {
+			to.origins = append(to.origins, origin{line, f.rows.Raw()})
+		}
+		f.rounding.count(line)
 		f.good++
 	}
 	f.metered.text.Store(f.seen)
 	return nil
+}
+
+// dropPartial removes the values that were appended after the last complete row.
+func (c *chunk) dropPartial() {
+	for _, col := range c.cols {
+		col.Truncate(len(c.ends))
+	}
+}
+
+// reset removes all rows.
+func (c *chunk) reset() {
+	for _, col := range c.cols {
+		col.Reset()
+	}
+	c.ends, c.origins = c.ends[:0], c.origins[:0]
 }
 
 // reportBadRow passes a bad row to OnBadRow. It returns an error if there is no handler or there
@@ -400,7 +515,7 @@ func (f *File) reportBadRow(row BadRow) error {
 	return f.config.OnBadRow(row)
 }
 
-// next appends up to maxSheetRows rows to a chunk, or none at the end of the file.
+// next appends up to maxRows rows to a chunk, or none at the end of the file.
 func (f *File) next(to *chunk, maxRows int) error {
 	f.started = true
 	for len(to.ends) < maxRows && len(f.checked) > 0 {
@@ -409,6 +524,9 @@ func (f *File) next(to *chunk, maxRows int) error {
 			col.AppendVec(next.cols[i].Slice(f.at, f.at+n))
 		}
 		to.ends = append(to.ends, next.ends[f.at:f.at+n]...)
+		if f.config.keepOrigins {
+			to.origins = append(to.origins, next.origins[f.at:f.at+n]...)
+		}
 		f.consume(n)
 	}
 	if len(to.ends) > 0 || f.end {
@@ -436,7 +554,7 @@ func (f *File) Fill(cols []*value.Vec, maxRows int) (int, error) {
 	return len(to.ends), err
 }
 
-// available returns the number of rows left in the first chunk, up to maxSheetRows.
+// available returns the number of rows left in the first chunk, up to maxRows.
 func (f *File) available(maxRows uint64) int {
 	return int(min(maxRows, uint64(len(f.checked[0].ends)-f.at)))
 }
@@ -457,10 +575,7 @@ func (f *File) Skip(maxRows uint64) (rows uint64, err error) {
 	}
 	over := chunk{cols: f.schema.NewColumns(checkRows)}
 	for rows < maxRows && !f.end && err == nil {
-		for _, c := range over.cols {
-			c.Reset()
-		}
-		over.ends = over.ends[:0]
+		over.reset()
 		err = f.fill(&over, int(min(maxRows-rows, checkRows)))
 		rows += uint64(len(over.ends))
 	}
@@ -471,7 +586,15 @@ func (f *File) Skip(maxRows uint64) (rows uint64, err error) {
 func (f *File) Notes() (notes []string) {
 	notes = append(notes, f.notes...)
 	if f.layout != nil {
-		notes = append(notes, f.layout.Notes(f.typed)...)
+		notes = append(notes, f.layout.Notes(f.typed != nil)...)
+	}
+	if f.source != nil {
+		notes = append(notes, f.source.notes()...)
+	}
+	if f.config.Zone != "" && !slices.ContainsFunc(f.schema.Types, func(t value.Type) bool {
+		return t.Kind == value.TimestampTZ || t.Elem == value.TimestampTZ
+	}) {
+		notes = append(notes, "--zone has no effect, because no column is of type timestamptz")
 	}
 	return append(notes, f.parser.Notes()...)
 }

@@ -33,12 +33,16 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher(), start: time.Now()}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
 	defer f.watch.Close()
+	f.badRows = &badFile{name: trimCompressedExt(patterns[0])}
+	defer f.badRows.close()
 	for left := Attempts; ; left-- {
 		before := f.res.Rows
 		err := f.attempt(ctx)
 		f.res.Seconds = time.Since(f.start).Seconds()
 		switch {
-		case !client.IsLaneConflict(err):
+		case f.startIsolating(err):
+			left++
+		case !isConflict(err):
 			return &f.res, err
 		case left == 0:
 			return &f.res, writerInUseError(j.Writer.Writer, err)
@@ -57,7 +61,7 @@ type follower struct {
 	reportedAt   time.Time // time of the last progress message
 	reportedRows uint64    // row count in that message
 
-	w       *client.Writer
+	w       *lane
 	config  FileConfig
 	badRows *badFile
 	open    []*followedFile
@@ -65,12 +69,13 @@ type follower struct {
 
 // followedFile is a file that has been read to its current end.
 type followedFile struct {
-	in     *input
-	info   os.FileInfo // as of the last read
-	src    *File       // nil if not opened yet, or if the format cannot grow
-	loader *loader
-	ended  bool // an unterminated last line counts as complete
-	retry  bool // opening failed while it was being written; retry later
+	in      *input
+	info    os.FileInfo // as of the last read
+	src     *File       // nil if not opened yet, or if the format cannot grow
+	loader  *loader
+	ended   bool // an unterminated last line counts as complete
+	rounded int  // rounded values that the result includes
+	retry   bool // opening failed while it was being written; retry later
 }
 
 func (f *follower) attempt(ctx context.Context) (err error) {
@@ -82,15 +87,13 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 		f.res.Rows += uint64(rows)
 		f.res.Add(a)
 	}
-	if f.w, err = f.Client.NewWriter(writing, cfg); err != nil {
+	if f.w, err = openLane(writing, f.Client, cfg); err != nil {
 		return err
 	}
-	defer f.w.Close()
+	defer f.w.close()
 	defer f.close()
-	f.badRows = &badFile{name: trimCompressedExt(f.patterns[0])}
-	defer f.badRows.close()
 	counted := false
-	if f.config, counted, err = f.run.config(f.w, f.badRows.add); err != nil {
+	if f.config, counted, err = f.run.config(f.w.Writer, f.badRows.add); err != nil {
 		return err
 	}
 	if counted {
@@ -98,9 +101,6 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 	}
 	for {
 		err := f.loadAll(ctx)
-		if client.IsLaneConflict(err) {
-			return errors.Join(err, f.badRows.discard())
-		}
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
@@ -264,9 +264,10 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	o := &followedFile{in: in, info: file.Info}
 	f.name, f.run.notesPrinted = file.Name, false
 	config := f.config
-	config.Follow = canGrow(in)
+	json, _ := isJSON(in, f.Format, file.Name) // run.open reports the error
+	config.Follow = canGrow(in, json)
 	f.open = append(f.open, o)
-	src, err := f.run.open(f.w, in, config)
+	src, err := f.run.open(f.w.Writer, in, config)
 	switch fresh := time.Since(file.Info.ModTime()) < quietPeriod; {
 	case errors.Is(err, errEmpty) || err != nil && !config.Follow && fresh:
 		o.retry = !errors.Is(err, errEmpty)
@@ -274,7 +275,7 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	case err != nil:
 		return err
 	}
-	if o.loader, err = newLoader(src, f.w, f.Batch, f.sealer(ctx, f.w)); err != nil {
+	if o.loader, err = newLoader(src, f.w, f.Batch, f.sealer(ctx, f.w.Writer)); err != nil {
 		return err
 	}
 	if config.Follow {
@@ -293,6 +294,13 @@ func (f *follower) more(ctx context.Context, o *followedFile) error {
 // files that are opened later.
 func (f *follower) send(ctx context.Context, o *followedFile) error {
 	n, err := o.loader.Run(ctx)
+	if src := o.loader.f; src.rounding.total > o.rounded {
+		if o.rounded == 0 && f.roundedNoted == 0 {
+			f.printRounding(src)
+		}
+		f.res.Rounded += src.rounding.total - o.rounded
+		o.rounded = src.rounding.total
+	}
 	if p := o.loader.Position(); n > 0 {
 		f.config.Positions = append(slices.DeleteFunc(f.config.Positions, func(q client.Position) bool {
 			return q.Source == p.Source

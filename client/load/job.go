@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +27,7 @@ type Job struct {
 	// Complete treats an unterminated last line as complete, even in a recently modified file.
 	Complete bool
 	File     FileConfig
-	Format   string    // csv or ndjson, for text files; empty to use the extension
+	Format   string    // csv, ndjson or json, for text files; empty to use the extension
 	SkipBad  bool      // write bad rows to FILE.bad.csv
 	In       io.Reader // standard input
 	Progress *Progress // shared by all files; nil for one per file
@@ -48,6 +47,8 @@ type Result struct {
 	Height          int64   `json:"height"` // block of the last acknowledged batch
 	Seconds         float64 `json:"seconds"`
 	Aside           int     `json:"aside"` // bad rows that were not sent
+	// values that their columns have rounded
+	Rounded int `json:"rounded,omitempty"`
 	// number of a last line held back as incomplete
 	Waits   int    `json:"waits,omitempty"`
 	BadFile string `json:"bad_file,omitempty"` // the file with the bad rows
@@ -58,11 +59,12 @@ type run struct {
 	Job
 	name         string
 	notesPrinted bool // the notes about the format have been printed
+	roundedNoted int  // the number of rounded values that has been printed
 	seal         *sealer
 	res          Result
 
-	limit     int    // batch size while searching for a rejected row
-	rejection string // why the table rejected the next row
+	isolating bool   // the network has rejected a batch because of a row; see runIsolating
+	began     *int64 // the offset at which the first attempt resumed
 }
 
 // Run loads a file. Batches that an earlier load left in flight may still commit after this one has
@@ -82,16 +84,15 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 	start := time.Now()
 	badRows := r.badRows()
 	defer badRows.close()
-	once := badRows.once()
 	for left := Attempts; ; left-- {
 		before := r.res.Rows
-		err := r.attempt(ctx, in, badRows, once)
+		err := r.attempt(ctx, in, badRows)
 		r.res.Seconds = time.Since(start).Seconds()
-		if r.narrow(err) {
+		if r.startIsolating(err) {
 			left++
 			continue
 		}
-		if !client.IsLaneConflict(err) {
+		if !isConflict(err) {
 			return &r.res, err
 		}
 		if left == 0 {
@@ -103,22 +104,13 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 	}
 }
 
-// narrowFactor is the factor by which batches shrink while searching for a rejected row.
-const narrowFactor = 16
-
-// narrow searches for the row that a table has rejected, and reports whether to retry. A table
-// rejects an entire batch without identifying the row, so the load retries with smaller batches
-// until the row is alone, and then treats it like any other bad row.
-func (r *run) narrow(err error) bool {
-	if !client.IsRowError(err) {
+// startIsolating reports whether err is the first rejection of a batch because of a row, after
+// which the load reopens the file to search for that row.
+func (r *run) startIsolating(err error) bool {
+	if r.isolating || !client.IsRowError(err) {
 		return false
 	}
-	size := cmp.Or(r.limit, r.Batch, client.DefaultBatchRows)
-	if r.limit = size / narrowFactor; size == 1 {
-		r.rejection = client.Reason(err)
-		return true
-	}
-	r.limit = max(1, r.limit)
+	r.isolating = true
 	return true
 }
 
@@ -128,9 +120,7 @@ func writerInUseError(writer string, err error) error {
 		"it has ended, or choose another --writer (%w)", writer, err)
 }
 
-func (r *run) attempt(
-	ctx context.Context, in *input, badRows *badFile, once func(BadRow) error,
-) error {
+func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 	cfg := r.Writer
 	cfg.Acknowledged = func(a *api.Receipt, rows int) {
 		r.res.Height = max(r.res.Height, a.Height)
@@ -139,28 +129,31 @@ func (r *run) attempt(
 		r.Progress.add(rows)
 	}
 	cfg.Committed = func(p client.Position) { r.Progress.reached(p.Next) }
-	w, err := r.Client.NewWriter(ctx, cfg)
+	w, err := openLane(ctx, r.Client, cfg)
 	if err != nil {
 		return err
 	}
-	defer w.Close()
-	config, counted, err := r.config(w, once)
+	defer w.close()
+	config, counted, err := r.config(w.Writer, badRows.add)
 	if err != nil {
 		return err
 	}
-	src, err := r.open(w, in, config)
-	if bad := (*BadRows)(nil); r.rejection != "" && errors.As(err, &bad) {
-		return fmt.Errorf("%w; the rows before it are loaded", bad.Listed[0])
+	if !r.Writer.Replace {
+		config.trackedKeys = maxKeys
 	}
-	r.rejection = ""
+	config.countFrom = r.began
+	src, err := r.open(w.Writer, in, config)
 	if err != nil {
 		return err
+	}
+	if r.began == nil {
+		r.began = new(src.from.Next)
 	}
 	r.Progress.open(in, src)
 	committed := r.res.Rows
 	skipped := func(rows uint64) { r.res.Skipped = rows - min(rows, committed) }
 	if counted {
-		err = r.byCount(ctx, w, src, skipped)
+		err = r.byCount(ctx, w.Writer, src, skipped)
 	} else {
 		skipped(src.CommittedRows())
 		err = r.write(ctx, w, src)
@@ -169,6 +162,10 @@ func (r *run) attempt(
 		return err
 	}
 	r.Progress.done(in)
+	if src.rounding.total > r.roundedNoted {
+		r.printRounding(src)
+	}
+	r.res.Rounded = src.rounding.total
 	r.res.Aside, r.res.BadFile, r.res.Waits = badRows.rows, badRows.path, src.PendingLine()
 	return badRows.close()
 }
@@ -186,8 +183,8 @@ func (r *run) badRows() *badFile {
 	return &badFile{name: name}
 }
 
-func (r *run) write(ctx context.Context, w *client.Writer, src *File) error {
-	l, err := newLoader(src, w, cmp.Or(r.limit, r.Batch), r.sealer(ctx, w))
+func (r *run) write(ctx context.Context, w *lane, src *File) error {
+	l, err := newLoader(src, w, r.Batch, r.sealer(ctx, w.Writer))
 	if err == nil {
 		_, err = l.Run(ctx)
 	}
@@ -233,7 +230,7 @@ func (r *run) config(
 	w *client.Writer, badRows func(BadRow) error,
 ) (c FileConfig, counted bool, err error) {
 	c = r.File
-	c.Rejection = r.rejection
+	c.keepOrigins = r.isolating
 	if r.SkipBad {
 		c.OnBadRow = badRows
 	}
@@ -280,11 +277,22 @@ func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error
 	if len(notes) > 0 && !r.notesPrinted {
 		fmt.Fprintf(r.Out, "%s: %s\n", r.name, strings.Join(notes, ", "))
 	}
+	if !r.notesPrinted {
+		r.printRounding(src)
+	}
 	r.notesPrinted = true
 	return src, nil
 }
 
-// isJSON reports whether a file is NDJSON. Binary formats are recognised by their contents.
+// printRounding says which columns round the values that have been read.
+func (r *run) printRounding(src *File) {
+	r.roundedNoted = src.rounding.total
+	for _, note := range src.roundingNotes() {
+		fmt.Fprintf(r.Out, "%s: %s\n", r.name, note)
+	}
+}
+
+// isJSON reports whether a file is JSON. Binary formats are recognised by their contents.
 func isJSON(in io.ReaderAt, format, name string) (bool, error) {
 	kind, err := kindOf(in)
 	switch {

@@ -118,10 +118,10 @@ func TestLoadKindsOfFiles(t *testing.T) {
 		name, statement string
 		rows            uint64
 	}{
-		{"samples/plain.xlsx", "at timestamp, meter text, kwh numeric(9,2)", 2},
+		{"samples/plain.xlsx", "at timestamp, meter text, kwh numeric", 2},
 		{"samples/plain.parquet", "at timestamp, meter text, kwh numeric(10,3)", 2},
-		{"a.csv.gz", "meter text, at timestamp, kwh numeric(9,2)", 1},
-		{"b.ndjson", "meter text, at timestamp, kwh numeric(9,2)", 1},
+		{"a.csv.gz", "meter text, at timestamp, kwh numeric", 1},
+		{"b.ndjson", "meter text, at timestamp, kwh numeric", 1},
 	} {
 		job := p.job
 		job.Writer.Relation = fmt.Sprint("s", i)
@@ -293,7 +293,7 @@ func TestLoadTable(t *testing.T) {
 	p.write("d.csv", "id,name,city\n4,Di,Ulm\n5,Ed,Ulm\n2,Bob,\n6,Flo,Ulm\n")
 	_, err = load("d.csv")
 	if err == nil || !strings.Contains(err.Error(), "line 4: duplicate key value violates unique "+
-		"constraint \"customers_pkey\"; the rows before it are loaded") {
+		"constraint \"customers_pkey\", in the row with (id)=(2); the rows before it are loaded") {
 		t.Error(err)
 	}
 	p.rows(all, "1AdaBonn 2BoRom 3CyUlm 4DiUlm 5EdUlm")

@@ -14,7 +14,7 @@ import (
 // reads the next batch while the previous one is encoded and sent.
 type loader struct {
 	f        *File
-	w        *client.Writer
+	w        *lane
 	maxRows  int // maximum rows per batch
 	seal     func([]*value.Vec) ([]*value.Vec, error)
 	rows     int64 // rows passed to the writer
@@ -27,7 +27,7 @@ type loader struct {
 // newLoader returns a loader. f must have been opened with the positions of w. seal, if not nil,
 // converts the file's columns to the relation's by encrypting some of them.
 func newLoader(
-	f *File, w *client.Writer, batch int, seal func([]*value.Vec) ([]*value.Vec, error),
+	f *File, w *lane, batch int, seal func([]*value.Vec) ([]*value.Vec, error),
 ) (*loader, error) {
 	if batch == 0 {
 		batch = client.DefaultBatchRows
@@ -58,8 +58,11 @@ type batch struct {
 
 // Run loads the rows up to the current end of the file, and returns how many it passed to the
 // writer; call Flush on the writer to wait for their commit. If the error satisfies
-// client.IsLaneConflict, the load can resume with a new writer and the reopened file.
+// isConflict, the load can resume with a new writer and the reopened file.
 func (l *loader) Run(ctx context.Context) (sent uint64, err error) {
+	if l.f.config.keepOrigins {
+		return l.runIsolating(ctx)
+	}
 	free, full := make(chan *batch, 2), make(chan *batch, 2)
 	for range 2 {
 		free <- &batch{chunk: chunk{cols: l.f.schema.NewColumns(l.maxRows)}}
@@ -77,10 +80,7 @@ func (l *loader) Run(ctx context.Context) (sent uint64, err error) {
 			case maxRows = <-fitting:
 			default:
 			}
-			for _, c := range b.cols {
-				c.Reset()
-			}
-			b.ends = b.ends[:0]
+			b.reset()
 			b.err = l.f.next(&b.chunk, maxRows)
 			b.seen = l.f.seen
 			full <- b
@@ -102,7 +102,7 @@ func (l *loader) Run(ctx context.Context) (sent uint64, err error) {
 		if len(b.ends) == 0 {
 			return sent, l.skipTrailingBadRows(b.seen)
 		}
-		if err := l.write(b); err != nil {
+		if err := l.write(&b.chunk); err != nil {
 			return sent, err
 		}
 		sent += uint64(len(b.ends))
@@ -115,7 +115,7 @@ func (l *loader) Run(ctx context.Context) (sent uint64, err error) {
 	return sent, nil
 }
 
-func (l *loader) write(b *batch) (err error) {
+func (l *loader) write(b *chunk) (err error) {
 	cols := b.cols
 	if l.seal != nil {
 		if cols, err = l.seal(cols); err != nil {

@@ -1,19 +1,19 @@
 package load
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
+
+	"weir/client/detect"
+	"weir/stream/value"
 )
 
-// This file converts Parquet files to typed CSV text:
+// This file reads Parquet files, and formats their rows as the text by which a file is recognised:
 //
 //	"at","meter","kwh"
 //	2026-01-31 08:00:00,"m1",0.25
@@ -37,17 +37,17 @@ const rowsAtOnce = 256
 type parquetTable struct {
 	file    *parquet.File
 	columns []parquetColumn
+	leaves  []*format.SchemaElement
 }
 
 // parquetColumn is a column of the generated text.
 type parquetColumn struct {
-	name   string
-	append func(dst []byte, v parquet.Value) []byte // nil if nested too deeply
+	name string
+	leaf // zero if nested too deeply
 	// definition level of a list element; 0 if not a list
 	listLevel  int
 	valueLevel int // definition level of a non-null value
 	leaves     int // number of leaf columns in the file
-	quoted     bool
 }
 
 // recoverDamaged converts a panic of the Parquet library on a corrupt file into an error.
@@ -60,15 +60,16 @@ func recoverDamaged(err *error) {
 // openParquet opens a Parquet file and reads its schema.
 func openParquet(in io.ReaderAt, size int64) (t *parquetTable, err error) {
 	defer recoverDamaged(&err)
-	file, err := parquet.OpenFile(in, size, parquet.SkipPageIndex(true),
-		parquet.SkipBloomFilters(true))
+	file, err := openRepaired(in, size)
 	if err != nil {
-		return nil, fmt.Errorf("the Parquet file cannot be read: %w", err)
-	}
-	if err := checkPages(in, file.Metadata()); err != nil {
 		return nil, err
 	}
 	t = &parquetTable{file: file}
+	for i := range file.Metadata().Schema[1:] {
+		if e := &file.Metadata().Schema[1+i]; e.Type.Valid && e.NumChildren.V == 0 {
+			t.leaves = append(t.leaves, e)
+		}
+	}
 	for _, c := range file.Root().Columns() {
 		t.add(c, parquetColumn{})
 	}
@@ -102,7 +103,7 @@ func (t *parquetTable) add(c *parquet.Column, above parquetColumn) {
 	}
 	if c.Leaf() {
 		at.leaves = 1
-		at.append, at.quoted = formatterOf(c.Type())
+		at.leaf = leafOf(c.Type(), t.leaves[c.Index()])
 		t.columns = append(t.columns, at)
 		return
 	}
@@ -122,127 +123,183 @@ func leaves(c *parquet.Column) (n int) {
 	return n
 }
 
-// checkPages refuses a file with pages that could exhaust memory.
-func checkPages(in io.ReaderAt, meta *format.FileMetaData) error {
-	compact := thrift.CompactProtocol{}
-	for _, group := range meta.RowGroups {
-		for _, chunk := range group.Columns {
-			m := chunk.MetaData
-			if m.Codec == format.Lz4Raw { // the LZ4 decoder loops forever on a corrupt page
-				return errors.New("the Parquet file is compressed by LZ4: write it with Snappy or Zstandard")
-			}
-			at := m.DataPageOffset
-			if m.DictionaryPageOffset > 0 {
-				at = min(at, m.DictionaryPageOffset)
-			}
-			for end := at + m.TotalCompressedSize; at < end; {
-				from := &countingReader{in: io.NewSectionReader(in, at, math.MaxInt64-at)}
-				r := bufio.NewReaderSize(from, 512)
-				var page format.PageHeader
-				if err := thrift.NewDecoder(compact.NewReader(r)).Decode(&page); err != nil {
-					return fmt.Errorf("the Parquet file is damaged: %w", err)
-				}
-				if page.UncompressedPageSize > maxPage || page.CompressedPageSize > maxPage ||
-					page.CompressedPageSize < 0 {
-					return fmt.Errorf("the Parquet file has a page of %d bytes, more than %d: write it with "+
-						"smaller pages", max(page.UncompressedPageSize, page.CompressedPageSize), maxPage)
-				}
-				at += from.n - int64(r.Buffered()) + int64(page.CompressedPageSize)
-			}
-		}
+// names returns the names of the columns.
+func (t *parquetTable) names() (names []string) {
+	for _, c := range t.columns {
+		names = append(names, c.name)
 	}
-	return nil
+	return names
 }
 
-type countingReader struct {
-	in io.Reader
-	n  int64
-}
-
-func (c *countingReader) Read(p []byte) (int, error) {
-	n, err := c.in.Read(p)
-	c.n += int64(n)
-	return n, err
+// header returns the first line of the text.
+func (t *parquetTable) header() string {
+	var line []byte
+	for _, c := range t.columns {
+		line = appendQuoted(append(line, ','), c.name)
+	}
+	return string(line[1:])
 }
 
 // Text returns a reader for the rows as text, preceded by a header line.
-func (t *parquetTable) Text() io.Reader {
-	r := &parquetReader{table: t, groups: t.file.RowGroups(), rows: make([]parquet.Row, rowsAtOnce)}
-	for i, c := range t.columns {
-		if i > 0 {
-			r.out = append(r.out, ',')
+func (t *parquetTable) Text() io.Reader { return &parquetText{rows: t.rows(nil)} }
+
+// parquetText formats rows on demand.
+type parquetText struct {
+	rows *parquetRows
+	out  []byte
+	err  error
+}
+
+func (r *parquetText) Read(p []byte) (n int, _ error) {
+	for n < len(p) && r.err == nil {
+		if len(r.out) == 0 {
+			r.out, r.err = r.rows.nextText()
 		}
-		r.out = appendQuoted(r.out, c.name)
+		copied := copy(p[n:], r.out)
+		n, r.out = n+copied, r.out[copied:]
 	}
-	r.out = append(r.out, '\n')
-	return r
-}
-
-// parquetReader formats rows on demand.
-type parquetReader struct {
-	table  *parquetTable
-	groups []parquet.RowGroup
-	open   parquet.Rows
-	rows   []parquet.Row
-	out    []byte
-	at     int // bytes of out already returned
-	err    error
-}
-
-func (r *parquetReader) Read(p []byte) (int, error) {
-	for r.at == len(r.out) {
-		if r.err != nil {
-			return 0, r.err
-		}
-		r.out, r.at = r.out[:0], 0
-		r.err = r.next()
+	if n > 0 {
+		return n, nil
 	}
-	n := copy(p, r.out[r.at:])
-	r.at += n
-	return n, nil
+	return 0, r.err
 }
 
-// next formats the next rows.
-func (r *parquetReader) next() (err error) {
+// rows returns a reader of the header and the rows. targets has the types into which the columns
+// are loaded.
+func (t *parquetTable) rows(targets []value.Type) *parquetRows {
+	return &parquetRows{
+		table: t, targets: targets, groups: t.file.RowGroups(), buf: make([]parquet.Row, rowsAtOnce),
+		values: make([][]parquet.Value, len(t.columns)), ends: make([]int, len(t.columns)),
+	}
+}
+
+// parquetRows implements typedRows.
+type parquetRows struct {
+	table   *parquetTable
+	targets []value.Type
+	begun   bool // the header has been returned
+	groups  []parquet.RowGroup
+	open    parquet.Rows
+	left    int64 // rows that the open group has not returned yet
+	buf     []parquet.Row
+	pending []parquet.Row
+
+	text   []byte            // the current row
+	values [][]parquet.Value // its values, by column
+	ends   []int             // where each column ends in text
+	fields []detect.Field
+}
+
+func (r *parquetRows) notes() []string { return nil }
+
+func (r *parquetRows) next() (_ []detect.Field, _ string, err error) {
 	defer recoverDamaged(&err)
-	if r.open == nil {
-		if len(r.groups) == 0 {
-			return io.EOF
-		}
-		r.open, r.groups = r.groups[0].Rows(), r.groups[1:]
+	isHeader := !r.begun
+	line, err := r.nextText()
+	if err != nil {
+		return nil, "", err
 	}
-	n, err := r.open.ReadRows(r.rows)
-	for _, row := range r.rows[:n] {
-		r.write(row)
+	text := string(line[:len(line)-1])
+	if isHeader {
+		return nil, text, nil
 	}
-	if err == nil {
-		return nil
+	r.fields = r.fields[:0]
+	from := 0
+	for i, end := range r.ends {
+		r.fields = append(r.fields, r.table.columns[i].field(text[from:end], r.values[i], r.targets[i]))
+		from = end + 1
 	}
-	closed := r.open.Close()
-	r.open = nil
-	if !errors.Is(err, io.EOF) {
-		return fmt.Errorf("the Parquet file cannot be read: %w", err)
-	}
-	return closed
+	return r.fields, text, nil
 }
 
-func (r *parquetReader) write(row parquet.Row) {
-	end := 0
-	for i, c := range r.table.columns {
+// nextText returns the next line of the text, which is valid until the next call.
+func (r *parquetRows) nextText() (_ []byte, err error) {
+	if !r.begun {
+		r.begun = true
+		return []byte(r.table.header() + "\n"), nil
+	}
+	defer recoverDamaged(&err)
+	for len(r.pending) == 0 {
+		if err := r.decode(); err != nil {
+			return nil, err
+		}
+	}
+	row, end := r.pending[0], 0
+	r.pending, r.text = r.pending[1:], r.text[:0]
+	for i := range r.table.columns {
+		c := &r.table.columns[i]
 		if i > 0 {
-			r.out = append(r.out, ',')
+			r.text = append(r.text, ',')
 		}
 		n := 0
 		for end += c.leaves; n < len(row) && row[n].Column() < end; {
 			n++
 		}
-		r.out = c.write(r.out, row[:n])
-		row = row[n:]
+		r.text = c.write(r.text, row[:n])
+		r.values[i], r.ends[i], row = row[:n], len(r.text), row[n:]
 	}
 	if len(r.table.columns) == 1 { // an empty line would not count as a row
-		r.out = append(r.out, ',')
+		r.text = append(r.text, ',')
 	}
-	r.out = append(r.out, '\n')
+	r.text = append(r.text, '\n')
+	return r.text, nil
+}
+
+// decode reads the next rows into pending, or moves on to the next row group.
+func (r *parquetRows) decode() error {
+	if r.left <= 0 {
+		if r.open != nil {
+			if err := r.open.Close(); err != nil {
+				return err
+			}
+			r.open = nil
+		}
+		if len(r.groups) == 0 {
+			return io.EOF
+		}
+		if r.left = r.groups[0].NumRows(); r.left > 0 {
+			r.open = r.groups[0].Rows()
+		}
+		r.groups = r.groups[1:]
+		return nil
+	}
+	n, err := r.open.ReadRows(r.buf)
+	r.pending, r.left = r.buf[:n], r.left-int64(n)
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return fmt.Errorf("the Parquet file cannot be read: %w", err)
+	case n == 0 || r.left < 0:
+		return errors.New("the Parquet file is damaged: a row group has more or fewer rows than it " +
+			"declares")
+	}
+	return nil
+}
+
+// sqlType returns the type that holds the values of the column.
+func (c *parquetColumn) sqlType() value.Type {
+	if c.listLevel > 0 {
+		return value.ArrayOf(c.sql)
+	}
+	return c.sql
+}
+
+// field returns the value of the column in one row, given its text, for a column of type target.
+func (c *parquetColumn) field(text string, values []parquet.Value, target value.Type) detect.Field {
+	if text == "" || c.append == nil {
+		return detect.Field{Text: text}
+	}
+	if literal, quoted := c.literalFor(target); literal != nil {
+		as := *c
+		as.append, as.quoted = literal, quoted
+		text = string(as.write(nil, values))
+	}
+	f := fieldOf(text)
+	if c.listLevel > 0 && (target.Kind == value.JSONB || target.IsJSON()) {
+		if list, err := value.Parse(f.Text, c.sqlType()); err == nil {
+			f.Text = string(value.AppendJSON(nil, c.sqlType(), list))
+		}
+	}
+	return f
 }
 
 // write appends the value of the column in one row: a scalar, or the elements of a list.
@@ -276,11 +333,14 @@ func (c *parquetColumn) write(dst []byte, values []parquet.Value) []byte {
 		}
 		element := string(c.append(nil, v))
 		dst = append(dst, '"')
-		dst = append(dst, strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(element)...)
+		dst = append(dst, elementEscaper.Replace(element)...)
 		dst = append(dst, '"')
 	}
 	return quoteFrom(append(dst, '}'), start)
 }
+
+// elementEscaper escapes an element of an array literal.
+var elementEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
 func appendQuoted(dst []byte, s string) []byte {
 	start := len(dst)

@@ -74,6 +74,8 @@ type marks struct {
 	first int             // line number of the first row to load
 	mark  fileMark
 	sums  *digest
+	// recent has the sums at the ends of rows that may be sent again in smaller batches.
+	recent map[int64][sha256.Size]byte
 }
 
 // CommittedRows returns the number of rows of the file that were committed before it was opened.
@@ -94,14 +96,30 @@ func (f *File) position(first, end, rows int64) (p client.Position, err error) {
 	}, err
 }
 
-// sum returns the hash of the text up to an offset. Offsets must not decrease between calls.
+// sum returns the hash of the text up to an offset. Offsets must not decrease between calls,
+// except to one that has been passed to rememberSums.
 func (f *File) sum(to int64) (sum [sha256.Size]byte, err error) {
+	if sum, ok := f.recent[to]; ok {
+		return sum, nil
+	}
 	if f.sums == nil {
 		if f.sums, err = f.digest(); err != nil {
 			return sum, err
 		}
 	}
 	return f.sums.to(to)
+}
+
+// rememberSums lets sum be called with these offsets in any order, until the next call.
+func (f *File) rememberSums(ends []int64) (err error) {
+	sums := make(map[int64][sha256.Size]byte, len(ends))
+	for _, end := range ends {
+		if sums[end], err = f.sum(end); err != nil {
+			return err
+		}
+	}
+	f.recent = sums
+	return nil
 }
 
 // digest computes hashes of increasing prefixes of a text.

@@ -74,15 +74,25 @@ func canonicalType(text string) string {
 	case "decimal":
 		name = "numeric"
 	case "varchar":
-		name = "text"
+		if name = "text"; modified {
+			return "character varying(" + modifier
+		}
+	case "double", "float":
+		name = "double precision"
 	}
 	if kind, ok := value.KindByName(name); ok {
 		name = value.Of(kind).String()
 	}
-	if modified {
-		name += "(" + modifier
+	if !modified {
+		return name
 	}
-	return name
+	if stem, zone, ok := strings.Cut(name, " with"); ok { // timestamp(3) with time zone
+		if strings.HasSuffix(modifier, ")") {
+			modifier += " with" + zone
+		}
+		name = stem
+	}
+	return name + "(" + modifier
 }
 
 // sealer encrypts the sealed columns of a load.

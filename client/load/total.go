@@ -16,7 +16,7 @@ var totalLabels = []string{
 // refuseTotalRow returns an error if the last row looks like a total, since loading it would double
 // the sums.
 func (f *File) refuseTotalRow() error {
-	if f.config.SkipLast >= 0 || f.json || f.config.Growing || f.config.Follow || !f.end ||
+	if f.config.SkipLast >= 0 || f.json || f.declared != nil || f.config.Follow || !f.end ||
 		f.good < 3 || len(f.checked) == 0 {
 		return nil
 	}

@@ -55,10 +55,7 @@ func (f *File) readAgain(visit func(chunk)) {
 	again, err := openOnce(f.in, f.schema, config)
 	p := chunk{cols: f.schema.NewColumns(checkRows)}
 	for err == nil {
-		for _, c := range p.cols {
-			c.Reset()
-		}
-		p.ends = p.ends[:0]
+		p.reset()
 		if err = again.next(&p, checkRows); len(p.ends) == 0 {
 			return
 		}

@@ -29,6 +29,9 @@ type workbook struct {
 	strings stringTable
 	styles  []style
 	epoch   int64 // day 0 of the date system, in days since 1970
+	// uncalculated is set if the program that saved the workbook says that it has not calculated the
+	// formulas.
+	uncalculated bool
 }
 
 // worksheet is one sheet of a workbook.
@@ -63,16 +66,6 @@ func (t *stringTable) get(i int) (string, bool) {
 var errDamaged = errors.New("the workbook is damaged: open it in Excel or LibreOffice, and save " +
 	"it again")
 
-// isWorkbook reports whether an archive is a workbook.
-func isWorkbook(z *zip.Reader) bool {
-	for _, f := range z.File {
-		if name := strings.ToLower(f.Name); name == "xl/workbook.xml" || name == "xl\\workbook.xml" {
-			return true
-		}
-	}
-	return false
-}
-
 // openWorkbook reads the list of sheets, the shared strings and the styles.
 func openWorkbook(z *zip.Reader) (*workbook, error) {
 	b := &workbook{files: map[string]*zip.File{}}
@@ -103,9 +96,12 @@ func openWorkbook(z *zip.Reader) (*workbook, error) {
 	err := b.each("xl/workbook.xml", func(e xml.StartElement, _ *xmlParser) error {
 		switch e.Name.Local {
 		case "workbookPr":
-			if on := attr(e, "date1904"); on == "1" || on == "true" {
+			if isTrue(attr(e, "date1904")) {
 				b.epoch = -24107 // 1 January 1904
 			}
+		case "calcPr":
+			onSave := attr(e, "calcOnSave")
+			b.uncalculated = isTrue(attr(e, "fullCalcOnLoad")) || onSave != "" && !isTrue(onSave)
 		case "sheet":
 			l := links[attr(e, "id")]
 			if l.kind == "worksheet" && b.files[l.to] != nil {
@@ -145,6 +141,8 @@ func attr(e xml.StartElement, name string) string {
 	}
 	return ""
 }
+
+func isTrue(attribute string) bool { return attribute == "1" || attribute == "true" }
 
 // xmlParser reads one XML part of a workbook.
 type xmlParser struct {

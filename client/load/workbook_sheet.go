@@ -9,9 +9,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
+
+	"weir/stream/value"
 )
 
-// This file converts the sheets of Excel workbooks (.xlsx, .xlsm) to typed CSV text:
+// This file reads the cells of Excel workbooks (.xlsx, .xlsm), and formats them as the text by
+// which a sheet is recognised:
 //
 //	"at","meter","kwh"
 //	2026-01-31 08:00:00,"m1",0.25
@@ -34,7 +38,7 @@ import (
 const noValue = "#FORMULA"
 
 // Text returns a reader for a sheet as text.
-func (b *workbook) Text(sheet worksheet) (io.Reader, error) {
+func (b *workbook) Text(sheet worksheet) (*sheetReader, error) {
 	merged, err := mergedCells(sheet)
 	if err != nil {
 		return nil, err
@@ -55,9 +59,22 @@ type sheetReader struct {
 	out    []byte
 	row    int // number of the last row written
 	due    int // number of the row in cells; empty rows may precede it
-	cells  []string
+	cells  []cell
+	last   []cell      // the row in out, with merged cells filled in
+	arrays []cellRange // the ranges of array formulas that reach the current row
 	err    error
 }
+
+// cell is a cell of a sheet.
+type cell struct {
+	text    string     // as in the text of the sheet; empty if the cell is
+	stored  string     // the number as stored, with all digits
+	kind    value.Kind // value.Null for strings and errors
+	formula bool
+}
+
+// cellRange is a rectangle of cells, counted from 0.
+type cellRange struct{ left, right, bottom int }
 
 func (t *sheetReader) Read(p []byte) (int, error) {
 	for len(t.out) == 0 {
@@ -112,20 +129,22 @@ func (t *sheetReader) readRow() error {
 		}
 		t.cells = t.cells[:0]
 		t.due = row
+		t.arrays = slices.DeleteFunc(t.arrays, func(a cellRange) bool { return a.bottom < row-1 })
 		return t.readCells()
 	}
 }
 
-func (t *sheetReader) write(cells []string) {
+func (t *sheetReader) write(cells []cell) {
 	cells = t.fill(cells)
-	for len(cells) > 0 && cells[len(cells)-1] == "" {
+	t.last = cells
+	for len(cells) > 0 && cells[len(cells)-1].text == "" {
 		cells = cells[:len(cells)-1]
 	}
 	for i, c := range cells {
 		if i > 0 {
 			t.out = append(t.out, ',')
 		}
-		t.out = append(t.out, c...)
+		t.out = append(t.out, c.text...)
 	}
 	t.out = append(t.out, '\n')
 }
@@ -156,20 +175,23 @@ func (t *sheetReader) readCells() error {
 			if column < 0 || column >= maxSheetColumns {
 				return fmt.Errorf("%w (cell %q)", errDamaged, attr(e, "r"))
 			}
-			text, err := t.cell(e)
+			c, err := t.cell(e)
 			if err != nil {
 				return err
 			}
 			for len(t.cells) <= column {
-				t.cells = append(t.cells, "")
+				t.cells = append(t.cells, cell{})
 			}
-			t.cells[column] = text
+			c.formula = c.formula || slices.ContainsFunc(t.arrays, func(a cellRange) bool {
+				return a.left <= column && column <= a.right
+			})
+			t.cells[column] = c
 		}
 	}
 }
 
 // cell reads a cell up to its end.
-func (t *sheetReader) cell(e xml.StartElement) (string, error) {
+func (t *sheetReader) cell(e xml.StartElement) (cell, error) {
 	kind, style := attr(e, "t"), 0
 	if s := attr(e, "s"); s != "" {
 		style, _ = strconv.Atoi(s) // an invalid style applies no format
@@ -178,17 +200,19 @@ func (t *sheetReader) cell(e xml.StartElement) (string, error) {
 	for {
 		token, err := t.in.token()
 		if err != nil {
-			return "", err
+			return cell{}, err
 		}
 		switch e := token.(type) {
 		case xml.EndElement:
 			if e.Name.Local == "c" {
-				return t.book.value(kind, value, inline, style, formula), nil
+				text := t.book.value(kind, value, inline, style, formula)
+				return cell{text, value, kindOfCell(text, t.book.style(style)), formula}, nil
 			}
 		case xml.StartElement:
 			switch e.Name.Local {
 			case "f":
 				formula = true
+				t.noteArray(e)
 			case "rPh":
 				phonetic = true
 			case "r":
@@ -202,10 +226,42 @@ func (t *sheetReader) cell(e xml.StartElement) (string, error) {
 				}
 			}
 			if err != nil {
-				return "", err
+				return cell{}, err
 			}
 		}
 	}
+}
+
+// noteArray records the range of an array formula, which is written only in its first cell.
+func (t *sheetReader) noteArray(formula xml.StartElement) {
+	first, last, several := strings.Cut(attr(formula, "ref"), ":")
+	if attr(formula, "t") == "array" && several && len(t.arrays) < maxSheetColumns {
+		var a cellRange
+		a.left, _ = parseCellRef(first)
+		a.right, a.bottom = parseCellRef(last)
+		t.arrays = append(t.arrays, a)
+	}
+}
+
+// kindOfCell returns the type of a cell, given its text and its number format.
+func kindOfCell(text string, s style) value.Kind {
+	hasClock := strings.Contains(text, ":")
+	switch {
+	case text == "" || text[0] == '"' || text[0] == '#':
+		return value.Null
+	case text == "true" || text == "false":
+		return value.Bool
+	case s.kind == styleDuration:
+		return value.Interval
+	case len(text) < len(time.DateOnly) || text[4] != '-':
+		if hasClock {
+			return value.Time
+		}
+		return value.Numeric
+	case hasClock || s.clock:
+		return value.Timestamp
+	}
+	return value.Date
 }
 
 // value formats a cell. Strings are quoted, and other values are not.
@@ -270,7 +326,7 @@ func parseCellRef(ref string) (column, row int) {
 // mergedRange is a range of merged cells. Its first cell holds the value.
 type mergedRange struct {
 	column, from, to int // from and to are rows
-	value            string
+	value            cell
 }
 
 // mergedCells returns the merged ranges that span several rows. This needs a separate pass, since a
@@ -336,7 +392,7 @@ const mergedNumber = "#MERGED"
 // fill copies the value of each merged cell into the current row. A string or a time applies to
 // every row of the range. A number could either apply to each row or be their total, so it is
 // replaced by mergedNumber.
-func (t *sheetReader) fill(cells []string) []string {
+func (t *sheetReader) fill(cells []cell) []cell {
 	row := t.row - 1
 	for len(t.merged) > 0 && t.merged[0].from <= row {
 		t.open, t.merged = append(t.open, t.merged[0]), t.merged[1:]
@@ -348,15 +404,16 @@ func (t *sheetReader) fill(cells []string) []string {
 			if a.column < len(cells) {
 				a.value = cells[a.column]
 			}
-			if v := a.value; v != "" && strings.Trim(v, "0123456789.-") == "" && strings.Count(v, "-") < 2 {
-				a.value = mergedNumber
+			v := a.value.text
+			if v != "" && strings.Trim(v, "0123456789.-") == "" && strings.Count(v, "-") < 2 {
+				a.value = cell{text: mergedNumber}
 			}
 			continue
 		}
-		for len(cells) <= a.column && a.value != "" {
-			cells = append(cells, "")
+		for len(cells) <= a.column && a.value.text != "" {
+			cells = append(cells, cell{})
 		}
-		if a.value != "" && cells[a.column] == "" {
+		if a.value.text != "" && cells[a.column].text == "" {
 			cells[a.column] = a.value
 		}
 	}

@@ -11,7 +11,8 @@ import (
 // style describes how a cell's number format interprets its value.
 type style struct {
 	kind  styleKind
-	width int // minimum number of digits, padded with leading zeros
+	width int  // minimum number of digits, padded with leading zeros
+	clock bool // a date format that shows the time of day
 }
 
 type styleKind byte
@@ -51,7 +52,7 @@ func styleOf(id int, code string) style {
 	switch {
 	case code == "" && (id >= 14 && id <= 22 || id >= 27 && id <= 36 || id == 45 || id == 47 ||
 		id >= 50 && id <= 58):
-		return style{kind: styleDateTime}
+		return style{kind: styleDateTime, clock: id >= 18 && id <= 22}
 	case code == "" && id == 46:
 		return style{kind: styleDuration}
 	}
@@ -78,17 +79,22 @@ func styleOf(id int, code string) style {
 	}
 	text := strings.ToLower(plain.String())
 	if text != "general" && strings.ContainsAny(text, "ymdhs") {
-		return style{kind: styleDateTime}
+		return style{kind: styleDateTime, clock: strings.ContainsAny(text, "hs")}
+	}
+	return style{}
+}
+
+// style returns the style with an ID, or the General format if there is none.
+func (b *workbook) style(id int) style {
+	if id >= 0 && id < len(b.styles) {
+		return b.styles[id]
 	}
 	return style{}
 }
 
 // format returns the numeric value of a cell as an SQL literal, or "" if it is invalid.
 func (b *workbook) format(text string, id int) string {
-	var s style
-	if id >= 0 && id < len(b.styles) {
-		s = b.styles[id]
-	}
+	s := b.style(id)
 	text = strings.TrimSpace(text)
 	if s.kind == styleNumber {
 		if text = formatDecimal(text); strings.Trim(text, "0123456789") == "" && len(text) < s.width {

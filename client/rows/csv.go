@@ -11,17 +11,28 @@ import (
 	"weir/stream/value"
 )
 
-// CSV reads comma-separated values with a header line.
+// Records is a source of records: a *detect.Records, or the rows of a workbook or Parquet file.
+type Records interface {
+	Next() ([]detect.Field, error)
+	Line() int
+	End() int64
+	Raw() string
+	More(live bool)
+}
+
+// CSV converts records to rows. The header has already been read.
 type CSV struct {
-	*detect.Records
+	Records
 	Schema     *Schema
 	Layout     *detect.Layout
 	Parser     *detect.Parser  // nil if all values are in SQL syntax
 	Options    *detect.Options // how to treat NULL markers and blank rows
 	Transcoded bool            // converted from another encoding, so U+FFFD marks invalid bytes
-	// Typed is set for text that was converted from a workbook or Parquet file, in which unquoted
-	// fields are typed values. See package load.
-	Typed bool
+	// Typed is set for a workbook or Parquet file, in which only quoted fields are strings. The
+	// others are SQL literals, to which no date order or decimal mark applies.
+	Typed    bool
+	Skip     int       // number of records to leave out before the first row
+	Rounding *Rounding // nil to round values silently, as SQL does
 
 	plain *detect.Parser
 }
@@ -78,9 +89,9 @@ func (s *CSV) readHeader(header []detect.Field) error {
 	return nil
 }
 
-// record returns the next record that represents a row. An empty line counts as a row only if the
+// Record returns the next record that represents a row. An empty line counts as a row only if the
 // file has a single column.
-func (s *CSV) record() ([]detect.Field, error) {
+func (s *CSV) Record() ([]detect.Field, error) {
 	for {
 		record, err := s.Records.Next()
 		if err != nil {
@@ -89,6 +100,13 @@ func (s *CSV) record() ([]detect.Field, error) {
 		if s.Layout.Width > 1 && len(record) == 1 && !record[0].Quoted &&
 			strings.TrimSpace(record[0].Text) == "" {
 			continue
+		}
+		if s.Skip > 0 {
+			s.Skip--
+			continue
+		}
+		if s.Layout.Width > 1 && !s.Layout.Declared && s.Raw() == s.Layout.Header {
+			return nil, s.inputError("", "the header is repeated: remove it, or use --bad aside")
 		}
 		for s.Typed && len(record) < s.Layout.Width { // empty cells at the end of a row
 			record = append(record, detect.Field{})
@@ -119,13 +137,13 @@ func empty(record []detect.Field) bool {
 
 // SkipRow implements Reader.
 func (s *CSV) SkipRow() error {
-	_, err := s.record()
+	_, err := s.Record()
 	return err
 }
 
 // Next implements Reader.
 func (s *CSV) Next(cols []*value.Vec) error {
-	record, err := s.record()
+	record, err := s.Record()
 	if err != nil {
 		return err
 	}
@@ -158,14 +176,14 @@ func (s *CSV) Next(cols []*value.Vec) error {
 // datum parses the field of column i.
 func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 	t, def := s.Schema.Types[i], s.Schema.Relation.Columns[i]
-	if field.Text == "" && !(t.Kind == value.Text && (def.NotNull || field.Quoted)) {
+	if field.Text == "" && !(t.Kind == value.Text && (def.NotNull && !s.Typed || field.Quoted)) {
 		if def.NotNull {
 			return value.NullDatum, s.inputError(def.Name,
 				"an empty field means NULL, but the column is NOT NULL")
 		}
 		return value.NullDatum, nil
 	}
-	isText := field.Quoted && !s.Typed
+	isText := field.Quoted && !s.Typed && t.Kind == value.Text
 	if !isText && !def.NotNull && slices.Contains(s.Options.Null, field.Text) {
 		return value.NullDatum, nil
 	}
@@ -189,11 +207,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		read = s.Parser.Typed
 	}
 	d, reason := read(field.Text, t)
-	word := strings.ToLower(strings.TrimSpace(field.Text))
-	if reason != "" && (nullWords[word] || strings.HasPrefix(word, "#")) {
-		reason += fmt.Sprintf("; if that means no value, use --null %q", field.Text)
-	}
-	if reason != "" {
+	if reason = s.Rounding.check(s.Parser, i, field.Text, d, reason); reason != "" {
 		return d, s.inputError(def.Name, reason)
 	}
 	return d, nil
@@ -203,9 +217,12 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 var placeholderErrors = map[string]string{
 	"#FORMULA": "the formula has no stored value: open the file in Excel or LibreOffice, save it, " +
 		"and load it again",
+	"#UNCALCULATED": "the formula has not been calculated, and its stored value 0 is a " +
+		"placeholder: open the file in Excel or LibreOffice, recalculate and save it; or use " +
+		"--trust-formulas if the stored values are right",
 	"#MERGED": "the cell is merged with the one above, whose number may stand for both: write a " +
 		"number into each row, or load NULL for the others with --null \"#MERGED\"",
-	"#NESTED": "the column has structures in lists: leave it out with --ignore",
+	"#NESTED": "the column is a map, or a list of lists or structures: leave it out with --ignore",
 }
 
 // cellError returns the message for a cell that has an error or a placeholder instead of a value.
@@ -215,12 +232,6 @@ func cellError(cell string) string {
 	}
 	return fmt.Sprintf("the cell has the error %s: correct it, or load it as NULL with --null %q",
 		cell, cell)
-}
-
-// nullWords lists the strings that people commonly write for a missing value.
-var nullWords = map[string]bool{
-	"n/a": true, "na": true, "nan": true, "null": true, "none": true, "nil": true, "-": true,
-	"--": true, "?": true, ".": true, "k.a.": true, "unknown": true, "missing": true,
 }
 
 // Position implements Reader.

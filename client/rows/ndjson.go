@@ -19,6 +19,9 @@ import (
 
 // JSON reads one JSON object per line.
 type JSON struct {
+	Rounding *Rounding // nil to round values silently, as SQL does
+	Null     []string  // strings that mean NULL
+
 	lines  *detect.Lines
 	schema *Schema
 	object string         // the last object, verbatim
@@ -63,7 +66,7 @@ func (s *JSON) text() (string, error) {
 	for {
 		line, err := s.lines.Next()
 		if bad := (*detect.RecordError)(nil); errors.As(err, &bad) {
-			return "", &InputError{Line: bad.Line, Reason: bad.Reason}
+			return "", s.inputError("", bad.Reason)
 		}
 		if err != nil {
 			return "", err
@@ -81,7 +84,9 @@ func (s *JSON) SkipRow() error {
 }
 
 func (s *JSON) inputError(column, reason string) *InputError {
-	return &InputError{Line: s.lines.Line(), Column: column, Reason: reason}
+	return &InputError{
+		Line: s.lines.Line(), Column: column, Reason: reason, Row: s.parser != nil && s.parser.Rows,
+	}
 }
 
 // Next implements Reader.
@@ -91,7 +96,7 @@ func (s *JSON) Next(cols []*value.Vec) error {
 		return err
 	}
 	s.object = text
-	if !s.transcoded && s.plainObject(cols, text) {
+	if !s.transcoded && s.Null == nil && s.plainObject(cols, text) {
 		return nil
 	}
 	before := cols[0].Len()
@@ -115,12 +120,20 @@ func (s *JSON) members(cols []*value.Vec, line []byte) error {
 		if line[0] == '[' {
 			return s.inputError("", "the line is an array, not a JSON object: write each object on a line")
 		}
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && s.parser != nil {
+			return s.inputError("", "the line is not a JSON object: "+syntax.Error())
+		}
 		return s.inputError("", "the line is not a JSON object")
+	}
+	if s.parser != nil {
+		if name, ok := repeatedMember(string(line), len(members)); ok {
+			return s.inputError(name, "the object has two members with this name")
+		}
 	}
 	s.rename(members)
 	for i, t := range s.schema.Types {
 		def := s.schema.Relation.Columns[i]
-		d, err := s.datum(members[def.Name], t)
+		d, err := s.datum(i, members[def.Name], t)
 		delete(members, def.Name)
 		if err != nil {
 			return s.inputError(def.Name, err.Msg)
@@ -139,6 +152,26 @@ func (s *JSON) members(cols []*value.Vec, line []byte) error {
 		return s.inputError(name, reason)
 	}
 	return nil
+}
+
+// repeatedMember returns a name that occurs twice in an object with the given number of distinct
+// names. encoding/json would silently keep the last value.
+func repeatedMember(object string, distinct int) (name string, found bool) {
+	names := make([]string, 0, distinct)
+	for name := range value.JSONParts(object) {
+		names = append(names, name)
+	}
+	if len(names) == distinct {
+		return "", false
+	}
+	seen := map[string]bool{}
+	for _, quoted := range names {
+		if name = value.UnquoteJSON(quoted); seen[name] {
+			break
+		}
+		seen[name] = true
+	}
+	return name, true
 }
 
 // rename renames members to the columns that they match, and removes the ignored ones.
@@ -163,34 +196,40 @@ func (s *JSON) rename(members map[string]json.RawMessage) {
 	}
 }
 
-// datum parses the value of a member as type t.
-func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Error) {
-	text := string(raw)
+// datum parses the value of a member, or an element of it, as type t.
+func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum, *value.Error) {
+	text, read := string(raw), s.parser.Typed
 	switch {
 	case text == "" || text == "null":
 		return value.NullDatum, nil
 	case t.Kind == value.JSONB:
+		return detect.Parse(s.schema.Relation.Storage, text, t)
 	case t.Kind == value.Array && raw[0] == '[':
-		return s.array(raw, t.ElemType())
+		return s.array(column, raw, t.ElemType())
 	case raw[0] == '"':
 		if err := json.Unmarshal(raw, &text); err != nil {
 			return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
 		}
-		if s.parser == nil {
-			break
+		if slices.Contains(s.Null, text) {
+			return value.NullDatum, nil
 		}
-		s.parser.Line = s.lines.Line()
-		d, reason := s.parser.Datum(text, t)
-		if reason != "" {
-			return d, &value.Error{SQLState: value.StateBadText, Msg: reason}
-		}
-		return d, nil
+		read = s.parser.Datum
 	}
-	return detect.Parse(s.schema.Relation.Storage, text, t)
+	if s.parser == nil {
+		return detect.Parse(s.schema.Relation.Storage, text, t)
+	}
+	s.parser.Line = s.lines.Line()
+	d, reason := read(text, t)
+	if reason = s.Rounding.check(s.parser, column, text, d, reason); reason != "" {
+		return d, &value.Error{SQLState: value.StateBadText, Msg: reason}
+	}
+	return d, nil
 }
 
 // array parses a JSON array.
-func (s *JSON) array(raw json.RawMessage, elem value.Type) (value.Datum, *value.Error) {
+func (s *JSON) array(
+	column int, raw json.RawMessage, elem value.Type,
+) (value.Datum, *value.Error) {
 	var members []json.RawMessage
 	if err := json.Unmarshal(raw, &members); err != nil {
 		return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
@@ -198,7 +237,7 @@ func (s *JSON) array(raw json.RawMessage, elem value.Type) (value.Datum, *value.
 	elems := make([]value.Datum, len(members))
 	for i, m := range members {
 		var err *value.Error
-		if elems[i], err = s.datum(m, elem); err != nil {
+		if elems[i], err = s.datum(column, m, elem); err != nil {
 			return value.NullDatum, err
 		}
 	}

@@ -17,22 +17,24 @@ import (
 
 // loadFlags holds the flags of weir load.
 type loadFlags struct {
-	nodes             []string
-	key, role, writer string
-	batch, inFlight   int
-	end               bool
-	format, bad       string
-	maxBad            string
-	file              detect.Options
-	skipLast          int
-	complete          bool
-	resume            load.Resume
-	seal              []string
-	sheet             string
-	follow            bool
-	create, yes       bool
-	primaryKey        []string
-	onConflict        string
+	nodes                []string
+	key, role, writer    string
+	batch, inFlight      int
+	end                  bool
+	format, bad          string
+	maxBad               string
+	file                 detect.Options
+	skipFirst, skipLast  int
+	exact, trustFormulas bool
+	types                []string
+	complete             bool
+	resume               load.Resume
+	seal                 []string
+	sheet                string
+	follow               bool
+	create, yes          bool
+	primaryKey           []string
+	onConflict           string
 }
 
 // loadCommand returns weir load. It converts its flags to a load.Job, which reads the files, and
@@ -42,7 +44,7 @@ func (sh *shell) loadCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "load RELATION FILE...",
 		Short: "Sign the rows of files and load them into a stream or a table",
-		Long: "Loads CSV, NDJSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
+		Long: "Loads CSV, JSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
 			"header must name the columns. Each row is loaded exactly once: if a load was interrupted\n" +
 			"or the file has grown, run the same command again to load the rest. A file is recognised\n" +
 			"by its contents, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
@@ -50,7 +52,8 @@ func (sh *shell) loadCommand() *cobra.Command {
 			"\n" +
 			"The encoding, separator, header, date order and decimal mark are detected. An ambiguous\n" +
 			"file is refused, and the message names the flag to set. Files up to 64 MiB are validated\n" +
-			"completely before anything is sent.\n" +
+			"completely before anything is sent. Values that their columns round are counted;\n" +
+			"--exact makes their rows bad rows.\n" +
 			"\n" +
 			"--create creates the stream for the first file if it does not exist, after showing the\n" +
 			"statement and asking for confirmation. With --primary-key it creates a table.\n" +
@@ -59,6 +62,7 @@ func (sh *shell) loadCommand() *cobra.Command {
 		Example: "  weir load flights flights.csv --writer p0 --close\n" +
 			"  weir load usage meters.xlsx --create\n" +
 			"  weir load customers customers.csv --create --primary-key id\n" +
+			"  weir load orders orders.json --create --type \"total=numeric(12,2)\" --exact\n" +
 			"  weir load customers changed.csv --on-conflict replace\n" +
 			"  weir load readings today.ndjson --key meter7 --role meters --writer meter7\n" +
 			"  weir load readings january.csv february.csv.gz march.parquet\n" +
@@ -83,11 +87,13 @@ func (sh *shell) loadCommand() *cobra.Command {
 	set.BoolVar(&f.end, "close", false,
 		"declare at the end that this producer will send no more rows")
 	set.StringVar(&f.format, "format", "",
-		"format of text files: csv or ndjson (default: from the file extension)")
+		"format of text files: csv, ndjson or json (default: from the file extension)")
 	set.BoolVar(&f.create, "create", false,
 		"create the stream for the first file if it does not exist")
 	set.StringSliceVar(&f.primaryKey, "primary-key", nil,
 		"with --create: create a table with these columns as its key")
+	set.StringArrayVar(&f.types, "type", nil,
+		"with --create: the type of a column, such as \"price=numeric(12,2)\"")
 	set.StringVar(&f.onConflict, "on-conflict", "refuse",
 		"action for a duplicate key: refuse the row as a bad row, or replace the existing one")
 	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
@@ -114,13 +120,21 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 		"action for bad rows: refuse the file, or set them aside in FILE.bad.csv and load the others")
 	set.StringVar(&f.maxBad, "max-bad", "", "with --bad aside: refuse the file if there are "+
 		"more bad rows than this, such as 100 or 1%")
+	set.BoolVar(&f.exact, "exact", false,
+		"treat a row as bad if a column would round one of its values")
+	set.IntVar(&f.file.Header, "header", 0, "line number of the header (default: detected)")
+	set.IntVar(&f.skipFirst, "skip-first", -1, "number of lines to skip below the header, such as "+
+		"units (default: none, but --create refuses a file that seems to have units there)")
+	set.BoolVar(&f.trustFormulas, "trust-formulas", false,
+		"load the stored values of formulas even if the workbook says that they are not calculated")
 	set.StringVar(&f.file.Encoding, "encoding", "",
 		"encoding of the file, such as windows-1252 (default: UTF-8, or UTF-16 if detected)")
 	set.StringVar(&f.file.Separator, "separator", "", "field separator: one character, or tab")
 	set.StringVar(&f.file.Decimal, "decimal", "", "decimal mark of numbers: . or ,")
 	set.StringVar(&f.file.Dates, "dates", "", "order of dates such as 03/04/2026: dmy, mdy or ymd")
 	set.StringVar(&f.file.Zone, "zone", "",
-		"time zone for timestamptz values without one, such as Europe/Berlin")
+		"time zone of timestamps without one, such as Europe/Berlin; with --create, their "+
+			"columns become timestamptz")
 	set.StringSliceVar(&f.file.Ignore, "ignore", nil, "columns of the file to skip")
 	set.StringSliceVar(&f.file.Null, "null", nil, "strings that mean NULL, such as NA,-")
 	set.StringSliceVar(&f.file.Unit, "unit", nil, "units to strip from numbers, such as € or kWh")
@@ -138,8 +152,8 @@ func (f *loadFlags) check(files []string) error {
 	if err := f.file.Check(); err != nil {
 		return cli.Usage(err)
 	}
-	if f.skipLast < -1 || f.resume.FromLine < 0 {
-		return cli.Usagef("--skip-last and --from-line must not be negative")
+	if f.skipFirst < -1 || f.skipLast < -1 || f.resume.FromLine < 0 || f.file.Header < 0 {
+		return cli.Usagef("--header, --skip-first, --skip-last and --from-line must not be negative")
 	}
 	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, load.Stdin)) {
 		return cli.Usagef("--follow cannot be used with --close, --skip-last or standard input")
@@ -150,14 +164,17 @@ func (f *loadFlags) check(files []string) error {
 	if f.primaryKey != nil && !f.create {
 		return cli.Usagef("--primary-key can only be used with --create")
 	}
+	if f.types != nil && !f.create {
+		return cli.Usagef("--type can only be used with --create")
+	}
 	if f.onConflict != "refuse" && f.onConflict != "replace" {
 		return cli.Usagef("--on-conflict must be refuse or replace, not %q", f.onConflict)
 	}
 	if len(files) > 1 && f.resume.FromLine > 0 {
 		return cli.Usagef("--from-line can only be used with a single file")
 	}
-	if !slices.Contains([]string{"", "csv", "ndjson", "xlsx", "parquet"}, f.format) {
-		return cli.Usagef("--format must be csv, ndjson, xlsx or parquet, not %q", f.format)
+	if !slices.Contains([]string{"", "csv", "ndjson", "json", "xlsx", "parquet"}, f.format) {
+		return cli.Usagef("--format must be csv, ndjson, json, xlsx or parquet, not %q", f.format)
 	}
 	if f.maxBad != "" && f.bad != "aside" {
 		return cli.Usagef("--max-bad can only be used with --bad aside")
@@ -229,6 +246,10 @@ func (sh *shell) loadJob(
 	if err != nil {
 		return job, cli.Usage(err)
 	}
+	types, err := load.ParseColumnTypes(f.types)
+	if err != nil {
+		return job, cli.Usage(err)
+	}
 	home, err := sh.homeDir()
 	if err != nil {
 		return job, err
@@ -254,6 +275,7 @@ func (sh *shell) loadJob(
 		},
 		File: load.FileConfig{
 			Options: f.file, SkipLast: f.skipLast, MaxBad: maxBad, Resume: f.resume, Sheet: f.sheet,
+			SkipFirst: f.skipFirst, Exact: f.exact, TrustFormulas: f.trustFormulas, Types: types,
 		},
 	}, nil
 }
@@ -331,6 +353,9 @@ func (sh *shell) printLoadResult(res *load.Result) {
 			were = "was"
 		}
 		fmt.Fprintf(sh.out, "; %d %s already loaded", res.Skipped, were)
+	}
+	if res.Rounded > 0 {
+		fmt.Fprintf(sh.out, "; %s rounded", count(res.Rounded, "value"))
 	}
 	if res.Aside > 0 {
 		fmt.Fprintf(sh.out, "; %s put into %s", count(res.Aside, "bad row"), res.BadFile)

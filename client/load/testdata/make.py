@@ -1,6 +1,6 @@
 """Generates the test workbooks and Parquet files with commonly used libraries:
 
-    pip install openpyxl pyarrow && python make.py
+    pip install openpyxl pyarrow xlsxwriter && python make.py
 """
 
 import datetime as dt
@@ -11,6 +11,7 @@ from decimal import Decimal
 import openpyxl
 import pyarrow as pa
 import pyarrow.parquet as pq
+import xlsxwriter
 
 AT = [dt.datetime(2026, 1, 31, 8, 0), dt.datetime(2026, 1, 31, 8, 5)]
 
@@ -171,3 +172,81 @@ table("spark.parquet", {"at": AT, "meter": ["m1", "m2"], "kwh": [1, 2]},
       [("at", pa.timestamp("ns")), ("meter", pa.string()), ("kwh", pa.int32())],
       use_deprecated_int96_timestamps=True, compression="gzip")
 table("empty.parquet", {"v": ["a", None, "b"]}, [("v", pa.string())])
+pq.write_table(pa.table({"name": ["name", "bo", "cy"]}), "one-text.parquet")
+pq.write_table(pa.table({"id": [1, 2, 3]}), "one-int.parquet")
+pq.write_table(pa.table({"0": ["ada", "bo"], "1": ["007", "2026-01-31"]}), "digits.parquet")
+table("scalars.parquet",
+      {"small": [-128, None], "wide": [2**32 - 1, None], "v": [float("nan"), float("-inf")], "r": [0.1, 1e30],
+       "half": [0.333251953125, -65504.0], "halves": [[1.5, None], []], "ids": [[1, 2], []],
+       "raw": [b"ab", b""], "doc": ['{"a":1}', None], "ns": [1_000_000_001, 0]},
+      [("small", pa.int8()), ("wide", pa.uint32()), ("v", pa.float64()), ("r", pa.float32()),
+       ("half", pa.float16()), ("halves", pa.list_(pa.float16())), ("ids", pa.list_(pa.int64())),
+       ("raw", pa.binary()), ("doc", pa.json_()), ("ns", pa.timestamp("ns"))], store_schema=False)
+table("map.parquet", {"id": [1], "m": [[("a", 1)]]}, [("id", pa.int64()), ("m", pa.map_(pa.string(), pa.int64()))])
+
+
+def empty_page(name):
+    """Writes a version 2 page without values that claims to be compressed, as parquet-java does."""
+    table(name, {"v": [None, None], "n": [1, 2]}, [("v", pa.float32()), ("n", pa.int64())],
+          data_page_version="2.0", use_dictionary=False, write_statistics=False)
+    with open(name, "rb") as f:
+        data = f.read()
+    uncompressed = b"\x15\x00\x12"  # repetition_levels_byte_length = 0, is_compressed = false
+    assert 0 < data.find(uncompressed) < 30
+    with open(name, "wb") as f:
+        f.write(data.replace(uncompressed, b"\x15\x00\x11", 1))
+    assert pq.read_table(name).to_pydict() == {"v": [None, None], "n": [1, 2]}
+
+
+empty_page("empty-page.parquet")
+
+
+def written(name, fill):
+    """Writes a workbook with XlsxWriter, which stores 0 as the value of a formula."""
+    with xlsxwriter.Workbook(name) as wb:
+        fill(wb, wb.add_worksheet())
+    settle(name)
+
+
+def lines(ws, top, *values):
+    for i, line in enumerate(values):
+        ws.write_row(top + i, 0, line)
+
+
+def merged_header(wb, ws):
+    ws.merge_range("A1:A2", "name")
+    ws.merge_range("B1:B2", "city")
+    lines(ws, 2, ["Ada", "Ulm"], ["Bo", "Rome"])
+
+
+def cover(wb, ws):
+    ws.name = "Read me"
+    lines(ws, 0, ["Columns:"], ["name"])
+    lines(wb.add_worksheet("Data"), 0, ["name", "age"], ["Ada", 36])
+
+
+def two_tables(wb, ws):
+    lines(ws, 0, ["Author", "Ada"], ["Source", "meters"])
+    lines(wb.add_worksheet("Data"), 0, ["name", "age"], ["Ada", 36])
+
+
+def array_formula(wb, ws):
+    lines(ws, 0, ["n", "twice"], [1], [2])
+    ws.write_array_formula("B2:B3", "{=A2:A3*2}")
+
+
+def cell_types(wb, ws):
+    lines(ws, 0, ["Two\nlines"], ["day", "at", "clock", "span", "age", "born", "note"])
+    for column, (v, code) in enumerate([(46053, "yyyy-mm-dd"), (46053, "yyyy-mm-dd hh:mm"), (0.5, "hh:mm"),
+                                        (0.5, "[h]:mm")]):
+        ws.write(2, column, v, wb.add_format({"num_format": code}))
+    ws.write_row(2, 4, ["69", "1947-01-08"])
+
+
+written("uncalculated.xlsx", lambda wb, ws: lines(ws, 0, ["n", "twice"], [2, "=A2*2"]))
+written("array-formula.xlsx", array_formula)
+written("merged-header.xlsx", merged_header)
+written("cover.xlsx", cover)
+written("two-tables.xlsx", two_tables)
+written("cell-types.xlsx", cell_types)
+written("units.xlsx", lambda wb, ws: lines(ws, 0, ["name", "weight"], [None, "kg"], ["Ada", 60.5]))
