@@ -12,7 +12,7 @@ import (
 func (r *Parser) Append(col *value.Vec, text string) bool {
 	switch col.Type.Kind {
 	case value.Text:
-		if !plainText(text) {
+		if !plainText(text) || col.Type.Declared() { // varchar(n) and json need a check
 			return false
 		}
 		col.Bytes = append(col.Bytes, text...)

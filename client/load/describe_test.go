@@ -264,6 +264,7 @@ func TestExactMakesRoundedValuesBadRows(t *testing.T) {
 	expect(t, loaded(t, "v numeric(8,1)[]", `{"v":[1,2.75]}`, flags(exact, asJSON)), "rounded to 2.8")
 	expect(t, loaded(t, "v integer", "v\n12.0\n", flags()), "12;")
 	expect(t, loaded(t, "v integer", `{"v":1.2e1}`, flags(asJSON)), "12;")
+	expect(t, loaded(t, "v character varying(2)", "v\nabc\n", flags()), "column v: value too long")
 	for _, v := range []string{"2.5", "1.000"} {
 		expect(t, loaded(t, "v integer", "v\n"+v+"\n", flags()), "a row is bad")
 	}

@@ -383,7 +383,8 @@ func (f *File) check() (*BadRows, error) {
 			f.checked = append(f.checked, next)
 		}
 	}
-	if !f.end || f.good > lastGood || f.good == 0 || f.json || f.declared != nil {
+	if !f.end || f.good > lastGood || f.good == 0 || f.json || f.declared != nil ||
+		bad.Count > bad.Last {
 		bad.Last = 0
 	}
 	bad.First = bad.First && f.good > 0

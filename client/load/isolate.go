@@ -55,11 +55,11 @@ func (l *lane) renew(seq uint64) error {
 	return err
 }
 
-// narrowFactor is the factor by which batches shrink while searching for a rejected row.
-const narrowFactor = 8
+// growFactor is the factor by which batches grow again after a rejected row.
+const growFactor = 8
 
 // runIsolating is Run for a file with rows that the network rejects. A table rejects an entire
-// batch without identifying the row, so the loader sends one batch at a time, and shrinks a
+// batch without identifying the row, so the loader sends one batch at a time, and bisects a
 // rejected one until the row is alone. That row is then a bad row like any other.
 //
 // Every transaction commits rows, settles a bad row or shrinks the batch, so the load always ends.
@@ -99,9 +99,19 @@ func (l *loader) isolate(ctx context.Context, all *chunk) error {
 			return err
 		}
 	}
+	return l.bisect(ctx, all, left)
+}
+
+// bisect sends some rows of a chunk, and reports those that the network rejects.
+func (l *loader) bisect(ctx context.Context, all *chunk, left []int32) error {
+	suspects := 0 // the number of leading rows among which one has been rejected
+	gap := 0      // the number of rows committed since the last bad one
 	for size := len(left); len(left) > 0; {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
+		}
+		if suspects > 0 {
+			size = (suspects + 1) / 2
 		}
 		size = min(size, len(left))
 		rejection, err := l.try(all.gather(left[:size]))
@@ -109,15 +119,16 @@ func (l *loader) isolate(ctx context.Context, all *chunk) error {
 		case err != nil:
 			return err
 		case rejection == nil:
-			left, size = left[size:], 2*size
+			left, gap, suspects = left[size:], gap+size, max(0, suspects-size)
+			size *= growFactor
 		case size > 1:
-			size = max(1, size/narrowFactor)
+			suspects = size
 		default:
 			row := int(left[0])
 			if err := l.f.reject(all.origins[row], l.rejectionReason(rejection, all, row)); err != nil {
 				return fmt.Errorf("%w; the rows before it are loaded", err)
 			}
-			left = left[1:]
+			left, size, gap, suspects = left[1:], gap+1, 0, 0
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 
 	"weir/client/rows"
@@ -75,7 +76,7 @@ func keyText(schema *rows.Schema, cols []*value.Vec, row int) string {
 }
 
 // keysPerQuery is the number of keys that one query looks up.
-const keysPerQuery = 256
+const keysPerQuery = 1024
 
 // takenKeys returns the rows of a chunk whose primary keys the table already has. It only saves
 // transactions, so it gives up if the table cannot be read: the network then rejects those rows.
@@ -84,18 +85,17 @@ func (l *lane) takenKeys(ctx context.Context, schema *rows.Schema, c *chunk) map
 	if l.unreadable || l.config.Replace || !schema.IsTable() || len(key) == 0 {
 		return taken
 	}
-	names := make([]string, len(key))
-	for i, column := range key {
-		names[i] = parse.QuoteIdent(schema.Relation.Columns[column].Name)
-	}
-	list := strings.Join(names, ", ")
-	for from := 0; from < len(c.ends); from += keysPerQuery {
-		tuples, byKey := keyTuples(key, c.cols, from, min(len(c.ends), from+keysPerQuery))
-		if len(tuples) == 0 {
-			continue
+	var sorted []int // by the first key column, so that each query scans its own range of the table
+	for row := range c.ends {
+		if !slices.ContainsFunc(key, func(i int) bool { return c.cols[i].IsNull(row) }) {
+			sorted = append(sorted, row)
 		}
-		res, err := l.client.Query(ctx, fmt.Sprintf("SELECT %s FROM %s WHERE (%[1]s) IN (%[3]s)", list,
-			quoteRelation(l.config.Relation), strings.Join(tuples, ", ")))
+	}
+	first := c.cols[key[0]]
+	slices.SortFunc(sorted, func(a, b int) int { return first.CompareAt(a, first, b) })
+	for part := range slices.Chunk(sorted, keysPerQuery) {
+		query, byKey := keyQuery(l.config.Relation, schema, c.cols, part)
+		res, err := l.client.Query(ctx, query)
 		if err != nil {
 			l.unreadable = true
 			return taken
@@ -115,24 +115,31 @@ func (l *lane) takenKeys(ctx context.Context, schema *rows.Schema, c *chunk) map
 	return taken
 }
 
-// keyTuples returns the keys of a range of rows as SQL, and the rows of each encoded key.
-func keyTuples(
-	key []int, cols []*value.Vec, from, to int,
-) (tuples []string, byKey map[string][]int) {
-	byKey = map[string][]int{}
-	for row := from; row < to; row++ {
-		var encoded []byte
-		var literals []string
-		for _, i := range key {
-			if d := cols[i].Datum(row); !d.IsNull() {
-				encoded = appendKeyPart(encoded, d)
-				literals = append(literals, "'"+strings.ReplaceAll(value.Format(d), "'", "''")+"'")
-			}
-		}
-		if len(literals) == len(key) {
-			tuples = append(tuples, "("+strings.Join(literals, ", ")+")")
-			byKey[string(encoded)] = append(byKey[string(encoded)], row)
-		}
+// keyQuery returns a query for those keys of some rows that a table has, and the rows of each
+// encoded key. The rows must be sorted by the first key column.
+func keyQuery(
+	table string, schema *rows.Schema, cols []*value.Vec, sorted []int,
+) (query string, byKey map[string][]int) {
+	key := schema.Relation.Key
+	literal := func(column, row int) string {
+		text := strings.ReplaceAll(value.Format(cols[column].Datum(row)), "'", "''")
+		return "'" + text + "'::" + typeName(schema.Types[column])
 	}
-	return tuples, byKey
+	names, tuples := make([]string, len(key)), make([]string, len(sorted))
+	for i, column := range key {
+		names[i] = parse.QuoteIdent(schema.Relation.Columns[column].Name)
+	}
+	byKey = map[string][]int{}
+	for n, row := range sorted {
+		var encoded []byte
+		literals := make([]string, len(key))
+		for i, column := range key {
+			encoded, literals[i] = appendKeyPart(encoded, cols[column].Datum(row)), literal(column, row)
+		}
+		tuples[n] = "(" + strings.Join(literals, ", ") + ")"
+		byKey[string(encoded)] = append(byKey[string(encoded)], row)
+	}
+	return fmt.Sprintf("SELECT %s FROM %s WHERE %s BETWEEN %s AND %s AND (%[1]s) IN (VALUES %[6]s)",
+		strings.Join(names, ", "), quoteRelation(table), names[0], literal(key[0], sorted[0]),
+		literal(key[0], sorted[len(sorted)-1]), strings.Join(tuples, ", ")), byKey
 }

@@ -88,15 +88,9 @@ func (sh *shell) loadCommand() *cobra.Command {
 		"declare at the end that this producer will send no more rows")
 	set.StringVar(&f.format, "format", "",
 		"format of text files: csv, ndjson or json (default: from the file extension)")
-	set.BoolVar(&f.create, "create", false,
-		"create the stream for the first file if it does not exist")
-	set.StringSliceVar(&f.primaryKey, "primary-key", nil,
-		"with --create: create a table with these columns as its key")
-	set.StringArrayVar(&f.types, "type", nil,
-		"with --create: the type of a column, such as \"price=numeric(12,2)\"")
+	createFlags(cmd, &f)
 	set.StringVar(&f.onConflict, "on-conflict", "refuse",
 		"action for a duplicate key: refuse the row as a bad row, or replace the existing one")
-	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
 	set.BoolVar(&f.follow, "follow", false,
 		"keep loading rows that are appended to the files, until Ctrl-C")
 	dialectFlags(cmd, &f)
@@ -111,6 +105,18 @@ func (sh *shell) loadCommand() *cobra.Command {
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
 	return cmd
+}
+
+// createFlags adds the flags that create a relation for a file.
+func createFlags(cmd *cobra.Command, f *loadFlags) {
+	set := cmd.Flags()
+	set.BoolVar(&f.create, "create", false,
+		"create the stream for the first file if it does not exist")
+	set.StringSliceVar(&f.primaryKey, "primary-key", nil,
+		"with --create: create a table with these columns as its key")
+	set.StringArrayVar(&f.types, "type", nil,
+		"with --create: the type of a column, such as \"price=numeric(12,2)\"")
+	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
 }
 
 // dialectFlags adds the flags that specify the format of a file and the handling of bad rows.
