@@ -1,5 +1,5 @@
-// Package postgres runs a private PostgreSQL 15 for tests that compare with it.
+// Package postgres runs a private PostgreSQL for tests that compare with it, by default version 15.
 //
-// It must never use a server that is there already. Where there is no PostgreSQL 15, tests are
+// It must never use a server that is there already. Where the version is not installed, tests are
 // skipped.
 package postgres

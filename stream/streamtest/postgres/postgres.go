@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,10 +34,16 @@ type Server struct {
 // the test with -short, or if PostgreSQL 15 cannot be run.
 func StartServer(t testing.TB, settings ...string) *Server {
 	t.Helper()
+	return StartVersion(t, 15, settings...)
+}
+
+// StartVersion is like StartServer, but runs the given major version.
+func StartVersion(t testing.TB, major int, settings ...string) *Server {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("a PostgreSQL server takes seconds to start")
 	}
-	bin := find(t)
+	bin := find(t, major)
 	dir, err := os.MkdirTemp("", "weirpg") // t.TempDir can be too long for the path of a socket
 	if err != nil {
 		t.Fatal(err)
@@ -124,19 +131,21 @@ func (s *Server) command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// find returns the directory that contains postgres and initdb of version 15, or skips the test.
-func find(t testing.TB) string {
+// find returns the directory with postgres and initdb of a major version, or skips the test.
+func find(t testing.TB, major int) string {
 	t.Helper()
 	//weir:env a test looks for a program
-	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")), "/usr/lib/postgresql/15/bin") {
+	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")),
+		fmt.Sprintf("/usr/lib/postgresql/%d/bin", major),
+		fmt.Sprintf("/opt/weir-programs/postgresql-%d/bin", major)) {
 		if _, err := os.Stat(filepath.Join(dir, "initdb")); err != nil {
 			continue
 		}
 		version, _ := exec.Command(filepath.Join(dir, "postgres"), "--version").Output()
-		if strings.Contains(string(version), " 15.") {
+		if strings.Contains(string(version), fmt.Sprintf(" %d.", major)) {
 			return dir
 		}
 	}
-	t.Skip("PostgreSQL 15 is not installed")
+	t.Skipf("PostgreSQL %d is not installed: run scripts/peers", major)
 	return ""
 }
