@@ -55,6 +55,12 @@ type Instance struct {
 	// Replicate applies the changes of several tables, preserving their transactions, until ctx is
 	// done or an error occurs. It may be called again afterwards.
 	Replicate func(ctx context.Context, into Destination) error
+	// Compare compares the tables of the database with those of the network. It is set with Replicate,
+	// and uses only the Client and Relations of the destination.
+	Compare func(ctx context.Context, with Destination) ([]Comparison, error)
+	// Cleanup removes what Replicate has created in the database, for the destination's network or for
+	// all networks, and lists it. It is set with Replicate, and uses only the destination's Client.
+	Cleanup func(ctx context.Context, of Destination, allNetworks bool) ([]string, error)
 	// Redelivers reports that senders retain a record that Add has refused, and send it again. For
 	// other sources such a record is lost, and the spool records a gap.
 	Redelivers bool

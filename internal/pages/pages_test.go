@@ -149,6 +149,8 @@ var skipped = []struct{ command, instead, why string }{
 	{"curl -s --cacert members.pem https://10.", "", "names nodes of others"},
 	{"weir light", "", "names nodes of others"},
 	{"weir edge run 'postgres:", "", "needs a database; edge/source/postgres has one"},
+	{"weir edge compare", "", "the same"},
+	{"weir edge cleanup", "", "the same"},
 	{"psql -h db.example", "true", "the same"},
 	{"weir vote", "", "needs several organisations; scripts/network-life has them"},
 	{"weir org register", "", "the same"},

@@ -51,7 +51,7 @@ func (sh Shell) Command() *cobra.Command {
 	}
 	cmd.AddCommand(
 		sh.runCommand(), sh.checkCommand(), sh.tryCommand(), sh.statusCommand(), sh.enrolCommand(),
-		sh.spoolCommand(),
+		sh.spoolCommand(), sh.compareCommand(), sh.cleanupCommand(),
 	)
 	return cmd
 }

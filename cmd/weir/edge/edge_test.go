@@ -16,6 +16,7 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/edge/source"
 	"weir/internal/cli"
 	"weir/node/nodetest"
 )
@@ -25,6 +26,8 @@ type fixture struct {
 	t    *testing.T
 	home string
 	node string
+
+	sources map[string]source.Open
 }
 
 func (d *fixture) run(ctx context.Context, in io.Reader, args ...string) (out string, status int) {
@@ -37,7 +40,8 @@ func (d *fixture) run(ctx context.Context, in io.Reader, args ...string) (out st
 		NodeFlag: func(cmd *cobra.Command, to *[]string) {
 			cmd.Flags().StringSliceVar(to, "node", []string{d.node}, "")
 		},
-		Connect: func(nodes ...string) (*client.Client, error) { return client.New(nodes...) },
+		Connect:      func(nodes ...string) (*client.Client, error) { return client.New(nodes...) },
+		ExtraSources: d.sources,
 	}.Command()
 	root.PersistentFlags().StringVar(&sh.Output, "output", cli.Text, "")
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return sh.Begin() }
@@ -95,7 +99,7 @@ func owner(t *testing.T) (n *nodetest.Network, exec func(sql string)) {
 // TestEdge follows the steps of a user who connects a scale: check, try, enrol and run.
 func TestEdge(t *testing.T) {
 	n, exec := owner(t)
-	d := &fixture{t, t.TempDir(), n.URL()}
+	d := &fixture{t: t, home: t.TempDir(), node: n.URL()}
 	exec("CREATE ROLE scales")
 	exec("CREATE STREAM weights (kg numeric(8,2), item text, received timestamptz)")
 	file := filepath.Join(d.home, "edge.toml")
@@ -186,7 +190,7 @@ func (d *fixture) weigh(file string) {
 // command reports this. A later command for another relation sends only its own rows.
 func TestOneLine(t *testing.T) {
 	n, exec := owner(t)
-	d := &fixture{t, t.TempDir(), n.URL()}
+	d := &fixture{t: t, home: t.TempDir(), node: n.URL()}
 	key, err := client.HomeKeys(d.home).Create("scale")
 	if err != nil {
 		t.Fatal(err)

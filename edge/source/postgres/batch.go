@@ -32,29 +32,41 @@ type change struct {
 	op   row.Op
 	vals []value.Datum
 	// missing lists the columns that the database omitted because they are unchanged TOAST values.
-	// base is the previous row. Only its key is valid unless baseComplete is set.
-	missing      []int
-	base         []value.Datum
-	baseComplete bool
+	// They are taken from the row that has the key of base.
+	missing []int
+	base    []value.Datum
+	bytes   int // upper bound of the encoded size
+}
+
+// rowBytes returns an upper bound for any encoding of a row.
+func rowBytes(vals []value.Datum) (n int) {
+	for _, v := range vals {
+		n += len(v.S) + 9
+		switch v.Kind {
+		case value.Numeric, value.Interval:
+			n += 16
+		}
+	}
+	return n
 }
 
 // changeSet is a list of changes, and the tables whose positions advance with them.
 type changeSet struct {
-	changes []change
+	changes []*change
 	bytes   int
 	touched []*table
 }
 
-func (p *changeSet) add(c change) {
-	p.changes = append(p.changes, c)
-	for _, v := range c.vals { // an upper bound for any encoding of the value
-		p.bytes += len(v.S) + 9
-		switch v.Kind {
-		case value.Numeric, value.Interval:
-			p.bytes += 16
-		}
+// add appends a change to the current transaction. Until an incomplete row is completed, it counts
+// as the largest possible row.
+func (s *session) add(c *change) {
+	c.bytes = rowBytes(c.vals)
+	if c.missing != nil || c.op != row.OpDelete && c.t.growsByGenerated {
+		c.bytes = max(c.bytes, row.MaxRowBytes)
 	}
-	p.touch(c.t)
+	s.open.changes, s.incomplete = append(s.open.changes, c), append(s.incomplete, c)
+	s.open.bytes += c.bytes
+	s.open.touch(c.t)
 }
 
 func (p *changeSet) touch(t *table) {
@@ -64,9 +76,13 @@ func (p *changeSet) touch(t *table) {
 	}
 }
 
-// full reports whether two change sets together exceed the limits of a Weir transaction.
-func full(a, b *changeSet) bool {
-	return a.bytes+b.bytes > maxBatchBytes || len(a.changes)+len(b.changes) > maxBatchRows
+// full reports whether the change sets together exceed the limits of a Weir transaction.
+func full(sets ...*changeSet) bool {
+	bytes, rows := 0, 0
+	for _, p := range sets {
+		bytes, rows = bytes+p.bytes, rows+len(p.changes)
+	}
+	return bytes > maxBatchBytes || rows > maxBatchRows
 }
 
 // batch holds the changes that have been read but not committed to the network: those of complete
@@ -80,6 +96,11 @@ type batch struct {
 	confirmed pglogrepl.LSN // LSN up to which all changes are in the network
 	// height is the block in which the last write was committed.
 	height int64
+	// incomplete holds the latest changes, which complete has not processed. unsent holds the rows
+	// of the earlier ones by table.id.
+	incomplete []*change
+	unsent     map[string][]value.Datum
+	net        netChanges
 }
 
 // begin handles the start of a PostgreSQL transaction.
@@ -98,6 +119,7 @@ func (s *session) alreadyApplied(t *table) bool {
 	}
 	if t.seen < t.position.Rows {
 		t.seen++
+		s.open.touch(t) // its position must advance at the end, even if no other change follows
 		return true
 	}
 	return false
@@ -113,27 +135,36 @@ func (s *session) endMessage(ctx context.Context, t *table) error {
 // flushIfFull keeps the batch within its limits. It first sends the complete transactions, and
 // then, if the current one is too large by itself, its changes so far.
 func (s *session) flushIfFull(ctx context.Context) error {
-	if len(s.done.touched) > 0 && full(&s.done, &s.open) {
-		if err := s.send(ctx); err != nil {
-			return err
-		}
-	}
-	if !full(&s.open, &changeSet{}) {
+	return s.makeSpace(ctx, &changeSet{})
+}
+
+// makeSpace is like flushIfFull, but also leaves space for further changes.
+func (s *session) makeSpace(ctx context.Context, further *changeSet) error {
+	if !full(&s.done, &s.open, further) {
 		return nil
 	}
+	if err := s.complete(ctx); err != nil || !full(&s.done, &s.open, further) {
+		return err
+	}
+	if err := s.send(ctx); err != nil || !full(&s.open, further) || len(s.open.changes) == 0 {
+		return err
+	}
 	touched := s.open.touched
-	err := s.write(ctx, &s.open, func(t *table) (int64, int64) { return t.position.Next, t.seen })
+	err := s.write(ctx, &s.open, func(t *table) (int64, int64) {
+		return t.position.Next, max(t.seen, t.position.Rows)
+	})
 	// These tables' positions must advance again when the transaction ends.
-	s.open = changeSet{touched: touched, bytes: positionBytes * len(touched)}
+	s.open, s.unsent = changeSet{touched: touched, bytes: positionBytes * len(touched)}, nil
 	return err
 }
 
 // commit handles the end of the current PostgreSQL transaction.
 func (s *session) commit(ctx context.Context, end pglogrepl.LSN) error {
-	if len(s.open.touched) > 0 && len(s.done.touched) > 0 && full(&s.done, &s.open) {
-		if err := s.send(ctx); err != nil {
-			return err
-		}
+	if err := s.addNetChanges(ctx); err != nil {
+		return err
+	}
+	if err := s.flushIfFull(ctx); err != nil {
+		return err
 	}
 	if len(s.open.touched) > 0 && len(s.done.touched) == 0 {
 		s.first = time.Now()
@@ -142,6 +173,7 @@ func (s *session) commit(ctx context.Context, end pglogrepl.LSN) error {
 	s.done.bytes += s.open.bytes // overestimates for tables that are in both sets
 	for _, t := range s.open.touched {
 		s.done.touch(t)
+		t.position.Rows = 0 // the count does not apply to the next transaction
 	}
 	s.open, s.end = changeSet{}, end
 	if len(s.done.touched) == 0 {
@@ -155,11 +187,18 @@ func (s *session) send(ctx context.Context) error {
 	if len(s.done.touched) == 0 {
 		return nil
 	}
-	err := s.write(ctx, &s.done, func(*table) (int64, int64) { return int64(s.end), 0 })
-	if err == nil {
-		s.done, s.confirmed = changeSet{}, s.end
+	if err := s.complete(ctx); err != nil {
+		return err
 	}
-	return err
+	err := s.write(ctx, &s.done, func(*table) (int64, int64) { return int64(s.end), 0 })
+	if err != nil {
+		return err
+	}
+	s.done, s.confirmed, s.unsent = changeSet{}, s.end, nil
+	for _, c := range s.open.changes {
+		s.remember(c)
+	}
+	return nil
 }
 
 // write commits a change set in one Weir transaction, with the new position of each table that it
@@ -167,7 +206,7 @@ func (s *session) send(ctx context.Context) error {
 func (s *session) write(
 	ctx context.Context, p *changeSet, position func(t *table) (next, applied int64),
 ) error {
-	if err := s.fillUnchanged(ctx, p.changes); err != nil {
+	if err := s.checkLayouts(ctx, p.touched); err != nil {
 		return err
 	}
 	parts, index := make([]client.TableChange, len(p.touched)), map[*table]int{}
@@ -188,6 +227,14 @@ func (s *session) write(
 		}
 	}
 	receipt, err := client.ChangeTogether(parts)
+	for i := 0; err != nil && i < len(p.touched); i++ {
+		if altered := s.checkReplica(ctx, p.touched[i]); altered != nil {
+			return altered
+		}
+	}
+	if client.IsRowError(err) {
+		return s.recompare(fmt.Errorf("the network has rejected a change: %w", err), p.touched...)
+	}
 	if err != nil {
 		return fmt.Errorf("change %s: %w", describeTables(p.touched), err)
 	}

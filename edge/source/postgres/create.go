@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"weir/client"
@@ -11,23 +10,16 @@ import (
 
 // createTable returns the statement that creates the table in the network.
 func (t *table) createTable() string {
-	var lines, key []string
+	var lines []string
 	for _, c := range t.columns {
-		line := ident(c.name) + " " + weirType(c.typ)
-		if c.notNull {
+		line := ident(c.Name) + " " + weirType(c.Type)
+		if c.NotNull {
 			line += " NOT NULL"
 		}
 		lines = append(lines, line)
 	}
-	columns := slices.Clone(t.columns)
-	slices.SortStableFunc(columns, func(a, b column) int { return a.key - b.key })
-	for _, c := range columns {
-		if c.key >= 0 {
-			key = append(key, ident(c.name))
-		}
-	}
 	return fmt.Sprintf("CREATE TABLE %s (%s, PRIMARY KEY (%s))", relationSQL(t.name),
-		strings.Join(lines, ", "), strings.Join(key, ", "))
+		strings.Join(lines, ", "), identList(t.newKey()))
 }
 
 // weirType returns a Weir type that holds all values of a PostgreSQL type. A type that Weir
@@ -35,6 +27,9 @@ func (t *table) createTable() string {
 // maps to bigint. All other types, such as enums and ranges, map to text in PostgreSQL's output
 // format.
 func weirType(name string) string {
+	if name == "box[]" { // its elements are separated by semicolons
+		return "text"
+	}
 	if elem, ok := strings.CutSuffix(name, "[]"); ok {
 		return weirType(elem) + "[]"
 	}

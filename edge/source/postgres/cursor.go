@@ -1,15 +1,23 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 
 	"weir/stream/value"
 )
 
-// pageSize is the number of rows read from the network per query.
-const pageSize = 1000
+const (
+	// pageSize is the number of rows read from the network per query. Rows can be so wide that a page
+	// exceeds the client's limit for a response, which narrowPageSize rows never do.
+	pageSize       = 1000
+	narrowPageSize = 32
+	// pageBytes is the size of rows that each further page aims at.
+	pageBytes = 2 << 20
+)
 
 // tableCursor iterates over the rows of the network's table in key order, using keyset pagination.
 // Rows that the caller writes meanwhile have smaller keys, so the cursor does not see them.
@@ -19,6 +27,7 @@ type tableCursor struct {
 	rows [][]value.Datum
 	last []value.Datum // last row of the previous page; nil at the start
 	end  bool
+	size int // rows in the next page; 0 means pageSize
 }
 
 // peek returns the next row without consuming it, or nil at the end.
@@ -39,22 +48,39 @@ func (r *tableCursor) next() { r.rows = r.rows[1:] }
 func (r *tableCursor) read(ctx context.Context) error {
 	by := make([]string, len(r.t.schema.Relation.Key))
 	for i, k := range r.t.schema.Relation.Key {
-		by[i] = ident(r.t.schema.Relation.Columns[k].Name)
+		by[i], _ = r.t.sortKey(k, value.NullDatum)
 	}
 	where := ""
 	if r.last != nil {
 		where = " WHERE " + r.t.keyAfter(r.last)
 	}
+	size := cmp.Or(r.size, pageSize)
 	rows, err := r.t.read(ctx, r.s, fmt.Sprintf("%s ORDER BY %s LIMIT %d", where,
-		strings.Join(by, ", "), pageSize))
-	if err != nil {
+		strings.Join(by, ", "), size))
+	if err != nil && size > narrowPageSize {
+		r.size = narrowPageSize // peek tries again
+		return nil
+	} else if err != nil {
 		return fmt.Errorf("read the network's table: %w", err)
 	}
-	r.rows, r.end = rows, len(rows) < pageSize
-	if len(rows) > 0 {
-		r.last = rows[len(rows)-1]
+	bytes := 1
+	for _, r.last = range rows {
+		bytes += rowBytes(r.last)
 	}
+	r.rows, r.end = rows, len(rows) < size
+	r.size = min(max(len(rows)*pageBytes/bytes, narrowPageSize), pageSize)
 	return nil
+}
+
+// sortKey returns an expression that sorts a column of the network's table in the order of its
+// encoded keys, and a constant for d to compare it with. Types such as inet are stored as text, but
+// have an order of their own.
+func (t *table) sortKey(column int, d value.Datum) (expression, constant string) {
+	name, typ := ident(t.schema.Relation.Columns[column].Name), t.schema.Types[column]
+	if typ.Read() || typ.EnumNumber() > 0 || typ.Collation() > 0 {
+		return "concat(" + name + `) COLLATE "C"`, literal(value.Format(d))
+	}
+	return name, t.constant(column, d)
 }
 
 // read selects all columns from the network's table. rest holds the clauses after FROM.
@@ -63,7 +89,11 @@ func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Da
 	for i, c := range t.schema.Relation.Columns {
 		names[i] = ident(c.Name)
 	}
-	res, err := s.queryAtLeast(ctx, max(s.height, t.w.Height()),
+	height := s.height
+	if t.w != nil {
+		height = max(height, t.w.Height())
+	}
+	res, err := s.queryAtLeast(ctx, height,
 		"SELECT "+strings.Join(names, ", ")+" FROM "+
 			relationSQL(t.name)+rest)
 	if err != nil {
@@ -76,9 +106,11 @@ func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Da
 			if text == nil {
 				continue
 			}
-			if out[i][c], err = t.datum(c, []byte(*text)); err != nil {
-				return nil, err
+			d, invalid := value.Settings{}.Parse(*text, t.schema.Types[c])
+			if invalid != nil {
+				return nil, fmt.Errorf("column %s: %w", names[c], invalid)
 			}
+			out[i][c] = d
 		}
 	}
 	return out, nil
@@ -87,12 +119,15 @@ func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Da
 // keyAfter returns an SQL condition for the rows whose key is greater than that of vals.
 func (t *table) keyAfter(vals []value.Datum) string {
 	key := t.schema.Relation.Key
-	name := func(i int) string { return ident(t.schema.Relation.Columns[key[i]].Name) }
+	compare := func(i int, operator string) string {
+		expression, constant := t.sortKey(key[i], vals[key[i]])
+		return expression + operator + constant
+	}
 	var any []string
 	for i := range key {
-		one := name(i) + " > " + t.constant(key[i], vals)
+		one := compare(i, " > ")
 		for before := range i {
-			one += " AND " + name(before) + " = " + t.constant(key[before], vals)
+			one += " AND " + compare(before, " = ")
 		}
 		any = append(any, one)
 	}
@@ -100,18 +135,50 @@ func (t *table) keyAfter(vals []value.Datum) string {
 		return any[0]
 	}
 	// The redundant first condition lets the scan start at the right key.
-	return name(0) + " >= " + t.constant(key[0], vals) + " AND (" + strings.Join(any, " OR ") + ")"
+	return compare(0, " >= ") + " AND (" + strings.Join(any, " OR ") + ")"
 }
 
 // keyEquals returns an SQL condition for the row with the same key as vals.
 func (t *table) keyEquals(vals []value.Datum) string {
 	var all []string
 	for _, k := range t.schema.Relation.Key {
-		all = append(all, ident(t.schema.Relation.Columns[k].Name)+" = "+t.constant(k, vals))
+		all = append(all, ident(t.schema.Relation.Columns[k].Name)+" = "+t.constant(k, vals[k]))
 	}
 	return strings.Join(all, " AND ")
 }
 
-func (t *table) constant(column int, vals []value.Datum) string {
-	return literal(value.Format(vals[column])) + "::" + t.schema.Types[column].String()
+func (t *table) constant(column int, d value.Datum) string {
+	return literal(value.Format(d)) + "::" + t.schema.Types[column].String()
+}
+
+// fetchConcurrency is the number of rows that are fetched from the network concurrently.
+const fetchConcurrency = 8
+
+// rowRequest asks for the row of the network's table that has the same key as key.
+type rowRequest struct {
+	t   *table
+	key []value.Datum
+}
+
+// fetch reads rows from the network by key. A row that does not exist is nil.
+func (s *session) fetch(ctx context.Context, requests []rowRequest) ([][]value.Datum, error) {
+	var running sync.WaitGroup
+	out, errs := make([][]value.Datum, len(requests)), make([]error, fetchConcurrency)
+	for worker := range min(fetchConcurrency, len(requests)) {
+		running.Go(func() {
+			for i := worker; i < len(requests); i += fetchConcurrency {
+				r := requests[i]
+				rows, err := r.t.read(ctx, s, " WHERE "+r.t.keyEquals(r.key))
+				if err != nil {
+					errs[worker] = fmt.Errorf("read the network's table %s: %w", r.t.name, err)
+					return
+				}
+				if len(rows) > 0 {
+					out[i] = rows[0]
+				}
+			}
+		})
+	}
+	running.Wait()
+	return out, cmp.Or(errs...)
 }

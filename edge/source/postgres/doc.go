@@ -18,11 +18,23 @@
 // flight. Its first PostgreSQL transaction is the first one that the new process reads again, so
 // the two share a lane, which accepts only one of them.
 //
-// An interrupted copy restarts from a newer snapshot. Both sides are then read in key order and
-// merged, and only the differences are written.
+// # Comparing again
+//
+// Logical replication does not carry every change of a table's rows. It omits rewrites, partitions
+// that are attached, detached or truncated, and everything that happens while a table is not
+// published. All of these change the table's layout, a fingerprint of its catalog entries that is
+// stored in its position. The source checks the layout at the start, before every write and
+// periodically.
+//
+// There is one remedy for a changed layout, an interrupted copy, and a change that cannot be
+// applied: the table is read from a new snapshot, merged with the network's table in key order, and
+// only the differences are written. A value that the network cannot store therefore blocks the
+// source only for as long as the database contains it.
 //
 // # Replica identity
 //
 // The source must never publish a table on which PostgreSQL would then refuse UPDATE and DELETE.
-// That happens if the table or one of its partitions has no usable replica identity.
+// That happens if the table or one of its partitions has no usable replica identity. It must not
+// wait for a lock on one connection while it holds one on another, because PostgreSQL cannot detect
+// that deadlock. The periodic checks therefore read only catalog tables.
 package postgres

@@ -1,7 +1,6 @@
 package postgres_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
@@ -19,14 +18,6 @@ var withoutIdentity = map[string]string{
 	"deep_partition": `CREATE TABLE t (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
 		CREATE TABLE p PARTITION OF t DEFAULT PARTITION BY RANGE (id);
 		CREATE TABLE q PARTITION OF p DEFAULT; ALTER TABLE q REPLICA IDENTITY NOTHING`,
-}
-
-// running replicates the database until the test ends.
-func (w *fixture) running() {
-	ctx, stop := context.WithCancel(w.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- w.follow(ctx, "") }()
-	w.Cleanup(func() { stop(); <-ended })
 }
 
 // TestApplicationKeepsWriting checks that a table without a usable replica identity is an error if
@@ -48,7 +39,7 @@ func TestApplicationKeepsWriting(t *testing.T) {
 		}
 	}
 	w.into.Relations = []string{"*"}
-	w.running()
+	w.start("&guard=false")
 	w.awaitEqual("SELECT * FROM parent WHERE id = 1", "SELECT * FROM whole")
 	for name := range withoutIdentity {
 		w.exec("UPDATE s_" + name + ".t SET v = 2; DELETE FROM s_" + name + ".t")
@@ -77,7 +68,7 @@ func TestIdentityLostAndRestored(t *testing.T) {
 	w := newFixture(t)
 	w.exec("CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1), (2, 2)")
 	w.into.Relations = []string{"t"}
-	w.running()
+	w.start("&guard=false")
 	w.awaitEqual("SELECT * FROM t ORDER BY id")
 	w.exec("INSERT INTO t VALUES (3, 3)")
 	w.awaitEqual("SELECT * FROM t ORDER BY id")
@@ -90,4 +81,30 @@ func TestIdentityLostAndRestored(t *testing.T) {
 	w.exec("UPDATE t SET v = 7 WHERE id = 1; DELETE FROM t WHERE id = 2")
 	w.exec("ALTER TABLE t REPLICA IDENTITY DEFAULT")
 	w.awaitEqual("SELECT * FROM t ORDER BY id")
+}
+
+// TestWritesNeverFail checks that the application can update a table in the transaction that takes
+// its identity away, and in a new partition, even while the source is stopped.
+func TestWritesNeverFail(t *testing.T) {
+	w := newFixture(t)
+	w.exec(`CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1);
+		CREATE TABLE keyed (id int PRIMARY KEY, v int) PARTITION BY LIST (id);
+		CREATE TABLE late (id int PRIMARY KEY DEFERRABLE, v int) PARTITION BY LIST (id);
+		CREATE TABLE late_1 PARTITION OF late FOR VALUES IN (1); INSERT INTO late VALUES (1, 1);
+		ALTER TABLE late_1 REPLICA IDENTITY FULL`)
+	all := []string{"TABLE t ORDER BY id", "TABLE keyed ORDER BY id", "TABLE late ORDER BY id"}
+	stop := w.start("")
+	w.awaitEqual(all...)
+	stop()
+	w.exec(`ALTER TABLE t DROP CONSTRAINT t_pkey; UPDATE t SET id = 2;
+		ALTER TABLE t ADD PRIMARY KEY (id);
+		CREATE TABLE child () INHERITS (t); UPDATE child SET v = 0;
+		CREATE TABLE late_2 PARTITION OF late DEFAULT; INSERT INTO late VALUES (2, 2);
+		UPDATE late SET v = 3;
+		CREATE TABLE keyed_1 (id int NOT NULL, v int); INSERT INTO keyed_1 VALUES (1, 1);
+		ALTER TABLE keyed_1 REPLICA IDENTITY NOTHING; ALTER TABLE keyed ATTACH PARTITION keyed_1 DEFAULT;
+		UPDATE keyed SET v = 2`)
+	w.exec("ALTER TABLE late_2 REPLICA IDENTITY FULL; ALTER TABLE keyed_1 REPLICA IDENTITY DEFAULT")
+	w.start("")
+	w.awaitEqual(all...)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -13,6 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/app/auth"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/edge/settings"
 	"weir/edge/source"
@@ -36,13 +39,21 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := &fixture{T: t, server: server.StartServer(t, "wal_level=logical", "fsync=off")}
+	return newFixtureOf(t, 15, protocol.Newest)
+}
+
+// newFixtureOf starts a major version of PostgreSQL, and a network with a protocol version.
+func newFixtureOf(t *testing.T, major int, version uint32) *fixture {
+	t.Helper()
+	t.Parallel() // the tests mostly wait
+	w := &fixture{T: t, server: server.StartVersion(t, major, "wal_level=logical", "fsync=off")}
 	w.db = w.server.Connect(t, "postgres")
 	key, err := client.GenerateKey("shop")
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := nodetest.Start(t, nodetest.Signs(key.Private))
+	n := nodetest.Start(t, nodetest.Signs(key.Private),
+		func(g *auth.Genesis) { g.ProtocolVersion = version })
 	if w.weir, err = pgx.Connect(t.Context(), n.DSN("weir")); err != nil {
 		t.Fatal(err)
 	}
@@ -71,14 +82,14 @@ func (w *fixture) exec(sql string) {
 	}
 }
 
-// follow replicates until ctx is done.
-func (w *fixture) follow(ctx context.Context, options string) error {
-	address := "postgres://weir@/postgres?host=" + url.QueryEscape(w.server.Dir) + options
-	at, err := settings.Parse(address)
+// open opens the source with further options.
+func (w *fixture) open(options string) *source.Instance {
+	at, err := settings.Parse("postgres://weir@/postgres?host=" + url.QueryEscape(w.server.Dir) +
+		options)
 	if err != nil {
-		return err
+		panic(err)
 	}
-	o, err := postgres.Open(ctx, &settings.Source{Name: "Shop-1"}, at, source.Env{
+	o, err := postgres.Open(w.Context(), &settings.Source{Name: "Shop-1"}, at, source.Env{
 		Log: func(format string, args ...any) {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -86,8 +97,14 @@ func (w *fixture) follow(ctx context.Context, options string) error {
 		},
 	})
 	if err != nil {
-		return err
+		panic(err)
 	}
+	return o
+}
+
+// follow replicates until ctx is done.
+func (w *fixture) follow(ctx context.Context, options string) error {
+	o := w.open(options)
 	for {
 		err := o.Replicate(ctx, w.into)
 		if ctx.Err() != nil || err != nil && strings.Contains(options, "once") {
@@ -135,10 +152,7 @@ func (w *fixture) awaitEqual(queries ...string) {
 				break
 			}
 			if time.Now().After(end) {
-				w.mu.Lock()
-				defer w.mu.Unlock()
-				w.Fatalf("%s gives\n%.2000s\nnot\n%.2000s\n%s", sql, got, want,
-					strings.Join(w.log[max(0, len(w.log)-5):], "\n"))
+				w.Fatalf("%s gives\n%.2000s\nnot\n%.2000s\n%s", sql, got, want, w.recentLog())
 			}
 		}
 	}
@@ -167,7 +181,7 @@ CREATE TABLE keyless (v text); INSERT INTO keyless VALUES ('left out')`
 
 var all = []string{
 	"SELECT id, i2, i8, n, n2, p, f4, f8, t, v, c || '', y, d, ti, ts, tz, iv, u, j, jb, b, m, ip, " +
-		"ia, ta FROM every ORDER BY id",
+		"ia, ta, up FROM every ORDER BY id",
 	`SELECT count(*), sum("B c"), max(v) FROM "Pair"`, "SELECT * FROM parts ORDER BY id",
 	"SELECT * FROM other.t ORDER BY id",
 }
@@ -203,8 +217,8 @@ func TestReplicate(t *testing.T) {
 	}
 	w.exec("ALTER TABLE other.t ADD COLUMN more int DEFAULT 5; UPDATE other.t SET v = 'more'; " +
 		"INSERT INTO other.t VALUES (gen_random_uuid(), 'v', 6)")
-	for !w.hasLogged(`run ALTER TABLE "other"."t" ADD COLUMN "more" integer there`) {
-		time.Sleep(20 * time.Millisecond)
+	if advice := w.awaitLog(`ADD COLUMN "more"`); !strings.Contains(advice, `"more" integer there`) {
+		t.Errorf("the first advice is: %s", advice)
 	}
 	_, err := w.weir.Exec(t.Context(), "ALTER TABLE other.t ADD COLUMN more int DEFAULT 5")
 	if err != nil {
@@ -213,11 +227,58 @@ func TestReplicate(t *testing.T) {
 	w.awaitEqual(all...)
 }
 
-// hasLogged reports whether the log contains the given text.
-func (w *fixture) hasLogged(words string) bool {
+// await waits for a condition.
+func (w *fixture) await(what string, holds func() bool) {
+	w.Helper()
+	for end := time.Now().Add(testTimeout); !holds(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			w.Fatalf("%s did not happen:\n%s", what, w.recentLog())
+		}
+	}
+}
+
+func (w *fixture) recentLog() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return strings.Contains(strings.Join(w.log, "\n"), words)
+	lines := slices.Compact(slices.Clone(w.log))
+	return strings.Join(lines[max(0, len(lines)-12):], "\n")
+}
+
+// logged returns the first line of the log that contains the text, or "".
+func (w *fixture) logged(text string) string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, line := range w.log {
+		if strings.Contains(line, text) {
+			return line
+		}
+	}
+	return ""
+}
+
+// awaitLog waits for a line that contains the text, and returns it.
+func (w *fixture) awaitLog(text string) string {
+	w.Helper()
+	w.await("the message "+text, func() bool { return w.logged(text) != "" })
+	return w.logged(text)
+}
+
+// start replicates until stop is called or the test ends.
+func (w *fixture) start(options string) (stop func()) {
+	ctx, cancel := context.WithCancel(w.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = w.follow(ctx, options) }) // errors are logged
+	stop = func() { cancel(); running.Wait() }
+	w.Cleanup(stop)
+	return stop
+}
+
+// inNetwork runs a statement in the network.
+func (w *fixture) inNetwork(sql string) {
+	w.Helper()
+	if _, err := w.weir.PgConn().Exec(w.Context(), sql).ReadAll(); err != nil {
+		w.Fatalf("%s: %v", sql, err)
+	}
 }
 
 // TestKills repeatedly kills the database, the network and the gateway while transactions transfer
@@ -309,7 +370,7 @@ func TestLostSlot(t *testing.T) {
 	}
 
 	w.exec("CREATE TABLE c (id int PRIMARY KEY, v text); INSERT INTO c VALUES (1, 'x')")
-	if _, err := w.weir.Exec(t.Context(), "CREATE TABLE c (id int PRIMARY KEY); "+
+	if _, err := w.weir.Exec(t.Context(), "CREATE TABLE c (id int PRIMARY KEY, v text); "+
 		"INSERT INTO c VALUES (5)"); err != nil {
 		t.Fatal(err)
 	}

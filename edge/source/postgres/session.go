@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,51 +14,82 @@ import (
 	"github.com/jackc/pglogrepl"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/client"
 	"weir/client/api"
 	"weir/edge/source"
 )
 
-// session is the state of one replication run, which lasts until an error occurs.
+// errRestart ends a session so that the next one starts at once, with a new view of the catalog.
+var errRestart = errors.New("the tables have changed")
+
+// restartPause is the time between two sessions, in which the server releases the slot.
+const restartPause = 50 * time.Millisecond
+
+// session is the state of one replication run, which lasts until an error occurs or a table
+// changes.
 type session struct {
 	*replicator
-	dest        source.Destination
-	system      string // system identifier of the database cluster
-	database    string
-	slot        string
-	publication string
-	tables      []*table
+	dest      source.Destination
+	conn      *pgconn.PgConn // for queries
+	system    string         // system identifier of the database cluster
+	database  string
+	slot      string
+	version3  bool // the network runs protocol version 3 or later
+	tables    []*table
+	unusable  []*table             // tables that "*" leaves out
+	relations map[uint32]*relation // the tables and their partitions, by OID
+	// resumeAt is an LSN before which an earlier session has applied all transactions, and reconnectAt
+	// holds those at which this session must end. See reconnectIfStale.
+	resumeAt    int64
+	reconnectAt []int64
+	decoded     pglogrepl.LSN // commit LSN of the last transaction that the server has sent
+	lastChecked int           // index of the table that checkReplicas has looked at last
 	batch
 }
 
-// run copies the tables that are not copied yet, and then streams changes.
+// run replicates until an error occurs.
 func (f *replicator) run(ctx context.Context, dest source.Destination) error {
-	s := &session{replicator: f, dest: dest}
-	conn, err := f.connect(ctx, false)
+	for s := (&session{}); ; {
+		s = &session{replicator: f, dest: dest, resumeAt: s.resumeAt}
+		if err := s.run(ctx); !errors.Is(err, errRestart) {
+			return err
+		}
+		if err := sleep(ctx, restartPause); err != nil {
+			return err
+		}
+	}
+}
+
+// run checks and publishes the tables, copies those that need it, and then streams changes.
+func (s *session) run(ctx context.Context) error {
+	watcher, err := s.connect(ctx, false)
 	if err != nil {
 		return err
 	}
-	defer conn.Close(context.WithoutCancel(ctx))
-	if _, err := f.withdraw(ctx, conn); err != nil { // first, because it must not wait for the network
+	defer watcher.Close(context.WithoutCancel(ctx))
+	if err := s.withdraw(ctx, watcher); err != nil { // first, because it must not wait for the network
 		return err
 	}
-	changes, err := f.connect(ctx, true)
+	ctx, stop := context.WithCancelCause(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() { stop(s.watch(ctx, watcher)) })
+	defer watching.Wait()
+	defer stop(nil)
+	err = s.replicate(ctx)
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+func (s *session) replicate(ctx context.Context) (err error) {
+	if s.conn, err = s.connect(ctx, false); err != nil {
+		return err
+	}
+	defer s.conn.Close(context.WithoutCancel(ctx))
+	changes, err := s.connect(ctx, true)
 	if err != nil {
 		return explain(err)
 	}
 	defer changes.Close(context.WithoutCancel(ctx))
-	if err := s.identify(ctx, conn, changes); err != nil {
+	if err := s.identify(ctx, changes); err != nil {
 		return err
-	}
-	if s.tables, err = f.find(ctx, conn, dest.Relations); err != nil {
-		return err
-	}
-	switch n := len(s.tables); {
-	case n == 0:
-		return errors.New("the database has no tables to follow")
-	case n > MaxTables:
-		return fmt.Errorf("%d tables are more than the %d that a source can follow: name them, and use "+
-			"several sources", n, MaxTables)
 	}
 	defer func() {
 		for _, t := range s.tables {
@@ -66,32 +98,85 @@ func (f *replicator) run(ctx context.Context, dest source.Destination) error {
 			}
 		}
 	}()
+	slot, err := s.prepare(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.publish(ctx); err != nil {
+		return err
+	}
+	if err := s.createSlot(ctx, changes, slot); err != nil {
+		return err
+	}
+	if err := s.copy(ctx); err != nil {
+		return err
+	}
+	return s.stream(ctx, changes)
+}
+
+// prepare finds and checks the tables on both sides, and determines which of them must be copied.
+// It changes nothing in the database.
+func (s *session) prepare(ctx context.Context) (slot slotState, err error) {
+	if err := s.find(ctx); err != nil {
+		return slot, err
+	}
+	if err := s.leaveOutKeyless(ctx); err != nil {
+		return slot, err
+	}
+	s.leftOut.Store(int64(len(s.unusable)))
+	for _, t := range s.unusable {
+		if !slices.Contains(s.dest.Relations, "*") {
+			return slot, fmt.Errorf("table %s cannot be replicated, since %w", t.name, t.fault)
+		}
+		s.logOnce("table %s is left out, since %v", t.name, t.fault)
+	}
+	switch n := len(s.tables); {
+	case n == 0:
+		return slot, errors.New("the database has no tables to follow")
+	case n > MaxTables:
+		return slot, fmt.Errorf("%d tables are more than the %d that a source can follow: name them, "+
+			"and use several sources", n, MaxTables)
+	}
+	if slot, err = s.awaitSlot(ctx); err != nil {
+		return slot, err
+	}
 	for _, t := range s.tables {
 		if err := s.openTable(ctx, t); err != nil {
+			return slot, err
+		}
+	}
+	return slot, s.checkPositions(ctx, slot)
+}
+
+// leaveOutKeyless moves the tables that have a key on neither side to s.unusable.
+func (s *session) leaveOutKeyless(ctx context.Context) error {
+	for _, t := range s.tables {
+		if t.newKey() != nil {
+			continue
+		}
+		if _, err := s.dest.Client.Relation(ctx, t.name); notFound(err) {
+			t.fault, s.unusable = t.keyFault(), append(s.unusable, t)
+		} else if err != nil {
 			return err
 		}
 	}
-	if s.publication, err = s.publish(ctx, conn); err != nil {
-		return err
-	}
-	if err := s.openSlot(ctx, conn, changes); err != nil {
-		return err
-	}
-	watched, stop := context.WithCancelCause(ctx)
-	var watching sync.WaitGroup
-	watching.Go(func() { stop(f.watch(watched, conn)) })
-	defer watching.Wait()
-	defer stop(nil)
-	if err = s.copy(watched); err == nil {
-		err = s.stream(watched, changes)
-	}
-	return cmp.Or(context.Cause(watched), err)
+	s.tables = slices.DeleteFunc(s.tables, func(t *table) bool { return t.fault != nil })
+	return nil
 }
 
-// identify determines the identity of the database and the name of the slot. The name includes the
-// genesis hash, so that each network has its own slot.
-func (s *session) identify(ctx context.Context, conn, changes *pgconn.PgConn) error {
-	rows, err := query(ctx, conn, "SHOW wal_level")
+// recompare ends the session, and makes the next one compare the tables with a new snapshot. That
+// skips the change that could not be applied.
+func (s *session) recompare(cause error, tables ...*table) error {
+	for _, t := range tables {
+		s.stale[t.name] = true
+	}
+	s.log("%v; comparing %s with the database", cause, describeTables(tables))
+	return errRestart
+}
+
+// identify checks the server's settings, and determines the identity of the database.
+func (s *session) identify(ctx context.Context, changes *pgconn.PgConn) error {
+	rows, err := query(ctx, s.conn, "SHOW wal_level")
 	if err != nil {
 		return err
 	}
@@ -103,20 +188,26 @@ func (s *session) identify(ctx context.Context, conn, changes *pgconn.PgConn) er
 	if err != nil {
 		return explain(err)
 	}
+	s.system, s.database = id.SystemID, id.DBName
+	return s.identifyNetwork(ctx)
+}
+
+// identifyNetwork determines the protocol version and the name of the slot. The name includes the
+// genesis hash, so that each network has its own slot.
+func (s *session) identifyNetwork(ctx context.Context) error {
 	status, err := s.dest.Client.Status(ctx)
 	if err != nil {
 		return err
 	}
-	s.system, s.database = id.SystemID, id.DBName
-	s.slot = fmt.Sprintf("weir_%s_%.8s", slotSafe(s.name), status.GenesisHash)
+	s.version3 = status.ProtocolVersion >= 3
+	s.slot = fmt.Sprintf("%s_%.8s", s.ownName(), status.GenesisHash)
 	return nil
 }
 
-// openTable finds or creates the table in the network, opens a writer for it, and loads its
-// position.
+// openTable finds or creates the table in the network, checks that it fits, and loads its position.
 func (s *session) openTable(ctx context.Context, t *table) error {
 	_, err := s.dest.Client.Relation(ctx, t.name)
-	if apiErr := (*api.Error)(nil); errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound {
+	if notFound(err) {
 		if !s.dest.Create {
 			return fmt.Errorf("the network has no table %s: use --create, or create = true in the file, or "+
 				"run %s", t.name, t.createTable())
@@ -126,35 +217,15 @@ func (s *session) openTable(ctx context.Context, t *table) error {
 	if err != nil {
 		return err
 	}
-	cfg := s.dest.Writer
-	cfg.Relation, cfg.Replace = t.name, true
-	if t.w, err = s.dest.Client.NewWriter(ctx, cfg); err != nil {
+	if err := s.openWriter(ctx, t); err != nil {
 		return err
 	}
-	t.schema = t.w.Schema()
-	if err := t.checkKey(); err != nil {
-		return err
-	}
-	positions, untracked, err := t.w.Positions()
-	switch {
-	case errors.Is(err, client.ErrNoPositions):
-		return errors.New("the network runs protocol version 1, which does not track positions: " +
-			"sources require version 2")
-	case err != nil:
-		return err
-	case untracked != nil:
-		return fmt.Errorf("producer %s of role %s has written rows to %s without a source position: "+
-			"give this source a producer of its own", cfg.Writer, cfg.Role, t.name)
-	}
-	t.position = client.Position{
-		Source: fmt.Sprintf("postgres:%s/%s/%s", s.system, s.database, t.name), Mark: t.mark(),
-	}
-	for _, p := range positions {
-		if p.Source == t.position.Source {
-			t.position, t.hasPosition = p, true
-		}
-	}
-	return nil
+	return s.bind(t, t.w.Schema())
+}
+
+func notFound(err error) bool {
+	var e *api.Error
+	return errors.As(err, &e) && e.Status == http.StatusNotFound
 }
 
 func (s *session) create(ctx context.Context, t *table) error {
@@ -172,42 +243,17 @@ func (s *session) create(ctx context.Context, t *table) error {
 		}
 	}
 	s.log("created table %s", t.name)
+	if key := t.newKey(); !t.keys[0].Primary || !slices.Equal(key, t.keys[0].Columns) {
+		s.log("the primary key of the network's table %s is (%s), by which the database identifies "+
+			"changed rows", t.name, identList(key))
+	}
+	for _, c := range t.columns {
+		if c.generated() {
+			s.log("generated column %s of table %s is an ordinary column in the network, which receives "+
+				"the values of the database", c.Name, t.name)
+		}
+	}
 	return nil
-}
-
-// openSlot ensures that the replication slot exists, which makes the server retain the WAL that is
-// still to be read. If the slot is gone, tables that were already copied have missed changes, which
-// is an error unless recopy is set.
-func (s *session) openSlot(ctx context.Context, conn, changes *pgconn.PgConn) error {
-	rows, err := query(ctx, conn, "SELECT wal_status = 'lost' FROM pg_replication_slots "+
-		"WHERE slot_name = "+literal(s.slot))
-	if err != nil {
-		return fmt.Errorf("read the slots: %w", err)
-	}
-	if len(rows) > 0 && string(rows[0][0]) != "t" {
-		return nil
-	}
-	for _, t := range s.tables {
-		if !t.copied() {
-			continue
-		}
-		if !s.recopy {
-			return fmt.Errorf("the server no longer has the changes since %s: its replication slot %s is "+
-				"gone. Add the option recopy to the address: it compares the tables and applies the "+
-				"differences", pglogrepl.LSN(t.position.Next), s.slot)
-		}
-		t.position.Next = 0
-	}
-	if len(rows) > 0 {
-		if err := pglogrepl.DropReplicationSlot(ctx, changes, s.slot,
-			pglogrepl.DropReplicationSlotOptions{}); err != nil {
-			return fmt.Errorf("drop the slot that has lost its changes: %w", err)
-		}
-	}
-	s.log("creating replication slot %s, which waits for open transactions to end", s.slot)
-	_, err = pglogrepl.CreateReplicationSlot(ctx, changes, s.slot, "pgoutput",
-		pglogrepl.CreateReplicationSlotOptions{SnapshotAction: "NOEXPORT_SNAPSHOT"})
-	return explain(err)
 }
 
 // explain adds advice for the administrator to an error from the server.
@@ -237,11 +283,18 @@ func (s *session) queryAtLeast(ctx context.Context, height int64, sql string) (*
 		if time.Now().After(end) {
 			return nil, fmt.Errorf("the nodes are behind block %d", height)
 		}
-		select {
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		case <-time.After(10 * time.Millisecond):
+		if err := sleep(ctx, 10*time.Millisecond); err != nil {
+			return nil, err
 		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(d):
+		return nil
 	}
 }
 

@@ -1,139 +1,141 @@
 package postgres
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/jackc/pglogrepl"
-
 	"weir/client"
-	"weir/client/detect"
 	"weir/stream/row"
 	"weir/stream/value"
 )
 
-// column is a column of a PostgreSQL table.
+// column is a column of a PostgreSQL table. The exported fields come from describeQuery.
 type column struct {
-	name, typ string
-	notNull   bool
-	key       int // index in the primary key, or -1 if it is not a key column
+	Name, Type string // Type is the base type of a domain
+	Number     int
+	TypeOID    uint32
+	Modifier   int32
+	NotNull    bool
+	Collation  string // empty if the type has none
+	Expression string // of a generated column
+	Inputs     []int  // numbers of the columns that Expression reads
+	Varies     bool   // a partition has another Expression
+
+	at     int        // index in the network's table
+	inKey  bool       // part of the network's key
+	source value.Type // the result of weirType
 }
+
+func (c *column) generated() bool { return c.Expression != "" }
 
 // table is a PostgreSQL table and its replica in the network.
 type table struct {
-	name         string // qualified by the schema, unless that is public
-	sql          string // quoted and qualified name
-	oid          uint32
-	partitioned  bool // the table is partitioned
-	fullIdentity bool // REPLICA IDENTITY FULL
-	columns      []column
-	filter       string // row filter of the publication
+	name             string // qualified by the schema, unless that is public
+	sql              string // quoted and qualified name
+	oid              uint32
+	partitioned      bool
+	inheritsIdentity bool      // a new partition can be published as it is
+	columns          []*column // the replicated columns
+	keys             []uniqueKey
+	leaves           []leaf
+	filter           string // row filter of the publication
+	layout           layout
+	fault            error // why the table cannot be replicated
+
+	schema           *client.Schema
+	unique           bool // the database enforces the network's key after every changed row
+	version3         bool
+	growsByGenerated bool // has a generated column of variable size
 
 	w           *client.Writer
-	schema      *client.Schema
 	position    client.Position // position committed to the network
 	hasPosition bool            // the network has a position for this table
 	seen        int64           // messages of the current transaction seen so far
-	columnMap   []int           // network column for each column of a message
 }
 
-// mark returns the table's OID as a position mark. A recreated table has a different OID.
-func (t *table) mark() []byte { return binary.BigEndian.AppendUint32(nil, t.oid) }
-
-// copied reports whether the initial copy of the table is complete.
-func (t *table) copied() bool {
-	return t.hasPosition && t.position.Next > 0 && slices.Equal(t.position.Mark, t.mark())
-}
-
-// match maps the named PostgreSQL columns to the columns of the network's table.
-func (t *table) match(names []string) error {
-	t.columnMap = make([]int, len(names))
-	for i, name := range names {
-		if t.columnMap[i] = t.schema.Column(name); t.columnMap[i] < 0 {
-			typ := "text"
-			for _, c := range t.columns {
-				if c.name == name {
-					typ = weirType(c.typ)
-				}
-			}
-			return fmt.Errorf("table %s has a column %q that the network's table lacks: run ALTER TABLE %s "+
-				"ADD COLUMN %s %s there, with its DEFAULT if it has one", t.name, name, relationSQL(t.name),
-				ident(name), typ)
-		}
-	}
-	for _, k := range t.schema.Relation.Key {
-		if !slices.Contains(t.columnMap, k) {
-			return fmt.Errorf("column %q is in the key of the network's table %s, but the database does "+
-				"not send it", t.schema.Relation.Columns[k].Name, t.name)
-		}
+// column returns the replicated column with this name, or nil.
+func (t *table) column(name string) *column {
+	if i := slices.IndexFunc(t.columns, func(c *column) bool { return c.Name == name }); i >= 0 {
+		return t.columns[i]
 	}
 	return nil
 }
 
-// checkKey checks that the network's table has a primary key whose columns PostgreSQL sends for
-// deleted rows.
-func (t *table) checkKey() error {
-	if t.schema.Relation.Kind != "table" || len(t.schema.Relation.Key) == 0 {
+// from returns the table as a FROM item that excludes inheritance children.
+func (t *table) from() string {
+	if t.partitioned {
+		return t.sql
+	}
+	return "ONLY " + t.sql
+}
+
+// bind maps the columns of a table to those of the network's table, and checks that they fit.
+func (s *session) bind(t *table, schema *client.Schema) error {
+	t.schema, t.version3 = schema, s.version3
+	if schema.Relation.Kind != "table" || len(schema.Relation.Key) == 0 {
 		return fmt.Errorf("%s of the network must be a table whose CREATE TABLE has the primary key",
 			t.name)
 	}
-	for _, k := range t.schema.Relation.Key {
-		name := t.schema.Relation.Columns[k].Name
-		if !t.fullIdentity && !slices.ContainsFunc(t.columns, func(c column) bool {
-			return c.name == name && c.key >= 0
-		}) {
-			return fmt.Errorf("column %q is in the key of the network's table %s, but not in that of the "+
-				"database: make the keys the same, or run ALTER TABLE %s REPLICA IDENTITY FULL there", name,
-				t.name, t.sql)
+	var bound []*column
+	for _, c := range t.columns {
+		c.at = schema.Column(c.Name)
+		add := fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s %s", relationSQL(t.name), ident(c.Name),
+			weirType(c.Type))
+		switch {
+		case c.at < 0 && c.generated():
+			s.logOnce("generated column %s of table %s is left out, since the network's table lacks it. To "+
+				"replicate it, run %s there and restart the source", c.Name, t.name, add)
+			continue
+		case c.at < 0:
+			return fmt.Errorf("table %s has a column %q that the network's table lacks: run %s there, or "+
+				"RENAME COLUMN if it was renamed, or add omit=%s.%s to the address", t.name, c.Name, add,
+				t.name, c.Name)
 		}
+		c.inKey = slices.Contains(schema.Relation.Key, c.at)
+		c.source, _ = client.ParseType(weirType(c.Type)) // weirType returns only valid types
+		t.growsByGenerated = t.growsByGenerated ||
+			c.generated() && schema.Types[c.at].Kind.Class() == value.ClassBytes
+		bound = append(bound, c)
+	}
+	t.columns = bound
+	if err := t.checkKey(); err != nil {
+		return err
+	}
+	for _, c := range schema.Relation.Columns {
+		if t.column(c.Name) != nil {
+			continue
+		}
+		drop := "ALTER TABLE " + relationSQL(t.name) + " DROP COLUMN " + ident(c.Name)
+		if c.NotNull {
+			return fmt.Errorf("column %s of the network's table %s is NOT NULL, but the database does not "+
+				"send it: run %s there", c.Name, t.name, drop)
+		}
+		s.logOnce("column %s of the network's table %s is not replicated, and becomes NULL in rows that "+
+			"change. To remove it, run %s there", c.Name, t.name, drop)
 	}
 	return nil
 }
 
-// datum parses a value in PostgreSQL's text format. A nil text is NULL.
-func (t *table) datum(at int, text []byte) (value.Datum, error) {
-	if text == nil {
-		return value.NullDatum, nil
-	}
-	rel := t.schema.Relation
-	d, err := detect.Parse(rel.Storage, string(text), t.schema.Types[at])
-	if err != nil {
-		return d, fmt.Errorf("column %s of table %s: %.60q: %s", rel.Columns[at].Name, t.name, text,
-			err.Msg)
-	}
-	return d, nil
-}
-
-// row parses a row in PostgreSQL's text format.
-func (t *table) row(texts [][]byte) ([]value.Datum, error) {
-	vals := make([]value.Datum, len(t.schema.Types))
-	for i, text := range texts {
-		var err error
-		if vals[t.columnMap[i]], err = t.datum(t.columnMap[i], text); err != nil {
-			return nil, err
+// encode returns the replicated columns of a row in a form that is equal for equal rows.
+func (t *table) encode(vals []value.Datum) string {
+	replicated := make([]value.Datum, len(t.columns))
+	for i, c := range t.columns {
+		if replicated[i] = vals[c.at]; !t.version3 {
+			replicated[i] = replicated[i].TrimJSON()
 		}
 	}
-	return vals, t.checkSize(vals)
+	return string(row.AppendRowDatums(nil, replicated))
 }
 
-// checkSize rejects a row that exceeds the network's size limit.
-func (t *table) checkSize(vals []value.Datum) error {
-	if long := row.CheckRowSize(len(row.AppendRowDatums(nil, vals))); long != nil {
-		return fmt.Errorf("the row of table %s with key %s: %s: leave a column out by a publication of "+
-			"your own, CREATE PUBLICATION p FOR TABLE %s (id, ...), and the option publication=p", t.name,
-			t.keyText(vals), long.Msg, t.sql)
-	}
-	return nil
-}
-
+// keyText formats the key of a row as PostgreSQL does in messages: (a, b)=(1, x).
 func (t *table) keyText(vals []value.Datum) string {
-	var parts []string
+	var names, parts []string
 	for _, k := range t.schema.Relation.Key {
+		names = append(names, t.schema.Relation.Columns[k].Name)
 		parts = append(parts, value.Format(vals[k]))
 	}
-	return fmt.Sprintf("%.100q", strings.Join(parts, ", "))
+	return fmt.Sprintf("(%s)=(%.100s)", strings.Join(names, ", "), strings.Join(parts, ", "))
 }
 
 // key returns the encoded key of a row, which sorts in the network's key order.
@@ -145,31 +147,16 @@ func (t *table) key(vals []value.Datum) []byte {
 	return row.AppendKeyDatums(nil, parts)
 }
 
-// tuple parses a row of a replication message. missing lists the unchanged TOAST columns that
-// PostgreSQL omitted and that old does not supply either.
-func (t *table) tuple(tuple, old *pglogrepl.TupleData) (
-	vals []value.Datum, missing []int, err error,
-) {
-	if len(tuple.Columns) != len(t.columnMap) {
-		return nil, nil, fmt.Errorf("table %s has %d columns, but a row has %d", t.name, len(t.columnMap),
-			len(tuple.Columns))
+// id returns a string that identifies a row across all tables.
+func (t *table) id(vals []value.Datum) string { return t.name + "\x00" + string(t.key(vals)) }
+
+// identList quotes and joins SQL identifiers.
+func identList(names []string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = ident(name)
 	}
-	vals = make([]value.Datum, len(t.schema.Types))
-	for i, c := range tuple.Columns {
-		if c.DataType == pglogrepl.TupleDataTypeToast && old != nil {
-			c = old.Columns[i]
-		}
-		switch c.DataType {
-		case pglogrepl.TupleDataTypeNull:
-		case pglogrepl.TupleDataTypeToast:
-			missing = append(missing, t.columnMap[i])
-		default:
-			if vals[t.columnMap[i]], err = t.datum(t.columnMap[i], c.Data); err != nil {
-				return nil, nil, err
-			}
-		}
-	}
-	return vals, missing, nil
+	return strings.Join(quoted, ", ")
 }
 
 // ident quotes an SQL identifier.
