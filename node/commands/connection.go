@@ -51,7 +51,7 @@ var (
 // firstKeywords lists the keywords with which this package's statements begin.
 var firstKeywords = []string{
 	"prepare", "execute", "deallocate", "declare", "fetch", "move", "close", "lock", "create",
-	"discard", "listen", "unlisten", "notify",
+	"discard", "listen", "unlisten", "notify", "explain",
 }
 
 // mayHaveCommand reports whether text may contain a statement of this package. It is a cheap
@@ -98,6 +98,8 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 		return s.prepare(r)
 	case r.Word("execute"):
 		return s.execute(r)
+	case r.Word("explain"):
+		return s.explain(r)
 	case r.Word("deallocate"):
 		return s.deallocate(r)
 	case r.Word("declare"):

@@ -104,6 +104,16 @@ func withoutPosition(err error) error {
 
 // execute parses EXECUTE name [(values)].
 func (s *connection) execute(r *reader) (pgwire.Statement, error) {
+	return s.withPrepared(r, func(_ context.Context, e *execution) (pgwire.Prepared, error) {
+		return e, nil
+	})
+}
+
+// withPrepared parses name [(values)]. The statement that it returns looks the name up when it is
+// prepared, and passes the execution to finish.
+func (s *connection) withPrepared(
+	r *reader, finish func(context.Context, *execution) (pgwire.Prepared, error),
+) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
@@ -120,7 +130,7 @@ func (s *connection) execute(r *reader) (pgwire.Statement, error) {
 		if err != nil {
 			return nil, s.host.Run(ctx, r.statementText(), func(context.Context) error { return err })
 		}
-		return &execution{p, s, name, list}, nil
+		return finish(ctx, &execution{p, s, name, list})
 	}), nil
 }
 

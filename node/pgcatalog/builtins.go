@@ -34,10 +34,16 @@ var builtin = sync.OnceValue(func() builtins {
 				id := strconv.Itoa(oid)
 				arguments[id], results[id], docs[id] = Arguments(s), resultType(s), f.Doc
 				if f.Kind == library.Aggregate {
-					b.aggregates = append(b.aggregates, aggregate(name, s))
+					b.aggregates = append(b.aggregates, aggregate(oid, s))
 				}
 			}
 		}
+	}
+	types := typeNamesByOID()
+	for _, r := range ioFunctions(firstBuiltin + len(b.procs)) {
+		id := strconv.Itoa(r["oid"].(int))
+		b.procs, arguments[id] = append(b.procs, r), typeList(types, r["proargtypes"].([]int), ", ")
+		results[id] = typeList(types, []int{r["prorettype"].(int)}, "")
 	}
 	b.arguments, b.results, b.descriptions = object(arguments), object(results), object(docs)
 	return b
@@ -70,8 +76,8 @@ func proc(oid int, name string, kind library.Kind, s library.Signature) row {
 	return r
 }
 
-func aggregate(name string, s library.Signature) row {
-	r := row{"aggfnoid": name, "aggkind": "n"}
+func aggregate(oid int, s library.Signature) row {
+	r := row{"aggfnoid": oid, "aggkind": "n"}
 	if s.Ordered {
 		r["aggkind"], r["aggnumdirectargs"] = "o", len(s.Args)-1
 	}

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"slices"
 	"strconv"
 
 	"weir/stream/catalog"
@@ -12,19 +13,76 @@ import (
 // functions that map an OID to a name or a name to an OID. to_regclass and its relatives map a name
 // to an OID, and return NULL for an unknown name.
 
-// catalogCasts returns the casts whose results depend on the catalog.
+// catalogCasts returns the casts whose results depend on the catalog, as far as the query may need
+// them.
 func (t *tables) catalogCasts() []*catalog.Function {
-	id, name := argument(0, number), argument(0, text)
-	names, functions := map[string]string{}, map[string]string{}
-	for _, f := range t.Catalog().Functions("") {
-		functions[f.Name] = strconv.Itoa(int(f.ID))
+	out := slices.Concat(t.relationCasts(), t.typeCasts(), t.functionCasts(), t.nameCasts())
+	return append(out, aliasConversions(out)...)
+}
+
+// The suffixes that turn the name of an alias type into those of its conversions.
+const oidSuffix, nameSuffix = " oid", " name"
+
+// aliasConversions returns, for the casts to each alias type, the two conversions that Desugar
+// inserts. Each accepts either representation of a value.
+func aliasConversions(casts []*catalog.Function) (out []*catalog.Function) {
+	for _, f := range casts {
+		if !slices.Contains(aliasTypes, f.Name) {
+			continue
+		}
+		from, changes, keeps := f.Args[0].Type.Kind, oidSuffix, nameSuffix
+		if from == number {
+			changes, keeps = keeps, changes
+		}
+		renamed := *f
+		renamed.Name += changes
+		out = append(out, &renamed, function(f.Name+keeps, argument(0, from), from))
 	}
-	out := []*catalog.Function{
-		function("oid", cast(either(lookup(functions, name), name), number), text),
+	return out
+}
+
+// aliasCasts returns the casts to an alias type. names maps OIDs to names, and id is the OID for
+// the name in the first argument. As in PostgreSQL, an OID without a name is written as a number,
+// and 0 as "-". The cast of an unknown name fails.
+func aliasCasts(typ string, names map[string]string, id expr.Expr) []*catalog.Function {
+	oid, name := argument(0, number), argument(0, text)
+	names["0"] = noFunction
+	known := &expr.Case{
+		Whens: []expr.Expr{call("=", name, textOf(noFunction)), call("~", name, textOf("^[0-9]+$"))},
+		Thens: []expr.Expr{textOf("0"), name}, Else: either(id, name), T: value.Of(text),
 	}
-	if !t.mentions("regclass") {
-		return out
+	return []*catalog.Function{
+		function(typ, either(lookup(names, oid), cast(oid, text)), number),
+		function(typ, cast(known, number), text), function("to_"+typ, cast(id, number), text),
 	}
+}
+
+// nameCasts returns the casts to regnamespace and regrole.
+func (t *tables) nameCasts() (out []*catalog.Function) {
+	add := func(typ, column string, rows func() []row) {
+		if !t.mentions(typ) {
+			return
+		}
+		names, ids := map[string]string{}, map[string]string{}
+		for _, r := range rows() {
+			id, name := strconv.Itoa(r["oid"].(int)), r[column].(string)
+			names[id], ids[name] = expr.QuoteIdent(name), id
+		}
+		written := argument(0, text)
+		folded := call("array_to_string", parseIdent(written), textOf("."))
+		out = append(out, aliasCasts(typ, names, either(lookup(ids, written), lookup(ids, folded)))...)
+	}
+	add("regnamespace", "nspname", t.namespaces)
+	add("regrole", "rolname", t.roleRows)
+	return out
+}
+
+// relationCasts returns the casts to regclass.
+func (t *tables) relationCasts() []*catalog.Function {
+	if !t.mentions("regclass", "pg_get_viewdef", "pg_relation_is", "last_value", "_size") {
+		return nil
+	}
+	id, names := argument(0, number), map[string]string{"0": noFunction}
 	cat := withSearchPath(t.Catalog(), t.Path)
 	for _, r := range relations {
 		names[strconv.Itoa(tableOIDs[r.ID])] = r.Name
@@ -36,8 +94,10 @@ func (t *tables) catalogCasts() []*catalog.Function {
 		names[strconv.Itoa(x.id)] = displayName(cat, x.of, x.name, x.visible(cat))
 	})
 	relation := t.relationID()
-	return append(out, function("regclass", lookup(names, id), number),
-		function("regclass", relation, text), function("to_regclass", relation, text))
+	return []*catalog.Function{
+		function("regclass", either(lookup(names, id), cast(id, text)), number),
+		function("regclass", relation, text), function("to_regclass", relation, text),
+	}
 }
 
 // fixedCasts returns the casts that do not depend on the catalog.
@@ -45,19 +105,10 @@ func fixedCasts() []*catalog.Function {
 	id, name := argument(0, number), argument(0, text)
 	return []*catalog.Function{
 		function("oid", id, number), function("xid8", id, number),
-		function("xid8", cast(name, number), text),
+		function("oid", cast(name, number), text), function("xid8", cast(name, number), text),
 		function("name", name, text), function("char", name, text),
 		function("bpchar", call("left", name, constant(1, value.Of(small))), text),
-		function("regproc", call("replace", name, textOf("pg_catalog."), textOf("")), text),
-		function("regproc", cast(id, text), number),
-		function("regtype", lookup(typeNamesByOID(), id), number),
-		function("regtype", typeID(), text), function("to_regtype", typeID(), text),
 	}
-}
-
-// typeID returns an expression for the OID of the type named by the first argument.
-func typeID() expr.Expr {
-	return cast(lookup(typeOIDsByName(), call("lower", argument(0, text))), number)
 }
 
 // relationID returns an expression for the OID of the relation or index that the first argument

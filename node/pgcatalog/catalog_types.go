@@ -46,9 +46,9 @@ var catalogTypeOIDs = func() map[string]uint32 {
 // it leaves no trace in the plan.
 var vectorToArrayCast = regexp.MustCompile(`(?i)(?:::|\bas)\s*(?:int2|smallint|oid)\s*\[\s*\]`)
 
-// Vectors returns, for each visible output column of a query, the OID of its catalog-only type, or
-// 0 if it has an ordinary type.
-func Vectors(text string, n plan.Node) (out []uint32) {
+// WireTypes returns, for each visible output column of a query, the fields As and Row of its
+// description. They are zero if the column has an ordinary type.
+func WireTypes(text string, n plan.Node) (out []pgwire.Column) {
 	plain := vectorToArrayCast.MatchString(text)
 	for _, o := range OriginOf(n) {
 		as := uint32(0)
@@ -58,7 +58,10 @@ func Vectors(text string, n plan.Node) (out []uint32) {
 		if plain && (as == pgwire.OIDVector || as == pgwire.OIDOidVector) {
 			as = 0
 		}
-		out = append(out, as)
+		if o.row.Kind == value.Record {
+			as = pgwire.OIDRecords
+		}
+		out = append(out, pgwire.Column{As: as, Row: o.row})
 	}
 	return out
 }
@@ -79,21 +82,6 @@ func OidParams(text string) (out []uint32) {
 		}
 		if out[n-1] = pgwire.OIDOid; m[2] != "" {
 			out[n-1] = pgwire.OIDOids
-		}
-	}
-	return out
-}
-
-// noProc matches a comparison of a regproc column with 0, which means no function.
-var noProc = regexp.MustCompile(
-	`(?i)\b(` + strings.Join(procColumns(), "|") + `)(\s*(?:=|<>|!=)\s*)0\b`)
-
-func procColumns() (out []string) {
-	for _, r := range relations {
-		for i, c := range r.Columns {
-			if special[r.ID][i] == regproc {
-				out = append(out, c.Name)
-			}
 		}
 	}
 	return out

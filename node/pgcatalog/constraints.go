@@ -6,6 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql/parse"
 )
 
 // constraint describes a constraint of a relation, for pg_constraint and information_schema.
@@ -67,10 +68,26 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 				parent: t.Catalog().ByID(f.Parent), referenced: f.To, full: f.Full, set: f.Set,
 				onUpdate: string(rune(f.OnUpdate)), onDelete: string(rune(f.OnDelete)),
 			}
+			c.index = t.uniqueIndex(c.parent, f.To)
 			c.setTiming(f.Timing)
 			visit(c)
 		}
 	}
+}
+
+// uniqueIndex returns the OID of the index that makes the given columns of r unique.
+func (t *tables) uniqueIndex(r *catalog.Relation, columns []int) int {
+	columns = sorted(columns)
+	if t.keyed(r) && slices.Equal(sorted(r.Key), columns) {
+		return keyIndex + int(r.ID)
+	}
+	for _, x := range t.Catalog().Indexes(r.ID) {
+		u := r.UniqueBy(x.ID)
+		if u != nil && r.Condition(x) == nil && slices.Equal(sorted(u.Columns), columns) {
+			return int(x.ID)
+		}
+	}
+	return 0
 }
 
 func (c *constraint) setTiming(at catalog.Timing) {
@@ -150,6 +167,27 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 		out += " INITIALLY DEFERRED"
 	}
 	return out
+}
+
+// doublyParenthesised returns a condition in two pairs of parentheses, as pg_get_constraintdef does
+// unless it is asked for the pretty form. ActiveRecord needs both pairs. A condition that was
+// restored from a dump has them already.
+func doublyParenthesised(condition string) string {
+	toks, err := parse.Tokens(condition)
+	invariant.Check(err == nil, "a condition does not tokenise: %v", err)
+	depth := 0
+	for i, t := range toks[:len(toks)-1] {
+		if t.Kind == parse.Sign && t.Text == "(" {
+			depth++
+		}
+		if i > 0 && depth < 2 {
+			return "(" + condition + ")"
+		}
+		if t.Kind == parse.Sign && t.Text == ")" {
+			depth--
+		}
+	}
+	return condition
 }
 
 // constraintRow returns an information_schema row with the columns that identify a constraint.

@@ -9,7 +9,7 @@ import (
 var systemReference = regexp.MustCompile(
 	`(?i)pg_|txid_|information_schema|current_|session_user|\buser\b|` +
 		`version\s*\(|::\s*"?(?:reg|oid|xid8|name|char)|has_|_description|format_type|as\s+reg|` +
-		`to_reg|set_config|parse_ident`)
+		`to_reg|set_config|parse_ident|oidvectortypes`)
 
 var dmlPrefix = regexp.MustCompile(`(?i)^\s*(?:insert|update|delete)\b`)
 
@@ -17,7 +17,7 @@ var dmlPrefix = regexp.MustCompile(`(?i)^\s*(?:insert|update|delete)\b`)
 // contains one of these in lower case.
 var systemSubstrings = []string{
 	"pg_", "txid_", "information_schema", "current_", "user", "version", "::", "has_", "_description",
-	"format_type", "reg", "set_config", "parse_ident",
+	"format_type", "reg", "set_config", "parse_ident", "oidvectortypes",
 }
 
 // MayUseSystemCatalog reports whether text may be a query that reads system catalogs or calls their

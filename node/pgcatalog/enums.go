@@ -37,34 +37,20 @@ func (t *tables) enums() (out []row) {
 	return out
 }
 
-// enumNames extends regtype, to_regtype or format_type with the user-defined enum types.
-func (t *tables) enumNames(f *catalog.Function) {
-	userTypes := t.Catalog().Types()
-	if len(userTypes) == 0 {
-		return
+// typeNames returns a map from the OIDs of all types, including enums, to their names.
+func (t *tables) typeNames() map[string]string {
+	names, cat := typeNamesByOID(), withSearchPath(t.Catalog(), t.Path)
+	for _, r := range cat.Types() {
+		visible := cat.TypeNamed(r.Name) == r
+		names[strconv.Itoa(int(pgwire.OID(r.Type())))] = displayName(cat, r, r.Name, visible)
 	}
-	byType := f.Name == "regtype" || f.Name == "to_regtype"
-	switch {
-	case byType && f.Args[0].Type.Kind == text:
-		ids := map[string]string{}
-		for _, r := range userTypes {
-			id := strconv.Itoa(int(pgwire.OID(r.Type())))
-			ids[r.Name], ids[t.Catalog().SchemaName(r.Schema)+"."+r.Name] = id, id
-		}
-		plain := call("replace", argument(0, text), textOf(`"`), textOf(""))
-		f.Body = expr.AppendExpr(nil, &expr.Coalesce{
-			Args: []expr.Expr{cast(lookup(ids, plain), number), typeID()}, T: value.Of(number),
-		})
-	case byType, f.Name == "format_type":
-		names, cat := typeNamesByOID(), withSearchPath(t.Catalog(), t.Path)
-		for _, r := range userTypes {
-			names[strconv.Itoa(int(pgwire.OID(r.Type())))] = displayName(cat, r, r.Name, cat.Visible(r))
-		}
-		body := formatType(names)
-		if byType {
-			body = lookup(names, argument(0, number))
-		}
-		f.Body = expr.AppendExpr(nil, body)
+	return names
+}
+
+// enumNames extends format_type with the user-defined enum types.
+func (t *tables) enumNames(f *catalog.Function) {
+	if f.Name == "format_type" && len(t.Catalog().Types()) > 0 {
+		f.Body = expr.AppendExpr(nil, formatType(t.typeNames()))
 	}
 }
 

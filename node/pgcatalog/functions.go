@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,7 +20,7 @@ import (
 const (
 	text, number  = value.Text, value.Int8
 	small, truth  = value.Int4, value.Bool
-	readingRights = `["SELECT","USAGE","CONNECT"]`
+	readingRights = `(?i)(^|,)\s*(SELECT|USAGE|CONNECT|EXECUTE|SET)\s*(,|$)`
 )
 
 // functions are those of pg_catalog that clients call, as functions that a query takes over like
@@ -38,6 +39,11 @@ func (t *tables) functions() []*catalog.Function {
 		{[]string{"acldefault"}, t.defaultAccess},
 		{[]string{"_description"}, t.descriptionFunctions},
 		{[]string{"weir_kind"}, t.kindName},
+		{[]string{"oidvectortypes"}, t.vectorTypes},
+		{[]string{"pg_relation_is_updatable"}, t.updatable},
+		{[]string{"pg_identify_object"}, t.identifyObject},
+		{[]string{"pg_sequence_last_value"}, t.lastValue},
+		{[]string{"_pg_index_position"}, t.indexPosition},
 	} {
 		if t.mentions(some.parts...) {
 			out = append(out, some.make()...)
@@ -62,7 +68,7 @@ func (t *tables) mentions(parts ...string) bool {
 var fixed = sync.OnceValue(func() []*catalog.Function {
 	return slices.Concat([]*catalog.Function{
 		function("format_type", formatType(typeNamesByOID()), number, small),
-	}, plainAnswers(), rights(), fixedCasts(), driverFunctions())
+	}, plainAnswers(), rights(), fixedCasts(), driverFunctions(), typmodFunctions())
 })
 
 // function makes a function whose columns are its arguments.
@@ -130,9 +136,24 @@ func digitsOf(parts ...int) string {
 	return out
 }
 
+// maxObjectBytes bounds the keys and values in one object of a lookup. It leaves room for JSON's
+// punctuation within the size of a value.
+const maxObjectBytes = 24 << 10
+
 // lookup is the entry of a key, NULL if there is none.
 func lookup(of map[string]string, key expr.Expr) expr.Expr {
-	return call("->>", object(of), cast(key, text))
+	size := 0
+	for k, v := range of {
+		size += len(k) + len(v)
+	}
+	if size <= maxObjectBytes || len(of) == 1 {
+		return call("->>", object(of), cast(key, text))
+	}
+	halves := [2]map[string]string{{}, {}}
+	for i, k := range slices.Sorted(maps.Keys(of)) {
+		halves[i%2][k] = of[k]
+	}
+	return either(lookup(halves[0], key), lookup(halves[1], key))
 }
 
 func (t *tables) aboutSession() []*catalog.Function {
@@ -181,7 +202,13 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
 		}
 	}
-	t.eachConstraint(func(c constraint) { checks[digitsOf(c.id)] = c.text(cat) })
+	pretty := map[string]string{}
+	t.eachConstraint(func(c constraint) {
+		id := digitsOf(c.id)
+		if checks[id] = c.text(cat); c.kind == "c" && !Dumping(t.Settings) { // see restore.go
+			pretty[id], checks[id] = checks[id], "CHECK "+doublyParenthesised(c.check)
+		}
+	})
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
 	add("pg_get_serial_sequence", t.serialSequence(), text, text)
 	add("pg_get_userbyid", lookup(roles, id), number)
@@ -198,7 +225,10 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		Thens: []expr.Expr{lookup(indexes, id)}, Else: lookup(indexes, part), T: value.Of(text),
 	}, number, small, truth)
 	add("pg_get_constraintdef", lookup(checks, id), number)
-	add("pg_get_constraintdef", lookup(checks, id), number, truth)
+	add("pg_get_constraintdef", either(&expr.Case{
+		Whens: []expr.Expr{argument(1, truth)}, Thens: []expr.Expr{lookup(pretty, id)},
+		Else: null(text), T: value.Of(text),
+	}, lookup(checks, id)), number, truth)
 	arguments, results := t.signatures()
 	taken, given := lookup(arguments, id), lookup(results, id)
 	taken = either(taken, call("->>", builtin().arguments, cast(id, text)))
@@ -223,7 +253,9 @@ func plainAnswers() (out []*catalog.Function) {
 	} {
 		add("pg_"+name+"_is_visible", constant(true, value.Of(truth)), number)
 	}
-	for _, name := range []string{"pg_relation_size", "pg_table_size", "pg_total_relation_size"} {
+	for _, name := range []string{
+		"pg_relation_size", "pg_table_size", "pg_indexes_size", "pg_total_relation_size",
+	} {
 		add(name, null(number), number)
 	}
 	add("pg_size_pretty", cast(argument(0, number), text), number)
@@ -270,18 +302,20 @@ func formatType(types map[string]string) expr.Expr {
 
 // rights say that everybody reads everything, and nothing about changes, which the network judges.
 func rights() (out []*catalog.Function) {
-	list, err := value.Parse(readingRights, value.Of(value.JSONB))
-	invariant.Check(err == nil, "pgcatalog: %v", err)
-	all := expr.Const{D: list, T: value.Of(value.JSONB)}
 	for _, name := range []string{
 		"has_schema_privilege", "has_database_privilege", "has_any_column_privilege",
-		"has_function_privilege",
+		"has_function_privilege", "has_parameter_privilege",
 	} {
 		for _, args := range [][]value.Kind{
-			{text, text}, {number, text}, {text, text, text}, {text, number, text}, {number, number, text},
+			{text, text},
+			{number, text},
+			{text, text, text},
+			{text, number, text},
+			{number, number, text},
+			{number, text, text},
 		} {
-			right := call("upper", argument(len(args)-1, text))
-			out = append(out, function(name, call("?", all, right), args...))
+			reads := call("~", argument(len(args)-1, text), textOf(readingRights))
+			out = append(out, function(name, reads, args...))
 		}
 	}
 	return out

@@ -8,6 +8,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // This file traces the output columns of a statement to the table columns that they come from, for
@@ -17,6 +18,7 @@ import (
 type Column struct {
 	Relation uint32
 	Index    int
+	row      value.Type // of the rows that the column holds as text; see rowElement
 }
 
 // OriginOf returns the source of each visible output column of a plan.
@@ -34,12 +36,12 @@ func columnsFrom(n plan.Node) []Column {
 	switch n := n.(type) {
 	case *plan.Scan:
 		for _, c := range n.Columns {
-			out = append(out, Column{n.Relation, c})
+			out = append(out, Column{Relation: n.Relation, Index: c})
 		}
 	case *plan.Project:
 		in := columnsFrom(n.Input)
 		for _, e := range n.Exprs {
-			of := Column{}
+			of := Column{row: rowTypeOf(e, in)}
 			if c, ok := e.(expr.Column); ok {
 				of = in[c.Index]
 			}
@@ -49,6 +51,11 @@ func columnsFrom(n plan.Node) []Column {
 		in := columnsFrom(n.Input)
 		for _, g := range n.GroupBy {
 			out = append(out, in[g])
+		}
+		for _, c := range n.Calls {
+			if out = append(out, Column{}); c.Type.Kind == value.Array && c.Arg >= 0 {
+				out[len(out)-1].row = in[c.Arg].row
+			}
 		}
 	case *plan.Join:
 		if out = append(out, columnsFrom(n.Left)...); !n.Kind.Half() {

@@ -40,6 +40,8 @@ type Source struct {
 	Locks     func() []map[string]any // rows of pg_locks; nil: there are none
 	Functions []*catalog.Function     // of the session itself
 	Text      string                  // that asks, in lower case; "": any
+	// LastValue returns the last value of a sequence, if it has been used. nil: unknown
+	LastValue func(*catalog.Relation) (last int64, called bool)
 	Transactions
 }
 
@@ -145,12 +147,24 @@ func filled(def *catalog.Relation, rows []row) [][]value.Datum {
 				continue
 			}
 			out[n][i] = datum(v, c.Type)
+			if strings.HasSuffix(special[def.ID][i], "vector") {
+				out[n][i] = zeroBased(out[n][i], c.Type)
+			}
 		}
 		invariant.Check(known == len(r), "a row of %s has columns that it has not: %v", def.Name, r)
 		out[n][len(def.Columns)-2] = value.NewInt8(int64(n))
 		out[n][len(def.Columns)-1] = value.NewInt8(int64(tableOIDs[def.ID]))
 	}
 	return out
+}
+
+// zeroBased returns an array with the lower bound 0, which int2vector and oidvector have.
+func zeroBased(d value.Datum, t value.Type) value.Datum {
+	if d.IsNull() || value.ArrayLen(d) == 0 {
+		return d
+	}
+	return value.NewShapedArray(t.ElemType(), []value.Dim{{Len: value.ArrayLen(d)}},
+		value.ArrayElems(d))
 }
 
 func datum(v any, t value.Type) value.Datum {

@@ -59,14 +59,6 @@ func commandPattern(pattern string) *regexp.Regexp {
 	return regexp.MustCompile(`(?i)^\s*` + pattern + `\s*;?\s*$`)
 }
 
-// JDBC looks up primary keys and indexes with _pg_expandarray, which returns records. It is
-// replaced by unnest and generate_subscripts.
-var (
-	expandArrayIndex   = regexp.MustCompile(`\(information_schema\._pg_expandarray\(([\w.]+)\)\)\.n`)
-	expandArrayCall    = regexp.MustCompile(`information_schema\._pg_expandarray\(([\w.]+)\)`)
-	expandArrayElement = regexp.MustCompile(`\((\w+\.KEYS)\)\.x`)
-)
-
 // optionsToTable matches a function that lists the options of objects that Weir lacks. It is
 // replaced by an empty relation.
 var optionsToTable = regexp.MustCompile(`\b(pg_options_to_table)\([\w.]*\)`)
@@ -112,8 +104,8 @@ func orderGdescRows(text string) string {
 // maxCommandLength is the length below which a text is compared with commandRewrites.
 const maxCommandLength = 200
 
-// rewritePlain applies this file's rewrites to a query text. Most texts are returned unchanged.
-func rewritePlain(text string) string {
+// Plain applies this file's rewrites to a query text. Most texts are returned unchanged.
+func Plain(text string) string {
 	if len(text) < maxCommandLength {
 		for _, p := range commandRewrites {
 			if p.pattern.MatchString(text) {
@@ -136,12 +128,7 @@ func rewritePlain(text string) string {
 		text = relkindCase.ReplaceAllString(text, `weir_kind(c.oid, c.relkind) as "Type"`)
 		text = typnameInitial.ReplaceAllString(text, "left($1, 1)")
 	}
-	if !expandArrayCall.MatchString(text) {
-		return text
-	}
-	text = expandArrayIndex.ReplaceAllString(text, "generate_subscripts($1, 1)")
-	return expandArrayElement.ReplaceAllString(expandArrayCall.ReplaceAllString(text, "unnest($1)"),
-		"$1")
+	return text
 }
 
 // asyncpg looks up unknown types and all their component types with a recursive query over pg_type.

@@ -55,6 +55,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_publication": t.publications, "pg_publication_rel": t.publicationRels,
 		"pg_publication_tables": t.publicationTables, "pg_replication_slots": t.slots,
 		"pg_tables": t.tableRows, "pg_matviews": t.matviews, "pg_views": t.plainViews,
+		"pg_get_keywords": keywords, "pg_timezone_names": timeZones,
 		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_tablespace": t.tablespaces,
 		"pg_language": func() []row {
 			return []row{
@@ -218,7 +219,9 @@ func attribute(of, number int, name string, typ value.Type) row {
 	}
 }
 
-func (t *tables) types() (out []row) {
+func (t *tables) types() []row { return append(builtinTypes(), t.enumTypes()...) }
+
+func builtinTypes() (out []row) {
 	add := func(typ value.Type, name, category string, elem, array int) row {
 		length, byValue := typeSize(typ)
 		kind := "b"
@@ -247,14 +250,16 @@ func (t *tables) types() (out []row) {
 	}
 	add(value.Of(value.Record), "record", "P", 0, 0)
 	for _, c := range catalogOnlyTypes {
-		add(c.Type, c.Name, c.Category, c.Elem, c.Array)["oid"] = int(c.OID)
+		r := add(c.Type, c.Name, c.Category, c.Elem, c.Array)
+		_, length := (&pgwire.Column{As: c.OID}).OnWire()
+		r["oid"], r["typlen"] = int(c.OID), int(length)
 	}
 	for _, d := range Declared {
 		array := value.ArrayOf(d.Type)
 		add(d.Type, d.Name, d.Category, 0, int(pgwire.OID(array)))
 		add(array, "_"+d.Name, "A", int(pgwire.OID(d.Type)), 0)
 	}
-	return append(out, t.enumTypes()...)
+	return out
 }
 
 func (t *tables) defaults() (out []row) {
@@ -328,11 +333,15 @@ func (t *tables) procs() []row {
 		for i, a := range f.Args {
 			types[i], names[i] = int(pgwire.OID(a.Type)), a.Name
 		}
+		var named any
+		if slices.ContainsFunc(names, func(name string) bool { return name != "" }) {
+			named = names
+		}
 		out = append(out, row{
 			"oid": int(f.ID), "proname": f.Name, "pronamespace": schemaID(f.Schema),
 			"proowner": t.owner(f.Owner), "prolang": 14, "prokind": "f", "proisstrict": f.Strict,
 			"provolatile": "s", "proparallel": "s", "pronargs": len(f.Args),
-			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": names,
+			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": named,
 			"prosrc": deparse.FunctionBody(f, withSearchPath(t.Catalog(), t.Path)),
 		})
 	}

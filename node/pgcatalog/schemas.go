@@ -82,12 +82,6 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 			}
 		})
 	}
-	schemas, ids := map[string]string{}, map[string]string{}
-	for _, n := range t.namespaces() {
-		id, name := strconv.Itoa(n["oid"].(int)), n["nspname"].(string)
-		schemas[id], ids[name] = expr.QuoteIdent(name), id
-	}
-	schemaID := cast(lookup(ids, argument(0, text)), number)
 	tempSchema := 0
 	if t.Catalog().HasTemporaries() {
 		tempSchema = catalog.Temporary
@@ -106,7 +100,5 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 			Thens: []expr.Expr{constant(false, value.Of(truth))},
 			Else:  constant(true, value.Of(truth)), T: value.Of(truth),
 		}, number),
-		function("regnamespace", lookup(schemas, argument(0, number)), number),
-		function("regnamespace", schemaID, text), function("to_regnamespace", schemaID, text),
 	}
 }

@@ -33,15 +33,21 @@ func (t *tables) sequences() (out []row) {
 	return out
 }
 
-// sequenceRows returns the rows of pg_sequences. They omit the current value, which SELECT
-// last_value FROM the sequence returns.
+// sequenceRows returns the rows of pg_sequences.
 func (t *tables) sequenceRows() (out []row) {
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		out = append(out, row{
 			"schemaname": schemaOf(t.Catalog(), r), "sequencename": r.Name, "sequenceowner": r.Owner,
 			"data_type": value.Of(s.Type).String(), "start_value": int(s.Start), "min_value": int(s.Min),
 			"max_value": int(s.Max), "increment_by": int(s.Increment), "cycle": s.Cycle, "cache_size": 1,
+			"last_value": value.NullDatum,
 		})
+		if t.LastValue == nil {
+			return
+		}
+		if last, called := t.LastValue(r); called {
+			out[len(out)-1]["last_value"] = int(last)
+		}
 	})
 	return out
 }

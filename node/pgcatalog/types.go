@@ -100,37 +100,24 @@ func typeNamesByOID() map[string]string {
 		}
 	}
 	for _, c := range catalogOnlyTypes {
-		out[strconv.Itoa(int(c.OID))] = c.Name
+		name, array := strings.CutPrefix(c.Name, "_")
+		if name == "char" {
+			name = `"char"`
+		}
+		if array {
+			name += "[]"
+		}
+		out[strconv.Itoa(int(c.OID))] = name
+	}
+	for name, ids := range absentTypes {
+		if out[strconv.Itoa(ids.oid)] = name; ids.array != 0 {
+			out[strconv.Itoa(ids.array)] = name + "[]"
+		}
 	}
 	for _, d := range Declared {
 		out[strconv.Itoa(int(pgwire.OID(d.Type)))] = d.SQL
 		out[strconv.Itoa(int(pgwire.OID(value.ArrayOf(d.Type))))] = d.SQL + "[]"
 	}
-	return out
-}
-
-// typeOIDsByName returns a map from the SQL and pg_type names of types to their OIDs.
-func typeOIDsByName() map[string]string {
-	out := map[string]string{}
-	add := func(id uint32, names ...string) {
-		for _, name := range names {
-			out[name], out["pg_catalog."+name] = strconv.Itoa(int(id)), strconv.Itoa(int(id))
-		}
-	}
-	for k := value.Bool; k < value.Array; k++ {
-		typ, array := pgwire.OID(value.Of(k)), pgwire.OID(value.ArrayOf(value.Of(k)))
-		add(typ, k.String(), value.Of(k).String())
-		add(array, "_"+k.String(), k.String()+"[]", value.Of(k).String()+"[]")
-	}
-	for _, d := range Declared {
-		add(pgwire.OID(d.Type), d.Name, d.SQL)
-		add(pgwire.OID(value.ArrayOf(d.Type)), "_"+d.Name, d.Name+"[]", d.SQL+"[]")
-	}
-	for _, c := range catalogOnlyTypes {
-		add(c.OID, c.Name)
-	}
-	add(pgwire.OID(value.Of(value.Int4)), "int")
-	add(pgwire.OID(value.Of(value.Numeric)), "decimal")
 	return out
 }
 

@@ -22,6 +22,7 @@ const (
 	OIDChar      = format.OIDChar
 	OIDChars     = format.OIDChars
 	OIDXid       = format.OIDXid
+	OIDRecords   = format.OIDRecords
 	OIDVector    = format.OIDVector
 	OIDOidVector = format.OIDOidVector
 )

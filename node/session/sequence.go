@@ -6,6 +6,7 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -73,4 +74,26 @@ func (s *session) readVolatile(
 	}
 	s.recordLastValues(done.LastValues)
 	return fmt.Sprintf("SELECT %d", done.Count), deliver(nil, done.Returned, out)
+}
+
+// sequenceReader returns the function with which the system catalogs read a sequence's state. It
+// returns nil if state cannot run statements locally. A sequence that the role may not read counts
+// as unused, as in PostgreSQL's pg_sequences.
+func (s *session) sequenceReader(state State) func(*catalog.Relation) (int64, bool) {
+	from, ok := asOptimistic(state)
+	if !ok {
+		return nil
+	}
+	return func(r *catalog.Relation) (last int64, called bool) {
+		local, err := from.BeginLocal(s.role, 0, false, nil)
+		if err != nil {
+			return 0, false
+		}
+		result, err := local.Run("SELECT last_value, is_called FROM "+sql.Written(state.Catalog(), r),
+			nil, &VolatileSource{})
+		if err != nil {
+			return 0, false
+		}
+		return result.Returned[0][0].I, result.Returned[0][1].I != 0
+	}
 }

@@ -136,10 +136,10 @@ type bound struct {
 	state  State
 	system bool // it reads system catalogs, whose current rows are embedded in the plan
 
-	vectors       []uint32 // the catalog types of a system query's columns; see pgcatalog.Vectors
-	path          []string // the search path that was used; nil means only public
-	pathSetting   string   // the value of search_path that it came from
-	validatorPath []string // the search path to send to validators; nil means the role's default
+	wireTypes     []pgwire.Column // of a system query's columns; see pgcatalog.WireTypes
+	path          []string        // the search path that was used; nil means only public
+	pathSetting   string          // the value of search_path that it came from
+	validatorPath []string        // the search path to send to validators; nil: the role's default
 
 	ordered plan.Node      // the source of an INSERT in its written order; see checkRowOrder
 	formats value.Settings // the session's format settings at bind time
@@ -225,14 +225,16 @@ func (s *session) bindOver(
 		}
 		source.Transactions, source.Path = xacts, o.Path
 		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
-			stmt, err := raw.Bind(cat, o)
+			system := o
+			system.CatalogQuery = pgcatalog.Desugar(&raw.Raw, cat)
+			stmt, err := raw.Bind(cat, system)
 			if err != nil {
 				return nil, err
 			}
 			if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
-				vectors := pgcatalog.Vectors(raw.Text, st.Plan)
+				wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
 				st.Plan = views.Fill(st.Plan)
-				return &bound{stmt: stmt, state: state, system: true, vectors: vectors}, nil
+				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}, nil
 			}
 		}
 	}
@@ -264,7 +266,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 		Version: "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 	}
 	if s.role != "" { // not for an Anonymous session
-		out.Functions = s.resources.Functions()
+		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)
 		if s.Advisory != nil {
 			out.Locks = func() []map[string]any { return s.Advisory.Rows(s.role) }
 		}

@@ -84,7 +84,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	if err != nil {
 		return nil, err
 	}
-	p := &prepared{s: t.s, raw: raw, stmt: b.stmt, vectors: b.vectors}
+	p := &prepared{s: t.s, raw: raw, stmt: b.stmt, wireTypes: b.wireTypes}
 	if !b.system {
 		p.cat, p.bound = b.state.Catalog(), b
 	}
@@ -99,7 +99,7 @@ type prepared struct {
 	cat   *catalog.Catalog // the catalog that it was bound against; nil for a system query
 	bound *bound           // the result of that binding; nil for a system query
 
-	vectors []uint32 // see bound.vectors
+	wireTypes []pgwire.Column // see bound.wireTypes
 }
 
 var _ pgwire.CatalogParams = (*prepared)(nil)
@@ -129,7 +129,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Equal((&prepared{stmt: b.stmt, vectors: b.vectors}).Columns(), p.Columns()) {
+	if !slices.Equal((&prepared{stmt: b.stmt, wireTypes: b.wireTypes}).Columns(), p.Columns()) {
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "cached plan must not change result type",
 			Hint: "Prepare the statement again: a relation that it reads has changed.",
@@ -148,8 +148,8 @@ func (p *prepared) ParamsAs() []uint32 { return pgcatalog.OidParams(p.raw.Text) 
 func (p *prepared) Columns() []pgwire.Column {
 	if st := queryOf(p.stmt); st != nil {
 		out := fieldColumns(st.Columns)
-		for i, as := range p.vectors {
-			out[i].As = as
+		for i, c := range p.wireTypes {
+			out[i].As, out[i].Row = c.As, c.Row
 		}
 		return out
 	}

@@ -19,6 +19,7 @@ const (
 	OIDXid       uint32 = 28
 	OIDVector    uint32 = 22 // int2vector
 	OIDOidVector uint32 = 30
+	OIDRecords   uint32 = 2287 // record[]; see Column.Row
 )
 
 // elements maps the array and vector types among them to their element types.

@@ -8,6 +8,8 @@ type Column struct {
 	Name string
 	Type value.Type
 	As   uint32
+	// Row is set if As is OIDRecords. The values are then arrays of the text forms of such records.
+	Row value.Type
 }
 
 // AppendColumn appends a non-NULL value of a column.
@@ -17,6 +19,8 @@ func AppendColumn(dst []byte, c Column, d value.Datum, format int16) []byte {
 		return appendTextBacked(dst, c.Type.Spelling(), d.S)
 	case d.Kind == value.Text && c.Type.Declared():
 		return c.Type.Padded(dst, []byte(d.S))
+	case c.As == OIDRecords && format == Binary:
+		return appendRecords(dst, c.Row, d)
 	case c.As != 0 && d.Kind == c.Type.Kind: // the kinds differ for the column names in a COPY header
 		return appendAs(dst, c.As, d, format)
 	case format == Binary:

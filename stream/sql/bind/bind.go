@@ -9,6 +9,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -341,7 +342,9 @@ var insteadOf = map[string]string{
 	"CREATE SCHEMA":        "There is one schema, public.",
 	"CREATE TYPE":          "Use text with a CHECK, or jsonb.",
 	"CREATE SEQUENCE":      "Number the rows where you insert them.",
-	"CREATE TRIGGER":       "Use a materialized view.",
+	"CREATE TRIGGER":       ddl.UseViews,
+	"CREATE RULE":          ddl.UseViews,
+	"DO":                   "Send the statements one by one. " + ddl.UseViews,
 }
 
 // unknownStatement returns the error for an unsupported statement, named by its first words.
@@ -351,6 +354,10 @@ func (b *Binder) unknownStatement() error {
 	})
 	if len(words) == 0 {
 		return b.Unsupported(b.Raw.Offset, "this statement is", "")
+	}
+	for len(words) > 2 && words[0] == "CREATE" &&
+		slices.Contains([]string{"OR", "REPLACE", "CONSTRAINT"}, words[1]) {
+		words = slices.Delete(words, 1, 2)
 	}
 	name := words[0]
 	switch name {

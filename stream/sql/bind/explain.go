@@ -133,6 +133,9 @@ func (b *Binder) explainOption(d *ast.DefElem, out *statement.Explain) error {
 		"text": statement.FormatText, "dot": statement.FormatDOT, "json": statement.FormatJSON,
 	}
 	name := strings.ToLower(d.Defname)
+	if b.Options.StrictStatements && (name == "settings" || name == "wal") {
+		return nil
+	}
 	switch name {
 	case "verbose", "costs", "timing", "summary", "buffers":
 	case "analyze":

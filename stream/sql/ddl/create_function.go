@@ -22,6 +22,9 @@ import (
 // functions that it inlines. Exceeding it is SQLSTATE 54001.
 const MaxFunctionNodes = 1024
 
+// UseViews is the hint for triggers and procedural code, which Weir does not run.
+const UseViews = "To keep derived rows up to date, use a materialized view."
+
 // CreateFunction binds CREATE FUNCTION ... LANGUAGE SQL whose body is one scalar expression.
 func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
 	at := b.Raw.Offset
@@ -31,7 +34,14 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	if s.IsProcedure {
-		return nil, b.Unsupported(at, "CREATE PROCEDURE is", "")
+		return nil, b.Unsupported(at, "CREATE PROCEDURE is", UseViews)
+	}
+	for _, n := range scope.Items(s.Options) { // before the signature, which may name its own types
+		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" && b.Options.StrictStatements {
+			if language, _ := scope.SettingText(d.Arg); !strings.EqualFold(language, "sql") {
+				return nil, b.noLanguage(language)
+			}
+		}
 	}
 	f := &catalog.Function{
 		Schema: schema, Name: parts[len(parts)-1], Owner: b.Options.Role, SQL: b.Raw.Canonical,
@@ -157,9 +167,13 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		return "", b.Errorf(at, "42P13", "no language specified")
 	}
 	if language != "" && strings.ToLower(language) != "sql" {
-		return "", b.Unsupported(at, "language \""+language+"\" is", "Use LANGUAGE SQL.")
+		return "", b.noLanguage(language)
 	}
 	return body, nil
+}
+
+func (b *Binder) noLanguage(name string) error {
+	return b.Unsupported(b.Raw.Offset, "language \""+name+"\" is", "Use LANGUAGE SQL. "+UseViews)
 }
 
 // checkNotBuiltin rejects a signature that a built-in function or special syntax already has, since

@@ -4,16 +4,23 @@ import (
 	"weir/stream/plan"
 )
 
+// MaxCatalogFromItems replaces MaxFromItems in a query over the system catalogs. PostgREST's need
+// about twice that limit.
+const MaxCatalogFromItems = 256
+
 // CountFrom counts n more relations that the statement reads against its limits. Each join is
 // planned over the columns of all earlier relations, so a relation that follows k others is also
 // charged as 10 k² expression nodes.
 func (b *Binder) CountFrom(n, at int) error {
-	parts := 0
-	for before := b.NumRelations; before < min(b.NumRelations+n, MaxFromItems); before++ {
+	parts, limit := 0, MaxFromItems
+	if b.Options.CatalogQuery {
+		limit = MaxCatalogFromItems
+	}
+	for before := b.NumRelations; before < min(b.NumRelations+n, limit); before++ {
 		parts += 10 * before * before
 	}
-	if b.NumRelations += n; b.NumRelations > MaxFromItems {
-		return b.Limitf(at, StateTooComplex, "a statement can read at most %d relations", MaxFromItems)
+	if b.NumRelations += n; b.NumRelations > limit {
+		return b.Limitf(at, StateTooComplex, "a statement can read at most %d relations", limit)
 	}
 	return b.CountParts(parts, at)
 }

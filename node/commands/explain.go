@@ -1,0 +1,96 @@
+package commands
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/node/subscribe"
+	"weir/stream/sql/parse"
+	"weir/stream/value"
+)
+
+// explain parses EXPLAIN [options] EXECUTE name [(values)]. It returns nil for any other EXPLAIN,
+// which the inner session handles.
+func (s *connection) explain(r *reader) (pgwire.Statement, error) {
+	if _, _, err := r.parentheses(); err != nil {
+		return nil, nil // the inner session reports the syntax error
+	}
+	for _, option := range []string{"analyze", "analyse", "verbose"} {
+		r.Word(option)
+	}
+	options := r.Tokens[:r.At]
+	if !r.Word("execute") {
+		return nil, nil
+	}
+	prefix := r.Text[options[0].Start:options[len(options)-1].End]
+	json := slices.ContainsFunc(options, func(t parse.Token) bool {
+		return strings.EqualFold(t.Text, "json")
+	})
+	return s.withPrepared(r, func(ctx context.Context, e *execution) (pgwire.Prepared, error) {
+		oids := make([]uint32, len(e.Prepared.Params()))
+		for i, t := range e.Prepared.Params() {
+			oids[i] = pgwire.OID(t)
+		}
+		var err error
+		if e.Prepared, err = s.prepareInner(ctx, prefix+" "+s.preparedText(e.name), oids); err != nil {
+			return nil, withoutPosition(err)
+		}
+		if json {
+			return jsonPlan{e}, nil
+		}
+		return e, nil
+	})
+}
+
+// preparedText returns the statement that was prepared under a name.
+func (s *connection) preparedText(name string) string {
+	for _, p := range s.names.Statements() {
+		if p.Name != name {
+			continue
+		}
+		toks, err := parse.Tokens(p.Text)
+		if !p.SQL || err != nil {
+			return p.Text
+		}
+		r := &reader{subscribe.Reader{Text: p.Text, Tokens: toks}}
+		r.At = 2 // after PREPARE name
+		_, _, _ = r.parentheses()
+		return r.textFrom(r.At + 1) // after AS
+	}
+	return ""
+}
+
+// jsonPlan returns a plan as PostgreSQL does, in one json value that is an array. The query macros
+// of sqlx decode it so.
+type jsonPlan struct{ pgwire.Prepared }
+
+// Columns implements pgwire.Prepared.
+func (jsonPlan) Columns() []pgwire.Column {
+	return []pgwire.Column{{Name: "QUERY PLAN", Type: value.JSONText()}}
+}
+
+// Execute implements pgwire.Prepared.
+func (p jsonPlan) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
+	string, error,
+) {
+	plan := &lineCollector{RowWriter: out}
+	tag, err := p.Prepared.Execute(ctx, args, plan)
+	if err != nil {
+		return "", err
+	}
+	return tag, out.Row([]value.Datum{value.NewText("[" + strings.Join(plan.lines, "\n") + "]")})
+}
+
+// lineCollector is a row writer that stores the lines of EXPLAIN.
+type lineCollector struct {
+	pgwire.RowWriter
+	lines []string
+}
+
+// Row implements pgwire.RowWriter.
+func (c *lineCollector) Row(row []value.Datum) error {
+	c.lines = append(c.lines, row[0].S)
+	return nil
+}

@@ -1,0 +1,1 @@
+create or replace view people as select name from person;
