@@ -6,6 +6,7 @@ require (
 	cosmossdk.io/log v1.3.1
 	filippo.io/age v1.3.2 // envelopes of keys for sealed values: a specified format that other tools open
 	github.com/apache/rocketmq-client-go/v2 v2.1.3-0.20251226070945-2173d070fd1b // RocketMQ; Apache has no other client for Go that pulls from an offset
+	github.com/bufbuild/protocompile v0.14.1 // compiles the Protobuf schemas of a Schema Registry
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/cockroachdb/pebble v1.1.5
 	github.com/cometbft/cometbft v0.40.0
@@ -31,10 +32,13 @@ require (
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
 	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // options for cosmos-db's goleveldb, in the version that cosmos-db pins
+	github.com/twmb/avro v1.9.1 // Avro records in Kafka; hamba/avro is unmaintained
 	github.com/twmb/franz-go v1.22.4 // Kafka, with transactions
 	github.com/twmb/franz-go/pkg/kadm v1.20.1 // identities of Kafka clusters and topics
+	github.com/twmb/franz-go/pkg/sr v1.9.0 // client of the Schema Registry
 	go.bug.st/serial v1.8.0 // serial ports
 	golang.org/x/crypto v0.58.0 // XChaCha20-Poly1305, whose nonces may be random
+	golang.org/x/oauth2 v0.38.0 // tokens for Kafka's OAUTHBEARER
 	golang.org/x/term v0.47.0 // weir sql edits lines with it, and needs the terminal raw for that
 	golang.org/x/text v0.43.0
 	golang.org/x/tools v0.52.0

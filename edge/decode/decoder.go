@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -40,6 +41,15 @@ type Decoder struct {
 	body                                  []byte // body of the current record
 	validText                             bool   // the current record is valid text
 	filled                                []bool // columns that the current record has set
+	headers                               []headerColumn
+	change                                ingest.Change // effect of the current record
+
+	// For records with a schema or an envelope.
+	fields         jsonFormat // maps the names of fields to columns
+	connectSchemas map[string]*connectSchema
+	placeholder    placeholder
+	storesWrapper  bool // the relation has columns for Kafka Connect's schema and payload
+	storesEvents   bool // the relation has columns for the members of a change event
 }
 
 // New returns a Decoder that turns the records of source s into rows of schema. part is the name of
@@ -51,6 +61,7 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 		rule: rule, schema: schema, part: part,
 		opt:    detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
 		filled: make([]bool, len(schema.Types)),
+		fields: jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
 	}
 	if err := z.opt.Check(); err != nil {
 		return nil, fmt.Errorf("source %s, frame %q: %s", s.Name, rule,
@@ -60,16 +71,18 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 	for i, c := range schema.Relation.Columns {
 		z.cols = append(z.cols, detect.Column{Name: c.Name, Type: schema.Types[i], NotNull: c.NotNull})
 	}
-	if err := z.findMetadataColumns(s); err != nil {
-		return nil, fmt.Errorf("source %s: %w", s.Name, err)
+	z.findEnvelopeColumns()
+	err := z.findMetadataColumns(s)
+	if err == nil {
+		err = cmp.Or(z.findHeaderColumns(), z.checkEventTarget(s))
 	}
-	var err error
 	switch {
+	case err != nil:
 	case s.Match != "" && rule.Format != "" && rule.Format != frame.Text:
 		err = fmt.Errorf("match applies only to text frames, not to %s", rule.Format)
 	case s.Match != "":
 		z.format, err = newPatternFormat(z, s.Match)
-	case rule.Format == frame.JSON || s.Registers != nil:
+	case rule.Format.HasSchemas() || s.Registers != nil:
 		z.format = newJSONFormat(z)
 	case rule.Format == frame.CSV:
 		z.format, err = newCSVFormat(z)
@@ -94,7 +107,9 @@ func (s *Decoder) findMetadataColumns(from *settings.Source) (err error) {
 		name   string
 		kinds  []value.Kind
 	}{
-		{&s.key, s.rule.Key, []value.Kind{value.Text, value.Bytea}},
+		{&s.key, s.rule.Key, []value.Kind{
+			value.Text, value.Bytea, value.Int4, value.Int8, value.UUID, value.JSONB,
+		}},
 		{&s.partition, s.rule.Partition, []value.Kind{value.Int4, value.Int8, value.Text}},
 		{&s.offset, s.rule.Offset, []value.Kind{value.Int8}},
 	} {
@@ -160,8 +175,22 @@ func (s *Decoder) column(name string, kinds []value.Kind) (int, error) {
 // isMetadata reports whether column i is always filled from record metadata.
 func (s *Decoder) isMetadata(i int) bool {
 	return i == s.key || i == s.partition || i == s.offset || i == s.clockOK ||
-		i == s.time && s.alwaysReceiptTime
+		i == s.time && s.alwaysReceiptTime ||
+		slices.ContainsFunc(s.headers, func(h headerColumn) bool { return h.column == i })
 }
+
+// freeColumns returns the columns that only the body of a record can fill.
+func (s *Decoder) freeColumns() (free []int) {
+	for i := range s.cols {
+		if !s.isMetadata(i) && i != s.time {
+			free = append(free, i)
+		}
+	}
+	return free
+}
+
+// Change returns the effect of the record that was decoded last. See ingest.ChangeOf.
+func (s *Decoder) Change(*record.Record) ingest.Change { return s.change }
 
 // Decode implements ingest.Decoder.
 func (s *Decoder) Decode(r *record.Record, row []value.Datum) error {
@@ -169,18 +198,26 @@ func (s *Decoder) Decode(r *record.Record, row []value.Datum) error {
 	for i := range row {
 		row[i] = value.NullDatum
 	}
+	s.change = ingest.Change{}
 	if r.Body == nil {
 		return s.decodeTombstone(r, row)
 	}
-	s.body, s.validText = r.Body, value.ValidText(r.Body)
-	if err := s.format.fill(s, string(r.Body), row); err != nil {
+	var err error
+	text := string(r.Body)
+	if body, ok := s.structured(r, text); ok {
+		err = s.fillStructured(r, body, row)
+	} else {
+		s.body, s.validText = r.Body, value.ValidText(r.Body)
+		err = s.format.fill(s, text, row)
+	}
+	if err != nil || s.change.Action != ingest.Put {
 		return err
 	}
 	if err := s.fillMetadata(r, row); err != nil {
 		return err
 	}
 	for i := range row {
-		if s.cols[i].NotNull && row[i].IsNull() {
+		if s.cols[i].NotNull && row[i].IsNull() && !slices.Contains(s.change.Unchanged, i) {
 			return &record.DecodeError{
 				Column: s.cols[i].Name,
 				Reason: "no value, but the column is NOT NULL",
@@ -208,39 +245,47 @@ func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 		}
 		row[i] = d
 	}
-	if i := s.key; i >= 0 && r.Key != nil {
-		if s.schema.Types[i].Kind == value.Text && !value.ValidText(r.Key) {
-			return &record.DecodeError{Column: s.cols[i].Name, Reason: "the key is not text: use type bytea"}
+	if s.key >= 0 && r.Key != nil {
+		if err := s.fillKeyColumn(r, row); err != nil {
+			return err
 		}
-		row[i] = value.NewBytes(s.schema.Types[i].Kind, r.Key)
 	}
-	return nil
+	return s.fillHeaders(r, row)
 }
 
 // set parses text as the value of column i.
 func (s *Decoder) set(i int, text string, row []value.Datum) error {
 	s.filled[i] = true
-	if s.rule.Null != nil && slices.Contains(s.rule.Null, text) {
+	if s.isNullText(text) {
 		return nil
 	}
 	t := s.schema.Types[i]
 	if t.Kind == value.JSONB || t.Elem == value.JSONB {
 		return s.parse(i, text, row)
 	}
+	d, reason := s.parseField(text, t)
+	if reason != "" {
+		return s.columnError(i, reason)
+	}
+	row[i] = d
+	return nil
+}
+
+func (s *Decoder) isNullText(text string) bool { return slices.Contains(s.rule.Null, text) }
+
+// parseField parses text as type t by the rules of the frame. If that fails, reason explains why.
+func (s *Decoder) parseField(text string, t value.Type) (_ value.Datum, reason string) {
 	if isTimestamp(t) && s.rule.Epoch != "" {
 		if micros, ok := parseEpoch(text, s.rule.Epoch); ok {
-			row[i] = value.NewInt(t.Kind, micros)
-			return nil
+			return value.NewInt(t.Kind, micros), ""
 		}
 	}
 	if t.Kind == value.Text && s.validText {
-		row[i] = value.NewText(text)
-		return nil
+		return value.NewText(text), ""
 	}
 	if s.rule.Decimal != "," {
 		if d, ok := parseFast(text, t); ok {
-			row[i] = d
-			return nil
+			return d, ""
 		}
 	}
 	d, reason := s.reading.Datum(text, t)
@@ -249,11 +294,7 @@ func (s *Decoder) set(i int, text string, row []value.Datum) error {
 		reason = fmt.Sprintf("%q is ambiguous: add %s to the frame", text,
 			disambiguatingOption(t, reason))
 	}
-	if reason != "" {
-		return s.columnError(i, reason)
-	}
-	row[i] = d
-	return nil
+	return d, reason
 }
 
 // disambiguatingOption returns the option that would make a value of type t unambiguous.
@@ -271,10 +312,13 @@ func isTimestamp(t value.Type) bool {
 	return t.Kind == value.TimestampTZ || t.Kind == value.Timestamp
 }
 
+// epochShift is the power of ten that converts each unit of the option epoch to microseconds.
+var epochShift = map[string]int{"s": 6, "ms": 3, "us": 0}
+
 // parseEpoch parses a Unix time in seconds, milliseconds or microseconds, as unit specifies.
 func parseEpoch(text, unit string) (micros int64, ok bool) {
 	integer, fraction, _ := strings.Cut(text, ".")
-	shift := map[string]int{"s": 6, "ms": 3, "us": 0}[unit]
+	shift := epochShift[unit]
 	if strings.Trim(fraction, "0123456789") != "" {
 		return 0, false
 	}

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"weir/edge/frame"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/stream/value"
 )
@@ -15,7 +17,11 @@ import (
 // object that names the key columns.
 func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	key := s.schema.Relation.Key
+	s.change.Action = ingest.Delete
 	switch {
+	case s.rule.Debezium && (!s.schema.IsTable() || r.Key == nil): // it repeats a deletion
+		s.change.Action = ingest.Ignore
+		return nil
 	case !s.schema.IsTable():
 		return &record.DecodeError{
 			Reason: "a null value means a deletion, but rows cannot be deleted from a stream",
@@ -28,7 +34,7 @@ func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 		return &record.DecodeError{Reason: "a null value without a key deletes nothing"}
 	}
 	s.body, s.validText = r.Key, value.ValidText(r.Key)
-	if err := s.decodeKey(bytes.TrimSpace(r.Key), key, row); err != nil {
+	if err := s.decodeKey(r, key, row); err != nil {
 		return err
 	}
 	if err := s.fillMetadata(r, row); err != nil {
@@ -46,20 +52,34 @@ func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	return nil
 }
 
+func (s *Decoder) isFromBody(column int) bool { return !s.isMetadata(column) }
+
 // decodeKey parses a message key into the primary key columns of row.
-func (s *Decoder) decodeKey(text []byte, key []int, row []value.Datum) error {
-	if len(text) > 0 && text[0] == '{' {
+func (s *Decoder) decodeKey(r *record.Record, key []int, row []value.Datum) error {
+	text := bytes.TrimSpace(r.Key)
+	typed, ok := s.structuredKey(r)
+	if fields := expand(typed); ok && isRow(fields) && slices.ContainsFunc(key, s.isFromBody) {
+		if s.rule.Debezium {
+			if _, err := s.eventKey(r); err != nil {
+				return err
+			}
+		}
+		return s.fillFields(fields, row)
+	}
+	if !ok && len(text) > 0 && text[0] == '{' {
 		return newJSONFormat(s).fill(s, string(text), row)
 	}
 	var unfilled []int // key columns that are not filled from metadata
 	for _, k := range key {
-		if !s.isMetadata(k) {
+		if s.isFromBody(k) {
 			unfilled = append(unfilled, k)
 		}
 	}
 	switch {
 	case len(unfilled) == 0:
 		return nil
+	case ok && (len(unfilled) == 1 || typed.Kind == record.Invalid):
+		return s.assign(unfilled[0], typed, row)
 	case len(unfilled) > 1:
 		return &record.DecodeError{Reason: fmt.Sprintf(
 			"the primary key has %d columns: the key of a message "+

@@ -7,6 +7,15 @@
 // decoder never guesses. An ambiguous value is an error, whose message names the option that
 // resolves the ambiguity.
 //
+// # Schemas and change events
+//
+// A source that knows the schema of a record supplies it as a record.Value, and Kafka Connect's
+// JSON carries its own. Such values keep their logical types (logical.go), and must never be
+// rounded to fit a column unless the frame allows that (convert.go). The libraries for Avro and
+// Protobuf are in package schemaregistry, so that the small binary weir-edge does not link them.
+//
+// With the option debezium, a record is a change event, and Decoder.Change reports its effect.
+//
 // # OCMF
 //
 // The meters of charging points sign records in the Open Charge Metering Format:

@@ -16,10 +16,8 @@ type textFormat struct{ column int }
 func newTextFormat(s *Decoder) (format, error) {
 	var free []string
 	f := textFormat{}
-	for i, c := range s.cols {
-		if !s.isMetadata(i) && i != s.time {
-			f.column, free = i, append(free, c.Name)
-		}
+	for _, i := range s.freeColumns() {
+		f.column, free = i, append(free, s.cols[i].Name)
 	}
 	if len(free) == 1 {
 		return f, nil

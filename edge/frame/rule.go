@@ -32,7 +32,13 @@ const (
 	JSON Format = "json" // an object with one member per column
 	CSV  Format = "csv"
 	OCMF Format = "ocmf" // a signed record from a charging point
+	// Avro and Protobuf need a source that looks up their schemas in a registry.
+	Avro     Format = "avro"
+	Protobuf Format = "protobuf"
 )
+
+// HasSchemas reports whether records of the format can come with a schema.
+func (f Format) HasSchemas() bool { return f == JSON || f == Avro || f == Protobuf }
 
 // LengthField describes the field of a frame that holds its length.
 type LengthField struct {
@@ -64,6 +70,12 @@ type Rule struct {
 	Keys      string   // OCMF: file of meter public keys; empty disables verification
 	// Key, Partition and Offset name the columns that receive the metadata of a queue message.
 	Key, Partition, Offset string
+	Headers                []string // headers to store, each as NAME or NAME:COLUMN
+
+	Debezium    bool   // records are change events
+	Unavailable string // Debezium's placeholder for an unchanged value, if not the default
+	Binary      string // base64 or hex: the encoding of bytes in strings
+	Round       bool   // values of records with a schema may be rounded to fit their columns
 
 	text string
 }
@@ -109,7 +121,13 @@ func (r Rule) String() string { return r.text }
 func (r *Rule) set(name, v string, hasValue bool) (err error) {
 	if plain := Format(name); !hasValue {
 		switch plain {
-		case Text, JSON, CSV, OCMF:
+		case "debezium":
+			r.Debezium = true
+			return nil
+		case "round":
+			r.Round = true
+			return nil
+		case Text, JSON, CSV, OCMF, Avro, Protobuf:
 			if r.Format != "" {
 				return fmt.Errorf("%s and %s exclude each other", r.Format, name)
 			}
@@ -168,10 +186,12 @@ func (r *Rule) parseIdle(v string) (err error) {
 func (r *Rule) option(name, v string) (err error) {
 	texts := map[string]*string{
 		"order": &r.Length.Order, "decimal": &r.Decimal, "dates": &r.Dates, "zone": &r.Zone,
-		"epoch": &r.Epoch, "keys": &r.Keys,
+		"epoch": &r.Epoch, "keys": &r.Keys, "binary": &r.Binary, "unavailable": &r.Unavailable,
 		"key": &r.Key, "partition": &r.Partition, "offset": &r.Offset,
 	}
-	lists := map[string]*[]string{"columns": &r.Columns, "ignore": &r.Ignore, "null": &r.Null}
+	lists := map[string]*[]string{
+		"columns": &r.Columns, "ignore": &r.Ignore, "null": &r.Null, "headers": &r.Headers,
+	}
 	switch {
 	case texts[name] != nil:
 		*texts[name] = v
@@ -191,7 +211,7 @@ func (r *Rule) option(name, v string) (err error) {
 		err = fmt.Errorf("separator must be one character or tab, not %q", v)
 	default:
 		err = fmt.Errorf("%q is unknown: use one of line, delim=, fixed=, length, idle=, none, and "+
-			"one of text, json, csv, ocmf", name)
+			"one of text, json, csv, ocmf, avro, protobuf", name)
 	}
 	if err == nil && v == "" {
 		err = fmt.Errorf("%s needs a value", name)
@@ -216,6 +236,9 @@ func (r *Rule) check() error {
 	case r.Framing == "":
 		r.Framing = Line
 	}
+	if r.Debezium && r.Format == "" {
+		r.Format = JSON
+	}
 	if r.Framing == Length {
 		if l.Size == 0 {
 			l.Size = 2
@@ -236,6 +259,10 @@ func (r *Rule) check() error {
 		return fmt.Errorf("order must be big or little, not %q", l.Order)
 	case r.Epoch != "" && r.Epoch != "s" && r.Epoch != "ms" && r.Epoch != "us":
 		return fmt.Errorf("epoch must be s, ms or us, not %q", r.Epoch)
+	case r.Binary != "" && r.Binary != "base64" && r.Binary != "hex":
+		return fmt.Errorf("binary must be base64 or hex, not %q", r.Binary)
+	case !r.Format.HasSchemas() && (r.Debezium || r.Round || r.Binary+r.Unavailable != ""):
+		return fmt.Errorf("debezium, round, binary and unavailable belong to json, avro and protobuf")
 	case r.Format != OCMF && r.Keys != "":
 		return fmt.Errorf("keys belongs to ocmf")
 	case r.Format != CSV && (r.Separator != 0 || r.Columns != nil):

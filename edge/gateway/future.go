@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/edge/frame"
 	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
@@ -27,6 +28,10 @@ type futureGuard struct {
 // guardFuture wraps decoder in a futureGuard on the timestamp column that the settings name, or
 // else on the relation's only timestamp column. If there is neither, it returns decoder unchanged.
 func guardFuture(decoder ingest.Decoder, schema *client.Schema, s *settings.Source) ingest.Decoder {
+	// A copy of a database table must take every row, and has no watermark to protect.
+	if rule, _ := frame.Parse(s.Frame); rule.Debezium && schema.IsTable() {
+		return decoder
+	}
 	column, count := -1, 0
 	for i, t := range schema.Types {
 		if t.Kind != value.TimestampTZ && t.Kind != value.Timestamp {
@@ -42,6 +47,10 @@ func guardFuture(decoder ingest.Decoder, schema *client.Schema, s *settings.Sour
 		return decoder
 	}
 	return &futureGuard{decoder, column, schema.Relation.Columns[column].Name, time.Now}
+}
+
+func (p *futureGuard) Change(r *record.Record) ingest.Change {
+	return ingest.ChangeOf(p.Decoder, r)
 }
 
 func (p *futureGuard) Decode(r *record.Record, row []value.Datum) error {

@@ -1,7 +1,9 @@
 package gateway
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"sync"
 	"time"
@@ -99,7 +101,8 @@ func (g *gapWriter) write(
 		}
 	}
 	at := g.positions[source]
-	if r.Next <= at.Next {
+	cause := sha256.Sum256([]byte(r.Gap.Cause))
+	if r.Gap.Rewinds && bytes.Equal(at.Mark, cause[:]) || !r.Gap.Rewinds && r.Next <= at.Next {
 		return nil
 	}
 	decoder, err := gapDecoder(cfg.Writer, g.w.Schema())
@@ -111,7 +114,7 @@ func (g *gapWriter) write(
 	for i, v := range cols {
 		v.AppendDatum(row[i])
 	}
-	at.Source, at.Next, at.Rows = source, r.Next, at.Rows+1
+	at.Source, at.Next, at.Rows, at.Mark = source, r.Next, at.Rows+1, cause[:]
 	if err := g.w.WriteAt(cols, func(int) (client.Position, error) { return at, nil }); err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ type input struct {
 	rule        frame.Rule
 	extractID   func(body []byte) []byte // nil if the source has no id setting
 	source      *source.Instance
-	replays     []replay     // only for replayable sources
+	replays     []*replay    // only for replayable sources
 	spool       *spool.Spool // nil for replayable sources
 	record      *spool.Spool // traffic of a serial line; nil unless it is recorded
 	deadLetters *deadLetterFile
@@ -44,6 +44,17 @@ type input struct {
 type replay struct {
 	to     string
 	source *source.Instance
+	// These are guarded by input.mu.
+	found  bool
+	failed error // why the partitions could not be found
+}
+
+// problem returns why the source cannot read at the moment, or "".
+func (r *replay) problem() string {
+	if r.source.Problem == nil {
+		return ""
+	}
+	return r.source.Problem()
 }
 
 // newInput validates the settings of a source.
@@ -154,7 +165,7 @@ func (in *input) open(ctx context.Context) (err error) {
 			}
 			continue
 		}
-		r := replay{to, in.source}
+		r := &replay{to: to, source: in.source}
 		if i > 0 {
 			if r.source, err = open(ctx, s, at, env); err != nil {
 				return err
@@ -166,7 +177,12 @@ func (in *input) open(ctx context.Context) (err error) {
 }
 
 // find discovers the partitions of a replayable source, and adds a flow for each.
-func (in *input) find(ctx context.Context, r replay) (flows []*flow, err error) {
+func (in *input) find(ctx context.Context, r *replay) (flows []*flow, err error) {
+	defer func() {
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		in.flows, r.found, r.failed = append(in.flows, flows...), err == nil, err
+	}()
 	parts := r.source.Partitions
 	if r.source.Find != nil {
 		if parts, err = r.source.Find(ctx); err != nil {
@@ -180,9 +196,6 @@ func (in *input) find(ctx context.Context, r replay) (flows []*flow, err error) 
 		}
 		flows = append(flows, f)
 	}
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.flows = append(in.flows, flows...)
 	return flows, nil
 }
 

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -68,11 +69,19 @@ func (g *Gateway) Status() Status {
 			of.Notes = in.source.Counters()
 		}
 		in.mu.Lock()
-		flows := slices.Clone(in.flows)
+		flows, problems := slices.Clone(in.flows), map[string]string{}
+		for _, r := range in.replays {
+			switch problems[r.to] = r.problem(); {
+			case r.failed != nil:
+				of.Flows = append(of.Flows, FlowStatus{To: r.to, State: r.failed.Error()})
+			case !r.found:
+				of.Flows = append(of.Flows, FlowStatus{To: r.to, State: cmp.Or(problems[r.to], "connecting")})
+			}
+		}
 		in.mu.Unlock()
 		for _, f := range flows {
 			f.mu.Lock()
-			state := f.state
+			state := cmp.Or(problems[f.to], f.state)
 			f.mu.Unlock()
 			at := FlowStatus{
 				To: f.to, Rows: f.rows.Load(), PerSec: float64(f.rows.Load()) / seconds,

@@ -163,6 +163,9 @@ func (t *dryRun) read(ctx context.Context, r ingest.Reader) error {
 
 // Add implements source.Receiver.
 func (t *dryRun) Add(r record.Record) error {
+	if r.PositionOnly {
+		return nil
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if r.At.IsZero() {
@@ -174,6 +177,10 @@ func (t *dryRun) Add(r record.Record) error {
 			out.Cause = "a gap: " + r.Gap.Cause
 		} else if err := to.decoder.Decode(&r, to.row); err != nil {
 			out.Cause, out.Text = err.Error(), string(r.Body)
+		} else if c := ingest.ChangeOf(to.decoder, &r); c.Action == ingest.Ignore {
+			continue
+		} else if c.Action == ingest.Truncate {
+			out.Cause = "the record deletes all rows"
 		} else {
 			for i, d := range to.row {
 				cell := TryCell{Column: to.schema.Relation.Columns[i].Name}

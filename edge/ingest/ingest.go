@@ -50,6 +50,13 @@ type Reader interface {
 	Committed(next int64)
 }
 
+// Successor is a Reader that needs to know whether its producer has read other data before.
+type Successor interface {
+	// Succeeds is called before Seek with the producer's latest position, if that belongs to another
+	// source ID and there is none for the reader's own.
+	Succeeds(source string, mark []byte)
+}
+
 // Decoder turns records into rows.
 type Decoder interface {
 	// Decode fills row with one value per column. For a tombstone, it fills only the key. It returns a
@@ -129,6 +136,7 @@ type ingester struct {
 	w        *client.Writer
 	decoder  Decoder
 	row      []value.Datum
+	encoded  []byte   // buffer for checking the size of row
 	ops      []row.Op // operation of each row; nil for a stream
 	cols     []*value.Vec
 	nexts    []int64 // source position after each row in cols
@@ -138,6 +146,8 @@ type ingester struct {
 	next     int64           // position after the last record read
 	readAt   time.Time       // when the oldest record not covered by a position was read
 	unsynced bool            // dead letters were added since the last sync
+	stored   bool            // the network has a position for this source, or one is on its way
+	recent   *recentRows
 	rejectionSearch
 }
 
@@ -154,7 +164,7 @@ func (p *ingester) attempt(ctx context.Context) (err error) {
 		return err
 	}
 	p.row, p.cols, p.nexts = make([]value.Datum, len(schema.Types)), schema.NewColumns(p.Batch), nil
-	p.ops = nil
+	p.ops, p.recent = nil, nil
 	reading, stop := p.cancelOnFailure(ctx)
 	defer stop()
 	for {
@@ -192,11 +202,15 @@ func (p *ingester) resume(ctx context.Context) error {
 			"give this source a producer of its own", p.Writer.Writer, p.Writer.Role,
 			untracked.Rows, p.Writer.Relation)
 	}
-	p.position = client.Position{Source: p.from.Source()}
+	p.position, p.stored = client.Position{Source: p.from.Source()}, false
 	for _, at := range positions {
 		if at.Source == p.position.Source {
-			p.position = at
+			p.position, p.stored = at, true
 		}
+	}
+	if s, ok := p.from.(Successor); ok && !p.stored && len(positions) > 0 {
+		last := positions[len(positions)-1]
+		s.Succeeds(last.Source, last.Mark)
 	}
 	if p.began.IsZero() {
 		p.began = time.Now()
@@ -243,53 +257,89 @@ func (p *ingester) cancelOnFailure(ctx context.Context) (context.Context, contex
 }
 
 // add appends a record's row to the batch, or handles the record as a gap, header or dead letter.
-func (p *ingester) add(ctx context.Context, r *record.Record) error {
-	p.next = r.Next
-	if p.readAt.IsZero() {
+func (p *ingester) add(ctx context.Context, r *record.Record) (err error) {
+	switch {
+	case r.Gap != nil:
+		err = p.Gap(ctx, r)
+	case !r.PositionOnly:
+		err = p.apply(ctx, r)
+	}
+	if bad := (*record.DecodeError)(nil); errors.As(err, &bad) {
+		p.unsynced = true
+		err = p.DeadLetter(r, err)
+	}
+	// The position advances only now, because apply may have sent the rows before the record.
+	if p.next = r.Next; p.readAt.IsZero() {
 		p.readAt = time.Now()
 	}
-	if r.Gap != nil {
-		return p.Gap(ctx, r)
+	if r.PositionOnly && !p.stored { // without a first position, a restart could not detect a loss
+		p.stored, p.readAt = true, time.Now().Add(-idlePositionDelay)
 	}
+	if err == nil && p.bytes >= maxBatchBytes {
+		return p.send()
+	}
+	return err
+}
+
+// apply decodes a record, and adds its effect to the batch.
+func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	err := p.decoder.Decode(r, p.row)
-	if err == nil && len(r.Body)+len(r.Key) >= rowSizeCheckThreshold {
-		// A row that does not fit in a transaction would block all later rows.
-		if long := row.CheckRowSize(len(row.AppendRowDatums(nil, p.row))); long != nil {
-			err = &record.DecodeError{Reason: long.Msg}
-		}
-	}
 	if errors.Is(err, record.ErrHeader) {
 		return nil
 	}
-	if err == nil {
-		err = p.takeRejection()
-	}
 	if err != nil {
-		if bad := (*record.DecodeError)(nil); !errors.As(err, &bad) {
+		return err
+	}
+	c := ChangeOf(p.decoder, r)
+	if c.Action == Ignore {
+		return nil
+	}
+	size := len(r.Body)
+	if len(c.Unchanged) > 0 {
+		if err := p.fillUnchanged(ctx, c); err != nil {
 			return err
 		}
-		p.unsynced = true
-		return p.DeadLetter(r, err)
+		for _, i := range c.Unchanged {
+			size += len(p.row[i].S)
+		}
 	}
+	if size+len(r.Key) >= rowSizeCheckThreshold || r.Value != nil || r.Headers != nil {
+		// A row that does not fit in a transaction would block all later rows.
+		p.encoded = row.AppendRowDatums(p.encoded[:0], p.row)
+		if long := row.CheckRowSize(len(p.encoded)); long != nil {
+			return &record.DecodeError{Reason: long.Msg}
+		}
+	}
+	if err := p.takeRejection(); err != nil {
+		return err
+	}
+	op := p.w.Put()
+	switch {
+	case c.Action == Truncate:
+		return p.truncate(ctx)
+	case c.Action == Delete:
+		op = row.OpDelete
+	case c.OldKey != nil:
+		p.appendRow(row.OpDelete, c.OldKey, p.next)
+	}
+	p.appendRow(op, p.row, r.Next)
+	p.bytes += size
+	return nil
+}
+
+// appendRow adds a row to the batch. next is the position at which to resume after it.
+func (p *ingester) appendRow(op row.Op, values []value.Datum, next int64) {
 	for i, c := range p.cols {
-		c.AppendDatum(p.row[i])
+		c.AppendDatum(values[i])
 	}
 	if p.w.Schema().IsTable() {
-		op := p.w.Put()
-		if r.Body == nil {
-			op = row.OpDelete
-		}
 		p.ops = append(p.ops, op)
+		p.remember(op, values)
 	}
 	if len(p.nexts) == 0 {
 		p.first = time.Now()
 	}
-	p.nexts = append(p.nexts, r.Next)
-	p.bytes += len(r.Body)
-	if p.bytes >= maxBatchBytes {
-		return p.send()
-	}
-	return nil
+	p.nexts = append(p.nexts, next)
 }
 
 // maybeSend sends the batch if it is full, has waited long enough, or the source has ended. If

@@ -13,8 +13,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"weir/edge/settings"
 )
@@ -28,11 +26,12 @@ const maxTopic = 249
 // Address identifies a topic in a cluster, and holds the TLS and SASL settings for connecting to
 // it.
 type Address struct {
-	Brokers []string // HOST:PORT
-	Topic   string
-	tls     *tls.Config
-	login   sasl.Mechanism
-	rest    url.Values
+	Brokers      []string // HOST:PORT
+	Topic        string
+	tls          *tls.Config
+	login        sasl.Mechanism
+	loginOptions string // the options that determine login, for messages
+	rest         url.Values
 }
 
 // Parse parses BROKER,.../TOPIC and the TLS and SASL options. The caller consumes its own options
@@ -115,7 +114,8 @@ func (a *Address) Flag(name string) (bool, error) {
 // the error message.
 func (a *Address) Done(known ...string) error {
 	for name := range a.rest {
-		known = append(known, "tls", "ca", "cert", "key", "sasl", "user", "password-file")
+		known = slices.Concat(known, bearerOptions,
+			[]string{"tls", "ca", "cert", "key", "sasl", "user", "password-file"})
 		slices.Sort(known)
 		return fmt.Errorf("there is no option %q: the options are %s", name, strings.Join(known, ", "))
 	}
@@ -135,62 +135,45 @@ func (a *Address) parseTLS() error {
 		}
 		return nil
 	}
-	a.tls = &tls.Config{MinVersion: tls.VersionTLS12}
+	a.tls, err = loadTLS("", ca, cert, key)
+	return err
+}
+
+// loadTLS reads the files that the options ca, cert and key name. Their names have a prefix.
+func loadTLS(prefix, ca, cert, key string) (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if ca != "" {
 		pem, err := os.ReadFile(ca)
 		if err != nil {
-			return fmt.Errorf("option ca: %w", err)
+			return nil, fmt.Errorf("option %sca: %w", prefix, err)
 		}
-		a.tls.RootCAs = x509.NewCertPool()
-		if !a.tls.RootCAs.AppendCertsFromPEM(pem) {
-			return fmt.Errorf("option ca: %s has no certificate in PEM format", ca)
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("option %sca: %s has no certificate in PEM format", prefix, ca)
 		}
 	}
 	if (cert == "") != (key == "") {
-		return errors.New("options cert and key must be used together")
+		return nil, fmt.Errorf("options %scert and %[1]skey must be used together", prefix)
 	}
 	if cert != "" {
 		pair, err := tls.LoadX509KeyPair(cert, key)
 		if err != nil {
-			return fmt.Errorf("options cert and key: %w", err)
+			return nil, fmt.Errorf("options %scert and %[1]skey: %w", prefix, err)
 		}
-		a.tls.Certificates = []tls.Certificate{pair}
+		config.Certificates = []tls.Certificate{pair}
 	}
-	return nil
+	return config, nil
 }
 
-// parseSASL consumes the SASL options. The password must be in a separate file, because settings
-// are displayed and copied.
-func (a *Address) parseSASL() error {
-	mechanism, user, file := a.Option("sasl"), a.Option("user"), a.Option("password-file")
-	if a.rest.Has("password") {
-		return errors.New("there is no option password: write it to a file and name that with " +
-			"password-file")
+// checkURL checks the value of an option that names an HTTP server.
+func checkURL(option, text string) error {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+		return fmt.Errorf("option %s must be a URL that starts with https:// or http://", option)
 	}
-	if mechanism == "" {
-		if user+file != "" {
-			return errors.New("options user and password-file need the option sasl")
-		}
-		return nil
-	}
-	if user == "" || file == "" {
-		return errors.New("option sasl needs the options user and password-file")
-	}
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return fmt.Errorf("option password-file: %w", err)
-	}
-	password := strings.TrimRight(string(text), "\r\n")
-	switch strings.ToLower(mechanism) {
-	case "plain":
-		a.login = plain.Auth{User: user, Pass: password}.AsMechanism()
-	case "scram-sha-256":
-		a.login = scram.Auth{User: user, Pass: password}.AsSha256Mechanism()
-	case "scram-sha-512":
-		a.login = scram.Auth{User: user, Pass: password}.AsSha512Mechanism()
-	default:
-		return fmt.Errorf("option sasl is %q, but it must be plain, scram-sha-256 or scram-sha-512",
-			mechanism)
+	if u.User != nil {
+		return fmt.Errorf("option %s must not contain a user or password: they have options of their own",
+			option)
 	}
 	return nil
 }

@@ -10,8 +10,9 @@
 // Records point into the client's buffer.
 //
 // A position is the offset after a record, under the source ID "cluster ID/topic ID/partition". A
-// recreated topic has a new ID and is therefore read from its beginning. The leader epoch is stored
-// with the position, so that a broker can detect that records already read have been truncated.
+// recreated topic has a new ID, and is a gap. The leader epoch is stored with the position, so that
+// a broker can detect that records already read have been truncated. So is the time at which the
+// reader was last caught up, which shows whether compaction may have removed unread tombstones.
 // Offsets are also committed to a consumer group, but only for lag monitoring; they are never read
 // back.
 //

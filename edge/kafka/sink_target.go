@@ -221,10 +221,12 @@ func (t *target) commitTransaction(ctx context.Context) error {
 
 // classify marks the errors that a retry cannot fix as permanent.
 func (t *target) classify(err error) error {
+	if isLoginFailure(err) {
+		return sink.Permanent("%w", t.loginError(err))
+	}
 	for _, permanent := range []error{
-		kerr.TopicAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.SaslAuthenticationFailed,
-		kerr.TransactionalIDAuthorizationFailed, kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState,
-		kerr.InvalidTransactionTimeout,
+		kerr.TopicAuthorizationFailed, kerr.ClusterAuthorizationFailed,
+		kerr.TransactionalIDAuthorizationFailed, kerr.InvalidTransactionTimeout,
 	} {
 		if errors.Is(err, permanent) {
 			return sink.Permanent(
@@ -233,7 +235,7 @@ func (t *target) classify(err error) error {
 				err, positionsTopic, "weir-"+t.positionKey())
 		}
 	}
-	return err
+	return t.withLoginAdvice(err)
 }
 
 // disconnect closes the client and abandons uncommitted records. The next producer with the same

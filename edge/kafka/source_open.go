@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"weir/edge/frame"
 	"weir/edge/settings"
 	"weir/edge/source"
 )
@@ -33,8 +34,17 @@ func OpenSource(
 				"2026-03-01T00:00:00Z", since)
 		}
 	}
-	if err := address.Done("accept-gap", "group", "since"); err != nil {
+	rule, err := frame.Parse(s.Frame)
+	if err != nil {
 		return nil, err
 	}
-	return &source.Instance{Find: t.find, Close: t.close}, nil
+	t.keepHeaders = rule.Headers != nil
+	if t.registry, err = address.parseRegistry(rule); err != nil {
+		return nil, err
+	}
+	known := append([]string{"accept-gap", "group", "since"}, registryOptions...)
+	if err := address.Done(known...); err != nil {
+		return nil, err
+	}
+	return &source.Instance{Find: t.find, Problem: t.currentProblem, Close: t.close}, nil
 }

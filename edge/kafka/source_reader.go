@@ -1,10 +1,11 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -34,107 +35,155 @@ type reader struct {
 	*topic
 	partition    int32
 	source       string
-	client       *kgo.Client // nil until Seek
-	next         int64       // offset after the last record read
-	epochs       []epoch     // leader epochs of the records read, oldest first
+	client       *kgo.Client   // nil until the first Read after Seek
+	next         int64         // offset after the last record read, or unplaced
+	epochs       steps[int32]  // leader epochs of the records read
+	firstFetch   bool          // the source has read nothing before the records in fetched
+	replaces     string        // source ID of a deleted topic of this name that was read before
+	fetched      []*kgo.Record // not yet returned
 	out          []record.Record
 	failed       error     // fetch error, handled after the records that preceded it
 	unknownSince time.Time // when the topic was first reported as unknown
+	compaction
 }
 
-// epoch is a leader epoch and the offset from which it applies.
-type epoch struct {
-	from   int64
-	number int32
-}
+// unplaced is the value of reader.next until the first offset to read is known.
+const unplaced = -1
+
+var errRecreated = errors.New("the topic has another ID")
 
 func (r *reader) Source() string { return r.source }
 
-// Mark returns the leader epoch of the last record before position next.
-func (r *reader) Mark(next int64) []byte {
-	for len(r.epochs) > 1 && r.epochs[1].from < next {
-		r.epochs = r.epochs[1:]
-	}
-	if len(r.epochs) == 0 || r.epochs[0].from >= next || r.epochs[0].number < 0 {
-		return nil
-	}
-	return binary.BigEndian.AppendUint32(nil, uint32(r.epochs[0].number))
-}
-
 func (r *reader) Committed(next int64) { r.committed(r.partition, next) }
 
-// Seek creates a client that consumes from position next.
-func (r *reader) Seek(_ context.Context, next int64, mark []byte) error {
-	at := kgo.NoResetOffset().AtStart()
-	r.next, r.epochs = next, nil
-	switch {
-	case next > 0 && len(mark) == 4:
-		r.epochs = []epoch{{next - 1, int32(binary.BigEndian.Uint32(mark))}}
-		at = at.At(next).WithEpoch(r.epochs[0].number)
-	case next > 0:
-		at = at.At(next)
-	case !r.since.IsZero():
-		at = at.AfterMilli(r.since.UnixMilli())
+// Succeeds implements ingest.Successor.
+func (r *reader) Succeeds(source string, mark []byte) {
+	if strings.Count(source, "/") == 2 && strings.HasSuffix(source, fmt.Sprint("/", r.partition)) &&
+		r.parseMark(mark).topic == r.checksum() {
+		r.replaces = source
 	}
-	return r.consumeFrom(at)
 }
 
-func (r *reader) consumeFrom(at kgo.Offset) (err error) {
+// Seek moves to position next. Position 0 without a mark means that the source is new.
+func (r *reader) Seek(_ context.Context, next int64, stored []byte) error {
 	r.disconnect()
-	r.failed, r.unknownSince = nil, time.Time{}
-	r.client, err = r.connect(
+	m := r.parseMark(stored)
+	r.next, r.firstFetch = next, false
+	r.epochs, r.caughtUp = steps[int32]{{next, m.epoch}}, steps[time.Time]{{next, m.caughtUp}}
+	r.probedAt, r.refreshedAt = time.Time{}, m.caughtUp
+	if next == 0 && len(stored) == 0 {
+		r.next = unplaced
+	}
+	return nil
+}
+
+// place finds the offset at which a new source starts, and returns it as a position to store. From
+// then on, records that expire unread are a gap even if the partition has never had any.
+func (r *reader) place(ctx context.Context) ([]record.Record, error) {
+	r.out = r.out[:0]
+	now, admin := time.Now(), kadm.NewClient(r.topic.client)
+	var offsets kadm.ListedOffsets
+	var err error
+	if r.since.IsZero() {
+		offsets, err = admin.ListStartOffsets(ctx, r.Topic)
+	} else {
+		offsets, err = admin.ListOffsetsAfterMilli(ctx, r.since.UnixMilli(), r.Topic)
+	}
+	start, ok := offsets.Lookup(r.Topic, r.partition)
+	if err = cmp.Or(err, start.Err); err != nil || !ok || start.Offset < 0 {
+		if ctx.Err() == nil {
+			r.failed = cmp.Or[error](err, kerr.UnknownTopicOrPartition)
+		}
+		return nil, ctx.Err()
+	}
+	if r.replaces != "" {
+		cause := fmt.Sprintf("topic %q was deleted and recreated: records of partition %d of the old "+
+			"one (%s) may not have been read", r.Topic, r.partition, r.replaces)
+		if !r.acceptGap {
+			return nil, fmt.Errorf("%s; add the option accept-gap to read the new topic from its "+
+				"beginning and record a gap", cause)
+		}
+		r.out = append(r.out, record.Record{
+			Next: start.Offset, At: now,
+			Gap: &record.Gap{Since: now, Until: now, Cause: cause, Rewinds: true},
+		})
+	}
+	r.next, r.firstFetch, r.replaces = start.Offset, true, ""
+	r.caughtUp = steps[time.Time]{{r.next, now}}
+	return append(r.out, record.Record{Next: r.next, At: now, PositionOnly: true}), nil
+}
+
+// fetchOptions returns the options of a client that reads the partition from an offset. Control
+// records are kept, so that the position passes them and their expiry is not mistaken for a loss.
+func (r *reader) fetchOptions(at kgo.Offset) []kgo.Opt {
+	return []kgo.Opt{
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{r.Topic: {r.partition: at}}),
-		kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.KeepControlRecords(),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes),
-		kgo.MaxDecompressBatchBytes(maxDecompressed), kgo.KeepRetryableFetchErrors(),
-	)
+		kgo.MaxDecompressBatchBytes(maxDecompressed),
+	}
+}
+
+// consume creates a client that reads from r.next.
+func (r *reader) consume() (err error) {
+	at := kgo.NoResetOffset().At(r.next)
+	if epoch := r.epochs.at(r.next); epoch >= 0 {
+		at = at.WithEpoch(epoch)
+	}
+	r.client, err = r.connect(append(r.fetchOptions(at),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepRetryableFetchErrors())...)
 	return err
 }
 
+// disconnect closes the client and discards what it has fetched. The next Read creates another.
 func (r *reader) disconnect() {
 	if r.client != nil {
 		r.client.Close()
-		r.client = nil
 	}
+	r.client, r.fetched, r.failed, r.unknownSince = nil, nil, nil, time.Time{}
 }
 
 // Read returns buffered records, or waits for new ones.
-func (r *reader) Read(ctx context.Context, limit int) ([]record.Record, error) {
-	wait := backoff.New()
-	for {
-		if r.failed != nil {
-			records, err := r.handleFetchError(ctx)
-			if len(records) > 0 || err != nil {
-				return records, err
+func (r *reader) Read(ctx context.Context, limit int) (records []record.Record, err error) {
+	for wait := backoff.New(); len(records) == 0 && err == nil; {
+		switch {
+		case len(r.fetched) > 0:
+			records, err = r.convertFetched(ctx, limit)
+		case ctx.Err() != nil:
+			err = ctx.Err()
+		case r.failed != nil:
+			if records, err = r.handleFetchError(ctx); len(records) == 0 && err == nil {
+				err = wait.Wait(ctx)
 			}
-			if err := wait.Wait(ctx); err != nil {
-				return nil, err
-			}
-		}
-		if leader, _, _ := r.client.PartitionLeader(r.Topic, r.partitions); leader >= 0 {
-			return nil, r.newPartitionError()
-		}
-		waiting, cancel := context.WithTimeout(ctx, min(partitionCheckInterval, r.refresh))
-		fetches := r.client.PollRecords(waiting, limit)
-		cancel()
-		if r.collect(fetches); len(r.out) > 0 {
-			return r.out, nil
-		}
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
+		case r.next == unplaced:
+			records, err = r.place(ctx)
+		case r.client == nil:
+			err = r.consume()
+		default:
+			records, err = r.poll(ctx)
 		}
 	}
+	return records, err
 }
 
-// collect stores the fetched records in r.out, and any error that follows them in r.failed.
-func (r *reader) collect(fetches kgo.Fetches) {
-	r.out = r.out[:0]
-	for _, f := range fetches {
+// poll waits briefly for records, which it stores in r.fetched, and for an error that follows them.
+// It returns a position if there is neither and the stored one needs to be refreshed.
+func (r *reader) poll(ctx context.Context) ([]record.Record, error) {
+	if leader, _, _ := r.client.PartitionLeader(r.Topic, r.partitions); leader >= 0 {
+		return nil, r.newPartitionError()
+	}
+	r.probe(ctx)
+	waiting, cancel := context.WithTimeout(ctx, min(partitionCheckInterval, r.refresh))
+	defer cancel()
+	for _, f := range r.client.PollFetches(waiting) {
 		for _, t := range f.Topics {
+			// A new client finds the topic by its name, and would apply the old offset to a new topic.
+			if id := kadm.TopicID(t.TopicID); id != r.id && id != (kadm.TopicID{}) {
+				r.failed = errRecreated
+				return nil, nil
+			}
 			for _, p := range t.Partitions {
-				for _, one := range p.Records {
-					r.add(one)
-				}
+				r.fetched = append(r.fetched, p.Records...)
 				if p.Err != nil && !errors.Is(p.Err, context.DeadlineExceeded) &&
 					!errors.Is(p.Err, context.Canceled) {
 					r.failed = p.Err
@@ -142,22 +191,53 @@ func (r *reader) collect(fetches kgo.Fetches) {
 			}
 		}
 	}
+	if len(r.fetched) == 0 && r.failed == nil && r.needsRefresh() {
+		return []record.Record{{Next: r.next, At: time.Now(), PositionOnly: true}}, nil
+	}
+	return nil, nil
 }
 
-func (r *reader) add(one *kgo.Record) {
-	if n := len(r.epochs); n == 0 || r.epochs[n-1].number != one.LeaderEpoch {
-		r.epochs = append(r.epochs, epoch{one.Offset, one.LeaderEpoch})
+// convertFetched returns up to limit of the fetched records. After an error, it first returns the
+// records before the one that caused it.
+func (r *reader) convertFetched(ctx context.Context, limit int) ([]record.Record, error) {
+	r.out = r.out[:0]
+	for len(r.fetched) > 0 && len(r.out) < limit {
+		one := r.fetched[0]
+		var gap *record.Gap
+		var err error
+		if one.Offset > r.next {
+			gap, err = r.checkHole(ctx, one.Offset)
+		}
+		if gap != nil {
+			r.next = one.Offset
+			r.out = append(r.out, record.Record{Next: r.next, At: gap.Until, Gap: gap})
+			continue
+		}
+		var converted record.Record
+		if err == nil {
+			converted, err = r.convert(ctx, one)
+		}
+		if err != nil && len(r.out) == 0 {
+			return nil, err
+		}
+		if err != nil {
+			break
+		}
+		r.next, r.fetched, r.out = converted.Next, r.fetched[1:], append(r.out, converted)
+		if r.epochs[len(r.epochs)-1].value != one.LeaderEpoch {
+			r.epochs = append(r.epochs, step[int32]{r.next, one.LeaderEpoch})
+		}
 	}
-	r.next = one.Offset + 1
-	r.out = append(r.out, record.Record{
-		Next: r.next, At: one.Timestamp, Key: one.Key, Body: one.Value,
-	})
+	if len(r.fetched) == 0 {
+		r.fetched, r.firstFetch = nil, false
+	}
+	return r.out, nil
 }
 
 // checkTopicID checks that the topic has not been deleted or recreated. It tolerates an unknown
 // topic for a while, because brokers report that during startup.
 func (r *reader) checkTopicID(ctx context.Context) error {
-	m, err := kadm.NewClient(r.client).Metadata(ctx, r.Topic)
+	m, err := kadm.NewClient(r.topic.client).Metadata(ctx, r.Topic)
 	if err != nil {
 		return ctx.Err()
 	}
@@ -165,14 +245,18 @@ func (r *reader) checkTopicID(ctx context.Context) error {
 	case now.Err == nil && now.ID == r.id:
 		r.failed, r.unknownSince = nil, time.Time{}
 	case now.Err == nil:
-		return fmt.Errorf("topic %q was deleted and recreated: restart the source to read the new "+
-			"one from its beginning", r.Topic)
+		return r.recreatedError()
 	case r.unknownSince.IsZero():
 		r.unknownSince = time.Now()
 	case time.Since(r.unknownSince) > unknownTopicTimeout:
 		return fmt.Errorf("topic %q was deleted from Kafka", r.Topic)
 	}
 	return nil
+}
+
+func (r *reader) recreatedError() error {
+	return fmt.Errorf("topic %q was deleted and recreated: restart the source with the option "+
+		"accept-gap to read the new one from its beginning", r.Topic)
 }
 
 // newPartitionError reports that the topic has a partition without a reader. All partitions stop
@@ -188,22 +272,25 @@ func (r *reader) newPartitionError() error {
 func (r *reader) handleFetchError(ctx context.Context) ([]record.Record, error) {
 	err, lost, long := r.failed, (*kgo.ErrDataLoss)(nil), (*kgo.ErrDecompressTooLarge)(nil)
 	switch {
+	case errors.Is(err, errRecreated):
+		return nil, r.recreatedError()
 	case errors.As(err, &long):
 		return r.handleOversized(long)
 	case errors.As(err, &lost):
-		return r.handleTruncated(lost.ResetTo)
+		return r.handleTruncated(ctx, lost.ResetTo)
 	case errors.Is(err, kerr.OffsetOutOfRange):
 		return r.handleOutOfRange(ctx)
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.UnknownTopicOrPartition):
 		return nil, r.checkTopicID(ctx)
 	case isRefusal(err):
 		return nil, r.refusalError(err)
-	case kerr.IsRetriable(err), kgo.IsRetryableBrokerErr(err):
-		r.failed = nil // the client retries by itself
+	case kerr.IsRetriable(err), kgo.IsRetryableBrokerErr(err),
+		r.next == unplaced && r.currentProblem() != "":
+		r.failed = nil // the client or Read tries again
 		return nil, nil
 	}
 	return nil, fmt.Errorf("read partition %d of topic %q at offset %d: %w", r.partition, r.Topic,
-		r.next, err)
+		max(0, r.next), r.withLoginAdvice(err))
 }
 
 // handleOutOfRange determines why the reader's offset is out of range. Either Kafka has deleted
@@ -226,11 +313,12 @@ func (r *reader) handleOutOfRange(ctx context.Context) ([]record.Record, error) 
 	case start.Offset > r.next:
 		return r.handleDeleted(start.Offset)
 	case end.Offset < r.next:
-		return r.handleTruncated(end.Offset)
+		return r.handleTruncated(ctx, end.Offset)
 	}
 	// The log has since grown past the position. The leader epoch reveals whether it was truncated in
 	// between.
-	return nil, r.Seek(ctx, r.next, r.Mark(r.next))
+	r.disconnect()
+	return nil, nil
 }
 
 // handleDeleted handles records that were deleted before they were read.
@@ -257,7 +345,10 @@ func (r *reader) handleOversized(b *kgo.ErrDecompressTooLarge) ([]record.Record,
 }
 
 // handleTruncated handles records that Kafka lost after they had become rows.
-func (r *reader) handleTruncated(end int64) ([]record.Record, error) {
+func (r *reader) handleTruncated(ctx context.Context, end int64) ([]record.Record, error) {
+	if err := r.checkTopicID(ctx); err != nil { // a recreated topic is shorter too
+		return nil, err
+	}
 	cause := fmt.Sprintf("Kafka has lost offsets %d to %d of partition %d of topic %q after they "+
 		"were read", end, r.next-1, r.partition, r.Topic)
 	if !r.acceptGap {
@@ -269,14 +360,12 @@ func (r *reader) handleTruncated(end int64) ([]record.Record, error) {
 
 // skip continues at offset to, and returns a record for the gap.
 func (r *reader) skip(to, records int64, cause string) ([]record.Record, error) {
-	if err := r.consumeFrom(kgo.NoResetOffset().At(to)); err != nil {
-		return nil, err
-	}
+	r.disconnect()
 	r.log("%s; continuing at %d", cause, to)
 	now := time.Now()
-	r.next, r.epochs = to, nil
-	r.out = append(r.out[:0], record.Record{
-		Next: to, At: now, Gap: &record.Gap{Since: now, Until: now, Missing: records, Cause: cause},
-	})
+	gap := &record.Gap{Since: now, Until: now, Missing: records, Cause: cause, Rewinds: to < r.next}
+	// Rows before the gap may still need marks, for which an unknown epoch is always safe.
+	r.epochs, r.caughtUp = steps[int32]{{to, -1}}, steps[time.Time]{{to, now}}
+	r.next, r.out = to, append(r.out[:0], record.Record{Next: to, At: now, Gap: gap})
 	return r.out, nil
 }

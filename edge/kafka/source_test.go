@@ -44,7 +44,7 @@ func open(t *testing.T, address string) (parts []source.Partition, log *strings.
 // read reads count records or until an error occurs, and returns them as one string.
 func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, err error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for seen := 0; seen < count; {
 		records, err := r.Read(ctx, count-seen)
@@ -54,6 +54,8 @@ func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, er
 		for i := range records {
 			one := &records[i]
 			switch {
+			case one.PositionOnly:
+				continue
 			case one.Gap != nil:
 				text += fmt.Sprintf("[%d gone] ", one.Gap.Missing)
 			case one.Body == nil:
@@ -62,8 +64,8 @@ func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, er
 				text += string(one.Key) + "=" + string(one.Body) + " "
 			}
 			next = one.Next
+			seen++
 		}
-		seen += len(records)
 	}
 	return text, next, nil
 }
@@ -144,10 +146,15 @@ func TestReader(t *testing.T) {
 		t.Fatalf("%q up to %d, want %q up to 6: %v", text, next, want, err)
 	}
 	s.source, s.next, s.mark = r.Source(), next, r.Mark(next)
-	if len(s.mark) != 4 {
+	if len(s.mark) != 16 {
 		t.Errorf("the mark is %x", s.mark)
 	}
 	r.Committed(next)
+	produce(t, c, "sales", "5", "6", "7", "8")
+	// Earlier releases stored only the leader epoch.
+	if text, _, err := read(t, resume(t, k.Address+"/sales", next, s.mark[:4]), 1); text != "k=5 " {
+		t.Errorf("after a short mark: %q, %v", text, err)
+	}
 	t.Run("login", s.login)
 	t.Run("lag", s.lag)
 	t.Run("deleted", s.deleted)
@@ -217,7 +224,6 @@ func (s *sales) lag(t *testing.T) {
 
 // deleted checks that the reader stops, or records a gap, when unread records have been deleted.
 func (s *sales) deleted(t *testing.T) {
-	produce(t, s.client, "sales", "5", "6", "7", "8")
 	offsets := kadm.Offsets{}
 	offsets.AddOffset("sales", 0, 9, -1)
 	if _, err := s.admin.DeleteRecords(t.Context(), offsets); err != nil {

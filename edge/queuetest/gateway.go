@@ -78,7 +78,9 @@ func (g *Gateway) Kill() {
 
 // Serve ingests every partition of the source until ctx is done.
 func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
-	s := &settings.Source{Name: "s", From: g.From, To: []string{"." + g.Relation}}
+	s := &settings.Source{
+		Name: "s", From: g.From, Frame: cmp.Or(g.Frame, "json"), To: []string{"." + g.Relation},
+	}
 	at, err := settings.Parse(g.From)
 	if err != nil {
 		return err
@@ -99,7 +101,7 @@ func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 		return err
 	}
 	defer c.Close()
-	rule, err := frame.Parse(cmp.Or(g.Frame, "json"))
+	rule, err := frame.Parse(s.Frame)
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ import (
 // Kafka is a cluster of one broker.
 type Kafka struct {
 	Address string // HOST:PORT
-	Secure  string // address with TLS and SASL: user weir, password secret
+	Secure  string // address with TLS and SASL: user weir, password secret, or an unsigned JWT
 	CA      string // path of the certificate for Secure
 	dir     string
 	classes string
@@ -59,10 +59,14 @@ listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%[1]d,TLS://127.0.0.1:
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,TLS:SASL_SSL
 listener.name.tls.ssl.keystore.type=PEM
 listener.name.tls.ssl.keystore.location=%[5]s
-listener.name.tls.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512
+listener.name.tls.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER
 listener.name.tls.plain.sasl.jaas.config=%[6]s.plain.PlainLoginModule required user_weir="secret";
 listener.name.tls.scram-sha-512.sasl.jaas.config=%[6]s.scram.ScramLoginModule required;
+listener.name.tls.oauthbearer.sasl.jaas.config=%[6]s.oauthbearer.OAuthBearerLoginModule required \
+  unsecuredLoginStringClaim_sub="broker";
 controller.listener.names=CONTROLLER
+log.cleaner.backoff.ms=100
+log.cleaner.dedupe.buffer.size=2097152
 log.dirs=%[3]s
 offsets.topic.replication.factor=1
 offsets.topic.num.partitions=1

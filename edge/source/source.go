@@ -67,7 +67,10 @@ type Instance struct {
 	// Counters returns statistics for weir edge status, such as the parity errors of a serial line. It
 	// may be nil.
 	Counters func() map[string]int64
-	Close    func() error // may be nil
+	// Problem returns why a replayable source cannot read at the moment although it keeps trying, or
+	// else "". It may be nil.
+	Problem func() string
+	Close   func() error // may be nil
 }
 
 // Partition is an independently ordered part of a replayable source, such as a Kafka partition.

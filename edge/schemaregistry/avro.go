@@ -1,0 +1,107 @@
+package schemaregistry
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/twmb/avro"
+
+	"weir/edge/record"
+)
+
+// avroOptions replace the library's handling of logical types, which would lose the scale of a
+// decimal and the difference between local and global times.
+var avroOptions = func() []avro.SchemaOpt {
+	opts := []avro.SchemaOpt{avro.WithLaxNames(nil)} // the registry has validated the names
+	for _, kind := range []string{"int", "long", "bytes", "fixed", "string", "record"} {
+		opts = append(opts, avro.CustomType{AvroType: kind, Decode: withLogicalType})
+	}
+	return opts
+}()
+
+// withLogicalType converts a decoded value, and names its logical type. Converters of Kafka Connect
+// state Debezium's types in the property connect.name.
+func withLogicalType(decoded any, node *avro.SchemaNode) (any, error) {
+	v := nativeValue(decoded)
+	v.Logical, v.Scale = node.LogicalType, node.Scale
+	name, _ := node.Props["connect.name"].(string)
+	if v.Logical != "" || name == "" {
+		return v, nil
+	}
+	v.Logical = name
+	if name == "org.apache.kafka.connect.data.Decimal" {
+		parameters, _ := node.Props["connect.parameters"].(map[string]any)
+		scale, _ := parameters["scale"].(string)
+		var err error
+		if v.Scale, err = strconv.Atoi(scale); err != nil {
+			return *invalid("the schema does not state the scale of the decimal"), nil
+		}
+	}
+	return v, nil
+}
+
+func avroReader(text string, refs []reference) (func([]byte) (record.Value, error), error) {
+	var cache avro.SchemaCache
+	for _, ref := range refs {
+		if _, err := cache.Parse(ref.text, avroOptions...); err != nil {
+			return nil, fmt.Errorf("reference %s: %w", ref.name, err)
+		}
+	}
+	s, err := cache.Parse(text, avroOptions...)
+	if err != nil {
+		return nil, err
+	}
+	return func(b []byte) (record.Value, error) {
+		var decoded any
+		rest, err := s.Decode(b, &decoded)
+		if err == nil && len(rest) > 0 {
+			err = fmt.Errorf("%d bytes follow the value, which therefore has another schema", len(rest))
+		}
+		return nativeValue(decoded), err
+	}, nil
+}
+
+// nativeValue converts a Go value that a library has decoded. A union is the value of its branch.
+func nativeValue(decoded any) record.Value {
+	switch d := decoded.(type) {
+	case nil:
+		return record.Value{}
+	case record.Value:
+		return d
+	case bool:
+		return record.Value{Kind: record.Bool, Text: strconv.FormatBool(d)}
+	case int32:
+		return intValue(int64(d))
+	case int64:
+		return intValue(d)
+	case float32:
+		return record.NewFloat(float64(d), 32)
+	case float64:
+		return record.NewFloat(d, 64)
+	case string:
+		return record.Value{Kind: record.String, Text: d}
+	case []byte:
+		return record.Value{Kind: record.Bytes, Text: string(d)}
+	case []any:
+		v := record.Value{Kind: record.List, Items: make([]record.Value, len(d))}
+		for i, item := range d {
+			v.Items[i] = nativeValue(item)
+		}
+		return v
+	case map[string]any:
+		v := record.Value{
+			Kind: record.Struct, Names: slices.Sorted(maps.Keys(d)), Items: make([]record.Value, len(d)),
+		}
+		for i, name := range v.Names {
+			v.Items[i] = nativeValue(d[name])
+		}
+		return v
+	}
+	return *invalid("values of type %T are not supported", decoded)
+}
+
+func intValue(n int64) record.Value {
+	return record.Value{Kind: record.Int, Text: strconv.FormatInt(n, 10)}
+}
