@@ -172,7 +172,7 @@ func (k *Kafka) Client(t testing.TB, opts ...kgo.Opt) *kgo.Client {
 	return c
 }
 
-// Topic creates a topic.
+// Topic creates a topic, and waits until the broker serves it.
 func (k *Kafka) Topic(t testing.TB, name string, partitions int32, settings map[string]string) {
 	t.Helper()
 	values := map[string]*string{}
@@ -181,8 +181,18 @@ func (k *Kafka) Topic(t testing.TB, name string, partitions int32, settings map[
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), startTimeout)
 	defer cancel()
-	_, err := kadm.NewClient(k.Client(t)).CreateTopic(ctx, partitions, 1, values, name)
+	admin := kadm.NewClient(k.Client(t))
+	created, err := admin.CreateTopic(ctx, partitions, 1, values, name)
 	if err != nil {
 		t.Fatal(err)
 	}
+	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+		if m, err := admin.Metadata(ctx, name); err != nil || m.Topics[name].ID != created.ID {
+			continue
+		}
+		if ends, err := admin.ListEndOffsets(ctx, name); err == nil && ends.Error() == nil {
+			return
+		}
+	}
+	t.Fatalf("the broker does not serve topic %s", name)
 }
