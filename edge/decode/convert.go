@@ -226,8 +226,12 @@ func (s *Decoder) checkRounding(text string, d value.Datum, t value.Type, untype
 	return roundingError(text, t)
 }
 
-// checkFraction fails if a time or interval has more fractional digits than type t stores.
+// checkFraction fails if a time or interval has more fractional digits than type t stores, or if a
+// date has a time of day.
 func (s *Decoder) checkFraction(text string, t value.Type) error {
+	if t.Kind == value.Date && !s.rule.Round && strings.Contains(text, ":") {
+		return roundingError(text, t)
+	}
 	point := strings.LastIndexByte(text, '.')
 	if s.rule.Round || !isTemporal(t.Kind) || t.Kind == value.Date || point < 0 ||
 		!strings.Contains(text[:point], ":") && !strings.HasSuffix(text, "S") {

@@ -78,6 +78,9 @@ func (s *Decoder) checkEventTarget(from *settings.Source) error {
 	return nil
 }
 
+// eventOps lists the operations: create, read in a snapshot, update, delete and truncate.
+var eventOps = []string{"c", "r", "u", "d", "t"}
+
 func isEvent(v record.Value) bool {
 	return expand(v.Field("op")).Kind == record.String && (slices.Contains(v.Names, "after") ||
 		slices.Contains(v.Names, "before") || slices.Contains(v.Names, "source"))
@@ -86,8 +89,11 @@ func isEvent(v record.Value) bool {
 // isUnexpectedEvent reports whether v is a change event for which the relation has no columns. With
 // ignore=*, it would become a row of NULLs.
 func (s *Decoder) isUnexpectedEvent(v record.Value) bool {
-	return !s.storesEvents && isEvent(v) &&
-		(slices.Contains(v.Names, "after") || slices.Contains(v.Names, "before"))
+	op := expand(v.Field("op")).Text
+	return !s.storesEvents && slices.Contains(eventOps, op) &&
+		(expand(v.Field("after")).Kind == record.Struct ||
+			expand(v.Field("before")).Kind == record.Struct ||
+			op == "t" && expand(v.Field("source")).Kind == record.Struct)
 }
 
 func (s *Decoder) isKey(column int) bool { return slices.Contains(s.schema.Relation.Key, column) }
@@ -101,7 +107,7 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 	op := expand(event.Field("op")).Text
 	before, after := expand(event.Field("before")), expand(event.Field("after"))
 	switch {
-	case !slices.Contains([]string{"c", "r", "u", "d", "t"}, op):
+	case !slices.Contains(eventOps, op):
 		return &record.DecodeError{Reason: fmt.Sprintf("a change event has the unknown op %.10q", op)}
 	case !s.schema.IsTable() && op != "c" && op != "r":
 		return &record.DecodeError{
