@@ -81,11 +81,12 @@ func (c *Change) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 	c.checker.Deltas(stage)
 }
 
-// Run executes INSERT, UPDATE, DELETE, SET CONSTRAINTS, or a SELECT with data-modifying statements
-// in its WITH. With keep, it retains the RETURNING rows. For any other statement, ok is false.
+// Run executes INSERT, UPDATE, DELETE, MERGE, SET CONSTRAINTS, or a SELECT with data-modifying
+// statements in its WITH. With keep, it retains the RETURNING rows. For any other statement, ok is
+// false.
 func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, rej *tx.Reject) {
 	switch st := stmt.(type) {
-	case *sql.Insert, *sql.Update, *sql.Delete:
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge:
 	case *sql.Select:
 		if len(st.Parts) == 0 {
 			return nil, false, nil
@@ -111,6 +112,8 @@ func schemaOf(s *writeset.State, stmt sql.Statement) string {
 	case *sql.Update:
 		id = st.Target
 	case *sql.Delete:
+		id = st.Target
+	case *sql.Merge:
 		id = st.Target
 	}
 	if def := s.Catalog().ByID(id); def != nil {

@@ -1,4 +1,4 @@
-// Package dml executes INSERT, UPDATE and DELETE on tables, enforces UNIQUE and FOREIGN KEY
+// Package dml executes INSERT, UPDATE, DELETE and MERGE on tables, enforces UNIQUE and FOREIGN KEY
 // constraints, and stages bulk loads.
 //
 // [Run] takes a bound statement and a write set. It finds, validates and writes the rows, and

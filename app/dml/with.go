@@ -41,6 +41,9 @@ func hasSubqueries(stmt sql.Statement) bool {
 
 // all executes the statement and its parts. The returned Change includes those of the parts.
 func (r *run) all(stmt sql.Statement, keep bool) (*Change, *tx.Reject) {
+	if rej := checkCTIDs(r.s, stmt.Common().CTIDs); rej != nil {
+		return nil, rej
+	}
 	if hasSubqueries(stmt) {
 		defer r.s.PinSnapshot()()
 	}
@@ -106,6 +109,8 @@ func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Re
 		c, rej = r.update(st, keep, visible)
 	case *sql.Delete:
 		c, rej = r.deleteRows(st, keep, visible)
+	case *sql.Merge:
+		c, rej = r.merge(st)
 	case *sql.Select:
 		var rows [][]value.Datum
 		rows, rej = Read(r.s, st)
@@ -139,6 +144,8 @@ func plans(stmt sql.Statement) (out []plan.Node) {
 	case *sql.Update:
 		add(st.Source)
 	case *sql.Delete:
+		add(st.Source)
+	case *sql.Merge:
 		add(st.Source)
 	case *sql.Select:
 		add(st.Plan)

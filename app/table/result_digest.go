@@ -47,6 +47,14 @@ func (d *ResultDigest) Row(vals []value.Datum) {
 	}
 }
 
+// CoverFoundRows makes the digest cover the rows that the statement finds, at any isolation level.
+// It does nothing on a nil digest.
+func (d *ResultDigest) CoverFoundRows() {
+	if d != nil {
+		d.repeatable = true
+	}
+}
+
 // foundRow adds the previous values of a row that the statement updates or deletes.
 func (d *ResultDigest) foundRow(vals []value.Datum) {
 	if d != nil && d.repeatable {

@@ -138,7 +138,7 @@ func fixed(stmt sql.Statement) bool {
 	switch st := stmt.(type) {
 	case *sql.Insert:
 		return st.Rows != nil && st.Conflict == nil && st.Returning == nil
-	case *sql.Update, *sql.Delete:
+	case *sql.Update, *sql.Delete, *sql.Merge:
 		return false
 	}
 	return true

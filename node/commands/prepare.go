@@ -13,7 +13,9 @@ import (
 )
 
 // preparable lists the first tokens of the statements that PREPARE accepts.
-var preparable = []string{"select", "with", "values", "table", "insert", "update", "delete", "("}
+var preparable = []string{
+	"select", "with", "values", "table", "insert", "update", "delete", "merge", "(",
+}
 
 // prepare parses PREPARE name [(types)] AS statement.
 func (s *connection) prepare(r *reader) (pgwire.Statement, error) {

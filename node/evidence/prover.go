@@ -49,6 +49,12 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 			Hint: "Prove it without COLLATE.",
 		}
 	}
+	if st.Converts {
+		return nil, &api.Error{
+			SQLState: "0A000", Message: "a query that converts to or from an encoding cannot be proven",
+			Hint: "Only the constant encoding 'UTF8' can be part of a proof.",
+		}
+	}
 	e, err := Of(snap, st, text)
 	if err != nil {
 		return nil, tooLarge(err)

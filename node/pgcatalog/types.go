@@ -40,6 +40,7 @@ var Declared = []struct {
 	{"circle", "circle", "G", value.Spelled(texttype.Circle)},
 	{"varbit", "bit varying", "V", value.Spelled(texttype.Bits)},
 	{"timetz", "time with time zone", "D", value.Spelled(texttype.TimeTZ)},
+	{"tid", "tid", "U", value.Spelled(texttype.TID)},
 }
 
 // catalogOnlyTypes lists the types of catalog columns that clients look up in pg_type.

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/node/pgwire/format"
 )
 
 // This file implements client_encoding for replication connections. A PostgreSQL subscriber always
@@ -15,7 +17,7 @@ import (
 // adoptEncoding makes the connection convert text if it is for replication and asks for another
 // encoding. The session then sees only UTF-8.
 func (c *conn) adoptEncoding(options map[string]string) {
-	code, _ := find(options["client_encoding"])
+	code, _ := format.FindCharset(options["client_encoding"])
 	if code != nil && strings.EqualFold(options["replication"], "database") {
 		c.out.charset, options["client_encoding"] = code, "UTF8"
 	}
@@ -25,14 +27,18 @@ func (p *peer) Encode(buf []byte, start int) ([]byte, error) {
 	if p.out.charset == nil {
 		return buf, nil
 	}
-	return p.out.charset.Encode(buf[:start], bytes.Clone(buf[start:]))
+	buf, err := p.out.charset.Encode(buf[:start], bytes.Clone(buf[start:]))
+	if err != nil {
+		return nil, err
+	}
+	return buf, nil
 }
 
 // encodedQuery runs a query in the client's encoding.
 func (c *conn) encodedQuery(text string) error {
-	decoded, err := c.out.charset.Decode([]byte(text))
+	query, _, err := c.out.charset.Decode([]byte(text), true)
 	if err == nil {
-		return c.simple(string(decoded))
+		return c.simple(string(query))
 	}
 	if err := c.report(err); err != nil {
 		return err
@@ -52,13 +58,13 @@ func (o *output) encodeRow(start int) error {
 			continue
 		}
 		at := len(buf)
-		var err error
-		if buf, err = o.charset.Encode(buf, values[:n]); err != nil {
+		more, err := o.charset.Encode(buf, values[:n])
+		if err != nil {
 			o.buf = o.buf[:start]
 			return err
 		}
+		buf, values = more, values[n:]
 		binary.BigEndian.PutUint32(buf[at-4:], uint32(len(buf)-at))
-		values = values[n:]
 	}
 	o.buf = buf
 	return nil
@@ -89,7 +95,7 @@ func (o *output) encodeMessage(m pgproto3.BackendMessage) pgproto3.BackendMessag
 		return (*pgproto3.NoticeResponse)(explain(pgproto3.ErrorResponse(*m)))
 	case *pgproto3.ParameterStatus:
 		if m.Name == "client_encoding" {
-			return &pgproto3.ParameterStatus{Name: m.Name, Value: o.charset.name}
+			return &pgproto3.ParameterStatus{Name: m.Name, Value: o.charset.Name()}
 		}
 	case *pgproto3.RowDescription:
 		out := &pgproto3.RowDescription{}
@@ -103,7 +109,7 @@ func (o *output) encodeMessage(m pgproto3.BackendMessage) pgproto3.BackendMessag
 }
 
 // copyCharset returns the encoding of a COPY, which defaults to the client's.
-func (o *output) copyCharset(name string) (*charset, error) {
+func (o *output) copyCharset(name string) (*format.Charset, error) {
 	if name == "" {
 		return o.charset, nil
 	}

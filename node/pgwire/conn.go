@@ -67,7 +67,8 @@ func newConn(s *Server, nc net.Conn) *conn {
 		out:        &output{conn: nc, timeout: l.Write},
 		statements: map[string]*statement{}, portals: map[string]*portal{},
 	}
-	c.messages = pgproto3.NewBackend(c.in, io.Discard)
+	c.messages = pgproto3.NewBackend(
+		&copySplitter{in: c.in, piece: min(copyPieceBytes, l.MessageBytes)}, io.Discard)
 	c.messages.SetMaxBodyLen(l.MessageBytes)
 	ctx := context.WithValue(s.ctx, localsKey{}, &sync.Map{})
 	c.ctx, c.end = context.WithCancel(context.WithValue(ctx, connectionKey{}, &Connection{c}))

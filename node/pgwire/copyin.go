@@ -1,10 +1,15 @@
 package pgwire
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"slices"
+	"strconv"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/node/pgwire/format"
 )
 
 // MaxCopyBytes bounds the data of a COPY ... FROM STDIN that are held together; beyond it 54000.
@@ -58,13 +63,32 @@ func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter) (string, err
 	if err != nil {
 		return "", err
 	}
-	return p.CopyIn(ctx, func() ([]byte, error) {
-		data, err := c.copyData(ctx)
-		if err != nil || binary {
-			return data, err
+	data := func() ([]byte, error) { return c.copyData(ctx) }
+	if code != nil && !binary {
+		data = decoded(data, code)
+	}
+	return p.CopyIn(ctx, data, out)
+}
+
+// decoded converts COPY data to UTF-8. This must precede parsing, because the second byte of a
+// character can be a backslash or a delimiter. A character may span two messages.
+func decoded(next CopyData, code *format.Charset) CopyData {
+	var rest []byte
+	line := 1
+	return func() ([]byte, error) {
+		data, err := next()
+		last := errors.Is(err, ErrCopyDone)
+		if err != nil && !last {
+			return nil, err
 		}
-		return code.Decode(data)
-	}, out)
+		text, more, invalid := code.Decode(slices.Concat(rest, data), last)
+		if rest, line = more, line+bytes.Count(text, []byte{'\n'}); invalid != nil {
+			e := errorf(invalid.SQLState, "%s", invalid.Msg)
+			e.Where = "COPY, line " + strconv.Itoa(line)
+			return nil, e
+		}
+		return text, err
+	}
 }
 
 // copyData reads the next message of COPY data.

@@ -51,12 +51,13 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 }
 
 // findCharset finds the encoding of a COPY.
-func findCharset(name string) (*charset, error) {
-	c, ok := find(name)
+func findCharset(name string) (*format.Charset, error) {
+	c, ok := format.FindCharset(name)
 	if !ok {
 		err := errorf(stateBadParameter,
 			`argument to option "encoding" must be a valid encoding name`)
-		err.Hint = "Use UTF8, LATIN1 to LATIN10, WIN1250 to WIN1258, WIN866, KOI8R or KOI8U."
+		err.Hint = "Use UTF8, LATIN1 to LATIN10, WIN1250 to WIN1258, WIN866, KOI8R, KOI8U, GBK, " +
+			"GB18030, EUC_CN, BIG5, SJIS, EUC_JP, EUC_KR or UHC."
 		return nil, err
 	}
 	return c, nil

@@ -7,7 +7,8 @@ type Limits struct {
 	// Connections that have a session; beyond it 53300. As many again may be in startup, so
 	// that a full server still takes CancelRequests.
 	Connections int
-	// MessageBytes is the largest message body; beyond it the connection ends with 54000.
+	// MessageBytes is the largest message body; beyond it the connection ends with 54000. It does
+	// not apply to CopyData, which is read in pieces.
 	MessageBytes int
 	// Statements and Portals that one session may hold; beyond them 53400.
 	Statements, Portals int

@@ -6,13 +6,15 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/node/pgwire/format"
 )
 
 // output collects messages for one client and writes them in few large writes.
 type output struct {
 	conn    net.Conn
 	timeout time.Duration
-	charset *charset // the client's encoding; nil for UTF-8
+	charset *format.Charset // the client's encoding; nil for UTF-8
 	buf     []byte
 	held    bool  // nothing is written: answers are still missing in buf
 	err     error // the first write error; nothing is written after it

@@ -32,7 +32,7 @@ type resultWriter struct {
 	copy    bool                     // rows are COPY data
 	headed  bool                     // the binary header of COPY is sent
 	format  CopyFormat
-	charset *charset
+	charset *format.Charset
 	scratch []byte // of copyRow
 
 	settings value.Settings // of the session when the result began

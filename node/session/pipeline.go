@@ -24,11 +24,11 @@ func (s *session) Joins(one pgwire.Statement) bool {
 	return ok && s.status == 0 && changesRows(t.raw)
 }
 
-// changesRows reports whether a statement is an INSERT, UPDATE or DELETE. It does not bind the
-// statement, which may depend on earlier DDL in the same message.
+// changesRows reports whether a statement is an INSERT, UPDATE, DELETE or MERGE. It does not bind
+// the statement, which may depend on earlier DDL in the same message.
 func changesRows(raw *plancache.Raw) bool {
 	word := firstWord(raw)
-	return word == "INSERT" || word == "UPDATE" || word == "DELETE"
+	return word == "INSERT" || word == "UPDATE" || word == "DELETE" || word == "MERGE"
 }
 
 func firstWord(raw *plancache.Raw) string {
@@ -135,6 +135,8 @@ func needsEarlierCommit(b *bound) bool {
 	switch st := b.stmt.(type) {
 	case *sql.Insert:
 		p, early = st.Source, st.Kind == catalog.Stream
+	case *sql.Merge:
+		p = st.Source
 	case *sql.Update:
 		p = sql.Changed(b.state.Catalog().ByID(st.Target), st)
 	case *sql.Delete:

@@ -210,6 +210,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if b.system && pgcatalog.CallsSetConfig(p.raw.Text) {
 		out = &setConfigWriter{RowWriter: out, scope: s.varScopeForUpdate()}
 	}
+	defer s.txn.noteCTIDs(b)
 	query, _ := b.stmt.(*sql.Select)
 	var write writeFunc
 	switch s.chooseMode(b, p.raw.Text) {

@@ -15,7 +15,7 @@ func isWrite(stmt sql.Statement) bool {
 		return !st.Exists
 	case *sql.Select:
 		return st.Sets
-	case *sql.Insert, *sql.Update, *sql.Delete, *sql.CreateStream, *sql.CreateTable,
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.CreateStream, *sql.CreateTable,
 		*sql.CreateView, *sql.CreatePlainView, *sql.CreateEnum, *sql.Alter, *sql.RenameIndex,
 		*sql.Truncate, *sql.Attach,
 		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
@@ -31,7 +31,7 @@ func isWrite(stmt sql.Statement) bool {
 // isDDL reports whether a write changes anything other than rows.
 func isDDL(stmt sql.Statement) bool {
 	switch stmt.(type) {
-	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Select:
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.Select:
 		return false
 	default:
 		return true
@@ -44,7 +44,7 @@ func commandTag(stmt sql.Statement, n int64) string {
 	switch stmt.(type) {
 	case *sql.Insert:
 		return fmt.Sprintf("INSERT 0 %d", max(n, 0))
-	case *sql.Update, *sql.Delete, *sql.CreateTableAs, *sql.Select:
+	case *sql.Update, *sql.Delete, *sql.Merge, *sql.CreateTableAs, *sql.Select:
 		return fmt.Sprintf("%s %d", stmt.Tag(), max(n, 0))
 	default:
 		return stmt.Tag()

@@ -49,6 +49,7 @@ type transaction struct {
 	withTemporaries LocalTxn           // caches the result of WithTemporaries
 	nodeMemory      *TxnMemory
 	cleanups        []func() // run after the transaction has ended
+	sawRowNumbers   bool     // see noteCTIDs
 }
 
 // newTxn returns the transaction state for a new session.
@@ -63,7 +64,22 @@ func newTxn(
 // Reset discards the transaction's writes and savepoints. Its row locks remain held until Release.
 func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
+	txn.sawRowNumbers = false
 	txn.memory.Release()
+}
+
+// noteCTIDs records that a statement may have shown the ctid of a row that the transaction itself
+// has inserted into a table without a primary key. A replay can give such a row another number, and
+// the client's ctid would then refer to a different row.
+func (txn *transaction) noteCTIDs(b *bound) {
+	if txn.Buffer.Empty() || queryOf(b.stmt) == nil && returning(b.stmt) == nil {
+		return
+	}
+	for _, c := range b.stmt.Common().CTIDs {
+		if def := b.state.Catalog().ByID(c.Table); def == nil || def.RowNumber() >= 0 {
+			txn.sawRowNumbers = true
+		}
+	}
 }
 
 // usesSnapshot reports whether the transaction reads from a single snapshot, as it does under
@@ -134,6 +150,9 @@ func (txn *transaction) rebase(ctx context.Context) error {
 	now, marks, err := txn.replay(ctx)
 	if now == nil || err != nil {
 		return err
+	}
+	if txn.sawRowNumbers {
+		return tx.ShownDiffers()
 	}
 	for i := range txn.savepoints {
 		txn.savepoints[i].undo = marks[i]

@@ -28,6 +28,18 @@ func (r *Relation) RowNumber() int {
 	return -1
 }
 
+// IntegerKey returns the index of the only column of the storage key if that is an integer, such as
+// the hidden row number, and otherwise -1.
+func (r *Relation) IntegerKey() int {
+	if len(r.Key) == 1 {
+		switch r.Columns[r.Key[0]].Type.Kind {
+		case value.Int2, value.Int4, value.Int8:
+			return r.Key[0]
+		}
+	}
+	return -1
+}
+
 // ShownColumns returns the columns that SELECT * returns and that clients supply in their rows.
 func (r *Relation) ShownColumns() []int {
 	out := make([]int, 0, len(r.Columns))

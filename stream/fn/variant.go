@@ -10,7 +10,7 @@ const (
 	UnicodeVariant = "unicode." // uses Unicode's letters and case mappings
 	ExactVariant   = "exact."   // jsonb preserves trailing zeros, and edge cases follow PostgreSQL
 	JSONVariant    = "json."    // takes and returns json, which preserves its text
-	CollateVariant = "collate." // uses a language's collation; never evaluated by validators
+	CollateVariant = "collate." // uses a collation or an encoding; never evaluated by validators
 )
 
 // Variants turns forms into variants by prefixing their names and hiding them.

@@ -61,6 +61,9 @@ type (
 	Asked           = statement.Asked
 	Update          = statement.Update
 	Delete          = statement.Delete
+	Merge           = statement.Merge
+	MergeAction     = statement.MergeAction
+	CTID            = statement.CTID
 	Select          = statement.Select
 	ExplainWhat     = statement.ExplainWhat
 	ExplainFormat   = statement.ExplainFormat

@@ -17,7 +17,8 @@ const (
 	Circle
 	Bits   // bit varying
 	TimeTZ // time with time zone
-	last   = TimeTZ
+	TID    // tuple identifier, the type of ctid
+	last   = TID
 )
 
 // Number parses a double precision number, and also returns it in PostgreSQL's output format.
@@ -38,6 +39,7 @@ var types = [last + 1]struct {
 	Line:    {"line", line},
 	Circle:  {"circle", circle},
 	Bits:    {"bit varying", func(text string, _ Number) (string, bool) { return bits(text) }},
+	TID:     {"tid", tid},
 	// Parsed by package value, like all time types.
 	TimeTZ: {"time with time zone", func(string, Number) (string, bool) { return "", false }},
 }

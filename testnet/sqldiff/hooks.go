@@ -13,6 +13,7 @@ type hook func(g *generator, e *env) *node
 // settingHooks produce no text but modify the env, so they are expanded first.
 var settingHooks = []string{
 	"@type", "@key", "@wants", "@wants_one", "@nested", "@closed", "@local", "@shallow", "@excluded",
+	"@unmatched",
 }
 
 var hooks map[string]hook
@@ -66,9 +67,15 @@ func init() {
 		"@csv":         func(g *generator, e *env) *node { return g.copyRows(e, true) },
 		"@tsv":         func(g *generator, e *env) *node { return g.copyRows(e, false) },
 		"@own":         (*generator).own,
-		"@retyped":     (*generator).retyped,
-		"@unique":      func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
-		"@constraint":  func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
+		"@own_array":   (*generator).ownArray,
+		"@own_jsonb":   (*generator).ownJSONB,
+		"@same":        func(_ *generator, e *env) *node { return text(e.column) },
+		"@unmatched": setting(func(_ *generator, e *env) { // the target is the first relation
+			e.scope = &scope{from: e.scope.from[1:], with: e.scope.with}
+		}),
+		"@retyped":    (*generator).retyped,
+		"@unique":     func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
+		"@constraint": func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
 
 		// DDL.
 		"@new_table":  (*generator).newTable,

@@ -61,6 +61,32 @@ func (g *generator) own(e *env) *node {
 	return text(c.name)
 }
 
+// ownArray picks an array column of the target, and makes the type of its elements the current one.
+func (g *generator) ownArray(e *env) *node {
+	n := g.ownWhere(e, func(t *sqlType) bool { return strings.HasSuffix(t.sql, "[]") })
+	if n != nil {
+		e.typ = types[strings.TrimSuffix(e.typ.name, "s")]
+	}
+	return n
+}
+
+func (g *generator) ownJSONB(e *env) *node {
+	return g.ownWhere(e, func(t *sqlType) bool { return t.sql == "jsonb" })
+}
+
+// ownWhere is like own for the columns whose type passes a test.
+func (g *generator) ownWhere(e *env, test func(*sqlType) bool) *node {
+	columns := slices.DeleteFunc(slices.Clone(e.target.columns), func(c column) bool {
+		return !test(c.typ)
+	})
+	if len(columns) == 0 {
+		return nil
+	}
+	c := pick(g, columns)
+	e.typ, e.column = c.typ, c.name
+	return text(c.name)
+}
+
 // retyped is like own, for ALTER TYPE. It avoids columns whose default the old type has rounded,
 // because Weir keeps the rounded value and PostgreSQL the original.
 func (g *generator) retyped(e *env) *node {

@@ -25,6 +25,7 @@ var textBackedInfos = [...]typeInfo{
 	texttype.Circle:  {718, 24, 719},
 	texttype.Bits:    {1562, -1, 1563},
 	texttype.TimeTZ:  {1266, 12, 1270},
+	texttype.TID:     {27, 6, 1010},
 }
 
 // textBackedByOID returns the text-backed type, or array of such a type, with the given OID.
@@ -75,6 +76,10 @@ func appendTextBacked(dst []byte, s texttype.Type, text string) []byte {
 			packed[i/8] |= (text[i] - '0') << (7 - i%8)
 		}
 		return append(dst, packed...)
+	case texttype.TID:
+		tid, _ := texttype.ParseTID(text)
+		return binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint32(dst, uint32(tid>>16)),
+			uint16(tid))
 	case texttype.TimeTZ: // PostgreSQL counts seconds west of UTC
 		micros, east, _ := value.ParseTimeTZ(text)
 		dst = binary.BigEndian.AppendUint64(dst, uint64(micros))
@@ -130,6 +135,11 @@ func textBackedString(s texttype.Type, b []byte) (text string, ok bool) {
 			out[i] = '0' + b[4+i/8]>>(7-i%8)&1
 		}
 		return string(out), true
+	case texttype.TID:
+		if len(b) != 6 {
+			return "", false
+		}
+		return texttype.FormatTID(binary.BigEndian.Uint64(append([]byte{0, 0}, b...))), true
 	case texttype.TimeTZ:
 		if len(b) != 12 {
 			return "", false

@@ -17,6 +17,7 @@ func Functions() []*fn.Form {
 		fn.Costing(fn.Work{Bytes: readArray},
 			fn.Under(fn.TopicArrays, arrayFunctions(), arraySearches(), arrayTexts(),
 				arrayShapes())),
+		assignFunctions(),
 	)
 }
 

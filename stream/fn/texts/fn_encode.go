@@ -38,7 +38,7 @@ func encodings() []*fn.Form {
 			Describe("Decodes a bytea from text in hex, base64 or escape format.",
 				"decode('MTIzAAE=', 'base64')", `\x3132330001`),
 		fn.Define("convert_from", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			if !isUTF8(a[1].S) {
+			if !IsUTF8(a[1].S) {
 				return value.NullDatum, errNoConversion(a[1].S)
 			}
 			if err := value.CheckText(a[0].S); err != nil {
@@ -46,20 +46,21 @@ func encodings() []*fn.Form {
 			}
 			return value.NewText(a[0].S), nil
 		}, b, t).
-			Describe("Converts a bytea to a string. The encoding must be UTF8.",
+			Describe("Converts a bytea to a string. Writes and views support only UTF8.",
 				`convert_from('\x636166c3a9', 'UTF8')`, "café"),
 		fn.Define("convert_to", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			if !isUTF8(a[1].S) {
+			if !IsUTF8(a[1].S) {
 				return value.NullDatum, errNoConversion(a[1].S)
 			}
 			return value.NewBytea([]byte(a[0].S)), nil
 		}, t, t).
-			Describe("Converts a string to a bytea. The encoding must be UTF8.",
+			Describe("Converts a string to a bytea. Writes and views support only UTF8.",
 				"convert_to('café', 'UTF8')", `\x636166c3a9`),
 	}
 }
 
-func isUTF8(name string) bool {
+// IsUTF8 reports whether name is a name of the encoding UTF-8.
+func IsUTF8(name string) bool {
 	name = strings.NewReplacer("-", "", "_", "", " ", "").Replace(fn.MapASCII(name, 'A', 'Z'))
 	return name == "utf8" || name == "unicode"
 }

@@ -13,7 +13,7 @@ import (
 // A sort key is a bytea whose byte order is PostgreSQL's order for a text-backed value. It ends
 // with a zero byte followed by the text, which breaks ties.
 const (
-	// SortKey returns the sort key of an inet, cidr or timetz value.
+	// SortKey returns the sort key of an inet, cidr, tid or timetz value.
 	SortKey fn.Func = fn.ExactVariant + "sort_key(text)"
 	// CollationKey returns the sort key of a text under the named collation.
 	CollationKey fn.Func = fn.CollateVariant + "collation_key(text,text)"
@@ -61,6 +61,11 @@ func exactFunctions() []*fn.Form {
 }
 
 func sortKey(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	if x.In[0].Spelling() == texttype.TID {
+		tid, _ := texttype.ParseTID(a[0].S)
+		key := binary.BigEndian.AppendUint64(nil, tid)
+		return value.Datum{Kind: value.Bytea, S: withText(key, a[0].S)}, nil
+	}
 	if x.In[0].Spelling() != texttype.TimeTZ {
 		return value.Datum{Kind: value.Bytea, S: withText(texttype.NetworkKey(a[0].S), a[0].S)}, nil
 	}

@@ -18,7 +18,7 @@ func Functions() []*fn.Form {
 		fn.Under(fn.TopicTexts, quoteFunctions(), identifiers(), enumFunctions(), textFunctions(),
 			textBuilders()),
 		fn.Costing(pairsWork, fn.Under(fn.TopicPatterns, likeFunctions())),
-		unicodeFunctions(), exactFunctions(), collateFunctions(),
+		unicodeFunctions(), exactFunctions(), collateFunctions(), convertFunctions(), ctidFunctions(),
 	))
 }
 

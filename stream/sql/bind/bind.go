@@ -90,6 +90,7 @@ func bindBy(
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
 	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
 	info.Collates, info.RoundsKey = b.Collates(), b.RoundsKey
+	info.Converts, info.CTIDs = b.Converts, b.CTIDs
 	info.Recalls, info.Parts = b.CallsCurrval, b.Parts
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true
@@ -149,6 +150,9 @@ func (b *Binder) statement() (statement.Statement, error) {
 	case *ast.DeleteStmt:
 		b.TopWith = s.WithClause
 		return b.DeleteRow(s)
+	case *ast.MergeStmt:
+		b.TopWith = s.WithClause
+		return b.Merge(s)
 	case *ast.CreateStmt:
 		if c.Stream {
 			return b.CreateStream(s)
@@ -328,7 +332,6 @@ func (b *Binder) checkClausePlacement() error {
 // insteadOf maps the first words of unsupported PostgreSQL statements to hints.
 var insteadOf = map[string]string{
 	"TRUNCATE": "Use DELETE FROM.",
-	"MERGE":    "Use INSERT ... ON CONFLICT, UPDATE ... FROM or DELETE ... USING.",
 	"PREPARE":  "Drivers prepare statements through the protocol.",
 	"EXECUTE":  "Drivers prepare statements through the protocol.",
 	"DECLARE":  "Drivers read results in parts through the protocol.",

@@ -38,7 +38,7 @@ func (b *Binder) explain(s *ast.ExplainStmt) (statement.Statement, error) {
 	}
 	out.Logical, out.Plan = b.Logical, n
 	switch s.Query.(type) {
-	case *ast.SelectStmt, *ast.UpdateStmt, *ast.DeleteStmt:
+	case *ast.SelectStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
 		out.Query = true
 	}
 	if out.Format == statement.FormatText {
@@ -93,6 +93,12 @@ func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		b.TopWith = q.WithClause
 		st, err := b.DeleteRow(q)
 		return b.finds(st, err)
+	case *ast.MergeStmt:
+		if analyze {
+			break
+		}
+		b.TopWith = q.WithClause
+		return b.finds(b.Merge(q))
 	}
 	if analyze {
 		return nil, b.Unsupported(b.Raw.Offset, "EXPLAIN ANALYZE of other than a query is", "")
@@ -101,7 +107,7 @@ func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		"EXPLAIN shows queries, changes of rows, CREATE MATERIALIZED VIEW and MATERIALIZED VIEW name.")
 }
 
-// finds is the query that finds the rows of UPDATE and DELETE.
+// finds is the query that finds the rows of UPDATE, DELETE and MERGE.
 func (b *Binder) finds(st statement.Statement, err error) (plan.Node, error) {
 	if err != nil {
 		return nil, err
@@ -112,6 +118,8 @@ func (b *Binder) finds(st statement.Statement, err error) (plan.Node, error) {
 		target, source = st.Target, st.Source
 	case *statement.Delete:
 		target, source = st.Target, st.Source
+	case *statement.Merge:
+		return st.Source, nil
 	}
 	n := dml.Changed(b.Catalog.ByID(target), st)
 	if source == nil {

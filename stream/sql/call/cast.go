@@ -17,6 +17,7 @@ import (
 var castNames = []string{
 	"bool", "int2", "int4", "int8", "numeric", "float4", "float8", "text", "varchar", "bytea", "date",
 	"time", "timetz", "timestamp", "timestamptz", "interval", "uuid", "jsonb", "inet", "macaddr",
+	"tid",
 }
 
 // functionCast binds a function-style cast, such as date(x). ok is false for any other call. A

@@ -24,6 +24,8 @@ type change struct {
 	scope *scope.Scope
 	joins bool // the statement has FROM or USING
 	where []expr.Expr
+	// keyRange is set if where has a range of keys, which only a query can make use of.
+	keyRange bool
 }
 
 // change binds the target table, FROM or USING, and WHERE. The FROM items cannot refer to the
@@ -60,12 +62,15 @@ func (b *Binder) change(
 	if parse.IsNil(where) {
 		return ch, nil
 	}
+	if b.hasCTID(r) && !ch.joins {
+		where = ch.ctidsAsKeys(where)
+	}
 	e, err := b.Condition(where, &expression.Context{Scope: ch.scope, Clause: "WHERE"})
 	if err != nil {
 		return nil, err
 	}
 	ch.where = scope.Conjuncts(e)
-	return ch, nil
+	return ch, ch.addKeysOfCTIDs()
 }
 
 // deleteVerb names DELETE in error messages.
@@ -99,7 +104,7 @@ func columnNames(r *catalog.Relation) []string {
 
 // needsSource reports whether the affected rows must be found by a query.
 func (ch *change) needsSource() bool {
-	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected()
+	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected() || ch.keyRange
 }
 
 // returning binds RETURNING over the target row and the columns of FROM.

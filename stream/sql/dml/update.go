@@ -1,6 +1,7 @@
 package dml
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -85,6 +86,9 @@ func (b *Binder) rowScope(r *catalog.Relation, alias *ast.Alias) *scope.Scope {
 			sc.Star = append(sc.Star, i)
 		}
 	}
+	if !r.Corrected() {
+		sc.MarkTable(r)
+	}
 	return sc
 }
 
@@ -110,28 +114,30 @@ func (b *Binder) checkExprs(types []value.Type, list []expr.Expr) error {
 func (b *Binder) assignments(
 	list *ast.NodeList, r *catalog.Relation, sc *scope.Scope,
 ) ([]expr.Expr, error) {
-	out := make([]expr.Expr, len(r.Columns))
+	out, inParts := make([]expr.Expr, len(r.Columns)), map[int]bool{}
 	for _, n := range scope.Items(list) {
 		t, ok := n.(*ast.ResTarget)
 		if !ok {
 			continue
 		}
-		if scope.HasItems(t.Indirection) {
-			return nil, b.Unsupported(n.Location(), "assigning to a part of a column is", "")
+		part := scope.HasItems(t.Indirection)
+		if part && !b.Options.MoreDML {
+			return nil, b.NeedsVersion3(n.Location(), "assigning to a part of a column")
 		}
 		i, err := b.targetColumn(r, t.Name, n.Location())
 		switch {
 		case err != nil:
 			return nil, err
-		case out[i] != nil:
+		case out[i] != nil && !(part && inParts[i]):
 			return nil, b.Errorf(n.Location(), scope.StateSyntax,
 				"multiple assignments to same column %q", t.Name)
 		}
-		s, err := b.setValue(t.Val, &expression.Context{Scope: sc, Clause: "UPDATE"})
+		c := &expression.Context{Scope: sc, Clause: "UPDATE"}
+		s, err := b.setValue(t.Val, c)
 		if err != nil {
 			return nil, err
 		}
-		if s.IsDefault {
+		if s.IsDefault && !part {
 			out[i] = b.DefaultOf(r, r.Columns[i])
 			continue
 		}
@@ -143,7 +149,13 @@ func (b *Binder) assignments(
 			return nil, b.identityError(n.Location(), r.Columns[i],
 				"column %q can only be updated to DEFAULT")
 		}
-		if out[i], err = b.assignTo(s, r.Columns[i]); err != nil {
+		if inParts[i] = part; part {
+			old := cmp.Or(out[i], scope.ColumnAt(i, r.Columns[i].Type))
+			out[i], err = b.assignPart(t, r.Columns[i], old, s, c)
+		} else {
+			out[i], err = b.assignTo(s, r.Columns[i])
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -9,6 +10,7 @@ import (
 	"weir/stream/fn/library"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -187,6 +189,10 @@ func (b *Binder) in(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	if scope.LastPart(e.Name) == "<>" {
 		op, join = "<>", scope.AllOf
 	}
+	if op == "=" && l.Type().Spelling() == texttype.TID && len(items) <= value.MaxArrayLen &&
+		!slices.ContainsFunc(items, func(s scope.Scalar) bool { return !s.Untyped() }) {
+		return b.inTIDs(l, items, e.Location())
+	}
 	l, bind := b.Share(l)
 	conds := make([]expr.Expr, len(items))
 	for i, s := range items {
@@ -202,6 +208,21 @@ func (b *Binder) in(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 		conds[i] = s.Expr
 	}
 	return scope.Scalar{Expr: bind(join(conds)), At: e.Location()}, nil
+}
+
+// inTIDs binds IN over tid literals as = ANY, so that a row's ctid is computed only once.
+func (b *Binder) inTIDs(l scope.Scalar, items []scope.Scalar, at int) (scope.Scalar, error) {
+	elems := make([]expr.Expr, len(items))
+	for i, s := range items {
+		var err error
+		if elems[i], err = b.CoerceImplicit(s, l.Type()); err != nil {
+			return s, err
+		}
+	}
+	list, err := b.arrayOf(elems, l.Type(), at)
+	args := []expr.Expr{l.Expr, list.Expr}
+	call := &expr.Call{Fn: scope.EqualsAnyText, Args: args, T: scope.BoolType}
+	return scope.Scalar{Expr: call, At: at}, err
 }
 
 // listOfReals coerces the constants in an IN list to real if the left operand is a real and there

@@ -168,12 +168,24 @@ func (b *Binder) fromTable(f *unnest.FromList, n *ast.RangeVar) (*scope.Scope, e
 		return nil, err
 	}
 	sc, err := b.addAliased(f, node, n.RelName, names, n.Alias, n.Location())
+	if s, ok := node.(*plan.Scan); ok && err == nil && b.Options.MoreDML {
+		b.markTable(sc, n, s)
+	}
 	if s, ok := node.(*plan.Scan); (ok || b.isPlainView(n)) && err == nil && n.Alias == nil {
 		for i := range sc.Cols {
 			sc.Cols[i].Schema = b.schemaOf(n, s)
 		}
 	}
 	return sc, err
+}
+
+// markTable gives the FROM item n the column ctid, if its rows are those of a stored table.
+func (b *Binder) markTable(sc *scope.Scope, n *ast.RangeVar, s *plan.Scan) {
+	r := b.Catalog.ByID(s.Relation)
+	if r != nil && !r.Beside() && len(s.Fields) == len(r.Columns) && len(s.Through) == 0 &&
+		len(b.Raw.Clauses.Matches) == 0 && (n.SchemaName != "" || b.FindWith(n.RelName) == nil) {
+		sc.MarkTable(r)
+	}
 }
 
 // schemaOf returns the schema name that may qualify the columns of the relation n.

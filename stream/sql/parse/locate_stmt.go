@@ -24,6 +24,8 @@ func (l *locator) statement(n ast.Node) bool {
 		l.list(s.UsingClause)
 		l.node(s.WhereClause)
 		l.rest(nil, s.ReturningList)
+	case *ast.MergeStmt:
+		l.merge(s)
 	case *ast.CreateStmt:
 		l.node(s.Relation)
 		l.list(s.TableElts)
@@ -72,6 +74,23 @@ func (l *locator) statement(n ast.Node) bool {
 		return false
 	}
 	return true
+}
+
+func (l *locator) merge(s *ast.MergeStmt) {
+	l.node(s.WithClause)
+	l.node(s.Relation)
+	l.node(s.SourceRelation)
+	l.node(s.JoinCondition)
+	for _, n := range s.MergeWhenClauses.Items {
+		w := n.(*ast.MergeWhenClause)
+		w.SetLocation(l.text("when"))
+		l.node(w.Condition)
+		for _, t := range w.TargetList {
+			t.SetLocation(l.name(t.Name))
+			l.node(t.Val)
+		}
+		l.list(w.Values)
+	}
 }
 
 func (l *locator) assignments(list *ast.NodeList) {

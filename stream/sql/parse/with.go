@@ -25,7 +25,7 @@ func With(text, ctes string) (out string, ok bool) {
 			}
 			return text[:end] + " " + ctes + "," + text[end:], true
 		case t.is("select"), t.is("values"), t.is("table"), t.is("insert"), t.is("update"),
-			t.is("delete"):
+			t.is("delete"), t.is("merge") && at+1 < len(toks) && toks[at+1].is("into"):
 			return text[:t.start] + "WITH " + ctes + " " + text[t.start:], true
 		}
 	}

@@ -67,7 +67,9 @@ type Binder struct {
 	Options   statement.Options
 	Params    []value.Type
 	Notices   []statement.Notice
-	RoundsKey bool // see statement.Info
+	RoundsKey bool             // see statement.Info
+	CTIDs     []statement.CTID // see statement.Info
+	Converts  bool             // see statement.Info
 	// Consumed contains the byte offsets of the streaming clauses of Raw that have been bound.
 	Consumed map[int]bool
 

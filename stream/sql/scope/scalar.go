@@ -340,6 +340,7 @@ func (b *Binder) makeCall(
 		}
 	}
 	call := &expr.Call{Fn: b.Variant(fn, casts...), Args: out, T: result}
+	b.anyEncoding(call)
 	err = b.collateCall(call, args, at)
 	return Scalar{Expr: b.Localize(call, args...), At: at}, err
 }

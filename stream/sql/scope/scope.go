@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -21,6 +22,8 @@ type Column struct {
 	Marker   bool // the item's unnamed marker column (see AddMarker)
 	Joined   bool // belongs to a join with an alias, whose row is never NULL
 	Sole     bool // the result of a scalar function in FROM, which is also its whole row
+
+	firstOf *catalog.Relation // the table whose columns start with this one; see MarkTable
 }
 
 // Scope lists the names that are visible to an expression.
@@ -63,6 +66,11 @@ func (b *Binder) Find(sc *Scope, ref *ast.ColumnRef) (Scalar, error) {
 			continue
 		}
 		found, err := b.findIn(level, at, table, name)
+		if err == nil && found < 0 && name == CTID && b.Options.MoreDML {
+			if s, ok, err := b.findCTID(sc, level, table, at); ok {
+				return s, err
+			}
+		}
 		switch {
 		case err != nil:
 			return Scalar{}, err
@@ -152,7 +160,9 @@ func (b *Binder) noColumn(sc *Scope, at int, table, name string) error {
 			best, dist = c.Table+"."+c.Name, d
 		}
 	}
-	if best != "" {
+	if name == CTID && !b.Options.MoreDML {
+		e.Hint = "In a write, ctid needs protocol version 3. Use the primary key or weir_rowid."
+	} else if best != "" {
 		e.Hint = "Perhaps you meant to reference the column \"" + strings.TrimPrefix(best, ".") + "\"."
 	}
 	return e

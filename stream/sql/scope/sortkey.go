@@ -32,7 +32,7 @@ func (b *Binder) sortKeyOf(e expr.Expr, at int) (expr.Expr, error) {
 	case t.Kind != value.Text:
 	case t.IsJSON(): // unordered in PostgreSQL, but earlier releases returned jsonb here
 		return b.CastTo(Scalar{Expr: e}, value.Of(value.JSONB), true)
-	case s == texttype.Inet || s == texttype.CIDR || s == texttype.TimeTZ:
+	case s == texttype.Inet || s == texttype.CIDR || s == texttype.TimeTZ || s == texttype.TID:
 		return &expr.Call{Fn: texts.SortKey, Args: []expr.Expr{e}, T: byteaType}, nil
 	}
 	if name, ok := b.language(t); ok && t.Kind == value.Text {

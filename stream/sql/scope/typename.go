@@ -83,7 +83,9 @@ func (b *Binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 		return out, true, err
 	}
 	at := t.Location()
-	if s, ok := texttype.Named(name); ok && s == texttype.TimeTZ && len(mods) == 1 && mods[0] < 6 {
+	if s, ok := texttype.Named(name); s == texttype.TID && !b.Options.MoreDML {
+		return out, false, nil
+	} else if ok && s == texttype.TimeTZ && len(mods) == 1 && mods[0] < 6 {
 		return out, true, b.Unsupported(at, "timetz with fewer digits is", "Use timetz.")
 	} else if ok && (len(mods) == 0 || s == texttype.TimeTZ) {
 		return value.Spelled(s), true, nil

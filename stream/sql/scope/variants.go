@@ -6,6 +6,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -144,4 +145,15 @@ func (b *Binder) wideLiteralError(s Scalar) error {
 		value.MaxPrecision)
 	e.Hint = "Cast it to double precision."
 	return e
+}
+
+// anyEncoding lets convert_from and convert_to use encodings other than UTF-8, in the queries that
+// can also use linguistic collations.
+func (b *Binder) anyEncoding(c *expr.Call) {
+	if !b.Options.Collations || c.Fn != "convert_from(bytea,text)" && c.Fn != "convert_to(text,text)" {
+		return
+	}
+	if name, ok := c.Args[1].(expr.Const); !ok || !texts.IsUTF8(name.D.S) {
+		c.Fn, b.Converts = fn.CollateVariant+c.Fn, true
+	}
 }

@@ -42,8 +42,8 @@ type Options struct {
 	// such as those for sequences, foreign keys and plain views. Without it they are rejected as in
 	// version 1.
 	Programs bool
-	// Collations enables linguistic collations. It is only for queries that are neither replayed nor
-	// proven.
+	// Collations enables linguistic collations, and encodings other than UTF-8. It is only for queries
+	// that are neither replayed nor proven.
 	Collations bool
 	// CatalogQuery is set for a session's query over the system catalogs, which may read more
 	// relations than other statements.

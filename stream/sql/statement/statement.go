@@ -42,6 +42,10 @@ type Info struct {
 	RoundsKey bool
 	// Collates: it has the collation of a language, so it cannot be proven.
 	Collates bool
+	// Converts: it may use an encoding other than UTF-8, so it cannot be proven either.
+	Converts bool
+	// CTIDs lists the tables whose system column ctid it reads.
+	CTIDs []CTID
 	// Parts are the statements in WITH that change data, in written order.
 	Parts []*Part
 	// Numbered are the columns that get sequences of their own with the statement.
@@ -67,6 +71,12 @@ type Info struct {
 	// Settings are those that it was bound under, and SettingUses the places where they matter.
 	Settings    value.Settings
 	SettingUses []SettingUse
+}
+
+// CTID is the expression that computes ctid from a row of a table.
+type CTID struct {
+	Table uint32
+	Expr  expr.Expr
 }
 
 // Common implements Statement.

@@ -52,6 +52,8 @@ func affectedIDs(cat *catalog.Catalog, stmt Statement) []uint32 {
 		return []uint32{s.Target}
 	case *Delete:
 		return []uint32{s.Target}
+	case *Merge:
+		return []uint32{s.Target}
 	case *CreateTable:
 		return schemaOf(s.Relation)
 	case *CreateTableAs:

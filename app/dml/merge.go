@@ -1,0 +1,29 @@
+package dml
+
+import (
+	"weir/app/tx"
+	"weir/stream/sql"
+)
+
+// merge executes MERGE. As in PostgreSQL, it needs the privilege of every action, even of one that
+// applies to no row.
+func (r *run) merge(st *sql.Merge) (*Change, *tx.Reject) {
+	s := r.s
+	for _, a := range st.Actions {
+		if a.Do == 0 {
+			continue
+		}
+		if _, rej := s.Target(st.Target, a.Do); rej != nil {
+			return nil, rej
+		}
+	}
+	if rej := s.MayReadAll(st.Target); rej != nil {
+		return nil, rej
+	}
+	rows, rej := s.Answer(st.Source)
+	if rej != nil {
+		return nil, rej
+	}
+	c := r.open(s.Relation(st.Target), nil, false, false)
+	return c, c.w.Merge(rows.Rows, st.Actions)
+}
