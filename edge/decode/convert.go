@@ -17,6 +17,7 @@ import (
 // convert returns v as a value of type t. It fails if that would change the value, or if the value
 // depends on an encoding that neither its schema nor the frame states.
 func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
+	s.reading.Rounded() // forgets the fields of plain records
 	original, untyped := v, v.Kind == record.JSON
 	if v = expand(v); v.Kind == record.Null {
 		return value.NullDatum, nil
@@ -67,7 +68,7 @@ func (s *Decoder) convertScalar(from scalar, t value.Type, untyped bool) (value.
 	case from.kind == value.Text:
 		return s.convertString(from.text, t, untyped)
 	case isNumber(from.kind) && isNumber(t.Kind):
-		return s.convertNumber(from.text, t, untyped)
+		return s.convertLiteral(from.text, t)
 	case isNumber(from.kind) && isTemporal(t.Kind):
 		counted, err := s.countedTime(from.text, t)
 		if err != nil {
@@ -78,11 +79,7 @@ func (s *Decoder) convertScalar(from scalar, t value.Type, untyped bool) (value.
 		return s.convertString(from.text, t, false) // which asks for the time zone
 	case from.kind == t.Kind, t.Kind == value.Text,
 		t.Kind == value.Timestamp && (from.kind == value.TimestampTZ || from.kind == value.Date):
-		d, err := s.literal(from.text, t)
-		if err == nil {
-			err = s.checkFraction(from.text, t)
-		}
-		return d, err
+		return s.convertLiteral(from.text, t)
 	}
 	return value.NullDatum, fmt.Errorf("a value of type %s does not fit type %s", value.Of(from.kind),
 		t)
@@ -112,38 +109,35 @@ func (s *Decoder) convertString(text string, t value.Type, untyped bool) (value.
 				"Debezium and add decimal=. to the frame", text)
 		}
 	}
-	if _, ok := parseNumber(text); ok && isNumber(t.Kind) &&
-		(s.rule.Decimal == "." || s.rule.Debezium) {
-		return s.convertNumber(text, t, true)
+	switch _, ok := parseNumber(text); {
+	case ok && isNumber(t.Kind) && (s.rule.Decimal == "." || s.rule.Debezium):
+		return s.convertLiteral(text, t)
+	case ok && isTimestamp(t) && s.rule.Epoch != "":
+		return s.convertScalar(scalar{value.Numeric, text}, t, untyped)
 	}
 	s.validText = false // makes parseField check the text
 	d, reason := s.parseField(text, t)
-	switch {
-	case reason != "":
-		return d, errors.New(reason)
-	case isNumber(t.Kind):
-		return d, s.checkRounding(s.plainNumber(text), d, t, true)
-	}
-	return d, s.checkFraction(text, t)
+	return d, s.checkParsed(text, t, reason)
 }
 
-// plainNumber removes the separators of thousands from a number, and makes its decimal mark a
-// point.
-func (s *Decoder) plainNumber(text string) string {
-	mark := '.'
-	if s.rule.Decimal == "," || strings.LastIndexByte(text, ',') > strings.LastIndexByte(text, '.') &&
-		s.rule.Decimal == "" && strings.Count(text, ",") == 1 {
-		mark = ','
+// convertLiteral parses the text of a scalar.
+func (s *Decoder) convertLiteral(text string, t value.Type) (value.Datum, error) {
+	if d, ok := parseFast(text, t); ok {
+		return d, nil
 	}
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r == mark:
-			return '.'
-		case r >= '0' && r <= '9' || strings.ContainsRune("+-eE", r):
-			return r
-		}
-		return -1
-	}, text)
+	d, reason := s.reading.Typed(text, t)
+	return d, s.checkParsed(text, t, reason)
+}
+
+// checkParsed returns an error if s.reading has just refused or rounded a value.
+func (s *Decoder) checkParsed(text string, t value.Type, reason string) error {
+	switch rounded := s.reading.Rounded(); {
+	case reason != "":
+		return errors.New(reason)
+	case rounded && !s.rule.Round:
+		return roundingError(text, t)
+	}
+	return nil
 }
 
 func (s *Decoder) convertBinary(text string) (value.Datum, error) {
@@ -160,21 +154,6 @@ func (s *Decoder) convertBinary(text string) (value.Datum, error) {
 		return value.NullDatum, fmt.Errorf("%.40q is not %s", text, s.rule.Binary)
 	}
 	return value.NewBytea(b), nil
-}
-
-func (s *Decoder) convertNumber(text string, t value.Type, untyped bool) (value.Datum, error) {
-	if d, ok := parseFast(text, t); ok {
-		return d, nil
-	}
-	literal := text
-	if n, ok := parseNumber(text); ok && t.Kind < value.Numeric && n.exponent >= 0 && n.exponent < 20 {
-		literal = n.sign + "0" + n.digits + strings.Repeat("0", n.exponent) // 5.00 is an integer
-	}
-	d, err := s.literal(literal, t)
-	if err != nil {
-		return d, err
-	}
-	return d, s.checkRounding(text, d, t, untyped)
 }
 
 // number is the decimal number digits × 10^exponent. digits has no leading or trailing zeros, so
@@ -207,40 +186,6 @@ func parseNumber(text string) (n number, ok bool) {
 		return number{}, true
 	}
 	return n, true
-}
-
-// checkRounding fails if d is not the number that text denotes. If the text is all that is known
-// of a floating-point value, it may have as many digits as programs print for that type.
-func (s *Decoder) checkRounding(text string, d value.Datum, t value.Type, untyped bool) error {
-	if s.rule.Round {
-		return nil
-	}
-	stored := value.Format(d)
-	want, _ := parseNumber(text)
-	got, finite := parseNumber(stored)
-	printed := t.Kind == value.Float4 && len(want.digits) <= 9 ||
-		t.Kind == value.Float8 && len(want.digits) <= 17
-	if !finite || got == want || untyped && printed {
-		return nil
-	}
-	return roundingError(text, t)
-}
-
-// checkFraction fails if a time or interval has more fractional digits than type t stores, or if a
-// date has a time of day.
-func (s *Decoder) checkFraction(text string, t value.Type) error {
-	if t.Kind == value.Date && !s.rule.Round && strings.Contains(text, ":") {
-		return roundingError(text, t)
-	}
-	point := strings.LastIndexByte(text, '.')
-	if s.rule.Round || !isTemporal(t.Kind) || t.Kind == value.Date || point < 0 ||
-		!strings.Contains(text[:point], ":") && !strings.HasSuffix(text, "S") {
-		return nil
-	}
-	if len(strings.TrimRight(text[point+1:digitsEnd(text, point+1)], "0")) > t.Digits() {
-		return roundingError(text, t)
-	}
-	return nil
 }
 
 func roundingError(text string, t value.Type) error {

@@ -19,7 +19,9 @@ func parseFast(text string, t value.Type) (d value.Datum, ok bool) {
 	case value.Numeric:
 		return parseNumericFast(text, t)
 	case value.Timestamp, value.TimestampTZ:
-		return parseTimeFast(text, t.Kind)
+		if !t.Declared() { // a lower precision rounds
+			return parseTimeFast(text, t.Kind)
+		}
 	}
 	return d, false
 }

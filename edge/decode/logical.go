@@ -165,9 +165,9 @@ func resolveStruct(v record.Value) (scalar, error) {
 	case "google.protobuf.Duration":
 		switch seconds := number("seconds"); {
 		case seconds >= 0 && nanos >= 0 && nanos < second:
-			return scalar{value.Interval, fmt.Sprintf("PT%d%sS", seconds, fraction(nanos))}, nil
+			return scalar{value.Interval, clock(seconds, nanos)}, nil
 		case seconds <= 0 && nanos <= 0 && nanos > -second:
-			return scalar{value.Interval, fmt.Sprintf("PT-%d%sS", -seconds, fraction(-nanos))}, nil
+			return scalar{value.Interval, "-" + clock(-seconds, -nanos)}, nil
 		}
 	default:
 		return scalar{kind: value.Record}, nil
@@ -192,8 +192,7 @@ func (t temporal) scalar(count string) (scalar, error) {
 	if n < 0 || n > int64(day/t.unit) {
 		return scalar{}, fmt.Errorf("%v is not a time of day", count)
 	}
-	return scalar{value.Time, fmt.Sprintf("%02d:%02d:%02d%s", seconds/3600, seconds/60%60, seconds%60,
-		fraction(nanos))}, nil
+	return scalar{value.Time, clock(seconds, nanos)}, nil
 }
 
 // timeScalar formats a Unix time. Producers encode infinity as a time far outside the accepted
@@ -211,6 +210,11 @@ func timeScalar(kind value.Kind, seconds, nanos int64) (scalar, error) {
 		layout += "Z"
 	}
 	return scalar{kind, time.Unix(seconds, nanos).UTC().Format(layout)}, nil
+}
+
+// clock formats a time as hours, minutes and seconds.
+func clock(seconds, nanos int64) string {
+	return fmt.Sprintf("%02d:%02d:%02d%s", seconds/3600, seconds/60%60, seconds%60, fraction(nanos))
 }
 
 // fraction formats nanoseconds as the fraction of a second.

@@ -98,6 +98,12 @@ func TestLogicalTypesOfRegistries(t *testing.T) {
 	}
 	date := record.Value{Kind: record.Struct, Logical: "google.type.Date"}
 	date.Add("month", number("", "2"))
+	duration := func(seconds, nanos string) record.Value {
+		v := record.Value{Kind: record.Struct, Logical: "google.protobuf.Duration"}
+		v.Add("seconds", number("", seconds))
+		v.Add("nanos", number("", nanos))
+		return v
+	}
 	for _, c := range []struct {
 		column string
 		v      record.Value
@@ -116,6 +122,8 @@ func TestLogicalTypesOfRegistries(t *testing.T) {
 		{"time without time zone", number("time-millis", "86400000"), "24:00:00"},
 		{"time without time zone", number("time-millis", "86400001"), "! not a time of day"},
 		{"timestamptz", number("timestamp-nanos", "-1000"), "1969-12-31 23:59:59.999999+00"},
+		{"interval", duration("-360001", "-1000"), "-100:00:01.000001"},
+		{"interval", duration("0", "1"), "! would round"},
 		{"date", date, "! column v"},
 		{"jsonb", record.Value{Kind: record.String, Text: "\xff"}, "! invalid byte sequence"},
 	} {
@@ -183,6 +191,9 @@ func TestDebeziumWithoutSchemaNeverGuesses(t *testing.T) {
 		{"", "timestamptz", `"2026-01-01T00:00:00.0000005Z"`, "! would round"},
 		{"", "date", `"2026-01-01T10:00:00Z"`, "! column v"},
 		{"", "timestamp without time zone", `"2026-01-01T10:00:00+02:00"`, "2026-01-01 08:00:00"},
+		{"", "timestamp(0) with time zone", `"2026-01-01T10:00:00.5Z"`, "! would round"},
+		{"", "timestamp(0) without time zone", `"2026-01-01 10:00:00.5"`, "! would round"},
+		{"zone=UTC", "timestamptz", `"2026-01-01 10:00:00.0000005"`, "! would round"},
 		{"", "bytea", `"abcd"`, "! binary=base64"},
 		{"binary=hex", "bytea", `"abcd"`, `\xabcd`},
 		{"", "jsonb", `"{\"a\": 1}"`, `{"a": 1}`},
