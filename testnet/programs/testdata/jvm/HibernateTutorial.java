@@ -66,6 +66,8 @@ public class HibernateTutorial {
   }
 
   public static void main(String[] args) {
+    // Hibernate loads the entities by name, and the source launcher has a class loader of its own.
+    Thread.currentThread().setContextClassLoader(HibernateTutorial.class.getClassLoader());
     open(args[0], "create").close();
     try (var f = open(args[0], "create")) {
       f.inTransaction(s -> {
