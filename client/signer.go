@@ -121,10 +121,18 @@ func (s *Signer) stamps(err error) bool {
 // its patience ends first the error is ErrOutcomeUnknown. What needs more work than its transaction
 // declares is signed anew.
 func (s *Signer) Exec(ctx context.Context, sql string) (*api.Receipt, error) {
+	return s.ExecAll(ctx, []string{sql})
+}
+
+// ExecAll is like Exec for several statements, which apply atomically.
+func (s *Signer) ExecAll(ctx context.Context, statements []string) (*api.Receipt, error) {
 	if err := s.refresh(ctx); err != nil {
 		return nil, err
 	}
-	b := body{ops: []*weirv1.Operation{tx.StatementOp(sql)}}
+	var b body
+	for _, sql := range statements {
+		b.ops = append(b.ops, tx.StatementOp(sql))
+	}
 	raw, err := s.sign(ctx, b)
 	if err != nil {
 		return nil, refusal(err)

@@ -64,6 +64,9 @@ func (sh *shell) sqlCommand() *cobra.Command {
 					return err
 				}
 			}
+			if r.set != nil {
+				return usagef("the statement set has no END, so none of its statements ran")
+			}
 			return nil
 		},
 	}
@@ -89,6 +92,7 @@ type runner struct {
 	signer  *client.Signer
 	session *sqlSession
 	sealed  *unsealer
+	set     []string // the statements of the open statement set, if they are to be signed; else nil
 }
 
 func (r *runner) close() {
@@ -190,26 +194,6 @@ func (r *runner) connect(ctx context.Context) (err error) {
 		r.session, err = r.sh.openSession(ctx, r.f.nodes, r.f.role)
 	}
 	return err
-}
-
-// sign runs a statement as a transaction of its own, signed with the key of the home.
-func (r *runner) sign(ctx context.Context, verb, statement string) error {
-	if r.signer == nil {
-		key, err := r.sh.loadKey(r.f.key)
-		if err != nil {
-			return err
-		}
-		if r.signer, err = r.client.NewSigner(ctx, key, r.f.role); err != nil {
-			return err
-		}
-	}
-	done, err := r.signer.Exec(ctx, statement)
-	if err != nil {
-		return err
-	}
-	return r.sh.print(done, func() {
-		fmt.Fprintf(r.sh.out, "%s: committed in block %d\n", verb, done.Height)
-	})
 }
 
 // prompt runs what a person types.

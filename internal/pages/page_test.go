@@ -63,7 +63,7 @@ func steps(page string, lines []string) (all []step) {
 			all = append(all, commands(page, from+1, block)...)
 		case m[1] == "console":
 			all = append(all, session(page, from+1, block)...)
-		case m[1] == "sql" && strings.HasPrefix(page, "docs/sql/"):
+		case m[1] == "sql" && (strings.HasPrefix(page, "docs/sql/") || page == "docs/guides/flink.md"):
 			text := strings.Join(block, "\n") + "\n"
 			all = append(all, step{page: page, line: from + 1, text: psql, in: text})
 		case name != nil:

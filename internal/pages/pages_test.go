@@ -112,6 +112,12 @@ var readers = []struct {
 		[]string{"psql"},
 	},
 	{
+		"flink",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/guides/flink.md"},
+		[]string{"psql"},
+	},
+	{
 		"accountant",
 		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/sql/order.md", "docs/sql/views.md"},

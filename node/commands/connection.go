@@ -96,6 +96,7 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 	switch {
 	case r.Word("prepare") && !r.Word("transaction"):
 		return s.prepare(r)
+	case r.Word("execute", "statement", "set"): // the session parses it
 	case r.Word("execute"):
 		return s.execute(r)
 	case r.Word("explain"):

@@ -107,9 +107,13 @@ const maxCommandLength = 200
 // Plain applies this file's rewrites to a query text. Most texts are returned unchanged.
 func Plain(text string) string {
 	if len(text) < maxCommandLength {
+		command := text
+		if !strings.Contains(text, `"`) { // a plain name means the same in backticks
+			command = strings.ReplaceAll(text, "`", "")
+		}
 		for _, p := range commandRewrites {
-			if p.pattern.MatchString(text) {
-				return p.pattern.ReplaceAllString(text, p.query)
+			if p.pattern.MatchString(command) {
+				return p.pattern.ReplaceAllString(command, p.query)
 			}
 		}
 	}

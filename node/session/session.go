@@ -99,11 +99,12 @@ type session struct {
 	activity  *activityEntry     // its row of pg_stat_activity
 	resources *Resources         // nil without a connection
 
-	status     byte        // pgwire's transaction status, or 0 if no transaction is open
-	asOf       State       // the transaction's fixed read snapshot, if it has one
-	txn        transaction // what the transaction has done so far
-	implicit   bool        // the transaction is implicit
-	optimistic bool        // the transaction's statements run locally at once
+	status       byte        // pgwire's transaction status, or 0 if no transaction is open
+	asOf         State       // the transaction's fixed read snapshot, if it has one
+	txn          transaction // what the transaction has done so far
+	implicit     bool        // the transaction is implicit
+	optimistic   bool        // the transaction's statements run locally at once
+	statementSet bool        // the transaction is a statement set of Flink
 
 	inserted     []insertedRow // the rows inserted in modeBuffered; see session.expected
 	outerVars    Vars          // the values of settings before SET LOCAL changed them
@@ -244,6 +245,9 @@ func (s *session) bindOver(
 	}
 	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
 		err = b.checkRowOrder(raw, o)
+	}
+	if err == nil {
+		err = s.checkContinuous(raw, b)
 	}
 	return b, err
 }

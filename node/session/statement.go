@@ -25,6 +25,9 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 		}
 	}
 	if err != nil {
+		if s.status == 0 && sql.OpensStatementSet(text) {
+			s.status = pgwire.TxBlock // or else the rest of the set would commit without this statement
+		}
 		s.abortTxn()
 		s.Activity.reportDone(0, ClientError(err))
 		return nil, ClientError(err)

@@ -16,6 +16,7 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 ) {
 	switch st := stmt.(type) {
 	case *sql.Begin:
+		defer func() { s.statementSet = s.statementSet || st.StatementSet && s.status != 0 }()
 		return s.begin(ctx, st, out)
 	case *sql.Commit:
 		end := func() (string, error) { return s.commit(ctx, out) }
@@ -172,6 +173,7 @@ func (s *session) resetTxn() {
 	s.rollbackVars = nil
 	s.txn.Reset()
 	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
+	s.statementSet = false
 	s.releaseTxnID()
 	s.resetModes()
 }

@@ -11,6 +11,13 @@ func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	return func(yield func([]parse.Token) bool) {
 		first := 0
 		for i := 0; i <= len(toks); i++ {
+			if r := (Reader{Tokens: toks[first:]}); i == first+4 &&
+				r.Word("execute", "statement", "set", "begin") { // no semicolon follows it
+				if !yield(toks[first:i:i]) {
+					return
+				}
+				first = i
+			}
 			if i < len(toks) && (toks[i].Kind != parse.Sign || toks[i].Text != ";") {
 				continue
 			}

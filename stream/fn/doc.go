@@ -4,8 +4,8 @@
 // Meter charges for calls.
 //
 // The functions themselves are in the subpackages numbers, times, texts, nested (arrays, records
-// and JSON) and volatile. Package library collects them in one table and resolves overloads, and
-// package expr evaluates calls.
+// and JSON), flink and volatile. Package library collects them in one table and resolves overloads,
+// and package expr evaluates calls.
 //
 // A function must depend only on its arguments and its Context. It must never read the machine's
 // clock, locale or time zone.

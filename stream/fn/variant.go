@@ -11,6 +11,7 @@ const (
 	ExactVariant   = "exact."   // jsonb preserves trailing zeros, and edge cases follow PostgreSQL
 	JSONVariant    = "json."    // takes and returns json, which preserves its text
 	CollateVariant = "collate." // uses a collation or an encoding; never evaluated by validators
+	FlinkVariant   = "flink."   // a function of Flink SQL; there is no original
 )
 
 // Variants turns forms into variants by prefixing their names and hiding them.
@@ -31,7 +32,9 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 
 // Original returns a function name without its variant prefix.
 func Original(name string) string {
-	for _, prefix := range [...]string{UnicodeVariant, ExactVariant, JSONVariant, CollateVariant} {
+	for _, prefix := range [...]string{
+		UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant,
+	} {
 		name = strings.TrimPrefix(name, prefix)
 	}
 	return name

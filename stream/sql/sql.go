@@ -188,6 +188,9 @@ func ParseAs(text string, opts Options) ([]Raw, error) {
 	return parse.ParseAs(text, dialect, metered(opts).Meter)
 }
 
+// OpensStatementSet reports whether a text begins a statement set; see parse.OpensStatementSet.
+func OpensStatementSet(text string) bool { return parse.OpensStatementSet(text) }
+
 // SettingsOf returns the settings that a statement names for itself with SET STATEMENT.
 func SettingsOf(text string) value.Settings { return parse.SettingsOf(text) }
 

@@ -6,6 +6,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/fn"
+	"weir/stream/fn/flink"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/numbers"
 	"weir/stream/fn/texts"
@@ -30,7 +31,7 @@ type table struct {
 var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
-	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(),
+	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
 )
 
 // Find returns the overload with the given ID and the kinds of its arguments, or nil if there is

@@ -52,7 +52,7 @@ func (c *change) rebind(names []string, col int) error {
 		if c.Options.StrictStatements {
 			k.SQL = c.checkText(withoutWidening(checkOf(*k), col))
 		}
-		raw, err := parse.Query("SELECT "+k.SQL, c.Meter)
+		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
 		if err != nil {
 			return err
 		}

@@ -82,6 +82,10 @@ func bindBy(
 	if err != nil {
 		return nil, b.AsError(err)
 	}
+	for _, n := range raw.Notices {
+		b.Notices = append(b.Notices,
+			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
+	}
 	info := st.Common()
 	slices.Sort(b.Bases)
 	info.Role, info.Bases = b.UsesRole, slices.Compact(b.Bases)

@@ -54,7 +54,7 @@ func (b *Binder) transaction(s *ast.TransactionStmt) (statement.Statement, error
 	case ast.TRANS_STMT_BEGIN, ast.TRANS_STMT_START:
 		return &statement.Begin{
 			ReadOnly: readOnly(s.Options), Isolation: isolation(s.Options),
-			Start: s.Kind == ast.TRANS_STMT_START,
+			Start: s.Kind == ast.TRANS_STMT_START, StatementSet: b.Raw.Clauses.StatementSet,
 		}, nil
 	case ast.TRANS_STMT_COMMIT:
 		return &statement.Commit{Chain: s.Chain}, nil

@@ -82,6 +82,9 @@ func (b *Binder) scalarCall(
 	if s, ok, err := b.functionCast(f, name, c); ok {
 		return s, err
 	}
+	if b.CallsFlink(f) {
+		return b.flinkCall(f, name, c)
+	}
 	switch name {
 	case "now", "transaction_timestamp", "statement_timestamp", "current_timestamp":
 		if f.Args == nil || len(f.Args.Items) == 0 {
@@ -118,6 +121,11 @@ func (b *Binder) scalarCall(
 	}
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
+	}
+	if name == "to_timestamp" {
+		if s, ok, err := b.flinkTimestamp(at, args); ok {
+			return s, err
+		}
 	}
 	if jsonName := b.JSONName(f); jsonName != "" {
 		if s, ok, err := b.ApplyJSON(at, jsonName, args); ok {

@@ -163,6 +163,7 @@ type tableShape struct {
 	checks      []check
 	defaults    []columnDefault
 	computed    []columnDefault // GENERATED ALWAYS AS ... STORED
+	inferred    map[int]bool    // the computed columns that take the type of their expression
 	key         []int
 	keyAt       int
 	likes       int              // number of LIKE clauses bound so far
@@ -185,7 +186,7 @@ type columnDefault struct {
 
 // shape adds the columns of the column list to r, and then collects the table constraints.
 func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, error) {
-	out := &tableShape{scope: &scope.Scope{Tables: []string{r.Name}}}
+	out := &tableShape{scope: &scope.Scope{Tables: []string{r.Name}}, inferred: map[int]bool{}}
 	var constraints []*ast.Constraint
 	for _, n := range scope.Items(s.TableElts) {
 		switch n := n.(type) {
@@ -212,7 +213,10 @@ func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, err
 	if len(r.Columns) == 0 {
 		return nil, b.Errorf(s.Relation.Location(), scope.StateBadTable, "a relation needs a column")
 	}
-	return out, nil
+	if err := b.inferTypes(r, out); err != nil {
+		return nil, err
+	}
+	return out, b.inlineComments(r)
 }
 
 func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShape) error {
@@ -228,7 +232,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if b.Options.Programs && r.Kind == catalog.Table {
 		typeName, serial = sequence.Serial(typeName)
 	}
-	t, err := b.ColumnType(typeName)
+	t, err := b.declaredOrInferred(n, typeName, out, len(r.Columns))
 	if err == nil {
 		t, length, err = b.ColumnCollation(t, length, n.Collclause)
 	}

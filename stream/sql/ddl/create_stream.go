@@ -28,7 +28,8 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 	}
 	if sh.key != nil {
 		return nil, b.Unsupported(sh.keyAt, "PRIMARY KEY on a stream is",
-			"A stream keeps every row; use CREATE TABLE for rows that replace each other.")
+			"A stream keeps every row; use CREATE TABLE without a watermark for rows that replace each "+
+				"other.")
 	}
 	if err := b.watermarks(r); err != nil {
 		return nil, err

@@ -148,6 +148,8 @@ func (b *Binder) relationToDrop(
 		return nil, b.Errorf(at, scope.StateWrongObject,
 			"%q belongs to %q and cannot be dropped separately", name,
 			b.Catalog.ByID(r.Of).Name)
+	case r.Kind == catalog.Stream && kind == catalog.Table && b.Options.FlinkSQL &&
+		strings.HasPrefix(r.SQL, "CREATE TABLE"): // with a watermark or APPEND ONLY
 	case r.Kind != kind:
 		return nil, b.wrongKind(at, r, "a "+word)
 	}

@@ -191,6 +191,12 @@ func targetFields(r *catalog.Relation) []plan.Field {
 func (b *Binder) insertRow(
 	row []scope.Scalar, r *catalog.Relation, cols []int, listed bool, at int,
 ) ([]expr.Expr, error) {
+	if !listed && b.Options.FlinkSQL && len(row) < len(cols) &&
+		!slices.ContainsFunc(row, func(s scope.Scalar) bool { return s.IsDefault }) {
+		if physical := b.PhysicalColumns(r, cols); len(physical) == len(row) {
+			cols = physical
+		}
+	}
 	if len(row) > len(cols) {
 		return nil, b.Errorf(row[len(cols)].At, scope.StateSyntax,
 			"INSERT has more expressions than target columns")

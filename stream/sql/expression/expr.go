@@ -1,12 +1,14 @@
 package expression
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
@@ -164,9 +166,27 @@ func (b *Binder) columnRef(e *ast.ColumnRef, c *Context) (scope.Scalar, error) {
 		return b.starRow(e, parts[0], c)
 	}
 	s, err := b.Find(c.Scope, e)
+	if err != nil && b.Options.FlinkSQL && scope.LastPart(e.Fields) == "window_time" &&
+		b.AsError(err).SQLState == scope.StateNoColumn {
+		return b.windowTime(e, c, err)
+	}
 	c.note(s)
 	c.noteAll(s.Fields)
 	return s, err
+}
+
+// windowTime binds Flink's column window_time, which it derives from window_end. It returns missing
+// if there is no window.
+func (b *Binder) windowTime(e *ast.ColumnRef, c *Context, missing error) (scope.Scalar, error) {
+	qualifier := slices.Clip(e.Fields.Items[:len(e.Fields.Items)-1])
+	ref := ast.NewColumnRef(append(qualifier, ast.NewString(plan.WindowEndName))...)
+	ref.SetLocation(e.Location())
+	end, err := b.Find(c.Scope, ref)
+	if err != nil {
+		return end, missing
+	}
+	c.note(end)
+	return b.WindowTime(end)
 }
 
 // nullTest binds IS NULL and IS NOT NULL, including those on rows.

@@ -110,12 +110,8 @@ func (b *Binder) windowInput(n ast.Node, fn string) (in windowInput, err error) 
 func (b *Binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall) error {
 	args := call.Args.Items
 	var err error
-	if s.GapMicros, err = b.FixedInterval(args[2], "the gap of a session"); err != nil {
+	if s.GapMicros, err = b.sessionGap(args[2]); err != nil {
 		return err
-	}
-	if s.GapMicros <= 0 {
-		return b.Errorf(args[2].Location(), scope.StateBadParameter,
-			"the gap of a session must be positive")
 	}
 	keys := args[3:]
 	for _, p := range b.Raw.Clauses.Partitions {
@@ -150,6 +146,15 @@ func (b *Binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 		s.PartitionBy = append(s.PartitionBy, col.Index)
 	}
 	return nil
+}
+
+// sessionGap evaluates the gap of a session, in microseconds.
+func (b *Binder) sessionGap(n ast.Node) (int64, error) {
+	gap, err := b.FixedInterval(n, "the gap of a session")
+	if err == nil && gap <= 0 {
+		err = b.Errorf(n.Location(), scope.StateBadParameter, "the gap of a session must be positive")
+	}
+	return gap, err
 }
 
 // functionOf is the one function call of a FROM item, nil if it is anything else.

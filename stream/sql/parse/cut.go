@@ -15,12 +15,14 @@ type cutter struct {
 	text    []byte // the whole text up to the end of the statement
 	clauses Clauses
 	former  bool // version 1 of the rules: see ParseAs
+	newest  bool // the dialect Newest
 	meter   *cost.Meter
 }
 
 // cutAll runs every cutter. Each looks for one clause and leaves others alone.
 func (c *cutter) cutAll() error {
 	for _, cut := range []func() error{
+		c.cutStatementSet, c.cutComments,
 		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
 		c.cutDropStream, c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,

@@ -6,6 +6,9 @@
 //
 //	text ─ limits ─ tokens ─ split at ; ─ depth ─ cut streaming clauses ─ grammar ─ locate ─ Raw
 //
+// Before the text is split, the syntax of Flink and RisingWave that has an equivalent in Weir is
+// translated to it (flink.go). Errors still point into the text as written.
+//
 // The grammar's trees carry no positions; the last stage walks them in source order beside the
 // tokens and gives every node the byte offset of its first own token.
 //

@@ -23,7 +23,7 @@ type Dialect uint8
 // The dialects.
 const (
 	Newest     Dialect = iota
-	NoSettings         // version 2: without SET STATEMENT
+	NoSettings         // version 2: without SET STATEMENT and the syntax of Flink
 	Former             // version 1: what the grammar misreads stays so, and the text is shorter
 )
 
@@ -36,26 +36,71 @@ const (
 )
 
 // ParseAs is Parse of a dialect, within a budget.
-func ParseAs(text string, d Dialect, meter *cost.Meter) (out []Raw, err error) {
-	if over := meter.Run(func() { out, err = parseAll(text, d, meter) }); over != nil {
+func ParseAs(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
+	return parseWith(text, d, (*translator).statement, meter)
+}
+
+// parseWith is ParseAs with the given rules for translating the syntax of Flink.
+func parseWith(
+	text string, d Dialect, rules func(*translator) error, meter *cost.Meter,
+) (out []Raw, err error) {
+	if over := meter.Run(func() {
+		if d == Newest {
+			out, err = parseNewest(text, rules, meter)
+		} else {
+			out, err = parseFrozen(text, d, meter)
+		}
+	}); over != nil {
 		return nil, TooMuchWork(over)
 	}
 	return out, err
 }
 
-func parseAll(text string, d Dialect, meter *cost.Meter) (out []Raw, err error) {
-	limit, former := anySize, d == Former
-	if former {
+// parseFrozen parses a text as validators of protocol version 1 or 2 do.
+func parseFrozen(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
+	limit := anySize
+	if d == Former {
 		limit = formerSize
 	}
 	toks, err := lexWithin(text, limit, meter)
-	if err == nil && !former {
+	if err == nil && d != Former {
 		text, toks, err = plainEscapes(text, toks, meter)
 	}
 	if err != nil {
 		return nil, err
 	}
-	r := reading{source: text, text: []byte(text), former: former, meter: meter}
+	return parseAll(text, toks, d, meter)
+}
+
+// parseNewest translates a text and parses the result.
+func parseNewest(text string, rules func(*translator) error, meter *cost.Meter) ([]Raw, error) {
+	text, toks, err := lexNewest(text, meter)
+	if err != nil {
+		return nil, err
+	}
+	t, err := translate(text, toks, rules)
+	if err != nil {
+		return nil, err
+	}
+	if len(t.edits) > 0 {
+		text = t.apply()
+		if toks, err = lexWithin(text, anySize, meter); err != nil {
+			return nil, t.relocate(text, err)
+		}
+	}
+	out, err := parseAll(text, toks, Newest, meter)
+	for i := range out {
+		if out[i].Notices = t.notices[i]; len(t.edits) > 0 {
+			out[i].translation = t
+		}
+	}
+	return out, t.relocate(text, err)
+}
+
+func parseAll(text string, toks []token, d Dialect, meter *cost.Meter) (out []Raw, err error) {
+	r := reading{
+		source: text, text: []byte(text), former: d == Former, newest: d == Newest, meter: meter,
+	}
 	for len(toks) > 0 {
 		n := 0
 		for n < len(toks) && !toks[n].punct(';') {
@@ -88,13 +133,14 @@ type reading struct {
 	text   []byte // a copy of source, in which cutters overwrite what the grammar must not see
 	done   int    // where the last statement ended; the grammar does not read the text before
 	former bool   // version 1 of the rules: see ParseAs
+	newest bool   // the dialect Newest
 	meter  *cost.Meter
 }
 
 // over returns the reading of another text of the same length.
 func (r *reading) over(text []byte) *reading {
 	r.meter.Pay(len(text) / 8)
-	return &reading{source: string(text), text: text, done: r.done, meter: r.meter}
+	return &reading{source: string(text), text: text, done: r.done, newest: r.newest, meter: r.meter}
 }
 
 // in parses one statement of a dialect.
@@ -127,7 +173,10 @@ func (r *reading) statement(toks []token) (Raw, error) {
 	if err := checkNesting(r.source, toks); err != nil {
 		return Raw{}, err
 	}
-	c := cutter{source: r.source, toks: toks, text: r.text[:end], former: r.former, meter: r.meter}
+	c := cutter{
+		source: r.source, toks: toks, text: r.text[:end], former: r.former, newest: r.newest,
+		meter: r.meter,
+	}
 	blank(c.text[r.done:start])
 	if err := c.cutAll(); err != nil {
 		return Raw{}, err

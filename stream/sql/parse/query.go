@@ -17,10 +17,24 @@ var (
 // Query parses a text that consists of one query. It passes no other kind of statement to the
 // grammar, because the browser build has a grammar that is reduced to queries.
 func Query(text string, meter *cost.Meter) (Raw, error) {
+	text, toks, err := lexNewest(text, nil)
+	if err != nil {
+		return Raw{}, err
+	}
+	return oneQuery(text, toks, Newest, meter)
+}
+
+// PlainQuery is like Query without the syntax of Flink, as validators of every protocol version
+// need it.
+func PlainQuery(text string, meter *cost.Meter) (Raw, error) {
 	toks, err := lex(text)
 	if err != nil {
 		return Raw{}, err
 	}
+	return oneQuery(text, toks, NoSettings, meter)
+}
+
+func oneQuery(text string, toks []token, d Dialect, meter *cost.Meter) (Raw, error) {
 	var first []token
 	for i, t := range toks {
 		if !t.punct(';') && (i == 0 || toks[i-1].punct(';')) {
@@ -41,7 +55,7 @@ func Query(text string, meter *cost.Meter) (Raw, error) {
 		!t.is("table") {
 		return Raw{}, errNotQuery
 	}
-	raws, err := ParseAs(text, Newest, meter)
+	raws, err := parseWith(text, d, (*translator).expressions, meter)
 	if err != nil {
 		return Raw{}, err
 	}

@@ -10,7 +10,8 @@ import (
 // Raw is one parsed statement.
 type Raw struct {
 	// Text is the statement as written, without its semicolon and the space around it. What the
-	// grammar would misread is written otherwise (see ParseAs), in as many bytes.
+	// grammar would misread is written otherwise (see ParseAs), in as many bytes, and the
+	// syntax of Flink is translated.
 	Text string
 	// Offset is the byte offset of Text in the whole text.
 	Offset int
@@ -25,9 +26,12 @@ type Raw struct {
 	Clauses Clauses
 	// Settings are those of SET STATEMENT ... FOR, which is no part of Text; nil without it.
 	Settings *value.Settings
+	// Notices are warnings for the client.
+	Notices []Notice
 
-	source string  // the whole text
-	merged *merged // see Merged
+	source      string       // the whole text, after translation
+	translation *translation // nil if nothing was translated
+	merged      *merged      // see Merged
 }
 
 // Clauses are the streaming clauses of a statement.
@@ -66,6 +70,10 @@ type Clauses struct {
 	// IgnoreNulls are the calls with IGNORE NULLS, by the byte offsets of their names.
 	IgnoreNulls map[int]bool
 	Flush       bool // FLUSH
+	// Comments are the COMMENT clauses of CREATE TABLE.
+	Comments []Comment
+	// StatementSet is BEGIN STATEMENT SET, which Tree has as BEGIN.
+	StatementSet bool
 }
 
 // Name is a name with its byte offset in the whole text.
@@ -115,6 +123,9 @@ func (c *Clauses) Whole() bool {
 func (r *Raw) Position(offset int) int {
 	if offset <= 0 && r.Offset > 0 {
 		return 0
+	}
+	if r.translation != nil {
+		return r.translation.position(offset)
 	}
 	return position(r.source, offset)
 }

@@ -11,7 +11,8 @@ import (
 // semicolon, or empty if that contains no tokens. open reports whether rest has an unterminated
 // quote or comment.
 func Split(text string) (statements []string, rest string, open bool) {
-	lx := parser.NewLexer(text)
+	plain, _ := plainBackticks(text) // Parse reports the error
+	lx := parser.NewLexer(plain)
 	start, content := 0, false
 	for {
 		t := lx.NextToken()

@@ -21,8 +21,9 @@ type Block struct {
 	overs      expression.WindowCalls
 	calls      expression.SetCalls
 	group      scope.ExprSet
-	hasGroupBy bool    // the block has a GROUP BY clause
-	sets       [][]int // grouping sets as indexes into group; nil for a plain GROUP BY
+	hasGroupBy bool      // the block has a GROUP BY clause
+	sets       [][]int   // grouping sets as indexes into group; nil for a plain GROUP BY
+	windowEnd  expr.Expr // the end of the window of HOP or SESSION in GROUP BY, or nil
 	having     expr.Expr
 	Outs       []scope.Scalar
 	Names      []string
@@ -49,6 +50,9 @@ func (b *Binder) block(q *ast.SelectStmt) (*Block, error) {
 			return nil, err
 		}
 	}
+	if err := b.groupWindow(blk, q.GroupClause); err != nil {
+		return nil, err
+	}
 	if err := b.windowClause(blk, q.WindowClause); err != nil {
 		return nil, err
 	}
@@ -72,6 +76,16 @@ func (b *Binder) block(q *ast.SelectStmt) (*Block, error) {
 	}
 	blk.distinct = q.DistinctClause != nil && blk.on == nil
 	return blk, b.checkGroupings(blk)
+}
+
+// groupWindow assigns the rows of a block to the windows of HOP or SESSION in its GROUP BY, if it
+// has one. The call itself groups by the start of the window.
+func (b *Binder) groupWindow(blk *Block, by *ast.NodeList) error {
+	n, err := b.GroupWindow(blk.in, blk.Scope, by)
+	if n != nil {
+		blk.in, blk.windowEnd = n, blk.Scope.Cols[len(blk.Scope.Cols)-1].Scalar(0).Expr
+	}
+	return err
 }
 
 // ctx returns the context for binding a clause over the block's groups. It allows aggregates and,

@@ -32,6 +32,12 @@ func (b *Binder) groupBy(blk *Block, list *ast.NodeList, unique bool) error {
 			return err
 		}
 	}
+	if blk.windowEnd != nil {
+		end, _ := blk.group.Add(blk.windowEnd)
+		for i := range sets {
+			sets[i] = b.unionOf(sets[i], []int{end})
+		}
+	}
 	if unique {
 		b.Pay(len(sets) * len(sets) * len(blk.group.List))
 		sets = uniqueSets(sets)

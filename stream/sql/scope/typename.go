@@ -48,6 +48,9 @@ func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 	if t.ArrayBounds != nil && len(t.ArrayBounds.Items) > 0 {
 		return b.arrayType(t)
 	}
+	if k, ok := flinkTypes[name]; ok && b.KnowsFlink() {
+		return b.flinkType(k, name, t)
+	}
 	if out, ok, err := b.declaredType(name, t); ok {
 		return out, err
 	}

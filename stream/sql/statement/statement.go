@@ -343,6 +343,8 @@ type Begin struct {
 	ReadOnly  string // "on", "off", or empty for the session's default
 	Isolation string // such as "repeatable read"; empty for the session's default
 	Start     bool   // as START TRANSACTION
+	// StatementSet marks the transaction as a statement set of Flink.
+	StatementSet bool
 }
 
 // Commit ends a transaction block and submits it.

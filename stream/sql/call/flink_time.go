@@ -1,0 +1,195 @@
+package call
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/expr"
+	"weir/stream/fn/flink"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/scope"
+	"weir/stream/value"
+)
+
+// point checks that s is a point in time. A text is read as a timestamp.
+func (x *expansion) point(s scope.Scalar) scope.Scalar {
+	switch s.Type().Kind {
+	case value.Timestamp, value.TimestampTZ, value.Date:
+		return s
+	case value.Null, value.Text:
+		return x.cast(s, value.Timestamp)
+	}
+	return x.keep(s, x.b.Errorf(s.At, value.StateUndefined,
+		"%s needs a timestamp or a date, not %s", strings.ToUpper(x.name), s.Type()))
+}
+
+// local converts a point in time to a timestamp in the session's time zone.
+func (x *expansion) local(s scope.Scalar) scope.Scalar {
+	return x.cast(x.point(s), value.Timestamp)
+}
+
+// unit reads the name of a time unit.
+func (x *expansion) unit(s scope.Scalar) string {
+	c, _ := s.Expr.(expr.Const)
+	unit := strings.ToLower(c.D.S)
+	if months, micros := flink.UnitSize(unit); months == 0 && micros == 0 {
+		x.keep(s, x.b.Unsupported(x.at, "this time unit of "+strings.ToUpper(x.name)+" is",
+			"Use SECOND, MINUTE, HOUR, DAY, WEEK, MONTH, QUARTER or YEAR."))
+	}
+	return unit
+}
+
+// epoch returns the whole seconds since 1970.
+func (x *expansion) epoch(s scope.Scalar) scope.Scalar {
+	return x.cast(x.apply("floor", x.apply("extract", x.text("epoch"), s)), value.Int8)
+}
+
+// field binds YEAR(t), HOUR(t) and their relatives.
+func (x *expansion) field(s scope.Scalar) scope.Scalar {
+	field := x.name
+	switch field {
+	case "dayofyear":
+		field = "doy"
+	case "dayofmonth":
+		field = "day"
+	case "dayofweek":
+		field = "dow"
+	}
+	if k := s.Type().Kind; k != value.Time && k != value.Interval {
+		s = x.point(s)
+	}
+	switch s = x.apply("extract", x.text(field), s); field {
+	case "second":
+		s = x.apply("trunc", s)
+	case "dow": // Sunday is 1
+		s = x.apply("+", s, x.integer(1))
+	}
+	return x.cast(s, value.Int8)
+}
+
+// difference binds TIMESTAMPDIFF. Between two instants it counts in UTC, as Flink does.
+func (x *expansion) difference(unit string, from, to scope.Scalar) scope.Scalar {
+	args := []scope.Scalar{x.text(unit), from, to}
+	instants := from.Type().Kind == value.TimestampTZ && to.Type().Kind == value.TimestampTZ
+	for i := 1; i < len(args); i++ {
+		if instants {
+			args[i] = x.inUTC(args[i], value.Timestamp)
+		} else {
+			args[i] = x.local(args[i])
+		}
+	}
+	return x.flink(x.name, args...)
+}
+
+// inUTC is AT TIME ZONE 'UTC'. Unlike a cast, it means the same when it is printed and read again.
+func (x *expansion) inUTC(s scope.Scalar, to value.Kind) scope.Scalar {
+	return x.cast(x.apply("timezone", x.text("UTC"), s), to)
+}
+
+// add binds TIMESTAMPADD. An instant moves in UTC, as in Flink, so a day always has 24 hours.
+func (x *expansion) add(unit string, count, to scope.Scalar) scope.Scalar {
+	switch count.Type().Kind {
+	case value.Null, value.Int2, value.Int4, value.Int8:
+	default:
+		return x.keep(count, x.b.Errorf(count.At, value.StateUndefined,
+			"TIMESTAMPADD needs an integer, not %s", count.Type()))
+	}
+	months, micros := flink.UnitSize(unit)
+	step := x.apply("*", x.cast(count, value.Int8),
+		scope.IntervalAt(x.at, value.IntervalValue{Months: months, Micros: micros}))
+	switch to = x.point(to); {
+	case to.Type().Kind == value.TimestampTZ && months != 0:
+		return x.inUTC(x.apply("+", x.inUTC(to, value.Timestamp), step), value.TimestampTZ)
+	case to.Type().Kind == value.Date && micros%value.MicrosPerDay == 0:
+		return x.cast(x.apply("+", to, step), value.Date)
+	}
+	return x.apply("+", to, step)
+}
+
+// round binds FLOOR(t TO unit) and CEIL(t TO unit).
+func (x *expansion) round(unit string, s scope.Scalar) scope.Scalar {
+	s = x.point(s)
+	kind := s.Type().Kind
+	if kind == value.Date {
+		s = x.cast(s, value.Timestamp)
+	}
+	step := value.IntervalValue{Days: 1}
+	before := step
+	months, micros := flink.UnitSize(unit)
+	switch {
+	case x.name != "floor" && (months != 0 || unit == "week"):
+		return x.keep(s, x.b.Unsupported(x.at, "CEIL to a unit longer than a day is",
+			"Use FLOOR and add an interval."))
+	case x.name != "floor":
+		if before = (value.IntervalValue{Micros: 1}); unit != "day" {
+			step = value.IntervalValue{Micros: micros}
+		}
+		s = x.apply("date_trunc", x.text(unit), x.apply("-", s, scope.IntervalAt(x.at, before)))
+		s = x.apply("+", s, scope.IntervalAt(x.at, step))
+	case unit == "week": // Flink's weeks begin on Sunday here
+		s = x.apply("date_trunc", x.text(unit), x.apply("+", s, scope.IntervalAt(x.at, step)))
+		s = x.apply("-", s, scope.IntervalAt(x.at, before))
+	default:
+		s = x.apply("date_trunc", x.text(unit), s)
+	}
+	return x.cast(s, kind)
+}
+
+// GroupWindowName returns a name for the window of HOP or SESSION with the arguments of f. Package
+// from adds the bounds of a window in GROUP BY to the scope, as two hidden columns with that name.
+func (b *Binder) GroupWindowName(f *ast.FuncCall, sc *scope.Scope) (string, error) {
+	name, _, _ := strings.Cut(scope.CalledName(f), "_")
+	args, err := b.Exprs(f.Args, &expression.Context{Scope: sc, Clause: "GROUP BY"})
+	if err != nil {
+		return "", err
+	}
+	time, ok := args[0].Expr.(expr.Column)
+	if !ok {
+		return "", b.Errorf(args[0].At, scope.StateMismatch, "the time of a window must be a column")
+	}
+	name += fmt.Sprintf("\x00%d", time.Index) // no identifier contains NUL
+	for _, size := range args[1:] {
+		if size, err = b.CoerceUntyped(size, value.Of(value.Interval)); err != nil {
+			return "", err
+		}
+		d, _ := b.ConstantOf(size.Expr)
+		micros, _ := d.V.Span().Int64()
+		name += fmt.Sprintf(" %d", micros)
+	}
+	return name, nil
+}
+
+// groupWindowCall binds HOP, SESSION and the functions that return the bounds of a group window.
+func (b *Binder) groupWindowCall(
+	f *ast.FuncCall, name string, c *expression.Context,
+) (s scope.Scalar, err error) {
+	window, bound, _ := strings.Cut(name, "_")
+	if window == "tumble" {
+		if s, err = b.tumbleExpr(f, "tumble_end", c); err != nil {
+			return s, err
+		}
+		return b.WindowTime(s)
+	}
+	sc := cmp.Or(c.Scope, &scope.Scope{})
+	hidden, err := b.GroupWindowName(f, sc)
+	if err != nil {
+		return s, err
+	}
+	b.PaySearch(len(sc.Cols))
+	for i, start := range sc.Cols {
+		switch {
+		case start.Name != hidden:
+		case bound == "" || bound == "start":
+			return start.Scalar(f.Location()), nil
+		case bound == "end":
+			return sc.Cols[i+1].Scalar(f.Location()), nil
+		default:
+			return b.WindowTime(sc.Cols[i+1].Scalar(f.Location()))
+		}
+	}
+	return s, b.Errorf(f.Location(), scope.StateGrouping,
+		"%s needs GROUP BY %s with the same arguments", strings.ToUpper(name), strings.ToUpper(window))
+}
