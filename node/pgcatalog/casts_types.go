@@ -16,7 +16,7 @@ import (
 // absentTypes lists PostgreSQL's built-in types that have no row in Weir's pg_type. Clients compare
 // with them, as in 'xml'::regtype, so their names must resolve.
 var absentTypes = map[string]struct{ oid, array int }{
-	"regproc": {24, 1008}, "tid": {27, 1010}, "cid": {29, 1012}, "xml": {142, 143},
+	"regproc": {24, 1008}, "cid": {29, 1012}, "xml": {142, 143},
 	"unknown": {705, 0}, "macaddr8": {774, 775}, "money": {790, 791}, "aclitem": {1033, 1034},
 	"bit": {1560, 1561}, "refcursor": {1790, 2201}, "regprocedure": {2202, 2207},
 	"regclass": {2205, 2210}, "regtype": {2206, 2211}, "cstring": {cstringType, 1263},
