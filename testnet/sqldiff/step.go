@@ -201,7 +201,8 @@ var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
 		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
-		`can only be updated to DEFAULT|automatically to type json|operator does not exist: .*mood`)
+		`can only be updated to DEFAULT|automatically to type json|operator does not exist: .*mood|` +
+		`query-specified row type do not match`) // a MERGE with several SET (a) = (SELECT ...)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with the given SQLSTATE.
 func tolerated(f flags, state string) bool {
