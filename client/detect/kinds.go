@@ -93,7 +93,7 @@ func NumberKinds(text string) (kinds Kinds) {
 	}
 	for _, is := range []Kinds{IsNumber, IsFloat} {
 		t := is.Type()
-		if d, err := value.Parse(text, t); err == nil && !rounds(text, t, d) {
+		if d, err := value.Parse(text, t); err == nil && !Rounds(text, t, d) {
 			kinds |= is
 		}
 	}

@@ -128,7 +128,7 @@ func parse(text string, t value.Type) (value.Datum, string) {
 // parse parses text in SQL syntax, and records whether t rounds it.
 func (r *Parser) parse(text string, t value.Type) (value.Datum, string) {
 	d, reason := parse(text, t)
-	if reason == "" && rounds(text, t, d) {
+	if reason == "" && Rounds(text, t, d) {
 		r.rounded = true
 	}
 	return d, reason

@@ -16,9 +16,9 @@ func (r *Parser) Rounded() bool {
 	return rounded
 }
 
-// rounds reports whether d, which is text parsed as type t, differs from the value that text
+// Rounds reports whether d, which is text parsed as type t, differs from the value that text
 // denotes.
-func rounds(text string, t value.Type, d value.Datum) bool {
+func Rounds(text string, t value.Type, d value.Datum) bool {
 	switch t.Kind {
 	case value.Numeric:
 		digits, exponent := significand(text)
@@ -51,7 +51,7 @@ func roundsElement(text string, elem value.Type, d value.Datum) bool {
 	}
 	values := value.ArrayElems(d)
 	for i, e := range value.ArrayElems(texts) {
-		if !e.IsNull() && i < len(values) && rounds(e.S, elem, values[i]) {
+		if !e.IsNull() && i < len(values) && Rounds(e.S, elem, values[i]) {
 			return true
 		}
 	}

@@ -27,6 +27,10 @@ type format interface {
 
 // Decoder turns records into rows of one relation. It is not safe for concurrent use.
 type Decoder struct {
+	// Log, if not nil, is told when a column rounds values.
+	Log     func(format string, args ...any)
+	rounded []int64 // the number of rounded values in each column
+
 	rule    frame.Rule
 	schema  *client.Schema
 	cols    []detect.Column
@@ -59,9 +63,10 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 ) {
 	z := &Decoder{
 		rule: rule, schema: schema, part: part,
-		opt:    detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
-		filled: make([]bool, len(schema.Types)),
-		fields: jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
+		opt:     detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
+		rounded: make([]int64, len(schema.Types)),
+		filled:  make([]bool, len(schema.Types)),
+		fields:  jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
 	}
 	if err := z.opt.Check(); err != nil {
 		return nil, fmt.Errorf("source %s, frame %q: %s", s.Name, rule,
@@ -264,10 +269,29 @@ func (s *Decoder) set(i int, text string, row []value.Datum) error {
 		return s.parse(i, text, row)
 	}
 	d, reason := s.parseField(text, t)
+	rounded := s.reading.Rounded()
 	if reason != "" {
 		return s.columnError(i, reason)
 	}
 	row[i] = d
+	if rounded {
+		return s.noteRounding(i, text, d)
+	}
+	return nil
+}
+
+// noteRounding refuses or reports a plain field that column i stores as d, with fewer digits. It
+// reports the first such value, the tenth, the hundredth and so on.
+func (s *Decoder) noteRounding(i int, text string, d value.Datum) error {
+	if s.rule.Exact {
+		return s.columnError(i, fmt.Sprintf("%.60q would be rounded to %s", text, value.Format(d)))
+	}
+	s.rounded[i]++
+	n := s.rounded[i]
+	if s.Log != nil && !s.rule.Round && strings.TrimRight(strconv.FormatInt(n, 10), "0") == "1" {
+		s.Log("column %q rounds %.60q to %s (rounded values so far: %d): change its type, or add exact "+
+			"to the frame to make such records dead letters", s.cols[i].Name, text, value.Format(d), n)
+	}
 	return nil
 }
 
@@ -335,6 +359,9 @@ func (s *Decoder) parse(i int, text string, row []value.Datum) error {
 		return s.columnError(i, err.Msg)
 	}
 	row[i] = d
+	if detect.Rounds(text, s.schema.Types[i], d) {
+		return s.noteRounding(i, text, d)
+	}
 	return nil
 }
 

@@ -120,11 +120,13 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 		return s.set(c, raw, row)
 	case t.Kind == value.Array && raw[0] == '[':
 		s.filled[c] = true
-		d, err := parseArray(s, raw, t.ElemType())
+		d, rounded, err := parseArray(s, raw, t.ElemType())
 		if err != nil {
 			return s.columnError(c, err.Msg)
 		}
-		row[c] = d
+		if row[c] = d; rounded {
+			return s.noteRounding(c, raw, d)
+		}
 		return nil
 	}
 	s.filled[c] = true
@@ -135,11 +137,13 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 	return s.parse(c, raw, row)
 }
 
-// parseArray converts a JSON array to an SQL array.
-func parseArray(s *Decoder, raw string, elem value.Type) (value.Datum, *value.Error) {
+// parseArray converts a JSON array to an SQL array, and reports whether it rounded an element.
+func parseArray(s *Decoder, raw string, elem value.Type) (
+	_ value.Datum, rounded bool, _ *value.Error,
+) {
 	var parts []json.RawMessage
 	if err := json.Unmarshal([]byte(raw), &parts); err != nil {
-		return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
+		return value.NullDatum, false, value.Errorf(value.StateBadText, "%v", err)
 	}
 	elems := make([]value.Datum, len(parts))
 	for i, p := range parts {
@@ -150,16 +154,16 @@ func parseArray(s *Decoder, raw string, elem value.Type) (value.Datum, *value.Er
 		if text[0] == '"' && elem.Kind != value.JSONB {
 			var err error
 			if text, err = unquote(text); err != nil {
-				return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
+				return value.NullDatum, false, value.Errorf(value.StateBadText, "%v", err)
 			}
 		}
 		d, wrong := detect.Parse(s.schema.Relation.Storage, text, elem)
 		if wrong != nil {
-			return d, wrong
+			return d, false, wrong
 		}
-		elems[i] = d
+		elems[i], rounded = d, rounded || detect.Rounds(text, elem, d)
 	}
-	return value.NewArray(elem, elems), nil
+	return value.NewArray(elem, elems), rounded, nil
 }
 
 // unquote decodes a JSON string that contains escapes.

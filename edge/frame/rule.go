@@ -76,6 +76,7 @@ type Rule struct {
 	Unavailable string // Debezium's placeholder for an unchanged value, if not the default
 	Binary      string // base64 or hex: the encoding of bytes in strings
 	Round       bool   // values of records with a schema may be rounded to fit their columns
+	Exact       bool   // values of records without a schema may not be rounded either
 
 	text string
 }
@@ -124,8 +125,8 @@ func (r *Rule) set(name, v string, hasValue bool) (err error) {
 		case "debezium":
 			r.Debezium = true
 			return nil
-		case "round":
-			r.Round = true
+		case "round", "exact":
+			r.Round, r.Exact = name == "round", name == "exact"
 			return nil
 		case Text, JSON, CSV, OCMF, Avro, Protobuf:
 			if r.Format != "" {

@@ -202,7 +202,12 @@ func (in *input) find(ctx context.Context, r *replay) (flows []*flow, err error)
 // decoderFor returns the decoder factory for the records of a partition.
 func (in *input) decoderFor(part string) decoderFactory {
 	return func(schema *client.Schema) (ingest.Decoder, error) {
-		return decode.New(in.rule, in.settings, part, schema)
+		d, err := decode.New(in.rule, in.settings, part, schema)
+		if err != nil {
+			return nil, err
+		}
+		d.Log = in.log
+		return d, nil
 	}
 }
 
