@@ -93,9 +93,8 @@ func bindBy(
 	info.Draws, info.Sets, info.Numbered = b.HasVolatile, b.CallsSetval, b.NewSequences
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
 	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
-	info.Collates, info.RoundsKey = b.Collates(), b.RoundsKey
-	info.Converts, info.CTIDs = b.Converts, b.CTIDs
-	info.Recalls, info.Parts = b.CallsCurrval, b.Parts
+	info.Collates, info.Converts, info.RoundsKey = b.Collates(), b.Converts, b.RoundsKey
+	info.Recalls, info.Parts, info.CTIDs = b.CallsCurrval, b.Parts, b.CTIDs
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true
 	}

@@ -37,11 +37,7 @@ func (l *locator) statement(n ast.Node) bool {
 	case *ast.Constraint:
 		l.constraint(s)
 	case *ast.CreateTableAsStmt:
-		if s.Into != nil {
-			l.node(s.Into.Rel)
-			l.names(s.Into.ColNames)
-			l.list(s.Into.Options)
-		}
+		l.into(s.Into)
 		l.node(s.Query)
 	case *ast.ViewStmt:
 		l.node(s.View)
@@ -74,6 +70,14 @@ func (l *locator) statement(n ast.Node) bool {
 		return false
 	}
 	return true
+}
+
+func (l *locator) into(c *ast.IntoClause) {
+	if c != nil {
+		l.node(c.Rel)
+		l.names(c.ColNames)
+		l.list(c.Options)
+	}
 }
 
 func (l *locator) merge(s *ast.MergeStmt) {
