@@ -280,7 +280,7 @@ func (t *fetchedRows) Indexes(relation uint32) []*catalog.Index {
 	all := t.s.Indexes(relation)
 	for _, c := range t.s.opened[relation] { // an index on a sealed column is in ciphertext order
 		all = slices.DeleteFunc(slices.Clone(all), func(x *catalog.Index) bool {
-			by := func(o catalog.IndexColumn) bool { return o.Column == c.at }
+			by := func(o catalog.IndexColumn) bool { return o.Column == c.at || o.Expr != "" }
 			return slices.ContainsFunc(x.Columns, by)
 		})
 	}

@@ -6,11 +6,14 @@ import (
 
 	"weir/app/tx"
 	"weir/stream/catalog"
+	"weir/stream/sql"
 )
 
 // createPlain defines or replaces a plain view. No circuit is started, because the binder expands
-// the view's query wherever it is used.
-func (d *Runner) createPlain(def *catalog.Relation) *tx.Reject {
+// the view's query wherever it is used. For the same reason, the materialized views that use it
+// are replaced too.
+func (d *Runner) createPlain(s *sql.CreatePlainView) *tx.Reject {
+	def := s.Relation
 	if def.ID == 0 {
 		return d.create(def, nil, false)
 	}
@@ -24,8 +27,22 @@ func (d *Runner) createPlain(def *catalog.Relation) *tx.Reject {
 	d.s.Define().Replace(def)
 	d.s.Defined(def)
 	d.addStep(func(b Block) { b.Redefine(def) })
+	for _, view := range s.Rebuilt {
+		d.s.ChargeCatalog(1)
+		if rej := d.replace(view); rej != nil {
+			rej.Detail = "The statement would rebuild materialized view " +
+				d.s.Catalog().Describe(view.Relation) + "."
+			if rej.Hint == HintCreate {
+				rej.Hint = hintReplacePlain
+			}
+			return rej
+		}
+	}
 	return nil
 }
+
+const hintReplacePlain = "Create the view under another name, and use that in " +
+	"CREATE OR REPLACE MATERIALIZED VIEW ... FROM RETAINED AS."
 
 // checkAcyclic rejects a new definition that would make a view depend on itself, even if only
 // through a plain view that it names but does not read.

@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/entries"
 	"weir/app/replicated"
@@ -104,7 +103,7 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notic
 		affected[r.ID] = true
 		out = append(out, tx.Notice{
 			SQLState: "00000",
-			Message:  kind + " " + strconv.Quote(r.Name) + " of " + strconv.Quote(r.Owner) + " " + state,
+			Message:  kind + " " + cat.Describe(r) + " " + state,
 		})
 	}
 	below := map[uint32]bool{}

@@ -147,7 +147,7 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 			rej = d.createView(s)
 		}
 	case *sql.CreatePlainView:
-		rej = d.createPlain(s.Relation)
+		rej = d.createPlain(s)
 	case *sql.CreateSequence:
 		rej = d.createSequence(s)
 	case *sql.AlterSequence:

@@ -149,7 +149,8 @@ func (d *Runner) checkOldReaders(old *catalog.Relation, s *sql.Alter) *tx.Reject
 func (d *Runner) checkNoBackfill(table *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(table.ID) {
 		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling {
-			rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(r.Name)+" is being filled")
+			rej := tx.RejectSQL("55000",
+				"materialized view "+d.s.Catalog().Describe(r)+" is being filled")
 			rej.Hint = "Try again when it has read the rows of the table."
 			return rej
 		}

@@ -2,6 +2,7 @@ package dml
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"weir/app/replicated"
@@ -39,6 +40,7 @@ type Checker struct {
 	parentChanges []parentChange // changes that await their referential actions, in order
 	checks        []check        // due at the end of the statement, in order
 	unvalidated   *tx.Reject     // set if a lookup used a constraint that is still being validated
+	fault         *tx.Reject     // set if removing rows has exhausted the budget for function calls
 	acted         int            // child rows changed by referential actions
 	writers       []*table.Writer
 	writerOf      map[uint32]*table.Writer
@@ -94,12 +96,15 @@ func (ck *Checker) End() *tx.Reject {
 	if ck.unvalidated != nil {
 		return ck.unvalidated
 	}
+	if ck.fault != nil {
+		return ck.fault
+	}
 	for i := 0; i < len(ck.parentChanges); i++ {
 		if ck.s.Budget.Gone() {
 			return table.BudgetExceeded()
 		}
-		if rej := ck.runAction(&ck.parentChanges[i]); rej != nil {
-			return rej
+		if rej := ck.runAction(&ck.parentChanges[i]); rej != nil || ck.fault != nil {
+			return cmp.Or(rej, ck.fault)
 		}
 	}
 	for _, c := range ck.checks {
@@ -149,8 +154,7 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 	}
 	if u := rel.Def.UniqueBy(c.id); u != nil {
 		if len(holders(s.ConstraintEntries(rel.Def, u.ID).Get(entryKey(c.vals)))) > 1 {
-			rej := replicated.UniqueViolation(rel.Def, u.Name, u.Columns,
-				spread(rel.Def, u.Columns, c.vals))
+			rej := uniqueViolation(rel.Def, u, c.vals)
 			rej.Schema = s.Catalog().SchemaName(rel.Def.Schema)
 			return s.Conceal(rel.Def, rej)
 		}
@@ -216,7 +220,7 @@ func hasParent(s *writeset.State, f *catalog.Reference, vals []value.Datum) bool
 	}
 	for i := range def.Uniques {
 		u := &def.Uniques[i]
-		if len(u.Columns) != len(f.To) || u.Where != nil {
+		if len(u.Columns) != len(f.To) || u.Where != nil || !u.OnColumns() {
 			continue
 		}
 		if vals := order(u.Columns); vals != nil {

@@ -58,7 +58,11 @@ type Filler struct {
 func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 	f.s.Budget.Take(1 + int64(len(f.uniques)+len(f.references)))
 	for _, u := range f.uniques {
-		at := f.where.uniqueKey(u, vals)
+		at, picked, rej := f.where.uniqueKey(f.s, f.def, u, vals)
+		if rej != nil {
+			rej.Object = object(f.s, f.def, u.Name)
+			return rej
+		}
 		if at == nil {
 			continue
 		}
@@ -69,7 +73,8 @@ func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 		}
 		if len(has) > 0 {
 			rej := tx.RejectSQL("23505", "could not create unique index "+strconv.Quote(u.Name))
-			rej.Detail = replicated.KeyText(f.def, u.Columns, vals) + " is duplicated."
+			keys, columns := keyColumns(f.def, u)
+			rej.Detail = replicated.KeyText(keys, columns, picked) + " is duplicated."
 			rej.Object = object(f.s, f.def, u.Name)
 			return rej
 		}

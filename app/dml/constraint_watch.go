@@ -81,18 +81,6 @@ func (c *conditions) holds(u *catalog.Unique, vals []value.Datum) bool {
 	return !d.IsNull() && d.Bool()
 }
 
-// uniqueKey returns the key of a row's entry in a unique constraint, or nil if it has none.
-func (c *conditions) uniqueKey(u *catalog.Unique, vals []value.Datum) []byte {
-	if !c.holds(u, vals) {
-		return nil
-	}
-	picked, nulls := pick(vals, u.Columns)
-	if nulls > 0 && !u.NullsNotDistinct {
-		return nil
-	}
-	return entryKey(picked)
-}
-
 // Added implements table.Watcher.
 func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	for _, x := range w.indexes {
@@ -100,24 +88,27 @@ func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
-		if u.Where == nil && w.keepsEntry(u.Columns, old, vals) {
+		if u.Where == nil && u.OnColumns() && w.keepsEntry(u.Columns, old, vals) {
 			continue
 		}
-		at := w.where.uniqueKey(u, vals)
+		at, picked, rej := w.where.uniqueKey(w.checker.s, w.def, u, vals)
+		if rej != nil {
+			return rej
+		}
 		if at == nil {
 			continue
 		}
 		entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 		old := entries.Get(at)
 		if old != nil && u.Timing == catalog.Immediate && !w.checker.atEnd {
-			return w.checker.s.Conceal(w.def, replicated.UniqueViolation(w.def, u.Name, u.Columns, vals))
+			return w.checker.s.Conceal(w.def, uniqueViolation(w.def, u, picked))
 		}
 		if !w.checker.s.Budget.Take(entryWork(old)) && old != nil {
 			return table.BudgetExceeded()
 		}
 		entries.Set(at, withHolder(old, key))
 		if old != nil {
-			w.checker.enqueue(check{of: w.def.ID, id: u.ID, vals: must(pick(vals, u.Columns))}, u.Timing)
+			w.checker.enqueue(check{of: w.def.ID, id: u.ID, vals: picked}, u.Timing)
 		}
 	}
 	for i := range w.def.References {
@@ -151,8 +142,13 @@ func must(vals []value.Datum, _ int) []value.Datum { return vals }
 
 // Removed implements table.Watcher.
 func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
+	if w.checker.fault != nil {
+		return
+	}
 	for _, x := range w.indexes {
-		moves := func(c catalog.IndexColumn) bool { return !same(vals[c.Column], next[c.Column]) }
+		moves := func(c catalog.IndexColumn) bool {
+			return c.Expr != "" || !same(vals[c.Column], next[c.Column])
+		}
 		if !w.keepsEntry(nil, vals, next) || slices.ContainsFunc(x.Columns, moves) {
 			// otherwise it is overwritten
 			w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
@@ -160,10 +156,15 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
-		if u.Where == nil && w.keepsEntry(u.Columns, vals, next) {
+		if u.Where == nil && u.OnColumns() && w.keepsEntry(u.Columns, vals, next) {
 			continue
 		}
-		if at := w.where.uniqueKey(u, vals); at != nil {
+		// A row whose expression fails has no entry. It exists only while its index is being validated.
+		at, _, _ := w.where.uniqueKey(w.checker.s, w.def, u, vals)
+		if !u.OnColumns() && w.checker.s.Calls.Out() {
+			w.checker.fault = callsExhausted()
+		}
+		if at != nil {
 			entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 			old := entries.Get(at)
 			entries.Set(at, withoutHolder(old, key))
@@ -202,10 +203,15 @@ func (w *watcher) Holder(constraint uint32, vals []value.Datum) []byte {
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
-		if constraint == 0 && u.Timing != catalog.Immediate || constraint != 0 && constraint != u.ID {
+		if constraint == 0 && u.Timing != catalog.Immediate || constraint != 0 && constraint != u.ID ||
+			u.AllowsDuplicates {
 			continue
 		}
-		if at := w.where.uniqueKey(u, vals); at != nil {
+		at, _, rej := w.where.uniqueKey(w.checker.s, w.def, u, vals)
+		if rej != nil {
+			return nil // inserting the row reports the error
+		}
+		if at != nil {
 			if entry := w.checker.s.ConstraintEntries(w.def, u.ID).Get(at); entry != nil {
 				return holders(entry)[0]
 			}

@@ -180,7 +180,8 @@ func LoadFits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok boo
 		at := 0
 		for ; at < len(taken); at++ {
 			j := &loaded.Uniques[at]
-			if !taken[at] && slices.Equal(j.Columns, u.Columns) &&
+			if !taken[at] && slices.Equal(j.Columns, u.Columns) && slices.Equal(j.Keys, u.Keys) &&
+				j.AllowsDuplicates == u.AllowsDuplicates &&
 				j.NullsNotDistinct == u.NullsNotDistinct && bytes.Equal(j.Where, u.Where) {
 				break
 			}

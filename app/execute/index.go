@@ -5,8 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"weir/app/ddl"
 	"weir/app/replicated"
 	"weir/app/units"
+	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/index"
@@ -112,7 +114,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	from := slices.Concat(k.Read, []byte{0})
 	b.ledger.Reader(b.x.RowsOf(k.Def.Of)).Scan(from, nil, func(key, value []byte) bool {
 		if k.Filling = len(rows) == limit || metered && size >= engine.PieceBytes; !k.Filling {
-			size += int64(len(key)+len(value)) + padding
+			size += int64(len(key)+len(value)) + padding + b.expressionBytes(k.Def, value)
 			rows = append(rows, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 		}
 		return !k.Filling
@@ -132,4 +134,16 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	}
 	b.changed = true
 	b.saveIndex(k)
+}
+
+// expressionBytes returns the number of bytes that a backfill is charged for evaluating the
+// expressions of an index for a stored row, once here and once for its key.
+func (b *Block) expressionBytes(x *catalog.Index, entry []byte) int64 {
+	if !catalog.HasExpression(x.Columns) {
+		return 0
+	}
+	_, vals, err := b.x.Relations[x.Of].Shape.DecodeEntry(entry)
+	invariant.Check(err == nil, "a row of table %d is broken: %v", x.Of, err)
+	_, work, _ := index.Values(x.Columns, vals)
+	return 2 * work * replicated.FillRowBytes / ddl.RowCalls
 }

@@ -138,7 +138,11 @@ func (s *State) MayOwn(def *catalog.Relation) *tx.Reject {
 	if rej := Refusal(err); rej != nil || owns {
 		return rej
 	}
-	return tx.RejectSQL("42501", "must be owner of "+def.Name)
+	rej := tx.RejectSQL("42501", "must be owner of "+def.Name)
+	if def.Kind == catalog.View || def.Kind == catalog.PlainView { // it may be reached by CASCADE
+		rej.Detail = "The view is " + s.Catalog().Describe(def) + "."
+	}
+	return rej
 }
 
 // MayRefer rejects a foreign key to a table unless the signer owns it or has REFERENCES. The

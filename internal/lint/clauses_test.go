@@ -24,18 +24,18 @@ var unreadFields = map[string]string{
 		IndexStmt.Primary IndexStmt.Isconstraint IndexStmt.Deferrable IndexStmt.Initdeferred
 		IndexStmt.Transformed IndexStmt.ResetDefaultTblspc IntoClause.ViewQuery JoinExpr.Rtindex
 		MinMaxExpr.* NamedArgExpr.ArgNumber NullTest.Argisrow RowExpr.* SQLValueFunction.Type
-		SetToDefault.* SubLink.SubLinkId TypeName.TypeOid TypeName.Typemod`,
+		SetToDefault.* SubLink.SubLinkId TypeName.TypeOid TypeName.Typemod VacuumRelation.Oid`,
 	"it comes only with a form that is refused": `
 		AlterOwnerStmt.Relation AlterTableCmd.Num CTECycleClause.*
 		CTESearchClause.* Constraint.Exclusions Constraint.AccessMethod Constraint.WhereClause
-		DefElem.Defaction IndexElem.Expr IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
+		DefElem.Defaction IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
 		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,
 	"another field, or another package, has the same": `
 		Constraint.InitiallyValid CreateRoleStmt.StmtType CreateTableAsStmt.IsSelectInto
 		FuncCall.Funcformat ObjectWithArgs.ObjfuncArgs UnlistenStmt.Conditionname`,
 	"it is about storage, locks or plans, and changes no result": `
 		ColumnDef.Compression ColumnDef.Storage* ColumnDef.Fdwoptions CommonTableExpr.Ctematerialized
-		Constraint.Indexspace DefElem.Defnamespace DropStmt.Concurrent IndexStmt.Concurrent
+		Constraint.Indexspace DropStmt.Concurrent IndexStmt.Concurrent
 		RefreshMatViewStmt.Concurrent`,
 	"there is no inheritance, no composite type and no grant option": `
 		Constraint.IsNoInherit GrantStmt.Behavior RangeVar.Inh RenameStmt.Behavior`,

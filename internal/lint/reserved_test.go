@@ -50,6 +50,7 @@ var registries = map[string]registry{
 	"formats of a definition": {"stream/catalog/*.go", "", `\tdefinition\w+ += (\d+)`, nil},
 	"bits of a definition":    {"stream/catalog/*.go", "", `\bbit[A-Z]\w+ += (\d+)`, nil},
 	"formats of a function":   {"stream/catalog/*.go", "", `\tfunction\w+ += (\d+)`, nil},
+	"formats of an index":     {"stream/catalog/*.go", "", `\t(?:index|covering)Format += (\d+)`, nil},
 	"kinds of values":         {"stream/value/type.go", "", ` Kind = (\d+)`, nil},
 	"plan codecs":             {"stream/plan/codec.go", "", `Codec\w* += (\d+)`, nil},
 	"nodes of plans":          {"stream/plan/*.go", "", `\ttag\w+ += (\d+)`, nil},

@@ -186,8 +186,8 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	}
 	t.eachIndex(func(x index) {
 		indexes[strconv.Itoa(x.id)] = x.text(t.Catalog())
-		for i, c := range x.columns {
-			indexes[fmt.Sprintf("%d:%d", x.id, i+1)] = expr.QuoteIdent(x.of.Columns[c].Name)
+		for i := range x.columns {
+			indexes[fmt.Sprintf("%d:%d", x.id, i+1)] = x.columnText(i)
 		}
 	})
 	for _, r := range t.Catalog().All() {

@@ -14,7 +14,7 @@ type index struct {
 	id      int
 	name    string
 	of      *catalog.Relation
-	columns []int
+	columns []int // -1 for an expression
 	options []int // bit 0: descending, bit 1: NULLs first
 	primary bool
 	unique  bool
@@ -37,8 +37,9 @@ func (t *tables) eachIndex(visit func(index)) {
 		r := t.Catalog().ByID(x.Of)
 		i := index{id: int(x.ID), name: x.Name, of: r, def: x, valid: catalog.IsTemporary(x.Of)}
 		i.valid = i.valid || slices.Contains(t.Indexes(x.Of), x)
+		i.unique = r.IsUnique(x)
 		if u := r.UniqueBy(x.ID); u != nil {
-			i.unique, i.primary, i.nullsEqual = true, u.Primary, u.NullsNotDistinct
+			i.primary, i.nullsEqual = u.Primary, u.NullsNotDistinct
 			i.deferrable = u.Timing != catalog.Immediate
 		}
 		for _, c := range x.Columns {
@@ -75,7 +76,7 @@ func (t *tables) indexes() (out []row) {
 			"indnkeyatts": len(x.columns), "indisunique": x.unique, "indisprimary": x.primary,
 			"indimmediate": !x.deferrable, "indnullsnotdistinct": x.nullsEqual,
 			"indisvalid": x.valid, "indisready": true, "indislive": true,
-			"indkey": numbers(x.of, x.columns), "indoption": x.options,
+			"indkey": numbers(x.of, x.columns), "indoption": x.options, "indexprs": x.expressions(),
 			"indclass": make([]int, len(x.columns)), "indcollation": make([]int, len(x.columns)),
 		})
 	})
@@ -96,9 +97,9 @@ func (t *tables) indexRows() (out []row) {
 // indexColumns returns the rows of pg_attribute for the columns of indexes.
 func (t *tables) indexColumns() (out []row) {
 	t.eachIndex(func(x index) {
-		for n, i := range x.columns {
-			c := x.of.Columns[i]
-			out = append(out, attribute(x.id, n+1, c.Name, c.Type))
+		for n := range x.columns {
+			name, typ := x.column(n)
+			out = append(out, attribute(x.id, n+1, name, typ))
 		}
 	})
 	return out

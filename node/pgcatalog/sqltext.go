@@ -29,7 +29,7 @@ func Columns(r *catalog.Relation, columns []int) string {
 func IndexColumns(def *catalog.Relation, x *catalog.Index) string {
 	parts := make([]string, len(x.Columns))
 	for i, c := range x.Columns {
-		parts[i] = expr.QuoteIdent(def.Columns[c.Column].Name)
+		parts[i] = indexColumnText(def, c)
 		if c.Desc {
 			parts[i] += " DESC"
 		}

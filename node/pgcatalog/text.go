@@ -68,7 +68,7 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 // IndexText is the statement that would create an index.
 func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) string {
 	create := "CREATE INDEX "
-	if def.UniqueBy(x.ID) != nil {
+	if def.IsUnique(x) {
 		create = "CREATE UNIQUE INDEX "
 	}
 	return create + expr.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +

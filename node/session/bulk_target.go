@@ -122,6 +122,9 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		parts = append(parts, "PRIMARY KEY"+names(def.Key))
 	}
 	for _, u := range def.Uniques {
+		if !u.OnColumns() {
+			continue // CREATE TABLE cannot declare it, so the load will not fit
+		}
 		one := "UNIQUE"
 		if u.NullsNotDistinct {
 			one += " NULLS NOT DISTINCT"

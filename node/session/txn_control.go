@@ -42,6 +42,11 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 			s.restoreVars(s.initial)
 		}
 	case *sql.Release:
+		if st.OutsideBlock && s.status == pgwire.TxBlock && !s.implicit {
+			return "", &pgwire.Error{
+				SQLState: "25001", Message: st.What + " cannot run inside a transaction block",
+			}
+		}
 		if st.What == sql.RefreshTag && !s.implicit && !s.txn.Buffer.Empty() {
 			return "", &pgwire.Error{
 				SQLState: "25001", Message: "cannot refresh a view after writes of the same transaction",

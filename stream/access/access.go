@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/index"
 	"weir/stream/plan"
@@ -17,9 +18,10 @@ type Access struct {
 	Scan   *plan.Scan
 	Lo, Hi []byte
 
-	found []limit // by column of the scan
-	first *first  // nil: all rows of the range are needed
-	key   []int   // the first columns of the relation's key, as columns of the scan
+	found []limit     // by column of the scan
+	first *first      // nil: all rows of the range are needed
+	key   []int       // the first columns of the relation's key, as columns of the scan
+	above []plan.Node // the filters and projections over the scan, nearest last
 }
 
 // Of returns the stored scans of a plan from left to right, each with its range. The range is
@@ -34,7 +36,7 @@ func Of(n plan.Node) (out []Access) {
 		}
 		found := limits(scan, above)
 		lo, hi := keyRange(scan.Key, found)
-		out = append(out, Access{scan, lo, hi, found, cut, scan.Key})
+		out = append(out, Access{scan, lo, hi, found, cut, scan.Key, slices.Clone(above)})
 	})
 	return out
 }
@@ -67,8 +69,12 @@ type limit struct {
 }
 
 // limits reads the filters from the scan upwards until an expression that can fail.
-func limits(scan *plan.Scan, above []plan.Node) []limit {
-	found := make([]limit, len(scan.Fields))
+func limits(scan *plan.Scan, above []plan.Node) []limit { return limitsBy(scan, above, nil) }
+
+// limitsBy is like limits, but also knows the expressions among the columns of an index. The limit
+// of keys[k] follows those of the scan's columns at position k.
+func limitsBy(scan *plan.Scan, above []plan.Node, keys []catalog.IndexColumn) []limit {
+	found := make([]limit, len(scan.Fields)+len(keys))
 	at := make([]int, len(scan.Fields)) // the scan's column of each column at hand, or -1
 	for i := range at {
 		at[i] = i
@@ -76,11 +82,13 @@ func limits(scan *plan.Scan, above []plan.Node) []limit {
 	for _, n := range slices.Backward(above) {
 		switch n := n.(type) {
 		case *plan.Filter:
+			m := matcher{scan, keys, at}
+			known := m.columns()
 			for _, c := range conjuncts(n.Pred, nil) {
-				if !safe(c) {
+				if c = m.replace(c); !safe(c) {
 					return found
 				}
-				note(found, scan, at, c)
+				note(found, scan, known, c)
 			}
 		case *plan.Project:
 			if slices.ContainsFunc(n.Exprs, func(e expr.Expr) bool { return !safe(e) }) {
@@ -188,8 +196,11 @@ func note(found []limit, scan *plan.Scan, at []int, e expr.Expr) {
 	if !isCol || !isCon || at[col.Index] < 0 {
 		return
 	}
-	i := at[col.Index]
-	if kind := scan.Fields[i].Type.Kind; col.T.Kind != kind || con.D.Kind != kind {
+	i, kind := at[col.Index], col.T.Kind
+	if i < len(scan.Fields) {
+		kind = scan.Fields[i].Type.Kind
+	}
+	if col.T.Kind != kind || con.D.Kind != kind {
 		return // also a NULL constant
 	}
 	found[i].add(op, con.D)

@@ -36,12 +36,16 @@ func (a *Access) By(x *catalog.Index) Path {
 
 // through finds what the filters say about the first columns of an index.
 func (a *Access) through(x *catalog.Index) (points [][]byte, from, to *index.Edge) {
-	for _, c := range x.Columns {
+	found := a.limitsFor(x)
+	for k, c := range x.Columns {
 		at := slices.Index(a.Scan.Columns, c.Column)
+		if c.Expr != "" {
+			at = len(a.Scan.Fields) + k
+		}
 		if at < 0 {
 			return points, nil, nil
 		}
-		switch l := &a.found[at]; {
+		switch l := &found[at]; {
 		case l.point != nil:
 			points = append(points, l.point)
 		case l.null:

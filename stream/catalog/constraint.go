@@ -110,10 +110,7 @@ func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 			}
 			continue
 		}
-		x := &Index{Name: u.Name, Of: r.ID}
-		for _, col := range u.Columns {
-			x.Columns = append(x.Columns, IndexColumn{Column: col})
-		}
+		x := &Index{Name: u.Name, Of: r.ID, Columns: u.IndexColumns()}
 		if err := c.CreateIndex(x); err != nil {
 			return nil, err
 		}

@@ -25,6 +25,7 @@ const (
 
 const (
 	indexFormat     = 1
+	coveringFormat  = 2 // like indexFormat, for an index with CoversKey
 	indexFillFormat = 1
 )
 
@@ -38,8 +39,11 @@ type Index struct {
 	// Where is the condition with which the index was made, an expression over the columns of the
 	// relation; nil: none. The index has all rows; a unique one judges those that it is true for, and
 	// has it in its Unique instead.
-	Where  []byte
-	schema uint32 // of the relation
+	Where []byte
+	// CoversKey marks a unique index of a materialized view. It needs no enforcement, because its
+	// columns include the view's key.
+	CoversKey bool
+	schema    uint32 // of the relation
 }
 
 // Indexes returns the indexes of a relation in ascending order of ids; every one for 0, but for
@@ -155,7 +159,11 @@ func (x *Index) Fits(r *Relation) bool {
 //	format, id u32, relation u32, name, SQL,
 //	columns (column, order: 1 descending, 2 NULLs first), the condition if it has one
 func AppendIndex(b []byte, x *Index) []byte {
-	b = append(b, indexFormat)
+	if x.CoversKey {
+		b = append(b, coveringFormat)
+	} else {
+		b = append(b, indexFormat)
+	}
 	b = canon.AppendU32(b, x.ID)
 	b = canon.AppendU32(b, x.Of)
 	b = canon.AppendString(b, x.Name)
@@ -175,14 +183,21 @@ func (r *Relation) Condition(x *Index) []byte {
 	return x.Where
 }
 
+// IsUnique reports whether an index of r was declared unique.
+func (r *Relation) IsUnique(x *Index) bool {
+	u := r.UniqueBy(x.ID)
+	return x.CoversKey || u != nil && !u.AllowsDuplicates
+}
+
 // DecodeIndex reads the definition leaf of an index. It accepts only what AppendIndex writes.
 func DecodeIndex(b []byte) (*Index, error) {
 	rd := canon.NewReader(b)
-	if rd.Byte() != indexFormat {
+	format := rd.Byte()
+	if format != indexFormat && format != coveringFormat {
 		rd.Fail(errFormat)
 	}
 	x := &Index{ID: rd.U32(), Of: rd.U32(), Name: rd.String(), SQL: rd.String()}
-	x.Columns = ReadIndexColumns(rd, MaxIndexColumns, widest-1)
+	x.Columns, x.CoversKey = ReadIndexColumns(rd, MaxIndexColumns, widest-1), format == coveringFormat
 	if rd.Len() > 0 {
 		x.Where = []byte(rd.String())
 	}

@@ -389,16 +389,16 @@ func (c *Catalog) Drop(id uint32) ([]*Relation, error) {
 	if deps := c.Users(id); len(deps) > 0 {
 		return nil, &Error{
 			SQLState: "2BP01",
-			Message: fmt.Sprintf("cannot drop %q because %q depends on it", r.Name,
-				deps[len(deps)-1].Name),
+			Message: fmt.Sprintf("cannot drop %q because %s depends on it", r.Name,
+				c.Describe(deps[len(deps)-1])),
 			Hint: "Drop the dependents first.",
 		}
 	}
 	if deps := c.Next().Users(id); len(deps) > 0 {
 		return nil, &Error{
 			SQLState: "2BP01",
-			Message: fmt.Sprintf("cannot drop %q because the next definition of %q depends on it",
-				r.Name, deps[len(deps)-1].Name),
+			Message: fmt.Sprintf("cannot drop %q because the next definition of %s depends on it",
+				r.Name, c.Describe(deps[len(deps)-1])),
 			Hint: "Drop the dependents first.",
 		}
 	}

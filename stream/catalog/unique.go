@@ -36,6 +36,30 @@ type Unique struct {
 	// Entries, if not 0, identifies the constraint's entries instead of ID. It is set when the entries
 	// were built by a bulk load before the rows were attached to the table.
 	Entries uint32
+
+	// Keys are the columns of an index on expressions, and nil for any other. Rows are then compared
+	// by Keys, and Columns lists the columns that they read, in ascending order.
+	Keys []IndexColumn
+	// Calls lists the user-defined functions whose bodies are inlined in Keys and Where.
+	Calls []uint32
+	// AllowsDuplicates marks an index on expressions that is not unique. It is a constraint all the
+	// same, because the table cannot have a row for which an expression fails. It has no entries.
+	AllowsDuplicates bool
+}
+
+// OnColumns reports whether the constraint makes Columns unique, as opposed to expressions.
+func (u *Unique) OnColumns() bool { return u.Keys == nil }
+
+// IndexColumns returns the columns of the constraint's index.
+func (u *Unique) IndexColumns() []IndexColumn {
+	if !u.OnColumns() {
+		return u.Keys
+	}
+	out := make([]IndexColumn, len(u.Columns))
+	for i, c := range u.Columns {
+		out[i].Column = c
+	}
+	return out
 }
 
 // Unit returns the number that, together with the table's storage id, identifies the constraint's
@@ -50,7 +74,7 @@ func (u *Unique) Unit() uint32 {
 // AppendUniques appends the encoding of unique constraints to b:
 //
 //	id u32, name, columns, timing, bits (1 primary, 2 NULLs not distinct, 4 an index,
-//	8 Entries follows, 16 Where follows)
+//	8 Entries follows, 16 Where follows, 32 Keys and Calls follow, 64 allows duplicates)
 func AppendUniques(b []byte, list []Unique) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, u := range list {
@@ -62,6 +86,12 @@ func AppendUniques(b []byte, list []Unique) []byte {
 		}
 		if len(u.Where) > 0 {
 			b = canon.AppendString(b, string(u.Where))
+		}
+		if !u.OnColumns() {
+			b = canon.AppendUvarint(AppendIndexColumns(b, u.Keys), uint64(len(u.Calls)))
+			for _, id := range u.Calls {
+				b = canon.AppendU32(b, id)
+			}
 		}
 	}
 	return b
@@ -81,7 +111,13 @@ func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 		if b&16 != 0 {
 			u.Where = []byte(rd.String())
 		}
-		if u.Timing > InitiallyDeferred || len(u.Columns) == 0 {
+		if b&32 != 0 {
+			u.Keys, u.AllowsDuplicates = ReadIndexColumns(rd, MaxIndexColumns, lastColumn), b&64 != 0
+			for range rd.Count() {
+				u.Calls = append(u.Calls, rd.U32())
+			}
+		}
+		if u.Timing > InitiallyDeferred || len(u.Columns) == 0 && u.OnColumns() {
 			rd.Fail(canon.ErrValue)
 		}
 		out = append(out, u)
@@ -91,7 +127,8 @@ func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 
 func (u *Unique) bits() (b byte) {
 	for i, set := range []bool{
-		u.Primary, u.NullsNotDistinct, u.Index, u.Entries != 0, len(u.Where) > 0,
+		u.Primary, u.NullsNotDistinct, u.Index, u.Entries != 0, len(u.Where) > 0, !u.OnColumns(),
+		u.AllowsDuplicates,
 	} {
 		if set {
 			b |= 1 << i

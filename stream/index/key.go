@@ -22,6 +22,9 @@ const MaxColumnBytes = 1 << 10
 func AppendKey(
 	dst []byte, x *catalog.Index, cols []*value.Vec, i int, rowKey []byte,
 ) []byte {
+	if catalog.HasExpression(x.Columns) {
+		return AppendKeyDatums(dst, x, rowAt(cols, i), rowKey)
+	}
 	dst = append(dst, row.KeyTag)
 	start := len(dst)
 	for _, c := range x.Columns {
@@ -53,9 +56,16 @@ func AppendKeyDatums(
 func appendColumns(dst []byte, x *catalog.Index, vals []value.Datum) []byte {
 	dst = append(dst, row.KeyTag)
 	start := len(dst)
-	for _, c := range x.Columns {
+	computed := catalog.HasExpression(x.Columns)
+	if computed {
+		vals, _, _ = Values(x.Columns, vals)
+	}
+	for i, c := range x.Columns {
+		if !computed {
+			i = c.Column
+		}
 		at := len(dst)
-		dst = row.AppendKeyDatum(dst, vals[c.Column])
+		dst = row.AppendKeyDatum(dst, vals[i])
 		orient(dst[at:], c)
 		if len(dst)-start >= MaxColumnBytes {
 			return dst[:start+MaxColumnBytes]

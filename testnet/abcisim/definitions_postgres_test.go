@@ -20,7 +20,6 @@ var weirOnly = map[string]bool{
 	"CREATE VIEW c AS SELECT k FROM t WITH CHECK OPTION":                         true,
 	"CREATE OR REPLACE VIEW w AS SELECT key, total, more FROM w":                 true,
 	"CREATE OR REPLACE VIEW w AS SELECT key, total, more FROM new":               true,
-	"CREATE OR REPLACE VIEW v AS SELECT k, a AS s FROM t":                        true,
 	"ALTER TABLE things OWNER TO fleet":                                          true,
 	"CREATE TABLE h (k int PRIMARY KEY, n int) WITH (history = true)":            true,
 	"INSERT INTO h VALUES (1, 1)":                                                true,

@@ -72,9 +72,7 @@ func sortedRows(snap *app.Snapshot, x *catalog.Index) ([]indexEntry, error) {
 			return false
 		}
 		e := indexEntry{key: bytes.Clone(key), entry: bytes.Clone(entry)}
-		for _, c := range x.Columns {
-			e.columns = append(e.columns, vals[c.Column])
-		}
+		e.columns, _, _ = index.Values(x.Columns, vals)
 		out = append(out, e)
 		return true
 	})

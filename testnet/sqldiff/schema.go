@@ -42,7 +42,7 @@ UNION ALL SELECT relname, attnum, 'column', quote_ident(attname), atttypid,
       AND adnum = attnum AND pg_get_expr(adbin, adrelid) LIKE '%nextval%') THEN 'd' END)
   FROM r JOIN pg_attribute ON attrelid = r.oid WHERE attnum > 0 AND NOT attisdropped
 UNION ALL SELECT relname, 2000, 'key',
-  substring(pg_get_indexdef(indexrelid) FROM '\((.*?)\)'), 0, ''
+  substring(pg_get_indexdef(indexrelid) FROM '\((.*)\)'), 0, ''
   FROM r JOIN pg_index ON indrelid = r.oid WHERE indisunique AND indpred IS NULL
 UNION ALL SELECT relname, 2001, 'constraint', quote_ident(conname), 0, ''
   FROM r JOIN pg_constraint ON conrelid = r.oid

@@ -81,7 +81,8 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 		if c.Options.StrictStatements && slices.Contains(c.st.Indexes, x.ID) {
 			continue // already dropped with an earlier column
 		}
-		if c.predicateReads(x, i) ||
+		u := c.old.UniqueBy(x.ID)
+		if u != nil && slices.Contains(u.Columns, i) || c.predicateReads(x, i) ||
 			slices.ContainsFunc(x.Columns, func(k catalog.IndexColumn) bool { return k.Column == i }) {
 			c.st.Indexes = append(c.st.Indexes, x.ID)
 		}
@@ -156,6 +157,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	if err := c.AddLengthCheck(c.next, i, length); err != nil {
 		return err
 	}
+	if err := c.rebindIndexes(i); err != nil {
+		return err
+	}
 	return c.rebind(checks, i)
 }
 
@@ -171,8 +175,7 @@ func widens(old, now value.Type) bool {
 // usedByViewError returns the error for changing the type of a column that a view reads.
 func (c *change) usedByViewError(i int, by *catalog.Relation) error {
 	e := c.Errorf(c.at, scope.StateUnsupported, "cannot alter type of a column used by a view or rule")
-	e.Detail = ddl.KindWord(by.Kind) + " " + by.Name + " depends on column \"" +
-		c.old.Columns[i].Name + "\""
+	e.Detail = c.Dependent(by) + " depends on column \"" + c.old.Columns[i].Name + "\""
 	return e
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
-	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -99,8 +98,8 @@ func (b *Binder) replacesPlain(r *catalog.Relation, at int) error {
 }
 
 // checkReplacePlain checks that r may replace the plain view with the same ID. Plain views over it
-// pick up the new query. Materialized views over it prevent a change, since their rows were
-// computed by the old query.
+// pick up the new query. Without MoreDDL, materialized views over it prevent a change, since their
+// rows were computed by the old query.
 func (b *Binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	old := b.Catalog.ByID(r.ID)
 	if err := b.KeepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
@@ -109,12 +108,15 @@ func (b *Binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	// including pending ones
 	users := slices.Concat(b.Catalog.Users(r.ID), b.Catalog.Next().Users(r.ID))
 	for _, d := range append(users, old) {
-		if slices.Contains(r.Uses, d.ID) {
+		readsErrors := b.Options.MoreDDL && slices.ContainsFunc(b.Catalog.Derived(d.ID),
+			func(o *catalog.Relation) bool { return slices.Contains(r.Uses, o.ID) })
+		if slices.Contains(r.Uses, d.ID) || readsErrors {
 			return b.Errorf(at, "42P17", "infinite recursion detected in rules for relation %q", r.Name)
 		}
-		if d.Kind == catalog.View {
-			return b.Unsupported(at, "replacing a view that a materialized view reads is",
-				"Drop the materialized view "+parse.QuoteIdent(d.Name)+" first.")
+		if d.Kind == catalog.View && !b.Options.MoreDDL {
+			e := b.AsError(b.NeedsVersion3(at, "replacing a view that a materialized view reads"))
+			e.Detail = b.Dependent(d) + " depends on it."
+			return e
 		}
 	}
 	return nil

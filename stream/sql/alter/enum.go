@@ -142,7 +142,7 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 		b.Catalog.Next().Users(enum.ID)) {
 		b.PayDefinition(r)
 		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) {
-			user = ddl.KindWord(r.Kind) + " " + r.Name
+			user = b.Dependent(r)
 		}
 	}
 	for _, f := range b.Catalog.Functions("") {
@@ -184,7 +184,7 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 		for _, u := range append(b.Catalog.TypedBy(r), b.Catalog.Users(r.ID)...) {
 			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 				"cannot drop type %s because other objects depend on it", name)
-			e.Detail = ddl.KindWord(u.Kind) + " " + u.Name + " depends on type " + name
+			e.Detail = b.Dependent(u) + " depends on type " + name
 			e.Hint = "Drop the dependents first."
 			return nil, e
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 )
 
@@ -80,8 +79,8 @@ func (c *change) checkHistory() error {
 	h := c.Catalog.HistoryOf(c.old)
 	if users := c.Catalog.Users(h.ID); len(users) > 0 {
 		u := users[len(users)-1]
-		e := c.Errorf(c.at, scope.StateDependents, "cannot drop %q because %s %q depends on it",
-			h.Name, ddl.KindWord(u.Kind), u.Name)
+		e := c.Errorf(c.at, scope.StateDependents, "cannot drop %q because %s depends on it",
+			h.Name, c.Dependent(u))
 		e.Hint = "Drop the dependents first."
 		return e
 	}

@@ -1,6 +1,7 @@
 package alter
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -34,6 +35,9 @@ var tags = map[ast.ObjectType]string{
 // Alter binds ALTER TABLE, and the equivalent forms for views, indexes and sequences. All
 // subcommands together produce one new definition.
 func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
+	if b.tunesIndex(s) {
+		return &statement.Alter{What: cmp.Or(tags[s.Objtype], "ALTER TABLE")}, nil
+	}
 	c, err := b.begin(s.Relation, s.Objtype, s.MissingOk)
 	if err != nil {
 		return nil, err
@@ -114,8 +118,13 @@ func (c *change) subcommand(cmd *ast.AlterTableCmd) error {
 	switch cmd.Subtype {
 	case ast.AT_ChangeOwner:
 		return c.owner(cmd.Newowner)
-	case ast.AT_SetStatistics, ast.AT_SetStorage, ast.AT_SetCompression, ast.AT_ClusterOn,
-		ast.AT_DropCluster, ast.AT_SetLogged:
+	case ast.AT_SetStatistics, ast.AT_SetStorage, ast.AT_SetCompression:
+		if !c.Options.MoreDDL {
+			return nil
+		}
+		_, err := c.column(cmd.Name)
+		return err
+	case ast.AT_ClusterOn, ast.AT_DropCluster, ast.AT_SetLogged:
 		return nil // ignored, since Weir has only one storage format
 	}
 	if c.setsViewOptions(cmd) {

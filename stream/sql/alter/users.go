@@ -5,7 +5,6 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
-	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
@@ -66,9 +65,7 @@ func (c *change) dropUsers(col int, cascade bool) error {
 		e := c.Errorf(c.at, scope.StateDependents,
 			"cannot drop column %s of table %s because other objects depend on it", name,
 			parse.QuoteIdent(c.old.Name))
-		u := users[0]
-		e.Detail = ddl.KindWord(u.Kind) + " " + u.Name + " depends on column " + name + " of table " +
-			c.old.Name
+		e.Detail = c.Dependent(users[0]) + " depends on column " + name + " of table " + c.old.Name
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 		return e
 	}
@@ -84,7 +81,7 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	for _, r := range slices.Backward(order) {
 		if all[r.ID] && !slices.Contains(c.st.Drops, r.ID) {
 			c.st.Drops = append(c.st.Drops, r.ID)
-			cascaded = append(cascaded, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			cascaded = append(cascaded, c.Dependent(r))
 		}
 	}
 	slices.Reverse(cascaded)

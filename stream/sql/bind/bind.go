@@ -27,7 +27,7 @@ func Bind(
 	if usesPendingCatalog(&raw) {
 		cat = cat.Next()
 	}
-	return bindBy((*Binder).statement, &raw, cat, opts, rewriter)
+	return bindBy((*Binder).ignoringStorage, &raw, cat, opts, rewriter)
 }
 
 // Query is like Bind for the result of parse.Query. It does not refer to the code for DDL and DML,
@@ -242,7 +242,7 @@ func (b *Binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
 			return b.CreateTableAs(s)
 		}
 	case *ast.ViewStmt:
-		return b.CreatePlainView(s)
+		return b.createPlainView(s)
 	case *ast.AlterTableStmt:
 		if !b.Raw.Clauses.Stream {
 			return b.Alter(s)
@@ -254,6 +254,10 @@ func (b *Binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
 	case *ast.RefreshMatViewStmt:
 		if b.Options.Temporary {
 			return b.refresh(s)
+		}
+	case *ast.VacuumStmt, *ast.ReindexStmt, *ast.ClusterStmt, *ast.CheckPointStmt:
+		if b.Options.Temporary {
+			return b.maintenance(s)
 		}
 	case *ast.TruncateStmt:
 		return b.Truncate(s)

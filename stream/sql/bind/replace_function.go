@@ -49,7 +49,7 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		}
 		follower, err := b.rebindRelation(next, r, changed)
 		if err != nil {
-			return nil, b.callerError(err, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			return nil, b.callerError(err, b.Dependent(r))
 		}
 		st.Followers = append(st.Followers, follower)
 	}
@@ -86,11 +86,13 @@ func (b *Binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, functions []uint32) (
 	*catalog.Relation, error,
 ) {
+	if u := ddl.IndexCalling(old, functions...); u != nil {
+		return nil, b.Unsupported(0, "replacing a function that an index calls is",
+			"Drop the index "+parse.QuoteIdent(u.Name)+" first, and recreate it afterwards.")
+	}
 	switch old.Kind {
 	case catalog.View:
-		return nil, b.Unsupported(0, "replacing a function that a materialized view calls is",
-			"Its rows were computed by the old body. Create the function under another name, and use "+
-				"that in CREATE OR REPLACE MATERIALIZED VIEW.")
+		return nil, b.calledByView()
 	case catalog.Table, catalog.Stream:
 		return newBinder(b.Raw, cat, b.Options, b.Rewriter).ExpandTemplates(old, functions)
 	}
@@ -107,8 +109,17 @@ func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 		return nil, err
 	}
 	r, now := *old, st.(*statement.CreatePlainView).Relation
+	if b.Options.MoreDDL && !bytes.Equal(old.Plan, now.Plan) && len(b.expanders(old)) > 0 {
+		return nil, b.calledByView()
+	}
 	r.Version, r.Plan, r.PlanHash, r.Uses = now.Version, now.Plan, now.PlanHash, now.Uses
 	return &r, nil
+}
+
+func (b *Binder) calledByView() error {
+	return b.Unsupported(0, "replacing a function that a materialized view calls is",
+		"Its rows were computed by the old body. Create the function under another name, and use "+
+			"that in CREATE OR REPLACE MATERIALIZED VIEW.")
 }
 
 // rebind binds the text of a stored definition with the function by, under its recorded settings

@@ -101,7 +101,7 @@ func (b *Binder) checkUnreferenced(
 ) error {
 	for _, child := range b.Catalog.ReferredBy(r.ID) {
 		for _, f := range child.References {
-			if f.Parent != r.ID || !sameColumns(f.To, u.Columns) {
+			if f.Parent != r.ID || !u.OnColumns() || !sameColumns(f.To, u.Columns) {
 				continue
 			}
 			if cascade {
@@ -123,24 +123,29 @@ func sameColumns(x, y []int) bool {
 	return slices.Equal(slices.Sorted(slices.Values(x)), slices.Sorted(slices.Values(y)))
 }
 
-// uniqueIndex binds CREATE UNIQUE INDEX. It returns a new table definition with a catalog.Unique
-// that is marked as an index rather than a constraint.
+// uniqueIndex binds CREATE UNIQUE INDEX, and any index on expressions. It returns a new table
+// definition with a catalog.Unique that is marked as an index rather than a constraint.
 func (b *Binder) uniqueIndex(
 	s *ast.IndexStmt, r *catalog.Relation, x *catalog.Index, where []byte,
 ) (
 	*catalog.Relation, error,
 ) {
 	if r.Kind != catalog.Table {
-		return nil, b.Unsupported(s.Relation.Location(), "a unique index of a view is",
-			"The key of a view is derived from its query.")
+		return nil, b.NeedsVersion3(s.Relation.Location(), "a unique index of a view")
 	}
 	next := *r
 	u := catalog.Unique{Name: x.Name, NullsNotDistinct: s.NullsNotDistinct, Index: true, Where: where}
-	for _, c := range x.Columns {
-		if slices.Contains(u.Columns, c.Column) {
-			return nil, b.Unsupported(s.Relation.Location(), "repeating a column in a unique index is", "")
+	if catalog.HasExpression(x.Columns) {
+		b.SetKeys(&u, x.Columns)
+		u.Calls, u.AllowsDuplicates = b.calledFunctions(), !s.Unique
+	} else {
+		for _, c := range x.Columns {
+			if slices.Contains(u.Columns, c.Column) {
+				return nil, b.Unsupported(s.Relation.Location(),
+					"repeating a column in a unique index is", "")
+			}
+			u.Columns = append(u.Columns, c.Column)
 		}
-		u.Columns = append(u.Columns, c.Column)
 	}
 	next.Uniques = append(slices.Clone(r.Uniques), u)
 	next.SQL = r.SQL + "; " + b.Raw.Canonical

@@ -242,7 +242,7 @@ func (b *Binder) referencedColumns(parent *catalog.Relation, c constraintDecl) (
 	}
 	same := func(columns []int) bool { return sameColumns(columns, to) }
 	if same(key) || slices.ContainsFunc(parent.Uniques, func(u catalog.Unique) bool {
-		return u.Timing == catalog.Immediate && u.Where == nil && same(u.Columns)
+		return u.Timing == catalog.Immediate && u.Where == nil && u.OnColumns() && same(u.Columns)
 	}) {
 		return to, nil
 	}

@@ -43,6 +43,9 @@ func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
 		x.Columns = append(x.Columns, c)
 	}
 	for _, n := range scope.Items(s.IndexIncludingParams) { // every index includes all columns anyway
+		if e, ok := n.(*ast.IndexElem); ok && e.Name == "" {
+			return nil, b.Unsupported(n.Location(), "an expression in INCLUDE is", "")
+		}
 		if _, err := b.indexColumn(r, n); err != nil {
 			return nil, err
 		}
@@ -57,7 +60,11 @@ func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
 	if err := b.Catalog.CheckNewIndex(x); err != nil {
 		return nil, b.At(at, err)
 	}
-	if s.Unique {
+	if s.Unique && r.Kind == catalog.View && b.Options.MoreDDL {
+		if x.CoversKey = true; !coversKey(x, r) {
+			return nil, b.uncoveredKey(at, r)
+		}
+	} else if s.Unique || catalog.HasExpression(x.Columns) {
 		next, err := b.uniqueIndex(s, r, x, where)
 		return &statement.Alter{What: "CREATE INDEX", Relation: next}, err
 	}
@@ -132,9 +139,8 @@ func (b *Binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 	e, ok := n.(*ast.IndexElem)
 	at := n.Location()
 	switch {
-	case !ok || e.Name == "":
-		return c, b.Unsupported(at, "an index on an expression is",
-			"Index a column of a materialized view that has the expression.")
+	case !ok || e.Name == "" && !b.Options.MoreDDL:
+		return c, b.NeedsVersion3(at, "an index on an expression")
 	case scope.HasItems(e.Collation):
 		return c, b.Unsupported(at, "COLLATE is", "Text sorts by its bytes.")
 	case scope.HasItems(e.Opclass) && !(b.Options.Programs && bytewise(scope.LastPart(e.Opclass))):
@@ -146,7 +152,11 @@ func (b *Binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 			c.Column = i
 		}
 	}
-	if c.Column < 0 {
+	if e.Name == "" {
+		if c, err = b.IndexExpression(r, e.Expr); err != nil {
+			return c, err
+		}
+	} else if c.Column < 0 {
 		return c, b.Errorf(at, scope.StateNoColumn, "column %q does not exist", e.Name)
 	}
 	c.Desc = e.Ordering == ast.SORTBY_DESC
@@ -163,11 +173,7 @@ func (b *Binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 // indexName generates the name of an index as PostgreSQL does: relation_columns_idx, with a number
 // appended if that name is taken.
 func (b *Binder) indexName(r *catalog.Relation, x *catalog.Index) string {
-	var names []string
-	for _, c := range x.Columns {
-		names = append(names, r.Columns[c.Column].Name)
-	}
-	columns := truncateName(strings.Join(names, "_"), catalog.MaxNameBytes/2)
+	columns := truncateName(strings.Join(indexColumnNames(r, x.Columns), "_"), catalog.MaxNameBytes/2)
 	for n := 0; ; n++ {
 		end := "_" + columns + "_idx"
 		if n > 0 {

@@ -9,7 +9,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
@@ -25,6 +24,11 @@ var kindWords = map[catalog.Kind]string{
 
 // KindWord returns the name of a relation kind for use in messages.
 func KindWord(k catalog.Kind) string { return kindWords[k] }
+
+// Dependent names a relation, with its kind, in a message about dependencies.
+func (b *Binder) Dependent(r *catalog.Relation) string {
+	return kindWords[r.Kind] + " " + b.Catalog.Describe(r)
+}
 
 // Drop binds DROP of relations, indexes and functions.
 func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
@@ -188,12 +192,12 @@ func (b *Binder) dropDependents(drop map[uint32]*catalog.Relation, cascade bool)
 			if !cascade {
 				e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 					"cannot drop %s %q because other objects depend on it", kindWords[r.Kind], r.Name)
-				e.Detail = kindWords[d.Kind] + " \"" + d.Name + "\" depends on it."
+				e.Detail = b.Dependent(d) + " depends on it."
 				e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 				return e
 			}
 			drop[d.ID] = d
-			cascaded = append(cascaded, kindWords[d.Kind]+" "+parse.QuoteIdent(d.Name))
+			cascaded = append(cascaded, b.Dependent(d))
 		}
 		keys, err := b.dropReferences(r, drop, cascade)
 		if err != nil {

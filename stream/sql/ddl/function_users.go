@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -12,7 +13,7 @@ import (
 
 // Calls reports whether the definition of a relation records a call of the given function.
 func Calls(r *catalog.Relation, function uint32) bool {
-	return r.Options.Calls(function) ||
+	return r.Options.Calls(function) || IndexCalling(r, function) != nil ||
 		slices.ContainsFunc(r.Options, func(o catalog.Option) bool { return templateCalls(o, function) })
 }
 
@@ -90,7 +91,9 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 		if r.Kind == catalog.Successor {
 			r = b.Catalog.ByID(r.Of)
 		}
-		switch name := kindWords[r.Kind] + " \"" + r.Name + "\""; {
+		switch name := b.Dependent(r); {
+		case IndexCalling(r, all...) != nil:
+			return reject("index "+strconv.Quote(IndexCalling(r, all...).Name), "Drop the index first.")
 		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
 			return reject(name, "Drop the default, generated column or check that calls it first.")
 		case !cascade:
@@ -103,8 +106,7 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 	order, _ := b.Catalog.InOrder()
 	for _, r := range slices.Backward(order) {
 		if drop[r.ID] {
-			st.Relations, cascaded = append(st.Relations, r.ID),
-				append(cascaded, kindWords[r.Kind]+" "+r.Name)
+			st.Relations, cascaded = append(st.Relations, r.ID), append(cascaded, b.Dependent(r))
 		}
 	}
 	st.Functions = all

@@ -166,6 +166,8 @@ func (b *Binder) likeIndexes(
 	for _, u := range src.Uniques {
 		switch {
 		case u.Primary:
+		case !u.OnColumns():
+			b.likeExpressionIndex(u, r, to)
 		case b.Options.StrictStatements && u.Where != nil:
 			return b.Unsupported(n.Relation.Location(), "copying a unique index with a condition is",
 				"Write EXCLUDING INDEXES, and create the indexes afterwards.")

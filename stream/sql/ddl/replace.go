@@ -43,6 +43,9 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 				r.Name, d.Name)
 		}
 	}
+	if err := b.checkUniqueIndexes(r, at); err != nil {
+		return err
+	}
 	if err := b.KeepsColumns(old, r, at); err != nil || len(deps) == 0 {
 		return err
 	}
@@ -55,8 +58,8 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	if !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) || old.AppendOnly && !r.AppendOnly ||
 		!frozen {
 		e := b.Errorf(at, scope.StateBadTable,
-			"cannot change the key or the watermark of view %q while %q reads it", r.Name,
-			deps[len(deps)-1].Name)
+			"cannot change the key or the watermark of view %q while %s reads it", r.Name,
+			b.Catalog.Describe(deps[len(deps)-1]))
 		e.Hint = "Drop the views that read it first."
 		return e
 	}

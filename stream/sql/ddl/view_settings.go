@@ -1,6 +1,8 @@
 package ddl
 
 import (
+	"cmp"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
@@ -48,10 +50,10 @@ func (b *Binder) WithBindings(o catalog.Options, list []catalog.Binding) catalog
 	return o.WithBindings(list)
 }
 
-// RecordedSettings returns the settings that WithBindings has recorded in o.
+// RecordedSettings returns the settings that WithBindings or recordSettings has recorded in o.
 func RecordedSettings(o catalog.Options) (s value.Settings) {
 	for _, name := range value.SettingNames() {
-		if to := o.Get(settingOption + name); to != "" {
+		if to := cmp.Or(o.Get(settingOption+name), o.Get(name)); to != "" {
 			_, _ = s.Set(name, to) // the value was validated when it was stored
 		}
 	}

@@ -111,6 +111,7 @@ func (b *Binder) inferArbiter(
 			"constraint %q for table %q does not exist", name, r.Name)
 	}
 	var cols []int
+	var keys []catalog.IndexColumn
 	for _, n := range scope.Items(c.Infer.IndexElems) {
 		e, ok := n.(*ast.IndexElem)
 		if !ok {
@@ -122,7 +123,14 @@ func (b *Binder) inferArbiter(
 				return nil, b.Errorf(b.Raw.Offset, scope.StateNoColumn, "column %q does not exist", e.Name)
 			}
 		}
-		cols = append(cols, i)
+		key := catalog.IndexColumn{Column: i}
+		if e.Name == "" && b.Options.MoreDDL {
+			var err error
+			if key, err = b.IndexExpression(r, e.Expr); err != nil {
+				return nil, err
+			}
+		}
+		cols, keys = append(cols, key.Column), append(keys, key)
 	}
 	slices.Sort(cols)
 	cols = slices.Compact(cols)
@@ -137,8 +145,23 @@ func (b *Binder) inferArbiter(
 		return nil, err
 	}
 	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
-		return !same(u.Columns) || u.Where != nil && !bytes.Equal(u.Where, where)
+		if u.AllowsDuplicates || u.Where != nil && !bytes.Equal(u.Where, where) {
+			return true
+		}
+		if u.OnColumns() {
+			return !same(u.Columns)
+		}
+		return !containsKeys(keys, u.Keys) || !containsKeys(u.Keys, keys)
 	}))
+}
+
+// containsKeys reports whether all of some are among all, in any position and sort order.
+func containsKeys(all, some []catalog.IndexColumn) bool {
+	return !slices.ContainsFunc(some, func(k catalog.IndexColumn) bool {
+		return !slices.ContainsFunc(all, func(o catalog.IndexColumn) bool {
+			return o.Column == k.Column && o.Expr == k.Expr
+		})
+	})
 }
 
 // strongestArbiter chooses, among unique indexes on the same columns, one that detects the

@@ -153,6 +153,7 @@ func (b *Binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 			}
 		case name == "encoding":
 			out.Encoding = text
+		case name == "freeze" && (b.Options.Temporary || b.Options.MoreDDL): // rows need no freezing
 		case name == "delimiter", name == "null",
 			(name == "quote" || name == "escape") && text == `"`:
 		case name == "quote", name == "escape", name == "freeze", strings.HasPrefix(name, "force_"):

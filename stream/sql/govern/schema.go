@@ -73,6 +73,14 @@ func objectName(n ast.Node) string {
 	return ""
 }
 
+// content names a relation that is dropped with a schema.
+func (b *Binder) content(r *catalog.Relation) string {
+	if r.Kind == catalog.View || r.Kind == catalog.PlainView {
+		return b.Dependent(r)
+	}
+	return ddl.KindWord(r.Kind) + " " + scope.QualifiedName(b.Catalog, r)
+}
+
 // dropContents adds to st the contents of its schemas and their dependents. Without cascade, a
 // schema that is not empty is an error.
 func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
@@ -88,7 +96,7 @@ func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
 			for _, d := range append(b.Catalog.Users(r.ID), r) {
 				if !drop[d.ID] {
 					drop[d.ID] = true
-					cascaded = append(cascaded, ddl.KindWord(d.Kind)+" "+scope.QualifiedName(b.Catalog, d))
+					cascaded = append(cascaded, b.content(d))
 				}
 			}
 		}

@@ -66,6 +66,11 @@ func (b *Binder) PayDefinition(r *catalog.Relation) {
 	for i := range r.Checks {
 		b.Pay(len(r.Checks[i].Expr) / 2)
 	}
+	for i := range r.Uniques {
+		for _, k := range r.Uniques[i].Keys {
+			b.Pay(len(k.Expr) / 2)
+		}
+	}
 }
 
 // PayName charges for testing whether a constraint name is free in a relation.

@@ -6,6 +6,8 @@ import "weir/stream/catalog"
 type CreatePlainView struct {
 	Info
 	Relation *catalog.Relation // as in CreateStream; has an ID if it replaces that view
+	// Rebuilt replaces the materialized views whose plans contain the old query, inputs first.
+	Rebuilt []*CreateView
 }
 
 // CreateEnum defines an enum type.

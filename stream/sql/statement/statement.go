@@ -392,6 +392,8 @@ type Deallocate struct {
 type Release struct {
 	Info
 	What string
+	// OutsideBlock is set if PostgreSQL does not allow the statement in a transaction block.
+	OutsideBlock bool
 }
 
 // Tag implements Statement.

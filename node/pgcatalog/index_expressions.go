@@ -1,0 +1,56 @@
+package pgcatalog
+
+import (
+	"regexp"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	keys "weir/stream/index"
+	"weir/stream/value"
+)
+
+var functionCall = regexp.MustCompile(`^\w+\(.*\)$`)
+
+// indexColumnText formats a column of an index as CREATE INDEX needs it: an expression is in
+// parentheses unless it is a function call.
+func indexColumnText(def *catalog.Relation, c catalog.IndexColumn) string {
+	if c.Expr == "" {
+		return expr.QuoteIdent(def.Columns[c.Column].Name)
+	}
+	text := keys.Text(keys.Expression(c), quotedNames(def))
+	if functionCall.MatchString(text) && !strings.Contains(text, ")::") {
+		return text
+	}
+	return "(" + text + ")"
+}
+
+// columnText formats column n of the index, without its sort order.
+func (x *index) columnText(n int) string {
+	if x.def == nil {
+		return indexColumnText(x.of, catalog.IndexColumn{Column: x.columns[n]})
+	}
+	return indexColumnText(x.of, x.def.Columns[n])
+}
+
+// column returns the name and type of column n of the index.
+func (x *index) column(n int) (string, value.Type) {
+	if i := x.columns[n]; i >= 0 {
+		return x.of.Columns[i].Name, x.of.Columns[i].Type
+	}
+	return x.def.Columns[n].Name, keys.Expression(x.def.Columns[n]).Type()
+}
+
+// expressions returns the value of pg_index.indexprs.
+func (x *index) expressions() any {
+	var list []string
+	for n, i := range x.columns {
+		if i < 0 {
+			list = append(list, keys.Text(keys.Expression(x.def.Columns[n]), quotedNames(x.of)))
+		}
+	}
+	if list == nil {
+		return nil
+	}
+	return strings.Join(list, ", ")
+}

@@ -1,0 +1,87 @@
+package alter
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/index"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+)
+
+// rebindIndexes replaces the indexes on expressions that read column col, after its type has
+// changed.
+func (c *change) rebindIndexes(col int) error {
+	for i := range c.next.Uniques {
+		u := &c.next.Uniques[i]
+		if u.OnColumns() || !slices.Contains(u.Columns, col) {
+			continue
+		}
+		keys := slices.Clone(u.Keys)
+		for k := range keys {
+			if err := c.rebindKey(&keys[k], col); err != nil {
+				e := c.AsError(err)
+				e.Position = 0
+				e.Detail = "The index " + strconv.Quote(u.Name) + " reads the column " +
+					strconv.Quote(c.next.Columns[col].Name) + "."
+				return e
+			}
+		}
+		if slices.Equal(keys, u.Keys) && c.set[col] == nil {
+			continue
+		}
+		if u.ID != 0 {
+			c.st.Indexes = append(c.st.Indexes, u.ID)
+		}
+		u.ID, u.Entries = 0, 0
+		c.SetKeys(u, keys)
+	}
+	return nil
+}
+
+// rebindKey binds the text of an index expression again.
+func (c *change) rebindKey(k *catalog.IndexColumn, col int) error {
+	if k.Expr == "" {
+		return nil
+	}
+	names := make([]string, len(c.next.Columns))
+	for i, column := range c.next.Columns {
+		names[i] = parse.QuoteIdent(column.Name)
+	}
+	e := withoutWidening(c.StoredExpr([]byte(k.Expr)), col)
+	raw, err := parse.Query("SELECT "+index.Text(e, names), c.Meter)
+	if err != nil {
+		return err
+	}
+	target := raw.Tree.(*ast.SelectStmt).TargetList.Items[0].(*ast.ResTarget)
+	now, err := c.IndexExpression(c.next, target.Val)
+	if k.Column, k.Expr = now.Column, now.Expr; k.Expr == "" {
+		k.Name = ""
+	}
+	return err
+}
+
+// IsIndex reports whether a name refers to an index, which may be that of a primary key.
+func (b *Binder) IsIndex(n *ast.RangeVar) bool {
+	in, name, err := b.ResolveName(n)
+	if err != nil || in.Lookup(name) != nil {
+		return false
+	}
+	if in.LookupIndex(name) != nil {
+		return true
+	}
+	return slices.ContainsFunc(in.All(), func(r *catalog.Relation) bool {
+		return r.Kind == catalog.Table && catalog.KeyName(r) == name && in.Visible(r)
+	})
+}
+
+// tunesIndex reports whether a statement only changes the statistics or storage of an index.
+func (b *Binder) tunesIndex(s *ast.AlterTableStmt) bool {
+	return b.Options.MoreDDL && !slices.ContainsFunc(scope.Items(s.Cmds), func(n ast.Node) bool {
+		cmd, ok := n.(*ast.AlterTableCmd)
+		return !ok || cmd.Subtype != ast.AT_SetStatistics
+	}) && b.IsIndex(s.Relation)
+}

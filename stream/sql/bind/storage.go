@@ -1,0 +1,247 @@
+package bind
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// PostgreSQL's storage parameters tune its pages, its planner and its vacuuming, none of which
+// affect results. They are validated and removed from a statement before it is bound.
+
+// parameter describes the values of a storage parameter: numbers from least to most, or Booleans if
+// the two are equal.
+type parameter struct{ least, most float64 }
+
+// tableParameter looks up a storage parameter of tables and materialized views.
+func tableParameter(name string) (parameter, bool) {
+	switch name {
+	case "fillfactor":
+		return parameter{10, 100}, true
+	case "toast_tuple_target":
+		return parameter{128, 8160}, true
+	case "parallel_workers":
+		return parameter{0, 1024}, true
+	case "autovacuum_enabled", "vacuum_truncate", "vacuum_index_cleanup", "user_catalog_table":
+		return parameter{}, true
+	case "autovacuum_vacuum_scale_factor", "autovacuum_vacuum_insert_scale_factor",
+		"autovacuum_analyze_scale_factor", "autovacuum_vacuum_cost_delay":
+		return parameter{0, 100}, true
+	case "autovacuum_vacuum_insert_threshold", "autovacuum_vacuum_max_threshold",
+		"log_autovacuum_min_duration":
+		return parameter{-1, math.MaxInt32}, true
+	case "autovacuum_vacuum_threshold", "autovacuum_analyze_threshold", "autovacuum_vacuum_cost_limit",
+		"autovacuum_freeze_min_age", "autovacuum_freeze_max_age", "autovacuum_freeze_table_age",
+		"autovacuum_multixact_freeze_min_age", "autovacuum_multixact_freeze_max_age",
+		"autovacuum_multixact_freeze_table_age":
+		return parameter{0, math.MaxInt32}, true
+	}
+	return parameter{}, false
+}
+
+// indexParameter looks up a storage parameter of B-tree indexes.
+func indexParameter(name string) (parameter, bool) {
+	if name == "fillfactor" {
+		return tableParameter(name)
+	}
+	return parameter{}, name == "deduplicate_items"
+}
+
+// columnParameter looks up a parameter of ALTER COLUMN ... SET.
+func columnParameter(name string) (parameter, bool) {
+	return parameter{-1, math.MaxFloat64}, name == "n_distinct" || name == "n_distinct_inherited"
+}
+
+// ignoringStorage binds a statement without its storage parameters.
+func (b *Binder) ignoringStorage() (statement.Statement, error) {
+	f := storageFilter{Binder: b}
+	tree := f.statement(b.Raw.Tree)
+	switch {
+	case !b.Options.MoreDDL:
+		st, err := b.statement()
+		if err == nil || !f.found {
+			return st, err
+		}
+		e := b.AsError(err)
+		e.Hint = "Storage parameters need protocol version 3. Omit them: they have no effect."
+		return nil, e
+	case f.err != nil:
+		return nil, f.err
+	case f.found:
+		raw := *b.Raw // sessions share the original
+		raw.Tree, b.Raw = tree, &raw
+	}
+	return b.statement()
+}
+
+// storageFilter copies a statement without its storage parameters, the default tablespace and the
+// default access method.
+type storageFilter struct {
+	*Binder
+	found bool  // something was removed
+	err   error // about the first invalid parameter
+}
+
+func (f *storageFilter) statement(tree ast.Stmt) ast.Stmt {
+	switch s := tree.(type) {
+	case *ast.CreateStmt:
+		out := *s
+		out.Options = f.options(s.Options, tableParameter, false)
+		f.clear(&out.TableSpaceName, defaultTablespace)
+		f.clear(&out.AccessMethod, "heap")
+		return &out
+	case *ast.CreateTableAsStmt:
+		out, into := *s, *s.Into
+		into.Options, out.Into = f.options(into.Options, tableParameter, false), &into
+		f.clear(&into.TableSpaceName, defaultTablespace)
+		f.clear(&into.AccessMethod, "heap")
+		if s.ObjType != ast.OBJECT_MATVIEW {
+			f.rejectAll(into.Options)
+		}
+		return &out
+	case *ast.IndexStmt:
+		out := *s
+		if s.AccessMethod == "" || s.AccessMethod == "btree" {
+			out.Options = f.options(s.Options, indexParameter, false)
+			f.rejectAll(out.Options)
+		}
+		f.clear(&out.TableSpace, defaultTablespace)
+		return &out
+	case *ast.AlterTableStmt:
+		out := *s
+		out.Cmds = ast.NewNodeList()
+		for _, n := range scope.Items(s.Cmds) {
+			if cmd, ok := n.(*ast.AlterTableCmd); !ok {
+				out.Cmds.Append(n)
+			} else if cmd = f.subcommand(s, *cmd); cmd != nil {
+				out.Cmds.Append(cmd)
+			}
+		}
+		return &out
+	}
+	return tree
+}
+
+const defaultTablespace = "pg_default"
+
+func (f *storageFilter) clear(name *string, standard string) {
+	if *name == standard {
+		*name, f.found = "", true
+	}
+}
+
+// subcommand returns what remains of a subcommand of ALTER, or nil if nothing does.
+func (f *storageFilter) subcommand(
+	s *ast.AlterTableStmt, cmd ast.AlterTableCmd,
+) *ast.AlterTableCmd {
+	list, _ := cmd.Def.(*ast.NodeList)
+	switch cmd.Subtype {
+	case ast.AT_SetRelOptions, ast.AT_ResetRelOptions:
+		r, _ := f.Relation(s.Relation)
+		if r != nil && !r.Indexable() && r.Kind != catalog.Stream {
+			return &cmd
+		}
+		lookup := tableParameter
+		if r == nil && f.IsIndex(s.Relation) {
+			lookup = indexParameter
+		}
+		left := f.options(list, lookup, cmd.Subtype == ast.AT_ResetRelOptions)
+		if cmd.Def = left; !scope.HasItems(left) {
+			return nil
+		}
+		if r == nil && f.IsIndex(s.Relation) {
+			f.rejectAll(left)
+		}
+		return &cmd
+	case ast.AT_SetOptions, ast.AT_ResetOptions:
+		f.rejectAll(f.options(list, columnParameter, cmd.Subtype == ast.AT_ResetOptions))
+		cmd.Subtype = ast.AT_SetStatistics // which only checks the column
+		return &cmd
+	case ast.AT_SetUnLogged, ast.AT_DropOids:
+	case ast.AT_SetTableSpace:
+		if cmd.Name != defaultTablespace {
+			return &cmd
+		}
+	default:
+		return &cmd
+	}
+	f.found = true
+	return nil
+}
+
+// options returns the options in list that are not storage parameters.
+func (f *storageFilter) options(
+	list *ast.NodeList, lookup func(name string) (parameter, bool), reset bool,
+) *ast.NodeList {
+	return ast.NewNodeList(slices.DeleteFunc(slices.Clone(scope.Items(list)), func(n ast.Node) bool {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			return false
+		}
+		if on, ok := booleanOf(d); d.Defname == "oids" && ok && !on {
+			f.found = true
+			return true
+		}
+		p, known := lookup(d.Defname)
+		if !known {
+			return false
+		}
+		if f.found = true; !reset && f.err == nil {
+			f.err = f.checkValue(d, p)
+		}
+		return true
+	})...)
+}
+
+// rejectAll reports the first option in list, if any, as unknown.
+func (f *storageFilter) rejectAll(list *ast.NodeList) {
+	for _, n := range scope.Items(list) {
+		if d, ok := n.(*ast.DefElem); ok && f.err == nil {
+			f.err = f.UnknownOption(&catalog.Relation{}, d)
+		}
+	}
+}
+
+func (f *storageFilter) checkValue(d *ast.DefElem, p parameter) error {
+	text, at := optionText(d), f.Raw.Offset
+	if d.Defnamespace != "" && d.Defnamespace != "toast" {
+		return f.Errorf(at, scope.StateBadParameter, "unrecognized parameter namespace %q",
+			d.Defnamespace)
+	}
+	_, valid := booleanOf(d)
+	if p.least != p.most {
+		n, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+		if valid = err == nil; valid && !(p.least <= n && n <= p.most) {
+			return f.Errorf(at, scope.StateBadParameter, "value %s out of bounds for option %q", text,
+				d.Defname)
+		}
+	}
+	if valid || d.Defname == "vacuum_index_cleanup" && strings.EqualFold(text, "auto") {
+		return nil
+	}
+	return f.Errorf(at, scope.StateBadParameter, "invalid value for option %q: %s", d.Defname, text)
+}
+
+// optionText returns the value of an option. A name without a value means true.
+func optionText(d *ast.DefElem) string {
+	if word, ok := d.Arg.(*ast.TypeName); ok { // the grammar reads a bare word as a type
+		return scope.LastPart(word.Names)
+	}
+	if text, ok := scope.SettingText(d.Arg); ok {
+		return text
+	}
+	return "true"
+}
+
+func booleanOf(d *ast.DefElem) (on, ok bool) {
+	v, err := scope.ParseDatum(optionText(d), value.Of(value.Bool))
+	return err == nil && v.Bool(), err == nil
+}
