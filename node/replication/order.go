@@ -215,9 +215,16 @@ func uniquesOf(r *catalog.Relation) (out []unique) {
 		if u.Primary && slices.Equal(u.Columns, r.ShownKey()) {
 			continue // an update keeps its key
 		}
+		if u.AllowsDuplicates {
+			continue
+		}
 		made := unique{nullsNotDistinct: u.NullsNotDistinct}
-		for _, c := range u.Columns {
-			made.keys = append(made.keys, expr.Column{Index: c})
+		for _, c := range u.IndexColumns() {
+			if c.Expr == "" {
+				made.keys = append(made.keys, expr.Column{Index: c.Column})
+			} else {
+				made.keys = append(made.keys, decode([]byte(c.Expr)))
+			}
 		}
 		if u.Where != nil {
 			made.where = decode(u.Where)
