@@ -222,11 +222,11 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	n.run(append(setup, create+"19")...)
 	n.refuses(create+"7", "0A000", "kept")
 	n.run("CREATE OR REPLACE MATERIALIZED VIEW kept AS SELECT vat(net) FROM sale")
-	n.refuses(create+"7", "0A000", "materialized view kept")
+	n.refuses(create+"7", "0A000", `materialized view "public.kept"`)
 	n.run("DROP MATERIALIZED VIEW kept", "CREATE FUNCTION f(x int) RETURNS int RETURN vat(x)")
 	n.refuses(create+"f(x)", "0A000", "calls itself")
 	n.run("CREATE STREAM s (a int CHECK (f(a) > 0))")
-	n.refuses(create+"7", "0A000", "stream s")
+	n.refuses(create+"7", "0A000", `stream "s"`)
 
 	old := startViewNet(t, protocol.Stable)
 	old.run(setup...)

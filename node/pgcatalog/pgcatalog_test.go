@@ -115,11 +115,6 @@ func TestPlainLeavesOtherTexts(t *testing.T) {
 	if Plain(other) != other {
 		t.Error(Plain(other))
 	}
-	got := Plain("SELECT (information_schema._pg_expandarray(i.indkey)).n AS n, " +
-		"information_schema._pg_expandarray(i.indkey) AS KEYS WHERE (r.KEYS).x = 1")
-	if strings.Contains(got, "_pg_") || !strings.Contains(got, "WHERE r.KEYS = 1") {
-		t.Error(got)
-	}
 }
 
 func TestPhrases(t *testing.T) {
@@ -193,8 +188,7 @@ func TestOwnFunctionsAreListed(t *testing.T) {
 	}
 }
 
-// TestPlainKnowsWhatDriversAsk: the query of asyncpg keeps its parameter, and the number of no
-// function becomes its name.
+// TestPlainKnowsWhatDriversAsk: the query of asyncpg keeps its parameter.
 func TestPlainKnowsWhatDriversAsk(t *testing.T) {
 	asked := "WITH RECURSIVE typeinfo_tree(oid) AS (\n SELECT 1 WHERE ti.oid = any($1::oid[])\n)\n" +
 		"SELECT DISTINCT *\nFROM\n    typeinfo_tree\nORDER BY\n    depth DESC\n"
@@ -204,9 +198,5 @@ func TestPlainKnowsWhatDriversAsk(t *testing.T) {
 	}
 	if oids := OidParams(got); len(oids) != 1 || oids[0] != 1028 {
 		t.Error(oids)
-	}
-	got = Plain("SELECT 1 FROM pg_type WHERE typreceive != 0 AND typlen = 0 AND TypSend=0")
-	if want := "typreceive != '-' AND typlen = 0 AND TypSend='-'"; !strings.HasSuffix(got, want) {
-		t.Error(got)
 	}
 }

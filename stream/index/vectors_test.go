@@ -20,7 +20,7 @@ var rewriteVectors = flag.Bool("vectors", false, "write docs/spec/vectors anew")
 
 // vector is the key of a row whose own key is its first column, or the range of an index.
 type vector struct {
-	Columns []catalog.IndexColumn
+	Columns vectorColumns
 	Values  []*string `json:",omitempty"` // in PostgreSQL's text form, null is NULL
 	Key     string    `json:",omitempty"`
 	Points  []string  `json:",omitempty"` // ascending parts
@@ -126,4 +126,19 @@ func TestVectors(t *testing.T) {
 	if !bytes.Equal(want, buf.Bytes()) {
 		t.Error("the encodings differ from the golden vectors")
 	}
+}
+
+// vectorColumns are the columns of an index, of which a vector shows what determines its keys.
+type vectorColumns []catalog.IndexColumn
+
+func (v vectorColumns) MarshalJSON() ([]byte, error) {
+	type column struct {
+		Column           int
+		Desc, NullsFirst bool
+	}
+	var out []column
+	for _, c := range v {
+		out = append(out, column{c.Column, c.Desc, c.NullsFirst})
+	}
+	return json.Marshal(out)
 }

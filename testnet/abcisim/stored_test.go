@@ -174,5 +174,5 @@ func TestCycleThroughPlainView(t *testing.T) {
 			"SELECT id FROM t", "42P17")
 	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM over_t", "ok")
 	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM v", "42P17")
-	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "0A000")
+	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "ok")
 }

@@ -4,7 +4,6 @@
 """
 
 import datetime as dt
-import io
 import zipfile
 from decimal import Decimal
 

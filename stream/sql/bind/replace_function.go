@@ -2,6 +2,7 @@ package bind
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -49,6 +50,9 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		}
 		follower, err := b.rebindRelation(next, r, changed)
 		if err != nil {
+			if errors.Is(err, errExpanded) {
+				r, err = b.expanders(r)[0], b.calledByView()
+			}
 			return nil, b.callerError(err, b.Dependent(r))
 		}
 		st.Followers = append(st.Followers, follower)
@@ -110,11 +114,14 @@ func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 	}
 	r, now := *old, st.(*statement.CreatePlainView).Relation
 	if b.Options.MoreDDL && !bytes.Equal(old.Plan, now.Plan) && len(b.expanders(old)) > 0 {
-		return nil, b.calledByView()
+		return nil, errExpanded
 	}
 	r.Version, r.Plan, r.PlanHash, r.Uses = now.Version, now.Plan, now.PlanHash, now.Uses
 	return &r, nil
 }
+
+// errExpanded reports that a plain view cannot change, as a materialized view contains its query.
+var errExpanded = errors.New("a materialized view reads the view")
 
 func (b *Binder) calledByView() error {
 	return b.Unsupported(0, "replacing a function that a materialized view calls is",
