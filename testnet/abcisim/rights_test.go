@@ -64,7 +64,8 @@ func TestRights(t *testing.T) {
 		out.WriteString("\n")
 	}
 	for _, kind := range kinds(t) {
-		if !seen[kind] && !nodeLocal[kind] {
+		// The matrix is that of version 2. See TestMergeNeedsThePrivilegeOfEachAction for MERGE.
+		if !seen[kind] && !nodeLocal[kind] && kind != "Merge" {
 			t.Errorf("%s has no row for %s", rightsFile, kind)
 		}
 	}

@@ -11,14 +11,18 @@ import uuid
 from decimal import Decimal
 
 import order_pb2
-from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
+from confluent_kafka.schema_registry import (
+    Schema,
+    SchemaReference,
+    SchemaRegistryClient,
+)
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 registry = SchemaRegistryClient({"url": sys.argv[1]})
-AT = dt.datetime(2026, 3, 1, 8, 30, 0, 123456, dt.timezone.utc)
+AT = dt.datetime(2026, 3, 1, 8, 30, 0, 123456, dt.UTC)
 
 
 def record(name, **fields):

@@ -1,5 +1,6 @@
 """Uses a virtual serial port in the same way as a physical one."""
 import sys
+
 import serial
 
 port = serial.Serial(sys.argv[1], 57600, timeout=10)

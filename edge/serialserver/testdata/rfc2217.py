@@ -1,5 +1,6 @@
 """Configures a serial port over RFC 2217 and exchanges data through it, using pyserial."""
 import sys
+
 import serial
 
 port = serial.serial_for_url("rfc2217://" + sys.argv[1], baudrate=19200, bytesize=7, parity="E",

@@ -18,9 +18,9 @@ OWN_NUMBERS = re.compile(r"\b\d{5,}\b")
 def statements(path):
     """Yields the process id and text of each statement in a log, with its parameters substituted."""
     process = text = None
-    for entry in re.split(r"^@@", pathlib.Path(path).read_text(errors="replace"), flags=re.M)[1:]:
-        head = re.match(r"[^|]*\|(\d+)\| (.*)", entry, re.S)
-        found = re.match(r"LOG:  (?:statement|execute [^:]*): (.*)", head[2], re.S)
+    for entry in re.split(r"^@@", pathlib.Path(path).read_text(errors="replace"), flags=re.MULTILINE)[1:]:
+        head = re.match(r"[^|]*\|(\d+)\| (.*)", entry, re.DOTALL)
+        found = re.match(r"LOG:  (?:statement|execute [^:]*): (.*)", head[2], re.DOTALL)
         if found:
             if text:
                 yield process, text

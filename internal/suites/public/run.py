@@ -287,8 +287,7 @@ class Suites:
             if not new or not any(line["outcome"] == "hang" for line in new.values()):
                 break
         with open(out, "a") as to:
-            for line in done.values():
-                to.write(json.dumps(line) + "\n")
+            to.writelines(json.dumps(line) + "\n" for line in done.values())
 
 
 def go_outcomes(log):
