@@ -29,7 +29,8 @@ func TestLargeCopyDataArrivesInPieces(t *testing.T) {
 		in := iotest.HalfReader(bytes.NewReader(wire))
 		b := pgproto3.NewBackend(&copySplitter{in: in, piece: piece}, io.Discard)
 		b.SetMaxBodyLen(piece)
-		m, err := b.ReceiveStartupMessage()
+		_, err := b.ReceiveStartupMessage()
+		var m pgproto3.FrontendMessage
 		var got []byte
 		for done := false; err == nil && !done; _, done = m.(*pgproto3.CopyDone) {
 			m, err = b.Receive()
