@@ -73,7 +73,7 @@ func (d *lateDevice) onPort(t *testing.T) string {
 	return near.Name()
 }
 
-// onNetwork serves the device like a converter, which sends a response to whoever is connected.
+// onNetwork serves the device like a converter, which sends each response to its current client.
 func (d *lateDevice) onNetwork(t *testing.T) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
