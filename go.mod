@@ -2,6 +2,8 @@ module weir
 
 go 1.26.0
 
+ignore ./typescript/node_modules // some npm packages contain Go files
+
 require (
 	cosmossdk.io/log v1.3.1
 	filippo.io/age v1.3.2 // envelopes of keys for sealed values: a specified format that other tools open

@@ -48,6 +48,9 @@ var (
 func brokenAnchors(root fs.FS) (faults []string, err error) {
 	headings := map[string][]string{}
 	err = fs.WalkDir(root, ".", func(page string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() && d.Name() == "node_modules" {
+			return fs.SkipDir
+		}
 		if err != nil || d.IsDir() || path.Ext(page) != ".md" {
 			return err
 		}

@@ -91,7 +91,7 @@ func skipDir(root, path, name string) bool {
 	if path == root {
 		return false
 	}
-	return name == "bin" || strings.HasPrefix(name, ".") && name != ".ci"
+	return name == "bin" || name == "node_modules" || strings.HasPrefix(name, ".") && name != ".ci"
 }
 
 func isText(name string) bool {
