@@ -1,0 +1,157 @@
+// SQL types: docs/spec/plans.md#types.
+import type { Reader } from "./bytes.js";
+import { UnsupportedError } from "./errors.js";
+
+/** The kinds of values, with the numbers that encodings use. */
+export const Kind = {
+  Boolean: 1,
+  Smallint: 2,
+  Integer: 3,
+  Bigint: 4,
+  Numeric: 5,
+  Real: 6,
+  Double: 7,
+  Text: 8,
+  Bytea: 9,
+  Date: 10,
+  Time: 11,
+  Timestamp: 12,
+  Timestamptz: 13,
+  Interval: 14,
+  Uuid: 15,
+  Jsonb: 16,
+  Array: 17,
+} as const;
+
+export interface Type {
+  readonly kind: number;
+  /** The length, precision or subtype, or 0. An array has the modifier of its elements. */
+  readonly modifier: number;
+  /** The kind of an array's elements. */
+  readonly element?: number;
+}
+
+const NAMES = (
+  ",boolean,smallint,integer,bigint,numeric,real,double precision,text,bytea,date," +
+  "time without time zone,timestamp without time zone,timestamp with time zone,interval,uuid,jsonb"
+).split(",");
+
+/** The types that are stored as text, from the modifier TEXT_BACKED on. */
+const TEXT_BACKED_NAMES =
+  "inet,cidr,macaddr,point,lseg,path,box,polygon,line,circle,bit varying,time with time zone".split(
+    ",",
+  );
+
+const CHAR = 0x4000;
+const JSON_TEXT = 0x8000;
+const TEXT_BACKED = 0xff00;
+const COLLATE_C = 0xff40;
+const VARBIT = 0xff7e;
+const MAX_VARBIT = 128;
+
+export const MAX_PRECISION = 38;
+
+export function elementType(array: Type): Type {
+  return { kind: array.element ?? 0, modifier: array.modifier };
+}
+
+export function isJsonText(type: Type): boolean {
+  return type.kind === Kind.Text && type.modifier === JSON_TEXT;
+}
+
+export function isEnum(type: Type): boolean {
+  return type.kind === Kind.Text && type.modifier > JSON_TEXT && type.modifier < TEXT_BACKED;
+}
+
+/** Reports whether values are stored in a normalised text form, as those of inet are. */
+export function isTextBacked(type: Type): boolean {
+  return type.kind === Kind.Text && type.modifier >= TEXT_BACKED && type.modifier !== COLLATE_C;
+}
+
+/** Reports whether the type is char(n), whose values are stored without trailing spaces. */
+export function isPadded(type: Type): boolean {
+  return type.kind === Kind.Text && type.modifier > CHAR && type.modifier < JSON_TEXT;
+}
+
+/** Returns the n of varchar(n) or char(n), and otherwise 0. */
+export function maxLength(type: Type): number {
+  return type.kind === Kind.Text && type.modifier < JSON_TEXT ? type.modifier % CHAR : 0;
+}
+
+/** Returns the name that PostgreSQL's format_type gives the type. That of an enum is text. */
+export function typeName(type: Type): string {
+  const { kind, modifier } = type;
+  if (kind === Kind.Array) return `${typeName(elementType(type))}[]`;
+  if (modifier === 0) return NAMES[kind];
+  if (kind === Kind.Numeric) return `numeric(${modifier >> 8},${modifier & 0xff})`;
+  if (kind !== Kind.Text) return NAMES[kind].replace(/^\w+/, `$&(${modifier - 1})`);
+  if (modifier === CHAR) return "character varying";
+  if (modifier < JSON_TEXT)
+    return `character${isPadded(type) ? "" : " varying"}(${maxLength(type)})`;
+  if (modifier > VARBIT) return `bit varying(${modifier - VARBIT})`;
+  if (isTextBacked(type)) return TEXT_BACKED_NAMES[modifier - TEXT_BACKED];
+  return isJsonText(type) ? "json" : "text";
+}
+
+/** The inverse of typeName. */
+export function parseType(name: string): Type {
+  if (name.endsWith("[]")) {
+    const { kind, modifier } = parseType(name.slice(0, -2));
+    return checked({ kind: Kind.Array, modifier, element: kind });
+  }
+  const [given = "", first, second] = /\((\d{1,5})(?:,(\d{1,2}))?\)/.exec(name) ?? [];
+  const stem = name.replace(given, "");
+  const n = Number(first ?? 0);
+  let type: Type = { kind: Kind.Text, modifier: 0 };
+  if (stem === "json") type = { ...type, modifier: JSON_TEXT };
+  else if (stem === "character") type = { ...type, modifier: CHAR + n };
+  else if (stem === "character varying") type = { ...type, modifier: n || CHAR };
+  else if (stem === "bit varying" && given) type = { ...type, modifier: VARBIT + n };
+  else if (TEXT_BACKED_NAMES.includes(stem)) {
+    type = { ...type, modifier: TEXT_BACKED + TEXT_BACKED_NAMES.indexOf(stem) };
+  } else if (stem === "numeric") {
+    type = { kind: Kind.Numeric, modifier: n * 256 + Number(second ?? 0) };
+  } else type = { kind: NAMES.indexOf(stem), modifier: given ? n + 1 : 0 };
+  if (!isKnown(type) || typeName(type) !== name) {
+    throw new UnsupportedError(`type ${JSON.stringify(name)} is unknown`);
+  }
+  return type;
+}
+
+function isKnown(type: Type): boolean {
+  const { kind, modifier } = type;
+  switch (kind) {
+    case Kind.Array:
+      return type.element !== Kind.Array && isKnown(elementType(type));
+    case Kind.Numeric:
+      return modifier >> 8 <= MAX_PRECISION && (modifier & 0xff) <= modifier >> 8;
+    case Kind.Time:
+    case Kind.Timestamp:
+    case Kind.Timestamptz:
+    case Kind.Interval:
+      return modifier <= 6;
+    case Kind.Text:
+      return (
+        modifier < TEXT_BACKED + TEXT_BACKED_NAMES.length ||
+        modifier === COLLATE_C ||
+        (modifier > VARBIT && modifier <= VARBIT + MAX_VARBIT)
+      );
+    default:
+      return kind >= Kind.Boolean && kind < Kind.Array && modifier === 0;
+  }
+}
+
+function checked(type: Type): Type {
+  if (isKnown(type)) return type;
+  throw new UnsupportedError(
+    `the type of kind ${type.kind}, modifier ${type.modifier}, is unknown`,
+  );
+}
+
+/** Reads the type of a column. */
+export function readType(reader: Reader): Type {
+  const [kind, modifier] = [reader.u8(), reader.u16()];
+  return checked(
+    kind === Kind.Array ? { kind, modifier, element: reader.u8() } : { kind, modifier },
+  );
+}
