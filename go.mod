@@ -7,6 +7,7 @@ ignore ./typescript/node_modules // some npm packages contain Go files
 require (
 	cosmossdk.io/log v1.3.1
 	filippo.io/age v1.3.2 // envelopes of keys for sealed values: a specified format that other tools open
+	github.com/apache/arrow-go/v18 v18.6.0 // Arrow IPC streams; later releases raise the versions of CometBFT's dependencies
 	github.com/apache/rocketmq-client-go/v2 v2.1.3-0.20251226070945-2173d070fd1b // RocketMQ; Apache has no other client for Go that pulls from an offset
 	github.com/bufbuild/protocompile v0.14.1 // compiles the Protobuf schemas of a Schema Registry
 	github.com/cockroachdb/datadriven v1.0.3
@@ -55,6 +56,7 @@ require golang.org/x/sys v0.49.0
 require (
 	github.com/andybalholm/brotli v1.3.0 // indirect
 	github.com/goburrow/serial v0.1.0 // indirect
+	github.com/goccy/go-json v0.10.6 // indirect
 	github.com/golang/mock v1.6.0 // indirect
 	github.com/jackc/pgio v1.0.0 // indirect
 	github.com/json-iterator/go v1.1.12 // indirect
@@ -64,11 +66,12 @@ require (
 	github.com/parquet-go/jsonlite v1.5.5 // indirect
 	github.com/patrickmn/go-cache v2.1.0+incompatible // indirect
 	github.com/sirupsen/logrus v1.9.3 // indirect
-	github.com/tidwall/gjson v1.13.0 // indirect
+	github.com/tidwall/gjson v1.14.2 // indirect
 	github.com/tidwall/match v1.1.1 // indirect
 	github.com/tidwall/pretty v1.2.0 // indirect
 	github.com/twmb/franz-go/pkg/kmsg v1.15.2 // indirect
 	github.com/twpayne/go-geom v1.6.1 // indirect
+	github.com/zeebo/xxh3 v1.1.0 // indirect
 	go.uber.org/atomic v1.9.0 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.0.0 // indirect
 )
@@ -110,8 +113,8 @@ require (
 	github.com/golang/glog v1.2.5 // indirect
 	github.com/golang/groupcache v0.0.0-20241129210726-2c02b8208cf8 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
-	github.com/golang/snappy v0.0.4 // indirect
-	github.com/google/flatbuffers v1.12.1 // indirect
+	github.com/golang/snappy v1.0.0 // indirect
+	github.com/google/flatbuffers v25.12.19+incompatible // indirect
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/orderedcode v0.0.1 // indirect
 	github.com/google/uuid v1.6.0 // indirect
