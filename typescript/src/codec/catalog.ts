@@ -82,6 +82,8 @@ export interface IndexColumn {
   column: number;
   descending: boolean;
   nullsFirst: boolean;
+  /** Set if this is an expression, in which case column is meaningless. */
+  expression?: boolean;
 }
 
 export interface IndexDefinition {
@@ -151,10 +153,14 @@ function readFormat4(r: Reader, definition: Definition): void {
   r.bytes(); // the name of the primary key
   r.list(() => {
     const [index, , , , flags] = [r.u32(), r.bytes(), numbers(), r.u8(), r.u8()];
-    if (flags >= 32) unknown("bits of a unique constraint", flags);
+    if (flags >= 128) unknown("bits of a unique constraint", flags);
     if (flags & 1) definition.primaryIndex = index;
     if (flags & 8) r.u32();
     if (flags & 16) r.bytes();
+    if (flags & 32) {
+      r.list(() => readIndexColumn(r));
+      r.list(() => r.u32());
+    }
   });
   // Foreign keys, then a view's limit on state entries.
   r.list(() => [
@@ -204,16 +210,20 @@ export function decodeStatus(bytes: Uint8Array): Status {
   });
 }
 
+function readIndexColumn(r: Reader): IndexColumn {
+  const [column, order] = [r.varint(), r.u8()];
+  if (order > 7) unknown("order of an index", order);
+  const expression = (order & 4) !== 0;
+  if (expression) r.repeat(2, () => r.bytes());
+  return { column, descending: (order & 1) !== 0, nullsFirst: (order & 2) !== 0, expression };
+}
+
 export function decodeIndex(bytes: Uint8Array): IndexDefinition {
   return decodeAll(bytes, (r) => {
     const format = r.u8();
-    if (format !== 1) unknown("format of an index", format);
+    if (format !== 1 && format !== 2) unknown("format of an index", format);
     const [id, relation, name] = [r.u32(), r.u32(), r.text(), r.bytes()];
-    const columns = r.list(() => {
-      const [column, order] = [r.varint(), r.u8()];
-      if (order > 3) unknown("order of an index", order);
-      return { column, descending: (order & 1) !== 0, nullsFirst: (order & 2) !== 0 };
-    });
+    const columns = r.list(() => readIndexColumn(r));
     if (r.remaining > 0) r.bytes(); // the predicate, which does not limit the entries
     return { id, relation, name, columns };
   });

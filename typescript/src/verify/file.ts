@@ -1,0 +1,420 @@
+// Proof files and consistency files: docs/spec/evidence.md.
+import {
+  compare,
+  concat,
+  decodeAll,
+  equal,
+  fromUtf8,
+  type Reader,
+  toUtf8,
+} from "../codec/bytes.js";
+import { decodeEntry, decodeIndex, type Definition, isStored } from "../codec/catalog.js";
+import { UnsupportedError, WeirError, wellFormed } from "../codec/errors.js";
+import {
+  CATALOG,
+  CatalogLeaf,
+  checkLive,
+  decodeRelation,
+  type Failure,
+  failuresOf,
+  indexRange,
+  leafRange,
+  NameClass,
+  namedId,
+  nameRange,
+  option,
+  type Relation,
+  relationRange,
+} from "./catalog.js";
+import { type Chain, checkAge, isLong, isRoot, readChain, verifyChain } from "./chain.js";
+import { sha256, verifySignature } from "./crypto.js";
+import { ensure, refusing } from "./errors.js";
+import { type Header, nameOf, readChainId, readHeader, readList } from "./header.js";
+import {
+  decodeRun,
+  leavesOf,
+  type LogRow,
+  logRoot,
+  type LogState,
+  rowsOf,
+  verifyConsistency,
+} from "./log.js";
+import type { Weighted } from "./rows.js";
+import {
+  decodeRange,
+  type Entry,
+  type KeyRange,
+  UnitKind,
+  unitName,
+  verifyHeaderPath,
+  verifyKey,
+  verifyRange,
+  verifyUnits,
+} from "./tree.js";
+import { isGenesis, parseTrust, type Trust, type TrustRoot } from "./trust.js";
+import { contentSize, isFrame } from "./zstd.js";
+
+export const MAX_FILE_BYTES = 16 << 20;
+
+/** The flags of a file's format. Those of its second byte are shifted left by 8. */
+const Flag = {
+  Indexes: 1,
+  Logs: 2,
+  Names: 4,
+  Views: 8,
+  LongLinks: 16,
+  OldHeader: 32,
+  More: 128,
+  Functions: 1 << 8,
+  ViewsBelow: 8 << 8,
+};
+
+export interface FileOptions {
+  /** The age beyond which the file's header is refused. By default, any age is accepted. */
+  maxAgeMs?: number;
+  /** The clock, in milliseconds since 1970. */
+  now?: () => number;
+}
+
+/** The rows that a proof file contains as the inputs of its query. */
+export interface ProvenInputs {
+  height: number;
+  /** HEIGHT:HASH of the header that signs the state. */
+  header: string;
+  relations: Relation[];
+  failures: Failure[];
+  /** All rows whose keys, in the relation or in one of its indexes, lie between two others. */
+  ranges: {
+    relation: number;
+    index: number;
+    after: Uint8Array;
+    before: Uint8Array;
+    rows: Weighted[];
+  }[];
+  /** The rows of the batches whose payloads the file has. */
+  logs: { relation: number; rows: LogRow[] }[];
+}
+
+interface Identity {
+  chainId: string;
+  genesisHash: Uint8Array;
+}
+
+/** A catalog object with the range proof of its leaves. */
+interface Item {
+  id: number;
+  proof: Uint8Array;
+}
+
+function readStart(reader: Reader, magic: string): void {
+  if (reader.remaining > MAX_FILE_BYTES) {
+    throw new WeirError("54000", `the file exceeds the limit of ${MAX_FILE_BYTES} bytes`);
+  }
+  wellFormed(equal(reader.take(8), toUtf8(magic)), `the file does not begin with ${magic}`);
+}
+
+function readItems(r: Reader, min: number, max: number): Item[] {
+  const items = readList(r, min, max, () => ({ id: r.u32(), proof: r.blob() }));
+  wellFormed(
+    items.every(({ id }, i) => i === 0 || items[i - 1].id < id),
+    "ids do not ascend",
+  );
+  return items;
+}
+
+function readProofFile(r: Reader) {
+  readStart(r, "WEIREVID");
+  let flags = r.u8();
+  if (flags & Flag.More) {
+    flags |= r.u8() << 8;
+    wellFormed(flags > 0xff, "a file has an empty second byte of flags");
+  }
+  if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow))
+    throw new UnsupportedError("the file has an unknown format");
+  const optional = <T>(flag: number, read: () => T) => (flags & flag ? read() : undefined);
+  const named = () => ({ schema: r.u32(), name: r.short(), proof: r.blob() });
+  return {
+    longLinks: (flags & Flag.LongLinks) !== 0,
+    chainId: readChainId(r),
+    genesisHash: r.take(32),
+    query: [r.blob(), r.u32(), r.u32(), r.blob()], // the SQL, two versions and the plan
+    height: r.count64(),
+    units: r.blob(),
+    relations: readItems(r, 0, 256),
+    indexes: optional(Flag.Indexes, () => readItems(r, 1, 256)) ?? [],
+    ranges: readList(r, 0, 1024, () => ({
+      index: optional(Flag.Indexes, () => r.u32()) ?? 0,
+      proof: r.blob(),
+    })),
+    logs:
+      optional(Flag.Logs, () =>
+        readList(r, 1, 1024, () => ({
+          proof: r.blob(),
+          payloads: r.repeat(r.u32(), () => r.blob()),
+        })),
+      ) ?? [],
+    names: optional(Flag.Names, () => ({
+      path: readList(r, 1, 16, () => fromUtf8(r.short())),
+      schemas: readList(r, 0, 256, () => ({ name: r.short(), proof: r.blob() })),
+      absent: readList(r, 0, 1024, named),
+    })),
+    views: optional(Flag.Views, () => readItems(r, 1, 256)) ?? [],
+    functions:
+      optional(Flag.Functions, () =>
+        readList(r, 1, 1024, () => ({ ...named(), leaves: readList(r, 0, 256, () => r.blob()) })),
+      ) ?? [],
+    viewsBelow: optional(Flag.ViewsBelow, () => readItems(r, 1, 0xffff)) ?? [],
+    chain: readChain(r),
+    old: optional(Flag.OldHeader, () => ({
+      header: readHeader(r),
+      units: r.blob(),
+      tree: r.blob(),
+      path: r.repeat(r.u8(), () => r.take(32)),
+    })),
+    witnesses: readList(r, 0, 64, () => ({ key: r.take(32), signature: r.take(64) })),
+  };
+}
+
+type ProofFile = ReturnType<typeof readProofFile>;
+type RootOf = (unit: Uint8Array) => Uint8Array;
+type ReadCatalog = (proof: Uint8Array, range: KeyRange) => Entry[];
+
+function checkStateHeader(header: Header, height: number, file: Identity, root: TrustRoot): void {
+  ensure(
+    header.height === height + 1,
+    "chain",
+    `header ${header.height} does not sign height ${height}`,
+  );
+  const expected =
+    file.chainId === header.chainId && (!isGenesis(root) || equal(file.genesisHash, root.hash));
+  ensure(expected, "chain", "the file is from another network");
+}
+
+function checkLongLinks(flagged: boolean, ...chains: Chain[]): void {
+  wellFormed(
+    flagged === chains.some(({ links }) => links.some(isLong)),
+    "the flag for long links is wrong",
+  );
+}
+
+/** Applies rules 1, 2 and 13, and returns the header that signs the state. */
+async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Header> {
+  const { chain, old, witnesses } = file;
+  checkLongLinks(file.longLinks, chain);
+  const header = old?.header ?? chain.final.header;
+  if (!isRoot(root, header)) {
+    const final = await verifyChain(chain, root);
+    if (old) {
+      const chainRoot = verifyUnits(old.units, final.appHash)(unitName(UnitKind.Chain));
+      const tree = verifyKey(old.tree, chainRoot, Uint8Array.of(0x10, 0x0b));
+      ensure(
+        tree !== undefined && header.height < final.height,
+        "chain",
+        "the old header is not older",
+      );
+      verifyHeaderPath(tree, header.height, header.hash, old.path);
+    }
+  }
+  checkStateHeader(header, file.height, file, root);
+  for (const [i, { key, signature }] of witnesses.entries()) {
+    wellFormed(i === 0 || compare(witnesses[i - 1].key, key) < 0, "the witnesses do not ascend");
+    const signed = await verifySignature(
+      key,
+      concat(toUtf8("weir/witness/1"), header.hash),
+      signature,
+    );
+    ensure(signed, "signature", "the signature of a witness is wrong");
+  }
+  return header;
+}
+
+/** Verifies the catalog entries with which the SQL text is bound: names, plain views, functions. */
+function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalog): void {
+  for (const { name, proof } of names?.schemas ?? [])
+    read(proof, nameRange(0, NameClass.Schema, name));
+  for (const { schema, name, proof } of names?.absent ?? []) {
+    ensure(
+      read(proof, nameRange(schema, NameClass.Relation, name)).length === 0,
+      "proof",
+      "an absent name exists",
+    );
+  }
+  for (const { id, proof } of views)
+    decodeRelation(read(proof, leafRange(id, CatalogLeaf.Definition, CatalogLeaf.Plan)));
+  for (const { schema, name, proof, leaves } of functions) {
+    const ids = read(proof, nameRange(schema, NameClass.Function, name)).map(namedId);
+    ensure(ids.length === leaves.length, "proof", "the definition of a function is missing");
+    ids.forEach((id, i) =>
+      read(leaves[i], leafRange(id, CatalogLeaf.Function, CatalogLeaf.Function)),
+    );
+  }
+}
+
+async function verifyFailures(relations: Relation[], below: Relation[]): Promise<Failure[]> {
+  const views = new Map([...relations, ...below].map((view) => [view.definition.id, view]));
+  const inputsOf = (view: Definition) => {
+    const required = option(view, "weir.input_views")?.split(" ").map(Number) ?? [];
+    ensure(
+      required.every((id) => views.has(id)),
+      "proof",
+      `an input of "${view.name}" is not proven`,
+    );
+    return Promise.resolve(view.inputs.flatMap((id) => views.get(id) ?? []));
+  };
+  return failuresOf(relations, inputsOf);
+}
+
+function verifyRanges(
+  file: ProofFile,
+  stored: Definition[],
+  read: ReadCatalog,
+  rootOf: RootOf,
+): ProvenInputs["ranges"] {
+  const trees = stored.map((definition) => ({
+    definition,
+    index: 0,
+    root: rootOf(unitName(UnitKind.Rows, definition.storage)),
+  }));
+  for (const { id, proof } of file.indexes) {
+    const entries = read(proof, indexRange(id));
+    const relation = entries.length === 1 ? decodeIndex(entries[0].value).relation : 0;
+    const definition = stored.find((candidate) => candidate.id === relation);
+    const used = file.ranges.some(({ index }) => index === id);
+    ensure(definition !== undefined && used, "proof", `index ${id} is incomplete or is not used`);
+    trees.push({ definition, index: id, root: rootOf(unitName(UnitKind.Index, id)) });
+  }
+  // Only the plan says which relation a range is for. It holds for each tree that has its root.
+  return file.ranges.flatMap(({ index, proof }) => {
+    const { root, after, before, entries } = decodeRange(proof);
+    const matching = trees.filter((tree) => tree.index === index && equal(tree.root, root));
+    ensure(matching.length > 0, "proof", "a range does not belong to the signed state");
+    return matching.map(({ definition }) => {
+      const rows = entries.map(({ value }) => decodeEntry(definition, value));
+      return { relation: definition.id, index, after, before, rows };
+    });
+  });
+}
+
+function verifyLogs(file: ProofFile, streams: Definition[], rootOf: RootOf): ProvenInputs["logs"] {
+  const sizeOf = (bytes: Uint8Array) =>
+    Math.max(bytes.length, isFrame(bytes) ? contentSize(bytes) : 0);
+  const parts = file.logs.flatMap(({ proof, payloads }) => [proof, ...payloads]);
+  wellFormed(
+    parts.reduce((sum, part) => sum + sizeOf(part), 0) <= MAX_FILE_BYTES,
+    "the payloads are too large",
+  );
+  return file.logs.map(({ proof, payloads }) => {
+    const run = decodeRun(proof);
+    const stream = streams.find(({ id }) =>
+      equal(rootOf(unitName(UnitKind.Log, id)), logRoot(run)),
+    );
+    ensure(stream !== undefined, "proof", "the leaves do not belong to the signed state");
+    const hashes = payloads.map((payload) => sha256(payload));
+    let next = 0;
+    const rows = leavesOf(run, stream.id).flatMap((leaf) =>
+      next < hashes.length && equal(leaf.payloadHash, hashes[next])
+        ? rowsOf(stream, leaf, payloads[next++])
+        : [],
+    );
+    ensure(next === payloads.length, "proof", "a payload is not in the log");
+    return { relation: stream.id, rows };
+  });
+}
+
+/**
+ * Verifies the headers, definitions and rows in a proof file, and returns them. This proves neither
+ * the file's SQL text nor its result: that takes a SQL engine, such as the Go verifier's.
+ */
+export function verifyInputs(
+  bytes: Uint8Array,
+  trust: Trust,
+  options: FileOptions = {},
+): Promise<ProvenInputs> {
+  return verifyInputsFrom(bytes, parseTrust(trust), options);
+}
+
+export function verifyInputsFrom(
+  bytes: Uint8Array,
+  root: TrustRoot,
+  { maxAgeMs = Infinity, now = Date.now }: FileOptions = {},
+): Promise<ProvenInputs> {
+  return refusing(async () => {
+    const file = decodeAll(bytes, readProofFile);
+    const header = await verifyStateHeader(file, root);
+    checkAge(header, now(), maxAgeMs);
+    const rootOf = verifyUnits(file.units, header.appHash);
+    const read: ReadCatalog = (proof, range) => verifyRange(proof, rootOf(CATALOG), range);
+    const decode = ({ id, proof }: Item) => decodeRelation(read(proof, relationRange(id)));
+    const relations = file.relations.map(decode);
+    const definitions = relations.map(({ definition }) => definition);
+    relations.forEach(checkLive);
+    verifyBindings(file, read);
+    return {
+      height: file.height,
+      header: nameOf(header),
+      relations,
+      failures: await verifyFailures(relations, file.viewsBelow.map(decode)),
+      ranges: verifyRanges(file, definitions.filter(isStored), read, rootOf),
+      logs: verifyLogs(
+        file,
+        definitions.filter(({ kind }) => kind === "stream"),
+        rootOf,
+      ),
+    };
+  });
+}
+
+/** The log of a stream at two heights, the second of which extends the first. */
+export interface ProvenConsistency {
+  stream: Relation;
+  logs: (LogState & { height: number })[];
+}
+
+/** Verifies a consistency file, which proves that a stream has only grown between two heights. */
+export function verifyConsistencyFile(
+  bytes: Uint8Array,
+  trust: Trust,
+  options: FileOptions = {},
+): Promise<ProvenConsistency> {
+  return verifyConsistencyFrom(bytes, parseTrust(trust), options);
+}
+
+export function verifyConsistencyFrom(
+  bytes: Uint8Array,
+  root: TrustRoot,
+  { maxAgeMs = Infinity, now = Date.now }: FileOptions = {},
+): Promise<ProvenConsistency> {
+  return refusing(async () => {
+    const file = decodeAll(bytes, (r) => {
+      readStart(r, "WEIRCONS");
+      const flags = r.u8();
+      if (flags & ~Flag.LongLinks) throw new UnsupportedError("the file has an unknown format");
+      return {
+        longLinks: flags !== 0,
+        chainId: readChainId(r),
+        genesisHash: r.take(32),
+        id: r.u32(),
+        catalog: r.blob(),
+        states: r.repeat(2, () => ({ height: r.count64(), units: r.blob(), chain: readChain(r) })),
+        proof: r.blob(),
+      };
+    });
+    const [before, after] = file.states;
+    checkLongLinks(file.longLinks, before.chain, after.chain);
+    ensure(before.height <= after.height, "chain", "the heights are out of order");
+    const roots: RootOf[] = [];
+    for (const { height, units, chain } of file.states) {
+      const header = await verifyChain(chain, root);
+      checkStateHeader(header, height, file, root);
+      roots.push(verifyUnits(units, header.appHash));
+    }
+    checkAge(after.chain.final.header, now(), maxAgeMs);
+    const stream = decodeRelation(
+      verifyRange(file.catalog, roots[1](CATALOG), relationRange(file.id)),
+    );
+    ensure(stream.definition.kind === "stream", "proof", "the relation is not a stream");
+    const [oldRoot, newRoot] = roots.map((rootOf) => rootOf(unitName(UnitKind.Log, file.id)));
+    const logs = verifyConsistency(file.proof, oldRoot, newRoot);
+    return { stream, logs: logs.map((log, i) => ({ ...log, height: file.states[i].height })) };
+  });
+}

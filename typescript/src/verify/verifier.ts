@@ -1,0 +1,398 @@
+import { equal } from "../codec/bytes.js";
+import type { Definition, Status } from "../codec/catalog.js";
+import { WeirError } from "../codec/errors.js";
+import { Timestamp } from "../codec/time.js";
+import { type AccessPath, accessPath, type KeyConditions } from "./access.js";
+import { Catalog, type RelationName } from "./catalog.js";
+import { changesBetween, continued, type Position } from "./changes.js";
+import { asRefusal, ensure, refusing } from "./errors.js";
+import { nameOf } from "./header.js";
+import { type Head, LightClient } from "./light-client.js";
+import {
+  openSource,
+  type RelationInfo,
+  type Row,
+  type Source,
+  spanOf,
+  streamRows,
+  toRow,
+  treeRows,
+  type Weighted,
+} from "./rows.js";
+import { RangeCache, State, type TreeRange } from "./state.js";
+import { type Fetch, Transport } from "./transport.js";
+import { isGenesis, parseTrust, type Trust } from "./trust.js";
+
+export interface VerifierOptions {
+  /** The HTTP address of a node, which need not be trusted. */
+  url: string;
+  trust: Trust;
+  /** Sends the requests, and may add credentials. The default is the global fetch. */
+  fetch?: Fetch;
+  /** The schemas in which names without one are looked up. The default is ["public"]. */
+  searchPath?: readonly string[];
+  /** The age beyond which the newest header is refused. The default is one minute. */
+  maxAgeMs?: number;
+  /** For how long a header's validators remain trusted. The default is 14 days. */
+  trustPeriodMs?: number;
+  /** The addresses of other nodes, with which each header is compared to detect a fork. */
+  witnesses?: readonly string[];
+  /** Limits each request, and the wait for minHeight. The default is 30 seconds. */
+  timeoutMs?: number;
+  /** The most rows that range collects. The default is 1,000,000. */
+  maxRows?: number;
+  /** The clock, in milliseconds since 1970. */
+  now?: () => number;
+}
+
+export interface ReadOptions {
+  /** Reads the state after this block instead of the newest, however old it is. */
+  height?: number;
+  /** Waits until the state includes this block, such as that of a write. */
+  minHeight?: number;
+  signal?: AbortSignal;
+}
+
+export interface RowOptions extends ReadOptions {
+  /** Adds weir_offset, weir_height, weir_time and weir_producer to the rows of a stream. */
+  metadata?: boolean;
+}
+
+export interface RangeOptions extends RowOptions, KeyConditions {
+  /** The name of an index, whose columns and order replace those of the key. */
+  index?: string;
+  /** Returns only this many of the first rows. */
+  limit?: number;
+}
+
+export interface ChangesOptions extends Pick<RowOptions, "metadata" | "minHeight" | "signal"> {
+  /** The height or the header of the last complete block received. The default is the newest. */
+  after?: number | string;
+  /** Begins with all rows at that height. */
+  snapshot?: boolean;
+  /** Ends after this height. */
+  until?: number;
+  /** Catches up with the net change of several blocks, instead of block by block. */
+  coalesce?: boolean;
+}
+
+/** A state that the validators have signed. */
+export interface Verified {
+  /** The last block that the state includes. */
+  height: number;
+  /** The time of that block. */
+  time: Timestamp;
+  /** HEIGHT:HASH of the header that signs the state. It can serve as a later trust root. */
+  header: string;
+}
+
+export interface Network extends Verified {
+  chainId: string;
+  genesisHash: Uint8Array;
+  protocol: number;
+}
+
+export interface RowsResult extends Verified {
+  relation: RelationInfo;
+  rows: Row[];
+}
+
+export interface RowResult extends Verified {
+  relation: RelationInfo;
+  /** null if it is proven that no row has the key. */
+  row: Row | null;
+}
+
+/** A row that was added weight times, or removed if weight is negative. */
+export interface Change {
+  row: Row;
+  weight: bigint;
+}
+
+/** Changes up to a height. Large ones come in several parts. */
+export interface ChangesResult extends Verified {
+  relation: RelationInfo;
+  changes: Change[];
+  snapshot: boolean;
+  /** Set in the last part of a height, after which a feed can be resumed from it. */
+  complete: boolean;
+}
+
+const WITNESS_TIMEOUT_MS = 2000;
+const MAX_REMEMBERED_NAMES = 256;
+
+function checkNumbers(options: Record<string, number | undefined>): void {
+  for (const [name, n] of Object.entries(options)) {
+    const unlimited = n === Infinity && name !== "timeoutMs" && !/height|after/i.test(name);
+    const max = name === "timeoutMs" ? 2 ** 31 - 1 : Number.MAX_SAFE_INTEGER;
+    if (n === undefined || unlimited || (Number.isInteger(n) && n >= 0 && n <= max)) continue;
+    throw new WeirError("22023", `${name} must be an integer from 0 to ${max}, not ${n}`);
+  }
+}
+
+function verified({ header, block }: Head): Verified {
+  return { height: block.height, time: new Timestamp(block.time / 1000n), header: nameOf(header) };
+}
+
+/**
+ * Reads rows and changes from an untrusted node, and returns only what follows from a trust root.
+ * Its methods throw a VerificationError if the node lies, a NodeError if it does not answer, and
+ * an UnsupportedError for anything that this release cannot interpret.
+ */
+export class Verifier {
+  private readonly node: Transport;
+  private readonly headers: LightClient;
+  private readonly genesisHash?: Uint8Array;
+  private readonly searchPath: readonly string[];
+  private readonly maxRows: number;
+  /** The catalog ranges that each recent read needed, so that the next takes one request. */
+  private readonly likelyRanges = new Map<string, TreeRange[]>();
+
+  constructor(options: VerifierOptions) {
+    const {
+      maxAgeMs = 60_000,
+      trustPeriodMs = 14 * 86_400_000,
+      timeoutMs = 30_000,
+      maxRows = 1_000_000,
+    } = options;
+    checkNumbers({ maxAgeMs, trustPeriodMs, timeoutMs, maxRows });
+    const send = options.fetch ?? fetch;
+    const root = parseTrust(options.trust);
+    const node = (this.node = new Transport(options.url, send, timeoutMs));
+    const witnesses = (options.witnesses ?? [])
+      .map((url) => new Transport(url, send, WITNESS_TIMEOUT_MS))
+      .filter(({ url }, i, all) => url !== node.url && all.findIndex((w) => w.url === url) === i);
+    this.headers = new LightClient({
+      node,
+      witnesses,
+      root,
+      maxAgeMs,
+      trustPeriodMs,
+      now: options.now ?? Date.now,
+    });
+    this.genesisHash = isGenesis(root) ? root.hash : undefined;
+    this.searchPath = options.searchPath ?? ["public"];
+    this.maxRows = maxRows;
+  }
+
+  /** Returns the identity and the protocol version of the network. */
+  network(options: ReadOptions = {}): Promise<Network> {
+    return refusing(async () => {
+      const head = await this.head(options);
+      return this.withCatalog(head, "", options.signal, ({ genesisHash, protocol }) =>
+        Promise.resolve({ ...verified(head), chainId: head.header.chainId, genesisHash, protocol }),
+      );
+    });
+  }
+
+  /** Returns the definition and the status of any relation, even of a view that is suspended. */
+  describe(
+    name: RelationName,
+    options: ReadOptions = {},
+  ): Promise<Verified & { definition: Definition; status: Status }> {
+    return refusing(async () => {
+      const head = await this.head(options);
+      return this.withCatalog(head, name, options.signal, async (catalog) => ({
+        ...verified(head),
+        ...(await catalog.find(name, this.searchPath)),
+      }));
+    });
+  }
+
+  /**
+   * Returns the row with a key, or proves that there is none. The key is an array with a value for
+   * each key column, or just the value if there is one column. The key of a stream is the offset.
+   */
+  get(name: RelationName, key: unknown, options: RowOptions = {}): Promise<RowResult> {
+    return refusing(async () => {
+      const prefix: unknown[] = Array.isArray(key) ? key : [key];
+      const { source, path } = await this.open(name, options);
+      const columns = path?.columns.map(({ column }) => source.definition.columns[column]);
+      if (columns && (columns.length !== prefix.length || source.definition.key.length === 0)) {
+        const names = columns.map((column) => column.name).join(", ");
+        const problem = source.definition.key.length > 0 ? `has the key (${names})` : "has no key";
+        throw new WeirError("22023", `"${source.info.name}" ${problem}`, {
+          hint: "Pass a value for each key column, or read a range.",
+        });
+      }
+      const { rows, ...result } = await this.collect(source, path, { prefix });
+      if (rows.length > 1)
+        throw new WeirError("21000", `several rows of "${source.info.name}" have this key`);
+      return { ...result, row: rows.at(0) ?? null };
+    });
+  }
+
+  /** Returns all rows whose keys satisfy the conditions, in key order. */
+  range(name: RelationName, options: RangeOptions = {}): Promise<RowsResult> {
+    return refusing(async () => {
+      checkNumbers({ limit: options.limit });
+      const { source, path } = await this.open(name, options);
+      return this.collect(source, path, options);
+    });
+  }
+
+  /**
+   * Yields the changes of each block that has any, and waits for new blocks. An update is the
+   * removal of a row followed by an addition. The first result gives the height and the columns;
+   * it has no changes unless there is a snapshot.
+   */
+  async *changes(
+    name: RelationName,
+    options: ChangesOptions = {},
+  ): AsyncGenerator<ChangesResult, void> {
+    const { after, until = Infinity, signal, metadata, minHeight } = options;
+    const height = typeof after === "string" ? Number(/^(\d+):/.exec(after)?.[1]) - 1 : after;
+    try {
+      checkNumbers({ after: height, until });
+      let at: Position = (await this.open(name, { height, minHeight, signal, metadata })).source;
+      const same =
+        typeof after !== "string" || after.toUpperCase() === nameOf(at.state.head.header);
+      ensure(same, "chain", `the feed followed header ${after}, which this network does not have`);
+      const path = at.stream ? undefined : accessPath(at.definition);
+      yield* inParts(at, options.snapshot ? rowsOf(at, path, {}) : [], {
+        snapshot: options.snapshot,
+        always: true,
+      });
+      for (let { head } = at.state; head.block.height < until;) {
+        head = await this.nextHead(head, options.coalesce ? until : 0, signal);
+        if (equal(head.header.appHash, at.state.head.header.appHash)) {
+          at.state = new State(this.node, head, signal);
+          continue;
+        }
+        const next = continued(at, await this.reopen(at, head, options));
+        const changed = failedRows(next) !== failedRows(at);
+        yield* inParts(next, changesBetween(at, next), { always: changed });
+        at = next;
+      }
+    } catch (error) {
+      throw asRefusal(error);
+    }
+  }
+
+  private async head({ height, minHeight = 0, signal }: ReadOptions): Promise<Head> {
+    checkNumbers({ height, minHeight });
+    const { headers, node } = this;
+    if (height === undefined) return headers.newest(minHeight, node.timeoutMs, signal);
+    if (height < minHeight) throw new WeirError("22023", "height is below minHeight");
+    return headers.at(height, signal);
+  }
+
+  /** Returns the head of the next block, or of the newest up to the height most. */
+  private async nextHead(last: Head, most: number, signal?: AbortSignal): Promise<Head> {
+    let height = last.block.height + 1;
+    if (most > height || !this.headers.hasReached(height)) {
+      const newest = await this.headers.newest(height, Infinity, signal);
+      height = Math.max(height, Math.min(newest.block.height, most));
+    }
+    return this.headers.at(height, signal, last);
+  }
+
+  private async withCatalog<T>(
+    head: Head,
+    subject: unknown,
+    signal: AbortSignal | undefined,
+    use: (catalog: Catalog, state: State) => Promise<T>,
+  ): Promise<T> {
+    const { likelyRanges } = this;
+    const id = JSON.stringify(subject);
+    const cache = new RangeCache(new State(this.node, head, signal));
+    const catalog = await Catalog.open(cache, likelyRanges.get(id) ?? [], this.genesisHash);
+    const result = await use(catalog, cache.state);
+    if (likelyRanges.size >= MAX_REMEMBERED_NAMES) likelyRanges.clear();
+    likelyRanges.set(id, [...cache.used.values()]);
+    return result;
+  }
+
+  /** Resolves a relation, and the tree in which to read it unless it is a stream. */
+  private async open(
+    name: RelationName,
+    options: RangeOptions,
+  ): Promise<{ source: Source; path?: AccessPath }> {
+    const head = await this.head(options);
+    return this.withCatalog(head, [name, options.index], options.signal, async (catalog, state) => {
+      const source = await openSource(
+        state,
+        catalog,
+        await catalog.find(name, this.searchPath),
+        options.metadata,
+      );
+      const { definition } = source;
+      const wanted = options.index ?? definition.primaryIndex;
+      const index = wanted === undefined ? undefined : await catalog.index(definition, wanted);
+      return { source, path: source.stream ? undefined : accessPath(definition, index) };
+    });
+  }
+
+  /** Resolves a feed's relation at a later head, by its id. */
+  private reopen(
+    last: Position,
+    head: Head,
+    { signal, metadata }: ChangesOptions,
+  ): Promise<Source> {
+    const { id, name } = last.info;
+    return this.withCatalog(head, id, signal, async (catalog, state) => {
+      const relation = await catalog.byId(id);
+      if (relation) return openSource(state, catalog, relation, metadata);
+      throw new WeirError(
+        "42P01",
+        `relation "${name}" was dropped after height ${last.state.height}`,
+      );
+    });
+  }
+
+  private async collect(
+    source: Source,
+    path: AccessPath | undefined,
+    options: RangeOptions,
+  ): Promise<RowsResult> {
+    const { limit = Infinity } = options;
+    const rows: Row[] = [];
+    for await (const page of rowsOf(
+      source,
+      path,
+      options,
+      Math.min(limit || 1, this.maxRows + 1),
+    )) {
+      for (const { values, weight } of page) {
+        for (let i = 0n; i < weight && rows.length < limit; i++) {
+          if (rows.push(toRow(source, values)) <= this.maxRows) continue;
+          throw new WeirError("54000", `the range has more rows than maxRows, ${this.maxRows}`, {
+            hint: "Narrow the range, raise maxRows, or read a snapshot with changes().",
+          });
+        }
+      }
+      if (rows.length === limit) break;
+    }
+    return { ...verified(source.state.head), relation: source.info, rows };
+  }
+}
+
+function failedRows({ info }: Source): string {
+  return info.failures.map(({ view, rows }) => `${rows} ${view}`).join();
+}
+
+function rowsOf(
+  source: Source,
+  path: AccessPath | undefined,
+  conditions: KeyConditions,
+  most = 0,
+): AsyncGenerator<Weighted[]> {
+  if (path) return treeRows(source, path, conditions, most < 2 ** 32 ? most : 0);
+  return streamRows(source.state, source.stream ?? source.definition, spanOf(source, conditions));
+}
+
+/** Yields the pages that have changes, and marks the last. With always, it yields at least one. */
+async function* inParts(
+  source: Source,
+  pages: AsyncIterable<Weighted[]> | Weighted[][],
+  { snapshot = false, always = false },
+): AsyncGenerator<ChangesResult, void> {
+  const result = { ...verified(source.state.head), relation: source.info, snapshot };
+  let changes: Change[] = [];
+  for await (const page of pages) {
+    if (page.length === 0) continue;
+    if (changes.length > 0) yield { ...result, changes, complete: false };
+    changes = page.map(({ values, weight }) => ({ row: toRow(source, values), weight }));
+  }
+  if (always || changes.length > 0) yield { ...result, changes, complete: true };
+}
