@@ -57,6 +57,12 @@ func New(nodes ...string) (*Client, error) {
 	return c, nil
 }
 
+// NewWithTransport returns a client that passes its requests to transport instead of opening
+// connections. Trust, Identify and TLSConfig must not be called on it.
+func NewWithTransport(node string, transport http.RoundTripper) *Client {
+	return &Client{nodes: []string{node}, http: &http.Client{Transport: transport}}
+}
+
 // Trust makes the client trust the certificates of a PEM file at https:// URLs, and nobody else. It
 // is to be called before the first request.
 func (c *Client) Trust(file string) error {
@@ -115,6 +121,9 @@ func (c *Client) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 		r := new(api.Receipt)
 		if json.Unmarshal(body, r) != nil {
 			return nil, err
+		}
+		if r.Code == 0 { // not a receipt: a light node could not verify the outcome
+			return nil, errors.Join(ErrOutcomeUnknown, err)
 		}
 		return r, r.Err()
 	case errors.As(err, &refused) && refused.Status == http.StatusGatewayTimeout:

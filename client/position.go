@@ -75,23 +75,7 @@ type positionLane struct {
 // if a position covers the lane's last rows. Positions returns ErrNoPositions if the network has no
 // PositionsTable.
 func (w *Writer) Positions() (list []Position, untracked *UntrackedLane, err error) {
-	if w.taken > 0 {
-		return nil, nil, errors.New("positions must be read before the first row is written")
-	}
-	if n := len(w.config.Writer); n > tx.MaxPlacedWriter {
-		return nil, nil, fmt.Errorf("the name of a writer with positions is limited to %d bytes, "+
-			"but has %d", tx.MaxPlacedWriter, n)
-	}
-	c := w.signer.client
-	rel, err := c.Relation(w.ctx, PositionsTable)
-	if e := (*api.Error)(nil); errors.As(err, &e) && e.Status == http.StatusNotFound {
-		return nil, nil, ErrNoPositions
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	w.placed = &positionLane{}
-	if w.placed.table, err = NewSchema(rel); err != nil {
+	if err := w.openPositions(); err != nil {
 		return nil, nil, err
 	}
 	wait, end := backoff.New(), time.Now().Add(laneIdleTimeout)
@@ -114,6 +98,52 @@ func (w *Writer) Positions() (list []Position, untracked *UntrackedLane, err err
 	}
 }
 
+// PositionOf is Positions for a single source, at a cost that does not depend on how many sources
+// the lane has. The position of an unknown source is zero. If the lane advances during the call,
+// the next write fails with a lane conflict.
+func (w *Writer) PositionOf(source string) (Position, error) {
+	err := w.openPositions()
+	for wait := backoff.New(); err == nil; err = wait.Wait(w.ctx) {
+		var found []storedPosition
+		height, err := w.readHeads()
+		if err == nil {
+			found, err = w.page("source = "+quote(source), height)
+		}
+		switch {
+		case errors.Is(err, errBehind):
+		case len(found) > 0 && found[0].storage == int64(w.schema.Relation.Storage):
+			return found[0].Position, nil
+		default:
+			return Position{Source: source}, err
+		}
+	}
+	return Position{}, err
+}
+
+// openPositions finds the table of positions.
+func (w *Writer) openPositions() error {
+	if w.taken > 0 {
+		return errors.New("positions must be read before the first row is written")
+	}
+	if n := len(w.config.Writer); n > tx.MaxPlacedWriter {
+		return fmt.Errorf("the name of a writer with positions is limited to %d bytes, "+
+			"but has %d", tx.MaxPlacedWriter, n)
+	}
+	c := w.signer.client
+	rel, err := c.Relation(w.ctx, PositionsTable)
+	if e := (*api.Error)(nil); errors.As(err, &e) && e.Status == http.StatusNotFound {
+		return ErrNoPositions
+	}
+	if err != nil {
+		return err
+	}
+	w.placed = &positionLane{}
+	if w.placed.table, err = NewSchema(rel); err != nil {
+		return err
+	}
+	return nil
+}
+
 // errBehind reports that a node answered at a lower height than the node that was asked before it.
 var errBehind = errors.New("the node is behind")
 
@@ -121,26 +151,12 @@ var errBehind = errors.New("the node is behind")
 // batch that commits between the two reads would appear to be missing and be sent twice. greatest
 // is the highest sequence number that a position covers.
 func (w *Writer) readPositions() (list []Position, greatest uint64, err error) {
-	c, cfg, id := w.signer.client, w.config, w.schema.Relation.ID
-	rows, err := c.Lane(w.ctx, api.LaneID{
-		Role: cfg.Role, Writer: cfg.Writer, Relation: cfg.Relation,
-	})
+	height, err := w.readHeads()
 	if err != nil {
 		return nil, 0, err
 	}
-	positions, err := c.Lane(w.ctx, api.LaneID{
-		Role: cfg.Role, Writer: tx.LaneFor(cfg.Writer, id), Relation: PositionsTable,
-	})
-	if err != nil {
-		return nil, 0, err
-	}
-	if positions.Height < rows.Height {
-		return nil, 0, errBehind
-	}
-	w.seq, w.last = rows.LastSeq, hashOf(rows)
-	w.placed.seq, w.placed.last = positions.LastSeq, hashOf(positions)
 	for last, more := "", true; more; {
-		page, err := w.page(last, positions.Height)
+		page, err := w.page("source > "+quote(last), height)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -156,6 +172,29 @@ func (w *Writer) readPositions() (list []Position, greatest uint64, err error) {
 	return list, greatest, nil
 }
 
+// readHeads reads the heads of the lanes of rows and of positions, and returns the later height.
+func (w *Writer) readHeads() (height int64, err error) {
+	c, cfg, id := w.signer.client, w.config, w.schema.Relation.ID
+	rows, err := c.Lane(w.ctx, api.LaneID{
+		Role: cfg.Role, Writer: cfg.Writer, Relation: cfg.Relation,
+	})
+	if err != nil {
+		return 0, err
+	}
+	positions, err := c.Lane(w.ctx, api.LaneID{
+		Role: cfg.Role, Writer: tx.LaneFor(cfg.Writer, id), Relation: PositionsTable,
+	})
+	if err != nil {
+		return 0, err
+	}
+	if positions.Height < rows.Height {
+		return 0, errBehind
+	}
+	w.seq, w.last = rows.LastSeq, hashOf(rows)
+	w.placed.seq, w.placed.last = positions.LastSeq, hashOf(positions)
+	return positions.Height, nil
+}
+
 // positionsPage is the number of positions that one query reads. Pages may come from different
 // heights. That is detectable, because a position that changes in the meantime has a higher
 // sequence number than the lane head that was read first.
@@ -168,11 +207,11 @@ type storedPosition struct {
 	storage int64
 }
 
-// page reads the positions of the sources that sort after the given one, at height or later.
-func (w *Writer) page(after string, height int64) ([]storedPosition, error) {
+// page reads the positions of the sources that meet an SQL condition, at height or later.
+func (w *Writer) page(condition string, height int64) ([]storedPosition, error) {
 	text := fmt.Sprintf("SELECT source, next, rows, mark, seq, storage FROM %s WHERE role = %s AND "+
-		"writer = %s AND relation = %d AND source > %s ORDER BY source LIMIT %d", PositionsTable,
-		quote(w.config.Role), quote(w.config.Writer), w.schema.Relation.ID, quote(after), positionsPage)
+		"writer = %s AND relation = %d AND %s ORDER BY source LIMIT %d", PositionsTable,
+		quote(w.config.Role), quote(w.config.Writer), w.schema.Relation.ID, condition, positionsPage)
 	res, err := w.signer.client.Query(w.ctx, text)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -49,6 +50,8 @@ type WriterConfig struct {
 	Acknowledged func(r *api.Receipt, rows int)
 	// Committed, if set, is called with a position once all rows before it are committed, in order.
 	Committed func(Position)
+	// Submitter, if set, submits the batches. The writer's own client then only reads.
+	Submitter *Client
 }
 
 // Writer sends signed batches of one lane to a stream or a table, each exactly once. Only one
@@ -298,7 +301,7 @@ func (w *Writer) send(number uint64, b body) (*api.Receipt, error) {
 		}
 		first, turn := w.turn(number)
 		round := w.round()
-		receipt, err := w.signer.client.Submit(round, raw)
+		receipt, err := cmp.Or(w.config.Submitter, w.signer.client).Submit(round, raw)
 		switch {
 		case err == nil:
 			w.signer.heard(receipt.Height)

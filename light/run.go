@@ -86,11 +86,7 @@ func Run(ctx context.Context, o Options) error {
 		o.close()
 		return err
 	}
-	sessions := &session.Sessions{
-		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
-		Queries:  session.QueryRunner{Each: queryBytes, All: queriesBytes},
-		Activity: session.Activity{Log: o.Log, Slow: time.Second},
-	}
+	sessions := l.newSessions(o.Log)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if o.Sender != nil {
@@ -148,6 +144,21 @@ func Run(ctx context.Context, o Options) error {
 		return err // the first failure caused the others
 	}
 	return nil
+}
+
+// Handler returns the HTTP API of the light node, for a program that calls it without a listener.
+func (l *Light) Handler() http.Handler {
+	at := l.newHTTPBackend(l.newSessions(l.Log))
+	return httpapi.New(at, httpapi.Options{Log: l.Log, Routes: at.Routes(l.Log)})
+}
+
+// newSessions returns read-only sessions over the verified states.
+func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
+	return &session.Sessions{
+		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
+		Queries:  session.QueryRunner{Each: queryBytes, All: queriesBytes},
+		Activity: session.Activity{Log: log, Slow: time.Second},
+	}
 }
 
 // newHTTPBackend returns the backend of the HTTP API.

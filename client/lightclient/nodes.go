@@ -41,7 +41,9 @@ type Nodes struct {
 	Dir  string        // directory in which invalid responses are saved
 	Log  *slog.Logger  // receives warnings about invalid responses
 	Wait time.Duration // timeout of a request to one node
-	next atomic.Uint32
+	// Banned, if set, is called after a node has been banned. Calls may be concurrent.
+	Banned func(*FaultyNode)
+	next   atomic.Uint32
 }
 
 // Dial returns the nodes at the given URLs, without connecting to them. dial creates the client for
@@ -126,6 +128,9 @@ func (n *Nodes) Try(
 	err := ask(one, node)
 	if invalid, ok := errors.AsType[*InvalidResponse](err); ok {
 		savedAs := n.ban(node, invalid)
+		if n.Banned != nil {
+			n.Banned(&FaultyNode{node.URL, invalid, savedAs})
+		}
 		if handler, ok := ctx.Value(handlerKey{}).(func(*FaultyNode)); ok {
 			handler(&FaultyNode{node.URL, invalid, savedAs})
 		}

@@ -77,19 +77,28 @@ func Verify(file []byte, o Options) (*Verdict, error) {
 
 // VerifyWithRoot is like Verify, but takes a trust root that has already been parsed.
 func VerifyWithRoot(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
+	v, _, err := VerifyValues(file, root, o)
+	return v, err
+}
+
+// VerifyValues is like VerifyWithRoot, but also returns the answer as typed values. A consistency
+// proof has an answer without columns.
+func VerifyValues(file []byte, root comet.Root, o verify.Options) (
+	*Verdict, *verify.Answer, error,
+) {
 	o.CheckText = checkSQL
 	if verify.IsConsistency(file) {
 		rep, err := verify.VerifyConsistency(file, root, o)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return renderConsistency(rep), nil
+		return renderConsistency(rep), &verify.Answer{}, nil
 	}
 	rep, err := verify.Verify(file, root, o)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return render(rep), nil
+	return render(rep), &rep.Answer, nil
 }
 
 // renderConsistency formats the report of a consistency proof.

@@ -18,10 +18,11 @@ import (
 
 // devFlags are the flags of weir dev.
 type devFlags struct {
-	fresh    bool
-	memory   bool
-	pg, http string
-	protocol uint32
+	fresh     bool
+	memory    bool
+	pg, http  string
+	protocol  uint32
+	stopAtEOF bool
 }
 
 func (sh *shell) devCommand() *cobra.Command {
@@ -44,12 +45,16 @@ func (sh *shell) devCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.pg, "pg", loopback(d.PG), "address for PostgreSQL clients")
 	cmd.Flags().StringVar(&f.http, "http", loopback(d.HTTP), "address of the HTTP API")
 	protocolFlag(cmd, &f.protocol)
+	stopAtEOFFlag(cmd, &f.stopAtEOF)
 	return cmd
 }
 
 func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 	if err := checkProtocol(f.protocol); err != nil {
 		return err
+	}
+	if f.stopAtEOF {
+		cmd.SetContext(sh.untilEOF(cmd.Context()))
 	}
 	if f.memory {
 		return sh.devInMemory(cmd, f)

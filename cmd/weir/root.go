@@ -93,7 +93,7 @@ func (sh *shell) root() *cobra.Command {
 		sh.lightCommand(), sh.loadCommand(), sh.subscribeCommand(), sh.edgeCommand(),
 		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
 		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
-		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(),
+		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.sidecarCommand(),
 	)
 	return root
 }

@@ -32,20 +32,31 @@ func (sh *shell) startCommand() *cobra.Command {
 				return fmt.Errorf("%s has no network yet: found one with weir found, or join one with "+
 					"weir join", home)
 			}
-			ctx, stop := context.WithCancel(cmd.Context())
-			defer stop()
+			ctx := cmd.Context()
 			if stopAtEOF {
-				go func() {
-					_, _ = io.Copy(io.Discard, sh.in) // whatever ends it, the starter is gone
-					stop()
-				}()
+				ctx = sh.untilEOF(ctx)
 			}
 			return maintenance.Explain(home, sh.runOnSharedMachine(ctx, home))
 		},
 	}
-	cmd.Flags().BoolVar(&stopAtEOF, "stop-at-eof", false, "stop when standard input ends")
-	_ = cmd.Flags().MarkHidden("stop-at-eof") // for programs that start nodes; the flag exists
+	stopAtEOFFlag(cmd, &stopAtEOF)
 	return cmd
+}
+
+// stopAtEOFFlag adds the hidden flag with which a program ties a node's life to its own.
+func stopAtEOFFlag(cmd *cobra.Command, to *bool) {
+	cmd.Flags().BoolVar(to, "stop-at-eof", false, "stop when standard input ends")
+	_ = cmd.Flags().MarkHidden("stop-at-eof") // the flag exists
+}
+
+// untilEOF returns a context that is cancelled when standard input ends.
+func (sh *shell) untilEOF(ctx context.Context) context.Context {
+	ctx, stop := context.WithCancel(ctx)
+	go func() {
+		_, _ = io.Copy(io.Discard, sh.in) // whatever ends it, the starter is gone
+		stop()
+	}()
+	return ctx
 }
 
 // runOnSharedMachine runs a node. If this is its first start and another member on this machine has

@@ -1,0 +1,340 @@
+package sidecar
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"math/bits"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"weir/app/tx"
+	"weir/client"
+	"weir/client/api"
+	"weir/internal/backoff"
+	"weir/stream/value"
+)
+
+// sender commits the rows of one source exactly once.
+//
+// Every transaction stores the source's position: how many of its rows are committed, and a
+// fingerprint of them. Whenever the sender is unsure what has been committed, because a connection
+// broke, an earlier run left transactions in a mempool or another program shares the lane, it reads
+// that position and skips the rows below it. It skips rows only if the fingerprint shows that they
+// are the same.
+type sender struct {
+	conn     *connection
+	ctx      context.Context
+	stop     context.CancelCauseFunc
+	watchdog *time.Timer // stops the sender if no batch is acknowledged within the timeout
+	config   client.WriterConfig
+	source   string
+	schema   *client.Schema
+
+	lane        *client.Writer  // nil if the position has to be read again
+	stored      client.Position // as it was when lane was opened
+	next        int64           // the number of rows of the source that earlier rounds had
+	fingerprint uint64          // of those rows
+	reported    int64           // next at the last flush, or the first position if that is higher
+
+	acks      sync.Mutex // guards the rest
+	committed int64
+	height    int64
+	outcomes  api.RowOutcomes
+}
+
+func newSender(c *connection) *sender {
+	s := &sender{conn: c}
+	s.ctx, s.stop = context.WithCancelCause(c.ctx)
+	return s
+}
+
+// start reads the position of the source.
+func (s *sender) start(a writerArgs) error {
+	c := s.conn
+	if c.key == nil {
+		return errNoKey
+	}
+	if len(a.Name) > tx.MaxPlacedWriter {
+		return fail("42622", "the name of a writer is limited to %d bytes", tx.MaxPlacedWriter)
+	}
+	opening := time.AfterFunc(c.timeout, func() { s.stop(timedOut(c.timeout)) })
+	defer opening.Stop()
+	s.source = a.Source
+	s.config = client.WriterConfig{
+		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
+		InFlight: client.MaxInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
+		Committed: func(p client.Position) { s.advance(p.Next) },
+	}
+	err := c.catchUp(s.ctx)
+	if err == nil {
+		s.config.Writer = c.reader.Producer(s.ctx, c.key, c.role, a.Name)
+		s.lane, s.stored, err = s.openLane()
+	}
+	if s.ctx.Err() != nil {
+		return context.Cause(s.ctx)
+	}
+	if err != nil {
+		return err
+	}
+	s.schema, s.reported = s.lane.Schema(), s.stored.Next
+	if s.schema.Relation.Kind == "view" {
+		return fail("42809", "%q is a view: write to a stream or a table", a.Relation)
+	}
+	if !a.Replay && s.stored.Next > 0 {
+		if len(s.stored.Mark) != 8 {
+			return s.differs()
+		}
+		s.next, s.fingerprint = s.stored.Next, binary.BigEndian.Uint64(s.stored.Mark)
+	}
+	s.watchdog = time.AfterFunc(c.timeout, func() {
+		s.stop(fail(stateUnknown, "no rows were acknowledged within the timeout of %v, and some may "+
+			"still commit", c.timeout).withHint("A write with the same source= resumes after the rows " +
+			"that are committed."))
+	})
+	s.watchdog.Stop()
+	return nil
+}
+
+// openLane returns a writer for the head of the lane, and the position of the source there.
+func (s *sender) openLane() (*client.Writer, client.Position, error) {
+	lane, err := s.conn.reader.NewWriter(s.ctx, s.config)
+	if err != nil {
+		return nil, client.Position{}, err
+	}
+	at, err := lane.PositionOf(s.source)
+	if err == nil && s.schema != nil {
+		was, is := s.schema.Relation, lane.Schema().Relation
+		if was.ID != is.ID || was.Storage != is.Storage {
+			err = fail("55000", "%q was replaced or truncated during the write", was.Name)
+		}
+	}
+	if err != nil {
+		_ = lane.Close() // it has taken no rows
+		return nil, at, err
+	}
+	s.advance(at.Next)
+	return lane, at, nil
+}
+
+func (s *sender) advance(committed int64) {
+	s.acks.Lock()
+	defer s.acks.Unlock()
+	s.committed = max(s.committed, committed)
+}
+
+func (s *sender) acknowledged(r *api.Receipt, _ int) {
+	s.watchdog.Reset(s.conn.timeout)
+	s.acks.Lock()
+	defer s.acks.Unlock()
+	s.height = max(s.height, r.Height)
+	s.outcomes.Add(r)
+}
+
+// failed returns the error that has stopped the sender, with its progress.
+func (s *sender) failed() error {
+	out := describe(context.Cause(s.ctx))
+	s.acks.Lock()
+	defer s.acks.Unlock()
+	out.Committed = new(s.committed)
+	return out
+}
+
+func (s *sender) differs() error {
+	return fail(stateConflict, "source %q of writer %q already has %d rows, which differ from these",
+		s.source, s.config.Writer, s.stored.Next).
+		withHint("Give other rows another source, and let only one program at a time write a source.")
+}
+
+// send commits a round.
+func (s *sender) send(r *round) error {
+	s.watchdog.Reset(s.conn.timeout)
+	defer s.watchdog.Stop()
+	prints := fingerprints(s.fingerprint, r.cols)
+	if err := s.retry(func() error { return s.attempt(r, prints) }); err != nil {
+		return err
+	}
+	s.next, s.fingerprint = s.next+int64(r.cols[0].Len()), prints[len(prints)-1]
+	if r.flushed == nil {
+		return nil
+	}
+	if s.stored.Next > s.next {
+		return s.differs()
+	}
+	if s.conn.verifier != nil {
+		if err := s.retry(s.confirm); err != nil {
+			return err
+		}
+	}
+	r.flushed <- s.totals()
+	return nil
+}
+
+// retry repeats a step after lane conflicts and lost connections, until the watchdog fires.
+func (s *sender) retry(step func() error) error {
+	for wait := backoff.New(); ; {
+		err := step()
+		if err == nil || !retryable(err) {
+			return err
+		}
+		if s.lane != nil {
+			_ = s.lane.Close() // it has failed with err, or has nothing in flight
+			s.lane = nil
+		}
+		if wait.Wait(s.ctx) != nil {
+			return context.Cause(s.ctx)
+		}
+	}
+}
+
+func retryable(err error) bool {
+	if e, ok := errors.AsType[*api.Error](err); ok && e.Status >= http.StatusInternalServerError {
+		return true
+	}
+	switch describe(err).SQLState {
+	case stateUnreachable, stateUnknown, stateTimeout:
+		return true
+	}
+	return client.IsLaneConflict(err)
+}
+
+// attempt sends the rows of a round that lie above the stored position, and waits for them.
+func (s *sender) attempt(r *round, prints []uint64) error {
+	if s.lane == nil {
+		if err := s.reopen(); err != nil {
+			return err
+		}
+	}
+	rows, skip := r.cols[0].Len(), s.stored.Next-s.next
+	if skip > int64(rows) {
+		return nil // a later round reaches the position, and compares the fingerprint
+	}
+	if skip >= 0 && s.stored.Next > 0 && !bytes.Equal(s.stored.Mark, mark(prints[skip])) {
+		return s.differs()
+	}
+	holds, part := holds(r.hold, eventTimes(s.schema, r.cols), rows), slices.Clone(r.cols)
+	for lo, hi := int(max(skip, 0)), 0; lo < rows; lo = hi {
+		hi = min(rows, lo+s.lane.Fitting(client.MaxBatchRows))
+		for i, c := range r.cols {
+			part[i] = c.Slice(lo, hi)
+		}
+		err := s.lane.WriteAt(part, func(n int) (client.Position, error) {
+			s.lane.Hold(holds[lo+n])
+			next := s.next + int64(lo+n)
+			return client.Position{Source: s.source, Next: next, Rows: next, Mark: mark(prints[lo+n])}, nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if r.final {
+		if err := s.lane.WriteClose(); err != nil {
+			return err
+		}
+	}
+	return s.lane.Flush()
+}
+
+// reopen reads the position again.
+func (s *sender) reopen() error {
+	if err := s.conn.catchUp(s.ctx); err != nil {
+		return err
+	}
+	lane, at, err := s.openLane()
+	if err != nil {
+		return err
+	}
+	s.lane = lane
+	switch {
+	case !slices.Equal(lane.Schema().Relation.Columns, s.schema.Relation.Columns):
+		return fail("55000", "the columns of %q have changed during the write", s.config.Relation)
+	case at.Next < s.next: // this node has yet to commit what another has acknowledged
+		return fail(stateUnreachable, "the node lacks acknowledged rows")
+	}
+	s.stored = at
+	return nil
+}
+
+// confirm verifies that the network has the rows that a node has acknowledged.
+func (s *sender) confirm() error {
+	s.acks.Lock()
+	height := s.height
+	s.acks.Unlock()
+	if _, err := s.conn.verifier.Newest(s.ctx, height, anyAge); err != nil {
+		return err
+	}
+	lane, at, err := s.openLane()
+	if err != nil {
+		return err
+	}
+	_ = lane.Close() // it has taken no rows
+	if at.Next > s.next {
+		s.stored = at
+		return s.differs()
+	}
+	if at.Next < s.next || at.Next > 0 && !bytes.Equal(at.Mark, mark(s.fingerprint)) {
+		out := fail(stateUnverified, "a node has acknowledged %d rows of source %q, but block %d proves "+
+			"%d rows, or other ones", s.next, s.source, height, at.Next)
+		out.Reason = "receipt"
+		s.acks.Lock()
+		s.committed = at.Next
+		s.acks.Unlock()
+		return out.withHint("Write them again through another node.")
+	}
+	return nil
+}
+
+// totals returns what has been committed since the last call.
+func (s *sender) totals() fields {
+	s.acks.Lock()
+	defer s.acks.Unlock()
+	name := s.schema.Relation.Name
+	notices := s.outcomes.LateRows(name)
+	if rejected := s.outcomes.RejectedRows(name); rejected != "" {
+		notices = append(notices, rejected)
+	}
+	out := fields{
+		"rows": s.next - s.reported, "position": s.next, "height": s.height,
+		"late": s.outcomes.Late, "rejected": s.outcomes.Rejected, "notices": notices,
+	}
+	s.reported, s.outcomes = s.next, api.RowOutcomes{}
+	return out
+}
+
+// fingerprints returns, for each n, the fingerprint of the source up to the first n of these rows.
+// It is stored in positions, so it must never change. It detects mistakes, not attacks: only the
+// owner of the lane can write a position.
+func fingerprints(before uint64, cols []*value.Vec) []uint64 {
+	out := make([]uint64, 1+cols[0].Len())
+	for _, c := range cols {
+		c.HashInto(out[1:])
+	}
+	out[0] = before
+	for i := 1; i < len(out); i++ {
+		out[i] = bits.RotateLeft64((out[i-1]^out[i])*0x9e3779b97f4a7c15, 31)
+	}
+	return out
+}
+
+func mark(fingerprint uint64) []byte { return binary.BigEndian.AppendUint64(nil, fingerprint) }
+
+// holds returns, for each n, the watermark hold of a batch that ends after n rows: the lowest event
+// time that follows. It keeps the rows of a frame from making each other late.
+func holds(last int64, times []*value.Vec, rows int) []int64 {
+	out := make([]int64, rows+1)
+	out[rows] = last
+	for i := rows - 1; i >= 0; i-- {
+		out[i] = out[i+1]
+		for _, c := range times {
+			// 0 means no hold, so it is treated as in tx.HoldFor.
+			if t := cmp.Or(c.Ints[i], -1); !c.IsNull(i) && (out[i] == 0 || t < out[i]) {
+				out[i] = t
+			}
+		}
+	}
+	return out
+}
