@@ -2,6 +2,7 @@ package release
 
 import (
 	"archive/tar"
+	"archive/zip"
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
@@ -36,7 +37,7 @@ func TestRelease(t *testing.T) {
 	if platform != "linux/amd64" && platform != "linux/arm64" {
 		t.Skipf("a release has no Debian package for %s", platform)
 	}
-	for _, tool := range []string{"git", "dpkg-deb", "zip"} {
+	for _, tool := range []string{"git", "dpkg-deb", "zip", "python3"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/release needs %s", tool)
 		}
@@ -53,11 +54,13 @@ func TestRelease(t *testing.T) {
 
 	name := "weir-" + version + "-linux-" + runtime.GOARCH
 	deb := "weir_" + version + "_" + runtime.GOARCH + ".deb"
+	wheel := wheelName(version)
 	want := []string{
 		name + ".cdx.json", name + ".tar.gz",
 		strings.Replace(name, "weir", "weir-bench", 1) + ".cdx.json",
-		strings.Replace(name, "weir", "weir-edge", 1) + ".cdx.json", deb,
+		strings.Replace(name, "weir", "weir-edge", 1) + ".cdx.json", deb, wheel,
 	}
+	slices.Sort(want)
 	if got := sums(t, dir); !slices.Equal(got, want) {
 		t.Errorf("SHA256SUMS has %q, want %q", got, want)
 	}
@@ -89,6 +92,27 @@ func TestRelease(t *testing.T) {
 		t.Errorf("weir version says %q", out)
 	}
 	checkDebian(t, filepath.Join(dir, deb), version, program)
+	checkWheel(t, filepath.Join(dir, wheel), program)
+}
+
+// wheelName returns the name of the Python wheel for Linux on this architecture.
+func wheelName(version string) string {
+	machine := map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[runtime.GOARCH]
+	return "weir_sql-" + version + "-py3-none-manylinux_2_17_" + machine + ".musllinux_1_1_" +
+		machine + ".whl"
+}
+
+// checkWheel checks that a wheel contains the released program.
+func checkWheel(t *testing.T, wheel string, program []byte) {
+	t.Helper()
+	files, err := zip.OpenReader(wheel)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer files.Close()
+	if got, err := fs.ReadFile(files, "weir/bin/weir"); err != nil || !bytes.Equal(got, program) {
+		t.Errorf("the program in the wheel is not that of the archive: %v", err)
+	}
 }
 
 // checkDebian inspects a Debian package.

@@ -1,5 +1,78 @@
-"""Client for Weir, streaming SQL whose answers carry their own proof."""
+"""Client for Weir, streaming SQL whose answers carry their own proof.
 
+    with weir.connect(url, trust="genesis.json", key="alice") as con:
+        con.write("readings", frame)
+        con.query("SELECT * FROM usage").to_pandas()
+
+The same API for asyncio is in `weir.aio`, and a network for tests in `weir.testing`.
+"""
+
+import importlib
+from types import ModuleType
+from typing import TYPE_CHECKING
+
+from weir._connection import Connection, Receipt, connect
+from weir._keys import Key
+from weir._result import Changes, Proof, Result
+from weir._subscription import Subscription
+from weir._trust import verify
 from weir._version import __version__
+from weir._writer import Writer, WriteResult
+from weir.errors import (
+    AuthorizationError,
+    ConflictError,
+    DataError,
+    Error,
+    IntegrityError,
+    InterfaceError,
+    NotSupportedError,
+    OperationalError,
+    OutcomeUnknownError,
+    ProgrammingError,
+    RequestTimeoutError,
+    SidecarError,
+    UnavailableError,
+    VerificationError,
+    WeirWarning,
+)
 
-__all__ = ["__version__"]
+if TYPE_CHECKING:
+    from weir import aio as aio
+    from weir import testing as testing
+else:
+
+    def __getattr__(name: str) -> ModuleType:
+        if name in ("aio", "testing"):
+            return importlib.import_module(f"weir.{name}")
+        raise AttributeError(f"module 'weir' has no attribute {name!r}")
+
+
+__all__ = [
+    "AuthorizationError",
+    "Changes",
+    "ConflictError",
+    "Connection",
+    "DataError",
+    "Error",
+    "IntegrityError",
+    "InterfaceError",
+    "Key",
+    "NotSupportedError",
+    "OperationalError",
+    "OutcomeUnknownError",
+    "ProgrammingError",
+    "Proof",
+    "Receipt",
+    "RequestTimeoutError",
+    "Result",
+    "SidecarError",
+    "Subscription",
+    "UnavailableError",
+    "VerificationError",
+    "WeirWarning",
+    "WriteResult",
+    "Writer",
+    "__version__",
+    "connect",
+    "verify",
+]

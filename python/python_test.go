@@ -1,0 +1,69 @@
+package python
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"weir/internal/longtest"
+)
+
+// interpreter returns a Python with the packages that the tests need, or skips the test.
+func interpreter(t *testing.T) string {
+	t.Helper()
+	const probe = "import sys, importlib.util as u; sys.exit(sys.version_info < (3, 11) or " +
+		"not all(map(u.find_spec, ['pytest', 'pyarrow', 'pandas', 'polars'])))"
+	for _, python := range []string{"/opt/weir-programs/python/bin/python", "python3"} {
+		if exec.Command(python, "-c", probe).Run() == nil {
+			return python
+		}
+	}
+	t.Skip("Python 3.11 with pytest, PyArrow, pandas and Polars is missing: run scripts/peers")
+	return ""
+}
+
+// watchSources stats the sources of the package and of weir, so that go test does not reuse a
+// cached result after they have changed.
+func watchSources(t *testing.T) {
+	t.Helper()
+	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
+		if err == nil && (d.Name() == ".git" || d.Name() == "node_modules") && d.IsDir() {
+			return fs.SkipDir
+		}
+		switch filepath.Ext(path) {
+		case ".go", ".py", ".toml", ".md", ".ipynb":
+			_, err = os.Stat(path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestPytest runs python/tests against weir, which it builds unless WEIR_BINARY names one.
+func TestPytest(t *testing.T) {
+	python := interpreter(t)
+	watchSources(t)
+	binary := os.Getenv("WEIR_BINARY")
+	if binary == "" {
+		binary = filepath.Join(t.TempDir(), "weir")
+		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "weir/cmd/weir")
+		if out, err := build.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+	args := []string{"-m", "pytest", "-q", "-rs", "tests"}
+	if !longtest.Enabled() {
+		args = append(args, "-m", "not long")
+	}
+	cmd := exec.CommandContext(t.Context(), python, args...)
+	cmd.Env = append(os.Environ(), "WEIR_BINARY="+binary)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("pytest: %v\n%s", err, out)
+	}
+	t.Logf("%s", out)
+}

@@ -1,0 +1,347 @@
+"""The synchronous connection."""
+
+import dataclasses
+import json
+import os
+import re
+import secrets
+import sys
+import threading
+import weakref
+from collections.abc import Mapping, Sequence
+from typing import Any, Self, TypedDict, Unpack
+
+from weir import _values, errors
+from weir._frames import Frame
+from weir._http import Node
+from weir._keys import Key, StrPath, home_directory
+from weir._result import Result, read_table, warn
+from weir._sidecar import Sidecar
+from weir._subscription import Subscription
+from weir._trust import Trust, read_file, trust_root
+from weir._values import Params
+from weir._writer import Writer, WriteResult, close_writers
+
+ARROW = "application/vnd.apache.arrow.stream"
+DEFAULT_NAME = "python"
+DEFAULT_URL = "http://127.0.0.1:9348"
+
+
+class Options(TypedDict, total=False):
+    """The keyword arguments of `connect`."""
+
+    trust: Trust | None
+    key: Key | StrPath | None
+    role: str | None
+    token: StrPath | Mapping[str, StrPath] | None
+    tls_ca: StrPath | None
+    timeout: float
+    home: StrPath | None
+
+
+@dataclasses.dataclass(frozen=True)
+class Receipt:
+    """The commit of a transaction."""
+
+    height: int
+    notices: list[str]
+
+
+class Connection:
+    """A client of one network. Threads may share it, and it survives a fork."""
+
+    def __init__(
+        self,
+        url: str | Sequence[str] = DEFAULT_URL,
+        *,
+        trust: Trust | None = None,
+        key: Key | StrPath | None = None,
+        role: str | None = None,
+        token: StrPath | Mapping[str, StrPath] | None = None,
+        tls_ca: StrPath | None = None,
+        timeout: float = 60,
+        home: StrPath | None = None,
+    ) -> None:
+        urls = [u.rstrip("/") for u in ([url] if isinstance(url, str) else url)]
+        if not urls:
+            raise errors.DataError("22023", "url must name at least one node")
+        if not 0 < timeout < 1e9:
+            raise errors.DataError("22023", "timeout must be a positive number of seconds")
+        if key is not None and not isinstance(key, Key):
+            key = Key.load(key, home=home)
+        tokens = _tokens(token, urls)
+        ca = tls_ca or os.environ.get("WEIR_TLS_CA")
+        ca = os.path.abspath(os.path.expanduser(ca)) if ca else None
+        self._nodes = [Node(u, tokens.get(u), ca, timeout) for u in urls]
+        self._settings = {
+            "urls": urls,
+            "tokens": tokens,
+            "tls_ca": ca,
+            "timeout": timeout,
+            "seed": key and key._seed.hex(),
+            "role": role or "weir",
+            "trust": None if trust is None else trust_root(trust),
+            "home": str(home_directory(home).absolute()),
+        }
+        self._closed = False
+        self._reset()
+        _connections.add(self)
+        if self.verified:
+            self._sidecar()  # reports an invalid trust root, and starts to follow the headers
+
+    def _reset(self) -> None:
+        self._lock = threading.Lock()
+        self._child: Sidecar | None = None
+        self._idle_sources: list[str] = []
+
+    @property
+    def verified(self) -> bool:
+        """Whether the connection has a trust root, and so verifies everything that it reads."""
+        return self._settings["trust"] is not None
+
+    def query(
+        self, sql: str, params: Params = (), *, latest: bool = True, linearizable: bool = False
+    ) -> Result:
+        """Runs a query, with `params` for $1, $2, ...
+
+        With a trust root, the query runs on this machine over proven rows. It first waits for the
+        proof of the node's newest state, unless `latest` is False. A `linearizable` query sees
+        every write that any node has acknowledged.
+        """
+        path = "/v1/query?linearizable=true" if linearizable else "/v1/query"
+        body = json.dumps({"sql": sql, "params": _values.texts(params)}).encode()
+        stream: bytes | bytearray
+        if self.verified:
+            stream = self._sidecar().call("query", {"path": path, "latest": latest}, body).body
+        else:
+            stream = self._post(path, body, ARROW)
+            if stream.startswith(b"{"):
+                raise errors.NotSupportedError(
+                    "0A000", "the node's release cannot answer as Arrow", "Upgrade the node."
+                )
+        return _result(stream, self.verified)
+
+    def execute(self, sql: str, params: Params = ()) -> Receipt:
+        """Signs statements as one transaction, and waits until it is committed."""
+        return Receipt(**self._sidecar().call("execute", _values.statement(sql, params)).result)
+
+    def prove(self, sql: str, params: Params = ()) -> bytes:
+        """Returns a proof file of a query's result, which anyone can check with `weir.verify`."""
+        return bytes(self._sidecar().call("prove", _values.statement(sql, params)).body)
+
+    def write(
+        self,
+        relation: str,
+        frame: Frame,
+        *,
+        source: str | None = None,
+        name: str = DEFAULT_NAME,
+        replace: bool = False,
+        final: bool = False,
+    ) -> WriteResult:
+        """Signs and writes a frame to a stream or a table, and waits until it is committed.
+
+        `source` identifies the rows, for example by their file name. A later write with the same
+        source, even after a crash, skips the rows that are committed. `name` is the producer for
+        which the key is authorised. `replace` overwrites the rows of a table that have the same
+        primary key. With `final`, the stream's watermark no longer waits for `name`.
+        """
+        if source is not None:
+            return self._write(self._writer(relation, name, source, replace, True), frame, final)
+        # Each source is a row of weir_positions, so sources without a name are used again.
+        try:
+            source = self._idle_sources.pop()
+        except IndexError:
+            source = _random_source()
+        writer = self._writer(relation, name, source, replace, False)
+        before = writer.position
+        try:
+            result = self._write(writer, frame, final)
+        except errors.Error as error:
+            if error.committed is not None:
+                error.committed -= before
+            raise
+        self._idle_sources.append(source)
+        return result
+
+    def writer(
+        self,
+        relation: str,
+        name: str | None = None,
+        *,
+        source: str | None = None,
+        replace: bool = False,
+    ) -> Writer:
+        """Opens a writer for events and frames.
+
+        With a `name` or a `source`, its `position` tells how many rows earlier runs have
+        committed, and the rows that it is given follow those. Only one program at a time may use
+        that name and source.
+        """
+        if source is None:
+            source = name or _random_source()
+        return self._writer(relation, name or DEFAULT_NAME, source, replace, False)
+
+    def subscribe(
+        self,
+        relation_or_query: str,
+        after: int | None = None,
+        snapshot: bool = True,
+        *,
+        params: Params = (),
+        until: int | None = None,
+        verify: bool | None = None,
+    ) -> Subscription:
+        """Follows the changes of a relation, or of a query that filters and projects one.
+
+        The first block holds the current rows, unless `snapshot` is False. With `after`, the
+        subscription instead resumes behind that height. It ends after the height `until`. Changes
+        are verified if the connection has a trust root, unless `verify` is False.
+        """
+        if verify and not self.verified:
+            raise errors.ProgrammingError(
+                "25006", "changes cannot be verified without a trust root", "Pass trust=."
+            )
+        if any(height is not None and height < 1 for height in (after, until)):
+            raise errors.DataError("22023", "after and until must be heights of at least 1")
+        args = _values.statement(relation_or_query, params) | {
+            "after": after and int(after),
+            "until": until and int(until),
+            "snapshot": snapshot and after is None,
+            "verify": self.verified if verify is None else verify,
+        }
+        return Subscription(self._sidecar(), args, self)
+
+    def close(self) -> None:
+        """Flushes the open writers, and ends the subscriptions and the child process."""
+        try:
+            close_writers(self)
+        finally:
+            self._shut_down()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __repr__(self) -> str:
+        return f"<weir.Connection to {', '.join(node.url for node in self._nodes)}>"
+
+    def _shut_down(self) -> None:
+        with self._lock:
+            self._closed, child = True, self._child
+        for node in self._nodes:
+            node.close()
+        if child:
+            child.close()
+
+    def _check_open(self) -> None:
+        if self._closed:
+            raise errors.InterfaceError("08003", "the connection is closed")
+
+    def _sidecar(self) -> Sidecar:
+        with self._lock:
+            self._check_open()
+            if self._child is None or not self._child.alive:
+                child = Sidecar()
+                with child.closed_on_error():
+                    child.call("connect", self._settings)
+                # At exit, the writers still have to be flushed.
+                weakref.finalize(self, child.stop).atexit = False
+                self._child = child
+            return self._child
+
+    def _post(self, path: str, body: bytes, accept: str) -> bytes:
+        """Asks the nodes in turn, and stays with the one that answers."""
+        self._check_open()
+        nodes = self._nodes
+        for i, node in enumerate(nodes[:-1]):
+            try:
+                return node.post(path, body, accept)
+            except errors.UnavailableError:
+                self._nodes = nodes[i + 1 :] + nodes[: i + 1]
+        return nodes[-1].post(path, body, accept)
+
+    def _writer(self, relation: str, name: str, source: str, replace: bool, replay: bool) -> Writer:
+        args = {"relation": relation, "name": name, "source": source}
+        return Writer(self._sidecar(), args | {"replace": replace, "replay": replay}, self)
+
+    @staticmethod
+    def _write(writer: Writer, frame: Frame, final: bool) -> WriteResult:
+        try:
+            try:
+                writer.write(frame)
+            except Exception as error:
+                # A reader may fail after some of its rows were queued. Settle those.
+                if not writer._closed and not writer._skipped:
+                    writer.flush()
+                if isinstance(error, errors.Error) and error.committed is None:
+                    error.committed = writer.position
+                raise
+            return writer._flush(final)
+        finally:
+            writer.abort()
+
+
+def connect(url: str | Sequence[str] = DEFAULT_URL, **options: Unpack[Options]) -> Connection:
+    """Returns a connection to a network. Nodes are first contacted by the first request.
+
+    url: the HTTP API of a node, or a list of several. With `trust`, the others serve as witnesses.
+    trust: the path or the bytes of genesis.json, or "HEIGHT:HASH" of a header. With it, every row
+        and every commit is verified on this machine, or the call raises.
+    key: a `Key`, the path of a key file, or the name of a key in the home. It signs all writes.
+    role: the role for which the key is registered; "weir" by default.
+    token: the API token for the first node, or the path of a file with it, or a dict by URL.
+    tls_ca: a PEM file with the certificates to trust; $WEIR_TLS_CA or the system's by default.
+    timeout: how many seconds a request, or a write without progress, may take; 60 by default.
+    home: the directory with the keys and the newest verified header; ~/.weir by default.
+    """
+    return Connection(url, **options)
+
+
+def _random_source() -> str:
+    return f"python:{secrets.token_hex(12)}"
+
+
+def _tokens(token: StrPath | Mapping[str, StrPath] | None, urls: list[str]) -> dict[str, str]:
+    """Returns the token of each node. Another organisation's node must not see a token."""
+    if token is None:
+        return {}
+    tokens = {}
+    for url, given in (token if isinstance(token, Mapping) else {urls[0]: token}).items():
+        if not isinstance(given, str) or os.path.isfile(os.path.expanduser(given)):
+            given = read_file(given, "the token").decode(errors="replace")
+        if not re.fullmatch(r"weir_[!-~]+", given := given.strip()):
+            raise errors.AuthorizationError(
+                "28000", "token is neither a token, which begins with weir_, nor a file with one"
+            )
+        tokens[url.rstrip("/")] = given
+    return tokens
+
+
+def _result(stream: bytes | bytearray, verified: bool) -> Result:
+    table = read_table(stream)
+    metadata: dict[bytes, Any] = table.schema.metadata or {}
+    try:
+        height, notices = int(metadata[b"weir.height"]), json.loads(metadata[b"weir.notices"])
+        notices = [str(notice) for notice in notices]
+        if int(metadata[b"weir.rows"]) != table.num_rows:
+            raise ValueError("rows are missing")
+    except (KeyError, TypeError, ValueError) as error:
+        raise errors.UnavailableError("08006", f"the node's answer is invalid: {error}") from error
+    # A single node never has a witness, so that notice would accompany every result.
+    warn([n for n in notices if not n.startswith("no other node has confirmed")])
+    return Result(table, height, verified, notices)
+
+
+_connections: weakref.WeakSet[Connection] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    for connection in _connections:
+        connection._reset()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_after_fork)

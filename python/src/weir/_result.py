@@ -1,0 +1,185 @@
+"""Results as Arrow tables, and their conversion to frames and Python values."""
+
+from __future__ import annotations
+
+import datetime
+import decimal
+import functools
+import sys
+import warnings
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+import pyarrow as pa
+
+from weir import errors
+from weir._http import abort_reason
+
+if TYPE_CHECKING:
+    import pandas as pd
+    import polars as pl
+
+_END_OF_STREAM = b"\xff\xff\xff\xff\0\0\0\0"
+_PANDAS_NULLABLE = {"int16": "Int16", "int32": "Int32", "int64": "Int64", "bool": "boolean"}
+
+
+def read_table(stream: bytes | bytearray) -> pa.Table:
+    """Decodes an Arrow IPC stream, which must be complete."""
+    try:
+        if not stream.endswith(_END_OF_STREAM):
+            raise ValueError("it is incomplete")
+        table = pa.ipc.open_stream(pa.py_buffer(stream)).read_all()
+        table.validate(full=True)  # invalid offsets would crash the interpreter later
+    except (ValueError, OSError, pa.ArrowException) as error:
+        raise abort_reason(stream) or errors.UnavailableError(
+            "08006", f"the node's answer is not a valid Arrow stream: {error}"
+        ) from error
+    return table
+
+
+def warn(notices: Sequence[str]) -> None:
+    """Issues warnings in the name of the first caller outside the package."""
+    if not notices:
+        return
+    level, frame = 1, sys._getframe()
+    while frame.f_back and frame.f_globals.get("__name__", "").startswith("weir."):
+        level, frame = level + 1, frame.f_back
+    for notice in notices:
+        warnings.warn(errors.printable(notice), errors.WeirWarning, stacklevel=level)
+
+
+class Result:
+    """The rows of a query. Any library that takes Arrow data accepts it."""
+
+    height: int
+    """The block whose state the rows show."""
+    verified: bool
+    """Whether the rows have been proven correct and complete from the trust root."""
+    notices: list[str]
+
+    def __init__(self, table: pa.Table, height: int, verified: bool, notices: list[str]) -> None:
+        self._table, self.height, self.verified, self.notices = table, height, verified, notices
+
+    @property
+    def columns(self) -> list[str]:
+        return list(self._table.schema.names)
+
+    @functools.cached_property
+    def rows(self) -> list[tuple[Any, ...]]:
+        """The rows as tuples of Python values."""
+        columns = map(_python_values, self._table.schema, self._table.columns)
+        return list(zip(*columns, strict=True))
+
+    def to_arrow(self) -> pa.Table:
+        return self._table
+
+    def to_pandas(self) -> pd.DataFrame:
+        """Returns a pandas frame. Integer and boolean columns with NULLs get nullable dtypes."""
+        import pandas as pd
+
+        columns = {}
+        for i, column in enumerate(self._table.columns):
+            nullable = _PANDAS_NULLABLE.get(str(column.type))
+            if nullable and column.null_count:  # the default, float64, would round
+                columns[i] = column.to_pandas(
+                    types_mapper={column.type: pd.api.types.pandas_dtype(nullable)}.get
+                )
+            elif pa.types.is_nested(column.type) or isinstance(column.type, pa.UuidType):
+                columns[i] = pd.Series(_python_values(self._table.field(i), column), dtype=object)
+            else:
+                columns[i] = column.to_pandas()
+        frame = pd.DataFrame(columns, index=pd.RangeIndex(len(self)), copy=False)
+        frame.columns = pd.Index(self.columns)
+        return frame
+
+    def to_polars(self) -> pl.DataFrame:
+        """Returns a Polars frame. Intervals become durations, and UUIDs and JSON strings."""
+        import polars as pl
+
+        columns = list(map(_for_polars, self._table.schema, self._table.columns))
+        return pl.DataFrame(pa.table(columns, names=self.columns))
+
+    def __arrow_c_stream__(self, requested_schema: object = None) -> object:
+        return self._table.__arrow_c_stream__(requested_schema)
+
+    def __len__(self) -> int:
+        return int(self._table.num_rows)
+
+    def __iter__(self) -> Iterator[tuple[Any, ...]]:
+        return iter(self.rows)
+
+    def __repr__(self) -> str:
+        state = "verified" if self.verified else "not verified"
+        return f"<weir.{type(self).__name__}: {len(self)} rows at height {self.height}, {state}>"
+
+
+class Changes(Result):
+    """All changes that one block made to a relation.
+
+    The first column, weir_diff, is 1 for an inserted row and -1 for a deleted row. An update
+    produces one of each.
+    """
+
+    snapshot: bool
+    """Whether these are all rows as of the height, rather than the changes of that block."""
+
+    def __init__(self, table: pa.Table, block: Mapping[str, Any], verified: bool) -> None:
+        super().__init__(table, block["height"], verified, block["notices"] or [])
+        self.snapshot = block["snapshot"]
+
+    def __bool__(self) -> bool:
+        return True  # an empty snapshot must not look like the None of Subscription.poll
+
+
+class Proof(Result):
+    """What a proof file proves: that these rows are the complete result of `sql`."""
+
+    sql: str
+    time: datetime.datetime
+    """The time of the header that proves the rows."""
+    relied_on: list[str]
+    """The assumptions, as sentences."""
+    consistency: list[str]
+    """For a consistency proof, which has neither SQL nor rows: what it proves about its stream."""
+
+    def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
+        notices = verdict.get("warnings", []) + [
+            f"complete from: {text}" for text in verdict.get("complete_from", [])
+        ]
+        super().__init__(table, verdict["answer"]["height"], True, notices)
+        self.sql, self.relied_on = verdict["sql"], verdict["relied_on"]
+        self.time = datetime.datetime.fromisoformat(verdict["header"]["time"])
+        self.consistency = verdict.get("consistency", [])
+        warn(notices)
+
+
+def _python_values(field: pa.Field, column: pa.ChunkedArray) -> list[Any]:
+    try:
+        values: list[Any] = column.to_pylist()
+    except (OverflowError, ValueError) as error:
+        raise errors.DataError(
+            "22008",
+            f'column "{field.name}" has a value that Python cannot hold: {error}',
+            "Cast the column to text.",
+        ) from error
+    if pa.types.is_string(field.type) and (field.metadata or {}).get(b"weir.type") == b"numeric":
+        return [None if v is None else decimal.Decimal(v) for v in values]  # beyond 38 digits
+    return values
+
+
+def _for_polars(field: pa.Field, column: pa.ChunkedArray) -> pa.Array | pa.ChunkedArray:
+    if isinstance(field.type, pa.UuidType):
+        return pa.array([v and str(v) for v in column.to_pylist()], pa.string())
+    if isinstance(field.type, pa.BaseExtensionType):
+        return column.cast(field.type.storage_type)
+    if not pa.types.is_interval(field.type):
+        return column
+    intervals = column.to_pylist()
+    if any(v and v.months for v in intervals):
+        raise errors.DataError(
+            "22015",
+            f'column "{field.name}" has an interval of months, which Polars cannot hold',
+            "Cast the column to text.",
+        )
+    micros = [v and v.days * 86_400_000_000 + v.nanoseconds // 1000 for v in intervals]
+    return pa.array(micros, pa.duration("us"))

@@ -1,0 +1,59 @@
+import io
+import json
+import random
+import tarfile
+from pathlib import Path
+
+import pyarrow as pa
+import pytest
+
+import weir
+from weir._sidecar import Sidecar
+from weir._trust import trust_root
+
+REPOSITORY = Path(__file__).parents[2]
+RECORDED = sorted(REPOSITORY.glob("node/testdata/v*/*.weir"))
+
+
+def genesis_of(proof):
+    with pa.input_stream(proof.parent / "home.tar.zst", compression="zstd") as packed:
+        archive = io.BytesIO(packed.read())
+    with tarfile.open(fileobj=archive) as home:
+        return home.extractfile("config/genesis.json").read()
+
+
+@pytest.mark.parametrize("path", RECORDED, ids=lambda path: path.name)
+def test_recorded_proofs_hold_and_their_mutations_do_not(path):
+    file, genesis = path.read_bytes(), genesis_of(path)
+    proof = weir.verify(path, genesis)
+    assert proof.verified
+    assert proof.rows
+    in_sql = file.index(proof.sql.encode())
+    places = set(random.Random(1).sample(range(len(file)), 60))
+    places -= set(range(in_sql, in_sql + len(proof.sql)))  # SQL ignores the case of a letter
+    mutations = [file[:i] + bytes([file[i] ^ 1]) + file[i + 1 :] for i in places]
+    with Sidecar() as sidecar:  # one process for all of them
+        for mutation in [*mutations, file[:-1], file + b"\0", b""]:
+            with pytest.raises(weir.VerificationError):
+                sidecar.call("verify", {"trust": trust_root(genesis)}, mutation)
+
+
+def test_the_vectors_are_decoded_but_refused_under_another_root(net):
+    vectors = json.loads((REPOSITORY / "docs/spec/vectors/evidence.json").read_text())
+    for vector in vectors["Evidence"][0], vectors["Consistency"]:
+        with pytest.raises(weir.VerificationError) as caught:
+            weir.verify(bytes.fromhex(vector["File"]), net.genesis)
+        assert (caught.value.sqlstate, caught.value.reason) == ("XX001", "chain")
+
+
+def test_the_sql_of_a_proof_is_checked(net, plain, create):
+    table = create("TABLE", "n int PRIMARY KEY")
+    plain.write(table, {"n": [1, 2]})
+    file = plain.prove(f"SELECT max(n) AS m FROM {table} WHERE n > $1", [0])
+    assert weir.verify(file, net.genesis, max_age=3600).rows == [(2,)]
+    with pytest.raises(weir.VerificationError) as caught:
+        weir.verify(file.replace(b"SELECT max", b"SELECT min"), net.genesis)
+    assert caught.value.reason == "sql"
+    with pytest.raises(weir.VerificationError) as caught:
+        weir.verify(file, net.genesis, max_age=1e-6)
+    assert caught.value.reason == "stale"

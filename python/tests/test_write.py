@@ -1,0 +1,173 @@
+import concurrent.futures
+import datetime as dt
+import stat
+from decimal import Decimal
+
+import pandas as pd
+import polars as pl
+import pyarrow as pa
+import pytest
+
+import weir
+from weir._frames import CHUNK_ROWS
+
+
+def numbers(count, first=0):
+    return pa.table({"n": pa.array(range(first, first + count), pa.int64())})
+
+
+def test_every_kind_of_frame(plain, create):
+    stream = create("STREAM", "n int, t text")
+    table = pa.table({"t": ["a", None], "n": [1, 2]})
+    frames = [
+        table,
+        table.to_batches()[0],
+        table.to_reader(),
+        table.cast(pa.schema({"t": pa.string_view(), "n": pa.uint8()})),
+        table.to_pandas().set_index("n"),
+        pd.DataFrame({"n": [1.0, 2.0], "t": pd.Categorical(["a", None])}, index=[7, 9]),
+        pl.DataFrame(table),
+        table.to_pydict(),
+        [{"n": 1, "t": "a"}, {"n": 2}],
+        iter(table.to_pylist()),
+    ]
+    assert [plain.write(stream, frame).rows for frame in frames] == [2] * len(frames)
+    assert plain.write(stream, []).rows == plain.write(stream, table[:0]).rows == 0
+    rows = plain.query(f"SELECT n, t FROM {stream} ORDER BY weir_offset").rows
+    assert rows == [(1, "a"), (2, None)] * len(frames)
+
+
+def test_a_frame_that_does_not_fit_writes_nothing(plain, create):
+    stream = create(
+        "STREAM", "n int NOT NULL, price numeric(6,2), day date, at timestamp, code varchar(2)"
+    )
+    berlin = dt.timezone(dt.timedelta(hours=1))
+    for frame, kind, state in [
+        ({"n": [1, 2**31]}, weir.DataError, "22003"),
+        ({"n": [1, 2**70]}, weir.DataError, "22003"),
+        ({"n": [1, 1.5]}, weir.DataError, "22P02"),
+        ({"n": [1.5]}, weir.DataError, "22003"),
+        ({"n": ["one"]}, weir.DataError, "22P02"),
+        ({"n": [True]}, weir.DataError, "42804"),
+        ({"n": [1, None]}, weir.IntegrityError, "23502"),
+        ({"price": [1]}, weir.IntegrityError, "23502"),
+        ({"n": [1], "price": [Decimal("1.005")]}, weir.DataError, "22003"),
+        ({"n": [1], "day": [dt.datetime(2026, 1, 1, 12)]}, weir.DataError, "22008"),
+        ({"n": [1], "at": [dt.datetime(2026, 1, 1, tzinfo=berlin)]}, weir.DataError, "22008"),
+        ({"n": [1], "code": ["abc"]}, weir.DataError, "22001"),
+        ({"n": [1], "code": [12]}, weir.DataError, "42804"),
+        ({"n": [1], "other": [1]}, weir.ProgrammingError, "42703"),
+        ({"n": [1, 2], "code": ["a"]}, weir.DataError, "22000"),
+        ([{"n": 1}, {"n": 2, "price": "x"}], weir.DataError, "22P02"),
+        ({"n": 1}, weir.DataError, "42804"),
+        ([(1, 2)], weir.DataError, "42804"),
+        ("file.csv", weir.DataError, "42804"),
+    ]:
+        with pytest.raises(kind) as caught:
+            plain.write(stream, frame)
+        assert (caught.value.sqlstate, caught.value.committed) == (state, 0), frame
+    long = pa.concat_tables([numbers(CHUNK_ROWS + 1), numbers(1, 2**40)])
+    with pytest.raises(weir.DataError, match=f"row {CHUNK_ROWS + 2}:"):
+        plain.write(stream, long)
+    assert plain.query(f"SELECT count(*) FROM {stream}").rows == [(0,)]
+
+
+def test_an_omitted_column_does_not_lose_its_default(plain, create):
+    table = create("TABLE", "n int PRIMARY KEY, t text DEFAULT 'x'")
+    with pytest.raises(weir.NotSupportedError, match="default"):
+        plain.write(table, [{"n": 1, "t": "a"}, {"n": 2}])
+    assert plain.write(table, [{"n": 1, "t": None}]).rows == 1
+
+
+@pytest.mark.parametrize("kind", ["STREAM", "TABLE"])
+def test_generated_columns_are_computed(plain, create, kind):
+    relation = create(kind, "n int, twice int GENERATED ALWAYS AS (2 * n) STORED")
+    plain.write(relation, [{"n": 2}])
+    assert plain.query(f"SELECT n, twice FROM {relation}").rows == [(2, 4)]
+
+
+def test_a_source_is_written_once(either, create):
+    stream = create("STREAM", "n int")
+    done = [either.write(stream, numbers(n), source="log") for n in (3, 3, 5)]
+    assert [(d.rows, d.skipped) for d in done] == [(3, 0), (0, 3), (2, 3)]
+    for other in numbers(5, 1), numbers(9, 1), numbers(4):
+        with pytest.raises(weir.ConflictError):
+            either.write(stream, other, source="log")
+    assert either.query(f"SELECT n FROM {stream} ORDER BY n").rows == [(n,) for n in range(5)]
+
+
+def test_a_named_writer_resumes(either, create):
+    stream = create("STREAM", "n int")
+    with either.writer(stream, "meter") as writer:
+        writer.append({"n": 0})
+        with pytest.raises(weir.DataError):
+            writer.append({"n": "bad"})
+        writer.write(numbers(2, 1))
+    with pytest.raises(weir.InterfaceError):
+        writer.append({"n": 9})
+    with either.writer(stream, "meter") as writer:
+        assert writer.position == 3
+        writer.append({"n": 3})
+        assert (writer.flush().rows, writer.position) == (1, 4)
+    rows = either.query(f"SELECT n FROM {stream} ORDER BY weir_offset").rows
+    assert rows == [(n,) for n in range(4)]
+
+
+def test_equal_rows_of_concurrent_writers_are_all_kept(plain, create):
+    stream = create("STREAM", "n int")
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        list(pool.map(lambda _: plain.write(stream, [{"n": 1}]), range(9)))
+    assert plain.query(f"SELECT count(*) FROM {stream}").rows == [(9,)]
+
+
+def test_keys_of_a_table(plain, create):
+    table = create("TABLE", "n int PRIMARY KEY, t text")
+    plain.write(table, [{"n": 1, "t": "old"}])
+    with pytest.raises(weir.IntegrityError) as caught:
+        plain.write(table, [{"n": 2, "t": "new"}, {"n": 1, "t": "new"}])
+    assert (caught.value.sqlstate, caught.value.committed) == ("23505", 0)
+    plain.write(table, [{"n": 1, "t": "new"}], replace=True)
+    assert plain.query(f"TABLE {table}").rows == [(1, "new")]
+
+
+def test_rows_of_a_frame_do_not_make_each_other_late(plain, create):
+    stream = create("STREAM", "at timestamp, WATERMARK FOR at AS at")
+    descending = pa.array(range(CHUNK_ROWS + 10, 0, -1)).cast(pa.timestamp("s"))
+    assert plain.write(stream, pa.table({"at": descending})).late == 0
+    with pytest.warns(weir.WeirWarning, match="late") as caught:
+        assert plain.write(stream, {"at": [dt.datetime(1970, 1, 1)]}).late == 1
+    assert caught[0].filename == __file__
+    with pytest.warns(weir.WeirWarning, match="rejected"):
+        assert plain.write(stream, {"at": [dt.datetime(2999, 1, 1)]}, final=True).rejected == 1
+
+
+@pytest.mark.parametrize("trusting", [False, True])
+def test_only_a_registered_key_writes(net, plain, create, tmp_path, trusting):
+    stream, role, path = create("STREAM", "n int"), f"meters_{trusting:d}", tmp_path / "key.json"
+    weir.Key.generate().save(path)
+    key = weir.Key.load(path)
+    assert stat.S_IMODE(path.stat().st_mode) == 0o600
+    with pytest.raises(FileExistsError):
+        key.save(path)
+    plain.execute(f"CREATE ROLE {role}; GRANT INSERT ON {stream} TO {role}")
+    with net.connect(key=path, role=role, trust=net.genesis if trusting else None) as con:
+        with pytest.raises(weir.AuthorizationError):
+            con.write(stream, [{"n": 1}])
+        with pytest.raises(weir.AuthorizationError):
+            con.execute("CREATE TABLE never (n int)")
+        plain.execute("CALL add_key($1, $2, 'm1')", [role, key.public])
+        with pytest.raises(weir.AuthorizationError):
+            con.write(stream, [{"n": 2}], name="m2")
+        con.write(stream, [{"n": 3}], name="m1")
+    assert plain.query(f"SELECT n, weir_producer FROM {stream}").rows == [(3, f"{role}/m1")]
+
+
+def test_a_damaged_key_is_refused_without_showing_it(net, tmp_path):
+    text, path = (net.home / "dev/keys/weir.json").read_text(), tmp_path / "key.json"
+    for damaged in text[:-3], text.replace(net.key.public, "00" * 32):
+        path.write_text(damaged)
+        with pytest.raises(weir.AuthorizationError) as caught:
+            weir.connect(net.url, key=path)
+        assert net.key._seed.hex() not in f"{caught.value!r}{caught.value.__context__!r}"
+    with weir.connect(net.url) as con, pytest.raises(weir.ProgrammingError, match="no key"):
+        con.write("any", [{"n": 1}])
