@@ -28,8 +28,9 @@ stress: ## Repeat the tests of PKG that match RUN until one fails, at most COUNT
 	@test '$(PKG)' != ./... || { echo 'usage: make stress PKG=./node/submit [RUN=TestName] [COUNT=100]'; exit 2; }
 	go test -run '$(RUN)' -count $(COUNT) -failfast -shuffle on -timeout 0 $(PKG)
 
-generate: ## Regenerate the references for the CLI and weir.toml, and LICENSES-THIRD-PARTY
+generate: ## Regenerate the references for the CLI, weir.toml and HTTP, and LICENSES-THIRD-PARTY
 	go test ./cmd/weir -run TestReference -rewrite
+	go test ./node/httpapi -run TestReference -rewrite
 	go test ./internal/release -run Licen -rewrite
 
 verifier: ## Rebuild the committed verifier for browsers (rarely: see CONTRIBUTING.md)

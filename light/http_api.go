@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"weir/app/protocol"
@@ -106,12 +107,26 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 }
 
 // Query implements httpapi.Querier.
-func (d *httpBackend) Query(ctx context.Context, text string) (*api.Result, error) {
-	out, err := answers.Query(ctx, d.Sessions, text)
+func (d *httpBackend) Query(ctx context.Context, text string, params ...*string) (
+	*api.Result, error,
+) {
+	out, err := answers.Query(ctx, d.Sessions, text, params...)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
 	return out, nil
+}
+
+// QueryArrow implements httpapi.ArrowQuerier.
+func (d *httpBackend) QueryArrow(
+	ctx context.Context, w io.Writer, warning string, q api.Query,
+) error {
+	r, err := answers.Evaluate(ctx, d.Sessions, q.SQL, q.Params...)
+	if err != nil {
+		return answers.Error(err)
+	}
+	defer r.Rows.Free()
+	return r.WriteArrow(w, warning)
 }
 
 // CheckFresh implements httpapi.FreshnessChecker.
@@ -123,7 +138,11 @@ func (d *httpBackend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
 
 // Prove implements httpapi.Querier. A node produces the proof file, which is verified here before
 // it is returned.
-func (d *httpBackend) Prove(ctx context.Context, text string) (file []byte, err error) {
+func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string) ([]byte, error) {
+	text, err := answers.Inline(ctx, d.Sessions, text, params)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
 	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		return n.Client.Prove(ctx, text)
 	}, func(file []byte) error {

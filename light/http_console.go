@@ -23,7 +23,7 @@ import (
 // changefeeds.
 func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
 	feeds := subscribe.Endpoint{Sessions: d.Sessions, Source: d.Changes, Log: log}
-	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(),
+	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(), subscribe.TicketRoute(),
 		httpapi.Route{Pattern: "GET " + api.PathGenesis, Handle: d.sendGenesis},
 		httpapi.Route{
 			Pattern: "GET " + api.PathRelations,

@@ -35,6 +35,7 @@ type Options struct {
 	MaxLag  time.Duration // see Light
 	PG      net.Listener  // for the PostgreSQL protocol; nil disables it
 	HTTP    net.Listener  // for the HTTP API; nil disables it
+	Origins []string      // of the web pages that may use the HTTP API
 	Version string
 	Log     *slog.Logger
 	// Genesis is the trusted genesis file, which is served to clients. It is nil if the trust root is
@@ -128,12 +129,7 @@ func Run(ctx context.Context, o Options) error {
 		})
 	}
 	if o.HTTP != nil {
-		at := l.newHTTPBackend(sessions)
-		at.Version, at.Genesis = o.Version, o.Genesis
-		if o.PG != nil {
-			at.PG = o.PG.Addr().(*net.TCPAddr).Port
-		}
-		srv := httpapi.New(at, httpapi.Options{Log: o.Log, Routes: at.Routes(o.Log), Guard: checkHost})
+		srv := o.httpServer(l.newHTTPBackend(sessions))
 		start(func() error { return srv.Serve(ctx, o.HTTP) })
 	}
 	<-ctx.Done()
@@ -159,6 +155,17 @@ func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 		Queries:  session.QueryRunner{Each: queryBytes, All: queriesBytes},
 		Activity: session.Activity{Log: log, Slow: time.Second},
 	}
+}
+
+// httpServer returns the server of the HTTP API.
+func (o *Options) httpServer(at *httpBackend) *httpapi.Server {
+	at.Version, at.Genesis = o.Version, o.Genesis
+	if o.PG != nil {
+		at.PG = o.PG.Addr().(*net.TCPAddr).Port
+	}
+	return httpapi.New(at, httpapi.Options{
+		Log: o.Log, Routes: at.Routes(o.Log), Guard: checkHost, Origins: o.Origins,
+	})
 }
 
 // newHTTPBackend returns the backend of the HTTP API.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
@@ -43,8 +44,9 @@ type backend struct {
 }
 
 var (
-	_ httpapi.Backend = (*backend)(nil)
-	_ httpapi.Headers = (*backend)(nil)
+	_ httpapi.Backend      = (*backend)(nil)
+	_ httpapi.ArrowQuerier = (*backend)(nil)
+	_ httpapi.Headers      = (*backend)(nil)
 )
 
 // Submit implements httpapi.Submitter.
@@ -225,22 +227,45 @@ func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 }
 
 // Query implements httpapi.Querier.
-func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err error) {
+func (b *backend) Query(ctx context.Context, text string, params ...*string) (*api.Result, error) {
+	r, err := b.evaluate(ctx, text, params)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Rows.Free()
+	return r.Text(), nil
+}
+
+// QueryArrow implements httpapi.ArrowQuerier.
+func (b *backend) QueryArrow(ctx context.Context, w io.Writer, warning string, q api.Query) error {
+	r, err := b.evaluate(ctx, q.SQL, q.Params)
+	if err != nil {
+		return err
+	}
+	defer r.Rows.Free()
+	return r.WriteArrow(w, warning)
+}
+
+func (b *backend) evaluate(ctx context.Context, text string, params []*string) (
+	r *answers.Result, err error,
+) {
 	defer b.count.recordQuery(monitor.HTTP, time.Now(), &err)
 	if b.app.Snapshot() == nil {
 		return nil, notFound("the network has no block yet")
 	}
-	out, err := answers.Query(ctx, b.sessions, text)
-	if err != nil {
-		out, err := b.inSession(ctx, text, err)
-		return out, apiError(err)
+	if r, err = answers.Evaluate(ctx, b.sessions, text, params...); err != nil {
+		r, err = b.inSession(ctx, text, params, err)
+		return r, apiError(err)
 	}
-	return out, nil
+	return r, nil
 }
 
 // Prove implements httpapi.Querier.
-func (b *backend) Prove(ctx context.Context, text string) (_ []byte, err error) {
+func (b *backend) Prove(ctx context.Context, text string, params ...*string) (_ []byte, err error) {
 	defer b.count.recordQuery(monitor.Proof, time.Now(), &err)
+	if text, err = answers.Inline(ctx, b.sessions, text, params); err != nil {
+		return nil, apiError(err)
+	}
 	q, err := b.sessions.BindQuery(ctx, text)
 	if err != nil {
 		return nil, apiError(err)

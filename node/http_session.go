@@ -3,9 +3,10 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
-	"weir/client/api"
+	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
@@ -23,7 +24,9 @@ var sessionSQLStates = []string{"25006", "42P01", "42883", "42703"}
 
 // inSession retries, in an anonymous session, an HTTP statement that failed as a plain query. If a
 // session cannot answer it either, inSession returns the original error.
-func (b *backend) inSession(ctx context.Context, text string, refused error) (*api.Result, error) {
+func (b *backend) inSession(ctx context.Context, text string, params []*string, refused error) (
+	*answers.Result, error,
+) {
 	no, ok := errors.AsType[*pgwire.Error](session.ClientError(refused))
 	if !ok || !slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
@@ -42,21 +45,28 @@ func (b *backend) inSession(ctx context.Context, text string, refused error) (*a
 		return nil, refused
 	}
 	p, err := stmts[0].Prepare(ctx, nil)
-	if err != nil || len(p.Columns()) == 0 || len(p.Params()) > 0 {
+	if err != nil || len(p.Columns()) == 0 {
 		return nil, refused
 	}
-	out := &textRows{Result: &api.Result{Height: at.Height(), Rows: [][]*string{}}}
-	for _, c := range p.Columns() {
-		out.Columns = append(out.Columns, api.Column{Name: c.Name, Type: c.Type.String()})
+	args, err := session.ParseParams(p.Params(), params, value.Settings{})
+	if err != nil {
+		return nil, err
 	}
-	_, err = p.Execute(ctx, nil, out)
+	rows := &collectedRows{}
+	out := &answers.Result{Height: at.Height(), Rows: heldRows{&rows.rows}}
+	for _, c := range p.Columns() {
+		out.Fields = append(out.Fields, value.Field{Name: c.Name, Type: c.Type})
+		rows.rows.Cols = append(rows.rows.Cols, value.NewVec(c.Type, 0))
+	}
+	_, err = p.Execute(ctx, args, rows)
 	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == no.SQLState {
 		return nil, refused
 	}
-	if err != nil && !errors.Is(err, errTooManyRows) {
+	if err != nil {
 		return nil, err
 	}
-	return out.Result, nil
+	out.Notices = rows.notices
+	return out, nil
 }
 
 // systemOnly is a state that refuses to read the network's relations, so that only the system
@@ -99,37 +109,33 @@ func (s *systemOnly) reads(p plan.Node) error {
 	}
 }
 
-// errTooManyRows stops a result that has grown longer than the HTTP API accepts.
-var errTooManyRows = errors.New("the answer is too long")
+// collectedRows is a row writer that keeps a result, up to the row limit of JSON responses.
+type collectedRows struct {
+	rows    batch.Batch
+	notices []string
+}
 
-// textRows is a row writer that collects a result in text format.
-type textRows struct{ *api.Result }
-
-var _ pgwire.RowWriter = (*textRows)(nil)
+var _ pgwire.RowWriter = (*collectedRows)(nil)
 
 // Row implements pgwire.RowWriter.
-func (t *textRows) Row(row []value.Datum) error {
-	line := make([]*string, len(row))
-	for i, d := range row {
-		if !d.IsNull() {
-			text := string(value.AppendText(nil, d))
-			line[i] = &text
+func (c *collectedRows) Row(row []value.Datum) error {
+	if limit := httpapi.DefaultLimits().ResultRows; c.rows.Len == limit {
+		return &pgwire.Error{
+			SQLState: "54000", Message: fmt.Sprintf("the answer has more than %d rows", limit),
+			Hint: "Add a LIMIT, or use a PostgreSQL client.",
 		}
 	}
-	if t.Rows = append(t.Rows, line); len(t.Rows) > httpapi.DefaultLimits().ResultRows {
-		return errTooManyRows
+	for i, d := range row {
+		c.rows.Cols[i].AppendDatum(d)
 	}
+	c.rows.Len++
 	return nil
 }
 
 // Batch implements pgwire.RowWriter.
-func (t *textRows) Batch(rows *batch.Batch) error {
+func (c *collectedRows) Batch(rows *batch.Batch) error {
 	for i := range rows.Len {
-		line := make([]value.Datum, len(rows.Cols))
-		for c, v := range rows.Cols {
-			line[c] = v.Datum(i)
-		}
-		if err := t.Row(line); err != nil {
+		if err := c.Row(rows.Row(i)); err != nil {
 			return err
 		}
 	}
@@ -137,7 +143,21 @@ func (t *textRows) Batch(rows *batch.Batch) error {
 }
 
 // Notice implements pgwire.RowWriter.
-func (t *textRows) Notice(n *pgwire.Error) error {
-	t.Notices = append(t.Notices, n.Message)
+func (c *collectedRows) Notice(n *pgwire.Error) error {
+	c.notices = append(c.notices, n.Message)
 	return nil
+}
+
+// heldRows implements answers.Rows over a batch.
+type heldRows struct{ rows *batch.Batch }
+
+func (h heldRows) Len() int { return h.rows.Len }
+func (h heldRows) Free()    {}
+
+func (h heldRows) Batch(lo, hi int) *batch.Batch {
+	order := make([]int32, hi-lo)
+	for i := range order {
+		order[i] = int32(lo + i)
+	}
+	return h.rows.Select(order)
 }

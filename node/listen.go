@@ -97,6 +97,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 	back := n.backend()
 	api := httpapi.Options{
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
+		Origins: n.opts.Origins,
 		Guard: func(next http.Handler) http.Handler {
 			next = authenticator.Handler(next)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
@@ -121,7 +122,7 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(),
 		(&ranges.Server{App: n.app, Way: b.prover, MayRead: n.mayRead}).Routes(),
-	), changes.Route())
+	), changes.Route(), subscribe.TicketRoute())
 }
 
 // wireLimits converts the limits in weir.toml to those of the PostgreSQL server.

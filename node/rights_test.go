@@ -412,6 +412,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	}
 	for _, target := range []string{
 		api.PathStatus, api.PathNetwork, api.PathGenesis, api.PathRelations, "/livez", "/readyz",
+		api.PathOpenAPI,
 		api.PathAppHash + height, api.PathHeaders + height, api.PathWay + height, api.PathAbove + height,
 		api.PathRelation + "?name=secret", api.PathLane + "?role=weir&writer=gw/node0&relation=events",
 		fmt.Sprint(api.PathEvents, "?after=", w.before),
@@ -420,6 +421,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	} {
 		add("GET", probe{target: target})
 	}
+	add("POST", probe{target: api.PathTickets + "?relation=secret", body: []byte("{}")})
 	add("POST", probe{target: api.PathTx, body: []byte("unsigned")})
 	add("POST", probe{target: api.PathReport, body: []byte("no headers")})
 	for _, text := range []string{
@@ -491,6 +493,7 @@ func (w *leakProbe) routes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checkOpenAPI(t, w.patterns)
 	all := w.requests(t)
 	for _, pattern := range w.patterns {
 		if len(all[pattern]) == 0 {

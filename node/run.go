@@ -41,6 +41,7 @@ type Options struct {
 	TLS     config.TLS         // of both; the zero value is none
 	Access  *config.Access     // who has to prove who he is; nil: nobody
 	Names   []string           // of this machine, for the HTTP API
+	Origins []string           // of the web pages that may use the HTTP API
 	Peers   config.Peers       // who may connect beside the members
 	Limits  config.PG          // of the PostgreSQL wire
 	Queries config.Queries     // memory of queries; the zero value is the default

@@ -19,7 +19,7 @@ import (
 )
 
 // MediaType is the media type of an Arrow IPC stream.
-const MediaType = "application/vnd.apache.arrow.stream"
+const MediaType = api.TypeArrow
 
 // TypeKey is the key of a field's metadata that holds its SQL type, as PostgreSQL prints it.
 const TypeKey = "weir.type"

@@ -31,7 +31,7 @@ func (answers) Status(context.Context) (*api.Status, error) {
 	}, nil
 }
 
-func (answers) Query(_ context.Context, sql string) (*api.Result, error) {
+func (answers) Query(_ context.Context, sql string, _ ...*string) (*api.Result, error) {
 	if strings.Contains(sql, "nothing") {
 		return nil, &api.Error{SQLState: "42P01", Message: `relation "nothing" does not exist`}
 	}
@@ -45,7 +45,10 @@ func (answers) Query(_ context.Context, sql string) (*api.Result, error) {
 func (answers) Consistency(_ context.Context, stream string, _ int64) ([]byte, error) {
 	return []byte(stream), nil
 }
-func (answers) Prove(_ context.Context, sql string) ([]byte, error) { return []byte(sql), nil }
+
+func (answers) Prove(_ context.Context, sql string, _ ...*string) ([]byte, error) {
+	return []byte(sql), nil
+}
 
 func (answers) Submit(_ context.Context, raw []byte) (*api.Receipt, error) {
 	if bytes.Contains(raw, []byte("CREATE TABLE twice")) {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/ledger/store"
+	"weir/node"
 	"weir/node/maintenance"
 	"weir/testnet"
 )
@@ -23,6 +25,7 @@ type devFlags struct {
 	pg, http  string
 	protocol  uint32
 	stopAtEOF bool
+	origins   originsFlag
 }
 
 func (sh *shell) devCommand() *cobra.Command {
@@ -44,6 +47,7 @@ func (sh *shell) devCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&f.memory, "memory", false, "keep all data in memory, with a temporary home")
 	cmd.Flags().StringVar(&f.pg, "pg", loopback(d.PG), "address for PostgreSQL clients")
 	cmd.Flags().StringVar(&f.http, "http", loopback(d.HTTP), "address of the HTTP API")
+	f.origins.register(cmd)
 	protocolFlag(cmd, &f.protocol)
 	stopAtEOFFlag(cmd, &f.stopAtEOF)
 	return cmd
@@ -90,7 +94,10 @@ func (sh *shell) devInMemory(cmd *cobra.Command, f devFlags) (err error) {
 func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 	run, data := sh.parts.run, "the data stay in "+home
 	if f.memory {
-		run, data = runNodeInMemory, "the data are in memory and will be lost"
+		data = "the data are in memory and will be lost"
+	}
+	if f.memory || len(f.origins) > 0 {
+		run = func(ctx context.Context, home string) error { return runNodeWith(ctx, home, f.adjust) }
 	}
 	pg, err := f.asked(cmd, "pg", f.pg)
 	if err != nil {
@@ -126,6 +133,14 @@ func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 		return context.Cause(ctx)
 	}
 	return nil
+}
+
+// adjust applies the flags that override weir.toml for this run.
+func (f devFlags) adjust(o *node.Options) {
+	if f.memory {
+		o.Backend = store.BackendMemory
+	}
+	o.Origins = append(o.Origins, f.origins...)
 }
 
 // discardNetwork removes a directory, but only one that holds a network.

@@ -29,6 +29,7 @@ type lightFlags struct {
 	write     lightWriteFlags
 	keep      []string
 	keepMiB   int64
+	origins   originsFlag
 }
 
 // lightCommand returns weir light, which runs a light node.
@@ -57,6 +58,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"address for PostgreSQL clients; empty to disable")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
 		"address of the HTTP API; empty to disable")
+	f.origins.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
 		"refuse queries if the newest verified block is older than this")
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
@@ -94,7 +96,7 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	}
 	o := light.Options{
 		Sealed: columns, Identities: identities,
-		Keep: f.keep, KeepBytes: f.keepMiB << 20,
+		Keep: f.keep, KeepBytes: f.keepMiB << 20, Origins: f.origins,
 		MaxLag: f.lag, Version: node.Version, Log: log, Genesis: genesis,
 		Follow: lightclient.Options{
 			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log,

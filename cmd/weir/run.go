@@ -16,11 +16,6 @@ import (
 // runNode runs the node of a home as its weir.toml says.
 func runNode(ctx context.Context, home string) error { return runNodeWith(ctx, home, nil) }
 
-// runNodeInMemory is runNode with all stores in memory.
-func runNodeInMemory(ctx context.Context, home string) error {
-	return runNodeWith(ctx, home, func(o *node.Options) { o.Backend = store.BackendMemory })
-}
-
 // runNodeWith lets adjust, if it is not nil, override options that weir.toml has set.
 func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) error {
 	c, err := config.Load(home)
@@ -57,6 +52,7 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 		PG: c.Listen.PG, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics, Limits: c.PG,
 		Queries: c.Queries, Ledger: c.Ledger, Backend: store.Backend(c.Storage.Backend),
 		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
+		Origins: c.Listen.Origins,
 	}
 	if adjust != nil {
 		adjust(&o)

@@ -10,12 +10,35 @@ import (
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/stream/batch"
+	"weir/stream/value"
 )
 
-// Query runs text, which must be a single query. Use Error to convert its errors for the client.
-func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, error) {
+// Result is an evaluated query whose rows have not been encoded yet.
+type Result struct {
+	Fields   []value.Field
+	Height   int64
+	Notices  []string
+	Settings value.Settings
+	Rows     Rows
+	// Check, if set, returns an error once the rows must no longer be delivered.
+	Check func() error
+}
+
+// Rows holds the rows of a Result until Free is called.
+type Rows interface {
+	Len() int
+	Batch(lo, hi int) *batch.Batch // a copy of rows lo..hi-1
+	Free()
+}
+
+// Evaluate runs text, which must be a single query. The caller must free the result's rows. Use
+// Error to convert its errors for the client.
+func Evaluate(
+	ctx context.Context, n *session.Sessions, text string, params ...*string,
+) (*Result, error) {
 	defer n.Activity.Timed(text)()
-	q, err := n.BindQuery(ctx, text)
+	q, err := n.BindQuery(ctx, text, params...)
 	if err != nil {
 		return nil, err
 	}
@@ -23,10 +46,12 @@ func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, 
 	if err != nil {
 		return nil, err
 	}
-	defer a.Free()
-	out := &api.Result{Height: q.State.Height(), Rows: [][]*string{}}
+	out := &Result{
+		Height: q.State.Height(), Settings: q.Settings, Rows: a,
+		Check: func() error { return session.CheckErased(q.State, q.Plan) },
+	}
 	for _, f := range q.Columns {
-		out.Columns = append(out.Columns, api.Column{Name: f.Name, Type: f.Type.String()})
+		out.Fields = append(out.Fields, value.Field{Name: f.Name, Type: f.Type})
 	}
 	for _, n := range q.Notices {
 		out.Notices = append(out.Notices, n.Message)
@@ -34,19 +59,54 @@ func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, 
 	for _, n := range missing {
 		out.Notices = append(out.Notices, n.Message+". "+n.Hint)
 	}
-	// the API refuses longer results
-	rows := a.Batch(0, min(a.Len(), httpapi.DefaultLimits().ResultRows+1))
+	return out, nil
+}
+
+// Query is Evaluate followed by Text.
+func Query(
+	ctx context.Context, n *session.Sessions, text string, params ...*string,
+) (*api.Result, error) {
+	r, err := Evaluate(ctx, n, text, params...)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Rows.Free()
+	return r.Text(), nil
+}
+
+// Text returns the result in text format. It stops one row beyond what the API sends as JSON.
+func (r *Result) Text() *api.Result {
+	out := &api.Result{
+		Height: r.Height, Notices: r.Notices, Columns: []api.Column{}, Rows: [][]*string{},
+	}
+	for _, f := range r.Fields {
+		out.Columns = append(out.Columns, api.Column{Name: f.Name, Type: f.Type.String()})
+	}
+	rows := r.Rows.Batch(0, min(r.Rows.Len(), httpapi.DefaultLimits().ResultRows+1))
 	for i := range rows.Len {
 		line := make([]*string, len(rows.Cols))
 		for c, v := range rows.Cols {
 			if !v.IsNull(i) {
-				text := q.Settings.Format(v.Datum(i))
-				line[c] = &text
+				line[c] = new(r.Settings.Format(v.Datum(i)))
 			}
 		}
 		out.Rows = append(out.Rows, line)
 	}
-	return out, nil
+	return out
+}
+
+// Inline returns the text that a proof file states for a query with parameters.
+func Inline(
+	ctx context.Context, n *session.Sessions, text string, params []*string,
+) (string, error) {
+	if len(params) == 0 {
+		return text, nil
+	}
+	q, err := n.BindQuery(ctx, text, params...)
+	if err != nil {
+		return "", err
+	}
+	return q.Inlined(text)
 }
 
 // Error converts a rejection or an SQL error to an *api.Error. It returns other errors unchanged.

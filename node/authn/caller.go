@@ -1,6 +1,9 @@
 package authn
 
-import "context"
+import (
+	"context"
+	"net/url"
+)
 
 // Caller is the authenticated identity of a request. It travels in the request's context to
 // sessions, changefeeds and range proofs. The zero Caller is anonymous, and can read only what is
@@ -12,6 +15,8 @@ type Caller struct {
 	// Recheck returns an error once the caller's credentials are no longer valid. Long-running
 	// responses call it repeatedly. It may be nil.
 	Recheck func() error
+
+	signTicket func(feed url.Values, expires int64) string // nil without a bearer token
 }
 
 type callerKey struct{}

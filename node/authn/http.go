@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ import (
 var openRoutes = []string{
 	api.PathHeaders, api.PathWay, api.PathAbove, api.PathReport, // headers
 	api.PathStatus, api.PathAppHash,
-	api.PathEvents, api.PathGenesis,
+	api.PathEvents, api.PathGenesis, api.PathOpenAPI,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
 	api.PathTx, api.PathRelation, api.PathLane, // signed transactions
 	"/", // the console, whose pages ask for a token
@@ -41,24 +42,27 @@ var openTables = []string{
 
 // scopedRoutes are the routes that check the caller's access relation by relation. Only these, and
 // the open routes, accept a token that is limited to certain relations.
-var scopedRoutes = []string{api.PathQuery, api.PathProve, api.PathChanges, api.PathRanges}
+var scopedRoutes = []string{
+	api.PathQuery, api.PathProve, api.PathChanges, api.PathTickets, api.PathRanges,
+}
 
 // Handler authenticates each request and stores its Caller in the request's context.
 func (d *Authenticator) Handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c, apiErr := d.callerOf(r)
+		arrived := time.Now()
+		c, apiErr := d.callerOf(r, arrived)
 		if apiErr != nil {
 			writeError(w, apiErr)
 			return
 		}
-		c.Recheck = func() error { return d.recheck(r, c.Role) }
+		c.Recheck = func() error { return d.recheck(r, arrived, c.Role) }
 		next.ServeHTTP(w, r.WithContext(withCaller(r.Context(), c)))
 	})
 }
 
 // recheck returns an error if a request that authenticated as role would no longer do so.
-func (d *Authenticator) recheck(r *http.Request, role string) error {
-	switch now, apiErr := d.callerOf(r); {
+func (d *Authenticator) recheck(r *http.Request, arrived time.Time, role string) error {
+	switch now, apiErr := d.callerOf(r, arrived); {
 	case apiErr != nil:
 		return apiErr
 	case role != "" && now.Role != role:
@@ -73,9 +77,12 @@ func unauthorized(message, hint string) *api.Error {
 	}
 }
 
-func (d *Authenticator) callerOf(r *http.Request) (Caller, *api.Error) {
+func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *api.Error) {
 	if text := r.Header.Get("Authorization"); text != "" {
 		return d.bearer(r, text)
+	}
+	if ticket := ticketOf(r); ticket != "" {
+		return d.redeem(r, ticket, arrived)
 	}
 	roles, err := d.rolesOf(r.TLS)
 	switch {
@@ -104,9 +111,9 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 		if t.Digest != digest {
 			continue
 		}
-		if !t.Expires.IsZero() && time.Now().After(t.Expires) {
-			return Caller{}, unauthorized("the token "+t.ID()+" expired on "+
-				t.Expires.UTC().Format(time.DateTime), "")
+		c, apiErr := t.caller()
+		if apiErr != nil {
+			return Caller{}, apiErr
 		}
 		if t.Relations != nil && !isOpen(r.URL.Path) &&
 			!slices.Contains(scopedRoutes, r.URL.Path) {
@@ -115,10 +122,20 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 				Message: "a token that is limited to relations allows only queries, changes and proofs",
 			}
 		}
-		return Caller{Role: t.Role, Relations: t.Relations}, nil
+		c.signTicket = func(feed url.Values, expires int64) string { return d.ticket(t, feed, expires) }
+		return c, nil
 	}
 	return Caller{}, unauthorized("this node does not know the token",
 		"It was revoked, or belongs to another node.")
+}
+
+// caller returns the holder of a token, unless it has expired.
+func (t Token) caller() (Caller, *api.Error) {
+	if !t.Expires.IsZero() && time.Now().After(t.Expires) {
+		return Caller{}, unauthorized("the token "+t.ID()+" expired on "+
+			t.Expires.UTC().Format(time.DateTime), "")
+	}
+	return Caller{Role: t.Role, Relations: t.Relations}, nil
 }
 
 // isMember reports whether the client presented the certificate of a member's node.

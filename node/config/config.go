@@ -54,6 +54,8 @@ type Listen struct {
 	Metrics string `toml:"metrics"`
 	// Names are those by which programs call the HTTP API, beside localhost and addresses.
 	Names []string `toml:"names"`
+	// Origins lists the origins whose web pages may use the HTTP API.
+	Origins []string `toml:"origins"`
 }
 
 // Default is the configuration of a node that listens on loopback.
@@ -138,6 +140,9 @@ func (c *Config) check() error {
 			return fmt.Errorf("listen.%s has port %q, but must have 1 to 65535", what, port)
 		}
 	}
+	if err := CheckOrigins(c.Listen.Origins); err != nil {
+		return fmt.Errorf("listen.origins: %w", err)
+	}
 	if c.TLS != nil {
 		if err := c.TLS.check(); err != nil {
 			return err
@@ -171,6 +176,10 @@ func (c *Config) Text() string {
 		c.Listen.Metrics)
 	if len(c.Listen.Names) > 0 {
 		set("Host names that the HTTP API accepts in addition to localhost.", "names", c.Listen.Names)
+	}
+	if len(c.Listen.Origins) > 0 {
+		set("Origins of the web pages that may use the HTTP API, such as https://shop.example.",
+			"origins", c.Listen.Origins)
 	}
 	c.writeAccess(&b)
 	if len(c.Peers.Admit) > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 
 	"weir/app"
 	"weir/app/headertree"
@@ -12,6 +13,10 @@ import (
 	"weir/client/verify"
 	"weir/consensus"
 )
+
+// maxBlocksAhead is how far beyond its newest block a node waits for a header. The proof file may
+// come from a node that is slightly ahead.
+const maxBlocksAhead = 10
 
 // Above proves the header at height from a trust root, so that an existing proof file can be
 // verified against that root. It uses the header tree of the newest state if that includes the
@@ -31,6 +36,12 @@ func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err 
 	snap := p.App.Snapshot()
 	if snap == nil {
 		return nil, &api.Error{SQLState: "57P03", Message: "the network has no block yet"}
+	}
+	if height > snap.Height()+maxBlocksAhead {
+		return nil, &api.Error{
+			Status: http.StatusNotFound, SQLState: "55000", Hint: "Ask a node that has caught up.",
+			Message: fmt.Sprintf("height %d has not been committed yet", height),
+		}
 	}
 	a := &verify.Above{}
 	top := height

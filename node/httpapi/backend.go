@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"io"
 
 	"weir/client/api"
 )
@@ -51,12 +52,20 @@ type Headers interface {
 // Querier answers read-only SQL at the last committed block, or at the one that AS OF HEIGHT names.
 type Querier interface {
 	// Query runs one statement that only reads. Anything else is a refusal with SQLSTATE 25006.
-	Query(ctx context.Context, sql string) (*api.Result, error)
-	// Prove returns the evidence file of one query's answer.
-	Prove(ctx context.Context, sql string) ([]byte, error)
+	Query(ctx context.Context, sql string, params ...*string) (*api.Result, error)
+	// Prove returns the evidence file of one query's answer. The file states the query with its
+	// parameters replaced by their values.
+	Prove(ctx context.Context, sql string, params ...*string) ([]byte, error)
 	// Consistency returns the file that shows that the log of a stream continues what it was at
 	// a height.
 	Consistency(ctx context.Context, stream string, from int64) ([]byte, error)
+}
+
+// ArrowQuerier is a Backend that can answer a query as an Arrow stream.
+type ArrowQuerier interface {
+	// QueryArrow is like Query, but writes the result to out, with warning among its notices unless
+	// that is empty. ctx bounds only the evaluation.
+	QueryArrow(ctx context.Context, out io.Writer, warning string, q api.Query) error
 }
 
 // Feed follows the chain.

@@ -96,7 +96,7 @@ func (s *consoleServer) send(w http.ResponseWriter, r *http.Request, name string
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	h.Set("ETag", f.etag)
-	h.Set("Vary", "Accept-Encoding")
+	h.Add("Vary", "Accept-Encoding")
 	h.Set("Cache-Control", "no-cache")
 	if versionedPath.MatchString(name) {
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")

@@ -8,7 +8,7 @@ type Limits struct {
 	TxBytes int64
 	// SQLBytes is the longest body of a query or request for evidence.
 	SQLBytes int64
-	// ResultRows is the longest answer to a query; longer is 54000.
+	// ResultRows is the longest answer to a query in JSON; longer is 54000.
 	ResultRows int
 	// SubmitWait is how long a submission waits for its block; then 504, outcome unknown.
 	SubmitWait time.Duration

@@ -104,7 +104,7 @@ func (m *memory) Lane(_ context.Context, id api.LaneID) (*api.Lane, error) {
 	return &api.Lane{}, nil
 }
 
-func (m *memory) Query(ctx context.Context, sql string) (*api.Result, error) {
+func (m *memory) Query(ctx context.Context, sql string, _ ...*string) (*api.Result, error) {
 	if sql == "SELECT for ever" {
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -121,7 +121,7 @@ func (m *memory) Query(ctx context.Context, sql string) (*api.Result, error) {
 	return res, nil
 }
 
-func (m *memory) Prove(_ context.Context, sql string) ([]byte, error) {
+func (m *memory) Prove(_ context.Context, sql string, _ ...*string) ([]byte, error) {
 	return []byte(strings.ToUpper(sql)), nil
 }
 

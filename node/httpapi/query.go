@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -14,10 +15,13 @@ import (
 // evidenceType is the media type of an evidence file.
 const evidenceType = "application/vnd.weir.evidence"
 
-// query runs one reading statement and answers its rows as text.
+// query runs one reading statement and answers its rows as text, or as Arrow.
 func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
-	return s.withSQL(w, r, func(ctx context.Context, sql string) error {
-		res, err := s.backend.Query(ctx, sql)
+	return s.withSQL(w, r, func(ctx context.Context, q api.Query) error {
+		if wantsArrow(r) {
+			return s.queryArrow(ctx, w, q)
+		}
+		res, err := s.backend.Query(ctx, q.SQL, q.Params...)
 		if err != nil {
 			return err
 		}
@@ -25,7 +29,7 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 			return &api.Error{
 				SQLState: stateTooLong,
 				Message:  fmt.Sprintf("the answer has more than %d rows", s.limits.ResultRows),
-				Hint:     "Add a LIMIT, or use a PostgreSQL client.",
+				Hint:     "Add a LIMIT, ask for Arrow, or use a PostgreSQL client.",
 			}
 		}
 		if res.Rows == nil {
@@ -42,8 +46,8 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 
 // prove answers the evidence file of one query.
 func (s *Server) prove(w http.ResponseWriter, r *http.Request) error {
-	return s.withSQL(w, r, func(ctx context.Context, sql string) error {
-		file, err := s.backend.Prove(ctx, sql)
+	return s.withSQL(w, r, func(ctx context.Context, q api.Query) error {
+		file, err := s.backend.Prove(ctx, q.SQL, q.Params...)
 		if err != nil {
 			return err
 		}
@@ -86,7 +90,7 @@ func (s *Server) consistency(w http.ResponseWriter, r *http.Request) error {
 
 // withSQL reads the statement, waits for a place, and runs do under the time limit.
 func (s *Server) withSQL(
-	w http.ResponseWriter, r *http.Request, do func(ctx context.Context, sql string) error,
+	w http.ResponseWriter, r *http.Request, do func(ctx context.Context, q api.Query) error,
 ) error {
 	if err := s.queries.enter("queries running"); err != nil {
 		return err
@@ -96,8 +100,12 @@ func (s *Server) withSQL(
 	if err != nil {
 		return err
 	}
-	var ask api.SQL
-	if err := json.Unmarshal(body, &ask); err != nil || strings.TrimSpace(ask.SQL) == "" {
+	var ask api.Query
+	switch err := json.Unmarshal(body, &ask); {
+	case errors.Is(err, api.ErrParams):
+		return refuse(http.StatusBadRequest, stateBadInput, err.Error(),
+			`Send an array or a JSON document as a string, such as "{1,2}".`)
+	case err != nil || strings.TrimSpace(ask.SQL) == "":
 		return refuse(http.StatusBadRequest, stateBadInput,
 			`the body must be {"sql": "SELECT ..."}`, "")
 	}
@@ -106,5 +114,5 @@ func (s *Server) withSQL(
 	if ctx, err = s.checkFresh(ctx, w, r); err != nil {
 		return err
 	}
-	return do(ctx, ask.SQL)
+	return do(ctx, ask)
 }

@@ -25,6 +25,8 @@ type Options struct {
 	Limits Limits       // zero fields take their defaults
 	TLS    *tls.Config  // nil: plain HTTP
 	Routes []Route      // beside those of Backend
+	// Origins lists the origins whose web pages may use the API, as config.CheckOrigins requires.
+	Origins []string
 	// Guard stands before all routes, and refuses whom it does not let in; nil: nobody is refused.
 	Guard func(http.Handler) http.Handler
 }
@@ -74,6 +76,7 @@ func New(b Backend, o Options) *Server {
 		{"GET " + api.PathRelation, s.relation},
 		{"GET " + api.PathLane, s.lane},
 		{"GET " + api.PathEvents, s.events},
+		{"GET " + api.PathOpenAPI, serveOpenAPI},
 	}, o.Routes...)
 	if from, ok := b.(Headers); ok {
 		s.routes = append(s.routes, Route{"GET " + api.PathHeaders, headers(from)})
@@ -82,12 +85,31 @@ func New(b Backend, o Options) *Server {
 	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))
 	}
-	// A web page of another origin may not post to a node on its reader's own machine.
-	s.handler = http.NewCrossOriginProtection().Handler(mux)
+	s.handler = protect(o.Origins, unrouted(mux))
 	if o.Guard != nil {
 		s.handler = o.Guard(s.handler)
 	}
+	s.handler = allowOrigins(o.Origins, s.handler)
 	return s
+}
+
+// unrouted refuses an unknown path or method with a JSON error, where mux would send plain text.
+func unrouted(mux *http.ServeMux) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, pattern := mux.Handler(r); pattern != "" {
+			mux.ServeHTTP(w, r)
+			return
+		}
+		e := refuse(http.StatusNotFound, stateNoSuch, "this node has no such route",
+			"See "+api.PathOpenAPI+".")
+		for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodPost} {
+			if _, pattern := mux.Handler(&http.Request{Method: method, URL: r.URL}); pattern != "" {
+				w.Header().Add("Allow", method)
+				e.Status, e.Message = http.StatusMethodNotAllowed, "this route does not take "+r.Method
+			}
+		}
+		writeError(w, e)
+	})
 }
 
 // Routes returns all routes that the server answers.

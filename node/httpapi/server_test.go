@@ -71,7 +71,7 @@ func TestEndpoints(t *testing.T) {
 		{"POST", "/v1/tx", "a", 200, `{"hash":"` + hashOfA + `","height":1,"code":0,"resend":true}`},
 		{"POST", "/v1/tx", "\x00", 422, `"height":0,"code":7,"sqlstate":"28000","message":"bad"}`},
 		{"POST", "/v1/tx", "", 400, `{"code":0,"sqlstate":"22023","message":"the transaction is empty"}`},
-		{"GET", "/v1/tx", "", 405, "Method Not Allowed"},
+		{"GET", "/v1/tx", "", 405, "this route does not take GET"},
 		{"GET", "/v1/status", "", 200, `"chain_id":"mem","genesis_hash":"0102","height":1,`},
 		{"GET", "/v1/apphash", "", 200, `{"height":1,"app_hash":"6b86b2`},
 		{"GET", "/v1/apphash?height=1", "", 200, `{"height":1,"app_hash":"6b86b2`},
@@ -97,7 +97,7 @@ func TestEndpoints(t *testing.T) {
 			`"message":"internal error of this node"`,
 		},
 		{"GET", "/v1/events?after=x", "", 400, `"Last-Event-ID must be a block height"`},
-		{"GET", "/nowhere", "", 404, "404 page not found"},
+		{"GET", "/nowhere", "", 404, "this node has no such route"},
 	} {
 		status, body := call(t, c.method, url+c.path, []byte(c.body))
 		if status != c.status || !strings.Contains(body, c.want) {

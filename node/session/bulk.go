@@ -135,7 +135,7 @@ func (s *session) retryAsBulkLoad(
 	if err != nil {
 		return "", err
 	}
-	a, err := s.runQuery(ctx, &Query{&sql.Select{Plan: sel.Source}, state}, out)
+	a, err := s.runQuery(ctx, &Query{Select: &sql.Select{Plan: sel.Source}, State: state}, out)
 	if err != nil {
 		return "", err
 	}

@@ -37,7 +37,7 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 	if err != nil {
 		return nil, nil, err
 	}
-	a, notices, err := s.Answer(ctx, &Query{q, b.state})
+	a, notices, err := s.Answer(ctx, &Query{Select: q, State: b.state})
 	if err == nil {
 		a.Check = func() error { return CheckErased(b.state, q.Plan) }
 	}

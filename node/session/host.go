@@ -36,7 +36,7 @@ func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Dat
 			return nil, err
 		}
 		if st := queryOf(b.stmt); st != nil && !b.system {
-			return &Query{st, b.state}, b.state.MayRead(s.role, st.Plan)
+			return &Query{Select: st, State: b.state}, b.state.MayRead(s.role, st.Plan)
 		}
 	}
 	return nil, &pgwire.Error{

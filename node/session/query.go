@@ -5,21 +5,25 @@ import (
 	"fmt"
 
 	"weir/node/authn"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // Query is a bound query and the state that it reads.
 type Query struct {
 	*sql.Select
 	State State
+	args  []value.Datum // the parameter values that BindQuery was given
 }
 
 // BindQuery binds text, which must be a single query, for callers without a connection: the HTTP
 // API and proofs. It uses the state that the query would read as the first statement of a
 // connection. The caller's role comes from ctx, and a missing privilege results in SQLSTATE 42501.
-func (n *Sessions) BindQuery(ctx context.Context, text string) (*Query, error) {
+// params are the values of $1, $2, ... in text format, where nil is NULL.
+func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string) (*Query, error) {
 	raws, err := plancache.Parse(text)
 	if err != nil {
 		return nil, err
@@ -27,8 +31,8 @@ func (n *Sessions) BindQuery(ctx context.Context, text string) (*Query, error) {
 	if len(raws) != 1 {
 		return nil, &pgwire.Error{SQLState: "42601", Message: "exactly one statement is expected"}
 	}
-	b, err := (&session{Sessions: n, role: authn.CallerOf(ctx).Role}).bind(ctx, &raws[0],
-		sql.Options{})
+	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role}
+	b, err := s.bind(ctx, &raws[0], sql.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -46,15 +50,21 @@ func (n *Sessions) BindQuery(ctx context.Context, text string) (*Query, error) {
 			SQLState: "25006", Message: what + " is not a query", Hint: hint,
 		}
 	}
-	if st.Unbound {
-		return nil, &pgwire.Error{
-			SQLState: "08P01", Message: "parameters are not supported here",
+	args, err := ParseParams(st.Params, params, st.Settings)
+	if err != nil {
+		return nil, err
+	}
+	if len(args) > 0 {
+		with := sql.Options{ParamTypes: st.Params, Args: args}
+		if b, err = s.bindOver(b.state, &raws[0], with, pgcatalog.Transactions{}); err != nil {
+			return nil, err
 		}
+		st = b.stmt.(*sql.Select)
 	}
 	if err := authn.MayRead(ctx, b.state, st.Plan); err != nil {
 		return nil, err
 	}
-	return &Query{st, b.state}, nil
+	return &Query{Select: st, State: b.state, args: args}, nil
 }
 
 // Answer evaluates a query. The notices report rows that are missing from the relations that it

@@ -61,7 +61,7 @@ func (s *session) lockAndInline(ctx context.Context, text string) (string, error
 	var a pgwire.Answer
 	err = s.txn.SelectForUpdate(ctx, q, false, func(state State) error {
 		a = pgwire.Answer{}
-		_, err := s.selectRows(ctx, &Query{q, state}, &resultCollector{&a})
+		_, err := s.selectRows(ctx, &Query{Select: q, State: state}, &resultCollector{&a})
 		return err
 	})
 	if err != nil {

@@ -220,10 +220,10 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	case modeUtility:
 		return s.runUtility(ctx, b, out)
 	case modeRead:
-		tag, err := s.selectRows(ctx, &Query{query, b.state}, out)
+		tag, err := s.selectRows(ctx, &Query{Select: query, State: b.state}, out)
 		return tag, withXactStatusHint(p.raw.Text, err)
 	case modeSessionCall:
-		n, err := s.runSessionCall(ctx, &Query{query, b.state}, out)
+		n, err := s.runSessionCall(ctx, &Query{Select: query, State: b.state}, out)
 		return fmt.Sprintf("SELECT %d", n), err
 	case modeCommitThenRead:
 		if err := s.commitAndContinue(ctx); err != nil {
@@ -253,7 +253,7 @@ func (s *session) runUtility(ctx context.Context, b *bound, out pgwire.RowWriter
 	switch st := b.stmt.(type) {
 	case *sql.Copy:
 		if st.Query != nil {
-			tag, err := s.selectRows(ctx, &Query{st.Query, b.state}, out)
+			tag, err := s.selectRows(ctx, &Query{Select: st.Query, State: b.state}, out)
 			return strings.Replace(tag, "SELECT", "COPY", 1), err
 		}
 	case *sql.Explain:

@@ -82,7 +82,7 @@ func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire
 ) {
 	standalone := s.BeginImplicit(ctx)
 	err = s.txn.SelectForUpdate(ctx, q, standalone, func(state State) (err error) {
-		tag, err = s.selectRows(ctx, &Query{q, state}, out)
+		tag, err = s.selectRows(ctx, &Query{Select: q, State: state}, out)
 		return err
 	})
 	if standalone {

@@ -2,6 +2,7 @@ package subscribe
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,7 +23,7 @@ import (
 
 // This file serves changefeeds over HTTP.
 //
-//	GET /v1/changes ?relation=v | ?query=SELECT ... [&after=H] [&snapshot=1] [&upto=H]
+//	GET /v1/changes ?relation=v | ?query=SELECT ...[&params=[...]] [&after=H] [&snapshot=1] [&upto=H]
 //	  text/event-stream      "changes" events; the last one of a height has the height as its id
 //	  application/x-ndjson   the same events, one per line
 //
@@ -71,6 +72,24 @@ func (d Endpoint) Route() httpapi.Route {
 					Hint:    "Try again later, or use another node.",
 				}
 			}
+		},
+	}
+}
+
+// TicketRoute returns the route that issues tickets for changefeeds. Privileges are checked when
+// the changefeed is opened.
+func TicketRoute() httpapi.Route {
+	return httpapi.Route{
+		Pattern: "POST " + api.PathTickets,
+		Handle: func(w http.ResponseWriter, r *http.Request) error {
+			if _, err := parseHTTPParams(r); err != nil {
+				return err
+			}
+			w.Header().Set("Content-Type", "application/json")
+			w.Header().Set("Cache-Control", "no-store")
+			// An error means that the client has disconnected.
+			_ = json.NewEncoder(w).Encode(authn.IssueTicket(r.Context(), r.URL.Query()))
+			return nil
 		},
 	}
 }
@@ -170,6 +189,7 @@ func sendChunks(
 // httpParams holds the parameters of a request.
 type httpParams struct {
 	relation, query string
+	params          api.Params
 	after, upTo     int64 // -1 if absent
 	snapshot        bool
 	resuming        bool // the client is reconnecting with Last-Event-ID
@@ -182,6 +202,9 @@ func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 	a = httpParams{relation: q.Get("relation"), query: q.Get("query"), after: -1, upTo: -1}
 	if (a.relation == "") == (a.query == "") {
 		return a, badRequest("specify exactly one of relation= and query=")
+	}
+	if text := q.Get("params"); text != "" && a.params.UnmarshalJSON([]byte(text)) != nil {
+		return a, badRequest(api.ErrParams.Error())
 	}
 	switch q.Get("snapshot") {
 	case "", "0", "false":
@@ -243,9 +266,10 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error
 		}
 		text = "TABLE " + sql.Written(cat, def)
 	}
-	q, err := d.Sessions.BindQuery(ctx, fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height()))
+	asOf := fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height())
+	q, err := d.Sessions.BindQuery(ctx, asOf, a.params...)
 	if err != nil {
-		if _, plain := d.Sessions.BindQuery(ctx, text); plain != nil {
+		if _, plain := d.Sessions.BindQuery(ctx, text, a.params...); plain != nil {
 			// prefer an error that does not mention AS OF
 			err = plain
 		}

@@ -257,7 +257,7 @@ func (n *Network) Lane(_ context.Context, id api.LaneID) (*api.Lane, error) {
 }
 
 // Query answers every query with the query itself, and a null.
-func (n *Network) Query(_ context.Context, sql string) (*api.Result, error) {
+func (n *Network) Query(_ context.Context, sql string, _ ...*string) (*api.Result, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return &api.Result{
@@ -267,7 +267,7 @@ func (n *Network) Query(_ context.Context, sql string) (*api.Result, error) {
 }
 
 // Prove returns the query behind its hash.
-func (n *Network) Prove(_ context.Context, sql string) ([]byte, error) {
+func (n *Network) Prove(_ context.Context, sql string, _ ...*string) ([]byte, error) {
 	sum := sha256.Sum256([]byte(sql))
 	return append(sum[:], sql...), nil
 }

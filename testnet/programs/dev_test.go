@@ -58,7 +58,7 @@ type dev struct {
 }
 
 // startDev runs weir dev until the test ends.
-func startDev(t *testing.T) *dev {
+func startDev(t *testing.T, flags ...string) *dev {
 	t.Helper()
 	longtest.Require(t, "builds weir and runs another program against it")
 	binary, err := weirBinary()
@@ -83,7 +83,8 @@ func startDev(t *testing.T) *dev {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(t.Context(), binary, "dev", "--home", d.home)
+	cmd := exec.CommandContext(t.Context(), binary,
+		append([]string{"dev", "--home", d.home}, flags...)...)
 	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

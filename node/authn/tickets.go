@@ -1,0 +1,75 @@
+package authn
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"weir/client/api"
+)
+
+// A ticket stands in for a bearer token in the URL of a changefeed, where it may be logged. It
+// opens one relation or query, only for TicketLife, and only while its token is valid. The node
+// stores nothing: a ticket is TOKEN_ID.EXPIRY.MAC, where the MAC also covers the feed and the
+// token's digest.
+
+// TicketLife is how long a ticket can open its changefeed. An open changefeed outlives it.
+const TicketLife = time.Minute
+
+// noTicket is issued to a caller without a token, and grants nothing. It lets a page use the same
+// code whether or not its node requires authentication.
+const noTicket = "none"
+
+// IssueTicket returns a ticket for the caller of ctx and the changefeed that the URL parameters
+// name.
+func IssueTicket(ctx context.Context, feed url.Values) api.Ticket {
+	t := api.Ticket{Ticket: noTicket, ExpiresIn: int(TicketLife.Seconds())}
+	if sign := CallerOf(ctx).signTicket; sign != nil {
+		t.Ticket = sign(feed, time.Now().Add(TicketLife).Unix())
+	}
+	return t
+}
+
+func (d *Authenticator) ticket(t Token, feed url.Values, expires int64) string {
+	key := sha256.Sum256(append([]byte("weir/tickets"), d.secret...))
+	mac := hmac.New(sha256.New, key[:])
+	fmt.Fprintf(mac, "%s %d %q %q %q",
+		t.Digest, expires, feed.Get("relation"), feed.Get("query"), feed.Get("params"))
+	return fmt.Sprintf("%s.%d.%s", t.ID(), expires, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)))
+}
+
+// ticketOf returns the ticket of a request for a changefeed, or "".
+func ticketOf(r *http.Request) string {
+	if r.URL.Path != api.PathChanges || r.URL.Query().Get("ticket") == noTicket {
+		return ""
+	}
+	return r.URL.Query().Get("ticket")
+}
+
+// redeem returns the caller for the ticket of a request that arrived at the given time.
+func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time) (
+	Caller, *api.Error,
+) {
+	const hint = "Get a new one from POST " + api.PathTickets + "."
+	id, rest, _ := strings.Cut(ticket, ".")
+	expiry, _, _ := strings.Cut(rest, ".")
+	expires, _ := strconv.ParseInt(expiry, 10, 64) // a malformed ticket fails the comparison
+	for _, t := range d.tokens.read() {
+		if t.ID() != id || !hmac.Equal([]byte(ticket), []byte(d.ticket(t, r.URL.Query(), expires))) {
+			continue
+		}
+		if arrived.Unix() > expires {
+			return Caller{}, unauthorized("the ticket has expired", hint)
+		}
+		return t.caller()
+	}
+	return Caller{}, unauthorized(
+		"the ticket is for another changefeed or node, or its token was revoked", hint)
+}

@@ -1,0 +1,69 @@
+package authn_test
+
+import (
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"weir/node/authn"
+	"weir/node/config"
+)
+
+func TestTickets(t *testing.T) { synctest.Test(t, testTickets) }
+
+func testTickets(t *testing.T) {
+	home := newHome(t)
+	secret, token, err := authn.CreateToken(home, authn.Token{Role: "ann", Relations: []string{"a"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, err := authn.Open(home, &config.Access{}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var caller authn.Caller
+	var issued string
+	status := func(target, authorization string) int {
+		r, w := httptest.NewRequest("GET", target, nil), httptest.NewRecorder()
+		r.Header.Set("Authorization", authorization)
+		d.Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			caller = authn.CallerOf(r.Context())
+			issued = authn.IssueTicket(r.Context(), r.URL.Query()).Ticket
+		})).ServeHTTP(w, r)
+		return w.Code
+	}
+	if status("/v1/tickets?relation=a", "Bearer "+secret) != 200 {
+		t.Fatal("no ticket")
+	}
+	ticket := "&ticket=" + issued
+	for _, target := range []string{
+		"/v1/changes?relation=b" + ticket, "/v1/changes?query=a" + ticket,
+		"/v1/changes?relation=a&params=[1]" + ticket, "/v1/tickets?relation=a" + ticket,
+		"/v1/relations?relation=a" + ticket, "/v1/changes?relation=a&ticket=none",
+		"/v1/changes?relation=a&ticket=" + secret,
+		"/v1/changes?relation=a" + strings.Replace(ticket, ".", ".9", 1), // a later expiry
+	} {
+		if got := status(target, ""); got != 401 {
+			t.Errorf("%s: %d", target, got)
+		}
+	}
+	feed := "/v1/changes?relation=a&after=7" + ticket
+	time.Sleep(authn.TicketLife)
+	if got := status(feed, ""); got != 200 || caller.Role != "ann" || len(caller.Relations) != 1 {
+		t.Fatalf("in the ticket's last second: %d, %+v", got, caller)
+	}
+	time.Sleep(time.Second)
+	if got := status(feed, ""); got != 401 || caller.Recheck() != nil {
+		t.Errorf("after it: %d for a new changefeed, %v for the open one", got, caller.Recheck())
+	}
+	if err := authn.RevokeToken(home, token.ID()); err != nil {
+		t.Fatal(err)
+	}
+	if time.Sleep(time.Minute); caller.Recheck() == nil {
+		t.Error("the changefeed survives the revocation of its token")
+	}
+}

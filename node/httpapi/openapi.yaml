@@ -1,0 +1,679 @@
+openapi: 3.1.0
+info:
+  title: Weir HTTP API
+  version: "1"
+  description: |
+    Full nodes and light nodes serve this API, by default on port 9348. Every node serves its OpenAPI
+    description at `/v1/openapi.yaml`.
+
+    Errors are JSON objects with an SQLSTATE. A 4xx status means that the caller must change something, and a 5xx
+    status that it should try again or use another node. On a node with access control, routes that are not
+    marked as open need `Authorization: Bearer TOKEN` or a client certificate. A light node has no access control.
+
+    Later releases may add members to any JSON object.
+security: [{ token: [] }, {}]
+tags:
+  - name: Queries
+  - name: Changefeeds
+  - name: Writes
+  - name: Verification
+  - name: Node
+paths:
+  /v1/query:
+    post:
+      tags: [Queries]
+      operationId: query
+      summary: Runs one read-only statement.
+      description: |
+        The result is JSON with up to 100,000 rows, whose values are in PostgreSQL's text format.
+
+        With `Accept: application/vnd.apache.arrow.stream`, it is an Arrow IPC stream of any length that fits the node's
+        memory limit for queries. The schema's metadata has `weir.height`, `weir.rows` (the number of rows) and
+        `weir.notices` (a JSON array). If an error occurs after the first record batch, the node sends an incomplete
+        Arrow message that contains the error as JSON, and aborts the response.
+
+        Full nodes also answer `EXPLAIN`, `SHOW` and queries over the system catalogs, with up to 100,000 rows in
+        either format. The tables of members and votes can be read without authentication.
+      parameters:
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      requestBody: { $ref: "#/components/requestBodies/Query" }
+      responses:
+        "200":
+          description: The rows.
+          headers:
+            Weir-Warning: { description: Set if the node lags behind its network., schema: { type: string } }
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Result" } }
+            application/vnd.apache.arrow.stream: {}
+        default: { $ref: "#/components/responses/Error" }
+  /v1/prove:
+    post:
+      tags: [Queries]
+      operationId: prove
+      summary: Returns a proof file for the result of one query.
+      description: |
+        The file states the query with each parameter replaced by a literal, such as `('7'::integer)`.
+        A light node verifies the file before it returns it.
+      parameters:
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      requestBody: { $ref: "#/components/requestBodies/Query" }
+      responses:
+        "200": { $ref: "#/components/responses/Proof" }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/relations:
+    get:
+      tags: [Queries]
+      operationId: listRelations
+      summary: Lists all relations, with their definitions and statistics.
+      parameters:
+        - { name: brief, in: query, description: Any value omits the definitions., schema: { type: string } }
+      responses:
+        "200":
+          description: The relations, sorted by name.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Relations" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/changes:
+    get:
+      tags: [Changefeeds]
+      operationId: followChanges
+      summary: Streams the changes of a relation or a query.
+      description: |
+        Give exactly one of `relation` and `query`. The response consists of server-sent events named `changes`,
+        `warning` and `error`; the last event of a height has that height as its `id`. With
+        `Accept: application/x-ndjson`, each event is one line of JSON.
+      security: [{ token: [] }, { ticket: [] }, {}]
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/query"
+        - $ref: "#/components/parameters/params"
+        - name: snapshot
+          in: query
+          description: Start with all existing rows.
+          schema: { type: string, enum: ["1", "0", "true", "false"] }
+        - $ref: "#/components/parameters/after"
+        - { name: upto, in: query, description: Stop after this block., schema: { $ref: "#/components/schemas/Count" } }
+        - $ref: "#/components/parameters/Last-Event-ID"
+      responses:
+        "200":
+          description: The events. The first lists the columns.
+          content:
+            text/event-stream: {}
+            application/x-ndjson: { schema: { $ref: "#/components/schemas/Changes" } }
+        "204": { description: "`Last-Event-ID` equals `upto`, so the changefeed is complete." }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/tickets:
+    post:
+      tags: [Changefeeds]
+      operationId: issueTicket
+      summary: Exchanges a bearer token for a ticket to one changefeed.
+      description: |
+        A browser's `EventSource` cannot set headers, so it passes the ticket as `GET /v1/changes?ticket=...`, with the
+        same `relation`, or `query` and `params`. The ticket opens that changefeed on this node for 60 seconds. An open
+        changefeed continues until the token expires or is revoked. A caller without a token gets a ticket that grants
+        nothing.
+      parameters:
+        - $ref: "#/components/parameters/relation"
+        - $ref: "#/components/parameters/query"
+        - $ref: "#/components/parameters/params"
+      responses:
+        "200":
+          description: The ticket.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Ticket" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/events:
+    get:
+      tags: [Changefeeds]
+      operationId: followBlocks
+      summary: Streams one event for each committed block.
+      description: |
+        The events are named `block`, and their `id` is the height. An `error` event ends the stream. A light node sends
+        only the blocks whose headers it has verified.
+      security: []
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/Last-Event-ID"
+      responses:
+        "200":
+          description: Server-sent events, whose data is a [Block](#block).
+          content: { text/event-stream: {} }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/tx:
+    post:
+      tags: [Writes]
+      operationId: submit
+      summary: Submits a signed transaction, and waits until its block is committed.
+      description: Status 504 means that the outcome is unknown. Sending the same bytes again is always safe.
+      security: []
+      requestBody:
+        description: The transaction, of at most 512 KiB.
+        required: true
+        content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
+      responses:
+        "200":
+          description: The transaction is committed.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Receipt" } } }
+        "422":
+          description: The transaction is rejected, and has changed nothing.
+          content:
+            application/json:
+              schema: { anyOf: [{ $ref: "#/components/schemas/Receipt" }, { $ref: "#/components/schemas/Error" }] }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/relation:
+    get:
+      tags: [Writes]
+      operationId: getRelation
+      summary: Returns what a writer needs to encode rows for a relation.
+      security: []
+      parameters:
+        - { name: name, in: query, required: true, description: The relation., schema: { $ref: "#/components/schemas/Name" } }
+      responses:
+        "200":
+          description: The relation.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Relation" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/lane:
+    get:
+      tags: [Writes]
+      operationId: getLane
+      summary: Returns the position at which a producer continues.
+      security: []
+      parameters:
+        - { name: role, in: query, required: true, description: The role that signs., schema: { type: string, minLength: 1 } }
+        - { name: writer, in: query, required: true, description: The producer's name., schema: { type: string, minLength: 1 } }
+        - { name: relation, in: query, required: true, description: The stream or table., schema: { $ref: "#/components/schemas/Name" } }
+      responses:
+        "200":
+          description: The lane. One that was never used has `last_seq` 0.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Lane" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/genesis:
+    get:
+      tags: [Verification]
+      operationId: getGenesis
+      summary: Returns the genesis file, byte for byte.
+      description: Compare its hash with one from an independent source before you trust it.
+      security: []
+      responses:
+        "200": { description: The file., content: { application/json: { schema: { type: object } } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/apphash:
+    get:
+      tags: [Verification]
+      operationId: getAppHash
+      summary: Returns the hash of the state after a block.
+      security: []
+      parameters: [{ $ref: "#/components/parameters/height" }]
+      responses:
+        "200":
+          description: The hash.
+          content: { application/json: { schema: { $ref: "#/components/schemas/AppHash" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/consistency:
+    get:
+      tags: [Verification]
+      operationId: proveConsistency
+      summary: Proves that the log of a stream extends what it was at an earlier height.
+      parameters:
+        - { name: stream, in: query, required: true, description: The stream., schema: { $ref: "#/components/schemas/Name" } }
+        - { name: from, in: query, required: true, description: The earlier height., schema: { $ref: "#/components/schemas/Height" } }
+      responses:
+        "200": { $ref: "#/components/responses/Proof" }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/above:
+    get:
+      tags: [Verification]
+      operationId: linkHeader
+      summary: Returns the headers that link an older proof file to a trust root.
+      security: []
+      parameters:
+        - { name: height, in: query, required: true, description: The height of the file's header., schema: { $ref: "#/components/schemas/Height" } }
+        - { name: trust, in: query, description: "The height of the trusted header. Default: genesis.", schema: { $ref: "#/components/schemas/Height" } }
+      responses:
+        "200": { $ref: "#/components/responses/Proof" }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/way:
+    get:
+      tags: [Verification]
+      operationId: getHeaderChain
+      summary: Returns a chain of signed headers from a trust root. Full nodes only.
+      description: The node waits up to 5 seconds for a future header, and then responds with status 504.
+      security: []
+      parameters:
+        - { name: height, in: query, description: "The height of the last header. Default: the newest.", schema: { $ref: "#/components/schemas/Count" } }
+        - { name: trust, in: query, description: "The height of the trusted header. Default: genesis.", schema: { $ref: "#/components/schemas/Count" } }
+      responses:
+        "200": { description: "The chain, as the specification of ranges defines it.", content: { application/octet-stream: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/ranges:
+    post:
+      tags: [Verification]
+      operationId: proveRanges
+      summary: Returns ranges of rows with their proofs. Full nodes only.
+      requestBody:
+        description: A request of at most 1 MiB, as the specification of ranges defines it.
+        required: true
+        content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
+      responses:
+        "200": { description: The ranges., content: { application/octet-stream: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/headers:
+    get:
+      tags: [Verification]
+      operationId: getHeader
+      summary: Returns a signed header for a node that joins the network. Full nodes only.
+      security: []
+      parameters: [{ $ref: "#/components/parameters/height" }]
+      responses:
+        "200":
+          description: The header.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Header" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/report:
+    post:
+      tags: [Verification]
+      operationId: reportConflict
+      summary: Submits two conflicting headers as evidence of misbehaviour.
+      security: []
+      requestBody:
+        description: The file that a light node has written, of at most 8 MiB.
+        required: true
+        content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
+      responses:
+        "200":
+          description: The evidence is accepted.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Reported" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/status:
+    get:
+      tags: [Node]
+      operationId: getStatus
+      summary: Returns the identity and progress of the node.
+      security: []
+      responses:
+        "200":
+          description: The status. A light node leaves zero what only a full node knows.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Status" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/network:
+    get:
+      tags: [Node]
+      operationId: getNetwork
+      summary: Returns the validators, and whether blocks are being committed.
+      security: []
+      responses:
+        "200":
+          description: The network as this node sees it.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Network" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /livez:
+    get:
+      tags: [Node]
+      operationId: live
+      summary: Fails if the node is stuck while its peers advance. Full nodes only.
+      security: []
+      responses:
+        "200": { description: "`ok`", content: { text/plain: {} } }
+        "503": { description: The problem., content: { text/plain: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /readyz:
+    get:
+      tags: [Node]
+      operationId: ready
+      summary: Succeeds if the node has caught up and blocks are being committed. Full nodes only.
+      security: []
+      responses:
+        "200": { description: "`ok`", content: { text/plain: {} } }
+        "503": { description: The problem., content: { text/plain: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/openapi.yaml:
+    get:
+      tags: [Node]
+      operationId: getOpenAPI
+      summary: Returns the OpenAPI description of this API.
+      security: []
+      responses:
+        "200": { description: The description., content: { application/yaml: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /:
+    get:
+      tags: [Node]
+      operationId: getConsole
+      summary: Returns the page of the web console.
+      security: []
+      responses:
+        "200": { description: The page., content: { text/html: {} } }
+        "304": { description: The cached page is current. }
+        default: { $ref: "#/components/responses/Error" }
+  /console/{file}:
+    get:
+      tags: [Node]
+      operationId: getConsoleFile
+      summary: Returns a file of the console or of the proof verifier.
+      security: []
+      parameters:
+        - { name: file, in: path, required: true, description: "Its path, which may contain slashes.", schema: { type: string } }
+      responses:
+        "200": { description: The file., content: { "*/*": {} } }
+        "302": { description: The page itself is at `/`. }
+        "304": { description: The cached file is current. }
+        default: { $ref: "#/components/responses/Error" }
+components:
+  securitySchemes:
+    token: { type: http, scheme: bearer, description: A token from `weir token create`. }
+    ticket: { type: apiKey, in: query, name: ticket, description: A ticket from `POST /v1/tickets`. }
+  parameters:
+    max_lag:
+      { name: max_lag, in: query, description: "Fail with status 503 if the node lags by more than this, such as `2s`.", schema: { type: string, examples: [10min] } }
+    linearizable:
+      { name: linearizable, in: query, description: See every write that was acknowledged before the request., schema: { type: boolean } }
+    height:
+      { name: height, in: query, description: "The block. Default: the newest.", schema: { $ref: "#/components/schemas/Height" } }
+    relation: { name: relation, in: query, description: The relation to follow., schema: { type: string, examples: [orders] } }
+    query: { name: query, in: query, description: The query to follow., schema: { type: string } }
+    params:
+      { name: params, in: query, description: "The values of the query's parameters, as a JSON array.", schema: { type: string, examples: ['[7, "north"]'] } }
+    after: { name: after, in: query, description: Resume after this block., schema: { $ref: "#/components/schemas/Count" } }
+    Last-Event-ID:
+      { name: Last-Event-ID, in: header, description: "Resume after this block, whatever the URL says.", schema: { $ref: "#/components/schemas/Count" } }
+  requestBodies:
+    Query:
+      description: The statement, of at most 1 MiB with its parameters.
+      required: true
+      content:
+        application/json:
+          schema: { $ref: "#/components/schemas/Query" }
+          example: { sql: "SELECT $1::integer + 1 AS answer", params: [41] }
+  responses:
+    Proof: { description: The proof., content: { application/vnd.weir.evidence: {} } }
+    Error:
+      description: |
+        | status | meaning |
+        |---|---|
+        | 400 | The request is malformed |
+        | 401 | The token or ticket is missing, unknown or expired |
+        | 403 | The token, the role or the page's origin does not allow the request |
+        | 404 | The route, relation or height does not exist |
+        | 405 | The route does not take this method |
+        | 410 | The node no longer has the requested blocks |
+        | 413 | The request is too long |
+        | 421 | The `Host` header does not name this node |
+        | 422 | The statement or transaction is rejected; see its SQLSTATE |
+        | 500 | The node has failed; see its log |
+        | 503 | The node is busy or lags; try again |
+        | 504 | The request has timed out |
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  schemas:
+    Binary: { type: string, format: binary, minLength: 1 }
+    Count: { type: integer, format: int64, minimum: 0 }
+    Height: { type: integer, format: int64, minimum: 1 }
+    Hex: { type: string, pattern: "^([0-9a-f]{2})*$", description: Bytes in hexadecimal. }
+    Name: { type: string, minLength: 1, description: "A name as in SQL, optionally with its schema.", examples: [orders] }
+    Row: { type: array, items: { type: [string, "null"] }, description: "One value for each column, in PostgreSQL's text format." }
+    Query:
+      type: object
+      required: [sql]
+      properties:
+        sql: { type: string, description: "One statement, which may refer to `$1`, `$2` and so on." }
+        params: { type: [array, "null"], items: { type: [string, number, boolean, "null"] }, description: "Their types are inferred from the statement. Strings are in PostgreSQL's text format, and numbers keep every digit." }
+    Result:
+      type: object
+      required: [columns, rows, height]
+      properties:
+        columns: { type: array, items: { $ref: "#/components/schemas/Column" } }
+        rows: { type: array, items: { $ref: "#/components/schemas/Row" } }
+        height: { type: integer, description: "The block as of which the rows were read." }
+        notices: { type: array, items: { type: string }, description: "Warnings, such as those about failed rows of views." }
+        linearizable: { type: boolean, description: "Confirms that the read was linearizable." }
+    Column:
+      type: object
+      required: [name, type]
+      properties:
+        name: { type: string }
+        type: { type: string, description: "As PostgreSQL prints it, such as `numeric(10,2)`." }
+    Error:
+      type: object
+      required: [code, sqlstate, message]
+      properties:
+        code: { type: integer, description: "The stable code of a rejection, or 0." }
+        sqlstate: { type: string }
+        message: { type: string }
+        hint: { type: string, description: "What to do." }
+        position: { type: integer, description: "The character of the statement at which the error is, counted from 1." }
+        expected: { type: integer, description: "The number of zero bits that a stamp needs, if that is why a transaction was rejected." }
+    Changes:
+      type: object
+      required: [height]
+      properties:
+        height: { type: integer }
+        columns: { type: array, items: { $ref: "#/components/schemas/Column" }, description: "Only in the first event." }
+        snapshot: { type: boolean, description: "The rows are the contents at this height, not the changes of its block." }
+        changes: { type: array, items: { $ref: "#/components/schemas/RowChange" } }
+        warnings: { type: array, items: { type: string }, description: "The views that omit failed rows." }
+        whole: { type: boolean, description: "No more changes follow for this height." }
+        error: { $ref: "#/components/schemas/Error", description: "Ends the changefeed." }
+    RowChange:
+      type: object
+      required: [diff, row]
+      properties:
+        diff: { type: integer, description: "1 for an insertion, -1 for a retraction." }
+        row: { $ref: "#/components/schemas/Row" }
+    Ticket:
+      type: object
+      required: [ticket, expires_in]
+      properties:
+        ticket: { type: string }
+        expires_in: { type: integer, description: "Seconds within which the changefeed must be opened." }
+    Block:
+      type: object
+      required: [height, app_hash, time, txs]
+      properties:
+        height: { type: integer }
+        app_hash: { $ref: "#/components/schemas/Hex" }
+        time: { type: string, format: date-time }
+        txs: { type: integer, description: "The number of transactions." }
+        rows: { type: integer, description: "The number of rows that they added to streams." }
+        hash: { $ref: "#/components/schemas/Hex", description: "Of the header." }
+        proposer: { $ref: "#/components/schemas/Hex" }
+        signed: { type: array, items: { $ref: "#/components/schemas/Hex" }, description: "The validators that signed the previous block." }
+        proven: { type: array, items: { $ref: "#/components/schemas/Hex" }, description: "From a light node: the validators that signed the header which proves `app_hash`." }
+    Receipt:
+      type: object
+      required: [hash, height, code]
+      properties:
+        hash: { $ref: "#/components/schemas/Hex", description: "SHA-256 of the transaction." }
+        height: { type: integer, description: "Its block, or 0 if it entered none." }
+        code: { type: integer, description: "0 for success." }
+        sqlstate: { type: string }
+        message: { type: string }
+        hint: { type: string }
+        expected: { type: integer, description: "As in an error." }
+        resend: { type: boolean, description: "The rows had already been committed, and this is their original receipt." }
+        first_offset: { type: integer, description: "The stream offset of the first row." }
+        late: { type: integer, description: "The number of late rows." }
+        rejected: { type: integer, description: "The number of rejected rows." }
+        reasons: { type: object, additionalProperties: { type: integer }, description: "Rejected rows by reason." }
+        on_time_from: { type: string, format: date-time, description: "For a new producer: the event time from which its rows are on time." }
+        notices: { type: array, items: { $ref: "#/components/schemas/Notice" } }
+    Notice:
+      type: object
+      required: [sqlstate, message]
+      properties:
+        sqlstate: { type: string }
+        message: { type: string }
+        hint: { type: string }
+    Relation:
+      type: object
+      required: [id, name, kind, version, columns, key]
+      properties:
+        id: { type: integer }
+        name: { type: string }
+        kind: { type: string, description: "Such as `stream`, `table` or `view`." }
+        version: { type: integer, description: "The schema version, which every batch names." }
+        columns: { type: [array, "null"], items: { $ref: "#/components/schemas/RelationColumn" } }
+        key: { type: [array, "null"], items: { type: integer }, description: "Indexes into `columns`." }
+        storage: { type: integer, description: "Changes when the relation is truncated." }
+        corrections: { type: boolean, description: "The stream's rows can be retracted." }
+    RelationColumn:
+      type: object
+      required: [name, type, not_null]
+      properties:
+        name: { type: string }
+        type: { type: string }
+        not_null: { type: boolean }
+        watermark: { type: boolean, description: "The column is an event time." }
+        generated: { $ref: "#/components/schemas/Hex", description: "The encoded expression of a generated column, which the sender computes." }
+    Lane:
+      type: object
+      required: [last_seq]
+      properties:
+        last_seq: { type: integer, description: "The sequence number of the last committed row." }
+        last_payload_hash: { $ref: "#/components/schemas/Hex", description: "The hash that the next batch must name." }
+        height: { type: integer }
+    Relations:
+      type: object
+      required: [height, block_time, relations]
+      properties:
+        height: { type: integer }
+        block_time: { type: string, format: date-time }
+        said_by: { type: string, description: "From a light node: the node that reported the unverified counts and watermarks." }
+        relations: { type: array, items: { $ref: "#/components/schemas/RelationInfo" } }
+    RelationInfo:
+      type: object
+      allOf: [{ $ref: "#/components/schemas/Relation" }]
+      required: [text]
+      properties:
+        schema: { type: string, description: "Absent for `public`." }
+        text: { type: string, description: "The name to use in SQL, quoted where necessary." }
+        owner: { type: string }
+        system: { type: boolean }
+        sql: { type: string, description: "The statement that created it." }
+        of: { type: integer, description: "For a companion relation: the ID of its parent." }
+        part: { type: string, description: "The kind of companion: `late`, `rejected`, `errors`, `history` or `on_time`." }
+        rows: { type: integer, description: "Absent while the node is counting." }
+        next: { type: integer, description: "The offset of a stream's next row." }
+        late: { type: integer }
+        rejected: { type: integer }
+        errors: { type: integer, description: "The number of rows for which a view raised an error." }
+        state: { type: string, description: "`live`, `backfilling` or `suspended`." }
+        reason: { type: string, description: "Explains the state." }
+        watermarks: { type: array, items: { $ref: "#/components/schemas/Watermark" } }
+        waiting_for: { type: string, description: "What must happen before the view closes its next window." }
+    Watermark:
+      type: object
+      required: [column]
+      properties:
+        column: { type: string }
+        upto: { type: string, format: date-time, description: "Absent before the first row." }
+        waits: { type: number, description: "The allowed lateness, in seconds." }
+    AppHash:
+      type: object
+      required: [height, app_hash]
+      properties:
+        height: { type: integer }
+        app_hash: { $ref: "#/components/schemas/Hex" }
+    Header:
+      type: object
+      required: [chain_id, oldest, newest, light_block, parameters]
+      properties:
+        chain_id: { type: string }
+        oldest: { type: integer, description: "The lowest block that the node has." }
+        newest: { type: integer }
+        light_block: { type: string, contentEncoding: base64, description: "CometBFT's `LightBlock`, in Base64." }
+        parameters: { type: string, contentEncoding: base64, description: "CometBFT's `ConsensusParams`, in Base64." }
+    Reported:
+      type: object
+      required: [guilty]
+      properties:
+        guilty: { type: [array, "null"], items: { $ref: "#/components/schemas/Hex" }, description: "The validators that signed the false header." }
+    Status:
+      type: object
+      required: [chain_id, genesis_hash, height, app_hash, block_time, validator, moniker, peers, catching_up, version, protocol_version, checkpoint_height, pool_txs, pool_bytes, oldest_height, oldest_block, disk, cache]
+      properties:
+        chain_id: { type: string }
+        genesis_hash: { $ref: "#/components/schemas/Hex", description: "SHA-256 of the genesis file." }
+        height: { type: integer, description: "The last committed block." }
+        app_hash: { $ref: "#/components/schemas/Hex" }
+        block_time: { type: string, format: date-time }
+        header: { type: string, description: "`HEIGHT:HASH` of the newest header." }
+        validator: { $ref: "#/components/schemas/Hex", description: "The address of the node's consensus key." }
+        moniker: { type: string }
+        peers: { type: integer }
+        catching_up: { type: boolean }
+        joining: { $ref: "#/components/schemas/Joining", description: "Present while the node restores a snapshot." }
+        version: { type: string, description: "Of the release." }
+        protocol_version: { type: integer }
+        sessions_port: { type: integer, description: "The port for PostgreSQL clients." }
+        checkpoint_height: { type: integer, description: "A restart replays the blocks above it." }
+        pool_txs: { type: integer, description: "Transactions in the mempool." }
+        pool_bytes: { type: integer }
+        oldest_height: { type: integer, description: "The lowest height that can be read." }
+        oldest_block: { type: integer }
+        disk: { type: [array, "null"], items: { $ref: "#/components/schemas/DiskPart" } }
+        cache: { $ref: "#/components/schemas/CacheStatus" }
+        node_id: { type: string }
+        connections: { type: array, items: { $ref: "#/components/schemas/Peer" } }
+        view_state: { $ref: "#/components/schemas/ViewState" }
+    Joining:
+      type: object
+      required: [height, chunks, done]
+      properties:
+        height: { type: integer, description: "Of the snapshot." }
+        chunks: { type: integer }
+        done: { type: integer }
+        waits: { type: string, description: "What the node is waiting for." }
+    DiskPart:
+      type: object
+      required: [part, bytes]
+      properties:
+        part: { type: string }
+        bytes: { type: integer }
+    CacheStatus:
+      type: object
+      required: [pages, bytes, budget, loads]
+      properties:
+        pages: { type: integer }
+        bytes: { type: integer }
+        budget: { type: integer }
+        loads: { type: integer, description: "Pages read from the store since the node started." }
+    Peer:
+      type: object
+      required: [id, name, inbound]
+      properties:
+        id: { type: string }
+        name: { type: string }
+        inbound: { type: boolean }
+    ViewState:
+      type: object
+      required: [memory, held, disk, budget, reads, wait_seconds]
+      properties:
+        memory: { type: integer, description: "Bytes of operator state in memory." }
+        held: { type: integer, description: "Those that cannot be evicted before the next checkpoint." }
+        disk: { type: integer }
+        budget: { type: integer, description: "0 means no limit." }
+        reads: { type: integer }
+        wait_seconds: { type: number }
+        near_limit: { type: array, items: { type: string }, description: "The views that use at least four fifths of their limit." }
+    Network:
+      type: object
+      required: [chain_id, height, block_time, now, validators]
+      properties:
+        chain_id: { type: string }
+        height: { type: integer }
+        block_time: { type: string, format: date-time }
+        now: { type: string, format: date-time, description: "The node's clock." }
+        problem: { type: string, description: "Absent if blocks are being committed and all validators sign them." }
+        said_by: { type: string, description: "From a light node: the node that reported everything but addresses and powers." }
+        validators: { type: [array, "null"], items: { $ref: "#/components/schemas/Validator" } }
+    Validator:
+      type: object
+      required: [name, address, power, signed]
+      properties:
+        name: { type: string }
+        organisation: { type: string }
+        address: { $ref: "#/components/schemas/Hex" }
+        power: { type: integer }
+        signed: { type: integer, description: "The last height at which this node saw its signature." }
+        last_seen: { type: string, format: date-time }
+        silent: { type: boolean, description: "It has missed the latest blocks." }

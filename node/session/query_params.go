@@ -1,0 +1,52 @@
+package session
+
+import (
+	"fmt"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// ParseParams parses parameter values in text format, where nil is NULL.
+func ParseParams(types []value.Type, params []*string, s value.Settings) ([]value.Datum, error) {
+	if len(params) != len(types) {
+		return nil, &pgwire.Error{
+			SQLState: "08P01", Message: fmt.Sprintf(
+				"the request supplies %d parameters, but the statement requires %d", len(params), len(types)),
+		}
+	}
+	args := make([]value.Datum, len(params))
+	for i, text := range params {
+		if text == nil {
+			continue
+		}
+		var fault *value.Error
+		if args[i], fault = s.Parse(*text, types[i]); fault != nil {
+			return nil, &pgwire.Error{
+				SQLState: fault.SQLState, Message: fmt.Sprintf("parameter $%d: %s", i+1, fault.Msg),
+			}
+		}
+	}
+	return args, nil
+}
+
+// Inlined returns text, from which q was bound, with each parameter replaced by a literal of the
+// same type and value. A proof file states its query in this form.
+func (q *Query) Inlined(text string) (string, error) {
+	literals := make([]string, len(q.args))
+	for i, d := range q.args {
+		literals[i] = "NULL"
+		if !d.IsNull() {
+			literals[i] = "'" + strings.ReplaceAll(value.Format(d), "'", "''") + "'"
+		}
+		// The name of an enum is not at hand, so its type is inferred, as the parameter's was.
+		t := q.Params[i]
+		if t.EnumNumber() == 0 && (t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
+			literals[i] += "::" + t.String()
+		}
+		literals[i] = "(" + literals[i] + ")"
+	}
+	return sql.Inline(text, literals)
+}
