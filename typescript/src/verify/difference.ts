@@ -52,7 +52,7 @@ interface Side {
 function readSide(reader: Reader, range: KeyRange, bounds: number, old?: Side): Side {
   const [tips, rows, inside, outside]: TreeNode[][] = [[], [], [], []];
   const paired = new Set<TreeNode>();
-  const shared = new Set(old?.outside.map(({ hash }) => toHex(hash)));
+  const shared = new Set(old?.outside.map(({ tag, hash }) => tag + toHex(hash)));
   let zone = bounds & 1 ? "below" : "inside";
   const resolve = (tag: number): TreeNode => {
     if (old && tag === Tag.Same) {
@@ -68,7 +68,7 @@ function readSide(reader: Reader, range: KeyRange, bounds: number, old?: Side): 
     }
     wellFormed(tag !== Tag.Unit, "a proof has an unknown kind of node");
     const node = readTip(reader, tag);
-    wellFormed(!shared.has(toHex(node.hash)), "a difference repeats a node"); // rule 7
+    wellFormed(!shared.has(tag + toHex(node.hash)), "a difference repeats a node"); // rule 7
     if (tag !== Tag.Opaque || zone !== "inside") return node;
     ensure(!old, "proof", "a difference hides a change");
     return keyless(Tag.Same, node.hash);
