@@ -67,5 +67,5 @@ def answers(url):
     try:
         with weir.connect(url) as con:
             return con.query("SELECT 1").height > 0
-    except weir.OperationalError:
+    except weir.Error:
         return False

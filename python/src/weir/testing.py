@@ -92,7 +92,7 @@ class Network:
         self.key = Key.load("weir", home=self.home)
 
     def _ready(self) -> bool:
-        with contextlib.suppress(errors.OperationalError), connect(self.url, timeout=5) as con:
+        with contextlib.suppress(errors.Error), connect(self.url, timeout=5) as con:
             return con.query("SELECT 1").height > 0
         return False
 
