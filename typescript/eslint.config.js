@@ -13,5 +13,5 @@ export default defineConfig(
     languageOptions: { parserOptions: { projectService: true } },
   },
   { files: ["**/*.js"], languageOptions: { globals: globals.node } },
-  { files: ["test/browser/*.js"], languageOptions: { globals: globals.browser } },
+  { files: ["test/browser/page.js"], languageOptions: { globals: globals.browser } },
 );

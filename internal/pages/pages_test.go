@@ -227,6 +227,8 @@ func watchSources(t *testing.T) {
 // TestEveryPageIsRead fails for pages with commands that no reader runs.
 func TestEveryPageIsRead(t *testing.T) {
 	known := []string{"docs/operations/halted.md"} // needs a faulty release: see TestHaltedDocument
+	// The tests of the npm package run this one.
+	known = append(known, "docs/guides/typescript.md")
 	for _, r := range readers {
 		known = append(known, r.pages...)
 	}

@@ -37,7 +37,7 @@ func TestRelease(t *testing.T) {
 	if platform != "linux/amd64" && platform != "linux/arm64" {
 		t.Skipf("a release has no Debian package for %s", platform)
 	}
-	for _, tool := range []string{"git", "dpkg-deb", "zip", "python3"} {
+	for _, tool := range []string{"git", "dpkg-deb", "zip", "python3", "npm"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/release needs %s", tool)
 		}
@@ -56,6 +56,7 @@ func TestRelease(t *testing.T) {
 	deb := "weir_" + version + "_" + runtime.GOARCH + ".deb"
 	wheel := wheelName(version)
 	want := []string{
+		"weir-sql-" + version + ".tgz",
 		name + ".cdx.json", name + ".tar.gz",
 		strings.Replace(name, "weir", "weir-bench", 1) + ".cdx.json",
 		strings.Replace(name, "weir", "weir-edge", 1) + ".cdx.json", deb, wheel,

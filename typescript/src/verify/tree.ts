@@ -52,6 +52,7 @@ export function contains({ lo, hi }: KeyRange, key: Uint8Array): boolean {
 export const UnitKind = {
   Chain: 1,
   Roles: 2,
+  Lanes: 3,
   Catalog: 5,
   Rows: 0x10,
   Index: 0x11,

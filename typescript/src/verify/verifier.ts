@@ -21,6 +21,7 @@ import {
 } from "./rows.js";
 import { RangeCache, State, type TreeRange } from "./state.js";
 import { type Fetch, Transport } from "./transport.js";
+import { singleKey, UnitKind, unitName } from "./tree.js";
 import { isGenesis, parseTrust, type Trust } from "./trust.js";
 
 export interface VerifierOptions {
@@ -267,6 +268,19 @@ export class Verifier {
     } catch (error) {
       throw asRefusal(error);
     }
+  }
+
+  /** Returns the value under a key of docs/spec/lanes.md#state, or proves that there is none. */
+  laneEntry(
+    key: Uint8Array,
+    options: ReadOptions = {},
+  ): Promise<Verified & { value: Uint8Array | undefined }> {
+    return refusing(async () => {
+      const head = await this.head(options);
+      const cache = new RangeCache(new State(this.node, head, options.signal));
+      const entries = await cache.read({ unit: unitName(UnitKind.Lanes), ...singleKey(key) });
+      return { ...verified(head), value: entries.at(0)?.value };
+    });
   }
 
   private async head({ height, minHeight = 0, signal }: ReadOptions): Promise<Head> {

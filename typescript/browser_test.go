@@ -1,0 +1,60 @@
+package typescript
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"weir/internal/browser"
+)
+
+// TestBrowser runs test/browser/page.js in Chromium, on another origin than the node's.
+func TestBrowser(t *testing.T) {
+	t.Parallel()
+	dir := builtPackage(t)
+	page := browser.Open(t, "")
+	server := exec.Command("node", "test/browser/serve.js")
+	server.Dir, server.Stderr = dir, os.Stderr
+	server.Env = append(server.Environ(), "WEIR_BINARY="+weirBinary(t))
+	stdin, err := server.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	stdout, err := server.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := server.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		stdin.Close()
+		_ = server.Wait() // it has reported its errors itself
+	})
+	url, err := bufio.NewReader(stdout).ReadString('\n')
+	if err != nil {
+		t.Fatalf("the page's server did not start: %v", err)
+	}
+	page.Ask("Page.navigate", map[string]any{"url": strings.TrimSpace(url)}, nil)
+	page.Until("typeof steps === 'object'")
+	for _, step := range []struct{ name, want string }{
+		{"refusesWithoutToken", "AuthorizationError 28000"},
+		{"writes", "1 row, verified"},
+		{"getsRow", "9007199254740993 316.08"},
+		{"followsWithToken", "1.50 unverified, 1.50 verified"},
+		{"verifierRequests", "0"},
+		{"provesQuery", "317.58 verified"},
+		{"verifierRequests", "1"},
+		{"refusesAlteredProof", "VerificationError XX001"},
+		{"leakedGlobals", ""},
+	} {
+		if got := page.Run("steps." + step.name + "()"); got != step.want {
+			t.Fatalf("%s: got %q, want %q", step.name, got, step.want)
+		}
+	}
+	for _, fault := range page.Faults() {
+		t.Error(fault)
+	}
+}

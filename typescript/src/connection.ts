@@ -1,0 +1,215 @@
+import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
+
+import { AuthorizationError, integerOption, WeirError } from "./errors.js";
+import type { ChangeBlock, FeedOptions } from "./feed.js";
+import { follow, readChanges } from "./feed.js";
+import type { SigningKey } from "./key.js";
+import { Network, readStatus } from "./network.js";
+import { inlineParameters } from "./parameters.js";
+import type { Result } from "./proof.js";
+import { readResult } from "./proof.js";
+import type { TransportOptions } from "./transport.js";
+import { Transport } from "./transport.js";
+import type { KeyRange, TrustOptions } from "./trusted.js";
+import { Trusted } from "./trusted.js";
+import type { Input, Row } from "./values.js";
+import { checkText, toText } from "./values.js";
+import type { Receipt } from "./write/signer.js";
+import { Signer } from "./write/signer.js";
+import type { InputRow } from "./write/target.js";
+import { Target } from "./write/target.js";
+import type { WriteResult, WriterOptions } from "./write/writer.js";
+import { Writer } from "./write/writer.js";
+
+export interface ConnectOptions extends TransportOptions, TrustOptions {
+  /** The key that signs writes. */
+  key?: SigningKey;
+  /** The role for which the key signs. */
+  role?: string;
+}
+
+export interface CallOptions {
+  /** Abandons the call. A statement that was already sent fails with OutcomeUnknownError. */
+  signal?: AbortSignal;
+}
+
+/** Connects to a node's HTTP API, such as http://127.0.0.1:9348. */
+export async function connect(
+  url: string | URL,
+  options: ConnectOptions = {},
+): Promise<Connection> {
+  const { key, role } = options;
+  const transport = new Transport(url, options);
+  if (key && !(typeof key.sign === "function" && /^[0-9a-f]{64}$/i.test(key.publicKey))) {
+    throw new AuthorizationError("28000", "key is not a signing key", { hint: "Use Key.parse." });
+  }
+  const status = await readStatus(transport);
+  // `trust: undefined`, as from an unset variable, must not turn verification off.
+  const trusted = "trust" in options ? await Trusted.open(transport, options) : undefined;
+  const network = new Network(
+    transport,
+    status,
+    trusted,
+    trusted?.searchPath ?? options.searchPath,
+  );
+  return new Connection(network, key && role ? new Signer(network, key, role) : undefined);
+}
+
+function inline(sql: string, params: readonly Input[]): string {
+  return inlineParameters(checkText(sql), Array.from(params, toText));
+}
+
+/** A client of one node. Its methods may be called concurrently. */
+export class Connection {
+  readonly #network: Network;
+  readonly #signer: Signer | undefined;
+  /** Random producer names that no call is using. Reusing them keeps the network's state small. */
+  readonly #idleNames: string[] = [];
+
+  /** Use connect. */
+  constructor(network: Network, signer: Signer | undefined) {
+    this.#network = network;
+    this.#signer = signer;
+  }
+
+  /** Runs a query with values for $1, $2 and so on. With `trust`, the Go verifier checks its proof. */
+  async query<R = Row>(
+    sql: string,
+    params: readonly Input[] = [],
+    { signal }: CallOptions = {},
+  ): Promise<Result<R>> {
+    const { transport, trusted } = this.#network;
+    if (trusted) return (await trusted.prove(inline(sql, params), signal)).answer as Result<R>;
+    const body = {
+      sql: checkText(sql),
+      params: params.length ? Array.from(params, toText) : undefined,
+    };
+    return readResult(await transport.json("/v1/query", { body, signal }), false) as Result<R>;
+  }
+
+  /** Returns a proof file of a query's answer, which others can verify offline. */
+  async prove(
+    sql: string,
+    params: readonly Input[] = [],
+    { signal }: CallOptions = {},
+  ): Promise<Uint8Array> {
+    const { transport, trusted } = this.#network;
+    if (trusted) return (await trusted.prove(inline(sql, params), signal)).file;
+    return transport.read("/v1/prove", { body: { sql: inline(sql, params) }, signal });
+  }
+
+  /** Returns the verified row of a table or view that has a key, or null if it is proven absent. */
+  async get<R = Row>(
+    relation: string,
+    key: Input,
+    { signal }: CallOptions = {},
+  ): Promise<R | null> {
+    return (await this.#trusted("get").get(relation, key, signal)) as R | null;
+  }
+
+  /** Returns all rows of a table or view within a range of its key, verified, in the key's order. */
+  async range<R = Row>(
+    relation: string,
+    range: KeyRange = {},
+    { signal }: CallOptions = {},
+  ): Promise<Result<R>> {
+    return (await this.#trusted("range").range(relation, range, signal)) as Result<R>;
+  }
+
+  /**
+   * Yields the changes of a relation, or of a query that filters one, block by block. It
+   * reconnects, and yields each block once. With `trust`, each block is verified first.
+   */
+  async *subscribe<R = Row>(
+    source: string | { query: string; params?: readonly Input[] },
+    options: FeedOptions = {},
+  ): AsyncGenerator<ChangeBlock<R>, void> {
+    const { transport, trusted } = this.#network;
+    integerOption(
+      "upTo",
+      options.upTo ?? 2 ** 53 - 1,
+      integerOption("after", options.after ?? 0, 0),
+    );
+    if (trusted && typeof source !== "string") {
+      throw new WeirError("0A000", "the changes of a query cannot be verified", {
+        hint: "Subscribe to a materialized view of the query.",
+      });
+    }
+    const what =
+      typeof source === "string"
+        ? { relation: source }
+        : { query: inline(source.query, source.params ?? []) };
+    yield* follow(transport, options, (cursor) =>
+      trusted
+        ? trusted.changes(source as string, cursor, options)
+        : readChanges(transport, what, cursor, options),
+    ) as AsyncGenerator<ChangeBlock<R>, void>;
+  }
+
+  /** Signs a statement that defines or changes something, and waits until it is committed. */
+  async execute(
+    sql: string,
+    params: readonly Input[] = [],
+    { signal }: CallOptions = {},
+  ): Promise<Receipt> {
+    return this.#signing().execute(inline(sql, params), signal);
+  }
+
+  /** Opens a writer of signed rows for a stream or a table. */
+  async writer(relation: string, options: WriterOptions = {}): Promise<Writer> {
+    const signer = this.#signing();
+    if (options.resume && options.name === undefined) {
+      throw new WeirError("22023", "a writer can resume only if it has a name");
+    }
+    const network = this.#network;
+    const name = options.name ?? randomName();
+    const [description] = await Promise.all([network.describe(relation), network.refresh()]);
+    const target = new Target(description, network.protocol, options.onInvalid === "divert");
+    return new Writer(
+      signer,
+      target,
+      name,
+      await network.laneHead(signer.role, name, description),
+      options,
+    );
+  }
+
+  /** Signs rows, and waits until they are committed. Many rows take several transactions. */
+  async write(
+    relation: string,
+    rows: InputRow | Iterable<InputRow>,
+    options: WriterOptions & { upsert?: boolean } = {},
+  ): Promise<WriteResult> {
+    const borrowed = options.name === undefined && !options.resume;
+    const name = borrowed ? (this.#idleNames.pop() ?? randomName()) : options.name;
+    const writer = await this.writer(relation, { ...options, name });
+    await (options.upsert ? writer.upsert(rows) : writer.write(rows));
+    const result = await writer.close();
+    // After a failure the name is not reused, since its batches may still be applied.
+    if (borrowed) this.#idleNames.push(writer.name);
+    return result;
+  }
+
+  /** Ends all requests, changefeeds and writers. Flush writers first. */
+  close(): void {
+    this.#network.transport.close();
+  }
+
+  #signing(): Signer {
+    if (this.#signer) return this.#signer;
+    throw new AuthorizationError("28000", "writing needs a key and a role", {
+      hint: "Pass both to connect.",
+    });
+  }
+
+  #trusted(method: string): Trusted {
+    if (this.#network.trusted) return this.#network.trusted;
+    throw new WeirError("55000", `${method} verifies its answer, so it needs a trust root`, {
+      hint: "Pass trust to connect, or use query.",
+    });
+  }
+}
+
+function randomName(): string {
+  return `js-${bytesToHex(randomBytes(12))}`;
+}

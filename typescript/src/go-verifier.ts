@@ -1,0 +1,84 @@
+// Runs the verifier of `weir verify`, compiled to WebAssembly. Nothing is loaded before the first
+// call. scripts/build.js puts the program and Go's runtime support into dist/go.
+import { WeirError } from "./errors.js";
+import type { Reason } from "./verify/index.js";
+import { VerificationError } from "./verify/index.js";
+
+/** The output of `weir verify --output json`, as far as the client reads it. */
+export interface Verdict {
+  sql: string;
+  answer: Record<string, unknown>;
+  relied_on: string[];
+  warnings?: string[];
+  complete_from?: string[];
+  consistency?: string[];
+  header: { height: number; hash: string };
+}
+
+type Verify = (file: Uint8Array, genesis: Uint8Array | null, header: string) => string;
+
+interface NodeProcess {
+  getBuiltinModule?(name: "node:fs/promises"): { readFile(url: URL): Promise<Uint8Array> };
+}
+
+/** The refusal codes that the native verifier has too. */
+const sharedReasons: Reason[] = ["malformed", "chain", "signature"];
+
+const instances = new Map<string, Promise<Verify>>();
+
+async function download(url: URL): Promise<BufferSource> {
+  const node = (globalThis as { process?: NodeProcess }).process;
+  let bytes: Uint8Array<ArrayBuffer>;
+  if (url.protocol === "file:" && node?.getBuiltinModule) {
+    bytes = new Uint8Array(await node.getBuiltinModule("node:fs/promises").readFile(url));
+  } else {
+    const response = await fetch(url);
+    if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+    bytes = new Uint8Array(await response.arrayBuffer());
+  }
+  // Some servers send the file with Content-Encoding: gzip, so that it arrives decompressed.
+  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
+  return new Response(stream).arrayBuffer();
+}
+
+async function start(url: URL): Promise<Verify> {
+  const [{ createRuntime }, program] = await Promise.all([
+    import("./go/runtime.js"),
+    download(url),
+  ]);
+  const { go, scope } = createRuntime();
+  const { instance } = await WebAssembly.instantiate(program, go.importObject);
+  go.run(instance).catch(() => undefined); // a crash surfaces in the call that caused it
+  return scope.weirVerify as Verify;
+}
+
+/** Verifies a proof file against a genesis file or a header, HEIGHT:HASH. */
+export async function verifyWithGo(
+  file: Uint8Array,
+  root: Uint8Array | string,
+  location: string | URL | undefined,
+): Promise<Verdict> {
+  // Bundlers recognise this form of URL, and copy the file.
+  const url = location
+    ? new URL(location, globalThis.location?.href ?? import.meta.url)
+    : new URL("./go/verify.wasm.gz", import.meta.url);
+  const instance = instances.get(url.href) ?? start(url);
+  instances.set(url.href, instance);
+  let result: { verdict?: Verdict; error?: { kind: string; message: string } };
+  try {
+    const verify = await instance;
+    const text = typeof root === "string" ? verify(file, null, root) : verify(file, root, "");
+    result = JSON.parse(text) as typeof result;
+  } catch (cause) {
+    instances.delete(url.href);
+    throw new WeirError("58000", `the verifier at ${url.href} could not be run`, {
+      cause,
+      hint: "Serve weir-sql/verify.wasm.gz with your application, and pass its address as verifierUrl.",
+    });
+  }
+  if (result.verdict) return result.verdict;
+  const { kind = "malformed", message = "no verdict" } = result.error ?? {};
+  const reason = sharedReasons.find((shared) => shared === kind) ?? "proof";
+  throw new VerificationError(reason, `the proof is refused (${kind}): ${message}`);
+}

@@ -1,0 +1,134 @@
+import { fromHex, Kind, parseType } from "./codec/index.js";
+import { DatabaseError, isTransient } from "./errors.js";
+import { inlineParameters } from "./parameters.js";
+import type { Transport } from "./transport.js";
+import { count, malformed } from "./transport.js";
+import type { Trusted } from "./trusted.js";
+import { readColumns } from "./values.js";
+import type { Domain } from "./write/envelope.js";
+import type { Description, TargetColumn } from "./write/target.js";
+
+/** Where a producer's lane stands, as of a height. */
+export interface LaneHead {
+  lastSeq: number;
+  lastPayloadHash: Uint8Array;
+  height: number;
+}
+
+/** What a node says about its network. */
+export interface Status {
+  domain: Domain;
+  height: number;
+  protocol: number;
+}
+
+const defaultsQuery = `SELECT attname, CASE WHEN attgenerated <> '' THEN 'generated'
+  WHEN atthasdef OR attidentity <> '' THEN 'default' ELSE 'null' END FROM pg_catalog.pg_attribute`;
+
+const labelsQuery = `SELECT attname, enumlabel FROM pg_catalog.pg_attribute
+  JOIN pg_catalog.pg_type t ON t.oid = atttypid
+  JOIN pg_catalog.pg_enum ON enumtypid IN (t.oid, t.typelem)`;
+
+function hash(value: unknown, name: string): Uint8Array {
+  if (typeof value === "string" && /^[0-9a-f]{64}$/.test(value)) return fromHex(value);
+  throw malformed(`${name} is not a hash`);
+}
+
+export async function readStatus(transport: Transport, signal?: AbortSignal): Promise<Status> {
+  const status = await transport.json("/v1/status", { signal });
+  if (typeof status.chain_id !== "string") throw malformed("the status has no chain_id");
+  return {
+    domain: { chainId: status.chain_id, genesisHash: hash(status.genesis_hash, "genesis_hash") },
+    height: count(status.height, "height"),
+    protocol: count(status.protocol_version ?? 1, "protocol_version"),
+  };
+}
+
+/** What a writer needs to know of the network: proven if there is a trust root, or else reported. */
+export class Network {
+  readonly domain: Domain;
+  /** The greatest height that the node has reported. It determines only when signatures expire. */
+  height: number;
+  protocol: number;
+
+  constructor(
+    readonly transport: Transport,
+    status: Status,
+    readonly trusted: Trusted | undefined,
+    readonly searchPath: readonly string[] | undefined,
+  ) {
+    this.domain = trusted?.domain ?? status.domain;
+    this.height = status.height;
+    this.protocol = status.protocol;
+  }
+
+  async refresh(signal?: AbortSignal): Promise<void> {
+    ({ height: this.height, protocol: this.protocol } = await readStatus(this.transport, signal));
+  }
+
+  /** Notes the height of a receipt, and returns it. */
+  acknowledged(height: number): number {
+    this.height = Math.max(this.height, height);
+    return height;
+  }
+
+  async describe(name: string): Promise<Description> {
+    const description = await (this.trusted?.describe(name) ?? this.#reported(name));
+    const { kind, columns } = description;
+    const isText = ({ type }: TargetColumn) => (type.element ?? type.kind) === Kind.Text;
+    if (kind !== "stream" || !columns.some(isText)) return description;
+    // Labels serve only to refuse rows, so they need no proof.
+    for (const [attribute, label] of await this.#attributes(name, labelsQuery)) {
+      const column = columns.find((column) => column.name === attribute);
+      if (column) (column.labels ??= new Set()).add(label);
+    }
+    return description;
+  }
+
+  async #reported(name: string): Promise<Description> {
+    const [relation, defaults] = await Promise.all([
+      this.transport.json("/v1/relation", { params: { name } }),
+      this.#attributes(name, defaultsQuery),
+    ]);
+    const key: unknown[] = Array.isArray(relation.key) ? relation.key : [];
+    const columns = readColumns(relation.columns).map((column, i): TargetColumn => {
+      const flags = (relation.columns as Record<string, unknown>[])[i];
+      const omitted = defaults.find(([attribute]) => attribute === column.name)?.[1] ?? "unknown";
+      return {
+        name: column.name,
+        type: parseType(column.type),
+        notNull: flags.not_null === true,
+        omitted: omitted as TargetColumn["omitted"],
+        watermark: flags.watermark === true,
+        key: key.includes(i),
+      };
+    });
+    const [id, version] = [count(relation.id, "id"), count(relation.version, "version")];
+    return { id, name, kind: String(relation.kind), version, columns };
+  }
+
+  /** Queries the columns of a relation. It returns no rows to a producer that may not run queries. */
+  async #attributes(relation: string, select: string): Promise<unknown[][]> {
+    const where = "WHERE attrelid = coalesce(to_regclass(quote_ident($1)), to_regclass($1))";
+    const sql = inlineParameters(`${select} ${where}`, [relation]);
+    try {
+      const { rows } = await this.transport.json("/v1/query", { body: { sql } });
+      return Array.isArray(rows) ? (rows.filter(Array.isArray) as unknown[][]) : [];
+    } catch (error) {
+      if (error instanceof DatabaseError && !isTransient(error)) return [];
+      throw error;
+    }
+  }
+
+  async laneHead(role: string, writer: string, relation: Description): Promise<LaneHead> {
+    if (this.trusted) return this.trusted.laneHead(role, writer, relation.id);
+    const params = { role, writer, relation: relation.name };
+    const lane = await this.transport.json("/v1/lane", { params });
+    const last = lane.last_payload_hash;
+    return {
+      lastSeq: count(lane.last_seq, "last_seq"),
+      lastPayloadHash: last ? hash(last, "last_payload_hash") : new Uint8Array(),
+      height: count(lane.height ?? 0, "height"),
+    };
+  }
+}

@@ -1,0 +1,102 @@
+import { WeirError } from "./errors.js";
+import { verifyWithGo } from "./go-verifier.js";
+import { count, malformed } from "./transport.js";
+import type { Column, Row } from "./values.js";
+import { readColumns, rowReader } from "./values.js";
+import type { Trust } from "./verify/index.js";
+import { VerificationError } from "./verify/index.js";
+
+/** The answer to a query. */
+export interface Result<R = Row> {
+  columns: Column[];
+  rows: R[];
+  /** The block as of which the rows are given. */
+  height: number;
+  /** Whether a proof was checked in this process. */
+  verified: boolean;
+  /** Notices, and the views that omit failed rows or that lack expired ones. */
+  warnings: string[];
+}
+
+/** What a proof file proves. */
+export interface Proven<R = Row> extends Result<R> {
+  sql: string;
+  /** The schemas in which the query's unqualified names were looked up. */
+  searchPath: string[];
+  /** The newest header in the proof, as HEIGHT:HASH. */
+  header: string;
+  /** The assumptions, as `weir verify` prints them. */
+  reliedOn: string[];
+}
+
+export interface VerifyOptions {
+  trust: Trust;
+  /** The address of verify.wasm.gz, if a bundler has not kept it next to the package's code. */
+  verifierUrl?: string | URL | undefined;
+}
+
+/** Returns the bytes of a genesis file, or the text of a header. */
+export function trustRoot(trust: Trust | undefined): Uint8Array | string {
+  if (trust instanceof Uint8Array) return trust;
+  if (typeof trust === "string") {
+    if (/^\s*\d+:[0-9a-f]{64}\s*$/i.test(trust)) return trust.trim();
+    if (trust.trimStart().startsWith("{")) return new TextEncoder().encode(trust);
+  }
+  throw new WeirError("22023", "trust is neither a genesis file nor HEIGHT:HASH", {
+    hint: "Pass the contents of genesis.json as text or bytes, not its path, and do not parse it.",
+  });
+}
+
+/** Converts an answer in the JSON form of the HTTP API. */
+export function readResult(answer: Record<string, unknown>, verified: boolean): Result {
+  const columns = readColumns(answer.columns ?? []);
+  if (!Array.isArray(answer.rows)) throw malformed("the rows are missing");
+  return {
+    columns,
+    rows: answer.rows.map(rowReader(columns)),
+    height: count(answer.height, "height"),
+    verified,
+    warnings: Array.isArray(answer.notices) ? answer.notices.map(String) : [],
+  };
+}
+
+const pathSentence = /^Relations without a schema are looked up in these: (.*)\.$/s;
+
+/**
+ * Verifies a proof file, including its SQL, without contacting a node. Check that `sql` and
+ * `searchPath` are the question that you mean. The first call loads the Go verifier.
+ */
+export async function verifyProof<R = Row>(
+  file: Uint8Array,
+  options: VerifyOptions,
+): Promise<Proven<R>> {
+  if (!(file instanceof Uint8Array))
+    throw new WeirError("22023", "a proof file must be a Uint8Array");
+  return (await verifyFile(file, trustRoot(options.trust), options.verifierUrl)) as Proven<R>;
+}
+
+export async function verifyFile(
+  file: Uint8Array,
+  root: Uint8Array | string,
+  verifierUrl?: string | URL,
+): Promise<Proven> {
+  const verdict = await verifyWithGo(file, root, verifierUrl);
+  if (verdict.consistency) {
+    throw new VerificationError(
+      "malformed",
+      "the file proves a stream's consistency, not an answer",
+      {
+        hint: "Check it with weir verify.",
+      },
+    );
+  }
+  const path = verdict.relied_on.map((sentence) => pathSentence.exec(sentence)).find(Boolean);
+  return {
+    ...readResult(verdict.answer, true),
+    warnings: [...(verdict.warnings ?? []), ...(verdict.complete_from ?? [])],
+    sql: verdict.sql,
+    searchPath: path?.[1].split(", ") ?? ["public"],
+    header: `${verdict.header.height}:${verdict.header.hash}`,
+    reliedOn: verdict.relied_on,
+  };
+}

@@ -1,0 +1,4 @@
+import { testClient } from "../support/client.js";
+
+testClient(2, false);
+testClient(2, true);
