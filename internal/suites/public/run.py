@@ -26,6 +26,15 @@ DJANGO = "5.2.20"
 PGX = "v5.12.0"
 PYTHON = ["psycopg[binary]==3.3.10", "pytest==9.2.0", f"sqlalchemy=={SQLALCHEMY}", f"django=={DJANGO}",
           "alembic==1.20.1", "flask==3.1.3"]
+IBIS = ["ibis-framework[postgres,duckdb]==12.0.0", "sqlglot==28.10.1", "psycopg[binary]==3.3.10",
+        "pandas==3.1.2", "pyarrow==26.0.1", "polars==2.2.0", "duckdb==2.0.1", "pytest==9.2.0",
+        "pytest-mock==3.17.0", "pytest-snapshot==0.9.0", "filelock==4.2.11", "hypothesis==6.170.15",
+        "pytz==2026.6"]
+# The other files of Ibis' backend tests read data files, download examples, or run no query.
+IBIS_FILES = ["aggregation", "api", "array", "asof_join", "binary", "client", "column", "conditionals",
+              "dataframe_interchange", "dot_sql", "export", "expr_caching", "generic", "impure",
+              "interactive", "join", "json", "map", "network", "numeric", "param", "set_ops", "string",
+              "struct", "temporal", "udf", "uuid", "window"]
 
 # Each part of a suite runs on a new database, and its results are cached separately.
 PARTS = {
@@ -38,6 +47,7 @@ PARTS = {
                "aggregation", "many_to_many", "many_to_one", "lookup", "queries", "expressions",
                "annotations", "ordering", "sessions_tests"],
     "applications": ["alembic", "django", "gorm", "node"],
+    "ibis": ["backends"],
 }
 
 
@@ -128,11 +138,11 @@ class Weir:
 
     def fresh(self):
         self.close()
-        self.port = free_port()
+        self.port, self.http_port = free_port(), free_port()
         log = open(self.work / "weir.log", "w")
         self.process = subprocess.Popen(
             [self.program, "dev", "--fresh", "--home", self.work / "home", "--pg", f"127.0.0.1:{self.port}",
-             "--http", f"127.0.0.1:{free_port()}"],
+             "--http", f"127.0.0.1:{self.http_port}"],
             stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
         wait_for(self.port, self.process, log.name)
         return self.port
@@ -203,8 +213,23 @@ class Suites:
         call("go", "build", "-o", "notes", ".", cwd=self.work / "applications/gorm",
              env=os.environ | {"CGO_ENABLED": "0", "GOFLAGS": "-trimpath"})
 
+    def install_ibis(self):
+        folder = self.work / "ibis"
+        marker, wanted = folder / "installed", "\n".join(IBIS)
+        if not marker.exists() or marker.read_text() != wanted:
+            call(sys.executable, "-m", "venv", "--clear", folder)
+            call(folder / "bin/pip", "install", "-q", "--no-compile", *IBIS)
+            marker.write_text(wanted)
+        # Register the backend of this checkout without building its wheel.
+        self.ibis_packages = next(folder.glob("lib/*/site-packages"))
+        (self.ibis_packages / "weir.pth").write_text(f"{ROOT / 'python/src'}\n")
+        metadata = self.ibis_packages / "weir_sql-0.dist-info"
+        metadata.mkdir(exist_ok=True)
+        (metadata / "METADATA").write_text("Name: weir-sql\nVersion: 0\n")
+        (metadata / "entry_points.txt").write_text("[ibis.backends]\nweir = weir.ibis\n")
+
     def install(self, name):
-        {"pgx": self.install_pgx, "pgtypes": self.install_pgx,
+        {"pgx": self.install_pgx, "pgtypes": self.install_pgx, "ibis": self.install_ibis,
          "applications": self.install_applications}.get(name, self.install_python)()
 
     def run(self, name, part, server, out, seconds):
@@ -236,6 +261,15 @@ class Suites:
         self._limited([self.python, "-m", "pytest", "-p", "suites_pytest", "-p", "no:cacheprovider", "-q",
                        "--tb=no", "--maxfail=100000", f"test/dialect/test_suite_{part}.py", "--dburi", uri],
                       self.work / f"sqlalchemy-{SQLALCHEMY}", env, deadline, out.with_suffix(".log"))
+
+    def _ibis(self, part, server, out, env, deadline):
+        if server.name == "weir":
+            env |= {"WEIR_BINARY": str(server.program), "SUITES_WEIR_URL": f"http://127.0.0.1:{server.http_port}",
+                    "SUITES_WEIR_KEY": str(self.work / "home/dev/keys/weir.json")}
+        self._limited([self.work / "ibis/bin/python", "-m", "pytest", "-p", "suites_pytest", "-p", "suites_ibis",
+                       "-p", "no:cacheprovider", "-q", "--tb=no", "--disable-warnings", "--rootdir=.",
+                       "--confcutdir=../..", *(f"test_{name}.py" for name in IBIS_FILES)],
+                      self.ibis_packages / "ibis/backends/tests", env, deadline, out.with_suffix(".log"))
 
     def _django(self, part, server, out, env, deadline):
         self._limited([self.python, "runtests.py", "--settings=suites_django", "--keepdb", "--noinput",

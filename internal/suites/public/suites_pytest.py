@@ -1,4 +1,4 @@
-"""A pytest plugin for SQLAlchemy's suite."""
+"""A pytest plugin that records the outcomes of the suites of SQLAlchemy and Ibis."""
 import re
 
 import outcomes
@@ -7,6 +7,8 @@ import pytest
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session):
+    if not hasattr(session.config.option, "dburi"):
+        return
     # Only SQLAlchemy's other tests use citext and hstore; the dialect suite does not.
     from sqlalchemy.dialects.postgresql import provision
 
