@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"slices"
 	"strings"
 
 	"weir/stream/catalog"
@@ -17,11 +18,24 @@ type View struct {
 // Views maps relation IDs to the virtual relations that were added to a catalog.
 type Views map[uint32]View
 
+// listing is a virtual relation whose rows depend only on the catalog.
+type listing struct {
+	name   string
+	define func() *catalog.Relation
+	rows   func(*catalog.Catalog) [][]value.Datum
+}
+
+var listings = []listing{
+	{historiesName, histories, historyRows},
+	{streamsName, streamsRelation, streamRows},
+	{watermarksName, watermarksRelation, watermarkRows},
+}
+
 // Needed reports whether Overlay would add anything for a query text.
 func Needed(text string) bool {
 	text = strings.ToLower(text)
-	return strings.Contains(text, viewsName) || strings.Contains(text, historiesName) ||
-		MayUseSystemCatalog(text)
+	return strings.Contains(text, viewsName) || MayUseSystemCatalog(text) ||
+		slices.ContainsFunc(listings, func(l listing) bool { return strings.Contains(text, l.name) })
 }
 
 // Overlay returns the source's catalog extended with the system relations and functions that text
@@ -36,10 +50,12 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 		rows := func() [][]value.Datum { return viewRows(s, streams) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
-	if strings.Contains(text, historiesName) {
-		def := histories()
-		rows := func() [][]value.Datum { return historyRows(s.Catalog()) }
-		cat, out[def.ID] = cat.With(def), View{def, rows}
+	for _, l := range listings {
+		if strings.Contains(text, l.name) {
+			def := l.define()
+			rows := func() [][]value.Datum { return l.rows(s.Catalog()) }
+			cat, out[def.ID] = cat.With(def), View{def, rows}
+		}
 	}
 	if MayUseSystemCatalog(text) {
 		with, all := Over(cat, s)

@@ -124,6 +124,7 @@ func TestPhrases(t *testing.T) {
 		"DESCRIBE public.trips":              "'public.trips'::regclass",
 		`SHOW COLUMNS FROM "Trips";`:         `'"Trips"'::regclass`,
 		"SHOW CREATE MATERIALIZED VIEW hot;": "weir_statement('hot'::regclass)",
+		`SHOW CREATE STREAM shop."Orders"`:   `weir_statement('shop."Orders"'::regclass)`,
 	} {
 		if got := Plain(text); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", text, got)

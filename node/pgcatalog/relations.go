@@ -15,8 +15,8 @@ import (
 //go:embed relations.txt
 var columnsOf string
 
-// firstID is the id of the first of these relations in a catalog; below are weir_views and
-// pg_indexes.
+// firstID is the id of the first of these relations in a catalog; below are weir_views and the
+// listings.
 const firstID = 16
 
 // State is what the answers are made of: the catalog of a height, and how its relations stand.

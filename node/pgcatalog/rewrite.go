@@ -52,7 +52,7 @@ var commandRewrites = []commandRewrite{
 	},
 }
 
-const namePattern = `((?:public\.)?(?:\w+|"[^"']+"))`
+const namePattern = `((?:(?:\w+|"[^"']+")\.)?(?:\w+|"[^"']+"))`
 
 // commandPattern compiles a case-insensitive pattern that must match the entire text.
 func commandPattern(pattern string) *regexp.Regexp {

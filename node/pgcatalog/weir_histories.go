@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"cmp"
-	"slices"
 
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -44,17 +43,12 @@ func historyRows(cat *catalog.Catalog) (out [][]value.Datum) {
 			row[3] = value.NewTimestampTZ(since)
 		}
 		if micros := def.Retention.Micros; micros > 0 {
-			row[4] = value.NewInterval(value.IntervalValue{
-				Days: int32(micros / value.MicrosPerDay), Micros: micros % value.MicrosPerDay,
-			})
+			row[4] = duration(micros)
 		}
 		if height := def.ErasedHeight(); height > 0 {
 			row[5] = value.NewInt8(height)
 		}
 		out = append(out, row)
 	}
-	slices.SortFunc(out, func(a, b []value.Datum) int {
-		return cmp.Or(cmp.Compare(a[0].S, b[0].S), cmp.Compare(a[1].S, b[1].S))
-	})
-	return out
+	return sortedByText(out, 2)
 }

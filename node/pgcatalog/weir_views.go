@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,7 +33,7 @@ type viewsState interface {
 func Relation() *catalog.Relation {
 	text, number := value.Of(value.Text), value.Of(value.Int8)
 	return &catalog.Relation{
-		ID: viewsID, Name: viewsName, Kind: catalog.Table, Version: 1, Key: []int{0},
+		ID: viewsID, Name: viewsName, Kind: catalog.Table, Version: 1, Key: []int{0, 13},
 		Columns: []catalog.Column{
 			{Name: "name", Type: text, NotNull: true},
 			{Name: "owner", Type: text, NotNull: true},
@@ -47,16 +48,20 @@ func Relation() *catalog.Relation {
 			{Name: "late", Type: number, NotNull: true},
 			{Name: "next", Type: text},
 			{Name: "waiting_for", Type: text},
+			{Name: "schema", Type: text, NotNull: true},
 		},
 	}
 }
 
-// viewRows returns the rows of weir_views, ordered by name. streams is nil if the watermarks are
-// not known.
+// viewRows returns the rows of weir_views, ordered by name and schema. streams is nil if the
+// watermarks are not known.
 func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 	waits := Waits{Catalog: s.Catalog(), Streams: streams}
 	all := slices.Clone(s.Catalog().All())
-	slices.SortFunc(all, func(a, b *catalog.Relation) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(all, func(a, b *catalog.Relation) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name),
+			cmp.Compare(s.Catalog().SchemaName(a.Schema), s.Catalog().SchemaName(b.Schema)))
+	})
 	stepRows, stepDebt := s.StepLimits()
 	for _, def := range all {
 		st, ok := s.Status(def.ID)
@@ -82,7 +87,7 @@ func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 			reason, value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt)),
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			value.NewInt8(int64(entries)), value.NewInt8(int64(limit)), value.NewInt8(int64(late)),
-			nextState(s, def.ID), waiting,
+			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
 		})
 	}
 	return out
