@@ -57,6 +57,7 @@ func TestRelease(t *testing.T) {
 	wheel := wheelName(version)
 	want := []string{
 		"weir-sql-" + version + ".tgz",
+		"dbt_weir-" + version + "-py3-none-any.whl",
 		name + ".cdx.json", name + ".tar.gz",
 		strings.Replace(name, "weir", "weir-bench", 1) + ".cdx.json",
 		strings.Replace(name, "weir", "weir-edge", 1) + ".cdx.json", deb, wheel,

@@ -1,0 +1,150 @@
+"""dbt's tests for adapters. scripts/dbt-suite runs them.
+
+Every class that dbt-tests-adapter names Test... runs as it is, unless this file defines a class
+with the same name. The classes below add the suites that an adapter has to instantiate itself.
+"""
+
+import importlib
+from pathlib import Path
+
+import pytest
+from dbt.tests import adapter
+from dbt.tests.adapter.basic import test_incremental
+from dbt.tests.adapter.catalog.relation_types import CatalogRelationTypes
+from dbt.tests.adapter.empty import test_empty
+from dbt.tests.adapter.functions import test_udfs
+from dbt.tests.adapter.incremental import (
+    test_incremental_merge_exclude_columns,
+    test_incremental_microbatch,
+)
+from dbt.tests.adapter.materialized_view import basic, changes
+from dbt.tests.adapter.sample_mode import test_sample_mode
+from dbt.tests.adapter.simple_snapshot import (
+    new_record_check_mode,
+    new_record_dbt_valid_to_current,
+    new_record_timestamp_mode,
+    test_ephemeral_snapshot_hard_deletes,
+    test_various_configs,
+)
+from dbt.tests.adapter.store_test_failures_tests import basic as store_failures
+from dbt.tests.adapter.unit_testing import test_quoted_reserved_word_column_names, test_types
+from dbt.tests.util import get_connection, get_model_file, set_model_file
+
+UPSTREAM = Path(next(iter(adapter.__path__)))
+
+for path in sorted(UPSTREAM.rglob("test_*.py")):
+    parts = path.relative_to(UPSTREAM).with_suffix("").parts
+    module = importlib.import_module(".".join([adapter.__name__, *parts]))
+    for name, cls in vars(module).items():
+        if name.startswith("Test") and getattr(cls, "__module__", None) == module.__name__:
+            globals()[name] = cls
+
+for base in (
+    CatalogRelationTypes,
+    new_record_check_mode.BaseSnapshotNewRecordCheckMode,
+    new_record_dbt_valid_to_current.BaseSnapshotNewRecordDbtValidToCurrent,
+    new_record_timestamp_mode.BaseSnapshotNewRecordTimestampMode,
+    store_failures.StoreTestFailuresAsExceptions,
+    store_failures.StoreTestFailuresAsGeneric,
+    store_failures.StoreTestFailuresAsInteractions,
+    store_failures.StoreTestFailuresAsProjectLevelEphemeral,
+    store_failures.StoreTestFailuresAsProjectLevelOff,
+    store_failures.StoreTestFailuresAsProjectLevelView,
+    test_empty.BaseTestEmptyInlineSourceRef,
+    test_empty.BaseTestEmptySeedFlag,
+    test_ephemeral_snapshot_hard_deletes.BaseSnapshotEphemeralHardDeletes,
+    test_ephemeral_snapshot_hard_deletes.BaseSnapshotNewColumnSpecificCheckCols,
+    test_ephemeral_snapshot_hard_deletes.BaseSnapshotNewColumnTimestampStrategy,
+    test_ephemeral_snapshot_hard_deletes.BaseSnapshotNewColumnWithDeletes,
+    test_incremental.BaseIncrementalBadStrategy,
+    test_incremental_merge_exclude_columns.BaseMergeExcludeColumns,
+    test_incremental_microbatch.BaseMicrobatch,
+    test_quoted_reserved_word_column_names.BaseUnitTestQuotedReservedWordColumnNames,
+    test_sample_mode.BaseSampleModeTest,
+    test_types.BaseUnitTestingVarcharFixtureNoTruncation,
+    test_udfs.DeterministicUDF,
+    test_udfs.ErrorForUnsupportedType,
+    test_udfs.PythonUDFNotSupported,
+    test_udfs.UDFsBasic,
+    test_various_configs.BaseSnapshotColumnNames,
+    test_various_configs.BaseSnapshotColumnNamesFromDbtProject,
+    test_various_configs.BaseSnapshotDbtValidToCurrent,
+    test_various_configs.BaseSnapshotInvalidColumnNames,
+    test_various_configs.BaseSnapshotMultiUniqueKey,
+):
+    name = "Test" + base.__name__.removeprefix("Base")
+    globals()[name] = type(name, (base,), {})
+
+# Two modules have a TestEmpty.
+TestEmptyFlag = test_empty.TestEmpty
+TestEmpty = importlib.import_module("dbt.tests.adapter.basic.test_empty").TestEmpty
+
+
+@pytest.fixture(scope="class")
+def test_data_dir():
+    return str(UPSTREAM / "hooks" / "data")
+
+
+class MaterializedViews:
+    @staticmethod
+    def query_relation_type(project, relation):
+        with get_connection(project.adapter):
+            return project.adapter.kind_of(relation)
+
+
+class TestMaterializedViewBasic(MaterializedViews, basic.MaterializedViewBasic):
+    def test_materialized_view_only_updates_after_refresh(
+        self, project, my_materialized_view, my_seed
+    ):
+        """Overridden: in Weir, a materialized view needs no refresh."""
+        project.run_sql(f"insert into {my_seed} values (4, 400)")
+        assert project.run_sql(f"select count(*) from {my_materialized_view}", fetch="one") == (4,)
+
+
+def _configure(project, view, config):
+    text = get_model_file(project, view).replace("config(", f"config({config},")
+    set_model_file(project, view, text)
+
+
+def _state(project, view):
+    return project.run_sql(
+        "select relhasindex, coalesce(reloptions::text, '') from pg_class "
+        f"where oid = '{view.include(database=False)}'::regclass",
+        fetch="one",
+    )
+
+
+class MaterializedViewChanges(MaterializedViews, changes.MaterializedViewChanges):
+    @staticmethod
+    def check_start_state(project, view):
+        assert _state(project, view) == (False, "")
+
+    @staticmethod
+    def change_config_via_alter(project, view):
+        _configure(project, view, "indexes=[{'columns': ['value']}]")
+
+    @staticmethod
+    def check_state_alter_change_is_applied(project, view):
+        assert _state(project, view)[0]
+
+    @staticmethod
+    def change_config_via_replace(project, view):
+        _configure(project, view, "options={'state_entries': 1000}")
+
+    @staticmethod
+    def check_state_replace_change_is_applied(project, view):
+        assert _state(project, view)[1] == "{state_entries=1000}"
+
+
+class TestMaterializedViewApply(MaterializedViewChanges, changes.MaterializedViewChangesApplyMixin):
+    pass
+
+
+class TestMaterializedViewContinue(
+    MaterializedViewChanges, changes.MaterializedViewChangesContinueMixin
+):
+    pass
+
+
+class TestMaterializedViewFail(MaterializedViewChanges, changes.MaterializedViewChangesFailMixin):
+    pass
