@@ -11,6 +11,8 @@ import pytest
 from dbt.tests import adapter
 from dbt.tests.adapter.basic import test_incremental
 from dbt.tests.adapter.catalog.relation_types import CatalogRelationTypes
+from dbt.tests.adapter.constraints import fixtures as contracts
+from dbt.tests.adapter.constraints import test_constraints
 from dbt.tests.adapter.empty import test_empty
 from dbt.tests.adapter.functions import test_udfs
 from dbt.tests.adapter.incremental import (
@@ -148,3 +150,29 @@ class TestMaterializedViewContinue(
 
 class TestMaterializedViewFail(MaterializedViewChanges, changes.MaterializedViewChangesFailMixin):
     pass
+
+
+class ContractSqlHeader(test_constraints.BaseContractSqlHeader):
+    """Overridden: a write cannot call current_setting, so the model shows the zone in a time."""
+
+    @pytest.fixture(scope="class")
+    def models(self):
+        zoned = "'2020-01-01 00:00Z'::timestamptz::text"
+        model = self.model.replace("current_setting('timezone')", zoned)
+        return {
+            "my_model_contract_sql_header.sql": model,
+            "constraints_schema.yml": contracts.model_contract_header_schema_yml,
+        }
+
+    def test__contract_sql_header(self, project):
+        super().test__contract_sql_header(project)
+        rows = project.run_sql("table {schema}.my_model_contract_sql_header", fetch="all")
+        assert rows == [("2020-01-01 05:30:00+05:30",)]
+
+
+class TestTableContractSqlHeader(ContractSqlHeader):
+    model = contracts.my_model_contract_sql_header_sql
+
+
+class TestIncrementalContractSqlHeader(ContractSqlHeader):
+    model = contracts.my_model_incremental_contract_sql_header_sql
