@@ -188,8 +188,8 @@ func (n *Network) Node(i int) (*Node, error) {
 	return n.Nodes[i], nil
 }
 
-// executable is the network's own copy of the program.
-func (n *Network) executable() string { return filepath.Join(n.Dir, "bin", "weir") }
+// Executable returns the path of the network's own copy of the program.
+func (n *Network) Executable() string { return filepath.Join(n.Dir, "bin", "weir") }
 
 // Renew gives a network this program in place of the one that made it. No node may run.
 func (n *Network) Renew() error {
@@ -197,7 +197,7 @@ func (n *Network) Renew() error {
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)
 	}
-	own, _ := os.Stat(n.executable())
+	own, _ := os.Stat(n.Executable())
 	if this, err := os.Stat(self); err == nil && own != nil && os.SameFile(this, own) {
 		return nil
 	}
@@ -216,7 +216,7 @@ func (n *Network) copyExecutable(from string) (err error) {
 		return fmt.Errorf("copy the program: %w", err)
 	}
 	defer in.Close()
-	to := n.executable()
+	to := n.Executable()
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return fmt.Errorf("copy the program: %w", err)
 	}

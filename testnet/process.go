@@ -52,7 +52,7 @@ func (n *Network) Start(i int, attached bool) error {
 	if attached {
 		args = append(args, "--stop-at-eof")
 	}
-	cmd := exec.Command(n.executable(), args...)
+	cmd := exec.Command(n.Executable(), args...)
 	cmd.Stdout, cmd.Stderr = log, log
 	c := &child{gone: make(chan struct{})}
 	if attached {

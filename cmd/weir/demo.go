@@ -32,10 +32,12 @@ func (sh *shell) demoCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Run a one-minute demonstration on a local network",
-		Long: "Runs four validators as processes, loads 20,000 real flight records signed by five\n" +
-			"producers, kills a validator during the load and lets it catch up, compares the app\n" +
-			"hashes, reads three views, and proves an answer that is then checked offline.\n" +
-			"Everything is stopped and removed at the end, unless --keep leaves it up.",
+		Long: "Runs the validators of four organisations as processes, loads 20,000 real flight\n" +
+			"records signed by five producers, kills a validator during the load and lets it catch\n" +
+			"up, compares the app hashes, reads three views, and proves an answer that is then\n" +
+			"checked offline. Everything is stopped and removed at the end, unless --keep leaves it\n" +
+			"up. A background process then sends flights and simulated ticket sales until the\n" +
+			"network stops.",
 		Example: "  weir demo\n  weir demo --keep",
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Run),
@@ -57,6 +59,26 @@ func (sh *shell) demoCommand() *cobra.Command {
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging)
+	cmd.AddCommand(charging, sh.demoSendCommand())
+	return cmd
+}
+
+// demoSendCommand is the process that weir demo --keep leaves behind.
+func (sh *shell) demoSendCommand() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "send",
+		Short: "Send events to a kept demo network",
+		Long: "Sends flights and simulated ticket sales every second, until the network stops.\n" +
+			"weir demo --keep starts it in the background. Run it yourself after you have stopped\n" +
+			"and restarted the whole network.",
+		Example: "  weir demo send --dir /tmp/weir-demo-123/network",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return demo.Send(cmd.Context(), dir, cmd.ErrOrStderr())
+		},
+	}
+	cmd.Flags().StringVar(&dir, "dir", "", "directory of the network, as weir demo --keep printed it")
+	_ = cmd.MarkFlagRequired("dir") // the flag exists
 	return cmd
 }

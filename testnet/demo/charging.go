@@ -3,7 +3,6 @@ package demo
 import (
 	"context"
 	_ "embed"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -43,7 +42,7 @@ func Charging(ctx context.Context, o Options) (err error) {
 			}
 		}
 		if err == nil && o.Keep {
-			c.sayConnect(partyNames[operator], provenBill)
+			c.sayConnect(partyNames[operator], provenBill, "provider.settlement")
 			return
 		}
 		err = errors.Join(err, c.cleanUp(dir))
@@ -142,24 +141,9 @@ func (c *charging) homes(n *testnet.Network, appState []byte) error {
 	}
 	g.Roles = nil
 	for i, name := range partyNames {
-		g.Roles = append(g.Roles, auth.Role{
-			Name: name, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{g.Gateways[i].Node},
-			Keys: []auth.RoleKey{{
-				Key: auth.Key(c.party[i].key.Public()), Writers: []string{auth.AnyWriter}, Admin: true,
-			}},
-		})
+		g.Roles = append(g.Roles, organisation(name, c.party[i].key, g.Gateways[i]))
 	}
-	if err := g.Check(); err != nil {
-		return err
-	}
-	state, err := json.Marshal(g)
-	if err != nil {
-		return fmt.Errorf("encode the genesis state: %w", err)
-	}
-	if c.Homes != nil {
-		return c.Homes(n, state)
-	}
-	return testnet.MakeHomes(n, state)
+	return c.makeHomes(n, g)
 }
 
 // declare creates the relations, each as its owner.

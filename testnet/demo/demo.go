@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -36,7 +37,7 @@ type Proven struct {
 // Options say how to run the demo.
 type Options struct {
 	Out   io.Writer
-	Keep  bool // leave the network up
+	Keep  bool // leave the network up; Run also leaves `weir demo send` running
 	Homes testnet.HomesFunc
 	// BasePort is the first port of the first node, or 0 for any free ports.
 	BasePort int
@@ -53,7 +54,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	d := &story{Options: o, dir: filepath.Join(dir, "network"), began: time.Now()}
 	defer func() {
 		if err == nil && o.Keep {
-			d.sayConnect(testnet.OwnerRole, worstAirports)
+			d.sayConnect(testnet.OwnerRole, worstAirports, salesView)
 			return
 		}
 		err = errors.Join(err, d.cleanUp(dir))
@@ -62,7 +63,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		title string
 		do    func(context.Context) error
 	}{
-		{"Start a network of four validators", d.startNetwork},
+		{"Four organisations start a validator each", d.startNetwork},
 		{"Create a stream and three views, and admit five producers", d.declare},
 		{"Five producers load 20,000 signed flight records, and a validator crashes", d.loadFlights},
 		{"The crashed validator catches up", d.catchUp},
@@ -71,6 +72,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		{"Prove an answer, and verify it without a server", d.prove},
 	} {
 		if err := d.step(ctx, step.title, step.do); err != nil {
+			return err
+		}
+	}
+	if o.Keep {
+		if err := d.step(ctx, "Go on sending events", d.keepSending); err != nil {
 			return err
 		}
 	}
@@ -125,7 +131,7 @@ func (d *story) startNetwork(ctx context.Context) error {
 	}
 	if d.net, err = testnet.Create(testnet.Options{
 		Dir: d.dir, ChainID: "weir-demo", Nodes: validators, Ports: ports,
-		Members: members, Homes: d.Homes,
+		Members: members, Homes: d.flightHomes,
 	}); err != nil {
 		return err
 	}
@@ -146,7 +152,8 @@ func (d *story) startNetwork(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.say("   validator %d: process %d, block %d, key %.16s\n", i, n.PID, st.Height, st.Validator)
+		d.say("   validator %d: process %d, block %d, key %.16s, run by the %s\n", i, n.PID, st.Height,
+			st.Validator, organisations[i])
 	}
 	return nil
 }
@@ -163,13 +170,19 @@ func (d *story) cleanUp(dir string) error {
 	return errors.Join(err, os.RemoveAll(dir))
 }
 
-// sayConnect tells how to go on with a network that was kept.
-func (d *story) sayConnect(role, question string) {
+// sayConnect tells how to go on with a network that was kept. The address of the wall includes
+// the genesis hash, so that the page can verify the view without trusting the node.
+func (d *story) sayConnect(role, question, view string) {
 	n := d.net.Nodes[0]
-	d.say("\nThe network is running. See it in a browser:\n  %s\nOr try:\n"+
+	wall := n.HTTP() + "/#/wall/" + view
+	if genesis, err := os.ReadFile(d.net.Genesis()); err == nil { // otherwise the page asks for it
+		wall += fmt.Sprintf("?trust=%x", sha256.Sum256(genesis))
+	}
+	d.say("\nThe network is running. See it in a browser:\n  %s\n"+
+		"Watch the wall:\n  %s\nOr try:\n"+
 		"  psql -h 127.0.0.1 -p %d -U %s weir\n"+
 		"  weir sql --home %s --node %s -c \"%s\"\n"+
 		"  weir testnet status --dir %s\n"+
 		"  weir testnet down --dir %s --remove\n",
-		n.HTTP(), n.Ports.PG, role, d.dir, n.HTTP(), question, d.dir, d.dir)
+		n.HTTP(), wall, n.Ports.PG, role, d.dir, n.HTTP(), question, d.dir, d.dir)
 }

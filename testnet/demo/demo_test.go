@@ -63,7 +63,7 @@ func rehearse(
 	t *testing.T, ctx context.Context, verify func(evidence, genesis []byte) (*demo.Proven, error),
 ) (*memnet.Network, string, error) {
 	t.Helper()
-	rel := api.Relation{ID: 1024, Name: "flights", Kind: "stream", Version: 1}
+	rel := api.Relation{ID: 1024, Name: "airline.flights", Kind: "stream", Version: 1}
 	for _, c := range []string{
 		"flight_id bigint", "departed_at timestamp without time zone",
 		"delay_min integer", "distance_mi integer", "origin text", "destination text",

@@ -68,7 +68,7 @@ func (d *story) produce(ctx context.Context, p int, file []byte, bar *term.Progr
 	}
 	defer c.Close()
 	w, err := c.NewWriter(ctx, client.WriterConfig{
-		Key: d.keys[p], Role: producerRole, Writer: writer(p), Relation: "flights",
+		Key: d.keys[p], Role: producerRole, Writer: writer(p), Relation: flightsStream,
 		Acknowledged: func(_ *api.Receipt, rows int) { bar.Add(uint64(rows)) },
 	})
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"weir/testnet/flights"
 )
 
+const flightsStream = airline + ".flights"
+
 // The views that the demo keeps up to date.
 const (
 	createDaily = `CREATE MATERIALIZED VIEW daily_delays AS
@@ -30,15 +32,16 @@ FROM flights GROUP BY origin`
 
 // The questions that it asks them.
 const (
-	countDaily = "SELECT count(*) AS closed_windows FROM daily_delays"
+	countDaily = "SELECT count(*) AS closed_windows FROM airline.daily_delays"
 
 	worstAirports = "SELECT origin, flights, round(avg_delay, 1) AS avg_delay, max_delay " +
-		"FROM airports WHERE flights >= 200 ORDER BY avg_delay DESC, origin LIMIT 5"
+		"FROM airline.airports WHERE flights >= 200 ORDER BY avg_delay DESC, origin LIMIT 5"
 
 	busiestRoutes = "SELECT origin, destination, flights, miles " +
-		"FROM routes ORDER BY flights DESC, origin, destination LIMIT 5"
+		"FROM airline.routes ORDER BY flights DESC, origin, destination LIMIT 5"
 
-	provenQuery = "SELECT origin, flights, avg_delay, max_delay FROM airports WHERE origin = 'LAX'"
+	provenQuery = "SELECT origin, flights, avg_delay, max_delay " +
+		"FROM airline.airports WHERE origin = 'LAX'"
 )
 
 // declare creates the stream, admits its producers, and creates the views.
@@ -57,9 +60,17 @@ func (d *story) declare(ctx context.Context) error {
 	}
 	grant := fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", producerRole,
 		strings.Join(writers, ", "))
-	for _, sql := range []string{
-		flights.CreateStream, grant, createDaily, createRoutes, createAirports,
-	} {
+	statements := []string{flights.CreateStream, grant, createDaily, createRoutes, createAirports}
+	if d.Keep {
+		statements = append(statements,
+			fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", airport, liveWriter))
+	}
+	return d.execAll(ctx, signer, statements...)
+}
+
+// execAll runs statements one after another, and prints their blocks.
+func (d *story) execAll(ctx context.Context, signer *client.Signer, statements ...string) error {
+	for _, sql := range statements {
 		r, err := signer.Exec(ctx, sql)
 		if err != nil {
 			return fmt.Errorf("%s: %w", headline(sql), err)
