@@ -2,9 +2,12 @@
 // no build step; the browser receives these files as they are.
 //
 //	lib/live.js     one block stream per browser and the requests to the node ──► shared state
-//	lib/*.js        components: counters, the block ticker, tables, circuits, the proof viewer
+//	lib/*.js        components: counters, the block ticker, tables, charts, the proof viewer
 //	pages/*.js      one file per page, which renders the shared state
-//	packages/       preact, htm and dagre, unmodified, with their licences
+//	packages/       preact, htm, dagre and uPlot, unmodified, with their licences
+//
+// A value from a row never passes through a JavaScript number on its way to text: lib/decimal.js
+// does the arithmetic.
 //
 // To prevent cross-site scripting, pages put user data only into text nodes and attributes, never
 // into markup, and display control characters as escapes. Nothing is fetched from another host.

@@ -81,8 +81,8 @@ func TestConsole(t *testing.T) {
 	}
 	open(b, "network")
 	b.Shows("of one validator", "node0", "signs, serves this page")
-	open(b, "wall")
-	b.Shows("flights", "Signed by 1 of 1", "LAX")
+	open(b, "wall/airports")
+	b.Shows("flights by origin", "Not verified", "LAX")
 	ask(b)
 	prove(b, n.GenesisFile())
 

@@ -27,6 +27,15 @@ const (
 
 // keepSending creates the agency's relations, and leaves a process behind that runs Send.
 func (d *story) keepSending(ctx context.Context) error {
+	owner, err := d.signer(ctx, testnet.OwnerKey, testnet.OwnerRole)
+	if err != nil {
+		return err
+	}
+	// Windows wait for every writer that is granted by name, so this one is admitted only now.
+	grant := fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", airport, liveWriter)
+	if err := d.execAll(ctx, owner, grant); err != nil {
+		return err
+	}
 	key, err := client.HomeKeys(d.dir).Load(agency)
 	if err != nil {
 		return err

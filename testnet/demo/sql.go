@@ -46,11 +46,7 @@ const (
 
 // declare creates the stream, admits its producers, and creates the views.
 func (d *story) declare(ctx context.Context) error {
-	owner, err := client.HomeKeys(d.dir).Load(testnet.OwnerKey)
-	if err != nil {
-		return err
-	}
-	signer, err := d.client.NewSigner(ctx, owner, testnet.OwnerRole)
+	signer, err := d.signer(ctx, testnet.OwnerKey, testnet.OwnerRole)
 	if err != nil {
 		return err
 	}
@@ -60,12 +56,17 @@ func (d *story) declare(ctx context.Context) error {
 	}
 	grant := fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", producerRole,
 		strings.Join(writers, ", "))
-	statements := []string{flights.CreateStream, grant, createDaily, createRoutes, createAirports}
-	if d.Keep {
-		statements = append(statements,
-			fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", airport, liveWriter))
+	return d.execAll(ctx, signer,
+		flights.CreateStream, grant, createDaily, createRoutes, createAirports)
+}
+
+// signer returns a signer for a role, with a key of the network's directory.
+func (d *story) signer(ctx context.Context, keyName, role string) (*client.Signer, error) {
+	key, err := client.HomeKeys(d.dir).Load(keyName)
+	if err != nil {
+		return nil, err
 	}
-	return d.execAll(ctx, signer, statements...)
+	return d.client.NewSigner(ctx, key, role)
 }
 
 // execAll runs statements one after another, and prints their blocks.

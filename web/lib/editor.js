@@ -1,7 +1,7 @@
 // The query editor: a text area with name completion, and a marker for the position of an error.
 import { html, Component } from "./html.js";
 import { keywords, quoted } from "./sql.js";
-import { codes, plain } from "./text.js";
+import { codes, plain, nameOf } from "./text.js";
 
 const OFFERED = 8;
 const word = /[\p{L}_][\p{L}\p{N}_$]*$/u;
@@ -16,10 +16,13 @@ export function offers(text, at, tables) {
   const words = new Set(text.toLowerCase().match(/[\p{L}_][\p{L}\p{N}_$]*/gu));
   const near = tables.all.filter((r) => words.has(r.name.toLowerCase()));
   const names = [
-    ...near.flatMap((r) => r.columns.map((c) => ({ text: quoted(c.name), of: r.name }))),
-    ...tables.all.filter((r) => !r.of || r.rows).map((r) => ({ text: r.text, of: r.kind })),
+    ...near.flatMap((r) => r.columns.map((c) => ({ text: quoted(c.name), of: nameOf(r) }))),
+    ...tables.all.filter((r) => !r.of || r.rows).flatMap((r) => [
+      { text: r.text, of: r.kind },
+      { text: text.slice(0, at - begun.length).endsWith(".") ? quoted(r.name) : r.text, name: r.name, of: r.kind }, // found without its schema
+    ]),
     ...keywords.map((text) => ({ text, of: "" })),
-  ].filter((o) => o.text.replace(/^"/, "").toLowerCase().startsWith(begun) && o.text.toLowerCase() !== begun);
+  ].filter((o) => (o.name ?? o.text.replace(/^"/, "")).toLowerCase().startsWith(begun) && o.text.toLowerCase() !== begun);
   return { begun, list: [...new Map(names.map((o) => [o.text, o])).values()].slice(0, OFFERED) };
 }
 

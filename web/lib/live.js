@@ -5,7 +5,9 @@ import * as node from "./node.js";
 import { byName } from "./text.js";
 import { Tables } from "./tables.js";
 
-const PAST = [180, 60, 20, 5]; // numbers of past blocks to try to load; a restarted node retains fewer
+const PAST = 180; // past blocks loaded first; on a busy network they do not cover the timeline
+const TIMELINE = 65_000; // milliseconds
+const CLOCK_STEP = 5_000; // change of the clock offset, in milliseconds, that is no longer taken for latency
 const FRESH = 5_000; // maximum age in milliseconds of a block that counts as new
 const KEPT = 2_400; // blocks kept in memory: two minutes of a busy network
 const DRAWS = 250; // minimum milliseconds between renders
@@ -30,7 +32,7 @@ class World {
     if (last && b.height <= last.height) return false;
     if (last?.height === b.height - 1) {
       if (b.signed) last.signers = new Set(b.signed);
-      if (!fresh) last.at = time; // a block's time is the median time of the votes for its predecessor
+      last.at = time; // a block's time is the median time of the votes for its predecessor
     }
     // A light node reports the signers of the header that proves the block.
     this.blocks.push({ ...b, rows: b.rows ?? 0, signers: b.proven ? new Set(b.proven) : null, at: fresh ? Date.now() : time });
@@ -49,7 +51,12 @@ class World {
   signed(block) { return this.validators.map((v) => !!block?.signers?.has(v.address)); }
 
   ask({ now, problem = "", validators, said_by: saidBy = "" }) {
-    this.skew = Date.now() - Date.parse(now);
+    // Latency only adds to the measured offset, so the smallest one is the most accurate.
+    const skew = Date.now() - Date.parse(now), change = skew - this.skew;
+    if (!this.validators.length || change < 0 || change > CLOCK_STEP) {
+      for (const b of this.blocks.slice(0, -1)) b.at += change;
+      this.skew = skew;
+    }
     this.saidBy = saidBy; // on a light node, the node that supplied these unverified values
     this.problem = problem;
     this.validators = validators.map((v) => ({
@@ -84,22 +91,32 @@ export async function follow(draw) {
   return world;
 }
 
-/** Loads the blocks of the last few minutes. */
+/** Loads the blocks of the last minute, or as many of them as the node retains. */
 async function past(world) {
   const { height } = world.status;
-  for (const many of height ? PAST : []) {
-    const enough = new AbortController();
-    try {
-      await node.blocks(Math.max(0, height - many), enough.signal, (b) => {
-        world.add(b);
-        if (b.height >= height) enough.abort();
-      });
-      return;
-    } catch (error) {
-      if (enough.signal.aborted) return;
-      if (error.status !== 410) throw error;
-    }
+  let many = PAST, list = height ? await recent(height, many) : [];
+  if (list?.length === PAST && Date.now() - world.skew - Date.parse(list[0].time) < TIMELINE) list = await recent(height, (many = KEPT));
+  while (!list && many > 1) list = await recent(height, (many = Math.floor(Math.min(many, height) / 2)));
+  for (const b of list ?? []) world.add(b);
+}
+
+/**
+ * @param {number} height
+ * @param {number} many
+ * @returns {Promise<object[] | null>} the blocks up to a height, or null if the node does not retain that many
+ */
+async function recent(height, many) {
+  const enough = new AbortController(), list = [];
+  try {
+    await node.blocks(Math.max(0, height - many), enough.signal, (b) => {
+      if (b.height <= height) list.push(b);
+      if (b.height >= height) enough.abort();
+    });
+  } catch (error) {
+    if (error.status === 410) return null;
+    if (!enough.signal.aborted) throw error;
   }
+  return list;
 }
 
 /** Waits until this tab holds the lock, and then reads the event stream of blocks. */

@@ -3,9 +3,11 @@
 // end immediately; an open changefeed would occupy one of the browser's six connections to the node.
 import { Component, html } from "./html.js";
 import * as node from "./node.js";
-import { quoted } from "./sql.js";
+import { Chart, drawable } from "./chart.js";
+import { rolesOf } from "./series.js";
+import { qualified, quoted } from "./sql.js";
 import { Failure, Part, Rows } from "./parts.js";
-import { count, isNumber, some } from "./text.js";
+import { count, some } from "./text.js";
 
 const SHOWN = 12, MOST = 200; // rows shown initially, and at most
 const WHOLE = 1_000; // largest relation that a proof may include in full
@@ -13,6 +15,8 @@ const OFTEN = 1_000; // milliseconds between polls
 const LATEST = 8, NOTED = 2_000; // changes that are listed, and that are fetched at once
 const FRESH = 4_000; // milliseconds for which a change is highlighted
 const SORTED = 20_000; // largest view that is sorted by its measure
+const TIMED = 1_000_000; // largest view that is sorted by its time
+const DRAWN = 2_000; // rows in a chart over time
 
 /** Returns the visible key columns of a relation. */
 const keyOf = (relation) => relation.key.filter((k) => k < relation.columns.length);
@@ -27,13 +31,13 @@ export function measure(relation) {
 /** Returns a query for the most interesting rows: the newest, the largest, or the first by key. */
 export function question(relation, limit = MOST) {
   if (relation.kind === "stream") {
-    return `SELECT weir_offset, * FROM ${relation.text} WHERE weir_offset >= ${Math.max(0, relation.next - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
+    return `SELECT weir_offset, * FROM ${qualified(relation)} WHERE weir_offset >= ${Math.max(0, relation.next - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
   }
-  const timed = relation.columns[relation.key[0]]; // windows are sorted newest first, like late rows
+  const timed = relation.rows <= TIMED && relation.columns[rolesOf(relation.columns, relation.key).time]; // newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
-    : relation.rows <= SORTED && (timed?.type.startsWith("timestamp") ? timed : relation.columns[measure(relation)])?.name;
+    : (timed || (relation.rows <= SORTED && relation.columns[measure(relation)]))?.name;
   const order = by ? ` ORDER BY ${quoted(by)} DESC` : "";
-  return `SELECT * FROM ${relation.text}${order} LIMIT ${limit}`;
+  return `SELECT * FROM ${qualified(relation)}${order} LIMIT ${limit}`;
 }
 
 /**
@@ -43,7 +47,7 @@ export function question(relation, limit = MOST) {
 export function provable(relation, limit) {
   const { key, columns, rows, kind } = relation;
   if (kind === "stream" || !key.length || rows <= WHOLE) return question(relation, limit);
-  return `SELECT * FROM ${relation.text} ORDER BY ${key.map((k) => quoted(columns[k].name)).join(", ")} LIMIT ${limit}`;
+  return `SELECT * FROM ${qualified(relation)} ORDER BY ${key.map((k) => quoted(columns[k].name)).join(", ")} LIMIT ${limit}`;
 }
 
 /**
@@ -80,7 +84,7 @@ export class Live extends Component {
     Object.assign(this, { asking: true, asked: Date.now() });
     try {
       if (await this.changed(relation, height)) {
-        const answer = await node.query(question(relation));
+        const answer = await node.query(question(relation, rolesOf(relation.columns).time >= 0 ? DRAWN : MOST));
         if (!this.gone) this.setState({ answer, error: null });
         clearTimeout(this.timer);
         this.timer = setTimeout(() => this.setState({}), FRESH + 50); // remove the highlights
@@ -106,7 +110,7 @@ export class Live extends Component {
     }
     if (first || relation.of) return true;
     // If the changes are too many or no longer available, the rows are refreshed without highlights.
-    const list = await node.changes(relation.text, this.height, height, NOTED).catch(() => null);
+    const list = await node.changes(qualified(relation), this.height, height, NOTED).catch(() => null);
     const pairs = paired(list ?? [], this.keyOf);
     for (const { key, before } of pairs) this.marks.set(key, { at: now, before: this.marks.get(key)?.before ?? before });
     this.latest = [...pairs.reverse(), ...this.latest].slice(0, LATEST);
@@ -124,13 +128,16 @@ export class Live extends Component {
   render({ relation }, { answer, error, all }) {
     if (error && !answer) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
     if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Loading.</p><//>`;
-    const { columns, rows } = answer, by = measure(relation), stream = relation.kind === "stream";
+    const { columns } = answer, rows = answer.rows.slice(0, MOST), stream = relation.kind === "stream";
+    const keyed = stream ? [] : keyOf(relation), partial = answer.rows.length === DRAWN && relation.rows > DRAWN;
     const note = stream ? "Newest first. New rows are highlighted."
       : relation.of ? "" : "Recent changes are highlighted, with the previous value.";
     const rest = rows.length < (relation.rows ?? 0) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
-    return html`<${Part} title="Rows" note=${note}>
+    return html`${!relation.of && !relation.system && drawable(answer, keyed) && html`<${Chart} answer=${answer} keyed=${keyed}
+        first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} of the ${count(relation.rows)} rows.`} />`}
+      <${Part} title="Rows" note=${note}>
       ${rows.length ? html`<${Rows} caption="Rows" columns=${columns} rows=${all ? rows : rows.slice(0, SHOWN)} keyOf=${this.keyOf}
-        was=${this.was} bar=${by >= 0 && relation.rows <= SORTED && isNumber(columns[by].type) ? by : -1} />` : html`<p>There are no rows.</p>`}
+        was=${this.was} />` : html`<p>There are no rows.</p>`}
       ${rows.length > SHOWN && html`<button class="quiet" onClick=${() => this.setState({ all: !all })}>
         ${all ? "Show fewer" : `Show ${rest}`}</button>`}<//>
       ${this.latest.length > 0 && relation.rows > MOST && html`<${Latest} columns=${columns} latest=${this.latest} />`}`;

@@ -14,7 +14,12 @@ export class Tables {
   #asked = 0;
 
   get empty() { return this.known && this.all.every((r) => r.system); }
-  named = (text) => this.#by.get(text);
+  /** Returns the relation with a name. The schema may be omitted if no other relation has that name. */
+  named(text) {
+    if (this.#by.has(text)) return this.#by.get(text);
+    const all = this.all.filter((r) => r.name === text);
+    return all.length === 1 ? all[0] : undefined;
+  }
   /** Returns a companion of a relation, such as its late, rejected or failed rows. */
   part = (of, part) => this.all.find((r) => r.of === of.id && r.part === part);
   get views() { return this.all.filter((r) => r.kind === "view" && !r.of); }

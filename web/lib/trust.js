@@ -2,7 +2,7 @@
 // browser remembers it. It is never taken from a node without confirmation.
 import { html, Component } from "./html.js";
 import { Note } from "./parts.js";
-import { codes, plain, short } from "./text.js";
+import { codes, plain } from "./text.js";
 import * as node from "./node.js";
 
 const KEY = "weir genesis", MOST = 2_000_000; // maximum bytes of a genesis file

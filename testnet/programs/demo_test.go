@@ -1,0 +1,74 @@
+package programs
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"weir/internal/longtest"
+	"weir/testnet"
+)
+
+// weir demo --keep returns, and leaves a network of four organisations that goes on receiving
+// events until it is stopped.
+func TestKeptDemo(t *testing.T) {
+	longtest.Require(t, "builds weir and runs a network of processes")
+	binary, err := weirBinary()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ports, err := testnet.FreePortsFrom(29_500, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tmp := t.TempDir()
+	weir := func(args ...string) string {
+		t.Helper()
+		cmd := exec.Command(binary, args...)
+		cmd.Env = append(os.Environ(), "TMPDIR="+tmp)
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("weir %v: %v\n%s", args, err, out)
+		}
+		return string(out)
+	}
+	await := func(what string, holds func() bool) {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); !holds(); time.Sleep(200 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("never true: %s", what)
+			}
+		}
+	}
+	out := weir("demo", "--keep", "--base-port", strconv.Itoa(ports.PG))
+	dir := regexp.MustCompile(`down --dir (\S+)`).FindStringSubmatch(out)[1]
+	t.Cleanup(func() { weir("testnet", "down", "--dir", dir, "--remove") })
+	found := regexp.MustCompile(
+		`(?s)process (\d+) replays.*(http://\S+)/#/wall/agency\.sales\?trust=`).
+		FindStringSubmatch(out)
+	if found == nil {
+		t.Fatalf("the output names no sender or no wall:\n%s", out)
+	}
+	if regexp.MustCompile(`closed_windows\s+-+\s+0\n`).MatchString(out) {
+		t.Errorf("no window has closed:\n%s", out)
+	}
+	for _, query := range []string{
+		"SELECT 'yes' FROM weir_validators HAVING count(DISTINCT org) = 4",
+		"SELECT 'yes' FROM airports HAVING sum(flights) > 20010",
+		"SELECT 'yes' FROM agency.bookings WHERE weir_producer LIKE '%live' LIMIT 1",
+		"SELECT 'yes' FROM flights_late HAVING count(*) FILTER (WHERE flight_id = 20000) = 0",
+	} {
+		await(query, func() bool {
+			return strings.Contains(weir("sql", "--home", dir, "--node", found[2], "-c", query), "yes")
+		})
+	}
+	weir("testnet", "down", "--dir", dir)
+	await("the sender has ended", func() bool {
+		line, _ := os.ReadFile("/proc/" + found[1] + "/cmdline")
+		return len(line) == 0
+	})
+}

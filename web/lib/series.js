@@ -1,0 +1,92 @@
+// Derives the data of charts from rows: which columns are the time, the categories and the measures, and the
+// points and bars that follow. It renders nothing.
+import { compare } from "./decimal.js";
+import { isNumber, isTime } from "./text.js";
+
+/** @typedef {{name: string, type: string}} Column */
+/** @typedef {(string | null)[]} Row values in PostgreSQL's text format */
+/** @typedef {{time: number, categories: number[], measures: number[]}} Roles column indexes; time is -1 if absent */
+/** @typedef {{label: string, value: string | null}} Item */
+/** @typedef {{time: string, label: string, value: string | null}} Point */
+/**
+ * @typedef {object} Curves
+ * @property {number[]} x seconds since 1970, ascending
+ * @property {string[]} times the text of each x
+ * @property {{label: string, points: (Point | undefined)[]}[]} series with one entry for each x
+ * @property {number} omitted the number of series above the limit
+ * @property {boolean} scattered whether the points are single events, which no line should join
+ */
+
+export const SERIES = 6; // maximum lines in a chart
+
+const IDENTIFIER = /(^|_)id$|^weir_/i;
+const TIME = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d:\d\d)(\.\d+)?(?:([+-]\d\d)(:\d\d)?)?)?$/;
+
+/**
+ * Returns the seconds since 1970 of a date or timestamp, or NaN if it has no place on an axis, like infinity. A
+ * value without a time zone counts as UTC.
+ * @param {string | null} text
+ * @returns {number}
+ */
+export function seconds(text) {
+  const [, date, time = "00:00:00", fraction = "0", hours = "+00", minutes = ":00"] = TIME.exec(text ?? "") ?? [];
+  return date ? Date.parse(`${date}T${time}${hours}${minutes}`) / 1000 + Number(fraction) : NaN;
+}
+
+/**
+ * Assigns the columns of a result to their roles in a chart.
+ * @param {Column[]} columns
+ * @param {number[]} [key] the key columns of a relation
+ * @returns {Roles}
+ */
+export function rolesOf(columns, key = []) {
+  const all = columns.map((_, i) => i), keyed = key.filter((i) => i < columns.length);
+  const timed = (i) => isTime(columns[i].type), identifies = (i) => IDENTIFIER.test(columns[i].name);
+  const time = all.find((i) => timed(i) && keyed.includes(i)) ?? all.find(timed) ?? -1;
+  const measures = all.filter((i) => isNumber(columns[i].type) && !keyed.includes(i) && !identifies(i));
+  const categories = (keyed.length ? keyed : all)
+    .filter((i) => !timed(i) && !measures.includes(i) && !columns[i].name.startsWith("weir_"));
+  // In a result such as (hour, orders), the leading integer is the category.
+  if (time < 0 && !categories.length && measures.length > 1 && /int/.test(columns[measures[0]].type)) {
+    categories.push(measures.shift());
+  }
+  return { time, categories, measures };
+}
+
+/** @type {(row: Row, categories: number[]) => string} */
+export const labelOf = (row, categories) => categories.map((i) => row[i] ?? "NULL").join(" · ");
+
+/**
+ * Sorts items by value, largest first and NULL last.
+ * @type {(items: Item[]) => Item[]}
+ */
+export const ranked = (items) => items.toSorted((a, b) =>
+  (a.value === null || b.value === null ? (a.value === null) - (b.value === null) : compare(b.value, a.value)));
+
+/**
+ * Arranges points as one series for each label. Points with the same time and label are all kept, never added.
+ * @param {Point[]} points
+ * @returns {Curves}
+ */
+export function curvesOf(points) {
+  const placed = points.map((point) => ({ point, x: seconds(point.time) }))
+    .filter(({ x }) => Number.isFinite(x)).sort((a, b) => a.x - b.x);
+  const sizes = new Map();
+  for (const { point: { label, value } } of placed) sizes.set(label, (sizes.get(label) ?? 0) + Math.abs(Number(value) || 0));
+  // Many labels, of which few occur at any one time, indicate single events.
+  const scattered = sizes.size > SERIES && 3 * placed.length < sizes.size * new Set(placed.map(({ x }) => x)).size;
+  const labels = scattered ? [""] : [...sizes.keys()].sort((a, b) => sizes.get(b) - sizes.get(a)).slice(0, SERIES).sort();
+  const series = new Map(labels.map((label) => [label, []])), xs = [], times = [];
+  let first = 0; // the index of the first entry with the current time
+  for (const { point, x } of placed) {
+    const list = series.get(scattered ? "" : point.label);
+    if (!list) continue;
+    if (xs.at(-1) !== x) first = xs.length;
+    const at = Math.max(first, list.length);
+    [xs[at], times[at], list[at]] = [x, point.time, point];
+  }
+  return {
+    x: xs, times, scattered, omitted: scattered ? 0 : sizes.size - labels.length,
+    series: [...series].map(([label, list]) => ({ label, points: Array.from(xs, (_, i) => list[i]) })),
+  };
+}
