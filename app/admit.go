@@ -8,9 +8,9 @@ import (
 	"weir/stream/sql"
 )
 
-// admit refuses a transaction with a statement that the network's frozen protocol version would
-// execute incorrectly or plan without bound. It returns the planning work that such a version does
-// not meter. The error is a *tx.Reject.
+// admit refuses a transaction that the network's frozen protocol version would execute
+// incorrectly or plan without bound. It returns the planning work that such a version does not
+// meter. The error is a *tx.Reject.
 //
 // This is a node-local admission policy for CheckTx and PrepareProposal. ProcessProposal and
 // FinalizeBlock must never call it, because existing chains and proposers running earlier releases
@@ -28,6 +28,9 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 				return 0, err
 			}
 		}
+	}
+	if err := admitLabels(s, t); err != nil {
+		return 0, err
 	}
 	return planning, admitRights(s, t)
 }

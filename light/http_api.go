@@ -16,6 +16,8 @@ import (
 	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe"
+	"weir/stream/engine"
+	"weir/stream/plan"
 )
 
 // httpState is a verified state.
@@ -110,18 +112,32 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 func (d *httpBackend) Query(ctx context.Context, text string, params ...*string) (
 	*api.Result, error,
 ) {
-	out, err := answers.Query(ctx, d.Sessions, text, params...)
+	r, err := answers.EvaluateAny(ctx, d.Sessions, restrictToSystem, text, params)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	return out, nil
+	defer r.Rows.Free()
+	return r.Text(), nil
+}
+
+// systemOnly is a state in which only the system catalogs can be read.
+type systemOnly struct{ *state }
+
+func restrictToSystem(s session.State) session.State { return systemOnly{stateOf(s)} }
+
+// Query implements session.State.
+func (s systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+	if err := answers.RefuseRelations(p); err != nil {
+		return nil, err
+	}
+	return s.state.Query(p, watch)
 }
 
 // QueryArrow implements httpapi.ArrowQuerier.
 func (d *httpBackend) QueryArrow(
 	ctx context.Context, w io.Writer, warning string, q api.Query,
 ) error {
-	r, err := answers.Evaluate(ctx, d.Sessions, q.SQL, q.Params...)
+	r, err := answers.EvaluateAny(ctx, d.Sessions, restrictToSystem, q.SQL, q.Params)
 	if err != nil {
 		return answers.Error(err)
 	}

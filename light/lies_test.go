@@ -134,6 +134,7 @@ func TestLies(t *testing.T) {
 		"promise": testPromise, "console": testConsole, "token": testToken,
 		"sealed": testSealed, "lane": testLane, "joins": testJoins,
 		"replicas": testReplicas, "fetch limit": testFetchLimit,
+		"past beyond the trust period": testPastBeyondTrustPeriod,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

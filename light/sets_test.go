@@ -3,7 +3,9 @@ package light
 import (
 	"bytes"
 	"crypto/ed25519"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -127,5 +129,31 @@ func testSets(t *testing.T, w *world) {
 				t.Errorf("beside an honest node: %s, %v", got, err)
 			}
 		})
+	}
+}
+
+// testPastBeyondTrustPeriod checks that keys that were valid only long ago cannot forge a past
+// header: here they hand over to validators that the network never had.
+func testPastBeyondTrustPeriod(t *testing.T, w *world) {
+	c := newFakeValidators(t, w)
+	g := *w.root.Genesis
+	c.keys[g.Set[0].Address()], c.before = w.key, g.Set
+	forger := w.headers(t, func(way *ranges.HeaderChain) {
+		if way.Chain.Final.Header.Height == early {
+			c.way(way)
+		}
+	})
+	query := fmt.Sprint("SELECT count(*) FROM usage AS OF HEIGHT ", early-1)
+	for url, honest := range map[string]bool{w.url: true, forger: false} {
+		g := g
+		n := w.light(t, comet.Root{Genesis: &g}, url)
+		if _, err := n.ask(t, "SELECT 1"); err != nil {
+			t.Fatal(err)
+		}
+		g.Time.Seconds -= 15 * 24 * 3600 // as if the light node had followed the network since then
+		got, err := n.ask(t, query)
+		if honest && err != nil || !honest && !strings.Contains(fmt.Sprint(err), "former validators") {
+			t.Errorf("honest %v: %s, %v", honest, got, err)
+		}
 	}
 }

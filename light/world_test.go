@@ -162,11 +162,12 @@ func (n *lightNode) ask(t testing.TB, text string) (string, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), n.timeout)
 	defer cancel()
-	r, err := answers.Query(ctx, n.sessions, text)
+	r, err := answers.Evaluate(ctx, n.sessions, text)
 	if err != nil {
 		return "", answers.Error(err)
 	}
-	return rows(r), nil
+	defer r.Rows.Free()
+	return rows(r.Text()), nil
 }
 
 func rows(r *api.Result) (out string) {

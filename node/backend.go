@@ -253,11 +253,8 @@ func (b *backend) evaluate(ctx context.Context, text string, params []*string) (
 	if b.app.Snapshot() == nil {
 		return nil, notFound("the network has no block yet")
 	}
-	if r, err = answers.Evaluate(ctx, b.sessions, text, params...); err != nil {
-		r, err = b.inSession(ctx, text, params, err)
-		return r, apiError(err)
-	}
-	return r, nil
+	r, err = answers.EvaluateAny(ctx, b.sessions, restrictToSystem, text, params)
+	return r, apiError(err)
 }
 
 // Prove implements httpapi.Querier.

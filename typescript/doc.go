@@ -1,3 +1,3 @@
 // Package typescript has no Go code. Its tests build the npm package weir-sql, which is in this
-// directory, and run that package's tests in Node and Chromium. They must never change the checkout.
+// directory, and run its tests in Node and Chromium. They must never change the checkout.
 package typescript

@@ -43,6 +43,11 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej
 	}
+	if b.x.Rules.EnumOrder {
+		if rej = b.checkEnumLabels(rel.Def, e.cols); rej != nil {
+			return nil, rej
+		}
+	}
 	e.classify(b)
 	if rej = e.checkAtomic(b); rej != nil {
 		return nil, rej

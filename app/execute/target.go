@@ -4,6 +4,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/stream/catalog"
+	"weir/stream/value"
 )
 
 // target returns the relation that a batch writes to, after checking its kind and schema version.
@@ -25,6 +26,11 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 		return nil, rej
 	}
 	return rel, nil
+}
+
+// checkEnumLabels rejects signed rows with a text that is not a label of its enum.
+func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
+	return replicated.CheckLabels(b.s.Catalog(), def, cols, b.x.Rules.EnumOrder)
 }
 
 // checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier

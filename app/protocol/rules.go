@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 4 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 5 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -98,7 +98,8 @@ type Rules struct {
 	// RowOrder: rows keep the order of VALUES, set-returning functions and ordered subqueries, and
 	// a WITH query with volatile functions is evaluated once.
 	RowOrder bool
-	// EnumOrder: enums sort in the order of their labels everywhere.
+	// EnumOrder: enums sort in the order of their labels everywhere, and signed rows can hold no
+	// other text in a stream's enum column or in an array of enums.
 	EnumOrder bool
 	// SessionZones: a statement carries its session's time zone and date style, and times can be
 	// infinite.

@@ -53,9 +53,7 @@ type Follower struct {
 // New returns a Follower. It resumes from the header saved in Dir, if there is one.
 func New(o Options) (*Follower, error) {
 	f := &Follower{Options: o, advanced: make(chan struct{}), hurry: make(chan struct{}, 1)}
-	if g := o.Root.Genesis; g != nil {
-		f.trusted = toTime(g.Time)
-	}
+	f.trusted = f.rootTime()
 	return f, f.restore()
 }
 
@@ -222,7 +220,7 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	if err != nil {
 		return nil, err
 	}
-	root, height := f.Root, state+1
+	root, height, since := f.Root, state+1, f.rootTime()
 	if state < 1 || height > newest.Header.Height || height < root.Height {
 		return nil, &api.Error{SQLState: "22023", Message: fmt.Sprintf(
 			"height %d cannot be verified from this trust root: only heights %d to %d can", state,
@@ -235,7 +233,7 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 			return h, nil
 		}
 		if h.Header.Height < height {
-			root = h.Root()
+			root, since = h.Root(), h.Time()
 		}
 	}
 	f.mu.Unlock()
@@ -248,6 +246,9 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	})
 	if err == nil {
 		err = f.witness(ctx, root, head, from)
+	}
+	if err == nil && expired(since) {
+		err = f.confirmPast(ctx, head, newest)
 	}
 	if why := f.failIfFatal(err); why != nil {
 		return nil, stoppedError(why)

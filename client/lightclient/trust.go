@@ -1,6 +1,8 @@
 package lightclient
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"weir/client/api"
+	"weir/client/verify"
 	"weir/client/verify/comet"
 )
 
@@ -34,13 +38,63 @@ func (e *Expired) Error() string {
 		e.Head.Header.Hash(), e.Again)
 }
 
+// rootTime returns the time of the genesis file. It is zero for a trusted header, which the user
+// vouches for.
+func (f *Follower) rootTime() time.Time {
+	if g := f.Root.Genesis; g != nil {
+		return toTime(g.Time)
+	}
+	return time.Time{}
+}
+
+func expired(since time.Time) bool { return !since.IsZero() && time.Since(since) > TrustPeriod }
+
+// confirmPast checks a past header that was verified from an expired root. Unless its signers are
+// still the validators, or witnesses have confirmed it, the newest header must prove it.
+func (f *Follower) confirmPast(ctx context.Context, past, newest *Head) error {
+	if past.Witnesses >= Witnesses ||
+		bytes.Equal(past.Header.ValidatorsHash, newest.Header.ValidatorsHash) {
+		return nil
+	}
+	return f.proveAncestor(ctx, past, newest)
+}
+
+// proveAncestor checks that the header tree of newest, or of a later header, contains past.
+func (f *Follower) proveAncestor(ctx context.Context, past, newest *Head) error {
+	root, height := newest.Root(), past.Header.Height
+	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) error {
+		b, err := n.Client.Above(ctx, height, root.Height)
+		if err != nil {
+			return err
+		}
+		above, err := verify.DecodeAbove(b)
+		if err == nil {
+			_, err = above.Chain.Verify(&root)
+		}
+		if err != nil {
+			return AsInvalidResponse(err, "headers", height, b)
+		}
+		// A mismatch does not ban this node: the past header may have come from another one.
+		return above.VerifyAncestor(&past.Header, &above.Chain.Final.Header)
+	})
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	return &api.Error{
+		SQLState: "55000",
+		Message: fmt.Sprintf("header %d is signed by former validators, whose keys are no longer "+
+			"trusted, and header %d does not prove it: %s", height, root.Height, Plain(err.Error())),
+		Hint: "Try again after the next checkpoint, or name two more nodes as witnesses.",
+	}
+}
+
 // checkTrustPeriod rejects the first header after a gap longer than TrustPeriod, unless at least
 // two witnesses have confirmed it.
 func (f *Follower) checkTrustPeriod(h *Head) error {
 	f.mu.Lock()
 	since := f.trusted
 	f.mu.Unlock()
-	if since.IsZero() || time.Since(since) <= TrustPeriod || h.Witnesses >= Witnesses {
+	if !expired(since) || h.Witnesses >= Witnesses {
 		f.mu.Lock()
 		f.trusted = h.Time()
 		f.mu.Unlock()

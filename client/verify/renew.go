@@ -96,6 +96,11 @@ func Renew(file []byte, a *Above) ([]byte, error) {
 	return Build(e)
 }
 
+// VerifyAncestor verifies that a header is in the header tree of top, which must be trusted.
+func (t *Tree) VerifyAncestor(old, top *comet.Header) error {
+	return (&Old{*old, *t}).verifyAncestor(top)
+}
+
 // verifyAncestor verifies that the old header is in the header tree of top, the last header of the
 // chain.
 func (o *Old) verifyAncestor(top *comet.Header) error {

@@ -62,18 +62,6 @@ func Evaluate(
 	return out, nil
 }
 
-// Query is Evaluate followed by Text.
-func Query(
-	ctx context.Context, n *session.Sessions, text string, params ...*string,
-) (*api.Result, error) {
-	r, err := Evaluate(ctx, n, text, params...)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Rows.Free()
-	return r.Text(), nil
-}
-
 // Text returns the result in text format. It stops one row beyond what the API sends as JSON.
 func (r *Result) Text() *api.Result {
 	out := &api.Result{

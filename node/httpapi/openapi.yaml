@@ -410,7 +410,7 @@ components:
     Height: { type: integer, format: int64, minimum: 1 }
     Hex: { type: string, pattern: "^([0-9a-f]{2})*$", description: Bytes in hexadecimal. }
     Name: { type: string, minLength: 1, description: "A name as in SQL, optionally with its schema.", examples: [orders] }
-    Row: { type: array, items: { type: [string, "null"] }, description: "One value for each column, in PostgreSQL's text format." }
+    Row: { type: array, items: { type: [string, "null"] }, description: "One value for each column, in PostgreSQL's text format. A `char(n)` has no trailing spaces." }
     Query:
       type: object
       required: [sql]

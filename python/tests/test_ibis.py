@@ -51,6 +51,7 @@ def sales(ids):
     )
 
 
+NANOS = pa.schema({"ts": pa.timestamp("ns")})
 EARLIER, LATER = sales(range(150)), sales(range(150, 240))
 
 
@@ -61,9 +62,11 @@ def site(tmp_path_factory):
     metadata = tmp_path_factory.mktemp("site") / "weir_sql-0.dist-info"
     metadata.mkdir()
     module = project["entry-points"]["ibis.backends"]["weir"]
+    (metadata / "METADATA").write_text("Name: weir-sql\nVersion: 0\n")
     (metadata / "entry_points.txt").write_text(f"[ibis.backends]\nweir = {module}\n")
     with pytest.MonkeyPatch.context() as patch:
         patch.syspath_prepend(metadata.parent)
+        ibis.util.backend_entry_points.cache_clear()
         yield metadata.parent
 
 
@@ -90,6 +93,7 @@ def verified(network):
 @pytest.fixture(scope="module")
 def duck():
     duck = ibis.duckdb.connect()
+    duck.raw_sql("SET lambda_syntax = 'ENABLE_SINGLE_ARROW'")  # which Ibis 12 generates
     duck.create_table("sales", pa.concat_tables([EARLIER, LATER]))
     duck.create_table("shops", SHOPS)
     return duck
@@ -235,7 +239,7 @@ def test_windows_over_windows_and_over_a_computed_time(con, views, duck):
 def test_a_window_is_emitted_once_when_it_closes(con, kind):
     name = ibis.util.gen_name("meter")
     t = con.create_stream(
-        name, schema={"ts": kind, "kwh": "int32"}, watermark=ibis.watermark("ts", 5 * MINUTE)
+        name, schema={"ts": kind, "kwh": "int32"}, watermark=ibis.watermark("ts", ibis.interval(minutes=5))
     )
     hourly = t.window_by("ts").tumble(size=HOUR).agg(kwh=_.kwh.sum())
     closed = con.create_materialized_view(f"{name}_hourly", hourly, emit_on_window_close=True)
@@ -386,7 +390,7 @@ def in_python(x: int) -> int:
             ),
             "multiple",
         ),
-        (lambda t: ibis.memtable({"ts": [pd.Timestamp(1)]}).join(t, "ts"), "rounded"),
+        (lambda t: ibis.memtable(pa.table({"ts": [pd.Timestamp(1)]}, NANOS)).join(t, "ts"), "rounded"),
     ],
 )
 def test_what_weir_lacks_is_refused(con, views, build, message):

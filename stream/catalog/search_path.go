@@ -137,13 +137,16 @@ func (c *Catalog) Lookup(name string) *Relation {
 	return nil
 }
 
-// Find resolves a relation name that a client passes outside SQL, either unqualified or as
-// schema.name. It returns nil if there is no such relation.
+// Find resolves a relation name that a client passes outside SQL: the exact name, or else name or
+// schema.name in SQL's syntax. It returns nil if there is no such relation.
 func (c *Catalog) Find(text string) *Relation {
 	if r := c.Lookup(text); r != nil {
 		return r
 	}
-	if parts := Dotted(text); len(parts) == 2 {
+	switch parts := Dotted(text); len(parts) {
+	case 1:
+		return c.Lookup(parts[0])
+	case 2:
 		if id, ok := c.SchemaNamed(parts[0]); ok {
 			return c.byName[Name{id, parts[1]}]
 		}

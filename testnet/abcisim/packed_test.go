@@ -46,6 +46,17 @@ func packedSpec(t *testing.T, payload []byte) tx.Spec {
 
 // batchOf200 sends 200 rows as the next batch of a relation's lane, and returns the result code.
 func (x *Script) batchOf200(relation string, s tx.Spec) uint32 {
+	x.Block([][]byte{x.signedBatchOf200(relation, s)})
+	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
+		return rej.Code
+	}
+	lane, _ := x.lane(x.nodes[0].app.Snapshot().Catalog.Find(relation).ID)
+	lane.last, lane.hash = lane.last+200, sha256.Sum256(s.Payload)
+	return 0
+}
+
+// signedBatchOf200 returns a transaction with the next batch of a relation's lane.
+func (x *Script) signedBatchOf200(relation string, s tx.Spec) []byte {
 	def := x.nodes[0].app.Snapshot().Catalog.Find(relation)
 	lane, writer := x.lane(def.ID)
 	s.Relation, s.SchemaVersion, s.Writer = def.ID, 1, writer
@@ -54,12 +65,7 @@ func (x *Script) batchOf200(relation string, s tx.Spec) uint32 {
 	if !def.Log() {
 		op = tx.ChangeOp(s)
 	}
-	x.Block([][]byte{x.Sign([]*weirv1.Operation{op}, s.Payload)})
-	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
-		return rej.Code
-	}
-	lane.last, lane.hash = lane.last+200, sha256.Sum256(s.Payload)
-	return 0
+	return x.Sign([]*weirv1.Operation{op}, s.Payload)
 }
 
 // TestPackedRows checks that views, history and proofs do not depend on how rows are compressed,

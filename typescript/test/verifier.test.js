@@ -17,7 +17,6 @@ const VALUES = [
   ["double precision", "0.30000000000000004", "1e15", "-0", "0.00001", "123456789012345"],
   ["text", "", "日本 😀", "\ufeffa"],
   ["varchar(3)", "a ", "äöü"],
-  ["char(4)", "é", "abcd"],
   ["bytea", "\\x", "\\x00ff00"],
   ["date", "4714-11-24 BC", "5874897-12-31", "2024-02-29"],
   ["time(3)", "24:00", "01:02:03.004"],
@@ -33,7 +32,11 @@ const VALUES = [
   ["numeric(4,1)[]", "{1.5,-2}"],
   ["inet", "10.0.0.1/32", "::1"],
 ];
-const SINCE_2 = [["bigint[]", "{{1,2},{3,NULL}}", "[-1:0]={7,8}"], ["jsonb", "1e60"]];
+const SINCE_2 = [
+  ["bigint[]", "{{1,2},{3,NULL}}", "[-1:0]={7,8}"],
+  ["jsonb", "1e60"],
+  ["char(4)", "é", "abcd"],
+];
 const SINCE_3 = [["date", "infinity"], ["timestamptz", "-infinity"], ["jsonb", "[1.50]"], ["varchar", "a"]];
 
 for (const protocol of [1, 2, 3]) {
@@ -63,7 +66,7 @@ for (const protocol of [1, 2, 3]) {
       const metadata = "weir_offset, weir_height, weir_time, weir_producer";
       await sql.assertSame(await verifier.range("logged", { metadata: true }), `SELECT *, ${metadata} FROM logged ORDER BY id`);
       assert.deepEqual(table.rows[0].c5, new Decimal(31608n, 2));
-      assert.deepEqual(table.rows[0].c15, new Timestamp(-1n));
+      assert.deepEqual(table.rows[0].c14, new Timestamp(-1n));
       assert.equal(table.rows[1].c3, 2n ** 63n - 1n);
       for (const row of table.rows) {
         const key = keyed.map((i) => row[`c${i}`]);
@@ -98,7 +101,7 @@ for (const protocol of [1, 2, 3]) {
         );
       }
       assert.equal((await verifier.get("public.T", [1, "0.50"])).row.c, 1);
-      assert.equal((await verifier.get("t", [1, "0.51"])).row, null);
+      assert.equal((await verifier.get('"t"', [1, "0.51"])).row, null);
       assert.equal((await sql.verifier({ maxRows: 120 }).range("t")).rows.length, 120);
       await assert.rejects(sql.verifier({ maxRows: 119 }).range("t"), { sqlstate: "54000" });
       await assert.rejects(verifier.get("t", 1), { sqlstate: "22023", message: /\(a, b\)/ });
@@ -134,7 +137,7 @@ for (const protocol of [1, 2, 3]) {
       const minHeight = await sql.execute(`
         INSERT INTO s VALUES (1, '2020-01-01 10:00Z'), (2, '2020-01-01 11:00Z');
         INSERT INTO s VALUES (3, '2020-01-01 09:00Z'), (5, '2020-01-01 12:00Z');
-        ALTER TABLE s ADD COLUMN note text DEFAULT 'old';
+        ALTER STREAM s ADD COLUMN note text DEFAULT 'old';
         INSERT INTO s SELECT n, '2020-01-02', repeat('new', 50) FROM generate_series(6, 300) n;`);
       for (const [gte, lt] of [[0, 999], [1, 3], [2, 3], [2, 4], [4, 4], [298, 299], [299, 400]]) {
         const where = `weir_offset >= ${gte} AND weir_offset < ${lt} ORDER BY weir_offset`;

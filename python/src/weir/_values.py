@@ -15,6 +15,15 @@ from weir import errors
 Params = Sequence[Any]
 """The values of $1, $2, ..."""
 
+_NANOSECONDS = {
+    "hours": 3600 * 10**9,
+    "minutes": 60 * 10**9,
+    "seconds": 10**9,
+    "milliseconds": 10**6,
+    "microseconds": 10**3,
+    "nanoseconds": 1,
+}
+
 
 def parameters(params: Params) -> list[Any]:
     if isinstance(params, str | bytes | Mapping):
@@ -25,15 +34,29 @@ def parameters(params: Params) -> list[Any]:
 
 
 def native(value: Any) -> Any:
-    """Unwraps the values of NumPy, and turns pandas' missing values into None."""
+    """Unwraps the values of NumPy and pandas, and turns pandas' missing values into None."""
     kind = type(value)
     if kind.__name__ in ("NAType", "NaTType"):
         return None
+    if kind.__name__ == "DateOffset":
+        return _interval(value)
     if kind.__module__ != "numpy":
         return value
     if value.dtype.kind in "mM" and value.ndim == 0:  # tolist() makes nanoseconds an integer
         return pa.array(value.reshape(1), from_pandas=True)[0].as_py()
     return value.tolist()
+
+
+def _interval(offset: Any) -> pa.MonthDayNano:
+    """Converts a pandas.DateOffset, unless it sets a field of a date, as day=1 does."""
+    fields = {name: offset.n * value for name, value in offset.kwds.items()} or {"days": offset.n}
+    months = 12 * fields.pop("years", 0) + fields.pop("months", 0)
+    days = 7 * fields.pop("weeks", 0) + fields.pop("days", 0)
+    nanoseconds = sum(size * fields.pop(unit, 0) for unit, size in _NANOSECONDS.items())
+    parts = [months, days, nanoseconds]
+    if fields or offset.normalize or any(part != int(part) for part in parts):
+        raise errors.DataError("42804", f"{offset!r} is not an interval")
+    return pa.MonthDayNano(list(map(int, parts)))
 
 
 def json_text(value: Any) -> str:

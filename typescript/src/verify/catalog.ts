@@ -117,9 +117,10 @@ export async function failuresOf(
   return [...failures.values()];
 }
 
-/** Splits schema.name. As in SQL, the parts are folded to lower case unless they are quoted. */
+/** Splits name or schema.name. As in SQL, the parts are folded to lower case unless they are quoted. */
 function splitName(text: string): string[] {
-  const parts = /^("(?:[^"]|"")+"|[^".]+)\.("(?:[^"]|"")+"|[^".]+)$/.exec(text)?.slice(1) ?? [];
+  const match = /^(?:("(?:[^"]|"")+"|[^".]+)\.)?("(?:[^"]|"")+"|[^".]+)$/.exec(text);
+  const parts = match?.slice(match[1] ? 1 : 2) ?? [];
   return parts.map((part) =>
     part[0] === '"'
       ? part.slice(1, -1).replaceAll('""', '"')
@@ -179,9 +180,11 @@ export class Catalog {
   async find(name: RelationName, searchPath: readonly string[]): Promise<Relation> {
     const dotted = typeof name === "string" ? splitName(name) : [name.schema, name.name];
     const candidates = typeof name === "string" ? searchPath.map((schema) => [schema, name]) : [];
-    if (dotted.length > 0) candidates.push(dotted);
+    if (dotted.length === 2) candidates.push(dotted);
+    else if (dotted.length === 1) candidates.push(...searchPath.map((at) => [at, dotted[0]]));
     for (const [schemaName, relationName] of candidates) {
-      const schema = await this.schemaId(schemaName);
+      const system = schemaName === "pg_catalog" && relationName.startsWith("weir_");
+      const schema = system ? 0 : await this.schemaId(schemaName);
       const ids =
         schema === undefined ? [] : await this.named(schema, CatalogLeaf.Definition, relationName);
       if (ids.length === 0) continue;

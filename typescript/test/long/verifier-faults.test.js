@@ -89,7 +89,7 @@ test("a node that omits a row is caught", async () => {
   const bounds = { gte: 5, lt: 9 };
   await assert.rejects(misled(replacing(intKey(5), intKey(6))).range("t", bounds), refusal("proof"));
   await assert.rejects(misled(replacing(intKey(5), intKey(6))).get("t", 5), refusal("proof"));
-  const offsets = (from) => `01${from.toString(16).padStart(16, "0")}7fffffffffffffff`;
+  const offsets = (from) => `${from.toString(16).padStart(16, "0")}7fffffffffffffff`;
   await assert.rejects(misled(replacing(offsets(0), offsets(2))).range("s"), refusal("proof"));
   await assert.rejects(misled(replacing(intKey(9), intKey(8))).range("t", bounds), refusal("proof"));
 });
@@ -104,7 +104,8 @@ test("a node that answers in small pages gives the same results", async () => {
     return concat(body.subarray(0, reader.position), [0, 0, 0, 3, 0, 0, 0]);
   });
   await sql.assertSame(await paging.range("t", { lt: 20 }), "SELECT * FROM t WHERE k < 20 ORDER BY k");
-  assert.deepEqual(await feed(paging, "t"), await feed(sql.verifier(), "t"));
+  const changes = async (verifier) => (await feed(verifier, "t")).flatMap((part) => part.changes);
+  assert.deepEqual(await changes(paging), await changes(sql.verifier()));
 });
 
 test("a node that replays an old state is caught", async () => {

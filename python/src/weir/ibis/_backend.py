@@ -355,7 +355,7 @@ class Backend(
     ) -> None:
         """Waits until a materialized view has finished its backfill, and raises if it cannot."""
         started = time.monotonic()
-        while self._is_backfilling(name):
+        while self._is_backfilling(self._name(name, database)):
             if timeout is not None and time.monotonic() - started >= timeout:
                 raise TimeoutError(f"{name} is still backfilling: call wait_for_view to wait on")
             time.sleep(_POLL_SECONDS)
@@ -363,8 +363,11 @@ class Backend(
         self.con.query(f"SELECT 1 FROM {self._name(name, database)} LIMIT 1")
 
     def _is_backfilling(self, name: str) -> bool:
-        # weir_views has no schemas, so this includes views of the same name in other schemas.
-        views = self.con.query("SELECT state, reason, next FROM weir_views WHERE name = $1", [name])
+        views = self.con.query(
+            "SELECT state, reason, next FROM weir_views"
+            " WHERE to_regclass(format('%I.%I', schema, name)) = to_regclass($1)",
+            [name],
+        )
         for state, reason, replacement in views.rows:
             if replacement is not None and replacement.startswith("suspended"):
                 raise exc.IbisError(f"the new query of {name} is {replacement}: see weir_views")

@@ -65,7 +65,9 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
         would not have the schema of its expression.
         """
         table = expr.as_table()
-        query = SQLGlotCompiler.to_sqlglot(self, table, limit=limit, params=params)
+        # Ibis shares nodes within the tree, and sqlglot then rewrites the wrong occurrence: n / 4
+        # would lose its cast, and become an integer division. A copy shares none.
+        query = SQLGlotCompiler.to_sqlglot(self, table, limit=limit, params=params).copy()
         schema = table.schema()
         casts = [_may_differ(table.op(), name) for name in schema]
         if not any(casts):

@@ -1,4 +1,4 @@
-package node
+package answers
 
 import (
 	"context"
@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/batch"
-	"weir/stream/engine"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -20,13 +18,21 @@ import (
 // sessionSQLStates lists the SQLSTATEs with which a statement fails when it is not a query over the
 // network's relations. A session can answer some of those statements: EXPLAIN, SHOW and queries
 // over the system catalogs.
-var sessionSQLStates = []string{"25006", "42P01", "42883", "42703"}
+var sessionSQLStates = []string{"25006", "42P01", "42883", "42703", "0A000"}
 
-// inSession retries, in an anonymous session, an HTTP statement that failed as a plain query. If a
-// session cannot answer it either, inSession returns the original error.
-func (b *backend) inSession(ctx context.Context, text string, params []*string, refused error) (
-	*answers.Result, error,
-) {
+// Restrict returns a state whose queries fail if RefuseRelations does. Read privileges for HTTP
+// callers are checked by Evaluate only, and an anonymous session must not bypass them.
+type Restrict func(session.State) session.State
+
+// EvaluateAny is Evaluate, but retries in an anonymous session a statement that failed as a plain
+// query. If a session cannot answer it either, it returns the original error.
+func EvaluateAny(
+	ctx context.Context, n *session.Sessions, restrict Restrict, text string, params []*string,
+) (*Result, error) {
+	r, refused := Evaluate(ctx, n, text, params...)
+	if refused == nil {
+		return r, nil
+	}
 	no, ok := errors.AsType[*pgwire.Error](session.ClientError(refused))
 	if !ok || !slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
@@ -34,11 +40,11 @@ func (b *backend) inSession(ctx context.Context, text string, params []*string, 
 	if err := authn.RequireAuthenticated(ctx); err != nil {
 		return nil, err
 	}
-	at, err := b.sessions.Node.Newest(ctx, 0)
+	at, err := n.Node.Newest(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	anonymous := b.sessions.Anonymous(&systemOnly{at.(*state)})
+	anonymous := n.Anonymous(restrict(at))
 	defer anonymous.Close()
 	stmts, err := anonymous.Parse(text)
 	if err != nil || len(stmts) != 1 {
@@ -53,7 +59,7 @@ func (b *backend) inSession(ctx context.Context, text string, params []*string, 
 		return nil, err
 	}
 	rows := &collectedRows{}
-	out := &answers.Result{Height: at.Height(), Rows: heldRows{&rows.rows}}
+	out := &Result{Height: at.Height(), Rows: heldRows{&rows.rows}}
 	for _, c := range p.Columns() {
 		out.Fields = append(out.Fields, value.Field{Name: c.Name, Type: c.Type})
 		rows.rows.Cols = append(rows.rows.Cols, value.NewVec(c.Type, 0))
@@ -69,36 +75,8 @@ func (b *backend) inSession(ctx context.Context, text string, params []*string, 
 	return out, nil
 }
 
-// systemOnly is a state that refuses to read the network's relations, so that only the system
-// catalogs are visible. Read privileges for HTTP callers are checked on the ordinary query path
-// only, and this path must not bypass them.
-type systemOnly struct{ *state }
-
-var _ session.Inspector = (*systemOnly)(nil)
-
-// Query implements session.State.
-func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if err := s.reads(p); err != nil {
-		return nil, err
-	}
-	return s.state.Query(p, watch)
-}
-
-// Find implements session.Finder. It declines the point lookup, so that Query can refuse to read
-// the relation.
-func (s *systemOnly) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
-
-// Analyze implements session.Inspector.
-func (s *systemOnly) Analyze(p plan.Node, clock func() int64, watch func(held int64) error) (
-	*engine.Answer, *engine.Drawing, error,
-) {
-	if err := s.reads(p); err != nil {
-		return nil, nil, err
-	}
-	return s.state.Analyze(p, clock, watch)
-}
-
-func (s *systemOnly) reads(p plan.Node) error {
+// RefuseRelations returns an error if a plan reads any of the network's relations.
+func RefuseRelations(p plan.Node) error {
 	if len(plan.Inputs(p)) == 0 {
 		return nil
 	}
@@ -148,7 +126,7 @@ func (c *collectedRows) Notice(n *pgwire.Error) error {
 	return nil
 }
 
-// heldRows implements answers.Rows over a batch.
+// heldRows implements Rows over a batch.
 type heldRows struct{ rows *batch.Batch }
 
 func (h heldRows) Len() int { return h.rows.Len }

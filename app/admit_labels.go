@@ -1,0 +1,46 @@
+package app
+
+import (
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/zstd"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// admitLabels refuses signed rows with a text that is not a label of its enum. Protocol version 2
+// stores such a text in a stream or in an array.
+func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
+	defer Recover(&err)
+	if s.Rules().EnumOrder || hasStatement(t) { // a statement may add the label
+		return nil
+	}
+	for i := range t.Batches {
+		b := &t.Batches[i]
+		rel := s.WithEnums(b.Lane.Relation)
+		if rel == nil {
+			continue
+		}
+		if rej := replicated.CheckLabels(s.Catalog, rel.Def, batchColumns(rel, t, b), true); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// batchColumns decodes a batch. It returns nil for a malformed one, which block execution rejects.
+func batchColumns(rel *replicated.Relation, t *tx.Tx, b *tx.Batch) (cols []*value.Vec) {
+	if b.SchemaVersion < 1 || b.SchemaVersion > rel.Def.Version {
+		return nil
+	}
+	raw, rej := b.Unpack(t, new(zstd.Decoder))
+	switch {
+	case rej != nil:
+	case b.Change && rel.Def.Kind == catalog.Table:
+		_, cols, _, _ = table.DecodeChanges(rel, b.SchemaVersion, raw, int(b.Rows))
+	case !b.Change && rel.Def.Kind == catalog.Stream:
+		cols, _, _ = rel.Log.DecodeUnpacked(b.SchemaVersion, raw, int(b.Rows), nil)
+	}
+	return cols
+}

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"weir/node/answers"
+	"weir/node/session"
+	"weir/stream/engine"
+	"weir/stream/plan"
+)
+
+// systemOnly is a state that refuses to read the network's relations, so that only the system
+// catalogs are visible.
+type systemOnly struct{ *state }
+
+var _ session.Inspector = (*systemOnly)(nil)
+
+func restrictToSystem(s session.State) session.State { return &systemOnly{s.(*state)} }
+
+// Query implements session.State.
+func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+	if err := answers.RefuseRelations(p); err != nil {
+		return nil, err
+	}
+	return s.state.Query(p, watch)
+}
+
+// Find implements session.Finder. It declines the point lookup, so that Query can refuse to read
+// the relation.
+func (s *systemOnly) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
+
+// Analyze implements session.Inspector.
+func (s *systemOnly) Analyze(p plan.Node, clock func() int64, watch func(held int64) error) (
+	*engine.Answer, *engine.Drawing, error,
+) {
+	if err := answers.RefuseRelations(p); err != nil {
+		return nil, nil, err
+	}
+	return s.state.Analyze(p, clock, watch)
+}

@@ -1,0 +1,44 @@
+package abcisim
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"weir/app/protocol"
+	"weir/app/tx"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+// TestSignedRowsStoreNoUnknownLabel checks that version 3 rejects a text that is not a label of its
+// enum. Version 2 must still execute such a batch, so its nodes refuse it in CheckTx.
+func TestSignedRowsStoreNoUnknownLabel(t *testing.T) {
+	for _, version := range []uint32{2, 3} {
+		x := NewScript(t, fmt.Sprint("version=", version))
+		x.Exec("CREATE TYPE mood AS ENUM ('sad', 'ok')", false)
+		x.Exec("CREATE STREAM s (m mood); CREATE STREAM lists (m mood[])", false)
+		x.Exec("CREATE TABLE t (m mood[] PRIMARY KEY)", false)
+		for _, name := range []string{"s", "lists", "t"} {
+			typ := x.App().Snapshot().Catalog.Find(name).Columns[0].Type
+			for _, label := range []string{"ok", "angry"} {
+				d := value.NewText(label)
+				if typ.Kind == value.Array {
+					d = value.NewArray(typ.ElemType(), []value.Datum{value.NullDatum, d})
+				}
+				cols := []*value.Vec{value.FromDatums(typ, slices.Repeat([]value.Datum{d}, 200)...)}
+				spec := tx.Spec{Payload: row.EncodePayload(cols, 200)}
+				if name == "t" {
+					spec.Payload = row.EncodeChanges(slices.Repeat([]row.Op{row.OpUpsert}, 200), cols, 200)
+				}
+				inBlocks, unknown := protocol.For(version).EnumOrder, label == "angry"
+				refused := unknown && !inBlocks && x.CheckTx(x.signedBatchOf200(name, spec)) != 0
+				rejected := x.batchOf200(name, spec) != 0
+				if rejected != (unknown && inBlocks) || refused != (unknown && !inBlocks) {
+					t.Errorf("version %d, %s in %s: refused %v, rejected %v",
+						version, label, name, refused, rejected)
+				}
+			}
+		}
+	}
+}
