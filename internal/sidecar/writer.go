@@ -229,7 +229,8 @@ func (w *writer) checkOmitted(ctx context.Context, column string) error {
 
 func (w *writer) readDefaults(ctx context.Context, into map[string]bool, _ []byte) (reply, error) {
 	res, err := w.conn.reader.Query(ctx, fmt.Sprintf("SELECT attname FROM pg_catalog.pg_attribute "+
-		"WHERE attrelid = %d AND atthasdef AND attgenerated = ''", w.schema.Relation.ID))
+		"WHERE attrelid = %d AND (atthasdef OR attidentity <> '') AND attgenerated = ''",
+		w.schema.Relation.ID))
 	if err != nil {
 		return reply{}, err
 	}

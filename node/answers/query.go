@@ -7,10 +7,12 @@ import (
 
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/client/arrowipc"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/batch"
+	"weir/stream/engine"
 	"weir/stream/value"
 )
 
@@ -42,16 +44,24 @@ func Evaluate(
 	if err != nil {
 		return nil, err
 	}
-	a, missing, err := n.Answer(ctx, q)
-	if err != nil {
-		return nil, err
-	}
 	out := &Result{
-		Height: q.State.Height(), Settings: q.Settings, Rows: a,
+		Height: q.State.Height(), Settings: q.Settings,
 		Check: func() error { return session.CheckErased(q.State, q.Plan) },
 	}
 	for _, f := range q.Columns {
 		out.Fields = append(out.Fields, value.Field{Name: f.Name, Type: f.Type})
+	}
+	var missing []*pgwire.Error
+	if q.Draws {
+		var rows *engine.Rows
+		if rows, missing, err = n.AnswerVolatile(ctx, q); err == nil {
+			out.Rows = heldRows{arrowipc.FromRows(out.Fields, rows.Rows)}
+		}
+	} else {
+		out.Rows, missing, err = n.Answer(ctx, q)
+	}
+	if err != nil {
+		return nil, err
 	}
 	for _, n := range q.Notices {
 		out.Notices = append(out.Notices, n.Message)

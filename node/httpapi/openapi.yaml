@@ -32,8 +32,8 @@ paths:
         `weir.notices` (a JSON array). If an error occurs after the first record batch, the node sends an incomplete
         Arrow message that contains the error as JSON, and aborts the response.
 
-        Full nodes also answer `EXPLAIN`, `SHOW` and queries over the system catalogs, with up to 100,000 rows in
-        either format. The tables of members and votes can be read without authentication.
+        `EXPLAIN`, `SHOW` and queries over the system catalogs return up to 100,000 rows in either format.
+        The tables of members and votes can be read without authentication.
       parameters:
         - $ref: "#/components/parameters/max_lag"
         - $ref: "#/components/parameters/linearizable"

@@ -381,6 +381,7 @@ def in_python(x: int) -> int:
         (lambda t: t.shop.hash(), "Hash"),
         (lambda t: t.shop.levenshtein("a"), "Levenshtein"),
         (lambda t: t.ts.strftime("%c"), "no time format %c"),
+        (lambda t: t.shop.as_date("MM/dd/yy"), "needs directives"),
         (lambda t: t.sample(0.5, seed=1), "seed"),
         (lambda t: in_python(t.id), "CREATE FUNCTION"),
         (lambda t: t.window_by("ts").tumble(size=HOUR + MINUTE).agg(n=_.count()), "constant"),
@@ -425,6 +426,12 @@ def test_nothing_is_read_under_the_trust_root_of_another_network(network, views)
         ibis.weir.connect(network.url, trust=other.genesis, home=other.home, timeout=5).table(
             "sales"
         ).execute()
+
+
+def test_a_column_that_a_frame_omits_gets_its_default(verified):
+    verified.raw_sql("CREATE TABLE tickets (id int GENERATED ALWAYS AS IDENTITY, n int DEFAULT 7, t text)")
+    verified.insert("tickets", [{"t": "a"}])
+    assert rows(verified.table("tickets")) == [[1, 7, "a"]]
 
 
 def test_writes_need_the_key(network, views):
@@ -472,4 +479,4 @@ def test_the_notebook_goes_from_a_csv_file_to_verified_charts(outside):
     outputs = [output for cell in notebook.cells for output in cell.get("outputs", [])]
     assert sum("image/png" in output.get("data", {}) for output in outputs) == 2
     assert not [output.text for output in outputs if output.get("name") == "stderr"]
-    assert outputs[-1].text.startswith("refused:")
+    assert outputs[-1].text.startswith("refused (")

@@ -25,10 +25,11 @@ def test_tls_and_token(tmp_path):
 
     subprocess.run(command("init", "--tls", "node.example"), check=True, capture_output=True)
     config = tmp_path / "config/weir.toml"
-    config.write_text(re.sub(r"(127\.0\.0\.1|0\.0\.0\.0):\d+", free_address, config.read_text()))
+    for file in (config, config.with_name("config.toml")):
+        file.write_text(re.sub(r"(127\.0\.0\.1|0\.0\.0\.0):\d+", free_address, file.read_text()))
     url = "https://" + re.search(r'^\s*http = "(.*)"', config.read_text(), re.MULTILINE)[1]
     token = subprocess.check_output(command("token", "create", "--role", "weir"), text=True)
-    options = {"tls_ca": tmp_path / "config/tls.crt", "key": "weir", "home": tmp_path}
+    options = {"tls_ca": tmp_path / "config/tls.pem", "key": "weir", "home": tmp_path}
 
     with subprocess.Popen(command("start", "--stop-at-eof"), stdin=subprocess.PIPE) as node:
         with weir.connect(url, token=token, **options) as con:

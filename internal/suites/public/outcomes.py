@@ -51,7 +51,7 @@ def write(test, outcome, error=None, text=""):
         server = _server_error(error)
         if server is not None:
             line["sqlstate"] = server.sqlstate
-            line["message"] = server.diag.message_primary or str(server)
+            line["message"] = hasattr(server, "diag") and server.diag.message_primary or str(server)
         else:
             line["message"] = f"{type(error).__name__}: {error}"[:300]
         statement = getattr(error, "statement", None)

@@ -45,6 +45,11 @@ assert refusal("SELECT $1::int") == refusal("SELECT 1", 1) == "08P01"
 assert refusal("SELECT $1::int", "x") == "22P02"
 assert refusal("SELECT $1::int[]", [1]) == "22023"
 assert refusal("SELECT '24:00'::time", accept=ARROW) == "22008"
+assert rows("SELECT current_schema, relname FROM pg_class WHERE relname = $1", "orders") == [
+    ["public", "orders"]
+]
+assert refusal("SELECT id FROM orders, pg_class") == "42P01"
+assert len({row[1] for row in rows("SELECT id, random() FROM orders ORDER BY random()")}) == 2
 
 total = table("SELECT sum(amount) AS total FROM orders WHERE id >= $1", 1)
 assert total.to_pylist() == [{"total": Decimal("318.58")}]

@@ -423,7 +423,8 @@ class Backend(
         columns = self._get_columns_to_insert(
             target=name, source=source, db=self._schema_name(database)
         )
-        if isinstance(op, ops.InMemoryTable) and not overwrite:
+        signed = isinstance(op, ops.InMemoryTable) and not overwrite
+        if signed and not self._omits_default(target, list(columns)):
             self.con.write(target, op.data.to_pyarrow(op.schema).rename_columns(list(columns)))
             return
         self.raw_sql(
@@ -431,6 +432,15 @@ class Backend(
             + f"INSERT INTO {target} ({', '.join(map(quote_identifier, columns))})"
             + f" {self.compile(source)}"
         )
+
+    def _omits_default(self, target: str, columns: list[str]) -> bool:
+        """Reports whether another column has a default, which only an INSERT statement applies."""
+        defaults = self._column(
+            "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass($1)"
+            " AND (atthasdef OR attidentity <> '') AND attgenerated = ''",
+            target,
+        )
+        return not set(defaults) <= set(columns)
 
 
 def _scalar(value: Any) -> Any:

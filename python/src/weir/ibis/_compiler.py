@@ -79,7 +79,7 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
                 query = sg.select(STAR).from_(sge.Subquery(this=query, alias=alias), copy=False)
             values = [sg.column(name, quoted=True) for name in names]
         else:
-            values = [value.unalias() for value in query.expressions]
+            values = list(map(_without_alias, query.expressions))
         query.set(
             "expressions",
             [
@@ -286,7 +286,10 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
         return self.f.anon.to_char(arg, _time_pattern(op.format_str))
 
     def visit_StringToTimestamp(self, op: Any, *, arg: Sql, format_str: Sql) -> Sql:
-        return self.cast(self.f.anon.to_timestamp(arg, _time_pattern(op.format_str)), op.dtype)
+        pattern = _time_pattern(op.format_str)
+        if "%" not in op.format_str.value:  # to_timestamp would return the year 1 BC
+            raise exc.UnsupportedOperationError("the format of a time needs directives such as %Y")
+        return self.cast(self.f.anon.to_timestamp(arg, pattern), op.dtype)
 
     visit_StringToDate = visit_StringToTime = visit_StringToTimestamp
 
@@ -304,6 +307,23 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
     def visit_ArraySort(self, op: Any, *, arg: Sql) -> Sql:
         return self._unless_null(arg, super().visit_ArraySort(op, arg=arg))
 
+    # Weir evaluates a subquery even in a CASE branch that is not taken, so it must not fail there.
+
+    def visit_Range(self, op: Any, *, start: Sql, stop: Sql, step: Sql) -> Sql:
+        zero = self.f.make_interval() if op.step.dtype.is_interval() else 0
+        return super().visit_Range(op, start=start, stop=stop, step=self.f.nullif(step, zero))
+
+    visit_IntegerRange = visit_TimestampRange = visit_Range
+
+    def visit_ToJSONArray(self, op: Any, *, arg: Sql) -> Sql:
+        array = self.if_(self.json_typeof(op, arg).eq(sge.convert("array")), arg, NULL)
+        return super().visit_ToJSONArray(op, arg=array)
+
+    def visit_MapValues(self, op: Any, *, arg: Sql) -> Sql:
+        each = self.f.anon.jsonb_each if op.dtype.value_type.is_json() else self.f.anon.jsonb_each_text
+        values = sg.select(sg.column("value", table="entry")).from_(each(arg).as_("entry"))
+        return self._unless_null(arg, self.cast(self.f.array(values), op.dtype))
+
     # User-defined functions
 
     def visit_ScalarUDF(self, op: Any, **args: Sql) -> Sql:
@@ -313,6 +333,12 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
                 " CREATE FUNCTION, and declare it with ibis.udf.scalar.builtin"
             )
         return super().visit_ScalarUDF(op, **args)
+
+
+def _without_alias(value: Sql) -> Sql:
+    if isinstance(value, sge.Subquery):  # which holds its alias itself
+        value.set("alias", None)
+    return value.unalias()
 
 
 def _is_plain_star(query: Sql) -> bool:

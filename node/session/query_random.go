@@ -1,0 +1,51 @@
+package session
+
+import (
+	"context"
+	"crypto/rand"
+
+	"weir/node/pgwire"
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// AnswerVolatile is Answer for a query that calls volatile functions. It supplies random values,
+// but no sequences, which need a session.
+func (n *Sessions) AnswerVolatile(ctx context.Context, q *Query) (
+	*engine.Rows, []*pgwire.Error, error,
+) {
+	h := engine.VolatileEvaluator{
+		Env: expr.Env{Draws: randomOnly{}},
+		Run: func(p plan.Node) (*engine.Rows, error) {
+			a, err := n.Queries.Answer(ctx, q.State, p)
+			if err != nil {
+				return nil, err
+			}
+			defer a.Free()
+			return a.Rows(), nil
+		},
+	}
+	rows, err := h.Answer(q.Plan)
+	if err != nil {
+		return nil, nil, evaluationError(err)
+	}
+	missing, err := q.State.Notices(q.Plan)
+	return rows, missing, err
+}
+
+// randomOnly is an fn.VolatileSource without sequences.
+type randomOnly struct{}
+
+var errNoSequences = value.Errorf("55000", "sequences can be used only in a session or a write")
+
+func (randomOnly) Next(uint32) (int64, *value.Error)          { return 0, errNoSequences }
+func (randomOnly) Last(uint32) (int64, *value.Error)          { return 0, errNoSequences }
+func (randomOnly) Set(uint32, int64, bool) *value.Error       { return errNoSequences }
+func (randomOnly) Counter(uint32) (int64, bool, *value.Error) { return 0, false, errNoSequences }
+
+func (randomOnly) Random() (bits [16]byte, _ *value.Error) {
+	_, _ = rand.Read(bits[:]) // it never fails
+	return bits, nil
+}
