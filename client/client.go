@@ -266,6 +266,7 @@ func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]
 	if err = errors.Join(err, c.tokens.Authorize(req, node)); err != nil {
 		return nil, err
 	}
+	api.SearchPathOf(ctx).AddTo(req.URL)
 	if body != nil && path != api.PathTx {
 		req.Header.Set("Content-Type", "application/json")
 	}

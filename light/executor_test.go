@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/client/api"
 	"weir/node/pgwire"
 	"weir/stream/engine"
 	"weir/stream/value"
@@ -36,7 +37,7 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.Free()
-		anonymous := n.sessions.Anonymous(q.State)
+		anonymous := n.sessions.Anonymous(q.State, api.SearchPath{})
 		defer anonymous.Close()
 		stmts, err := anonymous.Parse("EXPLAIN " + text)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"weir/app/protocol"
@@ -16,6 +17,7 @@ import (
 	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe"
+	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -100,7 +102,10 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 	if err != nil {
 		return nil, err
 	}
-	def := s.Catalog().Find(name)
+	def, err := session.Find(ctx, s, name)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
 	if def == nil {
 		return nil, unknownRelation(name)
 	}
@@ -159,15 +164,43 @@ func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
+	path, err := d.askedPath(ctx)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
 	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		return n.Client.Prove(ctx, text)
 	}, func(file []byte) error {
 		rep, err := verify.Verify(file, d.Follower.Root, verify.Options{})
-		if err == nil && rep.SQL != text {
+		switch {
+		case err != nil:
+		case rep.SQL != text:
 			err = errors.New("the proof file is for a different query")
+		case path != nil && !slices.Equal(path, orPublic(rep.Path)):
+			err = fmt.Errorf("the proof file has the search path %q, not %q", rep.Path, path)
 		}
 		return err
 	})
+}
+
+// askedPath returns the search path that a request asks for, or nil if it leaves that to the node.
+func (d *httpBackend) askedPath(ctx context.Context) ([]string, error) {
+	if api.SearchPathOf(ctx) == (api.SearchPath{}) {
+		return nil, nil
+	}
+	s, err := d.newest(ctx)
+	if err != nil || !s.Rules().Schemas {
+		return nil, err
+	}
+	path, err := session.RequestPath(ctx, s)
+	return orPublic(path), err
+}
+
+func orPublic(path []string) []string {
+	if path == nil {
+		return []string{catalog.PublicName}
+	}
+	return path
 }
 
 // Consistency implements httpapi.Querier.

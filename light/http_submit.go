@@ -11,6 +11,7 @@ import (
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/node/answers"
+	"weir/node/session"
 )
 
 // Submit implements httpapi.Submitter. It does not trust a node's claim that the transaction was
@@ -96,7 +97,10 @@ func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error
 	if err != nil {
 		return nil, err
 	}
-	def := s.Catalog().Find(id.Relation)
+	def, err := session.Find(ctx, s, id.Relation)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
 	if def == nil {
 		return nil, unknownRelation(id.Relation)
 	}

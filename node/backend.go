@@ -189,14 +189,17 @@ func notFound(format string, args ...any) error {
 }
 
 // Relation implements httpapi.Inspector.
-func (b *backend) Relation(_ context.Context, name string) (*api.Relation, error) {
+func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, error) {
 	s := b.app.Snapshot()
 	if s == nil {
 		return nil, notFound("the network has no block yet")
 	}
 	def, err := app.Find(s, b.prover.Gateway, name)
+	if api.SearchPathOf(ctx) != (api.SearchPath{}) {
+		def, err = session.Find(ctx, &state{Snapshot: s, app: b.app, key: b.prover.Gateway}, name)
+	}
 	if err != nil {
-		return nil, err
+		return nil, apiError(err)
 	}
 	if def == nil {
 		return nil, &api.Error{

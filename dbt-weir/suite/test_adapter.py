@@ -14,7 +14,10 @@ from dbt.tests.adapter.catalog.relation_types import CatalogRelationTypes
 from dbt.tests.adapter.constraints import fixtures as contracts
 from dbt.tests.adapter.constraints import test_constraints
 from dbt.tests.adapter.empty import test_empty
+from dbt.tests.adapter.ephemeral import test_ephemeral
 from dbt.tests.adapter.functions import test_udfs
+from dbt.tests.adapter.grants import test_invalid_grants
+from dbt.tests.adapter.hooks import test_model_hooks, test_run_hooks
 from dbt.tests.adapter.incremental import (
     test_incremental_merge_exclude_columns,
     test_incremental_microbatch,
@@ -30,7 +33,13 @@ from dbt.tests.adapter.simple_snapshot import (
 )
 from dbt.tests.adapter.store_test_failures_tests import basic as store_failures
 from dbt.tests.adapter.unit_testing import test_quoted_reserved_word_column_names, test_types
-from dbt.tests.util import get_connection, get_model_file, set_model_file
+from dbt.tests.util import (
+    check_relations_equal,
+    get_connection,
+    get_model_file,
+    run_dbt,
+    set_model_file,
+)
 
 UPSTREAM = Path(next(iter(adapter.__path__)))
 
@@ -85,6 +94,46 @@ TestEmpty = importlib.import_module("dbt.tests.adapter.basic.test_empty").TestEm
 @pytest.fixture(scope="class")
 def test_data_dir():
     return str(UPSTREAM / "hooks" / "data")
+
+
+@pytest.fixture(autouse=True)
+def _profile_of_hooks(monkeypatch):
+    """The tests of hooks expect the database, adapter and user of dbt's own PostgreSQL profile."""
+    upstream = {"target_dbname": "dbt", "target_type": "postgres", "target_user": "root"}
+
+    def translated(context):
+        if isinstance(context, list):
+            return list(map(translated, context))
+        assert [context[name] for name in upstream] == ["weir"] * 3
+        return context | upstream
+
+    for cls in (test_model_hooks.BaseTestPrePost, test_run_hooks.BasePrePostRunHooks):
+        read = cls.get_ctx_vars
+        monkeypatch.setattr(
+            cls, "get_ctx_vars", lambda *args, read=read, **kw: translated(read(*args, **kw))
+        )
+
+
+class TestInvalidGrants(test_invalid_grants.BaseInvalidGrants):
+    def privilege_does_not_exist_error(self):
+        return "this privilege is not supported"
+
+
+class TestEphemeralMulti(test_ephemeral.BaseEphemeralMulti):
+    def test_ephemeral_multi(self, project):
+        """Overridden: the original also compares SQL text that names the database dbt."""
+        run_dbt(["seed"])
+        assert len(run_dbt(["run"])) == 3
+        check_relations_equal(
+            project.adapter, ["seed", "dependent", "double_dependent", "super_dependent"]
+        )
+
+
+class TestEphemeralNested(test_ephemeral.BaseEphemeralNested):
+    def test_ephemeral_nested(self, project):
+        """Overridden for the same reason."""
+        assert len(run_dbt(["run"])) == 2
+        check_relations_equal(project.adapter, ["source_table", "root_view"])
 
 
 class MaterializedViews:

@@ -29,6 +29,7 @@ type connectArgs struct {
 	Timeout float64           `json:"timeout"` // in seconds
 	Seed    api.Hex           `json:"seed"`
 	Role    string            `json:"role"`
+	PathOf  string            `json:"search_path_of"` // the role whose search path resolves names
 	Trust   *trustRoot        `json:"trust"`
 	Home    string            `json:"home"`
 }
@@ -51,7 +52,8 @@ func (a *connectArgs) dial(urls ...string) (*client.Client, error) {
 
 // connect configures the connection. It does not wait for any node.
 func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, err error) {
-	c := &connection{ctx: s.ctx, timeout: seconds(a.Timeout), role: a.Role}
+	ctx := api.WithSearchPath(s.ctx, api.SearchPath{Role: a.PathOf})
+	c := &connection{ctx: ctx, timeout: seconds(a.Timeout), role: a.Role}
 	if a.Seed != nil {
 		if c.key, err = keyOf(a.Seed); err != nil {
 			return reply{}, err
@@ -62,7 +64,7 @@ func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, e
 	}
 	c.reader = c.direct
 	if a.Trust != nil {
-		if c.verifier, err = startVerifier(s.ctx, &a); err != nil {
+		if c.verifier, err = startVerifier(ctx, &a); err != nil {
 			return reply{}, err
 		}
 		c.ctx, c.reader = c.verifier.ctx, client.NewWithTransport("http://localhost", c.verifier)

@@ -8,6 +8,7 @@ import (
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
+	"weir/node/session"
 	"weir/stream/catalog"
 )
 
@@ -39,7 +40,10 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position,
 	if err != nil {
 		return nil, err
 	}
-	def := s.Catalog().Find(w.feed.Relation)
+	def, err := session.Find(ctx, s, w.feed.Relation)
+	if err != nil {
+		return nil, err
+	}
 	if def == nil {
 		return nil, &api.Error{SQLState: "42P01", Message: fmt.Sprintf(
 			"relation %q did not exist at block %d", w.feed.Relation, head.State())}
@@ -98,7 +102,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	}
 	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, visible: w.at.visible}
 	switch {
-	case p.def == nil && cat.Find(w.feed.Relation) != nil:
+	case p.def == nil && cat.Named(catalog.Name{Schema: old.Schema, Name: old.Name}) != nil:
 		return nil, relationChanged("42P01", old, "was dropped and recreated "+when)
 	case p.def == nil:
 		return nil, &api.Error{

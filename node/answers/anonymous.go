@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/client/api"
 	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
@@ -44,7 +45,7 @@ func EvaluateAny(
 	if err != nil {
 		return nil, err
 	}
-	anonymous := n.Anonymous(restrict(at))
+	anonymous := n.Anonymous(restrict(at), api.SearchPathOf(ctx))
 	defer anonymous.Close()
 	stmts, err := anonymous.Parse(text)
 	if err != nil || len(stmts) != 1 {

@@ -40,8 +40,8 @@ func IssueTicket(ctx context.Context, feed url.Values) api.Ticket {
 func (d *Authenticator) ticket(t Token, feed url.Values, expires int64) string {
 	key := sha256.Sum256(append([]byte("weir/tickets"), d.secret...))
 	mac := hmac.New(sha256.New, key[:])
-	fmt.Fprintf(mac, "%s %d %q %q %q",
-		t.Digest, expires, feed.Get("relation"), feed.Get("query"), feed.Get("params"))
+	fmt.Fprintf(mac, "%s %d %q %q %q %q", t.Digest, expires,
+		feed.Get("relation"), feed.Get("query"), feed.Get("params"), api.ParseSearchPath(feed))
 	return fmt.Sprintf("%s.%d.%s", t.ID(), expires, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)))
 }
 

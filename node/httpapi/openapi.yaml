@@ -37,6 +37,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/max_lag"
         - $ref: "#/components/parameters/linearizable"
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       requestBody: { $ref: "#/components/requestBodies/Query" }
       responses:
         "200":
@@ -58,6 +60,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/max_lag"
         - $ref: "#/components/parameters/linearizable"
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       requestBody: { $ref: "#/components/requestBodies/Query" }
       responses:
         "200": { $ref: "#/components/responses/Proof" }
@@ -95,6 +99,8 @@ paths:
         - $ref: "#/components/parameters/after"
         - { name: upto, in: query, description: Stop after this block., schema: { $ref: "#/components/schemas/Count" } }
         - $ref: "#/components/parameters/Last-Event-ID"
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       responses:
         "200":
           description: The events. The first lists the columns.
@@ -117,6 +123,8 @@ paths:
         - $ref: "#/components/parameters/relation"
         - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/params"
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       responses:
         "200":
           description: The ticket.
@@ -168,6 +176,8 @@ paths:
       security: []
       parameters:
         - { name: name, in: query, required: true, description: The relation., schema: { $ref: "#/components/schemas/Name" } }
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       responses:
         "200":
           description: The relation.
@@ -183,6 +193,8 @@ paths:
         - { name: role, in: query, required: true, description: The role that signs., schema: { type: string, minLength: 1 } }
         - { name: writer, in: query, required: true, description: The producer's name., schema: { type: string, minLength: 1 } }
         - { name: relation, in: query, required: true, description: The stream or table., schema: { $ref: "#/components/schemas/Name" } }
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
       responses:
         "200":
           description: The lane. One that was never used has `last_seq` 0.
@@ -368,6 +380,10 @@ components:
       { name: max_lag, in: query, description: "Fail with status 503 if the node lags by more than this, such as `2s`.", schema: { type: string, examples: [10min] } }
     linearizable:
       { name: linearizable, in: query, description: See every write that was acknowledged before the request., schema: { type: boolean } }
+    search_path:
+      { name: search_path, in: query, description: "The schemas in which unqualified names are looked up, as for `SET search_path`. Default: that of the node's organisation, then `public`.", schema: { type: string, examples: ["shop, public"] } }
+    search_path_of:
+      { name: search_path_of, in: query, description: "Use the default search path of this role, as its signed statements do.", schema: { type: string, examples: [weir] } }
     height:
       { name: height, in: query, description: "The block. Default: the newest.", schema: { $ref: "#/components/schemas/Height" } }
     relation: { name: relation, in: query, description: The relation to follow., schema: { type: string, examples: [orders] } }

@@ -85,12 +85,22 @@ func New(b Backend, o Options) *Server {
 	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))
 	}
-	s.handler = protect(o.Origins, unrouted(mux))
+	s.handler = protect(o.Origins, withSearchPath(unrouted(mux)))
 	if o.Guard != nil {
 		s.handler = o.Guard(s.handler)
 	}
 	s.handler = allowOrigins(o.Origins, s.handler)
 	return s
+}
+
+// withSearchPath passes the search path that a URL names to the backend.
+func withSearchPath(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if p := api.ParseSearchPath(r.URL.Query()); p != (api.SearchPath{}) {
+			r = r.WithContext(api.WithSearchPath(r.Context(), p))
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // unrouted refuses an unknown path or method with a JSON error, where mux would send plain text.

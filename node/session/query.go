@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"weir/client/api"
 	"weir/node/authn"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -31,7 +32,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 	if len(raws) != 1 {
 		return nil, &pgwire.Error{SQLState: "42601", Message: "exactly one statement is expected"}
 	}
-	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role}
+	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role, askedPath: api.SearchPathOf(ctx)}
 	b, err := s.bind(ctx, &raws[0], sql.Options{})
 	if err != nil {
 		return nil, err

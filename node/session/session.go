@@ -10,6 +10,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	_ "weir/node/collation" // for sql.Options.Collations
+	"weir/client/api"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
@@ -88,6 +89,8 @@ type session struct {
 	vars      Vars // nil for BindQuery, whose queries cannot read the system catalogs
 	pid       uint32
 	lastWrite int64 // the height of its last write
+
+	askedPath api.SearchPath // of an HTTP request; it replaces the role's default
 
 	initial    Vars          // the settings at connection time
 	lagWarning *pgwire.Error // the warning for the most recently chosen state, or nil
@@ -194,7 +197,7 @@ func (s *session) newest(ctx context.Context) (State, error) {
 func (s *session) bindOver(
 	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
 ) (*bound, error) {
-	rolePath, err := state.Path(s.role)
+	rolePath, err := resolvePath(state, s.role, s.askedPath)
 	if err != nil {
 		return nil, err
 	}

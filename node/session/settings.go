@@ -40,7 +40,7 @@ func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) 
 	if err != nil {
 		return err
 	}
-	rolePath, err := state.Path(s.role)
+	rolePath, err := resolvePath(state, s.role, s.askedPath)
 	if err != nil {
 		return err
 	}

@@ -247,7 +247,7 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error
 	text := strings.TrimRight(a.query, "; \t\r\n")
 	if a.relation != "" {
 		cat := state.Catalog()
-		path, err := state.Path(authn.CallerOf(ctx).Role)
+		path, err := session.RequestPath(ctx, state)
 		if err != nil {
 			return nil, err
 		}

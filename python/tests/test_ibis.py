@@ -239,7 +239,9 @@ def test_windows_over_windows_and_over_a_computed_time(con, views, duck):
 def test_a_window_is_emitted_once_when_it_closes(con, kind):
     name = ibis.util.gen_name("meter")
     t = con.create_stream(
-        name, schema={"ts": kind, "kwh": "int32"}, watermark=ibis.watermark("ts", ibis.interval(minutes=5))
+        name,
+        schema={"ts": kind, "kwh": "int32"},
+        watermark=ibis.watermark("ts", ibis.interval(minutes=5)),
     )
     hourly = t.window_by("ts").tumble(size=HOUR).agg(kwh=_.kwh.sum())
     closed = con.create_materialized_view(f"{name}_hourly", hourly, emit_on_window_close=True)
@@ -391,7 +393,10 @@ def in_python(x: int) -> int:
             ),
             "multiple",
         ),
-        (lambda t: ibis.memtable(pa.table({"ts": [pd.Timestamp(1)]}, NANOS)).join(t, "ts"), "rounded"),
+        (
+            lambda t: ibis.memtable(pa.table({"ts": [pd.Timestamp(1)]}, NANOS)).join(t, "ts"),
+            "rounded",
+        ),
     ],
 )
 def test_what_weir_lacks_is_refused(con, views, build, message):
@@ -429,7 +434,9 @@ def test_nothing_is_read_under_the_trust_root_of_another_network(network, views)
 
 
 def test_a_column_that_a_frame_omits_gets_its_default(verified):
-    verified.raw_sql("CREATE TABLE tickets (id int GENERATED ALWAYS AS IDENTITY, n int DEFAULT 7, t text)")
+    verified.raw_sql(
+        "CREATE TABLE tickets (id int GENERATED ALWAYS AS IDENTITY, n int DEFAULT 7, t text)"
+    )
     verified.insert("tickets", [{"t": "a"}])
     assert rows(verified.table("tickets")) == [[1, 7, "a"]]
 

@@ -72,11 +72,11 @@ def test_a_frame_that_does_not_fit_writes_nothing(plain, create):
     assert plain.query(f"SELECT count(*) FROM {stream}").rows == [(0,)]
 
 
-def test_an_omitted_column_does_not_lose_its_default(plain, create):
+def test_an_omitted_column_does_not_lose_its_default(either, create):
     table = create("TABLE", "n int PRIMARY KEY, t text DEFAULT 'x'")
     with pytest.raises(weir.NotSupportedError, match="default"):
-        plain.write(table, [{"n": 1, "t": "a"}, {"n": 2}])
-    assert plain.write(table, [{"n": 1, "t": None}]).rows == 1
+        either.write(table, [{"n": 1, "t": "a"}, {"n": 2}])
+    assert either.write(table, [{"n": 1, "t": None}]).rows == 1
 
 
 @pytest.mark.parametrize("kind", ["STREAM", "TABLE"])
@@ -171,3 +171,25 @@ def test_a_damaged_key_is_refused_without_showing_it(net, tmp_path):
         assert net.key._seed.hex() not in f"{caught.value!r}{caught.value.__context__!r}"
     with weir.connect(net.url) as con, pytest.raises(weir.ProgrammingError, match="no key"):
         con.write("any", [{"n": 1}])
+
+
+def test_all_calls_resolve_names_as_the_role_does(weir_network):
+    con = weir_network.connect()
+    con.execute("CREATE STREAM public.notes (n int); CREATE SCHEMA weir")  # of the organisation
+    con.execute("CREATE STREAM notes (n int)")
+    con.write("notes", {"n": [1]})
+    assert con.query("SELECT count(*) FROM public.notes").rows == [(0,)]
+    assert con.query("TABLE notes").rows == [(1,)]
+    assert weir.verify(con.prove("TABLE notes"), trust=weir_network.genesis).rows == [(1,)]
+    assert next(con.subscribe("notes")).rows == [(1, 1)]
+
+
+@pytest.mark.parametrize("protocol", [2, 3])
+def test_a_stream_stores_no_unknown_label(protocol):
+    with weir.testing.Network(protocol=protocol) as network:
+        con = network.connect()
+        con.execute("CREATE TYPE mood AS ENUM ('ok'); CREATE STREAM moods (m mood)")
+        with pytest.raises(weir.DataError, match="angry"):
+            con.write("moods", {"m": ["ok", "angry"]})
+        con.write("moods", {"m": ["ok"]})
+        assert con.query("TABLE moods").rows == [("ok",)]

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"weir/client"
+	"weir/client/api"
 	"weir/internal/longtest"
 	"weir/testnet"
 )
@@ -66,9 +68,33 @@ func TestKeptDemo(t *testing.T) {
 			return strings.Contains(weir("sql", "--home", dir, "--node", found[2], "-c", query), "yes")
 		})
 	}
+	checkSearchPath(t, found[2])
 	weir("testnet", "down", "--dir", dir)
 	await("the sender has ended", func() bool {
 		line, _ := os.ReadFile("/proc/" + found[1] + "/cmdline")
 		return len(line) == 0
 	})
+}
+
+// checkSearchPath checks that a request to the airline's node can resolve names as the agency does.
+func checkSearchPath(t *testing.T, url string) {
+	c, err := client.New(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	for path, finds := range map[api.SearchPath]bool{
+		{}: false, {Role: "agency"}: true, {List: "public"}: false, {List: "x, agency"}: true,
+		{List: `"$user"`, Role: "agency"}: true,
+	} {
+		ctx := api.WithSearchPath(t.Context(), path)
+		_, described := c.Relation(ctx, "sales")
+		_, queried := c.Query(ctx, "SELECT count(*) FROM sales")
+		_, proven := c.Prove(ctx, "SELECT count(*) FROM sales")
+		for _, err := range []error{described, queried, proven} {
+			if (err == nil) != finds {
+				t.Errorf("%+v: %v", path, err)
+			}
+		}
+	}
 }

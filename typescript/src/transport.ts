@@ -48,6 +48,8 @@ export class Transport {
   readonly timeout: number;
   readonly retryFor: number;
   readonly maxResponseBytes: number;
+  /** The URL parameters that tell the node how to resolve unqualified names. */
+  naming: { search_path?: string; search_path_of?: string } = {};
   readonly #base: URL;
   readonly #token: string | undefined;
   readonly #fetch: typeof fetch;
@@ -195,7 +197,7 @@ export class Transport {
 
   #start(path: string, { params, body, accept }: Request, signal: AbortSignal): Promise<Response> {
     const url = new URL(path.replace(/^\//, ""), this.#base);
-    for (const [name, value] of Object.entries(params ?? {})) {
+    for (const [name, value] of Object.entries({ ...this.naming, ...params })) {
       if (value !== undefined) url.searchParams.set(name, String(value));
     }
     const headers: Record<string, string> = {};

@@ -25,7 +25,7 @@ import type { Description, TargetColumn } from "./write/target.js";
 export interface TrustOptions {
   /** With a trust root, every answer and every acknowledgement is verified, or the call throws. */
   trust?: Trust;
-  /** The schemas in which signed statements and verified reads look up unqualified names. */
+  /** The schemas in which unqualified names are looked up. The default is the path of the role. */
   searchPath?: readonly string[];
   /** Milliseconds by which the node may lag behind the local clock. The default is 60,000. */
   maxAge?: number;
@@ -72,7 +72,6 @@ function warningsOf({ name, failures, completeFrom }: RelationInfo): string[] {
 }
 
 export class Trusted {
-  readonly searchPath: readonly string[];
   readonly #transport: Transport;
   readonly #verifier: Verifier;
   readonly #verifierUrl: string | URL | undefined;
@@ -81,15 +80,18 @@ export class Trusted {
   /** The greatest height that was verified. No later answer may be older. */
   #height = 0;
 
-  static async open(transport: Transport, options: TrustOptions): Promise<Trusted> {
+  static async open(transport: Transport, options: TrustOptions, role?: string): Promise<Trusted> {
     const trusted = new Trusted(transport, options);
     trusted.#domain = await trusted.#read((verifier) => verifier.network());
+    if (role !== undefined && !options.searchPath) {
+      const { searchPath } = await trusted.#read((verifier) => verifier.searchPathOf(role));
+      trusted.#verifier.searchPath = searchPath;
+    }
     return trusted;
   }
 
   private constructor(transport: Transport, options: TrustOptions) {
     const root = trustRoot(options.trust);
-    this.searchPath = options.searchPath ?? ["public"];
     this.#transport = transport;
     this.#genesis = typeof root === "string" ? undefined : root;
     this.#verifierUrl = options.verifierUrl;
@@ -98,11 +100,15 @@ export class Trusted {
       fetch: (url, init) => transport.relay(url, init),
       timeoutMs: transport.timeout,
       trust: root,
-      searchPath: this.searchPath,
+      searchPath: options.searchPath,
       maxAgeMs: options.maxAge,
       trustPeriodMs: options.trustPeriod,
       witnesses: options.witnesses,
     });
+  }
+
+  get searchPath(): readonly string[] {
+    return this.#verifier.searchPath;
   }
 
   get domain(): Domain {
@@ -154,13 +160,8 @@ export class Trusted {
       const [used, wanted] = [proven.searchPath, this.searchPath].map((path) =>
         JSON.stringify(path),
       );
-      throw new VerificationError(
-        "proof",
-        `the node has used the search path ${used}, not ${wanted}`,
-        {
-          hint: "If that is the path that you mean, pass it to connect as searchPath.",
-        },
-      );
+      const message = `the node has used the search path ${used}, not ${wanted}`;
+      throw new VerificationError("proof", message);
     }
     if (height < current.height) {
       throw new VerificationError(

@@ -24,7 +24,11 @@ const VALUES = [
   ["timestamptz", "1969-12-31 23:59:59.999999Z", "2026-03-01 00:00:00.000001+05:30"],
   ["interval", "-1 year -2 mons 3 days -100:05:06.7", "1 day", "-1 days +00:00:01"],
   ["uuid", "123e4567-e89b-12d3-a456-426614174000"],
-  ["jsonb", '{"b": [1.5, null], "aa": "\\u0001\\n\\"é\u2028\u007f", "c": 12345678901234567890}', "[]"],
+  [
+    "jsonb",
+    '{"b": [1.5, null], "aa": "\\u0001\\n\\"é\u2028\u007f", "c": 12345678901234567890}',
+    "[]",
+  ],
   ["json", '{"a":  1}'],
   ["integer[]", "{}", "{1,NULL}"],
   ["text[]", '{"a b","","NULL"}'],
@@ -37,7 +41,12 @@ const SINCE_2 = [
   ["jsonb", "1e60"],
   ["char(4)", "é", "abcd"],
 ];
-const SINCE_3 = [["date", "infinity"], ["timestamptz", "-infinity"], ["jsonb", "[1.50]"], ["varchar", "a"]];
+const SINCE_3 = [
+  ["date", "infinity"],
+  ["timestamptz", "-infinity"],
+  ["jsonb", "[1.50]"],
+  ["varchar", "a"],
+];
 
 for (const protocol of [1, 2, 3]) {
   describe(`a verifier on protocol version ${protocol}`, () => {
@@ -64,7 +73,10 @@ for (const protocol of [1, 2, 3]) {
       const table = await verifier.range("typed", { minHeight });
       await sql.assertSame(table, "SELECT * FROM typed ORDER BY id");
       const metadata = "weir_offset, weir_height, weir_time, weir_producer";
-      await sql.assertSame(await verifier.range("logged", { metadata: true }), `SELECT *, ${metadata} FROM logged ORDER BY id`);
+      await sql.assertSame(
+        await verifier.range("logged", { metadata: true }),
+        `SELECT *, ${metadata} FROM logged ORDER BY id`,
+      );
       assert.deepEqual(table.rows[0].c5, new Decimal(31608n, 2));
       assert.deepEqual(table.rows[0].c14, new Timestamp(-1n));
       assert.equal(table.rows[1].c3, 2n ** 63n - 1n);
@@ -93,7 +105,9 @@ for (const protocol of [1, 2, 3]) {
         const [path, column, order, value] = paths[i % 4];
         const names = [["gt", "gte"][random(3)], ["lt", "lte"][random(3)]].filter(Boolean);
         const bounds = Object.fromEntries(names.map((name) => [name, value()]));
-        const where = names.map((name) => `AND ${column} ${operators[name]} '${bounds[name]}'`).join(" ");
+        const where = names
+          .map((name) => `AND ${column} ${operators[name]} '${bounds[name]}'`)
+          .join(" ");
         const limit = [0, 1, 7, 1000, 1000][random(5)];
         await sql.assertSame(
           await verifier.range("t", { ...path, ...bounds, limit, minHeight }),
@@ -117,9 +131,15 @@ for (const protocol of [1, 2, 3]) {
         CREATE MATERIALIZED VIEW quotients AS SELECT 10 / n AS q FROM d;
         CREATE MATERIALIZED VIEW total AS SELECT sum(q) FROM quotients;`);
       const total = await verifier.range("total", { minHeight: height });
-      assert.deepEqual([total.rows, total.relation.failures], [[{ sum: 4n }], [{ view: "quotients", rows: 1n }]]);
+      assert.deepEqual(
+        [total.rows, total.relation.failures],
+        [[{ sum: 4n }], [{ view: "quotients", rows: 1n }]],
+      );
       await sql.assertSame(await verifier.range("quotients"), "SELECT * FROM quotients");
-      await sql.assertSame(await verifier.range("quotients_errors"), "SELECT * FROM quotients_errors");
+      await sql.assertSame(
+        await verifier.range("quotients_errors"),
+        "SELECT * FROM quotients_errors",
+      );
       if (protocol >= 3) {
         const minHeight = await sql.execute(`
           CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);
@@ -139,18 +159,37 @@ for (const protocol of [1, 2, 3]) {
         INSERT INTO s VALUES (3, '2020-01-01 09:00Z'), (5, '2020-01-01 12:00Z');
         ALTER STREAM s ADD COLUMN note text DEFAULT 'old';
         INSERT INTO s SELECT n, '2020-01-02', repeat('new', 50) FROM generate_series(6, 300) n;`);
-      for (const [gte, lt] of [[0, 999], [1, 3], [2, 3], [2, 4], [4, 4], [298, 299], [299, 400]]) {
+      for (const [gte, lt] of [
+        [0, 999],
+        [1, 3],
+        [2, 3],
+        [2, 4],
+        [4, 4],
+        [298, 299],
+        [299, 400],
+      ]) {
         const where = `weir_offset >= ${gte} AND weir_offset < ${lt} ORDER BY weir_offset`;
         for (const name of protocol >= 2 ? ["s", "s_on_time"] : ["s"]) {
-          await sql.assertSame(await verifier.range(name, { gte, lt, minHeight }), `SELECT * FROM ${name} WHERE ${where}`);
+          await sql.assertSame(
+            await verifier.range(name, { gte, lt, minHeight }),
+            `SELECT * FROM ${name} WHERE ${where}`,
+          );
         }
       }
       assert.equal((await verifier.get("s", 1)).row.n, 2);
       await assert.rejects(verifier.range("s_rejected"), { name: "UnsupportedError" });
-      const all = (await verifier.range("s", { metadata: true })).rows.map((row) => [row.n, row.weir_height]);
+      const all = (await verifier.range("s", { metadata: true })).rows.map((row) => [
+        row.n,
+        row.weir_height,
+      ]);
       for (const coalesce of [false, true]) {
         const seen = [];
-        for await (const { changes } of verifier.changes("s", { after: start, until: minHeight, metadata: true, coalesce })) {
+        for await (const { changes } of verifier.changes("s", {
+          after: start,
+          until: minHeight,
+          metadata: true,
+          coalesce,
+        })) {
           seen.push(...changes.map(({ row }) => [row.n, row.weir_height]));
         }
         assert.deepEqual(seen, all);
@@ -161,7 +200,9 @@ for (const protocol of [1, 2, 3]) {
       const minHeight = await sql.execute(`
         CREATE TABLE f (k int PRIMARY KEY, v int); INSERT INTO f SELECT n, n % 3 FROM generate_series(1, 500) n;
         CREATE MATERIALIZED VIEW counts AS SELECT v, count(*) FROM f GROUP BY v;`);
-      const feeds = ["f", "counts"].map((name) => verifier.changes(name, { snapshot: true, minHeight }));
+      const feeds = ["f", "counts"].map((name) =>
+        verifier.changes(name, { snapshot: true, minHeight }),
+      );
       const received = await Promise.all(feeds.map(async (feed) => [(await feed.next()).value]));
       const waiting = feeds.map((feed) => feed.next());
       const until = await sql.execute(`
@@ -174,7 +215,8 @@ for (const protocol of [1, 2, 3]) {
         await feeds[i].return();
         // TRUNCATE rebuilds the view in the same unit.
         const { header, relation } = parts[1];
-        for await (const part of sql.verifier().changes(relation.name, { after: header, until })) parts.push(part);
+        for await (const part of sql.verifier().changes(relation.name, { after: header, until }))
+          parts.push(part);
         assert.equal(parts[1].changes.length, i === 0 ? 4 : 3);
         const weights = new Map();
         for (const { row, weight } of parts.flatMap(({ changes }) => changes)) {
@@ -182,7 +224,10 @@ for (const protocol of [1, 2, 3]) {
           weights.set(text, (weights.get(text) ?? 0n) + weight);
         }
         const expected = (await sql.query(query)).rows.map((row) => [String(row), 1n]);
-        assert.deepEqual([...weights].filter(([, weight]) => weight !== 0n).sort(), expected.sort());
+        assert.deepEqual(
+          [...weights].filter(([, weight]) => weight !== 0n).sort(),
+          expected.sort(),
+        );
       }
       const dropped = verifier.changes("counts", { minHeight: until });
       await dropped.next();
@@ -201,9 +246,18 @@ for (const protocol of [1, 2, 3]) {
       const query = 'SELECT * FROM "Sales".d ORDER BY id';
       await sql.assertSame(await verifier.range('"Sales".d', { minHeight }), query);
       await sql.assertSame(await verifier.range({ schema: "Sales", name: "d" }), query);
-      await sql.assertSame(await sql.verifier({ searchPath: ["none", "Sales", "public"] }).range("d"), query);
-      await sql.assertSame(await verifier.range('"Sales".d_history'), 'SELECT * FROM "Sales".d_history ORDER BY id');
-      await sql.assertSame(await verifier.range("pg_catalog.weir_orgs"), "SELECT * FROM pg_catalog.weir_orgs");
+      await sql.assertSame(
+        await sql.verifier({ searchPath: ["none", "Sales", "public"] }).range("d"),
+        query,
+      );
+      await sql.assertSame(
+        await verifier.range('"Sales".d_history'),
+        'SELECT * FROM "Sales".d_history ORDER BY id',
+      );
+      await sql.assertSame(
+        await verifier.range("pg_catalog.weir_orgs"),
+        "SELECT * FROM pg_catalog.weir_orgs",
+      );
       assert.deepEqual((await verifier.get("bag", 1)).row, { n: 1 });
       assert.equal((await verifier.describe("numbers")).definition.kind, "sequence");
       await assert.rejects(verifier.range("plain"), { name: "UnsupportedError" });

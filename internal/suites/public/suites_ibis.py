@@ -12,6 +12,7 @@ import random
 import unittest.mock
 
 import ibis
+import pandas
 import psycopg
 import pytest
 from ibis.backends.postgres.tests.conftest import TestConf
@@ -74,7 +75,7 @@ def _tables():
     def array(values):
         if not isinstance(values, list):
             return None
-        return "{%s}" % ",".join("NULL" if v is None or v != v else str(v) for v in values)
+        return "{" + ",".join("NULL" if pandas.isna(v) else str(v) for v in values) + "}"
 
     # The original multi_dim is ragged, which no PostgreSQL array can be.
     yield "array_types", {

@@ -7,6 +7,7 @@ import re
 import secrets
 import sys
 import threading
+import urllib.parse
 import weakref
 from collections.abc import Mapping, Sequence
 from typing import Any, Self, TypedDict, Unpack
@@ -80,6 +81,7 @@ class Connection:
             "timeout": timeout,
             "seed": key and key._seed.hex(),
             "role": role or "weir",
+            "search_path_of": role or ("weir" if key else ""),
             "trust": None if trust is None else trust_root(trust),
             "home": str(home_directory(home).absolute()),
         }
@@ -108,7 +110,11 @@ class Connection:
         proof of the node's newest state, unless `latest` is False. A `linearizable` query sees
         every write that any node has acknowledged.
         """
-        path = "/v1/query?linearizable=true" if linearizable else "/v1/query"
+        options = {
+            "search_path_of": self._settings["search_path_of"],
+            "linearizable": "true" if linearizable else "",
+        }
+        path = "/v1/query?" + urllib.parse.urlencode({k: v for k, v in options.items() if v})
         body = json.dumps({"sql": sql, "params": _values.texts(params)}).encode()
         stream: bytes | bytearray
         if self.verified:
@@ -291,7 +297,8 @@ def connect(url: str | Sequence[str] = DEFAULT_URL, **options: Unpack[Options]) 
     trust: the path or the bytes of genesis.json, or "HEIGHT:HASH" of a header. With it, every row
         and every commit is verified on this machine, or the call raises.
     key: a `Key`, the path of a key file, or the name of a key in the home. It signs all writes.
-    role: the role for which the key is registered; "weir" by default.
+    role: the role for which the key is registered; "weir" by default. Names without a schema are
+        looked up in the schema of its organisation, and then in public.
     token: the API token for the first node, or the path of a file with it, or a dict by URL.
     tls_ca: a PEM file with the certificates to trust; $WEIR_TLS_CA or the system's by default.
     timeout: how many seconds a request, or a write without progress, may take; 60 by default.

@@ -117,6 +117,9 @@ export async function failuresOf(
   return [...failures.values()];
 }
 
+/** The first byte of a role's membership key. */
+const MEMBERSHIP = 0x27;
+
 /** Splits name or schema.name. As in SQL, the parts are folded to lower case unless they are quoted. */
 function splitName(text: string): string[] {
   const match = /^(?:("(?:[^"]|"")+"|[^".]+)\.)?("(?:[^"]|"")+"|[^".]+)$/.exec(text);
@@ -213,6 +216,16 @@ export class Catalog {
       throw new WeirError("55000", `index "${index.name}" is still being filled`);
     }
     throw new WeirError("42704", `"${relation.name}" has no index "${name}"`);
+  }
+
+  /** Returns the default search path of a role: docs/spec/units.md#roles-and-parameters. */
+  async searchPathOf(role: string): Promise<string[]> {
+    const key = singleKey([MEMBERSHIP, ...toUtf8(role)]);
+    const [entry] = await this.cache.read({ unit: unitName(UnitKind.Roles), ...key });
+    const organisation = entry && fromUtf8(entry.value.subarray(10));
+    return organisation && (await this.schemaId(organisation))
+      ? [organisation, "public"]
+      : ["public"];
   }
 
   private async schemaId(name: string): Promise<number | undefined> {

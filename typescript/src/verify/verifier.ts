@@ -141,10 +141,11 @@ function verified({ header, block }: Head): Verified {
  * an UnsupportedError for anything that this release cannot interpret.
  */
 export class Verifier {
+  /** The schemas in which names without one are looked up. */
+  searchPath: readonly string[];
   private readonly node: Transport;
   private readonly headers: LightClient;
   private readonly genesisHash?: Uint8Array;
-  private readonly searchPath: readonly string[];
   private readonly maxRows: number;
   /** The catalog ranges that each recent read needed, so that the next takes one request. */
   private readonly likelyRanges = new Map<string, TreeRange[]>();
@@ -183,6 +184,17 @@ export class Verifier {
       return this.withCatalog(head, "", options.signal, ({ genesisHash, protocol }) =>
         Promise.resolve({ ...verified(head), chainId: head.header.chainId, genesisHash, protocol }),
       );
+    });
+  }
+
+  /** Returns the default search path of a role: the schema of its organisation, then public. */
+  searchPathOf(role: string): Promise<Verified & { searchPath: string[] }> {
+    return refusing(async () => {
+      const head = await this.head({});
+      return this.withCatalog(head, "", undefined, async (catalog) => ({
+        ...verified(head),
+        searchPath: await catalog.searchPathOf(role),
+      }));
     });
   }
 

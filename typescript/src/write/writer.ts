@@ -68,7 +68,7 @@ export class Writer {
   #inFlight = 0;
   #last: Promise<void> = Promise.resolve();
   #waiting: (() => void)[] = [];
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #scheduled = false;
   #closed = false;
   /** Whether the stream's watermark waits for this producer. */
   #open = false;
@@ -152,10 +152,13 @@ export class Writer {
     this.#accepted += rows.length - skipped;
     this.#pump(false);
     // Rows that are written in the same turn of the event loop share a transaction.
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      this.#pump(this.#inFlight === 0);
-    });
+    if (!this.#scheduled) {
+      this.#scheduled = true;
+      setTimeout(() => {
+        this.#scheduled = false;
+        this.#pump(this.#inFlight === 0);
+      });
+    }
     await this.#until(() => this.#queued < this.#batchRows);
   }
 

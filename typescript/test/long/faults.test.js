@@ -208,6 +208,7 @@ function testFalseAnswers(env) {
     await rejects(db.query("SELECT n FROM replayed"), VerificationError, "XX001", /height/);
     delete routes["/v1/prove"];
     const elsewhere = await env.node.connect({
+      fetch: (url, init) => fetch(String(url).replace(/search_path=[^&]*/, ""), init),
       trust: env.node.trust,
       searchPath: ["other", "public"],
     });
@@ -267,3 +268,21 @@ function testCrash(protocol) {
     assert.deepEqual(await Promise.all(seen), [numbers(1, 100), numbers(1, 100)]);
   });
 }
+
+test("names resolve as for the role, with and without a trust root", async () => {
+  const node = await TestNode.start(2);
+  try {
+    const plain = await node.connect();
+    await plain.execute("CREATE STREAM notes (n int)");
+    await plain.execute("CREATE SCHEMA weir"); // that of the role's organisation
+    await plain.execute("CREATE STREAM notes (n int)");
+    const trusting = await node.connect({ trust: node.trust });
+    await trusting.write("notes", { n: 1 });
+    assert.deepEqual((await trusting.query("TABLE notes")).rows, [{ n: 1 }]);
+    assert.deepEqual((await plain.query("TABLE weir.notes")).rows, [{ n: 1 }]);
+    const inPublic = await node.connect({ searchPath: ["public"] });
+    assert.deepEqual((await inPublic.query("TABLE notes")).rows, []);
+  } finally {
+    await node.remove();
+  }
+});

@@ -6,7 +6,12 @@ import { after, before, test } from "node:test";
 
 import { concat, Reader, toHex } from "../../dist/codec/bytes.js";
 import { readChain } from "../../dist/verify/chain.js";
-import { Verifier, verifyConsistencyFile, verifyInputs, WeirError } from "../../dist/verify/index.js";
+import {
+  Verifier,
+  verifyConsistencyFile,
+  verifyInputs,
+  WeirError,
+} from "../../dist/verify/index.js";
 import { MAX_RESPONSE_BYTES } from "../../dist/verify/transport.js";
 import { encodeChain, genesisOf, newValidator, sha256, signedHeader } from "../support/chain.js";
 import { TestNode } from "../support/node.js";
@@ -42,14 +47,16 @@ function editing({ request = (url, init) => [url, init], answer = (bytes) => byt
 
 async function feed(verifier, name) {
   const parts = [];
-  for await (const part of verifier.changes(name, { after: early, until: late, coalesce: true })) parts.push(part);
+  for await (const part of verifier.changes(name, { after: early, until: late, coalesce: true }))
+    parts.push(part);
   return parts;
 }
 
 for (const [name, read] of Object.entries({
   "a row": (verifier) => verifier.get("sums", 1),
   "an absent row": (verifier) => verifier.get("t", 120),
-  "a range of an index": (verifier) => verifier.range("t", { index: "by_v", gt: "v10", lt: "v104" }),
+  "a range of an index": (verifier) =>
+    verifier.range("t", { index: "by_v", gt: "v10", lt: "v104" }),
   "a stream": (verifier) => verifier.range("s", { gte: 1, lte: 2, metadata: true }),
   "the changes of a table": (verifier) => feed(verifier, "t"),
   "the changes of a stream": (verifier) => feed(verifier, "s"),
@@ -65,7 +72,9 @@ for (const [name, read] of Object.entries({
       for (let at = random(step); at < bytes.length; at += step, total++) {
         const replies = answers.with(target, mutate(bytes, at, random));
         const replay = async () => new Response(replies.shift());
-        const result = await read(sql.verifier({ fetch: replay, maxAgeMs: Infinity })).catch((error) => error);
+        const result = await read(sql.verifier({ fetch: replay, maxAgeMs: Infinity })).catch(
+          (error) => error,
+        );
         if (result instanceof WeirError) refused++;
         else assert.deepEqual(result, expected, `answer ${target}, byte ${at}`);
       }
@@ -77,21 +86,31 @@ for (const [name, read] of Object.entries({
 
 /** Returns a verifier whose node answers, with valid proofs, requests that edit has changed. */
 function misled(edit) {
-  const request = (url, init) => [url, { ...init, body: init.body && edit(Buffer.from(init.body)) }];
+  const request = (url, init) => [
+    url,
+    { ...init, body: init.body && edit(Buffer.from(init.body)) },
+  ];
   return sql.verifier({ fetch: editing({ request }) });
 }
 
-const replacing = (from, to) => (body) => Buffer.from(body.toString("hex").replace(from, to), "hex");
+const replacing = (from, to) => (body) =>
+  Buffer.from(body.toString("hex").replace(from, to), "hex");
 const intKey = (n) => `1020${(2 ** 31 + n).toString(16)}`;
 const refusal = (reason) => ({ name: "VerificationError", sqlstate: "XX001", reason });
 
 test("a node that omits a row is caught", async () => {
   const bounds = { gte: 5, lt: 9 };
-  await assert.rejects(misled(replacing(intKey(5), intKey(6))).range("t", bounds), refusal("proof"));
+  await assert.rejects(
+    misled(replacing(intKey(5), intKey(6))).range("t", bounds),
+    refusal("proof"),
+  );
   await assert.rejects(misled(replacing(intKey(5), intKey(6))).get("t", 5), refusal("proof"));
   const offsets = (from) => `${from.toString(16).padStart(16, "0")}7fffffffffffffff`;
   await assert.rejects(misled(replacing(offsets(0), offsets(2))).range("s"), refusal("proof"));
-  await assert.rejects(misled(replacing(intKey(9), intKey(8))).range("t", bounds), refusal("proof"));
+  await assert.rejects(
+    misled(replacing(intKey(9), intKey(8))).range("t", bounds),
+    refusal("proof"),
+  );
 });
 
 test("a node that answers in small pages gives the same results", async () => {
@@ -103,7 +122,10 @@ test("a node that answers in small pages gives the same results", async () => {
     // Three entries at most, and no known state from which to send a difference.
     return concat(body.subarray(0, reader.position), [0, 0, 0, 3, 0, 0, 0]);
   });
-  await sql.assertSame(await paging.range("t", { lt: 20 }), "SELECT * FROM t WHERE k < 20 ORDER BY k");
+  await sql.assertSame(
+    await paging.range("t", { lt: 20 }),
+    "SELECT * FROM t WHERE k < 20 ORDER BY k",
+  );
   const changes = async (verifier) => (await feed(verifier, "t")).flatMap((part) => part.changes);
   assert.deepEqual(await changes(paging), await changes(sql.verifier()));
 });
@@ -113,19 +135,30 @@ test("a node that replays an old state is caught", async () => {
   await assert.rejects(oldRows.get("t", 120), refusal("proof"));
 
   let replaying = false;
-  const request = (url, init) => [replaying ? url.replace(/height=0.*/, `height=${early + 1}`) : url, init];
+  const request = (url, init) => [
+    replaying ? url.replace(/height=0.*/, `height=${early + 1}`) : url,
+    init,
+  ];
   const options = { fetch: editing({ request }) };
   const experienced = sql.verifier(options);
   await experienced.get("t", 120);
   replaying = true;
   await assert.rejects(experienced.get("t", 120), refusal("stale"));
   await assert.rejects(sql.verifier(options).get("t", 120, { minHeight: late }), refusal("stale"));
-  await assert.rejects(sql.verifier({ ...options, now: () => Date.now() + 61_000 }).get("t", 120), refusal("stale"));
+  await assert.rejects(
+    sql.verifier({ ...options, now: () => Date.now() + 61_000 }).get("t", 120),
+    refusal("stale"),
+  );
 });
 
 test("a node of another network is caught", async () => {
   const otherValidators = genesisOf(node.chainId, [newValidator()]);
-  for (const trust of [otherValidators, node.trust.replace(node.chainId, "other"), `${node.trust} `, `${early}:${"0".repeat(64)}`]) {
+  for (const trust of [
+    otherValidators,
+    node.trust.replace(node.chainId, "other"),
+    `${node.trust} `,
+    `${early}:${"0".repeat(64)}`,
+  ]) {
     await assert.rejects(sql.verifier({ trust }).get("t", 1), refusal("chain"));
   }
   const cursor = `${early + 1}:${"0".repeat(64)}`;
@@ -137,23 +170,41 @@ test("a node of another network is caught", async () => {
 
 test("trust expires, unless a header or two witnesses renew it", async () => {
   const founded = Date.parse(JSON.parse(node.trust).genesis_time);
-  const at = (ms, options) => sql.verifier({ now: () => founded + 14 * 86_400_000 + ms, maxAgeMs: Infinity, ...options });
+  const at = (ms, options) =>
+    sql.verifier({ now: () => founded + 14 * 86_400_000 + ms, maxAgeMs: Infinity, ...options });
   const { header } = await at(0).network({ height: early });
   await assert.rejects(at(1).get("t", 1), refusal("expired"));
   assert.equal((await at(1, { trust: header }).get("t", 1)).row.v, "v1");
-  await assert.rejects(at(1, { trust: header }).network({ height: early - 1 }), { sqlstate: "22023" });
+  await assert.rejects(at(1, { trust: header }).network({ height: early - 1 }), {
+    sqlstate: "22023",
+  });
   const mirrored = (url, init) => fetch(url.replace(/^mirror\d/, node.url), init);
-  await assert.rejects(at(1, { fetch: mirrored, witnesses: ["mirror1", "mirror1/", node.url] }).network(), refusal("expired"));
+  await assert.rejects(
+    at(1, { fetch: mirrored, witnesses: ["mirror1", "mirror1/", node.url] }).network(),
+    refusal("expired"),
+  );
   await at(1, { fetch: mirrored, witnesses: ["mirror1", "mirror2"] }).network();
   await assert.rejects(sql.verifier({ now: () => founded - 61_000 }).network(), refusal("clock"));
 });
 
 test("a node that stalls, fails or floods gives a typed error", async () => {
   const answering = (reply, options) => sql.verifier({ fetch: reply, ...options }).get("t", 1);
-  await assert.rejects(answering(() => new Promise(() => {}), { timeoutMs: 20 }), { sqlstate: "57014" });
-  await assert.rejects(answering(async () => new Response("", { status: 504 }), { timeoutMs: 20 }), { sqlstate: "57014" });
-  await assert.rejects(answering(() => Promise.reject(new TypeError())), { name: "NodeError", sqlstate: "08006" });
-  await assert.rejects(answering(async () => new Response("<html>", { status: 502 })), { sqlstate: "08P01" });
+  await assert.rejects(
+    answering(() => new Promise(() => {}), { timeoutMs: 20 }),
+    { sqlstate: "57014" },
+  );
+  await assert.rejects(
+    answering(async () => new Response("", { status: 504 }), { timeoutMs: 20 }),
+    { sqlstate: "57014" },
+  );
+  await assert.rejects(
+    answering(() => Promise.reject(new TypeError())),
+    { name: "NodeError", sqlstate: "08006" },
+  );
+  await assert.rejects(
+    answering(async () => new Response("<html>", { status: 502 })),
+    { sqlstate: "08P01" },
+  );
   const zeros = (n) => async () => new Response(new Uint8Array(n).fill(2));
   await assert.rejects(answering(zeros(MAX_RESPONSE_BYTES)), refusal("malformed"));
   await assert.rejects(answering(zeros(MAX_RESPONSE_BYTES + 1)), { sqlstate: "54000" });
@@ -169,9 +220,18 @@ test("a node that stalls, fails or floods gives a typed error", async () => {
 test("two signed headers of one height stop the verifier", async () => {
   const base = { chainId: "forked", set: [newValidator()], seconds: Math.floor(Date.now() / 1000) };
   const last = signedHeader({ ...base, height: 1, appHash: sha256("") });
-  const way = (state) => concat(encodeChain([], signedHeader({ ...base, height: 2, last, appHash: sha256(state) })), last.header);
+  const way = (state) =>
+    concat(
+      encodeChain([], signedHeader({ ...base, height: 2, last, appHash: sha256(state) })),
+      last.header,
+    );
   const fetch = async (url) => new Response(way(url.split("/")[0]));
-  const verifier = new Verifier({ url: "a", witnesses: ["b"], trust: genesisOf("forked", base.set), fetch });
+  const verifier = new Verifier({
+    url: "a",
+    witnesses: ["b"],
+    trust: genesisOf("forked", base.set),
+    fetch,
+  });
   await assert.rejects(verifier.network(), refusal("fork"));
   await assert.rejects(verifier.network({ height: 1 }), refusal("fork"));
 });
@@ -181,7 +241,15 @@ function goAccepts(bytes, trust) {
   const [file, genesis] = ["proof.weir", "trusted.json"].map((name) => join(node.home, name));
   writeFileSync(file, bytes);
   writeFileSync(genesis, trust);
-  const args = ["verify", file, "--trust", trust[0] === "{" ? genesis : trust, "--remember=false", "--home", node.home];
+  const args = [
+    "verify",
+    file,
+    "--trust",
+    trust[0] === "{" ? genesis : trust,
+    "--remember=false",
+    "--home",
+    node.home,
+  ];
   const { status, stderr } = spawnSync(process.env.WEIR_BINARY ?? "weir", args);
   assert.ok(status === 0 || status === 1, String(stderr));
   return status === 0;
@@ -204,9 +272,23 @@ function layoutOf(file) {
 }
 
 test("Go and TypeScript agree about mutated proof files", async () => {
-  node.weir("prove", "--node", node.url, "--consistency", "s", "--from", early, "-o", join(node.home, "s.weir"));
+  node.weir(
+    "prove",
+    "--node",
+    node.url,
+    "--consistency",
+    "s",
+    "--from",
+    early,
+    "-o",
+    join(node.home, "s.weir"),
+  );
   const files = [[readFileSync(join(node.home, "s.weir")), verifyConsistencyFile]];
-  for (const query of ["SELECT * FROM sums", "SELECT * FROM t WHERE v = 'v7'", "SELECT n FROM s WHERE weir_offset = 2"]) {
+  for (const query of [
+    "SELECT * FROM sums",
+    "SELECT * FROM t WHERE v = 'v7'",
+    "SELECT n FROM s WHERE weir_offset = 2",
+  ]) {
     files.push([await sql.prove(query), verifyInputs]);
   }
   const random = seeded("files");
@@ -221,7 +303,8 @@ test("Go and TypeScript agree about mutated proof files", async () => {
       if (result) assert.deepEqual(result, expected);
       // Only Go checks the SQL text, its plan, and the flag 64 that says how the plan is applied.
       const inQuery = at === 8 || (at >= query && at < state);
-      if (!result || !inQuery) assert.equal(result !== undefined, goAccepts(mutant, node.trust), `byte ${at}`);
+      if (!result || !inQuery)
+        assert.equal(result !== undefined, goAccepts(mutant, node.trust), `byte ${at}`);
     }
   }
 });
@@ -237,8 +320,13 @@ test("Go and TypeScript agree about changes of validators", async () => {
   const { chainId, height, appHash } = readChain(reader).final.header;
 
   const [a, b, c, d, e, f] = [10, 10, 10, 11, 10, 10].map((power) => newValidator(power));
-  const [first, second, third] = [[a, b, c], [a, b, c, d], [d, e, f]];
-  const header = (n, set, more) => signedHeader({ chainId, appHash, height: n, seconds: 1e9 + n, set, ...more });
+  const [first, second, third] = [
+    [a, b, c],
+    [a, b, c, d],
+    [d, e, f],
+  ];
+  const header = (n, set, more) =>
+    signedHeader({ chainId, appHash, height: n, seconds: 1e9 + n, set, ...more });
   const final = (set, more) => header(height, set, more);
   const links = [header(2, first, { next: second }), header(3, second, { next: third })];
   const genesis = genesisOf(chainId, first);
@@ -250,17 +338,45 @@ test("Go and TypeScript agree about changes of validators", async () => {
     ["exactly 2/3", false, encodeChain([], final(first, { signers: [a, b] }))],
     ["3/4 and a nil vote", true, encodeChain(links.slice(0, 1), final(second, { nil: [a] }))],
     ["two nil votes", false, encodeChain(links.slice(0, 1), final(second, { nil: [a, b] }))],
-    ["an unsigned link", false, encodeChain([header(2, first, { next: third, signers: [a] })], final(third))],
-    ["a link to other validators", false, encodeChain([{ ...links[0], next: links[1].next }], final(third))],
+    [
+      "an unsigned link",
+      false,
+      encodeChain([header(2, first, { next: third, signers: [a] })], final(third)),
+    ],
+    [
+      "a link to other validators",
+      false,
+      encodeChain([{ ...links[0], next: links[1].next }], final(third)),
+    ],
     ["time that stands still", false, encodeChain(links, final(third, { seconds: 1e9 + 3 }))],
     ["a long link", true, encodeChain([header(3, second)], final(second)), { long: true }],
     ["a long link without its flag", false, encodeChain([header(3, second)], final(second))],
-    ["a long link with 2/3 of the old power", false, encodeChain([header(3, second, { signers: [a, b, d] })], final(second)), { long: true }],
-    ["a long link of strangers", false, encodeChain([header(3, third)], final(third)), { long: true }],
+    [
+      "a long link with 2/3 of the old power",
+      false,
+      encodeChain([header(3, second, { signers: [a, b, d] })], final(second)),
+      { long: true },
+    ],
+    [
+      "a long link of strangers",
+      false,
+      encodeChain([header(3, third)], final(third)),
+      { long: true },
+    ],
     ["a trusted link", true, encodeChain(links, final(third)), { trust: nameOf(links[1]) }],
-    ["an anchor", true, encodeChain(links.slice(1), final(third), links[0]), { trust: nameOf(links[0]) }],
+    [
+      "an anchor",
+      true,
+      encodeChain(links.slice(1), final(third), links[0]),
+      { trust: nameOf(links[0]) },
+    ],
     ["an anchor that is not trusted", false, encodeChain([], final(third), links[1])],
-    ["a trusted final header", true, encodeChain([], final(third, { signers: [] })), { trust: nameOf(final(third)) }],
+    [
+      "a trusted final header",
+      true,
+      encodeChain([], final(third, { signers: [] })),
+      { trust: nameOf(final(third)) },
+    ],
   ]) {
     const forged = concat(content, chain, [0, 0]);
     forged.set(sha256(genesis), genesisAt);

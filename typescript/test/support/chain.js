@@ -29,30 +29,57 @@ export function genesisOf(chainId, set) {
 }
 
 /** Returns a header that signers have signed. Those in nil have voted for no block. */
-export function signedHeader({ chainId, height, seconds, set, next = set, signers = set, nil = [], appHash, last }) {
+export function signedHeader({
+  chainId,
+  height,
+  seconds,
+  set,
+  next = set,
+  signers = set,
+  nil = [],
+  appHash,
+  last,
+}) {
   const none = new Uint8Array();
   const setHash = (validators) => decodeAll(encodeSet(validators), readValidatorSet).hash;
   const writer = new Writer().i64(11).i64(2).short(toUtf8(chainId)).i64(height).i64(seconds).u32(0);
-  writer.short(last?.hash ?? none).u32(0).short(none);
-  for (const hash of [none, none, setHash(set), setHash(next), none, appHash, none, none]) writer.short(hash);
+  writer
+    .short(last?.hash ?? none)
+    .u32(0)
+    .short(none);
+  for (const hash of [none, none, setHash(set), setHash(next), none, appHash, none, none])
+    writer.short(hash);
   const header = writer.raw(set[0].address).finish();
   const { hash } = decodeAll(header, readHeader);
   const encode = (signatureOf) => {
-    const commit = new Writer().raw(header).i64(height).u32(1).short(hash).u32(1).short(hash).u16(set.length);
+    const commit = new Writer()
+      .raw(header)
+      .i64(height)
+      .u32(1)
+      .short(hash)
+      .u32(1)
+      .short(hash)
+      .u16(set.length);
     sorted(set).forEach((validator, i) => {
       const flag = nil.includes(validator) ? 3 : signers.includes(validator) ? 2 : 1;
       commit.u8(flag);
-      if (flag > 1) commit.raw(validator.address).i64(seconds).u32(i).raw(signatureOf(validator, i));
+      if (flag > 1)
+        commit.raw(validator.address).i64(seconds).u32(i).raw(signatureOf(validator, i));
     });
     return commit.finish();
   };
-  const { votes } = decodeAll(encode(() => new Uint8Array(64)), readSignedHeader);
+  const { votes } = decodeAll(
+    encode(() => new Uint8Array(64)),
+    readSignedHeader,
+  );
   const signed = encode(({ privateKey }, i) => sign(null, votes[i].message, privateKey));
   return { height, header, hash, signed, next: encodeSet(next) };
 }
 
 export function encodeChain(links, final, anchor) {
-  const writer = new Writer().raw(anchor ? concat([1], anchor.header, anchor.next) : [0]).u16(links.length);
+  const writer = new Writer()
+    .raw(anchor ? concat([1], anchor.header, anchor.next) : [0])
+    .u16(links.length);
   for (const link of links) writer.raw(link.signed).raw(link.next);
   return writer.raw(final.signed).finish();
 }

@@ -41,7 +41,11 @@ export class Reference {
   async assertSame({ relation, rows }, sql) {
     const expected = await this.query(sql);
     const columns = relation.columns.map(({ name, type }) => ({ name, type: typeName(type) }));
-    assert.deepEqual(columns, expected.columns.map(({ name, type }) => ({ name, type })), sql);
+    assert.deepEqual(
+      columns,
+      expected.columns.map(({ name, type }) => ({ name, type })),
+      sql,
+    );
     // The HTTP API sends a char(n) without its padding.
     const width = columns.map(({ type }) => Number(/^character\((\d+)/.exec(type)?.[1] ?? 0));
     const padded = (row) => row.map((text, i) => text?.padEnd(width[i]) ?? null);

@@ -6,7 +6,7 @@ import contextlib
 import datetime
 import time
 from collections.abc import Iterator, Mapping
-from typing import Any, Literal
+from typing import Any, Literal, TypeAlias
 from urllib.parse import ParseResult, unquote
 
 import ibis
@@ -34,7 +34,7 @@ DEFAULT_PORT = 9348
 _POLL_SECONDS = 0.05
 
 Database = str | tuple[str | None, str | None] | None
-Duration = ir.IntervalScalar | datetime.timedelta | str
+Duration: TypeAlias = ir.IntervalScalar | datetime.timedelta | str
 Params = Mapping[ir.Scalar, Any] | None
 
 
@@ -448,9 +448,11 @@ def _scalar(value: Any) -> Any:
 
 
 def _source_and_schema(obj: Any, schema: Any) -> tuple[ir.Table | None, Schema]:
-    if obj is None and schema is None:
-        raise ValueError("Either `obj` or `schema` must be specified")
-    source = obj if obj is None or isinstance(obj, ir.Expr) else ibis.memtable(obj)
+    if obj is None:
+        if schema is None:
+            raise ValueError("Either `obj` or `schema` must be specified")
+        return None, ibis.schema(schema)
+    source = obj if isinstance(obj, ir.Expr) else ibis.memtable(obj)
     return source, ibis.schema(source.schema() if schema is None else schema)
 
 

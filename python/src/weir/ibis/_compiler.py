@@ -320,7 +320,9 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
         return super().visit_ToJSONArray(op, arg=array)
 
     def visit_MapValues(self, op: Any, *, arg: Sql) -> Sql:
-        each = self.f.anon.jsonb_each if op.dtype.value_type.is_json() else self.f.anon.jsonb_each_text
+        each = (
+            self.f.anon.jsonb_each if op.dtype.value_type.is_json() else self.f.anon.jsonb_each_text
+        )
         values = sg.select(sg.column("value", table="entry")).from_(each(arg).as_("entry"))
         return self._unless_null(arg, self.cast(self.f.array(values), op.dtype))
 

@@ -62,7 +62,7 @@ async function answer(request, path, said) {
 const server = http.createServer(async (request, response) => {
   let body = ''
   for await (const part of request) body += part
-  let [status, value, headers] = [500, {}, {}]
+  let status = 500, value, headers = {}
   try {
     [status, value, headers] = await answer(request, request.url, body && JSON.parse(body))
   } catch (e) {
