@@ -18,7 +18,12 @@ def _no_release_check():
 
 
 @pytest.fixture(scope="class")
-def dbt_profile_target():
+def dbt_profile_target(weir_target):
+    return weir_target
+
+
+@pytest.fixture(scope="class")
+def weir_target():
     port = int(os.environ["PGPORT"])
     return {"type": "weir", "host": "127.0.0.1", "port": port, "user": "weir", "threads": 4}
 

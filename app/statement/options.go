@@ -31,5 +31,6 @@ func Features(r protocol.Rules) sql.Features {
 		MoreDML:          r.MoreDML,
 		MoreDDL:          r.MoreDDL,
 		FlinkSQL:         r.FlinkSQL,
+		MeteredPlanning:  r.MeteredPlanning,
 	}
 }

@@ -5,6 +5,7 @@ with the same name. The classes below add the suites that an adapter has to inst
 """
 
 import importlib
+import shutil
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,8 @@ from dbt.tests.adapter.incremental import (
 )
 from dbt.tests.adapter.materialized_view import basic, changes
 from dbt.tests.adapter.sample_mode import test_sample_mode
+from dbt.tests.adapter.simple_copy import test_copy_uppercase
+from dbt.tests.adapter.simple_seed import seeds, test_seed
 from dbt.tests.adapter.simple_snapshot import (
     new_record_check_mode,
     new_record_dbt_valid_to_current,
@@ -33,6 +36,7 @@ from dbt.tests.adapter.simple_snapshot import (
 )
 from dbt.tests.adapter.store_test_failures_tests import basic as store_failures
 from dbt.tests.adapter.unit_testing import test_quoted_reserved_word_column_names, test_types
+from dbt.tests.adapter.utils import fixture_date_spine, test_date_spine
 from dbt.tests.util import (
     check_relations_equal,
     get_connection,
@@ -61,7 +65,6 @@ for base in (
     store_failures.StoreTestFailuresAsProjectLevelEphemeral,
     store_failures.StoreTestFailuresAsProjectLevelOff,
     store_failures.StoreTestFailuresAsProjectLevelView,
-    test_empty.BaseTestEmptyInlineSourceRef,
     test_empty.BaseTestEmptySeedFlag,
     test_ephemeral_snapshot_hard_deletes.BaseSnapshotEphemeralHardDeletes,
     test_ephemeral_snapshot_hard_deletes.BaseSnapshotNewColumnSpecificCheckCols,
@@ -92,8 +95,35 @@ TestEmpty = importlib.import_module("dbt.tests.adapter.basic.test_empty").TestEm
 
 
 @pytest.fixture(scope="class")
-def test_data_dir():
+def test_data_dir(request, tmp_path_factory):
+    if request.cls.__module__.startswith(test_seed.__name__):  # it creates this directory
+        return str(tmp_path_factory.mktemp("seeds") / "data")
     return str(UPSTREAM / "hooks" / "data")
+
+
+class TestSimpleSeedWithBOM(test_seed.BaseSimpleSeedWithBOM):
+    @pytest.fixture(scope="class", autouse=True)
+    def setUp(self, project):
+        project.run_sql(seeds.seeds__expected_sql)
+        shutil.copy(UPSTREAM / "simple_seed/seed_bom.csv", Path(project.project_root, "seeds"))
+
+
+class TestSimpleCopyUppercase(test_copy_uppercase.BaseSimpleCopyUppercase):
+    @pytest.fixture(scope="class")
+    def dbt_profile_target(self, weir_target):
+        """The original names a PostgreSQL server of its own."""
+        return weir_target
+
+
+class TestDateSpine(test_date_spine.BaseDateSpine):
+    @pytest.fixture(scope="class")
+    def models(self):
+        """Takes the branch that the model has for PostgreSQL."""
+        model = fixture_date_spine.models__test_date_spine_sql.replace("'postgres'", "'weir'")
+        return {
+            "test_date_spine.yml": fixture_date_spine.models__test_date_spine_yml,
+            "test_date_spine.sql": model,
+        }
 
 
 @pytest.fixture(autouse=True)

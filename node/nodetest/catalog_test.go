@@ -80,10 +80,10 @@ func TestRelationsInACatalogQuery(t *testing.T) {
 		return "(" + union(n/2) + ") UNION ALL (" + union(n-n/2) + ")"
 	}
 	n := startViewNet(t, protocol.Newest)
-	if got := n.run(union(scope.MaxCatalogFromItems)); strings.Count(got, "1663") != 256 {
+	if got := n.run(union(scope.MaxMeteredFromItems)); strings.Count(got, "1663") != 256 {
 		t.Errorf("at the limit: %s", got)
 	}
-	if _, err := n.try(union(scope.MaxCatalogFromItems + 1)); viewSQLState(err) != "54001" {
+	if _, err := n.try(union(scope.MaxMeteredFromItems + 1)); viewSQLState(err) != "54001" {
 		t.Errorf("above the limit: %v", err)
 	}
 }

@@ -17,11 +17,10 @@ import (
 // that the binder supports. It works on the syntax tree, so string literals are never affected.
 
 // Desugar rewrites the tree of a read-only statement in place, for binding against the catalog that
-// Overlay returns. It is idempotent, because a prepared statement is bound for each execution. It
-// reports whether the statement reads a relation of pg_catalog.
-func Desugar(raw *parse.Raw, cat *catalog.Catalog) bool {
+// Overlay returns. It is idempotent, because a prepared statement is bound for each execution.
+func Desugar(raw *parse.Raw, cat *catalog.Catalog) {
 	if !raw.ReadOnly() {
-		return false
+		return
 	}
 	d := desugarer{cat: cat, expandsArrays: strings.Contains(strings.ToLower(raw.Text), expandArray)}
 	parse.Visit(raw.Tree, func(n ast.Node) bool {
@@ -34,7 +33,6 @@ func Desugar(raw *parse.Raw, cat *catalog.Catalog) bool {
 	if q, ok := raw.Tree.(*ast.SelectStmt); ok {
 		showNames(q)
 	}
-	return d.readsCatalog
 }
 
 type desugarer struct {

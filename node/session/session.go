@@ -229,9 +229,8 @@ func (s *session) bindOver(
 		}
 		source.Transactions, source.Path = xacts, o.Path
 		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
-			system := o
-			system.CatalogQuery = pgcatalog.Desugar(&raw.Raw, cat)
-			stmt, err := raw.Bind(cat, system)
+			pgcatalog.Desugar(&raw.Raw, cat)
+			stmt, err := raw.Bind(cat, o)
 			if err != nil {
 				return nil, err
 			}

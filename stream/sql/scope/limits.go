@@ -4,17 +4,17 @@ import (
 	"weir/stream/plan"
 )
 
-// MaxCatalogFromItems replaces MaxFromItems in a query over the system catalogs. PostgREST's need
-// about twice that limit.
-const MaxCatalogFromItems = 256
+// MaxMeteredFromItems replaces MaxFromItems where planning is metered. Generated SQL, such as that
+// of dbt's snapshots or of PostgREST, needs about twice that limit.
+const MaxMeteredFromItems = 256
 
 // CountFrom counts n more relations that the statement reads against its limits. Each join is
 // planned over the columns of all earlier relations, so a relation that follows k others is also
 // charged as 10 k² expression nodes.
 func (b *Binder) CountFrom(n, at int) error {
 	parts, limit := 0, MaxFromItems
-	if b.Options.CatalogQuery {
-		limit = MaxCatalogFromItems
+	if b.Options.MeteredPlanning {
+		limit = MaxMeteredFromItems
 	}
 	for before := b.NumRelations; before < min(b.NumRelations+n, limit); before++ {
 		parts += 10 * before * before

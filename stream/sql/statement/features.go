@@ -17,6 +17,7 @@ type Features struct {
 	MoreDML          bool
 	MoreDDL          bool
 	FlinkSQL         bool
+	MeteredPlanning  bool
 }
 
 // AllFeatures returns all features enabled. It is for queries that no validator replays, which can
@@ -25,6 +26,6 @@ func AllFeatures() Features {
 	return Features{
 		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
-		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true,
+		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 	}
 }

@@ -45,9 +45,6 @@ type Options struct {
 	// Collations enables linguistic collations, and encodings other than UTF-8. It is only for queries
 	// that are neither replayed nor proven.
 	Collations bool
-	// CatalogQuery is set for a session's query over the system catalogs, which may read more
-	// relations than other statements.
-	CatalogQuery bool
 	// Temporary enables temporary relations. It is set when a session binds the statement.
 	Temporary bool
 	// Path is the search path for unqualified names. If it is nil, they are looked up in public.
