@@ -9,8 +9,8 @@ import (
 
 	"weir/app/statement"
 	"weir/app/tx"
-	_ "weir/node/collation" // for sql.Options.Collations
 	"weir/client/api"
+	_ "weir/node/collation" // for sql.Options.Collations
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"

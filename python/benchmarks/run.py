@@ -3,7 +3,8 @@
     scripts/peers.d/python.sh && make build
     WEIR_BINARY=bin/weir /opt/weir-programs/python/bin/python python/benchmarks/run.py
 
-It starts both servers, and prints the median of several runs.
+It starts both servers, and prints the median of several runs. With --home, it uses a running node
+of an empty network from weir found instead.
 """
 
 import argparse
@@ -16,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import tomllib
 from pathlib import Path
 
 import adbc_driver_postgresql.dbapi as adbc
@@ -23,7 +25,7 @@ import numpy as np
 import pyarrow as pa
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "src"))
-from weir.testing import Network
+import weir
 
 COLUMNS = "id bigint, meter text, at timestamp, value double precision"
 POINT_ROWS = 100_000
@@ -64,6 +66,24 @@ def postgresql(programs):
             yield f"postgresql://postgres@127.0.0.1:{port}/postgres"
         finally:
             run("pg_ctl", "-m", "immediate", "stop")
+
+
+@contextlib.contextmanager
+def connections(args):
+    """Yields a connection without a trust root, and one with."""
+    if not args.home:
+        with weir.testing.Network(protocol=args.protocol) as network:
+            yield network.connect(trust=None), network.connect()
+        return
+    config = args.home / "config"
+    port = tomllib.loads((config / "weir.toml").read_text())["listen"]["http"].split(":")[-1]
+    url = f"https://127.0.0.1:{port}"
+    options = {"key": args.role, "role": args.role, "home": args.home, "tls_ca": config / "tls.pem"}
+    with (
+        weir.connect(url, **options) as plain,
+        weir.connect(url, trust=config / "genesis.json", **options) as verified,
+    ):
+        yield plain, verified
 
 
 def seconds(call, *args, **options):
@@ -111,14 +131,15 @@ def main():
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--protocol", type=int, help="protocol version (default: the newest)")
     parser.add_argument("--postgresql", type=Path, default="/usr/lib/postgresql/15/bin")
+    parser.add_argument("--home", type=Path, help="home of a running node")
+    parser.add_argument("--role", default="weir", help="with --home: the role and its key")
     args = parser.parse_args()
     table = readings(args.rows)
 
     def report(what, figure):
         print(f"| {what} | {figure} |", flush=True)
 
-    with Network(protocol=args.protocol) as network, postgresql(args.postgresql) as url:
-        plain, verified = network.connect(trust=None), network.connect()
+    with connections(args) as (plain, verified), postgresql(args.postgresql) as url:
         print("| measurement | result |\n|---|---|")
         rate = write_rate(plain, "plain", table, args.runs)
         report("signed write of an Arrow table", f"{rate:,.0f} rows/s")

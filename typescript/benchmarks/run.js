@@ -1,7 +1,7 @@
 // Measures how long the native verifier takes for one row, against a network of four validators.
 //
 //   weir testnet up --dir /tmp/net
-//   node typescript/benchmarks/run.js http://127.0.0.1:21001 /tmp/net
+//   node typescript/benchmarks/run.js http://127.0.0.1:9348 /tmp/net
 import { readFileSync } from "node:fs";
 
 import { connect, Key } from "../dist/index.js";
