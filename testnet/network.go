@@ -67,7 +67,7 @@ func Create(o Options) (*Network, error) {
 		return nil, err
 	}
 	for i := range o.Nodes {
-		if port := o.Ports.Node(i).taken(); port != 0 {
+		if port := o.Ports.Node(i).stillTaken(); port != 0 {
 			return nil, fmt.Errorf("port %d, for node %d, is in use: choose other ports", port, i)
 		}
 	}

@@ -3,6 +3,7 @@ package testnet
 import (
 	"fmt"
 	"net"
+	"time"
 )
 
 // PortStep is the distance between two nodes' ports.
@@ -95,6 +96,16 @@ func (p Ports) taken() int {
 		ln.Close()
 	}
 	return 0
+}
+
+// stillTaken is like taken, but gives the ports a moment to become free. A probe's socket stays
+// open for that long in a child process that another goroutine happens to be starting.
+func (p Ports) stillTaken() int {
+	port := p.taken()
+	for end := time.Now().Add(time.Second); port != 0 && time.Now().Before(end); port = p.taken() {
+		time.Sleep(20 * time.Millisecond)
+	}
+	return port
 }
 
 // checkPorts refuses ports that do not exist.

@@ -39,7 +39,7 @@ func (n *Network) Start(i int, attached bool) error {
 	if n.Running(i) {
 		return fmt.Errorf("node %d is already running, as process %d", i, node.PID)
 	}
-	if port := node.Ports.taken(); port != 0 { // its answers would be taken for the node's
+	if port := node.Ports.stillTaken(); port != 0 { // its answers would be taken for the node's
 		return fmt.Errorf("port %d of node %d is in use: stop the program that listens there, or "+
 			"create the network with other ports", port, i)
 	}

@@ -15,11 +15,8 @@ func TestUpMovesItsNetwork(t *testing.T) {
 	dir := t.TempDir() // not parallel: another test could take the stopped network's ports
 	first, today := old(t, dir), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
-	t.Cleanup(func() {
-		if err := n.Down(); err != nil {
-			t.Error(err)
-		}
-	})
+	// The command stops the nodes: n does not know the processes that later commands start.
+	t.Cleanup(func() { run(t, today, "testnet", "down", "--dir", n.Dir) })
 	run(t, today, "testnet", "up", "--dir", n.Dir)
 	// fails if the table exists
 	run(t, first, "sql", "--home", n.Dir, "--node", n.Nodes[0].HTTP(), "-c",
