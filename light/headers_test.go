@@ -6,11 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -22,17 +19,13 @@ import (
 	"weir/client/ranges"
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/internal/proxytest"
 )
 
 // headers returns the URL of a proxy that alters the headers that it sends.
 func (w *world) headers(t *testing.T, change func(way *ranges.HeaderChain)) string {
 	t.Helper()
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = log.New(io.Discard, "", 0)
+	pass := proxytest.New(t, w.url)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != api.PathWay {
 			pass.ServeHTTP(rw, r)

@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,6 +14,7 @@ import (
 	"weir/app/units"
 	"weir/client/api"
 	"weir/client/ranges"
+	"weir/internal/proxytest"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 )
@@ -37,12 +35,7 @@ type lie struct {
 // proxy starts a proxy that forwards all requests to the node and applies the lie.
 func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 	t.Helper()
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = log.New(io.Discard, "", 0) // light nodes disconnect abruptly
+	pass := proxytest.New(t, w.url)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != api.PathRanges {
 			pass.ServeHTTP(rw, r)

@@ -11,8 +11,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os/exec"
 	"strings"
 	"sync"
@@ -25,6 +23,7 @@ import (
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/ranges"
+	"weir/internal/proxytest"
 	"weir/node/authn"
 	"weir/stream/catalog"
 )
@@ -104,16 +103,12 @@ func psql(t *testing.T, address string, texts ...string) string {
 // testPromise checks that psql gets verified rows with three honest nodes and one dishonest one.
 // The session and the log must name the dishonest node and the affected relation.
 func testPromise(t *testing.T, w *world) {
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var told atomic.Int32
 	lie := lie{answer: entry(units.KindRows, "name 110", replaced("name 110", "nAme 110"))}
 	bad := lie.proxy(t, w, &told)
 	urls := []string{bad, w.url}
 	for range 2 {
-		srv := httptest.NewServer(httputil.NewSingleHostReverseProxy(to))
+		srv := httptest.NewServer(proxytest.New(t, w.url))
 		t.Cleanup(srv.Close)
 		urls = append(urls, srv.URL)
 	}

@@ -5,8 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,6 +14,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/ranges"
+	"weir/internal/proxytest"
 	"weir/node/httpapi"
 	"weir/stream/value"
 )
@@ -24,10 +23,6 @@ import (
 // first node claims.
 func testWrites(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE written (id bigint PRIMARY KEY)")
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for name, lie := range map[string]http.HandlerFunc{
 		"43 a receipt for nothing": func(rw http.ResponseWriter, _ *http.Request) {
 			_, _ = rw.Write([]byte(`{"hash":"00","height":3,"code":0}`))
@@ -42,7 +37,7 @@ func testWrites(t *testing.T, w *world) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pass := httputil.NewSingleHostReverseProxy(to)
+			pass := proxytest.New(t, w.url)
 			bad := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == api.PathTx {
 					lie(rw, r)

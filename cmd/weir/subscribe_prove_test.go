@@ -5,11 +5,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +18,7 @@ import (
 
 	"weir/client/api"
 	"weir/client/ranges"
+	"weir/internal/proxytest"
 )
 
 // TestSubscribeProve checks that the output is the same with and without proofs.
@@ -191,12 +189,7 @@ func (w *singleNode) ask(q *ranges.Request) *ranges.Answer {
 
 // proxy starts a malicious node in front of the honest one.
 func (l *tampering) proxy(t *testing.T, w *singleNode, told *atomic.Int32) string {
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = log.New(io.Discard, "", 0) // silence errors from commands that have exited
+	pass := proxytest.New(t, w.url)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != api.PathRanges {
 			pass.ServeHTTP(rw, r)
@@ -383,11 +376,7 @@ func testFar(t *testing.T, w *singleNode, first, last int64) {
 // testEarlier checks compatibility with a node of an earlier release, which proves one block at a
 // time.
 func testEarlier(t *testing.T, w *singleNode, first, last int64) {
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pass := httputil.NewSingleHostReverseProxy(to)
+	pass := proxytest.New(t, w.url)
 	refused := 0
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)

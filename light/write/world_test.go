@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -22,6 +20,7 @@ import (
 	"weir/client"
 	"weir/client/lightclient"
 	"weir/client/verify/comet"
+	"weir/internal/proxytest"
 	"weir/light"
 	"weir/light/write"
 	"weir/node/nodetest"
@@ -57,12 +56,7 @@ func dsn(at, role string) string { return fmt.Sprintf("postgres://%s@%s/weir", r
 // proxy starts a proxy in front of the node that answers some requests itself.
 func (w *world) proxy(t testing.TB, lie func(rw http.ResponseWriter, r *http.Request) bool) string {
 	t.Helper()
-	to, err := url.Parse(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, 0)
+	pass := proxytest.New(t, w.url)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if lie == nil || !lie(rw, r) {
 			pass.ServeHTTP(rw, r)
