@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"weir/client/api"
@@ -85,7 +86,7 @@ func New(b Backend, o Options) *Server {
 	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))
 	}
-	s.handler = protect(o.Origins, withSearchPath(unrouted(mux)))
+	s.handler = protect(o.Origins, withParams(unrouted(mux)))
 	if o.Guard != nil {
 		s.handler = o.Guard(s.handler)
 	}
@@ -93,10 +94,19 @@ func New(b Backend, o Options) *Server {
 	return s
 }
 
-// withSearchPath passes the search path that a URL names to the backend.
-func withSearchPath(next http.Handler) http.Handler {
+// withParams refuses a URL that gives a parameter two values, and passes the search path that it
+// names to the backend.
+func withParams(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p := api.ParseSearchPath(r.URL.Query()); p != (api.SearchPath{}) {
+		params := r.URL.Query()
+		for name, values := range params {
+			if len(slices.Compact(values)) > 1 {
+				writeError(w, refuse(http.StatusBadRequest, stateBadInput,
+					fmt.Sprintf("the parameter %q has more than one value", name), ""))
+				return
+			}
+		}
+		if p := api.ParseSearchPath(params); p != (api.SearchPath{}) {
 			r = r.WithContext(api.WithSearchPath(r.Context(), p))
 		}
 		next.ServeHTTP(w, r)

@@ -76,6 +76,7 @@ func TestEndpoints(t *testing.T) {
 		{"GET", "/v1/apphash", "", 200, `{"height":1,"app_hash":"6b86b2`},
 		{"GET", "/v1/apphash?height=1", "", 200, `{"height":1,"app_hash":"6b86b2`},
 		{"GET", "/v1/apphash?height=2", "", 404, `"message":"there is no block 2 here"`},
+		{"GET", "/v1/apphash?height=1&height=2", "", 400, `has more than one value`},
 		{"GET", "/v1/apphash?height=-1", "", 400, `"sqlstate":"22023"`},
 		{
 			"POST", "/v1/query", `{"sql":"SELECT 2"}`, 200,
