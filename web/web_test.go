@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"os"
 	"os/exec"
@@ -23,6 +22,7 @@ import (
 	"weir/client/api"
 	"weir/internal/browser"
 	"weir/internal/longtest"
+	"weir/internal/proxytest"
 	"weir/node/nodetest"
 	"weir/web"
 )
@@ -149,6 +149,9 @@ type console struct {
 	forge atomic.Bool
 }
 
+// substituted is the header of a request whose query was replaced. Its proof is not forged as well.
+const substituted = "X-Substituted"
+
 func openConsole(t *testing.T) *console {
 	longtest.Require(t, "drives a browser")
 	n, c := nodetest.Start(t), &console{}
@@ -161,10 +164,11 @@ func openConsole(t *testing.T) *console {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.conn.Conn().Close() })
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: n.HTTP})
+	proxy := proxytest.New(t, n.URL())
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the page has gone
 	proxy.ModifyResponse = func(r *http.Response) error {
-		if r.Request.URL.Path != api.PathProve || !c.forge.Load() {
+		if r.Request.URL.Path != api.PathProve || !c.forge.Load() ||
+			r.Request.Header.Get(substituted) != "" {
 			return nil
 		}
 		defer r.Body.Close()
@@ -177,6 +181,7 @@ func openConsole(t *testing.T) *console {
 		if sql := c.query.Load(); sql != nil && r.URL.Path == api.PathProve {
 			body := fmt.Sprintf(`{"sql": %q}`, *sql)
 			r = r.Clone(r.Context())
+			r.Header.Set(substituted, "yes")
 			r.Body, r.ContentLength = io.NopCloser(strings.NewReader(body)), int64(len(body))
 		}
 		proxy.ServeHTTP(w, r)

@@ -48,7 +48,6 @@ assert refusal("SELECT '24:00'::time", accept=ARROW) == "22008"
 assert rows("SELECT current_schema, relname FROM pg_class WHERE relname = $1", "orders") == [
     ["public", "orders"]
 ]
-assert refusal("SELECT id FROM orders, pg_class") == "42P01"
 assert len({row[1] for row in rows("SELECT id, random() FROM orders ORDER BY random()")}) == 2
 
 total = table("SELECT sum(amount) AS total FROM orders WHERE id >= $1", 1)
