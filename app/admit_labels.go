@@ -22,7 +22,8 @@ func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
 		if rel == nil {
 			continue
 		}
-		if rej := replicated.CheckLabels(s.Catalog, rel.Def, batchColumns(rel, t, b), true); rej != nil {
+		cols := batchColumns(rel, t, b)
+		if rej := replicated.CheckLabels(s.Catalog, rel.Def, cols, true, nil); rej != nil {
 			return rej
 		}
 	}

@@ -30,7 +30,7 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 
 // checkEnumLabels rejects signed rows with a text that is not a label of its enum.
 func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
-	return replicated.CheckLabels(b.s.Catalog(), def, cols, b.x.Rules.EnumOrder)
+	return replicated.CheckLabels(b.s.Catalog(), def, cols, b.x.Rules.EnumOrder, b.s.Budget)
 }
 
 // checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -18,24 +19,47 @@ func enumOf(c catalog.Column) int {
 	return c.Type.EnumNumber()
 }
 
+// Finding the enums of a batch costs one unit of work per labelEntries catalog entries, and sorting
+// the labels of one enum a unit per labelsPerWork labels.
+const (
+	labelEntries  = 8
+	labelsPerWork = 4
+)
+
 // CheckLabels rejects signed rows in which an enum column has a value that is not a label, and, if
 // arrays is set, those in which an array of enums has one. For SQL statements the binder checks
-// this.
+// this. It stops early if meter, which may be nil, is exhausted.
 func CheckLabels(
-	cat *catalog.Catalog, def *catalog.Relation, cols []*value.Vec, arrays bool,
+	cat *catalog.Catalog, def *catalog.Relation, cols []*value.Vec, arrays bool, meter *batch.Budget,
 ) *tx.Reject {
+	var enums map[int]*catalog.Relation
+	sorted := map[int][]string{}
 	for i, v := range cols {
 		c := def.Columns[i]
-		isArray := c.Type.Kind == value.Array
-		if enumOf(c) == 0 || v == nil || isArray && !arrays {
+		number, isArray := enumOf(c), c.Type.Kind == value.Array
+		if number == 0 || v == nil || isArray && !arrays {
 			continue
 		}
-		enum := cat.TypeNumbered(enumOf(c))
+		if enums == nil {
+			meter.Charge(int64(cat.Entries()/labelEntries), 0)
+			enums = map[int]*catalog.Relation{}
+			for _, r := range cat.Types() {
+				enums[int(r.Number)] = r
+			}
+		}
+		enum := enums[number]
 		if enum == nil {
 			continue // the column was dropped, and then its type
 		}
-		labels := enum.Labels()
-		slices.Sort(labels)
+		labels, known := sorted[number]
+		if !known {
+			if !meter.Charge(int64(len(enum.Columns)/labelsPerWork), 0) {
+				return nil
+			}
+			labels = enum.Labels()
+			slices.Sort(labels)
+			sorted[number] = labels
+		}
 		for row := range v.Len() {
 			values := []value.Datum{v.Datum(row)}
 			if isArray && !v.IsNull(row) {
