@@ -224,6 +224,10 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 func (c *change) retype(i int, t value.Type) error {
 	col := &c.next.Columns[i]
 	was := *col
+	source, err := c.WrittenDefault(c.next, i)
+	if c.InDefault = false; err != nil {
+		return err
+	}
 	col.Type, col.Fill, col.Default = t, nil, nil
 	c.next.Oldest = c.next.Version
 	if len(was.Default) == 0 {
@@ -233,7 +237,9 @@ func (c *change) retype(i int, t value.Type) error {
 	if was.Computed {
 		exprOf = ddl.GenerationExpr
 	}
-	source := exprOf(was)
+	if source == nil {
+		source = exprOf(was)
+	}
 	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {
 		source = sequence.Default(seq.ID, value.Of(value.Int8)) // without the cast to the old type

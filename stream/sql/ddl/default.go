@@ -35,7 +35,7 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 	if err := b.CheckExpr(e, nil); err != nil {
 		return nil, b.At(n.Location(), err)
 	}
-	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
+	b.noteTemplate(scope.Template{Name: c.Name, Root: b.uncast(s, e)}, n, c.Type,
 		&expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if d, ok := b.ConstantOf(e); ok {
 		if d.IsNull() {

@@ -63,7 +63,7 @@ func (b *Binder) generatedColumn(n ast.Node, r *catalog.Relation, col int, sc *s
 	if err := b.CheckExpr(e, plan.Types(fields)); err != nil {
 		return b.At(at, err)
 	}
-	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
+	b.noteTemplate(scope.Template{Name: c.Name, Root: b.uncast(s, e)}, n, c.Type,
 		&expression.Context{Scope: sc, Clause: "column generation expressions"})
 	c.Default = expr.AppendExpr(nil, e)
 	return nil

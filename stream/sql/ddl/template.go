@@ -11,6 +11,7 @@ import (
 	"weir/internal/canon"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
@@ -22,6 +23,9 @@ import (
 // also stores its template (see scope.Template) in an option. The option's value begins with the
 // hash of the stored expression, so the template becomes stale if anything else changes that
 // expression.
+//
+// A template does not include the cast to the column's type. A default that this cast may change
+// has a template too, so that ALTER COLUMN TYPE can start from the expression as it was written.
 
 // Prefixes of the names of template options. The suffix is a column index or a constraint name.
 const (
@@ -29,8 +33,9 @@ const (
 	checkOption   = "weir.check."
 )
 
-// noteTemplate binds an expression a second time, as a template. It records a template even if
-// there are no calls, so that any earlier one is replaced.
+// noteTemplate binds an expression a second time, as a template, if the statement calls
+// user-defined functions. It records a template even if that has no expression, so that any earlier
+// one is replaced.
 func (b *Binder) noteTemplate(t scope.Template, n ast.Node, to value.Type, c *expression.Context) {
 	if !b.Options.CompleteViews {
 		return
@@ -40,13 +45,59 @@ func (b *Binder) noteTemplate(t scope.Template, n ast.Node, to value.Type, c *ex
 		b.Placeholders = &t.Calls
 		s, err := b.Expr(n, c)
 		if err == nil {
-			t.Root, err = b.CoerceAssign(s, to)
+			s, err = b.CoerceUntyped(s, to)
 		}
 		if b.Placeholders, b.Notices = nil, notices; err != nil {
 			t.Calls = nil // the call is in a position that requires a constant
+		} else if t.Calls != nil {
+			t.Root = s.Expr
 		}
 	}
 	b.Templates = append(b.Templates, t)
+}
+
+// uncast returns the default s without the cast to the column's type, or nil if the cast is known
+// not to change it. cast is the default with that cast.
+func (b *Binder) uncast(s scope.Scalar, cast expr.Expr) expr.Expr {
+	t := cast.Type()
+	if !b.Options.CompleteViews || t.Read() || plan.HasEnum(t) || s.Type() == t {
+		return nil
+	}
+	s, err := b.CoerceUntyped(s, fn.PlainType(fn.ShapeOf(t)))
+	if err != nil {
+		return nil
+	}
+	written, constant := b.ConstantOf(s.Expr)
+	if !constant {
+		return s.Expr
+	}
+	if stored, ok := b.ConstantOf(cast); ok && value.Format(stored) == value.Format(written) {
+		return nil
+	}
+	return expr.Const{D: written, T: s.Type()}
+}
+
+// WrittenDefault returns the default or generation expression of column i without the cast to the
+// column's type, and keeps its template for the column's next default. It returns nil if the column
+// has no template.
+func (b *Binder) WrittenDefault(r *catalog.Relation, i int) (expr.Expr, error) {
+	c := r.Columns[i]
+	text := r.Options.Get(defaultOption + strconv.Itoa(i))
+	if !strings.HasPrefix(text, hashOf(c.Default)) {
+		return nil, nil
+	}
+	t := decodeTemplate(text, b.StoredExpr)
+	t.Name = c.Name
+	b.Templates = append(b.Templates, *t)
+	return b.Expand(t, b.templateContext(!c.Computed))
+}
+
+// templateContext prepares the binder to expand the template of a default or of another expression.
+func (b *Binder) templateContext(isDefault bool) *expression.Context {
+	if b.InDefault = isDefault; isDefault {
+		return &expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT"}
+	}
+	return &expression.Context{Scope: &scope.Scope{}, Clause: "CHECK"}
 }
 
 // ForgetTemplate records that the default of a column has been dropped.
@@ -102,7 +153,7 @@ func (b *Binder) storeTemplates(r *catalog.Relation) {
 			option = defaultOption + strconv.Itoa(ColumnNamed(r.Columns, t.Name))
 		}
 		b.Pay(len(r.Options) + len(r.Columns) + len(r.Checks))
-		if code := storedFor(r, option); code != nil && t.Calls != nil {
+		if code := storedFor(r, option); code != nil && t.Root != nil {
 			text = encodeTemplate(*code, &t)
 		}
 		r.Options = r.Options.With(option, text)
@@ -225,11 +276,10 @@ func (b *Binder) expand(r *catalog.Relation, option string, t *scope.Template) (
 		return nil, b.Unsupported(0, "replacing a function that the check of a stream calls is",
 			"Create the function under another name.")
 	}
-	ctx := &expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT"}
-	if b.InDefault = k == nil && !c.Computed; !b.InDefault {
-		ctx.Clause = "CHECK"
+	e, err := b.Expand(t, b.templateContext(k == nil && !c.Computed))
+	if err == nil && k == nil {
+		e, err = b.CoerceAssign(scope.Scalar{Expr: e}, c.Type)
 	}
-	e, err := b.Expand(t, ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -119,5 +119,5 @@ type Template struct {
 	Check bool
 	Name  string // the column or constraint name
 	Calls []Placeholder
-	Root  expr.Expr
+	Root  expr.Expr // without the cast to the column's type; nil if no template is needed
 }

@@ -1,0 +1,18 @@
+CREATE TABLE t (id int, a int DEFAULT 1.5, b numeric(4,1) DEFAULT '1.26', c int DEFAULT 1.5::int, d date DEFAULT timestamp '2024-01-01 10:30', e smallint DEFAULT f(7) / 2.0, g varchar(3) DEFAULT 'a', h real DEFAULT 0.123456789012)
+INSERT INTO t (id) VALUES (1)
+ALTER TABLE t ALTER a TYPE bigint
+ALTER TABLE t ALTER a TYPE numeric, ALTER b TYPE numeric, ALTER c TYPE numeric, ALTER d TYPE timestamp, ALTER e TYPE numeric(5,2), ALTER g TYPE text, ALTER h TYPE float8
+INSERT INTO t (id) VALUES (3)
+CREATE OR REPLACE FUNCTION f(x int) RETURNS int LANGUAGE sql IMMUTABLE RETURN x + 2
+INSERT INTO t (id) VALUES (5)
+CREATE TABLE u (id int, at date DEFAULT timestamp '2024-01-01 10:30' + random() * interval '0')
+CREATE TABLE v (LIKE u INCLUDING DEFAULTS)
+ALTER TABLE v ALTER at TYPE timestamptz
+INSERT INTO v (id) VALUES (1)
+CREATE TABLE w (n int DEFAULT 2.5)
+ALTER TABLE w ALTER n SET DEFAULT 3
+ALTER TABLE w ALTER n TYPE numeric
+INSERT INTO w DEFAULT VALUES
+CREATE TABLE x (id int, half int GENERATED ALWAYS AS (id / 2.0) STORED)
+ALTER TABLE x ALTER half TYPE numeric(5,2)
+INSERT INTO x VALUES (3)
