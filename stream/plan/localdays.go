@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/value"
 )
@@ -61,7 +62,7 @@ func converted(e expr.Expr) (of expr.Expr, ok bool) {
 	switch {
 	case name == "timezone" && allConstant(call.Args[:1]):
 		return call.Args[1], true
-	case name == "cast" && call.T.Kind != value.Date && timeKind(call.T):
+	case fn.Original(name) == "cast" && call.T.Kind != value.Date && timeKind(call.T):
 		return call.Args[0], timeKind(call.Args[0].Type())
 	}
 	return nil, false

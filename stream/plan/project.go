@@ -7,6 +7,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/value"
 )
@@ -106,7 +107,7 @@ func carries(e expr.Expr, localDays bool) int {
 			if len(e.Args) == 2 && constantShift(e.Args[1]) && timeKind(e.Args[0].Type()) {
 				return carries(e.Args[0], localDays)
 			}
-		case "cast":
+		case "cast", fn.ExactVariant + "cast":
 			if len(e.Args) >= 1 && timeKind(e.T) && timeKind(e.Args[0].Type()) &&
 				allConstant(e.Args[1:]) {
 				return carries(e.Args[0], localDays)

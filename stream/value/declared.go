@@ -221,6 +221,16 @@ func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 	return d, nil
 }
 
+// FitExact is like Fit, but rounds a timestamp that is halfway between two values away from the
+// year 2000, which is PostgreSQL's epoch, instead of 1970.
+func (t Type) FitExact(d Datum, cut bool) (Datum, *Error) {
+	const year2000 = 10_957 * MicrosPerDay
+	if (d.Kind == Timestamp || d.Kind == TimestampTZ) && t.Declared() && 0 <= d.I && d.I < year2000 {
+		d.I = year2000 + roundedTo(d.I-year2000, t.Digits())
+	}
+	return t.Fit(d, cut)
+}
+
 func (t Type) fitText(d Datum, cut bool) (Datum, *Error) {
 	n, padded := t.Length()
 	if padded {

@@ -34,7 +34,7 @@ func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	if err != nil {
 		return NullDatum, err
 	}
-	return t.Fit(d, false)
+	return t.FitExact(d, false)
 }
 
 // parseInterval parses an interval. With the sql_standard style, a leading minus sign applies to

@@ -111,8 +111,11 @@ func (z *Zone) Fixed() (offset int32, ok bool) { return z.std, len(z.at) == 0 &&
 const released = 1767225600
 
 // Steady returns the offset of a zone that has no transitions from the release of the tables on.
-func (z *Zone) Steady() (offset int32, ok bool) {
-	return z.std, !z.summer && (len(z.at) == 0 || z.at[len(z.at)-1] < released)
+func (z *Zone) Steady() (offset int32, ok bool) { return z.std, z.SteadySince(released) }
+
+// SteadySince reports whether the zone has no transitions from a time on.
+func (z *Zone) SteadySince(utc int64) bool {
+	return !z.summer && (len(z.at) == 0 || z.at[len(z.at)-1] < utc)
 }
 
 // Local is the seconds east of UTC that a local time has, in seconds since 1970 as if it were UTC.

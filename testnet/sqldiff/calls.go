@@ -50,9 +50,6 @@ func (g *generator) call(e *env) *node {
 		slices.ContainsFunc(form.Args, func(t value.Type) bool { return argumentType(t) == nil }) {
 		return nil
 	}
-	if f.Name == "to_char" && form.Args[0].Kind == value.Interval {
-		return nil // negative intervals are padded differently; the grammar covers the others
-	}
 	varying := 0 // index of the aggregate's argument that varies between rows
 	if form.Ordered {
 		varying = len(form.Args) - 1

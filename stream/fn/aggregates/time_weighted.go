@@ -35,7 +35,7 @@ var _ = declare(Function{
 		for i, g := range rows[:len(rows)-1] {
 			held := rows[i+1].Extra.I - g.Extra.I
 			switch {
-			case held == 0:
+			case held <= 0: // negative if the times are more than 292,000 years apart
 			case isFinite(g.Arg):
 				sum.Add(sum, times(rational(g.Arg), held))
 			default:

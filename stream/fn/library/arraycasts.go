@@ -12,7 +12,7 @@ import (
 func allCasts() []*fn.Form {
 	casts := slices.Concat(castFunctions(), textCastFunctions(), floatCastFunctions(),
 		timeCastFunctions(), jsonCastFunctions(), declaredCasts())
-	return append(casts, arrayCasts(times.WithInfinity(casts))...)
+	return slices.Concat(casts, arrayCasts(times.WithInfinity(casts)), roundingCasts())
 }
 
 // arrayCasts returns an element-wise array cast for each of the given scalar casts.

@@ -38,6 +38,31 @@ func declaredCasts() []*fn.Form {
 	return append(m.fs, cut)
 }
 
+// roundingCasts returns the variants of the casts to timestamps of reduced precision, and to arrays
+// of them, that round ties as PostgreSQL does.
+func roundingCasts() []*fn.Form {
+	round := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return x.Type.FitExact(a[0], false)
+	}
+	var m castMaker
+	for _, k := range []value.Kind{value.Timestamp, value.TimestampTZ} {
+		m.add(k, k, round)
+		m.add(fn.ArrayOf(k), fn.ArrayOf(k), castElems(round, k))
+	}
+	return fn.Variants(fn.ExactVariant, m.fs)
+}
+
+// RoundID returns the ID of the cast in roundingCasts whose result has type t. ok is false if there
+// is none.
+func RoundID(t value.Type) (id fn.Func, ok bool) {
+	shape := fn.ShapeOf(t)
+	k := fn.ElemOf(shape)
+	if k != value.Timestamp && k != value.TimestampTZ || t == fn.PlainType(shape) {
+		return "", false
+	}
+	return (&fn.Form{Name: fn.ExactVariant + fn.CastName}).ID([]fn.Shape{shape}), true
+}
+
 // CutName is the name of the explicit cast to a text of limited length. It truncates a value that
 // an assignment would reject.
 const CutName = "cut_text"

@@ -65,7 +65,7 @@ func DependenceOf(id fn.Func, args []value.Type, result value.Type) (d Dependenc
 	}
 	switch name := strings.TrimPrefix(f.Name, VariadicPrefix); {
 	case library.inZone(id, f) != nil:
-		if d.Aspects = value.ZoneOffset; name == "to_char" {
+		if d.Aspects = value.ZoneOffset; fn.Original(name) == "to_char" {
 			d.Aspects = value.ZoneLabel
 		}
 	case id == epochFunc:

@@ -38,7 +38,7 @@ func infinite(a []value.Datum) int {
 // returns nil if f needs no special handling.
 func infinityRule(f *fn.Form) fn.Scalar {
 	switch {
-	case f.Name == "to_char" || f.Name == fn.CastName && f.Result == value.Time:
+	case fn.Original(f.Name) == "to_char" || f.Name == fn.CastName && f.Result == value.Time:
 		return func(*fn.Context, []value.Datum) (value.Datum, *value.Error) {
 			return value.NullDatum, nil
 		}

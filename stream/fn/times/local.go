@@ -41,8 +41,10 @@ var inZone = map[fn.Func]Local{
 	"date_trunc(text,timestamptz)": truncLocal,
 	"extract(text,timestamptz)":    extractLocal,
 	"date_part(text,timestamptz)":  datePartLocal,
-	"to_char(timestamptz,text)":    formatLocal,
 	"to_timestamp(text,text)":      scanLocal,
+
+	"to_char(timestamptz,text)":                   formatLocal(false),
+	fn.ExactVariant + "to_char(timestamptz,text)": formatLocal(true),
 
 	WindowStart + "(interval,timestamptz,interval)": windowLocal(0),
 	WindowEnd + "(interval,timestamptz,interval)":   windowLocal(1),
@@ -120,14 +122,16 @@ func datePartLocal(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datu
 	return value.NewFloat(value.Float8, n.Float()), err
 }
 
-func formatLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	f := timestampFields(value.NewTimestamp(s.ToLocal(a[0].I)))
-	f.east, f.label = s.Offset(a[0].I), s.Label(a[0].I)
-	b, err := appendTime(x, nil, a[1].S, &f)
-	if err != nil || a[1].S == "" {
-		return value.NullDatum, err
+func formatLocal(exact bool) Local {
+	return func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		f := timestampFields(value.NewTimestamp(s.ToLocal(a[0].I)))
+		f.east, f.label, f.exact = s.Offset(a[0].I), s.Label(a[0].I), exact
+		b, err := appendTime(x, nil, a[1].S, &f)
+		if err != nil || a[1].S == "" {
+			return value.NullDatum, err
+		}
+		return value.NewText(string(b)), nil
 	}
-	return value.NewText(string(b)), nil
 }
 
 func scanLocal(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

@@ -101,6 +101,7 @@ type fields struct {
 	yearDay, weekDay, days       int64
 	isoYear, isoWeek, isoYearDay int64
 	interval                     bool
+	exact                        bool   // see exactly
 	east                         int64  // seconds that the zone is east of UTC
 	label                        string // of the zone; "": none
 }
@@ -333,7 +334,7 @@ func (f *fields) appendNumber(dst []byte, p *timePart) (_ []byte, ok bool) {
 		for range 6 - width {
 			v /= 10
 		}
-		return appendPadded(dst, v, width, false), true
+		return appendPadded(dst, v, f.signedWidth(v, width), false), true
 	case "SSSS", "SSSSS":
 		v, width = f.hour*3600+f.minute*60+f.second, 1
 	case "MM":
@@ -359,12 +360,29 @@ func (f *fields) appendNumber(dst []byte, p *timePart) (_ []byte, ok bool) {
 		}
 		v, width = f.dateOnly(p.word)
 	}
+	switch p.word {
+	case "MS", "US":
+		return appendPadded(dst, v, f.signedWidth(v, width), p.fill && !f.exact), true
+	case "DD", "DDD", "WW":
+		width = f.signedWidth(v, width)
+	}
 	return appendPadded(dst, v, width, p.fill), true
+}
+
+// signedWidth returns the number of digits of v in a field whose width includes the sign.
+func (f *fields) signedWidth(v int64, width int) int {
+	if f.exact && v < 0 {
+		return width - 1
+	}
+	return width
 }
 
 // appendYear writes the words for the year.
 func (f *fields) appendYear(dst []byte, p *timePart) (_ []byte, ok bool) {
 	year, isoYear := f.year, f.isoYear
+	if f.exact && f.interval && p.word[0] == 'I' {
+		return dst, false
+	}
 	if f.interval {
 		isoYear = f.year
 	} else {
@@ -379,7 +397,7 @@ func (f *fields) appendYear(dst []byte, p *timePart) (_ []byte, ok bool) {
 	switch p.word {
 	case "Y,YYY":
 		dst = append(strconv.AppendInt(dst, year/1000, 10), ',')
-		return appendPadded(dst, year%1000, 3, false), true
+		return appendPadded(dst, year%1000, f.signedWidth(year%1000, 3), false), true
 	case "YYYY":
 		v, width = year, 4
 	case "YYY":
@@ -449,11 +467,27 @@ func (f *fields) appendCentury(dst []byte, p *timePart) []byte {
 func timeFormats() []*fn.Form {
 	timestamp := func(d *value.Datum) fields { return timestampFields(*d) }
 	interval := func(d *value.Datum) fields { return intervalFields(d.V) }
-	return append(timeReaders(),
+	forms := append(timeReaders(),
 		timeFormat(value.Timestamp, timestamp).
 			Example("to_char(timestamp '2024-02-29 17:05', 'DD Mon YYYY HH24:MI')", "29 Feb 2024 17:05"),
 		timeFormat(value.TimestampTZ, timestamp),
 		timeFormat(value.Interval, interval))
+	return append(forms, fn.Variants(fn.ExactVariant, []*fn.Form{
+		timeFormat(value.Timestamp, exactly(timestamp)),
+		timeFormat(value.TimestampTZ, exactly(timestamp)),
+		timeFormat(value.Interval, exactly(interval)),
+	})...)
+}
+
+// exactly makes to_char follow PostgreSQL where its first version does not: FM does not apply to MS
+// and US, and some fields count a minus sign towards their width. It also refuses the ISO year of
+// an interval, which has no meaning.
+func exactly(take func(*value.Datum) fields) func(*value.Datum) fields {
+	return func(d *value.Datum) fields {
+		f := take(d)
+		f.exact = true
+		return f
+	}
 }
 
 func timeFormat(k fn.Shape, take func(d *value.Datum) fields) *fn.Form {

@@ -8,6 +8,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
@@ -94,7 +95,7 @@ func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 // castConstant folds a cast of a constant, such as that of 0 in a comparison with a numeric.
 func castConstant(e expr.Expr) expr.Expr {
 	c, ok := e.(*expr.Call)
-	if !ok || !strings.HasPrefix(string(c.Fn), "cast") || len(c.Args) != 1 {
+	if !ok || !strings.HasPrefix(fn.Original(string(c.Fn)), "cast") || len(c.Args) != 1 {
 		return e
 	}
 	if _, ok := c.Args[0].(expr.Const); ok {

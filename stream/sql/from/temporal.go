@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
@@ -215,7 +216,7 @@ func (b *Binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 	local := call != call.WithoutSettings()
 	call = call.WithoutSettings()
 	op, _, _ := strings.Cut(string(call.Fn), "(")
-	if op == "cast" { // between timestamp kinds, which are one instant in UTC; or to its day
+	if fn.Original(op) == "cast" { // between timestamp kinds, one instant in UTC; or to its day
 		c.left = call.Args[0]
 		if err := b.inZoneOf(&c, local, at); err != nil {
 			return c, false, err

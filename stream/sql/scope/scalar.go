@@ -153,7 +153,11 @@ func (b *Binder) coerceDeclared(s Scalar, t value.Type, explicit bool) (Scalar, 
 		}
 		return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, nil
 	} else if ok {
-		d, err := t.Fit(c.D, explicit)
+		fit := t.Fit
+		if b.Options.ExactValues {
+			fit = t.FitExact
+		}
+		d, err := fit(c.D, explicit)
 		if err != nil {
 			return Scalar{}, b.At(s.At, err)
 		}
@@ -167,6 +171,9 @@ func (b *Binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr
 	fn := library.CastID(t.Kind)
 	if n, _ := t.Length(); n > 0 && explicit {
 		fn = library.CutID
+	}
+	if id, ok := library.RoundID(t); ok && b.Options.ExactValues {
+		fn = id
 	}
 	return b.Localize(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 }
@@ -215,6 +222,10 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 	}
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
+	}
+	if id, ok := library.RoundID(t); ok && b.Options.ExactValues { // an array of timestamp(n)
+		e, err := b.CastTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
+		return &expr.Call{Fn: id, Args: []expr.Expr{e}, T: t}, err
 	}
 	if b.Options.EnumOrder && t.Kind == value.Array && plan.HasEnum(t) && holdsText(s.Type(), t) {
 		return b.castToEnumArray(s, t)

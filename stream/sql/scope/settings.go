@@ -304,7 +304,8 @@ func (b *Binder) checkFrames(n plan.Node) (err error) {
 	if z == nil || b.followsSession() {
 		return nil
 	}
-	_, steady := z.Steady()
+	const year2000 = 946_684_800
+	steady := z.SteadySince(year2000)
 	plan.Walk(n, func(n plan.Node) {
 		over, ok := n.(*plan.Over)
 		if !ok || len(over.Keys) == 0 {
