@@ -10,19 +10,20 @@ import (
 )
 
 func (c *compiler) session(op int, n *plan.Session) (built, error) {
-	s, timed, in, err := c.sessions(op, n)
+	s, timed, inputs, err := c.sessions(op, n)
 	if err != nil {
-		return in, err
+		return built{}, err
 	}
-	return c.add(s, 0, timed, in.at), nil
+	return c.add(s, 0, timed, inputs...), nil
 }
 
-// sessions builds the input of a session, and makes its operator.
+// sessions builds the inputs of a session, and makes its operator.
 func (c *compiler) sessions(op int, n *plan.Session) (
-	s *pattern.Session, timed []bool, in built, err error,
+	s *pattern.Session, timed []bool, inputs []int, err error,
 ) {
-	if in, err = c.node(n.Input); err != nil {
-		return nil, nil, in, err
+	in, err := c.node(n.Input)
+	if err != nil {
+		return nil, nil, nil, err
 	}
 	width := len(in.types)
 	timed = make([]bool, width+2)
@@ -38,7 +39,12 @@ func (c *compiler) sessions(op int, n *plan.Session) (
 	}
 	s = pattern.NewSession(op, n.PartitionBy, first, n.TimeCol, n.GapMicros,
 		in.timed[n.TimeCol], in.types)
-	return s, timed, in, nil
+	if n.Late == nil {
+		return s, timed, []int{in.at}, nil
+	}
+	late, err := c.node(n.Late)
+	s.AcceptLateRows(plan.Inputs(n.Late)[0])
+	return s, timed, []int{in.at, late.at}, err
 }
 
 // sessionGroups builds one operator for an aggregate that groups rows that only come by their
@@ -70,7 +76,7 @@ func (c *compiler) sessionGroups(n *plan.Aggregate) (_ built, ok bool, err error
 		return built{}, false, nil
 	}
 	c.op += skipped
-	sessions, marked, in, err := c.sessions(c.op, s)
+	sessions, marked, inputs, err := c.sessions(c.op, s)
 	if err != nil {
 		return built{}, false, err
 	}
@@ -78,7 +84,7 @@ func (c *compiler) sessionGroups(n *plan.Aggregate) (_ built, ok bool, err error
 	for i, col := range groupBy {
 		timed[i] = marked[col]
 	}
-	return c.add(pattern.NewSessionGroups(sessions, groupBy, calls), 0, timed, in.at), true, nil
+	return c.add(pattern.NewSessionGroups(sessions, groupBy, calls), 0, timed, inputs...), true, nil
 }
 
 // overSessions gives the groups and calls of an aggregate over the columns of a session; ok is

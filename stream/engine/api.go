@@ -102,7 +102,7 @@ type ViewResult struct {
 	ErrorChanges []state.Change
 	ErrorDelta   *batch.Batch
 	ErrorCount   int64 // change of the number of error rows, weights counted
-	LeftOut      int64 // late rows that a plan.Admit has left out
+	LeftOut      int64 // late rows that the view has excluded
 	Marks        []int64
 	Meter        Meter
 	OverBudget   bool

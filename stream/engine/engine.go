@@ -59,7 +59,7 @@ type view struct {
 	scans   versions
 	uses    map[uint32]inputUse // by input
 	reason  string              // why suspended, "" when it is not
-	admits  bool                // its plan has a plan.Admit
+	admits  bool                // see plan.AdmitsLateRows
 	next    bool                // it is the successor of a view: see input
 
 	retracts bool // its plan has a plan.Retract
@@ -167,10 +167,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
 	v.uses, v.retracts = usesOf(p), retracts(p)
-	plan.Walk(p, func(n plan.Node) {
-		_, ok := n.(*plan.Admit)
-		v.admits = v.admits || ok
-	})
+	plan.Walk(p, func(n plan.Node) { v.admits = v.admits || plan.AdmitsLateRows(n) })
 	for _, id := range prog.Inputs {
 		r := e.input(v, id)
 		if r == nil {

@@ -25,6 +25,15 @@ type LateRow struct {
 	Retracted bool
 }
 
+// LeaveOut records a late row that the view has excluded from at least one window.
+func (c *Context) LeaveOut(r LateRow) {
+	if c.LeftOut == nil {
+		c.LeftOut = map[LateRow]struct{}{}
+	}
+	c.Charge(1, 0)
+	c.LeftOut[r] = struct{}{}
+}
+
 // Admit emits the on-time rows of a stream, plus those late rows whose window was still open when
 // they arrived. It records the other late rows in Context.LeftOut.
 type Admit struct {
@@ -137,11 +146,7 @@ func (a *Admit) admitted(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 		if !inAll {
-			if ctx.LeftOut == nil {
-				ctx.LeftOut = map[LateRow]struct{}{}
-			}
-			ctx.Charge(1, 0)
-			ctx.LeftOut[LateRow{a.spec.Stream, offsets[i], b.Weight(i) < 0}] = struct{}{}
+			ctx.LeaveOut(LateRow{a.spec.Stream, offsets[i], b.Weight(i) < 0})
 		}
 	}
 	if len(sel) == 0 {

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/stream/plan"
@@ -16,25 +17,38 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	times := map[string][]int64{}
 	var kept []Row
 	var parts []string
-	for _, r := range Consolidate(rows) {
+	add := func(r Row, missed value.Datum) {
 		t := r.Vals[n.TimeCol]
 		if t.IsNull() || t.Infinite() != 0 {
-			continue
+			return
 		}
 		if t.I > value.MaxTimestamp-n.GapMicros {
 			e.fail(op, "window_end", "22008", r)
-			continue
+			return
 		}
 		key := make([]value.Datum, len(n.PartitionBy))
 		for i, c := range n.PartitionBy {
 			key[i] = row.Canonical(fields[c].Type, r.Vals[c])
 		}
 		k := string(row.AppendKeyDatums(nil, key))
-		times[k] = append(times[k], t.I)
-		kept, parts = append(kept, r), append(parts, k)
+		if missed.IsNull() || endAt(times[k], t.I, n.GapMicros) > missed.I {
+			times[k] = append(times[k], t.I)
+			kept, parts = append(kept, r), append(parts, k)
+		}
+	}
+	for _, r := range Consolidate(rows) {
+		add(r, value.NullDatum)
 	}
 	w := m[n.TimeCol]
 	least := w
+	if width := len(fields); n.Late != nil {
+		late, _ := e.node(n.Late)
+		byOffset := func(a, b Row) int { return cmp.Compare(a.Vals[width+1].I, b.Vals[width+1].I) }
+		for _, r := range slices.SortedFunc(slices.Values(late), byOffset) {
+			add(Row{r.Vals[:width], r.Weight}, r.Vals[width])
+		}
+		least = min(w, max(window.Before(w, n.GapMicros-1), value.MinTimestamp))
+	}
 	var out []Row
 	for i, r := range kept {
 		start, end := around(times[parts[i]], r.Vals[n.TimeCol].I, n.GapMicros)
@@ -53,6 +67,17 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 		marks[c] = max(marks[c], m[c])
 	}
 	return out, marks
+}
+
+// endAt returns the end of the session that contains time t, or t plus the gap if there is none.
+func endAt(times []int64, t, gap int64) int64 {
+	for _, x := range times {
+		if x <= t && t-x < gap {
+			_, end := around(times, x, gap)
+			return end
+		}
+	}
+	return t + gap
 }
 
 // around grows a session from time t until no other time is less than a gap away.

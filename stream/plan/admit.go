@@ -74,12 +74,32 @@ func (n *Admit) props(in []Props) Props {
 	return p
 }
 
-func (n *Admit) check() error {
-	in, late := n.OnTime.Schema(), Types(n.Late.Schema())
-	if len(late) != len(in)+2 || !slices.Equal(late[:len(in)], Types(in)) ||
-		!timeKind(late[len(in)]) || late[len(in)+1].Kind != value.Int8 || len(Inputs(n.Late)) == 0 {
+// checkLateRows checks that late has the columns of onTime, a watermark and an offset.
+func checkLateRows(onTime, late Node) error {
+	in, types := Types(onTime.Schema()), Types(late.Schema())
+	if len(types) != len(in)+2 || !slices.Equal(types[:len(in)], in) ||
+		!timeKind(types[len(in)]) || types[len(in)+1].Kind != value.Int8 || len(Inputs(late)) == 0 {
 		return errors.New("late rows do not match the rows that were on time")
 	}
+	return nil
+}
+
+// AdmitsLateRows reports whether a node decides which late rows its view includes.
+func AdmitsLateRows(n Node) bool {
+	switch n := n.(type) {
+	case *Admit:
+		return true
+	case *Session:
+		return n.Late != nil
+	}
+	return false
+}
+
+func (n *Admit) check() error {
+	if err := checkLateRows(n.OnTime, n.Late); err != nil {
+		return err
+	}
+	in := n.OnTime.Schema()
 	if n.Micros < 0 || n.Bucket == nil && n.Earliest != nil ||
 		n.TimeCol < 0 && (n.Bucket != nil || n.Micros > 0) {
 		return errors.New("lateness and windows contradict each other")

@@ -48,6 +48,7 @@ const (
 	tagOnce        = 24
 	tagRetract     = 27
 	tagAdmit       = 28
+	tagLateSession = 29
 )
 
 var (
@@ -176,8 +177,8 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
-		tagRetract: r.retract,
-		tagInStep:  r.inStep, tagOnce: r.once, 255: nil,
+		tagRetract: r.retract, tagLateSession: r.lateSession,
+		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }
 

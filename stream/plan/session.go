@@ -13,8 +13,14 @@ import (
 // row. Rows of a partition belong to one session while each follows the one before by less than
 // the gap; a session goes from its first time to its last plus the gap. A NULL time drops a row,
 // one whose session would end after the last timestamp is an error (22008).
+//
+// Late, if set, has the late rows of the append-only input, with the two extra columns described in
+// Admit. They are taken in the order of their offsets. A row is admitted if the session that
+// contains its time ends after the watermark that it missed. If no session contains it, its time
+// plus the gap counts as that end. A new session can therefore start up to a gap below the
+// watermark, and the marks of window_start and of the time column allow for that.
 type Session struct {
-	Input       Node
+	Input, Late Node
 	PartitionBy []int
 	TimeCol     int
 	GapMicros   int64
@@ -24,12 +30,19 @@ type Session struct {
 func (n *Session) Schema() []Field { return withWindow(n.Input.Schema(), n.TimeCol) }
 
 // Children implements Node.
-func (n *Session) Children() []Node { return []Node{n.Input} }
+func (n *Session) Children() []Node {
+	if n.Late != nil {
+		return []Node{n.Input, n.Late}
+	}
+	return []Node{n.Input}
+}
 
 // With implements Node.
 func (n *Session) With(in []Node) Node {
 	c := *n
-	c.Input = in[0]
+	if c.Input = in[0]; n.Late != nil {
+		c.Late = in[1]
+	}
 	return &c
 }
 
@@ -64,6 +77,11 @@ func (n *Session) check() error {
 	if err := allInRange(n.PartitionBy, len(in)); err != nil {
 		return err
 	}
+	if n.Late != nil {
+		if err := checkLateRows(n.Input, n.Late); err != nil {
+			return err
+		}
+	}
 	return timeColumn(in, n.TimeCol)
 }
 
@@ -73,11 +91,18 @@ func (n *Session) describe() string {
 	if len(n.PartitionBy) > 0 {
 		text += " by [" + strings.Join(pick(in, n.PartitionBy), ", ") + "]"
 	}
+	if n.Late != nil {
+		text += ", with late rows"
+	}
 	return text
 }
 
 func (n *Session) encode(b []byte) []byte {
-	b = appendInts(append(b, tagSession), n.PartitionBy)
+	tag := byte(tagSession)
+	if n.Late != nil {
+		tag = tagLateSession
+	}
+	b = appendInts(append(b, tag), n.PartitionBy)
 	b = canon.AppendUvarint(b, uint64(n.TimeCol))
 	return canon.AppendUvarint(b, uint64(n.GapMicros))
 }
@@ -85,5 +110,11 @@ func (n *Session) encode(b []byte) []byte {
 func (r *reader) session(depth int) Node {
 	n := &Session{PartitionBy: r.ints(), TimeCol: r.col(), GapMicros: r.int64()}
 	n.Input = r.node(depth + 1)
+	return n
+}
+
+func (r *reader) lateSession(depth int) Node {
+	n := r.session(depth).(*Session)
+	n.Late = r.node(depth + 1)
 	return n
 }

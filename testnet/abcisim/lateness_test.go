@@ -239,3 +239,75 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 		t.Errorf("a second block within a second did %d work", x.LastBlock.Work)
 	}
 }
+
+// A late row joins its session unless that session has been emitted.
+func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{})
+	x.MustExec("CREATE STREAM s (k text, ts timestamptz, v int, WATERMARK FOR ts AS ts)")
+	const sessions = "SESSION(%s, ts, INTERVAL '10 minutes', k)"
+	queries := []string{
+		"SELECT k, window_start, window_end, sum(v) AS v FROM " + fmt.Sprintf(sessions, "s") +
+			" GROUP BY 1, 2, 3",
+		"SELECT k, window_start, window_end, sum(DISTINCT v) AS v FROM " +
+			fmt.Sprintf(sessions, "(SELECT k, ts, v + 0 AS v FROM s WHERE v > 0)") + " GROUP BY 2, 1, 3",
+		"SELECT k, window_start, max(window_end) AS window_end, sum(v) AS v FROM " +
+			fmt.Sprintf(sessions, "s") + " GROUP BY 1, 2",
+	}
+	create := func(prefix string) {
+		for i, q := range queries {
+			x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s%d AS %s EMIT ON WINDOW CLOSE", prefix, i, q))
+		}
+	}
+	insert := func(k string, minute, v int) {
+		at := time.Date(2025, 1, 1, 0, minute, 0, 0, time.UTC)
+		x.MustExec(fmt.Sprintf("INSERT INTO s VALUES ('%s', '%s', %d)", k, at.Format(time.RFC3339), v))
+	}
+	create("early")
+	for i, r := range []struct {
+		k      string
+		minute int
+	}{
+		{"a", 0}, {"b", 1}, {"a", 9}, {"a", 18}, // closes the session of b
+		{"a", 2},   // 16: inside an open session
+		{"b", 10},  // 32: left out, because it falls in the closed session
+		{"b", 11},  // 64: begins a session that is still open
+		{"c", 8},   // 128: left out, because its session would have closed
+		{"b", 12},  // 256: extends the session of b
+		{"a", 100}, // closes all other sessions
+		{"a", 20},  // left out
+	} {
+		insert(r.k, r.minute, 1<<i)
+	}
+	const rows = "SELECT k, to_char(window_start, 'MI'), to_char(window_end, 'MI'), v FROM %s " +
+		"ORDER BY 1, 2"
+	const want = "  a | 00 | 28 | 29\n  b | 01 | 11 | 2\n  b | 11 | 22 | 320\n"
+	leftOut := func(view string) uint64 {
+		snap := x.nodes[0].app.Snapshot()
+		return snap.LeftOut(snap.Catalog.Lookup(view).ID)
+	}
+	for i := range queries {
+		view := fmt.Sprint("early", i)
+		if got := x.Query(fmt.Sprintf(rows, view)); got != want || leftOut(view) != 3 {
+			t.Errorf("%s counts %d late rows, and has\n%s", view, leftOut(view), got)
+		}
+	}
+
+	// After each block, the views are compared with the oracle.
+	rng, clock := rand.New(rand.NewPCG(5, 31)), 100
+	for v := range 150 {
+		clock += rng.IntN(5)
+		insert(string(rune('a'+rng.IntN(3))), clock-rng.IntN(1<<rng.IntN(6)), v+1)
+	}
+	create("later")
+	x.awaitBackfills()
+	for i := range queries {
+		early, later := fmt.Sprint("early", i), fmt.Sprint("later", i)
+		if x.Query("TABLE "+early+" ORDER BY 1, 2") != x.Query("TABLE "+later+" ORDER BY 1, 2") ||
+			leftOut(early) != leftOut(later) {
+			t.Errorf("%s differs from %s", later, early)
+		}
+	}
+	if err := x.recut(); err != nil {
+		t.Fatal(err)
+	}
+}

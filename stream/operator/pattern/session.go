@@ -48,6 +48,8 @@ type Session struct {
 	open   state.Runs
 	ends   state.Runs
 	starts sessionStarts
+
+	lateStream uint32 // the stream whose late rows are the second input, or 0; see sessionlate.go
 }
 
 // NewSession returns sessions of a gap in microseconds over column time; op is its number in the
@@ -84,10 +86,7 @@ func (s *Session) States() []state.Operator {
 
 // Step implements Operator.
 func (s *Session) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
-	var out operator.Delta
-	if b := in[0].Rows; b != nil {
-		out.Rows = operator.RowsOrNil(s.step(ctx, b))
-	}
+	out := operator.Delta{Rows: s.apply(ctx, in, s.types, s.step)}
 	s.free(ctx, in[0])
 	out.Marks = s.outMarks(ctx, in[0])
 	return out

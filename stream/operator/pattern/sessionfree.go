@@ -39,19 +39,20 @@ func (s *sessionStarts) has(start, part []byte) bool {
 	return bytes.Equal(got, key)
 }
 
-// earliestStart returns the earliest start of any session that is open at watermark w, capped at w.
+// earliestStart returns the earliest start of any session that is open at watermark w, or that a
+// future row can begin.
 func (s *Session) earliestStart(ctx *operator.Context, w int64) int64 {
 	cur := s.starts.Version().Cursor()
 	if ctx.Freeing != nil && s.starts.passed != 0 {
 		cur.Seek(appendTime(nil, s.in[s.time].Kind, s.starts.passed))
 	}
-	least := w
+	least := s.lagging(w)
 	for ; ; cur.Next() {
 		key, end := cur.Entry()
-		if key == nil || operator.KeyTime(key) >= w {
+		if key == nil || operator.KeyTime(key) >= least {
 			break
 		}
-		if ctx.Freeing == nil || s.isOpen(key, end, w) {
+		if ctx.Freeing == nil && s.lateStream == 0 || s.isOpen(key, end, w) {
 			least = operator.KeyTime(key)
 			break
 		}
@@ -86,7 +87,7 @@ func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 	if !s.timed || w == window.None {
 		return
 	}
-	bound := row.AppendKeyDatum(nil, value.NewInt(s.in[s.time].Kind, w+1))
+	bound := row.AppendKeyDatum(nil, value.NewInt(s.in[s.time].Kind, s.lagging(w)+1))
 	expired, end := ctx.Expired(&s.ends, bound)
 	if len(expired) > 0 {
 		closed := operator.NewEntries(len(expired), 32)

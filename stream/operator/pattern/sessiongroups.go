@@ -57,26 +57,7 @@ func (g *SessionGroups) States() []state.Operator { return g.sessions.States()[1
 
 // Step implements Operator.
 func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
-	var out operator.Delta
-	if b := in[0].Rows; b != nil {
-		d := g.sessions.encode(ctx, b, false)
-		d.PrefetchEntries(g.sessions.open.Version())
-		w := &groupWalk{
-			SessionGroups: g, ctx: ctx, d: d, open: g.sessions.open.Version().Cursor(),
-			out: batch.NewBuilder(g.types, len(d.Order)/2),
-		}
-		for i := 0; i < len(d.Order); {
-			i = w.cluster(i)
-		}
-		w.writes.apply(ctx, g.sessions)
-		rows := w.out.Batch()
-		for i := range g.groupBy {
-			if g.types[i].Variable() {
-				rows.Cols[i] = operator.CanonicalVec(rows.Cols[i], rows.Len)
-			}
-		}
-		out.Rows = operator.RowsOrNil(rows)
-	}
+	out := operator.Delta{Rows: g.sessions.apply(ctx, in, g.types, g.step)}
 	g.sessions.free(ctx, in[0])
 	if marks := g.sessions.outMarks(ctx, in[0]); marks != nil {
 		for i := range g.types {
@@ -86,6 +67,26 @@ func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operato
 		}
 	}
 	return out
+}
+
+func (g *SessionGroups) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
+	d := g.sessions.encode(ctx, b, false)
+	d.PrefetchEntries(g.sessions.open.Version())
+	w := &groupWalk{
+		SessionGroups: g, ctx: ctx, d: d, open: g.sessions.open.Version().Cursor(),
+		out: batch.NewBuilder(g.types, len(d.Order)/2),
+	}
+	for i := 0; i < len(d.Order); {
+		i = w.cluster(i)
+	}
+	w.writes.apply(ctx, g.sessions)
+	rows := w.out.Batch()
+	for i := range g.groupBy {
+		if g.types[i].Variable() {
+			rows.Cols[i] = operator.CanonicalVec(rows.Cols[i], rows.Len)
+		}
+	}
+	return rows
 }
 
 // groupWalk iterates over a delta in order of partition and time.

@@ -64,11 +64,32 @@ func (a *admission) visit(n plan.Node, by closeKey) plan.Node {
 	if out := a.overlapping(n, by); out != nil {
 		return out
 	}
+	if s, ok := n.(*plan.Session); ok && by.bucket != nil {
+		if out := a.session(s); out != nil {
+			return out
+		}
+	}
 	kids := slices.Clone(n.Children())
 	for i, below := range a.inputs(n, by) {
 		kids[i] = a.visit(kids[i], below)
 	}
 	return n.With(kids)
+}
+
+// session gives a session the late rows of its input, since only its state can tell whether a row's
+// session is open. It returns nil unless the input is one append-only stream, and time is the only
+// watermark that the session depends on.
+func (a *admission) session(s *plan.Session) plan.Node {
+	in := plan.Derive(s.Input)
+	marked := func(col int) bool { return in.Frozen[col] }
+	if !in.AppendOnly || !marked(s.TimeCol) || slices.ContainsFunc(s.PartitionBy, marked) {
+		return nil
+	}
+	out := *s
+	if out.Late = a.lateRows(s.Input, s.TimeCol, false); out.Late == nil {
+		return nil
+	}
+	return &out
 }
 
 // inputs returns, for each input of n, the column from which the watermark of by is derived.
