@@ -202,6 +202,7 @@ var lenient = regexp.MustCompile(
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
 		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
 		`can only be updated to DEFAULT|automatically to type json|operator does not exist: .*mood|` +
+		`function (lower|upper|length)\((json|mood)\) does not exist|` +
 		`query-specified row type do not match`) // a MERGE with several SET (a) = (SELECT ...)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with the given SQLSTATE.
