@@ -89,6 +89,7 @@ func TestSearchPrograms(t *testing.T) {
 	}
 	for more() {
 		// The store is in memory and keeps every block, so each network runs only some programs.
+		first := seed
 		t.Run(fmt.Sprint("from ", seed), func(t *testing.T) {
 			tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
 			if report != nil {
@@ -110,7 +111,7 @@ func TestSearchPrograms(t *testing.T) {
 			}
 			t.Log(report.Summary())
 		})
-		if report == nil {
+		if seed == first { // a server could not be reached
 			return
 		}
 	}

@@ -71,7 +71,7 @@ func (b *Binder) asofJoin(
 	}
 	it.Cols = append(it.Cols, r.Cols...)
 	f.Items = append(f.Items, it)
-	return s.scope, nil
+	return s.scope, b.castMerged(f, s)
 }
 
 // bind makes the join, and what judges its rows.

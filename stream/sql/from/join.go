@@ -86,8 +86,11 @@ func (b *Binder) innerJoin(
 		return nil, err
 	}
 	conds, err := b.joinConds(sides, j)
+	if err != nil {
+		return nil, err
+	}
 	f.Conds = append(f.Conds, conds...)
-	return sides.scope, err
+	return sides.scope, b.castMerged(f, sides)
 }
 
 // joinSides holds the combined scope of a join, in which the columns of the left side come first.
@@ -96,6 +99,7 @@ type joinSides struct {
 	left  int // number of columns in scope that belong to the left side
 	kind  ast.JoinType
 	both  []mergedPair // the USING columns of a FULL JOIN
+	casts []mergedCast
 }
 
 // mergedPair holds the scope indexes of the left and right column that FULL JOIN USING merges.
@@ -170,16 +174,11 @@ func (b *Binder) using(s *joinSides, j *ast.JoinExpr) ([]expr.Expr, error) {
 			return nil, err
 		}
 		conds = append(conds, eq.Expr)
-		switch s.kind {
-		case ast.JOIN_FULL:
+		if s.kind == ast.JOIN_FULL {
 			s.both = append(s.both, mergedPair{l, r})
 			sc.Cols[l].Merged, sc.Cols[r].Merged = true, true
-		case ast.JOIN_RIGHT:
-			sc.Cols[l].Merged = true
-			first = append(first, r)
-		default:
-			sc.Cols[r].Merged = true
-			first = append(first, l)
+		} else {
+			first = append(first, b.mergeSides(s, l, r))
 		}
 		sc.Star = slices.DeleteFunc(sc.Star, func(i int) bool { return i == l || i == r })
 	}
@@ -286,7 +285,7 @@ func (b *Binder) outerJoin(
 	it.At = j.Location()
 	b.mergeBoth(f, s, &it)
 	f.Items = append(f.Items, it)
-	return s.scope, nil
+	return s.scope, b.castMerged(f, s)
 }
 
 // outerSides binds the sides of an outer join. In a LEFT JOIN, only the right side is nullable and
