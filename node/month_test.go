@@ -48,7 +48,7 @@ func TestMonth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var totals []uint64
+	sizes := map[string][]uint64{}
 	begin := time.Now()
 	for i := range blocks {
 		run(t, c, "UPDATE 8", "UPDATE docs SET body = $2 WHERE id % 2 = $1", int64(i%2), body(rows+i))
@@ -64,12 +64,12 @@ func TestMonth(t *testing.T) {
 			line += fmt.Sprintf(", %s %d", strings.ReplaceAll(d.Part, ", ", " "), d.Bytes>>10)
 			if d.Part != "consensus log" && d.Part != "blocks" {
 				total += d.Bytes
+				sizes[d.Part] = append(sizes[d.Part], d.Bytes)
 			}
 		}
 		if kept := st.Height - st.OldestBlock; kept > 250 {
 			t.Errorf("%d blocks are kept at height %d", kept, st.Height)
 		}
-		totals = append(totals, total)
 		t.Logf("%s, total %d", line, total>>10)
 	}
 	live := time.Since(begin)
@@ -77,17 +77,15 @@ func TestMonth(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkMonth(t, n, live)
-	third := len(totals) / 3
-	early, late := median(totals[third:2*third]), median(totals[2*third:])
-	if late > early+early/4 {
-		t.Errorf("the disk grows from %d to %d bytes", early, late)
+	// Each part rises and falls with the checkpoints, at whatever phase it is sampled. It has grown
+	// only if all its late samples are well above all the earlier ones.
+	for part, list := range sizes {
+		third := len(list) / 3
+		early, late := slices.Max(list[third:2*third]), slices.Min(list[2*third:])
+		if late > early+1<<20 {
+			t.Errorf("%s grows from %d to %d bytes", part, early, late)
+		}
 	}
-}
-
-// median leaves out the moments in which files that are replaced still wait for their deletion.
-func median(list []uint64) uint64 {
-	slices.Sort(list)
-	return list[len(list)/2]
 }
 
 // checkMonth checks what is left of the month, executes it again, and compares the speed.
