@@ -53,7 +53,7 @@ function testLostConnections(env) {
 
   test("after an unknown outcome, a writer of the same name resumes", async (t) => {
     const { db, routes } = await env.proxied(t, { retryFor: 0 });
-    await db.execute("CREATE STREAM cut (n int)");
+    await env.direct.execute("CREATE STREAM cut (n int)");
     routes["/v1/tx"] = async ({ forward, response, nth }) => {
       const answer = await forward();
       return nth < 3 ? answer : response.destroy();

@@ -37,6 +37,9 @@ export async function startProxy(t, target) {
       response.destroy();
     }
   });
+  // Tests block the event loop for seconds. An overdue timer would then close an idle connection
+  // just as the client reuses it.
+  server.keepAliveTimeout = 0;
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
   proxy.url = `http://127.0.0.1:${server.address().port}`;
