@@ -12,6 +12,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING
 
 from weir._connection import Connection, Receipt, connect
+from weir._function import Function, function
 from weir._keys import Key
 from weir._result import Changes, Proof, Result
 from weir._subscription import Subscription
@@ -31,6 +32,7 @@ from weir.errors import (
     ProgrammingError,
     RequestTimeoutError,
     SidecarError,
+    TranslationError,
     UnavailableError,
     VerificationError,
     WeirWarning,
@@ -54,6 +56,7 @@ __all__ = [
     "Connection",
     "DataError",
     "Error",
+    "Function",
     "IntegrityError",
     "InterfaceError",
     "Key",
@@ -67,6 +70,7 @@ __all__ = [
     "Result",
     "SidecarError",
     "Subscription",
+    "TranslationError",
     "UnavailableError",
     "VerificationError",
     "WeirWarning",
@@ -74,5 +78,6 @@ __all__ = [
     "Writer",
     "__version__",
     "connect",
+    "function",
     "verify",
 ]

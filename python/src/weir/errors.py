@@ -48,6 +48,13 @@ class NotSupportedError(Error):
     """Weir does not support the request."""
 
 
+class TranslationError(NotSupportedError):
+    """A Python function cannot be translated to SQL."""
+
+    file: str
+    line: int
+
+
 class AuthorizationError(Error):
     """The key, the token or the role is not accepted."""
 
