@@ -8,6 +8,7 @@ import pytest
 
 import weir
 from weir._translate.sql import MAX_NODES
+from weir._translate.statements import MAX_STEPS
 
 PRELUDE = """import enum, math, random, weir
 from datetime import date
@@ -122,6 +123,16 @@ def test_repeated_assignments_stop_at_the_limit(define):
     with pytest.raises(weir.TranslationError, match=f"limit of {MAX_NODES}") as caught:
         define(*["i = i * i + 1"] * 200, "return i")
     assert (caught.value.sqlstate, caught.value.line) == ("54001", 17)
+
+
+def test_limits_on_statements(define):
+    loops = ["for k in range(256): pass", "for k in range(99):", "    for m in range(97): pass"]
+    padding = ["pass"] * (MAX_STEPS - 257 - (1 + 99 * 98) - 1)
+    assert define(*loops, *padding, "return i")(7, 0, 0, "") == 7
+    with pytest.raises(weir.TranslationError, match=f"{MAX_STEPS} statements"):
+        define(*loops, *padding, "pass", "return i")
+    with pytest.raises(weir.TranslationError, match="nested too deeply"):
+        define("match i:", *(f"    case {k}: pass" for k in range(1000)), "return i")
 
 
 def test_conditional_updates_grow_linearly(define):

@@ -44,6 +44,10 @@ class Source:
         except Refusal as refusal:
             refusal.location = refusal.location or (self.file, line)
             raise
+        except RecursionError:
+            too_deep = Refusal("the code is nested too deeply", "Use a constant dict.", "54001")
+            too_deep.location = (self.file, line)
+            raise too_deep from None
 
     def lookup(self, name: str) -> Any:
         """Returns the current value of a name that is not local."""
