@@ -18,6 +18,7 @@ from weir._result import Changes, Proof, Result
 from weir._subscription import Subscription
 from weir._trust import verify
 from weir._version import __version__
+from weir._worker import Worker
 from weir._writer import Writer, WriteResult
 from weir.errors import (
     AuthorizationError,
@@ -74,6 +75,7 @@ __all__ = [
     "UnavailableError",
     "VerificationError",
     "WeirWarning",
+    "Worker",
     "WriteResult",
     "Writer",
     "__version__",

@@ -63,10 +63,7 @@ class Writer:
         reader or a generator is checked and queued piece by piece instead.
         """
         for chunks in _frames.parts(frame, self._types):
-            with self._using():
-                holds = self._check(chunks) if len(chunks) > 1 else [0] * len(chunks)
-                for chunk, hold in zip(chunks, holds, strict=True):
-                    self._call("write", {"hold": hold}, _frames.serialize(chunk))
+            self._write_part(chunks)
 
     def flush(self) -> WriteResult:
         """Waits until all queued rows are committed. Returns the totals since the last flush."""
@@ -120,6 +117,12 @@ class Writer:
 
     def _call(self, op: str, args: Mapping[str, Any], body: Any = b"") -> Any:
         return self._sidecar.call(op, args, body, self._handle).result
+
+    def _write_part(self, chunks: list[pa.Table]) -> None:
+        with self._using():
+            holds = self._check(chunks) if len(chunks) > 1 else [0] * len(chunks)
+            for chunk, hold in zip(chunks, holds, strict=True):
+                self._call("write", {"hold": hold}, _frames.serialize(chunk))
 
     def _check(self, chunks: list[pa.Table]) -> list[int]:
         """Converts all chunks, and returns for each the lowest event time in the later ones."""
