@@ -267,7 +267,8 @@ def test_a_killed_worker_resumes_exactly(net, plain, proxy):
         killers[-1](exchange)
 
     proxy.rules["/v1/tx"] = rule
-    for fate in generator.sample(["lost", "committed", "late"] * 2, 5):
+    rounds = 3 if os.environ.get("WEIR_LONG_TESTS") == "1" else 1
+    for fate in ["late", "committed", "lost"] * rounds:
         killers.append(Killer(generator.randrange(5), fate))
         with subprocess.Popen(command) as process:
             killers[-1].process.set_result(process)
