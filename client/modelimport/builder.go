@@ -1,0 +1,100 @@
+package modelimport
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/stream/model"
+)
+
+// builder assembles the description of a model. All inputs must be added before the first step.
+type builder struct {
+	spec   model.Spec
+	slots  int
+	values int // in all steps
+}
+
+func (b *builder) input(name string) int {
+	b.spec.Inputs = append(b.spec.Inputs, model.Input{Name: name})
+	checkLimit("inputs", len(b.spec.Inputs), model.MaxInputs)
+	b.slots++
+	return b.slots - 1
+}
+
+// step appends a step and returns the slots of its results.
+func (b *builder) step(s model.Step) []int {
+	width := s.Width()
+	b.values += len(s.Values) + len(s.In)
+	checkLimit("values", b.values, model.MaxBytes)
+	checkLimit("slots", b.slots+width, model.MaxSlots)
+	checkLimit("steps", len(b.spec.Steps)+1, model.MaxSteps)
+	b.spec.Steps = append(b.spec.Steps, s)
+	out := make([]int, width)
+	for i := range out {
+		out[i] = b.slots + i
+	}
+	b.slots += width
+	return out
+}
+
+// apply appends a step without values.
+func (b *builder) apply(op model.Op, single bool, args ...[]int) []int {
+	return b.step(model.Step{Op: op, Single: single, In: slices.Concat(args...)})
+}
+
+// applyScalar appends an element-wise step whose right argument is a constant.
+func (b *builder) applyScalar(op model.Op, single bool, x []int, c float64) []int {
+	slot := b.step(model.Step{Op: model.Constant, Values: []float64{c}})
+	return b.apply(op, single, x, slices.Repeat(slot, len(x)))
+}
+
+// finish defines the outputs, with names that suit the task.
+func (b *builder) finish(task model.Task, slots, margins []int) {
+	if task == model.Binary && len(slots) > 1 { // several independent labels
+		task = model.Regression
+	}
+	b.spec.Task = task
+	for i, slot := range slots {
+		name := strconv.Itoa(i)
+		switch {
+		case task == model.Binary:
+			name = "1"
+		case task == model.Regression && len(slots) == 1:
+			name = "prediction"
+		case task == model.Regression:
+			name = "prediction_" + name
+		}
+		b.spec.Outputs = append(b.spec.Outputs, model.Output{Name: name, Slot: slot, Margin: margins[i]})
+	}
+}
+
+// breadthFirst collects the nodes that visit describes, given their numbers in the file. The
+// children of a leaf are ignored.
+func breadthFirst(root int, visit func(id int) (n model.Node, left, right int)) []model.Node {
+	var nodes []model.Node
+	queue, seen := []int{root}, map[int]bool{}
+	for i := 0; i < len(queue); i++ {
+		if seen[queue[i]] {
+			malformed("node %d of a tree is reached twice", queue[i])
+		}
+		seen[queue[i]] = true
+		n, left, right := visit(queue[i])
+		if nodes = append(nodes, n); n.Leaf == nil {
+			queue = append(queue, left, right)
+		}
+	}
+	return nodes
+}
+
+// link is the function from a margin to a prediction.
+type link struct {
+	task model.Task
+	op   model.Op // 0 for the identity
+}
+
+func (l link) apply(b *builder, single bool, margins []int) []int {
+	if l.op == 0 {
+		return margins
+	}
+	return b.apply(l.op, single, margins)
+}

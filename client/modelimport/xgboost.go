@@ -1,0 +1,220 @@
+package modelimport
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/stream/model"
+	"weir/stream/model/fmath"
+)
+
+var xgboostLinks = map[string]link{
+	"reg:squarederror":     {},
+	"reg:linear":           {},
+	"reg:squaredlogerror":  {},
+	"reg:pseudohubererror": {},
+	"reg:absoluteerror":    {},
+	"reg:quantileerror":    {},
+	"rank:pairwise":        {},
+	"rank:ndcg":            {},
+	"rank:map":             {},
+	"reg:logistic":         {model.Regression, model.Sigmoid},
+	"reg:gamma":            {model.Regression, model.Exp},
+	"reg:tweedie":          {model.Regression, model.Exp},
+	"count:poisson":        {model.Regression, model.Exp},
+	"survival:cox":         {model.Regression, model.Exp},
+	"binary:logistic":      {model.Binary, model.Sigmoid},
+	"binary:logitraw":      {model.Binary, 0},
+	"multi:softprob":       {model.Multiclass, model.Softmax},
+	"multi:softmax":        {model.Multiclass, model.Softmax},
+}
+
+func importXGBoost(b *builder, file document) {
+	if file.optional("tree_info").value != nil {
+		unsupported("format: a dump of LightGBM; save the model with save_model")
+	}
+	learner := file.get("learner")
+	objective := learner.get("objective").get("name").text()
+	link, ok := xgboostLinks[objective]
+	if !ok {
+		unsupported("objective %q", objective)
+	}
+	params := learner.get("learner_model_param")
+	names := learner.optional("feature_names").list()
+	var inputs []int
+	for i := range params.get("num_feature").count() {
+		name := "f" + strconv.Itoa(i)
+		if len(names) > 0 {
+			name = at(names, i, "feature_names").text()
+		}
+		inputs = append(inputs, b.input(name))
+	}
+	outputs := max(params.optional("num_class").count(), params.optional("num_target").count(), 1)
+	checkLimit("outputs", outputs, model.MaxOutputs)
+	base := xgboostBase(params.get("base_score").text(), outputs, link)
+
+	var margins []int
+	booster := learner.get("gradient_booster")
+	switch name := booster.get("name").text(); name {
+	case "gbtree", "dart":
+		step := model.Step{Op: model.Trees, Single: true, In: inputs, Values: base}
+		step.Trees = xgboostTrees(b, booster, learner.optional("attributes"))
+		margins = b.step(step)
+	default:
+		unsupported("booster %q", name)
+	}
+	b.finish(link.task, link.apply(b, true, margins), margins)
+}
+
+// xgboostBase converts base_score, which is a prediction, to a margin for each output.
+func xgboostBase(text string, outputs int, link link) []float64 {
+	var base []float64
+	for field := range strings.SplitSeq(strings.Trim(text, "[]"), ",") {
+		v, err := strconv.ParseFloat(strings.TrimSpace(field), 32)
+		if err != nil {
+			malformed("base_score %q is not a number", field)
+		}
+		switch link.op {
+		case model.Sigmoid:
+			v = -fmath.Ln(float64(float32(1/float32(v)) - 1))
+		case model.Exp:
+			v = fmath.Ln(v)
+		}
+		base = append(base, float64(float32(v)))
+	}
+	if len(base) == 1 {
+		return slices.Repeat(base, outputs)
+	}
+	if len(base) != outputs {
+		malformed("base_score has %d values for %d outputs", len(base), outputs)
+	}
+	return base
+}
+
+func xgboostTrees(b *builder, booster, attributes document) []model.Tree {
+	weights := booster.optional("weight_drop").numbers(32)
+	if inner := booster.optional("gbtree"); inner.value != nil {
+		booster = inner
+	}
+	ensemble := booster.get("model")
+	if weights == nil {
+		weights = ensemble.optional("weight_drop").numbers(32)
+	}
+	// Booster.predict uses all rounds, but the scikit-learn interface stops at the best one.
+	if best := attributes.optional("best_iteration"); best.value != nil &&
+		best.count()+2 != len(ensemble.optional("iteration_indptr").ints()) {
+		unsupported("option best_iteration: the file has rounds after the best one; "+
+			"save booster[:%d] instead", best.count()+1)
+	}
+	xgboostVocabularies(b, ensemble.optional("cats").optional("enc").list())
+	groups := ensemble.get("tree_info").ints()
+	var trees []model.Tree
+	for i, tree := range ensemble.get("trees").list() {
+		weight := 1.0
+		if len(weights) > 0 {
+			weight = at(weights, i, "weight_drop")
+		}
+		trees = append(trees,
+			model.Tree{Output: at(groups, i, "tree_info"), Nodes: xgboostNodes(tree, weight)})
+	}
+	return trees
+}
+
+// xgboostVocabularies reads the categories of a data frame's columns, whose codes the splits use.
+func xgboostVocabularies(b *builder, columns []document) {
+	for i, column := range columns {
+		name := at(b.spec.Inputs, i, "the list of features").Name
+		values, offsets := column.optional("values").ints(), column.optional("offsets").ints()
+		if len(offsets) == 0 {
+			requireCodes(name, len(values), func(code int) bool { return values[code] == code })
+			continue
+		}
+		for j := range len(offsets) - 1 {
+			if offsets[j] < 0 || offsets[j] > offsets[j+1] || offsets[j+1] > len(values) {
+				malformed("%s has offsets out of range", column.path)
+			}
+			var text []byte
+			for _, c := range values[offsets[j]:offsets[j+1]] {
+				if c < 0 || c > 127 { // XGBoost counts characters in the offsets but stores bytes
+					unsupported("categories of feature %q: text other than ASCII", name)
+				}
+				text = append(text, byte(c))
+			}
+			b.spec.Inputs[i].Vocabulary = append(b.spec.Inputs[i].Vocabulary, string(text))
+		}
+	}
+}
+
+// requireCodes refuses numeric categories that differ from the codes by which splits name them.
+func requireCodes(feature string, n int, isCode func(int) bool) {
+	for code := range n {
+		if !isCode(code) {
+			unsupported("categories of feature %q: use text, or the integers from 0", feature)
+		}
+	}
+}
+
+func xgboostNodes(tree document, weight float64) []model.Node {
+	if tree.get("tree_param").optional("size_leaf_vector").count() > 1 {
+		unsupported("option multi_strategy=multi_output_tree")
+	}
+	lefts, rights := tree.get("left_children").ints(), tree.get("right_children").ints()
+	features, defaults := tree.get("split_indices").ints(), tree.get("default_left").ints()
+	values, covers := tree.get("split_conditions").numbers(32), tree.get("sum_hessian").numbers(32)
+	kinds, categories := tree.optional("split_type").ints(), xgboostCategories(tree)
+	return breadthFirst(0, func(id int) (n model.Node, left, right int) {
+		left, right = at(lefts, id, "left_children"), at(rights, id, "right_children")
+		value := at(values, id, "split_conditions")
+		n.Cover = max(at(covers, id, "sum_hessian"), 0)
+		if left == -1 {
+			n.Leaf = []float64{float64(float32(value * weight))}
+			return n, 0, 0
+		}
+		n.Feature = at(features, id, "split_indices")
+		n.MissingLeft = at(defaults, id, "default_left") != 0
+		if len(kinds) == 0 || at(kinds, id, "split_type") == 0 {
+			n.Threshold = below(value, true)
+			return n, left, right
+		}
+		if n.Categories = categories[id]; len(n.Categories) == 0 {
+			malformed("%s: node %d has no categories", tree.path, id)
+		}
+		// XGBoost sends the listed categories to the right.
+		n.Threshold, n.MissingLeft = below(0, true), !n.MissingLeft
+		return n, right, left
+	})
+}
+
+// below returns the threshold with which <= has the result that < has with t.
+func below(t float64, single bool) float64 {
+	if math.IsInf(t, -1) {
+		unsupported("split: less than -Infinity")
+	}
+	if single && float64(float32(t)) == t {
+		return float64(math.Nextafter32(float32(t), float32(math.Inf(-1))))
+	}
+	return math.Nextafter(t, math.Inf(-1))
+}
+
+// xgboostCategories returns the categories of a tree's splits by node.
+func xgboostCategories(tree document) map[int][]uint32 {
+	all, starts := tree.optional("categories").ints(), tree.optional("categories_segments").ints()
+	sizes := tree.optional("categories_sizes").ints()
+	byNode, end := map[int][]uint32{}, 0
+	for i, node := range tree.optional("categories_nodes").ints() {
+		start := at(starts, i, "categories_segments")
+		if start < end {
+			malformed("%s has overlapping categories_segments", tree.path)
+		}
+		var set []uint32
+		for j := range at(sizes, i, "categories_sizes") {
+			set = append(set, uint32(at(all, start+j, "categories")))
+		}
+		end = start + len(set)
+		slices.Sort(set)
+		byNode[node] = set
+	}
+	return byNode
+}

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client/api"
+	"weir/client/modelimport"
+	"weir/internal/cli"
+	"weir/stream/model"
+)
+
+// modelInfo is what weir model prints.
+type modelInfo struct {
+	Version     api.Hex      `json:"version"`
+	Format      string       `json:"format"`
+	Bytes       int          `json:"bytes"`
+	Task        string       `json:"task"`
+	Inputs      []modelInput `json:"inputs"`
+	Outputs     []string     `json:"outputs"`
+	Steps       int          `json:"steps"`
+	Trees       int          `json:"trees"`
+	Work        int64        `json:"work"`
+	Explanation string       `json:"explanation"`
+	ExplainWork int64        `json:"explain_work"`
+}
+
+type modelInput struct {
+	Name       string   `json:"name"`
+	Type       string   `json:"type"`
+	Vocabulary []string `json:"vocabulary,omitempty"`
+}
+
+func (sh *shell) modelCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "model",
+		Short:   "Import and inspect machine learning models",
+		Example: "  weir model import fraud.json -o fraud.model\n  weir model show fraud.model",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.modelImportCommand(), sh.modelShowCommand())
+	return cmd
+}
+
+func (sh *shell) modelImportCommand() *cobra.Command {
+	var out string
+	cmd := &cobra.Command{
+		Use:   "import FILE",
+		Short: "Convert an XGBoost, LightGBM or ONNX file to a Weir model",
+		Long: "Converts a model that XGBoost saved as JSON or UBJSON, that LightGBM saved as text, or\n" +
+			"an ONNX file. The same file always gives the same bytes, whose SHA-256 is the model's\n" +
+			"version. An unsupported operator, objective or option is an error that names it.",
+		Example: "  weir model import fraud.json -o fraud.model\n" +
+			"  weir model import pipeline.onnx -o churn.model --output json",
+		Args: cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			if out == "" {
+				return usagef("name the file to write with -o")
+			}
+			if sameFile(args[0], out) {
+				return usagef("-o names the file to import; choose another name")
+			}
+			m, format, err := readModel(args[0])
+			if err != nil {
+				return err
+			}
+			if err := os.WriteFile(out, m.Bytes(), 0o644); err != nil {
+				return err
+			}
+			return sh.printModel(m, format)
+		},
+	}
+	cmd.Flags().StringVarP(&out, "out", "o", "", "file to write the model to")
+	return cmd
+}
+
+func (sh *shell) modelShowCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "show FILE",
+		Short: "Print the version, inputs, outputs and cost of a model",
+		Long: "Describes a Weir model, or the model that weir model import would make of FILE.\n" +
+			"Work is an upper bound for one row, in units of about a microsecond.",
+		Example: "  weir model show fraud.model\n  weir model show pipeline.onnx --output json",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			m, format, err := readModel(args[0])
+			if err != nil {
+				return err
+			}
+			return sh.printModel(m, format)
+		},
+	}
+}
+
+func sameFile(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
+	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
+}
+
+func readModel(path string) (*model.Model, modelimport.Format, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, "", err
+	}
+	defer f.Close()
+	content, err := io.ReadAll(io.LimitReader(f, modelimport.MaxFileBytes+1))
+	if err != nil {
+		return nil, "", err
+	}
+	m, format, err := modelimport.Import(content)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %w", path, err)
+	}
+	return m, format, nil
+}
+
+func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
+	spec, hash := m.Spec(), m.Hash()
+	info := modelInfo{
+		Version: hash[:], Format: string(format), Bytes: len(m.Bytes()), Task: spec.Task.String(),
+		Steps: len(spec.Steps), Work: m.Work(),
+		Explanation: string(m.Method(0)), ExplainWork: m.ExplainWork(0),
+	}
+	var inputs []string
+	for _, in := range spec.Inputs {
+		kind := "float8"
+		if in.Vocabulary != nil {
+			kind = "text"
+		}
+		info.Inputs = append(info.Inputs, modelInput{in.Name, kind, in.Vocabulary})
+		inputs = append(inputs, fmt.Sprintf("%q %s", in.Name, kind))
+	}
+	var outputs []string
+	for _, out := range spec.Outputs {
+		info.Outputs = append(info.Outputs, out.Name)
+		outputs = append(outputs, fmt.Sprintf("%q", out.Name))
+	}
+	for _, step := range spec.Steps {
+		info.Trees += len(step.Trees)
+	}
+	return sh.print(info, func() {
+		fmt.Fprintf(sh.out, "version  %x\nformat   %s\ntask     %s\n", hash, format, info.Task)
+		fmt.Fprintf(sh.out, "inputs   %s\noutputs  %s\n",
+			strings.Join(inputs, ", "), strings.Join(outputs, ", "))
+		fmt.Fprintf(sh.out, "size     bytes: %d, steps: %d, trees: %d\n",
+info.Bytes, info.Steps, info.Trees)
+		fmt.Fprintf(sh.out, "work     %d to predict, %d to explain (%s)\n",
+			info.Work, info.ExplainWork, info.Explanation)
+	})
+}

@@ -1,0 +1,207 @@
+package model
+
+import (
+	"math"
+	"slices"
+)
+
+// lanes is the number of trees that are traversed together. Their chains of loads are
+// independent, so the processor overlaps them.
+const lanes = 4
+
+// forest is a tree ensemble laid out for traversal without branches (predication, as in Asadi,
+// Lin and de Vries, "Runtime Optimizations for Tree-Based Machine Learning Models", 2014).
+//
+// Features become integer keys with the order of the floats. A missing value gets the least or the
+// greatest key, so a feature has one key for each treatment of missing values that splits use.
+type forest struct {
+	nodes  []flatNode
+	source []*Node   // by node
+	first  []float64 // by node: the first value of a leaf
+	probes []probe
+	trees  []flatTree
+	groups []group
+	scalar bool // the step has one result
+	covers bool // every node has a cover
+}
+
+// flatNode leads to left, or to left+1 if its key exceeds the threshold. A leaf leads to itself.
+type flatNode struct {
+	threshold int64
+	probe     uint32
+	left      uint32
+}
+
+// probe says how to compute one key.
+type probe struct {
+	feature                  int
+	missingLeft, zeroMissing bool
+}
+
+type flatTree struct {
+	root          uint32
+	output, width int
+	depth, leaves int
+}
+
+// group is a run of trees that are traversed together.
+type group struct {
+	roots       [lanes]uint32
+	count       int
+	depth       int
+	categorical bool
+}
+
+// orderedKey maps floats to integers of the same order. Both zeros map to 0.
+func orderedKey(x float64) int64 {
+	b := int64(math.Float64bits(x))
+	sign := b >> 63
+	return (b&math.MaxInt64 ^ sign) - sign
+}
+
+func newForest(s *Step) *forest {
+	f := &forest{scalar: len(s.Values) == 1, covers: true}
+	probes := map[probe]uint32{}
+	for i, t := range s.Trees {
+		if i%lanes == 0 {
+			f.groups = append(f.groups, group{})
+		}
+		g := &f.groups[i/lanes]
+		flat, categorical := f.addTree(t, probes)
+		for lane := g.count; lane < lanes; lane++ { // spare lanes repeat the last tree
+			g.roots[lane] = flat.root
+		}
+		g.count++
+		g.depth, g.categorical = max(g.depth, flat.depth), g.categorical || categorical
+		f.trees = append(f.trees, flat)
+	}
+	return f
+}
+
+func (f *forest) addTree(t Tree, probes map[probe]uint32) (flat flatTree, categorical bool) {
+	flat = flatTree{root: uint32(len(f.nodes)), output: t.Output}
+	next, levelEnd := flat.root+1, flat.root+1
+	for i := range t.Nodes {
+		n, self := &t.Nodes[i], uint32(len(f.nodes))
+		if self == levelEnd {
+			levelEnd = next
+			flat.depth++
+		}
+		f.source, f.covers = append(f.source, n), f.covers && n.Cover > 0
+		if n.Leaf != nil {
+			f.nodes = append(f.nodes, flatNode{threshold: math.MaxInt64, left: self})
+			f.first = append(f.first, n.Leaf[0])
+			flat.width = len(n.Leaf)
+			flat.leaves++
+			continue
+		}
+		p := probe{n.Feature, n.MissingLeft, n.ZeroMissing}
+		id, ok := probes[p]
+		if !ok {
+			id = uint32(len(f.probes))
+			probes[p], f.probes = id, append(f.probes, p)
+		}
+		f.nodes = append(f.nodes, flatNode{orderedKey(n.Threshold), id, next})
+		f.first = append(f.first, 0)
+		next += 2
+		categorical = categorical || n.Categories != nil
+	}
+	return flat, categorical
+}
+
+func missing(x float64, zeroMissing bool) bool {
+	return math.IsNaN(x) || zeroMissing && math.Abs(x) <= NearZero
+}
+
+// goesLeft defines a split. descend must agree with it.
+func (n *Node) goesLeft(x float64) bool {
+	switch {
+	case missing(x, n.ZeroMissing):
+		return n.MissingLeft
+	case n.Categories == nil:
+		return x <= n.Threshold
+	case x <= n.Threshold || x >= MaxCategory+1:
+		return false
+	}
+	_, found := slices.BinarySearch(n.Categories, uint32(int32(x)))
+	return found
+}
+
+// leaf returns the leaf that the features x reach from node i.
+func (f *forest) leaf(i uint32, x []float64) uint32 {
+	for n := f.source[i]; n.Leaf == nil; n = f.source[i] {
+		i = f.nodes[i].left + oneIf(!n.goesLeft(x[n.Feature]))
+	}
+	return i
+}
+
+// oneIf compiles to an instruction without a branch.
+func oneIf(b bool) uint32 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// descend stores the leaves that the keys reach in the trees of a group without categorical splits.
+func descend(nodes []flatNode, keys []int64, g *group, leaves *[lanes]uint32) {
+	a, b, c, d := g.roots[0], g.roots[1], g.roots[2], g.roots[3]
+	for range g.depth {
+		n := &nodes[a]
+		a = n.left + oneIf(keys[n.probe] > n.threshold)
+		n = &nodes[b]
+		b = n.left + oneIf(keys[n.probe] > n.threshold)
+		n = &nodes[c]
+		c = n.left + oneIf(keys[n.probe] > n.threshold)
+		n = &nodes[d]
+		d = n.left + oneIf(keys[n.probe] > n.threshold)
+	}
+	leaves[0], leaves[1], leaves[2], leaves[3] = a, b, c, d
+}
+
+// findLeaves stores the leaf of each tree. leaves has room for whole groups.
+func (f *forest) findLeaves(x []float64, keys []int64, leaves []uint32) {
+	for i, p := range f.probes {
+		switch v := x[p.feature]; {
+		case !missing(v, p.zeroMissing):
+			keys[i] = orderedKey(v)
+		case p.missingLeft:
+			keys[i] = math.MinInt64
+		default:
+			keys[i] = math.MaxInt64
+		}
+	}
+	for i := range f.groups {
+		g, found := &f.groups[i], (*[lanes]uint32)(leaves[i*lanes:])
+		if !g.categorical {
+			descend(f.nodes, keys, g, found)
+			continue
+		}
+		for lane := range g.count {
+			found[lane] = f.leaf(g.roots[lane], x)
+		}
+	}
+}
+
+// addLeaves adds the values of the leaves to out in the order of the trees, with the precision of T.
+func addLeaves[T float32 | float64](f *forest, leaves []uint32, out []float64) {
+	leaves = leaves[:len(f.trees)]
+	if f.scalar {
+		sum := T(out[0])
+		for _, leaf := range leaves {
+			sum += T(f.first[leaf])
+		}
+		out[0] = float64(sum)
+		return
+	}
+	for i, leaf := range leaves {
+		t := &f.trees[i]
+		if t.width == 1 {
+			out[t.output] = float64(T(out[t.output]) + T(f.first[leaf]))
+			continue
+		}
+		for j, v := range f.source[leaf].Leaf {
+			out[t.output+j] = float64(T(out[t.output+j]) + T(v))
+		}
+	}
+}
