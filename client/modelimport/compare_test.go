@@ -86,9 +86,9 @@ func difference(t *testing.T, got, want []float64, floor float64) (worst float64
 	return worst
 }
 
-// TestAgreesWithLibraries requires six significant digits of XGBoost and LightGBM. Of onnxruntime it
-// requires six decimal places for values below 1, because its float32 sums and its approximations of
-// the logistic function have an absolute error.
+// TestAgreesWithLibraries requires six significant digits of XGBoost and LightGBM. Of onnxruntime
+// it requires six decimal places for values below 1, because its float32 sums and its approximation
+// of the logistic function have an absolute error.
 func TestAgreesWithLibraries(t *testing.T) {
 	for _, name := range fixtureNames(t) {
 		t.Run(name, func(t *testing.T) {
@@ -106,7 +106,7 @@ func TestAgreesWithLibraries(t *testing.T) {
 				if best := row["best"]; best != nil && m.Scalar(out) != best[0] {
 					t.Errorf("row %d: class %v, want %v; scores %v", i, m.Scalar(out), best[0], out)
 				}
-				if want := row["why"]; want != nil && i < 1000 {
+				if want := row["why"]; want != nil && !math.IsNaN(want[0]) {
 					why, size := make([]float64, len(want)), 0.0
 					why[len(why)-1] = p.Explain(row["in"], len(out)-1, why)
 					for _, v := range want {

@@ -84,7 +84,7 @@ type graph struct {
 	values  map[string]*tensor
 	origins map[int]origin
 	inputOf map[int]int // slots that hold an input, perhaps rounded or imputed
-	texts []int // the inputs of type text
+	texts   []int       // the inputs of type text
 }
 
 func importONNX(b *builder, file []byte) {

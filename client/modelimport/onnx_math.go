@@ -22,7 +22,9 @@ func (g *graph) unary(op model.Op, t *tensor) *tensor {
 // binary applies an operation with NumPy's broadcasting and the precision of a.
 func (g *graph) binary(op model.Op, a, b *tensor) *tensor {
 	rank := max(len(a.shape), len(b.shape))
-	pad := func(shape []int) []int { return append(slices.Repeat([]int{1}, rank-len(shape)), shape...) }
+	pad := func(shape []int) []int {
+		return append(slices.Repeat([]int{1}, rank-len(shape)), shape...)
+	}
 	left, right, shape := pad(a.shape), pad(b.shape), make([]int, rank)
 	for i := range shape {
 		if shape[i] = max(left[i], right[i]); left[i] != right[i] && min(left[i], right[i]) != 1 {

@@ -149,7 +149,7 @@ func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
 		fmt.Fprintf(sh.out, "inputs   %s\noutputs  %s\n",
 			strings.Join(inputs, ", "), strings.Join(outputs, ", "))
 		fmt.Fprintf(sh.out, "size     bytes: %d, steps: %d, trees: %d\n",
-info.Bytes, info.Steps, info.Trees)
+			info.Bytes, info.Steps, info.Trees)
 		fmt.Fprintf(sh.out, "work     %d to predict, %d to explain (%s)\n",
 			info.Work, info.ExplainWork, info.Explanation)
 	})

@@ -183,7 +183,7 @@ func (f *forest) findLeaves(x []float64, keys []int64, leaves []uint32) {
 	}
 }
 
-// addLeaves adds the values of the leaves to out in the order of the trees, with the precision of T.
+// addLeaves adds the values of the leaves to out in the order of the trees, in the precision of T.
 func addLeaves[T float32 | float64](f *forest, leaves []uint32, out []float64) {
 	leaves = leaves[:len(f.trees)]
 	if f.scalar {

@@ -35,6 +35,7 @@ parser.add_argument("--large", type=Path, metavar="DIR")
 LARGE = parser.parse_args().large
 DIRECTORY = LARGE or Path(__file__).parent
 ROWS, TREES, DEPTH = (10_000, 100, 6) if LARGE else (40, 5, 3)
+EXPLAINED = 300  # rows with contributions, which are slow to compute
 rng = np.random.default_rng(1)
 
 
@@ -52,7 +53,9 @@ def sample(x, nulls=True):
     rows = rng.integers(len(x), size=ROWS)
     columns = {}
     for name in x:
-        mixed = np.where(rng.random(ROWS) < 1 / 3, rng.integers(len(x), size=ROWS), rows)
+        mixed = np.where(
+            rng.random(ROWS) < 1 / 3, rng.integers(len(x), size=ROWS), rows
+        )
         columns[name] = x[name].iloc[mixed].reset_index(drop=True)
     return with_nulls(pd.DataFrame(columns)) if nulls else pd.DataFrame(columns)
 
@@ -67,7 +70,10 @@ def categorical(x):
 
 
 def write(name, model, x, **expected):
-    parts = {kind: np.reshape(v, (len(x), -1)) for kind, v in expected.items()}
+    parts = {
+        kind: pd.DataFrame(v).reindex(range(len(x))).to_numpy()
+        for kind, v in expected.items()
+    }
     text = io.StringIO()
     writer = csv.writer(text, lineterminator="\n")
     writer.writerow(["in"] * x.shape[1] + [k for k, v in parts.items() for _ in v[0]])
@@ -81,20 +87,35 @@ def write(name, model, x, **expected):
 def xgboost_case(name, data, form="json", **params):
     x, y = data
     params = {"max_depth": DEPTH, "nthread": 1, "max_cat_to_onehot": 1, **params}
-    booster = xgb.train(params, xgb.DMatrix(with_nulls(x), y, enable_categorical=True), TREES)
+    booster = xgb.train(
+        params, xgb.DMatrix(with_nulls(x), y, enable_categorical=True), TREES
+    )
     rows = sample(x)
     matrix = xgb.DMatrix(rows, enable_categorical=True)
-    why = booster.predict(matrix, pred_contribs=True, strict_shape=True)[:, -1]
+    first = xgb.DMatrix(rows[:EXPLAINED], enable_categorical=True)
+    why = booster.predict(first, pred_contribs=True, strict_shape=True)[:, -1]
     write(name, booster.save_raw(form), rows, out=booster.predict(matrix), why=why)
 
 
 def lightgbm_case(name, data, nulls=True, **params):
     x, y = data
-    params = {"max_depth": DEPTH, "num_threads": 1, "verbose": -1, "min_data_per_group": 5, **params}
+    params = {
+        "max_depth": DEPTH,
+        "num_threads": 1,
+        "verbose": -1,
+        "min_data_per_group": 5,
+        **params,
+    }
     booster = lgb.train(params, lgb.Dataset(with_nulls(x) if nulls else x, y), TREES)
     rows = sample(x)
-    why = booster.predict(rows, pred_contrib=True)[:, -x.shape[1] - 1 :]
-    write(name, booster.model_to_string().encode(), rows, out=booster.predict(rows), why=why)
+    why = booster.predict(rows[:EXPLAINED], pred_contrib=True)[:, -x.shape[1] - 1 :]
+    write(
+        name,
+        booster.model_to_string().encode(),
+        rows,
+        out=booster.predict(rows),
+        why=why,
+    )
 
 
 def session(model):
@@ -108,7 +129,9 @@ def sklearn_case(name, data, *steps, nulls=False, dtype=np.float32):
     x, y = data
     train, rows = with_nulls(x) if nulls else x, sample(x, nulls)
     pipeline = make_pipeline(*steps).fit(train.to_numpy(dtype), y)
-    model = to_onnx(pipeline, x.to_numpy(dtype)[:1], target_opset={"": 18, "ai.onnx.ml": 3})
+    model = to_onnx(
+        pipeline, x.to_numpy(dtype)[:1], target_opset={"": 18, "ai.onnx.ml": 3}
+    )
     write_onnx(name, model, rows, {"X": rows.to_numpy(dtype)})
     return model, rows
 
@@ -130,7 +153,10 @@ def columns_case(data):
     x = categorical(x).astype({"c": object, "d": np.int64})
     x = x.astype({name: np.float32 for name in "abefgh"})
     columns = make_column_transformer(
-        (make_pipeline(SimpleImputer(), preprocessing.StandardScaler()), list("abefgh")),
+        (
+            make_pipeline(SimpleImputer(), preprocessing.StandardScaler()),
+            list("abefgh"),
+        ),
         (preprocessing.OneHotEncoder(handle_unknown="ignore"), ["c"]),
         (preprocessing.OneHotEncoder(drop="first"), ["d"]),
     )
@@ -160,7 +186,9 @@ def network_case(name, x, layers):
         [helper.make_tensor_value_info(previous, TensorProto.FLOAT, None)],
         constants,
     )
-    model = helper.make_model(graph, opset_imports=[helper.make_opsetid("", 20)], ir_version=9)
+    model = helper.make_model(
+        graph, opset_imports=[helper.make_opsetid("", 20)], ir_version=9
+    )
     rows = sample(x, nulls=False)
     write_onnx(name, model, rows, {"X": rows.to_numpy(np.float32)})
 
@@ -225,8 +253,12 @@ def boosters(diabetes, cancer, wine):
     lightgbm_case("lightgbm_ova", wine, objective="multiclassova", num_class=3)
     lightgbm_case("lightgbm_lambda", cancer, objective="cross_entropy_lambda")
     lightgbm_case("lightgbm_categories", categories, objective="tweedie")
-    lightgbm_case("lightgbm_zeros", (diabetes[0].round(1), diabetes[1]), zero_as_missing=True)
-    lightgbm_case("lightgbm_forest", diabetes, boosting="rf", bagging_freq=1, bagging_fraction=0.6)
+    lightgbm_case(
+        "lightgbm_zeros", (diabetes[0].round(1), diabetes[1]), zero_as_missing=True
+    )
+    lightgbm_case(
+        "lightgbm_forest", diabetes, boosting="rf", bagging_freq=1, bagging_fraction=0.6
+    )
 
 
 def pipelines(diabetes, cancer, wine):
@@ -239,23 +271,44 @@ def pipelines(diabetes, cancer, wine):
         ("forest", diabetes, ensemble.RandomForestRegressor(**trees)),
         ("forest_binary", cancer, ensemble.RandomForestClassifier(**trees)),
         ("forest_multiclass", wine, ensemble.RandomForestClassifier(**trees)),
-        ("boosting_binary", cancer, scale(), ensemble.GradientBoostingClassifier(**trees)),
+        (
+            "boosting_binary",
+            cancer,
+            scale(),
+            ensemble.GradientBoostingClassifier(**trees),
+        ),
         ("boosting_multiclass", wine, ensemble.GradientBoostingClassifier(**trees)),
         ("mlp_binary", cancer, scale(), neural_network.MLPClassifier(**mlp)),
-        ("mlp_multiclass", wine, scale(), neural_network.MLPClassifier(activation="tanh", **mlp)),
+        (
+            "mlp_multiclass",
+            wine,
+            scale(),
+            neural_network.MLPClassifier(activation="tanh", **mlp),
+        ),
         ("kmeans", wine, scale(), KMeans(3, random_state=0)),
     ]:
         sklearn_case("onnx_" + name, data, SimpleImputer(), *steps, nulls=True)
     regressor = neural_network.MLPRegressor(**mlp)
     sklearn_case("onnx_double", diabetes, scale(), regressor, dtype=np.float64)
     columns_case(cancer)
-    return sklearn_case("onnx_boosting", diabetes, ensemble.GradientBoostingRegressor(**trees))
+    return sklearn_case(
+        "onnx_boosting", diabetes, ensemble.GradientBoostingRegressor(**trees)
+    )
 
 
 def main():
-    warnings.simplefilter("ignore")  # small networks do not converge, which does not matter here
+    warnings.simplefilter(
+        "ignore"
+    )  # small networks do not converge, which does not matter here
     DIRECTORY.mkdir(exist_ok=True)
-    data = [load(f) for f in (datasets.load_diabetes, datasets.load_breast_cancer, datasets.load_wine)]
+    data = [
+        load(f)
+        for f in (
+            datasets.load_diabetes,
+            datasets.load_breast_cancer,
+            datasets.load_wine,
+        )
+    ]
     boosters(*data)
     networks(data[2][0])
     model, rows = pipelines(*data)

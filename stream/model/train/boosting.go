@@ -89,7 +89,7 @@ func (b *boosting) histogramLength() int { return b.offsets[len(b.cuts)] }
 
 // maxCells returns the number of cells that the deepest level can need.
 func (b *boosting) maxCells() int {
-return len(b.base) * b.histogramLength() << (b.options.Depth - 1)
+	return len(b.base) * b.histogramLength() << (b.options.Depth - 1)
 }
 
 func (b *boosting) setOffsets() {
@@ -295,7 +295,7 @@ func (b *boosting) newLeaf(c cell) node {
 	return node{value: float64(value * b.options.LearningRate), rows: c.rows}
 }
 
-// split splits leaf i where the loss falls most, if it falls. Among equal splits it takes the first.
+// split splits leaf i where the loss falls most, if it falls. The first of equal splits wins.
 func (b *boosting) split(t *tree, i int, histogram []cell) {
 	var total, bestLeft cell
 	for _, c := range histogram[:b.offsets[1]] {

@@ -279,7 +279,7 @@ func (t *Trainer) impute(spec *model.Spec) []int {
 	return sequence(2*n, n)
 }
 
-// describeOutputs adds the link function and the outputs to a spec whose last slots are the margins.
+// describeOutputs adds the link function and the outputs. The margins must be the last slots.
 func (t *Trainer) describeOutputs(spec *model.Spec, first int) {
 	n := t.margins()
 	switch {

@@ -15,7 +15,12 @@ from sklearn.impute import SimpleImputer
 from sklearn.pipeline import make_pipeline
 
 HERE = Path(__file__).parent
-TREES = {"max_iter": 40, "max_depth": 3, "max_leaf_nodes": None, "early_stopping": False}
+TREES = {
+    "max_iter": 40,
+    "max_depth": 3,
+    "max_leaf_nodes": None,
+    "early_stopping": False,
+}
 
 
 def score(kind, x, y, classify):
@@ -33,7 +38,9 @@ def score(kind, x, y, classify):
         estimator = ensemble.HistGradientBoostingRegressor(**TREES)
     folds = model_selection.PredefinedSplit(np.arange(len(x)) % 3)
     method = "predict_proba" if classify else "predict"
-    predicted = model_selection.cross_val_predict(estimator, x, y, cv=folds, method=method)
+    predicted = model_selection.cross_val_predict(
+        estimator, x, y, cv=folds, method=method
+    )
     return (metrics.log_loss if classify else metrics.mean_squared_error)(y, predicted)
 
 
@@ -54,7 +61,9 @@ def main():
             if nulls:
                 x.flat[::17] = np.nan
             case = {"Data": name, "Nulls": nulls, "Classify": classify}
-            cases += [{**case, "Kind": k, "Score": score(k, x, y, classify)} for k in kinds]
+            cases += [
+                {**case, "Kind": k, "Score": score(k, x, y, classify)} for k in kinds
+            ]
     lines = ",\n".join(json.dumps(case) for case in cases)
     (HERE / "scores.json").write_text(f"[\n{lines}\n]\n")
 
