@@ -15,7 +15,7 @@ const testFeatures = 5
 
 var awkward = []float64{
 	0, math.Copysign(0, -1), 1, 2, 3, -1, -0.5, 2.5, 1 + 0x1p-30, NearZero, -1e-36, 1e300,
-	math.Inf(1), math.Inf(-1), math.NaN(),
+	60, 61, 62, math.Inf(1), math.Inf(-1), math.NaN(),
 }
 
 func randomRow(r *rand.Rand) []float64 {
@@ -43,8 +43,9 @@ func randomEnsemble(r *rand.Rand, trees, depth int, mixed bool) Spec {
 			} else {
 				n.Feature, n.Threshold = r.IntN(testFeatures), awkward[r.IntN(len(awkward)-1)]
 				n.MissingLeft, n.ZeroMissing = r.IntN(2) == 0, r.IntN(4) == 0
-				if mixed && r.IntN(20) == 0 {
-					n.Categories, n.Threshold = []uint32{0, 2}, -1
+				if mixed && r.IntN(8) == 0 {
+					n.Categories = [][]uint32{{0, 2}, {1}, {0, 60}, {3}, {2, 3}, {2, 61}}[r.IntN(6)]
+					n.Threshold = []float64{-1, -1e-45}[r.IntN(2)]
 				}
 				left := n.Cover * float64(1+r.IntN(7)) / 8
 				covers, depths = append(covers, left, n.Cover-left), append(depths, depths[i]+1, depths[i]+1)

@@ -12,9 +12,10 @@ const (
 	simpleNanos   = 50  // element-wise arithmetic, which may be subnormal
 	seriesNanos   = 200 // a function of package fmath
 	erfNanos      = 800
-	levelNanos    = 4  // one level of a tree in a small ensemble
-	missNanos     = 30 // the same in an ensemble that exceeds the processor's cache
-	searchNanos   = 10 // one comparison of a categorical split
+	levelNanos    = 5  // one level of a tree in a small ensemble
+	probeNanos = 10 // computing the key of a feature
+	missNanos     = 30 // one level in an ensemble that exceeds the processor's cache
+	searchNanos   = 15 // one comparison of a categorical split
 	shapNanos     = 20 // one iteration of an inner loop of TreeSHAP
 	smallEnsemble = 1 << 15
 )
@@ -82,10 +83,10 @@ func (f *forest) nanos(level int64) int64 {
 	for _, n := range f.source {
 		categories = max(categories, len(n.Categories))
 	}
-	nanos := slotNanos * int64(len(f.probes))
+	nanos := probeNanos * int64(len(f.probes))
 	for _, g := range f.groups {
 		price := level
-		if g.categorical {
+		if g.traversal == searching {
 			price += searchNanos * int64(1+bits.Len(uint(categories)))
 		}
 		nanos += lanes * int64(g.depth) * price
