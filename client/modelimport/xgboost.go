@@ -53,6 +53,9 @@ func importXGBoost(b *builder, file document) {
 	}
 	outputs := max(params.optional("num_class").count(), params.optional("num_target").count(), 1)
 	checkLimit("outputs", outputs, model.MaxOutputs)
+	if objective == "reg:quantileerror" && outputs > 1 {
+		unsupported("option quantile_alpha with several quantiles")
+	}
 	base := xgboostBase(params.get("base_score").text(), outputs, link)
 
 	var margins []int

@@ -72,7 +72,7 @@ func (p *Predictor) permute(row []float64, margin int, contributions []float64) 
 			}
 			p.slots[i] = row[i]
 			after := p.result(margin, p.run())
-			contributions[i] += float64((after - before) * 0.5)
+			contributions[i] = float64(contributions[i] + float64(float64(after-before)*0.5))
 			before = after
 		}
 	}
@@ -106,7 +106,7 @@ func (p *Predictor) treeSHAP(s *compiledStep, result int, contributions []float6
 		if need := (t.depth + 2) * (t.depth + 2); cap(p.path) < need {
 			p.path = make([]pathElement, 0, need)
 		}
-		base += w.visit(t.root, p.path, pathElement{input: -1, zero: 1, one: true})
+		base = float64(base + w.visit(t.root, p.path, pathElement{input: -1, zero: 1, one: true}))
 	}
 	return base
 }
@@ -119,8 +119,8 @@ func (w *shapWalk) visit(i uint32, parent []pathElement, last pathElement) float
 	if n.Leaf != nil {
 		for k := 1; k < len(path); k++ {
 			e := path[k]
-			share := float64(unwind(path, k, false) * (float64(oneIf(e.one)) - e.zero))
-			w.contributions[e.input] += float64(share * n.Leaf[w.value])
+			share := float64(unwind(path, k, false) * float64(float64(oneIf(e.one))-e.zero))
+			w.contributions[e.input] = float64(w.contributions[e.input] + float64(share*n.Leaf[w.value]))
 		}
 		return n.Leaf[w.value]
 	}
@@ -133,11 +133,11 @@ func (w *shapWalk) visit(i uint32, parent []pathElement, last pathElement) float
 	left, mean := n.goesLeft(w.x[n.Feature]), 0.0
 	for side := range uint32(2) {
 		child := f.nodes[i].left + side
-		fraction := f.source[child].Cover / n.Cover
-		mean += float64(fraction * w.visit(child, path, pathElement{
+		fraction := float64(f.source[child].Cover / n.Cover)
+		mean = float64(mean + float64(fraction*w.visit(child, path, pathElement{
 			input: split.input, zero: float64(split.zero * fraction),
 			one: split.one && left == (side == 0),
-		}))
+		})))
 	}
 	return mean
 }
@@ -148,9 +148,9 @@ func extend(path []pathElement, e pathElement) []pathElement {
 	e.weight = float64(oneIf(n == 0))
 	path = append(path, e)
 	for i := n - 1; i >= 0; i-- {
-		share := path[i].weight / float64(n+1)
+		share := float64(path[i].weight / float64(n+1))
 		if e.one {
-			path[i+1].weight += float64(share * float64(i+1))
+			path[i+1].weight = float64(path[i+1].weight + float64(share*float64(i+1)))
 		}
 		path[i].weight = float64(float64(share*float64(n-i)) * e.zero)
 	}
@@ -165,13 +165,13 @@ func unwind(path []pathElement, k int, remove bool) (sum float64) {
 	for i := n - 1; i >= 0; i-- {
 		var share float64
 		if e.one {
-			share = next / float64(i+1)
-			next = path[i].weight - float64(float64(share*float64(n-i))*e.zero)
+			share = float64(next / float64(i+1))
+			next = float64(path[i].weight - float64(float64(share*float64(n-i))*e.zero))
 		} else {
-			share = path[i].weight / float64(float64(n-i)*e.zero)
+			share = float64(path[i].weight / float64(float64(n-i)*e.zero))
 		}
 		weight := float64(share * float64(n+1))
-		sum += weight
+		sum = float64(sum + weight)
 		if remove {
 			path[i].weight = weight
 		}

@@ -17,7 +17,7 @@ const lanes = 4
 // key of a small category is a single bit, which a split tests with a mask.
 type forest struct {
 	nodes  []flatNode
-	masks []int64 // by node: the bits of the key that the split compares
+	masks  []int64   // by node: the bits of the key that the split compares
 	source []*Node   // by node
 	first  []float64 // by node: the first value of a leaf
 	probes []probe
@@ -53,8 +53,8 @@ type flatNode struct {
 type probe struct {
 	feature                  int
 	missingLeft, zeroMissing bool
-	categorical bool
-	threshold float64 // if categorical
+	categorical              bool
+	threshold                float64 // if categorical
 }
 
 func (p *probe) key(x float64) int64 {
@@ -90,9 +90,9 @@ type flatTree struct {
 
 // group is a run of trees that are traversed together.
 type group struct {
-	roots       [lanes]uint32
-	count       int
-	depth       int
+	roots     [lanes]uint32
+	count     int
+	depth     int
 	traversal traversal
 }
 
@@ -252,7 +252,7 @@ func addLeaves[T float32 | float64](f *forest, leaves []uint32, out []float64) {
 	if f.scalar {
 		sum := T(out[0])
 		for _, leaf := range leaves {
-			sum += T(f.first[leaf])
+			sum = T(sum + T(f.first[leaf]))
 		}
 		out[0] = float64(sum)
 		return

@@ -194,17 +194,17 @@ func dense(weights, x, out []float64) {
 		c, wc := row(i + 2)
 		d, wd := row(i + 3)
 		for j, v := range x {
-			a += float64(wa[j] * v)
-			b += float64(wb[j] * v)
-			c += float64(wc[j] * v)
-			d += float64(wd[j] * v)
+			a = float64(a + float64(wa[j]*v))
+			b = float64(b + float64(wb[j]*v))
+			c = float64(c + float64(wc[j]*v))
+			d = float64(d + float64(wd[j]*v))
 		}
 		out[i], out[i+1], out[i+2], out[i+3] = a, b, c, d
 	}
 	for ; i < len(out); i++ {
 		sum, w := row(i)
 		for j, v := range x {
-			sum += float64(w[j] * v)
+			sum = float64(sum + float64(w[j]*v))
 		}
 		out[i] = sum
 	}
@@ -214,8 +214,8 @@ func distances(centres, x, out []float64) {
 	for i := range out {
 		sum := 0.0
 		for j, c := range centres[i*len(x):][:len(x)] {
-			d := x[j] - c
-			sum += float64(d * d)
+			d := float64(x[j] - c)
+			sum = float64(sum + float64(d*d))
 		}
 		out[i] = math.Sqrt(sum)
 	}
@@ -238,13 +238,13 @@ func elementwise(op Op, args, out []float64) {
 		x, y := args[i], args[len(out)+i]
 		switch op {
 		case Add:
-			x += y
+			x = float64(x + y)
 		case Sub:
-			x -= y
+			x = float64(x - y)
 		case Mul:
 			x = float64(x * y)
 		case Div:
-			x /= y
+			x = float64(x / y)
 		case Min:
 			x = min(x, y)
 		case Max:

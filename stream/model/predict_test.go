@@ -110,7 +110,7 @@ func TestTreesAgainstNaiveEvaluation(t *testing.T) {
 			}
 		}
 	}
-	if got := fmt.Sprintf("%x", digest.Sum(nil)[:8]); got != "f62e6eba121cc160" {
+	if got := fmt.Sprintf("%x", digest.Sum(nil)[:8]); got != "899a96a724e91c3b" {
 		t.Errorf("the digest of predictions and contributions is %s", got)
 	}
 }
@@ -240,7 +240,7 @@ func TestWork(t *testing.T) {
 		m := mustNew(t, s)
 		got = append(got, m.Work(), m.ExplainWork(0))
 	}
-	if fmt.Sprint(got) != "[1 6 4 8196 138 256138]" {
+	if fmt.Sprint(got) != "[1 6 5 8197 138 256138]" {
 		t.Errorf("the work is %v", got)
 	}
 }

@@ -13,7 +13,7 @@ const (
 	seriesNanos   = 200 // a function of package fmath
 	erfNanos      = 800
 	levelNanos    = 5  // one level of a tree in a small ensemble
-	probeNanos = 10 // computing the key of a feature
+	probeNanos    = 10 // computing the key of a feature
 	missNanos     = 30 // one level in an ensemble that exceeds the processor's cache
 	searchNanos   = 15 // one comparison of a categorical split
 	shapNanos     = 20 // one iteration of an inner loop of TreeSHAP

@@ -261,6 +261,41 @@ def boosters(diabetes, cancer, wine):
     )
 
 
+def other_objectives(diabetes, cancer):
+    """Cover more objectives and options, for which the repository keeps no fixtures."""
+    for name in [
+        "reg:squaredlogerror",
+        "reg:pseudohubererror",
+        "reg:absoluteerror",
+        "reg:quantileerror",
+        "reg:tweedie",
+        "survival:cox",
+        "reg:logistic",
+        "rank:pairwise",
+        "rank:ndcg",
+        "rank:map",
+    ]:
+        data = cancer if name.startswith(("rank", "reg:logistic")) else diabetes
+        label = "xgboost_" + name.replace(":", "_")
+        xgboost_case(label, data, objective=name, quantile_alpha=0.3, huber_slope=50)
+    for name in (
+        "regression_l1",
+        "huber",
+        "fair",
+        "quantile",
+        "mape",
+        "poisson",
+        "gamma",
+    ):
+        lightgbm_case("lightgbm_" + name, diabetes, objective=name)
+    lightgbm_case("lightgbm_cross_entropy", cancer, objective="cross_entropy")
+    x, y = diabetes
+    xgboost_case("xgboost_targets", (x, np.c_[y, np.sqrt(y)]))
+    many = x.assign(c=pd.Categorical(pd.factorize(x.c)[0] % 90))
+    xgboost_case("xgboost_many_categories", (many, y))
+    lightgbm_case("lightgbm_many_categories", (many, y), cat_smooth=1)
+
+
 def pipelines(diabetes, cancer, wine):
     trees = {"n_estimators": TREES, "max_depth": DEPTH, "random_state": 0}
     mlp = {"hidden_layer_sizes": (12, 6), "random_state": 0}
@@ -313,6 +348,7 @@ def main():
     networks(data[2][0])
     model, rows = pipelines(*data)
     if LARGE:
+        other_objectives(*data[:2])
         runner, feed, times = session(model), {"X": rows.to_numpy(np.float32)}, []
         for _ in range(20):
             start = time.process_time()

@@ -18,9 +18,9 @@ var inverseFactorials = [...]float64{
 func expm1Small(r float64) float64 {
 	p := 0.0
 	for i := len(inverseFactorials) - 1; i >= 0; i-- {
-		p = float64(p*r) + inverseFactorials[i]
+		p = float64(float64(p*r) + inverseFactorials[i])
 	}
-	return r + float64(float64(r*r)*p)
+	return float64(r + float64(float64(r*r)*p))
 }
 
 // Exp returns e^x. It is 0 below -708 and infinite above 709, so it is never subnormal.
@@ -33,16 +33,16 @@ func Exp(x float64) float64 {
 	case x > 709:
 		return math.Inf(1)
 	}
-	k := math.Floor(float64(x*math.Log2E) + 0.5)
-	r := x - float64(k*ln2High) - float64(k*ln2Low)
-	return float64((1 + expm1Small(r)) * math.Float64frombits(uint64(int64(k)+1023)<<52))
+	k := math.Floor(float64(float64(x*math.Log2E) + 0.5))
+	r := float64(float64(x-float64(k*ln2High)) - float64(k*ln2Low))
+	return float64(float64(1+expm1Small(r)) * math.Float64frombits(uint64(int64(k)+1023)<<52))
 }
 
 // lnRatio returns ln((1+s) / (1-s)) for |s| <= 0.2.
 func lnRatio(s float64) float64 {
 	square, p := float64(s*s), 0.0
-	for n := 23.0; n > 0; n -= 2 {
-		p = float64(p*square) + 2/n
+	for n := 23.0; n > 0; n = float64(n - 2) {
+		p = float64(float64(p*square) + float64(2/n))
 	}
 	return float64(s * p)
 }
@@ -59,31 +59,32 @@ func Ln(x float64) float64 {
 	}
 	m, e := math.Frexp(x)
 	if m < 0.75 {
-		m, e = m+m, e-1
+		m, e = float64(m+m), e-1
 	}
 	k := float64(e)
-	return float64(k*ln2High) + (lnRatio((m-1)/(m+1)) + float64(k*ln2Low))
+	s := float64(float64(m-1) / float64(m+1))
+	return float64(float64(k*ln2High) + float64(lnRatio(s)+float64(k*ln2Low)))
 }
 
 // Sigmoid returns 1 / (1 + e^-x).
-func Sigmoid(x float64) float64 { return 1 / (1 + Exp(-x)) }
+func Sigmoid(x float64) float64 { return float64(1 / float64(1+Exp(-x))) }
 
 // Softplus returns ln(1 + e^x).
 func Softplus(x float64) float64 {
 	e := Exp(-math.Abs(x))
 	if e < 0.25 {
-		return max(x, 0) + lnRatio(e/(2+e))
+		return float64(max(x, 0) + lnRatio(float64(e/float64(2+e))))
 	}
-	return max(x, 0) + Ln(1+e)
+	return float64(max(x, 0) + Ln(float64(1+e)))
 }
 
 // Tanh returns the hyperbolic tangent of x.
 func Tanh(x float64) float64 {
 	if math.Abs(x) < 0.17 {
-		e := expm1Small(x + x)
-		return e / (e + 2)
+		e := expm1Small(float64(x + x))
+		return float64(e / float64(e+2))
 	}
-	return math.Copysign(1-2/(Exp(math.Abs(x+x))+1), x)
+	return math.Copysign(float64(1-float64(2/float64(Exp(math.Abs(float64(x+x)))+1))), x)
 }
 
 // Erf returns the error function of x, by a series whose terms all have the same sign.
@@ -93,9 +94,9 @@ func Erf(x float64) float64 {
 	}
 	square := float64(x * x)
 	sum, term := x, x
-	for n := 3.0; math.Abs(term) > float64(math.Abs(sum)*0x1p-54); n += 2 {
-		term = float64(term * ((square + square) / n))
-		sum += term
+	for n := 3.0; math.Abs(term) > float64(math.Abs(sum)*0x1p-54); n = float64(n + 2) {
+		term = float64(term * float64(float64(square+square)/n))
+		sum = float64(sum + term)
 	}
 	return float64(float64(sum*Exp(-square)) * (2 / math.SqrtPi))
 }
@@ -107,10 +108,10 @@ func Softmax(x []float64) {
 		top = max(top, v)
 	}
 	for i, v := range x {
-		x[i] = Exp(v - top)
-		sum += x[i]
+		x[i] = Exp(float64(v - top))
+		sum = float64(sum + x[i])
 	}
 	for i := range x {
-		x[i] /= sum
+		x[i] = float64(x[i] / sum)
 	}
 }

@@ -40,7 +40,7 @@ func chooseCuts(sample []float64, least float64, bins int) []float64 {
 			gap = gaps / 2
 		}
 		low, high := values[gap], values[gap+1]
-		if cuts[i] = float64((low + high) * 0.5); cuts[i] == high {
+		if cuts[i] = float64(float64(low+high) * 0.5); cuts[i] == high {
 			cuts[i] = low
 		}
 	}

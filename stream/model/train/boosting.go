@@ -196,7 +196,7 @@ func (b *boosting) add(row []float64) {
 	for first := 0; first < len(b.trees)-margins; first += margins {
 		for k := range b.scores {
 			t := &b.trees[first+k]
-			b.scores[k] += t.nodes[t.leaf(row)].value
+			b.scores[k] = float64(b.scores[k] + t.nodes[t.leaf(row)].value)
 		}
 	}
 	if b.options.Classify {
@@ -220,11 +220,11 @@ func (b *boosting) add(row []float64) {
 // derivatives returns a row's terms for margin k, given its predictions in scores.
 func (b *boosting) derivatives(k int, label float64) cell {
 	p := b.scores[k]
-	gradient, hessian := min(max(p-b.label().normalize(label), -4), 4), 1.0
+	gradient, hessian := min(max(float64(p-b.label().normalize(label)), -4), 4), 1.0
 	if b.options.Classify {
-		gradient, hessian = p-target(label, k, len(b.scores)), float64(p*(1-p))
+		gradient, hessian = float64(p-target(label, k, len(b.scores))), float64(p*float64(1-p))
 	}
-	return cell{int64(gradient * gradientUnit), int64(hessian * gradientUnit), 1}
+	return cell{int64(float64(gradient * gradientUnit)), int64(float64(hessian * gradientUnit)), 1}
 }
 
 func (b *boosting) finishPass() (done bool, err error) {
@@ -262,12 +262,14 @@ func (b *boosting) finishSampling() error {
 			model.ErrLimit, b.maxCells(), MaxCells)
 	}
 	// A class without rows counts as half a row, so that its logarithm is finite.
-	prior := func(k int) float64 { return fmath.Ln(max(float64(b.classes[k]), 0.5) / float64(b.rows)) }
+	prior := func(k int) float64 {
+		return fmath.Ln(float64(max(float64(b.classes[k]), 0.5) / float64(b.rows)))
+	}
 	for k := range b.base {
 		if len(b.base) > 1 {
 			b.base[k] = prior(k)
 		} else if b.options.Classify {
-			b.base[k] = prior(1) - prior(0)
+			b.base[k] = float64(prior(1) - prior(0))
 		}
 	}
 	b.startRound()
@@ -286,7 +288,7 @@ func (b *boosting) startRound() {
 func (b *boosting) newtonStep(c cell) (value, gain float64) {
 	gradient := float64(float64(c.gradient) / gradientUnit)
 	hessian := float64(float64(c.hessian) / gradientUnit)
-	value = -gradient / max(hessian+b.options.L2, minHessian)
+	value = float64(-gradient / max(float64(hessian+b.options.L2), minHessian))
 	return value, float64(-value * gradient)
 }
 
@@ -303,7 +305,7 @@ func (b *boosting) split(t *tree, i int, histogram []cell) {
 	}
 	best := b.newLeaf(total)
 	_, bestGain := b.newtonStep(total)
-	bestGain += float64(bestGain * 0x1p-40) // rounding errors are no gain
+	bestGain = float64(bestGain + float64(bestGain*0x1p-40)) // rounding errors are no gain
 	consider := func(left cell, feature, bin int, missingLeft bool) {
 		right := total.minus(left)
 		if min(left.rows, right.rows) < int64(b.options.MinLeafRows) ||
@@ -311,8 +313,8 @@ func (b *boosting) split(t *tree, i int, histogram []cell) {
 			return
 		}
 		_, leftGain := b.newtonStep(left)
-		if _, rightGain := b.newtonStep(right); leftGain+rightGain > bestGain {
-			bestGain, bestLeft = leftGain+rightGain, left
+		if _, rightGain := b.newtonStep(right); float64(leftGain+rightGain) > bestGain {
+			bestGain, bestLeft = float64(leftGain+rightGain), left
 			best.left, best.feature, best.missingLeft = len(t.nodes), feature, missingLeft
 			if best.threshold = math.Inf(1); bin < len(b.cuts[feature]) {
 				best.threshold = b.cuts[feature][bin]

@@ -75,7 +75,7 @@ func nearest(centres, z []float64) (index int, least float64) {
 	for i := 0; i*len(z) < len(centres); i++ {
 		square := 0.0
 		for j, c := range centres[i*len(z):][:len(z)] {
-			square += float64((z[j] - c) * (z[j] - c))
+			square = float64(square + float64(float64(z[j]-c)*float64(z[j]-c)))
 		}
 		if square < least {
 			index, least = i, square
@@ -97,7 +97,7 @@ func (m *kMeans) add(row []float64) {
 	for i := range m.runs {
 		if r := &m.runs[i]; !r.converged {
 			index, square := nearest(r.centres, m.z)
-			r.sums[0].add(square / float64(4*d))
+			r.sums[0].add(float64(square / float64(4*d)))
 			cells := r.sums[1+index*(d+1):]
 			cells[0].add(1)
 			for j, v := range m.z {
@@ -119,7 +119,7 @@ func (m *kMeans) draw() {
 		key := -fmath.Ln(float64(float64(hash>>11|1) * 0x1p-53))
 		if chosen > 0 {
 			_, square := nearest(r.centres[:chosen], m.z)
-			key /= square
+			key = float64(key / square)
 		}
 		next := r.centres[chosen:][:len(m.z)]
 		if key < r.key || key == r.key && slices.Compare(m.z, next) < 0 {
@@ -150,7 +150,7 @@ func (r *clustering) moveCentres(d int) {
 	for i := range r.centres {
 		cells := r.sums[1+i/d*(d+1):]
 		if count := cells[0].float(); count > 0 {
-			mean := cells[1+i%d].float() / count
+			mean := float64(cells[1+i%d].float() / count)
 			r.centres[i], r.converged = mean, r.converged && mean == r.centres[i]
 		}
 	}
@@ -161,7 +161,7 @@ func (m *kMeans) describe(spec *model.Spec) {
 	d := len(m.z)
 	step := model.Step{Op: model.Distance, In: m.impute(spec)}
 	for i, c := range m.runs[m.best].centres {
-		step.Values = append(step.Values, m.columns[i%d].mean+float64(c*m.scale))
+		step.Values = append(step.Values, float64(m.columns[i%d].mean+float64(c*m.scale)))
 	}
 	spec.Task, spec.Steps = model.Clustering, append(spec.Steps, step)
 	for k, slot := range sequence(3*d, m.options.Clusters) {

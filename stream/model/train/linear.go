@@ -49,7 +49,7 @@ func (l *linear) code(c *codec) {
 
 func (l *linear) nanos() (add, finish int) {
 	n := len(l.trial)
-	return 6*len(l.sums) + 20*n*len(l.p) + 200*(len(l.p)+1), 1000 + n*n*n + 30*len(l.sums)
+	return 8*len(l.sums) + 20*n*len(l.p) + 200*(len(l.p)+1), 1000 + n*n*n + 30*len(l.sums)
 }
 
 // toProbabilities applies the link function of a classifier to its margins.
@@ -77,16 +77,16 @@ func (l *linear) predict(label float64) {
 	for k := range l.p {
 		margin := 0.0
 		for j, w := range l.trial[k*len(l.z):][:len(l.z)] {
-			margin += float64(w * l.z[j])
+			margin = float64(margin + float64(w*l.z[j]))
 		}
 		l.p[k] = margin
 	}
 	toProbabilities(l.p)
-	likelihood := 1 - l.p[0]
+	likelihood := float64(1 - l.p[0])
 	if len(l.p) > 1 || label == 1 {
 		likelihood = l.p[min(int(label), len(l.p)-1)]
 	}
-	l.sums[0].add(min(-fmath.Ln(likelihood)/maxLoss, 1))
+	l.sums[0].add(min(float64(-fmath.Ln(likelihood)/maxLoss), 1))
 }
 
 func (l *linear) add(row []float64) {
@@ -103,14 +103,14 @@ func (l *linear) add(row []float64) {
 	for k, p := range l.p {
 		residual := -l.label().normalize(row[d])
 		if logistic {
-			residual = flush(p - target(row[d], k, len(l.p)))
+			residual = flush(float64(p - target(row[d], k, len(l.p))))
 		}
 		for i, zi := range l.z {
 			gradient[k*len(l.z)+i].add(float64(residual * zi))
 			for m, q := range l.p[:k+1] {
 				curvature, z := float64(-p*q), l.z
 				if m == k {
-					curvature, z = float64(p*(1-p)), l.z[:i+1]
+					curvature, z = float64(p*float64(1-p)), l.z[:i+1]
 				}
 				if !logistic {
 					curvature = 1
@@ -128,7 +128,7 @@ func (l *linear) add(row []float64) {
 // penalty returns the L2 factor of weight i. It applies to the weight of the original feature.
 func (l *linear) penalty(i int) float64 {
 	if j := i % len(l.z); j < l.features() {
-		return l.options.L2 / l.columns[j].scale / l.columns[j].scale
+		return float64(float64(l.options.L2/l.columns[j].scale) / l.columns[j].scale)
 	}
 	return 0
 }
@@ -138,11 +138,11 @@ func (l *linear) finishPass() (done bool, err error) {
 	n, last := len(l.trial), l.round() >= l.options.Iterations
 	loss := float64(l.sums[0].float() * maxLoss)
 	for i, w := range l.trial {
-		loss += float64(float64(float64(l.penalty(i)*w)*w) * 0.5)
+		loss = float64(loss + float64(float64(float64(l.penalty(i)*w)*w)*0.5))
 	}
 	if l.round() > 0 && !(loss <= l.bestLoss) {
 		for i := range l.trial {
-			l.trial[i] = float64((l.trial[i] + l.best[i]) * 0.5)
+			l.trial[i] = float64(float64(l.trial[i]+l.best[i]) * 0.5)
 		}
 		return last, nil
 	}
@@ -151,20 +151,20 @@ func (l *linear) finishPass() (done bool, err error) {
 
 	gradient, hessian, cells := make([]float64, n), make([][]float64, n), l.sums[1+n:]
 	for i := range n {
-		gradient[i] = l.sums[1+i].float() + float64(l.penalty(i)*l.trial[i])
+		gradient[i] = float64(l.sums[1+i].float() + float64(l.penalty(i)*l.trial[i]))
 		hessian[i] = make([]float64, i+1)
 		for j := range hessian[i] {
 			hessian[i][j] = cells[j].float()
 		}
-		hessian[i][i] += l.penalty(i)
+		hessian[i][i] = float64(hessian[i][i] + l.penalty(i))
 		cells = cells[i+1:]
 	}
 	decrement := 0.0
 	for i, step := range solve(hessian, gradient) {
-		if l.trial[i] -= step; !(math.Abs(l.trial[i]) <= MaxMagnitude) {
+		if l.trial[i] = float64(l.trial[i] - step); !(math.Abs(l.trial[i]) <= MaxMagnitude) {
 			return false, fmt.Errorf("%w: the weights diverge; raise l2", ErrData)
 		}
-		decrement += float64(step * gradient[i])
+		decrement = float64(decrement + float64(step*gradient[i]))
 	}
 	if l.options.Kind == Linear {
 		copy(l.best, l.trial)
@@ -178,14 +178,14 @@ func (l *linear) finishPass() (done bool, err error) {
 func solve(a [][]float64, b []float64) []float64 {
 	reduce := func(v float64, x, y []float64) float64 {
 		for i := range x {
-			v -= float64(x[i] * y[i])
+			v = float64(v - float64(x[i]*y[i]))
 		}
 		return v
 	}
 	x := slices.Clone(b)
 	for i, row := range a {
 		for j := range i {
-			row[j] = reduce(row[j], row[:j], a[j]) / a[j][j]
+			row[j] = float64(reduce(row[j], row[:j], a[j]) / a[j][j])
 		}
 		// An infinite pivot turns everything that is divided by it into 0.
 		if pivot := reduce(row[i], row[:i], row); pivot > float64(row[i]*1e-12) {
@@ -193,12 +193,12 @@ func solve(a [][]float64, b []float64) []float64 {
 		} else {
 			row[i] = math.Inf(1)
 		}
-		x[i] = reduce(x[i], row[:i], x) / row[i]
+		x[i] = float64(reduce(x[i], row[:i], x) / row[i])
 	}
 	for i, row := range slices.Backward(a) {
-		x[i] /= row[i]
+		x[i] = float64(x[i] / row[i])
 		for j := range i {
-			x[j] -= float64(row[j] * x[i])
+			x[j] = float64(x[j] - float64(row[j]*x[i]))
 		}
 	}
 	return x
@@ -213,10 +213,10 @@ func (l *linear) describe(spec *model.Spec) {
 	}
 	for weights := range slices.Chunk(l.best, d+1) {
 		values := make([]float64, d+1)
-		values[0] = offset + float64(weights[d]*scale)
+		values[0] = float64(offset + float64(weights[d]*scale))
 		for j, c := range l.columns[:d] {
-			values[j+1] = float64(weights[j]*scale) / c.scale
-			values[0] -= float64(values[j+1] * c.mean)
+			values[j+1] = float64(float64(weights[j]*scale) / c.scale)
+			values[0] = float64(values[0] - float64(values[j+1]*c.mean))
 		}
 		step.Values = append(step.Values, values...)
 	}

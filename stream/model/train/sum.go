@@ -13,7 +13,7 @@ func (s *sum) add(term float64) {
 	if !(math.Abs(term) <= 1) { // converting such a value would depend on the platform
 		return
 	}
-	v := int64(term * 0x1p62)
+	v := int64(float64(term * 0x1p62))
 	var carry uint64
 	s.low, carry = bits.Add64(s.low, uint64(v), 0)
 	s.high += uint64(v>>63) + carry
@@ -22,7 +22,7 @@ func (s *sum) add(term float64) {
 func (s sum) float() float64 {
 	// Reading the low word as signed keeps a small negative sum accurate.
 	high := int64(s.high + s.low>>63)
-	return float64(float64(high)*4) + float64(float64(int64(s.low))*0x1p-62)
+	return float64(float64(float64(high)*4) + float64(float64(int64(s.low))*0x1p-62))
 }
 
 // flush replaces a negligible factor by 0, so that no product is subnormal and slow.

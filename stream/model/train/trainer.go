@@ -42,7 +42,7 @@ type column struct {
 }
 
 func (c *column) setScale() {
-	_, exponent := math.Frexp(c.greatest - c.least)
+	_, exponent := math.Frexp(float64(c.greatest - c.least))
 	c.scale = math.Ldexp(1, max(exponent, -300))
 }
 
@@ -51,7 +51,7 @@ func (c *column) normalize(x float64) float64 {
 	if math.IsNaN(x) {
 		return 0
 	}
-	return flush((x - c.mean) / c.scale)
+	return flush(float64(float64(x-c.mean) / c.scale))
 }
 
 // Trainer is the progress of training one model. It is not safe for concurrent use.
@@ -171,7 +171,7 @@ func (t *Trainer) addRow() {
 		switch c := &t.columns[j]; {
 		case math.IsNaN(x):
 		case t.pass > 0:
-			c.sum.add((x - c.least) / c.scale)
+			c.sum.add(float64(float64(x-c.least) / c.scale))
 		case c.count == 0:
 			c.count, c.least, c.greatest = 1, x, x
 		default:
@@ -206,7 +206,7 @@ func (t *Trainer) FinishPass() (err error) {
 	case 1:
 		for j := range t.columns {
 			c := &t.columns[j]
-			c.mean = c.least + float64(c.sum.float()/float64(max(c.count, 1))*c.scale)
+			c.mean = float64(c.least + float64(float64(c.sum.float()/float64(max(c.count, 1)))*c.scale))
 		}
 		err = t.startLearner()
 	default:
