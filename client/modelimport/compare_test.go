@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/cputime"
 	"weir/stream/model"
 )
 
@@ -124,7 +125,7 @@ func TestAgreesWithLibraries(t *testing.T) {
 	}
 }
 
-// BenchmarkPredict reports the time of a row next to the bound that the model states.
+// BenchmarkPredict reports the least processor time of a row, and the bound that the model states.
 func BenchmarkPredict(b *testing.B) {
 	for _, name := range fixtureNames(b) {
 		b.Run(name, func(b *testing.B) {
@@ -138,11 +139,11 @@ func BenchmarkPredict(b *testing.B) {
 			p, out := m.NewPredictor(), make([]float64, len(rows)*len(m.Spec().Outputs))
 			best := math.Inf(1)
 			for b.Loop() {
-				before := b.Elapsed()
+				before := cputime.Now()
 				p.PredictColumns(columns, len(rows), out)
-				best = min(best, float64(b.Elapsed()-before))
+				best = min(best, float64(cputime.Now()-before))
 			}
-			b.ReportMetric(best/float64(len(rows)), "best-ns/row")
+			b.ReportMetric(best/float64(len(rows)), "cpu-ns/row")
 			b.ReportMetric(float64(m.Work()), "units/row")
 		})
 	}

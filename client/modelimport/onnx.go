@@ -270,11 +270,10 @@ func (g *graph) addOutputs(infos []message) {
 	case predicted != nil:
 		g.checkScores(slots, predicted.scores)
 		task, classes = predicted.task, predicted.classes
-		if task == model.Multiclass && len(slots) == 2 && last != model.Softmax &&
-			(classes != nil || last == model.Sigmoid) {
-			task, slots, classes = model.Binary, slots[1:], classes[len(classes)/2:]
+		if task == model.Multiclass && len(classes) == 2 && last != model.Softmax {
+			task, slots, classes = model.Binary, slots[1:], classes[1:]
 		}
-	case last == model.Softmax && len(infos) == 1:
+	case last == model.Softmax && len(infos) == 1 && len(slots) > 1:
 		task = model.Multiclass
 	case last == model.Sigmoid:
 		task = model.Binary
