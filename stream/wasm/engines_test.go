@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -216,4 +217,36 @@ func TestSpecificationSuite(t *testing.T) {
 	if want := "974 modules, 21896 calls, 70 deviate, 323a3c5e211ca9f2"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+// TestEnginesAgreeOnSuiteMutants reaches constructs that compilers do not emit. Its mutants come
+// from the suite's small modules, including the invalid ones.
+func TestEnginesAgreeOnSuiteMutants(t *testing.T) {
+	const attempts = 3
+	rng := rand.New(rand.NewPCG(11, 12))
+	var replays []*replay
+	for _, s := range w.Suite(t) {
+		for _, c := range s.Commands {
+			original := s.Module(t, c)
+			if len(original) < 16 || len(original) > 1500 {
+				continue
+			}
+			for i := range attempts {
+				code := bytes.Clone(original)
+				code[8+rng.IntN(len(code)-8)] = original[rng.IntN(len(code))] ^ byte(rng.IntN(2))
+				where := fmt.Sprint(c.Filename, " mutant ", i)
+				if _, _, err := Load(code, maxLimit); stateOf(err) == StateInternal {
+					t.Errorf("%s: %v", where, err)
+				} else if err == nil && i == 0 {
+					r, info := newReplay(code, 200)
+					exportCalls(r, info, where, rng)
+					replays = append(replays, r)
+				}
+			}
+		}
+	}
+	if len(replays) < 100 {
+		t.Errorf("only %d mutants are accepted", len(replays))
+	}
+	compareEngines(t, replays)
 }

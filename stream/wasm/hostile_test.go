@@ -251,14 +251,18 @@ func BenchmarkHostile(b *testing.B) {
 			perUnit(b, func() int64 { _, work, _ := f.Call(nil, callLimit); return work })
 		})
 	}
+	ints := value.ArrayOf(int4)
 	for name, c := range map[string]struct {
 		typ  value.Type
 		data string
 	}{
-		"text":           {text, repeat("é", 30_000)},
-		"jsonb numbers":  {jsonb, "[" + repeat("1,", 20_000) + "1]"},
-		"jsonb objects":  {jsonb, "[" + repeat(`{"b":1,"a":2},`, 3000) + "1]"},
-		"jsonb exponent": {jsonb, "[" + repeat("1e399,", 10_000) + "1]"},
+		"text":            {text, repeat("é", 30_000)},
+		"array of NULLs":  {ints, "\x03" + w.U(2*value.MaxArrayLen+1) + repeat("\xff", 4096)},
+		"array cut short": {ints, "\x03" + w.U(2*value.MaxArrayLen)},
+		"json exponent":   {value.JSONText(), "[" + repeat("1e399,", 10_000) + "1]"},
+		"jsonb numbers":   {jsonb, "[" + repeat("1,", 20_000) + "1]"},
+		"jsonb objects":   {jsonb, "[" + repeat(`{"b":1,"a":2},`, 3000) + "1]"},
+		"jsonb exponent":  {jsonb, "[" + repeat("1e399,", 10_000) + "1]"},
 	} {
 		b.Run("result/"+name, func(b *testing.B) {
 			f := returning(b, c.typ, c.data)
