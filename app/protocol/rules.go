@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 5 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 6 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -132,6 +132,16 @@ type Rules struct {
 	MoreDDL bool
 	// FlinkSQL: statements may use the syntax, types and functions of Flink SQL.
 	FlinkSQL bool
+	// Models: there are models, which are imported or trained, and functions that evaluate them.
+	Models bool
+	// Modules: functions can be written in WebAssembly, if the parameter wasm allows it.
+	Modules bool
+	// MoreFunctions: users can define aggregates and table functions, and defaults for parameters.
+	MoreFunctions bool
+	// Forecasts: there are aggregates and window functions for regression, smoothing and anomalies.
+	Forecasts bool
+	// Lineage: the signing key of a stream's row can be read, and views have the option lineage.
+	Lineage bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -185,6 +195,11 @@ func For(version uint32) Rules {
 		r.MoreDML = true
 		r.MoreDDL = true
 		r.FlinkSQL = true
+		r.Models = true
+		r.Modules = true
+		r.MoreFunctions = true
+		r.Forecasts = true
+		r.Lineage = true
 	}
 	return r
 }

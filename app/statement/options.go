@@ -31,6 +31,11 @@ func Features(r protocol.Rules) sql.Features {
 		MoreDML:          r.MoreDML,
 		MoreDDL:          r.MoreDDL,
 		FlinkSQL:         r.FlinkSQL,
+		Models:           r.Models,
+		Modules:          r.Modules,
+		MoreFunctions:    r.MoreFunctions,
+		Forecasts:        r.Forecasts,
+		Lineage:          r.Lineage,
 		MeteredPlanning:  r.MeteredPlanning,
 	}
 }

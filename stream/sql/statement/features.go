@@ -18,6 +18,11 @@ type Features struct {
 	MoreDDL          bool
 	FlinkSQL         bool
 	MeteredPlanning  bool
+	Models           bool
+	Modules          bool
+	MoreFunctions    bool
+	Forecasts        bool
+	Lineage          bool
 }
 
 // AllFeatures returns all features enabled. It is for queries that no validator replays, which can
@@ -27,5 +32,6 @@ func AllFeatures() Features {
 		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
+		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
 	}
 }
