@@ -43,7 +43,7 @@ func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
 	if err != nil {
 		return nil, err
 	}
-	x, err := replicated.Load(a.cfg.Domain, v)
+	x, err := replicated.LoadSharing(a.cfg.Domain, v, now.Catalog)
 	if err != nil {
 		return nil, fmt.Errorf("the state of height %d: %w", height, err)
 	}

@@ -81,6 +81,9 @@ func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metada
 		return nil, fmt.Errorf("light: this release cannot read the state at height %d: %w",
 			at.State(), err)
 	}
+	if err := l.loadBlobs(ctx, at, k.catalog, wants[0].got.rows); err != nil {
+		return nil, err
+	}
 	k.unitRoots, k.learned = roots, learned
 	l.last.Store(k)
 	return k, nil

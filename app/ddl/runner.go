@@ -127,6 +127,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	defer d.linkColumnSequences(stmt)
 	before := d.s.Catalog()
 	if rej = d.define(stmt); rej == nil {
+		d.releaseBlobs(before)
 		rej = d.checkLeafSize(before)
 	}
 	return d.steps, rej
@@ -158,6 +159,8 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 		rej = d.createFunction(s)
 	case *sql.DropFunction:
 		rej = d.dropFunctions(s)
+	case *sql.UploadBlob:
+		rej = d.upload(s)
 	case *sql.CreateIndex:
 		rej = d.createIndex(s)
 	case *sql.DropIndex:

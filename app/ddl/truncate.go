@@ -124,7 +124,7 @@ func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 				r = next
 			}
 		}
-		p, err := plan.Decode(r.Plan)
+		p, err := plan.DecodeLinked(r.Plan, d.s.Catalog().Blob)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
 		d.addStep(func(b Block) { b.ReplaceView(r, p) })
 	}

@@ -38,6 +38,7 @@ type Block struct {
 	ledger   *ledger.Block
 
 	meta, auth, lanes, catalogLeaves, producers, retentionUnit *replicated.Overlay
+	blobs, training                                            *replicated.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
 	payload  int                       // uncompressed bytes of applied payloads
@@ -219,14 +220,15 @@ func (b *Block) system() map[byte]**replicated.Overlay {
 	return map[byte]**replicated.Overlay{
 		units.KindMeta: &b.meta, units.KindAuth: &b.auth, units.KindLanes: &b.lanes,
 		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers,
-		units.KindRetention: &b.retentionUnit,
+		units.KindRetention: &b.retentionUnit, units.KindBlobs: &b.blobs,
+		units.KindTraining: &b.training,
 	}
 }
 
 // systemKinds lists, in order, the system units for which a block keeps overlays.
 var systemKinds = [...]byte{
 	units.KindMeta, units.KindAuth, units.KindLanes, units.KindCatalog, units.KindProducers,
-	units.KindRetention,
+	units.KindRetention, units.KindBlobs, units.KindTraining,
 }
 
 // relation returns the definition of a relation that must exist.

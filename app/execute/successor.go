@@ -39,7 +39,7 @@ func (b *Block) Succeed(made []*catalog.Relation) {
 		}
 	}
 	for _, s := range views {
-		p, err := plan.Decode(s.Plan)
+		p, err := plan.DecodeLinked(s.Plan, b.x.Catalog.Blob)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", s.ID, err)
 		b.StartView(s, p)
 		if was := b.x.Status[s.Of]; was.State == catalog.Suspended {

@@ -146,7 +146,7 @@ func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
 	}
 	for _, r := range slices.Backward(dependents) {
 		was := *b.x.Status[r.ID]
-		p, err := plan.Decode(r.Plan)
+		p, err := plan.DecodeLinked(r.Plan, b.x.Catalog.Blob)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
 		*b.x.Status[r.ID] = catalog.Status{State: catalog.Live}
 		b.StartView(r, p)

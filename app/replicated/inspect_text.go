@@ -42,7 +42,8 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 		units.KindMeta: "chain and counters", units.KindAuth: "roles and keys", units.KindLanes: "lanes",
 		units.KindCatalog: "catalog", units.KindProducers: "watermarks of producers",
 		units.KindRetention: "segments and erasures of streams",
-		ledger.KindJournal:  "journal of operator states",
+		units.KindBlobs:     "models and modules", units.KindTraining: "training of models",
+		ledger.KindJournal: "journal of operator states",
 	}
 	switch k := u.Kind(); {
 	case system[k] != "":

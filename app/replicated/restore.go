@@ -27,6 +27,11 @@ func Restore(domain tx.Domain, led *ledger.Ledger) (*State, error) {
 
 // Load rebuilds the in-memory state of a ledger version, without operator state.
 func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
+	return LoadSharing(domain, v, catalog.New())
+}
+
+// LoadSharing is like Load, but shares the blobs that the version has in common with another catalog.
+func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*State, error) {
 	meta := NewOverlay(v.Reader(units.System(units.KindMeta)))
 	if err := checkDomain(domain, meta); err != nil {
 		return nil, err
@@ -64,6 +69,13 @@ func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
 		return nil, fmt.Errorf("the counter of relation ids is missing")
 	}
 	if x.Catalog, err = l.Set(binary.BigEndian.Uint32(next)); err != nil {
+		return nil, err
+	}
+	chunks := func(*entries.Upload) (entries.Scanner, error) {
+		return v.Reader(units.System(units.KindBlobs)), nil
+	}
+	err = entries.LoadBlobs(x.Catalog, v.Reader(units.System(units.KindCatalog)), other.Blob, chunks)
+	if err != nil {
 		return nil, err
 	}
 	x.loadIndexes(l.Fills)
@@ -132,7 +144,7 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 	var p plan.Node
 	if def.Kind == catalog.View || def.Kind == catalog.Successor {
 		var err error
-		if p, err = plan.Decode(code); err != nil {
+		if p, err = plan.DecodeLinked(code, x.Catalog.Blob); err != nil {
 			return fmt.Errorf("plan of view %d: %w", def.ID, err)
 		}
 	}

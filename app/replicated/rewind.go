@@ -27,7 +27,7 @@ func (a Attendance) clone() Attendance {
 // stopped midway. Like a restart, it loads the definitions from the last ledger version. Operator
 // states are persistent data structures, so the engine still has their previous versions.
 func (x *State) Rewind(to Savepoint, domain tx.Domain, last *ledger.Version) error {
-	fresh, err := Load(domain, last)
+	fresh, err := LoadSharing(domain, last, x.Catalog)
 	if err != nil {
 		return fmt.Errorf("loading the state of height %d: %w", last.Height(), err)
 	}

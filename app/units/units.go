@@ -19,6 +19,8 @@ const (
 	KindCatalog    = 0x05 // definition, status and plan of every relation
 	KindProducers  = 0x06 // watermarks
 	KindRetention  = 0x07 // log segments and erasures of streams
+	KindBlobs      = 0x09 // models and modules
+	KindTraining   = 0x0a // rows and state of the models that are being trained
 	KindRows       = 0x10 // rows of a table, view or error relation, by storage id
 	KindIndex      = 0x11 // entries of an index, by index id
 	KindConstraint = 0x12 // entries of a constraint, by storage id and constraint id

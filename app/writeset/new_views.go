@@ -33,6 +33,7 @@ func (s *State) expandNewView(m *cost.Meter, n *plan.Scan) plan.Node {
 		return n
 	}
 	query := m.Decode(r.Def.Plan)
+	plan.Link(query, s.Catalog().Blob)
 	out := &plan.Project{Input: s.expandNewViews(m, query)}
 	for i, c := range n.Columns {
 		f := n.Fields[i]

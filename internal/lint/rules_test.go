@@ -94,6 +94,7 @@ func judge(rules []rule, pkgs []pkg) (faults []string) {
 				faults = append(faults, fmt.Sprintf("%s imports %s: it may import only %v",
 					p.path, own, r.allow))
 			case imp == "runtime" && p.path == "internal/invariant": // for the stack of a panic
+			case imp == "sync" && p.path == "stream/blob": // for a cache that affects no result
 			case !isOwn && r.pure && !slices.Contains(pureStd, imp):
 				faults = append(faults, fmt.Sprintf("%s imports %s: pure packages take only %v",
 					p.path, imp, pureStd))

@@ -23,7 +23,7 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 		u := q.Trees[i].Unit
 		switch u.Kind() {
 		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention, units.KindLanes,
-			units.KindLog:
+			units.KindLog, units.KindBlobs:
 		case units.KindProducers:
 			id, ok := streamOf(&q.Trees[i])
 			if !ok {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/stream/blob"
 )
 
 // Catalog is the set of relations at one height.
@@ -24,6 +25,7 @@ type Catalog struct {
 	indexNames map[Name][]uint32    // ids of indexes, ascending
 	successors map[uint32]*Relation // of views, by their own ids: see SuccessorOf
 	referred   map[uint32][]uint32  // tables with foreign keys to a table, ascending
+	blobs      map[blob.Hash]*blob.Blob
 
 	resolver // how names are looked up
 }
@@ -35,7 +37,7 @@ func New() *Catalog {
 		schemas: map[uint32]*Schema{}, schemaIDs: map[string]uint32{},
 		functions: map[uint32]*Function{}, indexes: map[uint32]*Index{},
 		indexNames: map[Name][]uint32{}, successors: map[uint32]*Relation{},
-		referred: map[uint32][]uint32{},
+		referred: map[uint32][]uint32{}, blobs: map[blob.Hash]*blob.Blob{},
 	}
 }
 
@@ -48,7 +50,7 @@ func (c *Catalog) Clone() *Catalog {
 		schemas: maps.Clone(c.schemas), schemaIDs: maps.Clone(c.schemaIDs),
 		functions: maps.Clone(c.functions), indexes: maps.Clone(c.indexes),
 		indexNames: maps.Clone(c.indexNames), successors: maps.Clone(c.successors),
-		referred: maps.Clone(c.referred), resolver: c.resolver,
+		referred: maps.Clone(c.referred), blobs: maps.Clone(c.blobs), resolver: c.resolver,
 	}
 }
 
@@ -98,9 +100,9 @@ func (c *Catalog) Alter(r *Relation) []*Relation {
 // Len is how many relations there are.
 func (c *Catalog) Len() int { return len(c.byID) }
 
-// Entries is how many relations, indexes, functions and schemas there are.
+// Entries is how many relations, indexes, functions, schemas and blobs there are.
 func (c *Catalog) Entries() int {
-	return len(c.byID) + len(c.indexes) + len(c.functions) + len(c.schemas)
+	return len(c.byID) + len(c.indexes) + len(c.functions) + len(c.schemas) + len(c.blobs)
 }
 
 // InOrder returns every relation, each after what it reads and after the one it belongs to, in

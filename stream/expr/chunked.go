@@ -15,7 +15,7 @@ const Piece = 2048
 func makesTexts(e Expr) (makes bool) {
 	Walk(e, func(e Expr) bool {
 		switch e.(type) {
-		case Column, Const:
+		case Column, Const, *Blob:
 		default:
 			makes = makes || e.Type().Kind.Class() == value.ClassBytes
 		}

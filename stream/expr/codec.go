@@ -22,6 +22,7 @@ const (
 	formCoalesce = 8
 	formRow      = 9
 	formField    = 10
+	formBlob     = 11
 	formOuter    = 255 // never decoded: no plan has it
 )
 
@@ -38,6 +39,7 @@ var ErrMalformed = errors.New("expr: malformed encoding")
 //	coalesce  type, operands
 //	row       type, an operand for each of its fields
 //	field     varint index, record
+//	blob      SHA-256
 //
 // A type is three bytes (kind, precision, scale), for an array four (kind of the elements last),
 // for a record followed by a varint length and its fields (value.RecordOf).
@@ -69,6 +71,8 @@ func AppendExpr(dst []byte, e Expr) []byte {
 		return dst
 	case *Field:
 		return AppendExpr(binary.AppendUvarint(append(dst, formField), uint64(e.Index)), e.Arg)
+	case *Blob:
+		return append(append(dst, formBlob), e.Hash[:]...)
 	case Outer:
 		dst = AppendType(append(dst, formOuter), e.T)
 		return binary.AppendUvarint(dst, uint64(e.ID))
@@ -208,6 +212,8 @@ func (d *decoder) expr(depth int) Expr {
 		return d.rowForm(depth)
 	case formField:
 		return d.fieldForm(depth)
+	case formBlob:
+		return d.blobForm()
 	case formCase:
 		return d.caseForm(depth, false)
 	case formCaseElse:

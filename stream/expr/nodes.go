@@ -3,6 +3,7 @@ package expr
 import (
 	"slices"
 
+	"weir/stream/blob"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -17,6 +18,7 @@ type callNode struct {
 	scalar fn.Scalar    // f's, or what it prepared
 	work   int64        // units of every call
 	weight int64        // see weightOf
+	blob   *blob.Blob   // see blobOf
 }
 
 func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
@@ -42,7 +44,7 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 			}
 		}
 	}
-	x := &fn.Context{Env: r.env, Type: c.t, In: c.in}
+	x := &fn.Context{Env: r.env, Type: c.t, In: c.in, Blob: c.blob}
 	if r.env.Meter != nil && c.f.Work != (fn.Work{}) {
 		free, sized := c.sized(r, args)
 		if !free || !sized {

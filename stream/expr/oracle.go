@@ -16,6 +16,8 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 		return row[e.Index], nil
 	case Const:
 		return e.D, nil
+	case *Blob:
+		return blobValue.D, nil
 	case *Call:
 		if e.Fn == volatile.Let {
 			return evalLet(e, row, env)
@@ -58,7 +60,7 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error
 	if anyNull && !f.Nullable {
 		return value.NullDatum, nil
 	}
-	x := &fn.Context{Env: env, Type: e.T, In: typesOf(f, e.Args)}
+	x := &fn.Context{Env: env, Type: e.T, In: typesOf(f, e.Args), Blob: blobOf(e)}
 	if env.Meter != nil && f.Work != (fn.Work{}) {
 		d, units, err := f.Metered(x, f.Scalar, args, workOf(f, e.Args))
 		env.Meter.Spend(units)

@@ -35,6 +35,8 @@ func (p printer) expr(e Expr) {
 		p.WriteString("outer" + value.Format(value.NewInt8(int64(e.ID))))
 	case Const:
 		p.constant(e)
+	case *Blob:
+		p.WriteString("'" + e.Hash.String() + "'")
 	case *Call:
 		p.call(e)
 	case *And:

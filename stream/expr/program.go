@@ -115,7 +115,7 @@ func rowAt(sel []int32, i int) int {
 
 func (c *compiler) compile(e Expr) node {
 	switch e.(type) {
-	case Column, Const:
+	case Column, Const, *Blob:
 	default:
 		if e.Type().Kind.Class() == value.ClassBytes {
 			return longNode{c.form(e), e.Type()}
@@ -132,6 +132,8 @@ func (c *compiler) form(e Expr) node {
 		v := value.NewVec(e.T, 1)
 		v.AppendDatum(e.D)
 		return constNode{v}
+	case *Blob:
+		return c.form(blobValue)
 	case *Call:
 		if e.Fn == volatile.Let { // for EXPLAIN: programs never evaluate volatile functions
 			return c.compile(e.Args[2])
@@ -140,6 +142,7 @@ func (c *compiler) form(e Expr) node {
 		return c.share(e, &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),
 			scalar: prepared(f, e.Args), work: workOf(f, e.Args), weight: weightOf(e),
+			blob: blobOf(e),
 		})
 	case *And:
 		return &logicNode{args: c.all(e.Args), decides: 0}

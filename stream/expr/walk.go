@@ -177,12 +177,12 @@ func Random(e Expr) bool {
 }
 
 // IsConst reports whether e reads no column and no clock, and draws nothing, so that it has one
-// value for ever.
+// value for ever. A call that runs a blob is not constant, so that its hash stays in the plan.
 func IsConst(e Expr) bool {
 	constant := true
 	Walk(e, func(e Expr) bool {
 		switch e := e.(type) {
-		case Column, Outer:
+		case Column, Outer, *Blob:
 			constant = false
 		case *Call:
 			f, _ := library.Find(e.Fn)

@@ -3,6 +3,7 @@ package fn
 import (
 	"slices"
 
+	"weir/stream/blob"
 	"weir/stream/regex"
 	"weir/stream/value"
 )
@@ -26,6 +27,8 @@ type Context struct {
 	// Steps counts the steps of the current call, for a function with Work.Steps. The steps of a
 	// Matcher are added automatically.
 	Steps int
+	// Blob is the model or module that the call runs, if any.
+	Blob *blob.Blob
 }
 
 // Scalar computes a function for one row. A strict function is never called with NULL.

@@ -263,6 +263,28 @@ func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 	return nil
 }
 
+// Charge adds units to the cost of the current call of a function with Work.Steps, before the work
+// is done. It returns ErrCallWork once the limit is exceeded.
+func (x *Context) Charge(units int64) *value.Error {
+	m := x.Env.Meter
+	if m == nil {
+		return nil
+	}
+	limit := m.steps()
+	if x.Steps += stepsUnit * int(min(units, int64(limit/stepsUnit))); x.Steps >= limit {
+		return ErrCallWork
+	}
+	return nil
+}
+
+// Allowance returns the number of units that the current call may still Charge.
+func (x *Context) Allowance() int64 {
+	if x.Env.Meter == nil {
+		return math.MaxInt32
+	}
+	return max(0, int64((x.Env.Meter.steps()-x.Steps)/stepsUnit)-1)
+}
+
 // took returns the cost in units of the current call's steps.
 func (x *Context) took() int64 {
 	if x.re != nil {

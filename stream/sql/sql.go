@@ -50,6 +50,7 @@ type (
 	CreateTableAs   = statement.CreateTableAs
 	CreateFunction  = statement.CreateFunction
 	DropFunction    = statement.DropFunction
+	UploadBlob      = statement.UploadBlob
 	CreateIndex     = statement.CreateIndex
 	DropIndex       = statement.DropIndex
 	Drop            = statement.Drop

@@ -50,7 +50,7 @@ func (s *sim) checkViews() error {
 			continue
 		}
 		s.report.Checks++
-		n, err := plan.Decode(def.Plan)
+		n, err := plan.DecodeLinked(def.Plan, snap.Catalog.Blob)
 		if err != nil {
 			return fmt.Errorf("the plan of %s: %w", def.Name, err)
 		}

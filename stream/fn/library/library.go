@@ -6,6 +6,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/fn"
+	"weir/stream/fn/embedded"
 	"weir/stream/fn/flink"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/numbers"
@@ -88,6 +89,9 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 			return nil, nil
 		}
 		kinds = append(kinds, k)
+	}
+	if f := embedded.Find(name, kinds); f != nil {
+		return f, kinds
 	}
 	if f := t.overArray(name, kinds); f != nil {
 		return f, kinds

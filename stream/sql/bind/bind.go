@@ -79,6 +79,9 @@ func bindBy(
 	if err == nil {
 		err = b.checkConsumed()
 	}
+	if err == nil {
+		err = b.checkBlobs(st)
+	}
 	if err != nil {
 		return nil, b.AsError(err)
 	}
@@ -205,6 +208,9 @@ func (b *Binder) extensionStatement(c *parse.Clauses) (statement.Statement, erro
 	}
 	if c.AlterWatermark != nil {
 		return b.AlterWatermark(c.AlterWatermark)
+	}
+	if c.Upload != nil {
+		return b.uploadBlob(c.Upload)
 	}
 	if c.Flush { // a no-op, since writes are visible once their statement returns
 		return &statement.Release{What: "FLUSH"}, nil

@@ -98,7 +98,12 @@ func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 	case catalog.View:
 		return nil, b.calledByView()
 	case catalog.Table, catalog.Stream:
-		return newBinder(b.Raw, cat, b.Options, b.Rewriter).ExpandTemplates(old, functions)
+		sub := newBinder(b.Raw, cat, b.Options, b.Rewriter)
+		r, err := sub.ExpandTemplates(old, functions)
+		if err != nil {
+			return nil, err
+		}
+		return r, sub.rejectBlobs()
 	}
 	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
 		s := sub.Raw.Tree.(*ast.ViewStmt)

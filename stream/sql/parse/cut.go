@@ -22,7 +22,7 @@ type cutter struct {
 // cutAll runs every cutter. Each looks for one clause and leaves others alone.
 func (c *cutter) cutAll() error {
 	for _, cut := range []func() error{
-		c.cutStatementSet, c.cutComments,
+		c.cutUpload, c.cutStatementSet, c.cutComments,
 		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
 		c.cutDropStream, c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,

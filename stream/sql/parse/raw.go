@@ -62,6 +62,7 @@ type Clauses struct {
 	Erase *Erase // ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval']
 	// AlterWatermark is ALTER STREAM s SET WATERMARK or ADVANCE WATERMARK.
 	AlterWatermark *AlterWatermark
+	Upload         *Upload // UPLOAD BLOB
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.
 	Retained bool
 	// Except are the columns that stars leave out, * EXCEPT (a, t.b), by the stars' byte offsets. The
@@ -115,7 +116,7 @@ type Erase struct {
 
 // Whole reports whether the clauses are all of their statement.
 func (c *Clauses) Whole() bool {
-	return c.Alter != nil || c.Erase != nil || c.Flush || c.AlterWatermark != nil
+	return c.Alter != nil || c.Erase != nil || c.Flush || c.AlterWatermark != nil || c.Upload != nil
 }
 
 // Position turns a byte offset of the whole text, as trees and clauses have it, into a 1-based

@@ -86,6 +86,7 @@ type Binder struct {
 	Lateness     int64                     // the view's allowed_lateness in µs, or 0
 	Logical      plan.Node                 // the last validated plan, before rewriting
 	CallsUDF     bool                      // a user-defined function was called
+	RunsBlobs    bool                      // a model or module was called
 	Callable     []catalog.Name            // see Overloads
 	Views        []uint32                  // IDs of the plain views and enums used
 	enums        map[int]*catalog.Relation // enums used so far, by type number

@@ -43,6 +43,7 @@ func (b *Binder) StoredExpr(code []byte) expr.Expr {
 	invariant.Check(err == nil && len(rest) == 0, "a stored expression does not decode: %v", err)
 	b.Times(decodePasses, func() { b.PayExpr(e) })
 	b.PayPatterns(e)
+	b.linkBlobs(e)
 	return e
 }
 
