@@ -118,6 +118,10 @@ func create(mutable func() *catalog.Catalog, stmt sql.Statement) {
 	switch st := stmt.(type) {
 	case *sql.CreateFunction:
 		mutable().CreateFunction(st.Function)
+	case *sql.CreateModel:
+		if !st.Exists {
+			mutable().CreateFunction(st.Function)
+		}
 	case *sql.CreateTable:
 		r = st.Relation
 	case *sql.CreateTableAs:

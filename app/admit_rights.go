@@ -102,6 +102,8 @@ func queriesOf(stmt sql.Statement) (out []plan.Node) {
 			out = append(out, st.Source)
 		case *sql.Delete:
 			out = append(out, st.Source)
+		case *sql.CreateModel:
+			out = append(out, st.Source)
 		case *sql.CreateTableAs:
 			out = append(out, st.Source)
 		case *sql.CreateView:

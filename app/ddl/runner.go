@@ -159,6 +159,10 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 		rej = d.createFunction(s)
 	case *sql.DropFunction:
 		rej = d.dropFunctions(s)
+	case *sql.CreateModel:
+		rej = d.createModel(s)
+	case *sql.DropModel:
+		rej = d.dropFunctions(&s.DropFunction)
 	case *sql.UploadBlob:
 		rej = d.upload(s)
 	case *sql.CreateIndex:

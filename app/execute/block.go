@@ -110,6 +110,7 @@ func (b *Block) Finish() {
 	b.promote()
 	b.boundEntries()
 	b.validateConstraints()
+	b.train()
 	b.syncOrgSchemas()
 	if len(b.results) > 0 {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)

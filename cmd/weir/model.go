@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -38,45 +39,80 @@ type modelInput struct {
 func (sh *shell) modelCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "model",
-		Short:   "Import and inspect machine learning models",
-		Example: "  weir model import fraud.json -o fraud.model\n  weir model show fraud.model",
+		Short:   "Import, train and inspect machine learning models",
+		Example: "  weir model import fraud.json --name fraud\n  weir model list",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.modelImportCommand(), sh.modelShowCommand())
+	cmd.AddCommand(sh.modelImportCommand(), sh.modelShowCommand(), sh.modelListCommand(),
+		sh.modelWaitCommand(), sh.modelExportCommand())
 	return cmd
 }
 
+// modelImportFlags are the flags of weir model import.
+type modelImportFlags struct {
+	sqlFlags
+	out, name string
+	replace   bool
+}
+
 func (sh *shell) modelImportCommand() *cobra.Command {
-	var out string
+	var f modelImportFlags
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Convert an XGBoost, LightGBM or ONNX file to a Weir model",
+		Short: "Make a model of an XGBoost, LightGBM or ONNX file",
 		Long: "Converts a model that XGBoost saved as JSON or UBJSON, that LightGBM saved as text, or\n" +
-			"an ONNX file. The same file always gives the same bytes, whose SHA-256 is the model's\n" +
-			"version. An unsupported operator, objective or option is an error that names it.",
-		Example: "  weir model import fraud.json -o fraud.model\n" +
+			"an ONNX file. --name creates the model in a network, and -o writes it to a file. The same\n" +
+			"file always gives the same bytes, whose SHA-256 is the model's version. An unsupported\n" +
+			"operator, objective or option is an error that names it.",
+		Example: "  weir model import fraud.json --name fraud\n" +
 			"  weir model import pipeline.onnx -o churn.model --output json",
 		Args: cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			if out == "" {
-				return usagef("name the file to write with -o")
-			}
-			if sameFile(args[0], out) {
-				return usagef("-o names the file to import; choose another name")
-			}
-			m, format, err := readModel(args[0])
-			if err != nil {
-				return err
-			}
-			if err := os.WriteFile(out, m.Bytes(), 0o644); err != nil {
-				return err
-			}
-			return sh.printModel(m, format)
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return sh.importModel(cmd.Context(), args[0], f)
 		},
 	}
-	cmd.Flags().StringVarP(&out, "out", "o", "", "file to write the model to")
+	cmd.Flags().StringVar(&f.name, "name", "", "create the model under this name in the network")
+	cmd.Flags().BoolVar(&f.replace, "replace", false, "replace a model of that name")
+	cmd.Flags().StringVarP(&f.out, "out", "o", "", "file to write the model to")
+	sh.signingFlags(cmd, &f.sqlFlags)
 	return cmd
+}
+
+func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlags) error {
+	switch {
+	case f.out == "" && f.name == "":
+		return usagef("name the model to create with --name, or the file to write with -o")
+	case f.replace && f.name == "":
+		return usagef("--replace needs --name")
+	case sameFile(path, f.out):
+		return usagef("-o names the file to import; choose another name")
+	}
+	m, format, err := readModel(path)
+	if err == nil && f.out != "" {
+		err = os.WriteFile(f.out, m.Bytes(), 0o644)
+	}
+	if err == nil && f.name != "" {
+		err = sh.createModel(ctx, m, f)
+	}
+	if err != nil {
+		return err
+	}
+	return sh.printModel(m, format)
+}
+
+func (sh *shell) createModel(ctx context.Context, m *model.Model, f modelImportFlags) error {
+	_, name, err := objectName(f.name)
+	if err != nil {
+		return err
+	}
+	create := "CREATE MODEL "
+	if f.replace {
+		create = "CREATE OR REPLACE MODEL "
+	}
+	return sh.uploadAndRun(ctx, f.sqlFlags, m.Bytes(), func(hash string) string {
+		return create + name + " FROM '" + hash + "'"
+	})
 }
 
 func (sh *shell) modelShowCommand() *cobra.Command {

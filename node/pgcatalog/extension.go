@@ -120,7 +120,7 @@ func (t *tables) keyDependencies() (out []row) {
 // functionDependencies returns the rows of pg_depend for functions that call other functions, so
 // that pg_dump creates the callees first.
 func (t *tables) functionDependencies() (out []row) {
-	for _, f := range t.Catalog().Functions("") {
+	for _, f := range userFunctions(t.Catalog()) {
 		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
 			if b.Class == catalog.ClassFunction {
 				out = append(out, row{

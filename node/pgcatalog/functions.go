@@ -197,7 +197,7 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		}
 	}
 	cat := withSearchPath(t.Catalog(), t.Path)
-	for _, f := range t.Catalog().Functions("") {
+	for _, f := range userFunctions(t.Catalog()) {
 		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
 			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
 		}
@@ -324,7 +324,7 @@ func rights() (out []*catalog.Function) {
 // signatures are the parameters and results of users' functions by id.
 func (t *tables) signatures() (arguments, results map[string]string) {
 	arguments, results = map[string]string{}, map[string]string{}
-	for _, f := range t.Catalog().Functions("") {
+	for _, f := range userFunctions(t.Catalog()) {
 		parts := make([]string, len(f.Args))
 		for i, a := range f.Args {
 			parts[i] = strings.TrimSpace(a.Name + " " + a.Type.String())

@@ -34,7 +34,8 @@ var listings = []listing{
 // Needed reports whether Overlay would add anything for a query text.
 func Needed(text string) bool {
 	text = strings.ToLower(text)
-	return strings.Contains(text, viewsName) || MayUseSystemCatalog(text) ||
+	return strings.Contains(text, viewsName) || strings.Contains(text, modelsName) ||
+		MayUseSystemCatalog(text) ||
 		slices.ContainsFunc(listings, func(l listing) bool { return strings.Contains(text, l.name) })
 }
 
@@ -49,6 +50,10 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 		streams, _ := s.State.(Watermarked)
 		rows := func() [][]value.Datum { return viewRows(s, streams) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
+	}
+	if strings.Contains(text, modelsName) {
+		def := modelsRelation()
+		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return modelRows(s) }}
 	}
 	for _, l := range listings {
 		if strings.Contains(text, l.name) {

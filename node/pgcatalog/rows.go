@@ -327,7 +327,7 @@ func (t *tables) methods() []row {
 // procs are Weir's own functions, and those that users have made.
 func (t *tables) procs() []row {
 	out := slices.Clone(builtin().procs)
-	for _, f := range t.Catalog().Functions("") {
+	for _, f := range userFunctions(t.Catalog()) {
 		types := make([]int, len(f.Args))
 		names := make([]string, len(f.Args))
 		for i, a := range f.Args {

@@ -22,7 +22,7 @@ func isWrite(stmt sql.Statement) bool {
 		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
 		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem, *sql.Call,
 		*sql.DropSchema, *sql.GrantSchema, *sql.SetConstraints, *sql.CreateSequence,
-		*sql.AlterSequence, *sql.UploadBlob:
+		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel:
 		return true
 	}
 	return false

@@ -50,6 +50,8 @@ type (
 	CreateTableAs   = statement.CreateTableAs
 	CreateFunction  = statement.CreateFunction
 	DropFunction    = statement.DropFunction
+	CreateModel     = statement.CreateModel
+	DropModel       = statement.DropModel
 	UploadBlob      = statement.UploadBlob
 	CreateIndex     = statement.CreateIndex
 	DropIndex       = statement.DropIndex
@@ -245,3 +247,6 @@ func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error)
 	opts = metered(opts)
 	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
 }
+
+// SetModel stores the description of a model in its function.
+func SetModel(f *catalog.Function, m *catalog.Model) { ddl.SetModel(f, m) }

@@ -138,6 +138,9 @@ func (b *Binder) statement() (statement.Statement, error) {
 	if err := b.checkClausePlacement(); err != nil {
 		return nil, err
 	}
+	if c.CreateModel != nil {
+		return b.createModel(c.CreateModel)
+	}
 	if b.Options.Programs {
 		if st, err := b.compatStatement(b.Raw.Tree); st != nil || err != nil {
 			return st, err
@@ -208,6 +211,12 @@ func (b *Binder) extensionStatement(c *parse.Clauses) (statement.Statement, erro
 	}
 	if c.AlterWatermark != nil {
 		return b.AlterWatermark(c.AlterWatermark)
+	}
+	if c.CreateModel != nil {
+		return b.createModel(c.CreateModel)
+	}
+	if c.DropModel != nil {
+		return b.DropModel(c.DropModel)
 	}
 	if c.Upload != nil {
 		return b.uploadBlob(c.Upload)

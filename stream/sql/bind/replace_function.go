@@ -22,16 +22,24 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	st := bound.(*statement.CreateFunction)
+	if old := b.Catalog.FunctionByID(st.Replaces); old != nil && old.IsModel() {
+		return nil, b.Errorf(b.Raw.Offset, scope.StateWrongObject, "%q is a model", old.Name)
+	}
+	return st, b.rebindCallers(st)
+}
+
+// rebindCallers adds to st the definitions that call the function that it replaces.
+func (b *Binder) rebindCallers(st *statement.CreateFunction) error {
 	old, f := b.Catalog.FunctionByID(st.Replaces), *st.Function
 	if old == nil || !b.Options.CompleteViews {
-		return st, nil
+		return nil
 	}
 	changed := b.WithCallers([]uint32{old.ID})
 	if slices.ContainsFunc(changed, f.Options.Calls) {
-		return nil, b.Unsupported(b.Raw.Offset, "a function that calls itself is", "")
+		return b.Unsupported(b.Raw.Offset, "a function that calls itself is", "")
 	}
 	if bytes.Equal(old.Body, f.Body) && old.Strict == f.Strict {
-		return st, nil
+		return nil
 	}
 	b.Pay(b.Catalog.Len())
 	next := b.Catalog.Clone()
@@ -39,7 +47,7 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	for _, id := range changed[1:] {
 		caller, err := b.rebindFunction(next, next.FunctionByID(id))
 		if err != nil {
-			return nil, b.callerError(err, "function "+next.FunctionByID(id).Signature())
+			return b.callerError(err, "function "+next.FunctionByID(id).Signature())
 		}
 		next.MoveFunction(caller)
 		st.Callers = append(st.Callers, caller)
@@ -53,11 +61,11 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 			if errors.Is(err, errExpanded) {
 				r, err = b.expanders(r)[0], b.calledByView()
 			}
-			return nil, b.callerError(err, b.Dependent(r))
+			return b.callerError(err, b.Dependent(r))
 		}
 		st.Followers = append(st.Followers, follower)
 	}
-	return st, nil
+	return nil
 }
 
 // callerError adapts an error in a definition that calls the replaced function.
@@ -129,6 +137,11 @@ func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 var errExpanded = errors.New("a materialized view reads the view")
 
 func (b *Binder) calledByView() error {
+	if b.Raw.Clauses.CreateModel != nil {
+		return b.Unsupported(0, "replacing a model that a materialized view calls is",
+			"Its rows were computed by the old model. Create the model under another name, and use "+
+				"that in CREATE OR REPLACE MATERIALIZED VIEW.")
+	}
 	return b.Unsupported(0, "replacing a function that a materialized view calls is",
 		"Its rows were computed by the old body. Create the function under another name, and use "+
 			"that in CREATE OR REPLACE MATERIALIZED VIEW.")

@@ -82,6 +82,9 @@ func (b *Binder) scalarCall(
 	if s, ok, err := b.functionCast(f, name, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.modelCall(f, name, c); ok {
+		return s, err
+	}
 	if b.CallsFlink(f) {
 		return b.flinkCall(f, name, c)
 	}

@@ -12,6 +12,11 @@ import (
 func (b *Binder) callUDF(
 	at int, schema, name string, f *catalog.Function, args []scope.Scalar, c *expression.Context,
 ) (scope.Scalar, error) {
+	if f.IsModel() {
+		e := b.Errorf(at, scope.StateWrongObject, "%q is a model", name)
+		e.Hint = "Call predict(" + name + ", ...)."
+		return scope.Scalar{}, e
+	}
 	b.NoteBinding(catalog.ClassFunction, schema, name, f.ID)
 	if b.Placeholders == nil {
 		return b.inline(at, f, args, c)

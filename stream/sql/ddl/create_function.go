@@ -360,6 +360,8 @@ func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 		}
 	}
 	switch {
+	case f != nil && f.IsModel():
+		return nil, b.Errorf(b.Raw.Offset, scope.StateWrongObject, "%q is a model", f.Name)
 	case f != nil:
 		return f, nil
 	case missingOK:

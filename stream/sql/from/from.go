@@ -77,6 +77,9 @@ func (b *Binder) FromNode(f *unnest.FromList, n ast.Node, left *scope.Scope) (*s
 	case *ast.RangeSubselect:
 		return b.fromSubquery(f, n, left)
 	case *ast.RangeFunction:
+		if b.callsModel(functionOf(n)) {
+			return b.fromModel(f, n)
+		}
 		if call := functionOf(n); call == nil || !isWindowFunction(scope.LastPart(call.Funcname)) {
 			return b.fromSet(f, n, left)
 		}

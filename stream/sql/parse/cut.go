@@ -23,6 +23,7 @@ type cutter struct {
 func (c *cutter) cutAll() error {
 	for _, cut := range []func() error{
 		c.cutUpload, c.cutStatementSet, c.cutComments,
+		c.cutCreateModel, c.cutDropModel, c.cutModelFunctions,
 		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
 		c.cutDropStream, c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,

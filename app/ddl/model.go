@@ -1,0 +1,92 @@
+package ddl
+
+import (
+	"fmt"
+	"strconv"
+
+	"weir/app/training"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/blob"
+	"weir/stream/model"
+	"weir/stream/sql"
+)
+
+// trainedChunk is the size of the chunks in which a trained model is stored.
+const trainedChunk = 256 << 10
+
+// createModel defines or replaces a model. For one that is to be trained, it runs the query and
+// stores its rows, so later writes do not affect the model.
+func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
+	if s.Exists {
+		return nil
+	}
+	if s.Source == nil {
+		return d.createFunction(&s.CreateFunction)
+	}
+	unit := d.s.System(units.KindTraining)
+	if len(training.Jobs(unit)) >= training.MaxJobs {
+		rej := tx.RejectSQL("53400", fmt.Sprintf("at most %d models can be trained at a time",
+			training.MaxJobs))
+		rej.Hint = "Wait for one to finish, or drop it."
+		return rej
+	}
+	answer, rej := d.s.Answer(s.Source)
+	if rej != nil {
+		return rej
+	}
+	if len(answer.Rows) == 0 {
+		return tx.RejectSQL("22023", "the query returns no rows to train on")
+	}
+	m := s.Function.Model()
+	m.Height, m.Rows = d.s.Height, int64(len(answer.Rows))
+	sql.SetModel(s.Function, m)
+	if rej := d.createFunction(&s.CreateFunction); rej != nil {
+		return rej
+	}
+	d.s.Budget.Take(training.BeginWork(len(answer.Rows), len(answer.Rows[0])))
+	training.Begin(unit, s.Function.ID, s.Training, answer.Rows)
+	d.Notices = append(d.Notices, tx.Notice{
+		SQLState: "00000",
+		Message: fmt.Sprintf("training model %s on %d rows in the background",
+			strconv.Quote(s.Function.Name), m.Rows),
+		Hint: "SELECT * FROM weir_models shows the progress.",
+	})
+	return nil
+}
+
+// FinishTraining stores the model that training has produced or, if that is nil, the reason for its
+// failure. It returns the steps that apply the change.
+func (d *Runner) FinishTraining(id uint32, passes int, trained *model.Model, failure string) []Step {
+	f := *d.s.Catalog().FunctionByID(id)
+	m := f.Model()
+	m.Passes, m.Failure, d.s.Member.Role = int64(passes), failure, f.Owner
+	if trained != nil {
+		if rej := d.storeBlob(trained); rej != nil {
+			m.Failure = rej.Message
+		} else {
+			m.Describe(trained)
+		}
+	}
+	sql.SetModel(&f, m)
+	d.s.Define().MoveFunction(&f)
+	d.putFunction(&f)
+	return d.steps
+}
+
+// storeBlob stores a trained model as if its owner had uploaded it.
+func (d *Runner) storeBlob(m *model.Model) *tx.Reject {
+	data := m.Bytes()
+	if len(data) > blob.MaxBytes {
+		return tx.RejectSQL("54000", fmt.Sprintf("the model has %d bytes, but can have at most %d",
+			len(data), blob.MaxBytes))
+	}
+	for at := 0; at < len(data); at += trainedChunk {
+		chunk := data[at:min(at+trainedChunk, len(data))]
+		rej := d.upload(&sql.UploadBlob{Hash: m.Hash(), Size: len(data), Offset: at, Data: chunk})
+		if rej != nil {
+			return rej
+		}
+	}
+	return nil
+}

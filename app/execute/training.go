@@ -1,0 +1,62 @@
+package execute
+
+import (
+	"weir/app/ddl"
+	"weir/app/training"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+)
+
+// trainingUnits is the work of training that counts as one row of the backfill budget.
+const trainingUnits = 4
+
+// train advances the models that are being trained, using the backfill budget that is left. They
+// take turns at going first.
+func (b *Block) train() {
+	if !b.x.Rules.Models {
+		return
+	}
+	jobs := training.Jobs(b.training)
+	for i := 0; i < len(jobs) && b.fillLeft > 0; i++ {
+		work := b.trainModel(jobs[(int64(i)+b.height)%int64(len(jobs))])
+		b.fillLeft -= 1 + work/trainingUnits
+		b.changed = true
+	}
+}
+
+// trainModel advances one job, and returns the work that took. The model's status counts its
+// finished passes in Rows.
+func (b *Block) trainModel(id uint32) int64 {
+	b.s.Begin()
+	defer b.s.Begin()
+	f := b.x.Catalog.FunctionByID(id)
+	if f == nil || !f.Model().Training() { // dropped, or replaced by an imported model
+		return b.endTraining(id)
+	}
+	var p training.Progress
+	failure := ""
+	if rej := b.contain(func() string { return "the training of " + f.Name }, func() *tx.Reject {
+		p = training.Advance(b.training, id, trainingUnits*b.fillLeft)
+		return nil
+	}); rej != nil {
+		p.Work, failure = trainingUnits*b.fillLeft, "internal error"
+	} else if p.Err != nil {
+		failure = p.Err.Error()
+	} else if p.Model == nil {
+		b.x.Status[id] = &catalog.Status{State: catalog.Backfilling, Rows: uint64(p.Passes)}
+		b.x.Touched[id] = true
+		return p.Work
+	}
+	for _, s := range ddl.New(b.s).FinishTraining(id, p.Passes, p.Model, failure) {
+		b.x.Catalog = s.Catalog
+		s.Do(b)
+	}
+	return p.Work + b.endTraining(id)
+}
+
+func (b *Block) endTraining(id uint32) int64 {
+	delete(b.x.Status, id)
+	b.catalogLeaves.Set(units.CatalogKey(id, catalog.LeafStatus), nil)
+	return training.End(b.training, id)
+}

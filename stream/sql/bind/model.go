@@ -1,0 +1,27 @@
+package bind
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
+)
+
+// createModel binds CREATE MODEL. Like a function, a model that is replaced takes its callers along.
+func (b *Binder) createModel(s *parse.CreateModel) (statement.Statement, error) {
+	var query *ast.SelectStmt
+	if s.Hash == nil {
+		as, ok := b.Raw.Tree.(*ast.CreateTableAsStmt)
+		if ok && !as.Into.SkipData {
+			query, _ = as.Query.(*ast.SelectStmt)
+		}
+		if query == nil {
+			return nil, b.Unsupported(s.Name.At, "training on anything but the rows of a query is", "")
+		}
+	}
+	st, err := b.CreateModel(s, query)
+	if err != nil {
+		return nil, err
+	}
+	return st, b.rebindCallers(&st.CreateFunction)
+}
