@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"fmt"
-	"strconv"
 
 	"weir/app/training"
 	"weir/app/tx"
@@ -48,9 +47,8 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	training.Begin(unit, s.Function.ID, s.Training, answer.Rows)
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
-		Message: fmt.Sprintf("training model %s on %d rows in the background",
-			strconv.Quote(s.Function.Name), m.Rows),
-		Hint: "SELECT * FROM weir_models shows the progress.",
+		Message:  fmt.Sprintf("model %q is being trained in the background", s.Function.Name),
+		Hint:     "SELECT * FROM weir_models shows the progress.",
 	})
 	return nil
 }

@@ -141,8 +141,8 @@ func CatalogKey(id uint32, leaf catalog.LeafKind) []byte {
 // NameClass is a namespace. A function may have the same name as a relation, for example.
 type NameClass byte
 
-// The name classes. Indexes share the class of relations, and 3 and 4 are reserved for types and
-// models. Schema names are stored as if they were in public.
+// The name classes. Indexes share the class of relations, models that of functions, and 3 is
+// reserved for types. Schema names are stored as if they were in public.
 const (
 	RelationNames NameClass = 1
 	FunctionNames NameClass = 2

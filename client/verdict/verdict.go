@@ -34,6 +34,8 @@ type Verdict struct {
 	CompleteFrom []string `json:"complete_from,omitempty"`
 	// Through lists the indexes through which rows were read, each with its defining statement.
 	Through []string `json:"through,omitempty"`
+	// Models lists the models and WebAssembly modules on which the answer depends.
+	Models []Model `json:"models,omitempty"`
 	// Header is the newest header that the file proves.
 	Header Header `json:"header"`
 	// Signers lists the validators whose signatures on that header are in the file. Validators is the
@@ -118,7 +120,7 @@ func render(rep *verify.Report) *Verdict {
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})
 	}
-	v.Validators = of
+	v.Validators, v.Models = of, modelsOf(rep)
 	for _, p := range rep.Partial {
 		v.CompleteFrom = append(v.CompleteFrom, p.String())
 	}

@@ -8,6 +8,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
+	"weir/stream/blob"
 )
 
 // Limits of evidence files.
@@ -36,12 +37,13 @@ const (
 	FormatMore    = 128 // a second byte follows, with the kinds below
 
 	FormatFunctions = 1 << 8  // it has the functions of the catalog that the text calls
+	FormatBlobs     = 1 << 9  // it has the models and modules that are evaluated
 	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
-	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBelow
+	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatBelow
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -78,6 +80,8 @@ type Evidence struct {
 	Views []Relation
 	// Overloads are the functions of the catalog that calls in the text can mean, ascending by name.
 	Overloads []Overloads
+	// Blobs are the models and modules that are evaluated, ascending by hash.
+	Blobs []*blob.Blob
 	// Below are materialized views that those in Relations read, directly or not, ascending by id.
 	// They prove how many failed rows are missing.
 	Below []Relation
@@ -146,7 +150,7 @@ func Build(e *Evidence) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b = e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views))
+	b = e.appendBlobs(e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views)))
 	b = e.Chain.Append(appendViews(b, e.Below))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
@@ -162,6 +166,9 @@ func Build(e *Evidence) ([]byte, error) {
 }
 
 func (e *Evidence) secondFormatByte() (more byte) {
+	if len(e.Blobs) > 0 {
+		more |= FormatBlobs >> 8
+	}
 	if len(e.Overloads) > 0 {
 		more |= FormatFunctions >> 8
 	}
@@ -212,6 +219,9 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	if format&FormatFunctions != 0 {
 		e.Overloads = decodeOverloads(r)
+	}
+	if format&FormatBlobs != 0 {
+		e.Blobs = decodeBlobs(r)
 	}
 	if format&FormatBelow != 0 {
 		e.Below = decodeViews(r, MaxBelow)

@@ -71,6 +71,7 @@ type Report struct {
 	// Functions are all functions of the catalog that have one of the names Callable.
 	Functions []*catalog.Function
 	Callable  []catalog.Name
+	Blobs     []BlobUse // the models and modules on which the answer depends
 	// Path is the search path along which names are looked up, nil for public alone. Schemas are
 	// those that the path and the relations name, Missing are names that a schema does not have.
 	Path    []string

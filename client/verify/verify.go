@@ -81,6 +81,9 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, refusal.New(refusal.Evaluation, "the query fails on the proven rows: %v", err)
 	}
 	rep.Answer = *answer
+	if err := e.reportBlobs(l, node, rep); err != nil {
+		return nil, err
+	}
 	return rep, nil
 }
 
@@ -148,6 +151,10 @@ func (e *Evidence) plan() (plan.Node, []*plan.Scan, error) {
 	if err != nil {
 		return nil, nil, refusal.New(refusal.Plan, "invalid plan: %v", err)
 	}
+	if err := e.requireBlobs(n); err != nil {
+		return nil, nil, err
+	}
+	plan.Link(n, e.blob)
 	scans, err := scansOf(nil, n)
 	return n, scans, err
 }

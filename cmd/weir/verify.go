@@ -27,6 +27,7 @@ type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, erro
 // verifyFlags are the flags of weir verify.
 type verifyFlags struct {
 	trust, against string
+	models         []string
 	maxAge         time.Duration
 	remember       bool
 	page           bool
@@ -48,6 +49,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 		Example: "  weir verify atl.weir --trust genesis.json\n" +
 			"  weir verify atl.weir --trust genesis.json --max-age 1h --output json\n" +
 			"  weir verify atl.weir --trust genesis.json --against other.weir\n" +
+			"  weir verify score.weir --trust genesis.json --model fraud.json\n" +
 			"  weir verify --page > verify.html",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if f.page {
@@ -68,6 +70,9 @@ func (sh *shell) verifyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := f.checkModels(v); err != nil {
+				return fmt.Errorf("%s: %w", args[0], err)
+			}
 			if f.against != "" {
 				return sh.compare(args[0], f.against, o)
 			}
@@ -82,6 +87,8 @@ func (sh *shell) verifyCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
+	cmd.Flags().StringArrayVar(&f.models, "model", nil,
+		"refuse the file unless the answer depends on exactly these models or modules: files or hashes")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
 	cmd.Flags().StringVar(&f.against, "against", "",
 		"another proof file to check for conflicts with this one")
@@ -174,6 +181,9 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 	}
 	for _, s := range v.Warnings {
 		fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(s))
+	}
+	for _, m := range v.Models {
+		fmt.Fprintln(sh.out, term.Printable(m.String()))
 	}
 	for _, s := range v.Through {
 		fmt.Fprintf(sh.out, "read through index %s\n", term.Printable(s))

@@ -69,7 +69,7 @@ func Defaults(kind Kind, features []string) Options {
 		Kind: kind, Features: features, L2: 1, Iterations: 100, Clusters: 8, Restarts: 10,
 		LearningRate: 0.1, Depth: 6, MinLeafRows: 20, Bins: 255,
 	}
-	if kind == BoostedTrees {
+	if kind == Linear || kind == BoostedTrees {
 		o.L2 = 0
 	}
 	return o

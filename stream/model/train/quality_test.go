@@ -123,6 +123,9 @@ func TestQualityAgainstScikitLearn(t *testing.T) {
 			if c.Kind == BoostedTrees {
 				o.Classify, o.Iterations, o.Depth = c.Classify, 40, 3
 			}
+			if c.Kind == Linear {
+				o.L2 = 1 // the default of scikit-learn's Ridge
+			}
 			var total float64
 			if c.Kind == KMeans {
 				o.Clusters = 0

@@ -22,7 +22,7 @@ func small() map[string]Options {
 	kmeans := defaults(KMeans, 13)
 	kmeans.Clusters, kmeans.Restarts = 3, 2
 	return map[string]Options{
-		"cae325c21841cd8b": defaults(Linear, 13), "31d7ccb71bb032f8": defaults(Logistic, 13),
+		"554dc56e57d3f91d": defaults(Linear, 13), "31d7ccb71bb032f8": defaults(Logistic, 13),
 		"982ca30c6ba7f079": kmeans, "eb63523a4e10aafb": trees, "cc560fd3d2bc305f": classifier,
 	}
 }

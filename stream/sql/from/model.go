@@ -161,7 +161,7 @@ func (b *Binder) predictions(q *modelQuery) (plan.Node, []string, error) {
 }
 
 func (b *Binder) element(array, index expr.Expr, at int) (expr.Expr, error) {
-	s, err := b.Apply(at, "array_get", scope.Scalar{Expr: array, At: at},
+	s, err := b.Apply(at, "[]", scope.Scalar{Expr: array, At: at},
 		scope.Scalar{Expr: index, At: at})
 	return s.Expr, err
 }

@@ -1,0 +1,54 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/client/verify"
+	"weir/client/verify/refusal"
+)
+
+// Model is a model or a WebAssembly module on which an answer depends.
+type Model struct {
+	Version string `json:"version"`        // its SHA-256, in hexadecimal
+	View    string `json:"view,omitempty"` // the view that calls it; empty for the query itself
+	// Recomputed is set if the verifier has run it. Otherwise only the validators have.
+	Recomputed bool `json:"recomputed"`
+}
+
+// String describes the use in a sentence.
+func (m Model) String() string {
+	user, by := "The query", "run by the validators"
+	if m.View != "" {
+		user = fmt.Sprintf("View %q", m.View)
+	}
+	if m.Recomputed {
+		by = "run again by this verifier"
+	}
+	return fmt.Sprintf("%s calls the model or module %s, %s.", user, m.Version, by)
+}
+
+func modelsOf(rep *verify.Report) (out []Model) {
+	for _, u := range rep.Blobs {
+		out = append(out, Model{u.Hash.String(), u.View, u.Recomputed})
+	}
+	return out
+}
+
+// RequireModels returns a refusal unless the answer depends on exactly the models and modules with
+// the given versions.
+func (v *Verdict) RequireModels(versions []string) error {
+	for _, m := range v.Models {
+		if !slices.ContainsFunc(versions, func(s string) bool { return strings.EqualFold(s, m.Version) }) {
+			return refusal.New(refusal.Plan, "the answer was computed with another model or module, %s",
+				m.Version)
+		}
+	}
+	for _, s := range versions {
+		if !slices.ContainsFunc(v.Models, func(m Model) bool { return strings.EqualFold(s, m.Version) }) {
+			return refusal.New(refusal.Plan, "the answer was not computed with the model or module %s", s)
+		}
+	}
+	return nil
+}
