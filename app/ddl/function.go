@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"bytes"
 	"strconv"
 
 	"weir/app/dml"
@@ -35,7 +34,7 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 		d.s.Define().CreateFunction(f)
 	}
 	d.putFunction(f)
-	if old != nil && (s.Moves || !bytes.Equal(old.Body, f.Body) || old.Strict != f.Strict) {
+	if old != nil && (s.Moves || !old.SameMeaning(f)) {
 		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
 	}
 	return d.updateCallers(s)

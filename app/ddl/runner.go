@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -128,7 +129,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	before := d.s.Catalog()
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
-		rej = d.checkLeafSize(before)
+		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before))
 	}
 	return d.steps, rej
 }
@@ -180,6 +181,9 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 	case *sql.CreateTableAs:
 		rej = d.createAs(s)
 	case *sql.Drop:
+		if len(s.Functions) > 0 {
+			return d.dropFunctions(&sql.DropFunction{Functions: s.Functions, Relations: s.Relations})
+		}
 		rej = d.drop(s)
 	case *sql.Grant:
 		rej = d.grant(s)

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -117,8 +118,8 @@ func (t *tables) keyDependencies() (out []row) {
 	return out
 }
 
-// functionDependencies returns the rows of pg_depend for functions that call other functions, so
-// that pg_dump creates the callees first.
+// functionDependencies returns the rows of pg_depend for functions that call functions or read
+// relations, so that pg_dump creates those first.
 func (t *tables) functionDependencies() (out []row) {
 	for _, f := range userFunctions(t.Catalog()) {
 		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
@@ -126,6 +127,11 @@ func (t *tables) functionDependencies() (out []row) {
 				out = append(out, row{
 					"classid": classFunction, "objid": int(f.ID), "refclassid": classFunction,
 					"refobjid": int(b.ID), "deptype": "n",
+				})
+			} else if r := t.Catalog().ByID(b.ID); r != nil && f.Kind() == catalog.TableFunction {
+				out = append(out, row{
+					"classid": classFunction, "objid": int(f.ID), "refclassid": classTable,
+					"refobjid": int(cmp.Or(r.Of, r.ID)), "deptype": "n",
 				})
 			}
 		}

@@ -229,11 +229,11 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		Whens: []expr.Expr{argument(1, truth)}, Thens: []expr.Expr{lookup(pretty, id)},
 		Else: null(text), T: value.Of(text),
 	}, lookup(checks, id)), number, truth)
-	arguments, results := t.signatures()
+	arguments, identities, results := t.signatures()
 	taken, given := lookup(arguments, id), lookup(results, id)
 	taken = either(taken, call("->>", builtin().arguments, cast(id, text)))
 	add("pg_get_function_arguments", taken, number)
-	add("pg_get_function_identity_arguments", taken, number)
+	add("pg_get_function_identity_arguments", either(lookup(identities, id), taken), number)
 	add("pg_get_function_result",
 		either(given, call("->>", builtin().results, cast(id, text))), number)
 	return out
@@ -319,18 +319,4 @@ func rights() (out []*catalog.Function) {
 		}
 	}
 	return out
-}
-
-// signatures are the parameters and results of users' functions by id.
-func (t *tables) signatures() (arguments, results map[string]string) {
-	arguments, results = map[string]string{}, map[string]string{}
-	for _, f := range userFunctions(t.Catalog()) {
-		parts := make([]string, len(f.Args))
-		for i, a := range f.Args {
-			parts[i] = strings.TrimSpace(a.Name + " " + a.Type.String())
-		}
-		id := strconv.Itoa(int(f.ID))
-		arguments[id], results[id] = strings.Join(parts, ", "), f.Result.String()
-	}
-	return arguments, results
 }

@@ -7,7 +7,6 @@ import (
 
 	"weir/app/auth"
 	"weir/app/protocol"
-	"weir/node/pgcatalog/deparse"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -322,30 +321,6 @@ func (t *tables) methods() []row {
 	return []row{
 		{"oid": heap, "amname": "heap", "amtype": "t"}, {"oid": btree, "amname": "btree", "amtype": "i"},
 	}
-}
-
-// procs are Weir's own functions, and those that users have made.
-func (t *tables) procs() []row {
-	out := slices.Clone(builtin().procs)
-	for _, f := range userFunctions(t.Catalog()) {
-		types := make([]int, len(f.Args))
-		names := make([]string, len(f.Args))
-		for i, a := range f.Args {
-			types[i], names[i] = int(pgwire.OID(a.Type)), a.Name
-		}
-		var named any
-		if slices.ContainsFunc(names, func(name string) bool { return name != "" }) {
-			named = names
-		}
-		out = append(out, row{
-			"oid": int(f.ID), "proname": f.Name, "pronamespace": schemaID(f.Schema),
-			"proowner": t.owner(f.Owner), "prolang": 14, "prokind": "f", "proisstrict": f.Strict,
-			"provolatile": "s", "proparallel": "s", "pronargs": len(f.Args),
-			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": named,
-			"prosrc": deparse.FunctionBody(f, withSearchPath(t.Catalog(), t.Path)),
-		})
-	}
-	return out
 }
 
 func (t *tables) tableRows() (out []row) {

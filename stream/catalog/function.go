@@ -22,7 +22,7 @@ const (
 	functionOptions = 4 // with options
 )
 
-// Function is a scalar function in SQL. Statements that call it take its body over when they are
+// Function is a user-defined function. Statements that call it take its body over when they are
 // bound. Definitions that do are bound again when it is replaced: see Binding.
 type Function struct {
 	ID     uint32
@@ -33,7 +33,7 @@ type Function struct {
 	Args   []Argument
 	Result value.Type
 	Strict bool // NULL for a NULL argument
-	// Body is bound expression bytes (expr codec): column i is argument i.
+	// Body is bound expression bytes (expr codec): column i is argument i. See also FunctionKind.
 	Body []byte
 	// Functions is the version of the function library under which Body was bound.
 	Functions uint32

@@ -2,7 +2,6 @@ package deparse
 
 import (
 	"slices"
-	"strings"
 
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -11,6 +10,9 @@ import (
 // FunctionBody returns the body of a function, using the current names of the objects that it
 // refers to under the catalog's search path.
 func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
+	if f.Kind() == catalog.TableFunction {
+		return tableQuery(f, cat)
+	}
 	body := Body(f.SQL)
 	t := newText(body)
 	if t == nil {
@@ -35,6 +37,9 @@ func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Bindi
 
 // Function returns the CREATE FUNCTION statement for a function.
 func Function(f *catalog.Function, cat *catalog.Catalog) string {
+	if f.Kind() != catalog.ScalarFunction {
+		return definition(f, cat)
+	}
 	t := newText(f.SQL)
 	if t == nil {
 		return f.SQL
@@ -52,7 +57,7 @@ func Function(f *catalog.Function, cat *catalog.Catalog) string {
 		if i := t.find(open, func(i int) bool {
 			return t.toks[i].Kind == parse.String && t.is(i-1, "as")
 		}); i >= 0 {
-			t.replace(i, i, "'"+strings.ReplaceAll(body, "'", "''")+"'")
+			t.replace(i, i, literal(body))
 		}
 	}
 	return t.String()

@@ -39,6 +39,12 @@ var library = newTable(
 // none.
 func Find(id fn.Func) (*fn.Form, []fn.Shape) { return library.find(id) }
 
+// Has reports whether SQL can call a scalar function by the given name.
+func Has(name string) bool {
+	lib, _ := library.meant(name, 1)
+	return library.byName[lib] != nil
+}
+
 // Exact maps a function that has a known defect, retained for the sake of stored plans, to the
 // corrected function that matches PostgreSQL. It returns any other ID unchanged.
 func Exact(id fn.Func) fn.Func { return nested.Wide(id) }

@@ -136,6 +136,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
+	if err := c.CheckColumnUnread(c.old, i, "alter the type of"); err != nil {
+		return err
+	}
 	col := &c.next.Columns[i]
 	checks := c.dropLengthChecks(i)
 	// Enums and network addresses are stored as text, but not every text is a valid value.

@@ -21,7 +21,7 @@ func (b *Binder) Owner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
 			return b.typeOwner(o, owner)
 		}
 	case *ast.ObjectWithArgs:
-		if s.ObjectType == ast.OBJECT_FUNCTION {
+		if b.NamesFunction(s.ObjectType) {
 			f, err := b.FunctionNamed(o, false)
 			if err != nil {
 				return nil, err

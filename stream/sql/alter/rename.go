@@ -23,8 +23,8 @@ func (b *Binder) Rename(s *ast.RenameStmt) (statement.Statement, error) {
 		})
 	case ast.OBJECT_COLUMN:
 		return b.applyRename(s, s.RelationType, func(c *change) error { return c.renameColumn(s) })
-	case ast.OBJECT_FUNCTION:
-		if b.Options.CompleteViews {
+	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE:
+		if b.Options.CompleteViews && b.NamesFunction(s.RenameType) {
 			return b.MoveFunction(s.Object, "", s.Newname)
 		}
 	case ast.OBJECT_TABCONSTRAINT:
@@ -127,7 +127,7 @@ func (c *change) renameConstraint(s *ast.RenameStmt) error {
 
 // SetSchema binds ALTER ... SET SCHEMA.
 func (b *Binder) SetSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, error) {
-	if s.ObjectType == ast.OBJECT_FUNCTION && b.Options.CompleteViews {
+	if b.NamesFunction(s.ObjectType) && b.Options.CompleteViews {
 		return b.MoveFunction(s.Object, s.NewSchema, "")
 	}
 	switch s.ObjectType {

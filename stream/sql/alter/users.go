@@ -57,6 +57,9 @@ func (c *change) dropUsers(col int, cascade bool) error {
 			}
 		}
 	}
+	if err := c.CheckColumnUnread(c.old, col, "drop"); err != nil {
+		return err
+	}
 	users := c.users(col)
 	if len(users) == 0 {
 		return nil

@@ -77,7 +77,7 @@ func bindBy(
 		err = b.CheckSystemTimes()
 	}
 	if err == nil {
-		err = b.checkConsumed()
+		err = b.CheckConsumed()
 	}
 	if err == nil {
 		err = b.checkBlobs(st)
@@ -390,6 +390,9 @@ func (b *Binder) unknownStatement() error {
 		name = strings.Join(words[:min(2, len(words))], " ")
 	}
 	hint := insteadOf[name]
+	if name == "CREATE AGGREGATE" && b.Options.MoreFunctions {
+		return b.Unsupported(b.Raw.Offset, "CREATE AGGREGATE with SFUNC is", ddl.AggregateHint)
+	}
 	if name == "REFRESH MATERIALIZED" {
 		name += " VIEW"
 	}

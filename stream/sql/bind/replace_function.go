@@ -38,7 +38,7 @@ func (b *Binder) rebindCallers(st *statement.CreateFunction) error {
 	if slices.ContainsFunc(changed, f.Options.Calls) {
 		return b.Unsupported(b.Raw.Offset, "a function that calls itself is", "")
 	}
-	if bytes.Equal(old.Body, f.Body) && old.Strict == f.Strict {
+	if old.SameMeaning(&f) {
 		return nil
 	}
 	b.Pay(b.Catalog.Len())
@@ -81,6 +81,9 @@ func (b *Binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 ) {
 	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
 		s := sub.Raw.Tree.(*ast.CreateFunctionStmt)
+		if old.Kind() == catalog.TableFunction {
+			return sub.RebindDefaults(s, *old)
+		}
 		s.Replace = true
 		s.FuncName = ast.NewNodeList(ast.NewString(cat.SchemaName(old.Schema)), ast.NewString(old.Name))
 		return sub.CreateFunction(s)
@@ -88,8 +91,9 @@ func (b *Binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 	if err != nil {
 		return nil, err
 	}
-	f := *old
-	f.Body = st.(*statement.CreateFunction).Function.Body
+	f, now := *old, st.(*statement.CreateFunction).Function
+	f.Body = now.Body
+	f.SetDefaults(now.Defaults())
 	return &f, nil
 }
 

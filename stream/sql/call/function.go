@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/fn/windows"
@@ -19,6 +20,9 @@ func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Context) (scope.Scalar,
 	parts, _ := scope.NameParts(f.Funcname)
 	name := scope.CalledName(f)
 	at := f.Location()
+	if b.CallsKind(f, catalog.AggregateFunction) {
+		return b.userAggregate(f, c)
+	}
 	if len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog" {
 		return b.qualifiedCall(f, parts, c)
 	}

@@ -38,26 +38,37 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 ) {
 	b.Pay(len(list) * (1 + len(args)))
 	var fits *catalog.Function
+	var exacts []*catalog.Function
 	several := false
 	for _, f := range list {
-		if len(f.Args) != len(args) {
+		if len(args) > len(f.Args) || len(args) < f.Required() {
 			continue
 		}
 		exact, ok := true, true
 		for i, a := range args {
 			t := f.Args[i].Type
 			same := a.Type().Kind == t.Kind && (a.Type().Elem == t.Elem || t.Elem == value.Null)
-			exact = exact && (same || a.Untyped() && t.Kind == value.Text)
+			ok = ok && (a.At != omitted || i >= f.Required())
+			exact = exact && (a.At == omitted || same || a.Untyped() && t.Kind == value.Text)
 			ok = ok && (same || a.Untyped() || library.ImplicitlyCastable(a.Type(), t) ||
 				b.Options.ExactValues && a.Type().IsJSON() && t.Kind == value.JSONB)
 		}
-		if exact {
+		if exact && ok && !b.Options.MoreFunctions {
 			return f, nil
+		}
+		if exact && ok { // defaults can make several candidates exact
+			exacts = append(exacts, f)
 		}
 		if ok {
 			several = several || fits != nil
 			fits = f
 		}
+	}
+	if len(exacts) > 0 {
+		fits = exacts[0]
+		several = slices.ContainsFunc(exacts, func(f *catalog.Function) bool {
+			return len(f.Args) != len(fits.Args) && f.Schema == fits.Schema
+		})
 	}
 	if several {
 		e := b.Errorf(at, "42725", "function %s is not unique", fits.Name)
@@ -75,6 +86,10 @@ func (b *Binder) inline(
 ) (scope.Scalar, error) {
 	if d := b.Function; d != nil && b.Catalog.SameFunction(d) == f {
 		return scope.Scalar{}, b.Unsupported(at, "a function that calls itself is", "")
+	}
+	args, err := b.withDefaults(at, f, args, len(f.Args), c)
+	if err != nil {
+		return scope.Scalar{}, err
 	}
 	body, err := b.WithRole(b.ApplySettings(b.StoredExpr(f.Body), f.SQL), "current_user", c.Clause, at)
 	if err != nil {
@@ -104,10 +119,8 @@ func (b *Binder) inline(
 	if err := b.countUses(at, body, with, f.Strict); err != nil {
 		return scope.Scalar{}, err
 	}
-	if scope.ReadsNow(body) {
-		if _, err := b.blockTime(value.TimestampTZ, at, c); err != nil {
-			return scope.Scalar{}, err
-		}
+	if err := b.checkStable(at, body, c); err != nil {
+		return scope.Scalar{}, err
 	}
 	out := b.Substitute(body, with)
 	if len(nulls) > 0 {

@@ -1,6 +1,7 @@
 package call
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,9 @@ import (
 // parameter is a named parameter of a function of the library. Its default is SQL's text of an
 // integer or a keyword; empty if there is none.
 type parameter struct{ name, standard string }
+
+// declaredDefault is the default of a parameter of a user-defined function that has one.
+const declaredDefault = "DEFAULT"
 
 // namedParameters are the functions that PostgreSQL gives parameters with names.
 var namedParameters = map[string][]parameter{
@@ -81,14 +85,18 @@ var pathParameters = []parameter{{"target", ""}, {"path", ""}, {"vars", "{}"}, {
 // and all names that these have.
 func parametersOf(list []*catalog.Function, args []ast.Node) ([]parameter, bool) {
 	for _, f := range list {
-		fits := len(f.Args) == len(args)
+		fits := len(args) <= len(f.Args) && len(args) >= f.Required()
 		params := make([]parameter, len(f.Args))
 		for i, a := range f.Args {
-			params[i].name = a.Name
+			if params[i].name = a.Name; i >= f.Required() {
+				params[i].standard = declaredDefault
+			}
 		}
 		for _, n := range args {
 			if arg, ok := n.(*ast.NamedArgExpr); ok {
-				fits = fits && slices.Contains(params, parameter{name: arg.Name})
+				fits = fits && slices.ContainsFunc(params, func(p parameter) bool {
+					return p.name == arg.Name
+				})
 			}
 		}
 		if fits {
@@ -115,7 +123,11 @@ func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 	params, ok := namedParameters[strings.ToLower(name)]
 	if !ok && !b.Options.Former {
 		if params, ok = laterParameters[strings.ToLower(name)]; !ok {
-			params, ok = parametersOf(b.Candidates(b.Catalog, "", name), f.Args.Items)
+			in, schema := b.Catalog, ""
+			if b.Options.MoreFunctions {
+				in, schema, _ = b.calledIn(f)
+			}
+			params, ok = parametersOf(b.Candidates(cmp.Or(in, b.Catalog), schema, name), f.Args.Items)
 		}
 	}
 	if !ok {
@@ -149,6 +161,9 @@ func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 			return nil, b.Errorf(f.Location(), "42883", "function %s does not exist", name)
 		}
 		given[i] = ast.NewA_Const(ast.NewString(params[i].standard), f.Location())
+		if params[i].standard == declaredDefault {
+			given[i] = ast.NewA_Const(nil, omitted)
+		}
 	}
 	return &ast.NodeList{Items: given[:last+1]}, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/catalog"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
 )
@@ -18,9 +19,14 @@ func (b *Binder) qualifiedCall(f *ast.FuncCall, parts []string, c *expression.Co
 		return scope.Scalar{}, b.Errorf(at, "42883", "function %s does not exist",
 			strings.Join(parts, "."))
 	}
-	schema, err := b.Schema(parts[0], at)
+	in, err := b.calledSchema(parts[0], at)
 	if err != nil {
 		return scope.Scalar{}, err
+	}
+	if b.Options.MoreFunctions {
+		if err := b.CheckPlainCall(f); err != nil {
+			return scope.Scalar{}, err
+		}
 	}
 	list, err := b.positional(f, parts[1])
 	if err != nil {
@@ -30,22 +36,40 @@ func (b *Binder) qualifiedCall(f *ast.FuncCall, parts []string, c *expression.Co
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	fn, err := b.overload(at, b.Candidates(b.Catalog.Within(schema), parts[0], parts[1]), args)
+	fn, err := b.overload(at, b.Candidates(in, parts[0], parts[1]), args)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	if fn == nil {
-		types := make([]string, len(args))
-		for i, a := range args {
-			if types[i] = a.Type().String(); a.Untyped() {
-				types[i] = "unknown"
-			}
-		}
-		e := b.Errorf(at, "42883", "function %s(%s) does not exist", strings.Join(parts, "."),
-			strings.Join(types, ", "))
-		e.Hint = "No function matches the given name and argument types. " +
-			"You might need to add explicit type casts."
-		return scope.Scalar{}, e
+		return scope.Scalar{}, b.noFunction(f, args)
 	}
 	return b.callUDF(at, parts[0], parts[1], fn, args, c)
+}
+
+// noFunction returns the error for a call that no user-defined function matches.
+func (b *Binder) noFunction(f *ast.FuncCall, args []scope.Scalar) error {
+	parts, _ := scope.NameParts(f.Funcname)
+	types := make([]string, len(args))
+	for i, a := range args {
+		if types[i] = a.Type().String(); a.Untyped() {
+			types[i] = "unknown"
+		}
+	}
+	e := b.Errorf(f.Location(), "42883", "function %s(%s) does not exist", strings.Join(parts, "."),
+		strings.Join(types, ", "))
+	e.Hint = "No function matches the given name and argument types. " +
+		"You might need to add explicit type casts."
+	return e
+}
+
+// calledSchema returns the catalog in which a qualified call looks for its function.
+func (b *Binder) calledSchema(name string, at int) (*catalog.Catalog, error) {
+	if b.InStoredFunction() { // only the bindings matter, and a proof may lack the schema
+		return b.Catalog, nil
+	}
+	id, err := b.Schema(name, at)
+	if err != nil {
+		return nil, err
+	}
+	return b.Catalog.Within(id), nil
 }

@@ -17,13 +17,19 @@ func (b *Binder) callUDF(
 		e.Hint = "Call predict(" + name + ", ...)."
 		return scope.Scalar{}, e
 	}
+	if f.Kind() != catalog.ScalarFunction {
+		return scope.Scalar{}, b.wrongKind(at, f)
+	}
 	b.NoteBinding(catalog.ClassFunction, schema, name, f.ID)
 	if b.Placeholders == nil {
 		return b.inline(at, f, args, c)
 	}
+	args, err := b.withDefaults(at, f, args, len(args), c) // Expand adds the trailing defaults
+	if err != nil {
+		return scope.Scalar{}, err
+	}
 	p := scope.Placeholder{Function: f.ID, Args: make([]expr.Expr, len(args))}
 	for i, a := range args {
-		var err error
 		if p.Args[i], err = b.CoerceImplicit(a, f.Args[i].Type); err != nil {
 			return scope.Scalar{}, err
 		}

@@ -25,7 +25,7 @@ const MaxFunctionNodes = 1024
 // UseViews is the hint for triggers and procedural code, which Weir does not run.
 const UseViews = "To keep derived rows up to date, use a materialized view."
 
-// CreateFunction binds CREATE FUNCTION ... LANGUAGE SQL whose body is one scalar expression.
+// CreateFunction binds CREATE FUNCTION and CREATE AGGREGATE.
 func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
 	at := b.Raw.Offset
 	parts, _ := scope.NameParts(s.FuncName)
@@ -35,6 +35,9 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	}
 	if s.IsProcedure {
 		return nil, b.Unsupported(at, "CREATE PROCEDURE is", UseViews)
+	}
+	if b.Raw.Clauses.Aggregate && !b.Options.MoreFunctions {
+		return nil, b.NeedsVersion3(at, "CREATE AGGREGATE")
 	}
 	for _, n := range scope.Items(s.Options) { // before the signature, which may name its own types
 		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" && b.Options.StrictStatements {
@@ -61,10 +64,8 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	old := b.Catalog.SameFunction(f)
-	if old != nil && old.Result != f.Result {
-		e := b.Errorf(at, "42P13", "cannot change return type of existing function")
-		e.Hint = "Use DROP FUNCTION " + old.Signature() + " first."
-		return nil, e
+	if err := b.checkReplacement(old, f); err != nil {
+		return nil, err
 	}
 	if err := b.functionBody(f, body, s.SQLBody); err != nil {
 		return nil, err
@@ -74,6 +75,24 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		st.Replaces = old.ID
 	}
 	return st, nil
+}
+
+// checkReplacement checks that f accepts the calls of old, which may be nil.
+func (b *Binder) checkReplacement(old, f *catalog.Function) error {
+	var message string
+	switch {
+	case old == nil:
+		return nil
+	case !old.SameResult(f):
+		message = "cannot change return type of existing function"
+	case f.Required() > old.Required():
+		message = "cannot remove parameter defaults from existing function"
+	default:
+		return nil
+	}
+	e := b.Errorf(b.Raw.Offset, "42P13", "%s", message)
+	e.Hint = "Use DROP FUNCTION " + old.Signature() + " first."
+	return e
 }
 
 // functionSchema returns the schema in which a function is created.
@@ -88,38 +107,6 @@ func (b *Binder) functionSchema(parts []string) (uint32, error) {
 		return b.CreationSchema(parts[0], at)
 	}
 	return b.CreationSchema("", at)
-}
-
-// functionSignature binds the parameters and the result type.
-func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Function) error {
-	at := b.Raw.Offset
-	for _, n := range scope.Items(s.Parameters) {
-		p, ok := n.(*ast.FunctionParameter)
-		if !ok || p.Mode != ast.FUNC_PARAM_IN && p.Mode != ast.FUNC_PARAM_DEFAULT ||
-			!parse.IsNil(p.DefExpr) {
-			return b.Unsupported(at, "parameters other than IN without a default are", "")
-		}
-		t, err := b.TypeName(p.ArgType)
-		if err != nil {
-			return err
-		}
-		b.PaySearch(2 * len(f.Args))
-		for _, o := range f.Args {
-			if p.Name != "" && o.Name == p.Name {
-				return b.Errorf(at, "42P13", "parameter name %q used more than once", p.Name)
-			}
-		}
-		f.Args = append(f.Args, catalog.Argument{Name: p.Name, Type: b.plainType(t)})
-	}
-	if s.ReturnType == nil {
-		return b.Errorf(at, "42P13", "function result type must be specified")
-	}
-	if s.ReturnType.Setof {
-		return b.Unsupported(at, "a function that returns rows is", "")
-	}
-	t, err := b.TypeName(s.ReturnType)
-	f.Result = b.plainType(t)
-	return err
 }
 
 // plainType returns t without its type modifier. Protocol version 1 also drops the element type of
@@ -139,7 +126,7 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 	body string, err error,
 ) {
 	at := b.Raw.Offset
-	language := ""
+	language, aggregate := "", b.Raw.Clauses.Aggregate
 	for _, n := range scope.Items(s.Options) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
@@ -160,8 +147,18 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 			f.Strict = text == "true"
 		case "volatility", "parallel", "leakproof", "cost": // ignored, since the body is inlined
 		default:
-			return "", b.Unsupported(at, strings.ToUpper(d.Defname)+" of a function is", "")
+			table := f.Kind() == catalog.TableFunction
+			if table && d.Defname == "rows" { // an estimate, like COST
+				continue
+			}
+			if table || !b.Options.MoreFunctions || !marksAggregate(d) {
+				return "", b.Unsupported(at, strings.ToUpper(d.Defname)+" of a function is", "")
+			}
+			aggregate = true
 		}
+	}
+	if aggregate {
+		f.Options = f.Options.With(catalog.OptionKind, string(catalog.AggregateFunction))
 	}
 	if language == "" && s.SQLBody == nil {
 		return "", b.Errorf(at, "42P13", "no language specified")
@@ -179,10 +176,7 @@ func (b *Binder) noLanguage(name string) error {
 // checkNotBuiltin rejects a signature that a built-in function or special syntax already has, since
 // no call could reach the new function.
 func (b *Binder) checkNotBuiltin(f *catalog.Function) error {
-	types := make([]value.Type, len(f.Args))
-	for i, a := range f.Args {
-		types[i] = a.Type
-	}
+	types := argumentTypes(f)
 	_, casts, _, err := library.Resolve(f.Name, types)
 	exact := err == nil
 	for i := range casts {
@@ -195,7 +189,7 @@ func (b *Binder) checkNotBuiltin(f *catalog.Function) error {
 		exact = true
 	}
 	if !exact && !aggregate {
-		return nil
+		return b.checkKind(f)
 	}
 	return b.Errorf(b.Raw.Offset, "42723", "function %q already exists with same argument types",
 		f.Name)
@@ -203,8 +197,9 @@ func (b *Binder) checkNotBuiltin(f *catalog.Function) error {
 
 // functionBody binds the body, which is SELECT expression or RETURN expression.
 func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) error {
-	opts := b.Options
-	opts.ParamTypes, opts.Args = nil, nil
+	if f.Kind() == catalog.TableFunction {
+		return b.tableBody(f, text, tree)
+	}
 	raw := b.Raw
 	var n ast.Node
 	var err error
@@ -215,7 +210,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	} else if n, raw, err = b.selectBody(f, text); err != nil {
 		return err
 	}
-	sub := query.New(raw, b.Catalog, opts, b.Rewriter)
+	sub := query.New(raw, b.Catalog, b.bodyOptions(), b.Rewriter)
 	sub.Function = f
 	sc := &scope.Scope{Tables: []string{f.Name}}
 	for i, a := range f.Args {
@@ -223,7 +218,11 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 			sc.Cols = append(sc.Cols, scope.Column{Table: f.Name, Name: a.Name, Type: a.Type, Index: i})
 		}
 	}
-	s, err := sub.Expr(n, &expression.Context{Scope: sc, Clause: "a function"})
+	c := &expression.Context{Scope: sc, Clause: "a function"}
+	if f.Kind() == catalog.AggregateFunction {
+		c.Aggregates = &expression.Aggregates{}
+	}
+	s, err := sub.Expr(n, c)
 	if err != nil {
 		return b.bodyError(f, err)
 	}
@@ -235,23 +234,36 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		return perr
 	}
 	b.SettingUses = append(b.SettingUses, sub.SettingUses...)
+	if b.Options.CompleteViews {
+		f.Options = b.WithBindings(f.Options, append(b.Bindings, sub.Bindings...))
+	}
+	if c.Aggregates != nil {
+		return b.aggregateBody(f, e, c.Aggregates, argumentTypes(f))
+	}
+	if err := b.CheckExpr(e, argumentTypes(f)); err != nil {
+		return b.bodyError(f, err)
+	}
+	if err := b.checkFunctionSize(scope.SizeOf(e, MaxFunctionNodes)); err != nil {
+		return err
+	}
+	f.Body = expr.AppendExpr(nil, e)
+	return nil
+}
+
+func argumentTypes(f *catalog.Function) []value.Type {
 	types := make([]value.Type, len(f.Args))
 	for i, a := range f.Args {
 		types[i] = a.Type
 	}
-	if err := b.CheckExpr(e, types); err != nil {
-		return b.bodyError(f, err)
+	return types
+}
+
+func (b *Binder) checkFunctionSize(nodes int) error {
+	if nodes <= MaxFunctionNodes {
+		return nil
 	}
-	if scope.SizeOf(e, MaxFunctionNodes) > MaxFunctionNodes {
-		return b.Limitf(0, scope.StateTooComplex,
-			"the body of a function can have at most %d expression nodes",
-			MaxFunctionNodes)
-	}
-	f.Body = expr.AppendExpr(nil, e)
-	if b.Options.CompleteViews {
-		f.Options = b.WithBindings(f.Options, append(b.Bindings, sub.Bindings...))
-	}
-	return nil
+	return b.Limitf(0, scope.StateTooComplex,
+		"the body of a function can have at most %d expression nodes", MaxFunctionNodes)
 }
 
 // selectBody parses a body given as a string, which must be a single SELECT of a single expression.
@@ -303,7 +315,7 @@ func (b *Binder) bodyError(f *catalog.Function, err error) error {
 // dropFunction binds DROP FUNCTION. Before protocol version 3, nothing depends on a function,
 // because callers keep their inlined copy of its body.
 func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
-	st := &statement.DropFunction{}
+	st := &statement.DropFunction{Aggregates: s.RemoveType == ast.OBJECT_AGGREGATE}
 	for _, n := range scope.Items(s.Objects) {
 		o, ok := n.(*ast.ObjectWithArgs)
 		if !ok {
@@ -318,7 +330,7 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 		}
 	}
 	if b.Options.CompleteViews && len(st.Functions) > 0 {
-		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade)
+		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade, nil)
 	}
 	return st, nil
 }
@@ -363,7 +375,7 @@ func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 	case f != nil && f.IsModel():
 		return nil, b.Errorf(b.Raw.Offset, scope.StateWrongObject, "%q is a model", f.Name)
 	case f != nil:
-		return f, nil
+		return f, b.checkAggregate(f)
 	case missingOK:
 		b.Notice("00000", "function "+named+" does not exist, skipping", "")
 		return nil, nil

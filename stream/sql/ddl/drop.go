@@ -33,7 +33,7 @@ func (b *Binder) Dependent(r *catalog.Relation) string {
 // Drop binds DROP of relations, indexes and functions.
 func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.Drop{}
-	if s.RemoveType == ast.OBJECT_FUNCTION {
+	if b.NamesFunction(s.RemoveType) {
 		return b.dropFunction(s)
 	}
 	if s.RemoveType == ast.OBJECT_INDEX {
@@ -70,6 +70,12 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	}
 	if err := b.dropDependents(drop, s.Behavior == ast.DropCascade); err != nil {
 		return nil, err
+	}
+	if s.Behavior == ast.DropCascade {
+		var err error
+		if st.Functions, err = b.dropReaders(drop); err != nil {
+			return nil, err
+		}
 	}
 	if err := b.checkSequencesUnused(drop); err != nil {
 		return nil, err

@@ -63,8 +63,10 @@ func (b *Binder) payOptions(options catalog.Options, times int) {
 }
 
 // dropFunctionUsers adds to st the functions and views that call the dropped functions. Without
-// cascade, any caller is an error.
-func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
+// cascade, any caller is an error. The relations in gone are dropped anyway.
+func (b *Binder) dropFunctionUsers(
+	st *statement.DropFunction, cascade bool, gone map[uint32]*catalog.Relation,
+) error {
 	reject := func(user, hint string) error {
 		e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 			"cannot drop function %s because other objects depend on it",
@@ -92,6 +94,7 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 			r = b.Catalog.ByID(r.Of)
 		}
 		switch name := b.Dependent(r); {
+		case gone[r.ID] != nil:
 		case IndexCalling(r, all...) != nil:
 			return reject("index "+strconv.Quote(IndexCalling(r, all...).Name), "Drop the index first.")
 		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
@@ -105,7 +108,7 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 	}
 	order, _ := b.Catalog.InOrder()
 	for _, r := range slices.Backward(order) {
-		if drop[r.ID] {
+		if drop[r.ID] && gone[r.ID] == nil {
 			st.Relations, cascaded = append(st.Relations, r.ID), append(cascaded, b.Dependent(r))
 		}
 	}
@@ -127,7 +130,7 @@ func (b *Binder) MoveFunction(object ast.Node, schema, name string) (statement.S
 	}
 	f := *old
 	if name != "" {
-		f.Name = name
+		f.Rename(name)
 	} else if f.Schema, err = b.CreationSchema(schema, b.Raw.Offset); err != nil {
 		return nil, err
 	}

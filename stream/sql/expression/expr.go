@@ -166,6 +166,9 @@ func (b *Binder) columnRef(e *ast.ColumnRef, c *Context) (scope.Scalar, error) {
 		return b.starRow(e, parts[0], c)
 	}
 	s, err := b.Find(c.Scope, e)
+	if err != nil && b.Expansion != nil {
+		s, err = b.ArgumentNamed(e, err)
+	}
 	if err != nil && b.Options.FlinkSQL && scope.LastPart(e.Fields) == "window_time" &&
 		b.AsError(err).SQLState == scope.StateNoColumn {
 		return b.windowTime(e, c, err)

@@ -17,6 +17,9 @@ const ordinality = "ordinality" // the column of WITH ORDINALITY
 func (b *Binder) fromSet(
 	f *unnest.FromList, n *ast.RangeFunction, left *scope.Scope,
 ) (*scope.Scope, error) {
+	if c := b.tableCall(n); c != nil {
+		return b.fromTableFunction(f, n, c, left)
+	}
 	if q, err := b.fromScalar(n); q != nil || err != nil {
 		if err != nil {
 			return nil, err

@@ -148,6 +148,9 @@ func (b *Binder) Relation(n *ast.RangeVar) (*catalog.Relation, error) {
 	if r := b.RecordedRelation(n.SchemaName, n.RelName); r != nil {
 		return r, nil
 	}
+	if b.InStoredFunction() {
+		return nil, b.NoRelation(n)
+	}
 	in, name, err := b.ResolveName(n)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ type cutter struct {
 // cutAll runs every cutter. Each looks for one clause and leaves others alone.
 func (c *cutter) cutAll() error {
 	for _, cut := range []func() error{
-		c.cutUpload, c.cutStatementSet, c.cutComments,
+		c.cutUpload, c.cutStatementSet, c.cutComments, c.cutAggregate,
 		c.cutCreateModel, c.cutDropModel, c.cutModelFunctions,
 		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,

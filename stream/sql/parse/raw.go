@@ -51,6 +51,8 @@ type Clauses struct {
 	ExplainView bool        // EXPLAIN MATERIALIZED VIEW v
 	// Joins are the ASOF and temporal joins, by the byte offsets of their words JOIN.
 	Joins map[int]*JoinClause
+	// Aggregate is CREATE AGGREGATE ... RETURNS, which Tree has as CREATE FUNCTION.
+	Aggregate bool
 	// Versioned is CREATE TABLE ... WITH SYSTEM VERSIONING.
 	Versioned bool
 	// Unversioned is ALTER TABLE ... DROP SYSTEM VERSIONING.

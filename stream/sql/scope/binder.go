@@ -92,6 +92,7 @@ type Binder struct {
 	enums        map[int]*catalog.Relation // enums used so far, by type number
 	InPlainView  bool                      // binding a plain view; others are not expanded
 	Function     *catalog.Function         // the function whose body is being bound, or nil
+	Expansion    *Expansion                // the call of a table function being bound, or nil
 	Depth        int                       // nesting depth of the current expression
 	NumRelations int                       // relations read so far
 	repeated     int                       // expression nodes duplicated so far

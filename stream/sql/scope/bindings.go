@@ -97,7 +97,7 @@ func (b *Binder) Candidates(cat *catalog.Catalog, schema, name string) (out []*c
 			out = append(out, f)
 		}
 	}
-	if out == nil {
+	if out == nil && !b.InStoredFunction() {
 		return b.Overloads(cat, name)
 	}
 	return out

@@ -13,7 +13,10 @@ func (b *Binder) Param(p *ast.ParamRef) (Scalar, error) {
 	if f := b.Function; f != nil && p.Number >= 1 && p.Number <= len(f.Args) {
 		return Scalar{Expr: expr.Column{Index: p.Number - 1, T: f.Args[p.Number-1].Type}, At: at}, nil
 	}
-	if p.Number < 1 || b.Function != nil {
+	if x := b.Expansion; x != nil && p.Number >= 1 && p.Number <= len(x.Args) {
+		return b.argument(p.Number-1, at)
+	}
+	if p.Number < 1 || b.Function != nil || b.Expansion != nil {
 		return Scalar{}, b.Errorf(at, StateNoParameter, "there is no parameter $%d", p.Number)
 	}
 	if p.Number > MaxParams {

@@ -142,8 +142,9 @@ type CreateFunction struct {
 // DropFunction removes functions.
 type DropFunction struct {
 	Info
-	Functions []uint32
-	Relations []uint32 // views that go with them, each before those that it reads
+	Aggregates bool // the statement is DROP AGGREGATE
+	Functions  []uint32
+	Relations  []uint32 // views that go with them, each before those that it reads
 }
 
 // CreateIndex defines an index.
@@ -164,6 +165,7 @@ type Drop struct {
 	Info
 	Kind      catalog.Kind // Stream, Table or View
 	Relations []uint32     // in an order in which each can be dropped: dependents first
+	Functions []uint32     // table functions that read them, and their callers
 }
 
 // Insert adds rows to a stream or a table.
@@ -436,11 +438,19 @@ func (s *CreateFunction) Tag() string {
 	if s.Moves {
 		return "ALTER FUNCTION"
 	}
+	if s.Function != nil && s.Function.Kind() == catalog.AggregateFunction {
+		return "CREATE AGGREGATE"
+	}
 	return "CREATE FUNCTION"
 }
 
 // Tag implements Statement.
-func (*DropFunction) Tag() string { return "DROP FUNCTION" }
+func (s *DropFunction) Tag() string {
+	if s.Aggregates {
+		return "DROP AGGREGATE"
+	}
+	return "DROP FUNCTION"
+}
 
 // Tag implements Statement.
 func (*CreateIndex) Tag() string { return "CREATE INDEX" }

@@ -1,18 +1,17 @@
-package bind
+package scope
 
 import (
 	"maps"
 	"slices"
 
-	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
 
-// checkConsumed rejects a statement with a streaming clause that the binder has not used. The
+// CheckConsumed rejects a statement with a streaming clause that the binder has not used. The
 // parser removes these clauses wherever they occur, so the grammar cannot check their position.
-func (b *Binder) checkConsumed() error {
+func (b *Binder) CheckConsumed() error {
 	skipped := slices.ContainsFunc(b.Notices, func(n statement.Notice) bool {
-		return n.SQLState == scope.StateDuplicateTable // IF NOT EXISTS skipped the query
+		return n.SQLState == StateDuplicateTable // IF NOT EXISTS skipped the query
 	})
 	if !b.Options.StrictStatements || skipped {
 		return nil
@@ -42,5 +41,5 @@ func (b *Binder) checkConsumed() error {
 		return nil
 	}
 	at := slices.Min(slices.Sorted(maps.Keys(unused)))
-	return b.Errorf(at, scope.StateSyntax, "%s is not allowed here", unused[at])
+	return b.Errorf(at, StateSyntax, "%s is not allowed here", unused[at])
 }

@@ -1,0 +1,36 @@
+package ddl
+
+import (
+	"fmt"
+
+	"weir/app/tx"
+	"weir/stream/catalog"
+)
+
+// checkTableFunctions rejects a statement that has dropped an object which the text of a remaining
+// table function names. Checking the outcome covers every statement that can drop something.
+func (d *Runner) checkTableFunctions(before *catalog.Catalog) *tx.Reject {
+	if !d.s.X.Rules.MoreFunctions {
+		return nil
+	}
+	now := d.s.Catalog()
+	for _, f := range now.Functions("") {
+		if f.Kind() == catalog.TableFunction {
+			d.s.Budget.Take(1 + int64(searchCost(f.Options)>>7))
+		}
+		for _, o := range f.Names() {
+			name := o.Name
+			if r := before.ByID(o.ID); r != nil {
+				name = r.Name
+			}
+			if now.ByID(o.ID) == nil && now.FunctionByID(o.ID) == nil {
+				rej := tx.RejectSQL("2BP01",
+					fmt.Sprintf("cannot drop %q because other objects depend on it", name))
+				rej.Detail = "function " + f.Signature() + " depends on it."
+				rej.Hint = "Drop or replace the function first."
+				return rej
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package node_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"weir/node"
+)
+
+// TestDumpRestoresFunctions checks that pg_dump keeps every kind of function, also after the
+// objects that it names have changed.
+func TestDumpRestoresFunctions(t *testing.T) {
+	run := func(program, input string, args ...string) string {
+		t.Helper()
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+		cmd := exec.CommandContext(t.Context(), program, args...)
+		cmd.Stdin = strings.NewReader(input)
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v: %s", program, err, out)
+		}
+		return string(out)
+	}
+	psql := func(url, input string) string {
+		t.Helper()
+		return run("psql", input, "-X", "-v", "ON_ERROR_STOP=1", "-d", url)
+	}
+	start := func() string {
+		return "postgres://weir@" + node.ServeWithoutConsensus(t, newestVersion) + "/weir"
+	}
+	first := start()
+	psql(first, `CREATE TYPE mood AS ENUM ('sad', 'ok');
+		CREATE TABLE t (id int PRIMARY KEY, n int);
+		INSERT INTO t VALUES (1, 10), (2, NULL), (3, 30);
+		CREATE FUNCTION one() RETURNS int RETURN 1;
+		CREATE FUNCTION plus(a int, "B" int[] = ARRAY[one(), 2]) RETURNS int RETURN a + "B"[1];
+		CREATE AGGREGATE mean(x int, y int DEFAULT 0) RETURNS int STRICT RETURN sum(plus(x)) / count(*);
+		CREATE FUNCTION above(k int, m mood DEFAULT 'ok') RETURNS TABLE (id int, m mood) LANGUAGE sql
+			AS $$ SELECT id, m FROM t WHERE n > k + above.k $$;
+		CREATE FUNCTION rows() RETURNS SETOF t LANGUAGE sql AS 'SELECT * FROM t';
+		CREATE MATERIALIZED VIEW v AS SELECT mean(id) FROM above(0);
+		ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME n TO amount; ALTER TABLE u ADD k int;
+		ALTER FUNCTION one RENAME TO unit; ALTER FUNCTION above RENAME TO beyond;`)
+	const look = "TABLE v; SELECT * FROM beyond(6); SELECT mean(n) FROM rows();\n\\df"
+	before := psql(first, look)
+	for _, want := range []string{
+		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok", " 21\n",
+	} {
+		if !strings.Contains(before, want) {
+			t.Errorf("%q is missing in\n%s", want, before)
+		}
+	}
+	second := start()
+	psql(second, run("pg_dump", "", "-d", first))
+	if after := psql(second, look); after != before {
+		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	}
+}

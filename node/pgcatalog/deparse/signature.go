@@ -1,0 +1,129 @@
+package deparse
+
+import (
+	"slices"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// Arguments returns the parameter list of a function, optionally with the defaults.
+func Arguments(f *catalog.Function, cat *catalog.Catalog, withDefaults bool) string {
+	parts := declarations(f.Args, cat)
+	if withDefaults && f.Required() < len(f.Args) {
+		for i, text := range defaults(f, cat) {
+			parts[f.Required()+i] += " DEFAULT " + text
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Result returns what follows RETURNS in the definition of a function.
+func Result(f *catalog.Function, cat *catalog.Catalog) string {
+	switch columns := f.Columns(); {
+	case columns == nil:
+		return typeName(f.Result, cat)
+	case columns[0].Name == "":
+		return "SETOF " + typeName(f.Result, cat)
+	default:
+		return "TABLE(" + strings.Join(declarations(columns, cat), ", ") + ")"
+	}
+}
+
+func declarations(list []catalog.Argument, cat *catalog.Catalog) []string {
+	out := make([]string, len(list))
+	for i, a := range list {
+		if out[i] = typeName(a.Type, cat); a.Name != "" {
+			out[i] = expr.QuoteIdent(a.Name) + " " + out[i]
+		}
+	}
+	return out
+}
+
+func typeName(t value.Type, cat *catalog.Catalog) string {
+	for _, r := range cat.Types() {
+		name := qualified(cat.SchemaName(r.Schema), r.Name, cat.TypeNamed(r.Name) == r)
+		if r.Type() == t {
+			return name
+		}
+		if t.Kind == value.Array && r.Type() == t.ElemType() {
+			return name + "[]"
+		}
+	}
+	return t.String()
+}
+
+// defaults returns the texts of the defaults in the statement that created a function.
+func defaults(f *catalog.Function, cat *catalog.Catalog) (out []string) {
+	t := newText(f.SQL)
+	if t == nil {
+		return nil
+	}
+	t.renameObjects(t.find(0, func(i int) bool { return t.is(i, "(") }), FunctionBindings(f, cat), cat)
+	if t = newText(t.String()); t == nil {
+		return nil
+	}
+	depth, first := 0, -1
+	for i := t.find(0, func(i int) bool { return t.is(i, "(") }); ; i++ {
+		closes := t.is(i, ")") || t.is(i, "]")
+		if depth == 1 && first >= 0 && (closes || t.is(i, ",")) {
+			out, first = append(out, t.original(first, i-1)), -1
+		}
+		switch {
+		case t.is(i, "(") || t.is(i, "["):
+			depth++
+		case closes && depth == 1:
+			return out
+		case closes:
+			depth--
+		case depth == 1 && first < 0 && (t.is(i, "default") || t.is(i, "=")):
+			first = i + 1
+		}
+	}
+}
+
+// tableQuery returns the query of a table function, under the current names. If a relation has
+// changed, WITH queries restore its former columns, so that none can capture a parameter's name.
+func tableQuery(f *catalog.Function, cat *catalog.Catalog) string {
+	def := &catalog.Relation{SQL: "CREATE VIEW v AS " + string(f.Body), Options: f.Options}
+	v := readView(def, cat, nil)
+	if v == nil {
+		return string(f.Body)
+	}
+	query := Query(v.renamedInPlace())
+	if slices.ContainsFunc(v.sources, func(s *source) bool {
+		return s.changed() || s.def != nil && s.def.Name != s.name
+	}) {
+		query = Query(v.shadowed())
+	}
+	if t := newText(query); t != nil && f.FirstName() != f.Name {
+		for i := range t.toks {
+			if t.names(i, f.FirstName()) && t.is(i+1, ".") && i+2 < len(t.toks) &&
+				slices.ContainsFunc(f.Args, func(a catalog.Argument) bool { return t.names(i+2, a.Name) }) {
+				t.replace(i, i, expr.QuoteIdent(f.Name))
+			}
+		}
+		query = t.String()
+	}
+	if query == string(f.Body) {
+		return Body(f.SQL) // as it was written
+	}
+	return query
+}
+
+// definition builds the statement that creates an aggregate or a table function from its parts.
+func definition(f *catalog.Function, cat *catalog.Catalog) string {
+	word, strict := "FUNCTION ", ""
+	if f.Kind() == catalog.AggregateFunction {
+		word = "AGGREGATE "
+	}
+	if f.Strict {
+		strict = " STRICT"
+	}
+	return "CREATE " + word + functionName(f, cat) + "(" + Arguments(f, cat, true) + ") RETURNS " +
+		Result(f, cat) + " LANGUAGE sql" + strict + " AS " + literal(FunctionBody(f, cat))
+}
+
+func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
