@@ -1,11 +1,14 @@
 package node_test
 
 import (
+	"encoding/base64"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
 
-	"weir/node"
+	"weir/app/auth"
+	"weir/node/nodetest"
 )
 
 // TestDumpRestoresFunctions checks that pg_dump keeps every kind of function, also after the
@@ -28,8 +31,9 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		t.Helper()
 		return run("psql", input, "-X", "-v", "ON_ERROR_STOP=1", "-d", url)
 	}
+	withWasm := func(g *auth.Genesis) { g.Parameters.Wasm = 1 }
 	start := func() string {
-		return "postgres://weir@" + node.ServeWithoutConsensus(t, newestVersion) + "/weir"
+		return "postgres://weir@" + nodetest.Start(t, newestVersion, withWasm).PG + "/weir"
 	}
 	first := start()
 	psql(first, `CREATE TYPE mood AS ENUM ('sad', 'ok');
@@ -44,10 +48,18 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		CREATE MATERIALIZED VIEW v AS SELECT mean(id) FROM above(0);
 		ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME n TO amount; ALTER TABLE u ADD k int;
 		ALTER FUNCTION one RENAME TO unit; ALTER FUNCTION above RENAME TO beyond;`)
-	const look = "TABLE v; SELECT * FROM beyond(6); SELECT mean(n) FROM rows();\n\\df"
+	code, err := os.ReadFile("../stream/wasm/testdata/rust.wasm")
+	if err != nil {
+		t.Fatal(err)
+	}
+	code = append(code, "\x00\xa0\x8d\x06"+strings.Repeat("\x00", 100_000)...) // a custom section
+	psql(first, "CREATE AGGREGATE w(int8, int) RETURNS float8 STRICT LANGUAGE wasm AS '"+
+		base64.StdEncoding.EncodeToString(code)+"', 'vwap'")
+	const look = `TABLE v; SELECT * FROM beyond(6); SELECT w(n, id) FROM rows();
+		SELECT mean(n) FROM rows(); \df`
 	before := psql(first, look)
 	for _, want := range []string{
-		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok", " 21\n",
+		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok", " 21\n", " 25\n",
 	} {
 		if !strings.Contains(before, want) {
 			t.Errorf("%q is missing in\n%s", want, before)

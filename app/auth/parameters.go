@@ -44,6 +44,8 @@ type Parameters struct {
 	ReadyPower  uint64 `json:"ready_power"` // sixths of all power that must support an upgrade
 	OpenLoads   uint64 `json:"open_loads"`  // loads of an organisation that are under way
 	LoadBytes   uint64 `json:"load_bytes"`  // of payload that they have together
+	// Wasm is 1 if functions in WebAssembly can be created. It belongs to version 3.
+	Wasm uint64 `json:"wasm,omitempty"`
 }
 
 // DefaultParameters returns the parameters of a new network.
@@ -101,8 +103,11 @@ func firstDefaults() Parameters {
 	}
 }
 
-// firstParameters is how many parameters version 1 of the rules has; they come first.
-const firstParameters = 22
+// The numbers of parameters of protocol versions 1 and 2. Later ones are appended.
+const (
+	firstParameters  = 22
+	secondParameters = 34
+)
 
 // bound is the range of one parameter, both ends allowed.
 type bound struct {
@@ -149,6 +154,7 @@ func (p *Parameters) bounds() []bound {
 		{"ready_power", p.ReadyPower, 4, 5},
 		{"open_loads", p.OpenLoads, 0, 1 << 10},
 		{"load_bytes", p.LoadBytes, 0, 1 << 50},
+		{"wasm", p.Wasm, 0, 1},
 	}
 }
 
@@ -156,6 +162,9 @@ func (p *Parameters) bounds() []bound {
 func (p *Parameters) boundsOf(r protocol.Rules) []bound {
 	if !r.CountedParameters {
 		return p.bounds()[:firstParameters]
+	}
+	if !r.Modules {
+		return p.bounds()[:secondParameters]
 	}
 	return p.bounds()
 }

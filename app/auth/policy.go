@@ -37,12 +37,17 @@ const MinVotedAhead = 1000
 
 // Set returns a copy of p with one parameter changed, after validating the parameters together.
 func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
+	return p.SetUnder(protocol.For(protocol.Newest), name, value)
+}
+
+// SetUnder is like Set, but knows only the parameters of the given rules.
+func (p Parameters) SetUnder(r protocol.Rules, name, value string) (Parameters, *tx.Reject) {
 	n, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
 		return p, tx.RejectSQL("22023", "parameter "+strconv.Quote(name)+" requires a whole number")
 	}
 	known := false
-	for _, b := range p.bounds() {
+	for _, b := range p.boundsOf(r) {
 		known = known || b.name == name
 	}
 	if !known {

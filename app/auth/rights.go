@@ -13,8 +13,9 @@ type Rights uint8
 
 // Rights of a role on the network.
 const (
-	Create Rights = 1 << iota // create and drop relations, grant on its own
-	Govern                    // governance operations
+	Create  Rights = 1 << iota // create and drop relations, grant on its own
+	Govern                     // governance operations
+	Modules                    // create functions in WebAssembly, which Govern also allows
 )
 
 // Admin is the right of a key to act for its organisation: to vote, and to change roles and keys.

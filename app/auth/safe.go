@@ -47,7 +47,8 @@ func safeRange(b bound, standard uint64, defaults *Parameters) (lo, hi uint64) {
 		"view_entries", "open_loads", "load_bytes", // held on disk
 		"idle_timeout_ms", "gateway_idle_ms", "max_ahead_ms",
 		"segment_leaves", "segment_bytes", "segment_ms",
-		"epoch_ms", "evidence_ms", "power_unit", "seats", "pass", "great_pass", "ready_power":
+		"epoch_ms", "evidence_ms", "power_unit", "seats", "pass", "great_pass", "ready_power",
+		"wasm":
 		return b.min, b.max
 	}
 	return b.min, Headroom * standard

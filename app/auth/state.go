@@ -222,6 +222,9 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 			ReadyPower: at(31), OpenLoads: at(32), LoadBytes: at(33),
 		})
 	}
+	if by.Modules {
+		p.Wasm = at(secondParameters)
+	}
 	if string(p.encode(by)) != string(whole) || p.Check() != nil {
 		return Parameters{}, errCodec
 	}

@@ -27,6 +27,11 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 			return rej
 		}
 	}
+	if s.Module != nil {
+		if rej := d.storeModule(s); rej != nil {
+			return rej
+		}
+	}
 	if s.Moves {
 		d.removeFunction(old)
 		d.s.Define().MoveFunction(f)
@@ -37,7 +42,10 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 	if old != nil && (s.Moves || !old.SameMeaning(f)) {
 		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
 	}
-	return d.updateCallers(s)
+	if rej := d.updateCallers(s); rej != nil || s.Module == nil {
+		return rej
+	}
+	return d.checkModules()
 }
 
 func (d *Runner) putFunction(f *catalog.Function) {

@@ -44,7 +44,7 @@ func (s *State) checkAlterSystem(st *sql.AlterSystem) *tx.Reject {
 				return rej
 			}
 		}
-		_, rej := s.Params.Set(st.Name, st.Value)
+		_, rej := s.Params.SetUnder(s.Rules, st.Name, st.Value)
 		return rej
 	}
 	policy := cmp.Or(st.Value, auth.Authority)

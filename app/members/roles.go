@@ -174,6 +174,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		}
 	}
 	set, known := settings[a.Setting]
+	known = known && (a.Setting != mayCreateWasm || s.Rules.Modules)
 	if !known || set.network != who.Network && !set.both {
 		rej := tx.RejectSQL("42704", "role "+strconv.Quote(a.Name)+" has no setting "+
 			strconv.Quote(a.Setting))
@@ -202,6 +203,8 @@ type setting struct {
 	write   func(i *auth.Info, n uint64)
 }
 
+const mayCreateWasm = "may_create_wasm"
+
 var settings = map[string]setting{
 	"rows_per_minute": {
 		both: true, limit: auth.MaxRowsPerMinute,
@@ -214,7 +217,16 @@ var settings = map[string]setting{
 		network: true, limit: auth.MaxShares, write: func(i *auth.Info, n uint64) { i.Shares = uint8(n) },
 	},
 	"may_create": {
-		limit: 1, write: func(i *auth.Info, n uint64) { i.Rights = auth.Rights(n) * auth.Create },
+		limit: 1,
+		write: func(i *auth.Info, n uint64) {
+			i.Rights = i.Rights&auth.Modules | auth.Rights(n)*auth.Create
+		},
+	},
+	mayCreateWasm: {
+		limit: 1,
+		write: func(i *auth.Info, n uint64) {
+			i.Rights = i.Rights&^auth.Modules | auth.Rights(n)*auth.Modules
+		},
 	},
 }
 

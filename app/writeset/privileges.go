@@ -194,6 +194,21 @@ func (s *State) MayDefine() *tx.Reject {
 	return rej
 }
 
+// MayLoadModules checks that the network and the role may create functions in WebAssembly.
+func (s *State) MayLoadModules() *tx.Reject {
+	switch {
+	case s.X.Params.Wasm == 0:
+		rej := tx.RejectSQL("55000", "functions in WebAssembly are disabled: the parameter wasm is 0")
+		rej.Hint = `Enable them with weir vote propose "ALTER SYSTEM SET wasm = 1", or weir dev --wasm.`
+		return rej
+	case s.Member.Rights&(auth.Govern|auth.Modules) == 0:
+		rej := tx.RejectSQL("42501", "permission denied for language wasm")
+		rej.Hint = "An organisation can grant it: ALTER ROLE ... SET may_create_wasm = on."
+		return rej
+	}
+	return nil
+}
+
 // MayCreate checks that the role may create objects in a schema.
 func (s *State) MayCreate(id uint32) *tx.Reject {
 	if !s.X.Rules.Schemas || s.session && id == catalog.Temporary {

@@ -244,6 +244,7 @@ func (s *State) Names() schema.Names {
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
 	o := statement.BindOptions(s.X.Rules, role)
+	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
 	o.Temporary = s.session && s.X.Rules.Programs
 	return o
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/app/protocol"
+	"weir/client"
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/maintenance"
@@ -22,6 +25,7 @@ import (
 type devFlags struct {
 	fresh     bool
 	memory    bool
+	wasm      bool
 	pg, http  string
 	protocol  uint32
 	stopAtEOF bool
@@ -45,6 +49,8 @@ func (sh *shell) devCommand() *cobra.Command {
 	d := testnet.DefaultPorts()
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "delete the network in the home and start a new one")
 	cmd.Flags().BoolVar(&f.memory, "memory", false, "keep all data in memory, with a temporary home")
+	cmd.Flags().BoolVar(&f.wasm, "wasm", false,
+		"vote to allow functions in WebAssembly; implies the newest protocol version")
 	cmd.Flags().StringVar(&f.pg, "pg", loopback(d.PG), "address for PostgreSQL clients")
 	cmd.Flags().StringVar(&f.http, "http", loopback(d.HTTP), "address of the HTTP API")
 	f.origins.register(cmd)
@@ -56,6 +62,11 @@ func (sh *shell) devCommand() *cobra.Command {
 func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 	if err := checkProtocol(f.protocol); err != nil {
 		return err
+	}
+	if f.wasm {
+		if f.protocol = cmp.Or(f.protocol, protocol.Newest); !protocol.For(f.protocol).Modules {
+			return usagef("--wasm needs protocol version 3")
+		}
 	}
 	if f.stopAtEOF {
 		cmd.SetContext(sh.untilEOF(cmd.Context()))
@@ -124,6 +135,10 @@ func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 			sh.upgradeFromV1(ctx, node, home)
 		} else if err := sh.upgradeTo(ctx, node, home, f.protocol); err != nil {
 			cancel(err)
+		} else if f.wasm {
+			if err := sh.enableWasm(ctx, node, home); err != nil {
+				cancel(err)
+			}
 		}
 	}()
 	if err := maintenance.Explain(home, run(ctx, home)); err != nil {
@@ -133,6 +148,27 @@ func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 		return context.Cause(ctx)
 	}
 	return nil
+}
+
+// enableWasm votes for the parameter wasm with the owner's key in dir.
+func (sh *shell) enableWasm(ctx context.Context, node, dir string) error {
+	key, err := client.HomeKeys(dir).Load(ownersKey)
+	if err != nil {
+		return err
+	}
+	c, err := client.New(node)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	signer, err := c.NewSigner(ctx, key, "weir")
+	if err == nil {
+		_, err = signer.Exec(ctx, "CALL propose('ALTER SYSTEM SET wasm = 1')")
+	}
+	if err == nil {
+		fmt.Fprintln(sh.err, "wasm:     functions in WebAssembly are enabled")
+	}
+	return err
 }
 
 // adjust applies the flags that override weir.toml for this run.

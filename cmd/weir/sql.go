@@ -71,15 +71,20 @@ func (sh *shell) sqlCommand() *cobra.Command {
 			return nil
 		},
 	}
+	sh.sessionFlags(cmd, &f)
+	cmd.Flags().StringVarP(&f.command, "command", "c", "", "the statements to run")
+	f.open.add(cmd)
+	return cmd
+}
+
+// sessionFlags adds the flags that choose the node and the signer of statements.
+func (sh *shell) sessionFlags(cmd *cobra.Command, f *sqlFlags) {
 	sh.nodeFlag(cmd, &f.nodes)
 	keyFlags(cmd, &f.key, &f.role)
 	key := cmd.Flags().Lookup("key")
 	key.DefValue, f.key = "", ""
 	key.Usage = "sign with this key from the home, instead of letting the node sign"
 	cmd.Flags().Lookup("role").Usage = "role to run the statements as"
-	cmd.Flags().StringVarP(&f.command, "command", "c", "", "the statements to run")
-	f.open.add(cmd)
-	return cmd
 }
 
 // ownersKey is the name of the key that a network's owner has in his home.

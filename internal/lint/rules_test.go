@@ -15,6 +15,13 @@ var pureStd = strings.Fields(`bytes cmp container/heap crypto/md5 crypto/sha256 
 	embed encoding/binary errors fmt iter
 	maps math math/big math/bits slices strconv strings unicode/utf8`)
 
+// wasmEngine is what stream/wasm may import although it is pure: the interpreter, the contexts that
+// its API requires, and a mutex for the pool of instances. Modules can reach none of the
+// interpreter's I/O, because stream/wasm/instrument refuses their imports.
+var wasmEngine = []string{
+	"github.com/tetratelabs/wazero", "github.com/tetratelabs/wazero/api", "context", "sync",
+}
+
 // rule is one line of layers.txt.
 type rule struct {
 	pkg   string   // package path inside the module, or "dir/..." for a subtree
@@ -95,6 +102,7 @@ func judge(rules []rule, pkgs []pkg) (faults []string) {
 					p.path, own, r.allow))
 			case imp == "runtime" && p.path == "internal/invariant": // for the stack of a panic
 			case imp == "sync" && p.path == "stream/blob": // for a cache that affects no result
+			case p.path == "stream/wasm" && slices.Contains(wasmEngine, imp):
 			case !isOwn && r.pure && !slices.Contains(pureStd, imp):
 				faults = append(faults, fmt.Sprintf("%s imports %s: pure packages take only %v",
 					p.path, imp, pureStd))

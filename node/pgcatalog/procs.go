@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"encoding/base64"
 	"slices"
 	"strconv"
 
@@ -9,6 +10,9 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
+
+// languageWasm is the OID of the language wasm, which PostgreSQL does not have.
+const languageWasm = 15
 
 // procs returns the rows of pg_proc: the built-in functions and the user-defined ones.
 func (t *tables) procs() []row {
@@ -30,6 +34,12 @@ func (t *tables) procs() []row {
 			"pronargdefaults": len(f.Args) - f.Required(), "proretset": f.Kind() == catalog.TableFunction,
 			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": named,
 			"prosrc": deparse.FunctionBody(f, withSearchPath(t.Catalog(), t.Path)),
+		}
+		if m := f.Module(); m != nil {
+			r["prolang"], r["probin"], r["prosrc"] = languageWasm, m.Hash.String(), m.Export
+			if code := t.Catalog().Blob(m.Hash); code != nil && Dumping(t.Settings) {
+				r["probin"] = base64.StdEncoding.EncodeToString(code.Bytes())
+			}
 		}
 		switch {
 		case len(f.Columns()) > 1:

@@ -60,6 +60,7 @@ func (t *tables) rows() map[string]func() []row {
 			return []row{
 				{"oid": 12, "lanname": "internal", "lanowner": firstRole},
 				{"oid": 14, "lanname": "sql", "lanowner": firstRole, "lanpltrusted": true},
+				{"oid": languageWasm, "lanname": "wasm", "lanowner": firstRole},
 			}
 		},
 		"information_schema.tables": t.infoTables, "information_schema.columns": t.infoColumns,

@@ -68,6 +68,14 @@ func (m *Meter) PayScan(n int) { m.Pay(3 * n) }
 // Gone reports whether the charges have exceeded the budget.
 func (m *Meter) Gone() bool { return m.On() && m.used > m.limit }
 
+// Left returns the units that remain.
+func (m *Meter) Left() int64 {
+	if !m.On() {
+		return MaxWork
+	}
+	return max(0, m.limit-m.used) / Unit
+}
+
 // Used returns the work charged so far in units, capped at the budget.
 func (m *Meter) Used() int64 {
 	if !m.On() {

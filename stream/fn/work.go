@@ -277,6 +277,14 @@ func (x *Context) Charge(units int64) *value.Error {
 	return nil
 }
 
+// Spent adds the units that the current call has used within its Allowance. They may exceed it, by
+// the work of cleaning up, and the call then fails.
+func (x *Context) Spent(units int64) {
+	if x.Env.Meter != nil {
+		x.Steps += stepsUnit * int(units)
+	}
+}
+
 // Allowance returns the number of units that the current call may still Charge.
 func (x *Context) Allowance() int64 {
 	if x.Env.Meter == nil {

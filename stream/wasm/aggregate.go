@@ -2,7 +2,6 @@ package wasm
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 
 	"weir/stream/value"
@@ -14,16 +13,6 @@ const MaxSums = 64
 
 // Sums is the state of an aggregate for one group, or the terms that one row adds to it.
 type Sums []value.Int128
-
-// Add adds weight times terms, which has the same length; a retraction has a negative weight. The
-// arithmetic is modulo 2^128, so the outcome does not depend on the order of the rows.
-func (s Sums) Add(terms Sums, weight int64) {
-	w := value.Int128FromInt64(weight)
-	for i, t := range terms {
-		hi, lo := bits.Mul64(t.Lo, w.Lo)
-		s[i] = s[i].Add(value.Int128{Hi: int64(hi) + t.Hi*weight + int64(t.Lo)*w.Hi, Lo: lo})
-	}
-}
 
 // Aggregate is an additive aggregate. The module maps each row to terms, the caller keeps their
 // sums, and the module turns the sums into the result. Retractions therefore need no code.
@@ -39,32 +28,57 @@ type Aggregate struct {
 // first to learn the number of sums.
 func (m *Module) Aggregate(name string, s Signature, limit int64,
 ) (a *Aggregate, work int64, err *value.Error) {
-	if err := s.check(); err != nil {
+	a, err = m.Mapper(name, s, 1)
+	if err != nil {
 		return nil, 0, err
 	}
-	s.Args = slices.Clone(s.Args)
-	a = &Aggregate{module: m, mapName: name + "_map", finalName: name + "_final", signature: s}
-	params, _ := s.params()
-	a.output, err = m.bindOutput(s, a.finalName, oneI32)
-	err = cmp.Or(m.require(s, a.mapName, append(params, instrument.I32), nil), err,
-		m.require(s, name+"_sums", nil, oneI32), m.require(s, allocExport, oneI32, oneI32))
-	if err != nil {
+	if err = cmp.Or(a.bindFinal(name), m.require(s, name+"_sums", nil, oneI32)); err != nil {
 		return nil, 0, err
 	}
 	work, err = m.run(limit, func(in *instance) *value.Error {
 		if err := in.call(name + "_sums"); err != nil {
 			return err
 		}
-		if a.width = int(int32(in.values[0])); a.width < 1 || a.width > MaxSums {
-			return value.Errorf(StateInvalid, "WebAssembly aggregate %q has %d sums instead of 1 to %d",
-				name, a.width, MaxSums)
-		}
-		return nil
+		a.width = int(int32(in.values[0]))
+		return checkWidth(name, a.width)
 	})
 	if err != nil {
 		return nil, work, err
 	}
 	return a, work, nil
+}
+
+// Mapper is like Aggregate for a known number of sums, and runs no code. The result can only Map.
+func (m *Module) Mapper(name string, s Signature, width int) (*Aggregate, *value.Error) {
+	if err := cmp.Or(s.check(), checkWidth(name, width)); err != nil {
+		return nil, err
+	}
+	s.Args = slices.Clone(s.Args)
+	a := &Aggregate{module: m, mapName: name + "_map", signature: s, width: width}
+	params, _ := s.params()
+	return a, cmp.Or(m.require(s, a.mapName, append(params, instrument.I32), nil),
+		m.require(s, allocExport, oneI32, oneI32))
+}
+
+// Finalizer is like Mapper, but the result can only compute Final.
+func (m *Module) Finalizer(name string, result value.Type, width int) (*Aggregate, *value.Error) {
+	a := &Aggregate{module: m, signature: Signature{Result: result}, width: width}
+	return a, cmp.Or(checkType(result), checkWidth(name, width), a.bindFinal(name),
+		m.require(a.signature, allocExport, oneI32, oneI32))
+}
+
+func (a *Aggregate) bindFinal(name string) (err *value.Error) {
+	a.finalName = name + "_final"
+	a.output, err = a.module.bindOutput(a.signature, a.finalName, oneI32)
+	return err
+}
+
+func checkWidth(name string, width int) *value.Error {
+	if width < 1 || width > MaxSums {
+		return value.Errorf(StateInvalid, "WebAssembly aggregate %q has %d sums instead of 1 to %d",
+			name, width, MaxSums)
+	}
+	return nil
 }
 
 // NewSums returns the state of an empty group.

@@ -2,8 +2,6 @@ package wasm
 
 import (
 	"math"
-	"math/big"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -227,24 +225,6 @@ func TestNumberOfSums(t *testing.T) {
 		a, _, err := m.Aggregate("a", Signature{Result: int4, Strict: true}, callLimit)
 		if stateOf(err) != want || err == nil && len(a.NewSums()) != n {
 			t.Errorf("%d sums: %v", n, err)
-		}
-	}
-}
-
-func TestSumsAgainstBigIntegers(t *testing.T) {
-	wide := func(v value.Int128) *big.Int {
-		n := new(big.Int).Lsh(big.NewInt(v.Hi), 64)
-		return n.Add(n, new(big.Int).SetUint64(v.Lo))
-	}
-	rng, modulus := rand.New(rand.NewPCG(1, 2)), new(big.Int).Lsh(big.NewInt(1), 128)
-	sums, want := make(Sums, 1), new(big.Int)
-	for range 1000 {
-		term := value.Int128{Hi: int64(rng.Uint64()) >> rng.IntN(64), Lo: rng.Uint64()}
-		weight := int64(rng.Uint64()) >> rng.IntN(64)
-		sums.Add(Sums{term}, weight)
-		want.Add(want, new(big.Int).Mul(wide(term), big.NewInt(weight))).Mod(want, modulus)
-		if got := wide(sums[0]); got.Mod(got, modulus).Cmp(want) != 0 {
-			t.Fatalf("got %s, want %s", got, want)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tetratelabs/wazero"
 
+	"weir/internal/longtest"
 	"weir/stream/wasm/instrument"
 	w "weir/stream/wasm/wasmtest"
 )
@@ -139,6 +140,7 @@ func compareEngines(t *testing.T, replays []*replay) (calls []replayedCall, outc
 		}
 	}
 	t.Run("compiler", func(t *testing.T) {
+		longtest.Require(t, "wazero's compiler takes seconds for these modules")
 		var got []string
 		for _, r := range replays {
 			got = append(got, r.run(t, wazero.NewRuntimeConfig())...) // where there is one

@@ -28,6 +28,11 @@ func workExceeded(limit int64) *value.Error {
 		"WebAssembly function exceeds the limit of %d units of work", limit)
 }
 
+func loadExceeded(limit int64) *value.Error {
+	return value.Errorf(value.StateTooLarge,
+		"loading the WebAssembly module exceeds the limit of %d units of work", limit)
+}
+
 func violation(format string, args ...any) *value.Error {
 	return value.Errorf(StateProtocol, "WebAssembly function "+format, args...)
 }

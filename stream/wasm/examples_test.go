@@ -113,7 +113,14 @@ func TestVWAPWithRetractions(t *testing.T) {
 				if _, err := a.Map(terms, []value.Datum{value.NewInt8(price), q}, callLimit); err != nil {
 					t.Fatal(err)
 				}
-				sums.Add(terms, weight)
+				for i, term := range terms {
+					if weight < 0 {
+						term = term.Neg()
+					}
+					for range max(weight, -weight) {
+						sums[i] = sums[i].Add(term)
+					}
+				}
 			}
 			turnover, volume = turnover+price*quantity*weight, volume+quantity*weight
 			want := value.NullDatum

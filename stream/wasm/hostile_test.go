@@ -142,7 +142,7 @@ func hostileCalls() map[string]hostile {
 
 func mustLoad(t testing.TB, code []byte) *Module {
 	t.Helper()
-	m, _, err := Load(code, math.MaxInt64)
+	m, _, err := load(code, maxLimit, wazero.NewRuntimeConfigInterpreter()) // beyond MaxLoadWork
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -244,7 +244,7 @@ func perUnit(b *testing.B, f func() int64) {
 }
 
 func BenchmarkHostile(b *testing.B) {
-	calls, loads := hostileCalls(), hostileLoads(256<<10)
+	calls, loads := hostileCalls(), hostileLoads(32<<10)
 	for _, name := range slices.Sorted(maps.Keys(calls)) {
 		b.Run("call/"+name, func(b *testing.B) {
 			f := mustBind(b, mustLoad(b, calls[name].module.Bytes()), "f", int4)

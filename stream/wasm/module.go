@@ -19,6 +19,7 @@ const initializeExport = "_initialize"
 // Module is a compiled module.
 type Module struct {
 	info     *instrument.Module
+	exports  map[string]instrument.FuncType
 	runtime  wazero.Runtime
 	compiled wazero.CompiledModule
 
@@ -34,15 +35,15 @@ type Module struct {
 }
 
 // Load validates, instruments, compiles and initialises a module. Each phase is charged before it
-// starts. The work depends only on code, so a caller that caches modules can charge it again.
+// starts, and together they cannot exceed MaxLoadWork. The work depends only on code.
 func Load(code []byte, limit int64) (m *Module, work int64, err *value.Error) {
-	return load(code, limit, wazero.NewRuntimeConfigInterpreter())
+	return load(code, min(limit, MaxLoadWork), wazero.NewRuntimeConfigInterpreter())
 }
 
 func load(code []byte, limit int64, engine wazero.RuntimeConfig) (*Module, int64, *value.Error) {
 	work := validationWork(min(len(code), instrument.MaxModuleBytes))
 	if work > limit {
-		return nil, 0, workExceeded(limit)
+		return nil, 0, loadExceeded(limit)
 	}
 	info, err := instrument.Rewrite(code)
 	if err != nil {
@@ -50,16 +51,19 @@ func load(code []byte, limit int64, engine wazero.RuntimeConfig) (*Module, int64
 	}
 	next := compileWork(info) + instanceWork(info)
 	if work+next > limit {
-		return nil, work, workExceeded(limit)
+		return nil, work, loadExceeded(limit)
 	}
 	work += next
-	m := &Module{info: info}
+	m := &Module{info: info, exports: map[string]instrument.FuncType{}}
+	for _, e := range info.Exports {
+		m.exports[e.Name] = e.Type
+	}
 	if err := m.compile(engine); err != nil {
 		return nil, work, err
 	}
 	in, initWork, err := m.instantiate(min(limit-work, MaxInitWork))
 	if work += initWork; work > limit {
-		return nil, work, workExceeded(limit)
+		return nil, work, loadExceeded(limit)
 	}
 	if err != nil {
 		return nil, work, &value.Error{SQLState: err.SQLState, Msg: err.Msg + " (in initialisation)"}
@@ -94,13 +98,12 @@ func (m *Module) compile(engine wazero.RuntimeConfig) *value.Error {
 // Exports returns the functions that the module exports, in its order.
 func (m *Module) Exports() []instrument.Export { return slices.Clone(m.info.Exports) }
 
+// Pages returns the size of the memory after initialisation, in pages.
+func (m *Module) Pages() int { return int(m.memoryBytes / instrument.PageBytes) }
+
 func (m *Module) export(name string) (instrument.FuncType, bool) {
-	for _, e := range m.info.Exports {
-		if e.Name == name {
-			return e.Type, true
-		}
-	}
-	return instrument.FuncType{}, false
+	t, ok := m.exports[name]
+	return t, ok
 }
 
 // acquire returns an instance in its initial state. A new one is free of charge: either the call
@@ -116,6 +119,19 @@ func (m *Module) acquire() (*instance, *value.Error) {
 	m.mu.Unlock()
 	in, _, err := m.instantiate(MaxInitWork)
 	return in, err
+}
+
+// maxIdle bounds the instances that a burst of concurrent queries leaves behind.
+const maxIdle = 16
+
+func (m *Module) release(in *instance) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.idle) < maxIdle {
+		m.idle = append(m.idle, in)
+	} else {
+		in.close()
+	}
 }
 
 // run passes an instance to f, which may make several calls within one limit. It then restores
@@ -137,9 +153,7 @@ func (m *Module) run(limit int64, f func(*instance) *value.Error) (int64, *value
 			work += m.resetWork
 			in.reset(m.image)
 		}
-		m.mu.Lock()
-		m.idle = append(m.idle, in)
-		m.mu.Unlock()
+		m.release(in)
 	}
 	if work > limit {
 		err = workExceeded(limit)

@@ -5,6 +5,10 @@ import "weir/stream/wasm/instrument"
 // StepsPerUnit is the number of steps in a unit of work, which is about a microsecond.
 const StepsPerUnit = 64
 
+// MaxLoadWork limits the loading of a module. The engine allocates up to 450 bytes for each unit,
+// so this also bounds the memory of loading.
+const MaxLoadWork = 250_000
+
 // MaxInitWork limits a module's start function and _initialize together.
 const MaxInitWork = 10_000
 

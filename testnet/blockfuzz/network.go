@@ -43,7 +43,7 @@ func newNetwork(scale uint64) (*network, error) {
 	}
 	p := auth.ParametersOf(protocol.Newest)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
-	p.BackfillRows /= scale
+	p.BackfillRows, p.Wasm = p.BackfillRows/scale, 1
 	state, err := json.Marshal(auth.Genesis{
 		ProtocolVersion: protocol.Newest, Parameters: p, Gateways: []auth.Gateway{},
 		Roles: []auth.Role{{

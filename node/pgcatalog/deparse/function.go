@@ -37,7 +37,7 @@ func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Bindi
 
 // Function returns the CREATE FUNCTION statement for a function.
 func Function(f *catalog.Function, cat *catalog.Catalog) string {
-	if f.Kind() != catalog.ScalarFunction {
+	if f.Kind() != catalog.ScalarFunction || f.Module() != nil {
 		return definition(f, cat)
 	}
 	t := newText(f.SQL)

@@ -113,7 +113,7 @@ func tableQuery(f *catalog.Function, cat *catalog.Catalog) string {
 	return query
 }
 
-// definition builds the statement that creates an aggregate or a table function from its parts.
+// definition builds the statement that creates a function from its parts.
 func definition(f *catalog.Function, cat *catalog.Catalog) string {
 	word, strict := "FUNCTION ", ""
 	if f.Kind() == catalog.AggregateFunction {
@@ -122,8 +122,12 @@ func definition(f *catalog.Function, cat *catalog.Catalog) string {
 	if f.Strict {
 		strict = " STRICT"
 	}
+	language, as := "sql", literal(FunctionBody(f, cat))
+	if m := f.Module(); m != nil {
+		language, as = "wasm", literal(m.Hash.String())+", "+literal(m.Export)
+	}
 	return "CREATE " + word + functionName(f, cat) + "(" + Arguments(f, cat, true) + ") RETURNS " +
-		Result(f, cat) + " LANGUAGE sql" + strict + " AS " + literal(FunctionBody(f, cat))
+		Result(f, cat) + " LANGUAGE " + language + strict + " AS " + as
 }
 
 func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }

@@ -15,6 +15,9 @@ func Find(name string, kinds []fn.Shape) *fn.Form {
 	if strings.HasPrefix(name, ModelPrefix) {
 		return modelForm(name, kinds)
 	}
+	if strings.HasPrefix(name, ModulePrefix) {
+		return moduleForm(name, kinds)
+	}
 	return nil
 }
 

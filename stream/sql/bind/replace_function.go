@@ -31,7 +31,8 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 // rebindCallers adds to st the definitions that call the function that it replaces.
 func (b *Binder) rebindCallers(st *statement.CreateFunction) error {
 	old, f := b.Catalog.FunctionByID(st.Replaces), *st.Function
-	if old == nil || !b.Options.CompleteViews {
+	unloaded := st.Module != nil && f.Body == nil // see Options.LoadModules
+	if old == nil || !b.Options.CompleteViews || unloaded {
 		return nil
 	}
 	changed := b.WithCallers([]uint32{old.ID})
@@ -81,7 +82,7 @@ func (b *Binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 ) {
 	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
 		s := sub.Raw.Tree.(*ast.CreateFunctionStmt)
-		if old.Kind() == catalog.TableFunction {
+		if old.Kind() == catalog.TableFunction || old.Module() != nil {
 			return sub.RebindDefaults(s, *old)
 		}
 		s.Replace = true

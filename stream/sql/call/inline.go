@@ -103,12 +103,13 @@ func (b *Binder) inline(
 	var nulls []expr.Expr
 	binds := make([]func(expr.Expr) expr.Expr, len(args))
 	b.AvoidLets(body)
+	strict := f.Strict && f.Module() == nil // the call of a module is strict itself
 	for i, a := range args {
 		if with[i], err = b.CoerceImplicit(a, f.Args[i].Type); err != nil {
 			return scope.Scalar{}, err
 		}
 		a, binds[i] = b.Share(scope.Scalar{Expr: with[i], At: a.At})
-		if with[i] = a.Expr; f.Strict {
+		if with[i] = a.Expr; strict {
 			isNull, err := b.Apply(at, "is_null", scope.Scalar{Expr: with[i], At: a.At})
 			if err != nil {
 				return scope.Scalar{}, err
@@ -116,7 +117,7 @@ func (b *Binder) inline(
 			nulls = append(nulls, isNull.Expr)
 		}
 	}
-	if err := b.countUses(at, body, with, f.Strict); err != nil {
+	if err := b.countUses(at, body, with, strict); err != nil {
 		return scope.Scalar{}, err
 	}
 	if err := b.checkStable(at, body, c); err != nil {

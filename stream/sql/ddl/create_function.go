@@ -41,7 +41,8 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	}
 	for _, n := range scope.Items(s.Options) { // before the signature, which may name its own types
 		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" && b.Options.StrictStatements {
-			if language, _ := scope.SettingText(d.Arg); !strings.EqualFold(language, "sql") {
+			language, _ := scope.SettingText(d.Arg)
+			if !strings.EqualFold(language, "sql") && !b.isWasm(language) {
 				return nil, b.noLanguage(language)
 			}
 		}
@@ -53,7 +54,7 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	if err := b.functionSignature(s, f); err != nil {
 		return nil, err
 	}
-	body, err := b.functionOptions(s, f)
+	language, as, err := b.functionOptions(s, f)
 	if err != nil {
 		return nil, err
 	}
@@ -67,10 +68,18 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	if err := b.checkReplacement(old, f); err != nil {
 		return nil, err
 	}
-	if err := b.functionBody(f, body, s.SQLBody); err != nil {
+	st := &statement.CreateFunction{Function: f}
+	switch {
+	case b.isWasm(language):
+		err = b.moduleBody(s, st, as)
+	case len(as) == 1:
+		err = b.functionBody(f, as[0], s.SQLBody)
+	default:
+		err = b.functionBody(f, "", s.SQLBody)
+	}
+	if err != nil {
 		return nil, err
 	}
-	st := &statement.CreateFunction{Function: f}
 	if old != nil {
 		st.Replaces = old.ID
 	}
@@ -121,12 +130,12 @@ func (b *Binder) plainType(t value.Type) value.Type {
 	return value.Type{Kind: t.Kind, Elem: t.Elem}
 }
 
-// functionOptions binds the options that follow the signature, and returns the text of the body.
+// functionOptions binds the options that follow the signature, and returns the strings after AS.
 func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function) (
-	body string, err error,
+	language string, as []string, err error,
 ) {
 	at := b.Raw.Offset
-	language, aggregate := "", b.Raw.Clauses.Aggregate
+	aggregate := b.Raw.Clauses.Aggregate
 	for _, n := range scope.Items(s.Options) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
@@ -136,11 +145,13 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		case "language":
 			language, _ = scope.SettingText(d.Arg)
 		case "as":
-			list, ok := d.Arg.(*ast.NodeList)
-			if ok && len(list.Items) == 1 {
-				body, _ = scope.SettingText(list.Items[0])
-			} else {
-				body, _ = scope.SettingText(d.Arg)
+			items := []ast.Node{d.Arg}
+			if list, ok := d.Arg.(*ast.NodeList); ok {
+				items = list.Items
+			}
+			as = make([]string, len(items))
+			for i, n := range items {
+				as[i], _ = scope.SettingText(n)
 			}
 		case "strict":
 			text, _ := scope.SettingText(d.Arg)
@@ -152,7 +163,8 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 				continue
 			}
 			if table || !b.Options.MoreFunctions || !marksAggregate(d) {
-				return "", b.Unsupported(at, strings.ToUpper(d.Defname)+" of a function is", "")
+				what := strings.ToUpper(d.Defname) + " of a function is"
+				return "", nil, b.Unsupported(at, what, "")
 			}
 			aggregate = true
 		}
@@ -161,12 +173,12 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		f.Options = f.Options.With(catalog.OptionKind, string(catalog.AggregateFunction))
 	}
 	if language == "" && s.SQLBody == nil {
-		return "", b.Errorf(at, "42P13", "no language specified")
+		return "", nil, b.Errorf(at, "42P13", "no language specified")
 	}
-	if language != "" && strings.ToLower(language) != "sql" {
-		return "", b.noLanguage(language)
+	if language != "" && strings.ToLower(language) != "sql" && !b.isWasm(language) {
+		return "", nil, b.noLanguage(language)
 	}
-	return body, nil
+	return language, as, nil
 }
 
 func (b *Binder) noLanguage(name string) error {

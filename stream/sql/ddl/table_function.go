@@ -109,8 +109,8 @@ func (b *Binder) tableBody(f *catalog.Function, text string, tree ast.Node) erro
 	return nil
 }
 
-// RebindDefaults returns the table function f, which s defines, with its defaults bound again.
-// Nothing else of it is inlined.
+// RebindDefaults returns the function f, which s defines, with its defaults bound again. A table
+// function or a function in WebAssembly inlines nothing else.
 func (b *Binder) RebindDefaults(s *ast.CreateFunctionStmt, f catalog.Function) (
 	statement.Statement, error,
 ) {

@@ -77,6 +77,8 @@ func ScanOf(r *catalog.Relation) *plan.Scan {
 type PreProject struct {
 	Node   *plan.Project
 	have   ExprSet
+	below  *plan.Project // see shareTerms; nil if it is not needed
+	terms  ExprSet       // the columns that below adds
 	Fields []plan.Field
 }
 
@@ -87,6 +89,7 @@ func NewPreProject(in plan.Node) *PreProject {
 // Column adds e to the projection if necessary and returns its index. A column reference keeps its
 // own name.
 func (p *PreProject) Column(e expr.Expr, name string) int {
+	e = p.shareTerms(e)
 	i, isNew := p.have.Add(e)
 	if !isNew {
 		return i

@@ -9,6 +9,9 @@ import (
 
 // Options control how a statement is bound.
 type Options struct {
+	// LoadModules lets CREATE FUNCTION run WebAssembly, which it must do to give the function a body.
+	// It is set only where the statement is executed, and only for a role that may create one.
+	LoadModules bool
 	Features
 	// ParamTypes holds the declared types of $1, $2, ... Types that are missing or of kind Null are
 	// inferred.

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -131,6 +132,8 @@ type CreateFunction struct {
 	Info
 	Function *catalog.Function // without an ID: catalog.CreateFunction gives it
 	Replaces uint32            // id of the function that it replaces, 0: none
+	// Module is the code of a function in WebAssembly, which may not be in the catalog yet.
+	Module *blob.Blob
 	// Moves: it is ALTER FUNCTION, and Function is the one that it replaces under another name.
 	Moves bool
 	// Callers and Followers are the functions, and the plain views, tables and streams, that call the

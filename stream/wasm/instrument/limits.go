@@ -2,8 +2,8 @@ package instrument
 
 // Limits of a module. Rewrite refuses a module that exceeds one with 54000.
 const (
-	MaxModuleBytes = 1 << 20 // including custom sections
-	MaxCodeBytes   = 4 << 20 // all function bodies after instrumentation
+	MaxModuleBytes = 256 << 10 // including custom sections
+	MaxCodeBytes   = 1 << 20   // all function bodies after instrumentation
 	MaxTypes       = 1024
 	MaxFunctions   = 8192 // not counting the import
 	MaxGlobals     = 512

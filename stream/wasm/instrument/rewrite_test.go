@@ -91,7 +91,7 @@ var limits = []struct {
 		return code(w.Const(0) + "\x0e" + w.U(n) + repeat("\x00", n+1))
 	}},
 	{"bytes of instrumented code", instrument.MaxCodeBytes, func(n int) w.Module {
-		const each, enclosure = 18, 52 // bytes of an instrumented branch, and of the rest
+		const each, enclosure = 18, 51 // bytes of an instrumented branch, and of the rest
 		branches := (n - enclosure - 100) / each
 		nops := repeat("\x01", n-enclosure-branches*each)
 		return code(repeat(w.Const(0)+"\x0d\x00", branches) + nops)

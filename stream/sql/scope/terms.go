@@ -1,0 +1,45 @@
+package scope
+
+import (
+	"weir/stream/expr"
+	"weir/stream/fn/embedded"
+)
+
+// shareTerms makes the arguments of the sums of a WebAssembly aggregate share one call of its
+// module. If e is such an argument, the call moves to a projection below p, and the result reads
+// its column. Any other expression is returned unchanged.
+func (p *PreProject) shareTerms(e expr.Expr) expr.Expr {
+	terms, term := splitTerm(e)
+	if term == nil {
+		return e
+	}
+	if p.below == nil {
+		p.below = ProjectFirst(p.Node.Input, len(p.Fields))
+		p.Node.Input = p.below
+	}
+	i, isNew := p.terms.Add(terms)
+	if isNew {
+		p.below.Exprs, p.below.Names = append(p.below.Exprs, terms), append(p.below.Names, "terms")
+		p.below.Hide = append(p.below.Hide, false)
+	}
+	column := ColumnAt(len(p.Fields)+i, terms.Type())
+	return &expr.Call{Fn: term.Fn, Args: []expr.Expr{column, term.Args[1]}, T: term.T}
+}
+
+// splitTerm finds a call of embedded.Term below the guards of a FILTER, and returns its first
+// argument under the same guards.
+func splitTerm(e expr.Expr) (terms expr.Expr, term *expr.Call) {
+	switch e := e.(type) {
+	case *expr.Call:
+		if e.Fn == embedded.Term {
+			return e.Args[0], e
+		}
+	case *expr.Case:
+		if len(e.Thens) == 1 && e.Else == nil {
+			if terms, term = splitTerm(e.Thens[0]); term != nil {
+				return &expr.Case{Whens: e.Whens, Thens: []expr.Expr{terms}, T: terms.Type()}, term
+			}
+		}
+	}
+	return nil, nil
+}
