@@ -10,6 +10,9 @@
 // changes that state pays for restoring it, so neither the result nor the work of a call depends
 // on earlier calls. All types are safe for concurrent use, and none needs closing.
 //
+// The package is pure by the rules of internal/lint, with an exception for the interpreter. Package
+// stream/fn/embedded calls it from plans.
+//
 // Modules run on wazero's interpreter. Its translation takes linear time, which can be charged in
 // advance, and it is the same code on every platform. wazero's compiler runs faster, but needs
 // seconds for a function of a few kilobytes with many variables and basic blocks, and exists only

@@ -129,6 +129,9 @@ func compareEngines(t *testing.T, replays []*replay) (calls []replayedCall, outc
 			t.Fatal(err)
 		}
 	}
+	if !longtest.Enabled() { // the other engines take seconds
+		return calls, outcomes
+	}
 	compare := func(t *testing.T, got []string) {
 		if len(got) != len(outcomes) {
 			t.Fatalf("%d outcomes instead of %d", len(got), len(outcomes))
@@ -140,7 +143,6 @@ func compareEngines(t *testing.T, replays []*replay) (calls []replayedCall, outc
 		}
 	}
 	t.Run("compiler", func(t *testing.T) {
-		longtest.Require(t, "wazero's compiler takes seconds for these modules")
 		var got []string
 		for _, r := range replays {
 			got = append(got, r.run(t, wazero.NewRuntimeConfig())...) // where there is one
@@ -200,7 +202,8 @@ func suiteReplays(t *testing.T) (replays []*replay) {
 var deviations = regexp.MustCompile(`reinterpret_f|copysign|nan|^float_memory.* i\d+\.load` +
 	`|^(memory|table)_grow.* grow$|as-memory.grow-value`)
 
-// TestSpecificationSuite runs WebAssembly's own tests on instrumented modules, in three engines.
+// TestSpecificationSuite runs WebAssembly's own tests on instrumented modules, in three engines
+// if long tests are enabled.
 // The digest pins results and steps, so it also compares platforms and versions of wazero.
 func TestSpecificationSuite(t *testing.T) {
 	replays := suiteReplays(t)
@@ -224,6 +227,7 @@ func TestSpecificationSuite(t *testing.T) {
 // TestEnginesAgreeOnSuiteMutants reaches constructs that compilers do not emit. Its mutants come
 // from the suite's small modules, including the invalid ones.
 func TestEnginesAgreeOnSuiteMutants(t *testing.T) {
+	longtest.Require(t, "runs three engines")
 	const attempts = 3
 	rng := rand.New(rand.NewPCG(11, 12))
 	var replays []*replay

@@ -13,6 +13,7 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 
+	"weir/internal/longtest"
 	"weir/stream/value"
 	"weir/stream/wasm/instrument"
 	w "weir/stream/wasm/wasmtest"
@@ -160,6 +161,7 @@ func exportCalls(r *replay, info *instrument.Module, where string, rng *rand.Ran
 // TestEnginesAgreeOnMutants changes bytes of the examples. Each mutant that is accepted must
 // compile in every engine, and compute the same there.
 func TestEnginesAgreeOnMutants(t *testing.T) {
+	longtest.Require(t, "runs three engines")
 	rng := rand.New(rand.NewPCG(9, 10))
 	var replays []*replay
 	for _, language := range languages {

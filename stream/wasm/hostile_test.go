@@ -11,6 +11,7 @@ import (
 	"github.com/tetratelabs/wazero"
 
 	"weir/internal/cputime"
+	"weir/internal/longtest"
 	"weir/stream/value"
 	"weir/stream/wasm/instrument"
 	w "weir/stream/wasm/wasmtest"
@@ -182,6 +183,7 @@ func TestHostileCallsEnd(t *testing.T) {
 }
 
 func TestEnginesAgreeOnHostileCalls(t *testing.T) {
+	longtest.Require(t, "runs three engines")
 	var replays []*replay
 	for name, h := range hostileCalls() {
 		r, info := newReplay(h.module.Bytes(), 2000)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tetratelabs/wazero"
+
 	"weir/stream/value"
 	"weir/stream/wasm/instrument"
 	w "weir/stream/wasm/wasmtest"
@@ -44,11 +46,12 @@ func TestWorkLimitIsExact(t *testing.T) {
 			continue
 		}
 		code := h.module.Bytes()
-		m, loading, _ := Load(code, math.MaxInt64)
+		engine := wazero.NewRuntimeConfigInterpreter() // some exceed MaxLoadWork
+		m, loading, _ := load(code, maxLimit, engine)
 		f := mustBind(t, m, "f", int4)
 		_, calling, _ := f.Call(nil, math.MaxInt64)
 		for less, want := range []string{"", value.StateTooLarge} {
-			if _, _, err := Load(code, loading-int64(less)); stateOf(err) != want {
+			if _, _, err := load(code, loading-int64(less), engine); stateOf(err) != want {
 				t.Errorf("%s: loading with %d less: %v", name, less, err)
 			}
 			if _, _, err := f.Call(nil, calling-int64(less)); stateOf(err) != want {

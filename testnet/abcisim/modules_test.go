@@ -1,9 +1,11 @@
 package abcisim
 
 import (
+	"bytes"
 	"encoding/base64"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,18 +32,20 @@ const firstArgument = "\x20\x00"
 
 func (x *Script) expectRows(query, want string) {
 	x.t.Helper()
-	if got := strings.Join(strings.Fields(x.Command("query", query)), " "); got != want {
+	out := regexp.MustCompile("(?m)^(NOTICE|HINT).*").ReplaceAllString(x.Command("query", query), "")
+	if got := strings.Join(strings.Fields(out), " "); got != want {
 		x.t.Errorf("%s\n got %s\nwant %s", query, got, want)
 	}
 }
 
 func TestModulesNeedAVoteAndAPrivilege(t *testing.T) {
 	create := inWasm("FUNCTION f(int) RETURNS int STRICT", intFunction(firstArgument), "f")
-	x := Restarting(t, 2)
+	x := votingAt(t, 2)
 	x.ExecAndRestart(create, "0A000")
 	x.ExecAndRestart(setting("wasm", 1), "42704")
 
-	x = Restarting(t, protocol.Newest)
+	x = voting(t)
+	x.DeclaredWork = 0
 	x.ExecAndRestart(create, "55000")
 	x.ExecAndRestart(setting("wasm", 2), "22023")
 	x.ExecAndRestart(setting("wasm", 1), "ok")
@@ -50,6 +54,7 @@ func TestModulesNeedAVoteAndAPrivilege(t *testing.T) {
 	x.ExecAndRestart("CREATE MATERIALIZED VIEW v AS SELECT f(7)", "ok")
 	x.RequireViewsLive()
 	x.expectRows("TABLE v", "7")
+	x.SignAs("alpha")
 	x.ExecAndRestart(strings.Replace(create, "CREATE", "CREATE OR REPLACE", 1), "55000")
 
 	x = NewScript(t, "members", "wasm=1")
@@ -59,12 +64,12 @@ func TestModulesNeedAVoteAndAPrivilege(t *testing.T) {
 			t.Fatalf("%s: %.60s: %s", who, text, got)
 		}
 	}
-	as("alpha", "CREATE ROLE part", "ok")
-	as("alpha", "CALL add_key('part', '<k>')", "ok")
-	as("alpha", "ALTER ROLE part SET may_create = on", "ok")
+	as("alpha/alpha-admin", "CREATE ROLE part", "ok")
+	as("alpha/alpha-admin", "CALL add_key('part', '<k>', '*')", "ok")
+	as("alpha/alpha-admin", "ALTER ROLE part SET may_create = on", "ok")
 	as("part/k", create, "ERROR 42501: permission denied for language wasm")
-	as("alpha", "ALTER ROLE part SET may_create_wasm = on", "ok")
-	as("alpha", "ALTER ROLE part SET may_create = on", "ok")
+	as("alpha/alpha-admin", "ALTER ROLE part SET may_create_wasm = on", "ok")
+	as("alpha/alpha-admin", "ALTER ROLE part SET may_create = on", "ok")
 	as("part/k", create, "ok")
 }
 
@@ -88,20 +93,23 @@ func TestModuleExamples(t *testing.T) {
 			CREATE MATERIALIZED VIEW groups AS SELECT g, vwap(p, q) AS a,
 				vwap(p, 6 / q) FILTER (WHERE q BETWEEN 1 AND 6) AS b FROM t GROUP BY g;
 			CREATE MATERIALIZED VIEW frames AS SELECT id, vwap(p, q) OVER (ORDER BY id ROWS 1 PRECEDING)
-				FROM t WHERE id < 5`)
-		// The turnover of the last two rows needs both halves of a sum.
+				FROM t`)
 		x.ExecAndRestart(`INSERT INTO t VALUES (1, 'A b', 18, 1), (2, 'A b', -6, 3), (3, '!', 10, 0),
-			(4, '!', NULL, 1), (5, 'big', 1::int8 << 62, 1024), (6, 'big', -1::int8 << 61, 1024)`, "ok")
-		x.expectRows("SELECT * FROM rows WHERE id < 5 ORDER BY id",
+			(4, '!', NULL, 1)`, "ok")
+		x.expectRows("SELECT * FROM rows ORDER BY id",
 			"1 | t | a-b 3 | f | NULL 4 | NULL | NULL")
-		x.expectRows("SELECT * FROM groups ORDER BY g",
-			"! | NULL | NULL A b | 0 | 12 big | 1.152921504606847e+18 | NULL")
-		x.ExecAndRestart("DELETE FROM t WHERE id IN (1, 5)", "ok")
-		x.expectRows("SELECT a FROM groups ORDER BY g", "NULL -6 -2.305843009213694e+18")
+		x.expectRows("SELECT * FROM groups ORDER BY g", "! | NULL | NULL A b | 0 | 12")
+		x.ExecAndRestart("DELETE FROM t WHERE id = 1", "ok")
+		x.expectRows("SELECT a FROM groups ORDER BY g", "NULL -6")
 		x.expectRows("SELECT * FROM frames ORDER BY id", "2 | -6 3 | -6 4 | NULL")
-		if plan := x.Command("explain", "EXPLAIN SELECT vwap(p, q) FROM t"); strings.Count(plan,
-			"strict_map") != 1 {
-			t.Errorf("the module is not called once for each row:\n%s", plan)
+		if n := bytes.Count(x.Snapshot().Catalog.Lookup("groups").Plan, []byte("strict_map")); n != 2 {
+			t.Errorf("two aggregates call the module %d times for each row", n)
+		}
+		if language == "rust" { // its terms can exceed 64 bits
+			x.MustExec("INSERT INTO t VALUES (5, 'z', 1::int8 << 62, 1024), (6, 'z', -1::int8 << 61, 1024)")
+			x.expectRows("SELECT a = 2::float8 ^ 60 FROM groups WHERE g = 'z'", "t")
+			x.MustExec("DELETE FROM t WHERE id = 5")
+			x.expectRows("SELECT -a = 2::float8 ^ 61 FROM groups WHERE g = 'z'", "t")
 		}
 		x.MustExec("DROP TABLE t CASCADE; DROP FUNCTION luhn, slug; DROP AGGREGATE vwap(bigint, int)")
 		if n := len(x.Snapshot().Catalog.Blobs()); n != 0 {

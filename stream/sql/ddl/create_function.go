@@ -342,7 +342,7 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 		}
 	}
 	if b.Options.CompleteViews && len(st.Functions) > 0 {
-		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade, nil)
+		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade)
 	}
 	return st, nil
 }
@@ -369,7 +369,11 @@ func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 		if err != nil {
 			return nil, err
 		}
-		want.Args = append(want.Args, catalog.Argument{Type: value.Of(t.Kind)})
+		arg := catalog.Argument{Type: value.Of(t.Kind)}
+		if b.Options.MoreFunctions { // earlier versions cannot name a function that takes an array
+			arg.Type.Elem = t.Elem
+		}
+		want.Args = append(want.Args, arg)
 	}
 	f, named := in.FunctionLike(want), want.Signature()
 	if o.ArgsUnspecified {

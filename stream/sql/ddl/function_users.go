@@ -63,8 +63,13 @@ func (b *Binder) payOptions(options catalog.Options, times int) {
 }
 
 // dropFunctionUsers adds to st the functions and views that call the dropped functions. Without
-// cascade, any caller is an error. The relations in gone are dropped anyway.
-func (b *Binder) dropFunctionUsers(
+// cascade, any caller is an error.
+func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
+	return b.dropOtherUsers(st, cascade, nil)
+}
+
+// dropOtherUsers is dropFunctionUsers for a statement that drops the relations in gone anyway.
+func (b *Binder) dropOtherUsers(
 	st *statement.DropFunction, cascade bool, gone map[uint32]*catalog.Relation,
 ) error {
 	reject := func(user, hint string) error {

@@ -181,7 +181,7 @@ func (b *Binder) dropReaders(drop map[uint32]*catalog.Relation) ([]uint32, error
 		if len(st.Functions) == known {
 			return st.Functions, nil
 		}
-		if err := b.dropFunctionUsers(st, true, drop); err != nil {
+		if err := b.dropOtherUsers(st, true, drop); err != nil {
 			return nil, err
 		}
 		for _, id := range st.Relations {
