@@ -59,7 +59,8 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		SELECT mean(n) FROM rows(); \df`
 	before := psql(first, look)
 	for _, want := range []string{
-		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok", " 21\n", " 25\n",
+		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok",
+		" 21\n", " 25\n",
 	} {
 		if !strings.Contains(before, want) {
 			t.Errorf("%q is missing in\n%s", want, before)

@@ -41,7 +41,7 @@ var registries = map[string]registry{
 		func(n int, _ uint64) uint64 { return uint64(n) + 1 },
 	},
 	"rights on the network": {
-		"app/auth/rights.go", `(?s)\tCreate Rights = 1 << iota.*?\n\)`, `(?m)^\t[A-Z]()`,
+		"app/auth/rights.go", `(?s)\tCreate +Rights = 1 << iota.*?\n\)`, `(?m)^\t[A-Z]()`,
 		func(n int, _ uint64) uint64 { return 1 << n },
 	},
 	"leaves of the catalog":   {"stream/catalog/*.go", "", `LeafKind = (\w+)`, nil},

@@ -42,7 +42,7 @@ func (f *Function) Columns() (out []Argument) {
 	return out
 }
 
-// SetColumns makes f a table function with the given result columns, of which there is at least one.
+// SetColumns makes f a table function with the given result columns, at least one.
 func (f *Function) SetColumns(columns []Argument) {
 	b := canon.AppendUvarint(nil, uint64(len(columns)))
 	for _, c := range columns {

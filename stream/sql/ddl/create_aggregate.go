@@ -14,8 +14,8 @@ import (
 )
 
 // AggregateHint describes the form of CREATE AGGREGATE that is supported.
-const AggregateHint = "A state function cannot retract rows. Write an expression over aggregates: " +
-	"CREATE AGGREGATE f(x numeric) RETURNS numeric RETURN sum(x * x) / count(x)."
+const AggregateHint = "A state function cannot retract rows. Write an expression over " +
+	"aggregates: CREATE AGGREGATE f(x numeric) RETURNS numeric RETURN sum(x * x) / count(x)."
 
 // marksAggregate reports whether an option of CREATE FUNCTION is SET weir.kind TO 'aggregate'.
 // pg_dump writes an aggregate that way, since it knows only PostgreSQL's CREATE AGGREGATE.

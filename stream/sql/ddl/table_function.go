@@ -161,8 +161,8 @@ func (b *Binder) readers(is func(id uint32) bool) (out []*catalog.Function) {
 	return out
 }
 
-// dropReaders extends a DROP ... CASCADE to the table functions that read the relations in drop, and
-// to everything that depends on those. It returns the functions, and adds the views to drop.
+// dropReaders extends a DROP ... CASCADE to the table functions that read the relations in drop,
+// and to everything that depends on those. It returns the functions, and adds the views to drop.
 // Without CASCADE, package app/ddl refuses to leave such a function behind.
 func (b *Binder) dropReaders(drop map[uint32]*catalog.Relation) ([]uint32, error) {
 	dropped := func(id uint32) bool {
