@@ -23,6 +23,7 @@ type Call struct {
 	// the arguments, ascending with NULLs last, then by their row encoding.
 	OrderBy []Key
 	Type    value.Type // of the result
+	Meter   Meter      // nil: nothing is charged
 }
 
 // Fold computes an ordered function from the rows of a group: columns of the arguments, in order,

@@ -6,6 +6,8 @@
 //	Order        how the rows of a group stand in a run, for the two other families
 //	Fold         an ordered function of the rows of a group
 //	Accumulator  any call over any rows, one at a time: frames of window functions
+//	Smoother     ewma and holt_winters over the rows of a frame, in order
+//	Baseline     the rows of a frame against which anomaly scores the current one
 //
 // Three families:
 //

@@ -69,7 +69,11 @@ func NewLinear(c Call, in []value.Type) Linear {
 	if c.Arg >= 0 {
 		arg = in[c.Arg]
 	}
-	return s.make(arg)
+	l := s.make(arg)
+	if r, ok := l.(*regression); ok {
+		r.call = c
+	}
+	return l
 }
 
 // groupState is the state of one group.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"weir/stream/fn"
+	"weir/stream/fn/aggregates"
 	"weir/stream/fn/library"
 )
 
@@ -30,6 +31,15 @@ func TestDeclaredWork(t *testing.T) {
 			t.Errorf("%s\t%s\nbut version 2 has %q", id, got, listed[string(id)])
 		}
 		delete(listed, string(id))
+	}
+	for _, f := range aggregates.All() {
+		id, got := "aggregate "+f.Name, fmt.Sprintf("row=%d result=%d", f.Work.Row, f.Work.Result)
+		if f.Work != (aggregates.Work{}) {
+			if got != listed[id] {
+				t.Errorf("%s\t%s\nbut the specification has %q", id, got, listed[id])
+			}
+			delete(listed, id)
+		}
 	}
 	for id := range listed {
 		t.Errorf("%s is gone", id)

@@ -59,3 +59,30 @@ func (c *Context) Charge(work, bytes int64) {
 	}
 	c.Afford(0)
 }
+
+// AggregateMeter implements agg.Meter. It charges the step between Begin and End.
+type AggregateMeter struct {
+	ctx  *Context
+	held int64
+}
+
+// Begin directs the charges to a step.
+func (m *AggregateMeter) Begin(ctx *Context) { *m = AggregateMeter{ctx: ctx} }
+
+// End releases the memory that was charged.
+func (m *AggregateMeter) End() {
+	m.ctx.Held -= m.held
+	*m = AggregateMeter{}
+}
+
+// Compute implements agg.Meter.
+func (m *AggregateMeter) Compute(calls, bytes int64) {
+	c := m.ctx
+	if bytes > 0 {
+		m.held, c.Held = m.held+bytes, c.Held+bytes
+		c.Charge(0, bytes)
+	}
+	c.Tick()
+	c.Env.Meter.Calls(calls)
+	c.Afford(0)
+}

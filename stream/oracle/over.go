@@ -3,6 +3,7 @@ package oracle
 import (
 	"slices"
 
+	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -162,6 +163,10 @@ func (p *partition) away(c plan.OverCall, i, k int) int {
 func (p *partition) framed(c plan.OverCall, i int) (value.Datum, *value.Error) {
 	if negativeOffset(c.Frame.Start) || negativeOffset(c.Frame.End) {
 		return value.Datum{}, value.Errorf("22013", "frame offset must not be negative")
+	}
+	if f := c.Call.Func.Def(); c.Func == plan.OverAggregate && f.Forecast &&
+		f.Family == aggregates.Ordered {
+		return p.series(c, i)
 	}
 	var frame []Row
 	for k, r := range p.rows {

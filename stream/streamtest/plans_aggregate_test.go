@@ -25,6 +25,9 @@ var called = slices.DeleteFunc(aggregates.All(), func(f *aggregates.Function) bo
 // one comes last.
 func callFor(f *aggregates.Function, args ...value.Type) (library.AggregateCall, bool) {
 	call, err := library.FitAggregate(f, args)
+	if f.Unpacked != nil {
+		return call, false // only the binder makes the array; TestForecastsUnderChanges covers these
+	}
 	for _, a := range args {
 		json := f.ID == aggregates.JSONBAgg || f.ID == aggregates.JSONBObjectAgg
 		if json && (a.Kind >= value.Array || f.Two() && args[0].Kind == value.JSONB) {

@@ -14,6 +14,9 @@ func callSupported(c plan.AggCall, in []value.Type) bool {
 		c.Func == aggregates.Representative {
 		return true
 	}
+	if c.Func == aggregates.Linreg { // only the circuit accounts for the size of its state
+		return false
+	}
 	// Leave it to the circuit to choose among equal values with different representations.
 	return c.Func.Def().Family == aggregates.Additive &&
 		!(c.Distinct && c.Arg >= 0 && (c.Extra >= 0 || operator.Variable(in[c.Arg])))

@@ -40,6 +40,16 @@ type Function struct {
 	// Mergeable is set if applying the function to its own partial results yields the result over all
 	// rows.
 	Mergeable bool
+	// Forecast is set for the functions of the feature Forecasts. Users may define functions with
+	// their names, so Forecast finds them and ByName does not.
+	Forecast bool
+	// Recurrence is set if the function is exponential smoothing, which reads a window frame in the
+	// order of the partition.
+	Recurrence bool
+	// Unpacked, if set, are the overloads in SQL. The binder packs their arguments after the first
+	// into the array of float8 that Forms has.
+	Unpacked []Form
+	Work     Work
 	// Naive is the reference implementation, which the oracle and proof verification use. It shares no
 	// code with the incremental implementation in package agg. Except for count, rows is never empty.
 	Naive func(c Call, rows []Input) (value.Datum, *value.Error)
@@ -50,6 +60,15 @@ type Form struct {
 	Args   []value.Kind
 	Result value.Kind // Any means the type of the argument (for WITHIN GROUP, the ordered one)
 	Array  bool       // the result is an array of the argument's type
+	// Variadic is set if the last argument may be repeated. Only Unpacked has such forms.
+	Variadic bool
+}
+
+// Work declares the cost of a function beyond that of its rows and state, in calls of a scalar
+// function that declares none. For linreg it is the cost of each of its sums.
+type Work struct {
+	Row    int64 // adding or removing a row
+	Result int64 // computing a result
 }
 
 // Any matches every type.
@@ -104,8 +123,22 @@ func declare(f Function) ID {
 	return f.ID
 }
 
-// ByName returns the function with the given SQL name, or nil if there is none.
-func ByName(name string) *Function { return names[name] }
+// ByName returns the function with the given SQL name, or nil if there is none. The name is
+// reserved: no user-defined function can have it.
+func ByName(name string) *Function {
+	if f := names[name]; f != nil && !f.Forecast {
+		return f
+	}
+	return nil
+}
+
+// Forecast returns the forecasting function with the given SQL name, or nil if there is none.
+func Forecast(name string) *Function {
+	if f := names[name]; f != nil && f.Forecast {
+		return f
+	}
+	return nil
+}
 
 // All returns all functions in order of ID.
 func All() []*Function {

@@ -37,4 +37,8 @@ const (
 	MaxBy          ID = 31
 	Skewness       ID = 32
 	TimeWeighted   ID = 34
+	Linreg         ID = 35
+	EWMA           ID = 36
+	HoltWinters    ID = 37
+	Anomaly        ID = 38
 )

@@ -1,6 +1,8 @@
 package library
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"weir/stream/fn/aggregates"
@@ -16,7 +18,7 @@ func AggregateNamed(name string) *aggregates.Function {
 	if name == ApproxCount {
 		name = "count"
 	}
-	return aggregates.ByName(name)
+	return cmp.Or(aggregates.ByName(name), aggregates.Forecast(name))
 }
 
 // AggregateCall is the result of resolving a call of an aggregate function.
@@ -44,6 +46,27 @@ func ResolveAggregate(name string, args []value.Type) (AggregateCall, *value.Err
 // FitAggregate is like ResolveAggregate for a function that has already been looked up.
 func FitAggregate(f *aggregates.Function, args []value.Type) (AggregateCall, *value.Error) {
 	return resolveAggregate(f, f.Name, args)
+}
+
+// FitUnpacked is like FitAggregate for the arguments as they are written in SQL, before the binder
+// packs them.
+func FitUnpacked(f *aggregates.Function, args []value.Type) (AggregateCall, *value.Error) {
+	written := *f
+	written.Forms = slices.Clone(writtenForms(f))
+	for i := range written.Forms {
+		if form := &written.Forms[i]; form.Variadic && len(args) > len(form.Args) {
+			last := form.Args[len(form.Args)-1:]
+			form.Args = slices.Concat(form.Args, slices.Repeat(last, len(args)-len(form.Args)))
+		}
+	}
+	return FitAggregate(&written, args)
+}
+
+func writtenForms(f *aggregates.Function) []aggregates.Form {
+	if f.Unpacked != nil {
+		return f.Unpacked
+	}
+	return f.Forms
 }
 
 func resolveAggregate(

@@ -105,7 +105,7 @@ func aggregatesAndWindows() []Function {
 			continue
 		}
 		entry := Function{Name: f.Name, Kind: Aggregate, About: f.About}
-		for _, form := range f.Forms {
+		for _, form := range writtenForms(f) {
 			s := aggregateForm(form)
 			s.Ordered = f.WithinGroup
 			entry.Forms = append(entry.Forms, s)
@@ -135,9 +135,9 @@ func aggregatesAndWindows() []Function {
 // aggregateForm converts an aggregate's form to a Signature, in which the kind Null stands for any
 // type.
 func aggregateForm(f aggregates.Form) Signature {
-	s := Signature{Result: value.Of(f.Result)}
+	s := Signature{Result: value.Of(f.Result), Variadic: f.Variadic}
 	if f.Array {
-		s.Result = value.Type{Kind: value.Array}
+		s.Result = value.Type{Kind: value.Array, Elem: f.Args[0]}
 	}
 	for _, a := range f.Args {
 		s.Args = append(s.Args, value.Of(a))

@@ -26,7 +26,7 @@ type Accumulator interface {
 }
 
 // Keeper is an Accumulator whose state can stand beside a row, so that a running aggregate goes
-// on from there. Equal multisets of rows give equal bytes.
+// on from there. Equal sequences of rows give equal bytes.
 type Keeper interface {
 	Accumulator
 	Append(dst []byte) []byte
@@ -46,6 +46,10 @@ func NewAccumulator(c Call, in []value.Type) Accumulator {
 		}
 	case aggregates.Min, aggregates.Max:
 		return &extremeFold{call: c, t: in[c.Arg]}
+	case aggregates.EWMA, aggregates.HoltWinters:
+		return agg.NewSmoother(c.Call)
+	case aggregates.Anomaly:
+		return agg.NewBaseline(c.Call)
 	}
 	return agg.NewAccumulator(c.Call, in)
 }

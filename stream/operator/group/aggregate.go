@@ -2,6 +2,7 @@ package group
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"weir/stream/agg"
 	"weir/stream/batch"
@@ -50,6 +51,7 @@ type Aggregate struct {
 	table   operator.LocalTable
 	local   []int64 // rows per local group
 	now     scratch
+	meter   operator.AggregateMeter
 }
 
 // scratch is memory that a step reuses, and the row count of the group in hand.
@@ -66,7 +68,7 @@ type scratch struct {
 func NewAggregate(op int, in []value.Type, groupBy []int, first int, appendOnly bool,
 	calls []Call,
 ) *Aggregate {
-	a := &Aggregate{op: op, in: in, groupBy: groupBy, calls: calls}
+	a := &Aggregate{op: op, in: in, groupBy: groupBy, calls: slices.Clone(calls)}
 	if first >= 0 {
 		a.order = append(a.order, first)
 	}
@@ -76,8 +78,9 @@ func NewAggregate(op int, in []value.Type, groupBy []int, first int, appendOnly 
 			a.order = append(a.order, i)
 		}
 	}
-	for _, c := range calls {
+	for i, c := range calls {
 		a.types = append(a.types, c.Type)
+		a.calls[i].Meter = &a.meter
 	}
 	a.assignStates(appendOnly)
 	return a
@@ -113,6 +116,8 @@ func (a *Aggregate) Step(ctx *operator.Context, in []operator.Delta) operator.De
 }
 
 func (a *Aggregate) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
+	a.meter.Begin(ctx)
+	defer a.meter.End()
 	cols := make([]*value.Vec, len(a.order))
 	for i, p := range a.order {
 		cols[i] = b.Cols[a.groupBy[p]]

@@ -122,8 +122,8 @@ func (c *OverCall) framed() bool { return c.Func == OverAggregate || c.Func >= O
 // partition to the current row, and its state can be kept.
 func (c *OverCall) keeper(in []value.Type) group.Keeper {
 	f := c.Frame
-	if !c.framed() || f.Start.Kind != plan.UnboundedPreceding || f.End.Kind != plan.CurrentRow ||
-		f.Exclude != plan.ExcludeNone {
+	toCurrent := f.End.Kind == plan.CurrentRow && f.Exclude == plan.ExcludeNone
+	if !c.framed() || f.Start.Kind != plan.UnboundedPreceding || !toCurrent && !c.endsBeforeRow() {
 		return nil
 	}
 	if c.IgnoreNulls && (c.Func == OverFirst || c.Func == OverLast) {
@@ -139,6 +139,18 @@ func (c *OverCall) keeper(in []value.Type) group.Keeper {
 		return k
 	}
 	return nil
+}
+
+// endsBeforeRow reports whether the call is of a forecasting function and its frame ends with the
+// previous row, as when a forecast is compared with the value that came. Such a call can be running
+// too. For other functions that would change the stored state of existing views.
+func (c *OverCall) endsBeforeRow() bool {
+	f := &c.Frame
+	if c.Func != OverAggregate || !c.Agg.Func.Def().Forecast || f.Mode != plan.FrameRows {
+		return false
+	}
+	return f.End.Kind == plan.CurrentRow && f.Exclude == plan.ExcludeRow ||
+		f.End.Kind == plan.Preceding && f.End.Offset.I == 1 && f.Exclude == plan.ExcludeNone
 }
 
 // Spec returns what the operator was made from.

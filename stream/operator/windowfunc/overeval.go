@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 
+	"weir/stream/agg"
 	"weir/stream/operator"
 	"weir/stream/operator/group"
 	"weir/stream/plan"
@@ -36,10 +37,11 @@ func (v *overEval) init() {
 	v.vals = make([][]value.Datum, len(calls))
 	v.folds = make([]group.Accumulator, len(calls))
 	v.keepers = make([]group.Keeper, len(calls))
-	for c := range calls {
-		v.keepers[c] = calls[c].keeper(v.w.o.spec.Types)
-		if calls[c].Func == OverAggregate {
-			v.folds[c] = group.NewAccumulator(calls[c].Agg, v.w.o.spec.Types)
+	for c, call := range calls {
+		call.Agg.Meter = &v.w.meter
+		v.keepers[c] = call.keeper(v.w.o.spec.Types)
+		if call.Func == OverAggregate {
+			v.folds[c] = group.NewAccumulator(call.Agg, v.w.o.spec.Types)
 		}
 	}
 }
@@ -153,8 +155,13 @@ func (v *overEval) identical(i int, o *overEval, k int) bool {
 	return true
 }
 
-// set records the result of an accumulator.
-func (v *overEval) set(i, c int, f group.Accumulator) {
+// set records the result of an accumulator. own says whether the result's row is among its rows.
+func (v *overEval) set(i, c int, f group.Accumulator, own bool) {
+	if b, ok := f.(*agg.Baseline); ok {
+		row := v.row(v.lo + i)
+		v.vals[c][i] = b.Score(v.w.rows.Cols, row, own)
+		return
+	}
 	d, err := f.Result()
 	if err != nil {
 		v.fail(i, c, err)
@@ -181,7 +188,8 @@ func (v *overEval) runAggregate(c int) {
 				return true
 			})
 		}
-		v.set(i-v.lo, c, s.f)
+		excluded := call.Frame.Exclude == plan.ExcludeRow || call.Frame.Exclude == plan.ExcludeGroup
+		v.set(i-v.lo, c, s.f, from <= i && i < to && !excluded)
 	}
 }
 

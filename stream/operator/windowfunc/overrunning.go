@@ -82,9 +82,12 @@ func (v *overEval) running(unit int) {
 			continue
 		}
 		if k := v.keepers[c]; k != nil {
-			row := v.row(unit)
-			if k.Add(v.w.rows.Cols, row); call.Frame.Mode == plan.FrameRows {
-				v.set(unit-v.lo, c, k)
+			row, before := v.row(unit), call.endsBeforeRow()
+			if before {
+				v.set(unit-v.lo, c, k, false)
+			}
+			if k.Add(v.w.rows.Cols, row); call.Frame.Mode == plan.FrameRows && !before {
+				v.set(unit-v.lo, c, k, true)
 			}
 		}
 	}
@@ -98,7 +101,7 @@ func (v *overEval) settle(from, to int) {
 			continue
 		}
 		for i := from; i < to; i++ {
-			v.set(i-v.lo, c, k)
+			v.set(i-v.lo, c, k, true)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 // overWalk reads regions of an Over and collects writes and output of a step.
 type overWalk struct {
 	ctx    *operator.Context
+	meter  operator.AggregateMeter // window functions charge it no memory, so it needs no End
 	o      *Over
 	l      *laid
 	v      state.Version // before the step
@@ -55,6 +56,7 @@ func newOverWalk(ctx *operator.Context, o *Over, l *laid) *overWalk {
 		writes: make([]state.Change, 0, n), arena: make([]byte, 0, 16*n),
 		from: make([]int32, 0, n), weights: make([]int64, 0, n),
 	}
+	w.meter.Begin(ctx)
 	for _, c := range o.spec.Calls {
 		w.made = append(w.made, value.NewVec(c.Type, n))
 	}

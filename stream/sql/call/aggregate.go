@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/expression"
@@ -135,6 +136,10 @@ func (b *Binder) aggregateArgs(
 	order, err := b.orderExprs(f.AggOrder, inner)
 	if err != nil {
 		return err
+	}
+	if def := aggregates.Forecast(call.Name); def != nil {
+		call.Order = order
+		return b.forecastArgs(call, f, def, args)
 	}
 	fn := scope.CalledName(f)
 	if b.JSONName(f) == "" && (fn == "jsonb_agg" || fn == "jsonb_object_agg") {

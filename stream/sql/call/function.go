@@ -40,7 +40,7 @@ func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Context) (scope.Scalar,
 		}
 		return b.Expr(e, c)
 	}
-	if b.IsAggregate(name) {
+	if b.callsAggregate(f, name) {
 		return b.aggregate(f, name, c)
 	}
 	if windows.ByName(name) != nil {

@@ -23,7 +23,7 @@ func (b *Binder) overCall(
 	}
 	rule := windows.ByName(name)
 	switch {
-	case rule == nil && !b.IsAggregate(name):
+	case rule == nil && !b.callsAggregate(f, name):
 		return scope.Scalar{}, b.Errorf(at, scope.StateWrongObject,
 			"OVER specified, but %s is not a window function nor an aggregate function", name)
 	case c.Windows == nil:
@@ -44,6 +44,9 @@ func (b *Binder) overCall(
 		err = b.windowFunction(&call, f, rule, inner)
 	} else {
 		err = b.overAggregate(&call, f, inner)
+		if err == nil && library.AggregateNamed(name).Recurrence && len(w.Order) == 0 {
+			err = b.needsOrder(at, name)
+		}
 		if !b.Options.Former && err == nil && library.AggregateNamed(name).OrderSensitive {
 			call.Agg.Order = w.Order // the rows of a frame are in window order
 		}

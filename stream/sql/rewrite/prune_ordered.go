@@ -146,7 +146,8 @@ func overColumns(c plan.OverCall, visit func(col int)) {
 // the order of the window.
 func ordersPeers(c plan.OverCall) bool {
 	if c.Func == plan.OverAggregate {
-		return c.Call.Func.Def().OrderSensitive || c.Frame.Mode == plan.FrameRows
+		f := c.Call.Func.Def()
+		return f.OrderSensitive || f.Recurrence || c.Frame.Mode == plan.FrameRows
 	}
 	return !c.Func.Def().ByRank
 }

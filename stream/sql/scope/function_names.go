@@ -17,10 +17,19 @@ func (b *Binder) IsSet(f *ast.FuncCall) bool {
 	return library.IsSet(CalledName(f))
 }
 
-// IsAggregate reports whether name is an aggregate function.
+// IsAggregate reports whether name is an aggregate function whose name is reserved.
 func (b *Binder) IsAggregate(name string) bool {
 	f := library.AggregateNamed(name)
-	return f != nil && !(f.Later && b.Options.Former)
+	return f != nil && !f.Forecast && !(f.Later && b.Options.Former)
+}
+
+// NamesUserFunction reports whether an unqualified name refers to user-defined functions. A stored
+// query that called none of that name ignores those that were created since.
+func (b *Binder) NamesUserFunction(name string) bool {
+	if b.Options.Bindings != nil {
+		return len(b.recorded(catalog.ClassFunction, "", name)) > 0
+	}
+	return len(b.Overloads(b.Catalog, name)) > 0
 }
 
 // Overloads returns the functions in cat with the given name, and records the schemas searched in

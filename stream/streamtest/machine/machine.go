@@ -34,8 +34,12 @@ type Machine struct {
 	Reads   Reads
 	// Now is block time: microseconds since 1970-01-01 UTC.
 	Now int64
-	Eng *engine.Engine
-	Cat *catalog.Catalog
+	// Features are those with which statements are bound.
+	Features sql.Features
+	// CallWork is that of each step; 0: calls are not counted.
+	CallWork int64
+	Eng      *engine.Engine
+	Cat      *catalog.Catalog
 
 	store  Store
 	stores map[*state.Runs]*stored // of operators, if Leaving
@@ -67,7 +71,7 @@ func (m *Machine) Exec(text string) error {
 		return err
 	}
 	for _, raw := range raws {
-		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r", PlanCodec: 2})
+		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r", PlanCodec: 2, Features: m.Features})
 		if err != nil {
 			return err
 		}
@@ -132,7 +136,7 @@ type Input struct {
 func (m *Machine) Step(in map[string]Input) (*engine.Result, error) {
 	m.height++
 	seg := engine.Segment{
-		Height: m.height, BlockTime: m.Now, Relations: m.store,
+		Height: m.height, BlockTime: m.Now, Relations: m.store, CallWork: m.CallWork,
 		Deltas: map[uint32][]*batch.Batch{}, Watermarks: map[uint32][]int64{},
 	}
 	for _, name := range slices.Sorted(maps.Keys(in)) {
@@ -200,7 +204,7 @@ func (m *Machine) Bind(query string) (plan.Node, error) {
 	if len(raws) != 1 {
 		return nil, fmt.Errorf("machine: %d statements for a query", len(raws))
 	}
-	st, err := sql.Bind(raws[0], m.Cat, sql.Options{Role: "r"})
+	st, err := sql.Bind(raws[0], m.Cat, sql.Options{Role: "r", Features: m.Features})
 	if err != nil {
 		return nil, err
 	}
