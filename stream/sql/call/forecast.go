@@ -90,11 +90,12 @@ func (b *Binder) needsOrder(at int, name string) error {
 }
 
 // checkSmoothing validates the parameters that are constants, so that a view is rejected when it is
-// created instead of failing for every row.
+// created instead of failing for every row. It skips NULL, which also stands for the parameters of
+// a statement that is only being prepared.
 func (b *Binder) checkSmoothing(params []scope.Scalar) error {
 	valid := slices.Repeat([]value.Datum{value.NewFloat(value.Float8, 1)}, len(params))
 	for i, p := range params {
-		if d, ok := b.ConstantOf(p.Expr); ok {
+		if d, ok := b.ConstantOf(p.Expr); ok && !d.IsNull() {
 			valid[i] = d
 			if _, err := aggregates.SmoothingOf(valid); err != nil {
 				return b.Errorf(p.At, err.SQLState, "%s", err.Msg)
