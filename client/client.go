@@ -276,13 +276,17 @@ func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]
 		return nil, fmt.Errorf("no answer from %s: %w", node, errors.Unwrap(err))
 	}
 	defer res.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	limit := maxAnswer
+	if strings.HasPrefix(path, api.PathWhy) {
+		limit = maxLineage
+	}
+	answer, err := io.ReadAll(io.LimitReader(res.Body, int64(limit)+1))
 	if err != nil {
 		c.next.CompareAndSwap(at, at+1)
 		return nil, fmt.Errorf("read the answer of %s: %w", node, err)
 	}
-	if len(answer) > maxAnswer {
-		return nil, fmt.Errorf("the answer of %s is longer than %d bytes", node, maxAnswer)
+	if len(answer) > limit {
+		return nil, fmt.Errorf("the answer of %s is longer than %d bytes", node, limit)
 	}
 	if res.StatusCode == http.StatusOK {
 		return answer, nil

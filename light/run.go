@@ -116,9 +116,10 @@ func Run(ctx context.Context, o Options) error {
 	}
 	if o.PG != nil {
 		srv := pgwire.New(pgwire.Config{
-			Backend: commands.Backend{Backend: &subscribe.Backend{
-				Sessions: sessions, Source: feedSource{l}, Stopping: ctx,
-			}},
+			Backend: commands.Backend{
+				Backend: &subscribe.Backend{Sessions: sessions, Source: feedSource{l}, Stopping: ctx},
+				Trace:   l.newHTTPBackend(sessions).explainRow,
+			},
 			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
 		})
 		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })

@@ -16,7 +16,7 @@ import (
 // wire returns the backend for PostgreSQL connections: sessions, wrapped in the layers for
 // subscriptions, logical replication and session-local commands.
 func (n *assembly) wire(stopping context.Context) pgwire.Backend {
-	return commands.Backend{Backend: &replication.Backend{
+	return commands.Backend{Trace: n.backend().explainRow, Backend: &replication.Backend{
 		Backend: &subscribe.Backend{
 			Sessions: n.sessions, Source: n.meteredSource(monitor.PostgreSQL), Stopping: stopping,
 		},

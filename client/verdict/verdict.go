@@ -45,6 +45,9 @@ type Verdict struct {
 	// Consistency is set instead of SQL and Answer for a consistency proof. It describes what is
 	// proven about the stream.
 	Consistency []string `json:"consistency,omitempty"`
+	// Lineage is set if the file also proves the input rows behind the answer. Its Checked says what
+	// was verified about them, and ReliedOn what was not.
+	Lineage *api.Lineage `json:"lineage,omitempty"`
 }
 
 // Header identifies a block header and its network.
@@ -137,6 +140,11 @@ func render(rep *verify.Report) *Verdict {
 	for _, name := range settings.Changed() {
 		v.ReliedOn = append(v.ReliedOn,
 			"The query is computed and shown with "+name+" = '"+settings.Get(name)+"'.")
+	}
+	if rep.Lineage != nil {
+		v.Lineage = ProvenLineage(rep, settings)
+		v.ReliedOn = append(v.ReliedOn, lineageAssumptions(rep.Lineage)...)
+		v.Warnings = append(v.Warnings, v.Lineage.Notices...)
 	}
 	v.Answer = api.Result{Height: rep.Height, Rows: make([][]*string, len(rep.Answer.Rows))}
 	for _, c := range rep.Answer.Columns {

@@ -37,13 +37,14 @@ const (
 	FormatMore    = 128 // a second byte follows, with the kinds below
 
 	FormatFunctions = 1 << 8  // it has the functions of the catalog that the text calls
+	FormatLineage   = 1 << 10 // it has the input rows behind the answer
 	FormatBlobs     = 1 << 9  // it has the models and modules that are evaluated
 	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
-	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatBelow
+	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -85,6 +86,8 @@ type Evidence struct {
 	// Below are materialized views that those in Relations read, directly or not, ascending by id.
 	// They prove how many failed rows are missing.
 	Below []Relation
+	// Lineage has the rows from which the rows of the answer can be recomputed. It is usually nil.
+	Lineage *LineageProof
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
 	Keys      bool
@@ -151,7 +154,7 @@ func Build(e *Evidence) ([]byte, error) {
 		return nil, err
 	}
 	b = e.appendBlobs(e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views)))
-	b = e.Chain.Append(appendViews(b, e.Below))
+	b = e.Chain.Append(e.Lineage.append(appendViews(b, e.Below)))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -171,6 +174,9 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	}
 	if len(e.Overloads) > 0 {
 		more |= FormatFunctions >> 8
+	}
+	if e.Lineage != nil {
+		more |= FormatLineage >> 8
 	}
 	if len(e.Below) > 0 {
 		more |= FormatBelow >> 8
@@ -225,6 +231,9 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	if format&FormatBelow != 0 {
 		e.Below = decodeViews(r, MaxBelow)
+	}
+	if format&FormatLineage != 0 {
+		e.Lineage = decodeLineage(r)
 	}
 	e.Chain = comet.DecodeChain(r)
 	if r.Err() == nil && e.Chain.Long() != (format&FormatLong != 0) {

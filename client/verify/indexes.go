@@ -231,7 +231,7 @@ func End(p *access.Path, def *catalog.Relation, each func(visit func(key, value 
 	if first == nil {
 		return p.Hi, nil
 	}
-	decode, err := entryDecoder(def)
+	decode, err := EntryDecoder(def)
 	if err != nil {
 		return nil, err
 	}

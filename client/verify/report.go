@@ -78,6 +78,8 @@ type Report struct {
 	Schemas []*catalog.Schema
 	Missing []catalog.Name
 	Indexes []*catalog.Index // that rows were read through
+	// Lineage is set if the file also proves the input rows behind the answer.
+	Lineage *Lineage
 	Relied  []comet.Relied
 	// Witnesses are keys with valid cosignatures; only a reader who knows a key learns from it.
 	Witnesses []comet.Hash

@@ -81,6 +81,11 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, refusal.New(refusal.Evaluation, "the query fails on the proven rows: %v", err)
 	}
 	rep.Answer = *answer
+	if e.Lineage != nil {
+		if rep.Lineage, err = e.lineage(appHash, node, rows); err != nil {
+			return nil, err
+		}
+	}
 	if err := e.reportBlobs(l, node, rep); err != nil {
 		return nil, err
 	}
@@ -337,7 +342,7 @@ func appendRows(
 	dst []oracle.Row, seen map[string]bool, entries []proof.Entry, def *catalog.Relation,
 	path *access.Path,
 ) ([]oracle.Row, error) {
-	decode, err := entryDecoder(def)
+	decode, err := EntryDecoder(def)
 	if err != nil {
 		return nil, refusal.New(refusal.Row, "relation %d %q has an invalid definition: %v",
 			def.ID, def.Name, err)
@@ -371,9 +376,9 @@ func appendRows(
 	return dst, nil
 }
 
-// entryDecoder reads the entries of a stored relation. Those of a table and
+// EntryDecoder reads the entries of a stored relation. Those of a table and
 // its history may be of older schema versions.
-func entryDecoder(def *catalog.Relation) (
+func EntryDecoder(def *catalog.Relation) (
 	func([]byte) (uint64, []value.Datum, error), error,
 ) {
 	types, since, fill := def.Growth()

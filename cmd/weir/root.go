@@ -85,7 +85,7 @@ func (sh *shell) root() *cobra.Command {
 	root.AddCommand(
 		sh.demoCommand(), sh.devCommand(), sh.initCommand(), sh.startCommand(),
 		sh.statusCommand(), sh.testnetCommand(), sh.keysCommand(), sh.sqlCommand(),
-		sh.exportCommand(), sh.proveCommand(), sh.verifyCommand(), sh.reportCommand(),
+		sh.exportCommand(), sh.proveCommand(), sh.whyCommand(), sh.verifyCommand(), sh.reportCommand(),
 		sh.benchCommand(),
 		sh.backupCommand(), sh.restoreCommand(), sh.versionCommand(), sh.fsckCommand(),
 		sh.diffStateCommand(), sh.rollbackCommand(), sh.blockCommand(),

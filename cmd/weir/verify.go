@@ -175,6 +175,10 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 		fmt.Fprintf(sh.out, "%s\n\n", term.Printable(v.SQL))
 		printResult(sh.out, &v.Answer)
 	}
+	if v.Lineage != nil {
+		fmt.Fprintln(sh.out)
+		sh.printLineage(v.Lineage)
+	}
 	if v.Errors > 0 {
 		fmt.Fprintf(sh.out, "%d rows that raised errors are in error relations, not in the answer\n",
 			v.Errors)

@@ -43,7 +43,7 @@ var openTables = []string{
 // scopedRoutes are the routes that check the caller's access relation by relation. Only these, and
 // the open routes, accept a token that is limited to certain relations.
 var scopedRoutes = []string{
-	api.PathQuery, api.PathProve, api.PathChanges, api.PathTickets, api.PathRanges,
+	api.PathQuery, api.PathProve, api.PathWhy, api.PathChanges, api.PathTickets, api.PathRanges,
 }
 
 // Handler authenticates each request and stores its Caller in the request's context.

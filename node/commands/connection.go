@@ -14,7 +14,10 @@ import (
 )
 
 // Backend wraps another backend and adds this package's statements to its sessions.
-type Backend struct{ pgwire.Backend }
+type Backend struct {
+	pgwire.Backend
+	Trace Trace // answers EXPLAIN ROW
+}
 
 // NewSession implements pgwire.Backend.
 func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire.Session, error) {
@@ -23,7 +26,7 @@ func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire
 		return nil, err
 	}
 	in := s.(inner)
-	return &connection{inner: in, host: in.Host(), names: pgwire.ConnectionOf(ctx)}, nil
+	return &connection{inner: in, host: in.Host(), names: pgwire.ConnectionOf(ctx), trace: b.Trace}, nil
 }
 
 // inner is the wrapped session.
@@ -41,6 +44,7 @@ type connection struct {
 	inner
 	host  session.Host
 	names *pgwire.Connection
+	trace Trace
 }
 
 var (
@@ -99,6 +103,8 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 	case r.Word("execute", "statement", "set"): // the session parses it
 	case r.Word("execute"):
 		return s.execute(r)
+	case r.Word("explain", "row"):
+		return s.explainRow(r)
 	case r.Word("explain"):
 		return s.explain(r)
 	case r.Word("deallocate"):

@@ -1,6 +1,6 @@
 // Package commands implements the PostgreSQL statements that affect only a session and its node,
 // and that validators never parse: PREPARE, EXECUTE and DEALLOCATE, cursors over queries, LISTEN
-// and NOTIFY, DISCARD ALL, LOCK TABLE and CREATE EXTENSION.
+// and NOTIFY, DISCARD ALL, LOCK TABLE, CREATE EXTENSION and EXPLAIN ROW.
 //
 // Backend wraps another pgwire.Backend. It splits a query string into statements, handles those
 // listed above, and passes all others to the inner session. The inner session also runs the queries

@@ -43,6 +43,14 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 	file []byte, err error,
 ) {
 	defer app.Recover(&err)
+	file, err = p.prove(ctx, snap, st, text, nil)
+	return file, tooLarge(err)
+}
+
+// prove is Prove for a file that may also have a lineage.
+func (p *Prover) prove(
+	ctx context.Context, snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
+) ([]byte, error) {
 	if st.Collates {
 		return nil, &api.Error{
 			SQLState: "0A000", Message: "a query with a language-specific collation cannot be proven",
@@ -57,8 +65,9 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 	}
 	e, err := Of(snap, st, text)
 	if err != nil {
-		return nil, tooLarge(err)
+		return nil, err
 	}
+	e.Lineage = l
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
 	if err := p.Heights.Reach(ctx, snap.Height()+1); err != nil {
 		return nil, fmt.Errorf("waiting for the header that signs height %d: %w",
@@ -67,8 +76,7 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 	if e.Chain, err = p.chainFromGenesis(snap.Height() + 1); err != nil {
 		return nil, err
 	}
-	file, err = verify.Build(e)
-	return file, tooLarge(err)
+	return verify.Build(e)
 }
 
 // tooLarge converts an error about an oversized proof file into one with a hint for the client.

@@ -82,6 +82,9 @@ func New(b Backend, o Options) *Server {
 	if from, ok := b.(Headers); ok {
 		s.routes = append(s.routes, Route{"GET " + api.PathHeaders, headers(from)})
 	}
+	if from, ok := b.(Tracer); ok {
+		s.routes = append(s.routes, Route{"POST " + api.PathWhy, s.why(from)})
+	}
 	mux := http.NewServeMux()
 	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))

@@ -36,12 +36,17 @@ func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Dat
 			return nil, err
 		}
 		if st := queryOf(b.stmt); st != nil && !b.system {
-			return &Query{Select: st, State: b.state}, b.state.MayRead(s.role, st.Plan)
+			return &Query{Select: st, State: b.state, args: args, role: s.role},
+				b.state.MayRead(s.role, st.Plan)
 		}
 	}
-	return nil, &pgwire.Error{
-		SQLState: "0A000", Message: "only queries over stored relations can be followed",
-	}
+	return nil, ErrNotStoredQuery
+}
+
+// ErrNotStoredQuery is the error of Host.Bound for any other statement than a query over the
+// network's relations.
+var ErrNotStoredQuery error = &pgwire.Error{
+	SQLState: "0A000", Message: "only queries over stored relations can be followed",
 }
 
 // Run implements Host. It does not log slow statements, because these statements may wait for

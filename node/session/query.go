@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -18,7 +19,11 @@ type Query struct {
 	*sql.Select
 	State State
 	args  []value.Datum // the parameter values that BindQuery was given
+	role  string        // for which it was bound
 }
+
+// MayRead returns an error unless the role that bound the query may also read p.
+func (q *Query) MayRead(p plan.Node) error { return q.State.MayRead(q.role, p) }
 
 // BindQuery binds text, which must be a single query, for callers without a connection: the HTTP
 // API and proofs. It uses the state that the query would read as the first statement of a
@@ -65,7 +70,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 	if err := authn.MayRead(ctx, b.state, st.Plan); err != nil {
 		return nil, err
 	}
-	return &Query{Select: st, State: b.state, args: args}, nil
+	return &Query{Select: st, State: b.state, args: args, role: s.role}, nil
 }
 
 // Answer evaluates a query. The notices report rows that are missing from the relations that it

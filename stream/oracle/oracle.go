@@ -70,6 +70,8 @@ type evaluator struct {
 	known    map[int]answer
 	subtrees plan.Subtrees
 	self     []Row // what the innermost recursion around reads of itself
+	// given holds the rows of the inputs of the one operator that Apply evaluates.
+	given map[plan.Node][]Row
 }
 
 type answer struct {
@@ -83,6 +85,9 @@ func newEvaluator(in Input) *evaluator {
 
 // node returns the rows of a plan and the mark of each of its columns.
 func (e *evaluator) node(n plan.Node) ([]Row, []int64) {
+	if rows, ok := e.given[n]; ok {
+		return rows, none(plan.Width(n))
+	}
 	key, closed := e.subtrees.Number(n)
 	if !closed {
 		return e.eval(n)

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client/api"
+	"weir/internal/cli"
+	"weir/internal/term"
+)
+
+func (sh *shell) whyCommand() *cobra.Command {
+	var nodes []string
+	var file string
+	var o api.WhyOptions
+	cmd := &cobra.Command{
+		Use:   "why QUERY",
+		Short: "Show the input rows behind rows of a view",
+		Long: "Shows the rows from which the selected rows of a materialized view were computed, through\n" +
+			"all views below it. Each row of a stream comes with its producer, signing key, offset and\n" +
+			"height.\n" +
+			"With --proof it also writes a proof file. From that file, weir verify recomputes the rows\n" +
+			"and checks the signatures of their producers. With --complete the file also proves that no\n" +
+			"input was left out, for which it must contain every batch that could hold one.",
+		Example: "  weir why \"SELECT * FROM bills WHERE meter = 7\"\n" +
+			"  weir why \"SELECT * FROM bills WHERE meter = 7\" --proof bill.weir\n" +
+			"  weir why \"SELECT * FROM bills ORDER BY amount DESC LIMIT 1\" --output json",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if o.Proof = file != ""; o.Complete && !o.Proof {
+				return usagef("--complete applies to a proof file: add --proof FILE")
+			}
+			c, err := sh.connect(nodes...)
+			if err != nil {
+				return cli.Usage(err)
+			}
+			l, err := c.Why(cmd.Context(), args[0], o)
+			if err != nil {
+				return err
+			}
+			proof := l.Proof
+			if l.Proof = nil; o.Proof {
+				if err := os.WriteFile(file, proof, 0o644); err != nil {
+					return fmt.Errorf("write the proof: %w", err)
+				}
+			}
+			return sh.print(l, func() {
+				sh.printLineage(l)
+				for _, n := range l.Notices {
+					fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(n))
+				}
+				if o.Proof {
+					fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", file, len(proof))
+				}
+			})
+		},
+	}
+	sh.nodeFlag(cmd, &nodes)
+	cmd.Flags().StringVar(&file, "proof", "", "file to write a proof of the lineage to")
+	cmd.Flags().BoolVar(&o.Complete, "complete", false, "also prove that no input row was left out")
+	return cmd
+}
+
+// shortKeyBytes is how much of a signing key each row shows. The entire keys follow the rows.
+const shortKeyBytes = 4
+
+// printLineage writes each row on a line, indented below the row that was computed from it.
+func (sh *shell) printLineage(l *api.Lineage) {
+	var signers []string
+	listed, asked := map[string]bool{}, 0
+	for i := range l.Rows {
+		r := &l.Rows[i]
+		line := strings.Repeat("  ", min(max(r.Depth, 0), i)) + r.Relation + ": " + r.Text()
+		if r.Count != 1 {
+			line += fmt.Sprintf("  (%d times)", r.Count)
+		}
+		if r.Repeated {
+			line += "  (inputs above)"
+		}
+		if r.Offset != nil && r.Height != nil {
+			key := "unknown"
+			if len(r.SigningKey) > shortKeyBytes {
+				key = fmt.Sprintf("%x", []byte(r.SigningKey[:shortKeyBytes]))
+				if s := fmt.Sprintf("%x, for %s", []byte(r.SigningKey), r.Producer); !listed[s] {
+					listed[s], signers = true, append(signers, s)
+				}
+			}
+			line += fmt.Sprintf("  [offset %d, height %d, producer %s, key %s]", *r.Offset, *r.Height,
+				r.Producer, key)
+		}
+		if r.Depth == 0 {
+			asked++
+		}
+		fmt.Fprintln(sh.out, term.Printable(strings.ReplaceAll(line, "\n", `\n`)))
+	}
+	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", count(asked, "row"),
+		count(len(l.Rows)-asked, "input"), l.Height)
+	for _, s := range signers {
+		fmt.Fprintf(sh.out, "signing key %s\n", term.Printable(s))
+	}
+	if len(l.Checked) > 0 {
+		fmt.Fprintln(sh.out, "\nchecked:")
+	}
+	for _, s := range l.Checked {
+		fmt.Fprintf(sh.out, "  - %s\n", term.Printable(s))
+	}
+}
