@@ -130,6 +130,12 @@ func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.verdict.ProducerBefore[i]})
 	}
 	copy(lf.Signature[:], e.t.Signature())
+	if e.rel.Def.KeepsSigners() {
+		lf.Signer = e.t.Header.GetSigner()
+		if header := e.t.HeaderBytes(); len(header) <= leaf.MaxHeader && tx.OnlyBatches(e.t.Header) {
+			lf.Header = header
+		}
+	}
 	return lf
 }
 

@@ -8,9 +8,11 @@ import (
 )
 
 // Versions of leaves, the first byte: VersionSeveral for streams with several watermarks.
+// A leaf with a Signer has version 5 or 6 instead.
 const (
 	Version        = 1
 	VersionSeveral = 2
+	versionSigner  = 4 // a bit of the version
 )
 
 // NoWatermark stands for "no watermark yet".
@@ -21,6 +23,7 @@ const (
 	MaxNameBytes = 64
 	MaxRows      = 1 << 20 // the most that the parameter batch_rows may be
 	MaxMarks     = 8       // watermarks of a stream
+	MaxHeader    = 1024    // bytes of a transaction header that a leaf keeps
 )
 
 // Leaf is one Append as it was applied.
@@ -43,6 +46,9 @@ type Leaf struct {
 	HeaderHash     [32]byte
 	Signature      [64]byte
 	PayloadHash    [32]byte
+	// Signer is the public key of 32 bytes that made Signature, if the stream keeps it. Header is
+	// then the signed header, unless that is too long or has more than batches of rows.
+	Signer, Header []byte
 }
 
 // Marks are the watermarks on one column before the transaction.
@@ -107,7 +113,9 @@ func (l *Leaf) Append(b []byte) []byte {
 	if len(l.More) > 0 {
 		version = VersionSeveral
 	}
-	b = append(b, version)
+	if b = append(b, version); l.Signer != nil {
+		b[len(b)-1] += versionSigner
+	}
 	b = binary.BigEndian.AppendUint32(b, l.Relation)
 	b = binary.BigEndian.AppendUint32(b, l.Schema)
 	b = appendName(b, l.Role)
@@ -131,7 +139,11 @@ func (l *Leaf) Append(b []byte) []byte {
 	b = appendBitmap(b, l.Rejected)
 	b = append(b, l.HeaderHash[:]...)
 	b = append(b, l.Signature[:]...)
-	return append(b, l.PayloadHash[:]...)
+	if b = append(b, l.PayloadHash[:]...); l.Signer == nil {
+		return b
+	}
+	b = binary.BigEndian.AppendUint32(append(b, l.Signer...), uint32(len(l.Header)))
+	return append(b, l.Header...)
 }
 
 func appendName(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
@@ -147,7 +159,8 @@ func appendBitmap(b []byte, m Bitmap) []byte {
 func Decode(b []byte) (*Leaf, error) {
 	d := decoder{b: b}
 	version := d.byte()
-	if version != Version && version != VersionSeveral {
+	signer := version&versionSigner != 0
+	if version &^= versionSigner; version != Version && version != VersionSeveral {
 		return nil, ErrMalformed
 	}
 	l := &Leaf{Relation: d.u32(), Schema: d.u32(), Role: d.name(), Writer: d.name()}
@@ -170,6 +183,14 @@ func Decode(b []byte) (*Leaf, error) {
 	copy(l.HeaderHash[:], d.take(len(l.HeaderHash)))
 	copy(l.Signature[:], d.take(len(l.Signature)))
 	copy(l.PayloadHash[:], d.take(len(l.PayloadHash)))
+	if signer {
+		l.Signer = append(l.Signer, d.take(32)...)
+		n := d.u32()
+		if n > MaxHeader {
+			return nil, ErrMalformed
+		}
+		l.Header = append(l.Header, d.take(int(n))...)
+	}
 	if d.bad || len(d.b) != 0 {
 		return nil, ErrMalformed
 	}

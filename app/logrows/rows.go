@@ -1,6 +1,8 @@
 package logrows
 
 import (
+	"encoding/hex"
+
 	"weir/app/leaf"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -60,6 +62,9 @@ func (s *Stream) Rows(cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel [
 		b.Ord[i] = batch.Ordinal{Height: lf.Height, Tx: lf.Tx, Row: uint32(at)}
 	}
 	b.Cols = append(b.Cols, hidden(lf, offsets)...)
+	if s.Def.KeepsSigners() {
+		b.Cols = append(b.Cols, repeatText(hex.AppendEncode(nil, lf.Signer), len(sel)))
+	}
 	if kind == catalog.Late {
 		for k, w := range s.Def.Watermarks {
 			b.Cols = append(b.Cols, missed(b.Cols[w.Column], lf.Mark(k).Producer))
@@ -84,17 +89,21 @@ func missed(times *value.Vec, mark int64) *value.Vec {
 // hidden makes the hidden columns of rows that one leaf brought.
 func hidden(lf *leaf.Leaf, offsets []int64) []*value.Vec {
 	n := len(offsets)
-	producer := value.NewVec(value.Of(value.Text), n)
-	name := []byte(Producer(lf.Role, lf.Writer))
-	for range n {
-		producer.AppendBytes(name)
-	}
 	return []*value.Vec{
 		value.NewVecInts(value.Of(value.Int8), offsets, nil),
 		repeat(value.Int8, lf.Height, n),
 		repeat(value.TimestampTZ, lf.TimeMicros, n),
-		producer,
+		repeatText([]byte(Producer(lf.Role, lf.Writer)), n),
 	}
+}
+
+// repeatText makes a column of n equal texts.
+func repeatText(text []byte, n int) *value.Vec {
+	out := value.NewVec(value.Of(value.Text), n)
+	for range n {
+		out.AppendBytes(text)
+	}
+	return out
 }
 
 // Producer is the identity of a producer of a stream: its role and writer.

@@ -140,7 +140,7 @@ type Rules struct {
 	MoreFunctions bool
 	// Forecasts: there are aggregates and window functions for regression, smoothing and anomalies.
 	Forecasts bool
-	// Lineage: the signing key of a stream's row can be read, and views have the option lineage.
+	// Lineage: a stream with the option lineage keeps the signing key and header of each batch.
 	Lineage bool
 }
 

@@ -27,12 +27,16 @@ func HeaderOf(raw []byte) RawHeader {
 // Signer returns the signing key, which a canonical header has first, after a tag and a length.
 func (h RawHeader) Signer() []byte { return h[2 : 2+KeySize] }
 
-// OnlyBatches reports whether all operations are batches of rows, of which the header has only
-// hashes.
+// OnlyBatches is the function of that name for an encoded header.
 func (h RawHeader) OnlyBatches() bool {
 	var header weirv1.Header
-	return proto.Unmarshal(h, &header) == nil &&
-		!slices.ContainsFunc(header.GetOperations(), func(op *weirv1.Operation) bool {
-			return op.GetAppend() == nil && op.GetChange() == nil
-		})
+	return proto.Unmarshal(h, &header) == nil && OnlyBatches(&header)
+}
+
+// OnlyBatches reports whether all operations are batches of rows, of which a header has only hashes.
+// The text of a statement or a notification could reveal rows of any relation.
+func OnlyBatches(h *weirv1.Header) bool {
+	return !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
+		return op.GetAppend() == nil && op.GetChange() == nil
+	})
 }

@@ -62,12 +62,12 @@ type provenRow struct {
 type provenBatch struct {
 	leaf *leaf.Leaf
 	cols []*value.Vec
-	key  []byte // nil if the signature was not verified
+	key  []byte // nil if neither the leaf nor a header has it
 }
 
 func (b *provenBatch) end() int64 { return int64(b.leaf.FirstOffset) + int64(b.leaf.Rows) }
 
-// SigningKey returns the key whose signature over a row of a stream was verified, or nil.
+// SigningKey returns the key that signed a row of a stream, or nil if the file does not have it.
 func (l *Lineage) SigningKey(r *lineage.Row) []byte {
 	stream := l.logOf(r.Relation)
 	offset := r.Vals[lineage.OffsetColumn(r.Relation)].I
@@ -257,6 +257,9 @@ func (e *Evidence) proveBatches(in *Input, batches []LineageBatch, root proof.Ha
 		p, err := in.proveBatch(&b, root, stream)
 		if err != nil {
 			return err
+		}
+		if p.key = p.leaf.Signer; len(b.Header) == 0 {
+			b.Header = p.leaf.Header
 		}
 		if in.Batches++; len(b.Header) > 0 {
 			key, err := e.signer(b.Header, p.leaf)

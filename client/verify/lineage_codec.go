@@ -32,7 +32,7 @@ type LineageRange struct{ Lo, Hi, Proof []byte }
 type LineageBatch struct {
 	Leaf    []byte // proof of a run of one leaf
 	Payload []byte
-	Header  []byte // of the signed transaction; empty if the node cannot provide it
+	Header  []byte // of the signed transaction; empty if the leaf has it, or it is unavailable
 }
 
 // minLineageItem is the size of three empty blobs.

@@ -40,6 +40,9 @@ func (e *Evidence) signer(header []byte, lf *leaf.Leaf) (key [comet.KeySize]byte
 		return key, errors.New("its producer signed something else")
 	}
 	copy(key[:], field(header, headerSigner, 0))
+	if lf.Signer != nil && !bytes.Equal(lf.Signer, key[:]) {
+		return key, errors.New("the log names another signing key")
+	}
 	const ed25519 = 1
 	digest := sha256.Sum256(slices.Concat([]byte("weir/tx/1"), []byte{ed25519, byte(len(e.ChainID))},
 		[]byte(e.ChainID), e.GenesisHash[:], header))

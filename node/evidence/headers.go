@@ -11,7 +11,8 @@ import (
 )
 
 // Headers finds the transaction headers of the batches of streams. A log leaf has the signature and
-// the hash of its header, but the header itself, and with it the signing key, is only in the block.
+// the hash of its header, but the header itself, and with it the signing key, is only in the block,
+// unless the stream has the option lineage.
 type Headers struct {
 	// Block returns the transactions of a block, or nil if the block has been pruned.
 	Block func(height int64) ([][]byte, error)
@@ -51,6 +52,9 @@ func (h *Headers) header(lf *leaf.Leaf) (_ tx.RawHeader, err error) {
 
 // signer returns the key that signed a batch, or nil if it is unknown.
 func (h *Headers) signer(lf *leaf.Leaf) ([]byte, error) {
+	if lf.Signer != nil {
+		return lf.Signer, nil
+	}
 	header, err := h.header(lf)
 	if header == nil {
 		return nil, err
@@ -58,9 +62,12 @@ func (h *Headers) signer(lf *leaf.Leaf) ([]byte, error) {
 	return header.Signer(), nil
 }
 
-// disclosable returns the header of a batch if a reader of the stream may see it. The text of a
-// statement or notification in the same transaction could reveal rows of other relations.
+// disclosable returns the header of a batch if its leaf lacks it, and a reader of the stream may
+// see it.
 func (h *Headers) disclosable(lf *leaf.Leaf) ([]byte, error) {
+	if lf.Header != nil {
+		return nil, nil
+	}
 	header, err := h.header(lf)
 	if header == nil || !header.OnlyBatches() {
 		return nil, err

@@ -163,7 +163,7 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 	})
 	if unknown > 0 {
 		out.Notices = append(out.Notices, fmt.Sprintf("The signing keys of %d rows are unknown, because "+
-			"this node no longer has their blocks. Ask a node that keeps all blocks.", unknown))
+			"this node no longer has their blocks. A stream created WITH (lineage = true) keeps them.", unknown))
 	}
 	return out, err
 }

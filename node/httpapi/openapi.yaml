@@ -66,6 +66,27 @@ paths:
       responses:
         "200": { $ref: "#/components/responses/Proof" }
         default: { $ref: "#/components/responses/Error" }
+  /v1/why:
+    post:
+      tags: [Queries]
+      operationId: why
+      summary: Returns the input rows behind the rows of a materialized view that a query selects.
+      description: |
+        The caller needs `SELECT` on the view and on everything that it depends on.
+        A light node fetches a proof, and returns only what that proves.
+      parameters:
+        - { name: proof, in: query, description: Add a proof file from which a verifier recomputes the rows., schema: { type: boolean } }
+        - { name: complete, in: query, description: Add a proof file that also shows that no input row is missing., schema: { type: boolean } }
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+        - $ref: "#/components/parameters/search_path"
+        - $ref: "#/components/parameters/search_path_of"
+      requestBody: { $ref: "#/components/requestBodies/Query" }
+      responses:
+        "200":
+          description: The rows and their inputs.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Lineage" } } }
+        default: { $ref: "#/components/responses/Error" }
   /v1/relations:
     get:
       tags: [Queries]
@@ -442,6 +463,30 @@ components:
         height: { type: integer, description: "The block as of which the rows were read." }
         notices: { type: array, items: { type: string }, description: "Warnings, such as those about failed rows of views." }
         linearizable: { type: boolean, description: "Confirms that the read was linearizable." }
+    Lineage:
+      type: object
+      required: [height, rows]
+      properties:
+        height: { type: integer, description: "The block as of which the rows were read." }
+        rows: { type: array, items: { $ref: "#/components/schemas/LineageRow" }, description: "In preorder: the inputs of a row follow it." }
+        notices: { type: array, items: { type: string }, description: "Warnings, such as those about expired rows." }
+        checked: { type: array, items: { type: string }, description: "What a light node has verified." }
+        proof: { type: string, contentEncoding: base64, description: "The proof file, if one was asked for." }
+    LineageRow:
+      type: object
+      required: [depth, relation, kind, columns, values, count]
+      properties:
+        depth: { type: integer, description: "0 for a selected row, and one more for each input." }
+        relation: { type: string }
+        kind: { type: string, enum: [view, stream, table] }
+        columns: { type: array, items: { type: string } }
+        values: { $ref: "#/components/schemas/Row" }
+        count: { type: integer, description: "How often the relation has this row." }
+        repeated: { type: boolean, description: "The inputs of this row follow its first occurrence instead." }
+        producer: { type: string, description: "Of a stream's row, like the remaining fields." }
+        signing_key: { $ref: "#/components/schemas/Hex" }
+        offset: { type: integer }
+        height: { type: integer }
     Column:
       type: object
       required: [name, type]

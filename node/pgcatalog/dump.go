@@ -111,6 +111,9 @@ func streamOptions(r *catalog.Relation) (out []string) {
 	if r.Corrected() {
 		out = append(out, catalog.OptionCorrections+" = true")
 	}
+	if r.KeepsSigners() {
+		out = append(out, catalog.OptionLineage+" = true")
+	}
 	return out
 }
 

@@ -7,7 +7,7 @@ const OptionCorrections = "corrections"
 
 // Columns of <stream>_corrections. The hidden columns of the retracted row come first, and the
 // row's offset is the key. The columns listed here follow, with CorrectedWatermark repeated for
-// each watermark, and then the columns of the stream.
+// each watermark, then SigningKeyColumn if the stream has it, and then the columns of the stream.
 const (
 	CorrectedAt = NumHidden + iota
 	CorrectedHeight
@@ -35,7 +35,7 @@ func (c *Catalog) CorrectionsOf(r *Relation) *Relation {
 // retracted row of the stream, containing the row itself, the transaction that retracted it, and
 // the watermarks that the retraction missed, in the same form as in <stream>_late.
 func correctionsOf(s *Relation) *Relation {
-	cols := append(hiddenColumns(),
+	cols := append(hiddenColumns(s)[:NumHidden],
 		Column{Name: "weir_retracted_at", Type: value.Of(value.TimestampTZ), NotNull: true},
 		Column{Name: "weir_retracted_height", Type: value.Of(value.Int8), NotNull: true},
 		Column{Name: "weir_tx", Type: value.Of(value.Int4), NotNull: true},
@@ -44,15 +44,18 @@ func correctionsOf(s *Relation) *Relation {
 		Column{Name: "weir_erased", Type: value.Of(value.Bool), NotNull: true},
 	)
 	if len(s.Watermarks) > 0 {
-		cols = append(cols, nullable(lateOf(s).Columns[len(s.Columns)+NumHidden:])...)
+		cols = append(cols, nullable(lateOf(s).Columns[len(s.Columns)+s.HiddenWidth():])...)
 	}
+	cols = append(cols, hiddenColumns(s)[NumHidden:]...)
 	cols = append(cols, nullable(s.Columns)...)
 	return derivedOf(s, Corrections, CorrectionsSuffix, cols, []int{HiddenOffset}, true)
 }
 
 // CorrectionColumns returns the number of columns in <stream>_corrections that precede the stream's
 // columns.
-func (r *Relation) CorrectionColumns() int { return CorrectedWatermark + len(r.Watermarks) }
+func (r *Relation) CorrectionColumns() int {
+	return CorrectedWatermark + len(r.Watermarks) + r.HiddenWidth() - NumHidden
+}
 
 // RetractedColumns maps each column in the row space of <stream>_late, which begins with the row
 // space of the stream, to the corresponding column of <stream>_corrections. Columns added after the
@@ -66,6 +69,9 @@ func (r *Relation) RetractedColumns(version uint32) (out []int) {
 	for i := range NumHidden {
 		out = append(out, i)
 	}
+	if r.KeepsSigners() {
+		out = append(out, r.CorrectionColumns()-1)
+	}
 	for i := range r.Watermarks {
 		out = append(out, CorrectedWatermark+i)
 	}
@@ -78,6 +84,7 @@ func (r *Relation) CorrectionOf(row []value.Datum, by Stamp, marks []int64) []va
 	width := len(r.Columns)
 	out := make([]value.Datum, r.CorrectionColumns()+width)
 	copy(out, row[width:width+NumHidden])
+	copy(out[CorrectedWatermark+len(r.Watermarks):], row[width+NumHidden:width+r.HiddenWidth()])
 	out[CorrectedAt], out[CorrectedErased] = value.NewTimestampTZ(by.Time), value.NewBool(false)
 	copy(out[CorrectedHeight:], by.values())
 	for i, mark := range marks {

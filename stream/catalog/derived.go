@@ -67,15 +67,17 @@ func (r *Relation) RowSpace() []Column {
 	if !r.Events() {
 		return r.Columns
 	}
-	out := make([]Column, 0, len(r.Columns)+NumHidden)
-	out = append(out, r.Columns...)
-	return append(out, hiddenColumns()...)
+	return slices.Concat(r.Columns, hiddenColumns(r))
 }
 
-func hiddenColumns() []Column {
+// hiddenColumns returns the hidden columns of a stream.
+func hiddenColumns(s *Relation) []Column {
 	out := make([]Column, NumHidden)
 	for i := range out {
 		out[i] = Column{Name: HiddenNames[i], Type: HiddenTypes[i], NotNull: true}
+	}
+	if s.KeepsSigners() {
+		out = append(out, Column{Name: SigningKeyColumn, Type: value.Of(value.Text), NotNull: true})
 	}
 	return out
 }
@@ -136,7 +138,7 @@ func derived(r *Relation) []*Relation {
 // lateOf has the stream's columns, its hidden columns and the watermark that each row missed: of
 // several, each in a column of its own, NULL where the row did not miss it.
 func lateOf(s *Relation) *Relation {
-	cols := append(nullable(s.Columns), hiddenColumns()...)
+	cols := append(nullable(s.Columns), hiddenColumns(s)...)
 	for i, w := range s.Watermarks {
 		c := s.Columns[w.Column]
 		name := WatermarkColumn
@@ -152,6 +154,7 @@ func lateOf(s *Relation) *Relation {
 func onTimeOf(s *Relation) *Relation {
 	r := derivedOf(s, OnTime, OnTimeSuffix, slices.Clone(s.Columns), nil, true)
 	r.Watermarks = s.Watermarks
+	r.Options = r.Options.With(OptionLineage, s.Options.Get(OptionLineage))
 	return r
 }
 

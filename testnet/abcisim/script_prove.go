@@ -22,22 +22,23 @@ import (
 type signer struct {
 	key ed25519.PrivateKey
 	set comet.Set
+	chain string
 }
 
 func newSigner() *signer {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	return &signer{key, comet.Set{{Key: [32]byte(key[32:]), Power: 1}}}
+	return &signer{key, comet.Set{{Key: [32]byte(key[32:]), Power: 1}}, "sim"}
 }
 
 func (s *signer) root() comet.Root {
-	return comet.Root{Genesis: &comet.Genesis{ChainID: "sim", InitialHeight: 1, Set: s.set}}
+	return comet.Root{Genesis: &comet.Genesis{ChainID: s.chain, InitialHeight: 1, Set: s.set}}
 }
 
 // sign returns a signed header that carries the app hash of snap.
 func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	set, hash := s.set.Hash(), snap.AppHash()
 	h := comet.Header{
-		VersionBlock: comet.BlockProtocol, ChainID: "sim", Height: snap.Height() + 1,
+		VersionBlock: comet.BlockProtocol, ChainID: s.chain, Height: snap.Height() + 1,
 		Time:           comet.Time{Seconds: max(snap.TimeMicros/1e6, 1_700_000_000) + snap.Height()},
 		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
 	}
@@ -49,7 +50,7 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 			{Flag: comet.FlagCommit, Address: s.set[0].Address(), Time: h.Time},
 		},
 	}
-	copy(c.Signatures[0].Signature[:], ed25519.Sign(s.key, c.SignBytes("sim", 0)))
+	copy(c.Signatures[0].Signature[:], ed25519.Sign(s.key, c.SignBytes(s.chain, 0)))
 	return comet.SignedHeader{Header: h, Commit: c}
 }
 

@@ -97,6 +97,15 @@ async function* lines(response, end) {
 export const prove = async (sql, signal) =>
   new Uint8Array(await (await post("/v1/prove", sql, signal)).arrayBuffer());
 
+/** Returns the input rows behind the rows of a view that a query selects. */
+export const why = async (sql, signal) => (await post("/v1/why", sql, signal)).json();
+
+/** Returns the proof file of such a lineage. */
+export async function proveWhy(sql, signal) {
+  const { proof } = await (await post("/v1/why?proof=1", sql, signal)).json();
+  return Uint8Array.from(atob(proof), (c) => c.charCodeAt(0));
+}
+
 /** Reads the blocks after a height until the caller aborts or the stream ends. Throws on errors. */
 export async function blocks(after, signal, take) {
   const response = await call(`/v1/events?after=${after}`, { signal });

@@ -125,7 +125,7 @@ export class Live extends Component {
     return mark.before[i] === row[i] ? undefined : mark.before[i];
   };
 
-  render({ relation }, { answer, error, all }) {
+  render({ relation, onWhy }, { answer, error, all }) {
     if (error && !answer) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
     if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Loading.</p><//>`;
     const { columns } = answer, rows = answer.rows.slice(0, MOST), stream = relation.kind === "stream";
@@ -137,7 +137,7 @@ export class Live extends Component {
         first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} of the ${count(relation.rows)} rows.`} />`}
       <${Part} title="Rows" note=${note}>
       ${rows.length ? html`<${Rows} caption="Rows" columns=${columns} rows=${all ? rows : rows.slice(0, SHOWN)} keyOf=${this.keyOf}
-        was=${this.was} />` : html`<p>There are no rows.</p>`}
+        was=${this.was} onWhy=${onWhy} />` : html`<p>There are no rows.</p>`}
       ${rows.length > SHOWN && html`<button class="quiet" onClick=${() => this.setState({ all: !all })}>
         ${all ? "Show fewer" : `Show ${rest}`}</button>`}<//>
       ${this.latest.length > 0 && relation.rows > MOST && html`<${Latest} columns=${columns} latest=${this.latest} />`}`;

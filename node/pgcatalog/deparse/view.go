@@ -259,8 +259,8 @@ func (v *view) shadowed() string {
 // columns that the text mentions.
 func (v *view) formerColumns(s *source) []string {
 	list := s.selectList(s.baseColumn, "")
-	for _, c := range s.def.RowSpace() {
-		hidden := c.Hidden || s.def.Events() && slices.Contains(catalog.HiddenNames[:], c.Name)
+	for i, c := range s.def.RowSpace() {
+		hidden := c.Hidden || i >= len(s.def.Columns)
 		if hidden && v.count(v.start, c.Name) > 0 {
 			list = append(list, expr.QuoteIdent(c.Name))
 		}

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from weir._connection import Connection, Receipt, connect
 from weir._function import Function, function
 from weir._keys import Key
+from weir._lineage import Lineage, LineageRow
 from weir._result import Changes, Proof, Result
 from weir._subscription import Subscription
 from weir._trust import verify
@@ -61,6 +62,8 @@ __all__ = [
     "IntegrityError",
     "InterfaceError",
     "Key",
+    "Lineage",
+    "LineageRow",
     "NotSupportedError",
     "OperationalError",
     "OutcomeUnknownError",

@@ -16,6 +16,7 @@ from weir import _values, errors
 from weir._frames import Frame
 from weir._http import Node
 from weir._keys import Key, StrPath, home_directory
+from weir._lineage import Lineage
 from weir._result import Result, read_table, warn
 from weir._sidecar import Sidecar
 from weir._subscription import Subscription
@@ -134,6 +135,30 @@ class Connection:
     def prove(self, sql: str, params: Params = ()) -> bytes:
         """Returns a proof file of a query's result, which anyone can check with `weir.verify`."""
         return bytes(self._sidecar().call("prove", _values.statement(sql, params)).body)
+
+    def why(
+        self, sql: str, params: Params = (), *, proof: bool = False, complete: bool = False
+    ) -> Lineage:
+        """Returns the input rows behind the rows of a materialized view that a query selects.
+
+        With a trust root, the rows are recomputed on this machine and their signatures checked.
+        `proof` adds a proof file. `complete` adds one that also proves that no input is missing.
+        """
+        options = {
+            "search_path_of": self._settings["search_path_of"],
+            "proof": "1" if proof else "",
+            "complete": "1" if complete else "",
+        }
+        path = "/v1/why?" + urllib.parse.urlencode({k: v for k, v in options.items() if v})
+        body = json.dumps({"sql": sql, "params": _values.texts(params)}).encode()
+        answer: bytes | bytearray
+        if self.verified:
+            answer = self._sidecar().call("query", {"path": path, "latest": True}, body).body
+        else:
+            answer = self._post(path, body, "application/json")
+        lineage = Lineage(json.loads(answer))
+        warn(lineage.notices)
+        return lineage
 
     def write(
         self,

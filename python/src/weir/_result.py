@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 import pyarrow as pa
 
 from weir import errors
+from weir._lineage import Lineage
 from weir._http import abort_reason
 
 if TYPE_CHECKING:
@@ -141,6 +142,8 @@ class Proof(Result):
     """The assumptions, as sentences."""
     consistency: list[str]
     """For a consistency proof, which has neither SQL nor rows: what it proves about its stream."""
+    lineage: Lineage | None
+    """For a proof from `why`: the input rows, from which the result was recomputed."""
 
     def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
         notices = verdict.get("warnings", []) + [
@@ -150,6 +153,7 @@ class Proof(Result):
         self.sql, self.relied_on = verdict["sql"], verdict["relied_on"]
         self.time = datetime.datetime.fromisoformat(verdict["header"]["time"])
         self.consistency = verdict.get("consistency", [])
+        self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
         warn(notices)
 
 

@@ -183,6 +183,11 @@ class Connection:
     async def prove(self, sql: str, params: Params = ()) -> bytes:
         return await _run(lambda: self._connection.prove(sql, params))
 
+    async def why(
+        self, sql: str, params: Params = (), *, proof: bool = False, complete: bool = False
+    ) -> weir.Lineage:
+        return await _run(lambda: self._connection.why(sql, params, proof=proof, complete=complete))
+
     async def write(
         self,
         relation: str,

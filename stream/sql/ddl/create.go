@@ -98,10 +98,9 @@ func (b *Binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 			return b.Unsupported(n.Location(), "WITH (connector = ...) is",
 				"Producers sign their batches: send the rows with `weir load`.")
 		}
-		if r.Kind == catalog.Stream && d.Defname == catalog.OptionCorrections {
-			if err := b.correctionsOption(r, d); err != nil {
-				return err
-			}
+		if known, err := b.streamFlag(r, d); err != nil {
+			return err
+		} else if known {
 			continue
 		}
 		if known, err := b.idleOption(r, d, false); err != nil {

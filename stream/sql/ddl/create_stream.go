@@ -106,14 +106,25 @@ func (b *Binder) watermark(
 		"Write WATERMARK FOR ts AS ts - INTERVAL '5 minutes'.")
 }
 
-// correctionsOption binds the option WITH (corrections = true).
-func (b *Binder) correctionsOption(r *catalog.Relation, d *ast.DefElem) error {
-	if !b.Options.Corrections {
-		return b.NeedsVersion3(d.Location(), "a stream with corrections")
+// streamFlag binds the boolean options of a new stream: corrections and lineage.
+func (b *Binder) streamFlag(r *catalog.Relation, d *ast.DefElem) (known bool, err error) {
+	var enabled bool
+	switch {
+	case r.Kind != catalog.Stream:
+		return false, nil
+	case d.Defname == catalog.OptionCorrections:
+		enabled = b.Options.Corrections
+	case d.Defname == catalog.OptionLineage:
+		enabled = b.Options.Lineage
+	default:
+		return false, nil
+	}
+	if !enabled {
+		return true, b.NeedsVersion3(d.Location(), "a stream with "+d.Defname)
 	}
 	on, err := b.boolOption(d)
-	if r.Options = r.Options.With(catalog.OptionCorrections, ""); on {
-		r.Options = r.Options.With(catalog.OptionCorrections, "true")
+	if r.Options = r.Options.With(d.Defname, ""); on {
+		r.Options = r.Options.With(d.Defname, "true")
 	}
-	return err
+	return true, err
 }

@@ -126,6 +126,9 @@ func (b *Binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		case d.Defname == catalog.OptionCorrections:
 			err = b.Unsupported(d.Location(), "changing the option corrections is",
 				"Views rely on it. Create another stream WITH (corrections = true), and copy the rows.")
+		case d.Defname == catalog.OptionLineage && b.Options.Lineage:
+			err = b.Unsupported(d.Location(), "changing the option lineage is",
+				"The log has no keys for earlier rows. Create another stream WITH (lineage = true).")
 		case c.Subtype == ast.AT_ResetRelOptions:
 			known = resetRetention(&r.Retention, d)
 		default:

@@ -300,7 +300,7 @@ func lateScanOf(s *plan.Scan, stream, late *catalog.Relation, col int) plan.Node
 	out := *s
 	out.Relation, out.Name, out.Frozen, out.Key, out.Implied = late.ID, late.Name, nil, nil, false
 	out.Columns, out.Fields = slices.Clone(s.Columns), slices.Clone(s.Fields)
-	for _, hidden := range [...]int{catalog.NumHidden + k, catalog.HiddenOffset} {
+	for _, hidden := range [...]int{stream.HiddenWidth() + k, catalog.HiddenOffset} {
 		c := late.Columns[len(stream.Columns)+hidden]
 		out.Columns = append(out.Columns, width+hidden)
 		out.Fields = append(out.Fields, plan.Field{Name: c.Name, Type: c.Type})

@@ -162,6 +162,8 @@ func (b *Binder) noColumn(sc *Scope, at int, table, name string) error {
 	}
 	if name == CTID && !b.Options.MoreDML {
 		e.Hint = "In a write, ctid needs protocol version 3. Use the primary key or weir_rowid."
+	} else if name == catalog.SigningKeyColumn {
+		e.Hint = "Only a stream created WITH (lineage = true) has it, from protocol version 3 on."
 	} else if best != "" {
 		e.Hint = "Perhaps you meant to reference the column \"" + strings.TrimPrefix(best, ".") + "\"."
 	}

@@ -66,6 +66,7 @@ const Flag = {
   OldHeader: 32,
   More: 128,
   Functions: 1 << 8,
+  Lineage: 4 << 8,
   ViewsBelow: 8 << 8,
 };
 
@@ -128,6 +129,11 @@ function readProofFile(r: Reader) {
   if (flags & Flag.More) {
     flags |= r.u8() << 8;
     wellFormed(flags > 0xff, "a file has an empty second byte of flags");
+  }
+  if (flags & Flag.Lineage) {
+    throw new UnsupportedError(
+      "the file proves a lineage, which takes a SQL engine to recompute: use `weir verify`",
+    );
   }
   if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow))
     throw new UnsupportedError("the file has an unknown format");

@@ -1,5 +1,5 @@
 // The logs of streams: docs/spec/log.md, log-leaf.md, proof.md#logs, evidence.md#rows-of-streams.
-import { bitAt, decodeAll, equal, fromUtf8, type Reader, Writer } from "../codec/bytes.js";
+import { bitAt, decodeAll, equal, fromUtf8, type Reader, toHex, Writer } from "../codec/bytes.js";
 import { type Definition, typesAt, widen } from "../codec/catalog.js";
 import { UnsupportedError, wellFormed } from "../codec/errors.js";
 import { decodePayload } from "../codec/payload.js";
@@ -26,13 +26,19 @@ export interface Leaf {
   late?: Uint8Array;
   rejected?: Uint8Array;
   payloadHash: Uint8Array;
+  /** The signing key, in a stream with the option lineage. */
+  signer?: Uint8Array;
 }
+
+/** The bit of a leaf's version that says that a signing key and a header follow. */
+const WITH_SIGNER = 4;
 
 export function decodeLeaf(bytes: Uint8Array): Leaf {
   return decodeAll(bytes, (r) => {
-    const version = r.u8();
+    const first = r.u8();
+    const version = first & ~WITH_SIGNER;
     if (version !== 1 && version !== 2)
-      throw new UnsupportedError(`a log leaf has the unknown version ${version}`);
+      throw new UnsupportedError(`a log leaf has the unknown version ${first}`);
     const [relation, schemaVersion, role, writer] = [r.u32(), r.u32(), r.short(), r.short()];
     const [height, , time] = [r.i64(), r.take(4 + 1), r.i64()]; // skips the transaction's position
     const [firstOffset, rows] = [r.i64(), r.u32()];
@@ -41,7 +47,10 @@ export function decodeLeaf(bytes: Uint8Array): Leaf {
     r.take(16 * further);
     const [late, rejected] = r.repeat(2, () => (r.bool() ? r.bitmap(rows) : undefined));
     r.take(32 + 64); // the transaction's header hash and signature
+    const payloadHash = r.take(32);
+    const [signer, header] = first & WITH_SIGNER ? [r.take(32), r.blob()] : [];
     const valid =
+      (header?.length ?? 0) <= 1024 &&
       Math.max(role.length, writer.length) <= 64 &&
       rows <= 1 << 20 &&
       (version === 1 || (further >= 1 && further <= 7)) &&
@@ -58,7 +67,8 @@ export function decodeLeaf(bytes: Uint8Array): Leaf {
       rows,
       late,
       rejected,
-      payloadHash: r.take(32),
+      payloadHash,
+      ...(signer && { signer }),
     };
   });
 }
@@ -176,6 +186,7 @@ export function rowsOf(stream: Definition, leaf: Leaf, payload: Uint8Array): Log
   const { rows, ops } = decodePayload(typesAt(stream, leaf.schemaVersion), raw);
   wellFormed(!ops && rows.length === leaf.rows, "a payload does not have the rows of its leaf");
   const origin = [leaf.height, new Timestamp(leaf.time), `${leaf.role}/${leaf.writer}`];
+  if (leaf.signer) origin.push(toHex(leaf.signer));
   return rows.map((row, i) => {
     const offset = leaf.firstOffset + BigInt(i);
     const values = [...widen(stream, leaf.schemaVersion, row), offset, ...origin];

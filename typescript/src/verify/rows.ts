@@ -54,6 +54,9 @@ export const STREAM_COLUMNS: Column[] = [
   { name: "weir_producer", type: { kind: Kind.Text, modifier: 0 } },
 ];
 
+/** The column that follows those in a stream with the option lineage. */
+const SIGNING_KEY: Column = { name: "weir_signing_key", type: { kind: Kind.Text, modifier: 0 } };
+
 /** A relation whose rows can be read in a state. */
 export interface Source {
   state: State;
@@ -85,7 +88,8 @@ export async function openSource(
   checkLive(relation);
   const failures = await failuresOf([relation], (view) => catalog.all(view.inputs));
   const own = base.definition.columns;
-  const all: Column[] = inLog && metadata ? [...own, ...STREAM_COLUMNS] : own;
+  const signer = option(base.definition, "lineage") ? [SIGNING_KEY] : [];
+  const all: Column[] = inLog && metadata ? [...own, ...STREAM_COLUMNS, ...signer] : own;
   const positions = [...all.keys()].filter((i) => !own.at(i)?.hidden);
   const columns = positions.map((i) => ({ name: all[i].name, type: all[i].type }));
   const info = { id, name, kind, columns, failures, completeFrom: base.status.completeFrom };

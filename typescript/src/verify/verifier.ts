@@ -55,7 +55,7 @@ export interface ReadOptions {
 }
 
 export interface RowOptions extends ReadOptions {
-  /** Adds weir_offset, weir_height, weir_time and weir_producer to the rows of a stream. */
+  /** Adds the hidden columns of a stream, such as weir_offset and weir_producer, to its rows. */
   metadata?: boolean;
 }
 

@@ -97,7 +97,7 @@ function tally(signed, of) {
   return svg;
 }
 
-function table({ columns, rows }) {
+function table({ columns, rows }, label = "Result rows") {
   if (!rows.length) return el("p", "", "No row matches, and none is missing.");
   const side = columns.map((c) => /^(bigint|integer|smallint|numeric|real|double)/.test(c.type) ? "number" : "");
   const row = (r) => el("tr", "", r.map((v, i) => el("td", side[i], v === null ? el("span", "soft", "NULL") : plain(v))));
@@ -106,11 +106,22 @@ function table({ columns, rows }) {
     el("thead", "", el("tr", "", columns.map((c, i) => el("th", side[i], plain(c.name))))), body));
   scroll.tabIndex = 0;
   scroll.role = "region";
-  scroll.ariaLabel = scroll.firstChild.ariaLabel = "Result rows";
+  scroll.ariaLabel = scroll.firstChild.ariaLabel = label;
   if (rows.length <= ROWS) return scroll;
   const more = el("button", "", `Show the other ${some(rows.length - ROWS, "row")}`);
   more.onclick = () => { body.append(...rows.slice(ROWS).map(row)); more.remove(); };
   return el("div", "", scroll, more);
+}
+
+/** Returns the rows of a lineage as a result, each indented below the row that was computed from it. */
+function inputs({ rows }) {
+  const names = ["relation", "row", "producer", "signing key", "offset", "height"];
+  return {
+    columns: names.map((name, i) => ({ name, type: i < 4 ? "text" : "bigint" })),
+    rows: rows.map((r) => ["· ".repeat(r.depth) + r.relation,
+      r.values.map((v, i) => `${r.columns[i]}=${v ?? "NULL"}`).join(", ") + (r.count === 1 ? "" : ` (${r.count} times)`),
+      r.producer ?? "", r.signing_key ?? "", String(r.offset ?? ""), String(r.height ?? "")]),
+  };
 }
 
 function proven(v) {
@@ -123,6 +134,8 @@ function proven(v) {
     v.consistency ? part("Statement", "", list(v.consistency)) : [
       part("Query", "Exactly this query was evaluated.", el("pre", "", plain(v.sql))),
       part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
+    v.lineage ? part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows"),
+      list([...v.lineage.checked, ...(v.lineage.notices ?? []).map((n) => `Warning: ${n}`)])) : [],
     part("Signed", `Block ${count(header.height)}, ${when(header.time)}`,
       signers.length ? el("ul", "signers", signers.map((s) => el("li", "", plain(s.name || "Validator"), " ",
         el("span", "soft", short(s.address))))) : [],
