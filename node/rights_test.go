@@ -60,7 +60,9 @@ var secrets = []string{
 		WHERE id = 1`,
 	"CREATE MATERIALIZED VIEW kept AS SELECT id, v FROM secret WHERE shown",
 	"CREATE MATERIALIZED VIEW total AS SELECT sum(v::int) FROM secret",
-	"GRANT SELECT ON visible, top, kept, total TO eve",
+	"CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM events",
+	"CREATE MATERIALIZED VIEW above AS TABLE counted",
+	"GRANT SELECT ON visible, top, kept, total, counted, above TO eve",
 	"CREATE PUBLICATION everything FOR ALL TABLES",
 }
 
@@ -297,7 +299,7 @@ func (w *leakProbe) statements(t *testing.T) {
 		merged, "DELETE FROM parent WHERE id = 1", "BEGIN; DELETE FROM parent WHERE id = 1",
 		"CREATE TABLE copied AS " + merged + "; TABLE copied; DROP TABLE copied",
 		"SELECT * FROM secret FOR UPDATE", "SELECT v FROM secret WHERE id = 2",
-		"UPDATE secret SET n = n RETURNING v",
+		"UPDATE secret SET n = n RETURNING v", "EXPLAIN ROW TABLE above",
 		"INSERT INTO secret VALUES (2, true, 'x', '1', 1) " +
 			"ON CONFLICT (id) DO UPDATE SET n = '1' RETURNING v",
 	}
@@ -430,6 +432,8 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 		add("POST", probe{target: api.PathQuery, body: sqlBody(text)})
 	}
 	add("POST", probe{api.PathQuery, sqlBody(merged), true})
+	add("POST", probe{api.PathWhy, sqlBody("TABLE above"), true})
+	add("POST", probe{api.PathWhy + "?complete=1", sqlBody("TABLE kept"), true})
 	add("POST", probe{api.PathProve, sqlBody("TABLE visible"), true})
 	add("POST", probe{api.PathProve, sqlBody("SELECT count(*) FROM top"), true})
 	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE kept")})

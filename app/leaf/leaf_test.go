@@ -26,6 +26,10 @@ func draw(t *rapid.T) *Leaf {
 	for range rapid.IntRange(0, MaxMarks-1).Draw(t, "more") {
 		l.More = append(l.More, Marks{rapid.Int64().Draw(t, "stream"), NoWatermark})
 	}
+	if rapid.Bool().Draw(t, "signed") {
+		l.Signer = rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "signer")
+		l.Header = rapid.SliceOfN(rapid.Byte(), 0, 8).Draw(t, "header")
+	}
 	copy(l.Signature[:], rapid.SliceOfN(rapid.Byte(), 64, 64).Draw(t, "sig"))
 	return l
 }
@@ -49,6 +53,15 @@ func TestRoundTrip(t *testing.T) {
 			t.Fatal("accepted a trailing byte")
 		}
 	})
+}
+
+func TestHeaderLimit(t *testing.T) {
+	for _, n := range []int{MaxHeader, MaxHeader + 1} {
+		l := Leaf{Signer: make([]byte, 32), Header: make([]byte, n)}
+		if _, err := Decode(l.Append(nil)); (err == nil) != (n == MaxHeader) {
+			t.Errorf("a header of %d bytes: %v", n, err)
+		}
+	}
 }
 
 func TestBitmapIsCanonical(t *testing.T) {

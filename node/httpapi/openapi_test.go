@@ -219,6 +219,7 @@ func TestSchemasMatchGoTypes(t *testing.T) {
 	for _, v := range []any{
 		api.Query{},
 		api.Result{},
+		api.Lineage{},
 		api.Changes{},
 		api.Ticket{},
 		api.Block{},

@@ -4,8 +4,8 @@ import pytest
 import weir
 
 
-def test_a_row_is_traced_to_signed_rows_and_proven(net, con, name):
-    con.execute(f"CREATE STREAM {name} (meter int, kwh int)")
+def test_a_row_is_traced_to_signed_rows_and_proven(net, plain, verified, create):
+    con, name = verified, create("STREAM", "meter int, kwh int")
     con.execute(
         f"CREATE MATERIALIZED VIEW {name}_used AS"
         f" SELECT meter, sum(kwh) AS kwh FROM {name} GROUP BY meter"
@@ -16,8 +16,7 @@ def test_a_row_is_traced_to_signed_rows_and_proven(net, con, name):
     con.write(name, pa.table({"meter": [7, 8, 7], "kwh": [1, 10, 100]}))
     question = f"SELECT * FROM {name}_bills WHERE meter = $1"
 
-    with net.connect(trust=None) as plain:
-        claimed = plain.why(question, [7])
+    claimed = plain.why(question, [7])
     assert not claimed.checked
     assert claimed.proof is None
     (bill,) = claimed.rows

@@ -203,14 +203,9 @@ func (e *Engine) levelOf(v *view) int {
 
 // rowSpace is the row space of a relation that is not a view: the visible columns, then the
 // hidden ones of a log.
-func rowSpace(def *catalog.Relation) []value.Type {
-	var out []value.Type
-	for _, c := range def.Columns {
+func rowSpace(def *catalog.Relation) (out []value.Type) {
+	for _, c := range def.RowSpace() {
 		out = append(out, c.Type)
-	}
-	if def.Events() {
-		out = append(out, value.Of(value.Int8), value.Of(value.Int8),
-			value.Of(value.TimestampTZ), value.Of(value.Text))
 	}
 	return out
 }

@@ -148,13 +148,13 @@ func unsupported(n plan.Node, top bool) string {
 
 // Trace returns the given rows of the graph's first view, each with its inputs.
 func (g *Graph) Trace(rows []oracle.Row, src Source) ([]*Row, error) {
-	return g.trace(rows, src, MaxRead, MaxSteps)
+	return g.trace(rows, src, MaxSteps)
 }
 
-func (g *Graph) trace(rows []oracle.Row, src Source, maxRead int, maxSteps int64) ([]*Row, error) {
+func (g *Graph) trace(rows []oracle.Row, src Source, maxSteps int64) ([]*Row, error) {
 	t := &tracer{
 		graph: g, src: src, known: map[rowID]*Row{}, pending: map[uint32][]*Row{},
-		queued: map[*Row]bool{}, maxRead: maxRead, maxSteps: maxSteps,
+		queued: map[*Row]bool{}, maxSteps: maxSteps,
 	}
 	asked := make([]*Row, len(rows))
 	for i, r := range rows {
@@ -180,7 +180,6 @@ type tracer struct {
 	steps   int64
 	err     error
 
-	maxRead  int
 	maxSteps int64
 }
 
@@ -200,9 +199,9 @@ func (t *tracer) charge(steps int) bool {
 	return t.err == nil
 }
 
-func (t *tracer) tooManyRows(at *catalog.Relation) error {
+func tooManyRows(at *catalog.Relation) error {
 	return &Error{"54000", fmt.Sprintf(
-		"tracing the rows exceeds the lineage limit of %d input rows at %q", t.maxRead, at.Name,
+		"tracing the rows exceeds the lineage limit of %d input rows at %q", MaxRead, at.Name,
 	), narrowHint}
 }
 
@@ -244,8 +243,8 @@ func (t *tracer) explain(v View) {
 		if r.Inputs = t.inputs(from); t.err != nil {
 			return
 		}
-		if t.listed += len(r.Inputs); t.listed > t.maxRead {
-			t.err = t.tooManyRows(v.Def)
+		if t.listed += len(r.Inputs); t.listed > MaxRead {
+			t.err = tooManyRows(v.Def)
 			return
 		}
 		for _, in := range r.Inputs {

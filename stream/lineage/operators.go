@@ -170,8 +170,8 @@ func (t *tracer) scan(n *plan.Scan, conds []cond) (out []*item) {
 	err := t.src.Read(newRead(def, mapped(conds, column)), func(vals []value.Datum, w int64) error {
 		id := rowID{def.ID, encode(vals)}
 		if t.known[id] == nil {
-			if len(t.known) == t.maxRead {
-				return t.tooManyRows(def)
+			if len(t.known) == MaxRead {
+				return tooManyRows(def)
 			}
 			t.hold(vals)
 			t.known[id] = &Row{Relation: def, Vals: vals, Weight: w}

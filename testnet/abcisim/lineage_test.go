@@ -350,6 +350,7 @@ func TestLineageWithholdsStatements(t *testing.T) {
 		op, payload, _ := x.AppendOp(x.Snapshot().Catalog.Lookup("e"), [][]value.Datum{
 			{value.NewInt4(99), value.NewInt4(7), {}, {}, value.NewTimestampTZ(0)},
 		})
+		x.DeclaredWork = 1000
 		secret := tx.StatementAlong("INSERT INTO m VALUES (8, 'secret')", nil)
 		x.ExpectResults("ok", x.Sign([]*weirv1.Operation{op, secret}, payload))
 		shown, e, err := x.why("SELECT * FROM sums WHERE k = 7", false, false)
@@ -409,7 +410,7 @@ func TestLineageRefusals(t *testing.T) {
 			PATTERN (a b) WITHIN INTERVAL '1 hour' DEFINE b AS b.v > a.v)`,
 		"bad AS SELECT count(*) AS n FROM e_rejected",
 		"many AS SELECT g FROM m, generate_series(1, 101) g WHERE k = 0")
-	x.MustExec("ERASE FROM e WHERE weir_offset < 4")
+	x.MustExec("ERASE FROM e WHERE weir_offset BETWEEN 0 AND 3")
 	for text, want := range map[string]string{
 		"TABLE above":                      `0A000 lineage is not supported for now(), which view "recent"`,
 		"TABLE chain":                      "0A000 lineage is not supported for WITH RECURSIVE",

@@ -246,6 +246,9 @@ vectorTest("evidence.json", async ({ Header, Evidence, Consistency }) => {
     assert.deepEqual(actual.sort(), expected.sort());
   }
 
+  const lineage = Uint8Array.of(...fromHex(Evidence[0].File).subarray(0, 8), 128, 4);
+  await assert.rejects(verifyInputsFrom(lineage, root), /proves a lineage.*weir verify/);
+
   const { stream, logs } = await verifyConsistencyFrom(fromHex(Consistency.File), root);
   assert.deepEqual(stream.status.completeFrom, [4n]);
   for (const { height, nextOffset, size, hash } of logs) {

@@ -152,6 +152,15 @@ for (const protocol of [1, 2, 3]) {
       assert.deepEqual((await sql.verifier().range("total", { height })).rows, total.rows);
     });
 
+    test("reads the signing keys of a stream that keeps them", { skip: protocol < 3 }, async () => {
+      const minHeight = await sql.execute(`
+        CREATE STREAM signed (n int) WITH (lineage = true); INSERT INTO signed VALUES (1)`);
+      await sql.assertSame(
+        await verifier.range("signed", { metadata: true, minHeight }),
+        "SELECT *, weir_offset, weir_height, weir_time, weir_producer, weir_signing_key FROM signed",
+      );
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);
