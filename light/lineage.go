@@ -54,13 +54,14 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 	}
 	ctx = api.WithSearchPath(ctx, api.SearchPath{List: strings.Join(path, ",")})
 	var rep *verify.Report
-	file, err := d.verified(ctx, "lineage", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
+	fetch := func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		l, err := n.Client.Why(ctx, text, api.WhyOptions{Proof: true, Complete: o.Complete})
 		if err != nil {
 			return nil, err
 		}
 		return l.Proof, nil
-	}, func(file []byte) (err error) {
+	}
+	file, err := d.verified(ctx, "lineage", fetch, func(file []byte) (err error) {
 		rep, err = verify.Verify(file, d.Follower.Root, verify.Options{})
 		if err == nil && (rep.SQL != text || rep.Lineage == nil) {
 			err = errors.New("the proof file is not the lineage of this query")

@@ -36,7 +36,8 @@ func (b *backend) Why(ctx context.Context, ask api.Query, o api.WhyOptions) (
 	if err != nil {
 		return nil, apiError(err)
 	}
-	l, err := b.trace(ctx, q, text, o, func(p plan.Node) error { return authn.MayRead(ctx, q.State, p) })
+	mayRead := func(p plan.Node) error { return authn.MayRead(ctx, q.State, p) }
+	l, err := b.trace(ctx, q, text, o, mayRead)
 	return l, apiError(err)
 }
 
@@ -52,7 +53,8 @@ func (b *backend) explainRow(ctx context.Context, q *session.Query, text string)
 func (s *state) committed() *state { return s }
 
 func (b *backend) trace(
-	ctx context.Context, q *session.Query, text string, o api.WhyOptions, mayRead func(plan.Node) error,
+	ctx context.Context, q *session.Query, text string, o api.WhyOptions,
+	mayRead func(plan.Node) error,
 ) (*api.Lineage, error) {
 	if q.Draws {
 		return nil, &pgwire.Error{

@@ -1,7 +1,7 @@
 package logrows
 
 import (
-	"encoding/hex"
+	"fmt"
 
 	"weir/app/leaf"
 	"weir/stream/batch"
@@ -63,7 +63,7 @@ func (s *Stream) Rows(cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel [
 	}
 	b.Cols = append(b.Cols, hidden(lf, offsets)...)
 	if s.Def.KeepsSigners() {
-		b.Cols = append(b.Cols, repeatText(hex.AppendEncode(nil, lf.Signer), len(sel)))
+		b.Cols = append(b.Cols, repeatText(fmt.Appendf(nil, "%x", lf.Signer), len(sel)))
 	}
 	if kind == catalog.Late {
 		for k, w := range s.Def.Watermarks {

@@ -33,8 +33,8 @@ func (h RawHeader) OnlyBatches() bool {
 	return proto.Unmarshal(h, &header) == nil && OnlyBatches(&header)
 }
 
-// OnlyBatches reports whether all operations are batches of rows, of which a header has only hashes.
-// The text of a statement or a notification could reveal rows of any relation.
+// OnlyBatches reports whether all operations are batches of rows, of which a header has only
+// hashes. The text of a statement or a notification could reveal rows of any relation.
 func OnlyBatches(h *weirv1.Header) bool {
 	return !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
 		return op.GetAppend() == nil && op.GetChange() == nil

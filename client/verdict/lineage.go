@@ -91,7 +91,7 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 		}
 		if in.Read && !in.Partial && in.Def.Kind != catalog.View {
 			out.Checked = append(out.Checked, fmt.Sprintf(
-				"The file has every row of %q that could be an input, so none was left out.", name))
+				"The file has every row of %q that could be an input of these rows.", name))
 		}
 		if in.Partial && in.KeptFrom > 0 {
 			out.Notices = append(out.Notices, fmt.Sprintf(
@@ -108,8 +108,8 @@ func lineageAssumptions(l *verify.Lineage) (out []string) {
 		name := in.Def.Name
 		streams = streams || in.Batches > 0
 		if in.Read && (in.Partial || in.Def.Kind == catalog.View) {
-			out = append(out, fmt.Sprintf("No further row of %q belongs to the inputs. The file shows "+
-				"only that the rows in it give the result that the validators stored.", name))
+			out = append(out, fmt.Sprintf("No further row of %q belongs to the inputs. The file does "+
+				"not prove that, only that the listed rows give the stored result.", name))
 		}
 		if in.Read && in.Def.Stored() && in.Def.Kind != catalog.View {
 			out = append(out, fmt.Sprintf(

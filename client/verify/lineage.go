@@ -60,9 +60,9 @@ type provenRow struct {
 }
 
 type provenBatch struct {
-	leaf *leaf.Leaf
-	cols []*value.Vec
-	key  []byte // nil if neither the leaf nor a header has it
+	leaf    *leaf.Leaf
+	payload []byte // decoded for each read, because its rows may be far larger
+	key     []byte // nil if neither the leaf nor a header has it
 }
 
 func (b *provenBatch) end() int64 { return int64(b.leaf.FirstOffset) + int64(b.leaf.Rows) }
@@ -198,7 +198,7 @@ func (r *LineageRelation) definition(root proof.Hash) (*Input, error) {
 	lo, hi := ViewRange(r.ID)
 	leaves, err := proveRange(r.Catalog, root, lo, hi)
 	if err != nil {
-		return nil, refusal.New(refusal.Catalog, "relation %d of the lineage is not proven: %v", r.ID, err)
+		return nil, refusal.New(refusal.Catalog, "relation %d is not proven: %v", r.ID, err)
 	}
 	if len(leaves) < 2 {
 		return nil, refusal.New(refusal.Catalog, "relation %d does not exist", r.ID)
@@ -236,25 +236,25 @@ func (in *Input) proveRanges(ranges []LineageRange, root proof.Hash) error {
 			if err != nil {
 				return err
 			}
-			proven.rows = append(proven.rows, provenRow{en.Key, oracle.Row{Vals: vals, Weight: int64(weight)}})
+			row := oracle.Row{Vals: vals, Weight: int64(weight)}
+			proven.rows = append(proven.rows, provenRow{en.Key, row})
 		}
 		in.ranges = append(in.ranges, proven)
 	}
 	return nil
 }
 
-// proveBatches verifies batches of a stream and their signatures. It subtracts their size from room.
-func (e *Evidence) proveBatches(in *Input, batches []LineageBatch, root proof.Hash, room *int) error {
-	stream, err := logrows.New(in.Def)
-	if err != nil {
-		return err
-	}
+// proveBatches verifies batches of a stream and their signatures. It subtracts their size from
+// room.
+func (e *Evidence) proveBatches(
+	in *Input, batches []LineageBatch, root proof.Hash, room *int,
+) error {
 	for _, b := range batches {
 		if *room -= UnpackedSize(b.Payload); *room < 0 {
 			return refusal.New(refusal.TooLarge, "the batches of the lineage unpack to more than %d bytes",
 				MaxLineageBytes)
 		}
-		p, err := in.proveBatch(&b, root, stream)
+		p, err := in.proveBatch(&b, root)
 		if err != nil {
 			return err
 		}
@@ -278,9 +278,7 @@ func (e *Evidence) proveBatches(in *Input, batches []LineageBatch, root proof.Ha
 // UnpackedSize is what a payload counts towards MaxLineageBytes.
 func UnpackedSize(payload []byte) int { return max(len(payload), zstd.Length(payload)) }
 
-func (in *Input) proveBatch(b *LineageBatch, root proof.Hash, s *logrows.Stream) (
-	p provenBatch, err error,
-) {
+func (in *Input) proveBatch(b *LineageBatch, root proof.Hash) (p provenBatch, err error) {
 	run, err := proof.DecodeLeaves(b.Leaf)
 	if err == nil {
 		err = run.Verify(root)
@@ -301,13 +299,8 @@ func (in *Input) proveBatch(b *LineageBatch, root proof.Hash, s *logrows.Stream)
 	if sha256.Sum256(b.Payload) != p.leaf.PayloadHash {
 		return p, fmt.Errorf("the payload of batch %d does not match its hash", run.First)
 	}
-	in.next = int64(run.Next)
-	var n int
-	if p.cols, n, err = s.Decode(p.leaf.Schema, b.Payload, int(p.leaf.Rows)); err == nil &&
-		n != int(p.leaf.Rows) {
-		err = fmt.Errorf("batch %d has %d rows, expected %d", run.First, n, p.leaf.Rows)
-	}
-	return p, err
+	p.payload, in.next = b.Payload, int64(run.Next)
+	return p, nil
 }
 
 // provenSource is the lineage.Source over the rows of a file. It records where they may be partial.
@@ -361,7 +354,12 @@ func (in *Input) readLog(r *lineage.Read, visit func([]value.Datum, int64) error
 		if int64(b.leaf.FirstOffset) > at.To {
 			break
 		}
-		rows := stream.Rows(b.cols, b.leaf, kind, logrows.Select(b.leaf, kind, -1, int(b.leaf.Rows)))
+		cols, n, err := stream.Decode(b.leaf.Schema, b.payload, int(b.leaf.Rows))
+		if err != nil || n != int(b.leaf.Rows) {
+			return refusal.New(refusal.Row, "the batch at offset %d of %q does not decode",
+				b.leaf.FirstOffset, in.Def.Name)
+		}
+		rows := stream.Rows(cols, b.leaf, kind, logrows.Select(b.leaf, kind, -1, n))
 		for _, i := range r.Select(rows, nil) {
 			if err := visit(rows.Row(int(i)), 1); err != nil {
 				return err

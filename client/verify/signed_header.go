@@ -35,8 +35,9 @@ func (e *Evidence) signer(header []byte, lf *leaf.Leaf) (key [comet.KeySize]byte
 		return uint32(x)
 	}
 	if number(rowsRelation) != lf.Relation || number(rowsSchema) != lf.Schema ||
-		number(rowsCount) != lf.Rows || !bytes.Equal(field(rows, rowsPayloadHash, 0), lf.PayloadHash[:]) ||
-		string(field(rows, rowsWriter, 0)) != lf.Writer || string(field(header, headerRole, 0)) != lf.Role {
+		number(rowsCount) != lf.Rows || string(field(rows, rowsWriter, 0)) != lf.Writer ||
+		!bytes.Equal(field(rows, rowsPayloadHash, 0), lf.PayloadHash[:]) ||
+		string(field(header, headerRole, 0)) != lf.Role {
 		return key, errors.New("its producer signed something else")
 	}
 	copy(key[:], field(header, headerSigner, 0))

@@ -19,9 +19,9 @@ func (sh *shell) whyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "why QUERY",
 		Short: "Show the input rows behind rows of a view",
-		Long: "Shows the rows from which the selected rows of a materialized view were computed, through\n" +
-			"all views below it. Each row of a stream comes with its producer, signing key, offset and\n" +
-			"height.\n" +
+		Long: "Shows the rows from which the selected rows of a materialized view were computed,\n" +
+			"through all views below it. Each row of a stream comes with its producer, signing key,\n" +
+			"offset and height.\n" +
 			"With --proof it also writes a proof file. From that file, weir verify recomputes the rows\n" +
 			"and checks the signatures of their producers. With --complete the file also proves that no\n" +
 			"input was left out, for which it must contain every batch that could hold one.",

@@ -26,7 +26,7 @@ func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire
 		return nil, err
 	}
 	in := s.(inner)
-	return &connection{inner: in, host: in.Host(), names: pgwire.ConnectionOf(ctx), trace: b.Trace}, nil
+	return &connection{in, in.Host(), pgwire.ConnectionOf(ctx), b.Trace}, nil
 }
 
 // inner is the wrapped session.

@@ -60,7 +60,7 @@ func (e *rowExplanation) Execute(ctx context.Context, args []value.Datum, out pg
 		q, err := e.s.host.Bound(ctx, e.Prepared, args)
 		if err == session.ErrNotStoredQuery {
 			return &pgwire.Error{
-				SQLState: "0A000", Message: "EXPLAIN ROW needs a query that selects rows of a materialized view",
+				SQLState: "0A000", Message: "EXPLAIN ROW needs a query over a materialized view",
 			}
 		} else if err != nil {
 			return err
@@ -72,7 +72,8 @@ func (e *rowExplanation) Execute(ctx context.Context, args []value.Datum, out pg
 			return err
 		}
 		for _, n := range l.Notices {
-			if err := out.Notice(&pgwire.Error{Severity: "WARNING", SQLState: "01000", Message: n}); err != nil {
+			warning := &pgwire.Error{Severity: "WARNING", SQLState: "01000", Message: n}
+			if err := out.Notice(warning); err != nil {
 				return err
 			}
 		}

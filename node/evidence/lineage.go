@@ -127,7 +127,8 @@ func lineageTooLarge(err error) error {
 	}
 	return &api.Error{
 		SQLState: "54000", Message: fmt.Sprintf("the proof of the lineage is larger than the fixed "+
-			"limit of %d MiB, or %d MiB after decompression", verify.MaxFile>>20, verify.MaxLineageBytes>>20),
+			"limit of %d MiB, or %d MiB after decompression",
+			verify.MaxFile>>20, verify.MaxLineageBytes>>20),
 		Hint: "It contains the entire batch of each input row, and if it is complete, all batches. " +
 			"Select fewer rows.",
 	}
@@ -163,7 +164,8 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 	})
 	if unknown > 0 {
 		out.Notices = append(out.Notices, fmt.Sprintf("The signing keys of %d rows are unknown, because "+
-			"this node no longer has their blocks. A stream created WITH (lineage = true) keeps them.", unknown))
+			"this node no longer has their blocks. A stream created WITH (lineage = true) keeps them.",
+			unknown))
 	}
 	return out, err
 }

@@ -43,8 +43,8 @@ func (s *stateSource) Relation(id uint32) (*catalog.Relation, error) {
 	return def, s.snap.Readable(&plan.Scan{Relation: id, Stored: def.Stored()})
 }
 
-// Read implements lineage.Source. It searches the columns of the conditions in the column cache, and
-// decodes entire rows only where they match.
+// Read implements lineage.Source. It searches the columns of the conditions in the column cache,
+// and decodes entire rows only where they match.
 func (s *stateSource) Read(r *lineage.Read, visit func([]value.Datum, int64) error) error {
 	if r.Def.Log() {
 		return s.readLog(r, visit)
@@ -78,8 +78,8 @@ func (s *stateSource) Read(r *lineage.Read, visit func([]value.Datum, int64) err
 	return context.Cause(s.ctx)
 }
 
-// searchStored returns the key ranges of the matching rows of an entire relation. If most rows match,
-// or too many, it returns the relation's range, whose proof is smaller.
+// searchStored returns the key ranges of the matching rows of an entire relation. If most rows
+// match, or too many, it returns the relation's range, whose proof is smaller.
 func (s *stateSource) searchStored(r *lineage.Read, all lineage.Range) (found []lineage.Range) {
 	need, total := r.Columns(), 0
 	vals := make([]value.Datum, len(r.Def.Columns))

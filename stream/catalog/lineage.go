@@ -1,11 +1,11 @@
 package catalog
 
-// OptionLineage is "true" for a stream whose log keeps the signing key and the signed header of each
-// batch, so that they outlive its block. <stream>_on_time has the option too.
+// OptionLineage is "true" for a stream whose log keeps the signing key and the signed header of
+// each batch, so that they outlive its block. <stream>_on_time has the option too.
 const OptionLineage = "lineage"
 
-// SigningKeyColumn is the hidden column that such a stream has after the others. It holds the key in
-// lower-case hexadecimal.
+// SigningKeyColumn is the hidden column that such a stream has after the others. It holds the key
+// in lower-case hexadecimal.
 const SigningKeyColumn = "weir_signing_key"
 
 // KeepsSigners reports whether r has OptionLineage.

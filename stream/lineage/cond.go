@@ -76,6 +76,9 @@ func (c *cond) column() int {
 	return -1
 }
 
+// pins reports whether the condition restricts a column to a set of values.
+func (c *cond) pins(column int) bool { return c.column() == column && c.set != nil }
+
 // on returns the same condition on another expression.
 func (c cond) on(e expr.Expr) cond {
 	c.e = e

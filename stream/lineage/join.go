@@ -53,7 +53,7 @@ func (s *side) acceptsNulls() bool {
 func (s *side) selectivity() int {
 	pinned := func(columns []int) bool {
 		return len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool {
-			return !slices.ContainsFunc(s.conds, func(c cond) bool { return c.column() == k && c.set != nil })
+			return !slices.ContainsFunc(s.conds, func(c cond) bool { return c.pins(k) })
 		})
 	}
 	logs := false
@@ -132,7 +132,8 @@ func (t *tracer) reduce(first, second *side, band *plan.Band) {
 func (t *tracer) pair(n *plan.Join, l, r *side) (out []*item) {
 	buckets, _ := groupBy(r.rows, r.keys)
 	matched := map[*item]bool{}
-	noLeft, noRight := make([]value.Datum, plan.Width(n.Left)), make([]value.Datum, plan.Width(n.Right))
+	noLeft := make([]value.Datum, plan.Width(n.Left))
+	noRight := make([]value.Datum, plan.Width(n.Right))
 	for _, a := range l.rows {
 		bucket := buckets[keyOf(a.vals, l.keys)]
 		if !t.charge(len(bucket)) {

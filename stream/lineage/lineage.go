@@ -120,7 +120,8 @@ func (g *Graph) add(id uint32, src Source, seen map[uint32]bool) error {
 // unsupported names the first construct of a plan that cannot be traced. top is set while each row
 // of n becomes at most one row of the view, whose presence then shows that its window has closed.
 func unsupported(n plan.Node, top bool) string {
-	if slices.ContainsFunc(n.Scalars(), func(e expr.Expr) bool { return expr.Calls(e, expr.NowFunc) }) {
+	readsClock := func(e expr.Expr) bool { return expr.Calls(e, expr.NowFunc) }
+	if slices.ContainsFunc(n.Scalars(), readsClock) {
 		return "now()"
 	}
 	switch n.(type) {
@@ -266,8 +267,8 @@ func storedForm(def *catalog.Relation, vals []value.Datum) string {
 	return encode(vals)
 }
 
-// inputs returns the rows at the leaves of some derivations, ordered by relation, and then by offset
-// or key.
+// inputs returns the rows at the leaves of some derivations, ordered by relation, and then by
+// offset or key.
 func (t *tracer) inputs(from []*item) (out []*Row) {
 	seen, listed := map[*item]bool{}, map[*Row]bool{}
 	for stack := slices.Clone(from); len(stack) > 0 && t.charge(1); {

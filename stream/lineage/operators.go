@@ -107,8 +107,8 @@ func (t *tracer) rows(n plan.Node, conds []cond) []*item {
 	return slices.DeleteFunc(out, func(it *item) bool { return !allHold(open, it.vals) })
 }
 
-// operator returns at least the rows of n that satisfy the conditions. Any other row that it returns
-// may be wrong.
+// operator returns at least the rows of n that satisfy the conditions. Any other row that it
+// returns may be wrong.
 func (t *tracer) operator(n plan.Node, conds []cond) (out []*item) {
 	switch n := n.(type) {
 	case *plan.Scan:

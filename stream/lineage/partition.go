@@ -104,14 +104,11 @@ func (t *tracer) over(n *plan.Over, conds []cond) (out []*item) {
 		}
 		p := oracle.NewPartition(n, vals)
 		for _, it := range groups[k] {
-			first := position(n, part, it, stripped)
-			for i := first; i < first+int(it.weight) && t.charge(overSteps(n, len(part))); i++ {
-				at := i
+			first := position(n, part, it, stripped) // -1 only if the source contradicts itself
+			for i := 0; first >= 0 && i < int(it.weight) && t.charge(overSteps(n, len(part))); i++ {
+				at := first + i
 				if stripped {
 					at = first // peers have equal results
-				}
-				if first < 0 {
-					break // the recomputed row will be missed
 				}
 				if results, ok := p.Results(at); ok {
 					out = append(out, t.derive(slices.Concat(it.vals, results), 1, frame(p, part, at, it)...))
@@ -220,7 +217,8 @@ func overColumns(n *plan.Over) []int {
 	keys := slices.Clone(n.Keys)
 	for _, c := range n.Calls {
 		if used = append(used, c.Args...); c.Func == plan.OverAggregate {
-			used, keys = append(used, c.Call.Arg, c.Call.Extra, c.Call.Filter), append(keys, c.Call.OrderBy...)
+			used = append(used, c.Call.Arg, c.Call.Extra, c.Call.Filter)
+			keys = append(keys, c.Call.OrderBy...)
 		}
 	}
 	for _, k := range keys {
@@ -307,7 +305,8 @@ func (t *tracer) session(n *plan.Session, conds []cond) (out []*item) {
 				sessions[start] = &item{}
 			}
 			sessions[start].from = append(sessions[start].from, it)
-			out = append(out, t.derive(slices.Concat(it.vals[:width], r.Vals[2:]), it.weight, sessions[start]))
+			vals := slices.Concat(it.vals[:width], r.Vals[2:])
+			out = append(out, t.derive(vals, it.weight, sessions[start]))
 		}
 	}
 	return out

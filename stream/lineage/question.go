@@ -102,9 +102,11 @@ func CheckCount(rows int) error {
 	if rows <= MaxAsked {
 		return nil
 	}
-	return &Error{"54000", fmt.Sprintf(
-		"the query selects %d rows, but the lineage limit is %d rows", rows, MaxAsked),
-		"Restrict the key of the view, or add a LIMIT."}
+	return &Error{
+		"54000", fmt.Sprintf(
+			"the query selects %d rows, but the lineage limit is %d rows", rows, MaxAsked),
+		"Restrict the key of the view, or add a LIMIT.",
+	}
 }
 
 // Rows returns the distinct rows of the view in a result of q.Plan, in the result's order and with

@@ -103,7 +103,7 @@ type Range struct{ Lo, Hi []byte }
 func (r *Read) Ranges() (out []Range, narrowed bool) {
 	prefixes := []string{string([]byte{row.KeyTag})}
 	for _, k := range keyColumns(r.Def) {
-		i := slices.IndexFunc(r.conds, func(c cond) bool { return c.column() == k && c.set != nil })
+		i := slices.IndexFunc(r.conds, func(c cond) bool { return c.pins(k) })
 		if i < 0 || len(prefixes)*len(r.conds[i].set) > MaxRead {
 			break
 		}
@@ -157,8 +157,8 @@ func (r *Read) Select(b *batch.Batch, zones []access.Interval) []int32 {
 	return sel
 }
 
-// skips reports whether the zone map of a batch rules out all its rows. That requires the expression
-// to be a non-decreasing function of one column.
+// skips reports whether the zone map of a batch rules out all its rows. That requires the
+// expression to be a non-decreasing function of one column.
 func (c *cond) skips(b *batch.Batch, zones []access.Interval) bool {
 	col := plan.Carries(c.e)
 	if col < 0 || b.Len == 0 || !integral(b.Cols[col].Type.Kind) || b.Cols[col].Nulls != nil {

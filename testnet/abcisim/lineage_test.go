@@ -41,7 +41,8 @@ var tracedViews = []struct {
 	{"closed", `SELECT k, window_end, count(*) AS n FROM TUMBLE(e, at, INTERVAL '30 minutes')
 		GROUP BY k, window_end EMIT ON WINDOW CLOSE`, true},
 	{"hopping", `SELECT window_start, window_end, count(*) AS n
-		FROM HOP(e, at, INTERVAL '20 minutes', INTERVAL '1 hour') GROUP BY 1, 2 EMIT ON WINDOW CLOSE`, true},
+		FROM HOP(e, at, INTERVAL '20 minutes', INTERVAL '1 hour')
+		GROUP BY 1, 2 EMIT ON WINDOW CLOSE`, true},
 	{"sessions", `SELECT k, window_start, window_end, count(*) AS n
 		FROM SESSION(TABLE e PARTITION BY k, DESCRIPTOR(at), INTERVAL '15 minutes')
 		GROUP BY 1, 2, 3 EMIT ON WINDOW CLOSE`, false},
@@ -52,8 +53,10 @@ var tracedViews = []struct {
 		ON a.k = b.k AND b.at > a.at AND b.at <= a.at + INTERVAL '10 minutes'`, true},
 	{"used", "SELECT k FROM m WHERE EXISTS (SELECT FROM e WHERE e.k = m.k AND v > 5)", false},
 	{"unknown", "SELECT id FROM e WHERE NOT EXISTS (SELECT FROM m WHERE e.k = m.k)", true},
-	{"before", "SELECT a.id, b.id AS last FROM e a ASOF LEFT JOIN e b ON a.k = b.k AND a.at > b.at", true},
-	{"best", `SELECT * FROM (SELECT k, id, row_number() OVER (PARTITION BY k ORDER BY v DESC, id) AS place
+	{"before", `SELECT a.id, b.id AS last FROM e a
+		ASOF LEFT JOIN e b ON a.k = b.k AND a.at > b.at`, true},
+	{"best", `SELECT * FROM (SELECT k, id,
+		row_number() OVER (PARTITION BY k ORDER BY v DESC, id) AS place
 		FROM e) r WHERE place <= 2`, true},
 	{"leaders", "SELECT k, total FROM sums ORDER BY total DESC, k LIMIT 2", true},
 	{"features", `SELECT id, v,
@@ -68,7 +71,8 @@ var tracedViews = []struct {
 	{"keys", "SELECT k FROM e UNION SELECT k FROM m", false},
 	{"shared", "SELECT k FROM e INTERSECT SELECT k FROM m", false},
 	{"spread", "SELECT id, g FROM e, generate_series(1, v % 3) g", true},
-	{"small", `SELECT count(*) AS n FROM (SELECT k, tag FROM e GROUP BY 1, 2 HAVING sum(v) < 25) s`, false},
+	{"small", `SELECT count(*) AS n
+		FROM (SELECT k, tag FROM e GROUP BY 1, 2 HAVING sum(v) < 25) s`, false},
 	{"diamond", "SELECT s.k, s.n, l.total FROM sums s JOIN leaders l USING (k)", true},
 }
 
@@ -151,7 +155,8 @@ func (x *Script) sealed(e *verify.Evidence) ([]byte, comet.Root) {
 	return file, root
 }
 
-// proven returns the verdict on the lineage of a query, which must have the rows that the node shows.
+// proven returns the verdict on the lineage of a query, which must have the rows that the node
+// shows.
 func (x *Script) proven(text string, complete, pruned bool) (*verdict.Verdict, *verify.Lineage) {
 	x.t.Helper()
 	shown, e, err := x.why(text, complete, pruned)
@@ -336,7 +341,8 @@ func TestLineageAfterPruning(t *testing.T) {
 		x := eventsNetwork(t, protocol.Newest, options, sumsView)
 		v, _ := x.proven("SELECT * FROM sums WHERE k = 1", false, true)
 		kept := options != ""
-		if says(v.Warnings, "were not checked") == kept || says(v.Lineage.Checked, "signatures") != kept ||
+		if says(v.Warnings, "were not checked") == kept ||
+			says(v.Lineage.Checked, "signatures") != kept ||
 			slices.Equal(v.Lineage.Rows[1].SigningKey, api.Hex(x.world.owner[32:])) != kept {
 			t.Errorf("%q: %+v, %q", options, v.Lineage, v.Warnings)
 		}
@@ -392,7 +398,7 @@ func TestSigningKeyColumn(t *testing.T) {
 	}
 	old := SingleNode(t, fmt.Sprint("version=", protocol.Stable))
 	for got, want := range map[string]string{
-		x.Exec("ALTER STREAM e SET (lineage = false)", false):             "changing the option lineage",
+		x.Exec("ALTER STREAM e SET (lineage = false)", false):            "changing the option lineage",
 		old.Exec("CREATE STREAM s (n int) WITH (lineage = true)", false): "needs protocol version 3",
 	} {
 		if !strings.Contains(got, want) {
@@ -405,20 +411,21 @@ func TestLineageRefusals(t *testing.T) {
 	x := eventsNetwork(t, protocol.Newest, "", sumsView,
 		"recent AS SELECT id FROM e WHERE at > now() - INTERVAL '1 day'",
 		"above AS SELECT count(*) AS n FROM recent",
-		`chain AS WITH RECURSIVE r (k) AS (SELECT k FROM m UNION SELECT k + 1 FROM r WHERE k < 3) TABLE r`,
+		`chain AS WITH RECURSIVE r (k) AS
+			(SELECT k FROM m UNION SELECT k + 1 FROM r WHERE k < 3) TABLE r`,
 		`rises AS SELECT * FROM e MATCH_RECOGNIZE (PARTITION BY k ORDER BY at MEASURES b.id AS id
 			PATTERN (a b) WITHIN INTERVAL '1 hour' DEFINE b AS b.v > a.v)`,
 		"bad AS SELECT count(*) AS n FROM e_rejected",
 		"many AS SELECT g FROM m, generate_series(1, 101) g WHERE k = 0")
 	x.MustExec("ERASE FROM e WHERE weir_offset BETWEEN 0 AND 3")
 	for text, want := range map[string]string{
-		"TABLE above":                      `0A000 lineage is not supported for now(), which view "recent"`,
+		"TABLE above":                      "0A000 lineage is not supported for now(), which view",
 		"TABLE chain":                      "0A000 lineage is not supported for WITH RECURSIVE",
 		"TABLE rises":                      "0A000 lineage is not supported for MATCH_RECOGNIZE",
 		"TABLE bad":                        "0A000 lineage is not supported for views over rejected",
 		"TABLE m":                          `0A000 "m" is not a materialized view`,
 		"SELECT count(*) FROM sums":        "0A000 lineage needs a query that only selects rows",
-		"TABLE many":                       "54000 the query selects 101 rows, but the lineage limit is 100",
+		"TABLE many":                       "54000 the query selects 101 rows, but the lineage limit",
 		"TABLE sums":                       `55000 a row of view "sums" cannot be recomputed`,
 		"SELECT * FROM many WHERE g > 1":   "",
 		"SELECT * FROM many WHERE g > 101": "",

@@ -20,8 +20,8 @@ import (
 
 // signer is the only validator of a fake chain that consists of one header.
 type signer struct {
-	key ed25519.PrivateKey
-	set comet.Set
+	key   ed25519.PrivateKey
+	set   comet.Set
 	chain string
 }
 
