@@ -115,5 +115,9 @@ func (d *Runner) removeFunction(f *catalog.Function) {
 }
 
 func (d *Runner) mayOwnFunction(f *catalog.Function) *tx.Reject {
-	return d.s.MayOwn(&catalog.Relation{Name: "function " + f.Name, Owner: f.Owner})
+	kind := "function "
+	if f.IsModel() {
+		kind = "model "
+	}
+	return d.s.MayOwn(&catalog.Relation{Name: kind + f.Name, Owner: f.Owner})
 }

@@ -8,6 +8,7 @@ import (
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
 	"weir/stream/blob"
+	"weir/stream/lineage"
 	"weir/stream/plan"
 )
 
@@ -22,9 +23,9 @@ type BlobUse struct {
 
 func compareHashes(a, b blob.Hash) int { return bytes.Compare(a[:], b[:]) }
 
-// AddBlobs adds the blobs that a plan runs to the file. The plan must be linked to lookup.
-func (e *Evidence) AddBlobs(n plan.Node, lookup blob.Lookup) {
-	for _, h := range plan.Blobs(n) {
+// AddBlobs adds the blobs with the given hashes to the file.
+func (e *Evidence) AddBlobs(hashes []blob.Hash, lookup blob.Lookup) {
+	for _, h := range hashes {
 		if at, found := e.searchBlobs(h); !found && lookup(h) != nil {
 			e.Blobs = slices.Insert(e.Blobs, at, lookup(h))
 		}
@@ -89,8 +90,10 @@ func (e *Evidence) reportBlobs(l *ledger, query plan.Node, rep *Report) error {
 	}
 	for _, r := range slices.Concat(e.Relations, e.Below) {
 		if def := l.views[r.ID].def; def != nil {
+			traced := rep.Lineage != nil && slices.ContainsFunc(rep.Lineage.Views,
+				func(v lineage.View) bool { return v.Def.ID == def.ID })
 			for _, h := range def.Options.Blobs() {
-				rep.Blobs = append(rep.Blobs, BlobUse{Hash: h, View: def.Name})
+				rep.Blobs = append(rep.Blobs, BlobUse{Hash: h, View: def.Name, Recomputed: traced})
 			}
 		}
 	}

@@ -112,6 +112,12 @@ func (e *Evidence) lineage(appHash proof.Hash, query plan.Node, rows map[uint32]
 	if err != nil {
 		return nil, lineageRefusal(refusal.Plan, err)
 	}
+	for _, v := range g.Views {
+		if err := e.requireBlobs(v.Plan); err != nil {
+			return nil, err
+		}
+	}
+	g.Link(e.blob)
 	given := make([]uint32, len(l.Inputs))
 	for i, in := range l.Inputs {
 		given[i] = in.Def.ID

@@ -75,7 +75,7 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.name, "name", "", "create the model under this name in the network")
 	cmd.Flags().BoolVar(&f.replace, "replace", false, "replace a model of that name")
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "file to write the model to")
-	sh.signingFlags(cmd, &f.sqlFlags)
+	sh.sessionFlags(cmd, &f.sqlFlags)
 	return cmd
 }
 

@@ -24,14 +24,6 @@ import (
 // trainingPoll is the interval at which weir model wait asks for the progress.
 const trainingPoll = 200 * time.Millisecond
 
-// signingFlags adds the flags of weir sql that select a node and a signer.
-func (sh *shell) signingFlags(cmd *cobra.Command, f *sqlFlags) {
-	sh.nodeFlag(cmd, &f.nodes)
-	cmd.Flags().StringVar(&f.key, "key", "",
-		"sign with this key from the home, instead of letting the node sign")
-	cmd.Flags().StringVar(&f.role, "role", "weir", "role to run the statements as")
-}
-
 // uploadAndRun uploads a model or module, and runs the statement that define returns for its hash.
 func (sh *shell) uploadAndRun(
 	ctx context.Context, f sqlFlags, data []byte, define func(hash string) string,

@@ -38,7 +38,7 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion,
 		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(),
 	}
-	e.AddBlobs(st.Plan, snap.Catalog.Blob)
+	e.AddBlobs(plan.Blobs(st.Plan), snap.Catalog.Blob)
 	v := snap.Version
 	units, err := proveRelations(e, snap, plan.Inputs(st.Plan), st.Bases)
 	if err != nil {

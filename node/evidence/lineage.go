@@ -53,6 +53,7 @@ func (w *Why) Trace(ctx context.Context) (t *Traced, err error) {
 	if t.graph, err = lineage.Load(q.View.ID, t.src); err != nil {
 		return t, err
 	}
+	t.graph.Link(w.Snapshot.Catalog.Blob)
 	result, err := w.Query(q.Plan)
 	if err != nil {
 		return t, err

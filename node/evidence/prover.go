@@ -67,7 +67,11 @@ func (p *Prover) prove(
 	if err != nil {
 		return nil, err
 	}
-	e.Lineage = l
+	if e.Lineage = l; l != nil {
+		for _, r := range l.Relations {
+			e.AddBlobs(snap.Catalog.ByID(r.ID).Options.Blobs(), snap.Catalog.Blob)
+		}
+	}
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
 	if err := p.Heights.Reach(ctx, snap.Height()+1); err != nil {
 		return nil, fmt.Errorf("waiting for the header that signs height %d: %w",

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"weir/client"
+	"weir/client/api"
 	"weir/client/modelimport"
 	"weir/client/verdict"
 	"weir/client/verify"
@@ -82,6 +83,17 @@ func TestProofNamesItsModel(t *testing.T) {
 		v.RequireModels([]string{other.Hash().String()}) == nil ||
 		v.RequireModels([]string{want.Version, other.Hash().String()}) == nil {
 		t.Error("RequireModels must accept exactly the proof's models")
+	}
+
+	why, err := n.web.Why(t.Context(), "TABLE worst", api.WhyOptions{Proof: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, err = verdict.VerifyWithRoot(why.Proof, n.Root(t), verify.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	if want.Recomputed = true; len(v.Models) != 1 || v.Models[0] != want {
+		t.Errorf("the lineage names %v", v.Models)
 	}
 
 	v, file := n.proven("SELECT " + score + " FROM t")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/oracle"
@@ -81,6 +82,13 @@ func Load(view uint32, src Source) (*Graph, error) {
 	slices.Reverse(g.Views)
 	slices.SortFunc(g.Relations, func(a, b *catalog.Relation) int { return cmp.Compare(a.ID, b.ID) })
 	return g, nil
+}
+
+// Link links the plans of the views, which Trace needs if they call models or modules.
+func (g *Graph) Link(lookup blob.Lookup) {
+	for _, v := range g.Views {
+		plan.Link(v.Plan, lookup)
+	}
 }
 
 func (g *Graph) add(id uint32, src Source, seen map[uint32]bool) error {
