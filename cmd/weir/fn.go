@@ -60,8 +60,8 @@ func (sh *shell) fnCreateCommand() *cobra.Command {
 		Long: "Runs CREATE FUNCTION SIGNATURE LANGUAGE wasm with the module in FILE. The network must\n" +
 			"have voted to set the parameter wasm to 1, as weir dev --wasm does.",
 		Example: "  weir fn create cards.wasm \"luhn(bigint) RETURNS boolean STRICT\"\n" +
-			"  weir fn create prices.wasm \"mean_price(bigint, int) RETURNS float8 STRICT\" \\\n" +
-			"    --aggregate --export vwap",
+			"  weir fn create prices.wasm \"mean(int8, int) RETURNS float8 STRICT\" " +
+			"--aggregate --export vwap",
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			code, _, err := readModule(args[0])
