@@ -52,7 +52,9 @@ def regressions() -> None:
 
 
 def averages_and_scores() -> None:
-    table = datasets.co2.load_pandas().data[:40].rename(columns={"co2": "x"})  # has gaps
+    table = (
+        datasets.co2.load_pandas().data[:40].rename(columns={"co2": "x"})
+    )  # has gaps
     mean = table.x.ewm(alpha=0.3, adjust=False, ignore_na=True).mean()
     case("pandas", table, "ewma(x, 0.3) OVER (ORDER BY t)", mean)
     case("pandas", table, "ewma(x, 0.3 ORDER BY t)", mean.iloc[-1])
