@@ -49,7 +49,7 @@ func fixtureNames(t testing.TB) []string {
 
 // loadCase returns a model and its rows, each with its values by the kind of column.
 func loadCase(t testing.TB, name string) (*model.Model, []map[string][]float64) {
-	m, _, err := Import(readFixture(t, name))
+	m, _, err := ImportFS(readFixture(t, name), os.DirFS(*fixtures))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,28 +82,37 @@ func difference(t *testing.T, got, want []float64, floor float64) (worst float64
 		t.Fatalf("got %v, want %v", got, want)
 	}
 	for i := range want {
+		if math.IsNaN(got[i]) && math.IsNaN(want[i]) {
+			continue
+		}
 		worst = max(worst, math.Abs(got[i]-want[i])/max(math.Abs(want[i]), floor))
 	}
 	return worst
 }
 
-// TestAgreesWithLibraries requires six significant digits of XGBoost and LightGBM. Of onnxruntime
-// it requires six decimal places for values below 1, because its float32 sums and its approximation
-// of the logistic function have an absolute error.
+// TestAgreesWithLibraries requires six significant digits of XGBoost and LightGBM. Of ONNX files it
+// requires six decimal places for values below 1, because float32 sums and approximations of the
+// logistic function give the libraries an absolute error.
 func TestAgreesWithLibraries(t *testing.T) {
 	for _, name := range fixtureNames(t) {
 		t.Run(name, func(t *testing.T) {
 			m, rows := loadCase(t, name)
-			floor := 1e-300
+			floor, limit := 1e-300, 1e-6
+			if name == "onnx_kmeans" { // the graph subtracts squares in float32
+				limit = 2e-6
+			}
 			if strings.HasPrefix(name, "onnx") {
 				floor = 1
 			}
 			p, out := m.NewPredictor(), make([]float64, len(m.Spec().Outputs))
-			var worst, worstRelative, worstWhy float64
+			var worst, worstRelative, worstOwn, worstWhy float64
 			for i, row := range rows {
 				p.Predict(row["in"], out)
 				worst = max(worst, difference(t, out, row["out"], floor))
 				worstRelative = max(worstRelative, difference(t, out, row["out"], 1e-300))
+				if own := row["own"]; own != nil {
+					worstOwn = max(worstOwn, difference(t, out, own, floor))
+				}
 				if best := row["best"]; best != nil && m.Scalar(out) != best[0] {
 					t.Errorf("row %d: class %v, want %v; scores %v", i, m.Scalar(out), best[0], out)
 				}
@@ -116,9 +125,11 @@ func TestAgreesWithLibraries(t *testing.T) {
 					worstWhy = max(worstWhy, difference(t, why, want, size))
 				}
 			}
-			t.Logf("%s, %d bytes: differences %.1e (relative %.1e), of contributions %.1e",
-				m.Spec().Task, len(m.Bytes()), worst, worstRelative, worstWhy)
-			if !(worst < 1e-6 && worstWhy < 1e-6) {
+			t.Logf("%s, %d bytes: differences %.1e (relative %.1e), from scikit-learn %.1e, "+
+				"of contributions %.1e", m.Spec().Task, len(m.Bytes()), worst, worstRelative, worstOwn,
+				worstWhy)
+			// The file rounds scikit-learn's float64 parameters and sums to float32.
+			if !(worst < limit && worstOwn < 2e-6 && worstWhy < 1e-6) {
 				t.Error("the results differ from the library's")
 			}
 		})

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"weir/stream/model"
 )
@@ -30,7 +31,11 @@ const (
 )
 
 // Import converts a file, whose format it detects from the content.
-func Import(file []byte) (m *model.Model, format Format, err error) {
+func Import(file []byte) (m *model.Model, format Format, err error) { return ImportFS(file, nil) }
+
+// ImportFS is like Import, but reads the external data of an ONNX file from dir, the directory that
+// holds the file.
+func ImportFS(file []byte, dir fs.FS) (m *model.Model, format Format, err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -55,7 +60,7 @@ func Import(file []byte) (m *model.Model, format Format, err error) {
 	case LightGBM:
 		importLightGBM(b, string(file))
 	case ONNX:
-		importONNX(b, file)
+		importONNX(b, file, dir)
 	}
 	m, err = model.New(b.spec)
 	return m, format, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -137,7 +138,7 @@ func TestUnknownCategory(t *testing.T) {
 }
 
 func checkImport(t *testing.T, file []byte) {
-	m, _, err := Import(file)
+	m, _, err := ImportFS(file, os.DirFS(*fixtures))
 	if err == nil {
 		m.NewPredictor().Predict(make([]float64, len(m.Spec().Inputs)), make([]float64, model.MaxOutputs))
 		return

@@ -1,6 +1,7 @@
 package modelimport
 
 import (
+	"io/fs"
 	"maps"
 	"slices"
 	"strconv"
@@ -85,9 +86,13 @@ type graph struct {
 	origins map[int]origin
 	inputOf map[int]int // slots that hold an input, perhaps rounded or imputed
 	texts   []int       // the inputs of type text
+	// batch is the size of the batch if the file fixes it. Shapes in the file then contain it.
+	batch     int
+	constants int // elements of the tensors in the file
+	external  externalData
 }
 
-func importONNX(b *builder, file []byte) {
+func importONNX(b *builder, file []byte, dir fs.FS) {
 	root := parseMessage(file)
 	if root[modelGraph] == nil || root[modelOpsets] == nil {
 		malformed("the model has no graph or no opset")
@@ -97,12 +102,15 @@ func importONNX(b *builder, file []byte) {
 			unsupported("opset %d; the oldest supported is %d", v, minOpset)
 		}
 	}
-	g := &graph{b, map[string]*tensor{}, map[int]origin{}, map[int]int{}, nil}
+	g := &graph{
+		builder: b, values: map[string]*tensor{}, origins: map[int]origin{}, inputOf: map[int]int{},
+		external: externalData{dir: dir, files: map[string][]byte{}},
+	}
 	proto := root.child(modelGraph)
 	nodes := proto.children(graphNodes)
 	refuseUnknownOperators(nodes)
 	for _, m := range proto.children(graphInitializers) {
-		g.values[m.text(tensorName)] = parseTensor(m)
+		g.values[m.text(tensorName)] = g.parseTensor(m)
 	}
 	g.addInputs(proto.children(graphInputs))
 	total := 0
@@ -146,12 +154,16 @@ func (g *graph) addInputs(infos []message) {
 		if g.values[name] != nil { // an initializer
 			continue
 		}
+		if strings.Contains(name, "/") && strings.HasSuffix(name, ":0") {
+			unsupported("input %q: a constant of a TensorFlow layer whose value the file lacks; "+
+				"export a SavedModel and convert it with tf2onnx.convert --saved-model", name)
+		}
 		var shape []int
 		dims := kind.child(typeShape).children(shapeDims)
 		for i, dim := range dims {
 			size := dim.int(dimValue)
 			if i == 0 && (len(dims) > 1 || size <= 0) { // the batch
-				size = 1
+				g.batch, size = max(g.batch, size), 1
 			}
 			if size <= 0 {
 				unsupported("input %q: dimension %d has no fixed size", name, i)
@@ -188,7 +200,9 @@ func (g *graph) addInputs(infos []message) {
 
 // execute evaluates a node and returns the number of elements that it read and wrote.
 func (g *graph) execute(m message) (size int) {
-	n := &node{graph: g, op: operatorName(m), attrs: map[string]message{}}
+	n := &node{
+		graph: g, op: operatorName(m), attrs: map[string]message{}, outputs: len(m[nodeOutputs]),
+	}
 	for _, a := range m.children(nodeAttributes) {
 		n.attrs[a.text(attrName)] = a
 	}

@@ -21,6 +21,12 @@ func (g *graph) unary(op model.Op, t *tensor) *tensor {
 
 // binary applies an operation with NumPy's broadcasting and the precision of a.
 func (g *graph) binary(op model.Op, a, b *tensor) *tensor {
+	shape, pairs := broadcast(a, b)
+	return slotTensor(a.kind, shape, g.apply(op, a.kind == typeFloat, g.slotsOf(pairs)))
+}
+
+// broadcast returns the common shape of two tensors, and the elements of a and then of b in it.
+func broadcast(a, b *tensor) (shape []int, pairs []term) {
 	rank := max(len(a.shape), len(b.shape))
 	pad := func(shape []int) []int {
 		return append(slices.Repeat([]int{1}, rank-len(shape)), shape...)
@@ -45,8 +51,34 @@ func (g *graph) binary(op model.Op, a, b *tensor) *tensor {
 		}
 		return out
 	}
-	in := g.slotsOf(append(expand(a.terms, left), expand(b.terms, right)...))
-	return slotTensor(a.kind, shape, g.apply(op, a.kind == typeFloat, in))
+	return shape, append(expand(a.terms, left), expand(b.terms, right)...)
+}
+
+// foldIntegers calculates with constant integers, which exporters use to derive shapes.
+func (n *node) foldIntegers(op model.Op, a, b *tensor) *tensor {
+	shape, pairs := broadcast(a, b)
+	values := n.valuesOf(&tensor{terms: pairs})
+	left, right := values[:len(values)/2], values[len(values)/2:]
+	for i, x := range left {
+		switch y := right[i]; op {
+		case model.Add:
+			x += y
+		case model.Sub:
+			x -= y
+		case model.Mul:
+			x *= y
+		case model.Div:
+			x = math.Trunc(x / y)
+		case model.Min:
+			x = min(x, y)
+		default:
+			x = max(x, y)
+		}
+		if left[i] = x; !(math.Abs(x) <= math.MaxInt32) {
+			unsupported("use of integers by %s with the result %v", n.op, x)
+		}
+	}
+	return constantTensor(a.kind, left).withShape(shape)
 }
 
 func scalar(v float64) *tensor { return constantTensor(typeDouble, []float64{v}).withShape(nil) }
@@ -64,6 +96,10 @@ func function(op model.Op) func(*node) *tensor {
 
 func arithmetic(op model.Op) func(*node) *tensor {
 	return func(n *node) *tensor {
+		if a := n.numeric(0); a.kind == typeInt64 && len(n.in) == 2 && a.isConstant() &&
+			n.numeric(1).isConstant() {
+			return n.foldIntegers(op, a, n.in[1])
+		}
 		t := n.floating(0)
 		for i := 1; i < len(n.in); i++ {
 			t = n.binary(op, t, n.floating(i))
@@ -75,14 +111,52 @@ func arithmetic(op model.Op) func(*node) *tensor {
 func (n *node) neg() *tensor  { return n.binary(model.Mul, n.floating(0), scalar(-1)) }
 func (n *node) relu() *tensor { return n.binary(model.Max, n.floating(0), scalar(0)) }
 
-func (n *node) leakyRelu() *tensor {
-	negative := n.binary(model.Min, n.floating(0), scalar(0))
-	return n.binary(model.Add, n.relu(), n.binary(model.Mul, negative, scalar(n.float("alpha", 0.01))))
+func (n *node) reciprocal() *tensor {
+	t := n.floating(0)
+	return n.binary(model.Div, scalar(1).as(t.kind), t)
 }
 
-func (n *node) elu() *tensor {
+// erfc is not an operator of ONNX, but tf2onnx leaves it in the graph of Keras' GELU.
+func (n *node) erfc() *tensor {
+	t := n.floating(0)
+	return n.binary(model.Sub, scalar(1).as(t.kind), n.unary(model.Erf, t.as(typeDouble)))
+}
+
+func (n *node) pow() *tensor {
+	x, exponent := n.floating(0), n.valuesOf(n.numeric(1))
+	switch {
+	case len(exponent) != 1:
+	case exponent[0] == 0.5:
+		return n.unary(model.Sqrt, x)
+	case exponent[0] == 1:
+		return x
+	case exponent[0] == 2:
+		return n.binary(model.Mul, x, x)
+	case exponent[0] == 3:
+		return n.binary(model.Mul, x, n.binary(model.Mul, x, x))
+	}
+	unsupported("use of Pow with an exponent other than 0.5, 1, 2 or 3")
+	return nil
+}
+
+func (n *node) leakyRelu() *tensor { return n.leaky(scalar(n.float("alpha", 0.01))) }
+func (n *node) pRelu() *tensor     { return n.leaky(n.floating(1)) }
+
+func (n *node) leaky(slope *tensor) *tensor {
+	negative := n.binary(model.Min, n.floating(0), scalar(0))
+	return n.binary(model.Add, n.relu(), n.binary(model.Mul, negative, slope))
+}
+
+func (n *node) elu() *tensor { return n.exponential(n.float("alpha", 1)) }
+
+func (n *node) selu() *tensor {
+	t := n.exponential(n.float("alpha", 1.67326319217681884765625))
+	return n.binary(model.Mul, t, scalar(n.float("gamma", 1.05070102214813232421875)))
+}
+
+func (n *node) exponential(alpha float64) *tensor {
 	t := n.unary(model.Exp, n.binary(model.Min, n.floating(0).as(typeDouble), scalar(0)))
-	t = n.binary(model.Mul, n.binary(model.Sub, t, scalar(1)), scalar(n.float("alpha", 1)))
+	t = n.binary(model.Mul, n.binary(model.Sub, t, scalar(1)), scalar(alpha))
 	return n.binary(model.Add, n.relu(), t)
 }
 
@@ -121,6 +195,24 @@ func (n *node) softmax() *tensor {
 	t := n.floating(0)
 	n.vectorAxis(t, n.int("axis", -1))
 	return n.unary(model.Softmax, t)
+}
+
+// logSoftmax subtracts the greatest score first, so that no probability underflows on the way.
+func (n *node) logSoftmax() *tensor {
+	in := n.floating(0)
+	n.vectorAxis(in, n.int("axis", -1))
+	scores := n.slotsOf(in.terms)
+	top := scores
+	for len(top) > 1 {
+		top = n.apply(model.Max, false, top[:(len(top)+1)/2], top[len(top)/2:])
+	}
+	x := n.binary(model.Sub, slotTensor(typeDouble, []int{len(scores)}, scores),
+		slotTensor(typeDouble, nil, top))
+	x = n.binary(model.Sub, x.as(in.kind), n.unary(model.Ln, n.total(n.unary(model.Exp, x), 1)))
+	for i, e := range x.terms {
+		n.origins[e.slot] = origin{model.Softmax, scores[i]}
+	}
+	return x.withShape(in.shape)
 }
 
 // dense multiplies a row vector by weights, which have a row for each result, and adds biases if

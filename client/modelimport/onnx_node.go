@@ -10,10 +10,11 @@ import (
 // node is an operator being executed. Reading an attribute removes it from attrs.
 type node struct {
 	*graph
-	op    string
-	in    []*tensor
-	attrs map[string]message
-	more  []*tensor // the outputs after the first
+	op      string
+	in      []*tensor
+	attrs   map[string]message
+	outputs int
+	more    []*tensor // the outputs after the first
 }
 
 // operators maps the supported operators to functions that return their first output.
@@ -22,7 +23,12 @@ var operators = map[string]func(*node) *tensor{
 	"Cast": (*node).cast, "Shape": (*node).shape, "Reshape": (*node).reshape,
 	"Flatten": (*node).flatten, "Squeeze": (*node).squeeze, "Unsqueeze": (*node).unsqueeze,
 	"Transpose": (*node).transpose, "Concat": (*node).concat, "Gather": (*node).gather,
-	"Slice": (*node).slice,
+	"Slice": (*node).slice, "Split": (*node).split,
+
+	"IsNaN": (*node).isNaN, "IsInf": (*node).isInf, "Where": (*node).where, "Equal": (*node).equal,
+	"Not": (*node).not, "And": connective(model.Min), "Or": connective(model.Max),
+	"Less": comparison(model.Min, false), "LessOrEqual": comparison(model.Min, true),
+	"Greater": comparison(model.Max, false), "GreaterOrEqual": comparison(model.Max, true),
 
 	"Add": arithmetic(model.Add), "Sum": arithmetic(model.Add), "Sub": arithmetic(model.Sub),
 	"Mul": arithmetic(model.Mul), "Div": arithmetic(model.Div),
@@ -32,6 +38,8 @@ var operators = map[string]func(*node) *tensor{
 	"Softplus": function(model.Softplus), "Erf": function(model.Erf),
 	"Neg": (*node).neg, "Relu": (*node).relu, "LeakyRelu": (*node).leakyRelu, "Elu": (*node).elu,
 	"Gelu": (*node).gelu, "Clip": (*node).clip, "Softmax": (*node).softmax,
+	"Selu": (*node).selu, "PRelu": (*node).pRelu, "LogSoftmax": (*node).logSoftmax,
+	"Reciprocal": (*node).reciprocal, "Pow": (*node).pow, "Erfc": (*node).erfc,
 	"MatMul": (*node).matMul, "Gemm": (*node).gemm,
 	"ReduceSum": (*node).reduce, "ReduceMean": (*node).reduce, "ReduceSumSquare": (*node).reduce,
 	"BatchNormalization": (*node).batchNorm, "LayerNormalization": (*node).layerNorm,
@@ -87,7 +95,7 @@ func (n *node) ints(name string) []int { return n.attr(name).ints(attrInts) }
 // floats reads a list, which the tree operators may also give as a tensor of doubles.
 func (n *node) floats(name string) []float64 {
 	if a := n.attr(name + "_as_tensor"); a != nil {
-		return n.valuesOf(parseTensor(a.child(attrTensor)))
+		return n.valuesOf(n.parseTensor(a.child(attrTensor)))
 	}
 	return n.attr(name).fixed(attrFloats, typeFloat)
 }
@@ -188,7 +196,7 @@ func (n *node) identity() *tensor { return n.operand(0) }
 
 func (n *node) dropout() *tensor {
 	n.ignore("ratio", "seed")
-	if n.has(2) {
+	if n.has(2) && !slices.Equal(n.valuesOf(n.in[2]), []float64{0}) {
 		unsupported("input training_mode of Dropout")
 	}
 	return n.data(0)
@@ -205,7 +213,7 @@ func (n *node) constant() *tensor {
 	case n.attrs["value_floats"] != nil:
 		return constantTensor(typeFloat, n.floats("value_floats"))
 	}
-	return parseTensor(n.attr("value").child(attrTensor))
+	return n.parseTensor(n.attr("value").child(attrTensor))
 }
 
 func (n *node) cast() *tensor {
@@ -219,7 +227,9 @@ func (n *node) cast() *tensor {
 	switch {
 	case to == typeString:
 		unsupported("use of Cast from numbers to text")
-	case to == typeDouble, to == typeInt64 && t.kind == typeInt32:
+	case to == typeBool:
+		return n.negated(n.negated(&t))
+	case to == typeDouble, t.kind == typeBool, to == typeInt64 && t.kind == typeInt32:
 		t.kind = to
 		return &t
 	case to == typeFloat:
@@ -247,8 +257,9 @@ func (g *graph) keepInputs(from, to *tensor) {
 }
 
 func (n *node) shape() *tensor {
-	n.only("start", 0)
-	return constantTensor(typeInt64, toFloats(n.data(0).shape))
+	shape := n.data(0).shape
+	start, end := clamp(n.int("start", 0), len(shape)), clamp(n.int("end", len(shape)), len(shape))
+	return constantTensor(typeInt64, toFloats(shape[start:max(start, end)]))
 }
 
 func (n *node) reshape() *tensor {
@@ -256,6 +267,9 @@ func (n *node) reshape() *tensor {
 	t, shape := n.operand(0), n.indexes(1, "shape")
 	if t.label != nil {
 		return t
+	}
+	if len(shape) > 0 && n.batch > 1 && shape[0] == n.batch && !t.isConstant() {
+		shape[0] = 1
 	}
 	for i, d := range shape {
 		if d == 0 && !keepZero {
@@ -385,17 +399,48 @@ func (n *node) slice() *tensor {
 			axis = at(axes, i, "axes")
 		}
 		axis = n.position(axis, len(t.shape))
-		clamp := func(p int) int {
-			if p < 0 {
-				p += t.shape[axis]
-			}
-			return min(max(p, 0), t.shape[axis])
-		}
-		var positions []int
-		for p, end := clamp(start), clamp(at(ends, i, "ends")); p < end; p++ {
-			positions = append(positions, p)
-		}
-		t = n.take(t, axis, positions, []int{len(positions)})
+		size := t.shape[axis]
+		t = n.span(t, axis, clamp(start, size), clamp(at(ends, i, "ends"), size))
 	}
 	return t
+}
+
+// clamp resolves a bound of a range, which counts from the end if it is negative.
+func clamp(bound, size int) int {
+	if bound < 0 {
+		bound += size
+	}
+	return min(max(bound, 0), size)
+}
+
+// span selects the positions from start to end-1 along an axis.
+func (n *node) span(t *tensor, axis, start, end int) *tensor {
+	var positions []int
+	for p := start; p < end; p++ {
+		positions = append(positions, p)
+	}
+	return n.take(t, axis, positions, []int{len(positions)})
+}
+
+func (n *node) split() *tensor {
+	n.ignore("num_outputs")
+	t, sizes := n.data(0), n.indexes(1, "split")
+	axis := n.position(n.int("axis", 0), len(t.shape))
+	size, start := t.shape[axis], 0
+	if n.outputs == 0 || sizes != nil && len(sizes) != n.outputs {
+		malformed("Split has %d sizes for %d outputs", len(sizes), n.outputs)
+	}
+	var parts []*tensor
+	for i := range n.outputs {
+		length := min((size+n.outputs-1)/n.outputs, size-start)
+		if sizes != nil {
+			length = sizes[i]
+		}
+		if length < 0 || length > size-start {
+			malformed("Split has the sizes %v for %d elements", sizes, size)
+		}
+		parts, start = append(parts, n.span(t, axis, start, start+length)), start+length
+	}
+	n.more = parts[1:]
+	return parts[0]
 }

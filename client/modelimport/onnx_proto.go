@@ -19,7 +19,8 @@ const (
 	attrFloats, attrInts, attrTexts                        = 7, 8, 9
 	tensorDims, tensorType, tensorFloats, tensorInt32s     = 1, 2, 4, 5
 	tensorTexts, tensorInt64s, tensorName, tensorRaw       = 6, 7, 8, 9
-	tensorDoubles, tensorLocation                          = 10, 14
+	tensorDoubles, tensorExternal, tensorLocation          = 10, 13, 14
+	entryKey, entryValue                                   = 1, 2
 	infoName, infoType, typeTensor, typeElement, typeShape = 1, 2, 1, 1, 2
 	shapeDims, dimValue                                    = 1, 1
 )
@@ -32,13 +33,15 @@ const (
 	typeInt32  elementType = 6
 	typeInt64  elementType = 7
 	typeString elementType = 8
+	typeBool   elementType = 9
 	typeDouble elementType = 11
 )
 
 func checkType(code int) elementType {
 	t := elementType(code)
-	if t != typeFloat && t != typeDouble && t != typeInt32 && t != typeInt64 && t != typeString {
-		names := map[int]string{2: "uint8", 3: "int8", 9: "bool", 10: "float16", 16: "bfloat16"}
+	if t != typeFloat && t != typeDouble && t != typeInt32 && t != typeInt64 && t != typeString &&
+		t != typeBool {
+		names := map[int]string{2: "uint8", 3: "int8", 10: "float16", 16: "bfloat16"}
 		if name, ok := names[code]; ok {
 			unsupported("element type %s", name)
 		}
@@ -121,6 +124,8 @@ func (m message) fixed(field protowire.Number, t elementType) (list []float64) {
 	size := 4
 	if t == typeDouble || t == typeInt64 {
 		size = 8
+	} else if t == typeBool {
+		size = 1
 	}
 	for _, b := range m[field] {
 		if len(b)%size != 0 {
@@ -134,6 +139,8 @@ func (m message) fixed(field protowire.Number, t elementType) (list []float64) {
 				list = append(list, math.Float64frombits(binary.LittleEndian.Uint64(b)))
 			case typeInt64:
 				list = append(list, float64(int64(binary.LittleEndian.Uint64(b))))
+			case typeBool:
+				list = append(list, float64(min(b[0], 1)))
 			default:
 				list = append(list, float64(int32(binary.LittleEndian.Uint32(b))))
 			}
@@ -150,10 +157,9 @@ func toFloats(ints []int) []float64 {
 	return floats
 }
 
-func parseTensor(m message) *tensor {
+func (g *graph) parseTensor(m message) *tensor {
 	if m.int(tensorLocation) != 0 {
-		unsupported("option: tensor %q has external data; export the model as one file",
-			m.text(tensorName))
+		m[tensorRaw] = [][]byte{g.external.read(m)}
 	}
 	kind := checkType(m.int(tensorType))
 	var values []float64
@@ -169,6 +175,8 @@ func parseTensor(m message) *tensor {
 	default:
 		values = toFloats(append(m.ints(tensorInt32s), m.ints(tensorInt64s)...))
 	}
+	g.constants += len(values) // tensors with external data can all refer to the same bytes
+	checkLimit("elements in all tensors", g.constants, maxTotalElements)
 	t := constantTensor(kind, values)
 	t.shape, t.texts = m.ints(tensorDims), m.texts(tensorTexts)
 	if want := elements(t.shape); want != len(values) {
