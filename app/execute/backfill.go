@@ -13,6 +13,10 @@ import (
 // fillChunk is the maximum number of rows in one backfill chunk.
 const fillChunk = 8192
 
+// blobFillChunk is fillChunk for a view that calls a model or module. A larger chunk of such rows
+// could exceed view_work on its own, which suspends the view.
+const blobFillChunk = 128
+
 // backfill advances the backfills of all views, in dependency order, until the block's budget (the
 // parameter backfill_rows) is used up. It runs after the block's last segment.
 func (b *Block) backfill() {
@@ -71,6 +75,9 @@ func (b *Block) fill(id uint32) {
 		}
 		env := b.fillEnv(id, work)
 		chunk := min(fillChunk, left)
+		if def.Options.Blobs() != nil {
+			chunk = min(blobFillChunk, left)
+		}
 		res, err := b.x.Engine.Fill(id, env, int(chunk))
 		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {

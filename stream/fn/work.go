@@ -23,7 +23,13 @@ type Work struct {
 	Product int64
 	// Steps is set if the function counts its own steps in Context.Steps.
 	Steps bool
+	// Prepaid is set if the function calls Context.Prepay before all of its work. Such a call cannot
+	// overrun the budget, so MaxPrepaid limits it instead of Meter.Most.
+	Prepaid bool
 }
+
+// MaxPrepaid is the maximum cost of one call of a function with Work.Prepaid, in units.
+const MaxPrepaid = 1_000_000
 
 const (
 	stepsUnit = 50 // steps of a pattern or JSON path per unit
@@ -175,7 +181,7 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	if f.Work.Bytes > 0 && !f.Vectorized() {
 		units += int64(size+len(d.S))/f.Work.Bytes - int64(size)/f.Work.Bytes
 	}
-	if units += x.took(); units > m.Most {
+	if units += x.took(); units > m.Most && !f.Work.Prepaid {
 		return value.NullDatum, units, ErrCallWork
 	}
 	return d, units, err
@@ -263,16 +269,16 @@ func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 	return nil
 }
 
-// Charge adds units to the cost of the current call of a function with Work.Steps, before the work
-// is done. It returns ErrCallWork once the limit is exceeded.
-func (x *Context) Charge(units int64) *value.Error {
-	m := x.Env.Meter
-	if m == nil {
-		return nil
-	}
-	limit := m.steps()
-	if x.Steps += stepsUnit * int(min(units, int64(limit/stepsUnit))); x.Steps >= limit {
+// Prepay adds units to the cost of the current call of a function with Work.Prepaid. After an error,
+// the function must not do the work.
+func (x *Context) Prepay(units int64) *value.Error {
+	if units > MaxPrepaid {
 		return ErrCallWork
+	}
+	if m := x.Env.Meter; m != nil {
+		if x.Steps += stepsUnit * int(units); int64(x.Steps/stepsUnit) > m.Left {
+			return ErrWork
+		}
 	}
 	return nil
 }
@@ -285,7 +291,7 @@ func (x *Context) Spent(units int64) {
 	}
 }
 
-// Allowance returns the number of units that the current call may still Charge.
+// Allowance returns the number of units that the current call may still use.
 func (x *Context) Allowance() int64 {
 	if x.Env.Meter == nil {
 		return math.MaxInt32

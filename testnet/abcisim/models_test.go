@@ -107,6 +107,19 @@ func TestModelWithMoreInputsThanArguments(t *testing.T) {
 	x.expect(x.Query("SELECT predict(m, array_fill(2, ARRAY[251]))"), "ERROR 22023")
 }
 
+func TestViewOfACostlyModelIsBackfilled(t *testing.T) {
+	const inputs, rows = 1000, 8192
+	x := SingleNode(t, "backfill_rows=100000", "view_work=1000000", "step_rows=200000")
+	x.MustExec(fmt.Sprintf(`CREATE MODEL m FROM '%s';
+		CREATE TABLE t AS SELECT generate_series(1, %d) AS id;
+		CREATE MATERIALIZED VIEW v AS SELECT count(predict(m, array_fill(id, ARRAY[%d]))) FROM t`,
+		x.upload(weightedSum(t, inputs, 0)), rows, inputs))
+	for range 100 {
+		x.Block(nil)
+	}
+	x.expect(x.Query("TABLE v"), fmt.Sprint(rows))
+}
+
 func TestBlobLivesAsLongAsItsUsers(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	first, second := x.upload(weightedSum(t, 1, 1)), x.upload(weightedSum(t, 1, 2))

@@ -194,7 +194,7 @@ var statements = []kind{
 	{"erase", "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 4"},
 }
 
-var allKinds = slices.Concat(definitions, views, loads, statements, modules)
+var allKinds = slices.Concat(definitions, views, loads, statements, modules, models)
 
 // expand returns the statements of a kind. vars holds pairs of placeholders and their values.
 func (k kind) expand(count int, vars ...string) []string {

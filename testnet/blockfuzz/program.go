@@ -69,9 +69,9 @@ func Generate(r *rand.Rand) Program {
 		}
 	}
 	add(r.IntN(3), definitions)
-	add(r.IntN(3), views, modules)
+	add(r.IntN(3), views, modules, models)
 	add(1+r.IntN(2), loads)
-	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules)
+	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models)
 	return p
 }
 

@@ -5,7 +5,7 @@
 // [Find] constructs it from that name. Its first argument is an expr.Blob, which is encoded as a
 // hash and linked to the catalog's blob after decoding. The function receives that blob as
 // fn.Context.Blob, compiles it through [blob.Compiled], and charges each call with
-// fn.Context.Charge before it does the work.
+// fn.Context.Prepay before it does the work.
 //
 // A blob gets into the catalog by the statement UPLOAD BLOB (see client.UploadStatements), and stays
 // while the body of a function or the plan of a view contains its hash. The statement that creates

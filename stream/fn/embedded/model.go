@@ -29,7 +29,8 @@ const BaseKey = "(base)"
 var float8Array, textArray = fn.ArrayOf(value.Float8), fn.ArrayOf(value.Text)
 
 func modelForm(name string, kinds []fn.Shape) *fn.Form {
-	f := &fn.Form{Name: name, Args: kinds, Hidden: true, Nullable: true, Work: fn.Work{Steps: true}}
+	f := &fn.Form{Name: name, Args: kinds, Hidden: true, Nullable: true}
+	f.Work = fn.Work{Steps: true, Prepaid: true}
 	inputs := kinds[1:]
 	switch {
 	case name == Predict:
@@ -81,7 +82,7 @@ func evaluate(x *fn.Context, inputs []value.Datum) (*evaluator, *value.Error) {
 		x.Cache = e
 	}
 	want := len(e.model.Spec().Inputs)
-	if err := x.Charge(e.model.Work() + int64(want+len(e.out))/inputsPerUnit); err != nil {
+	if err := x.Prepay(e.model.Work() + int64(want+len(e.out))/inputsPerUnit); err != nil {
 		return nil, err
 	}
 	e.row = e.row[:0]
@@ -160,7 +161,7 @@ func predictWhy(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		output = int(result)
 	}
 	work := e.model.ExplainWork(output) + int64(keyWork*(len(e.row)+1)+len(a[1].S)/keyBytes)
-	if err := x.Charge(work); err != nil {
+	if err := x.Prepay(work); err != nil {
 		return value.NullDatum, err
 	}
 	parts := make([]float64, len(e.row))

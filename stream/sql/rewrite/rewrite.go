@@ -69,6 +69,7 @@ func (r rewriter) apply(n plan.Node) plan.Node {
 	rules := r.rules()
 	settle := func(n plan.Node) plan.Node { return r.settle(n, rules) }
 	before := n.Schema()
+	n = postponeBlobs(n)
 	for range MaxPasses { // a part that lost what fails in it is shared no longer
 		r.Times(4, func() { r.PayPlan(n) })
 		r.PayDerive(n)
