@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -149,7 +150,12 @@ func readModel(path string) (*model.Model, modelimport.Format, error) {
 	if err != nil {
 		return nil, "", err
 	}
-	m, format, err := modelimport.Import(content)
+	dir, err := os.OpenRoot(filepath.Dir(path)) // for the external data of an ONNX file
+	if err != nil {
+		return nil, "", err
+	}
+	defer dir.Close()
+	m, format, err := modelimport.ImportFS(content, dir.FS())
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}

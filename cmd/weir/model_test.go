@@ -9,6 +9,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"weir/app/auth"
+	"weir/app/protocol"
+	"weir/node/nodetest"
 )
 
 func TestModelImportAndShow(t *testing.T) {
@@ -50,4 +54,44 @@ func TestModelImportAndShow(t *testing.T) {
 	if err != nil || info.Format != "Weir" || info.Task != "binary" || info.Trees != 1 {
 		t.Errorf("show printed %+v, %v", info, err)
 	}
+}
+
+func TestModelCommandsOnANetwork(t *testing.T) {
+	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
+	dir := t.TempDir()
+	in := func(name string) string { return filepath.Join(dir, name) }
+	expect := func(status int, want string, args ...string) {
+		t.Helper()
+		var b bytes.Buffer
+		got := run(t.Context(), append([]string{"--home", dir}, args...), nil, &b, &b, parts())
+		if got != status || !strings.Contains(b.String(), want) {
+			t.Fatalf("%v: exit status %d, want %d and %q\n%s", args, got, status, want, &b)
+		}
+	}
+	web, session := "--node="+n.URL(), "--node=postgres://"+n.PG
+	expect(exitDone, "CREATE MODEL", "sql", session, "-c", `
+		CREATE MODEL up WITH (kind = linear, label = y) AS SELECT g, g AS y FROM generate_series(1, 3) g;
+		CREATE MODEL down WITH (kind = linear, label = y) AS SELECT g, -g y FROM generate_series(1, 3) g;
+		CREATE MODEL broken WITH (kind = logistic, label = y) AS SELECT 1 AS x, true AS y`)
+	expect(exitFailed, "two classes", "model", "wait", web, "broken")
+	expect(exitFailed, "does not exist", "model", "wait", web, `"it's"`)
+	expect(exitUsage, "not a name", "model", "wait", web, "up; DROP MODEL up")
+	for _, name := range []string{"up", "down"} {
+		expect(exitDone, "version", "model", "wait", web, name)
+		expect(exitDone, `"g" float8`, "model", "export", web, "public."+name, "-o", in(name))
+	}
+
+	create := []string{"model", "import", session, "--name", `"Copy"`}
+	expect(exitDone, "regression", append(create, in("up"))...)
+	expect(exitFailed, "already exists", append(create, in("down"))...)
+	expect(exitDone, "regression", append(create, in("down"), "--replace")...)
+	expect(exitDone, "imported", "model", "list", web)
+
+	expect(exitDone, "bytes", "prove", web, `SELECT round(predict("Copy", 7))`, "-o", in("proof"))
+	verify := []string{
+		"verify", in("proof"), "--remember=false",
+		"--trust", filepath.Join(n.Home, "config", "genesis.json"), "--model",
+	}
+	expect(exitDone, "-7", append(verify, in("down"))...)
+	expect(exitFailed, "another model", append(verify, in("up"))...)
 }

@@ -131,6 +131,8 @@ func TestSessionTrainsModel(t *testing.T) {
 	n.await("SELECT name, state, inputs, rows, height > 0, definition LIKE '%x < 6', "+
 		"error LIKE '%infinite%' FROM weir_models", "broken|failed|{x}|1|t|f|t;m|ready|{x}|5|t|t|")
 	n.expect("SELECT round(predict(m, 100))", "201")
+	// The second row would fail if the model ran on it.
+	n.expect("SELECT round(predict(m, array_fill(1, ARRAY[x]))) FROM t ORDER BY x LIMIT 1", "3")
 	n.expect("SELECT count(*) FROM pg_proc WHERE proname = 'm'", "0")
 
 	height := n.run("SELECT height FROM weir_models WHERE name = 'broken'")
