@@ -264,8 +264,10 @@ var families = []family{
 		"CREATE FUNCTION f0(x int) RETURNS SETOF int LANGUAGE sql AS 'SELECT x'",
 		"CREATE FUNCTION f#(x int) RETURNS SETOF int LANGUAGE sql AS "+
 			"'SELECT q FROM f@(x + x) p, f@(p) q'", "SELECT f FROM t, f@(a) f"),
-	chain("aggregates used twice", "CREATE AGGREGATE f0(x int) RETURNS int RETURN sum(x)",
-		"CREATE AGGREGATE f#(x int) RETURNS int RETURN f@(x + x) + f@(x) FILTER (WHERE x > #)",
+	chain("aggregates used twice",
+		"CREATE FUNCTION f0(x int) RETURNS int SET weir.kind TO 'aggregate' RETURN sum(x)",
+		"CREATE FUNCTION f#(x int) RETURNS int SET weir.kind TO 'aggregate' "+
+			"RETURN f@(x + x) + f@(x) FILTER (WHERE x > #)",
 		"SELECT f@(a) OVER (ORDER BY id) FROM t"),
 	chain("late rows below views", "CREATE MATERIALIZED VIEW v0 AS SELECT a, ts FROM e",
 		"CREATE MATERIALIZED VIEW v# AS TABLE v@ UNION ALL TABLE v@", fmt.Sprintf(emitted, "v@")),
