@@ -99,6 +99,8 @@ func TestModuleExamples(t *testing.T) {
 		x.expectRows("SELECT * FROM rows ORDER BY id",
 			"1 | t | a-b 3 | f | NULL 4 | NULL | NULL")
 		x.expectRows("SELECT * FROM groups ORDER BY g", "! | NULL | NULL A b | 0 | 12")
+		// The verifier runs the module of this query again.
+		x.expectRows("SELECT slug(max(g)), vwap(p, q) FROM t WHERE id > 1", "a-b | -6")
 		x.ExecAndRestart("DELETE FROM t WHERE id = 1", "ok")
 		x.expectRows("SELECT a FROM groups ORDER BY g", "NULL -6")
 		x.expectRows("SELECT * FROM frames ORDER BY id", "2 | -6 3 | -6 4 | NULL")
