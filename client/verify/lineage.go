@@ -320,6 +320,9 @@ func (s provenSource) Relation(id uint32) (*catalog.Relation, error) {
 	return nil, refusal.New(refusal.Catalog, "the lineage lacks relation %d", id)
 }
 
+// Interrupted implements lineage.Source.
+func (provenSource) Interrupted() error { return nil }
+
 // Read implements lineage.Source.
 func (s provenSource) Read(r *lineage.Read, visit func([]value.Datum, int64) error) error {
 	in := s.logOf(r.Def)

@@ -43,6 +43,9 @@ func (s *stateSource) Relation(id uint32) (*catalog.Relation, error) {
 	return def, s.snap.Readable(&plan.Scan{Relation: id, Stored: def.Stored()})
 }
 
+// Interrupted implements lineage.Source.
+func (s *stateSource) Interrupted() error { return context.Cause(s.ctx) }
+
 // Read implements lineage.Source. It searches the columns of the conditions in the column cache,
 // and decodes entire rows only where they match.
 func (s *stateSource) Read(r *lineage.Read, visit func([]value.Datum, int64) error) error {

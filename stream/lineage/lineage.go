@@ -42,6 +42,8 @@ type Source interface {
 	// Read visits each row that r matches once, in the relation's row space. It stops at the first
 	// error of visit and returns it.
 	Read(r *Read, visit func(vals []value.Datum, weight int64) error) error
+	// Interrupted is polled during a trace, which stops with the first error that it returns.
+	Interrupted() error
 }
 
 // Row is a row of a relation.
@@ -180,14 +182,15 @@ func (g *Graph) trace(rows []oracle.Row, src Source, maxSteps int64) ([]*Row, er
 
 // tracer is the state of one trace. After the first error, operators return no rows.
 type tracer struct {
-	graph   *Graph
-	src     Source
-	known   map[rowID]*Row    // the rows that have been read
-	pending map[uint32][]*Row // the rows of each view that need an explanation
-	queued  map[*Row]bool
-	listed  int // inputs of all rows that have been explained
-	steps   int64
-	err     error
+	graph    *Graph
+	src      Source
+	known    map[rowID]*Row    // the rows that have been read
+	pending  map[uint32][]*Row // the rows of each view that need an explanation
+	queued   map[*Row]bool
+	listed   int // inputs of all rows that have been explained
+	steps    int64
+	nextPoll int64
+	err      error
 
 	maxSteps int64
 }
@@ -197,10 +200,16 @@ type rowID struct {
 	encoding string
 }
 
+// pollSteps is the number of steps between two calls of Source.Interrupted.
+const pollSteps = 10_000
+
 const narrowHint = "Select fewer rows, or put a materialized view of smaller groups below this one."
 
 // charge counts steps, and reports whether the trace may continue.
 func (t *tracer) charge(steps int) bool {
+	if t.steps >= t.nextPoll && t.err == nil {
+		t.err, t.nextPoll = t.src.Interrupted(), t.steps+pollSteps
+	}
 	if t.steps += int64(steps); t.steps > t.maxSteps && t.err == nil {
 		t.err = &Error{"54000", fmt.Sprintf(
 			"tracing the rows exceeds the lineage limit of %d steps", t.maxSteps), narrowHint}

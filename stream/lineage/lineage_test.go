@@ -38,6 +38,8 @@ func (counting) Relation(id uint32) (*catalog.Relation, error) {
 	return def, nil
 }
 
+func (counting) Interrupted() error { return nil }
+
 func (c counting) Read(_ *Read, visit func([]value.Datum, int64) error) error {
 	for n := range int64(c) {
 		if err := visit([]value.Datum{value.NewInt8(n)}, 1); err != nil {

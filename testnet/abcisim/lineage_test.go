@@ -67,7 +67,7 @@ var tracedViews = []struct {
 	{"moving", `SELECT id, lag(id) OVER w AS previous, lead(id, 2) OVER w AS later,
 		sum(v) OVER (PARTITION BY tag ORDER BY v ROWS 2 PRECEDING) AS recent
 		FROM e WINDOW w AS (PARTITION BY k ORDER BY id)`, false},
-	{"together", "SELECT k, 'event' AS what FROM e WHERE v < 3 UNION ALL SELECT k, region FROM m", true},
+	{"together", "SELECT k, 'event' AS what FROM e WHERE v < 3 UNION ALL TABLE m", true},
 	{"keys", "SELECT k FROM e UNION SELECT k FROM m", false},
 	{"shared", "SELECT k FROM e INTERSECT SELECT k FROM m", false},
 	{"spread", "SELECT id, g FROM e, generate_series(1, v % 3) g", true},

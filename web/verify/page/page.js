@@ -118,9 +118,9 @@ function inputs({ rows }) {
   const names = ["relation", "row", "producer", "signing key", "offset", "height"];
   return {
     columns: names.map((name, i) => ({ name, type: i < 4 ? "text" : "bigint" })),
-    rows: rows.map((r) => ["· ".repeat(r.depth) + r.relation,
+    rows: rows.map((r) => ["·\u00a0".repeat(r.depth) + r.relation,
       r.values.map((v, i) => `${r.columns[i]}=${v ?? "NULL"}`).join(", ") + (r.count === 1 ? "" : ` (${r.count} times)`),
-      r.producer ?? "", r.signing_key ?? "", String(r.offset ?? ""), String(r.height ?? "")]),
+      r.producer ?? "", r.signing_key ? short(r.signing_key) : "", String(r.offset ?? ""), String(r.height ?? "")]),
   };
 }
 
@@ -134,8 +134,10 @@ function proven(v) {
     v.consistency ? part("Statement", "", list(v.consistency)) : [
       part("Query", "Exactly this query was evaluated.", el("pre", "", plain(v.sql))),
       part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
-    v.lineage ? part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows"),
-      list([...v.lineage.checked, ...(v.lineage.notices ?? []).map((n) => `Warning: ${n}`)])) : [],
+    v.lineage ? [
+      part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows")),
+      part("Checked", "", list([...v.lineage.checked, ...(v.lineage.notices ?? []).map((n) => `Warning: ${n}`),
+        ...new Set(v.lineage.rows.filter((r) => r.signing_key).map((r) => `Signing key of ${r.producer}: ${r.signing_key}`))]))] : [],
     part("Signed", `Block ${count(header.height)}, ${when(header.time)}`,
       signers.length ? el("ul", "signers", signers.map((s) => el("li", "", plain(s.name || "Validator"), " ",
         el("span", "soft", short(s.address))))) : [],
