@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 import pyarrow as pa
 
 from weir import errors
-from weir._lineage import Lineage
 from weir._http import abort_reason
+from weir._lineage import Lineage
 
 if TYPE_CHECKING:
     import pandas as pd
