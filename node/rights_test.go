@@ -433,7 +433,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	}
 	add("POST", probe{api.PathQuery, sqlBody(merged), true})
 	add("POST", probe{api.PathWhy, sqlBody("TABLE above"), true})
-	add("POST", probe{api.PathWhy + "?complete=1", sqlBody("TABLE kept"), true})
+	add("POST", probe{api.PathWhy + "?complete=1", sqlBody("TABLE above"), true})
 	add("POST", probe{api.PathProve, sqlBody("TABLE visible"), true})
 	add("POST", probe{api.PathProve, sqlBody("SELECT count(*) FROM top"), true})
 	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE kept")})
