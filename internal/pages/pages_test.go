@@ -124,7 +124,7 @@ var readers = []struct {
 	{
 		"accountant",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/order.md", "docs/sql/views.md"},
+		[]string{"docs/sql/order.md", "docs/sql/views.md", "docs/sql/lineage.md"},
 		[]string{"psql"},
 	},
 	{
