@@ -86,8 +86,8 @@ func (d *Runner) uploads() []entries.Upload {
 	return all
 }
 
-// makeSpace deletes the expired blobs that nothing refers to and then, if a new blob would still not
-// fit, the signer's own.
+// makeSpace deletes the expired blobs that nothing refers to and then, if a new blob would still
+// not fit, the signer's own.
 func (d *Runner) makeSpace(size int) *tx.Reject {
 	count, total := 0, 0
 	for _, own := range []bool{false, true} {

@@ -55,7 +55,9 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 
 // FinishTraining stores the model that training has produced or, if that is nil, the reason for its
 // failure. It returns the steps that apply the change.
-func (d *Runner) FinishTraining(id uint32, passes int, trained *model.Model, failure string) []Step {
+func (d *Runner) FinishTraining(
+	id uint32, passes int, trained *model.Model, failure string,
+) []Step {
 	f := *d.s.Catalog().FunctionByID(id)
 	m := f.Model()
 	m.Passes, m.Failure, d.s.Member.Role = int64(passes), failure, f.Owner

@@ -30,7 +30,8 @@ func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
 	return LoadSharing(domain, v, catalog.New())
 }
 
-// LoadSharing is like Load, but shares the blobs that the version has in common with another catalog.
+// LoadSharing is like Load, but shares the blobs that the version has in common with another
+// catalog.
 func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*State, error) {
 	meta := NewOverlay(v.Reader(units.System(units.KindMeta)))
 	if err := checkDomain(domain, meta); err != nil {

@@ -105,7 +105,8 @@ func End(unit *replicated.Overlay, id uint32) (work int64) {
 // BeginWork returns the work of Begin, besides what the unit charges.
 func BeginWork(rows, columns int) int64 { return int64(rows) * int64(columns) / valuesPerUnit }
 
-// Begin replaces the job of a model. The options must be valid, and the rows must be float8 or NULL.
+// Begin replaces the job of a model. The options must be valid, and the rows must be float8 or
+// NULL.
 func Begin(unit *replicated.Overlay, id uint32, o train.Options, rows [][]value.Datum) {
 	End(unit, id)
 	j := &job{unit: unit, id: id, columns: len(rows[0])}

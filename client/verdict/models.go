@@ -29,6 +29,8 @@ func (m Model) String() string {
 	return fmt.Sprintf("%s calls the model or module %s, %s.", user, m.Version, by)
 }
 
+func (m Model) is(version string) bool { return strings.EqualFold(version, m.Version) }
+
 func modelsOf(rep *verify.Report) (out []Model) {
 	for _, u := range rep.Blobs {
 		out = append(out, Model{u.Hash.String(), u.View, u.Recomputed})
@@ -40,13 +42,13 @@ func modelsOf(rep *verify.Report) (out []Model) {
 // the given versions.
 func (v *Verdict) RequireModels(versions []string) error {
 	for _, m := range v.Models {
-		if !slices.ContainsFunc(versions, func(s string) bool { return strings.EqualFold(s, m.Version) }) {
+		if !slices.ContainsFunc(versions, m.is) {
 			return refusal.New(refusal.Plan, "the answer was computed with another model or module, %s",
 				m.Version)
 		}
 	}
 	for _, s := range versions {
-		if !slices.ContainsFunc(v.Models, func(m Model) bool { return strings.EqualFold(s, m.Version) }) {
+		if !slices.ContainsFunc(v.Models, func(m Model) bool { return m.is(s) }) {
 			return refusal.New(refusal.Plan, "the answer was not computed with the model or module %s", s)
 		}
 	}

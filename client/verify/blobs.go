@@ -82,8 +82,8 @@ func (e *Evidence) requireBlobs(n plan.Node) error {
 	return nil
 }
 
-// reportBlobs lists the blobs of the query and of the views that it depends on. It refuses a file with
-// a blob that nothing has run.
+// reportBlobs lists the blobs of the query and of the views that it depends on. It refuses a file
+// with a blob that nothing has run.
 func (e *Evidence) reportBlobs(l *ledger, query plan.Node, rep *Report) error {
 	for _, h := range plan.Blobs(query) {
 		rep.Blobs = append(rep.Blobs, BlobUse{Hash: h, Recomputed: true})
@@ -101,7 +101,8 @@ func (e *Evidence) reportBlobs(l *ledger, query plan.Node, rep *Report) error {
 		if !slices.ContainsFunc(rep.Blobs, func(u BlobUse) bool {
 			return u.Recomputed && u.Hash == b.Hash()
 		}) {
-			return refusal.New(refusal.Malformed, "the answer does not need the model or module %s", b.Hash())
+			return refusal.New(refusal.Malformed, "the answer does not need the model or module %s",
+				b.Hash())
 		}
 	}
 	return nil

@@ -125,9 +125,9 @@ func (sh *shell) modelWaitCommand() *cobra.Command {
 	return sh.nodeCommand(&cobra.Command{
 		Use:   "wait NAME",
 		Short: "Show the progress of training until a model is ready",
-		Long: "Waits until the validators have trained a model, and prints its version. Exit status 1\n" +
-			"means that training has failed.",
-		Example: "  weir sql -c \"CREATE MODEL m WITH (kind = 'linear', label = 'y') AS TABLE points\"\n" +
+		Long: "Waits until the validators have trained a model, and prints its version. Exit\n" +
+			"status 1 means that training has failed.",
+		Example: "  weir sql -c \"CREATE MODEL m WITH (kind = linear, label = y) AS TABLE points\"\n" +
 			"  weir model wait m",
 		Args: cobra.ExactArgs(1),
 	}, func(ctx context.Context, c *client.Client, args []string) error {
@@ -142,7 +142,9 @@ func (sh *shell) modelWaitCommand() *cobra.Command {
 }
 
 // waitForModel draws the progress of training to out, and returns the model's version.
-func waitForModel(ctx context.Context, c *client.Client, name string, out io.Writer) (string, error) {
+func waitForModel(ctx context.Context, c *client.Client, name string, out io.Writer) (
+	string, error,
+) {
 	var bar *term.Progress
 	for {
 		row, err := queryModel(ctx, c, name, "state, version, error, passes, max_passes")
@@ -177,8 +179,8 @@ func (sh *shell) modelExportCommand() *cobra.Command {
 	cmd := sh.nodeCommand(&cobra.Command{
 		Use:   "export NAME",
 		Short: "Write a model of a network to a file",
-		Long: "Downloads a model, imported or trained. weir model import and weir verify --model accept\n" +
-			"the file.",
+		Long: "Downloads a model, imported or trained. weir model import and weir verify --model\n" +
+			"accept the file.",
 		Example: "  weir model export fraud -o fraud.model",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, c *client.Client, args []string) error {
@@ -205,8 +207,9 @@ func downloadModel(ctx context.Context, c *client.Client, name string) (*model.M
 		return nil, err
 	}
 	inputs, _ := strconv.Atoi(row[2])
-	file, err := c.Prove(ctx, fmt.Sprintf("SELECT pg_catalog.predict(%s.%s%s)", parse.QuoteIdent(row[0]),
-		parse.QuoteIdent(row[1]), strings.Repeat(", NULL", min(inputs, model.MaxInputs))))
+	file, err := c.Prove(ctx, fmt.Sprintf("SELECT pg_catalog.predict(%s.%s%s)",
+		parse.QuoteIdent(row[0]), parse.QuoteIdent(row[1]),
+		strings.Repeat(", NULL", min(inputs, model.MaxInputs))))
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,8 @@ func TestViewAgreesWithLightGBM(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.expect(`SELECT count(*), bool_or(c IS NULL) FROM scored WHERE abs(got / want - 1) < 1e-12
-		AND abs((why ->> 'a')::float8 - why_a) < 1e-12 AND abs((why ->> '(base)')::float8 - base) < 1e-12`,
+		AND abs((why ->> 'a')::float8 - why_a) < 1e-12
+		AND abs((why ->> '(base)')::float8 - base) < 1e-12`,
 		fmt.Sprint(tag.RowsAffected(), "|t"))
 }
 

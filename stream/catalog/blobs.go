@@ -40,8 +40,8 @@ func (c *Catalog) Programs() (codes [][]byte) {
 	return codes
 }
 
-// optionBlobs is the option in which a materialized view lists the blobs that its plan runs, so that
-// a proof of its definition names them.
+// optionBlobs is the option in which a materialized view lists the blobs that its plan runs, so
+// that a proof of its definition names them.
 const optionBlobs = "weir.blobs"
 
 // WithBlobs returns a copy of the options that lists the given hashes.

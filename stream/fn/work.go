@@ -269,8 +269,8 @@ func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 	return nil
 }
 
-// Prepay adds units to the cost of the current call of a function with Work.Prepaid. After an error,
-// the function must not do the work.
+// Prepay adds units to the cost of the current call of a function with Work.Prepaid. After an
+// error, the function must not do the work.
 func (x *Context) Prepay(units int64) *value.Error {
 	if units > MaxPrepaid {
 		return ErrCallWork

@@ -60,8 +60,8 @@ func (x *Script) modelHash(name string) blob.Hash {
 	return x.Snapshot().Catalog.Functions(name)[0].Model().Hash
 }
 
-// Every way in which a node decodes a stored plan must link it to its model: a restart, a rebuild, a
-// successor, a plain view, a function, and a view that the same transaction has created.
+// Every way in which a node decodes a stored plan must link it to its model: a restart, a rebuild,
+// a successor, a plain view, a function, and a view that the same transaction has created.
 func TestViewsFindTheirModelsAgain(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
 	x.ExecAndRestart("CREATE MODEL m FROM '"+x.upload(weightedSum(t, 2, 100))+`';
@@ -94,7 +94,8 @@ func TestModelWithMoreInputsThanArguments(t *testing.T) {
 	x := NewScript(t)
 	var columns, names []string
 	for i := range n {
-		columns, names = append(columns, fmt.Sprintf("1 AS x%d", i+1)), append(names, fmt.Sprint("x", i+1))
+		names = append(names, fmt.Sprint("x", i+1))
+		columns = append(columns, "1 AS "+names[i])
 	}
 	x.MustExec("CREATE MODEL m FROM '" + x.upload(weightedSum(t, n, 0)) + "'; " +
 		"CREATE TABLE t AS SELECT " + strings.Join(columns, ", ") + "; " +

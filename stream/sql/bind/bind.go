@@ -74,13 +74,7 @@ func bindBy(
 		st, err = by(b)
 	}
 	if err == nil {
-		err = b.CheckSystemTimes()
-	}
-	if err == nil {
-		err = b.CheckConsumed()
-	}
-	if err == nil {
-		err = b.checkBlobs(st)
+		err = b.checkBound(st)
 	}
 	if err != nil {
 		return nil, b.AsError(err)
@@ -116,6 +110,17 @@ func bindBy(
 	info.Params = b.Params
 	info.Unbound = len(b.Params) > 0 && opts.Args == nil
 	return st, nil
+}
+
+// checkBound makes the checks that need the entire statement.
+func (b *Binder) checkBound(st statement.Statement) error {
+	if err := b.CheckSystemTimes(); err != nil {
+		return err
+	}
+	if err := b.CheckConsumed(); err != nil {
+		return err
+	}
+	return b.checkBlobs(st)
 }
 
 // usesPendingCatalog reports whether a statement is bound against the pending definitions of views

@@ -7,7 +7,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// createModel binds CREATE MODEL. Like a function, a model that is replaced takes its callers along.
+// createModel binds CREATE MODEL. Like a function, a model that is replaced takes its callers
+// along.
 func (b *Binder) createModel(s *parse.CreateModel) (statement.Statement, error) {
 	var query *ast.SelectStmt
 	if s.Hash == nil {

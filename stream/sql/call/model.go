@@ -152,7 +152,9 @@ func (b *Binder) CheckInputOrder(m *Model, args []ast.Node) error {
 }
 
 // CallModel returns the call of a function of package embedded.
-func (b *Binder) CallModel(function string, m *Model, args []scope.Scalar, at int) (expr.Expr, error) {
+func (b *Binder) CallModel(function string, m *Model, args []scope.Scalar, at int) (
+	expr.Expr, error,
+) {
 	inputs, err := b.modelInputs(m, args, at)
 	if err != nil {
 		return nil, err
@@ -217,7 +219,7 @@ func (b *Binder) modelInputs(m *Model, args []scope.Scalar, at int) ([]expr.Expr
 		switch kind := a.Type().Kind; {
 		case a.Untyped() || in.Type.Kind == value.Text && kind == value.Text:
 			out[i], err = b.CoerceImplicit(a, in.Type)
-		case in.Type == float8Type && (kind == value.Bool || kind.IsNumber()):
+		case in.Type == float8Type && IsFeature(a.Type()):
 			out[i], err = b.Feature(a)
 		default:
 			err = b.Errorf(a.At, scope.StateMismatch, "input %q of model %q has type %s, not %s",
@@ -229,6 +231,9 @@ func (b *Binder) modelInputs(m *Model, args []scope.Scalar, at int) ([]expr.Expr
 	}
 	return out, nil
 }
+
+// IsFeature reports whether Feature accepts a type.
+func IsFeature(t value.Type) bool { return t.Kind.IsNumber() || t.Kind == value.Bool }
 
 // Feature converts a number or a boolean to float8.
 func (b *Binder) Feature(s scope.Scalar) (e expr.Expr, err error) {

@@ -11,6 +11,7 @@ import (
 	"weir/stream/fn/embedded"
 	"weir/stream/fn/library"
 	"weir/stream/model"
+	"weir/stream/sql/call"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -118,7 +119,7 @@ func (b *Binder) modelInputs(m *catalog.Model, declared []parse.ModelColumn) err
 			return b.Errorf(c.Name.At, "42P13", "%q is input %d of the model, but is declared as input %d",
 				c.Name.Name, at+1, i+1)
 		}
-		numeric := t.Kind.IsNumber() || t.Kind == value.Bool
+		numeric := call.IsFeature(t)
 		if numeric != (in.Type.Kind == value.Float8) || !numeric && t.Kind != value.Text {
 			return b.Errorf(c.Name.At, scope.StateMismatch, "input %d of the model has type %s, not %s",
 				i+1, in.Type, t)

@@ -11,6 +11,7 @@ import (
 	"weir/stream/fn/embedded"
 	"weir/stream/model/train"
 	"weir/stream/plan"
+	"weir/stream/sql/call"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -125,7 +126,7 @@ func (b *Binder) trainingRows(rows plan.Node, label parse.ModelOption) (
 			return nil, labelType, b.Errorf(0, scope.StateDuplicateColumn,
 				"column %q specified more than once", f.Name)
 		}
-		if !f.Type.Kind.IsNumber() && f.Type.Kind != value.Bool {
+		if !call.IsFeature(f.Type) {
 			e := b.Errorf(0, scope.StateMismatch,
 				"column %q has type %s, but training needs numbers or booleans", f.Name, f.Type)
 			e.Hint = "Encode it in the query, for example as colour = 'red' AS is_red."

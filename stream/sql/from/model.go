@@ -123,8 +123,8 @@ func (b *Binder) descriptor(sc *scope.Scope, n ast.Node) (out []scope.Scalar, _ 
 	return out, nil
 }
 
-// predictions returns the input followed by the model's output columns. As in Flink, an output whose
-// name the input has gets a number appended.
+// predictions returns the input followed by the model's output columns. As in Flink, an output
+// whose name the input has gets a number appended.
 func (b *Binder) predictions(q *modelQuery) (plan.Node, []string, error) {
 	columns := q.model.Columns
 	if columns == nil {
@@ -191,8 +191,9 @@ const (
 		FROM (SELECT count(p) AS rows, sum(y[p::int + 1] * y[p::int + 1]) AS inertia FROM scored) m`
 )
 
-// metricsQuery returns the query that evaluates a model, and the name of its task in Flink. A network
-// that ends in a sigmoid is imported as a regression, so the task can ask to treat it as a classifier.
+// metricsQuery returns the query that evaluates a model, and the name of its task in Flink. A
+// network that ends in a sigmoid is imported as a regression, so the task can ask to treat it as a
+// classifier.
 func metricsQuery(m *catalog.Model, asked string) (query, task string) {
 	switch {
 	case m.Task == model.Regression && asked != "classification":
@@ -252,7 +253,7 @@ func (b *Binder) label(q *modelQuery, descriptor ast.Node) (expr.Expr, error) {
 		return nil, b.Errorf(at, scope.StateBadParameter, "clustering has no label: write DESCRIPTOR()")
 	case q.model.Task == model.Regression && len(q.model.Outputs) > 1:
 		return nil, b.Unsupported(at, "ML_EVALUATE of a model with several targets is", "")
-	case len(columns) != 1 || !columns[0].Type().Kind.IsNumber() && columns[0].Type().Kind != value.Bool:
+	case len(columns) != 1 || !call.IsFeature(columns[0].Type()):
 		return nil, b.Errorf(at, scope.StateMismatch,
 			"the label must be one column with a number or a boolean")
 	}

@@ -7,8 +7,9 @@ import (
 	"weir/stream/plan"
 )
 
-// postponeBlobs evaluates the models and modules in a select list only for the rows that LIMIT keeps,
-// as PostgreSQL does with expensive functions. Without it, explaining one row would explain them all.
+// postponeBlobs evaluates the models and modules in a select list only for the rows that LIMIT
+// keeps, as PostgreSQL does with expensive functions. Without it, explaining one row would explain
+// them all.
 func postponeBlobs(n plan.Node) plan.Node {
 	s, ok := n.(*plan.Sort)
 	if !ok || s.Limit < 0 {
@@ -30,7 +31,8 @@ func postponeBlobs(n plan.Node) plan.Node {
 	above.Input, above.Exprs = top, slices.Clone(p.Exprs)
 	for _, k := range s.Keys {
 		key := expr.Column{Index: len(below.Exprs), T: p.Exprs[k.Col].Type()}
-		below.Exprs, below.Names = append(below.Exprs, p.Exprs[k.Col]), append(below.Names, p.Names[k.Col])
+		below.Exprs = append(below.Exprs, p.Exprs[k.Col])
+		below.Names = append(below.Names, p.Names[k.Col])
 		above.Exprs[k.Col], k.Col = key, key.Index
 		top.Keys = append(top.Keys, k)
 	}
