@@ -18,13 +18,7 @@ func (sh *shell) demoCommand() *cobra.Command {
 			return story(cmd.Context(), demo.Options{
 				Out: sh.out, Keep: keep, BasePort: basePort, Homes: sh.parts.homes,
 				Verify: func(evidence, genesis []byte) (*demo.Proven, error) {
-					v, err := sh.parts.verify(evidence, verdict.Options{
-						Genesis: genesis, Now: time.Now(),
-					})
-					if err != nil {
-						return nil, err
-					}
-					return &demo.Proven{Answer: v.Answer, ReliedOn: v.ReliedOn}, nil
+					return sh.parts.verify(evidence, verdict.Options{Genesis: genesis, Now: time.Now()})
 				},
 			})
 		}
@@ -54,12 +48,23 @@ func (sh *shell) demoCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Charging),
 	}
-	for _, c := range []*cobra.Command{cmd, charging} {
+	fraud := &cobra.Command{
+		Use:   "fraud",
+		Short: "Train a model, score a stream, and prove one score down to its signed events",
+		Long: "Runs four validators, which train a model on signed checks of real phishing and\n" +
+			"legitimate websites, and score new sites as their checks arrive. One score is explained,\n" +
+			"proven with its model and input events, and verified offline. Proofs with another model\n" +
+			"are refused. Everything is removed at the end, unless --keep is given.",
+		Example: "  weir demo fraud\n  weir demo fraud --keep",
+		Args:    cobra.NoArgs,
+		RunE:    run(demo.Fraud),
+	}
+	for _, c := range []*cobra.Command{cmd, charging, fraud} {
 		c.Flags().BoolVar(&keep, "keep", false, "keep the network running and print how to use it")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging, sh.demoSendCommand())
+	cmd.AddCommand(charging, fraud, sh.demoSendCommand())
 	return cmd
 }
 

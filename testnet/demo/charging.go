@@ -187,13 +187,3 @@ func (c *charging) exec(ctx context.Context, who int, sql string) (*api.Receipt,
 	}
 	return r, c.reach(ctx, r.Height)
 }
-
-func (c *charging) reach(ctx context.Context, height int64) error {
-	for i := range c.net.Nodes {
-		_, err := c.net.WaitFor(ctx, i, func(st *api.Status) bool { return st.Height >= height })
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -12,6 +12,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/verdict"
 	"weir/testnet"
 )
 
@@ -29,10 +30,7 @@ const (
 )
 
 // Proven is what a verifier found in an evidence file.
-type Proven struct {
-	Answer   api.Result
-	ReliedOn []string // sentences
-}
+type Proven = verdict.Verdict
 
 // Options say how to run the demo.
 type Options struct {
@@ -125,14 +123,19 @@ func (d *story) startNetwork(ctx context.Context) error {
 			Role: producerRole, Key: k, Writers: []string{writer(p)},
 		})
 	}
-	ports, err := testnet.ChoosePorts(d.BasePort, validators)
-	if err != nil {
+	o := testnet.Options{ChainID: "weir-demo", Members: members, Homes: d.flightHomes}
+	return d.startValidators(ctx, o, func(i int) string { return ", run by the " + organisations[i] })
+}
+
+// startValidators creates a network of four, starts it, and prints each validator with its remark.
+func (d *story) startValidators(
+	ctx context.Context, o testnet.Options, remark func(validator int) string,
+) (err error) {
+	o.Dir, o.Nodes = d.dir, validators
+	if o.Ports, err = testnet.ChoosePorts(d.BasePort, validators); err != nil {
 		return err
 	}
-	if d.net, err = testnet.Create(testnet.Options{
-		Dir: d.dir, ChainID: "weir-demo", Nodes: validators, Ports: ports,
-		Members: members, Homes: d.flightHomes,
-	}); err != nil {
+	if d.net, err = testnet.Create(o); err != nil {
 		return err
 	}
 	if d.client, err = client.New(d.net.URLs()...); err != nil {
@@ -152,8 +155,19 @@ func (d *story) startNetwork(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.say("   validator %d: process %d, block %d, key %.16s, run by the %s\n", i, n.PID, st.Height,
-			st.Validator, organisations[i])
+		d.say("   validator %d: process %d, block %d, key %.16s%s\n", i, n.PID, st.Height,
+			st.Validator, remark(i))
+	}
+	return nil
+}
+
+// reach waits until all validators have committed a block.
+func (d *story) reach(ctx context.Context, height int64) error {
+	for i := range d.net.Nodes {
+		_, err := d.net.WaitFor(ctx, i, func(st *api.Status) bool { return st.Height >= height })
+		if err != nil {
+			return err
+		}
 	}
 	return nil
 }
