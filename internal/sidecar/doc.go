@@ -8,10 +8,10 @@
 //	u32 length of the header │ u64 length of the body │ header: JSON │ body      (little-endian)
 //
 // A request's header has an id, an op and the op's arguments. Its reply has the same id, and a
-// result or an error. A body is an Arrow IPC stream or a proof file. Requests run concurrently, so
-// replies may come in any order; "cancel" ends the request with the same id early. The protocol is
-// private: the package and the executable are released together, and "hello" compares their
-// versions of it.
+// result or an error. A body is an Arrow IPC stream, a proof file or a model. Requests run
+// concurrently, so replies may come in any order; "cancel" ends the request with the same id early.
+// The protocol is private: the package and the executable are released together, and "hello"
+// compares their versions of it.
 //
 // A sidecar serves one connection, which "connect" configures. With a trust root, everything that
 // it reads comes from a light node within the process.

@@ -153,6 +153,8 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, publicKey)
 	case "verify":
 		return call(ctx, r, verifyFile)
+	case "model_version":
+		return call(ctx, r, modelVersion)
 	case "connect":
 		return call(ctx, r, s.connect)
 	}
@@ -167,6 +169,8 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, bounded(c, c.execute))
 	case "prove":
 		return call(ctx, r, bounded(c, c.prove))
+	case "import_model":
+		return call(ctx, r, c.importModel)
 	case "writer":
 		w := newWriter(c)
 		return s.open(ctx, r, w, func() (reply, error) { return call(ctx, r, w.open) })

@@ -120,6 +120,8 @@ func (c *connection) prove(ctx context.Context, a sqlArgs, _ []byte) (reply, err
 type verifyArgs struct {
 	Trust  trustRoot `json:"trust"`
 	MaxAge float64   `json:"max_age"` // in seconds; 0 accepts any age
+	// Models are the versions on which the answer must depend. Nil accepts any, and empty none.
+	Models []string `json:"models"`
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
@@ -130,6 +132,9 @@ func verifyFile(_ context.Context, a verifyArgs, file []byte) (reply, error) {
 	}
 	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge)}
 	v, answer, err := verdict.VerifyValues(file, root, o)
+	if err == nil && a.Models != nil {
+		err = v.RequireModels(a.Models)
+	}
 	if err != nil {
 		out := describe(err)
 		out.SQLState = stateUnverified

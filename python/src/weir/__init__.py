@@ -15,6 +15,7 @@ from weir._connection import Connection, Receipt, connect
 from weir._function import Function, function
 from weir._keys import Key
 from weir._lineage import Lineage, LineageRow
+from weir._models import Model, ModelUse
 from weir._result import Changes, Proof, Result
 from weir._subscription import Subscription
 from weir._trust import verify
@@ -64,6 +65,8 @@ __all__ = [
     "Key",
     "Lineage",
     "LineageRow",
+    "Model",
+    "ModelUse",
     "NotSupportedError",
     "OperationalError",
     "OutcomeUnknownError",

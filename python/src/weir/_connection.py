@@ -9,14 +9,15 @@ import sys
 import threading
 import urllib.parse
 import weakref
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self, TypedDict, Unpack
 
-from weir import _values, errors
+from weir import _models, _values, errors
 from weir._frames import Frame
 from weir._http import Node
 from weir._keys import Key, StrPath, home_directory
 from weir._lineage import Lineage
+from weir._models import Model, ModelSource
 from weir._result import Result, read_table, warn
 from weir._sidecar import Sidecar
 from weir._subscription import Subscription
@@ -159,6 +160,37 @@ class Connection:
         lineage = Lineage(json.loads(answer))
         warn(lineage.notices)
         return lineage
+
+    def models(self) -> list[Model]:
+        """Returns the models of the network, including those in training."""
+        return [Model(*row) for row in self.query(_models.LIST_MODELS).rows]
+
+    def import_model(self, name: str, model: ModelSource, *, replace: bool = False) -> Model:
+        """Converts a model on this machine, uploads it, and creates it under `name`.
+
+        `model` is the path or the bytes of a file of XGBoost, LightGBM, ONNX or Weir, or a fitted
+        model of XGBoost or LightGBM. `replace` overwrites a model of that name.
+        """
+        args = {"name": _models.split_name(name), "replace": replace}
+        file = read_file(_models.serialize(model), "the model")
+        version = self._sidecar().call("import_model", args, file).result["version"]
+        # Other schemas may have a model of this name.
+        same = [m for m in self.models() if m.version == version]
+        return _models.find([m for m in same if m.owner == self._settings["role"]] or same, name)
+
+    def wait_for_model(
+        self,
+        name: str,
+        *,
+        progress: Callable[[Model], object] | None = None,
+        timeout: float | None = None,
+    ) -> Model:
+        """Waits until the validators have trained a model, and returns it.
+
+        `progress` is called with the model at first, and whenever its state or passes change.
+        Raises DataError if training fails, and RequestTimeoutError after `timeout` seconds.
+        """
+        return _models.wait(lambda: _models.find(self.models(), name), progress, timeout)
 
     def write(
         self,

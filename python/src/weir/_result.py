@@ -15,6 +15,8 @@ import pyarrow as pa
 from weir import errors
 from weir._http import abort_reason
 from weir._lineage import Lineage
+from weir._models import ModelUse
+from weir._lineage import Lineage
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -144,6 +146,8 @@ class Proof(Result):
     """For a consistency proof, which has neither SQL nor rows: what it proves about its stream."""
     lineage: Lineage | None
     """For a proof from `why`: the input rows, from which the result was recomputed."""
+    models: list[ModelUse]
+    """The models and WebAssembly modules on which the result depends."""
 
     def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
         notices = verdict.get("warnings", []) + [
@@ -154,6 +158,10 @@ class Proof(Result):
         self.time = datetime.datetime.fromisoformat(verdict["header"]["time"])
         self.consistency = verdict.get("consistency", [])
         self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
+        self.models = [
+            ModelUse(use["version"], use.get("view"), use["recomputed"])
+            for use in verdict.get("models", [])
+        ]
         warn(notices)
 
 

@@ -3,10 +3,12 @@
 import base64
 import datetime
 import re
+from collections.abc import Sequence
 from pathlib import Path
 
 from weir import errors
 from weir._keys import StrPath
+from weir._models import Model, ModelSource, serialize
 from weir._result import Proof, read_table
 from weir._sidecar import Sidecar
 
@@ -14,6 +16,7 @@ Trust = StrPath | bytes
 """The path or the exact bytes of genesis.json, or "HEIGHT:HASH" of a header."""
 
 _HEADER = re.compile(r"[0-9]+:[0-9a-fA-F]{64}")
+_VERSION = re.compile(r"[0-9a-fA-F]{64}")
 
 
 def read_file(source: StrPath | bytes, what: str) -> bytes:
@@ -32,18 +35,40 @@ def trust_root(trust: Trust) -> dict[str, str]:
 
 
 def verify(
-    file: StrPath | bytes, trust: Trust, *, max_age: float | datetime.timedelta | None = None
+    file: StrPath | bytes,
+    trust: Trust,
+    *,
+    max_age: float | datetime.timedelta | None = None,
+    models: Sequence[Model | ModelSource] | None = None,
 ) -> Proof:
     """Verifies a proof file, including its SQL, without contacting any node.
 
     Returns the query and its complete result. Raises VerificationError if the file proves nothing,
     or if its header is older than `max_age` seconds.
+
+    With `models`, it also raises unless the result depends on exactly these models and WebAssembly
+    modules. Each is a `Model`, a version, a file, or a fitted model of XGBoost or LightGBM.
     """
     if isinstance(max_age, datetime.timedelta):
         max_age = max_age.total_seconds()
     if max_age is not None and not 0 < max_age < 1e9:
         raise errors.DataError("22023", "max_age must be a positive number of seconds")
-    args = {"trust": trust_root(trust), "max_age": max_age}
+    if isinstance(models, str | bytes) or not isinstance(models, Sequence | None):
+        raise errors.DataError("22023", "models must be a list")
+    args: dict[str, object] = {"trust": trust_root(trust), "max_age": max_age}
     with Sidecar() as sidecar:
+        if models is not None:
+            args["models"] = [_version(sidecar, model) for model in models]
         verdict, rows = sidecar.call("verify", args, read_file(file, "the proof"))
     return Proof(read_table(rows), verdict)
+
+
+def _version(sidecar: Sidecar, model: Model | ModelSource) -> str:
+    if isinstance(model, Model):
+        if model.version is None:
+            raise errors.DataError("22023", f"model {model.name} has no version: it is not ready")
+        return model.version
+    if isinstance(model, str) and _VERSION.fullmatch(model):
+        return model
+    file = read_file(serialize(model), "the model")
+    return str(sidecar.call("model_version", {}, file).result["version"])

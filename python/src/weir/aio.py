@@ -21,6 +21,7 @@ from weir import _cancel
 from weir._connection import DEFAULT_NAME, DEFAULT_URL, Options
 from weir._frames import Event, Frame
 from weir._keys import StrPath
+from weir._models import Model, ModelSource
 from weir._trust import Trust
 from weir._values import Params
 
@@ -188,6 +189,24 @@ class Connection:
     ) -> weir.Lineage:
         return await _run(lambda: self._connection.why(sql, params, proof=proof, complete=complete))
 
+    async def models(self) -> list[Model]:
+        return await _run(self._connection.models)
+
+    async def import_model(self, name: str, model: ModelSource, *, replace: bool = False) -> Model:
+        return await _run(lambda: self._connection.import_model(name, model, replace=replace))
+
+    async def wait_for_model(
+        self,
+        name: str,
+        *,
+        progress: Callable[[Model], object] | None = None,
+        timeout: float | None = None,
+    ) -> Model:
+        """`progress` is called on another thread."""
+        return await _run(
+            lambda: self._connection.wait_for_model(name, progress=progress, timeout=timeout)
+        )
+
     async def write(
         self,
         relation: str,
@@ -262,7 +281,11 @@ def connect(
 
 
 async def verify(
-    file: StrPath | bytes, trust: Trust, *, max_age: float | datetime.timedelta | None = None
+    file: StrPath | bytes,
+    trust: Trust,
+    *,
+    max_age: float | datetime.timedelta | None = None,
+    models: Sequence[Model | ModelSource] | None = None,
 ) -> weir.Proof:
     """See `weir.verify`."""
-    return await _run(lambda: weir.verify(file, trust, max_age=max_age))
+    return await _run(lambda: weir.verify(file, trust, max_age=max_age, models=models))
