@@ -1,7 +1,7 @@
 // Runs the verifier of `weir verify`, compiled to WebAssembly. Nothing is loaded before the first
 // call. scripts/build.js puts the program and Go's runtime support into dist/go.
 import { WeirError } from "./errors.js";
-import type { Reason } from "./verify/index.js";
+import type { ModelUse, Reason } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
 
 /** The output of `weir verify --output json`, as far as the client reads it. */
@@ -12,6 +12,7 @@ export interface Verdict {
   warnings?: string[];
   complete_from?: string[];
   consistency?: string[];
+  models?: ModelUse[];
   header: { height: number; hash: string };
 }
 

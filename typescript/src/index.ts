@@ -25,7 +25,7 @@ export type { Proven, Result, VerifyOptions } from "./proof.js";
 export { verifyProof } from "./proof.js";
 export type { KeyRange } from "./trusted.js";
 export type { Column, Input, Row } from "./values.js";
-export { type Trust, VerificationError } from "./verify/index.js";
+export { type ModelUse, type Trust, VerificationError } from "./verify/index.js";
 export type { Receipt } from "./write/signer.js";
 export type { InputRow } from "./write/target.js";
 export type { Writer, WriteResult, WriterOptions } from "./write/writer.js";

@@ -3,7 +3,7 @@ import { verifyWithGo } from "./go-verifier.js";
 import { count, malformed } from "./transport.js";
 import type { Column, Row } from "./values.js";
 import { readColumns, rowReader } from "./values.js";
-import type { Trust } from "./verify/index.js";
+import type { ModelUse, Trust } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
 
 /** The answer to a query. */
@@ -27,6 +27,8 @@ export interface Proven<R = Row> extends Result<R> {
   header: string;
   /** The assumptions, as `weir verify` prints them. */
   reliedOn: string[];
+  /** The models and modules on which the result depends. Check that they are those you expect. */
+  models: ModelUse[];
 }
 
 export interface VerifyOptions {
@@ -98,5 +100,6 @@ export async function verifyFile(
     searchPath: path?.[1].split(", ") ?? ["public"],
     header: `${verdict.header.height}:${verdict.header.hash}`,
     reliedOn: verdict.relied_on,
+    models: verdict.models ?? [],
   };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 
-import { Decimal, Timestamp } from "../dist/verify/index.js";
+import { Decimal, Timestamp, verifyInputs } from "../dist/verify/index.js";
 import { TestNode } from "./support/node.js";
 import { Reference, seeded, texts } from "./support/verifier.js";
 
@@ -159,6 +159,24 @@ for (const protocol of [1, 2, 3]) {
         await verifier.range("signed", { metadata: true, minHeight }),
         "SELECT *, weir_offset, weir_height, weir_time, weir_producer, weir_signing_key FROM signed",
       );
+    });
+
+    test("reads views that call a model, and names it", { skip: protocol < 3 }, async () => {
+      await sql.execute(`
+        CREATE TABLE points (x int PRIMARY KEY, y int); INSERT INTO points VALUES (1, 2), (2, 4);
+        CREATE MODEL line WITH (kind = 'linear', label = 'y') AS SELECT x, y FROM points`);
+      node.weir("model", "wait", "line", "--node", node.url);
+      const minHeight = await sql.execute(`
+        CREATE MATERIALIZED VIEW fitted AS SELECT x, predict(line, x) AS y FROM points;
+        CREATE MATERIALIZED VIEW top AS SELECT max(y) FROM fitted`);
+      await sql.assertSame(await verifier.range("top", { minHeight }), "SELECT * FROM top");
+      const [[version]] = (await sql.query("SELECT version FROM weir_models")).rows;
+      for (const view of ["fitted", "top"]) {
+        const { models } = await verifyInputs(await sql.prove(`TABLE ${view}`), node.trust);
+        assert.deepEqual(models, [{ version, view: "fitted", recomputed: false }]);
+      }
+      const called = await sql.prove("SELECT predict(line, 3)");
+      await assert.rejects(verifyInputs(called, node.trust), /calls a model.*weir verify/);
     });
 
     test("reads the log of a stream, and follows it", async () => {

@@ -1,5 +1,5 @@
 // Resolves names through the proven catalog: docs/spec/catalog.md and units.md.
-import { decodeAll, equal, fromUtf8, Reader, toUtf8, Writer } from "../codec/bytes.js";
+import { decodeAll, equal, fromUtf8, Reader, toHex, toUtf8, Writer } from "../codec/bytes.js";
 import {
   decodeDefinition,
   decodeIndex,
@@ -82,6 +82,22 @@ export function checkLive({ definition: { name, kind }, status }: Relation): voi
 export function option({ options }: Definition, name: string): string | undefined {
   const value = options.get(name);
   return value && fromUtf8(value);
+}
+
+/** A model or a WebAssembly module on which a result depends. */
+export interface ModelUse {
+  /** Its SHA-256, in hexadecimal. */
+  version: string;
+  /** The materialized view that calls it. Absent for the query itself. */
+  view?: string;
+  /** Whether the verifier has run it. Otherwise only the validators have. */
+  recomputed: boolean;
+}
+
+/** Returns the models and modules that a view calls itself. */
+export function modelsOf({ name, options }: Definition): ModelUse[] {
+  const versions = toHex(options.get("weir.blobs") ?? new Uint8Array()).match(/.{64}/g) ?? [];
+  return versions.map((version) => ({ version, view: name, recomputed: false }));
 }
 
 /** A view that omits rows because an expression has failed for them. */

@@ -19,6 +19,8 @@ import {
   failuresOf,
   indexRange,
   leafRange,
+  modelsOf,
+  type ModelUse,
   NameClass,
   namedId,
   nameRange,
@@ -66,6 +68,7 @@ const Flag = {
   OldHeader: 32,
   More: 128,
   Functions: 1 << 8,
+  Blobs: 2 << 8,
   Lineage: 4 << 8,
   ViewsBelow: 8 << 8,
 };
@@ -84,6 +87,8 @@ export interface ProvenInputs {
   header: string;
   relations: Relation[];
   failures: Failure[];
+  /** The models and modules that the validators have run for these views, and for those below. */
+  models: ModelUse[];
   /** All rows whose keys, in the relation or in one of its indexes, lie between two others. */
   ranges: {
     relation: number;
@@ -133,6 +138,11 @@ function readProofFile(r: Reader) {
   if (flags & Flag.Lineage) {
     throw new UnsupportedError(
       "the file proves a lineage, which takes a SQL engine to recompute: use `weir verify`",
+    );
+  }
+  if (flags & Flag.Blobs) {
+    throw new UnsupportedError(
+      "the file's query calls a model or module, which takes a SQL engine to run: use `weir verify`",
     );
   }
   if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow))
@@ -353,13 +363,15 @@ export function verifyInputsFrom(
     const decode = ({ id, proof }: Item) => decodeRelation(read(proof, relationRange(id)));
     const relations = file.relations.map(decode);
     const definitions = relations.map(({ definition }) => definition);
+    const below = file.viewsBelow.map(decode);
     relations.forEach(checkLive);
     verifyBindings(file, read);
     return {
       height: file.height,
       header: nameOf(header),
       relations,
-      failures: await verifyFailures(relations, file.viewsBelow.map(decode)),
+      failures: await verifyFailures(relations, below),
+      models: [...relations, ...below].flatMap(({ definition }) => modelsOf(definition)),
       ranges: verifyRanges(file, definitions.filter(isStored), read, rootOf),
       logs: verifyLogs(
         file,

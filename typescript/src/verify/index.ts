@@ -8,7 +8,7 @@ export { CalendarDate, Interval, Time, Timestamp } from "../codec/time.js";
 export { type Type, typeName } from "../codec/types.js";
 export { BoundedArray, type Value } from "../codec/value.js";
 export type { KeyConditions } from "./access.js";
-export type { Failure, RelationName } from "./catalog.js";
+export type { Failure, ModelUse, RelationName } from "./catalog.js";
 export { NodeError, type Reason, VerificationError } from "./errors.js";
 export {
   type FileOptions,
