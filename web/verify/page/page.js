@@ -124,6 +124,10 @@ function inputs({ rows }) {
   };
 }
 
+/** Describes a model or module on which the result depends. */
+const modelUse = ({ version, view, recomputed }) =>
+  `${view ? `View ${view}` : "The query"} calls ${version}. ${recomputed ? "It was run again on this machine." : "Only the validators have run it."}`;
+
 function proven(v) {
   const { answer, header, signers = [], validators = 0 } = v;
   const title = v.consistency ? "This is proven." : "This result is proven.";
@@ -134,6 +138,7 @@ function proven(v) {
     v.consistency ? part("Statement", "", list(v.consistency)) : [
       part("Query", "Exactly this query was evaluated.", el("pre", "", plain(v.sql))),
       part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
+    v.models ? part("Models", "Compare each version with that of the model or module that you expect.", list(v.models.map(modelUse))) : [],
     v.lineage ? [
       part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows")),
       part("Checked", "", list([...v.lineage.checked, ...(v.lineage.notices ?? []).map((n) => `Warning: ${n}`),
