@@ -130,7 +130,7 @@ var readers = []struct {
 	{
 		"biller",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/guides/charging.md"},
+		[]string{"docs/guides/charging.md", "docs/guides/fraud.md"},
 		nil,
 	},
 	{
