@@ -4,6 +4,7 @@ import pytest
 import weir
 
 
+@pytest.mark.filterwarnings("error::weir.WeirWarning")
 def test_a_row_is_traced_to_signed_rows_and_proven(net, plain, verified, create):
     con, name = verified, create("STREAM", "meter int, kwh int")
     con.execute(

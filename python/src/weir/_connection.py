@@ -158,7 +158,7 @@ class Connection:
         else:
             answer = self._post(path, body, "application/json")
         lineage = Lineage(json.loads(answer))
-        warn(lineage.notices)
+        warn(_noteworthy(lineage.notices))
         return lineage
 
     def models(self) -> list[Model]:
@@ -394,9 +394,13 @@ def _result(stream: bytes | bytearray, verified: bool) -> Result:
             raise ValueError("rows are missing")
     except (KeyError, TypeError, ValueError) as error:
         raise errors.UnavailableError("08006", f"the node's answer is invalid: {error}") from error
-    # A single node never has a witness, so that notice would accompany every result.
-    warn([n for n in notices if not n.startswith("no other node has confirmed")])
+    warn(_noteworthy(notices))
     return Result(table, height, verified, notices)
+
+
+def _noteworthy(notices: list[str]) -> list[str]:
+    # A single node never has a witness, so that notice would accompany every result.
+    return [n for n in notices if not n.startswith("no other node has confirmed")]
 
 
 _connections: weakref.WeakSet[Connection] = weakref.WeakSet()
