@@ -128,6 +128,12 @@ var readers = []struct {
 		[]string{"psql"},
 	},
 	{
+		"modeller",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/sql/models.md", "docs/sql/lineage.md"},
+		[]string{"psql"},
+	},
+	{
 		"biller",
 		[]string{"go install ", "export PATH="},
 		[]string{"docs/guides/charging.md", "docs/guides/fraud.md"},
