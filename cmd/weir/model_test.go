@@ -12,6 +12,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/protocol"
+	"weir/client/verdict"
 	"weir/node/nodetest"
 )
 
@@ -63,7 +64,9 @@ func TestModelCommandsOnANetwork(t *testing.T) {
 	expect := func(status int, want string, args ...string) {
 		t.Helper()
 		var b bytes.Buffer
-		got := run(t.Context(), append([]string{"--home", dir}, args...), nil, &b, &b, parts())
+		with := parts()
+		with.verify = verdict.Verify
+		got := run(t.Context(), append([]string{"--home", dir}, args...), nil, &b, &b, with)
 		if got != status || !strings.Contains(b.String(), want) {
 			t.Fatalf("%v: exit status %d, want %d and %q\n%s", args, got, status, want, &b)
 		}

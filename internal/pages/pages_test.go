@@ -96,8 +96,6 @@ var readers = []struct {
 			"docs/sql/user-functions.md",
 			"docs/sql/retention.md", "docs/sql/queries.md", "docs/sql/row-patterns.md",
 			"docs/sql/forecasting.md",
-			"docs/sql/models.md",
-			"docs/sql/lineage.md",
 			"docs/sql/proofs.md", "docs/sql/changing-data.md", "docs/sql/transactions.md",
 			"docs/sql/sessions.md", "docs/sql/text.md", "docs/sql/time-zones.md", "docs/sql/values.md",
 		},

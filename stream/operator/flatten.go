@@ -90,6 +90,7 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			ctx.Charge(int64(height*len(f.spec.Fields)/4), 0) // shorter calls are padded with NULLs
 		}
 		for k := range height {
+			ctx.Tick()
 			sets.row(made, k)
 			if f.spec.Ordinality {
 				made.Cols[len(made.Cols)-1].AppendInt(int64(k) + 1)

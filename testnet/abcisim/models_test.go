@@ -171,6 +171,28 @@ func TestUploadsAreVerified(t *testing.T) {
 	x.expect(x.Exec("CREATE MODEL m FROM '"+hash+"'", false), "is not a model")
 }
 
+func TestPrivilegesOnModels(t *testing.T) {
+	x := NewScript(t, "members")
+	hash, upload := client.UploadStatements(weightedSum(t, 1, 0))
+	create := func(name string) string {
+		return "CREATE OR REPLACE MODEL " + name + " FROM '" + hash + "'"
+	}
+	for _, c := range [][3]string{
+		{"beta_part", upload[0], "ERROR 42501"},
+		{"alpha", upload[0], "ok"},
+		{"alpha", create("alpha.m"), "ok"},
+		{"beta_part", create("n"), "ERROR 42501"},
+		{"beta", create("alpha.n"), "ERROR 42501"},
+		{"beta", create("alpha.m"), "ERROR 42501"},
+		{"beta", "DROP MODEL alpha.m", "ERROR 42501"},
+		{"beta", "CREATE TABLE t AS SELECT predict(alpha.m, 1)", "ok"},
+		{"alpha", "DROP MODEL alpha.m", "ok"},
+	} {
+		x.SignAs(c[0])
+		x.expect(x.Exec(c[1], false), c[2])
+	}
+}
+
 func TestLimitsOfBlobs(t *testing.T) {
 	x := SingleNode(t)
 	chunk := strings.Repeat("A", 1368) // 1,026 bytes

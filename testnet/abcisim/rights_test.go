@@ -33,6 +33,12 @@ var nodeLocal = map[string]bool{
 	"Copy": true, "CopyRows": true,
 }
 
+// newer lists the statements that version 2, whose matrix this is, does not have. See
+// TestMergeNeedsThePrivilegeOfEachAction and TestPrivilegesOnModels.
+var newer = map[string]bool{
+	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
+}
+
 // TestRights runs every kind of statement and procedure as each of two organisations, their keys,
 // nodes and sub-roles, and as the network. It compares the outcomes, "yes" or an SQLSTATE, with the
 // privilege matrix. A kind of statement that is missing from the matrix fails the test.
@@ -64,8 +70,7 @@ func TestRights(t *testing.T) {
 		out.WriteString("\n")
 	}
 	for _, kind := range kinds(t) {
-		// The matrix is that of version 2. See TestMergeNeedsThePrivilegeOfEachAction for MERGE.
-		if !seen[kind] && !nodeLocal[kind] && kind != "Merge" {
+		if !seen[kind] && !nodeLocal[kind] && !newer[kind] {
 			t.Errorf("%s has no row for %s", rightsFile, kind)
 		}
 	}
