@@ -20,7 +20,9 @@ func (b *Block) train() {
 	jobs := training.Jobs(b.training)
 	for i := 0; i < len(jobs) && b.fillLeft > 0; i++ {
 		work := b.trainModel(jobs[(int64(i)+b.height)%int64(len(jobs))])
-		b.fillLeft -= 1 + work/trainingUnits
+		rows := 1 + work/trainingUnits
+		b.fillLeft -= rows
+		b.rows += uint64(rows) // a restart repeats the training since the last checkpoint
 		b.changed = true
 	}
 }
