@@ -138,8 +138,7 @@ const orders = `INSERT INTO shop.orders VALUES
   ('2026-01-05 09:00Z', 'kettle', 1, 0.20),
   ('2026-01-05 09:30Z', '<img src=x onerror=alert(1)>' || repeat('W', 80), 1, 12345678901234567.89)`
 
-// console is a browser in front of a node with the shop's data. A proxy between them can make the
-// node lie.
+// console is a browser in front of a node. A proxy between them can make the node lie.
 type console struct {
 	*browser.Page
 	conn        *pgconn.PgConn
@@ -152,9 +151,9 @@ type console struct {
 // substituted is the header of a request whose query was replaced. Its proof is not forged as well.
 const substituted = "X-Substituted"
 
-func openConsole(t *testing.T) *console {
-	longtest.Require(t, "drives a browser")
-	n, c := nodetest.Start(t), &console{}
+// openConsole runs a script on a node, and opens a browser.
+func openConsole(t *testing.T, n *nodetest.Network, script string) *console {
+	c := &console{}
 	genesis, err := os.ReadFile(n.GenesisFile())
 	if err != nil {
 		t.Fatal(err)
@@ -188,7 +187,7 @@ func openConsole(t *testing.T) *console {
 	}))
 	t.Cleanup(server.Close)
 	c.Page = browser.Open(t, server.URL)
-	for sql := range strings.SplitSeq(shop+";"+orders, ";") {
+	for sql := range strings.SplitSeq(script, ";") {
 		c.exec(sql)
 	}
 	return c
@@ -237,7 +236,8 @@ const drawn = `(() => {
 
 // TestInBrowser shares one node and one browser between its parts, which run in order.
 func TestInBrowser(t *testing.T) {
-	c := openConsole(t)
+	longtest.Require(t, "drives a browser")
+	c := openConsole(t, nodetest.Start(t), shop+";"+orders)
 	for _, part := range []struct {
 		name string
 		run  func()
