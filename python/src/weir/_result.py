@@ -16,7 +16,6 @@ from weir import errors
 from weir._http import abort_reason
 from weir._lineage import Lineage
 from weir._models import ModelUse
-from weir._lineage import Lineage
 
 if TYPE_CHECKING:
     import pandas as pd
