@@ -17,7 +17,7 @@ func TestDumpRestoresFunctions(t *testing.T) {
 	run := func(program, input string, args ...string) string {
 		t.Helper()
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
+			t.Skipf("%s is not installed", program)
 		}
 		cmd := exec.CommandContext(t.Context(), program, args...)
 		cmd.Stdin = strings.NewReader(input)

@@ -168,7 +168,7 @@ func (e *Evidence) lineageInputs(appHash proof.Hash) (*Lineage, error) {
 	if err != nil {
 		return nil, refusal.New(refusal.Proof, "the catalog of the lineage is not proven: %v", err)
 	}
-	l, room := &Lineage{}, MaxLineageBytes
+	l, budget := &Lineage{}, MaxLineageBytes
 	for i := range e.Lineage.Relations {
 		r := &e.Lineage.Relations[i]
 		in, err := r.definition(root)
@@ -183,7 +183,7 @@ func (e *Evidence) lineageInputs(appHash proof.Hash) (*Lineage, error) {
 			}
 		case in.Def.Kind == catalog.Stream && len(r.Ranges) == 0:
 			if rows, err = units.LogRoot(appHash, LogUnit(r.ID)); err == nil {
-				err = e.proveBatches(in, r.Batches, rows, &room)
+				err = e.proveBatches(in, r.Batches, rows, &budget)
 			}
 		case len(r.Ranges)+len(r.Batches) > 0:
 			err = errors.New("they are of the wrong kind")
@@ -251,12 +251,12 @@ func (in *Input) proveRanges(ranges []LineageRange, root proof.Hash) error {
 }
 
 // proveBatches verifies batches of a stream and their signatures. It subtracts their size from
-// room.
+// budget.
 func (e *Evidence) proveBatches(
-	in *Input, batches []LineageBatch, root proof.Hash, room *int,
+	in *Input, batches []LineageBatch, root proof.Hash, budget *int,
 ) error {
 	for _, b := range batches {
-		if *room -= UnpackedSize(b.Payload); *room < 0 {
+		if *budget -= UnpackedSize(b.Payload); *budget < 0 {
 			return refusal.New(refusal.TooLarge, "the batches of the lineage unpack to more than %d bytes",
 				MaxLineageBytes)
 		}

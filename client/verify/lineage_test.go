@@ -11,9 +11,9 @@ import (
 // has passed the limit.
 func TestLineageBytesLimit(t *testing.T) {
 	for _, n := range []int{MaxLineageBytes, MaxLineageBytes + 1} {
-		room := MaxLineageBytes
+		budget := MaxLineageBytes
 		batches := []LineageBatch{{Payload: make([]byte, n)}}
-		err := new(Evidence).proveBatches(&Input{}, batches, proof.Hash{}, &room)
+		err := new(Evidence).proveBatches(&Input{}, batches, proof.Hash{}, &budget)
 		if (refusal.CodeOf(err) == refusal.TooLarge) != (n > MaxLineageBytes) {
 			t.Errorf("a payload of %d bytes: %v", n, err)
 		}

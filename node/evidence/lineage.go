@@ -175,7 +175,7 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 func (t *Traced) Prove(headers *Headers) (*verify.LineageProof, error) {
 	snap, out := t.src.snap, &verify.LineageProof{}
 	units := []app.Unit{app.CatalogUnit()}
-	room := &proofRoom{file: verify.MaxFile, unpacked: verify.MaxLineageBytes}
+	budget := &proofBudget{file: verify.MaxFile, unpacked: verify.MaxLineageBytes}
 	for _, id := range verify.LineageRelations(t.graph) {
 		err := t.src.mayRead(id) // batches reveal all rows of a stream, whichever of them a view reads
 		if err != nil {
@@ -188,10 +188,10 @@ func (t *Traced) Prove(headers *Headers) (*verify.LineageProof, error) {
 		}
 		if def.Stored() {
 			units = append(units, app.RowsUnitOf(def))
-			r.Ranges, err = t.proveRanges(def, room)
+			r.Ranges, err = t.proveRanges(def, budget)
 		} else if def.Kind == catalog.Stream {
 			units = append(units, app.LogUnit(id))
-			r.Batches, err = t.proveBatches(def, headers, room)
+			r.Batches, err = t.proveBatches(def, headers, budget)
 		}
 		if err != nil {
 			return nil, err
@@ -203,23 +203,23 @@ func (t *Traced) Prove(headers *Headers) (*verify.LineageProof, error) {
 	return out, err
 }
 
-// proofRoom is the number of bytes that a proof may still take.
-type proofRoom struct{ file, unpacked int }
+// proofBudget is the number of bytes that a proof may still take.
+type proofBudget struct{ file, unpacked int }
 
-func (r *proofRoom) take(file, unpacked int) error {
+func (r *proofBudget) take(file, unpacked int) error {
 	if r.file, r.unpacked = r.file-file, r.unpacked-unpacked; r.file < 0 || r.unpacked < 0 {
 		return app.ErrProofTooLarge
 	}
 	return nil
 }
 
-func (t *Traced) proveRanges(def *catalog.Relation, room *proofRoom) (
+func (t *Traced) proveRanges(def *catalog.Relation, budget *proofBudget) (
 	out []verify.LineageRange, err error,
 ) {
 	for _, r := range lineage.Union(t.src.ranges[def.ID]) {
 		proof, err := t.src.snap.Version.ProveRange(app.RowsUnitOf(def), r.Lo, r.Hi)
 		if err == nil {
-			err = room.take(len(proof), 0)
+			err = budget.take(len(proof), 0)
 		}
 		if err != nil {
 			return nil, err
@@ -229,7 +229,7 @@ func (t *Traced) proveRanges(def *catalog.Relation, room *proofRoom) (
 	return out, nil
 }
 
-func (t *Traced) proveBatches(def *catalog.Relation, headers *Headers, room *proofRoom) (
+func (t *Traced) proveBatches(def *catalog.Relation, headers *Headers, budget *proofBudget) (
 	out []verify.LineageBatch, err error,
 ) {
 	log := t.src.snap.Log(app.LogUnit(def.ID))
@@ -252,7 +252,7 @@ func (t *Traced) proveBatches(def *catalog.Relation, headers *Headers, room *pro
 		if b.Header, err = headers.disclosable(lf); err != nil {
 			return nil, err
 		}
-		err = room.take(len(b.Leaf)+len(b.Payload)+len(b.Header), verify.UnpackedSize(b.Payload))
+		err = budget.take(len(b.Leaf)+len(b.Payload)+len(b.Header), verify.UnpackedSize(b.Payload))
 		if err != nil {
 			return nil, err
 		}

@@ -234,20 +234,20 @@ def test_lost_requests_and_responses(plain, proxy, through_proxy):
 class Killer:
     """A proxy rule that kills a process at its nth transaction."""
 
-    def __init__(self, nth, fate):
-        self.nth, self.fate, self.requests = nth, fate, itertools.count()
+    def __init__(self, nth, outcome):
+        self.nth, self.outcome, self.requests = nth, outcome, itertools.count()
         self.process = concurrent.futures.Future()
         self.successor = threading.Event()
 
     def __call__(self, exchange):
         number = next(self.requests)
         # Requests can overtake each other, so the nth may have to wait for a later one.
-        if number < self.nth or (number > self.nth and self.fate == "committed"):
+        if number < self.nth or (number > self.nth and self.outcome == "committed"):
             return exchange.relay()
-        if self.fate == "committed":
+        if self.outcome == "committed":
             exchange.fetch()
         self.process.result().kill()
-        if self.fate == "late":  # after the next process has read its checkpoint
+        if self.outcome == "late":  # after the next process has read its checkpoint
             self.successor.wait()
             exchange.fetch()
 
@@ -268,8 +268,8 @@ def test_a_killed_worker_resumes_exactly(net, plain, proxy):
 
     proxy.rules["/v1/tx"] = rule
     rounds = 3 if os.environ.get("WEIR_LONG_TESTS") == "1" else 1
-    for fate in ["late", "committed", "lost"] * rounds:
-        killers.append(Killer(generator.randrange(5), fate))
+    for outcome in ["late", "committed", "lost"] * rounds:
+        killers.append(Killer(generator.randrange(5), outcome))
         with subprocess.Popen(command) as process:
             killers[-1].process.set_result(process)
         assert process.returncode == -signal.SIGKILL
