@@ -133,7 +133,11 @@ func (sh *shell) runSubscribe(
 		if err != nil {
 			return err
 		}
-		feed.UpTo = max(st.Height, position.Height)
+		if feed.From.Height == 0 {
+			// Left to itself, the node would start at its newest block, which may be past the end by then.
+			feed.From.Height = st.Height
+		}
+		feed.UpTo = max(st.Height, feed.From.Height)
 	}
 	return sh.finishSubscribe(ctx, changes.Follow(ctx, c, feed, out.handle), f, out)
 }

@@ -49,19 +49,25 @@ func runSubscribeCommand(
 // subscribeNode is a fake node that reports its height.
 type subscribeNode struct {
 	httpapi.Backend
-	n *feedtest.Network
+	n   *feedtest.Network
+	lag int64 // blocks that are committed after the status is read
 }
 
 func (b *subscribeNode) Status(ctx context.Context) (*api.Status, error) {
 	s, err := b.n.Newest(ctx, 0)
-	return &api.Status{Height: s.Height()}, err
+	return &api.Status{Height: s.Height() - b.lag}, err
 }
 
 func serveFeed(t *testing.T, n *feedtest.Network) string {
 	t.Helper()
-	d := subscribe.Endpoint{Sessions: &session.Sessions{Node: n}, Source: n}
+	return serveNode(t, &subscribeNode{n: n})
+}
+
+func serveNode(t *testing.T, b *subscribeNode) string {
+	t.Helper()
+	d := subscribe.Endpoint{Sessions: &session.Sessions{Node: b.n}, Source: b.n}
 	routes := []httpapi.Route{d.Route()}
-	srv := httptest.NewServer(httpapi.New(&subscribeNode{n: n}, httpapi.Options{Routes: routes}))
+	srv := httptest.NewServer(httpapi.New(b, httpapi.Options{Routes: routes}))
 	t.Cleanup(srv.Close)
 	return srv.URL
 }
@@ -73,6 +79,18 @@ func subscribeRow(weight, id int64, v string) feedtest.Change {
 }
 
 const subscribeDdl = `CREATE TABLE t (id bigint PRIMARY KEY, "v` + "\u202e" + `,x" text)`
+
+func TestSubscribeOnceWhileABlockIsCommitted(t *testing.T) {
+	n := feedtest.New(t, subscribeDdl)
+	n.Block(t, "", subscribeRow(1, 1, "a"))
+	n.Block(t, "", subscribeRow(1, 2, "b"))
+	var out, errOut bytes.Buffer
+	status := runSubscribeCommand(t.Context(), serveNode(t, &subscribeNode{n: n, lag: 1}), &out,
+		&errOut, "SELECT id FROM t", "--snapshot", "--once")
+	if want := "block 2 + id=1\n"; status != 0 || out.String() != want {
+		t.Errorf("status %d, %s\n%q\nwant\n%q", status, errOut.String(), out.String(), want)
+	}
+}
 
 // TestSubscribeFormats checks the output formats, with values that contain terminal escape
 // sequences.
