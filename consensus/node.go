@@ -327,6 +327,13 @@ func (n *Node) Status() (Status, error) {
 	}, nil
 }
 
+// SoleValidator reports whether the genesis file names this node as the only validator.
+func (n *Node) SoleValidator() bool {
+	pub, err := n.node.PrivValidator().GetPubKey()
+	validators := n.node.GenesisDoc().Validators
+	return err == nil && len(validators) == 1 && pub.Equals(validators[0].PubKey)
+}
+
 // Peer is a node that this one is connected to.
 type Peer struct {
 	ID, Name string

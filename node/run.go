@@ -128,7 +128,23 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer n.closeSessions()
+	n.awaitFirstBlock(ctx)
 	return n.serve(ctx, cancel)
+}
+
+// firstBlockWait bounds how long the servers of a new network stay closed.
+const firstBlockWait = 10 * time.Second
+
+// awaitFirstBlock waits for the first block of a network that has a single validator, so that a
+// script can connect as soon as the node answers. Larger networks wait for other nodes, and their
+// operators need weir status in the meantime.
+func (n *assembly) awaitFirstBlock(ctx context.Context) {
+	if n.app.Snapshot() != nil || !n.chain.SoleValidator() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, firstBlockWait)
+	defer cancel()
+	_ = n.hub.Reach(ctx, n.gen.Initial) // without the block, clients are told that there is none
 }
 
 // openStore opens the ledger's store, unless any store of the home has another backend.
