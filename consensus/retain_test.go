@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -21,11 +22,34 @@ type movingApp struct {
 	height int64
 	keep   int64
 	node   atomic.Pointer[Node]
+	pause  chan func() // run before the next block is executed
+}
+
+// betweenBlocks runs f while the node neither stores nor prunes a block.
+func (a *movingApp) betweenBlocks(t *testing.T, f func()) {
+	t.Helper()
+	paused, resume := make(chan struct{}), make(chan struct{})
+	a.pause <- func() { close(paused); <-resume }
+	var submitting sync.WaitGroup
+	defer submitting.Wait()
+	defer close(resume)
+	submitting.Go(func() {
+		if _, _, err := a.node.Load().SubmitTx(t.Context(), []byte("next")); err != nil {
+			t.Error(err)
+		}
+	})
+	<-paused
+	f()
 }
 
 func (a *movingApp) FinalizeBlock(c context.Context, r *abci.RequestFinalizeBlock) (
 	*abci.ResponseFinalizeBlock, error,
 ) {
+	select {
+	case wait := <-a.pause:
+		wait()
+	default:
+	}
 	a.height = r.Height
 	res, err := a.chainApp.FinalizeBlock(c, r)
 	if r.Height == 3 || r.Height == 7 {
@@ -71,7 +95,7 @@ func TestRetain(t *testing.T) {
 	}
 	const evidenceBlocks, evidenceAge = 12, 300 * time.Millisecond
 	shortEvidence(t, home, evidenceBlocks, evidenceAge)
-	app := &movingApp{key: h.PubKey, keep: 5}
+	app := &movingApp{key: h.PubKey, keep: 5, pause: make(chan func(), 1)}
 	n, err := Start(t.Context(), Config{Home: home, App: app})
 	if err != nil {
 		t.Fatal(err)
@@ -89,8 +113,10 @@ func TestRetain(t *testing.T) {
 		}
 		waitHeight(t, n, height)
 	}
-	checkWindow(t, n, evidenceBlocks, evidenceAge)
-	checkTransitions(t, n)
+	app.betweenBlocks(t, func() {
+		checkWindow(t, n, evidenceBlocks, evidenceAge)
+		checkTransitions(t, n)
+	})
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}

@@ -110,20 +110,26 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	bounds.chain.Store(chain)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	n := &assembly{
 		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain,
 		sub: submit.New(a, h, chain), count: count, channels: channels,
 	}
 	count.node.Store(n)
-	gate, err := submit.NewGateway(o.Name, o.Gateway, gen.Domain, gen.AppState, n.sub)
+	return n.run(ctx)
+}
+
+// run opens the gateway, the sessions and the servers of a node whose chain has started.
+func (n *assembly) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	o := &n.opts
+	gate, err := submit.NewGateway(o.Name, o.Gateway, n.gen.Domain, n.gen.AppState, n.sub)
 	if err != nil {
 		return err
 	}
 	defer gate.Close()
 	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
-	go announce(ctx, a, h, gate, o.Name, o.Log)
+	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
 	if err := n.openSessions(gate); err != nil {
 		return err
 	}
