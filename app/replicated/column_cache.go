@@ -31,6 +31,8 @@ type CacheKey struct {
 // The cache is not replicated state. It must never change a result or be used by block execution.
 // It is safe for concurrent use, and a nil Cache stores nothing.
 type Cache struct {
+	samples sampleCache // see statistics.go
+
 	mu     sync.Mutex
 	limit  int64
 	size   int64

@@ -137,7 +137,7 @@ func (s *Snapshot) Progress(stream uint32) []window.Progress { return s.marks[st
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
-		Relations: snapshotRows{s}, History: s.history(),
+		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
 		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Sweep: vectorized.Sweep{},
 	}

@@ -5,6 +5,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/circuit"
 	"weir/stream/fn"
+	"weir/stream/optimize"
 	"weir/stream/state"
 	"weir/stream/value"
 )
@@ -157,6 +158,8 @@ type Env struct {
 	Relations  state.Relations
 	History    History
 	Indexes    Indexes // nil: none, and ranges are read whole
+	// Statistics, if set, are for optimize.Plan. They are local to a node, so blocks have none.
+	Statistics optimize.Statistics
 	// Pieces, if set, reads only the columns that a query needs, and lets it run by operators that
 	// keep nothing. Blocks have none: what their statements cost is agreed.
 	Pieces Pieces
