@@ -9,7 +9,6 @@ import (
 	"weir/app/logrows"
 	"weir/app/units"
 	"weir/ledger/eventlog"
-	"weir/ledger/proof"
 	"weir/ledger/tree"
 	"weir/stream/access"
 	"weir/stream/batch"
@@ -36,113 +35,170 @@ func (s *Snapshot) UseCache(c *Cache) {
 	}
 }
 
+// chunk implements zonemap.Chunk.
+type chunk struct {
+	cache *Cache // nil if the chunk is not cached
+	key   CacheKey
+	of    Batches
+	width int // columns of the row space
+	count func() int
+	read  func(need []int) (*batch.Batch, error)
+}
+
+func (c *chunk) cached(need []int) *Piece {
+	if p := c.cache.Get(c.key, need); p != nil && p.Batches == c.of {
+		return p
+	}
+	return nil
+}
+
+// Len implements zonemap.Chunk.
+func (c *chunk) Len() int {
+	if p := c.cached(nil); p != nil {
+		return p.Rows.Len
+	}
+	return c.count()
+}
+
+// Range implements zonemap.Chunk.
+func (c *chunk) Range(column int) (access.Interval, bool) {
+	if p := c.cached([]int{column}); p != nil {
+		return p.Ranges[column], len(p.Rows.Cols[column].Ints) > 0
+	}
+	return access.Interval{}, false
+}
+
+// Load implements zonemap.Chunk.
+func (c *chunk) Load(need []int) (_ *batch.Batch, err error) {
+	defer Recover(&err)
+	p := c.cached(need)
+	if p == nil {
+		rows, err := c.read(need)
+		if err != nil {
+			return nil, err
+		}
+		p = c.cache.Put(c.key, c.of, rows, need, c.width)
+	}
+	return p.Rows.Project(need), nil
+}
+
 // Stored implements engine.Pieces.
-func (s pieces) Stored(id uint32, lo, hi []byte, need []int, visit func(zonemap.Piece) bool) {
+func (s pieces) Stored(id uint32, lo, hi []byte, visit func(zonemap.Chunk) bool) {
 	rel := s.rels[id]
 	t, ok := s.Version.Reader(units.RowsOf(rel.Def)).(*tree.Tree)
 	if !ok {
 		return
 	}
 	if bytes.Equal(lo, []byte{row.KeyTag}) && bytes.Equal(hi, []byte{row.KeyTag + 1}) {
-		// the same rows, but the edge subtrees become cacheable
-		lo, hi = nil, []byte{proof.SentinelHigh, 0}
+		lo, hi = nil, nil // the same rows, but the edge subtrees become cacheable
 	}
-	t.Parts(lo, hi, func(lo, hi []byte, hash *proof.Hash) bool {
-		if hash == nil {
-			return visit(zonemap.Piece{Rows: s.queries.Decode(id, t, lo, hi)})
+	width := len(rel.Def.RowSpace())
+	t.Parts(lo, hi, func(p tree.Part) bool {
+		c := &chunk{width: width, count: p.Len, read: func(need []int) (*batch.Batch, error) {
+			lo, hi := p.Bounds()
+			return s.queries.Decode(id, t, lo, hi).Project(need), nil
+		}}
+		if hash, whole := p.Hash(); whole {
+			c.cache, c.key = s.columns, CacheKey{Hash: hash, Relation: id, Version: rel.Def.Version}
 		}
-		key := CacheKey{Hash: *hash, Relation: id, Version: rel.Def.Version}
-		p := s.columns.Get(key, need)
-		if p == nil {
-			b := s.queries.Decode(id, t, lo, hi)
-			p = s.columns.Put(key, Batches{}, b.Project(need), need, len(b.Cols))
-		}
-		return visit(p.Piece)
+		return visit(c)
 	})
 }
 
 // Logged implements engine.Pieces.
-func (s pieces) Logged(
-	id uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool,
-) error {
+func (s pieces) Logged(id uint32, at access.Interval, visit func(zonemap.Chunk) bool) error {
 	rel := s.rels[id]
 	stream := rel
 	if rel.Def.Of != 0 {
 		stream = s.rels[rel.Def.Of]
 	}
 	log := s.Log(units.Log(stream.Def.ID))
-	if log == nil || at.From > at.To {
+	if log == nil || at.From > at.To || at.To < 0 {
 		return nil
 	}
-	i, ok, err := log.Find(max(uint64(at.From), log.Kept().Offset))
-	if err != nil {
-		return fmt.Errorf("stream %d: %w", stream.Def.ID, err)
-	}
+	i, ok, err := log.Find(max(uint64(max(at.From, 0)), log.Kept().Offset))
 	cache, erased := s.columns.At(stream.Def.ID, s.Version.Height()), s.erasures(stream.Def.ID)
-	for ok && i < log.Size() {
+	for width := len(rel.Def.RowSpace()); ok && err == nil && i < log.Size(); {
 		for len(erased) > 0 && erased[0].End <= i {
 			erased = erased[1:]
 		}
-		end := log.Size()
+		limit := log.Size()
 		if len(erased) > 0 {
-			if end = erased[0].First; end <= i {
+			if limit = erased[0].First; limit <= i {
 				i = erased[0].End
 				continue
 			}
 		}
-		key := CacheKey{Batch: i, Relation: id, Version: stream.Def.Version}
-		p := cache.Get(key, need)
-		if p == nil || p.End > end || p.End < end && !p.Full || p.Last > at.To {
-			if s.cachedOnly {
-				return errNotCached
-			}
-			rows, of, err := readBatches(log, rel, stream, need, i, end, at.To)
-			if rows == nil {
-				return err
-			}
-			p = cache.Put(key, of, rows, need, len(rel.Def.RowSpace()))
+		var r run
+		if r, err = runAt(log, i, limit, uint64(at.To)); err != nil || r.end == i {
+			break
 		}
-		i, ok = p.End, visit(p.Piece)
+		i, ok = r.end, visit(&chunk{
+			cache: cache, key: CacheKey{Batch: i, Relation: id, Version: stream.Def.Version},
+			of: Batches{End: r.end}, width: width, count: func() int { return r.rows },
+			read: func(need []int) (*batch.Batch, error) {
+				if s.cachedOnly {
+					return nil, errNotCached
+				}
+				return r.read(log, rel, stream, need)
+			},
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("stream %d: %w", stream.Def.ID, err)
 	}
 	return nil
 }
 
 // Small batches are combined into chunks. A chunk ends with the batch that reaches a multiple of
 // pieceOffsets, so that queries which start at different offsets share all chunks but their first.
-const (
-	pieceOffsets = 4096
-	pieceBytes   = 8 << 20
-)
+const pieceOffsets = 4096
 
-// readBatches reads one chunk starting at leaf i. It uses only leaves below end whose first offset
-// is at most last, and returns nil if there is none.
-func readBatches(
-	log *eventlog.Log, rel, stream *Relation, need []int, i, end uint64, last int64,
-) (_ *batch.Batch, of Batches, _ error) {
+// run is the leaves of a log with first <= index < end.
+type run struct {
+	first, end uint64
+	rows       int
+}
+
+// runAt returns the chunk that starts at leaf i. It uses only leaves below limit whose first offset
+// is at most last, and is empty if there is none.
+func runAt(log *eventlog.Log, i, limit, last uint64) (run, error) {
+	from, to, err := log.Offsets(i)
+	if err != nil || from > last {
+		return run{first: i, end: i}, err
+	}
+	end := i + 1
+	if final := min(from|(pieceOffsets-1), last); to <= final {
+		at, ok, err := log.Find(final)
+		if err != nil {
+			return run{}, err
+		}
+		if end = limit; ok {
+			end = min(at+1, limit)
+		}
+		if _, to, err = log.Offsets(end - 1); err != nil {
+			return run{}, err
+		}
+	}
+	return run{i, end, int(to - from)}, nil
+}
+
+// read decodes the columns need of the run's rows.
+func (r run) read(log *eventlog.Log, rel, stream *Relation, need []int) (*batch.Batch, error) {
 	var parts []*batch.Batch
-	kind, size := rel.Def.Shown(), int64(0)
-	for needed := stream.Log.Needs(kind, need); i < end && !of.Full; i++ {
+	kind := rel.Def.Shown()
+	for i, needed := r.first, stream.Log.Needs(kind, need); i < r.end; i++ {
 		lf, err := readLeaf(log, i, stream)
 		if err != nil {
-			return nil, of, err
-		}
-		if int64(lf.FirstOffset) > last {
-			break
+			return nil, err
 		}
 		cols, err := readPayload(log, i, stream, lf, needed)
 		if err != nil {
-			return nil, of, err
+			return nil, err
 		}
 		b := stream.Log.Rows(cols, lf, kind, logrows.Select(lf, kind, -1, math.MaxInt)).Project(need)
 		b.Ord = nil
-		parts, size = append(parts, b), size+b.Size()
-		of = Batches{
-			End: i + 1, Last: int64(lf.FirstOffset),
-			Full: lf.FirstOffset%pieceOffsets+uint64(lf.Rows) >= pieceOffsets || size >= pieceBytes,
-		}
+		parts = append(parts, b)
 	}
-	if parts == nil {
-		return nil, of, nil
-	}
-	return batch.Concat(parts[0].Types(), parts...), of, nil
+	return batch.Concat(parts[0].Types(), parts...), nil
 }

@@ -44,7 +44,8 @@ type Cache struct {
 // Piece is a cached chunk of rows. It is immutable, and is replaced by one with more columns or
 // batches.
 type Piece struct {
-	zonemap.Piece // columns that no query has needed are nil
+	Rows   *batch.Batch // columns that no query has needed are nil
+	Ranges []access.Interval
 	Batches
 	name CacheKey
 	size int64
@@ -52,9 +53,7 @@ type Piece struct {
 
 // Batches describes the stream batches in a chunk.
 type Batches struct {
-	End  uint64 // index after the last batch
-	Last int64  // first offset of the last batch
-	Full bool   // no further batch would be added
+	End uint64 // index after the last batch
 }
 
 // NewCache returns a cache with a memory limit in bytes.
@@ -108,10 +107,8 @@ func (c *Cache) Put(
 		copy(p.Ranges, had.Ranges)
 	}
 	for k, i := range need {
-		if p.Rows.Cols[i] = rows.Cols[k]; len(rows.Cols[k].Ints) > 0 {
-			ints := rows.Cols[k].Ints
-			p.Ranges[i] = access.Interval{From: slices.Min(ints), To: slices.Max(ints)}
-		}
+		p.Rows.Cols[i] = rows.Cols[k]
+		p.Ranges[i], _ = zonemap.RangeOf(rows.Cols[k])
 	}
 	c.put(p)
 	return p

@@ -22,24 +22,30 @@ func TestParts(t *testing.T) {
 	for _, tr := range []*Tree{old, now} {
 		tr.Root()
 		at, rows := key(77), 0
-		tr.Parts(at, key(59_000), func(lo, hi []byte, whole *proof.Hash) bool {
+		tr.Parts(at, key(59_000), func(p Part) bool {
 			var entries []byte
-			tr.Scan(lo, hi, func(k, v []byte) bool {
+			lo, hi := p.Bounds()
+			hash, whole := p.Hash()
+			before := rows
+			p.Scan(func(k, v []byte) bool {
 				entries, rows = append(append(entries, k...), v...), rows+1
 				return true
 			})
+			if p.Len() != rows-before {
+				t.Errorf("a part of %d entries has length %d", rows-before, p.Len())
+			}
 			if !bytes.Equal(lo, at) {
 				t.Fatalf("a part begins at %x, the one before ends at %x", lo, at)
 			}
-			if at = hi; whole == nil {
+			if at = hi; !whole {
 				return true
 			}
-			if was, ok := known[*whole]; ok && bytes.Equal(was, entries) {
+			if was, ok := known[hash]; ok && bytes.Equal(was, entries) {
 				shared++
 			} else if ok {
 				t.Errorf("the hash of the part from %x has had other entries", lo)
 			}
-			known[*whole] = entries
+			known[hash] = entries
 			return true
 		})
 		if rows != 59_000-77 {

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,6 +11,8 @@ import (
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/ledger/eventlog"
+	"weir/stream/access"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/lineage"
 	"weir/stream/plan"
@@ -84,23 +87,46 @@ func (s *stateSource) Read(r *lineage.Read, visit func([]value.Datum, int64) err
 // searchStored returns the key ranges of the matching rows of an entire relation. If most rows
 // match, or too many, it returns the relation's range, whose proof is smaller.
 func (s *stateSource) searchStored(r *lineage.Read, all lineage.Range) (found []lineage.Range) {
-	need, total := r.Columns(), 0
+	need, total, failed := r.Columns(), 0, false
 	vals := make([]value.Datum, len(r.Def.Columns))
-	s.snap.Env().Pieces.Stored(r.Def.ID, all.Lo, all.Hi, need, func(p zonemap.Piece) bool {
-		for _, i := range r.Select(p.Rows, p.Ranges) {
+	s.snap.Env().Pieces.Stored(r.Def.ID, all.Lo, all.Hi, func(c zonemap.Chunk) bool {
+		rows, sel, err := selectRows(r, c)
+		if failed = err != nil; failed {
+			return false
+		}
+		for _, i := range sel {
 			for _, c := range need {
-				vals[c] = p.Rows.Cols[c].Datum(int(i))
+				vals[c] = rows.Cols[c].Datum(int(i))
 			}
 			own, _ := lineage.ReadKey(r.Def, vals).Ranges()
 			found = append(found, own...)
 		}
-		total += p.Rows.Len
+		total += rows.Len
 		return len(found) <= lineage.MaxRead && s.ctx.Err() == nil
 	})
-	if len(found) > lineage.MaxRead || 2*len(found) >= total {
+	if failed || len(found) > lineage.MaxRead || 2*len(found) >= total {
 		return []lineage.Range{all}
 	}
 	return lineage.Union(found)
+}
+
+// selectRows loads a chunk into the row space, and returns the positions of the requested rows.
+func selectRows(r *lineage.Read, c zonemap.Chunk) (*batch.Batch, []int32, error) {
+	need := r.Columns()
+	rows, err := c.Load(need)
+	if err != nil {
+		return nil, nil, err
+	}
+	rows = zonemap.Spread(rows, need)
+	zones := make([]access.Interval, len(rows.Cols))
+	for _, column := range need {
+		in, ok := c.Range(column)
+		if !ok {
+			in, _ = zonemap.RangeOf(rows.Cols[column])
+		}
+		zones[column] = in
+	}
+	return rows, r.Select(rows, zones), nil
 }
 
 // streamOf returns the stream in whose log the rows of a relation lie.
@@ -124,14 +150,19 @@ func (s *stateSource) readLog(r *lineage.Read, visit func([]value.Datum, int64) 
 	}
 	var offsets []int64
 	column := lineage.OffsetColumn(r.Def)
-	err := s.snap.Env().Pieces.Logged(r.Def.ID, r.Offsets(), r.Columns(), func(p zonemap.Piece) bool {
-		for _, i := range r.Select(p.Rows, p.Ranges) {
-			offsets = append(offsets, p.Rows.Cols[column].Ints[i])
+	var loadErr error
+	err := s.snap.Env().Pieces.Logged(r.Def.ID, r.Offsets(), func(c zonemap.Chunk) bool {
+		rows, sel, err := selectRows(r, c)
+		if loadErr = err; err != nil {
+			return false
+		}
+		for _, i := range sel {
+			offsets = append(offsets, rows.Cols[column].Ints[i])
 		}
 		// With more rows than that, visit fails.
 		return len(offsets) <= lineage.MaxRead && s.ctx.Err() == nil
 	})
-	if err != nil {
+	if err = cmp.Or(err, loadErr); err != nil {
 		return err
 	}
 	stream, err := logrows.New(def)

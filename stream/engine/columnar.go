@@ -12,14 +12,14 @@ import (
 	"weir/stream/zonemap"
 )
 
-// Pieces is the interface for columnar scans. It reads the columns need of a relation's row space
-// in chunks of a few thousand rows, until visit returns false.
+// Pieces is the interface for columnar scans. It lists the chunks of a relation, without decoding
+// them, until visit returns false.
 type Pieces interface {
-	// Stored visits the rows of a table or view with lo <= key < hi.
-	Stored(relation uint32, lo, hi []byte, need []int, visit func(zonemap.Piece) bool)
-	// Logged visits the rows of a log whose offsets are in the interval at. It may include some
-	// neighbouring rows.
-	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
+	// Stored visits the rows of a table or view with lo <= key < hi, in key order.
+	Stored(relation uint32, lo, hi []byte, visit func(zonemap.Chunk) bool)
+	// Logged visits the rows of a log whose offsets are in the interval at, in offset order. It may
+	// include some neighbouring rows.
+	Logged(relation uint32, at access.Interval, visit func(zonemap.Chunk) bool) error
 }
 
 // Sweep is the interface of the vectorized executor, which evaluates common queries directly over
@@ -90,11 +90,14 @@ func scanChunks(
 	}
 	if r.def.Stored() {
 		paths, _ = pathsOf(paths, r.def.ID)
-		for i := 0; i < len(paths) && to.Left >= 0; i++ {
-			env.Pieces.Stored(r.def.ID, paths[i].Lo, paths[i].Hi, to.Need, to.Take)
+		for i := 0; i < len(paths) && to.Left >= 0 && to.Err == nil; i++ {
+			env.Pieces.Stored(r.def.ID, paths[i].Lo, paths[i].Hi, to.Take)
 		}
 	} else {
-		err = env.Pieces.Logged(r.def.ID, offsets(spans, r.def.ID), to.Need, to.Take)
+		err = env.Pieces.Logged(r.def.ID, offsets(spans, r.def.ID), to.Take)
+	}
+	if err == nil {
+		err = to.Err
 	}
 	if err == nil && to.Left < 0 {
 		err = ErrTooManyRows

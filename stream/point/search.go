@@ -14,7 +14,7 @@ const searchRows = 32 << 10
 
 // Log reads the column batches of a stream. It is the part of engine.Pieces that Search needs.
 type Log interface {
-	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
+	Logged(relation uint32, at access.Interval, visit func(zonemap.Chunk) bool) error
 }
 
 // Search looks for the row in the chunks of a stream, which must have the schema version of the
@@ -24,23 +24,25 @@ func (q Query) Search(from Log, most int64) *batch.Batch {
 	column, x := q.Scan.Columns[q.sought.column], q.sought.value.I
 	found, left, unsure := &batch.Batch{}, searchRows, false
 	all := access.Interval{From: 0, To: math.MaxInt64}
-	err := from.Logged(q.Scan.Relation, all, q.Scan.Columns, func(p zonemap.Piece) bool {
-		most -= int64(p.Rows.Len)
-		if p.Ranges != nil && (x < p.Ranges[column].From || x > p.Ranges[column].To) {
+	err := from.Logged(q.Scan.Relation, all, func(c zonemap.Chunk) bool {
+		most -= int64(c.Len())
+		if in, ok := c.Range(column); ok && (x < in.From || x > in.To) {
 			return most >= 0
 		}
-		if left -= p.Rows.Len; left < 0 || p.Rows.Weights != nil {
+		rows, err := c.Load(q.Scan.Columns)
+		if left -= c.Len(); err != nil || left < 0 || rows.Weights != nil {
 			unsure = true
 			return false
 		}
-		for i, y := range p.Rows.Cols[column].Ints[:p.Rows.Len] {
-			if y != x || !q.passes(p.Rows, i) {
+		rows = zonemap.Spread(rows, q.Scan.Columns)
+		for i, y := range rows.Cols[column].Ints[:rows.Len] {
+			if y != x || !q.passes(rows, i) {
 				continue
 			}
 			if unsure = found.Len > 0; unsure {
 				return false
 			}
-			found = p.Rows.Project(q.columns).Select([]int32{int32(i)})
+			found = rows.Project(q.columns).Select([]int32{int32(i)})
 		}
 		return most >= 0
 	})

@@ -3,7 +3,6 @@ package point_test
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 
 	"weir/stream/access"
@@ -19,7 +18,7 @@ import (
 // each chunk, 9 in the last, and NULL elsewhere.
 type log struct {
 	*machine.Machine
-	pieces []zonemap.Piece
+	pieces []zonemap.Chunk
 	err    error
 }
 
@@ -36,16 +35,13 @@ func logOf(t *testing.T, sizes ...int) *log {
 			id++
 		}
 		rows[0][1], rows[size-1][1] = value.NewInt4(0), value.NewInt4(9)
-		p := zonemap.Piece{Rows: batch.FromRows(l.Types("e"), rows, nil)}
-		for _, v := range p.Rows.Cols[:2] {
-			p.Ranges = append(p.Ranges, access.Interval{From: slices.Min(v.Ints), To: slices.Max(v.Ints)})
-		}
+		p := zonemap.Decoded{Rows: batch.FromRows(l.Types("e"), rows, nil)}
 		l.pieces = append(l.pieces, p)
 	}
 	return l
 }
 
-func (l *log) Logged(_ uint32, _ access.Interval, _ []int, visit func(zonemap.Piece) bool) error {
+func (l *log) Logged(_ uint32, _ access.Interval, visit func(zonemap.Chunk) bool) error {
 	for _, p := range l.pieces {
 		if !visit(p) {
 			break
@@ -79,7 +75,7 @@ func (l *log) searched(t *testing.T, text string, most int64) bool {
 
 type pieces struct{ *log }
 
-func (pieces) Stored(uint32, []byte, []byte, []int, func(zonemap.Piece) bool) {
+func (pieces) Stored(uint32, []byte, []byte, func(zonemap.Chunk) bool) {
 	panic("there is no table")
 }
 

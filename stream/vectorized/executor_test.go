@@ -43,15 +43,15 @@ func newWorld(t testing.TB) *world {
 	return w
 }
 
-func (*world) Stored(uint32, []byte, []byte, []int, func(zonemap.Piece) bool) {
+func (*world) Stored(uint32, []byte, []byte, func(zonemap.Chunk) bool) {
 	panic("the world has no tables")
 }
 
 func (w *world) Logged(
-	id uint32, _ access.Interval, _ []int, visit func(zonemap.Piece) bool,
+	id uint32, _ access.Interval, visit func(zonemap.Chunk) bool,
 ) error {
 	for _, b := range w.pieces[id] {
-		if !visit(zonemap.Piece{Rows: b}) {
+		if !visit(zonemap.Decoded{Rows: b}) {
 			break
 		}
 	}

@@ -1,7 +1,7 @@
 // Package zonemap implements predicate pushdown for columnar scans. It discards rows that an ad hoc
 // query cannot need before any operator runs.
 //
-// A relation is read as a sequence of chunks (Piece). Each chunk may have a zone map: the minimum
+// A relation is read as a sequence of chunks (Chunk). Each chunk may have a zone map: the minimum
 // and maximum of each integer and time column. A Scanner processes a chunk in three stages:
 //
 //   - It skips the chunk if its zone map is disjoint from the range restrictions that the query's

@@ -15,15 +15,6 @@ import (
 // minFilterRows is the smallest chunk whose rows are worth filtering individually.
 const minFilterRows = 64
 
-// Piece is a chunk of a few thousand rows of a relation, with its zone map. Pieces are shared
-// between queries and must not be modified.
-type Piece struct {
-	Rows *batch.Batch // in the row space; columns that are not needed may be nil
-	// Ranges, if set, is the zone map: the minimum and maximum of each integer or time column that has
-	// no NULLs.
-	Ranges []access.Interval
-}
-
 // Scanner collects the part of a relation that a query needs: the columns that its scans read and,
 // if there is a single scan below a filter, only the rows that may pass that filter. The executor
 // applies the filter again, so it produces the same rows and errors as it would over the entire
@@ -33,6 +24,7 @@ type Scanner struct {
 	Left  int64          // rows that may still be read; negative once the limit is exceeded
 	Parts []*batch.Batch // the retained rows of each chunk
 	Kept  int            // total number of rows in Parts
+	Err   error          // why a chunk could not be loaded
 	Pred  expr.Expr      // the filter's predicate over Need, or nil
 	// FastFilter, if set, returns the rows that pass Pred. It may be set only if Pred cannot fail.
 	FastFilter func(*batch.Batch) []int32
@@ -85,18 +77,21 @@ func Of(rows *batch.Batch) *Scanner {
 }
 
 // Take processes a chunk, and reports whether the scan may continue.
-func (r *Scanner) Take(p Piece) bool {
+func (r *Scanner) Take(c Chunk) bool {
 	r.ctx.CheckInterrupt()
-	if r.Left -= int64(p.Rows.Len); r.Left < 0 {
+	b, err := c.Load(r.Need)
+	if r.Err = err; err != nil {
+		return false
+	}
+	if r.Left -= int64(b.Len); r.Left < 0 {
 		return false
 	}
 	for _, bound := range r.bounds {
-		if c := r.Need[bound.Column]; p.Ranges != nil && p.Rows.Cols[c].Nulls == nil &&
-			(p.Ranges[c].To < bound.From || p.Ranges[c].From > bound.To) {
+		if in, ok := c.Range(r.Need[bound.Column]); ok && b.Cols[bound.Column].Nulls == nil &&
+			(in.To < bound.From || in.From > bound.To) {
 			return true
 		}
 	}
-	b := p.Rows.Project(r.Need)
 	if b.Len >= minFilterRows {
 		if b = r.within(b); b == nil {
 			return true

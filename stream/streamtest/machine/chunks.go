@@ -22,13 +22,13 @@ type pieces struct {
 }
 
 // Stored implements engine.Pieces.
-func (p pieces) Stored(id uint32, lo, hi []byte, _ []int, visit func(zonemap.Piece) bool) {
+func (p pieces) Stored(id uint32, lo, hi []byte, visit func(zonemap.Chunk) bool) {
 	eachRow(p.e.Decode(id, p.env.Relations.Relation(id), lo, hi), visit)
 }
 
-func eachRow(b *batch.Batch, visit func(zonemap.Piece) bool) bool {
+func eachRow(b *batch.Batch, visit func(zonemap.Chunk) bool) bool {
 	for i := range b.Len {
-		if !visit(zonemap.Piece{Rows: b.Slice(i, i+1)}) {
+		if !visit(zonemap.Decoded{Rows: b.Slice(i, i+1)}) {
 			return false
 		}
 	}
@@ -37,7 +37,7 @@ func eachRow(b *batch.Batch, visit func(zonemap.Piece) bool) bool {
 
 // Logged implements engine.Pieces.
 func (p pieces) Logged(
-	id uint32, at access.Interval, _ []int, visit func(zonemap.Piece) bool,
+	id uint32, at access.Interval, visit func(zonemap.Chunk) bool,
 ) error {
 	for after := at.From - 1; after < at.To; {
 		b, next, more, err := p.env.History.Rows(id, after, int(min(at.To-after-1, math.MaxInt32-1)+1))
