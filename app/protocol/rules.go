@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 6 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 7 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -142,6 +142,9 @@ type Rules struct {
 	Forecasts bool
 	// Lineage: a stream with the option lineage keeps the signing key and header of each batch.
 	Lineage bool
+	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
+	// limited only by the work and bytes of its rows.
+	LargeValues bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -200,6 +203,7 @@ func For(version uint32) Rules {
 		r.MoreFunctions = true
 		r.Forecasts = true
 		r.Lineage = true
+		r.LargeValues = true
 	}
 	return r
 }

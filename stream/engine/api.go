@@ -177,6 +177,8 @@ type Env struct {
 	CallWork int64 // as in Segment
 	// MeteredPatterns is as in Segment.
 	MeteredPatterns bool
+	// Limits bounds the results of functions in a query that has a Budget or no Watch.
+	Limits *fn.Limits
 	// Calls counts the calls of a query with others; nil: it has a meter of its own.
 	Calls *fn.Meter
 	// Work is how much a piece of a backfill may do; 0: no bound. Freeing is as in Segment.

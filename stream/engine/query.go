@@ -100,7 +100,7 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Wide: env.Wide,
 		Watch: env.Watch, MeteredPatterns: env.MeteredPatterns,
 	}
-	if env.Watch != nil {
+	if env.limit(ctx); env.Watch != nil {
 		ctx.Env.Interrupt = ctx.CheckInterrupt
 		if env.Calls != nil {
 			env.Calls.Interrupt = ctx.CheckInterrupt

@@ -26,8 +26,8 @@ var ErrSetRows = value.Errorf(value.StateTooLarge,
 // function.
 type SetFunc string
 
-// MaxSetRows is the maximum number of rows that one call of a set-returning function may return;
-// exceeding it is SQLSTATE 54000.
+// MaxSetRows is the maximum number of rows that one call of a set-returning function may return
+// unless Env.Limits allows more; exceeding it is SQLSTATE 54000.
 const MaxSetRows = 100_000
 
 // SetForm is one overload of a set-returning function. Unless it is Nullable, it returns no rows if
@@ -44,7 +44,10 @@ type SetForm struct {
 	Columns func(args []value.Type) []SetColumn
 	// Rows calls emit for each output row in order. emit may retain the slice.
 	Rows func(x *Context, args []value.Datum, emit func([]value.Datum)) *value.Error
-	Work Work
+	// Integers, if set, describes the rows of a function that counts: count integers from first, in
+	// steps of step. ok is false if Rows must be called instead.
+	Integers func(args []value.Datum) (first, step, count int64, ok bool)
+	Work     Work
 }
 
 // SetColumn is an output column of a set-returning function.

@@ -98,7 +98,9 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 	}
-	ctx.ReserveGather(b.Cols, sel)
+	if ctx.ReserveGather(b.Cols, sel); ctx.Watch != nil {
+		ctx.Hold(batch.GatheredBytes(b.Cols, sel))
+	}
 	out := b.Select(sel)
 	out.Ord = nil
 	out.Cols = append(out.Cols, made.Cols...)
@@ -113,6 +115,7 @@ type sets struct {
 	datum []value.Datum
 	rows  [][][]value.Datum
 	emits []func([]value.Datum)
+	held  int64 // bytes of rows, counted only in ad hoc queries
 }
 
 func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
@@ -124,7 +127,12 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 		s.emits = append(s.emits, func(r []value.Datum) {
 			if s.rows[c] = append(s.rows[c], r); ctx.Metered() {
 				ctx.Afford(int64(len(s.rows[c])))
-				charge(ctx, r)
+				ctx.Charge(0, setRowBytes(r))
+			} else if ctx.Env.Limits != nil { // the function does not bound its rows
+				ctx.Bound(len(s.rows[c]))
+				if s.held += setRowBytes(r); len(s.rows[c])%watchEvery == 0 {
+					ctx.Hold(s.held)
+				}
 			}
 		})
 	}
@@ -133,12 +141,10 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 
 // call calls all functions for row i: the rows of the longest, or the function that failed.
 func (s *sets) call(i int) (height int, fn fn.SetFunc, err *value.Error) {
+	s.held = 0
 	for c, call := range s.calls {
-		s.datum, s.rows[c] = s.datum[:0], s.rows[c][:0]
-		for _, a := range s.args[c] {
-			s.datum = append(s.datum, a.Datum(i))
-		}
-		if err := library.EvalSet(&s.ctx, call.Fn, s.datum, s.emits[c]); err != nil {
+		s.rows[c] = s.rows[c][:0]
+		if err := library.EvalSet(&s.ctx, call.Fn, s.arguments(c, i), s.emits[c]); err != nil {
 			return 0, call.Fn, err
 		}
 		height = max(height, len(s.rows[c]))
@@ -146,13 +152,22 @@ func (s *sets) call(i int) (height int, fn fn.SetFunc, err *value.Error) {
 	return height, "", nil
 }
 
-// charge pays for a row of a set-returning function as it is made: a call may make very many.
-func charge(ctx *Context, r []value.Datum) {
+// arguments returns the arguments of call c for row i. They are valid until its next call.
+func (s *sets) arguments(c, i int) []value.Datum {
+	s.datum = s.datum[:0]
+	for _, a := range s.args[c] {
+		s.datum = append(s.datum, a.Datum(i))
+	}
+	return s.datum
+}
+
+// setRowBytes returns the size at which a row of a set-returning function is counted.
+func setRowBytes(r []value.Datum) int64 {
 	size := 0
 	for i := range r {
 		size += datumBytes + len(r[i].S)
 	}
-	ctx.Charge(0, int64(size))
+	return int64(size)
 }
 
 // datumBytes is what a value of such a row counts: a value.Datum, and its share of the slices.

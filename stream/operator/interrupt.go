@@ -1,5 +1,7 @@
 package operator
 
+import "weir/stream/fn"
+
 // watchEvery is the number of rows, groups or comparisons between checks for cancellation. Each of
 // them takes at most a few microseconds.
 const watchEvery = 1 << 12
@@ -18,11 +20,19 @@ func (c *Context) Tick() {
 
 // CheckInterrupt aborts the query if it has been cancelled or exceeds its memory limit. Loops over
 // all rows of a batch call it periodically. It does nothing if there is no Watch.
-func (c *Context) CheckInterrupt() {
+func (c *Context) CheckInterrupt() { c.Hold(0) }
+
+// LimitByMemory lifts the limits on the results of functions, so that only Watch bounds them.
+func (c *Context) LimitByMemory() {
+	c.Env.Limits = &fn.Limits{ValueBytes: fn.MaxQueryValue, SetRows: fn.Unlimited, Reserve: c.Hold}
+}
+
+// Hold is CheckInterrupt for a caller that holds, or is about to allocate, additional bytes.
+func (c *Context) Hold(bytes int64) {
 	if c.Watch == nil {
 		return
 	}
-	if err := c.Watch(c.Held + c.Bytes); err != nil {
+	if err := c.Watch(c.Held + c.Bytes + bytes); err != nil {
 		panic(Interrupted{err})
 	}
 }

@@ -2,6 +2,7 @@ package library
 
 import (
 	"cmp"
+	"math"
 
 	"weir/stream/fn"
 	"weir/stream/value"
@@ -42,13 +43,14 @@ func seriesFunctions() []*fn.SetForm {
 func (s series) forms() []*fn.SetForm {
 	var out []*fn.SetForm
 	for _, k := range []value.Kind{value.Int4, value.Int8, value.Numeric} {
-		rows := s.ints
+		rows, integers := s.ints, s.integers
 		if k == value.Numeric {
-			rows = s.numerics
+			rows, integers = s.numerics, nil
 		}
 		for _, args := range [][]value.Kind{{k, k}, {k, k, k}} {
 			out = append(out, &fn.SetForm{
 				Name: s.name, Args: args, Columns: fn.OneColumn(s.name, value.Of(k)), Rows: rows,
+				Integers: integers,
 			})
 		}
 	}
@@ -68,7 +70,7 @@ func (s series) has(compared, sign int) bool {
 }
 
 // ints counts from the first argument to the second in steps of the third, which defaults to 1.
-func (s series) ints(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
+func (s series) ints(c *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	step := int64(1)
 	if len(a) == 3 {
 		step = a[2].I
@@ -76,9 +78,9 @@ func (s series) ints(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *
 	if step == 0 {
 		return errZeroStep
 	}
-	count, sign := 0, cmp.Compare(step, 0)
+	count, sign := int64(0), cmp.Compare(step, 0)
 	for x, end := a[0].I, a[1].I; s.has(cmp.Compare(x, end), sign); {
-		if count++; count > fn.MaxSetRows {
+		if count++; count > c.Env.Limits.MaxSetRows() {
 			return fn.ErrSetRows
 		}
 		emit([]value.Datum{value.NewInt(a[0].Kind, x)})
@@ -91,7 +93,26 @@ func (s series) ints(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *
 	return nil
 }
 
-func (s series) numerics(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
+// integers is the closed form of ints.
+func (s series) integers(a []value.Datum) (first, step, count int64, ok bool) {
+	first, step = a[0].I, 1
+	if len(a) == 3 {
+		step = a[2].I
+	}
+	if step == 0 || !s.has(cmp.Compare(first, a[1].I), cmp.Compare(step, 0)) {
+		return first, step, 0, step != 0
+	}
+	span, stride := uint64(a[1].I-first), uint64(step)
+	if step < 0 {
+		span, stride = -span, -stride
+	}
+	if s.open {
+		span--
+	}
+	return first, step, int64(span/stride) + 1, span/stride < math.MaxInt64
+}
+
+func (s series) numerics(c *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	step := value.DecimalFromInt64(1)
 	if len(a) == 3 {
 		step = a[2].D
@@ -100,9 +121,9 @@ func (s series) numerics(_ *fn.Context, a []value.Datum, emit func([]value.Datum
 	if sign == 0 {
 		return errZeroStep
 	}
-	count := 0
+	count := int64(0)
 	for x := a[0].D; s.has(x.Cmp(a[1].D), sign); {
-		if count++; count > fn.MaxSetRows {
+		if count++; count > c.Env.Limits.MaxSetRows() {
 			return fn.ErrSetRows
 		}
 		emit([]value.Datum{value.NewDecimal(x)})
@@ -114,7 +135,7 @@ func (s series) numerics(_ *fn.Context, a []value.Datum, emit func([]value.Datum
 	return nil
 }
 
-func (s series) times(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
+func (s series) times(c *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	var settings value.Settings
 	if len(a) > 3 {
 		var err *value.Error
@@ -128,8 +149,8 @@ func (s series) times(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) 
 		return errZeroStep
 	}
 	x, end := a[0].I, a[1].I
-	for count := 1; s.has(cmp.Compare(x, end), sign); count++ {
-		if count > fn.MaxSetRows || a[0].Infinite() != 0 {
+	for count := int64(1); s.has(cmp.Compare(x, end), sign); count++ {
+		if count > c.Env.Limits.MaxSetRows() || a[0].Infinite() != 0 {
 			return fn.ErrSetRows
 		}
 		emit([]value.Datum{value.NewInt(a[0].Kind, x)})

@@ -105,8 +105,8 @@ func CheckSet(id fn.SetFunc, args, columns []value.Type) error {
 }
 
 // EvalSet calls a set-returning function and emits its rows in order. It fails if there are more
-// than MaxSetRows. If it fails, the caller must discard the rows already emitted. x may be reused
-// for the next input row.
+// than x.Env.Limits allows. If it fails, the caller must discard the rows already emitted. x may be
+// reused for the next input row.
 func EvalSet(
 	x *fn.Context, id fn.SetFunc, args []value.Datum, emit func([]value.Datum),
 ) *value.Error {
@@ -120,4 +120,14 @@ func EvalSet(
 		return f.Metered(x, args, emit)
 	}
 	return f.Rows(x, args, emit)
+}
+
+// IntegerSeries describes the rows of a call if they are count integers from first, in steps of
+// step. Otherwise ok is false.
+func IntegerSeries(id fn.SetFunc, args []value.Datum) (first, step, count int64, ok bool) {
+	f := setLibrary.byID[id]
+	if f.Integers == nil || slices.ContainsFunc(args, value.Datum.IsNull) {
+		return 0, 0, 0, false
+	}
+	return f.Integers(args)
 }

@@ -202,7 +202,7 @@ func jsonPathSets(d pathDialect) []*fn.SetForm {
 				if err != nil {
 					return err
 				}
-				if len(list) > fn.MaxSetRows {
+				if int64(len(list)) > x.Env.Limits.MaxSetRows() {
 					return fn.ErrSetRows
 				}
 				for _, item := range list {
