@@ -9,9 +9,9 @@ const golden = 0x9E3779B97F4A7C15
 // estimateDescents is the number of paths over which EstimateLen averages.
 const estimateDescents = 8
 
-// EstimateLen estimates the number of entries from the fanouts along a few paths (Knuth, "Estimating
-// the Efficiency of Backtrack Programs", 1975). It reads no leaf but a root, and is exact for a tree
-// of at most two levels.
+// EstimateLen estimates the number of entries from the fanouts along a few paths (Knuth,
+// "Estimating the Efficiency of Backtrack Programs", 1975). It reads no leaf but a root, and is
+// exact for a tree of at most two levels.
 func (t *Tree) EstimateLen() int64 {
 	const sentinels = 2
 	root := t.root.Page()
@@ -44,8 +44,8 @@ func (t *Tree) SampleLeaves(n int, visit func(lo, hi []byte) bool) {
 	}
 }
 
-// descend returns the page of a level that lies at the fraction at/2^64 of p's subtree, and how many
-// pages that level would have if all pages were like those on the way.
+// descend returns the page of a level that lies at the fraction at/2^64 of p's subtree, and how
+// many pages that level would have if all pages were like those on the way.
 func (p *Page) descend(at uint64, level int) (_ *Page, pages int64) {
 	for pages = 1; p.level > level; {
 		var i uint64

@@ -25,8 +25,9 @@ const (
 	sampleWork = 100_000
 )
 
-// filter estimates the rows that pass a predicate. A conjunct on the columns of one scan is evaluated
-// over the sample rows that have passed the earlier ones, which accounts for correlations.
+// filter estimates the rows that pass a predicate. A conjunct on the columns of one scan is
+// evaluated over the sample rows that have passed the earlier ones, which accounts for
+// correlations.
 func (e *Estimator) filter(in *estimate, pred expr.Expr) *estimate {
 	out := &estimate{rows: in.rows, cols: slices.Clone(in.cols)}
 	for _, c := range conjuncts(pred) {
@@ -51,7 +52,8 @@ func isEquality(c expr.Expr) bool {
 }
 
 // sampled measures the selectivity of a condition on a sample, and removes the rows that fail it
-// from the sample of est. It returns false if no one sample has the columns that the condition reads.
+// from the sample of est. It returns false if no one sample has the columns that the condition
+// reads.
 func (e *Estimator) sampled(est *estimate, c expr.Expr, reads []int) (float64, bool) {
 	if len(reads) == 0 {
 		return 0, false
