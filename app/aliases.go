@@ -39,7 +39,7 @@ type (
 
 // Limits on queries and statements.
 const (
-	// QueryRows is the maximum number of rows that a query may read or produce.
+	// QueryRows limits the rows that a query holds in memory where it cannot spill.
 	QueryRows = replicated.QueryRows
 	// StatementRows is the maximum number of rows that one INSERT ... SELECT, UPDATE or DELETE may
 	// read or produce.

@@ -17,6 +17,7 @@ import (
 	"weir/app/tx"
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/stream/engine"
 )
 
 // Config is what an App is made with. Nothing in it is agreed state except Domain, which must be
@@ -45,6 +46,8 @@ type Config struct {
 	// Failpoint, if set, is called in each phase of a transaction (execute.PhaseValidate and others);
 	// tests panic there.
 	Failpoint func(phase string, hash [32]byte)
+	// Executor, if set, runs ad hoc queries. Otherwise they use one core and do not spill.
+	Executor engine.VectorizedExecutor
 	// Log gets what an operator should know; never anything agreed.
 	Log *slog.Logger
 	// Retain, if set, tells the lowest block that CometBFT must keep when the application needs
@@ -208,6 +211,7 @@ func (a *App) Snapshot() *replicated.Snapshot { return a.published.Load() }
 
 func (a *App) publish(s *replicated.Snapshot) {
 	s.UseCache(a.columns)
+	s.UseExecutor(a.cfg.Executor)
 	s.Observe(&a.erasures)
 	a.erasures.Commit(s)
 	a.published.Store(s)

@@ -48,6 +48,7 @@ func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
 		return nil, fmt.Errorf("the state of height %d: %w", height, err)
 	}
 	s = x.Snapshot(v)
+	s.UseExecutor(a.cfg.Executor)
 	s.Observe(&a.erasures)
 	a.pasts.add(s)
 	return s, nil

@@ -77,20 +77,15 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 	run(t, c, "CREATE STREAM", "CREATE STREAM s (id bigint, k bigint)")
 	run(t, c, "INSERT 0 5000", "INSERT INTO t SELECT g, g % 10, g FROM generate_series(1, 5000) g")
 	run(t, c, "INSERT 0 5000", "INSERT INTO s SELECT g, g % 10 FROM generate_series(1, 5000) g")
-	const aggregate = "vectorized, chunked circuit, circuit"
 	for _, q := range []struct{ text, explained, ran string }{
 		{"SELECT k FROM t WHERE id = 7", "point lookup", "point lookup"},
-		{"SELECT k, count(*) FROM t GROUP BY k", aggregate, "vectorized"},
-		{"SELECT id FROM t ORDER BY f DESC LIMIT 3", "vectorized, circuit", "vectorized"},
-		{"SELECT max_by(k, id) FROM s", "chunked circuit, circuit", "chunked circuit"},
-		{"SELECT id + 1 FROM t", "circuit", "circuit"},
-		{"SELECT count(*) FROM t WHERE k = 3", "circuit", "circuit"}, // read through the index
+		{"SELECT k, count(*) FROM t GROUP BY k", "vectorized", "vectorized"},
+		{"SELECT max_by(k, id) FROM s", "vectorized", "vectorized"},
+		{"SELECT count(*) FROM t WHERE k = 3", "vectorized", "vectorized"}, // read through the index
 		// also loads the stream into the cache
-		{"SELECT sum(id + k) FROM s", aggregate, "vectorized"},
-		{"SELECT k FROM s WHERE id = 7", "point lookup, circuit", "point lookup"},
-		// Fallbacks: several rows match, and the scan keeps too few rows.
-		{"SELECT id FROM s WHERE k = 7", "point lookup, circuit", "circuit"},
-		{"SELECT count(*) FROM t WHERE id < 100", aggregate, "circuit"},
+		{"SELECT sum(id + k) FROM s", "vectorized", "vectorized"},
+		{"SELECT k FROM s WHERE id = 7", "point lookup, vectorized", "point lookup"},
+		{"SELECT id FROM s WHERE k = 7", "point lookup, vectorized", "vectorized"}, // several rows
 	} {
 		if got := strings.Join(explainedExecutors(t, c, q.text), ", "); got != q.explained {
 			t.Errorf("%s: EXPLAIN names %q, want %q", q.text, got, q.explained)
@@ -108,14 +103,14 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		}
 	}
 	const lookup = "SELECT k FROM t WHERE id = 7"
-	if lines := explainLines(t, c, "ANALYZE "+lookup); !slices.Contains(lines, "Executor: circuit") {
+	if lines := explainLines(t, c, "ANALYZE "+lookup); !slices.Contains(lines, "Executor: vectorized") {
 		t.Errorf("EXPLAIN ANALYZE: %q", lines)
 	}
 	for _, q := range []struct{ before, text, want string }{
 		{"BEGIN", lookup, "point lookup"},
 		{"BEGIN", lookup + " FOR UPDATE", "circuit"},
 		{"BEGIN", "DELETE FROM t WHERE id = 7", "circuit"},
-		{"BEGIN; DELETE FROM t WHERE id = 1", lookup, "circuit"},
+		{"BEGIN; DELETE FROM t WHERE id = 1", lookup, "vectorized"},
 		{"BEGIN ISOLATION LEVEL SERIALIZABLE", lookup, "circuit"},
 	} {
 		if _, err := c.Exec(t.Context(), q.before); err != nil {

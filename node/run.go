@@ -79,6 +79,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	conf, channels := o.application(open), &session.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
+	conf.Executor = o.executor()
 	monitor := o.monitor(&conf)
 	a, err := app.New(conf)
 	if err != nil {
@@ -223,10 +224,7 @@ func (o *Options) application(ctx context.Context) app.Config {
 
 // sessions answers clients within the bounds of weir.toml.
 func sessions(o *Options, from session.Node, to session.Sender) *session.Sessions {
-	q := o.Queries
-	if q == (config.Queries{}) {
-		q = config.DefaultQueries()
-	}
+	q := o.queryLimits()
 	return &session.Sessions{
 		Node: from, Sender: to,
 		Queries:  session.QueryRunner{Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20},

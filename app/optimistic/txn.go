@@ -28,11 +28,16 @@ type ReadSnapshot struct {
 	Base   writeset.Base
 	Height int64
 	Now    int64 // block time, in Unix microseconds
+	// Executor, if set, runs the queries that validators do not repeat.
+	Executor engine.VectorizedExecutor
 }
 
 // FromSnapshot returns a ReadSnapshot for a snapshot of this node's state.
 func FromSnapshot(snap *replicated.Snapshot) ReadSnapshot {
-	return ReadSnapshot{snap.State(), newTrackedSnapshot(snap), snap.Height(), snap.TimeMicros}
+	return ReadSnapshot{
+		X: snap.State(), Base: newTrackedSnapshot(snap), Height: snap.Height(), Now: snap.TimeMicros,
+		Executor: snap.Executor(),
+	}
 }
 
 // Txn is an optimistic transaction in progress: a read snapshot plus the write set of its
@@ -215,7 +220,7 @@ func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answe
 		return nil, rej
 	}
 	env := t.s.QueryEnv(p)
-	env.MaxRows, env.Watch = replicated.QueryRows, watch
+	env.MaxRows, env.Watch, env.Vectorized = replicated.QueryRows, watch, t.on.Executor
 	a, err = t.s.Engine().Answer(p, env)
 	if err == nil && a.Fault != nil {
 		return nil, a.Fault
@@ -223,10 +228,9 @@ func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answe
 	return a, err
 }
 
-// Executors returns the executors that Answer tries for a plan. A transaction supports neither
-// point lookups nor column batches.
+// Executors returns the executors that Answer tries for a plan. A transaction has no point lookups.
 func (t *Txn) Executors(p plan.Node) []engine.Executor {
-	return t.s.Engine().Executors(p, engine.Env{})
+	return t.s.Engine().Executors(p, engine.Env{Vectorized: t.on.Executor})
 }
 
 // unmetered stops charging the budget until restore is called. It is for reads that validators will

@@ -18,13 +18,21 @@ func (s *Snapshot) Lane(l tx.Lane) (lane.Head, error) {
 	return lane.Load(s.Reader(units.KindLanes), l)
 }
 
-// Query evaluates a plan once over this snapshot. A scalar error in any row fails the query.
+// Query evaluates a plan once over this snapshot. A scalar error in any row fails the query. It
+// cannot be cancelled, so it runs in a circuit, which is limited to QueryRows rows.
 func (s *Snapshot) Query(p plan.Node) (rows *engine.Rows, err error) {
 	defer Recover(&err)
-	return FailOnFault(s.queries.Query(p, s.Env()))
+	return FailOnFault(s.queries.Query(p, s.circuitEnv()))
 }
 
-// Answer is like Query, but returns columns. watch is called as described for engine.Env.
+func (s *Snapshot) circuitEnv() engine.Env {
+	env := s.Env()
+	env.Vectorized = nil
+	return env
+}
+
+// Answer evaluates a plan with the vectorized executor. watch is called as described for engine.Env.
+// The caller must close the answer.
 func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
 	defer Recover(&err)
 	env := s.Env()
@@ -101,7 +109,7 @@ func (s *Snapshot) HasRole(role string) (bool, error) {
 func (s *Snapshot) Analyze(p plan.Node, clock func() int64) (
 	*engine.Rows, *engine.Drawing, error,
 ) {
-	rows, d, err := s.queries.Analyze(p, s.Env(), clock)
+	rows, d, err := s.queries.Analyze(p, s.circuitEnv(), clock)
 	rows, err = FailOnFault(rows, err)
 	return rows, d, err
 }

@@ -32,6 +32,7 @@ type Snapshot struct {
 	indexes  map[uint32][]*catalog.Index // fully backfilled indexes, by relation
 	columns  *Cache                      // may be nil
 	later    *ErasureLog                 // erasures of later blocks; may be nil
+	executor engine.VectorizedExecutor   // may be nil
 	readOnly readOnlyState
 }
 
@@ -139,8 +140,22 @@ func (s *Snapshot) Env() engine.Env {
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
 		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
-		CallWork: CallWork(s.rules, &s.params), Sweep: vectorized.Sweep{},
+		CallWork: CallWork(s.rules, &s.params), Vectorized: s.Executor(),
 	}
+}
+
+// serialExecutor is the executor of snapshots that have been given none.
+var serialExecutor = &vectorized.Executor{}
+
+// UseExecutor makes the snapshot's queries run on x. It must be called before the snapshot is shared.
+func (s *Snapshot) UseExecutor(x engine.VectorizedExecutor) { s.executor = x }
+
+// Executor returns the executor of the snapshot's queries.
+func (s *Snapshot) Executor() engine.VectorizedExecutor {
+	if s.executor == nil {
+		return serialExecutor
+	}
+	return s.executor
 }
 
 func (s *Snapshot) history() History {
@@ -158,7 +173,7 @@ func CallWork(r protocol.Rules, p *auth.Parameters) int64 {
 	return int64(p.CallWork)
 }
 
-// QueryRows is the maximum number of rows that a query may read or produce.
+// QueryRows limits the rows that a query holds in memory where it cannot spill.
 const QueryRows = 5_000_000
 
 type snapshotRows struct{ s *Snapshot }

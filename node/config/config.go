@@ -199,6 +199,8 @@ func (c *Config) Text() string {
 	b.WriteString("# Memory limits of running queries, and the slow query log.\n[queries]\n")
 	set("Memory limit for one query, in MiB.", "query_mib", c.Queries.QueryMiB)
 	set("Memory limit for all queries together, in MiB.", "queries_mib", c.Queries.QueriesMiB)
+	set("Disk space for the temporary files of all queries, in MiB. 0: queries do not spill.",
+		"spill_mib", c.Queries.SpillMiB)
 	set("Log statements that take at least this long. 0s: off.", "slow", c.Queries.Slow)
 	b.WriteString("# The storage engine of the ledger and the blocks.\n[storage]\n")
 	set("pebble or goleveldb. It must match the home's existing data.", "backend",

@@ -138,7 +138,10 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 			return nil, evaluationError(err)
 		}
 		defer a.Free()
-		res := a.Rows()
+		res, err := a.AllRows()
+		if err != nil {
+			return nil, err
+		}
 		for i, r := range res.Rows { // drop the hidden columns, which come last
 			res.Rows[i] = r[:len(res.Visible)]
 		}

@@ -95,10 +95,13 @@ func (s *session) numbersOutOfOrder(ctx context.Context, b *bound) bool {
 		if err != nil {
 			return false // executing the statement reports the error
 		}
-		for _, r := range a.Rows().Rows {
+		all, err := a.AllRows()
+		if a.Free(); err != nil {
+			return false
+		}
+		for _, r := range all.Rows {
 			rows[i] = append(rows[i], r[:len(a.Visible)])
 		}
-		a.Free()
 	}
 	return !slices.EqualFunc(rows[0], rows[1], sameRow)
 }
@@ -126,8 +129,12 @@ func (s *session) rewriteAsValues(ctx context.Context, b *bound, text string) (s
 		return "", evaluationError(err)
 	}
 	defer a.Free()
+	all, err := a.AllRows()
+	if err != nil {
+		return "", err
+	}
 	tuples := make([]string, 0, a.Len())
-	for _, r := range a.Rows().Rows {
+	for _, r := range all.Rows {
 		literals := make([]string, len(query.Columns))
 		for i, c := range query.Columns {
 			literals[i] = pgcatalog.Literal(r[i], c.Type.Loose())

@@ -42,7 +42,8 @@ func evaluationError(err error) error {
 	if errors.Is(err, engine.ErrTooManyRows) {
 		return &pgwire.Error{
 			SQLState: "54000", Message: engine.ErrTooManyRows.Error(),
-			Hint: "The limit is fixed at 5,000,000 rows. Narrow the query, or use a materialized view.",
+			Hint: "This part of the query cannot spill to disk, and is limited to 5,000,000 rows. " +
+				"Narrow the query, or use a materialized view.",
 		}
 	}
 	if errors.Is(err, engine.ErrTooManyRounds) {

@@ -60,14 +60,20 @@ func (s *session) executors(state State, st *sql.Explain) []engine.Executor {
 	if !st.Query || st.What == sql.ExplainLogical {
 		return nil
 	}
-	if st.Select != nil && !st.Analyze {
+	if st.Analyze {
+		list := state.Executors(st.Plan)
+		if last := list[len(list)-1:]; last[0] != engine.PointLookup {
+			return last
+		}
+		return []engine.Executor{engine.Vectorized} // a point lookup has no operators to count
+	}
+	if st.Select != nil {
 		mode := s.chooseMode(&bound{stmt: st.Select, state: state}, "")
 		if mode == modeRead || mode == modeCommitThenRead {
 			return state.Executors(st.Select.Plan)
 		}
 	}
-	// The other modes evaluate the plan as validators do. ANALYZE needs the circuit too, since only
-	// that has operators to count.
+	// The other modes evaluate the plan as validators do.
 	return []engine.Executor{engine.Circuit}
 }
 

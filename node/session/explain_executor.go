@@ -1,7 +1,6 @@
 package session
 
 import (
-	"fmt"
 	"strings"
 
 	"weir/stream/engine"
@@ -10,9 +9,7 @@ import (
 // Executor describes the executor of a query.
 type Executor struct {
 	Name string `json:"name"`
-	// MinRows is how many rows a scan must keep for the executor to be used; 0 means any number.
-	MinRows int `json:"min_rows,omitempty"`
-	// Fallbacks are tried in order if the input is smaller, or if the executor declines at run time.
+	// Fallbacks are tried in order if the executor declines at run time.
 	Fallbacks []string `json:"fallbacks,omitempty"`
 }
 
@@ -21,7 +18,7 @@ func executorOf(list []engine.Executor) *Executor {
 	if len(list) == 0 {
 		return nil
 	}
-	x := &Executor{Name: list[0].String(), MinRows: list[0].MinRows()}
+	x := &Executor{Name: list[0].String()}
 	for _, fallback := range list[1:] {
 		x.Fallbacks = append(x.Fallbacks, fallback.String())
 	}
@@ -34,9 +31,6 @@ func (x *Executor) Lines() []string {
 		return nil
 	}
 	lines := []string{"Executor: " + x.Name}
-	if x.MinRows > 0 {
-		lines[0] += fmt.Sprintf(" (from %d rows)", x.MinRows)
-	}
 	if len(x.Fallbacks) > 0 {
 		lines = append(lines, "Fallback: "+strings.Join(x.Fallbacks, ", "))
 	}

@@ -39,7 +39,7 @@ func (s *session) evaluate(ctx context.Context, p plan.Node) (*engine.Rows, erro
 		return nil, evaluationError(err)
 	}
 	defer a.Free()
-	return a.Rows(), nil
+	return a.AllRows()
 }
 
 // runSessionCall executes a query in modeSessionCall. Outside a transaction it opens an implicit

@@ -24,7 +24,7 @@ func (n *Sessions) AnswerVolatile(ctx context.Context, q *Query) (
 				return nil, err
 			}
 			defer a.Free()
-			return a.Rows(), nil
+			return a.AllRows()
 		},
 	}
 	rows, err := h.Answer(q.Plan)

@@ -49,8 +49,19 @@ type HeldAnswer struct {
 	Check func() error
 }
 
-// Free releases the result's memory.
-func (h *HeldAnswer) Free() { h.memory.set(0) }
+// Free releases the result's memory and its temporary file.
+func (h *HeldAnswer) Free() {
+	h.Close()
+	h.memory.set(0)
+}
+
+// AllRows returns the entire result in row form, unless that would exceed the memory limits.
+func (h *HeldAnswer) AllRows() (*engine.Rows, error) {
+	if err := h.memory.watch(context.Background(), h.Size()+h.RowsBytes()); err != nil {
+		return nil, err
+	}
+	return h.Rows(), nil
+}
 
 // queryMemory is the memory account of one query.
 type queryMemory struct {
@@ -92,7 +103,9 @@ func (l *queryMemory) watch(ctx context.Context, held int64) error {
 // error.
 func (l *queryMemory) hold(ctx context.Context, a *engine.Answer, err error) (*HeldAnswer, error) {
 	if err == nil {
-		err = l.watch(ctx, a.Size())
+		if err = l.watch(ctx, a.Size()); err != nil {
+			a.Close()
+		}
 	}
 	if err != nil {
 		l.set(0)

@@ -99,7 +99,10 @@ func (txn *transaction) rowsToLock(ctx context.Context, t LocalTxn, q *sql.Selec
 		return nil, nil, err
 	}
 	defer a.Free()
-	rows := a.Rows()
+	rows, err := a.AllRows()
+	if err != nil {
+		return nil, nil, err
+	}
 	keys = make([][][]value.Datum, len(q.Held))
 	for _, r := range rows.Rows {
 		r = r[:len(rows.Visible)]

@@ -31,6 +31,8 @@ func (in *Input) weight(i int) int64 {
 type Linear interface {
 	// Reset makes room for local groups, all empty.
 	Reset(groups int)
+	// Grow adds empty local groups up to the given number, and keeps the others.
+	Grow(groups int)
 	// Add adds rows to their local groups.
 	Add(in *Input)
 	// AddRow adds row i, which takes part, to one local group.
@@ -39,6 +41,8 @@ type Linear interface {
 	Load(b []byte) []byte
 	// Merge adds a local group to the state in hand.
 	Merge(g int32)
+	// AddTo adds the state in hand to a local group.
+	AddTo(g int32)
 	// Append appends the state in hand; equal states give equal bytes.
 	Append(dst []byte) []byte
 	// Result is what a function makes of the state in hand.

@@ -15,10 +15,11 @@ type Answer struct {
 	Names []string
 	// Visible lists the columns that SELECT * returns. The others are hidden.
 	Visible []int
-	// Order lists the result rows as indexes into the columns, each repeated according to its weight.
-	// The order is that of the plan's Sort node, or by all visible columns if there is none.
-	Order []int32
-	cols  *batch.Batch // nil if there are no rows
+	// The rows are in result, or else in cols, where order lists each as often as it occurs. They are
+	// ordered as the plan's Sort node says, or by all visible columns if there is none.
+	result SortedRows
+	order  []int32
+	cols   *batch.Batch // nil if there are no rows
 	// Errors and Fault have the same meaning as in Rows.
 	Errors int64
 	Fault  *value.Error
@@ -26,38 +27,62 @@ type Answer struct {
 	Executor Executor
 }
 
-// AnswerOf returns an Answer that contains each of the given rows once, in order.
-func AnswerOf(fields []plan.Field, rows *batch.Batch) *Answer {
+// answerWith returns an Answer without rows.
+func answerWith(fields []plan.Field) *Answer {
 	a := &Answer{
 		Types: plan.Types(fields), Names: make([]string, len(fields)), Visible: plan.Visible(fields),
 	}
 	for i, f := range fields {
 		a.Names[i] = f.Name
 	}
+	return a
+}
+
+// AnswerOf returns an Answer that contains each of the given rows once, in order.
+func AnswerOf(fields []plan.Field, rows *batch.Batch) *Answer {
+	a := answerWith(fields)
 	if rows.Len > 0 {
-		a.cols, a.Order = rows, upTo(rows.Len)
+		a.cols, a.order = rows, upTo(rows.Len)
 	}
 	return a
 }
 
 // Len returns the number of rows.
-func (a *Answer) Len() int { return len(a.Order) }
+func (a *Answer) Len() int {
+	if a.result != nil {
+		return a.result.Len()
+	}
+	return len(a.order)
+}
+
+// Close deletes the temporary file of an answer that has spilled. Its rows cannot be read afterwards.
+func (a *Answer) Close() {
+	if a.result != nil {
+		a.result.Close()
+	}
+}
 
 // Size estimates the memory used by the answer.
 func (a *Answer) Size() int64 {
+	if a.result != nil {
+		return a.result.Size()
+	}
 	if a.cols == nil {
 		return 0
 	}
-	return a.cols.Size() + 4*int64(len(a.Order))
+	return a.cols.Size() + 4*int64(len(a.order))
 }
 
 // RowsBytes returns the metered size of the result of Rows, which includes DatumBytes for each
 // value.
 func (a *Answer) RowsBytes() int64 {
+	if a.result != nil {
+		return a.result.RowsBytes() + DatumBytes*int64(a.Len())*int64(len(a.Types))
+	}
 	if a.cols == nil {
 		return 0
 	}
-	return batch.GatheredBytes(a.cols.Cols, a.Order) + DatumBytes*int64(len(a.Order)*len(a.Types))
+	return batch.GatheredBytes(a.cols.Cols, a.order) + DatumBytes*int64(len(a.order)*len(a.Types))
 }
 
 // DatumBytes is the metered overhead of a value that is held as a Datum rather than in a column.
@@ -65,6 +90,9 @@ const DatumBytes = 80
 
 // Batch returns the visible columns of rows lo..hi-1 of the answer.
 func (a *Answer) Batch(lo, hi int) *batch.Batch {
+	if a.result != nil {
+		return a.result.Rows(lo, hi).Project(a.Visible)
+	}
 	if a.cols == nil {
 		return &batch.Batch{}
 	}
@@ -72,7 +100,7 @@ func (a *Answer) Batch(lo, hi int) *batch.Batch {
 	for _, i := range a.Visible {
 		visible.Cols = append(visible.Cols, a.cols.Cols[i])
 	}
-	return visible.Select(a.Order[lo:hi])
+	return visible.Select(a.order[lo:hi])
 }
 
 // Rows converts the answer to row form.
@@ -80,10 +108,14 @@ func (a *Answer) Rows() *Rows {
 	r := &Rows{
 		Types: a.Types, Names: a.Names, Visible: a.Visible, Errors: a.Errors, Fault: a.Fault,
 	}
-	if len(a.Order) > 0 {
-		r.Rows = make([][]value.Datum, len(a.Order))
+	if n := a.Len(); a.result != nil && n > 0 {
+		all := a.result.Rows(0, n)
+		a = &Answer{cols: all, order: upTo(n)}
 	}
-	for i, at := range a.Order {
+	if len(a.order) > 0 {
+		r.Rows = make([][]value.Datum, len(a.order))
+	}
+	for i, at := range a.order {
 		r.Rows[i] = a.cols.Row(int(at))
 	}
 	return r
@@ -108,13 +140,13 @@ func (a *Answer) collect(ctx *operator.Context, b *batch.Batch, sort *plan.Sort)
 	if err := a.pick(ctx, b, sort); err != nil {
 		return err
 	}
-	if a.cols = b; len(a.Order) < b.Len/2 {
-		a.cols, a.Order = b.Select(a.Order), upTo(len(a.Order))
+	if a.cols = b; len(a.order) < b.Len/2 {
+		a.cols, a.order = b.Select(a.order), upTo(len(a.order))
 	}
 	return nil
 }
 
-// pick fills a.Order with the indexes of the result rows.
+// pick fills a.order with the indexes of the result rows.
 func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) error {
 	if sort == nil {
 		sort = &plan.Sort{Limit: -1}
@@ -127,16 +159,16 @@ func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) er
 			skip, copies = skip-skipped, copies-skipped
 		}
 		for range copies {
-			if sort.Limit >= 0 && int64(len(a.Order)) >= sort.Limit {
+			if sort.Limit >= 0 && int64(len(a.order)) >= sort.Limit {
 				tied := sort.Ties && sort.Limit > 0 && comparePeers(b, sort.Keys, int(last), int(i)) == 0
 				if !tied {
 					return nil
 				}
 			}
-			if ctx.MaxRows > 0 && int64(len(a.Order)) >= ctx.MaxRows {
+			if ctx.MaxRows > 0 && int64(len(a.order)) >= ctx.MaxRows {
 				return ErrTooManyRows
 			}
-			a.Order, last = append(a.Order, i), i
+			a.order, last = append(a.order, i), i
 		}
 	}
 	return nil

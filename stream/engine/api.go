@@ -3,7 +3,6 @@ package engine
 import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
-	"weir/stream/circuit"
 	"weir/stream/fn"
 	"weir/stream/optimize"
 	"weir/stream/state"
@@ -160,18 +159,16 @@ type Env struct {
 	Indexes    Indexes // nil: none, and ranges are read whole
 	// Statistics, if set, are for optimize.Plan. They are local to a node, so blocks have none.
 	Statistics optimize.Statistics
-	// Pieces, if set, reads only the columns that a query needs, and lets it run by operators that
-	// keep nothing. Blocks have none: what their statements cost is agreed.
+	// Vectorized, if set, evaluates queries that have no Budget. A scalar error is then the error of
+	// the query, and not its Fault.
+	Vectorized VectorizedExecutor
+	// Pieces, if set, are where Vectorized reads columns. Otherwise it reads rows into memory.
 	Pieces Pieces
 	// PointLookups tells Executors that the caller tries Engine.Lookup before Engine.Answer.
 	PointLookups bool
-	// Sweep, if set, is tried before the circuit where a query reads a part's worth of Pieces.
-	Sweep Sweep
-	// PartRows is how many rows of Pieces a step takes at least, where a query can run in several; 0:
-	// the default.
-	PartRows int
 	// MaxRows bounds the rows read, the rows that leave any operator, and the answer; 0: no
-	// bound.
+	// bound. For Vectorized it bounds only the rows read without Pieces, and those that one step of a
+	// circuit adds to its input.
 	MaxRows  int64
 	Wide     bool  // as in Segment
 	CallWork int64 // as in Segment
@@ -196,7 +193,8 @@ type Env struct {
 	// too many rows as what MaxRows does not allow.
 	Budget *batch.Budget
 
-	observe func(*circuit.Circuit) // told of the circuit before it runs; nil: nobody
+	profile *Drawing     // receives the measurements of Profile; nil: none are taken
+	clock   func() int64 // set together with profile
 }
 
 // FillResult is what one bounded piece of a backfill did.

@@ -1,14 +1,15 @@
 package engine
 
 import (
+	"errors"
+	"math"
 	"slices"
 
 	"weir/stream/access"
 	"weir/stream/batch"
-	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/plan"
-	"weir/stream/state"
+	"weir/stream/value"
 	"weir/stream/zonemap"
 )
 
@@ -22,85 +23,159 @@ type Pieces interface {
 	Logged(relation uint32, at access.Interval, visit func(zonemap.Chunk) bool) error
 }
 
-// Sweep is the interface of the vectorized executor, which evaluates common queries directly over
-// the chunks that Pieces reads.
-type Sweep interface {
-	// Supports reports whether Rows can evaluate a plan. Rows is called only for supported plans.
-	Supports(p plan.Node) bool
-	// Rows evaluates a plan, excluding its final Sort, over the scans that read returns. It may omit
-	// rows that the Sort's limit would discard. It declines, by returning false, if the circuit might
-	// raise an error for the same query.
-	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Scanner) (
-		rows *batch.Batch, ok bool)
-	// Filter returns a function that selects the rows that pass pred, which must not be able to fail.
-	// It returns nil if there is no fast path for pred.
-	Filter(pred expr.Expr) func(*batch.Batch) []int32
+// Source reads the relations of one plan for the vectorized executor. It is not safe for concurrent
+// use, but the chunks that it returns are.
+type Source interface {
+	// Scan returns chunks with all rows that the plan needs of a scan, and the column of those chunks
+	// for each column of the scan.
+	Scan(n *plan.Scan) (chunks []zonemap.Chunk, need []int, err error)
+	// Lookup returns the rows of a scan whose column is among some values. It returns nil if no key or
+	// index begins with that column, or if more than maxRows rows match.
+	Lookup(n *plan.Scan, column int, values *value.Vec, maxRows int) *batch.Batch
+	// Marks returns the watermarks of a relation's row space.
+	Marks(relation uint32) []int64
 }
 
-// runVectorized runs the vectorized executor.
-func (env *Env) runVectorized(
-	ctx *operator.Context, p plan.Node, in map[uint32]*input,
-) (*batch.Batch, bool) {
-	return env.Sweep.Rows(ctx, p, func(id uint32) *zonemap.Scanner {
-		if in[id].parts == nil {
-			return zonemap.Of(in[id].delta.Rows)
+// maxIndexRows is the number of rows above which a columnar scan replaces reading through an index,
+// which holds all its rows in memory.
+const maxIndexRows = 1 << 18
+
+// source implements Source.
+type source struct {
+	*Engine
+	env      *Env
+	ctx      *operator.Context
+	versions versions
+	paths    []access.Path
+	spans    []access.Span
+	chunks   map[uint32][]zonemap.Chunk // by relation, once listed
+	rowsLeft int64                      // that may still be read without Pieces
+}
+
+func (e *Engine) newSource(p plan.Node, env *Env, ctx *operator.Context) *source {
+	s := &source{
+		Engine: e, env: env, ctx: ctx, versions: versionsOf(p), paths: Paths(p, env.Indexes),
+		chunks: map[uint32][]zonemap.Chunk{}, rowsLeft: env.MaxRows,
+	}
+	if env.Indexes != nil {
+		s.spans = access.Spans(p)
+	}
+	if s.rowsLeft == 0 {
+		s.rowsLeft = math.MaxInt32
+	}
+	return s
+}
+
+// columns maps the columns of a scan to the relation's current row space.
+func (s *source) columns(n *plan.Scan) []int {
+	keep := columnsSince(s.rels[n.Relation].def, n.Version)
+	if keep == nil {
+		return n.Columns
+	}
+	need := make([]int, len(n.Columns))
+	for i, c := range n.Columns {
+		need[i] = keep[c]
+	}
+	return need
+}
+
+// Scan implements Source.
+func (s *source) Scan(n *plan.Scan) (_ []zonemap.Chunk, need []int, err error) {
+	chunks, ok := s.chunks[n.Relation]
+	if !ok {
+		if chunks, err = s.list(s.rels[n.Relation]); err != nil {
+			return nil, nil, err
 		}
-		return in[id].parts
-	})
+		s.chunks[n.Relation] = chunks
+	}
+	return chunks, s.columns(n), nil
 }
 
-// Decode reads the rows of a table or view with lo <= key < hi into a batch.
-func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batch.Batch {
-	r := e.rels[relation]
-	b := batch.NewBuilder(r.types, 0)
-	from.Scan(lo, hi, func(_, entry []byte) bool {
-		r.add(b, entry)
+func (s *source) list(r *relation) (chunks []zonemap.Chunk, _ error) {
+	id, pieces := r.def.ID, s.env.Pieces
+	add := func(c zonemap.Chunk) bool {
+		chunks = append(chunks, c)
+		s.ctx.Tick()
 		return true
-	})
-	rows := b.Batch()
+	}
+	switch {
+	case pieces == nil:
+		rows, err := s.readNeeded(s.ctx, r, s.paths, s.spans, *s.env, s.rowsLeft)
+		if err != nil {
+			return nil, err
+		}
+		s.rowsLeft -= int64(rows.Len)
+		return s.inMemory(rows), nil
+	case !r.def.Stored():
+		err := pieces.Logged(id, offsets(s.spans, id), add)
+		return chunks, err
+	}
+	paths, _ := pathsOf(s.paths, id)
+	if slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() }) {
+		rows, err := s.readPaths(s.ctx, r, s.paths, *s.env, maxIndexRows)
+		if err == nil {
+			return s.inMemory(rows), nil
+		} else if !errors.Is(err, ErrTooManyRows) {
+			return nil, err
+		}
+		paths, _ = pathsOf(nil, id)
+	}
+	for _, p := range paths {
+		pieces.Stored(id, p.Lo, p.Hi, add)
+	}
+	return chunks, nil
+}
+
+// inMemory divides rows into chunks, and counts them towards the query's memory.
+func (s *source) inMemory(rows *batch.Batch) (chunks []zonemap.Chunk) {
+	const chunkRows = 1 << 14
+	s.ctx.Held += rows.Size()
+	s.ctx.CheckInterrupt()
 	if !slices.ContainsFunc(rows.Weights, func(w int64) bool { return w != 1 }) {
 		rows.Weights = nil
 	}
-	return rows
+	for lo := 0; lo < rows.Len; lo += chunkRows {
+		chunks = append(chunks, zonemap.Decoded{Rows: rows.Slice(lo, min(lo+chunkRows, rows.Len))})
+	}
+	return chunks
 }
 
-// columnar reports whether a query reads a relation in column batches through Env.Pieces. The
-// relation is read row by row instead if the query uses an index, stops at a LIMIT, refers to an
-// older schema version, or is being profiled.
-func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool {
-	if env.Pieces == nil || env.observe != nil || columnsSince(r.def, version) != nil {
-		return false
+// Lookup implements Source.
+func (s *source) Lookup(n *plan.Scan, column int, values *value.Vec, maxRows int) *batch.Batch {
+	r := s.rels[n.Relation]
+	if s.env.Indexes == nil || s.env.Pieces == nil || n.Version != r.def.Version ||
+		values.Type.Kind != n.Fields[column].Type.Kind {
+		return nil
 	}
-	if !r.def.Stored() {
-		return true
+	// With all columns, the scan has the whole key.
+	wide := *n
+	wide.Columns, wide.Fields, wide.Key = nil, nil, r.def.Key
+	for i, t := range r.types {
+		wide.Columns, wide.Fields = append(wide.Columns, i), append(wide.Fields, plan.Field{Type: t})
 	}
-	paths, _ = pathsOf(paths, r.def.ID)
-	return !slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() })
-}
-
-// scanChunks reads a relation through Env.Pieces, with predicate pushdown: chunks whose zone maps
-// rule out the query's filters are skipped.
-func scanChunks(
-	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
-	budget int64,
-) (_ *zonemap.Scanner, err error) {
-	to := zonemap.New(ctx, p, r.def.ID, r.types, budget)
-	if env.Sweep != nil && to.Pred != nil {
-		to.FastFilter = env.Sweep.Filter(to.Pred)
-	}
-	if r.def.Stored() {
-		paths, _ = pathsOf(paths, r.def.ID)
-		for i := 0; i < len(paths) && to.Left >= 0 && to.Err == nil; i++ {
-			env.Pieces.Stored(r.def.ID, paths[i].Lo, paths[i].Hi, to.Take)
+	all, indexes := access.Of(&wide)[0], s.env.Indexes.Indexes(n.Relation)
+	var paths []access.Path
+	for i := range values.Len() {
+		if values.IsNull(i) {
+			continue
 		}
-	} else {
-		err = env.Pieces.Logged(r.def.ID, offsets(spans, r.def.ID), to.Take)
+		a := all.Having(n.Columns[column:column+1], []value.Datum{values.Datum(i)})
+		if paths = append(paths, a.By(a.Best(indexes))); paths[len(paths)-1].Whole() {
+			return nil
+		}
 	}
-	if err == nil {
-		err = to.Err
+	if paths == nil {
+		return &batch.Batch{}
 	}
-	if err == nil && to.Left < 0 {
-		err = ErrTooManyRows
+	rows, err := s.readPaths(s.ctx, r, paths, *s.env, int64(maxRows))
+	if err != nil {
+		return nil
 	}
-	return to, err
+	return rows.Project(n.Columns)
+}
+
+// Marks implements Source.
+func (s *source) Marks(id uint32) []int64 {
+	r := s.rels[id]
+	return s.versions.adapt(id, r, operator.Delta{Marks: s.queryMarks(r, *s.env)}).Marks
 }

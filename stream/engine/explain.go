@@ -71,22 +71,25 @@ func (e *Engine) Analyze(p plan.Node, env Env, clock func() int64) (*Rows, *Draw
 	if err != nil {
 		return nil, d, err
 	}
+	defer a.Close()
 	return a.Rows(), d, nil
 }
 
 // Profile is Answer with the counts of Analyze.
 func (e *Engine) Profile(p plan.Node, env Env, clock func() int64) (*Answer, *Drawing, error) {
-	var d *Drawing
-	env.observe = func(c *circuit.Circuit) {
-		d = draw(c)
-		last := clock()
-		c.Observe = func(node int, out operator.Delta) {
-			now := clock()
-			d.Nodes[node].Rows += int64(out.Len())
-			d.Nodes[node].Nanos += now - last
-			last = now
-		}
-	}
+	env.profile, env.clock = &Drawing{}, clock
 	a, err := e.Answer(p, env)
-	return a, d, err
+	return a, env.profile, err
+}
+
+// observe makes a circuit record its measurements in env.profile.
+func (env *Env) observe(c *circuit.Circuit) {
+	d, last := env.profile, env.clock()
+	*d = *draw(c)
+	c.Observe = func(node int, out operator.Delta) {
+		now := env.clock()
+		d.Nodes[node].Rows += int64(out.Len())
+		d.Nodes[node].Nanos += now - last
+		last = now
+	}
 }

@@ -112,7 +112,7 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 	}
 	d, _ := l.prog.Circuit.Step(ctx, func(uint32) operator.Delta { return in })
 	if errs := ctx.Errors.Rows(); errs != nil {
-		if fault := firstError(errs.Consolidate()); fault != nil {
+		if fault := FirstError(errs.Consolidate()); fault != nil {
 			return nil, fault
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"weir/internal/invariant"
 	"weir/stream/access"
@@ -16,6 +17,7 @@ import (
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
+	"weir/stream/state"
 	"weir/stream/value"
 )
 
@@ -37,12 +39,12 @@ func (e *Engine) Query(p plan.Node, env Env) (*Rows, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer a.Close()
 	return a.Rows(), nil
 }
 
-// Answer evaluates a plan once: one big step of a fresh circuit over what the plan needs of its
-// relations, then the order and the cut of Sort. It changes nothing and may run beside a step
-// under way.
+// Answer evaluates a plan once. It changes nothing and may run beside a step under way. The caller
+// must close the answer if env.Vectorized can spill.
 func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 	if env.Calls == nil {
 		env.Calls = fn.NewMeter(env.CallWork, math.MaxInt64).WithPatterns(env.MeteredPatterns)
@@ -68,6 +70,9 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 			env.Budget.Spent = true // with more of it there might be an answer
 		}
 	}()
+	if env.vectorized() {
+		return e.runVectorized(p, &env)
+	}
 	return e.query(p, env)
 }
 
@@ -86,15 +91,8 @@ func (env *Env) pay(c *circuit.Circuit, ctx *operator.Context) {
 	}
 }
 
-func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
-	build := compile.Compile
-	if env.Pieces != nil {
-		build = compile.Once
-	}
-	prog, err := build(p)
-	if err != nil {
-		return nil, err
-	}
+// context returns the context for the operators of a query.
+func (env *Env) context() *operator.Context {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: env.BlockTime, Meter: env.Calls},
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Wide: env.Wide,
@@ -106,6 +104,16 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 			env.Calls.Interrupt = ctx.CheckInterrupt
 		}
 	}
+	return ctx
+}
+
+// query evaluates a plan in one step of a new circuit, and then applies its Sort.
+func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
+	prog, err := compile.Compile(p)
+	if err != nil {
+		return nil, err
+	}
+	ctx := env.context()
 	in, err := e.inputs(ctx, p, prog, env)
 	if err != nil {
 		return nil, err
@@ -123,61 +131,36 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 		}()
 	}
 	env.pay(prog.Circuit, ctx)
-	if env.observe != nil {
+	if env.profile != nil {
 		env.observe(prog.Circuit)
 	}
-	rows, executor := e.evaluate(ctx, &candidate{plan: p, prog: prog, in: in}, &env)
-	if executor == ChunkedCircuit && ctx.Errors.Rows() != nil {
-		// Each chunk has repeated the errors of the other relations: run again in one step.
-		env.PartRows = math.MaxInt32
-		return e.query(p, env)
+	for _, id := range prog.Inputs {
+		if ctx.Watch != nil && in[id].Rows != nil {
+			ctx.Held += in[id].Rows.Size()
+		}
 	}
-	res := &Answer{
-		Types: prog.Circuit.Types(), Visible: plan.Visible(prog.Fields), Executor: executor,
-	}
-	for _, f := range prog.Fields {
-		res.Names = append(res.Names, f.Name)
-	}
+	out, _ := prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id] })
+	res := answerWith(prog.Fields)
+	res.Types, res.Executor = prog.Circuit.Types(), Circuit
 	if errs := ctx.Errors.Rows(); errs != nil {
 		errs = errs.Consolidate()
 		for i := range errs.Len {
 			res.Errors += errs.Weight(i)
 		}
-		res.Fault = firstError(errs)
+		res.Fault = FirstError(errs)
 	}
-	return res, res.collect(ctx, rows, prog.Sort)
-}
-
-// evaluate runs a query over the inputs that it has read, and returns the executor that did it.
-func (e *Engine) evaluate(ctx *operator.Context, q *candidate, env *Env) (*batch.Batch, Executor) {
-	ids, in := q.prog.Inputs, q.in
-	for executor := PointLookup; ; {
-		switch executor = e.chooseExecutor(q, env, executor+1); executor {
-		case Vectorized:
-			if rows, ok := env.runVectorized(ctx, q.plan, in); ok {
-				return emptyOr(rows), executor
-			}
-		case ChunkedCircuit:
-			large, others := largest(ids, in, env.chunkRows())
-			materialize(ctx, ids, in, large)
-			return runChunked(ctx, q.prog.Circuit, in, large, others, env.chunkRows()), executor
-		default:
-			materialize(ctx, ids, in, 0)
-			out, _ := q.prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id].delta })
-			return out.Rows, executor
-		}
-	}
+	return res, res.collect(ctx, out.Rows, prog.Sort)
 }
 
 // inputs reads what a query needs of each relation.
 func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Program, env Env) (
-	map[uint32]*input, error,
+	map[uint32]operator.Delta, error,
 ) {
 	budget := env.Budget.Within(env.MaxRows)
 	if budget == 0 {
 		budget = math.MaxInt32
 	}
-	in, scans := map[uint32]*input{}, versionsOf(p)
+	in, scans := map[uint32]operator.Delta{}, versionsOf(p)
 	paths, spans := Paths(p, env.Indexes), []access.Span(nil)
 	if env.Indexes != nil {
 		spans = access.Spans(p)
@@ -187,35 +170,44 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 		if r == nil {
 			return nil, ErrUnknown
 		}
-		if env.columnar(r, scans[id], paths) {
-			read, err := scanChunks(ctx, p, r, paths, spans, env, budget)
-			if err != nil {
-				return nil, err
-			}
-			in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.Left
-			continue
-		}
-		var rows *batch.Batch
-		var err error
-		if r.def.Stored() {
-			rows, err = e.readPaths(ctx, r, paths, env, budget)
-		} else {
-			rows, err = e.readLog(ctx, r, offsets(spans, id), env, budget)
-		}
+		rows, err := e.readNeeded(ctx, r, paths, spans, env, budget)
 		if err != nil {
 			return nil, err
 		}
 		budget -= int64(rows.Len)
-		in[id] = &input{delta: scans.adapt(id, r, operator.Delta{
-			Rows: emptyOr(rows), Marks: e.queryMarks(r, env),
-		})}
+		in[id] = scans.adapt(id, r, operator.Delta{Rows: emptyOr(rows), Marks: e.queryMarks(r, env)})
 	}
 	return in, nil
 }
 
-// firstError is the first scalar error of a query's error rows in canonical order, so that it
+// readNeeded reads what a query needs of one relation, row by row. More than budget rows are an error.
+func (e *Engine) readNeeded(
+	ctx *operator.Context, r *relation, paths []access.Path, spans []access.Span, env Env, budget int64,
+) (*batch.Batch, error) {
+	if r.def.Stored() {
+		return e.readPaths(ctx, r, paths, env, budget)
+	}
+	return e.readLog(ctx, r, offsets(spans, r.def.ID), env, budget)
+}
+
+// Decode reads the rows of a table or view with lo <= key < hi into a batch.
+func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batch.Batch {
+	r := e.rels[relation]
+	b := batch.NewBuilder(r.types, 0)
+	from.Scan(lo, hi, func(_, entry []byte) bool {
+		r.add(b, entry)
+		return true
+	})
+	rows := b.Batch()
+	if !slices.ContainsFunc(rows.Weights, func(w int64) bool { return w != 1 }) {
+		rows.Weights = nil
+	}
+	return rows
+}
+
+// FirstError is the first scalar error of a query's error rows in canonical order, so that it
 // does not depend on the order of evaluation; nil if there is none.
-func firstError(errs *batch.Batch) *value.Error {
+func FirstError(errs *batch.Batch) *value.Error {
 	best, at := []byte(nil), -1
 	for i := range errs.Len {
 		if errs.Weight(i) <= 0 {
@@ -229,12 +221,16 @@ func firstError(errs *batch.Batch) *value.Error {
 	if at < 0 {
 		return nil
 	}
-	state := string(errs.Cols[2].Text(at))
-	msg := value.StateMessage(state)
-	if where := string(errs.Cols[1].Text(at)); where != "?column?" { // which says nothing
-		msg += ", in " + where
+	return ScalarError(string(errs.Cols[2].Text(at)), string(errs.Cols[1].Text(at)))
+}
+
+// ScalarError returns the error of a query in which the named expression has failed.
+func ScalarError(sqlState, expression string) *value.Error {
+	msg := value.StateMessage(sqlState)
+	if expression != "?column?" { // which says nothing
+		msg += ", in " + operator.CutText(expression, operator.MaxErrorExpression)
 	}
-	return &value.Error{SQLState: state, Msg: msg}
+	return &value.Error{SQLState: sqlState, Msg: msg}
 }
 
 // offsets are those that hold all that any of the spans needs of a log; without spans all.

@@ -11,6 +11,7 @@ import (
 	"weir/stream/point"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
+	"weir/stream/vectorized"
 	"weir/stream/zonemap"
 )
 
@@ -66,7 +67,7 @@ func (l *log) searched(t *testing.T, text string, most int64) bool {
 	if got == nil {
 		return false
 	}
-	want, err := l.Eng.Query(p, engine.Env{Pieces: pieces{l}, MaxRows: most})
+	want, err := l.Eng.Query(p, engine.Env{Pieces: pieces{l}, Vectorized: &vectorized.Executor{}})
 	if err != nil || fmt.Sprint(got.Rows()) != fmt.Sprint(want) {
 		t.Errorf("%s:\n got %v\nwant %v, %v", text, got.Rows(), want, err)
 	}
@@ -79,7 +80,7 @@ func (pieces) Stored(uint32, []byte, []byte, func(zonemap.Chunk) bool) {
 	panic("there is no table")
 }
 
-func TestSearchEqualsCircuit(t *testing.T) {
+func TestSearchEqualsScan(t *testing.T) {
 	l := logOf(t, 5, 70, 2)
 	for i := -1; i < 79; i++ {
 		for _, text := range []string{
@@ -87,13 +88,13 @@ func TestSearchEqualsCircuit(t *testing.T) {
 			"SELECT id FROM e WHERE s = '%d' AND n = 0", "SELECT FROM e WHERE id = %d AND n = 9",
 		} {
 			if text := fmt.Sprintf(text, i); !l.searched(t, text, 77) {
-				t.Errorf("%s is left to the circuit", text)
+				t.Errorf("%s is declined", text)
 			}
 		}
 	}
 }
 
-func TestSearchLeavesToTheCircuit(t *testing.T) {
+func TestSearchDeclines(t *testing.T) {
 	const first = "SELECT * FROM e WHERE id = 0"
 	l := logOf(t, 5, 70, 2)
 	if l.searched(t, "SELECT * FROM e WHERE n = 9", 77) || l.searched(t, first, 76) {

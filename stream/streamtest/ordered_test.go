@@ -10,6 +10,7 @@ import (
 	"weir/stream/operator"
 	"weir/stream/operator/windowfunc"
 	"weir/stream/plan"
+	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 )
 
@@ -165,7 +166,7 @@ func TestWithTies(t *testing.T) {
 		}
 		q := drawSort(t, h.views[0].plan).(*plan.Sort)
 		q.Ties = true
-		got, err := w.eng.Query(q, w.env())
+		got, err := machine.CrossCheck(w.eng, q, w.env())
 		must(err)
 		top := &plan.TopN{
 			Input: q.Input, Keys: q.Keys, Kind: plan.Rank, Limit: q.Limit, Offset: q.Offset,

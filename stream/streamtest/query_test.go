@@ -13,6 +13,7 @@ import (
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/state"
+	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 )
 
@@ -28,7 +29,7 @@ func TestQueryEqualsOracle(t *testing.T) {
 		in := w.input()
 		for _, v := range h.views {
 			q := drawSort(t, v.plan)
-			got, err := w.eng.Query(q, w.env())
+			got, err := machine.CrossCheck(w.eng, q, w.env())
 			must(err)
 			want, failed := oracle.Query(q, in)
 			if got.Errors != failed {

@@ -12,9 +12,7 @@ import (
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/state"
-	"weir/stream/streamtest/machine"
 	"weir/stream/value"
-	"weir/stream/vectorized"
 	"weir/stream/window"
 )
 
@@ -235,19 +233,12 @@ func (w *world) Rows(id uint32, after int64, limit int) (*batch.Batch, int64, bo
 	return b.Batch(), int64(to) - 1, to < len(rows), nil
 }
 
-// env is what queries and backfills see: those of sessions and those of blocks, by turns.
+// env is what queries and backfills see.
 func (w *world) env() engine.Env {
-	env := engine.Env{
+	return engine.Env{
 		Relations: w.mem, History: w, BlockTime: w.now,
 		Watermarks: map[uint32][]int64{events: {w.mark}},
 	}
-	if len(w.rows[events])%4 == 0 {
-		env.Sweep = vectorized.Sweep{}
-	}
-	if len(w.rows[events])%2 == 0 {
-		return machine.InPieces(w.eng, env)
-	}
-	return env
 }
 
 // eventMarks are the marks of the stream's row space when its watermark is w.

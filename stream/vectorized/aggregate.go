@@ -1,176 +1,154 @@
 package vectorized
 
 import (
-	"weir/stream/batch"
+	"slices"
+
 	"weir/stream/fn/aggregates"
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
 
-// callSupported reports whether the executor can evaluate an aggregate call.
-func callSupported(c plan.AggCall, in []value.Type) bool {
-	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue ||
-		c.Func == aggregates.Representative {
+// mergeable reports whether a call has an accumulator, whose partial states can be merged.
+func mergeable(c plan.AggCall) bool {
+	switch c.Func {
+	case plan.Min, plan.Max, aggregates.Representative:
 		return true
-	}
-	if c.Func == aggregates.Linreg { // only the circuit accounts for the size of its state
+	case plan.SingleValue:
+		return c.Filter < 0 && !c.Distinct
+	case aggregates.Linreg: // only the circuit accounts for the size of its state
 		return false
 	}
-	// Leave it to the circuit to choose among equal values with different representations.
-	return c.Func.Def().Family == aggregates.Additive &&
-		!(c.Distinct && c.Arg >= 0 && (c.Extra >= 0 || operator.Variable(in[c.Arg])))
+	return c.Func.Def().Family == aggregates.Additive && !(c.Distinct && c.Extra >= 0)
 }
 
-// groupBytes is the approximate memory that one call uses per group.
-const groupBytes = 24
+func distinct(c plan.AggCall) bool {
+	return c.Distinct && c.Arg >= 0 && !c.Func.Def().IgnoresDuplicates
+}
 
-func (s *execution) aggregate(n *plan.Aggregate) *batch.Batch {
-	in := plan.Types(n.Input.Schema())
-	keys, held := newDictionary(len(n.GroupBy)), int64(0)
-	out := &batch.Batch{AppendOnly: true}
-	for _, col := range n.GroupBy {
-		out.Cols = append(out.Cols, value.NewVec(in[col], 0))
+// distinctArgument is an argument of DISTINCT calls. A second grouping, by the group and the
+// argument, removes the duplicates before the calls see it.
+type distinctArgument struct {
+	arg, filter int
+	calls       []int
+	groups      *grouping
+}
+
+func (x *execution) aggregate(n *plan.Aggregate, only []restriction, out *stage) {
+	if slices.ContainsFunc(n.Calls, func(c plan.AggCall) bool { return !mergeable(c) }) {
+		x.partitioned(n, out)
+		return
 	}
-	calls := make([]*call, len(n.Calls))
+	in, keys := plan.Types(n.Input.Schema()), len(n.GroupBy)
+	g := x.newGrouping(in, n.GroupBy, n.Calls, n.Names[keys:])
+	var distincts []*distinctArgument
 	for i, c := range n.Calls {
-		calls[i] = newCall(c, in, len(n.GroupBy) > 0)
-	}
-	s.each(n.Input, func(c *chunk) {
-		of := keys.number(c, n.GroupBy)
-		for i := 0; out.Len < keys.count(); i++ { // new groups are numbered in order of appearance
-			if int(of[i]) < out.Len {
-				continue
-			}
-			for k, col := range n.GroupBy {
-				out.Cols[k].AppendFrom(c.cols[col].vec, c.cols[col].row(i))
-			}
-			out.Len++
-		}
-		now := keys.size() + out.Size()
-		for _, call := range calls {
-			call.take(c, of, out.Len)
-			now += call.size() + groupBytes*int64(out.Len)
-		}
-		s.ctx.Held, held = s.ctx.Held+now-held, now
-	})
-	out.Len = keys.count()
-	for i, v := range out.Cols {
-		if operator.Variable(v.Type) {
-			out.Cols[i] = operator.CanonicalVec(v, out.Len)
-		}
-	}
-	for _, call := range calls {
-		v := value.NewVec(call.Type, out.Len)
-		call.grow(out.Len)
-		for g := range out.Len {
-			s.ctx.Tick()
-			d, err := call.result(g)
-			declineIf(err != nil)
-			v.AppendDatum(d)
-		}
-		out.Cols = append(out.Cols, v)
-	}
-	s.ctx.Held -= held
-	s.hold(out.Cols...)
-	return out
-}
-
-// call is one aggregate call. It selects the rows that contribute, and passes them to its
-// accumulator.
-type call struct {
-	plan.AggCall
-	accumulator
-	args chunk
-	some selection
-	sel  []int32
-	of   []int32
-	// For DISTINCT: the values seen, and the (group, value) pairs seen.
-	distinct, grouped bool
-	values, pairs     table
-	numbers           []int32
-	both              []int64
-}
-
-func newCall(c plan.AggCall, in []value.Type, grouped bool) *call {
-	return &call{
-		AggCall: c, accumulator: newAccumulator(c, in), grouped: grouped,
-		distinct: c.Distinct && c.Arg >= 0 && !c.Func.Def().IgnoresDuplicates,
-	}
-}
-
-func (c *call) size() int64 { return c.values.size() + c.pairs.size() + c.accumulator.size() }
-
-// take adds the rows of a chunk to their groups. of holds the group number of each row.
-func (c *call) take(in *chunk, of []int32, groups int) {
-	c.grow(groups)
-	args, every := &c.args, c.Filter < 0
-	args.n, args.cols = in.n, args.cols[:0]
-	for _, i := range [...]int{c.Arg, c.Extra} {
-		if i >= 0 {
-			args.cols, every = append(args.cols, in.cols[i]), every && in.cols[i].vec.Nulls == nil
-		}
-	}
-	if c.Func == plan.SingleValue { // a NULL counts as a row too
-		declineIf(c.Filter >= 0 || c.Distinct)
-		every = true
-	}
-	if !every || c.distinct {
-		if c.choose(in, of); len(c.sel) == 0 {
-			return
-		}
-		c.of = pick(c.of, of, c.sel)
-		args, of = c.some.of(args, c.sel), c.of
-	}
-	c.add(args.cols, of)
-}
-
-// choose sets c.sel to the rows that contribute: those that pass FILTER, have no NULL argument and,
-// for DISTINCT, have a value that is new to their group.
-func (c *call) choose(in *chunk, of []int32) {
-	sel := operator.Resize(c.sel, in.n)
-	for i := range sel {
-		sel[i] = int32(i)
-	}
-	if c.Filter >= 0 {
-		col, n := in.cols[c.Filter], 0
-		for i := range sel {
-			if sel[n] = int32(i); col.vec.Ints[col.row(i)] != 0 {
-				n++
-			}
-		}
-		sel = sel[:n]
-	}
-	for _, col := range c.args.cols {
-		if col.vec.Nulls == nil {
+		if !distinct(c) {
 			continue
 		}
-		n := 0
-		for _, i := range sel {
-			if sel[n] = i; !col.vec.Nulls.Get(col.row(int(i))) {
-				n++
+		at := slices.IndexFunc(distincts, func(d *distinctArgument) bool {
+			return d.arg == c.Arg && d.filter == c.Filter
+		})
+		if at < 0 {
+			groups := x.newGrouping(in, append(slices.Clip(n.GroupBy), c.Arg), nil, nil)
+			at, distincts = len(distincts), append(distincts, &distinctArgument{c.Arg, c.Filter, nil, groups})
+		}
+		distincts[at].calls = append(distincts[at].calls, i)
+	}
+	only = remap(only, func(c int) (int, bool) {
+		if c < keys {
+			return n.GroupBy[c], true
+		}
+		return 0, false
+	})
+	x.produce(n.Input, only, x.stage(func(w *worker) consumer {
+		return (&aggregator{node: n, w: w, groups: g, distincts: distincts}).add
+	}))
+	for _, d := range distincts {
+		d.groups.finish(x.stage(func(w *worker) consumer {
+			return func(c *chunk) {
+				t := g.table(w)
+				of := t.group(c, g.stateKeys)
+				for _, i := range d.calls {
+					t.accumulators[i].add(c.cols[keys:], of)
+				}
+				g.spillIfFull(t)
+			}
+		}))
+	}
+	g.finish(out)
+}
+
+// aggregator feeds the rows of one worker to the accumulators.
+type aggregator struct {
+	node      *plan.Aggregate
+	w         *worker
+	groups    *grouping
+	distincts []*distinctArgument
+
+	args    chunk
+	some    selection
+	sel, of []int32
+}
+
+func (a *aggregator) add(c *chunk) {
+	t := a.groups.table(a.w)
+	of := t.group(c, a.node.GroupBy)
+	for i, call := range a.node.Calls {
+		if distinct(call) {
+			continue
+		}
+		args := &a.args
+		args.n, args.cols = c.n, args.cols[:0]
+		for _, col := range [...]int{call.Arg, call.Extra} {
+			if col >= 0 {
+				args.cols = append(args.cols, c.cols[col])
 			}
 		}
-		sel = sel[:n]
+		if call.Func == plan.SingleValue { // a NULL counts as a row too
+			t.accumulators[i].add(args.cols, of)
+		} else if sel := a.contributing(c, call.Filter, args.cols); len(sel) == c.n {
+			t.accumulators[i].add(args.cols, of)
+		} else if len(sel) > 0 {
+			a.of = pick(a.of, of, sel)
+			t.accumulators[i].add(a.some.of(args, sel).cols, a.of)
+		}
 	}
-	if c.sel = sel; c.distinct && len(sel) > 0 {
-		c.keepNew(of)
+	a.groups.spillIfFull(t)
+	for _, d := range a.distincts {
+		a.some.visit(c, a.contributing(c, d.filter, c.cols[d.arg:d.arg+1]), func(c *chunk) {
+			t := d.groups.table(a.w)
+			t.group(c, d.groups.keys)
+			d.groups.spillIfFull(t)
+		})
 	}
 }
 
-// keepNew removes from c.sel the rows whose value has already occurred in their group.
-func (c *call) keepNew(of []int32) {
-	c.numbers, c.of = operator.Resize(c.numbers, len(c.sel)), pick(c.of, of, c.sel)
-	next, n := c.values.count, 0
-	c.values.column(c.some.of(&c.args, c.sel).cols[0], c.numbers)
-	if c.grouped {
-		next, c.both = c.pairs.count, paired(c.both, c.of, c.numbers)
-		c.pairs.ints(c.both, c.numbers)
+// contributing returns the rows that pass the column filter, unless that is -1, and have no NULL
+// argument.
+func (a *aggregator) contributing(c *chunk, filter int, args []column) []int32 {
+	if filter < 0 && !slices.ContainsFunc(args, func(c column) bool { return c.vec.Nulls != nil }) {
+		return identity[:c.n]
 	}
-	for i, number := range c.numbers {
-		if number == next {
-			c.sel[n], n, next = c.sel[i], n+1, next+1
+	a.sel = operator.Resize(a.sel, c.n)
+	sel := a.sel
+	if copy(sel, identity); filter >= 0 {
+		n, col := 0, c.cols[filter]
+		for i, at := range col.rows(c.n) {
+			sel[n], n = int32(i), n+int(col.vec.Ints[at]&1)
 		}
+		sel = sel[:n]
 	}
-	c.sel = c.sel[:n]
+	for _, col := range args {
+		sel = notNull(col, sel)
+	}
+	return sel
+}
+
+// canonical returns the form in which a grouping column shows equal values.
+func canonical(v *value.Vec) *value.Vec {
+	if v.Type.Variable() {
+		return operator.CanonicalVec(v, v.Len())
+	}
+	return v
 }

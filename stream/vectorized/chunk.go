@@ -1,12 +1,9 @@
 package vectorized
 
 import (
-	"slices"
-
 	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/operator"
-	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -14,14 +11,22 @@ const (
 	// chunkRows is the maximum number of rows in a chunk. Up to this size, expr.Program.Eval reads
 	// only the columns that the expression refers to.
 	chunkRows = expr.Piece
-	// shortRows is the size below which input batches are concatenated before processing.
-	shortRows = 128
-	// repeats is the maximum average weight in a batch whose rows are expanded to weight 1.
-	repeats = 8
+	// chunkBytes is the size above which operators that repeat or create values emit fewer rows.
+	chunkBytes = 4 << 20
 )
 
-// chunk is a non-empty set of rows, each with weight 1. The chunk and its selection vectors belong
-// to the producer, which reuses them after the consumer returns. The column vectors are immutable.
+// identity and zeros are read-only selection vectors: all rows, and the first row repeated.
+var identity, zeros = upTo(chunkRows), make([]int32, chunkRows)
+
+func upTo(n int) []int32 {
+	out := make([]int32, n)
+	for i := range out {
+		out[i] = int32(i)
+	}
+	return out
+}
+
+// chunk is a non-empty set of rows, each with weight 1.
 type chunk struct {
 	n    int
 	cols []column
@@ -30,21 +35,8 @@ type chunk struct {
 // column is a vector with an optional selection vector. The selected values are copied only if a
 // consumer needs them contiguous.
 type column struct {
-	vec   *value.Vec
-	at    []int32 // the selection vector; nil selects all values
-	bytes int64   // upper bound on the total size of the variable-length values
-	// fixed is set if later chunks refer to the same vector, which belongs to the build side of a
-	// join.
-	fixed bool
-}
-
-func fullColumn(v *value.Vec) column { return column{vec: v, bytes: textBytes(v)} }
-
-func textBytes(v *value.Vec) int64 {
-	if len(v.Offs) == 0 {
-		return 0
-	}
-	return int64(v.Offs[v.Len()] - v.Offs[0])
+	vec *value.Vec
+	at  []int32 // nil selects all values
 }
 
 // row returns the index in the vector of value i of the column.
@@ -55,15 +47,46 @@ func (c column) row(i int) int {
 	return int(c.at[i])
 }
 
-// flat returns the selected values as a contiguous vector.
-func (c column) flat() *value.Vec {
+// rows returns the indexes in the vector of the first n values.
+func (c column) rows(n int) []int32 {
+	if c.at == nil {
+		return identity[:n]
+	}
+	return c.at
+}
+
+// narrow returns the column's values at sel, an ascending subset of its n rows. It may use buf.
+func (c column) narrow(n int, sel []int32, buf *[]int32) column {
+	switch {
+	case len(sel) == n:
+		return c
+	case c.at == nil:
+		return column{c.vec, sel}
+	}
+	*buf = pick(*buf, c.at, sel)
+	return column{c.vec, *buf}
+}
+
+// flat returns the selected values as a contiguous vector. It may use buf.
+func (c column) flat(buf **value.Vec) *value.Vec {
 	if c.at == nil {
 		return c.vec
 	}
-	return c.vec.Gather(c.at)
+	if *buf == nil || (*buf).Type != c.vec.Type {
+		*buf = value.NewVec(c.vec.Type, 0)
+	}
+	empty(*buf)
+	(*buf).AppendAt(c.vec, c.at)
+	return *buf
 }
 
-// ints is like flat for integers, but reuses buf.
+// empty removes all values of a vector and keeps its storage.
+func empty(v *value.Vec) {
+	v.Reset()
+	v.Nulls = nil
+}
+
+// ints is like flat for integers.
 func (c column) ints(buf *[]int64) []int64 {
 	if c.at == nil {
 		return c.vec.Ints
@@ -81,10 +104,40 @@ func pick[T any](buf, from []T, at []int32) []T {
 	return buf
 }
 
+// longest returns the size of the longest variable-length value of a column.
+func (c column) longest() int {
+	offs, most := c.vec.Offs, uint32(0)
+	if c.at == nil {
+		for i := 1; i < len(offs); i++ {
+			most = max(most, offs[i]-offs[i-1])
+		}
+	} else if offs != nil {
+		for _, i := range c.at {
+			most = max(most, offs[i+1]-offs[i])
+		}
+	}
+	return int(most)
+}
+
+// rowsWithin returns how many rows of the given width a chunk may have.
+func rowsWithin(width int) int { return min(max(chunkBytes/max(width, 1), 1), chunkRows) }
+
+// set makes the chunk refer to the rows at of some vectors, or to all n if at is nil.
+func (c *chunk) set(vecs []*value.Vec, n int, at []int32) *chunk {
+	c.n, c.cols = n, c.cols[:0]
+	for _, v := range vecs {
+		c.cols = append(c.cols, column{v, at})
+	}
+	return c
+}
+
+// batch copies the rows of a chunk, where they are not contiguous, into a batch.
 func (c *chunk) batch() *batch.Batch {
 	b := &batch.Batch{Len: c.n, AppendOnly: true, Cols: make([]*value.Vec, len(c.cols))}
 	for i, col := range c.cols {
-		b.Cols[i] = col.flat()
+		if b.Cols[i] = col.vec; col.at != nil {
+			b.Cols[i] = col.vec.Gather(col.at)
+		}
 	}
 	return b
 }
@@ -114,7 +167,7 @@ func (s *selection) of(c *chunk, sel []int32) *chunk {
 }
 
 // visit calls visit with the rows sel of a chunk, unless sel is empty. sel must be ascending.
-func (s *selection) visit(c *chunk, sel []int32, visit func(*chunk)) {
+func (s *selection) visit(c *chunk, sel []int32, visit consumer) {
 	if len(sel) == c.n {
 		visit(c)
 	} else if len(sel) > 0 {
@@ -122,99 +175,93 @@ func (s *selection) visit(c *chunk, sel []int32, visit func(*chunk)) {
 	}
 }
 
-// scan pushes the rows of a relation to visit. It starts with the last input batch, followed by the
-// first. Values often ascend with row position, so a top-n in either direction then has its final
-// rows after two batches.
-func (s *execution) scan(n *plan.Scan, visit func(*chunk)) {
-	read, c := s.read(n.Relation), &chunk{}
-	cols := make([]int, len(n.Columns))
-	for i, col := range n.Columns {
-		cols[i] = slices.Index(read.Need, col)
+// push splits a batch into chunks. A row is repeated according to its weight, which must not be
+// negative.
+func (x *execution) push(b *batch.Batch, visit consumer) {
+	if b == nil {
+		return
 	}
-	var short []*batch.Batch
-	rows := 0
-	for i := range read.Parts {
-		b := read.Parts[(i+len(read.Parts)-1)%len(read.Parts)]
-		if b.Len >= shortRows && b.Weights == nil {
-			s.ctx.CheckInterrupt()
-			splitChunks(b, cols, c, visit)
-		} else {
-			short, rows = append(short, unweighted(b.Project(cols))), rows+b.Len
-		}
-		if rows >= chunkRows-shortRows || i == len(read.Parts)-1 {
-			s.ctx.CheckInterrupt()
-			splitChunks(batch.Concat(plan.Types(n.Fields), short...), nil, c, visit)
-			short, rows = short[:0], 0
-		}
+	if b.Weights != nil {
+		x.pushWeighted(b, visit)
+		return
 	}
-}
-
-// unweighted repeats each row according to its weight.
-func unweighted(b *batch.Batch) *batch.Batch {
-	if b.Weights == nil {
-		return b
-	}
-	sel := make([]int32, 0, b.Len)
-	for i, w := range b.Weights {
-		declineIf(w < 0 || w > int64(repeats*b.Len-len(sel)))
-		for range w {
-			sel = append(sel, int32(i))
-		}
-	}
-	return (&batch.Batch{Cols: b.Cols, Len: b.Len, AppendOnly: true}).Select(sel)
-}
-
-// splitChunks splits the given columns of a batch (all if cols is nil) into chunks and visits each,
-// reusing c.
-func splitChunks(b *batch.Batch, cols []int, c *chunk, visit func(*chunk)) {
-	if cols != nil {
-		b = b.Project(cols)
-	}
+	c := &chunk{cols: make([]column, len(b.Cols))}
 	for lo := 0; lo < b.Len; lo += chunkRows {
-		c.n, c.cols = min(chunkRows, b.Len-lo), c.cols[:0]
-		for _, v := range b.Cols {
+		c.n = min(chunkRows, b.Len-lo)
+		for i, v := range b.Cols {
 			if c.n < b.Len {
 				v = v.Slice(lo, lo+c.n)
 			}
-			c.cols = append(c.cols, fullColumn(v))
+			c.cols[i].vec = v
 		}
-		visit(c)
+		if visit(c); lo > 0 && lo%(16*chunkRows) == 0 {
+			x.check()
+		}
 	}
 }
 
-// evaluator returns a function that evaluates e over a chunk.
-func (s *execution) evaluator(e expr.Expr) func(*chunk) *value.Vec {
-	prog, err := expr.Compile(e)
-	declineIf(err != nil)
-	reads, b := expr.Columns(e), &batch.Batch{}
-	return func(c *chunk) *value.Vec {
-		b.Len, b.Cols = c.n, operator.Resize(b.Cols, len(c.cols))
-		for _, i := range reads {
-			b.Cols[i] = c.cols[i].flat()
-		}
-		v, errs := prog.Eval(b, s.ctx.Env)
-		declineIf(len(errs) > 0)
-		return v
+func (x *execution) pushWeighted(b *batch.Batch, visit consumer) {
+	width := 0
+	for _, v := range b.Cols {
+		width += column{vec: v}.longest()
 	}
-}
-
-func (s *execution) project(exprs []expr.Expr, visit func(*chunk)) func(*chunk) {
-	evals := make([]func(*chunk) *value.Vec, len(exprs))
-	for i, e := range exprs {
-		if _, plain := e.(expr.Column); !plain {
-			evals[i] = s.evaluator(e)
-		}
-	}
-	out := &chunk{cols: make([]column, len(exprs))}
-	return func(c *chunk) {
-		for i, e := range exprs {
-			if evals[i] == nil {
-				out.cols[i] = c.cols[e.(expr.Column).Index]
-			} else {
-				out.cols[i] = fullColumn(evals[i](c))
+	var sel []int32
+	c, most := &chunk{}, rowsWithin(width)
+	for i, w := range b.Weights {
+		for range w {
+			if sel = append(sel, int32(i)); len(sel) == most {
+				x.check()
+				visit(c.set(b.Cols, len(sel), sel))
+				sel = sel[:0]
 			}
 		}
-		out.n = c.n
-		visit(out)
+	}
+	if len(sel) > 0 {
+		visit(c.set(b.Cols, len(sel), sel))
 	}
 }
+
+// builder accumulates copies of rows.
+type builder struct {
+	types []value.Type
+	cols  []*value.Vec // nil until there is a row
+	n     int
+}
+
+func (b *builder) init() {
+	if b.cols == nil {
+		b.cols = make([]*value.Vec, len(b.types))
+		for i, t := range b.types {
+			b.cols[i] = value.NewVec(t, 0)
+		}
+	}
+}
+
+func (b *builder) add(c *chunk) {
+	b.init()
+	for i, col := range c.cols {
+		if col.at == nil {
+			b.cols[i].AppendVec(col.vec)
+		} else {
+			b.cols[i].AppendAt(col.vec, col.at)
+		}
+	}
+	b.n += c.n
+}
+
+// batch returns the rows so far. They share storage with the builder.
+func (b *builder) batch() *batch.Batch {
+	b.init()
+	return &batch.Batch{Cols: b.cols, Len: b.n, AppendOnly: true}
+}
+
+// clear removes all rows and keeps the storage.
+func (b *builder) clear() {
+	for _, v := range b.cols {
+		empty(v)
+	}
+	b.n = 0
+}
+
+// release removes all rows and gives up the storage.
+func (b *builder) release() { b.cols, b.n = nil, 0 }

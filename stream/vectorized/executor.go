@@ -1,180 +1,235 @@
 package vectorized
 
 import (
-	"slices"
+	"io"
+	"sync"
+	"sync/atomic"
 
-	"weir/stream/batch"
+	"weir/stream/engine"
 	"weir/stream/operator"
+	"weir/stream/optimize"
 	"weir/stream/plan"
 	"weir/stream/value"
-	"weir/stream/zonemap"
 )
 
-// execution is the state of one query evaluation.
+// Executor runs the ad hoc queries of a node. It implements engine.VectorizedExecutor, and is safe
+// for concurrent use. The zero value uses one worker and never spills.
+type Executor struct {
+	// Runner runs the Workers of a query side by side.
+	Runner  engine.Runner
+	Workers int
+	// TempFile creates a file for spilling, which is deleted when it is closed.
+	TempFile func() (File, error)
+	// QueryBytes and TotalBytes are the memory limits of one query and of all together; 0 means none.
+	// The executor spills to stay below them. Enforcing them is left to the query's Watch.
+	QueryBytes, TotalBytes int64
+	// Seed varies the hash functions, so that users cannot choose colliding keys.
+	Seed uint64
+
+	held atomic.Int64 // memory of all running queries
+}
+
+// File is a temporary file. Reads and writes at different offsets may be concurrent.
+type File interface {
+	io.ReaderAt
+	io.WriterAt
+	io.Closer
+}
+
+// execution is the state of one query. Its methods run on the query's own goroutine, except for
+// those that take a worker.
 type execution struct {
-	ctx  *operator.Context
-	read func(relation uint32) *zonemap.Scanner
+	*Executor
+	job      *engine.Job
+	source   engine.Source
+	estimate *optimize.Estimator
+	workers  []*worker
+	shared   *sharedSubplans
+	profile  *profile // nil unless the job has a clock
+
+	memory  atomic.Int64
+	stopped atomic.Bool // a worker has failed
+
+	mu      sync.Mutex
+	failure any      // the panic value of the first worker that failed
+	stores  []*store // closed when the query ends
 }
 
-// declined is the panic value with which an execution leaves its query to the circuit.
-type declined struct{}
+// worker is one thread of a query.
+type worker struct {
+	id  int
+	ctx *operator.Context
+}
 
-func declineIf(cond bool) {
-	if cond {
-		panic(declined{})
+// Run implements engine.VectorizedExecutor.
+func (e *Executor) Run(job *engine.Job) engine.SortedRows {
+	x := &execution{Executor: e, job: job, estimate: optimize.NewEstimator(job.Statistics)}
+	var result *result
+	defer func() { x.close(result) }()
+	p := job.Plan
+	if !usesWatermarks(p) { // another join order could derive other watermarks
+		p = optimize.Plan(p, job.Statistics)
 	}
-}
-
-// Sweep is the vectorized executor. It implements engine.Sweep.
-type Sweep struct{}
-
-// Supports implements engine.Sweep.
-func (Sweep) Supports(p plan.Node) bool {
-	p, top := splitSort(p)
-	return supported(p) && (top != nil || !rowwise(p)) && !plan.Draws(p)
-}
-
-// splitSort returns the plan below its Sort, and the Sort if its LIMIT is small enough for top-N.
-func splitSort(p plan.Node) (input plan.Node, top *plan.Sort) {
-	sort, ok := p.(*plan.Sort)
-	switch {
-	case !ok:
-		return p, nil
-	case sort.Limit > 0 && max(sort.Limit, sort.Offset) <= topRows:
-		return sort.Input, sort
+	x.source, x.shared = job.Open(p), findShared(p)
+	x.workers = make([]*worker, max(e.Workers, 1))
+	order, ok := p.(*plan.Sort)
+	if !ok {
+		order = &plan.Sort{Input: p, Limit: -1}
 	}
-	return sort.Input, nil
+	if job.Clock != nil {
+		x.profile = newProfile(x, order.Input)
+	}
+	result = newResult(x.sort(order))
+	x.profile.report(job)
+	return result
 }
 
-// Rows implements engine.Sweep.
-func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Scanner) (
-	rows *batch.Batch, ok bool,
-) {
-	p, top := splitSort(p)
-	held := ctx.Held
-	defer func() {
-		if r := recover(); r == (declined{}) {
-			rows, ok, ctx.Held = nil, false, held
-		} else if r != nil {
-			panic(r)
+// close releases everything but the result, which may be nil.
+func (x *execution) close(keep *result) {
+	for _, s := range x.stores {
+		if keep == nil || s != keep.store {
+			s.close()
 		}
-	}()
-	s := &execution{ctx, read}
-	if top != nil {
-		return s.top(top).rows, true
 	}
-	return s.all(p), true
+	x.held.Add(-x.memory.Load())
 }
 
-// supported reports whether the executor can evaluate every node of a plan.
-func supported(n plan.Node) bool {
-	switch n := n.(type) {
-	case *plan.Scan, *plan.Filter, *plan.Project:
-	case *plan.Join:
-		if !joinSupported(n) {
-			return false
-		}
-	case *plan.TopN:
-		if !rankSupported(n) {
-			return false
-		}
-	case *plan.Aggregate:
-		in := plan.Types(n.Input.Schema())
-		if slices.ContainsFunc(n.Calls, func(c plan.AggCall) bool { return !callSupported(c, in) }) {
-			return false
-		}
-	default:
-		return false
+// worker returns the worker with the given number.
+func (x *execution) worker(id int) *worker {
+	if x.workers[id] == nil {
+		scratch := &account{x: x}
+		x.workers[id] = &worker{id: id, ctx: x.job.Context(func(held int64) error {
+			scratch.set(held)
+			return x.watch()
+		})}
 	}
-	return !slices.ContainsFunc(n.Children(), func(in plan.Node) bool { return !supported(in) })
+	return x.workers[id]
 }
 
-// rowwise reports whether a plan only filters and projects, which a circuit does just as fast.
-func rowwise(n plan.Node) bool {
-	switch n.(type) {
-	case *plan.Join, *plan.Aggregate, *plan.TopN:
-		return false
+// aborted is the error with which the remaining workers stop after one has failed.
+var aborted = &value.Error{SQLState: "XX000", Msg: "another worker of the query has failed"}
+
+// watch returns an error if the query has been cancelled, exceeds a limit or has already failed.
+func (x *execution) watch() error {
+	if x.stopped.Load() {
+		return aborted
 	}
-	return len(n.Children()) == 0 || rowwise(n.Children()[0])
+	if x.job.Watch == nil {
+		return nil
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.job.Watch(x.memory.Load())
 }
 
-// each pushes the rows of a node to visit, one chunk at a time and in no particular order.
-func (s *execution) each(n plan.Node, visit func(*chunk)) {
-	visit = s.bounded(visit)
-	switch n := n.(type) {
-	case *plan.Scan:
-		s.scan(n, visit)
-	case *plan.Filter:
-		if j, ok := n.Input.(*plan.Join); ok {
-			s.join(j, n.Pred, visit)
-		} else {
-			s.each(n.Input, s.filter(n.Pred, visit))
-		}
-	case *plan.Project:
-		s.each(n.Input, s.project(n.Exprs, visit))
-	case *plan.Join:
-		s.join(n, nil, visit)
-	case *plan.TopN:
-		splitChunks(s.ranked(n), nil, &chunk{}, visit)
-	case *plan.Aggregate:
-		b := s.aggregate(n)
-		// In chunked execution, a circuit emits both the old and the new row of each group, so it would
-		// reach the row limit at half as many groups.
-		declineIf(s.ctx.MaxRows > 0 && 2*s.ctx.Count(b) > s.ctx.MaxRows)
-		splitChunks(b, nil, &chunk{}, visit)
+// check ends the query if watch returns an error.
+func (x *execution) check() { must(x.watch()) }
+
+// must ends the query with err, unless that is nil.
+func must(err error) {
+	if err != nil {
+		panic(operator.Interrupted{Err: err})
 	}
 }
 
-// bounded wraps visit, and declines the query if the rows that pass through could exceed the limit
-// on an operator's output.
-func (s *execution) bounded(visit func(*chunk)) func(*chunk) {
-	var rows, bytes int64
-	return func(c *chunk) {
-		rows += int64(c.n)
-		for i := range c.cols {
-			bytes += c.cols[i].bytes
+// each runs n tasks on the workers, and returns when all have finished. A task must not call each.
+func (x *execution) each(n int, task func(w *worker, i int)) {
+	workers := min(n, len(x.workers))
+	if workers <= 1 || x.Runner == nil {
+		for i := range n { // without a Runner, the workers take turns
+			x.check()
+			task(x.worker(i%workers), i)
 		}
-		declineIf(s.ctx.MaxRows > 0 && rows+bytes/batch.WorkBytes > s.ctx.MaxRows)
-		visit(c)
+		return
 	}
-}
-
-// all materializes the rows of a node.
-func (s *execution) all(n plan.Node) *batch.Batch {
-	var parts []*batch.Batch
-	s.each(n, func(c *chunk) {
-		b := c.batch()
-		parts = append(parts, b)
-		s.hold(b.Cols...)
+	var next atomic.Int64
+	x.Runner.Run(workers, func(id int) {
+		defer x.recoverWorker()
+		w := x.worker(id)
+		x.profile.resume(w)
+		for i := int(next.Add(1) - 1); i < n; i = int(next.Add(1) - 1) {
+			x.check()
+			task(w, i)
+		}
 	})
-	return batch.Concat(plan.Types(n.Schema()), parts...)
-}
-
-// hold charges columns to the query's memory usage.
-func (s *execution) hold(cols ...*value.Vec) {
-	for _, v := range cols {
-		s.ctx.Held += sizeOf(v)
+	if x.failure != nil {
+		panic(x.failure)
 	}
-	s.ctx.CheckInterrupt()
 }
 
-// sizeOf returns the memory used by a column, excluding the variable-length data of other columns
-// with which it shares storage.
-func sizeOf(v *value.Vec) int64 { return batch.Bytes(v) - int64(len(v.Bytes)) + textBytes(v) }
+// recoverWorker stops the query if the calling worker is panicking. It must be deferred.
+func (x *execution) recoverWorker() {
+	if r := recover(); r != nil {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		if !x.stopped.Swap(true) {
+			x.failure = r
+		}
+	}
+}
 
-// size estimates the number of rows of a node.
-func (s *execution) size(n plan.Node) (rows int) {
+// consumer processes the chunks that one worker pushes to it. It must not keep a chunk, its
+// selection vectors or its columns after it returns.
+type consumer func(*chunk)
+
+// stage is a step of a pipeline. Each worker has a consumer of its own, made on first use.
+type stage struct {
+	make func(*worker) consumer
+	made []consumer
+}
+
+func (x *execution) stage(create func(*worker) consumer) *stage {
+	return &stage{create, make([]consumer, len(x.workers))}
+}
+
+func (s *stage) on(w *worker) consumer {
+	if s.made[w.id] == nil {
+		s.made[w.id] = s.make(w)
+	}
+	return s.made[w.id]
+}
+
+// produce pushes the rows of a node to out, in no particular order. It may omit rows that violate
+// a restriction.
+func (x *execution) produce(n plan.Node, only []restriction, out *stage) {
+	if s := x.shared.of(n); s != nil {
+		x.replay(n, s, out)
+		return
+	}
+	x.evaluate(n, only, out)
+}
+
+func (x *execution) evaluate(n plan.Node, only []restriction, out *stage) {
+	out = x.profile.measure(n, out)
+	defer x.profile.finish(n)
 	switch n := n.(type) {
 	case *plan.Scan:
-		return s.read(n.Relation).Kept
-	case *plan.Aggregate:
-		if len(n.GroupBy) == 0 {
-			return 1
+		x.scan(n, only, out)
+	case *plan.Values:
+		x.values(n, out)
+	case *plan.Filter:
+		x.filter(n.Input, n.Pred, operator.FilterExpression, only, out)
+	case *plan.Project:
+		x.project(n, only, out)
+	case *plan.UnionAll:
+		for _, in := range n.Inputs {
+			x.produce(in, only, out)
 		}
-		return s.size(n.Input) / 2
+	case *plan.Join:
+		x.join(n, only, out)
+	case *plan.Aggregate:
+		x.aggregate(n, only, out)
+	case *plan.TopN:
+		x.topN(n, out)
+	case *plan.EmitOnClose:
+		x.emitOnClose(n, only, out)
+	case *plan.Once:
+		x.produce(n.Input, only, out)
+	case *plan.Sort: // below the root it only records an order
+		x.produce(n.Input, only, out)
+	case *plan.Flatten, *plan.Window, *plan.TemporalFilter, *plan.Admit, *plan.Lateness:
+		x.linear(n, out)
+	default:
+		x.partitioned(n, out)
 	}
-	for _, in := range n.Children() {
-		rows = max(rows, s.size(in))
-	}
-	return rows
 }

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"reflect"
-	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -16,9 +15,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/engine"
-	"weir/stream/operator"
 	"weir/stream/plan"
-	"weir/stream/row"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 	"weir/stream/vectorized"
@@ -136,6 +133,7 @@ func query(t *rapid.T) string {
 			one("0", "1", "-1", "20", "9223372036854775807", "-9223372036854775808", "NULL")
 	}
 	from := one("x", "x", "x JOIN y"+on(), "y JOIN x"+on(), "x LEFT JOIN y"+on(), "y LEFT JOIN x"+on(),
+		"x FULL JOIN y"+on(), "x LEFT JOIN y ON x.k < y.k AND y.id < 4",
 		"x LEFT JOIN y"+on()+" JOIN z ON z.id = y.k", "x, (SELECT * FROM y WHERE id < 2) y",
 		"x JOIN (SELECT k, max(n) FROM x GROUP BY k) m ON m.max = x.n")
 	text := " FROM " + from + one("", "", " WHERE "+compared(), " WHERE $k IN (0, 3, 5)",
@@ -144,7 +142,10 @@ func query(t *rapid.T) string {
 		" WHERE $s LIKE '%1' OR $b",
 		" WHERE x.k >= -1 AND 1 / (x.k IS NOT NULL)::int = 1",
 		" WHERE 1 / ($id - 20) = 0", " WHERE $id < 0", " WHERE $n IN (SELECT n FROM z)",
-		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)")
+		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)",
+		" WHERE EXISTS (SELECT FROM x u WHERE u.k = $k AND u.id <> $id)", " WHERE $s IN ('', 'ab0')",
+		" WHERE NOT EXISTS (SELECT FROM x u WHERE u.n = $n AND u.k > $k)", " WHERE $d >= 1.0",
+		" WHERE $k NOT IN (SELECT k FROM z)", " WHERE $s <> 'ab0' AND $id > $n")
 	keys := []string{
 		"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)", "to_jsonb($d)", "ARRAY[$d]",
 		"$k * interval '1 day'", "$d::numeric(9, 2)",
@@ -173,102 +174,153 @@ func query(t *rapid.T) string {
 	return text
 }
 
-// noted wraps the executor and records whether it answered the query.
-type noted struct {
-	vectorized.Sweep
-	swept *bool
+// Rows implements engine.History.
+func (w *world) Rows(id uint32, _ int64, _ int) (*batch.Batch, int64, bool, error) {
+	return batch.Concat(w.Types(w.Cat.ByID(id).Name), w.pieces[id]...), math.MaxInt32, false, nil
 }
 
-func (n noted) Rows(ctx *operator.Context, p plan.Node, read func(uint32) *zonemap.Scanner) (
-	rows *batch.Batch, _ bool,
-) {
-	rows, *n.swept = n.Sweep.Rows(ctx, p, read)
-	return rows, *n.swept
-}
+// goroutines is an engine.Runner.
+type goroutines struct{}
 
-// answer returns everything that a client can observe of a query, and whether the vectorized
-// executor answered it.
-func (w *world) answer(p plan.Node, env engine.Env, sweeps bool) (
-	_ *engine.Rows, swept bool, _ error,
-) {
-	if env.Pieces, env.Wide = w, true; sweeps {
-		env.Sweep = noted{swept: &swept}
+func (goroutines) Run(n int, work func(int)) {
+	var running sync.WaitGroup
+	for i := range n {
+		running.Go(func() { work(i) })
 	}
-	rows, err := w.Eng.Query(p, env)
-	return rows, swept, err
+	running.Wait()
 }
 
-func identical(a, b []value.Datum) bool {
-	return string(row.AppendRowDatums(nil, a)) == string(row.AppendRowDatums(nil, b))
+func (w *world) answer(p plan.Node, x *vectorized.Executor, watch func(int64) error) (
+	*engine.Rows, error,
+) {
+	return w.Eng.Query(p, engine.Env{Pieces: w, Vectorized: x, Watch: watch})
 }
 
-// agree compares the vectorized executor with the circuit, and reports whether the former answered.
-func (w *world) agree(t *rapid.T, text string) bool {
+// agree compares the executor with the circuit, and reports whether the executor spilled.
+func (w *world) agree(t *rapid.T, text string) (spilled bool) {
 	p, err := w.Bind(text)
 	if err != nil {
 		t.Fatal(text, err)
 	}
-	env := engine.Env{
-		PartRows: 1, MaxRows: rapid.SampledFrom([]int64{9000, 9000, 2700, 400}).Draw(t, "most"),
+	want, err := w.Eng.Query(p, engine.Env{History: w, MaxRows: 30_000})
+	if errors.Is(err, engine.ErrTooManyRows) {
+		return false
+	} else if err != nil {
+		t.Fatal(text, err)
 	}
-	want, _, wantErr := w.answer(p, env, false)
-	got, swept, err := w.answer(p, env, true)
-	if !errors.Is(err, wantErr) || err == nil && (got.Errors != want.Errors ||
-		!reflect.DeepEqual(got.Fault, want.Fault) ||
-		!slices.EqualFunc(got.Rows, want.Rows, identical)) {
-		t.Fatalf("%s\n got %.300s, %v\nwant %.300s, %v", text, fmt.Sprint(got), err,
-			fmt.Sprint(want), wantErr)
+	files := &machine.TempFiles{}
+	x := machine.Spilling(rapid.SampledFrom([]int64{0, 1, 20_000, 300_000}).Draw(t, "memory"), files)
+	if x.Seed = rapid.Uint64().Draw(t, "seed"); rapid.Bool().Draw(t, "parallel") {
+		x.Runner = goroutines{}
 	}
-	return swept
+	got, err := w.answer(p, x, nil)
+	if err := machine.Agree(want, got, err); err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	if files.Open > 0 {
+		t.Fatalf("%s leaves %d files open", text, files.Open)
+	}
+	return files.Created > 0
 }
 
-// TestVectorizedEqualsCircuit checks that the executor yields the same rows, order and errors as
-// the circuit, including at the row limit.
-func TestVectorizedEqualsCircuit(t *testing.T) {
-	w, asked, answered := newWorld(t), 0, 0
+// check compares the executor with the circuit on generated queries.
+func check(t *testing.T, generate func(*rapid.T) string) {
+	w, asked, spilled := newWorld(t), 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		w.fill("x", shapes(300, 30, 2600, 0).Draw(t, "x"))
-		w.fill("y", shapes(30, 5, 1, 0).Draw(t, "y"))
+		w.fill("y", shapes(30, 5, 1, 0, 300).Draw(t, "y"))
 		w.fill("z", shapes(8, 0).Draw(t, "z"))
 		for range 4 {
-			if asked++; w.agree(t, query(t)) {
-				answered++
+			if asked++; w.agree(t, generate(t)) {
+				spilled++
 			}
 		}
 	})
-	if answered < asked/3 {
-		t.Errorf("sweeps answered %d of %d queries", answered, asked)
+	if spilled < asked/10 {
+		t.Errorf("only %d of %d queries have spilled", spilled, asked)
 	}
 }
 
-// TestVectorizedIsWatched checks that the executor's state counts towards the query's memory, and
-// that the query can be cancelled.
-func TestVectorizedIsWatched(t *testing.T) {
+func TestVectorizedEqualsCircuit(t *testing.T) { check(t, query) }
+
+func TestPartitionedOperatorsEqualCircuit(t *testing.T) {
+	check(t, func(t *rapid.T) string {
+		return strings.ReplaceAll(rapid.SampledFrom([]string{
+			"SELECT id, rank() OVER (PARTITION BY $ ORDER BY k), sum(d) OVER (PARTITION BY $) FROM x",
+			"SELECT id, lag(s) OVER (ORDER BY $, id) FROM x",
+			"SELECT $, array_agg(id), percentile_disc(0.5) WITHIN GROUP (ORDER BY k) FROM x GROUP BY 1",
+			"SELECT $ FROM x EXCEPT ALL SELECT $ FROM y", "SELECT $ FROM x INTERSECT SELECT $ FROM y",
+			"SELECT $ FROM x UNION SELECT $ FROM y", "SELECT DISTINCT ON ($) * FROM x ORDER BY $, id",
+			"SELECT sum(id) FROM (SELECT * FROM x ORDER BY $ DESC LIMIT 100 OFFSET 7) s",
+			"SELECT * FROM (SELECT id, rank() OVER (ORDER BY $) r FROM x) s WHERE r <= 50",
+			"SELECT * FROM (SELECT id, row_number() OVER (ORDER BY $) r FROM x) s WHERE r <= 2500",
+			"WITH g AS (SELECT $ v, count(*) c FROM x GROUP BY 1) SELECT * FROM g JOIN g h USING (v)",
+			"SELECT $, g FROM y, generate_series(1, k) g", "SELECT * FROM x ORDER BY $ DESC OFFSET 9",
+			"SELECT id, (SELECT count(*) FROM y WHERE y.$ = x.$ AND y.id < x.id) FROM x",
+			"WITH RECURSIVE r AS (SELECT id FROM z UNION SELECT x.k FROM r JOIN x USING (id)) TABLE r",
+		}).Draw(t, "query"), "$", rapid.SampledFrom([]string{"k", "n", "s", "d", "f"}).Draw(t, "column"))
+	})
+}
+
+// TestQueriesSpillToStayWithinTheirMemory runs queries whose state is several times their limit.
+func TestQueriesSpillToStayWithinTheirMemory(t *testing.T) {
+	const limit = 2 << 20
 	w, tooMuch := newWorld(t), errors.New("too much")
-	w.fill("x", shape{Rows: 20_000, Piece: 2500, Keys: 9, Step: 1})
-	for text, want := range map[string]error{
-		"SELECT k, count(*) FROM x GROUP BY k":                          nil,
-		"SELECT id FROM x ORDER BY id LIMIT 1":                          nil,
-		"SELECT id, count(*) FROM x GROUP BY id":                        tooMuch,
-		"SELECT count(DISTINCT id * 9) FROM x":                          tooMuch,
-		"SELECT count(*) FROM x JOIN x y USING (id)":                    tooMuch,
-		"SELECT id, s FROM x JOIN (SELECT max(k) FROM x) m ON k <= max": tooMuch,
-		"SELECT k FROM x ORDER BY k LIMIT 10000":                        nil,
-		"SELECT id, n FROM x ORDER BY k LIMIT 10000":                    tooMuch,
+	w.fill("x", shape{Rows: 100_000, Piece: 2500, Keys: 1500, Step: 1})
+	watch := func(held int64) error {
+		if held > limit {
+			return tooMuch
+		}
+		return nil
+	}
+	for text, want := range map[string]int{
+		"SELECT id, s, count(*) FROM x GROUP BY 1, 2":                                    100_000,
+		"SELECT count(DISTINCT id * 999) FROM x":                                         1,
+		"SELECT x.s, y.s FROM x JOIN x y ON x.id = y.id + 1":                             99_999,
+		"SELECT x.s, y.s FROM x FULL JOIN x y ON x.id = y.id + 1":                        100_001,
+		"SELECT * FROM x ORDER BY s":                                                     100_000,
+		"SELECT max(r) FROM (SELECT rank() OVER (PARTITION BY k ORDER BY s) r FROM x) s": 1,
 	} {
 		p, err := w.Bind(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, swept, err := w.answer(p, engine.Env{Watch: func(held int64) error {
-			if held > 200_000 {
+		if _, err := w.answer(p, &vectorized.Executor{}, watch); !errors.Is(err, tooMuch) {
+			t.Errorf("%s without temporary files: %v", text, err)
+		}
+		files := &machine.TempFiles{}
+		x := &vectorized.Executor{QueryBytes: limit, TempFile: files.Create}
+		if rows, err := w.answer(p, x, watch); err != nil || len(rows.Rows) != want {
+			t.Errorf("%s: %v", text, err)
+		}
+		calls, created := 0, files.Created
+		_, err = w.answer(p, x, func(int64) error {
+			if calls++; files.Created > created {
 				return tooMuch
 			}
 			return nil
-		}}, true)
-		if !errors.Is(err, want) || swept != (want == nil) {
-			t.Errorf("%s: %v, swept: %v", text, err, swept)
+		})
+		if !errors.Is(err, tooMuch) || files.Open > 0 {
+			t.Errorf("%s, cancelled after %d checks: %v, %d files are open", text, calls, err, files.Open)
 		}
+	}
+}
+
+// TestLongChainOfOuterJoinsTakesLinearTime would not end if each join built the rest of its pipeline
+// once for matched and once for unmatched rows.
+func TestLongChainOfOuterJoinsTakesLinearTime(t *testing.T) {
+	w := newWorld(t)
+	w.fill("x", shape{Rows: 50, Piece: 50, Keys: 9, Step: 1})
+	text := "SELECT count(*) FROM x"
+	for i := range 50 {
+		text += fmt.Sprintf(" FULL JOIN x a%d ON a%[1]d.id = x.id + %[1]d", i)
+	}
+	p, err := w.Bind(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if rows, err := w.answer(p, &vectorized.Executor{}, nil); err != nil || rows.Rows[0][0].I != 1275 {
+		t.Error(rows, err)
 	}
 }
 
@@ -296,18 +348,14 @@ func BenchmarkQueries(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		for i, with := range []engine.Sweep{nil, vectorized.Sweep{}} {
-			b.Run([]string{"circuit/", "vectorized/"}[i]+text, func(b *testing.B) {
-				env := engine.Env{Pieces: w, Sweep: with, Wide: true, CallWork: 1000, MaxRows: 5_000_000}
-				env.Watch = func(int64) error { return nil }
-				began := cputime.Now()
-				for b.Loop() {
-					if _, err := w.Eng.Answer(p, env); err != nil {
-						b.Fatal(err)
-					}
+		b.Run(text, func(b *testing.B) {
+			began := cputime.Now()
+			for b.Loop() {
+				if _, err := w.answer(p, &vectorized.Executor{}, nil); err != nil {
+					b.Fatal(err)
 				}
-				b.ReportMetric((cputime.Now()-began).Seconds()*1000/float64(b.N), "cpu-ms/op")
-			})
-		}
+			}
+			b.ReportMetric((cputime.Now()-began).Seconds()*1000/float64(b.N), "cpu-ms/op")
+		})
 	}
 }

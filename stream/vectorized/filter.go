@@ -1,269 +1,218 @@
 package vectorized
 
 import (
-	"math"
-	"math/bits"
 	"slices"
 	"strings"
 
-	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/operator"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
-// rangeTest is a predicate that consists of comparisons of integer or time columns with constants,
-// combined with AND and OR. None of these can fail, so it evaluates all of them for all rows,
-// without unpredictable branches.
-type rangeTest struct {
-	parts []*rangeTest // nil for a single comparison
-	or    bool
-	// The comparison is true if column - from <= width, as unsigned numbers. If not is 1, it is
-	// negated.
-	column    int
-	from      int64
-	width     uint64
-	not       uint8
-	buf       []int64
-	pass      []uint8
-	sel       []int32
-	nullsSeen bool // the last run encountered a nullable column
+// filter pushes the rows of input that satisfy pred. name identifies pred in errors.
+func (x *execution) filter(
+	input plan.Node, pred expr.Expr, name string, only []restriction, out *stage,
+) {
+	only = slices.Clip(only)
+	for _, e := range conjuncts(pred) {
+		if c, ok := comparisonOf(e); ok {
+			if in, negated, ok := c.interval(); ok && !negated {
+				only = append(only, restriction{column: c.column.Index, bounded: true, Interval: in})
+			}
+		}
+	}
+	x.produce(input, only, x.stage(func(w *worker) consumer {
+		p, some, next := x.newPredicate(w, pred, name), &selection{}, out.on(w)
+		return func(c *chunk) { some.visit(c, p.rows(c), next) }
+	}))
 }
 
-// rangeTestOf converts a condition to a rangeTest. It returns nil if that is not possible.
-func rangeTestOf(e expr.Expr) *rangeTest {
-	var args []expr.Expr
-	t := &rangeTest{}
+func conjuncts(e expr.Expr) (out []expr.Expr) {
+	and, ok := e.(*expr.And)
+	if !ok {
+		return []expr.Expr{e}
+	}
+	for _, arg := range and.Args {
+		out = append(out, conjuncts(arg)...)
+	}
+	return out
+}
+
+// predicate is a condition as one worker evaluates it.
+type predicate struct {
+	test test
+	sel  []int32
+}
+
+func (x *execution) newPredicate(w *worker, e expr.Expr, name string) *predicate {
+	t, _ := (&testCompiler{x, w, name}).compile(e)
+	return &predicate{test: t}
+}
+
+// rows returns the rows of a chunk for which the condition is true. The result is valid until the
+// next call.
+func (p *predicate) rows(c *chunk) []int32 {
+	p.sel = operator.Resize(p.sel, c.n)
+	copy(p.sel, identity)
+	return p.test(c, p.sel)
+}
+
+// test removes from sel, in place, the rows of a chunk for which a condition is false or NULL. sel
+// is ascending and not empty.
+type test func(c *chunk, sel []int32) []int32
+
+type testCompiler struct {
+	x    *execution
+	w    *worker
+	name string
+}
+
+// compile returns the test of a condition, and whether it is cheap and cannot fail.
+func (t *testCompiler) compile(e expr.Expr) (_ test, cheap bool) {
 	switch e := e.(type) {
-	case *expr.Call:
-		return comparison(e)
 	case *expr.And:
-		args = e.Args
+		return t.and(conjuncts(e))
 	case *expr.Or:
-		args, t.or = e.Args, true
-	}
-	for _, a := range args {
-		t.parts = append(t.parts, rangeTestOf(a))
-	}
-	if len(args) == 0 || slices.Contains(t.parts, nil) {
-		return nil
-	}
-	return t
-}
-
-// mirrored maps each comparison to its equivalent with the operands swapped.
-var mirrored = map[string]string{
-	"eq": "eq", "ne": "ne", "lt": "gt", "le": "ge", "gt": "lt", "ge": "le",
-}
-
-func comparison(e *expr.Call) *rangeTest {
-	name, _, _ := strings.Cut(string(e.Fn), "(")
-	if mirrored[name] == "" {
-		return nil
-	}
-	side, other := e.Args[0], e.Args[1]
-	if _, first := side.(expr.Const); first {
-		side, other, name = other, side, mirrored[name]
-	}
-	col, isColumn := widened(side).(expr.Column)
-	con, isConst := other.(expr.Const)
-	if !isColumn || !isConst || col.T.Kind.Class() != value.ClassInt ||
-		con.D.Kind != side.Type().Kind {
-		return nil
-	}
-	// first is the smallest integer >= the constant, and last is the greatest integer <= it.
-	first, last := con.D.I, con.D.I
-	if con.D.Kind.Class() != value.ClassInt {
-		var ok bool
-		if first, last, ok = around(con.D); !ok {
-			return nil
+		if in := t.inList(e.Args); in != nil {
+			return in, true
 		}
-	}
-	t := &rangeTest{column: col.Index}
-	if name == "ne" || name == "gt" || name == "lt" {
-		t.not = 1
-	}
-	switch name {
-	case "le", "gt":
-		first = math.MinInt64
-	case "ge", "lt":
-		last = math.MaxInt64
-	}
-	if first > last { // no integer equals the constant
-		first, last, t.not = math.MinInt64, math.MaxInt64, t.not^1
-	}
-	t.from, t.width = first, uint64(last-first)
-	return t
-}
-
-// widened returns the operand of e if e is a cast of an integer that cannot overflow. Otherwise it
-// returns e.
-func widened(e expr.Expr) expr.Expr {
-	c, ok := e.(*expr.Call)
-	if !ok || !strings.HasPrefix(string(c.Fn), "cast(") || len(c.Args) != 1 ||
-		!c.Args[0].Type().Kind.IsInteger() {
-		return e
-	}
-	if c.T == value.Of(value.Int8) || c.T == value.Of(value.Numeric) || c.T == value.Of(value.Float8) {
-		return c.Args[0]
-	}
-	return e
-}
-
-// around returns the smallest bigint that is >= d and the greatest that is <= d, when cast to d's
-// type, which is numeric or double precision. ok is false if d is at or beyond the limits of
-// bigint.
-func around(d value.Datum) (first, last int64, ok bool) {
-	compare := func(x int64) int {
-		if d.Kind == value.Numeric {
-			return value.DecimalFromInt64(x).Cmp(d.D)
-		}
-		return value.CompareFloat(float64(x), d.F)
-	}
-	if compare(math.MinInt64) >= 0 || compare(math.MaxInt64) <= 0 {
-		return 0, 0, false
-	}
-	least := func(reaches int) int64 {
-		lo, hi := int64(math.MinInt64), int64(math.MaxInt64) // invariant: lo is too small and hi is not
-		for lo+1 < hi {
-			if mid := lo + int64(uint64(hi-lo)/2); compare(mid) >= reaches {
-				hi = mid
-			} else {
-				lo = mid
+		return t.or(e.Args)
+	case *expr.Call:
+		if c, ok := comparisonOf(e); ok {
+			if fast := c.test(); fast != nil {
+				return fast, true
 			}
 		}
-		return hi
-	}
-	return least(0), least(1) - 1, true
-}
-
-// run returns 1 for each row for which the condition is true, and 0 if it is false or NULL.
-func (t *rangeTest) run(c *chunk) []uint8 {
-	if t.parts == nil {
-		return t.compare(c.cols[t.column], c.n)
-	}
-	pass := t.parts[0].run(c)
-	t.nullsSeen = t.parts[0].nullsSeen
-	for _, part := range t.parts[1:] {
-		more := part.run(c)[:len(pass)]
-		if t.nullsSeen = t.nullsSeen || part.nullsSeen; t.or {
-			for i, x := range more {
-				pass[i] |= x
-			}
-			continue
-		}
-		for i, x := range more {
-			pass[i] &= x
-		}
-	}
-	return pass
-}
-
-func (t *rangeTest) compare(col column, n int) []uint8 {
-	t.pass = operator.Resize(t.pass, n)
-	pass, from, width, inside := t.pass, t.from, t.width, t.not^1
-	for i, x := range col.ints(&t.buf)[:len(pass)] {
-		_, outside := bits.Sub64(width, uint64(x-from), 0)
-		pass[i] = uint8(outside) ^ inside
-	}
-	if t.nullsSeen = col.vec.Nulls != nil; t.nullsSeen {
-		for i := range pass {
-			if col.vec.Nulls.Get(col.row(i)) {
-				pass[i] = 0
+		if strings.HasPrefix(string(e.Fn), "is_not_null(") {
+			// For a record, the test applies to its fields.
+			if col, ok := e.Args[0].(expr.Column); ok && col.T.Kind != value.Record {
+				return func(c *chunk, sel []int32) []int32 { return notNull(c.cols[col.Index], sel) }, true
 			}
 		}
 	}
-	return pass
+	eval := newEvaluator(t.w, e, t.name)
+	return func(c *chunk, sel []int32) []int32 {
+		n := 0
+		for i, x := range eval.at(c, sel).Ints[:len(sel)] { // the slot of a NULL holds 0
+			sel[n], n = sel[i], n+int(x&1)
+		}
+		return sel[:n]
+	}, false
 }
 
-// rows returns the selection vector of the rows that pass. It is valid until the next call.
-func (t *rangeTest) rows(c *chunk) []int32 {
-	t.sel = passing(t.sel, t.run(c))
-	return t.sel
+// and runs the cheap tests first. The others keep their order, since one may guard the next.
+func (t *testCompiler) and(args []expr.Expr) (test, bool) {
+	var first, rest []test
+	for _, arg := range args {
+		if one, cheap := t.compile(arg); cheap {
+			first = append(first, one)
+		} else {
+			rest = append(rest, one)
+		}
+	}
+	all := slices.Concat(first, rest)
+	return func(c *chunk, sel []int32) []int32 {
+		for i := 0; i < len(all) && len(sel) > 0; i++ {
+			sel = all[i](c, sel)
+		}
+		return sel
+	}, len(rest) == 0
 }
 
-// passing returns the indexes of the non-zero elements of pass, reusing buf.
-func passing[T uint8 | int64](buf []int32, pass []T) []int32 {
-	sel, n := operator.Resize(buf, len(pass)), 0
-	for i, x := range pass {
-		if sel[n] = int32(i); x != 0 {
+// or runs each test on the rows that no earlier one has accepted.
+func (t *testCompiler) or(args []expr.Expr) (_ test, cheap bool) {
+	all := make([]test, len(args))
+	cheap = true
+	for i, arg := range args {
+		one, ok := t.compile(arg)
+		all[i], cheap = one, cheap && ok
+	}
+	var accepted []bool
+	var open []int32
+	return func(c *chunk, sel []int32) []int32 {
+		accepted = operator.Resize(accepted, c.n)
+		clear(accepted)
+		for _, one := range all {
+			if open = marked(append(open[:0], sel...), accepted, false); len(open) == 0 {
+				break
+			}
+			for _, i := range one(c, open) {
+				accepted[i] = true
+			}
+		}
+		return marked(sel, accepted, true)
+	}, cheap
+}
+
+// marked removes from sel, in place, the rows whose mark is not want.
+func marked(sel []int32, marks []bool, want bool) []int32 {
+	n := 0
+	for _, i := range sel {
+		if sel[n] = i; marks[i] == want {
 			n++
 		}
 	}
 	return sel[:n]
 }
 
-// Filter implements engine.Sweep.
-func (Sweep) Filter(pred expr.Expr) func(*batch.Batch) []int32 {
-	t, c := rangeTestOf(pred), &chunk{}
-	if t == nil {
+// inList returns a hash lookup if all alternatives equate the same column with constants, or nil.
+func (t *testCompiler) inList(args []expr.Expr) test {
+	first, ok := comparisonOf(args[0])
+	if !ok || first.column.T.Kind.Class() != first.as.Class() {
 		return nil
 	}
-	return func(b *batch.Batch) []int32 {
-		c.n, c.cols = b.Len, c.cols[:0]
-		for _, v := range b.Cols {
-			c.cols = append(c.cols, column{vec: v})
+	constants := value.NewVec(first.other.Type(), len(args))
+	for _, arg := range args {
+		c, ok := comparisonOf(arg)
+		d, constant := c.constant()
+		if !ok || !constant || c.op != "eq" || c.column != first.column || c.as != first.as ||
+			!verbatim(c.column.T) {
+			return nil
 		}
-		return t.rows(c)
+		constants.AppendDatum(d)
+	}
+	set, key, one := &keyTable{seed: t.x.Seed}, &keyBuffer{}, &chunk{}
+	for rows := range slices.Chunk(upTo(len(args)), chunkRows) {
+		key.load(one.set([]*value.Vec{constants}, len(rows), rows), zeroKey)
+		set.insert(key)
+	}
+	return columnTest(first.column.Index, func(col column, sel []int32) []int32 {
+		one.n, one.cols[0] = len(sel), col
+		key.load(one, zeroKey)
+		n := 0
+		for i, id := range set.find(key) {
+			sel[n], n = sel[i], n+int(uint32(^id)>>31)
+		}
+		return sel[:n]
+	})
+}
+
+// zeroKey is the key that consists of the first column.
+var zeroKey = []int{0}
+
+// columnTest returns a test that calls keep with the values of a column that are not NULL.
+func columnTest(index int, keep func(values column, sel []int32) []int32) test {
+	var at []int32
+	return func(c *chunk, sel []int32) []int32 {
+		col := c.cols[index]
+		if sel = notNull(col, sel); len(sel) == 0 {
+			return sel
+		}
+		return keep(col.narrow(c.n, sel, &at), sel)
 	}
 }
 
-// filter returns a consumer that filters chunks by pred. It evaluates the leading conjuncts with a
-// rangeTest where possible, and the rest with the general evaluator.
-func (s *execution) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
-	if col, ok := notNull(pred); ok {
-		general := s.generalFilter(pred, visit)
-		return func(c *chunk) {
-			if c.cols[col].vec.Nulls == nil {
-				visit(c)
-			} else {
-				general(c)
-			}
-		}
-	}
-	all := []expr.Expr{pred}
-	if and, ok := pred.(*expr.And); ok {
-		all = and.Args
+// notNull removes from sel, in place, the rows in which a column is NULL.
+func notNull(col column, sel []int32) []int32 {
+	if col.vec.Nulls == nil {
+		return sel
 	}
 	n := 0
-	for n < len(all) && rangeTestOf(all[n]) != nil {
-		n++
-	}
-	general, rest := s.generalFilter(pred, visit), visit
-	switch left := all[n:]; {
-	case n == 0:
-		return general
-	case len(left) == 1:
-		rest = s.generalFilter(left[0], visit)
-	case len(left) > 1:
-		rest = s.generalFilter(&expr.And{Args: left}, visit)
-	}
-	t, some := rangeTestOf(&expr.And{Args: all[:n]}), &selection{}
-	return func(c *chunk) {
-		if sel := t.rows(c); t.nullsSeen && n < len(all) {
-			general(c) // NULL does not short-circuit AND, and the later conjuncts may fail
-		} else {
-			some.visit(c, sel, rest)
+	for _, i := range sel {
+		if sel[n] = i; !col.vec.Nulls.Get(col.row(int(i))) {
+			n++
 		}
 	}
-}
-
-// notNull returns the column if pred has the form "column IS NOT NULL".
-func notNull(pred expr.Expr) (column int, ok bool) {
-	c, ok := pred.(*expr.Call)
-	if !ok || !strings.HasPrefix(string(c.Fn), "is_not_null(") {
-		return 0, false
-	}
-	col, ok := c.Args[0].(expr.Column)
-	return col.Index, ok && col.T.Kind != value.Record // for a record, the test applies to its fields
-}
-
-// generalFilter returns a consumer that filters chunks by an arbitrary predicate.
-func (s *execution) generalFilter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
-	eval, some := s.evaluator(pred), &selection{}
-	var sel []int32
-	return func(c *chunk) {
-		sel = passing(sel, eval(c).Ints) // the slot of a NULL holds 0
-		some.visit(c, sel, visit)
-	}
+	return sel[:n]
 }

@@ -5,235 +5,223 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/operator/join"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
 
-// joinSupported reports whether the executor can evaluate a join.
-func joinSupported(n *plan.Join) bool {
-	if n.Band != nil || n.Kind == plan.FullJoin || n.Residual != nil && n.Kind != plan.InnerJoin {
-		return false
-	}
-	l, r := n.Left.Schema(), n.Right.Schema()
-	for i, k := range n.LeftKeys {
-		if l[k].Type.Kind != r[n.RightKeys[i]].Type.Kind {
-			return false
-		}
-	}
-	return true
-}
+// joinRowBytes is the memory that a hash table takes for each row, in addition to its values.
+const joinRowBytes = 48
 
-// hashJoin holds the build side of a hash join while the chunks of the probe side stream past.
+// hashJoin is a join while it runs. Either input may be the build side, whatever the kind.
 type hashJoin struct {
 	*execution
-	kind    plan.JoinKind
-	left    bool // the build side is the left input
-	keys    *dictionary
-	cols    []column // bytes is the length of the longest value
-	nullRow int32    // for a left join, the index of a row of NULLs after the real rows
-	// The rows with key k are rows[starts[k]:starts[k+1]].
-	starts, rows []int32
-	visit        func(*chunk)
-
-	probeRows, buildRows []int32 // the buffered pairs: probe rows and build rows
-	some                 selection
-	out                  chunk
+	node         *plan.Join
+	build, probe joinSide
+	buildsLeft   bool
+	out          *stage
+	probers      []*prober
 }
 
-// join pushes the rows of a join that satisfy pred, which may be nil, to visit.
-func (s *execution) join(n *plan.Join, pred expr.Expr, visit func(*chunk)) {
-	h := &hashJoin{execution: s, kind: n.Kind, visit: visit}
-	build, buildKeys, probe, probeKeys := n.Right, n.RightKeys, n.Left, n.LeftKeys
-	if h.left = n.Kind == plan.InnerJoin && s.size(n.Left) < s.size(n.Right); h.left {
-		build, buildKeys, probe, probeKeys = probe, probeKeys, build, buildKeys
+type joinSide struct {
+	node  plan.Node
+	types []value.Type
+	keys  []int
+	// tracked is set if the join needs to know which rows of this side have a match.
+	tracked bool
+}
+
+func (x *execution) join(n *plan.Join, only []restriction, out *stage) {
+	if n.Band != nil { // a hash join would compare all pairs of a key
+		x.partitioned(n, out)
+		return
 	}
-	rows, at := s.all(build), len(probe.Schema())
-	if h.left {
-		at = 0
+	left := joinSide{n.Left, plan.Types(n.Left.Schema()), n.LeftKeys, n.Kind != plan.InnerJoin}
+	right := joinSide{n.Right, plan.Types(n.Right.Schema()), n.RightKeys, n.Kind == plan.FullJoin}
+	h := &hashJoin{
+		execution: x, node: n, build: right, probe: left, out: out,
+		probers: make([]*prober, len(x.workers)),
 	}
-	// The single row of a scalar subquery is joined to every row, so conditions can treat its values
-	// as constants.
-	single := rows.Len == 1 && len(buildKeys) == 0 && !n.Kind.Half()
-	for _, cond := range []expr.Expr{pred, n.Residual} {
-		if cond == nil {
-			continue
-		}
-		if single {
-			cond = s.substitute(cond, at, rows.Row(0))
-		}
-		h.visit = s.bounded(s.filter(cond, h.visit))
+	probeOnly, buildOnly := splitRestrictions(n, len(left.types), only)
+	if h.buildsLeft = x.estimate.Rows(n.Left) < x.estimate.Rows(n.Right); h.buildsLeft {
+		h.build, h.probe, buildOnly, probeOnly = left, right, probeOnly, buildOnly
 	}
-	h.build(rows, buildKeys)
-	h.probeRows, h.buildRows = make([]int32, chunkRows), make([]int32, chunkRows)
-	s.each(probe, func(c *chunk) {
-		if single {
-			h.put(c, h.buildRows[:c.n]) // all indexes are 0
-			return
+	rows := x.materialize(h.build.node, buildOnly)
+	defer rows.close()
+	if rows.rows == 0 && !h.keepsUnmatched(&h.probe) {
+		return
+	}
+	if rows.rows == 1 && len(n.LeftKeys) == 0 && n.Kind == plan.InnerJoin {
+		h.joinSingleRow(rows.block(0), probeOnly)
+		return
+	}
+	filters := account{x: x}
+	defer filters.set(0)
+	for i := 0; i < len(n.LeftKeys) && !h.keepsUnmatched(&h.probe); i++ {
+		r, bytes := x.restrictionOf(rows, h.build.keys[i])
+		r.column = h.probe.keys[i]
+		probeOnly = append(probeOnly, r)
+		filters.set(filters.bytes + bytes)
+	}
+	h.run(rows, func(out *stage) { x.produce(h.probe.node, probeOnly, out) })
+}
+
+// splitRestrictions returns the restrictions that apply to each input of a join. One on a key
+// applies to the other side's key too.
+func splitRestrictions(n *plan.Join, width int, only []restriction) (left, right []restriction) {
+	if n.Kind == plan.FullJoin {
+		return nil, nil
+	}
+	across := func(from, to []int) func(int) (int, bool) {
+		return func(c int) (int, bool) {
+			if i := slices.Index(from, c); i >= 0 {
+				return to[i], true
+			}
+			return 0, false
 		}
-		switch of := h.keys.number(c, probeKeys); {
-		case n.Kind.Half():
-			h.semi(c, of)
-		case len(h.rows) == h.keys.count() && len(probeKeys) > 0:
-			h.unique(c, of)
-		default:
-			h.pairs(c, of)
+	}
+	left = remap(only, func(c int) (int, bool) { return c, c < width })
+	if n.Kind == plan.InnerJoin {
+		right = remap(only, func(c int) (int, bool) { return c - width, c >= width })
+	}
+	return slices.Concat(left, remap(right, across(n.RightKeys, n.LeftKeys))),
+		slices.Concat(right, remap(left, across(n.LeftKeys, n.RightKeys)))
+}
+
+// keepsUnmatched reports whether the join emits the rows of a side that have no match.
+func (h *hashJoin) keepsUnmatched(s *joinSide) bool {
+	return s.tracked && h.node.Kind != plan.SemiJoin
+}
+
+func tableBytes(s *spool) int64 { return s.bytes + joinRowBytes*s.rows }
+
+// run joins the build side with the rows that probe pushes.
+func (h *hashJoin) run(build *spool, probe func(out *stage)) {
+	if tableBytes(build) <= h.available(build.memory.bytes) {
+		t := h.newTable(build.concat(0, len(build.blocks)))
+		defer t.memory.set(0)
+		probe(h.stage(func(w *worker) consumer {
+			p := h.prober(w)
+			return func(c *chunk) { p.join(t, c) }
+		}))
+		h.prober(h.worker(0)).finish(t)
+		return
+	}
+	builds := h.partitionSpool(build, h.build.keys)
+	probes := h.partitionAll(h.probe.types, h.probe.keys, probe)
+	h.each(fanout, func(w *worker, i int) { h.joinPartition(w, builds.parts[i], probes.parts[i], 1) })
+	builds.close()
+	probes.close()
+}
+
+// joinPartition joins two spools on one worker, and empties them.
+func (h *hashJoin) joinPartition(w *worker, build, probe *spool, level int) {
+	defer build.release()
+	defer probe.release()
+	if build.rows == 0 && !h.keepsUnmatched(&h.probe) ||
+		probe.rows == 0 && !h.keepsUnmatched(&h.build) {
+		return
+	}
+	limit := h.available(build.memory.bytes) / int64(len(h.workers))
+	if tableBytes(build) <= limit || len(build.blocks) <= 1 || level >= maxLevel ||
+		len(h.build.keys) == 0 {
+		h.joinInPasses(h.prober(w), build, probe, limit)
+		return
+	}
+	rows := build.rows
+	builds, probes := h.partition(build, h.build.keys, level), h.partition(probe, h.probe.keys, level)
+	for i, part := range builds.parts {
+		next := level + 1
+		if part.rows > rows/2 { // one key is too frequent to be divided
+			next = maxLevel
+		}
+		h.joinPartition(w, part, probes.parts[i], next)
+	}
+	builds.close()
+	probes.close()
+}
+
+// joinInPasses loads at most limit bytes of the build side at a time, and reads the probe side once
+// for each such part (block nested loops).
+func (h *hashJoin) joinInPasses(p *prober, build, probe *spool, limit int64) {
+	var matched []bool // by probe row, across the passes
+	flags := account{x: h.execution}
+	defer flags.set(0)
+	if h.probe.tracked {
+		flags.set(probe.rows)
+		matched = make([]bool, probe.rows)
+	}
+	rowBytes := tableBytes(build)/max(build.rows, 1) + 1
+	for lo, last := 0, false; !last; {
+		hi := lo
+		for rows := 0; hi < len(build.blocks); hi++ {
+			if rows += build.blocks[hi].n; hi > lo && int64(rows) > limit/rowBytes {
+				break
+			}
+		}
+		t, rest := h.newTable(build.concat(lo, hi)), matched
+		lo, last = hi, hi == len(build.blocks)
+		for i := range probe.blocks {
+			h.check()
+			h.push(probe.block(i), func(c *chunk) {
+				var flags []bool
+				if rest != nil {
+					flags, rest = rest[:c.n], rest[c.n:]
+				}
+				if p.match(t, c, flags); last {
+					p.emitTracked(&h.probe, c, flags)
+				}
+			})
+		}
+		p.finish(t)
+		t.memory.set(0)
+	}
+}
+
+// joinSingleRow joins every probe row to the same row, such as that of a scalar subquery. The
+// condition treats its values as constants, so that it can use specialised tests and zone maps.
+func (h *hashJoin) joinSingleRow(row *batch.Batch, only []restriction) {
+	width := 0
+	for _, v := range row.Cols {
+		width += column{vec: v}.longest()
+	}
+	out := h.stage(func(w *worker) consumer {
+		p, some, step := h.prober(w), &selection{}, rowsWithin(width)
+		emit := func(c *chunk) { p.next(p.pair(c, row.Cols, zeros[:c.n])) }
+		return func(c *chunk) {
+			for sel := range slices.Chunk(identity[:c.n], step) {
+				some.visit(c, sel, emit)
+			}
 		}
 	})
+	if h.node.Residual == nil {
+		h.produce(h.probe.node, only, out)
+		return
+	}
+	h.filter(h.probe.node, h.substitute(row.Row(0)), join.JoinExpression, only, out)
 }
 
-// substitute replaces the columns from index at onwards with the values of row, and folds constant
-// calls. A call that fails is left unfolded, so that it fails only if a row reaches it.
-func (s *execution) substitute(e expr.Expr, at int, row []value.Datum) expr.Expr {
-	varies := func(e expr.Expr) bool {
-		_, constant := e.(expr.Const)
-		return !constant
+// substitute returns the residual condition over the probe side alone, for one row of the build
+// side. It folds constant calls. One that fails is left, so that it fails only if a row reaches it.
+func (h *hashJoin) substitute(row []value.Datum) expr.Expr {
+	var build, probe []expr.Expr
+	for i, t := range h.build.types {
+		build = append(build, expr.Const{D: row[i], T: t})
 	}
-	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
-		if c, ok := e.(expr.Column); ok && at <= c.Index && c.Index < at+len(row) {
-			return expr.Const{D: row[c.Index-at], T: c.T}
-		}
+	for i, t := range h.probe.types {
+		probe = append(probe, expr.Column{Index: i, T: t})
+	}
+	if h.buildsLeft {
+		build, probe = probe, build
+	}
+	varies := func(e expr.Expr) bool { return !isConst(e) }
+	cond := expr.Substitute(h.node.Residual, append(probe, build...))
+	return expr.Rewrite(cond, func(e expr.Expr) expr.Expr {
 		if c, ok := e.(*expr.Call); ok && !slices.ContainsFunc(c.Args, varies) {
-			if d, err := expr.EvalRow(c, nil, s.ctx.Env); err == nil {
+			if d, err := expr.EvalRow(c, nil, h.worker(0).ctx.Env); err == nil {
 				return expr.Const{D: d, T: c.T}
 			}
 		}
 		return e
 	})
-}
-
-func (h *hashJoin) build(b *batch.Batch, keys []int) {
-	h.keys = newDictionary(len(keys))
-	var of []int32
-	if b.Len > 0 {
-		all := &chunk{n: b.Len}
-		for _, v := range b.Cols {
-			all.cols = append(all.cols, fullColumn(v))
-		}
-		of = h.keys.number(all, keys)
-	}
-	h.keys.close()
-	h.starts, h.rows = make([]int32, h.keys.count()+1), make([]int32, b.Len)
-	for _, k := range of {
-		h.starts[k]++
-	}
-	for k := 1; k < len(h.starts); k++ {
-		h.starts[k] += h.starts[k-1]
-	}
-	for i, k := range slices.Backward(of) {
-		h.starts[k]--
-		h.rows[h.starts[k]] = int32(i)
-	}
-	h.nullRow = int32(b.Len)
-	for _, v := range b.Cols {
-		if h.kind == plan.LeftJoin {
-			more := value.NewVec(v.Type, b.Len+1)
-			more.AppendVec(v)
-			more.AppendNull()
-			v = more
-		}
-		h.cols = append(h.cols, column{vec: v, bytes: longest(v), fixed: true})
-	}
-	h.ctx.Held += h.keys.size() + 4*int64(len(h.starts)+2*len(h.rows))
-	h.ctx.CheckInterrupt()
-}
-
-func longest(v *value.Vec) int64 {
-	most := uint32(0)
-	for i := 1; i < len(v.Offs); i++ {
-		most = max(most, v.Offs[i]-v.Offs[i-1])
-	}
-	return int64(most)
-}
-
-// semi implements a semi or anti join: it passes on the rows of a chunk that have a match, or those
-// that have none.
-func (h *hashJoin) semi(c *chunk, of []int32) {
-	n, anti := 0, h.kind == plan.AntiJoin
-	for i, k := range of {
-		if h.probeRows[n] = int32(i); (k == absent || len(h.rows) == 0) == anti {
-			n++
-		}
-	}
-	h.some.visit(c, h.probeRows[:n], h.visit)
-}
-
-// unique is the fast path of pairs for unique build keys, where the number of a key is also the
-// index of its row.
-func (h *hashJoin) unique(c *chunk, of []int32) {
-	switch {
-	case !slices.Contains(of, absent):
-	case h.kind == plan.LeftJoin:
-		for i, k := range of {
-			if k == absent {
-				of[i] = h.nullRow
-			}
-		}
-	default:
-		n := 0
-		for i, k := range of {
-			if h.probeRows[n], of[n] = int32(i), k; k != absent {
-				n++
-			}
-		}
-		if n == 0 {
-			return
-		}
-		c, of = h.some.of(c, h.probeRows[:n]), of[:n]
-	}
-	h.put(c, of)
-}
-
-// pairs emits each row of a chunk with each of its matches.
-func (h *hashJoin) pairs(c *chunk, of []int32) {
-	n, unmatched := 0, []int32{h.nullRow}
-	for i, k := range of {
-		var matches []int32
-		if k != absent {
-			matches = h.rows[h.starts[k]:h.starts[k+1]]
-		}
-		if len(matches) == 0 && h.kind == plan.LeftJoin {
-			matches = unmatched
-		}
-		for _, m := range matches {
-			if h.probeRows[n], h.buildRows[n], n = int32(i), m, n+1; n == chunkRows {
-				h.flush(c, n)
-				n = 0
-			}
-		}
-	}
-	if n > 0 {
-		h.flush(c, n)
-	}
-}
-
-// flush emits the n buffered pairs.
-func (h *hashJoin) flush(c *chunk, n int) {
-	h.ctx.CheckInterrupt()
-	c = h.some.of(c, h.probeRows[:n])
-	for i := range c.cols {
-		if col := &c.cols[i]; col.bytes > 0 { // values may be repeated, so recompute the size
-			col.bytes = 0
-			for _, at := range col.at {
-				col.bytes += int64(col.vec.Offs[at+1] - col.vec.Offs[at])
-			}
-		}
-	}
-	h.put(c, h.buildRows[:n])
-}
-
-// put emits each row of a chunk together with the corresponding row of the build side.
-func (h *hashJoin) put(c *chunk, build []int32) {
-	cols := h.out.cols[:0]
-	if !h.left {
-		cols = append(cols, c.cols...)
-	}
-	for _, col := range h.cols {
-		col.at, col.bytes = build, col.bytes*int64(c.n)
-		cols = append(cols, col)
-	}
-	if h.left {
-		cols = append(cols, c.cols...)
-	}
-	h.out = chunk{c.n, cols}
-	h.visit(&h.out)
 }

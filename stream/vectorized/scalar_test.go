@@ -2,7 +2,6 @@ package vectorized_test
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
@@ -10,9 +9,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/engine"
-	"weir/stream/expr"
-	"weir/stream/fn"
-	"weir/stream/plan"
+	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 	"weir/stream/vectorized"
 )
@@ -43,37 +40,7 @@ func scalarQuery(t *rapid.T) string {
 		" WHERE " + where
 }
 
-func TestScalarSubqueriesEqualCircuit(t *testing.T) {
-	w, asked, answered := newWorld(t), 0, 0
-	rapid.Check(t, func(t *rapid.T) {
-		w.fill("x", shapes(300, 30, 2600).Draw(t, "x"))
-		w.fill("y", shapes(30, 5, 1, 0).Draw(t, "y"))
-		for range 6 {
-			if asked++; w.agree(t, scalarQuery(t)) {
-				answered++
-			}
-		}
-	})
-	if answered < asked/3 {
-		t.Errorf("sweeps answered %d of %d queries", answered, asked)
-	}
-}
-
-func TestUsualScalarSubqueriesAreVectorized(t *testing.T) {
-	w := newWorld(t)
-	w.fill("x", shape{Rows: 3000, Piece: 2500, Keys: 9, Step: 1, Nulls: true})
-	for _, where := range []string{
-		"n > (SELECT avg(n) FROM x)", "n = (SELECT max(n) FROM x)", "n > (SELECT n FROM x WHERE id = 7)",
-	} {
-		p, err := w.Bind("SELECT id FROM x WHERE " + where)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, swept, err := w.answer(p, engine.Env{}, true); err != nil || !swept {
-			t.Errorf("%s: %v, swept: %v", where, err, swept)
-		}
-	}
-}
+func TestScalarSubqueriesEqualCircuit(t *testing.T) { check(t, scalarQuery) }
 
 // TestIntegersComparedWithOtherNumbers checks that the fast path for a comparison of a cast integer
 // agrees with the general evaluator, including at the limits of the type and where several integers
@@ -84,13 +51,17 @@ func TestIntegersComparedWithOtherNumbers(t *testing.T) {
 		math.MinInt64, math.MinInt64 + 1, -3, -2, 0, 2, 3, 1 << 53, 1<<53 + 1, 1<<53 + 2,
 		math.MaxInt64 - 1, math.MaxInt64,
 	}
-	vec := value.NewVecInts(value.Of(value.Int8), ints, nil)
-	rows := &batch.Batch{Len: len(ints), Cols: []*value.Vec{vec}}
-	for number, quick := range map[string]bool{
-		"2.5": true, "-2.5": true, "2.00": true, "0.0": true, "9223372036854775806.5": true,
-		"-9223372036854775807.5": true, "9223372036854775807.0": false, "-1e30": false,
-		"2.5::float8": true, "'-0'::float8": true, "9007199254740992::float8": true,
-		"'NaN'::float8": false, "'-Infinity'::float8": false, "9223372036854775807::float8": false,
+	var rows [][]value.Datum
+	for _, n := range ints {
+		rows = append(rows, make([]value.Datum, len(w.Types("x"))))
+		rows[len(rows)-1][2] = value.NewInt8(n)
+	}
+	w.pieces[w.Cat.Lookup("x").ID] = []*batch.Batch{batch.FromRows(w.Types("x"), rows, nil)}
+	for _, number := range []string{
+		"2.5", "-2.5", "2.00", "0.0", "9223372036854775806.5", "-9223372036854775807.5",
+		"9223372036854775807.0", "-1e30", "2.5::float8", "'-0'::float8", "9007199254740992::float8",
+		"'NaN'::float8", "'-Infinity'::float8", "9223372036854775807::float8", "9223372036854775807",
+		"-9223372036854775808",
 	} {
 		for _, op := range operators {
 			for _, where := range []string{"n" + op + number, number + op + "n"} {
@@ -98,19 +69,13 @@ func TestIntegersComparedWithOtherNumbers(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				pred := p.(*plan.Filter).Pred
-				test := vectorized.Sweep{}.Filter(pred)
-				if (test != nil) != quick {
-					t.Errorf("%s is judged as integers: %v", where, test != nil)
+				want, err := w.Eng.Query(p, engine.Env{History: w})
+				if err != nil {
+					t.Fatal(err)
 				}
-				var want []int32
-				for i := range rows.Len {
-					if d, _ := expr.EvalRow(pred, rows.Row(i), fn.Env{}); d.Bool() {
-						want = append(want, int32(i))
-					}
-				}
-				if test != nil && !slices.Equal(test(rows), want) {
-					t.Errorf("%s: rows %v, want %v", where, test(rows), want)
+				got, err := w.answer(p, &vectorized.Executor{}, nil)
+				if err := machine.Agree(want, got, err); err != nil {
+					t.Errorf("%s: %v", where, err)
 				}
 			}
 		}

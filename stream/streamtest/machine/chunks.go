@@ -10,9 +10,9 @@ import (
 )
 
 // InPieces returns an Env in which queries use columnar scans, as they do in a node's sessions.
-// Each row is a chunk of its own, so that even small relations exercise chunked execution.
+// Each row is a chunk of its own, so that even small relations have zone maps and several workers.
 func InPieces(e *engine.Engine, env engine.Env) engine.Env {
-	env.Pieces, env.PartRows = pieces{e, env}, 1
+	env.Pieces = pieces{e, env}
 	return env
 }
 

@@ -15,7 +15,6 @@ import (
 	"weir/stream/sql"
 	"weir/stream/state"
 	"weir/stream/value"
-	"weir/stream/vectorized"
 )
 
 // Store keeps the stored relations of a machine.
@@ -215,8 +214,8 @@ func (m *Machine) Bind(query string) (plan.Node, error) {
 	return s.Plan, nil
 }
 
-// Query evaluates a plan once over what there is; streams need KeepHistory.
-func (m *Machine) Query(p plan.Node) (*engine.Rows, error) { return m.Eng.Query(p, m.env()) }
+// Query evaluates a plan once over what there is; streams need KeepHistory. See CrossCheck.
+func (m *Machine) Query(p plan.Node) (*engine.Rows, error) { return CrossCheck(m.Eng, p, m.env()) }
 
 // Executors returns the executors that Answer tries for a plan.
 func (m *Machine) Executors(p plan.Node) []engine.Executor { return m.Eng.Executors(p, m.env()) }
@@ -286,10 +285,7 @@ func (m *Machine) View(name string) []oracle.Row {
 }
 
 func (m *Machine) env() engine.Env {
-	return InPieces(m.Eng, engine.Env{
-		BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks,
-		Sweep: vectorized.Sweep{},
-	})
+	return engine.Env{BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks}
 }
 
 // Rows implements engine.History.
