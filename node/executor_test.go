@@ -103,7 +103,8 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		}
 	}
 	const lookup = "SELECT k FROM t WHERE id = 7"
-	if lines := explainLines(t, c, "ANALYZE "+lookup); !slices.Contains(lines, "Executor: vectorized") {
+	lines := explainLines(t, c, "ANALYZE "+lookup)
+	if !slices.Contains(lines, "Executor: vectorized") {
 		t.Errorf("EXPLAIN ANALYZE: %q", lines)
 	}
 	for _, q := range []struct{ before, text, want string }{

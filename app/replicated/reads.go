@@ -31,8 +31,8 @@ func (s *Snapshot) circuitEnv() engine.Env {
 	return env
 }
 
-// Answer evaluates a plan with the vectorized executor. watch is called as described for engine.Env.
-// The caller must close the answer.
+// Answer evaluates a plan with the vectorized executor. watch is called as described for
+// engine.Env. The caller must close the answer.
 func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
 	defer Recover(&err)
 	env := s.Env()

@@ -147,7 +147,8 @@ func (s *Snapshot) Env() engine.Env {
 // serialExecutor is the executor of snapshots that have been given none.
 var serialExecutor = &vectorized.Executor{}
 
-// UseExecutor makes the snapshot's queries run on x. It must be called before the snapshot is shared.
+// UseExecutor makes the snapshot's queries run on x. It must be called before the snapshot is
+// shared.
 func (s *Snapshot) UseExecutor(x engine.VectorizedExecutor) { s.executor = x }
 
 // Executor returns the executor of the snapshot's queries.

@@ -55,7 +55,8 @@ func (a *Answer) Len() int {
 	return len(a.order)
 }
 
-// Close deletes the temporary file of an answer that has spilled. Its rows cannot be read afterwards.
+// Close deletes the temporary file of an answer that has spilled. Its rows cannot be read
+// afterwards.
 func (a *Answer) Close() {
 	if a.result != nil {
 		a.result.Close()

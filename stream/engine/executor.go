@@ -47,8 +47,8 @@ func (e *Engine) Executors(p plan.Node, env Env) []Executor {
 }
 
 // Lookup reports whether a query is a point lookup in the current version of its relation, and
-// returns the argument for LookupStored or LookupStream. It is separate from Answer because a lookup
-// is too short to be worth an Env or a goroutine that can be cancelled.
+// returns the argument for LookupStored or LookupStream. It is separate from Answer because a
+// lookup is too short to be worth an Env or a goroutine that can be cancelled.
 func (e *Engine) Lookup(p plan.Node) (point.Query, bool) {
 	q, ok := point.Of(p)
 	if !ok {

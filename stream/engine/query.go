@@ -180,9 +180,11 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 	return in, nil
 }
 
-// readNeeded reads what a query needs of one relation, row by row. More than budget rows are an error.
+// readNeeded reads what a query needs of one relation, row by row. More than budget rows are an
+// error.
 func (e *Engine) readNeeded(
-	ctx *operator.Context, r *relation, paths []access.Path, spans []access.Span, env Env, budget int64,
+	ctx *operator.Context, r *relation, paths []access.Path, spans []access.Span, env Env,
+	budget int64,
 ) (*batch.Batch, error) {
 	if r.def.Stored() {
 		return e.readPaths(ctx, r, paths, env, budget)

@@ -10,8 +10,8 @@ import (
 	"weir/stream/plan"
 )
 
-// VectorizedExecutor evaluates ad hoc queries outside blocks. Package vectorized implements it; it is
-// an interface so that the browser verifier does not link that package.
+// VectorizedExecutor evaluates ad hoc queries outside blocks. Package vectorized implements it; it
+// is an interface so that the browser verifier does not link that package.
 type VectorizedExecutor interface {
 	// Run evaluates a job. It fails by panicking as operators do, such as with operator.Interrupted.
 	Run(job *Job) SortedRows

@@ -29,7 +29,8 @@ func (v *Vec) AppendAt(src *Vec, sel []int32) {
 	v.n += len(sel)
 }
 
-// extend lengthens s by n elements. It doubles the capacity, which append does only for short slices.
+// extend lengthens s by n elements. It doubles the capacity, which append does only for short
+// slices.
 func extend[T any](s []T, n int) []T {
 	if len(s)+n > cap(s) {
 		s = slices.Grow(s, max(n, len(s)))

@@ -113,7 +113,8 @@ type intExtreme struct {
 	set  bool
 }
 
-func (t *intExtremes) grow(n int)               { t.of = grown(t.of, n, intExtreme{best: math.MinInt64}) }
+func (t *intExtremes) grow(n int) { t.of = grown(t.of, n, intExtreme{best: math.MinInt64}) }
+
 func (t *intExtremes) size() int64              { return 16 * int64(cap(t.of)) }
 func (t *intExtremes) stateTypes() []value.Type { return []value.Type{t.t} }
 

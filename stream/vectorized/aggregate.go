@@ -51,7 +51,8 @@ func (x *execution) aggregate(n *plan.Aggregate, only []restriction, out *stage)
 		})
 		if at < 0 {
 			groups := x.newGrouping(in, append(slices.Clip(n.GroupBy), c.Arg), nil, nil)
-			at, distincts = len(distincts), append(distincts, &distinctArgument{c.Arg, c.Filter, nil, groups})
+			at = len(distincts)
+			distincts = append(distincts, &distinctArgument{arg: c.Arg, filter: c.Filter, groups: groups})
 		}
 		distincts[at].calls = append(distincts[at].calls, i)
 	}

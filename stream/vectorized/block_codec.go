@@ -53,8 +53,8 @@ func appendBlock(dst []byte, b *batch.Batch) []byte {
 	return binary.LittleEndian.AppendUint32(dst, crc32.Checksum(dst, castagnoli))
 }
 
-// appendWords encodes words by frame of reference: their minimum, and then each difference in as few
-// whole bytes as the largest needs. Padding lets the decoder read whole words.
+// appendWords encodes words by frame of reference: their minimum, and then each difference in as
+// few whole bytes as the largest needs. Padding lets the decoder read whole words.
 func appendWords(dst []byte, words []int64) []byte {
 	least := slices.Min(words)
 	width := (bits.Len64(uint64(slices.Max(words)-least)) + 7) / 8

@@ -179,7 +179,9 @@ func (x *execution) partitioned(n plan.Node, out *stage) {
 		parts[i] = x.partitionSpool(s, keys[i])
 		defer parts[i].close()
 	}
-	x.each(fanout, func(w *worker, i int) { x.runPartition(w, f, keys, partitionOfEach(parts, i), 1, out) })
+	x.each(fanout, func(w *worker, i int) {
+		x.runPartition(w, f, keys, partitionOfEach(parts, i), 1, out)
+	})
 }
 
 // partitionOfEach returns partition i of each input.
@@ -265,7 +267,8 @@ func (x *execution) emitOnClose(n *plan.EmitOnClose, only []restriction, out *st
 	}
 	x.produce(n.Input, only, x.stage(func(w *worker) consumer {
 		closed := access.Interval{From: math.MinInt64, To: mark - 1}
-		p, some, next := &predicate{test: intervalTest(n.WindowEnd, closed, false)}, &selection{}, out.on(w)
+		p := &predicate{test: intervalTest(n.WindowEnd, closed, false)}
+		some, next := &selection{}, out.on(w)
 		return func(c *chunk) { some.visit(c, p.rows(c), next) }
 	}))
 }

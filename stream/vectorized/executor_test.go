@@ -274,12 +274,12 @@ func TestQueriesSpillToStayWithinTheirMemory(t *testing.T) {
 		return nil
 	}
 	for text, want := range map[string]int{
-		"SELECT id, s, count(*) FROM x GROUP BY 1, 2":                                    100_000,
-		"SELECT count(DISTINCT id * 999) FROM x":                                         1,
-		"SELECT x.s, y.s FROM x JOIN x y ON x.id = y.id + 1":                             99_999,
-		"SELECT x.s, y.s FROM x FULL JOIN x y ON x.id = y.id + 1":                        100_001,
-		"SELECT * FROM x ORDER BY s":                                                     100_000,
-		"SELECT max(r) FROM (SELECT rank() OVER (PARTITION BY k ORDER BY s) r FROM x) s": 1,
+		"SELECT id, s, count(*) FROM x GROUP BY 1, 2":             100_000,
+		"SELECT count(DISTINCT id * 999) FROM x":                  1,
+		"SELECT x.s, y.s FROM x JOIN x y ON x.id = y.id + 1":      99_999,
+		"SELECT x.s, y.s FROM x FULL JOIN x y ON x.id = y.id + 1": 100_001,
+		"SELECT * FROM x ORDER BY s":                              100_000,
+		"SELECT rank() OVER (PARTITION BY k ORDER BY s) FROM x":   100_000,
 	} {
 		p, err := w.Bind(text)
 		if err != nil {
@@ -306,8 +306,8 @@ func TestQueriesSpillToStayWithinTheirMemory(t *testing.T) {
 	}
 }
 
-// TestLongChainOfOuterJoinsTakesLinearTime would not end if each join built the rest of its pipeline
-// once for matched and once for unmatched rows.
+// TestLongChainOfOuterJoinsTakesLinearTime would not end if each join built the rest of its
+// pipeline once for matched and once for unmatched rows.
 func TestLongChainOfOuterJoinsTakesLinearTime(t *testing.T) {
 	w := newWorld(t)
 	w.fill("x", shape{Rows: 50, Piece: 50, Keys: 9, Step: 1})

@@ -8,9 +8,9 @@ import (
 	"weir/stream/value"
 )
 
-// grouping is a hash aggregation. Each worker aggregates into a table of its own, and the tables are
-// merged at the end. A table that outgrows its memory is written to partitions as rows of keys and
-// partial states, and each partition is then merged separately.
+// grouping is a hash aggregation. Each worker aggregates into a table of its own, and the tables
+// are merged at the end. A table that outgrows its memory is written to partitions as rows of keys
+// and partial states, and each partition is then merged separately.
 type grouping struct {
 	*execution
 	in        []value.Type

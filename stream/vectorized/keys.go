@@ -107,7 +107,8 @@ func mix(x uint64) uint64 {
 	return h ^ h>>32
 }
 
-// compare appends to k.unequal the rows whose column j differs from the stored key that k.ids names.
+// compare appends to k.unequal the rows whose column j differs from the stored key that k.ids
+// names.
 func (k *keyBuffer) compare(j int, stored *value.Vec) {
 	v, ids := k.cols[j].vec, k.ids
 	switch rows := k.cols[j].rows(k.n)[:len(ids)]; {

@@ -34,9 +34,9 @@ func (x *execution) limit() int64 {
 	return min(x.QueryBytes, x.TotalBytes-(x.held.Load()-x.memory.Load()))
 }
 
-// available returns the size up to which a structure that holds own bytes may grow before it spills.
-// Operators aim at half of the limit, which leaves room for copies while a structure grows. Beyond
-// that each gets an eighth of the remainder, so that even a long pipeline makes progress.
+// available returns the size up to which a structure that holds own bytes may grow before it
+// spills. Operators aim at half of the limit, which leaves room for copies while a structure grows.
+// Beyond that each gets an eighth of the remainder, so that even a long pipeline makes progress.
 func (x *execution) available(own int64) int64 {
 	if !x.spills() {
 		return math.MaxInt64

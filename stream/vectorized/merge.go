@@ -70,7 +70,9 @@ func (m *merger) streak() int {
 	if len(m.cursors) > 2 && m.before(m.cursors[2], next) {
 		next = m.cursors[2]
 	}
-	after := func(i int) bool { return m.compare(top.rows.Cols, top.at+i, next.rows.Cols, next.at) > 0 }
+	after := func(i int) bool {
+		return m.compare(top.rows.Cols, top.at+i, next.rows.Cols, next.at) > 0
+	}
 	lo, hi := 1, 1
 	for hi < left && !after(hi) {
 		lo, hi = hi+1, 2*hi

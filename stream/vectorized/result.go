@@ -21,7 +21,9 @@ type result struct {
 }
 
 func newResult(s *spool) *result {
-	r := &result{store: s.store, types: s.types, blocks: s.blocks, memory: s.memory.bytes, bytes: s.bytes}
+	r := &result{
+		store: s.store, types: s.types, blocks: s.blocks, memory: s.memory.bytes, bytes: s.bytes,
+	}
 	for _, b := range s.blocks {
 		r.ends = append(r.ends, r.Len()+b.n)
 	}

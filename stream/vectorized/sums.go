@@ -9,8 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-// sums computes sum and avg of integers and numerics. Nearly all values have one scale and fit in 64
-// bits. The others are summed separately for each scale.
+// sums computes sum and avg of integers and numerics. Nearly all values have one scale and fit in
+// 64 bits. The others are summed separately for each scale.
 type sums struct {
 	call   plan.AggCall
 	of     []sum
