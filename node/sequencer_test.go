@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -23,7 +24,10 @@ import (
 	"weir/node/answers"
 	"weir/node/pgwire"
 	"weir/node/submit"
+	"weir/stream/streamtest/machine"
 )
+
+var queryBytes = flag.Int64("sqldiff.memory", 1, "the bytes above which a query spills; 0: never")
 
 // sequencer replaces consensus in tests. It executes each transaction immediately, in a separate
 // block.
@@ -86,7 +90,7 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	count := newNodeMetrics()
 	a, err := app.New(app.Config{
 		Domain: domain, Store: store.NewMemory(), OnCommit: count.committed(hub), Wants: hub.Waits,
-		Versions: 1,
+		Versions: 1, Executor: machine.Spilling(*queryBytes, &machine.TempFiles{}),
 	})
 	must(err)
 	_, err = a.InitChain(ctx, &abci.RequestInitChain{

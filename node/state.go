@@ -12,6 +12,7 @@ import (
 	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/writepath"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -114,10 +115,17 @@ func (s *state) ValidateRows(r session.Rows) (row int, err error) {
 
 // Query implements session.State.
 func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+	return s.Stream(p, watch, nil)
+}
+
+// Stream implements session.Streamer.
+func (s *state) Stream(p plan.Node, watch func(held int64) error, emit func(*batch.Batch) error) (
+	*engine.Answer, error,
+) {
 	if err := s.Readable(p); err != nil {
 		return nil, notKept(err)
 	}
-	return s.Snapshot.Answer(p, watch)
+	return s.Snapshot.Stream(p, watch, emit)
 }
 
 // Find implements session.Finder.

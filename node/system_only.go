@@ -3,6 +3,7 @@ package node
 import (
 	"weir/node/answers"
 	"weir/node/session"
+	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -17,10 +18,17 @@ func restrictToSystem(s session.State) session.State { return &systemOnly{s.(*st
 
 // Query implements session.State.
 func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+	return s.Stream(p, watch, nil)
+}
+
+// Stream implements session.Streamer.
+func (s *systemOnly) Stream(
+	p plan.Node, watch func(held int64) error, emit func(*batch.Batch) error,
+) (*engine.Answer, error) {
 	if err := answers.RefuseRelations(p); err != nil {
 		return nil, err
 	}
-	return s.state.Query(p, watch)
+	return s.state.Stream(p, watch, emit)
 }
 
 // Find implements session.Finder. It declines the point lookup, so that Query can refuse to read

@@ -45,6 +45,9 @@ var _ session.LoadImporter = (*txnState)(nil)
 // would miss the transaction's own writes.
 func (t *txnState) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 
+// Stream hides the method of the underlying snapshot, which would miss them too.
+func (t *txnState) Stream() {}
+
 // StillValid implements session.LocalTxn.
 func (t *txnState) StillValid(now session.State) bool {
 	s, ok := now.(*state)

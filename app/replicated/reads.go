@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -33,10 +34,17 @@ func (s *Snapshot) circuitEnv() engine.Env {
 
 // Answer evaluates a plan with the vectorized executor. watch is called as described for
 // engine.Env. The caller must close the answer.
-func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
+func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+	return s.Stream(p, watch, nil)
+}
+
+// Stream is like Answer, but may pass the leading rows to emit, as described for engine.Env.
+func (s *Snapshot) Stream(
+	p plan.Node, watch func(held int64) error, emit func(*batch.Batch) error,
+) (a *engine.Answer, err error) {
 	defer Recover(&err)
 	env := s.Env()
-	env.Watch = watch
+	env.Watch, env.Emit = watch, emit
 	a, err = s.queries.Answer(p, env)
 	return a, faultOf(a, err)
 }

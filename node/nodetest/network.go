@@ -11,6 +11,7 @@ import (
 	"weir/app/auth"
 	"weir/client/verify/comet"
 	"weir/consensus"
+	"weir/node/config"
 )
 
 // Network is a single-validator network in which the role weir has all privileges.
@@ -21,6 +22,7 @@ type Network struct {
 	Gateway ed25519.PrivateKey // signs for sessions
 
 	StateMiB int // memory limit for operator state; 0 derives it from the machine
+	queries  config.Queries
 }
 
 // Start runs a network until the test ends. Each function in found modifies its genesis state.
@@ -36,6 +38,15 @@ func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Netwo
 	t.Helper()
 	n := prepare(t, found...)
 	n.StateMiB = stateMiB
+	n.run(t)
+	return n
+}
+
+// StartWithQueries is like Start, but with the given limits for queries.
+func StartWithQueries(t testing.TB, limits config.Queries) *Network {
+	t.Helper()
+	n := prepare(t)
+	n.queries = limits
 	n.run(t)
 	return n
 }

@@ -83,7 +83,7 @@ func (n *Network) serve(ctx context.Context) error {
 	ledger.StateMiB = n.StateMiB
 	return node.Run(ctx, node.Options{
 		Home: n.Home, Name: "node0", Gateway: n.Gateway, PG: n.PG, HTTP: n.HTTP,
-		Ledger: ledger,
+		Ledger: ledger, Queries: n.queries,
 	})
 }
 

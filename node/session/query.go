@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/stream/batch"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -112,23 +113,59 @@ func (s *session) runQuery(
 
 // selectRows runs a query and sends its rows to the client.
 func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter) (string, error) {
-	a, err := s.runQuery(ctx, q, out)
-	if err != nil {
+	if err := q.State.MayRead(s.role, q.Plan); err != nil {
 		return "", err
 	}
+	to := &rowSender{q: q, out: out}
+	a, err := s.Queries.Stream(ctx, q.State, q.Plan, to.send)
+	if to.err != nil {
+		return "", to.err
+	} else if err != nil {
+		return "", evaluationError(err)
+	}
 	defer a.Free()
+	if err := to.begin(); err != nil {
+		return "", err
+	}
 	for lo := 0; lo < a.Len(); lo += resultBatchRows {
 		if ctx.Err() != nil {
 			return "", context.Cause(ctx)
 		}
-		if lo > 0 { // rows may have been erased while a slow client was reading
-			if err := CheckErased(q.State, q.Plan); err != nil {
-				return "", err
-			}
-		}
-		if err := out.Batch(a.Batch(lo, min(lo+resultBatchRows, a.Len()))); err != nil {
+		if err := to.send(a.Batch(lo, min(lo+resultBatchRows, a.Len()))); err != nil {
 			return "", err
 		}
 	}
-	return fmt.Sprintf("SELECT %d", a.Len()), nil
+	return fmt.Sprintf("SELECT %d", to.rows), nil
+}
+
+// rowSender sends the result of a query to a client.
+type rowSender struct {
+	q     *Query
+	out   pgwire.RowWriter
+	begun bool
+	rows  int
+	err   error // of the last send
+}
+
+// begin sends the notices about missing rows, once.
+func (r *rowSender) begin() error {
+	if r.begun {
+		return nil
+	}
+	r.begun = true
+	missing, err := r.q.State.Notices(r.q.Plan)
+	if err != nil {
+		return err
+	}
+	return sendNotices(missing, r.out)
+}
+
+func (r *rowSender) send(b *batch.Batch) error {
+	if r.err = r.begin(); r.err == nil && r.rows > 0 {
+		r.err = CheckErased(r.q.State, r.q.Plan) // rows may be erased while a slow client reads
+	}
+	if r.err == nil {
+		r.rows, r.err = r.rows+b.Len, r.out.Batch(b)
+	}
+	return r.err
 }

@@ -119,11 +119,8 @@ func (l *queryMemory) hold(ctx context.Context, a *engine.Answer, err error) (*H
 func (q *QueryRunner) Answer(
 	ctx context.Context, state queryState, p plan.Node,
 ) (*HeldAnswer, error) {
-	if f, ok := state.(Finder); ok {
-		a, err := recoverQuery(func() (*engine.Answer, error) { return f.Find(p) })
-		if a != nil || err != nil {
-			return (&queryMemory{runner: q}).hold(ctx, a, err)
-		}
+	if h, err := q.find(ctx, state, p); h != nil || err != nil {
+		return h, err
 	}
 	ended := make(chan struct{})
 	h, err := q.Run(ctx, func(watch func(held int64) error) (*engine.Answer, error) {
@@ -136,15 +133,44 @@ func (q *QueryRunner) Answer(
 	return h, err
 }
 
+// find answers a point lookup. It returns nil for other plans.
+func (q *QueryRunner) find(
+	ctx context.Context, state queryState, p plan.Node,
+) (*HeldAnswer, error) {
+	f, ok := state.(Finder)
+	if !ok {
+		return nil, nil
+	}
+	a, err := recoverQuery(func() (*engine.Answer, error) { return f.Find(p) })
+	if a == nil && err == nil {
+		return nil, nil
+	}
+	return (&queryMemory{runner: q}).hold(ctx, a, err)
+}
+
 // Run calls query in a separate goroutine, under the memory limits.
 func (q *QueryRunner) Run(ctx context.Context,
 	query func(watch func(held int64) error) (*engine.Answer, error),
 ) (*HeldAnswer, error) {
-	type result struct {
-		held *HeldAnswer
-		err  error
+	done := q.start(ctx, query)
+	select {
+	case r := <-done:
+		return r.held, r.err
+	case <-ctx.Done():
+		abandon(done)
+		return nil, context.Cause(ctx)
 	}
-	done := make(chan result, 1)
+}
+
+type queryOutcome struct {
+	held *HeldAnswer
+	err  error
+}
+
+func (q *QueryRunner) start(ctx context.Context,
+	query func(watch func(held int64) error) (*engine.Answer, error),
+) <-chan queryOutcome {
+	done := make(chan queryOutcome, 1)
 	q.running.Go(func() {
 		growStack(0)
 		l := &queryMemory{runner: q}
@@ -152,19 +178,18 @@ func (q *QueryRunner) Run(ctx context.Context,
 			return query(func(held int64) error { return l.watch(ctx, held) })
 		})
 		held, err := l.hold(ctx, a, err)
-		done <- result{held, err}
+		done <- queryOutcome{held, err}
 	})
-	select {
-	case r := <-done:
-		return r.held, r.err
-	case <-ctx.Done():
-		go func() { // the query stops soon; free its result then
-			if r := <-done; r.held != nil {
-				r.held.Free()
-			}
-		}()
-		return nil, context.Cause(ctx)
-	}
+	return done
+}
+
+// abandon frees the result of a cancelled query once it has stopped.
+func abandon(done <-chan queryOutcome) {
+	go func() {
+		if r := <-done; r.held != nil {
+			r.held.Free()
+		}
+	}()
 }
 
 // growStack grows a new goroutine's stack to the size that a short query needs, while there is

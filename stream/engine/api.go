@@ -164,6 +164,9 @@ type Env struct {
 	Vectorized VectorizedExecutor
 	// Pieces, if set, are where Vectorized reads columns. Otherwise it reads rows into memory.
 	Pieces Pieces
+	// Emit, if set, may be given the visible columns of the leading rows while Vectorized runs. The
+	// answer then has only the remaining rows.
+	Emit func(*batch.Batch) error
 	// PointLookups tells Executors that the caller tries Engine.Lookup before Engine.Answer.
 	PointLookups bool
 	// MaxRows bounds the rows read, the rows that leave any operator, and the answer; 0: no

@@ -7,6 +7,7 @@ import (
 
 	"weir/stream/access"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -32,6 +33,8 @@ type Source interface {
 	// Lookup returns the rows of a scan whose column is among some values. It returns nil if no key or
 	// index begins with that column, or if more than maxRows rows match.
 	Lookup(n *plan.Scan, column int, values *value.Vec, maxRows int) *batch.Batch
+	// InKeyOrder reports whether Scan returns the rows in ascending order of their unique key.
+	InKeyOrder(n *plan.Scan) bool
 	// Marks returns the watermarks of a relation's row space.
 	Marks(relation uint32) []int64
 }
@@ -111,7 +114,7 @@ func (s *source) list(r *relation) (chunks []zonemap.Chunk, _ error) {
 		return chunks, err
 	}
 	paths, _ := pathsOf(s.paths, id)
-	if slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() }) {
+	if slices.ContainsFunc(paths, byRows) {
 		rows, err := s.readPaths(s.ctx, r, s.paths, *s.env, maxIndexRows)
 		if err == nil {
 			return s.inMemory(rows), nil
@@ -124,6 +127,16 @@ func (s *source) list(r *relation) (chunks []zonemap.Chunk, _ error) {
 		pieces.Stored(id, p.Lo, p.Hi, add)
 	}
 	return chunks, nil
+}
+
+// byRows reports whether a path is read row by row, rather than in chunks.
+func byRows(p access.Path) bool { return p.Index != nil || p.First() }
+
+// InKeyOrder implements Source. It excludes views, whose long keys are stored as hashes.
+func (s *source) InKeyOrder(n *plan.Scan) bool {
+	paths, _ := pathsOf(s.paths, n.Relation)
+	return s.env.Pieces != nil && s.rels[n.Relation].def.Kind == catalog.Table &&
+		!slices.ContainsFunc(paths, byRows)
 }
 
 // inMemory divides rows into chunks, and counts them towards the query's memory.

@@ -27,6 +27,9 @@ type Job struct {
 	Context func(watch func(held int64) error) *operator.Context
 	// Watch is as in Env. Calls must not overlap.
 	Watch func(held int64) error
+	// Emit, if set, may be given the leading rows of the result, which Run then omits. It may keep
+	// its batch.
+	Emit func(*batch.Batch) error
 	// If Clock is set, Run sets Profile to the rows and nanoseconds of each node.
 	Clock   func() int64
 	Profile *Drawing
@@ -75,6 +78,9 @@ func (e *Engine) runVectorized(p plan.Node, env *Env) (*Answer, error) {
 		}))
 	}
 	a := answerWith(p.Schema())
+	if env.Emit != nil {
+		job.Emit = func(b *batch.Batch) error { return env.Emit(b.Project(a.Visible)) }
+	}
 	a.result, a.Executor = env.Vectorized.Run(job), Vectorized
 	if env.profile != nil {
 		*env.profile = *job.Profile

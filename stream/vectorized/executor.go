@@ -79,7 +79,11 @@ func (e *Executor) Run(job *engine.Job) engine.SortedRows {
 	if job.Clock != nil {
 		x.profile = newProfile(x, order.Input)
 	}
-	result = newResult(x.sort(order))
+	if x.streams(order) {
+		result = newResult(x.stream(order.Input))
+	} else {
+		result = newResult(x.sort(order))
+	}
 	x.profile.report(job)
 	return result
 }

@@ -148,7 +148,8 @@ func query(t *rapid.T) string {
 		" WHERE $k NOT IN (SELECT k FROM z)", " WHERE $s <> 'ab0' AND $id > $n")
 	keys := []string{
 		"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)", "to_jsonb($d)", "ARRAY[$d]",
-		"$k * interval '1 day'", "$d::numeric(9, 2)",
+		"$k * interval '1 day'", "$d::numeric(9, 2)", "$d * (1 - $d) + 0.005",
+		"$d * 3037000499 * $d * 3037000499 - 1e-19",
 	}
 	list := some(1, keys...)
 	if rapid.Bool().Draw(t, "grouped") {

@@ -18,20 +18,30 @@ type evaluator struct {
 	bufs  []*value.Vec
 	in    batch.Batch
 	rows  []int32
+
+	fixed *fixedPoint // nil if the expression is not arithmetic on numerics
+	decs  []value.Decimal
 }
 
 func newEvaluator(w *worker, e expr.Expr, name string) *evaluator {
 	prog, err := expr.Compile(e)
 	must(err)
 	reads := expr.Columns(e)
-	return &evaluator{
+	eval := &evaluator{
 		ctx: w.ctx, prog: prog, name: name, reads: reads, bufs: make([]*value.Vec, len(reads)),
 	}
+	if _, call := e.(*expr.Call); call {
+		eval.fixed = fixedPointOf(e)
+	}
+	return eval
 }
 
 // at returns the value for each row in sel, which is ascending. The result is valid until the next
 // call.
 func (e *evaluator) at(c *chunk, sel []int32) *value.Vec {
+	if e.fixed != nil && e.fixed.eval(c, sel) {
+		return e.fixed.numerics(e.prog.Type(), &e.decs)
+	}
 	e.in.Len, e.in.Cols = len(sel), operator.Resize(e.in.Cols, len(c.cols))
 	for k, i := range e.reads {
 		e.in.Cols[i] = c.cols[i].narrow(c.n, sel, &e.rows).flat(&e.bufs[k])

@@ -60,14 +60,18 @@ func likeFunctions() []*fn.Form {
 	}
 }
 
-// plainLike returns a fast test, and the literal to pass to it, for a pattern that is a literal
-// with an optional % at each end. It returns nil for any other pattern.
+// plainLike returns a fast test, and the literal to pass to it, for a pattern that has only
+// literals and %. It returns nil for any other pattern.
 func plainLike(pattern []byte) (test func(text, part []byte) bool, part []byte) {
+	if len(pattern) > MaxPattern || bytes.ContainsAny(pattern, `_\`) {
+		return nil, nil
+	}
 	part, anyStart := bytes.CutPrefix(pattern, []byte("%"))
 	part, anyEnd := bytes.CutSuffix(part, []byte("%"))
 	switch {
-	case len(pattern) > MaxPattern || bytes.ContainsAny(part, `%_\`):
-		return nil, nil
+	case bytes.Contains(part, []byte("%")):
+		parts := bytes.Split(pattern, []byte("%"))
+		return func(text, _ []byte) bool { return containsInOrder(text, parts) }, nil
 	case anyStart && anyEnd:
 		return bytes.Contains, part
 	case anyStart:
@@ -76,6 +80,17 @@ func plainLike(pattern []byte) (test func(text, part []byte) bool, part []byte) 
 		return bytes.HasPrefix, part
 	}
 	return bytes.Equal, part
+}
+
+// containsInOrder reports whether a text begins with the first part, ends with the last, and has
+// the others in between, without overlaps.
+func containsInOrder(text []byte, parts [][]byte) bool {
+	last := len(parts) - 1
+	text, ok := bytes.CutPrefix(text, parts[0])
+	for i := 1; ok && i < last; i++ {
+		_, text, ok = bytes.Cut(text, parts[i])
+	}
+	return ok && bytes.HasSuffix(text, parts[last])
 }
 
 func likePlain(name string, fold, not bool) *fn.Form {
