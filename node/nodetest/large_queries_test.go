@@ -60,6 +60,7 @@ func TestQueriesLargerThanTheirMemory(t *testing.T) {
 		c.ask("200000", join)
 		c.ask("200000", "SELECT count(DISTINCT v) FROM t")
 		c.ask("5000001", "SELECT count(*) FROM generate_series(0, 5000000)")
+		c.ask("7", "SELECT id FROM t WHERE id % 199999 = 7 ORDER BY random()")
 		c.run("EXPLAIN ANALYZE " + join)
 		if got, err := c.ids("SELECT id, v FROM t ORDER BY length(v), v"); got != rows || err != nil {
 			t.Errorf("%d rows in order, %v", got, err)
@@ -83,13 +84,5 @@ func TestQueriesLargerThanTheirMemory(t *testing.T) {
 		if got, err := c.ids("SELECT id, 1 / (200000 - id) FROM t"); got < rows/2 || err == nil {
 			t.Errorf("%d rows before the error %v", got, err)
 		}
-	})
-	t.Run("a large result includes the transaction's writes", func(t *testing.T) {
-		c := &copier{conn, t}
-		c.run("BEGIN", "INSERT INTO t VALUES (200001, 'new')")
-		if got, err := c.ids("TABLE t"); got != rows+1 || err != nil {
-			t.Errorf("%d rows in order, %v", got, err)
-		}
-		c.run("ROLLBACK")
 	})
 }

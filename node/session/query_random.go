@@ -3,10 +3,13 @@ package session
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 
 	"weir/node/pgwire"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/volatile"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -33,6 +36,42 @@ func (n *Sessions) AnswerVolatile(ctx context.Context, q *Query) (
 	}
 	missing, err := q.State.Notices(q.Plan)
 	return rows, missing, err
+}
+
+// onlyRandom reports whether a plan calls no volatile functions but those that randomOnly supports.
+func onlyRandom(p plan.Node) bool {
+	only := true
+	plan.Walk(p, func(n plan.Node) {
+		for _, e := range n.Scalars() {
+			for _, f := range []fn.Func{
+				volatile.Next, volatile.Last, volatile.Set, volatile.LastValue, volatile.Called,
+				volatile.Ask,
+			} {
+				only = only && !expr.Calls(e, f)
+			}
+		}
+	})
+	return only
+}
+
+// selectRandom is selectRows for such a plan. Unlike a transaction, it has no limit on rows.
+func (s *session) selectRandom(
+	ctx context.Context, q *Query, out pgwire.RowWriter,
+) (string, error) {
+	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+		return "", err
+	}
+	rows, missing, err := s.AnswerVolatile(ctx, q)
+	if err == nil {
+		err = sendNotices(missing, out)
+	}
+	for i := 0; err == nil && i < len(rows.Rows); i++ {
+		err = out.Row(rows.Rows[i][:len(rows.Visible)])
+	}
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("SELECT %d", len(rows.Rows)), nil
 }
 
 // randomOnly is an fn.VolatileSource without sequences.
