@@ -154,3 +154,6 @@ func UnitName(u Unit, cat *catalog.Catalog) string { return replicated.UnitName(
 func RowText(u Unit, entry []byte, cat *catalog.Catalog) (string, bool) {
 	return replicated.RowText(u, entry, cat)
 }
+
+// ColumnFiles keeps the column files in line with the newest state.
+type ColumnFiles = replicated.ColumnFiles

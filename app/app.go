@@ -10,6 +10,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app/auth"
+	"weir/app/columns"
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/pool"
@@ -63,6 +64,8 @@ type Config struct {
 	Windows map[string]uint64
 	// CacheBytes is how much memory stored pages may take; 0: the ledger's default.
 	CacheBytes int
+	// Columns configures the cache and the files of columns that queries scan.
+	Columns columns.Options
 	// StateBytes is how much memory the states of views may take before parts of them are left to the
 	// store; 0: no limit; below 0: after every block all leaves that can.
 	StateBytes int
@@ -85,7 +88,7 @@ type App struct {
 	seen   atomic.Pointer[tx.Verifier] // remembers what it has verified
 	pool   atomic.Pointer[pool.Pool]   // nil before the first block
 
-	columns  *replicated.Cache // of the queries over published snapshots
+	columns  *columns.Cache // of the queries over published snapshots
 	erasures replicated.ErasureLog
 	planned  planningCache // what admission knows of waiting transactions
 
@@ -127,7 +130,10 @@ func New(cfg Config) (a *App, err error) {
 	if cfg.Executing == nil {
 		cfg.Executing = func([]byte) {}
 	}
-	a = &App{cfg: cfg, columns: replicated.NewCache(replicated.CacheBytes)}
+	a = &App{cfg: cfg}
+	if a.columns, err = columns.Open(cfg.Columns); err != nil {
+		return a, err
+	}
 	a.erasures.Clock = cfg.Now
 	if err := a.open(); err != nil {
 		return a, err

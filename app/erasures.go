@@ -47,6 +47,7 @@ func (a *App) loadDroppedErasures() error {
 			return fmt.Errorf("%w: an erasure of dropped stream %d", ledger.ErrCorrupt, id)
 		}
 		a.erasures.Add(id, []replicated.Erased{e})
+		a.columns.Erased(id, uint64(e.Height))
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
 	}
 	s = x.Snapshot(v)
 	s.UseExecutor(a.cfg.Executor)
+	s.UseCache(a.columns)
 	s.Observe(&a.erasures)
 	a.pasts.add(s)
 	return s, nil

@@ -45,6 +45,7 @@ type Options struct {
 	Peers   config.Peers       // who may connect beside the members
 	Limits  config.PG          // of the PostgreSQL wire
 	Queries config.Queries     // memory of queries; the zero value is the default
+	Columns config.Columns     // limits of the column cache and files; the zero value is the default
 	Ledger  config.Ledger      // what is kept of the past
 	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
@@ -218,7 +219,7 @@ func (o *Options) application(ctx context.Context) app.Config {
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,
-		StateBytes: config.StateBytes(o.Ledger, config.Available()),
+		StateBytes: config.StateBytes(o.Ledger, config.Available()), Columns: o.columnOptions(),
 	}
 }
 
@@ -282,6 +283,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 		})
 	}
 	running.Go(func() { n.sub.Run(ctx) })
+	running.Go(func() { n.maintainColumnFiles(ctx) })
 	if n.opts.feeds != nil {
 		n.opts.feeds(n.changes(), n.sessions.Node)
 	}

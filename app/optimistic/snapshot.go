@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/ledger"
 	"weir/ledger/eventlog"
+	"weir/stream/engine"
 )
 
 // trackedSnapshot is the base of a transaction's write set. It records which units are read.
@@ -59,4 +60,12 @@ func (s *trackedSnapshot) unchangedIn(now *replicated.Snapshot) bool {
 func (t *Txn) StillValid(now *replicated.Snapshot) bool {
 	s, ok := t.on.Base.(*trackedSnapshot)
 	return ok && s.unchangedIn(now)
+}
+
+// pieces returns the chunks that the transaction's queries scan, or nil on a light node.
+func (t *Txn) pieces() engine.Pieces {
+	if s, ok := t.on.Base.(*trackedSnapshot); ok {
+		return t.s.Pieces(s.Snapshot)
+	}
+	return nil
 }

@@ -221,6 +221,7 @@ func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answe
 	}
 	env := t.s.QueryEnv(p)
 	env.MaxRows, env.Watch, env.Vectorized = replicated.QueryRows, watch, t.on.Executor
+	env.Pieces = t.pieces()
 	a, err = t.s.Engine().Answer(p, env)
 	if err == nil && a.Fault != nil {
 		return nil, a.Fault

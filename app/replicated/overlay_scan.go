@@ -2,6 +2,8 @@ package replicated
 
 import (
 	"github.com/google/btree"
+
+	"weir/stream/state"
 )
 
 // A scan merges the base with the written keys. Deleted keys yield no row and are therefore not
@@ -169,3 +171,17 @@ func (c *keyCursor) peek() (key string, ok bool) {
 }
 
 func (c *keyCursor) next() { c.at++ }
+
+// written returns the writes with lo <= key < hi in key order, including deletions.
+func (o *Overlay) written(lo, hi []byte) (writes []state.Change) {
+	o.dequeue()
+	o.indexKeys()
+	o.keys.AscendGreaterOrEqual(string(lo), func(k string) bool {
+		if hi != nil && k >= string(hi) {
+			return false
+		}
+		writes = append(writes, state.Change{Key: []byte(k), Value: o.cur[k]})
+		return true
+	})
+	return writes
+}

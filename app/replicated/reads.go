@@ -62,7 +62,9 @@ func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
 	}
 	def := s.Catalog.ByID(q.Scan.Relation)
 	if !def.Stored() {
-		return engine.LookupStream(q, pieces{Snapshot: s, cachedOnly: true}, QueryRows), nil
+		cached := s.pieces()
+		cached.cachedOnly = true
+		return engine.LookupStream(q, cached, QueryRows), nil
 	}
 	return s.queries.LookupStored(q, s.Version.Reader(units.RowsOf(def))), nil
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"weir/app/auth"
+	"weir/app/columns"
 	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
@@ -30,7 +31,7 @@ type Snapshot struct {
 	entries  map[uint32]uint64            // state entries, by view
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // fully backfilled indexes, by relation
-	columns  *Cache                      // may be nil
+	columns  *columns.Cache              // may be nil
 	later    *ErasureLog                 // erasures of later blocks; may be nil
 	executor engine.VectorizedExecutor   // may be nil
 	readOnly readOnlyState
@@ -139,7 +140,7 @@ func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
-		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
+		Indexes: s, Pieces: s.pieces(), MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Vectorized: s.Executor(),
 	}
 }

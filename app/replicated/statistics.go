@@ -2,8 +2,8 @@ package replicated
 
 import (
 	"math"
-	"sync"
 
+	"weir/app/columns"
 	"weir/app/units"
 	"weir/ledger/eventlog"
 	"weir/ledger/tree"
@@ -21,8 +21,6 @@ const (
 	sampleLeaves = 96
 	// sampleRuns is the number of places at which a log is sampled. Each decodes a batch.
 	sampleRuns = 8
-	// sampleCacheBytes bounds the memory of all samples of a node.
-	sampleCacheBytes = 16 << 20
 	// A sample is replaced when the number of rows has changed by the fraction sampleDrift, or when
 	// the relation has changed at all and the sample is older than sampleMicros.
 	sampleDrift  = 0.25
@@ -96,8 +94,8 @@ func (st statistics) Sample(id uint32) *optimize.Sample {
 	} else {
 		now.root, now.erasures = log.Root(), len(st.s.erasures(streamOf(def)))
 	}
-	cache := &st.s.columns.samples
-	if old, ok := cache.get(id); ok && old.describes(&now) {
+	key := columns.Key{Relation: id, Level: math.MaxUint8} // that of no chunk
+	if old, ok := st.s.columns.Noted(key).(cachedSample); ok && old.describes(&now) {
 		return old.sample
 	}
 	if t != nil {
@@ -105,7 +103,7 @@ func (st statistics) Sample(id uint32) *optimize.Sample {
 	} else {
 		now.sample = optimize.NewSample(st.sampleLog(id, log), now.rows)
 	}
-	cache.put(id, now)
+	st.s.columns.Note(key, now, now.sample.Size())
 	return now.sample
 }
 
@@ -167,29 +165,4 @@ func (c *cachedSample) describes(now *cachedSample) bool {
 	}
 	recent := max(now.micros-c.micros, c.micros-now.micros) < sampleMicros
 	return c.root == now.root || recent && math.Abs(c.rows-now.rows) <= sampleDrift*c.rows
-}
-
-// sampleCache holds the latest sample of each relation. The zero value is ready to use.
-type sampleCache struct {
-	mu      sync.Mutex
-	size    int64
-	samples map[uint32]cachedSample
-}
-
-func (c *sampleCache) get(relation uint32) (cachedSample, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	s, ok := c.samples[relation]
-	return s, ok
-}
-
-// put stores a sample. Samples are cheap to take again, so a full cache is simply emptied.
-func (c *sampleCache) put(relation uint32, s cachedSample) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.size += s.sample.Size() - c.samples[relation].sample.Size()
-	if c.samples == nil || c.size > sampleCacheBytes {
-		c.samples, c.size = map[uint32]cachedSample{}, s.sample.Size()
-	}
-	c.samples[relation] = s
 }

@@ -28,9 +28,7 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 		BlockTime: s.Began, Wide: s.X.Rules.WideRows, Watermarks: s.Base.Watermarks(),
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
 		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,
-		History: history{replicated.History{
-			Log: s.Base.Log, Relation: s.logRelation, Erased: s.X.Erased, Budget: s.Budget,
-		}},
+		History: history{s.logs()},
 	}
 	if r, ok := s.Base.(Remote); ok {
 		env.History = r.History(p)
@@ -39,6 +37,19 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 		env.Indexes = indexes{s}
 	}
 	return env
+}
+
+func (s *State) logs() replicated.History {
+	return replicated.History{
+		Log: s.Base.Log, Relation: s.logRelation, Erased: s.X.Erased, Budget: s.Budget,
+	}
+}
+
+// Pieces returns the chunks of all relations, including all writes so far. base is the snapshot
+// below the State. Reading them is not metered, so they are only for queries that validators do not
+// execute.
+func (s *State) Pieces(base *replicated.Snapshot) engine.Pieces {
+	return base.PiecesOf(s.Engine(), s.Relation, rows{s}, s.logs())
 }
 
 // history reads logs for a transaction. A read error is local to this node, so it is raised as a

@@ -42,6 +42,7 @@ type Config struct {
 	Peers    Peers   `toml:"peers"`
 	PG       PG      `toml:"pg"`
 	Queries  Queries `toml:"queries"`
+	Columns  Columns `toml:"columns"`
 	Storage  Storage `toml:"storage"`
 	Ledger   Ledger  `toml:"ledger"`
 }
@@ -65,7 +66,7 @@ func Default() Config {
 		Listen: Listen{
 			PG: loopback(PortPG), HTTP: loopback(PortHTTP), Metrics: loopback(PortMetrics),
 		},
-		PG: DefaultPG(), Queries: DefaultQueries(),
+		PG: DefaultPG(), Queries: DefaultQueries(), Columns: DefaultColumns(),
 		Storage: Storage{Backend: BackendPebble}, Ledger: DefaultLedger(),
 	}
 }
@@ -160,6 +161,9 @@ func (c *Config) check() error {
 	if err := c.Queries.check(); err != nil {
 		return err
 	}
+	if err := c.Columns.check(); err != nil {
+		return err
+	}
 	return c.PG.check()
 }
 
@@ -202,6 +206,9 @@ func (c *Config) Text() string {
 	set("Disk space for the temporary files of all queries, in MiB. 0: queries do not spill.",
 		"spill_mib", c.Queries.SpillMiB)
 	set("Log statements that take at least this long. 0s: off.", "slow", c.Queries.Slow)
+	b.WriteString("# Columnar copies of the rows that queries scan.\n[columns]\n")
+	set("Size of the cache of decoded columns, in MiB.", "memory_mib", c.Columns.MemoryMiB)
+	set("Disk limit for column files, in MiB. 0: none are kept.", "disk_mib", c.Columns.DiskMiB)
 	b.WriteString("# The storage engine of the ledger and the blocks.\n[storage]\n")
 	set("pebble or goleveldb. It must match the home's existing data.", "backend",
 		c.Storage.Backend)

@@ -22,6 +22,9 @@ var ErrEmpty = errors.New("no node has run in this home yet")
 const SigningWay = `Write {"height":"H","round":0,"step":3} into it, where H is a height that ` +
 	"the network has not reached yet: the validator then signs only blocks above H, and none twice"
 
+// ColumnsName is the directory of the column files in the data directory.
+const ColumnsName = "columns"
+
 // Data is a home's folder of data.
 func Data(home string) string { return filepath.Join(home, "data") }
 

@@ -42,6 +42,7 @@ func Usage(home string, kv *store.Store) ([]Part, error) {
 		{"consensus state", "state.db"},
 		{"consensus log", "cs.wal"},
 		{"validator changes", "trust.db"},
+		{"column files", ColumnsName},
 		{"fetched to join", "fetched"},
 	} {
 		n, err := DirBytes(filepath.Join(Data(home), p.folder))

@@ -11,8 +11,8 @@ import (
 // Chunk is a run of a relation's rows, usually between 4,000 and 30,000, that has not necessarily
 // been decoded. It is valid for the life of its snapshot, and safe for concurrent use.
 type Chunk interface {
-	// Len returns the number of rows without decoding them. For a chunk of a log that has never been
-	// loaded it is an upper bound.
+	// Len returns the number of rows without decoding them. It is an upper bound for a chunk of a log
+	// that is not cached, and for one that a transaction has written to.
 	Len() int
 	// Range returns the zone map of a column that is held in Vec.Ints: the minimum and maximum of its
 	// values that are not NULL. From > To if it has none. ok is false if the range is not known
