@@ -199,7 +199,9 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	l := p.load
 	rel, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
-	w := table.NewWriter(rel, s.Overlay(units.RowsOf(l.Def)), s.Now)
+	rows := s.Overlay(units.RowsOf(l.Def))
+	rows.Grow(int(p.op.GetRows()))
+	w := table.NewWriter(rel, rows, s.Now)
 	w.SetEnv(s.Env())
 	next := int64(p.op.GetFirst())
 	w.Number = func() int64 { return next }
@@ -207,9 +209,17 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	at, list := p.defaults()
 	vals := make([]value.Datum, len(p.Cols))
 	one := [][]value.Datum{vals}
+	texts := make([]string, len(p.Cols)) // one copy of a column, instead of one of each value
+	for c, v := range p.Cols {
+		if v != nil && v.Type.Kind == value.Text {
+			texts[c] = string(v.Bytes)
+		}
+	}
 	for i := range int(p.op.GetRows()) {
 		for c, v := range p.Cols {
-			if v != nil {
+			if texts[c] != "" && !v.IsNull(i) {
+				vals[c] = value.NewText(texts[c][v.Offs[i]:v.Offs[i+1]])
+			} else if v != nil {
 				vals[c] = v.Datum(i)
 			}
 		}

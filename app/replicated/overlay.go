@@ -87,6 +87,13 @@ func (o *Overlay) HintAppend(from []byte) {
 	}
 }
 
+// Grow makes room for n more writes.
+func (o *Overlay) Grow(n int) {
+	if o.journal = slices.Grow(o.journal, n); len(o.cur) == 0 {
+		o.cur = make(map[string][]byte, n)
+	}
+}
+
 // Set writes key, or deletes it if value is nil. The overlay retains value.
 func (o *Overlay) Set(key, value []byte) {
 	o.dequeue()
@@ -194,13 +201,21 @@ func (o *Overlay) Net() []state.Change {
 		probe[i] = arena[len(arena)-len(k) : len(arena) : len(arena)]
 	}
 	out := make([]state.Change, 0, len(keys))
-	o.base.ProbeSorted(probe, func(i int, old []byte) {
+	net := func(i int, old []byte) {
 		v := o.cur[keys[i]]
 		if (v == nil) == (old == nil) && bytes.Equal(v, old) {
 			return
 		}
 		out = append(out, state.Change{Key: probe[i], Value: v})
-	})
+	}
+	known := len(keys) // the keys from here on are not in base
+	if o.absent != nil {
+		known, _ = slices.BinarySearch(keys, string(o.absent))
+	}
+	o.base.ProbeSorted(probe[:known], net)
+	for i := known; i < len(keys); i++ {
+		net(i, nil)
+	}
 	return out
 }
 

@@ -312,8 +312,8 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	if rej := w.compute(vals); rej != nil {
 		return w.conceal(rej)
 	}
-	for c, def := range w.rel.Def.Columns {
-		if vals[c].IsNull() && (def.NotNull || w.isKey(c)) {
+	for c := range w.rel.Def.Columns {
+		if vals[c].IsNull() && (w.rel.Def.Columns[c].NotNull || w.isKey(c)) {
 			return w.conceal(replicated.NotNullViolation(w.rel.Def, c, vals))
 		}
 	}

@@ -34,7 +34,11 @@ type UnitChanges struct {
 // AppendBatch appends one batch of net changes of a tree. Where one batch ends and the next
 // begins matters: it decides page cuts, and those the root.
 func AppendBatch(b []byte, batch []tree.Change) []byte {
-	b = binary.AppendUvarint(b, uint64(len(batch)))
+	size := 0
+	for _, c := range batch {
+		size += len(c.Key) + len(c.Value) + 3 // with lengths of the usual size
+	}
+	b = binary.AppendUvarint(slices.Grow(b, size+binary.MaxVarintLen32), uint64(len(batch)))
 	for _, c := range batch {
 		b = append(binary.AppendUvarint(b, uint64(len(c.Key))), c.Key...)
 		if c.Value == nil {

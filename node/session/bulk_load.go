@@ -34,6 +34,8 @@ import (
 const (
 	// maxPartsInFlight is the number of parts of a load that may be uncommitted at a time.
 	maxPartsInFlight = 2
+	// maxPartsAlone replaces it while no other client writes, so that a block takes several parts.
+	maxPartsAlone = 8
 	// partBytes is the approximate maximum size of a part before compression.
 	partBytes = 1 << 20
 	// partReserve is the number of bytes of a transaction that are reserved for fields other than the
@@ -117,9 +119,10 @@ func newBulkLoad(
 
 // beginPart starts an empty part.
 func (l *bulkLoad) beginPart() {
-	l.cols, l.size, l.lines = make([]*value.Vec, len(l.target.types)), 0, nil
+	rows := len(l.lines) + len(l.lines)/8 // it will be much like the previous one
+	l.cols, l.size, l.lines = make([]*value.Vec, len(l.target.types)), 0, make([]int32, 0, rows)
 	for i, at := range l.target.payloadIndex {
-		l.cols[at] = value.NewVec(l.target.types[i], 0)
+		l.cols[at] = value.NewVec(l.target.types[i], rows)
 	}
 }
 
@@ -165,9 +168,9 @@ func (l *bulkLoad) add(vals []value.Datum, line int) error {
 	if l.target.Finite && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
 		return value.ErrInfinite
 	}
-	for i, d := range vals {
-		l.cols[l.target.payloadIndex[i]].AppendDatum(d)
-		size += 8 + len(d.S)
+	for i := range vals {
+		l.cols[l.target.payloadIndex[i]].AppendDatum(vals[i])
+		size += 8 + len(vals[i].S)
 	}
 	l.size += size
 	if len(l.lines) == 0 {
@@ -220,7 +223,7 @@ func (l *bulkLoad) send(cols []*value.Vec, lines []int32) error {
 		}
 		return nil
 	}
-	if len(l.inFlight) == maxPartsInFlight || l.target.sequential && len(l.inFlight) > 0 {
+	for len(l.inFlight) >= l.window() {
 		if err := l.await(); err != nil {
 			return err
 		}
@@ -233,6 +236,17 @@ func (l *bulkLoad) send(cols []*value.Vec, lines []int32) error {
 	}()
 	l.inFlight, l.Rows = append(l.inFlight, one), l.Rows+int64(n)
 	return nil
+}
+
+// window returns the number of parts that may be in flight.
+func (l *bulkLoad) window() int {
+	switch {
+	case l.target.sequential:
+		return 1
+	case !l.staged || l.to.HasOtherWriters():
+		return maxPartsInFlight
+	}
+	return maxPartsAlone
 }
 
 // await waits for the oldest part in flight.

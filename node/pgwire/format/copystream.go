@@ -24,7 +24,8 @@ type CopyStream struct {
 	types      []value.Type
 	columns    []string
 	lines      copyLines
-	incomplete int // length of the buffered data when it last held no complete row
+	buffer     []byte // ends with lines.rest
+	incomplete int    // length of the buffered data when it last held no complete row
 	pastHeader bool
 	ended      bool
 	vals       []value.Datum
@@ -41,7 +42,11 @@ func NewCopyStream(f CopyFormat, columns []string, types []value.Type) *CopyStre
 // Read consumes the next chunk and calls row for each complete row. last marks the final chunk,
 // which may be empty. The values are valid only during the call.
 func (s *CopyStream) Read(data []byte, last bool, row func(vals []value.Datum) error) error {
-	s.lines.rest = append(s.lines.rest, data...)
+	if len(s.lines.rest) < len(s.buffer) { // move the incomplete row to the front
+		s.buffer = append(s.buffer[:0], s.lines.rest...)
+	}
+	s.buffer = append(s.buffer, data...)
+	s.lines.rest = s.buffer
 	for !s.ended {
 		if !last && len(s.lines.rest) < 2*s.incomplete {
 			return nil // wait until the buffer has doubled, to avoid quadratic rescanning
@@ -107,45 +112,64 @@ func (s *CopyStream) next(last bool) (complete bool, err error) {
 
 // text parses the values of a line in text or CSV format.
 func (s *CopyStream) text(line string) error {
+	special := byte('\\')
 	if s.format.CSV {
-		defer func() { s.Line += strings.Count(line, "\n") }()
+		special = '"'
+		defer func(all string) { s.Line += strings.Count(all, "\n") }(line)
 	}
-	if strings.IndexByte(line, '\\') >= 0 && !s.format.CSV ||
-		strings.IndexByte(line, '"') >= 0 && s.format.CSV {
-		row, err := copyFields([]byte(line), s.format)
-		if err != nil {
-			return err
+	plain := strings.IndexByte(line, special) // the length of the part without escapes and quotes
+	if plain < 0 {
+		plain = len(line)
+	} else if !s.format.CSV {
+		return s.escaped(0, line)
+	}
+	for i := 0; ; i++ {
+		end := 0
+		for end < plain && line[end] != s.format.Delimiter {
+			end++
 		}
-		for i, v := range row {
-			if err := s.set(i, v, i+1 == len(row)); err != nil {
-				return err
+		text := line[:end]
+		null := text == s.format.Null
+		if end == plain && plain < len(line) {
+			// A value that is enclosed in one pair of quotes needs no copy.
+			n := strings.IndexByte(line[end+1:], '"')
+			if end > 0 || n < 0 || n+2 < len(line) && line[n+2] != s.format.Delimiter {
+				return s.escaped(i, line)
+			}
+			text, null, end = line[1:n+1], false, n+2
+			if plain = end + strings.IndexByte(line[end:], '"'); plain < end {
+				plain = len(line)
 			}
 		}
-		return nil
-	}
-	for i, more := 0, true; more; i++ {
-		var one string
-		one, line, more = strings.Cut(line, string(rune(s.format.Delimiter)))
-		v := &one
-		if one == s.format.Null {
-			v = nil
-		}
-		if err := s.set(i, v, !more); err != nil {
+		if err := s.set(i, text, null, end == len(line)); err != nil || end == len(line) {
 			return err
 		}
+		line, plain = line[end+1:], plain-end-1
 	}
-	return nil
+}
+
+// escaped parses the rest of a line, from value first on, with any escapes or quotes.
+func (s *CopyStream) escaped(first int, rest string) error {
+	row, err := copyFields([]byte(rest), s.format)
+	for i := 0; i < len(row) && err == nil; i++ {
+		text := ""
+		if row[i] != nil {
+			text = *row[i]
+		}
+		err = s.set(first+i, text, row[i] == nil, i+1 == len(row))
+	}
+	return err
 }
 
 // set parses value i of the current row.
-func (s *CopyStream) set(i int, text *string, last bool) error {
+func (s *CopyStream) set(i int, text string, null, last bool) error {
 	if i >= len(s.types) {
 		return Errorf(stateBadCopy, "extra data after last expected column")
 	}
-	if text == nil {
+	if null {
 		s.vals[i] = value.NullDatum
-	} else {
-		d, err := s.Settings.Parse(*text, s.types[i])
+	} else if !parseCanonical(&s.vals[i], text, &s.types[i]) {
+		d, err := s.Settings.Parse(text, s.types[i])
 		if err != nil {
 			return err
 		}

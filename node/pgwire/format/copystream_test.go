@@ -3,6 +3,7 @@ package format
 import (
 	"errors"
 	"fmt"
+	"math/rand"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -23,6 +24,14 @@ func FuzzCopyStream(f *testing.F) {
 		for _, size := range []uint8{1, 2, 5, 200} {
 			f.Add([]byte(data), uint8(kind), size)
 		}
+	}
+	r := rand.New(rand.NewSource(1))
+	for range 2000 {
+		var data []byte
+		for range 1 + r.Intn(7) {
+			data = append(data, []string{"a", ",", ",", `"`, `""`, `"b"`, `"c,d"`, "\n"}[r.Intn(8)]...)
+		}
+		f.Add(data, uint8(1), uint8(200))
 	}
 	f.Fuzz(func(t *testing.T, data []byte, kind, size uint8) {
 		types := []value.Type{value.Of(value.Text), value.Of(value.Text)}

@@ -32,9 +32,20 @@ func (l *copyLines) take(n int, open bool) (line []byte, ok bool, err error) {
 	return line, true, l.end(n)
 }
 
+// shortLine is the length up to which the end of a line is found by vectorized searches.
+const shortLine = 4 << 10
+
 // lineLength returns the length of the first line without its terminator, and whether the data ends
 // inside quotes.
 func lineLength(data []byte, csv bool) (n int, open bool) {
+	// Most lines end at the first newline. The search is bounded, since lines may end in \r alone.
+	if end := bytes.IndexByte(data[:min(len(data), shortLine)], '\n'); end >= 0 {
+		line := bytes.TrimSuffix(data[:end], []byte{'\r'})
+		if bytes.IndexByte(line, '\r') < 0 && (csv && bytes.Count(line, []byte{'"'})%2 == 0 ||
+			!csv && bytes.IndexByte(line, '\\') < 0) {
+			return len(line), false
+		}
+	}
 	for ; n < len(data); n++ {
 		switch c := data[n]; {
 		case c == '"' && csv:
