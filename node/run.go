@@ -87,6 +87,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.Drain()) }()
+	defer config.FollowBudgets(o.budgets(a))()
 	around, err := newPeerAllowlist(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
 	if err != nil {
 		return err
@@ -221,6 +222,17 @@ func (o *Options) application(ctx context.Context) app.Config {
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,
 		StateBytes: config.StateBytes(o.Ledger, config.Available()), Columns: o.columnOptions(),
 	}
+}
+
+// budgets returns the sum of the settings that limit memory.
+func (o *Options) budgets(a *app.App) config.Budgets {
+	mib := cmp.Or(o.Ledger.CacheMiB, config.DefaultLedger().CacheMiB) + o.Ledger.StateMiB +
+		cmp.Or(o.Queries.QueriesMiB, config.DefaultQueries().QueriesMiB)
+	b := config.Budgets{Configured: int64(mib)<<20 + o.columnOptions().MemoryBytes}
+	if o.Ledger.StateMiB == 0 {
+		b.State = func() int64 { return int64(a.StateUsage().Memory) }
+	}
+	return b
 }
 
 // sessions answers clients within the bounds of weir.toml.

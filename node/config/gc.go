@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"sync"
+	"sync/atomic"
 )
 
 // minHeadroom is the minimum number of bytes by which the heap may grow between two garbage
@@ -39,8 +40,11 @@ func pace(struct{}) {
 		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/globals:bytes"},
 	}
 	metrics.Read(used)
-	debug.SetGCPercent(percent(used[0].Value.Uint64() + used[1].Value.Uint64() +
-		used[2].Value.Uint64()))
+	live := used[0].Value.Uint64() + used[1].Value.Uint64() + used[2].Value.Uint64()
+	debug.SetGCPercent(percent(live))
+	if b := followed.Load(); b != nil {
+		debug.SetMemoryLimit(b.limit(int64(live)))
+	}
 	// unreachable at once; pointers bypass the tiny allocator
 	runtime.AddCleanup(new(*byte), pace, struct{}{})
 }
@@ -48,3 +52,45 @@ func pace(struct{}) {
 // percent returns the GC percentage that lets the heap grow by used or minHeadroom, whichever is
 // greater.
 func percent(used uint64) int { return int(max(100, 100*minHeadroom/max(used, minHeap))) }
+
+// Budgets is the memory that a node's settings grant.
+type Budgets struct {
+	// Configured is the sum of the budgets in bytes.
+	Configured int64
+	// State, if state_mib is automatic, returns the memory that the state of views takes now. Such
+	// state counts twice, as StateBytes assumes.
+	State func() int64
+
+	most int64 // the limit that LimitMemory set
+}
+
+// followed is what pace derives the memory limit from; nil if it leaves the limit alone.
+var followed atomic.Pointer[Budgets]
+
+// outsideRuntime is the resident memory that Go's limit does not count, mainly the executable.
+const outsideRuntime = 192 << 20
+
+// FollowBudgets makes the garbage collector keep the process within its budgets plus a quarter
+// until stop is called, unless GOGC or GOMEMLIMIT is set. LimitMemory and TuneGC must have run.
+func FollowBudgets(b Budgets) (stop func()) {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return func() {}
+	}
+	b.most = Available() / 10 * 9
+	followed.Store(&b)
+	return func() {
+		if followed.CompareAndSwap(&b, nil) {
+			debug.SetMemoryLimit(b.most)
+		}
+	}
+}
+
+// limit returns Go's memory limit for a live heap of the given size. Live data beyond the budgets
+// raises it, since a collector that runs without pause would free nothing and stall consensus.
+func (b *Budgets) limit(live int64) int64 {
+	n := b.Configured + b.Configured/4 - outsideRuntime
+	if b.State != nil {
+		n += 2 * b.State()
+	}
+	return min(max(n, live+live/4+2*minHeadroom), b.most)
+}

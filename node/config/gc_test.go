@@ -39,3 +39,19 @@ func TestHeadroomFollowsTheHeap(t *testing.T) {
 	runtime.KeepAlive(large)
 	reaches(func(percent uint64) bool { return percent > 1000 })
 }
+
+func TestMemoryLimitFollowsBudgets(t *testing.T) {
+	const gib = 1 << 30
+	state := int64(0)
+	b := Budgets{Configured: 4 * gib, State: func() int64 { return state }, most: 20 * gib}
+	for _, c := range []struct{ state, live, want int64 }{
+		{0, gib, 5*gib - outsideRuntime},
+		{3 * gib, 4 * gib, 11*gib - outsideRuntime},
+		{0, 8 * gib, 10*gib + 2*minHeadroom},
+		{0, 19 * gib, 20 * gib},
+	} {
+		if state = c.state; b.limit(c.live) != c.want {
+			t.Errorf("%+v: the limit is %d", c, b.limit(c.live))
+		}
+	}
+}
