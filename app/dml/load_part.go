@@ -200,7 +200,7 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	rel, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
 	rows := s.Overlay(units.RowsOf(l.Def))
-	rows.Grow(int(p.op.GetRows()))
+	rows.ExpectAscending(int(p.op.GetRows()))
 	w := table.NewWriter(rel, rows, s.Now)
 	w.SetEnv(s.Env())
 	next := int64(p.op.GetFirst())

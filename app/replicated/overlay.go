@@ -23,6 +23,11 @@ type Overlay struct {
 	queued  []queuedWrite // ordered after those in journal; see Queue
 	size    int64         // see Size
 	absent  []byte        // base has no key >= absent; nil if unknown
+	// baseEnd is the least value that absent has had. Get does not use it, since its probes are
+	// metered.
+	baseEnd []byte
+	// ascending is set while journal is empty and the keys in queued ascend; see ExpectAscending.
+	ascending bool
 
 	keys    *btree.BTreeG[string] // keys of cur written by journal[:indexed]; nil until a scan
 	indexed int
@@ -60,7 +65,9 @@ func (o *Overlay) charge(work, bytes int64) {
 
 // Get returns the value of key, or nil if it is absent. The caller must not modify the result.
 func (o *Overlay) Get(key []byte) []byte {
-	o.dequeue()
+	if !o.follows(key) {
+		o.dequeue()
+	}
 	if v, ok := o.cur[string(key)]; ok {
 		o.charge(0, int64(len(key)+len(v)))
 		return v
@@ -83,20 +90,34 @@ func (o *Overlay) HintAppend(from []byte) {
 		return false
 	})
 	if none {
-		o.absent = from
+		if o.absent = from; o.baseEnd == nil || bytes.Compare(from, o.baseEnd) < 0 {
+			o.baseEnd = from
+		}
 	}
 }
 
-// Grow makes room for n more writes.
-func (o *Overlay) Grow(n int) {
-	if o.journal = slices.Grow(o.journal, n); len(o.cur) == 0 {
-		o.cur = make(map[string][]byte, n)
+// ExpectAscending announces n writes whose keys are likely to ascend. For as long as all keys do,
+// they are only queued, and need neither a hash table nor a sort.
+func (o *Overlay) ExpectAscending(n int) {
+	if o.ascending = len(o.journal) == 0 && (o.ascending || len(o.queued) == 0); o.ascending {
+		o.queued = slices.Grow(o.queued, n)
+	} else {
+		o.journal = slices.Grow(o.journal, n)
 	}
+}
+
+// follows reports whether all writes are queued in key order, and key is above them.
+func (o *Overlay) follows(key []byte) bool {
+	n := len(o.queued)
+	return o.ascending && (n == 0 || bytes.Compare(key, o.queued[n-1].key) > 0)
 }
 
 // Set writes key, or deletes it if value is nil. The overlay retains value.
 func (o *Overlay) Set(key, value []byte) {
-	o.dequeue()
+	follows := o.follows(key)
+	if !follows {
+		o.dequeue()
+	}
 	if o.metered() {
 		work := int64(WriteWork)
 		if _, again := o.cur[string(key)]; again {
@@ -105,7 +126,11 @@ func (o *Overlay) Set(key, value []byte) {
 		o.charge(work, batch.StoredByteWeight*int64(len(key)+len(value)))
 	}
 	o.size += cost(len(key), value)
-	o.set(string(key), value)
+	if follows {
+		o.queued = append(o.queued, queuedWrite{bytes.Clone(key), value})
+	} else {
+		o.set(string(key), value)
+	}
 }
 
 // Queue is like Set, for entries that are rarely read in the same block, such as index entries. The
@@ -113,12 +138,16 @@ func (o *Overlay) Set(key, value []byte) {
 func (o *Overlay) Queue(key, value []byte) {
 	o.charge(IndexWork, batch.StoredByteWeight*int64(len(key)+len(value)))
 	o.size += cost(len(key), value)
-	o.queued = append(o.queued, queuedWrite{key, value})
+	o.queued, o.ascending = append(o.queued, queuedWrite{key, value}), false
 }
 
 func (o *Overlay) dequeue() {
 	if len(o.queued) == 0 {
 		return
+	}
+	if o.ascending {
+		o.cur, o.ascending = make(map[string][]byte, cap(o.queued)), false
+		o.journal = slices.Grow(o.journal, cap(o.queued))
 	}
 	for _, w := range o.queued {
 		o.set(string(w.key), w.value)
@@ -187,6 +216,36 @@ func (o *Overlay) Undo(mark int) {
 // Net returns the net changes as one sorted batch. It omits writes and deletions that leave base
 // unchanged, so that equal states produce equal batches.
 func (o *Overlay) Net() []state.Change {
+	all := o.sorted()
+	probe := make([][]byte, 0, len(all))
+	for _, c := range all {
+		if o.baseEnd != nil && bytes.Compare(c.Key, o.baseEnd) >= 0 {
+			break
+		}
+		probe = append(probe, c.Key)
+	}
+	out := all[:0]
+	keep := func(i int, old []byte) {
+		if v := all[i].Value; (v == nil) != (old == nil) || !bytes.Equal(v, old) {
+			out = append(out, all[i])
+		}
+	}
+	o.base.ProbeSorted(probe, keep)
+	for i := len(probe); i < len(all); i++ {
+		keep(i, nil)
+	}
+	return out
+}
+
+// sorted returns the last write to each key, in key order.
+func (o *Overlay) sorted() []state.Change {
+	if o.ascending {
+		all := make([]state.Change, len(o.queued))
+		for i, w := range o.queued {
+			all[i] = state.Change{Key: w.key, Value: w.value}
+		}
+		return all
+	}
 	o.dequeue()
 	keys, size := make([]string, 0, len(o.cur)), 0
 	for _, w := range o.journal { // rows often arrive in key order, which makes the sort cheap
@@ -195,28 +254,12 @@ func (o *Overlay) Net() []state.Change {
 		}
 	}
 	slices.Sort(keys)
-	probe, arena := make([][]byte, len(keys)), make([]byte, 0, size)
+	all, arena := make([]state.Change, len(keys)), make([]byte, 0, size)
 	for i, k := range keys {
 		arena = append(arena, k...)
-		probe[i] = arena[len(arena)-len(k) : len(arena) : len(arena)]
+		all[i] = state.Change{Key: arena[len(arena)-len(k) : len(arena) : len(arena)], Value: o.cur[k]}
 	}
-	out := make([]state.Change, 0, len(keys))
-	net := func(i int, old []byte) {
-		v := o.cur[keys[i]]
-		if (v == nil) == (old == nil) && bytes.Equal(v, old) {
-			return
-		}
-		out = append(out, state.Change{Key: probe[i], Value: v})
-	}
-	known := len(keys) // the keys from here on are not in base
-	if o.absent != nil {
-		known, _ = slices.BinarySearch(keys, string(o.absent))
-	}
-	o.base.ProbeSorted(probe[:known], net)
-	for i := known; i < len(keys); i++ {
-		net(i, nil)
-	}
-	return out
+	return all
 }
 
 // Probe implements the state interfaces of packages auth and lane. It cannot fail.

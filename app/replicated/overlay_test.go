@@ -54,8 +54,15 @@ func TestOverlayAgainstMap(t *testing.T) {
 		o, want := NewOverlay(fromMap(base)), maps.Clone(base)
 		for step := range rapid.IntRange(0, 8).Draw(t, "steps") {
 			saved, mark := maps.Clone(want), o.Mark()
+			if rapid.Bool().Draw(t, "hints") {
+				o.ExpectAscending(2)
+				o.HintAppend([]byte(key.Draw(t, "from")))
+			}
 			for range rapid.IntRange(0, 4).Draw(t, fmt.Sprint("writes", step)) {
 				k := key.Draw(t, "key")
+				if rapid.Bool().Draw(t, "get") && string(o.Get([]byte(k))) != want[k] {
+					t.Fatalf("%q is not %q", k, want[k])
+				}
 				if rapid.Bool().Draw(t, "delete") {
 					o.Set([]byte(k), nil)
 					delete(want, k)
@@ -75,6 +82,7 @@ func TestOverlayAgainstMap(t *testing.T) {
 }
 
 func checkOverlay(t *rapid.T, o *Overlay, base, want map[string]string) {
+	net := o.Net() // before a scan, which would apply the queued writes
 	lo, hi := []byte("b"), []byte("e")
 	var got, wanted []string
 	o.Scan(lo, hi, func(k, v []byte) bool { got = append(got, string(k)+string(v)); return true })
@@ -87,7 +95,7 @@ func checkOverlay(t *rapid.T, o *Overlay, base, want map[string]string) {
 		t.Fatalf("scan %v, want %v", got, wanted)
 	}
 	after := maps.Clone(base)
-	for _, c := range o.Net() {
+	for _, c := range net {
 		if c.Value == nil {
 			if _, ok := after[string(c.Key)]; !ok {
 				t.Fatalf("net deletes %q, which base does not hold", c.Key)
