@@ -44,6 +44,13 @@ func (s sortedEntries) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	}
 }
 
+// descend visits the entries in descending order, until visit returns false.
+func (s sortedEntries) descend(visit func(key, value []byte) bool) {
+	for i := len(s) - 1; i >= 0 && visit(s[i].Key, s[i].Value); {
+		i--
+	}
+}
+
 // apply returns the entries with changes applied, and their approximate size in bytes given the
 // previous size. It copies keys and values, so that one row does not keep an entire proof in
 // memory.
@@ -74,42 +81,53 @@ type rangeSet []keyRange
 type keyRange struct {
 	lo, hi []byte
 	rows   sortedEntries
+	owned  bool // rows shares no memory with the cache, so it can grow in place
 }
 
-// add returns the set extended by a range, merged with any ranges that it touches. Overlapping
-// ranges agree on their common entries.
+// add returns the set extended by a range, merged with any ranges that it touches. It reuses the
+// memory of c. rows may lack entries beyond the point at which the reader of the range stops.
 func (c rangeSet) add(lo, hi []byte, rows sortedEntries) rangeSet {
-	merged := keyRange{lo, hi, rows}
-	var out rangeSet
-	for _, o := range c {
-		if bytes.Compare(o.hi, merged.lo) < 0 || bytes.Compare(o.lo, merged.hi) > 0 {
-			out = append(out, o)
-			continue
-		}
-		merged = mergeRanges(o, merged)
+	merged := keyRange{lo: lo, hi: hi, rows: rows}
+	first := c.reaching(lo)
+	end := first
+	for ; end < len(c) && bytes.Compare(c[end].lo, hi) <= 0; end++ {
+		merged = mergeRanges(c[end], merged)
 	}
-	out = append(out, merged)
-	slices.SortFunc(out, func(a, b keyRange) int { return bytes.Compare(a.lo, b.lo) })
-	return out
+	return slices.Replace(c, first, end, merged)
 }
 
-// mergeRanges merges two ranges that overlap or are adjacent.
+// reaching returns the index of the first range whose upper bound is at least key.
+func (c rangeSet) reaching(key []byte) int {
+	i, _ := slices.BinarySearchFunc(c, key, func(r keyRange, key []byte) int {
+		return bytes.Compare(r.hi, key)
+	})
+	return i
+}
+
+// mergeRanges merges two ranges that overlap or are adjacent. They agree on their common entries.
 func mergeRanges(a, b keyRange) keyRange {
 	if bytes.Compare(a.lo, b.lo) > 0 {
 		a, b = b, a
 	}
-	if bytes.Compare(b.hi, a.hi) <= 0 {
-		return a
+	if !a.owned {
+		a.rows, a.owned = slices.Clone(a.rows), true
 	}
-	at, _ := b.rows.find(a.hi)
-	return keyRange{a.lo, b.hi, append(slices.Clip(a.rows), b.rows[at:]...)}
+	if a.rows = append(a.rows, b.rows...); bytes.Compare(b.lo, a.hi) < 0 {
+		slices.SortFunc(a.rows, func(x, y proof.Entry) int { return bytes.Compare(x.Key, y.Key) })
+		a.rows = slices.CompactFunc(a.rows, func(x, y proof.Entry) bool {
+			return bytes.Equal(x.Key, y.Key)
+		})
+	}
+	a.hi = slices.MaxFunc([][]byte{a.hi, b.hi}, bytes.Compare)
+	return a
 }
 
 // index returns the index of the range that contains lo <= key < hi, or -1.
 func (c rangeSet) index(lo, hi []byte) int {
-	return slices.IndexFunc(c, func(o keyRange) bool {
-		return bytes.Compare(o.lo, lo) <= 0 && hi != nil && bytes.Compare(hi, o.hi) <= 0
-	})
+	if i := c.reaching(hi); hi != nil && i < len(c) && bytes.Compare(c[i].lo, lo) <= 0 {
+		return i
+	}
+	return -1
 }
 
 func (c rangeSet) has(lo, hi []byte) bool { return c.index(lo, hi) >= 0 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"weir/client/api"
 	"weir/client/lightclient"
@@ -40,6 +41,10 @@ type rangeFetch struct {
 	partial   bool // got is incomplete, and the rest must have the same root
 	done      bool
 }
+
+// backward reports whether the range is fetched from its last key down. got.end is then the key
+// from which on the rows are known, and the cache is not used.
+func (w *rangeFetch) backward() bool { return w.path != nil && w.path.Backward }
 
 // satisfied reports whether no more rows of the range are needed for now.
 func (w *rangeFetch) satisfied() bool {
@@ -90,7 +95,7 @@ func (f *fetcher) begin(w *rangeFetch) error {
 	// A cached log range can only be extended, so one from a later height would include rows that are
 	// too new.
 	old := f.l.cache.get(w.id)
-	if old != nil && !w.skipCache && (w.log == nil || old.at <= f.at.State()) {
+	if old != nil && !w.skipCache && !w.backward() && (w.log == nil || old.at <= f.at.State()) {
 		w.got = *old
 	}
 	if w.log != nil {
@@ -214,7 +219,7 @@ func (f *fetcher) accept(a *ranges.Answer, asked []*rangeFetch) (bad string, err
 		*w = next[i]
 		w.got.at = f.at.State()
 		f.l.roots.put(w.got.at, w.id.unit, w.got.root)
-		if w.done {
+		if w.done && !w.backward() {
 			c := w.got
 			f.l.cache.put(w.id, &c)
 		}
@@ -231,7 +236,10 @@ func (w *rangeFetch) treeRequest() ranges.Tree {
 	if w.limited {
 		q.Most = maxEagerJoinRows
 	}
-	switch {
+	switch q.Backward = w.backward(); {
+	case w.partial && q.Backward:
+		q.Hi = w.got.end
+		q.Most *= 4
 	case w.partial:
 		q.Lo = w.got.end
 		q.Most *= 4
@@ -289,9 +297,12 @@ func (w *rangeFetch) acceptAbsent(p *ranges.Part, hash proof.Hash) error {
 
 // acceptRows verifies a range proof that continues from the rows already fetched.
 func (w *rangeFetch) acceptRows(p *ranges.Part, root proof.Hash) error {
-	lo, hi := []byte(w.id.lo), []byte(w.id.hi)
+	from, to, direction := []byte(w.id.lo), []byte(w.id.hi), 1
+	if w.backward() {
+		from, to, direction = to, from, -1
+	}
 	if w.partial {
-		lo = w.got.end
+		from = w.got.end
 	} else {
 		w.got = verifiedRange{bytes: 1}
 	}
@@ -299,18 +310,25 @@ func (w *rangeFetch) acceptRows(p *ranges.Part, root proof.Hash) error {
 	if err != nil {
 		return refusal.New(refusal.Proof, "%v", err)
 	}
-	if bytes.Compare(p.End, hi) > 0 {
+	if direction*bytes.Compare(p.End, to) > 0 {
 		return refusal.New(refusal.Incomplete, "the response does not match the request")
 	}
-	entries, err := r.Verify(root, lo, p.End)
+	lo, hi := from, p.End
+	if w.backward() {
+		lo, hi = hi, lo
+	}
+	entries, err := r.Verify(root, lo, hi)
 	if err != nil {
 		return refusal.New(refusal.Incomplete, "%v", err)
 	}
-	if bytes.Compare(p.End, lo) <= 0 && !bytes.Equal(p.End, hi) {
+	if bytes.Compare(hi, lo) <= 0 && !bytes.Equal(p.End, to) {
 		return refusal.New(refusal.Incomplete, "the range does not advance")
 	}
-	w.got.root, w.got.end = root, p.End
-	w.got.rows = append(w.got.rows[:len(w.got.rows):len(w.got.rows)], entries...)
+	if w.got.root, w.got.end = root, p.End; w.backward() {
+		w.got.rows = slices.Concat(entries, w.got.rows)
+	} else {
+		w.got.rows = append(slices.Clip(w.got.rows), entries...)
+	}
 	for _, e := range entries {
 		w.got.bytes += entrySize(e)
 	}
@@ -351,10 +369,17 @@ func (w *rangeFetch) enough() (bool, error) {
 		return bytes.Equal(w.got.end, []byte(w.id.hi)), nil
 	}
 	end, err := verify.End(w.path, w.def, func(visit func(key, value []byte) bool) {
-		w.got.rows.Scan(nil, nil, visit)
+		if w.backward() {
+			w.got.rows.descend(visit)
+		} else {
+			w.got.rows.Scan(nil, nil, visit)
+		}
 	})
 	if err != nil {
 		return false, refusal.New(refusal.Row, "%v", err)
+	}
+	if w.backward() {
+		return bytes.Compare(end, w.got.end) >= 0, nil
 	}
 	return bytes.Compare(end, w.got.end) <= 0, nil
 }

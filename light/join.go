@@ -47,16 +47,22 @@ type pathFetch struct {
 func (s *state) newJoinFetcher(p plan.Node, rows *fetchedRows) (*joinFetcher, []*rangeFetch) {
 	j := &joinFetcher{
 		fetcher: fetcher{l: s.l, at: s.at}, s: s, p: p, rows: rows,
-		all: access.Of(p), probes: access.Probes(p),
+		all: engine.Accesses(p, rows, nil), probes: access.Probes(p),
 	}
-	access.Keyed(j.all, rows.Key)
 	var wants []*rangeFetch
-	for _, path := range engine.Paths(p, rows) {
+	paths, perRelation := engine.Paths(p, rows), map[uint32]int{}
+	for _, path := range paths {
+		perRelation[path.Relation]++
+	}
+	for _, path := range paths {
 		if rows.replicaOf(path) != nil {
 			continue
 		}
 		r := &pathFetch{path, s.newPathFetch(path)}
-		if path.First() && len(s.opened[path.Relation]) == 0 {
+		// A range that ends early looks complete, so a join must not take it for another path.
+		if path.First() && len(s.opened[path.Relation]) == 0 &&
+			(!path.Backward || s.rules.AccessPaths) &&
+			(len(j.probes) == 0 || perRelation[path.Relation] == 1) {
 			r.path = &r.Path
 		}
 		r.limited = len(j.probesOf(path)) > 0
@@ -79,16 +85,9 @@ func (s *state) newPathFetch(path access.Path) *rangeFetch {
 // probesOf returns the joins that need only some rows of a path. It returns none if two scans read
 // the path, because each would need different rows.
 func (j *joinFetcher) probesOf(path access.Path) (out []access.Probe) {
-	scan := -1
-	for i := range j.all {
-		by := j.all[i].By(path.Index)
-		if by.Relation != path.Relation || !bytes.Equal(by.Lo, path.Lo) || !bytes.Equal(by.Hi, path.Hi) {
-			continue
-		}
-		if scan >= 0 {
-			return nil
-		}
-		scan = i
+	scan, ok := path.Access()
+	if !ok {
+		return nil
 	}
 	for _, p := range j.probes {
 		if p.Access == scan {
@@ -257,7 +256,7 @@ func (t *fetchedRows) markJoined(def *catalog.Relation) error {
 	slices.SortFunc(all, func(a, b proof.Entry) int { return bytes.Compare(a.Key, b.Key) })
 	all = slices.CompactFunc(all, func(a, b proof.Entry) bool { return bytes.Equal(a.Key, b.Key) })
 	t.joined[def.ID] = true
-	t.relations[def.ID] = rangeSet{{allKeys.lo, allKeys.hi, all}}
+	t.relations[def.ID] = rangeSet{{lo: allKeys.lo, hi: allKeys.hi, rows: all}}
 	return nil
 }
 

@@ -125,7 +125,7 @@ func TestLies(t *testing.T) {
 		"headers": testHeaders, "sets": testSets, "fork": testFork, "trust period": testTrustPeriod,
 		"writes": testWrites, "changes": testChanges, "differences": testDifferences,
 		"promise": testPromise, "console": testConsole, "token": testToken,
-		"sealed": testSealed, "lane": testLane, "joins": testJoins,
+		"sealed": testSealed, "lane": testLane, "joins": testJoins, "access paths": testAccessPaths,
 		"replicas": testReplicas, "fetch limit": testFetchLimit,
 		"past beyond the trust period": testPastBeyondTrustPeriod,
 	} {

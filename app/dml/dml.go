@@ -201,6 +201,9 @@ func (r *run) findRows(
 	s := r.s
 	if source == nil && len(r.parts) == 0 &&
 		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Programs) {
+		if key == nil && where != nil && s.X.Rules.AccessPaths {
+			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
+		}
 		return w.Matching(key, where)
 	}
 	if source == nil { // an index may help, or another part may have changed the rows

@@ -142,6 +142,9 @@ type Rules struct {
 	Forecasts bool
 	// Lineage: a stream with the option lineage keeps the signing key and header of each batch.
 	Lineage bool
+	// AccessPaths: keys and indexes serve lists, OR, prefixes, joins, min, max and backward order, and
+	// UPDATE and DELETE read only ranges of the key.
+	AccessPaths bool
 	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
 	// limited only by the work and bytes of its rows.
 	LargeValues bool
@@ -203,6 +206,7 @@ func For(version uint32) Rules {
 		r.MoreFunctions = true
 		r.Forecasts = true
 		r.Lineage = true
+		r.AccessPaths = true
 		r.LargeValues = true
 	}
 	return r

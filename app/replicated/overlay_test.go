@@ -94,6 +94,14 @@ func checkOverlay(t *rapid.T, o *Overlay, base, want map[string]string) {
 	if !slices.Equal(got, wanted) {
 		t.Fatalf("scan %v, want %v", got, wanted)
 	}
+	got = nil
+	o.ScanBackward(lo, hi, func(k, v []byte) bool {
+		got = append(got, string(k)+string(v))
+		return true
+	})
+	if slices.Reverse(got); !slices.Equal(got, wanted) {
+		t.Fatalf("backward scan, reversed: %v, want %v", got, wanted)
+	}
 	after := maps.Clone(base)
 	for _, c := range net {
 		if c.Value == nil {

@@ -286,13 +286,19 @@ func (w *Writer) Lookup(keys [][]byte, next func(old []value.Datum) []value.Datu
 	return out
 }
 
+// KeyRange is the range of keys Lo <= key < Hi. A nil Hi means no upper bound.
+type KeyRange struct{ Lo, Hi []byte }
+
 // Matching returns, in key order, the rows that satisfy where. It looks up one row if keyExprs is
-// set, and otherwise scans at most StatementRows rows.
-func (w *Writer) Matching(keyExprs []expr.Expr, where expr.Expr) ([]Row, *tx.Reject) {
-	return w.matching(keyExprs, where, StatementRows)
+// set, and otherwise scans at most StatementRows rows: those in the ascending ranges, or all if
+// there are no ranges.
+func (w *Writer) Matching(
+	keyExprs []expr.Expr, where expr.Expr, ranges ...KeyRange,
+) ([]Row, *tx.Reject) {
+	return w.matching(keyExprs, where, StatementRows, ranges...)
 }
 
-func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int) (
+func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int, ranges ...KeyRange) (
 	out []Row, fault *tx.Reject,
 ) {
 	take := func(key, entry []byte) {
@@ -327,7 +333,7 @@ func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int) (
 		return out, fault
 	}
 	seen := 0
-	w.overlay.Scan(nil, nil, func(key, entry []byte) bool {
+	visit := func(key, entry []byte) bool {
 		if seen++; seen > limit {
 			fault = TooManyRows()
 			fault.Hint = "The table has more rows: give the whole primary key in WHERE."
@@ -335,7 +341,13 @@ func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int) (
 		}
 		take(key, entry)
 		return fault == nil
-	})
+	}
+	if ranges == nil {
+		ranges = []KeyRange{{}}
+	}
+	for i := 0; i < len(ranges) && fault == nil; i++ {
+		w.overlay.Scan(ranges[i].Lo, ranges[i].Hi, visit)
+	}
 	return out, fault
 }
 

@@ -2,9 +2,11 @@ package writeset
 
 import (
 	"weir/app/replicated"
+	"weir/app/table"
 	"weir/app/units"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/plan"
 	"weir/stream/state"
 )
 
@@ -15,6 +17,7 @@ type indexes struct{ s *State }
 var _ interface {
 	engine.Indexes
 	engine.Keys
+	engine.PathRules
 } = indexes{}
 
 // Indexes implements engine.Indexes.
@@ -27,6 +30,17 @@ func (x indexes) Index(id uint32) state.Reader {
 
 // Key implements engine.Keys.
 func (x indexes) Key(relation uint32) []int { return x.s.Catalog().ByID(relation).Key }
+
+// ExtendedPaths implements engine.PathRules.
+func (x indexes) ExtendedPaths() bool { return x.s.X.Rules.AccessPaths }
+
+// KeyRanges returns ascending ranges of a table's key that hold all rows of it that a plan needs.
+func (s *State) KeyRanges(p plan.Node, relation uint32) (out []table.KeyRange) {
+	for _, r := range engine.KeyRanges(p, relation, indexes{s}, s.Budget) {
+		out = append(out, table.KeyRange{Lo: r.Lo, Hi: r.Hi})
+	}
+	return out
+}
 
 // Indexes returns the fully backfilled indexes of a relation.
 func (s *State) Indexes(relation uint32) []*catalog.Index {

@@ -33,6 +33,9 @@ type Tree struct {
 	Lo, Hi []byte
 	Most   uint32 // maximum number of entries to return; 0 for all
 	Known  *Known // nil if the client has no earlier version
+	// Backward asks for the last entries of the range first. It excludes Known, and only nodes of
+	// protocol version 3 are sure to accept it.
+	Backward bool
 }
 
 // Known identifies the version of the requested range that the client already has.
@@ -55,6 +58,9 @@ const (
 	minLog  = 4 + 1 + 6*8 + 1
 )
 
+// flagBackward takes the place of the flag of Known.
+const flagBackward = 2
+
 // Append appends the encoding.
 func (q *Request) Append(b []byte) []byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(q.Height))
@@ -63,7 +69,11 @@ func (q *Request) Append(b []byte) []byte {
 		t := &q.Trees[i]
 		b = wire.AppendBlob(wire.AppendBlob(append(b, t.Unit[:]...), t.Lo), t.Hi)
 		b = binary.BigEndian.AppendUint32(b, t.Most)
-		b = appendKnown(b, t.Known)
+		if t.Backward {
+			b = append(b, flagBackward)
+		} else {
+			b = appendKnown(b, t.Known)
+		}
 	}
 	b = binary.BigEndian.AppendUint16(b, uint16(len(q.Logs)))
 	for i := range q.Logs {
@@ -97,7 +107,11 @@ func DecodeRequest(b []byte) (*Request, error) {
 		copy(t.Unit[:], r.Take(proof.UnitSize))
 		t.Lo, t.Hi = r.Blob(maxKey, "a key"), r.Blob(maxKey, "a key")
 		t.Most = r.U32()
-		t.Known = decodeKnown(r)
+		if flag := r.U8(); flag == flagBackward {
+			t.Backward = true
+		} else {
+			t.Known = decodeKnown(r, flag)
+		}
 	}
 	q.Logs = make([]Log, r.Count(MaxQuestions-len(q.Trees), minLog, "questions"))
 	for i := range q.Logs {
@@ -106,7 +120,7 @@ func DecodeRequest(b []byte) (*Request, error) {
 		for j := range l.Bounds {
 			l.Bounds[j] = r.I64()
 		}
-		l.Known = decodeKnown(r)
+		l.Known = decodeKnown(r, r.U8())
 	}
 	if r.Len() > 0 {
 		if q.Further = r.U8(); q.Further == 0 {
@@ -122,8 +136,8 @@ func DecodeRequest(b []byte) (*Request, error) {
 	return q, nil
 }
 
-func decodeKnown(r *wire.Reader) *Known {
-	switch r.U8() {
+func decodeKnown(r *wire.Reader, flag byte) *Known {
+	switch flag {
 	case 0:
 		return nil
 	case 1:

@@ -40,11 +40,13 @@ const (
 	FormatLineage   = 1 << 10 // it has the input rows behind the answer
 	FormatBlobs     = 1 << 9  // it has the models and modules that are evaluated
 	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
+	FormatPaths     = 1 << 12 // its ranges follow the rules of access.Extended
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
-	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow
+	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
+	FormatPaths
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -90,7 +92,9 @@ type Evidence struct {
 	Lineage *LineageProof
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
-	Keys      bool
+	Keys bool
+	// Paths says that the ranges are those of access.Extended. It excludes Keys and Lineage.
+	Paths     bool
 	Chain     comet.Chain
 	Old       *Old      // nil: the chain ends at the header that has the app hash of the state
 	Witnesses []Witness // ascending by key
@@ -181,6 +185,9 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	if len(e.Below) > 0 {
 		more |= FormatBelow >> 8
 	}
+	if e.Paths {
+		more |= FormatPaths >> 8
+	}
 	return more
 }
 
@@ -199,7 +206,10 @@ func Decode(b []byte) (*Evidence, error) {
 		return nil, refusal.New(refusal.Version,
 			"the file has format %d, which this program does not know: install a newer release", format)
 	}
-	e := &Evidence{Keys: format&FormatKeys != 0}
+	e := &Evidence{Keys: format&FormatKeys != 0, Paths: format&FormatPaths != 0}
+	if e.Paths && format&(FormatKeys|FormatLineage) != 0 {
+		r.Fail(refusal.Malformed, "the format combines extended ranges with key prefixes or a lineage")
+	}
 	e.ChainID = string(r.Short(comet.MaxChainID, "the chain id"))
 	copy(e.GenesisHash[:], r.Take(comet.HashSize))
 	e.SQL = string(r.Blob(MaxSQL, "the SQL text"))

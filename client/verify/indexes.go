@@ -13,6 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/index"
 	"weir/stream/oracle"
+	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -101,9 +102,30 @@ func (e *Evidence) indexes(l *ledger, rep *Report) error {
 	return nil
 }
 
-// paths says where the ranges of a file are: the plan says what it needs, the file through which
+// paths says where the ranges of a file are, under the rules that its format names. A format must
+// not name rules that make no difference.
+func (e *Evidence) paths(node plan.Node, rep *Report) ([]access.Path, error) {
+	key := func(id uint32) []int { return byID(rep.Relations, id).Key }
+	basic := access.Of(node)
+	if (e.Keys || e.Paths) && !access.Keyed(basic, key) && e.Keys {
+		return nil, refusal.New(refusal.Malformed,
+			"the format specifies key prefixes, but no range uses one")
+	}
+	if !e.Paths {
+		return e.pathsThrough(basic, rep)
+	}
+	all, _ := access.Extended(node, key)
+	paths, err := e.pathsThrough(all, rep)
+	if err == nil && !access.Narrower(paths, basic) {
+		return nil, refusal.New(refusal.Malformed,
+			"the format specifies extended ranges, but no range is one")
+	}
+	return paths, err
+}
+
+// pathsThrough returns the paths of accesses: the plan says what it needs, the file through which
 // index of the relation each is.
-func (e *Evidence) paths(all []access.Access, rep *Report) ([]access.Path, error) {
+func (e *Evidence) pathsThrough(all []access.Access, rep *Report) ([]access.Path, error) {
 	used := map[uint32]bool{}
 	at := 0
 	paths, err := access.Paths(all, func(a *access.Access) (*catalog.Index, error) {
@@ -164,10 +186,10 @@ func rowKey(p *access.Path, def *catalog.Relation, en *proof.Entry, vals []value
 
 // rows proves the ranges that the plan needs and decodes them. A row in two ranges of a
 // relation counts once.
-func (e *Evidence) rows(l *ledger, all []access.Access, rep *Report) (
+func (e *Evidence) rows(l *ledger, node plan.Node, rep *Report) (
 	map[uint32][]oracle.Row, error,
 ) {
-	paths, err := e.paths(all, rep)
+	paths, err := e.paths(node, rep)
 	if err != nil {
 		return nil, err
 	}
@@ -206,47 +228,51 @@ func provePath(b []byte, root proof.Hash, p *access.Path, def *catalog.Relation)
 	if err != nil {
 		return nil, err
 	}
-	hi, err := End(p, def, func(visit func(key, value []byte) bool) {
-		for _, en := range r.Unproven() {
-			if !visit(en.Key, en.Value) {
-				return
-			}
+	end, err := End(p, def, func(visit func(key, value []byte) bool) {
+		entries := slices.All(r.Unproven())
+		if p.Backward {
+			entries = slices.Backward(r.Unproven())
 		}
+		entries(func(_ int, en proof.Entry) bool { return visit(en.Key, en.Value) })
 	})
 	if err != nil {
 		return nil, err
 	}
-	if entries, err := r.Verify(root, p.Lo, hi); err == nil || bytes.Equal(hi, p.Hi) {
+	lo, hi := p.Until(end)
+	entries, err := r.Verify(root, lo, hi)
+	if err == nil || bytes.Equal(lo, p.Lo) && bytes.Equal(hi, p.Hi) {
 		return entries, err
 	}
 	return r.Verify(root, p.Lo, p.Hi)
 }
 
-// End is the first key of a path that the answer does not need. each visits the entries of the path
-// from its begin on, in order, until visit returns false.
+// End is where the rows of a path end that the answer needs: see access.Path.Until. each visits the
+// entries of the path in its direction, until visit returns false.
 func End(p *access.Path, def *catalog.Relation, each func(visit func(key, value []byte) bool)) (
-	hi []byte, err error,
+	end []byte, err error,
 ) {
+	if end = p.Hi; p.Backward {
+		end = p.Lo
+	}
 	first := p.Read(def.Key)
 	if first == nil {
-		return p.Hi, nil
+		return end, nil
 	}
 	decode, err := EntryDecoder(def)
 	if err != nil {
 		return nil, err
 	}
-	hi = p.Hi
 	each(func(_, entry []byte) bool {
 		var weight uint64
 		var vals []value.Datum
 		if weight, vals, err = decode(entry); err != nil {
 			return false
 		}
-		end, enough := first.Next(vals, int64(min(weight, math.MaxInt32)))
+		at, enough := first.Next(vals, int64(min(weight, math.MaxInt32)))
 		if enough {
-			hi = end
+			end = at
 		}
 		return !enough
 	})
-	return hi, err
+	return end, err
 }

@@ -57,12 +57,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 	if err := checkScans(scans, rep.Relations); err != nil {
 		return nil, err
 	}
-	all := access.Of(node)
-	if e.Keys && !access.Keyed(all, func(id uint32) []int { return byID(rep.Relations, id).Key }) {
-		return nil, refusal.New(refusal.Malformed,
-			"the format specifies key prefixes, but no range uses one")
-	}
-	rows, err := e.rows(l, all, rep)
+	rows, err := e.rows(l, node, rep)
 	if err != nil {
 		return nil, err
 	}

@@ -49,13 +49,19 @@ func (p *Page) match(i int, key []byte) []byte {
 // means from the beginning, a nil hi to the end. The slices are parts of the tree, not to be
 // written to.
 func (t *Tree) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	lo, hi = userRange(lo, hi)
+	t.root.Page().scan(lo, hi, visit)
+}
+
+// userRange narrows the bounds of a scan so that they exclude the sentinels.
+func userRange(lo, hi []byte) (from, to []byte) {
 	if first := []byte{proof.SentinelLow + 1}; bytes.Compare(lo, first) < 0 {
 		lo = first
 	}
 	if last := []byte{proof.SentinelHigh}; hi == nil || bytes.Compare(hi, last) > 0 {
 		hi = last
 	}
-	t.root.Page().scan(lo, hi, visit)
+	return lo, hi
 }
 
 func (p *Page) scan(lo, hi []byte, visit func(key, value []byte) bool) bool {
@@ -99,4 +105,25 @@ func (t *Tree) Neighbours(k []byte) (below, atOrAbove []byte) {
 		below = p.Key(i - 1)
 		p = p.kids[i-1].Page()
 	}
+}
+
+// ScanBackward is like Scan, but visits the entries in descending order.
+func (t *Tree) ScanBackward(lo, hi []byte, visit func(key, value []byte) bool) {
+	lo, hi = userRange(lo, hi)
+	t.root.Page().scanBackward(lo, hi, visit)
+}
+
+func (p *Page) scanBackward(lo, hi []byte, visit func(key, value []byte) bool) bool {
+	for i := p.ceil(0, hi) - 1; i >= 0; i-- {
+		order := bytes.Compare(p.Key(i), lo)
+		switch {
+		case p.level > 0:
+			if !p.kids[i].Page().scanBackward(lo, hi, visit) || order <= 0 {
+				return false
+			}
+		case order < 0 || !visit(p.Entry(i)):
+			return false
+		}
+	}
+	return true
 }

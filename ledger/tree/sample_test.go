@@ -2,6 +2,8 @@ package tree
 
 import (
 	"encoding/binary"
+	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -45,6 +47,29 @@ func TestSampledLeavesAreDistinctAndSpread(t *testing.T) {
 	for part, n := range perPart {
 		if n == 0 || n > len(seen)/4 {
 			t.Errorf("part %d has %d of %d sampled entries", part, n, len(seen))
+		}
+	}
+}
+
+func TestScanBackwardReversesScan(t *testing.T) {
+	const entries = 3000
+	tr, r := numbered(t, entries), rand.New(rand.NewPCG(1, 2))
+	bound := func() []byte {
+		if r.IntN(8) == 0 {
+			return nil
+		}
+		return binary.BigEndian.AppendUint32([]byte{0x10}, r.Uint32N(entries+10))
+	}
+	for range 200 {
+		lo, hi, most := bound(), bound(), 1+r.IntN(entries)
+		var got, want []string
+		tr.Scan(lo, hi, func(key, _ []byte) bool { want = append(want, string(key)); return true })
+		tr.ScanBackward(lo, hi, func(key, _ []byte) bool {
+			got = append(got, string(key))
+			return len(got) < most
+		})
+		if slices.Reverse(want); !slices.Equal(got, want[:min(most, len(want))]) {
+			t.Fatalf("%x to %x, at most %d: got %d entries of %d", lo, hi, most, len(got), len(want))
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/state"
 )
 
 // Of makes the evidence of a bound query's answer over committed state: all of the file but the
@@ -22,6 +23,11 @@ import (
 // Errors: *api.Error for what cannot be proven; those of relations that do not answer;
 // app.ErrProofTooLarge; those of a damaged store, some of them as panics for app.Recover.
 func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, error) {
+	return of(snap, st, text, snap.Rules().AccessPaths)
+}
+
+// of is Of, with the ranges of access.Extended only if extended is set.
+func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify.Evidence, error) {
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
 		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
 	}
@@ -56,8 +62,7 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
-	e.Keys = access.Keyed(access.Of(st.Plan), snap.Key)
-	paths := engine.Paths(st.Plan, snap)
+	paths := choosePaths(e, snap, st.Plan, extended)
 	through, err := proveIndexes(e, snap, paths)
 	if err != nil {
 		return nil, err
@@ -78,6 +83,27 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 		left -= rows.Size()
 	}
 	return e, nil
+}
+
+// basicPaths makes the engine find the paths that the verifiers of all releases expect.
+type basicPaths struct{ *app.Snapshot }
+
+// ExtendedPaths implements engine.PathRules.
+func (basicPaths) ExtendedPaths() bool { return false }
+
+// choosePaths returns the paths to prove, and sets the format of e for them. It uses extended
+// ranges only if they make a difference and fit into a file.
+func choosePaths(e *verify.Evidence, snap *app.Snapshot, p plan.Node, extended bool) []access.Path {
+	basic := access.Of(p)
+	keyed := access.Keyed(basic, snap.Key)
+	if extended {
+		paths := engine.Paths(p, snap)
+		if e.Paths = len(paths) <= verify.MaxRanges && access.Narrower(paths, basic); e.Paths {
+			return paths
+		}
+	}
+	e.Keys = keyed
+	return engine.Paths(p, basicPaths{snap})
 }
 
 // proveRelations proves the definitions of relations, and of the streams that they belong to, and
@@ -146,13 +172,18 @@ func proveRanges(snap *app.Snapshot, paths []access.Path) (out [][]byte, err err
 		if p.Index != nil {
 			u = app.IndexUnit(p.Index.ID)
 		}
-		hi, err := verify.End(p, snap.Catalog.ByID(p.Relation), func(visit func(k, v []byte) bool) {
-			snap.Version.Reader(u).Scan(p.Lo, p.Hi, visit)
+		end, err := verify.End(p, snap.Catalog.ByID(p.Relation), func(visit func(k, v []byte) bool) {
+			if p.Backward {
+				state.ScanBackward(snap.Version.Reader(u), p.Lo, p.Hi, visit)
+			} else {
+				snap.Version.Reader(u).Scan(p.Lo, p.Hi, visit)
+			}
 		})
 		if err != nil {
 			return nil, err
 		}
-		b, err := snap.Version.ProveRange(u, p.Lo, hi)
+		lo, hi := p.Until(end)
+		b, err := snap.Version.ProveRange(u, lo, hi)
 		if err != nil {
 			return nil, err
 		}

@@ -63,7 +63,8 @@ func (p *Prover) prove(
 			Hint: "Only the constant encoding 'UTF8' can be part of a proof.",
 		}
 	}
-	e, err := Of(snap, st, text)
+	// A lineage is traced over all rows that pass the filters.
+	e, err := of(snap, st, text, snap.Rules().AccessPaths && l == nil)
 	if err != nil {
 		return nil, err
 	}

@@ -80,7 +80,8 @@ func TestRelationsInACatalogQuery(t *testing.T) {
 		return "(" + union(n/2) + ") UNION ALL (" + union(n-n/2) + ")"
 	}
 	n := startViewNet(t, protocol.Newest)
-	if got := n.run(union(scope.MaxMeteredFromItems)); strings.Count(got, "1663") != 256 {
+	got := n.run(union(scope.MaxMeteredFromItems))
+	if strings.Count(got, "1663") != scope.MaxMeteredFromItems {
 		t.Errorf("at the limit: %s", got)
 	}
 	if _, err := n.try(union(scope.MaxMeteredFromItems + 1)); viewSQLState(err) != "54001" {

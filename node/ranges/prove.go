@@ -19,6 +19,7 @@ import (
 	"weir/ledger/proof"
 	"weir/stream/access"
 	"weir/stream/catalog"
+	"weir/stream/state"
 )
 
 // prover builds the response to one request, from one version of the state at a time.
@@ -145,18 +146,32 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	if b := p.difference(q); b != nil {
 		return &ranges.Part{Kind: ranges.Changes, Proof: b}, nil
 	}
-	end, entries := q.Hi, uint32(0)
-	p.v.Reader(q.Unit).Scan(q.Lo, q.Hi, func(key, value []byte) bool {
+	var next []byte // the first key in the direction of the request that does not fit
+	entries := uint32(0)
+	take := func(key, value []byte) bool {
 		if p.left <= 0 && p.hasRows || q.Most > 0 && entries == q.Most {
-			end = bytes.Clone(key)
+			next = bytes.Clone(key)
 			return false
 		}
 		entries++
 		p.hasRows = true
 		p.left -= len(key) + len(value)
 		return true
-	})
-	b, err := p.v.ProveRange(q.Unit, q.Lo, end)
+	}
+	lo, hi := q.Lo, q.Hi
+	var end []byte
+	if q.Backward {
+		if state.ScanBackward(p.v.Reader(q.Unit), lo, hi, take); next != nil {
+			lo = append(next, 0)
+		}
+		end = lo
+	} else {
+		if p.v.Reader(q.Unit).Scan(lo, hi, take); next != nil {
+			hi = next
+		}
+		end = hi
+	}
+	b, err := p.v.ProveRange(q.Unit, lo, hi)
 	if err != nil {
 		return nil, badRequest(err.Error())
 	}

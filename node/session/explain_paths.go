@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 
 	"weir/node/pgcatalog"
@@ -29,13 +30,18 @@ func (x plannerIndexes) Key(relation uint32) []int { return x.Catalog().ByID(rel
 // describeAccessPaths returns a line for each stored relation that a query reads by key or index
 // rather than with a full scan.
 func describeAccessPaths(state indexedState, p plan.Node) (out []string) {
+	type line struct{ what, rest string }
+	var lines []line
+	ranges := map[line]int{}
 	for _, at := range engine.Paths(p, plannerIndexes{state}) {
 		def := state.Catalog().ByID(at.Relation)
 		if def == nil || at.Whole() && !at.First() {
 			continue
 		}
-		what := "a range"
-		if at.First() {
+		what := ""
+		if at.Backward {
+			what = "the last rows"
+		} else if at.First() {
 			what = "the first rows"
 		}
 		by := "its key"
@@ -44,7 +50,19 @@ func describeAccessPaths(state indexedState, p plan.Node) (out []string) {
 		} else if def.Kind == catalog.Table {
 			by += " " + pgcatalog.Columns(def, def.Key)
 		}
-		out = append(out, fmt.Sprintf("Reads %s of %s by %s", what, expr.QuoteIdent(def.Name), by))
+		l := line{what, fmt.Sprintf("of %s by %s", expr.QuoteIdent(def.Name), by)}
+		if ranges[l]++; ranges[l] == 1 {
+			lines = append(lines, l)
+		}
+	}
+	for _, l := range lines {
+		what := cmp.Or(l.what, "a range")
+		if n := ranges[l]; n > 1 && l.what == "" {
+			what = fmt.Sprintf("%d ranges", n)
+		} else if n > 1 {
+			what += fmt.Sprintf(" of %d ranges", n)
+		}
+		out = append(out, "Reads "+what+" "+l.rest)
 	}
 	return out
 }

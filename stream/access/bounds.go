@@ -19,7 +19,7 @@ type Bound struct {
 // input to predicate pushdown: the scan compares them with its zone maps.
 func Bounds(n plan.Node, relation uint32) (out []Bound) {
 	seen := false
-	walk(n, nil, func(scan *plan.Scan, above []plan.Node) {
+	walk(n, nil, nil, func(scan *plan.Scan, _ plan.Node, above []plan.Node) {
 		if seen || scan.Relation != relation {
 			return
 		}

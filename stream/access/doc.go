@@ -12,6 +12,10 @@
 // ORDER BY ... LIMIT needs the first rows of a range alone if its order begins as that of the
 // keys. Where those end the rows tell themselves: a Reader counts them.
 //
+// There are two sets of rules. Of has the basic ones, with one range for each scan. Extended, of
+// protocol version 3, adds lists, OR, prefixes, min, max and backward order. Nodes use it for their
+// own queries on every version.
+//
 // A join may need of a scan only the rows that match its other side: Probes finds these, for
 // readers who know that side before.
 //

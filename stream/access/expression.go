@@ -2,7 +2,6 @@ package access
 
 import (
 	"slices"
-	"strings"
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -16,13 +15,10 @@ func (a *Access) limitsFor(x *catalog.Index) []limit {
 	if !catalog.HasExpression(x.Columns) {
 		return a.found
 	}
-	found := limitsBy(a.Scan, a.above, x.Columns)
-	for i, l := range a.found {
-		if l.point != nil { // Having may have fixed it
-			found[i].point = l.point
-		}
+	if a.computed[x] == nil {
+		a.computed[x] = limitsBy(a.Scan, a.above, x.Columns, a.extended)
 	}
-	return found
+	return a.computed[x]
 }
 
 // matcher finds the expressions of an index in a filter. They count as columns, which cannot fail,
@@ -56,7 +52,7 @@ func (m matcher) replace(e expr.Expr) expr.Expr {
 	case *expr.Or:
 		return &expr.Or{Args: m.replaceAll(e.Args)}
 	case *expr.Call:
-		if strings.Contains(harmless, " "+function(e)+" ") {
+		if isHarmless(e) {
 			return &expr.Call{Fn: e.Fn, Args: m.replaceAll(e.Args), T: e.T}
 		}
 	}

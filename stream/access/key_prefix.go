@@ -22,7 +22,7 @@ func Keyed(all []Access, key func(relation uint32) []int) (narrower bool) {
 			}
 			a.key = append(a.key, at)
 		}
-		lo, hi := keyRange(a.key, a.found)
+		lo, hi := a.keyRange()
 		if !bytes.Equal(lo, a.Lo) || !bytes.Equal(hi, a.Hi) {
 			a.Lo, a.Hi, narrower = lo, hi, true
 		}

@@ -3,9 +3,10 @@ package access
 import (
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/index"
 	"weir/stream/plan"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -40,7 +41,18 @@ func Probes(n plan.Node) []Probe {
 	return p.out
 }
 
+// ExtendedProbes is like Probes, under the rules of Extended. A column may then have a narrower
+// integer type than its key.
+func ExtendedProbes(n plan.Node) []Probe {
+	p := prober{extended: true}
+	p.visit(n, nil)
+	return p.out
+}
+
 type prober struct {
+	extended bool
+
+	steps int // filters passed to nodes so far
 	scans int // stored scans visited so far
 	loops int // depth of enclosing recursive queries, whose rows are not known in advance
 	out   []Probe
@@ -55,7 +67,10 @@ type keyFilter struct {
 }
 
 func (p *prober) visit(n plan.Node, filters []keyFilter) {
-	if slices.ContainsFunc(n.Scalars(), func(e expr.Expr) bool { return !safe(e) }) {
+	p.steps += len(filters)
+	if filters != nil && slices.ContainsFunc(n.Scalars(), func(e expr.Expr) bool {
+		return !skippable(e, p.extended)
+	}) {
 		filters = nil // a skipped row might have raised an error
 	}
 	switch n := n.(type) {
@@ -71,7 +86,11 @@ func (p *prober) visit(n plan.Node, filters []keyFilter) {
 		p.visit(n.Input, filters)
 	case *plan.Project:
 		p.visit(n.Input, remapFilters(filters, func(c int) int {
-			if at, ok := n.Exprs[c].(expr.Column); ok {
+			e := n.Exprs[c]
+			if p.extended {
+				e = unwidened(e)
+			}
+			if at, ok := e.(expr.Column); ok {
 				return at.Index
 			}
 			return -1
@@ -96,7 +115,7 @@ func (p *prober) visit(n plan.Node, filters []keyFilter) {
 // the keys of the other. If filtering removes the match of an outer row, the row is padded with
 // NULLs, which do not pass any filter either.
 func (p *prober) join(n *plan.Join, filters []keyFilter) {
-	width := len(n.Left.Schema())
+	width := plan.Width(n.Left)
 	left := remapFilters(filters, func(c int) int {
 		if c < width {
 			return c
@@ -136,10 +155,83 @@ func remapFilters(filters []keyFilter, at func(column int) int) (out []keyFilter
 // Having returns the access restricted to the rows whose given columns equal the given values. No
 // value may be NULL.
 func (a Access) Having(columns []int, values []value.Datum) Access {
-	a.found, a.first = slices.Clone(a.found), nil
-	for i, c := range columns {
-		a.found[c].point = row.AppendKeyDatum(nil, values[i])
-	}
-	a.Lo, a.Hi = keyRange(a.key, a.found)
+	return a.with(equalities(columns, values))
+}
+
+func (a Access) with(extra []atom) Access {
+	a.extra, a.first, a.choices, a.firsts = extra, nil, nil, nil
+	a.Lo, a.Hi = a.keyRange()
 	return a
+}
+
+// NarrowedBy reports whether Having on the given columns would make the best path narrower.
+func (a Access) NarrowedBy(columns []int, indexes []*catalog.Index) bool {
+	some := make([]atom, len(columns))
+	for i, c := range columns {
+		some[i] = atom{c, limit{point: index.FirstValue().Part}}
+	}
+	a, b := a.with(nil), a.with(some)
+	return !a.fixesKey() && (b.fixesKey() || b.rank(b.Best(indexes)) > a.rank(a.Best(indexes)))
+}
+
+// Constant reports whether the other side is a VALUES list, which Extended takes into account.
+func (p *Probe) Constant() bool {
+	values, _ := constantColumns(p.By, p.Keys)
+	return values != nil
+}
+
+// Restrict returns the plan n, of which p is a probe, with the probed scan restricted by a semi
+// join to keys, the result of Values.
+func (p *Probe) Restrict(n plan.Node, keys [][]value.Datum) plan.Node {
+	scans := 0
+	var visit func(n plan.Node) plan.Node
+	visit = func(n plan.Node) plan.Node {
+		if scan := filteredScan(n); scan != nil {
+			if !scan.Stored {
+				return n
+			}
+			if scans++; scans-1 != p.Access {
+				return n
+			}
+			return p.semiJoin(n, scan, keys)
+		}
+		inputs := slices.Clone(n.Children())
+		for i, in := range inputs {
+			inputs[i] = visit(in)
+		}
+		if slices.Equal(inputs, n.Children()) {
+			return n
+		}
+		return n.With(inputs)
+	}
+	return visit(n)
+}
+
+// filteredScan returns the scan of which n is a filter, or n itself, or nil.
+func filteredScan(n plan.Node) *plan.Scan {
+	if f, ok := n.(*plan.Filter); ok {
+		return filteredScan(f.Input)
+	}
+	scan, _ := n.(*plan.Scan)
+	return scan
+}
+
+func (p *Probe) semiJoin(n plan.Node, scan *plan.Scan, keys [][]value.Datum) plan.Node {
+	values, by := &plan.Values{}, p.By.Schema()
+	for i, c := range p.Columns {
+		f := by[p.Keys[i]]
+		if own := scan.Fields[c].Type; own.Kind != f.Type.Kind {
+			f.Type = own
+		}
+		values.Fields = append(values.Fields, f)
+	}
+	for _, key := range keys {
+		if key = asColumns(key, p.Columns, scan); key != nil {
+			values.Rows = append(values.Rows, key)
+		}
+	}
+	return &plan.Join{
+		Kind: plan.SemiJoin, Left: n, Right: values,
+		LeftKeys: p.Columns, RightKeys: identity(len(p.Columns)),
+	}
 }

@@ -24,7 +24,7 @@ type Interval struct{ From, To int64 }
 
 // Spans lists what a plan needs of logs, each different span once, in the order of first use.
 func Spans(n plan.Node) (out []Span) {
-	walk(n, nil, func(scan *plan.Scan, above []plan.Node) {
+	walk(n, nil, nil, func(scan *plan.Scan, _ plan.Node, above []plan.Node) {
 		if scan.Stored {
 			return
 		}

@@ -198,6 +198,7 @@ type Env struct {
 
 	profile *Drawing     // receives the measurements of Profile; nil: none are taken
 	clock   func() int64 // set together with profile
+	joined  bool         // lookUpJoins has been applied
 }
 
 // FillResult is what one bounded piece of a backfill did.

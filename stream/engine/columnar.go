@@ -43,11 +43,15 @@ type Source interface {
 // which holds all its rows in memory.
 const maxIndexRows = 1 << 18
 
+// maxFirstRows is the same for a path that ends at a limit, whose filter may rarely pass.
+const maxFirstRows = 1 << 14
+
 // source implements Source.
 type source struct {
 	*Engine
 	env      *Env
 	ctx      *operator.Context
+	plan     plan.Node
 	versions versions
 	paths    []access.Path
 	spans    []access.Span
@@ -58,7 +62,7 @@ type source struct {
 func (e *Engine) newSource(p plan.Node, env *Env, ctx *operator.Context) *source {
 	s := &source{
 		Engine: e, env: env, ctx: ctx, versions: versionsOf(p), paths: Paths(p, env.Indexes),
-		chunks: map[uint32][]zonemap.Chunk{}, rowsLeft: env.MaxRows,
+		chunks: map[uint32][]zonemap.Chunk{}, rowsLeft: env.MaxRows, plan: p,
 	}
 	if env.Indexes != nil {
 		s.spans = access.Spans(p)
@@ -115,13 +119,17 @@ func (s *source) list(r *relation) (chunks []zonemap.Chunk, _ error) {
 	}
 	paths, _ := pathsOf(s.paths, id)
 	if slices.ContainsFunc(paths, byRows) {
-		rows, err := s.readPaths(s.ctx, r, s.paths, *s.env, maxIndexRows)
+		most := int64(maxIndexRows)
+		if slices.ContainsFunc(paths, access.Path.First) {
+			most = maxFirstRows
+		}
+		rows, err := s.readPaths(s.ctx, r, s.paths, *s.env, most)
 		if err == nil {
 			return s.inMemory(rows), nil
 		} else if !errors.Is(err, ErrTooManyRows) {
 			return nil, err
 		}
-		paths, _ = pathsOf(nil, id)
+		paths = KeyRanges(s.plan, id, s.env.Indexes, nil)
 	}
 	for _, p := range paths {
 		pieces.Stored(id, p.Lo, p.Hi, add)

@@ -29,13 +29,50 @@ type Keys interface {
 	Key(relation uint32) []int
 }
 
-// Paths says where a query reads the rows of stored relations: each different path once, in the
-// order of first use.
-func Paths(p plan.Node, indexes Indexes) []access.Path {
-	all := access.Of(p)
+// PathRules are Indexes that say by which rules a query finds its paths, because validators must
+// agree on them. With other Indexes it uses those of access.Extended, and without any those of
+// access.Of.
+type PathRules interface {
+	// ExtendedPaths reports whether the rules are those of access.Extended.
+	ExtendedPaths() bool
+}
+
+func keysOf(indexes Indexes) func(relation uint32) []int {
 	if keys, ok := indexes.(Keys); ok {
-		access.Keyed(all, keys.Key)
+		return keys.Key
 	}
+	return func(uint32) []int { return nil }
+}
+
+// Accesses returns what a query needs of each scan of a stored relation. budget, which may be nil,
+// pays for finding the paths of all their alternatives.
+func Accesses(p plan.Node, indexes Indexes, budget *batch.Budget) []access.Access {
+	if rules, ok := indexes.(PathRules); indexes == nil || ok && !rules.ExtendedPaths() {
+		all := access.Of(p)
+		access.Keyed(all, keysOf(indexes))
+		return all
+	}
+	all, work := access.Extended(p, keysOf(indexes))
+	if work > 0 && budget.Meters() {
+		most := 0
+		for _, a := range all {
+			most = max(most, len(indexes.Indexes(a.Scan.Relation)))
+		}
+		budget.Charge(work*pathWork*int64(1+most), 0)
+	}
+	return all
+}
+
+// pathWork is the work of considering one key or index for one range.
+const pathWork = 4
+
+// Paths says where a query reads the rows of stored relations: each different path once, in the
+// order of first use. Paths may overlap.
+func Paths(p plan.Node, indexes Indexes) []access.Path {
+	return pathsThrough(Accesses(p, indexes, nil), indexes)
+}
+
+func pathsThrough(all []access.Access, indexes Indexes) []access.Path {
 	out, _ := access.Paths(all, func(a *access.Access) (*catalog.Index, error) {
 		if indexes == nil {
 			return nil, nil
@@ -45,20 +82,32 @@ func Paths(p plan.Node, indexes Indexes) []access.Path {
 	return out
 }
 
-// pathsOf is what must be read of one relation so that no row is read twice, and whether rows
-// have to be told apart for that.
+// KeyRanges returns disjoint ranges of a relation's key, in ascending order, that hold all rows of
+// it that a plan needs. It uses no index. budget is as for Accesses.
+func KeyRanges(p plan.Node, relation uint32, indexes Indexes, budget *batch.Budget) []access.Path {
+	paths := pathsThrough(Accesses(p, indexes, budget), nil)
+	for i := range paths {
+		paths[i] = paths[i].Unlimited()
+	}
+	paths, _ = pathsOf(paths, relation)
+	return paths
+}
+
+// pathsOf is what must be read of one relation, and whether a row may be in several of these paths.
+// Ranges of the key are merged, unless an index or a limit is involved.
 func pathsOf(all []access.Path, id uint32) (out []access.Path, overlap bool) {
 	for _, p := range all {
 		if p.Relation == id {
 			out = append(out, p)
-			overlap = overlap || p.Index != nil
+			overlap = overlap || p.Index != nil || p.First()
 		}
 	}
 	if len(out) == 0 { // a scan that Paths does not see
 		return []access.Path{{Relation: id, Lo: []byte{row.KeyTag}, Hi: []byte{row.KeyTag + 1}}}, false
 	}
-	if whole := slices.IndexFunc(out, access.Path.Whole); whole >= 0 {
-		return out[whole : whole+1], false
+	whole := func(p access.Path) bool { return p.Whole() && !p.First() }
+	if i := slices.IndexFunc(out, whole); i >= 0 {
+		return out[i : i+1], false
 	}
 	if overlap {
 		return out, len(out) > 1
@@ -77,6 +126,14 @@ func pathsOf(all []access.Path, id uint32) (out []access.Path, overlap bool) {
 	return joined, false
 }
 
+// reader returns the entries of the relation or index through which a path goes.
+func (env *Env) reader(p access.Path) state.Reader {
+	if p.Index != nil {
+		return env.Indexes.Index(p.Index.ID)
+	}
+	return env.Relations.Relation(p.Relation)
+}
+
 // readPaths reads the rows of a stored relation that a query needs; more than budget rows are an
 // error. Without indexes it is a statement of a block that asks: it reads its ranges whole, since
 // what is too much for a statement is agreed.
@@ -87,23 +144,16 @@ func (e *Engine) readPaths(
 	b := batch.NewBuilder(r.types, 0)
 	over := false
 	for _, p := range paths {
-		from := env.Relations.Relation(r.def.ID)
-		if p.Index != nil {
-			from = env.Indexes.Index(p.Index.ID)
-		}
 		var first *access.Reader
 		if env.Indexes != nil {
 			first = p.Read(r.def.Key)
 		}
 		var end []byte
-		from.Scan(p.Lo, p.Hi, func(key, entry []byte) bool {
-			if end != nil && bytes.Compare(key, end) >= 0 {
+		visit := func(key, entry []byte) bool {
+			if end != nil && bytes.Compare(key, end) >= 0 != p.Backward {
 				return false
 			}
-			if over = int64(b.Len()) >= budget; over {
-				return false
-			}
-			if over = !r.payEntry(env.Budget, entry); over {
+			if over = int64(b.Len()) >= budget || !r.payEntry(env.Budget, entry); over {
 				return false
 			}
 			w := r.add(b, entry)
@@ -112,9 +162,15 @@ func (e *Engine) readPaths(
 			}
 			if first != nil && end == nil {
 				end, _ = first.Next(last(b.Cols), w)
+				over = first.Work() > 0 && !env.Budget.Charge(first.Work(), 0)
 			}
-			return true
-		})
+			return !over
+		}
+		if p.Backward {
+			state.ScanBackward(env.reader(p), p.Lo, p.Hi, visit)
+		} else {
+			env.reader(p).Scan(p.Lo, p.Hi, visit)
+		}
 		if over {
 			return nil, ErrTooManyRows
 		}

@@ -70,6 +70,7 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 			env.Budget.Spent = true // with more of it there might be an answer
 		}
 	}()
+	p = e.lookUpJoins(p, env)
 	if env.vectorized() {
 		return e.runVectorized(p, &env)
 	}

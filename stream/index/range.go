@@ -33,6 +33,9 @@ func (e Edge) turn(c catalog.IndexColumn) Edge {
 // values is what the part of every value begins with.
 const values = 0x20
 
+// FirstValue returns the edge before all values other than NULL.
+func FirstValue() *Edge { return &Edge{Part: []byte{values}} }
+
 // Bounds returns the keys lo <= key < hi of all entries of x whose first columns have the parts of
 // points, NULL's too, and whose next one lies between the edges from and to, nil for none. With an
 // edge NULL lies outside. There may be more entries between them, never less.
@@ -45,7 +48,7 @@ func Bounds(x *catalog.Index, points [][]byte, from, to *Edge) (lo, hi []byte) {
 	if from != nil || to != nil {
 		c := x.Columns[len(points)]
 		if from == nil {
-			from = &Edge{Part: []byte{values}}
+			from = FirstValue()
 		}
 		if to == nil {
 			to = &Edge{Part: []byte{values}, Past: true}

@@ -20,6 +20,7 @@ type indexEntry struct {
 	columns []value.Datum
 	key     []byte // of the row in its relation
 	entry   []byte
+	cut     []byte // the key in the index, which has only the first bytes of long values
 }
 
 // checkIndexes compares every index that has all rows with its relation, sorted by values: an
@@ -73,14 +74,15 @@ func sortedRows(snap *app.Snapshot, x *catalog.Index) ([]indexEntry, error) {
 		}
 		e := indexEntry{key: bytes.Clone(key), entry: bytes.Clone(entry)}
 		e.columns, _, _ = index.Values(x.Columns, vals)
+		e.cut = index.AppendKeyDatums(nil, x, vals, key)
 		out = append(out, e)
 		return true
 	})
 	slices.SortFunc(out, func(a, b indexEntry) int {
 		for i, c := range x.Columns {
 			if n := compareIn(c, a.columns[i], b.columns[i]); n != 0 {
-				if size(a) > index.MaxColumnBytes || size(b) > index.MaxColumnBytes {
-					break // cut: TestBounds of stream/index knows the order
+				if size(a) > index.MaxColumnBytes && size(b) > index.MaxColumnBytes {
+					return bytes.Compare(a.cut, b.cut) // TestBounds of stream/index checks this order
 				}
 				return n
 			}

@@ -4,18 +4,27 @@ import (
 	"weir/stream/plan"
 )
 
-// MaxMeteredFromItems replaces MaxFromItems where planning is metered. Generated SQL, such as that
-// of dbt's snapshots or of PostgREST, needs about twice that limit.
-const MaxMeteredFromItems = 256
+// These replace MaxFromItems, MaxSubqueries and MaxCopied where planning is metered. The work of
+// planning then bounds what they allow.
+const (
+	MaxMeteredFromItems  = 1024
+	MaxMeteredSubqueries = 1024
+	MaxMeteredCopied     = 65536
+)
+
+// limit returns the one of two limits that applies to the statement.
+func (b *Binder) limit(unmetered, metered int) int {
+	if b.Options.MeteredPlanning {
+		return metered
+	}
+	return unmetered
+}
 
 // CountFrom counts n more relations that the statement reads against its limits. Each join is
 // planned over the columns of all earlier relations, so a relation that follows k others is also
 // charged as 10 k² expression nodes.
 func (b *Binder) CountFrom(n, at int) error {
-	parts, limit := 0, MaxFromItems
-	if b.Options.MeteredPlanning {
-		limit = MaxMeteredFromItems
-	}
+	parts, limit := 0, b.limit(MaxFromItems, MaxMeteredFromItems)
 	for before := b.NumRelations; before < min(b.NumRelations+n, limit); before++ {
 		parts += 10 * before * before
 	}
@@ -39,8 +48,9 @@ func (b *Binder) CountParts(n, at int) error {
 
 // CountSubquery counts one subquery against MaxSubqueries.
 func (b *Binder) CountSubquery(at int) error {
-	if b.subqueries++; b.subqueries > MaxSubqueries {
-		return b.Limitf(at, StateTooComplex, "a statement can have at most %d subqueries", MaxSubqueries)
+	limit := b.limit(MaxSubqueries, MaxMeteredSubqueries)
+	if b.subqueries++; b.subqueries > limit {
+		return b.Limitf(at, StateTooComplex, "a statement can have at most %d subqueries", limit)
 	}
 	return nil
 }
@@ -48,9 +58,9 @@ func (b *Binder) CountSubquery(at int) error {
 // CountCopy counts a further use of plan n against MaxCopied. Plans are trees, so each use
 // duplicates the nodes.
 func (b *Binder) CountCopy(n plan.Node) error {
-	if b.copied += nodesOf(n, MaxCopied+1-b.copied); b.copied > MaxCopied {
-		return b.Limitf(0, StateTooComplex,
-			"subqueries duplicate more than %d plan nodes", MaxCopied)
+	limit := b.limit(MaxCopied, MaxMeteredCopied)
+	if b.copied += nodesOf(n, limit+1-b.copied); b.copied > limit {
+		return b.Limitf(0, StateTooComplex, "subqueries duplicate more than %d plan nodes", limit)
 	}
 	return nil
 }

@@ -71,6 +71,7 @@ const Flag = {
   Blobs: 2 << 8,
   Lineage: 4 << 8,
   ViewsBelow: 8 << 8,
+  ExtendedRanges: 16 << 8,
 };
 
 export interface FileOptions {
@@ -145,7 +146,7 @@ function readProofFile(r: Reader) {
       "the file's query calls a model or module, which takes a SQL engine to run: use `weir verify`",
     );
   }
-  if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow))
+  if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges))
     throw new UnsupportedError("the file has an unknown format");
   const optional = <T>(flag: number, read: () => T) => (flags & flag ? read() : undefined);
   const named = () => ({ schema: r.u32(), name: r.short(), proof: r.blob() });
