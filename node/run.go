@@ -132,6 +132,7 @@ func (n *assembly) run(ctx context.Context) error {
 	}
 	defer gate.Close()
 	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
+	go dropAbandonedLoads(ctx, sender{n.app, gate, n.count, n.hub})
 	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
 	if err := n.openSessions(gate); err != nil {
 		return err

@@ -86,6 +86,15 @@ func (t *txnState) ImportLoad(from session.State, load uint64) (err error) {
 	return nil
 }
 
+// IsEmpty implements session.TableProber.
+func (t *txnState) IsEmpty(table uint32) (_ bool, err error) {
+	defer app.Recover(&err)
+	return t.Txn.IsEmpty(table), nil
+}
+
+// Changed implements session.LoadImporter.
+func (t *txnState) Changed(p plan.Node) bool { return t.Txn.Changed(p) }
+
 // HasLoad implements session.LoadImporter.
 func (t *txnState) HasLoad(from session.State, load uint64) bool {
 	now, ok := from.(*state)

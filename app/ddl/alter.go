@@ -55,6 +55,9 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.checkOldReaders(old, s); rej != nil {
 		return rej
 	}
+	if d.computed != nil {
+		return d.alterComputed(old, s)
+	}
 	var rows [][]value.Datum
 	var indexes []*catalog.Index
 	if s.Set != nil {
@@ -62,9 +65,20 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
 			return rej
 		}
-		s.Relation.Storage = d.s.NextStorage(old.Schema)
+		s.Relation.ReplaceRows(d.s.NextStorage(old.Schema))
 		indexes = d.takeIndexes(old.ID)
 	}
+	if rej := d.changeWithSequences(s); rej != nil {
+		return rej
+	}
+	if later, rej := d.deferValidation(old, s); later || rej != nil {
+		return rej
+	}
+	return d.alterRows(old, s, rows, indexes)
+}
+
+// changeWithSequences stages the new definitions of a relation and of its columns' sequences.
+func (d *Runner) changeWithSequences(s *sql.Alter) *tx.Reject {
 	if rej := d.change(s.Relation); rej != nil {
 		return rej
 	}
@@ -73,13 +87,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
-	if rej := d.dropOrphanedSequences(s.Relation); rej != nil {
-		return rej
-	}
-	if later, rej := d.deferValidation(old, s); later || rej != nil {
-		return rej
-	}
-	return d.alterRows(old, s, rows, indexes)
+	return d.dropOrphanedSequences(s.Relation)
 }
 
 // alterRows rewrites or validates the rows of a table under its new definition.

@@ -8,7 +8,6 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -21,8 +20,14 @@ import (
 //
 // An empty table adopts the load's storage, whatever its size. A load of up to table.StatementRows
 // rows is instead inserted row by row if the table is not empty, or if a view, a history or a
-// foreign key depends on the rows.
+// foreign key depends on the rows. A larger one must first be merged with the table's rows.
 func (d *Runner) attach(s *sql.Attach) *tx.Reject {
+	switch {
+	case s.Step > 0:
+		return tx.RejectSQL("25001", "a step of a load must be a transaction of its own")
+	case s.Statement != "":
+		return d.attachResult(s)
+	}
 	rel, rej := d.s.Target(s.Table, sql.PrivInsert)
 	if rej != nil {
 		return rej
@@ -36,37 +41,36 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID {
 		return dml.DefinitionChanged(def.Name)
 	}
+	merged, rej := l.FinishInsert(d.s, def)
+	if rej != nil {
+		return rej
+	}
 	d.Rows = int64(l.Rows)
-	few, empty := l.Few(), isEmpty(d.s, def)
+	few, empty := l.Few(), dml.IsEmpty(d.s.Rows(def.ID))
 	followed := len(def.References) > 0 || len(d.readers(def.ID)) > 0
 	switch {
-	case empty && !def.Versioned && l.Refers(def) && !(followed && few):
-		return d.adoptLoad(l, def, uniques)
+	case merged, empty && !def.Versioned && l.Refers(def) && !(followed && few):
+		return d.adoptLoad(l, def, uniques, HintCopy, func() *tx.Reject {
+			return dml.CheckParents(d.s, d.s.Relation(def.ID), func(int) bool { return true })
+		})
 	case few:
 		return d.insertLoad(l, rel)
 	}
 	return dml.LoadTooLarge(def, empty)
 }
 
-func isEmpty(s *writeset.State, def *catalog.Relation) bool {
-	empty := true
-	s.Rows(def.ID).Scan(nil, nil, func(_, _ []byte) bool {
-		empty = false
-		return false
-	})
-	return empty
-}
-
 // adoptLoad makes a load's storage the storage of its table. The table's indexes and the views that
-// read it are rebuilt.
+// read it are rebuilt. hint is for a view that cannot be rebuilt, and checkReferences validates the
+// foreign keys.
 func (d *Runner) adoptLoad(
-	l *dml.Load, def *catalog.Relation, uniques []catalog.Unique,
+	l *dml.Load, def *catalog.Relation, uniques []catalog.Unique, hint string,
+	checkReferences func() *tx.Reject,
 ) *tx.Reject {
 	d.s.Budget.Take(1 + int64(d.s.Catalog().Len()/copiedPerUnit))
 	if rej := idsLeft(d.s.Catalog()); rej != nil {
 		return rej
 	}
-	if rej := d.checkLossyRebuild(def, HintCopy); rej != nil {
+	if rej := d.checkLossyRebuild(def, hint); rej != nil {
 		return rej
 	}
 	if rej := d.rebuildReaders(def); rej != nil {
@@ -74,11 +78,24 @@ func (d *Runner) adoptLoad(
 	}
 	l.Forget(d.s)
 	next := *def
-	next.Storage, next.Uniques = l.Def.Storage, uniques
+	if next.Uniques = uniques; l.HasTableRows() {
+		next.MoveRows(l.Def.Storage)
+	} else {
+		next.ReplaceRows(l.Def.Storage)
+	}
 	anew := d.takeIndexes(def.ID)
 	if rej := d.change(&next); rej != nil {
 		return rej
 	}
+	d.adoptRows(l, &next)
+	if rej := checkReferences(); rej != nil {
+		return rej
+	}
+	return d.makeIndexes(anew)
+}
+
+// adoptRows completes the adoption of a load, once its storage is in the table's definition.
+func (d *Runner) adoptRows(l *dml.Load, def *catalog.Relation) {
 	d.s.Rows(def.ID) // the overlay holds parts staged in this block
 	if c := def.RowNumber(); c >= 0 {
 		meta, key := d.s.System(units.KindMeta), units.RowNumberKey(def.ID)
@@ -86,10 +103,7 @@ func (d *Runner) adoptLoad(
 			meta.Set(key, binary.BigEndian.AppendUint64(nil, l.Next))
 		}
 	}
-	if rej := dml.CheckParents(d.s, d.s.Relation(def.ID)); rej != nil {
-		return rej
-	}
-	return d.makeIndexes(anew)
+	d.addStep(func(b Block) { b.DropChangeLogs(l) })
 }
 
 // insertLoad inserts the rows of a load individually, and drops the load.
@@ -110,6 +124,12 @@ func (d *Runner) insertLoad(l *dml.Load, rel *replicated.Relation) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	return d.finishChange(l, c)
+}
+
+// finishChange completes a change that has applied the rows of a load individually, and drops the
+// load.
+func (d *Runner) finishChange(l *dml.Load, c *dml.Change) *tx.Reject {
 	if rej := c.Done(); rej != nil {
 		return rej
 	}
@@ -117,6 +137,7 @@ func (d *Runner) insertLoad(l *dml.Load, rel *replicated.Relation) *tx.Reject {
 	d.addStep(func(b Block) {
 		c.Deltas(b.Stage)
 		b.DropLoad(l.Def)
+		b.DropChangeLogs(l)
 	})
 	return nil
 }

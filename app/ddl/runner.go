@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/app/dml"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
@@ -47,6 +48,8 @@ type Block interface {
 	Erase(def *catalog.Relation, e replicated.Erased)
 	// DropLoad deletes the rows of the load with the given definition.
 	DropLoad(def *catalog.Relation)
+	// DropChangeLogs deletes the change logs of a load.
+	DropChangeLogs(l *dml.Load)
 }
 
 // Runner validates and stages the DDL statements of one transaction.
@@ -69,6 +72,8 @@ type Runner struct {
 	resumed map[uint32]bool                // views that the transaction resumes
 	erased  map[uint32][]replicated.Erased // the transaction's erasures, by stream
 	steps   []Step                         // of the current statement
+	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
+	computed *dml.Result
 }
 
 // Step is one deferred action of a statement, to be run when its transaction is applied.
@@ -99,10 +104,12 @@ const MaxDefinitions = 1024
 
 // Run validates a statement, stages it in the write set, and returns the steps that apply it.
 func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
-	d.steps, d.Rows, d.Validating = nil, 0, 0
-	if s, ok := stmt.(*sql.Attach); ok { // not DDL, so it skips the checks below
-		rej = d.attach(s)
-		return d.steps, rej
+	d.steps, d.Rows, d.Validating, d.computed = nil, 0, 0, nil
+	if s, ok := stmt.(*sql.Attach); ok { // it skips the checks below, unless it completes DDL
+		if rej = d.attach(s); rej != nil || d.computed == nil {
+			return d.steps, rej
+		}
+		stmt = d.computed.Statement
 	}
 	temporary, _ := sql.Temporary(d.s.Catalog(), stmt)
 	if !d.begun && !temporary {

@@ -39,7 +39,7 @@ func (d *Runner) truncate(s *sql.Truncate) *tx.Reject {
 			return rej
 		}
 		next := *def
-		next.Storage = d.s.NextStorage(def.Schema)
+		next.ReplaceRows(d.s.NextStorage(def.Schema))
 		indexes := d.takeIndexes(id)
 		if rej := d.change(&next); rej != nil {
 			return rej
@@ -135,6 +135,9 @@ func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 func (d *Runner) createAs(s *sql.CreateTableAs) *tx.Reject {
 	if rej := d.create(s.Relation, nil, s.Exists); rej != nil || s.Exists || s.Source == nil {
 		return rej
+	}
+	if d.computed != nil {
+		return d.adoptResult(d.computed, d.s.Catalog().ByID(s.Relation.ID))
 	}
 	answer, rej := d.s.Answer(s.Source)
 	if rej != nil {

@@ -29,6 +29,36 @@ func CheckChildren(s *writeset.State, parent uint32, rewritten func(column int) 
 	return j.End()
 }
 
+// checkReferenced validates the foreign keys that reference changed columns of a table which has
+// adopted the result of an UPDATE or DELETE. None of them has a referential action.
+func checkReferenced(s *writeset.State, parent uint32, changed func(column int) bool) *tx.Reject {
+	def := s.Catalog().ByID(parent)
+	for _, child := range s.Catalog().ReferredBy(parent) {
+		for _, f := range child.References {
+			if f.Parent != parent || !slices.ContainsFunc(f.To, changed) {
+				continue
+			}
+			if f.OnDelete == catalog.Restrict {
+				f.Timing = catalog.Immediate
+			}
+			ck := newChecker(s, false, nil)
+			if rej := ck.parents(s.Relation(child.ID), &f); rej != nil {
+				return rej
+			}
+			for i := range ck.checks { // a violation is reported for the parent row
+				c := &ck.checks[i]
+				if vals, fits := coerceInts(c.vals, typesOf(def, f.To)); fits {
+					c.vals, c.parent = vals, true
+				}
+			}
+			if rej := ck.End(); rej != nil {
+				return rej
+			}
+		}
+	}
+	return nil
+}
+
 // fit applies the type modifier of a child column to a parent's new key value. It rejects a value
 // that the modifier would change, because the child would then have no parent.
 func (j *Checker) fit(

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"weir/app/replicated"
 	"weir/app/table"
@@ -25,11 +26,17 @@ const ParentWork = 4
 // CheckParents validates the foreign keys of a table that has adopted a load's rows and entries.
 // They could not be checked earlier, because parent rows can change until then. The entries are
 // sorted by parent, so a skip scan makes the work proportional to the number of parents rather than
-// rows.
-func CheckParents(s *writeset.State, rel *replicated.Relation) *tx.Reject {
+// rows. Only foreign keys with a changed column are checked.
+func CheckParents(
+	s *writeset.State, rel *replicated.Relation, changed func(column int) bool,
+) *tx.Reject {
 	ck := newChecker(s, false, nil)
 	for i := range rel.Def.References {
-		if rej := ck.parents(rel, &rel.Def.References[i]); rej != nil {
+		f := &rel.Def.References[i]
+		if !slices.ContainsFunc(f.Columns, changed) {
+			continue
+		}
+		if rej := ck.parents(rel, f); rej != nil {
 			return rej
 		}
 	}
@@ -50,8 +57,8 @@ func (ck *Checker) parents(rel *replicated.Relation, f *catalog.Reference) *tx.R
 		}
 		if n > MaxParents {
 			rej := tx.RejectSQL("54000", fmt.Sprintf(
-				"the copied rows refer to more than %d different rows by foreign key %q", MaxParents, f.Name))
-			rej.Hint = "Add the foreign key after the rows, or copy them in parts."
+				"the rows refer to more than %d different rows by foreign key %q", MaxParents, f.Name))
+			rej.Hint = "Add the foreign key after the rows, or write them in parts."
 			return rej
 		}
 		cut := entryKeyLength(types, key)

@@ -161,6 +161,7 @@ func writer(
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID)
 	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
+	w.BeforeWrite = logChanges(s, rel.Def)
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)

@@ -6,7 +6,8 @@
 // the deltas of an accepted transaction are passed to the views. When a session runs a transaction
 // on a snapshot, they are discarded. This package does not know which of the two it serves.
 //
-// Constraints are described at [Checker], and bulk loads at [Load].
+// Constraints are described at [Checker], bulk loads at [Load], and statements that take several
+// blocks at [Job].
 //
 // A rejected statement may leave writes in the write set, which the caller must roll back.
 package dml

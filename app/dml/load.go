@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
@@ -15,7 +16,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks.
+// A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks
+// and has no job.
 const (
 	idleBlocks   = 1000
 	oldestBlocks = 10_000
@@ -50,10 +52,21 @@ type Load struct {
 	Next  uint64 // one past the highest row number
 	Begun uint64 // height of the first part
 	Seen  uint64 // height of the latest part
+	// Signer is the key that began the load. It is zero without protocol.Rules.LargeChanges.
+	Signer auth.Key
+	// Job is set if validators compute rows of the load.
+	Job *Job
 }
 
 // append appends the encoded leaf: role, organisation, rows, bytes, next, begun, seen, definition.
+// A zero byte, the signer and the job precede these if there is a signer.
 func (l *Load) append(b []byte) []byte {
+	if l.Signer != (auth.Key{}) {
+		b = canon.AppendBool(append(append(b, 0), l.Signer[:]...), l.Job != nil)
+		if l.Job != nil {
+			b = l.Job.append(b)
+		}
+	}
 	b = canon.AppendString(canon.AppendString(b, l.Role), l.Org)
 	for _, n := range []uint64{l.Rows, l.Bytes, l.Next, l.Begun, l.Seen} {
 		b = canon.AppendUvarint(b, n)
@@ -63,7 +76,14 @@ func (l *Load) append(b []byte) []byte {
 
 func decodeLoad(id uint64, leaf []byte) *Load {
 	rd := canon.NewReader(leaf)
-	l := &Load{ID: id, Role: rd.String(), Org: rd.String()}
+	l := &Load{ID: id}
+	if leaf[0] == 0 { // the name of a role is not empty
+		copy(l.Signer[:], rd.Take(1 + len(l.Signer))[1:])
+		if rd.Bool() {
+			l.Job = readJob(rd)
+		}
+	}
+	l.Role, l.Org = rd.String(), rd.String()
 	for _, n := range []*uint64{&l.Rows, &l.Bytes, &l.Next, &l.Begun, &l.Seen} {
 		*n = rd.Uvarint()
 	}
@@ -114,14 +134,15 @@ func (l *Load) save(s *writeset.State) {
 	s.System(units.KindMeta).Set(units.LoadKey(l.ID), l.append(nil))
 }
 
-// Forget deletes the load's leaf. The caller is responsible for its rows.
+// Forget deletes the load's leaf. The caller is responsible for its rows and its ChangeLogs.
 func (l *Load) Forget(s *writeset.State) {
+	l.stopLogging(s)
 	s.System(units.KindMeta).Set(units.LoadKey(l.ID), nil)
 }
 
 // Expired reports whether the load is to be dropped at the given height.
 func (l *Load) Expired(height uint64) bool {
-	return height > l.Seen+idleBlocks || height > l.Begun+oldestBlocks
+	return height > l.Seen+idleBlocks || l.Job == nil && height > l.Begun+oldestBlocks
 }
 
 // Few reports whether the load is small enough for one statement to insert row by row.
@@ -131,7 +152,8 @@ func (l *Load) Few() bool { return l.Rows <= table.StatementRows }
 // immediate: rows are never removed from a load, so a duplicate would remain one.
 func loadDefinition(def *catalog.Relation, storage uint64) *catalog.Relation {
 	out := *def
-	out.Storage, out.Comments = storage, nil
+	out.ReplaceRows(storage)
+	out.Comments = nil
 	out.Uniques = slices.Clone(def.Uniques)
 	for i := range out.Uniques {
 		u := &out.Uniques[i]
@@ -192,4 +214,10 @@ func LoadFits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok boo
 		u.Entries, taken[at] = uint32(at+1), true // as numbered by loadDefinition
 	}
 	return uniques, true
+}
+
+// IsEmpty reports whether a table has no rows.
+func IsEmpty(rows *replicated.Overlay) bool {
+	_, more := readAfter(rows, nil, 0)
+	return !more
 }

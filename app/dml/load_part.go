@@ -37,17 +37,8 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 		if rej != nil {
 			return nil, rej
 		}
-		l = &Load{
-			ID: op.GetLoad(), Role: s.Member.Role, Org: loadOrg(s), Begun: uint64(s.Height),
-			Next: 1,
-		}
-		if rej := checkLoadLimits(s, l.Org, 1, 0); rej != nil {
+		if l, rej = newLoad(s, op.GetLoad(), def); rej != nil {
 			return nil, rej
-		}
-		l.Def = loadDefinition(def, s.NextStorage(catalog.Public))
-		if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
-			return nil, tx.RejectSQL("54000", fmt.Sprintf(
-				"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
 		}
 	}
 	if rej := l.checkOwner(s); rej != nil {
@@ -55,6 +46,9 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	}
 	if rej := checkLoadLimits(s, l.Org, 0, uint64(len(payload))); rej != nil {
 		return nil, rej
+	}
+	if l.Job != nil {
+		return nil, tx.RejectSQL("55000", "a load that validators compute accepts no parts")
 	}
 	if l.Def.ID != op.GetRelation() || l.Def.ID == 0 && l.Def.SQL != op.GetTable() {
 		return nil, tx.RejectSQL("55000", "the parts of a load must be for one table")
@@ -69,6 +63,23 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	}
 	p := &Part{load: l, op: op, bytes: uint64(len(payload))}
 	return p, p.decode(s, payload)
+}
+
+// newLoad returns an empty load of the signer, for rows with the given definition.
+func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Reject) {
+	l := &Load{ID: id, Role: s.Member.Role, Org: loadOrg(s), Begun: uint64(s.Height), Next: 1}
+	if s.X.Rules.LargeChanges {
+		l.Signer = s.Signer
+	}
+	if rej := checkLoadLimits(s, l.Org, 1, 0); rej != nil {
+		return nil, rej
+	}
+	l.Def = loadDefinition(def, s.NextStorage(catalog.Public))
+	if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
+		return nil, tx.RejectSQL("54000", fmt.Sprintf(
+			"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
+	}
+	return l, nil
 }
 
 // DefinitionChanged returns the rejection for rows that were validated under an outdated definition

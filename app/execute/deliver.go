@@ -160,8 +160,11 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 func rowsWritten(t *tx.Tx, effects []effect) uint64 {
 	n := t.Rows()
 	for _, e := range effects {
-		if c, ok := e.(dmlEffect); ok {
-			n += uint64(c.Rows())
+		switch e := e.(type) {
+		case dmlEffect:
+			n += uint64(e.Rows())
+		case stepEffect:
+			n += uint64(e.Affected)
 		}
 	}
 	return n

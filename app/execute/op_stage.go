@@ -1,10 +1,13 @@
 package execute
 
 import (
+	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
+	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // stageEffect is a validated part of a load. Its rows are in the write set, in storage that no
@@ -41,12 +44,46 @@ func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 	return stageEffect{int(t.Stage.GetRows()), len(raw)}, p.Write(b.s)
 }
 
+// stepEffect is a validated step of a load's job. Its rows are in the write set.
+type stepEffect struct {
+	dml.Progress
+	work  int64 // that it used, by which a node sizes the next step
+	drawn []tx.Drawn
+}
+
+// stepColumns describes the row that a step returns.
+var stepColumns = []tx.Column{
+	{Name: "state", Type: value.Of(value.Text)},
+	{Name: "rows", Type: value.Of(value.Int8)},
+	{Name: "work", Type: value.Of(value.Int8)},
+}
+
+func (e stepEffect) apply(b *Block, _ int) tx.OpResult {
+	b.rows += uint64(e.Written)
+	return tx.OpResult{
+		Rows: e.Affected, Height: b.height, Part: true, Drawn: e.drawn, Columns: stepColumns,
+		Returned: [][]value.Datum{
+			{value.NewText(string(e.State)), value.NewInt8(e.Total), value.NewInt8(e.work)},
+		},
+	}
+}
+
+// checkStep executes one step of a load's job.
+func (b *Block) checkStep(st *sql.Attach, defs *ddl.Runner) (effect, *tx.Reject) {
+	b.loading = true
+	before := b.s.Budget.Remaining()
+	p, rej := defs.Advance(st)
+	b.s.PayCalls()
+	return stepEffect{p, before - b.s.Budget.Remaining(), b.s.LastValues()}, rej
+}
+
 // dropLoadEffect drops an abandoned load.
 type dropLoadEffect struct{ *dml.Load }
 
 func (e dropLoadEffect) apply(b *Block, _ int) tx.OpResult {
 	e.Forget(b.s)
 	b.DropLoad(e.Def)
+	b.DropChangeLogs(e.Load)
 	return tx.OpResult{Height: b.height}
 }
 
@@ -55,6 +92,14 @@ func (b *Block) DropLoad(def *catalog.Relation) {
 	b.s.Overlay(units.RowsOf(def)).Undo(0)
 	b.ledger.Drop(units.RowsOf(def))
 	b.updateConstraintUnits(def, nil)
+}
+
+// DropChangeLogs implements ddl.Block.
+func (b *Block) DropChangeLogs(l *dml.Load) {
+	for _, u := range l.ChangeLogs() {
+		b.s.Overlay(u).Undo(0)
+		b.ledger.Drop(u)
+	}
 }
 
 // applyLoads writes the rows of load parts to the ledger. It also drops at most one expired load

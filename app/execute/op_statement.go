@@ -72,6 +72,9 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Programs {
 		return savepoint{st: st}, nil
 	}
+	if st, ok := stmt.(*sql.Attach); ok && st.Step > 0 && defs.Alone {
+		return b.checkStep(st, defs)
+	}
 	if members.Handles(stmt) {
 		m := b.s.Members()
 		return memberEffect{m}, members.Run(m, b.s.Member, stmt)

@@ -16,7 +16,7 @@ import (
 // committed atomically.
 //
 //	seq      sequence number of the lane's last row after this transaction
-//	storage  storage id of the relation, which changes when it is truncated
+//	storage  origin of the relation, which changes when it is truncated
 //	next     position in the source at which reading resumes
 //	rows     number of rows loaded from the source
 //	mark     fingerprint that identifies the source
@@ -60,7 +60,7 @@ func checkPosition(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Dat
 	if rej := tx.AsReject(auth.CheckInsert(s.Auth, in.Lane.Role, relation)); rej != nil {
 		return rej
 	}
-	if storage := int64(def.StorageID()); vals[positionStorage].I != storage {
+	if storage := int64(def.Origin()); vals[positionStorage].I != storage {
 		return tx.RejectSQL("55000", "the rows of "+strconv.Quote(def.Name)+" are in storage "+
 			strconv.FormatInt(storage, 10)+", but the position names another one")
 	}

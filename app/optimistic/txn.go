@@ -155,8 +155,7 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 			res.Drawn, res.Notices = t.s.LastValues(), append(res.Notices, t.s.Warnings...)
 		}
 		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
-			res, rej = nil, tx.RejectSQL("54000",
-				"the transaction needs more work than the parameter block_work allows")
+			res, rej = nil, dml.WorkExceeded()
 		}
 	}()
 	c, ok, rej := dml.Run(t.s, stmt, true)
@@ -183,7 +182,8 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	}
 	t.atCommit(stmt)
 	res = &Result{Rows: defs.Rows, Notices: defs.Notices}
-	if _, ok := stmt.(*sql.CreateTableAs); ok { // other DDL has no row count
+	_, counted := stmt.(*sql.CreateTableAs) // other DDL has no row count
+	if st, ok := stmt.(*sql.Attach); counted || ok && st.Statement != "" {
 		res.Digest = t.s.Digest.Sum(defs.Rows)
 	}
 	return res, nil

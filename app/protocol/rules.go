@@ -138,6 +138,9 @@ type Rules struct {
 	Modules bool
 	// MoreFunctions: users can define aggregates and table functions, and defaults for parameters.
 	MoreFunctions bool
+	// LargeChanges: validators execute a statement that is too large for one block in steps, and a
+	// load records the key that began it.
+	LargeChanges bool
 	// Forecasts: there are aggregates and window functions for regression, smoothing and anomalies.
 	Forecasts bool
 	// Lineage: a stream with the option lineage keeps the signing key and header of each batch.
@@ -204,6 +207,7 @@ func For(version uint32) Rules {
 		r.Models = true
 		r.Modules = true
 		r.MoreFunctions = true
+		r.LargeChanges = true
 		r.Forecasts = true
 		r.Lineage = true
 		r.AccessPaths = true

@@ -34,6 +34,7 @@ func Features(r protocol.Rules) sql.Features {
 		Models:           r.Models,
 		Modules:          r.Modules,
 		MoreFunctions:    r.MoreFunctions,
+		LargeChanges:     r.LargeChanges,
 		Forecasts:        r.Forecasts,
 		Lineage:          r.Lineage,
 		MeteredPlanning:  r.MeteredPlanning,

@@ -57,6 +57,8 @@ type Writer struct {
 	Conceal func(*tx.Reject) *tx.Reject
 	// NoDeltas disables the collection of deltas. Rows may then only be inserted.
 	NoDeltas bool
+	// BeforeWrite, if set, is called before the row with a key is written or removed.
+	BeforeWrite func(key []byte)
 }
 
 // Watcher observes each row that is removed from or added to a table.
@@ -227,7 +229,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	entry := slices.Clone(w.scratch)
 	w.pay(entry)
 	w.chargeCopies(entry)
-	w.overlay.Set(key, entry)
+	w.set(key, entry)
 	if !w.NoDeltas {
 		w.delta.Add(vals, 1)
 	}
@@ -248,11 +250,19 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.Wide.Charge(w.rel.RowWork, 0)
 	w.chargeCopies(nil)
 	w.delta.Add(vals, -1)
-	w.overlay.Set(key, nil)
+	w.set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
 	if w.Watch != nil {
 		w.Watch.Removed(key, vals, next)
 	}
+}
+
+// set stores an entry, or deletes it if entry is nil.
+func (w *Writer) set(key, entry []byte) {
+	if w.BeforeWrite != nil {
+		w.BeforeWrite(key)
+	}
+	w.overlay.Set(key, entry)
 }
 
 // pay charges one unit for an entry, plus one for each full KiB.

@@ -119,6 +119,20 @@ func LoadKey(id uint64) []byte {
 // LoadOf returns the id of the load with the given key.
 func LoadOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(LoadKeys):]) }
 
+// ChangeLogsKey returns the meta unit key that lists the change logs of a table; see package dml.
+func ChangeLogsKey(table uint32) []byte {
+	return binary.BigEndian.AppendUint32([]byte{Tag, 0x0e}, table)
+}
+
+// firstChangeLog is above the ids of all constraints of a load.
+const firstChangeLog = 0xffff0000
+
+// ChangeLog returns the unit of the nth change log of the load with the given definition. Like
+// constraint entries, it is private to validators.
+func ChangeLog(load *catalog.Relation, nth int) proof.Unit {
+	return proof.NewUnit(KindConstraint, load.StorageID(), firstChangeLog+uint32(nth))
+}
+
 // LeftOutKey returns the meta unit key of the u64 count of late rows that a view has excluded.
 func LeftOutKey(view uint32) []byte { return binary.BigEndian.AppendUint32([]byte{Tag, 8}, view) }
 

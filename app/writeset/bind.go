@@ -33,6 +33,7 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 	sql.Statement, *tx.Reject,
 ) {
 	s.ChargeStatement()
+	s.Path = searchPath
 	cat, o := s.Catalog(), s.Binding(s.Member.Role)
 	if found != nil {
 		cat = cat.Telling(found)

@@ -68,6 +68,8 @@ type TxState struct {
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
+	// Path is the search path of the statement that was bound last.
+	Path []string
 	// Began is the value of now().
 	Began int64
 	// Budget is the remaining work. If it is nil, only the limits on statements apply.

@@ -266,7 +266,7 @@ type Relation struct {
 	Version uint32           `json:"version"` // schema version, named in every batch
 	Columns []RelationColumn `json:"columns"`
 	Key     []int            `json:"key"` // indexes into Columns; empty without a key
-	// Storage names what holds the rows; another one after they were truncated.
+	// Storage identifies the rows for the positions of producers. It changes when they are truncated.
 	Storage uint64 `json:"storage,omitempty"`
 	// Corrections: it is a stream whose rows can be retracted, so its changes are not only insertions.
 	Corrections bool `json:"corrections,omitempty"`

@@ -12,7 +12,7 @@ import (
 func Relation(def *catalog.Relation) api.Relation {
 	out := api.Relation{
 		ID: def.ID, Name: def.Name, Kind: Kind(def), Version: def.Version, Key: []int{},
-		Storage: def.StorageID(), Corrections: def.Corrected(),
+		Storage: def.Origin(), Corrections: def.Corrected(),
 	}
 	position := make([]int, len(def.Columns)) // index among the visible columns, or -1
 	for i, c := range def.Columns {

@@ -189,11 +189,11 @@ func TestLargeSelects(t *testing.T) {
 	}
 	c.ask("200002 7", "SELECT concat_ws(' ', twice, at) FROM totals WHERE n > 1")
 
-	_, err = c.Exec(t.Context(), "INSERT INTO source SELECT -id, v FROM source")
-	refused(t, err, "54000", "it has rows already", "")
+	c.tagged("INSERT 0 100001", "INSERT INTO source SELECT -id, v FROM source")
+	c.ask("200002 0", "SELECT concat_ws(' ', count(*), sum(id)) FROM source")
 	c.run("BEGIN ISOLATION LEVEL SERIALIZABLE")
 	_, err = c.Exec(t.Context(), "CREATE TABLE unseen AS TABLE source")
-	refused(t, err, "54000", "100000", "")
+	refused(t, err, "54000", "too large for one block", "")
 }
 
 // large connects to a new network.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/app/dml"
+	"weir/app/table"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -39,7 +41,8 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 	}
 	t.Fill, t.Settings, t.Finite = fill, st.Settings, !now.TxLimits().Rules.SessionZones
 	return newBulkLoad(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
-		return s.checkLargeLoad(ctx, now, t)
+		_, err := s.checkLargeLoad(ctx, t.Def, t.part.Relation != 0)
+		return err
 	}), nil
 }
 
@@ -73,19 +76,29 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 	return &out, values, true
 }
 
-// checkLargeLoad returns an error if the table cannot accept more rows than one statement inserts,
-// for example because it is not empty.
-func (s *session) checkLargeLoad(ctx context.Context, state State, t *bulkTarget) error {
-	stmt, err := s.bindText(state, "SELECT 1 FROM "+t.Into+" LIMIT 1")
+// checkLargeLoad returns an error if a table cannot accept more rows than one statement inserts.
+// merge reports whether it has rows, which must then be merged into the load.
+func (s *session) checkLargeLoad(ctx context.Context, def *catalog.Relation, known bool) (
+	merge bool, err error,
+) {
+	state, err := s.newest(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
-	a, err := s.Queries.Answer(ctx, state, stmt.(*sql.Select).Plan)
+	committed, err := s.Latest(ctx)
 	if err != nil {
-		return evaluationError(err)
+		return false, err
 	}
-	defer a.Free()
-	return t.CheckLarge(a.Len() == 0)
+	empty, err := state.(TableProber).IsEmpty(def.ID)
+	if err != nil {
+		return false, err
+	}
+	was := committed.Catalog().ByID(def.ID)
+	mergeable := known && s.mayRunJobs(state) && was != nil && was.StorageID() == def.StorageID()
+	if !empty && !mergeable || def.Versioned || len(def.References) > 0 && !known {
+		return false, dml.LoadTooLarge(def, empty)
+	}
+	return !empty, nil
 }
 
 // bulkCopy sends the rows of a COPY in parts and attaches them to their table.
@@ -113,9 +126,9 @@ func (s *session) finishLoad(
 }
 
 // retryAsBulkLoad handles a statement that was refused because its query is too large for
-// validators. It evaluates the query on this node and bulk-loads the result. Validators cannot
-// validate what the query read, so under SERIALIZABLE the original error is returned, as it is for
-// any other refusal.
+// validators, even as a job. It evaluates the query on this node and bulk-loads the result.
+// Validators cannot validate what the query read, so under SERIALIZABLE the original error is
+// returned, as it is for any other refusal.
 func (s *session) retryAsBulkLoad(
 	ctx context.Context, b *bound, refused error, out pgwire.RowWriter,
 ) (
@@ -155,12 +168,28 @@ func (s *session) retryAsBulkLoad(
 	if l == nil {
 		return "", cmp.Or(err, refused)
 	}
+	if err := out.Notice(evaluatedLocally()); err != nil {
+		return "", err
+	}
 	return commandTag(b.stmt, int64(a.Len())), s.finishLoad(ctx, l, l.Select(ctx, sel, a), out)
 }
 
 // attach attaches the rows of a load to their table, as part of the open transaction if there is
 // one.
 func (s *session) attach(ctx context.Context, l *bulkLoad, out pgwire.RowWriter) error {
+	if l.Rows > table.StatementRows {
+		merge, err := s.checkLargeLoad(ctx, l.Table(), l.target.part.Relation != 0)
+		if err != nil {
+			return err
+		}
+		if merge {
+			j := &job{s: s, to: l.to, id: l.id, def: l.Table(), into: l.target.Into, opened: true}
+			if _, err = j.steps(ctx); err == nil {
+				_, err = j.attach(ctx, out)
+			}
+			return err
+		}
+	}
 	one := bufferedStatement{Text: l.AttachStatement()}
 	if s.inOptimisticTxn() {
 		if err := s.txn.ImportLoad(ctx, l.ID(), l.Drop); err != nil {

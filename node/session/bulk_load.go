@@ -2,8 +2,6 @@ package session
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,8 +23,8 @@ import (
 // attaches all staged rows to the table atomically.
 //
 // The client is read only as fast as parts are committed, so memory use does not grow with the
-// data. The first error ends the load and drops it. If the node fails, validators eventually drop
-// the load themselves.
+// data. The first error ends the load and drops it. If the node fails, it drops the load when it
+// restarts, and otherwise the load expires.
 //
 // Rows must never be visible before they are attached, and the node must not retain rows that it
 // has sent.
@@ -52,6 +50,11 @@ type BulkSender interface {
 	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
 	// HasOtherWriters reports whether recent blocks contained transactions other than parts of loads.
 	HasOtherWriters() bool
+	// NewLoadID returns the ID for a load that this node begins.
+	NewLoadID() uint64
+	// AwaitRebuild waits until, at or after the given height, the indexes of a table and the views
+	// over it have been backfilled, or until ctx ends.
+	AwaitRebuild(ctx context.Context, table uint32, height int64)
 }
 
 // bulkLoad is a bulk load in progress.
@@ -107,11 +110,9 @@ func newBulkLoad(
 	ctx context.Context, to BulkSender, role string, t *bulkTarget, began int64, lim tx.Limits,
 	checkLarge func() error,
 ) *bulkLoad {
-	var id [8]byte
-	_, _ = rand.Read(id[:]) // never fails
 	l := &bulkLoad{
 		ctx: ctx, to: to, role: role, began: began, limits: lim, target: t, checkLarge: checkLarge,
-		id: binary.BigEndian.Uint64(id[:])>>1 | 1, pace: partSizer{rows: minPartRows},
+		id: to.NewLoadID(), pace: partSizer{rows: minPartRows},
 	}
 	l.beginPart()
 	return l
@@ -305,11 +306,15 @@ func (l *bulkLoad) Drop() {
 		for len(l.inFlight) > 0 {
 			_ = l.await() // the session already has an error
 		}
-		if !l.staged {
-			return
+		if l.staged {
+			DropLoad(context.WithoutCancel(l.ctx), l.to, l.role, l.id)
 		}
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(l.ctx), dropWait)
-		defer cancel()
-		_, _ = l.to.Stage(ctx, l.role, &tx.Part{Load: l.id}, 0) // on failure, the load expires
 	}()
+}
+
+// DropLoad drops a load of a role. If that fails, the load expires.
+func DropLoad(ctx context.Context, to BulkSender, role string, id uint64) {
+	ctx, cancel := context.WithTimeout(ctx, dropWait)
+	defer cancel()
+	_, _ = to.Stage(ctx, role, &tx.Part{Load: id}, 0)
 }

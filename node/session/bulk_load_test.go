@@ -17,7 +17,9 @@ func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (int64, 
 	return 1, nil
 }
 
-func (*parts) HasOtherWriters() bool { return false }
+func (*parts) HasOtherWriters() bool                       { return false }
+func (*parts) NewLoadID() uint64                           { return 1 }
+func (*parts) AwaitRebuild(context.Context, uint32, int64) {}
 
 // TestPartsUnpackWithinLimit checks that rows which fit in one transaction when compressed are
 // still split by their uncompressed size.

@@ -1,6 +1,10 @@
 package session
 
-import "time"
+import (
+	"time"
+
+	"weir/app/dml"
+)
 
 const (
 	// minPartRows is the minimum number of rows in a part, except for the last.
@@ -34,4 +38,51 @@ func (p *partSizer) observe(d time.Duration, otherWriters bool, maxRows int) {
 		p.rows += p.rows / 8
 	}
 	p.rows = min(max(p.rows, minPartRows), maxRows)
+}
+
+const (
+	// firstStepRows is the size of a job's first step. Later steps are smaller only if they would
+	// otherwise take more than half of a block, since each step also has a fixed cost.
+	firstStepRows = 4096
+	// A step aims at block_work divided by one of these, depending on whether other clients write.
+	stepShareAlone, stepShareWithWriters = 4, 32
+	// stepFactor limits how fast steps grow, and is how fast they shrink after a rejection.
+	stepFactor = 4
+)
+
+// stepSizer adapts the number of rows in the steps of a job to the work that they take.
+type stepSizer struct {
+	rows      int
+	work      uint64 // the expected work of the next step
+	blockWork uint64
+}
+
+func newStepSizer(blockWork uint64) *stepSizer {
+	return &stepSizer{
+		rows: firstStepRows, work: blockWork / stepShareWithWriters, blockWork: blockWork,
+	}
+}
+
+// declare returns the work to declare for the next step.
+func (z *stepSizer) declare() uint64 { return z.work + z.work/2 }
+
+// shrink makes the step smaller after it was too large for a block. It reports whether it could.
+func (z *stepSizer) shrink() bool {
+	was := z.rows
+	z.rows, z.work = max(1, z.rows/stepFactor), z.blockWork
+	return z.rows < was
+}
+
+// observe sizes the next step, given the work of the last one.
+func (z *stepSizer) observe(work uint64, otherWriters bool) {
+	share := uint64(stepShareAlone)
+	if otherWriters {
+		share = stepShareWithWriters
+	}
+	rowsFor := func(share uint64) uint64 {
+		return uint64(z.rows) * (z.blockWork / share) / max(work, 1)
+	}
+	rows := max(rowsFor(share), min(firstStepRows, rowsFor(2)), 1)
+	rows = min(rows, stepFactor*uint64(z.rows), dml.MaxStepRows)
+	z.rows, z.work = int(rows), work*rows/uint64(z.rows)
 }

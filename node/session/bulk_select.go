@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -14,8 +15,8 @@ import (
 	"weir/stream/value"
 )
 
-// selectLoad is the fallback for INSERT ... SELECT or CREATE TABLE AS whose query reads or returns
-// more rows than validators compute in one transaction. The node evaluates the query instead, and
+// selectLoad is the fallback for INSERT ... SELECT or CREATE TABLE AS whose query validators can
+// evaluate neither in one transaction nor as a job. The node evaluates the query instead, and
 // bulk-loads the result like the rows of a COPY.
 type selectLoad struct {
 	Source plan.Node
@@ -59,6 +60,14 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	}
 	s.Copy = "COPY " + name + " FROM STDIN"
 	return s
+}
+
+// evaluatedLocally returns the notice that validators have not executed a statement's query.
+func evaluatedLocally() *pgwire.Error {
+	return &pgwire.Error{
+		Severity: "NOTICE", SQLState: "00000",
+		Message: "this node evaluated the query, and validators accept its rows as those of a COPY",
+	}
 }
 
 // rowSource provides the rows of a query result, in order.

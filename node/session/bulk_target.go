@@ -88,15 +88,6 @@ func newBulkTarget(
 	return t
 }
 
-// CheckLarge returns an error unless the table accepts more rows than one statement can insert.
-// That requires replacing its entire contents with the load.
-func (t *bulkTarget) CheckLarge(empty bool) error {
-	if !empty || t.Def.Versioned || len(t.Def.References) > 0 && t.part.Relation == 0 {
-		return dml.LoadTooLarge(t.Def, empty)
-	}
-	return nil
-}
-
 // validationDDL returns a CREATE TABLE statement with the columns and constraints against which a
 // table's staged rows are validated.
 func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {

@@ -16,7 +16,7 @@ type writeFunc func(
 ) (string, error)
 
 // write renders the statement as validators will receive it, and executes it with run. If the
-// source query of the statement is too large for validators, its rows are bulk-loaded instead.
+// statement is too large for one block, it is spread over several.
 func (p *prepared) write(
 	ctx context.Context, run writeFunc, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (tag string, err error) {
@@ -25,14 +25,15 @@ func (p *prepared) write(
 	}
 	s := p.s
 	text, err := s.validatorText(ctx, p, b, args)
-	if err == nil {
-		tag, err = run(s, ctx, bufferedStatement{
-			Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
-			Insert: asSimpleInsert(b.stmt, b.state.Catalog()),
-		}, b.stmt, out)
-	}
 	if err != nil {
 		return s.retryAsBulkLoad(ctx, b, err, out)
+	}
+	one := bufferedStatement{
+		Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
+		Insert: asSimpleInsert(b.stmt, b.state.Catalog()),
+	}
+	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
+		return s.retryAsJob(ctx, b, one, err, out)
 	}
 	return tag, nil
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -34,6 +35,7 @@ type Gateway struct {
 	mu        sync.Mutex
 	pipelines map[tx.Lane]*pipeline
 
+	run       uint32 // random; it marks the IDs of the loads that this process begins
 	ids       *txIDs
 	searching chan struct{} // a semaphore that allows one status search at a time
 }
@@ -49,7 +51,7 @@ func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, 
 	}
 	g := &Gateway{
 		name: name, key: key, domain: d, sub: s, pipelines: map[tx.Lane]*pipeline{},
-		ids: newTxIDs(genesis.Gateways), searching: make(chan struct{}, 1),
+		ids: newTxIDs(genesis.Gateways), searching: make(chan struct{}, 1), run: rand.Uint32() >> 8,
 	}
 	g.ctx, g.Close = context.WithCancel(context.Background())
 	return g, nil
@@ -70,6 +72,19 @@ func (g *Gateway) Stage(ctx context.Context, role string, part *tx.Part, began i
 	app.TxResult, error,
 ) {
 	return g.write(ctx, session.Write{Role: role, LocalRun: &session.LocalRun{Began: began}}, part)
+}
+
+// loadRunShift is the position of Gateway.run in the ID of a load.
+const loadRunShift = 39
+
+// NewLoadID returns a random ID for a load.
+func (g *Gateway) NewLoadID() uint64 {
+	return uint64(g.run)<<loadRunShift | rand.Uint64N(1<<loadRunShift) | 1
+}
+
+// Abandoned reports whether a load was begun by an earlier run of this gateway.
+func (g *Gateway) Abandoned(load uint64, signer auth.Key) bool {
+	return signer == g.Key() && load>>loadRunShift != uint64(g.run)
 }
 
 func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) (

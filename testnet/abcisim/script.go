@@ -477,6 +477,9 @@ func (x *Script) Send(ops []*weirv1.Operation, payload []byte) string {
 	for _, op := range res.Ops {
 		fmt.Fprintf(&out, "ok %d\n", op.Rows)
 		for _, r := range op.Returned {
+			if op.Part { // omit the work of a step, which changes with every price
+				r = r[:len(r)-1]
+			}
 			out.WriteString(line(r))
 		}
 		for _, n := range op.Notices {

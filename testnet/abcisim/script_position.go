@@ -29,7 +29,7 @@ func (x *Script) position(d *datadriven.TestData) string {
 	d.ScanArgs(x.t, "of", &name)
 	storage := 1
 	if r := cat.Lookup(name); r != nil {
-		about, storage = r.ID, int(r.StorageID())
+		about, storage = r.ID, int(r.Origin())
 	}
 	seq := 0
 	if s := x.seqs[tx.Lane{Relation: about, Writer: "script"}]; s != nil {

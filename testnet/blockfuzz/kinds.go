@@ -159,6 +159,10 @@ var statements = []kind{
 	{"upsert", into + "SELECT g, g, g, 'y', now() FROM generate_series(1, $N) g " +
 		"ON CONFLICT (id) DO UPDATE SET a = $R.a + 1"},
 	{"update", "UPDATE $R SET a = a + 1 WHERE id < $N"},
+	{"job", "COPY $R FROM 'load:1$I' WITH (step $N, statement " +
+		"'UPDATE $R SET id = -id, x = repeat(x, $K)')"},
+	{"inserting job", "COPY k FROM 'load:1$I' WITH (step $N, statement " +
+		"'INSERT INTO k SELECT l.* FROM $R l, $O r WHERE l.a = r.a')"},
 	{"update keys", "UPDATE $R SET id = -id, b = -b"},
 	{"update one", "UPDATE $R SET x = repeat('$I', $W / 4) WHERE id = 1"},
 	{"update joined", "UPDATE $R l SET x = r.x FROM $O r WHERE r.id = l.id RETURNING l.id"},

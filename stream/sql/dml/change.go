@@ -20,12 +20,15 @@ import (
 type change struct {
 	b     *Binder
 	r     *catalog.Relation
+	scan  *plan.Scan // of r
 	list  *unnest.FromList
 	scope *scope.Scope
 	joins bool // the statement has FROM or USING
 	where []expr.Expr
 	// keyRange is set if where has a range of keys, which only a query can make use of.
 	keyRange bool
+	// rescans is set by source if the query has a scan of r other than scan.
+	rescans bool
 }
 
 // change binds the target table, FROM or USING, and WHERE. The FROM items cannot refer to the
@@ -40,7 +43,7 @@ func (b *Binder) change(
 	ch := &change{
 		b: b, r: r, list: &unnest.FromList{Space: &scope.Space{}}, joins: scope.HasItems(from),
 	}
-	ch.scope = b.rowScope(r, target.Alias)
+	ch.scan, ch.scope = scan, b.rowScope(r, target.Alias)
 	ch.list.AddItem(scan, ch.scope.Tables[0], columnNames(r), target.Location())
 	ch.scope.Outer, ch.scope.Space = b.Outer, ch.list.Space
 	if err := b.CountFrom(1, target.Location()); err != nil {
@@ -163,6 +166,11 @@ func (ch *change) source(set []expr.Expr, withFrom bool) (plan.Node, error) {
 	for i := range p.Hide {
 		p.Hide[i] = false
 	}
+	plan.Walk(p, func(n plan.Node) {
+		if s, ok := n.(*plan.Scan); ok && s.Relation == ch.r.ID && s != ch.scan {
+			ch.rescans = true
+		}
+	})
 	return b.FinishPlan(p)
 }
 

@@ -2,7 +2,6 @@ package dml
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -71,21 +70,6 @@ func (b *Binder) copiedColumns(n *ast.RangeVar) (out []ast.Node) {
 		}
 	}
 	return out
-}
-
-// attach binds COPY ... FROM 'load:...'.
-func (b *Binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
-	r, err := b.target(s.Relation, "copy to", catalog.Table)
-	if err != nil {
-		return nil, err
-	}
-	id, err := strconv.ParseUint(strings.TrimPrefix(s.Filename, statement.LoadPrefix), 10, 64)
-	if err != nil || id == 0 || scope.HasItems(s.Attlist) || scope.HasItems(s.Options) ||
-		!parse.IsNil(s.WhereClause) {
-		return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax,
-			"attaching a load requires the form COPY table FROM 'load:number'")
-	}
-	return &statement.Attach{Table: r.ID, Load: id}, nil
 }
 
 // copyFrom resolves the target and the column list of COPY FROM.

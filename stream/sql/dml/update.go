@@ -31,12 +31,17 @@ func (b *Binder) Update(s *ast.UpdateStmt) (statement.Statement, error) {
 	if st.Set, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
 		return nil, err
 	}
+	for i, e := range st.Set {
+		if c, ok := e.(expr.Column); !ok || c.Index != i {
+			st.Assigned = append(st.Assigned, i)
+		}
+	}
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
 	if ch.needsSource() {
 		st.Source, err = ch.source(st.Set, st.Returning != nil)
-		st.Set = nil
+		st.Set, st.Rescans = nil, ch.rescans
 		return st, err
 	}
 	if st.Key, st.Where, err = b.byKey(ch.where, ch.r, s.Relation.Location()); err != nil {
@@ -62,6 +67,7 @@ func (b *Binder) DeleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 	}
 	if ch.needsSource() {
 		st.Source, err = ch.source(nil, st.Returning != nil)
+		st.Rescans = ch.rescans
 		return st, err
 	}
 	if st.Key, st.Where, err = b.byKey(ch.where, ch.r, s.Relation.Location()); err != nil {

@@ -30,11 +30,18 @@ func (*Copy) isStatement() {}
 const LoadPrefix = "load:"
 
 // Attach inserts into a table the rows of a load, which were uploaded to the validators in parts
-// beforehand.
+// beforehand, or which validators have computed. With Step, it instead advances that computation.
 type Attach struct {
 	Info
-	Table uint32
+	Table uint32 // 0 with Statement, which may create the table
+	Name  string // of the table
 	Load  uint64
+	// Statement is the text of the statement whose result the load holds, or "".
+	Statement string
+	// Step is the number of rows to process, or 0 to attach the load.
+	Step int
+	// Patch specifies that the load of an UPDATE or DELETE holds only the affected rows.
+	Patch bool
 }
 
 // Tag implements Statement.

@@ -23,6 +23,7 @@ type Features struct {
 	MoreFunctions    bool
 	Forecasts        bool
 	Lineage          bool
+	LargeChanges     bool
 }
 
 // AllFeatures returns all features enabled. It is for queries that no validator replays, which can
@@ -33,5 +34,6 @@ func AllFeatures() Features {
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
+		LargeChanges: true,
 	}
 }

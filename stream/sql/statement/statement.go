@@ -223,6 +223,10 @@ type Update struct {
 	// Source finds the rows where FROM or subqueries say which, instead of Key, Where and Set: the
 	// visible row, the new row, and, for Returning, columns of FROM. A row is there once.
 	Source plan.Node
+	// Assigned lists the columns that SET may change, and Rescans is set if Source reads the target
+	// table other than for the row being changed.
+	Assigned []int
+	Rescans  bool
 }
 
 // Delete removes rows of a table.
@@ -234,6 +238,7 @@ type Delete struct {
 	Where     expr.Expr   // as in Update
 	Returning *Returning
 	Source    plan.Node // as in Update, without a new row
+	Rescans   bool      // as in Update
 }
 
 // Select is a query.

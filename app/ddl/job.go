@@ -1,0 +1,83 @@
+package ddl
+
+import (
+	"weir/app/dml"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// This file connects the jobs of package dml, which execute a large statement over several blocks,
+// to the catalog.
+
+// hintRewrite is the hint for a large change under a view that cannot be rebuilt.
+const hintRewrite = "The view would be rebuilt without the expired rows. Write in parts."
+
+// Advance executes a step of a job. The first step is rejected if the views over the table could
+// not be rebuilt at the end.
+func (d *Runner) Advance(s *sql.Attach) (dml.Progress, *tx.Reject) {
+	p, rej := dml.Advance(d.s, s)
+	if rej == nil && p.Replaces != 0 {
+		rej = d.checkLossyRebuild(d.s.Catalog().ByID(p.Replaces), hintRewrite)
+	}
+	return p, rej
+}
+
+// attachResult completes a statement whose rows a job has computed. For DDL it only sets computed,
+// and the caller then runs the statement.
+func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
+	r, rej := dml.Finish(d.s, s)
+	if rej != nil {
+		return rej
+	}
+	switch r.Statement.(type) {
+	case *sql.Alter, *sql.CreateTableAs:
+		d.computed = r
+		return nil
+	case *sql.Insert:
+		return d.attach(&sql.Attach{Table: r.Def.ID, Load: r.ID})
+	}
+	if !r.IsPatch() {
+		return d.adoptResult(r, d.s.Catalog().ByID(r.Def.ID))
+	}
+	c, rej := r.ApplyPatch(d.s)
+	if rej != nil {
+		return rej
+	}
+	d.Rows = c.Rows()
+	return d.finishChange(r.Load, c)
+}
+
+// adoptResult replaces the rows of a table with the result of a job.
+func (d *Runner) adoptResult(r *dml.Result, def *catalog.Relation) *tx.Reject {
+	uniques, ok := dml.LoadFits(r.Def, def)
+	if !ok {
+		return dml.DefinitionChanged(def.Name)
+	}
+	d.Rows = int64(r.Rows)
+	return d.adoptLoad(r.Load, def, uniques, hintRewrite, func() *tx.Reject {
+		return r.CheckReferences(d.s, def.ID)
+	})
+}
+
+// alterComputed is the end of redefine for rows that a job has rewritten. No column that a view
+// reads changes, so views keep running.
+func (d *Runner) alterComputed(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+	r := d.computed
+	uniques, ok := dml.LoadFits(r.Def, s.Relation)
+	if !ok {
+		return dml.DefinitionChanged(old.Name)
+	}
+	r.Forget(d.s)
+	s.Relation.ReplaceRows(r.Def.Storage)
+	s.Relation.Uniques = uniques
+	indexes := d.takeIndexes(old.ID)
+	if rej := d.changeWithSequences(s); rej != nil {
+		return rej
+	}
+	d.adoptRows(r.Load, s.Relation)
+	if rej := d.makeIndexes(indexes); rej != nil {
+		return rej
+	}
+	return r.CheckReferences(d.s, old.ID)
+}

@@ -1,0 +1,201 @@
+package dml
+
+import (
+	"fmt"
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// step is the execution of a job in one transaction.
+type step struct {
+	Progress
+
+	s      *writeset.State
+	l      *Load
+	job    *Job
+	p      *program
+	staged *replicated.Overlay
+	w      *table.Writer // of staged
+	old    *table.Writer // decodes the rows of the target
+	grown  uint64        // bytes to count towards load_bytes
+}
+
+// Advance executes the next step of a load's job, and begins the job if this is its first.
+func Advance(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
+	if st.Step > MaxStepRows {
+		return Progress{}, tx.RejectSQL("22023",
+			fmt.Sprintf("a step can process at most %d rows", MaxStepRows))
+	}
+	p, rej := bindJob(s, st)
+	if rej != nil {
+		return Progress{}, rej
+	}
+	l, began, rej := openJob(s, st.Load, p)
+	if rej != nil {
+		return Progress{}, rej
+	}
+	r, rej := newStep(s, l, p)
+	if rej != nil {
+		return Progress{}, rej
+	}
+	if began && l.HasTableRows() && !p.alters {
+		r.Replaces = p.table.ID
+	}
+	if rej := r.run(func() *tx.Reject { return r.advance(st.Step) }); rej != nil {
+		return Progress{}, rej
+	}
+	l.Seen, r.Total = uint64(s.Height), int64(l.Rows)
+	l.save(s)
+	return r.Progress, nil
+}
+
+// bindJob returns the program of a step or of the statement that attaches its load, and checks the
+// signer's privileges.
+func bindJob(s *writeset.State, st *sql.Attach) (*program, *tx.Reject) {
+	if st.Statement == "" {
+		p := mergeProgram(s.Catalog().ByID(st.Table))
+		return p, p.authorize(s)
+	}
+	stmt, rej := s.Bind(st.Statement, s.Path)
+	if rej != nil {
+		return nil, rej
+	}
+	p, rej := compileJob(s.Catalog(), stmt, st.Patch)
+	if rej != nil {
+		return nil, rej
+	}
+	if p.table != nil && p.table.Name != st.Name || p.table == nil && p.next.Name != st.Name {
+		return nil, tx.RejectSQL("42601", "the statement does not write to "+strconv.Quote(st.Name))
+	}
+	return p, p.authorize(s)
+}
+
+func mergeProgram(def *catalog.Relation) *program {
+	return &program{kind: jobMerge, table: def, next: def}
+}
+
+// openJob returns the load with the given id. It begins a job for p unless the load has one.
+func openJob(s *writeset.State, id uint64, p *program) (l *Load, began bool, rej *tx.Reject) {
+	if p.kind == jobMerge {
+		if l, rej = FindLoad(s, id); rej != nil || l.Job != nil && l.Job.kind == jobMerge {
+			return l, false, rej
+		}
+		return l, true, beginMerge(s, l, p)
+	}
+	if l = lookupLoad(s, id); l != nil {
+		return l, false, l.checkOwner(s)
+	}
+	if l, rej = newLoad(s, id, p.next); rej != nil {
+		return nil, false, rej
+	}
+	l.Job = &Job{kind: p.kind, fingerprint: p.fingerprint(s), began: s.Began}
+	for _, input := range JobInputs(p.stmt) {
+		if s.Catalog().ByID(input).Log() {
+			continue
+		}
+		if rej := l.startLogging(s, input, logInputs+len(l.Job.inputs)); rej != nil {
+			return nil, false, rej
+		}
+		l.Job.inputs = append(l.Job.inputs, input)
+	}
+	if p.kind == jobInsert {
+		chooseDriver(s, l.Job, p.drivers)
+		return l, true, nil
+	}
+	return l, true, l.startLogging(s, p.table.ID, logTarget)
+}
+
+// newStep prepares a step, unless the program is not the one with which the job began.
+func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
+	if l.Job == nil || l.Job.kind != p.kind {
+		return nil, tx.RejectSQL("55000", fmt.Sprintf("load %d is for another statement", l.ID))
+	}
+	if l.Job.fingerprint != p.fingerprint(s) {
+		return nil, redefined()
+	}
+	rel, err := replicated.NewRelation(l.Def)
+	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
+	s.Budget.Charge(rel.OpenWork, 0)
+	r := &step{s: s, l: l, job: l.Job, p: p, staged: s.Overlay(units.RowsOf(l.Def))}
+	r.w = table.NewWriter(rel, r.staged, s.Now)
+	r.w.NoDeltas, r.w.Budget, r.w.Wide = true, s.Budget, s.Budget
+	if p.kind != jobPatch { // a patch is checked when it is applied
+		r.w.Watch = loadWatcher(s, l.Def)
+	}
+	if p.table != nil {
+		r.w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(p.table, rej) }
+		r.old = table.NewWriter(s.Relation(p.table.ID), nil, s.Now)
+		r.old.Wide = s.Budget
+	}
+	return r, nil
+}
+
+// run calls do with the now() of the job, and then checks the size of the load.
+func (r *step) run(do func() *tx.Reject) *tx.Reject {
+	defer func(began int64) { r.s.Began = began }(r.s.Began)
+	r.s.Began = r.job.began
+	r.w.SetEnv(r.s.Env())
+	if rej := do(); rej != nil {
+		if rej.Table != "" && rej.Schema == "" {
+			rej.Schema = r.s.Catalog().SchemaName(r.l.Def.Schema)
+		}
+		return rej
+	}
+	if r.grown == 0 {
+		return nil
+	}
+	r.l.Bytes += r.grown
+	return checkLoadLimits(r.s, r.l.Org, 0, r.grown)
+}
+
+// advance processes about limit rows, and sets State.
+func (r *step) advance(limit int) (rej *tx.Reject) {
+	r.State = JobRunning
+	switch done := false; r.job.kind {
+	case jobInsert:
+		rej = r.insertNext(limit)
+	case jobMerge:
+		if done, rej = r.renumber(limit); !done || rej != nil {
+			return rej
+		}
+		fallthrough
+	default:
+		if done, rej = r.catchUp(limit); !done || rej != nil {
+			r.State = JobBehind
+			return rej
+		}
+		rej = r.scanNext(limit)
+	}
+	if r.job.scanned {
+		r.State = JobReady
+	}
+	return rej
+}
+
+// finish processes the remaining writes to the target, before the load is attached.
+func (r *step) finish() *tx.Reject {
+	if !r.job.scanned {
+		return r.l.incomplete()
+	}
+	return r.run(func() (rej *tx.Reject) {
+		for done := r.job.kind == jobInsert; !done && rej == nil; {
+			if done, rej = r.catchUp(MaxStepRows); r.s.Budget.Gone() {
+				return table.BudgetExceeded()
+			}
+		}
+		return rej
+	})
+}
+
+func (l *Load) incomplete() *tx.Reject {
+	return tx.RejectSQL("55000",
+		fmt.Sprintf("load %d does not hold complete rows for its table", l.ID))
+}

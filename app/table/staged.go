@@ -1,0 +1,55 @@
+package table
+
+import (
+	"weir/app/tx"
+	"weir/stream/value"
+)
+
+// The methods in this file write the staged copy of a table, whose rows are derived from those of
+// the table in several transactions. The Writer must have NoDeltas set.
+
+// Decode returns the values of a stored row.
+func (w *Writer) Decode(entry []byte) []value.Datum { return w.decode(entry) }
+
+// Key returns the storage key of a row whose generated columns have been computed.
+func (w *Writer) Key(vals []value.Datum) ([]byte, *tx.Reject) { return w.key(vals) }
+
+// Encode computes the generated columns of a row, validates it and returns it as it would be
+// stored. With existing, errors are worded as for ALTER TABLE.
+func (w *Writer) Encode(vals []value.Datum, existing bool) ([]byte, *tx.Reject) {
+	if rej := w.validate(vals); rej != nil {
+		if existing {
+			rej = w.existingRowError(rej, vals)
+		}
+		return nil, rej
+	}
+	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)
+	return append([]byte(nil), w.scratch...), nil
+}
+
+// Store adds a valid row, and retains entry. vals is needed only if Watch is set.
+func (w *Writer) Store(key, entry []byte, vals []value.Datum) *tx.Reject {
+	if w.overlay.Get(key) != nil {
+		return w.duplicate(key)
+	}
+	w.pay(entry)
+	w.set(key, entry)
+	if w.Watch != nil {
+		if rej := w.Watch.Added(key, entry, vals, nil); rej != nil {
+			return rej
+		}
+	}
+	return w.spent()
+}
+
+// Discard removes the row with a key, which must exist, and returns its values.
+func (w *Writer) Discard(key []byte) []value.Datum {
+	vals := w.take(w.overlay.Get(key))
+	w.pay(nil)
+	w.Wide.Charge(w.rel.RowWork, 0)
+	w.set(key, nil)
+	if w.Watch != nil {
+		w.Watch.Removed(key, vals, nil)
+	}
+	return vals
+}

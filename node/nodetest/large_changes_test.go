@@ -1,0 +1,149 @@
+package nodetest_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"weir/app/auth"
+	"weir/app/table"
+	"weir/node/nodetest"
+)
+
+func TestMain(m *testing.M) {
+	nodetest.Child()
+	os.Exit(m.Run())
+}
+
+// smallBlocks makes 20,000 rows too many for one block, and allows only one load at a time,
+// so that a load which is left behind fails the next statement.
+func smallBlocks(g *auth.Genesis) {
+	g.Parameters.BatchRows, g.Parameters.BlockWork, g.Parameters.OpenLoads = 256, 65_536, 1
+}
+
+func connectTo(t *testing.T, n *nodetest.Network) *copier {
+	t.Helper()
+	c, err := pgx.Connect(t.Context(), n.DSN("weir"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(context.Background()) })
+	return &copier{c, t}
+}
+
+// tagged runs a statement and checks its command tag. It waits for a load that is being dropped in
+// the background.
+func (c *copier) tagged(want, text string) {
+	c.t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; {
+		tag, err := c.Exec(c.t.Context(), text)
+		if sqlState(err) == "53400" && time.Now().Before(deadline) {
+			continue
+		}
+		if err != nil || tag.String() != want {
+			c.t.Fatalf("%s: %q, %v; want %q", text, tag, err, want)
+		}
+		return
+	}
+}
+
+func sqlState(err error) string {
+	if e, ok := err.(interface{ SQLState() string }); ok { //nolint:errorlint // pgx does not wrap it
+		return e.SQLState()
+	}
+	return ""
+}
+
+// TestChangesLargerThanABlock checks that sessions spread statements over blocks, inside and
+// outside transactions.
+func TestChangesLargerThanABlock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	n := nodetest.Start(t, smallBlocks)
+	c, other := connectTo(t, n), connectTo(t, n)
+	c.run("CREATE TABLE t (id int PRIMARY KEY, v int, w int)", "CREATE INDEX ON t (w)")
+	c.tagged("INSERT 0 20000", "INSERT INTO t SELECT i, i % 1000, i FROM generate_series(1, 20000) i")
+	c.run("CREATE MATERIALIZED VIEW sums AS SELECT count(*) AS n, sum(v) AS v FROM t")
+	c.tagged("UPDATE 19980", "UPDATE t SET v = length('it''s') WHERE v <> 5")
+	c.ask("20000 80020", "SELECT concat_ws(' ', n, v) FROM sums")
+	c.tagged("DELETE 20", "DELETE FROM t WHERE length(md5(md5(id::text))) - v = 27")
+	c.tagged("ALTER TABLE", "ALTER TABLE t ALTER w TYPE bigint")
+	c.tagged("SELECT 19980", "CREATE TABLE copied AS SELECT id, w FROM t")
+	c.ask("bigint 20000", "SELECT concat_ws(' ', pg_typeof(max(w)), max(w)) FROM copied")
+
+	c.run("BEGIN", "INSERT INTO t VALUES (0, 0, 0)")
+	c.tagged("UPDATE 19981", "UPDATE t SET v = v + 1")
+	c.ask("99901", "SELECT sum(v) FROM t")
+	other.ask("79920", "SELECT sum(v) FROM t")
+	other.run("UPDATE t SET v = 100 WHERE id = 1")
+	c.run("DELETE FROM t WHERE id = 2", "COMMIT")
+	c.ask("19980 99992", "SELECT concat_ws(' ', n, v) FROM sums")
+
+	c.run("BEGIN", "DELETE FROM t", "ROLLBACK")
+	c.tagged("UPDATE 19980", "UPDATE t SET v = 1")
+	_, err := c.Exec(t.Context(), "UPDATE t SET v = 1 / (id - 19999)")
+	refused(t, err, "22012", "division by zero", "")
+	for _, first := range []string{
+		"BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN; ALTER TABLE t ADD x int",
+	} {
+		c.run(first)
+		_, err = c.Exec(t.Context(), "UPDATE t SET v = 2")
+		refused(t, err, "54000", "cannot be spread over several", "")
+		c.run("ROLLBACK")
+	}
+
+	c.run("SET statement_timeout = 300")
+	_, err = c.Exec(t.Context(), endlessInsert)
+	refused(t, err, "57014", "statement timeout", "")
+	c.run("RESET statement_timeout")
+	c.tagged("DELETE 19980", "DELETE FROM t")
+	c.ask("0", "SELECT n FROM sums")
+}
+
+const endlessInsert = "INSERT INTO t (id) SELECT -i FROM generate_series(1, 2000000000) i"
+
+// TestRestartDropsUnfinishedJob checks that the job of a killed node does not use up open_loads.
+func TestRestartDropsUnfinishedJob(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	p := nodetest.Spawn(t, smallBlocks)
+	c, other := connectTo(t, p.Network), connectTo(t, p.Network)
+	c.run("CREATE TABLE t (id int PRIMARY KEY)")
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_, _ = c.Exec(t.Context(), endlessInsert) // it ends with the node
+	}()
+	for probe := "COPY t FROM 'load:1' WITH (step 1, statement 'INSERT INTO t SELECT NULL " +
+		"FROM generate_series(1, 1)')"; ; { // it fails with 23502 while a load is free
+		if _, err := other.Exec(t.Context(), probe); sqlState(err) == "53400" {
+			break
+		} else if sqlState(err) != "23502" {
+			t.Fatal(err)
+		}
+	}
+	p.Kill()
+	<-ended
+	p.Start(t)
+	c = connectTo(t, p.Network)
+	c.ask("0", "SELECT count(*) FROM t")
+	c.tagged("INSERT 0 20000", "INSERT INTO t SELECT generate_series(1, 20000)")
+}
+
+// TestLargeCopyIntoTableWithRows checks that a large COPY keeps the rows that its table has.
+func TestLargeCopyIntoTableWithRows(t *testing.T) {
+	c := large(t)
+	const rows = table.StatementRows + 1
+	c.run("CREATE TABLE t (id int, v text)", "BEGIN", "INSERT INTO t VALUES (0, 'first')")
+	if got, err := c.copies("t", numbered(1, rows)); err != nil || got != rows {
+		t.Fatal(got, err)
+	}
+	c.run("COMMIT")
+	c.ask(fmt.Sprint(rows+1, " ", rows), "SELECT concat_ws(' ', count(DISTINCT id), max(id)) FROM t")
+}

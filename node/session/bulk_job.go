@@ -1,0 +1,340 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"weir/app/dml"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// This file drives jobs, in which validators execute a statement that is too large for one block
+// (see dml.Job). The session sends steps until the job is ready, and then attaches its load. It
+// chooses only the size of the steps, and never sends a row.
+//
+// UPDATE and DELETE first run as a patch, which leaves the table's storage, indexes and views in
+// place. If they affect too many rows for that, they run again as a rewrite.
+
+const (
+	// jobAttempts limits the attempts of a statement whose job keeps conflicting.
+	jobAttempts = 3
+	// maxStepsBehind is the number of consecutive steps that a job may spend on concurrent writes.
+	maxStepsBehind = 200
+)
+
+// job is a job that a session is driving.
+type job struct {
+	s    *session
+	to   BulkSender
+	id   uint64
+	def  *catalog.Relation // the target; its ID is 0 if the statement creates it
+	into string            // its name in a statement
+
+	text   string // of the statement; "" for a merge
+	path   []string
+	patch  bool
+	opened bool  // the load may exist
+	rows   int64 // that the statement affects so far
+}
+
+// errNoPatch ends a patch that affects more rows than one transaction can change.
+var errNoPatch = errors.New("too many rows for a patch")
+
+// mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
+// state to attach their loads, which it cannot do if it reads from a single snapshot.
+func (s *session) mayRunJobs(state State) bool {
+	_, ok := s.Sender.(BulkSender)
+	return ok && state.TxLimits().Rules.LargeChanges && !(s.inOptimisticTxn() && s.txn.usesSnapshot())
+}
+
+// jobTarget returns the table of a statement for which a job is worth trying after the given
+// rejection, or nil.
+func jobTarget(cat *catalog.Catalog, stmt sql.Statement, rej *tx.Reject) *catalog.Relation {
+	if inserts(stmt) && rej != nil && rej.SQLState == "54000" {
+		if st, ok := stmt.(*sql.Insert); ok {
+			return cat.ByID(st.Target)
+		}
+		return stmt.(*sql.CreateTableAs).Relation
+	}
+	if !dml.TooLarge(rej) {
+		return nil
+	}
+	switch st := stmt.(type) {
+	case *sql.Update:
+		if st.Key == nil {
+			return cat.ByID(st.Target)
+		}
+	case *sql.Delete:
+		if st.Key == nil {
+			return cat.ByID(st.Target)
+		}
+	case *sql.Alter:
+		if st.Relation == nil {
+			return nil
+		}
+		old := cat.ByID(st.Relation.ID)
+		sameType := func(a, b catalog.Column) bool { return a.Type == b.Type }
+		if st.Set != nil ||
+			!slices.EqualFunc(old.Columns, st.Relation.Columns[:len(old.Columns)], sameType) {
+			return old
+		}
+	}
+	return nil
+}
+
+// inserts reports whether a statement inserts the result of a query.
+func inserts(stmt sql.Statement) bool {
+	st, isInsert := stmt.(*sql.Insert)
+	_, creates := stmt.(*sql.CreateTableAs)
+	return creates || isInsert && st.Rows == nil
+}
+
+// retryAsJob handles a statement that failed with refused. If it was too large for one block, it is
+// executed as a job or, failing that, as a bulk load.
+func (s *session) retryAsJob(
+	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+) (string, error) {
+	cat := b.state.Catalog()
+	def := jobTarget(cat, b.stmt, tx.AsReject(refused))
+	to, ok := s.Sender.(BulkSender)
+	if def == nil || !ok || !b.state.TxLimits().Rules.LargeChanges {
+		return s.retryAsBulkLoad(ctx, b, refused, out)
+	}
+	if err := s.checkJob(ctx, b, one.Text); err != nil {
+		if !dml.TooLarge(tx.AsReject(refused)) {
+			err = refused
+		}
+		return s.retryAsBulkLoad(ctx, b, err, out)
+	}
+	_, alters := b.stmt.(*sql.Alter)
+	patch := !alters && !inserts(b.stmt)
+	for attempt := 1; ; {
+		j := &job{
+			s: s, to: to, id: to.NewLoadID(), def: def, text: one.Text, path: one.Path, patch: patch,
+			into: expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name),
+		}
+		n, computed, err := j.run(ctx, b.stmt, out)
+		if err == nil {
+			return commandTag(b.stmt, n), nil
+		}
+		rej := tx.AsReject(err)
+		j.drop(ctx, rej != nil || errors.Is(err, errNoPatch))
+		switch {
+		case errors.Is(err, errNoPatch), patch && computed && dml.TooLarge(rej):
+			patch = false
+		case rej != nil && rej.SQLState == "40001" && !s.inOptimisticTxn() && attempt < jobAttempts:
+			attempt++
+		case computed:
+			return "", err
+		default:
+			return s.retryAsBulkLoad(ctx, b, err, out)
+		}
+	}
+}
+
+// checkJob returns an error if a job cannot execute a statement for this session. Its steps see
+// only committed state.
+func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
+	own, rej := dml.Fingerprint(b.state.Catalog(), b.stmt)
+	if rej != nil {
+		return rej
+	}
+	inputs := dml.JobInputs(b.stmt)
+	switch {
+	case !s.mayRunJobs(b.state):
+		return dml.NotInSteps("It is in a REPEATABLE READ or SERIALIZABLE transaction block.")
+	case len(inputs) > 0 && s.vars.Isolation() == serializable:
+		return dml.NotInSteps("It reads other relations under SERIALIZABLE.")
+	case !s.inOptimisticTxn() || s.txn.Buffer.Empty():
+		return nil
+	}
+	depends := dml.NotInSteps("It depends on earlier changes of its transaction.")
+	depends.Hint = "Commit those first."
+	local, _ := s.txn.Local.(LoadImporter)
+	if local == nil || slices.ContainsFunc(inputs, func(id uint32) bool {
+		return local.Changed(&plan.Scan{Relation: id})
+	}) {
+		return depends
+	}
+	committed, err := s.Latest(ctx)
+	if err != nil {
+		return err
+	}
+	for i, state := range []State{b.state, committed} { // the text may differ from b.stmt in form
+		stmt, err := s.bindText(state, text)
+		if err != nil {
+			return depends
+		}
+		now, rej := dml.Fingerprint(state.Catalog(), stmt)
+		if rej != nil || i > 0 && now != own {
+			return depends
+		}
+		own = now
+	}
+	return nil
+}
+
+// run executes the job of a statement and returns its row count. computed reports whether its own
+// steps have all succeeded.
+func (j *job) run(ctx context.Context, stmt sql.Statement, out pgwire.RowWriter) (
+	n int64, computed bool, err error,
+) {
+	if n, err = j.steps(ctx); err != nil {
+		return 0, false, err
+	}
+	if _, ok := stmt.(*sql.Insert); ok {
+		j.text = "" // its load is attached like that of a COPY
+		merge := false
+		if n > table.StatementRows {
+			merge, err = j.s.checkLargeLoad(ctx, j.def, true)
+		}
+		if merge {
+			_, err = j.steps(ctx)
+		}
+		if err != nil {
+			return 0, true, err
+		}
+	}
+	n, err = j.attach(ctx, out)
+	return n, true, err
+}
+
+// statement returns the statement that attaches the load, or with rows > 0 a step.
+func (j *job) statement(rows int) string {
+	var options []string
+	if rows > 0 {
+		options = append(options, fmt.Sprintf("step %d", rows))
+	}
+	if j.patch {
+		options = append(options, "patch")
+	}
+	if j.text != "" {
+		options = append(options, "statement '"+strings.ReplaceAll(j.text, "'", "''")+"'")
+	}
+	text := fmt.Sprintf("COPY %s FROM 'load:%d'", j.into, j.id)
+	if options != nil {
+		text += " WITH (" + strings.Join(options, ", ") + ")"
+	}
+	return text
+}
+
+// steps sends steps until the job is ready, and returns the number of rows that it affects.
+func (j *job) steps(ctx context.Context) (int64, error) {
+	s := j.s
+	state, err := s.newest(ctx)
+	if err != nil {
+		return 0, err
+	}
+	began := int64(0) // the time of the first step
+	if s.txn.Local != nil {
+		began = s.txn.Local.Began()
+	}
+	size := newStepSizer(state.TxLimits().Work)
+	for behind := 0; behind < maxStepsBehind; {
+		text := []string{j.statement(size.rows)}
+		done, err := s.Sender.Send(ctx, Write{
+			Role: s.role, Wait: s.vars.Duration(commitWait), Statements: text, Paths: [][]string{j.path},
+			LocalRun: &LocalRun{
+				Digests: [][]byte{nil}, Began: began,
+				Work: size.declare() + tx.FirstWork(state.TxLimits().Rules, text),
+			},
+		})
+		rej := tx.AsReject(err)
+		j.opened = j.opened || rej == nil
+		if dml.TooLarge(rej) && size.shrink() {
+			continue
+		}
+		if err != nil { // whatever becomes of the step, the statement has no effect
+			return 0, cmp.Or(context.Cause(ctx), err)
+		}
+		s.lastWrite = max(s.lastWrite, done.Height)
+		s.recordLastValues(done.LastValues)
+		s.Sequences.DiscardPassed(done.LastValues)
+		result := done.Returned[0][0]
+		if j.rows = result[1].I; j.patch && j.rows > table.StatementRows {
+			return 0, errNoPatch
+		}
+		switch behind++; dml.JobState(result[0].S) {
+		case dml.JobReady:
+			return j.rows, nil
+		case dml.JobRunning:
+			behind = 0
+		}
+		size.observe(uint64(result[2].I), behind == 0 && j.to.HasOtherWriters())
+	}
+	rej := tx.RejectSQL("40001",
+		"could not serialize access: the table is written faster than the statement can follow")
+	rej.Hint = "Pause its writers, or change fewer rows at a time."
+	return 0, rej
+}
+
+// rebuildWait limits how long COMMIT waits for the indexes and views of a rewritten table.
+const rebuildWait = 10 * time.Minute
+
+// attach attaches the load, as part of the open transaction if there is one, and returns the row
+// count. Once that is committed, it waits until the table's indexes and views can be used again.
+func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
+	s, one := j.s, bufferedStatement{Text: j.statement(0), Path: j.path}
+	await := func(ctx context.Context) {
+		if !j.patch && j.def.ID != 0 {
+			j.to.AwaitRebuild(ctx, j.def.ID, s.lastWrite)
+		}
+	}
+	if !s.inOptimisticTxn() {
+		w := newWrite(nil, []bufferedStatement{one})
+		w.LocalRun = &LocalRun{Digests: [][]byte{nil}, Work: j.attachWork()}
+		if err := s.txn.AwaitRowLocks(ctx, one); err != nil {
+			return 0, err
+		}
+		done, err := s.send(ctx, w)
+		if err != nil {
+			return 0, err
+		}
+		await(ctx)
+		return done.Changed[0], sendNotices(done.Notices, out)
+	}
+	if err := s.txn.rebase(ctx); err != nil {
+		return 0, err
+	}
+	n, err := s.runInTxn(ctx, one, &sql.Attach{}, out)
+	if err != nil {
+		return 0, err
+	}
+	s.txn.atEndOfLoad(ctx, s.txn.Local.(LoadImporter), j.id, func() { j.drop(ctx, false) }, func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rebuildWait)
+		defer cancel()
+		await(ctx)
+	})
+	return n, nil
+}
+
+// attachWork estimates the work of attaching the load.
+func (j *job) attachWork() uint64 {
+	const fixed, perRow = 50_000, 16
+	if j.rows > table.StatementRows {
+		return fixed
+	}
+	return fixed + perRow*uint64(j.rows)
+}
+
+// drop drops the load. Unless wait is set, it does so in the background.
+func (j *job) drop(ctx context.Context, wait bool) {
+	switch ctx = context.WithoutCancel(ctx); {
+	case !j.opened:
+	case wait:
+		DropLoad(ctx, j.to, j.s.role, j.id)
+	default:
+		go DropLoad(ctx, j.to, j.s.role, j.id)
+	}
+}

@@ -1,0 +1,199 @@
+package abcisim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"weir/app/dml"
+	"weir/app/protocol"
+	"weir/app/tx"
+	"weir/app/units"
+	weirv1 "weir/proto/weir/v1"
+)
+
+// jobSchema is created twice, with 1 and with 2 in place of #.
+const jobSchema = `
+	CREATE TABLE t# (id int PRIMARY KEY, u int UNIQUE, v int NOT NULL CHECK (v >= 0), w int,
+		g int GENERATED ALWAYS AS (v * 2) STORED);
+	CREATE INDEX ON t# (v);
+	CREATE TABLE k# (id int, u int UNIQUE, v int);
+	CREATE TABLE s# (id int PRIMARY KEY, u int, v int);
+	INSERT INTO t# SELECT i, i, i % 7, i FROM generate_series(1, 40) i;
+	INSERT INTO k# SELECT i, i, i % 7 FROM generate_series(1, 20) i;
+	INSERT INTO s# SELECT i, i, i % 5 FROM generate_series(1, 40) i;
+	CREATE MATERIALIZED VIEW sums# AS SELECT v, count(*) AS n, sum(u) AS us FROM t# GROUP BY v`
+
+// jobCase is a statement that a job executes on the first copy of jobSchema.
+type jobCase struct {
+	table, text  string
+	patch, merge bool
+}
+
+var jobCases = []jobCase{
+	{table: "t", text: "UPDATE t# SET v = v + 1 WHERE v > 1"},
+	{table: "t", text: "UPDATE t# SET v = v + 1 WHERE v > 1", patch: true},
+	{table: "t", text: "UPDATE t# SET id = 1000 - id, u = -u"},
+	{table: "t", text: "UPDATE t# SET id = -id WHERE v = 3", patch: true},
+	{table: "t", text: "DELETE FROM t# WHERE v < 3"},
+	{table: "t", text: "DELETE FROM t# WHERE v < 3", patch: true},
+	{table: "k", text: "UPDATE k# SET v = id WHERE v <> 2"},
+	{table: "t", text: "UPDATE t# SET w = s.u FROM s# s WHERE s.v = t#.v"},
+	{table: "t", text: "UPDATE t# SET w = (SELECT max(u) FROM s# s WHERE s.v < t#.v)", patch: true},
+	{table: "t", text: "DELETE FROM t# WHERE v NOT IN (SELECT v FROM s#)"},
+	{table: "t", text: "ALTER TABLE t# ALTER id TYPE text, ALTER w TYPE numeric USING w / 2.0"},
+	{table: "k", text: "ALTER TABLE k# ALTER u TYPE bigint"},
+	{table: "t", text: "INSERT INTO t# SELECT -id, -u, v FROM s# WHERE v > 0", merge: true},
+	{table: "t", text: "INSERT INTO t# SELECT -a.id, NULL, b.v " +
+		"FROM s# a LEFT JOIN s# b ON b.id = a.v + 1"},
+	{table: "t", text: "INSERT INTO t# SELECT a * 100 + b, NULL, b " +
+		"FROM generate_series(1, 9) a, generate_series(30, 2, -7) b", merge: true},
+	{table: "k", text: "INSERT INTO k# SELECT id, -u, v FROM s#", merge: true},
+	{table: "k", text: "INSERT INTO k# SELECT i, NULL, 0 " +
+		"FROM generate_series(50, 10, -3) i", merge: true},
+	{table: "n", text: "CREATE TABLE n# AS SELECT id, v::text, generate_series(1, v) FROM s#"},
+}
+
+// jobNet runs jobs on the first copy of jobSchema, and the same statements directly on the second.
+type jobNet struct {
+	*Script
+	rng *rand.Rand
+}
+
+func twin(text, n string) string { return strings.ReplaceAll(text, "#", n) }
+
+func (x jobNet) sign(texts ...string) []byte {
+	var ops []*weirv1.Operation
+	for _, text := range texts {
+		ops = append(ops, tx.StatementOp(text))
+	}
+	return x.Sign(ops, nil)
+}
+
+// writes returns transactions that change the tables of both copies alike, and s1 alone, since a
+// job reads that as of its first step.
+func (x jobNet) writes(table string) (txs [][]byte) {
+	if table == "n" {
+		table = "k"
+	}
+	for range x.rng.IntN(3) {
+		a, b := x.rng.IntN(50), x.rng.IntN(50)
+		text := []string{
+			fmt.Sprintf("INSERT INTO @ (id, u, v) VALUES (%d, %d, %d)", a, 100+b, b%7),
+			fmt.Sprintf("DELETE FROM @ WHERE id = %d", a),
+			fmt.Sprintf("UPDATE @ SET v = %d WHERE id BETWEEN %d AND %[2]d + 3", b%7, a),
+			fmt.Sprintf("UPDATE @ SET id = %d WHERE id = %d", a, b),
+			// A unique value moves to another row.
+			fmt.Sprintf("UPDATE @ SET u = NULL WHERE u = %d; UPDATE @ SET u = %[1]d WHERE id = %d "+
+				"AND id IN (SELECT id FROM @ GROUP BY id HAVING count(*) = 1)", a, b),
+		}[x.rng.IntN(5)]
+		for _, into := range []string{table + "1", table + "2", "s1"} {
+			txs = append(txs, x.SignSQL(strings.ReplaceAll(text, "@", into)))
+		}
+	}
+	return txs
+}
+
+// commit executes a statement in a block with concurrent writes before and after it.
+func (x jobNet) commit(before [][]byte, text string, after [][]byte) tx.OpResult {
+	x.t.Helper()
+	x.Block(append(append(before, x.sign(text)), after...))
+	r := x.LastBlock.Txs[len(before)]
+	if r.Rejected != nil {
+		x.t.Fatalf("%s: %v: %s", text, r.Rejected, r.Rejected.Detail)
+	}
+	return r.Ops[0]
+}
+
+// steps runs a job until it is ready.
+func (x jobNet) steps(table, options string, first bool) {
+	x.t.Helper()
+	for n := 0; ; n++ {
+		var before [][]byte
+		if n > 0 || !first {
+			before = x.writes(table)
+		}
+		r := x.commit(before, fmt.Sprintf("COPY %s1 FROM 'load:7' WITH (step %d%s)",
+			table, 2+x.rng.IntN(12), options), x.writes(table))
+		if n == 1 {
+			x.Restart()
+		}
+		if dml.JobState(r.Returned[0][0].S) == dml.JobReady {
+			return
+		}
+	}
+}
+
+// TestJobsEqualStatements checks that a statement which runs in steps, beside other writers and
+// across a restart, has the same result as when it runs at once.
+func TestJobsEqualStatements(t *testing.T) {
+	for seed, c := range jobCases {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(uint64(seed), 36))
+			x := jobNet{Restarting(t, protocol.Newest, "backfill_rows=1000"), rng}
+			x.ExpectResults("ok ok", x.SignSQL(twin(jobSchema, "1")), x.SignSQL(twin(jobSchema, "2")))
+			origin := x.Snapshot().Catalog.Lookup("t1").Origin()
+			options := ", statement '" + twin(c.text, "1") + "'"
+			if c.patch {
+				options += ", patch"
+			}
+			x.steps(c.table, options, true)
+			attach := "COPY " + c.table + "1 FROM 'load:7'"
+			if c.merge {
+				x.steps(c.table, "", false)
+			} else {
+				attach += " WITH (" + options[2:] + ")"
+			}
+			got := x.commit(x.writes(c.table), attach, [][]byte{x.sign(twin(c.text, "2"))})
+			want := x.LastBlock.Txs[len(x.LastBlock.Txs)-1]
+			if want.Rejected != nil || got.Rows != want.Ops[0].Rows {
+				t.Fatalf("%s: %d rows, want %+v", c.text, got.Rows, want)
+			}
+			x.Block(x.writes(c.table)) // the constraints must still cover all rows
+			x.Restart()
+			for _, q := range []string{
+				"SELECT * FROM " + c.table + "# ORDER BY 1, 2, 3", "SELECT * FROM sums# ORDER BY 1",
+				"SELECT id FROM t# WHERE v = 4 ORDER BY 1",
+			} {
+				got, want := x.Command("query", twin(q, "1")), x.Command("query", twin(q, "2"))
+				if got != want || strings.Contains(got, "ERROR") {
+					t.Errorf("%s; %s:\n%s\nwant:\n%s", c.text, q, got, want)
+				}
+			}
+			x.requireNoJobs()
+			if now := x.Snapshot().Catalog.Lookup("t1").Origin(); now != origin && c.text[:5] != "ALTER" {
+				t.Errorf("%s: the positions of producers are lost", c.text)
+			}
+		})
+	}
+}
+
+// requireNoJobs checks that no load is left, and that no writer maintains a change log.
+func (x *Script) requireNoJobs() {
+	x.t.Helper()
+	meta := x.Snapshot().Reader(units.KindMeta)
+	if logs := meta.Keys(units.ChangeLogsKey(0)[:2]); len(logs) > 0 || x.loads() != "" {
+		x.t.Errorf("change logs %x, loads %q", logs, x.loads())
+	}
+}
+
+// TestAbandonedJobExpires checks that a job without steps is dropped with its change logs.
+func TestAbandonedJobExpires(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec(twin(jobSchema, "1"))
+	x.MustExec("COPY t1 FROM 'load:7' WITH (step 9, statement 'DELETE FROM t1 USING s1')")
+	x.MustExec("UPDATE t1 SET v = 0; DELETE FROM s1")
+	load := dml.Loads(x.Snapshot().Reader(units.KindMeta))[0]
+	for range 1000 {
+		x.Block(nil)
+	}
+	x.MustExec("UPDATE t1 SET v = 1")
+	x.requireNoJobs()
+	for _, u := range append(load.ChangeLogs(), units.RowsOf(load.Def)) {
+		x.Snapshot().Version.Reader(u).Scan(nil, nil, func(key, _ []byte) bool {
+			t.Errorf("unit %x still has key %x", u, key)
+			return false
+		})
+	}
+}
