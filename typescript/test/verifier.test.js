@@ -179,6 +179,18 @@ for (const protocol of [1, 2, 3]) {
       await assert.rejects(verifyInputs(called, node.trust), /calls a model.*weir verify/);
     });
 
+    test("reads a file with several ranges for a scan", { skip: protocol < 3 }, async () => {
+      await sql.execute(`
+        CREATE TABLE numbers (n int PRIMARY KEY);
+        INSERT INTO numbers SELECT generate_series(1, 100)`);
+      const file = await sql.prove("SELECT min(n), max(n) FROM numbers");
+      const { ranges } = await verifyInputs(file, node.trust);
+      assert.deepEqual(
+        ranges.map(({ rows }) => rows.length),
+        [1, 1],
+      );
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);
