@@ -2,10 +2,8 @@ package node
 
 import (
 	"math/rand/v2"
-	"runtime"
 
 	"weir/node/config"
-	"weir/node/home"
 	"weir/node/spill"
 	"weir/stream/vectorized"
 )
@@ -19,10 +17,10 @@ func (o *Options) queryLimits() config.Queries {
 }
 
 // executor returns the executor of the node's ad hoc queries.
-func (o *Options) executor() *vectorized.Executor {
+func (o *Options) executor(s *queryScheduler) *vectorized.Executor {
 	q := o.queryLimits()
 	x := &vectorized.Executor{
-		Runner: parallel{}, Workers: runtime.GOMAXPROCS(0), Seed: rand.Uint64(),
+		Runner: s, Yield: s.yield, Workers: int(s.cores), Seed: rand.Uint64(),
 		QueryBytes: int64(q.QueryMiB) << 20, TotalBytes: int64(q.QueriesMiB) << 20,
 	}
 	if q.SpillMiB > 0 {
@@ -31,8 +29,3 @@ func (o *Options) executor() *vectorized.Executor {
 	}
 	return x
 }
-
-// parallel is an engine.Runner that uses all cores.
-type parallel struct{}
-
-func (parallel) Run(n int, work func(i int)) { home.Each(n, work) }

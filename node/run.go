@@ -80,7 +80,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	conf, channels := o.application(open), &session.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
-	conf.Executor = o.executor()
+	queries := newQueryScheduler()
+	conf.Executor, conf.OnCommit = o.executor(queries), queries.observe(conf.OnCommit)
 	monitor := o.monitor(&conf)
 	a, err := app.New(conf)
 	if err != nil {

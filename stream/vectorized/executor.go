@@ -18,6 +18,8 @@ type Executor struct {
 	// Runner runs the Workers of a query side by side.
 	Runner  engine.Runner
 	Workers int
+	// Yield, if set, is called often by the workers that Runner runs. It may pause them.
+	Yield func()
 	// TempFile creates a file for spilling, which is deleted when it is closed.
 	TempFile func() (File, error)
 	// QueryBytes and TotalBytes are the memory limits of one query and of all together; 0 means none.
@@ -47,8 +49,9 @@ type execution struct {
 	shared   *sharedSubplans
 	profile  *profile // nil unless the job has a clock
 
-	memory  atomic.Int64
-	stopped atomic.Bool // a worker has failed
+	parallel bool // Runner is running the workers
+	memory   atomic.Int64
+	stopped  atomic.Bool // a worker has failed
 
 	mu      sync.Mutex
 	failure any      // the panic value of the first worker that failed
@@ -118,6 +121,9 @@ func (x *execution) watch() error {
 	if x.stopped.Load() {
 		return aborted
 	}
+	if x.parallel && x.Yield != nil {
+		x.Yield()
+	}
 	if x.job.Watch == nil {
 		return nil
 	}
@@ -147,6 +153,7 @@ func (x *execution) each(n int, task func(w *worker, i int)) {
 		return
 	}
 	var next atomic.Int64
+	x.parallel = true
 	x.Runner.Run(workers, func(id int) {
 		defer x.recoverWorker()
 		w := x.worker(id)
@@ -156,7 +163,7 @@ func (x *execution) each(n int, task func(w *worker, i int)) {
 			task(w, i)
 		}
 	})
-	if x.failure != nil {
+	if x.parallel = false; x.failure != nil {
 		panic(x.failure)
 	}
 }
