@@ -1,7 +1,6 @@
 package columns
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -162,8 +161,9 @@ func (e *encoder) dictionary(v *value.Vec) *value.Vec {
 	return entries
 }
 
-// decodeColumn decodes what appendColumn wrote. The result does not refer to b.
-func decodeColumn(t value.Type, b []byte) *value.Vec {
+// decodeColumn decodes what appendColumn wrote. The result does not refer to b, but reuses the
+// memory of old.
+func decodeColumn(t value.Type, b []byte, old *value.Vec) *value.Vec {
 	words, b := cutInts(b)
 	var nulls value.Bitmap
 	for _, w := range words.all() {
@@ -172,11 +172,11 @@ func decodeColumn(t value.Type, b []byte) *value.Vec {
 	first, b := cutInts(b)
 	switch t.Kind.Class() {
 	case value.ClassInt:
-		return value.NewVecInts(t, first.all(), nulls)
+		return value.NewVecInts(t, first.unpack(resized(old.Ints, first.n), 0), nulls)
 	case value.ClassDecimal:
-		return value.NewVecDecimals(t, decodeDecimals(first, b), nulls)
+		return value.NewVecDecimals(t, decodeDecimals(first, b, old.Decs), nulls)
 	case value.ClassBytes:
-		offs, data := decodeStrings(first, b)
+		offs, data := decodeStrings(first, b, old)
 		return value.NewVecBytes(t, offs, data, nulls)
 	}
 	v := value.NewVecLen(t, first.n)
@@ -199,10 +199,13 @@ func decodeColumn(t value.Type, b []byte) *value.Vec {
 	return v
 }
 
-func decodeDecimals(low packed, b []byte) []value.Decimal {
+// resized returns n elements with any values, in the memory of s if that is large enough.
+func resized[T any](s []T, n int) []T { return slices.Grow(s[:0], n)[:n] }
+
+func decodeDecimals(low packed, b []byte, out []value.Decimal) []value.Decimal {
 	high, b := cutInts(b)
 	scales, _ := cutInts(b)
-	out := make([]value.Decimal, low.n)
+	out = resized(out, low.n)
 	var buf block
 	for at := 0; at < low.n; at += blockLen {
 		xs := low.unpack(buf[:], at)
@@ -225,12 +228,13 @@ func decodeDecimals(low packed, b []byte) []value.Decimal {
 	return out
 }
 
-func decodeStrings(codes packed, b []byte) (offs []uint32, data []byte) {
+func decodeStrings(codes packed, b []byte, old *value.Vec) (offs []uint32, data []byte) {
 	lengths, b := cutInts(b)
 	if codes.n > 0 {
-		return expand(codes, lengths.all(), b)
+		return expand(codes, lengths.all(), b, old)
 	}
-	offs = make([]uint32, lengths.n+1)
+	offs = resized(old.Offs, lengths.n+1)
+	offs[0] = 0
 	var buf block
 	for at, end := 0, uint32(0); at < lengths.n; at += blockLen {
 		for i, n := range lengths.unpack(buf[:], at) {
@@ -238,11 +242,11 @@ func decodeStrings(codes packed, b []byte) (offs []uint32, data []byte) {
 			offs[at+i+1] = end
 		}
 	}
-	return offs, bytes.Clone(b)
+	return offs, append(old.Bytes[:0], b...)
 }
 
 // expand replaces the codes of a dictionary, whose least is 0, by its entries.
-func expand(codes packed, lengths []int64, b []byte) (offs []uint32, data []byte) {
+func expand(codes packed, lengths []int64, b []byte, old *value.Vec) (offs []uint32, data []byte) {
 	var entries [dictionaryEntries][entryBytes]byte
 	var sizes [dictionaryEntries]uint32
 	for i, n := range lengths {
@@ -253,15 +257,16 @@ func expand(codes packed, lengths []int64, b []byte) (offs []uint32, data []byte
 	if codes.width == 0 {
 		list = make([]byte, codes.n)
 	}
-	offs = make([]uint32, len(list)+1)
+	offs = resized(old.Offs, len(list)+1)
+	offs[0] = 0
 	end, ends := uint32(0), offs[1:][:len(list)]
 	for i, code := range list {
 		end += sizes[code]
 		ends[i] = end
 	}
-	data = make([]byte, end+entryBytes)
+	data = resized(old.Bytes, int(end)+entryBytes)
 	for i, code := range list {
 		*(*[entryBytes]byte)(data[offs[i]:]) = entries[code]
 	}
-	return offs, data[:end:end]
+	return offs, data[:end]
 }

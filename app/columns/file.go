@@ -137,7 +137,7 @@ func (h *header) fill(from io.ReaderAt, rows *batch.Batch, types []value.Type, n
 		if rows.Cols[i] != nil {
 			continue
 		}
-		decode := func(b []byte) { rows.Cols[i] = decodeColumn(types[c], b) }
+		decode := func(b []byte) { rows.Cols[i] = decodeColumn(types[c], b, &value.Vec{}) }
 		if err := h.sections[c].read(from, decode); err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ const (
 const entryOverhead = 512
 
 // promoteEvery is the share of cheap entries that a full cache inserts as recently used.
-const promoteEvery = 8
+const promoteEvery = 32
 
 // memory is an LRU cache with bimodal insertion (Qureshi et al., Adaptive Insertion Policies for
 // High Performance Caching, 2007): when it is full, it admits only some of the entries that are
@@ -59,10 +59,8 @@ func (m *memory) put(it item, v any, size int64, cheap bool) {
 	if size += entryOverhead; size > m.limit {
 		return
 	}
-	if cheap && m.size+size > m.limit {
-		if m.offered++; m.offered%promoteEvery != 0 {
-			return
-		}
+	if cheap && !m.admitsLocked(size) {
+		return
 	}
 	if old := m.entries[it]; old != nil {
 		m.remove(old)
@@ -71,6 +69,22 @@ func (m *memory) put(it item, v any, size int64, cheap bool) {
 	for m.size > m.limit {
 		m.remove(m.used.Back())
 	}
+}
+
+// admits decides whether to cache a column that is cheap to read again, before it is decoded.
+func (m *memory) admits(encodedBytes int64) bool {
+	const maxExpansion = 24 // a numeric in one byte
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.admitsLocked(maxExpansion*encodedBytes + m.limit/64)
+}
+
+func (m *memory) admitsLocked(size int64) bool {
+	if m.size+size <= m.limit {
+		return true
+	}
+	m.offered++
+	return m.offered%promoteEvery == 0
 }
 
 func (m *memory) remove(e *list.Element) {

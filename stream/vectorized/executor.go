@@ -215,7 +215,7 @@ func (x *execution) evaluate(n plan.Node, only []restriction, out *stage) {
 	defer x.profile.finish(n)
 	switch n := n.(type) {
 	case *plan.Scan:
-		x.scan(n, only, out)
+		x.scan(n, nil, only, out)
 	case *plan.Values:
 		x.values(n, out)
 	case *plan.Filter:

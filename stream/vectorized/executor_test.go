@@ -145,10 +145,12 @@ func query(t *rapid.T) string {
 		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)",
 		" WHERE EXISTS (SELECT FROM x u WHERE u.k = $k AND u.id <> $id)", " WHERE $s IN ('', 'ab0')",
 		" WHERE NOT EXISTS (SELECT FROM x u WHERE u.n = $n AND u.k > $k)", " WHERE $d >= 1.0",
-		" WHERE $k NOT IN (SELECT k FROM z)", " WHERE $s <> 'ab0' AND $id > $n")
+		" WHERE $k NOT IN (SELECT k FROM z)", " WHERE $s <> 'ab0' AND $id > $n",
+		" WHERE left($s, 3) IN ('ab0', 'aba', '')", " WHERE $id BETWEEN 5 AND 70 AND $id < 50")
 	keys := []string{
 		"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)", "to_jsonb($d)", "ARRAY[$d]",
-		"$k * interval '1 day'", "$d::numeric(9, 2)", "$d * (1 - $d) + 0.005",
+		"left($s, 1)", "right($s, 2)", "$k * interval '1 day'", "$d::numeric(9, 2)",
+		"$d * (1 - $d) + 0.005",
 		"$d * 3037000499 * $d * 3037000499 - 1e-19",
 	}
 	list := some(1, keys...)
@@ -159,7 +161,8 @@ func query(t *rapid.T) string {
 			"avg($f)", "min($n)", "max($k)", "min($s)", "max($d)", "min($f)", "bool_and($b)",
 			"count(DISTINCT $s)", "sum(DISTINCT $k)", "max(DISTINCT $n)", "count(*) FILTER (WHERE $b)",
 			"count(DISTINCT $n) FILTER (WHERE $b)", "var_pop($k)", "corr($k, $f)", "bit_xor($n)",
-			"sum($n * 2)", "sum($d::numeric(9, 2))", "avg($k * interval '1 day')", "max(ARRAY[$k])",
+			"sum($d * 274877906944)", "sum($n * 2)",
+			"sum($d::numeric(9, 2))", "avg($k * interval '1 day')", "max(ARRAY[$k])",
 			"count(DISTINCT to_jsonb($d))", "max(date '2026-01-01' + $k)", "stddev(DISTINCT $k)")...)
 	}
 	text = "SELECT " + strings.Join(list, ", ") + text + one("", "", " LIMIT 5", " ORDER BY 1 LIMIT 3",

@@ -14,18 +14,30 @@ import (
 func (x *execution) filter(
 	input plan.Node, pred expr.Expr, name string, only []restriction, out *stage,
 ) {
-	only = slices.Clip(only)
-	for _, e := range conjuncts(pred) {
-		if c, ok := comparisonOf(e); ok {
-			if in, negated, ok := c.interval(); ok && !negated {
-				only = append(only, restriction{column: c.column.Index, bounded: true, Interval: in})
-			}
-		}
+	bounds, _ := boundsOf(conjuncts(pred))
+	only = slices.Concat(only, bounds)
+	cond := &condition{pred, name}
+	if scan, ok := input.(*plan.Scan); ok && x.profile == nil { // a profile counts the rows between
+		x.scan(scan, cond, only, out)
+	} else {
+		x.produce(input, only, cond.stage(x, out))
 	}
-	x.produce(input, only, x.stage(func(w *worker) consumer {
-		p, some, next := x.newPredicate(w, pred, name), &selection{}, out.on(w)
+}
+
+type condition struct {
+	pred expr.Expr
+	name string
+}
+
+// stage returns a stage that passes on the rows that satisfy the condition, or all if it is nil.
+func (cond *condition) stage(x *execution, out *stage) *stage {
+	if cond == nil {
+		return out
+	}
+	return x.stage(func(w *worker) consumer {
+		p, some, next := x.newPredicate(w, cond.pred, cond.name), &selection{}, out.on(w)
 		return func(c *chunk) { some.visit(c, p.rows(c), next) }
-	}))
+	})
 }
 
 func conjuncts(e expr.Expr) (out []expr.Expr) {
@@ -68,26 +80,39 @@ type testCompiler struct {
 	name string
 }
 
-// compile returns the test of a condition, and whether it is cheap and cannot fail.
-func (t *testCompiler) compile(e expr.Expr) (_ test, cheap bool) {
+// cost ranks tests. Only those of costGeneral can fail.
+type cost int
+
+const (
+	costInteger cost = iota
+	costValue
+	costList
+	costGeneral
+)
+
+func (t *testCompiler) compile(e expr.Expr) (test, cost) {
 	switch e := e.(type) {
 	case *expr.And:
 		return t.and(conjuncts(e))
 	case *expr.Or:
-		if in := t.inList(e.Args); in != nil {
-			return in, true
+		if in, cost := t.inList(e.Args); in != nil {
+			return in, cost
 		}
 		return t.or(e.Args)
 	case *expr.Call:
 		if c, ok := comparisonOf(e); ok {
-			if fast := c.test(); fast != nil {
-				return fast, true
+			if fast := c.test(); fast != nil && c.column.T.Kind.Class() == value.ClassInt {
+				return fast, costInteger
+			} else if fast != nil {
+				return fast, costValue
 			}
 		}
 		if strings.HasPrefix(string(e.Fn), "is_not_null(") {
 			// For a record, the test applies to its fields.
 			if col, ok := e.Args[0].(expr.Column); ok && col.T.Kind != value.Record {
-				return func(c *chunk, sel []int32) []int32 { return notNull(c.cols[col.Index], sel) }, true
+				return func(c *chunk, sel []int32) []int32 {
+					return notNull(c.cols[col.Index], sel)
+				}, costInteger
 			}
 		}
 	}
@@ -98,35 +123,56 @@ func (t *testCompiler) compile(e expr.Expr) (_ test, cheap bool) {
 			sel[n], n = sel[i], n+int(x&1)
 		}
 		return sel[:n]
-	}, false
+	}, costGeneral
 }
 
-// and runs the cheap tests first. The others keep their order, since one may guard the next.
-func (t *testCompiler) and(args []expr.Expr) (test, bool) {
-	var first, rest []test
-	for _, arg := range args {
-		if one, cheap := t.compile(arg); cheap {
-			first = append(first, one)
-		} else {
-			rest = append(rest, one)
-		}
+// and runs the cheap tests first. Those that can fail keep their order, since one may guard the
+// next. Bounds on the same column become one test.
+func (t *testCompiler) and(args []expr.Expr) (_ test, most cost) {
+	var byCost [costGeneral + 1][]test
+	bounds, rest := boundsOf(args)
+	for _, b := range bounds {
+		byCost[costInteger] = append(byCost[costInteger], intervalTest(b.column, b.Interval, false))
 	}
-	all := slices.Concat(first, rest)
+	for _, arg := range rest {
+		one, cost := t.compile(arg)
+		byCost[cost], most = append(byCost[cost], one), max(most, cost)
+	}
+	all := slices.Concat(byCost[:]...)
 	return func(c *chunk, sel []int32) []int32 {
 		for i := 0; i < len(all) && len(sel) > 0; i++ {
 			sel = all[i](c, sel)
 		}
 		return sel
-	}, len(rest) == 0
+	}, most
+}
+
+// boundsOf returns one restriction for each integer column that some conjuncts bound, and the other
+// conjuncts.
+func boundsOf(conjuncts []expr.Expr) (bounds []restriction, rest []expr.Expr) {
+	for _, e := range conjuncts {
+		c, isComparison := comparisonOf(e)
+		in, negated, ok := c.interval()
+		if !isComparison || !ok || negated {
+			rest = append(rest, e)
+			continue
+		}
+		i := slices.IndexFunc(bounds, func(r restriction) bool { return r.column == c.column.Index })
+		if i < 0 {
+			bounds = append(bounds, restriction{column: c.column.Index, bounded: true, Interval: in})
+		} else {
+			bounds[i].From, bounds[i].To = max(bounds[i].From, in.From), min(bounds[i].To, in.To)
+		}
+	}
+	return bounds, rest
 }
 
 // or runs each test on the rows that no earlier one has accepted.
-func (t *testCompiler) or(args []expr.Expr) (_ test, cheap bool) {
+func (t *testCompiler) or(args []expr.Expr) (_ test, most cost) {
 	all := make([]test, len(args))
-	cheap = true
 	for i, arg := range args {
-		one, ok := t.compile(arg)
-		all[i], cheap = one, cheap && ok
+		one, cost := t.compile(arg)
+		all[i], most = one, max(most, cost, costList)
 	}
 	var accepted []bool
 	var open []int32
@@ -142,7 +188,7 @@ func (t *testCompiler) or(args []expr.Expr) (_ test, cheap bool) {
 			}
 		}
 		return marked(sel, accepted, true)
-	}, cheap
+	}, most
 }
 
 // marked removes from sel, in place, the rows whose mark is not want.
@@ -156,36 +202,47 @@ func marked(sel []int32, marks []bool, want bool) []int32 {
 	return sel[:n]
 }
 
-// inList returns a hash lookup if all alternatives equate the same column with constants, or nil.
-func (t *testCompiler) inList(args []expr.Expr) test {
-	first, ok := comparisonOf(args[0])
-	if !ok || first.column.T.Kind.Class() != first.as.Class() {
-		return nil
-	}
-	constants := value.NewVec(first.other.Type(), len(args))
+// inList returns a hash lookup if all alternatives equate the same expression with constants, or
+// nil. The expression is evaluated once.
+func (t *testCompiler) inList(args []expr.Expr) (test, cost) {
+	var operand expr.Expr
+	var constants *value.Vec
 	for _, arg := range args {
-		c, ok := comparisonOf(arg)
-		d, constant := c.constant()
-		if !ok || !constant || c.op != "eq" || c.column != first.column || c.as != first.as ||
-			!verbatim(c.column.T) {
-			return nil
+		call, ok := arg.(*expr.Call)
+		if !ok || !strings.HasPrefix(string(call.Fn), "eq(") {
+			return nil, 0
 		}
-		constants.AppendDatum(d)
+		if operand == nil {
+			operand, constants = call.Args[0], value.NewVec(call.Args[0].Type(), len(args))
+		}
+		con, ok := call.Args[1].(expr.Const)
+		if !ok || con.D.Kind != constants.Type.Kind || !verbatim(constants.Type) ||
+			!expr.Equal(call.Args[0], operand) {
+			return nil, 0
+		}
+		constants.AppendDatum(con.D)
 	}
 	set, key, one := &keyTable{seed: t.x.Seed}, &keyBuffer{}, &chunk{}
 	for rows := range slices.Chunk(upTo(len(args)), chunkRows) {
 		key.load(one.set([]*value.Vec{constants}, len(rows), rows), zeroKey)
 		set.insert(key)
 	}
-	return columnTest(first.column.Index, func(col column, sel []int32) []int32 {
-		one.n, one.cols[0] = len(sel), col
+	keep := func(values column, sel []int32) []int32 {
+		one.n, one.cols[0] = len(sel), values
 		key.load(one, zeroKey)
 		n := 0
 		for i, id := range set.find(key) {
 			sel[n], n = sel[i], n+int(uint32(^id)>>31)
 		}
 		return sel[:n]
-	})
+	}
+	if col, ok := widened(operand).(expr.Column); ok {
+		return columnTest(col.Index, keep), costList
+	}
+	eval := newEvaluator(t.w, operand, t.name)
+	return func(c *chunk, sel []int32) []int32 {
+		return keep(column{vec: eval.at(c, sel)}, sel)
+	}, costGeneral
 }
 
 // zeroKey is the key that consists of the first column.

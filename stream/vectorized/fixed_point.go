@@ -18,6 +18,7 @@ type fixedPoint struct {
 	values []int64
 	scale  uint8
 	width  int // no magnitude is above 2^width
+	filled int // of a constant, the number of values that are already set
 	rows   []int32
 }
 
@@ -49,15 +50,19 @@ func fixedPointOf(e expr.Expr) *fixedPoint {
 
 // eval sets f.values to the coefficients for the rows sel of a chunk, or returns false.
 func (f *fixedPoint) eval(c *chunk, sel []int32) bool {
+	if cap(f.values) < len(sel) {
+		f.filled = 0
+	}
 	f.values = operator.Resize(f.values, len(sel))
 	switch leaf := f.leaf.(type) {
 	case expr.Column:
 		return f.load(c.cols[leaf.Index].narrow(c.n, sel, &f.rows))
 	case expr.Const:
 		x := int64(leaf.D.D.Coef.Lo)
-		for i := range f.values {
+		for i := f.filled; i < len(f.values); i++ {
 			f.values[i] = x
 		}
+		f.filled = max(f.filled, len(f.values))
 		f.scale, f.width = leaf.D.D.Scale, bits.Len64(uint64(x^x>>63))
 		return true
 	}

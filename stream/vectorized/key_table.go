@@ -34,6 +34,8 @@ type keyTable struct {
 	dense       []int32
 	base        int64
 	least, most int64 // the range of the keys, if they are single integers
+
+	short *shortKeys // nil until a large chunk is inserted into a small table
 }
 
 func (t *keyTable) size() int64 {
@@ -50,6 +52,17 @@ func (t *keyTable) insert(k *keyBuffer) []int32 {
 	}
 	if t.keys == nil {
 		t.init(k.cols)
+	}
+	if t.count > 0 && t.count <= maxShortKeys && k.n >= chunkRows/4 && k.cols[0].vec.Offs != nil {
+		if t.short == nil {
+			t.short = &shortKeys{}
+		}
+		if t.short.pack(k) {
+			if t.short.find(k.ids) {
+				return k.ids
+			}
+			defer t.short.add(k.ids)
+		}
 	}
 	var ints []int64
 	if col := k.cols[0]; len(k.cols) == 1 && col.vec.Offs == nil && col.vec.Nulls == nil {

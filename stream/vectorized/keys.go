@@ -70,7 +70,11 @@ func (k *keyBuffer) hash(seed uint64) []uint64 {
 	for _, col := range k.cols {
 		if v := col.vec; v.Offs != nil {
 			for i, at := range col.rows(k.n) {
-				hashes[i] = hashBytes(hashes[i], v.Bytes[v.Offs[at]:v.Offs[at+1]])
+				if from, n := v.Offs[at], int(v.Offs[at+1]-v.Offs[at]); n < 8 {
+					hashes[i] = mix(hashes[i] ^ word(v.Bytes[from:], n)<<8 ^ uint64(n))
+				} else {
+					hashes[i] = hashBytes(hashes[i], v.Bytes[from:][:n])
+				}
 			}
 			continue
 		}
@@ -81,29 +85,28 @@ func (k *keyBuffer) hash(seed uint64) []uint64 {
 	return hashes
 }
 
-// hashBytes folds b into h. It reads the tail as an overlapping word rather than byte by byte.
+// hashBytes folds at least 8 bytes into h. It reads the tail as an overlapping word.
 func hashBytes(h uint64, b []byte) uint64 {
 	n := len(b)
-	if n < 8 {
-		x := uint64(n)
-		for _, c := range b {
-			x = x<<8 | uint64(c)
-		}
-		return mix(h ^ x)
-	}
-	h = mix(h + uint64(n))
+	h = fold(h + uint64(n))
 	for at := 0; at < n-8; at += 8 {
-		h = mix(h ^ binary.LittleEndian.Uint64(b[at:]))
+		h = fold(h ^ binary.LittleEndian.Uint64(b[at:]))
 	}
 	return mix(h ^ binary.LittleEndian.Uint64(b[n-8:]))
 }
 
-// mix multiplies and folds the 128-bit product. The last step carries the low bits of consecutive
-// integers into the high bits, which select the slot.
-func mix(x uint64) uint64 {
-	const golden = 0x9E3779B97F4A7C15
+// golden is the multiplier of Fibonacci hashing.
+const golden = 0x9E3779B97F4A7C15
+
+// fold multiplies, and folds the 128-bit product.
+func fold(x uint64) uint64 {
 	hi, lo := bits.Mul64(x^golden, 0xC2B2AE3D27D4EB4F)
-	h := (hi ^ lo) * golden
+	return hi ^ lo
+}
+
+// mix is a hash of x of which both the high and the low bits can be used.
+func mix(x uint64) uint64 {
+	h := fold(x) * golden
 	return h ^ h>>32
 }
 
@@ -131,9 +134,6 @@ func (k *keyBuffer) compare(j int, stored *value.Vec) {
 			}
 			at := rows[i]
 			a, b := v.Bytes[v.Offs[at]:v.Offs[at+1]], stored.Bytes[stored.Offs[id]:stored.Offs[id+1]]
-			if len(a) == 1 && len(b) == 1 && a[0] == b[0] { // flags are common, and a call is slow
-				continue
-			}
 			if !bytes.Equal(a, b) {
 				k.unequal = append(k.unequal, int32(i))
 			}

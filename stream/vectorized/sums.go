@@ -77,6 +77,9 @@ func (t *sums) takes(scale uint8) bool {
 }
 
 func (t *sums) addDecimals(col column, of []int32) {
+	if len(t.of) <= fewGroups && t.addSmall(col, of) {
+		return
+	}
 	decs, all := col.vec.Decs, t.of
 	for i, at := range col.rows(len(of))[:len(of)] {
 		d := &decs[at]
@@ -87,6 +90,33 @@ func (t *sums) addDecimals(col column, of []int32) {
 			t.addWide(of[i], wideSum{d.Scale, 1, value.Int256FromInt128(d.Coef)})
 		}
 	}
+}
+
+// fewGroups is the number of groups up to which a chunk is summed on its own.
+const fewGroups = 64
+
+// addSmall is addDecimals for few groups. It keeps the count and the sum of a group in one word,
+// and returns false, without effect, unless all values are small enough for that and have one
+// scale.
+func (t *sums) addSmall(col column, of []int32) bool {
+	const countBits, valueBits = 12, 39 // a chunk has fewer than 2^12 rows
+	var words [fewGroups]int64
+	decs, odd := col.vec.Decs, int64(0)
+	scale := decs[col.row(0)].Scale
+	for i, at := range col.rows(len(of))[:len(of)] {
+		d := &decs[at]
+		x := int64(d.Coef.Lo)
+		odd |= (d.Coef.Hi ^ x>>valueBits) | (d.Coef.Hi ^ x>>63) | int64(d.Scale^scale)
+		words[uint32(of[i])%fewGroups] += x<<countBits + 1
+	}
+	if odd != 0 || !t.takes(scale) {
+		return false
+	}
+	for g, w := range words[:len(t.of)] {
+		t.of[g] = t.of[g].plus(w >> countBits)
+		t.of[g].n += w&(1<<countBits-1) - 1
+	}
+	return true
 }
 
 func (t *sums) addWide(g int32, w wideSum) {
