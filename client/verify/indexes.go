@@ -114,8 +114,7 @@ func (e *Evidence) paths(node plan.Node, rep *Report) ([]access.Path, error) {
 	if !e.Paths {
 		return e.pathsThrough(basic, rep)
 	}
-	all, _ := access.Extended(node, key)
-	paths, err := e.pathsThrough(all, rep)
+	paths, err := e.pathsThrough(access.Extended(node, key, nil), rep)
 	if err == nil && !access.Narrower(paths, basic) {
 		return nil, refusal.New(refusal.Malformed,
 			"the format specifies extended ranges, but no range is one")

@@ -15,6 +15,8 @@ const (
 	MaxAlternatives = value.MaxArrayLen
 	// maxAtoms bounds the comparisons in the alternatives of all scans of a plan.
 	maxAtoms = 8 * MaxAlternatives
+	// atomsPerUnit is the number of comparisons that count as much as one range.
+	atomsPerUnit = 8
 )
 
 // Extended is like Of followed by Keyed, under the rules of protocol version 3. They add
@@ -23,9 +25,10 @@ const (
 //   - LIKE 'prefix%', starts_with, and comparisons with a wider integer type;
 //   - the first or last rows for min, max and any LIMIT, in subqueries too.
 //
-// There is still one Access for each scan; Paths splits it. work is proportional to the effort that
-// this takes beyond that for one range, for each index considered.
-func Extended(n plan.Node, key func(relation uint32) []int) (all []Access, work int64) {
+// There is still one Access for each scan; Paths splits it. pay, which may be nil, is told of the
+// work beyond that for one range before it is done, in units that Paths spends again for each
+// index.
+func Extended(n plan.Node, key func(relation uint32) []int, pay func(work int64)) (all []Access) {
 	walk(n, nil, nil, func(scan *plan.Scan, parent plan.Node, above []plan.Node) {
 		if scan.Stored {
 			a := newAccess(scan, above, true)
@@ -34,10 +37,11 @@ func Extended(n plan.Node, key func(relation uint32) []int) (all []Access, work 
 		}
 	})
 	Keyed(all, key)
-	x := &expander{left: maxAtoms}
+	x := &expander{left: maxAtoms, pay: pay}
 	joined := make([][]alternatives, len(all))
 	probes := prober{extended: true}
 	probes.visit(n, nil)
+	x.charge(probes.steps)
 	for _, p := range probes.out {
 		if list, ok := x.ofProbe(&p, all[p.Access].Scan); ok {
 			joined[p.Access] = append(joined[p.Access], list)
@@ -46,9 +50,9 @@ func Extended(n plan.Node, key func(relation uint32) []int) (all []Access, work 
 	for i := range all {
 		a := &all[i]
 		a.choices = x.ofAccess(a, joined[i])
-		work += int64(max(len(a.choices), 1)*max(len(a.firsts), 1) - 1)
+		x.charge(atomsPerUnit * (max(len(a.choices), 1)*max(len(a.firsts), 1) - 1))
 	}
-	return all, work + int64(maxAtoms-x.left+probes.steps)/8
+	return all
 }
 
 // variants returns the parts into which an access splits. Each has one range in any index.
@@ -81,15 +85,26 @@ type alternatives [][]atom
 
 // expander converts conditions to alternatives, within a budget.
 type expander struct {
-	left int // atoms that may still be made
+	left   int // atoms that may still be made
+	unpaid int // atoms that make less than a unit of work
+	pay    func(work int64)
 }
 
+// spend takes atoms from the budget, and reports whether it had as many.
 func (x *expander) spend(atoms int) bool {
 	if atoms > x.left {
 		return false
 	}
 	x.left -= atoms
+	x.charge(atoms)
 	return true
+}
+
+func (x *expander) charge(atoms int) {
+	if x.unpaid += atoms; x.unpaid >= atomsPerUnit && x.pay != nil {
+		x.pay(int64(x.unpaid / atomsPerUnit))
+	}
+	x.unpaid %= atomsPerUnit
 }
 
 // ofAccess combines the disjunctions among the filters of an access with those that joins imply. It
@@ -173,7 +188,7 @@ func (x *expander) and(p, q alternatives) alternatives {
 	}
 	if len(p)*len(q) > MaxAlternatives || len(p) > x.left ||
 		!x.spend(len(q)*size(p)+len(p)*size(q)) {
-		x.left = max(0, x.left-len(p)) // for having measured it
+		x.spend(min(x.left, len(p))) // for having measured it
 		return p
 	}
 	out := make(alternatives, 0, len(p)*len(q))
@@ -223,7 +238,7 @@ func (x *expander) ofRows(
 	rows [][]value.Datum, columns []int, scan *plan.Scan,
 ) (alternatives, bool) {
 	if len(rows) > MaxAlternatives || !x.spend(len(rows)*len(columns)) {
-		x.left = max(0, x.left-len(rows)*len(columns)) // for having collected them
+		x.spend(min(x.left, len(rows)*len(columns))) // for having collected them
 		return nil, false
 	}
 	out := alternatives{}

@@ -52,15 +52,15 @@ func Accesses(p plan.Node, indexes Indexes, budget *batch.Budget) []access.Acces
 		access.Keyed(all, keysOf(indexes))
 		return all
 	}
-	all, work := access.Extended(p, keysOf(indexes))
-	if work > 0 && budget.Meters() {
+	var pay func(work int64)
+	if budget.Meters() {
 		most := 0
-		for _, a := range all {
-			most = max(most, len(indexes.Indexes(a.Scan.Relation)))
+		for _, id := range plan.Inputs(p) {
+			most = max(most, len(indexes.Indexes(id)))
 		}
-		budget.Charge(work*pathWork*int64(1+most), 0)
+		pay = func(work int64) { budget.Charge(work*pathWork*int64(1+most), 0) }
 	}
-	return all
+	return access.Extended(p, keysOf(indexes), pay)
 }
 
 // pathWork is the work of considering one key or index for one range.

@@ -297,4 +297,14 @@ func TestListsBeyondMaxAlternativesDoNotNarrowAScan(t *testing.T) {
 		}
 		x.Query(text) // the proof has too many ranges, and falls back on the whole table
 	}
+
+	// Each index makes the ranges of a change dearer, until they exceed the work of a block.
+	change := fmt.Sprintf("DELETE FROM t WHERE a IN (%s) AND b IN (%s)", list(first), list(256))
+	x.mustExec(change)
+	for range 16 {
+		x.mustExec("CREATE INDEX ON t (b)")
+	}
+	if out := x.Exec(change, false); !strings.Contains(out, "54000") {
+		t.Errorf("with 16 indexes: %s, want 54000", out)
+	}
 }
