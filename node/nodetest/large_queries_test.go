@@ -70,7 +70,7 @@ func TestQueriesLargerThanTheirMemory(t *testing.T) {
 		c := &copier{conn, t}
 		c.fails("SELECT a.v, b.v FROM t a, t b", "53400", "64 MiB", "spill_mib")
 		c.fails("SELECT random(), v FROM t", "54000", "8 MiB", "query_mib")
-		c.fails("SELECT rank() OVER (ORDER BY v), v FROM t", "54000", "8 MiB", "query_mib")
+		c.fails("SELECT ntile(3) OVER (ORDER BY v), v FROM t", "54000", "8 MiB", "query_mib")
 		c.run("SET statement_timeout = 50")
 		c.fails("SELECT count(*) FROM t a, t b", "57014", "statement timeout")
 		c.run("RESET statement_timeout")

@@ -86,33 +86,15 @@ type aggregator struct {
 	w         *worker
 	groups    *grouping
 	distincts []*distinctArgument
-
-	args    chunk
-	some    selection
-	sel, of []int32
+	callFeed
 }
 
 func (a *aggregator) add(c *chunk) {
 	t := a.groups.table(a.w)
 	of := t.group(c, a.node.GroupBy)
 	for i, call := range a.node.Calls {
-		if distinct(call) {
-			continue
-		}
-		args := &a.args
-		args.n, args.cols = c.n, args.cols[:0]
-		for _, col := range [...]int{call.Arg, call.Extra} {
-			if col >= 0 {
-				args.cols = append(args.cols, c.cols[col])
-			}
-		}
-		if call.Func == plan.SingleValue { // a NULL counts as a row too
-			t.accumulators[i].add(args.cols, of)
-		} else if sel := a.contributing(c, call.Filter, args.cols); len(sel) == c.n {
-			t.accumulators[i].add(args.cols, of)
-		} else if len(sel) > 0 {
-			a.of = pick(a.of, of, sel)
-			t.accumulators[i].add(a.some.of(args, sel).cols, a.of)
+		if !distinct(call) {
+			a.callFeed.add(t.accumulators[i], call, c, of)
 		}
 	}
 	a.groups.spillIfFull(t)
@@ -125,9 +107,35 @@ func (a *aggregator) add(c *chunk) {
 	}
 }
 
+// callFeed selects the rows that contribute to aggregate calls.
+type callFeed struct {
+	args    chunk
+	some    selection
+	sel, of []int32
+}
+
+// add adds the contributing rows of a chunk to their groups in of.
+func (a *callFeed) add(to accumulator, call plan.AggCall, c *chunk, of []int32) {
+	args := &a.args
+	args.n, args.cols = c.n, args.cols[:0]
+	for _, col := range [...]int{call.Arg, call.Extra} {
+		if col >= 0 {
+			args.cols = append(args.cols, c.cols[col])
+		}
+	}
+	if call.Func == plan.SingleValue { // a NULL counts as a row too
+		to.add(args.cols, of)
+	} else if sel := a.contributing(c, call.Filter, args.cols); len(sel) == c.n {
+		to.add(args.cols, of)
+	} else if len(sel) > 0 {
+		a.of = pick(a.of, of, sel)
+		to.add(a.some.of(args, sel).cols, a.of)
+	}
+}
+
 // contributing returns the rows that pass the column filter, unless that is -1, and have no NULL
 // argument.
-func (a *aggregator) contributing(c *chunk, filter int, args []column) []int32 {
+func (a *callFeed) contributing(c *chunk, filter int, args []column) []int32 {
 	if filter < 0 && !slices.ContainsFunc(args, func(c column) bool { return c.vec.Nulls != nil }) {
 		return identity[:c.n]
 	}

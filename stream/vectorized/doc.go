@@ -15,11 +15,12 @@
 //
 // Rows that must be kept go to a spool, which holds blocks in memory while there is room and writes
 // the rest to a temporary file. Joins then partition both sides recursively (Grace hash join),
-// aggregations partition their partial states, and sorts merge runs.
+// aggregations partition their partial states, and sorts merge runs. Ranks, lag, lead and running
+// aggregates are computed in one pass over sorted rows.
 //
 // # Other operators
 //
-// Window functions, row patterns, set operations and the like have one implementation, the
+// Other window functions, row patterns, set operations and the like have one implementation, the
 // incremental operator. The executor partitions their input by key, and runs a small circuit over
 // each partition. A single partition must fit in memory.
 //

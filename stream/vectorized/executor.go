@@ -232,6 +232,8 @@ func (x *execution) evaluate(n plan.Node, only []restriction, out *stage) {
 		x.aggregate(n, only, out)
 	case *plan.TopN:
 		x.topN(n, out)
+	case *plan.Over:
+		x.over(n, out)
 	case *plan.EmitOnClose:
 		x.emitOnClose(n, only, out)
 	case *plan.Once:

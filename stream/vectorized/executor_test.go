@@ -251,7 +251,12 @@ func TestPartitionedOperatorsEqualCircuit(t *testing.T) {
 	check(t, func(t *rapid.T) string {
 		return strings.ReplaceAll(rapid.SampledFrom([]string{
 			"SELECT id, rank() OVER (PARTITION BY $ ORDER BY k), sum(d) OVER (PARTITION BY $) FROM x",
-			"SELECT id, lag(s) OVER (ORDER BY $, id) FROM x",
+			"SELECT id, lag(s) OVER (ORDER BY $, id), lead(k, 3, 7) OVER (PARTITION BY $) FROM x",
+			"SELECT dense_rank() OVER w, percent_rank() OVER w, cume_dist() OVER w, first_value(s) OVER w," +
+				" last_value(d) OVER w, max(d) OVER w FROM x WINDOW w AS (PARTITION BY b ORDER BY $ DESC)",
+			"SELECT avg(f) FILTER (WHERE b) OVER (ORDER BY $ ROWS UNBOUNDED PRECEDING), count(s) OVER ()," +
+				" sum(d) OVER (PARTITION BY id / 2 ORDER BY $), row_number() OVER (ORDER BY $) FROM x",
+			"SELECT id, sum(k) OVER (PARTITION BY $ ORDER BY id ROWS 2 PRECEDING) FROM x",
 			"SELECT $, array_agg(id), percentile_disc(0.5) WITHIN GROUP (ORDER BY k) FROM x GROUP BY 1",
 			"SELECT $ FROM x EXCEPT ALL SELECT $ FROM y", "SELECT $ FROM x INTERSECT SELECT $ FROM y",
 			"SELECT $ FROM x UNION SELECT $ FROM y", "SELECT DISTINCT ON ($) * FROM x ORDER BY $, id",
@@ -278,12 +283,13 @@ func TestQueriesSpillToStayWithinTheirMemory(t *testing.T) {
 		return nil
 	}
 	for text, want := range map[string]int{
-		"SELECT id, s, count(*) FROM x GROUP BY 1, 2":             100_000,
-		"SELECT count(DISTINCT id * 999) FROM x":                  1,
-		"SELECT x.s, y.s FROM x JOIN x y ON x.id = y.id + 1":      99_999,
-		"SELECT x.s, y.s FROM x FULL JOIN x y ON x.id = y.id + 1": 100_001,
-		"SELECT * FROM x ORDER BY s":                              100_000,
-		"SELECT rank() OVER (PARTITION BY k ORDER BY s) FROM x":   100_000,
+		"SELECT id, s, count(*) FROM x GROUP BY 1, 2":                      100_000,
+		"SELECT count(DISTINCT id * 999) FROM x":                           1,
+		"SELECT x.s, y.s FROM x JOIN x y ON x.id = y.id + 1":               99_999,
+		"SELECT x.s, y.s FROM x FULL JOIN x y ON x.id = y.id + 1":          100_001,
+		"SELECT sum(k) OVER (ORDER BY s), lag(s) OVER (ORDER BY s) FROM x": 100_000,
+		"SELECT * FROM x ORDER BY s":                                       100_000,
+		"SELECT ntile(3) OVER (PARTITION BY k ORDER BY s) FROM x":          100_000,
 	} {
 		p, err := w.Bind(text)
 		if err != nil {

@@ -16,8 +16,7 @@ type result struct {
 	ends          []int // the number of rows up to the end of each block
 	memory, bytes int64
 
-	cached   *batch.Batch // the block that was read last
-	cachedAt int
+	last reader // for Rows
 }
 
 func newResult(s *spool) *result {
@@ -27,6 +26,7 @@ func newResult(s *spool) *result {
 	for _, b := range s.blocks {
 		r.ends = append(r.ends, r.Len()+b.n)
 	}
+	r.last.of = r
 	return r
 }
 
@@ -51,19 +51,37 @@ func (r *result) Close() { r.store.close() }
 func (r *result) Rows(lo, hi int) *batch.Batch {
 	out := builder{types: r.types}
 	out.init()
-	for i := sort.SearchInts(r.ends, lo+1); lo < hi; i++ {
-		if r.cached == nil || r.cachedAt != i {
-			b, err := r.store.read(r.blocks[i], r.types)
-			if err != nil {
-				invariant.Raise(err)
-			}
-			r.cached, r.cachedAt = b, i
+	for lo < hi {
+		if err := r.last.seek(lo); err != nil {
+			invariant.Raise(err)
 		}
-		first, end := r.ends[i]-r.cached.Len, min(hi, r.ends[i])
-		for c, v := range r.cached.Cols {
+		first, end := r.last.first, min(hi, r.last.first+r.last.block.Len)
+		for c, v := range r.last.block.Cols {
 			out.cols[c].AppendVec(v.Slice(lo-first, end-first))
 		}
 		out.n, lo = out.n+end-lo, end
 	}
 	return out.batch()
+}
+
+// reader reads rows of a result by position, and keeps the block that it read last.
+type reader struct {
+	of    *result
+	block *batch.Batch
+	first int // the position of the block's first row
+}
+
+func (r *reader) seek(position int) (err error) {
+	if r.block == nil || position < r.first || position >= r.first+r.block.Len {
+		i := sort.SearchInts(r.of.ends, position+1)
+		r.block, err = r.of.store.read(r.of.blocks[i], r.of.types)
+		r.first = r.of.ends[i] - r.of.blocks[i].n
+	}
+	return err
+}
+
+// at returns the columns that have the row at a position, and its index in them.
+func (r *reader) at(position int) ([]*value.Vec, int) {
+	must(r.seek(position))
+	return r.block.Cols, position - r.first
 }

@@ -77,7 +77,7 @@ func (t *sums) takes(scale uint8) bool {
 }
 
 func (t *sums) addDecimals(col column, of []int32) {
-	if len(t.of) <= fewGroups && t.addSmall(col, of) {
+	if len(t.of) <= fewGroups && len(of) >= fewGroups && t.addSmall(col, of) {
 		return
 	}
 	decs, all := col.vec.Decs, t.of
