@@ -60,15 +60,13 @@ func (r *step) insertNext(limit int) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	source, rej := r.atSnapshot(replaceAt(r.p.source, d.path, rows))
+	answer, rej := r.query(replaceAt(r.p.source, d.path, rows))
 	if rej != nil {
 		return rej
 	}
-	answer, rej := r.s.Answer(source)
-	if rej != nil {
-		return rej
-	}
+	r.staged.ExpectAscending(len(answer.Rows))
 	for i, vals := range answer.Rows {
+		vals = vals[:len(answer.Visible)]
 		if r.p.table == nil { // CREATE TABLE AS: the query has no column for the row number
 			vals = append(slices.Clip(vals), value.Datum{})
 		}

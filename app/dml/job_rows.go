@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"slices"
 
+	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -37,6 +39,9 @@ func (r *step) scanNext(limit int) *tx.Reject {
 		return nil
 	}
 	r.job.cursor = rows[len(rows)-1].key
+	if r.job.kind != jobPatch {
+		r.staged.ExpectAscending(len(rows))
+	}
 	r.staged.HintAppend(rows[0].key)
 	return r.process(rows)
 }
@@ -231,11 +236,7 @@ func (r *step) evaluateSource(rows []stored, out []outcome) *tx.Reject {
 	for i := range out {
 		old[i] = out[i].old
 	}
-	source, rej := r.atSnapshot(replaceScans(r.p.source, r.p.table.ID, old))
-	if rej != nil {
-		return rej
-	}
-	found, rej := r.s.AnswerAll(source)
+	found, rej := r.query(replaceScans(r.p.source, r.p.table.ID, old))
 	if rej != nil {
 		return rej
 	}
@@ -256,23 +257,38 @@ func (r *step) evaluateSource(rows []stored, out []outcome) *tx.Reject {
 	return nil
 }
 
-// atSnapshot makes a query read the job's inputs as of its first step. A table that has been
-// written since is read entirely.
-func (r *step) atSnapshot(source plan.Node) (plan.Node, *tx.Reject) {
-	read := plan.Inputs(source)
+// query evaluates a plan over the job's inputs as they were at its first step. The rows include the
+// hidden columns.
+func (r *step) query(source plan.Node) (*engine.Rows, *tx.Reject) {
+	read, past := plan.Inputs(source), map[uint32]*replicated.Overlay{}
 	for i, id := range r.job.inputs {
-		log := r.l.log(r.s, logInputs+i)
-		if IsEmpty(log) || !slices.Contains(read, id) {
+		if !slices.Contains(read, id) {
 			continue
 		}
-		rows, _, more := readSnapshot(r.s.Overlay(r.s.RowsOf(id)), log, nil, table.StatementRows)
+		written, more := readAfter(r.l.log(r.s, logInputs+i), nil, maxRestoredRows)
 		if more {
-			return nil, conflict("a large table that the statement joins was written concurrently")
+			return nil, conflict("too many rows of a table that the statement joins were written")
 		}
-		source = replaceScans(source, id, r.decodeAll(id, rows))
+		if len(written) == 0 {
+			continue
+		}
+		past[id] = replicated.NewOverlay(r.s.Overlay(r.s.RowsOf(id)))
+		past[id].ChargeTo(&r.s.Budget)
+		for _, w := range written {
+			if bytes.Equal(w.entry, absent) {
+				w.entry = nil
+			}
+			past[id].Set(w.key, w.entry)
+		}
 	}
-	return source, nil
+	r.s.Substitutes = past
+	defer func() { r.s.Substitutes = nil }()
+	return r.s.AnswerAll(source)
 }
+
+// maxRestoredRows limits the rows of a joined table that may be written during a job, because every
+// step restores their previous values.
+const maxRestoredRows = table.StatementRows
 
 // decodeAll decodes rows of a table.
 func (r *step) decodeAll(id uint32, rows []stored) [][]value.Datum {

@@ -21,7 +21,12 @@ var _ interface {
 } = indexes{}
 
 // Indexes implements engine.Indexes.
-func (x indexes) Indexes(relation uint32) []*catalog.Index { return x.s.Indexes(relation) }
+func (x indexes) Indexes(relation uint32) []*catalog.Index {
+	if x.s.Substitutes[relation] != nil {
+		return nil
+	}
+	return x.s.Indexes(relation)
+}
 
 // Index implements engine.Indexes.
 func (x indexes) Index(id uint32) state.Reader {

@@ -68,6 +68,9 @@ type rows struct{ s *State }
 
 // Relation implements state.Relations.
 func (r rows) Relation(id uint32) state.Reader {
+	if o := r.s.Substitutes[id]; o != nil {
+		return o
+	}
 	// A view may reuse the ids of a table that was written to and then rolled back.
 	if r.s.written[id] && r.s.Relation(id) != nil && r.s.Relation(id).Def.Grows() {
 		return r.s.seen(r.s.RowsOf(id))

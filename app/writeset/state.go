@@ -70,6 +70,9 @@ type TxState struct {
 	Signer auth.Key
 	// Path is the search path of the statement that was bound last.
 	Path []string
+	// Substitutes holds the rows that queries see instead of those of some tables. They then do not
+	// use the indexes of these tables.
+	Substitutes map[uint32]*replicated.Overlay
 	// Began is the value of now().
 	Began int64
 	// Budget is the remaining work. If it is nil, only the limits on statements apply.

@@ -48,6 +48,8 @@ const (
 	stepShareAlone, stepShareWithWriters = 4, 32
 	// stepFactor limits how fast steps grow, and is how fast they shrink after a rejection.
 	stepFactor = 4
+	// heldSteps is the number of steps after a rejection before a larger one is tried again.
+	heldSteps = 256
 )
 
 // stepSizer adapts the number of rows in the steps of a job to the work that they take.
@@ -55,6 +57,7 @@ type stepSizer struct {
 	rows      int
 	work      uint64 // the expected work of the next step
 	blockWork uint64
+	held      int // steps for which rows must not grow, since a larger step was rejected
 }
 
 func newStepSizer(blockWork uint64) *stepSizer {
@@ -69,7 +72,7 @@ func (z *stepSizer) declare() uint64 { return z.work + z.work/2 }
 // shrink makes the step smaller after it was too large for a block. It reports whether it could.
 func (z *stepSizer) shrink() bool {
 	was := z.rows
-	z.rows, z.work = max(1, z.rows/stepFactor), z.blockWork
+	z.rows, z.work, z.held = max(1, z.rows/stepFactor), z.blockWork, heldSteps
 	return z.rows < was
 }
 
@@ -84,5 +87,8 @@ func (z *stepSizer) observe(work uint64, otherWriters bool) {
 	}
 	rows := max(rowsFor(share), min(firstStepRows, rowsFor(2)), 1)
 	rows = min(rows, stepFactor*uint64(z.rows), dml.MaxStepRows)
+	if z.held > 0 {
+		z.held, rows = z.held-1, min(rows, uint64(z.rows))
+	}
 	z.rows, z.work = int(rows), work*rows/uint64(z.rows)
 }
