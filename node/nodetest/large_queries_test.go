@@ -81,6 +81,11 @@ func TestQueriesLargerThanTheirMemory(t *testing.T) {
 		if got, err := c.ids("TABLE t"); got != rows || err != nil {
 			t.Errorf("%d rows in order, %v", got, err)
 		}
+		c.run("CREATE TABLE u (a int, id int, b int, PRIMARY KEY (a, b))",
+			"INSERT INTO u SELECT g / 1500, g, -g FROM generate_series(1, 70000) g")
+		if got, err := c.ids("SELECT id, a, b FROM u ORDER BY a, id"); got != 70000 || err != nil {
+			t.Errorf("%d rows in order, %v", got, err)
+		}
 		if got, err := c.ids("SELECT id, 1 / (200000 - id) FROM t"); got < rows/2 || err == nil {
 			t.Errorf("%d rows before the error %v", got, err)
 		}

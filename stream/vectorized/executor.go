@@ -82,8 +82,8 @@ func (e *Executor) Run(job *engine.Job) engine.SortedRows {
 	if job.Clock != nil {
 		x.profile = newProfile(x, order.Input)
 	}
-	if x.streams(order) {
-		result = newResult(x.stream(order.Input))
+	if prefix, unique := x.presorted(order); prefix > 0 {
+		result = newResult(x.stream(order, prefix, unique))
 	} else {
 		result = newResult(x.sort(order))
 	}

@@ -21,35 +21,49 @@ const (
 type sorter struct {
 	*execution
 	ordering
-	node  *plan.Sort
-	types []value.Type
-	need  int64 // the number of leading rows that the result needs, apart from ties
-	store *store
+	node    *plan.Sort
+	types   []value.Type
+	need    int64 // the number of leading rows that the result needs, apart from ties
+	store   *store
+	buffers []*sortBuffer // by worker
 }
 
-// sort returns the rows of a Sort in order, in a spool with a store of its own.
-func (x *execution) sort(n *plan.Sort) *spool {
+func (x *execution) newSorter(n *plan.Sort) *sorter {
 	s := &sorter{
 		execution: x, ordering: orderingOf(n), node: n, types: plan.Types(n.Schema()),
-		need: n.Offset + n.Limit, store: x.newStore(),
+		need: n.Offset + n.Limit, store: x.newStore(), buffers: make([]*sortBuffer, len(x.workers)),
 	}
 	if n.Limit < 0 || s.need < 0 {
 		s.need = math.MaxInt64
 	}
-	var buffers []*sortBuffer
-	if byWorker := make([]*sortBuffer, len(x.workers)); n.Limit != 0 {
-		x.produce(n.Input, nil, x.stage(func(w *worker) consumer {
-			byWorker[w.id] = &sortBuffer{sorter: s, rows: builder{types: s.types}, memory: account{x: x}}
-			return byWorker[w.id].add
-		}))
-		buffers = slices.DeleteFunc(byWorker, func(b *sortBuffer) bool { return b == nil })
+	return s
+}
+
+// sort returns the rows of a Sort in order, in a spool with a store of its own.
+func (x *execution) sort(n *plan.Sort) *spool {
+	s := x.newSorter(n)
+	if n.Limit != 0 {
+		x.produce(n.Input, nil, x.stage(s.consumer))
 	}
+	return s.finish()
+}
+
+func (s *sorter) consumer(w *worker) consumer {
+	b := &sortBuffer{sorter: s, rows: builder{types: s.types}, memory: account{x: s.execution}}
+	s.buffers[w.id] = b
+	return b.add
+}
+
+// finish merges the rows of all workers.
+func (s *sorter) finish() *spool {
+	x, offset := s.execution, s.node.Offset
+	buffers := slices.DeleteFunc(s.buffers, func(b *sortBuffer) bool { return b == nil })
 	x.each(len(buffers), func(_ *worker, i int) { buffers[i].flush() })
 	var runs []*spool
 	for _, b := range buffers {
 		runs = append(runs, b.runs...)
 	}
-	if len(runs) == 1 && n.Offset == 0 {
+	if len(runs) == 1 && offset == 0 {
 		return runs[0]
 	}
 	for len(runs) > mergeWays {
@@ -58,7 +72,7 @@ func (x *execution) sort(n *plan.Sort) *spool {
 		runs = append(runs[mergeWays:], merged)
 	}
 	out := x.newSpool(x.newStore(), s.types)
-	s.merge(runs, out, n.Offset)
+	s.merge(runs, out, offset)
 	s.store.close()
 	return out
 }
