@@ -80,14 +80,16 @@ func (n *assembly) maintainColumnFiles(ctx context.Context) {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
 	for failed := false; ; {
+		last := ctx.Err() != nil // a stopped node keeps no file of rows that it has just removed
 		err := n.columnRound(ctx, &files)
 		if err != nil && !failed {
 			n.opts.Log.Error("cannot maintain the column files", "err", err)
 		}
-		failed = err != nil
+		if failed = err != nil; last {
+			return
+		}
 		select {
 		case <-ctx.Done():
-			return
 		case <-tick.C:
 		}
 	}

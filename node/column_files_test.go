@@ -149,3 +149,28 @@ func TestScansOfTransactionsAndPastHeights(t *testing.T) {
 	wantInt(t, other, 21114, "SELECT sum(k) FROM t")
 	wantInt(t, other, 3000, past)
 }
+
+// Chunks of long rows have fewer of them, so that a scan's memory does not grow with their width.
+func TestChunksOfLongRowsAreSplit(t *testing.T) {
+	n, c := startNewest(t)
+	const rows, width = 400, 30_000
+	execAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, v text)", "CREATE STREAM s (id int, v text)")
+	for i := 0; i < rows; i += 50 {
+		for _, into := range []string{"t", "s"} {
+			execAll(t, c, fmt.Sprintf("INSERT INTO %s SELECT g, repeat('%[1]s', %d) "+
+				"FROM generate_series(%d, %d) g", into, width, i, i+49))
+		}
+	}
+	for _, from := range []string{"t", "s"} {
+		wantInt(t, c, rows*width, "SELECT sum(length(v)) FROM "+from)
+		files := n.columnFiles(strings.Repeat(from, 100))
+		if len(files) == 0 {
+			t.Errorf("%s has no files", from)
+		}
+		for _, path := range files {
+			if info, err := os.Stat(path); err == nil && info.Size() > 8<<20 {
+				t.Errorf("a chunk of %s has %d bytes", from, info.Size())
+			}
+		}
+	}
+}

@@ -137,17 +137,19 @@ type storedScan struct {
 func (s *storedScan) chunk(t *tree.Tree, part tree.Part) *columns.Chunk {
 	c := s.model
 	lo, hi := part.Bounds()
-	c.Count, c.Read = part.Len, s.reader(t, lo, hi)
+	c.Count, c.Read = part.Len, s.reader(t, lo, hi, part.Len)
 	if hash, whole := part.Hash(); whole {
 		c.Cache, c.Key.Hash, c.Key.Level = s.cache, hash, uint8(part.Level())
 	}
 	return &c
 }
 
-func (s *storedScan) reader(from state.Reader, lo, hi []byte) func([]int) (*batch.Batch, error) {
+func (s *storedScan) reader(
+	from state.Reader, lo, hi []byte, count func() int,
+) func([]int) (*batch.Batch, error) {
 	return func(need []int) (_ *batch.Batch, err error) {
 		defer Recover(&err)
-		return s.engine.Decode(s.def.ID, from, lo, hi).Project(need), nil
+		return s.engine.DecodeSized(s.def.ID, from, lo, hi, count()).Project(need), nil
 	}
 }
 
@@ -175,8 +177,9 @@ func (s *storedScan) merged(t *tree.Tree, lo, hi []byte, rows int, writes []stat
 		if n < len(writes) {
 			end = writes[n].Key
 		}
-		c, from := s.model, patched{t, writes[:n]}
-		c.Count, c.Read = func() int { return rows + n }, s.reader(from, lo, end)
+		c := s.model
+		c.Count = func() int { return rows + n }
+		c.Read = s.reader(patched{t, writes[:n]}, lo, end, c.Count)
 		if !s.visit(&c) {
 			return false
 		}

@@ -14,8 +14,8 @@ import (
 // after the last block with the net writes since. An undo log can roll writes back to a mark, so
 // that a transaction that fails midway leaves no trace.
 //
-// cur holds exactly the keys written since base, with nil for a deletion. Undoing to mark 0 empties
-// it.
+// cur holds exactly the keys written since base, other than those that are still queued, with nil
+// for a deletion. Undoing to mark 0 empties it.
 type Overlay struct {
 	base    state.Reader
 	cur     map[string][]byte

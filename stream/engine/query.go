@@ -195,8 +195,15 @@ func (e *Engine) readNeeded(
 
 // Decode reads the rows of a table or view with lo <= key < hi into a batch.
 func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batch.Batch {
+	return e.DecodeSized(relation, from, lo, hi, 0)
+}
+
+// DecodeSized is Decode with room for the expected number of rows.
+func (e *Engine) DecodeSized(
+	relation uint32, from state.Reader, lo, hi []byte, expected int,
+) *batch.Batch {
 	r := e.rels[relation]
-	b := batch.NewBuilder(r.types, 0)
+	b := batch.NewBuilder(r.types, expected)
 	from.Scan(lo, hi, func(_, entry []byte) bool {
 		r.add(b, entry)
 		return true
