@@ -87,8 +87,10 @@ func TestColumnFilesKeepNoRemovedRows(t *testing.T) {
 	n, c := startNewest(t)
 	removals := []struct{ name, create, remove string }{
 		{"deleted", "TABLE $ (id int PRIMARY KEY, v text)", "DELETE FROM $ WHERE id = 7"},
-		{"erased", "TABLE $ (id int PRIMARY KEY, v text) WITH SYSTEM VERSIONING",
-			"ERASE FROM $ WHERE id = 7"},
+		{
+			"erased", "TABLE $ (id int PRIMARY KEY, v text) WITH SYSTEM VERSIONING",
+			"ERASE FROM $ WHERE id = 7",
+		},
 		{"truncated", "TABLE $ (id int PRIMARY KEY, v text)", "TRUNCATE $"},
 		{"dropped", "TABLE $ (id int PRIMARY KEY, v text)", "DROP TABLE $"},
 		{"erased_s", "STREAM $ (id int, v text)", "ERASE FROM $ WHERE weir_offset BETWEEN 0 AND 4199"},

@@ -96,10 +96,14 @@ func staleSubtrees(t *tree.Tree, shape uint64, keys []columns.Key) []columns.Key
 	})
 }
 
-// plan lists the missing files of a large table that has not changed since the previous round.
+// plan lists the missing files of a large table that has not changed since the previous round. It
+// lists none during a bulk load, which needs the processors more.
 func (f *ColumnFiles) plan(s *Snapshot) {
+	if f.pending = nil; len(s.Reader(units.KindMeta).Keys(units.LoadKeys)) > 0 {
+		return
+	}
 	before := f.tables
-	f.tables, f.pending = map[uint32]treeState{}, nil
+	f.tables = map[uint32]treeState{}
 	for _, def := range s.Catalog.All() {
 		if def.Kind != catalog.Table {
 			continue
