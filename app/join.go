@@ -20,6 +20,9 @@ type joining struct {
 	restore *ledger.Restore
 	parts   []snapshot.Part
 	runs    []snapshot.Run
+	// pieces holds the beginning of a part that spans several chunks, and senders who sent each.
+	pieces  []byte
+	senders []string
 }
 
 // OfferSnapshot implements abci.Application. CometBFT offers only while it has no state itself;
@@ -75,7 +78,7 @@ func (a *App) ApplySnapshotChunk(_ context.Context, r *abci.RequestApplySnapshot
 	if r.Index == 0 {
 		err = a.beginJoin(j, r.Chunk)
 	} else {
-		err = j.add(r.Index, r.Chunk)
+		err = j.add(r.Index, r.Chunk, r.Sender)
 	}
 	if err == nil && r.Index+1 == j.offer.Chunks {
 		err = a.endJoin(j)
@@ -91,10 +94,7 @@ func (a *App) ApplySnapshotChunk(_ context.Context, r *abci.RequestApplySnapshot
 	case errors.Is(err, snapshot.ErrInvalid):
 		a.cfg.Log.Warn("refused a chunk of a snapshot", "chunk", r.Index,
 			"sender", r.Sender, "err", err)
-		return &abci.ResponseApplySnapshotChunk{
-			Result:        abci.ResponseApplySnapshotChunk_RETRY,
-			RefetchChunks: []uint32{r.Index}, RejectSenders: []string{r.Sender},
-		}, nil
+		return j.retry(r), nil
 	case err != nil:
 		return nil, fmt.Errorf("restoring a snapshot: %w", err)
 	}
@@ -125,12 +125,49 @@ func (a *App) beginJoin(j *joining, chunk []byte) error {
 	return err
 }
 
+// retry asks for an invalid chunk again, from another sender. If it is a piece of a part, any of
+// the pieces so far may be the invalid one.
+func (j *joining) retry(r *abci.RequestApplySnapshotChunk) *abci.ResponseApplySnapshotChunk {
+	resp := &abci.ResponseApplySnapshotChunk{
+		Result:        abci.ResponseApplySnapshotChunk_RETRY,
+		RefetchChunks: []uint32{r.Index}, RejectSenders: []string{r.Sender},
+	}
+	for i := 1; i < len(j.senders); i++ {
+		resp.RefetchChunks = append(resp.RefetchChunks, r.Index-uint32(i))
+		resp.RejectSenders = append(resp.RejectSenders, j.senders[len(j.senders)-1-i])
+	}
+	return resp
+}
+
+// addPiece collects a piece of a part. It returns the part after its last piece, and nil before.
+func (j *joining) addPiece(run snapshot.Run, chunk []byte, sender string) ([]byte, error) {
+	from, to := run.Span(int(j.parts[run.First].Size))
+	if len(j.pieces) < from {
+		return nil, fmt.Errorf("%w: the pieces of a part are out of order", snapshot.ErrManifest)
+	}
+	j.senders = append(j.senders[:run.Piece], sender)
+	if len(chunk) != to-from {
+		return nil, fmt.Errorf("%w: a piece has the wrong size", snapshot.ErrInvalid)
+	}
+	if j.pieces = append(j.pieces[:from], chunk...); run.Piece+1 < run.Pieces {
+		return nil, nil
+	}
+	part := j.pieces
+	j.pieces = nil
+	return part, nil
+}
+
 // add takes a chunk of parts. Those that are there already are passed over.
-func (j *joining) add(index uint32, chunk []byte) error {
+func (j *joining) add(index uint32, chunk []byte, sender string) (err error) {
 	if j.restore == nil {
 		return fmt.Errorf("%w: a chunk before the manifest", snapshot.ErrManifest)
 	}
 	run := j.runs[index-1]
+	if run.Pieces == 0 {
+		j.senders = nil
+	} else if chunk, err = j.addPiece(run, chunk, sender); chunk == nil {
+		return err
+	}
 	for i := run.First; i < run.End; i++ {
 		size := int(j.parts[i].Size)
 		if len(chunk) < size {

@@ -67,7 +67,8 @@ func (o *offer) chunk(i uint32) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		b = append(b, part...)
+		from, to := o.runs[i-1].Span(len(part))
+		b = append(b, part[from:to]...)
 	}
 	return b, nil
 }

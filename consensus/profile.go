@@ -21,7 +21,7 @@ const (
 
 // Limits that both profiles set.
 const (
-	maxTxBytes      = 1 << 20
+	maxTxBytes      = 4 << 20 // the greatest value of the parameter tx_bytes
 	maxRPCBodyBytes = 4_000_000
 	mempoolTxs      = 5000
 	mempoolBytes    = 64 << 20

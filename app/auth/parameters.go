@@ -60,12 +60,15 @@ func ParametersOf(version uint32) Parameters {
 	if protocol.For(version).BudgetsByUse {
 		p.Views, p.ViewWork = 4096, 6_000_000
 	}
+	if rules := protocol.For(version); rules.LargeValues {
+		p.TxBytes, p.BlockBytes = uint32(tx.LimitsOf(rules).TxBytes), 2<<20
+	}
 	return p
 }
 
 // firstDefaults are those of version 1, with what later ones added.
 func firstDefaults() Parameters {
-	lim := tx.DefaultLimits()
+	lim := tx.LimitsOf(protocol.For(protocol.First))
 	return Parameters{
 		TxBytes:          uint32(lim.TxBytes),
 		BlockBytes:       1 << 20,

@@ -162,7 +162,7 @@ func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
 		types[i] = def.Columns[c].Type
 	}
 	cols, n, err := row.DecodePayload(types, payload, int(p.op.GetRows()))
-	if err != nil || tx.RefusesNumbers(s.X.Rules, cols) ||
+	if err != nil || tx.RefusesArrays(s.X.Rules, cols) || tx.RefusesNumbers(s.X.Rules, cols) ||
 		!s.X.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
 		return tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q", def.Name)
 	}

@@ -142,11 +142,18 @@ func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 // fewRows is the number of rows up to which a leaf fits, whichever rows are late or rejected.
 const fewRows = 2 * eventlog.LeafMax
 
+// firstPayloadBytes limits the stored payload of a batch in protocol versions 1 and 2.
+const firstPayloadBytes = 1 << 20
+
 // fits rejects a batch that is too large for a log, although tx_bytes and batch_rows allow it.
 func (e *appendEffect) fits(b *Block) *tx.Reject {
-	if len(e.payload) > eventlog.PayloadMax {
+	limit := firstPayloadBytes
+	if b.x.Rules.LargeValues {
+		limit = eventlog.PayloadMax
+	}
+	if len(e.payload) > limit {
 		return tx.Rejectf(tx.CodePayloadTooLarge, "the payload has %d bytes, but a stream keeps only %d",
-			len(e.payload), eventlog.PayloadMax)
+			len(e.payload), limit)
 	}
 	if e.batch.Rows <= fewRows {
 		return nil

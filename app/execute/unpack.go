@@ -29,9 +29,10 @@ func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
 }
 
 // unsupportedPayload reports whether a payload uses something that the protocol version lacks: a
-// newer format, jsonb numbers that are wide or have trailing zeros, or infinite times.
+// newer format, long arrays, jsonb numbers that are wide or have trailing zeros, or infinite times.
 func (b *Block) unsupportedPayload(raw []byte, cols []*value.Vec) bool {
-	return !b.allowsCompression() && row.FormatOf(raw) != row.Format1 ||
+	return tx.RefusesArrays(b.x.Rules, cols) ||
+		!b.allowsCompression() && row.FormatOf(raw) != row.Format1 ||
 		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
 		tx.RefusesNumbers(b.x.Rules, cols) ||
 		!b.x.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)

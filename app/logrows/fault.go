@@ -57,12 +57,13 @@ func (s *Stream) Fault(cols []*value.Vec, i int, version uint32, now int64) Faul
 		}
 		return f
 	}
-	if row.Size(cols[:s.Shape.Width(version)], i) > row.MaxRowBytes {
+	limits := s.Def.Limits()
+	if row.Size(cols[:s.Shape.Width(version)], i) > limits.MaxValue() {
 		return Fault{Reason: RowSize}
 	}
 	vals := Values(cols, i)
 	for k, check := range s.Checks {
-		d, fault := expr.EvalRow(check, vals, expr.Env{Now: now})
+		d, fault := expr.EvalRow(check, vals, expr.Env{Now: now, Limits: limits})
 		if fault != nil || !d.IsNull() && !d.Bool() {
 			return Fault{Reason: Check, Check: k, Err: fault}
 		}

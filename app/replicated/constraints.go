@@ -1,12 +1,12 @@
 package replicated
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"weir/app/tx"
 	"weir/stream/catalog"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -49,8 +49,8 @@ func KeyText(def *catalog.Relation, columns []int, vals []value.Datum) string {
 }
 
 // RowTooLarge returns the error for a row that exceeds the size limit.
-func RowTooLarge() *tx.Reject {
-	return tx.RejectSQL(row.ErrRowTooLarge.SQLState, row.ErrRowTooLarge.Msg)
+func RowTooLarge(limit int) *tx.Reject {
+	return tx.RejectSQL(value.StateTooLarge, fmt.Sprintf("row exceeds %d bytes", limit))
 }
 
 // ValueText formats a value for a message.

@@ -12,7 +12,9 @@ import (
 // TestLongestEntryFitsTheJournal checks that the limit on state entries matches the journal's
 // exactly, so that no view is suspended needlessly.
 func TestLongestEntryFitsTheJournal(t *testing.T) {
-	longest := pages.Change{Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxValue)}
+	longest := pages.Change{
+		Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxLongValue),
+	}
 	c := layout.NewJournalPart(0, []layout.OpChanges{
 		{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}},
 	}).Changes[0]

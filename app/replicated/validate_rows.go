@@ -21,10 +21,11 @@ func (r *Relation) Reject(out *value.Bitmap, cols []*value.Vec, n int, version u
 	if n == 0 {
 		return
 	}
-	sent := cols[:r.Shape.Width(version)]
-	if r.Log.AnyMissing(cols) || row.Longest(sent) > row.MaxRowBytes {
+	env.Limits = r.Def.Limits()
+	sent, limit := cols[:r.Shape.Width(version)], env.Limits.MaxValue()
+	if r.Log.AnyMissing(cols) || row.Longest(sent) > limit {
 		for i := range n {
-			if !out.Get(i) && (r.Log.Missing(cols, i) || row.Size(sent, i) > row.MaxRowBytes) {
+			if !out.Get(i) && (r.Log.Missing(cols, i) || row.Size(sent, i) > limit) {
 				out.Set(i)
 			}
 		}
@@ -65,7 +66,7 @@ func (r *Relation) Refusal(cols []*value.Vec, i int, version uint32, now, ahead 
 		}
 		return rej
 	case logrows.RowSize:
-		return RowTooLarge()
+		return RowTooLarge(r.Def.Limits().MaxValue())
 	case logrows.Check:
 		if f.Err != nil {
 			return tx.RejectSQL(f.Err.SQLState, f.Err.Msg)

@@ -37,6 +37,7 @@ func Features(r protocol.Rules) sql.Features {
 		LargeChanges:     r.LargeChanges,
 		Forecasts:        r.Forecasts,
 		Lineage:          r.Lineage,
+		LargeValues:      r.LargeValues,
 		MeteredPlanning:  r.MeteredPlanning,
 	}
 }

@@ -328,8 +328,8 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 		}
 	}
 	size := w.size(vals)
-	if size > row.MaxRowBytes {
-		return replicated.RowTooLarge()
+	if limit := w.env.Limits.MaxValue(); size > limit {
+		return replicated.RowTooLarge(limit)
 	}
 	if !w.Wide.Charge(w.rel.RowWork, int64(size)) {
 		return BudgetExceeded()

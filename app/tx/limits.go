@@ -27,13 +27,22 @@ type Limits struct {
 	Rules protocol.Rules
 }
 
+const (
+	// FirstTxBytes is the default of the parameter tx_bytes in protocol versions 1 and 2. Writers that
+	// combine rows into batches keep to it on every network.
+	FirstTxBytes = 512 << 10
+	// largeTxBytes is its default from version 3 on. It allows the largest row, even as the
+	// compressed text of a statement.
+	largeTxBytes = 1536 << 10
+)
+
 // DefaultLimits returns the limits of a new network, and the newest rules.
 func DefaultLimits() Limits { return LimitsOf(protocol.For(protocol.Newest)) }
 
 // LimitsOf returns the limits of a network that has set no others, under the rules of a version.
 func LimitsOf(by protocol.Rules) Limits {
 	lim := Limits{
-		TxBytes:         512 << 10,
+		TxBytes:         FirstTxBytes,
 		HeaderBytes:     128 << 10,
 		Operations:      16,
 		Work:            2_000_000,
@@ -51,6 +60,9 @@ func LimitsOf(by protocol.Rules) Limits {
 		lim.SQLBytes = 480 << 10
 		lim.TextBytes = 4 << 20
 		lim.Operations = 16384
+	}
+	if by.LargeValues {
+		lim.TxBytes, lim.HeaderBytes, lim.SQLBytes = largeTxBytes, largeTxBytes, lim.TextBytes
 	}
 	return lim
 }

@@ -56,6 +56,16 @@ func RefusesNumbers(rules protocol.Rules, cols []*value.Vec) bool {
 	return !rules.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
 }
 
+// RefusesArrays reports whether cols has an array with more elements than the protocol version can
+// store.
+func RefusesArrays(rules protocol.Rules, cols []*value.Vec) bool {
+	limit := value.MaxArrayLen
+	if rules.LargeValues {
+		limit = value.MaxStoredArrayLen
+	}
+	return slices.ContainsFunc(cols, func(v *value.Vec) bool { return v.HasLongArray(limit) })
+}
+
 // AcceptedNumbers returns cols without any trailing zeros that the protocol version rejects.
 func AcceptedNumbers(rules protocol.Rules, cols []*value.Vec) []*value.Vec {
 	if !RefusesNumbers(rules, cols) {

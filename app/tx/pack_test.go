@@ -94,7 +94,7 @@ func TestBodyUnpacked(t *testing.T) {
 	}
 	small := DefaultLimits()
 	small.RawPayload = uint32(small.TxBytes) * 3 / 4
-	for most, lim := range map[uint64]Limits{4 << 20: DefaultLimits(), 512 << 10: small} {
+	for most, lim := range map[uint64]Limits{4 << 20: DefaultLimits(), uint64(small.TxBytes): small} {
 		if got, err := Decode(body(most), lim); err != nil || got.Unpacked != most {
 			t.Errorf("%d bytes: %v", most, err)
 		}

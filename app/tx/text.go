@@ -18,7 +18,9 @@ func Pack(h *weirv1.Header, lim Limits) {
 		return
 	}
 	frame := pack(all)
-	if frame == nil || len(frame) > len(all)/2 { // the length fields add bytes too
+	// The length fields add bytes too. A text that could exceed the size of a transaction, such as a
+	// large value in hexadecimal, is packed for any saving.
+	if frame == nil || len(frame) > len(all)/2 && len(all) < FirstTxBytes/2 {
 		return
 	}
 	h.Texts = frame

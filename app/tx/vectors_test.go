@@ -246,7 +246,7 @@ func TestEnvelopeVectors(t *testing.T) {
 	}
 	for _, r := range v.Refused {
 		t.Run(r.Name, func(t *testing.T) {
-			got, err := Decode(r.Envelope, DefaultLimits())
+			got, err := Decode(r.Envelope, LimitsOf(protocol.For(protocol.Stable)))
 			if err == nil {
 				err = Verify(got, d)
 			}

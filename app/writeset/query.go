@@ -12,6 +12,7 @@ import (
 	"weir/stream/cost"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/state"
 	"weir/stream/value"
@@ -19,7 +20,10 @@ import (
 
 // Env returns the environment for expressions.
 func (s *State) Env() expr.Env {
-	return expr.Env{Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s}}
+	return expr.Env{
+		Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s},
+		Limits: fn.LimitsFor(s.X.Rules.LargeValues),
+	}
 }
 
 // QueryEnv returns the environment for a query, which includes all writes so far.
@@ -27,6 +31,7 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
 		BlockTime: s.Began, Wide: s.X.Rules.WideRows, Watermarks: s.Base.Watermarks(),
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
+		Limits:    fn.LimitsFor(s.X.Rules.LargeValues),
 		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,
 		History: history{s.logs()},
 	}

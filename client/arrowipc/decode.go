@@ -88,7 +88,7 @@ func fromList(a array.ListLike, t value.Type) getter {
 	var elems []value.Datum
 	return func(i int) (value.Datum, *value.Error) {
 		lo, hi := a.ValueOffsets(i)
-		if hi-lo > value.MaxArrayLen {
+		if hi-lo > value.MaxQueryArrayLen {
 			return value.NullDatum, value.ErrArrayTooLong
 		}
 		elems = elems[:0]

@@ -10,7 +10,7 @@ import (
 )
 
 // MaxRecord is the maximum size of a CSV record in bytes, including quotes.
-const MaxRecord = 1 << 20
+const MaxRecord = 8 << 20
 
 // Field is one field of a record.
 type Field struct {

@@ -51,9 +51,9 @@ func (w *window) consume(size int) {
 	w.text = w.text[size:]
 }
 
-// MaxLine is the maximum size of a line in bytes. It fits a 64 KiB row in JSON with every byte
+// MaxLine is the maximum size of a line in bytes. It fits the largest row in JSON with every byte
 // escaped.
-const MaxLine = 512 << 10
+const MaxLine = 8 << 20
 
 // Lines reads lines that end with LF, CR LF or CR.
 type Lines struct {

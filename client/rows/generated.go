@@ -53,7 +53,7 @@ func (s *Schema) Generate(cols []*value.Vec) []*value.Vec {
 		if err != nil {
 			continue
 		}
-		computed, failed := program.Eval(in, expr.Env{})
+		computed, failed := program.Eval(in, expr.Env{Limits: expr.StoredLimits})
 		out[g.column] = value.NewVec(s.Types[g.column], in.Len)
 		var nulls value.Bitmap
 		for _, f := range failed {

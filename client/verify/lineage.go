@@ -126,7 +126,9 @@ func (e *Evidence) lineage(appHash proof.Hash, query plan.Node, rows map[uint32]
 		return nil, refusal.New(refusal.Catalog,
 			"the view depends on relations %d, but the lineage proves %d", wanted, given)
 	}
-	result, _ := oracle.Query(q.Plan, oracle.Input{Rows: rows}) // the answer has shown that none fails
+	in := oracle.Input{Rows: rows}
+	in.Env.Limits = &limits
+	result, _ := oracle.Query(q.Plan, in) // the answer has shown that none fails
 	asked, err := q.Rows(result, src)
 	if err == nil {
 		l.Rows, err = g.Trace(asked, src)

@@ -14,7 +14,7 @@ const (
 	// LeafMax is the length of the longest leaf in bytes.
 	LeafMax = 64 << 10
 	// PayloadMax is the length of the longest payload in bytes.
-	PayloadMax = 1 << 20
+	PayloadMax = 2 << 20
 	// RowsMax is the greatest number of rows of one leaf.
 	RowsMax = 1 << 20
 	// OffsetMax bounds the offsets of a log.

@@ -5,9 +5,9 @@ const (
 	// StatePageLen is the number of entries of the fullest state page.
 	StatePageLen = 256
 	// StateKeyMax and StateValueMax bound an entry, in bytes. A value may be empty. They leave room
-	// for what a journal of states adds to the 2 MiB and 1 MiB of an operator's entry.
-	StateKeyMax   = 2<<20 + 18
-	StateValueMax = 1<<20 + 1
+	// for what a journal of states adds to the 4 MiB and 3 MiB of an operator's entry.
+	StateKeyMax   = 4<<20 + 18
+	StateValueMax = 3<<20 + 1
 
 	domainStatePage = 0x03
 	domainState     = 0x04

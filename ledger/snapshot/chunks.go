@@ -15,24 +15,42 @@ const (
 	ChunkMax = 15 << 20
 )
 
-// Run is a run of parts, from First to before End.
-type Run struct{ First, End int }
+// Run is the content of a chunk: the parts from First to before End. A part that is larger than
+// ChunkMax is cut into Pieces chunks of ChunkTarget bytes, the last one shorter, which Piece counts
+// from 0. Otherwise both are 0.
+type Run struct{ First, End, Piece, Pieces int }
+
+// Span returns the range of a part's bytes that the chunk holds.
+func (r Run) Span(size int) (from, to int) {
+	if r.Pieces == 0 {
+		return 0, size
+	}
+	return r.Piece * ChunkTarget, min(size, (r.Piece+1)*ChunkTarget)
+}
 
 // Chunks puts parts together to chunks, in order, as many as fit.
 //
-// Errors: ErrInvalid when one part is larger than ChunkMax.
+// Errors: ErrInvalid when one part is larger than PartMax.
 func Chunks(parts []Part) ([]Run, error) {
 	var out []Run
 	size := 0
 	for i, p := range parts {
+		if p.Size > PartMax {
+			return nil, invalid("a part of %d bytes, more than %d", p.Size, PartMax)
+		}
 		if p.Size > ChunkMax {
-			return nil, invalid("a part of %d bytes does not fit into a message", p.Size)
+			size = int(p.Size)
+			pieces := (size + ChunkTarget - 1) / ChunkTarget
+			for k := range pieces {
+				out = append(out, Run{First: i, End: i + 1, Piece: k, Pieces: pieces})
+			}
+			continue
 		}
 		if n := len(out); n > 0 && size+int(p.Size) <= ChunkTarget {
 			out[n-1].End, size = i+1, size+int(p.Size)
 			continue
 		}
-		out, size = append(out, Run{i, i + 1}), int(p.Size)
+		out, size = append(out, Run{First: i, End: i + 1}), int(p.Size)
 	}
 	return out, nil
 }

@@ -71,18 +71,19 @@ func TestChunks(t *testing.T) {
 		want  []snapshot.Run
 	}{
 		{nil, nil},
-		{[]uint32{most}, []snapshot.Run{{0, 1}}},
-		{[]uint32{most + 1}, nil},
-		{[]uint32{target - 1, 1, 1}, []snapshot.Run{{0, 2}, {2, 3}}},
-		{[]uint32{target, 1}, []snapshot.Run{{0, 1}, {1, 2}}},
-		{[]uint32{1, most, 1}, []snapshot.Run{{0, 1}, {1, 2}, {2, 3}}},
+		{[]uint32{most}, []snapshot.Run{{0, 1, 0, 0}}},
+		{[]uint32{most + 1, 1}, []snapshot.Run{{0, 1, 0, 2}, {0, 1, 1, 2}, {1, 2, 0, 0}}},
+		{[]uint32{snapshot.PartMax + 1}, nil},
+		{[]uint32{target - 1, 1, 1}, []snapshot.Run{{0, 2, 0, 0}, {2, 3, 0, 0}}},
+		{[]uint32{target, 1}, []snapshot.Run{{0, 1, 0, 0}, {1, 2, 0, 0}}},
+		{[]uint32{1, most, 1}, []snapshot.Run{{0, 1, 0, 0}, {1, 2, 0, 0}, {2, 3, 0, 0}}},
 	} {
 		var parts []snapshot.Part
 		for _, n := range c.sizes {
 			parts = append(parts, snapshot.Part{Size: n})
 		}
 		got, err := snapshot.Chunks(parts)
-		large := len(c.sizes) == 1 && c.sizes[0] > most
+		large := len(c.sizes) == 1 && c.sizes[0] > snapshot.PartMax
 		if !slices.Equal(got, c.want) || errors.Is(err, snapshot.ErrInvalid) != large {
 			t.Errorf("%v: %v, %v", c.sizes, got, err)
 		}

@@ -19,7 +19,7 @@ const (
 	KeyMax = 4 << 10
 	// ValueMax is the length of the longest value in bytes. A value has at least one byte:
 	// ics23 cannot prove an empty one.
-	ValueMax = 1 << 20
+	ValueMax = 1344 << 10
 	// ProofMax is the size of the largest proof that is made, in bytes: an evidence file.
 	ProofMax = 16 << 20
 )

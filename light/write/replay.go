@@ -15,6 +15,7 @@ import (
 	"weir/node/session"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -106,7 +107,8 @@ func (s *Sender) run(
 		e.fixed = e.fixed && fixed(stmt)
 	}
 	r := &replay{
-		ctx: ctx, v: v, s: s, role: role, effects: e, env: expr.Env{Now: v.Now(), Role: role},
+		ctx: ctx, v: v, s: s, role: role, effects: e,
+		env:  expr.Env{Now: v.Now(), Role: role, Limits: fn.LimitsFor(v.TxLimits().Rules.LargeValues)},
 		over: map[uint32]*replicated.Overlay{}, base: map[uint32]*light.Rows{},
 	}
 	for _, stmt := range stmts {

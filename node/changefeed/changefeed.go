@@ -12,6 +12,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/value"
 )
 
@@ -158,6 +159,7 @@ func (s *Source) step(query *engine.Linear, p *rawChunk) (*batch.Batch, error) {
 	s.steps <- struct{}{}
 	defer func() { <-s.steps }()
 	made, err := query.Step(p.def, p.rows, engine.Env{
+		Limits:  expr.StoredLimits,
 		MaxRows: MaxOutputRows, Wide: true, CallWork: s.app.Snapshot().Env().CallWork,
 	})
 	if err == nil && made.Size() > MaxOutputBytes {

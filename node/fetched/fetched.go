@@ -136,9 +136,10 @@ func (p *Parts) read(j *join, index uint32) (b []byte) {
 	return b
 }
 
-// chunk has the parts of a chunk: none for the manifest, and before that is known.
+// chunk has the parts of a chunk: none for the manifest, and before that is known. A piece of a
+// large part has none either, so it is not kept for a restart.
 func (j *join) chunk(index uint32) []snapshot.Part {
-	if index == 0 || int(index) > len(j.runs) {
+	if index == 0 || int(index) > len(j.runs) || j.runs[index-1].Pieces > 0 {
 		return nil
 	}
 	r := j.runs[index-1]

@@ -32,7 +32,7 @@ type Limits struct {
 // DefaultLimits returns the defaults.
 func DefaultLimits() Limits {
 	return Limits{
-		TxBytes:      512 << 10,
+		TxBytes:      4 << 20,       // the greatest value of the parameter tx_bytes
 		SQLBytes:     1<<20 + 8<<10, // 1 MiB of SQL and its JSON dress
 		ResultRows:   100_000,
 		SubmitWait:   30 * time.Second,

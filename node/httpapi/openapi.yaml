@@ -176,7 +176,7 @@ paths:
       description: Status 504 means that the outcome is unknown. Sending the same bytes again is always safe.
       security: []
       requestBody:
-        description: The transaction, of at most 512 KiB.
+        description: The transaction, of at most 4 MiB.
         required: true
         content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
       responses:

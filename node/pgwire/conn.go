@@ -69,7 +69,7 @@ func newConn(s *Server, nc net.Conn) *conn {
 	}
 	c.messages = pgproto3.NewBackend(
 		&copySplitter{in: c.in, piece: min(copyPieceBytes, l.MessageBytes)}, io.Discard)
-	c.messages.SetMaxBodyLen(l.MessageBytes)
+	c.messages.SetMaxBodyLen(min(startupMessageBytes, l.MessageBytes))
 	ctx := context.WithValue(s.ctx, localsKey{}, &sync.Map{})
 	c.ctx, c.end = context.WithCancel(context.WithValue(ctx, connectionKey{}, &Connection{c}))
 	return c
@@ -139,6 +139,7 @@ func (c *conn) serve() error {
 	if err := c.net.SetReadDeadline(time.Time{}); err != nil {
 		return err
 	}
+	c.messages.SetMaxBodyLen(c.server.config.Limits.MessageBytes)
 	for {
 		m, err := c.receive()
 		if errors.Is(err, errTerminated) {
@@ -153,9 +154,23 @@ func (c *conn) serve() error {
 		if err := c.guarded(m); err != nil {
 			return err
 		}
+		forget(m)
 		if err := c.terminationError(); err != nil {
 			return err
 		}
+	}
+}
+
+// forget clears a message that has been served. The decoder reuses it, so an idle connection would
+// otherwise hold the contents of its last large one.
+func forget(m pgproto3.FrontendMessage) {
+	switch m := m.(type) {
+	case *pgproto3.Query:
+		m.String = ""
+	case *pgproto3.Parse:
+		m.Query = ""
+	case *pgproto3.Bind:
+		m.Parameters = nil
 	}
 }
 

@@ -49,6 +49,23 @@ func (c *conn) newStatement(name string) error {
 	return nil
 }
 
+// checkPreparedBytes reports whether the session may keep another statement of the given size.
+// Small ones are bounded by their number.
+func (c *conn) checkPreparedBytes(size int) error {
+	if size <= flushBytes {
+		return nil
+	}
+	for _, s := range c.statements {
+		size += len(s.text)
+	}
+	limit := preparedMessages * max(DefaultMessageBytes, c.server.config.Limits.MessageBytes)
+	if size > limit {
+		return errorf(stateTooMany, "prepared statements of the session exceed the limit of %d bytes",
+			limit)
+	}
+	return nil
+}
+
 // newPortal reports whether there is room for a portal of this name.
 func (c *conn) newPortal(name string) error {
 	if name == "" {
@@ -70,6 +87,9 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 		if err := value.CheckText(text); err != nil {
 			return err
 		}
+	}
+	if err := c.checkPreparedBytes(len(m.Query)); err != nil {
+		return err
 	}
 	parts, err := c.session.Parse(m.Query)
 	if err != nil {

@@ -26,7 +26,7 @@ type Limits struct {
 // The defaults of Limits. Sessions may idle for ever, as PostgreSQL's may.
 const (
 	DefaultConnections  = 300
-	DefaultMessageBytes = 1 << 20
+	DefaultMessageBytes = 32 << 20
 	DefaultStatements   = 1000
 	DefaultPortals      = 1000
 	DefaultStartup      = 10 * time.Second
@@ -34,6 +34,13 @@ const (
 	DefaultIdle         = -1
 	DefaultWrite        = 5 * time.Minute
 )
+
+// startupMessageBytes limits the messages of a client that has not been authenticated yet.
+const startupMessageBytes = 64 << 10
+
+// preparedMessages limits the total text of a session's prepared statements to that many messages
+// of the default size, or of MessageBytes if that is greater; beyond it 53400.
+const preparedMessages = 2
 
 // flushBytes is how much output is collected before it is written unasked.
 const flushBytes = 64 << 10

@@ -237,13 +237,14 @@ func uniquesOf(r *catalog.Relation) (out []unique) {
 // appendEntry appends the entry of a row to the empty dst, or nothing if it has none.
 func (u *unique) appendEntry(dst []byte, values []value.Datum) []byte {
 	if u.where != nil {
-		if d, fault := expr.EvalRow(u.where, values, expr.Env{}); fault != nil || d.IsNull() ||
+		env := expr.Env{Limits: expr.StoredLimits}
+		if d, fault := expr.EvalRow(u.where, values, env); fault != nil || d.IsNull() ||
 			!d.Bool() {
 			return dst
 		}
 	}
 	for _, key := range u.keys {
-		d, fault := expr.EvalRow(key, values, expr.Env{})
+		d, fault := expr.EvalRow(key, values, expr.Env{Limits: expr.StoredLimits})
 		if fault != nil || d.IsNull() && !u.nullsNotDistinct {
 			return dst[:0]
 		}

@@ -114,7 +114,7 @@ func computeGenerated(def *catalog.Relation, rows [][]value.Datum) error {
 			return fmt.Errorf("generated column %q: %w", column.Name, err)
 		}
 		for i, row := range rows {
-			d, fault := expr.EvalRow(e, row, expr.Env{})
+			d, fault := expr.EvalRow(e, row, expr.Env{Limits: def.Limits()})
 			if fault != nil {
 				return &badRow{At: i, Err: fault}
 			}
@@ -150,7 +150,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 	out := make([][]value.Datum, len(st.Rows))
 	for i, list := range st.Rows {
 		for _, e := range list {
-			d, fault := expr.EvalRow(e, nil, expr.Env{Now: state.Now()})
+			d, fault := expr.EvalRow(e, nil, expr.Env{Now: state.Now(), Limits: expr.StoredLimits})
 			if fault != nil {
 				return nil, fault
 			}

@@ -69,6 +69,9 @@ func (p *prepared) copyIn(
 	if err := p.s.checkWritable(st); err != nil {
 		return "", err
 	}
+	if err := p.s.endSeries(ctx, out); err != nil {
+		return "", err
+	}
 	load, err := p.s.prepareBulkLoad(ctx, st)
 	if err != nil {
 		return "", err

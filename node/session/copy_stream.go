@@ -24,7 +24,7 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 	if err != nil {
 		return err
 	}
-	parts := splitRows(all, tx.DefaultLimits())
+	parts := splitRows(all, state.TxLimits())
 	if s.status == pgwire.TxBlock {
 		if len(parts) > 1 {
 			return errTxnTooLarge

@@ -25,7 +25,7 @@ func TestCutRowsIntoTransactions(t *testing.T) {
 		{8192, 1, 1},
 		{8193, 1, 2},
 		{20_000, 1, 3},
-		{10, 60_000, 2},
+		{30, 60_000, 2},
 	} {
 		given := make([][]value.Datum, c.rows)
 		for i := range given {

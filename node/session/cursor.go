@@ -20,6 +20,9 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 			SQLState: "0A000", Message: "a cursor requires a query that does not modify data",
 		}
 	}
+	if err := s.endSeries(ctx, discardWriter{}); err != nil {
+		return nil, nil, err
+	}
 	b, err := stmt.rebind(ctx, args)
 	if err != nil {
 		return nil, nil, err

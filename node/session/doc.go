@@ -132,12 +132,14 @@
 // (53200). [TxnMemory] limits the write set of one transaction to 64 MiB, and those of all open
 // transactions to 1 GiB (53200). The buffer of a transaction must also fit the protocol's limits on
 // operations and bytes (54000). A COPY into a table that exceeds them becomes a bulk load, which
-// stages its rows in parts and attaches them atomically.
+// stages its rows in parts and attaches them atomically. So does a long series of INSERT ... VALUES
+// statements; see txn_buffer_bulk.go.
 //
 // # Files
 //
 //	session.go, node.go, state.go     Sessions and session; the interfaces Node, Sender and State
 //	statement.go, mode.go             Parse, Prepare and Execute; the execution modes
+//	large_text.go                     query strings that are parsed and executed in pieces
 //	statement_kind.go, describe.go,   classifying and describing statements
 //	  readonly.go
 //	query.go, query_runner.go,        reads; cancellation and memory limits; cursors;

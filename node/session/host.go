@@ -58,6 +58,9 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	defer cancel()
 	err := s.checkNotAborted(&plancache.Raw{})
 	if err == nil {
+		err = s.endSeries(ctx, discardWriter{})
+	}
+	if err == nil {
 		err = do(ctx)
 	}
 	if err != nil {

@@ -46,7 +46,7 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	defer cancel()
 	rowsLocked := s.RowLocks.Any() // a call may have to wait for a row lock
 	if s.status != 0 || len(calls) == 1 &&
-		(rowsLocked || s.mayNeedLocalRun(calls[0].Prepared.(*prepared).stmt)) {
+		(rowsLocked || s.mayNeedLocalRun(calls[0])) {
 		return s.executeEach(ctx, calls)
 	}
 	var answers []pgwire.Answer
@@ -78,10 +78,12 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 }
 
 // mayNeedLocalRun reports whether an INSERT may need more than execution by validators: cached
-// sequence values, or evaluation of its query on this node.
-func (s *session) mayNeedLocalRun(stmt sql.Statement) bool {
-	st, ok := stmt.(*sql.Insert)
-	return ok && st.Kind == catalog.Table && (st.Rows == nil || s.Sequences.Covers(st))
+// sequence values, evaluation of its query on this node, or a bulk load.
+func (s *session) mayNeedLocalRun(c pgwire.Call) bool {
+	p := c.Prepared.(*prepared)
+	st, ok := p.stmt.(*sql.Insert)
+	return ok && st.Kind == catalog.Table && (st.Rows == nil || s.Sequences.Covers(st) ||
+		insertBytes(p.raw.Text, c.Args) >= minBulkSeriesBytes)
 }
 
 // pipelineBatch collects the calls of a pipeline for one transaction. It also holds the results of

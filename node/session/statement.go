@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,10 +19,16 @@ import (
 
 // Parse implements pgwire.Session.
 func (s *session) Parse(text string) ([]pgwire.Statement, error) {
-	raws, err := s.plans.Parse(text)
-	if err != nil {
-		if other := pgcatalog.EmitWithData(text); other != text {
-			raws, err = s.plans.Parse(other)
+	large, err := s.parseLarge(text)
+	if large != nil {
+		return large, nil
+	}
+	var raws []plancache.Raw
+	if err == nil {
+		if raws, err = s.plans.Parse(text); err != nil {
+			if other := pgcatalog.EmitWithData(text); other != text {
+				raws, err = s.plans.Parse(other)
+			}
 		}
 	}
 	if err != nil {
@@ -103,6 +110,7 @@ type prepared struct {
 	bound *bound           // the result of that binding; nil for a system query
 
 	wireTypes []pgwire.Column // see bound.wireTypes
+	partial   bool            // it is a piece of a largeInsert
 }
 
 var _ pgwire.CatalogParams = (*prepared)(nil)
@@ -203,9 +211,19 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	}
 	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
+	if endsSeries(p.stmt) {
+		if err := s.endSeries(ctx, out); err != nil {
+			return "", err
+		}
+	}
 	b, err := p.rebind(ctx, args)
 	if err != nil {
 		return "", err
+	}
+	if s.status == 0 && s.needsBulkLoad(b.state, b.stmt, insertBytes(p.raw.Text, args)) &&
+		s.BeginImplicit(ctx) {
+		tag, err := p.run(ctx, args, out)
+		return tag, cmp.Or(err, s.EndImplicit(ctx, err != nil))
 	}
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
@@ -239,7 +257,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	case modeDirect:
 		write = (*session).writeDirect
 	case modeOptimistic:
-		write = (*session).writeOptimistic
+		return p.writeInTxn(ctx, b, args, out)
 	case modeImplicitTxn:
 		write = (*session).writeImplicitTxn
 	case modeBuffered:

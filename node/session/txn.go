@@ -48,8 +48,10 @@ type transaction struct {
 	temporaryMemory memoryAccount      // the memory of those relations
 	withTemporaries LocalTxn           // caches the result of WithTemporaries
 	nodeMemory      *TxnMemory
-	cleanups        []func() // run after the transaction has ended
-	sawRowNumbers   bool     // see noteCTIDs
+	cleanups        []func()      // run after the transaction has ended
+	series          insertSeries  // see txn_buffer_bulk.go
+	seriesMemory    memoryAccount // the memory of its rows
+	sawRowNumbers   bool          // see noteCTIDs
 }
 
 // newTxn returns the transaction state for a new session.
@@ -66,6 +68,7 @@ func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
 	txn.sawRowNumbers = false
 	txn.memory.Release()
+	txn.discardSeries()
 }
 
 // noteCTIDs records that a statement may have shown the ctid of a row that the transaction itself

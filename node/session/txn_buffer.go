@@ -210,5 +210,6 @@ func mixedDDLError() error {
 var errTxnTooLarge = &pgwire.Error{
 	SQLState: "54000", Message: "the transaction exceeds the size limit",
 	Hint: "A transaction holds at most 16,384 statements, 4 MiB of text, and batch_rows rows " +
-		"for each stream (less on protocol version 1). Split it into smaller ones.",
+		"for each stream (less on protocol version 1). Split it, or use COPY or " +
+		"INSERT ... VALUES without RETURNING and ON CONFLICT, which have no such limit.",
 }

@@ -115,6 +115,10 @@ func (s *session) setModes(st *sql.Begin) error {
 // commit sends everything that the transaction has buffered as one atomic write. An aborted
 // transaction is rolled back instead.
 func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, err error) {
+	if err := s.endSeries(ctx, out); err != nil {
+		_, _ = s.rollback(discardWriter{})
+		return "", err
+	}
 	failed, empty, idle := s.status == pgwire.TxFailed, s.txn.Buffer.Empty(), s.status == 0
 	defer func() {
 		s.txn.Release()

@@ -28,8 +28,13 @@ type memoryAccount struct {
 
 // Resize sets the account's size in bytes, or fails if that would exceed a limit.
 func (b *memoryAccount) Resize(in *TxnMemory, held int64) error {
-	if held > maxTxnBytes {
-		return txnMemoryError("the transaction holds", maxTxnBytes)
+	return b.resizeWithin(in, held, maxTxnBytes)
+}
+
+// resizeWithin is Resize with another limit for this account.
+func (b *memoryAccount) resizeWithin(in *TxnMemory, held, limit int64) error {
+	if held > limit {
+		return txnMemoryError("the transaction holds", limit)
 	}
 	if in.held.Add(held-b.held) > maxTotalTxnBytes && held > b.held {
 		in.held.Add(b.held - held)

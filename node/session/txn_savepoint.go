@@ -60,6 +60,7 @@ func (txn *transaction) Savepoint(st *sql.Savepoint, undoSession func()) error {
 
 // rollbackTo rolls back to a savepoint.
 func (txn *transaction) rollbackTo(to *savepoint) (err error) {
+	txn.discardSeries()
 	if txn.sendsSavepoints() {
 		was := to.buffer.Clone()
 		txn.Buffer.Rows, txn.Buffer.Messages = was.Rows, was.Messages

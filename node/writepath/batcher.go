@@ -90,7 +90,7 @@ func (b *Batcher[P]) keepFlushing() bool {
 func (b *Batcher[P]) Take(maxRows int) (batch []P) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	maxBytes := tx.DefaultLimits().TxBytes - headerReserve
+	maxBytes := tx.FirstTxBytes - headerReserve
 	rows, size := 0, 0
 	for ; len(b.queue) > 0; b.queue = b.queue[1:] {
 		p := b.queue[0]

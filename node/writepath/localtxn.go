@@ -3,7 +3,9 @@ package writepath
 import (
 	"weir/app/auth"
 	"weir/app/optimistic"
+	"weir/app/tx"
 	"weir/node/session"
+	"weir/stream/expr"
 	"weir/stream/value"
 )
 
@@ -67,6 +69,20 @@ func (t *LocalTxn) Run(
 func (t *LocalTxn) Mark() (undo func()) {
 	m := t.Txn.Mark()
 	return func() { t.Txn.Undo(m) }
+}
+
+// MarkWithWork implements session.BulkInserter.
+func (t *LocalTxn) MarkWithWork() (undo func()) { return t.Txn.MarkWithWork() }
+
+// Evaluate implements session.BulkInserter.
+func (t *LocalTxn) Evaluate(list [][]expr.Expr, from *session.VolatileSource) (
+	rows [][]value.Datum, drawn []tx.Drawn, err error,
+) {
+	err = t.guard(func() (err error) {
+		rows, drawn, err = t.Txn.Evaluate(list, from)
+		return err
+	})
+	return rows, drawn, err
 }
 
 // RowName implements session.LocalTxn.

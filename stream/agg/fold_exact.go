@@ -28,10 +28,10 @@ func sumOnce(additive aggregates.ID) Fold {
 }
 
 // jsonAgg builds a json array.
-func jsonAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
-	return joinJSON("[", "]", weights, func(i int) (part []byte, separator string, _ *value.Error) {
-		d := cols[0].Datum(i)
-		if separator = ", "; !d.IsNull() {
+func jsonAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+	return joinJSON(&c, "[", "]", weights, func(i int) ([]byte, string, *value.Error) {
+		d, separator := cols[0].Datum(i), ", "
+		if !d.IsNull() {
 			separator = string(cols[1].Text(i))
 		}
 		return value.AppendJSON(nil, cols[0].Type, d), separator, nil
@@ -39,8 +39,8 @@ func jsonAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Er
 }
 
 // jsonObjectAgg builds a json object. Unlike jsonb, it preserves duplicate keys.
-func jsonObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
-	return joinJSON("{ ", " }", weights, func(i int) ([]byte, string, *value.Error) {
+func jsonObjectAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+	return joinJSON(&c, "{ ", " }", weights, func(i int) ([]byte, string, *value.Error) {
 		if cols[0].IsNull(i) {
 			return nil, "", errNullKey
 		}
@@ -52,13 +52,13 @@ func jsonObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *va
 // joinJSON concatenates the fragments of all rows between opening and closing, repeating each
 // according to its weight. It returns NULL if there are no rows.
 func joinJSON(
-	opening, closing string, weights []int64,
+	c *Call, opening, closing string, weights []int64,
 	partOf func(i int) (part []byte, separator string, err *value.Error),
 ) (value.Datum, *value.Error) {
 	if len(weights) == 0 {
 		return value.Datum{}, nil
 	}
-	out := []byte(opening)
+	out, size := []byte(opening), newResultSize(c, 3)
 	for i, w := range weights {
 		part, separator, err := partOf(i)
 		if err != nil {
@@ -68,13 +68,13 @@ func joinJSON(
 			if len(out) > len(opening) {
 				out = append(out, separator...)
 			}
-			if out = append(out, part...); len(out)-len(opening) > MaxResult {
-				return value.Datum{}, ErrResultTooLarge
+			if out = append(out, part...); !size.fits(len(out) - len(opening)) {
+				return value.Datum{}, size.tooLarge()
 			}
 		}
 	}
-	if out = append(out, closing...); len(out) > MaxResult {
-		return value.Datum{}, ErrResultTooLarge
+	if out = append(out, closing...); !size.fits(len(out)) {
+		return value.Datum{}, size.tooLarge()
 	}
 	return value.NewText(string(out)), value.CheckJSONDepth(out)
 }

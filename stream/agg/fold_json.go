@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/value"
 )
@@ -17,36 +18,40 @@ var (
 // errNullKey is PostgreSQL's error of jsonb_object_agg for a NULL key.
 var errNullKey = value.Errorf(value.StateBadParameter, "field name must not be null")
 
-// maxJSONText bounds JSON text before it is brought into canonical form, which drops duplicate keys
-// and escapes.
-const maxJSONText = 16 * MaxResult
+// newJSONSize returns the resultSize of JSON text that is yet to be brought into canonical form.
+// That drops duplicate keys and escapes, so the text may be 16 times as long as the result.
+func newJSONSize(c *Call) resultSize {
+	size := newResultSize(c, fn.ParseFactor)
+	size.max *= 16
+	return size
+}
 
 // jsonbAgg makes a JSON array of the values; NULL if there are none.
-func jsonbAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+func jsonbAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	if len(weights) == 0 {
 		return value.Datum{}, nil
 	}
-	out := []byte{'['}
+	out, size := []byte{'['}, newJSONSize(&c)
 	for i, w := range weights {
 		one := appendJSON(nil, cols[0].Datum(i))
 		for range w {
 			if len(out) > 1 {
 				out = append(out, ", "...)
 			}
-			if out = append(out, one...); len(out) > maxJSONText {
-				return value.Datum{}, ErrResultTooLarge
+			if out = append(out, one...); !size.fits(len(out)) {
+				return value.Datum{}, size.tooLarge()
 			}
 		}
 	}
-	return newJSON(append(out, ']'), cols[0].Type)
+	return newJSON(&size, append(out, ']'), cols[0].Type)
 }
 
 // jsonbObjectAgg makes a JSON object; the last of equal keys stays.
-func jsonbObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+func jsonbObjectAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	if len(weights) == 0 {
 		return value.Datum{}, nil
 	}
-	out := []byte{'{'}
+	out, size := []byte{'{'}, newJSONSize(&c)
 	for i, w := range weights {
 		if w == 0 {
 			continue
@@ -62,16 +67,16 @@ func jsonbObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *v
 			key = append(append([]byte{'"'}, key...), '"')
 		}
 		out = append(append(out, key...), ": "...)
-		if out = appendJSON(out, cols[1].Datum(i)); len(out) > maxJSONText {
-			return value.Datum{}, ErrResultTooLarge
+		if out = appendJSON(out, cols[1].Datum(i)); !size.fits(len(out)) {
+			return value.Datum{}, size.tooLarge()
 		}
 	}
-	return newJSON(append(out, '}'), cols[1].Type)
+	return newJSON(&size, append(out, '}'), cols[1].Type)
 }
 
 // newJSON makes a jsonb of JSON text with values of type t. Floats are rounded to numerics, and
 // numerics lose trailing zeros: queries that keep either hand on a jsonb.
-func newJSON(text []byte, t value.Type) (value.Datum, *value.Error) {
+func newJSON(size *resultSize, text []byte, t value.Type) (value.Datum, *value.Error) {
 	parse := value.ParseWideJSON
 	if t.Kind.Class() == value.ClassFloat {
 		parse = value.ParseJSON
@@ -82,8 +87,8 @@ func newJSON(text []byte, t value.Type) (value.Datum, *value.Error) {
 	switch {
 	case err != nil:
 		return value.Datum{}, err
-	case len(s) > MaxResult:
-		return value.Datum{}, ErrResultTooLarge
+	case len(s) > size.limits.MaxValue():
+		return value.Datum{}, size.tooLarge()
 	}
 	return value.NewBytes(value.JSONB, []byte(s)), nil
 }

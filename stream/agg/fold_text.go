@@ -13,14 +13,6 @@ var (
 	_ = foldWith(arrayAgg, aggregates.ArrayAgg)
 )
 
-// MaxResult bounds what string_agg, array_agg and the jsonb functions make, in bytes: the size of
-// a row.
-const MaxResult = row.MaxRowBytes
-
-// ErrResultTooLarge is the error of a group whose result exceeds MaxResult.
-var ErrResultTooLarge = value.Errorf(value.StateTooLarge,
-	"the result of an aggregate exceeds %d bytes", MaxResult)
-
 // stringAgg joins texts or byte strings, each but the first after its delimiter; a NULL delimiter
 // is empty.
 func stringAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
@@ -28,6 +20,7 @@ func stringAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.
 		return value.Datum{}, nil
 	}
 	var out []byte
+	size := newResultSize(&c, 3)
 	for i, w := range weights {
 		text, delim := cols[0].Text(i), []byte(nil)
 		if !cols[1].IsNull(i) {
@@ -37,9 +30,10 @@ func stringAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.
 			if i > 0 || n > 0 {
 				out = append(out, delim...)
 			}
-			if out = append(out, text...); len(out) > MaxResult {
-				return value.Datum{}, ErrResultTooLarge
+			if !size.fits(len(out) + len(text)) {
+				return value.Datum{}, size.tooLarge()
 			}
+			out = append(out, text...)
 			if len(text)+len(delim) == 0 {
 				break // however often
 			}
@@ -49,32 +43,34 @@ func stringAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.
 }
 
 // arrayAgg makes an array of the values, NULLs included; NULL if there are none. Its elements
-// count against MaxResult by their row encodings, and there are at most value.MaxArrayLen.
-func arrayAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+// count against the limit on its size by their row encodings.
+func arrayAgg(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	if len(weights) == 0 {
 		return value.Datum{}, nil
 	}
-	var elems []value.Datum
-	size := int64(0)
+	size, count, bytes := newResultSize(&c, 3), int64(0), 0
 	for i, w := range weights {
-		one := int64(row.Size(cols[:1], i))
-		if w > value.MaxArrayLen || size+one*w > MaxResult ||
-			int64(len(elems))+w > value.MaxArrayLen {
-			return value.Datum{}, ErrResultTooLarge
+		if count += min(w, value.MaxQueryArrayLen+1); !size.fitsArray(count) {
+			return value.Datum{}, size.tooManyElements()
 		}
-		size += one * w
+		if bytes += row.Size(cols[:1], i) * int(w); !size.fits(bytes) {
+			return value.Datum{}, size.tooLarge()
+		}
+	}
+	elems := make([]value.Datum, 0, count)
+	for i, w := range weights {
 		for d := cols[0].Datum(i); w > 0; w-- {
 			elems = append(elems, d)
 		}
 	}
 	if cols[0].Type.Kind == value.Array {
-		return stacked(cols[0].Type.ElemType(), elems)
+		return stacked(&size, cols[0].Type.ElemType(), elems)
 	}
 	return value.NewArray(cols[0].Type, elems), nil
 }
 
 // stacked makes an array of arrays, which must be of one shape.
-func stacked(elem value.Type, list []value.Datum) (value.Datum, *value.Error) {
+func stacked(size *resultSize, elem value.Type, list []value.Datum) (value.Datum, *value.Error) {
 	var elems []value.Datum
 	var inner []value.Dim
 	for i, d := range list {
@@ -95,9 +91,10 @@ func stacked(elem value.Type, list []value.Datum) (value.Datum, *value.Error) {
 			return value.Datum{}, value.Errorf(value.StateTooLarge,
 				"number of array dimensions (%d) exceeds the maximum allowed (%d)", len(dims)+1, value.MaxDims)
 		}
-		if elems = append(elems, value.ArrayElems(d)...); len(elems) > value.MaxArrayLen {
-			return value.Datum{}, ErrResultTooLarge
+		if !size.fitsArray(int64(len(elems) + value.ArrayLen(d))) {
+			return value.Datum{}, size.tooManyElements()
 		}
+		elems = append(elems, value.ArrayElems(d)...)
 	}
 	dims := append([]value.Dim{{Len: len(list), Lower: 1}}, inner...)
 	return value.NewShapedArray(elem, dims, elems), nil

@@ -90,7 +90,7 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 	out *batch.Batch, err error,
 ) {
 	ctx := &operator.Context{
-		Env:    fn.Env{Meter: fn.NewMeter(env.CallWork, math.MaxInt64)},
+		Env:    fn.Env{Meter: fn.NewMeter(env.CallWork, math.MaxInt64), Limits: env.Limits},
 		Errors: operator.NewErrors(), MaxRows: env.MaxRows, Wide: env.Wide,
 	}
 	defer func() {

@@ -64,6 +64,7 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Wide: seg.Wide,
 		Freeing: seg.Freeing, MeteredPatterns: seg.MeteredPatterns,
 	}
+	ctx.Env.Limits = fn.LimitsFor(v.sink.LongKeys) // as in catalog.Relation.Limits
 	if seg.Metered {
 		ctx.TooMuch = tooMuch
 		ctx.Cost = operator.Cost{

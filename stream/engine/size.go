@@ -25,12 +25,9 @@ func (e *Engine) SavedEntries() map[uint32]uint64 { return maps.Clone(e.entries)
 // large for a checkpoint. It must not be called during a step.
 func (e *Engine) TooLong() (views []uint32) {
 	for _, v := range e.changedViews() {
-		long, maxKey := false, state.MaxKey
-		if v.sink.LongKeys {
-			maxKey = state.MaxLongKey
-		}
+		long := false
 		for _, s := range v.prog.Circuit.States() {
-			long = state.RunsOf(s).TooLong(maxKey) || long
+			long = state.RunsOf(s).TooLong(v.sink.LongKeys) || long
 		}
 		if long {
 			views = append(views, v.id)

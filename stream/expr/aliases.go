@@ -99,3 +99,6 @@ func SetFunctions() []SetFunc { return library.SetFunctions() }
 
 // Symbol is library.Symbol.
 func Symbol(name string) string { return library.Symbol(name) }
+
+// StoredLimits is fn.StoredLimits.
+var StoredLimits = fn.StoredLimits

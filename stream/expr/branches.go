@@ -148,6 +148,7 @@ func (c *caseNode) eval(r *run, sel []int32, n int) fn.Operand {
 			return
 		}
 		p.from = append(p.from, then.eval(r, rowsAt(sel, taken), len(taken)))
+		r.holdCopies(p.from[len(p.from)-1], len(taken))
 		for k, i := range taken {
 			p.take(i, k)
 		}

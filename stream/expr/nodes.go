@@ -18,6 +18,7 @@ type callNode struct {
 	scalar fn.Scalar    // f's, or what it prepared
 	work   int64        // units of every call
 	weight int64        // see weightOf
+	rate   int64        // see argumentRate
 	blob   *blob.Blob   // see blobOf
 }
 
@@ -35,6 +36,11 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 	}
 	if !constant {
 		rows = n
+	}
+	if c.rate > 0 && r.env.Meter.IsDetailed() {
+		if c.chargeArguments(r, sel, n, args); r.env.Meter.Out() {
+			return c.stop(r, sel, n)
+		}
 	}
 	fail := func(i int, err *value.Error) { r.fail(rowAt(sel, i), c.fn, err) }
 	if constant {
@@ -133,6 +139,7 @@ func (c *callNode) runAppender(
 			out.AppendNull()
 			continue
 		}
+		x.Held = len(out.Bytes)
 		b, err := c.f.Appender(x, out.Bytes, args, i)
 		if err != nil {
 			fail(i, err)
@@ -157,6 +164,7 @@ func (c *callNode) loop(
 			out.AppendNull()
 			continue
 		}
+		x.Held = len(out.Bytes)
 		d, err := c.scalar(x, in.datums)
 		if err != nil {
 			fail(i, err)

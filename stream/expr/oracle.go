@@ -57,6 +57,13 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error
 		anyNull = anyNull || d.IsNull()
 	}
 	f, _ := library.Find(e.Fn)
+	if env.Meter.IsDetailed() {
+		if rate := argumentRate(f, e); rate > 0 {
+			for i := range args {
+				env.Meter.Spend(argumentWork(len(args[i].S), rate))
+			}
+		}
+	}
 	if anyNull && !f.Nullable {
 		return value.NullDatum, nil
 	}

@@ -46,7 +46,9 @@ func (p *Program) Eval(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
 		return p.evalChunked(b, env)
 	}
 	r := &run{b: b, env: env}
-	out := p.root.eval(r, nil, b.Len).Column(b.Len)
+	result := p.root.eval(r, nil, b.Len)
+	r.holdCopies(result, b.Len)
+	out := result.Column(b.Len)
 	if len(r.errs) > 0 {
 		out = nullAtErrors(out, &r.failed)
 	}
@@ -142,6 +144,7 @@ func (c *compiler) form(e Expr) node {
 		return c.share(e, &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),
 			scalar: prepared(f, e.Args), work: workOf(f, e.Args), weight: weightOf(e),
+			rate: argumentRate(f, e),
 			blob: blobOf(e),
 		})
 	case *And:

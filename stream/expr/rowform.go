@@ -86,15 +86,15 @@ func (c *rowNode) eval(r *run, sel []int32, n int) fn.Operand {
 		args[j] = a.eval(r, sel, n)
 		whole[j] = fn.TextsOf(args[j].Vec)
 	}
-	out := value.NewVec(c.t, n)
+	out, limit := value.NewVec(c.t, n), r.env.Limits.MaxValue()
 	for i := range n {
 		out.Bytes = binary.AppendUvarint(out.Bytes, uint64(len(args)))
 		for j, a := range args {
 			out.Bytes = value.AppendRecordField(out.Bytes, whole[j].Datum(a.Vec, i&a.Mask))
 		}
-		if len(out.Bytes)-int(out.Offs[i]) > fn.MaxTextResult {
+		if r.env.Limits.Hold(int64(len(out.Bytes))); len(out.Bytes)-int(out.Offs[i]) > limit {
 			out.Bytes = out.Bytes[:out.Offs[i]]
-			r.fail(rowAt(sel, i), rowFunc, fn.ErrTextResult)
+			r.fail(rowAt(sel, i), rowFunc, r.env.Limits.TooLong())
 			out.AppendNull()
 			continue
 		}
@@ -142,8 +142,8 @@ func evalRowForm(e *Row, row []value.Datum, env fn.Env) (value.Datum, *value.Err
 		fields[i] = d
 	}
 	d := value.NewRecord(fields)
-	if len(d.S) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if len(d.S) > env.Limits.MaxValue() {
+		return value.NullDatum, env.Limits.TooLong()
 	}
 	return d, nil
 }

@@ -52,6 +52,7 @@ func (c *callNode) metered(
 			out.AppendNull()
 			continue
 		}
+		x.Held = len(out.Bytes)
 		d, units, err := c.f.Metered(x, c.scalar, in.datums, c.work)
 		r.env.Meter.Spend(units * times)
 		switch {

@@ -27,6 +27,10 @@ type Context struct {
 	// Steps counts the steps of the current call, for a function with Work.Steps. The steps of a
 	// Matcher are added automatically.
 	Steps int
+	// Held is the size of the results for the earlier rows of the batch.
+	Held int
+	// scale is the number of multiples of Meter.Most that the current call may use beyond the first.
+	scale int64
 	// Blob is the model or module that the call runs, if any.
 	Blob *blob.Blob
 }
@@ -279,7 +283,7 @@ func (x *Context) Matcher(re *regex.Regexp) *regex.Matcher {
 			x.Steps += x.re.Spent()
 		}
 		if x.re = re.Matcher(); x.Env.Meter != nil {
-			x.re.Allow(max(1, x.Env.Meter.steps()-x.Steps))
+			x.re.Allow(max(1, x.steps()-x.Steps))
 		}
 	}
 	return x.re

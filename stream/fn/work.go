@@ -155,7 +155,26 @@ func (m *Meter) Out() bool { return m != nil && m.Left < 0 }
 
 // steps returns the number of steps at which the next call exceeds the per-call limit or the
 // remaining budget.
-func (m *Meter) steps() int { return int(min(m.Most, m.Left, math.MaxInt32)+1) * stepsUnit }
+func (x *Context) steps() int {
+	return int(min(x.most(), x.Env.Meter.Left, math.MaxInt32)+1) * stepsUnit
+}
+
+// sizeCall records the size of the current call's arguments and result. With Env.Limits, the limit
+// per call applies to each MaxTextResult bytes of them, so that large values remain usable.
+func (x *Context) sizeCall(bytes int) {
+	if x.scale = 0; x.Env.Limits != nil {
+		x.scale = int64(bytes / MaxTextResult)
+	}
+}
+
+// most returns the limit on the work of the current call.
+func (x *Context) most() int64 {
+	most := x.Env.Meter.Most
+	if x.scale == 0 || most > math.MaxInt64/(1+x.scale) {
+		return most
+	}
+	return most * (1 + x.scale)
+}
 
 // Metered calls f for one row within the limits of the meter in x. It returns the cost, which the
 // caller must then Spend. fixed is the result of FixedWork, and call is f.Scalar or the result of
@@ -171,7 +190,8 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	if m.Patterns && fixed > f.Work.Call {
 		units += PatternWork(a[1].S)
 	}
-	if units += fixed; units > m.Most {
+	x.sizeCall(size)
+	if units += fixed; units > x.most() {
 		return value.NullDatum, units, ErrCallWork // fail without doing the work
 	}
 	x.begin()
@@ -181,7 +201,8 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	if f.Work.Bytes > 0 && !f.Vectorized() {
 		units += int64(size+len(d.S))/f.Work.Bytes - int64(size)/f.Work.Bytes
 	}
-	if units += x.took(); units > m.Most && !f.Work.Prepaid {
+	x.sizeCall(size + len(d.S))
+	if units += x.took(); units > x.most() && !f.Work.Prepaid {
 		return value.NullDatum, units, ErrCallWork
 	}
 	return d, units, err
@@ -232,14 +253,15 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 	if m.Out() {
 		return ErrWork
 	}
+	size, units := f.Work.of(a)
+	x.sizeCall(size)
 	x.begin()
 	err := f.Rows(x, a, emit)
-	_, units := f.Work.of(a)
 	units += f.Work.Call + x.took()
 	if m.Patterns && f.Work.Recompile > 0 {
 		units += f.Work.Recompile + PatternWork(a[1].S)
 	}
-	if m.Spend(units); units > m.Most {
+	if m.Spend(units); units > x.most() {
 		return ErrCallWork
 	}
 	return err
@@ -249,7 +271,7 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 func (x *Context) begin() {
 	x.Steps = 0
 	if x.re != nil {
-		x.re.Allow(x.Env.Meter.steps())
+		x.re.Allow(x.steps())
 	}
 }
 
@@ -263,7 +285,7 @@ func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 	if x.Env.Meter.Patterns && f.Work.Recompile > 0 {
 		units += PatternWork(a[1].S)
 	}
-	if x.Steps += stepsUnit * int(units+f.Work.Call+f.Work.Recompile); x.Steps > x.Env.Meter.steps() {
+	if x.Steps += stepsUnit * int(units+f.Work.Call+f.Work.Recompile); x.Steps > x.steps() {
 		return ErrCallWork
 	}
 	return nil
@@ -296,7 +318,7 @@ func (x *Context) Allowance() int64 {
 	if x.Env.Meter == nil {
 		return math.MaxInt32
 	}
-	return max(0, int64((x.Env.Meter.steps()-x.Steps)/stepsUnit)-1)
+	return max(0, int64((x.steps()-x.Steps)/stepsUnit)-1)
 }
 
 // took returns the cost in units of the current call's steps.

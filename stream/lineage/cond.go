@@ -55,7 +55,7 @@ func (c *cond) accepts(d value.Datum) bool {
 }
 
 func (c *cond) holds(vals []value.Datum) bool {
-	d, err := expr.EvalRow(c.e, vals, expr.Env{})
+	d, err := expr.EvalRow(c.e, vals, expr.Env{Limits: expr.StoredLimits})
 	return err == nil && c.accepts(d)
 }
 

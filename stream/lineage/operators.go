@@ -194,7 +194,7 @@ func (t *tracer) filter(n *plan.Filter, conds []cond) []*item {
 		conds = append(slices.Clone(conds), isTrue(n.Pred)...)
 	}
 	return slices.DeleteFunc(t.rows(n.Input, conds), func(it *item) bool {
-		d, err := expr.EvalRow(n.Pred, it.vals, expr.Env{})
+		d, err := expr.EvalRow(n.Pred, it.vals, expr.Env{Limits: expr.StoredLimits})
 		return err != nil || !d.Bool()
 	})
 }
@@ -212,7 +212,7 @@ next:
 		vals := make([]value.Datum, len(n.Exprs))
 		for i, e := range n.Exprs {
 			var err *value.Error
-			if vals[i], err = expr.EvalRow(e, it.vals, expr.Env{}); err != nil {
+			if vals[i], err = expr.EvalRow(e, it.vals, expr.Env{Limits: expr.StoredLimits}); err != nil {
 				continue next
 			}
 		}

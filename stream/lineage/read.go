@@ -167,7 +167,7 @@ func (c *cond) skips(b *batch.Batch, zones []access.Interval) bool {
 	vals := make([]value.Datum, col+1)
 	at := func(x int64) (int64, bool) {
 		vals[col] = value.NewInt(b.Cols[col].Type.Kind, x)
-		d, err := expr.EvalRow(c.e, vals, expr.Env{})
+		d, err := expr.EvalRow(c.e, vals, expr.Env{Limits: expr.StoredLimits})
 		return d.I, err == nil && !d.IsNull()
 	}
 	lo, hi := c.bounds()
@@ -193,7 +193,7 @@ func (r *Read) narrow(i int, b *batch.Batch, sel []int32) (out []int32) {
 				in.Cols[col], in.Len = b.Cols[col].Gather(sel), len(sel)
 			}
 		}
-		v, failed := r.programs[i].Eval(in, expr.Env{})
+		v, failed := r.programs[i].Eval(in, expr.Env{Limits: expr.StoredLimits})
 		out = c.search(v, in.Len)
 		if c.null { // a row that fails has NULL
 			out = slices.DeleteFunc(out, func(at int32) bool {

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"weir/stream/batch"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -85,4 +86,12 @@ func (m *AggregateMeter) Compute(calls, bytes int64) {
 	c.Tick()
 	c.Env.Meter.Calls(calls)
 	c.Afford(0)
+}
+
+// Limits implements agg.Meter.
+func (m *AggregateMeter) Limits() *fn.Limits {
+	if m.ctx == nil {
+		return nil
+	}
+	return m.ctx.Env.Limits
 }

@@ -39,8 +39,14 @@ func seriesOver(t *testing.T, rows [][3]int64, names ...string) (*Flatten, *batc
 
 func TestExpandGivesTheRowsOfStepInBoundedBatches(t *testing.T) {
 	rows := [][3]int64{
-		{1, 10_000, 1}, {5, 1, 1}, {5, 1, -2}, {3, 3, 1}, {1, 5, 0}, {1, 9, 4},
-		{math.MinInt64, math.MaxInt64, math.MaxInt64}, {math.MaxInt64, math.MinInt64, math.MinInt64},
+		{1, 10_000, 1},
+		{5, 1, 1},
+		{5, 1, -2},
+		{3, 3, 1},
+		{1, 5, 0},
+		{1, 9, 4},
+		{math.MinInt64, math.MaxInt64, math.MaxInt64},
+		{math.MaxInt64, math.MinInt64, math.MinInt64},
 	}
 	for _, names := range [][]string{{"generate_series"}, {"range"}, {"range", "generate_series"}} {
 		f, in := seriesOver(t, rows, names...)

@@ -23,9 +23,7 @@ func (c *Context) Tick() {
 func (c *Context) CheckInterrupt() { c.Hold(0) }
 
 // LimitByMemory lifts the limits on the results of functions, so that only Watch bounds them.
-func (c *Context) LimitByMemory() {
-	c.Env.Limits = &fn.Limits{ValueBytes: fn.MaxQueryValue, SetRows: fn.Unlimited, Reserve: c.Hold}
-}
+func (c *Context) LimitByMemory() { c.Env.Limits = fn.QueryLimits(c.Hold) }
 
 // Hold is CheckInterrupt for a caller that holds, or is about to allocate, additional bytes.
 func (c *Context) Hold(bytes int64) {

@@ -54,7 +54,7 @@ func (e *evaluator) fold(
 	}
 	vals = append(vals, head...)
 	for i, c := range n.Calls {
-		d, err := fold(c, in, rows)
+		d, err := fold(c, in, rows, e.in.Env.Limits)
 		if err != nil {
 			e.fail(op, n.Names[len(head)+i], err.SQLState, Row{head, 1})
 			return nil, false

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -11,12 +12,14 @@ import (
 )
 
 // fold computes a call over the rows of a group, which differ and have weights above 0.
-func fold(c plan.AggCall, in []plan.Field, rows []Row) (value.Datum, *value.Error) {
+func fold(
+	c plan.AggCall, in []plan.Field, rows []Row, limits *fn.Limits,
+) (value.Datum, *value.Error) {
 	list := inOrder(c, in, taking(c, rows))
 	if len(list) == 0 && c.Func != plan.CountStar && c.Func != plan.Count {
 		return value.Datum{}, nil
 	}
-	call := aggregates.Call{Type: c.Type}
+	call := aggregates.Call{Type: c.Type, Limits: limits}
 	if c.Arg >= 0 {
 		call.Arg = in[c.Arg].Type
 	}

@@ -262,7 +262,7 @@ func (w *matcher) navs(way []found, number int, readers ...expr.Expr) []value.Da
 			for _, at := range of {
 				rows = append(rows, Row{w.rows[at], 1})
 			}
-			out[i], _ = fold(v.Call, w.n.Input.Schema(), Consolidate(rows))
+			out[i], _ = fold(v.Call, w.n.Input.Schema(), Consolidate(rows), nil)
 		default:
 			k := v.Offset
 			if v.Kind == plan.NavLast {

@@ -34,7 +34,7 @@ type Partition struct{ p *partition }
 
 // NewPartition returns the partition with the given rows, which must be in order.
 func NewPartition(n *plan.Over, rows [][]value.Datum) Partition {
-	return Partition{newPartition(n, rows)}
+	return Partition{newPartition(n, rows, nil)}
 }
 
 // Results returns the values of the window functions for row i. ok is false if one of them fails.

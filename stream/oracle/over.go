@@ -3,6 +3,7 @@ package oracle
 import (
 	"slices"
 
+	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -20,7 +21,7 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 	}
 	var out []Row
 	for _, part := range partitions(rows, n.Input, n.PartitionBy, n.Keys) {
-		p := newPartition(n, part)
+		p := newPartition(n, part, e.in.Env.Limits)
 	next:
 		for i, r := range part {
 			vals := slices.Clone(r)
@@ -40,14 +41,17 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 
 // partition is one sorted partition; group numbers the peers.
 type partition struct {
-	n     *plan.Over
-	in    []plan.Field
-	rows  [][]value.Datum
-	group []int
+	n      *plan.Over
+	in     []plan.Field
+	rows   [][]value.Datum
+	group  []int
+	limits *fn.Limits
 }
 
-func newPartition(n *plan.Over, rows [][]value.Datum) *partition {
-	p := &partition{n: n, in: n.Input.Schema(), rows: rows, group: make([]int, len(rows))}
+func newPartition(n *plan.Over, rows [][]value.Datum, limits *fn.Limits) *partition {
+	p := &partition{
+		n: n, in: n.Input.Schema(), rows: rows, group: make([]int, len(rows)), limits: limits,
+	}
 	for i := 1; i < len(rows); i++ {
 		p.group[i] = p.group[i-1]
 		if !peers(n.Keys, rows[i-1], rows[i]) {
@@ -177,7 +181,7 @@ func (p *partition) framed(c plan.OverCall, i int) (value.Datum, *value.Error) {
 	at := int64(1)
 	switch c.Func {
 	case plan.OverAggregate:
-		return fold(c.Call, p.in, frame)
+		return fold(c.Call, p.in, frame, p.limits)
 	case plan.OverLast:
 		at = int64(len(frame))
 	case plan.OverNth:

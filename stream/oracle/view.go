@@ -29,6 +29,7 @@ func EvalViewOf(def *catalog.Relation, n plan.Node, in Input) View {
 	if def.LongKeys() {
 		maxKey, maxRow = math.MaxInt, row.MaxViewRowBytes
 	}
+	in.Env.Limits = def.Limits()
 	e := newEvaluator(in)
 	rows, marks := e.node(n)
 	fields := n.Schema()

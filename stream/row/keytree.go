@@ -113,7 +113,7 @@ func (r *reader) keyArray(t value.Type) value.Datum {
 			return r.keyShape(t, elems)
 		}
 		elems = append(elems, r.keyDatum(t.ElemType()))
-		r.require(len(elems) <= value.MaxArrayLen)
+		r.require(len(elems) <= value.MaxQueryArrayLen)
 	}
 	return value.Datum{}
 }
@@ -130,9 +130,9 @@ func (r *reader) keyShape(t value.Type, elems []value.Datum) value.Datum {
 	for i := range dims {
 		length := binary.BigEndian.Uint32(r.take(4))
 		size *= uint64(length)
-		r.require(length >= 1 && length <= value.MaxArrayLen && size <= value.MaxArrayLen)
+		r.require(length >= 1 && length <= value.MaxQueryArrayLen && size <= value.MaxQueryArrayLen)
 		dims[i].Len = int(length)
-		size = min(size, value.MaxArrayLen+1)
+		size = min(size, value.MaxQueryArrayLen+1)
 	}
 	for i := range dims {
 		dims[i].Lower = int32(binary.BigEndian.Uint32(r.take(4)) ^ 1<<31)

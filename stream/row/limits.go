@@ -4,6 +4,10 @@ import "weir/stream/value"
 
 // Limits of one row and one key, in bytes of their encodings.
 const (
+	// MaxLargeRowBytes is the row limit from protocol version 3 on. It allows a value of 1 MiB and as
+	// much again as the earlier limit, MaxRowBytes.
+	MaxLargeRowBytes = 1<<20 + MaxRowBytes
+
 	MaxRowBytes = 64 << 10
 	MaxKeyBytes = 1 << 10
 	MaxColumns  = 256 // of a row, a key, a payload

@@ -4,9 +4,9 @@ import "crypto/sha256"
 
 // Limits on the encoded size in bytes of the rows of materialized views with long keys.
 const (
-	// MaxViewRowBytes allows a join of five maximum-size rows. A page of such rows still fits in one
-	// snapshot chunk.
-	MaxViewRowBytes = 384 << 10
+	// MaxViewRowBytes allows a join of the largest row with others. A page of such rows still fits
+	// in one part of a snapshot.
+	MaxViewRowBytes = 1280 << 10
 	// KeyPrefixBytes is the length of the key prefix that a tree stores. The keys of tables and
 	// histories are always shorter.
 	KeyPrefixBytes = 2 << 10

@@ -5,9 +5,11 @@ import "bytes"
 // Limits in bytes on the entries that a checkpoint can hold. Longer entries may exist temporarily
 // within a block.
 const (
-	// MaxLongKey allows for the widest row of a view plus its sort columns, including escape bytes.
-	MaxLongKey = 2 << 20
-	// MaxKey is the key limit in protocol versions 1 and 2.
+	// MaxLongKey allows for the widest row of a view, including escape bytes, plus its sort columns.
+	MaxLongKey = 4 << 20
+	// MaxLongValue allows for two such rows.
+	MaxLongValue = 3 << 20
+	// MaxKey and MaxValue are the limits in protocol versions 1 and 2.
 	MaxKey   = 65_550
 	MaxValue = 1 << 20
 )
@@ -19,12 +21,16 @@ func (r *Runs) noteLong(key, value []byte) {
 	}
 }
 
-// TooLong reports whether any entry is too long for a checkpoint. maxKey is MaxKey or MaxLongKey.
+// TooLong reports whether any entry is too long for a checkpoint. long selects the larger limits.
 // It examines only the entries written since its previous call.
-func (r *Runs) TooLong(maxKey int) (found bool) {
+func (r *Runs) TooLong(long bool) (found bool) {
+	maxKey, maxValue := MaxKey, MaxValue
+	if long {
+		maxKey, maxValue = MaxLongKey, MaxLongValue
+	}
 	for _, key := range r.long {
 		r.accepted.ProbeSorted([][]byte{key}, func(_ int, value []byte) {
-			found = found || value != nil && (len(key) > maxKey || len(value) > MaxValue)
+			found = found || value != nil && (len(key) > maxKey || len(value) > maxValue)
 		})
 	}
 	r.long = nil

@@ -20,13 +20,13 @@ func TestTooLong(t *testing.T) {
 			}
 			var r Runs
 			r.Apply(batch)
-			if r.Accept(); r.TooLong(MaxKey) != c.long {
+			if r.Accept(); r.TooLong(false) != c.long {
 				t.Errorf("a key of %d bytes and a value of %d: too long is not %v", c.key, c.value, c.long)
 			}
 			r.Apply([]Change{{Key: key}})
 			r.Apply([]Change{long})
 			r.Apply([]Change{{Key: key}})
-			if r.Accept(); r.TooLong(MaxKey) {
+			if r.Accept(); r.TooLong(false) {
 				t.Error("an entry that is gone is too long")
 			}
 		}

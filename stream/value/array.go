@@ -8,13 +8,6 @@ import (
 	"weir/internal/invariant"
 )
 
-// MaxArrayLen bounds the elements of an array (54000 beyond).
-const MaxArrayLen = 32768
-
-// ErrArrayTooLong is the refusal of an array of more than MaxArrayLen elements.
-var ErrArrayTooLong = Errorf(StateTooLarge, "an array may not have more than %d elements",
-	MaxArrayLen)
-
 // ArrayOf returns the type of arrays whose elements have type elem.
 func ArrayOf(elem Type) Type {
 	return Type{Kind: Array, Elem: elem.Kind, Precision: elem.Precision, Scale: elem.Scale}
@@ -26,7 +19,7 @@ func (t Type) ElemType() Type {
 }
 
 // NewArray makes an array of elements that are NULL or values of type elem, of which there are at
-// most MaxArrayLen. Its S holds the bytes that columns hold:
+// most MaxQueryArrayLen. Its S holds the bytes that columns hold:
 //
 //	kind of the elements, varint 2 * count + (1 if some element is NULL)
 //	if so a bit per element, set for NULL, least significant bit first, whole bytes
@@ -34,7 +27,7 @@ func (t Type) ElemType() Type {
 //
 // Two arrays have the same bytes if and only if their elements are the same representations.
 func NewArray(elem Type, elems []Datum) Datum {
-	invariant.Check(len(elems) <= MaxArrayLen, "array of %d elements", len(elems))
+	invariant.Check(len(elems) <= MaxQueryArrayLen, "array of %d elements", len(elems))
 	return Datum{Kind: Array, S: string(appendArray(nil, elem.Kind, elems))}
 }
 
@@ -115,16 +108,14 @@ func ArrayElems(d Datum) []Datum {
 
 // ValidArray reports whether b is what NewArray makes of elements of type elem.
 func ValidArray(elem Type, b []byte) bool {
-	elems, ok := readArray(elem, string(b))
-	if !ok {
-		return false
-	}
-	for _, d := range elems {
-		if !d.IsNull() && !validElem(elem, d) {
-			return false
+	r, n, nulls, ok := openArray(elem, string(b))
+	for i := 0; ok && i < n; i++ { // one at a time: a few bytes can stand for very many NULLs
+		if nulls == "" || nulls[i/8]>>(i&7)&1 == 0 {
+			d := r.elem(elem.Kind)
+			ok = !r.bad && (d.IsNull() || validElem(elem, d))
 		}
 	}
-	return true
+	return ok && r.s == ""
 }
 
 // validElem judges what readArray does not: text, modifiers, ranges.
@@ -195,30 +186,9 @@ func (r *elemReader) varint() int64 {
 // readArray takes apart what appendArray makes; ok is false for other bytes. Texts share
 // storage with s.
 func readArray(elem Type, s string) (elems []Datum, ok bool) {
-	if len(s) > 0 && s[0]&shaped != 0 {
-		dims, rest, ok := readDims(s[1:])
-		if !ok {
-			return nil, false
-		}
-		elems, ok = readArray(elem, string(s[0]&^shaped)+rest)
-		return elems, ok && len(elems) == sizeOf(dims)
-	}
-	if len(s) < 2 || Kind(s[0]) != elem.Kind || elem.Kind.Class() == ClassNone ||
-		elem.Kind >= Array {
+	r, n, nulls, ok := openArray(elem, s)
+	if !ok {
 		return nil, false
-	}
-	r := elemReader{s: s[1:]}
-	head := r.uvarint()
-	n := head >> 1
-	if r.bad || n > MaxArrayLen || n > 8*uint64(len(s)) {
-		return nil, false
-	}
-	nulls := ""
-	if head&1 != 0 {
-		nulls = r.take((n + 7) / 8)
-		if r.bad || strings.Trim(nulls, "\x00") == "" || n&7 != 0 && nulls[len(nulls)-1]>>(n&7) != 0 {
-			return nil, false
-		}
 	}
 	elems = make([]Datum, n)
 	for i := range elems {
@@ -228,6 +198,34 @@ func readArray(elem Type, s string) (elems []Datum, ok bool) {
 		elems[i] = r.elem(elem.Kind)
 	}
 	return elems, !r.bad && r.s == ""
+}
+
+// openArray reads the head of an array. It returns a reader at the first element, the number of
+// elements, and their NULL bitmap, which is empty if none is NULL.
+func openArray(elem Type, s string) (r elemReader, count int, nulls string, ok bool) {
+	if len(s) == 0 || Kind(s[0]&^shaped) != elem.Kind || elem.Kind.Class() == ClassNone ||
+		elem.Kind >= Array {
+		return r, 0, "", false
+	}
+	var dims []Dim
+	if r.s = s[1:]; s[0]&shaped != 0 {
+		if dims, r.s, ok = readDims(r.s); !ok {
+			return r, 0, "", false
+		}
+	}
+	size := uint64(1 + len(r.s))
+	head := r.uvarint()
+	n := head >> 1
+	if r.bad || n > MaxQueryArrayLen || n > 8*size || dims != nil && int(n) != sizeOf(dims) {
+		return r, 0, "", false
+	}
+	if head&1 != 0 {
+		nulls = r.take((n + 7) / 8)
+		if r.bad || strings.Trim(nulls, "\x00") == "" || n&7 != 0 && nulls[len(nulls)-1]>>(n&7) != 0 {
+			return r, 0, "", false
+		}
+	}
+	return r, int(n), nulls, true
 }
 
 func (r *elemReader) elem(k Kind) Datum {

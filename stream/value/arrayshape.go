@@ -73,12 +73,12 @@ func readDims(s string) (dims []Dim, rest string, ok bool) {
 	dims = make([]Dim, n)
 	for i := range dims {
 		length, lower := r.uvarint(), r.varint()
-		if r.bad || length < 1 || length > MaxArrayLen || lower != int64(int32(lower)) ||
+		if r.bad || length < 1 || length > MaxQueryArrayLen || lower != int64(int32(lower)) ||
 			lower+int64(length) > 1<<31-1 {
 			return nil, "", false
 		}
 		dims[i] = Dim{int(length), int32(lower)}
-		if size *= length; size > MaxArrayLen {
+		if size *= length; size > MaxQueryArrayLen {
 			return nil, "", false
 		}
 	}
@@ -132,7 +132,7 @@ func appendBounds(dst []byte, dims []Dim) []byte {
 
 // parseShaped parses an array with any number of dimensions, using read to parse the elements.
 func parseShaped(text string, t Type, read func(string, Type) (Datum, *Error)) (Datum, *Error) {
-	p := shapeParser{arrayParser: arrayParser{text: text}}
+	p := shapeParser{arrayParser: arrayParser{text: text}, limit: MaxQueryArrayLen}
 	bounds, err := p.bounds()
 	if err != nil {
 		return NullDatum, err
@@ -167,6 +167,8 @@ func parseShaped(text string, t Type, read func(string, Type) (Datum, *Error)) (
 // shapeParser parses an array literal with nested braces.
 type shapeParser struct {
 	arrayParser
+	limit int  // on the number of elements
+	full  bool // the text exceeds the limit
 	texts []string
 	nulls []bool
 	dims  []Dim
@@ -268,8 +270,9 @@ func (p *shapeParser) leaf(level int) *Error {
 		return err
 	case p.deep != level || len(p.dims) > level:
 		return p.malformed()
-	case len(p.texts) == MaxArrayLen:
-		return ErrArrayTooLong
+	case len(p.texts) == p.limit:
+		p.full = true
+		return ArrayTooLong(p.limit)
 	}
 	p.texts, p.nulls = append(p.texts, s), append(p.nulls, null)
 	return nil

@@ -194,6 +194,7 @@ func (x *Script) appends(stream string, rows [][]value.Datum) uint32 {
 // TestPayloadThatNoLogHolds is a regression test: if tx_bytes allowed it, a payload of more than 1
 // MiB halted all validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
+	const limit = 1 << 20 // of the frozen versions, although a log can hold more
 	x := votingAt(t, protocol.Stable, roomy...)
 	x.ExecAndRestart("CREATE STREAM s (t text)", "ok")
 	rows := make([][]value.Datum, 21)
@@ -202,7 +203,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 	}
 	rows[0][0] = value.NewText(strings.Repeat("x", 48_000)) // roughly the final length
 	types := []value.Type{value.Of(value.Text)}
-	over := len(row.EncodePayload(batch.FromRows(types, rows, nil).Cols, 21)) - eventlog.PayloadMax
+	over := len(row.EncodePayload(batch.FromRows(types, rows, nil).Cols, 21)) - limit
 	for i, want := range []uint32{tx.CodePayloadTooLarge, 0} {
 		rows[0] = []value.Datum{value.NewText(strings.Repeat("x", 48_000-over+1-i))}
 		if code := x.appends("s", rows); code != want {

@@ -82,8 +82,8 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 	dims, n := make([]value.Dim, count), uint64(min(count, 1))
 	for i := range dims {
 		length, lower := word(), int32(word())
-		if n *= uint64(length); n > value.MaxArrayLen {
-			return value.Datum{}, value.ErrArrayTooLong
+		if n *= uint64(length); n > value.MaxStoredArrayLen {
+			return value.Datum{}, value.ArrayTooLong(value.MaxStoredArrayLen)
 		}
 		if int64(lower)+int64(length) > 1<<31-1 {
 			return value.Datum{}, bad

@@ -91,6 +91,8 @@ const (
 type Call struct {
 	Arg  value.Type // type of the argument
 	Type value.Type // type of the result
+	// Limits bounds results that grow with their group.
+	Limits *fn.Limits
 }
 
 // Input is one input row of a call: its arguments and its multiplicity.

@@ -28,9 +28,9 @@ func listed(c Call, list []Input) (value.Datum, *value.Error) {
 	repeated(list, func(g Input) bool {
 		out = append(out, g.Arg)
 		size += len(row.AppendRowDatums(nil, []value.Datum{g.Arg}))
-		return size <= maxResult && len(out) <= value.MaxArrayLen
+		return size <= c.Limits.MaxValue() && len(out) <= c.Limits.MaxArray()
 	})
-	if size > maxResult || len(out) > value.MaxArrayLen {
+	if size > c.Limits.MaxValue() || len(out) > c.Limits.MaxArray() {
 		return value.Datum{}, tooLarge()
 	}
 	if c.Arg.Kind == value.Array {
@@ -53,7 +53,7 @@ func listedArrays(c Call, list []value.Datum) (value.Datum, *value.Error) {
 			return value.Datum{}, value.Errorf("2202E",
 				"cannot accumulate arrays of different dimensionality")
 		}
-		if size += value.ArrayLen(d); size > value.MaxArrayLen {
+		if size += value.ArrayLen(d); size > c.Limits.MaxArray() {
 			return value.Datum{}, tooLarge()
 		}
 		if i > 0 {

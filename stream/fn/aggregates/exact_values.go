@@ -50,9 +50,9 @@ func jsonArrayNaive(c Call, rows []Input) (value.Datum, *value.Error) {
 			text = append(text, g.Extra.S...)
 		}
 		text = value.AppendJSON(text, c.Arg, g.Arg)
-		return len(text) <= maxResult
+		return len(text) <= c.Limits.MaxValue()
 	})
-	return jsonTextNaive("[" + string(text) + "]")
+	return jsonTextNaive(c, "["+string(text)+"]")
 }
 
 func jsonObjectNaive(c Call, rows []Input) (_ value.Datum, err *value.Error) {
@@ -67,16 +67,16 @@ func jsonObjectNaive(c Call, rows []Input) (_ value.Datum, err *value.Error) {
 		}
 		text, err = value.AppendJSONKey(text, c.Arg, g.Arg)
 		text = value.AppendJSON(append(text, " : "...), value.JSONText(), g.Extra)
-		return err == nil && len(text) <= maxResult
+		return err == nil && len(text) <= c.Limits.MaxValue()
 	})
 	if err != nil {
 		return value.Datum{}, err
 	}
-	return jsonTextNaive("{ " + string(text) + " }")
+	return jsonTextNaive(c, "{ "+string(text)+" }")
 }
 
-func jsonTextNaive(text string) (value.Datum, *value.Error) {
-	if len(text) > maxResult {
+func jsonTextNaive(c Call, text string) (value.Datum, *value.Error) {
+	if len(text) > c.Limits.MaxValue() {
 		return value.Datum{}, tooLarge()
 	}
 	return value.NewText(text), value.CheckJSONDepth([]byte(text))

@@ -19,7 +19,9 @@ var (
 		},
 		Name: "jsonb_agg", ID: JSONBAgg, Family: Ordered, Nulls: true, OrderSensitive: true,
 		Forms: []Form{{Args: kinds(Any), Result: value.JSONB}},
-		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, false) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
+			return jsonNaive(c, rows, false)
+		},
 	})
 	_ = declare(Function{
 		About: fn.About{
@@ -30,11 +32,11 @@ var (
 		},
 		Name: "jsonb_object_agg", ID: JSONBObjectAgg, Family: Ordered, Nulls: true, OrderSensitive: true,
 		Forms: []Form{{Args: kinds(Any, Any), Result: value.JSONB}},
-		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, true) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(c, rows, true) },
 	})
 )
 
-func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
+func jsonNaive(c Call, list []Input, object bool) (value.Datum, *value.Error) {
 	var members []string
 	size := 0
 	noKey, parse := false, value.ParseWideJSON
@@ -56,7 +58,7 @@ func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
 		}
 		members = append(members, one)
 		size += len(one)
-		return size <= 100*maxResult
+		return size <= 100*c.Limits.MaxValue()
 	})
 	if noKey {
 		return value.Datum{}, value.Errorf(value.StateBadParameter, "NULL as a key")
@@ -69,7 +71,7 @@ func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
 	if err != nil {
 		return value.Datum{}, err
 	}
-	if len(s) > maxResult {
+	if len(s) > c.Limits.MaxValue() {
 		return value.Datum{}, tooLarge()
 	}
 	return value.NewBytes(value.JSONB, []byte(s)), nil

@@ -4,9 +4,6 @@ import (
 	"weir/stream/value"
 )
 
-// maxResult is the size limit in bytes for results that grow with their group.
-const maxResult = 65536
-
 func tooLarge() *value.Error { return value.Errorf(value.StateTooLarge, "result is too large") }
 
 // repeated calls visit for each row as many times as its weight, until visit returns false.

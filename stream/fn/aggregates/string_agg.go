@@ -31,9 +31,9 @@ func joined(c Call, list []Input) (value.Datum, *value.Error) {
 		}
 		first = false
 		out.WriteString(g.Arg.S)
-		return out.Len() <= maxResult
+		return out.Len() <= c.Limits.MaxValue()
 	})
-	if out.Len() > maxResult {
+	if out.Len() > c.Limits.MaxValue() {
 		return value.Datum{}, tooLarge()
 	}
 	return value.NewBytes(c.Type.Kind, []byte(out.String())), nil

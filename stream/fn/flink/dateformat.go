@@ -107,7 +107,7 @@ func dateFormat(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			out = f.append(out, days, inDay)
 		}
 	}
-	return fn.TextResult(string(out))
+	return x.TextResult(string(out))
 }
 
 func (f field) append(out []byte, days, inDay int64) []byte {

@@ -46,7 +46,7 @@ func castElems(op fn.Scalar, to fn.Shape) fn.Scalar {
 			}
 			elems[i] = d
 		}
-		return fn.ShapedResult(to, value.ArrayDims(a[0]), elems)
+		return x.ShapedResult(to, value.ArrayDims(a[0]), elems)
 	}
 }
 

@@ -73,8 +73,8 @@ func castFunctions() []*fn.Form {
 		switch k {
 		case value.Text:
 		case value.Record:
-			add(k, value.Text, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return fn.TextResult(value.Format(a[0])) // quoting can double the length
+			add(k, value.Text, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return x.TextResult(value.Format(a[0])) // quoting can double the length
 			})
 		default:
 			add(k, value.Text, castToText)

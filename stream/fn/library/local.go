@@ -154,14 +154,17 @@ func (t *table) localScalar(id fn.Func, f *fn.Form) times.Local {
 			texts[i] = output(s, d)
 		}
 		d, err := f.Scalar(x, texts)
-		if err == nil && len(d.S) > fn.MaxTextResult {
-			return value.NullDatum, fn.ErrTextResult
+		if err == nil && !x.Fits(len(d.S)) {
+			return value.NullDatum, x.TooLong()
 		}
 		return d, err
 	}
 }
 
 func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	if err := x.CheckInput(a[0].S); err != nil {
+		return value.NullDatum, err
+	}
 	return s.Parse(a[0].S, x.Type)
 }
 

@@ -68,7 +68,7 @@ func setElement(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if dims := dimsOf(a[0]); len(dims) > 0 && len(dims) != len(part) {
 		return value.NullDatum, errSubscriptCount
 	}
-	return overwrite(x.Type.Elem, a[0], part, a[1:2])
+	return overwrite(x, x.Type.Elem, a[0], part, a[1:2])
 }
 
 // setSlice follows array_set_slice in PostgreSQL's arrayfuncs.c.
@@ -78,7 +78,7 @@ func setSlice(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	case slices.ContainsFunc(bounds, value.Datum.IsNull):
 		return value.NullDatum, errNullSubscript
 	case a[1].IsNull() && a[0].IsNull():
-		return fn.ArrayResult(x.Type.Elem, nil)
+		return x.ArrayResult(x.Type.Elem, nil)
 	case a[1].IsNull():
 		return a[0], nil
 	case len(bounds)%2 != 0, len(dims) > 0 && len(bounds) > 2*len(dims):
@@ -103,13 +103,13 @@ func setSlice(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if len(dims) > 0 && slices.ContainsFunc(part, func(s span) bool { return s.len() < 1 }) {
 		return value.NullDatum, errSliceBounds
 	}
-	return overwrite(x.Type.Elem, a[0], part, value.ArrayElems(a[1]))
+	return overwrite(x, x.Type.Elem, a[0], part, value.ArrayElems(a[1]))
 }
 
 // overwrite replaces a part of an array with the leading elements of source. An empty array takes
 // the bounds of the part, and a one-dimensional one is extended with NULLs to include it.
 func overwrite(
-	k fn.Shape, array value.Datum, part []span, source []value.Datum,
+	x *fn.Context, k fn.Shape, array value.Datum, part []span, source []value.Datum,
 ) (value.Datum, *value.Error) {
 	old, whole := dimsOf(array), slices.Clone(part)
 	for i, d := range old {
@@ -124,8 +124,8 @@ func overwrite(
 	}
 	dims, size, count := make([]value.Dim, len(whole)), int64(1), int64(1)
 	for i, s := range whole {
-		if size *= s.len(); s.len() < 0 || size > value.MaxArrayLen || s.hi >= math.MaxInt32 {
-			return value.NullDatum, value.ErrArrayTooLong
+		if size *= s.len(); s.len() < 0 || !x.FitsArray(int(size)) || s.hi >= math.MaxInt32 {
+			return value.NullDatum, x.ArrayTooLong()
 		}
 		dims[i], count = value.Dim{Len: int(s.len()), Lower: int32(s.lo)}, count*part[i].len()
 	}
@@ -144,19 +144,19 @@ func overwrite(
 		}
 		elems[at] = d
 	}
-	return fn.ShapedResult(k, dims, elems)
+	return x.ShapedResult(k, dims, elems)
 }
 
 // setMember follows jsonb_set_element in PostgreSQL's jsonfuncs.c. Unlike jsonb_set, it creates the
 // missing parts of the path, and pads arrays with nulls.
-func setMember(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func setMember(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if slices.ContainsFunc(a[2:], value.Datum.IsNull) {
 		return value.NullDatum, errNullSubscript
 	}
 	if a[0].IsNull() { // the binder substitutes an empty array or object
 		return value.NullDatum, nil
 	}
-	m := memberSetter{path: a[2:], padding: fn.MaxTextResult / int64(len("null, "))}
+	m := memberSetter{x: x, path: a[2:], padding: int64(x.Env.Limits.MaxValue() / len("null, "))}
 	if !a[1].IsNull() {
 		m.with = value.ReadJSON(a[1].S)
 	}
@@ -164,10 +164,11 @@ func setMember(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if err := m.set(&j, 0); err != nil {
 		return value.NullDatum, err
 	}
-	return jsonResult(j)
+	return jsonResult(x, j)
 }
 
 type memberSetter struct {
+	x       *fn.Context
 	path    []value.Datum
 	with    value.JSON
 	padding int64 // nulls that may still be added before the result is certainly too long
@@ -207,8 +208,9 @@ func (m *memberSetter) setInArray(j *value.JSON, level int) *value.Error {
 		i += n
 	case i >= n:
 		if m.padding -= i - n; m.padding < 0 {
-			return fn.ErrTextResult
+			return m.x.TooLong()
 		}
+		m.x.Env.Limits.Hold(2 * fn.DatumBytes * i)
 		j.Elems = append(append(j.Elems, make([]value.JSON, i-n)...), m.empty(level+1))
 	}
 	return m.set(&j.Elems[i], level+1)

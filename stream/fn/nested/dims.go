@@ -30,49 +30,51 @@ func lowerOf(dims []value.Dim) int32 {
 
 // withElems returns an array of elems with the same lower bound as from, which must be empty or
 // one-dimensional.
-func withElems(k fn.Shape, from value.Datum, elems []value.Datum) (value.Datum, *value.Error) {
+func withElems(
+	x *fn.Context, k fn.Shape, from value.Datum, elems []value.Datum,
+) (value.Datum, *value.Error) {
 	dims := dimsOf(from)
 	if len(dims) > 1 {
 		return value.NullDatum, errNotFlat
 	}
-	return fn.ShapedResult(k, []value.Dim{{Len: len(elems), Lower: lowerOf(dims)}}, elems)
+	return x.ShapedResult(k, []value.Dim{{Len: len(elems), Lower: lowerOf(dims)}}, elems)
 }
 
 // concatenated joins two arrays like array_cat in PostgreSQL's array_userfuncs.c: along their first
 // dimension, or with one as an element of the other.
-func concatenated(k fn.Shape, a, b value.Datum) (value.Datum, *value.Error) {
-	x, y := dimsOf(a), dimsOf(b)
+func concatenated(x *fn.Context, k fn.Shape, a, b value.Datum) (value.Datum, *value.Error) {
+	left, right := dimsOf(a), dimsOf(b)
 	switch {
-	case a.IsNull() || len(x) == 0 && !b.IsNull():
+	case a.IsNull() || len(left) == 0 && !b.IsNull():
 		return b, nil
-	case len(y) == 0:
+	case len(right) == 0:
 		return a, nil
 	}
 	var dims []value.Dim
 	more := 1
-	innerX, innerY := x, y
-	switch len(x) - len(y) {
+	innerLeft, innerRight := left, right
+	switch len(left) - len(right) {
 	case 0:
-		dims, more, innerX, innerY = x, y[0].Len, x[1:], y[1:]
+		dims, more, innerLeft, innerRight = left, right[0].Len, left[1:], right[1:]
 	case 1:
-		dims, innerX = x, x[1:]
+		dims, innerLeft = left, left[1:]
 	case -1:
-		dims, innerY = y, y[1:]
+		dims, innerRight = right, right[1:]
 	default:
 		return value.NullDatum, errIncompatible
 	}
-	for i := range innerX {
-		if innerX[i] != innerY[i] {
+	for i := range innerLeft {
+		if innerLeft[i] != innerRight[i] {
 			return value.NullDatum, errIncompatible
 		}
 	}
 	dims = append([]value.Dim{{Len: dims[0].Len + more, Lower: dims[0].Lower}}, dims[1:]...)
-	return fn.ShapedResult(k, dims, append(elemsOf(a), elemsOf(b)...))
+	return x.ShapedResult(k, dims, append(elemsOf(a), elemsOf(b)...))
 }
 
 // nest builds an array whose elements are the given arrays, which must have identical dimensions.
 // If they are all NULL or empty, the result is empty.
-func nest(k fn.Shape, parts []value.Datum) (value.Datum, *value.Error) {
+func nest(x *fn.Context, k fn.Shape, parts []value.Datum) (value.Datum, *value.Error) {
 	inner := dimsOf(parts[0])
 	elems := make([]value.Datum, 0, len(parts)*2)
 	for _, p := range parts {
@@ -86,15 +88,15 @@ func nest(k fn.Shape, parts []value.Datum) (value.Datum, *value.Error) {
 			}
 		}
 		elems = append(elems, elemsOf(p)...)
-		if len(elems) > value.MaxArrayLen {
-			return value.NullDatum, value.ErrArrayTooLong
+		if !x.FitsArray(len(elems)) {
+			return value.NullDatum, x.ArrayTooLong()
 		}
 	}
 	if len(inner) == value.MaxDims {
 		return value.NullDatum, value.Errorf(value.StateTooLarge,
 			"number of array dimensions (%d) exceeds the maximum allowed (%d)", len(inner)+1, value.MaxDims)
 	}
-	return fn.ShapedResult(k, append([]value.Dim{{Len: len(parts), Lower: 1}}, inner...), elems)
+	return x.ShapedResult(k, append([]value.Dim{{Len: len(parts), Lower: 1}}, inner...), elems)
 }
 
 // at returns the element with the given subscripts, one for each dimension, or NULL if there is
@@ -118,10 +120,12 @@ func at(d value.Datum, positions []value.Datum) value.Datum {
 // slice returns a slice of an array. ends holds a lower and an upper subscript for each of the
 // leading dimensions; the remaining dimensions are included in full. The lower bounds of the result
 // are 1.
-func slice(k fn.Shape, d value.Datum, ends []value.Datum) (value.Datum, *value.Error) {
+func slice(
+	x *fn.Context, k fn.Shape, d value.Datum, ends []value.Datum,
+) (value.Datum, *value.Error) {
 	dims := value.ArrayDims(d)
 	if len(dims) == 0 || len(ends) > 2*len(dims) {
-		return fn.ArrayResult(k, nil)
+		return x.ArrayResult(k, nil)
 	}
 	first := make([]int, len(dims))
 	out := make([]value.Dim, len(dims))
@@ -131,12 +135,12 @@ func slice(k fn.Shape, d value.Datum, ends []value.Datum) (value.Datum, *value.E
 			lo, hi = max(lo, ends[2*i].I), min(hi, ends[2*i+1].I)
 		}
 		if lo > hi {
-			return fn.ArrayResult(k, nil)
+			return x.ArrayResult(k, nil)
 		}
 		first[i] = int(lo - int64(dim.Lower))
 		out[i] = value.Dim{Len: int(hi - lo + 1), Lower: 1}
 	}
-	return fn.ShapedResult(k, out, appendSlice(nil, value.ArrayElems(d), dims, out, first))
+	return x.ShapedResult(k, out, appendSlice(nil, value.ArrayElems(d), dims, out, first))
 }
 
 // appendSlice appends the elements of the sub-array that has the dimensions part and starts at the

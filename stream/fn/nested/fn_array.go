@@ -31,18 +31,18 @@ func arrayFunctions() []*fn.Form {
 // elements.
 func arrayMakers(k fn.Shape) []*fn.Form {
 	ak := fn.ArrayOf(k)
-	appended := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return withElems(k, a[0], append(elemsOf(a[0]), a[1]))
+	appended := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return withElems(x, k, a[0], append(elemsOf(a[0]), a[1]))
 	}
-	prepended := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return withElems(k, a[1], append([]value.Datum{a[0]}, elemsOf(a[1])...))
+	prepended := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return withElems(x, k, a[1], append([]value.Datum{a[0]}, elemsOf(a[1])...))
 	}
-	joined := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return concatenated(k, a[0], a[1])
+	joined := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return concatenated(x, k, a[0], a[1])
 	}
 	return []*fn.Form{
-		fn.Define("array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return fn.ArrayResult(k, a)
+		fn.Define("array", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return x.ArrayResult(k, a)
 		}, k).Callable().Repeating().Operator("ARRAY[]").OnlyOperator().
 			Describe("Constructs an array from its elements.", "ARRAY[1, 2, 3 + 4]", "{1,2,7}"),
 		fn.Define("array_append", ak, appended, ak, k).Callable().
@@ -105,12 +105,12 @@ func arrayParts(k fn.Shape) []*fn.Form {
 		}, ak, i4).Safe().Operator("[]").OnlyOperator().
 			Describe("Returns the element at a subscript, counted from 1, or NULL if there is none.",
 				"(ARRAY['a', 'b', 'c'])[2]", "b"),
-		fn.Define("array_slice", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return slice(k, a[0], a[1:])
+		fn.Define("array_slice", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return slice(x, k, a[0], a[1:])
 		}, ak, i4, i4).Safe().Operator("[:]").OnlyOperator().
 			Describe("Returns the slice between two subscripts, inclusive.",
 				"(ARRAY['a', 'b', 'c'])[2:3]", "{b,c}"),
-		fn.Define("trim_array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("trim_array", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			have, n := int64(0), a[1].I
 			dims := value.ArrayDims(a[0])
 			if len(dims) > 0 {
@@ -121,7 +121,7 @@ func arrayParts(k fn.Shape) []*fn.Form {
 					"number of elements to trim must be between 0 and %d", have)
 			}
 			last := int64(lowerOf(dims)) + have - n - 1
-			return slice(k, a[0], []value.Datum{
+			return slice(x, k, a[0], []value.Datum{
 				value.NewInt(i4, int64(lowerOf(dims))), value.NewInt(i4, last),
 			}[:2*min(len(dims), 1)])
 		}, ak, i4).
@@ -182,7 +182,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 				"array_position(ARRAY['sun', 'mon', 'tue'], 'mon')", "2"),
 		fn.Define("array_position", i4, position, ak, k, i4).Callable(),
 		fn.Define("array_positions", fn.ArrayOf(i4),
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				if a[0].IsNull() {
 					return value.NullDatum, nil
 				}
@@ -196,7 +196,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 						at = append(at, value.NewInt(i4, int64(i)+int64(lowerOf(dims))))
 					}
 				}
-				return fn.ArrayResult(i4, at)
+				return x.ArrayResult(i4, at)
 			}, ak, k).Callable().
 			Describe("Returns the subscripts of all occurrences of a value.",
 				"array_positions(ARRAY['A', 'A', 'B', 'A'], 'A')", "{1,2,4}"),
@@ -206,7 +206,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 func arrayReplacers(k fn.Shape) []*fn.Form {
 	ak := fn.ArrayOf(k)
 	return []*fn.Form{
-		fn.Define("array_remove", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("array_remove", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
 				return value.NullDatum, nil
 			}
@@ -214,13 +214,13 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 			if len(dims) > 1 {
 				return value.NullDatum, errNoRemoval
 			}
-			return withElems(k, a[0], slices.DeleteFunc(elemsOf(a[0]), func(e value.Datum) bool {
+			return withElems(x, k, a[0], slices.DeleteFunc(elemsOf(a[0]), func(e value.Datum) bool {
 				return value.Equal(e, a[1])
 			}))
 		}, ak, k).Callable().
 			Describe("Removes all elements that equal a value.", "array_remove(ARRAY[1, 2, 3, 2], 2)",
 				"{1,3}"),
-		fn.Define("array_replace", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("array_replace", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
 				return value.NullDatum, nil
 			}
@@ -230,7 +230,7 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 					elems[i] = a[2]
 				}
 			}
-			return fn.ShapedResult(k, dimsOf(a[0]), elems)
+			return x.ShapedResult(k, dimsOf(a[0]), elems)
 		}, ak, k, k).Callable().
 			Describe("Replaces all elements that equal the second argument with the third.",
 				"array_replace(ARRAY[1, 2, 5, 4], 5, 3)", "{1,2,3,4}"),

@@ -24,8 +24,8 @@ func arrayShapes() []*fn.Form {
 func shapeMakers(k fn.Shape) []*fn.Form {
 	ak, i4 := fn.ArrayOf(k), value.Int4
 	return []*fn.Form{
-		fn.Define("array_nest", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return nest(k, a)
+		fn.Define("array_nest", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return nest(x, k, a)
 		}, ak).Callable().Repeating().Operator("ARRAY[][]").OnlyOperator().
 			Describe("Constructs a multidimensional array from arrays with matching dimensions.",
 				"ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
@@ -34,8 +34,8 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 		}, ak, i4, i4).Repeating().Safe().Operator("[][]").OnlyOperator().
 			Describe("Returns the element with the given subscript in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[2][1]", "c"),
-		fn.Define("array_part", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return slice(k, a[0], a[1:])
+		fn.Define("array_part", ak, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return slice(x, k, a[0], a[1:])
 		}, ak, i4, i4, i4, i4).Repeating().Safe().Operator("[:][:]").OnlyOperator().
 			Describe("Returns the slice between two subscripts in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[1:2][2:2]", "{{b},{d}}"),
@@ -63,7 +63,7 @@ func filled(k fn.Shape) []*fn.Form {
 	var fs []*fn.Form
 	for _, args := range [][]fn.Shape{{k, ints}, {k, ints, ints}} {
 		fs = append(fs, fn.Define("array_fill", ak,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return fill(k, a) },
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return fill(x, k, a) },
 			args...).Callable().
 			Describe(
 				"Returns an array filled with copies of a value. The second argument lists the lengths of "+
@@ -74,7 +74,7 @@ func filled(k fn.Shape) []*fn.Form {
 	return fs
 }
 
-func fill(k fn.Shape, a []value.Datum) (value.Datum, *value.Error) {
+func fill(x *fn.Context, k fn.Shape, a []value.Datum) (value.Datum, *value.Error) {
 	if slices.ContainsFunc(a[1:], value.Datum.IsNull) {
 		return value.NullDatum, value.Errorf("22004",
 			"dimension array or low bound array cannot be null")
@@ -102,10 +102,10 @@ func fill(k fn.Shape, a []value.Datum) (value.Datum, *value.Error) {
 		if lowers != nil {
 			dims[i].Lower = int32(lowers[i].I)
 		}
-		if size *= n.I; n.I < 0 || size > value.MaxArrayLen ||
+		if size *= n.I; n.I < 0 || !x.FitsArray(int(size)) ||
 			int64(dims[i].Lower)+n.I > 1<<31-1 {
-			return value.NullDatum, value.ErrArrayTooLong
+			return value.NullDatum, x.ArrayTooLong()
 		}
 	}
-	return fn.ShapedResult(k, dims, slices.Repeat([]value.Datum{a[0]}, int(size)))
+	return x.ShapedResult(k, dims, slices.Repeat([]value.Datum{a[0]}, int(size)))
 }

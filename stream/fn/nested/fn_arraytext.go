@@ -21,18 +21,18 @@ func arrayTexts() []*fn.Form {
 	for _, k := range fn.ScalarKinds() {
 		fs = append(fs,
 			fn.Define("array_to_string", t,
-				func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-					return arrayToString(a[0], a[1].S, nil)
+				func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+					return arrayToString(x, a[0], a[1].S, nil)
 				}, fn.ArrayOf(k), t).Matching(),
 			fn.Define("array_to_string", t,
-				func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 					if a[0].IsNull() || a[1].IsNull() {
 						return value.NullDatum, nil
 					}
 					if a[2].IsNull() {
-						return arrayToString(a[0], a[1].S, nil)
+						return arrayToString(x, a[0], a[1].S, nil)
 					}
-					return arrayToString(a[0], a[1].S, &a[2].S)
+					return arrayToString(x, a[0], a[1].S, &a[2].S)
 				}, fn.ArrayOf(k), t, t).Callable().Matching().
 				Describe(
 					"Concatenates the elements, separated by a delimiter. NULLs are omitted, or replaced by the "+
@@ -45,7 +45,9 @@ func arrayTexts() []*fn.Form {
 
 // arrayToString joins the output forms of the elements. NULL elements are written as *null, or
 // omitted if null is nil.
-func arrayToString(d value.Datum, sep string, null *string) (value.Datum, *value.Error) {
+func arrayToString(
+	x *fn.Context, d value.Datum, sep string, null *string,
+) (value.Datum, *value.Error) {
 	var b []byte
 	first := true
 	for _, e := range value.ArrayElems(d) {
@@ -61,27 +63,27 @@ func arrayToString(d value.Datum, sep string, null *string) (value.Datum, *value
 		} else {
 			b = value.AppendText(b, e)
 		}
-		if len(b) > fn.MaxTextResult {
-			return value.NullDatum, fn.ErrTextResult
+		if !x.Fits(len(b)) {
+			return value.NullDatum, x.TooLong()
 		}
 	}
 	return value.NewText(string(b)), nil
 }
 
-func splitScalar(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func splitScalar(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if a[0].IsNull() {
 		return value.NullDatum, nil
 	}
-	elems, err := splitText(a)
+	elems, err := splitText(x, a)
 	if err != nil {
 		return value.NullDatum, err
 	}
-	return fn.ArrayResult(value.Text, elems)
+	return x.ArrayResult(value.Text, elems)
 }
 
 // splitText implements string_to_array and string_to_table. The arguments are the text, the
 // separator (NULL splits into characters), and optionally the string that represents NULL.
-func splitText(a []value.Datum) ([]value.Datum, *value.Error) {
+func splitText(x *fn.Context, a []value.Datum) ([]value.Datum, *value.Error) {
 	if a[0].S == "" {
 		return nil, nil
 	}
@@ -98,8 +100,8 @@ func splitText(a []value.Datum) ([]value.Datum, *value.Error) {
 	default:
 		parts = strings.Split(a[0].S, a[1].S)
 	}
-	if len(parts) > value.MaxArrayLen {
-		return nil, value.ErrArrayTooLong
+	if !x.FitsArray(len(parts)) {
+		return nil, x.ArrayTooLong()
 	}
 	elems := make([]value.Datum, len(parts))
 	for i, p := range parts {

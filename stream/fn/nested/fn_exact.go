@@ -17,6 +17,9 @@ const (
 func exactFunctions() []*fn.Form {
 	j := value.JSONB
 	parse := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		if err := x.CheckInput(a[0].S); err != nil {
+			return value.NullDatum, err
+		}
 		return value.ParseExact(a[0].S, x.Type)
 	}
 	forms := append(jsonPathFunctions(exactPaths),
@@ -40,8 +43,8 @@ func exactJSONB(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if err != nil {
 		return d, err
 	}
-	if d, err = value.ParseExact(d.S, value.Of(value.JSONB)); len(d.S) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if d, err = value.ParseExact(d.S, value.Of(value.JSONB)); !x.Fits(len(d.S)) {
+		return value.NullDatum, x.TooLong()
 	}
 	return d, err
 }

@@ -138,32 +138,32 @@ func jsonChanges() []*fn.Form {
 	fs := []*fn.Form{
 		fn.Define("concat_op", j, concatJSON, j, j).
 			Example(`'{"a": 1}'::jsonb || '{"b": 2}'::jsonb`, `{"a": 1, "b": 2}`),
-		fn.Define("sub", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return deleteKeys(a[0], a[1:])
+		fn.Define("sub", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return deleteKeys(x, a[0], a[1:])
 		}, j, t).
 			Example(`'{"a": 1, "b": 2}'::jsonb - 'a'`, `{"b": 2}`),
-		fn.Define("sub", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return deleteKeys(a[0], value.ArrayElems(a[1]))
+		fn.Define("sub", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return deleteKeys(x, a[0], value.ArrayElems(a[1]))
 		}, j, ta).Costs(pairsWork),
 		fn.Define("sub", j, deleteElement, j, i4),
 		fn.Define("jsonb_delete_path", j,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return editJSON(a[0], "delete", &pathEdit{change: pathDelete, path: value.ArrayElems(a[1])})
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return editJSON(x, a[0], "delete", &pathEdit{change: pathDelete, path: value.ArrayElems(a[1])})
 			}, j, ta).Infix("#-").
 			Describe("Deletes the field or array element at a path.", `'["a", {"b": 1}]'::jsonb #- '{1,b}'`,
 				`["a", {}]`),
 		fn.Define("jsonb_strip_nulls", j,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return jsonResult(stripNulls(value.ReadJSON(a[0].S)))
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return jsonResult(x, stripNulls(value.ReadJSON(a[0].S)))
 			}, j).
 			Describe("Deletes all object fields that have null values, recursively.",
 				`jsonb_strip_nulls('[{"f1": 1, "f2": null}, 2, null, 3]')`, `[{"f1": 1}, 2, null, 3]`),
 	}
 	for _, more := range [][]fn.Shape{nil, {value.Bool}} {
 		fs = append(fs,
-			fn.Define("jsonb_set", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			fn.Define("jsonb_set", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				create := len(a) < 4 || a[3].Bool()
-				return editJSON(a[0], "set", &pathEdit{
+				return editJSON(x, a[0], "set", &pathEdit{
 					change: pathSet, path: value.ArrayElems(a[1]), with: value.ReadJSON(a[2].S),
 					create: create,
 				})
@@ -173,9 +173,9 @@ func jsonChanges() []*fn.Form {
 						"is false.",
 					`jsonb_set('{"a": [1, 2]}', '{a,0}', '9')`, `{"a": [9, 2]}`).
 				Example(`jsonb_set('{"a": 1}', '{b}', '2')`, `{"a": 1, "b": 2}`),
-			fn.Define("jsonb_insert", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			fn.Define("jsonb_insert", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				after := len(a) == 4 && a[3].Bool()
-				return editJSON(a[0], "set", &pathEdit{
+				return editJSON(x, a[0], "set", &pathEdit{
 					change: pathInsert, path: value.ArrayElems(a[1]), with: value.ReadJSON(a[2].S),
 					after: after,
 				})
@@ -193,8 +193,8 @@ func jsonChanges() []*fn.Form {
 func jsonMeasures() []*fn.Form {
 	j, t, i4 := value.JSONB, value.Text, value.Int4
 	return []*fn.Form{
-		fn.Define("jsonb_pretty", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return fn.TextResult(string(appendPretty(nil, value.ReadJSON(a[0].S), 0)))
+		fn.Define("jsonb_pretty", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return x.TextResult(string(appendPretty(x, nil, value.ReadJSON(a[0].S), 0)))
 		}, j).
 			Describe("Converts a jsonb value to pretty-printed, indented text.",
 				`jsonb_pretty('{"a": 1}')`, "{\n    \"a\": 1\n}"),
@@ -227,10 +227,11 @@ func jsonTypeName(j value.JSON) string {
 }
 
 // concatJSON merges two objects. Any other operands are concatenated as arrays.
-func concatJSON(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	x, y := value.ReadJSON(a[0].S), value.ReadJSON(a[1].S)
-	if x.Kind == value.JSONObject && y.Kind == value.JSONObject {
-		return jsonResult(value.NewJSONObject(append(x.Keys, y.Keys...), append(x.Elems, y.Elems...)))
+func concatJSON(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	left, right := value.ReadJSON(a[0].S), value.ReadJSON(a[1].S)
+	if left.Kind == value.JSONObject && right.Kind == value.JSONObject {
+		keys := append(left.Keys, right.Keys...)
+		return jsonResult(x, value.NewJSONObject(keys, append(left.Elems, right.Elems...)))
 	}
 	list := func(j value.JSON) []value.JSON {
 		if j.Kind == value.JSONArray {
@@ -238,11 +239,11 @@ func concatJSON(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		}
 		return []value.JSON{j}
 	}
-	return jsonResult(value.JSON{Kind: value.JSONArray, Elems: append(list(x), list(y)...)})
+	return jsonResult(x, value.JSON{Kind: value.JSONArray, Elems: append(list(left), list(right)...)})
 }
 
 // deleteKeys removes the given keys from an object, or the matching strings from an array.
-func deleteKeys(d value.Datum, keys []value.Datum) (value.Datum, *value.Error) {
+func deleteKeys(x *fn.Context, d value.Datum, keys []value.Datum) (value.Datum, *value.Error) {
 	j := value.ReadJSON(d.S)
 	if j.Kind < value.JSONArray {
 		return value.NullDatum, badJSON("cannot delete from scalar")
@@ -250,7 +251,7 @@ func deleteKeys(d value.Datum, keys []value.Datum) (value.Datum, *value.Error) {
 	named := func(s string) bool {
 		return slices.ContainsFunc(keys, func(k value.Datum) bool { return !k.IsNull() && k.S == s })
 	}
-	return jsonResult(jsonWithout(j, func(i int) bool {
+	return jsonResult(x, jsonWithout(j, func(i int) bool {
 		if j.Kind == value.JSONObject {
 			return named(j.Keys[i])
 		}
@@ -258,7 +259,7 @@ func deleteKeys(d value.Datum, keys []value.Datum) (value.Datum, *value.Error) {
 	}))
 }
 
-func deleteElement(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func deleteElement(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	j := value.ReadJSON(a[0].S)
 	switch {
 	case j.Kind < value.JSONArray:
@@ -270,11 +271,11 @@ func deleteElement(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if at < 0 {
 		at += int64(len(j.Elems))
 	}
-	return jsonResult(jsonWithout(j, func(i int) bool { return int64(i) == at }))
+	return jsonResult(x, jsonWithout(j, func(i int) bool { return int64(i) == at }))
 }
 
 // editJSON applies an edit at a path. verb selects the error message.
-func editJSON(d value.Datum, verb string, p *pathEdit) (value.Datum, *value.Error) {
+func editJSON(x *fn.Context, d value.Datum, verb string, p *pathEdit) (value.Datum, *value.Error) {
 	j := value.ReadJSON(d.S)
 	if j.Kind < value.JSONArray {
 		if verb == "set" {
@@ -289,7 +290,7 @@ func editJSON(d value.Datum, verb string, p *pathEdit) (value.Datum, *value.Erro
 	if err != nil {
 		return value.NullDatum, err
 	}
-	return jsonResult(j)
+	return jsonResult(x, j)
 }
 
 func stripNulls(j value.JSON) value.JSON {
@@ -305,7 +306,7 @@ func stripNulls(j value.JSON) value.JSON {
 }
 
 // appendPretty appends j in multi-line form, indented by four spaces per level.
-func appendPretty(dst []byte, j value.JSON, level int) []byte {
+func appendPretty(x *fn.Context, dst []byte, j value.JSON, level int) []byte {
 	if j.Kind < value.JSONArray {
 		return j.AppendText(dst)
 	}
@@ -318,7 +319,7 @@ func appendPretty(dst []byte, j value.JSON, level int) []byte {
 		dst = append(append(dst, '\n'), strings.Repeat("    ", level)...)
 	}
 	for i, e := range j.Elems {
-		if len(dst) > 2*fn.MaxTextResult {
+		if !x.Fits(len(dst) / 2) {
 			break // the result will be rejected as too long
 		}
 		if i > 0 {
@@ -329,7 +330,7 @@ func appendPretty(dst []byte, j value.JSON, level int) []byte {
 			dst = value.JSON{Kind: value.JSONString, Str: j.Keys[i]}.AppendText(dst)
 			dst = append(dst, ": "...)
 		}
-		dst = appendPretty(dst, e, level+1)
+		dst = appendPretty(x, dst, e, level+1)
 	}
 	indent(level)
 	return append(dst, brackets[1])

@@ -19,14 +19,14 @@ func jsonBuilders() []*fn.Form {
 		fn.Define("jsonb_build_object", j, buildObject, t).Callable().AnyKind().
 			Describe("Builds a JSON object from alternating keys and values.",
 				"jsonb_build_object('foo', 1, 'bar', ARRAY[1, 2])", `{"bar": [1, 2], "foo": 1}`),
-		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return pairsObject(value.ArrayElems(a[0]))
+		fn.Define("jsonb_object", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return pairsObject(x, value.ArrayElems(a[0]))
 		}, fn.ArrayOf(t)).
 			Describe("Builds a JSON object from an array of alternating keys and values, or from separate "+
 				"arrays of keys and values. The values become strings.",
 				"jsonb_object('{a,1,b,def}')", `{"a": "1", "b": "def"}`).
 			Example("jsonb_object('{a,b}', '{1,2}')", `{"a": "1", "b": "2"}`),
-		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("jsonb_object", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			keys, vals := value.ArrayElems(a[0]), value.ArrayElems(a[1])
 			if len(keys) != len(vals) {
 				return value.NullDatum, &value.Error{
@@ -37,13 +37,13 @@ func jsonBuilders() []*fn.Form {
 			for i := range keys {
 				pairs = append(pairs, keys[i], vals[i])
 			}
-			return pairsObject(pairs)
+			return pairsObject(x, pairs)
 		}, fn.ArrayOf(t), fn.ArrayOf(t)),
 	}
 	for _, k := range fn.AllShapes() {
 		fs = append(fs,
-			fn.Define("to_jsonb", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return jsonResult(JSONOf(a[0]))
+			fn.Define("to_jsonb", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return jsonResult(x, JSONOf(a[0]))
 			}, k).
 				Describe("Converts a value to jsonb; arrays become JSON arrays, and records become objects.",
 					"to_jsonb(ARRAY[1, 2])", "[1, 2]").
@@ -52,15 +52,15 @@ func jsonBuilders() []*fn.Form {
 	return fs
 }
 
-func buildArray(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func buildArray(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	out := value.JSON{Kind: value.JSONArray}
 	for _, d := range a {
 		out.Elems = append(out.Elems, JSONOf(d))
 	}
-	return jsonResult(out)
+	return jsonResult(x, out)
 }
 
-func buildObject(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func buildObject(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if len(a)%2 != 0 {
 		return value.NullDatum, badJSON("argument list must have even number of elements")
 	}
@@ -83,11 +83,11 @@ func buildObject(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		}
 		keys, elems = append(keys, key), append(elems, JSONOf(a[i+1]))
 	}
-	return jsonResult(value.NewJSONObject(keys, elems))
+	return jsonResult(x, value.NewJSONObject(keys, elems))
 }
 
 // pairsObject builds an object from alternating keys and values, all of them texts.
-func pairsObject(pairs []value.Datum) (value.Datum, *value.Error) {
+func pairsObject(x *fn.Context, pairs []value.Datum) (value.Datum, *value.Error) {
 	if len(pairs)%2 != 0 {
 		return value.NullDatum, &value.Error{
 			SQLState: "2202E", Msg: "array must have even number of elements",
@@ -103,5 +103,5 @@ func pairsObject(pairs []value.Datum) (value.Datum, *value.Error) {
 		}
 		keys, elems = append(keys, pairs[i].S), append(elems, JSONOf(pairs[i+1]))
 	}
-	return jsonResult(value.NewJSONObject(keys, elems))
+	return jsonResult(x, value.NewJSONObject(keys, elems))
 }

@@ -27,7 +27,7 @@ func laxFunctions() []*fn.Form {
 	return fs
 }
 
-func setLax(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func setLax(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	create, treatment := true, "use_json_null"
 	if a[0].IsNull() || a[1].IsNull() || len(a) > 3 && a[3].IsNull() {
 		return value.NullDatum, nil
@@ -50,11 +50,11 @@ func setLax(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	case treatment == "use_json_null":
 		edit.with = value.ReadJSON("null")
 	case treatment == "delete_key":
-		return editJSON(a[0], "delete", &pathEdit{change: pathDelete, path: edit.path})
+		return editJSON(x, a[0], "delete", &pathEdit{change: pathDelete, path: edit.path})
 	case treatment == "return_target":
 		return a[0], nil
 	default:
 		return value.NullDatum, errTreatment
 	}
-	return editJSON(a[0], "set", edit)
+	return editJSON(x, a[0], "set", edit)
 }

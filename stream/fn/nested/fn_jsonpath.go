@@ -9,6 +9,7 @@ import (
 // pathCall holds the arguments of an SQL/JSON path function: the document, the path, its variables,
 // and whether errors are suppressed.
 type pathCall struct {
+	x      *fn.Context
 	path   *jsonpath.Path
 	root   value.JSON
 	vars   value.JSON
@@ -35,7 +36,7 @@ type pathScalar func(c pathCall) (value.Datum, *value.Error)
 // call unpacks the arguments of a path function. silent is the default if there is no argument for
 // it.
 func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, silent bool) pathCall {
-	c := pathCall{path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
+	c := pathCall{x: x, path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
 	c.scaled = d.scaled
 	if !silent { // the operators have no variables and treat references to them as null
 		c.vars = value.JSON{Kind: value.JSONObject}
@@ -159,7 +160,7 @@ func pathArray(c pathCall) (value.Datum, *value.Error) {
 	if err != nil {
 		return value.NullDatum, err
 	}
-	return pathResult(value.JSON{Kind: value.JSONArray, Elems: list})
+	return pathResult(c.x, value.JSON{Kind: value.JSONArray, Elems: list})
 }
 
 func pathFirst(c pathCall) (value.Datum, *value.Error) {
@@ -167,19 +168,19 @@ func pathFirst(c pathCall) (value.Datum, *value.Error) {
 	if err != nil || len(list) == 0 {
 		return value.NullDatum, err
 	}
-	return pathResult(list[0])
+	return pathResult(c.x, list[0])
 }
 
-// pathResult builds a jsonb value of at most MaxTextResult bytes.
-func pathResult(j value.JSON) (value.Datum, *value.Error) {
+// pathResult builds a jsonb value within the limit on its size.
+func pathResult(x *fn.Context, j value.JSON) (value.Datum, *value.Error) {
 	size := 0
 	for _, e := range j.Elems { // check first, since the elements may be many copies of a large value
-		if size += len(e.AppendText(nil)); size > fn.MaxTextResult {
+		if size += len(e.AppendText(nil)); !x.Fits(size) {
 			return value.NullDatum, value.ErrRequestedTooLong
 		}
 	}
 	d, err := value.NewJSON(j)
-	if err == nil && len(d.S) > fn.MaxTextResult {
+	if err == nil && !x.Fits(len(d.S)) {
 		return value.NullDatum, value.ErrRequestedTooLong
 	}
 	return d, err
@@ -206,7 +207,7 @@ func jsonPathSets(d pathDialect) []*fn.SetForm {
 					return fn.ErrSetRows
 				}
 				for _, item := range list {
-					d, err := pathResult(item)
+					d, err := pathResult(x, item)
 					if err != nil {
 						return err
 					}

@@ -163,8 +163,8 @@ func jsonRecordField(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error)
 	return value.NullDatum, err
 }
 
-func jsonTextStripNulls(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	return fn.TextResult(string(appendWithoutNulls(nil, value.TrimJSONSpace(a[0].S), 0)))
+func jsonTextStripNulls(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	return x.TextResult(string(appendWithoutNulls(nil, value.TrimJSONSpace(a[0].S), 0)))
 }
 
 // appendWithoutNulls implements json_strip_nulls. Like PostgreSQL, it also removes white space and
@@ -227,43 +227,44 @@ func toJSON(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if len(a) > 1 && a[1].Bool() {
 		separator = ",\n "
 	}
-	return jsonTextResult(value.AppendJSONWith(nil, x.In[0], a[0], separator))
+	return jsonTextResult(x, value.AppendJSONWith(nil, x.In[0], a[0], separator))
 }
 
 // jsonTextResult builds a json value, enforcing the limits on size and depth.
-func jsonTextResult(text []byte) (value.Datum, *value.Error) {
+func jsonTextResult(x *fn.Context, text []byte) (value.Datum, *value.Error) {
 	if err := value.CheckJSONDepth(text); err != nil {
 		return value.NullDatum, err
 	}
-	return fn.TextResult(string(text))
+	return x.TextResult(string(text))
 }
 
 func buildTextArray(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	out := []byte{'['}
-	for i := 0; i < len(a) && len(out) <= fn.MaxTextResult; i++ {
+	for i := 0; i < len(a) && x.Fits(len(out)); i++ {
 		if i > 0 {
 			out = append(out, ", "...)
 		}
 		out = value.AppendJSON(out, x.In[i], a[i])
 	}
-	return jsonTextResult(append(out, ']'))
+	return jsonTextResult(x, append(out, ']'))
 }
 
 func buildTextObject(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if len(a)%2 != 0 {
 		return value.NullDatum, badJSON("argument list must have even number of elements")
 	}
-	return textObject(a, func(i int) value.Type { return x.In[i] }, func(i int) *value.Error {
+	return textObject(x, a, func(i int) value.Type { return x.In[i] }, func(i int) *value.Error {
 		return badJSON("argument " + strconv.Itoa(i+1) + " cannot be null")
 	})
 }
 
 // textObject builds a json object from alternating keys and values.
 func textObject(
-	pairs []value.Datum, typeOf func(i int) value.Type, nullKey func(i int) *value.Error,
+	x *fn.Context, pairs []value.Datum, typeOf func(i int) value.Type,
+	nullKey func(i int) *value.Error,
 ) (_ value.Datum, err *value.Error) {
 	out := []byte{'{'}
-	for i := 0; i < len(pairs) && len(out) <= fn.MaxTextResult; i += 2 {
+	for i := 0; i < len(pairs) && x.Fits(len(out)); i += 2 {
 		if pairs[i].IsNull() {
 			return value.NullDatum, nullKey(i)
 		}
@@ -275,12 +276,12 @@ func textObject(
 		}
 		out = value.AppendJSON(append(out, " : "...), typeOf(i+1), pairs[i+1])
 	}
-	return jsonTextResult(append(out, '}'))
+	return jsonTextResult(x, append(out, '}'))
 }
 
 // textObjectOfArrays implements json_object, for one array of alternating keys and values or for
 // separate arrays of each.
-func textObjectOfArrays(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func textObjectOfArrays(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	pairs := value.ArrayElems(a[0])
 	if len(a) == 2 {
 		keys, values := pairs, value.ArrayElems(a[1])
@@ -297,7 +298,7 @@ func textObjectOfArrays(_ *fn.Context, a []value.Datum) (value.Datum, *value.Err
 	if len(pairs)%2 != 0 {
 		return value.NullDatum, value.Errorf("2202E", "array must have even number of elements")
 	}
-	return textObject(pairs, func(int) value.Type { return value.Of(value.Text) },
+	return textObject(x, pairs, func(int) value.Type { return value.Of(value.Text) },
 		func(int) *value.Error { return value.Errorf("22004", "null value not allowed for object key") })
 }
 

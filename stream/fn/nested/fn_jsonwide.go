@@ -17,18 +17,21 @@ func wideFunctions() []*fn.Form {
 			return value.ParseWide(a[0].S, value.Of(value.JSONB))
 		}, value.Text),
 		fn.Define("wide_jsonb", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return jsonResult(jsonOfRecord(x.In[0], a[0], true))
+			return jsonResult(x, jsonOfRecord(x.In[0], a[0], true))
 		}, value.Record).Typed(),
 	}
 	for _, k := range floatShapes() {
 		fs = append(fs,
-			fn.Define("wide_jsonb", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return jsonResult(jsonOf(a[0], true))
+			fn.Define("wide_jsonb", j, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return jsonResult(x, jsonOf(a[0], true))
 			}, k))
 	}
 	for _, k := range fn.ScalarKinds() {
 		fs = append(fs, fn.Define(readArrayOf(k), fn.ArrayOf(k),
 			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				if err := x.CheckInput(a[0].S); err != nil {
+					return value.NullDatum, err
+				}
 				return value.ParseWide(a[0].S, x.Type)
 			}, value.Text))
 	}

@@ -11,10 +11,10 @@ import (
 )
 
 // jsonResult makes a jsonb of bounded size and depth.
-func jsonResult(j value.JSON) (value.Datum, *value.Error) {
+func jsonResult(x *fn.Context, j value.JSON) (value.Datum, *value.Error) {
 	d, err := value.NewJSON(j)
-	if err == nil && len(d.S) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if err == nil && !x.Fits(len(d.S)) {
+		return value.NullDatum, x.TooLong()
 	}
 	return d, err
 }

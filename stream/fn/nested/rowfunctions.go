@@ -18,7 +18,7 @@ func rowFunctions() []*fn.Form {
 			}, value.Record).Callable().Safe()
 	}
 	toJSON := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return jsonResult(JSONOfRecord(x.In[0], a[0]))
+		return jsonResult(x, JSONOfRecord(x.In[0], a[0]))
 	}
 	return []*fn.Form{
 		test("row_is_null", false).As("%s IS NULL").In(fn.TopicComparisons).

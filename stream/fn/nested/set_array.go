@@ -8,11 +8,11 @@ import (
 // arraySetFunctions returns unnest, generate_subscripts and string_to_table.
 func arraySetFunctions() []*fn.SetForm {
 	t := value.Text
-	split := func(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
+	split := func(x *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 		if a[0].IsNull() {
 			return nil
 		}
-		elems, err := splitText(a)
+		elems, err := splitText(x, a)
 		if err != nil {
 			return err
 		}

@@ -110,7 +110,7 @@ func formatInt(n *numberFormat, d value.Datum) (value.Datum, *value.Error) {
 	case n.scientific && d.Kind == value.Int4:
 		return scientificFloat(n, float64(v))
 	case n.scientific:
-		return fn.TextResult(scientific(value.DecimalFromInt64(v), n.post))
+		return value.NewText(scientific(value.DecimalFromInt64(v), n.post)), nil
 	}
 	if n.shifted {
 		for range n.multi {
@@ -137,7 +137,7 @@ func formatDecimal(n *numberFormat, d value.Decimal) (value.Datum, *value.Error)
 		}
 		return writeNumber(n, romanNumber(v), 0, false)
 	case n.scientific:
-		return fn.TextResult(scientific(d, n.post))
+		return value.NewText(scientific(d, n.post)), nil
 	}
 	if n.shifted {
 		for range n.multi {
@@ -219,13 +219,13 @@ func exponent(exp int) string {
 
 func scientificFloat(n *numberFormat, f float64) (value.Datum, *value.Error) {
 	if math.IsInf(f, 0) || f != f {
-		return fn.TextResult(" " + strings.Repeat("#", n.pre) + "." + strings.Repeat("#", n.post+4))
+		return value.NewText(" " + strings.Repeat("#", n.pre) + "." + strings.Repeat("#", n.post+4)), nil
 	}
 	s := strconv.FormatFloat(f, 'e', n.post, 64)
 	if s[0] != '-' {
 		s = " " + s
 	}
-	return fn.TextResult(s)
+	return value.NewText(s), nil
 }
 
 func formatFloat(n *numberFormat, d value.Datum) (value.Datum, *value.Error) {

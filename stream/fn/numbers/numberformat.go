@@ -234,7 +234,7 @@ func writeNumber(
 		w.part(p)
 	}
 	s, _, _ := strings.Cut(string(w.out), "\x00")
-	return fn.TextResult(s)
+	return value.NewText(s), nil
 }
 
 // relevant finds the last digit behind the point that FM leaves.

@@ -54,11 +54,11 @@ func byteaMore() []*fn.Form {
 		fn.Define("position", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt4(int32(strings.Index(a[0].S, a[1].S) + 1)), nil
 		}, b, b).Safe(),
-		fn.Define("overlay", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return overlayBytes(a[0].S, a[1].S, a[2].I, int64(len(a[1].S)))
+		fn.Define("overlay", b, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return overlayBytes(x, a[0].S, a[1].S, a[2].I, int64(len(a[1].S)))
 		}, b, b, i4),
-		fn.Define("overlay", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return overlayBytes(a[0].S, a[1].S, a[2].I, a[3].I)
+		fn.Define("overlay", b, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return overlayBytes(x, a[0].S, a[1].S, a[2].I, a[3].I)
 		}, b, b, i4, i4),
 	}
 	for _, f := range []struct {
@@ -98,7 +98,7 @@ func setBit(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewBytea(out), nil
 }
 
-func overlayBytes(s, with string, start, length int64) (value.Datum, *value.Error) {
+func overlayBytes(x *fn.Context, s, with string, start, length int64) (value.Datum, *value.Error) {
 	if start <= 0 {
 		return value.NullDatum, &value.Error{
 			SQLState: value.StateSubstring, Msg: "negative substring length not allowed",
@@ -110,8 +110,8 @@ func overlayBytes(s, with string, start, length int64) (value.Datum, *value.Erro
 	}
 	n := int64(len(s))
 	out := s[:min(start-1, n)] + with + s[min(max(rest-1, 0), n):]
-	if len(out) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if !x.Fits(len(out)) {
+		return value.NullDatum, x.TooLong()
 	}
 	return value.NewBytea([]byte(out)), nil
 }

@@ -39,7 +39,7 @@ func collateFunctions() []*fn.Form {
 					"collation %q is not available in this program", a[1].S)
 			}
 			if result == value.Text {
-				return fn.TextResult(apply(c, a[0].S))
+				return x.TextResult(apply(c, a[0].S))
 			}
 			return value.Datum{Kind: result, S: apply(c, a[0].S)}, nil
 		}, value.Text, value.Text).Costs(fn.Work{Call: 1, Bytes: 32})

@@ -18,13 +18,13 @@ func RegisterEncodings(c Converter) { converter = c }
 // convertFunctions returns the variants of convert_from and convert_to for any encoding.
 func convertFunctions() []*fn.Form {
 	define := func(name string, from, to fn.Shape) *fn.Form {
-		return fn.Define(name, to, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return fn.Define(name, to, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if converter == nil {
 				return value.NullDatum, errNoConversion(a[1].S)
 			}
 			out, err := converter(a[0].S, a[1].S, to == value.Text)
-			if err == nil && len(out) > fn.MaxTextResult {
-				err = fn.ErrTextResult
+			if err == nil && !x.Fits(len(out)) {
+				err = x.TooLong()
 			}
 			if err != nil {
 				return value.NullDatum, err

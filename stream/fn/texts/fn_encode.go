@@ -11,14 +11,14 @@ import (
 func encodings() []*fn.Form {
 	b, t := value.Bytea, value.Text
 	return []*fn.Form{
-		fn.Define("encode", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("encode", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			switch fn.MapASCII(a[1].S, 'A', 'Z') {
 			case "hex":
-				return fn.TextResult(hexText([]byte(a[0].S)))
+				return x.TextResult(hexText([]byte(a[0].S)))
 			case "base64":
-				return fn.TextResult(encodeBase64(a[0].S))
+				return x.TextResult(encodeBase64(a[0].S))
 			case "escape":
-				return fn.TextResult(encodeEscape(a[0].S))
+				return x.TextResult(encodeEscape(a[0].S))
 			}
 			return value.NullDatum, errEncoding(a[1].S)
 		}, b, t).

@@ -22,12 +22,12 @@ func textFormats() []*fn.Form {
 	}
 }
 
-func formatText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func formatText(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if a[0].IsNull() {
 		return value.NullDatum, nil
 	}
-	f := formatter{in: a[0].S, args: a, next: 1}
-	for f.pos < len(f.in) && f.err == nil && len(f.out) <= fn.MaxTextResult {
+	f := formatter{x: x, in: a[0].S, args: a, next: 1}
+	for f.pos < len(f.in) && f.err == nil && x.Fits(len(f.out)) {
 		c := f.in[f.pos]
 		f.pos++
 		if c != '%' {
@@ -39,11 +39,12 @@ func formatText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if f.err != nil {
 		return value.NullDatum, f.err
 	}
-	return fn.TextResult(string(f.out))
+	return x.TextResult(string(f.out))
 }
 
 // formatter writes a text as it reads its format; the first fault sticks.
 type formatter struct {
+	x    *fn.Context
 	in   string
 	pos  int
 	args []value.Datum
@@ -201,8 +202,8 @@ func (f *formatter) pad(s string, width int64, left bool) {
 	if width > 1<<31-1 {
 		f.fail(value.StateOutOfRange, "number is out of range")
 	}
-	if width > fn.MaxTextResult && f.err == nil {
-		f.err = fn.ErrTextResult
+	if f.err == nil && !f.x.Fits(int(width)) {
+		f.err = f.x.TooLong()
 	}
 	if f.err != nil {
 		return
@@ -223,16 +224,16 @@ func quoteFunctions() []*fn.Form {
 			"quote_ident('Foo bar')", `"Foo bar"`)}
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
-			fn.Define("quote_literal", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return fn.TextResult(quoteLiteral(TextOf(a[0])))
+			fn.Define("quote_literal", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return x.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).
 				Describe("Quotes a value as an SQL string literal.", "quote_literal('O''Reilly')",
 					"'O''Reilly'"),
-			fn.Define("quote_nullable", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			fn.Define("quote_nullable", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				if a[0].IsNull() {
 					return value.NewText("NULL"), nil
 				}
-				return fn.TextResult(quoteLiteral(TextOf(a[0])))
+				return x.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).Callable().
 				Describe("Quotes a value as an SQL string literal, or returns the word NULL.",
 					"quote_nullable(NULL)", "NULL"))

@@ -12,7 +12,7 @@ func regexOperators(by compiler) []*fn.Form {
 	match := func(name, symbol, flags string, want bool) *fn.Form {
 		o := regexOptions{by: by, pattern: 1, flags: -1, fixed: flags, name: name}
 		return regexFunction(o, value.Bool,
-			func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+			func(_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
 				ok, err := m.Match(a[0].S)
 				return value.NewBool(ok == want), err
 			}, t, t).Infix(symbol)
@@ -54,23 +54,29 @@ func regexFunctions(by compiler) []*fn.Form {
 	flagged := func(name string) regexOptions {
 		return regexOptions{by: by, pattern: 1, flags: 2, name: name}
 	}
-	match := func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+	match := func(
+		x *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	) (value.Datum, *value.Error) {
 		loc, err := m.Find(a[0].S, 0)
 		if err != nil || loc == nil {
 			return value.NullDatum, err
 		}
-		return fn.ArrayResult(t, groupTexts(a[0].S, loc))
+		return x.ArrayResult(t, groupTexts(a[0].S, loc))
 	}
-	like := func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+	like := func(
+		_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	) (value.Datum, *value.Error) {
 		ok, err := m.Match(a[0].S)
 		return value.NewBool(ok), err
 	}
-	split := func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
-		parts, err := splitRegex(m, a[0].S)
+	split := func(
+		x *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	) (value.Datum, *value.Error) {
+		parts, err := splitRegex(x, m, a[0].S)
 		if err != nil {
 			return value.NullDatum, err
 		}
-		return fn.ArrayResult(t, parts)
+		return x.ArrayResult(t, parts)
 	}
 	return []*fn.Form{
 		regexFunction(plain("regexp_match"), fn.ArrayOf(t), match, t, t).
@@ -95,7 +101,9 @@ func regexFunctions(by compiler) []*fn.Form {
 
 // substringMatch implements substring(s FROM pattern). It returns the first capture group, or the
 // entire match if the pattern has no groups.
-func substringMatch(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+func substringMatch(
+	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+) (value.Datum, *value.Error) {
 	loc, err := m.Find(a[0].S, 0)
 	if err != nil || loc == nil {
 		return value.NullDatum, err
@@ -118,7 +126,7 @@ func substringSimilar(by compiler) *fn.Form {
 		if err != nil {
 			return value.NullDatum, err
 		}
-		return substringMatch(x.Matcher(p.re), false, a)
+		return substringMatch(x, x.Matcher(p.re), false, a)
 	}
 	return fn.Define("substring", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		text, err := regex.FromSimilar(a[1].S, a[2].S)
@@ -130,16 +138,16 @@ func substringSimilar(by compiler) *fn.Form {
 		Example(`substring('Thomas' SIMILAR '%#"o_a#"_' ESCAPE '#')`, "oma")
 }
 
-func splitRegex(m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
+func splitRegex(x *fn.Context, m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
 	var parts []value.Datum
 	last := 0
 	err := eachMatch(m, s, 0, true, func(loc []int) bool {
 		parts = append(parts, value.NewText(s[last:loc[0]]))
 		last = loc[1]
-		return len(parts) < value.MaxArrayLen
+		return x.FitsArray(len(parts) + 1)
 	})
-	if err == nil && len(parts) == value.MaxArrayLen {
-		err = value.ErrArrayTooLong
+	if err == nil && !x.FitsArray(len(parts)+1) {
+		err = x.ArrayTooLong()
 	}
 	return append(parts, value.NewText(s[last:])), err
 }
@@ -157,7 +165,7 @@ func regexSets(by compiler) []*fn.SetForm {
 		if err != nil {
 			return err
 		}
-		parts, err := splitRegex(x.Matcher(p.re), a[0].S)
+		parts, err := splitRegex(x, x.Matcher(p.re), a[0].S)
 		if err != nil {
 			return err
 		}

@@ -105,7 +105,9 @@ func intAt(a []value.Datum, i int, missing int64) int64 {
 	return missing
 }
 
-func regexCount(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+func regexCount(
+	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+) (value.Datum, *value.Error) {
 	n := int32(0)
 	err := eachMatch(m, a[0].S, startOffset(a[0].S, intAt(a, 2, 1)), false, func([]int) bool {
 		n++
@@ -134,7 +136,9 @@ func nthMatch(
 	return loc[2*group : 2*group+2], nil
 }
 
-func regexInstr(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+func regexInstr(
+	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+) (value.Datum, *value.Error) {
 	end := intAt(a, 4, 0)
 	loc, err := nthMatch(m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 6, 0))
 	if err != nil {
@@ -146,7 +150,9 @@ func regexInstr(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.
 	return value.NewInt4(int32(utf8.RuneCountInString(a[0].S[:loc[end]]) + 1)), nil
 }
 
-func regexSubstr(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
+func regexSubstr(
+	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+) (value.Datum, *value.Error) {
 	loc, err := nthMatch(m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 5, 0))
 	if err != nil || loc == nil {
 		return value.NullDatum, err
@@ -156,7 +162,9 @@ func regexSubstr(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value
 
 // regexReplace replaces match number N, all of them for 0: N is the fifth argument, else 0 under
 // the flag g and 1 without. Source: replace_text_regexp of PostgreSQL's varlena.c.
-func regexReplace(m *regex.Matcher, global bool, a []value.Datum) (value.Datum, *value.Error) {
+func regexReplace(
+	x *fn.Context, m *regex.Matcher, global bool, a []value.Datum,
+) (value.Datum, *value.Error) {
 	s, with := a[0].S, a[2].S
 	n := int64(1)
 	if global {
@@ -171,19 +179,19 @@ func regexReplace(m *regex.Matcher, global bool, a []value.Datum) (value.Datum, 
 			return true
 		}
 		out = append(out, s[copied:loc[0]]...)
-		out = appendReplacement(out, s, with, loc)
+		out = appendReplacement(x, out, s, with, loc)
 		copied = loc[1]
-		return n == 0 && len(out) <= fn.MaxTextResult
+		return n == 0 && x.Fits(len(out))
 	})
 	if err != nil {
 		return value.NullDatum, err
 	}
-	return fn.TextResult(string(append(out, s[copied:]...)))
+	return x.TextResult(string(append(out, s[copied:]...)))
 }
 
 // appendReplacement writes the replacement: \1 to \9 are groups, \& the match, \\ a backslash.
-func appendReplacement(out []byte, s, with string, loc []int) []byte {
-	for i := 0; i < len(with); i++ {
+func appendReplacement(x *fn.Context, out []byte, s, with string, loc []int) []byte {
+	for i := 0; i < len(with) && x.Fits(len(out)); i++ {
 		c := with[i]
 		if c != '\\' || i+1 == len(with) {
 			out = append(out, c)

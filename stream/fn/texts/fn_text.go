@@ -11,8 +11,8 @@ import (
 // textMap defines a function from text to text.
 func textMap(name string, op func(string) string) *fn.Form {
 	return fn.Define(name, value.Text,
-		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return fn.TextResult(op(a[0].S))
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return x.TextResult(op(a[0].S))
 		}, value.Text)
 }
 
@@ -84,10 +84,10 @@ func measure(name string, k value.Kind, count func([]byte) int) *fn.Form {
 // has the same length as the input.
 func caseMap(name string, lo, hi byte) *fn.Form {
 	return textMap(name, func(s string) string { return fn.MapASCII(s, lo, hi) }).Building(
-		func(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
+		func(x *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
 			s := args[0].Text(i)
-			if len(s) > fn.MaxTextResult {
-				return nil, fn.ErrTextResult
+			if !x.Fits(len(s)) {
+				return nil, x.TooLong()
 			}
 			return fn.AppendASCII(dst, s, lo, hi), nil
 		})
@@ -162,9 +162,9 @@ func byteaFunctions() []*fn.Form {
 			end, err := substringEnd(a[1].I, a[2].I)
 			return cut(a[0].S, a[1].I, end), err
 		}, b, i4, i4),
-		fn.Define("concat_op", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			if len(a[0].S)+len(a[1].S) > fn.MaxTextResult {
-				return value.NullDatum, fn.ErrTextResult
+		fn.Define("concat_op", b, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if !x.Fits(len(a[0].S) + len(a[1].S)) {
+				return value.NullDatum, x.TooLong()
 			}
 			return value.NewBytea([]byte(a[0].S + a[1].S)), nil
 		}, b, b),

@@ -13,36 +13,39 @@ import (
 func textBuilders() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	fs := []*fn.Form{
-		fn.Define("concat_op", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return fn.TextResult(a[0].S + a[1].S)
+		fn.Define("concat_op", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if !x.Fits(len(a[0].S) + len(a[1].S)) {
+				return value.NullDatum, x.TooLong()
+			}
+			return value.NewText(a[0].S + a[1].S), nil
 		}, t, t).Infix("||").OnlyOperator().
 			Describe("Concatenates strings, bytea, arrays or jsonb. If one operand is a string, the other "+
 				"is converted to text unless it is an array.",
 				"'Post' || 'greSQL'", "PostgreSQL").
 			Example("'Value: ' || 42", "Value: 42"),
-		fn.Define("replace", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return replace(a[0].S, a[1].S, a[2].S)
+		fn.Define("replace", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return replace(x, a[0].S, a[1].S, a[2].S)
 		}, t, t, t).
 			Describe("Replaces all occurrences of a substring.",
 				"replace('abcdefabcdef', 'cd', 'XX')", "abXXefabXXef"),
-		fn.Define("repeat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("repeat", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			n := max(a[1].I, 0)
-			if n*int64(len(a[0].S)) > fn.MaxTextResult {
-				return value.NullDatum, fn.ErrTextResult
+			if !x.Fits(int(n) * len(a[0].S)) {
+				return value.NullDatum, x.TooLong()
 			}
-			return value.NewText(strings.Repeat(a[0].S, int(min(n, fn.MaxTextResult)))), nil
+			return value.NewText(strings.Repeat(a[0].S, int(n))), nil
 		}, t, i4).
 			Describe("Repeats a string the given number of times.", "repeat('Pg', 4)", "PgPgPgPg"),
-		fn.Define("concat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return joined("", a)
+		fn.Define("concat", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return joined(x, "", a)
 		}, t).Callable().AnyKind().
 			Describe("Concatenates the text representations of all arguments, ignoring NULLs.",
 				"concat('abcde', 2, NULL, 22)", "abcde222"),
-		fn.Define("concat_ws", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		fn.Define("concat_ws", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
 				return value.NullDatum, nil
 			}
-			return joined(a[0].S, a[1:])
+			return joined(x, a[0].S, a[1:])
 		}, t, t).Callable().AnyKind().
 			Describe("Concatenates all but the first argument, which is the separator. NULLs are "+
 				"ignored.",
@@ -50,11 +53,11 @@ func textBuilders() []*fn.Form {
 	}
 	padding := func(name string, left bool) *fn.Form {
 		fs = append(fs,
-			fn.Define(name, t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return pad(a[0].S, a[1].I, " ", left)
+			fn.Define(name, t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return pad(x, a[0].S, a[1].I, " ", left)
 			}, t, i4),
-			fn.Define(name, t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return pad(a[0].S, a[1].I, a[2].S, left)
+			fn.Define(name, t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return pad(x, a[0].S, a[1].I, a[2].S, left)
 			}, t, i4, t))
 		return fs[len(fs)-1]
 	}
@@ -98,7 +101,7 @@ func trims() []*fn.Form {
 }
 
 // joined concatenates the output forms of the non-NULL values, separated by sep.
-func joined(sep string, a []value.Datum) (value.Datum, *value.Error) {
+func joined(x *fn.Context, sep string, a []value.Datum) (value.Datum, *value.Error) {
 	var b []byte
 	first := true
 	for _, d := range a {
@@ -109,38 +112,38 @@ func joined(sep string, a []value.Datum) (value.Datum, *value.Error) {
 			b = append(b, sep...)
 		}
 		first = false
-		if b = value.AppendText(b, d); len(b) > fn.MaxTextResult {
-			return value.NullDatum, fn.ErrTextResult
+		if b = value.AppendText(b, d); !x.Fits(len(b)) {
+			return value.NullDatum, x.TooLong()
 		}
 	}
 	return value.NewText(string(b)), nil
 }
 
-func replace(s, from, to string) (value.Datum, *value.Error) {
+func replace(x *fn.Context, s, from, to string) (value.Datum, *value.Error) {
 	if from == "" {
 		return value.NewText(s), nil
 	}
-	if len(s)+strings.Count(s, from)*(len(to)-len(from)) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if !x.Fits(len(s) + strings.Count(s, from)*(len(to)-len(from))) {
+		return value.NullDatum, x.TooLong()
 	}
 	return value.NewText(strings.ReplaceAll(s, from, to)), nil
 }
 
 // pad extends s to n characters with fill, or truncates it to n characters.
-func pad(s string, n int64, fill string, left bool) (value.Datum, *value.Error) {
+func pad(x *fn.Context, s string, n int64, fill string, left bool) (value.Datum, *value.Error) {
 	n = max(n, 0)
 	have := int64(utf8.RuneCountInString(s))
 	if n <= have || fill == "" {
 		return value.NewText(s[:runeOffset(s, n)]), nil
 	}
-	if n > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if !x.Fits(int(n)) {
+		return value.NullDatum, x.TooLong()
 	}
 	need := n - have
 	repeats := need / int64(utf8.RuneCountInString(fill))
 	rest := fill[:runeOffset(fill, need%int64(utf8.RuneCountInString(fill)))]
-	if int64(len(s))+repeats*int64(len(fill))+int64(len(rest)) > fn.MaxTextResult {
-		return value.NullDatum, fn.ErrTextResult
+	if !x.Fits(len(s) + int(repeats)*len(fill) + len(rest)) {
+		return value.NullDatum, x.TooLong()
 	}
 	padding := strings.Repeat(fill, int(repeats)) + rest
 	if left {

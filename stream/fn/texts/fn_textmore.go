@@ -13,17 +13,17 @@ import (
 func textMore() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	fs := []*fn.Form{
-		fn.Define("overlay", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return overlay(a[0].S, a[1].S, a[2].I, int64(utf8.RuneCountInString(a[1].S)))
+		fn.Define("overlay", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return overlay(x, a[0].S, a[1].S, a[2].I, int64(utf8.RuneCountInString(a[1].S)))
 		}, t, t, i4).
 			Describe("Replaces the substring at a position. By default it has the replacement's "+
 				"length.",
 				"overlay('Txxxxas' PLACING 'hom' FROM 2 FOR 4)", "Thomas"),
-		fn.Define("overlay", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return overlay(a[0].S, a[1].S, a[2].I, a[3].I)
+		fn.Define("overlay", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return overlay(x, a[0].S, a[1].S, a[2].I, a[3].I)
 		}, t, t, i4, i4),
-		fn.Define("translate", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return fn.TextResult(translate(a[0].S, a[1].S, a[2].S))
+		fn.Define("translate", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return x.TextResult(translate(a[0].S, a[1].S, a[2].S))
 		}, t, t, t).Costs(pairsWork).
 			Describe(
 				"Replaces each character in one set with the corresponding one in another, or deletes it "+
@@ -61,7 +61,7 @@ func textMore() []*fn.Form {
 }
 
 // overlay replaces length characters from start (1 is the first) by with.
-func overlay(s, with string, start, length int64) (value.Datum, *value.Error) {
+func overlay(x *fn.Context, s, with string, start, length int64) (value.Datum, *value.Error) {
 	if start <= 0 {
 		return value.NullDatum, &value.Error{
 			SQLState: value.StateSubstring, Msg: "negative substring length not allowed",
@@ -71,7 +71,7 @@ func overlay(s, with string, start, length int64) (value.Datum, *value.Error) {
 	if _, ok := fn.Int32Of(rest); !ok {
 		return value.NullDatum, value.ErrInt4Range
 	}
-	return fn.TextResult(substring(s, 1, start) + with + substring(s, rest, maxEnd))
+	return x.TextResult(substring(s, 1, start) + with + substring(s, rest, maxEnd))
 }
 
 // translate replaces each character of from by the one at its place in to, or removes it.

@@ -46,15 +46,15 @@ func isASCII[S fn.BytesOrString](s S) bool {
 func unicodeCase(name string, lo, hi byte, mapping func(rune) rune) *fn.Form {
 	return textMap(name, func(s string) string {
 		return string(ctype.AppendMapped(nil, s, mapping))
-	}).Building(func(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
+	}).Building(func(x *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
 		s, from := args[0].Text(i), len(dst)
 		if isASCII(s) {
 			dst = fn.AppendASCII(dst, s, lo, hi)
 		} else {
 			dst = ctype.AppendMapped(dst, string(s), mapping)
 		}
-		if len(dst)-from > fn.MaxTextResult {
-			return nil, fn.ErrTextResult
+		if !x.Fits(len(dst) - from) {
+			return nil, x.TooLong()
 		}
 		return dst, nil
 	})

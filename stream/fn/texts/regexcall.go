@@ -47,7 +47,9 @@ func (o *regexOptions) compile(text, flags string) (pattern, *value.Error) {
 }
 
 // regexScalar computes a function of a pattern. m is for the pattern.
-type regexScalar func(m *regex.Matcher, global bool, a []value.Datum) (value.Datum, *value.Error)
+type regexScalar func(
+	x *fn.Context, m *regex.Matcher, global bool, a []value.Datum,
+) (value.Datum, *value.Error)
 
 // regexFunction defines a function of a pattern; a constant pattern is compiled once a program.
 func regexFunction(o regexOptions, ret fn.Shape, call regexScalar, args ...fn.Shape) *fn.Form {
@@ -69,7 +71,7 @@ func regexFunction(o regexOptions, ret fn.Shape, call regexScalar, args ...fn.Sh
 		if err != nil {
 			return value.NullDatum, err
 		}
-		return call(x.Matcher(p.re), p.global, a)
+		return call(x, x.Matcher(p.re), p.global, a)
 	}, args...)
 	return f.Costs(patternWork).Prepared(func(consts []*value.Datum) fn.Scalar {
 		if consts[o.pattern] == nil || o.flags >= 0 && consts[o.flags] == nil {
@@ -83,7 +85,7 @@ func regexFunction(o regexOptions, ret fn.Shape, call regexScalar, args ...fn.Sh
 			if err != nil {
 				return value.NullDatum, err
 			}
-			return call(x.Matcher(p.re), p.global, a)
+			return call(x, x.Matcher(p.re), p.global, a)
 		}
 	})
 }

@@ -220,8 +220,8 @@ func appendTime[T string | []byte](x *fn.Context, dst []byte, format T, f *field
 		}
 		dst = fn.AppendOrdinal(dst, dst[start:], p.suffix)
 	}
-	if len(dst)-from > fn.MaxTextResult {
-		return nil, fn.ErrTextResult
+	if !x.Fits(len(dst) - from) {
+		return nil, x.TooLong()
 	}
 	return dst, nil
 }

@@ -21,7 +21,9 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 	if err := b.tableOptions(s, r); err != nil {
 		return nil, err
 	}
-	r.AppendOnly = true
+	if r.AppendOnly = true; b.Options.LargeValues {
+		r.Options = r.Options.With(catalog.OptionLargeRows, "on")
+	}
 	sh, err := b.shape(s, r)
 	if err != nil {
 		return nil, err

@@ -8,10 +8,10 @@ import (
 
 // Limits of a text, judged before the grammar sees it: a stack overflow cannot be recovered.
 const (
-	MaxTextBytes = 1 << 20 // bytes of one text, all its statements together; else 54000
-	MaxTokens    = 1 << 19 // tokens of one text; else 54000
-	MaxNesting   = 128     // nesting of one statement as checkNesting counts it; else 54001
-	MaxNameBytes = 63      // bytes of a name; else 42622 (the grammar would cut it silently)
+	MaxTextBytes = 32 << 20 // bytes of one text, all its statements together; else 54000
+	MaxTokens    = 1 << 19  // tokens of one text; else 54000
+	MaxNesting   = 128      // nesting of one statement as checkNesting counts it; else 54001
+	MaxNameBytes = 63       // bytes of a name; else 42622 (the grammar would cut it silently)
 )
 
 // size is how long a text may be.
@@ -19,7 +19,8 @@ type size struct{ bytes, tokens int }
 
 var (
 	anySize    = size{MaxTextBytes, MaxTokens}
-	formerSize = size{64 << 10, 16384} // of version 1 of the rules
+	frozenSize = size{1 << 20, MaxTokens} // of version 2
+	formerSize = size{64 << 10, 16384}    // of version 1 of the rules
 )
 
 // level is one open parenthesis, bracket or CASE, or the statement itself.

@@ -58,7 +58,7 @@ func parseWith(
 
 // parseFrozen parses a text as validators of protocol version 1 or 2 do.
 func parseFrozen(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
-	limit := anySize
+	limit := frozenSize
 	if d == Former {
 		limit = formerSize
 	}

@@ -82,9 +82,16 @@ func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error)
 	if b.readsLocally(t) {
 		return b.localLiteral(text, t, at)
 	}
+	if b.Options.LargeValues && t.Kind == value.Text { // it is only validated
+		b.Pay(ExprTicks + len(text)/textBytesPerTick)
+		return ParseDatum(text, t)
+	}
 	b.Pay(ExprTicks + len(text))
 	if b.Options.Former {
 		return ParseDatum(text, t)
+	}
+	if err := b.checkArrayLiteral(text, t); err != nil {
+		return value.Datum{}, err
 	}
 	parse := value.ParseWide
 	if b.Options.ExactValues {
@@ -96,6 +103,14 @@ func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error)
 		return value.Datum{}, err
 	}
 	return d, nil
+}
+
+// textBytesPerTick is the number of bytes of a text literal that cost one tick.
+const textBytesPerTick = 16
+
+// checkArrayLiteral refuses an array with more elements than the protocol version can store.
+func (b *Binder) checkArrayLiteral(text string, t value.Type) *value.Error {
+	return value.CheckArrayInput(text, t, fn.LimitsFor(b.Options.LargeValues).MaxArray())
 }
 
 // ParseDatum parses a literal with the input function of t.

@@ -53,6 +53,9 @@ func (b *Binder) RecordSyntax(n ast.Node, s Scalar) {
 // localLiteral parses a literal of a type whose input format depends on the settings.
 func (b *Binder) localLiteral(text string, t value.Type, at int) (value.Datum, error) {
 	b.Pay(ExprTicks + len(text))
+	if err := b.checkArrayLiteral(text, t); err != nil {
+		return value.Datum{}, err
+	}
 	d, err := b.Options.Settings.Parse(text, t)
 	if err != nil {
 		return d, err

@@ -24,6 +24,7 @@ type Features struct {
 	Forecasts        bool
 	Lineage          bool
 	LargeChanges     bool
+	LargeValues      bool
 }
 
 // AllFeatures returns all features enabled. It is for queries that no validator replays, which can
@@ -35,5 +36,6 @@ func AllFeatures() Features {
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
 		LargeChanges: true,
+		LargeValues: true,
 	}
 }

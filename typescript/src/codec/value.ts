@@ -36,7 +36,7 @@ export type Value =
   | BoundedArray;
 
 export const MAX_DIMENSIONS = 6;
-export const MAX_ELEMENTS = 32_768;
+export const MAX_ELEMENTS = 262_144;
 
 /** An array in which some dimension does not begin at 1, such as '[0:1]={7,8}'. */
 export class BoundedArray {

@@ -15,7 +15,7 @@ import { ensure } from "./errors.js";
 
 export const MAX_DEPTH = 64;
 export const MAX_KEY_BYTES = 4096;
-const MAX_VALUE_BYTES = 1 << 20;
+const MAX_VALUE_BYTES = 1344 << 10;
 
 export const Tag = {
   Opaque: 0,
