@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 )
 

@@ -286,7 +286,8 @@ func TestDifferenceMax(t *testing.T) {
 	old.Root()
 	var batch []Change
 	for i := range 16 {
-		batch = append(batch, Change{Key: differenceKey(i), Value: make([]byte, proof.DifferenceMax/16-200)})
+		value := make([]byte, proof.DifferenceMax/16-200)
+		batch = append(batch, Change{Key: differenceKey(i), Value: value})
 	}
 	prove := func() ([]byte, *Tree, error) {
 		next := mustApply(t, old, batch)

@@ -50,7 +50,9 @@ func TestValuesOfOneMiBAreStored(t *testing.T) {
 			value.MaxStoredArrayLen))
 	c.ask("1048577 Xy", "SELECT length(t) || ' ' || right(t, 2) FROM joined")
 	c.ask("1048576", "SELECT length(j ->> 'k')::text FROM doc WHERE id = 3")
-	c.fails("54000", "262144 elements", fmt.Sprintf("UPDATE doc SET a = a || 1 WHERE id = %d", 4))
+	c.fails("54000", "262144 elements", "UPDATE doc SET a = a || 1 WHERE id = 4")
+	c.ask("1835008", "SELECT sum(e)::text FROM doc, unnest(a) e")
+	c.ask("1 262144", "SELECT count(a) || ' ' || max(cardinality(a)) FROM doc, unnest(a[:1]) e")
 
 	c.run("CREATE TABLE one (t text PRIMARY KEY DEFAULT '', v text)")
 	const limit = 1088 << 10

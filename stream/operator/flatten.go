@@ -29,6 +29,9 @@ type SetCall struct {
 // goes to the error relation.
 type Flatten struct {
 	stateless
+	// Read, if set, flags the output columns that are read. Expand may leave the others NULL.
+	Read []bool
+
 	op    int
 	spec  FlattenSpec
 	types []value.Type

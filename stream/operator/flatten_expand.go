@@ -1,6 +1,8 @@
 package operator
 
 import (
+	"slices"
+
 	"weir/stream/batch"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
@@ -27,7 +29,9 @@ func (f *Flatten) Expand(ctx *Context, in *batch.Batch, emit func(*batch.Batch) 
 		}
 	}()
 	args, failed := f.arguments(ctx, in)
-	x := expansion{f: f, ctx: ctx, in: in, emit: emit, sets: newSets(ctx, f.spec.Calls, args)}
+	x := expansion{
+		f: f, ctx: ctx, in: f.withoutUnread(in), emit: emit, sets: newSets(ctx, f.spec.Calls, args),
+	}
 	x.made = batch.NewBuilder(f.spec.Fields, 0)
 	if len(f.spec.Calls) == 1 {
 		x.sets.emits[0] = x.add
@@ -42,6 +46,25 @@ func (f *Flatten) Expand(ctx *Context, in *batch.Batch, emit func(*batch.Batch) 
 	}
 	x.flush()
 	return true
+}
+
+// withoutUnread returns the input with NULLs in place of the variable-length values that are not
+// read, so that they are not copied for each output row.
+func (f *Flatten) withoutUnread(in *batch.Batch) *batch.Batch {
+	if f.Read == nil {
+		return in
+	}
+	out := *in
+	out.Cols = slices.Clone(in.Cols)
+	for c, t := range f.spec.In {
+		if !f.Read[c] && t.Kind.Class() == value.ClassBytes {
+			out.Cols[c] = value.NewVec(t, in.Len)
+			for range in.Len {
+				out.Cols[c].AppendNull()
+			}
+		}
+	}
+	return &out
 }
 
 // expansionStopped is the panic value that ends a call whose remaining rows are not needed.

@@ -60,7 +60,8 @@ func TestExpandGivesTheRowsOfStepInBoundedBatches(t *testing.T) {
 			return true
 		})
 		if got := (Delta{Rows: batch.Concat(f.Types(), parts...)}); got.String() != want.String() {
-			t.Errorf("%v: Expand gives %d rows unlike the %d of Step", names, got.Len(), want.Len())
+			t.Errorf("%v: Expand gives %d rows unlike the %d of Step",
+				names, got.Len(), want.Len())
 		}
 		if errs := ctx.Errors.Rows(); errs == nil || errs.Len != 1 {
 			t.Errorf("%v: the step of zero is not reported", names)

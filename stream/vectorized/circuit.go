@@ -102,6 +102,9 @@ func (x *execution) linear(n plan.Node, out *stage) {
 		x.produce(input, nil, x.stage(func(w *worker) consumer {
 			c, in, next := f.compile(), make([]*batch.Batch, len(f.inputs)), out.on(w)
 			if flatten, ok := c.Nodes[len(c.Nodes)-1].Op.(*operator.Flatten); ok {
+				if node, ok := n.(*plan.Flatten); ok {
+					flatten.Read = x.read[node]
+				}
 				return func(rows *chunk) { x.expand(w, flatten, rows, next) }
 			}
 			// A hopping window can repeat each row thousands of times.

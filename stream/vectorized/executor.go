@@ -47,7 +47,8 @@ type execution struct {
 	estimate *optimize.Estimator
 	workers  []*worker
 	shared   *sharedSubplans
-	profile  *profile // nil unless the job has a clock
+	read     map[*plan.Flatten][]bool // see readOfFlattens
+	profile  *profile                 // nil unless the job has a clock
 
 	parallel bool // Runner is running the workers
 	memory   atomic.Int64
@@ -74,6 +75,7 @@ func (e *Executor) Run(job *engine.Job) engine.SortedRows {
 		p = optimize.Plan(p, job.Statistics)
 	}
 	x.source, x.shared = job.Open(p), findShared(p)
+	x.read = x.readOfFlattens(p)
 	x.workers = make([]*worker, max(e.Workers, 1))
 	order, ok := p.(*plan.Sort)
 	if !ok {

@@ -110,6 +110,12 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			if protocol.For(version).LongKeys && !strings.Contains(query, "string_agg") {
 				continue // these rows fit
 			}
+			if protocol.For(version).LargeValues { // an entry holds the results for its row
+				query = "SELECT id, length(min(body) OVER w) + length(max(body) OVER w) + " +
+					"length(first_value(body) OVER w) + length(last_value(body) OVER w) AS n " +
+					"FROM d WINDOW w AS (ORDER BY id)"
+				rows = "VALUES (1, repeat('x', 800000))"
+			}
 			x := Restarting(t, version)
 			x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
 			x.ExecAndRestart("CREATE MATERIALIZED VIEW v AS "+query, "ok")

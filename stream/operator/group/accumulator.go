@@ -202,10 +202,16 @@ func (f *extremeFold) Add(cols []*value.Vec, i int) {
 	}
 }
 
+// compare compares d with the extremum that is kept.
+func (f *extremeFold) compare(d value.Datum) int {
+	f.call.ChargeCompare(d.Kind, len(d.S)+len(f.best.S))
+	return value.Compare(d, f.best)
+}
+
 // beyond reports whether d is before or after the extremum that is kept; equal values of different
 // representations go by their row encodings, as in groups.
 func (f *extremeFold) beyond(d value.Datum) bool {
-	c := value.Compare(d, f.best)
+	c := f.compare(d)
 	if c == 0 && operator.Variable(f.t) {
 		c = bytes.Compare(row.AppendRowDatums(nil, []value.Datum{d}),
 			row.AppendRowDatums(nil, []value.Datum{f.best}))
@@ -215,7 +221,7 @@ func (f *extremeFold) beyond(d value.Datum) bool {
 
 // Remove can take out what is not the extremum.
 func (f *extremeFold) Remove(cols []*value.Vec, i int) bool {
-	return !f.call.takes(cols, i) || value.Compare(cols[f.call.Arg].Datum(i), f.best) != 0
+	return !f.call.takes(cols, i) || f.compare(cols[f.call.Arg].Datum(i)) != 0
 }
 
 func (f *extremeFold) Result() (value.Datum, *value.Error) { return f.best, nil }

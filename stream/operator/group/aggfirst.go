@@ -12,6 +12,7 @@ import (
 
 // firstSlot is the state of an extreme call over an input that only appends: one row per group.
 type firstSlot struct {
+	call  agg.Call
 	order agg.Order
 	last  bool
 	best  []int32 // per local group: the row of the delta that is beyond all others, -1: none
@@ -23,7 +24,7 @@ type firstSlot struct {
 }
 
 func newFirstSlot(c agg.Call, in []value.Type) *firstSlot {
-	return &firstSlot{order: agg.OrderOf(c, in), last: c.Func.Def().Last}
+	return &firstSlot{call: c, order: agg.OrderOf(c, in), last: c.Func.Def().Last}
 }
 
 // step finds the best row of each local group.
@@ -57,6 +58,7 @@ func (f *firstSlot) step(b *batch.Batch, of []int32, groups int) {
 				continue
 			}
 		default:
+			f.call.ChargeOrder(&f.order, b.Cols, i, int(best))
 			c := f.order.Compare(b.Cols, i, int(best))
 			if c == 0 || (c > 0) != f.last {
 				continue
