@@ -17,9 +17,9 @@ import (
 	"weir/stream/value"
 )
 
-func (c *copier) fails(state, message, text string, args ...any) {
+func (c *copier) rejects(state, message, text string) {
 	c.t.Helper()
-	_, err := c.Exec(c.t.Context(), text, args...)
+	_, err := c.Exec(c.t.Context(), text)
 	refused(c.t, err, state, message, "")
 }
 
@@ -50,7 +50,7 @@ func TestValuesOfOneMiBAreStored(t *testing.T) {
 			value.MaxStoredArrayLen))
 	c.ask("1048577 Xy", "SELECT length(t) || ' ' || right(t, 2) FROM joined")
 	c.ask("1048576", "SELECT length(j ->> 'k')::text FROM doc WHERE id = 3")
-	c.fails("54000", "262144 elements", "UPDATE doc SET a = a || 1 WHERE id = 4")
+	c.rejects("54000", "262144 elements", "UPDATE doc SET a = a || 1 WHERE id = 4")
 	c.ask("1835008", "SELECT sum(e)::text FROM doc, unnest(a) e")
 	c.ask("1 262144", "SELECT count(a) || ' ' || max(cardinality(a)) FROM doc, unnest(a[:1]) e")
 
@@ -58,7 +58,7 @@ func TestValuesOfOneMiBAreStored(t *testing.T) {
 	const limit = 1088 << 10
 	const overhead = 5 // the NULL bitmap and the lengths of both values
 	insert := "INSERT INTO one (v) VALUES (repeat('x', %d))"
-	c.fails("54000", "row exceeds 1114112 bytes", fmt.Sprintf(insert, limit-overhead+1))
+	c.rejects("54000", "row exceeds 1114112 bytes", fmt.Sprintf(insert, limit-overhead+1))
 	c.run(fmt.Sprintf(insert, limit-overhead))
 }
 
@@ -73,7 +73,7 @@ func TestQueryValuesAreBoundedByMemory(t *testing.T) {
 		"SELECT cardinality(array_fill(0, ARRAY[100000000]))",
 		"SELECT repeat('x', 10000000), g FROM generate_series(1, 1000) g",
 	} {
-		c.fails("54000", "memory", text)
+		c.rejects("54000", "memory", text)
 	}
 }
 
@@ -82,10 +82,10 @@ func TestVersion2KeepsItsLimitsOnValues(t *testing.T) {
 		g.ProtocolVersion, g.Parameters = protocol.Stable, auth.ParametersOf(protocol.Stable)
 	})
 	c.run("CREATE TABLE t (v text, a int[])")
-	c.fails("54000", "65536 bytes", "INSERT INTO t (v) VALUES (repeat('x', 65537))")
-	c.fails("54000", "32768 elements",
+	c.rejects("54000", "65536 bytes", "INSERT INTO t (v) VALUES (repeat('x', 65537))")
+	c.rejects("54000", "32768 elements",
 		"INSERT INTO t (a) VALUES ('{"+strings.Repeat("1,", value.MaxArrayLen)+"x}')")
-	c.fails("54000", "", "INSERT INTO t (v) SELECT max(g)::text FROM generate_series(1, 100001) g "+
+	c.rejects("54000", "", "INSERT INTO t (v) SELECT max(g)::text FROM generate_series(1, 100001) g "+
 		"RETURNING v")
 	c.ask("70000", "SELECT length(repeat('x', 70000))::text")
 }
@@ -133,7 +133,7 @@ func TestManyInsertsCommitAtomically(t *testing.T) {
 	c.run("CREATE TABLE u (id int PRIMARY KEY, v text)", "BEGIN", "DELETE FROM t WHERE id = 1")
 	fill("u", wide, 1, 10_000)
 	c.run("INSERT INTO u VALUES (9999, 'again')")
-	c.fails("23505", "u_pkey", "COMMIT")
+	c.rejects("23505", "u_pkey", "COMMIT")
 	c.ask("20000 0", "SELECT (SELECT count(*) FROM t) || ' ' || (SELECT count(*) FROM u)")
 
 	c.run("CREATE TABLE ids (id serial PRIMARY KEY, n int, v text, r uuid DEFAULT gen_random_uuid())",
@@ -150,7 +150,7 @@ func TestLongValuesListIsOneStatement(t *testing.T) {
 	c.run("CREATE TABLE t (id int PRIMARY KEY, v text)",
 		"CREATE TABLE chain (id int PRIMARY KEY, next int REFERENCES chain, pad text)")
 	long := valuesList("t", "(%d, '"+strings.Repeat("é", 40)+"')", 1, 30_000)
-	c.fails("23505", "t_pkey", long+", (1, 'again')")
+	c.rejects("23505", "t_pkey", long+", (1, 'again')")
 	_, err := c.PgConn().Exec(t.Context(), long+", ('one', '')").ReadAll()
 	if refused(t, err, "22P02", "one", ""); positionOf(err) != len([]rune(long))+4 {
 		t.Errorf("the error is at %d", positionOf(err))

@@ -110,10 +110,8 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			if protocol.For(version).LongKeys && !strings.Contains(query, "string_agg") {
 				continue // these rows fit
 			}
-			if protocol.For(version).LargeValues { // an entry holds the results for its row
-				query = "SELECT id, length(min(body) OVER w) + length(max(body) OVER w) + " +
-					"length(first_value(body) OVER w) + length(last_value(body) OVER w) AS n " +
-					"FROM d WINDOW w AS (ORDER BY id)"
+			if protocol.For(version).LargeValues { // a key holds the sort columns and the row
+				query = "SELECT id, row_number() OVER (ORDER BY body || 1, body || 2, body || 3) AS n FROM d"
 				rows = "VALUES (1, repeat('x', 800000))"
 			}
 			x := Restarting(t, version)
