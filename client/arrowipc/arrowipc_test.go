@@ -230,7 +230,7 @@ var frames = [][3]string{
 	{`a([[1], None, [2, None]], pa.large_list(pa.int64()))`, "integer[]", "{1};NULL;{2,NULL}"},
 	{`a([[1, 2], [3, 4], [5, 6]], pa.list_(pa.int8(), 2))`, "integer[]", "{1,2};{3,4};{5,6}"},
 	{`a([[[1]]])`, "integer[]", "42804"},
-	{`a([[0] * 32769])`, "integer[]", "54000"},
+	{`a([[0] * 262145])`, "integer[]", "54000"},
 }
 
 func TestFramesOfPyarrow(t *testing.T) {

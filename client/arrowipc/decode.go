@@ -88,8 +88,8 @@ func fromList(a array.ListLike, t value.Type) getter {
 	var elems []value.Datum
 	return func(i int) (value.Datum, *value.Error) {
 		lo, hi := a.ValueOffsets(i)
-		if hi-lo > value.MaxQueryArrayLen {
-			return value.NullDatum, value.ErrArrayTooLong
+		if hi-lo > value.MaxStoredArrayLen {
+			return value.NullDatum, value.ArrayTooLong(value.MaxStoredArrayLen)
 		}
 		elems = elems[:0]
 		for j := lo; j < hi; j++ {

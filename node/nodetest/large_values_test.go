@@ -71,7 +71,7 @@ func TestQueryValuesAreBoundedByMemory(t *testing.T) {
 	for _, text := range []string{
 		"SELECT length(repeat('x', 1000000000))",
 		"SELECT cardinality(array_fill(0, ARRAY[100000000]))",
-		"SELECT repeat('x', 10000000), g FROM generate_series(1, 1000) g",
+		"SELECT length(replace(repeat('x', 30000), 'x', repeat('y', 30000)))",
 	} {
 		c.rejects("54000", "memory", text)
 	}

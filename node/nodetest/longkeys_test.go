@@ -87,8 +87,8 @@ func TestWidestRowOfAView(t *testing.T) {
 			"SELECT a, a a1, a a2, a a3, a a4, a a5, left(a, size) b FROM part",
 		"CREATE MATERIALIZED VIEW ranked AS SELECT *, rank() OVER (ORDER BY b) r FROM wide")
 	// minus the NULL bitmap, the lengths and six values
-	fits := rowcodec.MaxViewRowBytes - 1 - 7*3 - 6*60000
-	n.run(fmt.Sprintf("INSERT INTO part SELECT g, repeat('x', 60000), %d + g "+
+	fits := rowcodec.MaxViewRowBytes - 1 - 7*3 - 6*200000
+	n.run(fmt.Sprintf("INSERT INTO part SELECT g, repeat('x', 200000), %d + g "+
 		"FROM generate_series(-1, 1) g", fits))
 	n.expect("SELECT length(b) FROM wide ORDER BY 1", fmt.Sprintf("%d;%d", fits-1, fits))
 	n.warns("SELECT 1 FROM wide",

@@ -72,8 +72,8 @@ func TestMergeNeedsThePrivilegeOfEachAction(t *testing.T) {
 func TestAssignmentStaysWithinTheLimitsOfValues(t *testing.T) {
 	n := startViewNet(t, 3)
 	n.run("CREATE TABLE t (a bool[], j jsonb)", "INSERT INTO t VALUES ('{t}', '[]')")
-	n.expect("UPDATE t SET a[32768] = true RETURNING cardinality(a)", "32768")
-	for _, target := range []string{"a[32769]", "a[0]", "a[-2147483648]", "j[2000000000]"} {
+	n.expect("UPDATE t SET a[262144] = true RETURNING cardinality(a)", "262144")
+	for _, target := range []string{"a[262145]", "a[0]", "a[-2147483648]", "j[2000000000]"} {
 		n.refuses("UPDATE t SET "+target+" = 'true'", "54000", "")
 	}
 }

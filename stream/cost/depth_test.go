@@ -39,6 +39,7 @@ func TestDeepestTreesFitTheStack(t *testing.T) {
 	}
 	cat := newCatalog(t)
 	planned(t, cat, `CREATE TABLE d ("or" int, "end" int)`, cost.MaxWork)
+	const version2Text = 1 << 20 // the longest text that is planned without a meter
 	for _, form := range []string{
 		strings.Repeat("~ ", 120) + "d.or+ @", "@" + strings.Repeat("+1", 120) + "+d.or",
 		"@" + strings.Repeat("::int", 120) + "+d.or", strings.Repeat("NOT ", 120) + "d.or= @",
@@ -46,7 +47,7 @@ func TestDeepestTreesFitTheStack(t *testing.T) {
 		"least(d.end,@)", "d.or IN(d.end,@)",
 	} {
 		toks, _ := parse.Tokens(strings.Replace(form, "@", "", 1))
-		n := min(parse.MaxTextBytes/(len(form)-1), parse.MaxTokens/len(toks)) - 20
+		n := min(version2Text/(len(form)-1), parse.MaxTokens/len(toks)) - 20
 		o := sql.Options{Meter: cost.Off, Programs: true}
 		// The innermost name is undefined, so the binder descends all the way and then fails immediately.
 		raws, err := sql.ParseAs("SELECT "+nest(n, form, "missing ")+" FROM d", o)

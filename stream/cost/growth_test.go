@@ -16,7 +16,6 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
-	"weir/stream/sql/parse"
 )
 
 var (
@@ -139,7 +138,7 @@ func TestWorkBoundsMemory(t *testing.T) {
 // grows plans the statements and reports whether larger ones are worth trying.
 func grows(t *testing.T, cat *catalog.Catalog, texts []string, n int) bool {
 	for i, text := range texts {
-		if len(text) > parse.MaxTextBytes {
+		if len(text) > 1<<20 { // longer texts only take longer to refuse
 			return false
 		}
 		out := planned(t, cat, text, *budget)

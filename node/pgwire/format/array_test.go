@@ -35,17 +35,17 @@ func FuzzParseArray(f *testing.F) {
 	})
 }
 
-// TestArrayLength: MaxArrayLen elements are read, one more is 54000.
+// TestArrayLength: MaxStoredArrayLen elements are read, one more is 54000.
 func TestArrayLength(t *testing.T) {
-	elems := make([]value.Datum, value.MaxArrayLen)
+	elems := make([]value.Datum, value.MaxStoredArrayLen)
 	b := AppendBinary(nil, value.NewArray(value.Of(value.Bool), elems))
 	if _, err := Parse(value.ArrayOf(value.Of(value.Bool)), b, "array"); err != nil {
 		t.Error(err)
 	}
 	b = append(bytes.Clone(b), 0xff, 0xff, 0xff, 0xff)
-	b[14], b[15] = 0x80, 0x01
+	b[13], b[15] = 0x04, 0x01
 	_, err := Parse(value.ArrayOf(value.Of(value.Bool)), b, "array")
-	if err != value.ErrArrayTooLong {
+	if err == nil || err.Error() != value.ArrayTooLong(value.MaxStoredArrayLen).Error() {
 		t.Error(err)
 	}
 }
