@@ -164,5 +164,6 @@ func (c *cachedSample) describes(now *cachedSample) bool {
 		return false
 	}
 	recent := max(now.micros-c.micros, c.micros-now.micros) < sampleMicros
-	return c.root == now.root || recent && math.Abs(c.rows-now.rows) <= sampleDrift*c.rows
+	similar := math.Abs(float64(c.rows-now.rows)) <= float64(sampleDrift*c.rows)
+	return c.root == now.root || recent && similar
 }

@@ -11,7 +11,7 @@ type Columns struct {
 // MaxColumnsMiB is the maximum value of either limit.
 const MaxColumnsMiB = 1 << 24
 
-// DefaultColumns returns the default limits. The files of TPC-H take about 0.7 GiB per unit of
+// DefaultColumns returns the default limits. The files of TPC-H take about 0.6 GiB per unit of
 // scale.
 func DefaultColumns() Columns { return Columns{MemoryMiB: 256, DiskMiB: 16 << 10} }
 
