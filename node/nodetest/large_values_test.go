@@ -78,7 +78,7 @@ func TestQueryValuesAreBoundedByMemory(t *testing.T) {
 }
 
 func TestVersion2KeepsItsLimitsOnValues(t *testing.T) {
-	c := connectTo(t, func(g *auth.Genesis) {
+	c := startWith(t, func(g *auth.Genesis) {
 		g.ProtocolVersion, g.Parameters = protocol.Stable, auth.ParametersOf(protocol.Stable)
 	})
 	c.run("CREATE TABLE t (v text, a int[])")
@@ -90,7 +90,7 @@ func TestVersion2KeepsItsLimitsOnValues(t *testing.T) {
 	c.ask("70000", "SELECT length(repeat('x', 70000))::text")
 }
 
-func connectTo(t *testing.T, found func(*auth.Genesis)) *copier {
+func startWith(t *testing.T, found func(*auth.Genesis)) *copier {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
@@ -113,7 +113,7 @@ func valuesList(into, rowFormat string, first, last int) string {
 
 // A small block_work makes a few thousand rows too many for one transaction.
 func TestManyInsertsCommitAtomically(t *testing.T) {
-	c := connectTo(t, func(g *auth.Genesis) { g.Parameters.BlockWork = 200_000 })
+	c := startWith(t, func(g *auth.Genesis) { g.Parameters.BlockWork = 200_000 })
 	const wide = "(%d, 'a text that makes the series long enough')"
 	fill := func(into, format string, first, last int) {
 		for i := first; i <= last; i += 500 {
