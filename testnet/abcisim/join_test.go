@@ -14,7 +14,12 @@ import (
 )
 
 // joins counts what the joins of a walk met.
-type joins struct{ joined, caughtUp, lies, crashes, chunks, erased int }
+type joins struct {
+	joined, caughtUp, lies, crashes, chunks, erased int
+
+	pieces    bool // the snapshot has a part in pieces, where a lie shows only with the last piece
+	refetched int  // times that all pieces of a part were asked for again
+}
 
 // TestJoin lets nodes join by state sync, from peers of which some lie, with crashes on the way;
 // some begin with nothing, some fell behind. From then on they have every app hash and result
@@ -173,7 +178,12 @@ func (s *sim) fetch(n *node, behind bool, snap *abci.Snapshot, sum *joins) (
 			refused = true
 			continue
 		}
-		if r.Result != abci.ResponseApplySnapshotChunk_ACCEPT || sender == "liar" {
+		if len(r.RefetchChunks) > 1 && slices.Contains(r.RejectSenders, "liar") {
+			i = slices.Min(r.RefetchChunks)
+			sum.refetched++
+			continue
+		}
+		if r.Result != abci.ResponseApplySnapshotChunk_ACCEPT || sender == "liar" && !sum.pieces {
 			// Parts that the node has already, also from the chunk as it came before, are not
 			// looked at.
 			if sender == "honest" || !behind && !refused {
