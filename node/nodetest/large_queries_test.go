@@ -90,4 +90,12 @@ func TestQueriesLargerThanTheirMemory(t *testing.T) {
 			t.Errorf("%d rows before the error %v", got, err)
 		}
 	})
+	t.Run("a large result includes the transaction's writes", func(t *testing.T) {
+		c := &copier{conn, t}
+		c.run("BEGIN", "INSERT INTO t VALUES (200001, 'new')")
+		if got, err := c.ids("TABLE t"); got != rows+1 || err != nil {
+			t.Errorf("%d rows in order, %v", got, err)
+		}
+		c.run("ROLLBACK")
+	})
 }
