@@ -82,6 +82,11 @@ func Sign(priv stded25519.PrivateKey, d Domain, header *weirv1.Header,
 	lim := DefaultLimits()
 	lim.Work = math.MaxUint64 // a parameter that networks set high or low
 	if len(raw) > lim.TxBytes {
+		for _, op := range header.GetOperations() { // such a text is not packed, so it is the cause
+			if s := op.GetStatement(); len(s.GetSql()) > lim.SQLBytes {
+				return nil, checkStatement(s, lim)
+			}
+		}
 		return nil, tooLarge(raw, lim)
 	}
 	if _, err := decodeForm(raw, lim); err != nil {

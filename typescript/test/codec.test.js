@@ -144,7 +144,7 @@ test("values may reach their limits but not exceed them", () => {
     ["jsonb", 64, nested],
     ["jsonb", 400, (n) => "9".repeat(n)],
     ["integer[]", 6, nested],
-    ["integer[]", 32_768, (n) => Array(n).fill(0)],
+    ["integer[]", 262_144, (n) => Array(n).fill(0)],
     ["numeric", 38, (n) => "9".repeat(n)],
   ]) {
     const types = [parseType(type)];
