@@ -26,6 +26,21 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 	return of(snap, st, text, snap.Rules().AccessPaths)
 }
 
+// OfLineage is Of for a file with a lineage, which is traced over all rows that pass the filters.
+func OfLineage(
+	snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
+) (*verify.Evidence, error) {
+	e, err := of(snap, st, text, false)
+	if err != nil {
+		return nil, err
+	}
+	e.Lineage = l
+	for _, r := range l.Relations {
+		e.AddBlobs(snap.Catalog.ByID(r.ID).Options.Blobs(), snap.Catalog.Blob)
+	}
+	return e, nil
+}
+
 // of is Of, with the ranges of access.Extended only if extended is set.
 func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify.Evidence, error) {
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {

@@ -63,15 +63,15 @@ func (p *Prover) prove(
 			Hint: "Only the constant encoding 'UTF8' can be part of a proof.",
 		}
 	}
-	// A lineage is traced over all rows that pass the filters.
-	e, err := of(snap, st, text, snap.Rules().AccessPaths && l == nil)
+	var e *verify.Evidence
+	var err error
+	if l != nil {
+		e, err = OfLineage(snap, st, text, l)
+	} else {
+		e, err = Of(snap, st, text)
+	}
 	if err != nil {
 		return nil, err
-	}
-	if e.Lineage = l; l != nil {
-		for _, r := range l.Relations {
-			e.AddBlobs(snap.Catalog.ByID(r.ID).Options.Blobs(), snap.Catalog.Blob)
-		}
 	}
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
 	if err := p.Heights.Reach(ctx, snap.Height()+1); err != nil {

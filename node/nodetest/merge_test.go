@@ -32,10 +32,10 @@ func TestMergeAndCTIDReadRangesOfALargeTable(t *testing.T) {
 	n := startViewNet(t, 3)
 	n.run("CREATE TABLE t (id int PRIMARY KEY, n int)",
 		"INSERT INTO t SELECT 1000 * a + b, 0 FROM generate_series(0, 100) a, generate_series(1, 1000) b")
-	const merge = `MERGE INTO t USING (VALUES (7), (0)) s (id) ON t.id = s.id %s
+	const merge = `MERGE INTO t USING (VALUES (7), (0)) s (id) ON %s
 		WHEN MATCHED THEN UPDATE SET n = 1 WHEN NOT MATCHED THEN INSERT VALUES (id, 1)`
-	n.refuses(fmt.Sprintf(merge, ""), "54000", "100000 rows")
-	n.run(fmt.Sprintf(merge, "AND t.id BETWEEN 0 AND 7"))
+	n.refuses(fmt.Sprintf(merge, "t.id + 0 = s.id"), "54000", "100000 rows")
+	n.run(fmt.Sprintf(merge, "t.id = s.id"))
 	n.run(`DELETE FROM t WHERE id < 100
 		AND ctid IN (SELECT ctid FROM t WHERE id BETWEEN 10 AND 99 LIMIT 5)`)
 	ctid := func(id string) string { return "'" + n.run("SELECT ctid FROM t WHERE id = "+id) + "'" }

@@ -132,11 +132,11 @@ func (x *Script) why(text string, complete, pruned bool) (*api.Lineage, *verify.
 	if err != nil {
 		return nil, nil, err
 	}
-	e, err := evidence.Of(snap, st, text)
+	proof, err := traced.Prove(headers)
 	if err != nil {
 		return nil, nil, err
 	}
-	e.Lineage, err = traced.Prove(headers)
+	e, err := evidence.OfLineage(snap, st, text, proof)
 	return shown, e, err
 }
 

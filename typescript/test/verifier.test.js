@@ -181,9 +181,9 @@ for (const protocol of [1, 2, 3]) {
 
     test("reads a file with several ranges for a scan", { skip: protocol < 3 }, async () => {
       await sql.execute(`
-        CREATE TABLE numbers (n int PRIMARY KEY);
-        INSERT INTO numbers SELECT generate_series(1, 100)`);
-      const file = await sql.prove("SELECT min(n), max(n) FROM numbers");
+        CREATE TABLE hundred (n int PRIMARY KEY);
+        INSERT INTO hundred SELECT generate_series(1, 100)`);
+      const file = await sql.prove("SELECT min(n), max(n) FROM hundred");
       const { ranges } = await verifyInputs(file, node.trust);
       assert.deepEqual(
         ranges.map(({ rows }) => rows.length),
