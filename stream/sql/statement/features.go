@@ -36,6 +36,6 @@ func AllFeatures() Features {
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
 		LargeChanges: true,
-		LargeValues: true,
+		LargeValues:  true,
 	}
 }
