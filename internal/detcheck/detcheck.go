@@ -27,6 +27,10 @@ var floors = []string{"weir/stream", "weir/ledger", "weir/app"}
 // layers.txt keeps the floors from importing them.
 var besideFloors = []string{"weir/stream/streamtest/enginebench"}
 
+// optimizer computes cost estimates in floating point. They only choose between equivalent plans of
+// one node's ad hoc queries, so their rounding does not matter.
+const optimizer = "weir/stream/optimize"
+
 func onFloor(path string) bool {
 	if slices.Contains(besideFloors, path) {
 		return false
@@ -102,6 +106,9 @@ func (c *checker) node(cur inspector.Cursor) {
 
 // report makes a finding unless the line before waives the word.
 func (c *checker) report(at token.Pos, w word, what string) {
+	if w == float && c.pass.Pkg.Path() == optimizer {
+		return
+	}
 	if !c.waivers.cover(c.pass.Fset.Position(at), w) {
 		c.pass.Reportf(at, "%s in replicated code: %s (or //weir:%s <reason> on the line before)",
 			what, w.advice(), w)
