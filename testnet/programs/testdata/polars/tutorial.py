@@ -71,10 +71,5 @@ large = pl.select(id=pl.int_range(200_000)).with_columns(
 write(large.head(10), "large", "fail")
 write(large, "large", "replace")
 write(large.head(50_000), "large", "append")
-try:
-    write(large, "large", "append")
-except adbc.Error as error:
-    assert error.sqlstate == "54000", error
-else:
-    raise AssertionError("a table that has rows takes at most 100,000 more in one COPY")
-assert_frame_equal(read("SELECT * FROM large"), pl.concat([large, large.head(50_000)]))
+write(large, "large", "append")  # more than one block can insert
+assert_frame_equal(read("SELECT * FROM large"), pl.concat([large, large.head(50_000), large]))
