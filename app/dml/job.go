@@ -26,7 +26,8 @@ import (
 // the previous value of a row; see logChanges. For the target table, the next step retracts what it
 // had derived from that value and processes the current row, as does the attaching transaction. The
 // statement therefore applies to the table as it is at that moment, as in an online schema change.
-// For other tables, the log restores the rows as of the first step.
+// For other tables, the log restores the rows as of the first step; checkJoined rejects the
+// statement where that mix of two moments would show.
 //
 // Each step carries the text of the statement, and is rejected with 40001 if that no longer means
 // what it did at first.

@@ -52,6 +52,9 @@ func (r *step) scanNext(limit int) *tx.Reject {
 func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 	log, pending := r.l.log(r.s, logTarget), r.l.log(r.s, logPending)
 	written, more := readAfter(log, nil, limit)
+	if rej := r.checkJoined(written); rej != nil {
+		return false, rej
+	}
 	var outdated []stored
 	for _, w := range written {
 		log.Set(w.key, nil)
@@ -196,7 +199,7 @@ func (r *step) evaluate(rows []stored, withNext bool) ([]outcome, *tx.Reject) {
 		return out, nil
 	}
 	if p.source != nil {
-		return out, r.evaluateSource(rows, out)
+		return out, r.evaluateSource(rows, out, r.query)
 	}
 	env := r.s.Env()
 	for i := range out {
@@ -231,12 +234,14 @@ func textBytes(vals []value.Datum) (n int64) {
 
 // evaluateSource completes the outcomes by running the source query with the given rows in place of
 // the target table.
-func (r *step) evaluateSource(rows []stored, out []outcome) *tx.Reject {
+func (r *step) evaluateSource(
+	rows []stored, out []outcome, query func(plan.Node) (*engine.Rows, *tx.Reject),
+) *tx.Reject {
 	old := make([][]value.Datum, len(out))
 	for i := range out {
 		old[i] = out[i].old
 	}
-	found, rej := r.query(replaceScans(r.p.source, r.p.table.ID, old))
+	found, rej := query(replaceScans(r.p.source, r.p.table.ID, old))
 	if rej != nil {
 		return rej
 	}

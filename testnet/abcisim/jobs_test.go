@@ -3,6 +3,7 @@ package abcisim
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,6 +30,7 @@ const jobSchema = `
 type jobCase struct {
 	table, text  string
 	patch, merge bool
+	idle         []string // tables that are not written meanwhile
 }
 
 var jobCases = []jobCase{
@@ -39,9 +41,6 @@ var jobCases = []jobCase{
 	{table: "t", text: "DELETE FROM t# WHERE v < 3"},
 	{table: "t", text: "DELETE FROM t# WHERE v < 3", patch: true},
 	{table: "k", text: "UPDATE k# SET v = id WHERE v <> 2"},
-	{table: "t", text: "UPDATE t# SET w = s.u FROM s# s WHERE s.v = t#.v"},
-	{table: "t", text: "UPDATE t# SET w = (SELECT max(u) FROM s# s WHERE s.v < t#.v)", patch: true},
-	{table: "t", text: "DELETE FROM t# WHERE v NOT IN (SELECT v FROM s#)"},
 	{table: "t", text: "ALTER TABLE t# ALTER id TYPE text, ALTER w TYPE numeric USING w / 2.0"},
 	{table: "k", text: "ALTER TABLE k# ALTER u TYPE bigint"},
 	{table: "t", text: "INSERT INTO t# SELECT -id, -u, v FROM s# WHERE v > 0", merge: true},
@@ -55,10 +54,26 @@ var jobCases = []jobCase{
 	{table: "n", text: "CREATE TABLE n# AS SELECT id, v::text, generate_series(1, v) FROM s#"},
 }
 
+// joinCases returns changes that read a second table, beside writers of either table. Writes to
+// both can conflict: see TestLargeDeleteKeepsRowsInsertedWithTheirPartners.
+func joinCases() (cases []jobCase) {
+	for i, text := range []string{
+		"UPDATE t# SET w = s.u FROM s# s WHERE s.v = t#.v",
+		"UPDATE t# SET w = (SELECT max(u) FROM s# s WHERE s.v < t#.v)",
+		"DELETE FROM t# WHERE v NOT IN (SELECT v FROM s#)",
+	} {
+		for _, idle := range [][]string{{"s1"}, {"t1", "t2"}} {
+			cases = append(cases, jobCase{table: "t", text: text, patch: i == 1, idle: idle})
+		}
+	}
+	return cases
+}
+
 // jobNet runs jobs on the first copy of jobSchema, and the same statements directly on the second.
 type jobNet struct {
 	*Script
-	rng *rand.Rand
+	rng  *rand.Rand
+	idle []string
 }
 
 func twin(text, n string) string { return strings.ReplaceAll(text, "#", n) }
@@ -89,7 +104,9 @@ func (x jobNet) writes(table string) (txs [][]byte) {
 				"AND id IN (SELECT id FROM @ GROUP BY id HAVING count(*) = 1)", a, b),
 		}[x.rng.IntN(5)]
 		for _, into := range []string{table + "1", table + "2", "s1"} {
-			txs = append(txs, x.SignSQL(strings.ReplaceAll(text, "@", into)))
+			if !slices.Contains(x.idle, into) {
+				txs = append(txs, x.SignSQL(strings.ReplaceAll(text, "@", into)))
+			}
 		}
 	}
 	return txs
@@ -128,10 +145,10 @@ func (x jobNet) steps(table, options string, first bool) {
 // TestJobsEqualStatements checks that a statement which runs in steps, beside other writers and
 // across a restart, has the same result as when it runs at once.
 func TestJobsEqualStatements(t *testing.T) {
-	for seed, c := range jobCases {
+	for seed, c := range slices.Concat(jobCases, joinCases()) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(seed), 36))
-			x := jobNet{Restarting(t, protocol.Newest, "backfill_rows=1000"), rng}
+			x := jobNet{Restarting(t, protocol.Newest, "backfill_rows=1000"), rng, c.idle}
 			x.ExpectResults("ok ok", x.SignSQL(twin(jobSchema, "1")), x.SignSQL(twin(jobSchema, "2")))
 			origin := x.Snapshot().Catalog.Lookup("t1").Origin()
 			options := ", statement '" + twin(c.text, "1") + "'"
@@ -166,6 +183,37 @@ func TestJobsEqualStatements(t *testing.T) {
 				t.Errorf("%s: the positions of producers are lost", c.text)
 			}
 		})
+	}
+}
+
+// A job must not combine a new row of its table with an old state of the table that it joins.
+func TestLargeDeleteKeepsRowsInsertedWithTheirPartners(t *testing.T) {
+	const (
+		orphans = "DELETE FROM t1 WHERE NOT EXISTS (SELECT FROM s1 WHERE s1.id = t1.id)"
+		copies  = "UPDATE t1 SET w = s1.v FROM s1 WHERE s1.id = t1.id"
+	)
+	for _, c := range []struct {
+		text, write string
+		conflicts   bool
+	}{
+		{orphans, "INSERT INTO t1 VALUES (0, 0, 0); INSERT INTO s1 VALUES (0)", true},
+		{orphans, "INSERT INTO t1 VALUES (99, 0, 0); INSERT INTO s1 VALUES (99)", true},
+		{orphans, "INSERT INTO t1 VALUES (99, 0, 0); INSERT INTO s1 VALUES (98)", false},
+		{copies, "UPDATE t1 SET w = 9 WHERE id = 2; UPDATE s1 SET v = 9 WHERE id = 2", true},
+		{copies, "UPDATE t1 SET w = 9 WHERE id = 2; UPDATE s1 SET v = 9 WHERE id = 3", false},
+	} {
+		for _, kind := range []string{"", ", patch"} {
+			x := SingleNode(t)
+			x.MustExec(twin(jobSchema, "1"))
+			step := "COPY t1 FROM 'load:7' WITH (step 9, statement '" + c.text + "'" + kind + ")"
+			x.MustExec(step)
+			x.MustExec(c.write)
+			if !c.conflicts {
+				x.MustExec(step)
+			} else if got := x.Exec(step, true); !strings.Contains(got, "40001") {
+				t.Errorf("%s beside %s: %s", step, c.write, got)
+			}
+		}
 	}
 }
 
