@@ -53,6 +53,9 @@ type Write struct {
 	Lease          *tx.Numbers    // if set, the write only leases this many values of a sequence
 	LocalRun       *LocalRun      // set if the statements have already run locally
 	SideEffects    tx.Beside      // notifications and advisory lock operations
+	// Independent marks a single statement that has the same effect if it shares a transaction with
+	// other such statements.
+	Independent bool
 }
 
 // Outcome is the result of a committed write.

@@ -56,6 +56,8 @@ type bufferedStatement struct {
 
 	rewritten string // the text for validators, if it differs from Text
 	localOnly bool   // it involves only temporary relations and is not sent
+
+	Independent bool // see Write
 }
 
 // setValidatorText sets the text that validators execute. An empty text means that the statement is

@@ -3,8 +3,10 @@ package session
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"weir/node/pgwire"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -30,7 +32,8 @@ func (p *prepared) write(
 	}
 	one := bufferedStatement{
 		Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
-		Insert: asSimpleInsert(b.stmt, b.state.Catalog()),
+		Insert:      asSimpleInsert(b.stmt, b.state.Catalog()),
+		Independent: isIndependent(b.stmt, b.state.Catalog()),
 	}
 	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
 		return s.retryAsJob(ctx, b, one, err, out)
@@ -38,7 +41,21 @@ func (p *prepared) write(
 	return tag, nil
 }
 
-// writeDirect sends a statement as a transaction of its own, and returns the validators' result.
+// isIndependent reports whether a statement is an INSERT ... VALUES that cannot observe where its
+// transaction begins and ends: through currval, a view or a deferred foreign key.
+func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
+	st, ok := stmt.(*sql.Insert)
+	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
+		st.Recalls || len(st.Parts) > 0 || st.Returning != nil && st.Returning.Asked != nil {
+		return false
+	}
+	def := cat.ByID(st.Target)
+	return def != nil && !slices.ContainsFunc(def.References, func(r catalog.Reference) bool {
+		return r.Timing == catalog.InitiallyDeferred
+	})
+}
+
+// writeDirect sends a statement outside a transaction, and returns the validators' result.
 func (s *session) writeDirect(
 	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error) {
@@ -47,7 +64,9 @@ func (s *session) writeDirect(
 			return "", err
 		}
 	}
-	done, err := s.send(ctx, newWrite(nil, []bufferedStatement{one}))
+	w := newWrite(nil, []bufferedStatement{one})
+	w.Independent = one.Independent && len(w.SequenceValues[0]) == 0
+	done, err := s.send(ctx, w)
 	if err != nil {
 		return "", err
 	}

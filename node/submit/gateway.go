@@ -34,6 +34,7 @@ type Gateway struct {
 
 	mu        sync.Mutex
 	pipelines map[tx.Lane]*pipeline
+	groupers  map[string]*grouper // by role
 
 	run       uint32 // random; it marks the IDs of the loads that this process begins
 	ids       *txIDs
@@ -52,6 +53,7 @@ func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, 
 	g := &Gateway{
 		name: name, key: key, domain: d, sub: s, pipelines: map[tx.Lane]*pipeline{},
 		ids: newTxIDs(genesis.Gateways), searching: make(chan struct{}, 1), run: rand.Uint32() >> 8,
+		groupers: map[string]*grouper{},
 	}
 	g.ctx, g.Close = context.WithCancel(context.Background())
 	return g, nil
@@ -102,13 +104,19 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 			"weir sql --key")
 	}
 	w := &write{Request: writepath.NewRequest[app.TxResult](what), part: part}
-	if s := g.sub.app.Snapshot(); s != nil {
+	s := g.sub.app.Snapshot()
+	if s != nil {
 		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
 	}
-	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty() {
+	switch {
+	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
-	} else {
+	case w.groupable() && s != nil && s.Rules().DeclaredWork:
+		group := g.grouper(w.Role)
+		group.add(w)
+		defer group.done()
+	default:
 		go g.sendAlone(w)
 	}
 	r, err := w.Await(ctx, g.ctx.Done())
@@ -184,7 +192,7 @@ func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
 	if w.part != nil {
 		ops, payloads = append(ops, tx.StageOp(w.part)), append(payloads, w.part.Payload)
 	}
-	b, err := g.send(w.Role, ops, payloads, []*write{w})
+	b, err := g.send(ops, payloads, w.work, []*write{w})
 	if err != nil {
 		return app.TxResult{}, err
 	}
@@ -207,7 +215,7 @@ type signedTxn struct {
 }
 
 // send signs a transaction and submits it.
-func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, of []*write) (
+func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, of []*write) (
 	b *signedTxn, err error,
 ) {
 	defer app.Recover(&err)
@@ -223,7 +231,7 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 		return nil, ErrIDExpired
 	}
 	h := &weirv1.Header{
-		Role: role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: of[0].work,
+		Role: of[0].Role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: work,
 	}
 	if run := of[0].LocalRun; run != nil {
 		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable

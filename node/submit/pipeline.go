@@ -164,7 +164,7 @@ func (p *pipeline) send(writes []*write) {
 		p.Requeue(writes)
 		return
 	}
-	b, err := p.g.send(p.lane.Role, []*weirv1.Operation{op}, [][]byte{payload}, writes)
+	b, err := p.g.send([]*weirv1.Operation{op}, [][]byte{payload}, writes[0].work, writes)
 	if err != nil {
 		failAll(writes, err)
 		return
