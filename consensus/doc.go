@@ -9,15 +9,16 @@
 //   - Failure detection. CometBFT keeps serving after its consensus routine has failed. Alarm
 //     detects the failure from CometBFT's log, and StallMonitor logs the transaction at which a
 //     block fails or hangs.
-//   - Liveness. Attendance tracks which validators are signing, a proposer that is down gets
-//     shorter timeouts, and disconnected peers are redialled.
+//   - Liveness. Attendance tracks which validators are signing, the pacemaker adapts timeouts to
+//     the measured delay and skips a proposer that is down, and disconnected peers are redialled.
 //   - Double signing protection. The signing state is verified at startup and can be rebuilt from
 //     the write-ahead log, and a validator refuses to sign if another node has used its key.
 //   - Joining. State sync is resumable, retries its header servers, and requires signatures from
 //     two thirds of the voting power at each link of the chain of trust.
 //   - Access control. The RPC server can be restricted to routes that reveal no transactions.
-//   - Reactors. Package gossip replaces the mempool, package history serves the headers of pruned
-//     blocks, and package readindex implements linearizable reads.
+//   - Reactors. Package gossip replaces the mempool, package relay pushes votes and compact
+//     blocks, package history serves the headers of pruned blocks, and package readindex implements
+//     linearizable reads.
 //
 // Stores gives maintenance commands access to the stores of a stopped node.
 //

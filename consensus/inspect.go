@@ -34,12 +34,16 @@ type Inspection struct {
 	Power  int64 // voting power, or 0 if the node is not a validator
 	Blocks int   // number of recent blocks examined
 	Signed int   // how many of them carry its signature
+	// LastSigned is the time of its last signature in any block, or nil.
+	LastSigned *time.Time
 	// SignedElsewhere is the height of a block that carries this validator's signature although this
 	// node did not sign it, or 0.
 	SignedElsewhere int64
 	// Clock is the median by which the other validators' clocks are ahead of this machine's. It is nil
 	// if it could not be measured.
 	Clock *time.Duration
+	// RoundTrip is the recent duration of a round trip to a quorum, or 0 if it is unknown.
+	RoundTrip time.Duration
 	// Oldest and Newest are the block times of the first and the last stored block.
 	Oldest, Newest time.Time
 }
@@ -88,9 +92,10 @@ func Inspect(ctx context.Context, home string, get GetFunc) (*Inspection, error)
 		return nil, err
 	}
 	s, own := &Inspection{Peers: st.Connections}, types.Address(st.Validator)
+	s.RoundTrip = time.Duration(st.RoundTripSeconds * float64(time.Second))
 	for _, v := range network.Validators {
 		if bytes.Equal(v.Address, own) {
-			s.Power = v.Power
+			s.Power, s.LastSigned = v.Power, v.LastSeen
 		}
 	}
 	if st.Header == "" { // the node has no block yet

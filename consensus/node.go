@@ -23,6 +23,7 @@ import (
 	"weir/consensus/gossip"
 	"weir/consensus/history"
 	"weir/consensus/readindex"
+	"weir/consensus/relay"
 	disk "weir/ledger/store"
 )
 
@@ -66,6 +67,7 @@ type Node struct {
 	book   *Attendance
 	pool   *gossip.Pool
 	index  *readindex.Reactor
+	relay  *relay.Reactor
 	fetch  fetch
 	copied map[string]cometDB // those of storeNames
 	opened []cmtdb.DB
@@ -113,10 +115,10 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	app := &versionApp{Application: fetched, node: n}
 	app.versioned, _ = c.App.(Versioned)
 	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})
-	watched := n.book.Watch(n.index.Watch(newProposerTimeoutApp(app, n, conf.Consensus)), c.Executed)
+	watched := n.book.Watch(n.index.Watch(app), c.Executed)
 	n.pool = gossip.NewPool(watched, conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
-		proxy.NewConnSyncLocalClientCreator(n.pool),
+		proxy.NewConnSyncLocalClientCreator(newPacemaker(n.pool, n, conf.Consensus)),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
 		log, n.fetch.option, n.historyOption, n.gossipOption, n.readIndexOption,
@@ -129,6 +131,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if err := n.book.Attach(n.node); err != nil {
 		return nil, err
 	}
+	n.installRelay()
 	db, err := openStoreOn(c.Backend, c.fs, &cfg.DBContext{ID: trustStore, Config: conf})
 	if err != nil {
 		return nil, err

@@ -95,8 +95,14 @@ func setProduction(c *cfg.Config, port int) {
 	c.P2P.AddrBookStrict = false  // organisations may reach one another in a private network
 	c.P2P.AllowDuplicateIP = true // several may stand behind one address
 	c.FilterPeers = true
+	c.Consensus.DoubleSignCheckHeight = 10 // see doubleSignGuard
+	setProductionTiming(c)
+}
+
+// setProductionTiming sets all that decides the speed of a production network.
+func setProductionTiming(c *cfg.Config) {
 	c.P2P.SendRate, c.P2P.RecvRate = 100_000_000, 100_000_000
-	c.P2P.FlushThrottleTimeout = 5 * time.Millisecond
+	c.P2P.FlushThrottleTimeout = 100 * time.Microsecond
 	c.Consensus.PeerGossipSleepDuration = 10 * time.Millisecond
 	c.Consensus.TimeoutPropose = 2 * time.Second
 	c.Consensus.TimeoutProposeDelta = 500 * time.Millisecond
@@ -105,6 +111,16 @@ func setProduction(c *cfg.Config, port int) {
 	c.Consensus.TimeoutPrecommit = time.Second
 	c.Consensus.TimeoutPrecommitDelta = 500 * time.Millisecond
 	c.Consensus.TimeoutCommit = 200 * time.Millisecond
-	c.Consensus.SkipTimeoutCommit = false
-	c.Consensus.DoubleSignCheckHeight = 10 // ours, not CometBFT's: consensus
+	c.Consensus.SkipTimeoutCommit = true // the timeouts are upper bounds; see timeouts.adapt
+}
+
+// UseProductionTiming gives a home the timeouts and rates of the production profile, and keeps its
+// addresses and other settings.
+func UseProductionTiming(home string) error {
+	conf, err := loadSettings(home)
+	if err != nil {
+		return err
+	}
+	setProductionTiming(conf)
+	return writeConfig(conf)
 }

@@ -19,6 +19,16 @@ func Peers(home string) ([]string, error) {
 	return ids, nil
 }
 
+// SetPeers replaces the persistent peers in a home's config.toml. Each is ID@HOST:PORT.
+func SetPeers(home string, peers []string) error {
+	conf, err := loadSettings(home)
+	if err != nil {
+		return err
+	}
+	conf.P2P.PersistentPeers = strings.Join(peers, ",")
+	return writeConfig(conf)
+}
+
 // CheckPackets verifies that a home uses the standard maximum packet size. Nodes do not negotiate
 // the size, and a packet above the receiver's limit closes the connection.
 func CheckPackets(home string) (string, error) {

@@ -56,6 +56,7 @@ type Pool struct {
 	requested     recentSet // short ids requested from a peer within the last two blocks
 	hasSentinel   bool      // whether the sentinel is in cometPool
 	links         map[p2p.ID]*link
+	arrival       chan struct{} // see Arrival; nil if it has not been requested
 }
 
 // NewPool returns an empty pool with the limits in c, and modifies c so that CometBFT's mempool can
@@ -90,7 +91,8 @@ func (p *Pool) enter(ctx context.Context, raw []byte, from p2p.ID) (*abci.Respon
 	defer p.admitMu.Unlock()
 	res, err := p.admit(ctx, e)
 	if from != "" && mayPassLater(res, err) {
-		p.toRetry.add(retryEntry{e, retries})
+		e.id = sha256.Sum256(raw)
+		p.toRetry.add(retryEntry{e, retries + min(len(raw)/bytesPerRetry, maxExtraRetries)})
 	}
 	return res, err
 }
@@ -117,6 +119,10 @@ func (p *Pool) admit(ctx context.Context, e *entry) (*abci.ResponseCheckTx, erro
 	p.byID[e.id], p.byFingerprint[e.fingerprint] = e, e
 	for _, l := range p.links {
 		l.wake()
+	}
+	if p.arrival != nil {
+		close(p.arrival)
+		p.arrival = nil
 	}
 	return res, nil
 }

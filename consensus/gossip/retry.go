@@ -14,7 +14,11 @@ import (
 const (
 	retries       = 2 // one after each block
 	maxRetryCount = 1024
-	maxRetryBytes = 8 << 20
+	maxRetryBytes = 16 << 20
+	// A large transaction is costly to send again, and is usually a batch whose predecessors fill
+	// several blocks. It gets another attempt for each bytesPerRetry.
+	bytesPerRetry   = 8 << 10
+	maxExtraRetries = 8
 )
 
 type retryEntry struct {
@@ -26,12 +30,17 @@ type retryEntry struct {
 // arrives again with a later offer.
 type retryQueue struct {
 	list  []retryEntry
+	byID  map[id][]byte
 	bytes int
 }
 
 func (r *retryQueue) add(one retryEntry) {
 	if one.left > 0 && len(r.list) < maxRetryCount && r.bytes+len(one.raw) <= maxRetryBytes {
 		r.list, r.bytes = append(r.list, one), r.bytes+len(one.raw)
+		if r.byID == nil {
+			r.byID = map[id][]byte{}
+		}
+		r.byID[one.id] = one.raw
 	}
 }
 

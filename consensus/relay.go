@@ -1,0 +1,23 @@
+package consensus
+
+import (
+	"time"
+
+	"github.com/cometbft/cometbft/node"
+	"github.com/cometbft/cometbft/p2p"
+
+	"weir/consensus/relay"
+)
+
+// installRelay wraps the consensus reactor of a node that has not started.
+func (n *Node) installRelay() {
+	n.relay = relay.New(n.node.ConsensusReactor(), relay.Config{
+		ChainID: n.node.GenesisDoc().ChainID, Address: n.book.view.address, Pool: n.pool,
+		Blocks: n.node.BlockStore(), Events: n.node.EventBus(),
+		RoundState: n.book.view.state.GetRoundState,
+	})
+	node.CustomReactors(map[string]p2p.Reactor{relay.ReactorName: n.relay})(n.node)
+}
+
+// RoundTrip returns the recent duration of a round trip to a quorum, or 0 if it is unknown.
+func (n *Node) RoundTrip() time.Duration { return n.relay.RoundTrip() }
