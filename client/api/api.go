@@ -154,6 +154,8 @@ type Status struct {
 	NodeID string `json:"node_id,omitempty"`
 	// Connections are the peers that Peers counts.
 	Connections []Peer `json:"connections,omitempty"`
+	// RoundTripSeconds is the recent duration of a round trip to a quorum; 0 if it is unknown.
+	RoundTripSeconds float64 `json:"round_trip_seconds,omitempty"`
 	// ViewState is where the state of views is; nil from a release that has all of it in memory.
 	ViewState *ViewState `json:"view_state,omitempty"`
 }

@@ -675,6 +675,7 @@ components:
         cache: { $ref: "#/components/schemas/CacheStatus" }
         node_id: { type: string }
         connections: { type: array, items: { $ref: "#/components/schemas/Peer" } }
+        round_trip_seconds: { type: number, description: "Recent median time from a prevote to the decision: a round trip to a quorum." }
         view_state: { $ref: "#/components/schemas/ViewState" }
     Joining:
       type: object

@@ -26,6 +26,8 @@ import (
 const (
 	peersMin = 2           // with a single peer, the node stalls whenever that peer does
 	clockMax = time.Second // maximum skew relative to the other validators
+	// Even a busy network waits for the vote of a slow validator within this time.
+	signatureAgeMax = 5 * time.Second
 )
 
 // networkChecker holds the inputs of the network checks.
@@ -83,6 +85,7 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	}{
 		{"peers", c.peers},
 		{"clock", c.clock},
+		{"timeouts", c.timeouts},
 		{"validator", c.validator},
 		{"protocol", c.protocol},
 		{"evidence", c.evidence},
@@ -157,6 +160,10 @@ func (c *networkChecker) clock() (string, error) {
 	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
 }
 
+func (c *networkChecker) timeouts() (string, error) {
+	return consensus.CheckTimeouts(c.dir, c.now.RoundTrip)
+}
+
 func (c *networkChecker) validator() (string, error) {
 	switch s := c.now; {
 	case s.SignedElsewhere > 0:
@@ -164,6 +171,9 @@ func (c *networkChecker) validator() (string, error) {
 			"has not made. Stop one of the two at once", s.SignedElsewhere)
 	case s.Power == 0:
 		return "this node is not a validator", nil
+	case s.Signed == 0 && s.LastSigned != nil && s.Newest.Sub(*s.LastSigned) < signatureAgeMax:
+		return fmt.Sprintf("power %d; its votes arrive after the quorum's, so few blocks record them",
+			s.Power), nil
 	case s.Signed == 0:
 		return "", fmt.Errorf("it has signed none of the last %d blocks", s.Blocks)
 	default:
