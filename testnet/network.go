@@ -38,6 +38,8 @@ type Network struct {
 	ChainID string  `json:"chain_id"`
 	Nodes   []*Node `json:"nodes"`
 
+	Deployment Deployment `json:"deployment,omitzero"`
+
 	children map[int]*child // by index: processes that this process started
 }
 
@@ -51,6 +53,7 @@ type Options struct {
 	Members    []Member
 	Homes      HomesFunc // nil: MakeHomes
 	Protocol   uint32    // version of the rules; 0: the newest
+	Deployment Deployment
 }
 
 // HomesFunc makes the configuration, the validator and node keys and the common genesis.json of
@@ -63,7 +66,7 @@ func Create(o Options) (*Network, error) {
 	if o.Nodes < 1 || o.Nodes > MaxNodes {
 		return nil, fmt.Errorf("a network of %d nodes, but it must have 1 to %d", o.Nodes, MaxNodes)
 	}
-	if err := checkPorts(o.Ports, o.Nodes); err != nil {
+	if err := errors.Join(checkPorts(o.Ports, o.Nodes), o.Deployment.Check()); err != nil {
 		return nil, err
 	}
 	for i := range o.Nodes {
@@ -108,7 +111,7 @@ func layOut(o Options, homeOf func(i int) string) (*Network, error) {
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
 		return nil, fmt.Errorf("%s is not empty", dir)
 	}
-	n := &Network{Dir: dir, ChainID: o.ChainID, children: map[int]*child{}}
+	n := &Network{Dir: dir, ChainID: o.ChainID, Deployment: o.Deployment, children: map[int]*child{}}
 	for i := range o.Nodes {
 		node := &Node{Index: i, Home: filepath.Join(dir, homeOf(i)), Ports: o.Ports.Node(i)}
 		if err := os.MkdirAll(node.Home, 0o700); err != nil {
@@ -134,6 +137,9 @@ func (n *Network) found(o Options) error {
 	}
 	if err == nil {
 		err = o.Homes(n, appState)
+	}
+	if err == nil {
+		err = n.deploy()
 	}
 	if err == nil {
 		err = n.save()

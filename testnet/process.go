@@ -52,6 +52,9 @@ func (n *Network) Start(i int, attached bool) error {
 	if attached {
 		args = append(args, "--stop-at-eof")
 	}
+	if n.Deployment.emulated() {
+		args = append(args, "--emulate-links")
+	}
 	cmd := exec.Command(n.Executable(), args...)
 	cmd.Stdout, cmd.Stderr = log, log
 	c := &child{gone: make(chan struct{})}

@@ -2,10 +2,14 @@ package main
 
 import (
 	"context"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"weir/client"
+	"weir/consensus"
 	"weir/internal/cli"
 	"weir/testnet/bench"
 )
@@ -15,21 +19,38 @@ func (sh *shell) networkCommand() *cobra.Command {
 		Use:   "network",
 		Short: "Measure commit latency and throughput of a network of -n validators",
 		Long: "Starts a network of processes on this machine, measures it idle, at light load and at\n" +
-			"full load, and removes it.",
+			"full load, and removes it. The validators have the consensus settings of weir found, and\n" +
+			"can be connected by emulated links.",
 		Example: "  weir bench network -n 4 --duration 10s\n" +
-			"  weir bench network --rows nexmark --repeat 3 --output json",
+			"  weir bench network --rows nexmark --rtt 80ms --down 1 --repeat 3 --output json\n" +
+			"  weir bench network --rtt 80ms --bandwidth 100 --plot latency.svg",
 		Args: cobra.NoArgs,
 	}
 	var cfg bench.Config
 	nodes := loadFlags(cmd, &cfg)
-	cmd.Flags().DurationVar(&cfg.Phase, "duration", 5*time.Second,
-		"duration of each of the four phases")
+	cmd.Flags().DurationVar(&cfg.Phase, "duration", 5*time.Second, "duration of each phase")
+	plot := cmd.Flags().String("plot", "",
+		"measure latency against load instead, and plot it to this .svg, .png or .pdf file")
+	allViews := cmd.Flags().Bool("all-views", false,
+		"measure the throughput with all 23 Nexmark queries as views instead")
+	cmd.MarkFlagsMutuallyExclusive("plot", "all-views")
 	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		measure := bench.Network
+		switch {
+		case *allViews:
+			measure = bench.AllViews
+		case slices.Contains([]string{".svg", ".png", ".pdf"}, filepath.Ext(*plot)):
+			measure = func(ctx context.Context, cfg bench.Config) ([]bench.Figure, error) {
+				return bench.Curve(ctx, cfg, *plot)
+			}
+		case *plot != "":
+			return nil, cli.Usagef("--plot must name a .svg, .png or .pdf file")
+		}
 		weir, err := sh.validatorFor(cfg)
 		if err != nil {
 			return nil, err
 		}
-		return bench.Local(ctx, *nodes, weir, cfg, bench.Network)
+		return bench.Local(ctx, *nodes, weir, cfg, measure)
 	})
 	return cmd
 }
@@ -43,6 +64,10 @@ func loadFlags(cmd *cobra.Command, cfg *bench.Config) (nodes *int) {
 		"workload: small for small rows, or nexmark for Nexmark bids")
 	f.IntVar(&cfg.Rate, "rate", 0, "total rows per second (0: as many as the network accepts)")
 	f.Uint64Var(&cfg.BlockBytes, "block-bytes", 0, "the network's block_bytes (0: its default)")
+	f.IntVar(&cfg.InFlight, "in-flight", client.DefaultInFlight, "uncommitted batches of each writer")
+	f.IntVar(&cfg.Down, "down", 0, "validators that are killed before the measurement")
+	cfg.Deployment.Profile = consensus.Production
+	cfg.Deployment.AddFlags(f)
 	return f.IntP("nodes", "n", 4, "validators, 1 to 32")
 }
 

@@ -12,10 +12,11 @@ import (
 	"weir/consensus"
 	"weir/node/maintenance"
 	"weir/node/setup"
+	"weir/testnet"
 )
 
 func (sh *shell) startCommand() *cobra.Command {
-	var stopAtEOF bool
+	var stopAtEOF, emulateLinks bool
 	cmd := &cobra.Command{
 		Use:   "start",
 		Short: "Run the node of a home until it is stopped",
@@ -32,6 +33,13 @@ func (sh *shell) startCommand() *cobra.Command {
 				return fmt.Errorf("%s has no network yet: found one with weir found, or join one with "+
 					"weir join", home)
 			}
+			if emulateLinks {
+				proxy, err := testnet.ServeLink(home)
+				if err != nil {
+					return err
+				}
+				defer proxy.Close()
+			}
 			ctx := cmd.Context()
 			if stopAtEOF {
 				ctx = sh.untilEOF(ctx)
@@ -40,6 +48,8 @@ func (sh *shell) startCommand() *cobra.Command {
 		},
 	}
 	stopAtEOFFlag(cmd, &stopAtEOF)
+	cmd.Flags().BoolVar(&emulateLinks, "emulate-links", false, "delay the peers of a local network")
+	_ = cmd.Flags().MarkHidden("emulate-links") // only weir testnet passes it
 	return cmd
 }
 

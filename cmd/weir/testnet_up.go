@@ -18,34 +18,37 @@ import (
 const upWait = time.Minute
 
 func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
-	var nodes, basePort int
-	var protocolVersion uint32
+	var o testnet.Options
+	var basePort int
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Create a network of -n validators, or start the existing one",
 		Long: "Starts a process for each validator, and returns once all of them respond. They run\n" +
 			"until weir testnet down. The ports of node i are 10*i above those of node 0.\n" +
 			"A stopped network of protocol version 1 is restarted with this binary and upgraded to\n" +
-			"version 2.",
-		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000",
-		Args:    cobra.NoArgs,
+			"version 2.\n" +
+			"With --rtt, --bandwidth, --loss or --slow, a new network emulates links between sites, and\n" +
+			"its default profile is production instead of local.",
+		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000\n" +
+			"  weir testnet up --rtt 80ms --bandwidth 100",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := checkProtocol(protocolVersion); err != nil {
+			if err := checkProtocol(o.Protocol); err != nil {
 				return err
 			}
-			net, err := sh.openOrCreate(f, nodes, basePort, protocolVersion)
+			net, err := sh.openOrCreate(f, o, basePort)
 			if err != nil {
 				return err
 			}
-			if n := len(net.Nodes); n != nodes && cmd.Flags().Changed("nodes") {
+			if n := len(net.Nodes); n != o.Nodes && cmd.Flags().Changed("nodes") {
 				return fmt.Errorf("%s already has a network of %d validators: "+
 					"weir testnet down --remove deletes it", net.Dir, n)
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
-			moves := protocolVersion > protocol.First+1 ||
-				protocolVersion != protocol.First && createdWithV1(net.Dir)
+			moves := o.Protocol > protocol.First+1 ||
+				o.Protocol != protocol.First && createdWithV1(net.Dir)
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}
@@ -57,8 +60,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			if err := startAll(ctx, net); err != nil {
 				return errors.Join(err, net.Down())
 			}
-			if protocolVersion != 0 {
-				if err := sh.upgradeTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocolVersion); err != nil {
+			if o.Protocol != 0 {
+				if err := sh.upgradeTo(ctx, net.Nodes[0].HTTP(), net.Dir, o.Protocol); err != nil {
 					return err
 				}
 			} else if moves {
@@ -67,32 +70,38 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			return sh.print(net, func() { sh.printConnect(net) })
 		},
 	}
-	cmd.Flags().IntVarP(&nodes, "nodes", "n", 4, "number of validators of a new network, 1 to 32")
+	cmd.Flags().IntVarP(&o.Nodes, "nodes", "n", 4, "number of validators of a new network, 1 to 32")
 	cmd.Flags().IntVar(&basePort, "base-port", 0,
 		"first port of node 0 (default: the standard ports, or others if those are in use)")
-	protocolFlag(cmd, &protocolVersion)
+	protocolFlag(cmd, &o.Protocol)
+	o.Deployment.AddFlags(cmd.Flags())
 	return cmd
 }
 
 // openOrCreate finds the network of the directory or makes a new one.
-func (sh *shell) openOrCreate(f *testnetFlags, nodes, basePort int, protocolVersion uint32) (
+func (sh *shell) openOrCreate(f *testnetFlags, o testnet.Options, basePort int) (
 	*testnet.Network, error,
 ) {
+	if err := o.Deployment.Check(); err != nil {
+		return nil, usagef("%v", err)
+	}
 	dir, err := f.directory(sh)
 	if err != nil {
 		return nil, err
 	}
 	if files, err := os.ReadDir(dir); err == nil && len(files) > 0 {
-		return testnet.Open(dir)
+		net, err := testnet.Open(dir)
+		if err == nil && o.Deployment != (testnet.Deployment{}) && o.Deployment != net.Deployment {
+			return nil, fmt.Errorf("%s already has a network with other links or another profile: "+
+				"weir testnet down --remove deletes it", dir)
+		}
+		return net, err
 	}
-	ports, err := testnet.ChoosePorts(basePort, nodes)
-	if err != nil {
+	if o.Ports, err = testnet.ChoosePorts(basePort, o.Nodes); err != nil {
 		return nil, err
 	}
-	return testnet.Create(testnet.Options{
-		Dir: dir, ChainID: "weir-testnet", Nodes: nodes, Ports: ports, Homes: sh.parts.homes,
-		Protocol: protocolVersion,
-	})
+	o.Dir, o.ChainID, o.Homes = dir, "weir-testnet", sh.parts.homes
+	return testnet.Create(o)
 }
 
 // startAll starts the nodes that do not run and waits until all answer, which they do from the

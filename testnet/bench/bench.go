@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/testnet"
 )
 
 // Figure is one measured number.
@@ -21,7 +22,7 @@ type Config struct {
 	Nodes   []string // base URLs
 	Key     *client.Key
 	Role    string        // needs CREATE; the key must be allowed any writer
-	Phase   time.Duration // how long each of the four phases lasts
+	Phase   time.Duration // how long each phase lasts
 	Writers int           // concurrent lanes in the throughput phase
 	Batch   int           // rows in a batch of the throughput phase
 	Rate    int           // rows a second of all writers; 0: as many as the network takes
@@ -30,6 +31,12 @@ type Config struct {
 	Rows       string // small or nexmark; "": small
 	// Metrics are the URLs of the validators' metrics; without them no costs are told.
 	Metrics []string
+	SQL     string // the PostgreSQL URL of a node; without it, INSERT statements are not measured
+
+	InFlight int // batches of each writer; 0: the client's default
+	// Deployment and Down describe the network that Local starts. Its last Down nodes are killed.
+	Deployment testnet.Deployment
+	Down       int
 }
 
 // The bounds of a configuration.
@@ -52,8 +59,10 @@ func (c *Config) Check() error {
 		return fmt.Errorf("a rate of %d rows a second, but it must not be negative", c.Rate)
 	case workloads[c.Rows].source == nil:
 		return fmt.Errorf("rows %q are not known: they must be small or nexmark", c.Rows)
+	case c.InFlight < 0 || c.InFlight > client.MaxInFlight:
+		return fmt.Errorf("%d batches in flight, but it must be 1 to %d", c.InFlight, client.MaxInFlight)
 	}
-	return nil
+	return c.Deployment.Check()
 }
 
 // Network measures a network.
@@ -70,6 +79,7 @@ func Network(ctx context.Context, cfg Config) ([]Figure, error) {
 	}{
 		{idle, stream},
 		{latency, stream},
+		{inserts, stream},
 		{throughput, stream},
 		{throughput, stream + viewed},
 	} {
@@ -87,12 +97,18 @@ func prepare(ctx context.Context, cfg Config) (c *client.Client, stream string, 
 	if err := cfg.Check(); err != nil {
 		return nil, "", err
 	}
-	if c, err = client.New(cfg.Nodes...); err != nil {
-		return nil, "", err
-	}
 	stream = fmt.Sprintf("bench_%d", time.Now().UnixMilli())
+	c, err = declare(ctx, cfg, workloads[cfg.Rows].declare(stream))
+	return c, stream, err
+}
+
+// declare connects, and executes the statements that set a benchmark up.
+func declare(ctx context.Context, cfg Config, statements []string) (*client.Client, error) {
+	c, err := client.New(cfg.Nodes...)
+	if err != nil {
+		return nil, err
+	}
 	signer, err := c.NewSigner(ctx, cfg.Key, cfg.Role)
-	statements := workloads[cfg.Rows].declare(stream)
 	if cfg.BlockBytes > 0 {
 		statements = append(statements, // the only organisation's proposal passes at once
 			fmt.Sprintf("CALL propose($$ALTER SYSTEM SET block_bytes = %d$$)", cfg.BlockBytes))
@@ -104,9 +120,9 @@ func prepare(ctx context.Context, cfg Config) (c *client.Client, stream string, 
 	}
 	if err != nil {
 		c.Close()
-		return nil, "", err
+		return nil, err
 	}
-	return c, stream, nil
+	return c, nil
 }
 
 // viewsLive fails if a view was suspended: it would have cost nothing.
@@ -142,10 +158,7 @@ func idle(ctx context.Context, c *client.Client, cfg Config, _ string) ([]Figure
 // latency commits one-row batches one after the other.
 func latency(ctx context.Context, c *client.Client, cfg Config, stream string) ([]Figure, error) {
 	took, err := singleRows(ctx, c, cfg, stream)
-	return []Figure{
-		{"commit latency p50", ms(quantile(took, 0.50)), "ms"},
-		{"commit latency p99", ms(quantile(took, 0.99)), "ms"},
-	}, err
+	return latencyFigures("commit latency", took), err
 }
 
 // throughput sends as much as the network takes, or the rate of cfg.

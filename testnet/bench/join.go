@@ -32,7 +32,7 @@ type JoinConfig struct {
 // starts it again, and lets a second one join. Figures are from the start of a process until it
 // answers at the tip, with an app hash that the other has too.
 func Join(ctx context.Context, cfg JoinConfig) (figures []Figure, err error) {
-	err = temporary(1, cfg.Weir, func(net *testnet.Network) error {
+	err = temporary(1, cfg.Weir, testnet.Deployment{}, func(net *testnet.Network) error {
 		figures, err = join(ctx, cfg, net)
 		return err
 	})

@@ -76,7 +76,7 @@ func Light(ctx context.Context, cfg LightConfig) (all []Spread, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
-	err = temporary(1, cfg.Weir, func(net *testnet.Network) error {
+	err = temporary(1, cfg.Weir, testnet.Deployment{}, func(net *testnet.Network) error {
 		if err := start(ctx, net); err != nil {
 			return err
 		}

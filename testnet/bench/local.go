@@ -18,7 +18,9 @@ const upWait = time.Minute
 // temporary lays out a network of weir processes on this machine, calls use, and removes the
 // network. The network's parent directory is available for further homes, and the ports of one more
 // node are free above its own.
-func temporary(nodes int, weir string, use func(*testnet.Network) error) (err error) {
+func temporary(
+	nodes int, weir string, d testnet.Deployment, use func(*testnet.Network) error,
+) (err error) {
 	dir, err := os.MkdirTemp("", "weir-bench-")
 	if err != nil {
 		return err
@@ -30,7 +32,7 @@ func temporary(nodes int, weir string, use func(*testnet.Network) error) (err er
 	}
 	net, err := testnet.Create(testnet.Options{
 		Dir: filepath.Join(dir, "network"), ChainID: "weir-bench", Nodes: nodes, Ports: ports,
-		Executable: weir,
+		Executable: weir, Deployment: d,
 	})
 	if err != nil {
 		return err
@@ -56,16 +58,28 @@ func start(ctx context.Context, net *testnet.Network) error {
 	return nil
 }
 
-// Local runs Network or Steady on a temporary network, whose nodes, key and role it sets in cfg.
+// Local runs a benchmark on a temporary network, whose nodes, key and role it sets in cfg.
 func Local[T any](ctx context.Context, nodes int, weir string, cfg Config,
 	measure func(context.Context, Config) (T, error),
 ) (figures T, err error) {
-	err = temporary(nodes, weir, func(net *testnet.Network) error {
+	if cfg.Down < 0 || cfg.Down > max(nodes-1, 0)/3 {
+		return figures, fmt.Errorf("%d validators are to be down, but a network of %d tolerates 0 to %d",
+			cfg.Down, nodes, max(nodes-1, 0)/3)
+	}
+	err = temporary(nodes, weir, cfg.Deployment, func(net *testnet.Network) error {
 		if err := start(ctx, net); err != nil {
 			return err
 		}
-		cfg.Nodes, cfg.Role = net.URLs(), testnet.OwnerRole
-		for _, n := range net.Nodes {
+		up := nodes - cfg.Down
+		for i := up; i < nodes; i++ {
+			if err := net.Kill(i); err != nil {
+				return err
+			}
+		}
+		cfg.Nodes, cfg.Role = net.URLs()[:up], testnet.OwnerRole
+		cfg.SQL = fmt.Sprintf("postgresql://%s@127.0.0.1:%d/weir?sslmode=disable", cfg.Role,
+			net.Nodes[0].Ports.PG)
+		for _, n := range net.Nodes[:up] {
 			cfg.Metrics = append(cfg.Metrics, fmt.Sprintf("http://127.0.0.1:%d/metrics", n.Ports.Metrics))
 		}
 		if cfg.Key, err = client.HomeKeys(net.Dir).Load(testnet.OwnerKey); err != nil {

@@ -12,8 +12,9 @@ import (
 )
 
 // resourceUsage holds the cumulative CPU seconds of the producers and of all validators, the bytes
-// that validators have sent to each other, and their current resident memory.
-type resourceUsage struct{ producers, validators, sent, resident float64 }
+// that validators have sent to each other, the bytes of their blocks, and their current resident
+// memory.
+type resourceUsage struct{ producers, validators, sent, blocks, resident float64 }
 
 // readUsage reads the resource usage from the validators' metrics endpoints.
 func readUsage(ctx context.Context, metrics []string) (resourceUsage, error) {
@@ -30,6 +31,8 @@ func readUsage(ctx context.Context, metrics []string) (resourceUsage, error) {
 				u.validators += v
 			case strings.HasPrefix(line, "cometbft_p2p_message_send_bytes_total"):
 				u.sent += v
+			case strings.HasPrefix(line, "cometbft_consensus_chain_size_bytes"):
+				u.blocks += v
 			case strings.HasPrefix(line, "process_resident_memory_bytes"):
 				u.resident += v
 			}
@@ -56,6 +59,7 @@ func fetch(ctx context.Context, url string) (string, error) {
 func (u resourceUsage) since(before resourceUsage) resourceUsage {
 	u.producers -= before.producers
 	u.validators -= before.validators
+	u.blocks -= before.blocks
 	u.sent -= before.sent
 	return u
 }
@@ -72,6 +76,7 @@ func (u resourceUsage) figures(name string, events, validators int) []Figure {
 		{name + "time of a validator", 1e6 * u.validators / each, "us/event"},
 		{name + "time of producers", 1e6 * u.producers / all, "us/event"},
 		{name + "a validator sends", u.sent / each, "bytes/event"},
+		{name + "size in blocks", u.blocks / each, "bytes/event"},
 		{name + "memory of a validator", u.resident / float64(validators) / (1 << 20), "MiB"},
 	}
 }

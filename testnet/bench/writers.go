@@ -74,7 +74,7 @@ func (w *writers) flood(
 	defer c.Close()
 	out, err := c.NewWriter(ctx, client.WriterConfig{
 		Key: cfg.Key, Role: cfg.Role, Writer: fmt.Sprintf("bench-%d", i), Relation: w.stream,
-		Acknowledged: acknowledged,
+		Acknowledged: acknowledged, InFlight: cfg.InFlight,
 	})
 	if err != nil {
 		return err
