@@ -19,8 +19,8 @@
 // Every message enters CometBFT as if its gossip had delivered it, and is validated there. Blocks
 // contain their transactions, so a validator votes only for a block that it has in full. No message
 // of CometBFT is lost, and none is delayed for more than maxHold. A peer that withholds or forges
-// messages can therefore only reduce the network to the speed of CometBFT's own gossip, which is
-// also what peers of earlier releases get.
+// messages can therefore delay a block, until CometBFT's own gossip delivers it, but cannot stop
+// the chain. Peers of earlier releases get only that gossip.
 //
 // The package must never sign or store anything, nor send a vote before CometBFT has logged it.
 package relay

@@ -17,7 +17,8 @@ import (
 type driver struct {
 	*Reactor
 	round
-	fetched int64 // the highest height requested from the source
+	fetched       int64 // the highest height requested from the source
+	fetchDeadline time.Time
 }
 
 // round is the driver's state for one round of consensus.

@@ -13,6 +13,8 @@ const (
 	minBandwidth = 4 << 20
 	// fetchTimeout is how long a block may stay missing after it was requested or rebuilt.
 	fetchTimeout = time.Second
+	// windowBytes is about how much is fetched at a time, going by the size of the last block.
+	windowBytes = 8 << 20
 )
 
 // request asks peers for the block of the current round once it is overdue. It returns false if no
@@ -25,13 +27,13 @@ func (d *driver) request(links []*link) bool {
 	if d.progress.IsZero() {
 		d.progress = time.Now()
 	}
-	waited, fetching := time.Since(d.progress), d.fetched >= height
-	switch {
+	fetching := d.fetched >= height && time.Now().Before(d.fetchDeadline)
+	switch waited := time.Since(d.progress); {
 	case waited > fetchTimeout+d.RoundTrip():
 		d.fetched, d.done, d.progress = 0, false, time.Now()
 		d.want(links)
-	case d.done:
-	case fetching || tip > height+1:
+	case d.done || fetching:
+	case tip > height+1:
 		d.fetch(links, tip)
 	case waited < d.transitTime():
 	case tip > height:
@@ -70,23 +72,21 @@ func (d *driver) want(links []*link) {
 	}
 }
 
-// fetch keeps a window of the blocks below tip requested from one peer, chosen at random.
+// fetch requests a window of the blocks below tip. Each window comes from a peer chosen at random
+// and has a deadline, so that one slow peer cannot keep this node behind.
 func (d *driver) fetch(links []*link, tip int64) {
-	height := d.at.Height
-	if d.fetched < height {
-		ahead := slices.DeleteFunc(slices.Clone(links), func(l *link) bool {
-			return l.state().GetHeight() < tip
-		})
-		d.mu.Lock()
-		d.source = ahead[rand.N(len(ahead))] // the heights of peers never decrease
-		d.mu.Unlock()
-		d.fetched = height - 1
-	}
+	ahead := slices.DeleteFunc(slices.Clone(links), func(l *link) bool {
+		return l.state().GetHeight() < tip
+	})
+	d.mu.Lock()
+	d.source = ahead[rand.N(len(ahead))] // the heights of peers never decrease
+	d.mu.Unlock()
+	d.fetched, d.fetchDeadline = d.at.Height-1, time.Now().Add(maxHold)
 	window := maxFetchBlocks
-	if last := d.conf.Blocks.LoadBlockMeta(height - 1); last != nil {
-		window = min(window, 1+maxFetchBytes/4/(last.BlockSize+1))
+	if last := d.conf.Blocks.LoadBlockMeta(d.fetched); last != nil {
+		window = min(window, 1+windowBytes/(last.BlockSize+1))
 	}
-	end := min(tip, d.source.state().GetHeight(), height+int64(window))
+	end := min(tip, d.at.Height+int64(window))
 	for d.fetched+1 < end && d.source.push(newMessage(kindFetch, d.fetched+1, 0, nil)) {
 		d.fetched++
 	}
