@@ -19,12 +19,11 @@ import (
 )
 
 // DefaultInFlight is how many batches of a lane are under way at once. A node keeps up to 16
-// that overtook an earlier one, so more would only be sent twice.
-const DefaultInFlight = 8
+// that overtook an earlier one, so more may have to be sent twice.
+const DefaultInFlight = 16
 
-// MaxInFlight is the most that a node's buffer of early batches can hold beside the one that
-// all wait for.
-const MaxInFlight = 16
+// MaxInFlight lets one writer fill the blocks of a network with long round trips.
+const MaxInFlight = 64
 
 // fullPayload is how many bytes of payload a load gives to a batch: two fit a block.
 const fullPayload = 400 << 10

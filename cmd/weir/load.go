@@ -83,7 +83,7 @@ func (sh *shell) loadCommand() *cobra.Command {
 		"name of the producer within the role (default: the key's name)")
 	set.IntVar(&f.batch, "batch", client.DefaultBatchRows, "maximum rows per batch, 1 to 8192")
 	set.IntVar(&f.inFlight, "in-flight", client.DefaultInFlight,
-		"batches sent without waiting for an answer, 1 to 16")
+		"batches sent without waiting for an answer, 1 to 64")
 	set.BoolVar(&f.end, "close", false,
 		"declare at the end that this producer will send no more rows")
 	set.StringVar(&f.format, "format", "",
