@@ -24,7 +24,9 @@ func (c *conn) checkStatementTimeout() error {
 	case c.since.IsZero():
 		c.since = time.Now()
 	case time.Since(c.since) > limit:
-		return errorf(stateCancelled, "canceling statement due to statement timeout")
+		err := errorf(stateCancelled, "canceling statement due to statement timeout")
+		err.Detail = "statement_timeout is " + limit.String() + "."
+		return err
 	}
 	return nil
 }

@@ -98,7 +98,9 @@ func (v Vars) withTimeout(ctx context.Context, name, state, message string) (
 	if limit == 0 {
 		return ctx, func() {}
 	}
-	return context.WithTimeoutCause(ctx, limit, &pgwire.Error{SQLState: state, Message: message})
+	return context.WithTimeoutCause(ctx, limit, &pgwire.Error{
+		SQLState: state, Message: message, Detail: name + " is " + limit.String() + ".",
+	})
 }
 
 // IdleTimeout returns how long the session may be idle inside or outside a transaction, or 0 for no
