@@ -245,3 +245,27 @@ func TestAbandonedJobExpires(t *testing.T) {
 		})
 	}
 }
+
+// A node that joins by snapshot during a job gets the job's cursor, rows and change logs.
+func TestJoinDuringAJob(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.nodes[0].snapshots = 1
+	if err := x.crash(x.nodes[0]); err != nil {
+		t.Fatal(err)
+	}
+	x.Block(nil) // a script declares no work in the first block
+	const job = "COPY t1 FROM 'load:7' WITH (%sstatement 'UPDATE t1 SET w = 2 * w')"
+	x.MustExec(twin(jobSchema, "1"))
+	x.MustExec(fmt.Sprintf(job, "step 9, "))
+	for range 20 { // until a checkpoint has the change log
+		x.MustExec("UPDATE t1 SET w = w + 1 WHERE id = 1")
+	}
+	if err := x.join(newNode(), false, &joins{}); err != nil || len(x.nodes) != 3 {
+		t.Fatal(err, len(x.nodes))
+	}
+	x.MustExec(fmt.Sprintf(job, "step 99, "))
+	x.MustExec(fmt.Sprintf(job, ""))
+	if got := x.Query("SELECT sum(w) FROM t1"); got != "  1680\n" {
+		t.Error(got)
+	}
+}
