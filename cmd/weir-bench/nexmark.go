@@ -54,8 +54,8 @@ func (sh *shell) nexmarkCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&f.engine, "engine", true, "measure without consensus")
 	cmd.Flags().BoolVar(&f.checkpointed, "checkpointed", false,
 		"save all operator state to disk at checkpoints")
-	cmd.Flags().IntVar(&f.checkpointEvents, "checkpoint-events", nexmark.DefaultCheckpoint,
-		"events between two checkpoints")
+	cmd.Flags().IntVar(&f.checkpointEvents, "checkpoint-events", 0,
+		"events between two checkpoints; default by work, as on a validator")
 	cmd.Flags().BoolVar(&f.authenticated, "authenticated", false,
 		"keep the view's rows in a Merkle tree, hashed at each step")
 	cmd.Flags().IntSliceVar(&f.events, "events", []int{1_000_000},
@@ -81,8 +81,8 @@ func (f nexmarkFlags) check() error {
 		return cli.Usagef("--events must be at least 1")
 	case !slices.IsSorted(f.events):
 		return cli.Usagef("--events must be in ascending order")
-	case f.checkpointEvents < 1:
-		return cli.Usagef("--checkpoint-events must be at least 1")
+	case f.checkpointEvents < 0:
+		return cli.Usagef("--checkpoint-events must be at least 0")
 	case f.segment < 1:
 		return cli.Usagef("--step must be at least 1")
 	case f.repeat < 1:

@@ -82,7 +82,7 @@ func TestBenchNexmarkRefuses(t *testing.T) {
 		"--engine is required":                {"--engine=false"},
 		"--events must be at least 1":         {"--events", "0"},
 		"--events must be in ascending order": {"--events", "2,1"},
-		"--checkpoint-events must be a":       {"--checkpoint-events", "0"},
+		"--checkpoint-events must be a":       {"--checkpoint-events", "-1"},
 		"--step must be at least 1":           {"--step", "0"},
 		"--repeat must be at least 1":         {"--repeat", "0"},
 		"--memory must be at least 1":         {"--memory", "0"},

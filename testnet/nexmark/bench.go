@@ -4,7 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 
+	"weir/app/auth"
+	"weir/app/protocol"
+	"weir/app/replicated"
+	"weir/app/statement"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -22,10 +27,10 @@ type Options struct {
 	Events        []int
 	SegmentEvents int // events in a step; 0: DefaultSegment
 
-	// Checkpointed saves all operator state to a store on disk every CheckpointEvents events, in
-	// packed pages.
+	// Checkpointed journals operator state in every step, and writes a checkpoint to disk every
+	// CheckpointEvents events and before each result.
 	Checkpointed     bool
-	CheckpointEvents int // 0: DefaultCheckpoint
+	CheckpointEvents int // 0: when a validator with default parameters would
 	// Authenticated keeps the view's rows in a Merkle tree, which gets one sorted net batch and is
 	// hashed at each step.
 	Authenticated bool
@@ -41,14 +46,21 @@ type Options struct {
 // DefaultSegment is about what a block of one megabyte holds.
 const DefaultSegment = 10_000
 
-// DefaultCheckpoint is about the events of the payload between two checkpoints of a chain.
-const DefaultCheckpoint = 500_000
+// eventBytes is the mean size of an event in an uncompressed payload.
+const eventBytes = 116
+
+// Queries run under the newest protocol version with its default parameters.
+var (
+	rules  = protocol.For(protocol.Drafted)
+	params = auth.ParametersOf(rules.Version)
+)
 
 // run is one query under way.
 type run struct {
 	opts    Options
 	machine *machine.Machine
-	kept    *kept // nil: neither checkpointed nor authenticated
+	kept    *kept           // nil: neither checkpointed nor authenticated
+	work    replicated.Work // since the last checkpoint
 	at      Result
 	before  Result // the last one
 	mallocs uint64
@@ -59,9 +71,6 @@ type run struct {
 func Bench(q Query, o Options) (results []Result, err error) {
 	if o.SegmentEvents == 0 {
 		o.SegmentEvents = DefaultSegment
-	}
-	if o.CheckpointEvents == 0 {
-		o.CheckpointEvents = DefaultCheckpoint
 	}
 	r := &run{opts: o, at: Result{Query: q.Name}}
 	var rows machine.Store = state.NewMem()
@@ -76,7 +85,7 @@ func Bench(q Query, o Options) (results []Result, err error) {
 		return nil, err
 	}
 	if r.kept != nil {
-		if err := r.kept.commit(); err != nil {
+		if err := r.kept.commit(false); err != nil {
 			return nil, err
 		}
 	}
@@ -85,7 +94,11 @@ func Bench(q Query, o Options) (results []Result, err error) {
 		for r.at.Events < goal {
 			cost := stopwatch()
 			seg := g.Next(min(o.SegmentEvents, goal-r.at.Events))
-			r.at.Generate = r.at.Generate.plus(cost())
+			// The generator has one thread. Any further CPU time is garbage collection or compaction.
+			spent := cost()
+			background := Cost{CPU: max(0, spent.CPU-spent.Wall)}
+			r.at.Generate = r.at.Generate.plus(spent.minus(background))
+			r.at.Engine = r.at.Engine.plus(background)
 			if err := r.step(seg); err != nil {
 				return nil, fmt.Errorf("%s: %w", q.Name, err)
 			}
@@ -131,7 +144,6 @@ func (r *run) measured(seg Segment, in map[string]machine.Input) error {
 		return fmt.Errorf("suspended (%s)", res.Suspensions[0].Reason)
 	}
 	spent := cost()
-	was := r.at.Events
 	r.at.Events += seg.Events
 	if r.kept == nil {
 		r.at.Engine = r.at.Engine.plus(spent)
@@ -139,20 +151,45 @@ func (r *run) measured(seg Segment, in map[string]machine.Input) error {
 	}
 	applied = r.kept.apply.minus(applied)
 	r.at.Engine = r.at.Engine.plus(spent.minus(applied))
-	cost = stopwatch()
-	if err := r.kept.commit(); err != nil {
-		return err
+	r.at.Authenticate = r.at.Authenticate.plus(applied)
+	for i := range res.Views {
+		r.work.Rows += uint64(res.Views[i].Meter.Rows)
 	}
-	r.at.Authenticate = r.at.Authenticate.plus(applied).plus(cost())
-	if every := r.opts.CheckpointEvents; r.opts.Checkpointed && was/every < r.at.Events/every {
-		cost = stopwatch()
-		if err := r.kept.checkpoint(r.machine.Eng); err != nil {
-			return err
-		}
+	return r.endBlock(seg.Events)
+}
+
+// endBlock journals, hashes and commits a step as a validator does at the end of a block.
+func (r *run) endBlock(events int) error {
+	checkpoint, account := false, &r.at.Authenticate
+	if r.opts.Checkpointed {
+		cost := stopwatch()
+		replicated.JournalStates(r.kept.open(), r.machine.Eng)
 		r.at.Checkpoint = r.at.Checkpoint.plus(cost())
+		checkpoint = r.checkpointDue(events) || slices.Contains(r.opts.Events, r.at.Events)
+	}
+	if checkpoint || !r.opts.Authenticated {
+		account = &r.at.Checkpoint
+	}
+	if checkpoint {
+		r.work = replicated.Work{}
 		r.at.Checkpoints++
 	}
-	return nil
+	cost := stopwatch()
+	err := r.kept.commit(checkpoint)
+	*account = account.plus(cost())
+	return err
+}
+
+// checkpointDue counts a block of events towards the next checkpoint.
+func (r *run) checkpointDue(events int) bool {
+	if every := r.opts.CheckpointEvents; every > 0 {
+		return (r.at.Events-events)/every < r.at.Events/every
+	}
+	r.work.Payload += uint64(events) * eventBytes
+	r.work.Rows += uint64(events)
+	r.work.Blocks++
+	r.work.Journal = uint64(r.kept.open().JournalBytes())
+	return r.work.Due(params)
 }
 
 // result is what there is now. A checkpoint made only for the state root is not measured.
@@ -189,7 +226,12 @@ const viewName = "result"
 func Open(q Query) (*machine.Machine, error) { return open(q, state.NewMem()) }
 
 func open(q Query, rows machine.Store) (*machine.Machine, error) {
-	m := machine.NewOver(engine.Limits{StepRows: 1 << 40, MaxStepRows: 1 << 40}, rows)
+	m := machine.NewOver(engine.Limits{StepRows: noLimit, MaxStepRows: noLimit}, rows)
+	m.Features, m.CallWork = statement.Features(rules), replicated.CallWork(rules, &params)
+	m.Configure = func(s *engine.Segment) {
+		s.Wide, s.Metered, s.SkipIdle = rules.WideRows, rules.MeteredExecution, rules.BudgetsByUse
+		s.Budget = unlimited{}
+	}
 	if err := m.Exec(Schema()); err != nil {
 		return nil, err
 	}
@@ -204,6 +246,14 @@ func open(q Query, rows machine.Store) (*machine.Machine, error) {
 	_, err = m.Step(map[string]machine.Input{"side_input": {Rows: b.Batch()}})
 	return m, err
 }
+
+// unlimited is an engine.Budget under which views are metered but never suspended.
+type unlimited struct{}
+
+const noLimit = 1 << 40
+
+func (unlimited) Left(uint32) int64   { return noLimit }
+func (unlimited) Spent(uint32, int64) {}
 
 // sideRows is the size of the side input.
 const sideRows = 10_000

@@ -10,6 +10,7 @@ import (
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/node/config"
 	"weir/stream/engine"
 	"weir/stream/state"
 )
@@ -28,9 +29,6 @@ type kept struct {
 	dir string // to be removed; "": not
 }
 
-// keptVersions is how many versions of the ledger stay readable: nothing here reads old ones.
-const keptVersions = 2
-
 // openKept opens a new store in a folder of its own under dir, "" for the system's.
 func openKept(dir string, trees bool) (k *kept, err error) {
 	k = &kept{}
@@ -43,7 +41,9 @@ func openKept(dir string, trees bool) (k *kept, err error) {
 	if k.kv, err = store.OpenPebble("nexmark", k.dir); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(k.dir))
 	}
-	if k.ledger, err = ledger.Open(k.kv, ledger.Options{Versions: keptVersions}); err != nil {
+	node := config.DefaultLedger()
+	opts := ledger.Options{Window: node.HistoryBlocks, CacheBytes: node.CacheMiB << 20}
+	if k.ledger, err = ledger.Open(k.kv, opts); err != nil {
 		return nil, errors.Join(err, k.close())
 	}
 	return k, nil
@@ -82,38 +82,24 @@ func (k *kept) open() *ledger.Block {
 	return k.block
 }
 
-// commit ends a step: the changed pages are hashed. It does nothing without trees.
-func (k *kept) commit() error {
-	k.saved = false
-	if k.mem != nil {
-		return nil
-	}
-	k.open().Root()
-	return k.end(false)
-}
-
-// checkpoint makes rows and operator states durable in a block of its own.
-func (k *kept) checkpoint(e *engine.Engine) error {
-	b := k.open()
-	app.JournalStates(b, e)
-	b.Checkpoint(k.height + 1)
-	b.Root()
-	return k.end(true)
-}
-
-func (k *kept) end(saved bool) error {
+// commit hashes and publishes the open block. It waits until a checkpoint is written and packed.
+func (k *kept) commit(checkpoint bool) error {
 	k.height++
-	if _, err := k.block.Commit(k.height); err != nil {
+	if checkpoint {
+		k.open().Checkpoint(k.height)
+	}
+	if _, err := k.open().Commit(k.height); err != nil {
 		return err
 	}
-	k.block, k.saved = nil, saved
+	k.block, k.saved = nil, checkpoint
 	return nil
 }
 
 // root is the app hash as of a checkpoint at this step; one is made if there is none.
 func (k *kept) root(e *engine.Engine) (string, error) {
 	if !k.saved {
-		if err := k.checkpoint(e); err != nil {
+		app.JournalStates(k.open(), e)
+		if err := k.commit(true); err != nil {
 			return "", err
 		}
 	}

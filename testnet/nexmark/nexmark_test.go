@@ -3,12 +3,10 @@ package nexmark_test
 import (
 	"flag"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"weir/stream/oracle"
-	"weir/stream/row"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 	"weir/testnet/nexmark"
@@ -95,7 +93,7 @@ func checkQuery(t *testing.T, q nexmark.Query) {
 func compare(t *testing.T, m *machine.Machine) {
 	t.Helper()
 	p := m.Plan("result")
-	want := oracle.EvalView(p, m.Cat.Lookup("result").Key, m.OracleInput())
+	want := oracle.EvalViewOf(m.Cat.Lookup("result"), p, m.OracleInput())
 	got := lines(m.View("result"))
 	if w := lines(want.Rows); got != w {
 		t.Fatalf("the view holds\n%.2000s\nthe oracle says\n%.2000s\nrerun: go test ./testnet/nexmark "+
@@ -106,13 +104,7 @@ func compare(t *testing.T, m *machine.Machine) {
 		t.Fatal(err)
 	}
 	var rows []oracle.Row
-	key := m.Cat.Lookup("result").Key
 	for _, r := range once.Rows {
-		for i, c := range r {
-			if len(key) == 0 || slices.Contains(key, i) {
-				r[i] = row.Canonical(once.Types[i], c)
-			}
-		}
 		rows = append(rows, oracle.Row{Vals: r, Weight: 1})
 	}
 	if b := lines(oracle.Consolidate(rows)); b != got {

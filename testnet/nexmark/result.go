@@ -31,7 +31,7 @@ type Result struct {
 	Engine Cost
 	// Authenticate is the cost of applying each step's net batch to a Merkle tree, and of hashing.
 	Authenticate Cost
-	Checkpoint   Cost // of all checkpoints
+	Checkpoint   Cost // of the journal and all checkpoints
 	Checkpoints  int
 	// Since and SinceEvents are the whole cost since the result before of the same run.
 	Since       Cost

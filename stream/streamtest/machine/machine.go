@@ -37,8 +37,10 @@ type Machine struct {
 	Features sql.Features
 	// CallWork is that of each step; 0: calls are not counted.
 	CallWork int64
-	Eng      *engine.Engine
-	Cat      *catalog.Catalog
+	// Configure, if set, adjusts each segment before its step.
+	Configure func(*engine.Segment)
+	Eng       *engine.Engine
+	Cat       *catalog.Catalog
 
 	store  Store
 	stores map[*state.Runs]*stored // of operators, if Leaving
@@ -156,6 +158,9 @@ func (m *Machine) Step(in map[string]Input) (*engine.Result, error) {
 			seg.Watermarks[r.ID] = []int64{x.Mark}
 			m.marks[r.ID] = []int64{x.Mark}
 		}
+	}
+	if m.Configure != nil {
+		m.Configure(&seg)
 	}
 	m.stepped = m.Now
 	res, err := m.Eng.Step(seg)
