@@ -3,6 +3,8 @@ package tree
 import (
 	"bytes"
 	"fmt"
+	"slices"
+	"sync"
 
 	"weir/internal/invariant"
 	"weir/ledger/proof"
@@ -20,7 +22,9 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) {
 	if err := checkBatch(batch); err != nil || len(batch) == 0 {
 		return t, err
 	}
-	w := writer{epoch: t.epoch}
+	w := writers.Get().(*writer)
+	defer w.release()
+	w.epoch = t.epoch
 	w.ahead = prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
 	base := t.root.Page()
 	r, changed := w.rewrite(base, batch)
@@ -47,8 +51,8 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) {
 }
 
 func checkBatch(batch []Change) error {
-	for i, c := range batch {
-		switch {
+	for i := range batch {
+		switch c := &batch[i]; {
 		case !isUserKey(c.Key):
 			return fmt.Errorf("%w: key %d is empty or starts with 00 or FF", ErrBatch, i)
 		case len(c.Key) > KeyMax:
@@ -92,6 +96,21 @@ type writer struct {
 	ahead prefetcher
 }
 
+// writers recycles the rows, which for an append take as much memory as the new entries.
+var writers = sync.Pool{New: func() any { return new(writer) }}
+
+// dropRows empties the rows, so that they keep no page or batch in memory.
+func (w *writer) dropRows() {
+	clear(w.rows)
+	w.rows = w.rows[:0]
+}
+
+func (w *writer) release() {
+	w.dropRows()
+	*w = writer{rows: w.rows}
+	writers.Put(w)
+}
+
 // rewrite applies a batch below a page and returns the page's new content. Unchanged children
 // stay the same pages.
 func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
@@ -109,7 +128,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 				out = append(out, kid)
 				continue
 			}
-			w.rows = w.rows[:0]
+			w.dropRows()
 		}
 		var r run
 		var touched bool
@@ -184,15 +203,13 @@ func (p *Page) route(i int, batch []Change) (part, rest []Change) {
 // merge merges a batch into the rows of a leaf.
 func (w *writer) merge(p *Page, batch []Change) (r run, changed bool) {
 	start, n, at := len(w.rows), p.Len(), 0
-	for _, c := range batch {
-		next := p.ceil(at, c.Key)
-		w.keep(p, at, next)
-		at = next
-		var old []byte
-		if at < n {
-			if key, value := p.Entry(at); bytes.Equal(key, c.Key) {
-				old = value
-			}
+	w.rows = slices.Grow(w.rows, n+len(batch))
+	for i := range batch {
+		c := &batch[i]
+		next, old := p.seek(at, c.Key)
+		if next > at {
+			w.keep(p, at, next)
+			at = next
 		}
 		switch {
 		case old == nil && c.Value == nil:
@@ -200,7 +217,7 @@ func (w *writer) merge(p *Page, batch []Change) (r run, changed bool) {
 		case old != nil && c.Value != nil && bytes.Equal(old, c.Value):
 			w.keep(p, at, at+1)
 		case c.Value != nil:
-			w.rows = append(w.rows, row{key: c.Key, value: c.Value})
+			w.add(c.Key, c.Value, nil)
 			changed = true
 		default:
 			changed = true
@@ -217,12 +234,19 @@ func (w *writer) merge(p *Page, batch []Change) (r run, changed bool) {
 func (w *writer) keep(p *Page, from, to int) {
 	for i := from; i < to; i++ {
 		key, value := p.Entry(i)
-		e := row{key: key, value: value}
+		var hash *proof.Hash
 		if p.fresh>>i&1 == 0 {
-			e.hash = &p.hashes[i]
+			hash = &p.hashes[i]
 		}
-		w.rows = append(w.rows, e)
+		w.add(key, value, hash)
 	}
+}
+
+// add appends a row field by field, because copying a fresh struct literal stalls the processor.
+func (w *writer) add(key, value []byte, hash *proof.Hash) {
+	w.rows = append(w.rows, row{})
+	r := &w.rows[len(w.rows)-1]
+	r.key, r.value, r.hash = key, value, hash
 }
 
 // content returns a page as a run.

@@ -111,6 +111,21 @@ func (p *Page) ceil(from int, k []byte) int {
 	return lo
 }
 
+// seek is ceil for the keys of a sorted batch, and also returns the value if the leaf has k. It
+// tries entry from first, which is right when a batch appends rows or changes all of them.
+func (p *Page) seek(from int, k []byte) (at int, value []byte) {
+	for at = from; at < p.Len(); at = p.ceil(at+1, k) {
+		key, rest := cutField(p.body[p.at[at]:])
+		if order := bytes.Compare(key, k); order >= 0 {
+			if order == 0 {
+				value, _ = cutField(rest)
+			}
+			break
+		}
+	}
+	return at, value
+}
+
 // row is an entry on its way into a new leaf; hash is nil until it is known.
 type row struct {
 	key, value []byte
@@ -121,24 +136,25 @@ type row struct {
 func newLeaf(rows []row, base *Page, epoch uint32) *Page {
 	size := 0
 	for i := range rows {
-		size += len(rows[i].key) + len(rows[i].value) + 2*binary.MaxVarintLen32
+		size += fieldLen(rows[i].key) + fieldLen(rows[i].value)
 	}
 	p := &Page{
-		body:   make([]byte, 0, size),
 		at:     make([]uint32, len(rows)),
 		hashes: make([]proof.Hash, hashCount(len(rows))),
 		base:   hashedBase(base),
 	}
 	p.from.epoch = epoch
+	body := make([]byte, 0, size)
 	for i := range rows {
-		p.at[i] = uint32(len(p.body))
-		p.body = appendField(appendField(p.body, rows[i].key), rows[i].value)
+		p.at[i] = uint32(len(body))
+		body = appendField(appendField(body, rows[i].key), rows[i].value)
 		if rows[i].hash != nil {
 			p.hashes[i] = *rows[i].hash
 		} else {
 			p.fresh |= 1 << i
 		}
 	}
+	p.body = body
 	return p
 }
 

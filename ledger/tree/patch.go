@@ -12,8 +12,8 @@ import (
 // before it.
 type edit struct {
 	at     int
-	there  bool   // the leaf has the key
-	change Change // a nil Value deletes
+	there  bool    // the leaf has the key
+	change *Change // a nil Value deletes
 }
 
 // patch applies a batch to a leaf of which the result is one page: it copies whole runs of
@@ -22,21 +22,17 @@ type edit struct {
 func (w *writer) patch(p *Page, batch []Change) (next *Page, changed, fits bool) {
 	n, size := p.Len(), len(p.body)
 	w.edits = w.edits[:0]
-	at := 0
-	for _, c := range batch {
-		at = p.ceil(at, c.Key)
-		e := edit{at: at, change: c}
-		var old []byte
-		if at < p.Len() {
-			if key, value := p.Entry(at); bytes.Equal(key, c.Key) {
-				e.there, old = true, value
-			}
+	from := 0
+	for i := range batch {
+		c := &batch[i]
+		at, old := p.seek(from, c.Key)
+		if from = at; old != nil {
+			from++
 		}
-		if !e.there && c.Value == nil ||
-			e.there && c.Value != nil && bytes.Equal(old, c.Value) {
+		if bytes.Equal(old, c.Value) { // values are never empty
 			continue
 		}
-		if e.there {
+		if old != nil {
 			n--
 			size -= p.end(at) - int(p.at[at])
 		}
@@ -44,7 +40,10 @@ func (w *writer) patch(p *Page, batch []Change) (next *Page, changed, fits bool)
 			n++
 			size += fieldLen(c.Key) + fieldLen(c.Value)
 		}
-		w.edits = append(w.edits, e)
+		if n > 2*Fanout { // too many, even if the rest of the batch deletes all old entries
+			return nil, true, false
+		}
+		w.edits = append(w.edits, edit{at, old != nil, c})
 	}
 	if len(w.edits) == 0 {
 		return p, false, true

@@ -90,7 +90,9 @@ func (t *Top) rehash(leaves []*proof.Hash, old *Top) {
 	if old != nil {
 		oldHashes, oldLen = old.hashes, len(old.units)+2
 	}
-	fillLevels(t.hashes, n, oldHashes, oldLen)
+	h := hashers.Get().(*hasher)
+	h.fill([]binaryTree{{hashes: t.hashes, n: n, old: oldHashes, m: oldLen}})
+	hashers.Put(h)
 }
 
 func (t *Top) find(u proof.Unit) (int, bool) {
