@@ -58,7 +58,7 @@ func (s *checkpoint) replace(top *tree.Top, set map[Unit]*Hash) {
 // start writes a checkpoint, beside the blocks that follow if it may. There is no other one
 // under way: Block.Checkpoint has waited for it.
 func (l *Ledger) start(v *Version, s *checkpoint, recent []*layout.Changes) error {
-	parts := l.journal.parts
+	leaves := l.journal.entries()
 	l.journal = newJournal(v.height)
 	if s.failed != nil {
 		return s.failed
@@ -66,7 +66,7 @@ func (l *Ledger) start(v *Version, s *checkpoint, recent []*layout.Changes) erro
 	if l.opts.Go == nil {
 		err := l.write(v, s, recent)
 		if err == nil {
-			err = l.packNow(parts)
+			err = l.packNow(leaves)
 		}
 		return err
 	}
@@ -76,7 +76,7 @@ func (l *Ledger) start(v *Version, s *checkpoint, recent []*layout.Changes) erro
 	l.opts.Go(func() {
 		err := l.write(v, s, recent)
 		if err == nil {
-			err = l.packNow(parts)
+			err = l.packNow(leaves)
 		}
 		//weir:goroutine the job's only result, into a channel that has room for it
 		done <- err

@@ -2,7 +2,7 @@ package ledger
 
 import (
 	"maps"
-	"slices"
+	"sync"
 	"sync/atomic"
 
 	"weir/internal/invariant"
@@ -28,7 +28,7 @@ import (
 type journal struct {
 	state  *pages.State
 	bodies map[pages.Loc][]byte // its pages
-	parts  [][]pages.Change     // its entries, a part for each block that changed something
+	parts  uint32               // one for each block that changed something
 	bytes  int                  // of keys and values
 	batch  uint64               // of its pages
 	seq    *atomic.Uint32       // of the next page
@@ -48,6 +48,19 @@ func newJournal(height uint64) *journal {
 	j.seq.Store(journalSeq)
 	return j
 }
+
+// entries returns the contents of the journal's leaves, in order.
+func (j *journal) entries() (leaves []pages.Entries) {
+	j.state.EachPage(func(level int, _ pages.ID, loc pages.Loc) {
+		if level == 0 {
+			leaves = append(leaves, pages.LeafEntries(j.bodies[loc]))
+		}
+	})
+	return leaves
+}
+
+// journalParts recycles the memory in which a block's entries are encoded before they become pages.
+var journalParts = sync.Pool{New: func() any { return new(layout.JournalPart) }}
 
 // journalKeeper collects the pages of one block's part of a journal.
 type journalKeeper struct {
@@ -82,7 +95,8 @@ func (b *Block) Journal(ops []layout.OpChanges) {
 	b.change()
 	invariant.Check(b.journal == nil, "a block has two parts of the journal")
 	old := b.ledger.journal
-	c := layout.NewJournalPart(uint32(len(old.parts)), ops)
+	c := journalParts.Get().(*layout.JournalPart).Encode(old.parts, ops)
+	defer journalParts.Put(c)
 	if len(c.Changes) == 0 {
 		return
 	}
@@ -91,7 +105,7 @@ func (b *Block) Journal(ops []layout.OpChanges) {
 	var err error
 	next.state, err = old.state.Apply(c.Changes, &k)
 	invariant.Check(err == nil, "journal: %v", err)
-	next.parts = append(slices.Clip(old.parts), c.Changes)
+	next.parts++
 	next.bytes += c.Bytes
 	b.journal, b.journaled = &next, &k
 }

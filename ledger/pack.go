@@ -19,15 +19,15 @@ type packed struct {
 }
 
 // pack makes and writes the pages of operators as of the last durable checkpoint: those that it
-// has, under its journal, whose parts are given if they are in memory. It runs once for each.
-func (l *Ledger) pack(parts [][]pages.Change) {
+// has, under its journal, whose leaves are given if they are in memory. It runs once for each.
+func (l *Ledger) pack(leaves []pages.Entries) {
 	d := l.durable.Load()
 	p := &packed{Packed: layout.Packed{
 		Height: d.version.height, States: map[Unit]*pages.State{},
 		Keeper: layout.StateKeeper{KV: l.kv, Cache: l.stateCache},
 	}}
 	w := layout.NewPageWriter(l.kv, p.Height+1)
-	switch err := w.End(l.packInto(p, d, parts, w)); {
+	switch err := w.End(l.packInto(p, d, leaves, w)); {
 	case err == nil:
 		l.packed.Store(p)
 	case layout.IsDamage(err) && !errors.Is(err, layout.ErrCorrupt):
@@ -38,12 +38,12 @@ func (l *Ledger) pack(parts [][]pages.Change) {
 }
 
 func (l *Ledger) packInto(
-	p *packed, d *durable, parts [][]pages.Change, w *layout.PageWriter,
+	p *packed, d *durable, leaves []pages.Entries, w *layout.PageWriter,
 ) (err error) {
 	journal, gone := d.states[layout.JournalUnit], p.Keeper
 	var nets map[Unit]*layout.OpNet
-	if parts != nil {
-		nets, err = layout.NetJournal(parts)
+	if leaves != nil {
+		nets, err = layout.NetJournal(leaves)
 	} else {
 		nets, err = layout.ReadJournal(journal, &gone)
 	}
@@ -87,8 +87,8 @@ func (l *Ledger) packInto(
 // checkpoint, which cannot do without them.
 //
 // Errors: those of the store.
-func (l *Ledger) packNow(parts [][]pages.Change) error {
-	if l.pack(parts); l.unpacked != nil && !layout.IsDamage(l.unpacked) {
+func (l *Ledger) packNow(leaves []pages.Entries) error {
+	if l.pack(leaves); l.unpacked != nil && !layout.IsDamage(l.unpacked) {
 		return l.unpacked
 	}
 	l.opts.CrashPoint(PointPacked)

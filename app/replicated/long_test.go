@@ -15,7 +15,7 @@ func TestLongestEntryFitsTheJournal(t *testing.T) {
 	longest := pages.Change{
 		Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxLongValue),
 	}
-	c := layout.NewJournalPart(0, []layout.OpChanges{
+	c := new(layout.JournalPart).Encode(0, []layout.OpChanges{
 		{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}},
 	}).Changes[0]
 	if len(c.Key) != pages.StateKeyMax || len(c.Value) != pages.StateValueMax {

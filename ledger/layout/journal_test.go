@@ -23,8 +23,9 @@ func TestJournalNets(t *testing.T) {
 			written map[string]string // "" means deleted
 		}
 		want := map[Unit]*state{}
-		var parts [][]pages.Change
-		for range rapid.IntRange(0, 7).Draw(t, "parts") {
+		var part JournalPart
+		chunks := []pages.Entries{nil}
+		for number := range rapid.IntRange(0, 7).Draw(t, "parts") {
 			var ops []OpChanges
 			for i := range rapid.IntRange(0, 3).Draw(t, "ops") {
 				op := OpChanges{Unit: opUnit(i), Gone: rapid.IntRange(0, 4).Draw(t, "gone") == 0}
@@ -46,9 +47,14 @@ func TestJournalNets(t *testing.T) {
 				}
 				ops = append(ops, op)
 			}
-			parts = append(parts, NewJournalPart(uint32(len(parts)), ops).Changes)
+			for _, c := range part.Encode(uint32(number), ops).Changes {
+				chunks[len(chunks)-1] = chunks[len(chunks)-1].Append(c.Key, c.Value)
+				if rapid.Bool().Draw(t, "cut") {
+					chunks = append(chunks, nil)
+				}
+			}
 		}
-		got, err := NetJournal(parts)
+		got, err := NetJournal(chunks)
 		if err != nil || len(got) != len(want) {
 			t.Fatalf("%d operators, want %d, %v", len(got), len(want), err)
 		}
@@ -76,7 +82,7 @@ func FuzzJournalEntry(f *testing.F) {
 		{Unit: u, Changes: []pages.Change{{Key: []byte("k"), Value: []byte("v")}}},
 		{Unit: u, Changes: []pages.Change{{Key: []byte{}, Value: nil}}},
 	} {
-		c := NewJournalPart(7, []OpChanges{op}).Changes[0]
+		c := new(JournalPart).Encode(7, []OpChanges{op}).Changes[0]
 		f.Add(c.Key, c.Value)
 	}
 	f.Fuzz(func(t *testing.T, key, value []byte) {
@@ -88,7 +94,7 @@ func FuzzJournalEntry(f *testing.F) {
 		if !c.Gone {
 			c.Changes = []pages.Change{{Key: opKey, Value: opValue}}
 		}
-		again := NewJournalPart(binary.BigEndian.Uint32(key), []OpChanges{c}).Changes
+		again := new(JournalPart).Encode(binary.BigEndian.Uint32(key), []OpChanges{c}).Changes
 		if len(again) != 1 || !bytes.Equal(again[0].Key, key) || !bytes.Equal(again[0].Value, value) {
 			t.Fatalf("%x %x is written as %x", key, value, again)
 		}

@@ -26,7 +26,13 @@ func (s *State) Apply(changes []Change, k Keeper) (*State, error) {
 	if len(changes) == 0 {
 		return s, nil
 	}
-	w := packer{k: k}
+	memory := leafRuns.Get().(*leafRun)
+	w := packer{k: k, run: *memory}
+	w.run.reset()
+	defer func() {
+		*memory = w.run
+		leafRuns.Put(memory)
+	}()
 	refs, changed, err := w.root(&s.root, changes)
 	if err != nil || !changed {
 		return s, err
@@ -56,8 +62,9 @@ func check(changes []Change) {
 		c := &changes[i]
 		invariant.Check(i == 0 || bytes.Compare(changes[i-1].Key, c.Key) < 0,
 			"operator state is not sorted")
-		invariant.Check(len(c.Key) <= StateKeyMax && len(c.Value) <= StateValueMax,
-			"operator state entry of %d and %d bytes", len(c.Key), len(c.Value))
+		if len(c.Key) > StateKeyMax || len(c.Value) > StateValueMax {
+			invariant.Fail("operator state entry of %d and %d bytes", len(c.Key), len(c.Value))
+		}
 	}
 }
 

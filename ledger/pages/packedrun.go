@@ -2,6 +2,8 @@ package pages
 
 import (
 	"bytes"
+	"slices"
+	"sync"
 
 	"weir/internal/invariant"
 )
@@ -20,6 +22,9 @@ type leafRun struct {
 	cost uint64
 }
 
+// leafRuns recycles runs, which would otherwise grow to spillCost anew for each block's journal.
+var leafRuns = sync.Pool{New: func() any { return new(leafRun) }}
+
 func (r *leafRun) len() int { return len(r.ends) }
 
 func (r *leafRun) reset() { r.data, r.ends, r.cost = r.data[:0], r.ends[:0], 0 }
@@ -27,6 +32,9 @@ func (r *leafRun) reset() { r.data, r.ends, r.cost = r.data[:0], r.ends[:0], 0 }
 // add encodes an entry.
 func (r *leafRun) add(key, value []byte) {
 	start := len(r.data)
+	if size := len(key) + len(value); size > cap(r.data)-start {
+		r.data = slices.Grow(r.data, size+start) // append would grow it by only a quarter
+	}
 	r.data = appendField(appendField(r.data, key), value)
 	r.ends = append(r.ends, uint32(len(r.data)))
 	r.cost += costOf(len(r.data) - start)
@@ -164,8 +172,8 @@ func evenly(cost uint64) uint64 {
 func (w *packer) page(from, to int, cost uint64) {
 	invariant.Check(to > from && to-from <= StatePageLen, "a leaf of %d entries", to-from)
 	entries := w.run.data[w.run.start(from):w.run.ends[to-1]]
-	body := appendHead(make([]byte, 0, packedHead+len(entries)), 0, to-from)
-	body = append(body, entries...)
+	// Unlike make, append does not clear the memory that it is about to fill.
+	body := append(appendHead(nil, 0, to-from), entries...)
 	key, _, err := stateField(body[packedHead:], StateKeyMax)
 	invariant.Check(err == nil, "an entry that was just written does not read: %v", err)
 	w.push(ref{

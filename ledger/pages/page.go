@@ -379,30 +379,43 @@ func openInner(d Decoded, locs []byte, src tree.Source) (*tree.Page, error) {
 // Save stores every page below a reference that is stored nowhere yet, children first; of the
 // tree, only what Seal returns may be changed afterwards. put takes what is to be stored and tells
 // where it will be. shared gets the places that stay in use: of pages at which Save stopped because
-// they are stored, and of whole copies under new patches.
+// they are stored, and of whole copies under new patches. put must not keep the bytes.
 func Save(r *tree.Ref, put func(r *tree.Ref, stored []byte) tree.Loc, src tree.Source,
 	shared func(at tree.Loc),
 ) {
+	(&saver{put: put, src: src, shared: shared}).save(r)
+}
+
+type saver struct {
+	put    func(r *tree.Ref, stored []byte) tree.Loc
+	src    tree.Source
+	shared func(at tree.Loc)
+	buf    []byte
+}
+
+func (s *saver) save(r *tree.Ref) {
 	if r.Loc() != (tree.Loc{}) {
-		shared(r.Loc())
+		s.shared(r.Loc())
 		return
 	}
 	p := r.Resident()
 	invariant.Check(p != nil, "a page that is not stored has left memory")
 	if p.Level() > 0 {
 		for i := range p.Len() {
-			Save(p.Child(i), put, src, shared)
+			s.save(p.Child(i))
 		}
 	}
 	if under, kept, fresh, ok := p.Patch(); ok && p.Level() == 0 {
 		invariant.Check(under.Loc != (tree.Loc{}), "a patch of a page that is missing")
-		shared(under.Loc)
-		r.Stored(put(r, appendPatch(nil, p, kept, fresh)).Over(under.Loc), src)
+		s.shared(under.Loc)
+		s.buf = appendPatch(s.buf[:0], p, kept, fresh)
+		r.Stored(s.put(r, s.buf).Over(under.Loc), s.src)
 		return
 	}
-	loc := put(r, AppendStored(nil, p))
+	s.buf = AppendStored(s.buf[:0], p)
+	loc := s.put(r, s.buf)
 	if p.Level() == 0 {
 		p.Place().Loc = loc
 	}
-	r.Stored(loc, src)
+	r.Stored(loc, s.src)
 }

@@ -14,7 +14,7 @@ import (
 type treeShelf struct{ pages [][]byte }
 
 func (s *treeShelf) put(_ *tree.Ref, stored []byte) tree.Loc {
-	s.pages = append(s.pages, stored)
+	s.pages = append(s.pages, bytes.Clone(stored))
 	return tree.Loc{Batch: 1, Seq: uint32(len(s.pages) - 1)}
 }
 
