@@ -100,7 +100,7 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	if len(net) == 0 {
 		return
 	}
-	err := b.ledger.Apply(u, replicated.TreeChanges(net))
+	err := b.ledger.Apply(u, net)
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
 	if b.x.Rules.MeteredExecution { // large entries stay in memory until the checkpoint, like payloads

@@ -2,10 +2,10 @@ package replicated
 
 import (
 	"slices"
+	"sync"
 
 	"weir/app/units"
 	"weir/ledger"
-	"weir/ledger/tree"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -18,16 +18,7 @@ import (
 // ApplyRows applies the net changes that one step made to a stored relation to a ledger block. It
 // can fail with tree.ErrBatch, which leaves the block unchanged.
 func ApplyRows(b *ledger.Block, relation uint32, net []state.Change) error {
-	return b.Apply(units.Rows(relation), TreeChanges(net))
-}
-
-// TreeChanges converts net changes to the type that trees accept.
-func TreeChanges(net []state.Change) []tree.Change {
-	changes := make([]tree.Change, len(net))
-	for i, c := range net {
-		changes[i] = tree.Change{Key: c.Key, Value: c.Value}
-	}
-	return changes
+	return b.Apply(units.Rows(relation), net)
 }
 
 // RowsOf returns the unit that holds the rows of a stored relation, even one that has just been
@@ -91,22 +82,26 @@ func (x *State) DropStates(def *catalog.Relation) {
 	}
 }
 
+// changeLists recycles the list of a block's changes to operator state.
+var changeLists = sync.Pool{New: func() any { return new([]state.Change) }}
+
 func journalStates(
 	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, storage func(relation uint32) uint64,
 ) {
 	var ops []ledger.OpChanges
+	list := changeLists.Get().(*[]state.Change)
+	all, start := *list, 0
 	last := engine.StreamID{} // matches no relation
 	e.SaveChanges(func(relation uint32, stream int, key, value []byte) {
 		if s := (engine.StreamID{Relation: relation, Stream: stream}); s != last {
 			ops = append(ops, ledger.OpChanges{Unit: units.Operator(storage(relation), stream)})
-			last = s
+			last, start = s, len(all)
 		}
-		op := &ops[len(ops)-1]
-		if len(op.Changes) == cap(op.Changes) { // append would grow it by only a quarter
-			op.Changes = slices.Grow(op.Changes, 8+2*len(op.Changes))
+		if len(all) == cap(all) { // append would grow it by only a quarter
+			all = slices.Grow(all, 8+len(all))
 		}
-		op.Changes = op.Changes[:len(op.Changes)+1]
-		op.Changes[len(op.Changes)-1].Key, op.Changes[len(op.Changes)-1].Value = key, value
+		all = state.AppendChange(all, key, value)
+		ops[len(ops)-1].Changes = all[start:]
 	})
 	for _, s := range e.Gone() {
 		gone = append(gone, units.Operator(storage(s.Relation), s.Stream))
@@ -117,4 +112,7 @@ func journalStates(
 	slices.SortFunc(ops, func(a, b ledger.OpChanges) int { return a.Unit.Compare(b.Unit) })
 	e.Saved()
 	b.Journal(ops)
+	clear(all) // the entries would keep replaced pages in memory
+	*list = all[:0]
+	changeLists.Put(list)
 }

@@ -1,6 +1,9 @@
 package state
 
-import "bytes"
+import (
+	"bytes"
+	"cmp"
+)
 
 // Changes visits the net difference that turns the version before into v, in ascending key
 // order: a nil value means that the key is gone, and an entry that is equal in both is left out.
@@ -14,27 +17,96 @@ func (v Version) Changes(before Version, visit func(key, value []byte)) {
 	for {
 		for old.skipShared(&now) {
 		}
-		was, wasValue := old.Entry()
-		is, isValue := now.Entry()
-		switch c := compareEnds(was, is); {
-		case was == nil && is == nil:
+		a, b := old.resident(), now.resident()
+		switch {
+		case a == nil && b == nil:
 			return
-		case c < 0:
-			visit(was, nil)
-			old.Next()
-		case c > 0:
-			visit(is, isValue)
-			now.Next()
+		case a == nil:
+			b.each(now.pos, func(key, value []byte) bool { visit(key, value); return true })
+			now.move(b, b.last())
+		case b == nil:
+			a.each(old.pos, func(key, _ []byte) bool { visit(key, nil); return true })
+			old.move(a, a.last())
 		default:
-			if bytes.Equal(wasValue, isValue) {
-				old.skipEqual(&now) // one equal entry is seldom alone
-				continue
+			i, j := old.pos, now.pos
+			if a.base.is(b.base) && i == a.start() && j == b.start() {
+				i, j = diffPatches(&a.chunk, &b.chunk, visit)
 			}
-			visit(is, isValue)
-			old.Next()
-			now.Next()
+			i, j = diffChunks(&a.chunk, &b.chunk, i, j, visit)
+			old.move(a, i)
+			now.move(b, j)
 		}
 	}
+}
+
+// diffChunks visits the difference from spot i of a and spot j of b until either chunk ends, and
+// returns the spots that it has reached.
+func diffChunks(a, b *chunk, i, j spot, visit func(key, value []byte)) (_, _ spot) {
+	var was, wasValue, is, isValue []byte
+	for order := 0; !a.end(i) && !b.end(j); {
+		if order <= 0 {
+			was, wasValue = a.entry(i)
+		}
+		if order >= 0 {
+			is, isValue = b.entry(j)
+		}
+		switch order = bytes.Compare(was, is); {
+		case order < 0:
+			visit(was, nil)
+			i = a.next(i)
+		case order > 0:
+			visit(is, isValue)
+			j = b.next(j)
+		case bytes.Equal(wasValue, isValue):
+			i, j = skipEqual(a, b, i, j) // one equal entry is seldom alone
+		default:
+			visit(is, isValue)
+			i, j = a.next(i), b.next(j)
+		}
+	}
+	return i, j
+}
+
+// diffPatches visits the difference of two chunks with the same base by merging their patches. It
+// stops at the end of the base and returns the spots there, because the other version may have any
+// later key in its next chunk.
+func diffPatches(a, b *chunk, visit func(key, value []byte)) (i, j spot) {
+	end := a.base.len()
+	for {
+		x, y := a.patchEntry(i.patch), b.patchEntry(j.patch)
+		if x.base == end && y.base == end {
+			return x.spot, y.spot
+		}
+		order := cmp.Compare(x.base, y.base)
+		if order == 0 {
+			order = bytes.Compare(a.patch.key(i.patch), b.patch.key(j.patch))
+		}
+		var key []byte
+		if order <= 0 {
+			key = a.patch.key(i.patch)
+			i.patch++
+		} else {
+			x = found{spot: y.spot, inBase: y.inBase}
+		}
+		if order >= 0 {
+			key = b.patch.key(j.patch)
+			j.patch++
+		} else {
+			y = found{spot: x.spot, inBase: x.inBase}
+		}
+		if was, is := a.value(x), b.value(y); (was == nil) != (is == nil) || !bytes.Equal(was, is) {
+			visit(key, is)
+		}
+	}
+}
+
+// patchEntry locates entry i of the patch, or the end of the chunk if there is none.
+func (c *chunk) patchEntry(i int) found {
+	if i == c.patch.len() {
+		return found{spot: c.last()}
+	}
+	at, what := c.marked(i)
+	return found{spot: spot{at, i}, inBase: what != inserts, inPatch: true}
 }
 
 // skipShared moves both cursors over the branch or chunk at whose start they stand, if it is one
@@ -58,39 +130,29 @@ func (c *Cursor) skipShared(d *Cursor) bool {
 	return true
 }
 
-// compareEnds compares keys; nil, the end, is above every key.
-func compareEnds(a, b []byte) int {
-	switch {
-	case a == nil && b == nil:
-		return 0
-	case a == nil:
-		return 1
-	case b == nil:
-		return -1
-	}
-	return bytes.Compare(a, b)
-}
-
-// skipEqual moves both cursors over the entries of their chunks that are equal, many at a time;
-// those that they stand at are.
-func (c *Cursor) skipEqual(d *Cursor) {
-	a, b := c.v.at(c.at), d.v.at(d.at)
-	i, j := c.pos, d.pos
+// skipEqual moves over the equal entries at i and j, and over as many that follow as it can compare
+// in bulk. The steps double until one fails, and then halve.
+func skipEqual(a, b *chunk, i, j spot) (_, _ spot) {
 	n := min(a.straight(i), b.straight(j))
 	if n == 0 { // of a patch
-		c.move(a, a.next(i))
-		d.move(b, b.next(j))
-		return
+		return a.next(i), b.next(j)
 	}
-	if i.base == j.base && a.base.is(b.base) {
-		i.base, j.base = i.base+n, j.base+n
-	} else {
-		for step := n; step > 0; step /= 2 {
-			for ; step <= n && a.base.equal(i.base, b.base, j.base, step); n -= step {
-				i.base, j.base = i.base+step, j.base+step
-			}
+	done := 1
+	if a.base.is(b.base) {
+		done = n
+	}
+	for step, growing := 1, true; step > 0 && done < n; {
+		if step = min(step, n-done); a.base.equal(i.base+done, b.base, j.base+done, step) {
+			done += step
+		} else {
+			growing = false
+		}
+		if growing {
+			step *= 2
+		} else {
+			step /= 2
 		}
 	}
-	c.move(a, a.settle(i))
-	d.move(b, b.settle(j))
+	i.base, j.base = i.base+done, j.base+done
+	return a.settle(i), b.settle(j)
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"math/rand"
+	"strconv"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -42,13 +44,41 @@ func TestChangesAgainstMap(t *testing.T) {
 	})
 }
 
+// TestChangesOfPatches compares versions that differ by single writes, so that their chunks share
+// bases. Half of the writes are near the first key of a chunk, where keys move between chunks.
+func TestChangesOfPatches(t *testing.T) {
+	const space = 600
+	random := rand.New(rand.NewSource(1))
+	values := [][]byte{nil, nil, {}, {1}, {2}}
+	var r Runs
+	write := func(k int) {
+		r.Apply([]Change{{fmt.Appendf(nil, "%04d", max(k, 0)), values[random.Intn(len(values))]}})
+	}
+	for k := range space {
+		write(k)
+	}
+	for range 500 {
+		before := r.Version()
+		for range 1 << random.Intn(7) {
+			k := random.Intn(space)
+			if v := r.Version(); random.Intn(2) == 0 {
+				k, _ = strconv.Atoi(string(v.low(v.find(fmt.Appendf(nil, "%04d", k), place{}))))
+				k += random.Intn(5) - 2
+			}
+			write(k)
+		}
+		sameAfterChanges(t, before, r.Version(), content(before))
+		sameAfterChanges(t, r.Version(), before, content(r.Version()))
+	}
+}
+
 func content(v Version) map[string]string {
 	out := map[string]string{}
 	v.Each(func(k, val []byte) { out[string(k)] = string(val) })
 	return out
 }
 
-func sameAfterChanges(t *rapid.T, before, now Version, was map[string]string) {
+func sameAfterChanges(t rapid.TB, before, now Version, was map[string]string) {
 	got := maps.Clone(was)
 	var last []byte
 	now.Changes(before, func(key, value []byte) {

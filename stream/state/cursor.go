@@ -45,24 +45,26 @@ func (c *Cursor) move(l *link, to spot) {
 	}
 }
 
-// Entry returns the entry at the cursor, or nil slices at the end.
-func (c *Cursor) Entry() (key, value []byte) {
+// resident returns the chunk at the cursor, reloaded if it was evicted, or nil at the end.
+func (c *Cursor) resident() *link {
 	l := c.v.at(c.at)
-	if l == nil {
-		return nil, nil
-	}
-	if l.evicted() {
+	if l != nil && l.evicted() {
 		c.v.readAhead(c.at)
 	}
-	return l.entry(c.pos)
+	return l
+}
+
+// Entry returns the entry at the cursor, or nil slices at the end.
+func (c *Cursor) Entry() (key, value []byte) {
+	if l := c.resident(); l != nil {
+		return l.entry(c.pos)
+	}
+	return nil, nil
 }
 
 // Next moves one entry on.
 func (c *Cursor) Next() {
-	if l := c.v.at(c.at); l != nil {
-		if l.evicted() {
-			c.v.readAhead(c.at)
-		}
+	if l := c.resident(); l != nil {
 		c.move(l, l.next(c.pos))
 	}
 }

@@ -22,7 +22,7 @@ const (
 )
 
 // number is the little-endian number at a place of the page.
-func (p page) number(at int) uint32 { return binary.LittleEndian.Uint32(p[at:]) }
+func (p page) number(at int) uint32 { return binary.LittleEndian.Uint32(p[at : at+word : at+word]) }
 
 func (p page) len() int {
 	if len(p) == 0 {
@@ -38,8 +38,8 @@ func (p page) places(i int) int { return int(p.number(word)) + 2*word*i }
 func (p page) start(i int) uint32 { return p.number(p.places(i)) }
 
 func (p page) entry(i int) (key, value []byte) {
-	at := p.places(i)
-	from, mid, to := p.number(at), p.number(at+word), p.number(at+2*word)
+	places := p[p.places(i):][:3*word]
+	from, mid, to := places.number(0), places.number(word), places.number(2*word)
 	return p[from:mid:mid], p[mid:to:to]
 }
 

@@ -1,7 +1,8 @@
 package state
 
 // Change is one net write: Value nil deletes Key. In a batch keys are strictly ascending.
-type Change struct{ Key, Value []byte }
+// It is an alias, like the ledger's type, so that batches pass between them without a copy.
+type Change = struct{ Key, Value []byte }
 
 // AppendChange appends a change field by field. A literal would be built on the stack in words and
 // copied from there in larger ones, for which a processor waits longer than for the rest of a row.
