@@ -158,7 +158,8 @@ func (r *reader) row(types []value.Type, set func(j int, d value.Datum)) {
 
 func (r *reader) rowInto(cols []*value.Vec) {
 	nulls := r.nulls(len(cols))
-	for j, c := range cols {
+	for j := r.commonInto(cols, nulls, 0); j < len(cols); j = r.commonInto(cols, nulls, j+1) {
+		c := cols[j]
 		if nulls[j/8]>>(j&7)&1 != 0 {
 			c.AppendNull()
 			continue
@@ -176,6 +177,49 @@ func (r *reader) rowInto(cols []*value.Vec) {
 			c.AppendInterval(r.interval())
 		}
 	}
+}
+
+// commonInto decodes integers, short numerics and ASCII text, from column j onwards. It returns the
+// first column that is NULL, has another kind of value or is malformed.
+func (r *reader) commonInto(cols []*value.Vec, nulls []byte, j int) int {
+	b := r.b
+	for ; j < len(cols) && len(b) >= 8 && nulls[j>>3]>>(j&7)&1 == 0; j++ {
+		c, word := cols[j], binary.LittleEndian.Uint64(b)
+		kind, scale, n := c.Type.Kind, uint8(word), 0
+		if kind == value.Numeric {
+			word, n = word>>8, 1
+		}
+		// A varint of up to four bytes is decoded without a branch on its length.
+		end := bits.TrailingZeros64(^word&0x80808080 | 1<<39)
+		word &= 1<<(end&63) - 1
+		if end > 31 || end > 7 && word>>(end&24) == 0 {
+			break
+		}
+		u := word&0x7F | word>>1&(0x7F<<7) | word>>2&(0x7F<<14) | word>>3&(0x7F<<21)
+		x := int64(u>>1) ^ -int64(u&1)
+		n += end>>3 + 1
+		if kind == value.Text && int(u) <= len(b)-n && value.IsASCII(b[n:n+int(u)]) {
+			c.AppendBytes(b[n : n+int(u)])
+			n += int(u)
+		} else if kind == value.Numeric && holdsShort(&c.Type, scale) {
+			c.AppendDecimal(value.Decimal{Coef: value.Int128FromInt64(x), Scale: scale})
+		} else if kind == value.Int4 || kind == value.Int8 ||
+			kind == value.Date && x >= value.MinDate && x <= value.MaxDate {
+			c.AppendInt(x)
+		} else {
+			break
+		}
+		b = b[n:]
+	}
+	r.b = b
+	return j
+}
+
+// holdsShort reports whether a numeric type holds every coefficient of 28 bits at a scale.
+func holdsShort(t *value.Type, scale uint8) bool {
+	const digits = 9
+	return scale <= value.MaxPrecision &&
+		(t.Precision == 0 || t.Precision >= digits && scale == t.Scale)
 }
 
 func (r *reader) int(k value.Kind) int64 {

@@ -2,6 +2,7 @@ package value
 
 import (
 	"bytes"
+	"encoding/binary"
 	"unicode/utf8"
 )
 
@@ -19,4 +20,21 @@ func CheckText(s string) *Error {
 		return ErrTextInvalidUTF8
 	}
 	return nil
+}
+
+// IsASCII reports whether b has only ASCII characters other than NUL, and is therefore valid text.
+func IsASCII(b []byte) bool {
+	const ones = 0x0101010101010101
+	var high uint64
+	if len(b) < 8 {
+		for _, c := range b {
+			high |= uint64(c | (c - 1))
+		}
+	} else {
+		for at := 0; at < len(b); at += 8 {
+			word := binary.LittleEndian.Uint64(b[min(at, len(b)-8):])
+			high |= word | (word - ones)
+		}
+	}
+	return high&(0x80*ones) == 0
 }
