@@ -16,7 +16,8 @@ import (
 //
 // It does not parse messages. The caller announces the start of each one with Expect.
 
-const chunkBytes = 8 << 10
+// A buffer starts at chunkBytes, and doubles up to maxChunkBytes whenever a read fills it.
+const chunkBytes, maxChunkBytes = 8 << 10, 64 << 10
 
 // The errors that end a wait for the client.
 var (
@@ -80,6 +81,9 @@ func (in *clientReader) ReadAhead(conn net.Conn, done <-chan struct{}, gone func
 		if err != nil {
 			in.err = err
 			return
+		}
+		if n == len(buffers[i]) && n < maxChunkBytes {
+			buffers[i] = make([]byte, 2*n)
 		}
 	}
 }

@@ -75,7 +75,6 @@ type bulkLoad struct {
 
 	pace     partSizer
 	cols     []*value.Vec // the rows of the next part
-	size     int          // their size in bytes
 	lines    []int32      // the line number of each of those rows, relative to first
 	first    int
 	inFlight []bulkPart
@@ -114,26 +113,24 @@ func newBulkLoad(
 		ctx: ctx, to: to, role: role, began: began, limits: lim, target: t, checkLarge: checkLarge,
 		id: to.NewLoadID(), pace: partSizer{rows: minPartRows},
 	}
-	l.beginPart()
-	return l
-}
-
-// beginPart starts an empty part.
-func (l *bulkLoad) beginPart() {
-	rows := len(l.lines) + len(l.lines)/8 // it will be much like the previous one
-	l.cols, l.size, l.lines = make([]*value.Vec, len(l.target.types)), 0, make([]int32, 0, rows)
-	for i, at := range l.target.payloadIndex {
-		l.cols[at] = value.NewVec(l.target.types[i], rows)
+	l.cols = make([]*value.Vec, len(t.types))
+	for i, at := range t.payloadIndex {
+		l.cols[at] = value.NewVec(t.types[i], 0)
 	}
+	return l
 }
 
 // Copy loads the data of a COPY. head is the data that the session has already read, and more
 // returns the rest.
 func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
 	n := len(l.target.columns) - len(l.target.Fill)
-	rows := format.NewCopyStream(f, l.target.columns[:n], l.target.types[:n])
-	rows.Settings = l.target.Settings
-	add := func(vals []value.Datum) error { return l.add(vals, rows.Line) }
+	parsed := make([]*value.Vec, n)
+	for i := range parsed {
+		parsed[i] = l.cols[l.target.payloadIndex[i]]
+	}
+	rows := format.NewCopyStream(f, l.target.columns[:n], parsed)
+	rows.Settings, rows.Finite = l.target.Settings, l.target.Finite
+	add := func() error { return l.add(l.target.Fill, rows.Line) }
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {
 			if _, ok := errors.AsType[*lineError](err); !ok && !l.isAbort(err) {
@@ -160,25 +157,23 @@ func (l *bulkLoad) isAbort(err error) bool {
 	return !bad && !wrong
 }
 
-// add adds a row, and sends the current part if it is full.
+// add completes a row with the values of its last columns, and sends the part if it is full.
 func (l *bulkLoad) add(vals []value.Datum, line int) error {
-	size := 0
-	if len(l.target.Fill) > 0 {
-		vals = slices.Concat(vals, l.target.Fill)
-	}
 	if l.target.Finite && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
 		return value.ErrInfinite
 	}
-	for i := range vals {
-		l.cols[l.target.payloadIndex[i]].AppendDatum(vals[i])
-		size += 8 + len(vals[i].S)
+	for i, at := range l.target.payloadIndex[len(l.cols)-len(vals):] {
+		l.cols[at].AppendDatum(vals[i])
 	}
-	l.size += size
+	size := 0
+	for _, v := range l.cols {
+		size += 8*v.Len() + len(v.Bytes)
+	}
 	if len(l.lines) == 0 {
 		l.first = line
 	}
 	l.lines = append(l.lines, int32(line-l.first))
-	if l.size < partBytes && len(l.lines) < l.pace.rows {
+	if size < partBytes && len(l.lines) < l.pace.rows {
 		return nil
 	}
 	return l.flush()
@@ -193,7 +188,13 @@ func (l *bulkLoad) flush() error {
 	if err := l.send(l.cols, l.lines); err != nil {
 		return err
 	}
-	l.beginPart()
+	l.lines = make([]int32, 0, n+n/8) // the next part will be much like this one
+	for _, v := range l.cols {
+		if cap(v.Bytes) > 2*len(v.Bytes) { // or every column could keep the memory of a whole part
+			v.Bytes = nil
+		}
+		v.Reset()
+	}
 	if l.checkLarge != nil && l.Rows > table.StatementRows {
 		if err := l.checkLarge(); err != nil {
 			return err

@@ -75,8 +75,10 @@ func binaryRow(data []byte, types []value.Type, vals []value.Datum) (n int, end 
 		if int64(len(data)-n) < int64(size) {
 			return 0, false, nil
 		}
-		vals[i], err = Parse(types[i], data[n:n+int(size)], fmt.Sprintf("column %d of COPY", i+1))
-		if err != nil {
+		field := data[n : n+int(size)]
+		if vals[i], err = Parse(types[i], field, ""); err != nil {
+			// Formatting the column's name takes longer than parsing a value.
+			_, err = Parse(types[i], field, fmt.Sprintf("column %d of COPY", i+1))
 			return 0, false, err
 		}
 		n += int(size)

@@ -3,7 +3,7 @@ package format
 import (
 	"bytes"
 	"encoding/binary"
-	"strings"
+	"math/bits"
 
 	"weir/stream/value"
 )
@@ -16,6 +16,7 @@ const MaxCopyRow = 16 << 20
 // incomplete row.
 type CopyStream struct {
 	Settings value.Settings // the settings with which text values are parsed
+	Finite   bool           // infinite dates and times are refused
 
 	// Line is the 1-based line number of the last row read, or of the row that caused an error.
 	Line int
@@ -28,20 +29,25 @@ type CopyStream struct {
 	incomplete int    // length of the buffered data when it last held no complete row
 	pastHeader bool
 	ended      bool
-	vals       []value.Datum
+	cols       []*value.Vec
+	vals       []value.Datum // a row of the binary format
 }
 
-// NewCopyStream returns a parser for rows with the given columns.
-func NewCopyStream(f CopyFormat, columns []string, types []value.Type) *CopyStream {
+// NewCopyStream returns a parser that appends rows to cols, which have the given names.
+func NewCopyStream(f CopyFormat, columns []string, cols []*value.Vec) *CopyStream {
+	types := make([]value.Type, len(cols))
+	for i, v := range cols {
+		types[i] = v.Type
+	}
 	return &CopyStream{
-		format: f, columns: columns, types: types, lines: copyLines{csv: f.CSV},
+		format: f, columns: columns, cols: cols, types: types, lines: copyLines{csv: f.CSV},
 		pastHeader: !f.Header && f.Binary == nil, vals: make([]value.Datum, len(types)),
 	}
 }
 
-// Read consumes the next chunk and calls row for each complete row. last marks the final chunk,
-// which may be empty. The values are valid only during the call.
-func (s *CopyStream) Read(data []byte, last bool, row func(vals []value.Datum) error) error {
+// Read consumes the next chunk and calls row after it has appended each row. last marks the final
+// chunk, which may be empty. After an error, the vectors may hold a part of a row.
+func (s *CopyStream) Read(data []byte, last bool, row func() error) error {
 	if len(s.lines.rest) < len(s.buffer) { // move the incomplete row to the front
 		s.buffer = append(s.buffer[:0], s.lines.rest...)
 	}
@@ -69,7 +75,7 @@ func (s *CopyStream) Read(data []byte, last bool, row func(vals []value.Datum) e
 			s.pastHeader = true
 			continue
 		}
-		if err := row(s.vals); err != nil {
+		if err := row(); err != nil {
 			return err
 		}
 	}
@@ -99,7 +105,10 @@ func (s *CopyStream) next(last bool) (complete bool, err error) {
 		}
 		return true, err
 	case s.pastHeader:
-		return true, s.text(string(line))
+		if s.format.CSV {
+			s.Line += bytes.Count(line, []byte{'\n'})
+		}
+		return true, s.text(line)
 	case s.format.Match == nil:
 		return true, nil
 	}
@@ -111,33 +120,29 @@ func (s *CopyStream) next(last bool) (complete bool, err error) {
 }
 
 // text parses the values of a line in text or CSV format.
-func (s *CopyStream) text(line string) error {
+func (s *CopyStream) text(line []byte) error {
 	special := byte('\\')
 	if s.format.CSV {
 		special = '"'
-		defer func(all string) { s.Line += strings.Count(all, "\n") }(line)
 	}
-	plain := strings.IndexByte(line, special) // the length of the part without escapes and quotes
+	plain := bytes.IndexByte(line, special) // the length of the part without escapes and quotes
 	if plain < 0 {
 		plain = len(line)
 	} else if !s.format.CSV {
 		return s.escaped(0, line)
 	}
 	for i := 0; ; i++ {
-		end := 0
-		for end < plain && line[end] != s.format.Delimiter {
-			end++
-		}
+		end := fieldLength(line[:plain], s.format.Delimiter)
 		text := line[:end]
-		null := text == s.format.Null
+		null := string(text) == s.format.Null
 		if end == plain && plain < len(line) {
 			// A value that is enclosed in one pair of quotes needs no copy.
-			n := strings.IndexByte(line[end+1:], '"')
+			n := bytes.IndexByte(line[end+1:], '"')
 			if end > 0 || n < 0 || n+2 < len(line) && line[n+2] != s.format.Delimiter {
 				return s.escaped(i, line)
 			}
 			text, null, end = line[1:n+1], false, n+2
-			if plain = end + strings.IndexByte(line[end:], '"'); plain < end {
+			if plain = end + bytes.IndexByte(line[end:], '"'); plain < end {
 				plain = len(line)
 			}
 		}
@@ -148,13 +153,29 @@ func (s *CopyStream) text(line string) error {
 	}
 }
 
+// fieldLength returns the index of the first delimiter, or len(b). It compares a word at a time,
+// which for short values is faster than bytes.IndexByte.
+func fieldLength(b []byte, delimiter byte) (n int) {
+	const ones = 0x0101010101010101
+	for ; n+8 <= len(b); n += 8 {
+		word := binary.LittleEndian.Uint64(b[n:]) ^ ones*uint64(delimiter)
+		if zeros := (word - ones) &^ word & (0x80 * ones); zeros != 0 {
+			return n + bits.TrailingZeros64(zeros)/8
+		}
+	}
+	for n < len(b) && b[n] != delimiter {
+		n++
+	}
+	return n
+}
+
 // escaped parses the rest of a line, from value first on, with any escapes or quotes.
-func (s *CopyStream) escaped(first int, rest string) error {
-	row, err := copyFields([]byte(rest), s.format)
+func (s *CopyStream) escaped(first int, rest []byte) error {
+	row, err := copyFields(rest, s.format)
 	for i := 0; i < len(row) && err == nil; i++ {
-		text := ""
+		var text []byte
 		if row[i] != nil {
-			text = *row[i]
+			text = []byte(*row[i])
 		}
 		err = s.set(first+i, text, row[i] == nil, i+1 == len(row))
 	}
@@ -162,18 +183,20 @@ func (s *CopyStream) escaped(first int, rest string) error {
 }
 
 // set parses value i of the current row.
-func (s *CopyStream) set(i int, text string, null, last bool) error {
+func (s *CopyStream) set(i int, text []byte, null, last bool) error {
 	if i >= len(s.types) {
 		return Errorf(stateBadCopy, "extra data after last expected column")
 	}
 	if null {
-		s.vals[i] = value.NullDatum
-	} else if !parseCanonical(&s.vals[i], text, &s.types[i]) {
-		d, err := s.Settings.Parse(text, s.types[i])
+		s.cols[i].AppendNull()
+	} else if !appendCanonical(s.cols[i], text) {
+		d, err := s.Settings.Parse(string(text), s.types[i])
 		if err != nil {
 			return err
 		}
-		s.vals[i] = d
+		if err := s.append(i, d); err != nil {
+			return err
+		}
 	}
 	if last && i+1 < len(s.types) {
 		return Errorf(stateBadCopy, "missing data for column %q", s.columns[i+1])
@@ -181,10 +204,19 @@ func (s *CopyStream) set(i int, text string, null, last bool) error {
 	return nil
 }
 
+func (s *CopyStream) append(i int, d value.Datum) error {
+	if s.Finite && d.HasInfinite() {
+		return value.ErrInfinite
+	}
+	s.cols[i].AppendDatum(d)
+	return nil
+}
+
 // binary parses the next row or the header in the binary format.
 func (s *CopyStream) binary(last bool) (complete bool, err error) {
-	data, bad := s.lines.rest, Errorf(stateBadCopy, "COPY data are not in binary format")
+	data := s.lines.rest
 	if !s.pastHeader {
+		bad := Errorf(stateBadCopy, "COPY data are not in binary format")
 		n := min(len(data), len(CopySignature))
 		if !bytes.Equal(data[:n], []byte(CopySignature[:n])) || last && len(data) < copyHeaderSize {
 			return false, bad
@@ -210,7 +242,10 @@ func (s *CopyStream) binary(last bool) (complete bool, err error) {
 	case n > 0:
 		s.Line++
 		s.lines.rest = data[n:]
-		return true, nil
+		for i := 0; i < len(s.vals) && err == nil; i++ {
+			err = s.append(i, s.vals[i])
+		}
+		return true, err
 	case end || last && len(data) == 0: // the trailer is optional
 		s.ended = true
 		return true, nil

@@ -26,10 +26,11 @@ func FuzzCopyStream(f *testing.F) {
 		}
 	}
 	r := rand.New(rand.NewSource(1))
+	pieces := []string{"a", "-+é-+-", ",", ",", `"`, `""`, `"b"`, `"c,d"`, "\n"}
 	for range 2000 {
 		var data []byte
 		for range 1 + r.Intn(7) {
-			data = append(data, []string{"a", ",", ",", `"`, `""`, `"b"`, `"c,d"`, "\n"}[r.Intn(8)]...)
+			data = append(data, pieces[r.Intn(len(pieces))]...)
 		}
 		f.Add(data, uint8(1), uint8(200))
 	}
@@ -54,13 +55,13 @@ func FuzzCopyStream(f *testing.F) {
 			}
 		}
 		var got [][]*string
-		s := NewCopyStream(form, []string{"a", "b"}, types)
-		keep := func(vals []value.Datum) error {
-			one := make([]*string, len(vals))
-			for i, d := range vals {
-				if !d.IsNull() {
-					text := strings.Clone(d.S)
-					one[i] = &text
+		cols := vectors(value.Text, value.Text)
+		s := NewCopyStream(form, []string{"a", "b"}, cols)
+		keep := func() error {
+			one := make([]*string, len(cols))
+			for i, v := range cols {
+				if d := v.Datum(len(got)); !d.IsNull() {
+					one[i] = &d.S
 				}
 			}
 			got = append(got, one)
@@ -69,8 +70,7 @@ func FuzzCopyStream(f *testing.F) {
 		var failed error
 		for step := int(max(size, 1)); failed == nil && len(data) > 0; {
 			n := min(step, len(data))
-			failed = s.Read(data[:n], false, keep)
-			data = data[n:]
+			failed, data = s.Read(data[:n], false, keep), data[n:]
 		}
 		if failed == nil {
 			failed = s.Read(nil, true, keep)
@@ -98,9 +98,8 @@ func TestCopyStreamLines(t *testing.T) {
 		{TextCopy, "1\ta\tb\n", 1, "extra data after last expected column"},
 		{csv, "a,b\n1,\"two\nlines\"\nx,y\n", 4, `invalid input syntax for type integer: "x"`},
 	} {
-		s := NewCopyStream(c.format, []string{"a", "b"},
-			[]value.Type{value.Of(value.Int4), value.Of(value.Text)})
-		err := s.Read([]byte(c.data), true, func([]value.Datum) error { return nil })
+		s := NewCopyStream(c.format, []string{"a", "b"}, vectors(value.Int4, value.Text))
+		err := s.Read([]byte(c.data), true, func() error { return nil })
 		if s.Line != c.line || !strings.Contains(fmt.Sprint(err), c.err) {
 			t.Errorf("%q: line %d, %v", c.data, s.Line, err)
 		}
@@ -110,11 +109,29 @@ func TestCopyStreamLines(t *testing.T) {
 // TestCopyRowLimit checks that a row may span chunks, up to MaxCopyRow.
 func TestCopyRowLimit(t *testing.T) {
 	for n, want := range map[int]string{MaxCopyRow: "", MaxCopyRow + 1: "54000"} {
-		s := NewCopyStream(TextCopy, []string{"a"}, []value.Type{value.Of(value.Text)})
+		s := NewCopyStream(TextCopy, []string{"a"}, vectors(value.Text))
 		err := s.Read(make([]byte, n), false, nil)
 		e, _ := errors.AsType[*Error](err)
 		if (err == nil) != (want == "") || err != nil && e.SQLState != want {
 			t.Errorf("%d bytes: %v", n, err)
 		}
 	}
+}
+
+func TestCopyStreamRefusesInfinityIfFinite(t *testing.T) {
+	for _, finite := range []bool{false, true} {
+		s := NewCopyStream(TextCopy, []string{"a"}, vectors(value.Date))
+		s.Finite = finite
+		err := s.Read([]byte("infinity\n"), true, func() error { return nil })
+		if errors.Is(err, value.ErrInfinite) != finite {
+			t.Errorf("finite %t: %v", finite, err)
+		}
+	}
+}
+
+func vectors(kinds ...value.Kind) (cols []*value.Vec) {
+	for _, k := range kinds {
+		cols = append(cols, value.NewVec(value.Of(k), 0))
+	}
+	return cols
 }

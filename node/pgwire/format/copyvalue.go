@@ -1,10 +1,6 @@
 package format
 
-import (
-	"strings"
-
-	"weir/stream/value"
-)
+import "weir/stream/value"
 
 // Most values of a large COPY are in the form that PostgreSQL prints. The functions here parse only
 // that form, several times faster than value.Settings.Parse, and leave every other text and every
@@ -13,43 +9,50 @@ import (
 // maxDigits is the number of digits that always fit in an int64.
 const maxDigits = 18
 
-// parseCanonical sets *d, and reports true, if text is a plain value of type t.
-func parseCanonical(d *value.Datum, text string, t *value.Type) bool {
-	switch t.Kind {
+// appendCanonical appends text to v, and reports true, if it is a plain value of v's type.
+func appendCanonical(v *value.Vec, text []byte) (ok bool) {
+	var x int64
+	var whole, scale int
+	switch t := &v.Type; t.Kind {
 	case value.Int2, value.Int4, value.Int8:
-		x, _, scale, ok := scanNumber(text)
+		x, _, scale, ok = scanNumber(text)
 		lo, hi := t.Kind.IntRange()
-		*d = value.Datum{Kind: t.Kind, I: x}
-		return ok && scale == 0 && lo <= x && x <= hi
+		ok = ok && scale == 0 && lo <= x && x <= hi
 	case value.Numeric:
-		x, whole, scale, ok := scanNumber(text)
+		x, whole, scale, ok = scanNumber(text)
 		if t.Precision > 0 {
 			for ok = ok && whole <= int(t.Precision)-int(t.Scale) && scale <= int(t.Scale) &&
 				whole+int(t.Scale) <= maxDigits; ok && scale < int(t.Scale); scale++ {
 				x *= 10
 			}
 		}
-		*d = value.Datum{Kind: value.Numeric}
-		d.D.Coef, d.D.Scale = value.Int128FromInt64(x), uint8(scale)
+		if ok {
+			v.AppendDecimal(value.Decimal{Coef: value.Int128FromInt64(x), Scale: uint8(scale)})
+		}
 		return ok
 	case value.Text:
-		*d = value.Datum{Kind: value.Text, S: text}
-		return !t.Declared() && isASCII(text)
-	case value.Date:
-		days, ok := scanDate(text)
-		*d = value.Datum{Kind: value.Date, I: days}
+		if ok = !t.Declared() && value.IsASCII(text); ok {
+			v.AppendBytes(text)
+		}
 		return ok
+	case value.Date:
+		x, ok = scanDate(text)
 	case value.Timestamp:
-		micros, ok := scanTimestamp(text)
-		*d = value.Datum{Kind: value.Timestamp, I: micros}
-		return ok && !t.Declared()
+		x, ok = scanTimestamp(text)
+		ok = ok && !t.Declared()
 	}
-	return false
+	if ok {
+		v.AppendInt(x)
+	}
+	return ok
 }
 
 // scanNumber reads [-]digits[.digits], and returns the number of digits on each side of the point.
-func scanNumber(text string) (x int64, whole, scale int, ok bool) {
-	text, negative := strings.CutPrefix(text, "-")
+func scanNumber(text []byte) (x int64, whole, scale int, ok bool) {
+	negative := len(text) > 0 && text[0] == '-'
+	if negative {
+		text = text[1:]
+	}
 	whole = len(text)
 	for i := range len(text) {
 		if digit := text[i] - '0'; digit <= 9 {
@@ -67,7 +70,7 @@ func scanNumber(text string) (x int64, whole, scale int, ok bool) {
 }
 
 // field returns the value of a few digits, or -1 if it is above most or they are not digits.
-func field(digits string, most int64) (x int64) {
+func field(digits []byte, most int64) (x int64) {
 	for i := range len(digits) {
 		if digits[i]-'0' > 9 {
 			return -1
@@ -84,7 +87,7 @@ func field(digits string, most int64) (x int64) {
 var daysOfMonth = [...]int64{0, 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
 
 // scanDate reads YYYY-MM-DD, which means the same in every DateStyle.
-func scanDate(text string) (days int64, ok bool) {
+func scanDate(text []byte) (days int64, ok bool) {
 	if len(text) != len("YYYY-MM-DD") || text[4] != '-' || text[7] != '-' {
 		return 0, false
 	}
@@ -100,12 +103,12 @@ func scanDate(text string) (days int64, ok bool) {
 }
 
 // scanTimestamp reads YYYY-MM-DD HH:MM:SS[.FFFFFF].
-func scanTimestamp(text string) (micros int64, ok bool) {
+func scanTimestamp(text []byte) (micros int64, ok bool) {
 	const whole = len("YYYY-MM-DD HH:MM:SS")
 	if len(text) < whole || text[10] != ' ' || text[13] != ':' || text[16] != ':' {
 		return 0, false
 	}
-	if fraction := text[whole:]; fraction != "" {
+	if fraction := text[whole:]; len(fraction) > 0 {
 		if fraction[0] != '.' || len(fraction) < len(".F") || len(fraction) > len(".FFFFFF") {
 			return 0, false
 		}
@@ -118,14 +121,4 @@ func scanTimestamp(text string) (micros int64, ok bool) {
 	hour, minute, second := field(text[11:13], 23), field(text[14:16], 59), field(text[17:19], 59)
 	return days*value.MicrosPerDay + ((hour*60+minute)*60+second)*value.MicrosPerSecond + micros,
 		ok && min(hour, minute, second, micros) >= 0
-}
-
-// isASCII reports whether text has only ASCII characters other than NUL.
-func isASCII(text string) bool {
-	for i := range len(text) {
-		if text[i]-1 >= 0x7F {
-			return false
-		}
-	}
-	return true
 }

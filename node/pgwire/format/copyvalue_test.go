@@ -32,10 +32,13 @@ func TestCanonicalValuesParseAsUsual(t *testing.T) {
 			b = append(append(b[:at:at], c)[:at+r.Intn(2)], b[min(at+r.Intn(2), len(b)):]...)
 		}
 		for _, typ := range types {
-			var got value.Datum
-			if !parseCanonical(&got, string(b), &typ) {
+			v := value.NewVec(typ, 0)
+			if ok := appendCanonical(v, b); ok != (v.Len() == 1) {
+				t.Fatalf("%q as %s: %t with %d values", b, typ, ok, v.Len())
+			} else if !ok {
 				continue
 			}
+			got := v.Datum(0)
 			accepted[typ.Kind]++
 			if want, err := (value.Settings{}).Parse(string(b), typ); err != nil || got != want {
 				t.Fatalf("%q as %s: %v, want %v, %v", b, typ, got, want, err)
