@@ -214,9 +214,27 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	rows.ExpectAscending(int(p.op.GetRows()))
 	w := table.NewWriter(rel, rows, s.Now)
 	w.SetEnv(s.Env())
+	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
+	var rej *tx.Reject
+	if w.TakesColumns(p.Cols) {
+		rej = w.InsertColumns(p.Cols)
+	} else {
+		rej = p.insertRows(s, w)
+	}
+	if rej != nil {
+		return rej
+	}
+	n := uint64(p.op.GetRows())
+	l.Rows, l.Bytes = l.Rows+n, l.Bytes+p.bytes
+	l.Next, l.Seen = max(l.Next, p.op.GetFirst()+n), uint64(s.Height)
+	l.save(s)
+	return nil
+}
+
+// insertRows inserts the rows one by one, with their defaults and row numbers.
+func (p *Part) insertRows(s *writeset.State, w *table.Writer) *tx.Reject {
 	next := int64(p.op.GetFirst())
 	w.Number = func() int64 { return next }
-	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
 	at, list := p.defaults()
 	vals := make([]value.Datum, len(p.Cols))
 	one := [][]value.Datum{vals}
@@ -250,9 +268,6 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 		}
 		next++
 	}
-	l.Rows, l.Bytes = l.Rows+uint64(p.op.GetRows()), l.Bytes+p.bytes
-	l.Next, l.Seen = max(l.Next, uint64(next)), uint64(s.Height)
-	l.save(s)
 	return nil
 }
 

@@ -3,6 +3,7 @@ package replicated
 import (
 	"bytes"
 	"slices"
+	"sort"
 
 	"github.com/google/btree"
 
@@ -114,8 +115,25 @@ func (o *Overlay) follows(key []byte) bool {
 
 // Set writes key, or deletes it if value is nil. The overlay retains value.
 func (o *Overlay) Set(key, value []byte) {
-	follows := o.follows(key)
-	if !follows {
+	if o.beginWrite(key, value) {
+		o.queued = append(o.queued, queuedWrite{bytes.Clone(key), value})
+	} else {
+		o.set(string(key), value)
+	}
+}
+
+// SetOwned is like Set, but may retain key too.
+func (o *Overlay) SetOwned(key, value []byte) {
+	if o.beginWrite(key, value) {
+		o.queued = append(o.queued, queuedWrite{key, value})
+	} else {
+		o.set(string(key), value)
+	}
+}
+
+// beginWrite accounts for a write, and reports whether it is to be queued.
+func (o *Overlay) beginWrite(key, value []byte) (follows bool) {
+	if follows = o.follows(key); !follows {
 		o.dequeue()
 	}
 	if o.metered() {
@@ -126,11 +144,7 @@ func (o *Overlay) Set(key, value []byte) {
 		o.charge(work, batch.StoredByteWeight*int64(len(key)+len(value)))
 	}
 	o.size += cost(len(key), value)
-	if follows {
-		o.queued = append(o.queued, queuedWrite{bytes.Clone(key), value})
-	} else {
-		o.set(string(key), value)
-	}
+	return follows
 }
 
 // Queue is like Set, for entries that are rarely read in the same block, such as index entries. The
@@ -217,12 +231,11 @@ func (o *Overlay) Undo(mark int) {
 // unchanged, so that equal states produce equal batches.
 func (o *Overlay) Net() []state.Change {
 	all := o.sorted()
-	probe := make([][]byte, 0, len(all))
-	for _, c := range all {
-		if o.baseEnd != nil && bytes.Compare(c.Key, o.baseEnd) >= 0 {
-			break
-		}
-		probe = append(probe, c.Key)
+	probe := make([][]byte, sort.Search(len(all), func(i int) bool {
+		return o.baseEnd != nil && bytes.Compare(all[i].Key, o.baseEnd) >= 0
+	}))
+	for i := range probe {
+		probe[i] = all[i].Key
 	}
 	out := all[:0]
 	keep := func(i int, old []byte) {

@@ -53,11 +53,15 @@ func (s *Shape) Width(version uint32) int {
 func (s *Shape) AppendEntryDatums(
 	dst []byte, version uint32, weight uint64, ds []value.Datum,
 ) []byte {
+	return AppendRowDatums(AppendEntryHeader(dst, version, weight), ds[:s.Width(version)])
+}
+
+// AppendEntryHeader appends the part of an entry that precedes its row.
+func AppendEntryHeader(dst []byte, version uint32, weight uint64) []byte {
 	if version > 1 {
-		dst = append(dst, 0)
-		dst = binary.AppendUvarint(dst, uint64(version))
+		dst = binary.AppendUvarint(append(dst, 0), uint64(version))
 	}
-	return AppendEntryDatums(dst, weight, ds[:s.Width(version)])
+	return binary.AppendUvarint(dst, weight)
 }
 
 // split reads the version of an entry, 0 if it is malformed, and returns what follows.
