@@ -1,13 +1,13 @@
 package store
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
 
-	"github.com/cockroachdb/pebble/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/sstable"
 	"github.com/cockroachdb/pebble/vfs"
 )
@@ -74,6 +74,31 @@ type bulkTable struct {
 	w     *sstable.Writer
 }
 
+// tableBuffer is the size of the writes to a table. Pebble's own writer makes a system call for
+// every 4 KiB.
+const tableBuffer = 128 << 10
+
+// tableFile implements Pebble's objstorage.Writable.
+type tableFile struct {
+	file   vfs.File
+	buffer *bufio.Writer
+}
+
+func (f tableFile) Write(p []byte) error {
+	_, err := f.buffer.Write(p)
+	return err
+}
+
+func (f tableFile) Finish() error {
+	err := f.buffer.Flush()
+	if err == nil {
+		err = f.file.Sync()
+	}
+	return errors.Join(err, f.file.Close())
+}
+
+func (f tableFile) Abort() { _ = f.file.Close() } // the table is discarded
+
 // Bulk implements ingester.
 func (p *pebbleDB) Bulk() Bulk { return &pebbleBulk{p: p} }
 
@@ -111,7 +136,7 @@ func (b *pebbleBulk) table(class byte) (*bulkTable, error) {
 	}
 	format := b.p.db.FormatMajorVersion().MaxTableFormat()
 	t := &bulkTable{class: class, w: sstable.NewWriter(
-		objstorageprovider.NewFileWritable(f), b.p.opts.MakeWriterOptions(0, format))}
+		tableFile{f, bufio.NewWriterSize(f, tableBuffer)}, b.p.opts.MakeWriterOptions(0, format))}
 	b.tables, b.paths = append(b.tables, t), append(b.paths, path)
 	return t, nil
 }
