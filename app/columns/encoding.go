@@ -145,16 +145,24 @@ func (e *encoder) appendStrings(b []byte, v *value.Vec) []byte {
 // they are too many or too long.
 func (e *encoder) dictionary(v *value.Vec) *value.Vec {
 	entries, codes := value.NewVec(v.Type, 0), map[string]int64{}
+	var recent [256]uint8 // the last code, by a weak hash; it saves most lookups in codes
 	e.ints = e.ints[:0]
 	for i := range v.Len() {
-		s := v.Bytes[v.Offs[i]:v.Offs[i+1]]
-		code, ok := codes[string(s)]
-		if !ok {
-			if code = int64(len(codes)); code == dictionaryEntries || len(s) > entryBytes {
-				return nil
+		s, hash := v.Text(i), uint8(0)
+		if len(s) > 0 {
+			hash = s[0] + 7*s[len(s)/2] + 31*s[len(s)-1] + uint8(len(s))
+		}
+		code := int64(recent[hash])
+		if i == 0 || string(s) != string(entries.Text(int(code))) {
+			var ok bool
+			if code, ok = codes[string(s)]; !ok {
+				if code = int64(len(codes)); code == dictionaryEntries || len(s) > entryBytes {
+					return nil
+				}
+				codes[string(s)] = code
+				entries.AppendBytes(s)
 			}
-			codes[string(s)] = code
-			entries.AppendBytes(s)
+			recent[hash] = uint8(code)
 		}
 		e.ints = append(e.ints, code)
 	}
