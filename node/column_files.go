@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"weir/app"
 	"weir/app/columns"
+	"weir/app/dml"
 	"weir/ledger/store"
 	"weir/node/config"
 	"weir/node/home"
@@ -56,8 +58,11 @@ func (d columnFolder) List(visit func(name string, size int64)) error {
 	return err
 }
 
-// Open implements columns.Folder.
-func (d columnFolder) Open(name string) (columns.File, error) { return os.Open(d.path(name)) }
+// Open implements columns.Folder. O_NONBLOCK has no effect on a regular file, but saves the four
+// system calls with which package os would set and clear it.
+func (d columnFolder) Open(name string) (columns.File, error) {
+	return os.OpenFile(d.path(name), os.O_RDONLY|syscall.O_NONBLOCK, 0)
+}
 
 // Write implements columns.Folder.
 func (d columnFolder) Write(name string, data []byte) error {
@@ -107,7 +112,7 @@ func (n *assembly) columnRound(ctx context.Context, files *app.ColumnFiles) (err
 		return nil
 	}
 	due := time.Now().Add(sweepEvery)
-	err = files.Sweep(s)
+	err = files.Sweep(s, dml.Copies(s)...)
 	for more := true; more && err == nil && ctx.Err() == nil; more = more && time.Now().Before(due) {
 		more, err = files.WriteNext()
 	}

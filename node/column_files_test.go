@@ -2,9 +2,12 @@ package node_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +83,47 @@ func TestColumnFilesSurviveRestartAndDamage(t *testing.T) {
 	}
 	if now := n.columnFiles("loaded"); len(now) != len(files) {
 		t.Errorf("%d of %d files after the scan", len(now), len(files))
+	}
+}
+
+// A load in key order gets its files while it runs. The table takes them over, and those of a
+// failed load are deleted.
+func TestColumnFilesAreWrittenDuringCopy(t *testing.T) {
+	n, c := startNewest(t)
+	other := n.connect(t)
+	execAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, v text)")
+	for _, failure := range []error{io.ErrUnexpectedEOF, nil} {
+		from, to := io.Pipe()
+		done, rows := make(chan error, 1), int64(0)
+		go func() {
+			_, err := c.PgConn().CopyFrom(t.Context(), from, "COPY t FROM STDIN")
+			done <- errors.Join(err, from.Close())
+		}()
+		first := func() []string { return n.columnFiles("loaded 1.") }
+		eventually(t, "the load's first file was written", func() bool {
+			var data []byte
+			for range 1000 {
+				rows++
+				data = fmt.Appendf(data, "%d\tloaded %[1]d.\n", rows)
+			}
+			if _, err := to.Write(data); err != nil {
+				t.Fatal(<-done)
+			}
+			return len(first()) > 0
+		})
+		wantInt(t, other, 0, "SELECT count(v) FROM t")
+		written := first()
+		to.CloseWithError(failure)
+		if err := <-done; (err == nil) != (failure == nil) {
+			t.Fatal(err)
+		} else if err != nil {
+			eventually(t, "the files were deleted", func() bool { return n.columnFiles("loaded") == nil })
+			continue
+		}
+		wantInt(t, other, rows, "SELECT count(*) FROM t WHERE v = 'loaded ' || id || '.'")
+		if !slices.Equal(first(), written) {
+			t.Errorf("the table has the files %v, and the load had %v", first(), written)
+		}
 	}
 }
 

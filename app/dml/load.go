@@ -130,6 +130,16 @@ func Loads(meta *replicated.Overlay) []*Load {
 	return out
 }
 
+// Copies returns the definitions of the loads in a snapshot whose rows a client sends.
+func Copies(s *replicated.Snapshot) (defs []*catalog.Relation) {
+	for _, l := range Loads(s.Reader(units.KindMeta)) {
+		if l.Job == nil {
+			defs = append(defs, l.Def)
+		}
+	}
+	return defs
+}
+
 func (l *Load) save(s *writeset.State) {
 	s.System(units.KindMeta).Set(units.LoadKey(l.ID), l.append(nil))
 }

@@ -9,6 +9,7 @@ import (
 	"weir/ledger/proof"
 	"weir/ledger/tree"
 	"weir/stream/catalog"
+	"weir/stream/state"
 	"weir/stream/zonemap"
 )
 
@@ -21,10 +22,12 @@ const (
 
 // ColumnFiles keeps a node's column files in line with its newest state. It deletes the files of
 // rows that were changed, erased or dropped or have expired, and writes those of a large table once
-// it stops changing. The zero value is ready for use, by one goroutine.
+// it stops changing, or while it is being loaded. The zero value is ready for use, by one
+// goroutine.
 type ColumnFiles struct {
 	swept   map[uint32]treeState // when the relation's files were last checked
 	tables  map[uint32]treeState // of large tables, in the previous round
+	loading map[proof.Hash]bool  // the roots and subtrees of loads, in the previous round
 	pending []*columns.Chunk
 }
 
@@ -38,19 +41,23 @@ type treeState struct {
 }
 
 // Sweep starts a round: it deletes the files of chunks that s does not have, and chooses those that
-// WriteNext writes. It should be called about once a second with the newest snapshot.
-func (f *ColumnFiles) Sweep(s *Snapshot) (err error) {
+// WriteNext writes. It should be called about once a second with the newest snapshot, and the
+// definitions of the bulk loads that are receiving parts.
+func (f *ColumnFiles) Sweep(s *Snapshot, copies ...*catalog.Relation) (err error) {
 	defer Recover(&err)
 	if !s.columns.HasFiles() {
 		return nil
 	}
-	swept := map[uint32]treeState{}
+	swept, loads := map[uint32]treeState{}, s.stagedRows(copies)
 	stale := func(id uint32, added uint64, keys []columns.Key) []columns.Key {
 		def := s.Catalog.ByID(id)
 		if def == nil {
 			return keys
 		} else if !def.Stored() {
 			return slices.DeleteFunc(keys, s.hasRun(def))
+		}
+		if i := slices.IndexFunc(loads, func(l stagedRows) bool { return l.table == id }); i >= 0 {
+			return staleSubtrees(loads[i].Tree, storedShape(def), keys) // the table itself is empty
 		}
 		t, ok := s.Version.Reader(units.RowsOf(def)).(*tree.Tree)
 		if !ok {
@@ -63,9 +70,63 @@ func (f *ColumnFiles) Sweep(s *Snapshot) (err error) {
 		return staleSubtrees(t, now.shape, keys)
 	}
 	s.columns.Retain(s.Version.Height(), stale)
-	f.swept = swept
-	f.plan(s)
+	f.swept, f.pending = swept, nil
+	if len(s.Reader(units.KindMeta).Keys(units.LoadKeys)) == len(copies) { // jobs have priority
+		f.plan(s)
+	}
+	f.planLoads(s, loads)
 	return nil
+}
+
+// stagedRows is the tree of a bulk load that an empty table will adopt.
+type stagedRows struct {
+	*tree.Tree
+	table uint32
+}
+
+// Relation implements state.Relations.
+func (l stagedRows) Relation(uint32) state.Reader { return l.Tree }
+
+// stagedRows returns the large loads into empty tables, at most one for each table.
+func (s *Snapshot) stagedRows(copies []*catalog.Relation) (loads []stagedRows) {
+	for _, def := range copies {
+		table := s.Catalog.ByID(def.ID)
+		t, ok := s.Version.Reader(units.RowsOf(def)).(*tree.Tree)
+		if ok && t.Ref().Level() >= fillLevel && table != nil && table.Version == def.Version &&
+			slices.Equal(rowTypes(table), rowTypes(def)) && (statistics{s}).Rows(def.ID) == 0 &&
+			!slices.ContainsFunc(loads, func(l stagedRows) bool { return l.table == def.ID }) {
+			loads = append(loads, stagedRows{t, def.ID})
+		}
+	}
+	return loads
+}
+
+// planLoads lists the missing files of the subtrees that a load has left unchanged while it grew.
+// If its keys ascend, those are final, and their pages are still in memory. Reading them back after
+// the load would cost several times as much as writing the files does.
+func (f *ColumnFiles) planLoads(s *Snapshot, loads []stagedRows) {
+	before := f.loading
+	f.loading = map[proof.Hash]bool{}
+	for _, l := range loads {
+		p, root := s.pieces(), l.Ref().Hash()
+		p.rows, f.loading[root] = l, true
+		l.Parts(nil, nil, func(part tree.Part) bool {
+			hash, _ := part.Hash()
+			if f.loading[hash] = true; before[hash] && !before[root] {
+				lo, hi := part.Bounds()
+				p.Stored(l.table, lo, hi, f.addMissing)
+			}
+			return true
+		})
+	}
+}
+
+// addMissing adds a chunk to the pending ones unless it has a file.
+func (f *ColumnFiles) addMissing(c zonemap.Chunk) bool {
+	if c := c.(*columns.Chunk); c.Cache != nil && !c.Cache.Filed(c.Key) {
+		f.pending = append(f.pending, c)
+	}
+	return true
 }
 
 // hasRun returns a function that reports whether a log still has all rows of a chunk.
@@ -96,12 +157,8 @@ func staleSubtrees(t *tree.Tree, shape uint64, keys []columns.Key) []columns.Key
 	})
 }
 
-// plan lists the missing files of a large table that has not changed since the previous round. It
-// lists none during a bulk load, which needs the processors more.
+// plan lists the missing files of a large table that has not changed since the previous round.
 func (f *ColumnFiles) plan(s *Snapshot) {
-	if f.pending = nil; len(s.Reader(units.KindMeta).Keys(units.LoadKeys)) > 0 {
-		return
-	}
 	before := f.tables
 	f.tables = map[uint32]treeState{}
 	for _, def := range s.Catalog.All() {
@@ -115,12 +172,7 @@ func (f *ColumnFiles) plan(s *Snapshot) {
 		now, was := treeState{root: t.Ref().Hash(), shape: storedShape(def)}, before[def.ID]
 		quiet := was.root == now.root && was.shape == now.shape
 		if now.filled = quiet && was.filled; quiet && !now.filled && f.pending == nil {
-			s.pieces().Stored(def.ID, nil, nil, func(c zonemap.Chunk) bool {
-				if c := c.(*columns.Chunk); !s.columns.Filed(c.Key) {
-					f.pending = append(f.pending, c)
-				}
-				return true
-			})
+			s.pieces().Stored(def.ID, nil, nil, f.addMissing)
 			if len(f.pending) < fillChunks && !was.filling {
 				f.pending = nil
 			}
@@ -140,9 +192,11 @@ func (f *ColumnFiles) WriteNext() (more bool, err error) {
 	f.pending = f.pending[1:]
 	ok, err := c.WriteFile()
 	if !ok {
-		state := f.tables[c.Key.Relation]
-		state.filled = true
-		f.tables[c.Key.Relation], f.pending = state, nil
+		f.pending = nil
+		if table, planned := f.tables[c.Key.Relation]; planned {
+			table.filled = true
+			f.tables[c.Key.Relation] = table
+		}
 	}
 	return len(f.pending) > 0, err
 }
