@@ -62,9 +62,16 @@ func (x *execution) aggregate(n *plan.Aggregate, only []restriction, out *stage)
 		}
 		return 0, false
 	})
+	clustered := &clusteredAggregation{
+		node: n, groups: g, inside: make([]chunkGroups, len(x.workers)), out: out,
+	}
+	if distincts == nil {
+		x.clustered = clustered
+	}
 	x.produce(n.Input, only, x.stage(func(w *worker) consumer {
-		return (&aggregator{node: n, w: w, groups: g, distincts: distincts}).add
+		return clustered.consumer(&aggregator{node: n, w: w, groups: g, distincts: distincts})
 	}))
+	x.clustered = nil
 	for _, d := range distincts {
 		d.groups.finish(x.stage(func(w *worker) consumer {
 			return func(c *chunk) {
@@ -89,14 +96,19 @@ type aggregator struct {
 	callFeed
 }
 
-func (a *aggregator) add(c *chunk) {
-	t := a.groups.table(a.w)
+// accumulate adds rows to the calls without DISTINCT.
+func (a *aggregator) accumulate(t *groupTable, c *chunk) {
 	of := t.group(c, a.node.GroupBy)
 	for i, call := range a.node.Calls {
 		if !distinct(call) {
 			a.callFeed.add(t.accumulators[i], call, c, of)
 		}
 	}
+}
+
+func (a *aggregator) add(c *chunk) {
+	t := a.groups.table(a.w)
+	a.accumulate(t, c)
 	a.groups.spillIfFull(t)
 	for _, d := range a.distincts {
 		a.some.visit(c, a.contributing(c, d.filter, c.cols[d.arg:d.arg+1]), func(c *chunk) {

@@ -16,7 +16,8 @@
 // Rows that must be kept go to a spool, which holds blocks in memory while there is room and writes
 // the rest to a temporary file. Joins then partition both sides recursively (Grace hash join),
 // aggregations partition their partial states, and sorts merge runs. Ranks, lag, lead and running
-// aggregates are computed in one pass over sorted rows.
+// aggregates are computed in one pass over sorted rows. An aggregation by a column in which the
+// chunks of its scan ascend emits most groups chunk by chunk, and so does not keep them.
 //
 // # Other operators
 //

@@ -49,6 +49,8 @@ type execution struct {
 	shared   *sharedSubplans
 	read     map[*plan.Flatten][]bool // see readOfFlattens
 	profile  *profile                 // nil unless the job has a clock
+	// clustered is the aggregation whose input is being produced, if a scan may drive it.
+	clustered *clusteredAggregation
 
 	parallel bool // Runner is running the workers
 	memory   atomic.Int64

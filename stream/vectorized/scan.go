@@ -9,8 +9,9 @@ import (
 	"weir/stream/zonemap"
 )
 
-// rowsPerLookup is the number of rows that a scan reads in the time of one lookup by key.
-const rowsPerLookup = 256
+// rowsPerLookup is the number of rows that a scan reads in the time of one lookup by key. It is
+// columnarRowsPerLookup if the chunks are in columnar form and a bitmap filters their rows.
+const rowsPerLookup, columnarRowsPerLookup = 256, 4096
 
 // scan pushes the rows of a relation that satisfy cond, which may be nil.
 func (x *execution) scan(n *plan.Scan, cond *condition, only []restriction, out *stage) {
@@ -21,7 +22,7 @@ func (x *execution) scan(n *plan.Scan, cond *condition, only []restriction, out 
 	}
 	chunks, need, err := x.source.Scan(n)
 	must(err)
-	tested := testedColumns(cond, only)
+	tested, clustered := testedColumns(cond, only), x.clustered.applies(n, chunks, need)
 	scanners := make([]*scanner, len(x.workers))
 	x.each(len(chunks), func(w *worker, i int) {
 		if skips(chunks[i], need, only) {
@@ -33,7 +34,11 @@ func (x *execution) scan(n *plan.Scan, cond *condition, only []restriction, out 
 			s.test = func() consumer { return x.restricted(only, cond.stage(x, collect)).on(w) }
 			scanners[w.id] = s
 		}
-		scanners[w.id].read(chunks[i])
+		if clustered {
+			x.clustered.aggregateChunk(w, i, func() { scanners[w.id].read(chunks[i]) })
+		} else {
+			scanners[w.id].read(chunks[i])
+		}
 	})
 }
 
@@ -163,8 +168,10 @@ func (x *execution) lookUp(n *plan.Scan, only []restriction) *batch.Batch {
 		if r.values == nil || !n.Stored {
 			continue
 		}
-		budget := int(max(x.estimate.Rows(n)/rowsPerLookup, fewLookups))
-		if r.values.Len() > budget {
+		budget := int(max(float64(x.estimate.Rows(n)/rowsPerLookup), fewLookups))
+		few := max(budget/(columnarRowsPerLookup/rowsPerLookup), fewLookups)
+		if keys := r.values.Len(); keys > budget ||
+			keys > few && r.set != nil && x.isColumnar(n, r.column, keys) {
 			continue
 		}
 		if rows := x.source.Lookup(n, r.column, r.values, 8*budget); rows != nil {
@@ -172,6 +179,21 @@ func (x *execution) lookUp(n *plan.Scan, only []restriction) *batch.Batch {
 		}
 	}
 	return nil
+}
+
+// isColumnar reports whether so few chunks of a scan remain to be decoded from rows that this costs
+// less than a number of lookups. Such chunks have no zone map for the integer column.
+func (x *execution) isColumnar(n *plan.Scan, column, lookups int) bool {
+	const decodedRowsPerLookup = 16
+	chunks, need, err := x.source.Scan(n)
+	must(err)
+	rows := decodedRowsPerLookup * lookups
+	for i := 0; i < len(chunks) && rows >= 0; i++ {
+		if _, ok := chunks[i].Range(need[column]); !ok {
+			rows -= chunks[i].Len()
+		}
+	}
+	return rows >= 0
 }
 
 // fewLookups is the number of lookups that is preferred to a scan of any size.

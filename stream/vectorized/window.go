@@ -117,9 +117,9 @@ func (w *windowPass) compute(call *windowCall, c *chunk, i int, to *value.Vec) {
 	case plan.OverDenseRank:
 		to.AppendInt(int64(w.denseRank))
 	case plan.OverPercentRank:
-		to.AppendFloat(float64(w.peers.start-start) / float64(max(size-1, 1)))
+		to.AppendFloat(float64(float64(w.peers.start-start) / float64(max(size-1, 1))))
 	case plan.OverCumeDist:
-		to.AppendFloat(float64(w.peers.end-start) / float64(size))
+		to.AppendFloat(float64(float64(w.peers.end-start) / float64(size)))
 	case plan.OverLag, plan.OverLead:
 		w.shifted(call, c, i, to)
 	case plan.OverFirst:
