@@ -11,7 +11,7 @@
 //     BIP 152). The receiver rebuilds the block from its mempool and passes the parts to CometBFT.
 //   - A node forwards both to those of its peers that are not connected to the sender.
 //   - CometBFT's gossip of block parts is held back until the peer asks for them, which it does if
-//     it cannot rebuild a block in time, or for maxHold.
+//     it cannot rebuild a block in time, or for maxHold. Its gossip of votes is held back briefly.
 //   - A node that has fallen behind fetches a window of decided blocks with their commits.
 //
 // # Safety and liveness

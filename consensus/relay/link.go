@@ -16,6 +16,10 @@ import (
 // for them. Liveness thus does not depend on the fast path.
 const maxHold = 5 * time.Second
 
+// voteHold is the same for votes, counted from the first vote of a height. Without it, every node
+// relays every vote before it learns that the peer has it.
+const voteHold = 250 * time.Millisecond
+
 // link is a peer that supports this protocol. CometBFT's gossip sends to the peer through it.
 type link struct {
 	p2p.Peer
@@ -23,9 +27,7 @@ type link struct {
 	changed signal       // wants or the peer's round has changed
 	fetches chan int64   // heights that the peer has asked for
 
-	// Only CometBFT's routine that gossips parts to the peer uses these.
-	heldHeight int64
-	heldUntil  time.Time
+	parts, votes holdTimer // each is used by only one of CometBFT's gossip routines
 
 	early buffer // guarded by the mutex of the Reactor
 	asked int64  // the last height for which the driver has asked the peer for parts
@@ -41,20 +43,34 @@ func linkOf(peer p2p.Peer) *link {
 
 func (l *link) state() *cs.PeerState { return l.Get(types.PeerStateKey).(*cs.PeerState) }
 
-// Send implements p2p.Peer. CometBFT sends a part again if it returns false.
+// Send implements p2p.Peer. CometBFT sends a part or a vote again if it returns false.
 func (l *link) Send(e p2p.Envelope) bool {
-	if part, ok := e.Message.(*cmtcons.BlockPart); ok && !l.hold(part) {
-		return false
+	due := true
+	switch m := e.Message.(type) {
+	case *cmtcons.BlockPart:
+		due = l.hold(m)
+	case *cmtcons.Vote:
+		due = l.wants.Load() >= m.Vote.Height || l.votes.elapsed(m.Vote.Height) >= voteHold
 	}
-	return l.Peer.Send(e)
+	return due && l.Peer.Send(e)
+}
+
+// holdTimer measures the time since the first message of the highest height so far.
+type holdTimer struct {
+	height int64
+	since  time.Time
+}
+
+func (t *holdTimer) elapsed(height int64) time.Duration {
+	if height > t.height {
+		t.height, t.since = height, time.Now()
+	}
+	return time.Since(t.since)
 }
 
 // hold waits until the peer needs a part, or returns false once it has left the part's round.
 func (l *link) hold(part *cmtcons.BlockPart) bool {
-	if l.heldHeight != part.Height {
-		l.heldHeight, l.heldUntil = part.Height, time.Now().Add(maxHold)
-	}
-	expired := time.After(time.Until(l.heldUntil))
+	expired := time.After(maxHold - l.parts.elapsed(part.Height))
 	for l.wants.Load() < part.Height {
 		if at := l.state().GetRoundState(); at.Height != part.Height || at.Round != part.Round {
 			return false

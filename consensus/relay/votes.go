@@ -32,12 +32,12 @@ func (r *Reactor) observe(events types.Subscription) {
 		case <-events.Canceled():
 			return
 		case event := <-events.Out():
-			switch data := event.Data().(type) {
-			case types.EventDataVote:
-				r.pushVote(data.Vote)
+			switch event.Events()[types.EventTypeKey][0] {
+			case types.EventVote:
+				r.pushVote(event.Data().(types.EventDataVote).Vote)
 				continue
-			case types.EventDataRoundState:
-				r.recordStep(data)
+			case types.EventNewRoundStep:
+				r.recordStep(event.Data().(types.EventDataRoundState))
 			}
 			r.wake.notify()
 		}
