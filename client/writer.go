@@ -19,8 +19,8 @@ import (
 )
 
 // DefaultInFlight is how many batches of a lane are under way at once. A node keeps up to 16
-// that overtook an earlier one, so more may have to be sent twice.
-const DefaultInFlight = 16
+// that overtook an earlier one, so with more than that some may be sent twice.
+const DefaultInFlight = 8
 
 // MaxInFlight lets one writer fill the blocks of a network with long round trips.
 const MaxInFlight = 64

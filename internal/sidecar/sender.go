@@ -67,7 +67,7 @@ func (s *sender) start(a writerArgs) error {
 	s.source = a.Source
 	s.config = client.WriterConfig{
 		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
-		Submitter: c.direct, Acknowledged: s.acknowledged,
+		InFlight: 2 * client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
 		Committed: func(p client.Position) { s.advance(p.Next) },
 	}
 	err := c.catchUp(s.ctx)
