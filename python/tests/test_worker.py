@@ -256,9 +256,10 @@ def test_a_killed_worker_resumes_exactly(net, plain, proxy):
     job, generator = Job(plain), random.Random(int(os.environ.get("WEIR_TEST_SEED", "1")))
     job.worker(copy).run(plain.query("SELECT 1").height)
     job.feed(range(7))
-    height = job.feed(range(7, 60))  # more transactions than the killed processes can send
+    inputs = 60
+    height = job.feed(range(7, inputs))
     program = Path(__file__).with_name("fan_out.py")
-    command = [sys.executable, program, proxy.url, net.home, job.name, str(height)]
+    command = [sys.executable, program, proxy.url, net.home, job.name]
     killers = []
 
     def rule(exchange):
@@ -266,14 +267,22 @@ def test_a_killed_worker_resumes_exactly(net, plain, proxy):
             earlier.successor.set()
         killers[-1](exchange)
 
+    def run(outcome):
+        killers.append(Killer(generator.randrange(5), outcome))
+        with subprocess.Popen([*command, str(height)]) as process:
+            killers[-1].process.set_result(process)
+        return process.returncode
+
     proxy.rules["/v1/tx"] = rule
     rounds = 3 if os.environ.get("WEIR_LONG_TESTS") == "1" else 1
     for outcome in ["late", "committed", "lost"] * rounds:
-        killers.append(Killer(generator.randrange(5), outcome))
-        with subprocess.Popen(command) as process:
-            killers[-1].process.set_result(process)
-        assert process.returncode == -signal.SIGKILL
+        status = run(outcome)
+        if status == 0:  # how much the killed processes left to do depends on timing
+            job.assert_fanned_out(range(inputs), COPIES)
+            height, inputs = job.feed(range(inputs, inputs + 30)), inputs + 30
+            status = run(outcome)
+        assert status == -signal.SIGKILL
     killers[-1].successor.set()
     with warnings.catch_warnings(action="ignore", category=weir.WeirWarning):
         job.worker(fan_out(COPIES), batch_rows=30).run(height)
-    job.assert_fanned_out(range(60), COPIES)
+    job.assert_fanned_out(range(inputs), COPIES)
