@@ -206,6 +206,9 @@ func (s *session) send(ctx context.Context) error {
 func (s *session) write(
 	ctx context.Context, p *changeSet, position func(t *table) (next, applied int64),
 ) error {
+	if err := s.awaitVisible(ctx); err != nil {
+		return err
+	}
 	if err := s.checkLayouts(ctx, p.touched); err != nil {
 		return err
 	}

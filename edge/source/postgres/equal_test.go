@@ -169,6 +169,34 @@ func TestEmptyPartitionNeedsNoComparison(t *testing.T) {
 	}
 }
 
+// TestChangeArrivesBeforeItsCommitIsVisible holds a commit after its flush, by making it wait for a
+// standby that does not exist.
+func TestChangeArrivesBeforeItsCommitIsVisible(t *testing.T) {
+	w := newFixture(t)
+	w.exec("SET synchronous_commit = local")
+	w.exec("ALTER SYSTEM SET synchronous_commit = local")
+	w.exec("ALTER SYSTEM SET synchronous_standby_names = absent")
+	w.exec("SELECT pg_reload_conf(); " + strings.ReplaceAll(partitioned, "@", "t"))
+	w.start("")
+	w.awaitLog("copied table t")
+	held := w.server.Connect(t, "postgres").Exec(t.Context(), `SET synchronous_commit = on;
+		CREATE TABLE t_3 PARTITION OF t DEFAULT; DELETE FROM t`)
+	w.exec(`DO $$ BEGIN LOOP
+		PERFORM pg_sleep(0.3), pg_stat_clear_snapshot();
+		PERFORM pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep';
+		EXIT WHEN found OR EXISTS (SELECT FROM pg_class WHERE relname = 't_3');
+		END LOOP; END $$`)
+	if err := held.Close(); err != nil {
+		t.Fatal(err)
+	}
+	w.awaitEqual("TABLE t ORDER BY id")
+	w.exec("INSERT INTO t VALUES (3, 'c')")
+	w.awaitEqual("TABLE t ORDER BY id")
+	if line := w.logged("comparing"); line != "" {
+		t.Error(line)
+	}
+}
+
 // TestTransactionAfterLargeOne checks that the position within a split transaction does not apply
 // to the next transaction, which arrives before the batch is sent.
 func TestTransactionAfterLargeOne(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // layout is the part of the catalog whose changes can alter a table's rows without sending them. It
@@ -86,6 +87,31 @@ func (t *table) mark() []byte {
 		fmt.Fprintf(h, " %q", c.Name)
 	}
 	return h.Sum(nil)[:16]
+}
+
+// visibleQuery tells whether a 32-bit transaction ID is visible. It takes the epoch from the
+// snapshot.
+const visibleQuery = `SELECT txid_visible_in_snapshot(x + (%d - x)::bit(32)::int, s)
+FROM txid_current_snapshot() s, txid_snapshot_xmax(s) x`
+
+// visibilityTimeout ends the wait for a commit that may itself be waiting for this source, as its
+// synchronous standby. The periodic check of the layouts then finds its effects.
+const visibilityTimeout = 2 * time.Second
+
+// awaitVisible waits until queries see the last decoded transaction. The server sends it once its
+// commit record is flushed, which is earlier, so the catalog could still lack its changes.
+func (s *session) awaitVisible(ctx context.Context) error {
+	for end := time.Now().Add(visibilityTimeout); s.decodedXID != 0; time.Sleep(time.Millisecond) {
+		rows, err := query(ctx, s.conn, fmt.Sprintf(visibleQuery, s.decodedXID))
+		if err != nil {
+			return fmt.Errorf("check whether transaction %d is visible: %w", s.decodedXID, err)
+		}
+		if string(rows[0][0]) == "t" || time.Now().After(end) {
+			s.decodedXID = 0
+			break
+		}
+	}
+	return nil
 }
 
 // checkLayouts returns errRestart if one of the tables has changed since the session began.

@@ -42,6 +42,7 @@ type session struct {
 	resumeAt    int64
 	reconnectAt []int64
 	decoded     pglogrepl.LSN // commit LSN of the last transaction that the server has sent
+	decodedXID  uint32        // its ID, until it is known to be visible
 	lastChecked int           // index of the table that checkReplicas has looked at last
 	batch
 }

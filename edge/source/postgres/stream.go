@@ -175,6 +175,7 @@ func (s *session) handleMessage(ctx context.Context, data []byte) error {
 	switch m := message.(type) {
 	case *pglogrepl.BeginMessage:
 		err = s.reconnectIfStale(ctx, m.FinalLSN)
+		s.decodedXID = m.Xid
 		s.begin(m.FinalLSN)
 	case *pglogrepl.CommitMessage:
 		err = s.commit(ctx, m.TransactionEndLSN)
