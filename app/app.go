@@ -102,7 +102,8 @@ type App struct {
 	usage     atomic.Pointer[residencyUsage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[replicated.Snapshot]
-	running   sync.Mutex // held while FinalizeBlock or InitChain changes state
+	running   sync.Mutex   // held while FinalizeBlock or InitChain changes state
+	pressure  backpressure // owned by the consensus connection
 	pasts     pasts
 	snaps     snapshots
 	joining   *joining     // the snapshot that is being restored; under running

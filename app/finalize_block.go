@@ -40,6 +40,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	b, changes := done.block, done.updates
 	b.Seal()
 	a.pending = b
+	a.pressure.observe(a.state, b)
 	did := b.Summary()
 	a.logPanics(did)
 	res = &abci.ResponseFinalizeBlock{TxResults: abciResults(did.Txs, r.Txs), AppHash: did.AppHash[:]}

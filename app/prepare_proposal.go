@@ -22,6 +22,7 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 	if b == nil {
 		return &abci.ResponsePrepareProposal{}, nil
 	}
+	b.LimitRows(a.pressure.rows)
 	s := a.Snapshot()
 	left := int64(cost.MaxWork) + 1 // for planning that the protocol version does not count
 	admitted := func(raw []byte) (*tx.Tx, error) {

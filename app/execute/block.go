@@ -58,6 +58,8 @@ type Block struct {
 	freeing  int64                     // state entries that views may still free
 	poolUsed int64                     // work taken from the block's shared pool
 
+	inputRows map[uint32]uint64 // see InputRows
+
 	frames zstd.Decoder // reused for all payloads
 
 	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
@@ -77,6 +79,7 @@ func Begin(
 		fillLeft: int64(x.Params.BackfillRows),
 		freeing:  replicated.FreedEntries * int64(x.Params.DrainRows),
 		changes:  map[uint32]int{}, segment: map[uint32][]*batch.Batch{},
+		inputRows: map[uint32]uint64{},
 	}
 	b.fillRows = b.fillLeft
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)

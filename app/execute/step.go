@@ -58,6 +58,7 @@ func (b *Block) flush() {
 func (b *Block) stage(relation uint32, delta *batch.Batch) {
 	if delta.Len > 0 {
 		b.segment[relation] = append(b.segment[relation], delta)
+		b.inputRows[relation] += uint64(delta.Len)
 	}
 }
 

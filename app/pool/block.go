@@ -35,6 +35,31 @@ type Block struct {
 	work      uint64
 	count     uint32
 	members   Members // who take turns; nil: the roles do
+
+	rowLimits, rows map[uint32]uint64 // by relation; see LimitRows
+}
+
+// LimitRows makes Select stop adding batches for a relation once it has the given number of rows.
+// The first transaction for a relation always fits, and so do small batches, so that interactive
+// writers do not queue behind a bulk load.
+func (b *Block) LimitRows(limits map[uint32]uint64) {
+	b.rowLimits, b.rows = limits, map[uint32]uint64{}
+}
+
+// smallShare is the fraction of a row limit that is left for small batches.
+const smallShare = 64
+
+// throttled reports whether t would exceed a row limit.
+func (b *Block) throttled(t *tx.Tx) bool {
+	for i := range t.Batches {
+		id, n := t.Batches[i].Lane.Relation, uint64(t.Batches[i].Rows)
+		limit, limited := b.rowLimits[id]
+		if total := b.rows[id] + n; limited && total > max(n, limit) &&
+			(n > limit/smallShare || total-limit > limit/smallShare) {
+			return true
+		}
+	}
+	return false
 }
 
 // Divide tells the block who takes turns in it.
@@ -68,6 +93,9 @@ func (b *Block) Add(t *tx.Tx) error {
 	}
 	for i := range t.Batches {
 		b.heads[t.Batches[i].Lane] = heads[i].After(&t.Batches[i])
+		if b.rowLimits != nil {
+			b.rows[t.Batches[i].Lane.Relation] += uint64(t.Batches[i].Rows)
+		}
 	}
 	b.bodies[t.Body] = true
 	if t.Laneless {
@@ -159,7 +187,9 @@ func Select(open Open, b *Block, candidates [][]byte, maxCost int64,
 			continue
 		}
 		t, err := open(raw)
-		if err == nil {
+		if err == nil && b.throttled(t) {
+			continue
+		} else if err == nil {
 			err = b.Add(t)
 		}
 		switch {

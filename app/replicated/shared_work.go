@@ -62,6 +62,20 @@ func (w *SharedWork) org(view uint32) string {
 	return org
 }
 
+// Org returns the organisation of a role, or "" if the budget is not divided.
+func (w *SharedWork) Org(role string) string {
+	if !w.parts().Several() {
+		return ""
+	}
+	return w.parts().Org(role)
+}
+
+// Usage returns the work that the views of a view's organisation have done, and its share.
+func (w *SharedWork) Usage(view uint32) (used, share uint64) {
+	o := w.of(view)
+	return o.Done, o.share
+}
+
 func (w *SharedWork) of(view uint32) *orgWork {
 	org := w.org(view)
 	o := w.by[org]

@@ -1,0 +1,34 @@
+package execute
+
+import "iter"
+
+// debtBlocks is the number of blocks over which a view's debt approaches half of step_debt.
+const debtBlocks = 8
+
+// Headroom yields, for each view that has run in a finished block, the factor by which its work may
+// grow in the next one. That leaves half of step_debt and of view_work for bursts, such as windows
+// that close. The order is unspecified, so the result must not affect replicated state.
+func (b *Block) Headroom() iter.Seq2[uint32, float64] {
+	return func(yield func(uint32, float64) bool) {
+		p := &b.x.Params
+		//weir:unordered the caller takes minima
+		for id, work := range b.metered {
+			st := b.x.Status[id]
+			if st == nil || work == 0 {
+				continue
+			}
+			allowed := int64(p.StepRows) + (int64(p.StepDebt/2)-int64(st.Debt))/debtBlocks
+			used, share := b.viewWork.Usage(id)
+			own, shared := float64(max(allowed, 0))/float64(work), float64(share/2)/float64(max(used, 1))
+			if !yield(id, min(own, shared)) {
+				return
+			}
+		}
+	}
+}
+
+// InputRows returns the number of rows that the block has passed to views, by relation.
+func (b *Block) InputRows() map[uint32]uint64 { return b.inputRows }
+
+// Org returns the organisation whose budget a role's views use, or "" if there is only one.
+func (b *Block) Org(role string) string { return b.viewWork.Org(role) }
