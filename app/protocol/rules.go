@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 7 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 8 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -151,6 +151,12 @@ type Rules struct {
 	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
 	// limited only by the work and bytes of its rows.
 	LargeValues bool
+	// Links: a stream or a table can import the proven rows of views in other networks.
+	Links bool
+	// Policies: a policy restricts a role to its own rows, which can be proven in a blinded tree.
+	Policies bool
+	// PartialAggregates: the exact states of aggregates can be returned and merged.
+	PartialAggregates bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -212,6 +218,9 @@ func For(version uint32) Rules {
 		r.Lineage = true
 		r.AccessPaths = true
 		r.LargeValues = true
+		r.Links = true
+		r.Policies = true
+		r.PartialAggregates = true
 	}
 	return r
 }
