@@ -136,7 +136,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	before := d.s.Catalog()
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
-		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before))
+		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before))
 	}
 	return d.steps, rej
 }
@@ -144,11 +144,17 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 	switch s := stmt.(type) {
 	case *sql.CreateStream:
-		rej = d.create(s.Relation, nil, s.Exists)
+		if rej = d.create(s.Relation, nil, s.Exists); rej == nil {
+			rej = d.addLinks(s.Relation, s.Servers)
+		}
 	case *sql.CreateTable:
 		if rej = d.create(s.Relation, nil, s.Exists); rej == nil {
-			rej = d.indexLike(s)
+			rej = cmp.Or(d.indexLike(s), d.addLinks(s.Relation, s.Servers))
 		}
+	case *sql.Server:
+		rej = d.server(s)
+	case *sql.AlterLink:
+		rej = d.alterLink(s)
 	case *sql.CreateView:
 		if s.Replaces {
 			rej = d.replace(s)

@@ -38,7 +38,7 @@ type Block struct {
 	ledger   *ledger.Block
 
 	meta, auth, lanes, catalogLeaves, producers, retentionUnit *replicated.Overlay
-	blobs, training                                            *replicated.Overlay
+	blobs, training, links                                     *replicated.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
 	payload  int                       // uncompressed bytes of applied payloads
@@ -57,6 +57,9 @@ type Block struct {
 	viewWork *replicated.SharedWork    // work budget that the views share
 	freeing  int64                     // state entries that views may still free
 	poolUsed int64                     // work taken from the block's shared pool
+
+	imported     []uint32 // relations that have received imports
+	linksChanged bool     // the state of a link may have changed
 
 	inputRows map[uint32]uint64 // see InputRows
 
@@ -134,6 +137,7 @@ func (b *Block) Finish() {
 	b.fillIndexes()
 	b.x.SaveProducers(b.producers)
 	b.retention().Save()
+	b.saveLinks()
 	b.saveStatuses()
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))
@@ -225,14 +229,14 @@ func (b *Block) system() map[byte]**replicated.Overlay {
 		units.KindMeta: &b.meta, units.KindAuth: &b.auth, units.KindLanes: &b.lanes,
 		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers,
 		units.KindRetention: &b.retentionUnit, units.KindBlobs: &b.blobs,
-		units.KindTraining: &b.training,
+		units.KindTraining: &b.training, units.KindLinks: &b.links,
 	}
 }
 
 // systemKinds lists, in order, the system units for which a block keeps overlays.
 var systemKinds = [...]byte{
 	units.KindMeta, units.KindAuth, units.KindLanes, units.KindCatalog, units.KindProducers,
-	units.KindRetention, units.KindBlobs, units.KindTraining,
+	units.KindRetention, units.KindLinks, units.KindBlobs, units.KindTraining,
 }
 
 // relation returns the definition of a relation that must exist.

@@ -60,6 +60,7 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 		return res
 	}
 	b.promote()
+	b.linksChanged = true
 	runner := effects[first].(*defineEffect).runner
 	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
 		b.x.BackfillNotices(runner.Created),

@@ -95,7 +95,8 @@ func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
 	switch rej.Code {
 	case tx.CodeAlreadyRejected, tx.CodeExpired, tx.CodeValidUntilTooFar, tx.CodeNonceUsed,
-		tx.CodeTooManyNonces, tx.CodeUnknownRole, tx.CodeKeyNotInRole, tx.CodeStamp:
+		tx.CodeTooManyNonces, tx.CodeUnknownRole, tx.CodeKeyNotInRole, tx.CodeStamp,
+		tx.CodeImportEarly:
 		return
 	}
 	err := lane.Remember(b.lanes, t, uint64(b.height))
@@ -163,6 +164,8 @@ func rowsWritten(t *tx.Tx, effects []effect) uint64 {
 		switch e := e.(type) {
 		case dmlEffect:
 			n += uint64(e.Rows())
+		case *importEffect:
+			n += uint64(e.Rows())
 		case stepEffect:
 			n += uint64(e.Affected)
 		}
@@ -173,7 +176,7 @@ func rowsWritten(t *tx.Tx, effects []effect) uint64 {
 // hasStatement reports whether a transaction may change the catalog or read views, because it
 // contains an operation without a lane. This is a conservative guess made before validation. It
 // only decides where a segment ends, which does not affect any row.
-func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil }
+func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil && t.Import == nil }
 
 // checkOps validates the operations in order, and then the deferred constraints.
 func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
@@ -195,6 +198,8 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects)
 		case *weirv1.Operation_Stage:
 			e, rej = b.checkStage(t)
+		case *weirv1.Operation_Import:
+			e, rej = b.checkImport(t)
 		case *weirv1.Operation_Lease:
 			e, rej = b.checkLease(k.Lease)
 		case *weirv1.Operation_Notify:

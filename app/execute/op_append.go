@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"weir/app/leaf"
+	"weir/app/link"
 	"weir/app/logrows"
 	"weir/app/replicated"
 	"weir/app/tx"
@@ -26,6 +27,7 @@ type appendEffect struct {
 	cols     []*value.Vec
 	verdict  window.Verdict
 	rejected value.Bitmap // rows rejected for any reason
+	from     *link.Link   // set for imported rows
 }
 
 // checkAppend validates an Append against the state before its transaction. An invalid row is
@@ -129,6 +131,10 @@ func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 	for i, m := range e.verdict.StreamBefore {
 		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.verdict.ProducerBefore[i]})
 	}
+	if e.from != nil {
+		lf.HeaderHash = e.from.Header
+		return lf
+	}
 	copy(lf.Signature[:], e.t.Signature())
 	if e.rel.Def.KeepsSigners() {
 		lf.Signer = e.t.Header.GetSigner()
@@ -178,7 +184,9 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 	b.changed = true
 	e.stageRows(b, &lf)
 	e.countExcluded(b, &lf)
-	e.advance(b)
+	if e.from == nil { // links have their own watermarks
+		e.advance(b)
+	}
 	return tx.OpResult{
 		Rows: int64(n), Relation: id, FirstOffset: lf.FirstOffset, Height: b.height,
 		Late: int64(lf.Late.Count()), Rejected: int64(lf.Rejected.Count()),

@@ -3,6 +3,7 @@ package execute
 import (
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -17,6 +18,9 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 	if rel.Def.Kind != kind {
 		return nil, tx.Rejectf(tx.CodeWrongRelationKind,
 			"the operation cannot write to %q", rel.Def.Name)
+	}
+	if rel.Def.Linked() {
+		return nil, writeset.ReadOnlyLink(rel.Def)
 	}
 	if in.SchemaVersion < max(rel.Def.Oldest, 1) || in.SchemaVersion > rel.Def.Version {
 		return nil, tx.Rejectf(tx.CodeSchemaVersion, "%q has no schema version %d",

@@ -79,6 +79,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 	}
 	writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
 	b.DropGrants(def.ID)
+	b.dropLinks(def)
 	b.retention().Drop(def.ID)
 	b.forgetIndexes(def.ID)
 	b.updateConstraintUnits(def, nil)
@@ -185,6 +186,7 @@ func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
 	}
+	b.recordWatermark(v)
 	b.countLeftOut(v.ID, uint64(v.LeftOut))
 	if v.ErrorsID != 0 {
 		b.applyRows(v.ErrorsID, v.ErrorChanges)

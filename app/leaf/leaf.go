@@ -51,6 +51,10 @@ type Leaf struct {
 	Signer, Header []byte
 }
 
+// Imported reports whether the rows came from another network. They have no signature then, and
+// HeaderHash is that of the header that proved them.
+func (l *Leaf) Imported() bool { return l.Signature == [64]byte{} }
+
 // Marks are the watermarks on one column before the transaction.
 type Marks struct{ Stream, Producer int64 }
 

@@ -166,7 +166,7 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 		return subject{}, rej
 	}
 	switch st := stmt.(type) {
-	case *sql.AlterView:
+	case *sql.AlterView, *sql.Server:
 		return subject{stmt: st}, nil
 	case *sql.AlterSystem:
 		return subject{stmt: st, great: greatParameters[st.Name]}, nil

@@ -42,6 +42,7 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 		units.KindMeta: "chain and counters", units.KindAuth: "roles and keys", units.KindLanes: "lanes",
 		units.KindCatalog: "catalog", units.KindProducers: "watermarks of producers",
 		units.KindRetention: "segments and erasures of streams",
+		units.KindLinks:     "links",
 		units.KindBlobs:     "models and modules", units.KindTraining: "training of models",
 		ledger.KindJournal: "journal of operator states",
 	}

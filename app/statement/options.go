@@ -33,6 +33,7 @@ func Features(r protocol.Rules) sql.Features {
 		FlinkSQL:         r.FlinkSQL,
 		Models:           r.Models,
 		Modules:          r.Modules,
+		Links:            r.Links,
 		MoreFunctions:    r.MoreFunctions,
 		LargeChanges:     r.LargeChanges,
 		Forecasts:        r.Forecasts,

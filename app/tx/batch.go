@@ -63,6 +63,8 @@ func (t *Tx) readOperations(lim Limits) *Reject {
 				return rej
 			}
 			continue
+		case *weirv1.Operation_Import:
+			return t.readImport(k.Import, lim)
 		case nil:
 			return Rejectf(CodeMalformed, "operation %d has no kind", i)
 		default:

@@ -55,6 +55,8 @@ func hasField(by protocol.Rules, fd protoreflect.FieldDescriptor) bool {
 		return by.WholeAppends
 	case "weir.v1.Append.hold":
 		return by.EventTime
+	case "weir.v1.Operation.import":
+		return by.Links
 	case pathField:
 		return by.Schemas
 	case "weir.v1.Header.began", "weir.v1.Header.repeatable", "weir.v1.Statement.shown",

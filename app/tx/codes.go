@@ -56,6 +56,8 @@ const (
 	CodeTooManyTransactions uint32 = 51
 	CodeShownDiffers        uint32 = 52
 	CodeStamp               uint32 = 53
+	CodeImport              uint32 = 54
+	CodeImportEarly         uint32 = 55
 )
 
 // CodeInfo describes one rejection code.
@@ -157,6 +159,8 @@ var codeTable = [...]CodeInfo{
 		"What the transaction has read has changed since.",
 	},
 	{CodeStamp, "STAMP", "53400", "The role takes only transactions with a stamp of more zero bits."},
+	{CodeImport, "IMPORT", "55000", "The import does not prove the next rows of its link."},
+	{CodeImportEarly, "IMPORT_EARLY", "55000", "The imported header is ahead of block time."},
 }
 
 // Codes returns the table of every rejection code, ascending.

@@ -44,6 +44,9 @@ type Tx struct {
 	tableWork uint64        // what rows for tables count beside Rows: see TableRowWork
 	Unpacked  uint64        // bytes of its payloads and packed texts, unpacked; 0 without such rules
 
+	// Import is the only operation, if it imports rows from another network.
+	Import *weirv1.Import
+
 	// Stamp is how many leading bits of the signing digest are zero, once Verify has seen it.
 	Stamp int
 

@@ -54,7 +54,7 @@ func (t *Tx) readWork(lim Limits) *Reject {
 		return nil
 	}
 	t.Declared = t.Header.GetQuota()
-	switch sql := hasSQL(t.Header); {
+	switch sql := hasSQL(t.Header) || t.Import != nil; {
 	case !sql && t.Declared != 0:
 		return Rejectf(CodeQuota, "the transaction declares work for SQL, but has no SQL")
 	case sql && t.Declared == 0:

@@ -19,6 +19,7 @@ const (
 	KindCatalog    = 0x05 // definition, status and plan of every relation
 	KindProducers  = 0x06 // watermarks
 	KindRetention  = 0x07 // log segments and erasures of streams
+	KindLinks      = 0x08 // servers and links; by relation id, what they have imported
 	KindBlobs      = 0x09 // models and modules
 	KindTraining   = 0x0a // rows and state of the models that are being trained
 	KindRows       = 0x10 // rows of a table, view or error relation, by storage id
@@ -30,6 +31,9 @@ const (
 
 // System returns the only unit of a system kind.
 func System(kind byte) proof.Unit { return proof.NewUnit(kind, 0, 0) }
+
+// ViewMarkKey returns the key of a view's watermark in the unit KindProducers.
+func ViewMarkKey(view uint32) []byte { return append(RelationPrefix(view), 0x20) }
 
 // RowsOf returns the unit that holds the rows of a stored relation.
 func RowsOf(def *catalog.Relation) proof.Unit {

@@ -38,6 +38,9 @@ func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Re
 	if s.session && catalog.IsTemporary(id) {
 		return rel, nil
 	}
+	if rel.Def.Linked() {
+		return nil, ReadOnlyLink(rel.Def)
+	}
 	may, err := auth.May(s.System(units.KindAuth), id, s.Member.Role, members.RightOf(p))
 	if rej := Refusal(err); rej != nil {
 		return nil, rej
@@ -49,6 +52,12 @@ func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Re
 		return rel, s.MayReadAll(id)
 	}
 	return rel, nil
+}
+
+// ReadOnlyLink rejects a change to a relation whose rows only imports may write.
+func ReadOnlyLink(def *catalog.Relation) *tx.Reject {
+	return tx.RejectSQL("42809", "cannot change "+strconv.Quote(def.Name)+
+		": its rows and columns come from another network")
 }
 
 // MayRead rejects a query over relations that the role may not read.

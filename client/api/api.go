@@ -26,6 +26,8 @@ const (
 	// PathWay takes ?height= and ?trust=, both heights; PathRanges a ranges.Request.
 	PathWay    = "/v1/way"
 	PathRanges = "/v1/ranges"
+	// PathLink takes the position of a link in another network, and returns its next message.
+	PathLink = "/v1/link"
 )
 
 // Hex is a byte string written as lower-case hexadecimal digits.

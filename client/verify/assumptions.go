@@ -34,6 +34,10 @@ func (r *Report) ReliedOn() []string {
 				"%d:%s with an organisation that you know, or give a newer header with --trust",
 				r.ago(r.Relied[0].Last), h.Height, h.Hash()))
 	}
+	if r.Imports.Level > 0 {
+		out = append(out, fmt.Sprintf("more than 2/3 of the validators of each linked network, for the "+
+			"rows imported from it: %q", strings.Join(r.Imports.Servers, ", ")))
+	}
 	if !r.SQLChecked {
 		out = append(out, "the SQL text was not checked: the proof is for the plan in the file")
 	}

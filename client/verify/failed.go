@@ -65,7 +65,7 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 	return nil
 }
 
-// Warnings returns one message for each of the Failures.
+// Warnings returns one message for each of the Failures, and for each problem of a link.
 func (r *Report) Warnings() (out []string) {
 	for _, f := range r.Failures {
 		schema := ""
@@ -75,6 +75,9 @@ func (r *Report) Warnings() (out []string) {
 			}
 		}
 		out = append(out, f.Message()+". "+f.Hint(schema))
+	}
+	for _, problem := range r.Imports.Problems {
+		out = append(out, "the answer may be incomplete or outdated: "+problem)
 	}
 	return out
 }

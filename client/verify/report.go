@@ -78,6 +78,8 @@ type Report struct {
 	Schemas []*catalog.Schema
 	Missing []catalog.Name
 	Indexes []*catalog.Index // that rows were read through
+	// Imports summarises the other networks from which the relations have rows.
+	Imports catalog.Imports
 	// Lineage is set if the file also proves the input rows behind the answer.
 	Lineage *Lineage
 	Relied  []comet.Relied

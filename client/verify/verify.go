@@ -249,6 +249,7 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 	if def.Kind == catalog.View {
 		l.views[def.ID] = provenView{def, status.ErrorCount}
 	}
+	rep.Imports.Merge(status.Imports())
 	if len(status.CompleteFrom) > 0 {
 		rep.Partial = append(rep.Partial, Partial{
 			ID: def.ID, Name: def.Name, Inputs: def.Inputs, From: status.CompleteFrom,

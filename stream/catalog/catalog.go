@@ -164,4 +164,6 @@ type Status struct {
 	Watermark *int64
 	// Debt is by how many metered rows a view has gone beyond its budget and not made up for yet.
 	Debt uint64
+	// Links is the text of Imports. While the relation is live, it is encoded in the place of Reason.
+	Links string
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 
 	"weir/internal/canon"
 	"weir/stream/value"
@@ -240,8 +241,12 @@ func exprBytes(rd *canon.Reader) []byte {
 //
 //	format, state, reason, complete from, error count, rows, watermark (0 | 1, zigzag), debt
 func AppendStatus(b []byte, s *Status) []byte {
+	reason := s.Reason
+	if s.State == Live && s.Links != "" {
+		reason = s.Links
+	}
 	b = append(b, statusFormat, byte(s.State))
-	b = canon.AppendString(b, s.Reason)
+	b = canon.AppendString(b, reason)
 	b = canon.AppendUvarint(b, uint64(len(s.CompleteFrom)))
 	for _, h := range s.CompleteFrom {
 		b = canon.AppendUvarint(b, h)
@@ -262,6 +267,9 @@ func DecodeStatus(b []byte) (*Status, error) {
 		rd.Fail(errFormat)
 	}
 	s := &Status{State: State(rd.Byte()), Reason: rd.String()}
+	if s.State == Live && strings.HasPrefix(s.Reason, "level ") {
+		s.Links, s.Reason = s.Reason, ""
+	}
 	if s.State < Live || s.State > Suspended {
 		rd.Fail(canon.ErrValue)
 	}

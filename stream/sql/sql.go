@@ -51,6 +51,8 @@ type (
 	CreateFunction  = statement.CreateFunction
 	DropFunction    = statement.DropFunction
 	CreateModel     = statement.CreateModel
+	Server          = statement.Server
+	AlterLink       = statement.AlterLink
 	DropModel       = statement.DropModel
 	UploadBlob      = statement.UploadBlob
 	CreateIndex     = statement.CreateIndex
@@ -250,3 +252,10 @@ func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error)
 
 // SetModel stores the description of a model in its function.
 func SetModel(f *catalog.Function, m *catalog.Model) { ddl.SetModel(f, m) }
+
+// The actions of Server.
+const (
+	CreateServer = statement.CreateServer
+	AlterServer  = statement.AlterServer
+	DropServer   = statement.DropServer
+)

@@ -253,6 +253,7 @@ type Operation struct {
 	//	*Operation_Stage
 	//	*Operation_Lease
 	//	*Operation_Notify
+	//	*Operation_Import
 	//	*Operation_Lock
 	Kind          isOperation_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
@@ -368,6 +369,15 @@ func (x *Operation) GetNotify() *Notify {
 	return nil
 }
 
+func (x *Operation) GetImport() *Import {
+	if x != nil {
+		if x, ok := x.Kind.(*Operation_Import); ok {
+			return x.Import
+		}
+	}
+	return nil
+}
+
 func (x *Operation) GetLock() *Lock {
 	if x != nil {
 		if x, ok := x.Kind.(*Operation_Lock); ok {
@@ -414,6 +424,10 @@ type Operation_Notify struct {
 	Notify *Notify `protobuf:"bytes,9,opt,name=notify,proto3,oneof"`
 }
 
+type Operation_Import struct {
+	Import *Import `protobuf:"bytes,10,opt,name=import,proto3,oneof"` // from protocol version 3 on
+}
+
 type Operation_Lock struct {
 	Lock *Lock `protobuf:"bytes,12,opt,name=lock,proto3,oneof"`
 }
@@ -433,6 +447,8 @@ func (*Operation_Stage) isOperation_Kind() {}
 func (*Operation_Lease) isOperation_Kind() {}
 
 func (*Operation_Notify) isOperation_Kind() {}
+
+func (*Operation_Import) isOperation_Kind() {}
 
 func (*Operation_Lock) isOperation_Kind() {}
 
@@ -1016,6 +1032,75 @@ func (x *Stage) GetRawLength() uint32 {
 	return 0
 }
 
+// Import brings proven rows from another network: see docs/spec/links.md. It is alone in its body.
+type Import struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Relation      uint32                 `protobuf:"varint,1,opt,name=relation,proto3" json:"relation,omitempty"` // the linked stream or table
+	Server        string                 `protobuf:"bytes,2,opt,name=server,proto3" json:"server,omitempty"`
+	PayloadHash   []byte                 `protobuf:"bytes,3,opt,name=payload_hash,json=payloadHash,proto3" json:"payload_hash,omitempty"` // SHA-256 of the message
+	PayloadLength uint32                 `protobuf:"varint,4,opt,name=payload_length,json=payloadLength,proto3" json:"payload_length,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Import) Reset() {
+	*x = Import{}
+	mi := &file_weir_v1_header_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Import) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Import) ProtoMessage() {}
+
+func (x *Import) ProtoReflect() protoreflect.Message {
+	mi := &file_weir_v1_header_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Import.ProtoReflect.Descriptor instead.
+func (*Import) Descriptor() ([]byte, []int) {
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Import) GetRelation() uint32 {
+	if x != nil {
+		return x.Relation
+	}
+	return 0
+}
+
+func (x *Import) GetServer() string {
+	if x != nil {
+		return x.Server
+	}
+	return ""
+}
+
+func (x *Import) GetPayloadHash() []byte {
+	if x != nil {
+		return x.PayloadHash
+	}
+	return nil
+}
+
+func (x *Import) GetPayloadLength() uint32 {
+	if x != nil {
+		return x.PayloadLength
+	}
+	return 0
+}
+
 // Lease takes numbers from a sequence, for statements that come later.
 type Lease struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1027,7 +1112,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_weir_v1_header_proto_msgTypes[9]
+	mi := &file_weir_v1_header_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1039,7 +1124,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[9]
+	mi := &file_weir_v1_header_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1052,7 +1137,7 @@ func (x *Lease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lease.ProtoReflect.Descriptor instead.
 func (*Lease) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{9}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Lease) GetSequence() uint32 {
@@ -1081,7 +1166,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_weir_v1_header_proto_msgTypes[10]
+	mi := &file_weir_v1_header_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1093,7 +1178,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[10]
+	mi := &file_weir_v1_header_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1106,7 +1191,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{10}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Notify) GetChannel() string {
@@ -1144,7 +1229,7 @@ type Lock struct {
 
 func (x *Lock) Reset() {
 	*x = Lock{}
-	mi := &file_weir_v1_header_proto_msgTypes[11]
+	mi := &file_weir_v1_header_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1156,7 +1241,7 @@ func (x *Lock) String() string {
 func (*Lock) ProtoMessage() {}
 
 func (x *Lock) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[11]
+	mi := &file_weir_v1_header_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1169,7 +1254,7 @@ func (x *Lock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lock.ProtoReflect.Descriptor instead.
 func (*Lock) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{11}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Lock) GetKey() int64 {
@@ -1221,7 +1306,7 @@ type Govern struct {
 
 func (x *Govern) Reset() {
 	*x = Govern{}
-	mi := &file_weir_v1_header_proto_msgTypes[12]
+	mi := &file_weir_v1_header_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1233,7 +1318,7 @@ func (x *Govern) String() string {
 func (*Govern) ProtoMessage() {}
 
 func (x *Govern) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[12]
+	mi := &file_weir_v1_header_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1246,7 +1331,7 @@ func (x *Govern) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Govern.ProtoReflect.Descriptor instead.
 func (*Govern) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{12}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Govern) GetKind() isGovern_Kind {
@@ -1301,7 +1386,7 @@ type SuspendView struct {
 
 func (x *SuspendView) Reset() {
 	*x = SuspendView{}
-	mi := &file_weir_v1_header_proto_msgTypes[13]
+	mi := &file_weir_v1_header_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1313,7 +1398,7 @@ func (x *SuspendView) String() string {
 func (*SuspendView) ProtoMessage() {}
 
 func (x *SuspendView) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[13]
+	mi := &file_weir_v1_header_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1326,7 +1411,7 @@ func (x *SuspendView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendView.ProtoReflect.Descriptor instead.
 func (*SuspendView) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{13}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SuspendView) GetRelation() uint32 {
@@ -1353,7 +1438,7 @@ type ResumeView struct {
 
 func (x *ResumeView) Reset() {
 	*x = ResumeView{}
-	mi := &file_weir_v1_header_proto_msgTypes[14]
+	mi := &file_weir_v1_header_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1365,7 +1450,7 @@ func (x *ResumeView) String() string {
 func (*ResumeView) ProtoMessage() {}
 
 func (x *ResumeView) ProtoReflect() protoreflect.Message {
-	mi := &file_weir_v1_header_proto_msgTypes[14]
+	mi := &file_weir_v1_header_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1378,7 +1463,7 @@ func (x *ResumeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeView.ProtoReflect.Descriptor instead.
 func (*ResumeView) Descriptor() ([]byte, []int) {
-	return file_weir_v1_header_proto_rawDescGZIP(), []int{14}
+	return file_weir_v1_header_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ResumeView) GetRelation() uint32 {
@@ -1407,7 +1492,7 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\n" +
 	"repeatable\x18\b \x01(\bR\n" +
 	"repeatable\x12\x14\n" +
-	"\x05texts\x18\t \x01(\fR\x05texts\"\x90\x03\n" +
+	"\x05texts\x18\t \x01(\fR\x05texts\"\xbb\x03\n" +
 	"\tOperation\x12)\n" +
 	"\x06append\x18\x01 \x01(\v2\x0f.weir.v1.AppendH\x00R\x06append\x12)\n" +
 	"\x06change\x18\x02 \x01(\v2\x0f.weir.v1.ChangeH\x00R\x06change\x122\n" +
@@ -1416,7 +1501,9 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\x03run\x18\x05 \x01(\v2\f.weir.v1.RunH\x00R\x03run\x12&\n" +
 	"\x05stage\x18\x06 \x01(\v2\x0e.weir.v1.StageH\x00R\x05stage\x12&\n" +
 	"\x05lease\x18\b \x01(\v2\x0e.weir.v1.LeaseH\x00R\x05lease\x12)\n" +
-	"\x06notify\x18\t \x01(\v2\x0f.weir.v1.NotifyH\x00R\x06notify\x12#\n" +
+	"\x06notify\x18\t \x01(\v2\x0f.weir.v1.NotifyH\x00R\x06notify\x12)\n" +
+	"\x06import\x18\n" +
+	" \x01(\v2\x0f.weir.v1.ImportH\x00R\x06import\x12#\n" +
 	"\x04lock\x18\f \x01(\v2\r.weir.v1.LockH\x00R\x04lockB\x06\n" +
 	"\x04kindJ\x04\b\a\x10\b\"\xea\x02\n" +
 	"\x04Rows\x12\x1a\n" +
@@ -1468,7 +1555,12 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\x0epayload_length\x18\t \x01(\rR\rpayloadLength\x12\x1d\n" +
 	"\n" +
 	"raw_length\x18\n" +
-	" \x01(\rR\trawLength\"9\n" +
+	" \x01(\rR\trawLength\"\x86\x01\n" +
+	"\x06Import\x12\x1a\n" +
+	"\brelation\x18\x01 \x01(\rR\brelation\x12\x16\n" +
+	"\x06server\x18\x02 \x01(\tR\x06server\x12!\n" +
+	"\fpayload_hash\x18\x03 \x01(\fR\vpayloadHash\x12%\n" +
+	"\x0epayload_length\x18\x04 \x01(\rR\rpayloadLength\"9\n" +
 	"\x05Lease\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\rR\bsequence\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\rR\x05count\"V\n" +
@@ -1517,7 +1609,7 @@ func file_weir_v1_header_proto_rawDescGZIP() []byte {
 }
 
 var file_weir_v1_header_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_weir_v1_header_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_weir_v1_header_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_weir_v1_header_proto_goTypes = []any{
 	(Compression)(0),    // 0: weir.v1.Compression
 	(LockAction)(0),     // 1: weir.v1.LockAction
@@ -1530,37 +1622,39 @@ var file_weir_v1_header_proto_goTypes = []any{
 	(*Numbers)(nil),     // 8: weir.v1.Numbers
 	(*Run)(nil),         // 9: weir.v1.Run
 	(*Stage)(nil),       // 10: weir.v1.Stage
-	(*Lease)(nil),       // 11: weir.v1.Lease
-	(*Notify)(nil),      // 12: weir.v1.Notify
-	(*Lock)(nil),        // 13: weir.v1.Lock
-	(*Govern)(nil),      // 14: weir.v1.Govern
-	(*SuspendView)(nil), // 15: weir.v1.SuspendView
-	(*ResumeView)(nil),  // 16: weir.v1.ResumeView
+	(*Import)(nil),      // 11: weir.v1.Import
+	(*Lease)(nil),       // 12: weir.v1.Lease
+	(*Notify)(nil),      // 13: weir.v1.Notify
+	(*Lock)(nil),        // 14: weir.v1.Lock
+	(*Govern)(nil),      // 15: weir.v1.Govern
+	(*SuspendView)(nil), // 16: weir.v1.SuspendView
+	(*ResumeView)(nil),  // 17: weir.v1.ResumeView
 }
 var file_weir_v1_header_proto_depIdxs = []int32{
 	3,  // 0: weir.v1.Header.operations:type_name -> weir.v1.Operation
 	5,  // 1: weir.v1.Operation.append:type_name -> weir.v1.Append
 	6,  // 2: weir.v1.Operation.change:type_name -> weir.v1.Change
 	7,  // 3: weir.v1.Operation.statement:type_name -> weir.v1.Statement
-	14, // 4: weir.v1.Operation.govern:type_name -> weir.v1.Govern
+	15, // 4: weir.v1.Operation.govern:type_name -> weir.v1.Govern
 	9,  // 5: weir.v1.Operation.run:type_name -> weir.v1.Run
 	10, // 6: weir.v1.Operation.stage:type_name -> weir.v1.Stage
-	11, // 7: weir.v1.Operation.lease:type_name -> weir.v1.Lease
-	12, // 8: weir.v1.Operation.notify:type_name -> weir.v1.Notify
-	13, // 9: weir.v1.Operation.lock:type_name -> weir.v1.Lock
-	0,  // 10: weir.v1.Rows.compression:type_name -> weir.v1.Compression
-	4,  // 11: weir.v1.Append.rows:type_name -> weir.v1.Rows
-	4,  // 12: weir.v1.Change.rows:type_name -> weir.v1.Rows
-	8,  // 13: weir.v1.Statement.numbers:type_name -> weir.v1.Numbers
-	7,  // 14: weir.v1.Run.statement:type_name -> weir.v1.Statement
-	1,  // 15: weir.v1.Lock.action:type_name -> weir.v1.LockAction
-	15, // 16: weir.v1.Govern.suspend_view:type_name -> weir.v1.SuspendView
-	16, // 17: weir.v1.Govern.resume_view:type_name -> weir.v1.ResumeView
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	12, // 7: weir.v1.Operation.lease:type_name -> weir.v1.Lease
+	13, // 8: weir.v1.Operation.notify:type_name -> weir.v1.Notify
+	11, // 9: weir.v1.Operation.import:type_name -> weir.v1.Import
+	14, // 10: weir.v1.Operation.lock:type_name -> weir.v1.Lock
+	0,  // 11: weir.v1.Rows.compression:type_name -> weir.v1.Compression
+	4,  // 12: weir.v1.Append.rows:type_name -> weir.v1.Rows
+	4,  // 13: weir.v1.Change.rows:type_name -> weir.v1.Rows
+	8,  // 14: weir.v1.Statement.numbers:type_name -> weir.v1.Numbers
+	7,  // 15: weir.v1.Run.statement:type_name -> weir.v1.Statement
+	1,  // 16: weir.v1.Lock.action:type_name -> weir.v1.LockAction
+	16, // 17: weir.v1.Govern.suspend_view:type_name -> weir.v1.SuspendView
+	17, // 18: weir.v1.Govern.resume_view:type_name -> weir.v1.ResumeView
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_weir_v1_header_proto_init() }
@@ -1577,9 +1671,10 @@ func file_weir_v1_header_proto_init() {
 		(*Operation_Stage)(nil),
 		(*Operation_Lease)(nil),
 		(*Operation_Notify)(nil),
+		(*Operation_Import)(nil),
 		(*Operation_Lock)(nil),
 	}
-	file_weir_v1_header_proto_msgTypes[12].OneofWrappers = []any{
+	file_weir_v1_header_proto_msgTypes[13].OneofWrappers = []any{
 		(*Govern_SuspendView)(nil),
 		(*Govern_ResumeView)(nil),
 	}
@@ -1589,7 +1684,7 @@ func file_weir_v1_header_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_weir_v1_header_proto_rawDesc), len(file_weir_v1_header_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   15,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

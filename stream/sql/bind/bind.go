@@ -223,6 +223,12 @@ func (b *Binder) extensionStatement(c *parse.Clauses) (statement.Statement, erro
 	if c.DropModel != nil {
 		return b.DropModel(c.DropModel)
 	}
+	if c.AlterLink != nil {
+		return b.AlterLink(c.AlterLink)
+	}
+	if c.Link != nil {
+		return nil, b.LinkWithoutColumns(c.Link)
+	}
 	if c.Upload != nil {
 		return b.uploadBlob(c.Upload)
 	}
@@ -294,7 +300,7 @@ func (b *Binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
 	case *ast.AlterOwnerStmt:
 		return b.Owner(s)
 	}
-	return nil, nil
+	return b.ServerStatement(tree)
 }
 
 // memberStatement binds the statements that Options.Members enables. It returns nil for all others.
@@ -343,6 +349,8 @@ func (b *Binder) checkClausePlacement() error {
 		return b.NeedsVersion3(0, "this use of a history")
 	case c.OrReplace && !isView:
 		return b.Errorf(0, scope.StateSyntax, "OR REPLACE belongs to CREATE MATERIALIZED VIEW")
+	case c.Link != nil && !isCreate:
+		return b.Errorf(c.Link.At, scope.StateSyntax, "a linked relation cannot have a query")
 	case c.Writers != nil && !isGrant:
 		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT")
 	case !b.Options.StrictStatements:

@@ -108,7 +108,9 @@ func (b *Binder) advanceWatermark(r *catalog.Relation, a *parse.AlterWatermark) 
 
 // idleOption sets or resets the idle_timeout of a stream. known is false for any other option.
 func (b *Binder) idleOption(r *catalog.Relation, d *ast.DefElem, reset bool) (known bool, _ error) {
-	if d.Defname != catalog.IdleTimeout || r.Kind != catalog.Stream || !b.Options.EventTime {
+	// Imports do not restart the idle timeout, so for a linked stream it is a fixed lag.
+	wait := d.Defname == "wait" && (r.Linked() || b.Raw.Clauses.Link != nil)
+	if d.Defname != catalog.IdleTimeout && !wait || r.Kind != catalog.Stream || !b.Options.EventTime {
 		return false, nil
 	}
 	if reset {
@@ -118,13 +120,13 @@ func (b *Binder) idleOption(r *catalog.Relation, d *ast.DefElem, reset bool) (kn
 	text, ok := d.Arg.(*ast.String)
 	if !ok {
 		return true, b.Errorf(d.Location(), scope.StateBadParameter,
-			"idle_timeout must be an interval, such as '1 minute'")
+			"%s must be an interval, such as '1 minute'", d.Defname)
 	}
 	if len(r.Watermarks)+len(b.Raw.Clauses.Watermarks) == 0 {
 		return true, b.Errorf(d.Location(), scope.StateBadParameter,
-			"idle_timeout needs a stream with a WATERMARK")
+			"%s needs a stream with a WATERMARK", d.Defname)
 	}
-	micros, err := b.spanText(d.Location(), catalog.IdleTimeout, text.SVal)
+	micros, err := b.spanText(d.Location(), d.Defname, text.SVal)
 	r.Options = r.Options.With(catalog.IdleTimeout, strconv.FormatInt(micros, 10))
 	return true, err
 }

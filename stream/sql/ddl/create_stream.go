@@ -43,10 +43,14 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 	if err := b.checkGenerated(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
+	servers, err := b.link(r)
+	if err != nil {
+		return nil, err
+	}
 	if err := b.CheckDefinition(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
-	return &statement.CreateStream{Relation: r}, nil
+	return &statement.CreateStream{Relation: r, Servers: servers}, nil
 }
 
 // watermarks binds all WATERMARK FOR clauses. Each must name a different column.
@@ -108,10 +112,13 @@ func (b *Binder) watermark(
 		"Write WATERMARK FOR ts AS ts - INTERVAL '5 minutes'.")
 }
 
-// streamFlag binds the boolean options of a new stream: corrections and lineage.
+// streamFlag binds the boolean options of a new stream: corrections and lineage. It also binds the
+// level of a linked relation.
 func (b *Binder) streamFlag(r *catalog.Relation, d *ast.DefElem) (known bool, err error) {
 	var enabled bool
 	switch {
+	case d.Defname == "level" && b.Raw.Clauses.Link != nil:
+		return true, b.levelOption(r, d)
 	case r.Kind != catalog.Stream:
 		return false, nil
 	case d.Defname == catalog.OptionCorrections:

@@ -42,10 +42,14 @@ func (b *Binder) CreateTable(s *ast.CreateStmt) (statement.Statement, error) {
 	if err := b.bindConstraints(r, sh.constraints); err != nil {
 		return nil, err
 	}
+	servers, err := b.link(r)
+	if err != nil {
+		return nil, err
+	}
 	if err := b.CheckDefinition(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
-	return &statement.CreateTable{Relation: r, Indexes: sh.indexes}, nil
+	return &statement.CreateTable{Relation: r, Indexes: sh.indexes, Servers: servers}, nil
 }
 
 // OnCommit binds the ON COMMIT clause of a table.

@@ -26,7 +26,8 @@ func (c *cutter) cutAll() error {
 		c.cutCreateModel, c.cutDropModel, c.cutModelFunctions,
 		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
-		c.cutDropStream, c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,
+		c.cutDropStream, c.cutLink,
+		c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,
 		c.cutLateness, c.cutMatch, c.cutAsofJoin, c.cutAdmins, c.cutExcept, c.cutNulls, c.cutFlush,
 	} {
 		if err := cut(); err != nil {

@@ -67,6 +67,8 @@ type Clauses struct {
 	Upload         *Upload // UPLOAD BLOB
 	CreateModel    *CreateModel
 	DropModel      *DropModel
+	Link           *Link // FROM NETWORK
+	AlterLink      *AlterLink
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.
 	Retained bool
 	// Except are the columns that stars leave out, * EXCEPT (a, t.b), by the stars' byte offsets. The
@@ -121,7 +123,8 @@ type Erase struct {
 // Whole reports whether the clauses are all of their statement.
 func (c *Clauses) Whole() bool {
 	return c.Alter != nil || c.Erase != nil || c.Flush || c.AlterWatermark != nil || c.Upload != nil ||
-		c.DropModel != nil || c.CreateModel != nil && c.CreateModel.Hash != nil
+		c.DropModel != nil || c.CreateModel != nil && c.CreateModel.Hash != nil ||
+		c.AlterLink != nil || c.Link != nil && c.Link.NoColumns
 }
 
 // Position turns a byte offset of the whole text, as trees and clauses have it, into a 1-based

@@ -23,6 +23,7 @@ type Features struct {
 	MoreFunctions    bool
 	Forecasts        bool
 	Lineage          bool
+	Links            bool
 	LargeChanges     bool
 	LargeValues      bool
 }
@@ -35,6 +36,7 @@ func AllFeatures() Features {
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
+		Links:        true,
 		LargeChanges: true,
 		LargeValues:  true,
 	}

@@ -89,6 +89,8 @@ type CreateStream struct {
 	// Relation has no ID yet: catalog.Create gives it, and those of its derived relations.
 	Relation *catalog.Relation
 	Exists   bool // IF NOT EXISTS and the name is taken: nothing to do
+	// Servers are those of FROM NETWORK.
+	Servers []string
 }
 
 // CreateTable defines a keyed table.
@@ -97,6 +99,8 @@ type CreateTable struct {
 	Relation *catalog.Relation // as in CreateStream
 	Exists   bool
 	Indexes  []*catalog.Index // of LIKE ... INCLUDING INDEXES, without ids
+	// Servers are those of FROM NETWORK.
+	Servers []string
 }
 
 // CreateView defines a materialised view.

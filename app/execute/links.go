@@ -1,0 +1,90 @@
+package execute
+
+import (
+	"slices"
+
+	"weir/app/link"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+)
+
+// recordWatermark stores the watermark of a view that other networks may import.
+func (b *Block) recordWatermark(v *engine.ViewResult) {
+	if !b.x.Rules.Links || v.Marks == nil {
+		return
+	}
+	if def := b.x.Relations[v.ID].Def; link.Windowed(def) {
+		b.producers.Set(units.ViewMarkKey(v.ID), link.ViewWatermark(def, v.Marks[def.Key[0]]))
+	}
+}
+
+// dropLinks deletes the links of a relation that is being dropped.
+func (b *Block) dropLinks(def *catalog.Relation) {
+	if def.Linked() {
+		writeset.ClearPrefix(b.links, link.Key(def.ID, ""))
+		b.s.Overlay(link.Unit(def.ID)).Undo(0)
+		b.ledger.Drop(link.Unit(def.ID))
+	}
+}
+
+// saveLinks writes the positions of the block's imports, and updates the summary of links in the
+// status of each relation that depends on one.
+func (b *Block) saveLinks() {
+	slices.Sort(b.imported)
+	for _, id := range slices.Compact(b.imported) {
+		net := b.s.Overlay(link.Unit(id)).Net()
+		b.rows += uint64(len(net))
+		b.apply(link.Unit(id), net)
+	}
+	if !b.x.Rules.Links || !b.linksChanged && len(b.x.Touched) == 0 || !b.hasServers() {
+		return
+	}
+	all := map[uint32]catalog.Imports{}
+	if b.linksChanged {
+		for _, l := range link.All(b.links) {
+			m := all[l.Relation]
+			m.Merge(l.Imports(b.links))
+			all[l.Relation] = m
+		}
+	}
+	for _, def := range b.x.Catalog.All() {
+		if st := b.x.Status[def.ID]; st != nil && st.State == catalog.Live {
+			if text := b.imports(def, all).String(); text != st.Links {
+				st.Links, b.x.Touched[def.ID] = text, true
+			}
+		}
+	}
+}
+
+func (b *Block) hasServers() (found bool) {
+	b.links.Scan(link.ServerKey(""), link.Key(0, ""), func(_, _ []byte) bool {
+		found = true
+		return false
+	})
+	return found
+}
+
+// imports returns the summary of the links that a relation depends on.
+func (b *Block) imports(def *catalog.Relation, memo map[uint32]catalog.Imports) catalog.Imports {
+	if def == nil {
+		return catalog.Imports{}
+	}
+	m, known := memo[def.ID]
+	switch {
+	case known && def.Linked() && m.Level == 0:
+		m.Level = catalog.UnknownLevel
+	case known:
+	case def.Linked():
+		m = b.x.Status[def.ID].Imports()
+	case def.Kind == catalog.View:
+		for _, id := range def.Inputs {
+			m.Merge(b.imports(b.x.Catalog.ByID(id), memo))
+		}
+	case def.Kind != catalog.Successor && def.Of != 0:
+		m = b.imports(b.x.Catalog.ByID(def.Of), memo)
+	}
+	memo[def.ID] = m
+	return m
+}

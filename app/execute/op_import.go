@@ -1,0 +1,134 @@
+package execute
+
+import (
+	"crypto/sha256"
+
+	"weir/app/dml"
+	"weir/app/link"
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/ledger"
+	"weir/ledger/eventlog"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+// importEffect is a verified import. The state of its link is in the write set.
+type importEffect struct {
+	*link.Import
+	rows      []effect
+	watermark int64 // of a stream, over all its links
+}
+
+// checkImport verifies rows from another network. Any registered key may relay them.
+func (b *Block) checkImport(t *tx.Tx) (effect, *tx.Reject) {
+	if rej := b.requireRegistered("relay imports"); rej != nil {
+		return nil, rej
+	}
+	id, server := t.Import.GetRelation(), t.Import.GetServer()
+	i, rej := link.Begin(func(u ledger.Unit) link.Reader { return b.s.Overlay(u) },
+		b.x.Catalog.ByID(id), server, b.now)
+	if rej != nil {
+		return nil, rej
+	}
+	i.Budget = b.s.Budget
+	if rej = i.Verify(t.Payloads[0]); rej != nil {
+		return nil, rej
+	}
+	e, mark := &importEffect{Import: i}, b.s.Mark()
+	if rel := b.x.Relations[id]; rel.Def.Kind == catalog.Table {
+		rej = e.changeTable(b, rel)
+	} else if i.Rows() > 0 {
+		rej = e.appendRows(b, rel, t, batch.New(i.Columns))
+	}
+	if rej != nil && !b.s.Budget.Gone() && !b.s.Calls.Out() {
+		b.s.Undo(mark)
+		i.Pause("the rows are rejected here with SQLSTATE " + rej.SQLState)
+		e.rows, rej = nil, nil
+	}
+	i.Link.Relay = t.Signer()
+	b.links.Set(link.ServerKey(server), i.Server.Encode())
+	b.links.Set(link.Key(id, server), i.Link.Encode())
+	b.s.Overlay(link.Unit(id)).Set(link.PositionKey(server), i.Position.Encode())
+	if len(i.Target.Watermarks) > 0 {
+		e.watermark = link.Watermark(b.links, id)
+	}
+	return e, rej
+}
+
+// changeTable deletes and inserts the rows of a linked table, and records their origins.
+func (e *importEffect) changeTable(b *Block, rel *replicated.Relation) (rej *tx.Reject) {
+	c, origins := dml.Open(b.s, rel, b.s.Budget, true), b.s.Overlay(link.Unit(rel.Def.ID))
+	w := c.Writer()
+	for _, o := range e.Removed {
+		if rej := w.DeleteRows(w.Lookup(o.Rows, nil), nil); rej != nil {
+			return rej
+		}
+		origins.Delete(o.Key)
+	}
+	next := 0
+	for _, o := range e.Added {
+		for k := range o.Rows {
+			vals := make([]value.Datum, len(rel.Def.Columns))
+			for c, col := range e.Columns {
+				vals[c] = col.Datum(next)
+			}
+			if rej = w.Insert(vals, false); rej == nil {
+				o.Rows[k], rej = w.Key(vals)
+			}
+			if next++; rej != nil {
+				return rej
+			}
+		}
+		origins.Set(o.Key, o.Encode())
+	}
+	if e.rows, rej = []effect{&changeEffect{c}}, c.Done(); rej != nil {
+		return rej
+	}
+	return dml.CheckDeferred(b.s)
+}
+
+// appendRows turns imported rows into as many batches as a log needs. It decodes them again, as it
+// would a producer's, so that whatever the log stores is certain to be readable.
+func (e *importEffect) appendRows(
+	b *Block, rel *replicated.Relation, t *tx.Tx, rows *batch.Batch,
+) *tx.Reject {
+	b.s.Budget.Charge(rel.OpenWork+int64(rows.Len), rows.MeteredBytes())
+	if half := rows.Len / 2; half > 0 &&
+		(rows.Len > link.MaxRows || rows.MeteredBytes() > eventlog.PayloadMax/4) {
+		if rej := e.appendRows(b, rel, t, rows.Slice(0, half)); rej != nil {
+			return rej
+		}
+		return e.appendRows(b, rel, t, rows.Slice(half, rows.Len))
+	}
+	payload := row.EncodePayload(rows.Cols, rows.Len)
+	a := &appendEffect{rel: rel, t: t, payload: payload, from: e.Link, batch: &tx.Batch{
+		Lane:          tx.Lane{Role: b.s.Network(), Writer: e.Server.Name, Relation: rel.Def.ID},
+		SchemaVersion: rel.Def.Version, Rows: uint32(rows.Len), RawLength: uint32(len(payload)),
+		PayloadHash: sha256.Sum256(payload), Whole: true,
+	}}
+	var err error
+	if a.cols, _, err = rel.Log.DecodeUnpacked(rel.Def.Version, payload, rows.Len, nil); err != nil {
+		return tx.RejectSQL("22000", "the imported rows are invalid")
+	}
+	a.classify(b)
+	if rej := a.checkAtomic(b); rej != nil {
+		return rej
+	}
+	e.rows = append(e.rows, a)
+	return a.fits(b)
+}
+
+func (e *importEffect) apply(b *Block, txIndex int) tx.OpResult {
+	for _, rows := range e.rows {
+		rows.apply(b, txIndex)
+	}
+	if len(e.Target.Watermarks) > 0 {
+		b.AdvanceWatermark(e.Target.ID, 0, e.watermark)
+	}
+	b.imported = append(b.imported, e.Target.ID)
+	b.linksChanged = b.linksChanged || e.ChangesStatus()
+	return tx.OpResult{Height: b.height, Rows: int64(e.Rows() + len(e.Removed))}
+}

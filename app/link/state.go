@@ -1,0 +1,268 @@
+package link
+
+import (
+	"encoding/binary"
+	"fmt"
+	"strconv"
+
+	"weir/app/units"
+	"weir/client/verify/comet"
+	"weir/client/verify/wire"
+	"weir/internal/canon"
+	"weir/internal/invariant"
+	"weir/ledger/proof"
+	"weir/stream/catalog"
+	"weir/stream/window"
+)
+
+// The limits of links. Durations are microseconds of block time.
+const (
+	MaxServers   = 4096
+	MaxLinks     = 4096
+	MaxNameBytes = catalog.MaxServerName
+	MaxLevel     = catalog.MaxLinkLevel
+	// MaxRows is the number of rows that one import can add to or remove from a table.
+	MaxRows = 8192
+	// MaxChanges and MaxVotes bound the changes of the validator set, and the votes, in one message.
+	MaxChanges = 16
+	MaxVotes   = 1000
+	// MaxAhead is how far a header's time may be ahead.
+	MaxAhead = 10_000_000
+	// TrustPeriod is how long the keys of a validator set are assumed to stay secret.
+	TrustPeriod = 14 * 24 * 3600_000_000
+	// PassTimeout is how long a pass over a table must have stalled before another can replace it.
+	PassTimeout = 30_000_000
+)
+
+// Getter looks up keys in a unit of the replicated state.
+type Getter interface{ Get(key []byte) []byte }
+
+// Reader can also scan it.
+type Reader interface {
+	Getter
+	Scan(lo, hi []byte, visit func(key, value []byte) bool)
+}
+
+// Server is the light client of another network.
+type Server struct {
+	Name, Owner string
+	// Height and Hash identify the newest trusted header.
+	Height int64
+	Hash   comet.Hash
+	// Anchor is that header with its next validators. It is nil until an import has supplied it.
+	Anchor *comet.Anchor
+	// Frozen is the reason why the server accepts no more imports, or "".
+	Frozen string
+}
+
+// State is the state of a link.
+type State uint8
+
+// The states of a link.
+const (
+	Waiting State = iota // nothing has been imported yet
+	Copying              // the rows of the newest header have been imported in part
+	Active
+	Paused // the source has proven an obstacle
+	Dropped
+)
+
+// String returns the name that weir_links shows.
+func (s State) String() string {
+	return [...]string{"waiting", "copying", "active", "paused", "dropped"}[s]
+}
+
+// Link is the part of a link's state that every client may read.
+type Link struct {
+	Relation uint32
+	Server   string
+	State    State
+	Detail   string // why it is paused, or what the source lacks
+	Level    int    // of the relation, which is above that of its sources; 0 if unknown
+	Source   uint32 // the id of the source relation; 0 until it is pinned
+	// Height, Header and Time describe the source's header in the last import.
+	Height    int64
+	Header    comet.Hash
+	Time      int64
+	Watermark int64
+	Rows      uint64   // inserted so far
+	Relay     [32]byte // the key that signed the last import
+	Updated   int64    // its block time
+}
+
+// NewLink returns a link that has imported nothing.
+func NewLink(def *catalog.Relation, server string) *Link {
+	level, _ := strconv.Atoi(def.Options.Get(catalog.OptionLinkLevel))
+	return &Link{Relation: def.ID, Server: server, Level: level, Watermark: window.None}
+}
+
+// Unpin makes the link look up its source by name again. It keeps its position.
+func (l *Link) Unpin() {
+	l.State, l.Detail, l.Source, l.Height, l.Header = Waiting, "", 0, 0, comet.Hash{}
+}
+
+// Imports returns the link's contribution to the status of its relation.
+func (l *Link) Imports(r Reader) catalog.Imports {
+	key := ServerKey(l.Server)
+	s := readServerHead(key, wire.NewReader(r.Get(key)))
+	m := catalog.Imports{Level: l.Level, Servers: []string{l.Server}}
+	switch {
+	case l.State == Dropped:
+	case s.Frozen != "":
+		m.Problems = []string{fmt.Sprintf("%s is frozen at %d (%s)", s.Name, s.Height, s.Frozen)}
+	case l.Detail != "":
+		m.Problems = []string{fmt.Sprintf("%s is %s (%s)", s.Name, l.State, l.Detail)}
+	case l.State != Active:
+		m.Problems = []string{fmt.Sprintf("%s is %s", s.Name, l.State)}
+	}
+	return m
+}
+
+// Position says what a link has imported. It contains keys of rows, so it is never served.
+type Position struct {
+	// Definition is a hash of the source's plan and of the columns that are read.
+	Definition proof.Hash
+	// Key is, for a stream, the last imported key or the number of imported leaves. For a table it
+	// is the key at which the current pass continues, and empty between passes.
+	Key []byte
+	// Hash is, for a stream, the hash of the last imported entry or leaf. For a table it is the root
+	// of the source's tree that the copy equals from Key on, which header Base signs; 0 if none.
+	Hash proof.Hash
+	Base int64
+}
+
+// Unit returns the unit with the positions of a relation's links, and with the origins of its rows.
+func Unit(relation uint32) proof.Unit { return proof.NewUnit(units.KindLinks, uint64(relation), 0) }
+
+// The second bytes of keys.
+const (
+	serverKeys byte = 1 + iota
+	linkKeys
+	positionKeys
+	originKeys
+)
+
+// ServerKey returns the key of a server in the system unit.
+func ServerKey(name string) []byte { return append([]byte{units.Tag, serverKeys}, name...) }
+
+// Key returns the key of a link in the system unit.
+func Key(relation uint32, server string) []byte {
+	return append(canon.AppendU32([]byte{units.Tag, linkKeys}, relation), server...)
+}
+
+// PositionKey returns the key of a position in its Unit.
+func PositionKey(server string) []byte { return append([]byte{units.Tag, positionKeys}, server...) }
+
+// Encode returns the stored form.
+func (s *Server) Encode() []byte {
+	b := wire.AppendShort(wire.AppendShort(nil, []byte(s.Owner)), []byte(s.Frozen))
+	b = append(binary.BigEndian.AppendUint64(b, uint64(s.Height)), s.Hash[:]...)
+	if s.Anchor == nil {
+		return b
+	}
+	return comet.AppendSet(comet.AppendHeader(b, &s.Anchor.Header), s.Anchor.Next)
+}
+
+// readServerHead reads a server without its header and validators.
+func readServerHead(key []byte, r *wire.Reader) *Server {
+	return &Server{
+		Name: string(key[2:]), Owner: string(r.Short(255, "owner")),
+		Frozen: string(r.Short(255, "reason")), Height: r.I64(),
+	}
+}
+
+func decodeServer(key, b []byte) *Server {
+	r := wire.NewReader(b)
+	s := readServerHead(key, r)
+	if copy(s.Hash[:], r.Take(len(s.Hash))); r.Len() > 0 {
+		s.Anchor = &comet.Anchor{Header: comet.DecodeHeader(r), Next: comet.DecodeSet(r)}
+	}
+	invariant.Check(r.Done() == nil, "server %q does not decode", s.Name)
+	return s
+}
+
+// Encode returns the stored form.
+func (l *Link) Encode() []byte {
+	b := canon.AppendU32(canon.AppendString([]byte{byte(l.State), byte(l.Level)}, l.Detail), l.Source)
+	for _, n := range []int64{l.Height, l.Time, l.Watermark, l.Updated} {
+		b = canon.AppendVarint(b, n)
+	}
+	return append(append(canon.AppendUvarint(b, l.Rows), l.Header[:]...), l.Relay[:]...)
+}
+
+func decodeLink(key, b []byte) *Link {
+	r := canon.NewReader(b)
+	l := &Link{
+		Relation: binary.BigEndian.Uint32(key[2:]), Server: string(key[6:]),
+		State: State(r.Byte()), Level: int(r.Byte()), Detail: r.String(), Source: r.U32(),
+		Height: r.Varint(), Time: r.Varint(), Watermark: r.Varint(), Updated: r.Varint(),
+		Rows: r.Uvarint(),
+	}
+	copy(l.Header[:], r.Take(len(l.Header)))
+	copy(l.Relay[:], r.Take(len(l.Relay)))
+	invariant.Check(r.Close() == nil && l.State <= Dropped, "link %x does not decode", key)
+	return l
+}
+
+// Encode returns the stored form.
+func (p *Position) Encode() []byte {
+	b := canon.AppendVarint(canon.AppendString(nil, p.Key), p.Base)
+	return append(append(b, p.Definition[:]...), p.Hash[:]...)
+}
+
+// LoadPosition reads a position from its Unit.
+func LoadPosition(from Reader, server string) (p Position) {
+	if b := from.Get(PositionKey(server)); b != nil {
+		r := canon.NewReader(b)
+		p.Key, p.Base = r.Bytes(), r.Varint()
+		copy(p.Definition[:], r.Take(len(p.Definition)))
+		copy(p.Hash[:], r.Take(len(p.Hash)))
+		invariant.Check(r.Close() == nil, "the position of %q does not decode", server)
+	}
+	return p
+}
+
+// LoadServer returns a server, or nil.
+func LoadServer(r Getter, name string) *Server { return load(r, ServerKey(name), decodeServer) }
+
+// Load returns a link, or nil.
+func Load(r Getter, relation uint32, server string) *Link {
+	return load(r, Key(relation, server), decodeLink)
+}
+
+// Servers returns all servers in the order of their names.
+func Servers(r Reader) []*Server { return scan(r, ServerKey(""), Key(0, ""), decodeServer) }
+
+// All returns all links in the order of their relations and servers.
+func All(r Reader) []*Link { return scan(r, Key(0, ""), PositionKey(""), decodeLink) }
+
+// Of returns the links of a relation.
+func Of(r Reader, relation uint32) []*Link {
+	return scan(r, Key(relation, ""), Key(relation+1, ""), decodeLink)
+}
+
+// Watermark returns the least watermark among the links of a stream.
+func Watermark(r Reader, stream uint32) int64 {
+	least, found := int64(window.None), false
+	for _, l := range Of(r, stream) {
+		if l.State != Dropped && (!found || l.Watermark < least) {
+			least, found = l.Watermark, true
+		}
+	}
+	return least
+}
+
+func load[T any](r Getter, key []byte, decode func(key, value []byte) *T) *T {
+	if b := r.Get(key); b != nil {
+		return decode(key, b)
+	}
+	return nil
+}
+
+func scan[T any](r Reader, lo, hi []byte, decode func(key, value []byte) *T) (all []*T) {
+	r.Scan(lo, hi, func(key, value []byte) bool {
+		all = append(all, decode(key, value))
+		return true
+	})
+	return all
+}

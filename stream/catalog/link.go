@@ -1,0 +1,111 @@
+package catalog
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The options of a linked stream or table, which name its source in the other networks.
+const (
+	OptionLinkName   = "weir.link.name"
+	OptionLinkSchema = "weir.link.schema" // absent for public
+	OptionLinkLevel  = "weir.link.level"  // absent if the first import determines it
+)
+
+const (
+	// MaxLinkLevel is the length of the longest chain of links.
+	MaxLinkLevel = 16
+	// UnknownLevel is the level of a linked relation before its first import, and of its views.
+	UnknownLevel = 99
+	// MaxServerName is the length of a server's name.
+	MaxServerName = 63
+)
+
+// ValidServerName reports whether a name can be listed in Imports without quoting.
+func ValidServerName(name string) bool {
+	return name != "" && len(name) <= MaxServerName &&
+		strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_-") == ""
+}
+
+// NetworkColumn is the first column of a linked relation. It holds the name of the server.
+const NetworkColumn = "network"
+
+// StateLinkProblem is the SQLSTATE of the warning about Imports.Problems.
+const StateLinkProblem = "01F02"
+
+// Linked reports whether r imports its rows from other networks.
+func (r *Relation) Linked() bool {
+	return (r.Kind == Stream || r.Kind == Table) && r.Options.Get(OptionLinkName) != ""
+}
+
+// LinkSource returns the name that the source of a linked relation has in the other networks.
+func (r *Relation) LinkSource() (schema, name string) {
+	return cmp.Or(r.Options.Get(OptionLinkSchema), PublicName), r.Options.Get(OptionLinkName)
+}
+
+// Imports summarises the links that a relation depends on. It is stored in the status of
+// a live relation, so every proof of the relation's rows contains it.
+type Imports struct {
+	// Level is the length of the longest chain of links that leads to the relation, or 0.
+	Level int
+	// Servers and Problems are sorted. Each keeps maxListed items, followed by More if it had others.
+	Servers, Problems []string
+}
+
+// More ends a truncated list of Imports. No server can have this name.
+const More = "and more"
+
+const maxListed = 8
+
+// Merge adds the links of another relation.
+func (m *Imports) Merge(o Imports) {
+	m.Level = max(m.Level, o.Level)
+	m.Servers, m.Problems = mergeListed(m.Servers, o.Servers), mergeListed(m.Problems, o.Problems)
+}
+
+func mergeListed(a, b []string) []string {
+	if len(b) == 0 || slices.Equal(a, b) {
+		return a
+	}
+	all := slices.Concat(a, b)
+	more := slices.Contains(all, More)
+	all = slices.DeleteFunc(all, func(s string) bool { return s == More })
+	slices.Sort(all)
+	if all = slices.Compact(all); more || len(all) > maxListed {
+		return append(all[:min(len(all), maxListed)], More)
+	}
+	return all
+}
+
+// String returns the stored form, such as "level 1: north, south; north is copying".
+func (m Imports) String() string {
+	if m.Level == 0 {
+		return ""
+	}
+	head := fmt.Sprintf("level %d: %s", m.Level, strings.Join(m.Servers, ", "))
+	return strings.Join(append([]string{head}, m.Problems...), "; ")
+}
+
+// Imports returns the summary of the links that a live relation depends on.
+func (s *Status) Imports() (m Imports) {
+	text, ok := strings.CutPrefix(s.Links, "level ")
+	if !ok || s.State != Live {
+		return m
+	}
+	parts := strings.Split(text, "; ")
+	level, servers, _ := strings.Cut(parts[0], ": ")
+	n, _ := strconv.ParseUint(level, 10, 16)
+	return Imports{Level: int(n), Servers: strings.Split(servers, ", "), Problems: parts[1:]}
+}
+
+// Warning returns the warning for readers of the relation, or "" if its links have no problems.
+func (m Imports) Warning(relation string) string {
+	if len(m.Problems) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%q may be incomplete or outdated: %s", relation,
+		strings.Join(m.Problems, "; "))
+}

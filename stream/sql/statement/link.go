@@ -1,0 +1,37 @@
+package statement
+
+// ServerAction is what a Server statement does, and the first word of its tag.
+type ServerAction string
+
+// The actions on servers.
+const (
+	CreateServer ServerAction = "CREATE"
+	AlterServer  ServerAction = "ALTER"
+	DropServer   ServerAction = "DROP"
+)
+
+// Server creates, alters or drops servers: other networks from which rows can be imported.
+type Server struct {
+	Info
+	Action   ServerAction
+	Names    []string
+	Trust    string // HEIGHT:HASH of a header
+	Optional bool   // IF [NOT] EXISTS
+}
+
+// AlterLink starts or stops the imports of a linked relation from servers.
+type AlterLink struct {
+	Info
+	Relation uint32
+	Servers  []string
+	Drop     bool
+}
+
+// Tag implements Statement.
+func (s *Server) Tag() string { return string(s.Action) + " SERVER" }
+
+// Tag implements Statement.
+func (*AlterLink) Tag() string { return "ALTER TABLE" }
+
+func (*Server) isStatement()    {}
+func (*AlterLink) isStatement() {}
