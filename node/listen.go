@@ -121,7 +121,7 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 	}
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(),
-		(&ranges.Server{App: n.app, Way: b.prover, MayRead: n.mayRead}).Routes(),
+		(&ranges.Server{App: n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())
 }
 

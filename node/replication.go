@@ -16,7 +16,7 @@ import (
 // wire returns the backend for PostgreSQL connections: sessions, wrapped in the layers for
 // subscriptions, logical replication and session-local commands.
 func (n *assembly) wire(stopping context.Context) pgwire.Backend {
-	return commands.Backend{Trace: n.backend().explainRow, Backend: &replication.Backend{
+	inner := &replication.Backend{
 		Backend: &subscribe.Backend{
 			Sessions: n.sessions, Source: n.meteredSource(monitor.PostgreSQL), Stopping: stopping,
 		},
@@ -26,7 +26,11 @@ func (n *assembly) wire(stopping context.Context) pgwire.Backend {
 		Reader: func(after int64) replication.Reader {
 			return n.count.Feed(monitor.PostgreSQL, after)
 		},
-	}}
+	}
+	return commands.Backend{
+		Backend: inner, Trace: n.backend().explainRow,
+		AddColumns: n.relay.AddColumns,
+	}
 }
 
 // blockTime returns the timestamp of a block in microseconds since the Unix epoch.

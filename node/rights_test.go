@@ -424,6 +424,10 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 		add("GET", probe{target: target})
 	}
 	add("POST", probe{target: api.PathTickets + "?relation=secret", body: []byte("{}")})
+	for _, source := range []string{`"secret", "table": true`, `"events"`} {
+		add("POST", probe{api.PathLink, []byte(
+			`{"trust": 1000000, "rows": 100, "bytes": 100000, "name": ` + source + `}`), true})
+	}
 	add("POST", probe{target: api.PathTx, body: []byte("unsigned")})
 	add("POST", probe{target: api.PathReport, body: []byte("no headers")})
 	for _, text := range []string{

@@ -16,6 +16,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
+	"weir/client/networks"
 	"weir/consensus"
 	"weir/ledger/store"
 	"weir/node/authn"
@@ -24,6 +25,7 @@ import (
 	"weir/node/frozen"
 	"weir/node/home"
 	"weir/node/httpapi"
+	"weir/node/relay"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
@@ -135,6 +137,7 @@ func (n *assembly) run(ctx context.Context) error {
 	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
 	go dropAbandonedLoads(ctx, sender{n.app, gate, n.count, n.hub})
 	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
+	n.relay = &relay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: gate, Log: o.Log}
 	if err := n.openSessions(gate); err != nil {
 		return err
 	}
@@ -195,7 +198,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 		return err
 	}
 	n.key = gate.Key()
-	from := &states{n.app, n.hub, n.key, n.store}
+	from := &states{n.app, n.hub, n.key, n.store, n.relay}
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
@@ -282,6 +285,7 @@ type assembly struct {
 	key      [32]byte          // of the gateway
 	feeds    feeds
 	store    *replication.Store
+	relay    *relay.Relay
 }
 
 // serve opens the servers and returns when ctx ends, a server fails or consensus does.
@@ -297,6 +301,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 		})
 	}
 	running.Go(func() { n.sub.Run(ctx) })
+	running.Go(func() { n.relay.Run(ctx) })
 	running.Go(func() { n.maintainColumnFiles(ctx) })
 	if n.opts.feeds != nil {
 		n.opts.feeds(n.changes(), n.sessions.Node)

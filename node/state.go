@@ -8,6 +8,7 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/node/relay"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
@@ -25,6 +26,7 @@ type states struct {
 	key [32]byte // the node's gateway key
 
 	streams *replication.Store // nil if the node does not serve logical replication
+	relay   *relay.Relay       // may be nil
 }
 
 var _ session.Node = (*states)(nil)
@@ -38,7 +40,7 @@ func (n *states) Newest(ctx context.Context, height int64) (session.State, error
 	if s == nil {
 		return nil, &pgwire.Error{SQLState: "57P03", Message: "the network has no block yet"}
 	}
-	return &state{s, n.app, n.key, n.streams}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay}, nil
 }
 
 // At implements session.Node.
@@ -47,7 +49,7 @@ func (n *states) At(_ context.Context, height int64) (session.State, error) {
 	if err != nil {
 		return nil, notKept(err)
 	}
-	return &state{s, n.app, n.key, n.streams}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay}, nil
 }
 
 // HasRole implements session.Node.
@@ -67,6 +69,7 @@ type state struct {
 	key [32]byte // the node's gateway key
 
 	streams *replication.Store
+	relay   *relay.Relay // may be nil
 }
 
 var _ session.Inspector = (*state)(nil)

@@ -44,6 +44,7 @@ var openTables = []string{
 // the open routes, accept a token that is limited to certain relations.
 var scopedRoutes = []string{
 	api.PathQuery, api.PathProve, api.PathWhy, api.PathChanges, api.PathTickets, api.PathRanges,
+	api.PathLink,
 }
 
 // Handler authenticates each request and stores its Caller in the request's context.

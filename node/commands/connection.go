@@ -17,6 +17,8 @@ import (
 type Backend struct {
 	pgwire.Backend
 	Trace Trace // answers EXPLAIN ROW
+	// AddColumns, if set, completes the statements of a text that have FROM NETWORK.
+	AddColumns func(text string) (string, error)
 }
 
 // NewSession implements pgwire.Backend.
@@ -26,7 +28,7 @@ func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire
 		return nil, err
 	}
 	in := s.(inner)
-	return &connection{in, in.Host(), pgwire.ConnectionOf(ctx), b.Trace}, nil
+	return &connection{in, in.Host(), pgwire.ConnectionOf(ctx), b.Trace, b.AddColumns}, nil
 }
 
 // inner is the wrapped session.
@@ -45,6 +47,8 @@ type connection struct {
 	host  session.Host
 	names *pgwire.Connection
 	trace Trace
+
+	addColumns func(text string) (string, error)
 }
 
 var (
@@ -83,6 +87,15 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	if err != nil {
 		return s.inner.Parse(text) // let the inner session report the error
 	}
+	if s.addColumns != nil && hasLink(toks) {
+		if completed, err := s.addColumns(text); err != nil {
+			return nil, s.host.Run(context.Background(), text, func(context.Context) error { return err })
+		} else if toks, err = parse.Tokens(completed); err != nil {
+			return s.inner.Parse(completed)
+		} else {
+			text = completed
+		}
+	}
 	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
 		r := &reader{subscribe.Reader{Text: text, Tokens: one}}
 		st, err := s.statement(r)
@@ -93,6 +106,16 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 		}
 		return st, nil
 	}, s.inner.Parse)
+}
+
+// hasLink reports whether the words FROM NETWORK occur.
+func hasLink(toks []parse.Token) bool {
+	for i := 1; i < len(toks); i++ {
+		if toks[i].Text == "network" && toks[i-1].Text == "from" {
+			return true
+		}
+	}
+	return false
 }
 
 // statement parses a statement of this package. It returns nil for any other statement.

@@ -33,6 +33,9 @@ func (p *Prover) transactions(height int64) ([][]byte, error) {
 
 // header returns the header of the transaction that appended a batch, or nil if its block is gone.
 func (h *Headers) header(lf *leaf.Leaf) (_ tx.RawHeader, err error) {
+	if lf.Imported() {
+		return nil, nil
+	}
 	if lf.Height != h.height {
 		if h.txs, err = h.Block(lf.Height); err != nil {
 			return nil, err

@@ -158,7 +158,7 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 			last.end = last.first + int64(lf.Rows)
 			last.key, err = headers.signer(lf)
 		}
-		if last.key == nil {
+		if last.key == nil && !t.src.streamOf(r.Relation).Linked() {
 			unknown++
 		}
 		return last.key

@@ -291,6 +291,18 @@ paths:
       responses:
         "200": { description: The ranges., content: { application/octet-stream: {} } }
         default: { $ref: "#/components/responses/Error" }
+  /v1/link:
+    post:
+      tags: [Verification]
+      operationId: proveLink
+      summary: Returns the next rows of a relation for a linked network, with their proofs. Full nodes only.
+      requestBody:
+        description: The position of the link in JSON, as the specification of links defines it.
+        required: true
+        content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
+      responses:
+        "200": { description: The message., content: { application/octet-stream: {} } }
+        default: { $ref: "#/components/responses/Error" }
   /v1/headers:
     get:
       tags: [Verification]

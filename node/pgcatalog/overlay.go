@@ -35,6 +35,7 @@ var listings = []listing{
 func Needed(text string) bool {
 	text = strings.ToLower(text)
 	return strings.Contains(text, viewsName) || strings.Contains(text, modelsName) ||
+		strings.Contains(text, serversName) || strings.Contains(text, linksName) ||
 		MayUseSystemCatalog(text) ||
 		slices.ContainsFunc(listings, func(l listing) bool { return strings.Contains(text, l.name) })
 }
@@ -55,6 +56,7 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 		def := modelsRelation()
 		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return modelRows(s) }}
 	}
+	cat = addLinks(cat, s, out)
 	for _, l := range listings {
 		if strings.Contains(text, l.name) {
 			def := l.define()

@@ -3,6 +3,7 @@
 //
 //	GET  /v1/way?height=&trust=  the chain of trust from one header to another
 //	POST /v1/ranges              ranges of units and streams, proven at one height
+//	POST /v1/link                the next rows for a linked network; see app/link
 //
 // It deals only in keys and offsets, and never sees a statement. It checks the caller's read
 // privileges with package authn for every relation that a request touches. It reads committed state

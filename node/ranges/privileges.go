@@ -24,6 +24,10 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 		switch u.Kind() {
 		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention, units.KindLanes,
 			units.KindLog, units.KindBlobs:
+		case units.KindLinks:
+			if u != units.System(units.KindLinks) {
+				return badRequest("the positions of links cannot be requested")
+			}
 		case units.KindProducers:
 			id, ok := streamOf(&q.Trees[i])
 			if !ok {

@@ -33,8 +33,9 @@ type Way interface {
 
 // Server serves the requests of light nodes.
 type Server struct {
-	App *app.App
-	Way Way
+	App     *app.App
+	Way     Way
+	Headers LinkHeaders
 	// MayRead returns an error if the caller lacks the privilege to read a relation. For a relation
 	// that has since been dropped, the privileges at the requested height apply.
 	MayRead func(r *http.Request, height int64, relation uint32) error
@@ -47,6 +48,7 @@ func (s *Server) Routes() []httpapi.Route {
 	return []httpapi.Route{
 		{Pattern: "GET " + api.PathWay, Handle: bounded(MaxFollowers, s.way)},
 		{Pattern: "POST " + api.PathRanges, Handle: bounded(MaxProofs, s.ranges)},
+		{Pattern: "POST " + api.PathLink, Handle: bounded(MaxFollowers, s.link)},
 	}
 }
 

@@ -17,7 +17,7 @@ func isWrite(stmt sql.Statement) bool {
 		return st.Sets
 	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.CreateStream, *sql.CreateTable,
 		*sql.CreateView, *sql.CreatePlainView, *sql.CreateEnum, *sql.Alter, *sql.RenameIndex,
-		*sql.Truncate, *sql.Attach,
+		*sql.Truncate, *sql.Attach, *sql.Server, *sql.AlterLink,
 		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
 		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
 		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem, *sql.Call,

@@ -192,6 +192,9 @@ func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
 	if w.part != nil {
 		ops, payloads = append(ops, tx.StageOp(w.part)), append(payloads, w.part.Payload)
 	}
+	if w.imported != nil {
+		ops, payloads = append(ops, w.imported), append(payloads, w.message)
+	}
 	b, err := g.send(ops, payloads, w.work, []*write{w})
 	if err != nil {
 		return app.TxResult{}, err

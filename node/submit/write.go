@@ -4,6 +4,7 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/node/writepath"
+	weirv1 "weir/proto/weir/v1"
 )
 
 // write is a request to the gateway.
@@ -11,6 +12,9 @@ type write struct {
 	*writepath.Request[app.TxResult]
 	part *tx.Part // a part of a bulk load; if set, the write has no other operation
 	work uint64   // the work declared for its statements; 0 declares nothing
+
+	imported *weirv1.Operation // an import, with its payload; it is alone too
+	message  []byte
 }
 
 // retryable reports whether the gateway should sign a write again without telling the client.

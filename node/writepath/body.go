@@ -66,5 +66,5 @@ func maxWork(w *session.Write, blockWork uint64) uint64 {
 	for i := range w.Rows {
 		fixed += uint64(w.Rows[i].N)
 	}
-	return blockWork - min(blockWork, fixed)
+	return blockWork - min(blockWork, max(fixed, 1)) // an import is an operation too
 }

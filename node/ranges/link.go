@@ -1,0 +1,123 @@
+package ranges
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+
+	"weir/app"
+	"weir/app/link"
+	"weir/app/units"
+	"weir/client/api"
+	"weir/client/ranges"
+	"weir/client/verify/comet"
+	"weir/ledger"
+	"weir/stream/catalog"
+)
+
+// LinkHeaders provides the headers of link messages; see evidence.Prover.
+type LinkHeaders interface {
+	LinkHeaders(ctx context.Context, q *link.Request, height int64) (comet.Chain, bool, error)
+}
+
+// link returns the next message for a network that imports one of this network's relations.
+func (s *Server) link(r *http.Request) (b []byte, err error) {
+	defer app.Recover(&err)
+	q := new(link.Request)
+	if err := json.NewDecoder(io.LimitReader(r.Body, ranges.MaxRequest)).Decode(q); err != nil {
+		return nil, badRequest("the request is not a JSON object that describes a link")
+	}
+	if q.Trust <= 0 || q.Pass < 0 || q.Base < 0 || q.Anchor && q.Pass != 0 {
+		return nil, badRequest("the heights of the request are invalid")
+	}
+	q.Bytes = min(q.Bytes, ranges.MaxPiece)
+	id, err := s.linkSource(q)
+	if err != nil {
+		return nil, err
+	}
+	if s.App.Snapshot().Catalog.ByID(id) != nil { // before any waiting or expensive work
+		if err := s.MayRead(r, 0, id); err != nil {
+			return nil, err
+		}
+	}
+	v := s.pastVersion(id, q.Pass)
+	if v == nil {
+		q.Pass = 0
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), headerWait)
+	defer cancel()
+	chain, whole, err := s.Headers.LinkHeaders(ctx, q, q.Pass)
+	if err != nil || !whole {
+		return (&link.Message{Chain: chain}).Encode(), err
+	}
+	if v == nil {
+		if v, err = s.App.Ledger().At(uint64(chain.Final.Header.Height - 1)); err != nil {
+			return nil, err
+		}
+	}
+	def, err := link.Definition(v, id)
+	if def != nil {
+		err = s.MayRead(r, int64(v.Height()), id)
+	}
+	if err != nil {
+		return nil, err
+	}
+	m, err := link.Prove(v, func() *ledger.Version { return s.linkBase(id, q.Base, v) }, def, q)
+	if err != nil {
+		return nil, &api.Error{
+			Status: http.StatusNotFound, SQLState: "55000", Message: "cannot prove the rows: " + err.Error(),
+		}
+	}
+	m.Chain = chain
+	return m.Encode(), nil
+}
+
+// linkSource returns the id of the relation that a request is about.
+func (s *Server) linkSource(q *link.Request) (uint32, error) {
+	schema := cmp.Or(q.Schema, catalog.PublicName)
+	if now := s.App.Snapshot(); now != nil && q.Source != 0 {
+		return q.Source, nil
+	} else if now != nil {
+		id, ok := now.Catalog.SchemaNamed(schema)
+		def := now.Catalog.Named(catalog.Name{Schema: id, Name: q.Name})
+		if ok && def != nil && link.Importable(def) {
+			return def.ID, nil
+		}
+	}
+	return 0, &api.Error{
+		Status: http.StatusNotFound, SQLState: "42P01",
+		Message: fmt.Sprintf("schema %q has no stream, table or materialized view %q", schema, q.Name),
+	}
+}
+
+// linkBase returns the version for a difference to v, or nil.
+func (s *Server) linkBase(id uint32, header int64, v *ledger.Version) *ledger.Version {
+	if header < int64(v.Height())-MaxBlocks {
+		return nil
+	}
+	return s.pastVersion(id, header)
+}
+
+// pastVersion returns the version that a header signs, or nil if the rows of the stored relation
+// cannot be served from it.
+func (s *Server) pastVersion(id uint32, header int64) *ledger.Version {
+	now, led := s.App.Snapshot(), s.App.Ledger()
+	def := now.Catalog.ByID(id)
+	if header < 2 || header > now.Height() || def == nil || !def.Stored() ||
+		now.KeyErasedAfter(def, header-1) != nil {
+		return nil
+	}
+	if !led.Near(uint64(header - 1)) {
+		if s.past.acquire() != nil {
+			return nil
+		}
+		defer s.past.release()
+	}
+	if v, err := led.At(uint64(header - 1)); err == nil && v.Keeps(units.RowsOf(def)) {
+		return v
+	}
+	return nil
+}
