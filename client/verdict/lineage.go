@@ -84,7 +84,7 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 				"The producers' signatures on %d of the %d batches of %q in the file are valid.",
 				in.Signed, in.Batches, name))
 		}
-		if in.Signed < in.Batches {
+		if in.Signed < in.Batches && !in.Def.Linked() {
 			out.Notices = append(out.Notices, fmt.Sprintf("The signatures on %d of the %d batches of %q "+
 				"were not checked: the file lacks their transaction headers.",
 				in.Batches-in.Signed, in.Batches, name))
@@ -106,7 +106,7 @@ func lineageAssumptions(l *verify.Lineage) (out []string) {
 	streams := false
 	for _, in := range l.Inputs {
 		name := in.Def.Name
-		streams = streams || in.Batches > 0
+		streams = streams || in.Batches > 0 && !in.Def.Linked()
 		if in.Read && (in.Partial || in.Def.Kind == catalog.View) {
 			out = append(out, fmt.Sprintf("No further row of %q belongs to the inputs. The file does "+
 				"not prove that, only that the listed rows give the stored result.", name))

@@ -48,6 +48,17 @@ type Verdict struct {
 	// Lineage is set if the file also proves the input rows behind the answer. Its Checked says what
 	// was verified about them, and ReliedOn what was not.
 	Lineage *api.Lineage `json:"lineage,omitempty"`
+	// Parts is set for a deep proof. It lists the links through which rows of the lineage came.
+	Parts []Part `json:"parts,omitempty"`
+}
+
+// Part is the source of imported rows.
+type Part struct {
+	Server   string `json:"server"`
+	Relation string `json:"relation"` // that imported the rows
+	Height   int64  `json:"height"`   // of the source, at the last import
+	// Verdict is what the source proves about the rows, or nil if the file does not follow them.
+	Verdict *Verdict `json:"verdict"`
 }
 
 // Header identifies a block header and its network.
@@ -104,6 +115,18 @@ func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 		return nil, nil, err
 	}
 	return render(rep), &rep.Answer, nil
+}
+
+// VerifyReport is like VerifyWithRoot for the proof of a query, but also returns the full report.
+func VerifyReport(
+	file []byte, root comet.Root, o verify.Options,
+) (*Verdict, *verify.Report, error) {
+	o.CheckText = checkSQL
+	rep, err := verify.Verify(file, root, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	return render(rep), rep, nil
 }
 
 // renderConsistency formats the report of a consistency proof.

@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 
-	"weir/client/verdict"
+	"weir/light/deep"
 	"weir/testnet"
 )
 
@@ -25,7 +25,7 @@ func assemble() assembly {
 	return assembly{
 		homes:     testnet.MakeHomes,
 		run:       runNode,
-		verify:    verdict.Verify,
+		verify:    deep.Verify,
 		findBench: findBench,
 	}
 }

@@ -17,6 +17,7 @@ type proveFlags struct {
 	nodes                      []string
 	file, stream, trust, renew string
 	from                       int64
+	deep                       deepFlags
 }
 
 func (sh *shell) proveCommand() *cobra.Command {
@@ -32,6 +33,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 			"--trust. The proven answer does not change.",
 		Example: "  weir prove \"SELECT * FROM routes WHERE origin = 'ATL'\" -o atl.weir\n" +
 			"  weir prove \"SELECT * FROM flights WHERE weir_offset BETWEEN 1200 AND 1260\" -o f.weir\n" +
+			"  weir prove --deep \"SELECT * FROM totals WHERE item = 7\" -o total.weir\n" +
 			"  weir prove --consistency flights --from 1200 -o flights.weir\n" +
 			"  weir prove --renew atl.weir --trust 8811204:9C..41 -o atl-today.weir",
 		Args: cobra.MaximumNArgs(1),
@@ -43,7 +45,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 			if err != nil {
 				return cli.Usage(err)
 			}
-			evidence, err := f.fetch(cmd.Context(), c, args)
+			evidence, err := f.fetch(cmd.Context(), sh, c, args)
 			if err != nil {
 				return err
 			}
@@ -67,6 +69,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
+	f.deep.add(cmd)
 	return cmd
 }
 
@@ -83,6 +86,8 @@ func (f *proveFlags) check(query bool) error {
 	case asked != 1 || (f.stream != "") != (f.from != 0):
 		return usagef("give either a query, or both --consistency STREAM and --from HEIGHT, or " +
 			"--renew FILE")
+	case f.deep.on && (!query || f.trust != ""):
+		return usagef("--deep takes a query, and no --trust")
 	case f.stream != "" && f.trust != "":
 		return usagef("--trust applies only to proofs of queries: omit it")
 	case f.trust != "" && !trustedHeader.MatchString(f.trust):
@@ -92,10 +97,12 @@ func (f *proveFlags) check(query bool) error {
 }
 
 // fetch gets the file that was asked for.
-func (f *proveFlags) fetch(ctx context.Context, c *client.Client, args []string) (
+func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, args []string) (
 	file []byte, err error,
 ) {
 	switch {
+	case f.deep.on:
+		file, _, err = sh.proveDeep(ctx, c, args[0], f.deep, false)
 	case f.stream != "":
 		return c.Consistency(ctx, f.stream, f.from)
 	case f.renew != "":

@@ -94,7 +94,7 @@ func (sh *shell) root() *cobra.Command {
 		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
 		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
 		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.sidecarCommand(),
-		sh.fnCommand(),
+		sh.fnCommand(), sh.linkCommand(),
 		sh.modelCommand(),
 	)
 	return root

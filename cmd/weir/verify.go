@@ -179,6 +179,7 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 		fmt.Fprintln(sh.out)
 		sh.printLineage(v.Lineage)
 	}
+	sh.printParts(v.Parts, "", true)
 	if v.Errors > 0 {
 		fmt.Fprintf(sh.out, "%d rows that raised errors are in error relations, not in the answer\n",
 			v.Errors)

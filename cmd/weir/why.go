@@ -16,6 +16,7 @@ func (sh *shell) whyCommand() *cobra.Command {
 	var nodes []string
 	var file string
 	var o api.WhyOptions
+	var deep deepFlags
 	cmd := &cobra.Command{
 		Use:   "why QUERY",
 		Short: "Show the input rows behind rows of a view",
@@ -36,6 +37,9 @@ func (sh *shell) whyCommand() *cobra.Command {
 			c, err := sh.connect(nodes...)
 			if err != nil {
 				return cli.Usage(err)
+			}
+			if deep.on {
+				return sh.whyDeep(cmd.Context(), c, args[0], deep, o.Complete, file)
 			}
 			l, err := c.Why(cmd.Context(), args[0], o)
 			if err != nil {
@@ -61,6 +65,7 @@ func (sh *shell) whyCommand() *cobra.Command {
 	sh.nodeFlag(cmd, &nodes)
 	cmd.Flags().StringVar(&file, "proof", "", "file to write a proof of the lineage to")
 	cmd.Flags().BoolVar(&o.Complete, "complete", false, "also prove that no input row was left out")
+	deep.add(cmd)
 	return cmd
 }
 

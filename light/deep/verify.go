@@ -1,0 +1,81 @@
+package deep
+
+import (
+	"fmt"
+
+	"weir/app/link"
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
+)
+
+// Verify verifies a deep proof offline, or an ordinary proof file as verdict.Verify does.
+func Verify(b []byte, o verdict.Options) (v *verdict.Verdict, err error) {
+	if !Is(b) {
+		return verdict.Verify(b, o)
+	}
+	defer refuseOnPanic(&err)
+	root, err := verify.ParseTrust(o.Header, o.Genesis)
+	if err != nil {
+		return nil, err
+	}
+	f, err := decode(b)
+	if err != nil {
+		return nil, err
+	}
+	v, _, err = f.verify(root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
+	return v, err
+}
+
+// refuseOnPanic covers a signed state that no honest network has.
+func refuseOnPanic(err *error) {
+	if p := recover(); p != nil {
+		*err = refusal.New(refusal.Panic, "the verifier failed on this file: %v", p)
+	}
+}
+
+func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *verify.Report, error) {
+	v, rep, err := verdict.VerifyReport(f.proof, root, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	var links provenLinks
+	all, parts := importsOf(rep.Lineage), f.parts
+	if len(all)+len(f.links)+len(f.units) > 0 {
+		if links, err = f.provenLinks(); err != nil {
+			return nil, nil, refusal.New(refusal.Proof, "the links are not proven: %v", err)
+		}
+	}
+	for _, m := range all {
+		l := link.Load(links, m.def.ID, m.server)
+		out := verdict.Part{Server: m.server, Relation: m.def.Name, Height: max(l.Height-1, 0)}
+		if len(parts) > 0 && parts[0].relation == m.def.ID && parts[0].server == m.server {
+			if out.Verdict, err = parts[0].verifyPart(m, l, links); err != nil {
+				return nil, nil, fmt.Errorf("the proof from %q: %w", m.server, err)
+			}
+			parts = parts[1:]
+		}
+		v.Parts = append(v.Parts, out)
+	}
+	if len(parts) > 0 {
+		return nil, nil,
+			refusal.New(refusal.Malformed, "the answer needs no proof from %q", parts[0].server)
+	}
+	return v, rep, nil
+}
+
+func (f *file) verifyPart(m *imported, l *link.Link, links provenLinks) (*verdict.Verdict, error) {
+	e, err := verify.Decode(f.proof)
+	if err != nil {
+		return nil, err
+	}
+	v, rep, err := f.verify(links.rootFor(l, e.Height), verify.Options{})
+	if err != nil {
+		return nil, err
+	}
+	if err := m.check(rep, l); err != nil {
+		return nil, refusal.New(refusal.Incomplete, "%v", err)
+	}
+	return v, nil
+}
