@@ -59,13 +59,27 @@ func (sh *shell) demoCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Fraud),
 	}
-	for _, c := range []*cobra.Command{cmd, charging, fraud} {
+	marketplace := marketplaceCommand(run(demo.Marketplace))
+	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace} {
 		c.Flags().BoolVar(&keep, "keep", false, "keep the network running and print how to use it")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging, fraud, sh.demoSendCommand())
+	cmd.AddCommand(charging, fraud, marketplace, sh.demoSendCommand())
 	return cmd
+}
+
+func marketplaceCommand(run func(*cobra.Command, []string) error) *cobra.Command {
+	return &cobra.Command{
+		Use:   "marketplace",
+		Short: "Settle between two sellers whose prices stay in their private networks",
+		Long: "Runs a private network for each of two simulated sellers, and a common network that\n" +
+			"imports their proven daily totals and settles between them. One seller then follows a\n" +
+			"settlement down to its own orders. Everything is removed at the end, unless --keep is given.",
+		Example: "  weir demo marketplace\n  weir demo marketplace --keep",
+		Args:    cobra.NoArgs,
+		RunE:    run,
+	}
 }
 
 // demoSendCommand is the process that weir demo --keep leaves behind.

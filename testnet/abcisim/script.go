@@ -456,7 +456,8 @@ func (x *Script) declared(ops []*weirv1.Operation) uint64 {
 	if snap == nil && x.metered && ops[len(ops)-1].GetStatement() != nil {
 		return firstBlockWork
 	}
-	if snap == nil || !snap.Rules().DeclaredWork || ops[len(ops)-1].GetStatement() == nil {
+	if snap == nil || !snap.Rules().DeclaredWork ||
+		ops[len(ops)-1].GetStatement() == nil && ops[0].GetImport() == nil {
 		return 0
 	}
 	if x.DeclaredWork > 0 {
