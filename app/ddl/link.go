@@ -64,7 +64,10 @@ func (d *Runner) putServer(name, owner, trust string) *tx.Reject {
 		rej.Hint = "weir link trust prints one."
 		return rej
 	}
-	s := &link.Server{Name: name, Owner: owner, Height: root.Height, Hash: root.Hash}
+	s := &link.Server{
+		Name: name, Owner: owner, Since: root.Height, Height: root.Height,
+		Hash: root.Hash,
+	}
 	d.s.System(units.KindLinks).Set(link.ServerKey(name), s.Encode())
 	return nil
 }

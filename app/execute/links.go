@@ -12,11 +12,19 @@ import (
 
 // recordWatermark stores the watermark of a view that other networks may import.
 func (b *Block) recordWatermark(v *engine.ViewResult) {
-	if !b.x.Rules.Links || v.Marks == nil {
+	if !b.x.Rules.Links {
 		return
 	}
 	if def := b.x.Relations[v.ID].Def; link.Windowed(def) {
-		b.producers.Set(units.ViewMarkKey(v.ID), link.ViewWatermark(def, v.Marks[def.Key[0]]))
+		b.producers.Set(units.ViewMarkKey(v.ID), link.ViewWatermark(def, v.Marks))
+	}
+}
+
+// inheritWatermark moves the recorded watermark from a promoted successor to its view.
+func (b *Block) inheritWatermark(view, successor uint32) {
+	if b.x.Rules.Links {
+		b.producers.Set(units.ViewMarkKey(view), b.producers.Get(units.ViewMarkKey(successor)))
+		b.producers.Delete(units.ViewMarkKey(successor))
 	}
 }
 

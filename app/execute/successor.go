@@ -81,6 +81,7 @@ func (b *Block) takeOver(group []*catalog.Relation) {
 		b.x.Status[def.ID] = b.x.Status[from]
 		b.x.Touched[def.ID] = true
 		b.inheritLeftOut(def.ID, from)
+		b.inheritWatermark(def.ID, from)
 		b.forgetDefinition(from)
 		b.putDefinition(def)
 	}

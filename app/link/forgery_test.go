@@ -140,7 +140,8 @@ func TestForkOrExpiryFreezesTheServer(t *testing.T) {
 		s.change()
 		r.expectAll(s)
 		q := r.request("levels", s)
-		if rej := r.submit("odd", s, evidence(s, r)); rej != nil {
+		m := evidence(s, r)
+		if rej := r.submit("odd", s, m); rej != nil {
 			t.Fatal(name, rej)
 		}
 		contains(t, r.Query("TABLE total"), "north is frozen at")
@@ -149,7 +150,29 @@ func TestForkOrExpiryFreezesTheServer(t *testing.T) {
 		s.anchor.Header = s.header(s.keys).Header
 		r.MustExec("ALTER SERVER north OPTIONS (SET trust " + s.trust() + ")")
 		r.expectAll(s)
+		contains(t, r.submit("odd", s, m), "do not lead on")
 	}
+}
+
+func TestRelayCannotHoldRowsBack(t *testing.T) {
+	s, r := pair(t)
+	r.expectAll(s)
+	for _, name := range []string{"sales", "odd", "minutes"} {
+		s.change()
+		honest := s.answer(r.request(name, s))
+		s.Block(nil)
+		if m := s.answer(r.request(name, s)); name == "minutes" {
+			m.Watermark = nil
+			contains(t, r.submit(name, s, m), "watermark is not proven")
+		}
+		for _, m := range []*link.Message{s.answer(r.begin(name, s).Request(1, 1)), honest} {
+			if rej := r.submit(name, s, m); rej != nil {
+				t.Fatal(name, rej)
+			}
+		}
+		contains(t, r.Query("SELECT count(*) FROM "+name), s.Query("SELECT count(*) FROM "+name))
+	}
+	r.expectAll(s)
 }
 
 func TestUnknownVersionPauses(t *testing.T) {

@@ -16,8 +16,8 @@ const (
 	Expired = "no header arrived for 14 days"
 )
 
-// voteWork is the work of verifying a signature.
-const voteWork = 80
+// The work of verifying a signature, and of checking and hashing a stored validator.
+const voteWork, validatorWork = 80, 4
 
 func micros(t comet.Time) int64 { return t.Seconds*1_000_000 + int64(t.Nanos/1000) }
 
@@ -32,8 +32,11 @@ func (i *Import) verifyHeaders(m *Message) error {
 	if err := i.chargeVotes(m); err != nil {
 		return err
 	}
+	if final.Height <= s.Since {
+		return fmt.Errorf("the headers do not lead on from header %d, which the server trusts", s.Since)
+	}
 	if s.Anchor == nil {
-		if m.Chain.Anchor == nil || final.Height <= s.Height ||
+		if m.Chain.Anchor == nil ||
 			!(&comet.Root{Height: s.Height, Hash: s.Hash}).Names(&m.Chain.Anchor.Header) {
 			return fmt.Errorf("the headers do not start at the trusted header %d:%s", s.Height, s.Hash)
 		}
@@ -82,7 +85,9 @@ func (i *Import) chargeVotes(m *Message) error {
 		return fmt.Errorf("a message can have at most %d changes of validators and %d votes",
 			MaxChanges, MaxVotes)
 	}
-	i.Budget.Charge(int64(votes*voteWork), 0)
+	if i.Budget.Charge(int64(votes*voteWork), 0); i.Server.Anchor != nil {
+		i.Budget.Charge(int64(len(i.Server.Anchor.Next)*validatorWork), 0)
+	}
 	return nil
 }
 

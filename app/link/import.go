@@ -101,18 +101,37 @@ const firstVersion, lastVersion = 2, 3
 func (i *Import) verifyState(m *Message) error {
 	h, l := &m.Chain.Final.Header, i.Link
 	switch hash := h.Hash(); {
+	case m.Limit == 0 || m.Limit > MaxRows:
+		return fmt.Errorf("the limit on rows must be between 1 and %d", MaxRows)
 	case h.Height < l.Height:
-		return fmt.Errorf("header %d is older than header %d of the last import", h.Height, l.Height)
+		return i.verifyOvertaken(m)
 	case h.Height == l.Height && hash != l.Header:
 		i.Server.Frozen = Forked
 		return nil
 	case h.Height > l.Height && i.InPass() && i.Now < l.Updated+PassTimeout:
 		return fmt.Errorf("the table is still being copied as of header %d", l.Height)
-	case m.Limit == 0 || m.Limit > MaxRows:
-		return fmt.Errorf("the limit on rows must be between 1 and %d", MaxRows)
 	default:
 		l.Height, l.Header, l.Time, l.Updated = h.Height, hash, micros(h.Time), i.Now
 	}
+	return i.verifyRows(m)
+}
+
+// verifyOvertaken accepts an older header only for new rows or a new watermark of a stream.
+// Otherwise a relay could hold them back by being first with each header.
+func (i *Import) verifyOvertaken(m *Message) error {
+	l, old := i.Link, &i.old.link
+	if i.Target.Kind != catalog.Stream || l.State != Active && l.State != Copying ||
+		i.verifyRows(m) != nil || i.Position.Hash == i.old.position.Hash && i.Rows() == 0 &&
+		l.Watermark == old.Watermark {
+		return fmt.Errorf("header %d is older than header %d of the last import",
+			m.Chain.Final.Header.Height, l.Height)
+	}
+	l.State, l.Detail, l.Updated = old.State, old.Detail, i.Now
+	return nil
+}
+
+func (i *Import) verifyRows(m *Message) error {
+	h, l := &m.Chain.Final.Header, i.Link
 	if h.VersionApp < firstVersion || h.VersionApp > lastVersion {
 		return obstacle(fmt.Sprintf("the source runs protocol version %d", h.VersionApp))
 	}

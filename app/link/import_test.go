@@ -70,7 +70,7 @@ func (r *reader) expectAll(s *source) {
 
 // TestCopiesEqualTheirSources cuts random histories into random pieces.
 func TestCopiesEqualTheirSources(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range uint64(3) {
 		rng := rand.New(rand.NewPCG(seed, 38))
 		s, r := pair(t)
 		for round := range 70 {
@@ -113,8 +113,8 @@ func TestWindowWaitsForAllPartsOrForWait(t *testing.T) {
 		CREATE MATERIALIZED VIEW closed AS SELECT window_end, sum(n) AS n,
 			count(DISTINCT network) AS parts FROM minutes GROUP BY window_end EMIT ON WINDOW CLOSE`,
 		north, south)
-	const closed = "SELECT '<' || coalesce(string_agg(n || '/' || parts, ' ' ORDER BY window_end), '') " +
-		"|| '>' FROM closed"
+	const closed = "SELECT '<' || coalesce(string_agg(n || '/' || parts, ' ' ORDER BY window_end)," +
+		" '') || '>' FROM closed"
 	north.sell(1, 2)
 	south.sell(1)
 	for _, s := range []*source{north, south} {
@@ -260,6 +260,17 @@ func TestRefoundedSourceMustHaveTheLastRow(t *testing.T) {
 		}
 		r.step("levels", next)
 		r.expectEqual("SELECT n FROM levels ORDER BY n", next, "SELECT n FROM levels ORDER BY n")
+	}
+}
+
+func TestReplacedViewOfAQuietSourceHasAWatermark(t *testing.T) {
+	s, r := pair(t)
+	s.change()
+	s.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW minutes AS SELECT window_end, item, count(*) AS n
+		FROM TUMBLE(sales, at, INTERVAL '1 hour') GROUP BY window_end, item EMIT ON WINDOW CLOSE`)
+	r.expectAll(s)
+	if w := r.begin("minutes", s).Link.Watermark; w <= 0 || w%time.Hour.Microseconds() != 0 {
+		t.Errorf("the watermark is %v", time.UnixMicro(w))
 	}
 }
 

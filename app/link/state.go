@@ -49,6 +49,9 @@ type Server struct {
 	// Height and Hash identify the newest trusted header.
 	Height int64
 	Hash   comet.Hash
+	// Since is the height that a statement named. Only headers above it count, so that old evidence
+	// cannot freeze the server again.
+	Since int64
 	// Anchor is that header with its next validators. It is nil until an import has supplied it.
 	Anchor *comet.Anchor
 	// Frozen is the reason why the server accepts no more imports, or "".
@@ -156,6 +159,7 @@ func PositionKey(server string) []byte { return append([]byte{units.Tag, positio
 // Encode returns the stored form.
 func (s *Server) Encode() []byte {
 	b := wire.AppendShort(wire.AppendShort(nil, []byte(s.Owner)), []byte(s.Frozen))
+	b = binary.BigEndian.AppendUint64(b, uint64(s.Since))
 	b = append(binary.BigEndian.AppendUint64(b, uint64(s.Height)), s.Hash[:]...)
 	if s.Anchor == nil {
 		return b
@@ -167,7 +171,7 @@ func (s *Server) Encode() []byte {
 func readServerHead(key []byte, r *wire.Reader) *Server {
 	return &Server{
 		Name: string(key[2:]), Owner: string(r.Short(255, "owner")),
-		Frozen: string(r.Short(255, "reason")), Height: r.I64(),
+		Frozen: string(r.Short(255, "reason")), Since: r.I64(), Height: r.I64(),
 	}
 }
 

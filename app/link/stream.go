@@ -15,6 +15,7 @@ import (
 	"weir/app/zstd"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -26,30 +27,40 @@ const (
 	errUnordered obstacle = "the source does not append in key order: link a table instead"
 )
 
-var errGap = errors.New("the rows do not continue from the last import")
+var (
+	errGap         = errors.New("the rows do not continue from the last import")
+	errNoWatermark = errors.New(
+		"the view's watermark is not proven: it is recorded when the view runs")
+)
 
 // Windowed reports whether a view is imported up to the watermark of its first key column, below
 // which its rows are final.
 func Windowed(def *catalog.Relation) bool {
-	return def.Kind == catalog.View && def.EmitOnClose && len(def.Key) > 0
+	return def.EmitOnClose && len(def.Key) > 0
 }
 
-// ViewWatermark returns the entry that records the watermark of a Windowed view. The hash of the
-// plan and the column invalidate it when the view is replaced.
-func ViewWatermark(def *catalog.Relation, watermark int64) []byte {
-	b := binary.BigEndian.AppendUint16(slices.Clone(def.PlanHash[:8]), uint16(def.Key[0]))
-	return binary.BigEndian.AppendUint64(b, uint64(watermark))
+// noWindow is the recorded watermark of a view that has none yet. window.None instead means that it
+// has one, but not on the first key column.
+const noWindow = window.None + 1
+
+// ViewWatermark returns the entry that records the watermarks of a Windowed view's columns.
+func ViewWatermark(def *catalog.Relation, marks []int64) []byte {
+	watermark := int64(noWindow)
+	if marks != nil {
+		watermark = marks[def.Key[0]]
+	}
+	return binary.BigEndian.AppendUint64(nil, uint64(watermark))
 }
 
 // finalBelow decodes a ViewWatermark, and returns the key below which the view's rows are final.
 func finalBelow(def *catalog.Relation, entry []byte) (key []byte, watermark int64, err error) {
-	if len(entry) < 8 {
-		return lowestKey, window.None, nil
+	if len(entry) != 8 {
+		return nil, 0, errNoWatermark
 	}
-	watermark = int64(binary.BigEndian.Uint64(entry[len(entry)-8:]))
+	watermark = int64(binary.BigEndian.Uint64(entry))
 	kind := def.Columns[def.Key[0]].Type.Kind
 	switch {
-	case !bytes.Equal(entry, ViewWatermark(def, watermark)):
+	case watermark == noWindow:
 		return lowestKey, window.None, nil
 	case watermark == window.None,
 		kind != value.Timestamp && kind != value.TimestampTZ && kind != value.Date:
@@ -58,11 +69,18 @@ func finalBelow(def *catalog.Relation, entry []byte) (key []byte, watermark int6
 	return row.AppendKeyDatums(nil, []value.Datum{value.NewInt(kind, watermark)}), watermark, nil
 }
 
-// OrderedByOffset reports whether a view's key starts with the offset of a stream whose rows it
+// orderedByOffset reports whether a view's key starts with the offset of a stream whose rows it
 // transforms one by one. Being append-only is not enough: a join inserts anywhere.
-func OrderedByOffset(def *catalog.Relation, encodedPlan []byte) bool {
-	root, err := plan.Decode(encodedPlan)
-	if err != nil || !def.AppendOnly || len(def.Key) == 0 {
+func (i *Import) orderedByOffset(def *catalog.Relation, encodedPlan []byte) bool {
+	var root plan.Node
+	var err error
+	meter := cost.New(i.Budget.Within(cost.MaxWork) + 1)
+	over := meter.Run(func() {
+		if root, err = plan.DecodeIf(encodedPlan, meter.PayCheck); err == nil {
+			meter.PayDerive(root)
+		}
+	})
+	if i.Budget.Charge(meter.Used(), 0); over != nil || err != nil || len(def.Key) == 0 {
 		return false
 	}
 	for n := root; ; n = n.Children()[0] {
@@ -77,9 +95,6 @@ func OrderedByOffset(def *catalog.Relation, encodedPlan []byte) bool {
 	}
 }
 
-// planByteWork is the work of decoding and checking one byte of a plan.
-const planByteWork = 8
-
 // finalEntries returns the key below which the source's entries will not change, and its watermark.
 func (i *Import) finalEntries(s *source, m *Message) (end []byte, watermark int64, err error) {
 	var entry []byte
@@ -87,11 +102,11 @@ func (i *Import) finalEntries(s *source, m *Message) (end []byte, watermark int6
 	case s.def.Kind != catalog.View:
 		return nil, 0, errUnordered
 	case !Windowed(s.def) && i.old.link.Source == 0:
-		i.Budget.Charge(int64(len(m.Plan))*planByteWork, 0)
+		i.Budget.Charge(int64(len(m.Plan)), 0)
 		if s.def.AppendOnly && sha256.Sum256(m.Plan) != s.def.PlanHash {
 			return nil, 0, errors.New("the plan does not match the definition")
 		}
-		if !s.def.AppendOnly || !OrderedByOffset(s.def, m.Plan) {
+		if !s.def.AppendOnly || !i.orderedByOffset(s.def, m.Plan) {
 			return nil, 0, errUnordered
 		}
 		fallthrough
@@ -266,7 +281,7 @@ func (i *Import) streamWatermark(s *source, m *Message, complete bool) error {
 	if err := producers.LoadStream(entry); err != nil {
 		return err
 	}
-	i.raiseWatermark(producers.Used(i.Link.Time)) // the watermark at the start of the header's block
+	i.raiseWatermark(producers.Used(micros(m.Chain.Final.Header.Time))) // as its block begins
 	return nil
 }
 

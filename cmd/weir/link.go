@@ -26,7 +26,7 @@ func (sh *shell) linkCommand() *cobra.Command {
 	cmd.AddCommand(sh.withClient(sh.linkTrust, &cobra.Command{
 		Use:   "trust",
 		Short: "Print the newest header of a network, for CREATE SERVER in another",
-		Long: "Prints HEIGHT:HASH of the newest header that a node has. Everything that a link imports\n" +
+		Long: "Prints HEIGHT:HASH of the newest header that a node has. All that a link imports\n" +
 			"rests on this header, so take it from your own node, or compare it with others.",
 		Example: "  weir link trust --node https://north.example:9348",
 	}), sh.withClient(sh.linkStatus, &cobra.Command{

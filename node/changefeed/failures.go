@@ -46,6 +46,11 @@ func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
 		})
 	}
+	if l := f.states[f.view]; l.def != nil && len(l.imports.Problems) > 0 {
+		now = append(now, &pgwire.Error{
+			Severity: "WARNING", SQLState: catalog.StateLinkProblem, Message: l.imports.Warning(l.def.Name),
+		})
+	}
 	p.Warnings = f.warner.Changed(now)
 	return nil
 }
@@ -68,7 +73,7 @@ func (f *failures) at(led *ledger.Ledger, height int64) (list []catalog.Failure,
 				l, err = relationStateAt(v, id)
 			}
 		}
-		for h := from + 1; known && err == nil && h <= height && l.isView(); h++ {
+		for h := from + 1; known && err == nil && h <= height && l.canWarn(); h++ {
 			l, err = l.next(led, id, h)
 		}
 		f.states[id] = l
@@ -77,4 +82,6 @@ func (f *failures) at(led *ledger.Ledger, height int64) (list []catalog.Failure,
 	return list, err
 }
 
-func (l *relationState) isView() bool { return l.def != nil && l.def.Kind == catalog.View }
+func (l *relationState) canWarn() bool {
+	return l.def != nil && (l.def.Kind == catalog.View || l.def.Linked())
+}

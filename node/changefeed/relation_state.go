@@ -18,6 +18,8 @@ type relationState struct {
 	state  catalog.State
 	reason string
 	errors uint64 // number of rows that a view has omitted because of errors
+
+	imports catalog.Imports
 }
 
 var catalogUnit = units.System(units.KindCatalog)
@@ -68,6 +70,7 @@ func (l *relationState) set(key, leaf []byte) error {
 			return fmt.Errorf("status of a relation: %w", err)
 		}
 		l.state, l.reason, l.errors = st.State, st.Reason, st.ErrorCount
+		l.imports = st.Imports()
 	}
 	return nil
 }

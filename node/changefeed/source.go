@@ -94,7 +94,7 @@ func (s *Source) Open(
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
 	f := &changefeed{source: s, query: query, upTo: r.UpTo, reported: r.After, fresh: true}
-	if def.Kind == catalog.View {
+	if def.Kind == catalog.View || def.Linked() {
 		f.failed = &failures{view: def.ID, schemas: r.Catalog}
 	}
 	if def.Log() {

@@ -65,7 +65,7 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := link.Prove(v, func() *ledger.Version { return s.linkBase(id, q.Base, v) }, def, q)
+	m, err := link.Prove(v, func() *ledger.Version { return s.pastVersion(id, q.Base) }, def, q)
 	if err != nil {
 		return nil, &api.Error{
 			Status: http.StatusNotFound, SQLState: "55000", Message: "cannot prove the rows: " + err.Error(),
@@ -91,14 +91,6 @@ func (s *Server) linkSource(q *link.Request) (uint32, error) {
 		Status: http.StatusNotFound, SQLState: "42P01",
 		Message: fmt.Sprintf("schema %q has no stream, table or materialized view %q", schema, q.Name),
 	}
-}
-
-// linkBase returns the version for a difference to v, or nil.
-func (s *Server) linkBase(id uint32, header int64, v *ledger.Version) *ledger.Version {
-	if header < int64(v.Height())-MaxBlocks {
-		return nil
-	}
-	return s.pastVersion(id, header)
 }
 
 // pastVersion returns the version that a header signs, or nil if the rows of the stored relation

@@ -12,6 +12,7 @@ import (
 	"weir/app/link"
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
 	"weir/client/networks"
@@ -27,6 +28,7 @@ const (
 	// pollInterval limits the rate of requests to a source that produces many blocks.
 	pollInterval   = 100 * time.Millisecond
 	retryInterval  = time.Second
+	maxDoublings   = 7
 	requestTimeout = time.Minute
 	// nodeTerm is how long one node of the source is asked, so that none can withhold rows for long.
 	nodeTerm = time.Minute
@@ -41,10 +43,12 @@ type worker struct {
 	*Relay
 	id linkID
 
-	seen     int64     // the newest header that needs no import
-	behind   int64     // a header that another node was expected to import
-	since    time.Time // when that header was seen
-	halvings int       // of the size of pieces, after rejections
+	seen     int64         // the newest header that needs no import
+	same     link.Position // the position that such a header would have given
+	expected *link.Link    // what another node was expected to import
+	since    time.Time     // when that was seen
+	halvings int           // of the size of pieces, after rejections
+	failures int           // consecutive transactions that imported nothing
 }
 
 func (w *worker) run(ctx context.Context, n networks.Network) {
@@ -66,7 +70,7 @@ func (w *worker) run(ctx context.Context, n networks.Network) {
 		}
 		if w.seen = 0; err != nil && ctx.Err() == nil {
 			w.report(w.id, err)
-			sleep(ctx, retryInterval)
+			sleep(ctx, w.backoff())
 		}
 	}
 }
@@ -97,32 +101,49 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 		return 0, err
 	}
 	i, s, err := w.begin()
-	if err != nil || *i.Link != *asked.Link { // another node was faster
-		return retryInterval, err
+	if err != nil {
+		return 0, err
 	}
+	old := *i.Link
 	work, rej := verify(i, message, s.TxLimits().Work)
-	old := asked.Link
 	switch {
+	case rej != nil && old != *asked.Link: // another node was faster
+		return retryInterval, nil
 	case rej != nil:
 		return 0, w.shrink(rej)
 	case !i.Significant() && i.Link.Time < old.Time+refreshInterval.Microseconds():
-		w.seen, w.behind = i.Link.Height, 0
+		w.seen, w.same, w.expected, w.failures = i.Link.Height, i.Position, nil, 0
 		return pollInterval, nil
-	case old.Relay != w.Gateway.Key() && old.Updated != 0 && !w.overdue(old, i.Link.Height):
+	case old.Relay != w.Gateway.Key() && old.Updated != 0 && i.Server.Frozen == "" &&
+		!w.overdue(&old, i.Link):
 		return retryInterval, nil
 	}
-	work += uint64(tx.UndeclaredWork + len(message)/8 + rowWork*(i.Rows()+len(i.Removed)))
+	links := len(link.Of(s.Reader(units.KindLinks), w.id.relation))
+	return w.submit(ctx, message,
+		work+uint64(tx.UndeclaredWork+len(message)/8+4*links+rowWork*(i.Rows()+len(i.Removed))))
+}
+
+// submit submits a message. Only execution finds a violated constraint or quota, so after those it
+// backs off rather than fill blocks with the same rows.
+func (w *worker) submit(ctx context.Context, message []byte, work uint64) (time.Duration, error) {
 	if err := w.Gateway.Import(ctx, w.id.relation, w.id.server, message, work); err != nil {
-		return 0, w.shrink(err)
+		if err = w.shrink(err); err != nil {
+			w.failures++
+		}
+		return 0, err
 	}
-	if w.seen, w.behind = 0, 0; i.Link.State == link.Active {
+	i, _, err := w.begin()
+	if w.seen, w.expected = 0, nil; err != nil || i.Link.State == link.Paused {
+		w.failures++
+		return w.backoff(), err
+	}
+	if w.failures = 0; i.Link.State == link.Active {
 		w.halvings = max(w.halvings-1, 0)
-	}
-	if now, _, err := w.begin(); err == nil && now.Link.State == link.Paused {
-		return TakeOver, nil // perhaps by a constraint, which only execution finds
 	}
 	return 0, nil
 }
+
+func (w *worker) backoff() time.Duration { return retryInterval << min(w.failures/2, maxDoublings) }
 
 func (w *worker) fetch(ctx context.Context, c *client.Client, i *link.Import, s *app.Snapshot) (
 	[]byte, error,
@@ -133,6 +154,9 @@ func (w *worker) fetch(ctx context.Context, c *client.Client, i *link.Import, s 
 	q := i.Request(pieceRows>>w.halvings, s.TxLimits().TxBytes/2>>w.halvings)
 	if i.Link.State == link.Active || i.Link.State == link.Paused {
 		q.After = max(w.seen, i.Link.Height)
+	}
+	if q.Base != 0 && w.same.Hash == i.Position.Hash { // a recent state is cheaper for the source
+		q.Base = max(q.Base, w.same.Base)
 	}
 	body, err := json.Marshal(q)
 	if err != nil {
@@ -159,9 +183,11 @@ func verify(i *link.Import, message []byte, limit uint64) (work uint64, rej *tx.
 
 // overdue reports whether the link has been behind its source for TakeOver. A copy in progress is
 // given longer, because another node would only race it.
-func (w *worker) overdue(l *link.Link, header int64) bool {
-	if w.behind == 0 || l.State != link.Copying && l.Height >= w.behind {
-		w.behind, w.since = max(header, l.Height+1), time.Now()
+func (w *worker) overdue(l, next *link.Link) bool {
+	if e := w.expected; e == nil || l.State == link.Active && l.Height >= e.Height &&
+		l.Watermark >= e.Watermark {
+		w.expected, w.since = next, time.Now()
+		next.Height = max(next.Height, l.Height+1) // a message may have only headers
 	}
 	progress := l.State == link.Copying && time.Since(time.UnixMicro(l.Updated)) < TakeOver
 	return time.Since(w.since) > TakeOver && !progress || time.Since(w.since) > 10*TakeOver

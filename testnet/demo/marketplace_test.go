@@ -10,12 +10,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble"
 
-	"weir/client"
 	"weir/client/networks"
 	"weir/client/verdict"
 	"weir/internal/longtest"
@@ -38,7 +39,7 @@ func TestPricesStayPrivate(t *testing.T) {
 	var mu sync.Mutex
 	var traffic []byte
 	m := &marketplace{
-		story: story{dir: t.TempDir(), Options: Options{
+		story: story{dir: t.TempDir(), began: time.Now(), Options: Options{
 			Out: t.Output(), BasePort: ports.PG, Verify: func(file, genesis []byte) (*Proven, error) {
 				return deep.Verify(file, verdict.Options{Genesis: genesis})
 			},
@@ -73,7 +74,8 @@ func TestPricesStayPrivate(t *testing.T) {
 	must(t, err)
 	relay, err := file["acme"].Connect()
 	must(t, err)
-	if _, err := relay.Query(t.Context(), "TABLE prices"); !client.Refused(err) {
+	_, err = relay.Query(t.Context(), "TABLE prices")
+	if !strings.Contains(fmt.Sprint(err), "42501") {
 		t.Errorf("the relay's token reads the prices: %v", err)
 	}
 	must(t, m.tree.Down())

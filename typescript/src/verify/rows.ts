@@ -38,6 +38,8 @@ export interface RelationInfo {
    * erased. For a view, that offset for each of its inputs when the view was filled.
    */
   completeFrom: bigint[];
+  /** Set if rows come from other networks: their names, and why the rows may be incomplete. */
+  links?: { servers: string[]; problems: string[] };
 }
 
 /** A row with all its columns, and the number of times that it occurs. */
@@ -92,7 +94,11 @@ export async function openSource(
   const all: Column[] = inLog && metadata ? [...own, ...STREAM_COLUMNS, ...signer] : own;
   const positions = [...all.keys()].filter((i) => !own.at(i)?.hidden);
   const columns = positions.map((i) => ({ name: all[i].name, type: all[i].type }));
-  const info = { id, name, kind, columns, failures, completeFrom: base.status.completeFrom };
+  const { completeFrom, reason } = base.status;
+  const info: RelationInfo = { id, name, kind, columns, failures, completeFrom };
+  const [summary, ...problems] = reason.split("; ");
+  const servers = /^level \d+: (.*)$/.exec(summary)?.[1].split(", ");
+  if (servers) info.links = { servers, problems };
   return { state, definition, stream: inLog ? base.definition : undefined, positions, info };
 }
 

@@ -394,7 +394,8 @@ export class Verifier {
 }
 
 function failedRows({ info }: Source): string {
-  return info.failures.map(({ view, rows }) => `${rows} ${view}`).join();
+  const failures = info.failures.map(({ view, rows }) => `${rows} ${view}`);
+  return [...failures, ...(info.links?.problems ?? [])].join();
 }
 
 function rowsOf(
