@@ -11,6 +11,7 @@ import (
 	"weir/app/link"
 	"weir/app/tx"
 	"weir/client/verify/comet"
+	"weir/testnet/abcisim"
 )
 
 func (s *source) change() {
@@ -232,4 +233,27 @@ func FuzzDecode(f *testing.F) {
 			t.Error("the message has another encoding")
 		}
 	})
+}
+
+func TestLimitsOnServersAndLinks(t *testing.T) {
+	t.Parallel()
+	x := abcisim.SingleNode(t)
+	server := func(name string) string {
+		return fmt.Sprintf("CREATE SERVER %s FOREIGN DATA WRAPPER weir OPTIONS (trust '1:%064d');", name,
+			0)
+	}
+	var names []string
+	for len(names) < link.MaxServers {
+		text := ""
+		for range 128 {
+			names = append(names, fmt.Sprint("s", len(names)))
+			text += server(names[len(names)-1])
+		}
+		contains(t, x.Exec(text, true), "ok")
+	}
+	contains(t, x.Exec(server("more"), false), "at most 4096 servers")
+	const create = "CREATE TABLE %s (network text) FROM NETWORK %s VIEW v"
+	x.MustExec(fmt.Sprintf(create, "a", strings.Join(names[:link.MaxLinks], ", ")))
+	contains(t, x.Exec(fmt.Sprintf(create, "b", "s0"), false), "at most 4096 links")
+	contains(t, x.Query("TABLE a"), "is waiting; and more")
 }
