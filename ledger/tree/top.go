@@ -68,6 +68,10 @@ func (t *Top) Apply(changes []TopChange) (*Top, error) {
 	if !changed {
 		return t, nil
 	}
+	was, _ := t.secret()
+	if now, _ := next.secret(); now != was {
+		clear(leaves) // all masks change
+	}
 	next.rehash(leaves, t)
 	return next, nil
 }
@@ -82,7 +86,7 @@ func (t *Top) rehash(leaves []*proof.Hash, old *Top) {
 		if leaves[i] != nil {
 			t.hashes[i+1] = *leaves[i]
 		} else {
-			t.hashes[i+1] = proof.UnitHash(&t.units[i].Unit, &t.units[i].Root)
+			t.hashes[i+1] = t.entryHash(&t.units[i])
 		}
 	}
 	var oldHashes []proof.Hash
@@ -126,7 +130,7 @@ func (t *Top) ProveUnits(units ...proof.Unit) ([]byte, error) {
 	at := make([]int, len(want))
 	for i, u := range want {
 		j, ok := t.find(u)
-		if !ok {
+		if !ok || u == proof.NewUnit(KindSecrets, 0, 0) {
 			return nil, fmt.Errorf("%w: no unit %x", ErrBounds, u[:])
 		}
 		at[i] = j + 1
@@ -156,7 +160,7 @@ func (t *Top) prove(w *proof.Builder, levels [][]proof.Hash, j int, at []int) {
 	case len(at) == 0:
 		w.Opaque(&levels[l][j])
 	case l == 0:
-		w.Unit(t.units[j-1].Unit, &t.units[j-1].Root)
+		t.writeUnit(w, &t.units[j-1])
 	case 2*j+1 == len(levels[l-1]):
 		t.prove(w, levels[:l], 2*j, at)
 	default:
@@ -178,7 +182,7 @@ func (t *Top) ProveRange(lo, hi []byte) ([]byte, error) {
 	if hi == nil {
 		hi = []byte{proof.SentinelHigh}
 	}
-	if !isUserKey(lo) || bytes.Compare(lo, hi) > 0 ||
+	if !isUserKey(lo) || bytes.Compare(lo, hi) > 0 || !t.canProveRange(lo, hi) ||
 		bytes.Compare(hi, []byte{proof.SentinelHigh}) > 0 {
 		return nil, ErrBounds
 	}
@@ -192,7 +196,7 @@ func (t *Top) ProveRange(lo, hi []byte) ([]byte, error) {
 		case i == len(t.units)+1:
 			w.Boundary([]byte{proof.SentinelHigh}, sentinelValue)
 		case i == from || i == to:
-			w.Boundary(t.units[i-1].Unit[:], t.units[i-1].Root[:])
+			t.writeBoundary(&w, &t.units[i-1], i == from)
 		default:
 			w.Row(t.units[i-1].Unit[:], t.units[i-1].Root[:])
 		}
