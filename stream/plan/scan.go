@@ -37,6 +37,9 @@ type Scan struct {
 	Through []PlainView
 	// Merged are the rights of scans that rewriting has removed; see KeepReadings.
 	Merged []Reading
+	// Policies are the catalog.Relation.ActivePolicies that a filter above the scan applies, or "".
+	// They are not in the canonical bytes.
+	Policies string
 }
 
 // Schema implements Node.

@@ -8,8 +8,9 @@ import (
 // PlainView identifies a plain view that has been inlined into a plan. The relations in its query
 // are read with the privileges of its owner.
 type PlainView struct {
-	ID    uint32
-	Owner string
+	ID       uint32
+	Owner    string
+	Policies string // as in Scan
 }
 
 // Reading is a read privilege that a plan requires: a relation or plain view, and the role that
@@ -17,6 +18,7 @@ type PlainView struct {
 type Reading struct {
 	Relation uint32
 	By       string // the owner of the enclosing plain view, or "" for the current user
+	Policies string // as in Scan
 }
 
 // Readings returns the distinct read privileges that a plan requires, in ascending order.
@@ -48,7 +50,8 @@ func KeepReadings(before []Reading, n Node) {
 }
 
 func compareReadings(a, b Reading) int {
-	return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Relation, b.Relation))
+	return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Relation, b.Relation),
+		cmp.Compare(a.Policies, b.Policies))
 }
 
 func readings(n Node, merged bool) []Reading {
@@ -60,10 +63,10 @@ func readings(n Node, merged bool) []Reading {
 		}
 		by := ""
 		for _, v := range s.Through {
-			out = append(out, Reading{v.ID, by})
+			out = append(out, Reading{v.ID, by, v.Policies})
 			by = v.Owner
 		}
-		out = append(out, Reading{s.Relation, by})
+		out = append(out, Reading{s.Relation, by, s.Policies})
 		if merged {
 			out = append(out, s.Merged...)
 		}

@@ -27,6 +27,12 @@ type Options = statement.Options
 // Features are the parts of protocol version 3 that change what a statement means.
 type Features = statement.Features
 
+// RowSecurity tells the binder to whom policies apply.
+type RowSecurity = statement.RowSecurity
+
+// ByCommandAndSelect marks an UPDATE or DELETE to which the policies for SELECT apply too.
+const ByCommandAndSelect = statement.ByCommandAndSelect
+
 // AllFeatures is for queries that no validator replays.
 func AllFeatures() Features { return statement.AllFeatures() }
 

@@ -74,6 +74,9 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
+	if err := c.dropPolicies(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
 	if err := c.dropGenerated(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
@@ -119,6 +122,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		return c.alteredTwice()
 	}
 	def := cmd.Def.(*ast.ColumnDef)
+	if err := c.checkNoPolicyReads(i); err != nil {
+		return err
+	}
 	if err := c.checkRetype(i, def.RawDefault); err != nil {
 		return err
 	}

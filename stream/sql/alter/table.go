@@ -127,6 +127,9 @@ func (c *change) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_ClusterOn, ast.AT_DropCluster, ast.AT_SetLogged:
 		return nil // ignored, since Weir has only one storage format
 	}
+	if c.Options.Policies && setsRowSecurity(cmd) {
+		return c.rowSecurity(cmd)
+	}
 	if c.setsViewOptions(cmd) {
 		return c.viewOptions(cmd)
 	}
@@ -190,7 +193,7 @@ func (c *change) end() (statement.Statement, error) {
 	if err := c.CheckDefinition(c.next, c.at); err != nil {
 		return nil, err
 	}
-	if err := c.checkHistory(); err != nil {
+	if err := cmp.Or(c.checkHistory(), c.CheckBlinded(c.old, c.next, c.at)); err != nil {
 		return nil, err
 	}
 	c.st.Relation = c.next

@@ -85,7 +85,7 @@ func bindBy(
 	}
 	info := st.Common()
 	slices.Sort(b.Bases)
-	info.Role, info.Bases = b.UsesRole, slices.Compact(b.Bases)
+	info.Role, info.Bases, info.Restricted = b.UsesRole, slices.Compact(b.Bases), b.Restricted
 	info.Now, info.Notices, info.Functions = b.UsesNow, b.Notices, b.CallsUDF
 	info.Draws, info.Sets, info.Numbered = b.HasVolatile, b.CallsSetval, b.NewSequences
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
@@ -258,6 +258,11 @@ func (b *Binder) ensuresPublic(s *ast.CreateSchemaStmt) bool {
 // compatStatement binds the statements that Options.Programs enables. It returns nil for all
 // others.
 func (b *Binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
+	if b.Options.Policies {
+		if st, err := b.PolicyStatement(tree); st != nil || err != nil {
+			return st, err
+		}
+	}
 	switch s := tree.(type) {
 	case *ast.SelectStmt:
 		if s.IntoClause != nil {
@@ -380,6 +385,7 @@ var insteadOf = map[string]string{
 	"CREATE SCHEMA":        "There is one schema, public.",
 	"CREATE TYPE":          "Use text with a CHECK, or jsonb.",
 	"CREATE SEQUENCE":      "Number the rows where you insert them.",
+	"CREATE POLICY":        "It needs protocol version 3.",
 	"CREATE TRIGGER":       ddl.UseViews,
 	"CREATE RULE":          ddl.UseViews,
 	"DO":                   "Send the statements one by one. " + ddl.UseViews,

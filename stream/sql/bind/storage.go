@@ -11,7 +11,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
-	"weir/stream/value"
 )
 
 // PostgreSQL's storage parameters tune its pages, its planner and its vacuuming, none of which
@@ -186,7 +185,7 @@ func (f *storageFilter) options(
 		if !ok {
 			return false
 		}
-		if on, ok := booleanOf(d); d.Defname == "oids" && ok && !on {
+		if on, ok := scope.BooleanOption(d); d.Defname == "oids" && ok && !on {
 			f.found = true
 			return true
 		}
@@ -211,12 +210,12 @@ func (f *storageFilter) rejectAll(list *ast.NodeList) {
 }
 
 func (f *storageFilter) checkValue(d *ast.DefElem, p parameter) error {
-	text, at := optionText(d), f.Raw.Offset
+	text, at := scope.OptionText(d), f.Raw.Offset
 	if d.Defnamespace != "" && d.Defnamespace != "toast" {
 		return f.Errorf(at, scope.StateBadParameter, "unrecognized parameter namespace %q",
 			d.Defnamespace)
 	}
-	_, valid := booleanOf(d)
+	_, valid := scope.BooleanOption(d)
 	if p.least != p.most {
 		n, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 		if valid = err == nil; valid && !(p.least <= n && n <= p.most) {
@@ -228,20 +227,4 @@ func (f *storageFilter) checkValue(d *ast.DefElem, p parameter) error {
 		return nil
 	}
 	return f.Errorf(at, scope.StateBadParameter, "invalid value for option %q: %s", d.Defname, text)
-}
-
-// optionText returns the value of an option. A name without a value means true.
-func optionText(d *ast.DefElem) string {
-	if word, ok := d.Arg.(*ast.TypeName); ok { // the grammar reads a bare word as a type
-		return scope.LastPart(word.Names)
-	}
-	if text, ok := scope.SettingText(d.Arg); ok {
-		return text
-	}
-	return "true"
-}
-
-func booleanOf(d *ast.DefElem) (on, ok bool) {
-	v, err := scope.ParseDatum(optionText(d), value.Of(value.Bool))
-	return err == nil && v.Bool(), err == nil
 }

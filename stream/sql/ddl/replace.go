@@ -68,6 +68,7 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 
 // KeepsColumns asks that the columns that a view shows stay as they are. What is new is marked as
 // such, the hidden columns at the end too: they stand elsewhere if columns came before them.
+// The view also keeps its policies, which refer to those columns.
 func (b *Binder) KeepsColumns(old, r *catalog.Relation, at int) error {
 	shown := shownColumns(old)
 	if shownColumns(r) < shown {
@@ -90,7 +91,7 @@ func (b *Binder) KeepsColumns(old, r *catalog.Relation, at int) error {
 		}
 		is.Since = was.Since
 	}
-	return nil
+	return b.keepRowSecurity(old, r, at)
 }
 
 // shownColumns counts the columns before the hidden ones.

@@ -107,7 +107,8 @@ func columnNames(r *catalog.Relation) []string {
 
 // needsSource reports whether the affected rows must be found by a query.
 func (ch *change) needsSource() bool {
-	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected() || ch.keyRange
+	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected() || ch.keyRange ||
+		ch.scan.Policies != ""
 }
 
 // returning binds RETURNING over the target row and the columns of FROM.

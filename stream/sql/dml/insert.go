@@ -61,6 +61,7 @@ func (b *Binder) Insert(s *ast.InsertStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.Restricting(r.ID, nil) // sets Info.Restricted; the writer checks the rows
 	b.override = s.Override
 	st := &statement.Insert{Target: r.ID, Name: r.Name, Kind: r.Kind}
 	if err := b.insertSource(s, r, cols, st); err != nil {

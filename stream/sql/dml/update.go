@@ -39,6 +39,8 @@ func (b *Binder) Update(s *ast.UpdateStmt) (statement.Statement, error) {
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
+	reads := ch.setReads(st, len(scope.Items(s.TargetList)))
+	st.Restriction = ch.restrict(catalog.ForUpdate, reads, st.Returning)
 	if ch.needsSource() {
 		st.Source, err = ch.source(st.Set, st.Returning != nil)
 		st.Set, st.Rescans = nil, ch.rescans
@@ -65,6 +67,7 @@ func (b *Binder) DeleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
+	st.Restriction = ch.restrict(catalog.ForDelete, false, st.Returning)
 	if ch.needsSource() {
 		st.Source, err = ch.source(nil, st.Returning != nil)
 		st.Rescans = ch.rescans

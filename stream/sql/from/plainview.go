@@ -70,8 +70,15 @@ func (b *Binder) expandView(
 		return nil, err
 	}
 	n = b.ApplySettingsToPlan(n, r.SQL)
-	return b.resolveScans(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}),
-		at)
+	cond, policies, err := b.SelectPolicy(r, through)
+	if err != nil {
+		return nil, err
+	}
+	if cond != nil {
+		n = &plan.Filter{Input: n, Pred: cond}
+	}
+	view := plan.PlainView{ID: r.ID, Owner: r.Owner, Policies: policies}
+	return b.resolveScans(n, append(slices.Clip(through), view), at)
 }
 
 // instantiate prepares the stored plan of a plain view for one use. It fills in the current labels

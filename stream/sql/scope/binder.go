@@ -141,6 +141,7 @@ type Binder struct {
 	Bases      []uint32 // see statement.Info
 	BoundTimes []int    // indexes of the bound Clauses.SystemTimes
 	UsesRole   bool     // the statement reads current_user
+	Restricted string   // see statement.Info
 }
 
 // Errorf returns an error with the given SQLSTATE at a byte offset of the statement text. Offset 0
@@ -228,6 +229,9 @@ func (b *Binder) FinishPlan(n plan.Node) (plan.Node, error) {
 // FinishPlanFor is like FinishPlan, but first makes the row order explicit as far as use requires.
 func (b *Binder) FinishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
 	n, err := b.resolveOrder(n, use)
+	if err == nil {
+		n, err = b.withPolicies(n)
+	}
 	if err == nil && !b.InView && !b.InPlainView {
 		n, err = b.withoutRetracted(n)
 	}

@@ -30,7 +30,7 @@ func (b *Binder) correctionsOf(s *plan.Scan) (stream, corrections *catalog.Relat
 func correctionScan(s *plan.Scan, corrections *catalog.Relation, columns []int) *plan.Scan {
 	out := &plan.Scan{
 		Relation: corrections.ID, Name: corrections.Name, Version: s.Version, Columns: columns,
-		AppendOnly: true, Stored: true, Implied: true, Through: s.Through,
+		AppendOnly: true, Stored: true, Implied: true, Through: s.Through, Policies: s.Policies,
 	}
 	for _, c := range columns {
 		col := corrections.Columns[c]

@@ -19,7 +19,8 @@ func (b *Binder) WithRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 		return e, nil
 	}
 	switch {
-	case clause == "DEFAULT" || clause == "CHECK" || b.Function != nil || b.InPlainView:
+	case clause == "DEFAULT" || clause == "CHECK" || clause == "POLICY" ||
+		b.Function != nil || b.InPlainView:
 		return e, nil
 	case b.InView:
 		return nil, b.Unsupported(at, name+" in a materialized view is",

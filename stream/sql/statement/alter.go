@@ -22,6 +22,8 @@ type Alter struct {
 	Judged bool
 	// Sequences holds the new definitions of the sequences of identity columns whose type changes.
 	Sequences []*catalog.Relation
+	// Roles lists the roles that the statement names in a policy. They must exist.
+	Roles []string
 }
 
 // Truncate deletes all rows of some tables.

@@ -24,6 +24,7 @@ type Features struct {
 	Forecasts        bool
 	Lineage          bool
 	Links            bool
+	Policies         bool
 	LargeChanges     bool
 	LargeValues      bool
 }
@@ -36,8 +37,6 @@ func AllFeatures() Features {
 		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
 		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
 		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
-		Links:        true,
-		LargeChanges: true,
-		LargeValues:  true,
+		LargeChanges: true, LargeValues: true, Links: true, Policies: true,
 	}
 }

@@ -26,6 +26,9 @@ type Options struct {
 	Syntax bool
 	// Role is the role that runs the statement and owns the objects that it creates.
 	Role string
+	// RowSecurity selects the policies to apply. If it is nil, none are, and the privilege check
+	// refuses the statement to a role that they restrict.
+	RowSecurity RowSecurity
 	// LateRows makes a stream that the statement creates include its late rows in query results.
 	LateRows bool
 	// PlanCodec is the plan codec version for the definitions that the statement creates. Zero means

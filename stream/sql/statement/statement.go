@@ -55,6 +55,8 @@ type Info struct {
 	AtCommit AtCommit
 	// Role: the statement reads current_user.
 	Role bool
+	// Restricted names a relation whose policies the statement applies, or is empty.
+	Restricted string
 	// Bases are the relations that the statement names but reads through others, as a table through
 	// its history; ascending.
 	Bases []uint32
@@ -231,6 +233,8 @@ type Update struct {
 	// table other than for the row being changed.
 	Assigned []int
 	Rescans  bool
+	// Restriction is set if policies apply to the target. There is then a Source.
+	Restriction Restriction
 }
 
 // Delete removes rows of a table.
@@ -243,6 +247,8 @@ type Delete struct {
 	Returning *Returning
 	Source    plan.Node // as in Update, without a new row
 	Rescans   bool      // as in Update
+
+	Restriction Restriction // as in Update
 }
 
 // Select is a query.
