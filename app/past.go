@@ -86,6 +86,9 @@ func (a *App) shorter() map[ledger.Unit]uint64 {
 			continue
 		}
 		out[units.RowsOf(def)] = window
+		if def.Blinding() != 0 {
+			out[units.Blinded(def)] = window
+		}
 		for _, x := range s.Catalog.Indexes(def.ID) {
 			out[units.Index(x.ID)] = window
 		}

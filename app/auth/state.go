@@ -38,6 +38,9 @@ const (
 	kindProposals  = 0x2a // -> u64 number of the next proposal, then those that are open
 )
 
+// RolePrefix returns the bytes that precede the name of a role in the key of its entry.
+func RolePrefix() []byte { return roleKey("") }
+
 func roleKey(role string) []byte { return append([]byte{kindRole}, role...) }
 
 func memberKey(role string, key Key) []byte {

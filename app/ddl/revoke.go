@@ -130,6 +130,7 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notic
 // that the view names.
 func unreadable(readers *entries.Readers, view *catalog.Relation, changed map[uint32]bool) bool {
 	return slices.ContainsFunc(view.Uses, func(id uint32) bool {
-		return changed[id] && readers.Check(view.Owner, []plan.Reading{{Relation: id}}) != nil
+		return changed[id] &&
+			readers.Check(view.Owner, []plan.Reading{readers.UnderPolicies(id, view.Owner)}) != nil
 	})
 }

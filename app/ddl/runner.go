@@ -61,6 +61,8 @@ type Runner struct {
 	Notices   []tx.Notice
 	// Alone is set if the transaction has only one operation.
 	Alone bool
+	// Signature is that of the transaction, unless a log could publish it; see blind.NewSecret.
+	Signature []byte
 	// Validating is the table to which the last statement added constraints that still have to be
 	// validated in the background, or 0.
 	Validating uint32

@@ -1,6 +1,9 @@
 package dml
 
 import (
+	"slices"
+
+	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
@@ -158,7 +161,7 @@ func writer(
 ) *table.Writer {
 	s.Budget.Charge(rel.OpenWork, 0)
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
-	w.LateIndexes = s.FillingIndexes(rel.Def.ID)
+	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
 	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
@@ -200,7 +203,7 @@ func (r *run) findRows(
 	source plan.Node,
 ) ([]table.Row, *tx.Reject) {
 	s := r.s
-	if source == nil && len(r.parts) == 0 &&
+	if source == nil && len(r.parts) == 0 && s.Restricting(def.ID, s.Member.Role) == nil &&
 		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Programs) {
 		if key == nil && where != nil && s.X.Rules.AccessPaths {
 			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
@@ -220,7 +223,7 @@ func (r *run) findRows(
 // update executes UPDATE.
 func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
-	rel, rej := s.Target(st.Target, sql.PrivUpdate)
+	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivUpdate)
 	if rej != nil {
 		return nil, rej
 	}
@@ -230,6 +233,7 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
+	w.Policies = s.Policies(st.Target, st.Restriction == sql.ByCommandAndSelect)
 	if rej := w.UpdateRows(old, st.Set, out); rej != nil {
 		return nil, rej
 	}
@@ -242,7 +246,7 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 	if rel := s.Relation(st.Target); rel != nil && rel.Def.Corrected() {
 		return r.retract(rel, st, keep, visible)
 	}
-	rel, rej := s.Target(st.Target, sql.PrivDelete)
+	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivDelete)
 	if rej != nil {
 		return nil, rej
 	}
@@ -261,7 +265,7 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 // insert executes INSERT on a table.
 func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
-	rel, rej := s.Target(st.Target, sql.PrivInsert)
+	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivInsert)
 	if rej != nil {
 		return nil, rej
 	}
@@ -270,12 +274,12 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 			"rows are added to a stream by an append operation, not by a signed statement")
 	}
 	if st.Conflict != nil && st.Conflict.Set != nil {
-		if _, rej := s.Target(st.Target, sql.PrivUpdate); rej != nil {
+		if _, rej := s.TargetUnderPolicies(st.Target, sql.PrivUpdate); rej != nil {
 			return nil, rej
 		}
 	}
 	if st.Returning != nil {
-		if rej := s.MayReadAll(st.Target); rej != nil {
+		if rej := s.MayReadUnderPolicies(st.Target); rej != nil {
 			return nil, rej
 		}
 	}
@@ -285,10 +289,19 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	}
 	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
+	w.Policies = s.Policies(st.Target, readsTarget(st))
 	if rej := w.InsertRows(rows, st.Conflict, out); rej != nil {
 		return nil, rej
 	}
 	return c, nil
+}
+
+// readsTarget reports whether the rows of an INSERT must also pass the policies for SELECT, because
+// it has a conflict target or returns a column.
+func readsTarget(st *sql.Insert) bool {
+	ret := st.Returning
+	return st.Conflict != nil && !st.Conflict.Any || ret != nil && (ret.Asked != nil ||
+		slices.ContainsFunc(ret.Exprs, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 }))
 }
 
 // insertedRows evaluates the rows of an INSERT, in the order of its VALUES or of its query's

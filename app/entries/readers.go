@@ -67,7 +67,7 @@ func (r *Readers) CheckOwner(view *catalog.Relation) error {
 // denied returns a relation on which the reading role lacks a required SELECT privilege, or nil.
 func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 	r.Visited++
-	denied, left, err := r.needs(read.Relation, read.By)
+	denied, left, err := r.needs(read)
 	if len(left) == 0 { // always the case for tables and streams
 		return denied, err
 	}
@@ -76,13 +76,13 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 		r.allowed = map[plan.Reading]bool{}
 	}
 	for ; len(left) > 0; left = left[1:] {
-		next := plan.Reading{Relation: left[0], By: read.By}
+		next := left[0]
 		if r.allowed[next] {
 			continue
 		}
 		r.allowed[next], visited = true, append(visited, next)
 		r.Visited++
-		denied, also, err := r.needs(next.Relation, next.By)
+		denied, also, err := r.needs(next)
 		if denied != nil || err != nil {
 			for _, v := range visited {
 				delete(r.allowed, v)
@@ -96,25 +96,29 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 
 // needs returns the relation as denied if its own grants exclude role. Otherwise it returns the
 // other relations that role must be able to read in order to read this one.
-func (r *Readers) needs(id uint32, role string) (
-	denied *catalog.Relation, also []uint32, err error,
+func (r *Readers) needs(read plan.Reading) (
+	denied *catalog.Relation, also []plan.Reading, err error,
 ) {
+	id, role := read.Relation, read.By
 	def := r.Catalog.ByID(id)
 	switch {
 	case def == nil && r.Past != nil:
-		return r.Past.needs(id, role)
+		return r.Past.needs(read)
 	case def == nil:
 		return nil, nil, nil // the query reports that it does not exist
 	case def.Kind == catalog.Errors && !r.OpenErrors:
 		// Its rows quote the failed input rows, including values that the view does not expose.
 		inputs := r.currentAndPast(def.Of,
 			func(_ *Readers, v *catalog.Relation) []uint32 { return v.Inputs })
-		return nil, append([]uint32{def.Of}, inputs...), nil
+		return nil, allRowsOf(append([]uint32{def.Of}, inputs...), role), nil
 	case def.Of != 0:
-		return nil, []uint32{def.Of}, nil
+		return nil, []plan.Reading{{Relation: def.Of, By: role, Policies: read.Policies}}, nil
 	}
 	if may, err := auth.MayRead(r.Grants, id, def.Owner, role); err != nil || !may {
 		return def, nil, err
+	}
+	if err := r.checkPolicies(def, read); err != nil {
+		return nil, nil, err
 	}
 	if def.Kind != catalog.View && def.Kind != catalog.PlainView {
 		return nil, nil, nil
@@ -125,7 +129,16 @@ func (r *Readers) needs(id uint32, role string) (
 	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); err != nil || owns {
 		return nil, nil, err
 	}
-	return nil, r.currentAndPast(id, (*Readers).named), nil
+	return nil, allRowsOf(r.currentAndPast(id, (*Readers).named), role), nil
+}
+
+// allRowsOf returns readings that apply no policies.
+func allRowsOf(relations []uint32, role string) []plan.Reading {
+	out := make([]plan.Reading, len(relations))
+	for i, id := range relations {
+		out[i] = plan.Reading{Relation: id, By: role}
+	}
+	return out
 }
 
 // currentAndPast concatenates the results of inputs for a view's definitions in this state and in

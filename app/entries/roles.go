@@ -101,7 +101,7 @@ func implicitReaders(
 	r *Readers, def, main *catalog.Relation, roles []string, reading bool,
 ) []string {
 	reads := func(role string) bool {
-		return r.Check(role, []plan.Reading{{Relation: def.ID}}) == nil
+		return r.Check(role, []plan.Reading{r.UnderPolicies(def.ID, role)}) == nil
 	}
 	if !reading || reads("") {
 		return []string{auth.Everybody}

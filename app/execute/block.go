@@ -135,6 +135,7 @@ func (b *Block) Finish() {
 	}
 	b.applyConstraintEntries()
 	b.fillIndexes()
+	b.maintainBlinded()
 	b.x.SaveProducers(b.producers)
 	b.retention().Save()
 	b.saveLinks()

@@ -69,11 +69,11 @@ func (b *Block) saveIndex(k *replicated.Index) {
 // applyRows writes the net changes of a stored relation to the ledger and updates its indexes. It
 // returns the number of index entries changed.
 func (b *Block) applyRows(id uint32, net []state.Change) (changed int) {
-	u := b.x.RowsOf(id)
+	u, changed := b.x.RowsOf(id), b.applyBlinded(id, net)
 	list := b.x.Indexes[id]
 	if len(list) == 0 || len(net) == 0 {
 		b.apply(u, net)
-		return 0
+		return changed
 	}
 	m := index.NewMoves(b.x.Relations[id].Def, b.x.Decoder(id), net, b.ledger.Reader(u))
 	b.apply(u, net)

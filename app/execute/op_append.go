@@ -50,6 +50,9 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 			return nil, rej
 		}
 	}
+	if rej = e.checkPolicies(b); rej != nil {
+		return nil, rej
+	}
 	e.classify(b)
 	if rej = e.checkAtomic(b); rej != nil {
 		return nil, rej

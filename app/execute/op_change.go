@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"slices"
+
 	"weir/app/auth"
 	"weir/app/dml"
 	"weir/app/table"
@@ -43,6 +45,8 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	cols = rel.Shape.Pad(cols, n)
 	c := dml.Open(b.s, rel, nil, true)
 	w := c.Writer()
+	byKey := slices.ContainsFunc(ops, func(op row.Op) bool { return op != row.OpInsert })
+	w.Policies = b.s.Policies(rel.Def.ID, byKey)
 	vals := make([]value.Datum, len(cols))
 	rights, rej := b.changeRights(in, rel.Def)
 	if rej != nil {

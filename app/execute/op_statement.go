@@ -79,6 +79,9 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 		m := b.s.Members()
 		return memberEffect{m}, members.Run(m, b.s.Member, stmt)
 	}
+	if len(t.Batches) == 0 {
+		defs.Signature = t.Signature()
+	}
 	steps, rej := defs.Run(stmt)
 	if rej == nil {
 		rej = b.detectConflict(op, defs.Rows)

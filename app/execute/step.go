@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -35,7 +36,9 @@ func (b *Block) flush() {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
 	seg.Metered, seg.SkipIdle = b.x.Rules.MeteredExecution, b.x.Rules.BudgetsByUse
-	seg.Indexes = func(view uint32) int { return len(b.x.Indexes[view]) }
+	seg.Indexes = func(view uint32) int {
+		return len(b.x.Indexes[view]) + blind.WeightOf(b.x.Catalog.ByID(view))
+	}
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	for i := range res.Views {

@@ -202,6 +202,11 @@ func (t *Txn) read(q *sql.Select) (*Result, *tx.Reject) {
 	return &Result{Rows: n, Returned: rows.Rows, Digest: t.s.Digest.Sum(n)}, nil
 }
 
+// Restricting implements sql.RowSecurity.
+func (t *Txn) Restricting(relation uint32, role string) *catalog.Relation {
+	return t.s.Restricting(relation, role)
+}
+
 // MayRead returns an error unless the role may read all relations in p.
 func (t *Txn) MayRead(p plan.Node) error {
 	if rej := t.s.MayRead(p); rej != nil {

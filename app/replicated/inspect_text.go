@@ -44,6 +44,7 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 		units.KindRetention: "segments and erasures of streams",
 		units.KindLinks:     "links",
 		units.KindBlobs:     "models and modules", units.KindTraining: "training of models",
+		units.KindSecrets:  "secrets of blinded trees",
 		ledger.KindJournal: "journal of operator states",
 	}
 	switch k := u.Kind(); {
@@ -58,6 +59,8 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 			}
 		}
 		return fmt.Sprintf("index %d", u.ID())
+	case k == units.KindBlinded:
+		return "blinded rows of " + relation(u.ID())
 	case k == units.KindLog:
 		return "log of " + relation(u.ID())
 	case k == units.KindOperator:

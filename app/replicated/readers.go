@@ -3,6 +3,7 @@ package replicated
 import (
 	"weir/app/entries"
 	"weir/app/units"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 )
 
@@ -19,6 +20,14 @@ func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
 		r.Past = s.readers()
 	}
 	return r.Check(role, plan.Readings(p))
+}
+
+// Restricting is entries.Readers.Restricting for the same states as in MayRead.
+func (s *Snapshot) Restricting(newest *Snapshot, relation uint32, role string) *catalog.Relation {
+	if newest.Catalog.ByID(relation) == nil {
+		newest = s
+	}
+	return newest.readers().Restricting(relation, role)
 }
 
 func (s *Snapshot) readers() *entries.Readers {

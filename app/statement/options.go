@@ -38,6 +38,7 @@ func Features(r protocol.Rules) sql.Features {
 		LargeChanges:     r.LargeChanges,
 		Forecasts:        r.Forecasts,
 		Lineage:          r.Lineage,
+		Policies:         r.Policies,
 		LargeValues:      r.LargeValues,
 		MeteredPlanning:  r.MeteredPlanning,
 	}

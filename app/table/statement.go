@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -71,7 +72,11 @@ func (i *inserter) evalSubqueries(rows [][]value.Datum) *tx.Reject {
 		}
 		key, taken := i.conflictingRow(key, i.w.overlay.Get(key) != nil, vals)
 		if taken {
-			both = append(both, append(i.w.decode(i.w.overlay.Get(key)), vals...))
+			old := i.w.decode(i.w.overlay.Get(key))
+			if rej := i.w.Policies.checkConflict(old); rej != nil {
+				return rej
+			}
+			both = append(both, append(old, vals...))
 			at = append(at, n)
 		}
 	}
@@ -122,6 +127,9 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 		return rej
 	}
 	both := append(w.decode(w.overlay.Get(key)), vals...)
+	if rej := w.Policies.checkConflict(both); rej != nil { // before WHERE can probe a hidden row
+		return rej
+	}
 	if i.answers != nil {
 		both = i.answers[at]
 	}
@@ -192,7 +200,7 @@ func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.
 		} else if next[i], rej = EvalAll(set, r.vals, w.env); rej != nil {
 			return rej
 		}
-		if rej := w.validate(next[i]); rej != nil {
+		if rej := w.validateFor(catalog.ForUpdate, next[i]); rej != nil {
 			return rej
 		}
 	}

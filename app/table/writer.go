@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -55,6 +56,8 @@ type Writer struct {
 	Digest *ResultDigest
 	// Conceal, if set, removes from a rejection the values that the signer may not read.
 	Conceal func(*tx.Reject) *tx.Reject
+	// Policies, if set, checks the rows of a signer whom row-level security restricts.
+	Policies *Policies
 	// NoDeltas disables the collection of deltas. Rows may then only be inserted.
 	NoDeltas bool
 	// BeforeWrite, if set, is called before the row with a key is written or removed.
@@ -105,7 +108,11 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 			return rej
 		}
 		if key != nil {
-			vals[c] = w.take(w.overlay.Get(key))[c]
+			old := w.take(w.overlay.Get(key))
+			if rej := w.Policies.checkConflict(old); rej != nil {
+				return rej
+			}
+			vals[c] = old[c]
 			return w.replace(key, vals)
 		}
 	}
@@ -123,6 +130,10 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 			return w.duplicate(key)
 		}
 		was = w.take(old)
+		rej := cmp.Or(w.Policies.checkConflict(was), w.Policies.CheckNew(catalog.ForUpdate, vals))
+		if rej != nil {
+			return rej
+		}
 		w.delta.Add(was, -1)
 		if w.Watch != nil {
 			w.Watch.Removed(key, was, vals)
@@ -186,7 +197,11 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 		return rej
 	}
 	if old := w.overlay.Get(key); old != nil {
-		w.remove(key, w.take(old), nil)
+		was := w.take(old)
+		if ok, rej := w.Policies.mayDelete(was); !ok {
+			return rej
+		}
+		w.remove(key, was, nil)
 		w.rows++
 	}
 	return nil
@@ -194,7 +209,7 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 
 // replace updates the existing row with oldKey to vals. The key may change.
 func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
-	if rej := w.validate(vals); rej != nil {
+	if rej := w.validateFor(catalog.ForUpdate, vals); rej != nil {
 		return rej
 	}
 	key, rej := w.key(vals)
@@ -316,10 +331,18 @@ func (w *Writer) decode(entry []byte) []value.Datum {
 	return vals
 }
 
-// validate computes a row's generated columns, and checks NOT NULL, its size and the CHECK
-// constraints.
+// validate is validateFor an inserted row.
 func (w *Writer) validate(vals []value.Datum) *tx.Reject {
+	return w.validateFor(catalog.ForInsert, vals)
+}
+
+// validateFor computes a row's generated columns, and checks the policies for a command, NOT NULL,
+// its size and the CHECK constraints.
+func (w *Writer) validateFor(command catalog.Command, vals []value.Datum) *tx.Reject {
 	if rej := w.compute(vals); rej != nil {
+		return w.conceal(rej)
+	}
+	if rej := w.Policies.CheckNew(command, vals); rej != nil {
 		return w.conceal(rej)
 	}
 	for c := range w.rel.Def.Columns {

@@ -22,9 +22,11 @@ const (
 	KindLinks      = 0x08 // servers and links; by relation id, what they have imported
 	KindBlobs      = 0x09 // models and modules
 	KindTraining   = 0x0a // rows and state of the models that are being trained
+	KindSecrets    = 0x0b // secrets of blinded trees; never served to clients
 	KindRows       = 0x10 // rows of a table, view or error relation, by storage id
 	KindIndex      = 0x11 // entries of an index, by index id
 	KindConstraint = 0x12 // entries of a constraint, by storage id and constraint id
+	KindBlinded    = 0x13 // blinded copy of rows, by storage id and catalog.Relation.Blinding
 	KindLog        = 0x40 // log of a stream, by relation id
 	KindOperator   = 0x50 // state of a view's operator, by storage id and operator
 )
@@ -54,6 +56,11 @@ func Constraint(table *catalog.Relation, constraint uint32) proof.Unit {
 		constraint = u.Unit()
 	}
 	return proof.NewUnit(KindConstraint, table.StorageID(), constraint)
+}
+
+// Blinded returns the unit that holds the blinded tree of a relation; see package blind.
+func Blinded(def *catalog.Relation) proof.Unit {
+	return proof.NewUnit(KindBlinded, def.StorageID(), def.Blinding())
 }
 
 // Log returns the unit of a stream's log.

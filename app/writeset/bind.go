@@ -145,7 +145,9 @@ func (s *State) Members() *members.State {
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
 		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls,
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
-			return s.bindCharged(text, s.X.Catalog, s.Binding(s.Network()))
+			o := s.Binding(s.Network())
+			o.RowSecurity = nil // the network reads all rows
+			return s.bindCharged(text, s.X.Catalog, o)
 		},
 		Query: func(p plan.Node) ([][]value.Datum, *tx.Reject) {
 			env := s.QueryEnv(p)

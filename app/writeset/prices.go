@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -61,7 +62,7 @@ func (s *State) ChargeRebuild(view *catalog.Relation, limit int) bool {
 	if !s.Budget.Meters() || s.X.Relations[view.ID] == nil {
 		return true
 	}
-	trees, rows := 1+int64(len(s.X.Indexes[view.ID])), 0
+	trees, rows := 1+int64(len(s.X.Indexes[view.ID])+blind.WeightOf(view)), 0
 	for _, r := range append(s.X.Catalog.Derived(view.ID), view) {
 		s.reader(s.RowsOf(r.ID)).Scan(nil, nil, func(key, entry []byte) bool {
 			rows++

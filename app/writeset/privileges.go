@@ -29,8 +29,9 @@ func Refusal(err error) *tx.Reject {
 	return rej
 }
 
-// Target returns the table that a statement writes to, after checking the role's privilege p.
-func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Reject) {
+// TargetUnderPolicies returns the table that a statement writes to, after checking the role's
+// privilege p. The caller must apply the table's policies.
+func (s *State) TargetUnderPolicies(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Reject) {
 	rel := s.Relation(id)
 	if rel == nil {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
@@ -49,7 +50,7 @@ func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Re
 		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
 	}
 	if p != sql.PrivInsert { // the row count reveals which rows match
-		return rel, s.MayReadAll(id)
+		return rel, s.MayReadUnderPolicies(id)
 	}
 	return rel, nil
 }
@@ -105,13 +106,13 @@ func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
 	return &out
 }
 
-// Reads reports whether the role may read a table.
+// Reads reports whether the role may read all rows of a table.
 func (s *State) Reads(def *catalog.Relation) bool {
 	if !s.X.Rules.ReadRights || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
 		return true
 	}
 	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
-	return may && err == nil
+	return may && err == nil && s.Restricting(def.ID, s.Member.Role) == nil
 }
 
 // MayReadAll returns a rejection unless the role may read all the relations.

@@ -251,5 +251,8 @@ func (s *State) Binding(role string) sql.Options {
 	o := statement.BindOptions(s.X.Rules, role)
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
 	o.Temporary = s.session && s.X.Rules.Programs
+	if s.X.Rules.Policies {
+		o.RowSecurity = s
+	}
 	return o
 }

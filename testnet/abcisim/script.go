@@ -14,8 +14,10 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
+	"weir/app/entries"
 	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/node/pgwire"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/batch"
@@ -363,6 +365,8 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 func (x *Script) reading() sql.Options {
 	o := x.binding()
 	o.Features = sql.AllFeatures()
+	snap := x.nodes[0].app.Snapshot()
+	o.RowSecurity = &entries.Readers{Catalog: snap.Catalog, Grants: snap.Reader(units.KindAuth)}
 	return o
 }
 

@@ -1,0 +1,58 @@
+package entries
+
+import (
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+// Restricting implements sql.RowSecurity. The owner of a relation and the owner's organisation are
+// exempt from its policies.
+func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
+	def := r.Catalog.ByID(relation)
+	if def == nil && r.Past != nil {
+		return r.Past.Restricting(relation, role)
+	}
+	if def == nil || def.ActivePolicies() == "" {
+		return nil
+	}
+	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); owns && err == nil {
+		return nil
+	}
+	return def
+}
+
+// UnderPolicies returns the reading of a relation by a query that applies the policies for role.
+func (r *Readers) UnderPolicies(relation uint32, role string) plan.Reading {
+	out := plan.Reading{Relation: relation}
+	if def := r.Catalog.ByID(relation); def != nil && def.Of != 0 {
+		relation = def.Of
+	}
+	if def := r.Restricting(relation, role); def != nil {
+		out.Policies = def.ActivePolicies()
+	}
+	return out
+}
+
+// checkPolicies rejects a reading of def unless it applies exactly the policies that restrict its
+// role.
+func (r *Readers) checkPolicies(def *catalog.Relation, read plan.Reading) error {
+	needed := ""
+	if r.Restricting(def.ID, read.By) != nil {
+		needed = def.ActivePolicies()
+	}
+	if read.Policies == needed {
+		return nil
+	}
+	rej := tx.RejectSQL("42501", "permission denied for "+def.Name)
+	rej.Hint = "Row-level security hides some rows of " + strconv.Quote(def.Name) +
+		" from this role, and the operation needs all of them."
+	if read.Policies != "" {
+		rej.Message = "the policies of " + def.Name + " have changed"
+		rej.Hint = "Run the query again. Restart a changefeed with a snapshot."
+	}
+	return rej
+}

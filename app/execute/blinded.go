@@ -1,0 +1,192 @@
+package execute
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/blind"
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/ledger"
+	"weir/stream/catalog"
+	"weir/stream/policy"
+	"weir/stream/state"
+	"weir/stream/value"
+)
+
+// The phases of the backfill of a blinded tree. Fences come last, so a group that has them is
+// complete.
+const (
+	copyingRows = iota
+	fencingRoles
+	backfilled
+)
+
+// progressKey is the key under which a blinded tree stores the progress of its backfill.
+const progressKey = "\x01"
+
+// blindedTree is the blinded tree of a relation in the block in progress.
+type blindedTree struct {
+	b      *Block
+	def    *catalog.Relation
+	unit   ledger.Unit
+	secret blind.Secret
+
+	phase   byte
+	version uint32 // the schema version whose constant keys have fences
+	next    []byte // the first key that the phase has not read
+}
+
+// blindedTree loads the tree of a relation. exists is false until the end of the block in which the
+// relation gets a new secret or new storage.
+func (b *Block) blindedTree(def *catalog.Relation) (t *blindedTree, exists bool) {
+	t = &blindedTree{b: b, def: def, unit: units.Blinded(def)}
+	t.secret = replicated.SecretOf(b.ledger.Reader(units.System(units.KindSecrets)), def)
+	entry := replicated.NewOverlay(b.ledger.Reader(t.unit)).Get([]byte(progressKey))
+	if entry != nil {
+		entry = entry[blind.TagSize:]
+		t.phase, t.version, t.next = entry[0], binary.BigEndian.Uint32(entry[1:]), entry[5:]
+	}
+	return t, entry != nil
+}
+
+// progress encodes the progress. The tag salts it, because next can be the key of a row.
+func (t *blindedTree) progress() []byte {
+	return slices.Concat(t.secret.Tag(nil), []byte{t.phase},
+		binary.BigEndian.AppendUint32(nil, t.version), t.next)
+}
+
+// applyBlinded copies the net changes of a relation's rows to its blinded tree, if it has one. It
+// returns their cost as a number of index entries.
+func (b *Block) applyBlinded(id uint32, net []state.Change) int {
+	r := b.x.Relations[id]
+	if len(net) == 0 || r == nil || r.Def.Blinding() == 0 {
+		return 0
+	}
+	t, exists := b.blindedTree(r.Def)
+	if !exists {
+		return 0
+	}
+	if t.phase == copyingRows {
+		n, _ := slices.BinarySearchFunc(net, t.next, func(c state.Change, key []byte) int {
+			return bytes.Compare(c.Key, key)
+		})
+		net = net[:n]
+	}
+	b.apply(t.unit, t.secret.Rows(r.Def, net))
+	return blind.Weight * len(net)
+}
+
+// maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
+// runs after the block's last write to rows.
+func (b *Block) maintainBlinded() {
+	if !b.x.Rules.Policies {
+		return
+	}
+	blinded := b.updateSecrets()
+	if len(blinded) == 0 {
+		return
+	}
+	roles := slices.DeleteFunc(b.auth.Net(), func(c state.Change) bool {
+		return c.Value == nil || !bytes.HasPrefix(c.Key, auth.RolePrefix())
+	})
+	for _, def := range blinded {
+		t, exists := b.blindedTree(def)
+		before := t.progress()
+		t.backfill(roles)
+		if now := t.progress(); !exists || !bytes.Equal(before, now) {
+			b.apply(t.unit, []state.Change{{Key: []byte(progressKey), Value: now}})
+		}
+	}
+}
+
+// updateSecrets drops obsolete trees and secrets, writes the unit of secrets, and returns the
+// blinded relations.
+func (b *Block) updateSecrets() (blinded []*catalog.Relation) {
+	secrets := b.s.System(units.KindSecrets)
+	for _, key := range secrets.Keys([]byte{units.Tag}) {
+		r, def := blind.RecordOf(secrets.Get(key)), b.x.Catalog.ByID(binary.BigEndian.Uint32(key[1:]))
+		gone := def == nil || def.Blinding() == 0
+		if r.Tree.IsTree() && (gone || r.Tree != units.Blinded(def)) {
+			b.ledger.Drop(r.Tree)
+		}
+		if gone {
+			secrets.Set(key, nil)
+			continue
+		}
+		r.Tree, blinded = units.Blinded(def), append(blinded, def)
+		secrets.Set(key, r.Bytes())
+	}
+	b.apply(units.System(units.KindSecrets), secrets.Net())
+	return blinded
+}
+
+// backfill advances within the block's backfill budget. roles are the entries of the roles that the
+// block has created or changed.
+func (t *blindedTree) backfill(roles []state.Change) {
+	b := t.b
+	if t.phase != copyingRows && len(roles) > 0 {
+		if int64(len(roles))*fenceRows <= b.fillLeft {
+			t.fenceRoles(roles)
+		} else {
+			t.phase, t.next = fencingRoles, nil
+		}
+	}
+	for t.phase == copyingRows && b.fillLeft > 0 {
+		rows := t.read(b.ledger.Reader(units.RowsOf(t.def)), []byte{units.Tag}, blind.Weight)
+		b.apply(t.unit, t.secret.Rows(t.def, rows))
+	}
+	for t.phase == fencingRoles && b.fillLeft > 0 {
+		t.fenceRoles(t.read(b.auth, auth.RolePrefix(), 1))
+	}
+	if t.phase == backfilled && t.version != t.def.Version && b.fillLeft > 0 {
+		t.version = t.def.Version
+		t.fence(policy.ConstantKeys(t.def))
+	}
+}
+
+// read returns the next chunk of the entries with a prefix, and charges weight rows for each. After
+// the last entry it begins the next phase.
+func (t *blindedTree) read(from state.Reader, prefix []byte, weight int64) (out []state.Change) {
+	start := t.next
+	if t.next = nil; len(start) == 0 {
+		start = prefix
+	}
+	from.Scan(start, nil, func(key, entry []byte) bool {
+		if !bytes.HasPrefix(key, prefix) {
+			return false
+		}
+		if len(out) == fillChunk || t.b.fillLeft <= 0 {
+			t.next = bytes.Clone(key)
+			return false
+		}
+		t.b.fillLeft -= weight + int64(len(key)+len(entry))/replicated.FillRowBytes
+		out = append(out, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(entry)})
+		return true
+	})
+	if t.next == nil {
+		t.phase++
+	}
+	return out
+}
+
+// fenceRows is the number of rows that the two fences of a group count as in a backfill.
+const fenceRows = 2 * blind.Weight
+
+func (t *blindedTree) fenceRoles(roles []state.Change) {
+	if column, _ := t.def.LeadingKey(); t.def.Columns[column].Type.Kind != value.Text {
+		return
+	}
+	names := make([]value.Datum, len(roles))
+	for i, r := range roles {
+		names[i] = value.NewText(string(r.Key[len(auth.RolePrefix()):]))
+	}
+	t.fence(names)
+}
+
+func (t *blindedTree) fence(keys []value.Datum) {
+	t.b.fillLeft -= fenceRows * int64(len(keys))
+	t.b.apply(t.unit, t.secret.Fences(keys))
+}

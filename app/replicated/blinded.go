@@ -1,0 +1,33 @@
+package replicated
+
+import (
+	"errors"
+	"fmt"
+
+	"weir/app/blind"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/ledger"
+	"weir/stream/catalog"
+)
+
+// SecretOf reads the secret of a blinded relation from the unit of secrets.
+func SecretOf(secrets ledger.Reader, def *catalog.Relation) blind.Secret {
+	return blind.RecordOf(NewOverlay(secrets).Get(units.RelationPrefix(def.ID))).Secret
+}
+
+// ProveBlinded proves the rows of a relation with lo <= key < hi in its blinded tree. The range
+// must be within one group. It returns a 55000 rejection if the group has no fences yet.
+func (s *Snapshot) ProveBlinded(def *catalog.Relation, lo, hi []byte) ([]byte, error) {
+	secret := SecretOf(s.Version.Reader(units.System(units.KindSecrets)), def)
+	b, err := secret.Prove(def, lo, hi, func(lo, hi []byte) ([]byte, error) {
+		return s.Version.ProveRange(units.Blinded(def), lo, hi)
+	})
+	if errors.Is(err, blind.ErrOutside) {
+		rej := tx.RejectSQL("55000", fmt.Sprintf(
+			"the blinded tree of %q does not have this key yet at height %d", def.Name, s.Height()))
+		rej.Hint = "Try again when its backfill has finished."
+		return nil, rej
+	}
+	return b, err
+}

@@ -1,0 +1,53 @@
+package writeset
+
+import (
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// Restricting implements sql.RowSecurity.
+func (s *State) Restricting(relation uint32, role string) *catalog.Relation {
+	def := s.Catalog().ByID(relation)
+	if def == nil || def.ActivePolicies() == "" || s.Member.Network {
+		return nil
+	}
+	return s.Readers(s.Catalog()).Restricting(relation, role)
+}
+
+// Policies returns the checks for the signer's writes to a relation, or nil if no policies restrict
+// the signer. reads is as for table.NewPolicies.
+func (s *State) Policies(relation uint32, reads bool) *table.Policies {
+	def := s.Restricting(relation, s.Member.Role)
+	if def == nil {
+		return nil
+	}
+	return table.NewPolicies(def, reads, s.Env(), s.Budget)
+}
+
+// Target is TargetUnderPolicies for a caller that does not apply policies. It rejects a signer whom
+// they restrict.
+func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Reject) {
+	rel, rej := s.TargetUnderPolicies(id, p)
+	if rej == nil && s.Restricting(id, s.Member.Role) != nil {
+		rej = tx.RejectSQL("0A000", "MERGE and bulk changes are not supported under the row-level "+
+			"security of "+strconv.Quote(rel.Def.Name))
+		rej.Hint = "Use INSERT, UPDATE or DELETE, with as many rows as fit into a transaction."
+	}
+	return rel, rej
+}
+
+// MayReadUnderPolicies returns a rejection unless the signer has SELECT on a relation. The caller
+// must apply its policies.
+func (s *State) MayReadUnderPolicies(id uint32) *tx.Reject {
+	read := plan.Reading{Relation: id}
+	if def := s.Restricting(id, s.Member.Role); def != nil {
+		read.Policies = def.ActivePolicies()
+	}
+	return s.mayRead([]plan.Reading{read})
+}
