@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 
+	"weir/app/blind"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/ranges"
@@ -229,7 +230,7 @@ func (f *fetcher) accept(a *ranges.Answer, asked []*rangeFetch) (bad string, err
 
 // treeRequest returns the request for the missing rows of a tree range.
 func (w *rangeFetch) treeRequest() ranges.Tree {
-	q := ranges.Tree{Unit: w.id.unit, Lo: []byte(w.id.lo), Hi: []byte(w.id.hi)}
+	q := ranges.Tree{Unit: w.requestedUnit(), Lo: []byte(w.id.lo), Hi: []byte(w.id.hi)}
 	if w.path != nil {
 		q.Most = firstRows
 	}
@@ -260,6 +261,9 @@ func (w *rangeFetch) accept(p *ranges.Part, units *proof.Units, hash proof.Hash)
 	}
 	if units == nil {
 		return refusal.New(refusal.Proof, "the root of %s is missing", w.about)
+	}
+	if p.Kind == ranges.Blinded {
+		return w.acceptBlinded(p, units, hash)
 	}
 	root, err := units.Root(hash, w.id.unit)
 	if err != nil {
@@ -306,7 +310,7 @@ func (w *rangeFetch) acceptRows(p *ranges.Part, root proof.Hash) error {
 	} else {
 		w.got = verifiedRange{bytes: 1}
 	}
-	r, err := proof.DecodeRange(p.Proof)
+	r, err := blind.DecodeAny(w.def, p.Proof, p.Kind == ranges.Blinded)
 	if err != nil {
 		return refusal.New(refusal.Proof, "%v", err)
 	}

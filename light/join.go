@@ -203,6 +203,7 @@ func (j *joinFetcher) points(
 type fetchedRows struct {
 	relations, indexes map[uint32]rangeSet
 	joined             map[uint32]bool // relations that hold only the rows matching a join
+	restricted         []uint32        // relations under policies, whose indexes are not blinded
 	replicas           map[proof.Unit]stored.Reader
 	s                  *state
 }
@@ -273,7 +274,7 @@ func (t *fetchedRows) Key(relation uint32) []int { return t.s.catalog.ByID(relat
 
 // Indexes implements engine.Indexes.
 func (t *fetchedRows) Indexes(relation uint32) []*catalog.Index {
-	if t.joined[relation] {
+	if t.joined[relation] || slices.Contains(t.restricted, relation) {
 		return nil
 	}
 	all := t.s.Indexes(relation)

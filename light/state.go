@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"weir/app/auth"
@@ -95,9 +96,14 @@ func (s *state) Path(role string) ([]string, error) {
 	return entries.Path(s.catalog, s.roles, role, nil)
 }
 
-// MayRead implements session.State. It allows everything, because the nodes enforce read privileges
-// when rows are fetched.
-func (s *state) MayRead(string, plan.Node) error { return nil }
+// MayRead implements session.State. The nodes enforce read privileges when rows are fetched, so it
+// only ends changefeeds whose policies have changed.
+func (s *state) MayRead(role string, p plan.Node) error {
+	restricted := slices.DeleteFunc(plan.Readings(p), func(r plan.Reading) bool {
+		return r.Policies == ""
+	})
+	return (&entries.Readers{Catalog: s.catalog, Grants: s.roles}).Check(role, restricted)
+}
 
 // ValidateRows implements session.State. It validates the rows against the newest state, whichever
 // state the session is reading.
@@ -222,7 +228,7 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 	ctx = lightclient.OnInvalidResponse(ctx, s.notices.warn)
 	rows := &fetchedRows{
 		relations: map[uint32]rangeSet{}, indexes: map[uint32]rangeSet{}, joined: map[uint32]bool{},
-		replicas: map[proof.Unit]stored.Reader{}, s: s,
+		replicas: map[proof.Unit]stored.Reader{}, s: s, restricted: restrictedIn(p),
 	}
 	rows.useReplicas(ctx, p)
 	join, wants := s.newJoinFetcher(p, rows)

@@ -215,6 +215,9 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 // Lane implements httpapi.Inspector.
 func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 	rel, err := b.Relation(ctx, id.Relation)
+	if err == nil && authn.CallerOf(ctx).Role != id.Role {
+		err = b.mayReadHashes(ctx, rel.ID)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -271,10 +274,7 @@ func (b *backend) Prove(ctx context.Context, text string, params ...*string) (_ 
 	if err != nil {
 		return nil, apiError(err)
 	}
-	if err := authn.MayProve(ctx, q.State, q.Plan); err != nil {
-		return nil, apiError(err)
-	}
-	file, err := b.prover.Prove(ctx, q.State.(*state).Snapshot, q.Select, text)
+	file, err := b.proveQuery(ctx, q, text)
 	if err != nil {
 		return nil, apiError(err)
 	}

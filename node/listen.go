@@ -121,7 +121,10 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 	}
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(),
-		(&ranges.Server{App: n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead}).Routes(),
+		(&ranges.Server{
+			App: n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
+			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },
+		}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())
 }
 

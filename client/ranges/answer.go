@@ -28,6 +28,7 @@ const (
 	Batches   Kind = 4 // Proof has the log leaves and Payloads the batches up to Last
 	Gone      Kind = 5 // the node has pruned the rows; this proves nothing
 	Changes   Kind = 6 // Proof is the difference from the state that the client knows
+	Blinded   Kind = 7 // like Rows, but Proof is of the relation's blinded tree
 )
 
 // Part answers one question.
@@ -71,7 +72,7 @@ func (a *Answer) append(b []byte) []byte {
 		switch p.Kind {
 		case Absent, Changes:
 			b = wire.AppendBlob(b, p.Proof)
-		case Rows:
+		case Rows, Blinded:
 			b = wire.AppendBlob(wire.AppendBlob(b, p.End), p.Proof)
 		case Batches:
 			b = p.appendBatches(b)
@@ -133,7 +134,7 @@ func decodeHeight(r *wire.Reader) *Answer {
 		case Unchanged, Gone:
 		case Absent, Changes:
 			p.Proof = r.Blob(MaxAnswer, "a proof")
-		case Rows:
+		case Rows, Blinded:
 			p.End, p.Proof = r.Blob(maxKey, "a key"), r.Blob(MaxAnswer, "a proof")
 		case Batches:
 			p.decodeBatches(r)

@@ -41,12 +41,13 @@ const (
 	FormatBlobs     = 1 << 9  // it has the models and modules that are evaluated
 	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
 	FormatPaths     = 1 << 12 // its ranges follow the rules of access.Extended
+	FormatBlinded   = 1 << 13 // some of its ranges are in blinded trees
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
-	FormatPaths
+	FormatPaths | FormatBlinded
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -70,6 +71,8 @@ type Evidence struct {
 	Units       []byte
 	// Relations are those that the plan scans, and the streams that they belong to, ascending by id.
 	Relations []Relation
+	// Blinded are those of them whose ranges are in their blinded trees, ascending.
+	Blinded []uint32
 	// Ranges are proofs of rows, one for each different (relation, range) of the plan's
 	// accesses, in the order of their first use. Which ranges they are stands nowhere.
 	Ranges  [][]byte
@@ -153,7 +156,7 @@ func Build(e *Evidence) ([]byte, error) {
 	for _, r := range e.Relations {
 		b = wire.AppendBlob(binary.BigEndian.AppendUint32(b, r.ID), r.Catalog)
 	}
-	b, err := e.appendRanges(b)
+	b, err := e.appendRanges(e.appendBlinded(b))
 	if err != nil {
 		return nil, err
 	}
@@ -187,6 +190,9 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	}
 	if e.Paths {
 		more |= FormatPaths >> 8
+	}
+	if len(e.Blinded) > 0 {
+		more |= FormatBlinded >> 8
 	}
 	return more
 }
@@ -223,6 +229,7 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	e.Units = r.Blob(MaxFile, "the proof of units")
 	e.decodeRelations(r)
+	e.decodeBlinded(r, format)
 	e.decodeRanges(r, format&FormatIndexes != 0)
 	if format&FormatLogs != 0 {
 		e.decodeLogs(r)

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"weir/app/blind"
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
 	"weir/ledger/proof"
@@ -142,7 +143,7 @@ func (e *Evidence) pathsThrough(all []access.Access, rep *Report) ([]access.Path
 			return nil, refusal.New(refusal.Catalog, "index %d is not proven", through)
 		}
 		x := rep.Indexes[i]
-		if !x.Fits(byID(rep.Relations, id)) {
+		if !x.Fits(byID(rep.Relations, id)) || e.Blinds(id) {
 			return nil, refusal.New(refusal.Catalog, "index %d %q does not belong to relation %d",
 				x.ID, x.Name, id)
 		}
@@ -201,7 +202,7 @@ func (e *Evidence) rows(l *ledger, node plan.Node, rep *Report) (
 			root = l.indexRoots[p.Index.ID]
 		}
 		def := byID(rep.Relations, id)
-		entries, err := provePath(e.Ranges[i], root, p, def)
+		entries, err := provePath(e.Ranges[i], root, p, def, e.Blinds(id))
 		if err != nil {
 			return nil, refusal.New(refusal.Incomplete,
 				"rows of relation %d are not proven complete: %v", id, err)
@@ -220,10 +221,10 @@ func (e *Evidence) rows(l *ledger, node plan.Node, rep *Report) (
 // provePath verifies the rows of a path: all, or the first that the answer needs. Where those end
 // is told by the rows themselves, which cannot lie about it: rows that are left out are missed, by
 // their number or by the neighbour of the last one.
-func provePath(b []byte, root proof.Hash, p *access.Path, def *catalog.Relation) (
+func provePath(b []byte, root proof.Hash, p *access.Path, def *catalog.Relation, blinded bool) (
 	[]proof.Entry, error,
 ) {
-	r, err := proof.DecodeRange(b)
+	r, err := blind.DecodeAny(def, b, blinded)
 	if err != nil {
 		return nil, err
 	}

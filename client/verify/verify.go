@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	names "weir/app/units"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -233,8 +232,10 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 		return err
 	}
 	switch {
+	case e.Blinds(r.ID) && def.Blinding() == 0:
+		err = errors.New("it has no blinded tree")
 	case def.Stored():
-		l.roots[r.ID], err = l.proven.TreeRoot(l.appHash, names.RowsOf(def))
+		l.roots[r.ID], err = l.proven.TreeRoot(l.appHash, e.RowsUnit(def))
 	case def.Kind == catalog.Stream:
 		l.roots[r.ID], err = l.proven.LogRoot(l.appHash, LogUnit(r.ID))
 	}

@@ -68,6 +68,12 @@ func (t *txn) Query(p plan.Node, watch func(held int64) error) (a *engine.Answer
 	return t.Txn.Answer(p, watch)
 }
 
+// Restricting implements sql.RowSecurity.
+func (t *txn) Restricting(relation uint32, role string) *catalog.Relation {
+	defer t.base.withTimeout()()
+	return t.Txn.Restricting(relation, role)
+}
+
 // MayRead implements session.State.
 func (t *txn) MayRead(_ string, p plan.Node) (err error) {
 	defer recoverError(&err)

@@ -12,6 +12,7 @@ type Caller struct {
 	Role            string
 	Relations       []string // restricts what the caller may read; nil means no restriction
 	Unauthenticated bool     // the caller has no credentials, hence the restriction to Relations
+	Trusted         bool     // it has no role, but is a trusted local client or a member's node
 	// Recheck returns an error once the caller's credentials are no longer valid. Long-running
 	// responses call it repeatedly. It may be nil.
 	Recheck func() error

@@ -91,7 +91,9 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 		return Caller{}, unauthorized(err.Error(), "")
 	case len(roles) > 0:
 		return Caller{Role: roles[0]}, nil
-	case d.trusts(remote(r)), d.isMember(r), isOpen(r.URL.Path):
+	case d.trusts(remote(r)), d.isMember(r):
+		return Caller{Trusted: true}, nil
+	case isOpen(r.URL.Path):
 		return Caller{}, nil
 	case r.URL.Path == api.PathQuery:
 		return Caller{Relations: openTables, Unauthenticated: true}, nil

@@ -23,14 +23,14 @@ import (
 // Errors: *api.Error for what cannot be proven; those of relations that do not answer;
 // app.ErrProofTooLarge; those of a damaged store, some of them as panics for app.Recover.
 func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, error) {
-	return of(snap, st, text, snap.Rules().AccessPaths)
+	return of(snap, st, text, snap.Rules().AccessPaths, nil)
 }
 
 // OfLineage is Of for a file with a lineage, which is traced over all rows that pass the filters.
 func OfLineage(
 	snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
 ) (*verify.Evidence, error) {
-	e, err := of(snap, st, text, false)
+	e, err := of(snap, st, text, false, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -41,15 +41,20 @@ func OfLineage(
 	return e, nil
 }
 
-// of is Of, with the ranges of access.Extended only if extended is set.
-func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify.Evidence, error) {
+var errReadsRole = &api.Error{
+	SQLState: "0A000", Message: "the query depends on current_user, which cannot be proven",
+}
+
+// of is Of, with the ranges of access.Extended only if extended is set. The relations in own are
+// proven in their blinded trees.
+func of(
+	snap *app.Snapshot, st *sql.Select, text string, extended bool, own OwnKeys,
+) (*verify.Evidence, error) {
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
 		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
 	}
-	if st.Role {
-		return nil, &api.Error{
-			SQLState: "0A000", Message: "the query depends on current_user, which cannot be proven",
-		}
+	if st.Role || st.Restricted != "" {
+		return nil, errReadsRole
 	}
 	if err := snap.Readable(st.Plan); err != nil {
 		return nil, err
@@ -57,7 +62,7 @@ func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify
 	codec := snap.Rules().PlanCodec
 	e := &verify.Evidence{
 		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion,
-		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(),
+		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(),
 	}
 	e.AddBlobs(plan.Blobs(st.Plan), snap.Catalog.Blob)
 	v := snap.Version
@@ -77,7 +82,10 @@ func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
-	paths := choosePaths(e, snap, st.Plan, extended)
+	paths := choosePaths(e, provable{snap, e}, st.Plan, extended)
+	if !own.cover(snap.Catalog, paths) {
+		return nil, errForeignRange
+	}
 	through, err := proveIndexes(e, snap, paths)
 	if err != nil {
 		return nil, err
@@ -85,7 +93,7 @@ func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify
 	if e.Units, err = v.ProveUnits(append(units, through...)...); err != nil {
 		return nil, err
 	}
-	if e.Ranges, err = proveRanges(snap, paths); err != nil {
+	if e.Ranges, err = proveRanges(e, snap, paths); err != nil {
 		return nil, err
 	}
 	left := verify.MaxFile
@@ -101,14 +109,14 @@ func of(snap *app.Snapshot, st *sql.Select, text string, extended bool) (*verify
 }
 
 // basicPaths makes the engine find the paths that the verifiers of all releases expect.
-type basicPaths struct{ *app.Snapshot }
+type basicPaths struct{ provable }
 
 // ExtendedPaths implements engine.PathRules.
 func (basicPaths) ExtendedPaths() bool { return false }
 
 // choosePaths returns the paths to prove, and sets the format of e for them. It uses extended
 // ranges only if they make a difference and fit into a file.
-func choosePaths(e *verify.Evidence, snap *app.Snapshot, p plan.Node, extended bool) []access.Path {
+func choosePaths(e *verify.Evidence, snap provable, p plan.Node, extended bool) []access.Path {
 	basic := access.Of(p)
 	keyed := access.Keyed(basic, snap.Key)
 	if extended {
@@ -143,7 +151,7 @@ func proveRelations(e *verify.Evidence, snap *app.Snapshot, ids, bases []uint32)
 		e.Relations = append(e.Relations, verify.Relation{ID: id, Catalog: leaves})
 		switch def := snap.Catalog.ByID(id); {
 		case def.Stored():
-			units = append(units, app.RowsUnitOf(def))
+			units = append(units, e.RowsUnit(def))
 		case def.Kind == catalog.Stream:
 			units = append(units, app.LogUnit(id))
 		}
@@ -180,7 +188,9 @@ func proveIndexes(e *verify.Evidence, snap *app.Snapshot, paths []access.Path) (
 }
 
 // proveRanges proves every range of rows that a plan reads.
-func proveRanges(snap *app.Snapshot, paths []access.Path) (out [][]byte, err error) {
+func proveRanges(
+	e *verify.Evidence, snap *app.Snapshot, paths []access.Path,
+) (out [][]byte, err error) {
 	for i := range paths {
 		p := &paths[i]
 		u := app.RowsUnitOf(snap.Catalog.ByID(p.Relation))
@@ -198,7 +208,12 @@ func proveRanges(snap *app.Snapshot, paths []access.Path) (out [][]byte, err err
 			return nil, err
 		}
 		lo, hi := p.Until(end)
-		b, err := snap.Version.ProveRange(u, lo, hi)
+		var b []byte
+		if e.Blinds(p.Relation) {
+			b, err = snap.ProveBlinded(snap.Catalog.ByID(p.Relation), lo, hi)
+		} else {
+			b, err = snap.Version.ProveRange(u, lo, hi)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -118,7 +118,7 @@ func (p *Prover) Why(ctx context.Context, w *Why) (out *api.Lineage, err error) 
 	if err != nil {
 		return nil, err
 	}
-	out.Proof, err = p.prove(ctx, w.Snapshot, w.Select, w.Text, proof)
+	out.Proof, err = p.prove(ctx, w.Snapshot, w.Select, w.Text, proof, nil)
 	return out, err
 }
 

@@ -43,13 +43,14 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 	file []byte, err error,
 ) {
 	defer app.Recover(&err)
-	file, err = p.prove(ctx, snap, st, text, nil)
+	file, err = p.prove(ctx, snap, st, text, nil, nil)
 	return file, tooLarge(err)
 }
 
-// prove is Prove for a file that may also have a lineage.
+// prove is Prove for a file that may also have a lineage or blinded ranges.
 func (p *Prover) prove(
 	ctx context.Context, snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
+	own OwnKeys,
 ) ([]byte, error) {
 	if st.Collates {
 		return nil, &api.Error{
@@ -68,7 +69,7 @@ func (p *Prover) prove(
 	if l != nil {
 		e, err = OfLineage(snap, st, text, l)
 	} else {
-		e, err = Of(snap, st, text)
+		e, err = of(snap, st, text, snap.Rules().AccessPaths, own)
 	}
 	if err != nil {
 		return nil, err

@@ -209,6 +209,7 @@ paths:
       tags: [Writes]
       operationId: getLane
       summary: Returns the position at which a producer continues.
+      description: If the rows are or feed those of a blinded relation, a remote producer needs a token of its role (otherwise 403).
       security: []
       parameters:
         - { name: role, in: query, required: true, description: The role that signs., schema: { type: string, minLength: 1 } }

@@ -21,6 +21,7 @@ import (
 const (
 	streamMarker  = "weir_stream"
 	historyMarker = "weir_history"
+	keyMarker     = "weir_key"
 )
 
 // Dumping reports whether a session with the given settings belongs to pg_dump. The application
@@ -41,12 +42,13 @@ func dumpedChecks(r *catalog.Relation) []catalog.Check {
 	case r.Kind == catalog.Table && r.Versioned:
 		name, options = historyMarker, []string{"history = true"}
 		if r.RowNumber() < 0 { // the history is organised by this key, so it cannot be added later
-			elements = []string{"CONSTRAINT " + expr.QuoteIdent(catalog.KeyName(r)) + " PRIMARY KEY " +
-				Columns(r, r.Key)}
+			elements = []string{keyClause(r)}
 		}
 		if r.Retention.Micros != 0 {
 			options = append(options, "history_retention = "+intervalLiteral(r.Retention.Micros))
 		}
+	case r.Kind == catalog.Table && r.Blinding() != 0: // the same holds for a blinded tree
+		name, elements = keyMarker, []string{keyClause(r)}
 	default:
 		return r.Checks
 	}
@@ -62,6 +64,10 @@ func dumpedChecks(r *catalog.Relation) []catalog.Check {
 		return verifiesGenerated(r, c)
 	})
 	return append(written, marker)
+}
+
+func keyClause(r *catalog.Relation) string {
+	return "CONSTRAINT " + expr.QuoteIdent(catalog.KeyName(r)) + " PRIMARY KEY " + Columns(r, r.Key)
 }
 
 // verifiesGenerated reports whether c is the constraint that CREATE STREAM adds for a generated

@@ -34,6 +34,7 @@ func (t *tables) functions() []*catalog.Function {
 		make  func() []*catalog.Function
 	}{
 		{[]string{"pg_get_", "pg_has_role", "weir_statement"}, t.aboutCatalog},
+		{[]string{"pg_get_ruledef"}, t.ruleFunctions},
 		{[]string{"has_"}, t.tableRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
@@ -275,8 +276,6 @@ func plainAnswers() (out []*catalog.Function) {
 	add("pg_partition_ancestors", argument(0, number), number) // itself: there are no partitions
 	add("pg_get_triggerdef", null(text), number)
 	add("pg_get_triggerdef", null(text), number, truth)
-	add("pg_get_ruledef", null(text), number)
-	add("pg_get_ruledef", null(text), number, truth)
 	add("pg_get_statisticsobjdef", null(text), number)
 	return out
 }

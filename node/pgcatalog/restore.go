@@ -77,7 +77,7 @@ func expandMarker(text string) string {
 	for i := 0; i+length < len(toks); i++ {
 		m := toks[i : i+length]
 		if m[0].Text != "," || !isWord(m[1], "constraint") || m[5].Kind != parse.String ||
-			m[2].Text != streamMarker && m[2].Text != historyMarker {
+			m[2].Text != streamMarker && m[2].Text != historyMarker && m[2].Text != keyMarker {
 			continue
 		}
 		elements, options, ok := splitMarker(m[5].Text)
@@ -117,8 +117,9 @@ func splitMarker(literal string) (elements, options string, ok bool) {
 }
 
 // RestatesKey reports whether a statement is pg_dump's ALTER TABLE ONLY ... ADD CONSTRAINT for the
-// primary key of a table with history, which its marker has already declared.
-func RestatesKey(raw *parse.Raw, cat *catalog.Catalog) bool {
+// primary key that a table already has, because its marker has declared it. A table without
+// history qualifies only under the settings of a dump.
+func RestatesKey(raw *parse.Raw, cat *catalog.Catalog, settings map[string]string) bool {
 	s, ok := raw.Tree.(*ast.AlterTableStmt)
 	if !ok || s.Relation == nil || s.Relation.Inh || s.Cmds == nil || len(s.Cmds.Items) != 1 {
 		return false
@@ -132,7 +133,8 @@ func RestatesKey(raw *parse.Raw, cat *catalog.Catalog) bool {
 		return false
 	}
 	return slices.ContainsFunc(cat.All(), func(r *catalog.Relation) bool {
-		return r.Versioned && r.Name == s.Relation.RelName && catalog.KeyName(r) == c.Conname &&
+		marked := r.Versioned || r.Kind == catalog.Table && settings["row_security"] == "off"
+		return marked && r.Name == s.Relation.RelName && catalog.KeyName(r) == c.Conname &&
 			cat.SchemaName(r.Schema) == s.Relation.SchemaName &&
 			slices.EqualFunc(r.Key, c.Keys.Items, func(column int, n ast.Node) bool {
 				name, ok := n.(*ast.String)

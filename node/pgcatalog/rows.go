@@ -55,6 +55,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_publication_tables": t.publicationTables, "pg_replication_slots": t.slots,
 		"pg_tables": t.tableRows, "pg_matviews": t.matviews, "pg_views": t.plainViews,
 		"pg_get_keywords": keywords, "pg_timezone_names": timeZones,
+		"pg_policy": t.policies, "pg_policies": t.policyRows,
 		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_tablespace": t.tablespaces,
 		"pg_language": func() []row {
 			return []row{
@@ -149,7 +150,11 @@ func (t *tables) classes() (out []row) {
 		if list := accessList(grants[r.ID], r.Owner); len(list) > 0 {
 			c["relacl"] = list
 		}
-		if list := reloptions(r); list != nil {
+		list := reloptions(r)
+		if r.Blinding() != 0 && !Dumping(t.Settings) { // see dumpedSecurity
+			list = append(list, catalog.OptionBlinded+"=true")
+		}
+		if list != nil {
 			c["reloptions"] = list
 		}
 		c["relchecks"], c["relreplident"] = len(t.checks(r)), ReplicaIdentity(r)
@@ -159,6 +164,7 @@ func (t *tables) classes() (out []row) {
 		}
 		// Clients look for foreign keys where there are triggers, by which PostgreSQL keeps them.
 		c["relhastriggers"] = len(r.References) > 0 || len(t.Catalog().ReferredBy(r.ID)) > 0
+		c["relrowsecurity"] = r.ActivePolicies() != ""
 		c["relhasindex"] = t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0
 		out = append(out, c)
 	}
@@ -329,7 +335,8 @@ func (t *tables) tableRows() (out []row) {
 		if Relkind(r.Kind) == "r" {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "tableowner": r.Owner,
-				"hasindexes": t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0,
+				"hasindexes":  t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0,
+				"rowsecurity": r.ActivePolicies() != "",
 			})
 		}
 	}

@@ -11,6 +11,12 @@ const (
 // clients such as dbt derive the dependencies of views from pg_rewrite and pg_depend.
 func (t *tables) rules() (out []row) {
 	for _, r := range t.Catalog().All() {
+		if t.dumpedSecurity(r) != "" {
+			out = append(out, row{
+				"oid": securityRuleOf + int(r.ID), "rulename": "weir_row_security", "ev_class": int(r.ID),
+				"ev_type": "3", "ev_enabled": "O", "is_instead": false,
+			})
+		}
 		if !autoCreated(r) && (r.Kind == catalog.View || r.Kind == catalog.PlainView) {
 			out = append(out, row{
 				"oid": ruleOf + int(r.ID), "rulename": "_RETURN", "ev_class": int(r.ID), "ev_type": "1",

@@ -16,7 +16,7 @@ import (
 // cachedPlan is a query as it was bound for one set of values.
 type cachedPlan struct {
 	cat     weak.Pointer[catalog.Catalog] // weak, so that an idle session does not pin an old catalog
-	options sql.Options                   // without Args
+	options sql.Options                   // without Args and RowSecurity
 	args    []value.Datum
 	query   sql.Select
 	terms   []expr.Expr // the conjuncts of its filter
@@ -54,7 +54,7 @@ func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 // find returns the plan that was bound with the same catalog and options, or nil.
 func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 	args := o.Args
-	o.Args = nil
+	o.Args, o.RowSecurity = nil, nil
 	for _, k := range s.plans {
 		differs := func(i int) bool { return args != nil && args[i] != k.args[i] }
 		if k.cat.Value() == cat && (k.args == nil) == (args == nil) && len(k.args) == len(args) &&
@@ -69,13 +69,14 @@ func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 // and contain each value unchanged.
 func (r *Raw) cachePlan(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 	filter, scan := filterOf(q.Plan)
-	if filter == nil || len(q.Views) > 0 || len(q.Notices) > 0 || q.Draws || q.Lock != nil ||
+	if filter == nil || q.Restricted != "" ||
+		len(q.Views) > 0 || len(q.Notices) > 0 || q.Draws || q.Lock != nil ||
 		q.Keys != nil || len(q.SettingUses) > 0 || o.Args != nil && len(o.Args) != len(q.Params) {
 		return
 	}
 	k := &cachedPlan{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}
 	k.options.Args, k.options.Path = nil, slices.Clone(o.Path)
-	k.options.ParamTypes = slices.Clone(o.ParamTypes)
+	k.options.ParamTypes, k.options.RowSecurity = slices.Clone(o.ParamTypes), nil
 	if k.terms = termsOf(filter.Pred, nil); len(k.terms) != len(r.template.terms) {
 		return
 	}

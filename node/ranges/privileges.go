@@ -15,18 +15,25 @@ import (
 )
 
 // mayRead checks the caller's privileges on every relation whose rows or watermarks are requested.
-// The catalog, the roles and the records of transactions are readable by any client that can
-// connect.
+// The catalog and the roles are readable by any client that can connect.
 func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalog) error {
 	var wanted []uint32
 	for i := range q.Trees {
 		u := q.Trees[i].Unit
 		switch u.Kind() {
-		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention, units.KindLanes,
+		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention,
 			units.KindLog, units.KindBlobs:
 		case units.KindLinks:
 			if u != units.System(units.KindLinks) {
 				return badRequest("the positions of links cannot be requested")
+			}
+		case units.KindLanes:
+			if err := s.MayReadLanes(r); err != nil {
+				return err
+			}
+		case units.KindBlinded:
+			if err := s.mayReadBlinded(r, q, &q.Trees[i]); err != nil {
+				return err
 			}
 		case units.KindProducers:
 			id, ok := streamOf(&q.Trees[i])

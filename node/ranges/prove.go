@@ -29,6 +29,8 @@ type prover struct {
 	now     *app.Snapshot // the newest state, which records later erasures
 	left    int           // remaining byte budget of the response
 	hasRows bool          // the response already contains rows
+
+	at func(height int64) (*app.Snapshot, error)
 	// For a client that reads consecutive heights:
 	sequential bool            // send differences even if the rows are shorter
 	before     *ledger.Version // the previous height's version; nil at first
@@ -63,7 +65,9 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 		return nil, err
 	}
 	end := time.Now().Add(FurtherTime)
-	p := &prover{led: led, v: v, now: now, left: ranges.MaxPiece, sequential: q.Further > 0}
+	p := &prover{
+		led: led, v: v, now: now, left: ranges.MaxPiece, sequential: q.Further > 0, at: s.App.SnapshotAt,
+	}
 	a, err := p.height(q)
 	if err == nil && p.sequential && !asksForDropped(q, now.Catalog) {
 		a.Further, err = p.further(q, a, end)
@@ -134,6 +138,8 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	switch {
 	case !ok:
 		return p.absent(q.Unit)
+	case q.Unit.Kind() == units.KindBlinded:
+		return p.blinded(q)
 	case q.Known != nil && q.Known.Root == root:
 		return &ranges.Part{Kind: ranges.Unchanged}, nil
 	case q.Unit.IsLog():
@@ -146,6 +152,16 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	if b := p.difference(q); b != nil {
 		return &ranges.Part{Kind: ranges.Changes, Proof: b}, nil
 	}
+	lo, hi, end := p.fit(q.Unit, q)
+	b, err := p.v.ProveRange(q.Unit, lo, hi)
+	if err != nil {
+		return nil, badRequest(err.Error())
+	}
+	return &ranges.Part{Kind: ranges.Rows, End: end, Proof: b}, nil
+}
+
+// fit returns the part of a requested range whose entries in u fit into the response, and its End.
+func (p *prover) fit(u proof.Unit, q *ranges.Tree) (lo, hi, end []byte) {
 	var next []byte // the first key in the direction of the request that does not fit
 	entries := uint32(0)
 	take := func(key, value []byte) bool {
@@ -158,24 +174,19 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 		p.left -= len(key) + len(value)
 		return true
 	}
-	lo, hi := q.Lo, q.Hi
-	var end []byte
+	lo, hi = q.Lo, q.Hi
 	if q.Backward {
-		if state.ScanBackward(p.v.Reader(q.Unit), lo, hi, take); next != nil {
+		if state.ScanBackward(p.v.Reader(u), lo, hi, take); next != nil {
 			lo = append(next, 0)
 		}
 		end = lo
 	} else {
-		if p.v.Reader(q.Unit).Scan(lo, hi, take); next != nil {
+		if p.v.Reader(u).Scan(lo, hi, take); next != nil {
 			hi = next
 		}
 		end = hi
 	}
-	b, err := p.v.ProveRange(q.Unit, lo, hi)
-	if err != nil {
-		return nil, badRequest(err.Error())
-	}
-	return &ranges.Part{Kind: ranges.Rows, End: end, Proof: b}, nil
+	return lo, hi, end
 }
 
 // difference proves the changes since the state that the client knows. It returns nil if that state

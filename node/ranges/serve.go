@@ -12,6 +12,8 @@ import (
 	"weir/client/api"
 	"weir/client/ranges"
 	"weir/node/httpapi"
+	"weir/stream/catalog"
+	"weir/stream/value"
 )
 
 // Limits on the load that clients can cause.
@@ -39,6 +41,10 @@ type Server struct {
 	// MayRead returns an error if the caller lacks the privilege to read a relation. For a relation
 	// that has since been dropped, the privileges at the requested height apply.
 	MayRead func(r *http.Request, height int64, relation uint32) error
+	// OwnKey returns the leading key of the rows that the caller may have from a blinded tree.
+	OwnKey func(r *http.Request, at *app.Snapshot, def *catalog.Relation) (value.Datum, error)
+	// MayReadLanes returns an error if the caller may not read the records of transactions.
+	MayReadLanes func(r *http.Request) error
 
 	past pastQueue
 }

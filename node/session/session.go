@@ -215,6 +215,7 @@ func (s *session) bindOver(
 	}
 	o.StrictStatements = true // refuse what validators of earlier protocol versions would get wrong
 	o.Settings = s.vars.Formats()
+	o.RowSecurity, _ = state.(sql.RowSecurity)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings}
 	if o.Schemas {
 		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
@@ -241,7 +242,7 @@ func (s *session) bindOver(
 			}
 		}
 	}
-	if pgcatalog.RestatesKey(&raw.Raw, state.Catalog()) {
+	if pgcatalog.RestatesKey(&raw.Raw, state.Catalog(), s.vars) {
 		b.stmt = &sql.Release{What: "ALTER TABLE"}
 		return b, nil
 	}

@@ -125,6 +125,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	}
 	_, query := p.stmt.(*sql.Select)
 	if (query || isWrite(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
+		p.stmt.Common().Restricted == "" &&
 		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
 		b := *p.bound
 		b.state = state
@@ -137,6 +138,9 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 		}
 	}
 	b, err := p.s.bindOver(state, p.raw, sql.Options{ParamTypes: p.Params(), Args: args}, xacts)
+	if err == nil {
+		err = p.s.checkRowSecurity(b.stmt)
+	}
 	if err != nil {
 		return nil, err
 	}

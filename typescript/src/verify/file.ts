@@ -72,6 +72,7 @@ const Flag = {
   Lineage: 4 << 8,
   ViewsBelow: 8 << 8,
   ExtendedRanges: 16 << 8,
+  Blinded: 32 << 8,
 };
 
 export interface FileOptions {
@@ -146,6 +147,8 @@ function readProofFile(r: Reader) {
       "the file's query calls a model or module, which takes a SQL engine to run: use `weir verify`",
     );
   }
+  if (flags & Flag.Blinded)
+    throw new UnsupportedError("the file proves rows of a blinded tree: use `weir verify`");
   if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges))
     throw new UnsupportedError("the file has an unknown format");
   const optional = <T>(flag: number, read: () => T) => (flags & flag ? read() : undefined);

@@ -1,0 +1,143 @@
+package pgcatalog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/policy"
+)
+
+const (
+	firstPolicy = 7 << 29 // the OID of the first row of pg_policy
+	// securityRuleOf is added to the ID of a relation to form the OID of its rule; see dumpedSecurity.
+	securityRuleOf = 13 << 28
+)
+
+// policyText returns the SQL of an expression of a policy, or nil if there is none.
+func policyText(r *catalog.Relation, code []byte) any {
+	if len(code) == 0 {
+		return nil
+	}
+	names := make([]string, len(r.Columns))
+	for i, c := range r.Columns {
+		names[i] = c.Name
+	}
+	return expr.Print(policy.Decode(code), names)
+}
+
+func policyKind(p catalog.Policy) string {
+	if p.Restrictive {
+		return "RESTRICTIVE"
+	}
+	return "PERMISSIVE"
+}
+
+func policyRoles(p catalog.Policy) []string {
+	if len(p.Roles) == 0 {
+		return []string{"public"}
+	}
+	return p.Roles
+}
+
+// policies returns the rows of pg_policy. A role that has been dropped is omitted, and so is a
+// policy that names no other.
+func (t *tables) policies() (out []row) {
+	for _, r := range t.Catalog().All() {
+		for _, p := range t.livePolicies(r) {
+			roles := make([]int, max(1, len(p.Roles))) // 0 is PUBLIC
+			for i, name := range p.Roles {
+				roles[i] = t.owner(name)
+			}
+			out = append(out, row{
+				"oid": firstPolicy + len(out), "polname": p.Name, "polrelid": int(r.ID),
+				"polcmd": string(rune(p.Command)), "polpermissive": !p.Restrictive, "polroles": roles,
+				"polqual": policyText(r, p.Using), "polwithcheck": policyText(r, p.Check),
+			})
+		}
+	}
+	return out
+}
+
+// livePolicies returns the policies of a relation without the roles that have been dropped.
+func (t *tables) livePolicies(r *catalog.Relation) (out []catalog.Policy) {
+	for _, p := range r.RowSecurity().Policies {
+		public := len(p.Roles) == 0
+		p.Roles = slices.DeleteFunc(p.Roles, func(name string) bool {
+			return !slices.Contains(t.roles(), name)
+		})
+		if public || len(p.Roles) > 0 {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// policyRows returns the rows of pg_policies.
+func (t *tables) policyRows() (out []row) {
+	for _, r := range t.Catalog().All() {
+		for _, p := range r.RowSecurity().Policies {
+			out = append(out, row{
+				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "policyname": p.Name,
+				"permissive": policyKind(p), "roles": policyRoles(p), "cmd": p.Command.String(),
+				"qual": policyText(r, p.Using), "with_check": policyText(r, p.Check),
+			})
+		}
+	}
+	return out
+}
+
+// dumpedSecurity returns the statements that pg_dump cannot derive from the catalogs: the policies
+// of a view, and the option blinded. pg_dump sees them as the definition of a rule, which it
+// copies.
+func (t *tables) dumpedSecurity(r *catalog.Relation) string {
+	if !Dumping(t.Settings) {
+		return ""
+	}
+	var list []string
+	name := expr.QuoteIdent(schemaOf(t.Catalog(), r)) + "." + expr.QuoteIdent(r.Name)
+	if r.Kind == catalog.View || r.Kind == catalog.PlainView {
+		if r.ActivePolicies() != "" {
+			list = append(list, "ALTER TABLE "+name+" ENABLE ROW LEVEL SECURITY;")
+		}
+		for _, p := range t.livePolicies(r) {
+			list = append(list, createPolicy(r, name, p))
+		}
+	}
+	if r.Blinding() != 0 {
+		list = append(list, "ALTER TABLE "+name+" SET (blinded = true);")
+	}
+	return strings.Join(list, "\n")
+}
+
+func createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
+	var roles []string
+	for _, role := range policyRoles(p) {
+		roles = append(roles, expr.QuoteIdent(role))
+	}
+	out := fmt.Sprintf("CREATE POLICY %s ON %s AS %s FOR %s TO %s", expr.QuoteIdent(p.Name), name,
+		policyKind(p), p.Command, strings.Join(roles, ", "))
+	if len(p.Using) > 0 {
+		out += fmt.Sprintf(" USING (%s)", policyText(r, p.Using))
+	}
+	if len(p.Check) > 0 {
+		out += fmt.Sprintf(" WITH CHECK (%s)", policyText(r, p.Check))
+	}
+	return out + ";"
+}
+
+// ruleFunctions returns the overloads of pg_get_ruledef.
+func (t *tables) ruleFunctions() []*catalog.Function {
+	texts := map[string]string{}
+	for _, r := range t.Catalog().All() {
+		if text := t.dumpedSecurity(r); text != "" {
+			texts[digitsOf(securityRuleOf+int(r.ID))] = text
+		}
+	}
+	body := lookup(texts, argument(0, number))
+	return []*catalog.Function{
+		function("pg_get_ruledef", body, number), function("pg_get_ruledef", body, number, truth),
+	}
+}

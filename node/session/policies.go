@@ -1,0 +1,31 @@
+package session
+
+import (
+	"fmt"
+
+	"weir/node/pgwire"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// checkRowSecurity refuses a statement that applies policies if the session has turned row_security
+// off, as pg_dump does, or if it would count hidden rows.
+func (s *session) checkRowSecurity(stmt sql.Statement) error {
+	name := stmt.Common().Restricted
+	if name == "" {
+		return nil
+	}
+	if e, ok := stmt.(*sql.Explain); ok && e.Analyze {
+		return &pgwire.Error{
+			SQLState: "42501",
+			Message:  fmt.Sprintf("EXPLAIN ANALYZE would count rows that the policies of %q hide", name),
+		}
+	}
+	if on, bad := value.Parse(s.vars["row_security"], value.Of(value.Bool)); bad != nil || on.Bool() {
+		return nil
+	}
+	return &pgwire.Error{
+		SQLState: "42501",
+		Message:  fmt.Sprintf("query would be affected by row-level security policy for table %q", name),
+	}
+}
