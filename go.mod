@@ -9,6 +9,8 @@ require (
 	filippo.io/age v1.3.2 // envelopes of keys for sealed values: a specified format that other tools open
 	github.com/apache/arrow-go/v18 v18.6.0 // Arrow IPC streams; later releases raise the versions of CometBFT's dependencies
 	github.com/apache/rocketmq-client-go/v2 v2.1.3-0.20251226070945-2173d070fd1b // RocketMQ; Apache has no other client for Go that pulls from an offset
+	github.com/aws/aws-sdk-go-v2 v1.51.1 // only its signer for S3: small, and without default endpoints or credential discovery
+	github.com/aws/smithy-go v1.31.2 // escapes the paths of S3 as that signer expects
 	github.com/bufbuild/protocompile v0.14.1 // compiles the Protobuf schemas of a Schema Registry
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/cockroachdb/pebble v1.1.5
@@ -21,6 +23,7 @@ require (
 	github.com/eclipse/paho.golang v0.23.0 // MQTT 5 with receipts that we give ourselves; used under its BSD licence
 	github.com/eclipse/paho.mqtt.golang v1.5.2 // MQTT 3.1.1, which paho.golang lacks; used under its BSD licence
 	github.com/google/btree v1.1.3 // ordered maps that are copied at once: the rows of temporary tables
+	github.com/google/uuid v1.6.0 // identifies Iceberg tables
 	github.com/hashicorp/golang-lru/v2 v2.0.7
 	github.com/jackc/pglogrepl v0.0.0-20251213150135-2e8d0df862c1 // logical replication of PostgreSQL; its author tags no releases
 	github.com/jackc/pgx/v5 v5.12.0
@@ -43,6 +46,7 @@ require (
 	go.bug.st/serial v1.8.0 // serial ports
 	golang.org/x/crypto v0.58.0 // XChaCha20-Poly1305, whose nonces may be random
 	golang.org/x/oauth2 v0.38.0 // tokens for Kafka's OAUTHBEARER
+	golang.org/x/sync v0.24.0 // errgroup
 	golang.org/x/term v0.47.0 // weir sql edits lines with it, and needs the terminal raw for that
 	golang.org/x/text v0.43.0
 	golang.org/x/tools v0.52.0
@@ -119,7 +123,6 @@ require (
 	github.com/google/flatbuffers v25.12.19+incompatible // indirect
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/orderedcode v0.0.1 // indirect
-	github.com/google/uuid v1.6.0 // indirect
 	github.com/gorilla/websocket v1.5.3 // indirect
 	github.com/huin/goupnp v1.3.0 // indirect
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
@@ -218,7 +221,6 @@ require (
 	golang.org/x/image v0.25.0 // indirect
 	golang.org/x/mod v0.42.0 // indirect
 	golang.org/x/net v0.61.0 // indirect
-	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/telemetry v0.0.0-20261009151841-97e8ea77aa2a // indirect
 	golang.org/x/time v0.12.0 // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20260414002931-afd174a4e478 // indirect
