@@ -1,0 +1,274 @@
+package export
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/client/ranges"
+	"weir/client/verify/comet"
+	"weir/internal/iceberg"
+	"weir/internal/objstore"
+	"weir/internal/scan"
+	"weir/stream/value"
+)
+
+// Defaults and limits of an Exporter.
+const (
+	DefaultFileBytes = 16 << 20
+	MaxFileBytes     = iceberg.MaxFileBytes / 2 // leaves room, since sizes are estimates
+	DefaultSnapshots = 30
+	MaxSnapshots     = 1000
+)
+
+// headerPolls is how often a node is asked for a header. It waits five seconds each time.
+const headerPolls = 12
+
+const useNewLocation = "export to a new location"
+
+// Exporter keeps an Iceberg table equal to a relation.
+type Exporter struct {
+	Client   *client.Client
+	Store    objstore.Store
+	Relation string
+	// Trust is where the chain of headers starts. If it is nil, the chain starts at genesis, and only
+	// a later verification checks its signatures.
+	Trust     *comet.Root
+	FileBytes int // the approximate size of a data file before compression
+	Snapshots int // how many snapshots the table keeps
+	// Progress, if set, is called for each data file with its rows and an estimate of all rows.
+	Progress func(rows, total uint64)
+}
+
+// Result describes the table after Sync.
+type Result struct {
+	Height    int64    `json:"height"` // of the current snapshot
+	AppHash   api.Hex  `json:"app_hash"`
+	Metadata  string   `json:"metadata"`
+	Committed bool     `json:"committed"` // the snapshot is new
+	Rows      int64    `json:"rows"`      // in the files that were written
+	Files     int      `json:"files"`     // that were written
+	TotalRows int64    `json:"total_rows"`
+	Warnings  []string `json:"warnings,omitempty"`
+}
+
+// writer builds a snapshot.
+type writer struct {
+	*Snapshot
+	fileBytes int
+	progress  func(rows int)
+	reused    int
+	result    Result
+}
+
+// Sync commits a snapshot of the relation at a height, unless the table has that state already. A
+// height of 0 means the newest. If Sync fails or is killed, the table stays valid.
+func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
+	table, old, err := e.resume(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := &Snapshot{table: table}
+	if s.headers, err = e.headers(ctx, height); err != nil {
+		return nil, err
+	}
+	at, err := stateOf(s.headers, e.Trust)
+	if err != nil {
+		return nil, err
+	}
+	if s.Relation, err = scan.Open(ctx, e.Client, e.Relation, at); err != nil {
+		return nil, err
+	}
+	s.relation, s.answers, s.isLog = s.Def.ID, s.Proof, s.IsStream()
+	if s.columns = s.Project(iceberg.Supports); len(s.columns.Fields) == 0 {
+		return nil, fmt.Errorf("%q has no columns", s.Name())
+	}
+	switch {
+	case old == nil:
+	case !bytes.Equal(old.Genesis, s.Genesis):
+		return nil, fmt.Errorf("the table is from another network: %s", useNewLocation)
+	case old.Def.ID != s.Def.ID:
+		return nil, fmt.Errorf("the table holds another relation, %q with id %d: %s", old.Name(),
+			old.Def.ID, useNewLocation)
+	case height > 0 && height < old.Height:
+		return nil, fmt.Errorf("the table is at block %d already: %s", old.Height, useNewLocation)
+	case s.Height <= old.Height, height == 0 && s.sameRows(old):
+		return old.describe(Result{}), nil
+	}
+	return e.commit(ctx, s, old)
+}
+
+// resume loads the table and its current snapshot, if any, and completes an interrupted commit.
+func (e *Exporter) resume(ctx context.Context) (*iceberg.Table, *Snapshot, error) {
+	table, err := iceberg.Load(ctx, e.Store)
+	if err != nil || table.Version == 0 {
+		return table, nil, err
+	}
+	if table.Location != e.Store.URL() {
+		return nil, nil, fmt.Errorf("the table was moved from %q: move it back, or %s", table.Location,
+			useNewLocation)
+	}
+	old, err := load(ctx, table, table.Current(), nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	hinted, err := table.Hinted(ctx)
+	if err == nil && !hinted {
+		err = table.WriteHint(ctx)
+	}
+	return table, old, err
+}
+
+// headers returns the chain to the header that signs a height, or the node's newest state.
+func (e *Exporter) headers(ctx context.Context, height int64) (*ranges.HeaderChain, error) {
+	status, err := e.Client.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if height > status.Height {
+		return nil, fmt.Errorf("block %d does not exist yet: the newest is %d", height, status.Height)
+	}
+	if height == 0 {
+		// The header above an empty block may be seconds away, but the one below proves the same state.
+		chain, err := e.header(ctx, status.Height)
+		if err == nil && bytes.Equal(chain.Chain.Final.Header.AppHash, status.AppHash) {
+			return chain, nil
+		}
+		height = status.Height
+	}
+	return e.header(ctx, height+1)
+}
+
+func (e *Exporter) header(ctx context.Context, height int64) (*ranges.HeaderChain, error) {
+	from := cmp.Or(e.Trust, &comet.Root{}).Height
+	path := fmt.Sprintf("%s?height=%d&trust=%d", api.PathWay, height, from)
+	for polls := 1; ; polls++ {
+		b, err := e.Client.Ask(ctx, http.MethodGet, path, nil)
+		if err == nil {
+			chain, err := ranges.DecodeHeaderChain(b)
+			if err == nil && chain.Chain.Final.Header.Height != height {
+				err = fmt.Errorf("the node did not send header %d: use another node", height)
+			}
+			return chain, err
+		}
+		failure, ok := errors.AsType[*api.Error](err)
+		if !ok || failure.Status != http.StatusGatewayTimeout || polls == headerPolls {
+			return nil, err
+		}
+	}
+}
+
+// sameRows reports whether a new snapshot would show nothing that old does not.
+func (s *Snapshot) sameRows(old *Snapshot) bool {
+	return s.Root == old.Root && s.SameColumns(old.Relation) && s.Name() == old.Name() &&
+		slices.Equal(s.Erased, old.Erased) && slices.Equal(s.Warnings, old.Warnings)
+}
+
+func (e *Exporter) commit(ctx context.Context, s, old *Snapshot) (*Result, error) {
+	w := &writer{Snapshot: s, fileBytes: cmp.Or(e.FileBytes, DefaultFileBytes)}
+	w.progress = func(rows int) {
+		if e.Progress != nil {
+			e.Progress(uint64(rows), s.Estimate())
+		}
+	}
+	var reusable []segment
+	if old != nil {
+		reusable = old.segments
+	}
+	if old != nil && !s.SameColumns(old.Relation) {
+		if s.isLog && len(reusable) > 0 && reusable[0].offsets.From < s.Retained().From {
+			return nil, fmt.Errorf("the columns of %q have changed, and the table has rows that have "+
+				"expired and cannot be written again: %s", s.Name(), useNewLocation)
+		}
+		old, reusable = nil, nil
+	}
+	var err error
+	if s.isLog {
+		err = w.writeLog(ctx, old)
+	} else {
+		err = w.writeTree(ctx, reusable)
+	}
+	if errors.Is(err, iceberg.ErrTooLarge) {
+		err = fmt.Errorf("%w: lower --file-mib", err)
+	}
+	if err == nil {
+		err = s.checkProof(e.Trust)
+	}
+	if err == nil {
+		err = s.publish(ctx, w.reused == len(reusable), cmp.Or(e.Snapshots, DefaultSnapshots))
+	}
+	if err != nil {
+		return nil, err
+	}
+	w.result.Committed = true
+	return s.describe(w.result), nil
+}
+
+// publish makes s the current snapshot, and deletes the files that no snapshot uses any more.
+func (s *Snapshot) publish(ctx context.Context, appended bool, keep int) error {
+	c := iceberg.Commit{
+		ID: s.Height, Millis: s.blockTime().UnixMilli(), Stem: s.table.NewStem(), Schema: s.schema(),
+		Appended: appended, Properties: s.properties(), Keep: keep,
+	}
+	for _, seg := range s.segments {
+		if seg.rows > 0 {
+			c.Entries = append(c.Entries, seg.entry)
+		}
+	}
+	if err := s.table.Put(ctx, proofFile(c.Stem), s.encode()); err != nil {
+		return err
+	}
+	if err := s.table.Commit(ctx, c); err != nil {
+		return err
+	}
+	live, err := liveStems(ctx, s.table)
+	if err != nil {
+		return err
+	}
+	return s.table.Sweep(ctx, live, "metadata", "data", "proofs")
+}
+
+func (s *Snapshot) describe(r Result) *Result {
+	r.Height, r.AppHash, r.Warnings = s.Height, s.AppHash[:], s.AllWarnings()
+	r.Metadata, r.TotalRows = s.table.Location+"/"+s.table.MetadataFile(), s.Rows(Whole)
+	return &r
+}
+
+// reuse adds a segment of the previous snapshot.
+func (w *writer) reuse(seg segment) {
+	w.segments = append(w.segments, seg)
+	w.reused++
+	w.progress(seg.rows)
+}
+
+// write stores a new segment.
+func (w *writer) write(ctx context.Context, seg segment, cols []*value.Vec, witness []byte) error {
+	seg.stem, seg.rows = w.table.NewStem(), cols[0].Len()
+	if len(witness) > iceberg.MaxFileBytes {
+		return iceberg.ErrTooLarge
+	}
+	if !w.isLog && w.verifySubtree(&seg, cols, witness) != nil {
+		return fmt.Errorf("this release cannot reproduce the hashes of %q from its rows", w.Name())
+	}
+	if seg.rows > 0 {
+		file, err := w.schema().Encode(cols)
+		if err == nil {
+			err = w.table.Put(ctx, dataFile(seg.stem), file)
+		}
+		if err != nil {
+			return err
+		}
+		seg.entry.File = iceberg.Describe(w.path(&seg), len(file), cols)
+		w.result.Files++
+		w.result.Rows += int64(seg.rows)
+	}
+	w.segments = append(w.segments, seg)
+	w.progress(seg.rows)
+	return w.table.Put(ctx, witnessFile(seg.stem), iceberg.Compress(witness))
+}

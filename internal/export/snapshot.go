@@ -1,0 +1,290 @@
+package export
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"weir/client/ranges"
+	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
+	"weir/client/verify/wire"
+	"weir/internal/iceberg"
+	"weir/internal/scan"
+	"weir/ledger/proof"
+	"weir/stream/row"
+)
+
+const (
+	magic  = "WEIREXPT"
+	format = 1
+)
+
+// segment is the part of a relation that one data file holds.
+type segment struct {
+	stem string
+	rows int // a segment without rows has no data file
+
+	// Of a tree:
+	subtree
+	firstKey, lastKey []byte // hints that let the next export skip it
+
+	// Of a log:
+	leaves  interval
+	offsets scan.Span
+	size    int // a hint for compaction, measured like Exporter.FileBytes
+
+	entry iceberg.Entry // from the manifest
+}
+
+func dataFile(stem string) string    { return "data/" + stem + ".parquet" }
+func witnessFile(stem string) string { return "proofs/" + stem + ".witness" }
+func proofFile(stem string) string   { return "proofs/" + stem + ".weir" }
+
+// snapshotProof links the segments of a snapshot to a trust root.
+type snapshotProof struct {
+	headers  *ranges.HeaderChain
+	relation uint32
+	answers  [][]byte // scan.Relation.Proof
+	isLog    bool
+	segments []segment
+	hashes   []proof.Hash // of a log: see coverLog
+}
+
+var be = binary.BigEndian
+
+func (p *snapshotProof) encode() []byte {
+	b := wire.AppendBlob(append([]byte(magic), format), p.headers.Append(nil))
+	b = be.AppendUint32(be.AppendUint32(b, p.relation), uint32(len(p.answers)))
+	for _, a := range p.answers {
+		b = wire.AppendBlob(b, a)
+	}
+	if b = append(b, 0); p.isLog {
+		b[len(b)-1] = 1
+	}
+	b = be.AppendUint32(b, uint32(len(p.segments)))
+	for _, s := range p.segments {
+		b = be.AppendUint32(wire.AppendShort(b, []byte(s.stem)), uint32(s.rows))
+		if p.isLog {
+			b = be.AppendUint64(be.AppendUint64(b, s.leaves.lo), s.leaves.hi)
+			b = be.AppendUint64(be.AppendUint64(b, uint64(s.offsets.From)), uint64(s.offsets.End))
+			b = be.AppendUint32(b, uint32(s.size))
+		} else {
+			b = append(append(b, byte(s.depth)), s.hash[:]...)
+			b = wire.AppendBlob(wire.AppendBlob(b, s.firstKey), s.lastKey)
+		}
+	}
+	for _, h := range p.hashes {
+		b = append(b, h[:]...)
+	}
+	return b
+}
+
+func readHash(r *wire.Reader) (h proof.Hash) {
+	copy(h[:], r.Take(len(h)))
+	return h
+}
+
+func decodeProof(b []byte) (p *snapshotProof, err error) {
+	r, p := wire.NewReader(b), &snapshotProof{}
+	if string(r.Take(len(magic))) != magic {
+		return nil, errors.New("it is not the proof of an export")
+	}
+	if version := r.U8(); version != format {
+		return nil, refusal.New(refusal.Version, "it has format %d: upgrade weir", version)
+	}
+	if p.headers, err = ranges.DecodeHeaderChain(r.Blob(len(b), "the headers")); err != nil {
+		return nil, err
+	}
+	p.relation = r.U32()
+	for n := r.U32(); n > 0 && r.Err() == nil; n-- {
+		p.answers = append(p.answers, r.Blob(ranges.MaxAnswer, "an answer"))
+	}
+	kind := r.U8()
+	if p.isLog = kind == 1; kind > 1 {
+		r.Fail(refusal.Malformed, "it has an unknown kind of segments")
+	}
+	for n := r.U32(); n > 0 && r.Err() == nil; n-- {
+		s := segment{stem: string(r.Short(len(b), "a file name")), rows: int(r.U32())}
+		if p.isLog {
+			s.leaves, s.offsets = interval{r.U64(), r.U64()}, scan.Span{From: r.I64(), End: r.I64()}
+			s.size = int(r.U32())
+		} else {
+			s.subtree = subtree{int(r.U8()), readHash(r)}
+			s.firstKey = r.Blob(row.MaxStoredKeyBytes, "a key")
+			s.lastKey = r.Blob(row.MaxStoredKeyBytes, "a key")
+		}
+		if !iceberg.IsStem(s.stem) || s.rows < 0 || s.rows > iceberg.MaxValues {
+			r.Fail(refusal.Malformed, "a segment has an invalid name or too many rows")
+		}
+		p.segments = append(p.segments, s)
+	}
+	for p.isLog && r.Len() > 0 && r.Err() == nil {
+		p.hashes = append(p.hashes, readHash(r))
+	}
+	return p, r.Done()
+}
+
+func readProof(ctx context.Context, t *iceberg.Table, s *iceberg.Snapshot) (*snapshotProof, error) {
+	name := proofFile(s.Stem())
+	b, err := t.Get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	p, err := decodeProof(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return p, nil
+}
+
+// stateOf returns the state that a chain of headers signs. Without a trust root, it does not check
+// the signatures.
+func stateOf(headers *ranges.HeaderChain, trust *comet.Root) (at scan.State, err error) {
+	if trust != nil {
+		if _, err := headers.Chain.Verify(trust); err != nil {
+			return at, err
+		}
+	}
+	final, before := &headers.Chain.Final.Header, headers.Before.Hash()
+	if !bytes.Equal(before[:], final.LastBlockID.Hash) || len(final.AppHash) != len(at.AppHash) {
+		return at, refusal.New(refusal.Height, "header %d signs no state", final.Height)
+	}
+	return scan.State{Height: final.Height - 1, AppHash: proof.Hash(final.AppHash)}, nil
+}
+
+// Snapshot is an exported state of a relation.
+type Snapshot struct {
+	*scan.Relation
+	snapshotProof
+	table     *iceberg.Table
+	columns   scan.Projection
+	logHashes logHashes
+}
+
+func (s *Snapshot) schema() iceberg.Schema { return s.columns.Fields }
+
+// Header returns the header that signs the state.
+func (s *Snapshot) Header() *comet.Header { return &s.headers.Chain.Final.Header }
+
+func toTime(t comet.Time) time.Time { return time.Unix(t.Seconds, int64(t.Nanos)).UTC() }
+
+func (s *Snapshot) blockTime() time.Time { return toTime(s.headers.Before.Time) }
+
+// properties returns Weir's entries in the summary of the Iceberg snapshot.
+func (s *Snapshot) properties() map[string]string {
+	return map[string]string{
+		"weir.height": fmt.Sprint(s.Height), "weir.app-hash": fmt.Sprintf("%X", s.AppHash),
+		"weir.chain-id": s.Header().ChainID, "weir.relation": s.Name(),
+	}
+}
+
+// load reads a snapshot and checks everything except the contents of its segments.
+func load(
+	ctx context.Context, t *iceberg.Table, listed *iceberg.Snapshot, trust *comet.Root,
+) (*Snapshot, error) {
+	p, err := readProof(ctx, t, listed)
+	if err != nil {
+		return nil, err
+	}
+	s := &Snapshot{snapshotProof: *p, table: t}
+	if err := s.checkProof(trust); err != nil {
+		return nil, err
+	}
+	if !bytes.Equal(t.Schema, s.schema().JSON()) {
+		return nil, fmt.Errorf("the schema in %s is not that of %q", t.MetadataFile(), s.Name())
+	}
+	entries, err := t.Entries(ctx, listed)
+	if err == nil {
+		err = s.matchEntries(entries)
+	}
+	if err != nil {
+		return nil, err
+	}
+	summary := iceberg.Summary(entries, listed.Summary["operation"] == "append", s.properties())
+	if listed.ID != s.Height || listed.Millis != s.blockTime().UnixMilli() ||
+		!maps.Equal(listed.Summary, summary) {
+		return nil, fmt.Errorf("the ID, time or summary of the snapshot in %s is not that of block %d",
+			t.MetadataFile(), s.Height)
+	}
+	return s, nil
+}
+
+// checkProof proves the relation, and that the segments make up all of it.
+func (s *Snapshot) checkProof(trust *comet.Root) error {
+	at, err := stateOf(s.headers, trust)
+	if err != nil {
+		return err
+	}
+	if s.Relation, err = scan.Replay(s.relation, at, s.answers); err != nil {
+		return err
+	}
+	s.columns = s.Project(iceberg.Supports)
+	switch {
+	case trust != nil && trust.Genesis != nil && !bytes.Equal(trust.Genesis.Hash[:], s.Genesis):
+		return refusal.New(refusal.Chain, "the export is from a network with another genesis file")
+	case s.isLog != s.IsStream():
+		return errSegments
+	case s.isLog:
+		return s.checkLog()
+	}
+	var tree treeHasher
+	for _, seg := range s.segments {
+		tree.push(seg.subtree)
+	}
+	if !tree.hasRoot(s.Root) {
+		return errSegments
+	}
+	return nil
+}
+
+var errSegments = errors.New("the files that the proof lists do not reproduce the app hash")
+
+// matchEntries checks that the manifest lists exactly the data files of the segments.
+func (s *Snapshot) matchEntries(entries []iceberg.Entry) error {
+	listed := make(map[string]iceberg.Entry, len(entries))
+	for _, e := range entries {
+		if _, twice := listed[e.File.Path]; twice {
+			return fmt.Errorf("the manifest lists %q twice", e.File.Path)
+		}
+		listed[e.File.Path] = e
+	}
+	for i := range s.segments {
+		seg := &s.segments[i]
+		if seg.rows == 0 {
+			continue
+		}
+		var ok bool
+		if seg.entry, ok = listed[s.path(seg)]; !ok {
+			return fmt.Errorf("the manifest omits %s", dataFile(seg.stem))
+		}
+		delete(listed, s.path(seg))
+	}
+	for path := range listed {
+		return fmt.Errorf("the manifest lists %q, which the proof does not cover", path)
+	}
+	return nil
+}
+
+// path returns the location of a data file as engines see it.
+func (s *Snapshot) path(seg *segment) string { return s.table.Location + "/" + dataFile(seg.stem) }
+
+// liveStems returns the stems of all files that the snapshots of a table use.
+func liveStems(ctx context.Context, t *iceberg.Table) (map[string]bool, error) {
+	live := map[string]bool{}
+	for i := range t.Snapshots {
+		p, err := readProof(ctx, t, &t.Snapshots[i])
+		if err != nil {
+			return nil, err
+		}
+		live[t.Snapshots[i].Stem()] = true
+		for _, seg := range p.segments {
+			live[seg.stem] = true
+		}
+	}
+	return live, nil
+}
