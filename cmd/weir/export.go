@@ -21,6 +21,7 @@ type exportFlags struct {
 	separator string
 	decimal   string
 	csv       format.Options
+	iceberg   icebergFlags
 
 	position sink.Position // the parsed value of after
 	source   string
@@ -40,11 +41,17 @@ func (sh *shell) exportCommand() *cobra.Command {
 			"With --follow it then exports every change. To resume after a stop or a crash, run the\n" +
 			"same command again: directories, PostgreSQL and Kafka receive each change exactly once.\n" +
 			"On standard output each line includes its block and index; --after 120,4 resumes after\n" +
-			"that line.",
+			"that line.\n" +
+			"\n" +
+			"With --format iceberg it maintains an Apache Iceberg table, in a directory or on S3, whose\n" +
+			"rows weir verify checks against the app hash. S3 needs AWS_ENDPOINT_URL,\n" +
+			"AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
 		Example: "  weir export usage --to usage.parquet\n" +
 			"  weir export usage --to usage.csv --bom --separator \";\" --decimal ,\n" +
 			"  weir export \"SELECT meter, total FROM bills WHERE total > 100\" --as-of 120\n" +
 			"  weir export usage --to usage/ --follow\n" +
+			"  weir export usage --to lake/usage --format iceberg\n" +
+			"  weir export usage --to s3://lake/usage --format iceberg --follow --every 5m\n" +
 			"  weir export bills --to \"postgres://weir@db/reports?table=bills\" --follow",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -52,13 +59,16 @@ func (sh *shell) exportCommand() *cobra.Command {
 			if err := f.check(cmd.Flags().Changed); err != nil {
 				return err
 			}
+			if f.isIceberg() {
+				return sh.exportIceberg(cmd.Context(), &f)
+			}
 			return sh.runExport(cmd.Context(), &f)
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
 	flags := cmd.Flags()
 	flags.StringVar(&f.to, "to", "-",
-		"file, directory/, postgres://... or kafka:...; - is standard output")
+		"file, directory/, s3://..., postgres://... or kafka:...; - is standard output")
 	flags.BoolVar(&f.follow, "follow", false, "keep exporting the changes of new blocks")
 	flags.Int64Var(&f.asOf, "as-of", 0, "write the rows as of this block (default: the newest)")
 	flags.StringVar(&f.after, "after", "",
@@ -66,12 +76,13 @@ func (sh *shell) exportCommand() *cobra.Command {
 	flags.StringVar(&f.name, "name", "",
 		"name under which the target stores the export's position (default: the relation's name)")
 	flags.StringVar(&f.format, "format", "",
-		"csv, ndjson or parquet (default: from the file extension; csv on standard output)")
+		"csv, ndjson, parquet or iceberg (default: from the file extension; csv on standard output)")
 	flags.BoolVar(&f.csv.BOM, "bom", false, "begin CSV with a byte-order mark, for Excel")
 	flags.StringVar(&f.separator, "separator", ",", "CSV field separator: one character, or tab")
 	flags.StringVar(&f.decimal, "decimal", ".", "decimal mark in CSV: . or ,")
 	flags.BoolVar(&f.csv.ExcelSafe, "excel-safe", false,
 		"prefix an apostrophe to text that a spreadsheet would treat as a formula")
+	f.iceberg.register(flags)
 	return cmd
 }
 
@@ -79,6 +90,9 @@ func (sh *shell) exportCommand() *cobra.Command {
 func (f *exportFlags) check(changed func(string) bool) (err error) {
 	if strings.TrimSpace(f.source) == "" {
 		return cli.Usagef("a relation or a query is required")
+	}
+	if err := f.checkIceberg(changed); err != nil {
+		return err
 	}
 	if f.separator == "tab" {
 		f.separator = "\t"

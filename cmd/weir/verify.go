@@ -31,12 +31,13 @@ type verifyFlags struct {
 	maxAge         time.Duration
 	remember       bool
 	page           bool
+	export         verifyExportFlags
 }
 
 func (sh *shell) verifyCommand() *cobra.Command {
 	var f verifyFlags
 	cmd := &cobra.Command{
-		Use:   "verify FILE",
+		Use:   "verify FILE|DIR",
 		Short: "Verify a proof file offline and print the answer that it proves",
 		Long: "Verifies a proof file using only the genesis file or header that you trust, without\n" +
 			"contacting any node. Exit status 0 means that the printed answer is proven to be correct\n" +
@@ -45,11 +46,13 @@ func (sh *shell) verifyCommand() *cobra.Command {
 			"conflicts with it.\n" +
 			"With --against it compares two files, and writes " + attackFile + " if they conflict.\n" +
 			"With --page it prints a web page that verifies proof files in any browser, without a\n" +
-			"server or an installation of weir.",
+			"server or an installation of weir.\n" +
+			"Given a directory or s3://BUCKET/PREFIX, it verifies an Iceberg table of weir export.",
 		Example: "  weir verify atl.weir --trust genesis.json\n" +
 			"  weir verify atl.weir --trust genesis.json --max-age 1h --output json\n" +
 			"  weir verify atl.weir --trust genesis.json --against other.weir\n" +
 			"  weir verify score.weir --trust genesis.json --model fraud.json\n" +
+			"  weir verify lake/usage --trust genesis.json --part 3/100\n" +
 			"  weir verify --page > verify.html",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if f.page {
@@ -57,10 +60,13 @@ func (sh *shell) verifyCommand() *cobra.Command {
 			}
 			return cobra.ExactArgs(1)(cmd, args)
 		},
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.page {
 				_, err := sh.out.Write(verify.Page(node.Version))
 				return err
+			}
+			if f.export.selects(args[0]) {
+				return sh.verifyExport(cmd.Context(), args[0], &f)
 			}
 			o, err := f.options()
 			if err != nil {
@@ -85,6 +91,11 @@ func (sh *shell) verifyCommand() *cobra.Command {
 			return sh.print(v, func() { sh.printVerdict(v) })
 		},
 	}
+	f.register(cmd)
+	return cmd
+}
+
+func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
 	cmd.Flags().StringArrayVar(&f.models, "model", nil,
@@ -96,7 +107,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 		"record the newest header of each network, and refuse files that conflict with it")
 	cmd.Flags().BoolVar(&f.page, "page", false,
 		"print a web page that verifies proof files, instead of verifying one")
-	return cmd
+	f.export.register(cmd.Flags())
 }
 
 func (f *verifyFlags) options() (o verdict.Options, err error) {

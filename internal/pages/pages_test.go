@@ -49,7 +49,7 @@ var readers = []struct {
 	{
 		"exporter",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/guides/export.md"},
+		[]string{"docs/guides/export.md", "docs/guides/iceberg.md"},
 		nil,
 	},
 	{
