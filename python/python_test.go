@@ -55,7 +55,19 @@ func TestPytest(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
-	args := []string{"-m", "pytest", "-q", "-rs", "tests"}
+	t.Run("package", func(t *testing.T) { pytest(t, python, binary, "tests", "--ignore=tests/lake") })
+	t.Run("lake", func(t *testing.T) {
+		const python = "/opt/weir-programs/spark/bin/python"
+		if _, err := os.Stat(python); err != nil {
+			t.Skip("Spark and PyIceberg are missing: run scripts/peers")
+		}
+		pytest(t, python, binary, "tests/lake")
+	})
+}
+
+func pytest(t *testing.T, python, binary string, args ...string) {
+	t.Helper()
+	args = append([]string{"-m", "pytest", "-q", "-rs"}, args...)
 	if !longtest.Enabled() {
 		args = append(args, "-m", "not long")
 	}

@@ -33,6 +33,7 @@ type sender struct {
 	watchdog *time.Timer // stops the sender if no batch is acknowledged within the timeout
 	config   client.WriterConfig
 	source   string
+	base     int64 // see writerArgs
 	schema   *client.Schema
 
 	lane        *client.Writer  // nil if the position has to be read again
@@ -64,7 +65,7 @@ func (s *sender) start(a writerArgs) error {
 	}
 	opening := time.AfterFunc(c.timeout, func() { s.stop(timedOut(c.timeout)) })
 	defer opening.Stop()
-	s.source = a.Source
+	s.source, s.base, s.next = a.Source, a.Base, a.Base
 	s.config = client.WriterConfig{
 		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
 		InFlight: 2 * client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
@@ -117,6 +118,9 @@ func (s *sender) openLane() (*client.Writer, client.Position, error) {
 		_ = lane.Close() // it has taken no rows
 		return nil, at, err
 	}
+	if at.Next < s.base {
+		at.Next, at.Mark = s.base, mark(0)
+	}
 	s.advance(at.Next)
 	return lane, at, nil
 }
@@ -146,7 +150,7 @@ func (s *sender) failed() error {
 
 func (s *sender) differs() error {
 	return fail(stateConflict, "source %q of writer %q already has %d rows, which differ from these",
-		s.source, s.config.Writer, s.stored.Next).
+		s.source, s.config.Writer, s.stored.Next-s.base).
 		withHint("Give other rows another source, and let only one program at a time write a source.")
 }
 
@@ -225,7 +229,9 @@ func (s *sender) attempt(r *round, prints []uint64) error {
 		err := s.lane.WriteAt(part, func(n int) (client.Position, error) {
 			s.lane.Hold(holds[lo+n])
 			next := s.next + int64(lo+n)
-			return client.Position{Source: s.source, Next: next, Rows: next, Mark: mark(prints[lo+n])}, nil
+			return client.Position{
+				Source: s.source, Next: next, Rows: next - s.base, Mark: mark(prints[lo+n]),
+			}, nil
 		})
 		if err != nil {
 			return err

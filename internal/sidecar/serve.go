@@ -157,6 +157,11 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, modelVersion)
 	case "connect":
 		return call(ctx, r, s.connect)
+	case "export":
+		e := &exportReader{}
+		return s.open(ctx, r, e, func() (reply, error) { return call(ctx, r, e.open) })
+	case "read":
+		return s.use(ctx, r)
 	}
 	c := s.conn.Load()
 	if c == nil {
@@ -177,7 +182,15 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 	case "subscribe":
 		f := newFeed(c)
 		return s.open(ctx, r, f, func() (reply, error) { return call(ctx, r, bounded(c, f.open)) })
+	case "scan":
+		h := &scanner{conn: c}
+		return s.open(ctx, r, h, func() (reply, error) { return call(ctx, r, bounded(c, h.open)) })
 	}
+	return s.use(ctx, r)
+}
+
+// use passes a request to its handle.
+func (s *server) use(ctx context.Context, r *request) (reply, error) {
 	found, _ := s.handles.Load(r.Handle)
 	h, ok := found.(handle)
 	switch {
@@ -191,7 +204,7 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 	return h.dispatch(ctx, r)
 }
 
-// handle is a writer or a feed.
+// handle is a writer, a feed or a reader of a relation or an export.
 type handle interface {
 	dispatch(ctx context.Context, r *request) (reply, error)
 	close()

@@ -53,6 +53,9 @@ type writerArgs struct {
 	Replace  bool   `json:"replace"`
 	// Replay says that the parent supplies the source from its first row, not from its position.
 	Replay bool `json:"replay"`
+	// Base is the position of the first row of a replay. Successive replays with ascending bases can
+	// share a source, and so a single row of weir_positions.
+	Base int64 `json:"base"`
 }
 
 // open finds the relation and the position of the source, and starts sending.
