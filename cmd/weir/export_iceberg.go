@@ -125,17 +125,16 @@ func isTransientExport(err error) bool {
 func (sh *shell) syncIceberg(
 	ctx context.Context, e *export.Exporter, f *exportFlags, first bool,
 ) error {
-	start, progress := time.Now(), exportProgress{}
-	if e.Progress = nil; first {
-		e.Progress = func(rows, total uint64) {
-			if progress.bar == nil {
-				progress.bar = term.NewProgress(sh.err, "rows", total)
-			}
-			progress.bar.Add(rows)
+	start := time.Now()
+	done, shown := uint64(0), start
+	e.Progress = func(rows uint64) { // no bar, because the size of a table is unknown
+		if done += rows; time.Since(shown) >= 2*time.Second {
+			sh.logf("%d rows so far", done)
+			shown = time.Now()
 		}
 	}
 	res, err := e.Sync(ctx, f.asOf)
-	if progress.finish(); err != nil || !first && !res.Committed {
+	if err != nil || !first && !res.Committed {
 		return err
 	}
 	return sh.print(struct {

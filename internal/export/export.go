@@ -42,8 +42,8 @@ type Exporter struct {
 	Trust     *comet.Root
 	FileBytes int // the approximate size of a data file before compression
 	Snapshots int // how many snapshots the table keeps
-	// Progress, if set, is called for each data file with its rows and an estimate of all rows.
-	Progress func(rows, total uint64)
+	// Progress, if set, is called with the rows of each data file, new or reused.
+	Progress func(rows uint64)
 }
 
 // Result describes the table after Sync.
@@ -174,7 +174,7 @@ func (e *Exporter) commit(ctx context.Context, s, old *Snapshot) (*Result, error
 	w := &writer{Snapshot: s, fileBytes: cmp.Or(e.FileBytes, DefaultFileBytes)}
 	w.progress = func(rows int) {
 		if e.Progress != nil {
-			e.Progress(uint64(rows), s.Estimate())
+			e.Progress(uint64(rows))
 		}
 	}
 	var reusable []segment

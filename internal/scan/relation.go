@@ -40,6 +40,7 @@ type Relation struct {
 	Warnings []string       // about rows that a view lacks
 	Proof    [][]byte       // the answers from which Replay obtains all of the above
 
+	depth         int // of the first leaf of a tree
 	firstRetained uint64
 	stream        *logrows.Stream
 	ask           func(context.Context, *ranges.Request) ([]byte, error)
@@ -195,7 +196,7 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 	if err != nil {
 		return err
 	}
-	r.Root = p.root
+	r.Root, r.depth = p.root, p.Nodes()[0].Depth
 	return r.proveFailures(ctx)
 }
 

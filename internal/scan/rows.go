@@ -2,6 +2,7 @@ package scan
 
 import (
 	"bytes"
+	"math"
 	"slices"
 
 	"weir/ledger/proof"
@@ -9,12 +10,12 @@ import (
 	"weir/stream/value"
 )
 
-// Estimate returns the approximate number of rows.
+// Estimate returns the approximate number of rows, or of distinct rows of a view.
 func (r *Relation) Estimate() uint64 {
 	if r.IsStream() {
 		return uint64(r.Retained().End - r.Retained().From)
 	}
-	return r.Status.Rows
+	return uint64(math.Pow(24, float64(r.depth)/5)) // a typical page has 24 entries on 5 levels
 }
 
 // SameColumns reports whether two states of a relation name and decode their rows alike.

@@ -44,7 +44,7 @@ func arrowReply(result fields, columns []value.Field, batches ...[]*value.Vec) (
 // describeScan returns the properties and the schema of a relation.
 func describeScan(r *scan.Relation, more fields) (reply, error) {
 	more["identity"] = fmt.Sprintf("%X/%d", r.Genesis, r.Def.ID)
-	more["name"], more["height"], more["rows"] = r.Name(), r.Height, r.Estimate()
+	more["name"], more["height"] = r.Name(), r.Height
 	more["stream"], more["first"], more["next"] = r.IsStream(), r.Retained().From, r.Retained().End
 	return arrowReply(more, r.Project(sparkSupports).Fields)
 }
@@ -83,7 +83,8 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 				a.Since).withHint("Start the query again with a new checkpoint.")
 		}
 	}
-	return describeScan(s.relation, fields{"notices": s.relation.Warnings})
+	return describeScan(s.relation,
+		fields{"rows": s.relation.Estimate(), "notices": s.relation.Warnings})
 }
 
 func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Relation, error) {
@@ -198,8 +199,10 @@ func (e *exportReader) open(ctx context.Context, a exportArgs, _ []byte) (reply,
 		return reply{}, exportFailure(fmt.Errorf("%s: %w", a.Location, err))
 	}
 	e.snapshot, e.segments = s, len(s.Segments(export.Whole))
-	return describeScan(s.Relation,
-		fields{"segments": e.segments, "digest": s.Digest(), "notices": s.AllWarnings()})
+	return describeScan(s.Relation, fields{
+		"rows": s.Rows(export.Whole), "segments": e.segments, "digest": s.Digest(),
+		"notices": s.AllWarnings(),
+	})
 }
 
 func (e *exportReader) dispatch(ctx context.Context, r *request) (reply, error) {

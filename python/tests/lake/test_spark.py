@@ -37,7 +37,7 @@ def rows(reader, partitions):
     return [row for p in partitions for batch in reader.read(p) for row in batch.to_pylist()]
 
 
-def test_partitions_cover_a_table_and_a_view(options, create, plain):
+def test_partitions_cover_a_table_and_a_view(options, create, plain, monkeypatch):
     table = create("TABLE", "id bigint PRIMARY KEY")
     plain.execute(f"CREATE MATERIALIZED VIEW {table}_odd AS SELECT id % 2 AS odd FROM {table}")
     plain.write(table, {"id": list(range(5000))})
@@ -48,6 +48,8 @@ def test_partitions_cover_a_table_and_a_view(options, create, plain):
     assert [row["id"] for part in parts for row in part] == list(range(5000))
     assert len(parts) == 4
     assert max(map(len, parts)) < 3500
+    monkeypatch.setattr(source, "PARTITION_ROWS", 1000)
+    assert 3 <= len(reader(options, relation=table).partitions()) <= 10
     view = reader(options, relation=f"{table}_odd")
     counts = collections.Counter(row["odd"] for row in rows(view, view.partitions()))
     assert counts == {0: 2499, 1: 2499}
