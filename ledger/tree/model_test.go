@@ -267,6 +267,9 @@ func TestTop(t *testing.T) {
 			for range rapid.IntRange(1, 20).Draw(rt, "changes") {
 				u := proof.NewUnit(rapid.ByteRange(1, 0x6F).Draw(rt, "kind"),
 					rapid.Uint64Range(0, 3).Draw(rt, "id"), 0)
+				if u.Kind() == KindSecrets { // see TestMaskedTop
+					continue
+				}
 				m[u] = nil
 				delete(model, u)
 				if rapid.IntRange(0, 3).Draw(rt, "p") > 0 {

@@ -68,8 +68,8 @@ func (t *Top) Apply(changes []TopChange) (*Top, error) {
 	if !changed {
 		return t, nil
 	}
-	was, _ := t.secret()
-	if now, _ := next.secret(); now != was {
+	was, had := t.secret()
+	if now, has := next.secret(); now != was || has != had {
 		clear(leaves) // all masks change
 	}
 	next.rehash(leaves, t)
