@@ -217,8 +217,8 @@ func (w billing) proofs(t *testing.T) {
 		"SELECT amount FROM bills ORDER BY month DESC LIMIT 1":          "[[20]]",
 		"SELECT * FROM bills WHERE customer = 'bob'":                    "42501",
 		"SELECT amount, count FROM bills JOIN months USING (month)":     "[[20,1]]",
-		"TABLE public.bills":                                            "42501",
-		"SELECT * FROM bills WHERE month > 2 AND month < 1":             "[]",
+		"TABLE public.bills": "42501",
+		"SELECT * FROM bills WHERE month > 2 AND month < 1": "[]",
 	} {
 		w.proves(t, "alice", query, want)
 	}
@@ -322,7 +322,8 @@ func (w billing) light(t *testing.T) {
 func (w billing) changes(t *testing.T) {
 	alice, before := connectTo(t, roleDSN("alice", w.pg)), newest(t, w.network)
 	w.exec(t, "UPDATE bills SET amount = 4711 WHERE month = 1")
-	got := w.request(t, "alice", changesPath("TABLE bills", before, newest(t, w.network)), nil)
+	const query = "SELECT * FROM bills WHERE replace(customer, 'alice', '1')::int = 1"
+	got := w.request(t, "alice", changesPath(query, before, newest(t, w.network)), nil)
 	if nobody(t, "the feed", got); !bytes.Contains(got, []byte("4711")) {
 		t.Errorf("the feed lacks the role's own change: %s", got)
 	}

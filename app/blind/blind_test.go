@@ -34,7 +34,8 @@ func TestVector(t *testing.T) {
 func TestGroupOfRange(t *testing.T) {
 	for _, d := range []value.Datum{
 		value.NewText(""), value.NewText("a\x01"), value.NewInt(value.Int2, 255), value.NewInt4(-1),
-		value.NewInt8(1<<63 - 1), {Kind: value.UUID, S: "0123456789abcdef"},
+		value.NewInt8(1<<63 - 1),
+		{Kind: value.UUID, S: "0123456789abcdef"},
 	} {
 		def, group := keyedBy(d.Kind), Group(d)
 		hi := slices.Concat(group, []byte{0xff})
