@@ -2,6 +2,7 @@ package split
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/stream/value"
@@ -61,7 +62,7 @@ func (a *twoPhase) merge(c call) string {
 	switch {
 	case len(args) > 1:
 		return a.fail("%s of several arguments is not split: combine them into one", c.name)
-	case distinct && c.name == "count" && key > notKey:
+	case distinct && c.name == "count" && key > notKey && a.sameGroups(c.args):
 		return a.count(c, "DISTINCT "+arg)
 	case distinct:
 		a.note("the parent sees every distinct value of %s", arg)
@@ -80,6 +81,19 @@ func (a *twoPhase) merge(c call) string {
 		return a.sum(c, t)
 	}
 	return a.variance(c, t)
+}
+
+// sameGroups reports whether a part sends one row for each of the parent's groups. With grouping
+// sets, or DISTINCT over another argument, it sends several, each of which can count the same key.
+func (a *twoPhase) sameGroups(arg tokens) bool {
+	calls := slices.Concat(a.b.on, a.b.items, a.b.having, a.b.window, a.b.order)
+	for i := range calls {
+		if calls.is(i, "(") && calls.is(i+1, "distinct") &&
+			(!calls.is(i-1, "count") || !calls.inside(i)[1:].equal(arg)) {
+			return false
+		}
+	}
+	return !a.empty || len(a.b.group) == 0
 }
 
 func (a *twoPhase) count(c call, arg string) string {

@@ -49,6 +49,9 @@ func (n *network) add(text string) (r *catalog.Relation, err error) {
 		}
 	}
 	if r = created(st); r != nil && err == nil {
+		if r.Seeding() { // a new table has no rows to seed its history with
+			r.SetHistorySince(0)
+		}
 		_, err = n.cat.Create(r)
 	}
 	if err == nil {

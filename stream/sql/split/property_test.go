@@ -43,10 +43,11 @@ func (r random) pick(list string) string {
 var grammar = map[string]string{
 	"app": `@view v AS @query | @view v AS @query | @view v AS @total | @view v AS @closed |
 		@view w AS @total; @view v AS @above | @view w AS @closed; @view v AS @above |
-		@view v AS WITH w AS (@total) @above | @view v (parts, network) AS @total`,
+		@view v AS WITH w AS (@total) @above | @view v (parts, network) AS @total |
+		@view v AS WITH t AS (SELECT * FROM s WHERE y > 0), w AS (@total) @above`,
 	"view": `CREATE MATERIALIZED VIEW`,
 	"base": `s a | t a`,
-	"from": `@base | @base | @base | @base WHERE x > 0 | @base WHERE x > 99 AND g IS DISTINCT FROM 'a' |
+	"from": `@base | @base | @base | @base WHERE x > 0 | @base WHERE x > 9 AND g IS DISTINCT FROM 'a' |
 		@base @join o ON a.k = o.k | @base @join r ON g = network | @base JOIN o ON @on |
 		@base WHERE @not EXISTS (SELECT FROM o WHERE @on) | @base WHERE x @not IN (SELECT z FROM r) |
 		(SELECT * FROM s UNION ALL SELECT * FROM t) a | @base @join o USING (k) |
@@ -72,7 +73,8 @@ var grammar = map[string]string{
 		SELECT x + y * 2 AS c, @agg AS b FROM @from GROUP BY x + y, x, y |
 		SELECT a.g AS c, @over OVER (ORDER BY count(*)) AS b FROM @from GROUP BY g, x`,
 	"over": `rank() | sum(sum(x)) | row_number() | lag(max(d))`,
-	"query": `@total | SELECT @key AS c, @num AS b FROM @from @top | SELECT g, x FROM @from |
+	"query": `SELECT g, @agg b, @agg c, @agg e, count(DISTINCT @key) n FROM @from GROUP BY @sets |
+		@total | SELECT @key AS c, @num AS b FROM @from @top | SELECT g, x FROM @from |
 		SELECT g FROM @from ORDER BY x DESC LIMIT 4 | SELECT DISTINCT @key AS c, x AS b FROM @from |
 		SELECT DISTINCT ON (g) g, d FROM @from ORDER BY g, x |
 		SELECT DISTINCT g, x AS b FROM @from @top | SELECT DISTINCT count(*) FROM @from GROUP BY x |
@@ -81,6 +83,7 @@ var grammar = map[string]string{
 		SELECT g, count(*) FROM @from GROUP BY g HAVING max(x) > (SELECT avg(z) FROM o) |
 		SELECT network, @agg FROM @base JOIN r ON x = z GROUP BY network |
 		SELECT window_start, count(*) FROM SESSION(s, ts, INTERVAL '9 minutes', @part) GROUP BY 1`,
+	"sets":  `g | g | g, a.k | CUBE (g, a.k) | GROUPING SETS ((g), (g, x), ())`,
 	"part":  `k | k | g`,
 	"setop": `UNION | UNION ALL | EXCEPT | INTERSECT ALL`,
 	"closed": `SELECT @bound AS c, @agg AS b FROM @window a GROUP BY 1 @more EMIT ON WINDOW CLOSE |
@@ -305,6 +308,19 @@ func compare(t *testing.T, r random, app string, res *Result, names []string) {
 		if got, want := parent.rows("v", width), whole.rows("v", width); got != want {
 			t.Fatalf("after hour %d:\n%swant:\n%s\n%s", hour, got, want, Script(res.Parent))
 		}
+	}
+}
+
+func TestDistinctKeysAreCountedOnce(t *testing.T) {
+	for _, query := range []string{
+		"SELECT count(DISTINCT k) FROM t GROUP BY g",
+		"SELECT count(DISTINCT k) FROM t GROUP BY ROLLUP (g)",
+		"SELECT count(DISTINCT k) FROM t HAVING count(DISTINCT x) > 0",
+	} {
+		app, names := schema+"CREATE MATERIALIZED VIEW v AS "+query, []string{"a", "b"}
+		res, err := Split(app, Options{By: "k", Parts: names})
+		must(t, err)
+		compare(t, random{rand.New(rand.NewPCG(1, 0))}, app, res, names)
 	}
 }
 

@@ -5,7 +5,8 @@ CREATE TABLE products (product text PRIMARY KEY, "Category" text);
 INSERT INTO products VALUES ('tea', 'drinks');
 CREATE SCHEMA depot;
 CREATE TYPE state AS ENUM ('new', 'used');
-CREATE TABLE depot.stock (region text, id serial, state state, n int, PRIMARY KEY (region, id));
+CREATE TABLE depot.stock (region text, id serial, state state, n int, PRIMARY KEY (region, id))
+  WITH (history = true);
 CREATE UNIQUE INDEX ON depot.stock (region, n);
 CREATE ROLE till;
 GRANT INSERT ON sales TO till;
@@ -26,4 +27,6 @@ CREATE INDEX ON "By Category" (total);
 CREATE MATERIALIZED VIEW best AS SELECT * FROM "By Category" ORDER BY total DESC LIMIT 3;
 CREATE MATERIALIZED VIEW by_region AS SELECT region, max(amount) FROM sales GROUP BY region;
 CREATE VIEW depot.spread AS SELECT state, stddev(n) FROM depot.stock GROUP BY state;
+CREATE MATERIALIZED VIEW stocked AS SELECT sum(n) FROM sales
+  JOIN depot.stock FOR SYSTEM_TIME AS OF sales.ts ON stock.region = sales.region AND id = customer::int;
 COMMENT ON MATERIALIZED VIEW best IS 'the top three' -- no semicolon
