@@ -11,6 +11,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/route"
 	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
@@ -165,7 +166,7 @@ func (f *flow) check(ctx context.Context) error {
 // isPermanent reports whether retrying after err is pointless.
 func isPermanent(err error) bool {
 	return errors.Is(err, ingest.ErrProducerInUse) || errors.Is(err, spool.ErrDamaged) ||
-		errors.Is(err, spool.ErrForeign)
+		errors.Is(err, spool.ErrForeign) || errors.Is(err, route.ErrChanged)
 }
 
 func (f *flow) setState(state string) {
@@ -193,7 +194,7 @@ func (f *flow) attempt(ctx context.Context) error {
 		return f.replicate(ctx, writer)
 	}
 	return ingest.Run(ctx, f.reader, ingest.Config{
-		Client: c, Writer: writer,
+		Client: c, Writer: writer, Route: f.route(),
 		Wait: f.in.wait(),
 		NewDecoder: func(s *client.Schema) (ingest.Decoder, error) {
 			decoder, err := f.newDecoder(s)

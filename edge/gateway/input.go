@@ -63,6 +63,11 @@ func (g *Gateway) newInput(s *settings.Source) (*input, error) {
 	if _, _, err := lookupKind(g.Sources, g.FullBinary, s.From); err != nil {
 		return nil, err
 	}
+	if s.Route != nil {
+		if err := in.routing().Check(); err != nil {
+			return nil, fmt.Errorf("route: %w (the parts are the networks in to)", err)
+		}
+	}
 	var err error
 	if in.rule, err = frame.Parse(s.Frame); err == nil && s.ID != "" {
 		in.extractID, err = idExtractor(s, in.rule)
@@ -207,7 +212,7 @@ func (in *input) decoderFor(part string) decoderFactory {
 			return nil, err
 		}
 		d.Log = in.log
-		return d, nil
+		return d, in.checkRouteColumn(schema)
 	}
 }
 

@@ -58,7 +58,8 @@ func checkReplicationSettings(s *settings.Source, replicates bool) error {
 	case !replicates && s.Create:
 		return fmt.Errorf("create applies only to database sources")
 	case replicates && (s.Frame != "" || s.Match != "" || s.Time != "" || s.ID != "" || s.Gaps != "" ||
-		len(s.Serve) > 0 || s.Record != "" || s.OnConflict != settings.OnConflictReplace):
+		len(s.Serve) > 0 || s.Record != "" || s.Route != nil ||
+		s.OnConflict != settings.OnConflictReplace):
 		return fmt.Errorf("a database source accepts only the settings to, create, key and wait")
 	case replicates && len(s.To) == 0:
 		return fmt.Errorf("the source has no target: add to = [\"*\"] for all tables")

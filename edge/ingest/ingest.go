@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/client/route"
 	"weir/edge/record"
 	"weir/internal/backoff"
 	"weir/stream/row"
@@ -84,6 +85,8 @@ type Config struct {
 	Gap func(ctx context.Context, r *record.Record) error
 	// Committed, if set, is called with each committed position, after Reader.Committed.
 	Committed func(at client.Position)
+	// Route, if set, selects the rows of one part.
+	Route *Route
 }
 
 // ErrProducerInUse reports that another process is writing as the same producer.
@@ -149,6 +152,9 @@ type ingester struct {
 	stored   bool            // the network has a position for this source, or one is on its way
 	recent   *recentRows
 	rejectionSearch
+
+	router      *route.Router // nil without Route
+	routeColumn int
 }
 
 func (p *ingester) attempt(ctx context.Context) (err error) {
@@ -202,12 +208,17 @@ func (p *ingester) resume(ctx context.Context) error {
 			"give this source a producer of its own", p.Writer.Writer, p.Writer.Role,
 			untracked.Rows, p.Writer.Relation)
 	}
+	suffix, err := p.checkRouting(ctx, positions)
+	if err != nil {
+		return err
+	}
 	p.position, p.stored = client.Position{Source: p.from.Source()}, false
 	for _, at := range positions {
 		if at.Source == p.position.Source {
 			p.position, p.stored = at, true
 		}
 	}
+	p.position.Source += suffix
 	if s, ok := p.from.(Successor); ok && !p.stored && len(positions) > 0 {
 		last := positions[len(positions)-1]
 		s.Succeeds(last.Source, last.Mark)
@@ -290,9 +301,9 @@ func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	if err != nil {
 		return err
 	}
-	c := ChangeOf(p.decoder, r)
-	if c.Action == Ignore {
-		return nil
+	c, err := p.routeChange(ChangeOf(p.decoder, r))
+	if err != nil || c.Action == Ignore {
+		return err
 	}
 	size := len(r.Body)
 	if len(c.Unchanged) > 0 {

@@ -72,6 +72,8 @@ type Source struct {
 	Time      string     `toml:"time"` // "received", or a column
 	ID        string     `toml:"id"`   // column that identifies a message, for deduplication
 	To        []string   `toml:"to"`   // NETWORK.RELATION
+	// Route divides the rows between the targets. If it is nil, every target receives all rows.
+	Route *Route `toml:"route"`
 	// OnConflict determines what happens to a row whose key already exists in a table. With
 	// OnConflictReplace it replaces the old row, and with OnConflictRefuse it becomes a dead letter.
 	OnConflict string `toml:"on_conflict"`
