@@ -17,6 +17,7 @@ from weir._keys import Key
 from weir._lineage import Lineage, LineageRow
 from weir._models import Model, ModelUse
 from weir._result import Changes, Proof, Result
+from weir._router import RoutedWriter, Router
 from weir._subscription import Subscription
 from weir._trust import verify
 from weir._version import __version__
@@ -75,6 +76,8 @@ __all__ = [
     "Receipt",
     "RequestTimeoutError",
     "Result",
+    "RoutedWriter",
+    "Router",
     "SidecarError",
     "Subscription",
     "TranslationError",

@@ -87,6 +87,7 @@ class Connection:
             "trust": None if trust is None else trust_root(trust),
             "home": str(home_directory(home).absolute()),
         }
+        self._key = key
         self._closed = False
         self._reset()
         _connections.add(self)
