@@ -128,7 +128,12 @@ func (d *httpBackend) Query(ctx context.Context, text string, params ...*string)
 // systemOnly is a state in which only the system catalogs can be read.
 type systemOnly struct{ *state }
 
-func restrictToSystem(s session.State) session.State { return systemOnly{stateOf(s)} }
+func restrictToSystem(s session.State) session.State {
+	if _, ok := s.(*federatedState); ok {
+		return s // it has no privileges of its own that a session could bypass
+	}
+	return systemOnly{stateOf(s)}
+}
 
 // Query implements session.State.
 func (s systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {

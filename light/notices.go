@@ -24,6 +24,9 @@ type noticesKey struct{}
 // noticesOf returns the notices of the session to which ctx belongs. An HTTP query has no session.
 // Its response already includes the height, so it receives only warnings.
 func noticesOf(ctx context.Context) *sessionNotices {
+	if v, ok := ctx.Value(noticesKey{}).(*sessionNotices); ok { // for one of several networks
+		return v
+	}
 	if values := pgwire.Locals(ctx); values != nil {
 		v, _ := values.LoadOrStore(noticesKey{}, &sessionNotices{})
 		return v.(*sessionNotices)

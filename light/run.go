@@ -50,6 +50,8 @@ type Options struct {
 	// Keep lists the tables and views to replicate locally, in at most KeepBytes of memory.
 	Keep      []string
 	KeepBytes int64
+	// Networks, if set, replaces Follow with several networks, which can only be queried.
+	Networks []Network
 }
 
 // open creates the light node that the options describe.
@@ -82,6 +84,9 @@ func (o *Options) close() {
 // Run serves verified states until ctx is cancelled, in which case it returns nil, or until a fatal
 // error. It closes the listeners.
 func Run(ctx context.Context, o Options) error {
+	if len(o.Networks) > 0 {
+		return o.runFederation(ctx)
+	}
 	l, err := o.open()
 	if err != nil {
 		o.close()
@@ -100,7 +105,24 @@ func Run(ctx context.Context, o Options) error {
 			defer sender.Close() // so that the home is unlocked when Run returns
 		}
 	}
-	failures := make(chan error, 3)
+	tasks := []func(context.Context) error{l.Run}
+	if l.replicas != nil {
+		tasks = append(tasks, l.runReplicas)
+	}
+	backend := commands.Backend{
+		Backend: &subscribe.Backend{Sessions: sessions, Source: feedSource{l}, Stopping: ctx},
+		Trace:   l.newHTTPBackend(sessions).explainRow,
+	}
+	defer sessions.Queries.Wait()
+	return o.serve(ctx, cancel, backend, o.httpServer(l.newHTTPBackend(sessions)), tasks)
+}
+
+// serve runs the servers and the tasks until ctx is done. It calls cancel if one of them fails.
+func (o *Options) serve(
+	ctx context.Context, cancel func(), backend commands.Backend, api *httpapi.Server,
+	tasks []func(context.Context) error,
+) error {
+	failures := make(chan error, len(tasks)+2)
 	var running sync.WaitGroup
 	start := func(run func() error) {
 		running.Go(func() {
@@ -110,16 +132,12 @@ func Run(ctx context.Context, o Options) error {
 			}
 		})
 	}
-	start(func() error { return l.Run(ctx) })
-	if l.replicas != nil {
-		start(func() error { return l.runReplicas(ctx) })
+	for _, task := range tasks {
+		start(func() error { return task(ctx) })
 	}
 	if o.PG != nil {
 		srv := pgwire.New(pgwire.Config{
-			Backend: commands.Backend{
-				Backend: &subscribe.Backend{Sessions: sessions, Source: feedSource{l}, Stopping: ctx},
-				Trace:   l.newHTTPBackend(sessions).explainRow,
-			},
+			Backend:   backend,
 			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
 		})
 		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })
@@ -130,12 +148,10 @@ func Run(ctx context.Context, o Options) error {
 		})
 	}
 	if o.HTTP != nil {
-		srv := o.httpServer(l.newHTTPBackend(sessions))
-		start(func() error { return srv.Serve(ctx, o.HTTP) })
+		start(func() error { return api.Serve(ctx, o.HTTP) })
 	}
 	<-ctx.Done()
 	running.Wait()
-	sessions.Queries.Wait()
 	close(failures)
 	for err := range failures {
 		return err // the first failure caused the others

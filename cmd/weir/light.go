@@ -30,6 +30,7 @@ type lightFlags struct {
 	keep      []string
 	keepMiB   int64
 	origins   originsFlag
+	networks  networksFlag
 }
 
 // lightCommand returns weir light, which runs a light node.
@@ -42,10 +43,13 @@ func (sh *shell) lightCommand() *cobra.Command {
 			"machine. Nodes send rows with proofs, so no node is trusted, and none sees your queries.\n" +
 			"A node that sends an invalid proof is banned for an hour.\n" +
 			"\n" +
-			"With --key, clients can also write, and their transactions are signed with your key.",
+			"With --key, clients can also write, and their transactions are signed with your key.\n" +
+			"With --network, one query can read several networks, each under its own trust root.",
 		Example: "  weir light --trust genesis.json\n" +
 			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
-			"  weir light --trust genesis.json --key alice",
+			"  weir light --trust genesis.json --key alice\n" +
+			"  weir light --network north=north.json,http://n.example:9348 \\\n" +
+			"    --network south=south.json,http://s.example:9348",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return sh.runLight(cmd, &f) },
 	}
@@ -59,6 +63,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
 		"address of the HTTP API; empty to disable")
 	f.origins.register(cmd)
+	f.networks.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
 		"refuse queries if the newest verified block is older than this")
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
@@ -71,6 +76,9 @@ func (sh *shell) lightCommand() *cobra.Command {
 }
 
 func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
+	if len(f.networks.list) > 0 {
+		return sh.runLightNetworks(cmd, f)
+	}
 	if f.keepMiB <= 0 {
 		return cli.Usagef("--keep-memory must be at least 1 MiB")
 	}
@@ -112,6 +120,10 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	if signs != nil {
 		o.Sender = signs.Sender
 	}
+	return sh.serveLight(cmd, f, o)
+}
+
+func (sh *shell) serveLight(cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
 	if o.PG, err = listenLight(f.pg); err != nil {
 		return err
 	}
