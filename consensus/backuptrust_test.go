@@ -17,6 +17,7 @@ func testChanges(t *testing.T, home string) {
 	if err != nil || c.From != 1 || c.To < 9 || len(c.List) != 2 || c.List[0].Height != 5 {
 		t.Fatalf("%+v, %v", c, err)
 	}
+	checkArchive(t, home, c)
 	other := t.TempDir()
 	err = os.CopyFS(filepath.Join(other, "config"), os.DirFS(filepath.Join(home, "config")))
 	if err != nil {

@@ -162,12 +162,19 @@ func (s *Stores) Request(h int64) (_ *abci.RequestFinalizeBlock, err error) {
 			return nil, fmt.Errorf("consensus: validators of height %d: %w", h-1, err)
 		}
 	}
+	return finalizeRequest(b, signers, st.InitialHeight), nil
+}
+
+// finalizeRequest returns the request for a block. signers are the validators of the block before.
+func finalizeRequest(
+	b *types.Block, signers *types.ValidatorSet, initial int64,
+) *abci.RequestFinalizeBlock {
 	return &abci.RequestFinalizeBlock{
 		Hash: b.Hash(), NextValidatorsHash: b.NextValidatorsHash,
-		ProposerAddress: b.ProposerAddress, Height: h, Time: b.Time,
-		DecidedLastCommit: sm.BuildLastCommitInfo(b, signers, st.InitialHeight),
+		ProposerAddress: b.ProposerAddress, Height: b.Height, Time: b.Time,
+		DecidedLastCommit: sm.BuildLastCommitInfo(b, signers, initial),
 		Misbehavior:       b.Evidence.Evidence.ToABCI(), Txs: b.Txs.ToSliceOfBytes(),
-	}, nil
+	}
 }
 
 // Agreed is what the network agreed on after a block: the app hash, and the hash of the results
@@ -211,9 +218,13 @@ func Genesis(home string) (*abci.RequestInitChain, error) {
 	if err != nil {
 		return nil, fmt.Errorf("consensus: genesis: %w", err)
 	}
+	return initRequest(g), nil
+}
+
+func initRequest(g *types.GenesisDoc) *abci.RequestInitChain {
 	params := g.ConsensusParams.ToProto()
 	return &abci.RequestInitChain{
 		Time: g.GenesisTime, ChainId: g.ChainID, ConsensusParams: &params,
 		AppStateBytes: g.AppState, InitialHeight: g.InitialHeight,
-	}, nil
+	}
 }

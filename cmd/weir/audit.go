@@ -14,6 +14,7 @@ import (
 
 func (sh *shell) auditCommand() *cobra.Command {
 	var o maintenance.AuditOptions
+	var archive archiveFlags
 	cmd := &cobra.Command{
 		Use:   "audit",
 		Short: "Re-execute a node's blocks and compare every app hash",
@@ -22,10 +23,21 @@ func (sh *shell) auditCommand() *cobra.Command {
 			"header, and each checkpoint with the recomputed state. Exit status 0 means that all of\n" +
 			"them match. It also works on a home that was restored from a backup. Blocks that read\n" +
 			"rows which were later erased cannot be re-executed: it lists them and continues from the\n" +
-			"next checkpoint.\n" + runningNodeHelp,
-		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000",
-		Args:    cobra.NoArgs,
+			"next checkpoint.\n" + runningNodeHelp + "\n\n" +
+			"With --archive, it re-executes the ranges between the backups of weir backup --blocks,\n" +
+			"and verifies the signatures of every block. --part divides the ranges between machines.",
+		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000\n" +
+			"  weir audit --archive /backups/weir --trust genesis.json --part 3/100",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case archive.dir != "" && (o.From != 0 || o.To != 0):
+				return usagef("--from and --to apply to a home: use --part with --archive")
+			case archive.dir != "":
+				return sh.auditArchive(cmd.Context(), archive)
+			case archive.part != "" || archive.trust != "":
+				return usagef("--part and --trust require --archive")
+			}
 			if o.From < 0 || o.To < 0 || o.To > 0 && o.To < o.From {
 				return usagef("--from and --to must not be negative, and --to must not be lower than --from")
 			}
@@ -40,6 +52,7 @@ func (sh *shell) auditCommand() *cobra.Command {
 	}
 	cmd.Flags().Int64Var(&o.From, "from", 0, "first height (0: the oldest retained checkpoint)")
 	cmd.Flags().Int64Var(&o.To, "to", 0, "last height (0: the last block)")
+	archive.add(cmd)
 	return cmd
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -12,46 +13,72 @@ import (
 )
 
 func (sh *shell) backupCommand() *cobra.Command {
-	var to string
+	var o backup.Options
 	cmd := &cobra.Command{
 		Use:   "backup",
 		Short: "Back up the last checkpoint of a node to a directory",
 		Long: "Writes the last checkpoint of the node in --home, and the blocks after it, to a\n" +
 			"directory. Backups are incremental: earlier ones are kept, and only changed data is\n" +
-			"written.\n" + runningNodeHelp,
-		Example: "  weir backup --home /srv/weir --to /backups/weir",
-		Args:    cobra.NoArgs,
+			"written. With --blocks, the directory also keeps all blocks between its backups, for\n" +
+			"weir audit --archive.\n" + runningNodeHelp,
+		Example: "  weir backup --home /srv/weir --to /backups/weir\n" +
+			"  weir backup --home /srv/weir --to /archive/weir --blocks",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if to == "" {
+			if o.To == "" {
 				return usagef("--to is required: the backup directory")
+			}
+			if o.Erased != "" && o.Erased != backup.KeepErased && o.Erased != backup.DropErased {
+				return usagef("--erased must be keep or drop, not %q", o.Erased)
+			}
+			if o.Erased != "" && !o.Blocks && !backup.IsArchive(o.To) {
+				return usagef("--erased applies to an archive: add --blocks")
 			}
 			home, err := sh.homeDir()
 			if err != nil {
 				return err
 			}
 			return sh.beside(cmd.Context(), home, func(home string) error {
-				return sh.backup(cmd.Context(), home, to)
+				return sh.backup(cmd.Context(), home, o)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "backup directory, created if it does not exist")
+	cmd.Flags().StringVar(&o.To, "to", "", "backup directory, created if it does not exist")
+	cmd.Flags().BoolVar(&o.Blocks, "blocks", false,
+		"archive all blocks between backups, now and in later backups to this directory")
+	cmd.Flags().StringVar(&o.Erased, "erased", "",
+		"after an ERASE: keep the rows in the archive, or drop all earlier backups and blocks")
 	return cmd
 }
 
-func (sh *shell) backup(ctx context.Context, home, to string) error {
+func (sh *shell) backup(ctx context.Context, home string, o backup.Options) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
 	}
-	bar := sh.byteBar()
-	res, err := backup.Take(ctx, backup.Options{
-		Home: home, To: to, Window: c.Ledger.HistoryBlocks, Progress: bar.done,
-	})
-	bar.finish()
+	parts, blocks := sh.byteBar(), &bar{out: sh.err, unit: "blocks"}
+	finishParts := sync.OnceFunc(parts.finish)
+	o.Home, o.Window, o.Progress = home, c.Ledger.HistoryBlocks, parts.done
+	o.BlockProgress = func(done, total uint64) {
+		finishParts()
+		blocks.set(done, total)
+	}
+	res, err := backup.Take(ctx, o)
+	finishParts()
+	blocks.finish()
 	if err != nil {
 		return err
 	}
+	if res.Archive != nil {
+		sh.warnOfErasures(res.Archive.Erasures)
+	}
 	return sh.print(res, func() {
+		if a := res.Archive; a != nil {
+			if a.Dropped {
+				fmt.Fprintf(sh.out, "deleted the history before height %d, which had erased rows\n", a.From)
+			}
+			fmt.Fprintf(sh.out, "archive of heights %d to %d: %d blocks added\n", a.From, a.To, a.Added)
+		}
 		if res.Height == 0 {
 			fmt.Fprintf(sh.out, "no checkpoint yet: all blocks written, %d bytes\n", res.Blocks)
 			return

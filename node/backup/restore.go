@@ -143,7 +143,7 @@ func (o *RestoreOptions) choose() (*snapshot.Manifest, []byte, error) {
 	if height == 0 {
 		height = heights[len(heights)-1]
 	}
-	b, err := os.ReadFile(heightPath(o.From, height, manifestExt))
+	m, err := readManifest(o.From, height)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, fmt.Errorf("%w: %s has backups of heights %v", ErrNone, o.From, heights)
 	}
@@ -151,8 +151,14 @@ func (o *RestoreOptions) choose() (*snapshot.Manifest, []byte, error) {
 		return nil, nil, err
 	}
 	state, err := os.ReadFile(heightPath(o.From, height, consensusExt))
+	return m, state, err
+}
+
+// readManifest reads a manifest, and verifies it against the app hash that it names.
+func readManifest(dir string, height uint64) (*snapshot.Manifest, error) {
+	b, err := os.ReadFile(heightPath(dir, height, manifestExt))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	m, err := snapshot.Decode(b)
 	if err == nil {
@@ -162,9 +168,9 @@ func (o *RestoreOptions) choose() (*snapshot.Manifest, []byte, error) {
 		err = snapshot.ErrInvalid
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("the manifest of height %d is damaged: %w", height, err)
+		return nil, fmt.Errorf("the manifest of height %d is damaged: %w", height, err)
 	}
-	return m, state, nil
+	return m, nil
 }
 
 // configuredBackend returns the storage backend in a home's weir.toml. A backup does not depend on

@@ -21,6 +21,12 @@ type Options struct {
 	Window uint64 // the node's ledger.history_blocks: the ledger is opened as the node opens it
 	// Progress, if set, is told how many bytes there are and after each part how many are done.
 	Progress func(total, done uint64)
+	// Blocks makes the folder an archive, which also has all blocks between its backups. A folder that
+	// is an archive stays one.
+	Blocks bool
+	// Erased is KeepErased or DropErased. If it is empty, a new erasure is ErrErased.
+	Erased        string
+	BlockProgress func(done, total uint64) // may be nil
 }
 
 // Result says what was done.
@@ -33,6 +39,8 @@ type Result struct {
 	BytesWritten uint64 `json:"bytes_written"`
 	Blocks       int    `json:"block_bytes,omitempty"` // of a backup: what the blocks since take
 	Resumed      bool   `json:"resumed,omitempty"`     // of a restore: an earlier one was ended
+
+	Archive *Archived `json:"archive,omitempty"`
 }
 
 // storeName is that of the ledger's store in a data folder.
@@ -91,6 +99,11 @@ func Take(ctx context.Context, o Options) (res *Result, err error) {
 	}
 	if err := write(heightPath(o.To, m.Height, manifestExt), m.Encode()); err != nil {
 		return nil, fmt.Errorf("writing the backup: %w", err)
+	}
+	if o.Blocks || IsArchive(o.To) {
+		if res.Archive, err = archive(ctx, o, kv, l.Latest(), changes); err != nil {
+			return nil, fmt.Errorf("the state is backed up, but its blocks are not archived: %w", err)
+		}
 	}
 	return res, nil
 }
