@@ -37,7 +37,7 @@ var readers = []struct {
 	{
 		"loader",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/guides/files.md", "docs/guides/sealed.md"},
+		[]string{"docs/guides/files.md", "docs/guides/sealed.md", "docs/guides/split.md"},
 		nil,
 	},
 	{
