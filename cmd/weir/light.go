@@ -48,8 +48,8 @@ func (sh *shell) lightCommand() *cobra.Command {
 		Example: "  weir light --trust genesis.json\n" +
 			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
 			"  weir light --trust genesis.json --key alice\n" +
-			"  weir light --network north=north.json,http://n.example:9348 \\\n" +
-			"    --network south=south.json,http://s.example:9348",
+			"  weir light --network north=north.json,http://n.example:9348 " +
+			"--network south=south.json,http://s.example:9348",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return sh.runLight(cmd, &f) },
 	}
