@@ -37,13 +37,13 @@ func (p *backpressure) observe(x *replicated.State, b *execute.Block) {
 	for view, headroom := range b.Headroom() {
 		for _, id := range p.sources[view] {
 			if n := written[id]; n > 0 {
-				p.rows[id] = min(p.rows[id], max(floor, uint64(float64(n)*min(headroom, maxHeadroom))))
+				p.rows[id] = min(p.rows[id], max(floor, n*min(headroom, maxHeadroom)/100))
 			}
 		}
 	}
 }
 
-// maxHeadroom prevents an overflow. No block has this many rows.
+// maxHeadroom prevents an overflow.
 const maxHeadroom = 1 << 30
 
 // findSources adopts a new catalog. The sources of new and replaced views start at floor.

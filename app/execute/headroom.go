@@ -5,11 +5,11 @@ import "iter"
 // debtBlocks is the number of blocks over which a view's debt approaches half of step_debt.
 const debtBlocks = 8
 
-// Headroom yields, for each view that has run in a finished block, the factor by which its work may
-// grow in the next one. That leaves half of step_debt and of view_work for bursts, such as windows
-// that close. The order is unspecified, so the result must not affect replicated state.
-func (b *Block) Headroom() iter.Seq2[uint32, float64] {
-	return func(yield func(uint32, float64) bool) {
+// Headroom yields, for each view that has run in a finished block, the percentage of that work
+// which it may do in the next one. That leaves half of step_debt and of view_work for bursts, such
+// as windows that close. The order is unspecified, so the result must not affect replicated state.
+func (b *Block) Headroom() iter.Seq2[uint32, uint64] {
+	return func(yield func(uint32, uint64) bool) {
 		p := &b.x.Params
 		//weir:unordered the caller takes minima
 		for id, work := range b.metered {
@@ -19,7 +19,7 @@ func (b *Block) Headroom() iter.Seq2[uint32, float64] {
 			}
 			allowed := int64(p.StepRows) + (int64(p.StepDebt/2)-int64(st.Debt))/debtBlocks
 			used, share := b.viewWork.Usage(id)
-			own, shared := float64(max(allowed, 0))/float64(work), float64(share/2)/float64(max(used, 1))
+			own, shared := 100*uint64(max(allowed, 0))/work, 100*(share/2)/max(used, 1)
 			if !yield(id, min(own, shared)) {
 				return
 			}

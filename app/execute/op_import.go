@@ -38,9 +38,12 @@ func (b *Block) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 		return nil, rej
 	}
 	e, mark := &importEffect{Import: i}, b.s.Mark()
-	if rel := b.x.Relations[id]; rel.Def.Kind == catalog.Table {
+	if i.Rows() > 0 {
+		rej = b.checkEnumLabels(i.Target, i.Columns)
+	}
+	if rel := b.x.Relations[id]; rej == nil && rel.Def.Kind == catalog.Table {
 		rej = e.changeTable(b, rel)
-	} else if i.Rows() > 0 {
+	} else if rej == nil && i.Rows() > 0 {
 		rej = e.appendRows(b, rel, t, batch.New(i.Columns))
 	}
 	if rej != nil && !b.s.Budget.Gone() && !b.s.Calls.Out() {

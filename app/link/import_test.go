@@ -297,8 +297,12 @@ func TestTypesAndLargeRows(t *testing.T) {
 				'z')`)
 	for _, kind := range []string{"STREAM", "TABLE"} {
 		r := newReader(t,
-			"CREATE "+kind+" v (network text, m text, "+columns+") FROM NETWORK north VIEW v", s)
+			"CREATE TYPE mood AS ENUM ('a');"+
+				"CREATE "+kind+" v (network text, m mood, "+columns+") FROM NETWORK north VIEW v", s)
+		contains(t, r.sync("v", s).Detail, "22P02")
+		r.MustExec("ALTER TYPE mood ADD VALUE 'b'")
 		r.sync("v", s)
+		contains(t, r.Exec("ALTER TYPE mood RENAME VALUE 'b' TO 'c'", false), "ERROR")
 		const query = "SELECT m::text, d, j, a, i, u, f, v, md5(t) FROM v ORDER BY 9"
 		r.expectEqual(query, s, query)
 	}

@@ -155,7 +155,7 @@ func (s *source) omissions() string {
 	return ""
 }
 
-// ImportedType returns the type that a column of a source has in a linked relation.
+// ImportedType returns a type with text in place of an enum, whose number is local to a network.
 func ImportedType(t value.Type) value.Type {
 	if t.EnumNumber() > 0 || t.ElemType().EnumNumber() > 0 {
 		t.Precision, t.Scale = 0, 0
@@ -176,7 +176,7 @@ func (i *Import) matchColumns(s *source) (err error) {
 	for _, own := range i.Target.ShownColumns()[1:] {
 		c := &i.Target.Columns[own]
 		at, found := byName[c.Name]
-		if !found || ImportedType(s.def.Columns[at].Type) != c.Type {
+		if !found || ImportedType(s.def.Columns[at].Type) != ImportedType(c.Type) {
 			return obstacle(fmt.Sprintf("the source lacks column %d, or has another type for it", own+1))
 		}
 		s.columns, i.Columns = append(s.columns, at), append(i.Columns, value.NewVec(c.Type, 0))

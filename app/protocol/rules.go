@@ -155,8 +155,6 @@ type Rules struct {
 	Links bool
 	// Policies: a policy restricts a role to its own rows, which can be proven in a blinded tree.
 	Policies bool
-	// PartialAggregates: the exact states of aggregates can be returned and merged.
-	PartialAggregates bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -220,7 +218,6 @@ func For(version uint32) Rules {
 		r.LargeValues = true
 		r.Links = true
 		r.Policies = true
-		r.PartialAggregates = true
 	}
 	return r
 }

@@ -94,10 +94,9 @@ func (b *Binder) link(r *catalog.Relation) ([]string, error) {
 			"foreign keys, several watermarks, lineage or corrections")
 	}
 	for _, c := range r.Columns {
-		if len(c.Default)+len(b.NewSequences) > 0 || c.Type.EnumNumber() > 0 ||
-			c.Type.ElemType().EnumNumber() > 0 {
+		if len(c.Default)+len(b.NewSequences) > 0 {
 			return nil, b.Errorf(l.At, scope.StateBadTable,
-				"a linked relation cannot have defaults, generated columns or enums")
+				"a linked relation cannot have defaults or generated columns")
 		}
 	}
 	if r.Options = r.Options.With(catalog.OptionLinkName, l.Source.Name); l.Source.Schema != "public" {
