@@ -39,31 +39,38 @@ func (sh *shell) splitCommand() *cobra.Command {
 			"  weir split app.sql --by meter -n 10 --wait 20s --collect bills --to deploy",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.By == "" {
+				return usagef("--by is required: the column whose value determines the part of a row")
+			}
 			if err := f.resolve(cmd); err != nil {
 				return err
 			}
 			return sh.split(args[0], &f)
 		},
 	}
+	f.addPartFlags(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.By, "by", "", "column whose value determines the part of a row")
-	flags.StringSliceVar(&f.Parts, "parts", nil, "server names of the parts, separated by commas")
-	flags.IntVarP(&f.count, "count", "n", 2, "number of parts, named part1, part2 and so on")
 	flags.StringVar(&f.Parent, "parent", "parent", "server name of the parent in the parts")
-	flags.StringSliceVar(&f.Collect, "collect", nil,
-		"views that stay within parts, and whose rows the parent should have too")
-	flags.DurationVar(&f.wait, "wait", 0,
-		"close a window this long after its end, without slow parts (0: wait for all)")
 	flags.StringVar(&f.to, "to", ".", "directory for part.sql and parent.sql")
 	flags.BoolVar(&f.force, "force", false, "overwrite files that have other contents")
 	return cmd
 }
 
+// addPartFlags adds the flags that weir testnet tree has too.
+func (f *splitFlags) addPartFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.By, "by", "", "column whose value determines the part of a row")
+	flags.StringSliceVar(&f.Parts, "parts", nil, "server names of the parts, separated by commas")
+	flags.IntVarP(&f.count, "count", "n", 2, "number of parts, named part1, part2 and so on")
+	flags.StringSliceVar(&f.Collect, "collect", nil,
+		"views that stay within parts, and whose rows the parent should have too")
+	flags.DurationVar(&f.wait, "wait", 0,
+		"close a window this long after its end, without slow parts (0: wait for all)")
+}
+
 // resolve validates the flags and completes the options.
 func (f *splitFlags) resolve(cmd *cobra.Command) error {
 	switch {
-	case f.By == "":
-		return usagef("--by is required: the column whose value determines the part of a row")
 	case cmd.Flags().Changed("parts") && cmd.Flags().Changed("count"):
 		return usagef("use either --parts or -n")
 	case f.count < 1 || f.count > split.MaxParts:

@@ -21,7 +21,8 @@ import (
 // seller.
 const (
 	sellerSQL = `
-CREATE TABLE prices (item text PRIMARY KEY, price numeric, salt uuid DEFAULT gen_random_uuid());
+CREATE TABLE prices (item text PRIMARY KEY, price numeric);
+ALTER TABLE prices SET (blinded = true); -- so that no hash in a proof can confirm a guess
 CREATE STREAM orders (at timestamptz, shop text, item text, quantity int, price numeric,
   WATERMARK FOR at AS at);
 CREATE MATERIALIZED VIEW claims AS

@@ -175,7 +175,9 @@ func link(ctx context.Context, n *testnet.Network, sql string, sources ...*testn
 		err = errors.Join(err, file.Write(networks.Path(node.Home)))
 	}
 	if err == nil {
-		err = Exec(ctx, n.Nodes[0], testnet.OwnerRole, sql)
+		err = run(ctx, n.Nodes[0], testnet.OwnerRole, sql, func(text string) error {
+			return execAsAdmin(ctx, n, text)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", n.ChainID, err)
@@ -197,6 +199,32 @@ func CreateServer(ctx context.Context, source *testnet.Network) (string, error) 
 
 // Exec runs statements in a session of a node, each in its own transaction.
 func Exec(ctx context.Context, node *testnet.Node, role, sql string) error {
+	return run(ctx, node, role, sql, nil)
+}
+
+// execAsAdmin signs a statement with the admin key of a network's only organisation.
+func execAsAdmin(ctx context.Context, n *testnet.Network, text string) error {
+	key, err := client.HomeKeys(n.Dir).Load(testnet.OwnerKey)
+	if err != nil {
+		return err
+	}
+	c, err := client.New(n.URLs()...)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	admin, err := c.NewSigner(ctx, key, testnet.OwnerRole)
+	if err == nil {
+		_, err = admin.Exec(ctx, text)
+	}
+	return err
+}
+
+// run implements Exec. denied, if set, runs the statements that a session may not, like CREATE
+// ROLE.
+func run(
+	ctx context.Context, node *testnet.Node, role, sql string, denied func(string) error,
+) error {
 	statements, err := parse.Parse(sql)
 	if err != nil {
 		return err
@@ -208,7 +236,11 @@ func Exec(ctx context.Context, node *testnet.Node, role, sql string) error {
 	}
 	defer conn.Close(ctx)
 	for _, st := range statements {
-		if err := conn.Exec(ctx, st.Text).Close(); err != nil {
+		err := conn.Exec(ctx, st.Text).Close()
+		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code == "42501" && denied != nil {
+			err = denied(st.Text)
+		}
+		if err != nil {
 			return fmt.Errorf("%.60q: %w", st.Text, err)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"weir/client"
 	"weir/internal/longtest"
 	"weir/testnet"
 )
@@ -97,20 +96,12 @@ func TestParentEqualsPartsAfterKills(t *testing.T) {
 }
 
 func removeValidator(ctx context.Context, t *testing.T, n *testnet.Network) {
-	c, err := client.New(n.URLs()...)
-	must(t, err)
-	defer c.Close()
-	key, err := client.HomeKeys(n.Dir).Load(testnet.OwnerKey)
-	must(t, err)
-	admin, err := c.NewSigner(ctx, key, testnet.OwnerRole)
-	must(t, err)
 	res, err := Await(ctx, n, "SELECT validator FROM weir_validators")
 	must(t, err)
 	for _, sql := range []string{
 		"CALL propose($$ALTER SYSTEM SET epoch_ms = 1000$$)", "CALL leave('" + *res.Rows[0][0] + "')",
 	} {
-		_, err = admin.Exec(ctx, sql)
-		must(t, err)
+		must(t, execAsAdmin(ctx, n, sql))
 	}
 	_, err = Await(ctx, n, "SELECT 1 FROM weir_validators WHERE power = 0")
 	must(t, err)
