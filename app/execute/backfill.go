@@ -100,6 +100,7 @@ func (b *Block) fill(id uint32) {
 		if res.Done {
 			chunk = int64(res.RowsRead)
 			b.x.SetState(id, catalog.Live, "")
+			b.failuresChanged = true
 		}
 		chunk += res.Meter.Large
 		b.viewWork.SpentOnBackfill(id, cost, chunk)

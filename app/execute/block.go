@@ -58,8 +58,9 @@ type Block struct {
 	freeing  int64                     // state entries that views may still free
 	poolUsed int64                     // work taken from the block's shared pool
 
-	imported     []uint32 // relations that have received imports
-	linksChanged bool     // the state of a link may have changed
+	imported        []uint32 // relations that have received imports
+	failuresChanged bool     // the set of live views with failed rows may have changed
+	linksChanged    bool     // the state of a link may have changed
 
 	inputRows map[uint32]uint64 // see InputRows
 
@@ -139,6 +140,7 @@ func (b *Block) Finish() {
 	b.x.SaveProducers(b.producers)
 	b.retention().Save()
 	b.saveLinks()
+	b.markFailedInputs()
 	b.saveStatuses()
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))

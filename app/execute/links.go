@@ -8,6 +8,7 @@ import (
 	"weir/app/writeset"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/value"
 )
 
 // recordWatermark stores the watermark of a view that other networks may import.
@@ -15,9 +16,17 @@ func (b *Block) recordWatermark(v *engine.ViewResult) {
 	if !b.x.Rules.Links {
 		return
 	}
-	if def := b.x.Relations[v.ID].Def; link.Windowed(def) {
-		b.producers.Set(units.ViewMarkKey(v.ID), link.ViewWatermark(def, v.Marks))
+	def := b.x.Relations[v.ID].Def
+	if !link.Windowed(def) {
+		return
 	}
+	// A watermark that merely follows block time would change the app hash in every empty block.
+	if key := def.Key[0]; v.Marks != nil && !v.Filling && len(v.Changes)+len(b.results) == 0 &&
+		def.Columns[key].Type.Kind != value.Date &&
+		(v.Marks[key] == b.now || v.Marks[key]%1_000_000 != 0) {
+		return
+	}
+	b.producers.Set(units.ViewMarkKey(v.ID), link.ViewWatermark(def, v.Marks))
 }
 
 // inheritWatermark moves the recorded watermark from a promoted successor to its view.
@@ -25,6 +34,32 @@ func (b *Block) inheritWatermark(view, successor uint32) {
 	if b.x.Rules.Links {
 		b.producers.Set(units.ViewMarkKey(view), b.producers.Get(units.ViewMarkKey(successor)))
 		b.producers.Delete(units.ViewMarkKey(successor))
+	}
+}
+
+// markFailedInputs records in the status of each live view whether a view below it has failed rows.
+// A network that imports the view learns this without the definitions of those views.
+func (b *Block) markFailedInputs() {
+	if !b.x.Rules.Links || !b.failuresChanged && !b.upgraded {
+		return
+	}
+	memo := map[uint32]bool{}
+	var failed func(id uint32) bool
+	failed = func(id uint32) bool {
+		def, st := b.x.Catalog.ByID(id), b.x.Status[id]
+		if known, ok := memo[id]; ok || def == nil || def.Kind != catalog.View ||
+			st.State != catalog.Live {
+			return known
+		}
+		if below := slices.ContainsFunc(def.Inputs, failed); below != (st.Rows == link.FailedInputs) {
+			st.Rows ^= link.FailedInputs
+			b.x.Touched[id] = true
+		}
+		memo[id] = st.Rows == link.FailedInputs || st.ErrorCount > 0
+		return memo[id]
+	}
+	for _, def := range b.x.Catalog.All() {
+		failed(def.ID)
 	}
 }
 

@@ -87,7 +87,7 @@ func (b *Block) takeOver(group []*catalog.Relation) {
 	}
 	err := b.x.Engine.Promote(now)
 	invariant.Check(err == nil, "successors cannot take their places: %v", err)
-	b.x.Catalog = cat
+	b.x.Catalog, b.failuresChanged = cat, true
 }
 
 // Halt implements ddl.Block. It suspends a view and its successor, if any.

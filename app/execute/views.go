@@ -193,7 +193,9 @@ func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 	}
 	if v.ErrorCount != 0 {
 		st := b.x.Status[v.ID]
-		st.ErrorCount = uint64(int64(st.ErrorCount) + v.ErrorCount)
+		before := st.ErrorCount
+		st.ErrorCount = uint64(int64(before) + v.ErrorCount)
+		b.failuresChanged = b.failuresChanged || before == 0 || st.ErrorCount == 0
 		b.x.Touched[v.ID] = true
 	}
 	return indexed

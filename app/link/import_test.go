@@ -274,6 +274,24 @@ func TestReplacedViewOfAQuietSourceHasAWatermark(t *testing.T) {
 	}
 }
 
+func TestTotalWarnsOfRowsThatFailedInAPart(t *testing.T) {
+	s := newSource(t, "north", `CREATE TABLE t (n int); INSERT INTO t VALUES (0), (1);
+		CREATE MATERIALIZED VIEW a AS SELECT 1 / n AS n FROM t; CREATE MATERIALIZED VIEW b AS TABLE a;
+		CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b`)
+	r := newReader(t, `CREATE TABLE v (network text, n bigint) FROM NETWORK north VIEW v;
+		CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM v`, s)
+	for i, change := range []string{
+		"", "DELETE FROM t WHERE n = 0", "INSERT INTO t VALUES (0)",
+		"CREATE OR REPLACE MATERIALIZED VIEW a AS SELECT n FROM t",
+	} {
+		s.MustExec(change)
+		r.sync("v", s)
+		if got := r.Query("TABLE total"); strings.Contains(got, "has failed rows") != (i%2 == 0) {
+			t.Errorf("after %q: %s", change, got)
+		}
+	}
+}
+
 func TestSourceOfVersion2(t *testing.T) {
 	s := newSource(t, "north", sourceSQL, "version=2")
 	r := newReader(t, readerSQL, s)
@@ -356,6 +374,10 @@ func TestChangingTrustNeedsAVote(t *testing.T) {
 	x.MustExec("CALL propose($$" + alter + "$$)")
 	x.SignAs("beta/beta-admin")
 	contains(t, x.Exec("DROP SERVER north", false), "42501")
+	x.MustExec("CREATE TABLE t (network text) FROM NETWORK north VIEW v")
+	x.SignAs("alpha/alpha-admin")
+	contains(t, x.Exec("ALTER TABLE beta.t DROP FROM NETWORK north", false), "42501")
+	x.SignAs("beta/beta-admin")
 	x.MustExec("CALL vote(1, true)")
 	contains(t, link.LoadServer(x.Snapshot().Reader(link.Unit(0).Kind()), "north").Height, "92")
 }

@@ -127,7 +127,7 @@ func (i *Import) checkStatus(s *source) error {
 	switch {
 	case s.status.State != catalog.Live:
 		return obstacle("the source is suspended or being rebuilt")
-	case s.status.ErrorCount > 0 && s.def.Options.Get(catalog.OptionOnError) == catalog.OnErrorFail:
+	case s.hasFailedRows() && s.def.Options.Get(catalog.OptionOnError) == catalog.OnErrorFail:
 		return obstacle("the source has failed rows")
 	case s.def.Options.Get(catalog.OptionCorrections) != "":
 		return obstacle("the source has corrections: link a table to a view of it")
@@ -142,10 +142,17 @@ func (i *Import) checkStatus(s *source) error {
 	return nil
 }
 
+// FailedInputs is the row count in the status of a view that depends on one with failed rows.
+const FailedInputs = 1
+
+func (s *source) hasFailedRows() bool {
+	return s.status.ErrorCount > 0 || s.status.Rows == FailedInputs
+}
+
 // omissions describes the rows that the source itself lacks.
 func (s *source) omissions() string {
 	switch {
-	case s.status.ErrorCount > 0:
+	case s.hasFailedRows():
 		return "the source has failed rows"
 	case len(s.status.Imports().Problems) > 0:
 		return "a link of the source has a problem"

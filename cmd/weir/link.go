@@ -144,6 +144,11 @@ func (sh *shell) printParts(parts []verdict.Part, path string, verified bool) {
 		for _, s := range p.Verdict.Warnings {
 			fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(s))
 		}
+		for i, s := range p.Verdict.ReliedOn {
+			if i > 0 && verified { // the first is the header, which the link proves
+				fmt.Fprintf(sh.out, "relying on: %s\n", term.Printable(s))
+			}
+		}
 		sh.printParts(p.Verdict.Parts, path+p.Server+"/", verified)
 	}
 }

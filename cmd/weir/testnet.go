@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/cli"
 	"weir/testnet"
+	"weir/testnet/tree"
 )
 
 // testnetFlags are the flags that the commands of weir testnet share.
@@ -54,6 +55,9 @@ func (f *testnetFlags) open(sh *shell) (*testnet.Network, error) {
 	dir, err := f.directory(sh)
 	if err != nil {
 		return nil, err
+	}
+	if t := tree.Open(dir); t != nil {
+		return nil, usagef("%s has a tree of networks: choose one, as in --dir %s", dir, t.Parent.Dir)
 	}
 	return testnet.Open(dir)
 }

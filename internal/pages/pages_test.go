@@ -104,7 +104,7 @@ var readers = []struct {
 	{
 		"auditor",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/history.md"},
+		[]string{"docs/sql/history.md", "docs/sql/policies.md"},
 		[]string{"psql"},
 	},
 	{

@@ -189,6 +189,9 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 	if err := r.proveNames(ctx); err != nil {
 		return err
 	}
+	if warning := r.Status.Imports().Warning(r.Def.Name); warning != "" {
+		r.Warnings = append(r.Warnings, warning)
+	}
 	if r.IsStream() {
 		return r.proveLog(ctx)
 	}

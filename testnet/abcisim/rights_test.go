@@ -34,9 +34,10 @@ var nodeLocal = map[string]bool{
 }
 
 // newer lists the statements that version 2, whose matrix this is, does not have. See
-// TestMergeNeedsThePrivilegeOfEachAction and TestPrivilegesOnModels.
+// TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels and TestChangingTrustNeedsAVote.
 var newer = map[string]bool{
 	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
+	"Server": true, "AlterLink": true,
 }
 
 // TestRights runs every kind of statement and procedure as each of two organisations, their keys,

@@ -18,8 +18,8 @@ import (
 // testPorts is the start of a port range that the tests of other packages do not use.
 const testPorts = 28_500
 
-// networks counts the test networks, which run in parallel.
-var networks atomic.Int32
+// testNetworks counts the test networks, which run in parallel.
+var testNetworks atomic.Int32
 
 // program builds the weir executable once.
 var program = sync.OnceValues(func() (string, error) {
@@ -40,7 +40,7 @@ func startTestNetwork(t *testing.T, n int) *churnNetwork {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports, err := testnet.FreePortsFrom(testPorts+100*int(networks.Add(1)), 8)
+	ports, err := testnet.FreePortsFrom(testPorts+100*int(testNetworks.Add(1)), 8)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -157,9 +157,10 @@ func allKinds() []string {
 			all = append(all, fmt.Sprintf("field %s.%s", m.Name(), m.Fields().Get(k).Name()))
 		}
 	}
-	// Validators of version 2 reject the operation run, and holds.
+	// Validators of version 2 reject the operations run and import, and holds.
 	return slices.DeleteFunc(all, func(kind string) bool {
 		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.") ||
+			kind == "field Operation.import" || strings.HasPrefix(kind, "field Import.") ||
 			kind == "field Append.hold"
 	})
 }

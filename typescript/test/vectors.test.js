@@ -28,6 +28,7 @@ const elsewhere = {
   "pages.json": "no proof contains the pages of a tree",
   "state.json": "no proof contains operator state",
   "snapshot.json": "only nodes exchange snapshots",
+  "routing.json": "this package does not route rows to parts",
   "sealed.json": "this package returns sealed values as bytes, without opening them",
   "work.txt": "only validators meter work",
 };

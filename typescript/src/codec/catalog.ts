@@ -203,7 +203,7 @@ export function decodeStatus(bytes: Uint8Array): Status {
       completeFrom: r.list(() => r.bigVarint()),
       failedRows: r.bigVarint(),
     };
-    const unused = r.u16();
+    const unused = r.u16() & ~0x100; // that bit says that a view below has failed rows
     if (unused !== 0) unknown("fields of a status", unused);
     r.bigVarint(); // debt
     return status;
