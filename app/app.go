@@ -95,6 +95,8 @@ type App struct {
 	// rehearsed is the transaction that passed its dry run last: Offer and CheckTx both ask.
 	rehearsed atomic.Pointer[[32]byte]
 
+	recovery uint64 // the height of the recovery block at which New found the ledger, or 0
+
 	genesis   *auth.Genesis                 // between InitChain and the first Commit
 	state     *replicated.State             // in memory; owned by FinalizeBlock
 	resident  *residency                    // of state's operators; under running
@@ -142,6 +144,7 @@ func New(cfg Config) (a *App, err error) {
 	if err := a.loadDroppedErasures(); err != nil || a.state == nil {
 		return a, err // without a checkpoint, InitChain makes the state
 	}
+	a.noteRecovery()
 	s := a.state.Snapshot(a.ledger().Latest())
 	a.publish(s)
 	return a, a.advancePool(s, nil)

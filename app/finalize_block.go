@@ -68,6 +68,9 @@ func (a *App) begin(b *execute.Block) error {
 		b.MakeSystemTables()
 		b.SeatFounders(a.genesis)
 	}
+	if a.atRecovery() {
+		b.BindGenesis(a.cfg.Domain)
+	}
 	if err := b.Upgrade(); err != nil {
 		return err
 	}

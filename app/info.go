@@ -18,7 +18,7 @@ func (a *App) NextVersion() uint64 {
 		return a.next
 	}
 	last := a.ledger().Height()
-	if a.state == nil || last == 0 {
+	if a.state == nil || last == 0 || a.atRecovery() {
 		return 0
 	}
 	return uint64(execute.NextVersion(a.state, a.ledger(), int64(last)))
@@ -30,7 +30,7 @@ func (a *App) Info(context.Context, *abci.RequestInfo) (*abci.ResponseInfo, erro
 	if s := a.Snapshot(); s != nil {
 		r.AppVersion = uint64(s.Rules().Version)
 	}
-	if h := int64(a.ledger().Height()); h > 0 {
+	if h := int64(a.ledger().Height()); h > 0 && !a.atRecovery() {
 		hash := a.ledger().AppHash()
 		r.LastBlockHeight, r.LastBlockAppHash = h, hash[:]
 	}

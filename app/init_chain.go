@@ -28,6 +28,9 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	if err != nil {
 		return nil, fmt.Errorf("app_state of the genesis file: %w", err)
 	}
+	if g.Predecessor != nil {
+		return a.initSuccessor(g.Predecessor)
+	}
 	a.state, a.genesis = replicated.NewState(g.ProtocolVersion, g.Parameters), g
 	a.state.Founders, a.resident = a.cfg.Founders, a.newResident(a.state, a.ledger())
 	b := execute.Begin(a.state, a.ledger(), members.Head{Now: r.Time.UnixMicro()}, nil)

@@ -75,7 +75,8 @@ func (o *offer) chunk(i uint32) ([]byte, error) {
 
 // offerSnapshot makes a snapshot of the last durable checkpoint if one is due.
 func (a *App) offerSnapshot() {
-	if !a.snaps.due(a.ledger(), a.cfg.SnapshotBlocks) {
+	// A recovery block has no header, which a joining node would need.
+	if a.ledger().Durable() == a.recovery || !a.snaps.due(a.ledger(), a.cfg.SnapshotBlocks) {
 		return
 	}
 	work := func() {

@@ -22,6 +22,7 @@ type GenesisSpec struct {
 	Version    uint64    // protocol version; if 0, the application reports it
 	Validators []types.GenesisValidator
 	AppState   json.RawMessage
+	Initial    int64 // the first height; 0 means 1
 }
 
 // GenesisValidator returns the genesis entry for the validator of the named node.
@@ -34,7 +35,7 @@ func GenesisValidator(node string, key [32]byte, power int64) types.GenesisValid
 func (c *GenesisSpec) Genesis() ([]byte, error) {
 	g := &types.GenesisDoc{
 		ChainID: c.ID, GenesisTime: c.Time.UTC(), ConsensusParams: genesisParams(c.Version),
-		Validators: c.Validators, AppState: c.AppState,
+		Validators: c.Validators, AppState: c.AppState, InitialHeight: c.Initial,
 	}
 	if err := g.ValidateAndComplete(); err != nil {
 		return nil, fmt.Errorf("consensus: genesis: %w", err)

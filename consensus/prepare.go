@@ -54,6 +54,7 @@ func SetGenesis(home string, genesis []byte, others []string) error {
 	}
 	conf.P2P.PersistentPeers = strings.Join(others, ",")
 	conf.P2P.UnconditionalPeerIDs = strings.Join(ids, ",")
+	conf.StateSync.Enable = false // a founder has the genesis state, even if it once joined
 	separateRPC(conf)
 	if err := writeConfig(conf); err != nil {
 		return err

@@ -52,7 +52,7 @@ func (l *Light) Open(columns []Sealed, identities []age.Identity) error {
 		return fmt.Errorf("sealed columns need the genesis file: a header does not identify the network")
 	}
 	u := &unsealer{
-		genesis: l.Root.Genesis.Hash, identities: identities, columns: slices.Clone(columns),
+		genesis: l.Root.Genesis.Origin(), identities: identities, columns: slices.Clone(columns),
 		plain: New(l.Follower, l.MaxLag), openers: map[string]*sealed.Opener{},
 	}
 	u.reads = &session.Sessions{Node: u.plain, Sender: readOnlySender{}}

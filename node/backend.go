@@ -29,6 +29,7 @@ const Version = "0.2.0"
 
 // backend is the node behind the HTTP API.
 type backend struct {
+	origin   []byte // see api.Status.OriginHash
 	app      *app.App
 	hub      *submit.Hub
 	chain    *consensus.Node
@@ -107,7 +108,7 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 		ChainID: b.domain.ChainID, GenesisHash: b.domain.GenesisHash[:], Moniker: b.moniker,
 		Validator: st.ValidatorAddress, Peers: st.Peers, CatchingUp: st.CatchingUp,
 		Version: Version, CheckpointHeight: b.app.Durable(), SessionsPort: b.pg,
-		RoundTripSeconds: b.chain.RoundTrip().Seconds(),
+		RoundTripSeconds: b.chain.RoundTrip().Seconds(), OriginHash: b.origin,
 	}
 	var peers []consensus.Peer
 	out.NodeID, peers = b.chain.Connections()

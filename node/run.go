@@ -345,7 +345,7 @@ func (n *assembly) backend() *backend {
 	_, port, _ := net.SplitHostPort(n.opts.PG)
 	pg, _ := strconv.Atoi(port) // 0 where there is none
 	return &backend{
-		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain,
+		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain, origin: n.gen.Origin,
 		sessions: n.sessions, prover: &evidence.Prover{
 			App: n.app, Heights: n.hub, Chain: n.chain, Domain: n.gen.Domain, Initial: n.gen.Initial,
 			Genesis: n.gen.File, Gateway: n.key,

@@ -44,6 +44,15 @@ type Genesis struct {
 	Policy string `json:"policy,omitempty"`
 	// Units are what organisations can bond, where the policy goes by that.
 	Units map[string]uint64 `json:"units,omitempty"`
+	// Predecessor is set for a successor network, whose state the other fields only describe.
+	Predecessor *Predecessor `json:"predecessor,omitempty"`
+}
+
+// Predecessor commits a successor network to the chain whose state it continues.
+type Predecessor struct {
+	LastHeader       string `json:"last_header"`        // HEIGHT:HASH
+	RecoveredAppHash string `json:"recovered_app_hash"` // after the recovery block
+	Genesis          []byte `json:"genesis"`            // the exact bytes of its genesis file
 }
 
 // Gateway is the key with which a node signs for sessions that hold none.
@@ -127,7 +136,7 @@ func (g *Genesis) Check() error {
 	if err := g.Parameters.checkVersion(g.ProtocolVersion); err != nil {
 		return err
 	}
-	if r := protocol.For(g.ProtocolVersion); r.SafeParameters {
+	if r := protocol.For(g.ProtocolVersion); r.SafeParameters && g.Predecessor == nil {
 		if err := g.Parameters.CheckSafe(r); err != nil {
 			return err
 		}

@@ -62,6 +62,9 @@ type Block struct {
 	failuresChanged bool     // the set of live views with failed rows may have changed
 	linksChanged    bool     // the state of a link may have changed
 
+	recovery        bool // see Recover; such a block has no header
+	needsCheckpoint bool
+
 	inputRows map[uint32]uint64 // see InputRows
 
 	frames zstd.Decoder // reused for all payloads
@@ -164,13 +167,13 @@ func (b *Block) Seal() {
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++
 	}
-	if b.x.Rules.OldHeaders {
+	if b.x.Rules.OldHeaders && !b.recovery {
 		b.x.Headers.Add(uint64(b.height), [32]byte(b.head.Hash))
 	}
 	b.x.JournalStates(b.ledger)
 	b.x.Work.Journal = uint64(b.ledger.JournalBytes())
 	checkpoint := b.x.Work.Due(b.x.Params) || b.retention().Overdue() || b.upgraded ||
-		b.idleCheckpointDue()
+		b.needsCheckpoint || b.idleCheckpointDue()
 	if checkpoint {
 		b.retention().AdvanceErasures()
 	}

@@ -133,7 +133,7 @@ func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
 // make an idle network produce blocks continuously.
 func (b *Block) saveCounts() {
 	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
-	if b.x.Rules.OldHeaders {
+	if b.x.Rules.OldHeaders && !b.recovery {
 		meta.Set(units.MetaHeaders, b.x.Headers.Append(nil))
 	}
 	if b.x.Rules.Members {

@@ -46,13 +46,18 @@ func InstallGenesis(s *State, g *auth.Genesis, validators []Founder) {
 			value.NewInt4(int32(i)))
 	}
 	for _, v := range validators {
-		s.Put(&Validators, text(AddressOf(v.Key)), text(ownerOf(g, v.Node)), text(v.Node),
-			text(hex.EncodeToString(v.Key[:])), text(Ready), number(v.Power), value.NewBool(true),
-			value.Datum{}, number(s.Height))
+		s.seat(ownerOf(g, v.Node), v)
 	}
 	for _, org := range slices.Sorted(maps.Keys(g.Units)) {
 		s.endow(org, int64(g.Units[org]), cmp.Or(g.Policy, auth.Authority) != auth.Authority)
 	}
+}
+
+// seat records a genesis validator.
+func (s *State) seat(org string, v Founder) {
+	s.Put(&Validators, text(AddressOf(v.Key)), text(org), text(v.Node),
+		text(hex.EncodeToString(v.Key[:])), text(Ready), number(v.Power), value.NewBool(true),
+		value.Datum{}, number(s.Height))
 }
 
 // endow gives an organisation its initial stake. If bonded is set, the stake is bonded in equal

@@ -30,7 +30,11 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	name := args[0].S
+	return s.putNode(who.Org, args[0].S, key, args[2])
+}
+
+// putNode adds or changes a node of an organisation.
+func (s *State) putNode(org, name string, key auth.Key, address value.Datum) *tx.Reject {
 	if err := tx.CheckName("gateway writer", auth.GatewayPrefix+name, s.TxLimits()); err != nil {
 		return rejection(err)
 	}
@@ -38,7 +42,7 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("22023", "a node cannot be called "+strconv.Quote(name))
 	}
 	old := s.Row(&Nodes, text(name))
-	if old != nil && old[nodeOrg].S != who.Org {
+	if old != nil && old[nodeOrg].S != org {
 		return tx.RejectSQL("42501", "permission denied: node "+strconv.Quote(name)+
 			" belongs to organisation "+strconv.Quote(old[nodeOrg].S))
 	}
@@ -46,17 +50,17 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if old == nil {
-		if rej := s.checkNodeLimit(who.Org); rej != nil {
+		if rej := s.checkNodeLimit(org); rej != nil {
 			return rej
 		}
 	} else {
 		s.removeNode(old)
 	}
-	err := auth.SetGateway(s.Auth, who.Org, name, key)
+	err := auth.SetGateway(s.Auth, org, name, key)
 	if rej := rejection(err); rej != nil {
 		return rej
 	}
-	return s.tryPut(&Nodes, text(name), text(who.Org), text(hex.EncodeToString(key[:])), args[2],
+	return s.tryPut(&Nodes, text(name), text(org), text(hex.EncodeToString(key[:])), address,
 		s.nodeNumber(old))
 }
 

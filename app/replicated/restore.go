@@ -98,11 +98,17 @@ func checkDomain(domain tx.Domain, meta *Overlay) error {
 		return fmt.Errorf("the data are from chain %q, but the genesis file is from %q", got,
 			domain.ChainID)
 	}
-	if got := meta.Get(units.MetaGenesis); string(got) != string(domain.GenesisHash[:]) {
+	if got := meta.Get(units.MetaGenesis); string(got) != string(domain.GenesisHash[:]) &&
+		!Unbound(meta) {
 		return fmt.Errorf("the data were made with genesis hash %x, but the genesis file has %x",
 			got, domain.GenesisHash)
 	}
 	return nil
+}
+
+// Unbound reports whether a meta unit is that of a recovery block, which has no genesis hash yet.
+func Unbound(meta *Overlay) bool {
+	return string(meta.Get(units.MetaGenesis)) == string(make([]byte, tx.HashSize))
 }
 
 // CatalogAt loads the catalog of a ledger version, and the backfill cursors of its indexes.

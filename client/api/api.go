@@ -119,6 +119,14 @@ func (r *Receipt) Err() error {
 	}
 }
 
+// Origin returns the hash to which sealed values are bound. A successor network keeps it.
+func (s *Status) Origin() Hex {
+	if len(s.OriginHash) > 0 {
+		return s.OriginHash
+	}
+	return s.GenesisHash
+}
+
 // Status says who a node is and how far it has come.
 type Status struct {
 	ChainID     string    `json:"chain_id"`
@@ -126,6 +134,8 @@ type Status struct {
 	Height      int64     `json:"height"`       // last committed block
 	AppHash     Hex       `json:"app_hash"`     // after that block
 	BlockTime   time.Time `json:"block_time"`
+	// OriginHash is set by a successor network: the genesis hash of its oldest predecessor.
+	OriginHash Hex `json:"origin_hash,omitempty"`
 	// Header is HEIGHT:HASH of the newest header, which a node that joins or a verifier can trust.
 	Header     string `json:"header,omitempty"`
 	Validator  Hex    `json:"validator"` // consensus address of this node's key

@@ -201,7 +201,7 @@ func (s *sealer) publish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	copy(s.place.Genesis[:], st.GenesisHash)
+	copy(s.place.Genesis[:], st.Origin())
 	t := keyTable{s.job.Client, signer, w.Role, sealed.TableOf(w.Relation)}
 	for i := range s.columns {
 		c := &s.columns[i]

@@ -18,6 +18,11 @@ func (r *Report) Trust() string { return strings.Join(r.ReliedOn(), "\n") + "\n"
 // ReliedOn returns the assumptions on which the result depends, as sentences.
 func (r *Report) ReliedOn() []string {
 	out := []string{r.rootText()}
+	if g := r.root.Genesis; g != nil && g.Predecessor != nil {
+		out = append(out, fmt.Sprintf("your decision that this network succeeds chain %s after its %s: "+
+			"the validators of that chain have not signed this", g.Predecessor.Genesis.ChainID,
+			g.Predecessor.Last.String()))
+	}
 	if len(r.Relied) > 0 {
 		out = append(out, r.changesText(), r.signedText())
 	}

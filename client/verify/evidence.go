@@ -42,12 +42,14 @@ const (
 	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
 	FormatPaths     = 1 << 12 // its ranges follow the rules of access.Extended
 	FormatBlinded   = 1 << 13 // some of its ranges are in blinded trees
+
+	FormatPredecessors = 1 << 14 // its lineage is from a successor network
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
-	FormatPaths | FormatBlinded
+	FormatPaths | FormatBlinded | FormatPredecessors
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -93,6 +95,8 @@ type Evidence struct {
 	Below []Relation
 	// Lineage has the rows from which the rows of the answer can be recomputed. It is usually nil.
 	Lineage *LineageProof
+	// Predecessors are the chains for which older batches of the lineage were signed, newest first.
+	Predecessors []Predecessor
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
 	Keys bool
@@ -146,7 +150,7 @@ func Build(e *Evidence) ([]byte, error) {
 	}
 	b = wire.AppendShort(b, []byte(e.ChainID))
 	b = append(b, e.GenesisHash[:]...)
-	b = wire.AppendBlob(b, []byte(e.SQL))
+	b = wire.AppendBlob(e.appendPredecessors(b), []byte(e.SQL))
 	b = binary.BigEndian.AppendUint32(b, e.PlanCodec)
 	b = binary.BigEndian.AppendUint32(b, e.Functions)
 	b = wire.AppendBlob(b, e.Plan)
@@ -194,6 +198,9 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	if len(e.Blinded) > 0 {
 		more |= FormatBlinded >> 8
 	}
+	if len(e.Predecessors) > 0 {
+		more |= FormatPredecessors >> 8
+	}
 	return more
 }
 
@@ -218,6 +225,7 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	e.ChainID = string(r.Short(comet.MaxChainID, "the chain id"))
 	copy(e.GenesisHash[:], r.Take(comet.HashSize))
+	e.decodePredecessors(r, format)
 	e.SQL = string(r.Blob(MaxSQL, "the SQL text"))
 	if !utf8.ValidString(e.SQL) {
 		r.Fail(refusal.Malformed, "the SQL text is not UTF-8")

@@ -45,8 +45,9 @@ func (e *Evidence) signer(header []byte, lf *leaf.Leaf) (key [comet.KeySize]byte
 		return key, errors.New("the log names another signing key")
 	}
 	const ed25519 = 1
-	digest := sha256.Sum256(slices.Concat([]byte("weir/tx/1"), []byte{ed25519, byte(len(e.ChainID))},
-		[]byte(e.ChainID), e.GenesisHash[:], header))
+	chainID, genesis := e.domainAt(lf.Height)
+	digest := sha256.Sum256(slices.Concat([]byte("weir/tx/1"), []byte{ed25519, byte(len(chainID))},
+		[]byte(chainID), genesis[:], header))
 	if !comet.VerifySignature(&key, digest[:], &lf.Signature) {
 		return key, errors.New("the signature of its producer is invalid")
 	}

@@ -93,10 +93,8 @@ func (e *Evidence) header(root *comet.Root, opts *Options, rep *Report) (h proof
 		return h, refusal.New(refusal.Chain, "the file is from chain %q, but its header is from %q",
 			e.ChainID, top.ChainID)
 	}
-	if g := root.Genesis; g != nil && (g.ChainID != e.ChainID || g.Hash != e.GenesisHash) {
-		return h, refusal.New(refusal.Chain,
-			"the file is from chain %q with genesis %s, but you trust %q with %s",
-			e.ChainID, e.GenesisHash, g.ChainID, g.Hash)
+	if root, err = e.ownRoot(root); err != nil {
+		return h, err
 	}
 	rep.root, rep.signed = root, &e.Chain.Final
 	if e.Old != nil && root.Names(own) { // what is above it does not matter

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
+	"weir/node/recovery"
 	"weir/node/setup"
 )
 
@@ -26,6 +28,8 @@ type foundResult struct {
 	Fingerprint   string       `json:"fingerprint"`
 	Home          string       `json:"home,omitempty"` // where it was installed
 	Organisation  string       `json:"organisation,omitempty"`
+
+	Predecessor *recovery.Result `json:"predecessor,omitempty"`
 }
 
 type foundedOrg struct {
@@ -36,6 +40,7 @@ type foundedOrg struct {
 
 func (sh *shell) foundCommand() *cobra.Command {
 	var check, example bool
+	var successor successorFlags
 	cmd := &cobra.Command{
 		Use:   "found network.toml FILE.org.json...",
 		Short: "Found a network of several organisations from their files",
@@ -43,42 +48,60 @@ func (sh *shell) foundCommand() *cobra.Command {
 			"organisations created with weir org new. The result is identical everywhere, regardless\n" +
 			"of the order of the files. With --home it installs the genesis file and the peers in\n" +
 			"your organisation's home; without it, or with --check, it only validates and prints.\n" +
-			"Compare the fingerprint with all organisations by voice before anyone starts a node.",
+			"Compare the fingerprint with all organisations by voice before anyone starts a node.\n" +
+			"With --from, and without network.toml, the survivors of a network that has lost its\n" +
+			"quorum for good found a successor, which continues the last state in a backup.",
 		Example: "  weir found --example > network.toml\n" +
-			"  weir found network.toml *.org.json --home /srv/weir",
+			"  weir found network.toml *.org.json --home /srv/weir\n" +
+			"  weir found --from /mnt/backups/weir alpha.org.json beta.org.json --home /srv/weir",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if example {
 				_, err := fmt.Fprint(sh.out, setup.Example)
 				return err
 			}
-			if len(args) < 2 {
-				return cli.Usagef("network.toml and the files of all organisations are required; " +
-					"--example prints a network.toml")
-			}
-			n, err := readNetwork(args[0], args[1:])
-			if err != nil {
-				return err
-			}
-			res := newFoundResult(n)
-			res.Warnings = append(res.Warnings, n.Unresolved(cmd.Context())...)
+			home := ""
 			if cmd.Flags().Changed("home") && !check {
-				home, err := sh.homeDir()
-				if err != nil {
+				var err error
+				if home, err = sh.homeDir(); err != nil {
 					return err
 				}
-				own, err := n.Install(home)
-				if err != nil {
-					return err
-				}
-				res.Home, res.Organisation = home, own.Name
 			}
-			return sh.print(res, func() { sh.printFoundResult(res) })
+			if successor.from != "" {
+				return sh.foundSuccessor(cmd.Context(), &successor, args, home)
+			}
+			if successor.trust != "" || successor.replace {
+				return cli.Usagef("--trust and --replace need --from")
+			}
+			return sh.found(cmd.Context(), args, home)
 		},
 	}
+	successor.register(cmd)
 	cmd.Flags().BoolVar(&check, "check", false, "only validate and print; do not change the home")
 	cmd.Flags().BoolVar(&example, "example", false, "print a network.toml with comments")
 	return cmd
+}
+
+// found founds a network without a predecessor. It installs nothing if home is empty.
+func (sh *shell) found(ctx context.Context, files []string, home string) error {
+	if len(files) < 2 {
+		return cli.Usagef("network.toml and the files of all organisations are required; " +
+			"--example prints a network.toml")
+	}
+	n, err := readNetwork(files[0], files[1:])
+	if err != nil {
+		return err
+	}
+	res := newFoundResult(n)
+	res.Warnings = append(res.Warnings, n.Unresolved(ctx)...)
+	if home != "" {
+		own, err := n.Install(home)
+		if err != nil {
+			return err
+		}
+		res.Home, res.Organisation = home, own.Name
+	}
+	return sh.print(res, func() { sh.printFoundResult(res) })
 }
 
 // readNetwork reads network.toml and the files of all organisations, and computes the network.
@@ -87,7 +110,14 @@ func readNetwork(plan string, files []string) (*setup.Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all []*setup.Organisation
+	all, err := readOrganisations(files)
+	if err != nil {
+		return nil, err
+	}
+	return setup.NewNetwork(p, all)
+}
+
+func readOrganisations(files []string) (all []*setup.Organisation, err error) {
 	for _, f := range files {
 		o, err := setup.ReadOrganisation(f)
 		if err != nil {
@@ -95,7 +125,7 @@ func readNetwork(plan string, files []string) (*setup.Network, error) {
 		}
 		all = append(all, o)
 	}
-	return setup.NewNetwork(p, all)
+	return all, nil
 }
 
 func newFoundResult(n *setup.Network) *foundResult {

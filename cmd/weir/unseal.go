@@ -75,7 +75,7 @@ func (f *unsealFlags) newUnsealer(ctx context.Context, c *client.Client) (*unsea
 		if err != nil {
 			return nil, err
 		}
-		copy(col.location.Genesis[:], st.GenesisHash)
+		copy(col.location.Genesis[:], st.Origin())
 		table := sealed.TableOf(relation)
 		if openers[table] == nil {
 			openers[table] = sealed.NewOpener(envelopeLookup(c, table), identities...)

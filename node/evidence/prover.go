@@ -75,14 +75,42 @@ func (p *Prover) prove(
 		return nil, err
 	}
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
-	if err := p.Heights.Reach(ctx, snap.Height()+1); err != nil {
-		return nil, fmt.Errorf("waiting for the header that signs height %d: %w",
-			snap.Height(), err)
+	if l != nil {
+		g, err := comet.ParseGenesis(p.Genesis)
+		if err != nil {
+			return nil, err
+		}
+		e.Predecessors = verify.PredecessorsOf(g)
+	}
+	if err := p.awaitHeader(ctx, snap.Height()); err != nil {
+		return nil, err
 	}
 	if e.Chain, err = p.chainFromGenesis(snap.Height() + 1); err != nil {
 		return nil, err
 	}
 	return verify.Build(e)
+}
+
+// headerWait is how long a proof waits for the header that signs its state.
+const headerWait = 20 * time.Second
+
+// awaitHeader waits for the header that signs the state of a height. Without a quorum it never
+// comes, but the state before is still provable.
+func (p *Prover) awaitHeader(ctx context.Context, height int64) error {
+	limited, cancel := context.WithTimeout(ctx, headerWait)
+	defer cancel()
+	switch err := p.Heights.Reach(limited, height+1); {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil || limited.Err() == nil:
+		return fmt.Errorf("waiting for the header that signs height %d: %w", height, err)
+	}
+	return &api.Error{
+		SQLState: "55000",
+		Message: fmt.Sprintf("no header has signed height %d within the fixed limit of %s: the "+
+			"network may have lost its quorum", height, headerWait),
+		Hint: fmt.Sprintf("To prove the last signed state, add AS OF HEIGHT %d to the query.", height-1),
+	}
 }
 
 // tooLarge converts an error about an oversized proof file into one with a hint for the client.

@@ -11,6 +11,7 @@ import (
 
 	"weir/app/members"
 	"weir/app/tx"
+	"weir/client/verify/comet"
 )
 
 // Genesis is what a node needs to know of genesis.json before CometBFT reads it.
@@ -20,6 +21,7 @@ type Genesis struct {
 	AppState json.RawMessage
 	File     []byte // genesis.json itself
 	Founders []members.Founder
+	Origin   []byte // the genesis hash of the oldest predecessor; nil if there is none
 }
 
 // nameNodes gives the founders the nodes that files of older releases do not name: those have a
@@ -79,5 +81,9 @@ func ReadGenesis(home string) (*Genesis, error) {
 		g.Founders = append(g.Founders, f)
 	}
 	g.nameNodes()
+	if parsed, err := comet.ParseGenesis(b); err == nil && parsed.Predecessor != nil {
+		origin := parsed.Origin()
+		g.Origin = origin[:]
+	}
 	return g, nil
 }

@@ -32,8 +32,7 @@ type Network struct {
 
 // NewNetwork computes the network of a plan. The order of the organisations does not matter.
 func NewNetwork(p *Plan, all []*Organisation) (*Network, error) {
-	all = slices.Clone(all)
-	slices.SortFunc(all, func(a, b *Organisation) int { return strings.Compare(a.Name, b.Name) })
+	all = sortedByName(all)
 	if err := errors.Join(checkListed(p, all), checkDistinct(all)); err != nil {
 		return nil, err
 	}
@@ -43,25 +42,43 @@ func NewNetwork(p *Plan, all []*Organisation) (*Network, error) {
 		return nil, err
 	}
 	n.ChainID = fmt.Sprintf("%s-%x", p.Name, sum[:16])
-	state, err := n.appState()
-	if err != nil {
-		return nil, err
-	}
-	chain := consensus.GenesisSpec{
-		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
+	if len(n.ChainID) > types.MaxChainIDLen {
+		return nil, fmt.Errorf("the chain id %s has more than %d bytes", n.ChainID, types.MaxChainIDLen)
 	}
 	if n.Powers, err = powers(p, all); err != nil {
 		return nil, err
 	}
-	for i, o := range all {
+	return n, n.encodeGenesis(nil, 1)
+}
+
+func sortedByName(all []*Organisation) []*Organisation {
+	return slices.SortedFunc(slices.Values(all), func(a, b *Organisation) int {
+		return strings.Compare(a.Name, b.Name)
+	})
+}
+
+// encodeGenesis sets the genesis file of a chain that starts at the given height.
+func (n *Network) encodeGenesis(predecessor *auth.Predecessor, initial int64) error {
+	g, p := n.Members(), n.Plan
+	g.ProtocolVersion, g.Parameters, g.Policy, g.Units = p.Version(), p.Parameters, p.Policy, p.Units
+	g.Predecessor = predecessor
+	if err := g.Check(); err != nil {
+		return err
+	}
+	state, err := json.Marshal(*g)
+	if err != nil {
+		return fmt.Errorf("encode the genesis state: %w", err)
+	}
+	chain := consensus.GenesisSpec{
+		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
+		Initial: initial,
+	}
+	for i, o := range n.Organisations {
 		chain.Validators = append(chain.Validators,
 			consensus.GenesisValidator(o.Node, o.Validator, n.Powers[i]))
 	}
-	if len(n.ChainID) > types.MaxChainIDLen {
-		return nil, fmt.Errorf("the chain id %s has more than %d bytes", n.ChainID, types.MaxChainIDLen)
-	}
 	n.Genesis, err = chain.Genesis()
-	return n, err
+	return err
 }
 
 // inputs returns the hash of the plan and the organisations, which becomes part of the chain id.
@@ -85,12 +102,9 @@ func (n *Network) inputs() ([32]byte, error) {
 	return sha256.Sum256(text), nil
 }
 
-// appState returns the application's genesis state.
-func (n *Network) appState() (json.RawMessage, error) {
-	g := auth.Genesis{
-		ProtocolVersion: n.Plan.Version(), Parameters: n.Plan.Parameters, Policy: n.Plan.Policy,
-		Units: n.Plan.Units,
-	}
+// Members returns a genesis state with only the roles and nodes of the organisations.
+func (n *Network) Members() *auth.Genesis {
+	g := &auth.Genesis{}
 	for _, o := range n.Organisations {
 		g.Gateways = append(g.Gateways, auth.Gateway{Node: o.Node, Key: o.Gateway, Address: o.Peer()})
 		g.Roles = append(g.Roles, auth.Role{
@@ -101,14 +115,7 @@ func (n *Network) appState() (json.RawMessage, error) {
 			},
 		})
 	}
-	if err := g.Check(); err != nil {
-		return nil, err
-	}
-	text, err := json.Marshal(g)
-	if err != nil {
-		return nil, fmt.Errorf("encode the genesis state: %w", err)
-	}
-	return text, nil
+	return g
 }
 
 // Fingerprint returns the fingerprint of the network's genesis file.

@@ -84,25 +84,33 @@ func configure(dir, node string) error {
 	return c.Write(dir)
 }
 
-// Install writes the genesis file, the peers and their certificates to the home of one of the
-// organisations, and returns that organisation.
-func (n *Network) Install(dir string) (*Organisation, error) {
+// OwnerOf returns the organisation whose file describes the node of a home.
+func (n *Network) OwnerOf(dir string) (*Organisation, error) {
 	id, err := consensus.CheckNodeKey(dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s is not the home of an organisation, which weir org new creates: %w",
 			dir, err)
 	}
-	var own *Organisation
+	for _, o := range n.Organisations {
+		if o.NodeID == id {
+			return o, nil
+		}
+	}
+	return nil, fmt.Errorf("%s belongs to none of the organisations: node %s is in no file", dir, id)
+}
+
+// Install writes the genesis file, the peers and their certificates to the home of one of the
+// organisations, and returns that organisation.
+func (n *Network) Install(dir string) (*Organisation, error) {
+	own, err := n.OwnerOf(dir)
+	if err != nil {
+		return nil, err
+	}
 	var others, certs []string
 	for _, o := range n.Organisations {
-		if certs = append(certs, o.Certificate); o.NodeID == id {
-			own = o
-			continue
+		if certs = append(certs, o.Certificate); o != own {
+			others = append(others, o.Peer())
 		}
-		others = append(others, o.Peer())
-	}
-	if own == nil {
-		return nil, fmt.Errorf("%s belongs to none of the organisations: node %s is in no file", dir, id)
 	}
 	if err := consensus.SetGenesis(dir, n.Genesis, others); err != nil {
 		return nil, err

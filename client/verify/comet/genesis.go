@@ -29,6 +29,7 @@ type Genesis struct {
 	Time          Time
 	Names         []string           // of the validators that have one, as the document has them
 	Named         map[Address]string // the same, by their addresses
+	Predecessor   *Predecessor       // nil unless this is a successor network
 }
 
 // ParseGenesis reads CometBFT's genesis.json. It is stricter than CometBFT: a name that occurs
@@ -84,6 +85,9 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 		g.Set = append(g.Set, *v)
 	}
 	if _, err := g.Set.Check(); err != nil {
+		return nil, err
+	}
+	if g.Predecessor, err = parsePredecessor(doc["app_state"]); err != nil {
 		return nil, err
 	}
 	return g, nil
