@@ -120,5 +120,7 @@ func (m ScaleModel) Plot(target float64, file string) error {
 	if err := plotutil.AddScatters(p, "measured", points[:1]); err != nil {
 		return err
 	}
+	p.Legend.Top, p.Legend.Left = true, true
+	p.X.Max, p.Y.Max = 2*p.X.Max, 8*p.Y.Max // space for the last label and the legend
 	return p.Save(18*vg.Centimeter, 11*vg.Centimeter, file)
 }
