@@ -39,12 +39,14 @@ require (
 	github.com/spf13/pflag v1.0.10
 	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // options for cosmos-db's goleveldb, in the version that cosmos-db pins
 	github.com/tetratelabs/wazero v1.12.0 // WebAssembly in pure Go; its results are consensus, so upgrade only with the tests of stream/wasm
+	github.com/transparency-dev/formats v0.1.1 // checkpoints, cosignatures and policies of witnesses, by the authors of their specifications
 	github.com/twmb/avro v1.9.1 // Avro records in Kafka; hamba/avro is unmaintained
 	github.com/twmb/franz-go v1.22.4 // Kafka, with transactions
 	github.com/twmb/franz-go/pkg/kadm v1.20.1 // identities of Kafka clusters and topics
 	github.com/twmb/franz-go/pkg/sr v1.9.0 // client of the Schema Registry
 	go.bug.st/serial v1.8.0 // serial ports
 	golang.org/x/crypto v0.58.0 // XChaCha20-Poly1305, whose nonces may be random
+	golang.org/x/mod v0.42.0 // signed notes and the proofs of transparency logs
 	golang.org/x/oauth2 v0.38.0 // tokens for Kafka's OAUTHBEARER
 	golang.org/x/sync v0.24.0 // errgroup
 	golang.org/x/term v0.47.0 // weir sql edits lines with it, and needs the terminal raw for that
@@ -60,6 +62,7 @@ require (
 require golang.org/x/sys v0.49.0
 
 require (
+	filippo.io/mldsa v0.0.0-20260215214346-43d0283efc3e // indirect
 	github.com/andybalholm/brotli v1.3.0 // indirect
 	github.com/goburrow/serial v0.1.0 // indirect
 	github.com/goccy/go-json v0.10.6 // indirect
@@ -219,7 +222,6 @@ require (
 	go.uber.org/zap v1.27.0 // indirect
 	golang.org/x/exp v0.0.0-20260410095643-746e56fc9e2f // indirect
 	golang.org/x/image v0.25.0 // indirect
-	golang.org/x/mod v0.42.0 // indirect
 	golang.org/x/net v0.61.0 // indirect
 	golang.org/x/telemetry v0.0.0-20261009151841-97e8ea77aa2a // indirect
 	golang.org/x/time v0.12.0 // indirect

@@ -202,6 +202,11 @@ func (c *Client) Above(ctx context.Context, height, trust int64) ([]byte, error)
 	return c.read(ctx, http.MethodGet, api.PathAbove+"?"+ask.Encode(), nil)
 }
 
+// Cosignatures returns the unverified proof that witnesses have cosigned the header at a height.
+func (c *Client) Cosignatures(ctx context.Context, height int64) ([]byte, error) {
+	return c.read(ctx, http.MethodGet, fmt.Sprintf("%s?height=%d", api.PathCosignatures, height), nil)
+}
+
 // Report hands in a file of two headers that contradict each other.
 func (c *Client) Report(ctx context.Context, attack []byte) (*api.Reported, error) {
 	body, err := c.read(ctx, http.MethodPost, api.PathReport, attack)

@@ -118,10 +118,29 @@ func (n *Node) Path(ctx context.Context, tree *headertree.Tree, height int64) (
 	path []headertree.Hash, err error,
 ) {
 	defer caught(&err)
-	if from, _ := n.trust.Hashes(); from > int64(tree.First) {
-		if err := n.past.FillHashes(ctx, tree); err != nil {
-			return nil, err
-		}
+	if err := n.KeepHashes(ctx, int64(tree.First), int64(tree.First+tree.Size-1), tree); err != nil {
+		return nil, err
 	}
 	return n.trust.Path(tree, height)
+}
+
+// KeepHashes stores the header hashes from first to last. It fetches those from before the node
+// joined, and verifies them against the header tree of the replicated state, unless that is nil.
+func (n *Node) KeepHashes(
+	ctx context.Context, first, last int64, agreed *headertree.Tree,
+) (err error) {
+	defer caught(&err)
+	if err := n.trust.StoreHashes(last); err != nil {
+		return err
+	}
+	if from, _ := n.trust.Hashes(); from > first && agreed != nil {
+		return n.past.FillHashes(ctx, agreed)
+	}
+	return nil
+}
+
+// Subtree returns the root of a complete subtree of the tree over the headers from first on.
+func (n *Node) Subtree(first int64, level int, index int64) (_ headertree.Hash, err error) {
+	defer caught(&err)
+	return n.trust.Subtree(uint64(first), level, uint64(index))
 }

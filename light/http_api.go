@@ -62,13 +62,21 @@ func (d *httpBackend) Status(ctx context.Context) (*api.Status, error) {
 		ChainID: h.ChainID, GenesisHash: d.genesis(), Height: s.Height(), AppHash: h.AppHash,
 		BlockTime: s.Head().Now, Header: fmt.Sprintf("%d:%s", h.Height, h.Hash()), Moniker: "light",
 		Peers: s.Head().Witnesses, Version: d.Version, ProtocolVersion: int64(s.Rules().Version),
-		Disk: []api.DiskPart{}, SessionsPort: d.PG,
+		Disk: []api.DiskPart{}, SessionsPort: d.PG, OriginHash: d.origin(),
 	}, nil
 }
 
 func (d *httpBackend) genesis() api.Hex {
 	if g := d.Follower.Root.Genesis; g != nil {
 		return g.Hash[:]
+	}
+	return nil
+}
+
+func (d *httpBackend) origin() api.Hex {
+	if g := d.Follower.Root.Genesis; g != nil && g.Predecessor != nil {
+		origin := g.Origin()
+		return origin[:]
 	}
 	return nil
 }
@@ -218,6 +226,22 @@ func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64
 	})
 }
 
+// checkCosigned applies the witness policy to the headers of the states in a verified proof file.
+func (d *httpBackend) checkCosigned(ctx context.Context, file []byte) error {
+	if d.Follower.Policy == nil {
+		return nil
+	}
+	if c, err := verify.DecodeConsistency(file); err == nil {
+		return errors.Join(d.Follower.CheckCosigned(ctx, &c.Old.Chain.Final.Header),
+			d.Follower.CheckCosigned(ctx, &c.New.Chain.Final.Header))
+	}
+	e, err := verify.Decode(file)
+	if err != nil {
+		return err
+	}
+	return d.Follower.CheckCosigned(ctx, e.StateHeader())
+}
+
 // verified returns the file from the first node whose file passes check.
 func (d *httpBackend) verified(
 	ctx context.Context, about string,
@@ -232,7 +256,7 @@ func (d *httpBackend) verified(
 			return &lightclient.InvalidResponse{About: about, File: b, Why: err}
 		}
 		file = b
-		return nil
+		return d.checkCosigned(ctx, b)
 	})
 	if known, ok := errors.AsType[*api.Error](err); ok {
 		return nil, known // pass on the node's own error

@@ -120,7 +120,7 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 		Log: n.opts.Log,
 	}
 	return append(slices.Concat(
-		n.health().Routes(), n.consoleRoutes(),
+		n.health().Routes(), n.consoleRoutes(), n.headerLog.Routes(),
 		(&ranges.Server{
 			App: n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
 			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },

@@ -416,6 +416,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 		api.PathStatus, api.PathNetwork, api.PathGenesis, api.PathRelations, "/livez", "/readyz",
 		api.PathOpenAPI,
 		api.PathAppHash + height, api.PathHeaders + height, api.PathWay + height, api.PathAbove + height,
+		api.PathCosignatures + height, api.PathHeaderLog + height + "&from=1",
 		api.PathRelation + "?name=secret", api.PathLane + "?role=weir&writer=gw/node0&relation=events",
 		fmt.Sprint(api.PathEvents, "?after=", w.before),
 		fmt.Sprint(api.PathConsistency, "?stream=events&from=", w.before),

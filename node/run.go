@@ -23,6 +23,7 @@ import (
 	"weir/node/config"
 	"weir/node/evidence"
 	"weir/node/frozen"
+	"weir/node/headerlog"
 	"weir/node/home"
 	"weir/node/httpapi"
 	"weir/node/relay"
@@ -142,6 +143,8 @@ func (n *assembly) run(ctx context.Context) error {
 		return err
 	}
 	defer n.closeSessions()
+	n.headerLog = headerlog.New(o.Home, n.gen.Domain.ChainID, n.gen.Initial, n.backend().prover, o.Log)
+	n.count.Registry().MustRegister(n.headerLog)
 	n.awaitFirstBlock(ctx)
 	return n.serve(ctx, cancel)
 }
@@ -286,6 +289,8 @@ type assembly struct {
 	feeds    feeds
 	store    *replication.Store
 	relay    *relay.Relay
+
+	headerLog *headerlog.Publisher
 }
 
 // serve opens the servers and returns when ctx ends, a server fails or consensus does.
@@ -301,6 +306,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 		})
 	}
 	running.Go(func() { n.sub.Run(ctx) })
+	running.Go(func() { n.headerLog.Run(ctx) })
 	running.Go(func() { n.relay.Run(ctx) })
 	running.Go(func() { n.maintainColumnFiles(ctx) })
 	if n.opts.feeds != nil {

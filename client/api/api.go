@@ -28,6 +28,9 @@ const (
 	PathRanges = "/v1/ranges"
 	// PathLink takes the position of a link in another network, and returns its next message.
 	PathLink = "/v1/link"
+	// PathCosignatures takes ?height=, and PathHeaderLog also ?from=.
+	PathCosignatures = "/v1/cosignatures"
+	PathHeaderLog    = "/v1/header-log"
 )
 
 // Hex is a byte string written as lower-case hexadecimal digits.

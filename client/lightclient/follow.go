@@ -11,6 +11,7 @@ import (
 
 	"weir/client/api"
 	"weir/client/verify/comet"
+	"weir/client/witness"
 	"weir/internal/backoff"
 )
 
@@ -34,6 +35,8 @@ type Options struct {
 	Log       *slog.Logger
 	// Again returns the command line with which the user can restart from the given trust root.
 	Again func(root string) string
+	// Policy, if set, names the outside witnesses that must have cosigned a header before it is used.
+	Policy *witness.Policy
 }
 
 // Follower tracks the latest verified header of a network.
@@ -123,8 +126,10 @@ func (f *Follower) step(ctx context.Context) error {
 			// the node has pruned our latest header
 			head, err = fetch(ctx, n, f.Root, 0)
 		}
-		from = n
-		return err
+		if from = n; err != nil {
+			return err
+		}
+		return f.CheckCosigned(ctx, &head.Header)
 	})
 	if err != nil {
 		return err
@@ -241,8 +246,10 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	var from *Node
 	err = f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
 		head, err = fetch(ctx, n, root, height)
-		from = n
-		return err
+		if from = n; err != nil {
+			return err
+		}
+		return f.CheckCosigned(ctx, &head.Header)
 	})
 	if err == nil {
 		err = f.witness(ctx, root, head, from)

@@ -50,6 +50,14 @@ type Verdict struct {
 	Lineage *api.Lineage `json:"lineage,omitempty"`
 	// Parts is set for a deep proof. It lists the links through which rows of the lineage came.
 	Parts []Part `json:"parts,omitempty"`
+	// Cosignatures is set by weir verify --witness.
+	Cosignatures []Cosignature `json:"cosignatures,omitempty"`
+}
+
+// Cosignature says that a witness had seen the header of the answer by a time.
+type Cosignature struct {
+	Witness string    `json:"witness"`
+	Time    time.Time `json:"time"`
 }
 
 // Part is the source of imported rows.

@@ -31,6 +31,7 @@ type lightFlags struct {
 	keepMiB   int64
 	origins   originsFlag
 	networks  networksFlag
+	policy    policyFlag
 }
 
 // lightCommand returns weir light, which runs a light node.
@@ -62,6 +63,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"address for PostgreSQL clients; empty to disable")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
 		"address of the HTTP API; empty to disable")
+	f.policy.register(cmd, "use only headers that the outside witnesses of this policy have cosigned")
 	f.origins.register(cmd)
 	f.networks.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
@@ -85,7 +87,7 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	if f.trust == "" {
 		return cli.Usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")
 	}
-	root, genesis, dir, err := openTrustRoot(f.trust, sh.homeDir)
+	root, genesis, dir, err := sh.openTrustRoot(f.trust)
 	if err != nil {
 		return err
 	}
@@ -107,7 +109,7 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 		Keep: f.keep, KeepBytes: f.keepMiB << 20, Origins: f.origins,
 		MaxLag: f.lag, Version: node.Version, Log: log, Genesis: genesis,
 		Follow: lightclient.Options{
-			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log,
+			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log, Policy: f.policy.Policy,
 			Again: func(root string) string {
 				return "weir light --trust " + root + " --node " + strings.Join(f.nodes, " --node ")
 			},
@@ -152,13 +154,16 @@ func listenLight(address string) (net.Listener, error) {
 
 // openTrustRoot parses --trust, and creates the directory in the home that stores what has been
 // verified from that root. It also returns the genesis file if the flag names one.
-func openTrustRoot(trust string, homeDir func() (string, error)) (
+func (sh *shell) openTrustRoot(trust string) (
 	root comet.Root, genesis []byte, dir string, err error,
 ) {
 	if root, genesis, err = readRoot(trust); err != nil {
 		return root, nil, "", err
 	}
-	home, err := homeDir()
+	if err := checkSuccessor(root.Genesis, sh.note); err != nil {
+		return root, nil, "", err
+	}
+	home, err := sh.homeDir()
 	if err != nil {
 		return root, nil, "", err
 	}

@@ -54,6 +54,9 @@ func (sh *shell) runLightNetworks(cmd *cobra.Command, f *lightFlags) error {
 	if f.trust != "" || len(f.nodes) != f.networks.urls {
 		return usagef("--network replaces --trust and --node: give every network with --network")
 	}
+	if f.policy.Policy != nil {
+		return usagef("--witness applies to one network, and cannot be combined with --network")
+	}
 	sealed, _, err := f.open.forLightNode()
 	if err != nil || len(sealed) > 0 || len(f.keep) > 0 || cmd.Flags().Changed("key") {
 		return usagef("with --network, a light node cannot write, decrypt or keep replicas")
@@ -64,7 +67,7 @@ func (sh *shell) runLightNetworks(cmd *cobra.Command, f *lightFlags) error {
 	}
 	roots := map[string]string{}
 	for _, n := range f.networks.list {
-		root, _, dir, err := openTrustRoot(n.trust, sh.homeDir)
+		root, _, dir, err := sh.openTrustRoot(n.trust)
 		if err != nil {
 			return fmt.Errorf("network %s: %w", n.name, err)
 		}

@@ -18,6 +18,7 @@ type proveFlags struct {
 	file, stream, trust, renew string
 	from                       int64
 	deep                       deepFlags
+	witness                    policyFlag
 }
 
 func (sh *shell) proveCommand() *cobra.Command {
@@ -46,6 +47,9 @@ func (sh *shell) proveCommand() *cobra.Command {
 				return cli.Usage(err)
 			}
 			evidence, err := f.fetch(cmd.Context(), sh, c, args)
+			if err == nil && f.witness.Policy != nil {
+				err = f.witness.fetch(cmd.Context(), c, f.file, evidence)
+			}
 			if err != nil {
 				return err
 			}
@@ -70,6 +74,8 @@ func (sh *shell) proveCommand() *cobra.Command {
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
 	f.deep.add(cmd)
+	f.witness.register(cmd,
+		"also fetch the cosignatures that this policy requires, as FILE"+cosignaturesExt)
 	return cmd
 }
 
@@ -86,6 +92,8 @@ func (f *proveFlags) check(query bool) error {
 	case asked != 1 || (f.stream != "") != (f.from != 0):
 		return usagef("give either a query, or both --consistency STREAM and --from HEIGHT, or " +
 			"--renew FILE")
+	case f.witness.Policy != nil && (f.deep.on || f.stream != ""):
+		return usagef("--witness cannot be combined with --deep or --consistency")
 	case f.deep.on && (!query || f.trust != ""):
 		return usagef("--deep takes a query, and no --trust")
 	case f.stream != "" && f.trust != "":

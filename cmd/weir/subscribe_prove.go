@@ -48,7 +48,7 @@ type proofInfo struct {
 func (sh *shell) subscribeWithProofs(
 	ctx context.Context, what string, f *subscribeFlags, position changes.Position, out *subscribeSink,
 ) error {
-	root, _, dir, err := openTrustRoot(f.trust, sh.homeDir)
+	root, _, dir, err := sh.openTrustRoot(f.trust)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/verdict"
+	"weir/client/verify/comet"
 	"weir/internal/term"
 	"weir/node"
 	"weir/web/verify"
@@ -32,6 +33,7 @@ type verifyFlags struct {
 	remember       bool
 	page           bool
 	export         verifyExportFlags
+	witness        policyFlag
 }
 
 func (sh *shell) verifyCommand() *cobra.Command {
@@ -65,35 +67,48 @@ func (sh *shell) verifyCommand() *cobra.Command {
 				_, err := sh.out.Write(verify.Page(node.Version))
 				return err
 			}
+			if f.witness.Policy != nil && (f.against != "" || f.export.selects(args[0])) {
+				return usagef("--witness applies to a single proof file")
+			}
 			if f.export.selects(args[0]) {
 				return sh.verifyExport(cmd.Context(), args[0], &f)
 			}
-			o, err := f.options()
-			if err != nil {
-				return err
-			}
-			v, err := sh.judge(args[0], o)
-			if err != nil {
-				return err
-			}
-			if err := f.checkModels(v); err != nil {
-				return fmt.Errorf("%s: %w", args[0], err)
-			}
-			if f.against != "" {
-				return sh.compare(args[0], f.against, o)
-			}
-			if f.remember && v.Header.Height > 0 {
-				err := checkSeenHeader(v.Header, func(err error) { fmt.Fprintln(sh.err, "note:", err) })
-				if err != nil {
-					return fmt.Errorf("%s: %w", args[0], err)
-				}
-			}
-			return sh.print(v, func() { sh.printVerdict(v) })
+			return sh.verifyFile(args[0], &f)
 		},
 	}
 	f.register(cmd)
 	return cmd
 }
+
+func (sh *shell) verifyFile(name string, f *verifyFlags) error {
+	o, err := f.options()
+	if err != nil {
+		return err
+	}
+	v, err := sh.judge(name, o, f.witness)
+	if err != nil {
+		return err
+	}
+	if err := f.checkModels(v); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	if f.against != "" {
+		return sh.compare(name, f.against, o)
+	}
+	if f.remember && v.Header.Height > 0 {
+		g, _ := comet.ParseGenesis(o.Genesis) // nil if the trust root is a header
+		if err = checkSuccessor(g, sh.note); err == nil {
+			err = checkSeenHeader(v.Header, sh.note)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return sh.print(v, func() { sh.printVerdict(v) })
+}
+
+// note reports a problem that does not fail the command.
+func (sh *shell) note(err error) { fmt.Fprintln(sh.err, "note:", err) }
 
 func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
@@ -107,6 +122,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 		"record the newest header of each network, and refuse files that conflict with it")
 	cmd.Flags().BoolVar(&f.page, "page", false,
 		"print a web page that verifies proof files, instead of verifying one")
+	f.witness.register(cmd, "refuse the file unless the witnesses of this policy have cosigned it")
 	f.export.register(cmd.Flags())
 }
 
@@ -124,12 +140,17 @@ func (f *verifyFlags) options() (o verdict.Options, err error) {
 }
 
 // judge verifies a file.
-func (sh *shell) judge(name string, o verdict.Options) (*verdict.Verdict, error) {
+func (sh *shell) judge(
+	name string, o verdict.Options, witness policyFlag,
+) (*verdict.Verdict, error) {
 	evidence, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
 	v, err := sh.parts.verify(evidence, o)
+	if err == nil {
+		err = witness.require(name, evidence, v)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -145,7 +166,7 @@ type compared struct {
 
 // compare says whether two files that are both proven can be true together.
 func (sh *shell) compare(a, b string, o verdict.Options) error {
-	if _, err := sh.judge(b, o); err != nil {
+	if _, err := sh.judge(b, o, policyFlag{}); err != nil {
 		return err
 	}
 	var files [2][]byte

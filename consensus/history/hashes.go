@@ -129,22 +129,23 @@ func (t *Store) Path(tree *headertree.Tree, h int64) ([]headertree.Hash, error) 
 	if !tree.Has(uint64(h)) {
 		return nil, fmt.Errorf("%w: height %d is not in the header tree", ErrNoBlock, h)
 	}
-	if err := t.lockAndStoreHashes(int64(tree.First + tree.Size - 1)); err != nil {
+	if err := t.StoreHashes(int64(tree.First + tree.Size - 1)); err != nil {
 		return nil, err
 	}
 	return tree.Path(uint64(h), func(level int, index uint64) (headertree.Hash, error) {
-		return t.node(tree.First, level, index)
+		return t.Subtree(tree.First, level, index)
 	})
 }
 
-func (t *Store) lockAndStoreHashes(to int64) error {
+// StoreHashes extends the stored header hashes up to a height.
+func (t *Store) StoreHashes(to int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.storeHashes(to)
 }
 
-// node returns the root of a complete subtree.
-func (t *Store) node(first uint64, level int, index uint64) (root headertree.Hash, err error) {
+// Subtree returns the root of a complete subtree.
+func (t *Store) Subtree(first uint64, level int, index uint64) (root headertree.Hash, err error) {
 	if level == 0 {
 		hash, err := t.Hash(int64(first + index))
 		return headertree.Leaf(hash), err
@@ -158,11 +159,11 @@ func (t *Store) node(first uint64, level int, index uint64) (root headertree.Has
 			return root, err
 		}
 	}
-	left, err := t.node(first, level-1, 2*index)
+	left, err := t.Subtree(first, level-1, 2*index)
 	if err != nil {
 		return root, err
 	}
-	right, err := t.node(first, level-1, 2*index+1)
+	right, err := t.Subtree(first, level-1, 2*index+1)
 	if err != nil {
 		return root, err
 	}

@@ -124,7 +124,7 @@ func (r *Reactor) headers(from int64) (b []byte) {
 // the last block at the latest.
 func (r *Reactor) hashes(from int64) (b []byte) {
 	defer func() { _ = recover() }() // as in headers
-	if r.Store.lockAndStoreHashes(r.Window.Blocks.Height()) != nil {
+	if r.Store.StoreHashes(r.Window.Blocks.Height()) != nil {
 		return nil
 	}
 	for h := from; h < from+batchHashes; h++ {

@@ -19,7 +19,7 @@ import (
 // joining member, a producer or a supervisor before it has a token.
 var openRoutes = []string{
 	api.PathHeaders, api.PathWay, api.PathAbove, api.PathReport, // headers
-	api.PathStatus, api.PathAppHash,
+	api.PathStatus, api.PathAppHash, api.PathCosignatures, api.PathHeaderLog,
 	api.PathEvents, api.PathGenesis, api.PathOpenAPI,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
 	api.PathTx, api.PathRelation, api.PathLane, // signed transactions

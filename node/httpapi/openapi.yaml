@@ -280,6 +280,30 @@ paths:
       responses:
         "200": { description: "The chain, as the specification of ranges defines it.", content: { application/octet-stream: {} } }
         default: { $ref: "#/components/responses/Error" }
+  /v1/cosignatures:
+    get:
+      tags: [Verification]
+      operationId: getCosignatures
+      summary: Proves that witnesses have cosigned a header. Full nodes only.
+      description: The node waits up to 8 seconds for its witnesses.
+      security: []
+      parameters:
+        - { name: height, in: query, required: true, description: The height of the header., schema: { $ref: "#/components/schemas/Count" } }
+      responses:
+        "200": { description: A C2SP tlog-proof., content: { text/plain: {} } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/header-log:
+    get:
+      tags: [Verification]
+      operationId: getHeaderLog
+      summary: Returns the root hash over the node's own headers. Full nodes only.
+      security: []
+      parameters:
+        - { name: from, in: query, required: true, description: "The first height of the chain, or of the node's log.", schema: { $ref: "#/components/schemas/Count" } }
+        - { name: height, in: query, required: true, description: The last height., schema: { $ref: "#/components/schemas/Count" } }
+      responses:
+        "200": { description: A C2SP checkpoint without signatures., content: { text/plain: {} } }
+        default: { $ref: "#/components/responses/Error" }
   /v1/ranges:
     post:
       tags: [Verification]
@@ -667,6 +691,7 @@ components:
       properties:
         chain_id: { type: string }
         genesis_hash: { $ref: "#/components/schemas/Hex", description: "SHA-256 of the genesis file." }
+        origin_hash: { $ref: "#/components/schemas/Hex", description: "In a successor network, the genesis hash of its oldest predecessor." }
         height: { type: integer, description: "The last committed block." }
         app_hash: { $ref: "#/components/schemas/Hex" }
         block_time: { type: string, format: date-time }
