@@ -102,7 +102,7 @@ func (s *Signer) sign(ctx context.Context, b body) ([]byte, error) {
 	if bits := int(s.stamp.Load()); bits > 0 && !tx.Stamp(header, s.domain, bits, stopped) {
 		return nil, context.Cause(ctx)
 	}
-	return tx.Sign(s.key.Private, s.domain, header, b.payloads)
+	return tx.SignWith(s.key.Signer(ctx), s.domain, header, b.payloads)
 }
 
 // stamps notes how many zero bits the role asks for, if that is why a transaction was refused.

@@ -1,6 +1,7 @@
 package tx
 
 import (
+	"crypto"
 	stded25519 "crypto/ed25519"
 	"crypto/sha256"
 	"encoding/binary"
@@ -56,11 +57,22 @@ func Sign(priv stded25519.PrivateKey, d Domain, header *weirv1.Header,
 		return nil, Rejectf(CodeBadKey, "the private key has %d bytes, not %d",
 			len(priv), stded25519.PrivateKeySize)
 	}
+	return SignWith(priv, d, header, payloads)
+}
+
+// SignWith is Sign for an Ed25519 key that may be held elsewhere. It returns the signer's errors.
+func SignWith(
+	key crypto.Signer, d Domain, header *weirv1.Header, payloads [][]byte,
+) ([]byte, error) {
+	public, ok := key.Public().(stded25519.PublicKey)
+	if !ok {
+		return nil, Rejectf(CodeBadKey, "the key is not an Ed25519 key")
+	}
 	if len(d.ChainID) > MaxChainID {
 		return nil, Rejectf(CodeMalformed, "the chain id has %d bytes, more than %d",
 			len(d.ChainID), MaxChainID)
 	}
-	header.Signer = append([]byte(nil), priv[KeySize:]...)
+	header.Signer = append([]byte(nil), public...)
 	//weir:encoding the signed and hashed bytes are the ones made here, nothing encodes them again
 	b, err := proto.MarshalOptions{Deterministic: true}.Marshal(header)
 	if err != nil {
@@ -73,7 +85,11 @@ func Sign(priv stded25519.PrivateKey, d Domain, header *weirv1.Header,
 	}
 	raw := make([]byte, headerAt, size)
 	raw[0], raw[1] = Version, SchemeEd25519
-	copy(raw[signatureAt:], stded25519.Sign(priv, digest[:]))
+	signature, err := key.Sign(nil, digest[:], crypto.Hash(0))
+	if err != nil {
+		return nil, err
+	}
+	copy(raw[signatureAt:], signature)
 	binary.BigEndian.PutUint32(raw[lengthAt:], uint32(len(b)))
 	raw = append(raw, b...)
 	for _, p := range payloads {

@@ -160,6 +160,14 @@ type Status struct {
 	RoundTripSeconds float64 `json:"round_trip_seconds,omitempty"`
 	// ViewState is where the state of views is; nil from a release that has all of it in memory.
 	ViewState *ViewState `json:"view_state,omitempty"`
+	// Signer is there if the node's validator key is in a remote signer.
+	Signer *Signer `json:"signer,omitempty"`
+}
+
+// Signer is the state of a node's remote signer.
+type Signer struct {
+	Up      bool   `json:"up"`                // it is connected, and did not fail the last request
+	Problem string `json:"problem,omitempty"` // why it is not up
 }
 
 // Joining is how far a node has come that restores a snapshot.

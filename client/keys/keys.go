@@ -3,7 +3,6 @@ package keys
 import (
 	"crypto/ed25519"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -24,11 +23,18 @@ const keyType = "ed25519"
 // Key is a named Ed25519 key pair.
 type Key struct {
 	Name    string
-	Private ed25519.PrivateKey
+	Private ed25519.PrivateKey // nil if a token, command or crypto.Signer holds it
+
+	external *external
 }
 
 // Public returns the 32-byte public key.
-func (k *Key) Public() api.Hex { return api.Hex(k.Private.Public().(ed25519.PublicKey)) }
+func (k *Key) Public() api.Hex {
+	if k.external != nil {
+		return api.Hex(slices.Clone(k.external.public))
+	}
+	return api.Hex(k.Private.Public().(ed25519.PublicKey))
+}
 
 // GenerateKey generates a key without storing it.
 func GenerateKey(name string) (*Key, error) {
@@ -40,19 +46,34 @@ func GenerateKey(name string) (*Key, error) {
 }
 
 // Keys is a directory of keys. Each is stored in a file NAME.json with mode 0600.
-type Keys struct{ dir string }
+type Keys struct {
+	dir   string
+	given *string // see WithSecret
+}
 
 // HomeKeys returns the keys of a home directory. The key directory need not exist yet.
-func HomeKeys(home string) Keys { return Keys{filepath.Join(home, "keys")} }
+func HomeKeys(home string) Keys { return Keys{dir: filepath.Join(home, "keys")} }
 
 // KeysIn returns the keys in dir.
-func KeysIn(dir string) Keys { return Keys{dir} }
+func KeysIn(dir string) Keys { return Keys{dir: dir} }
 
-// keyFile is the on-disk format of a key.
-type keyFile struct {
-	Type    string  `json:"type"`
-	Public  api.Hex `json:"public"`
-	Private api.Hex `json:"private"` // the 32-byte seed
+// At returns the directory and the name of the key in a file NAME.json.
+func At(path string) (ks Keys, name string) {
+	return KeysIn(filepath.Dir(path)), strings.TrimSuffix(filepath.Base(path), ".json")
+}
+
+// LoadFile reads the key in a file of any name, as Load does. secret is its passphrase or PIN, or
+// empty to take that from the environment.
+func LoadFile(path, secret string) (*Key, error) {
+	ks, name := At(path)
+	if secret != "" {
+		ks = ks.WithSecret(secret)
+	}
+	f, err := readFile(name, path)
+	if err != nil {
+		return nil, err
+	}
+	return ks.open(name, f, false)
 }
 
 // Create generates and stores a key. It fails if the name is taken.
@@ -66,15 +87,25 @@ func (ks Keys) Create(name string) (*Key, error) {
 
 // Save stores a key under its name. It fails if the name is taken.
 func (ks Keys) Save(k *Key) error {
-	path, err := ks.path(k.Name)
+	if k.Private == nil {
+		return errNotHere(k.Name)
+	}
+	return ks.write(k.Name, plainFile(k))
+}
+
+// Import copies a key file of any kind. It fails if the name is taken.
+func (ks Keys) Import(name, path string) error {
+	f, err := readFile(name, path)
 	if err != nil {
 		return err
 	}
-	text, err := json.MarshalIndent(keyFile{
-		Type: keyType, Public: k.Public(), Private: api.Hex(k.Private.Seed()),
-	}, "", "  ")
+	return ks.write(name, f)
+}
+
+func (ks Keys) write(name string, file *keyFile) error {
+	path, err := ks.path(name)
 	if err != nil {
-		return fmt.Errorf("encode key %s: %w", k.Name, err)
+		return err
 	}
 	if err := os.MkdirAll(ks.dir, 0o700); err != nil {
 		return fmt.Errorf("create the key directory: %w", err)
@@ -82,44 +113,73 @@ func (ks Keys) Save(k *Key) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return fmt.Errorf("key %s already exists", k.Name)
+		return fmt.Errorf("key %s already exists", name)
 	case err != nil:
-		return fmt.Errorf("store key %s: %w", k.Name, err)
+		return fmt.Errorf("store key %s: %w", name, err)
 	}
-	_, err = f.Write(append(text, '\n'))
+	_, err = f.Write(file.encode())
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("store key %s: %w", k.Name, err)
+		return fmt.Errorf("store key %s: %w", name, err)
 	}
 	return nil
 }
 
-// Load reads the named key.
+// Load reads the named key. A passphrase or PIN comes from WithSecret, the environment or Prompt. A
+// token or command is not used until the first signature.
+//
+// Errors: ErrPassphrase.
 func (ks Keys) Load(name string) (*Key, error) {
+	f, err := ks.read(name)
+	if err != nil {
+		return nil, err
+	}
+	return ks.open(name, f, false)
+}
+
+// open makes a key of its file. For attended, see tokenSigner.
+func (ks Keys) open(name string, f *keyFile, attended bool) (_ *Key, err error) {
+	switch public := ed25519.PublicKey(f.Public); f.protection() {
+	case External:
+		return &Key{Name: name, external: &external{public, f.Command.sign}}, nil
+	case PKCS11:
+		s, err := ks.openToken(name, f.Token, attended)
+		if err != nil {
+			return nil, err
+		}
+		return &Key{Name: name, external: &external{public, s.sign}}, nil
+	case Encrypted:
+		if f, err = ks.decrypt(name, f); err != nil {
+			return nil, err
+		}
+	}
+	return &Key{Name: name, Private: ed25519.NewKeyFromSeed(f.Private)}, nil
+}
+
+func (ks Keys) read(name string) (*keyFile, error) {
 	path, err := ks.path(name)
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	f, err := readFile(name, path)
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no key %s in %s: is this the home of its network? "+
 			"weir keys add %s makes a new one", name, filepath.Dir(path), name)
-	case err != nil:
+	}
+	return f, err
+}
+
+func readFile(name, path string) (*keyFile, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
 		return nil, fmt.Errorf("read key %s: %w", name, err)
 	}
-	var f keyFile
-	if err := json.Unmarshal(text, &f); err != nil {
-		// A JSON error may quote the private key, so it is not included.
-		return nil, fmt.Errorf("the file of key %s is damaged", name)
-	}
-	if f.Type != keyType || len(f.Private) != ed25519.SeedSize {
-		return nil, fmt.Errorf("the file of key %s does not hold a %s key", name, keyType)
-	}
-	k := &Key{Name: name, Private: ed25519.NewKeyFromSeed(f.Private)}
-	if !slices.Equal(k.Public(), f.Public) {
-		return nil, fmt.Errorf("the public key of %s does not match its private key", name)
-	}
-	return k, nil
+	return parseFile(name, text)
+}
+
+// Has reports whether there is a file for the named key.
+func (ks Keys) Has(name string) bool {
+	names, _ := ks.List()
+	return slices.Contains(names, name)
 }
 
 // List returns the names of all keys, sorted.

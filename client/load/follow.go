@@ -267,7 +267,7 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	json, _ := isJSON(in, f.Format, file.Name) // run.open reports the error
 	config.Follow = canGrow(in, json)
 	f.open = append(f.open, o)
-	src, err := f.run.open(f.w.Writer, in, config)
+	src, err := f.run.open(ctx, f.w.Writer, in, config)
 	switch fresh := time.Since(file.Info.ModTime()) < quietPeriod; {
 	case errors.Is(err, errEmpty) || err != nil && !config.Follow && fresh:
 		o.retry = !errors.Is(err, errEmpty)

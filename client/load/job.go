@@ -142,7 +142,7 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 		config.trackedKeys = maxKeys
 	}
 	config.countFrom = r.began
-	src, err := r.open(w.Writer, in, config)
+	src, err := r.open(ctx, w.Writer, in, config)
 	if err != nil {
 		return err
 	}
@@ -249,7 +249,9 @@ func (r *run) config(
 }
 
 // open detects the format of the file and the position at which to resume.
-func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error) {
+func (r *run) open(
+	ctx context.Context, w *client.Writer, in *input, config FileConfig,
+) (*File, error) {
 	growing, err := in.growing()
 	if err != nil {
 		return nil, err
@@ -262,7 +264,7 @@ func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error
 	if r.seal, schema, err = r.newSealer(w.Schema()); err != nil {
 		return nil, err
 	}
-	if err := r.seal.keyMarks(&config.Resume); err != nil {
+	if err := r.seal.keyMarks(ctx, &config.Resume); err != nil {
 		return nil, err
 	}
 	src, err := OpenFile(in, schema, config)

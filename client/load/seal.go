@@ -138,9 +138,13 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 // producer's first file under a different signing key, because it cannot tell whether that file is
 // already loaded. It also refuses clear text from a producer that has sealed values before, because
 // publishing it cannot be undone.
-func (s *sealer) keyMarks(resume *Resume) error {
+func (s *sealer) keyMarks(ctx context.Context, resume *Resume) error {
 	if len(s.columns) > 0 {
-		resume.Secret, resume.Label = sealed.MarkSecret(s.job.Writer.Key.Private.Seed())
+		secret, err := s.job.Writer.Key.Secret(ctx)
+		if err != nil {
+			return err
+		}
+		resume.Secret, resume.Label = sealed.MarkSecret(secret)
 	}
 	before := false
 	for _, p := range resume.Positions {

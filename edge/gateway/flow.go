@@ -11,6 +11,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/keys"
 	"weir/client/route"
 	"weir/edge/ingest"
 	"weir/edge/record"
@@ -70,11 +71,13 @@ func (in *input) newFlow(
 	f.spooled, _ = from.(*spool.Reader)
 	f.network, f.relation = in.g.Settings.Relation(to)
 	load := in.g.LoadKey
-	if dir := in.g.Settings.Network[f.network].Keys; dir != "" {
+	dir, name := in.g.Settings.Network[f.network].Keys, in.settings.Key
+	if dir != "" {
 		load = client.KeysIn(dir).Load
 	}
 	var err error
-	if f.key, err = load(in.settings.Key); err != nil && in.g.Retry {
+	f.key, err = in.g.keys.Load(dir+"/"+name, func() (*client.Key, error) { return load(name) })
+	if err != nil && in.g.Retry && !errors.Is(err, keys.ErrPassphrase) {
 		err = fmt.Errorf("%w. With a configuration file, weir edge enrol creates the keys and prints "+
 			"the SQL that authorises them", err)
 	}
@@ -101,7 +104,8 @@ func (f *flow) run(ctx context.Context) error {
 		f.setState(err.Error())
 		err = f.withGrantHint(ctx, err)
 		var refused *api.Error
-		if isPermanent(err) || !f.in.g.Retry && errors.As(err, &refused) && refused.Status < 500 {
+		rejected := errors.As(err, &refused) && refused.Status < 500 || errors.Is(err, keys.ErrPIN)
+		if isPermanent(err) || !f.in.g.Retry && rejected {
 			err = fmt.Errorf("source %q, relation %s: %w", f.in.settings.Name, f.to, err)
 			f.in.g.logFailure(err)
 			return err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/client/keys"
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/source"
@@ -42,6 +43,7 @@ type Gateway struct {
 	clockReady chan struct{} // closed once rows no longer have to wait for a correct clock
 	capacity   *spool.Capacity
 	clients    map[string]*client.Client
+	keys       keys.Cache // by directory and name
 	inputs     []*input
 	outputs    []*output
 	began      time.Time

@@ -72,7 +72,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	if m.Stamp > 0 && !tx.Stamp(h, d, int(m.Stamp), stopped) {
 		return nil, context.Cause(ctx)
 	}
-	raw, err := tx.Sign(s.Key.Private, d, h, payloads)
+	raw, err := writepath.Sign(s.Key.Signer(ctx), d, h, payloads)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package submit
 
 import (
 	"context"
+	"crypto"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"errors"
@@ -26,7 +27,7 @@ const ValidBlocks = 30
 // gw/<node> together with the session's role.
 type Gateway struct {
 	name   string // the node's name in genesis
-	key    ed25519.PrivateKey
+	key    crypto.Signer
 	domain tx.Domain
 	sub    *Submitter
 	ctx    context.Context // cancelled when the gateway is closed
@@ -43,7 +44,7 @@ type Gateway struct {
 
 // NewGateway returns the gateway of the node with the given name. state is the application state
 // from the genesis file.
-func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, s *Submitter) (
+func NewGateway(name string, key crypto.Signer, d tx.Domain, state []byte, s *Submitter) (
 	*Gateway, error,
 ) {
 	genesis, err := auth.Parse(state)
@@ -240,7 +241,7 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
 	}
 	tx.Pack(h, s.TxLimits())
-	raw, err := tx.Sign(g.key, g.domain, h, payloads)
+	raw, err := writepath.Sign(g.key, g.domain, h, payloads)
 	if err != nil {
 		return nil, err
 	}

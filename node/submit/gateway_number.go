@@ -1,7 +1,6 @@
 package submit
 
 import (
-	"crypto/ed25519"
 	"encoding/hex"
 	"slices"
 
@@ -12,11 +11,7 @@ import (
 // numberOf returns the number of the gateway with the given key, or -1 if the network does not know
 // the key. The number is the gateway's index in the genesis file, or the one assigned when its
 // organisation registered the node.
-func (g *Gateway) numberOf(key ed25519.PrivateKey) int {
-	if len(key) != ed25519.PrivateKeySize {
-		return -1
-	}
-	public := auth.Key(key[32:])
+func (g *Gateway) numberOf(public auth.Key) int {
 	if s := g.sub.app.Snapshot(); s != nil {
 		for _, n := range members.Read(s, &members.Nodes) {
 			if n[members.NodeKey].S == hex.EncodeToString(public[:]) {
@@ -33,7 +28,7 @@ func (g *Gateway) gatewayNumber() int {
 	g.ids.mu.Lock()
 	defer g.ids.mu.Unlock()
 	if g.ids.gatewayNumber < 0 {
-		g.ids.gatewayNumber = g.numberOf(g.key)
+		g.ids.gatewayNumber = g.numberOf(g.Key())
 	}
 	return g.ids.gatewayNumber
 }

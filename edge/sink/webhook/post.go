@@ -58,12 +58,16 @@ func (t *Target) try(ctx context.Context, id string, body []byte) (wait time.Dur
 		return 0, &rejection{err}
 	}
 	seconds := t.now().Unix()
+	signed, err := signature(ctx, t.key, id, seconds, body)
+	if err != nil {
+		return 0, err
+	}
 	r.Header = http.Header{
 		"Content-Type":      {"application/json"},
 		"Idempotency-Key":   {id},
 		"User-Agent":        {"weir"},
 		"Webhook-Id":        {id},
-		"Webhook-Signature": {signature(t.key.Private, id, seconds, body)},
+		"Webhook-Signature": {signed},
 		"Webhook-Timestamp": {strconv.FormatInt(seconds, 10)},
 	}
 	host := r.URL.Host // the path and query may contain a secret

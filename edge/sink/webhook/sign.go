@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/base64"
@@ -21,6 +22,10 @@ func loadOrCreateKey(dir, name string) (*keys.Key, error) {
 	if err != nil {
 		return nil, err
 	}
+	if info, _ := in.Describe(name); info.Protection == keys.PKCS11 {
+		return nil, fmt.Errorf("key %s is in a PKCS#11 token, which cannot sign whole requests: use an "+
+			"encrypted key file or a signing command", name)
+	}
 	get := in.Create
 	if slices.Contains(existing, name) {
 		get = in.Load
@@ -29,7 +34,7 @@ func loadOrCreateKey(dir, name string) (*keys.Key, error) {
 	if err != nil {
 		return nil, err
 	}
-	public, err := x509.MarshalPKIXPublicKey(key.Private.Public())
+	public, err := x509.MarshalPKIXPublicKey(ed25519.PublicKey(key.Public()))
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +43,10 @@ func loadOrCreateKey(dir, name string) (*keys.Key, error) {
 }
 
 // signature returns the Standard Webhooks signature of a request, using Ed25519.
-func signature(key ed25519.PrivateKey, id string, seconds int64, body []byte) string {
+func signature(
+	ctx context.Context, key *keys.Key, id string, seconds int64, body []byte,
+) (string, error) {
 	text := append(fmt.Appendf(nil, "%s.%d.", id, seconds), body...)
-	return "v1a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, text))
+	signed, err := key.Sign(ctx, text)
+	return "v1a," + base64.StdEncoding.EncodeToString(signed), err
 }
