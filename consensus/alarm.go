@@ -82,7 +82,7 @@ func (l Logger) Warn(msg string, kv ...any) { l.log(slog.LevelWarn, msg, kv) }
 
 // Error implements log.Logger.
 func (l Logger) Error(msg string, kv ...any) {
-	if causedByShutdown(msg, kv) {
+	if causedByShutdown(msg, kv) || slices.Contains(kv, any(errSignerAway)) {
 		l.log(slog.LevelDebug, msg, kv)
 		return
 	}

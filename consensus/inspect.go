@@ -118,7 +118,8 @@ func Inspect(ctx context.Context, home string, get GetFunc) (*Inspection, error)
 		s.Blocks++
 		if hasSignature(b.Commit, own) {
 			s.Signed++
-			if aboveSigningState(conf.PrivValidatorStateFile(), h) {
+			// A remote signer may sign for another node, as long as this one is its standby.
+			if conf.PrivValidatorListenAddr == "" && aboveSigningState(conf.PrivValidatorStateFile(), h) {
 				s.SignedElsewhere = max(s.SignedElsewhere, h)
 			}
 		}

@@ -1,7 +1,9 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
+	"crypto/ed25519"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -44,6 +46,9 @@ type Config struct {
 	// Backend is the storage backend of all stores. Empty means the one that the home already uses.
 	Backend disk.Backend
 
+	// ValidatorKey is the decrypted key of a home that stores it encrypted.
+	ValidatorKey ed25519.PrivateKey
+
 	// RPC says how much of CometBFT's RPC is served.
 	RPC Access
 
@@ -74,8 +79,9 @@ type Node struct {
 	source *headerSource
 	join   *joining // nil: it does not join by state sync
 
-	persistent string     // peers of config.toml
-	rpc        *rpcServer // nil: CometBFT serves its RPC itself
+	remote     *remoteValidator // nil: it has its validator key
+	persistent string           // peers of config.toml
+	rpc        *rpcServer       // nil: CometBFT serves its RPC itself
 }
 
 // Start re-executes the blocks above the application's height, then joins the network. It
@@ -92,13 +98,15 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	n := newNode(conf, c.Chunks)
 	defer func() {
 		if err != nil { // CometBFT leaves them open
+			n.remote.close()
 			for _, db := range n.opened {
 				err = errors.Join(err, db.Close())
 			}
 		}
 	}()
 	defer caught(&err)
-	signs, err := newSigner(conf, genesis.ChainID, n.alarm.Raise)
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	signs, err := n.newSigner(conf, genesis.ChainID, &c)
 	if err != nil {
 		return nil, err
 	}
@@ -106,15 +114,12 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
 	log := Logger{To: c.Logger, Alarm: n.alarm}
 	n.source = newHeaderSource(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
 	fetched := &fetchApp{Application: c.monitored(), fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.versioned, _ = c.App.(Versioned)
-	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})
+	n.index = n.newReadIndex(genesis.ChainID, signs)
 	watched := n.book.Watch(n.index.Watch(app), c.Executed)
 	n.pool = gossip.NewPool(watched, conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
@@ -211,6 +216,9 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 		n.fetch.moved.Store(time.Now().UnixNano())
 		n.join = &joining{Node: n, headers: n.source, app: app, log: c.Logger, begin: time.Now()}
 	}
+	if err := n.remote.attach(n, c.Metrics); err != nil {
+		return err
+	}
 	if err := n.restrictRPC(c.RPC); err != nil {
 		return err
 	}
@@ -269,6 +277,7 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 // Stop ends the node and closes its stores.
 func (n *Node) Stop() error {
 	n.source.Close()
+	n.remote.close()
 	_ = n.rpc.Close() // nothing is lost with a listener
 	if err := n.node.Stop(); err != nil {
 		return fmt.Errorf("consensus: stop: %w", err)

@@ -12,6 +12,13 @@ import (
 // decided.
 func (n *Node) ReadIndex() *readindex.Reactor { return n.index }
 
+func (n *Node) newReadIndex(chainID string, signs *doubleSignGuard) *readindex.Reactor {
+	if n.remote != nil {
+		return readindex.NewRemote(chainID, n.remote.key, n.remote.listener, indexChain{signs, n})
+	}
+	return readindex.New(chainID, signs.Key(), indexChain{signs, n})
+}
+
 // readIndexOption is a node.Option that installs the ReadIndex reactor.
 func (n *Node) readIndexOption(of *node.Node) {
 	n.index.SetLogger(of.Logger)

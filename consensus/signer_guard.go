@@ -10,6 +10,7 @@ import (
 
 	cfg "github.com/cometbft/cometbft/config"
 	"github.com/cometbft/cometbft/crypto"
+	"github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	blocks "github.com/cometbft/cometbft/store"
@@ -46,18 +47,31 @@ type doubleSignGuard struct {
 // check in c.
 //
 // Errors: ErrDamaged.
-func newSigner(c *cfg.Config, chainID string, raise func(error)) (*doubleSignGuard, error) {
+func (n *Node) newSigner(c *cfg.Config, chainID string, o *Config) (*doubleSignGuard, error) {
 	s, err := loadSigner(c)
 	if err != nil {
 		return nil, err
 	}
 	heights := c.Consensus.DoubleSignCheckHeight
 	c.Consensus.DoubleSignCheckHeight = 0
-	pv := privval.LoadFilePV(c.PrivValidatorKeyFile(), c.PrivValidatorStateFile())
-	g := &doubleSignGuard{
-		PrivValidator: pv, address: pv.GetAddress(), signed: s.state.Height, heights: heights,
-		raise: raise, key: pv.Key.PrivKey,
+	g := &doubleSignGuard{address: s.Address(), signed: s.state.Height, raise: n.alarm.Raise}
+	if c.PrivValidatorListenAddr != "" {
+		// No blocks are checked: a standby sees the signatures that another node got from the signer.
+		n.remote, err = listenForSigner(c, s, chainID, o.Logger, g.raise)
+		g.PrivValidator = n.remote
+		return g, err
 	}
+	if g.key = s.key.PrivKey; o.ValidatorKey != nil {
+		g.key = ed25519.PrivKey(o.ValidatorKey)
+	}
+	if g.key == nil || !g.key.PubKey().Equals(s.key.PubKey) {
+		return nil, errors.New("consensus: the validator key has not been decrypted")
+	}
+	pv := privval.NewFilePV(g.key, "", c.PrivValidatorStateFile())
+	to := &pv.LastSignState
+	to.Height, to.Round, to.Step = s.state.Height, s.state.Round, s.state.Step
+	to.Signature, to.SignBytes = s.state.Signature, s.state.SignBytes
+	g.PrivValidator, g.heights = pv, heights
 	if heights > 0 {
 		// After a power failure the signing state may be out of date, but the WAL is synced.
 		last, err := s.LastSigned(c.Consensus.WalFile(), chainID)

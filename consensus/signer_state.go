@@ -12,8 +12,10 @@ import (
 
 	cfg "github.com/cometbft/cometbft/config"
 	cs "github.com/cometbft/cometbft/consensus"
+	"github.com/cometbft/cometbft/crypto/ed25519"
 	cmtjson "github.com/cometbft/cometbft/libs/json"
 	"github.com/cometbft/cometbft/libs/protoio"
+	"github.com/cometbft/cometbft/libs/tempfile"
 	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
@@ -51,11 +53,8 @@ func loadSigner(c *cfg.Config) (*signer, error) {
 	if err == nil {
 		err = cmtjson.Unmarshal(b, &s.key)
 	}
-	if err == nil && s.key.PrivKey == nil {
-		err = errors.New("it has no private key")
-	}
-	if err == nil && (s.key.PubKey == nil || !s.key.PubKey.Equals(s.key.PrivKey.PubKey())) {
-		err = errors.New("the public key does not match the private key")
+	if err == nil {
+		err = s.checkKey(c)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("consensus: validator key %s: %w", path, err)
@@ -73,6 +72,23 @@ func loadSigner(c *cfg.Config) (*signer, error) {
 	return s, nil
 }
 
+// checkKey verifies the key file. It has only the public key if the private one is in a remote
+// signer or encrypted.
+func (s *signer) checkKey(c *cfg.Config) error {
+	_, missing := os.Stat(filepath.Join(c.RootDir, "config", EncryptedKey+".json"))
+	switch public, private := s.key.PubKey, s.key.PrivKey; {
+	case private != nil && (public == nil || !public.Equals(private.PubKey())):
+		return errors.New("the public key does not match the private key")
+	case private != nil:
+	case c.PrivValidatorListenAddr == "" && missing != nil:
+		return errors.New("it has no private key, and config.toml names no remote signer")
+	case public == nil || len(public.Bytes()) != ed25519.PubKeySize ||
+		!bytes.Equal(public.Address(), s.key.Address):
+		return errors.New("the public key does not match the address")
+	}
+	return nil
+}
+
 // check verifies the stored signature and that it is for the stored height, round and step.
 func (s *signer) check() error {
 	l := &s.state
@@ -83,7 +99,7 @@ func (s *signer) check() error {
 	if l.Signature == nil { // nothing signed yet, or the height was set by hand
 		return nil
 	}
-	if !s.key.PrivKey.PubKey().VerifySignature(l.SignBytes, l.Signature) {
+	if !s.key.PubKey.VerifySignature(l.SignBytes, l.Signature) {
 		return errors.New("the signature is not from this validator")
 	}
 	height, round, step := int64(0), int64(0), int8(stepPropose)
@@ -120,20 +136,17 @@ const walHeaderSize = 8
 var walCRC = crc32.MakeTable(crc32.Castagnoli)
 
 // Address returns the validator's address.
-func (s *signer) Address() types.Address { return s.key.PrivKey.PubKey().Address() }
+func (s *signer) Address() types.Address { return s.key.PubKey.Address() }
 
-// Replace overwrites a damaged signing state with last.
-func (s *signer) Replace(path string, last *privval.FilePVLastSignState) (err error) {
-	defer func() { // Save panics if the write fails
-		if p := recover(); p != nil {
-			err = fmt.Errorf("consensus: signing state: %v", p)
-		}
-	}()
-	pv := privval.NewFilePV(s.key.PrivKey, "", path)
-	to := &pv.LastSignState
-	to.Height, to.Round, to.Step = last.Height, last.Round, last.Step
-	to.Signature, to.SignBytes = last.Signature, last.SignBytes
-	to.Save()
+// Replace overwrites the signing state with last, as CometBFT does.
+func (s *signer) Replace(path string, last *privval.FilePVLastSignState) error {
+	text, err := cmtjson.MarshalIndent(last, "", "  ")
+	if err == nil {
+		err = tempfile.WriteFileAtomic(path, text, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("consensus: signing state: %w", err)
+	}
 	return nil
 }
 

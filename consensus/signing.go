@@ -53,7 +53,7 @@ func RepairSigning(home string) error {
 	if err := chain.Close(); err != nil {
 		return err
 	}
-	if above > 0 {
+	if above > 0 && c.PrivValidatorListenAddr == "" { // a remote signer may have served another node
 		return fmt.Errorf("consensus: the consensus log ends at height %d, but the validator has"+
 			" signed block %d", last.Height, above)
 	}

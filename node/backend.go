@@ -107,7 +107,7 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 		ChainID: b.domain.ChainID, GenesisHash: b.domain.GenesisHash[:], Moniker: b.moniker,
 		Validator: st.ValidatorAddress, Peers: st.Peers, CatchingUp: st.CatchingUp,
 		Version: Version, CheckpointHeight: b.app.Durable(), SessionsPort: b.pg,
-		RoundTripSeconds: b.chain.RoundTrip().Seconds(),
+		RoundTripSeconds: b.chain.RoundTrip().Seconds(), Signer: b.chain.Signer(),
 	}
 	var peers []consensus.Peer
 	out.NodeID, peers = b.chain.Connections()

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"crypto"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -35,22 +36,24 @@ import (
 // Options say what to run. The addresses are host:port.
 type Options struct {
 	Home    string
-	Name    string             // the node's name: its moniker, and its gateway's in genesis
-	Gateway ed25519.PrivateKey // signs for sessions that hold no key
-	PG      string             // PostgreSQL wire; empty: not served
-	HTTP    string             // HTTP API; empty: not served
-	Metrics string             // metrics and health checks; empty: not served
-	TLS     config.TLS         // of both; the zero value is none
-	Access  *config.Access     // who has to prove who he is; nil: nobody
-	Names   []string           // of this machine, for the HTTP API
-	Origins []string           // of the web pages that may use the HTTP API
-	Peers   config.Peers       // who may connect beside the members
-	Limits  config.PG          // of the PostgreSQL wire
-	Queries config.Queries     // memory of queries; the zero value is the default
-	Columns config.Columns     // limits of the column cache and files; the zero value is the default
-	Ledger  config.Ledger      // what is kept of the past
-	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
+	Name    string         // the node's name: its moniker, and its gateway's in genesis
+	Gateway crypto.Signer  // signs for sessions that hold no key
+	PG      string         // PostgreSQL wire; empty: not served
+	HTTP    string         // HTTP API; empty: not served
+	Metrics string         // metrics and health checks; empty: not served
+	TLS     config.TLS     // of both; the zero value is none
+	Access  *config.Access // who has to prove who he is; nil: nobody
+	Names   []string       // of this machine, for the HTTP API
+	Origins []string       // of the web pages that may use the HTTP API
+	Peers   config.Peers   // who may connect beside the members
+	Limits  config.PG      // of the PostgreSQL wire
+	Queries config.Queries // memory of queries; the zero value is the default
+	Columns config.Columns // limits of the column cache and files; the zero value is the default
+	Ledger  config.Ledger  // what is kept of the past
+	Backend store.Backend  // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
+	// ValidatorKey is the decrypted key of a home that stores it encrypted.
+	ValidatorKey ed25519.PrivateKey
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
 	Fault func(raw []byte)
@@ -104,7 +107,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		seen = o.view(a)
 	}
 	chain, err := consensus.Start(ctx, consensus.Config{
-		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(),
+		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})

@@ -70,6 +70,9 @@ func (r *Reactor) OnStart() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.online = time.Now()
+	if r.remote != nil {
+		go r.answerQueued()
+	}
 	return nil
 }
 
@@ -105,7 +108,7 @@ func (r *Reactor) alone() bool {
 	}
 	_, next, err := r.chain.Stored()
 	return err == nil && next[0] != nil && next[0].Size() == 1 &&
-		next[0].HasAddress(r.key.PubKey().Address())
+		next[0].HasAddress(r.public.Address())
 }
 
 // startProbe returns the deadline until which readers wait for a confirmation. Once that has

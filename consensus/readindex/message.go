@@ -6,6 +6,8 @@ import (
 
 	"github.com/cometbft/cometbft/crypto"
 	"github.com/cometbft/cometbft/crypto/ed25519"
+
+	"weir/consensus/remotesigner"
 )
 
 // nonce identifies one request: random bytes for the round, followed by the attempt number.
@@ -39,7 +41,9 @@ func signVote(key crypto.PrivKey, chainID string, n nonce, height int64) (v vote
 }
 
 func (v *vote) verify(chainID string) bool {
-	return v.key.VerifySignature(v.signBytes(chainID), v.signature)
+	b := v.signBytes(chainID)
+	return v.key.VerifySignature(b, v.signature) ||
+		v.key.VerifySignature(remotesigner.RawSignBytes(chainID, b), v.signature)
 }
 
 func (v *vote) encode() []byte {

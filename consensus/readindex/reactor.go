@@ -8,6 +8,8 @@ import (
 	"github.com/cometbft/cometbft/p2p/conn"
 	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
 	"github.com/cometbft/cometbft/types"
+
+	"weir/consensus/remotesigner"
 )
 
 // ReactorName is the reactor's name in CometBFT's switch.
@@ -40,8 +42,12 @@ type Chain interface {
 type Reactor struct {
 	p2p.BaseReactor
 	chainID string
-	key     crypto.PrivKey
+	public  crypto.PubKey
 	chain   Chain
+
+	key    crypto.PrivKey // nil with a remote signer
+	remote *remotesigner.Listener
+	queued chan queuedRequest
 
 	votes chan vote // for the running round
 	rounds
@@ -54,8 +60,14 @@ type Reactor struct {
 
 // New returns a reactor that signs with a validator's key.
 func New(chainID string, key crypto.PrivKey, chain Chain) *Reactor {
+	r := newReactor(chainID, key.PubKey(), chain)
+	r.key = key
+	return r
+}
+
+func newReactor(chainID string, key crypto.PubKey, chain Chain) *Reactor {
 	r := &Reactor{
-		chainID: chainID, key: key, chain: chain, votes: make(chan vote, 1024),
+		chainID: chainID, public: key, chain: chain, votes: make(chan vote, 1024),
 		routes: map[nonce]p2p.ID{},
 	}
 	r.BaseReactor = *p2p.NewBaseReactor(ReactorName, r)
@@ -92,16 +104,19 @@ func (r *Reactor) answer(from p2p.Peer, n nonce, hops uint32) {
 		}
 		r.broadcast(n, hops-1, from.ID())
 	}
-	if v, err := r.ownVote(n); err == nil {
-		send(from, kindVote, 0, v.encode())
+	deliver := func(v vote) { send(from, kindVote, 0, v.encode()) }
+	if r.remote != nil {
+		r.enqueue(n, deliver)
+	} else if v, err := signVote(r.key, r.chainID, n, r.ownHeight()); err == nil {
+		deliver(v)
 	}
 }
 
-// ownVote signs this node's answer to a request. For safety, the heights must be read after the
-// nonce was created.
-func (r *Reactor) ownVote(n nonce) (vote, error) {
+// ownHeight returns this node's answer to a request. For safety, it must be read after the nonce
+// was created.
+func (r *Reactor) ownHeight() int64 {
 	committed, _ := r.committed()
-	return signVote(r.key, r.chainID, n, max(r.chain.Precommitted(), committed))
+	return max(r.chain.Precommitted(), committed)
 }
 
 // remember records the peer to which votes for a request are returned, or "" for this node. It

@@ -124,8 +124,10 @@ func (r *Reactor) run(rd *round) bool {
 func (r *Reactor) request(n nonce, hops uint32, t *tally) {
 	r.remember(n, "")
 	r.broadcast(n, hops, "")
-	if v, err := r.ownVote(n); err == nil {
-		t.count(v.key.Address(), v.height)
+	if r.remote == nil {
+		t.count(r.public.Address(), r.ownHeight())
+	} else if s, height := r.remoteHeight(); s != nil {
+		t.count(r.public.Address(), height)
 	}
 }
 

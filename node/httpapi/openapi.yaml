@@ -690,6 +690,13 @@ components:
         connections: { type: array, items: { $ref: "#/components/schemas/Peer" } }
         round_trip_seconds: { type: number, description: "Recent median time from a prevote to the decision: a round trip to a quorum." }
         view_state: { $ref: "#/components/schemas/ViewState" }
+        signer: { $ref: "#/components/schemas/Signer", description: "Present if the validator key is in a remote signer." }
+    Signer:
+      type: object
+      required: [up]
+      properties:
+        up: { type: boolean, description: "It is connected, and did not fail the last request." }
+        problem: { type: string, description: "Why it is not up." }
     Joining:
       type: object
       required: [height, chunks, done]
