@@ -36,7 +36,7 @@ func ReadyHash(d tx.Domain, org string) [32]byte {
 
 // readyBytes returns the message that a validator signs to show readiness. It is a CometBFT
 // precommit (tendermint.types.CanonicalVote) for round 0, for a block with one part, dated
-// 1970-01-01, so any remote signer can produce the signature.
+// 1970-01-01.
 func readyBytes(d tx.Domain, org string, height int64) []byte {
 	hash := ReadyHash(d, org)
 	parts := append([]byte{0x08, 1, 0x12, 32}, hash[:]...)

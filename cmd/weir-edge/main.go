@@ -10,12 +10,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/client/keys"
 	"weir/cmd/weir/edge"
 	"weir/edge/settings"
 	"weir/internal/cli"
 )
 
 func main() {
+	keys.Prompt = cli.AskSecret
 	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
@@ -82,6 +84,9 @@ func (p *program) loadKey(name string) (*client.Key, error) {
 	home, err := p.homeDir()
 	if err != nil {
 		return nil, err
+	}
+	if !client.HomeKeys(home).Has(name) && strings.HasSuffix(name, ".json") {
+		return keys.LoadFile(name, "")
 	}
 	return client.HomeKeys(home).Load(name)
 }

@@ -1,12 +1,8 @@
 package main
 
 import (
-	"path/filepath"
-	"strings"
-
 	"github.com/spf13/cobra"
 
-	"weir/client"
 	"weir/internal/cli"
 	"weir/light/write"
 	"weir/node/config"
@@ -39,13 +35,7 @@ func (w *lightWriteFlags) options(
 				"listen on 127.0.0.1", at)
 		}
 	}
-	load := sh.loadKey
-	name := w.key
-	if strings.HasSuffix(name, ".json") { // a key file outside the home
-		load = client.KeysIn(filepath.Dir(name)).Load
-		name = strings.TrimSuffix(filepath.Base(name), ".json")
-	}
-	key, err := load(name)
+	key, err := sh.loadKey(w.key)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/client/keys"
 	"weir/internal/cli"
 	"weir/internal/tlspin"
 	"weir/node/authn"
@@ -38,6 +40,7 @@ func (sh *shell) orgCommand() *cobra.Command {
 
 func (sh *shell) orgNewCommand() *cobra.Command {
 	var name, node, address, file string
+	var keyFlags orgKeyFlags
 	cmd := &cobra.Command{
 		Use:   "new",
 		Short: "Create an organisation's home, keys and public file",
@@ -46,7 +49,7 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 			"organisations with which you are founding the network. weir found combines the files.",
 		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
 		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			if name == "" || address == "" {
 				return cli.Usagef("--org and --address are required: the organisation's name, and the " +
 					"HOST:PORT at which other nodes reach its node")
@@ -61,7 +64,10 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			res, err := newOrganisation(home, name, node, address, file)
+			if err := keyFlags.resolve(); err != nil {
+				return err
+			}
+			res, err := newOrganisation(cmd.Context(), &keyFlags.KeyOptions, home, name, node, address, file)
 			if err != nil {
 				return err
 			}
@@ -81,16 +87,47 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 	flags.StringVar(&address, "address", "", "HOST:PORT at which other nodes reach this one")
 	flags.StringVar(&node, "node-name", "", "name of the node (default: the organisation's name)")
 	flags.StringVarP(&file, "file", "o", "", "file to write (default: NAME.org.json)")
+	keyFlags.add(cmd)
 	return cmd
+}
+
+// orgKeyFlags are the flags of weir org new that protect its keys.
+type orgKeyFlags struct {
+	setup.KeyOptions
+	validator string
+	encrypt   bool
+}
+
+func (f *orgKeyFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.Admin, "admin-key", "", "key file to use as the admin key")
+	flags.StringVar(&f.Role, "role-key", "", "key file to use for the organisation's role")
+	flags.StringVar(&f.Gateway, "gateway-key", "", "key file to use as the gateway key")
+	flags.StringVar(&f.validator, "validator-key", "", "public key in a remote signer")
+	flags.StringVar(&f.Signer, "signer", "", signerUsage)
+	flags.BoolVar(&f.encrypt, "encrypt", false, "encrypt the generated signing keys with a passphrase")
+}
+
+// resolve completes the options.
+func (f *orgKeyFlags) resolve() (err error) {
+	if (f.validator == "") != (f.Signer == "") {
+		return usagef("--validator-key and --signer need each other")
+	}
+	if f.Validator, err = parseValidatorKey(f.validator); err == nil && f.encrypt {
+		f.Passphrase, err = keys.ChoosePassphrase(keys.PassphraseVariable)
+	}
+	return err
 }
 
 // newOrganisation creates the home and writes the organisation's public file. It leaves nothing
 // behind if it fails.
-func newOrganisation(home, name, node, address, file string) (*orgResult, error) {
+func newOrganisation(
+	ctx context.Context, k *setup.KeyOptions, home, name, node, address, file string,
+) (*orgResult, error) {
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s already exists: move it, or name another file with -o", file)
 	}
-	o, err := setup.NewOrganisation(home, name, node, address)
+	o, err := k.NewOrganisation(ctx, home, name, node, address)
 	if err != nil {
 		return nil, err
 	}

@@ -1,9 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -82,21 +82,11 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 	if err != nil {
 		return nil, err
 	}
-	names := []string{v.key}
-	if v.key == "" {
-		names = []string{adminKey, setup.OwnerKey}
+	name := cmp.Or(v.key, adminKey)
+	if v.key == "" && !v.sh.hasKey(adminKey) {
+		name = setup.OwnerKey
 	}
-	var key *client.Key
-	for _, n := range names {
-		if strings.HasSuffix(n, ".json") { // a key file outside the home
-			key, err = client.KeysIn(filepath.Dir(n)).Load(strings.TrimSuffix(filepath.Base(n), ".json"))
-		} else {
-			key, err = v.sh.loadKey(n)
-		}
-		if err == nil {
-			break
-		}
-	}
+	key, err := v.sh.loadKey(name)
 	if err != nil {
 		return nil, err
 	}

@@ -6,11 +6,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/spf13/cobra"
 
-	"weir/client"
+	"weir/client/keys"
 	"weir/cmd/weir/edge"
 	"weir/internal/cli"
 )
@@ -37,6 +36,7 @@ type shell struct {
 	trust    string // --tls-ca
 	tokens   tokens // --token
 	parts    assembly
+	keys     keys.Cache
 }
 
 // run executes one command line and returns its exit status.
@@ -133,21 +133,6 @@ func (sh *shell) print(v any, text func()) error { return sh.Print(v, text) }
 
 // keyFlags adds --key and --role.
 func keyFlags(cmd *cobra.Command, key, role *string) {
-	cmd.Flags().StringVar(key, "key", "weir", "name of the key in the home to sign with")
+	cmd.Flags().StringVar(key, "key", "weir", "key to sign with: its name in the home, or its file")
 	cmd.Flags().StringVar(role, "role", "weir", "role to sign as")
-}
-
-// loadKey reads a key of the home, or else of the network that weir dev keeps there.
-func (sh *shell) loadKey(name string) (*client.Key, error) {
-	home, err := sh.homeDir()
-	if err != nil {
-		return nil, err
-	}
-	for _, dir := range []string{home, filepath.Join(home, "dev")} {
-		keys := client.HomeKeys(dir)
-		if names, err := keys.List(); err == nil && slices.Contains(names, name) {
-			return keys.Load(name)
-		}
-	}
-	return client.HomeKeys(home).Load(name)
 }

@@ -2,15 +2,12 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"os"
 
-	"weir/client"
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/config"
-	"weir/testnet"
 )
 
 // runNode runs the node of a home as its weir.toml says.
@@ -25,10 +22,6 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 	warning, err := c.CheckListeners()
 	if err != nil {
 		return err
-	}
-	key, err := client.HomeKeys(home).Load(testnet.GatewayKey)
-	if err != nil {
-		return fmt.Errorf("the gateway's key: %w", err)
 	}
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(c.LogLevel)); err != nil {
@@ -48,12 +41,15 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 		tls = *c.TLS
 	}
 	o := node.Options{
-		Home: home, Name: c.Name, Gateway: key.Private,
+		Home: home, Name: c.Name,
 		PG: c.Listen.PG, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics, Limits: c.PG,
 		Columns: c.Columns,
 		Queries: c.Queries, Ledger: c.Ledger, Backend: store.Backend(c.Storage.Backend),
 		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
 		Origins: c.Listen.Origins,
+	}
+	if err := loadNodeKeys(ctx, &o); err != nil {
+		return err
 	}
 	if adjust != nil {
 		adjust(&o)

@@ -12,6 +12,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/keys"
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/node/config"
@@ -83,7 +84,7 @@ func (sh *shell) sessionFlags(cmd *cobra.Command, f *sqlFlags) {
 	keyFlags(cmd, &f.key, &f.role)
 	key := cmd.Flags().Lookup("key")
 	key.DefValue, f.key = "", ""
-	key.Usage = "sign with this key from the home, instead of letting the node sign"
+	key.Usage = "sign with this key of the home, or key file, instead of letting the node sign"
 	cmd.Flags().Lookup("role").Usage = "role to run the statements as"
 }
 
@@ -174,7 +175,7 @@ func (r *runner) run(ctx context.Context, statement string) error {
 		return r.sign(ctx, verb, statement)
 	}
 	if err := r.connect(ctx); err != nil {
-		if _, none := r.sh.loadKey(ownersKey); none != nil || r.client == nil {
+		if !r.sh.hasKey(ownersKey) || r.client == nil {
 			return err
 		}
 		r.f.key = ownersKey // a node without sessions takes what is signed
@@ -207,8 +208,7 @@ func (r *runner) ownerSigns(err error) bool {
 	if err != nil || c.Access == nil || c.Access.TrustLocal {
 		return false
 	}
-	_, err = r.sh.loadKey(ownersKey)
-	return err == nil
+	return r.sh.hasKey(ownersKey)
 }
 
 // notAQuery is what the HTTP API says to a statement that only a session runs, such as WITH ...
@@ -231,6 +231,7 @@ func (r *runner) prompt(ctx context.Context, in *os.File) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
+	keys.Prompt = nil // the line editor would take a passphrase for a statement
 	screen, _ := r.sh.out.(*os.File)
 	return r.session.Prompt(ctx, in, screen, func(ctx context.Context, s string, out io.Writer) {
 		again, err := r.session.Reconnect(ctx)

@@ -89,6 +89,7 @@ func (sh *shell) printStatus(st *statusResult) {
 		{"node", fmt.Sprintf("%s, version %s", st.Moniker, st.Version)},
 		{"protocol", protocol},
 		{"validator", st.Validator},
+		{"signer", signerState(st.Signer)},
 		{"height", fmt.Sprintf("%d, %s", st.Height, state)},
 		{"block time", blockTime(st.Status, time.Now())},
 		{"app hash", st.AppHash},
@@ -114,6 +115,17 @@ func (sh *shell) printStatus(st *statusResult) {
 	for _, d := range st.Disk {
 		fmt.Fprintf(sh.out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
 	}
+}
+
+// signerState describes the remote signer, or returns "" if there is none.
+func signerState(s *api.Signer) string {
+	switch {
+	case s == nil:
+		return ""
+	case s.Up:
+		return "remote, connected"
+	}
+	return "remote, away, so this node does not vote: " + s.Problem
 }
 
 // viewState describes the memory and disk use of operator state, or returns "" if it is unknown.

@@ -29,7 +29,8 @@ func (sh *shell) validatorCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.validatorReadyCommand(), sh.validatorLeaveCommand())
+	cmd.AddCommand(sh.validatorReadyCommand(), sh.validatorLeaveCommand(), sh.validatorSignerCommand(),
+		sh.validatorProveCommand())
 	return cmd
 }
 
@@ -79,12 +80,7 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	st, err := v.client.Status(ctx)
-	if err != nil {
-		return err
-	}
-	key, vote, err := consensus.SignReady(dir, gen.Domain.ChainID+members.ReadyChain, st.Height,
-		members.ReadyHash(gen.Domain, org))
+	key, vote, err := setup.Proof(ctx, dir, gen.Domain, org)
 	if err != nil {
 		return err
 	}
@@ -92,8 +88,8 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = v.run(ctx, fmt.Sprintf("CALL ready('%x', %s, %d, '%x')", key,
-		quoteLiteral(cmp.Or(c.Name, setup.NodeName(0))), st.Height, vote))
+	_, err = v.run(ctx, fmt.Sprintf("CALL ready('%x', %s, 0, '%x')", key,
+		quoteLiteral(cmp.Or(c.Name, setup.NodeName(0))), vote))
 	if err != nil {
 		return err
 	}
@@ -129,11 +125,11 @@ func (sh *shell) validatorLeaveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			key, _, err := consensus.SignReady(dir, "", 0, [32]byte{})
+			key, err := consensus.ReadValidatorKey(dir)
 			if err != nil {
 				return err
 			}
-			address = members.AddressOf([32]byte(key))
+			address = members.AddressOf([32]byte(key.Public))
 		}
 		if _, err := v.run(cmd.Context(), "CALL leave("+quoteLiteral(address)+")"); err != nil {
 			return err

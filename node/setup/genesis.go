@@ -87,8 +87,8 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 // ownKey loads a key of a home, or makes it.
 func ownKey(home, name string) (*client.Key, error) {
 	ks := client.HomeKeys(home)
-	if k, err := ks.Load(name); err == nil {
-		return k, nil
+	if ks.Has(name) {
+		return ks.Load(name)
 	}
 	return ks.Create(name)
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
+	"weir/client/keys"
 	"weir/node/authn"
 )
 
@@ -136,7 +137,7 @@ func TestRefusedFiles(t *testing.T) {
 		o := organisations(t)[0]
 		change(o)
 		o.Admin = auth.Key(key.Public().(ed25519.PublicKey))
-		mustSucceed(t, o.sign(key))
+		mustSucceed(t, o.sign(t.Context(), &keys.Key{Private: key}))
 		text, err := o.Text()
 		mustSucceed(t, err)
 		_, err = parseOrganisation(text)

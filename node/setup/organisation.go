@@ -2,7 +2,9 @@ package setup
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -17,6 +19,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/client/keys"
 	"weir/internal/tlspin"
 )
 
@@ -63,12 +66,21 @@ func (o *Organisation) signBytes() ([]byte, error) {
 }
 
 // sign sets the signature.
-func (o *Organisation) sign(admin ed25519.PrivateKey) error {
+func (o *Organisation) sign(ctx context.Context, admin *keys.Key) error {
 	text, err := o.signBytes()
-	if err == nil {
-		o.Signature = ed25519.Sign(admin, text)
+	if err != nil {
+		return err
 	}
+	if admin.Private == nil {
+		text = digestOf(text)
+	}
+	o.Signature, err = admin.Sign(ctx, text)
 	return err
+}
+
+// digestOf returns what a token or KMS signs in place of signBytes, which can be too long for it.
+func digestOf(signBytes []byte) []byte {
+	return fmt.Appendf(nil, "%ssha256 %x", signContext, sha256.Sum256(signBytes))
 }
 
 // Text returns the contents of the file.
@@ -125,8 +137,8 @@ func parseOrganisation(text []byte) (*Organisation, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(o.Signature) != ed25519.SignatureSize ||
-		!ed25519.Verify(o.Admin[:], signed, o.Signature) {
+	if !ed25519.Verify(o.Admin[:], signed, o.Signature) &&
+		!ed25519.Verify(o.Admin[:], digestOf(signed), o.Signature) {
 		return nil, errors.New("the signature is wrong: the file was changed after weir org new wrote " +
 			"it. Ask the organisation for it again")
 	}

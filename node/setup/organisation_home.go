@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -11,7 +12,6 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/client"
 	"weir/consensus"
 	"weir/node/authn"
 	"weir/node/config"
@@ -25,7 +25,14 @@ const AdminKey = "admin"
 // NewOrganisation creates a home with all the keys of an organisation, and returns the public
 // information that the other organisations need. address is where they reach the node, which
 // listens on its port.
-func NewOrganisation(dir, name, node, address string) (o *Organisation, err error) {
+func NewOrganisation(dir, name, node, address string) (*Organisation, error) {
+	return new(KeyOptions).NewOrganisation(context.Background(), dir, name, node, address)
+}
+
+// NewOrganisation is the function of that name, with keys that are protected as k says.
+func (k *KeyOptions) NewOrganisation(
+	ctx context.Context, dir, name, node, address string,
+) (o *Organisation, err error) {
 	if err = checkName("an organisation", name); err == nil {
 		err = checkName("a node", node)
 	}
@@ -49,7 +56,6 @@ func NewOrganisation(dir, name, node, address string) (o *Organisation, err erro
 		return nil, err
 	}
 	o = &Organisation{Format: format, Name: name, Node: node, NodeID: made.NodeID, Address: address}
-	copy(o.Validator[:], made.PubKey)
 	cert, err := authn.MakeCertificate(dir, host)
 	if err != nil {
 		return nil, err
@@ -58,20 +64,7 @@ func NewOrganisation(dir, name, node, address string) (o *Organisation, err erro
 	if err := configure(dir, node); err != nil {
 		return nil, err
 	}
-	keys := client.HomeKeys(dir)
-	for to, key := range map[*auth.Key]string{&o.Role: name, &o.Gateway: GatewayKey} {
-		k, err := keys.Create(key)
-		if err != nil {
-			return nil, err
-		}
-		*to = auth.Key(k.Public())
-	}
-	admin, err := keys.Create(AdminKey)
-	if err != nil {
-		return nil, err
-	}
-	o.Admin = auth.Key(admin.Public())
-	return o, o.sign(admin.Private)
+	return o, k.install(ctx, dir, o)
 }
 
 // configure writes weir.toml so that the other members can reach the HTTP API over TLS.
