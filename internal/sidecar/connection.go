@@ -28,6 +28,7 @@ type connectArgs struct {
 	TLSCA   string            `json:"tls_ca"`
 	Timeout float64           `json:"timeout"` // in seconds
 	Seed    api.Hex           `json:"seed"`
+	KeyFile *keyFileArgs      `json:"key_file"` // instead of Seed
 	Role    string            `json:"role"`
 	PathOf  string            `json:"search_path_of"` // the role whose search path resolves names
 	Trust   *trustRoot        `json:"trust"`
@@ -56,6 +57,11 @@ func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, e
 	c := &connection{ctx: ctx, timeout: seconds(a.Timeout), role: a.Role}
 	if a.Seed != nil {
 		if c.key, err = keyOf(a.Seed); err != nil {
+			return reply{}, err
+		}
+	}
+	if a.KeyFile != nil {
+		if c.key, err = a.KeyFile.load(); err != nil {
 			return reply{}, err
 		}
 	}

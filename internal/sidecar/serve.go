@@ -151,6 +151,8 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return reply{result: fields{"version": version}}, nil
 	case "public_key":
 		return call(ctx, r, publicKey)
+	case "check_key":
+		return call(ctx, r, checkKey)
 	case "verify":
 		return call(ctx, r, verifyFile)
 	case "model_version":

@@ -11,6 +11,13 @@ export interface SigningKey {
   sign(message: Uint8Array): Uint8Array | Promise<Uint8Array>;
 }
 
+/** The fields that a key file can have in place of the private key. */
+const PROTECTIONS = {
+  encrypted: "is encrypted with a passphrase",
+  pkcs11: "is in a PKCS#11 token",
+  command: "is behind a signing command",
+};
+
 /** An Ed25519 key in memory. Printing or serialising it shows only the public key. */
 export class Key implements SigningKey {
   readonly publicKey: string;
@@ -33,15 +40,22 @@ export class Key implements SigningKey {
   /** Reads the contents of a key file, as `weir keys add` writes it. */
   static parse(file: string | Uint8Array): Key {
     let key: Key | undefined;
+    let protection: string | undefined;
     try {
       const text = typeof file === "string" ? file : new TextDecoder().decode(file);
       const fields = JSON.parse(text) as Record<string, string>;
+      protection = Object.entries(PROTECTIONS).find(([field]) => field in fields)?.[1];
       key = new Key(hexToBytes(fields.private));
       if (fields.type !== "ed25519" || fields.public !== key.publicKey) key = undefined;
     } catch {
       // The cause is dropped, because it may quote the private key.
     }
     if (key) return key;
+    if (protection) {
+      throw new AuthorizationError("28000", `this key ${protection}, which Key does not support`, {
+        hint: "Implement SigningKey for your key store, or write through weir light --key.",
+      });
+    }
     throw new AuthorizationError("28000", "this is not a valid Ed25519 key file", {
       hint: "Pass the contents of a file in the keys directory of a Weir home, not its path.",
     });

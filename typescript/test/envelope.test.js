@@ -58,3 +58,11 @@ test("a private key appears only in its export", () => {
     );
   }
 });
+
+test("a protected key file is refused with its kind", () => {
+  const kinds = { encrypted: /passphrase/, pkcs11: /PKCS#11/, command: /signing command/ };
+  for (const [field, message] of Object.entries(kinds)) {
+    const file = JSON.stringify({ type: "ed25519", public: "00", [field]: {} });
+    assert.throws(() => Key.parse(file), message);
+  }
+});

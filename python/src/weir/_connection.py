@@ -81,7 +81,7 @@ class Connection:
             "tokens": tokens,
             "tls_ca": ca,
             "timeout": timeout,
-            "seed": key and key._seed.hex(),
+            **(key._settings() if key else {}),
             "role": role or "weir",
             "search_path_of": role or ("weir" if key else ""),
             "trust": None if trust is None else trust_root(trust),

@@ -4,7 +4,7 @@ import json
 import os
 import secrets
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
 from weir import errors
 from weir._sidecar import Sidecar
@@ -22,6 +22,8 @@ class Key:
     public: str
     """The public key in hexadecimal, as `CALL add_key` takes it."""
 
+    _file: dict[str, str] | None = None  # set if only the sidecar can use the key
+
     def __init__(self, seed: bytes) -> None:
         """Makes the key with a private 32-byte seed, such as one from a secret store."""
         with Sidecar() as sidecar:
@@ -34,8 +36,14 @@ class Key:
         return cls(secrets.token_bytes(32))
 
     @classmethod
-    def load(cls, source: StrPath, *, home: StrPath | None = None) -> Self:
-        """Reads a key file. A name, such as "alice", means the key of `weir keys add alice`."""
+    def load(
+        cls, source: StrPath, *, home: StrPath | None = None, passphrase: str | None = None
+    ) -> Self:
+        """Reads a key file. A name, such as "alice", means the key of `weir keys add alice`.
+
+        `passphrase` decrypts an encrypted file, or is the PIN of a PKCS#11 token. By default it
+        comes from the same environment variables as for the `weir` command.
+        """
         path = Path(source).expanduser()
         if isinstance(source, str) and path.name == source and path.suffix != ".json":
             base = home_directory(home)
@@ -43,6 +51,8 @@ class Key:
             path = next((p for p in places if p.is_file()), places[0])
         try:
             stored = json.loads(path.read_bytes())
+            if any(kind in stored for kind in ("encrypted", "pkcs11", "command")):
+                return cls._protected(path, passphrase)
             seed, public = bytes.fromhex(stored["private"]), stored["public"]
             valid = stored["type"] == "ed25519" and len(seed) == 32
         except OSError as error:
@@ -57,8 +67,23 @@ class Key:
             raise errors.AuthorizationError("28000", f"{path} does not hold a valid key")
         return key
 
+    @classmethod
+    def _protected(cls, path: Path, secret: str | None) -> Self:
+        key = cls.__new__(cls)
+        key._file = {"path": str(path.absolute()), "secret": secret or ""}
+        with Sidecar() as sidecar:
+            key.public = sidecar.call("check_key", key._file).result["public"]
+        return key
+
+    def _settings(self) -> dict[str, Any]:
+        return {"key_file": self._file} if self._file else {"seed": self._seed.hex()}
+
     def save(self, path: StrPath) -> None:
         """Writes the key to a new file that only its owner can read."""
+        if self._file:
+            raise errors.AuthorizationError(
+                "28000", "a protected key cannot be saved", f"Copy {self._file['path']} instead."
+            )
         stored = {"type": "ed25519", "public": self.public, "private": self._seed.hex()}
         flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL
         with open(os.open(Path(path).expanduser(), flags, 0o600), "w", encoding="ascii") as file:
