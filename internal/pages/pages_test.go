@@ -83,6 +83,18 @@ var readers = []struct {
 		nil,
 	},
 	{
+		"keyholder",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/operations/keys.md"},
+		[]string{"openssl", "softhsm2-util", "pkcs11-tool"},
+	},
+	{
+		"signer",
+		[]string{"go install ", "export PATH="},
+		[]string{"docs/operations/signer.md"},
+		[]string{"jq", "tmkms"},
+	},
+	{
 		"upgrader",
 		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/operations/upgrade.md"},
@@ -168,7 +180,8 @@ var skipped = []struct{ command, instead, why string }{
 	{"psql -h db.example", "true", "the same"},
 	{"weir vote", "", "needs several organisations; scripts/network-life has them"},
 	{"weir org register", "", "the same"},
-	{"weir validator", "", "the same"},
+	{"weir validator ready", "", "the same"},
+	{"weir validator leave", "", "the same"},
 	{"weir bench", "", "measures for minutes"},
 	{"go test -run xxx -bench", "go list ./testnet/statebench", "measures for minutes"},
 	{"GRANT ", "true", "its roles are those of a real network; docs/operations/running.md grants"},
