@@ -36,22 +36,24 @@ import (
 // Options say what to run. The addresses are host:port.
 type Options struct {
 	Home    string
-	Name    string         // the node's name: its moniker, and its gateway's in genesis
-	Gateway crypto.Signer  // signs for sessions that hold no key
-	PG      string         // PostgreSQL wire; empty: not served
-	HTTP    string         // HTTP API; empty: not served
-	Metrics string         // metrics and health checks; empty: not served
-	TLS     config.TLS     // of both; the zero value is none
-	Access  *config.Access // who has to prove who he is; nil: nobody
-	Names   []string       // of this machine, for the HTTP API
-	Origins []string       // of the web pages that may use the HTTP API
-	Peers   config.Peers   // who may connect beside the members
-	Limits  config.PG      // of the PostgreSQL wire
-	Queries config.Queries // memory of queries; the zero value is the default
-	Columns config.Columns // limits of the column cache and files; the zero value is the default
-	Ledger  config.Ledger  // what is kept of the past
-	Backend store.Backend  // of all stores; empty: the one that the home uses, or Pebble
+	Name    string             // the node's name: its moniker, and its gateway's in genesis
+	Gateway ed25519.PrivateKey // signs for sessions that hold no key
+	PG      string             // PostgreSQL wire; empty: not served
+	HTTP    string             // HTTP API; empty: not served
+	Metrics string             // metrics and health checks; empty: not served
+	TLS     config.TLS         // of both; the zero value is none
+	Access  *config.Access     // who has to prove who he is; nil: nobody
+	Names   []string           // of this machine, for the HTTP API
+	Origins []string           // of the web pages that may use the HTTP API
+	Peers   config.Peers       // who may connect beside the members
+	Limits  config.PG          // of the PostgreSQL wire
+	Queries config.Queries     // memory of queries; the zero value is the default
+	Columns config.Columns     // limits of the column cache and files; the zero value is the default
+	Ledger  config.Ledger      // what is kept of the past
+	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
+	// GatewaySigner, if set, replaces Gateway with a key that may be in a token or a KMS.
+	GatewaySigner crypto.Signer
 	// ValidatorKey is the decrypted key of a home that stores it encrypted.
 	ValidatorKey ed25519.PrivateKey
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
@@ -132,7 +134,7 @@ func (n *assembly) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	o := &n.opts
-	gate, err := submit.NewGateway(o.Name, o.Gateway, n.gen.Domain, n.gen.AppState, n.sub)
+	gate, err := submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
 	if err != nil {
 		return err
 	}
@@ -359,3 +361,10 @@ func (n *assembly) backend() *backend {
 
 // shutdownWait is how long clients may take to end after the node was told to stop.
 const shutdownWait = 3 * time.Second
+
+func (o *Options) gatewayKey() crypto.Signer {
+	if o.GatewaySigner != nil {
+		return o.GatewaySigner
+	}
+	return o.Gateway
+}

@@ -60,6 +60,6 @@ func loadNodeKeys(ctx context.Context, o *node.Options) error {
 		o.Log.Warn("sessions cannot write until the gateway's key signs", "cause", err)
 	}
 	validator, err := setup.LoadValidatorKey(o.Home)
-	o.Gateway, o.ValidatorKey = key.Signer(ctx), validator.Private
+	o.GatewaySigner, o.ValidatorKey = key.Signer(ctx), validator.Private
 	return err
 }

@@ -36,14 +36,14 @@ type shell struct {
 	trust    string // --tls-ca
 	tokens   tokens // --token
 	parts    assembly
-	keys     keys.Cache
+	keys     *keys.Cache
 }
 
 // run executes one command line and returns its exit status.
 func run(
 	ctx context.Context, args []string, in io.Reader, out, errOut io.Writer, parts assembly,
 ) int {
-	sh := &shell{in: in, out: out, err: errOut, parts: parts}
+	sh := &shell{in: in, out: out, err: errOut, parts: parts, keys: new(keys.Cache)}
 	sh.Out, sh.Err = out, errOut
 	root := sh.root()
 	root.SetIn(in)
