@@ -97,6 +97,9 @@ func TestANodeFollowsWithoutItsSigner(t *testing.T) {
 		s, err := n.remote.listener.Session()
 		return err == nil && s.FirstVoted() > 0
 	})
+	if err := n.ReadIndex().Confirm(t.Context()); err != nil {
+		t.Error(err)
+	}
 	c.Close()
 	waitHeight(t, n, n.node.BlockStore().Height()+2)
 	waitUntil(t, "the status", func() bool { return !n.Signer().Up })

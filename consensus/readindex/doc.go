@@ -11,5 +11,7 @@
 // A validator that answers too high only withholds its vote. Answers are signed, so any peer can
 // relay them: a request that gets no quorum from direct peers is flooded.
 //
+// A remote signer signs the same answer inside the envelope of remotesigner.RawSignBytes.
+//
 // Nothing here is replicated state. Peers of releases without this package do not answer.
 package readindex

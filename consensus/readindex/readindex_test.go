@@ -11,6 +11,8 @@ import (
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/types"
+
+	"weir/consensus/remotesigner"
 )
 
 // peer is a node whose heights the test controls. Its reactor uses CometBFT's real switch.
@@ -143,5 +145,17 @@ func TestOnlyValidVotesCount(t *testing.T) {
 	}
 	if tally.add(signed(2, "test", n, 10)); !tally.confirmed() {
 		t.Error("three of four do not confirm")
+	}
+}
+
+func TestVoteOfARemoteSigner(t *testing.T) {
+	key := ed25519.GenPrivKey()
+	v := vote{nonce: nonce{1}, height: 10, key: key.PubKey().Bytes()}
+	v.signature, _ = key.Sign(remotesigner.RawSignBytes("test", v.signBytes("test")))
+	if !v.verify("test") || v.verify("other") {
+		t.Error("it must be valid for its chain only")
+	}
+	if v.height--; v.verify("test") {
+		t.Error("it is valid for a lower height")
 	}
 }
