@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"weir/client/keys"
 	"weir/internal/cli"
 )
 
@@ -18,6 +19,7 @@ func newTestShell(parent string, out, errOut io.Writer) *shell {
 	return &shell{
 		Shell: cli.Shell{Out: out, Err: errOut, Output: cli.Text},
 		out:   out, err: errOut, home: filepath.Join(parent, "weir-home-"+rand.Text()),
+		keys: new(keys.Cache),
 	}
 }
 
