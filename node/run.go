@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"crypto"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -52,6 +53,10 @@ type Options struct {
 	Ledger  config.Ledger      // what is kept of the past
 	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
+	// GatewaySigner, if set, replaces Gateway with a key that may be in a token or a KMS.
+	GatewaySigner crypto.Signer
+	// ValidatorKey is the decrypted key of a home that stores it encrypted.
+	ValidatorKey ed25519.PrivateKey
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
 	Fault func(raw []byte)
@@ -105,7 +110,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		seen = o.view(a)
 	}
 	chain, err := consensus.Start(ctx, consensus.Config{
-		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(),
+		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
@@ -130,7 +135,7 @@ func (n *assembly) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	o := &n.opts
-	gate, err := submit.NewGateway(o.Name, o.Gateway, n.gen.Domain, n.gen.AppState, n.sub)
+	gate, err := submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
 	if err != nil {
 		return err
 	}
@@ -362,3 +367,10 @@ func (n *assembly) backend() *backend {
 
 // shutdownWait is how long clients may take to end after the node was told to stop.
 const shutdownWait = 3 * time.Second
+
+func (o *Options) gatewayKey() crypto.Signer {
+	if o.GatewaySigner != nil {
+		return o.GatewaySigner
+	}
+	return o.Gateway
+}
