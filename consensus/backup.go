@@ -133,8 +133,13 @@ func (s *stores) stateAt(height int64) (sm.State, error) {
 		return now, nil
 	}
 	last, next := s.blocks.LoadBlockMeta(height), s.blocks.LoadBlockMeta(height+1)
-	if last == nil || next == nil {
+	if next == nil {
 		return sm.State{}, fmt.Errorf("%w: heights %d and %d", ErrNoBlock, height, height+1)
+	}
+	if last == nil {
+		// A node that was restored or has joined at this height lacks its block. Only the block's time
+		// is not in the next header, and ImportState replaces it with that of the later states.
+		last = &types.BlockMeta{BlockID: next.Header.LastBlockID, Header: next.Header}
 	}
 	state := sm.State{
 		Version: cmtstate.Version{
