@@ -16,23 +16,32 @@ func (sh *shell) backupCommand() *cobra.Command {
 	var o backup.Options
 	cmd := &cobra.Command{
 		Use:   "backup",
-		Short: "Back up the last checkpoint of a node to a directory",
+		Short: "Back up the last checkpoint of a node to a directory or to S3",
 		Long: "Writes the last checkpoint of the node in --home, and the blocks after it, to a\n" +
 			"directory. Backups are incremental: earlier ones are kept, and only changed data is\n" +
 			"written. With --blocks, the directory also keeps all blocks between its backups, for\n" +
-			"weir audit --archive.\n" + runningNodeHelp,
+			"weir audit --archive. With --identity, backups are encrypted; S3 requires that.\n" +
+			s3Help + "\n" + runningNodeHelp,
 		Example: "  weir backup --home /srv/weir --to /backups/weir\n" +
-			"  weir backup --home /srv/weir --to /archive/weir --blocks",
+			"  weir backup --home /srv/weir --to /archive/weir --blocks\n" +
+			"  weir backup --home /srv/weir --to s3://backups/alpha --identity backup.key --keep 30",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := sh.backupDefaults(&o.To, &o.Identity); err != nil {
+				return err
+			}
+			if o.Keep < 0 {
+				return usagef("--keep must not be negative")
+			}
 			if o.To == "" {
 				return usagef("--to is required: the backup directory")
 			}
 			if o.Erased != "" && o.Erased != backup.KeepErased && o.Erased != backup.DropErased {
 				return usagef("--erased must be keep or drop, not %q", o.Erased)
 			}
-			if o.Erased != "" && !o.Blocks && !backup.IsArchive(o.To) {
-				return usagef("--erased applies to an archive: add --blocks")
+			if o.Erased != "" && !o.Blocks && o.Identity == "" && !backup.IsArchive(o.To) {
+				return usagef(
+					"--erased applies to an archive or to encrypted backups: add --blocks or --identity")
 			}
 			home, err := sh.homeDir()
 			if err != nil {
@@ -43,11 +52,18 @@ func (sh *shell) backupCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&o.To, "to", "", "backup directory, created if it does not exist")
+	cmd.Flags().StringVar(&o.To, "to", "",
+		"directory or s3://BUCKET/PREFIX (default: that of [backup] in weir.toml)")
+	backupIdentityFlag(cmd, &o.Identity)
+	cmd.Flags().IntVar(&o.Keep, "keep", 0,
+		"delete all but this many encrypted backups (default: keep all)")
+	cmd.Flags().BoolVar(&o.Repair, "repair", false,
+		"read back the stored chunks of this backup, and replace damaged ones")
+	cmd.AddCommand(sh.backupListCommand(), sh.backupVerifyCommand())
 	cmd.Flags().BoolVar(&o.Blocks, "blocks", false,
 		"archive all blocks between backups, now and in later backups to this directory")
 	cmd.Flags().StringVar(&o.Erased, "erased", "",
-		"after an ERASE: keep the rows in the archive, or drop all earlier backups and blocks")
+		"after an ERASE: keep the rows, or drop all earlier backups and blocks")
 	return cmd
 }
 
@@ -78,6 +94,12 @@ func (sh *shell) backup(ctx context.Context, home string, o backup.Options) erro
 				fmt.Fprintf(sh.out, "deleted the history before height %d, which had erased rows\n", a.From)
 			}
 			fmt.Fprintf(sh.out, "archive of heights %d to %d: %d blocks added\n", a.From, a.To, a.Added)
+		}
+		if res.Deleted > 0 {
+			fmt.Fprintf(sh.out, "older backups deleted: %d\n", res.Deleted)
+		}
+		if o.Repair {
+			fmt.Fprintf(sh.out, "damaged chunks replaced: %d\n", res.Repaired)
 		}
 		if res.Height == 0 {
 			fmt.Fprintf(sh.out, "no checkpoint yet: all blocks written, %d bytes\n", res.Blocks)

@@ -101,6 +101,10 @@ func populate(v reflect.Value) {
 		v.SetMapIndex(reflect.ValueOf("name"), reflect.Zero(v.Type().Elem()))
 	case reflect.Bool:
 		v.SetBool(true)
+	case reflect.String:
+		v.SetString("x")
+	case reflect.Int:
+		v.SetInt(1)
 	}
 }
 
@@ -185,6 +189,8 @@ func typeName(t reflect.Type) string {
 		return "array of " + typeName(t.Elem()) + "s"
 	case kind == reflect.Map:
 		return "table of " + typeName(t.Elem()) + "s"
+	case kind == reflect.Struct:
+		return "table"
 	case kind == reflect.Bool:
 		return "boolean"
 	case kind >= reflect.Int && kind <= reflect.Uint64:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -10,24 +11,27 @@ import (
 
 func (sh *shell) restoreCommand() *cobra.Command {
 	var o backup.RestoreOptions
+	var s backup.Source
 	cmd := &cobra.Command{
-		Use:   "restore DIR",
+		Use:   "restore LOCATION",
 		Short: "Restore a node's data from a backup",
 		Long: "Restores the data of --home from a backup, and checks every part. The home must have\n" +
 			"its configuration and keys. When the node starts, it continues from the height of the\n" +
-			"backup and fetches the later blocks from its peers.",
+			"backup and fetches the later blocks from its peers.\n" + s3Help,
 		Example: "  weir restore /backups/weir --home /srv/weir\n" +
-			"  weir restore /backups/weir --home /srv/weir --height 4096 --replace",
+			"  weir restore /backups/weir --home /srv/weir --height 4096 --replace\n" +
+			"  weir restore s3://backups/alpha --identity backup.key --home /srv/weir",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			home, err := sh.homeDir()
 			if err != nil {
 				return err
 			}
-			bar := sh.byteBar()
-			o.From, o.Home, o.Progress = args[0], home, bar.done
-			res, err := backup.Restore(cmd.Context(), o)
-			bar.finish()
+			if err := sh.locateBackups(&s, args); err != nil {
+				return err
+			}
+			o.Home, o.AllowErased = home, s.AllowErased
+			res, err := sh.restore(cmd.Context(), s, o)
 			if err != nil {
 				return err
 			}
@@ -49,7 +53,25 @@ func (sh *shell) restoreCommand() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.Uint64Var(&o.Height, "height", 0, "height of the backup (default: the newest)")
+	backupSourceFlags(cmd, &s)
 	flags.BoolVar(&o.Replace, "replace", false, "move existing data to data.before-restore first")
 	return cmd
+}
+
+func (sh *shell) restore(
+	ctx context.Context, s backup.Source, o backup.RestoreOptions,
+) (res *backup.Result, err error) {
+	if err := o.CheckHome(); err != nil {
+		return nil, err
+	}
+	err = sh.withBackup(ctx, s, o.Home, func(f *backup.Fetched) (err error) {
+		bar := sh.byteBar()
+		o.Progress = bar.done
+		res, err = f.Restore(ctx, o)
+		if bar.finish(); err == nil && res.Warning != "" && res.Warning != f.Warning {
+			fmt.Fprintln(sh.err, "warning:", res.Warning)
+		}
+		return err
+	})
+	return res, err
 }

@@ -9,9 +9,6 @@ import (
 	"slices"
 
 	"weir/consensus"
-	"weir/ledger"
-	"weir/ledger/store"
-	"weir/node/home"
 )
 
 // Archived describes the history in a folder.
@@ -34,29 +31,18 @@ type archiver struct {
 	result     Archived
 }
 
-func archive(
-	ctx context.Context, o Options, kv *store.Store, at *ledger.Version, changes *consensus.Changes,
-) (_ *Archived, err error) {
-	gen, err := home.ReadGenesis(o.Home)
-	if err != nil {
-		return nil, err
-	}
+func archive(ctx context.Context, o Options, from *export) (_ *Archived, err error) {
+	gen, at, changes := from.genesis, from.version, from.changes
 	if _, err := consensus.NewArchiveVerifier(gen.File, changes); err != nil {
 		return nil, fmt.Errorf("%w: archive a node that has followed the network from its start", err)
 	}
 	a := &archiver{Options: o, checkpoint: int64(at.Height())}
-	kept, err := ledger.Checkpoints(kv)
-	if err != nil {
-		return nil, err
-	}
 	backups, err := Heights(o.To)
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range append(kept, backups...) {
-		if h < at.Height() {
-			a.previous = max(a.previous, int64(h))
-		}
+	if a.previous, err = from.previousCheckpoint(backups); err != nil {
+		return nil, err
 	}
 	if a.chain, err = consensus.OpenStores(o.Home); err != nil {
 		return nil, err

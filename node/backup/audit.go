@@ -172,11 +172,7 @@ func (a *auditor) audit(ctx context.Context, r *AuditRange) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, kv.Close()) }()
-	machine, err := app.New(app.Config{
-		Domain: a.genesis.Domain, Founders: a.genesis.Founders, Store: kv, CacheBytes: auditCache,
-		Beside: func(f func()) { go f() }, Each: home.Each,
-		StateBytes: config.StateBytes(config.DefaultLedger(), config.Available()),
-	})
+	machine, err := newMachine(a.genesis, kv)
 	if err != nil {
 		return &AuditFault{"state", r.From, "", "it cannot be opened: " + err.Error()}
 	}
@@ -201,6 +197,15 @@ func (a *auditor) audit(ctx context.Context, r *AuditRange) (err error) {
 	}
 	r.Header = fmt.Sprintf("%d:%X", b.Header.Height, b.Request.Hash)
 	return nil
+}
+
+// newMachine opens the state machine on a restored ledger.
+func newMachine(g *home.Genesis, kv *store.Store) (*app.App, error) {
+	return app.New(app.Config{
+		Domain: g.Domain, Founders: g.Founders, Store: kv, CacheBytes: auditCache,
+		Beside: func(f func()) { go f() }, Each: home.Each,
+		StateBytes: config.StateBytes(config.DefaultLedger(), config.Available()),
+	})
 }
 
 func (a *auditor) block(

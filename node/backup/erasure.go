@@ -17,6 +17,7 @@ import (
 	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/consensus"
 	"weir/ledger"
 	"weir/stream/sql/parse"
 )
@@ -50,7 +51,7 @@ func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error
 	x := a.index
 	known := len(x.Erasures)
 	for h := x.Last + 1; h <= a.top; h++ {
-		found, err := a.erasuresIn(h)
+		found, err := erasuresIn(a.chain, h)
 		if err = errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
@@ -79,7 +80,14 @@ func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error
 }
 
 // pendingErasures returns the erasures whose rows are still in a state.
-func pendingErasures(at *ledger.Version) (list []Erasure, err error) {
+func pendingErasures(at *ledger.Version) ([]Erasure, error) {
+	return streamErasures(at, (*entries.Erased).Pending)
+}
+
+// streamErasures returns the matching erasures from streams that a state records.
+func streamErasures(
+	at *ledger.Version, match func(*entries.Erased) bool,
+) (list []Erasure, err error) {
 	if _, ok := at.Root(units.System(units.KindRetention)); !ok {
 		return nil, nil
 	}
@@ -89,7 +97,7 @@ func pendingErasures(at *ledger.Version) (list []Erasure, err error) {
 	}
 	visit := func(id uint32, _ *entries.Segment, e *entries.Erased) error {
 		for _, r := range cat.Relations {
-			if e != nil && e.Pending() && r.ID == id {
+			if e != nil && match(e) && r.ID == id {
 				list = append(list, Erasure{e.Height, r.Name})
 			}
 		}
@@ -101,12 +109,12 @@ func pendingErasures(at *ledger.Version) (list []Erasure, err error) {
 
 // erasuresIn finds the erasures of a block in its statements, because the state forgets those of
 // dropped relations. A statement whose result the node no longer has counts as successful.
-func (a *archiver) erasuresIn(height int64) (list []Erasure, err error) {
-	b, err := a.chain.Block(height)
+func erasuresIn(chain *consensus.Stores, height int64) (list []Erasure, err error) {
+	b, err := chain.Block(height)
 	if err != nil {
 		return nil, err
 	}
-	results, err := a.chain.Results(height)
+	results, err := chain.Results(height)
 	if err != nil {
 		return nil, err
 	}
@@ -127,8 +135,14 @@ func erasuresOf(raw []byte, height int64, version uint64) (list []Erasure) {
 	if err != nil {
 		return nil // validators have rejected it too
 	}
+	return Erasures(t, height)
+}
+
+// Erasures returns the ERASE statements of a transaction in the block of a height.
+func Erasures(t *tx.Tx, height int64) (list []Erasure) {
 	for _, op := range t.Header.GetOperations() {
-		if text := op.GetStatement().GetSql(); strings.Contains(strings.ToLower(text), "erase") {
+		text := cmp.Or(op.GetStatement(), op.GetRun().GetStatement()).GetSql()
+		if strings.Contains(strings.ToLower(text), "erase") {
 			statements, _ := parse.Parse(text)
 			for _, s := range statements {
 				if e := s.Clauses.Erase; e != nil {

@@ -36,6 +36,10 @@ type RestoreOptions struct {
 	Height   uint64 // 0: the newest
 	Replace  bool   // the home has data, which is put aside
 	Progress func(total, done uint64)
+	// AllowErased accepts a backup that predates an ERASE of which the folder or the home knows.
+	AllowErased bool
+
+	exact bool // Height 0 is the backup without a checkpoint
 }
 
 // Restore makes the data of a node from a backup. Every part is verified before it is used. The
@@ -60,6 +64,29 @@ func Restore(ctx context.Context, o RestoreOptions) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	noted, err := notedErasure(o.Home)
+	if err != nil {
+		return nil, err
+	}
+	warning, err := checkErasures(o.From, m.Height, noted, o.AllowErased)
+	if err != nil {
+		return nil, err
+	}
+	res, err := o.install(ctx, at, m, state, backend)
+	if err != nil {
+		return nil, err
+	}
+	if res.Warning = warning; warning != "" && o.AllowErased {
+		// The chain may now take another course. If not, the node notes the erasure again.
+		err = os.RemoveAll(at(tombstoneFile))
+	}
+	return res, err
+}
+
+// install builds the data of a backup, and puts it in place.
+func (o *RestoreOptions) install(ctx context.Context, at func(string) string, m *snapshot.Manifest,
+	state []byte, backend store.Backend,
+) (*Result, error) {
 	changes, err := loadValidators(o.From, m.Height)
 	if err != nil {
 		return nil, err
@@ -98,6 +125,16 @@ func (o *RestoreOptions) resume(at func(string) string) (done bool, err error) {
 		return false, nil // checkHome says what is wrong
 	}
 	return true, o.settle(at)
+}
+
+// CheckHome returns the error with which Restore would refuse the home, so that a caller can fail
+// before a long download.
+func (o *RestoreOptions) CheckHome() error {
+	at := func(dir string) string { return filepath.Join(o.Home, dir) }
+	if _, err := os.Stat(at(wholeDir)); err == nil {
+		return nil // Restore may only have to resume
+	}
+	return o.checkHome(at)
 }
 
 // checkHome refuses a home whose data would be lost, or whose node runs.
@@ -140,7 +177,7 @@ func (o *RestoreOptions) choose() (*snapshot.Manifest, []byte, error) {
 		return nil, nil, fmt.Errorf("%w: %s has no backups", ErrNone, o.From)
 	}
 	height := o.Height
-	if height == 0 {
+	if height == 0 && !o.exact {
 		height = heights[len(heights)-1]
 	}
 	m, err := readManifest(o.From, height)

@@ -7,26 +7,28 @@ import (
 	"os"
 	"path/filepath"
 
-	"weir/consensus"
 	"weir/ledger"
 	"weir/ledger/snapshot"
-	"weir/ledger/store"
 	"weir/node/home"
 )
 
 // Options of Take.
 type Options struct {
 	Home   string // of a node that does not run
-	To     string // folder
+	To     string // folder, or s3://BUCKET/PREFIX
 	Window uint64 // the node's ledger.history_blocks: the ledger is opened as the node opens it
 	// Progress, if set, is told how many bytes there are and after each part how many are done.
 	Progress func(total, done uint64)
 	// Blocks makes the folder an archive, which also has all blocks between its backups. A folder that
 	// is an archive stays one.
 	Blocks bool
-	// Erased is KeepErased or DropErased. If it is empty, a new erasure is ErrErased.
+	// Erased is KeepErased or DropErased. If it is empty, a new erasure is ErrErased for an archive.
 	Erased        string
 	BlockProgress func(done, total uint64) // may be nil
+
+	Identity string // file with an age identity; if set, To is an encrypted repository
+	Keep     int    // number of backups that remain in a repository; 0: all
+	Repair   bool   // read the chunks that the repository has, and replace the damaged ones
 }
 
 // Result says what was done.
@@ -39,6 +41,11 @@ type Result struct {
 	BytesWritten uint64 `json:"bytes_written"`
 	Blocks       int    `json:"block_bytes,omitempty"` // of a backup: what the blocks since take
 	Resumed      bool   `json:"resumed,omitempty"`     // of a restore: an earlier one was ended
+
+	LastBlock int64  `json:"last_block,omitempty"`
+	Deleted   int    `json:"backups_deleted,omitempty"`
+	Repaired  int    `json:"chunks_repaired,omitempty"`
+	Warning   string `json:"warning,omitempty"` // of a restore, about erased rows
 
 	Archive *Archived `json:"archive,omitempty"`
 }
@@ -53,44 +60,32 @@ func Take(ctx context.Context, o Options) (res *Result, err error) {
 	if _, err := os.Stat(filepath.Join(o.Home, "data", storeName+".db")); err != nil {
 		return nil, fmt.Errorf("%s: %w", o.Home, home.ErrEmpty)
 	}
+	switch sealed := encrypted(o.To, o.Identity); {
+	case sealed && o.Blocks:
+		return nil, errors.New("an archive (--blocks) must be an unencrypted directory")
+	case sealed:
+		return takeEncrypted(ctx, o)
+	case o.Keep != 0 || o.Repair:
+		return nil, errors.New("--keep and --repair apply to encrypted backups: add --identity")
+	}
 	if err := sameGenesis(o.To, o.Home); err != nil {
 		return nil, err
 	}
-	kv, err := store.Open(store.Detected, storeName, home.Data(o.Home), store.Options{})
-	if store.IsLocked(err) {
-		return nil, fmt.Errorf("%s: %w", o.Home, home.ErrRunning)
+	return withExport(o, func(x *export) (*Result, error) { return x.writeFolder(ctx, o) })
+}
+
+func (x *export) writeFolder(ctx context.Context, o Options) (res *Result, err error) {
+	if err := x.updateTombstone(ctx, o.To); err != nil {
+		return nil, err
 	}
-	if err != nil {
-		return nil, fmt.Errorf("opening the ledger's store: %w", err)
-	}
-	defer func() { err = errors.Join(err, kv.Close()) }()
-	l, err := ledger.Open(kv, ledger.Options{Window: o.Window})
-	if err != nil {
-		return nil, fmt.Errorf("opening the ledger: %w", err)
-	}
-	x, m := (*ledger.Export)(nil), &snapshot.Manifest{AppHash: l.AppHash()}
-	if l.Durable() > 0 {
-		if x, err = l.Exporter().Snapshot(); err != nil {
-			return nil, fmt.Errorf("describing the checkpoint: %w", err)
-		}
-		defer x.Release()
-		m = x.Manifest
-	}
-	state, err := consensus.ExportState(o.Home, int64(m.Height))
-	if err != nil {
-		return nil, fmt.Errorf("the state of consensus at the checkpoint: %w", err)
-	}
-	changes, err := consensus.ExportChanges(o.Home)
-	if err != nil {
-		return nil, fmt.Errorf("the changes of the validator set: %w", err)
-	}
+	m, state, changes := x.manifest, x.state, x.changes
 	res = newResult(m, m.Parts())
-	if x != nil {
-		if err := res.copyParts(ctx, o, x); err != nil {
+	if x.parts != nil {
+		if err := res.copyParts(ctx, o, x.parts); err != nil {
 			return nil, err
 		}
 	}
-	res.Blocks = len(state)
+	res.Blocks, res.LastBlock = len(state), x.lastBlock()
 	if err := saveValidators(o.To, m.Height, changes); err != nil {
 		return nil, fmt.Errorf("writing the backup: %w", err)
 	}
@@ -101,7 +96,7 @@ func Take(ctx context.Context, o Options) (res *Result, err error) {
 		return nil, fmt.Errorf("writing the backup: %w", err)
 	}
 	if o.Blocks || IsArchive(o.To) {
-		if res.Archive, err = archive(ctx, o, kv, l.Latest(), changes); err != nil {
+		if res.Archive, err = archive(ctx, o, x); err != nil {
 			return nil, fmt.Errorf("the state is backed up, but its blocks are not archived: %w", err)
 		}
 	}

@@ -45,6 +45,7 @@ type Config struct {
 	Columns  Columns `toml:"columns"`
 	Storage  Storage `toml:"storage"`
 	Ledger   Ledger  `toml:"ledger"`
+	Backup   Backup  `toml:"backup"`
 }
 
 // Listen are the addresses that servers open, host:port; empty ones are not opened.
@@ -68,6 +69,7 @@ func Default() Config {
 		},
 		PG: DefaultPG(), Queries: DefaultQueries(), Columns: DefaultColumns(),
 		Storage: Storage{Backend: BackendPebble}, Ledger: DefaultLedger(),
+		Backup: DefaultBackup(),
 	}
 }
 
@@ -164,7 +166,7 @@ func (c *Config) check() error {
 	if err := c.Columns.check(); err != nil {
 		return err
 	}
-	return c.PG.check()
+	return errors.Join(c.PG.check(), c.Backup.check(c.Storage))
 }
 
 // Text writes the configuration with a comment for each setting.
@@ -186,6 +188,7 @@ func (c *Config) Text() string {
 			"origins", c.Listen.Origins)
 	}
 	c.writeAccess(&b)
+	c.Backup.write(&b)
 	if len(c.Peers.Admit) > 0 {
 		b.WriteString("# Allowlist of peers.\n[peers]\n")
 		set("Ids of nodes that may connect in addition to the members' nodes.", "admit", c.Peers.Admit)

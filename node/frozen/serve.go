@@ -138,3 +138,14 @@ func ignoreClosed(err error) error {
 	}
 	return err
 }
+
+// WithCopy calls read with a copy for the node's own use, and removes the copy afterwards.
+func (s *Server) WithCopy(read func(home string) error) (err error) {
+	a, err := s.maker.copy()
+	if err != nil {
+		return err
+	}
+	dir := copyPath(s.maker.home, a.Copy)
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	return read(dir)
+}

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"weir/node/backup"
+	"weir/node/config"
+)
+
+// s3Help ends the description of a command that takes the location of backups.
+const s3Help = "For s3://BUCKET/PREFIX, set AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and\n" +
+	"AWS_SECRET_ACCESS_KEY."
+
+func backupIdentityFlag(cmd *cobra.Command, file *string) {
+	cmd.Flags().StringVar(file, "identity", "",
+		"file with the key of encrypted backups, from weir keys identity")
+}
+
+// backupSourceFlags adds the flags that select a backup for withBackup.
+func backupSourceFlags(cmd *cobra.Command, s *backup.Source) {
+	backupIdentityFlag(cmd, &s.Identity)
+	cmd.Flags().Uint64Var(&s.Height, "height", 0,
+		"checkpoint or last block of the backup (default: the newest)")
+	cmd.Flags().BoolVar(&s.AllowErased, "allow-erased", false,
+		"accept a backup that is older than an ERASE")
+}
+
+// backupDefaults fills in the location and its identity from [backup] in the home's weir.toml.
+func (sh *shell) backupDefaults(location, identity *string) error {
+	home, err := sh.homeDir()
+	if err != nil {
+		return err
+	}
+	c, err := config.Load(home)
+	if err != nil && *location == "" && !errors.Is(err, config.ErrNoHome) {
+		return err
+	}
+	scheduled := config.Resolve(home, c.Backup.To)
+	if *location == "" {
+		*location = scheduled
+	}
+	if *location == scheduled && *identity == "" {
+		*identity = config.Resolve(home, c.Backup.Identity)
+	}
+	return nil
+}
+
+// locateBackups sets the location from a command's optional argument, or else from weir.toml.
+func (sh *shell) locateBackups(s *backup.Source, args []string) error {
+	if len(args) > 0 {
+		s.Location = args[0]
+	}
+	if err := sh.backupDefaults(&s.Location, &s.Identity); err != nil || s.Location != "" {
+		return err
+	}
+	return usagef("name the location of the backups, or set to under [backup] in weir.toml")
+}
+
+// withBackup calls use with a backup as a plain directory. An encrypted one is downloaded into
+// parent/backup.fetching, and removed afterwards. The name is fixed so that the next run removes
+// the plain text that a killed one has left.
+func (sh *shell) withBackup(
+	ctx context.Context, s backup.Source, parent string, use func(*backup.Fetched) error,
+) (err error) {
+	scratch := filepath.Join(parent, "backup.fetching")
+	if err := os.RemoveAll(scratch); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	bar := sh.byteBar()
+	s.Progress = bar.done
+	f, err := backup.Fetch(ctx, s, scratch)
+	if bar.finish(); err != nil {
+		return err
+	}
+	if f.Warning != "" {
+		fmt.Fprintln(sh.err, "warning:", f.Warning)
+	}
+	return use(f)
+}
