@@ -16,12 +16,14 @@ require (
 	github.com/cockroachdb/pebble v1.1.5
 	github.com/cometbft/cometbft v0.40.0
 	github.com/cometbft/cometbft-db v0.14.1
+	github.com/coreos/go-oidc/v3 v3.22.0 // OpenID discovery and token verification
 	github.com/cosmos/cosmos-db v1.1.3 // the interface to storage engines, and two of them
 	github.com/cosmos/iavl v1.2.8
 	github.com/cosmos/ics23/go v0.11.0
 	github.com/creack/pty v1.1.24 // virtual serial ports
 	github.com/eclipse/paho.golang v0.23.0 // MQTT 5 with receipts that we give ourselves; used under its BSD licence
 	github.com/eclipse/paho.mqtt.golang v1.5.2 // MQTT 3.1.1, which paho.golang lacks; used under its BSD licence
+	github.com/go-jose/go-jose/v4 v4.1.8 // the key sets and JWS headers that go-oidc works with
 	github.com/google/btree v1.1.3 // ordered maps that are copied at once: the rows of temporary tables
 	github.com/google/uuid v1.6.0 // identifies Iceberg tables
 	github.com/hashicorp/golang-lru/v2 v2.0.7

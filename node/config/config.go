@@ -46,6 +46,8 @@ type Config struct {
 	Storage  Storage `toml:"storage"`
 	Ledger   Ledger  `toml:"ledger"`
 	Backup   Backup  `toml:"backup"`
+	OIDC     OIDC    `toml:"oidc"`
+	Audit    Audit   `toml:"audit"`
 }
 
 // Listen are the addresses that servers open, host:port; empty ones are not opened.
@@ -69,7 +71,7 @@ func Default() Config {
 		},
 		PG: DefaultPG(), Queries: DefaultQueries(), Columns: DefaultColumns(),
 		Storage: Storage{Backend: BackendPebble}, Ledger: DefaultLedger(),
-		Backup: DefaultBackup(),
+		Backup: DefaultBackup(), Audit: DefaultAudit(),
 	}
 }
 
@@ -166,7 +168,8 @@ func (c *Config) check() error {
 	if err := c.Columns.check(); err != nil {
 		return err
 	}
-	return errors.Join(c.PG.check(), c.Backup.check(c.Storage))
+	return errors.Join(c.PG.check(), c.Backup.check(c.Storage), c.OIDC.check(c.Access),
+		c.Audit.check())
 }
 
 // Text writes the configuration with a comment for each setting.
@@ -188,6 +191,8 @@ func (c *Config) Text() string {
 			"origins", c.Listen.Origins)
 	}
 	c.writeAccess(&b)
+	c.OIDC.write(&b)
+	c.Audit.write(&b)
 	c.Backup.write(&b)
 	if len(c.Peers.Admit) > 0 {
 		b.WriteString("# Allowlist of peers.\n[peers]\n")
