@@ -36,6 +36,9 @@ type Config struct {
 	// Executing, if set, is called with each transaction of a block before it is executed, and with
 	// nil afterwards, so that the node can name one that does not end.
 	Executing func(raw []byte)
+	// Delivered, if set, is called with each signed transaction of a block after it was executed, and
+	// again if the block is. It must not modify the transaction.
+	Delivered func(*tx.Tx)
 	// Wants, if set, tells whether a client of this node waits for a transaction: then the rows of
 	// its RETURNING are kept for OnCommit. It must not block.
 	Wants func(hash [32]byte) bool

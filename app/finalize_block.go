@@ -129,6 +129,9 @@ func (a *App) deliver(b *execute.Block, raw []byte, skip *execute.Exclusion) {
 	a.cfg.Executing(raw)
 	b.Deliver(t, skip)
 	a.cfg.Executing(nil)
+	if a.cfg.Delivered != nil {
+		a.cfg.Delivered(t)
+	}
 }
 
 // ResentLog is the log of the result of a transaction that applied nothing, because a block before

@@ -22,7 +22,7 @@ import (
 
 // listen starts the listeners for the PostgreSQL protocol, the HTTP API and the metrics.
 func (n *assembly) listen(ctx context.Context, start func(string, func() error)) error {
-	authenticator, err := authn.Open(n.opts.Home, n.opts.Access, n.opts.Log)
+	authenticator, err := n.openAuthenticator(ctx, start)
 	if err != nil {
 		return err
 	}
@@ -31,6 +31,7 @@ func (n *assembly) listen(ctx context.Context, start func(string, func() error))
 		if tlsConfig, err = authn.Server(n.opts.Home, n.opts.TLS, n.opts.Log); err != nil {
 			return err
 		}
+		n.watchCertificates(ctx, tlsConfig)
 	}
 	// Both ports are opened before either is served, so a client that has reached one can also connect
 	// to the other.
@@ -78,10 +79,14 @@ func open(address string) (net.Listener, error) {
 func (n *assembly) servePG(ctx context.Context, start func(string, func() error), ln net.Listener,
 	authenticator *authn.Authenticator, tlsConfig *tls.Config,
 ) {
+	var tokens pgwire.TokenVerifier
+	if authenticator.Provider != nil {
+		tokens = authenticator
+	}
 	srv := pgwire.New(pgwire.Config{
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
 		ParseText: answers.ParseText, Version: Version, Logger: n.opts.Log,
-		Limits: wireLimits(n.opts.Limits),
+		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
 	})
 	start("serve PostgreSQL clients", func() error { return srv.Serve(ln) })
 	context.AfterFunc(ctx, func() {
@@ -97,7 +102,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 	back := n.backend()
 	api := httpapi.Options{
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
-		Origins: n.opts.Origins,
+		Origins: n.opts.Origins, Failed: authenticator.RequestFailed,
 		Guard: func(next http.Handler) http.Handler {
 			next = authenticator.Handler(next)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
@@ -106,6 +111,9 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 			return next
 		},
 	}
+	api.Routes = append(api.Routes,
+		httpapi.Route{Pattern: "GET " + authn.PathSignIn, Handle: authenticator.DescribeSignIn},
+		httpapi.Route{Pattern: "POST " + authn.PathSignIn, Handle: authenticator.SignIn})
 	srv := httpapi.New(back, api)
 	if n.opts.served != nil {
 		n.opts.served(srv.Routes())

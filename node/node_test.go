@@ -38,6 +38,8 @@ type network struct {
 	peer           string // its address for other nodes
 	metrics        string // where it serves metrics, empty: nowhere
 	feeds          string // where a spawned node serves its change feeds to the test
+
+	adjust func(*node.Options) // may be nil
 }
 
 // freePorts finds four free ports in a row, below those that the system hands out to connections.
@@ -127,11 +129,15 @@ func (n *network) start(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- node.Run(ctx, node.Options{
+		o := node.Options{
 			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http,
 			Metrics: n.metrics,
 			Ledger:  config.Ledger{HistoryBlocks: n.history, FrozenCopies: n.copies, Relations: n.relations},
-		})
+		}
+		if n.adjust != nil {
+			n.adjust(&o)
+		}
+		ended <- node.Run(ctx, o)
 	}()
 	stop := sync.OnceValue(func() error { cancel(); return <-ended })
 	n.stop = stop

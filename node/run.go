@@ -42,14 +42,17 @@ type Options struct {
 	Metrics string             // metrics and health checks; empty: not served
 	TLS     config.TLS         // of both; the zero value is none
 	Access  *config.Access     // who has to prove who he is; nil: nobody
-	Names   []string           // of this machine, for the HTTP API
-	Origins []string           // of the web pages that may use the HTTP API
-	Peers   config.Peers       // who may connect beside the members
-	Limits  config.PG          // of the PostgreSQL wire
-	Queries config.Queries     // memory of queries; the zero value is the default
-	Columns config.Columns     // limits of the column cache and files; the zero value is the default
-	Ledger  config.Ledger      // what is kept of the past
-	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
+	OIDC    config.OIDC        // the zero value is none, as for the next two
+	Audit   config.Audit
+	Backup  config.Backup
+	Names   []string       // of this machine, for the HTTP API
+	Origins []string       // of the web pages that may use the HTTP API
+	Peers   config.Peers   // who may connect beside the members
+	Limits  config.PG      // of the PostgreSQL wire
+	Queries config.Queries // memory of queries; the zero value is the default
+	Columns config.Columns // limits of the column cache and files; the zero value is the default
+	Ledger  config.Ledger  // what is kept of the past
+	Backend store.Backend  // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
@@ -84,7 +87,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
 	queries := newQueryScheduler()
 	conf.Executor, conf.OnCommit = o.executor(queries), queries.observe(conf.OnCommit)
-	monitor := o.monitor(&conf)
+	monitor, admin := o.monitor(&conf), watchAdminActs(&o, gen, &conf)
 	a, err := app.New(conf)
 	if err != nil {
 		return err
@@ -118,7 +121,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	bounds.chain.Store(chain)
 	n := &assembly{
 		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain,
-		sub: submit.New(a, h, chain), count: count, channels: channels,
+		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
 	}
 	count.node.Store(n)
 	return n.run(ctx)
@@ -128,6 +131,8 @@ func Run(ctx context.Context, o Options) (err error) {
 func (n *assembly) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	n.admin.replayed()
+	defer n.admin.audit.Flush()
 	o := &n.opts
 	gate, err := submit.NewGateway(o.Name, o.Gateway, n.gen.Domain, n.gen.AppState, n.sub)
 	if err != nil {
@@ -279,6 +284,7 @@ type assembly struct {
 	chain *consensus.Node
 	sub   *submit.Submitter
 	count *nodeMetrics
+	admin *adminActs
 
 	channels *session.Channels
 	sessions *session.Sessions // for the PostgreSQL wire, HTTP and proofs
@@ -338,6 +344,7 @@ func (n *assembly) freeze(ctx context.Context, start func(string, func() error))
 		return err
 	}
 	start("frozen copies", func() error { return srv.Serve(ctx) })
+	n.scheduleBackups(ctx, start, srv)
 	return nil
 }
 

@@ -95,9 +95,10 @@ func (sh *shell) root() *cobra.Command {
 		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
 		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
 		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.sidecarCommand(),
-		sh.fnCommand(), sh.linkCommand(),
+		sh.tlsCommand(), sh.fnCommand(), sh.linkCommand(),
 		sh.modelCommand(),
 	)
+	sh.auditCommands(root, false)
 	return root
 }
 

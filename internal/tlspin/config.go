@@ -8,14 +8,36 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"time"
 )
 
 // ErrUntrusted reports that a server presented an untrusted certificate.
 var ErrUntrusted = errors.New("its certificate is none of those that you trust")
 
-// File is like Config, but reads the certificates from a PEM file.
+// File is like Config, but reads the certificates from a PEM file. It reads the file again for
+// each connection, so that a running program follows a renewal. While the file is unreadable, its
+// last contents apply.
 func File(path string) (*tls.Config, error) {
+	first, err := readConfig(path)
+	if err != nil {
+		return nil, err
+	}
+	var last atomic.Pointer[tls.Config]
+	last.Store(first)
+	c := first.Clone()
+	c.VerifyConnection = func(s tls.ConnectionState) error {
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe would block
+			if now, err := readConfig(path); err == nil {
+				last.Store(now)
+			}
+		}
+		return last.Load().VerifyConnection(s)
+	}
+	return c, nil
+}
+
+func readConfig(path string) (*tls.Config, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the trusted certificates: %w", err)
@@ -29,6 +51,7 @@ func File(path string) (*tls.Config, error) {
 
 // Parse returns the certificates in PEM data, of which there must be at least one.
 func Parse(text []byte) (all []*x509.Certificate, err error) {
+	text = bytes.ReplaceAll(text, []byte("\ufeff"), nil)
 	for {
 		var b *pem.Block
 		if b, text = pem.Decode(text); b == nil {

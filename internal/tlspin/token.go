@@ -10,12 +10,13 @@ import (
 // Tokens maps node URLs to API tokens. The entry for "" applies to nodes without their own.
 type Tokens map[string]string
 
-// Add adds a token, as printed by weir token create, for the given nodes or, if there are none, for
-// all.
+// Add adds a token, from weir token create or an OpenID provider, for the given nodes or, if there
+// are none, for all.
 func (t *Tokens) Add(text string, nodes []string) error {
-	text = strings.TrimSpace(text)
-	if !strings.HasPrefix(text, "weir_") || strings.ContainsAny(text, " \r\n") {
-		return errors.New("this is not a token, which begins with weir_")
+	text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff"))
+	jwt := strings.HasPrefix(text, "ey") && strings.Count(text, ".") == 2
+	if !jwt && !strings.HasPrefix(text, "weir_") || strings.ContainsAny(text, " \r\n") {
+		return errors.New("this is not a token, which begins with weir_ or is a JWT")
 	}
 	if *t == nil {
 		*t = Tokens{}

@@ -15,16 +15,27 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/xdg-go/scram"
 
 	"weir/internal/tlspin"
+	"weir/node/auditlog"
 	"weir/node/config"
+	"weir/node/oidc"
 	"weir/node/pgwire"
 )
 
 // Authenticator authenticates the clients of a node, using the credential files in its home.
 type Authenticator struct {
+	// Provider and Audit may be set before the first use.
+	Provider *oidc.Provider
+	Audit    *auditlog.Log
+
+	throttle  *throttle
+	failures  atomic.Uint64
+	exchanges chan struct{} // the sign-ins that are at the provider
+
 	access    *config.Access
 	secret    []byte                          // for the mock verifiers of unknown roles
 	operator  func() *scram.StoredCredentials // nil if the home has no operator password
@@ -47,6 +58,7 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 	}
 	d := &Authenticator{
 		access: access, secret: secretOf(home),
+		throttle: newThrottle(), exchanges: make(chan struct{}, concurrentExchanges),
 		operator:  sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
 		passwords: lineFile(home, PasswordsFile, parsePassword, log),
 		clients:   lineFile(home, ClientsFile, parseClient, log),
@@ -112,14 +124,21 @@ func authError(message, hint string) error {
 	return &pgwire.Error{SQLState: "28000", Message: message, Hint: hint}
 }
 
+func requireTLS(v pgwire.AuthRequest) error {
+	if v.TLS == nil && !isLocal(v.Addr) {
+		return authError("connections from other machines need TLS",
+			"Connect with sslmode=require, or with sslmode=verify-full and the node's certificate.")
+	}
+	return nil
+}
+
 // Admit implements pgwire.Authenticator.
 func (d *Authenticator) Admit(v pgwire.AuthRequest) (*scram.StoredCredentials, error) {
 	if d.trusts(v.Addr) {
 		return nil, nil
 	}
-	if v.TLS == nil && !isLocal(v.Addr) {
-		return nil, authError("connections from other machines need TLS",
-			"Connect with sslmode=require, or with sslmode=verify-full and the node's certificate.")
+	if err := requireTLS(v); err != nil {
+		return nil, err
 	}
 	roles, err := d.rolesOf(v.TLS)
 	if err != nil {

@@ -3,6 +3,10 @@ package authn
 import (
 	"context"
 	"net/url"
+	"time"
+
+	"weir/client/api"
+	"weir/node/oidc"
 )
 
 // Caller is the authenticated identity of a request. It travels in the request's context to
@@ -18,6 +22,16 @@ type Caller struct {
 	Recheck func() error
 
 	signTicket func(feed url.Values, expires int64) string // nil without a bearer token
+
+	method, subject, name string    // for the audit log; method is empty without credentials
+	expires               time.Time // of an OpenID token
+}
+
+func (c Caller) checkExpiry() *api.Error {
+	if time.Now().After(c.expires) {
+		return unauthorized(oidc.Expired(c.expires).Error(), "")
+	}
+	return nil
 }
 
 type callerKey struct{}

@@ -33,13 +33,30 @@ const validYears = 20
 // MakeCertificate generates a key and a self-signed certificate for a home, and returns the
 // certificate. Weir pins certificates and ignores their names; host is included for other clients.
 func MakeCertificate(home, host string) ([]byte, error) {
+	cert, key, err := selfSign(host, 0, nil)
+	if err != nil {
+		return nil, err
+	}
+	err = errors.Join(
+		os.WriteFile(filepath.Join(home, KeyFile), key, 0o600),
+		os.WriteFile(filepath.Join(home, CertFile), cert, 0o644),
+	)
+	if err != nil {
+		return nil, fmt.Errorf("store the certificate: %w", err)
+	}
+	return cert, nil
+}
+
+// selfSign returns a new certificate and its key as PEM. It has the names of previous, if that is
+// not nil. A validity of 0 means validYears.
+func selfSign(host string, valid time.Duration, previous *x509.Certificate) (_, _ []byte, _ error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("create a certificate: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, fmt.Errorf("create a certificate: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	now := time.Now().UTC().Truncate(time.Hour)
 	t := &x509.Certificate{
@@ -53,29 +70,26 @@ func MakeCertificate(home, host string) ([]byte, error) {
 		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
 		BasicConstraintsValid: true,
 	}
-	if ip := net.ParseIP(host); ip != nil {
+	if valid != 0 {
+		t.NotAfter = time.Now().Add(valid)
+	}
+	if previous != nil {
+		t.DNSNames, t.IPAddresses = previous.DNSNames, previous.IPAddresses
+	} else if ip := net.ParseIP(host); ip != nil {
 		t.IPAddresses = append(t.IPAddresses, ip)
 	} else {
 		t.DNSNames = append(t.DNSNames, host)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, t, t, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("create a certificate: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	secret, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return nil, fmt.Errorf("create a certificate: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate: %w", err)
 	}
-	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
-	err = errors.Join(
-		os.WriteFile(filepath.Join(home, KeyFile),
-			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600),
-		os.WriteFile(filepath.Join(home, CertFile), cert, 0o644),
-	)
-	if err != nil {
-		return nil, fmt.Errorf("store the certificate: %w", err)
-	}
-	return cert, nil
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), nil
 }
 
 // Fingerprint returns the SHA-256 of a certificate, formatted as browsers and openssl display it.

@@ -14,7 +14,7 @@ import (
 	"weir/node/config"
 )
 
-// reloadInterval is the minimum interval between checks for changed certificate files.
+// reloadInterval is the interval at which unusable certificate files are retried.
 const reloadInterval = 10 * time.Second
 
 // Server returns a server TLS configuration from the files named in weir.toml, relative to the
@@ -47,6 +47,7 @@ type certReloader struct {
 	mu      sync.Mutex
 	now     *tls.Config
 	stamp   string
+	tried   string // the stamp of the last attempt
 	checked time.Time
 }
 
@@ -54,14 +55,11 @@ type certReloader struct {
 func (s *certReloader) current() *tls.Config {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if time.Since(s.checked) < reloadInterval {
-		return s.now
-	}
-	s.checked = time.Now()
 	stamp := s.stamps()
-	if stamp == s.stamp {
+	if stamp == s.stamp || stamp == s.tried && time.Since(s.checked) < reloadInterval {
 		return s.now
 	}
+	s.tried, s.checked = stamp, time.Now()
 	next, err := s.read()
 	if err != nil { // the key may not be written yet; the next check retries
 		s.log.Error("the new certificate cannot be used; serving the old one", "err", err)

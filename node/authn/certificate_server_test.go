@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"weir/internal/tlspin"
 	"weir/node/config"
@@ -96,12 +95,12 @@ func TestServer(t *testing.T) {
 	if _, err := MakeCertificate(home, "alpha.example"); err != nil {
 		t.Fatal(err)
 	}
-	if s.current() != first {
-		t.Error("the files are read with every connection")
-	}
-	s.checked = time.Time{}
-	if s.current() == first {
+	renewed := s.current()
+	if renewed == first {
 		t.Error("a new certificate is not served")
+	}
+	if s.current() != renewed {
+		t.Error("the files are read with every connection")
 	}
 }
 

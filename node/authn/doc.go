@@ -11,6 +11,9 @@
 // each request's context carries a Caller. The files are reloaded whenever they change. If a new
 // version cannot be read, the previous contents stay in effect.
 //
+// Tokens of an OpenID provider are verified by package oidc. Failed logins are throttled by
+// address, and all outcomes go to the audit log.
+//
 // Privileges are replicated state, and are checked where rows are read. MayRead combines them with
 // the restrictions of the caller's token.
 //

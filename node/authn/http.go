@@ -1,6 +1,7 @@
 package authn
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -23,7 +24,7 @@ var openRoutes = []string{
 	api.PathEvents, api.PathGenesis, api.PathOpenAPI,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
 	api.PathTx, api.PathRelation, api.PathLane, // signed transactions
-	"/", // the console, whose pages ask for a token
+	"/", PathSignIn, // the console, whose pages ask for a token
 }
 
 // openFiles is the path prefix of the console's static files, which need no authentication.
@@ -53,21 +54,28 @@ func (d *Authenticator) Handler(next http.Handler) http.Handler {
 		arrived := time.Now()
 		c, apiErr := d.callerOf(r, arrived)
 		if apiErr != nil {
-			writeError(w, apiErr)
+			d.refuse(w, r, c, apiErr)
 			return
 		}
-		c.Recheck = func() error { return d.recheck(r, arrived, c.Role) }
+		d.admitted(r, c)
+		c.Recheck = func() error { return d.recheck(r, arrived, c) }
 		next.ServeHTTP(w, r.WithContext(withCaller(r.Context(), c)))
 	})
 }
 
-// recheck returns an error if a request that authenticated as role would no longer do so.
-func (d *Authenticator) recheck(r *http.Request, arrived time.Time, role string) error {
+// recheck returns an error if a request that authenticated as c would no longer do so.
+func (d *Authenticator) recheck(r *http.Request, arrived time.Time, c Caller) error {
+	if !c.expires.IsZero() { // an OpenID token cannot be revoked
+		if apiErr := c.checkExpiry(); apiErr != nil {
+			return apiErr
+		}
+		return nil
+	}
 	switch now, apiErr := d.callerOf(r, arrived); {
 	case apiErr != nil:
 		return apiErr
-	case role != "" && now.Role != role:
-		return unauthorized("the client's certificate no longer authenticates role "+role, "")
+	case c.Role != "" && now.Role != c.Role:
+		return unauthorized("the client's certificate no longer authenticates role "+c.Role, "")
 	}
 	return nil
 }
@@ -80,19 +88,25 @@ func unauthorized(message, hint string) *api.Error {
 
 func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *api.Error) {
 	if text := r.Header.Get("Authorization"); text != "" {
-		return d.bearer(r, text)
+		c, apiErr := d.bearer(r, text)
+		c.method = cmp.Or(c.method, methodToken)
+		return c, apiErr
 	}
 	if ticket := ticketOf(r); ticket != "" {
-		return d.redeem(r, ticket, arrived)
+		c, apiErr := d.redeem(r, ticket, arrived)
+		c.method = methodTicket
+		return c, apiErr
 	}
 	roles, err := d.rolesOf(r.TLS)
 	switch {
 	case err != nil:
-		return Caller{}, unauthorized(err.Error(), "")
+		return Caller{method: methodCertificate, subject: keyID(r.TLS)}, unauthorized(err.Error(), "")
 	case len(roles) > 0:
-		return Caller{Role: roles[0]}, nil
-	case d.trusts(remote(r)), d.isMember(r):
+		return Caller{Role: roles[0], method: methodCertificate, subject: keyID(r.TLS)}, nil
+	case d.trusts(remote(r)):
 		return Caller{Trusted: true}, nil
+	case d.isMember(r):
+		return Caller{Trusted: true, method: methodCertificate, subject: keyID(r.TLS)}, nil
 	case isOpen(r.URL.Path):
 		return Caller{}, nil
 	case r.URL.Path == api.PathQuery:
@@ -106,7 +120,12 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 // bearer returns the caller for a bearer token.
 func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error) {
 	kind, token, _ := strings.Cut(text, " ")
-	digest, ok := digestOf(strings.TrimSpace(token))
+	token = strings.TrimSpace(token)
+	if d.Provider != nil && strings.EqualFold(kind, "Bearer") &&
+		!strings.HasPrefix(token, TokenPrefix) {
+		return d.oidcCaller(d.Provider.Verify(r.Context(), token))
+	}
+	digest, ok := digestOf(token)
 	if !ok || !strings.EqualFold(kind, "Bearer") {
 		return Caller{}, unauthorized("the Authorization header does not contain a Weir bearer token", "")
 	}
@@ -120,7 +139,7 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 		}
 		if t.Relations != nil && !isOpen(r.URL.Path) &&
 			!slices.Contains(scopedRoutes, r.URL.Path) {
-			return Caller{}, &api.Error{
+			return c, &api.Error{
 				Status: http.StatusForbidden, SQLState: "42501",
 				Message: "a token that is limited to relations allows only queries, changes and proofs",
 			}
@@ -138,7 +157,7 @@ func (t Token) caller() (Caller, *api.Error) {
 		return Caller{}, unauthorized("the token "+t.ID()+" expired on "+
 			t.Expires.UTC().Format(time.DateTime), "")
 	}
-	return Caller{Role: t.Role, Relations: t.Relations}, nil
+	return Caller{Role: t.Role, Relations: t.Relations, subject: t.ID()}, nil
 }
 
 // isMember reports whether the client presented the certificate of a member's node.

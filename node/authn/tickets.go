@@ -38,11 +38,15 @@ func IssueTicket(ctx context.Context, feed url.Values) api.Ticket {
 }
 
 func (d *Authenticator) ticket(t Token, feed url.Values, expires int64) string {
+	return d.signTicket(t.ID(), t.Digest, feed, expires)
+}
+
+func (d *Authenticator) signTicket(id, digest string, feed url.Values, expires int64) string {
 	key := sha256.Sum256(append([]byte("weir/tickets"), d.secret...))
 	mac := hmac.New(sha256.New, key[:])
-	fmt.Fprintf(mac, "%s %d %q %q %q %q", t.Digest, expires,
+	fmt.Fprintf(mac, "%s %d %q %q %q %q", digest, expires,
 		feed.Get("relation"), feed.Get("query"), feed.Get("params"), api.ParseSearchPath(feed))
-	return fmt.Sprintf("%s.%d.%s", t.ID(), expires, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)))
+	return fmt.Sprintf("%s.%d.%s", id, expires, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)))
 }
 
 // ticketOf returns the ticket of a request for a changefeed, or "".
@@ -61,6 +65,13 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 	id, rest, _ := strings.Cut(ticket, ".")
 	expiry, _, _ := strings.Cut(rest, ".")
 	expires, _ := strconv.ParseInt(expiry, 10, 64) // a malformed ticket fails the comparison
+	if d.Provider != nil && strings.HasPrefix(id, oidcTicketPrefix) &&
+		hmac.Equal([]byte(ticket), []byte(d.signTicket(id, id, r.URL.Query(), expires))) {
+		if arrived.Unix() > expires {
+			return Caller{}, unauthorized("the ticket has expired", hint)
+		}
+		return holderOf(id)
+	}
 	for _, t := range d.tokens.read() {
 		if t.ID() != id || !hmac.Equal([]byte(ticket), []byte(d.ticket(t, r.URL.Query(), expires))) {
 			continue
@@ -72,4 +83,25 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 	}
 	return Caller{}, unauthorized(
 		"the ticket is for another changefeed or node, or its token was revoked", hint)
+}
+
+// oidcTicketPrefix begins the ticket for an OpenID token. The node has no record of such a token,
+// so the ticket describes the holder in the place of TOKEN_ID.
+const oidcTicketPrefix = "oidc-"
+
+const holderFormat = "%q %q %d" // role, subject, expiry of the token
+
+func (d *Authenticator) oidcTicket(c Caller, feed url.Values, expires int64) string {
+	holder := fmt.Appendf(nil, holderFormat, c.Role, c.subject, c.expires.Unix())
+	id := oidcTicketPrefix + base64.RawURLEncoding.EncodeToString(holder)
+	return d.signTicket(id, id, feed, expires)
+}
+
+// holderOf decodes the id of a ticket whose MAC has been verified.
+func holderOf(id string) (c Caller, _ *api.Error) {
+	holder, _ := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(id, oidcTicketPrefix))
+	var expires int64
+	_, _ = fmt.Sscanf(string(holder), holderFormat, &c.Role, &c.subject, &expires) // or it has expired
+	c.expires = time.Unix(expires, 0)
+	return c, c.checkExpiry()
 }

@@ -151,6 +151,31 @@ paths:
           description: The ticket.
           content: { application/json: { schema: { $ref: "#/components/schemas/Ticket" } } }
         default: { $ref: "#/components/responses/Error" }
+  /v1/signin:
+    get:
+      tags: [Node]
+      operationId: describeSignIn
+      summary: Returns the sign-in page of the node's OpenID provider.
+      security: []
+      responses:
+        "200":
+          description: An object with `authorization_url`, or an empty one if the node has no provider.
+          content: { application/json: { schema: { type: object } } }
+        default: { $ref: "#/components/responses/Error" }
+    post:
+      tags: [Node]
+      operationId: signIn
+      summary: Exchanges an authorization code or a refresh token for an ID token.
+      description: The body has `code`, `code_verifier`, `nonce` and `redirect_uri`, or else `refresh_token`.
+      security: []
+      requestBody:
+        required: true
+        content: { application/json: { schema: { type: object } } }
+      responses:
+        "200":
+          description: An object with `token`, `refresh_token`, `expires_in`, `name` and `role`.
+          content: { application/json: { schema: { type: object } } }
+        default: { $ref: "#/components/responses/Error" }
   /v1/events:
     get:
       tags: [Changefeeds]

@@ -30,6 +30,8 @@ type Options struct {
 	Origins []string
 	// Guard stands before all routes, and refuses whom it does not let in; nil: nobody is refused.
 	Guard func(http.Handler) http.Handler
+	// Failed, if set, is told of the errors of routes and of rejected transactions.
+	Failed func(r *http.Request, sqlState, message string)
 }
 
 // Route is a path that another room answers.
@@ -48,6 +50,7 @@ type Server struct {
 	tls         *tls.Config
 	routes      []Route
 	handler     http.Handler
+	failed      func(r *http.Request, sqlState, message string)
 	submissions gate
 	queries     gate
 	streams     gate
@@ -58,9 +61,12 @@ func New(b Backend, o Options) *Server {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
+	if o.Failed == nil {
+		o.Failed = func(*http.Request, string, string) {}
+	}
 	l := o.Limits.orDefaults()
 	s := &Server{
-		backend: b, log: o.Log, limits: l, tls: o.TLS,
+		backend: b, log: o.Log, limits: l, tls: o.TLS, failed: o.Failed,
 		submissions: make(gate, l.Submissions),
 		queries:     make(gate, l.Queries),
 		streams:     make(gate, l.EventStreams),
@@ -182,7 +188,13 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 
 // answer turns a handler that returns its error into one that sends it.
 func (s *Server) answer(h func(http.ResponseWriter, *http.Request) error) http.Handler {
-	return Answer(h, s.log)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := h(w, r); err != nil {
+			e := asError(err, s.log)
+			s.failed(r, e.SQLState, e.Message)
+			writeError(w, e)
+		}
+	})
 }
 
 // Answer is a handler that sends the error of h as this API does, for other ports of a node.

@@ -32,6 +32,7 @@ func (s *Server) submit(w http.ResponseWriter, r *http.Request) error {
 	status := http.StatusOK
 	if receipt.Code != 0 {
 		status = http.StatusUnprocessableEntity
+		s.failed(r, receipt.SQLState, receipt.Message)
 	}
 	writeJSON(w, status, receipt)
 	return nil

@@ -37,22 +37,19 @@ const (
 	scramPlusMechanism = "SCRAM-SHA-256-PLUS"
 )
 
-// authenticate authenticates the client as user.
-func (c *conn) authenticate(user string, operator bool) error {
+// authenticate authenticates the client of c.login.
+func (c *conn) authenticate() error {
+	if c.login.Method != "" {
+		return c.authenticateToken()
+	}
 	if c.server.config.Keeper == nil {
 		return nil
 	}
-	verifier, err := c.server.config.Keeper.Admit(AuthRequest{
-		User: user, Addr: c.net.RemoteAddr(), TLS: c.tls, Operator: operator,
-	})
-	if err != nil {
-		e := *wireError(err)
-		e.Severity = severityFatal
-		return &e
+	verifier, err := c.server.config.Keeper.Admit(c.login.AuthRequest)
+	if err != nil || verifier == nil {
+		return fatal(err)
 	}
-	if verifier == nil {
-		return nil
-	}
+	c.login.Method = MethodPassword
 	server, err := scram.SHA256.NewServer(func(string) (scram.StoredCredentials, error) {
 		// clients leave the SCRAM user name empty and send it in the startup message
 		return *verifier, nil
@@ -71,7 +68,7 @@ func (c *conn) authenticate(user string, operator bool) error {
 	if err := c.sendAndFlush(&pgproto3.AuthenticationSASL{AuthMechanisms: mechanisms}); err != nil {
 		return err
 	}
-	return c.scramExchange(conv, user)
+	return c.scramExchange(conv, c.login.User)
 }
 
 // scramExchange receives and answers the client's two SCRAM messages.
@@ -105,7 +102,14 @@ func (c *conn) scramExchange(conv *scram.ServerConversation, user string) error 
 	if !ok {
 		return fatalf(stateProtocol, "expected SASL response, got %T", m)
 	}
-	if answer, err = conv.Step(string(last.Data)); err != nil || !conv.Valid() {
+	answer, err = conv.Step(string(last.Data))
+	correct := err == nil && conv.Valid()
+	if m := c.server.config.Logins; m != nil {
+		if err := m.Throttle(&c.login, correct); err != nil {
+			return fatal(err)
+		}
+	}
+	if !correct {
 		return failed
 	}
 	return c.out.send(&pgproto3.AuthenticationSASLFinal{Data: []byte(answer)})

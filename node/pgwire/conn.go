@@ -31,6 +31,7 @@ type conn struct {
 	tls         *tls.ConnectionState // nil: in the clear
 	certificate *x509.Certificate    // that this side has shown
 
+	login   Login
 	pid     uint32
 	secret  [4]byte
 	session Session
@@ -290,6 +291,9 @@ func (c *conn) report(err error) error {
 		c.onError()
 	}
 	e := wireError(err)
+	if m := c.server.config.Logins; m != nil && e.SQLState == stateDenied {
+		m.Denied(&c.login, e)
+	}
 	if e.SQLState == stateInternal {
 		c.server.config.Logger.Error("pgwire: statement failed", "err", err)
 	}

@@ -45,14 +45,18 @@ func (n *Connection) Terminate(pid uint32, why *Error) bool {
 	if other == nil {
 		return false
 	}
-	other.mu.Lock()
-	if other.ended == nil {
-		other.ended = why
-		other.in.Terminate()
-	}
-	other.mu.Unlock()
-	other.cancelRunning()
+	other.terminate(why)
 	return true
+}
+
+func (c *conn) terminate(why *Error) {
+	c.mu.Lock()
+	if c.ended == nil {
+		c.ended = why
+		c.in.Terminate()
+	}
+	c.mu.Unlock()
+	c.cancelRunning()
 }
 
 // terminationError returns the error that was passed to Terminate, or nil if it has not been

@@ -21,6 +21,8 @@ type Config struct {
 	Backend   Backend
 	TLS       *tls.Config   // nil: encryption is refused
 	Keeper    Authenticator // nil: whoever names a role of the backend is let in
+	Tokens    TokenVerifier // nil: tokens are not accepted
+	Logins    LoginMonitor  // may be nil
 	ParseText ParseText
 	Version   string
 	Limits    Limits

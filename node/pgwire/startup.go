@@ -41,6 +41,7 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 	if p.User == "" {
 		return fatalf(stateNoUser, "no PostgreSQL user name specified in startup packet")
 	}
+	p.User = c.beginLogin(p.User, m.Parameters[OperatorParam] == "on")
 	if p.Database == "" {
 		p.Database = p.User
 	}
@@ -48,7 +49,16 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 		return err
 	}
 	delete(p.Options, OperatorParam)
-	if err := c.authenticate(p.User, m.Parameters[OperatorParam] == "on"); err != nil {
+	err := c.openSession(&p)
+	if c.reportLogin(err); err != nil {
+		return err
+	}
+	c.endAtExpiry()
+	return c.greet(p)
+}
+
+func (c *conn) openSession(p *StartupParams) error {
+	if err := c.authenticate(); err != nil {
 		return err
 	}
 	if err := c.server.register(c); err != nil {
@@ -59,15 +69,13 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 	if at := c.net.RemoteAddr(); at != nil {
 		p.Client = at.String()
 	}
-	session, err := c.server.config.Backend.NewSession(c.ctx, p)
+	session, err := c.server.config.Backend.NewSession(c.ctx, *p)
 	if err != nil {
 		c.server.unregister(c)
-		e := *wireError(err)
-		e.Severity = severityFatal
-		return &e
+		return fatal(err)
 	}
 	c.session = session
-	return c.greet(p)
+	return nil
 }
 
 // negotiate tells clients that asked for more than version 3.0 what they get.

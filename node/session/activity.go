@@ -25,6 +25,8 @@ type Activity struct {
 	// Done, if set, is called when a session's statement ends. took is 0 if the statement failed
 	// before it ran.
 	Done func(took time.Duration, err error)
+	// Ran, if set, is called with the text of each statement that a session has run.
+	Ran func(client, role, text string, err error)
 
 	mu       sync.Mutex
 	sessions map[*activityEntry]bool
@@ -153,5 +155,8 @@ func (s *session) trackStatement(text string) (done func(*error)) {
 		ended(s.TxStatus())
 		s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, time.Since(start))
 		s.Activity.reportDone(time.Since(start), ClientError(*err))
+		if s.Activity.Ran != nil && s.activity != nil {
+			s.Activity.Ran(s.activity.Client, s.role, text, ClientError(*err))
+		}
 	}
 }

@@ -377,9 +377,9 @@ def _tokens(token: StrPath | Mapping[str, StrPath] | None, urls: list[str]) -> d
     for url, given in (token if isinstance(token, Mapping) else {urls[0]: token}).items():
         if not isinstance(given, str) or os.path.isfile(os.path.expanduser(given)):
             given = read_file(given, "the token").decode(errors="replace")
-        if not re.fullmatch(r"weir_[!-~]+", given := given.strip()):
+        if not re.fullmatch(r"weir_[!-~]+|ey[\w-]+\.[\w-]+\.[\w-]+", given := given.strip()):
             raise errors.AuthorizationError(
-                "28000", "token is neither a token, which begins with weir_, nor a file with one"
+                "28000", "token is neither a token (weir_... or a JWT) nor a file with one"
             )
         tokens[url.rstrip("/")] = given
     return tokens

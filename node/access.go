@@ -1,0 +1,42 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"weir/node/authn"
+	"weir/node/oidc"
+)
+
+// openAuthenticator loads the credentials of the home, and follows its OpenID provider, if any.
+func (n *assembly) openAuthenticator(ctx context.Context, start func(string, func() error)) (
+	*authn.Authenticator, error,
+) {
+	o := &n.opts
+	a, err := authn.Open(o.Home, o.Access, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	if a.Audit = n.admin.audit; a.Audit != nil {
+		n.sessions.Activity.Ran = n.admin.statement
+	}
+	n.count.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "weir_login_failures_total", Help: "Logins that were refused because of their credentials.",
+	}, func() float64 { return float64(a.Failures()) }))
+	if o.OIDC.Issuer != "" {
+		if a.Provider, err = oidc.New(o.Home, o.OIDC); err != nil {
+			return nil, err
+		}
+		start("follow the OpenID provider", func() error { a.Provider.Run(ctx, o.Log); return nil })
+	}
+	return a, nil
+}
+
+// watchCertificates announces expiring certificates in the log and the metrics.
+func (n *assembly) watchCertificates(ctx context.Context, served *tls.Config) {
+	n.gauge("weir_tls_certificate_expiry_timestamp_seconds", "When the served certificate expires.",
+		func() float64 { return float64(authn.ServedUntil(served).Unix()) })
+	go authn.AnnounceExpiry(ctx, n.opts.Home, n.opts.TLS, n.opts.Log)
+}

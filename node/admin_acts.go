@@ -1,0 +1,141 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"sync"
+
+	"weir/app"
+	"weir/app/tx"
+	"weir/node/auditlog"
+	"weir/node/backup"
+	"weir/node/home"
+	"weir/node/pgwire"
+)
+
+// adminActs finds the administrative acts in blocks and sessions. It writes them to the audit log,
+// and tells backups of erasures.
+type adminActs struct {
+	opts    *Options
+	genesis *home.Genesis
+	audit   *auditlog.Log
+	erased  chan struct{}
+
+	mu      sync.Mutex
+	pending map[[32]byte]adminTx // of the block that is being executed
+	live    bool                 // the replay at startup has ended
+	events  []auditlog.Event     // of the last block
+}
+
+type adminTx struct {
+	*tx.Tx
+	actions []string
+}
+
+// watchAdminActs hooks into the application.
+func watchAdminActs(o *Options, genesis *home.Genesis, conf *app.Config) *adminActs {
+	a := &adminActs{
+		opts: o, genesis: genesis, audit: auditlog.Open(o.Home, o.Audit, o.Log),
+		erased: make(chan struct{}, 1), pending: map[[32]byte]adminTx{},
+	}
+	next := conf.OnCommit
+	conf.Delivered = a.delivered
+	conf.OnCommit = func(c *app.Committed) {
+		a.committed(c) // before the client is acknowledged
+		next(c)
+	}
+	return a
+}
+
+func (a *adminActs) delivered(t *tx.Tx) {
+	var actions []string
+	for _, op := range t.Header.GetOperations() {
+		if s := cmp.Or(op.GetStatement(), op.GetRun().GetStatement()); s != nil {
+			actions = append(actions, auditlog.Administrative(s.GetSql())...)
+		} else if v := op.GetGovern().GetSuspendView(); v != nil {
+			actions = append(actions, fmt.Sprint("suspend view ", v.GetRelation()))
+		} else if v := op.GetGovern().GetResumeView(); v != nil {
+			actions = append(actions, fmt.Sprint("resume view ", v.GetRelation()))
+		}
+	}
+	if actions != nil {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.pending[t.Hash] = adminTx{t, actions}
+	}
+}
+
+func (a *adminActs) committed(c *app.Committed) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.events = nil
+	var erasures []backup.Erasure
+	for _, result := range c.Txs {
+		t, ok := a.pending[result.Hash]
+		if !ok {
+			continue
+		}
+		e := auditlog.Event{
+			Kind: auditlog.Transaction, Role: t.Header.GetRole(),
+			Subject: fmt.Sprintf("%x", t.Header.GetSigner()),
+			Height:  c.Height, Tx: fmt.Sprintf("%x", result.Hash),
+		}
+		if result.Rejected != nil {
+			e.Error = "SQLSTATE " + result.Rejected.SQLState // the message may quote rows
+		} else if erasures == nil {
+			erasures = backup.Erasures(t.Tx, c.Height)
+		}
+		for _, e.Action = range t.actions {
+			a.events = append(a.events, e)
+		}
+	}
+	clear(a.pending)
+	if a.live {
+		a.record()
+	}
+	if erasures != nil {
+		a.noteErasure(erasures[0])
+	}
+}
+
+// replayed ends the replay at startup. Its blocks were logged before the restart, except perhaps
+// the last one.
+func (a *adminActs) replayed() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.live = true
+	a.record()
+}
+
+func (a *adminActs) record() {
+	for _, e := range a.events {
+		a.audit.Record(e)
+	}
+}
+
+func (a *adminActs) noteErasure(e backup.Erasure) {
+	if err := backup.NoteErasure(a.opts.Home, a.genesis, e); err != nil {
+		a.opts.Log.Error("cannot record an ERASE for weir restore: take a backup now", "err", err)
+	}
+	select {
+	case a.erased <- struct{}{}:
+	default:
+	}
+}
+
+// statement records who is behind a statement, since its transaction names only the gateway's key.
+func (a *adminActs) statement(client, role, text string, err error) {
+	for _, action := range auditlog.Administrative(text) {
+		e := auditlog.Event{
+			Kind: auditlog.Statement, Protocol: "postgresql", Client: client, Role: role,
+			Action: action,
+		}
+		if failure, ok := errors.AsType[*pgwire.Error](err); ok {
+			e.Error = "SQLSTATE " + failure.SQLState
+		} else if err != nil {
+			e.Error = "failed"
+		}
+		a.audit.Record(e)
+	}
+}

@@ -1,0 +1,114 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"filippo.io/age"
+
+	"weir/internal/objstore"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func testRepository(t testing.TB) (*repository, Source) {
+	s := Source{Location: t.TempDir(), Identity: filepath.Join(t.TempDir(), "key")}
+	text := "\ufeff# saved on Windows\r\n" + must(age.GenerateX25519Identity()).String() + "\r\n"
+	must(0, os.WriteFile(s.Identity, []byte(text), 0o600))
+	r := must(newRepository(s.Location, s.Identity))
+	must(0, r.claim(t.Context(), nil))
+	// makes zstd's channels outside any synctest bubble
+	must(r.key.open("", must(r.key.seal("", []byte("x")))))
+	return r, s
+}
+
+func FuzzObject(f *testing.F) {
+	r, _ := testRepository(f)
+	f.Add(Info{Height: 8, LastBlock: 9, Time: time.Now()}.name(), must(r.key.seal("\x00", nil)))
+	f.Fuzz(func(t *testing.T, name string, b []byte) {
+		parseRecordName(name)
+		if _, err := r.key.open("x"+name, b); err == nil {
+			t.Error("opened a foreign object")
+		}
+		if !bytes.Equal(b, must(r.key.open(name, must(r.key.seal(name, b))))) {
+			t.Error("the round trip changed the object")
+		}
+	})
+}
+
+// failingAfter is a store whose writes fail from a time on.
+type failingAfter struct {
+	objstore.Store
+	from time.Time
+}
+
+func (s failingAfter) Put(ctx context.Context, name string, b []byte) error {
+	if time.Now().After(s.from) {
+		return objstore.ErrUnavailable
+	}
+	return s.Store.Put(ctx, name, b)
+}
+
+func TestLease(t *testing.T) {
+	r, _ := testRepository(t)
+	synctest.Test(t, func(t *testing.T) {
+		try := func(want error) {
+			t.Helper()
+			err := r.withLease(t.Context(), func(context.Context) error { return nil })
+			if !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		}
+		must(0, r.putJSON(t.Context(), locksDir+"/killed", time.Now().Add(LeaseTime)))
+		time.Sleep(LeaseTime - 1)
+		try(ErrLocked)
+		time.Sleep(1)
+		outage := time.Now().Add(2 * LeaseTime)
+		holder := &repository{failingAfter{r.store, outage}, r.key}
+		err := holder.withLease(t.Context(), func(ctx context.Context) error {
+			<-ctx.Done()
+			try(ErrLocked) // the holder stops before another can start
+			return ctx.Err()
+		})
+		if try(nil); err == nil || time.Now().Before(outage) {
+			t.Errorf("the lease was not renewed: %v", err)
+		}
+	})
+}
+
+func TestScheduleResumesAndRetries(t *testing.T) {
+	r, source := testRepository(t)
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		must(0, r.putJSON(t.Context(), Info{Time: start.Add(-40 * time.Minute)}.name(), record{}))
+		var minutes []float64
+		s := &Schedule{
+			Home: t.TempDir(), Source: source, Interval: time.Hour,
+			Log: slog.New(slog.DiscardHandler),
+		}
+		s.Take = func(context.Context) (*Result, error) {
+			if minutes = append(minutes, time.Since(start).Minutes()); len(minutes) == 1 {
+				return nil, objstore.ErrUnavailable
+			}
+			return &Result{}, nil
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
+		defer cancel()
+		if s.Run(ctx); fmt.Sprint(minutes) != "[20 21 81]" || s.LastSuccess() != start.Unix()+81*60 {
+			t.Error(minutes, s.LastSuccess())
+		}
+	})
+}

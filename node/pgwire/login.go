@@ -1,0 +1,59 @@
+package pgwire
+
+import (
+	"errors"
+	"strings"
+	"time"
+)
+
+// Login is a client's attempt to open a session.
+type Login struct {
+	AuthRequest
+	Method        string    // empty if the client was asked for no credentials
+	Subject, Name string    // of the holder of a token
+	Expires       time.Time // when the session ends; zero means never
+}
+
+// LoginMonitor limits and records logins.
+type LoginMonitor interface {
+	// Throttle is told whether a password is correct before the client is. It returns an *Error to
+	// refuse the client in either case.
+	Throttle(l *Login, correct bool) error
+	// LoggedIn is told the outcome of a login: nil, or the error that the client gets.
+	LoggedIn(l *Login, refusal *Error)
+	// Denied is told of each statement that fails for lack of a privilege.
+	Denied(l *Login, refusal *Error)
+}
+
+const stateDenied = "42501"
+
+// beginLogin returns the role that a user name asks for.
+func (c *conn) beginLogin(user string, operator bool) string {
+	c.login.AuthRequest = AuthRequest{
+		User: user, Addr: c.net.RemoteAddr(), TLS: c.tls,
+		Operator: operator,
+	}
+	method, role, _ := strings.Cut(user, ":")
+	if c.server.config.Tokens != nil && role != "" && (method == MethodOIDC || method == MethodOAuth) {
+		c.login.Method, c.login.User = method, role
+	}
+	return c.login.User
+}
+
+// reportLogin ignores a client that has left, as psql does to prompt for a password.
+func (c *conn) reportLogin(err error) {
+	refusal, refused := errors.AsType[*Error](err)
+	if m := c.server.config.Logins; m != nil && (err == nil || refused && refusal != errDiscovery) {
+		m.LoggedIn(&c.login, refusal)
+	}
+}
+
+// fatal turns an error into one that ends the connection.
+func fatal(err error) error {
+	if err == nil {
+		return nil
+	}
+	e := *wireError(err)
+	e.Severity = severityFatal
+	return &e
+}
