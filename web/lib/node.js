@@ -19,7 +19,7 @@ let token = "";
 try { token = sessionStorage.getItem(TOKEN) ?? ""; } catch { /* without storage, ask on every load */ }
 
 /** Whether an error is an authentication or authorisation failure, which another token may fix. */
-export const locked = (error) => error?.status === 401 || error?.status === 403;
+export const locked = (error) => error?.status === 401 || error?.status === 403 || error?.sqlstate === "28000";
 
 /** Whether this tab has a token. */
 export const known = () => token !== "";
@@ -30,8 +30,12 @@ export function enter(text) {
   try { sessionStorage.setItem(TOKEN, token); } catch { /* ask again on the next load */ }
 }
 
-async function call(path, { headers, ...options } = {}) {
-  const who = token && { Authorization: `Bearer ${token}` };
+/** Callbacks: `renew` may replace the token before a request, and `refused` learns that it is no longer valid. */
+export const hooks = { renew() {}, refused() {} };
+
+async function call(path, { headers, anonymous, ...options } = {}) {
+  if (token && !anonymous) await hooks.renew();
+  const sent = token, who = token && !anonymous && { Authorization: `Bearer ${token}` };
   let response;
   try {
     response = await fetch(path, { cache: "no-store", headers: { ...headers, ...who }, ...options });
@@ -41,12 +45,22 @@ async function call(path, { headers, ...options } = {}) {
   }
   if (response.ok) return response;
   const body = await response.json().catch(() => ({}));
-  throw new Refusal(body.message ?? `The node returned status ${response.status}.`, { ...body, status: response.status });
+  const refusal = new Refusal(body.message ?? `The node returned status ${response.status}.`, { ...body, status: response.status });
+  if (who && sent === token && refusal.sqlstate === "28000") hooks.refused(refusal);
+  throw refusal;
 }
 
 const get = async (path) => (await call(path, { signal: AbortSignal.timeout(TIMEOUT) })).json();
 const post = (path, sql, signal) =>
   call(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
+
+/** Describes the node's OpenID provider. The result is empty if there is none. */
+export const provider = () => call("/v1/signin", { anonymous: true })
+  .then((response) => response.json(), (error) => error.status === 503 ? { error } : {});
+
+/** Exchanges an authorization code or a refresh token for a token. */
+export const redeem = async (grant) => (await call("/v1/signin",
+  { anonymous: true, method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(grant) })).json();
 
 export const status = () => get("/v1/status");
 export const network = () => get("/v1/network");
