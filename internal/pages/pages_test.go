@@ -77,6 +77,15 @@ var readers = []struct {
 		[]string{"curl", "openssl", "psql"},
 	},
 	{
+		"custodian",
+		[]string{"go install ", "export PATH="},
+		[]string{
+			"docs/operations/oidc.md", "docs/operations/audit-log.md", "docs/operations/certificates.md",
+			"docs/operations/encrypted-backups.md",
+		},
+		[]string{"curl", "jq", "psql", "node", weed},
+	},
+	{
 		"founder",
 		[]string{"go install ", "export PATH="},
 		[]string{"docs/operations/network.md"},
@@ -208,6 +217,9 @@ func TestPages(t *testing.T) {
 				return !begins(s.text, r.first)
 			})
 			for _, p := range r.pages {
+				if text, ok := preconditions[p]; ok {
+					all = append(all, step{page: p, text: text})
+				}
 				all = append(all, read(t, p)...)
 			}
 			follow(t, gopath, all)

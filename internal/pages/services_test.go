@@ -1,0 +1,37 @@
+package pages
+
+// preconditions holds, by page, the script that provides what the page assumes its reader has.
+var preconditions = map[string]string{
+	"docs/operations/oidc.md":              retry + foundedNetwork + openIDProvider,
+	"docs/operations/encrypted-backups.md": s3Service,
+}
+
+const retry = `retry() { for _ in $(seq 600); do "$@" && return; sleep 0.2; done; return 1; }
+`
+
+// foundedNetwork makes the reader alpha, and starts the node of beta.
+const foundedNetwork = `weir org new --org alpha --address 127.0.0.1:26656 &&
+weir org new --org beta --address 127.0.0.1:26666 --home /srv/beta &&
+weir found --example | sed 's/, "gamma", "delta"//
+	s/^genesis_time.*/genesis_time = '$(date -u +%FT%TZ)/ > network.toml &&
+weir found network.toml *.org.json --home ~/.weir &&
+weir found network.toml *.org.json --home /srv/beta &&
+sed -i 's/:934/:935/; s/:26657/:26667/' /srv/beta/config/*.toml &&
+{ weir start --home /srv/beta > beta.log 2>&1 & } &&
+`
+
+const openIDProvider = `{ sleep 1200 |
+	PORT=5556 node "$CHECKOUT/node/oidc/oidctest/provider.mjs" > provider.log 2>&1 & } &&
+retry curl -fso grant -u reports:secret -d grant_type=client_credentials 127.0.0.1:5556/token &&
+jq -r .access_token grant > token.jwt`
+
+const weed = "/opt/weir-programs/seaweedfs/bin/weed"
+
+// s3Service starts SeaweedFS, which creates a bucket with its first object.
+const s3Service = `unset AWS_ENDPOINT_URL_S3 AWS_SESSION_TOKEN
+export AWS_ENDPOINT_URL=http://127.0.0.1:8333 AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret
+` + weed + ` -logtostderr server -s3 -dir=/mnt -ip=127.0.0.1 -master.telemetry=false \
+	-master.peers=none -s3.port.iceberg=0 -master.volumeSizeLimitMB=16 -volume.max=32 \
+	-volume.minFreeSpace=0 -filer.localSocket=filer.sock -s3.localSocket=s3.sock > s3.log 2>&1 &
+retry curl -fs --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret -T grant \
+	-H "x-amz-content-sha256: $(sha256sum grant | cut -c-64)" $AWS_ENDPOINT_URL/backups/ready`
