@@ -2,8 +2,8 @@ package pages
 
 // preconditions holds, by page, the script that provides what the page assumes its reader has.
 var preconditions = map[string]string{
-	"docs/operations/oidc.md":              retry + foundedNetwork + openIDProvider,
-	"docs/operations/encrypted-backups.md": s3Service,
+	"docs/operations/oidc.md":              retry + s3Service + foundedNetwork + openIDProvider,
+	"docs/operations/encrypted-backups.md": s3Bucket,
 }
 
 const retry = `retry() { for _ in $(seq 600); do "$@" && return; sleep 0.2; done; return 1; }
@@ -27,11 +27,14 @@ jq -r .access_token grant > token.jwt`
 
 const weed = "/opt/weir-programs/seaweedfs/bin/weed"
 
-// s3Service starts SeaweedFS, which creates a bucket with its first object.
+// s3Service starts SeaweedFS, early because that takes a while.
 const s3Service = `unset AWS_ENDPOINT_URL_S3 AWS_SESSION_TOKEN
 export AWS_ENDPOINT_URL=http://127.0.0.1:8333 AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret
 ` + weed + ` -logtostderr server -s3 -dir=/mnt -ip=127.0.0.1 -master.telemetry=false \
 	-master.peers=none -s3.port.iceberg=0 -master.volumeSizeLimitMB=16 -volume.max=32 \
 	-volume.minFreeSpace=0 -filer.localSocket=filer.sock -s3.localSocket=s3.sock > s3.log 2>&1 &
-retry curl -fs --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret -T grant \
+`
+
+// s3Bucket creates a bucket by storing its first object.
+const s3Bucket = `retry curl -fs --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret -T grant \
 	-H "x-amz-content-sha256: $(sha256sum grant | cut -c-64)" $AWS_ENDPOINT_URL/backups/ready`

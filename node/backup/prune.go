@@ -16,7 +16,7 @@ func (u *uploader) prune(ctx context.Context, earlier []Info) error {
 	used := map[string]bool{}
 	u.record.mark(used)
 	for i, b := range earlier {
-		expired := u.Keep > 0 && len(earlier)-i >= u.Keep || u.supersedes(b.LastBlock, u.x.lastBlock())
+		expired := u.Keep > 0 && len(earlier)-i >= u.Keep || u.supersedes(b.LastBlock, u.result.LastBlock)
 		if !expired {
 			var r record
 			if err := u.getJSON(ctx, b.name(), &r); lost(err) {

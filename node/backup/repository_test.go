@@ -112,3 +112,31 @@ func TestScheduleResumesAndRetries(t *testing.T) {
 		}
 	})
 }
+
+// TestPruneAfterErasure follows an ERASE in block 10 until no backup has its rows.
+func TestPruneAfterErasure(t *testing.T) {
+	r, _ := testRepository(t)
+	for _, step := range []struct {
+		last, purged int64
+		want         string
+	}{
+		{9, 0, "[chunks/9]"},
+		{10, 0, "[chunks/10]"},
+		{11, 9, "[chunks/10 chunks/11]"},
+		{12, 10, "[chunks/12]"},
+		{13, 11, "[chunks/12 chunks/13]"},
+	} {
+		ctx, chunk := t.Context(), fmt.Sprint("chunks/", step.last)
+		u := &uploader{
+			repository: r, Options: Options{Erased: DropErased}, result: &Result{LastBlock: step.last},
+			record:    record{step.purged, []storedFile{{Chunks: []string{chunk}}}},
+			tombstone: tombstone{Erasure: Erasure{Height: 10}}, stored: must(r.store.List(ctx, chunksDir)),
+		}
+		earlier, info := must(r.list(ctx)), Info{LastBlock: step.last, Time: time.Now()}
+		must(0, errors.Join(r.put(ctx, chunk, nil), r.putJSON(ctx, info.name(), u.record),
+			u.prune(ctx, earlier)))
+		if got := fmt.Sprint(must(r.store.List(ctx, chunksDir))); got != step.want {
+			t.Errorf("%v: %s", step, got)
+		}
+	}
+}
