@@ -42,7 +42,7 @@ func (c *conn) authenticateToken() error {
 	if c.login.Method == MethodOAuth {
 		return c.oauthExchange(tokens)
 	}
-	m, err := ask[*pgproto3.PasswordMessage](c, &pgproto3.AuthenticationCleartextPassword{},
+	m, err := prompt[*pgproto3.PasswordMessage](c, &pgproto3.AuthenticationCleartextPassword{},
 		pgproto3.AuthTypeCleartextPassword)
 	if err != nil {
 		return err
@@ -51,7 +51,7 @@ func (c *conn) authenticateToken() error {
 }
 
 func (c *conn) oauthExchange(tokens TokenVerifier) error {
-	m, err := ask[*pgproto3.SASLInitialResponse](c,
+	m, err := prompt[*pgproto3.SASLInitialResponse](c,
 		&pgproto3.AuthenticationSASL{AuthMechanisms: []string{oauthMechanism}}, pgproto3.AuthTypeSASL)
 	if err != nil {
 		return err
@@ -63,7 +63,7 @@ func (c *conn) oauthExchange(tokens TokenVerifier) error {
 	if token != "" { // a refusal skips the challenge, which has no place for its cause
 		return fatal(tokens.VerifyToken(c.ctx, &c.login, token))
 	}
-	_, err = ask[*pgproto3.SASLResponse](c,
+	_, err = prompt[*pgproto3.SASLResponse](c,
 		&pgproto3.AuthenticationSASLContinue{Data: tokens.OAuthChallenge()},
 		pgproto3.AuthTypeSASLContinue)
 	return errors.Join(errDiscovery, err)
@@ -86,8 +86,8 @@ func parseOAuthBearer(message string) (token string, ok bool) {
 	return "", false
 }
 
-// ask sends an authentication request and receives its response.
-func ask[T pgproto3.FrontendMessage](
+// prompt sends an authentication request and receives its response.
+func prompt[T pgproto3.FrontendMessage](
 	c *conn, request pgproto3.BackendMessage, kind uint32,
 ) (T, error) {
 	var none T
