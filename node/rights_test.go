@@ -424,6 +424,8 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 		add("GET", probe{target: target})
 	}
 	add("POST", probe{target: api.PathTickets + "?relation=secret", body: []byte("{}")})
+	add("GET", probe{target: authn.PathSignIn})
+	add("POST", probe{target: authn.PathSignIn, body: []byte("{}")})
 	for _, source := range []string{`"secret", "table": true`, `"events"`} {
 		add("POST", probe{api.PathLink, []byte(
 			`{"trust": 1000000, "rows": 100, "bytes": 100000, "name": ` + source + `}`), true})

@@ -75,7 +75,7 @@ func TestLease(t *testing.T) {
 		must(0, r.putJSON(t.Context(), locksDir+"/killed", time.Now().Add(LeaseTime)))
 		time.Sleep(LeaseTime - 1)
 		try(ErrLocked)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		outage := time.Now().Add(2 * LeaseTime)
 		holder := &repository{failingAfter{r.store, outage}, r.key}
 		err := holder.withLease(t.Context(), func(ctx context.Context) error {
