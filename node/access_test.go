@@ -178,9 +178,10 @@ func TestConsoleSignIn(t *testing.T) {
 	const session = `JSON.parse(sessionStorage["weir session"])`
 	first := b.Run(session + ".refresh_token")
 	b.Run(`{ const now = Date.now; Date.now = () => now() + 3000e3; }`)
+	const api = `import(new URL("lib/node.js", document.querySelector("script").src))`
+	b.Run(api + `.then((node) => node.status())`)
 	b.Until(fmt.Sprintf("%s.refresh_token !== %q", session, first))
-	b.Run(`import(new URL("lib/node.js",
-		document.querySelector("script").src)).then((node) => node.enter("x"))`)
+	b.Run(api + `.then((node) => { node.enter("x"); setTimeout(node.status); })`)
 	b.Shows("requires authentication", "not a signed JWT")
 	signIn("ada")
 	b.Shows("Sign out")

@@ -156,6 +156,7 @@ paths:
       tags: [Node]
       operationId: describeSignIn
       summary: Returns the sign-in page of the node's OpenID provider.
+      description: Full nodes only.
       security: []
       responses:
         "200":
@@ -166,7 +167,7 @@ paths:
       tags: [Node]
       operationId: signIn
       summary: Exchanges an authorization code or a refresh token for an ID token.
-      description: The body has `code`, `code_verifier`, `nonce` and `redirect_uri`, or else `refresh_token`.
+      description: The body has `code`, `code_verifier`, `nonce` and `redirect_uri`, or else `refresh_token`. Full nodes only.
       security: []
       requestBody:
         required: true

@@ -70,7 +70,7 @@ func TestSchemathesis(t *testing.T) {
 	for kind, url := range urls {
 		skipped := "^(followBlocks|followChanges)$" // their responses never end
 		if kind == "light" {
-			skipped += "|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready)$"
+			skipped += "|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready|describeSignIn|signIn)$"
 		}
 		d.run(t, t.TempDir(), program, "--config-file", config, "--no-color", "run",
 			url+"/v1/openapi.yaml", "--url", url, "--exclude-operation-id-regex", skipped)
