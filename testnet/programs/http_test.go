@@ -70,7 +70,7 @@ func TestSchemathesis(t *testing.T) {
 	for kind, url := range urls {
 		skipped := "^(followBlocks|followChanges)$" // their responses never end
 		if kind == "light" {
-			skipped += "|^(getCosignatures|getHeaderLog)$" +
+			skipped += "|^(getCosignatures|getHeaderLog|describeSignIn|signIn)$" +
 				"|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready)$"
 		}
 		d.run(t, t.TempDir(), program, "--config-file", config, "--no-color", "run",
