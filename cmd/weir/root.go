@@ -90,7 +90,7 @@ func (sh *shell) root() *cobra.Command {
 		sh.backupCommand(), sh.restoreCommand(), sh.versionCommand(), sh.fsckCommand(),
 		sh.diffStateCommand(), sh.rollbackCommand(), sh.blockCommand(),
 		sh.auditCommand(), sh.pruneCommand(), sh.doctorCommand(), sh.completionCommand(),
-		sh.splitCommand(),
+		sh.splitCommand(), sh.provisionCommand(),
 		sh.lightCommand(), sh.loadCommand(), sh.subscribeCommand(), sh.edgeCommand(),
 		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
 		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
