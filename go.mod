@@ -45,6 +45,7 @@ require (
 	github.com/twmb/franz-go/pkg/sr v1.9.0 // client of the Schema Registry
 	go.bug.st/serial v1.8.0 // serial ports
 	golang.org/x/crypto v0.58.0 // XChaCha20-Poly1305, whose nonces may be random
+	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66 // root certificates for the image, which has none
 	golang.org/x/oauth2 v0.38.0 // tokens for Kafka's OAUTHBEARER
 	golang.org/x/sync v0.24.0 // errgroup
 	golang.org/x/term v0.47.0 // weir sql edits lines with it, and needs the terminal raw for that
