@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"weir/client/lightclient"
+	"weir/internal/probes"
 	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/commands"
@@ -36,6 +37,8 @@ type Options struct {
 	PG      net.Listener  // for the PostgreSQL protocol; nil disables it
 	HTTP    net.Listener  // for the HTTP API; nil disables it
 	Origins []string      // of the web pages that may use the HTTP API
+	Hosts   []string      // names that the HTTP API accepts beside localhost
+	Metrics string        // address for Prometheus and health checks, unless Networks is set
 	Version string
 	Log     *slog.Logger
 	// Genesis is the trusted genesis file, which is served to clients. It is nil if the trust root is
@@ -92,6 +95,12 @@ func Run(ctx context.Context, o Options) error {
 		o.close()
 		return err
 	}
+	stopProbes, err := probes.Start(o.Metrics, l.collect)
+	if err != nil {
+		o.close()
+		return err
+	}
+	defer stopProbes()
 	sessions := l.newSessions(o.Log)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -181,7 +190,7 @@ func (o *Options) httpServer(at *httpBackend) *httpapi.Server {
 		at.PG = o.PG.Addr().(*net.TCPAddr).Port
 	}
 	return httpapi.New(at, httpapi.Options{
-		Log: o.Log, Routes: at.Routes(o.Log), Guard: checkHost, Origins: o.Origins,
+		Log: o.Log, Routes: at.Routes(o.Log), Guard: o.checkHost, Origins: o.Origins,
 	})
 }
 
@@ -194,7 +203,7 @@ func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 }
 
 // checkHost rejects requests for foreign host names, to prevent DNS rebinding; see authn.Hosts.
-func checkHost(next http.Handler) http.Handler { return authn.Hosts(nil, next) }
+func (o *Options) checkHost(next http.Handler) http.Handler { return authn.Hosts(o.Hosts, next) }
 
 // shutdownWait is the grace period for clients when the light node stops.
 const shutdownWait = 3 * time.Second

@@ -31,6 +31,8 @@ type lightFlags struct {
 	keepMiB   int64
 	origins   originsFlag
 	networks  networksFlag
+	hosts     []string
+	metrics   string
 }
 
 // lightCommand returns weir light, which runs a light node.
@@ -62,6 +64,9 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"address for PostgreSQL clients; empty to disable")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
 		"address of the HTTP API; empty to disable")
+	cmd.Flags().StringSliceVar(&f.hosts, "allow-host", nil,
+		"host name that the HTTP API accepts beside localhost; can be repeated")
+	cmd.Flags().StringVar(&f.metrics, "metrics", "", "address for Prometheus and health checks")
 	f.origins.register(cmd)
 	f.networks.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
@@ -124,6 +129,9 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 }
 
 func (sh *shell) serveLight(cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
+	if o.Hosts, o.Metrics = f.hosts, f.metrics; o.Metrics != "" && len(o.Networks) > 0 {
+		return usagef("--metrics cannot be combined with --network")
+	}
 	if o.PG, err = listenLight(f.pg); err != nil {
 		return err
 	}

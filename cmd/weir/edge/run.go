@@ -1,9 +1,14 @@
 package edge
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
+
+	"weir/internal/probes"
+)
 
 func (sh Shell) runCommand() *cobra.Command {
 	var l sourceFlags
+	var metrics string
 	cmd := &cobra.Command{
 		Use:   "run FILE|ADDRESS",
 		Short: "Run a gateway from a configuration file, or for a single source",
@@ -19,9 +24,15 @@ func (sh Shell) runCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			stop, err := probes.Start(metrics, g.Collect)
+			if err != nil {
+				return err
+			}
+			defer stop()
 			return g.Run(cmd.Context())
 		},
 	}
 	sh.addSourceFlags(cmd, &l)
+	cmd.Flags().StringVar(&metrics, "metrics", "", "address for Prometheus and health checks")
 	return cmd
 }
