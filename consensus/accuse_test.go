@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/privval"
 	"github.com/cometbft/cometbft/types"
+	"github.com/prometheus/client_golang/prometheus"
 )
 
 // misbehaviourApp records the misbehaviour reported in blocks.
@@ -79,10 +81,12 @@ func TestAccuse(t *testing.T) {
 		t.Fatal(err)
 	}
 	var running []*Node
+	var metrics *prometheus.Registry // of the last node
 	apps := make([]*misbehaviourApp, nodes)
 	for i, h := range homes {
 		apps[i] = &misbehaviourApp{guilty: map[string]abci.MisbehaviorType{}}
-		n, err := Start(t.Context(), Config{Home: h.Dir, App: apps[i]})
+		metrics = prometheus.NewRegistry()
+		n, err := Start(t.Context(), Config{Home: h.Dir, App: apps[i], Metrics: metrics})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -108,6 +112,14 @@ func TestAccuse(t *testing.T) {
 		if time.Now().After(end) {
 			t.Fatalf("blocks have evidence against %d validators", apps[3].count())
 		}
+	}
+	all, err := metrics.Gather() // sorted by name
+	if err != nil {
+		t.Fatal(err)
+	}
+	if last := all[len(all)-1]; len(last.Metric) != 3 ||
+		!strings.Contains(last.String(), "light_client_attack") {
+		t.Errorf("the metric of misbehaviour is %v", last)
 	}
 	for _, address := range guilty {
 		if apps[3].guilty[string(address)] != abci.MisbehaviorType_LIGHT_CLIENT_ATTACK {

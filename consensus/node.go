@@ -111,7 +111,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	}
 	log := Logger{To: c.Logger, Alarm: n.alarm}
 	n.source = newHeaderSource(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
-	fetched := &fetchApp{Application: c.monitored(), fetch: &n.fetch}
+	fetched := &fetchApp{Application: withEvidenceMetric(c.monitored(), c.Metrics), fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.versioned, _ = c.App.(Versioned)
 	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})

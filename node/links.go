@@ -1,8 +1,12 @@
 package node
 
 import (
+	"time"
+
+	"weir/app"
 	"weir/app/link"
 	"weir/app/units"
+	"weir/node/monitor"
 	"weir/node/pgcatalog"
 )
 
@@ -17,4 +21,30 @@ func (s *state) RelayProblem(relation uint32, server string) string {
 		return ""
 	}
 	return s.relay.Problem(relation, server)
+}
+
+// linkMetrics returns the status of the links that have not been dropped.
+func (n *assembly) linkMetrics(s *app.Snapshot) (out []monitor.Link) {
+	if !s.Rules().Links {
+		return nil
+	}
+	var storeErr error // it stops the node elsewhere
+	defer app.Recover(&storeErr)
+	links := s.Reader(units.KindLinks)
+	for _, l := range link.All(links) {
+		def := s.Catalog.ByID(l.Relation)
+		if def == nil || l.State == link.Dropped {
+			continue
+		}
+		checked, relayed := n.relay.Checked(l.Relation, l.Server)
+		m := monitor.Link{
+			Relation: labelOf(s.Catalog, def), Server: l.Server, State: l.State.String(), Rows: l.Rows,
+			Current: time.UnixMicro(max(l.Time, checked)), Relayed: relayed,
+		}
+		if link.LoadServer(links, l.Server).Frozen != "" {
+			m.State = "frozen"
+		}
+		out = append(out, m)
+	}
+	return out
 }

@@ -69,6 +69,7 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 		return now
 	}
 	now.Height, now.BlockTime = s.Height(), time.UnixMicro(s.TimeMicros)
+	now.Links = n.linkMetrics(s)
 	for _, def := range s.Catalog.All() {
 		if st, ok := s.Status(def.ID); ok && def.Kind == catalog.View {
 			now.Views = append(now.Views, monitor.View{

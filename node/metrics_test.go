@@ -16,9 +16,10 @@ var dashboards = []string{
 	"../docs/operations/grafana/weir.json", "../docs/operations/grafana/alerts.yml",
 }
 
-// exemptNames lists names in those files that need not be exported: a metric that a single-node
-// network lacks, and the name of a relation.
-var exemptNames = map[string]bool{"cometbft_p2p_peers": true, "weir_views": true}
+// exemptNames matches names in those files that need not be exported: the name of a relation, and
+// metrics that a plain single node lacks. internal/drills provokes the alerts on those.
+var exemptNames = regexp.MustCompile(
+	`^(cometbft_p2p_peers|weir_views|weir_(misbehaviour|link|edge|light)_.*)$`)
 
 // TestMetrics checks that a running node exports every metric that the dashboard and the alerts
 // use, that it counts rows by outcome, and that unusual relation names do not break the output.
@@ -102,7 +103,7 @@ func checkAsked(t *testing.T, text string) {
 			t.Errorf("%s asks for no metric", file)
 		}
 		for _, name := range asked {
-			if !exemptNames[name] && !strings.Contains(text, "\n"+name+"{") &&
+			if !exemptNames.MatchString(name) && !strings.Contains(text, "\n"+name+"{") &&
 				!strings.Contains(text, "\n"+name+" ") {
 				t.Errorf("%s asks for %s, which the node does not have", file, name)
 			}

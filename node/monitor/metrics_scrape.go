@@ -15,6 +15,7 @@ type MetricsState struct {
 	CacheLoads         uint64
 	Disk               []Part
 	Views              []View
+	Links              []Link
 	ViewState          ViewState
 }
 
@@ -79,6 +80,7 @@ func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
 		viewErrors, viewDebt, stateBytes, stateBudget, stateReads, stateWait,
+		linkState, linkRows, linkCurrent, linkRelayed,
 	} {
 		out <- d
 	}
@@ -105,6 +107,9 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 	gauge(stateBudget, float64(u.Budget))
 	out <- prometheus.MustNewConstMetric(stateReads, prometheus.CounterValue, float64(u.Reads))
 	out <- prometheus.MustNewConstMetric(stateWait, prometheus.CounterValue, u.Waited.Seconds())
+	for _, l := range now.Links {
+		l.collect(out)
+	}
 	for _, p := range now.Disk {
 		gauge(diskBytes, float64(p.Bytes), p.Name)
 	}

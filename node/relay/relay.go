@@ -22,6 +22,7 @@ type Relay struct {
 	Log     *slog.Logger
 
 	problems sync.Map // by linkID
+	workers  sync.Map // the running *worker, by linkID
 }
 
 type linkID struct {
@@ -37,6 +38,16 @@ func (r *Relay) Problem(relation uint32, server string) string {
 	stored, _ := r.problems.Load(linkID{relation, server})
 	text, _ := stored.(string)
 	return text
+}
+
+// Checked reports whether this node relays a link, and the time of the source's newest header that
+// had nothing to import, or 0. That time tells a quiet source from a halted or unreachable one,
+// which the replicated state cannot.
+func (r *Relay) Checked(relation uint32, server string) (micros int64, relayed bool) {
+	if w, ok := r.workers.Load(linkID{relation, server}); ok {
+		return w.(*worker).checked.Load(), true
+	}
+	return 0, false
 }
 
 // report records the outcome of an attempt, and logs the first failure after a success.
@@ -64,7 +75,12 @@ func (r *Relay) Run(ctx context.Context) {
 			if next[j] = running[j]; next[j] == nil {
 				ctx, stop := context.WithCancel(ctx)
 				next[j] = stop
-				workers.Go(func() { (&worker{Relay: r, id: id}).run(ctx, n) })
+				w := &worker{Relay: r, id: id}
+				r.workers.Store(id, w)
+				workers.Go(func() {
+					defer r.workers.CompareAndDelete(id, w)
+					w.run(ctx, n)
+				})
 			}
 			delete(running, j)
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"weir/app"
@@ -41,7 +42,8 @@ const (
 // worker relays one link.
 type worker struct {
 	*Relay
-	id linkID
+	id      linkID
+	checked atomic.Int64 // see Relay.Checked
 
 	seen     int64         // the newest header that needs no import
 	same     link.Position // the position that such a header would have given
@@ -113,6 +115,7 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 		return 0, w.shrink(rej)
 	case !i.Significant() && i.Link.Time < old.Time+refreshInterval.Microseconds():
 		w.seen, w.same, w.expected, w.failures = i.Link.Height, i.Position, nil, 0
+		w.checked.Store(i.Link.Time)
 		return pollInterval, nil
 	case old.Relay != w.Gateway.Key() && old.Updated != 0 && i.Server.Frozen == "" &&
 		!w.overdue(&old, i.Link):
