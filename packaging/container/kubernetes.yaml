@@ -16,7 +16,7 @@ data:
     metrics = "0.0.0.0:9349" # unauthenticated, and reveals the names of views
 
     [access]
-    trust_local = true # commands in the pod and kubectl port-forward need no credentials
+    trust_local = false # behind the sidecar of a service mesh, every client is local
 
     [tls] # weir init --tls creates both files
     cert = "config/tls.pem"

@@ -7,6 +7,33 @@
 #
 # The other organisations connect to ports 26656 and 9348. Restrict those ports to their addresses.
 apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: weir
+data:
+  weir.toml: | # merged into the home's settings at each start
+    [listen]
+    metrics = "0.0.0.0:9349" # for the probes, which cannot present a client certificate
+
+    [access]
+    trust_local = false # behind the sidecar of a service mesh, every client is local
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: weir
+spec:
+  podSelector:
+    matchLabels: {app: weir}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 26656}, {port: 9347}, {port: 9348}]
+    - ports: [{port: 9349}] # unauthenticated
+      from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
+---
+apiVersion: v1
 kind: Service
 metadata:
   name: weir-peers
@@ -14,6 +41,7 @@ spec:
   type: LoadBalancer # its address must match weir org new --address
   loadBalancerSourceRanges: ["192.0.2.0/24"] # the addresses of the other organisations
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true # readiness needs blocks, and blocks need peers
   selector: {app: weir}
   ports:
     - {name: peers, port: 26656, targetPort: peers}
@@ -53,13 +81,9 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       initContainers:
-        - name: home # first start only: unpacking again would reset the signing state
-          image: busybox:1.37.0
-          command:
-            - sh
-            - -ec
-            - test -e /var/lib/weir/.weir/config/genesis.json ||
-              { mkdir -p /var/lib/weir/.weir && tar xf /home/home.tar -C /var/lib/weir/.weir; }
+        - name: home
+          image: weir:@VERSION@
+          args: [provision, --from, /home/home.tar, --settings, /etc/weir/weir.toml]
           securityContext: &closed
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -67,6 +91,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/weir}
             - {name: home, mountPath: /home, readOnly: true}
+            - {name: settings, mountPath: /etc/weir, readOnly: true}
       containers:
         - name: node
           image: weir:@VERSION@ # adjust to your registry
@@ -75,16 +100,17 @@ spec:
           ports:
             - {name: peers, containerPort: 26656}
             - {name: http, containerPort: 9348}
+            - {name: metrics, containerPort: 9349}
           startupProbe: # the node may replay blocks before it responds
-            httpGet: {path: /livez, port: http, scheme: HTTPS}
+            httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             failureThreshold: 360
           livenessProbe: # fails only if this node is stuck while the others make progress
-            httpGet: {path: /livez, port: http, scheme: HTTPS}
+            httpGet: {path: /livez, port: metrics}
             periodSeconds: 30
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {path: /readyz, port: http, scheme: HTTPS}
+            httpGet: {path: /readyz, port: metrics}
             timeoutSeconds: 5
           resources:
             requests: {cpu: "2", memory: 4Gi}
@@ -94,6 +120,8 @@ spec:
       volumes:
         - name: home
           secret: {secretName: weir-home}
+        - name: settings
+          configMap: {name: weir}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

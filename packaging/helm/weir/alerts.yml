@@ -1,0 +1,1 @@
+../../../docs/operations/grafana/alerts.yml
