@@ -73,12 +73,19 @@ func TestLicences(t *testing.T) {
 
 // modules returns the sorted dependencies of the given programs, excluding Weir itself.
 func modules(programs ...string) ([]*module, error) {
-	cmd := exec.Command("go", append([]string{"list", "-deps", "-json=Module"}, programs...)...)
-	// independent of the host
-	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1")
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("go list: %w", err)
+	var out []byte
+	for _, target := range [][]string{
+		{"GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1"},
+		{"GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=0"},
+		{"GOOS=windows", "GOARCH=amd64", "CGO_ENABLED=0"},
+	} {
+		cmd := exec.Command("go", append([]string{"list", "-deps", "-json=Module"}, programs...)...)
+		cmd.Env = append(os.Environ(), target...)
+		list, err := cmd.Output()
+		if err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		out = append(out, list...)
 	}
 	found := map[string]*module{}
 	for dec := json.NewDecoder(strings.NewReader(string(out))); ; {

@@ -37,7 +37,7 @@ func TestRelease(t *testing.T) {
 	if platform != "linux/amd64" && platform != "linux/arm64" {
 		t.Skipf("a release has no Debian package for %s", platform)
 	}
-	for _, tool := range []string{"git", "dpkg-deb", "zip", "python3", "npm"} {
+	for _, tool := range []string{"git", "dpkg-deb", "zip", "python3", "npm", "curl"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/release needs %s", tool)
 		}
@@ -50,7 +50,7 @@ func TestRelease(t *testing.T) {
 	}
 	watchSources(t)
 	version, dir := version(t), t.TempDir()
-	do(t, top+"/scripts/release", "-o", dir, "-p", platform, version)
+	release(t, "-o", dir, "-p", platform, version)
 
 	name := "weir-" + version + "-linux-" + runtime.GOARCH
 	deb := "weir_" + version + "_" + runtime.GOARCH + ".deb"
@@ -79,6 +79,7 @@ func TestRelease(t *testing.T) {
 		"LICENSE", "LICENSES-THIRD-PARTY", "NOTICE", "README.md", "docs/start/installing.md",
 		"man/weir.1",
 		"weir-bench", "completions/weir.bash", "container/Dockerfile", "container/compose.yaml",
+		"helm/weir/alerts.yml",
 	} {
 		if len(packed[name+"/"+f]) == 0 {
 			t.Errorf("the archive has no %s", f)
@@ -95,6 +96,15 @@ func TestRelease(t *testing.T) {
 	}
 	checkDebian(t, filepath.Join(dir, deb), version, program)
 	checkWheel(t, filepath.Join(dir, wheel), program)
+}
+
+// release runs scripts/release without a vulnerability database, of which it must warn.
+func release(t *testing.T, args ...string) {
+	t.Setenv("WEIR_VULNDB", unreachableDB)
+	out := do(t, top+"/scripts/release", args...)
+	if !regexp.MustCompile(`WARNING: .*NOT CHECKED.*\n$`).MatchString(out) {
+		t.Errorf("the output does not end with a warning:\n%s", out)
+	}
 }
 
 // wheelName returns the name of the Python wheel for Linux on this architecture.
