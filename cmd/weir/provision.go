@@ -37,6 +37,9 @@ func (sh *shell) provisionCommand() *cobra.Command {
 				return err
 			}
 			if f.wait {
+				if err := provision.Protect(home); err != nil {
+					fmt.Fprintln(sh.err, "warning:", err)
+				}
 				fmt.Fprintf(sh.err, "waiting; other commands can now maintain %s\n", home)
 				<-cmd.Context().Done()
 				return nil
@@ -64,7 +67,7 @@ func (sh *shell) provisionCommand() *cobra.Command {
 	flags.StringVar(&f.settings, "settings", "", "TOML file to merge into weir.toml")
 	flags.StringVar(&f.consensus, "consensus-settings", "", "TOML file to merge into config.toml")
 	flags.StringVar(&f.host, "tls", "", "generate a certificate for this host name, if there is none")
-	flags.BoolVar(&f.wait, "wait", false, "only wait until stopped, to keep a container running")
+	flags.BoolVar(&f.wait, "wait", false, "only make keys private, and idle until stopped")
 	return cmd
 }
 
