@@ -237,6 +237,8 @@ func TestEveryPageIsRead(t *testing.T) {
 	known := []string{"docs/operations/halted.md"} // needs a faulty release: see TestHaltedDocument
 	// The tests of the npm package run this one.
 	known = append(known, "docs/guides/typescript.md")
+	// internal/drills follows these.
+	known = append(known, "docs/operations/kubernetes.md", "docs/operations/runbooks.md")
 	for _, r := range readers {
 		known = append(known, r.pages...)
 	}

@@ -1,15 +1,16 @@
 # Prometheus alerting rules. List this file under rule_files in prometheus.yml. The Grafana dashboard
-# weir.json displays the alerts.
+# weir.json displays the alerts. To watch several networks, give their targets the label "network".
 groups:
   - name: weir
     rules:
       - alert: WeirStands
-        expr: time() - max(weir_block_time_seconds) > 30
+        expr: time() - max by (network) (weir_block_time_seconds) > 30
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: The network has stopped committing blocks.
           description: No writes are possible. Run weir status to see which validators are silent.
+          runbook_url: docs/operations/runbooks.md#weirstands
       - alert: WeirNodeDown
         expr: up{job="weir"} == 0
         for: 2m
@@ -17,64 +18,109 @@ groups:
         annotations:
           summary: The node at {{ $labels.instance }} is not responding.
           description: Check its log and restart it.
+          runbook_url: docs/operations/runbooks.md#weirnodedown
       - alert: WeirNodeBehind
-        expr: scalar(max(weir_height)) - weir_height > 100
+        expr: max by (network) (weir_height) - on (network) group_right weir_height > 100
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The node at {{ $labels.instance }} is {{ $value }} blocks behind.
           description: Its clients read stale data. Its /readyz endpoint reports the cause.
+          runbook_url: docs/operations/runbooks.md#weirnodebehind
       - alert: WeirValidatorSilent
-        expr: max(cometbft_consensus_missing_validators) > 0
+        expr: max by (network) (cometbft_consensus_missing_validators) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} validators are not signing."
           description: Blocks are still being committed. Run weir status to see which validators are silent.
+          runbook_url: docs/operations/runbooks.md#weirvalidatorsilent
       - alert: WeirQuorumAtRisk
-        expr: max(cometbft_consensus_missing_validators_power / cometbft_consensus_validators_power) >= 0.25
+        expr: max by (network) (cometbft_consensus_missing_validators_power / cometbft_consensus_validators_power) >= 0.25
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the voting power is not signing."
           description: The network halts at one third. Run weir status to see which validators are silent.
+          runbook_url: docs/operations/runbooks.md#weirquorumatrisk
       - alert: WeirMisbehaviour
-        expr: max(cometbft_consensus_byzantine_validators) > 0
+        expr: time() - max by (network, validator, kind) (max_over_time(weir_misbehaviour_timestamp_seconds[1d])) < 86400
         labels: {severity: critical}
         annotations:
-          summary: A validator has signed two blocks at the same height.
+          summary: The validator {{ $labels.validator }} has signed conflicting blocks.
           description: Its key may have been stolen, or be in use on two nodes.
+          runbook_url: docs/operations/runbooks.md#weirmisbehaviour
       - alert: WeirViewSuspended
-        expr: max by (view) (weir_view_state{state="suspended"}) == 1
+        expr: max by (network, view) (weir_view_state{state="suspended"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: The view {{ $labels.view }} is suspended.
           description: Query weir_views for the reason.
+          runbook_url: docs/operations/runbooks.md#weirviewsuspended
       - alert: WeirInternalError
-        expr: sum by (instance) (increase(weir_contained_panics_total[1h])) > 0
+        expr: sum by (network, instance) (increase(weir_contained_panics_total[1h])) > 0
         labels: {severity: warning}
         annotations:
           summary: An internal error has failed a transaction or a view on {{ $labels.instance }}.
           description: Search the log for "contained an internal error", and please report the bug.
+          runbook_url: docs/operations/runbooks.md#weirinternalerror
       - alert: WeirViewLags
-        expr: max by (view) (weir_view_lag_seconds) > 3600
+        expr: max by (network, view) (weir_view_lag_seconds) > 3600
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The view {{ $labels.view }} is complete only up to {{ $value | humanizeDuration }} ago.
           description: A producer of its streams has stopped or is sending old rows.
+          runbook_url: docs/operations/runbooks.md#weirviewlags
       - alert: WeirRowsRejected
-        expr: max by (relation) (rate(weir_rows_total{fate="rejected"}[5m])) > 0
+        expr: max by (network, relation) (rate(weir_rows_total{fate="rejected"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The stream {{ $labels.relation }} is rejecting rows.
           description: The relation with the suffix _rejected lists the rows and the reasons.
+          runbook_url: docs/operations/runbooks.md#weirrowsrejected
       - alert: WeirStatementsFail
-        expr: sum by (instance) (rate(weir_queries_total{outcome="failed"}[5m])) > 0.1
+        expr: sum by (network, instance) (rate(weir_queries_total{outcome="failed"}[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Statements are failing on {{ $labels.instance }} because of server-side errors.
           description: Check its log. It may be out of memory or disk space.
+          runbook_url: docs/operations/runbooks.md#weirstatementsfail
+      - alert: WeirLinkStopped
+        expr: max by (network, relation, server, state) (weir_link_state{state=~"waiting|paused|frozen"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The link from {{ $labels.server }} into {{ $labels.relation }} is {{ $labels.state }}.
+          description: It imports no rows. Run weir link status for the reason.
+          runbook_url: docs/operations/runbooks.md#weirlinkstopped
+      # Only a node that relays a link can tell that its source is quiet. The others see a header an hour.
+      - alert: WeirLinkStalled
+        expr: |
+          time() - max by (network, relation, server) (weir_link_source_timestamp_seconds)
+            > 300 + 3600 * (1 - max by (network, relation, server) (weir_link_relayed))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The link from {{ $labels.server }} into {{ $labels.relation }} is {{ $value | humanizeDuration }} behind.
+          description: Its source is halted or unreachable, and queries do not warn of that.
+          runbook_url: docs/operations/runbooks.md#weirlinkstalled
+      - alert: WeirGatewayBlocked
+        expr: weir_edge_blocked > 0 or min_over_time(weir_edge_backlog_records[5m]) > 0 and rate(weir_edge_rows_total[5m]) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The gateway at {{ $labels.instance }} is not delivering.
+          description: Its spool is filling up. Run weir edge status for the reason.
+          runbook_url: docs/operations/runbooks.md#weirgatewayblocked
+      - alert: WeirLightNodeStale
+        expr: weir_light_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The light node at {{ $labels.instance }} has no recent header.
+          description: It refuses queries. Check the nodes that it follows.
+          runbook_url: docs/operations/runbooks.md#weirlightnodestale
