@@ -1,0 +1,120 @@
+package drills
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+const (
+	rulesFile    = "../../docs/operations/grafana/alerts.yml"
+	runbooksFile = "../../docs/operations/runbooks.md"
+)
+
+// alertCases gives series with one sample a minute, in the notation of promtool. The alert must be
+// silent before the given minute and fire in it, or stay silent for two hours if that is 0.
+var alertCases = []struct {
+	alert  string
+	minute int
+	series string
+}{
+	{"Stands", 2, `weir_block_time_seconds{network="a"} 0x9; weir_block_time_seconds 0+60x9`},
+	{"NodeDown", 3, `up{job="weir"} 1 0x9`},
+	{"NodeBehind", 6, `weir_height{instance="a"} 100 101x9; weir_height{instance="b"} 0x9`},
+	{"NodeBehind", 0, `weir_height{network="a"} 900x120; weir_height{network="b"} 0x120`},
+	{"ValidatorSilent", 6, `cometbft_consensus_missing_validators 0 1x9`},
+	{"QuorumAtRisk", 2, `cometbft_consensus_missing_validators_power 24 25x9;
+		cometbft_consensus_validators_power 100x9`},
+	{"Misbehaviour", 1, `weir_misbehaviour_timestamp_seconds _ 60 stale`},
+	{"Misbehaviour", 0, `weir_misbehaviour_timestamp_seconds -86400x120`},
+	{"ViewSuspended", 2, `weir_view_state{state="live"} 1; weir_view_state{state="suspended"} _ 1x9`},
+	{"InternalError", 2, `weir_contained_panics_total 0 0 1`},
+	{"ViewLags", 11, `weir_view_lag_seconds 3600 3601x20`},
+	{"RowsRejected", 11, `weir_rows_total{fate="rejected"} 0+1x20`},
+	{"StatementsFail", 6, `weir_queries_total{outcome="failed"} 0+600x20`},
+	{"LinkStopped", 6, `weir_link_state{state="active"} 1x9; weir_link_state{state="frozen"} _ 1x9`},
+	{"LinkStalled", 11, `weir_link_source_timestamp_seconds 0x20; weir_link_relayed 1x20`},
+	{"LinkStalled", 71, `weir_link_source_timestamp_seconds 0x80; weir_link_relayed 0x80`},
+	{"LinkStalled", 0, `weir_link_source_timestamp_seconds{instance="relay"} 0+60x120;
+		weir_link_source_timestamp_seconds 0x120; weir_link_relayed{instance="relay"} 1x120`},
+	{"GatewayBlocked", 6, `weir_edge_blocked 0 1x9`},
+	{"GatewayBlocked", 6, `weir_edge_backlog_records 1x9; weir_edge_rows_total 5x9`},
+	{"GatewayBlocked", 0, `weir_edge_backlog_records 1x120; weir_edge_rows_total 0+1x120`},
+	{"LightNodeStale", 6, `weir_light_ready 1 0x9`},
+}
+
+// TestRules evaluates the alerts with promtool.
+func TestRules(t *testing.T) {
+	type object = map[string]any
+	var tests []object
+	for _, c := range alertCases {
+		var input []object
+		for s := range strings.SplitSeq(c.series, ";") {
+			name, values, _ := strings.Cut(strings.TrimSpace(s), " ")
+			input = append(input, object{"series": name, "values": values})
+		}
+		check := object{"eval_time": "2h", "expr": fmt.Sprintf(
+			`sum(count_over_time(ALERTS{alertname="Weir%s",alertstate="firing"}[3h]))`, c.alert)}
+		checks := []object{check}
+		if c.minute > 0 {
+			check["eval_time"] = fmt.Sprint(c.minute-1, "m")
+			checks = append(checks, object{
+				"eval_time": fmt.Sprint(c.minute, "m"), "expr": check["expr"],
+				"exp_samples": []object{{"labels": "{}", "value": 1}},
+			})
+		}
+		tests = append(tests, object{"interval": "1m", "input_series": input, "promql_expr_test": checks})
+	}
+	suite, err := json.Marshal(object{"rule_files": []string{"alerts.yml"}, "tests": tests})
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(peer(t, "prometheus")+"/promtool", "test", "rules", "suite")
+	cmd.Dir = t.TempDir()
+	for name, text := range map[string][]byte{
+		"suite":      suite,
+		"alerts.yml": []byte(read(t, rulesFile)),
+	} {
+		if err := os.WriteFile(filepath.Join(cmd.Dir, name), text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+// TestEveryAlertHasRunbook also requires a test case for each alert.
+func TestEveryAlertHasRunbook(t *testing.T) {
+	for _, rule := range strings.Split(read(t, rulesFile), "- alert: ")[1:] {
+		name, _, _ := strings.Cut(rule, "\n")
+		if !strings.Contains(rule, "runbooks.md#"+strings.ToLower(name)+"\n") ||
+			!strings.Contains(read(t, runbooksFile), "\n## "+name+"\n") {
+			t.Errorf("%s has no runbook, or does not link to it", name)
+		}
+		if !strings.Contains(fmt.Sprint(alertCases), "{"+strings.TrimPrefix(name, "Weir")+" ") {
+			t.Errorf("%s is not in alertCases", name)
+		}
+	}
+}
+
+// TestEveryProcedureIsFollowed fails for a section with commands that no drill runs.
+func TestEveryProcedureIsFollowed(t *testing.T) {
+	var scripts string
+	for _, drill := range drills {
+		scripts += read(t, "testdata/"+drill[0]+".sh")
+	}
+	pages := read(t, runbooksFile) + read(t, "../../docs/operations/kubernetes.md")
+	for _, section := range regexp.MustCompile(`\n#+ `).Split(pages, -1) {
+		heading, text, _ := strings.Cut(section, "\n")
+		followed := regexp.MustCompile(`follow ['"]?` + regexp.QuoteMeta(heading))
+		if strings.Contains(text, "```sh") && !followed.MatchString(scripts) {
+			t.Errorf("no drill follows %q", heading)
+		}
+	}
+}
