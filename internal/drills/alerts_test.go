@@ -24,6 +24,7 @@ var alertCases = []struct {
 	series string
 }{
 	{"Stands", 2, `weir_block_time_seconds{network="a"} 0x9; weir_block_time_seconds 0+60x9`},
+	{"Stands", 2, `weir_height 0x9`},
 	{"NodeDown", 3, `up{job="weir"} 1 0x9`},
 	{"NodeBehind", 6, `weir_height{instance="a"} 100 101x9; weir_height{instance="b"} 0x9`},
 	{"NodeBehind", 0, `weir_height{network="a"} 900x120; weir_height{network="b"} 0x120`},

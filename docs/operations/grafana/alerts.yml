@@ -4,7 +4,7 @@ groups:
   - name: weir
     rules:
       - alert: WeirStands
-        expr: time() - max by (network) (weir_block_time_seconds) > 30
+        expr: time() - max by (network) (weir_block_time_seconds or weir_height == 0) > 30
         for: 30s
         labels: {severity: critical}
         annotations:
