@@ -4,4 +4,4 @@ package atomicfile
 
 import "os"
 
-func chownToDirOwner(*os.Write, string) error { return nil }
+func chownToDirOwner(*os.File, string) error { return nil }
