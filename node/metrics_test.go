@@ -19,7 +19,8 @@ var dashboards = []string{
 // exemptNames matches names in those files that need not be exported: the name of a relation, and
 // metrics that a plain single node lacks. internal/drills provokes the alerts on those.
 var exemptNames = regexp.MustCompile(
-	`^(cometbft_p2p_peers|weir_views|weir_(misbehaviour|link|edge|light)_.*)$`)
+	`^(cometbft_p2p_peers|weir_views|` +
+		`weir_(misbehaviour|link|edge|light|signer|tls|login|backup|witness)_.*)$`)
 
 // TestMetrics checks that a running node exports every metric that the dashboard and the alerts
 // use, that it counts rows by outcome, and that unusual relation names do not break the output.

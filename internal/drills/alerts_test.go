@@ -47,6 +47,14 @@ var alertCases = []struct {
 	{"GatewayBlocked", 6, `weir_edge_backlog_records 1x9; weir_edge_rows_total 5x9`},
 	{"GatewayBlocked", 0, `weir_edge_backlog_records 1x120; weir_edge_rows_total 0+1x120`},
 	{"LightNodeStale", 6, `weir_light_ready 1 0x9`},
+	{"SignerDown", 2, `weir_signer_up 1 0x9; weir_signer_up{standby="true"} 0x9`},
+	{"CertificateExpires", 11, `weir_tls_certificate_expiry_timestamp_seconds 1209600x20`},
+	{"LoginsFail", 6, `weir_login_failures_total 0+600x20`},
+	{"LoginsFail", 0, `weir_login_failures_total 0+5x120`},
+	{"BackupOverdue", 51, `weir_backup_last_success_timestamp_seconds 0x60;
+		weir_backup_interval_seconds 600x60`},
+	{"WitnessSilent", 11, `weir_witness_last_cosigned_timestamp_seconds{witness="a"} 0x20;
+		weir_witness_last_cosigned_timestamp_seconds{witness="b"} 0+60x20`},
 }
 
 // TestRules evaluates the alerts with promtool.

@@ -11,7 +11,7 @@ func TestChartValues(t *testing.T) {
 	const (
 		node   = `"home": {"secret": "h"}`
 		light  = `role: light, light: {trust: t, nodes: [a]}`
-		signer = node + `, signer: {enabled: true, sourceRanges: [192.0.2.1/32]}`
+		signer = node + `, signer: {enabled: true, identity: ab, sourceRanges: [192.0.2.1/32]}`
 	)
 	for _, c := range []struct {
 		values, want string
@@ -21,7 +21,7 @@ func TestChartValues(t *testing.T) {
 		{node, "blocks need these connections.\n  publishNotReadyAddresses: true", true},
 		{node + `, settings: {a: [{b: 10485760, c: 'x"'}]}`, `[{"b" = 10485760, "c" = "x\""}]`, true},
 		{node + `, monitoring: {rules: true, runbookUrl: /r}`, "runbook_url: /r#weirstands", true},
-		{signer, `"priv_validator_laddr" = "tcp://0.0.0.0:26659"`, true},
+		{signer, `"priv_validator_laddr" = "tcp://ab@0.0.0.0:26659"`, true},
 		{light + `, replicas: 2`, "replicas: 2", true},
 		{light + `, clients: {from: []}, monitoring: {from: []}`, "ingress:\n\n---", true},
 		{`role: gateway, gateway: {config: x}`, `edge.toml: "x"`, true},
@@ -31,6 +31,7 @@ func TestChartValues(t *testing.T) {
 		{node + `, replica: 1`, "'replica' not allowed", false},
 		{node + `, peers: {type: LoadBalancer}`, "peers.sourceRanges", false},
 		{node + `, signer: {enabled: true}`, "signer.from", false},
+		{node + `, signer: {enabled: true, from: [{}]}`, "signer.identity", false},
 		{signer + `, role: full`, "needs role=validator", false},
 		{`home: {secret: h, chainId: c}`, "creates a new network", false},
 		{light + `, clients: {type: NodePort}`, "neither authentication nor TLS", false},

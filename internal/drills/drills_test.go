@@ -14,6 +14,8 @@ var drills = [][]string{
 	{"views", "prometheus"},
 	{"quorum", "prometheus"},
 	{"links", "prometheus"},
+	{"security", "prometheus", "tmkms", "litewitness"},
+	{"chart_signer", "helm", "kubernetes", "tmkms"},
 	{"chart", "prometheus", "helm", "kubernetes"},
 	{"manifests", "kubernetes"},
 }

@@ -124,3 +124,43 @@ groups:
           summary: The light node at {{ $labels.instance }} has no recent header.
           description: It refuses queries. Check the nodes that it follows.
           runbook_url: docs/operations/runbooks.md#weirlightnodestale
+      - alert: WeirSignerDown
+        expr: weir_signer_up{standby!="true"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The remote signer of {{ $labels.instance }} is not signing.
+          description: The validator does not vote. Run weir status for the cause.
+          runbook_url: docs/operations/runbooks.md#weirsignerdown
+      - alert: WeirCertificateExpires
+        expr: weir_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires within 14 days, or has expired.
+          description: Clients and other members will refuse to connect.
+          runbook_url: docs/operations/runbooks.md#weircertificateexpires
+      - alert: WeirLoginsFail
+        expr: rate(weir_login_failures_total[5m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Logins keep failing on {{ $labels.instance }}.
+          description: The audit log names the clients and roles.
+          runbook_url: docs/operations/runbooks.md#weirloginsfail
+      - alert: WeirBackupOverdue
+        expr: time() - weir_backup_last_success_timestamp_seconds > 2 * weir_backup_interval_seconds
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The node at {{ $labels.instance }} has no backup from the last two intervals.
+          description: Its log has the cause.
+          runbook_url: docs/operations/runbooks.md#weirbackupoverdue
+      - alert: WeirWitnessSilent
+        expr: time() - max by (network, witness) (weir_witness_last_cosigned_timestamp_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The witness {{ $labels.witness }} is not cosigning.
+          description: Verifiers that require it refuse new answers.
+          runbook_url: docs/operations/runbooks.md#weirwitnesssilent

@@ -66,6 +66,7 @@ peers:
   from: [] # in addition to the pods of this network in this namespace
 signer:
   enabled: false # listens for a remote signer
+  identity: "" # its public key or node id, in hexadecimal
   type: ClusterIP
   port: 26659
   annotations: {}

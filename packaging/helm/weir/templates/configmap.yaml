@@ -7,7 +7,7 @@ metadata:
 {{- $listen := dict "pg" "0.0.0.0:9347" "http" "0.0.0.0:9348" "metrics" "0.0.0.0:9349" }}
 {{- $consensus := dict "p2p" (dict "laddr" (printf "tcp://0.0.0.0:%v" .Values.peers.port)) }}
 {{- if .Values.signer.enabled }}
-{{- $_ := set $consensus "priv_validator_laddr" (printf "tcp://0.0.0.0:%v" .Values.signer.port) }}
+{{- $_ := set $consensus "priv_validator_laddr" (printf "tcp://%s@0.0.0.0:%v" .Values.signer.identity .Values.signer.port) }}
 {{- end }}
 data:
   weir.toml: |

@@ -8,6 +8,7 @@ metadata:
 spec:
   selector:
     matchLabels: {{- include "weir.selector" . | nindent 6 }}
+  podTargetLabels: [standby]
   podMetricsEndpoints:
     - port: metrics
       interval: 15s

@@ -26,6 +26,9 @@
 {{- if and $v.signer.enabled (not (or $v.signer.from $v.signer.sourceRanges)) }}
   {{- fail "name the signer in signer.from or signer.sourceRanges" }}
 {{- end }}
+{{- if and $v.signer.enabled (not $v.signer.identity) }}
+  {{- fail "set signer.identity to what weir keys public prints for the signer's identity key" }}
+{{- end }}
 {{- range $name, $service := pick $v "clients" "peers" "signer" }}
   {{- if and (ne $service.type "ClusterIP") (not $service.sourceRanges) }}
     {{- fail (printf "a %s is reachable from outside: list who may connect in %s.sourceRanges" $service.type $name) }}
