@@ -8,11 +8,12 @@ import (
 
 	"weir/internal/cli"
 	"weir/internal/term"
+	"weir/node/checklist"
 	"weir/node/maintenance"
 )
 
 func (sh *shell) doctorCommand() *cobra.Command {
-	mend := false
+	var mend, production bool
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check the configuration, keys and data of a node",
@@ -20,7 +21,9 @@ func (sh *shell) doctorCommand() *cobra.Command {
 			"nothing, and the node may be running. In a network of several organisations it also\n" +
 			"queries the other nodes. Exit status 0 means that all checks passed.\n" +
 			"With --mend it first checks all data of a stopped node, and repairs the damage that can\n" +
-			"be repaired without other nodes. Damaged files are moved to data/damaged.",
+			"be repaired without other nodes. Damaged files are moved to data/damaged.\n" +
+			"With --production it also checks keys, logins, backups, monitoring and witnesses against\n" +
+			"the production checklist of the manual.",
 		Example: "  weir doctor --home /srv/weir\n  weir doctor --home /srv/weir --mend",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -32,6 +35,9 @@ func (sh *shell) doctorCommand() *cobra.Command {
 				return err
 			}
 			found := append(maintenance.Examine(dir), maintenance.ExamineNetwork(cmd.Context(), dir)...)
+			if production {
+				found = append(found, checklist.Examine(cmd.Context(), dir)...)
+			}
 			wrong := 0
 			for _, f := range found {
 				if !f.OK {
@@ -54,5 +60,6 @@ func (sh *shell) doctorCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&mend, "mend", false, "repair the data of a stopped node first")
+	cmd.Flags().BoolVar(&production, "production", false, "also check the production checklist")
 	return cmd
 }
