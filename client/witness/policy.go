@@ -1,6 +1,7 @@
 package witness
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"os"
@@ -110,7 +111,12 @@ func (p *Policy) add(fields []string, seen map[string]bool) (err error) {
 		if w.Key, err = cosignature.NewVerifierForCosignatureV1(fields[2]); err != nil {
 			return err
 		}
-		p.Witnesses, unique = append(p.Witnesses, w), strings.SplitN(fields[2], "+", 3)[2:]
+		key, err := base64.StdEncoding.DecodeString(strings.SplitN(fields[2], "+", 3)[2])
+		if err != nil {
+			return err
+		}
+		// Without the algorithm's byte, which has two values for Ed25519.
+		p.Witnesses, unique = append(p.Witnesses, w), []string{fmt.Sprintf("key %x", key[1:])}
 	case fields[0] == "group":
 		unique = fields[3:]
 	case fields[0] == "quorum":

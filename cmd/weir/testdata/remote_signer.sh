@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # remote_signer.sh WEIR: a network whose homes have no plain validator key. Run it in an empty directory
 # and a network namespace of its own. Both founders are needed for a block.
-source "$(dirname "$0")/keys_common.sh"
+source "$(dirname "$0")/common.sh"
 
 declare -A slot=([alpha]=0 [beta]=1 [standby]=2 [gamma]=3) pid
 at() { "$weir" "${@:2}" --home "$1"; }

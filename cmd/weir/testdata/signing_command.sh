@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # signing_command.sh WEIR: sessions, loads, a gateway and a light node sign through a command that fails
 # for a while. Run it in an empty directory and a network namespace of its own.
-source "$(dirname "$0")/keys_common.sh"
+source "$(dirname "$0")/common.sh"
 
 export PATH=$PWD:$PATH
 cat >weir-signer-kms <<'END'

@@ -6,3 +6,4 @@ version=v0.9.0 # later ones need Go 1.27
 debian openssh-client
 fill() { GOBIN=$1/bin go install filippo.io/torchwood/cmd/{litewitness,witnessctl}@$version; }
 provide litewitness "$version" fill
+ln -sf "$programs"/litewitness/bin/* /usr/local/bin/

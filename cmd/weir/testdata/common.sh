@@ -1,8 +1,8 @@
-# The start of the scripts that test protected keys.
+# The start of the scripts that run nodes.
 set -euo pipefail
 weir=$1
 ip link set lo up
-trap 'status=$?; kill $(jobs -p) 2>/dev/null || true; wait; ((status == 0)) || tail -n 12 ./*.log' EXIT
+trap 'status=$?; kill $(jobs -p) 2>/dev/null || true; wait; ((status == 0)) || tail -n 6 ./*.log' EXIT
 
 say() { echo "== $SECONDS s: $*"; }
 await() { # PATTERN COMMAND...
