@@ -67,11 +67,13 @@ func (sh *shell) foundCommand() *cobra.Command {
 					return err
 				}
 			}
-			if successor.from != "" {
+			if successor.from.Location != "" {
 				return sh.foundSuccessor(cmd.Context(), &successor, args, home)
 			}
-			if successor.trust != "" || successor.replace {
-				return cli.Usagef("--trust and --replace need --from")
+			for _, name := range []string{"trust", "replace", "identity", "height", "allow-erased"} {
+				if cmd.Flags().Changed(name) {
+					return cli.Usagef("--%s needs --from", name)
+				}
 			}
 			return sh.found(cmd.Context(), args, home)
 		},

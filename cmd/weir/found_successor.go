@@ -2,24 +2,30 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"weir/internal/term"
+	"weir/node/backup"
 	"weir/node/recovery"
+	"weir/node/setup"
 )
 
 // successorFlags are the flags of weir found --from.
 type successorFlags struct {
-	from, trust string
-	replace     bool
+	from    backup.Source
+	trust   string
+	replace bool
 }
 
 func (f *successorFlags) register(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.from, "from", "",
+	cmd.Flags().StringVar(&f.from.Location, "from", "",
 		"found the successor of a network that has lost its quorum, from this backup")
+	backupSourceFlags(cmd, &f.from)
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"with --from: HEIGHT:HASH of the header at which the backup must end")
 	cmd.Flags().BoolVar(&f.replace, "replace", false,
@@ -38,12 +44,7 @@ func (sh *shell) foundSuccessor(
 	if err != nil {
 		return err
 	}
-	bar := sh.byteBar()
-	r, err := recovery.Found(ctx, recovery.Options{
-		Backup: f.from, Organisations: all, Trust: f.trust, Home: home, Replace: f.replace,
-		Progress: bar.done,
-	})
-	bar.finish()
+	r, err := sh.recoverFrom(ctx, f, all, home)
 	if err != nil {
 		return err
 	}
@@ -68,4 +69,29 @@ func (sh *shell) foundSuccessor(
 		}
 		sh.printFoundResult(res)
 	})
+}
+
+func (sh *shell) recoverFrom(
+	ctx context.Context, f *successorFlags, all []*setup.Organisation, home string,
+) (r *recovery.Result, err error) {
+	if err := sh.locateBackups(&f.from, nil); err != nil {
+		return nil, err
+	}
+	scratch := home
+	if home == "" {
+		if scratch, err = os.MkdirTemp("", "weir-found"); err != nil {
+			return nil, err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	}
+	err = sh.withBackup(ctx, f.from, scratch, func(b *backup.Fetched) (err error) {
+		bar := sh.byteBar()
+		defer bar.finish()
+		r, err = recovery.Found(ctx, recovery.Options{
+			Backup: b, Organisations: all, Trust: f.trust, Home: home, Replace: f.replace,
+			AllowErased: f.from.AllowErased, Progress: bar.done,
+		})
+		return err
+	})
+	return r, err
 }

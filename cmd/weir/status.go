@@ -78,6 +78,8 @@ func (sh *shell) printStatus(st *statusResult) {
 	protocol := "unknown: the node runs an older release"
 	if st.ProtocolVersion > 0 {
 		protocol = fmt.Sprintf("version %d", st.ProtocolVersion)
+	} else if st.Height == 0 {
+		protocol = "unknown until the first block"
 	}
 	for _, l := range []struct {
 		name  string

@@ -92,6 +92,18 @@ var readers = []struct {
 		nil,
 	},
 	{
+		"survivor",
+		[]string{"go install ", "export PATH="},
+		[]string{"docs/operations/recovery.md", "docs/operations/checklist.md"},
+		[]string{"jq", "openssl"},
+	},
+	{
+		"notary",
+		[]string{"go install ", "export PATH="},
+		[]string{"docs/operations/witnesses.md"},
+		[]string{"litewitness", "ssh-agent"},
+	},
+	{
 		"keyholder",
 		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/operations/keys.md"},
@@ -203,7 +215,7 @@ var running = []string{"weir dev", "weir start"}
 var alone = []string{
 	"weir dev", "weir start", "weir testnet up", "weir prune", "weir restore",
 	"weir doctor --home /srv/weir --mend",
-	"go run -mod=mod ./check",
+	"go run -mod=mod ./check", "weir found --from",
 }
 
 func begins(command string, with []string) bool {

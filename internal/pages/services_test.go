@@ -4,6 +4,8 @@ package pages
 var preconditions = map[string]string{
 	"docs/operations/oidc.md":              retry + s3Service + foundedNetwork + openIDProvider,
 	"docs/operations/encrypted-backups.md": s3Bucket,
+	"docs/operations/recovery.md":          retry + fourOrganisations + lostQuorum,
+	"docs/operations/witnesses.md":         retry + fourOrganisations + "true",
 }
 
 const retry = `retry() { for _ in $(seq 600); do "$@" && return; sleep 0.2; done; return 1; }
@@ -19,6 +21,31 @@ weir found network.toml *.org.json --home /srv/beta &&
 sed -i 's/:934/:935/; s/:26657/:26667/' /srv/beta/config/*.toml &&
 { weir start --home /srv/beta > beta.log 2>&1 & } &&
 `
+
+// fourOrganisations makes the reader alpha in a running network that has the table alpha.bills.
+const fourOrganisations = `home() { if [ $1 = alpha ]; then echo ~/.weir; else echo /srv/$1; fi; }
+n=3
+for org in alpha beta gamma delta; do
+	weir org new --org $org --address 127.0.0.1:2${n}656 --home $(home $org)
+	sed -i "s/:934/:9${n}4/" $(home $org)/config/weir.toml
+	n=$((n + 1))
+done
+weir found --example | sed "s/^genesis_time.*/genesis_time = $(date -u +%FT%TZ)/" > network.toml
+for org in alpha beta gamma delta; do
+	weir found network.toml *.org.json --home $(home $org)
+	weir start --home $(home $org) > $org.log 2>&1 &
+	eval $org=$!
+done
+job=$alpha
+retry weir sql -c "CREATE TABLE IF NOT EXISTS bills (id int PRIMARY KEY, cents int)" &&
+retry weir sql -c "INSERT INTO bills VALUES (1, 700) ON CONFLICT DO NOTHING" &&
+`
+
+// lostQuorum stops all other nodes. Beta goes first, so that alpha has the last block.
+const lostQuorum = `kill $beta && wait $beta &&
+retry weir sql -c "UPDATE bills SET cents = 700" &&
+weir prove "SELECT * FROM alpha.bills" -o signed.weir &&
+kill $gamma $delta && wait $gamma $delta`
 
 const openIDProvider = `{ sleep 1200 |
 	PORT=5556 node "$CHECKOUT/node/oidc/oidctest/provider.mjs" > provider.log 2>&1 & } &&

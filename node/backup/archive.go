@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"weir/consensus"
+	"weir/node/home"
 )
 
 // Archived describes the history in a folder.
@@ -51,7 +52,7 @@ func archive(ctx context.Context, o Options, from *export) (_ *Archived, err err
 	if a.top, err = a.chain.StateHeight(); err != nil {
 		return nil, err
 	}
-	if err := a.open(gen.Initial); err != nil {
+	if err := a.open(gen); err != nil {
 		return nil, err
 	}
 	if err := a.settleErasures(ctx, at); err != nil {
@@ -73,12 +74,13 @@ func (a *archiver) startAt(state, last int64) {
 	a.index = &archiveIndex{Format: archiveFormat, States: []int64{state}, Last: last}
 }
 
-// open reads or creates the index, and checks that the node's blocks continue it.
-func (a *archiver) open(initial int64) (err error) {
+// open reads or creates the index, and checks that the node's blocks continue it. The history of a
+// successor network starts at a checkpoint, since its genesis file does not contain its state.
+func (a *archiver) open(g *home.Genesis) (err error) {
 	base := a.chain.Base()
 	switch a.index, err = readIndex(a.To); {
-	case errors.Is(err, fs.ErrNotExist) && base == initial:
-		a.startAt(0, initial-1)
+	case errors.Is(err, fs.ErrNotExist) && base == g.Initial && g.Origin == nil:
+		a.startAt(0, g.Initial-1)
 	case errors.Is(err, fs.ErrNotExist):
 		a.startAt(a.checkpoint, a.checkpoint)
 	case err != nil:

@@ -14,15 +14,17 @@ import (
 
 // Options describe a successor network.
 type Options struct {
-	Backup        string // a directory
+	Backup        *backup.Fetched
 	Organisations []*setup.Organisation
 	// Trust, if set, is the HEIGHT:HASH of the header at which the backup must end.
 	Trust string
 	// Home, if set, is the home of one of the organisations, in which the successor is installed.
 	Home string
 	// Replace lets the home give up blocks that the backup lacks, or another successor.
-	Replace  bool
-	Progress func(total, done uint64) // in bytes; may be nil
+	Replace bool
+	// accept a backup that lacks an ERASE which the home has executed
+	AllowErased bool
+	Progress    func(total, done uint64) // in bytes; may be nil
 }
 
 // Result is a successor network, and what its founders should review.
@@ -41,7 +43,7 @@ type Result struct {
 
 // Found computes a successor network from a backup, and installs it if a home is given.
 func Found(ctx context.Context, o Options) (_ *Result, err error) {
-	last, err := backup.ReadLatest(o.Backup)
+	last, err := o.Backup.Read()
 	if err != nil {
 		return nil, fmt.Errorf("the backup cannot be used: %w", err)
 	}

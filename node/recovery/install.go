@@ -30,12 +30,15 @@ type target struct {
 }
 
 // openTarget checks that a home loses nothing to a successor.
-func openTarget(o Options, last *backup.Latest, n *setup.Network) (*target, error) {
+func openTarget(o Options, last *backup.Verified, n *setup.Network) (*target, error) {
 	if _, err := n.OwnerOf(o.Home); err != nil {
 		return nil, err
 	}
 	c, err := config.Load(o.Home)
 	if err != nil {
+		return nil, err
+	}
+	if err := last.CheckErasures(o.Home); err != nil && !o.AllowErased {
 		return nil, err
 	}
 	t := &target{dir: o.Home, backend: store.Backend(c.Storage.Backend)}
@@ -70,14 +73,14 @@ func openTarget(o Options, last *backup.Latest, n *setup.Network) (*target, erro
 			setup.Fingerprint(t.genesis.File))
 	}
 	if err := t.checkBlocks(last); err != nil {
-		return nil, fmt.Errorf("%w. Use a new backup of this node, or give up its data with --replace",
+		return nil, fmt.Errorf("%w. Back up this node while it runs, or give up its data with --replace",
 			err)
 	}
 	return t, nil
 }
 
 // checkBlocks returns an error if the home has a block that the backup lacks.
-func (t *target) checkBlocks(last *backup.Latest) (err error) {
+func (t *target) checkBlocks(last *backup.Verified) (err error) {
 	if !t.hasRun() {
 		return nil
 	}
@@ -133,6 +136,10 @@ func (t *target) install(
 		if err != nil {
 			return err
 		}
+		// The proof of possession signs the chain id too.
+		if err := os.RemoveAll(filepath.Join(t.dir, setup.ProofFile)); err != nil {
+			return err
+		}
 		if r.OldData, err = t.retireData(); err != nil {
 			return fmt.Errorf("move the old data: %w", err)
 		}
@@ -140,7 +147,11 @@ func (t *target) install(
 			return err
 		}
 	}
-	r.Own, err = r.Network.Install(t.dir)
+	if t.genesis == nil {
+		r.Own, err = r.Network.Install(t.dir)
+	} else { // the certificates in the organisations' files may have been replaced since
+		r.Own, err = r.Network.InstallGenesis(t.dir)
+	}
 	return err
 }
 

@@ -92,21 +92,31 @@ func (n *Network) OwnerOf(dir string) (*Organisation, error) {
 	return nil, fmt.Errorf("%s belongs to none of the organisations: node %s is in no file", dir, id)
 }
 
-// Install writes the genesis file, the peers and their certificates to the home of one of the
-// organisations, and returns that organisation.
-func (n *Network) Install(dir string) (*Organisation, error) {
+// InstallGenesis writes the genesis file and the peers to the home of one of the organisations, and
+// returns that organisation.
+func (n *Network) InstallGenesis(dir string) (*Organisation, error) {
 	own, err := n.OwnerOf(dir)
 	if err != nil {
 		return nil, err
 	}
-	var others, certs []string
+	var others []string
 	for _, o := range n.Organisations {
-		if certs = append(certs, o.Certificate); o != own {
+		if o != own {
 			others = append(others, o.Peer())
 		}
 	}
-	if err := consensus.SetGenesis(dir, n.Genesis, others); err != nil {
+	return own, consensus.SetGenesis(dir, n.Genesis, others)
+}
+
+// Install is InstallGenesis, and makes the home trust exactly the organisations' certificates.
+func (n *Network) Install(dir string) (*Organisation, error) {
+	own, err := n.InstallGenesis(dir)
+	if err != nil {
 		return nil, err
+	}
+	var certs []string
+	for _, o := range n.Organisations {
+		certs = append(certs, o.Certificate)
 	}
 	err = os.WriteFile(filepath.Join(dir, authn.MembersFile),
 		[]byte(strings.Join(certs, "")), 0o644)
