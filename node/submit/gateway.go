@@ -154,6 +154,9 @@ func (g *Gateway) sendAlone(w *write) {
 	defer writepath.LockLanes(batchers)()
 	for w.Begin() {
 		r, err := g.attempt(w, lanes)
+		if errors.Is(err, errClosedInFlight) {
+			return // Await reports the unknown outcome; any error here would claim that nothing changed
+		}
 		more := err == nil && g.declareMore(w, &r)
 		if more || err == nil && retryable(&r) {
 			if !w.Retry() {
@@ -171,6 +174,8 @@ func (g *Gateway) sendAlone(w *write) {
 		return
 	}
 }
+
+var errClosedInFlight = errors.New("the gateway was closed with the transaction in flight")
 
 // attempt sends one transaction for a write and waits for its result.
 func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
@@ -205,7 +210,7 @@ func (g *Gateway) attempt(w *write, lanes []*pipeline) (app.TxResult, error) {
 	case r := <-b.result:
 		return r, nil
 	case <-g.ctx.Done():
-		return app.TxResult{}, g.ctx.Err()
+		return app.TxResult{}, errClosedInFlight
 	}
 }
 
