@@ -65,7 +65,8 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"address for PostgreSQL clients; empty to disable")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
 		"address of the HTTP API; empty to disable")
-	f.policy.register(cmd, "use only headers that the outside witnesses of this policy have cosigned")
+	f.policy.register(cmd,
+		"use only headers that the outside witnesses of this `policy` have cosigned")
 	cmd.Flags().StringSliceVar(&f.hosts, "allow-host", nil,
 		"host name that the HTTP API accepts beside localhost; can be repeated")
 	cmd.Flags().StringVar(&f.metrics, "metrics", "", "address for Prometheus and health checks")

@@ -75,7 +75,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
 	f.deep.add(cmd)
 	f.witness.register(cmd,
-		"also fetch the cosignatures that this policy requires, as FILE"+cosignaturesExt)
+		"also fetch the cosignatures that this `policy` requires, as FILE"+cosignaturesExt)
 	return cmd
 }
 

@@ -122,7 +122,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 		"record the newest header of each network, and refuse files that conflict with it")
 	cmd.Flags().BoolVar(&f.page, "page", false,
 		"print a web page that verifies proof files, instead of verifying one")
-	f.witness.register(cmd, "refuse the file unless the witnesses of this policy have cosigned it")
+	f.witness.register(cmd, "refuse the file unless the witnesses of this `policy` have cosigned it")
 	f.export.register(cmd.Flags())
 }
 

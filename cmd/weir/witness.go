@@ -114,7 +114,7 @@ func (sh *shell) witnessCheckCommand() *cobra.Command {
 		},
 	}
 	sh.nodeFlag(cmd, &nodes)
-	policy.register(cmd, "policy file that names the log and its witnesses")
+	policy.register(cmd, "`policy` file that names the log and its witnesses")
 	return cmd
 }
 
@@ -122,18 +122,17 @@ func (sh *shell) witnessCheckCommand() *cobra.Command {
 type policyFlag struct{ *witness.Policy }
 
 func (f *policyFlag) register(cmd *cobra.Command, usage string) {
-	cmd.Flags().Var(f, "witness", usage)
-}
-
-func (*policyFlag) String() string { return "" }
-func (*policyFlag) Type() string   { return "file" }
-
-func (f *policyFlag) Set(path string) (err error) {
-	if f.Policy != nil {
-		return usagef("give one policy, which can name several witnesses")
+	paths := cmd.Flags().StringArray("witness", nil, usage)
+	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
+		switch len(*paths) {
+		case 0:
+		case 1:
+			f.Policy, err = witness.ReadPolicy((*paths)[0])
+		default:
+			err = usagef("give one policy, which can name several witnesses")
+		}
+		return err
 	}
-	f.Policy, err = witness.ReadPolicy(path)
-	return err
 }
 
 // stateHeader returns the header that commits to the answer of a proof file.
