@@ -155,8 +155,7 @@ paths:
     get:
       tags: [Node]
       operationId: describeSignIn
-      summary: Returns the sign-in page of the node's OpenID provider.
-      description: Full nodes only.
+      summary: Returns the sign-in page of the node's OpenID provider. Full nodes only.
       security: []
       responses:
         "200":
@@ -166,8 +165,8 @@ paths:
     post:
       tags: [Node]
       operationId: signIn
-      summary: Exchanges an authorization code or a refresh token for an ID token.
-      description: The body has `code`, `code_verifier`, `nonce` and `redirect_uri`, or else `refresh_token`. Full nodes only.
+      summary: Exchanges an authorization code or a refresh token for an ID token. Full nodes only.
+      description: The body has `code`, `code_verifier`, `nonce` and `redirect_uri`, or else `refresh_token`.
       security: []
       requestBody:
         required: true
