@@ -21,7 +21,9 @@ type numberedTxn struct {
 
 // writeUntilLost commits rows one by one until the connection fails, each in an explicit
 // transaction whose ID it requests. It returns the last transactions.
-func writeUntilLost(ctx context.Context, c *pgx.Conn, into string, row int64) (last []numberedTxn) {
+func writeUntilLost(
+	ctx context.Context, c *pgx.Conn, into string, row int64, beforeCommit func(),
+) (last []numberedTxn) {
 	for ; ; row++ {
 		a := numberedTxn{row: row}
 		tx, err := c.Begin(ctx)
@@ -33,6 +35,7 @@ func writeUntilLost(ctx context.Context, c *pgx.Conn, into string, row int64) (l
 		}
 		_, err = tx.Exec(ctx, "INSERT INTO "+into+" VALUES ($1)", row)
 		if err == nil {
+			beforeCommit()
 			err = tx.Commit(ctx)
 		}
 		a.answered = err == nil
@@ -77,15 +80,19 @@ func TestAnswersLostInAKillAreFound(t *testing.T) {
 	run(t, c, "SELECT 1", "SELECT pg_advisory_lock(1)")
 	const sessions = 12
 	lost := make([][]numberedTxn, sessions)
+	due := time.Now().Add(3 * time.Second)
+	kill := func() { // by a session, since at a random moment all may be between transactions
+		if time.Now().After(due) {
+			_ = cmd.Process.Signal(syscall.SIGKILL)
+		}
+	}
 	var all sync.WaitGroup
 	for i := range lost {
 		own := n.reach(t)
 		all.Go(func() {
-			lost[i] = writeUntilLost(t.Context(), own, tableOf(i), int64(i)*1e6)
+			lost[i] = writeUntilLost(t.Context(), own, tableOf(i), int64(i)*1e6, kill)
 		})
 	}
-	time.Sleep(3 * time.Second)
-	_ = cmd.Process.Signal(syscall.SIGKILL)
 	all.Wait()
 	_ = cmd.Wait()
 	n.spawn(t)

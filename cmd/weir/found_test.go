@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 
 	"weir/internal/longtest"
@@ -44,13 +45,17 @@ func TestFoundNetwork(t *testing.T) {
 	}
 }
 
+// linkWeir builds the program once, into the directory that TestMain removes.
+var linkWeir = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "build", "-ldflags=-s -w", "-o", sharedDir, ".").CombinedOutput()
+})
+
 func buildWeir(t *testing.T) string {
 	t.Helper()
-	weir := filepath.Join(t.TempDir(), "weir")
-	if out, err := exec.Command("go", "build", "-o", weir, ".").CombinedOutput(); err != nil {
+	if out, err := linkWeir(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	return weir
+	return filepath.Join(sharedDir, "weir")
 }
 
 // TestMembersShareAMachine checks that their ports do not collide, that weir sql writes when the

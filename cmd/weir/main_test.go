@@ -2,8 +2,12 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 )
+
+// sharedDir is a temporary directory for all tests.
+var sharedDir string
 
 // TestMain keeps the state file of weir verify out of the developer's home directory.
 func TestMain(m *testing.M) {
@@ -13,7 +17,7 @@ func TestMain(m *testing.M) {
 	subscribeChild()
 	dir, err := os.MkdirTemp("", "weir-state-")
 	if err == nil {
-		err = os.Setenv("XDG_STATE_HOME", dir)
+		sharedDir, err = dir, os.Setenv("XDG_STATE_HOME", filepath.Join(dir, "state"))
 	}
 	if err != nil {
 		panic(err)

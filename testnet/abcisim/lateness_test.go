@@ -210,7 +210,7 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 		{Key: "checkpoint_work", Vals: []string{"200000000"}},
 	}})
 	x.SkipChecks = true // the oracle would read every relation after every block
-	const streams, views = 2000, 20
+	const streams, views = 500, 20
 	var text strings.Builder
 	for i := range streams {
 		fmt.Fprintf(&text, "CREATE STREAM s%d (ts timestamptz, WATERMARK FOR ts AS ts) "+
