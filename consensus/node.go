@@ -86,7 +86,13 @@ type Node struct {
 
 // Start re-executes the blocks above the application's height, then joins the network. It
 // returns once the node runs; ctx bounds only the start.
-func Start(ctx context.Context, c Config) (_ *Node, err error) {
+func Start(ctx context.Context, c Config) (*Node, error) { return build(ctx, c, (*Node).run) }
+
+// build opens a node, re-executes its blocks and calls run. If any of that fails, it closes the
+// node.
+func build(
+	ctx context.Context, c Config, run func(*Node, *fetchApp, *Config) error,
+) (_ *Node, err error) {
 	conf, err := loadSettings(c.Home)
 	if err != nil {
 		return nil, err
@@ -146,7 +152,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.past.Store, n.past.Window = n.trust, n.window()
-	if err := n.run(fetched, &c); err != nil {
+	if err := run(n, fetched, &c); err != nil {
 		return nil, fmt.Errorf("consensus: start node: %w", err)
 	}
 	return n, nil

@@ -3,7 +3,6 @@ package blockfuzz
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -20,10 +19,8 @@ import (
 // run is the state of a running program.
 type run struct {
 	*network
+	*Generator
 	pending []*body // transactions of the next block
-	serial  int     // see $I
-	nextID  int     // see $F
-	view    string  // see $V
 	blocks  []Block
 }
 
@@ -38,7 +35,7 @@ func Run(p Program, scale int) ([]Block, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{network: n, nextID: 1, view: "t"}
+	r := &run{network: n, Generator: NewGenerator()}
 	r.add(schema, true)
 	if err := r.flush(); err != nil {
 		return nil, err
@@ -97,15 +94,7 @@ func (r *run) step(s Step) {
 			r.typed(r.app.Snapshot().Catalog.Lookup(rel), s)
 			continue
 		}
-		r.add(k.expand(s.Count, "$R", rel, "$O", relations[s.Other], "$N", strconv.Itoa(s.Rows),
-			"$W", strconv.Itoa(s.Width), "$K", strconv.Itoa(s.Count), "$I", strconv.Itoa(r.serial),
-			"$F", strconv.Itoa(r.nextID), "$V", r.view), s.Join == SameTx || s.Join == OneTx && i > 0)
-		if strings.HasPrefix(k.text, view) {
-			r.view = "v" + strconv.Itoa(r.serial)
-		}
-		if strings.Contains(k.text, "$F") {
-			r.nextID = (r.nextID + max(s.Rows, s.Count+1)) % (1 << 30)
-		}
+		r.add(r.expand(k, s), s.Join == SameTx || s.Join == OneTx && i > 0)
 	}
 }
 

@@ -1,0 +1,175 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	cs "github.com/cometbft/cometbft/consensus"
+	"github.com/cometbft/cometbft/crypto/ed25519"
+	"github.com/cometbft/cometbft/p2p"
+	"github.com/cometbft/cometbft/privval"
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	"github.com/cometbft/cometbft/types"
+)
+
+// Machine is a node without sockets, for simulations on virtual time. It has the state machine,
+// WAL, stores, signer, mempool and recovery of a real node, but its caller carries the messages.
+type Machine struct {
+	*Node
+	state *cs.State
+}
+
+// InitMachine creates a home of the production profile with a given validator key. With twin, the
+// node does not check whether another one uses that key.
+func InitMachine(home string, genesis, key []byte, twin bool) error {
+	h, err := initKeys(InitOptions{Home: home, Profile: Production})
+	if err != nil {
+		return err
+	}
+	c := h.config
+	privval.NewFilePV(ed25519.PrivKey(key), c.PrivValidatorKeyFile(),
+		c.PrivValidatorStateFile()).Save()
+	if twin {
+		c.Consensus.DoubleSignCheckHeight = 0
+	}
+	return h.write(nil, genesis)
+}
+
+// StartMachine is Start for a Machine, whose votes carry the time of a clock that is ahead by skew.
+func StartMachine(ctx context.Context, c Config, skew time.Duration) (m *Machine, err error) {
+	m = &Machine{}
+	m.Node, err = build(ctx, c, func(n *Node, _ *fetchApp, _ *Config) error {
+		m.state = n.book.view.state.(*cs.State)
+		m.state.SetPrivValidator(skewedSigner{n.node.PrivValidator(), skew})
+		reactor := n.node.ConsensusReactor()
+		st, err := n.states.Load()
+		if err = errors.Join(err, reactor.Start()); err == nil && reactor.WaitSync() {
+			reactor.SwitchToConsensus(st, false)
+		}
+		return err
+	})
+	return m, err
+}
+
+type skewedSigner struct {
+	types.PrivValidator
+	skew time.Duration
+}
+
+// SignVote implements types.PrivValidator.
+func (s skewedSigner) SignVote(chainID string, v *cmtproto.Vote) error {
+	if now := time.Now().Add(s.skew).UTC(); now.After(v.Timestamp) {
+		v.Timestamp = now
+	}
+	return s.PrivValidator.SignVote(chainID, v)
+}
+
+// Stop ends the state machine. It leaves the stores open, which are in memory.
+func (m *Machine) Stop() error { return m.node.ConsensusReactor().Stop() }
+
+// Round returns the height and round that the machine is deciding.
+func (m *Machine) Round() (int64, int32) {
+	r := m.state.GetRoundState()
+	return r.Height, r.Round
+}
+
+// Message is a proposal, a part of a block or a vote on its way to a machine.
+type Message struct {
+	Name    string // equal for equal messages
+	Payload bool   // it is a part of a block
+	Deliver func() error
+}
+
+// Gossip returns the messages that m has and another machine lacks, as CometBFT's reactor selects
+// them. Both machines must be idle.
+func (m *Machine) Gossip(to *Machine) (out []Message) {
+	have, want := m.state.GetRoundState(), to.state.GetRoundState()
+	blocks, peer := m.node.BlockStore(), m.node.NodeInfo().ID()
+	switch h := want.Height; {
+	case have.Height > h:
+		commit := blocks.LoadSeenCommit(h)
+		var votes []*types.Vote
+		for i, s := range commit.Signatures {
+			if s.BlockIDFlag == types.BlockIDFlagCommit {
+				votes = append(votes, commit.GetVote(int32(i)))
+			}
+		}
+		return append(to.missingVotes(peer, votes, &commit.BlockID), to.missingParts(peer,
+			commit.BlockID.PartSetHeader, func(i int) *types.Part { return blocks.LoadBlockPart(h, i) })...)
+	case have.Height < h:
+		return nil
+	}
+	if p := have.Proposal; p != nil && want.Proposal == nil && p.Round == want.Round {
+		out = append(out, Message{
+			Name: string(p.Signature), Deliver: func() error { return to.state.SetProposal(new(*p), peer) },
+		})
+	}
+	if parts := have.ProposalBlockParts; parts != nil {
+		out = append(out, to.missingParts(peer, parts.Header(), parts.GetPart)...)
+	}
+	sets := []*types.VoteSet{have.LastCommit}
+	for r := range min(have.Round, want.Round) + 1 {
+		sets = append(sets, have.Votes.Prevotes(r), have.Votes.Precommits(r))
+	}
+	for _, set := range sets {
+		var votes []*types.Vote
+		for i := range int32(set.Size()) {
+			if v := set.GetByIndex(i); v != nil {
+				votes = append(votes, v)
+			}
+		}
+		var majority *types.BlockID
+		if id, ok := set.TwoThirdsMajority(); ok {
+			majority = &id
+		}
+		out = append(out, to.missingVotes(peer, votes, majority)...)
+	}
+	return out
+}
+
+func (m *Machine) missingParts(
+	peer p2p.ID, of types.PartSetHeader, part func(int) *types.Part,
+) (out []Message) {
+	r := m.state.GetRoundState()
+	for i := 0; r.ProposalBlockParts.HasHeader(of) && i < int(of.Total); i++ {
+		if p := part(i); p != nil && r.ProposalBlockParts.GetPart(i) == nil {
+			out = append(out, Message{fmt.Sprint(of, i), true, func() error {
+				return m.state.AddProposalBlockPart(r.Height, r.Round, p, peer)
+			}})
+		}
+	}
+	return out
+}
+
+// missingVotes selects from the votes of one step. A vote that conflicts with a known one counts
+// only if the peer claims a majority for its block.
+func (m *Machine) missingVotes(
+	peer p2p.ID, votes []*types.Vote, majority *types.BlockID,
+) (out []Message) {
+	r := m.state.GetRoundState()
+	for _, v := range votes {
+		set := r.Votes.Precommits(v.Round)
+		if v.Type == cmtproto.PrevoteType {
+			set = r.Votes.Prevotes(v.Round)
+		}
+		if v.Height < r.Height {
+			if set = r.LastCommit; set.GetRound() != v.Round || time.Now().After(r.StartTime) {
+				return nil // too late to be recorded
+			}
+		}
+		if known := set.GetByIndex(v.ValidatorIndex); known != nil && (known.BlockID.Equals(v.BlockID) ||
+			set.BitArrayByBlockID(v.BlockID).GetIndex(int(v.ValidatorIndex))) {
+			continue
+		}
+		out = append(out, Message{Name: string(v.Signature), Deliver: func() error {
+			if majority != nil && set != nil {
+				_ = set.SetPeerMaj23(types.P2PID(peer), *majority) // a peer's second claim is ignored
+			}
+			_, err := m.state.AddVote(v.Copy(), peer)
+			return err
+		}})
+	}
+	return out
+}

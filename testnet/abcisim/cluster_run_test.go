@@ -1,0 +1,177 @@
+package abcisim
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"testing/synctest"
+	"time"
+
+	"weir/app/auth"
+	"weir/consensus"
+	"weir/ledger/store"
+	"weir/testnet/blockfuzz"
+)
+
+// cluster runs real consensus machines with the application on virtual time. As in TigerBeetle's
+// simulator, it checks safety under any faults, then ends them and checks liveness.
+type cluster struct {
+	*sim // with the reference node
+	wires
+	clients
+	bug      string
+	replicas []*replica
+	chain    []execution // of the reference node
+	counts   map[string]int
+}
+
+// Planted bugs, which the checks must find.
+const (
+	droppedSync = "dropped-sync"
+	twoTwins    = "two-twins"
+)
+
+// In virtual time.
+const (
+	clusterTick    = 25 * time.Millisecond
+	faultsDuration = 30 * time.Second
+	recoveryLimit  = 2 * time.Minute
+)
+
+func (c *cluster) logf(format string, args ...any) {
+	if *clusterLog {
+		fmt.Println(time.Since(start), fmt.Sprintf(format, args...))
+	}
+}
+
+// newCluster returns four validators. The seed selects the protocol version, and whether a fifth
+// replica is a candidate or a twin. Elections could give a twin a third of the power.
+func newCluster(seed uint64, bug string) (c *cluster, err error) {
+	c = &cluster{sim: &sim{rng: rand.New(rand.NewPCG(seed, 40))}, bug: bug, counts: map[string]int{}}
+	c.sent, c.increments = map[transmission]time.Time{}, map[string]bool{}
+	c.mixed, c.governs = blockfuzz.NewGenerator(), seed%2 == 1 && bug == ""
+	names := []string{"v0", "v1", "v2", "v3", "v0"}
+	if c.council = newCommittee(names[:4]); c.governs {
+		names[4] = "v4"
+	} else if bug == twoTwins {
+		names = append(names, "v1")
+	}
+	genesis, err := c.found(2 + uint32(min(1, seed%3)))
+	if err != nil {
+		return nil, err
+	}
+	for i, name := range names {
+		r := &replica{name: name, disk: &disk{stores: map[string]*store.Memory{}}}
+		r.twin = slices.Contains(names[:i], name) || slices.Contains(names[i+1:], name)
+		if c.rng.IntN(3) == 0 {
+			r.skew = c.upTo(20 * time.Second)
+		}
+		if r.disk.home, err = os.MkdirTemp("", "home"); err == nil {
+			err = consensus.InitMachine(r.disk.home, genesis, c.council.key(name), r.twin)
+		}
+		if c.replicas = append(c.replicas, r); err != nil {
+			return nil, err
+		}
+	}
+	c.nodes = []*node{newNode()}
+	c.nodes[0].state = 0
+	return c, c.open(c.nodes[0])
+}
+
+// found creates the world, and returns the genesis file.
+func (c *cluster) found(version uint32) (_ []byte, err error) {
+	if c.world, err = newWorld(c.rng, version); err != nil {
+		return nil, err
+	}
+	var g auth.Genesis
+	if err := json.Unmarshal(c.world.appState, &g); err != nil {
+		return nil, err
+	}
+	for i := range 5 {
+		name := validatorName(i)
+		g.Gateways = append(g.Gateways,
+			auth.Gateway{Node: name, Key: publicKey(keyOf("gateway " + name))})
+	}
+	g.Roles[1].Gateways, g.Roles[1].Keys[0].Admin = []string{auth.AnyWriter}, true
+	if c.governs {
+		g.Parameters.EpochMS = 5000
+	}
+	if c.world.appState, err = json.Marshal(g); err != nil {
+		return nil, err
+	}
+	spec := consensus.GenesisSpec{
+		ID: c.world.domain.ChainID, Time: start, Version: uint64(version), AppState: c.world.appState,
+	}
+	for _, f := range c.council.founders {
+		spec.Validators = append(spec.Validators, consensus.GenesisValidator(f.Node, f.Key, f.Power))
+	}
+	return spec.Genesis()
+}
+
+// advance lets one tick pass.
+func (c *cluster) advance() error {
+	time.Sleep(clusterTick)
+	synctest.Wait()
+	for _, r := range c.replicas {
+		if err := c.supervise(r); err != nil {
+			return err
+		}
+	}
+	c.gossip()
+	return c.deliver()
+}
+
+func (c *cluster) runFaults() error {
+	if c.heal(); c.bug == twoTwins {
+		for _, r := range c.replicas[3:] {
+			r.side = 1
+		}
+	}
+	for time.Since(start) < faultsDuration {
+		if err := c.advance(); err != nil {
+			return err
+		}
+		if c.rng.IntN(6) == 0 {
+			c.work()
+		}
+		if c.rng.IntN(40) == 0 && c.bug != twoTwins {
+			c.disturb()
+		}
+	}
+	return nil
+}
+
+// runRecovery ends the faults, and waits until every honest replica has committed a new write.
+func (c *cluster) runRecovery() error {
+	c.heal()
+	before, written := c.counter, int64(0)
+	for tick := range recoveryLimit / clusterTick {
+		if err := c.advance(); err != nil {
+			return err
+		}
+		switch {
+		case written > 0:
+			if !slices.ContainsFunc(c.replicas, func(r *replica) bool {
+				return !r.twin && r.acknowledged < written
+			}) {
+				return nil
+			}
+		case c.counter > before:
+			written = int64(len(c.chain))
+		case len(c.world.setup) > 0:
+			c.work()
+		case tick%20 == 0:
+			c.increment()
+		}
+	}
+	state := ""
+	for _, r := range c.replicas {
+		if r.running() {
+			height, round := r.process.machine.Round()
+			state += fmt.Sprintf("; %s is at %d/%d", r.name, height, round)
+		}
+	}
+	return fmt.Errorf("no progress %v after the faults have ended%s", recoveryLimit, state)
+}
