@@ -17,7 +17,7 @@ func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
 // TestGoldenAppHashes runs recorded blocks and compares every app hash with the committed ones.
 // A change of an app hash is a change of the agreed rules, which a frozen version does not allow.
-// scripts/determinism runs this test with other numbers of threads and for other processors.
+// scripts/determinism replays its chains with other numbers of threads and for other processors.
 func TestGoldenAppHashes(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		compareHashes(t, version, fmt.Sprintf("testdata/apphash%d.golden", version))

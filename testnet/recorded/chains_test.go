@@ -1,0 +1,33 @@
+package recorded
+
+import (
+	"flag"
+	"path/filepath"
+	"testing"
+
+	"weir/app"
+)
+
+var chains = flag.String("chains", "", "directory of chains for TestChains")
+
+// TestChains replays the chains that scripts/determinism has just recorded with another build.
+func TestChains(t *testing.T) {
+	if *chains == "" {
+		t.Skip("scripts/determinism runs it")
+	}
+	files, err := filepath.Glob(filepath.Join(*chains, "*.chain"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%s has no chains: %v", *chains, err)
+	}
+	blocks := map[uint32]int{}
+	for _, file := range files {
+		c, err := Read(file)
+		if err == nil {
+			err = c.Replay(t.Context(), func(_ Block, s *app.Snapshot) { blocks[s.Rules().Version]++ })
+		}
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+	t.Logf("%d chains; blocks by protocol version: %v", len(files), blocks)
+}
