@@ -7,6 +7,7 @@ ignore ./typescript/node_modules // some npm packages contain Go files
 require (
 	cosmossdk.io/log v1.3.1
 	filippo.io/age v1.3.2 // envelopes of keys for sealed values: a specified format that other tools open
+	github.com/anishathalye/porcupine v1.3.1 // checks the histories of weir testnet chaos for linearizability
 	github.com/apache/arrow-go/v18 v18.6.0 // Arrow IPC streams; later releases raise the versions of CometBFT's dependencies
 	github.com/apache/rocketmq-client-go/v2 v2.1.3-0.20251226070945-2173d070fd1b // RocketMQ; Apache has no other client for Go that pulls from an offset
 	github.com/aws/aws-sdk-go-v2 v1.51.1 // only its signer for S3: small, and without default endpoints or credential discovery

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net"
+	"sync/atomic"
 	"time"
 )
 
@@ -38,7 +39,29 @@ func (l Link) Check() error {
 }
 
 // Serve forwards each connection of ln to target over the link, until ln is closed.
-func (l Link) Serve(ln net.Listener, target string) {
+func (l Link) Serve(ln net.Listener, target string) { NewProxy(l).Serve(ln, target) }
+
+// Proxy is a link that can be changed or cut while it is in use.
+type Proxy struct {
+	link atomic.Pointer[Link]
+	cut  atomic.Bool
+}
+
+// NewProxy returns a proxy that starts as the given link.
+func NewProxy(l Link) *Proxy {
+	p := &Proxy{}
+	p.Set(l, false)
+	return p
+}
+
+// Set changes the link. While it is cut, connections stay open but nothing arrives.
+func (p *Proxy) Set(l Link, cut bool) {
+	p.link.Store(&l)
+	p.cut.Store(cut)
+}
+
+// Serve is like Link.Serve.
+func (p *Proxy) Serve(ln net.Listener, target string) {
 	for {
 		in, err := ln.Accept()
 		if err != nil {
@@ -49,8 +72,8 @@ func (l Link) Serve(ln net.Listener, target string) {
 			in.Close()
 			continue
 		}
-		go l.forward(in, out)
-		go l.forward(out, in)
+		go p.forward(in, out)
+		go p.forward(out, in)
 	}
 }
 
@@ -84,7 +107,7 @@ func (w *wire) send(now time.Time, n int, luck float64) time.Time {
 }
 
 // forward copies until from ends, and closes to when the last bytes have arrived.
-func (l Link) forward(from, to net.Conn) {
+func (p *Proxy) forward(from, to net.Conn) {
 	type chunk struct {
 		data []byte
 		due  time.Time
@@ -95,17 +118,21 @@ func (l Link) forward(from, to net.Conn) {
 		defer to.Close()
 		for c := range transit {
 			time.Sleep(time.Until(c.due))
+			for p.cut.Load() {
+				time.Sleep(queueTime)
+			}
 			if _, err := to.Write(c.data); err != nil {
 				from.Close()
 			}
 		}
 	}()
-	w, buf := wire{Link: l}, make([]byte, chunkBytes)
+	w, buf := wire{}, make([]byte, chunkBytes)
 	for {
 		n, err := from.Read(buf)
 		if err != nil {
 			return
 		}
+		w.Link = *p.link.Load()
 		transit <- chunk{bytes.Clone(buf[:n]), w.send(time.Now(), n, rand.Float64())}
 		time.Sleep(time.Until(w.busyUntil) - queueTime)
 	}
