@@ -179,7 +179,10 @@ var readers = []struct {
 	{
 		"measurer",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/reference/performance.md", "docs/concepts/consensus.md"},
+		[]string{
+			"docs/reference/performance.md", "docs/concepts/consensus.md",
+			"docs/reference/reliability.md",
+		},
 		nil,
 	},
 }
@@ -203,6 +206,9 @@ var skipped = []struct{ command, instead, why string }{
 	{"weir org register", "", "the same"},
 	{"weir validator ready", "", "the same"},
 	{"weir validator leave", "", "the same"},
+	{"weir testnet chaos", "", "runs for minutes; cmd/weir has a short run"},
+	{"go test ./testnet/abcisim", "go list ./testnet/abcisim", "searches for minutes"},
+	{"go test ./node", "go list ./node", "the same"},
 	{"weir bench", "", "measures for minutes"},
 	{"go test -run xxx -bench", "go list ./testnet/statebench", "measures for minutes"},
 	{"GRANT ", "true", "its roles are those of a real network; docs/operations/running.md grants"},
