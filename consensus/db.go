@@ -227,3 +227,8 @@ func (s cometDB) Print() error { return nil }
 
 // Stats says nothing: weir status shows what stores take.
 func (s cometDB) Stats() map[string]string { return nil }
+
+// synced wraps a database so that Set is durable.
+type synced struct{ cmtdb.DB }
+
+func (s synced) Set(key, value []byte) error { return s.SetSync(key, value) }

@@ -267,6 +267,9 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 		if err == nil && conf.DBWrap != nil {
 			db, err = conf.DBWrap(c.ID, db)
 		}
+		if err == nil && c.ID == "evidence" {
+			db, err = openEvidence(db, n.copied["blockstore"], n.states)
+		}
 		if err == nil && c.ID == "state" {
 			n.states = sm.NewStore(db, sm.StoreOptions{})
 		}
