@@ -107,6 +107,9 @@ func (p *syncStateProvider) Commit(ctx context.Context, height uint64) (*types.C
 	if err == nil && p.state.LastBlockHeight == int64(height) {
 		err = p.node.fillHistory(&p.state)
 	}
+	if err == nil {
+		err = saveSnapshotCommit(p.node.copied["blockstore"], c)
+	}
 	return c, err
 }
 

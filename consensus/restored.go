@@ -6,7 +6,15 @@ import (
 	cmtdb "github.com/cometbft/cometbft-db"
 	sm "github.com/cometbft/cometbft/state"
 	blocks "github.com/cometbft/cometbft/store"
+	"github.com/cometbft/cometbft/types"
 )
+
+// saveSnapshotCommit stores the commit of the height that a joining node restores. CometBFT stores
+// it only after the state and without a sync, but cannot start with a state that lacks it.
+func saveSnapshotCommit(blockDB cmtdb.DB, c *types.Commit) (err error) {
+	defer caught(&err)
+	return blocks.NewBlockStore(synced{blockDB}).SaveSeenCommit(c.Height, c)
+}
 
 // noteRestored lets a joining node resume if it was stopped after restoring a snapshot but before
 // storing its first block. CometBFT would conclude that blocks were lost, unless the height is
