@@ -89,20 +89,25 @@ func (r *headerVerifier) state(ctx context.Context, height uint64) (sm.State, er
 			return sm.State{}, err
 		}
 	}
-	last, now, next := b[0], b[1], b[2]
-	params, err := r.params(ctx, now)
+	params, err := r.params(ctx, b[1])
 	if err != nil {
 		return sm.State{}, err
 	}
+	return stateAfter(b, r.initial, params), nil
+}
+
+// stateAfter returns CometBFT's state after the first of three consecutive blocks.
+func stateAfter(b [3]*types.LightBlock, initial int64, params types.ConsensusParams) sm.State {
+	last, now, next := b[0], b[1], b[2]
 	return sm.State{
-		ChainID: r.light.ChainID(), InitialHeight: r.initial,
+		ChainID: now.ChainID, InitialHeight: initial,
 		Version:         cmtstate.Version{Consensus: now.Version, Software: version.TMCoreSemVer},
 		LastBlockHeight: last.Height, LastBlockTime: last.Time, LastBlockID: last.Commit.BlockID,
 		AppHash: now.AppHash, LastResultsHash: now.LastResultsHash,
 		LastValidators: last.ValidatorSet, Validators: now.ValidatorSet,
 		NextValidators: next.ValidatorSet, LastHeightValidatorsChanged: next.Height,
 		ConsensusParams: params, LastHeightConsensusParamsChanged: now.Height,
-	}, nil
+	}
 }
 
 // params returns the consensus parameters for a light block, from the first server whose answer

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	cmtdb "github.com/cometbft/cometbft-db"
 	cs "github.com/cometbft/cometbft/consensus"
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/p2p"
@@ -19,6 +20,7 @@ import (
 type Machine struct {
 	*Node
 	state *cs.State
+	dbs   map[string]cmtdb.DB // as Config.DBWrap has returned them
 }
 
 // InitMachine creates a home of the production profile with a given validator key. With twin, the
@@ -38,19 +40,60 @@ func InitMachine(home string, genesis, key []byte, twin bool) error {
 }
 
 // StartMachine is Start for a Machine, whose votes carry the time of a clock that is ahead by skew.
+// c.DBWrap must be set. A home that SetJoin has configured waits for Join.
 func StartMachine(ctx context.Context, c Config, skew time.Duration) (m *Machine, err error) {
-	m = &Machine{}
+	m = &Machine{dbs: map[string]cmtdb.DB{}}
+	wrap := c.DBWrap
+	c.DBWrap = func(name string, db cmtdb.DB) (_ cmtdb.DB, err error) {
+		m.dbs[name], err = wrap(name, db)
+		return m.dbs[name], err
+	}
 	m.Node, err = build(ctx, c, func(n *Node, _ *fetchApp, _ *Config) error {
 		m.state = n.book.view.state.(*cs.State)
 		m.state.SetPrivValidator(skewedSigner{n.node.PrivValidator(), skew})
 		reactor := n.node.ConsensusReactor()
 		st, err := n.states.Load()
-		if err = errors.Join(err, reactor.Start()); err == nil && reactor.WaitSync() {
+		joins := n.node.Config().StateSync.Enable && st.LastBlockHeight == 0
+		if err = errors.Join(err, reactor.Start()); err == nil && reactor.WaitSync() && !joins {
 			reactor.SwitchToConsensus(st, false)
 		}
 		return err
 	})
 	return m, err
+}
+
+// Joining reports whether the machine waits for Join.
+func (m *Machine) Joining() bool { return m.node.ConsensusReactor().WaitSync() }
+
+// Join starts a machine whose application has restored the snapshot of a height. It makes the same
+// writes as state sync, with the headers of a peer that is at least two blocks further.
+func (m *Machine) Join(peer *Machine, height int64) (err error) {
+	defer caught(&err)
+	var b [3]*types.LightBlock
+	for i := range b {
+		if b[i], err = peer.LightBlock(height + int64(i)); err != nil {
+			return err
+		}
+	}
+	params, err := peer.states.LoadConsensusParams(height + 1)
+	if err != nil {
+		return err
+	}
+	w := m.window()
+	w.BlockDB, w.StateDB = m.dbs["blockstore"], m.dbs["state"]
+	st := stateAfter(b, w.Initial, params)
+	if err := w.FillFrom(peer.window(), &st); err != nil {
+		return err
+	}
+	if err := saveSnapshotCommit(w.BlockDB, b[0].Commit); err != nil {
+		return err
+	}
+	err = errors.Join(m.states.Bootstrap(st), w.Blocks.SaveSeenCommit(height, b[0].Commit))
+	if err != nil {
+		return err
+	}
+	m.node.ConsensusReactor().SwitchToConsensus(st, true)
+	return nil
 }
 
 type skewedSigner struct {
@@ -75,6 +118,15 @@ func (m *Machine) Round() (int64, int32) {
 	return r.Height, r.Round
 }
 
+// Power returns the voting power of a validator key, and that of all, at the height being decided.
+func (m *Machine) Power(key []byte) (own, total int64) {
+	set := m.state.GetRoundState().Validators
+	if _, v := set.GetByAddress(ed25519.PrivKey(key).PubKey().Address()); v != nil {
+		own = v.VotingPower
+	}
+	return own, set.TotalVotingPower()
+}
+
 // Message is a proposal, a part of a block or a vote on its way to a machine.
 type Message struct {
 	Name    string // equal for equal messages
@@ -90,6 +142,9 @@ func (m *Machine) Gossip(to *Machine) (out []Message) {
 	switch h := want.Height; {
 	case have.Height > h:
 		commit := blocks.LoadSeenCommit(h)
+		if h < blocks.Base() || blocks.Base() == 0 { // m has joined later
+			return nil
+		}
 		var votes []*types.Vote
 		for i, s := range commit.Signatures {
 			if s.BlockIDFlag == types.BlockIDFlagCommit {

@@ -182,6 +182,27 @@ func (w *Window) missing(st *sm.State) (*missingHeader, error) {
 	return n, nil
 }
 
+// FillFrom is Reactor.Fill for simulations, which have the peer's window at hand.
+func (w *Window) FillFrom(peer *Window, st *sm.State) error {
+	for {
+		n, err := w.missing(st)
+		if err != nil || n == nil {
+			return err
+		}
+		b, err := peer.encode(n.height)
+		if err != nil {
+			return err
+		}
+		list, err := decode(st.ChainID, b)
+		if err != nil {
+			return err
+		}
+		if err := w.store(n, st.ChainID, list); err != nil {
+			return err
+		}
+	}
+}
+
 // store verifies and stores light blocks, which must descend from the missing header n.
 func (w *Window) store(n *missingHeader, chain string, list []*types.LightBlock) error {
 	blockDB, stateDB := w.BlockDB.NewBatch(), w.StateDB.NewBatch()

@@ -100,7 +100,7 @@ func (f *followers) walk(blocks int) (err error) {
 			return err
 		}
 		for range 3 {
-			if err := f.begin(); err != nil {
+			if err := f.begin(f.nodes[f.rng.IntN(len(f.nodes))]); err != nil {
 				return err
 			}
 		}
@@ -151,6 +151,9 @@ func (f *followers) finish(r *follower) error {
 func (f *followers) look() error {
 	snap, seen := f.nodes[0].app.Snapshot(), map[uint32]*seenRelation{}
 	for _, def := range snap.Catalog.All() {
+		if def.Static() {
+			continue
+		}
 		st, _ := snap.Status(def.ID)
 		rows, err := contents(snap, def)
 		if err != nil {
@@ -175,10 +178,10 @@ func (f *followers) source(a *app.App) *changefeed.Source {
 }
 
 // begin opens a changefeed on a random relation from a random height.
-func (f *followers) begin() error {
-	height := 1 + f.rng.IntN(len(f.heights))
+func (f *followers) begin(on *node) error {
+	height := int(on.app.Snapshot().Height())
 	if f.rng.IntN(2) == 0 {
-		height = len(f.heights)
+		height = 1 + f.rng.IntN(height)
 	}
 	var all []*seenRelation
 	for _, r := range f.heights[height-1] {
@@ -192,7 +195,7 @@ func (f *followers) begin() error {
 	slices.SortFunc(all, func(a, b *seenRelation) int { return int(a.def.ID) - int(b.def.ID) })
 	seen := all[f.rng.IntN(len(all))]
 	r := &follower{
-		on: f.nodes[f.rng.IntN(len(f.nodes))], def: seen.def, cat: seen.cat, scan: scanOf(seen.def),
+		on: on, def: seen.def, cat: seen.cat, scan: scanOf(seen.def),
 		rows: map[string]int{}, height: int64(height) - 1,
 	}
 	err := f.reopen(r, subscribe.Request{After: int64(height), Snapshot: true})
@@ -237,7 +240,7 @@ func (f *followers) follow(r *follower) (bool, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 	defer cancel()
-	for r.height < int64(len(f.heights)) {
+	for r.height < r.on.app.Snapshot().Height() {
 		p, err := r.feed.Next(ctx)
 		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 			return true, nil

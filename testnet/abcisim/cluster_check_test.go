@@ -2,12 +2,16 @@ package abcisim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/types"
+
+	"weir/stream/value"
 )
 
 // check compares a replica's execution of a block with that of a reference node, which never
@@ -60,13 +64,18 @@ func (c *cluster) extend(request *abci.RequestFinalizeBlock) error {
 			continue
 		}
 		c.counts["transactions"]++
-		if done, ok := c.increments[string(raw)]; ok && !done {
-			c.increments[string(raw)], c.counter = true, c.counter+1
+		if effect := c.effects[string(raw)]; effect != nil {
+			effect()
+			delete(c.effects, string(raw))
 		}
 	}
+	if err := c.feeds.look(); err != nil {
+		return err
+	}
 	snap := n.app.Snapshot()
-	return errors.Join(c.checkEvidence(request), c.checkCounter(), c.checkViews(), checkIndexes(snap),
-		checkNames(snap), checkStored(snap))
+	return errors.Join(c.checkEvidence(request), c.checkAudited(), c.checkViews(), c.checkLinks(),
+		checkConstraints(c.feeds.heights[request.Height-1]), checkIndexes(snap), checkNames(snap),
+		checkStored(snap))
 }
 
 // checkEvidence checks that no loss of power has made an honest validator sign twice.
@@ -81,15 +90,43 @@ func (c *cluster) checkEvidence(block *abci.RequestFinalizeBlock) error {
 	return nil
 }
 
-// checkCounter checks that each acknowledged increment has been applied exactly once.
-func (c *cluster) checkCounter() error {
+// rowsAt returns the rows that a relation had at a height, those of a stream in order.
+func (c *cluster) rowsAt(height int64, name string) [][]value.Datum {
+	def := c.nodes[0].app.Snapshot().Catalog.Lookup(name)
+	seen := c.feeds.heights[height-1][def.ID]
+	if seen == nil {
+		return nil
+	}
+	if at := offsetColumn(def); at >= 0 {
+		slices.SortFunc(seen.rows, func(a, b []value.Datum) int { return cmp.Compare(a[at].I, b[at].I) })
+	}
+	return seen.rows
+}
+
+// checkAudited checks that each acknowledged write has been applied exactly once and as a whole,
+// and no other.
+func (c *cluster) checkAudited() error {
 	if len(c.world.setup) > 0 {
 		return nil
 	}
-	snap := c.nodes[0].app.Snapshot()
-	rows, err := contents(snap, snap.Catalog.Lookup("counter"))
-	if err == nil && (len(rows) != 1 || rows[0].Vals[1].I != c.counter) {
-		err = fmt.Errorf("the counter is %v after %d increments", visible(rows), c.counter)
+	height := int64(len(c.chain))
+	var events []int64
+	for _, row := range c.rowsAt(height, "events") {
+		events = append(events, row[0].I)
 	}
-	return err
+	counter := c.rowsAt(height, "counter")[0][1].I
+	if !slices.Equal(events, c.events) || counter != int64(len(events)) {
+		return fmt.Errorf("the counter is %d and the events are %v, but %v were acknowledged", counter,
+			events, c.events)
+	}
+	sum := int64(0)
+	for _, row := range c.rowsAt(height, "accounts") {
+		if sum += row[1].I; row[2].I != c.generation {
+			return fmt.Errorf("an account is %s after %d large changes", printRow(row), c.generation)
+		}
+	}
+	if sum != accounts*balance {
+		return fmt.Errorf("the balances add up to %d", sum)
+	}
+	return nil
 }

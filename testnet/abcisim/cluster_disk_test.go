@@ -18,6 +18,8 @@ import (
 type disk struct {
 	home   string // has the configuration, the signing state and the WAL
 	stores map[string]*store.Memory
+	// previous has the stores as they were when the power came back the time before.
+	previous, booted map[string]*store.Memory
 }
 
 func (d *disk) store(name string) *store.Memory {
@@ -30,9 +32,12 @@ func (d *disk) store(name string) *store.Memory {
 // afterPowerLoss returns a copy in which each store has lost some of its unsynced writes. The WAL
 // lacks its buffer, and may end in a torn record.
 func (d *disk) afterPowerLoss(r *rand.Rand) (next *disk, err error) {
-	next = &disk{stores: map[string]*store.Memory{}}
+	next = &disk{
+		stores: map[string]*store.Memory{}, previous: d.booted, booted: map[string]*store.Memory{},
+	}
 	for _, name := range slices.Sorted(maps.Keys(d.stores)) {
 		next.stores[name] = d.stores[name].Crash(r.IntN(d.stores[name].Unsynced() + 1))
+		next.booted[name] = next.stores[name].Crash(0)
 	}
 	if next.home, err = os.MkdirTemp("", "home"); err != nil {
 		return nil, err
@@ -41,9 +46,9 @@ func (d *disk) afterPowerLoss(r *rand.Rand) (next *disk, err error) {
 		return next, err
 	}
 	wal := filepath.Join(next.home, "data", "cs.wal", "wal")
-	records, err := os.ReadFile(wal)
-	if err != nil {
-		return nil, err
+	records, _ := os.ReadFile(wal) // a joining node has none
+	if len(records) < 12 {
+		return next, nil
 	}
 	return next, os.WriteFile(wal, append(records, records[:1+r.IntN(12)]...), 0o600)
 }

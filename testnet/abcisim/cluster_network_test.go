@@ -80,7 +80,7 @@ func (c *cluster) heal() {
 // disturb adds a random fault to those in effect, or ends them.
 func (c *cluster) disturb() {
 	victim := c.replicas[c.rng.IntN(len(c.replicas))]
-	switch c.rng.IntN(16) {
+	switch c.rng.IntN(19) {
 	case 0, 1:
 		c.counts["partitions"]++
 		for _, r := range c.replicas {
@@ -95,15 +95,19 @@ func (c *cluster) disturb() {
 	case 5:
 		victim.withholds = true
 	case 6, 7:
-		if victim.running() {
+		if victim.powered() {
 			victim.process.stepsLeft = 1 + c.rng.IntN(12)
 		}
 	case 8, 9:
 		all := c.rng.IntN(3) == 0
 		for _, r := range c.replicas {
-			if r.running() && (all || r == victim) {
+			if r.powered() && (all || r == victim) {
 				r.process.losePower()
 			}
+		}
+	case 10, 11:
+		if c.fragile != nil && c.fragile.powered() {
+			c.fragile.process.losePower()
 		}
 	default:
 		c.heal()

@@ -2,10 +2,13 @@ package abcisim
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"testing/synctest"
 	"time"
 
@@ -14,11 +17,13 @@ import (
 
 	"weir/app"
 	"weir/consensus"
+	"weir/ledger/layout"
 	"weir/ledger/store"
 )
 
 // replica is a node of a cluster.
 type replica struct {
+	node // with the application of its last process
 	name string
 	// twin is set if another replica has the same key. Twins equivocate without any malicious code
 	// (Bano et al., "Twins: BFT Systems Made Robust").
@@ -28,6 +33,8 @@ type replica struct {
 	process      *process // nil while it is down
 	restart      time.Time
 	acknowledged int64 // the highest block that it has reported to clients
+	damaged      bool  // its disk may be corrupt, so it may stop; it must still not be wrong
+	forgetful    bool  // it has lost its WAL or its signing state, or rejoined
 
 	side      int // of a partition
 	mute      bool
@@ -48,6 +55,7 @@ type process struct {
 	// remains is the disk at the moment of the failure. Whatever the process does later is ignored.
 	remains *disk
 	err     error
+	exit    error // the reason why the process ends by itself
 }
 
 type execution struct {
@@ -64,7 +72,8 @@ func (p *process) step() {
 
 func (p *process) losePower() {
 	if p.remains == nil {
-		p.remains, p.err = p.disk.afterPowerLoss(p.rng)
+		remains, err := p.disk.afterPowerLoss(p.rng)
+		p.remains, p.err = remains, errors.Join(p.err, err)
 	}
 }
 
@@ -85,8 +94,34 @@ func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Resp
 	return response, err
 }
 
+// invalidProposal matches the log of a node that rejects a proposal. All proposers run honest code.
+var invalidProposal = regexp.MustCompile("deems this block invalid|rejected a proposed block")
+
+// Write reads the log of a process.
+func (p *process) Write(line []byte) (int, error) {
+	if p.remains == nil && invalidProposal.Match(line) {
+		p.err = fmt.Errorf("an honest proposal was rejected: %.600s", line)
+	}
+	return len(line), nil
+}
+
+func (r *replica) powered() bool { return r.process != nil && r.process.remains == nil }
+
+// running reports whether a replica takes part in consensus.
 func (r *replica) running() bool {
-	return r.process != nil && r.process.remains == nil && r.process.machine.Err() == nil
+	return r.powered() && r.process.machine.Err() == nil && !r.process.machine.Joining()
+}
+
+// guarded calls f, which uses a replica's application as a session does. If that finds the ledger
+// corrupt, the process exits.
+func (r *replica) guarded(f func() error) (err error) {
+	defer func() {
+		if r.damaged && errors.Is(err, layout.ErrCorrupt) {
+			r.process.exit, err = err, nil
+		}
+	}()
+	defer app.Recover(&err)
+	return f()
 }
 
 func (c *cluster) boot(r *replica) (err error) {
@@ -96,6 +131,7 @@ func (c *cluster) boot(r *replica) (err error) {
 	p.App, err = app.New(app.Config{
 		Domain: c.world.domain, Founders: c.council.founders, Each: backwards,
 		Store: poweredStore{r.disk.store("ledger"), p}, StateBytes: -c.rng.IntN(2),
+		Window: r.window, SnapshotBlocks: r.snapshots,
 	})
 	if err != nil {
 		return err
@@ -106,29 +142,34 @@ func (c *cluster) boot(r *replica) (err error) {
 			return mirror(db, poweredStore{r.disk.store(name), p})
 		},
 	}
+	config.Logger = slog.New(slog.NewTextHandler(p, &slog.HandlerOptions{Level: slog.LevelError}))
 	if *clusterLog {
-		config.Logger = slog.New(slog.NewTextHandler(os.Stdout, nil)).With("node", r.name)
+		config.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(p, os.Stdout), nil)).
+			With("node", r.name)
 	}
 	if p.machine, err = consensus.StartMachine(context.Background(), config, r.skew); err != nil {
-		return fmt.Errorf("%s does not restart: %w", r.name, err)
+		return err
 	}
 	synctest.Wait()
-	if height, _ := p.machine.Round(); height <= r.acknowledged {
-		return fmt.Errorf("%s restarts without block %d, which it had acknowledged", r.name,
-			r.acknowledged)
+	if height, _ := p.machine.Round(); height <= r.acknowledged && !r.damaged {
+		return fmt.Errorf("block %d, which it had acknowledged, is lost", r.acknowledged)
 	}
-	r.process = p
+	r.process, r.app = p, p.App
 	return nil
 }
 
-// supervise checks what a replica has committed, and restarts it some time after a loss of power.
+// supervise acts as a replica's operator. It checks what the replica has committed, restarts it
+// some time after a loss of power, and lets it rejoin if it stops on a damaged disk.
 func (c *cluster) supervise(r *replica) error {
 	p := r.process
 	if p == nil {
 		if time.Now().Before(r.restart) {
 			return nil
 		}
-		return c.boot(r)
+		if err := c.boot(r); err != nil {
+			return c.stopped(r, fmt.Errorf("%s does not restart: %w", r.name, err))
+		}
+		p = r.process
 	}
 	for _, e := range p.committed {
 		r.acknowledged = max(r.acknowledged, e.request.Height)
@@ -137,14 +178,34 @@ func (c *cluster) supervise(r *replica) error {
 		}
 	}
 	p.committed = nil
-	if err := p.machine.Err(); err != nil && !r.twin {
-		return fmt.Errorf("%s has stopped: %w", r.name, err)
+	switch exit := errors.Join(p.exit, p.machine.Err()); {
+	case p.remains != nil:
+		c.counts["power losses"]++
+		c.logf("%s loses power after block %d", r.name, r.acknowledged)
+		r.disk = p.remains
+		return errors.Join(p.err, c.shutDown(r), c.tamper(r))
+	case exit != nil:
+		p.losePower()
+		r.disk = p.remains
+		return errors.Join(p.err, c.shutDown(r),
+			c.stopped(r, fmt.Errorf("%s has stopped: %w", r.name, exit)))
+	case p.machine.Joining():
+		return c.fetchSnapshot(r)
 	}
-	if p.remains == nil {
-		return p.err
+	return p.err
+}
+
+func (c *cluster) shutDown(r *replica) error {
+	machine := r.process.machine
+	r.process, r.restart = nil, time.Now().Add(c.upTo(4*time.Second))
+	return machine.Stop()
+}
+
+// stopped returns the reason why a replica has stopped, unless a fault explains it.
+func (c *cluster) stopped(r *replica, reason error) error {
+	if c.logf("%v", reason); !r.damaged {
+		return reason
 	}
-	c.counts["power losses"]++
-	c.logf("%s loses power after block %d", r.name, r.acknowledged)
-	r.process, r.disk, r.restart = nil, p.remains, time.Now().Add(c.upTo(4*time.Second))
-	return p.machine.Stop()
+	c.counts["stops on a damaged disk"]++
+	return c.rejoin(r, false)
 }

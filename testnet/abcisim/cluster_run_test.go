@@ -2,6 +2,7 @@ package abcisim
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -9,9 +10,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"weir/app"
 	"weir/app/auth"
 	"weir/consensus"
 	"weir/ledger/store"
+	"weir/node/changefeed"
 	"weir/testnet/blockfuzz"
 )
 
@@ -21,10 +24,17 @@ type cluster struct {
 	*sim // with the reference node
 	wires
 	clients
+	feeds    followers
 	bug      string
 	replicas []*replica
+	fragile  *replica    // the one whose disk gets damaged or replaced, if any
 	chain    []execution // of the reference node
 	counts   map[string]int
+}
+
+// clusterCounts are the events that only some seeds have. The default seeds must have each.
+var clusterCounts = []string{
+	"corruptions", "imports", "joins by snapshot", "models", "modules", "partitions", "power losses",
 }
 
 // Planted bugs, which the checks must find.
@@ -37,7 +47,7 @@ const (
 const (
 	clusterTick    = 25 * time.Millisecond
 	faultsDuration = 30 * time.Second
-	recoveryLimit  = 2 * time.Minute
+	recoveryLimit  = time.Minute
 )
 
 func (c *cluster) logf(format string, args ...any) {
@@ -50,7 +60,11 @@ func (c *cluster) logf(format string, args ...any) {
 // replica is a candidate or a twin. Elections could give a twin a third of the power.
 func newCluster(seed uint64, bug string) (c *cluster, err error) {
 	c = &cluster{sim: &sim{rng: rand.New(rand.NewPCG(seed, 40))}, bug: bug, counts: map[string]int{}}
-	c.sent, c.increments = map[transmission]time.Time{}, map[string]bool{}
+	for _, name := range clusterCounts {
+		c.counts[name] = 0
+	}
+	c.sent, c.effects = map[transmission]time.Time{}, map[string]func(){}
+	c.feeds = followers{sim: c.sim, sources: map[*app.App]*changefeed.Source{}}
 	c.mixed, c.governs = blockfuzz.NewGenerator(), seed%2 == 1 && bug == ""
 	names := []string{"v0", "v1", "v2", "v3", "v0"}
 	if c.council = newCommittee(names[:4]); c.governs {
@@ -65,6 +79,7 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 	for i, name := range names {
 		r := &replica{name: name, disk: &disk{stores: map[string]*store.Memory{}}}
 		r.twin = slices.Contains(names[:i], name) || slices.Contains(names[i+1:], name)
+		r.window, r.snapshots = []uint64{0, 6, 100}[c.rng.IntN(3)], 1+c.rng.Uint64N(4)
 		if c.rng.IntN(3) == 0 {
 			r.skew = c.upTo(20 * time.Second)
 		}
@@ -74,6 +89,9 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 		if c.replicas = append(c.replicas, r); err != nil {
 			return nil, err
 		}
+	}
+	if c.governs { // a twin and a validator without its WAL would be two faults
+		c.fragile = c.replicas[c.rng.IntN(len(c.replicas))]
 	}
 	c.nodes = []*node{newNode()}
 	c.nodes[0].state = 0
@@ -95,6 +113,9 @@ func (c *cluster) found(version uint32) (_ []byte, err error) {
 			auth.Gateway{Node: name, Key: publicKey(keyOf("gateway " + name))})
 	}
 	g.Roles[1].Gateways, g.Roles[1].Keys[0].Admin = []string{auth.AnyWriter}, true
+	if version >= 3 {
+		g.Parameters.Wasm = 1
+	}
 	if c.governs {
 		g.Parameters.EpochMS = 5000
 	}
@@ -119,6 +140,9 @@ func (c *cluster) advance() error {
 			return err
 		}
 	}
+	if err := errors.Join(c.followFeeds(), c.relay()); err != nil {
+		return err
+	}
 	c.gossip()
 	return c.deliver()
 }
@@ -133,7 +157,7 @@ func (c *cluster) runFaults() error {
 		if err := c.advance(); err != nil {
 			return err
 		}
-		if c.rng.IntN(6) == 0 {
+		if c.rng.IntN(5) == 0 {
 			c.work()
 		}
 		if c.rng.IntN(40) == 0 && c.bug != twoTwins {
@@ -143,10 +167,12 @@ func (c *cluster) runFaults() error {
 	return nil
 }
 
-// runRecovery ends the faults, and waits until every honest replica has committed a new write.
+// runRecovery ends the faults, and waits until a new write has reached every honest replica and
+// every link.
 func (c *cluster) runRecovery() error {
 	c.heal()
-	before, written := c.counter, int64(0)
+	c.fragile = nil
+	before, written := len(c.events), int64(0)
 	for tick := range recoveryLimit / clusterTick {
 		if err := c.advance(); err != nil {
 			return err
@@ -155,10 +181,10 @@ func (c *cluster) runRecovery() error {
 		case written > 0:
 			if !slices.ContainsFunc(c.replicas, func(r *replica) bool {
 				return !r.twin && r.acknowledged < written
-			}) {
+			}) && c.linksHave(written) {
 				return nil
 			}
-		case c.counter > before:
+		case len(c.events) > before:
 			written = int64(len(c.chain))
 		case len(c.world.setup) > 0:
 			c.work()
@@ -171,6 +197,11 @@ func (c *cluster) runRecovery() error {
 		if r.running() {
 			height, round := r.process.machine.Round()
 			state += fmt.Sprintf("; %s is at %d/%d", r.name, height, round)
+		}
+	}
+	for _, source := range linkSources {
+		if l := linkOf(c.nodes[0].app.Snapshot(), source); l != nil {
+			state += fmt.Sprintf("; the link to %s is %s at %d", source, l.State, l.Height)
 		}
 	}
 	return fmt.Errorf("no progress %v after the faults have ended%s", recoveryLimit, state)

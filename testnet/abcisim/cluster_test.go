@@ -38,15 +38,17 @@ func TestCluster(t *testing.T) {
 	}
 	sums, first := map[string]int{}, max(1, *seed)
 	for s := first; s < first+*clusters; s++ {
-		outcome, err := spawnCluster(t, s, "")
-		if err != nil {
-			t.Errorf("%v\nrun it again: go test ./testnet/abcisim -run 'TestCluster$' -v -seed %d "+
-				"-clusters 1 -cluster-log", err, s)
-		}
-		for name, n := range outcome.Counts {
-			sums[name] += n
-		}
-		t.Logf("seed %d: %s", s, outcome.Head)
+		t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
+			outcome, err := spawnCluster(t, s, "")
+			if err != nil {
+				t.Fatalf("%v\nrun it again: go test ./testnet/abcisim -run 'TestCluster$' -v -seed %d "+
+					"-clusters 1 -cluster-log", err, s)
+			}
+			for name, n := range outcome.Counts {
+				sums[name] += n
+			}
+			t.Log(outcome.Head)
+		})
 	}
 	t.Log(sums)
 	for name, n := range sums {
@@ -109,6 +111,9 @@ func runClusterAndExit(t *testing.T, bug string) {
 		}
 		if err == nil {
 			c.counts["comparisons with the oracle"] = c.report.Checks
+			c.counts["comparisons of changefeeds"] = c.feeds.checked + c.feeds.logs
+			c.counts["resumed changefeeds"] = c.feeds.resumed
+			c.counts["large changes"] = int(c.generation)
 			head := c.chain[len(c.chain)-1].request
 			err = json.NewEncoder(os.Stderr).Encode(
 				clusterOutcome{fmt.Sprintf("%d:%X", head.Height, head.Hash), c.counts})

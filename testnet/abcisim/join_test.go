@@ -96,7 +96,9 @@ func (s *sim) join(n *node, behind bool, sum *joins) error {
 	}
 	crashes := 2
 	for {
-		done, err := s.fetch(n, behind, snap, sum)
+		done, err := s.fetch(n, s.nodes[0], behind, &abci.RequestOfferSnapshot{
+			Snapshot: snap, AppHash: s.history[snap.Height-1].appHash,
+		}, sum)
 		if err != nil {
 			return err
 		}
@@ -139,13 +141,11 @@ func (s *sim) join(n *node, behind bool, sum *joins) error {
 }
 
 // fetch plays CometBFT: it offers a snapshot and brings its chunks. It may stop on the way.
-func (s *sim) fetch(n *node, behind bool, snap *abci.Snapshot, sum *joins) (
+func (s *sim) fetch(n, from *node, behind bool, q *abci.RequestOfferSnapshot, sum *joins) (
 	done bool, err error,
 ) {
-	ctx := context.Background()
-	offer, err := n.app.OfferSnapshot(ctx, &abci.RequestOfferSnapshot{
-		Snapshot: snap, AppHash: s.history[snap.Height-1].appHash,
-	})
+	ctx, snap := context.Background(), q.Snapshot
+	offer, err := n.app.OfferSnapshot(ctx, q)
 	if err != nil || offer.Result != abci.ResponseOfferSnapshot_ACCEPT {
 		return false, fmt.Errorf("offer: %v %v", offer, err)
 	}
@@ -154,7 +154,7 @@ func (s *sim) fetch(n *node, behind bool, snap *abci.Snapshot, sum *joins) (
 		if s.rng.IntN(8) == 0 {
 			return false, nil
 		}
-		got, err := s.nodes[0].app.LoadSnapshotChunk(ctx, &abci.RequestLoadSnapshotChunk{
+		got, err := from.app.LoadSnapshotChunk(ctx, &abci.RequestLoadSnapshotChunk{
 			Height: snap.Height, Format: snap.Format, Chunk: i,
 		})
 		if err != nil || len(got.Chunk) == 0 {
