@@ -1,8 +1,11 @@
 package recorded
 
 import (
+	"cmp"
 	"flag"
+	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"weir/app"
@@ -19,6 +22,15 @@ func TestChains(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%s has no chains: %v", *chains, err)
 	}
+	size := func(file string) int64 {
+		info, err := os.Stat(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return info.Size()
+	}
+	// The smallest chain that differs is the quickest to find, and the easiest to read.
+	slices.SortStableFunc(files, func(a, b string) int { return cmp.Compare(size(a), size(b)) })
 	blocks := map[uint32]int{}
 	for _, file := range files {
 		c, err := Read(file)
@@ -26,7 +38,7 @@ func TestChains(t *testing.T) {
 			err = c.Replay(t.Context(), func(_ Block, s *app.Snapshot) { blocks[s.Rules().Version]++ })
 		}
 		if err != nil {
-			t.Errorf("%s: %v", file, err)
+			t.Fatalf("%s: %v", filepath.Base(file), err)
 		}
 	}
 	t.Logf("%d chains; blocks by protocol version: %v", len(files), blocks)

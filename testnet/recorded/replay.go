@@ -12,6 +12,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
+	"weir/app/tx"
 	"weir/ledger/store"
 )
 
@@ -60,7 +61,10 @@ func (c *Chain) execute(
 	ctx context.Context, kv store.KV,
 	check func(*Block, *abci.ResponseFinalizeBlock, *app.Snapshot) error,
 ) (err error) {
-	a, err := app.New(app.Config{Domain: c.Domain, Founders: c.Founders, Store: kv})
+	var last *tx.Committed
+	a, err := app.New(app.Config{
+		Domain: c.Domain, Founders: c.Founders, Store: kv, OnCommit: func(c *tx.Committed) { last = c },
+	})
 	if err != nil {
 		return err
 	}
@@ -75,13 +79,27 @@ func (c *Chain) execute(
 			_, err = a.Commit(ctx, &abci.RequestCommit{})
 		}
 		if err == nil {
-			err = check(b, agreed(res), a.Snapshot())
+			got := agreed(res)
+			if a.Snapshot().Rules().MeteredExecution {
+				got.Events = []abci.Event{workOf(last)}
+			}
+			err = check(b, got, a.Snapshot())
 		}
 		if err != nil {
 			return fmt.Errorf("block %d: %w", b.Request.Height, err)
 		}
 	}
 	return nil
+}
+
+// workOf reports the metered work of a block. No hash covers it, but validators that count
+// differently would disagree about the first block that reaches a budget.
+func workOf(c *tx.Committed) abci.Event {
+	return abci.Event{Type: "work", Attributes: []abci.EventAttribute{
+		{Key: "transactions", Value: fmt.Sprint(c.TxWork)},
+		{Key: "views", Value: fmt.Sprint(c.Work)},
+		{Key: "backfills", Value: fmt.Sprint(c.FillRows)},
+	}}
 }
 
 // agreed returns the part of a response that later headers depend on. It excludes error messages,

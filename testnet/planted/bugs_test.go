@@ -1,0 +1,89 @@
+package planted
+
+import (
+	"flag"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var long = flag.Bool("planted", false, "plant the bugs and search for them, which takes minutes")
+
+// search is a test that draws its cases from seeds. None of them is aimed at a bug.
+type search struct{ pkg, args string }
+
+var (
+	cluster    = search{"testnet/abcisim", "-test.run=TestCluster$ -seed=1 -clusters=60"}
+	slowBlocks = search{"testnet/blockfuzz", "-test.run=TestSearch$ -search=10m -scale=10"}
+	postgres   = search{"node", "-test.run=TestSearchPrograms -sqldiff.statements=20000"}
+)
+
+var bugs = []struct {
+	name string
+	edit
+	search
+	symptom string // a regular expression
+}{
+	{"skipped-retraction", edit{
+		"app/execute/views.go", "	indexed = b.applyRows(v.ID, v.Changes)\n",
+		`if n := len(v.Changes); planted == "skipped-retraction" && n > 1 && v.Changes[n-1].Value == nil {
+			v.Changes = v.Changes[:n-1]
+		}
+		indexed = b.applyRows(v.ID, v.Changes)
+		`,
+	}, cluster, `view \w+ differs from the oracle`},
+	{"map-order", edit{
+		"app/execute/index.go", "	for _, k := range list {\n		for k.Filling",
+		`if planted == "map-order" {
+			list = slices.Concat(slices.Collect(maps.Values(b.x.Indexes))...)
+		}
+		for _, k := range list {
+			for k.Filling`,
+	}, cluster, `the outcome is app hash`},
+	{"dropped-fsync", edit{
+		"ledger/transfer/restore.go", "r.opener.KV.Write(&b, true)",
+		`r.opener.KV.Write(&b, planted != "dropped-fsync")`,
+	}, cluster, `does not restart`},
+	{"unsynced-commit", edit{
+		"consensus/restored.go", "	return blocks.NewBlockStore(synced{blockDB})",
+		`if planted == "unsynced-commit" {
+			return nil
+		}
+		return blocks.NewBlockStore(synced{blockDB})`,
+	}, cluster, `does not restart: .*seen commit`},
+	{"unmetered-loop", edit{
+		"app/execute/step.go", "MeteredPatterns: b.x.Rules.MeteredPatterns",
+		`MeteredPatterns: b.x.Rules.MeteredPatterns && planted != "unmetered-loop"`,
+	}, slowBlocks, `(?s)(seed \d+: block \d+: load|a program runs away).*(pattern|per match)`},
+	{"dropped-join-condition", edit{
+		"app/statement/options.go", "IgnoreJoinConditions: !r.JoinsInWrites",
+		`IgnoreJoinConditions: !r.JoinsInWrites || planted == "dropped-join-condition"`,
+	}, postgres, `(?s)seed \d+: .*(UPDATE|DELETE) [^\n]* JOIN `},
+}
+
+func allEdits() []edit {
+	edits := []edit{withoutFeature}
+	for _, bug := range bugs {
+		edits = append(edits, bug.edit)
+	}
+	return edits
+}
+
+// TestEditsApply keeps the edits in step with the sources.
+func TestEditsApply(t *testing.T) { editedSources(t, allEdits()) }
+
+func TestPlantedBugsAreFound(t *testing.T) {
+	if !*long {
+		t.Skip("it compiles the repository again: pass -planted")
+	}
+	b := newBuild(t, allEdits())
+	for _, bug := range bugs {
+		t.Run(bug.name, func(t *testing.T) {
+			failure := b.test(t, bug.name, bug.pkg, strings.Fields(bug.args)...)
+			if !regexp.MustCompile(bug.symptom).MatchString(failure) {
+				t.Fatalf("the search does not report %s: %s", bug.symptom, failure)
+			}
+			t.Logf("%.600s", failure)
+		})
+	}
+}

@@ -1,0 +1,8 @@
+// Package planted shows by mutation testing that the searches for faults can fail. Its tests
+// compile the real sources with small edits, through go build's -overlay, so the product has no
+// hooks for them. All edits go into one build, and an environment variable activates one at a time.
+//
+//	go test ./testnet/planted -v -timeout 0 -planted
+//
+// A bug must never count as found if its search fails for another reason.
+package planted

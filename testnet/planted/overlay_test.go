@@ -1,0 +1,90 @@
+package planted
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const root = "../.."
+
+// edit replaces a text that occurs once in a source file. The new text can read the variable
+// planted, which has the name of the active bug.
+type edit struct{ file, old, new string }
+
+func (e edit) apply(t *testing.T, source string) string {
+	t.Helper()
+	if n := strings.Count(source, e.old); n != 1 {
+		t.Fatalf("%s has %q %d times: update the edit", e.file, e.old, n)
+	}
+	return strings.Replace(source, e.old, e.new, 1)
+}
+
+// editedSources returns the contents of the files that differ from the repository's, by path.
+func editedSources(t *testing.T, edits []edit) map[string]string {
+	sources := map[string]string{}
+	for _, e := range edits {
+		if sources[e.file] == "" {
+			b, err := os.ReadFile(filepath.Join(root, e.file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			sources[e.file] = string(b)
+		}
+		sources[e.file] = e.apply(t, sources[e.file])
+		dir := path.Dir(e.file)
+		sources[dir+"/planted.go"] = fmt.Sprintf(
+			"package %s\nimport \"os\"\nvar planted = os.Getenv(\"WEIR_PLANTED\")\n", path.Base(dir))
+	}
+	return sources
+}
+
+// build compiles test binaries from edited sources.
+type build struct {
+	dir, overlay string
+}
+
+func newBuild(t *testing.T, edits []edit) build {
+	b, replace := build{dir: t.TempDir()}, map[string]string{}
+	write := func(name string, content []byte) string {
+		name = filepath.Join(b.dir, strings.ReplaceAll(name, "/", "-"))
+		if err := os.WriteFile(name, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return name
+	}
+	for file, source := range editedSources(t, edits) {
+		replace[file] = write(file, []byte(source))
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replace})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.overlay = write("overlay.json", overlay)
+	return b
+}
+
+// test runs the tests of a package with a bug, and returns their output if they fail.
+func (b build) test(t *testing.T, bug, pkg string, args ...string) (failure string) {
+	t.Helper()
+	binary := filepath.Join(b.dir, path.Base(pkg)+".test")
+	if _, err := os.Stat(binary); err != nil {
+		compile := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-ldflags=-s",
+			"-overlay", b.overlay, "-o", binary, "./"+pkg)
+		compile.Dir = root
+		if out, err := compile.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+	run := exec.CommandContext(t.Context(), binary, append(args, "-test.failfast")...)
+	run.Dir, run.Env = filepath.Join(root, pkg), append(os.Environ(), "WEIR_PLANTED="+bug)
+	if out, err := run.CombinedOutput(); err != nil {
+		return fmt.Sprintf("%v\n%s", err, out)
+	}
+	return ""
+}
