@@ -68,6 +68,9 @@ func TestSearch(t *testing.T) {
 		}
 		if f.Failed() {
 			t.Errorf("seed %d: %v", seed, &f)
+		} else if *searchFor > 0 { // an interrupted search resumes with -seed
+			t.Logf("seed %d passed with a load of %.2f; its slowest block took %v", seed, f.Block.Load(),
+				f.Slowest.Elapsed.Round(time.Millisecond))
 		}
 		if worst.Program == nil || f.Block.Load() > worst.Block.Load() {
 			worst = f
