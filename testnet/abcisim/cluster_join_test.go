@@ -31,7 +31,7 @@ func (c *cluster) fetchSnapshot(r *replica) error {
 	if peer == nil || c.rng.IntN(8) > 0 {
 		return nil
 	}
-	if r == c.fragile && c.rng.IntN(2) == 0 {
+	if r == c.fragile && c.rng.IntN(4) == 0 {
 		r.process.stepsLeft = 1 + c.rng.IntN(12)
 	}
 	done, err := c.fetch(&r.node, &peer.node, true, &abci.RequestOfferSnapshot{
@@ -41,7 +41,9 @@ func (c *cluster) fetchSnapshot(r *replica) error {
 		c.counts["joins by snapshot"]++
 		c.logf("%s restores height %d from %s", r.name, snap.Height, peer.name)
 		err = r.process.machine.Join(peer.process.machine, int64(snap.Height))
-		synctest.Wait()
+		if synctest.Wait(); r == c.fragile && c.rng.IntN(3) > 0 { // before a block syncs the stores
+			r.process.losePower()
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("%s joins at height %d: %w", r.name, snap.Height, err)

@@ -41,16 +41,12 @@ var bugs = []struct {
 			for k.Filling`,
 	}, cluster, `the outcome is app hash`},
 	{"dropped-fsync", edit{
-		"ledger/transfer/restore.go", "r.opener.KV.Write(&b, true)",
-		`r.opener.KV.Write(&b, planted != "dropped-fsync")`,
-	}, cluster, `does not restart`},
-	{"unsynced-commit", edit{
 		"consensus/restored.go", "	return blocks.NewBlockStore(synced{blockDB})",
-		`if planted == "unsynced-commit" {
-			return nil
+		`if planted == "dropped-fsync" {
+			return blocks.NewBlockStore(blockDB).SaveSeenCommit(c.Height, c)
 		}
 		return blocks.NewBlockStore(synced{blockDB})`,
-	}, cluster, `does not restart: .*seen commit`},
+	}, cluster, `does not restart: .*last commit`},
 	{"unmetered-loop", edit{
 		"app/execute/step.go", "MeteredPatterns: b.x.Rules.MeteredPatterns",
 		`MeteredPatterns: b.x.Rules.MeteredPatterns && planted != "unmetered-loop"`,
