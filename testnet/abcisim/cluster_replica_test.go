@@ -94,13 +94,15 @@ func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Resp
 	return response, err
 }
 
-// invalidProposal matches the log of a node that rejects a proposal. All proposers run honest code.
-var invalidProposal = regexp.MustCompile("deems this block invalid|rejected a proposed block")
+// forbiddenLog matches failures that a node survives: a contained panic, and a rejected proposal.
+// All proposers run honest code.
+var forbiddenLog = regexp.MustCompile(
+	"contained an internal error|deems this block invalid|rejected a proposed block")
 
 // Write reads the log of a process.
 func (p *process) Write(line []byte) (int, error) {
-	if p.remains == nil && invalidProposal.Match(line) {
-		p.err = fmt.Errorf("an honest proposal was rejected: %.600s", line)
+	if p.remains == nil && forbiddenLog.Match(line) {
+		p.err = fmt.Errorf("a node logs %.2000s", line)
 	}
 	return len(line), nil
 }
@@ -128,24 +130,23 @@ func (c *cluster) boot(r *replica) (err error) {
 	p := &process{
 		rng: rand.New(rand.NewPCG(c.rng.Uint64(), 0)), disk: r.disk, dropsSyncs: c.bug == droppedSync,
 	}
+	log := slog.New(slog.NewTextHandler(p, &slog.HandlerOptions{Level: slog.LevelError}))
+	if *clusterLog {
+		log = slog.New(slog.NewTextHandler(io.MultiWriter(p, os.Stdout), nil)).With("node", r.name)
+	}
 	p.App, err = app.New(app.Config{
 		Domain: c.world.domain, Founders: c.council.founders, Each: backwards,
 		Store: poweredStore{r.disk.store("ledger"), p}, StateBytes: -c.rng.IntN(2),
-		Window: r.window, SnapshotBlocks: r.snapshots,
+		Window: r.window, SnapshotBlocks: r.snapshots, Log: log,
 	})
 	if err != nil {
 		return err
 	}
 	config := consensus.Config{
-		Home: r.disk.home, App: p, Backend: store.BackendMemory,
+		Home: r.disk.home, App: p, Backend: store.BackendMemory, Logger: log,
 		DBWrap: func(name string, db cmtdb.DB) (cmtdb.DB, error) {
 			return mirror(db, poweredStore{r.disk.store(name), p})
 		},
-	}
-	config.Logger = slog.New(slog.NewTextHandler(p, &slog.HandlerOptions{Level: slog.LevelError}))
-	if *clusterLog {
-		config.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(p, os.Stdout), nil)).
-			With("node", r.name)
 	}
 	if p.machine, err = consensus.StartMachine(context.Background(), config, r.skew); err != nil {
 		return err
