@@ -25,6 +25,7 @@ type snapshots struct {
 	exporter *ledger.Exporter
 	busy     bool
 	last     uint64 // the height of the checkpoint that was looked at last
+	erased   uint64 // the ledger's last erasure, as of the last block
 }
 
 // offer is a snapshot, cut into chunks: the manifest first, then runs of parts.
@@ -82,7 +83,9 @@ func (a *App) offerSnapshot() {
 	work := func() {
 		o, err := a.snaps.add()
 		if err != nil {
-			a.cfg.Log.Error("cannot make a snapshot", "err", err)
+			if !errors.Is(err, errWithdrawn) {
+				a.cfg.Log.Error("cannot make a snapshot", "err", err)
+			}
 			return
 		}
 		a.cfg.Log.Info("offering a snapshot", "height", o.export.Manifest.Height,
@@ -97,12 +100,16 @@ func (a *App) offerSnapshot() {
 
 // due tells whether the last durable checkpoint is the first one since the last multiple of every
 // heights, and begins the work on it. Nodes with the same setting find the same ones due, but for
-// the first after a start.
+// the first after a start. An erasure withdraws all offers, and makes the next checkpoint due.
 func (s *snapshots) due(led *ledger.Ledger, every uint64) bool {
 	height := led.Durable()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if every == 0 || height <= s.last {
+	if erased := led.LastErasure(); erased != s.erased {
+		s.withdraw()
+		s.erased = erased
+	}
+	if every == 0 || height <= s.last || height < s.erased || s.busy && s.last == 0 {
 		return false
 	}
 	due := !s.busy && (s.last == 0 || height/every > s.last/every)
@@ -116,8 +123,8 @@ func (s *snapshots) due(led *ledger.Ledger, every uint64) bool {
 	return due
 }
 
-// errReplaced is a snapshot of a ledger that another has replaced meanwhile.
-var errReplaced = errors.New("the ledger has been replaced")
+// errWithdrawn means that a join or an erasure has overtaken a snapshot while it was being made.
+var errWithdrawn = errors.New("the snapshot has been withdrawn")
 
 // add makes a snapshot and gives up the oldest that is too many.
 func (s *snapshots) add() (o *offer, err error) {
@@ -126,7 +133,7 @@ func (s *snapshots) add() (o *offer, err error) {
 	s.busy = exporter != nil
 	s.mu.Unlock()
 	if exporter == nil {
-		return nil, errReplaced
+		return nil, errWithdrawn
 	}
 	x, err := exporter.Snapshot()
 	if err == nil {
@@ -139,7 +146,7 @@ func (s *snapshots) add() (o *offer, err error) {
 	s.busy = false
 	if err == nil && s.exporter != exporter {
 		x.Release()
-		err = errReplaced
+		err = errWithdrawn
 	}
 	if err != nil {
 		return nil, err
@@ -168,6 +175,11 @@ func (s *snapshots) at(height uint64) *offer {
 func (s *snapshots) reset() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.withdraw()
+}
+
+// withdraw drops all offers, and any that is being made. The caller holds s.mu.
+func (s *snapshots) withdraw() {
 	for _, o := range s.offered {
 		o.export.Release()
 	}

@@ -25,6 +25,7 @@ type Block struct {
 	journal   *journal       // set by Journal, if something changed
 	journaled *journalKeeper // its new pages
 	time      int64          // set by SetTime
+	erases    bool           // set by Erase
 	ended     bool
 }
 
@@ -118,6 +119,7 @@ func (b *Block) Forget(u Unit, before uint64) error {
 // Errors: those of eventlog.Log.Erase.
 func (b *Block) Erase(u Unit, index uint64) error {
 	b.change()
+	b.erases = true
 	return b.edit(u, func(l *eventlog.Log) (*eventlog.Log, error) { return l.Erase(index) })
 }
 
@@ -314,6 +316,9 @@ func (b *Block) Commit(height uint64) (*Version, error) {
 		if err := l.start(v, b.saved, recent); err != nil {
 			return nil, fmt.Errorf("checkpoint of height %d: %w", height, err)
 		}
+	}
+	if b.erases {
+		l.erased.Store(height)
 	}
 	l.recent.Store(&recent)
 	b.ended = true

@@ -68,6 +68,7 @@ type Ledger struct {
 	logs    *layout.LogCache
 	pins    pins
 	floors  atomic.Pointer[layout.Floors]
+	erased  atomic.Uint64 // see LastErasure
 
 	//weir:goroutine set and awaited by the writer alone
 	job     chan error // of the checkpoint that is being written, nil when there is none

@@ -12,6 +12,10 @@ import (
 // Exporter returns a new snapshot exporter with an empty cache.
 func (l *Ledger) Exporter() *transfer.Exporter { return transfer.NewExporter(l.kv, l.pinned) }
 
+// LastErasure returns the height of the last block since Open that erased a payload, or 0. Payloads
+// are overwritten in place, so an Exporter from before that block and its snapshots are invalid.
+func (l *Ledger) LastErasure() uint64 { return l.erased.Load() }
+
 // pinned returns the last durable checkpoint and a release function. The checkpoint is not pruned
 // until it is released.
 func (l *Ledger) pinned() (*transfer.Checkpoint, func(), error) {

@@ -7,9 +7,11 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
+	"weir/app/protocol"
 	"weir/internal/longtest"
 )
 
@@ -316,5 +318,27 @@ func TestJoinAfterDrain(t *testing.T) {
 	}
 	if r := o.offer(same); r != abci.ResponseOfferSnapshot_ABORT {
 		t.Errorf("an offer after the end: %v", r)
+	}
+}
+
+// An erasure overwrites payloads that earlier snapshots contain, and changes the sizes of parts.
+func TestNodeCanJoinAfterAnErasure(t *testing.T) {
+	for _, interval := range []uint64{1, 1000} {
+		x := Restarting(t, protocol.Newest, "checkpoint_blocks=1")
+		x.nodes[0].snapshots = interval
+		if err := x.crash(x.nodes[0]); err != nil {
+			t.Fatal(err)
+		}
+		x.Block(nil) // a script declares no work in the first block
+		x.MustExec("CREATE STREAM s (n int); INSERT INTO s VALUES (1); INSERT INTO s VALUES (2)")
+		if err := x.crash(x.nodes[0]); err != nil { // a start offers a snapshot at any interval
+			t.Fatal(err)
+		}
+		x.MustExec("INSERT INTO s VALUES (3); ERASE FROM s WHERE weir_offset = 0 WITHIN '1 second'")
+		x.Advance(time.Minute)
+		x.MustExec("INSERT INTO s VALUES (4); INSERT INTO s VALUES (5)")
+		if err := x.join(newNode(), false, &joins{}); err != nil || len(x.nodes) != 3 {
+			t.Errorf("with a snapshot every %d blocks: %d nodes, %v", interval, len(x.nodes), err)
+		}
 	}
 }
