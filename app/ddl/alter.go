@@ -101,7 +101,7 @@ func (d *Runner) alterRows(
 	switch now := d.s.Relation(old.ID); {
 	case s.Set != nil:
 		writer := dml.Writer(d.s, now, d.s.Budget)
-		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set) }
+		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set, d.s.X.Rules.Histories) }
 		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
 		w = dml.Writer(d.s, now, d.s.Budget).ValidateAll

@@ -163,6 +163,7 @@ func writer(
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
 	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
+	w.KeepGenerated = s.X.Rules.CompleteViews
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
@@ -20,10 +21,10 @@ func (w *Writer) All() ([][]value.Datum, *tx.Reject) {
 }
 
 // Rewrite fills the empty table by applying set to the rows that it had under its previous
-// definition. No column that a view reads changes, so there is no delta. Versions are written only
-// to a history that has one per transaction.
-func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
-	if w.NoDeltas = true; !w.rel.Def.PerTransaction() {
+// definition. No column that a view reads changes, so there is no delta. Unless versions is set,
+// the history gets none either.
+func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr, versions bool) *tx.Reject {
+	if w.NoDeltas = true; !versions {
 		w.history = nil
 	}
 	for _, r := range old {
@@ -34,8 +35,8 @@ func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
 		if c := w.rel.Def.RowNumber(); c >= 0 && vals[c].IsNull() {
 			w.number(vals)
 		}
-		if rej := w.validate(vals); rej != nil {
-			return w.existingRowError(rej, vals)
+		if rej := w.ValidateExisting(vals); rej != nil {
+			return rej
 		}
 		key, rej := w.key(vals)
 		if rej != nil {
@@ -65,7 +66,10 @@ func (w *Writer) ValidateAll() *tx.Reject {
 
 // ValidateExisting checks one existing row against the table's new definition.
 func (w *Writer) ValidateExisting(vals []value.Datum) *tx.Reject {
-	if rej := w.validate(vals); rej != nil {
+	if rej := w.computeAdded(vals); rej != nil {
+		return w.existingRowError(w.conceal(rej), vals)
+	}
+	if rej := w.check(catalog.ForInsert, vals); rej != nil {
 		return w.existingRowError(rej, vals)
 	}
 	return nil

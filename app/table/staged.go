@@ -15,12 +15,13 @@ func (w *Writer) Decode(entry []byte) []value.Datum { return w.decode(entry) }
 func (w *Writer) Key(vals []value.Datum) ([]byte, *tx.Reject) { return w.key(vals) }
 
 // Encode computes the generated columns of a row, validates it and returns it as it would be
-// stored. With existing, errors are worded as for ALTER TABLE.
+// stored. With existing, it treats the row as ALTER TABLE does.
 func (w *Writer) Encode(vals []value.Datum, existing bool) ([]byte, *tx.Reject) {
-	if rej := w.validate(vals); rej != nil {
-		if existing {
-			rej = w.existingRowError(rej, vals)
-		}
+	validate := w.validate
+	if existing {
+		validate = w.ValidateExisting
+	}
+	if rej := validate(vals); rej != nil {
 		return nil, rej
 	}
 	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)

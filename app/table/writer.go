@@ -38,6 +38,9 @@ type Writer struct {
 	Number func() int64
 	// Lenient makes a lookup by full key treat a predicate that fails with an error as false.
 	Lenient bool
+	// KeepGenerated makes ALTER TABLE keep the stored values of generated columns. They can differ
+	// from their expressions after a function has been replaced, and views have seen them.
+	KeepGenerated bool
 	// Budget is charged for the entries that statements read, write and remove. A statement is
 	// rejected when it is exhausted.
 	Budget *batch.Budget
@@ -336,12 +339,16 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	return w.validateFor(catalog.ForInsert, vals)
 }
 
-// validateFor computes a row's generated columns, and checks the policies for a command, NOT NULL,
-// its size and the CHECK constraints.
+// validateFor computes a row's generated columns, and checks the row for a command.
 func (w *Writer) validateFor(command catalog.Command, vals []value.Datum) *tx.Reject {
 	if rej := w.compute(vals); rej != nil {
 		return w.conceal(rej)
 	}
+	return w.check(command, vals)
+}
+
+// check checks the policies for a command, NOT NULL, the size of a row and the CHECK constraints.
+func (w *Writer) check(command catalog.Command, vals []value.Datum) *tx.Reject {
 	if rej := w.Policies.CheckNew(command, vals); rej != nil {
 		return w.conceal(rej)
 	}

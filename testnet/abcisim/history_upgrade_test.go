@@ -30,8 +30,10 @@ func TestHistoryAfterUpgrade(t *testing.T) {
 	x.execAs("alpha", "UPDATE old SET n = 2", "ok 2\n")
 	has("SELECT sum(n) FROM alpha.old FOR SYSTEM_TIME AS OF now()", "  4\n")
 	has("SELECT count(*) FROM alpha.old FOR SYSTEM_TIME AS OF '2000-01-01'", "  0\n")
+	x.execAs("alpha", "ALTER TABLE old ADD twice int GENERATED ALWAYS AS (2 * n) STORED", "ok 0\n")
+	has("SELECT sum(twice) FROM alpha.old FOR SYSTEM_TIME AS OF now()", "  8\n")
 	x.execAs("alpha", "ERASE FROM old WHERE id = 1",
-		"ok 0\nNOTICE 00000: versions erased from \"old\": 3\n")
+		"ok 0\nNOTICE 00000: versions erased from \"old\": 4\n")
 	x.execAs("alpha", "ALTER TABLE old SET (history_retention = '1 microsecond')", "ok 0\n")
 	x.Block(nil)
 	has("SELECT id, n FROM alpha.old_history", "  2 | 2\n")

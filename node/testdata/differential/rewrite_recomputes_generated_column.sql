@@ -1,0 +1,15 @@
+-- ALTER TABLE computed the values again without telling the view, which then counted -1 rows.
+CREATE TABLE t (id int PRIMARY KEY, a int, b int, g int GENERATED ALWAYS AS (f(a) * 2) STORED)
+INSERT INTO t VALUES (1, 1, 1), (2, 2, 2)
+CREATE MATERIALIZED VIEW v AS SELECT g, count(*) FROM t GROUP BY g
+CREATE OR REPLACE FUNCTION f(x int) RETURNS int LANGUAGE sql IMMUTABLE RETURN x + 100
+ALTER TABLE t ADD CONSTRAINT small CHECK (g < 100)
+ALTER TABLE t DROP CONSTRAINT small
+ALTER TABLE t ALTER b TYPE bigint
+ALTER TABLE t ADD h int GENERATED ALWAYS AS (f(a)) STORED
+DELETE FROM t WHERE id = 1
+UPDATE t SET a = 5
+CREATE TABLE u (a numeric, third numeric(5,1) GENERATED ALWAYS AS (a / 3) STORED)
+INSERT INTO u VALUES (10)
+ALTER TABLE u ALTER third TYPE numeric(7,3)
+INSERT INTO u VALUES (20)
