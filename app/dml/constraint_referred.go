@@ -1,11 +1,13 @@
 package dml
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -66,7 +68,7 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 		if slices.ContainsFunc(k.columns, func(c int) bool { return vals[c].IsNull() }) {
 			continue
 		}
-		changed := func(c int) bool { return next == nil || !same(vals[c], next[c]) }
+		changed := func(c int) bool { return next == nil || !w.sameKey(vals[c], next[c]) }
 		if slices.ContainsFunc(k.columns, changed) {
 			affected = append(affected, k.by...)
 		}
@@ -83,4 +85,14 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 		}
 		w.checker.parentChanges = append(w.checker.parentChanges, l)
 	}
+}
+
+// sameKey reports whether an update leaves a referenced value unchanged. As in PostgreSQL, changing
+// 1.5 to 1.50 triggers the referential actions.
+func (w *watcher) sameKey(old, next value.Datum) bool {
+	if old == next || !w.checker.s.X.Rules.ExactValues {
+		return same(old, next)
+	}
+	return bytes.Equal(row.AppendRowDatums(nil, []value.Datum{old}),
+		row.AppendRowDatums(nil, []value.Datum{next}))
 }
