@@ -31,9 +31,9 @@ func (c *conditions) uniqueKey(
 		if picked, work, fault = index.Values(u.Keys, vals); s.Calls != nil {
 			s.Calls.Spend(evaluations * work)
 		}
-		// The index contains the rows outside its predicate too. One that merely takes too much work
+		// The index contains the rows outside its predicate too. One that merely exceeds a limit
 		// would be stored under NULL, although a query can compute its value.
-		if fault != nil && (covered || fault == index.ErrExpressionWork) {
+		if fault != nil && (covered || fault.SQLState == value.StateTooLarge) {
 			return nil, nil, s.Conceal(def, tx.RejectSQL(fault.SQLState, fault.Msg))
 		}
 		if s.Calls.Out() {

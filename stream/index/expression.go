@@ -22,8 +22,8 @@ var ErrExpressionWork = value.Errorf(value.StateTooLarge,
 const decodedBytes = 32
 
 // Values returns the values of the columns of an index for a row, and the work of computing them.
-// An expression that fails yields NULL, so that every row has a key. fault is then the first error,
-// or ErrExpressionWork if the limit was exceeded.
+// An expression that fails yields NULL, so that every row has a key. fault is then the error of an
+// exceeded limit, such as ErrExpressionWork, or else the first error.
 func Values(columns []catalog.IndexColumn, row []value.Datum) (
 	vals []value.Datum, work int64, fault *value.Error,
 ) {
@@ -37,13 +37,13 @@ func Values(columns []catalog.IndexColumn, row []value.Datum) (
 			continue
 		}
 		meter.Spend(1 + int64(len(c.Expr)/decodedBytes))
-		d, err := expr.EvalRow(Expression(c), row, expr.Env{Meter: meter})
+		d, err := expr.EvalRow(Expression(c), row, expr.Env{Meter: meter, Limits: fn.StoredLimits})
 		if err == fn.ErrCallWork || meter.Out() {
 			return make([]value.Datum, len(columns)), MaxExpressionWork, ErrExpressionWork
 		}
 		if err == nil {
 			vals[i] = d
-		} else if fault == nil {
+		} else if fault == nil || err.SQLState == value.StateTooLarge {
 			fault = err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // CreateIndex binds CREATE INDEX on a table or materialized view. CONCURRENTLY is ignored, since
@@ -85,11 +86,26 @@ func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	if expr.CanFail(expr.Rewrite(e, castConstant)) || expr.Draws(e) {
+	rest := expr.Rewrite(e, castConstant)
+	if b.Options.MoreDDL {
+		rest = expr.Rewrite(rest, withoutWidening)
+	}
+	if expr.CanFail(rest) || expr.Draws(e) {
 		return nil, b.Unsupported(s.WhereClause.Location(), "an index predicate that can fail is",
 			"Use comparisons, IN, LIKE and IS NULL.")
 	}
 	return b.EncodeExpr(e)
+}
+
+// withoutWidening removes a cast to a wider integer, such as that of a smallint which is compared
+// with 0.
+func withoutWidening(e expr.Expr) expr.Expr {
+	c, ok := e.(*expr.Call)
+	if ok && (c.Fn == fn.CastID(value.Int2, value.Int4) || c.Fn == fn.CastID(value.Int2, value.Int8) ||
+		c.Fn == fn.CastID(value.Int4, value.Int8)) {
+		return c.Args[0]
+	}
+	return e
 }
 
 // castConstant folds a cast of a constant, such as that of 0 in a comparison with a numeric.
