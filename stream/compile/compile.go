@@ -34,9 +34,10 @@ func Compile(root plan.Node) (*Program, error) { return compile(root, compiler{}
 // aggregate. The operators of a view are agreed on, so older views keep theirs.
 const fusedCodec = 2
 
-// View is Compile for a view that was defined with a plan codec.
-func View(root plan.Node, codec uint32) (*Program, error) {
-	return compile(root, compiler{fused: codec >= fusedCodec})
+// View is Compile for a view that was defined with a plan codec. former is set for a view of
+// protocol version 1 or 2.
+func View(root plan.Node, codec uint32, former bool) (*Program, error) {
+	return compile(root, compiler{fused: codec >= fusedCodec, former: former})
 }
 
 // Once is Compile for a circuit that steps once, over rows of relations: no row that a scan gives
@@ -94,6 +95,7 @@ type compiler struct {
 	frame    *frame    // the recursion whose body is built, nil if none is
 	once     bool      // see Once
 	fused    bool      // see View
+	former   bool      // see View
 }
 
 // plain reports whether a subtree gives all its rows in one step, and takes none back.

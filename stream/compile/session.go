@@ -69,6 +69,11 @@ func (c *compiler) sessionGroups(n *plan.Aggregate) (_ built, ok bool, err error
 		!c.plain(s.Input) && !plan.Derive(s.Input).AppendOnly {
 		return built{}, false, nil
 	}
+	// No call with a second argument can be merged, and overSessions does not translate that column.
+	// Version 2 tries all the same, and must keep the internal error in which that can end.
+	if !c.former && slices.ContainsFunc(n.Calls, func(c plan.AggCall) bool { return c.Extra >= 0 }) {
+		return built{}, false, nil
+	}
 	groupBy, calls, ok := overSessions(n, s, column)
 	probe := pattern.NewSession(0, s.PartitionBy, -1, s.TimeCol, s.GapMicros, false,
 		plan.Types(s.Input.Schema()))

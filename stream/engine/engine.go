@@ -157,7 +157,7 @@ func FillBytes(def *catalog.Relation, version uint32) (n int64) {
 }
 
 func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
-	prog, err := compile.View(p, def.PlanCodec)
+	prog, err := compile.View(p, def.PlanCodec, !def.ExactValues())
 	if err != nil {
 		return nil, err
 	}
@@ -262,7 +262,7 @@ func (e *Engine) suspend(v *view, reason string) {
 // restart makes a view empty, to be filled from its inputs.
 func (e *Engine) restart(v *view) {
 	e.suspend(v, "")
-	fresh, err := compile.View(v.plan, v.codec)
+	fresh, err := compile.View(v.plan, v.codec, !v.sink.ExactValues)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog, v.fill, e.mayFill = fresh, newFill(), true
 }

@@ -38,7 +38,7 @@ func TestSessionGroupsEqualOracle(t *testing.T) {
 		if bounds[0] == width+1 && rapid.Bool().Draw(t, "closing") {
 			root = &plan.EmitOnClose{Input: n}
 		}
-		prog, err := compile.View(root, 2)
+		prog, err := compile.View(root, 2, false)
 		if err != nil || !strings.Contains(prog.Circuit.String(), "session_aggregate") {
 			t.Fatal(err, plan.Print(root))
 		}
