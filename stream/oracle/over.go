@@ -253,7 +253,9 @@ func (p *partition) rangeSide(b plan.Bound, current, r []value.Datum) int {
 	}
 	plus := (b.Kind == plan.Following) != k.Desc
 	c := 0
-	if bound, beyond := shiftedValue(base, b.Offset, plus); beyond {
+	if base.Infinite() != 0 {
+		c = value.Compare(v, base)
+	} else if bound, beyond := shiftedValue(base, b.Offset, plus); beyond {
 		c = map[bool]int{true: -1, false: 1}[plus]
 	} else if p.in[k.Col].Type.Kind == value.Date {
 		c = value.Compare(value.NewTimestamp(v.I*value.MicrosPerDay), bound)

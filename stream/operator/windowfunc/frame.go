@@ -188,6 +188,8 @@ func compareInts(v, base, off value.Datum, add bool) int {
 	var sum value.Int128
 	at := value.Int128FromInt64(v.I)
 	switch {
+	case base.Infinite() != 0: // no offset moves it
+		sum = value.Int128FromInt64(base.I)
 	case off.Kind != value.Interval:
 		step := value.Int128FromInt64(off.I)
 		if !add {
