@@ -16,3 +16,7 @@ INSERT INTO w DEFAULT VALUES
 CREATE TABLE x (id int, half int GENERATED ALWAYS AS (id / 2.0) STORED)
 ALTER TABLE x ALTER half TYPE numeric(5,2)
 INSERT INTO x VALUES (3)
+CREATE TABLE y (a numeric, third numeric GENERATED ALWAYS AS (a / 3) STORED, n numeric DEFAULT 1.256)
+ALTER TABLE y ALTER third TYPE numeric(5,1), ALTER n TYPE numeric(5,1)
+ALTER TABLE y ALTER third TYPE numeric(7,3), ALTER n TYPE numeric(7,3)
+INSERT INTO y VALUES (10)

@@ -71,6 +71,10 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
+	if c.Options.Histories && c.old.Versioned && c.next.Versioned && slices.Contains(c.next.Key, i) {
+		return c.Unsupported(c.at, "dropping a column of the primary key of a table with history is",
+			"The versions of a row are found by that key. Drop the history first.")
+	}
 	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
@@ -248,6 +252,7 @@ func (c *change) retype(i int, t value.Type) error {
 	}
 	if source == nil {
 		source = exprOf(was)
+		c.KeepUncast(was)
 	}
 	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {

@@ -102,7 +102,7 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 		}
 		next.Columns[i].Name = s.NewVal
 		st.Relation = &next
-		return st, nil
+		return st, b.checkRenameLabel(old)
 	}
 	if s.SkipIfNewValExists && ddl.ColumnNamed(old.Columns, s.NewVal) >= 0 {
 		b.Notice("42710", "enum label \""+s.NewVal+"\" already exists, skipping", "")
@@ -138,8 +138,7 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 		return bytes.Contains(code, labels)
 	}
 	user := ""
-	for _, r := range slices.Concat(b.Catalog.TypedBy(enum), b.Catalog.Users(enum.ID),
-		b.Catalog.Next().Users(enum.ID)) {
+	for _, r := range b.relationsOver(enum) {
 		b.PayDefinition(r)
 		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) {
 			user = b.Dependent(r)
@@ -158,6 +157,24 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 	e.Hint = "Drop the view, function or constraint that orders by the type or casts to it, " +
 		"add the value, and create it again."
 	return e
+}
+
+// checkRenameLabel rejects a new name for a label while a stored plan or expression may contain the
+// old one.
+func (b *Binder) checkRenameLabel(enum *catalog.Relation) error {
+	if !b.Options.EnumOrder {
+		return nil
+	}
+	user := ""
+	if list := b.relationsOver(enum); len(list) > 0 {
+		user = b.Dependent(list[0])
+	} else if f := b.functionOver(enum); f != nil {
+		user = "function " + f.Name
+	} else {
+		return nil
+	}
+	return b.Unsupported(b.Raw.Offset, "renaming a value of a type that "+user+" uses is",
+		"Drop the view, function or constraint, rename the value, and create it again.")
 }
 
 // DropTypes binds DROP TYPE. It does not cascade: a type can be dropped only when nothing uses it.
@@ -181,32 +198,18 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 		case r == nil:
 			return nil, b.Errorf(b.Raw.Offset, scope.StateNoObject, "type %q does not exist", name)
 		}
-		for _, u := range append(b.Catalog.TypedBy(r), b.Catalog.Users(r.ID)...) {
+		for _, u := range b.relationsOver(r) {
 			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 				"cannot drop type %s because other objects depend on it", name)
 			e.Detail = b.Dependent(u) + " depends on type " + name
 			e.Hint = "Drop the dependents first."
 			return nil, e
 		}
-		if f := b.functionOver(r.Type()); f != nil {
+		if f := b.functionOver(r); f != nil {
 			return nil, b.Errorf(b.Raw.Offset, scope.StateDependents,
 				"cannot drop type %s because function %s depends on it", name, f.Name)
 		}
 		st.Relations = append(st.Relations, r.ID)
 	}
 	return st, nil
-}
-
-// functionOver returns a function that takes or returns the enum type t, or nil.
-func (b *Binder) functionOver(t value.Type) *catalog.Function {
-	if !b.Options.EnumOrder {
-		return nil
-	}
-	takes := func(a catalog.Argument) bool { return a.Type == t }
-	for _, f := range b.Catalog.Functions("") {
-		if f.Result == t || slices.ContainsFunc(f.Args, takes) {
-			return f
-		}
-	}
-	return nil
 }

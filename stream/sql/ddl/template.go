@@ -92,6 +92,14 @@ func (b *Binder) WrittenDefault(r *catalog.Relation, i int) (expr.Expr, error) {
 	return b.Expand(t, b.templateContext(!c.Computed))
 }
 
+// KeepUncast records the default or generation expression of a column without a template as its
+// template, before a change of the column's type casts it.
+func (b *Binder) KeepUncast(c catalog.Column) {
+	if b.Options.CompleteViews && !c.Type.Read() && !plan.HasEnum(c.Type) {
+		b.Templates = append(b.Templates, scope.Template{Name: c.Name, Root: b.StoredExpr(c.Default)})
+	}
+}
+
 // templateContext prepares the binder to expand the template of a default or of another expression.
 func (b *Binder) templateContext(isDefault bool) *expression.Context {
 	if b.InDefault = isDefault; isDefault {
