@@ -16,3 +16,15 @@ SELECT k / 2 FROM a a0, LATERAL (SELECT a0.k) l JOIN c USING (k) #refused
 SELECT l.k, (SELECT max(k / 2) FROM a JOIN c USING (k) WHERE x <= a0.x) FROM a a0, LATERAL (SELECT a0.k) l JOIN c USING (k)
 CREATE MATERIALIZED VIEW mv AS SELECT k, sum(k / 2) FROM a LEFT JOIN c USING (k) GROUP BY k
 UPDATE b SET y = u.k * 10 / 4 FROM a JOIN c USING (k) AS u
+CREATE TABLE narrow (k smallint PRIMARY KEY, x int)
+CREATE TABLE wide (k bigint, y int)
+INSERT INTO narrow VALUES (200, 1), (3, 2)
+INSERT INTO wide VALUES (200, 1), (100000, 2)
+SELECT k * k, k << 20, to_hex(-k) FROM narrow JOIN wide USING (k)
+SELECT k * k, k << 20 FROM narrow LEFT JOIN wide USING (k)
+SELECT k * k FROM wide RIGHT JOIN narrow USING (k) WHERE k = 200
+SELECT k, x, count(y) FROM narrow LEFT JOIN wide USING (k) GROUP BY narrow.k
+SELECT k, count(*) FROM a LEFT JOIN c USING (k) LEFT JOIN (SELECT 1::float8 AS k) f USING (k) GROUP BY a.k
+SELECT k FROM narrow LEFT JOIN wide USING (k) GROUP BY y
+CREATE MATERIALIZED VIEW squares AS SELECT k * k, count(y) FROM narrow LEFT JOIN wide USING (k) GROUP BY narrow.k
+DELETE FROM wide WHERE y = 1

@@ -19,13 +19,13 @@ type mergedCast struct {
 }
 
 // mergedType returns the type of the column that merges kept and other. ok is false if kept can
-// represent it. Integers of different widths hold the same values, so they are left as they are.
+// represent it.
 func (b *Binder) mergedType(kept, other value.Type) (_ value.Type, ok bool) {
 	if !b.Options.ExactValues {
 		return kept, false
 	}
 	t, err := library.CommonType([]value.Type{kept, other})
-	return t, err == nil && (t.Kind != kept.Kind && !t.Kind.IsInteger() || t.Elem != kept.Elem)
+	return t, err == nil && (t.Kind != kept.Kind || t.Elem != kept.Elem)
 }
 
 // mergeSides merges the columns l and r of a join other than FULL, and returns the one that remains
@@ -64,7 +64,8 @@ func (b *Binder) castMerged(f *unnest.FromList, s *joinSides) error {
 		it.Cols = append(slices.Clip(it.Cols), f.Space.Width)
 		sc.Cols[m.col].Merged = true
 		sc.Star[slices.Index(sc.Star, m.col)] = len(sc.Cols)
-		sc.Cols = append(sc.Cols, scope.Column{Name: c.Name, Type: m.to, Index: f.Space.Width})
+		sc.Cols = append(sc.Cols,
+			scope.Column{Name: c.Name, Type: m.to, Index: f.Space.Width, CastOf: &c.Index})
 		f.Space.Width++
 	}
 	return nil

@@ -226,7 +226,10 @@ func (b *Binder) addDependents(blk *Block) {
 // depends reports whether the columns that are grouped by in every set decide a column.
 func (b *Binder) depends(blk *Block, col int) bool {
 	scan, at, path := b.scanOfColumn(blk.in, col)
-	if scan == nil || len(scan.Key) == 0 {
+	if scan == nil {
+		return b.castsGroup(blk, col)
+	}
+	if len(scan.Key) == 0 {
 		return false
 	}
 	key := scan.Key
@@ -251,6 +254,23 @@ func (b *Binder) depends(blk *Block, col int) bool {
 		}
 	}
 	return at >= 0 && len(key) > 0
+}
+
+// castsGroup reports whether a column is one that USING has cast from a column which every set
+// groups by or decides.
+func (b *Binder) castsGroup(blk *Block, col int) bool {
+	cols := blk.Scope.Cols
+	i := slices.IndexFunc(cols, func(c scope.Column) bool { return c.Index == col && c.CastOf != nil })
+	if i < 0 {
+		return false
+	}
+	b.PaySearch(len(cols) + len(blk.group.List)*(1+len(blk.sets)))
+	from := *cols[i].CastOf
+	at := slices.IndexFunc(blk.group.List, func(g expr.Expr) bool {
+		c, ok := g.(expr.Column)
+		return ok && c.Index == from
+	})
+	return at >= 0 && blk.inEverySet(at) || b.depends(blk, from)
 }
 
 // scanOfColumn finds the relation of FROM that a column belongs to, the column there, and the way

@@ -23,6 +23,9 @@ type Column struct {
 	Joined   bool // belongs to a join with an alias, whose row is never NULL
 	Sole     bool // the result of a scalar function in FROM, which is also its whole row
 
+	// CastOf is the Index of the column that this one converts to the common type of USING, or nil.
+	CastOf *int
+
 	firstOf *catalog.Relation // the table whose columns start with this one; see MarkTable
 }
 
@@ -201,7 +204,9 @@ func (sc *Scope) Remapped(pos func(int) int) *Scope {
 		Cols: make([]Column, len(sc.Cols)),
 	}
 	for i, c := range sc.Cols {
-		c.Index = pos(c.Index)
+		if c.Index = pos(c.Index); c.CastOf != nil {
+			c.CastOf = new(pos(*c.CastOf))
+		}
 		out.Cols[i] = c
 	}
 	return out
