@@ -95,10 +95,8 @@ func (x *expansion) expand(args []scope.Scalar) scope.Scalar {
 	switch x.name {
 	case "regexp_extract":
 		return x.extract(args[0], args[1], withDefault(2, x.integer(0)))
-	case "regexp": // NULL only if an argument is
-		found := x.apply("is_not_null", x.extract(args[0], args[1], x.integer(0)))
-		length := x.apply("+", x.apply("length", x.again(args[0])), x.apply("length", x.again(args[1])))
-		return x.apply("=", found, x.apply(">=", length, x.integer(0)))
+	case "regexp":
+		return x.matches(args[0], args[1])
 	case "split_index":
 		return x.flink(x.name, args...)
 	case "instr":
@@ -242,6 +240,17 @@ func (x *expansion) checked(pattern scope.Scalar, check func(string) *value.Erro
 		}
 	}
 	return pattern
+}
+
+// matches binds REGEXP, which is NULL only if an argument is.
+func (x *expansion) matches(text, pattern scope.Scalar) scope.Scalar {
+	text, bindText := x.b.Share(text)
+	pattern, bindPattern := x.b.Share(pattern)
+	found := x.apply("is_not_null", x.extract(text, pattern, x.integer(0)))
+	length := x.apply("+", x.apply("length", x.again(text)), x.apply("length", x.again(pattern)))
+	s := x.apply("=", found, x.apply(">=", length, x.integer(0)))
+	s.Expr = bindText(bindPattern(s.Expr))
+	return s
 }
 
 func (x *expansion) extract(text, pattern, group scope.Scalar) scope.Scalar {

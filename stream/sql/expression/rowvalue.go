@@ -108,16 +108,18 @@ func (b *Binder) RowCompare(op string, l, r []scope.Scalar, at int) (scope.Scala
 		if err := b.CountRepeat(r[i]); err != nil {
 			return scope.Scalar{}, err
 		}
-		differs, err := b.Apply(at, op[:1], l[i], r[i])
+		x, bindX := b.Share(l[i])
+		y, bindY := b.Share(r[i])
+		differs, err := b.Apply(at, op[:1], x, y)
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		same, err := b.Apply(at, "=", l[i], r[i])
+		same, err := b.Apply(at, "=", x, y)
 		if err != nil {
 			return scope.Scalar{}, err
 		}
 		rest := scope.AllOf([]expr.Expr{same.Expr, out.Expr})
-		out.Expr = scope.AnyOf([]expr.Expr{differs.Expr, rest})
+		out.Expr = bindX(bindY(scope.AnyOf([]expr.Expr{differs.Expr, rest})))
 	}
 	return scope.Scalar{Expr: out.Expr, At: at}, nil
 }
