@@ -191,6 +191,13 @@ func (b *Binder) quantifiedArray(e *ast.A_Expr, c *Context) (scope.Scalar, error
 	if err != nil {
 		return scope.Scalar{}, b.At(e.Location(), err)
 	}
+	if op := scope.LastPart(e.Name); slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, op) {
+		args, err := b.ElementOperands([]scope.Scalar{l, r}, casts, scope.BoolType)
+		if err != nil {
+			return scope.Scalar{}, err
+		}
+		l, r = args[0], args[1]
+	}
 	x, err := b.CoerceImplicit(l, casts[0])
 	if err != nil {
 		return scope.Scalar{}, err

@@ -37,7 +37,8 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 			return scope.Scalar{}, err
 		}
 	}
-	varchar := t == scope.TextType && scope.LastPart(e.TypeName.Names) == "varchar"
+	name := scope.LastPart(e.TypeName.Names)
+	varchar := t == scope.TextType && (name == "varchar" || name == "bpchar")
 	if s.Untyped() {
 		s, err = b.CoerceUntyped(s, t)
 		s.Varchar = varchar

@@ -52,7 +52,8 @@ func (b *Binder) systemCast(e *ast.TypeCast, c *Context) (s scope.Scalar, ok boo
 // otherwise.
 func (b *Binder) systemArrayType(t *ast.TypeName) *ast.TypeName {
 	name := scope.LastPart(t.Names)
-	if !scope.HasItems(t.ArrayBounds) || len(b.Catalog.SystemFunctions(name)) == 0 {
+	if !scope.HasItems(t.ArrayBounds) || scope.HasItems(t.Typmods) ||
+		len(b.Catalog.SystemFunctions(name)) == 0 {
 		return t
 	}
 	to := "text"

@@ -132,6 +132,10 @@ func (b *Binder) asEnum(s Scalar, t value.Type) (Scalar, error) {
 // castToEnumArray casts a text[] to an array of enums. An element that is not a label is an error
 // (22P02).
 func (b *Binder) castToEnumArray(s Scalar, t value.Type) (expr.Expr, error) {
+	if !holdsText(s.Type(), t) {
+		return nil, b.Errorf(s.At, StateMismatch, "cannot convert %s[] to %s[]",
+			b.TypeText(s.Type().ElemType()), b.TypeText(t.ElemType()))
+	}
 	s, err := b.asEnum(s, t)
 	if err != nil || s.Type() == t {
 		return s.Expr, err
@@ -256,6 +260,12 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 			return s, true, b.Unsupported(at, name+" of arrays or rows with enums is", "Use CASE.")
 		}
 		s, err = b.extremeLabel(at, name, args, t)
+		return s, true, err
+	case ok && name == "width_bucket" && len(args) == 2:
+		x, bounds, err := b.EnumQuantified("<", args[0], args[1])
+		if err == nil {
+			s, err = b.applyBuiltin(at, name, []Scalar{x, bounds})
+		}
 		return s, true, err
 	case single && strings.HasPrefix(name, "enum_"):
 		return b.enumRange(at, name, args, t)

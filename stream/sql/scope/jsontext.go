@@ -42,7 +42,9 @@ func (b *Binder) JSONToJSONB(args []Scalar) ([]Scalar, error) {
 // trimCharOperand prepares the comparison of a char(n) with a literal, parameter or varchar.
 // PostgreSQL coerces that operand to char too, so its trailing blanks are ignored.
 func (b *Binder) trimCharOperand(name string, args []Scalar) ([]Scalar, error) {
-	if len(args) != 2 || !slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) {
+	compares := slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) ||
+		b.Options.ExactValues && isEquality(name)
+	if len(args) != 2 || !compares {
 		return args, nil
 	}
 	for i, s := range args {

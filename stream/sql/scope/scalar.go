@@ -24,8 +24,8 @@ type Scalar struct {
 
 	IsDefault bool // the keyword DEFAULT in a VALUES list of INSERT
 
-	// Varchar marks a text value that PostgreSQL would type as varchar: a cast to varchar, or a
-	// parameter, which drivers declare as varchar or leave to be inferred.
+	// Varchar marks a text value that PostgreSQL would type as varchar or bpchar: a cast to one, or
+	// a parameter, which drivers declare as varchar or leave to be inferred.
 	Varchar bool
 	// WithBlanks is set for a CASE or COALESCE that PostgreSQL types as char without a length. It is
 	// Expr with the padding of its char(n) branches.
@@ -242,8 +242,18 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		e, err := b.CastTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
 		return &expr.Call{Fn: id, Args: []expr.Expr{e}, T: t}, err
 	}
-	if b.Options.EnumOrder && t.Kind == value.Array && plan.HasEnum(t) && holdsText(s.Type(), t) {
+	if b.Options.ExactValues && skipsModifier(s.Type(), t) {
+		e, err := b.CastTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
+		if err != nil {
+			return nil, err
+		}
+		return b.CastTo(Scalar{Expr: e, At: s.At}, t, explicit)
+	}
+	if b.Options.EnumOrder && t.Kind == value.Array && plan.HasEnum(t) && s.Type().Elem == t.Elem {
 		return b.castToEnumArray(s, t)
+	}
+	if b.Options.StrictStatements && !explicit && mayTruncate(s.Type(), t) {
+		return b.assignTextArray(s, t)
 	}
 	if s.Type().IsJSON() && t.Kind == value.JSONB {
 		explicit = true
@@ -330,6 +340,11 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	if err == nil && b.Options.Former {
 		if f, _ := library.Find(fn); !f.InVersion1() {
 			err = library.NoFunction(name, types)
+		}
+	}
+	if err == nil && sharesElements(name) {
+		if args, err = b.ElementOperands(args, casts, result); err != nil {
+			return Scalar{}, err
 		}
 	}
 	return b.makeCall(at, args, fn, casts, result, err)

@@ -1,0 +1,105 @@
+package scope
+
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/value"
+)
+
+// The functions of arrays see enums, char(n) and text-backed types as plain text. The binder must
+// therefore validate and normalise the values that it lets them compare with elements, or add.
+
+// sharesElements reports whether all text arguments of a function, and the elements of its array
+// arguments, have one type in PostgreSQL.
+func sharesElements(name string) bool {
+	return isOrdering(name) || isEquality(name) || slices.Contains([]string{
+		"@>", "<@", "&&", "||", "array_append", "array_prepend", "array_cat", "array_position",
+		"array_positions", "array_remove", "array_replace",
+	}, name)
+}
+
+// restrictsText reports whether t is stored as text, but not every text is a stored value of it.
+func (b *Binder) restrictsText(t value.Type) bool {
+	_, padded := t.Length()
+	return b.Options.EnumOrder && t.EnumNumber() > 0 ||
+		b.Options.ExactValues && (padded || t.Spelling() > 0 && t.Bits() == 0)
+}
+
+// ElementOperands coerces the arguments of a function of arrays to the element type of another
+// argument, if that type restricts its text. casts and result are those of overload resolution.
+func (b *Binder) ElementOperands(
+	args []Scalar, casts []value.Type, result value.Type,
+) ([]Scalar, error) {
+	at := slices.IndexFunc(args, func(s Scalar) bool { return b.restrictsText(elementOf(s.Type())) })
+	if at < 0 || !slices.ContainsFunc(casts, func(t value.Type) bool { return t.Elem == value.Text }) {
+		return args, nil
+	}
+	elem := elementOf(args[at].Type())
+	_, padded := elem.Length()
+	if padded {
+		elem = value.Char(value.MaxLength) // only the blanks are removed
+	}
+	out := slices.Clone(args)
+	for i, s := range args {
+		own := Scalar{Expr: expr.Const{T: elementOf(s.Type())}, Varchar: s.Varchar}
+		added := elem.EnumNumber() > 0 && result.Kind == value.Array && own.Type() != elem
+		if elementOf(casts[i]).Kind != value.Text ||
+			!s.Untyped() && !added && !(padded && own.isVarchar()) {
+			continue
+		}
+		var err error
+		if out[i], err = b.asElements(s, elem, casts[i]); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// asElements casts s to elem, or to an array of elem if the function expects an array.
+func (b *Binder) asElements(s Scalar, elem, expected value.Type) (Scalar, error) {
+	plain, t := fn.PlainType(fn.ShapeOf(expected)), elem
+	if plain.Kind == value.Array {
+		t = value.ArrayOf(elem)
+	}
+	s, err := b.CoerceUntyped(s, plain)
+	if err != nil {
+		return s, err
+	}
+	e, err := b.CastTo(s, t, true)
+	if err != nil {
+		return s, err
+	}
+	if d, ok := b.ConstantOf(e); ok { // keys and indexes need a constant
+		e = expr.Const{D: d, T: plain}
+	}
+	return Scalar{Expr: e, At: s.At}, nil
+}
+
+// skipsModifier reports whether the function that casts to an array type would not check the
+// length, precision, syntax or label of the elements. Only a cast within one kind does all that.
+func skipsModifier(from, to value.Type) bool {
+	if to.Kind != value.Array || !to.ElemType().Declared() {
+		return false
+	}
+	return from.Kind == value.Array && from.Elem != to.Elem ||
+		from.Kind == value.Text && to.ElemType().EnumNumber() > 0
+}
+
+// mayTruncate reports whether a cast between two types may shorten the elements of an array.
+func mayTruncate(from, to value.Type) bool {
+	have, _ := elementOf(from).Length()
+	most, _ := elementOf(to).Length()
+	return from.Elem == value.Text && to.Kind == value.Array && most > 0 && (have == 0 || have > most)
+}
+
+// assignTextArray assigns an array to an array of varchar(n) or char(n). The cast between arrays
+// truncates, so it goes by way of the text form, whose parser rejects a long element (22001).
+func (b *Binder) assignTextArray(s Scalar, t value.Type) (expr.Expr, error) {
+	text, err := b.CastTo(s, TextType, true)
+	if err != nil {
+		return nil, err
+	}
+	return b.CastTo(Scalar{Expr: text, At: s.At}, t, true)
+}
