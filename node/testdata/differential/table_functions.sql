@@ -50,3 +50,10 @@ CREATE FUNCTION bad(a int DEFAULT true) RETURNS int LANGUAGE sql RETURN a
 CREATE OR REPLACE FUNCTION price(net numeric, rate numeric, digits int) RETURNS numeric LANGUAGE sql RETURN 1
 DROP FUNCTION nested, stats, top, shadow, rows_of, upto, whole, moods
 DROP FUNCTION price(numeric), price(numeric, numeric, int)
+-- An argument keeps its representation when the call is decorrelated, and an enum its order.
+CREATE TABLE forms (id int PRIMARY KEY, x numeric, span interval, m mood)
+INSERT INTO forms VALUES (1, 1.50, '45 days', 'happy'), (2, 1.5, '1 mon 15 days', 'sad'), (3, NULL, NULL, 'ok')
+CREATE FUNCTION shown(a numeric, b interval) RETURNS SETOF text LANGUAGE sql AS $$ SELECT max(a::text || (date '2024-02-01' + b)::text) FROM forms $$
+CREATE FUNCTION above(least_mood mood) RETURNS SETOF mood LANGUAGE sql AS $$ SELECT m FROM forms WHERE m > least_mood ORDER BY 1 LIMIT 1 $$
+CREATE MATERIALIZED VIEW form_calls AS SELECT id, shown, above FROM forms, shown(x, span) LEFT JOIN above(m) ON true
+UPDATE forms SET x = 1.500, m = 'ecstatic' WHERE id = 2
