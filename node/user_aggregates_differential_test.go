@@ -46,7 +46,7 @@ SELECT g, known(sum(n)::int) OVER (), seen(g) OVER (ORDER BY g) FROM t GROUP BY 
 SELECT g FROM t GROUP BY g HAVING spread(n) > 0 ORDER BY known(n)
 SELECT id, joined(s) FILTER (WHERE id > 1) OVER (ORDER BY id DESC) FROM t
 SELECT id FROM t WHERE known(n) > 0
-SELECT known(seen(n)) FROM t
+SELECT known(spread(n)) FROM t
 UPDATE t SET n = (SELECT spread(n) FROM t), g = 2 WHERE n IS NULL OR n = 0
 DELETE FROM t WHERE id = 2
 DELETE FROM t`
