@@ -17,14 +17,15 @@ func Restored(text string) string {
 	if strings.Contains(text, "CONSTRAINT weir_") {
 		return expandMarker(text)
 	}
-	if strings.HasPrefix(text, "CREATE MATERIALIZED VIEW ") {
+	if strings.HasPrefix(text, "CREATE MATERIALIZED VIEW ") ||
+		strings.HasPrefix(text, "CREATE OR REPLACE MATERIALIZED VIEW ") {
 		text = withKeyList(text)
 	}
 	return withData(text)
 }
 
 var noData = regexp.MustCompile(
-	`(?is)^CREATE\s+MATERIALIZED\s+VIEW\s.*\s(WITH\s+NO\s+DATA)$`)
+	`(?is)^CREATE\s+(?:OR\s+REPLACE\s+)?MATERIALIZED\s+VIEW\s.*\s(WITH\s+NO\s+DATA)$`)
 
 // withData removes WITH NO DATA from CREATE MATERIALIZED VIEW. pg_dump emits that clause, and a
 // REFRESH after the tables' rows, but in Weir a view is always up to date with its inputs.

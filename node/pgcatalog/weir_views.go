@@ -49,6 +49,7 @@ func Relation() *catalog.Relation {
 			{Name: "next", Type: text},
 			{Name: "waiting_for", Type: text},
 			{Name: "schema", Type: text, NotNull: true},
+			{Name: "protocol_version", Type: number, NotNull: true},
 		},
 	}
 }
@@ -88,9 +89,22 @@ func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			value.NewInt8(int64(entries)), value.NewInt8(int64(limit)), value.NewInt8(int64(late)),
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
+			value.NewInt8(definedUnder(def)),
 		})
 	}
 	return out
+}
+
+// definedUnder returns the protocol version under which a view's query was bound, and whose meaning
+// it keeps. A definition does not store that number, but each version leaves a mark on it.
+func definedUnder(view *catalog.Relation) int64 {
+	switch {
+	case view.LongKeys():
+		return 3
+	case view.PlanCodec >= 2:
+		return 2
+	}
+	return 1
 }
 
 // nextState returns the state of the view's pending replacement, or NULL if there is none.
