@@ -22,7 +22,7 @@ func TestLateRelease(t *testing.T) {
 	longtest.Require(t, "builds two programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
-	first, today := old(t, dir), today(t)
+	first, today := old(t, firstRelease), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
 	t.Cleanup(func() {
 		if err := n.Down(); err != nil {

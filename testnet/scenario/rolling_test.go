@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,7 +32,7 @@ func TestRollingUpgrade(t *testing.T) {
 	longtest.Require(t, "builds three programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
-	first, today, next := old(t, dir), today(t), next(t)
+	first, today, next := old(t, firstRelease), today(t), next(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
 	t.Cleanup(func() {
 		if err := n.Down(); err != nil {
@@ -122,27 +123,41 @@ func next(t *testing.T) string {
 	return to
 }
 
-// old builds the binary of the first release from the repository's history.
-func old(t *testing.T, dir string) string {
+// building keeps parallel tests from building the same commit twice.
+var building sync.Mutex
+
+// old returns the binary of a commit in the repository's history. Building it takes minutes, so it
+// is kept in the user's cache directory.
+func old(t *testing.T, commit string) string {
 	t.Helper()
-	source := filepath.Join(dir, "source")
-	if err := os.Mkdir(source, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	text, err := exec.Command("git", "-C", "../..", "archive", "--format=tar", firstRelease).Output()
+	building.Lock()
+	defer building.Unlock()
+	cache, err := os.UserCacheDir()
 	if err != nil {
-		t.Skipf("the history of the repository does not have %s: %v", firstRelease, err)
+		cache = programs.dir
 	}
+	to := filepath.Join(cache, "weir-tests", commit+"-"+runtime.GOOS+"-"+runtime.GOARCH)
+	if _, err := os.Stat(to); err == nil {
+		return to
+	}
+	text, err := exec.Command("git", "-C", "../..", "archive", "--format=tar", commit).Output()
+	if err != nil {
+		t.Skipf("this clone lacks commit %s (git fetch --unshallow gets it): %v", commit, err)
+	}
+	source := t.TempDir()
 	tar := exec.Command("tar", "x", "-C", source)
 	tar.Stdin = bytes.NewReader(text)
 	if out, err := tar.CombinedOutput(); err != nil {
 		t.Skipf("tar: %v %s", err, out)
 	}
-	to := filepath.Join(dir, "first")
-	cmd := exec.Command("go", "build", "-o", to, "./cmd/weir")
+	partial := fmt.Sprint(to, ".", os.Getpid())
+	cmd := exec.Command("go", "build", "-o", partial, "./cmd/weir")
 	cmd.Dir = source
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Skipf("the first release does not build here: %v\n%s", err, out)
+		t.Skipf("commit %s does not build here: %v\n%s", commit, err, out)
+	}
+	if err := os.Rename(partial, to); err != nil {
+		t.Fatal(err)
 	}
 	return to
 }
@@ -257,29 +272,44 @@ type loaded struct {
 	pause time.Duration // longest interval between two acknowledgements
 }
 
+// load inserts rows into a new table numbers.
 func load(t *testing.T, n *testnet.Network, key *client.Key) *loaded {
+	t.Helper()
+	_, s := newSigner(t, n, key)
+	if _, err := s.Exec(t.Context(), "CREATE TABLE numbers (id bigint PRIMARY KEY)"); err != nil {
+		t.Fatal(err)
+	}
+	return repeat(t, func(i int64) error {
+		_, err := s.Exec(t.Context(), fmt.Sprintf("INSERT INTO numbers VALUES (%d)", i))
+		return err
+	})
+}
+
+// newSigner returns a client that fails over between all nodes, and a signer for the role weir.
+func newSigner(t *testing.T, n *testnet.Network, key *client.Key) (*client.Client, *client.Signer) {
 	t.Helper()
 	c, err := client.New(n.URLs()...)
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(c.Close)
 	s, err := c.NewSigner(t.Context(), key, "weir")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Exec(t.Context(), "CREATE TABLE numbers (id bigint PRIMARY KEY)"); err != nil {
-		t.Fatal(err)
-	}
+	return c, s
+}
+
+// repeat calls write with 0, 1, 2 and so on, until end is called. A write in flight completes.
+func repeat(t *testing.T, write func(i int64) error) *loaded {
 	ctx, cancel := context.WithCancel(t.Context())
 	l := &loaded{t: t, stop: cancel, gone: make(chan struct{})}
+	t.Cleanup(l.end)
 	go func() {
 		defer close(l.gone)
-		defer c.Close()
 		for last := time.Now(); ctx.Err() == nil; last = time.Now() {
-			// t.Context is not cancelled by end, so an insert in flight completes.
-			_, err := s.Exec(t.Context(), fmt.Sprintf("INSERT INTO numbers VALUES (%d)", l.done.Load()))
-			if err != nil {
-				t.Errorf("insert %d: %v", l.done.Load(), err)
+			if err := write(l.done.Load()); err != nil {
+				t.Errorf("write %d: %v", l.done.Load(), err)
 				return
 			}
 			l.done.Add(1)

@@ -13,7 +13,7 @@ import (
 func TestUpMovesItsNetwork(t *testing.T) {
 	longtest.Require(t, "builds two programs and runs four validators")
 	dir := t.TempDir() // not parallel: another test could take the stopped network's ports
-	first, today := old(t, dir), today(t)
+	first, today := old(t, firstRelease), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
 	// The command stops the nodes: n does not know the processes that later commands start.
 	t.Cleanup(func() { run(t, today, "testnet", "down", "--dir", n.Dir) })
