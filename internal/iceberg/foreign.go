@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/format"
 
 	"weir/stream/value"
 )
@@ -21,6 +22,13 @@ func (s Schema) DecodeForeign(file []byte, rows int) (cols []*value.Vec) {
 		parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
 	if err != nil || f.NumRows() != int64(rows) || len(f.Schema().Columns()) != len(s) {
 		return nil
+	}
+	for _, group := range f.Metadata().RowGroups {
+		for _, chunk := range group.Columns {
+			if chunk.MetaData.Codec == format.Lz4Raw { // its decoder loops forever on a corrupt page
+				return nil
+			}
+		}
 	}
 	var used usage
 	for i, field := range s {
