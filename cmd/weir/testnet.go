@@ -28,7 +28,7 @@ func (sh *shell) testnetCommand() *cobra.Command {
 		"directory of the network (default: testnet in the home)")
 	cmd.AddCommand(
 		sh.testnetUpCommand(f), sh.testnetStatusCommand(f), sh.testnetDownCommand(f),
-		sh.testnetTreeCommand(f), sh.testnetChaosCommand(f),
+		sh.testnetTreeCommand(f), sh.testnetChaosCommand(f), sh.testnetSoakCommand(f),
 		sh.testnetFault(f, "kill", "Kill a node, as a crash would",
 			func(n *testnet.Network, i int) error { return n.Kill(i) }),
 		sh.testnetFault(f, "pause", "Pause the process of a node",

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"time"
@@ -50,19 +51,26 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) (err error) {
+// createTested creates the network of a test: four validators with the production timeouts. An
+// empty dir selects a temporary directory.
+func createTested(dir, name string, protocol uint32) (_ *testnet.Network, err error) {
 	const nodes = 4
 	o := testnet.Options{
-		Dir: dir, ChainID: "chaos", Nodes: nodes, Protocol: f.protocol,
+		Dir: dir, ChainID: name, Nodes: nodes, Protocol: protocol,
 		Deployment: testnet.Deployment{Profile: consensus.Production},
 	}
-	if o.Ports, err = testnet.FreePorts(nodes); err == nil && dir == "" {
-		o.Dir, err = os.MkdirTemp("", "weir-chaos")
+	// Not the default ports, which a long run would keep from weir dev.
+	if o.Ports, err = testnet.FreePortsFrom(21_000+40*rand.IntN(200), nodes); err == nil && dir == "" {
+		o.Dir, err = os.MkdirTemp("", "weir-"+name)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	net, err := testnet.Create(o)
+	return testnet.Create(o)
+}
+
+func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) error {
+	net, err := createTested(dir, "chaos", f.protocol)
 	if err != nil {
 		return err
 	}
@@ -90,13 +98,17 @@ func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) (err e
 	return err
 }
 
-func (sh *shell) printChaos(r *chaos.Report, plot string) {
-	for _, c := range r.Checks {
+func (sh *shell) printChecks(checks []chaos.Check) {
+	for _, c := range checks {
 		if c.Passed() {
 			fmt.Fprintf(sh.out, "ok     %s (%d cases)\n", c.Name, c.Cases)
 		} else {
 			fmt.Fprintf(sh.out, "WRONG  %s: %s\n", c.Name, term.Printable(cmp.Or(c.Violation, "not tested")))
 		}
 	}
+}
+
+func (sh *shell) printChaos(r *chaos.Report, plot string) {
+	sh.printChecks(r.Checks)
 	fmt.Fprintf(sh.out, "%d operations; the timeline is in %s\n", len(r.History), plot)
 }

@@ -26,8 +26,17 @@ func (c *Check) expect(holds bool, format string, args ...any) {
 	}
 }
 
+func allPassed(checks []Check) bool {
+	return !slices.ContainsFunc(checks, func(c Check) bool { return !c.Passed() })
+}
+
 // check verifies a history, in order of completion, and the events that each node has afterwards.
 func check(history []Operation, stored [][]int64) []Check {
+	return slices.Concat(checkEvents(history, stored), []Check{checkRegisters(history)},
+		checkIsolation(history))
+}
+
+func checkIsolation(history []Operation) []Check {
 	snapshot := Check{Name: "REPEATABLE READ: no lost update or read skew, and views match"}
 	serial := Check{Name: "SERIALIZABLE: no write skew"}
 	for _, op := range history {
@@ -39,6 +48,10 @@ func check(history []Operation, stored [][]int64) []Check {
 			serial.expect(op.Saw > 0, "nobody is on call: %+v", op)
 		}
 	}
+	return []Check{snapshot, serial}
+}
+
+func checkEvents(history []Operation, stored [][]int64) []Check {
 	once := Check{Name: "acknowledged writes are stored once, and failed ones never"}
 	order := Check{Name: "writes have one order, which respects real time"}
 	sessions := Check{Name: "sessions read their own writes, and never go back"}
@@ -49,7 +62,7 @@ func check(history []Operation, stored [][]int64) []Check {
 		checkOrder(&order, history, ids)
 		checkSessions(&sessions, history, positions)
 	}
-	return []Check{once, order, sessions, checkRegisters(history), snapshot, serial}
+	return []Check{once, order, sessions}
 }
 
 // checkOnce returns the position of each event, from 1.

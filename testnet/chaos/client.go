@@ -47,6 +47,8 @@ type client struct {
 	rng     *rand.Rand
 	conn    *pgx.Conn
 	session int64
+
+	following, followed int64 // the session that has a changefeed open, and the sum of its rows
 }
 
 func (r *run) newClient(node int) *client {
@@ -74,6 +76,26 @@ func (c *client) disconnect() {
 	if c.conn != nil {
 		_ = c.conn.Close(context.Background()) // the node may be gone
 	}
+}
+
+// exec runs statements in a new session.
+func (r *run) exec(ctx context.Context, node int, sql string) error {
+	c := &client{run: r, node: node}
+	defer c.disconnect()
+	err := c.connect(ctx)
+	if err == nil {
+		_, err = c.conn.Exec(ctx, sql)
+	}
+	return err
+}
+
+// sleep waits for a duration, and reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
 }
 
 func (c *client) loop(until context.Context, w workload) {

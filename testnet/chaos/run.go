@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"weir/client/api"
 	"weir/testnet"
 )
@@ -45,14 +47,22 @@ type run struct {
 	serials map[Kind]int64
 }
 
+func newRun(net *testnet.Network, seed uint64) *run {
+	return &run{net: net, rng: rand.New(rand.NewPCG(seed, 0)), serials: map[Kind]int64{}}
+}
+
 func (r *run) now() time.Duration { return time.Since(r.began) }
 
 // Run starts a new network, tests it, and stops it. When ctx ends, it injects no further fault, and
 // checks the history so far. An error means that the test could not be run.
 func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err error) {
-	r := &run{Options: o, net: net, rng: rand.New(rand.NewPCG(o.Seed, 0)), serials: map[Kind]int64{}}
+	r := newRun(net, o.Seed)
+	r.Options = o
 	defer func() { err = errors.Join(err, net.Down(), r.closeLinks()) }()
-	if err := r.start(ctx); err != nil {
+	if err := r.openLinks(); err != nil {
+		return nil, err
+	}
+	if err := r.start(ctx, true, schema); err != nil {
 		return nil, err
 	}
 	load, stop := context.WithCancel(context.Background())
@@ -74,31 +84,34 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 		progress.Violation = err.Error()
 	}
 	report.History, report.Checks = r.history, append(check(r.history, stored), progress)
-	report.Passed = !slices.ContainsFunc(report.Checks, func(c Check) bool { return !c.Passed() })
+	report.Passed = allPassed(report.Checks)
 	return report, nil
 }
 
-func (r *run) start(ctx context.Context) error {
+// start starts all nodes, and creates a schema unless an earlier run has. Attached nodes end with
+// this process.
+func (r *run) start(ctx context.Context, attached bool, schema string) error {
 	ctx, cancel := context.WithTimeout(ctx, RecoveryLimit)
 	defer cancel()
-	if err := r.openLinks(); err != nil {
-		return err
-	}
 	for i := range r.net.Nodes {
-		if err := r.net.Start(i, true); err != nil {
+		if err := r.net.Start(i, attached); err != nil {
 			return err
 		}
 	}
-	if _, err := r.net.WaitFor(ctx, 0, func(s *api.Status) bool { return s.Height > 0 }); err != nil {
-		return err
+	for i := range r.net.Nodes {
+		_, err := r.net.WaitFor(ctx, i, func(s *api.Status) bool { return s.Height > 0 && !s.CatchingUp })
+		if err != nil {
+			return err
+		}
 	}
-	c := r.newClient(0)
-	defer c.disconnect()
-	if err := c.connect(ctx); err != nil {
-		return err
-	}
-	if _, err := c.conn.Exec(ctx, schema); err != nil {
+	err := r.exec(ctx, 0, schema)
+	if e, ok := errors.AsType[*pgconn.PgError](err); err != nil && (!ok || e.Code != "42P07") {
 		return fmt.Errorf("create the tables: %w", err)
+	}
+	for i := range r.net.Nodes { // each node must have the tables before its clients start
+		if err := r.exec(ctx, i, "SET weir.linearizable = on; SELECT count(*) FROM events"); err != nil {
+			return err
+		}
 	}
 	r.began = time.Now()
 	return nil

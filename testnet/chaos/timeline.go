@@ -1,16 +1,9 @@
 package chaos
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"time"
-)
-
-// The layout of the timeline, in pixels.
-const (
-	plotLeft, plotTop     = 110, 60
-	plotWidth, laneHeight = 860, 100
 )
 
 var (
@@ -32,41 +25,29 @@ func (r *Report) Timeline() []byte {
 	for _, op := range r.History {
 		end, nodes = max(end, op.End), max(nodes, op.Node+1)
 	}
-	x := func(t time.Duration) int { return plotLeft + int(plotWidth*t.Seconds()/end.Seconds()) }
-	var b bytes.Buffer
-	rect := func(x, y, w, h int, fill string) {
-		fmt.Fprintf(&b, `<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/>`+"\n", x, y, w, h, fill)
-	}
-	text := func(x, y int, s any) { fmt.Fprintf(&b, `<text x="%d" y="%d">%v</text>`+"\n", x, y, s) }
-	width, height := plotLeft+plotWidth+30, plotTop+nodes*laneHeight+24
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" `+
-		`font-family="sans-serif" font-size="12">`+"\n", width, height)
-	rect(0, 0, width, height, "#fff")
-	text(plotLeft, 20, fmt.Sprintf("Latency of each operation by its start, seed %d", r.Seed))
-	for i, name := range legend {
-		rect(plotLeft+i*95, 33, 12, 12, colors[name])
-		text(plotLeft+i*95+17, 43, name)
+	c := newCanvas(fmt.Sprintf("Latency of each operation by its start, seed %d", r.Seed), end,
+		nodes*laneHeight)
+	x := plotLeft
+	for _, name := range legend {
+		x = c.legend(x, 43, name, colors[name])
 	}
 	for _, f := range r.Faults {
 		for _, node := range f.Nodes {
-			rect(x(f.Start), plotTop+node*laneHeight, max(1, x(f.End)-x(f.Start)), laneHeight,
+			c.rect(c.x(f.Start), plotTop+node*laneHeight, max(1, c.x(f.End)-c.x(f.Start)), laneHeight,
 				colors[f.Kind])
 		}
 	}
 	for node := range nodes {
-		rect(10, plotTop+(node+1)*laneHeight, width-40, 1, "#444")
-		text(10, plotTop+node*laneHeight+laneHeight/2, fmt.Sprint("node ", node))
+		c.rect(10, plotTop+(node+1)*laneHeight, imageWidth-40, 1, "#444")
+		c.text(10, plotTop+node*laneHeight+laneHeight/2, fmt.Sprint("node ", node))
 		for d := time.Millisecond; d <= 10*time.Second; d *= 100 {
-			text(plotLeft-46, latencyY(node, d)+4, d)
+			c.text(plotLeft-46, latencyY(node, d)+4, d)
 		}
 	}
-	for t := time.Duration(0); t <= end; t += (end / 8).Truncate(5*time.Second) + 5*time.Second {
-		text(x(t)-6, height-6, t)
-	}
 	for _, outcome := range []Outcome{Failed, OK, Unknown} {
-		r.drawPoints(&b, outcome, x)
+		r.drawPoints(c, outcome)
 	}
-	return append(b.Bytes(), "</svg>\n"...)
+	return c.image()
 }
 
 // latencyY places a latency on a logarithmic scale from 1 ms.
@@ -75,15 +56,15 @@ func latencyY(node int, d time.Duration) int {
 }
 
 // drawPoints draws each position once, which bounds the size of the image.
-func (r *Report) drawPoints(b *bytes.Buffer, outcome Outcome, x func(time.Duration) int) {
+func (r *Report) drawPoints(c *canvas, outcome Outcome) {
 	drawn := map[[2]int]bool{}
-	fmt.Fprintf(b, `<path stroke="%s" stroke-width="2" d="`, colors[string(outcome)])
+	fmt.Fprintf(c, `<path stroke="%s" stroke-width="2" d="`, colors[string(outcome)])
 	for _, op := range r.History {
-		at := [2]int{x(op.Start) &^ 1, latencyY(op.Node, op.End-op.Start) &^ 1}
+		at := [2]int{c.x(op.Start) &^ 1, latencyY(op.Node, op.End-op.Start) &^ 1}
 		if op.Outcome == outcome && !drawn[at] {
 			drawn[at] = true
-			fmt.Fprintf(b, "M%d %dh2", at[0], at[1])
+			fmt.Fprintf(c, "M%d %dh2", at[0], at[1])
 		}
 	}
-	b.WriteString("\"/>\n")
+	c.WriteString("\"/>\n")
 }
