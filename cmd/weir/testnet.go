@@ -29,6 +29,7 @@ func (sh *shell) testnetCommand() *cobra.Command {
 	cmd.AddCommand(
 		sh.testnetUpCommand(f), sh.testnetStatusCommand(f), sh.testnetDownCommand(f),
 		sh.testnetTreeCommand(f), sh.testnetChaosCommand(f), sh.testnetSoakCommand(f),
+		sh.testnetCorruptCommand(f), sh.testnetOverloadCommand(f),
 		sh.testnetFault(f, "kill", "Kill a node, as a crash would",
 			func(n *testnet.Network, i int) error { return n.Kill(i) }),
 		sh.testnetFault(f, "pause", "Pause the process of a node",

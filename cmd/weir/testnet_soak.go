@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/testnet"
 	"weir/testnet/chaos"
 )
 
@@ -41,21 +40,8 @@ func (sh *shell) testnetSoakCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-// openTested opens the network that an earlier run of a test has created in dir, or creates it.
-func openTested(dir, name string) (*testnet.Network, error) {
-	net, err := testnet.Open(dir)
-	switch {
-	case err != nil:
-		return createTested(dir, name, 3)
-	case net.ChainID != name:
-		return nil, usagef("the network in %s is not from weir testnet %s: choose another --dir", dir,
-			name)
-	}
-	return net, nil
-}
-
 func (sh *shell) runSoak(ctx context.Context, dir, plot string, o chaos.SoakOptions) error {
-	net, err := openTested(dir, "soak")
+	net, err := openTested(fourValidators(dir, "soak", 3))
 	if err != nil {
 		return err
 	}

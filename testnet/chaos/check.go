@@ -51,8 +51,10 @@ func checkIsolation(history []Operation) []Check {
 	return []Check{snapshot, serial}
 }
 
+const storedOnce = "acknowledged writes are stored once, and failed ones never"
+
 func checkEvents(history []Operation, stored [][]int64) []Check {
-	once := Check{Name: "acknowledged writes are stored once, and failed ones never"}
+	once := Check{Name: storedOnce}
 	order := Check{Name: "writes have one order, which respects real time"}
 	sessions := Check{Name: "sessions read their own writes, and never go back"}
 	for _, ids := range stored {

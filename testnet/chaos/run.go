@@ -19,6 +19,7 @@ import (
 type Options struct {
 	Seed     uint64
 	Faults   int
+	Kinds    []string      // of faults; empty selects all of FaultKinds that work on this system
 	Longest  time.Duration // duration of a fault
 	Progress func(Fault)   // called after each
 }
@@ -28,6 +29,7 @@ type Report struct {
 	Seed    uint64      `json:"seed"`
 	Passed  bool        `json:"passed"`
 	Checks  []Check     `json:"checks"`
+	Skipped string      `json:"skipped,omitempty"` // a kind of fault that does not work here, and why
 	Faults  []Fault     `json:"faults"`
 	History []Operation `json:"-"`
 }
@@ -41,6 +43,12 @@ type run struct {
 	links []link
 	rng   *rand.Rand
 	began time.Time
+
+	disks   *disks // nil if none will fail
+	active  []*Fault
+	mayExit map[int]bool // the processes whose disk has been full or has failed
+	damaged *damagedNode
+	signing Check
 
 	mu      sync.Mutex
 	history []Operation
@@ -57,7 +65,14 @@ func (r *run) now() time.Duration { return time.Since(r.began) }
 // checks the history so far. An error means that the test could not be run.
 func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err error) {
 	r := newRun(net, o.Seed)
-	r.Options = o
+	r.Options, r.mayExit, r.signing = o, map[int]bool{}, Check{Name: "no validator signs twice"}
+	report := &Report{Seed: o.Seed}
+	if report.Skipped, err = r.chooseKinds(); err != nil {
+		return nil, err
+	}
+	if r.disks != nil {
+		defer r.disks.close()
+	}
 	defer func() { err = errors.Join(err, net.Down(), r.closeLinks()) }()
 	if err := r.openLinks(); err != nil {
 		return nil, err
@@ -71,7 +86,6 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 		c := r.newClient(i % len(net.Nodes))
 		clients.Go(func() { c.loop(load, workloads[i/len(net.Nodes)]) })
 	}
-	report := &Report{Seed: o.Seed}
 	report.Faults, err = r.injectFaults(ctx)
 	stop()
 	clients.Wait()
@@ -84,8 +98,36 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 		progress.Violation = err.Error()
 	}
 	report.History, report.Checks = r.history, append(check(r.history, stored), progress)
+	if err == nil || r.signing.Violation != "" {
+		report.Checks = append(report.Checks, r.checkSigning())
+	}
 	report.Passed = allPassed(report.Checks)
 	return report, nil
+}
+
+// FaultKinds returns the kinds of faults that this operating system has.
+func FaultKinds() []string {
+	return append([]string{kill, partition, delay, damage, badDisk}, platformFaults...)
+}
+
+// chooseKinds prepares the faults. If disks cannot fail here, that is an error only if the options
+// ask for it by name.
+func (r *run) chooseKinds() (skipped string, err error) {
+	named := len(r.Kinds) > 0
+	if !named {
+		r.Kinds = FaultKinds()
+	}
+	if !slices.Contains(r.Kinds, badDisk) {
+		return "", nil
+	}
+	if r.disks, err = newDisks(); err == nil {
+		return "", nil
+	}
+	if err = fmt.Errorf("the fault %q is unavailable: %w", badDisk, err); named {
+		return "", err
+	}
+	r.Kinds = slices.DeleteFunc(r.Kinds, func(kind string) bool { return kind == badDisk })
+	return err.Error(), nil
 }
 
 // start starts all nodes, and creates a schema unless an earlier run has. Attached nodes end with
@@ -94,7 +136,7 @@ func (r *run) start(ctx context.Context, attached bool, schema string) error {
 	ctx, cancel := context.WithTimeout(ctx, RecoveryLimit)
 	defer cancel()
 	for i := range r.net.Nodes {
-		if err := r.net.Start(i, attached); err != nil {
+		if err := r.startNode(i, attached); err != nil {
 			return err
 		}
 	}
@@ -117,46 +159,21 @@ func (r *run) start(ctx context.Context, attached bool, schema string) error {
 	return nil
 }
 
-// awaitWrites waits until each node has acknowledged a write that started after a given time. A
-// node in mayExit is restarted once if it has exited.
-func (r *run) awaitWrites(since time.Duration, mayExit map[int]bool) error {
-	for {
-		waiting := -1
-		for i, node := range r.net.Nodes {
-			if !r.net.Running(i) {
-				if !mayExit[i] {
-					return fmt.Errorf("node %d has exited: see %s", i, node.Log())
-				}
-				if err := r.net.Restart(i, true); err != nil {
-					return err
-				}
-				delete(mayExit, i)
-			}
-			if !r.hasWritten(i, since) {
-				waiting = i
-			}
-		}
-		if waiting < 0 {
-			return nil
-		}
-		if r.now() > since+RecoveryLimit {
-			return fmt.Errorf("node %d has accepted no write within the recovery limit of %v: see %s",
-				waiting, RecoveryLimit, r.net.Nodes[waiting].Log())
-		}
-		time.Sleep(20 * time.Millisecond)
+// startNode starts a node, on a disk that can fail if the run has such faults.
+func (r *run) startNode(i int, attached bool) error {
+	if r.disks == nil {
+		return r.net.Start(i, attached)
 	}
+	return r.disks.launch(func() error { return r.net.Start(i, attached) })
 }
 
-func (r *run) hasWritten(node int, since time.Duration) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, op := range slices.Backward(r.history) {
-		if op.End < since {
-			break
-		}
-		if op.Node == node && op.Kind == Append && op.Outcome == OK && op.Start >= since {
-			return true
-		}
-	}
-	return false
+// checkSigning adds the network's own evidence of double signing to the checks of repairs.
+func (r *run) checkSigning() Check {
+	ctx, cancel := context.WithTimeout(context.Background(), RecoveryLimit)
+	defer cancel()
+	n, err := r.newClient(0).readNumbers(ctx,
+		"SELECT count(*) FROM weir_validators WHERE state = 'ousted'")
+	r.signing.expect(err == nil, "%v", err)
+	r.signing.expect(err != nil || n[0] == 0, "a block has evidence against a validator")
+	return r.signing
 }

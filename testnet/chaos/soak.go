@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"weir/node/config"
 	"weir/testnet"
 )
 
@@ -99,10 +98,8 @@ func (r *run) resumeSoak(ctx context.Context, duration time.Duration) ([]Sample,
 	if err := r.net.Down(); err != nil {
 		return nil, err
 	}
-	for _, node := range r.net.Nodes {
-		if err := configureSoak(node); err != nil {
-			return nil, err
-		}
+	if err := errors.Join(r.shrinkCaches(), r.enableProfiler()); err != nil {
+		return nil, err
 	}
 	if err := r.start(ctx, false, schema+soakSchema); err != nil {
 		return nil, err
@@ -124,23 +121,20 @@ func (r *run) allRunning() bool {
 // profilerPort follows the ports of CometBFT and of emulated links.
 func profilerPort(node *testnet.Node) int { return node.Ports.RPC + 2 }
 
-// configureSoak shrinks the caches and the history, so that eviction and pruning begin during the
-// warm-up, and turns on Go's profiler.
-func configureSoak(node *testnet.Node) error {
-	conf, err := config.Load(node.Home)
-	if err != nil {
-		return err
+// enableProfiler makes CometBFT serve Go's profiles.
+func (r *run) enableProfiler() error {
+	for _, node := range r.net.Nodes {
+		path := filepath.Join(node.Home, "config", "config.toml")
+		text, err := os.ReadFile(path)
+		if err == nil {
+			err = os.WriteFile(path, bytes.Replace(text, []byte(`pprof_laddr = ""`),
+				fmt.Appendf(nil, `pprof_laddr = "127.0.0.1:%d"`, profilerPort(node)), 1), 0o600)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	conf.Ledger.CacheMiB, conf.Columns.MemoryMiB = 8, 4
-	conf.Ledger.HistoryBlocks, conf.Ledger.SnapshotBlocks = 1000, 1000
-	path := filepath.Join(node.Home, "config", "config.toml")
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	text = bytes.Replace(text, []byte(`pprof_laddr = ""`),
-		fmt.Appendf(nil, `pprof_laddr = "127.0.0.1:%d"`, profilerPort(node)), 1)
-	return errors.Join(conf.Write(node.Home), os.WriteFile(path, text, 0o600))
+	return nil
 }
 
 // monitor samples the nodes until the end of the run.

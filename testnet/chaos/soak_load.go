@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	crand "crypto/rand"
 	"fmt"
@@ -97,28 +98,33 @@ func sendBatch(ctx context.Context, c *client, op *Operation) error {
 		})
 }
 
-// produce gives a new writer of signed batches to send, and waits until all are committed.
+// newWriter connects a writer of signed batches to a node.
+func (r *run) newWriter(ctx context.Context, node int, cfg weir.WriterConfig) (
+	api *weir.Client, w *weir.Writer, err error,
+) {
+	cfg.Role = testnet.OwnerRole
+	if cfg.Key, err = weir.HomeKeys(r.net.Dir).Load(testnet.OwnerKey); err != nil {
+		return nil, nil, err
+	}
+	if api, err = weir.New(r.net.Nodes[node].HTTP()); err != nil {
+		return nil, nil, err
+	}
+	if w, err = api.NewWriter(ctx, cfg); err != nil {
+		api.Close()
+	}
+	return api, w, err
+}
+
+// produce gives a new writer to send, and waits until its batches are committed.
 func (r *run) produce(
 	ctx context.Context, node int, cfg weir.WriterConfig, send func(*weir.Writer) error,
 ) error {
-	api, err := weir.New(r.net.Nodes[node].HTTP())
+	api, w, err := r.newWriter(ctx, node, cfg)
 	if err != nil {
 		return err
 	}
 	defer api.Close()
-	cfg.Role = testnet.OwnerRole
-	if cfg.Key, err = weir.HomeKeys(r.net.Dir).Load(testnet.OwnerKey); err != nil {
-		return err
-	}
-	w, err := api.NewWriter(ctx, cfg)
-	if err != nil {
-		return err
-	}
-	err = send(w)
-	if closed := w.Close(); err == nil {
-		return closed
-	}
-	return err
+	return cmp.Or(send(w), w.Close())
 }
 
 func expireJobs(ctx context.Context, c *client, op *Operation) error {

@@ -9,12 +9,12 @@ import (
 var (
 	legend = []string{
 		string(OK), string(Failed), string(Unknown), kill, shutdown, pause, partition, delay,
-		fullDisk,
+		fullDisk, badDisk, damage,
 	}
 	colors = map[string]string{
 		string(OK): "#1f6fb2", string(Failed): "#999", string(Unknown): "#d00",
 		kill: "#f6c1c1", shutdown: "#f3efa8", pause: "#dccbf0", partition: "#fbd9a5", delay: "#c9e8c4",
-		fullDisk: "#bfe6ee",
+		fullDisk: "#bfe6ee", badDisk: "#9fb8f0", damage: "#c9ab8c",
 	}
 )
 
@@ -27,13 +27,17 @@ func (r *Report) Timeline() []byte {
 	}
 	c := newCanvas(fmt.Sprintf("Latency of each operation by its start, seed %d", r.Seed), end,
 		nodes*laneHeight)
-	x := plotLeft
+	x := 50
 	for _, name := range legend {
 		x = c.legend(x, 43, name, colors[name])
 	}
 	for _, f := range r.Faults {
 		for _, node := range f.Nodes {
-			c.rect(c.x(f.Start), plotTop+node*laneHeight, max(1, c.x(f.End)-c.x(f.Start)), laneHeight,
+			height := laneHeight
+			if f.Overlaps { // the earlier fault stays visible below it
+				height /= 2
+			}
+			c.rect(c.x(f.Start), plotTop+node*laneHeight, max(1, c.x(f.End)-c.x(f.Start)), height,
 				colors[f.Kind])
 		}
 	}

@@ -24,7 +24,7 @@ func TestLeaksAreToldFromSawteethAndCaches(t *testing.T) {
 		"just noise":   {func(m float64) float64 { return m * 7 / 60 }, 120, true},
 		"just a leak":  {func(m float64) float64 { return m * 9 / 60 }, 120, false},
 		"hidden leak":  {func(m float64) float64 { return m/4 + sawtooth(m, 3) }, 120, false},
-		"doubling map": {func(m float64) float64 { return math.Exp2(math.Floor(math.Log2(m/1.4))) }, 120, false},
+		"doubling map": {func(m float64) float64 { return math.Exp2(math.Floor(math.Log2(m / 1.4))) }, 120, false},
 	} {
 		rng, end := rand.New(rand.NewPCG(1, 0)), time.Duration(c.minutes)*time.Minute
 		var samples []Sample

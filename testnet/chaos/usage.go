@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"weir/node/config"
 )
 
 // Sample is the resource usage of one node at one time. Sizes are in bytes.
@@ -25,6 +27,23 @@ type Sample struct {
 }
 
 const mib = 1 << 20
+
+// shrinkCaches makes the caches and the history of all nodes small. Eviction and pruning then begin
+// within minutes, and a cache that fills is not mistaken for a leak.
+func (r *run) shrinkCaches() error {
+	for _, node := range r.net.Nodes {
+		conf, err := config.Load(node.Home)
+		if err != nil {
+			return err
+		}
+		conf.Ledger.CacheMiB, conf.Columns.MemoryMiB = 8, 4
+		conf.Ledger.HistoryBlocks, conf.Ledger.SnapshotBlocks = 1000, 1000
+		if err := conf.Write(node.Home); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // sample reads the Prometheus metrics of all nodes.
 func (r *run) sample() ([]Sample, error) {

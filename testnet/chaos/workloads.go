@@ -117,7 +117,7 @@ func (r *run) storedEvents() (stored [][]int64, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), RecoveryLimit)
 	defer cancel()
 	for i := range r.net.Nodes {
-		ids, err := r.newClient(i).readEvents(ctx)
+		ids, err := r.newClient(i).readNumbers(ctx, "SELECT id FROM events ORDER BY weir_offset")
 		if err != nil {
 			return nil, fmt.Errorf("read the events at node %d: %w", i, err)
 		}
@@ -126,7 +126,8 @@ func (r *run) storedEvents() (stored [][]int64, err error) {
 	return stored, nil
 }
 
-func (c *client) readEvents(ctx context.Context) ([]int64, error) {
+// readNumbers runs a linearizable query in a new session.
+func (c *client) readNumbers(ctx context.Context, sql string) ([]int64, error) {
 	if err := c.connect(ctx); err != nil {
 		return nil, err
 	}
@@ -135,6 +136,6 @@ func (c *client) readEvents(ctx context.Context) ([]int64, error) {
 		return nil, err
 	}
 	// CollectRows has the error
-	rows, _ := c.conn.Query(ctx, "SELECT id FROM events ORDER BY weir_offset")
+	rows, _ := c.conn.Query(ctx, sql)
 	return pgx.CollectRows(rows, pgx.RowTo[int64])
 }

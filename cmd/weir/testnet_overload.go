@@ -1,0 +1,76 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/testnet/chaos"
+)
+
+func (sh *shell) testnetOverloadCommand(shared *testnetFlags) *cobra.Command {
+	var o chaos.OverloadOptions
+	var plot string
+	cmd := &cobra.Command{
+		Use:   "overload",
+		Short: "Offer a new network three times the load that it can take, and check that it recovers",
+		Long: "Runs four validators of protocol version 3 in a temporary directory, or in --dir. It finds\n" +
+			"the rate of SQL inserts and signed batches that saturates them, and then sends three times\n" +
+			"as many, without waiting for answers. Exit status 0 means that producers waited or were\n" +
+			"told to retry, memory stayed bounded, blocks kept coming, no acknowledged write was lost,\n" +
+			"and latency and goroutines returned to normal. Otherwise the homes and logs are kept.",
+		Example: "  weir testnet overload\n  weir testnet overload --duration 2m",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if o.Duration < time.Second {
+				return usagef("--duration must be at least 1s")
+			}
+			return sh.runOverload(cmd.Context(), shared.dir, plot, o)
+		},
+	}
+	cmd.Flags().DurationVar(&o.Duration, "duration", 30*time.Second, "duration of the overload")
+	cmd.Flags().StringVar(&plot, "plot", "overload.svg", "file for the plot")
+	return cmd
+}
+
+func (sh *shell) runOverload(ctx context.Context, dir, plot string, o chaos.OverloadOptions) error {
+	net, err := createTested(fourValidators(dir, "overload", 3))
+	if err != nil {
+		return err
+	}
+	o.Progress = func(step string) { fmt.Fprintln(sh.err, step) }
+	report, err := chaos.Overload(ctx, net, o)
+	if err == nil {
+		err = errors.Join(os.WriteFile(plot, report.Plot(), 0o644),
+			sh.print(report, func() { sh.printOverload(report, plot) }))
+		if !report.Passed {
+			return errors.Join(err, fmt.Errorf("a check failed: the logs are in %s", net.Dir))
+		}
+	}
+	if dir == "" {
+		err = errors.Join(err, net.Remove())
+	}
+	return err
+}
+
+func (sh *shell) printOverload(r *chaos.OverloadReport, plot string) {
+	fmt.Fprintf(sh.out, "rows per second: %.0f at saturation; under overload %.0f offered (%.1fx), "+
+		"%.0f acknowledged (%.2fx)\n", r.Saturation, r.Offered, r.Offered/r.Saturation, r.Acknowledged,
+		r.Acknowledged/r.Saturation)
+	for _, outcome := range slices.Sorted(maps.Keys(r.Outcomes)) {
+		fmt.Fprintf(sh.out, "%7d requests: %s\n", r.Outcomes[outcome], outcome)
+	}
+	fmt.Fprintf(sh.out, "peak resident memory of a node: %.0f MiB; longest time without a block: %v\n",
+		r.PeakResident/(1<<20), r.LongestGap.Round(100*time.Millisecond))
+	fmt.Fprintf(sh.out, "latency of a write: %v before, and %v from %v after the overload\n",
+		r.LatencyBefore.Round(time.Millisecond), r.LatencyAfter.Round(time.Millisecond),
+		r.Recovery.Round(100*time.Millisecond))
+	sh.printChecks(r.Checks)
+	fmt.Fprintf(sh.out, "the plot is in %s\n", plot)
+}
