@@ -3,10 +3,12 @@ package consensus
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/cometbft/cometbft/blocksync"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
+	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 
@@ -59,14 +61,40 @@ func (r *delayedBlockSync) Start() error {
 		return r.Reactor.Start()
 	}
 	go func() {
-		if r.node.fillHistory(&st) == nil {
-			err = r.Reactor.Start()
+		if r.node.fillHistory(&st) != nil {
+			return
 		}
-		if err != nil {
+		if err := r.Reactor.Start(); err != nil {
 			r.node.alarm.Raise(err)
+			return
 		}
+		pollPeerHeights(r.Switch, r.node.node.ConsensusReactor().WaitSync, r.node.node.Quit())
 	}()
 	return nil
+}
+
+// peerHeightsEvery is the interval of pollPeerHeights. Block sync begins to fetch after 3 s, and
+// checks every second whether it has caught up. The second poll therefore comes just in time, and
+// later ones cannot keep coming just before that check.
+const peerHeightsEvery = 1550 * time.Millisecond
+
+// pollPeerHeights asks the peers for their heights while block sync runs. CometBFT asks only every
+// 10 s, so it would stop at the heights from when the peers connected, and leave the blocks since
+// then to consensus, which catches up much more slowly.
+func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan struct{}) {
+	for tick := time.Tick(peerHeightsEvery); ; {
+		select {
+		case <-end:
+			return
+		case <-tick:
+		}
+		if !syncing() {
+			return
+		}
+		peers.TryBroadcast(p2p.Envelope{
+			ChannelID: blocksync.BlocksyncChannel, Message: &bcproto.StatusRequest{},
+		})
+	}
 }
 
 // fillHistory fetches the headers that evidence can refer to. An error raises the alarm, unless the

@@ -11,10 +11,13 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 )
 
-// redialEvery is the minimum interval between attempts to dial a disconnected peer. Up to the same
-// amount of random jitter is added, so that two nodes do not keep dialling each other at the same
-// moment.
-const redialEvery = 2 * time.Second
+// The interval between attempts to dial a disconnected peer doubles from firstRedial to
+// redialEvery, because a node that has just started has no peers. Up to the same amount of random
+// jitter is added, so that two nodes do not keep dialling each other at the same moment.
+const (
+	firstRedial = redialEvery / 16
+	redialEvery = 2 * time.Second
+)
 
 // redial dials disconnected peers until end is closed. The peers are the persistent peers of
 // config.toml and, if members is not nil, those that it returns in each round. redial never decides
@@ -29,11 +32,11 @@ func redial(
 	end <-chan struct{},
 ) {
 	warned := map[string]bool{} // peers of another network that were already logged
-	for pause := rand.N(redialEvery); ; pause = redialEvery + rand.N(redialEvery) {
+	for pause := firstRedial; ; pause = min(2*pause, redialEvery) {
 		select {
 		case <-end:
 			return
-		case <-time.After(pause):
+		case <-time.After(pause + rand.N(pause)):
 		}
 		all := splitList(persistent)
 		if members != nil {
