@@ -30,6 +30,10 @@ type (
 		Hold() (release func())
 		CopyTo(name, dir string) error
 	}
+	// verifier can check all its files, including the parts that no read needs.
+	verifier interface {
+		Verify(proceed func() error) error
+	}
 	// monitor reports statistics, and failures of background work such as compactions.
 	monitor interface {
 		Totals() (Totals, error)
@@ -45,6 +49,7 @@ var (
 		flusher
 		compacter
 		copier
+		verifier
 		monitor
 	} = (*pebbleDB)(nil)
 	_ rangeBatch = (*pebbleBatch)(nil)

@@ -83,6 +83,9 @@ func Check(ctx context.Context, dir string, problems int, progress func(done, to
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, kv.Close()) }()
+	if err := kv.Verify(ctx.Err); err != nil {
+		return nil, err
+	}
 	f, err := ledger.RunFsck(stoppable{kv, ctx}, ledger.FsckOptions{
 		Payload: replicated.CheckPayload, Progress: progress, Problems: problems,
 		CacheBytes: toolCache,

@@ -150,7 +150,9 @@ func (e *examiner) read(name string) (err error) {
 	case name == home.StoreName:
 		_, err = ledger.Open(kv, ledger.Options{ReadOnly: true, CacheBytes: toolCache})
 	case e.deep:
-		err = stoppable{kv, e.ctx}.Scan(nil, nil, func(_, _ []byte) error { return nil })
+		if err = kv.Verify(e.ctx.Err); err == nil {
+			err = stoppable{kv, e.ctx}.Scan(nil, nil, func(_, _ []byte) error { return nil })
+		}
 	}
 	err = errors.Join(err, kv.Close())
 	if err != nil || !e.deep || name != home.StoreName {
