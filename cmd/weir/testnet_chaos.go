@@ -28,10 +28,11 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 		Use:   "chaos",
 		Short: "Inject faults into a new network under load, and check its guarantees",
 		Long: "Runs four validators in a temporary directory, or in --dir, with PostgreSQL clients at\n" +
-			"each. It kills nodes, cuts and delays their links, and damages and repairs their files; on\n" +
-			"Linux it also stops and pauses them, fills their disks, and fails their writes and syncs.\n" +
-			"Some faults overlap. Then it checks what the clients saw. Exit status 0 means that all\n" +
-			"guarantees held. Otherwise the homes, logs and history are kept. Ctrl-C ends it early.",
+			"each. It kills nodes, cuts and delays their links, and damages and repairs their\n" +
+			"files; on Linux it also stops and pauses them, fills their disks, and fails their\n" +
+			"writes and syncs. Some faults overlap. Then it checks what the clients saw. Exit\n" +
+			"status 0 means that all guarantees held. Otherwise the homes, logs and history are\n" +
+			"kept. Ctrl-C ends it early.",
 		Example: "  weir testnet chaos\n  weir testnet chaos --faults 500 --seed 7 --protocol 3\n" +
 			"  weir testnet chaos --kinds 'kill,failing disk,damage'",
 		Args: cobra.NoArgs,

@@ -20,12 +20,12 @@ func (sh *shell) testnetCorruptCommand(shared *testnetFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "corrupt",
 		Short: "Damage the files of a node one at a time, and check its answers",
-		Long: "Fills the home of a sole validator in --dir (default: ./weir-corrupt). Each case flips a\n" +
-			"bit, zeroes a sector or truncates one file in a copy of its data, starts the node, and\n" +
-			"compares its answers and hashes with the original ones. If the node fails, it is repaired\n" +
-			"with weir doctor --mend or weir restore, and asked again. Exit status 0 means that no\n" +
-			"answer was wrong and every repair worked. Ctrl-C stops the search, and the same command\n" +
-			"resumes it.",
+		Long: "Fills the home of a sole validator in --dir (default: ./weir-corrupt). Each case flips\n" +
+			"a bit, zeroes a sector or truncates one file in a copy of its data, starts the node,\n" +
+			"and compares its answers and hashes with the original ones. If the node fails, it is\n" +
+			"repaired with weir doctor --mend or weir restore, and asked again. Exit status 0 means\n" +
+			"that no answer was wrong and every repair worked. Ctrl-C stops the search, and the\n" +
+			"same command resumes it and repeats the cases that failed.",
 		Example: "  weir testnet corrupt\n  weir testnet corrupt --cases 500 --seed 7",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,7 +52,7 @@ func (sh *shell) runCorrupt(ctx context.Context, dir string, o chaos.CorruptOpti
 	}
 	o.Progress = func(c chaos.Case) {
 		outcome := "right answers"
-		if c.Wrong+c.Stuck != "" {
+		if c.Failed() {
 			outcome = "FAILED"
 		} else if c.Remedy != "" {
 			outcome = "detected; right answers after " + c.Remedy

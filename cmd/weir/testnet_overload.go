@@ -20,11 +20,12 @@ func (sh *shell) testnetOverloadCommand(shared *testnetFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "overload",
 		Short: "Offer a new network three times the load that it can take, and check that it recovers",
-		Long: "Runs four validators of protocol version 3 in a temporary directory, or in --dir. It finds\n" +
-			"the rate of SQL inserts and signed batches that saturates them, and then sends three times\n" +
-			"as many, without waiting for answers. Exit status 0 means that producers waited or were\n" +
-			"told to retry, memory stayed bounded, blocks kept coming, no acknowledged write was lost,\n" +
-			"and latency and goroutines returned to normal. Otherwise the homes and logs are kept.",
+		Long: "Runs four validators of protocol version 3 in a temporary directory, or in --dir. It\n" +
+			"finds the rate of SQL inserts and signed batches that saturates them, and then sends\n" +
+			"three times as many, without waiting for answers. Exit status 0 means that producers\n" +
+			"waited or were told to retry, memory stayed bounded, blocks kept coming, no\n" +
+			"acknowledged write was lost, and latency and goroutines returned to normal. Otherwise\n" +
+			"the homes and logs are kept.",
 		Example: "  weir testnet overload\n  weir testnet overload --duration 2m",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

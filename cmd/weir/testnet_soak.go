@@ -19,13 +19,13 @@ func (sh *shell) testnetSoakCommand(shared *testnetFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "soak",
 		Short: "Run a network under a steady load, and check that it leaks nothing",
-		Long: "Runs four validators of protocol version 3 in --dir (default: ./weir-soak), under a light\n" +
-			"load of writes, views, changefeeds and proofs whose state is bounded. Their caches and\n" +
-			"history are small, so that they fill in the first half of the run. Exit status 0 means\n" +
-			"that memory, goroutines and open files were flat in the second half, which is unlikely in\n" +
-			"a run of less than an hour. The samples, logs and profiles stay in the directory.\n" +
-			"Ctrl-C stops the load but not the nodes, because a restart would hide a leak. The same\n" +
-			"command then resumes the run, and weir testnet down abandons it.",
+		Long: "Runs four validators of protocol version 3 in --dir (default: ./weir-soak), under a\n" +
+			"light load of writes, views, changefeeds and proofs whose state is bounded. Their\n" +
+			"caches and history are small, so that they fill in the first half of the run. Exit\n" +
+			"status 0 means that memory, goroutines and open files were flat in the second half,\n" +
+			"which is unlikely in a run of less than an hour. The samples, logs and profiles stay\n" +
+			"in the directory. Ctrl-C stops the load but not the nodes, because a restart would\n" +
+			"hide a leak. The same command then resumes the run, and weir testnet down abandons it.",
 		Example: "  weir testnet soak\n  weir testnet soak --duration 12h --dir /var/tmp/soak",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

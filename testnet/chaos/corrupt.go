@@ -39,6 +39,9 @@ type Case struct {
 	Stuck   string `json:"stuck,omitempty"`   // why the node did not serve again
 }
 
+// Failed reports whether the case has found a fault.
+func (c Case) Failed() bool { return c.Wrong != "" || c.Stuck != "" }
+
 // CorruptReport is the result of a search with damaged files.
 type CorruptReport struct {
 	Passed bool    `json:"passed"`
@@ -70,7 +73,8 @@ func FrequentCheckpoints(n *testnet.Network, appState []byte) error {
 
 // Corrupt fills the home of a sole validator, and then for each case damages one file in a copy,
 // starts the node, and compares its answers with the original ones. No peer can make up for lost
-// data. If the node fails, it is repaired and asked again. A later call resumes the search.
+// data. If the node fails, it is repaired and asked again. A later call resumes the search, and
+// repeats the cases that failed.
 func Corrupt(ctx context.Context, net *testnet.Network, o CorruptOptions) (
 	_ *CorruptReport, err error,
 ) {
@@ -80,16 +84,27 @@ func Corrupt(ctx context.Context, net *testnet.Network, o CorruptOptions) (
 	if err != nil {
 		return nil, err
 	}
-	cases, err := readLines[Case](log)
-	cases = slices.DeleteFunc(cases, func(c Case) bool { return c.Seed != o.Seed })
-	for err == nil && len(cases) < o.Cases && ctx.Err() == nil {
-		c := Case{Seed: o.Seed, Number: len(cases) + 1}
-		if err = r.runCase(&c, want); ctx.Err() != nil { // the signal also ends a repair
-			err = nil
-		} else if err == nil {
-			cases, err = append(cases, c), appendLines(log, c)
-			o.Progress(c)
+	earlier, err := readLines[Case](log)
+	passed := map[int]Case{}
+	for _, c := range earlier {
+		if c.Seed == o.Seed && !c.Failed() {
+			passed[c.Number] = c
 		}
+	}
+	var cases []Case
+	for n := 1; n <= o.Cases && err == nil; n++ {
+		c, done := passed[n]
+		if !done {
+			c = Case{Seed: o.Seed, Number: n}
+			if err = r.runCase(&c, want); ctx.Err() != nil { // Ctrl-C also ends a repair
+				err = nil
+				break
+			} else if err == nil {
+				err = appendLines(log, c)
+				o.Progress(c)
+			}
+		}
+		cases = append(cases, c)
 	}
 	right := Check{Name: "a damaged file causes no wrong answer and no second signature"}
 	repaired := Check{Name: "the node serves again after the documented repair"}
@@ -110,11 +125,12 @@ func (r *run) runCase(c *Case, want *original) (err error) {
 		return err
 	}
 	const repairs = 2 // a restore can need a repair as well
-	for attempt := 0; c.Wrong == "" && c.Stuck == ""; attempt++ {
+	for attempt := 0; !c.Failed(); attempt++ {
 		var answers []string
 		answers, err = r.interrogate(want)
 		if i := firstDifference(answers, want.Answers); i >= 0 {
-			c.Wrong = fmt.Sprintf("%s gave %.200s, not %.200s", want.Queries[i], answers[i], want.Answers[i])
+			c.Wrong = fmt.Sprintf("%s gave %.200s, not %.200s", want.Queries[i], answers[i],
+				want.Answers[i])
 		} else if err == nil && slices.Compare(r.signed(0), want.Signed) <= 0 {
 			c.Wrong = fmt.Sprintf("the signing state went from %v to %v", want.Signed, r.signed(0))
 		} else if err == nil {
@@ -243,7 +259,8 @@ CREATE STREAM sales (id bigint, shop int, note text);
 CREATE TABLE items (id bigint PRIMARY KEY, shop int, name text);
 CREATE INDEX ON items (name);
 CREATE TABLE probes (shop int PRIMARY KEY);
-CREATE MATERIALIZED VIEW shops AS SELECT shop, count(*) AS n, max(note) AS top FROM sales GROUP BY shop;
+CREATE MATERIALIZED VIEW shops AS SELECT shop, count(*) AS n, max(note) AS top
+  FROM sales GROUP BY shop;
 CREATE MATERIALIZED VIEW probed AS SELECT id, note FROM probes JOIN sales USING (shop)`
 
 const corruptRows = `
@@ -254,7 +271,8 @@ INSERT INTO sales SELECT g, g % 7, md5(g::text) FROM generate_series(1, 6000) g`
 // idempotent, because it is repeated after a repair.
 func corruptQueries(since, last int64) []string {
 	digest := func(columns, from string) string {
-		return "SELECT count(*), md5(string_agg(concat_ws(',', " + columns + "), ';' ORDER BY id)) FROM " + from
+		return "SELECT count(*), md5(string_agg(concat_ws(',', " + columns + "), ';' ORDER BY id)) " +
+			"FROM " + from
 	}
 	return []string{
 		digest("id, shop, name", "items"), digest("id, shop, note, weir_offset", "sales"),

@@ -79,13 +79,14 @@ func Overload(ctx context.Context, net *testnet.Network, o OverloadOptions) (
 	f := &flood{run: r, ctx: ctx}
 	report.Saturation = f.saturate(o)
 	exceeded := f.overload(o, report)
-	recovered := r.checkLatency(ctx, report)
+	recovered := r.checkLatency(ctx, 4*o.Duration, report)
 	ended := r.checkIdle(idle)
 	stop()
 	if sampler.Wait(); ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	report.Checks = slices.Concat([]Check{exceeded, report.checkOutcomes(r.history), r.checkStored(ctx)},
+	report.Checks = slices.Concat(
+		[]Check{exceeded, report.checkOutcomes(r.history), r.checkStored(ctx)},
 		report.checkSamples(), []Check{recovered, ended, alive})
 	report.Passed, report.rates = allPassed(report.Checks), r.rateChart()
 	return report, nil
@@ -144,8 +145,11 @@ func (r *run) latency(ctx context.Context) (time.Duration, error) {
 	return median(took), nil
 }
 
-func (r *run) checkLatency(ctx context.Context, report *OverloadReport) Check {
-	for end := r.now() + RecoveryLimit; ; {
+// checkLatency measures the latency again until it is normal, or its patience ends.
+func (r *run) checkLatency(
+	ctx context.Context, patience time.Duration, report *OverloadReport,
+) Check {
+	for end := r.now() + patience; ; {
 		c := Check{Name: "the latency of writes returns to at most twice its earlier value"}
 		var err error
 		report.Recovery = r.now() - report.overload.to

@@ -182,6 +182,6 @@ func (r *run) rates(from, to time.Duration) (offered, acknowledged float64) {
 // storedRequests returns the requests that a node has. One with too few or too many rows appears
 // twice, which checkOnce reports.
 func (r *run) storedRequests(ctx context.Context, node int) ([]int64, error) {
-	return r.newClient(node).readNumbers(ctx, fmt.Sprintf("SELECT request FROM flood GROUP BY request "+
-		"UNION ALL SELECT request FROM flood GROUP BY request HAVING count(*) <> %d", requestRows))
+	return r.newClient(node).readNumbers(ctx, fmt.Sprintf("%s UNION ALL %[1]s HAVING count(*) <> %d",
+		"SELECT request FROM flood GROUP BY request", requestRows))
 }

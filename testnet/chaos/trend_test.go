@@ -9,6 +9,7 @@ import (
 
 func TestLeaksAreToldFromSawteethAndCaches(t *testing.T) {
 	sawtooth := func(minute, period float64) float64 { return 60 * math.Mod(minute, period) / period }
+	doubling := func(m float64) float64 { return math.Exp2(math.Floor(math.Log2(m / 1.4))) }
 	for name, c := range map[string]struct {
 		heap    func(minute float64) float64 // in MiB
 		minutes int
@@ -24,7 +25,7 @@ func TestLeaksAreToldFromSawteethAndCaches(t *testing.T) {
 		"just noise":   {func(m float64) float64 { return m * 7 / 60 }, 120, true},
 		"just a leak":  {func(m float64) float64 { return m * 9 / 60 }, 120, false},
 		"hidden leak":  {func(m float64) float64 { return m/4 + sawtooth(m, 3) }, 120, false},
-		"doubling map": {func(m float64) float64 { return math.Exp2(math.Floor(math.Log2(m / 1.4))) }, 120, false},
+		"doubling map": {doubling, 120, false},
 	} {
 		rng, end := rand.New(rand.NewPCG(1, 0)), time.Duration(c.minutes)*time.Minute
 		var samples []Sample
