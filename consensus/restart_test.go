@@ -21,7 +21,8 @@ func (*unreachablePeers) Peers() p2p.IPeerSet         { return p2p.NewPeerSet() 
 func (*unreachablePeers) NodeInfo() p2p.NodeInfo      { return p2p.DefaultNodeInfo{} }
 func (*unreachablePeers) IsRunning() bool             { return true }
 func (s *unreachablePeers) TryBroadcast(p2p.Envelope) { s.record() }
-func (s *unreachablePeers) record()                   { s.calls = append(s.calls, time.Since(s.began)) }
+
+func (s *unreachablePeers) record() { s.calls = append(s.calls, time.Since(s.began)) }
 
 func (s *unreachablePeers) DialPeerWithAddress(*p2p.NetAddress) error {
 	s.record()

@@ -61,7 +61,7 @@ func (sh *shell) runSoak(ctx context.Context, dir, plot string, o chaos.SoakOpti
 	}
 	err = errors.Join(os.WriteFile(plot, report.Plot(), 0o644), sh.print(report, func() {
 		for _, t := range report.Trends {
-			fmt.Fprintf(sh.out, "node %d  %-16s %5.0f, grew by %5.1f (tolerance %.0f)\n", t.Node,
+			fmt.Fprintf(sh.out, "node %d  %-24s %5.0f, grew by %5.1f (tolerance %.0f)\n", t.Node,
 				t.Resource, t.Level, t.Growth, t.Tolerance)
 		}
 		sh.printChecks(report.Checks)

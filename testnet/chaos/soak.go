@@ -204,7 +204,7 @@ func appendLines[T any](path string, values ...T) error {
 // Plot returns an SVG image with a chart for each resource.
 func (r *SoakReport) Plot() []byte {
 	var charts []chart
-	for _, res := range resources {
+	for _, res := range append(slices.Clip(resources), tables) {
 		charts = append(charts, res.chart(r.Samples))
 	}
 	return drawCharts("Resources of each node under a steady load", charts,

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -21,7 +23,8 @@ type Sample struct {
 	Resident   float64       `json:"resident"`
 	Heap       float64       `json:"live_heap"` // after the last garbage collection
 	Goroutines float64       `json:"goroutines"`
-	Files      float64       `json:"open_files"` // including sockets
+	Files      float64       `json:"open_files"`  // including sockets and Tables
+	Tables     float64       `json:"open_tables"` // of the storage engine; 0 except on Linux
 	Mempool    float64       `json:"mempool"`
 	CPU        float64       `json:"cpu_seconds"`
 }
@@ -54,7 +57,7 @@ func (r *run) sample() ([]Sample, error) {
 			return nil, fmt.Errorf("read the metrics of node %d, whose log is %s: %w", i, node.Log(), err)
 		}
 		s := &samples[i]
-		s.At, s.Node, s.PID = r.now(), i, node.PID
+		s.At, s.Node, s.PID, s.Tables = r.now(), i, node.PID, openTables(node.PID)
 		fields := map[string]*float64{
 			"weir_height": &s.Height, "process_resident_memory_bytes": &s.Resident,
 			"go_gc_heap_live_bytes": &s.Heap, "go_goroutines": &s.Goroutines,
@@ -74,6 +77,18 @@ func (r *run) sample() ([]Sample, error) {
 		}
 	}
 	return samples, nil
+}
+
+// openTables counts the open tables of a process. A deleted table that is still open is a leak, and
+// its name does not match.
+func openTables(pid int) (n float64) {
+	links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
+	for _, link := range links {
+		if name, _ := os.Readlink(link); strings.HasSuffix(name, ".sst") {
+			n++
+		}
+	}
+	return n
 }
 
 // fetch reads a page from a loopback port.
