@@ -98,7 +98,7 @@ func TestOverload(t *testing.T) {
 	if json.Unmarshal(out, &report) != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	requirePassed(t, report.Checks, 8, "latency", "twice what")
+	requirePassed(t, report.Checks, 8, "latency", "twice what", "at least every")
 	checkPlot(t, cmd, "overload.svg")
 }
 

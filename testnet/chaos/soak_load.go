@@ -48,9 +48,18 @@ var soakClients = []struct {
 	workload
 	visitor bool
 }{
-	{bank, false}, {bank, true}, {doctors, true}, {insertReadings, false}, {sendBatch, true},
-	{expireJobs, true}, {adHocQuery, false}, {defineView, true}, {followAccounts, false},
-	{followAccounts, true}, {listen, true}, {proveTotal, true},
+	{bank, false},
+	{bank, true},
+	{doctors, true},
+	{insertReadings, false},
+	{sendBatch, true},
+	{expireJobs, true},
+	{adHocQuery, false},
+	{defineView, true},
+	{followAccounts, false},
+	{followAccounts, true},
+	{listen, true},
+	{proveTotal, true},
 }
 
 // tick performs an operation in every period. All clients start at the same moment, so that their
