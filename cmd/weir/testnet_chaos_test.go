@@ -104,8 +104,9 @@ func TestOverload(t *testing.T) {
 
 func TestSoakResumesWithTheSameNodes(t *testing.T) {
 	// The first run is interrupted when the test closes standard input.
-	cmd := isolated(t, `{ "$0" testnet soak --duration 30s >/dev/null & read _; kill $!; wait
-		cp weir-soak/samples.jsonl first; exec "$0" testnet soak --duration 6s --output json; }`)
+	cmd := isolated(t, `{ "$0" testnet soak --duration 2m >/dev/null & read _; kill $!; wait
+		cp weir-soak/samples.jsonl first; at=$(tail -1 first | cut -d, -f1 | cut -d: -f2)
+		exec "$0" testnet soak --duration $((at + 6000000000))ns --output json; }`)
 	down := exec.Command(buildWeir(t), "testnet", "down", "--dir", filepath.Join(cmd.Dir, "weir-soak"))
 	defer func() { _ = down.Run() }() // nothing runs if the test has passed
 	var out bytes.Buffer
