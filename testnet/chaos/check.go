@@ -26,8 +26,17 @@ func (c *Check) expect(holds bool, format string, args ...any) {
 	}
 }
 
+func allPassed(checks []Check) bool {
+	return !slices.ContainsFunc(checks, func(c Check) bool { return !c.Passed() })
+}
+
 // check verifies a history, in order of completion, and the events that each node has afterwards.
 func check(history []Operation, stored [][]int64) []Check {
+	return slices.Concat(checkEvents(history, stored), []Check{checkRegisters(history)},
+		checkIsolation(history))
+}
+
+func checkIsolation(history []Operation) []Check {
 	snapshot := Check{Name: "REPEATABLE READ: no lost update or read skew, and views match"}
 	serial := Check{Name: "SERIALIZABLE: no write skew"}
 	for _, op := range history {
@@ -39,7 +48,13 @@ func check(history []Operation, stored [][]int64) []Check {
 			serial.expect(op.Saw > 0, "nobody is on call: %+v", op)
 		}
 	}
-	once := Check{Name: "acknowledged writes are stored once, and failed ones never"}
+	return []Check{snapshot, serial}
+}
+
+const storedOnce = "acknowledged writes are stored once, and failed ones never"
+
+func checkEvents(history []Operation, stored [][]int64) []Check {
+	once := Check{Name: storedOnce}
 	order := Check{Name: "writes have one order, which respects real time"}
 	sessions := Check{Name: "sessions read their own writes, and never go back"}
 	for _, ids := range stored {
@@ -49,7 +64,7 @@ func check(history []Operation, stored [][]int64) []Check {
 		checkOrder(&order, history, ids)
 		checkSessions(&sessions, history, positions)
 	}
-	return []Check{once, order, sessions, checkRegisters(history), snapshot, serial}
+	return []Check{once, order, sessions}
 }
 
 // checkOnce returns the position of each event, from 1.

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"weir/client/api"
 	"weir/testnet"
 )
@@ -17,6 +19,7 @@ import (
 type Options struct {
 	Seed     uint64
 	Faults   int
+	Kinds    []string      // of faults; empty selects all of FaultKinds that work on this system
 	Longest  time.Duration // duration of a fault
 	Progress func(Fault)   // called after each
 }
@@ -26,6 +29,7 @@ type Report struct {
 	Seed    uint64      `json:"seed"`
 	Passed  bool        `json:"passed"`
 	Checks  []Check     `json:"checks"`
+	Skipped string      `json:"skipped,omitempty"` // a kind of fault that does not work here, and why
 	Faults  []Fault     `json:"faults"`
 	History []Operation `json:"-"`
 }
@@ -40,9 +44,19 @@ type run struct {
 	rng   *rand.Rand
 	began time.Time
 
+	disks   *disks // nil if none will fail
+	active  []*Fault
+	mayExit map[int]bool // the processes whose disk has been full or has failed
+	damaged *damagedNode
+	signing Check
+
 	mu      sync.Mutex
 	history []Operation
 	serials map[Kind]int64
+}
+
+func newRun(net *testnet.Network, seed uint64) *run {
+	return &run{net: net, rng: rand.New(rand.NewPCG(seed, 0)), serials: map[Kind]int64{}}
 }
 
 func (r *run) now() time.Duration { return time.Since(r.began) }
@@ -50,9 +64,20 @@ func (r *run) now() time.Duration { return time.Since(r.began) }
 // Run starts a new network, tests it, and stops it. When ctx ends, it injects no further fault, and
 // checks the history so far. An error means that the test could not be run.
 func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err error) {
-	r := &run{Options: o, net: net, rng: rand.New(rand.NewPCG(o.Seed, 0)), serials: map[Kind]int64{}}
+	r := newRun(net, o.Seed)
+	r.Options, r.mayExit, r.signing = o, map[int]bool{}, Check{Name: "no validator signs twice"}
+	report := &Report{Seed: o.Seed}
+	if report.Skipped, err = r.chooseKinds(); err != nil {
+		return nil, err
+	}
+	if r.disks != nil {
+		defer r.disks.close()
+	}
 	defer func() { err = errors.Join(err, net.Down(), r.closeLinks()) }()
-	if err := r.start(ctx); err != nil {
+	if err := r.openLinks(); err != nil {
+		return nil, err
+	}
+	if err := r.start(ctx, true, schema); err != nil {
 		return nil, err
 	}
 	load, stop := context.WithCancel(context.Background())
@@ -61,7 +86,6 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 		c := r.newClient(i % len(net.Nodes))
 		clients.Go(func() { c.loop(load, workloads[i/len(net.Nodes)]) })
 	}
-	report := &Report{Seed: o.Seed}
 	report.Faults, err = r.injectFaults(ctx)
 	stop()
 	clients.Wait()
@@ -74,76 +98,82 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 		progress.Violation = err.Error()
 	}
 	report.History, report.Checks = r.history, append(check(r.history, stored), progress)
-	report.Passed = !slices.ContainsFunc(report.Checks, func(c Check) bool { return !c.Passed() })
+	if err == nil || r.signing.Violation != "" {
+		report.Checks = append(report.Checks, r.checkSigning())
+	}
+	report.Passed = allPassed(report.Checks)
 	return report, nil
 }
 
-func (r *run) start(ctx context.Context) error {
+// FaultKinds returns the kinds of faults that this operating system has.
+func FaultKinds() []string {
+	return append([]string{kill, partition, delay, damage, badDisk}, platformFaults...)
+}
+
+// chooseKinds prepares the faults. If disks cannot fail here, that is an error only if the options
+// ask for it by name.
+func (r *run) chooseKinds() (skipped string, err error) {
+	named := len(r.Kinds) > 0
+	if !named {
+		r.Kinds = FaultKinds()
+	}
+	if !slices.Contains(r.Kinds, badDisk) {
+		return "", nil
+	}
+	if r.disks, err = newDisks(); err == nil {
+		return "", nil
+	}
+	if err = fmt.Errorf("the fault %q is unavailable: %w", badDisk, err); named {
+		return "", err
+	}
+	r.Kinds = slices.DeleteFunc(r.Kinds, func(kind string) bool { return kind == badDisk })
+	return err.Error(), nil
+}
+
+// start starts all nodes, and creates a schema unless an earlier run has. Attached nodes end with
+// this process.
+func (r *run) start(ctx context.Context, attached bool, schema string) error {
 	ctx, cancel := context.WithTimeout(ctx, RecoveryLimit)
 	defer cancel()
-	if err := r.openLinks(); err != nil {
-		return err
-	}
 	for i := range r.net.Nodes {
-		if err := r.net.Start(i, true); err != nil {
+		if err := r.startNode(i, attached); err != nil {
 			return err
 		}
 	}
-	if _, err := r.net.WaitFor(ctx, 0, func(s *api.Status) bool { return s.Height > 0 }); err != nil {
-		return err
+	for i := range r.net.Nodes {
+		_, err := r.net.WaitFor(ctx, i, func(s *api.Status) bool { return s.Height > 0 && !s.CatchingUp })
+		if err != nil {
+			return err
+		}
 	}
-	c := r.newClient(0)
-	defer c.disconnect()
-	if err := c.connect(ctx); err != nil {
-		return err
-	}
-	if _, err := c.conn.Exec(ctx, schema); err != nil {
+	err := r.exec(ctx, 0, schema)
+	if e, ok := errors.AsType[*pgconn.PgError](err); err != nil && (!ok || e.Code != "42P07") {
 		return fmt.Errorf("create the tables: %w", err)
+	}
+	for i := range r.net.Nodes { // each node must have the tables before its clients start
+		if err := r.exec(ctx, i, "SET weir.linearizable = on; SELECT count(*) FROM events"); err != nil {
+			return err
+		}
 	}
 	r.began = time.Now()
 	return nil
 }
 
-// awaitWrites waits until each node has acknowledged a write that started after a given time. A
-// node in mayExit is restarted once if it has exited.
-func (r *run) awaitWrites(since time.Duration, mayExit map[int]bool) error {
-	for {
-		waiting := -1
-		for i, node := range r.net.Nodes {
-			if !r.net.Running(i) {
-				if !mayExit[i] {
-					return fmt.Errorf("node %d has exited: see %s", i, node.Log())
-				}
-				if err := r.net.Restart(i, true); err != nil {
-					return err
-				}
-				delete(mayExit, i)
-			}
-			if !r.hasWritten(i, since) {
-				waiting = i
-			}
-		}
-		if waiting < 0 {
-			return nil
-		}
-		if r.now() > since+RecoveryLimit {
-			return fmt.Errorf("node %d has accepted no write within the recovery limit of %v: see %s",
-				waiting, RecoveryLimit, r.net.Nodes[waiting].Log())
-		}
-		time.Sleep(20 * time.Millisecond)
+// startNode starts a node, on a disk that can fail if the run has such faults.
+func (r *run) startNode(i int, attached bool) error {
+	if r.disks == nil {
+		return r.net.Start(i, attached)
 	}
+	return r.disks.launch(func() error { return r.net.Start(i, attached) })
 }
 
-func (r *run) hasWritten(node int, since time.Duration) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, op := range slices.Backward(r.history) {
-		if op.End < since {
-			break
-		}
-		if op.Node == node && op.Kind == Append && op.Outcome == OK && op.Start >= since {
-			return true
-		}
-	}
-	return false
+// checkSigning adds the network's own evidence of double signing to the checks of repairs.
+func (r *run) checkSigning() Check {
+	ctx, cancel := context.WithTimeout(context.Background(), RecoveryLimit)
+	defer cancel()
+	n, err := r.newClient(0).readNumbers(ctx,
+		"SELECT count(*) FROM weir_validators WHERE state = 'ousted'")
+	r.signing.expect(err == nil, "%v", err)
+	r.signing.expect(err != nil || n[0] == 0, "a block has evidence against a validator")
+	return r.signing
 }
