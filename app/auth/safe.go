@@ -38,7 +38,7 @@ func safeRange(b bound, standard uint64, defaults *Parameters) (lo, hi uint64) {
 		return 16, 16_384
 	case "block_bytes":
 		return b.min, 16 << 20
-	case "step_rows", "backfill_rows":
+	case "step_rows": // view_work bounds each block
 		return b.min, Headroom * defaults.ViewWork
 	case "checkpoint_work":
 		return b.min, 4 * standard // payloads and 4x as much journal stay in memory
