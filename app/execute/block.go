@@ -120,7 +120,6 @@ func (b *Block) Finish() {
 	b.promote()
 	b.boundEntries()
 	b.validateConstraints()
-	b.train()
 	b.syncOrgSchemas()
 	if len(b.results) > 0 {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)
@@ -140,6 +139,7 @@ func (b *Block) Finish() {
 	b.applyConstraintEntries()
 	b.fillIndexes()
 	b.maintainBlinded()
+	b.train() // last, since it can take the whole backfill budget for days
 	b.x.SaveProducers(b.producers)
 	b.retention().Save()
 	b.saveLinks()

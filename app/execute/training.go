@@ -5,11 +5,16 @@ import (
 	"weir/app/training"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 )
 
 // trainingUnits is the work of training that counts as one row of the backfill budget.
 const trainingUnits = 4
+
+// storingWork limits the work of storing a finished model. It bounds the search for blobs that can
+// be deleted to make space.
+const storingWork = 250_000
 
 // train advances the models that are being trained, using the backfill budget that is left. They
 // take turns at going first.
@@ -50,7 +55,10 @@ func (b *Block) trainModel(id uint32) int64 {
 		b.x.Touched[id] = true
 		return p.Work
 	}
-	for _, s := range ddl.New(b.s).FinishTraining(id, p.Passes, p.Model, failure) {
+	b.s.Budget = &batch.Budget{Left: storingWork}
+	steps := ddl.New(b.s).FinishTraining(id, p.Passes, p.Model, failure)
+	p.Work, b.s.Budget = p.Work+storingWork-b.s.Budget.Left, nil
+	for _, s := range steps {
 		b.x.Catalog = s.Catalog
 		s.Do(b)
 	}

@@ -22,7 +22,7 @@ const (
 )
 
 const (
-	chunkRows  = 256       // rows under one key, which are added at once
+	chunkRows  = 256       // rows under one key
 	stateChunk = 256 << 10 // bytes of a trainer under one key
 
 	// Prices: how many of each thing cost one unit of work.
@@ -33,7 +33,7 @@ const (
 
 // The kinds of keys. Each key is tag, kind, the model's id and, except for a job, a chunk number.
 const (
-	jobKey   = 1 // next chunk u32, chunks u32, columns u32
+	jobKey   = 1 // next row u32, chunks u32, columns u32
 	rowsKey  = 2 // float64 values, column after column; NaN is NULL
 	stateKey = 3 // train.Trainer.Bytes
 )
@@ -138,7 +138,7 @@ type Progress struct {
 	Err   error
 }
 
-// Advance trains until it has spent the given units of work. It can exceed them by one chunk, the
+// Advance trains until it has spent the given units of work. It can exceed them by one row, the
 // end of one pass, and loading and saving the trainer.
 func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 	j, state := load(unit, id)
@@ -150,8 +150,8 @@ func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 	}()
 	columns, passBegan := make([]model.Column, j.columns), int64(0)
 	for p.Work < work && !t.Done() {
-		if j.next < j.chunks {
-			p.Work += j.add(t, columns)
+		if j.next < j.chunks*chunkRows {
+			p.Work += j.add(t, columns, work-p.Work)
 			continue
 		}
 		p.Work, j.next = p.Work+t.FinishWork(), 0
@@ -180,19 +180,26 @@ func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 	return p
 }
 
-// add gives the next chunk to the trainer, and returns the work that took.
-func (j *job) add(t *train.Trainer, columns []model.Column) int64 {
-	b := j.unit.Get(key(rowsKey, j.id, j.next))
-	n := len(b) / 8 / len(columns)
+// add gives the trainer the rest of the current chunk, or as many of its rows as the remaining work
+// pays for, but at least one. It returns the work that took.
+func (j *job) add(t *train.Trainer, columns []model.Column, left int64) int64 {
+	b := j.unit.Get(key(rowsKey, j.id, j.next/chunkRows))
+	rows, first := len(b)/8/len(columns), j.next%chunkRows
+	n := rows - first
+	if t.AddWork(n) > left {
+		n = min(n, int(max(1, left/t.AddWork(1))))
+	}
 	for c := range columns {
 		values := columns[c].Values[:0]
-		for i := range n {
-			values = append(values, math.Float64frombits(binary.BigEndian.Uint64(b[8*(c*n+i):])))
+		for i := first; i < first+n; i++ {
+			values = append(values, math.Float64frombits(binary.BigEndian.Uint64(b[8*(c*rows+i):])))
 		}
 		columns[c].Values = values
 	}
 	work := chunkWork + BeginWork(n, len(columns)) + t.AddWork(n)
 	t.Add(columns, n)
-	j.next++
+	if j.next += n; first+n == rows { // the last chunk may be short
+		j.next += chunkRows - rows
+	}
 	return work
 }
