@@ -90,6 +90,7 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 		calls.Left = replicated.BodyCalls // per row
 		_, vals, err := rel.Shape.DecodeEntry(r.row)
 		invariant.Check(err == nil, "a row of table %d is broken: %v", id, err)
+		d.s.Budget.ChargeElements(1, batch.ReadElements, vals...)
 		if rej := w.ValidateExisting(vals); rej != nil {
 			return n, false, rej
 		}

@@ -6,6 +6,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -22,7 +23,10 @@ const evaluations = 3
 func (c *conditions) uniqueKey(
 	s *writeset.State, def *catalog.Relation, u *catalog.Unique, vals []value.Datum,
 ) (key []byte, picked []value.Datum, rej *tx.Reject) {
-	covered := c.holds(u, vals)
+	covered := c.holds(s, u, vals)
+	if s.Calls.IsDetailed() && s.Calls.Out() {
+		return nil, nil, callsExhausted()
+	}
 	if u.OnColumns() {
 		picked, _ = pick(vals, u.Columns)
 	} else {
@@ -44,6 +48,7 @@ func (c *conditions) uniqueKey(
 		!u.NullsNotDistinct && slices.ContainsFunc(picked, value.Datum.IsNull) {
 		return nil, nil, nil
 	}
+	s.Budget.ChargeElements(1, batch.KeyElements, picked...)
 	return entryKey(picked), picked, nil
 }
 

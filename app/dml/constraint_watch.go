@@ -1,6 +1,7 @@
 package dml
 
 import (
+	"math"
 	"slices"
 	"strconv"
 
@@ -58,8 +59,9 @@ func loadWatcher(s *writeset.State, def *catalog.Relation) table.Watcher {
 // conditions caches the decoded predicates of partial unique indexes by their encoding.
 type conditions map[string]expr.Expr
 
-// holds reports whether a row satisfies the predicate of a unique constraint.
-func (c *conditions) holds(u *catalog.Unique, vals []value.Datum) bool {
+// holds reports whether a row satisfies the predicate of a unique constraint. Under metered
+// execution it is false once the function calls of s are exhausted.
+func (c *conditions) holds(s *writeset.State, u *catalog.Unique, vals []value.Datum) bool {
 	if u.Where == nil {
 		return true
 	}
@@ -73,7 +75,15 @@ func (c *conditions) holds(u *catalog.Unique, vals []value.Datum) bool {
 		}
 		(*c)[string(u.Where)] = e
 	}
-	d, fault := expr.EvalRow(e, vals, expr.Env{})
+	var env expr.Env
+	if s.Calls.IsDetailed() { // a predicate must not fail, so only the total is limited
+		env.Meter = s.NewCalls(math.MaxInt64, s.Calls.Left)
+		defer func() { s.Calls.Spend(env.Meter.Units) }()
+	}
+	d, fault := expr.EvalRow(e, vals, env)
+	if env.Meter.Out() {
+		return false
+	}
 	if fault != nil && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
 		return false // subtracting infinite times is the only way a predicate can fail
 	}
@@ -161,7 +171,7 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 		}
 		// A row whose expression fails has no entry. It exists only while its index is being validated.
 		at, _, _ := w.where.uniqueKey(w.checker.s, w.def, u, vals)
-		if !u.OnColumns() && w.checker.s.Calls.Out() {
+		if calls := w.checker.s.Calls; calls.IsDetailed() && calls.Out() {
 			w.checker.fault = callsExhausted()
 		}
 		if at != nil {

@@ -162,6 +162,7 @@ func writer(
 	s.Budget.Charge(rel.OpenWork, 0)
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
+	w.IndexedColumns = s.IndexedColumns(rel.Def)
 	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)

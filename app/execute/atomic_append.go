@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"weir/app/table"
 	"weir/app/tx"
 	"weir/stream/window"
 )
@@ -9,6 +10,9 @@ import (
 func (e *appendEffect) checkAtomic(b *Block) *tx.Reject {
 	if !e.batch.Whole || !e.rejected.Any() {
 		return nil
+	}
+	if b.s.Calls.IsDetailed() && b.s.Calls.Out() { // Refusal would evaluate the row without a limit
+		return table.BudgetExceeded()
 	}
 	for i := range int(e.batch.Rows) {
 		if e.rejected.Get(i) {

@@ -118,7 +118,7 @@ func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 		b.s.Budget = &batch.Budget{Left: work, Metered: true, Bytes: work * engine.ViewUnitBytes}
 	}
 	env := b.s.QueryEnv(nil)
-	env.Budget, env.FillIndexes = b.s.Budget, len(b.x.Indexes[view])
+	env.Budget, env.FillIndexes = b.s.Budget, b.copiesOf(view)
 	env.KeptFrom = func(stream uint32) int64 {
 		return int64(b.ledger.Log(units.Log(stream)).Kept().Offset)
 	}

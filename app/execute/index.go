@@ -6,13 +6,16 @@ import (
 	"slices"
 
 	"weir/app/ddl"
+	"weir/app/logrows"
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/index"
 	"weir/stream/state"
+	"weir/stream/value"
 )
 
 // DefineIndex implements ddl.Block. The backfill starts at the end of the block.
@@ -114,7 +117,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	from := slices.Concat(k.Read, []byte{0})
 	b.ledger.Reader(b.x.RowsOf(k.Def.Of)).Scan(from, nil, func(key, value []byte) bool {
 		if k.Filling = len(rows) == limit || metered && size >= engine.PieceBytes; !k.Filling {
-			size += int64(len(key)+len(value)) + padding + b.expressionBytes(k.Def, value)
+			size += int64(len(key)+len(value)) + padding + b.keyBytes(k.Def, value)
 			rows = append(rows, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 		}
 		return !k.Filling
@@ -136,14 +139,20 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	b.saveIndex(k)
 }
 
-// expressionBytes returns the number of bytes that a backfill is charged for evaluating the
-// expressions of an index for a stored row, once here and once for its key.
-func (b *Block) expressionBytes(x *catalog.Index, entry []byte) int64 {
-	if !catalog.HasExpression(x.Columns) {
+// keyBytes returns the number of bytes that a backfill is charged for a stored row beyond its size:
+// for its documents and arrays, and for the expressions of the index. Both are processed once here
+// and once for the key.
+func (b *Block) keyBytes(x *catalog.Index, entry []byte) (size int64) {
+	rel := b.x.Relations[x.Of]
+	nested := slices.ContainsFunc(rel.Types, func(t value.Type) bool { return t.Kind >= value.JSONB })
+	if !b.x.Rules.MeteredExecution || !nested && !catalog.HasExpression(x.Columns) {
 		return 0
 	}
-	_, vals, err := b.x.Relations[x.Of].Shape.DecodeEntry(entry)
-	invariant.Check(err == nil, "a row of table %d is broken: %v", x.Of, err)
-	_, work, _ := index.Values(x.Columns, vals)
-	return 2 * work * replicated.FillRowBytes / ddl.RowCalls
+	row := batch.NewBuilder(rel.Types, 1)
+	err := b.x.Decoder(x.Of)(row.Cols, entry)
+	invariant.Check(err == nil, "a row of relation %d is broken: %v", x.Of, err)
+	vals := logrows.Values(row.Cols, 0)
+	keys, work, _ := index.Values(x.Columns, vals)
+	return value.Elements(vals...) + 2*value.Elements(keys...) +
+		2*work*replicated.FillRowBytes/ddl.RowCalls
 }

@@ -96,6 +96,17 @@ func (e *appendEffect) classify(b *Block) {
 		defer func() { b.s.Calls.Spend(env.Meter.Units) }()
 	}
 	e.rel.Reject(&e.rejected, e.cols, n, e.batch.SchemaVersion, env)
+	if !env.Meter.IsDetailed() || !e.rejected.Any() || len(e.rel.Exprs) == 0 {
+		return
+	}
+	// The reasons are found again when the batch is applied or refused, which cannot be aborted.
+	before, log := env.Meter.Units, e.rel.Log.SignedBy(e.batch.Lane.Role).Metered(env.Meter)
+	for i := 0; i < n && !env.Meter.Out(); i++ {
+		if e.rejected.Get(i) {
+			log.Fault(e.cols, i, e.batch.SchemaVersion, b.now)
+		}
+	}
+	env.Meter.Spend(env.Meter.Units - before)
 }
 
 // times returns the event-time column for each watermark of the stream.
@@ -204,12 +215,12 @@ func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
 		b.stageUnread(def.ID)
 		return
 	}
-	rows := e.rows(lf, def.Shown())
+	rows := e.rows(b, lf, def.Shown())
 	b.stage(def.ID, rows)
 	if len(lf.Late) > 0 || len(lf.Rejected) > 0 {
 		for _, d := range b.x.Catalog.Derived(def.ID) {
 			if d.Log() {
-				b.stage(d.ID, e.rows(lf, d.Kind))
+				b.stage(d.ID, e.rows(b, lf, d.Kind))
 			}
 		}
 	} else if e.rel.Marked != def.ID {
@@ -218,12 +229,16 @@ func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
 }
 
 // rows returns the rows of the batch that belong to a relation of the given kind.
-func (e *appendEffect) rows(lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
+func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
 	sel := logrows.Select(lf, kind, -1, int(lf.Rows))
 	if len(sel) == 0 {
 		return &batch.Batch{}
 	}
-	return e.rel.Log.Rows(e.cols, lf, kind, sel)
+	log := e.rel.Log
+	if kind == catalog.Rejected && b.x.Rules.MeteredExecution { // a meter compiles each pattern once
+		log = log.Metered(b.s.NewCalls(math.MaxInt64, math.MaxInt64))
+	}
+	return log.Rows(e.cols, lf, kind, sel)
 }
 
 // advance advances the watermarks of the producer and the stream.

@@ -36,9 +36,7 @@ func (b *Block) flush() {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
 	seg.Metered, seg.SkipIdle = b.x.Rules.MeteredExecution, b.x.Rules.BudgetsByUse
-	seg.Indexes = func(view uint32) int {
-		return len(b.x.Indexes[view]) + blind.WeightOf(b.x.Catalog.ByID(view))
-	}
+	seg.Indexes = b.copiesOf
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	for i := range res.Views {
@@ -55,6 +53,11 @@ func (b *Block) flush() {
 	b.suspendOverBudget(res)
 	b.x.Used = used
 	b.segment = map[uint32][]*batch.Batch{}
+}
+
+// copiesOf returns the number of index entries that a row of a view is charged for.
+func (b *Block) copiesOf(view uint32) int {
+	return len(b.x.Indexes[view]) + blind.WeightOf(b.x.Catalog.ByID(view))
 }
 
 // stage adds a relation's delta to the segment.

@@ -63,7 +63,7 @@ func (s *Stream) Fault(cols []*value.Vec, i int, version uint32, now int64) Faul
 	}
 	vals := Values(cols, i)
 	for k, check := range s.Checks {
-		d, fault := expr.EvalRow(check, vals, expr.Env{Now: now, Limits: limits})
+		d, fault := expr.EvalRow(check, vals, expr.Env{Now: now, Limits: limits, Meter: s.meter})
 		if fault != nil || !d.IsNull() && !d.Bool() {
 			return Fault{Reason: Check, Check: k, Err: fault}
 		}

@@ -16,6 +16,16 @@ type Stream struct {
 	Def    *catalog.Relation
 	Shape  *row.Shape // how its columns have grown
 	Checks []expr.Expr
+
+	meter *expr.Meter // see Metered
+}
+
+// Metered returns the stream with a meter for the CHECK constraints that Fault evaluates. The
+// reasons that it finds after the meter has run out are wrong.
+func (s *Stream) Metered(m *expr.Meter) *Stream {
+	out := *s
+	out.meter = m
+	return &out
 }
 
 // New reads a definition. An error means that no stream has it.
@@ -25,7 +35,7 @@ func New(def *catalog.Relation) (*Stream, error) {
 		return nil, fmt.Errorf("columns of relation %d: %w", def.ID, err)
 	}
 	checks, err := Checks(def)
-	return &Stream{def, shape, checks}, err
+	return &Stream{Def: def, Shape: shape, Checks: checks}, err
 }
 
 // Checks decodes the CHECK constraints of a relation.

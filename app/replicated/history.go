@@ -3,6 +3,7 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"math"
 
 	"weir/app/entries"
 	"weir/app/leaf"
@@ -14,6 +15,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/value"
 )
 
@@ -75,10 +77,28 @@ func (h History) Rows(id uint32, after int64, limit int) (
 		}
 		limit -= len(sel)
 		if len(sel) > 0 {
-			parts = append(parts, stream.Log.Rows(cols, lf, rel.Def.Shown(), sel))
+			parts = append(parts, h.rowsOf(stream, cols, lf, rel.Def.Shown(), sel))
 		}
 	}
 	return batch.Concat(types, parts...), next, next+1 < int64(log.Next()), nil
+}
+
+// rowsOf is logrows.Stream.Rows. It charges a metered budget for the CHECK constraints that are
+// evaluated again to find out why rows were rejected.
+func (h History) rowsOf(
+	stream *Relation, cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel []int32,
+) *batch.Batch {
+	if kind != catalog.Rejected || !h.Budget.Meters() {
+		return stream.Log.Rows(cols, lf, kind, sel)
+	}
+	meter := &expr.Meter{
+		Most: math.MaxInt64, Left: h.Budget.Left / CallWeight, Patterns: true, Detailed: true,
+	}
+	rows := stream.Log.Metered(meter).Rows(cols, lf, kind, sel)
+	if !h.Budget.Charge(CallWeight*meter.Units, 0) {
+		panic(batch.Exhausted{})
+	}
+	return rows
 }
 
 // rowTypes returns the column types of a relation's row space.
@@ -91,7 +111,7 @@ func rowTypes(def *catalog.Relation) []value.Type {
 }
 
 // readAppend reads one Append from a log, for a relation of the given kind. size is the number of
-// bytes charged to a metered budget.
+// bytes and elements charged to a metered budget.
 func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind catalog.Kind) (
 	lf *leaf.Leaf, cols []*value.Vec, size int64, err error,
 ) {
@@ -114,9 +134,10 @@ func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind
 	if cols, err = readPayload(log, at, stream, lf, nil); err != nil {
 		return nil, nil, 0, err
 	}
-	texts := max(0, (&batch.Batch{Cols: cols, Len: int(lf.Rows)}).MeteredBytes()-size)
-	h.Budget.Charge(0, texts)
-	return lf, cols, size + texts, nil
+	rows := &batch.Batch{Cols: cols, Len: int(lf.Rows)}
+	texts, elements := max(0, rows.MeteredBytes()-size), rows.Elements()
+	h.Budget.Charge(elements/batch.ReadElements, texts)
+	return lf, cols, size + texts + elements, nil
 }
 
 // readLeaf reads the log leaf of an Append.

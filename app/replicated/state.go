@@ -100,14 +100,14 @@ func NewRelation(def *catalog.Relation) (*Relation, error) {
 	if r.Exprs, err = logrows.Checks(def); err != nil {
 		return nil, err
 	}
-	for _, e := range r.Exprs {
-		p, err := expr.Compile(e)
-		if err != nil {
-			return nil, fmt.Errorf("CHECK of relation %d: %w", def.ID, err)
+	if def.Kind == catalog.Stream { // a table validates one row at a time
+		for _, e := range r.Exprs {
+			p, err := expr.Compile(e)
+			if err != nil {
+				return nil, fmt.Errorf("CHECK of relation %d: %w", def.ID, err)
+			}
+			r.Checks = append(r.Checks, p)
 		}
-		r.Checks = append(r.Checks, p)
-	}
-	if def.Kind == catalog.Stream {
 		r.Log = &logrows.Stream{Def: def, Shape: r.Shape, Checks: r.Exprs}
 	}
 	r.RowWork, r.OpenWork = validationWork(def)

@@ -47,6 +47,8 @@ type Writer struct {
 	// LateIndexes is the number of indexes that store the table's rows but are not maintained by
 	// Watch.
 	LateIndexes int
+	// IndexedColumns lists a column of documents or arrays once for each index whose key it is in.
+	IndexedColumns []int
 	// Touched, if set, reports whether another part of the statement has changed a row. Such a row is
 	// not changed again.
 	Touched func(key []byte) bool
@@ -244,6 +246,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	entry := slices.Clone(w.scratch)
 	w.pay(entry)
 	w.chargeCopies(entry)
+	w.chargeKeys(vals)
 	w.set(key, entry)
 	if !w.NoDeltas {
 		w.delta.Add(vals, 1)
@@ -264,6 +267,7 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.pay(nil)
 	w.Wide.Charge(w.rel.RowWork, 0)
 	w.chargeCopies(nil)
+	w.chargeKeys(vals)
 	w.delta.Add(vals, -1)
 	w.set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
@@ -328,6 +332,7 @@ func (w *Writer) decode(entry []byte) []value.Datum {
 	weight, vals, err := w.rel.Shape.DecodeEntry(entry)
 	invariant.Check(err == nil && weight == 1, "a row of table %d is broken: %v",
 		w.rel.Def.ID, err)
+	w.Wide.ChargeElements(1, batch.ReadElements, vals...)
 	return vals
 }
 
@@ -395,6 +400,7 @@ func (w *Writer) isKey(col int) bool {
 func (w *Writer) key(vals []value.Datum) ([]byte, *tx.Reject) {
 	w.scratch = append(w.scratch[:0], row.KeyTag)
 	for _, k := range w.rel.Def.Key {
+		w.Wide.ChargeElements(1, batch.KeyElements, vals[k])
 		w.scratch = row.AppendKeyDatum(w.scratch, vals[k])
 	}
 	n := len(w.scratch)

@@ -75,6 +75,7 @@ func (s *State) bindMetered(text string, cat *catalog.Catalog, o sql.Options) (
 ) {
 	left := s.Budget.Within(cost.MaxWork)
 	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
+	o.Calls.Detailed, o.Calls.Patterns = true, true
 	stmt, rej := statement.Bind(text, cat, o)
 	s.chargeMeter(o.Meter)
 	if s.Budget.Take(o.Calls.Units); o.Calls.Out() && rej == nil {

@@ -31,12 +31,13 @@ func (s *State) Define() *catalog.Catalog {
 
 // Defined registers a relation that the transaction has created or altered in the catalog.
 func (s *State) Defined(def *catalog.Relation) {
+	if s.Budget.Meters() {
+		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
+		s.chargePatterns(def)
+	}
 	r, err := replicated.NewRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	s.setRelation(def.ID, r)
-	if s.Budget.Meters() {
-		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
-	}
 }
 
 // Dropped records that the transaction has dropped a relation.

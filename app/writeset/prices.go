@@ -1,11 +1,17 @@
 package writeset
 
 import (
+	"slices"
+
 	"weir/app/blind"
+	"weir/app/logrows"
 	"weir/app/replicated"
+	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/value"
 )
 
 // The prices, under a metered budget, of steps whose time depends on the size of the network's
@@ -57,21 +63,36 @@ func (s *State) ChargeCatalog(times int64) {
 }
 
 // ChargeRebuild charges for deleting a view's rows, index entries and error rows. It stops and
-// returns false if there are more than limit rows. A limit of -1 means unlimited.
+// returns false if there are more than limit rows, or clearBytes. A limit of -1 means unlimited.
 func (s *State) ChargeRebuild(view *catalog.Relation, limit int) bool {
 	if !s.Budget.Meters() || s.X.Relations[view.ID] == nil {
 		return true
 	}
 	trees, rows := 1+int64(len(s.X.Indexes[view.ID])+blind.WeightOf(view)), 0
+	size, parsed := int64(0), int64(0)
+	if slices.ContainsFunc(view.Columns, isNested) {
+		parsed = int64(len(s.X.Indexes[view.ID]))
+	}
+	few := func() bool { return limit < 0 || rows <= limit && size <= clearBytes }
 	for _, r := range append(s.X.Catalog.Derived(view.ID), view) {
 		s.reader(s.RowsOf(r.ID)).Scan(nil, nil, func(key, entry []byte) bool {
-			rows++
-			return s.Budget.Charge(2*replicated.WriteWork*trees, trees*int64(len(key)+len(entry))) &&
-				(limit < 0 || rows <= limit)
+			n := int64(len(key) + len(entry))
+			rows, size = rows+1, size+n
+			return s.Budget.Charge(2*replicated.WriteWork*trees+parsed*n/parsedBytes, trees*n) && few()
 		})
 	}
-	return limit < 0 || rows <= limit
+	return few()
 }
+
+const (
+	// clearBytes is the size up to which the rows of a view are deleted individually.
+	clearBytes = 1 << 20
+	// parsedBytes is the size of such rows that an index decodes for one unit of work, if they can
+	// have documents or arrays.
+	parsedBytes = 8
+)
+
+func isNested(c catalog.Column) bool { return c.Type.Kind >= value.JSONB }
 
 // CallsLeft returns the units of function calls that the budget can still cover.
 func (s *State) CallsLeft() int64 { return s.Budget.Left / s.callWeight() }
@@ -81,4 +102,36 @@ func (s *State) callWeight() int64 {
 		return replicated.CallWeight
 	}
 	return 1
+}
+
+// IndexedColumns returns table.Writer.IndexedColumns, which only a metered budget needs.
+func (s *State) IndexedColumns(def *catalog.Relation) (out []int) {
+	if !s.Budget.Meters() || !slices.ContainsFunc(def.Columns, isNested) {
+		return nil
+	}
+	for _, x := range s.X.Indexes[def.ID] { // those of this transaction have no entries yet
+		for _, c := range x.Def.Columns {
+			if c.Expr == "" && c.Column < len(def.Columns) && isNested(def.Columns[c.Column]) {
+				out = append(out, c.Column)
+			}
+		}
+	}
+	for _, f := range def.References {
+		out = append(out, slices.DeleteFunc(slices.Clone(f.Columns),
+			func(c int) bool { return !isNested(def.Columns[c]) })...)
+	}
+	return out
+}
+
+// chargePatterns charges for compiling the patterns in the CHECK constraints of a stream, once for
+// the write set and once more when the statement is applied.
+func (s *State) chargePatterns(def *catalog.Relation) {
+	if def.Kind != catalog.Stream {
+		return
+	}
+	checks, err := logrows.Checks(def)
+	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
+	for _, e := range checks {
+		s.Budget.Charge(2*cost.PatternWork(e), 0)
+	}
 }

@@ -11,6 +11,8 @@ type Meter interface {
 	// Compute charges for as much time as the given number of plain function calls take, and for
 	// memory that is held until the end of the step.
 	Compute(calls, bytes int64)
+	// Parse charges a detailed meter for decoding elements; see value.Elements.
+	Parse(elements int64)
 	// Limits returns the limits on results that grow with their group.
 	Limits() *fn.Limits
 }
@@ -25,26 +27,18 @@ func (c *Call) chargeRows(n int64) { c.charge(n*c.Func.Def().Work.Row, 0) }
 
 func (c *Call) chargeResults(n int64) { c.charge(n*c.Func.Def().Work.Result, 0) }
 
-// Comparing documents, arrays or rows parses both. That is charged above freeCompareBytes, at
-// callsPerComparedByte.
-const (
-	freeCompareBytes     = 1 << 10
-	callsPerComparedByte = 2
-)
-
-// ChargeCompare charges for comparing values of a kind that have the given size together. The
-// limits of protocol versions 1 and 2 come without this charge.
-func (c *Call) ChargeCompare(k value.Kind, bytes int) {
-	if k >= value.JSONB && bytes > freeCompareBytes && c.Meter != nil && c.Meter.Limits() != nil {
-		c.charge(callsPerComparedByte*int64(bytes), 0)
+// ChargeCompare charges for comparing two values. Documents, arrays and rows are parsed for that.
+func (c *Call) ChargeCompare(a, b value.Datum) {
+	if a.Kind >= value.JSONB && c.Meter != nil {
+		c.Meter.Parse(value.Elements(a, b))
 	}
 }
 
 // ChargeOrder charges for Order.Compare of rows i and j.
 func (c *Call) ChargeOrder(o *Order, cols []*value.Vec, i, j int) {
 	charge := func(v *value.Vec) {
-		if v.Type.Kind >= value.JSONB {
-			c.ChargeCompare(v.Type.Kind, len(v.Text(i))+len(v.Text(j)))
+		if v.Type.Kind >= value.JSONB && c.Meter != nil {
+			c.Meter.Parse(v.ElementsAt(i) + v.ElementsAt(j))
 		}
 	}
 	for _, k := range o.Keys {

@@ -1,6 +1,10 @@
 package batch
 
-import "math"
+import (
+	"math"
+
+	"weir/stream/value"
+)
 
 // Budget is the work that a statement may still do, in rows read or produced as Batch.Work counts
 // them. A nil Budget is unlimited.
@@ -27,6 +31,10 @@ const (
 	// StoredByteWeight is the factor by which a stored byte is charged, since it is copied, hashed and
 	// written to disk.
 	StoredByteWeight = 4
+	// ReadElements is the number of elements of documents and arrays that are validated for one unit
+	// when a stored row is read, and KeyElements the number that are encoded as a key.
+	ReadElements = 32
+	KeyElements  = 16
 )
 
 // Meter enables metering, and sets the byte budget in proportion to the remaining work.
@@ -51,6 +59,14 @@ func (b *Budget) Charge(work, bytes int64) bool {
 		panic(Exhausted{})
 	}
 	return !b.Spent
+}
+
+// ChargeElements charges a metered budget for processing the elements of values the given number of
+// times, at perUnit elements for a unit.
+func (b *Budget) ChargeElements(times, perUnit int64, values ...value.Datum) {
+	if b.Meters() {
+		b.Charge(times*value.Elements(values...)/perUnit, 0)
+	}
 }
 
 // Remaining returns the remaining work, or the remaining bytes converted to units of work if that

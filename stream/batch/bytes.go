@@ -53,3 +53,17 @@ func GatheredBytes(cols []*value.Vec, sel []int32) (n int64) {
 	}
 	return n
 }
+
+// Elements returns the metered size of the documents, arrays and rows in the batch, which may be
+// nil; see value.Elements.
+func (b *Batch) Elements() (n int64) {
+	if b == nil {
+		return 0
+	}
+	for _, c := range b.Cols {
+		if c != nil {
+			n += c.Elements(b.Len)
+		}
+	}
+	return n
+}

@@ -131,8 +131,11 @@ func (b *Batch) groupBySort() []int32 {
 	return first
 }
 
-// compareIdentity is a total order of representations.
+// compareIdentity is a total order of representations. It parses no documents or arrays.
 func compareIdentity(c *value.Vec, i, j int) int {
+	if c.Type.Kind >= value.JSONB && !c.IsNull(i) && !c.IsNull(j) {
+		return c.CompareRepresentation(i, j)
+	}
 	if r := c.CompareAt(i, c, j); r != 0 || c.Identical(i, c, j) {
 		return r
 	}

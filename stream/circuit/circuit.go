@@ -18,6 +18,8 @@ type Node struct {
 	In []int // numbers of earlier nodes; empty for sources and constants
 	// Relation is the relation of a source, 0 for other nodes.
 	Relation uint32
+
+	nested bool // see operator.Cost.Nested
 }
 
 // Circuit is a graph of operators. The last node is the output.
@@ -63,6 +65,8 @@ func New(nodes []Node) *Circuit {
 		for _, in := range n.In {
 			invariant.Check(in < i, "circuit: node %d reads node %d", i, in)
 			last[in] = i
+			nodes[i].nested = nodes[i].nested || slices.ContainsFunc(nodes[in].Op.Types(),
+				func(t value.Type) bool { return t.Kind >= value.JSONB })
 		}
 	}
 	last[len(nodes)-1] = len(nodes)
@@ -151,10 +155,18 @@ func (n Node) step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	}
 	types := n.Op.Types()
 	least := rows * batch.FixedBytes(types)
-	if ctx.Reserve(max(size, least)); rows > 0 && len(n.Op.States()) > 0 {
+	stateful := len(n.Op.States()) > 0
+	if ctx.Reserve(max(size, least)); rows > 0 && stateful {
 		ctx.Afford(operator.EntryWork * rows) // it is charged only once it has written them
+		for _, d := range in {
+			ctx.Parse(d.Rows, 1)
+		}
 	}
+	ctx.Cost.Nested = n.nested
 	out := n.Op.Step(ctx, in)
+	if stateful {
+		ctx.Reread(out.Rows)
+	}
 	size = max(least, out.Rows.MeteredBytes())
 	ctx.Reserve(size)
 	ctx.Charge(NodeWork+int64(len(types)/2), size)

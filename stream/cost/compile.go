@@ -60,13 +60,18 @@ func (m *Meter) PayDerive(n plan.Node) {
 // PayPatterns charges for compiling the constant regular expressions and JSON paths in an
 // expression.
 func (m *Meter) PayPatterns(e expr.Expr) {
-	if !m.On() {
-		return
+	if m.On() {
+		m.Pay(Unit * int(PatternWork(e)))
 	}
+}
+
+// PatternWork returns the units that PayPatterns charges.
+func PatternWork(e expr.Expr) (units int64) {
 	expr.Walk(e, func(e expr.Expr) bool {
-		m.Pay(Unit * int(patternWork(e)))
+		units += patternWork(e)
 		return true
 	})
+	return units
 }
 
 func patternWork(e expr.Expr) int64 {

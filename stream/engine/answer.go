@@ -153,7 +153,8 @@ func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) er
 		sort = &plan.Sort{Limit: -1}
 	}
 	skip, last := sort.Offset, int32(0) // last is the most recently selected row
-	for _, i := range ordered(ctx, b, sort, a.Visible) {
+	s := &sorter{ctx: ctx, b: b}
+	for _, i := range s.ordered(sort, a.Visible) {
 		copies := b.Weight(int(i))
 		if sort.Limit != 0 { // skip in bulk, since a weight can be in the billions
 			skipped := max(0, min(skip, copies))
@@ -161,7 +162,7 @@ func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) er
 		}
 		for range copies {
 			if sort.Limit >= 0 && int64(len(a.order)) >= sort.Limit {
-				tied := sort.Ties && sort.Limit > 0 && comparePeers(b, sort.Keys, int(last), int(i)) == 0
+				tied := sort.Ties && sort.Limit > 0 && s.comparePeers(sort.Keys, int(last), int(i)) == 0
 				if !tied {
 					return nil
 				}

@@ -56,26 +56,38 @@ func (f *fill) accept() bool {
 
 func (f *fill) discard() { f.pending = nil }
 
-// live cuts the live delta of an input down to the rows that the cursor has passed, without
-// marks. Rows of a log are new: their offsets lie above every cursor that is not done.
-func (f *fill) live(id uint32, r *relation, d operator.Delta) operator.Delta {
+// cursorRows is the number of rows that are compared with a cursor for one unit of work.
+const cursorRows = 4
+
+// live cuts the live delta of an input down to the rows that the cursor has passed. Rows of a log
+// are new: their offsets lie above every cursor that is not done.
+func (f *fill) live(ctx *operator.Context, id uint32, r *relation, in selection) selection {
 	c := f.get(id)
 	switch {
-	case d.Rows == nil || c.done:
-		return operator.Delta{Rows: d.Rows}
-	case r.def.Log():
-		return operator.Delta{}
+	case in.rows == nil || c.done:
+		return in
+	case r.def.Log() || c.key == nil:
+		return selection{}
 	}
-	sel := make([]int32, 0, d.Rows.Len)
+	if ctx.Charge(int64(in.len()/cursorRows), 0); in.sel == nil {
+		in.sel = upTo(in.rows.Len)
+	}
+	cols := keyColumns(r, in.rows)
+	if ctx.Metered() {
+		ctx.Charge(0, batch.GatheredBytes(cols, in.sel))
+		ctx.Parse(&batch.Batch{Cols: cols, Len: in.rows.Len}, 1)
+	}
+	var sel []int32
 	var key []byte
-	cols := keyColumns(r, d.Rows)
-	for i := range d.Rows.Len {
-		key = row.StoredKey(row.AppendKey(key[:0], cols, i))
-		if c.key != nil && bytes.Compare(key, c.key) <= 0 {
-			sel = append(sel, int32(i))
+	for _, i := range in.sel {
+		if key = row.StoredKey(row.AppendKey(key[:0], cols, int(i))); bytes.Compare(key, c.key) <= 0 {
+			sel = append(sel, i)
 		}
 	}
-	return operator.Delta{Rows: emptyOr(d.Rows.Select(sel))}
+	if sel == nil {
+		return selection{}
+	}
+	return selection{in.rows, sel}
 }
 
 // keyColumns are the columns that make the stored key of a relation.
@@ -217,7 +229,7 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 	a := &attempt{
 		view: v, rows: env.Relations.Relation(v.id), errors: env.Relations.Relation(v.errors),
 	}
-	a.source = func(in uint32) operator.Delta {
+	a.source = func(_ *operator.Context, in uint32) operator.Delta {
 		d, r := deltas[in], e.input(v, in)
 		if read.done {
 			d.Marks = e.marksOf(r.def.ID)
@@ -279,6 +291,10 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 			panic(operator.TooManyRows{})
 		}
 		r.add(b, entry)
+		elements, ok := payElements(env.Budget, b)
+		if size += elements; !ok {
+			panic(operator.TooManyRows{})
+		}
 		last = append(last[:0:0], key...)
 		return true
 	})
@@ -286,7 +302,8 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 	return b.Batch(), c
 }
 
-// PieceBytes is the size at which a metered piece of a backfill stops reading an input.
+// PieceBytes is the size at which a metered piece of a backfill stops reading an input. Each
+// element of a document or an array counts as one more byte.
 const PieceBytes = 2 << 20
 
 // entryBytes is the agreed size of a stored entry once it is decoded. It may lack columns that were
@@ -296,6 +313,18 @@ func (r *relation) entryBytes(entry []byte) int64 { return int64(len(entry)) + r
 // payEntry charges a budget for decoding an entry, and reports whether there was as much.
 func (r *relation) payEntry(budget *batch.Budget, entry []byte) bool {
 	return budget.Charge(int64(len(r.types)/16), r.entryBytes(entry))
+}
+
+// payElements charges a metered budget for the documents and arrays of the row that was decoded
+// last. It returns their elements, and whether the budget sufficed.
+func payElements(budget *batch.Budget, b *batch.Builder) (elements int64, ok bool) {
+	if !budget.Meters() {
+		return 0, true
+	}
+	for _, c := range b.Cols {
+		elements += c.ElementsAt(b.Len() - 1)
+	}
+	return elements, budget.Charge(elements/batch.ReadElements, 0)
 }
 
 // add appends the row of a stored entry, and returns its weight.

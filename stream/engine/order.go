@@ -9,20 +9,61 @@ import (
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
+	"weir/stream/value"
 )
 
 // interruptEvery is the number of comparisons, or of rows read, between checks for cancellation.
 const interruptEvery = 1 << 14
 
+// sorter compares the rows of a batch. Comparing two documents, arrays or rows would parse both, so
+// it compares their keys instead, and encodes each key once, when it is first needed.
+type sorter struct {
+	ctx  *operator.Context
+	b    *batch.Batch
+	keys map[int][][]byte // by column and row
+}
+
+// compareValues orders two values of a column, NULLs last.
+func (s *sorter) compareValues(column, x, y int) int {
+	c := s.b.Cols[column]
+	switch {
+	case c.Type.Kind < value.JSONB || c.IsNull(x) || c.IsNull(y):
+		return c.CompareAt(x, c, y)
+	case c.Identical(x, c, y):
+		return 0
+	}
+	return bytes.Compare(s.key(column, x), s.key(column, y))
+}
+
+func (s *sorter) key(column, i int) []byte {
+	if s.keys == nil {
+		s.keys = map[int][][]byte{}
+	}
+	if s.keys[column] == nil {
+		s.keys[column] = make([][]byte, s.b.Len)
+	}
+	c, key := s.b.Cols[column], &s.keys[column][i]
+	if *key == nil {
+		if s.ctx.Metered() {
+			s.ctx.Env.Meter.Parse(c.ElementsAt(i))
+			s.ctx.Afford(0)
+		}
+		*key = row.AppendKeyColumn(nil, c, i)
+		s.ctx.Held += int64(len(*key))
+		s.ctx.Tick()
+	}
+	return *key
+}
+
 // ordered returns the indexes of the rows of a consolidated batch in result order. With a LIMIT it
 // selects the leading rows with a heap and sorts only those.
-func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []int) []int32 {
-	compared := 0
+func (s *sorter) ordered(sort *plan.Sort, visible []int) []int32 {
+	ctx, b, compared := s.ctx, s.b, 0
 	compare := func(x, y int32) int {
 		if compared++; compared%interruptEvery == 0 {
 			ctx.CheckInterrupt()
 		}
-		return compareRows(b, sort.Keys, visible, int(x), int(y))
+		return s.compareRows(sort.Keys, visible, int(x), int(y))
 	}
 	need := sort.Offset + sort.Limit
 	var rows []int32
@@ -31,7 +72,7 @@ func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []i
 	} else {
 		rows = smallestK(b.Len, int(need), byFirstKey(b, sort.Keys, compare))
 		if sort.Ties && need > 0 {
-			rows = withPeers(b, sort.Keys, slices.MaxFunc(rows, compare))
+			rows = s.withPeers(sort.Keys, slices.MaxFunc(rows, compare))
 		}
 	}
 	slices.SortFunc(rows, compare)
@@ -67,9 +108,9 @@ func upTo(n int) []int32 {
 }
 
 // withPeers returns the rows that sort before the row last or tie with it on the sort keys.
-func withPeers(b *batch.Batch, keys []plan.SortKey, last int32) (out []int32) {
-	for i := range b.Len {
-		if comparePeers(b, keys, i, int(last)) <= 0 {
+func (s *sorter) withPeers(keys []plan.SortKey, last int32) (out []int32) {
+	for i := range s.b.Len {
+		if s.comparePeers(keys, i, int(last)) <= 0 {
 			out = append(out, int32(i))
 		}
 	}
@@ -106,12 +147,13 @@ func (h *maxHeap) Pop() any           { return nil }
 
 // compareRows orders rows by the sort keys, breaking ties by all visible columns and then by the
 // row encoding.
-func compareRows(b *batch.Batch, keys []plan.SortKey, visible []int, x, y int) int {
-	if c := comparePeers(b, keys, x, y); c != 0 {
+func (s *sorter) compareRows(keys []plan.SortKey, visible []int, x, y int) int {
+	b := s.b
+	if c := s.comparePeers(keys, x, y); c != 0 {
 		return c
 	}
 	for _, at := range visible {
-		if d := b.Cols[at].CompareAt(x, b.Cols[at], y); d != 0 {
+		if d := s.compareValues(at, x, y); d != 0 {
 			return d
 		}
 	}
@@ -122,16 +164,16 @@ func compareRows(b *batch.Batch, keys []plan.SortKey, visible []int, x, y int) i
 }
 
 // comparePeers orders rows by the sort keys only.
-func comparePeers(b *batch.Batch, keys []plan.SortKey, x, y int) int {
+func (s *sorter) comparePeers(keys []plan.SortKey, x, y int) int {
 	for _, k := range keys {
-		c := b.Cols[k.Col]
+		c := s.b.Cols[k.Col]
 		if c.IsNull(x) != c.IsNull(y) {
 			if c.IsNull(x) == k.NullsFirst {
 				return -1
 			}
 			return 1
 		}
-		if d := c.CompareAt(x, c, y); d != 0 {
+		if d := s.compareValues(k.Col, x, y); d != 0 {
 			if k.Desc {
 				return -d
 			}

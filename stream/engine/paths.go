@@ -157,6 +157,10 @@ func (e *Engine) readPaths(
 				return false
 			}
 			w := r.add(b, entry)
+			if _, ok := payElements(env.Budget, b); !ok {
+				over = true
+				return false
+			}
 			if b.Len()%interruptEvery == 0 {
 				ctx.CheckInterrupt()
 			}

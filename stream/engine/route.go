@@ -7,6 +7,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -31,6 +32,8 @@ type route struct {
 type inputUse struct {
 	route *route // nil if the view needs every row
 	marks bool   // the view reads a watermarked column
+	// columns lists those that the view reads, in the row space of the version that its plan knows.
+	columns []int
 }
 
 // usesOf returns how a plan reads each relation that it scans.
@@ -50,7 +53,8 @@ func usesOf(p plan.Node) map[uint32]inputUse {
 		if seen && (r == nil || use.route == nil || *r != *use.route) {
 			r = nil
 		}
-		out[scan.Relation] = inputUse{r, use.marks || len(scan.Frozen) > 0}
+		columns := slices.Compact(slices.Sorted(slices.Values(append(use.columns, scan.Columns...))))
+		out[scan.Relation] = inputUse{r, use.marks || len(scan.Frozen) > 0, columns}
 	}
 	walk(p, nil)
 	return out
@@ -112,7 +116,7 @@ func (r *router) add(v *view, to *route) {
 
 // split partitions rows by the router's column and calls deliver for each view that needs some of
 // them.
-func (r *router) split(rows *batch.Batch, deliver func(*view, *batch.Batch)) {
+func (r *router) split(rows *batch.Batch, deliver func(*view, selection)) {
 	col := rows.Cols[r.column]
 	var keys []string
 	var key []byte
@@ -134,9 +138,9 @@ func (r *router) split(rows *batch.Batch, deliver func(*view, *batch.Batch)) {
 		*sel = append(*sel, int32(i))
 	}
 	for _, key := range keys {
-		part := rows
+		part := selection{rows: rows}
 		if sel := *picked[key]; len(sel) < rows.Len {
-			part = selectRead(rows, sel)
+			part.sel = sel
 		}
 		for _, v := range r.views[key] {
 			deliver(v, part)
@@ -144,21 +148,37 @@ func (r *router) split(rows *batch.Batch, deliver func(*view, *batch.Batch)) {
 	}
 	if hasNull {
 		for _, v := range r.nulls {
-			deliver(v, rows)
+			deliver(v, selection{rows: rows})
 		}
 	}
 }
 
-// selectRead is like Batch.Select for a batch in which the columns that no view reads are nil.
-func selectRead(rows *batch.Batch, sel []int32) *batch.Batch {
+// selection is the part of a delta that a view receives. Each view copies it in its own turn, and
+// only the columns that it reads, so that no copy is made that no budget pays for.
+type selection struct {
+	rows *batch.Batch // nil if there are none
+	sel  []int32      // nil for all of them
+}
+
+func (s selection) len() int {
+	if s.sel == nil && s.rows != nil {
+		return s.rows.Len
+	}
+	return len(s.sel)
+}
+
+// gather returns the selected rows of an input. The columns that the view does not read are nil.
+func (v *view) gather(
+	ctx *operator.Context, id uint32, rows *batch.Batch, sel []int32,
+) *batch.Batch {
+	ctx.Afford(int64(len(sel)))
 	bare := *rows
 	bare.Cols = nil
 	out := bare.Select(sel)
 	out.Cols = make([]*value.Vec, len(rows.Cols))
-	for i, c := range rows.Cols {
-		if c != nil {
-			out.Cols[i] = c.Gather(sel)
-		}
+	for _, c := range v.uses[id].columns {
+		ctx.ReserveGather(rows.Cols[c:c+1], sel)
+		out.Cols[c] = rows.Cols[c].Gather(sel)
 	}
 	return out
 }

@@ -90,7 +90,9 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	v := a.view
 	ctx, moved := e.begin(v, seg, tooMuch)
 	drained := ctx.Done - ctx.Inner
-	out, work := v.prog.Circuit.Step(ctx, a.source)
+	out, work := v.prog.Circuit.Step(ctx, func(id uint32) operator.Delta {
+		return a.source(ctx, id)
+	})
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {
 		if rows != nil {
@@ -102,6 +104,10 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		sunk = ctx.Count(rows)
 		chargeStore(ctx, rows, 1+seg.indexes(v.id))
 		chargeStore(ctx, ctx.Errors.Rows(), 1)
+		if rows != nil { // an index decodes the whole row
+			ctx.Parse(&batch.Batch{Cols: keyColumns(e.rels[v.id], rows), Len: rows.Len}, 1)
+			ctx.Parse(rows, seg.indexes(v.id))
+		}
 	}
 	if ctx.Env.Meter != nil {
 		ctx.Afford(SinkWork * sunk) // check the budget before writing

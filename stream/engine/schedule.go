@@ -16,7 +16,7 @@ type schedule struct {
 	e       *Engine
 	all     bool                    // run every view, even idle ones
 	deltas  map[uint32]*batch.Batch // by relation id
-	routed  map[delivery]*batch.Batch
+	routed  map[delivery]selection
 	waiting []*view
 	woken   map[*view]bool
 }
@@ -35,7 +35,7 @@ func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule
 		s.waiting = e.views()
 		return s
 	}
-	s.routed, s.woken = map[delivery]*batch.Batch{}, map[*view]bool{}
+	s.routed, s.woken = map[delivery]selection{}, map[*view]bool{}
 	for _, id := range slices.Sorted(maps.Keys(e.next)) {
 		if deltas[id] == nil {
 			s.changed(id, nil)
@@ -92,14 +92,14 @@ func (s *schedule) changed(id uint32, rows *batch.Batch) {
 		return
 	}
 	for _, v := range r.unrouted {
-		s.deliver(v, id, rows)
+		s.deliver(v, id, selection{rows: rows})
 	}
 	for _, router := range r.routers {
-		router.split(rows, func(v *view, part *batch.Batch) { s.deliver(v, id, part) })
+		router.split(rows, func(v *view, part selection) { s.deliver(v, id, part) })
 	}
 }
 
-func (s *schedule) deliver(v *view, id uint32, rows *batch.Batch) {
+func (s *schedule) deliver(v *view, id uint32, rows selection) {
 	if v.reason == "" {
 		s.routed[delivery{v, id}] = rows
 		s.wake(v)
@@ -116,9 +116,9 @@ func (s *schedule) failed(v *view) {
 }
 
 // rows returns the part of a relation's delta that view v receives.
-func (s *schedule) rows(v *view, relation uint32) *batch.Batch {
+func (s *schedule) rows(v *view, relation uint32) selection {
 	if s.all {
-		return s.deltas[relation]
+		return selection{rows: s.deltas[relation]}
 	}
 	return s.routed[delivery{v, relation}]
 }

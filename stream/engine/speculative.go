@@ -27,7 +27,7 @@ const (
 // attempt is one view's run of a step, which may be speculative.
 type attempt struct {
 	view         *view
-	source       func(uint32) operator.Delta
+	source       func(*operator.Context, uint32) operator.Delta
 	rows, errors state.Reader // the view's stored rows and errors
 
 	ran     bool
@@ -88,9 +88,7 @@ func (e *Engine) speculationCandidates(
 			continue
 		}
 		for _, id := range v.prog.Inputs {
-			if b := plan.rows(v, e.input(v, id).def.ID); b != nil {
-				rows += b.Len
-			}
+			rows += plan.rows(v, e.input(v, id).def.ID).len()
 		}
 		if !onlyLarge || rows >= speculateMinRows {
 			out = append(out, &all[i])

@@ -122,14 +122,17 @@ func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Resu
 			continue
 		}
 		all[i].rows, all[i].errors = seg.Relations.Relation(v.id), seg.Relations.Relation(v.errors)
-		all[i].source = func(id uint32) operator.Delta {
+		all[i].source = func(ctx *operator.Context, id uint32) operator.Delta {
 			r := e.input(v, id)
-			d := operator.Delta{Rows: plan.rows(v, r.def.ID)}
-			d.Marks = e.marksOf(r.def.ID)
+			part, marks := plan.rows(v, r.def.ID), e.marksOf(r.def.ID)
 			if v.fill != nil {
-				d = v.fill.live(id, r, d)
+				part, marks = v.fill.live(ctx, id, r, part), nil
 			}
-			return v.scans.adapt(id, r, d)
+			d := v.scans.adapt(id, r, operator.Delta{Rows: part.rows, Marks: marks})
+			if part.sel != nil {
+				d.Rows = v.gather(ctx, id, d.Rows, part.sel)
+			}
+			return d
 		}
 	}
 	e.speculate(all, seg, plan)

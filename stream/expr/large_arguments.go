@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -19,15 +21,21 @@ func argumentRate(f *fn.Form, e *Call) int64 {
 	if f.Work != (fn.Work{}) {
 		return 0
 	}
-	nested := e.T.Kind >= value.JSONB
-	for _, a := range e.Args {
-		nested = nested || a.Type().Kind >= value.JSONB
-	}
-	if nested {
+	if nested(e) {
 		return parsedBytes
 	}
 	return scannedBytes
 }
+
+// nested reports whether a call takes or returns a document, an array or a row.
+func nested(e *Call) bool {
+	return e.T.Kind >= value.JSONB ||
+		slices.ContainsFunc(e.Args, func(a Expr) bool { return a.Type().Kind >= value.JSONB })
+}
+
+// parses reports whether a detailed meter charges a callNode for the elements of its arguments and
+// result. An appender, such as ->, only scans its text.
+func parses(f *fn.Form, e *Call) bool { return f.Appender == nil && nested(e) }
 
 func argumentWork(size int, rate int64) int64 {
 	if size <= freeArgumentBytes {
@@ -36,11 +44,17 @@ func argumentWork(size int, rate int64) int64 {
 	return int64(size) / rate
 }
 
-// chargeArguments charges for the large arguments of the rows that have not failed.
+// chargeArguments charges for the elements of the arguments, and for the large arguments of the
+// rows that have not failed.
 func (c *callNode) chargeArguments(r *run, sel []int32, n int, args []fn.Operand) {
 	for _, a := range args {
 		v := a.Vec
-		if v.Type.Kind.Class() != value.ClassBytes || v.Len() == 0 ||
+		if c.parses && a.Mask == 0 {
+			r.env.Meter.Parse(v.Elements(1) * int64(n))
+		} else if c.parses {
+			r.env.Meter.Parse(v.Elements(n))
+		}
+		if c.rate == 0 || v.Type.Kind.Class() != value.ClassBytes || v.Len() == 0 ||
 			v.Offs[v.Len()]-v.Offs[0] <= freeArgumentBytes {
 			continue
 		}
@@ -56,6 +70,17 @@ func (c *callNode) chargeArguments(r *run, sel []int32, n int, args []fn.Operand
 		}
 	}
 }
+
+// chargeResult charges for the elements of a result that stands for the given number of rows.
+func (c *callNode) chargeResult(r *run, d value.Datum, times int64) {
+	if c.parses && r.env.Meter.IsDetailed() {
+		r.env.Meter.Parse(times * value.Elements(d))
+	}
+}
+
+// fieldBytes is the length of a row that counts as one call when a field is taken from it. So does
+// each field before that one.
+const fieldBytes = 32
 
 // holdCopies reserves the memory of an ad hoc query for n copies of a single value.
 func (r *run) holdCopies(o fn.Operand, n int) {

@@ -19,6 +19,8 @@ type callNode struct {
 	work   int64        // units of every call
 	weight int64        // see weightOf
 	rate   int64        // see argumentRate
+	parses bool         // see parses
+	anew   bool         // scalar compiles its pattern in every call
 	blob   *blob.Blob   // see blobOf
 }
 
@@ -37,7 +39,7 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 	if !constant {
 		rows = n
 	}
-	if c.rate > 0 && r.env.Meter.IsDetailed() {
+	if (c.rate > 0 || c.parses) && r.env.Meter.IsDetailed() {
 		if c.chargeArguments(r, sel, n, args); r.env.Meter.Out() {
 			return c.stop(r, sel, n)
 		}
@@ -70,7 +72,7 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 	case c.f.Appender != nil:
 		out = c.runAppender(args, rows, x, fail)
 	default:
-		out = c.loop(args, rows, x, fail)
+		out = c.loop(r, args, rows, int64(n/max(rows, 1)), x, fail)
 	}
 	return fn.Operand{Vec: out, Mask: maskOf(constant)}
 }
@@ -154,9 +156,9 @@ func (c *callNode) runAppender(
 	return out
 }
 
-// loop calls the scalar function row by row.
+// loop calls the scalar function row by row. Each result stands for the given number of rows.
 func (c *callNode) loop(
-	args []fn.Operand, rows int, x *fn.Context, fail func(int, *value.Error),
+	r *run, args []fn.Operand, rows int, times int64, x *fn.Context, fail func(int, *value.Error),
 ) *value.Vec {
 	out, in := value.NewVec(c.t, rows), newArguments(args)
 	for i := range rows {
@@ -165,11 +167,15 @@ func (c *callNode) loop(
 			continue
 		}
 		x.Held = len(out.Bytes)
-		d, err := c.scalar(x, in.datums)
+		d, err := value.NullDatum, fn.ErrWork
+		if !c.parses || !r.env.Meter.IsDetailed() || !r.env.Meter.Out() {
+			d, err = c.scalar(x, in.datums)
+		}
 		if err != nil {
 			fail(i, err)
 			d = value.NullDatum
 		}
+		c.chargeResult(r, d, times)
 		out.AppendDatum(d)
 	}
 	return out

@@ -39,7 +39,7 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 	return value.NullDatum, value.Errorf(value.StateUnsupported, "unknown expression %T", e)
 }
 
-func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error) {
+func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value.Error) {
 	if env.Meter.Out() {
 		return value.NullDatum, fn.ErrWork
 	}
@@ -63,22 +63,40 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error
 				env.Meter.Spend(argumentWork(len(args[i].S), rate))
 			}
 		}
+		if nested(e) { // no appender is used here
+			env.Meter.ParseValues(args...)
+			defer func() { env.Meter.ParseValues(d) }()
+		}
 	}
 	if anyNull && !f.Nullable {
 		return value.NullDatum, nil
 	}
 	x := &fn.Context{Env: env, Type: e.T, In: typesOf(f, e.Args), Blob: blobOf(e)}
 	if env.Meter != nil && f.Work != (fn.Work{}) {
-		d, units, err := f.Metered(x, f.Scalar, args, workOf(f, e.Args))
+		call, fixed := scalarOf(f, e, env.Meter)
+		d, units, err := f.Metered(x, call, args, fixed)
 		env.Meter.Spend(units)
 		env.Meter.Made(int64(len(d.S)))
 		return d, err
 	}
-	d, err := f.Scalar(x, args)
-	if err != nil {
+	if d, err = f.Scalar(x, args); err != nil {
 		return value.NullDatum, err
 	}
 	return d, nil
+}
+
+// scalarOf returns the function that evaluates a call for a single row, and its fixed work. A
+// detailed meter pays for compiling a pattern even if it is constant.
+func scalarOf(f *fn.Form, e *Call, m *fn.Meter) (fn.Scalar, int64) {
+	if f.Work.Recompile == 0 || !m.IsDetailed() {
+		return f.Scalar, workOf(f, e.Args)
+	}
+	if consts := constants(e.Args); f.Prepare != nil && consts[1] != nil {
+		if call := m.Prepared(f, e.Fn, consts); call != nil {
+			return call, f.FixedWork(true)
+		}
+	}
+	return f.Scalar, f.FixedWork(false)
 }
 
 func evalAnd(e *And, row []value.Datum, env fn.Env) (value.Datum, *value.Error) {

@@ -141,12 +141,15 @@ func (c *compiler) form(e Expr) node {
 			return c.compile(e.Args[2])
 		}
 		f, _ := library.Find(e.Fn)
-		return c.share(e, &callNode{
+		n := &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),
 			scalar: prepared(f, e.Args), work: workOf(f, e.Args), weight: weightOf(e),
-			rate: argumentRate(f, e),
-			blob: blobOf(e),
-		})
+			rate: argumentRate(f, e), parses: parses(f, e), blob: blobOf(e),
+		}
+		if n.scalar == nil {
+			n.scalar, n.anew = f.Scalar, true
+		}
+		return c.share(e, n)
 	case *And:
 		return &logicNode{args: c.all(e.Args), decides: 0}
 	case *Or:
@@ -167,21 +170,24 @@ func (c *compiler) form(e Expr) node {
 	return nil
 }
 
-// prepared returns the scalar of f for arguments some of which are constant.
+// prepared returns the function specialised for its constant arguments, or nil if it has no such
+// form.
 func prepared(f *fn.Form, args []Expr) fn.Scalar {
 	if f.Prepare == nil {
-		return f.Scalar
+		return nil
 	}
+	return f.Prepare(constants(args))
+}
+
+// constants returns the values of the arguments that are constants other than NULL.
+func constants(args []Expr) []*value.Datum {
 	consts := make([]*value.Datum, len(args))
 	for i, a := range args {
 		if c, ok := a.(Const); ok && !c.D.IsNull() {
 			consts[i] = &c.D
 		}
 	}
-	if s := f.Prepare(consts); s != nil {
-		return s
-	}
-	return f.Scalar
+	return consts
 }
 
 // orNull is the ELSE branch of a CASE.

@@ -116,6 +116,17 @@ type fieldNode struct {
 func (c *fieldNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, 1)
 	arg := c.arg.eval(r, sel, n)
+	if m := r.env.Meter; m.IsDetailed() {
+		for i := range n {
+			m.Surcharge(int64(c.index + len(arg.Text(i))/fieldBytes))
+		}
+		if m.Out() {
+			for i := range n {
+				r.fail(rowAt(sel, i), rowFunc, fn.ErrWork)
+			}
+			return fn.Single(allNull(c.t, 1))
+		}
+	}
 	whole := fn.TextsOf(arg.Vec)
 	if arg.Mask == 0 {
 		n = 1
@@ -154,6 +165,7 @@ func evalField(e *Field, row []value.Datum, env fn.Env) (value.Datum, *value.Err
 	if err != nil || d.IsNull() {
 		return value.NullDatum, err
 	}
+	env.Meter.Surcharge(int64(e.Index + len(d.S)/fieldBytes))
 	return value.RecordField(d, e.Index), nil
 }
 

@@ -7,7 +7,8 @@ import "weir/stream/fn"
 // still charge for every occurrence, so a result is reused only if its cost is known without making
 // the call, that is, if the cost is just the number of calls.
 
-// Limits on sharing. They affect only speed and memory.
+// Limits on sharing. They are part of protocol version 3, whose meter adds no weights to the calls
+// of a result that is reused.
 const (
 	maxShared      = 8 // distinct shared calls per expression
 	maxSharedNodes = 8 // nodes in a shared call, including its arguments

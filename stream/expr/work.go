@@ -46,15 +46,19 @@ func (c *callNode) metered(
 	if constant {
 		rows, times = 1, int64(r.alive(sel, n))
 	}
-	out, in := value.NewVec(c.t, rows), newArguments(args)
+	out, in, fixed := value.NewVec(c.t, rows), newArguments(args), c.work
+	if c.anew && r.env.Meter.IsDetailed() {
+		fixed = c.f.FixedWork(false)
+	}
 	for i := range rows {
 		if !constant && r.failed.Get(rowAt(sel, i)) || !in.row(i) && !c.f.Nullable {
 			out.AppendNull()
 			continue
 		}
 		x.Held = len(out.Bytes)
-		d, units, err := c.f.Metered(x, c.scalar, in.datums, c.work)
+		d, units, err := c.f.Metered(x, c.scalar, in.datums, fixed)
 		r.env.Meter.Spend(units * times)
+		c.chargeResult(r, d, times)
 		switch {
 		case err != nil && constant:
 			for i := range n {

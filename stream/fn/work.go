@@ -76,7 +76,8 @@ type Meter struct {
 	// Detailed is set if calls are weighted by their types and charged for the bytes that they
 	// produce.
 	Detailed  bool
-	surcharge int64 // calls added because of Detailed
+	surcharge int64             // calls added because of Detailed
+	prepared  map[string]Scalar // see Prepared
 
 	// Interrupt, if set, is like Env.Interrupt, but is called after every few milliseconds of work.
 	Interrupt func()
@@ -250,7 +251,7 @@ func (w *Work) of(a []value.Datum) (size int, units int64) {
 // Metered calls f for one row and charges the meter in x.
 func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	m := x.Env.Meter
-	if m.Out() {
+	if m.ParseValues(a...); m.Out() {
 		return ErrWork
 	}
 	size, units := f.Work.of(a)

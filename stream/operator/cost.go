@@ -18,6 +18,9 @@ type Cost struct {
 	// Exceeded is set if the step was aborted for exceeding its work or byte budget, and TooLarge if
 	// it exceeded MaxOperatorBytes.
 	Exceeded, TooLarge bool
+	// Nested is set while an operator runs whose input has documents, arrays or rows. Each byte that
+	// it reads again then counts as an element.
+	Nested bool
 }
 
 const (
@@ -61,6 +64,24 @@ func (c *Context) Charge(work, bytes int64) {
 	c.Afford(0)
 }
 
+// Parse charges a metered step for encoding the documents, arrays and rows of b as keys, the given
+// number of times. b may be nil.
+func (c *Context) Parse(b *batch.Batch, times int64) {
+	if c.Metered() && times > 0 {
+		c.Env.Meter.Parse(times * b.Elements())
+		c.Afford(0)
+	}
+}
+
+// Reread is like Parse for rows that an operator has decoded from its state, which takes half as
+// long.
+func (c *Context) Reread(b *batch.Batch) {
+	if c.Metered() {
+		c.Env.Meter.Parse(b.Elements() / 2)
+		c.Afford(0)
+	}
+}
+
 // AggregateMeter implements agg.Meter. It charges the step between Begin and End.
 type AggregateMeter struct {
 	ctx  *Context
@@ -86,6 +107,17 @@ func (m *AggregateMeter) Compute(calls, bytes int64) {
 	c.Tick()
 	c.Env.Meter.Calls(calls)
 	c.Afford(0)
+}
+
+// Parse implements agg.Meter.
+func (m *AggregateMeter) Parse(elements int64) {
+	if m.ctx == nil {
+		return
+	}
+	if m.ctx.Tick(); m.ctx.Metered() {
+		m.ctx.Env.Meter.Parse(elements)
+		m.ctx.Afford(0)
+	}
 }
 
 // Limits implements agg.Meter.

@@ -143,6 +143,7 @@ func (c *Context) Left(b *batch.Batch) int64 {
 func (c *Context) Judged(b *batch.Batch) {
 	if c.Env.Meter != nil {
 		c.Inner += c.Left(b)
+		c.Reread(b)
 	}
 }
 
@@ -158,7 +159,9 @@ func (c *Context) Again(bytes int) {
 	c.Tick()
 	if m := c.Env.Meter; m != nil {
 		m.Calls(againCalls * int64(1+bytes/againBytes))
-		m.Surcharge(2 * againCalls)
+		if m.Surcharge(2 * againCalls); c.Cost.Nested {
+			m.Parse(int64(bytes))
+		}
 		c.Afford(0)
 	}
 }

@@ -204,7 +204,7 @@ func (f *extremeFold) Add(cols []*value.Vec, i int) {
 
 // compare compares d with the extremum that is kept.
 func (f *extremeFold) compare(d value.Datum) int {
-	f.call.ChargeCompare(d.Kind, len(d.S)+len(f.best.S))
+	f.call.ChargeCompare(d, f.best)
 	return value.Compare(d, f.best)
 }
 

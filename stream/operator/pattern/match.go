@@ -128,6 +128,7 @@ func (m *Match) storedRows(
 		}
 		for range operator.WeightOf(w) {
 			ctx.Bound(len(rows))
+			ctx.Env.Meter.ParseValues(vals...)
 			charge(ctx, rowWork+valueWork*int64(len(vals))+bytesWork(len(k)))
 			rows = append(rows, vals)
 		}
