@@ -160,7 +160,8 @@ func (d *Runner) alterLink(st *sql.AlterLink) *tx.Reject {
 	return nil
 }
 
-// checkLinked rejects a statement that has changed the columns or the rows of a linked relation.
+// checkLinked rejects a statement that has changed the columns or the rows of a linked relation, or
+// made a foreign key refer to one.
 func (d *Runner) checkLinked(before *catalog.Catalog) *tx.Reject {
 	if !d.s.X.Rules.Links || before == d.s.Catalog() {
 		return nil
@@ -176,6 +177,11 @@ func (d *Runner) checkLinked(before *catalog.Catalog) *tx.Reject {
 				return a.Name == b.Name && a.Type == b.Type && len(a.Default) == 0
 			})) {
 			return writeset.ReadOnlyLink(old)
+		}
+		if now != nil && len(d.s.Catalog().ReferredBy(old.ID)) > 0 {
+			// An import deletes and inserts an updated row, and must not wait for local rows.
+			return tx.RejectSQL("0A000",
+				fmt.Sprintf("a foreign key cannot refer to the linked table %q", now.Name))
 		}
 	}
 	return nil

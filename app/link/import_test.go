@@ -381,3 +381,16 @@ func TestChangingTrustNeedsAVote(t *testing.T) {
 	x.MustExec("CALL vote(1, true)")
 	contains(t, link.LoadServer(x.Snapshot().Reader(link.Unit(0).Kind()), "north").Height, "92")
 }
+
+// An import applies an update as a deletion and an insertion, so ON DELETE CASCADE deleted the rows
+// that referred to an updated one.
+func TestUpdateInTheSourceDeletesNoReferringRows(t *testing.T) {
+	_, r := pair(t)
+	r.MustExec("CREATE TABLE orders (network text, item int)")
+	for _, sql := range []string{
+		"CREATE TABLE x (n text, id int, FOREIGN KEY (n, id) REFERENCES stock ON DELETE CASCADE)",
+		"ALTER TABLE orders ADD FOREIGN KEY (network, item) REFERENCES stock",
+	} {
+		contains(t, r.Exec(sql, false), "0A000")
+	}
+}

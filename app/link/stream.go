@@ -14,6 +14,7 @@ import (
 	"weir/app/units"
 	"weir/app/zstd"
 	"weir/ledger/proof"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/plan"
@@ -253,6 +254,8 @@ func (i *Import) appendLeaf(s *source, encoded, payload []byte) (uint64, error) 
 		if err != nil || n != int(lf.Rows) {
 			return 0, errors.New("the payload does not decode")
 		}
+		// The target validates the documents and arrays a second time.
+		i.Budget.Charge(2*batch.New(cols).Elements()/batch.ReadElements, 0)
 		i.add(s, cols, logrows.Select(lf, s.def.Shown(), -1, n))
 	}
 	if k := i.sourceWatermark(s); k >= 0 && k <= len(lf.More) {
