@@ -33,7 +33,7 @@ func (p *program) findDrivers(cat *catalog.Catalog) string {
 	visit = func(n plan.Node, path []int) {
 		d := driver{node: n, path: slices.Clone(path), series: seriesOf(n)}
 		if scan, ok := n.(*plan.Scan); d.series != nil ||
-			ok && (isUserTable(cat.ByID(scan.Relation)) || cat.ByID(scan.Relation).Log()) {
+			ok && (isUserTable(cat.ByID(scan.Relation)) || hasOffsets(cat.ByID(scan.Relation))) {
 			if !ordered || d.leadsOrder(cat, p.source) {
 				p.drivers = append(p.drivers, d)
 			}
@@ -49,7 +49,7 @@ func (p *program) findDrivers(cat *catalog.Catalog) string {
 		return ""
 	}
 	for _, id := range plan.Inputs(p.source) {
-		if def := cat.ByID(id); !isUserTable(def) && !def.Log() {
+		if def := cat.ByID(id); !isUserTable(def) && !hasOffsets(def) {
 			return "It reads " + strconv.Quote(def.Name) + ", which is not a user table or a stream."
 		}
 	}
@@ -126,6 +126,9 @@ func (d *driver) sortedBy(cat *catalog.Catalog, columns []int) bool {
 	}
 	return len(columns) >= len(key)
 }
+
+// hasOffsets reports whether a relation is a log that can be read in ranges. Rejected rows cannot.
+func hasOffsets(def *catalog.Relation) bool { return def.Log() && offsetColumn(def) >= 0 }
 
 // offsetColumn returns the index of weir_offset in the rows of a log.
 func offsetColumn(def *catalog.Relation) int {

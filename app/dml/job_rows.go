@@ -241,7 +241,7 @@ func (r *step) evaluateSource(
 	for i := range out {
 		old[i] = out[i].old
 	}
-	found, rej := query(replaceScans(r.p.source, r.p.table.ID, old))
+	found, rej := query(r.replaceScans(old))
 	if rej != nil {
 		return rej
 	}
@@ -307,10 +307,18 @@ func (r *step) decodeAll(id uint32, rows []stored) [][]value.Datum {
 	return out
 }
 
-// replaceScans returns a query in which a relation has the given rows.
-func replaceScans(source plan.Node, id uint32, rows [][]value.Datum) plan.Node {
-	return plan.Transform(source, func(n plan.Node) plan.Node {
-		if scan, ok := n.(*plan.Scan); ok && scan.Relation == id {
+// replaceScans returns the source query with the given rows in place of the target. Decorrelation
+// repeats the scan for each subquery, and each copy is charged.
+func (r *step) replaceScans(rows [][]value.Datum) plan.Node {
+	return plan.Transform(r.p.source, func(n plan.Node) plan.Node {
+		if scan, ok := n.(*plan.Scan); ok && scan.Relation == r.p.table.ID {
+			for _, vals := range rows {
+				size := engine.DatumBytes * int64(len(scan.Columns))
+				for _, c := range scan.Columns {
+					size += int64(len(vals[c].S))
+				}
+				r.s.Budget.Charge(0, size)
+			}
 			return scanned(scan, rows)
 		}
 		return n

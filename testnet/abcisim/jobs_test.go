@@ -269,3 +269,12 @@ func TestJoinDuringAJob(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// A job took <stream>_rejected as its driver and panicked, because those rows have no offsets.
+func TestJobOverRejectedRows(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec("CREATE STREAM s (n int CHECK (n > 0)); CREATE TABLE t (n int PRIMARY KEY)")
+	x.Exec("INSERT INTO s VALUES (0)", false)
+	x.expect(x.Exec("COPY t FROM 'load:1' WITH (step 9, statement 'INSERT INTO t SELECT n FROM "+
+		"s_rejected')", false), "cannot be spread over several")
+}
