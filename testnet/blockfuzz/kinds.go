@@ -37,6 +37,12 @@ const (
 	series = " FROM generate_series($F, $F + $N - 1) g"
 	view   = "CREATE MATERIALIZED VIEW v$I AS "
 	sink   = "INSERT INTO k (a) SELECT count(*) FROM "
+	// document and nulls have the most elements that their sizes allow.
+	document = "to_jsonb(CAST(string_to_array(repeat('0,', $W) || id, ',') AS int ARRAY))"
+	nulls    = "string_to_array(repeat(',', 4 * $W) || id, ',', '')"
+	stored   = "ALTER TABLE $R ADD COLUMN d$I jsonb GENERATED ALWAYS AS (" + document + ") STORED;"
+	// largePattern is short, but compiles to thousands of instructions.
+	largePattern = "('(y' || chr(123) || '99' || chr(125) || ')' || chr(123) || '20' || chr(125) || #)"
 )
 
 var definitions = []kind{
@@ -69,12 +75,27 @@ var definitions = []kind{
 	{"rename", "ALTER TABLE $R RENAME x TO y; ALTER TABLE $R RENAME y TO x"},
 	{"truncate", "TRUNCATE $R"},
 	{"copy table", "CREATE TABLE n$I AS SELECT * FROM $R"},
+	{"document indexes", stored + "[;|CREATE INDEX ON $R (d$I)]"},
+	{"document predicate", stored + "CREATE UNIQUE INDEX ON $R (id) WHERE [ OR |d$I = '#']"},
+	{"expression indexes", "[;|CREATE INDEX ON $R (md5(x || '#'))]"},
+	{"pattern checks", "ALTER TABLE $R [,|ADD CHECK (x !~ " + largePattern + ")]"},
+	{"policies", "[;|CREATE POLICY p$I_# ON $R USING (x <> repeat('p', $W) OR a = #)];" +
+		"ALTER TABLE $R ENABLE ROW LEVEL SECURITY"},
+	{"blinded", "ALTER TABLE $R SET (blinded = true)"},
+	{"history", "ALTER TABLE $R SET (history = true)"},
+	{"corrected stream", "CREATE STREAM n$I (a int) WITH (corrections = true, lineage = true);" +
+		"CREATE MATERIALIZED VIEW c$I AS SELECT count(*) AS n FROM n$I; DELETE FROM n$I WHERE a = 1"},
+	{"links", "[;|CREATE SERVER s$I_# FOREIGN DATA WRAPPER weir OPTIONS (trust '1:" +
+		strings.Repeat("ab", 32) + "')]; CREATE TABLE n$I (network text, a int) FROM NETWORK " +
+		"[,|s$I_#] TABLE t; CREATE MATERIALIZED VIEW c$I AS SELECT count(*) AS n FROM n$I"},
 }
 
 var views = []kind{
 	{"all columns", view + "SELECT * FROM $R"},
 	{"many views", "[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT count(*) AS n FROM $R WHERE a > #]"},
 	{"routed views", "[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT id, x FROM $R WHERE a = #]"},
+	{"routed by many columns", "ALTER TABLE $R [,|ADD COLUMN r$I_# int DEFAULT 1];" +
+		"[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT count(*) AS n FROM $R WHERE r$I_# = 1]"},
 	{"view over view", view + "SELECT * FROM $V"},
 	{"view indexes", "[;|CREATE INDEX ON $V (id)]"},
 	{"many outputs", view + "SELECT id, [,|a + # AS c#] FROM $R"},
@@ -143,6 +164,15 @@ var views = []kind{
 	{"nested subqueries", view + "SELECT * FROM {$R|(SELECT id, a + a - a AS a FROM |) q} WHERE a " +
 		"> 0"},
 	{"nested conditions", view + "SELECT id, {a|nullif(|, 0)} AS n FROM $R WHERE a IN ([,|#])"},
+	{"document groups", view + "SELECT count(*) AS n FROM $R GROUP BY " + document},
+	{"document ranks", view + "SELECT id, rank() OVER (ORDER BY " + document + ") AS r FROM $R"},
+	{"document join", view + "SELECT l.id, r.d FROM $O l JOIN (SELECT id, a, " + document +
+		" AS d FROM $R) r ON l.a = r.a AND l.id < r.id"},
+	{"arrays of nulls", view + "SELECT a, cardinality(max(" + nulls + ")) AS n FROM $R GROUP BY a"},
+	{"user aggregate", "CREATE AGGREGATE g$I(n int) RETURNS numeric LANGUAGE sql RETURN " +
+		"[ + |avg(n % #)];" + view + "SELECT a, g$I(id) AS g FROM $R GROUP BY a"},
+	{"table function", "CREATE FUNCTION g$I(n int) RETURNS TABLE (i int) LANGUAGE sql AS " +
+		"'SELECT id FROM $O WHERE a = n ORDER BY id LIMIT $K';" + view + "SELECT id, i FROM $R, g$I(a)"},
 }
 
 var loads = []kind{
@@ -195,6 +225,18 @@ var statements = []kind{
 	{"suspend", "ALTER MATERIALIZED VIEW $V SUSPEND"},
 	{"resume only", "ALTER MATERIALIZED VIEW $V RESUME"},
 	{"replace", "CREATE OR REPLACE MATERIALIZED VIEW $V AS SELECT * FROM $R"},
+	{"merge", "MERGE INTO $R l USING (SELECT g FROM generate_series(1, $N) g) r ON l.id = g " +
+		"[ |WHEN MATCHED AND l.a = # THEN UPDATE SET a = # + 1] " +
+		"WHEN NOT MATCHED THEN INSERT (id, a, ts) VALUES (g, 1, now())"},
+	{"patching job", "COPY $R FROM 'load:1$I' WITH (step $N, patch, statement " +
+		"'DELETE FROM $R WHERE a IN (SELECT b FROM $O)')"},
+	{"large value", "UPDATE $R SET x = repeat('large', 3 * $W + 1) WHERE id <= $K"},
+	{"sorted documents", "INSERT INTO k (a) SELECT id FROM $R ORDER BY CASE WHEN id % $K = 1 THEN " +
+		document + " ELSE to_jsonb(id) END DESC LIMIT $K"},
+	{"folded arrays", "INSERT INTO k (a) VALUES [,|(cardinality(string_to_array(repeat(',', 4 * $W " +
+		"+ #), ',', '')))]"},
+	{"fields", sink + "(SELECT DISTINCT ROW(id, x) AS r FROM $R) q WHERE [ OR |(r).f1 = -#]"},
+	{"patterns in a write", "UPDATE $R SET a = [ + |(x ~ " + largePattern + ")::int]"},
 	{"erase", "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 4"},
 }
 

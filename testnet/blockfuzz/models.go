@@ -68,8 +68,13 @@ var models = []kind{
 	{"train kmeans", "CREATE MODEL m$I WITH (kind = kmeans, clusters = $K)" + learning},
 	{"train trees", "CREATE MODEL m$I WITH (kind = boosted_trees, label = y, min_leaf_rows = 1, " +
 		"depth = 8)" + learning},
+	{"train classes", "CREATE MODEL m$I WITH (kind = boosted_trees, label = y, min_leaf_rows = 1, " +
+		"task = classification, depth = 1, iterations = 512) AS SELECT abs(id) % 256 AS y, id FROM $R"},
 	{"regressions", view + "SELECT a, linreg(id, [,|id % (# + 1)]) AS c FROM $R GROUP BY a"},
 	{"smoothing", view + "SELECT id, [,|ewma(id + #, 0.5) OVER (PARTITION BY a ORDER BY b) AS c#] " +
 		"FROM $R"},
+	{"smoothed groups", view + "SELECT a, ewma(id, 0.5 ORDER BY id) AS e, " +
+		"anomaly(b ORDER BY id) AS s, holt_winters(id, 0.5, 0.5, 0.5, $K, 1 ORDER BY id) AS h " +
+		"FROM $R GROUP BY a"},
 	{"anomalies", view + "SELECT id, anomaly(id) OVER (ORDER BY b ROWS $K PRECEDING) AS c FROM $R"},
 }
