@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"weir/app/blind"
-	"weir/app/logrows"
 	"weir/app/replicated"
 	"weir/internal/invariant"
 	"weir/stream/batch"
@@ -129,9 +128,9 @@ func (s *State) chargePatterns(def *catalog.Relation) {
 	if def.Kind != catalog.Stream {
 		return
 	}
-	checks, err := logrows.Checks(def)
-	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
-	for _, e := range checks {
+	for _, c := range def.Checks {
+		e, _, err := expr.DecodeExpr(c.Expr)
+		invariant.Check(err == nil, "an accepted constraint does not decode: %v", err)
 		s.Budget.Charge(2*cost.PatternWork(e), 0)
 	}
 }
