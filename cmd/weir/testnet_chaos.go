@@ -34,7 +34,7 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 			"status 0 means that all guarantees held. Otherwise the homes, logs and history are\n" +
 			"kept. Ctrl-C ends it early.",
 		Example: "  weir testnet chaos\n  weir testnet chaos --faults 500 --seed 7 --protocol 3\n" +
-			"  weir testnet chaos --kinds 'kill,failing disk,damage'",
+			"  weir testnet chaos --kinds kill,partition,damage",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.Faults < 1 || f.Longest <= 0 || f.protocol < 2 {
