@@ -32,6 +32,8 @@ var notFuzzed = map[string]string{
 	"stream/blob":       "calls encoding/hex",
 	"stream/cost":       "calls the decoder of stream/plan",
 	"stream/engine":     "calls the decoders of stream/row",
+	"stream/fn":         "only charges for parsing",
+	"stream/operator":   "only charges for parsing",
 	"stream/policy":     "calls the decoder of stream/expr",
 	"stream/sql/scope":  "calls the decoders of stream/plan and stream/value",
 }

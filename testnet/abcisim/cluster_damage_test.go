@@ -11,8 +11,8 @@ import (
 )
 
 // tamper may damage or replace the disk of the fragile replica, which is down. A validator that
-// forgets its votes counts as faulty, so the others must have a quorum without it. One that has just
-// joined is left alone, since damage would excuse a failure to restart.
+// forgets its votes counts as faulty, so the others must have a quorum without it. One that has
+// just joined is left alone, since damage would excuse a failure to restart.
 func (c *cluster) tamper(r *replica) error {
 	if r != c.fragile || r.acknowledged == 0 || !c.dispensable(r) {
 		return nil
