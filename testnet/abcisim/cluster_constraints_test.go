@@ -78,6 +78,9 @@ func sameKey(a, b []value.Datum) bool {
 
 func checkUniques(t *seenRelation) error {
 	for _, u := range t.def.Uniques {
+		if u.AllowsDuplicates { // an ordinary index on expressions
+			continue
+		}
 		var keys [][]value.Datum
 		for _, row := range t.rows {
 			key := keyAt(row, u.Columns)
