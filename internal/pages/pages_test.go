@@ -207,6 +207,11 @@ var skipped = []struct{ command, instead, why string }{
 	{"weir validator ready", "", "the same"},
 	{"weir validator leave", "", "the same"},
 	{"weir testnet chaos", "", "runs for minutes; cmd/weir has a short run"},
+	{"weir testnet corrupt", "", "the same"},
+	{"weir testnet overload", "", "the same"},
+	{"weir testnet soak", "", "the same"},
+	{"scripts/fuzz", `"$CHECKOUT/scripts/fuzz" --help`, "runs for hours; .ci/run has a short run"},
+	{"go test ./testnet/planted", "go list ./testnet/planted", "compiles the repository again"},
 	{"go test ./testnet/abcisim", "go list ./testnet/abcisim", "searches for minutes"},
 	{"go test ./node", "go list ./node", "the same"},
 	{"weir bench", "", "measures for minutes"},
@@ -437,6 +442,10 @@ func checkSteps(t *testing.T, dir string, all []step, out string) {
 	}
 	for i, s := range all[:len(parts)/2] {
 		_, printed, _ := strings.Cut(parts[2*i+1], " ")
+		if 2*i+2 == len(parts) {
+			t.Errorf("%s:%d: %s\nhas not ended:\n%s", s.page, s.line, s.text, printed)
+			break
+		}
 		status, err := strconv.Atoi(strings.TrimSpace(parts[2*i+2]))
 		if err != nil || status != 0 {
 			errs, _ := os.ReadFile(filepath.Join(dir, "errors", strconv.Itoa(i)))
