@@ -5,8 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"net"
 	"os"
+	"path/filepath"
+	"strings"
+
+	"weir/internal/atomicfile"
 )
 
 // OpenSingle opens the single-node network in a directory, creating it if necessary, and returns
@@ -37,6 +42,46 @@ func OpenSingle(o Options, pg, http int) (Ports, error) {
 			"or use --fresh to start a new network", o.Dir, p.PG, p.HTTP)
 	}
 	return p, nil
+}
+
+// MoveInternalPorts gives the single-node network in dir other ports for metrics and CometBFT if
+// another program uses one of them, and returns its ports. It fails if a port for clients is in use,
+// as it is while the network runs.
+func MoveInternalPorts(dir string) (Ports, error) {
+	n, err := Open(dir)
+	if err != nil {
+		return Ports{}, err
+	}
+	node := n.Nodes[0]
+	from := node.Ports
+	if Taken(from.PG) || Taken(from.HTTP) {
+		return from, fmt.Errorf("port %d or %d is in use", from.PG, from.HTTP)
+	}
+	if from.taken() == 0 {
+		return from, nil
+	}
+	// From a random base, because networks that start together race for the first free ports.
+	to, err := FreePortsFrom(searchFrom+PortStep*rand.IntN(800), 1)
+	if err != nil {
+		return from, err
+	}
+	to.PG, to.HTTP = from.PG, from.HTTP
+	var addresses []string
+	for i, port := range from.all() {
+		addresses = append(addresses, fmt.Sprintf(`:%d"`, port), fmt.Sprintf(`:%d"`, to.all()[i]))
+	}
+	for _, name := range []string{"config.toml", "weir.toml"} { // in place, to preserve comments
+		path := filepath.Join(node.Home, "config", name)
+		text, err := os.ReadFile(path)
+		if err == nil {
+			err = atomicfile.Write(path, []byte(strings.NewReplacer(addresses...).Replace(string(text))))
+		}
+		if err != nil {
+			return from, err
+		}
+	}
+	node.Ports = to
+	return to, n.save()
 }
 
 // Taken reports whether a port on the loopback interface is in use.

@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -101,8 +103,32 @@ func (sh *shell) devInMemory(cmd *cobra.Command, f devFlags) (err error) {
 	return sh.runDev(cmd, f, filepath.Join(base, "dev"))
 }
 
-// runDev runs the network in home, and creates it first if necessary.
+// runDev runs the network in home. If its ports for metrics or CometBFT turn out to be in use, it
+// moves them, since the user has not chosen them.
 func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
+	const attempts = 4
+	for attempt := 1; ; attempt++ {
+		err := sh.runDevOnce(cmd, f, home)
+		// CometBFT does not wrap the error.
+		inUse := err != nil && strings.Contains(err.Error(), syscall.EADDRINUSE.Error())
+		if !inUse || attempt == attempts {
+			return err
+		}
+		ports, moveErr := testnet.MoveInternalPorts(home)
+		if moveErr != nil {
+			return err
+		}
+		if !f.memory {
+			fmt.Fprintf(sh.err, "ports:    one was in use; metrics are now at %d, CometBFT at %d and %d\n",
+				ports.Metrics, ports.P2P, ports.RPC)
+		} else if err := discardNetwork(home); err != nil { // its key may have signed lost blocks
+			return err
+		}
+	}
+}
+
+// runDevOnce runs the network in home, and creates it first if necessary.
+func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
 	run, data := sh.parts.run, "the data stay in "+home
 	if f.memory {
 		data = "the data are in memory and will be lost"

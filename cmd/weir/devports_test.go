@@ -2,6 +2,7 @@ package main
 
 import (
 	"net"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -39,5 +40,35 @@ func TestASecondDevNetworkTakesFreePorts(t *testing.T) {
 	}
 	if got := status.Flags().Lookup("node").Value.String(); got != "[http://"+loopback(made.HTTP)+"]" {
 		t.Errorf("weir status asks %s", got)
+	}
+}
+
+func TestDevStartsAlthoughAnInternalPortWasTaken(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator")
+	}
+	ports, err := testnet.FreePortsFrom(15_000+10*(os.Getpid()%50), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	home := t.TempDir()
+	if _, err := testnet.Single(filepath.Join(home, "dev"), "t", ports, nil); err != nil {
+		t.Fatal(err)
+	}
+	dev := &devNetwork{
+		t: t, node: "http://" + loopback(ports.HTTP), args: []string{"dev", "--home", home},
+	}
+	for _, port := range []*int{&ports.RPC, &ports.P2P, &ports.Metrics} {
+		l, err := net.Listen("tcp", loopback(*port))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		if status, out := dev.until("one was in use"); status != exitDone {
+			t.Fatalf("weir dev ends with %d: %s", status, out)
+		}
+		if ports, err = testnet.OpenSingle(testnet.Options{Dir: home + "/dev"}, 0, 0); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
