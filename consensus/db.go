@@ -49,15 +49,17 @@ const (
 var _ cmtdb.DB = cometDB{}
 
 // openStore opens one of CometBFT's stores with the backend that its data directory already uses.
-func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return openStoreOn(disk.Detected, nil, c) }
+func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return new(Config).openStore(c) }
 
-// openStoreOn opens a store with a backend on a file system, nil for the operating system's.
-func openStoreOn(backend disk.Backend, fs disk.FS, c *cfg.DBContext) (cmtdb.DB, error) {
-	o := disk.Options{CacheSize: storeCache, MemTableSize: storeMemTable, FS: fs}
-	if c.ID == "blockstore" {
+// openStore opens one of CometBFT's stores with the configured backend.
+func (c *Config) openStore(which *cfg.DBContext) (cmtdb.DB, error) {
+	o := disk.Options{
+		CacheSize: storeCache, MemTableSize: storeMemTable, OpenFiles: c.OpenTables, FS: c.fs,
+	}
+	if which.ID == "blockstore" {
 		o.MemTableSize = blocksMemTable
 	}
-	kv, err := disk.Open(backend, c.ID, c.Config.DBDir(), o)
+	kv, err := disk.Open(c.Backend, which.ID, which.Config.DBDir(), o)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}

@@ -20,7 +20,8 @@ func openTestStore(t testing.TB, fs vfs.FS, dir string) cometDB {
 	t.Helper()
 	c := cfg.DefaultConfig()
 	c.SetRoot(dir)
-	db, err := openStoreOn(disk.BackendPebble, fs, &cfg.DBContext{ID: "test", Config: c})
+	db, err := (&Config{Backend: disk.BackendPebble, fs: fs}).openStore(
+		&cfg.DBContext{ID: "test", Config: c})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +108,7 @@ func storeLikeMemDB(t *testing.T, backend disk.Backend) {
 	c := cfg.DefaultConfig()
 	c.SetRoot(dir)
 	open := func() cmtdb.DB {
-		db, err := openStoreOn(backend, nil, &cfg.DBContext{ID: "test", Config: c})
+		db, err := (&Config{Backend: backend}).openStore(&cfg.DBContext{ID: "test", Config: c})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -45,6 +45,8 @@ type Config struct {
 
 	// Backend is the storage backend of all stores. Empty means the one that the home already uses.
 	Backend disk.Backend
+	// OpenTables is the number of table files that each store keeps open. 0 means the default.
+	OpenTables int
 
 	// ValidatorKey is the decrypted key of a home that stores it encrypted.
 	ValidatorKey ed25519.PrivateKey
@@ -143,7 +145,7 @@ func build(
 		return nil, err
 	}
 	n.installRelay()
-	db, err := openStoreOn(c.Backend, c.fs, &cfg.DBContext{ID: trustStore, Config: conf})
+	db, err := c.openStore(&cfg.DBContext{ID: trustStore, Config: conf})
 	if err != nil {
 		return nil, err
 	}
@@ -257,7 +259,7 @@ func (n *Node) restrictRPC(access Access) error {
 // provider opens stores and keeps a reader of the state store for LightBlock.
 func (n *Node) provider(conf *Config) cfg.DBProvider {
 	return func(c *cfg.DBContext) (cmtdb.DB, error) {
-		db, err := openStoreOn(conf.Backend, conf.fs, c)
+		db, err := conf.openStore(c)
 		if err == nil {
 			n.opened = append(n.opened, db)
 		}

@@ -45,7 +45,7 @@ func OpenStores(home string) (_ *Stores, err error) {
 	}()
 	defer caught(&err)
 	for _, name := range storeNames {
-		db, err := openStoreOn(backend, nil, &cfg.DBContext{ID: name, Config: conf})
+		db, err := (&Config{Backend: backend}).openStore(&cfg.DBContext{ID: name, Config: conf})
 		if err != nil {
 			return nil, err
 		}

@@ -56,6 +56,8 @@ type Options struct {
 	Ledger  config.Ledger  // what is kept of the past
 	Backend store.Backend  // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
+	// OpenTables is the number of table files that each store keeps open. 0 means the default.
+	OpenTables int
 	// GatewaySigner, if set, replaces Gateway with a key that may be in a token or a KMS.
 	GatewaySigner crypto.Signer
 	// ValidatorKey is the decrypted key of a home that stores it encrypted.
@@ -115,6 +117,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	chain, err := consensus.Start(ctx, consensus.Config{
 		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
+		OpenTables: o.OpenTables,
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
@@ -179,7 +182,8 @@ func (o *Options) openStore() (*store.Store, error) {
 	if err := home.CheckBackend(o.Home, o.Backend); err != nil {
 		return nil, err
 	}
-	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home), store.Options{})
+	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home),
+		store.Options{OpenFiles: o.OpenTables})
 	if err != nil {
 		return nil, home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
 	}

@@ -46,7 +46,7 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 		Columns: c.Columns, OIDC: c.OIDC, Audit: c.Audit, Backup: c.Backup,
 		Queries: c.Queries, Ledger: c.Ledger, Backend: store.Backend(c.Storage.Backend),
 		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
-		Origins: c.Listen.Origins,
+		Origins: c.Listen.Origins, OpenTables: c.Storage.OpenTables,
 	}
 	if err := loadNodeKeys(ctx, &o); err != nil {
 		return err

@@ -41,7 +41,7 @@ type FS = vfs.FS
 type Options struct {
 	CacheSize    int64 // bytes of the block cache; CacheSizeDefault
 	MemTableSize int64 // bytes of one memtable; MemTableSizeDefault
-	OpenFiles    int   // OpenFilesDefault
+	OpenFiles    int   // tables that are kept open; OpenFilesDefault
 	ReadOnly     bool  // nothing is written, and the store must exist
 
 	FS FS // for Pebble only; nil means the operating system's

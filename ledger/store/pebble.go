@@ -34,6 +34,9 @@ type pebbleDB struct {
 // compactions is the number of compactions that may run at once.
 const compactions = 2
 
+// shardTables is the least size of a shard of the table cache, unless there is only one.
+const shardTables = 16
+
 // openPebble opens or creates the store in the folder dir/name.db.
 //
 // Errors: ErrDamaged when its table of contents has changed; those of pebble.
@@ -44,6 +47,7 @@ func openPebble(name, dir string, o Options) (dbm.DB, error) {
 	po := p.options(o)
 	p.opts, p.fs = po, o.FS
 	defer po.Cache.Unref()
+	defer func() { _ = po.TableCache.Unref() }() // the last reference only if no table was opened
 	err := checkManifests(o.FS, path)
 	if err == nil {
 		err = p.do(func() (err error) {
@@ -83,7 +87,6 @@ func (p *pebbleDB) options(o Options) *pebble.Options {
 	po := &pebble.Options{
 		Cache:                    pebble.NewCache(or(o.CacheSize, CacheSizeDefault)),
 		MemTableSize:             uint64(or(o.MemTableSize, MemTableSizeDefault)),
-		MaxOpenFiles:             int(or(int64(o.OpenFiles), OpenFilesDefault)),
 		MaxConcurrentCompactions: func() int { return compactions },
 		Logger:                   failing{p},
 		FS:                       p.disk(o.FS),
@@ -94,7 +97,11 @@ func (p *pebbleDB) options(o Options) *pebble.Options {
 			}
 		}},
 	}
-	return po.EnsureDefaults()
+	// Pebble's own table cache has at least 64 entries, whatever MaxOpenFiles says.
+	tables := int(or(int64(o.OpenFiles), OpenFilesDefault))
+	shards := max(1, min(po.EnsureDefaults().Experimental.TableCacheShards, tables/shardTables))
+	po.TableCache = pebble.NewTableCache(po.Cache, shards, tables)
+	return po
 }
 
 func or(n, standard int64) int64 {

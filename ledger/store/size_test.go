@@ -1,9 +1,14 @@
 package store
 
 import (
+	"errors"
 	"fmt"
 	"math/rand"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 )
 
 // TestDiskSize measures two parts of a store, and that the room of a part that was deleted in one
@@ -65,5 +70,39 @@ func TestDiskSize(t *testing.T) {
 	if err != nil || totals.Tables < 190_000 || totals.Tables > 400_000 ||
 		totals.Disk < totals.Tables {
 		t.Errorf("totals: %+v %v", totals, err)
+	}
+}
+
+func TestOpenTablesAreBounded(t *testing.T) {
+	const limit, tables = 4, 40
+	dir := t.TempDir()
+	s, err := Open(BackendPebble, "ledger", dir, Options{OpenFiles: limit})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for i := range byte(tables) {
+		bulk := s.Bulk()
+		if err := errors.Join(bulk.Set([]byte{'p', i}, []byte{i}), bulk.Commit()); err != nil {
+			t.Fatal(err)
+		}
+		if _, ok, err := s.Get([]byte{'p', i}); !ok {
+			t.Fatalf("table %d: %v", i, err)
+		}
+	}
+	open := func() (n int) {
+		links, _ := filepath.Glob("/proc/self/fd/*")
+		for _, link := range links {
+			if name, _ := os.Readlink(link); strings.HasPrefix(name, dir) && filepath.Ext(name) == ".sst" {
+				n++
+			}
+		}
+		return n
+	}
+	// Pebble closes evicted tables in the background.
+	for end := time.Now().Add(time.Minute); open() > limit; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%d of %d tables are open, but the limit is %d", open(), tables, limit)
+		}
 	}
 }

@@ -220,6 +220,8 @@ func (c *Config) Text() string {
 	b.WriteString("# The storage engine of the ledger and the blocks.\n[storage]\n")
 	set("pebble or goleveldb. It must match the home's existing data.", "backend",
 		c.Storage.Backend)
+	set("Number of table files that each store keeps open. 0: 1000.", "open_tables",
+		c.Storage.OpenTables)
 	b.WriteString("# History that this node retains, and its memory limits.\n[ledger]\n")
 	set("Number of heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
 		c.Ledger.HistoryBlocks)

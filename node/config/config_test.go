@@ -37,6 +37,7 @@ func TestDefaultsAndRefusals(t *testing.T) {
 		"nmae = 'x'":                            "unknown settings",
 		"name = ''":                             "name has 0 bytes",
 		"[storage]\nbackend = 'memory'":         "weir dev --memory",
+		"[storage]\nopen_tables = -1":           "storage.open_tables is -1",
 		"[storage]\nbackend = ''":               "pebble or goleveldb",
 		"log_level = 'loud'":                    "log_level",
 		"[ledger]\nstate_mib = -1":              "ledger.state_mib",

@@ -6,6 +6,8 @@ import "fmt"
 type Storage struct {
 	// Backend is BackendPebble or BackendGoLevelDB. It must match the home's existing stores.
 	Backend string `toml:"backend"`
+	// OpenTables is the number of table files that each store keeps open. 0 means the default.
+	OpenTables int `toml:"open_tables"`
 }
 
 // The backends that weir.toml can select. The in-memory backend is not among them: a validator that
@@ -15,8 +17,11 @@ const (
 	BackendGoLevelDB = "goleveldb"
 )
 
-// Check returns an error for an unknown backend.
+// Check returns an error for an invalid setting.
 func (s Storage) Check() error {
+	if s.OpenTables < 0 {
+		return fmt.Errorf("storage.open_tables is %d, but must be at least 0", s.OpenTables)
+	}
 	if s.Backend == BackendPebble || s.Backend == BackendGoLevelDB {
 		return nil
 	}

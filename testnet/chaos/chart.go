@@ -11,7 +11,7 @@ import (
 const (
 	plotLeft, plotTop     = 110, 60
 	plotWidth, laneHeight = 860, 100
-	imageWidth            = plotLeft + plotWidth + 30
+	imageWidth            = plotLeft + plotWidth + 50
 )
 
 // canvas is an SVG image whose horizontal axis is the time from 0 to end.

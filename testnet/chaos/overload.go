@@ -53,7 +53,7 @@ func Overload(ctx context.Context, net *testnet.Network, o OverloadOptions) (
 ) {
 	r, report := newRun(net, 0), &OverloadReport{}
 	defer func() { err = errors.Join(err, net.Down()) }()
-	if err := r.shrinkCaches(); err != nil {
+	if err := r.shrinkCaches(0); err != nil {
 		return nil, err
 	}
 	if err := r.start(ctx, true, schema+overloadSchema); err != nil {

@@ -34,6 +34,10 @@ type SoakReport struct {
 	Samples  []Sample      `json:"-"`
 }
 
+// soakTables is the size of each store's table cache. A checkpoint adds about two tables, so the
+// default of 1,000 would take days to fill.
+const soakTables = 4
+
 // SamplesFile is the file in a network's directory to which a soak run appends its samples.
 const SamplesFile = "samples.jsonl"
 
@@ -98,7 +102,7 @@ func (r *run) resumeSoak(ctx context.Context, duration time.Duration) ([]Sample,
 	if err := r.net.Down(); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(r.shrinkCaches(), r.enableProfiler()); err != nil {
+	if err := errors.Join(r.shrinkCaches(soakTables), r.enableProfiler()); err != nil {
 		return nil, err
 	}
 	if err := r.start(ctx, false, schema+soakSchema); err != nil {
@@ -204,7 +208,7 @@ func appendLines[T any](path string, values ...T) error {
 // Plot returns an SVG image with a chart for each resource.
 func (r *SoakReport) Plot() []byte {
 	var charts []chart
-	for _, res := range append(slices.Clip(resources), tables) {
+	for _, res := range resources {
 		charts = append(charts, res.chart(r.Samples))
 	}
 	return drawCharts("Resources of each node under a steady load", charts,

@@ -19,12 +19,8 @@ var resources = []resource{
 	{"resident memory", " MiB", func(s Sample) float64 { return s.Resident / mib }, 48},
 	{"live heap", " MiB", func(s Sample) float64 { return s.Heap / mib }, 8},
 	{"goroutines", "", func(s Sample) float64 { return s.Goroutines }, 8},
-	{"open files except tables", "", func(s Sample) float64 { return s.Files - s.Tables }, 8},
+	{"open files", "", func(s Sample) float64 { return s.Files }, 8},
 }
-
-// tables are plotted but not checked. Each store keeps up to 1,000 open, and under a light load
-// they accumulate for hours before a compaction merges them.
-var tables = resource{name: "open tables", of: func(s Sample) float64 { return s.Tables }}
 
 // Trend describes one resource of one node after the warm-up.
 type Trend struct {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -23,8 +21,7 @@ type Sample struct {
 	Resident   float64       `json:"resident"`
 	Heap       float64       `json:"live_heap"` // after the last garbage collection
 	Goroutines float64       `json:"goroutines"`
-	Files      float64       `json:"open_files"`  // including sockets and Tables
-	Tables     float64       `json:"open_tables"` // of the storage engine; 0 except on Linux
+	Files      float64       `json:"open_files"` // including sockets
 	Mempool    float64       `json:"mempool"`
 	CPU        float64       `json:"cpu_seconds"`
 }
@@ -33,7 +30,7 @@ const mib = 1 << 20
 
 // shrinkCaches makes the caches and the history of all nodes small. Eviction and pruning then begin
 // within minutes, and a cache that fills is not mistaken for a leak.
-func (r *run) shrinkCaches() error {
+func (r *run) shrinkCaches(openTables int) error {
 	for _, node := range r.net.Nodes {
 		conf, err := config.Load(node.Home)
 		if err != nil {
@@ -41,6 +38,7 @@ func (r *run) shrinkCaches() error {
 		}
 		conf.Ledger.CacheMiB, conf.Columns.MemoryMiB = 8, 4
 		conf.Ledger.HistoryBlocks, conf.Ledger.SnapshotBlocks = 1000, 1000
+		conf.Storage.OpenTables = openTables
 		if err := conf.Write(node.Home); err != nil {
 			return err
 		}
@@ -57,7 +55,7 @@ func (r *run) sample() ([]Sample, error) {
 			return nil, fmt.Errorf("read the metrics of node %d, whose log is %s: %w", i, node.Log(), err)
 		}
 		s := &samples[i]
-		s.At, s.Node, s.PID, s.Tables = r.now(), i, node.PID, openTables(node.PID)
+		s.At, s.Node, s.PID = r.now(), i, node.PID
 		fields := map[string]*float64{
 			"weir_height": &s.Height, "process_resident_memory_bytes": &s.Resident,
 			"go_gc_heap_live_bytes": &s.Heap, "go_goroutines": &s.Goroutines,
@@ -77,18 +75,6 @@ func (r *run) sample() ([]Sample, error) {
 		}
 	}
 	return samples, nil
-}
-
-// openTables counts the open tables of a process. A deleted table that is still open is a leak, and
-// its name does not match.
-func openTables(pid int) (n float64) {
-	links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
-	for _, link := range links {
-		if name, _ := os.Readlink(link); strings.HasSuffix(name, ".sst") {
-			n++
-		}
-	}
-	return n
 }
 
 // fetch reads a page from a loopback port.
