@@ -39,12 +39,6 @@ func parseJSON(p jsonParser) (string, *Error) {
 	return string(out), nil
 }
 
-// IsCanonicalJSON reports whether b is what ParseExactJSON returns.
-func IsCanonicalJSON(b []byte) bool {
-	s, err := ParseExactJSON(string(b))
-	return err == nil && s == string(b)
-}
-
 var errJSON = &Error{StateBadText, "invalid input syntax for type json"}
 
 // jsonParser is a recursive-descent parser of RFC 8259 that writes canonical text as it goes.
