@@ -119,3 +119,20 @@ func TestFoldedConstantsAndFieldsAreWork(t *testing.T) {
 		t.Errorf("%d units for one field of a large row, %d for 41", one, many)
 	}
 }
+
+// The declared work of LIKE is rounded down to 0 for such texts, which took four times their price.
+func TestSearchingShortTextsIsWork(t *testing.T) {
+	const rows = 640
+	search := func(width int, statement string) uint64 {
+		x := abcisim.SingleNode(t)
+		x.MustExec(fmt.Sprintf("CREATE TABLE t (x text, y text); INSERT INTO t SELECT repeat('x', %d), "+
+			"repeat('x', %d) FROM generate_series(1, %d)", width, 240-width, rows))
+		return cost(x, statement)
+	}
+	const where = " WHERE x LIKE '%x_a' OR x LIKE '%x_b' OR x LIKE '%x_c' OR x LIKE '%x_d'"
+	for _, statement := range []string{"INSERT INTO t SELECT * FROM t", "UPDATE t SET x = y"} {
+		if short, long := search(0, statement+where), search(240, statement+where); long < short+4*rows {
+			t.Errorf("%s: %d units for empty texts, %d for 240 bytes", statement, short, long)
+		}
+	}
+}

@@ -71,6 +71,24 @@ func (c *callNode) chargeArguments(r *run, sel []int32, n int, args []fn.Operand
 	}
 }
 
+// searchCalls returns the calls that a detailed meter adds for a function that compares two values
+// of the given lengths pairwise. Its declared work is rounded down, so short values would be free.
+func searchCalls(a, b int) int64 {
+	const most, bytesPerCall, pairsPerCall = 64, 8, 64
+	return min(most, int64(a+b)/bytesPerCall+int64(a)*int64(b)/pairsPerCall)
+}
+
+// chargeSearches charges searchCalls for each row.
+func chargeSearches(m *fn.Meter, n int, a, b fn.Operand) {
+	calls := int64(0)
+	for i := range n {
+		if !a.IsNull(i) && !b.IsNull(i) {
+			calls += searchCalls(len(a.Text(i)), len(b.Text(i)))
+		}
+	}
+	m.Surcharge(calls)
+}
+
 // chargeResult charges for the elements of a result that stands for the given number of rows.
 func (c *callNode) chargeResult(r *run, d value.Datum, times int64) {
 	if c.parses && r.env.Meter.IsDetailed() {

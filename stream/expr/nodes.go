@@ -44,6 +44,9 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 			return c.stop(r, sel, n)
 		}
 	}
+	if c.f.Work.Product > 0 && r.env.Meter.IsDetailed() {
+		chargeSearches(r.env.Meter, n, args[0], args[1])
+	}
 	fail := func(i int, err *value.Error) { r.fail(rowAt(sel, i), c.fn, err) }
 	if constant {
 		fail = func(_ int, err *value.Error) {

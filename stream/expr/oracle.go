@@ -63,6 +63,9 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value
 				env.Meter.Spend(argumentWork(len(args[i].S), rate))
 			}
 		}
+		if f.Work.Product > 0 && !args[0].IsNull() && !args[1].IsNull() {
+			env.Meter.Surcharge(searchCalls(len(args[0].S), len(args[1].S)))
+		}
 		if nested(e) { // no appender is used here
 			env.Meter.ParseValues(args...)
 			defer func() { env.Meter.ParseValues(d) }()

@@ -205,40 +205,50 @@ func foldByte(c byte, fold bool) byte {
 }
 
 // matchLike matches t against the backslash-escaped pattern p. It follows MatchText in PostgreSQL's
-// like_match.c. Returning matchAbort limits backtracking to len(t) * len(p) steps.
+// like_match.c, except that it soon gives up backtracking for an automaton.
 func matchLike[S, P fn.BytesOrString](t S, p P, fold bool) matched {
+	m, _ := matchFrom(t, p, fold)
+	return m
+}
+
+// matchFrom is matchLike. With matchNo, it returns the number of bytes of p that it did not reach.
+func matchFrom[S, P fn.BytesOrString](t S, p P, fold bool) (m matched, left int) {
 	for len(t) > 0 && len(p) > 0 {
 		switch p[0] {
 		case '\\':
 			if len(p) == 1 {
-				return matchBad
+				return matchBad, 0
 			}
 			if p = p[1:]; foldByte(p[0], fold) != foldByte(t[0], fold) {
-				return matchNo
+				return matchNo, len(p)
 			}
 			t, p = t[1:], p[1:]
 		case '%':
-			return matchRest(t, p[1:], fold)
+			return matchRest(t, p[1:], fold), 0
 		case '_':
 			t, p = t[fn.RuneLen(t):], p[1:]
 		default:
 			if foldByte(p[0], fold) != foldByte(t[0], fold) {
-				return matchNo
+				return matchNo, len(p)
 			}
 			t, p = t[1:], p[1:]
 		}
 	}
 	if len(t) > 0 {
-		return matchNo
+		return matchNo, 0
 	}
 	for len(p) > 0 && p[0] == '%' {
 		p = p[1:]
 	}
 	if len(p) == 0 {
-		return matchYes
+		return matchYes, 0
 	}
-	return matchAbort
+	return matchAbort, 0
 }
+
+// maxBacktracking is the number of matched bytes that matchRest discards before it sets up the
+// automaton, which takes about as long.
+const maxBacktracking = 24
 
 // matchRest matches p, the rest of a pattern after a %, against the suffixes of t.
 func matchRest[S, P fn.BytesOrString](t S, p P, fold bool) matched {
@@ -262,13 +272,18 @@ func matchRest[S, P fn.BytesOrString](t S, p P, fold bool) matched {
 		first = p[1]
 	}
 	first = foldByte(first, fold)
-	for len(t) > 0 {
-		if foldByte(t[0], fold) == first {
-			if m := matchLike(t, p, fold); m != matchNo {
-				return m
-			}
+	for i, discarded := 0, 0; i < len(t); i++ { // first never equals a continuation byte
+		if foldByte(t[i], fold) != first {
+			continue
 		}
-		t = t[fn.RuneLen(t):]
+		if discarded > maxBacktracking {
+			return shiftAnd(t[i:], p, fold)
+		}
+		m, left := matchFrom(t[i:], p, fold)
+		if m != matchNo {
+			return m
+		}
+		discarded += len(p) - left
 	}
 	return matchAbort
 }
