@@ -29,7 +29,7 @@ var schema = []string{
 //	[sep|text]       text repeated Count times, with # for the index, joined by sep
 //	{in|left|right}  in, nested Count times between left and right
 //
-// Semicolons separate statements. Kinds without a text send batches of rows.
+// Semicolons separate statements. Kinds without a text are in operations.
 type kind struct{ name, text string }
 
 const (
@@ -41,6 +41,8 @@ const (
 	document = "to_jsonb(CAST(string_to_array(repeat('0,', $W) || id, ',') AS int ARRAY))"
 	nulls    = "string_to_array(repeat(',', 4 * $W) || id, ',', '')"
 	stored   = "ALTER TABLE $R ADD COLUMN d$I jsonb GENERATED ALWAYS AS (" + document + ") STORED;"
+	// almost is a LIKE pattern that matches at each position of the column x.
+	almost = "repeat('x_', least($W, 500))"
 	// largePattern is short, but compiles to thousands of instructions.
 	largePattern = "('(y' || chr(123) || '99' || chr(125) || ')' || chr(123) || '20' || chr(125) || #)"
 )
@@ -240,7 +242,21 @@ var statements = []kind{
 	{"erase", "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 4"},
 }
 
-var allKinds = slices.Concat(definitions, views, loads, statements, modules, models)
+// others are left out of the mixed workload of Generator.Small.
+var others = []kind{
+	{"typed documents", ""},
+	{"load parts", ""},
+	{"shared locks", ""},
+	{"exclusive locks", ""},
+	{"notifications", ""},
+	{"restricted role", ""},
+	{"like", view + "SELECT count(*) AS n FROM $R WHERE [ OR |x LIKE '%' || " + almost + " || '#']"},
+	{"searches", view + "SELECT count(*) AS n FROM $R WHERE [ OR |position(repeat('x', $W) || '#' " +
+		"IN x) > 0 OR ltrim(x, repeat('#', $W) || 'x') = 'y' OR translate(x, '#x', '') = 'y']"},
+	{"ilike in a write", sink + "$R WHERE [ OR |x ILIKE '%' || " + almost + " || '#' ESCAPE '!']"},
+}
+
+var allKinds = slices.Concat(definitions, views, loads, statements, modules, models, others)
 
 // expand returns the statements of a kind. vars holds pairs of placeholders and their values.
 func (k kind) expand(count int, vars ...string) []string {

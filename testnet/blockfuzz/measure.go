@@ -25,7 +25,7 @@ const (
 	ViewUnitTime    = 500 * time.Nanosecond
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
-	FixedAllocation = 48 << 20
+	FixedAllocation = 64 << 20
 	// FillRowUnits is the number of work units that one row of backfill_rows corresponds to.
 	FillRowUnits = 8
 	// ReferenceTime is the duration of reference on the machine of docs/reference/performance.md.

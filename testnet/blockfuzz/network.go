@@ -31,7 +31,11 @@ type network struct {
 	last   *tx.Committed
 }
 
-const role = "weir"
+// The role owns all relations. The clerk has only the privileges that it is granted, and is subject
+// to policies.
+const role, clerk = "weir", "clerk"
+
+var clerkKey = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
 // newNetwork starts a network of the newest protocol version, with the default budgets divided by
 // scale.
@@ -51,6 +55,11 @@ func newNetwork(scale uint64) (*network, error) {
 			Keys: []auth.RoleKey{{
 				Key: auth.Key(n.key.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
 				Admin: true,
+			}},
+		}, {
+			Name: clerk, Rights: []string{}, Gateways: []string{},
+			Keys: []auth.RoleKey{{
+				Key: auth.Key(clerkKey.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
 			}},
 		}},
 	})
@@ -97,6 +106,8 @@ type body struct {
 	sql      bool
 	bytes    int // total length of its statements
 	rows     int
+	// restricted is set if the clerk signs it.
+	restricted bool
 }
 
 // sign signs a transaction that declares the given work for its SQL.
@@ -105,11 +116,15 @@ func (n *network) sign(b *body, work uint64) ([]byte, error) {
 	h := &weirv1.Header{
 		Role: role, ValidUntil: uint64(n.height + 100), Nonce: n.nonce, Operations: b.ops,
 	}
+	key := n.key
+	if b.restricted {
+		key, h.Role = clerkKey, clerk
+	}
 	if b.sql {
 		h.Quota = work
 	}
 	tx.Pack(h, n.app.Snapshot().TxLimits())
-	return tx.Sign(n.key, n.domain, h, b.payloads)
+	return tx.Sign(key, n.domain, h, b.payloads)
 }
 
 // propose returns the subset of txs that fits in a block.

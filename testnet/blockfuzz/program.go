@@ -71,7 +71,7 @@ func Generate(r *rand.Rand) Program {
 	add(r.IntN(3), definitions)
 	add(r.IntN(3), views, modules, models)
 	add(1+r.IntN(2), loads)
-	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models)
+	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models, others)
 	return p
 }
 

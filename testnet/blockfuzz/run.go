@@ -2,18 +2,12 @@ package blockfuzz
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
 	"weir/app/tx"
-	weirv1 "weir/proto/weir/v1"
-	"weir/stream/batch"
-	"weir/stream/catalog"
-	"weir/stream/row"
-	"weir/stream/value"
 )
 
 // run is the state of a running program.
@@ -22,6 +16,8 @@ type run struct {
 	*Generator
 	pending []*body // transactions of the next block
 	blocks  []Block
+	// restricted is set while the clerk signs. A transaction with DDL is still the owner's.
+	restricted bool
 }
 
 // idleBlocks is the number of empty blocks after a program, in which backfills and time-dependent
@@ -42,7 +38,10 @@ func Run(p Program, scale int) ([]Block, error) {
 	}
 	r.blocks = nil
 	for _, s := range p {
-		if s.Join <= OneTx || strings.HasPrefix(s.Kind, "typed") && r.defines() {
+		if text := preparations[s.Kind]; text != "" {
+			r.add(r.expand(kind{text: text}, s), false)
+		}
+		if s.Join <= OneTx || operations[s.Kind] != nil && r.defines() {
 			if err := r.flush(); err != nil {
 				return nil, err
 			}
@@ -64,7 +63,8 @@ func Run(p Program, scale int) ([]Block, error) {
 // defines reports whether the pending transactions may change the columns that batches must have.
 func (r *run) defines() bool {
 	return slices.ContainsFunc(r.pending, func(b *body) bool {
-		return b.sql && strings.HasPrefix(b.ops[0].GetStatement().GetSql(), "ALTER")
+		text := b.ops[0].GetStatement().GetSql()
+		return strings.HasPrefix(text, "ALTER") || strings.HasPrefix(text, "CREATE STREAM IF")
 	})
 }
 
@@ -90,13 +90,17 @@ func (r *run) step(s Step) {
 	rel := relations[s.Rel]
 	for i := 0; i < s.Repeat && !r.full(); i++ {
 		r.serial++
-		if k.text == "" || rel == "s" && strings.HasPrefix(k.name, "insert") {
-			r.typed(r.app.Snapshot().Catalog.Lookup(rel), s)
-			continue
+		if send := operations[k.name]; send != nil {
+			send(r, s)
+		} else if rel == "s" && strings.HasPrefix(k.name, "insert") {
+			r.typed(s)
+		} else {
+			r.add(r.expand(k, s), s.Join == SameTx || s.Join == OneTx && i > 0)
 		}
-		r.add(r.expand(k, s), s.Join == SameTx || s.Join == OneTx && i > 0)
 	}
 }
+
+var definition = regexp.MustCompile(`^\s*(CREATE|ALTER|DROP|GRANT|TRUNCATE|ERASE) `)
 
 // add appends statements to the last transaction if join is set, and otherwise to a new one.
 func (r *run) add(statements []string, join bool) {
@@ -106,62 +110,13 @@ func (r *run) add(statements []string, join bool) {
 			b = r.pending[n-1]
 		}
 		if b == nil || !b.sql || b.bytes+len(text) > bodyTexts || len(b.ops) == bodyOps {
-			b = &body{sql: true}
+			b = &body{sql: true, restricted: r.restricted}
 			r.pending = append(r.pending, b)
 		}
 		b.ops, b.bytes = append(b.ops, tx.StatementOp(strings.TrimSpace(text))), b.bytes+len(text)
+		b.restricted = b.restricted && !definition.MatchString(text)
 		join = true
 	}
-}
-
-var packer, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false),
-	zstd.WithSingleSegment(true))
-
-// typed adds a compressed batch for a stream or table, from a new producer. The batch uses the
-// first schema version, so that the network has to fill in all later columns.
-func (r *run) typed(def *catalog.Relation, s Step) {
-	if def == nil {
-		return
-	}
-	n := max(1, min(s.Rows, 8192, (3<<20)/(s.Width+32)))
-	first := r.nextID
-	if r.nextID += n; s.Kind == "typed upserts" {
-		first = 1
-	}
-	var types []value.Type
-	for _, c := range def.Columns {
-		if c.Since <= 1 {
-			types = append(types, c.Type)
-		}
-	}
-	rows, text := batch.NewBuilder(types, n), value.NewText(strings.Repeat("x", s.Width))
-	for id := int64(first); id < int64(first+n); id++ {
-		vals := make([]value.Datum, len(types))
-		copy(vals, []value.Datum{
-			value.NewInt(types[0].Kind, id), value.NewInt(types[1].Kind, id%int64(s.Count)),
-			value.NewInt(types[2].Kind, id), text, value.NewTimestampTZ(r.now.UnixMicro() + id%1000*1000),
-		})
-		rows.Add(vals, 1)
-	}
-	raw, op := row.Format2.Payload(rows.Cols, n), tx.AppendOp
-	if def.Kind == catalog.Table {
-		kind := row.OpUpsert
-		if def.RowNumber() >= 0 {
-			kind = row.OpInsert
-		}
-		raw, op = row.Format2.Changes(slices.Repeat([]row.Op{kind}, n), rows.Cols, n), tx.ChangeOp
-	}
-	spec := tx.Spec{
-		Relation: def.ID, SchemaVersion: 1, Writer: fmt.Sprint("w", r.serial), FirstSeq: 1,
-		Rows: uint32(n), Payload: raw,
-	}
-	if frame := packer.EncodeAll(raw, nil); len(frame) < len(raw) {
-		spec.Payload, spec.RawLength = frame, uint32(len(raw))
-		spec.Compression = weirv1.Compression_COMPRESSION_ZSTD
-	}
-	r.pending = append(r.pending, &body{
-		ops: []*weirv1.Operation{op(spec)}, payloads: [][]byte{spec.Payload}, bytes: len(raw), rows: n,
-	})
 }
 
 // flush executes as many of the pending transactions as fit in one block. Those with SQL get equal
