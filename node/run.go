@@ -118,7 +118,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
 		OpenTables: o.OpenTables,
-		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
+		Metrics:    count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
 		return err
