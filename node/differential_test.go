@@ -122,8 +122,7 @@ func TestSearchPrograms(t *testing.T) {
 // locale.
 func referenceDatabase(t *testing.T) string {
 	server := postgres.StartServer(t, "fsync=off", "synchronous_commit=off", "jit=off",
-		"full_page_writes=off", "autovacuum_naptime=10", "log_min_messages=fatal",
-		"statement_timeout=20s")
+		"full_page_writes=off", "autovacuum_naptime=10", "log_min_messages=fatal")
 	const create = "CREATE DATABASE reference TEMPLATE template0 LOCALE 'C.UTF-8'"
 	if err := server.Connect(t, "postgres").Exec(t.Context(), create).Close(); err != nil {
 		t.Skipf("PostgreSQL has no locale C.UTF-8: %v", err)

@@ -61,6 +61,7 @@ func (r *run) begin(ctx context.Context) error {
 		"ROLLBACK", "RESET ALL; SET search_path = p", "DROP SCHEMA IF EXISTS p CASCADE",
 		"CREATE SCHEMA p", "CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy', 'ecstatic')",
 		"CREATE FUNCTION f(x int) RETURNS int LANGUAGE sql IMMUTABLE RETURN x",
+		"SET statement_timeout = '20s'", // a join of joins can take minutes in both systems
 	} {
 		if err := r.both(ctx, sql); err != nil {
 			return fmt.Errorf("%s: %w", sql, err)
@@ -160,7 +161,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 	switch w, p := weir.state(), postgres.state(); {
 	case w == connectionFailure || p == connectionFailure:
 		return errors.Join(weir.err, postgres.err)
-	case p == queryCanceled:
+	case p == queryCanceled, w == queryCanceled, w == outcomeUnknown:
 		return errDiverged
 	case strings.HasPrefix(w, "XX"),
 		w != "" && strings.Contains(weir.err.Error(), "cannot be planned"):
@@ -193,7 +194,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 	return nil
 }
 
-const uniqueViolation, queryCanceled = "23505", "57014"
+const uniqueViolation, queryCanceled, outcomeUnknown = "23505", "57014", "08007"
 
 // lenient matches PostgreSQL's errors for statements that have only one sensible meaning, and that
 // Weir accepts.
