@@ -26,8 +26,14 @@ const (
 	logInputs         // the first of the logs of Job.inputs
 )
 
-// MaxChangeLogs is the maximum number of change logs that the writers of one table maintain.
-const MaxChangeLogs = 8
+// Limits of the change logs that the writers of one table maintain. A job can add a log only while
+// the table has fewer than the limit for its role. Readers therefore cannot lock out the writers of
+// a table, and neither can lock out its owner.
+const (
+	MaxChangeLogs       = 8 // for the table's owner
+	MaxWriterChangeLogs = 6 // for any other role whose job writes the table
+	MaxReaderChangeLogs = 4 // for any other role whose job only reads it
+)
 
 // ChangeLogs returns the units of the load's change logs.
 func (l *Load) ChangeLogs() (out []ledger.Unit) {
@@ -48,9 +54,16 @@ func (l *Load) log(s *writeset.State, nth int) *replicated.Overlay {
 func (l *Load) startLogging(s *writeset.State, table uint32, nth int) *tx.Reject {
 	meta, u := s.System(units.KindMeta), units.ChangeLog(l.Def, nth)
 	list := meta.Get(units.ChangeLogsKey(table))
-	if len(list) == MaxChangeLogs*len(u) {
-		rej := tx.RejectSQL("53400", fmt.Sprintf("%q is in use by %d large statements, the limit",
-			s.Catalog().ByID(table).Name, MaxChangeLogs))
+	def, limit, whose := s.Catalog().ByID(table), MaxReaderChangeLogs, "a role that only reads it"
+	if s.MayOwn(def) == nil {
+		limit, whose = MaxChangeLogs, "its owner"
+	} else if table == l.Def.ID {
+		limit, whose = MaxWriterChangeLogs, "a role that does not own it"
+	}
+	if active := len(list) / len(u); active >= limit {
+		rej := tx.RejectSQL("53400", fmt.Sprintf(
+			"%q is in use by %d large statements, and the limit for %s is %d",
+			def.Name, active, whose, limit))
 		rej.Hint = "Wait for one of them to end."
 		return rej
 	}

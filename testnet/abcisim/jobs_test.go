@@ -278,3 +278,34 @@ func TestJobOverRejectedRows(t *testing.T) {
 	x.expect(x.Exec("COPY t FROM 'load:1' WITH (step 9, statement 'INSERT INTO t SELECT n FROM "+
 		"s_rejected')", false), "cannot be spread over several")
 }
+
+// Roles that could only read a table took all its change logs, and so locked out its owner.
+func TestReadersCannotUseUpChangeLogs(t *testing.T) {
+	x := NewScript(t, "members", "open_loads=16")
+	as := func(who, text, want string) {
+		t.Helper()
+		if got := x.Command("exec as="+who, text); !strings.Contains(got, want) {
+			t.Fatalf("%s: %s: %s", who, text, got)
+		}
+	}
+	const owner, other = "alpha/alpha-admin", "beta/beta-admin"
+	as(owner, "CREATE TABLE t AS SELECT generate_series(1, 9) AS n", "ok")
+	as(owner, "GRANT SELECT, UPDATE ON t TO beta", "ok")
+	as(other, "CREATE TABLE mine (n int)", "ok")
+	const update = "COPY alpha.t FROM 'load:%d' WITH (step 1, statement 'UPDATE alpha.t SET n = 0')"
+	const read = "COPY mine FROM 'load:%d' WITH (step 1, statement 'INSERT INTO mine TABLE alpha.t')"
+	active := 0
+	for _, c := range []struct {
+		who, job string
+		limit    int
+	}{
+		{other, read, dml.MaxReaderChangeLogs},
+		{other, update, dml.MaxWriterChangeLogs},
+		{owner, update, dml.MaxChangeLogs},
+	} {
+		for ; active < c.limit; active++ {
+			as(c.who, fmt.Sprintf(c.job, active+1), "ok")
+		}
+		as(c.who, fmt.Sprintf(c.job, 99), "ERROR 53400")
+	}
+}
