@@ -16,10 +16,10 @@ var pureStd = strings.Fields(`bytes cmp container/heap crypto/md5 crypto/sha256 
 	maps math math/big math/bits slices strconv strings unicode/utf8`)
 
 // wasmEngine is what stream/wasm may import although it is pure: the interpreter, the contexts that
-// its API requires, and a mutex for the pool of instances. Modules can reach none of the
-// interpreter's I/O, because stream/wasm/instrument refuses their imports.
+// its API requires, and a mutex and weak pointers for the pool of instances. Modules can reach none
+// of the interpreter's I/O, because stream/wasm/instrument refuses their imports.
 var wasmEngine = []string{
-	"github.com/tetratelabs/wazero", "github.com/tetratelabs/wazero/api", "context", "sync",
+	"github.com/tetratelabs/wazero", "github.com/tetratelabs/wazero/api", "context", "sync", "weak",
 }
 
 // rule is one line of layers.txt.

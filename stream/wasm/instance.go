@@ -13,6 +13,20 @@ import (
 // maxLimit keeps a limit in steps within an int64.
 const maxLimit = 1 << 48
 
+// The engine keeps a call stack with each exported function that an instance has looked up, and
+// never shrinks it. An instance therefore caches only a few functions, and none whose call took
+// enough steps for a large stack: each slot takes at least one step.
+const (
+	maxCachedFunctions = 4
+	maxCachedSteps     = 4096
+)
+
+// instanceBytes bounds the memory of an idle instance. A memory that has grown can have a quarter
+// more capacity, and the constant covers the cached call stacks and tables that have grown.
+func instanceBytes(m *instrument.Module, memoryBytes int) int {
+	return memoryBytes + memoryBytes/4 + 128*m.Entities + 640<<10
+}
+
 // instance is an instantiated module and the meter of its current user.
 type instance struct {
 	module    api.Module
@@ -99,6 +113,9 @@ func (in *instance) call(name string) *value.Error {
 	}
 	f := in.functions[name]
 	if f == nil {
+		if len(in.functions) == maxCachedFunctions {
+			clear(in.functions)
+		}
 		f = in.module.ExportedFunction(name)
 		in.functions[name] = f
 	}
@@ -108,6 +125,9 @@ func (in *instance) call(name string) *value.Error {
 	err := f.CallWithStack(context.Background(), in.values[:])
 	left := int64(in.steps.Get())
 	in.work += ceilDiv(budget-max(left, 0), StepsPerUnit)
+	if budget-left > maxCachedSteps {
+		delete(in.functions, name)
+	}
 	if err == nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"weak"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
@@ -31,7 +32,10 @@ type Module struct {
 	replaceWork int64 // of creating and initialising an instance
 
 	mu   sync.Mutex
-	idle []*instance
+	idle *instance // the first idle instance, or nil
+
+	asSpare spare       // the pool's entry for each further one
+	spares  []*instance // guarded by the pool's mutex, the oldest first
 }
 
 // Load validates, instruments, compiles and initialises a module. Each phase is charged before it
@@ -73,7 +77,7 @@ func load(code []byte, limit int64, engine wazero.RuntimeConfig) (*Module, int64
 	pages := int64(len(memory) / instrument.PageBytes)
 	m.resetWork = pages*resetPageWork + ceilDiv(int64(len(info.Globals)), globalsPerUnit)
 	m.replaceWork = instanceWork(info) + initWork
-	m.idle = append(m.idle, in)
+	m.idle, m.asSpare = in, spare{weak.Make(m), instanceBytes(info, len(memory))}
 	return m, work, nil
 }
 
@@ -104,34 +108,6 @@ func (m *Module) Pages() int { return int(m.memoryBytes / instrument.PageBytes) 
 func (m *Module) export(name string) (instrument.FuncType, bool) {
 	t, ok := m.exports[name]
 	return t, ok
-}
-
-// acquire returns an instance in its initial state. A new one is free of charge: either the call
-// that discarded its predecessor has paid, or it is one more for a concurrent caller.
-func (m *Module) acquire() (*instance, *value.Error) {
-	m.mu.Lock()
-	if n := len(m.idle); n > 0 {
-		in := m.idle[n-1]
-		m.idle = slices.Delete(m.idle, n-1, n)
-		m.mu.Unlock()
-		return in, nil
-	}
-	m.mu.Unlock()
-	in, _, err := m.instantiate(MaxInitWork)
-	return in, err
-}
-
-// maxIdle bounds the instances that a burst of concurrent queries leaves behind.
-const maxIdle = 16
-
-func (m *Module) release(in *instance) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.idle) < maxIdle {
-		m.idle = append(m.idle, in)
-	} else {
-		in.close()
-	}
 }
 
 // run passes an instance to f, which may make several calls within one limit. It then restores
