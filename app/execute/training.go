@@ -16,20 +16,26 @@ const trainingUnits = 4
 // be deleted to make space.
 const storingWork = 250_000
 
-// train advances the models that are being trained, using the backfill budget that is left. They
-// take turns at going first.
+// train advances one of the models that are being trained, using the backfill budget that is left.
+// Some steps of training cannot be divided. What they use beyond the budget is a debt, and training
+// pauses while that amounts to the budget of a block.
 func (b *Block) train() {
-	if !b.x.Rules.Models {
+	if !b.x.Rules.Models || b.fillLeft <= 0 {
 		return
 	}
-	jobs := training.Jobs(b.training)
-	for i := 0; i < len(jobs) && b.fillLeft > 0; i++ {
-		work := b.trainModel(jobs[(int64(i)+b.height)%int64(len(jobs))])
-		rows := 1 + work/trainingUnits
+	jobs, turn := training.Jobs(b.training), training.LoadTurn(b.training)
+	if len(jobs) == 0 && turn.Debt == 0 {
+		return
+	}
+	if len(jobs) > 0 && turn.Debt < b.fillLeft {
+		turn.Last = turn.Next(jobs)
+		rows := 1 + b.trainModel(turn.Last)/trainingUnits
 		b.fillLeft -= rows
 		b.rows += uint64(rows) // a restart repeats the training since the last checkpoint
-		b.changed = true
 	}
+	turn.Debt = max(0, turn.Debt-b.fillLeft)
+	turn.Save(b.training)
+	b.changed = true
 }
 
 // trainModel advances one job, and returns the work that took. The model's status counts its

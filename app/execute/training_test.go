@@ -17,21 +17,61 @@ const slowTraining = `CREATE TABLE t AS SELECT g AS a, g * g % 997 AS b
 
 // Training added 256 rows at once, whatever their price, which can be 2 s of work.
 func TestTrainingStopsWithinAChunk(t *testing.T) {
-	x := abcisim.SingleNode(t, "backfill_rows=100")
-	x.MustExec(slowTraining)
-	var rows []uint64
-	for range 8 {
-		x.Block(nil)
-		rows = append(rows, x.LastBlock.FillRows)
-	}
 	// Loading and saving the trainer is charged in addition, and alike in each block.
-	x = abcisim.SingleNode(t, "backfill_rows=1000")
+	eighth := func(budget int) int64 {
+		x := abcisim.SingleNode(t, fmt.Sprint("backfill_rows=", budget))
+		x.MustExec(slowTraining)
+		for n := 0; n < 8; {
+			if x.Block(nil); x.LastBlock.FillRows > 0 {
+				n++
+			}
+		}
+		return int64(x.LastBlock.FillRows)
+	}
+	if more := eighth(1000) - eighth(100); more < 850 || more > 950 {
+		t.Errorf("900 more backfill_rows train for %d more rows", more)
+	}
+}
+
+// Loading and saving a trainer exceeded the budget in every block, and nothing made up for it.
+func TestTrainingRepaysWhatExceedsItsBudget(t *testing.T) {
+	const budget, blocks = 500, 100
+	x := abcisim.SingleNode(t, fmt.Sprint("backfill_rows=", budget))
 	x.MustExec(slowTraining)
-	for range 8 {
+	x.MustExec("CREATE MODEL small WITH (kind = linear, label = b) AS TABLE t")
+	var total, most uint64
+	for range blocks {
+		x.Block(nil)
+		total, most = total+x.LastBlock.FillRows, max(most, x.LastBlock.FillRows)
+	}
+	if total > budget*blocks+most || total < budget*blocks*3/4 {
+		t.Errorf("%d blocks of %d rows train for %d rows", blocks, budget, total)
+	}
+	if got := x.Query("SELECT predict(small, 1) > 0"); got != "  t\n" {
+		t.Errorf("the other job has had no turn: %s", got)
+	}
+}
+
+// A block that had spent its budget on rows went on to finish the pass and to build the model.
+func TestEndOfTrainingWaitsForABlockOfItsOwn(t *testing.T) {
+	const budget = 1000
+	x := abcisim.SingleNode(t, fmt.Sprint("backfill_rows=", budget))
+	x.MustExec(`CREATE TABLE t AS SELECT g AS a, g * g % 997 AS b FROM generate_series(1, 512) g;
+		CREATE MODEL m WITH (kind = boosted_trees, label = b, depth = 8, iterations = 20,
+			min_leaf_rows = 1, bins = 16) AS TABLE t`)
+	passes := func() uint64 {
+		status, _ := x.Snapshot().Status(x.Snapshot().Catalog.Functions("")[0].ID)
+		return status.Rows
+	}
+	var before uint64
+	for x.Snapshot().Catalog.Functions("")[0].Model().Training() {
+		before = passes()
 		x.Block(nil)
 	}
-	if more := int64(x.LastBlock.FillRows) - int64(rows[7]); more < 850 || more > 950 {
-		t.Errorf("900 more backfill_rows train for %d more rows than %d", more, rows)
+	m := x.Snapshot().Catalog.Functions("")[0].Model()
+	if m.Failure != "" || x.LastBlock.FillRows <= budget || uint64(m.Passes) != before {
+		t.Errorf("the last block takes %d rows for the passes %d to %d: %q", x.LastBlock.FillRows,
+			before, m.Passes, m.Failure)
 	}
 }
 

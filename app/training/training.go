@@ -36,6 +36,7 @@ const (
 	jobKey   = 1 // next row u32, chunks u32, columns u32
 	rowsKey  = 2 // float64 values, column after column; NaN is NULL
 	stateKey = 3 // train.Trainer.Bytes
+	turnKey  = 4 // a Turn; this key has neither an id nor a number
 )
 
 func prefix(kind byte, id uint32) []byte {
@@ -138,8 +139,9 @@ type Progress struct {
 	Err   error
 }
 
-// Advance trains until it has spent the given units of work. It can exceed them by one row, the
-// end of one pass, and loading and saving the trainer.
+// Advance trains until it has spent the given units of work. It can exceed them by one row, and by
+// loading and saving the trainer. The end of a pass and building the model cannot be divided: if
+// the remaining work does not cover one, it waits to be the first step of a later call.
 func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 	j, state := load(unit, id)
 	t, err := train.Load(state)
@@ -154,6 +156,9 @@ func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 			p.Work += j.add(t, columns, work-p.Work)
 			continue
 		}
+		if p.Work > 0 && p.Work+t.FinishWork() > work {
+			break
+		}
 		p.Work, j.next = p.Work+t.FinishWork(), 0
 		if p.Err = t.FinishPass(); p.Err != nil {
 			return p
@@ -164,14 +169,19 @@ func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 		}
 		passBegan = p.Work
 	}
-	if t.Done() {
+	var saved []byte
+	if p.Work > 0 || !t.Done() {
+		saved = t.Bytes()
+		p.Work += int64(len(saved)) / statePerUnit
+	}
+	// The size of the trainer stands for that of the model, which is not known yet.
+	if t.Done() && (saved == nil || p.Work+modelWork(len(saved)) <= work) {
 		if p.Model, p.Err = t.Model(); p.Err == nil {
-			p.Work += 2 * model.DecodeWork(len(p.Model.Bytes()))
+			p.Work += modelWork(len(p.Model.Bytes()))
 		}
 		return p
 	}
-	saved := t.Bytes()
-	if p.Work += int64(len(saved)) / statePerUnit; len(saved) > MaxStateBytes {
+	if len(saved) > MaxStateBytes && !t.Done() { // train.MaxNodes bounds a finished one
 		p.Err = fmt.Errorf("its state has %d bytes, but can have at most %d; lower depth or bins",
 			len(saved), MaxStateBytes)
 		return p
@@ -179,6 +189,9 @@ func Advance(unit *replicated.Overlay, id uint32, work int64) (p Progress) {
 	j.save(saved)
 	return p
 }
+
+// modelWork is the price of building a model, and of decoding it for its first call.
+func modelWork(size int) int64 { return 2 * model.DecodeWork(size) }
 
 // add gives the trainer the rest of the current chunk, or as many of its rows as the remaining work
 // pays for, but at least one. It returns the work that took.

@@ -251,7 +251,7 @@ func TestTrainingIsIndependentOfBlocks(t *testing.T) {
 }
 
 func TestTrainingJobs(t *testing.T) {
-	x := Restarting(t, protocol.Newest, "backfill_rows=1")
+	x := Restarting(t, protocol.Newest, "backfill_rows=20")
 	x.MustExec(trainingRows)
 	create := func(i int) string {
 		return fmt.Sprintf("CREATE OR REPLACE MODEL m%d WITH (kind = kmeans) AS TABLE t;", i)
@@ -263,7 +263,7 @@ func TestTrainingJobs(t *testing.T) {
 	}
 	x.expect(x.Exec(create(99), false), "at most 16 models can be trained")
 	x.ExecAndRestart(drop.String(), "ok")
-	for range training.MaxJobs {
+	for i := 0; i < 200 && x.keysIn(units.KindTraining) > 0; i++ {
 		x.Block(nil)
 	}
 	if n := x.keysIn(units.KindTraining); n != 0 {
