@@ -192,6 +192,10 @@ type tracer struct {
 	nextPoll int64
 	err      error
 
+	// While a view is explained: whether over must evaluate the window functions that a frame does
+	// not read, and whether it has skipped any.
+	allWindows, skippedWindows bool
+
 	maxSteps int64
 }
 
@@ -244,21 +248,21 @@ func (t *tracer) explain(v View) {
 	for c, f := range v.Plan.Schema() {
 		conds = append(conds, oneOf(expr.Column{Index: c, T: f.Type}, stored, c))
 	}
-	found := map[string][]*item{}
-	for _, it := range t.rows(v.Plan, conds) {
-		k := storedForm(v.Def, it.vals)
-		found[k] = append(found[k], it)
+	t.allWindows, t.skippedWindows = false, false
+	found, ok := t.recompute(v, conds, want)
+	if !ok && t.skippedWindows { // a row on which a skipped function fails is in no frame
+		t.allWindows = true
+		found, ok = t.recompute(v, conds, want)
 	}
-	for _, r := range want {
-		from, weight := merge(found[storedForm(v.Def, r.Vals)]), int64(0)
-		for _, it := range from {
-			weight += it.weight
-		}
-		if t.err == nil && weight != r.Weight {
-			t.err = &Error{SQLState: StateDiffers, Message: fmt.Sprintf(
-				"a row of view %q cannot be recomputed from the stored rows of its inputs", v.Def.Name)}
-		}
-		if r.Inputs = t.inputs(from); t.err != nil {
+	if !ok && t.err == nil {
+		t.err = &Error{SQLState: StateDiffers, Message: fmt.Sprintf(
+			"a row of view %q cannot be recomputed from the stored rows of its inputs", v.Def.Name)}
+	}
+	if t.err != nil {
+		return
+	}
+	for i, r := range want {
+		if r.Inputs = t.inputs(found[i]); t.err != nil {
 			return
 		}
 		if t.listed += len(r.Inputs); t.listed > MaxRead {
@@ -269,6 +273,26 @@ func (t *tracer) explain(v View) {
 			t.enqueue(in)
 		}
 	}
+}
+
+// recompute returns the derivations of each wanted row, unless they do not add up to its weight.
+func (t *tracer) recompute(v View, conds []cond, want []*Row) (from [][]*item, ok bool) {
+	found := map[string][]*item{}
+	for _, it := range t.rows(v.Plan, conds) {
+		k := storedForm(v.Def, it.vals)
+		found[k] = append(found[k], it)
+	}
+	for _, r := range want {
+		items, weight := merge(found[storedForm(v.Def, r.Vals)]), int64(0)
+		for _, it := range items {
+			weight += it.weight
+		}
+		if weight != r.Weight {
+			return nil, false
+		}
+		from = append(from, items)
+	}
+	return from, true
 }
 
 // storedForm encodes a row as its view stores it.

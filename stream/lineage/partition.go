@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -89,7 +90,11 @@ func (t *tracer) over(n *plan.Over, conds []cond) (out []*item) {
 	conds = append(samePartitions(n.Input, n.PartitionBy, wanted), frameConds(n, wanted)...)
 	// The results of the windows below are not needed for the rows of a frame. Computing them anyway
 	// would read the frames of every row of this frame, and so on.
-	input, stripped := withoutWindows(n.Input, overColumns(n))
+	input, stripped := n.Input, false
+	if !t.allWindows {
+		input, stripped = withoutWindows(n.Input, overColumns(n))
+		t.skippedWindows = t.skippedWindows || stripped
+	}
 	parts, ties := t.partitions(n, input, conds)
 	if stripped && ties && ordersPeers(n) { // ties are broken by all columns
 		stripped = false
@@ -171,7 +176,9 @@ func ordersPeers(n *plan.Over) bool {
 		case plan.OverRank, plan.OverDenseRank, plan.OverPercentRank, plan.OverCumeDist:
 			return false
 		case plan.OverAggregate:
-			return c.Frame.Mode == plan.FrameRows || c.Frame.Exclude != plan.ExcludeNone
+			def := c.Call.Func.Def()
+			return c.Frame.Mode == plan.FrameRows || c.Frame.Exclude != plan.ExcludeNone ||
+				def.Forecast && def.Family == aggregates.Ordered
 		}
 		return true
 	})

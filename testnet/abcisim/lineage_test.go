@@ -440,3 +440,25 @@ func TestLineageRefusals(t *testing.T) {
 		}
 	}
 }
+
+// Rows could not be recomputed if a window function read the rows of another, and either depended
+// on the order of peers or lacked rows that had failed.
+func TestLineageOfStackedWindows(t *testing.T) {
+	const running = "SELECT id, sum(v) OVER (ORDER BY id) AS r, "
+	views := []string{
+		"scored AS " + running + "anomaly(v) OVER (ORDER BY k) AS z FROM e",
+		"smoothed AS " + running + "ewma(v, 0.5) OVER (ORDER BY k) AS z FROM e",
+		`failing AS SELECT id, r, count(*) OVER (ORDER BY k) AS z
+			FROM (SELECT id, k, 9 / (sum(v) OVER (ORDER BY id) % 3) AS r FROM e) s`,
+	}
+	x := eventsNetwork(t, protocol.Newest, "", views...)
+	for _, v := range views {
+		name, _, _ := strings.Cut(v, " ")
+		t.Run(name, func(t *testing.T) {
+			x.t = t
+			if _, l := x.proven("TABLE "+name, false, false); len(l.Rows) == 0 {
+				t.Error("the view is empty")
+			}
+		})
+	}
+}
