@@ -116,9 +116,10 @@ func (b *Baseline) score(x float64) value.Datum {
 	}
 	if below := spread(b.count, &b.x, &b.x, &b.xx); below.Sign() != 0 {
 		off.Mul(off.Mul(off, off), big.NewInt(b.count-1))
-		if square, err := ratio(off, 0, below.Mul(below, big.NewInt(b.count))); err == nil {
-			return float8(math.Copysign(math.Sqrt(square), float64(sign)))
-		}
+		below.Mul(below, big.NewInt(b.count))
+		half := (off.BitLen() - below.BitLen()) / 2 // z² can be out of range where z is not
+		square, _ := ratio(off, -2*half, below)
+		return float8(math.Copysign(math.Ldexp(math.Sqrt(square), half), float64(sign)))
 	}
 	return float8(math.Inf(sign))
 }

@@ -41,12 +41,16 @@ var _ = declare(Function{
 			squares.Add(squares, times(off.Mul(off, off), g.Weight))
 		}
 		off := new(big.Rat).Sub(rational(last.Arg), mean)
-		square := math.Inf(1)
+		z := math.Inf(1)
 		if off.Sign() == 0 {
-			square = 0
+			z = 0
 		} else if squares.Sign() != 0 {
-			square, _ = new(big.Rat).Quo(times(new(big.Rat).Mul(off, off), n-1), squares).Float64()
+			exact := new(big.Rat).Quo(times(new(big.Rat).Mul(off, off), n-1), squares)
+			square := new(big.Float).SetPrec(53).SetRat(exact)
+			half := square.MantExp(nil) / 2
+			scaled, _ := square.SetMantExp(square, -2*half).Float64()
+			z = math.Ldexp(math.Sqrt(scaled), half)
 		}
-		return unsignedZero(math.Copysign(math.Sqrt(square), float64(off.Sign()))), nil
+		return unsignedZero(math.Copysign(z, float64(off.Sign()))), nil
 	},
 })

@@ -141,6 +141,9 @@ func TestForecastEdgeCases(t *testing.T) {
 		{"ewma(x, 0 ORDER BY t)", steps, "22023"},
 		{"ewma(x, NULL ORDER BY t)", steps, "22023"},
 		{"ewma(x, 0.5)", steps, "42809"},
+		// The square of these scores is out of range, which made them Infinity and 0.
+		{"anomaly(x ORDER BY t)", "(1, -1), (2, 0), (3, 1), (4, 1e200::float8)", "1e+200"},
+		{"anomaly(x ORDER BY t)", "(1, -1), (2, 0), (3, 1), (4, -1e-200::float8)", "-1e-200"},
 		{"ewma(x, 0.5) OVER ()", steps, "42809"},
 		{"holt_winters(x, 1, 1) OVER (ORDER BY t)", steps + ", (4, NULL)", "1 5 7 9"},
 		{
