@@ -236,6 +236,7 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	w.Policies = s.Policies(st.Target, st.Restriction == sql.ByCommandAndSelect)
+	w.Named = st.Named
 	if rej := w.UpdateRows(old, st.Set, out); rej != nil {
 		return nil, rej
 	}

@@ -85,6 +85,7 @@ func (r *Result) ApplyPatch(s *writeset.State) (*Change, *tx.Reject) {
 	if r.p.deletes {
 		return c, c.w.DeleteRows(rows, nil)
 	}
+	c.w.Named = r.p.named
 	return c, c.w.UpdateRows(rows, nil, nil)
 }
 

@@ -87,7 +87,7 @@ func (r *step) insertNext(limit int) *tx.Reject {
 }
 
 func (r *step) insertRow(vals []value.Datum, first bool) *tx.Reject {
-	entry, rej := r.w.Encode(vals, false)
+	entry, rej := r.w.Encode(vals, nil, false)
 	if rej != nil {
 		return rej
 	}

@@ -30,6 +30,7 @@ type program struct {
 	deletes bool
 	alters  bool
 	changed []int // the columns whose values may change
+	named   []int // the columns that SET names
 
 	drivers []driver // of an insert
 }
@@ -119,6 +120,7 @@ func (p *program) read(cat *catalog.Catalog, patch bool) string {
 	case *sql.Update:
 		p.table, p.source, p.where, p.set = cat.ByID(st.Target), st.Source, st.Where, st.Set
 		key, rescans, p.changed = st.Key, st.Rescans, slices.Clone(st.Assigned)
+		p.named = st.Named
 		p.addGenerated()
 	case *sql.Delete:
 		p.table, p.source, p.where, p.deletes = cat.ByID(st.Target), st.Source, st.Where, true
@@ -138,14 +140,15 @@ func (p *program) read(cat *catalog.Catalog, patch bool) string {
 	return ""
 }
 
-// addGenerated adds the generated columns that depend on changed ones.
+// addGenerated adds the generated columns that depend on named ones.
 func (p *program) addGenerated() {
+	named := func(c int) bool { return slices.Contains(p.named, c) }
 	for i, c := range p.table.Columns {
 		if !c.Computed {
 			continue
 		}
 		if e, _, err := expr.DecodeExpr(c.Default); err != nil ||
-			slices.ContainsFunc(expr.Columns(e), p.changes) {
+			slices.ContainsFunc(expr.Columns(e), named) {
 			p.changed = append(p.changed, i)
 		}
 	}
@@ -270,6 +273,11 @@ func (p *program) encode(cat *catalog.Catalog) []byte {
 	}
 	if p.source != nil {
 		b = append(b, plan.Encode(p.source)...)
+	}
+	for _, c := range p.changed { // SET a = a changes only the generated columns that read a
+		if !p.alters && p.table.Columns[c].Computed {
+			b = canon.AppendU32(b, uint32(c))
+		}
 	}
 	return b
 }

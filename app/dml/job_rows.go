@@ -95,7 +95,7 @@ func (r *step) process(rows []stored) *tx.Reject {
 		case o.affected:
 			r.l.Rows++
 			r.Affected++
-			rej = r.stage(rows[i], o.next)
+			rej = r.stage(rows[i], o)
 		case r.job.kind != jobPatch:
 			r.Written++
 			rej = r.w.Store(rows[i].key, rows[i].entry, o.old)
@@ -104,9 +104,9 @@ func (r *step) process(rows []stored) *tx.Reject {
 	return rej
 }
 
-// stage adds the effect on an affected row to the load. next is nil if the row is deleted.
-func (r *step) stage(old stored, next []value.Datum) (rej *tx.Reject) {
-	key, entry := old.key, absent
+// stage adds the effect on an affected row to the load.
+func (r *step) stage(old stored, o outcome) (rej *tx.Reject) {
+	key, entry, next := old.key, absent, o.next
 	if next == nil && r.job.kind != jobPatch {
 		return nil
 	}
@@ -115,7 +115,7 @@ func (r *step) stage(old stored, next []value.Datum) (rej *tx.Reject) {
 			next[c] = value.NewInt8(int64(r.l.Next))
 			r.l.Next++
 		}
-		if entry, rej = r.w.Encode(next, r.p.alters); rej != nil {
+		if entry, rej = r.w.Encode(next, o.old, r.p.alters); rej != nil {
 			return rej
 		}
 	}
@@ -158,7 +158,7 @@ func (r *step) retract(rows []stored) *tx.Reject {
 			}
 		}
 		if o.affected && r.p.movesRows() {
-			if _, rej = r.w.Encode(o.next, r.p.alters); rej == nil { // computes generated columns
+			if _, rej = r.w.Encode(o.next, o.old, r.p.alters); rej == nil { // computes generated columns
 				key, rej = r.w.Key(o.next)
 			}
 			if rej != nil {

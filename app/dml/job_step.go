@@ -126,7 +126,7 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	s.Budget.Charge(rel.OpenWork, 0)
 	r := &step{s: s, l: l, job: l.Job, p: p, staged: s.Overlay(units.RowsOf(l.Def))}
 	r.w = table.NewWriter(rel, r.staged, s.Now)
-	r.w.KeepGenerated = s.X.Rules.CompleteViews
+	r.w.KeepGenerated, r.w.Named = s.X.Rules.CompleteViews, p.named
 	r.w.NoDeltas, r.w.Budget, r.w.Wide = true, s.Budget, s.Budget
 	if p.kind != jobPatch { // a patch is checked when it is applied
 		r.w.Watch = loadWatcher(s, l.Def)

@@ -1,6 +1,9 @@
 package table
 
 import (
+	"math"
+	"slices"
+
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
@@ -25,8 +28,42 @@ func computed(def *catalog.Relation) (out map[int]expr.Expr) {
 	return out
 }
 
-// compute evaluates the generated columns of a new or updated row.
+// compute evaluates the generated columns of a new row.
 func (w *Writer) compute(vals []value.Datum) *tx.Reject { return w.computeSince(0, vals) }
+
+// recompute evaluates the generated columns of an updated row. With KeepGenerated, as in
+// PostgreSQL, one keeps its old value unless it reads a column that is named or has changed.
+func (w *Writer) recompute(vals, old []value.Datum) *tx.Reject {
+	if !w.KeepGenerated || old == nil || w.computed == nil {
+		return w.compute(vals)
+	}
+	updated := make([]bool, len(vals))
+	for _, c := range w.Named {
+		updated[c] = true
+	}
+	changed := func(c int) bool { return updated[c] || !sameValue(vals[c], old[c]) }
+	for i := range vals {
+		e := w.computed[i]
+		if e == nil {
+			continue
+		}
+		if slices.ContainsFunc(expr.Columns(e), changed) {
+			var fault *value.Error
+			if vals[i], fault = expr.EvalRow(e, vals, w.env); fault != nil {
+				return tx.RejectSQL(fault.SQLState, fault.Msg)
+			}
+		} else {
+			vals[i] = old[i]
+		}
+	}
+	return nil
+}
+
+// sameValue reports whether two values of a column have the same representation.
+func sameValue(a, b value.Datum) bool {
+	return a.Kind == b.Kind && a.I == b.I && a.S == b.S && a.D == b.D && a.V == b.V &&
+		math.Float64bits(a.F) == math.Float64bits(b.F)
+}
 
 // computeAdded evaluates the generated columns of a row that ALTER TABLE rewrites or validates.
 // With KeepGenerated these are only the columns that the statement adds.

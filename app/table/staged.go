@@ -2,6 +2,7 @@ package table
 
 import (
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -15,9 +16,12 @@ func (w *Writer) Decode(entry []byte) []value.Datum { return w.decode(entry) }
 func (w *Writer) Key(vals []value.Datum) ([]byte, *tx.Reject) { return w.key(vals) }
 
 // Encode computes the generated columns of a row, validates it and returns it as it would be
-// stored. With existing, it treats the row as ALTER TABLE does.
-func (w *Writer) Encode(vals []value.Datum, existing bool) ([]byte, *tx.Reject) {
-	validate := w.validate
+// stored. With existing, it treats the row as ALTER TABLE does. Otherwise old is the row before an
+// update, or nil.
+func (w *Writer) Encode(vals, old []value.Datum, existing bool) ([]byte, *tx.Reject) {
+	validate := func(vals []value.Datum) *tx.Reject {
+		return w.validateFor(catalog.ForInsert, vals, old)
+	}
 	if existing {
 		validate = w.ValidateExisting
 	}

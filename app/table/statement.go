@@ -200,7 +200,7 @@ func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.
 		} else if next[i], rej = EvalAll(set, r.vals, w.env); rej != nil {
 			return rej
 		}
-		if rej := w.validateFor(catalog.ForUpdate, next[i]); rej != nil {
+		if rej := w.validateFor(catalog.ForUpdate, next[i], r.vals); rej != nil {
 			return rej
 		}
 	}

@@ -38,9 +38,11 @@ type Writer struct {
 	Number func() int64
 	// Lenient makes a lookup by full key treat a predicate that fails with an error as false.
 	Lenient bool
-	// KeepGenerated makes ALTER TABLE keep the stored values of generated columns. They can differ
-	// from their expressions after a function has been replaced, and views have seen them.
+	// KeepGenerated makes ALTER TABLE, and an UPDATE of other columns, keep the stored values of
+	// generated columns. They can differ from their expressions after a function has been replaced.
 	KeepGenerated bool
+	// Named lists the columns that the SET clause of an UPDATE names.
+	Named []int
 	// Budget is charged for the entries that statements read, write and remove. A statement is
 	// rejected when it is exhausted.
 	Budget *batch.Budget
@@ -214,7 +216,7 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 
 // replace updates the existing row with oldKey to vals. The key may change.
 func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
-	if rej := w.validateFor(catalog.ForUpdate, vals); rej != nil {
+	if rej := w.validateFor(catalog.ForUpdate, vals, nil); rej != nil {
 		return rej
 	}
 	key, rej := w.key(vals)
@@ -341,12 +343,13 @@ func (w *Writer) decode(entry []byte) []value.Datum {
 
 // validate is validateFor an inserted row.
 func (w *Writer) validate(vals []value.Datum) *tx.Reject {
-	return w.validateFor(catalog.ForInsert, vals)
+	return w.validateFor(catalog.ForInsert, vals, nil)
 }
 
-// validateFor computes a row's generated columns, and checks the row for a command.
-func (w *Writer) validateFor(command catalog.Command, vals []value.Datum) *tx.Reject {
-	if rej := w.compute(vals); rej != nil {
+// validateFor computes a row's generated columns, and checks the row for a command. old is the row
+// before an UPDATE, or nil to compute all generated columns.
+func (w *Writer) validateFor(command catalog.Command, vals, old []value.Datum) *tx.Reject {
+	if rej := w.recompute(vals, old); rej != nil {
 		return w.conceal(rej)
 	}
 	return w.check(command, vals)

@@ -217,6 +217,25 @@ func TestLargeDeleteKeepsRowsInsertedWithTheirPartners(t *testing.T) {
 	}
 }
 
+// After a function is replaced, a job computes only the generated columns that UPDATE would.
+func TestJobRecomputesOnlyAffectedGeneratedColumns(t *testing.T) {
+	for set, want := range map[string]string{"b = 1": "1", "a = a": "101"} {
+		for _, kind := range []string{"", ", patch"} {
+			x := SingleNode(t)
+			x.MustExec(`CREATE FUNCTION f(p int) RETURNS int LANGUAGE sql IMMUTABLE RETURN p;
+				CREATE TABLE t (id int PRIMARY KEY, a int, b int, g int GENERATED ALWAYS AS (f(a)) STORED);
+				INSERT INTO t VALUES (1, 1, 0);
+				CREATE OR REPLACE FUNCTION f(p int) RETURNS int LANGUAGE sql IMMUTABLE RETURN p + 100`)
+			options := "statement 'UPDATE t SET " + set + "'" + kind + ")"
+			x.MustExec("COPY t FROM 'load:7' WITH (step 9, " + options)
+			x.MustExec("COPY t FROM 'load:7' WITH (" + options)
+			if got := strings.TrimSpace(x.Command("query", "SELECT g FROM t")); got != want {
+				t.Errorf("SET %s%s: g is %s, want %s", set, kind, got, want)
+			}
+		}
+	}
+}
+
 // requireNoJobs checks that no load is left, and that no writer maintains a change log.
 func (x *Script) requireNoJobs() {
 	x.t.Helper()

@@ -56,7 +56,7 @@ func (b *Binder) onConflict(
 	types := plan.Types(targetFields(r))
 	types = append(types, types...)
 	both = b.withSubqueries(both, len(types))
-	if out.Set, err = b.assignments(c.TargetList, r, both); err != nil {
+	if out.Set, _, err = b.assignments(c.TargetList, r, both); err != nil {
 		return nil, err
 	}
 	if !parse.IsNil(c.WhereClause) {

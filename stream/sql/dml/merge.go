@@ -125,7 +125,7 @@ func (m *merge) action(
 	case ast.CMD_UPDATE:
 		a.Do = statement.PrivUpdate
 		m.Pay(4 * len(m.r.Columns))
-		a.Row, err = m.assignments(targets, m.r, sc)
+		a.Row, _, err = m.assignments(targets, m.r, sc)
 	case ast.CMD_DELETE:
 		a.Do = statement.PrivDelete
 	}

@@ -28,7 +28,7 @@ func (b *Binder) Update(s *ast.UpdateStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name}
-	if st.Set, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
+	if st.Set, st.Named, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
 		return nil, err
 	}
 	for i, e := range st.Set {
@@ -119,10 +119,10 @@ func (b *Binder) checkExprs(types []value.Type, list []expr.Expr) error {
 	return nil
 }
 
-// assignments binds SET: the new row.
+// assignments binds SET: the new row, and the columns that SET names.
 func (b *Binder) assignments(
 	list *ast.NodeList, r *catalog.Relation, sc *scope.Scope,
-) ([]expr.Expr, error) {
+) (_ []expr.Expr, named []int, _ error) {
 	out, inParts := make([]expr.Expr, len(r.Columns)), map[int]bool{}
 	for _, n := range scope.Items(list) {
 		t, ok := n.(*ast.ResTarget)
@@ -131,31 +131,31 @@ func (b *Binder) assignments(
 		}
 		part := scope.HasItems(t.Indirection)
 		if part && !b.Options.MoreDML {
-			return nil, b.NeedsVersion3(n.Location(), "assigning to a part of a column")
+			return nil, nil, b.NeedsVersion3(n.Location(), "assigning to a part of a column")
 		}
 		i, err := b.targetColumn(r, t.Name, n.Location())
 		switch {
 		case err != nil:
-			return nil, err
+			return nil, nil, err
 		case out[i] != nil && !(part && inParts[i]):
-			return nil, b.Errorf(n.Location(), scope.StateSyntax,
+			return nil, nil, b.Errorf(n.Location(), scope.StateSyntax,
 				"multiple assignments to same column %q", t.Name)
 		}
 		c := &expression.Context{Scope: sc, Clause: "UPDATE"}
 		s, err := b.setValue(t.Val, c)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if s.IsDefault && !part {
 			out[i] = b.DefaultOf(r, r.Columns[i])
 			continue
 		}
 		if r.Columns[i].Computed {
-			return nil, b.generatedError(n.Location(), r.Columns[i],
+			return nil, nil, b.generatedError(n.Location(), r.Columns[i],
 				"column %q can only be updated to DEFAULT")
 		}
 		if r.Columns[i].Identity == catalog.IdentityAlways {
-			return nil, b.identityError(n.Location(), r.Columns[i],
+			return nil, nil, b.identityError(n.Location(), r.Columns[i],
 				"column %q can only be updated to DEFAULT")
 		}
 		if inParts[i] = part; part {
@@ -165,15 +165,17 @@ func (b *Binder) assignments(
 			out[i], err = b.assignTo(s, r.Columns[i])
 		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	for i, c := range r.Columns {
 		if out[i] == nil {
 			out[i] = scope.ColumnAt(i, c.Type)
+		} else {
+			named = append(named, i)
 		}
 	}
-	return out, nil
+	return out, named, nil
 }
 
 // byKey splits WHERE into the value of each key column and what else it asks of the row. The key

@@ -233,6 +233,7 @@ type Update struct {
 	// table other than for the row being changed.
 	Assigned []int
 	Rescans  bool
+	Named    []int // the columns that SET names, even if it assigns them to themselves
 	// Restriction is set if policies apply to the target. There is then a Source.
 	Restriction Restriction
 }
