@@ -27,6 +27,14 @@ func (b *Binder) EraseKey(e *parse.Erase) (statement.Statement, error) {
 		err := b.Errorf(e.Stream.At, scope.StateWrongObject, "%q is not a table with history", r.Name)
 		err.Hint = "Use DELETE to remove rows. To erase versions, name the table, not its history."
 		return nil, err
+	case r.RowNumber() >= 0:
+		// Earlier rows with the same primary key have other numbers, so their versions would remain.
+		err := b.Errorf(e.Stream.At, scope.StateUnsupported,
+			"cannot erase from %q because CREATE TABLE did not declare its primary key", r.Name)
+		err.Detail = "Its history identifies rows by a hidden number, not by a key added later."
+		err.Hint = "DELETE the row, then remove all versions with ALTER TABLE ... DROP SYSTEM " +
+			"VERSIONING. To erase single rows, copy the table to one created with its primary key."
+		return nil, err
 	}
 	ch, err := b.change(e.Stream.Range(), "erase from", nil, e.Where)
 	if err != nil {
