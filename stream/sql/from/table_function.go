@@ -8,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/call"
 	"weir/stream/sql/expression"
@@ -106,11 +107,57 @@ func (b *Binder) expandCall(f *catalog.Function, args []scope.Scalar, at int) (p
 		return nil, &e
 	}
 	b.PayPlan(node)
-	if node = b.withCurrentScans(node); !f.Strict || len(args) == 0 {
-		return node, nil
+	node, err = b.forEachRow(b.withCurrentScans(node), args, at)
+	if err != nil || !f.Strict || len(args) == 0 {
+		return node, err
 	}
 	known, err := b.AllKnown(args)
 	return &plan.Filter{Input: node, Pred: known}, err
+}
+
+// forEachRow makes the volatile parts of a plan depend on all arguments that vary, even if they do
+// not use them, so that they are evaluated for each outer row as in PostgreSQL.
+func (b *Binder) forEachRow(n plan.Node, args []scope.Scalar, at int) (_ plan.Node, err error) {
+	var conds []expr.Expr
+	for _, a := range args {
+		b.PayExpr(a.Expr)
+		expr.Walk(a.Expr, func(e expr.Expr) bool {
+			if _, ok := e.(expr.Outer); ok {
+				conds = append(conds,
+					scope.AnyOf([]expr.Expr{scope.Test("is_null", e), scope.Test("is_not_null", e)}))
+			}
+			return true
+		})
+	}
+	if len(conds) == 0 {
+		return n, nil
+	}
+	shared := map[int]bool{}
+	var visit func(n plan.Node) plan.Node
+	visit = func(n plan.Node) plan.Node {
+		if b.PayPlan(n); !plan.Draws(n) {
+			return n
+		}
+		if once, ok := n.(*plan.Once); ok {
+			if shared[once.Number] {
+				err = b.Unsupported(at, "a table function that reads a volatile subquery twice, "+
+					"with an argument from an outer row, is", "Call it with constants.")
+			}
+			shared[once.Number] = true
+			return visit(once.Input)
+		}
+		kids := slices.Clone(n.Children())
+		for i, c := range kids {
+			kids[i] = visit(c)
+		}
+		if slices.ContainsFunc(n.Scalars(), expr.Draws) {
+			b.PayExpr(conds...)
+			kids[0] = scope.Filtered(kids[0], conds)
+		}
+		return n.With(kids)
+	}
+	n = visit(n)
+	return n, err
 }
 
 // withCurrentScans gives the scans of a plan the current names of their columns, in place of those
