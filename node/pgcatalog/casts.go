@@ -6,6 +6,8 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -106,7 +108,8 @@ func fixedCasts() []*catalog.Function {
 	return []*catalog.Function{
 		function("oid", id, number), function("xid8", id, number),
 		function("oid", cast(name, number), text), function("xid8", cast(name, number), text),
-		function("name", name, text), function("char", name, text),
+		function("name", scope.CharCall(texts.CutName, name, value.Of(text)), text),
+		function("char", scope.CharCall(texts.CutChar, name, value.Of(text)), text),
 		function("bpchar", call("left", name, constant(1, value.Of(small))), text),
 	}
 }

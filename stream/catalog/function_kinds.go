@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/canon"
+	"weir/stream/value"
 )
 
 // FunctionKind says how a function is called, and what its Body holds.
@@ -88,7 +89,11 @@ func (f *Function) SetDefaults(list [][]byte) {
 
 // SameResult reports whether two functions return the same type or columns.
 func (f *Function) SameResult(o *Function) bool {
-	return f.Result == o.Result && f.Options.Get(optionColumns) == o.Options.Get(optionColumns)
+	// Protocol version 2 stores char and varchar as text.
+	widened := f.Result == value.Of(value.Text) &&
+		(o.Result == value.UnboundedChar() || o.Result == value.UnboundedVarchar())
+	return (f.Result == o.Result || widened) &&
+		f.Options.Get(optionColumns) == o.Options.Get(optionColumns)
 }
 
 // SameMeaning reports whether calls of two versions of a function bind alike.

@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/fn"
 	"weir/stream/fn/library"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -130,9 +131,14 @@ func (p printer) call(e *Call) {
 		p.subscripts(e.Args, 1)
 	case "array_slice", "array_part":
 		p.subscripts(e.Args, 2)
-	case fn.CastName:
+	case fn.CastName, texts.TrimChar:
 		p.expr(e.Args[0])
 		p.WriteString("::" + e.T.String())
+	case texts.CutChar:
+		p.expr(e.Args[0])
+		p.WriteString(`::"char"` + strings.TrimPrefix(e.T.String(), "text"))
+	case texts.PadChar: // it is implicit in SQL
+		p.expr(e.Args[0])
 	case "wide_jsonb": // is written as what it stands for
 		if e.Args[0].Type().Kind == value.Text {
 			p.expr(e.Args[0])

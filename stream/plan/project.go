@@ -56,7 +56,7 @@ func (n *Project) props(inputs []Props) Props {
 	p := Props{AppendOnly: in.AppendOnly, Frozen: make([]bool, len(n.Exprs))}
 	at := map[int]int{}
 	for i, e := range n.Exprs {
-		if c, ok := e.(expr.Column); ok {
+		if c, ok := withoutLabel(e).(expr.Column); ok {
 			if _, seen := at[c.Index]; !seen {
 				at[c.Index] = i
 			}
@@ -78,6 +78,19 @@ func (n *Project) props(inputs []Props) Props {
 	}
 	p.Key = key
 	return p
+}
+
+// withoutLabel removes a change of type from or to bpchar or varchar without a length, which keeps
+// distinct values distinct. Other such changes hide a key in the frozen protocol versions.
+func withoutLabel(e expr.Expr) expr.Expr {
+	unbounded := func(t value.Type) bool {
+		return t == value.UnboundedChar() || t == value.UnboundedVarchar()
+	}
+	if c, ok := e.(*expr.Coalesce); ok && len(c.Args) == 1 &&
+		(unbounded(c.T) || unbounded(c.Args[0].Type())) {
+		return withoutLabel(c.Args[0])
+	}
+	return e
 }
 
 // Carries returns the column whose watermark an expression carries, -1 if none: the column

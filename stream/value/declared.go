@@ -14,7 +14,7 @@ import (
 //
 //	text   0 text; 1..MaxLength varchar(n); charBit varchar; charBit + n char(n); jsonText json;
 //	       jsonText + n enum n; above MaxEnum, a text-backed type (textbacked.go, varbit.go)
-//	       or a collation
+//	       or a collation, or anyChar
 //	times  0 for all six fractional digits; n + 1 for a precision of n
 //
 // A char(n) is stored without trailing spaces, which are insignificant in PostgreSQL too. They are
@@ -84,8 +84,12 @@ func (t Type) Declared() bool {
 // IsJSON reports whether t is json.
 func (t Type) IsJSON() bool { return t.Kind == Text && t.modifier() == jsonText }
 
-// Length returns the n of varchar(n) or char(n), or 0 for other types. padded is true for char(n).
+// Length returns the n of varchar(n) or char(n), or 0 for other types. padded is true for char(n)
+// and bpchar.
 func (t Type) Length() (n int, padded bool) {
+	if t.Kind == Text && t.modifier() == anyChar {
+		return 0, true
+	}
 	if t.Kind != Text || t.modifier() >= jsonText || t.modifier() == charBit {
 		return 0, false
 	}
@@ -120,6 +124,9 @@ func (t Type) declaredName() string {
 	if t == UnboundedVarchar() {
 		return "character varying"
 	}
+	if t == UnboundedChar() {
+		return "bpchar"
+	}
 	if s := t.Spelling(); s > 0 {
 		if n := t.Bits(); n > 0 {
 			return s.String() + "(" + strconv.Itoa(n) + ")"
@@ -150,6 +157,9 @@ func DeclaredNamed(name string) (Type, bool) {
 	}
 	if name == "character varying" {
 		return UnboundedVarchar(), true
+	}
+	if name == "bpchar" {
+		return UnboundedChar(), true
 	}
 	if s, ok := texttype.Named(name); ok {
 		return Spelled(s), true
@@ -184,7 +194,7 @@ func (t Type) validModifier() bool {
 		return t.modifier() <= 6
 	}
 	if s := t.modifier() - jsonText - MaxEnum; s > 0 {
-		return t.Spelling().Valid() || t.Collation() > 0
+		return t.Spelling().Valid() || t.Collation() > 0 || t == UnboundedChar()
 	}
 	return true
 }
@@ -236,7 +246,7 @@ func (t Type) fitText(d Datum, cut bool) (Datum, *Error) {
 	if padded {
 		d.S = strings.TrimRight(d.S, " ")
 	}
-	if len(d.S) <= n || utf8.RuneCountInString(d.S) <= n {
+	if t == UnboundedChar() || len(d.S) <= n || utf8.RuneCountInString(d.S) <= n {
 		return d, nil
 	}
 	end := 0

@@ -7,7 +7,8 @@ func Spelled(s texttype.Type) Type { return withModifier(Text, jsonText|MaxEnum+
 
 // Spelling returns the text-backed type that t represents, or 0 if it is not one.
 func (t Type) Spelling() texttype.Type {
-	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum || t.Collation() > 0 {
+	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum || t.Collation() > 0 ||
+		t.modifier() == anyChar {
 		return 0
 	}
 	if t.Bits() > 0 {

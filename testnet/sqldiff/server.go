@@ -158,8 +158,7 @@ const maxDigits = 38
 // sameRow compares rows, with a tolerance for floats and for numerics beyond Weir's precision.
 func sameRow(oids []uint32, a, b []string) bool {
 	for i := range a {
-		// A result that mixes char(n) and text is padded only in PostgreSQL.
-		if a[i] == b[i] || oids[i] == oidChar && a[i] == strings.TrimRight(b[i], " ") {
+		if a[i] == b[i] {
 			continue
 		}
 		tolerance := 1e-11

@@ -14,7 +14,6 @@ type sqlType struct {
 
 const (
 	oidFloat4, oidFloat8, oidNumeric = 700, 701, 1700
-	oidChar                          = 1042
 	oidFirstUser                     = 16384
 )
 

@@ -40,6 +40,7 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	if err != nil {
 		return nil, err
 	}
+	n = b.StoredTypes(n, r)
 	var names []string
 	var types []value.Type
 	fields := n.Schema()

@@ -46,6 +46,7 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if names, err = b.ColumnAliases(r.Name, names, s.Aliases, at); err != nil {
 		return nil, err
 	}
+	n = b.StoredTypes(n, r)
 	for i, f := range n.Schema() {
 		if f.Type.Kind == value.Record {
 			return nil, b.PseudoTypeError(names[i], at)

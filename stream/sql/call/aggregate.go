@@ -163,6 +163,9 @@ func (b *Binder) aggregateArgs(
 	if err := b.checkWithinGroup(f, call.Name); err != nil {
 		return err
 	}
+	if _, enums := b.WithoutEnums(args); enums && sig.Func == plan.StringAgg {
+		return b.EnumArgError(f.Location(), call.Name, args)
+	}
 	if sig.Func == plan.ArrayAgg && types[0].Kind == value.Array && b.Options.Former {
 		return b.OverloadError(f, value.Errorf(value.StateUnsupported,
 			"arrays of more than one dimension are not supported"))
@@ -177,6 +180,7 @@ func (b *Binder) aggregateArgs(
 	if err := b.keepEnum(call, f, args, es); err != nil {
 		return err
 	}
+	b.keepChar(call, args, es)
 	call.Arg = es[0]
 	if len(es) > 1 {
 		call.Extra = es[1]
@@ -206,6 +210,22 @@ func (b *Binder) keepEnum(
 		es[last], call.Type = args[last].Expr, t
 	}
 	return nil
+}
+
+// keepChar restores the char type of the argument of an aggregate that returns its input values.
+func (b *Binder) keepChar(call *expression.AggCall, args []scope.Scalar, es []expr.Expr) {
+	last := len(args) - 1
+	t := args[last].Type()
+	if !b.Options.ExactValues || !t.HasChar() || t.Kind == value.Record {
+		return
+	}
+	switch call.Func {
+	case plan.Min, plan.Max, plan.ArrayAgg, plan.Mode, plan.PercentileDisc:
+		if t.Kind == value.Array {
+			t = t.ElemType()
+		}
+		es[last], call.Type = args[last].Expr, scope.WithElement(call.Type, t)
+	}
 }
 
 // checkWithinGroup checks that a call has WITHIN GROUP if and only if its function is an

@@ -50,6 +50,9 @@ func (b *Binder) jsonAgg(call *expression.AggCall) error {
 		separator = ", \n "
 	}
 	call.Func, call.Type = aggregates.JSONAgg, value.JSONText()
+	if call.Arg.Type().HasUnboundedChar() && !call.Distinct {
+		call.Arg = b.Padded(call.Arg)
+	}
 	call.Extra = expr.Const{D: value.NewText(separator), T: scope.TextType}
 	written, err := b.JSONValue(scope.Scalar{Expr: call.Arg, At: call.At})
 	if c, ok := written.(*expr.Call); ok && c.WithoutSettings() != c {

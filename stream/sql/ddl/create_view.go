@@ -30,7 +30,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if err := b.viewOptions(r, s.Into); err != nil {
 		return nil, err
 	}
-	n, err := b.viewPlan(q)
+	n, err := b.viewPlan(q, r)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 }
 
 // viewPlan binds the query of a materialized view, whose rows are unordered.
-func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
+func (b *Binder) viewPlan(q *ast.SelectStmt, r *catalog.Relation) (plan.Node, error) {
 	b.InView = true
 	n, err := b.RootQuery(q)
 	if err != nil {
@@ -106,7 +106,7 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 			n = s.Input
 		}
 	}
-	if n, err = b.WithLateness(scope.VisibleOnly(n)); err != nil {
+	if n, err = b.WithLateness(b.StoredTypes(scope.VisibleOnly(n), r)); err != nil {
 		return nil, err
 	}
 	if err := b.NoNow(n); err != nil {

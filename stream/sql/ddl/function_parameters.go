@@ -11,6 +11,7 @@ import (
 	"weir/stream/sql/parse"
 	"weir/stream/sql/query"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // functionSignature binds the parameters and the result type.
@@ -19,6 +20,7 @@ func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 	set := s.ReturnType != nil && s.ReturnType.Setof
 	var columns []catalog.Argument
 	var defaults [][]byte
+	resolve := b.signatureTypes(s)
 	for _, n := range scope.Items(s.Parameters) {
 		p, ok := n.(*ast.FunctionParameter)
 		list := &f.Args
@@ -34,7 +36,7 @@ func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 		default:
 			return b.Unsupported(at, "parameters other than IN without a default are", "")
 		}
-		t, err := b.TypeName(p.ArgType)
+		t, err := resolve(p.ArgType)
 		if err != nil {
 			return err
 		}
@@ -43,7 +45,7 @@ func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 			slices.ContainsFunc(*list, func(o catalog.Argument) bool { return o.Name == p.Name }) {
 			return b.Errorf(at, "42P13", "parameter name %q used more than once", p.Name)
 		}
-		*list = append(*list, catalog.Argument{Name: p.Name, Type: b.plainType(t)})
+		*list = append(*list, catalog.Argument{Name: p.Name, Type: t})
 		if !parse.IsNil(p.DefExpr) {
 			code, err := b.parameterDefault(f, p.DefExpr)
 			if defaults = append(defaults, code); err != nil {
@@ -63,9 +65,40 @@ func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 	case set:
 		return b.resultColumns(f, s.ReturnType, columns)
 	}
-	t, err := b.TypeName(s.ReturnType)
-	f.Result = b.plainType(t)
+	var err error
+	f.Result, err = resolve(s.ReturnType)
 	return err
+}
+
+// signatureTypes returns the function that resolves the types in a signature. A module receives and
+// returns every string as text.
+func (b *Binder) signatureTypes(s *ast.CreateFunctionStmt) func(*ast.TypeName) (value.Type, error) {
+	for _, n := range scope.Items(s.Options) {
+		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" {
+			if language, _ := scope.SettingText(d.Arg); b.isWasm(language) {
+				return func(name *ast.TypeName) (value.Type, error) {
+					t, err := b.TypeName(name)
+					return b.plainType(t), err
+				}
+			}
+		}
+	}
+	return func(name *ast.TypeName) (value.Type, error) {
+		t, err := b.SignatureType(name)
+		return b.withoutLength(t), err
+	}
+}
+
+// withoutLength is like plainType, but keeps char and varchar distinct from text.
+func (b *Binder) withoutLength(t value.Type) value.Type {
+	switch length, padded := t.Length(); {
+	case !b.Options.ExactValues:
+	case padded:
+		return value.UnboundedChar()
+	case length > 0 || t == value.UnboundedVarchar():
+		return value.UnboundedVarchar()
+	}
+	return b.plainType(t)
 }
 
 // parameterDefault binds and encodes the default of the last parameter of f.

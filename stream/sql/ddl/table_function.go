@@ -12,6 +12,7 @@ import (
 	"weir/stream/sql/query"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // resultColumns binds RETURNS TABLE or RETURNS SETOF. declared holds the columns of TABLE, or the
@@ -35,12 +36,12 @@ func (b *Binder) resultColumns(
 	}
 	element := *t
 	element.Setof = false
-	scalar, err := b.TypeName(&element)
+	scalar, err := b.SignatureType(&element)
 	if err == nil {
 		if len(declared) == 0 {
-			declared = []catalog.Argument{{Type: b.plainType(scalar)}}
+			declared = []catalog.Argument{{Type: b.withoutLength(scalar)}}
 		}
-		if len(declared) > 1 || declared[0].Type != b.plainType(scalar) {
+		if len(declared) > 1 || declared[0].Type != b.withoutLength(scalar) {
 			return b.Errorf(at, "42P13", "function result type does not match its OUT parameters")
 		}
 		f.SetColumns(declared)
@@ -56,7 +57,11 @@ func (b *Binder) resultColumns(
 	}
 	for _, i := range r.ShownColumns() {
 		c := &r.Columns[i]
-		declared = append(declared, catalog.Argument{Name: c.Name, Type: b.plainType(c.Type)})
+		if c.Type.Elem == value.Text && c.Type.HasChar() && b.Options.ExactValues {
+			return b.Unsupported(at, "SETOF a relation with an array of char(n) is",
+				"Write RETURNS TABLE (...), with text[] for that column.")
+		}
+		declared = append(declared, catalog.Argument{Name: c.Name, Type: b.withoutLength(c.Type)})
 	}
 	if len(declared) == 0 {
 		return b.Unsupported(at, "SETOF a relation without columns is", "")

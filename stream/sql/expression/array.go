@@ -45,7 +45,7 @@ func (b *Binder) array(e *ast.ArrayExpr, to *value.Type, c *Context) (scope.Scal
 			if s, err = b.CoerceUntyped(s, t); err != nil {
 				return scope.Scalar{}, err
 			}
-			if elems[i], err = b.CastTo(s, t, true); err != nil {
+			if elems[i], err = b.CastTo(b.NetworkText(s, t), t, true); err != nil {
 				return scope.Scalar{}, err
 			}
 		}

@@ -55,7 +55,7 @@ func (b *Binder) nestedArray(items []scope.Scalar, to *value.Type, at int) (scop
 		}
 	} else {
 		for _, s := range items {
-			e, err := b.CoerceImplicit(s, *to)
+			e, err := b.CoerceImplicit(b.NetworkText(s, *to), *to)
 			if err != nil {
 				return scope.Scalar{}, err
 			}

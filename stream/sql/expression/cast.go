@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
@@ -14,6 +15,9 @@ import (
 func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	if scope.IsRecordName(e.TypeName) {
 		return b.recordCast(e, c)
+	}
+	if s, ok, err := b.shortCast(e, c); ok {
+		return s, err
 	}
 	if s, ok, err := b.systemCast(e, c); ok {
 		return s, err
@@ -25,8 +29,15 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	name, plain := scope.LastPart(e.TypeName.Names), t == scope.WithElement(t, scope.TextType)
+	if plain && name == "bpchar" && b.Options.ExactValues {
+		t = scope.WithElement(t, value.UnboundedChar())
+	}
+	varchar := plain && name == "varchar"
 	if list, ok := e.Arg.(*ast.ArrayExpr); ok && t.Kind == value.Array {
-		return b.array(list, &t, c)
+		s, err := b.array(list, &t, c)
+		s.Varchar = varchar
+		return s, err
 	}
 	s, err := b.Expr(e.Arg, c)
 	if err != nil {
@@ -37,8 +48,6 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 			return scope.Scalar{}, err
 		}
 	}
-	name := scope.LastPart(e.TypeName.Names)
-	varchar := t == scope.TextType && (name == "varchar" || name == "bpchar")
 	if s.Untyped() {
 		s, err = b.CoerceUntyped(s, t)
 		s.Varchar = varchar
@@ -54,6 +63,37 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	cast := scope.Scalar{Expr: out, At: s.At, Varchar: varchar}
 	return scope.WithCollation(cast, s.Type().Collation()), nil
 }
+
+// shortCast binds the casts to "char" and name, and to arrays of them, which truncate. Only a
+// catalog with system functions has the type name. ok is false for casts to other types.
+func (b *Binder) shortCast(e *ast.TypeCast, c *Context) (_ scope.Scalar, ok bool, _ error) {
+	name, cut := scope.LastPart(e.TypeName.Names), texts.CutChar
+	if name == "name" && len(b.Catalog.SystemFunctions(name)) > 0 {
+		cut = texts.CutName
+	} else if name != "char" {
+		return scope.Scalar{}, false, nil
+	}
+	if !b.Options.ExactValues || scope.HasItems(e.TypeName.Typmods) {
+		return scope.Scalar{}, false, nil
+	}
+	text := *e.TypeName
+	text.Names = ast.NewNodeList(ast.NewString("text"))
+	s, err := b.typeCast(ast.NewTypeCast(e.Arg, &text, e.Location()), c)
+	if err != nil {
+		return s, true, err
+	}
+	if call, ok := s.Expr.(*expr.Call); ok && cut == texts.CutChar && isIntegerCast(call) {
+		return s, true, b.Unsupported(e.Location(), `a cast of an integer to "char" is`, "Use chr.")
+	}
+	out := scope.CharCall(cut, s.Expr, s.Type())
+	if d, ok := b.ConstantOf(out); ok {
+		out = expr.Const{D: d, T: s.Type()}
+	}
+	return scope.Scalar{Expr: out, At: s.At}, true, nil
+}
+
+// isIntegerCast reports whether c casts an integer, or an array of integers, to text.
+func isIntegerCast(c *expr.Call) bool { return strings.HasPrefix(string(c.Fn), "cast(int") }
 
 // recordCast binds x::record, which leaves a record unchanged.
 func (b *Binder) recordCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {

@@ -332,12 +332,7 @@ func (b *Binder) coalesce(e *ast.CoalesceExpr, c *Context) (scope.Scalar, error)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	out := scope.Scalar{Expr: &expr.Coalesce{Args: args, T: t}, At: e.Location()}
-	padded, err := b.PaddedBranches(list, args, 0)
-	if padded != nil {
-		out.WithBlanks = &expr.Coalesce{Args: padded, T: t}
-	}
-	return out, err
+	return scope.Scalar{Expr: &expr.Coalesce{Args: args, T: t}, At: e.Location()}, nil
 }
 
 // unifiedCall binds a function whose arguments are coerced to their common type.
@@ -403,24 +398,16 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Context) (scope.Scalar, error) {
 		}
 		results = append(results, r)
 	}
-	es, t, err := b.Unify(results, e.Location())
+	// PostgreSQL considers ELSE first.
+	es, t, err := b.UnifyFrom(results, len(whens)%len(results), e.Location())
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	with := func(results []expr.Expr) expr.Expr {
-		c := &expr.Case{Whens: whens, Thens: results[:len(whens)], T: t}
-		if len(results) > len(whens) {
-			c.Else = results[len(whens)]
-		}
-		return bind(c)
+	out := &expr.Case{Whens: whens, Thens: es[:len(whens)], T: t}
+	if len(es) > len(whens) {
+		out.Else = es[len(whens)]
 	}
-	out := scope.Scalar{Expr: with(es), At: e.Location()}
-	// PostgreSQL considers ELSE first
-	padded, err := b.PaddedBranches(results, es, len(whens)%len(results))
-	if padded != nil {
-		out.WithBlanks = with(padded)
-	}
-	return out, err
+	return scope.Scalar{Expr: bind(out), At: e.Location()}, nil
 }
 
 // when binds the condition of one CASE branch. arg is the operand of a simple CASE, or nil.

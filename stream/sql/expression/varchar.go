@@ -1,6 +1,9 @@
 package expression
 
 import (
+	"slices"
+	"strconv"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
@@ -32,10 +35,42 @@ func (b *Binder) Varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 // distinct from text.
 func (b *Binder) ColumnType(name *ast.TypeName) (value.Type, error) {
 	t, err := b.TypeName(name)
+	if err == nil && t == scope.WithElement(t, scope.TextType) {
+		err = b.checkCharName(name, "a column", "bpchar", "char")
+	}
 	if b.Options.ExactValues && t == scope.TextType && scope.LastPart(name.Names) == "varchar" {
 		t = value.UnboundedVarchar()
 	}
 	return t, err
+}
+
+// SignatureType resolves the type of a parameter or result of a function in SQL. As in PostgreSQL,
+// char(n) and varchar(n) lose their lengths, but do not become text.
+func (b *Binder) SignatureType(name *ast.TypeName) (value.Type, error) {
+	t, err := b.TypeName(name)
+	if err != nil || !b.Options.ExactValues || t.EnumNumber() > 0 {
+		return t, err
+	}
+	switch last := scope.LastPart(name.Names); {
+	case t.Kind == value.Array:
+		return t, b.checkCharName(name, "an array parameter or result", "bpchar", "char")
+	case last == "bpchar":
+		return value.UnboundedChar(), nil
+	case last == "varchar":
+		return value.UnboundedVarchar(), nil
+	}
+	return t, b.checkCharName(name, "a parameter or result", "char")
+}
+
+// checkCharName rejects the given types of the char family in a place that would treat them as
+// text.
+func (b *Binder) checkCharName(t *ast.TypeName, place string, names ...string) error {
+	name := scope.LastPart(t.Names)
+	if !b.Options.ExactValues || !slices.Contains(names, name) {
+		return nil
+	}
+	return b.Unsupported(t.Location(), place+" of type "+strconv.Quote(name)+" is",
+		"Use text, or char(n) for a column.")
 }
 
 // LengthCheck returns the constraint CHECK (length(c) <= length).

@@ -67,7 +67,7 @@ func (b *Binder) overGroupNode(blk *Block, r *Rows) error {
 		if err != nil {
 			return err
 		}
-		r.Outs = append(r.Outs, scope.Scalar{Expr: e, Param: s.Param, At: s.At})
+		r.Outs = append(r.Outs, scope.Scalar{Expr: e, Param: s.Param, At: s.At, Varchar: s.Varchar})
 	}
 	if err := b.overGroupSets(blk, r.Outs); err != nil {
 		return err

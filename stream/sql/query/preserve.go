@@ -19,7 +19,9 @@ import (
 func (b *Binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 	fields := n.Schema()
 	appending := !n.Except && b.NeedsAppendOnly(n)
-	preserves := func(f plan.Field) bool { return b.Preserves(f.Type, appending) }
+	preserves := func(f plan.Field) bool {
+		return b.Preserves(f.Type, appending) || f.Type.HasUnboundedChar()
+	}
 	if !slices.ContainsFunc(fields, preserves) {
 		return n, nil
 	}
@@ -39,7 +41,7 @@ func (b *Binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 		return scope.ColumnAt(len(groups.Names)-1, call.Type)
 	}
 	for i, f := range fields {
-		if groups.GroupBy = append(groups.GroupBy, i); f.Type.Variable() {
+		if groups.GroupBy = append(groups.GroupBy, i); f.Type.Variable() || f.Type.HasUnboundedChar() {
 			out.Exprs[i] = add(plan.Call(aggregates.Representative, i, f.Type), 0, f.Name)
 		}
 	}

@@ -31,6 +31,14 @@ func (b *Binder) project(r *Rows) (plan.Node, error) {
 	return p, nil
 }
 
+// projectColumns is like project for a subquery, whose columns keep the type varchar.
+func (b *Binder) projectColumns(r *Rows) (plan.Node, error) {
+	for i, s := range r.Outs {
+		r.Outs[i] = b.KeepVarchar(s)
+	}
+	return b.project(r)
+}
+
 // relOf wraps a complete plan as Rows.
 func relOf(n plan.Node) *Rows {
 	r := &Rows{In: n}
@@ -62,7 +70,7 @@ func (b *Binder) Rows(q *ast.SelectStmt) (plan.Node, []string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	n, err := b.project(r)
+	n, err := b.projectColumns(r)
 	// Decorrelation may duplicate the plans inside a subquery, and column pruning would drop unused
 	// calls of nextval, so both cases need a plan.Once. Otherwise the plan is evaluated once anyway,
 	// and a plan.Once would block predicate pushdown.
@@ -163,7 +171,7 @@ func (b *Binder) SelectStatement(q *ast.SelectStmt) (statement.Statement, error)
 	if err != nil {
 		return nil, err
 	}
-	if n, err = b.FinishPlanFor(n, order.Result); err != nil {
+	if n, err = b.FinishPlanFor(b.PadResult(n), order.Result); err != nil {
 		return nil, err
 	}
 	st := &statement.Select{Plan: n, AsOf: b.Raw.Clauses.AsOf, Lock: b.Locks}

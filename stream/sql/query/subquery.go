@@ -80,7 +80,7 @@ func (b *Binder) Inner(q *ast.SelectStmt, sc *scope.Scope) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, err := b.project(r)
+	n, err := b.projectColumns(r)
 	if err != nil {
 		return nil, err
 	}
@@ -307,7 +307,7 @@ func (b *Binder) joinSubqueries(blk *Block, r *Rows) (*Rows, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.Outs = append(out.Outs, scope.Scalar{Expr: e, Param: s.Param, At: s.At})
+		out.Outs = append(out.Outs, scope.Scalar{Expr: e, Param: s.Param, At: s.At, Varchar: s.Varchar})
 	}
 	out.In = l.Node
 	return out, nil

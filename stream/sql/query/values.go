@@ -167,6 +167,9 @@ func (b *Binder) ValuesNode(fields []plan.Field, rows [][]expr.Expr) plan.Node {
 func (b *Binder) constantRow(row []expr.Expr) ([]value.Datum, bool) {
 	out := make([]value.Datum, len(row))
 	for i, e := range row {
+		if _, ok := e.(expr.Const); !ok && e.Type().HasUnboundedChar() { // for its trailing spaces
+			return nil, false
+		}
 		d, ok := b.ConstantOf(e)
 		if !ok {
 			return nil, false

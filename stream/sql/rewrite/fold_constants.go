@@ -45,6 +45,9 @@ func (r rewriter) call(e *expr.Call) expr.Expr {
 	if f, _ := library.Find(e.Fn); e.Fn == times.NowFunc || f != nil && (f.Volatile || f.Ambient) {
 		return e
 	}
+	if e.T.HasUnboundedChar() { // a query over a plain view finds the trailing spaces in the operand
+		return e
+	}
 	for _, a := range e.Args {
 		if _, ok := a.(expr.Const); !ok {
 			return e

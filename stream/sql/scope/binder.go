@@ -85,6 +85,7 @@ type Binder struct {
 	ViewNows     []int                     // byte offsets of now() in a view's query
 	Lateness     int64                     // the view's allowed_lateness in µs, or 0
 	Logical      plan.Node                 // the last validated plan, before rewriting
+	pads         bool                      // Padded has left a call for resolvePadding
 	CallsUDF     bool                      // a user-defined function was called
 	RunsBlobs    bool                      // a model or module was called
 	Callable     []catalog.Name            // see Overloads
@@ -228,7 +229,10 @@ func (b *Binder) FinishPlan(n plan.Node) (plan.Node, error) {
 
 // FinishPlanFor is like FinishPlan, but first makes the row order explicit as far as use requires.
 func (b *Binder) FinishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
-	n, err := b.resolveOrder(n, use)
+	n, err := b.resolvePadding(n)
+	if err == nil {
+		n, err = b.resolveOrder(n, use)
+	}
 	if err == nil {
 		n, err = b.withPolicies(n)
 	}

@@ -43,7 +43,7 @@ func (b *Binder) ElementOperands(
 	}
 	out := slices.Clone(args)
 	for i, s := range args {
-		own := Scalar{Expr: expr.Const{T: elementOf(s.Type())}, Varchar: s.Varchar}
+		own := Scalar{Expr: expr.Const{T: elementOf(s.Type())}, Varchar: s.Varchar || s.TextParam}
 		added := elem.EnumNumber() > 0 && result.Kind == value.Array && own.Type() != elem
 		if elementOf(casts[i]).Kind != value.Text ||
 			!s.Untyped() && !added && !(padded && own.isVarchar()) {
@@ -97,6 +97,9 @@ func mayTruncate(from, to value.Type) bool {
 // assignTextArray assigns an array to an array of varchar(n) or char(n). The cast between arrays
 // truncates, so it goes by way of the text form, whose parser rejects a long element (22001).
 func (b *Binder) assignTextArray(s Scalar, t value.Type) (expr.Expr, error) {
+	if s.Type().HasChar() { // its elements are assigned without their trailing spaces
+		s.Expr = Relabel(s.Expr, value.ArrayOf(TextType))
+	}
 	text, err := b.CastTo(s, TextType, true)
 	if err != nil {
 		return nil, err

@@ -60,6 +60,7 @@ func (b *Binder) ApplyJSON(at int, name string, args []Scalar) (s Scalar, ok boo
 		args = []Scalar{s}
 	}
 	b.Pay(resolveTicks + len(args))
+	args = b.padUnbounded(args)
 	id, casts, result, err := library.ResolveVariant(fn.JSONVariant, name, TypesOf(args))
 	if !slices.Contains(nonJSONResults, name) {
 		result = value.JSONText()

@@ -65,5 +65,5 @@ func (b *Binder) trimCharOperand(name string, args []Scalar) ([]Scalar, error) {
 
 func (s Scalar) isVarchar() bool {
 	n, padded := s.Type().Length()
-	return n > 0 && !padded || s.Varchar || s.Type() == value.UnboundedVarchar()
+	return n > 0 && !padded || s.Varchar || s.TextParam || s.Type() == value.UnboundedVarchar()
 }

@@ -1,6 +1,8 @@
 package scope
 
 import (
+	"slices"
+
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -33,6 +35,9 @@ func (b *Binder) Equal(x, y expr.Expr) bool {
 func (b *Binder) Substitute(e expr.Expr, with []expr.Expr) expr.Expr {
 	out := expr.Substitute(e, with)
 	b.PayExpr(e, out)
+	if slices.ContainsFunc(with, func(e expr.Expr) bool { return e.Type().HasUnboundedChar() }) {
+		out = b.repad(out)
+	}
 	return out
 }
 

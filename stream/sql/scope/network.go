@@ -12,10 +12,16 @@ import (
 // NetworkText prepares s for a cast to t. An inet that is cast to text always includes its prefix
 // length.
 func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
-	if b.Options.ExactValues && s.Type().Spelling() == texttype.Inet && t.Kind == value.Text &&
-		!t.Read() {
-		s.Expr = &expr.Call{Fn: texts.NetworkText, Args: []expr.Expr{s.Expr}, T: TextType}
+	have, to := s.Type(), elementOf(t)
+	if !b.Options.ExactValues || elementOf(have).Spelling() != texttype.Inet || have.Kind != t.Kind ||
+		to.Kind != value.Text || to.Read() {
+		return s
 	}
+	id := texts.NetworkText
+	if t.Kind == value.Array {
+		id = texts.NetworkTexts
+	}
+	s.Expr = &expr.Call{Fn: id, Args: []expr.Expr{s.Expr}, T: WithElement(t, TextType)}
 	return s
 }
 
@@ -44,7 +50,7 @@ func (b *Binder) textBackedOperands(op string, args []Scalar) (out []Scalar, err
 	t, other := args[i].Type(), args[1-i].Type()
 	for k := 0; k < len(out) && err == nil; k++ {
 		switch {
-		case op == "||":
+		case op == "||" && other.Kind != value.Array:
 			out[k] = b.NetworkText(out[k], TextType)
 		case !isEquality(op) || t.Bits() > 0:
 		case isNetwork(t) && isNetwork(other) && t != other:

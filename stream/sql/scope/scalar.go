@@ -24,12 +24,11 @@ type Scalar struct {
 
 	IsDefault bool // the keyword DEFAULT in a VALUES list of INSERT
 
-	// Varchar marks a text value that PostgreSQL would type as varchar or bpchar: a cast to one, or
-	// a parameter, which drivers declare as varchar or leave to be inferred.
+	// Varchar marks a text, or an array of texts, that is the result of a cast to varchar.
 	Varchar bool
-	// WithBlanks is set for a CASE or COALESCE that PostgreSQL types as char without a length. It is
-	// Expr with the padding of its char(n) branches.
-	WithBlanks expr.Expr
+	// TextParam marks a parameter of type text, which drivers declare as varchar or leave to be
+	// inferred.
+	TextParam bool
 
 	// Fields holds the fields of a row constructor or a whole-row reference to a FROM item.
 	Fields []Scalar
@@ -51,6 +50,10 @@ var (
 func (b *Binder) CoerceUntyped(s Scalar, t value.Type) (Scalar, error) {
 	if !s.Untyped() {
 		return s, nil
+	}
+	if elementOf(t) == value.UnboundedChar() {
+		e, err := b.castToChar(s, t, true)
+		return Scalar{Expr: e, At: s.At}, err
 	}
 	if t.Declared() && !(s.Param > 0 && t.Read()) {
 		return b.coerceDeclared(s, t, true)
@@ -137,7 +140,7 @@ func (b *Binder) CoerceAssign(s Scalar, t value.Type) (expr.Expr, error) {
 		// Enum parameters are described to drivers as text, so they arrive as text constants.
 		return b.castToEnum(c, b.enumOf(t), s.At)
 	}
-	if s.Untyped() && t.Declared() && !(s.Param > 0 && t.Read()) {
+	if s.Untyped() && t.Declared() && !(s.Param > 0 && t.Read()) && t != value.UnboundedChar() {
 		s, err := b.coerceDeclared(s, t, false)
 		return s.Expr, err
 	}
@@ -235,9 +238,13 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 	if isWide(s) && t.Kind == value.Text && b.Options.ExactValues {
 		return nil, b.wideLiteralError(s)
 	}
+	if elementOf(t) == value.UnboundedChar() {
+		return b.castToChar(s, t, explicit)
+	}
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
 	}
+	s = b.beforeCast(s, t)
 	if id, ok := library.RoundID(t); ok && b.Options.ExactValues { // an array of timestamp(n)
 		e, err := b.CastTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
 		return &expr.Call{Fn: id, Args: []expr.Expr{e}, T: t}, err
@@ -304,6 +311,9 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues &&
 		args[0].Type().Kind == value.Text && args[0].Type().Declared() {
 		t, _, _ := strings.Cut(b.TypeText(args[0].Type()), "(")
+		if args[0].Type().IsChar() {
+			t = "character"
+		}
 		return Scalar{Expr: expr.Const{D: value.NewText(t), T: TextType}, At: at}, nil
 	}
 	args, err := b.coerceJSONArgs(name, args)
@@ -332,14 +342,24 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	if err != nil {
 		return Scalar{}, err
 	}
-	types := make([]value.Type, len(args))
-	for i, a := range args {
-		types[i] = a.Type()
-	}
+	return b.resolveCall(at, name, args)
+}
+
+// resolveCall selects the overload of a built-in operator or function, and builds the call.
+func (b *Binder) resolveCall(at int, name string, args []Scalar) (Scalar, error) {
+	types := TypesOf(args)
 	fn, casts, result, err := library.Resolve(name, types)
 	if err == nil && b.Options.Former {
 		if f, _ := library.Find(fn); !f.InVersion1() {
 			err = library.NoFunction(name, types)
+		}
+	}
+	if err == nil {
+		if err := b.checkEnumArgs(at, name, args, result); err != nil {
+			return Scalar{}, err
+		}
+		if s, ok, err := b.charFunction(at, name, args, fn, casts, result); ok {
+			return s, err
 		}
 	}
 	if err == nil && sharesElements(name) {
@@ -352,11 +372,11 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 
 // ApplyVariadic applies a function whose last argument is a VARIADIC array.
 func (b *Binder) ApplyVariadic(at int, name string, args []Scalar) (Scalar, error) {
-	types := make([]value.Type, len(args))
-	for i, a := range args {
-		types[i] = a.Type()
+	args, err := b.PadChars(name, args)
+	if err != nil {
+		return Scalar{}, err
 	}
-	fn, casts, result, err := library.ResolveVariadic(name, types)
+	fn, casts, result, err := library.ResolveVariadic(name, TypesOf(args))
 	return b.makeCall(at, args, fn, casts, result, err)
 }
 
@@ -418,7 +438,15 @@ func (b *Binder) CoerceBool(s Scalar, clause string) (expr.Expr, error) {
 
 // Unify coerces scalars to their common type, as CASE, COALESCE, UNION and VALUES do.
 func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
+	return b.UnifyFrom(list, 0, at)
+}
+
+// UnifyFrom is like Unify, but considers the type of list[first] before the others.
+func (b *Binder) UnifyFrom(list []Scalar, first, at int) ([]expr.Expr, value.Type, error) {
 	list, err := b.unifyRecords(list)
+	if err == nil {
+		list, err = b.unifyChars(list, first)
+	}
 	if err == nil {
 		list, err = b.unifyEnums(list)
 	}
