@@ -86,9 +86,6 @@ func typeName(t value.Type) string {
 	case recordType:
 		return "record"
 	}
-	if t == value.UnboundedChar() {
-		return "character"
-	}
 	return t.String()
 }
 

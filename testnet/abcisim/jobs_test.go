@@ -221,7 +221,7 @@ func TestLargeDeleteKeepsRowsInsertedWithTheirPartners(t *testing.T) {
 func TestJobRecomputesOnlyAffectedGeneratedColumns(t *testing.T) {
 	for set, want := range map[string]string{"b = 1": "1", "a = a": "101"} {
 		for _, kind := range []string{"", ", patch"} {
-			x := SingleNode(t)
+			x := Restarting(t, protocol.Newest)
 			x.MustExec(`CREATE FUNCTION f(p int) RETURNS int LANGUAGE sql IMMUTABLE RETURN p;
 				CREATE TABLE t (id int PRIMARY KEY, a int, b int, g int GENERATED ALWAYS AS (f(a)) STORED);
 				INSERT INTO t VALUES (1, 1, 0);

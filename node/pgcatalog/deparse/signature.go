@@ -52,6 +52,9 @@ func typeName(t value.Type, cat *catalog.Catalog) string {
 			return name + "[]"
 		}
 	}
+	if t == value.UnboundedChar() {
+		return "character"
+	}
 	return t.String()
 }
 

@@ -248,7 +248,7 @@ func (b *Binder) returning(
 		if err != nil {
 			return nil, err
 		}
-		out.Exprs = append(out.Exprs, s.Expr)
+		out.Exprs = append(out.Exprs, b.ForOutput(s.Expr))
 		out.Columns = append(out.Columns, plan.Field{Name: blk.Names[i], Type: s.Expr.Type()})
 	}
 	if len(out.Exprs) > plan.MaxColumns {
