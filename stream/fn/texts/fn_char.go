@@ -109,32 +109,53 @@ func padChar(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if x.In[0].HasUnboundedChar() {
 		return value.NullDatum, ErrLostSpaces
 	}
-	size := len(a[0].S)
-	if d := padWithin(x, x.In[0], a[0], &size); x.Fits(size) && x.Fits(len(d.S)) {
+	// A call that fails is not charged for its result, so it must not build it.
+	if !x.Fits(len(a[0].S) + missingSpaces(x.In[0], a[0])) {
+		return value.NullDatum, x.TooLong()
+	}
+	if d := padWithin(x.In[0], a[0]); x.Fits(len(d.S)) {
 		return d, nil
 	}
 	return value.NullDatum, x.TooLong()
 }
 
-// padWithin pads the char(n) values in d, and adds the spaces to size. It stops at the size limit.
-func padWithin(x *fn.Context, t value.Type, d value.Datum, size *int) value.Datum {
+// missingSpaces returns the number of spaces that padWithin adds to d.
+func missingSpaces(t value.Type, d value.Datum) (n int) {
 	switch {
-	case d.IsNull() || !t.HasChar() || !x.Fits(*size):
+	case d.IsNull() || !t.HasChar():
+	case d.Kind == value.Array:
+		for _, e := range value.ArrayElems(d) {
+			n += missingSpaces(t.ElemType(), e)
+		}
+	case d.Kind == value.Record:
+		values := value.RecordValues(d)
+		for i, f := range t.RecordFields() {
+			n += missingSpaces(f.Type, values[i])
+		}
+	default:
+		length, _ := t.Length()
+		n = max(0, length-utf8.RuneCountInString(d.S))
+	}
+	return n
+}
+
+// padWithin pads the char(n) values in d.
+func padWithin(t value.Type, d value.Datum) value.Datum {
+	switch {
+	case d.IsNull() || !t.HasChar():
 		return d
 	case d.Kind == value.Array:
 		elems := value.ArrayElems(d)
 		for i, e := range elems {
-			elems[i] = padWithin(x, t.ElemType(), e, size)
+			elems[i] = padWithin(t.ElemType(), e)
 		}
 		return value.NewShapedArray(t.ElemType(), value.ArrayDims(d), elems)
 	case d.Kind == value.Record:
 		values := value.RecordValues(d)
 		for i, f := range t.RecordFields() {
-			values[i] = padWithin(x, f.Type, values[i], size)
+			values[i] = padWithin(f.Type, values[i])
 		}
 		return value.NewRecord(values)
 	}
-	padded := t.Padded(nil, []byte(d.S))
-	*size += len(padded) - len(d.S)
-	return value.NewText(string(padded))
+	return value.NewText(string(t.Padded(nil, []byte(d.S))))
 }
