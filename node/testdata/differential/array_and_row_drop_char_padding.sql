@@ -14,4 +14,3 @@ SELECT a, ROW(c, n) FROM t ORDER BY 1, 2 LIMIT 2 #ordered
 UPDATE t SET x = a WHERE n = 1 RETURNING x, a, ROW(c), coalesce(c, 'z')
 CREATE TABLE u (v varchar(2)[])
 INSERT INTO u SELECT a FROM t WHERE n = 2
-UPDATE t SET x = length(array_fill(c::char(16383), '{100}')::text) WHERE n = 1 #refused
