@@ -56,7 +56,7 @@ func (b *Binder) onConflict(
 	types := plan.Types(targetFields(r))
 	types = append(types, types...)
 	both = b.withSubqueries(both, len(types))
-	if out.Set, err = b.assignments(c.TargetList, r, both); err != nil {
+	if out.Set, _, err = b.assignments(c.TargetList, r, both); err != nil {
 		return nil, err
 	}
 	if !parse.IsNil(c.WhereClause) {
@@ -248,7 +248,7 @@ func (b *Binder) returning(
 		if err != nil {
 			return nil, err
 		}
-		out.Exprs = append(out.Exprs, s.Expr)
+		out.Exprs = append(out.Exprs, b.ForOutput(s.Expr))
 		out.Columns = append(out.Columns, plan.Field{Name: blk.Names[i], Type: s.Expr.Type()})
 	}
 	if len(out.Exprs) > plan.MaxColumns {
