@@ -68,6 +68,7 @@ test("JavaScript data converts exactly", () => {
     ["double precision", 1e-5, "1e-05"],
     ["character(3)", "é     ", "é  "],
     ["character varying(2)", "😀😀", "😀😀"],
+    ["bpchar", "a ", "a "],
     ["uuid", "123E4567E89B12D3A456426614174000", "123e4567-e89b-12d3-a456-426614174000"],
     ["date", new Date("2024-02-29"), "2024-02-29"],
     ["timestamp with time zone", new Date(-1), "1969-12-31 23:59:59.999+00"],

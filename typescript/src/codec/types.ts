@@ -45,6 +45,8 @@ const TEXT_BACKED_NAMES =
 const CHAR = 0x4000;
 const JSON_TEXT = 0x8000;
 const TEXT_BACKED = 0xff00;
+/** A char without a length. Only results have this type, and they include their trailing spaces. */
+const BPCHAR = 0xff3f;
 const COLLATE_C = 0xff40;
 const VARBIT = 0xff7e;
 const MAX_VARBIT = 128;
@@ -65,7 +67,8 @@ export function isEnum(type: Type): boolean {
 
 /** Reports whether values are stored in a normalised text form, as those of inet are. */
 export function isTextBacked(type: Type): boolean {
-  return type.kind === Kind.Text && type.modifier >= TEXT_BACKED && type.modifier !== COLLATE_C;
+  const { kind, modifier } = type;
+  return kind === Kind.Text && modifier >= TEXT_BACKED && ![BPCHAR, COLLATE_C].includes(modifier);
 }
 
 /** Reports whether the type is char(n), whose values are stored without trailing spaces. */
@@ -86,6 +89,7 @@ export function typeName(type: Type): string {
   if (kind === Kind.Numeric) return `numeric(${modifier >> 8},${modifier & 0xff})`;
   if (kind !== Kind.Text) return NAMES[kind].replace(/^\w+/, `$&(${modifier - 1})`);
   if (modifier === CHAR) return "character varying";
+  if (modifier === BPCHAR) return "bpchar";
   if (modifier < JSON_TEXT)
     return `character${isPadded(type) ? "" : " varying"}(${maxLength(type)})`;
   if (modifier > VARBIT) return `bit varying(${modifier - VARBIT})`;
@@ -104,6 +108,7 @@ export function parseType(name: string): Type {
   const n = Number(first ?? 0);
   let type: Type = { kind: Kind.Text, modifier: 0 };
   if (stem === "json") type = { ...type, modifier: JSON_TEXT };
+  else if (stem === "bpchar") type = { ...type, modifier: BPCHAR };
   else if (stem === "character") type = { ...type, modifier: CHAR + n };
   else if (stem === "character varying") type = { ...type, modifier: n || CHAR };
   else if (stem === "bit varying" && given) type = { ...type, modifier: VARBIT + n };
@@ -133,6 +138,7 @@ function isKnown(type: Type): boolean {
     case Kind.Text:
       return (
         modifier < TEXT_BACKED + TEXT_BACKED_NAMES.length ||
+        modifier === BPCHAR ||
         modifier === COLLATE_C ||
         (modifier > VARBIT && modifier <= VARBIT + MAX_VARBIT)
       );
