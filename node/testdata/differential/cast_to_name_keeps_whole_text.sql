@@ -4,4 +4,3 @@ SELECT x::"char"::text, x::name::text, ARRAY[x]::"char"[]::text[], ARRAY[x]::nam
 UPDATE t SET y = x::"char"
 SELECT relname FROM pg_class WHERE relname = 't'::name AND relkind = 'rx'::"char"
 SELECT 65::"char" #refused
-CREATE TABLE u (c "char") #refused

@@ -16,4 +16,3 @@ SELECT 'a '::bpchar, 'a '::bpchar = 'a', 'a '::bpchar || '|', x::bpchar, c::bpch
 UPDATE t SET x = facts(c)
 SELECT pg_get_function_arguments(oid), pg_get_function_result(oid) FROM pg_proc WHERE proname IN ('same', 'matches', 'spaced', 'found')
 DROP FUNCTION same(char)
-CREATE TABLE u (b bpchar) #refused

@@ -163,9 +163,6 @@ func (b *Binder) aggregateArgs(
 	if err := b.checkWithinGroup(f, call.Name); err != nil {
 		return err
 	}
-	if _, enums := b.WithoutEnums(args); enums && sig.Func == plan.StringAgg {
-		return b.EnumArgError(f.Location(), call.Name, args)
-	}
 	if sig.Func == plan.ArrayAgg && types[0].Kind == value.Array && b.Options.Former {
 		return b.OverloadError(f, value.Errorf(value.StateUnsupported,
 			"arrays of more than one dimension are not supported"))

@@ -1,7 +1,6 @@
 package call
 
 import (
-	"cmp"
 	"slices"
 
 	"weir/stream/catalog"
@@ -96,7 +95,7 @@ func (b *Binder) inline(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if err := cmp.Or(b.RejectCollation(f.Name, args), b.checkEnums(at, f, args)); err != nil {
+	if err := b.RejectCollation(f.Name, args); err != nil {
 		return scope.Scalar{}, err
 	}
 	b.CallsUDF = true

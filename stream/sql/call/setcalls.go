@@ -165,11 +165,6 @@ func (b *Binder) ResolveSet(
 			"You might need to add explicit type casts."
 		return call, nil, e
 	}
-	if plain, enums := b.WithoutEnums(args); enums {
-		if _, _, _, err := library.ResolveSet(name, plain); err != nil {
-			return call, nil, b.EnumArgError(at, name, args)
-		}
-	}
 	if name == "unnest" && b.Options.ExactValues && types[0].HasChar() {
 		cols[0].Type, casts = types[0].ElemType(), types
 	}

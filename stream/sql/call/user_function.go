@@ -1,7 +1,6 @@
 package call
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"weir/stream/fn/library"
 	"weir/stream/fn/windows"
 	"weir/stream/sql/expression"
-	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
@@ -84,7 +82,7 @@ func (b *Binder) ResolveKind(
 	if args, err = b.withDefaults(at, fn, args, len(fn.Args), c); err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(b.RejectCollation(fn.Name, args), b.checkEnums(at, fn, args)); err != nil {
+	if err := b.RejectCollation(fn.Name, args); err != nil {
 		return nil, nil, err
 	}
 	for i, a := range args {
@@ -98,43 +96,6 @@ func (b *Binder) ResolveKind(
 		}
 	}
 	return fn, args, nil
-}
-
-// checkEnums rejects an enum as the argument for a parameter of another type.
-func (b *Binder) checkEnums(at int, f *catalog.Function, args []scope.Scalar) error {
-	for i, a := range args {
-		if _, enum := b.WithoutEnums(args[i : i+1]); enum && a.Type() != f.Args[i].Type &&
-			!b.mayTakeEnum(f, i) {
-			return b.EnumArgError(at, f.Name, args)
-		}
-	}
-	return nil
-}
-
-// mayTakeEnum reports whether parameter i of f was declared as an enum but is stored as text, as
-// it is by protocol version 2 and for WebAssembly.
-func (b *Binder) mayTakeEnum(f *catalog.Function, i int) bool {
-	if t := f.Args[i].Type; t.Precision|t.Scale != 0 {
-		return false
-	}
-	raws, err := parse.ParseAs(f.SQL, parse.Newest, b.Meter)
-	if err != nil || len(raws) != 1 {
-		return true
-	}
-	s, ok := raws[0].Tree.(*ast.CreateFunctionStmt)
-	if !ok {
-		return true
-	}
-	for _, n := range scope.Items(s.Parameters) {
-		p, ok := n.(*ast.FunctionParameter)
-		if !ok || p.Mode != ast.FUNC_PARAM_IN && p.Mode != ast.FUNC_PARAM_DEFAULT {
-			continue
-		}
-		if i--; i < 0 {
-			return !slices.Contains([]string{"text", "varchar", "bpchar"}, scope.LastPart(p.ArgType.Names))
-		}
-	}
-	return true
 }
 
 // wrongKind returns the error for a function that cannot be called in this place.

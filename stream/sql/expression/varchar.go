@@ -36,7 +36,7 @@ func (b *Binder) Varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 func (b *Binder) ColumnType(name *ast.TypeName) (value.Type, error) {
 	t, err := b.TypeName(name)
 	if err == nil && t == scope.WithElement(t, scope.TextType) {
-		err = b.checkCharName(name, "a column", "bpchar", "char")
+		b.warnOfChar(name, "a column", "bpchar", "char")
 	}
 	if b.Options.ExactValues && t == scope.TextType && scope.LastPart(name.Names) == "varchar" {
 		t = value.UnboundedVarchar()
@@ -53,24 +53,24 @@ func (b *Binder) SignatureType(name *ast.TypeName) (value.Type, error) {
 	}
 	switch last := scope.LastPart(name.Names); {
 	case t.Kind == value.Array:
-		return t, b.checkCharName(name, "an array parameter or result", "bpchar", "char")
+		b.warnOfChar(name, "an array parameter or result", "bpchar", "char")
+		return t, nil
 	case last == "bpchar":
 		return value.UnboundedChar(), nil
 	case last == "varchar":
 		return value.UnboundedVarchar(), nil
 	}
-	return t, b.checkCharName(name, "a parameter or result", "char")
+	b.warnOfChar(name, "a parameter or result", "char")
+	return t, nil
 }
 
-// checkCharName rejects the given types of the char family in a place that would treat them as
-// text.
-func (b *Binder) checkCharName(t *ast.TypeName, place string, names ...string) error {
-	name := scope.LastPart(t.Names)
-	if !b.Options.ExactValues || !slices.Contains(names, name) {
-		return nil
+// warnOfChar warns of the given types of the char family in a place that treats them as text. They
+// are not refused, because version 2 accepts them.
+func (b *Binder) warnOfChar(t *ast.TypeName, place string, names ...string) {
+	if name := scope.LastPart(t.Names); b.Options.ExactValues && slices.Contains(names, name) {
+		b.Notice("01000", place+" of type "+strconv.Quote(name)+" is treated as text: its values are "+
+			"not truncated, and their trailing spaces count", "Use text, or char(n) for a column.")
 	}
-	return b.Unsupported(t.Location(), place+" of type "+strconv.Quote(name)+" is",
-		"Use text, or char(n) for a column.")
 }
 
 // LengthCheck returns the constraint CHECK (length(c) <= length).

@@ -154,13 +154,6 @@ func holdsText(have, t value.Type) bool {
 // unifyEnums coerces the constants in list to an enum type, if all other scalars have that type.
 func (b *Binder) unifyEnums(list []Scalar) ([]Scalar, error) {
 	t, ok := b.enumAmong(list)
-	for _, s := range list {
-		if other := s.Type(); ok && other != t && elementOf(other).EnumNumber() > 0 &&
-			other.Kind == t.Kind {
-			return nil, b.Errorf(s.At, value.StateCannotCoerce, "could not convert type %s to %s",
-				b.TypeText(elementOf(other)), b.TypeText(elementOf(t)))
-		}
-	}
 	if !ok || slices.ContainsFunc(list, func(s Scalar) bool {
 		_, constant := s.Expr.(expr.Const)
 		return !constant && s.Type() != t
@@ -175,54 +168,6 @@ func (b *Binder) unifyEnums(list []Scalar) ([]Scalar, error) {
 		}
 	}
 	return out, nil
-}
-
-// WithoutEnums returns the types of args, with uuid in place of each enum. Neither has an implicit
-// cast to text, so a function accepts an enum if it accepts these types. ok is false if there is no
-// enum.
-func (b *Binder) WithoutEnums(args []Scalar) (types []value.Type, ok bool) {
-	if _, ok = b.enumAmong(args); !ok {
-		return nil, false
-	}
-	types = TypesOf(args)
-	for i, t := range types {
-		if elementOf(t).EnumNumber() > 0 {
-			types[i] = WithElement(t, value.Of(value.UUID))
-		}
-	}
-	return types, true
-}
-
-// checkEnumArgs rejects a call that has been resolved only because enums are stored as text.
-func (b *Binder) checkEnumArgs(at int, name string, args []Scalar, result value.Type) error {
-	types, ok := b.WithoutEnums(args)
-	concatenates := name == "||" && result.Kind != value.Array
-	if !ok || !concatenates && (sharesElements(name) || selectsStrings(name, result)) {
-		return nil
-	}
-	b.Pay(resolveTicks + len(args))
-	if _, _, _, err := library.Resolve(name, types); err != nil {
-		return b.EnumArgError(at, name, args)
-	}
-	return nil
-}
-
-// EnumArgError returns the error for a function or operator that does not accept an enum.
-func (b *Binder) EnumArgError(at int, name string, args []Scalar) error {
-	names := make([]string, len(args))
-	for i, s := range args {
-		if names[i] = b.TypeText(elementOf(s.Type())); s.Type().Kind == value.Array {
-			names[i] += "[]"
-		}
-	}
-	e := b.Errorf(at, value.StateUndefined, "function %s(%s) does not exist", name,
-		strings.Join(names, ", "))
-	if len(args) == 2 && strings.Trim(name, "+-*/<>=~!@#%^&|?") == "" {
-		e = b.Errorf(at, value.StateUndefined, "operator does not exist: %s %s %s", names[0], name,
-			names[1])
-	}
-	e.Hint = "An enum is not converted implicitly. To use its label, cast it to text."
-	return e
 }
 
 func isOrdering(op string) bool { return op == "<" || op == "<=" || op == ">" || op == ">=" }

@@ -355,9 +355,6 @@ func (b *Binder) resolveCall(at int, name string, args []Scalar) (Scalar, error)
 		}
 	}
 	if err == nil {
-		if err := b.checkEnumArgs(at, name, args, result); err != nil {
-			return Scalar{}, err
-		}
 		if s, ok, err := b.charFunction(at, name, args, fn, casts, result); ok {
 			return s, err
 		}
