@@ -45,8 +45,8 @@ func OpenSingle(o Options, pg, http int) (Ports, error) {
 }
 
 // MoveInternalPorts gives the single-node network in dir other ports for metrics and CometBFT if
-// another program uses one of them, and returns its ports. It fails if a port for clients is in use,
-// as it is while the network runs.
+// another program uses one of them, and returns its ports. It fails if a port for clients is in
+// use, as it is while the network runs.
 func MoveInternalPorts(dir string) (Ports, error) {
 	n, err := Open(dir)
 	if err != nil {

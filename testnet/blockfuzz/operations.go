@@ -24,7 +24,13 @@ var operations = map[string]func(*run, Step){
 	"shared locks":    (*run).sharedLocks,
 	"exclusive locks": (*run).exclusiveLocks,
 	"notifications":   (*run).notifications,
-	"restricted role": func(r *run, _ Step) { r.restricted = true; r.add([]string{sink + "t"}, false) },
+	"restricted role": (*run).restrict,
+}
+
+// restrict lets the clerk sign from now on.
+func (r *run) restrict(Step) {
+	r.restricted = true
+	r.add([]string{sink + "t"}, false)
 }
 
 // preparations has the statements that the owner executes once before a step of some kinds.
