@@ -261,8 +261,9 @@ func undecided(err error) error {
 	}
 	if errors.Is(err, writepath.ErrNotSent) {
 		return &pgwire.Error{
-			SQLState: "57014", Message: "canceling statement: the network makes no blocks",
-			Detail: "Nothing was changed.", Hint: "Check with weir status whether the network makes blocks.",
+			SQLState: "57014", Message: "canceling statement: the network did not accept it in time",
+			Detail: "Nothing was changed.",
+			Hint:   "Retry later. The network is overloaded or has stopped; weir status shows which.",
 		}
 	}
 	return err

@@ -169,6 +169,7 @@ var sqlState = regexp.MustCompile(`\(SQLSTATE (\w+)\)`)
 var backPressure = map[string]string{
 	"53000": "told to retry later (53000)",
 	"53300": "refused, too many sessions (53300)",
+	"57014": "not accepted in time, and told to retry later (57014)",
 	"08007": "told to check the outcome later (08007)",
 }
 
