@@ -38,16 +38,18 @@ func (w *Writer) recompute(vals, old []value.Datum) *tx.Reject {
 		return w.compute(vals)
 	}
 	updated := make([]bool, len(vals))
+	for c := range vals {
+		updated[c] = !sameValue(vals[c], old[c])
+	}
 	for _, c := range w.Named {
 		updated[c] = true
 	}
-	changed := func(c int) bool { return updated[c] || !sameValue(vals[c], old[c]) }
 	for i := range vals {
 		e := w.computed[i]
 		if e == nil {
 			continue
 		}
-		if slices.ContainsFunc(expr.Columns(e), changed) {
+		if slices.ContainsFunc(w.inputsOf(i), func(c int) bool { return updated[c] }) {
 			var fault *value.Error
 			if vals[i], fault = expr.EvalRow(e, vals, w.env); fault != nil {
 				return tx.RejectSQL(fault.SQLState, fault.Msg)
@@ -57,6 +59,20 @@ func (w *Writer) recompute(vals, old []value.Datum) *tx.Reject {
 		}
 	}
 	return nil
+}
+
+// inputsOf returns the columns that generated column i reads. They are cached, because a row is not
+// charged for an expression that it does not evaluate.
+func (w *Writer) inputsOf(i int) []int {
+	inputs, ok := w.inputs[i]
+	if !ok {
+		if w.inputs == nil {
+			w.inputs = map[int][]int{}
+		}
+		inputs = expr.Columns(w.computed[i])
+		w.inputs[i] = inputs
+	}
+	return inputs
 }
 
 // sameValue reports whether two values of a column have the same representation.

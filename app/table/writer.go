@@ -30,6 +30,7 @@ type Writer struct {
 	fill    int64  // maximum bytes that later columns add to a stored row
 	// computed holds the expressions of GENERATED ALWAYS AS ... STORED columns, by column index.
 	computed map[int]expr.Expr
+	inputs   map[int][]int // see inputsOf
 
 	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
