@@ -217,8 +217,10 @@ func (w billing) proofs(t *testing.T) {
 		"SELECT amount FROM bills ORDER BY month DESC LIMIT 1":          "[[20]]",
 		"SELECT * FROM bills WHERE customer = 'bob'":                    "42501",
 		"SELECT amount, count FROM bills JOIN months USING (month)":     "[[20,1]]",
-		"TABLE public.bills": "42501",
+
 		"SELECT * FROM bills WHERE month > 2 AND month < 1": "[]",
+
+		"TABLE public.bills": "42501",
 	} {
 		w.proves(t, "alice", query, want)
 	}
