@@ -165,12 +165,35 @@ def kill(process):
         process.wait()
 
 
+def start_query(sink):
+    """Starts a streaming query, and returns once it runs or has ended.
+
+    Spark gives the source's Python process a fixed ten seconds to start. On a busy machine that
+    can be too little; the query has then done nothing, and is started again."""
+    queries = []
+
+    def started():
+        query = sink.start()
+        queries.append(query)
+        wait_for(lambda: not query.isActive or "Initializing" not in query.status["message"])
+        if query.isActive and not query.status["message"].startswith("Terminated"):
+            return True
+        wait_for(lambda: not query.isActive)
+        return "Python worker failed to connect back" not in str(query.exception())
+
+    wait_for(started)
+    return queries[-1]
+
+
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     """A master and two workers, each a process of its own, and a session."""
     if not shutil.which("java"):
         pytest.skip("Java is missing: run scripts/peers")
-    home, work = Path(pyspark.__file__).parent, tmp_path_factory.mktemp("spark")
+    home, work = tmp_path_factory.mktemp("spark-home"), tmp_path_factory.mktemp("spark")
+    # Without python/lib, workers import the installed package, whose bytecode can be cached.
+    for name in ("bin", "jars"):
+        (home / name).symlink_to(Path(pyspark.__file__).parent / name)
     with contextlib.ExitStack() as stack:
         patch = stack.enter_context(pytest.MonkeyPatch.context())
         for name, value in {
@@ -244,7 +267,7 @@ def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plai
 
     proxy.rules["/v1/tx"] = withhold_receipt
     height = plain.write(events, {"n": list(range(40_000))}).height
-    query = sink.start()
+    query = start_query(sink)
     producers = f"SELECT DISTINCT weir_producer FROM {copy}"
     try:
         wait_for(lambda: not query.isActive or len(plain.query(producers).rows) == 2)
@@ -268,5 +291,5 @@ def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plai
     for commit in tmp_path.glob("commits/*"):
         commit.unlink()
     plain.write(events, {"n": list(range(-100, 0))})
-    assert sink.start().awaitTermination(600)
+    assert start_query(sink).awaitTermination(600)
     assert totals(copy) == totals(events)
