@@ -283,7 +283,9 @@ func (b *Binder) outerJoin(
 		return nil, err
 	}
 	it.At = j.Location()
-	b.mergeBoth(f, s, &it)
+	if err := b.mergeBoth(f, s, &it); err != nil {
+		return nil, err
+	}
 	f.Items = append(f.Items, it)
 	return s.scope, b.castMerged(f, s)
 }
@@ -317,9 +319,9 @@ func (b *Binder) outerSides(
 
 // mergeBoth adds the merged columns of FULL JOIN USING, each of which is the COALESCE of its two
 // sides.
-func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem) {
+func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem) error {
 	if len(s.both) == 0 {
-		return
+		return nil
 	}
 	sc := s.scope
 	pos := it.Positions(f.Space.Width)
@@ -329,7 +331,10 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 	for _, m := range s.both {
 		l, r := sc.Cols[m.l], sc.Cols[m.r]
 		first = append(first, len(sc.Cols))
-		e := b.coalesceColumns(l, r, pos)
+		e, err := b.coalesceColumns(l, r, pos, it.At)
+		if err != nil {
+			return err
+		}
 		sc.Cols = append(sc.Cols, scope.Column{Name: l.Name, Type: e.Type(), Index: f.Space.Width})
 		extra, names = append(extra, e), append(names, l.Name)
 		it.Cols = append(it.Cols, f.Space.Width)
@@ -337,11 +342,16 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 	}
 	sc.Star = append(first, sc.Star...)
 	it.Node = unnest.Extended(it.Node, extra, names, false)
+	return nil
 }
 
 // coalesceColumns returns COALESCE(l, r) in the common type of the two columns.
-func (b *Binder) coalesceColumns(l, r scope.Column, pos []int) expr.Expr {
+func (b *Binder) coalesceColumns(l, r scope.Column, pos []int, at int) (expr.Expr, error) {
 	le, re := scope.ColumnAt(pos[l.Index], l.Type), scope.ColumnAt(pos[r.Index], r.Type)
+	if b.Options.ExactValues && (l.Type.HasChar() || r.Type.HasChar()) {
+		args, t, err := b.Unify([]scope.Scalar{{Expr: le, At: at}, {Expr: re, At: at}}, at)
+		return &expr.Coalesce{Args: args, T: t}, err
+	}
 	t, err := library.CommonType([]value.Type{l.Type, r.Type})
 	if err != nil {
 		t = l.Type
@@ -356,5 +366,5 @@ func (b *Binder) coalesceColumns(l, r scope.Column, pos []int) expr.Expr {
 		}
 		return b.Localize(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 	}
-	return &expr.Coalesce{Args: []expr.Expr{cast(le), cast(re)}, T: t}
+	return &expr.Coalesce{Args: []expr.Expr{cast(le), cast(re)}, T: t}, nil
 }

@@ -36,6 +36,8 @@ func (b *Binder) mergeSides(s *joinSides, l, r int) (kept int) {
 		kept, other = r, l
 	}
 	switch t, ok := b.mergedType(cols[kept].Type, cols[other].Type); {
+	case b.Options.ExactValues && kept == r && cols[r].Type.IsChar() && !cols[l].Type.IsChar():
+		s.casts = append(s.casts, mergedCast{r, scope.TextType}) // the left type decides
 	case !ok:
 	case s.kind == ast.JOIN_INNER && cols[r].Type == t:
 		kept, other = r, l

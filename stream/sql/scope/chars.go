@@ -151,6 +151,41 @@ func (b *Binder) unifyChars(list []Scalar, first int) (out []Scalar, err error) 
 	return out, err
 }
 
+// withCharFields returns t, the common type of some types, with bpchar wherever it has text in
+// place of their char. PostgreSQL does not convert the fields of rows, so they keep their spaces.
+func (b *Binder) withCharFields(t value.Type, types []value.Type) (value.Type, error) {
+	if !slices.ContainsFunc(types, value.Type.HasChar) {
+		return t, nil
+	}
+	if t.Kind != value.Record {
+		if !t.HasChar() {
+			t = WithElement(t, value.UnboundedChar())
+		}
+		return t, nil
+	}
+	fields := t.RecordFields()
+	b.Pay(ColumnTicks * len(fields) * len(types))
+	sources := make([][]value.Type, len(fields))
+	for _, u := range types {
+		if u.Kind == value.Record {
+			for i, f := range u.RecordFields() {
+				sources[i] = append(sources[i], f.Type)
+			}
+		}
+	}
+	for i, f := range fields {
+		var err error
+		if fields[i].Type, err = b.withCharFields(f.Type, sources[i]); err != nil {
+			return t, err
+		}
+	}
+	t, err := value.RecordOf(fields)
+	if err != nil {
+		return t, err
+	}
+	return t, nil
+}
+
 // selectsStrings reports whether the named function returns only strings that occur in its
 // arguments, or an array of them.
 func selectsStrings(name string, result value.Type) bool {

@@ -461,6 +461,9 @@ func (b *Binder) UnifyFrom(list []Scalar, first, at int) ([]expr.Expr, value.Typ
 		types[i] = s.Type()
 	}
 	t, err := library.CommonType(types)
+	if err == nil && t.Kind == value.Record && b.Options.ExactValues {
+		t, err = b.withCharFields(t, types)
+	}
 	if err != nil {
 		return nil, t, b.At(at, err)
 	}
