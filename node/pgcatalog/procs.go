@@ -41,6 +41,9 @@ func (t *tables) procs() []row {
 				r["probin"] = base64.StdEncoding.EncodeToString(code.Bytes())
 			}
 		}
+		if f.Volatile() {
+			r["provolatile"] = "v"
+		}
 		switch {
 		case len(f.Columns()) > 1:
 			r["prorettype"] = int(pgwire.OID(value.Of(value.Record)))

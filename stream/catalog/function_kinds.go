@@ -25,6 +25,7 @@ const (
 	optionFirstName = "weir.name"
 	optionColumns   = "weir.columns"
 	optionDefaults  = "weir.defaults"
+	optionStable    = "weir.stable"
 )
 
 // Kind returns the kind of the function.
@@ -52,6 +53,14 @@ func (f *Function) SetColumns(columns []Argument) {
 	f.Result = columns[0].Type
 	f.Options = f.Options.With(OptionKind, string(TableFunction)).With(optionColumns, string(b))
 }
+
+// Volatile reports whether f is a table function that was not declared STABLE or IMMUTABLE.
+func (f *Function) Volatile() bool {
+	return f.Kind() == TableFunction && f.Options.Get(optionStable) == ""
+}
+
+// SetStable records that the table function f is not volatile.
+func (f *Function) SetStable() { f.Options = f.Options.With(optionStable, "true") }
 
 // Defaults returns the encoded default expressions of the last parameters.
 func (f *Function) Defaults() (out [][]byte) {

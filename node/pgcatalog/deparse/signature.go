@@ -118,19 +118,22 @@ func tableQuery(f *catalog.Function, cat *catalog.Catalog) string {
 
 // definition builds the statement that creates a function from its parts.
 func definition(f *catalog.Function, cat *catalog.Catalog) string {
-	word, strict := "FUNCTION ", ""
+	word, traits := "FUNCTION ", ""
 	if f.Kind() == catalog.AggregateFunction {
 		word = "AGGREGATE "
 	}
+	if f.Kind() == catalog.TableFunction && !f.Volatile() {
+		traits = " STABLE"
+	}
 	if f.Strict {
-		strict = " STRICT"
+		traits += " STRICT"
 	}
 	language, as := "sql", literal(FunctionBody(f, cat))
 	if m := f.Module(); m != nil {
 		language, as = "wasm", literal(m.Hash.String())+", "+literal(m.Export)
 	}
 	return "CREATE " + word + functionName(f, cat) + "(" + Arguments(f, cat, true) + ") RETURNS " +
-		Result(f, cat) + " LANGUAGE " + language + strict + " AS " + as
+		Result(f, cat) + " LANGUAGE " + language + traits + " AS " + as
 }
 
 func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }

@@ -120,6 +120,15 @@ func (b *Binder) checkBound(st statement.Statement) error {
 	if err := b.CheckConsumed(); err != nil {
 		return err
 	}
+	if len(b.VolatileReads) > 0 {
+		err := b.CheckVolatileReads(statement.Target(st))
+		for i := 0; i < len(b.Parts) && err == nil; i++ {
+			err = b.CheckVolatileReads(statement.Target(b.Parts[i].Statement))
+		}
+		if err != nil {
+			return err
+		}
+	}
 	return b.checkBlobs(st)
 }
 

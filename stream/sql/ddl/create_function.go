@@ -156,7 +156,11 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		case "strict":
 			text, _ := scope.SettingText(d.Arg)
 			f.Strict = text == "true"
-		case "volatility", "parallel", "leakproof", "cost": // ignored, since the body is inlined
+		case "volatility":
+			if text, _ := scope.SettingText(d.Arg); f.Volatile() && text != "volatile" {
+				f.SetStable()
+			}
+		case "parallel", "leakproof", "cost": // ignored, since the body is inlined
 		default:
 			table := f.Kind() == catalog.TableFunction
 			if table && d.Defname == "rows" { // an estimate, like COST

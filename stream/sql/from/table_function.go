@@ -95,7 +95,10 @@ func (b *Binder) expandCall(f *catalog.Function, args []scope.Scalar, at int) (p
 	}
 	recorded, noted, nows := b.Options.Bindings, b.Bindings, len(b.ViewNows)
 	b.Options.Bindings, b.Bindings = names, nil
-	node, err := b.ExpandQuery(&scope.Expansion{Function: f, Args: args, Stored: true}, &raws[0])
+	outer := b.outerValues(args)
+	x := &scope.Expansion{Function: f, Args: args, Stored: true}
+	x.PerRow = len(outer) > 0 || b.Expansion != nil && b.Expansion.PerRow
+	node, err := b.ExpandQuery(x, &raws[0])
 	b.Options.Bindings, b.Bindings = recorded, noted
 	for i := nows; i < len(b.ViewNows); i++ {
 		b.ViewNows[i] = at
@@ -106,8 +109,15 @@ func (b *Binder) expandCall(f *catalog.Function, args []scope.Scalar, at int) (p
 		e.Detail = cmp.Or(e.Detail, "The error is in the body of SQL function \""+f.Name+"\".")
 		return nil, &e
 	}
-	b.PayPlan(node)
-	node, err = b.forEachRow(b.withCurrentScans(node), args, at)
+	if b.PayPlan(node); x.PerRow && f.Volatile() {
+		plan.Walk(node, func(n plan.Node) {
+			if s, ok := n.(*plan.Scan); ok {
+				b.VolatileReads = append(b.VolatileReads,
+					scope.VolatileRead{Relation: s.Relation, Function: f.Name})
+			}
+		})
+	}
+	node, err = b.forEachRow(b.withCurrentScans(node), outer, at)
 	if err != nil || !f.Strict || len(args) == 0 {
 		return node, err
 	}
@@ -115,19 +125,27 @@ func (b *Binder) expandCall(f *catalog.Function, args []scope.Scalar, at int) (p
 	return &plan.Filter{Input: node, Pred: known}, err
 }
 
-// forEachRow makes the volatile parts of a plan depend on all arguments that vary, even if they do
-// not use them, so that they are evaluated for each outer row as in PostgreSQL.
-func (b *Binder) forEachRow(n plan.Node, args []scope.Scalar, at int) (_ plan.Node, err error) {
-	var conds []expr.Expr
+// outerValues returns the references to outer rows in the arguments of a call.
+func (b *Binder) outerValues(args []scope.Scalar) (outer []expr.Expr) {
 	for _, a := range args {
 		b.PayExpr(a.Expr)
 		expr.Walk(a.Expr, func(e expr.Expr) bool {
 			if _, ok := e.(expr.Outer); ok {
-				conds = append(conds,
-					scope.AnyOf([]expr.Expr{scope.Test("is_null", e), scope.Test("is_not_null", e)}))
+				outer = append(outer, e)
 			}
 			return true
 		})
+	}
+	return outer
+}
+
+// forEachRow makes the volatile parts of a plan depend on all outer values, even if they do not use
+// them, so that they are evaluated for each outer row as in PostgreSQL.
+func (b *Binder) forEachRow(n plan.Node, outer []expr.Expr, at int) (_ plan.Node, err error) {
+	var conds []expr.Expr
+	for _, e := range outer {
+		conds = append(conds,
+			scope.AnyOf([]expr.Expr{scope.Test("is_null", e), scope.Test("is_not_null", e)}))
 	}
 	if len(conds) == 0 {
 		return n, nil

@@ -125,7 +125,8 @@ type Binder struct {
 	sorting    bool     // order.RankEnums is running
 	sortErr    error    // set if a sort is over values that have no sort key
 
-	Locks []statement.Locking // locking clauses bound so far
+	Locks         []statement.Locking // locking clauses bound so far
+	VolatileReads []VolatileRead
 
 	InDefault   bool                   // binding a column default
 	SettingUses []statement.SettingUse // see statement.Info

@@ -16,9 +16,31 @@ type Expansion struct {
 	Function *catalog.Function
 	Args     []Scalar // constants, or expressions over outer references
 	Depth    int      // 1 for a call in the statement itself
+	PerRow   bool     // an argument of this call, or of an enclosing one, refers to an outer row
 	// Stored is set unless the function is being created. Names then resolve only through the
 	// recorded bindings, so that a proof cannot change their meaning by omitting an object.
 	Stored bool
+}
+
+// VolatileRead is a relation that a volatile table function reads for each outer row.
+type VolatileRead struct {
+	Relation uint32
+	Function string
+}
+
+// CheckVolatileReads rejects a statement that changes the relation target while a volatile function
+// reads it for each row. In PostgreSQL the function would see the rows changed so far, but all of a
+// statement's reads here precede its writes.
+func (b *Binder) CheckVolatileReads(target uint32) error {
+	b.PaySearch(len(b.VolatileReads))
+	for _, r := range b.VolatileReads {
+		if r.Relation == target {
+			return b.Unsupported(0, "calling the volatile function "+r.Function+
+				" for each row, while changing a relation that it reads, is",
+				"Declare it STABLE. It then reads the rows as they were before the statement.")
+		}
+	}
+	return nil
 }
 
 // InStoredFunction reports whether the query of an existing table function is being bound.

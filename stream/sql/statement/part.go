@@ -28,3 +28,18 @@ func Returns(stmt Statement) *Returning {
 	}
 	return nil
 }
+
+// Target returns the relation whose rows a statement changes, or 0.
+func Target(stmt Statement) uint32 {
+	switch st := stmt.(type) {
+	case *Insert:
+		return st.Target
+	case *Update:
+		return st.Target
+	case *Delete:
+		return st.Target
+	case *Merge:
+		return st.Target
+	}
+	return 0
+}
