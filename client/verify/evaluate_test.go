@@ -26,6 +26,12 @@ func TestPlans(t *testing.T) {
 	now := &plan.Project{Input: scan, Names: []string{"n"}, Exprs: []expr.Expr{
 		&expr.Call{Fn: expr.NowFunc, T: value.Type{Kind: value.TimestampTZ}},
 	}}
+	squared := scan // a row that occurs twice then occurs 2^64 times
+	for range 6 {
+		squared = &plan.Project{Names: []string{"k"}, Exprs: []expr.Expr{k}, Input: &plan.Join{
+			Left: squared, Right: squared, LeftKeys: []int{0}, RightKeys: []int{0},
+		}}
+	}
 	for name, c := range map[string]struct {
 		n    plan.Node
 		want string
@@ -52,6 +58,8 @@ func TestPlans(t *testing.T) {
 		"join": {n: &plan.Join{
 			Left: scan, Right: scan, LeftKeys: []int{0}, RightKeys: []int{0},
 		}, want: "0 1 1 1 1 2 3 3 3 3 4 5 5 5 5"},
+		"weights that would wrap to 0": {n: squared, code: refusal.Evaluation},
+
 		"division by zero": {n: div, code: refusal.Evaluation},
 		"clock":            {n: now, code: refusal.Evaluation},
 	} {

@@ -79,6 +79,13 @@ func New(nodes []Node) *Circuit {
 	}
 }
 
+// AddState returns a further state, which belongs to no operator and is numbered after theirs.
+func (c *Circuit) AddState() *state.Runs {
+	s := new(state.Runs)
+	c.states = append(c.states, s)
+	return s
+}
+
 // Work counts the rows of one step.
 type Work struct {
 	In   int64 // left the sources
@@ -112,6 +119,7 @@ func (c *Circuit) Step(
 		}
 		outs[i] = node.step(ctx, in)
 		n := ctx.Left(outs[i].Rows)
+		ctx.CountDuplicates(outs[i].Rows)
 		if c.Observe != nil {
 			c.Observe(i, outs[i])
 		}

@@ -8,6 +8,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/plan"
+	"weir/stream/state"
 	"weir/stream/value"
 )
 
@@ -25,6 +26,8 @@ type Program struct {
 	Sort    *plan.Sort // of the root of a query; nil: none
 	Fields  []plan.Field
 	Inputs  []uint32 // relations that it reads, each once, in order of first appearance
+	// Duplicates is the state for operator.Context.StoreDuplicates. Only a view has it.
+	Duplicates *state.Runs
 }
 
 // Compile builds a fresh circuit, with empty state, for a plan. Sort may cut at the root only.
@@ -37,7 +40,11 @@ const fusedCodec = 2
 // View is Compile for a view that was defined with a plan codec. former is set for a view of
 // protocol version 1 or 2.
 func View(root plan.Node, codec uint32, former bool) (*Program, error) {
-	return compile(root, compiler{fused: codec >= fusedCodec, former: former})
+	p, err := compile(root, compiler{fused: codec >= fusedCodec, former: former})
+	if err == nil {
+		p.Duplicates = p.Circuit.AddState()
+	}
+	return p, err
 }
 
 // Once is Compile for a circuit that steps once, over rows of relations: no row that a scan gives

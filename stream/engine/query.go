@@ -58,6 +58,8 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 			}
 		case operator.TooManyRounds:
 			res, err = nil, ErrTooManyRounds
+		case operator.TooManyDuplicates:
+			res, err = nil, batch.ErrTooManyDuplicates
 		case operator.Interrupted:
 			res, err = nil, r.Err
 		default: // a query changes nothing: what breaks costs the query

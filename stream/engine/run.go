@@ -42,7 +42,7 @@ type outcome struct {
 func (o *outcome) contain() {
 	switch r := recover().(type) {
 	case nil:
-	case operator.TooManyRows, operator.TooManyRounds:
+	case operator.TooManyRows, operator.TooManyRounds, operator.TooManyDuplicates:
 		*o = outcome{failed: ReasonBudget}
 	default:
 		*o = outcome{failed: ReasonInternal, panicked: invariant.Contain(r)}
@@ -101,6 +101,8 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		rows = batch.Concat(v.prog.Circuit.Types(), moved...)
 	}
 	if seg.Metered {
+		ctx.CountDuplicates(ctx.Errors.Rows())
+		ctx.StoreDuplicates(v.prog.Duplicates)
 		sunk = ctx.Count(rows)
 		chargeStore(ctx, rows, 1+seg.indexes(v.id))
 		chargeStore(ctx, ctx.Errors.Rows(), 1)

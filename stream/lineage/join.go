@@ -154,6 +154,7 @@ func (t *tracer) pair(n *plan.Join, l, r *side) (out []*item) {
 		default:
 			for _, b := range matches {
 				matched[b] = true
+				t.countPair(a.weight, b.weight)
 				out = append(out, t.derive(slices.Concat(a.vals, b.vals), a.weight*b.weight, a, b))
 			}
 		}

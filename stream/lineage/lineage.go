@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/stream/batch"
 	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -191,6 +192,7 @@ type tracer struct {
 	steps    int64
 	nextPoll int64
 	err      error
+	pairs    batch.Duplicates // the total weight of the pairs that joins have formed
 
 	// While a view is explained: whether over must evaluate the window functions that a frame does
 	// not read, and whether it has skipped any.
@@ -219,6 +221,13 @@ func (t *tracer) charge(steps int) bool {
 			"tracing the rows exceeds the lineage limit of %d steps", t.maxSteps), narrowHint}
 	}
 	return t.err == nil
+}
+
+// countPair fails the trace before the weights of pairs can overflow.
+func (t *tracer) countPair(a, b int64) {
+	if !t.pairs.AddPair(a, b) && t.err == nil {
+		t.err = &Error{"54000", batch.ErrTooManyDuplicates.Msg, narrowHint}
+	}
 }
 
 func tooManyRows(at *catalog.Relation) error {

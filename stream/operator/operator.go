@@ -87,6 +87,9 @@ type Context struct {
 	// Held is the size of the rows between operators, kept while Watch is set.
 	Held  int64
 	ticks int
+	// The total weights of the rows that operators have put out, and of the pairs that joins have
+	// formed.
+	duplicates, pairs batch.Duplicates
 }
 
 // TooManyRows is what a step panics with when an operator puts out more than Context.MaxRows

@@ -26,7 +26,7 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 			some, met[k] = true, true
 			if !n.Kind.Half() {
 				vals := append(slices.Clone(l.Vals), r.Vals...)
-				out = append(out, Row{vals, l.Weight * r.Weight})
+				out = append(out, Row{vals, e.product(l.Weight, r.Weight)})
 			}
 		}
 		switch {
@@ -68,7 +68,7 @@ func (e *evaluator) pairs(op int, n *plan.Join, l, r Row) bool {
 	vals := append(slices.Clone(l.Vals), r.Vals...)
 	d, err := expr.EvalRow(n.Residual, vals, e.in.Env)
 	if err != nil {
-		e.fail(op, "on", err.SQLState, Row{vals, l.Weight * r.Weight})
+		e.fail(op, "on", err.SQLState, Row{vals, e.product(l.Weight, r.Weight)})
 	}
 	return err == nil && d.Bool()
 }

@@ -3,6 +3,7 @@ package oracle
 import (
 	"slices"
 
+	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -32,6 +33,7 @@ type Input struct {
 // weight.
 func Eval(n plan.Node, in Input) (rows []Row, failed int64) {
 	e := newEvaluator(in)
+	e.duplicates = new(batch.Duplicates)
 	rows, _ = e.node(unsorted(n))
 	return Consolidate(rows), e.failed()
 }
@@ -72,6 +74,30 @@ type evaluator struct {
 	self     []Row // what the innermost recursion around reads of itself
 	// given holds the rows of the inputs of the one operator that Apply evaluates.
 	given map[plan.Node][]Row
+	// duplicates counts the rows of all operators. It is nil if the caller bounds their weights.
+	duplicates *batch.Duplicates
+}
+
+// TooManyDuplicates is the panic value of an Eval that exceeds batch.MaxDuplicates.
+type TooManyDuplicates struct{}
+
+func (TooManyDuplicates) Error() string { return batch.ErrTooManyDuplicates.Msg }
+
+// product returns the product of two weights, after counting it.
+func (e *evaluator) product(a, b int64) int64 {
+	if e.duplicates != nil && !e.duplicates.AddPair(a, b) {
+		panic(TooManyDuplicates{})
+	}
+	return a * b
+}
+
+// counted is eval, and counts the weights of the result.
+func (e *evaluator) counted(n plan.Node) ([]Row, []int64) {
+	rows, marks := e.eval(n)
+	for _, r := range rows {
+		e.product(r.Weight, 1)
+	}
+	return rows, marks
 }
 
 type answer struct {
@@ -90,13 +116,13 @@ func (e *evaluator) node(n plan.Node) ([]Row, []int64) {
 	}
 	key, closed := e.subtrees.Number(n)
 	if !closed {
-		return e.eval(n)
+		return e.counted(n)
 	}
 	if a, ok := e.known[key]; ok {
 		e.op += plan.Size(n)
 		return a.rows, a.marks
 	}
-	rows, marks := e.eval(n)
+	rows, marks := e.counted(n)
 	e.known[key] = answer{rows, marks}
 	return rows, marks
 }

@@ -160,7 +160,7 @@ func (p *pairs) add(ctx *operator.Context, f *found, at int32, lo, hi int) {
 	for m := lo; m < hi; m++ {
 		p.own = append(p.own, row)
 		p.other = append(p.other, int32(m))
-		p.weights = append(p.weights, weight*f.weights[m])
+		p.weights = append(p.weights, ctx.PairWeight(weight, f.weights[m]))
 	}
 }
 
