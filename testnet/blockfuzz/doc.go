@@ -5,9 +5,10 @@
 // names, grouped into transactions and blocks. Run executes it on the real application, as one
 // member would submit it, and measures each block. Search is a hill climb: it increases the sizes
 // in a program as long as its worst block gets closer to the bounds, and reports any block that
-// exceeds them and any contained panic.
+// exceeds them and any contained panic. Sweep complements it by trying every kind at fixed sizes.
 //
 //	go test ./testnet/blockfuzz -run TestSearch -search 1h -timeout 0
+//	go test ./testnet/blockfuzz -run TestSweep -sweep -v
 //
 // Results must never depend on the speed of the machine, so times are scaled by a reference
 // workload that is measured in the same run.

@@ -39,7 +39,7 @@ func (g *Generator) Small(r *rand.Rand) []string {
 }
 
 func (g *Generator) expand(k kind, s Step) []string {
-	texts := k.expand(s.Count, "$R", relations[s.Rel], "$O", relations[s.Other],
+	texts := k.expand(s.Count, "$R", names[s.Rel], "$O", names[s.Other],
 		"$N", strconv.Itoa(s.Rows), "$W", strconv.Itoa(s.Width), "$K", strconv.Itoa(s.Count),
 		"$I", strconv.Itoa(g.serial), "$F", strconv.Itoa(g.nextID), "$V", g.view)
 	if strings.HasPrefix(k.text, view) {

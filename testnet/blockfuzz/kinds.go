@@ -9,6 +9,9 @@ import (
 // relations lists the relations that exist from the start. All have the same columns.
 var relations = []string{"t", "u", "h", "k", "s"}
 
+// names also has the view d, which only a sweep uses. The kind "duplicates" creates it.
+var names = append(slices.Clip(relations), "d")
+
 const columns = "a int, b int, x text, ts timestamptz"
 
 var schema = []string{
@@ -250,6 +253,10 @@ var others = []kind{
 	{"exclusive locks", ""},
 	{"notifications", ""},
 	{"restricted role", ""},
+	{"duplicates", "CREATE TABLE w (n int); CREATE MATERIALIZED VIEW d AS " +
+		"SELECT t.* FROM t, w w1, w w2, w w3, w w4; INSERT INTO w SELECT 1 FROM generate_series(1, 256)"},
+	{"imported table", ""},
+	{"imported stream", ""},
 	{"like", view + "SELECT count(*) AS n FROM $R WHERE [ OR |x LIKE '%' || " + almost + " || '#']"},
 	{"searches", view + "SELECT count(*) AS n FROM $R WHERE [ OR |position(repeat('x', $W) || '#' " +
 		"IN x) > 0 OR ltrim(x, repeat('#', $W) || 'x') = 'y' OR translate(x, '#x', '') = 'y']"},

@@ -35,6 +35,8 @@ type network struct {
 // to policies.
 const role, clerk = "weir", "clerk"
 
+var genesisTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
 var clerkKey = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
 // newNetwork starts a network of the newest protocol version, with the default budgets divided by
@@ -43,7 +45,7 @@ func newNetwork(scale uint64) (*network, error) {
 	seed := sha256.Sum256([]byte("blockfuzz"))
 	n := &network{
 		key: ed25519.NewKeyFromSeed(seed[:]), domain: tx.Domain{ChainID: "blockfuzz", GenesisHash: seed},
-		now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+		now: genesisTime,
 	}
 	p := auth.ParametersOf(protocol.Newest)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
@@ -103,8 +105,8 @@ func inParallel(n int, f func(i int)) {
 type body struct {
 	ops      []*weirv1.Operation
 	payloads [][]byte
-	sql      bool
-	bytes    int // total length of its statements
+	sql      bool // it declares its work
+	bytes    int  // total length of its statements
 	rows     int
 	// restricted is set if the clerk signs it.
 	restricted bool

@@ -25,6 +25,8 @@ var operations = map[string]func(*run, Step){
 	"exclusive locks": (*run).exclusiveLocks,
 	"notifications":   (*run).notifications,
 	"restricted role": (*run).restrict,
+	"imported table":  (*run).relay,
+	"imported stream": (*run).relay,
 }
 
 // restrict lets the clerk sign from now on.
@@ -37,6 +39,10 @@ func (r *run) restrict(Step) {
 var preparations = map[string]string{
 	"typed documents": "CREATE STREAM IF NOT EXISTS documents (d jsonb)",
 	"restricted role": "GRANT ALL ON t, u, h, k TO " + clerk,
+	"imported table": createServer + "CREATE TABLE IF NOT EXISTS copy_of_$R (network text, id int, " +
+		columns + ") FROM NETWORK self TABLE $R",
+	"imported stream": createServer + "CREATE STREAM IF NOT EXISTS copy_of_s (network text, id int, " +
+		columns + ") FROM NETWORK self STREAM s",
 }
 
 var packer, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false),
@@ -70,7 +76,7 @@ func (r *run) rows(types []value.Type, first, n int, s Step) []*value.Vec {
 // typed adds a batch for a stream or table. The batch uses the first schema version, so that the
 // network has to fill in all later columns.
 func (r *run) typed(s Step) {
-	def := r.app.Snapshot().Catalog.Lookup(relations[s.Rel])
+	def := r.app.Snapshot().Catalog.Lookup(names[s.Rel])
 	if def == nil {
 		return
 	}
@@ -127,7 +133,7 @@ func (r *run) documents(s Step) {
 
 // loadPart adds a part with all columns of a table. Every Count parts, it attaches the load.
 func (r *run) loadPart(s Step) {
-	def := r.app.Snapshot().Catalog.Lookup(relations[s.Rel])
+	def := r.app.Snapshot().Catalog.Lookup(names[s.Rel])
 	if def == nil {
 		return
 	}

@@ -60,11 +60,11 @@ func Run(p Program, scale int) ([]Block, error) {
 	return r.blocks, r.app.Close()
 }
 
-// defines reports whether the pending transactions may change the columns that batches must have.
+// defines reports whether the pending transactions may change what an operation depends on.
 func (r *run) defines() bool {
 	return slices.ContainsFunc(r.pending, func(b *body) bool {
 		text := b.ops[0].GetStatement().GetSql()
-		return strings.HasPrefix(text, "ALTER") || strings.HasPrefix(text, "CREATE STREAM IF")
+		return strings.HasPrefix(text, "ALTER") || strings.Contains(text, " IF NOT EXISTS ")
 	})
 }
 
@@ -87,7 +87,7 @@ func (r *run) full() bool {
 // step adds the repetitions of a step to the next block.
 func (r *run) step(s Step) {
 	k := allKinds[slices.IndexFunc(allKinds, func(k kind) bool { return k.name == s.Kind })]
-	rel := relations[s.Rel]
+	rel := names[s.Rel]
 	for i := 0; i < s.Repeat && !r.full(); i++ {
 		r.serial++
 		if send := operations[k.name]; send != nil {

@@ -1,6 +1,7 @@
 package blockfuzz
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 
 var (
 	searchFor = flag.Duration("search", 0, "search for so long, instead of over a few seeds")
+	sweep     = flag.Bool("sweep", false, "run TestSweep")
 	firstSeed = flag.Uint64("seed", 1, "the first seed")
 	scaleFlag = flag.Int("scale", 0, "divide the default budgets by this; 0: 1 with -search, else 10")
 )
@@ -85,6 +87,34 @@ func TestSearch(t *testing.T) {
 	t.Logf("%d seeds; this machine takes %.2f times the reference\nclosest to a bound: %v\n"+
 		"slowest: %v\n%v\nlargest: %v\n%v", seed-*firstSeed, slowdown(), &worst, &slowest.Slowest,
 		slowest.Program, &largest.Largest, largest.Program)
+}
+
+// TestSweep is like TestSearch, but tries every kind at fixed sizes. The bounds for a unit of work
+// do not depend on the budgets, so it uses small ones.
+func TestSweep(t *testing.T) {
+	if !*sweep {
+		t.Skip("it takes minutes: pass -sweep")
+	}
+	trying := watch(t)
+	var worst Finding
+	for i, p := range Sweep() {
+		if uint64(i+1) < *firstSeed {
+			continue
+		}
+		trying(p)
+		f, err := Try(p, cmp.Or(*scaleFlag, 10))
+		if err != nil {
+			t.Fatalf("seed %d: %v", i+1, err)
+		}
+		if f.Failed() {
+			t.Fatalf("seed %d: %v", i+1, &f)
+		}
+		t.Logf("seed %d passed with a load of %.2f", i+1, f.Block.Load()) // -seed resumes
+		if worst.Program == nil || f.Block.Load() > worst.Block.Load() {
+			worst = f
+		}
+	}
+	t.Logf("closest to a bound: %v", &worst)
 }
 
 // TestEveryKindRuns checks that each kind, with small sizes, is accepted for some relation, so that

@@ -9,12 +9,12 @@ import (
 
 var long = flag.Bool("planted", false, "plant the bugs and search for them, which takes minutes")
 
-// search is a test that draws its cases from seeds. None of them is aimed at a bug.
+// search is a test that generates its cases. None of them is aimed at a bug.
 type search struct{ pkg, args string }
 
 var (
 	cluster    = search{"testnet/abcisim", "-test.run=TestCluster$ -seed=1 -clusters=60"}
-	slowBlocks = search{"testnet/blockfuzz", "-test.run=TestSearch$ -search=10m -scale=10"}
+	slowBlocks = search{"testnet/blockfuzz", "-test.run=TestSweep -sweep"}
 	postgres   = search{"node", "-test.run=TestSearchPrograms -sqldiff.statements=20000"}
 )
 
