@@ -26,11 +26,14 @@ func TestPlans(t *testing.T) {
 	now := &plan.Project{Input: scan, Names: []string{"n"}, Exprs: []expr.Expr{
 		&expr.Call{Fn: expr.NowFunc, T: value.Type{Kind: value.TimestampTZ}},
 	}}
-	squared := scan // a row that occurs twice then occurs 2^64 times
-	for range 6 {
-		squared = &plan.Project{Names: []string{"k"}, Exprs: []expr.Expr{k}, Input: &plan.Join{
-			Left: squared, Right: squared, LeftKeys: []int{0}, RightKeys: []int{0},
-		}}
+	squared := func(times int) plan.Node { // the weights of the rows
+		n := scan
+		for range times {
+			n = &plan.Project{Names: []string{"k"}, Exprs: []expr.Expr{k}, Input: &plan.Join{
+				Left: n, Right: n, LeftKeys: []int{0}, RightKeys: []int{0},
+			}}
+		}
+		return n
 	}
 	for name, c := range map[string]struct {
 		n    plan.Node
@@ -58,7 +61,11 @@ func TestPlans(t *testing.T) {
 		"join": {n: &plan.Join{
 			Left: scan, Right: scan, LeftKeys: []int{0}, RightKeys: []int{0},
 		}, want: "0 1 1 1 1 2 3 3 3 3 4 5 5 5 5"},
-		"weights that would wrap to 0": {n: squared, code: refusal.Evaluation},
+		"weights that would wrap to 0": {n: squared(6), code: refusal.Evaluation},
+		"ranks that would exhaust memory": {
+			n: &plan.TopN{Input: squared(5), Keys: []plan.SortKey{{Col: 0}}, Limit: 1},
+			code: refusal.Evaluation,
+		},
 
 		"division by zero": {n: div, code: refusal.Evaluation},
 		"clock":            {n: now, code: refusal.Evaluation},

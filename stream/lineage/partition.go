@@ -66,6 +66,9 @@ func (t *tracer) topN(n *plan.TopN, conds []cond) (out []*item) {
 	groups, keys := groupBy(in, n.PartitionBy)
 	for _, k := range keys {
 		part := t.sorted(n.Input, n.Keys, groups[k])
+		if t.err != nil { // the oracle would repeat the rows too, without a limit
+			return nil
+		}
 		for i, r := range oracle.Apply(n, plain(groups[k]...)) {
 			if t.err != nil {
 				return nil

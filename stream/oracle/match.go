@@ -13,7 +13,7 @@ import (
 // match finds the matches of MATCH_RECOGNIZE by their definition: all ways to match from a row, in
 // the order of preference, of which the first counts.
 func (e *evaluator) match(op int, n *plan.Match) ([]Row, []int64) {
-	in, _ := e.node(n.Input)
+	in, _ := e.expandable(n.Input)
 	visible := plan.Visible(n.Input.Schema())
 	var out []Row
 	// Rows that are equal but for their representation, 0 and -0, go by their encoding.

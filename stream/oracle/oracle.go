@@ -78,28 +78,6 @@ type evaluator struct {
 	duplicates *batch.Duplicates
 }
 
-// TooManyDuplicates is the panic value of an Eval that exceeds batch.MaxDuplicates.
-type TooManyDuplicates struct{}
-
-func (TooManyDuplicates) Error() string { return batch.ErrTooManyDuplicates.Msg }
-
-// product returns the product of two weights, after counting it.
-func (e *evaluator) product(a, b int64) int64 {
-	if e.duplicates != nil && !e.duplicates.AddPair(a, b) {
-		panic(TooManyDuplicates{})
-	}
-	return a * b
-}
-
-// counted is eval, and counts the weights of the result.
-func (e *evaluator) counted(n plan.Node) ([]Row, []int64) {
-	rows, marks := e.eval(n)
-	for _, r := range rows {
-		e.product(r.Weight, 1)
-	}
-	return rows, marks
-}
-
 type answer struct {
 	rows  []Row
 	marks []int64

@@ -11,7 +11,7 @@ import (
 
 // over computes every function for every row by looking at its whole partition.
 func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
-	rows, m := e.node(n.Input)
+	rows, m := e.expandable(n.Input)
 	marks := none(len(n.Schema()))
 	for _, c := range n.PartitionBy {
 		marks[c] = m[c]

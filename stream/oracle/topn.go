@@ -36,7 +36,7 @@ func partitions(rows []Row, in plan.Node, by []int, keys []plan.SortKey) (out []
 
 // topN numbers the rows of each sorted partition and keeps those within the limit.
 func (e *evaluator) topN(n *plan.TopN) ([]Row, []int64) {
-	rows, m := e.node(n.Input)
+	rows, m := e.expandable(n.Input)
 	marks := none(len(n.Schema()))
 	for _, c := range n.PartitionBy {
 		marks[c] = m[c]

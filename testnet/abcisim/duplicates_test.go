@@ -83,3 +83,13 @@ func TestAggregatesOfManyDuplicatesAreExact(t *testing.T) {
 	x.expectRows("SELECT c, s, d = s, m = 17::float8 / 3, v, f = c / 2, p, k FROM a",
 		fmt.Sprintf("%d | %d | t | t | 0.889 | t | 9223372036854775805 | 3", 3<<50, sum))
 }
+
+func TestLineageOfManyDuplicatesDoesNotExhaustMemory(t *testing.T) {
+	x := withDoubledRows(t, 40)
+	x.MustExec("CREATE MATERIALIZED VIEW least AS SELECT n FROM v40 ORDER BY n LIMIT 1")
+	x.awaitView("least")
+	_, _, err := x.why("SELECT n FROM least", false, false)
+	if err == nil || !strings.Contains(err.Error(), "limit") {
+		t.Errorf("got %v, want the error of a limit", err)
+	}
+}
