@@ -48,8 +48,12 @@ var bugs = []struct {
 		return blocks.NewBlockStore(synced{blockDB})`,
 	}, cluster, `does not restart: .*last commit`},
 	{"unmetered-loop", edit{
-		"app/execute/step.go", "MeteredPatterns: b.x.Rules.MeteredPatterns",
-		`MeteredPatterns: b.x.Rules.MeteredPatterns && planted != "unmetered-loop"`,
+		"stream/operator/pattern/match.go", "	s := newMatchSearch(ctx, m.spec, m.in)\n",
+		`s := newMatchSearch(ctx, m.spec, m.in)
+		if planted == "unmetered-loop" {
+			s.ctx = &operator.Context{Errors: ctx.Errors}
+		}
+		`,
 	}, slowBlocks, `(?s)(seed \d+: block \d+: load|a program runs away).*(pattern|per match)`},
 	{"dropped-join-condition", edit{
 		"app/statement/options.go", "IgnoreJoinConditions: !r.JoinsInWrites",
