@@ -46,6 +46,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 		err = tx.Rejectf(tx.CodeNonceUsed, "the transaction was already applied in block %d", o.Height)
 	}
 	if err == nil {
+		a.verifier(s.TxLimits()).Pin(t, r.Tx)
 		return &abci.ResponseCheckTx{Data: t.Hash[:]}, nil // by which nodes name it
 	}
 	if rej := tx.AsReject(err); rej != nil {
@@ -163,14 +164,16 @@ func (a *App) verifier(lim tx.Limits) *tx.Verifier {
 func (a *App) advancePool(s *replicated.Snapshot, results []tx.Result) error {
 	next := uint64(s.Height()) + 1
 	if p := a.pool.Load(); p != nil {
+		var rejected [][tx.HashSize]byte
 		for i := range results {
-			if results[i].Rejected == nil {
-				continue
-			}
-			if err := p.Remove(results[i].Hash); err != nil {
-				return err
+			if results[i].Rejected != nil {
+				rejected = append(rejected, results[i].Hash)
 			}
 		}
+		if err := p.Remove(rejected...); err != nil {
+			return err
+		}
+		defer a.verifier(s.TxLimits()).Unpin(p.Holds)
 		p.Divide(dividing(s))
 		p.Limit(s.TxLimits())
 		return p.Advance(s.Reader(units.KindLanes), next)

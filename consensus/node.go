@@ -317,6 +317,9 @@ func (n *Node) SubmitTx(ctx context.Context, raw []byte) (code uint32, log strin
 	return res.Code, res.Log, nil
 }
 
+// PrecheckTx returns the pool's refusal of a duplicate, or of a transaction that does not fit.
+func (n *Node) PrecheckTx(raw []byte) error { return n.pool.Precheck(raw) }
+
 // Status is a node's standing. Height is that of the last stored block; judge health by its
 // progress.
 type Status struct {

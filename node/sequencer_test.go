@@ -37,6 +37,8 @@ type sequencer struct {
 	height int64
 }
 
+func (s *sequencer) PrecheckTx([]byte) error { return nil }
+
 func (s *sequencer) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

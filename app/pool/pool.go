@@ -121,14 +121,17 @@ func (p *Pool) Content() []*tx.Tx {
 	return slices.Clone(p.order)
 }
 
-// Remove takes out a transaction that the caller could not pass on, and all that need it.
-func (p *Pool) Remove(hash [tx.HashSize]byte) error {
+// Remove removes transactions, and all that depend on them. Each call validates the rest again.
+func (p *Pool) Remove(hashes ...[tx.HashSize]byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.held[hash] {
+	for _, hash := range hashes {
+		delete(p.held, hash)
+	}
+	if len(p.held) == len(p.order) {
 		return nil
 	}
-	p.order = slices.DeleteFunc(p.order, func(t *tx.Tx) bool { return t.Hash == hash })
+	p.order = slices.DeleteFunc(p.order, func(t *tx.Tx) bool { return !p.held[t.Hash] })
 	return p.readd()
 }
 

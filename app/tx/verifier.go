@@ -2,6 +2,7 @@ package tx
 
 import (
 	"crypto/sha256"
+	"maps"
 	"sync"
 )
 
@@ -29,6 +30,7 @@ type Verifier struct {
 
 	mu         sync.Mutex
 	young, old generation
+	pinned     map[*byte]*Tx // by where their bytes begin; see Pin
 }
 
 // generation is what a Verifier remembers at once.
@@ -44,7 +46,9 @@ func newGeneration() generation {
 
 // NewVerifier makes a Verifier for the network d.
 func NewVerifier(d Domain, lim Limits, cache CacheLimits) *Verifier {
-	return &Verifier{domain: d, limits: lim, cache: cache, young: newGeneration()}
+	return &Verifier{
+		domain: d, limits: lim, cache: cache, young: newGeneration(), pinned: map[*byte]*Tx{},
+	}
 }
 
 // Limits returns the limits that Open applies.
@@ -76,6 +80,21 @@ func (v *Verifier) Open(raw []byte) (*Tx, error) {
 	return t, nil
 }
 
+// Pin keeps t, which Open returned for raw, from being evicted. Under overload, rejected
+// transactions would otherwise evict those of the mempool, and each block would verify them again.
+func (v *Verifier) Pin(t *Tx, raw []byte) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.pinned[&raw[0]] = t
+}
+
+// Unpin undoes Pin for all transactions that keep does not report.
+func (v *Verifier) Unpin(keep func(hash [HashSize]byte) bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	maps.DeleteFunc(v.pinned, func(_ *byte, t *Tx) bool { return !keep(t.Hash) })
+}
+
 // Known says whether the transaction with this hash is remembered as valid.
 func (v *Verifier) Known(hash [HashSize]byte) bool { return v.lookup(hash, nil) != nil }
 
@@ -86,7 +105,11 @@ func (v *Verifier) same(raw []byte) *Tx {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	t := v.young.at[&raw[0]]
+	t := v.pinned[&raw[0]]
+	if t != nil && len(t.Raw) == len(raw) {
+		return t
+	}
+	t = v.young.at[&raw[0]]
 	if t == nil {
 		t = v.old.at[&raw[0]]
 	}

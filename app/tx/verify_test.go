@@ -51,6 +51,24 @@ func TestSmallOrderKey(t *testing.T) {
 }
 
 // TestVerifierRemembers: hits give the same answers, and the cache stays within its bounds.
+func TestRejectedTransactionsDoNotEvictTheMempool(t *testing.T) {
+	v := NewVerifier(testDomain(), DefaultLimits(), CacheLimits{Transactions: 2, Bytes: 1 << 20})
+	raw := mustSign(t, testHeader(StatementOp("pending")))
+	pending, _ := v.Open(raw)
+	v.Pin(pending, raw)
+	for _, held := range []bool{true, false} {
+		v.Unpin(func([HashSize]byte) bool { return held })
+		for i := range 5 {
+			h := testHeader(StatementOp("rejected"))
+			h.Nonce = uint64(i)
+			_, _ = v.Open(mustSign(t, h))
+		}
+		if again, err := v.Open(raw); err != nil || (again == pending) != held {
+			t.Errorf("held: %t, cached: %t, %v", held, again == pending, err)
+		}
+	}
+}
+
 func TestVerifierRemembers(t *testing.T) {
 	v := NewVerifier(testDomain(), DefaultLimits(), CacheLimits{Transactions: 2, Bytes: 1 << 20})
 	var raws [][]byte

@@ -81,6 +81,12 @@ func (p *Pool) Submit(ctx context.Context, raw []byte) (*abci.ResponseCheckTx, e
 	return res, err
 }
 
+// Precheck returns mempool.ErrTxInCache or mempool.ErrMempoolIsFull if Submit would, at a small
+// fraction of the cost of verifying the transaction.
+func (p *Pool) Precheck(raw []byte) error {
+	return p.precheck(&entry{raw: raw, fingerprint: maphash.Bytes(p.seed, raw)})
+}
+
 // enter calls admit under admitMu. A rejected transaction from a peer is queued for retry.
 func (p *Pool) enter(ctx context.Context, raw []byte, from p2p.ID) (*abci.ResponseCheckTx, error) {
 	if len(raw) > p.conf.MaxTxBytes {

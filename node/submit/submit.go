@@ -18,6 +18,8 @@ import (
 // Chain is the part of CometBFT that a Submitter needs.
 type Chain interface {
 	SubmitTx(ctx context.Context, raw []byte) (code uint32, log string, err error)
+	// PrecheckTx returns mempool.ErrMempoolIsFull if SubmitTx would, without verifying raw.
+	PrecheckTx(raw []byte) error
 	// Results returns the results of the transactions in a committed block. kept is false if this node
 	// does not retain them.
 	Results(height int64) (results []*abci.ExecTxResult, kept bool, err error)
@@ -64,6 +66,10 @@ func (s *Submitter) Submit(ctx context.Context, raw []byte) (app.TxResult, error
 func (s *Submitter) post(ctx context.Context, raw []byte) (
 	result <-chan app.TxResult, forget func(), err error,
 ) {
+	// Producers retry while the mempool is full. Verifying each attempt would starve the blocks.
+	if rej := mempoolFull(s.chain.PrecheckTx(raw)); rej != nil {
+		return immediateResult(app.TxResult{Rejected: rej})
+	}
 	offered, err := s.app.Offer(raw)
 	if rej := tx.AsReject(err); rej != nil {
 		return immediateResult(app.TxResult{Hash: offered.Hash, Rejected: rej})
@@ -107,9 +113,8 @@ func (s *Submitter) addToMempool(ctx context.Context, raw []byte) (*tx.Reject, e
 	if errors.Is(err, mempool.ErrTxInCache) {
 		return nil, nil
 	}
-	if full, ok := errors.AsType[mempool.ErrMempoolIsFull](err); ok {
-		return tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
-			full.NumTxs, full.TxsBytes), nil
+	if rej := mempoolFull(err); rej != nil {
+		return rej, nil
 	}
 	if long, ok := errors.AsType[mempool.ErrTxTooLarge](err); ok {
 		return tx.Rejectf(tx.CodeTooLarge, "the transaction has %d bytes, more than %d",
@@ -125,6 +130,16 @@ func (s *Submitter) addToMempool(ctx context.Context, raw []byte) (*tx.Reject, e
 		}, nil
 	}
 	return nil, nil
+}
+
+// mempoolFull returns the rejection for mempool.ErrMempoolIsFull, and nil for any other error.
+func mempoolFull(err error) *tx.Reject {
+	full, ok := errors.AsType[mempool.ErrMempoolIsFull](err)
+	if !ok {
+		return nil
+	}
+	return tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
+		full.NumTxs, full.TxsBytes)
 }
 
 // wake makes Run check the batches that are waiting for their predecessors.

@@ -144,13 +144,23 @@ func newManualChain(t *testing.T, version uint32) *manualChain {
 	return b
 }
 
-// SubmitTx implements Chain.
-func (b *manualChain) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
+// PrecheckTx implements Chain.
+func (b *manualChain) PrecheckTx([]byte) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.full {
-		return 0, "", fmt.Errorf("submit: %w", mempool.ErrMempoolIsFull{NumTxs: 1, MaxTxs: 1})
+		return fmt.Errorf("submit: %w", mempool.ErrMempoolIsFull{NumTxs: 1, MaxTxs: 1})
 	}
+	return nil
+}
+
+// SubmitTx implements Chain.
+func (b *manualChain) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
+	if err := b.PrecheckTx(raw); err != nil {
+		return 0, "", err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	r, err := b.app.CheckTx(ctx, &abci.RequestCheckTx{Tx: raw})
 	if err != nil || r.Code != 0 {
 		return r.Code, r.Log, err
@@ -376,6 +386,17 @@ func TestFullPoolIsNoInternalError(t *testing.T) {
 	_, err := b.insert(t.Context(), "a", new(int), 0)
 	if rej := tx.AsReject(err); rej == nil || rej.SQLState != "53000" {
 		t.Errorf("a full pool: %v", err)
+	}
+}
+
+func TestFullMempoolRefusesBeforeVerifying(t *testing.T) {
+	b := newManualChain(t, protocol.Newest)
+	for full, want := range map[bool]uint32{true: tx.CodePoolFull, false: tx.CodeMalformed} {
+		b.set(false, full)
+		r, err := b.gate.sub.Submit(t.Context(), []byte("not a transaction"))
+		if err != nil || r.Rejected == nil || r.Rejected.Code != want {
+			t.Errorf("full: %t: got %v, %v, want code %d", full, r.Rejected, err, want)
+		}
 	}
 }
 
