@@ -64,6 +64,7 @@ func roundRobin(
 			n := min(each(g), len(of[g]))
 			out, of[g] = append(out, of[g][:n]...), of[g][n:]
 		}
+		names = slices.DeleteFunc(names, func(g string) bool { return len(of[g]) == 0 })
 	}
 	return out
 }

@@ -18,6 +18,8 @@ type Limits struct {
 	WaitingBytesPerLane int
 	WaitingPerSigner    int // bytes, so that one signer cannot take all room
 	WaitingBytes        int // of all lanes
+	// Each submission scans the waiting transactions under the lock that commits need.
+	WaitingCountPerSigner, WaitingCount int
 }
 
 // DefaultLimits returns the limits of a new node.
@@ -26,6 +28,7 @@ func DefaultLimits() Limits {
 		Transactions: 5000, Bytes: 64 << 20,
 		WaitingPerLane: 16, WaitingBytesPerLane: 4 << 20,
 		WaitingPerSigner: 16 << 20, WaitingBytes: 64 << 20,
+		WaitingCountPerSigner: 4096, WaitingCount: 16384,
 	}
 }
 
@@ -156,7 +159,7 @@ func (p *Pool) Advance(committed lane.Reader, height uint64) error {
 	defer p.mu.Unlock()
 	invariant.Check(height >= p.height, "pool: height went back from %d to %d", p.height, height)
 	p.committed, p.height = committed, height
-	p.waiting.expire(height)
+	p.waiting.removeIf(func(t *tx.Tx) bool { return t.Header.GetValidUntil() < height })
 	return p.readd()
 }
 
@@ -211,7 +214,8 @@ func ignoreIf(held bool, err error) error {
 }
 
 // Released takes out of the waiting room what is next in its lanes now, in order of arrival
-// within each lane, and drops what can never be next any more. The caller passes each on.
+// within each lane, and drops what can never be next any more. The caller passes each on,
+// and calls again if there were any.
 func (p *Pool) Released() ([]*tx.Tx, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -220,25 +224,27 @@ func (p *Pool) Released() ([]*tx.Tx, error) {
 	}
 	trial := p.pending.fork()
 	var out []*tx.Tx
-	for {
+	var failure error
+	for range p.limits.WaitingPerLane { // a chain across lanes could need a pass per transaction
 		n := len(out)
-		for _, t := range slices.Clone(p.waiting.order) {
-			err := trial.Add(t)
-			rej := tx.AsReject(err)
-			switch {
-			case err == nil:
-				out = append(out, t)
-			case rej == nil:
-				return out, err
-			case rej.Code == tx.CodeSeqGap:
-				continue
+		p.waiting.removeIf(func(t *tx.Tx) bool {
+			if failure != nil {
+				return false
 			}
-			p.waiting.remove(t)
-		}
-		if len(out) == n {
-			return out, nil
+			err := trial.Add(t)
+			if rej := tx.AsReject(err); rej != nil {
+				return rej.Code != tx.CodeSeqGap
+			}
+			if failure = err; err == nil {
+				out = append(out, t)
+			}
+			return err == nil
+		})
+		if failure != nil || len(out) == n {
+			break
 		}
 	}
+	return out, failure
 }
 
 // Waiting returns the number and the bytes of the transactions that wait.

@@ -194,6 +194,8 @@ func TestLimits(t *testing.T) {
 		"per lane":       func(l *Limits) { l.WaitingPerLane = 2 },
 		"lane bytes":     func(l *Limits) { l.WaitingBytesPerLane = len(b[1].Raw) + len(b[2].Raw) },
 		"per signer":     func(l *Limits) { l.WaitingPerSigner = len(b[1].Raw) + len(b[2].Raw) },
+		"signer's count": func(l *Limits) { l.WaitingCountPerSigner = 2 },
+		"count in total": func(l *Limits) { l.WaitingCount = 2 },
 		"bytes in total": func(l *Limits) { l.WaitingBytes = len(b[1].Raw) + len(b[2].Raw) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -29,9 +29,12 @@ func (w *waiting) add(t *tx.Tx) error {
 	if slices.ContainsFunc(w.order, func(o *tx.Tx) bool { return o.Hash == t.Hash }) {
 		return nil
 	}
-	n := t.Memory()
-	full := w.bytes+n > w.limits.WaitingBytes ||
-		w.signers[t.Signer()].bytes+n > w.limits.WaitingPerSigner
+	n, signer := t.Memory(), w.signers[t.Signer()]
+	if len(w.order) >= w.limits.WaitingCount || signer.count >= w.limits.WaitingCountPerSigner {
+		return tx.Rejectf(tx.CodeWaitingFull, "at most %d transactions, and %d of one signer, can wait "+
+			"for missing batches before them", w.limits.WaitingCount, w.limits.WaitingCountPerSigner)
+	}
+	full := w.bytes+n > w.limits.WaitingBytes || signer.bytes+n > w.limits.WaitingPerSigner
 	for i := range t.Batches {
 		u := w.lanes[t.Batches[i].Lane]
 		full = full || u.count >= w.limits.WaitingPerLane ||
@@ -46,21 +49,15 @@ func (w *waiting) add(t *tx.Tx) error {
 	return nil
 }
 
-// remove takes t out.
-func (w *waiting) remove(t *tx.Tx) {
-	if i := slices.Index(w.order, t); i >= 0 {
-		w.order = slices.Delete(w.order, i, i+1)
-		w.count(t, -1)
-	}
-}
-
-// expire drops what can no longer apply in the block of the given height.
-func (w *waiting) expire(height uint64) {
-	for _, t := range slices.Clone(w.order) {
-		if t.Header.GetValidUntil() < height {
-			w.remove(t)
+// removeIf calls drop for each transaction in order, and removes those for which it is true.
+func (w *waiting) removeIf(drop func(*tx.Tx) bool) {
+	w.order = slices.DeleteFunc(w.order, func(t *tx.Tx) bool {
+		if !drop(t) {
+			return false
 		}
-	}
+		w.count(t, -1)
+		return true
+	})
 }
 
 func (w *waiting) count(t *tx.Tx, sign int) {
