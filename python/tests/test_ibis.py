@@ -480,7 +480,7 @@ def test_the_notebook_goes_from_a_csv_file_to_verified_charts(outside):
     notebook = nbformat.read(folder / "flights.ipynb", as_version=4)
     assert not any(cell.get("outputs") for cell in notebook.cells), "commit it without outputs"
 
-    nbclient.execute(notebook, cwd=str(folder), timeout=600)
+    nbclient.execute(notebook, cwd=str(folder), timeout=600, coalesce_streams=True)
     nbformat.write(notebook, folder / "executed.ipynb")
 
     outputs = [output for cell in notebook.cells for output in cell.get("outputs", [])]
