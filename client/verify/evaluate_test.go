@@ -12,6 +12,17 @@ import (
 	"weir/stream/value"
 )
 
+// squared joins n with itself on its first column so many times, each of which squares the weights.
+func squared(n plan.Node, times int) plan.Node {
+	for range times {
+		n = &plan.Project{
+			Input: &plan.Join{Left: n, Right: n, LeftKeys: []int{0}, RightKeys: []int{0}},
+			Names: []string{"k"}, Exprs: []expr.Expr{expr.Column{Index: 0, T: int8Type}},
+		}
+	}
+	return n
+}
+
 // TestPlans evaluates sorting, cutting, aggregates and failing expressions over proven rows.
 func TestPlans(t *testing.T) {
 	w := newWorld(t, 6) // keys 0..5, each 1 or 2 times
@@ -26,15 +37,6 @@ func TestPlans(t *testing.T) {
 	now := &plan.Project{Input: scan, Names: []string{"n"}, Exprs: []expr.Expr{
 		&expr.Call{Fn: expr.NowFunc, T: value.Type{Kind: value.TimestampTZ}},
 	}}
-	squared := func(times int) plan.Node { // the weights of the rows
-		n := scan
-		for range times {
-			n = &plan.Project{Names: []string{"k"}, Exprs: []expr.Expr{k}, Input: &plan.Join{
-				Left: n, Right: n, LeftKeys: []int{0}, RightKeys: []int{0},
-			}}
-		}
-		return n
-	}
 	for name, c := range map[string]struct {
 		n    plan.Node
 		want string
@@ -61,9 +63,9 @@ func TestPlans(t *testing.T) {
 		"join": {n: &plan.Join{
 			Left: scan, Right: scan, LeftKeys: []int{0}, RightKeys: []int{0},
 		}, want: "0 1 1 1 1 2 3 3 3 3 4 5 5 5 5"},
-		"weights that would wrap to 0": {n: squared(6), code: refusal.Evaluation},
+		"weights that would wrap to 0": {n: squared(scan, 6), code: refusal.Evaluation},
 		"ranks that would exhaust memory": {
-			n: &plan.TopN{Input: squared(5), Keys: []plan.SortKey{{Col: 0}}, Limit: 1},
+			n:    &plan.TopN{Input: squared(scan, 5), Keys: []plan.SortKey{{Col: 0}}, Limit: 1},
 			code: refusal.Evaluation,
 		},
 

@@ -7,8 +7,8 @@ import (
 	"weir/stream/plan"
 )
 
-// MaxCopies limits the rows of an operator that takes duplicates one by one: top-n, window functions
-// and patterns. A few bytes of a proof can stand for billions of them.
+// MaxCopies limits the rows of an operator that takes duplicates one by one: top-n, window
+// functions and patterns. A few bytes of a proof can stand for billions of them.
 const MaxCopies = 1 << 24
 
 // TooManyDuplicates is the panic value of an Eval that exceeds batch.MaxDuplicates or MaxCopies.
