@@ -107,7 +107,25 @@ func (b *Binder) linkedValues(
 	if len(parts) == 1 {
 		return parts[0], nil
 	}
-	return &plan.UnionAll{Inputs: parts}, nil
+	return b.unionOfRows(fields, parts), nil
+}
+
+// unionOfRows concatenates the parts of VALUES. A text needs no cast to be stored as varchar, so an
+// expression such as a column's default may not have the type of its field yet.
+func (b *Binder) unionOfRows(fields []plan.Field, parts []plan.Node) plan.Node {
+	for _, part := range parts {
+		p, ok := part.(*plan.Project)
+		if !ok || !b.Options.ExactValues {
+			continue
+		}
+		p.Exprs = slices.Clone(p.Exprs)
+		for i, f := range fields {
+			if t := p.Exprs[i].Type(); t.Kind == value.Text && f.Type.Kind == value.Text {
+				p.Exprs[i] = scope.Relabel(p.Exprs[i], f.Type)
+			}
+		}
+	}
+	return &plan.UnionAll{Inputs: parts}
 }
 
 // OrderedValues is VALUES with subqueries in written order: hidden numbers behind the columns.
@@ -161,7 +179,7 @@ func (b *Binder) ValuesNode(fields []plan.Field, rows [][]expr.Expr) plan.Node {
 	case 1:
 		return parts[0]
 	}
-	return &plan.UnionAll{Inputs: parts}
+	return b.unionOfRows(fields, parts)
 }
 
 func (b *Binder) constantRow(row []expr.Expr) ([]value.Datum, bool) {
