@@ -125,9 +125,9 @@ func together(t *testing.T, c *pgx.Conn) {
 	if id := ask("INSERT INTO t (id) VALUES (lastval()) RETURNING id"); id != next {
 		t.Errorf("the row with lastval() %d has %d", next, id)
 	}
-	ask("SELECT setval('t_id_seq', 5000)")
-	if id := ask("INSERT INTO t (who) VALUES (0) RETURNING id"); id != 5001 {
-		t.Errorf("after setval(5000) comes %d", id)
+	ask("SELECT setval('t_id_seq', 5000000)") // above the leases of all sessions
+	if id := ask("INSERT INTO t (who) VALUES (0) RETURNING id"); id != 5000001 {
+		t.Errorf("after setval(5000000) comes %d", id)
 	}
 	var name string
 	err := c.QueryRow(ctx, "SELECT pg_get_serial_sequence('public.t', 'id') FROM pg_sequence s "+
@@ -136,7 +136,7 @@ func together(t *testing.T, c *pgx.Conn) {
 		t.Errorf("the sequence of t is %q, %v", name, err)
 	}
 	ask(`SELECT setval(pg_get_serial_sequence('"t"', 'id'), max(id)) FROM t`)
-	if last := ask("SELECT last_value FROM t_id_seq"); last != 5001 {
+	if last := ask("SELECT last_value FROM t_id_seq"); last != 5000001 {
 		t.Errorf("last_value is %d", last)
 	}
 	for _, text := range []string{
@@ -148,7 +148,7 @@ func together(t *testing.T, c *pgx.Conn) {
 	}
 	one, two := ask("SELECT nextval('s')"), ask("INSERT INTO n (x) VALUES (random()) RETURNING id")
 	many := ask("INSERT INTO t (who) SELECT 9 FROM generate_series(1, 100) ORDER BY 1 RETURNING id")
-	if _, err := c.Exec(ctx, "COMMIT"); err != nil || one != 7 || two != 8 || many <= 5001 {
+	if _, err := c.Exec(ctx, "COMMIT"); err != nil || one != 7 || two != 8 || many <= 5000001 {
 		t.Errorf("the block was given %d, %d and %d: %v", one, two, many, err)
 	}
 	if n := ask("SELECT count(*) FROM t WHERE who = 9"); n != 100 {
