@@ -36,9 +36,11 @@ func (b *Binder) aggregate(
 	if len(call.Order) == 0 { // an ORDER BY expression may have to equal an argument
 		b.KeepDistinct(c.Clause, &call.Arg, &call.Extra)
 	}
-	return scope.Scalar{
-		Expr: scope.ColumnAt(scope.AggBase+c.Aggregates.Add(call), call.Type), At: at,
-	}, nil
+	s := scope.Scalar{Expr: scope.ColumnAt(scope.AggBase+c.Aggregates.Add(call), call.Type), At: at}
+	if call.Func == aggregates.JSONAgg && b.JSONName(f) == "" { // see collectsAsJSON
+		s.Expr, err = b.CastTo(s, value.Of(value.JSONB), true)
+	}
+	return s, err
 }
 
 // aggregateAllowed rejects an aggregate or GROUPING call in a context that does not allow one.
@@ -142,7 +144,8 @@ func (b *Binder) aggregateArgs(
 		return b.forecastArgs(call, f, def, args)
 	}
 	fn := scope.CalledName(f)
-	if b.JSONName(f) == "" && (fn == "jsonb_agg" || fn == "jsonb_object_agg") {
+	if b.JSONName(f) == "" && (fn == "jsonb_agg" || fn == "jsonb_object_agg") &&
+		!b.collectsAsJSON(f, args) {
 		if args, err = b.jsonbArgs(f, args, order); err != nil {
 			return err
 		}
@@ -189,11 +192,11 @@ func (b *Binder) aggregateArgs(
 			call.Extra = es[0]
 		}
 	}
-	return b.exactAggregate(call, f)
+	return b.exactAggregate(call, f, args)
 }
 
 // keepEnum restores the enum type of the argument of an aggregate that selects a value by order, so
-// that order.RankEnums finds it.
+// that order.ByRanks finds it.
 func (b *Binder) keepEnum(
 	call *expression.AggCall, f *ast.FuncCall, args []scope.Scalar, es []expr.Expr,
 ) error {

@@ -15,7 +15,9 @@ import (
 
 // exactAggregate switches a bound call to the variant of its function that preserves the
 // representation of values, if the feature ExactValues is on.
-func (b *Binder) exactAggregate(call *expression.AggCall, f *ast.FuncCall) error {
+func (b *Binder) exactAggregate(
+	call *expression.AggCall, f *ast.FuncCall, args []scope.Scalar,
+) error {
 	if !b.Options.ExactValues {
 		return nil
 	}
@@ -32,13 +34,21 @@ func (b *Binder) exactAggregate(call *expression.AggCall, f *ast.FuncCall) error
 		call.Func = aggregates.SumDistinct
 	case call.Func == plan.Avg && forms:
 		call.Func = aggregates.AvgDistinct
-	case b.JSONName(f) == "":
+	case b.JSONName(f) == "" && !b.collectsAsJSON(f, args):
 	case call.Func == plan.JSONBAgg:
 		return b.jsonAgg(call)
 	case call.Func == plan.JSONBObjectAgg:
 		return b.jsonObjectAgg(call)
 	}
 	return nil
+}
+
+// collectsAsJSON reports whether a call of jsonb_agg is bound as json_agg and a cast. jsonb_agg
+// takes arrays and rows only as jsonb, but DISTINCT must compare them as they are.
+func (b *Binder) collectsAsJSON(f *ast.FuncCall, args []scope.Scalar) bool {
+	return b.Options.ExactValues && f.AggDistinct && f.Over == nil && len(args) == 1 &&
+		scope.CalledName(f) == "jsonb_agg" &&
+		(args[0].Type().Kind == value.Array || args[0].Type().Kind == value.Record)
 }
 
 // jsonAgg binds json_agg. PostgreSQL starts a new line before each element that is an array or a
