@@ -35,6 +35,11 @@ func atomOf(e expr.Expr, scan *plan.Scan, at []int, extended bool) (t atom, ok b
 		return t, false
 	}
 	op := function(call)
+	exact := extended && len(call.Args) == 2 && call.Args[0].Type().Kind == value.Array &&
+		op != fn.Original(op)
+	if exact {
+		op = fn.Original(op)
+	}
 	if col, ok := call.Args[0].(expr.Column); ok && op == "is_null" && at[col.Index] >= 0 {
 		return atom{at[col.Index], limit{null: true}}, true
 	}
@@ -45,7 +50,7 @@ func atomOf(e expr.Expr, scan *plan.Scan, at []int, extended bool) (t atom, ok b
 			lo: &index.Edge{Part: part}, hi: &index.Edge{Part: part, Past: true},
 		}}, true
 	}
-	if !isComparison(call) {
+	if !isComparison(op, call) {
 		return t, false
 	}
 	left, right := call.Args[0], call.Args[1]
@@ -69,15 +74,30 @@ func atomOf(e expr.Expr, scan *plan.Scan, at []int, extended bool) (t atom, ok b
 	if col.T.Kind != kind || con.D.Kind != kind {
 		return t, false // also a NULL constant
 	}
+	if exact {
+		op, con.D = keyComparison(op, con.D)
+	}
 	t.add(op, con.D)
 	return t, true
+}
+
+// keyComparison returns a comparison in the order of keys that holds for every array for which the
+// exact variant of op holds.
+func keyComparison(op string, array value.Datum) (string, value.Datum) {
+	first, last := value.KeyNeighbours(array)
+	switch {
+	case first == last:
+		return op, array
+	case op == "gt" || op == "ge":
+		return "ge", first
+	}
+	return "le", last
 }
 
 // textEnd ends the key part of a text.
 const textEnd = "\x00\x01"
 
-func isComparison(c *expr.Call) bool {
-	op := function(c)
+func isComparison(op string, c *expr.Call) bool {
 	return len(c.Args) == 2 && (op == "eq" || mirrored(op) != op)
 }
 

@@ -165,7 +165,7 @@ func (x *expander) of(e expr.Expr, scan *plan.Scan, at []int) (out alternatives,
 		if function(e) == anyEqual {
 			return x.ofArray(e, scan, at)
 		}
-		if isComparison(e) && slices.ContainsFunc(e.Args, isNullConstant) {
+		if isComparison(function(e), e) && slices.ContainsFunc(e.Args, isNullConstant) {
 			return alternatives{}, true
 		}
 	}

@@ -184,7 +184,10 @@ func (c AggCall) checkOrder(in []Field) error {
 }
 
 func (c AggCall) takesRanked(in []Field) bool {
-	return c.Arg >= 0 && HasRank(in[c.Arg].Type) || c.Extra >= 0 && HasRank(in[c.Extra].Type)
+	ranked := func(col int) bool {
+		return col >= 0 && (HasRank(in[col].Type) || HasArray(in[col].Type))
+	}
+	return ranked(c.Arg) || ranked(c.Extra)
 }
 
 func (n *Aggregate) describe() string {

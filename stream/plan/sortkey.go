@@ -24,3 +24,15 @@ func HasSortKey(t value.Type) bool {
 
 // HasRank reports whether values of a type are sorted by a computed key rather than directly.
 func HasRank(t value.Type) bool { return HasEnum(t) || HasSortKey(t) }
+
+// HasArray reports whether a type is an array, or a record that contains one.
+func HasArray(t value.Type) bool {
+	if t.Kind == value.Record {
+		for f := range t.EachField() {
+			if HasArray(f.Type) {
+				return true
+			}
+		}
+	}
+	return t.Kind == value.Array
+}

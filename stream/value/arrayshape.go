@@ -35,15 +35,26 @@ func NewShapedArray(elem Type, dims []Dim, elems []Datum) Datum {
 	if len(elems) == 0 || len(dims) == 1 && dims[0].Lower == 1 {
 		return NewArray(elem, elems)
 	}
-	size := 1
-	head := []byte{byte(elem.Kind) | shaped, byte(len(dims))}
-	for _, d := range dims {
-		size *= d.Len
-		head = binary.AppendUvarint(head, uint64(d.Len))
-		head = binary.AppendVarint(head, int64(d.Lower))
+	invariant.Check(sizeOf(dims) == len(elems) && len(dims) <= MaxDims, "%d elements in %v",
+		len(elems), dims)
+	return reshaped(NewArray(elem, elems), dims)
+}
+
+// reshaped returns the elements of the array d with other dimensions of the same size.
+func reshaped(d Datum, dims []Dim) Datum {
+	head, rest := []byte{d.S[0] &^ shaped}, d.S[1:]
+	if IsShaped(d) {
+		_, rest, _ = readDims(rest)
 	}
-	invariant.Check(size == len(elems) && len(dims) <= MaxDims, "%d elements in %v", len(elems), dims)
-	return Datum{Kind: Array, S: string(head) + NewArray(elem, elems).S[1:]}
+	if len(dims) > 1 || dims[0].Lower != 1 {
+		head = append(head, byte(len(dims)))
+		head[0] |= shaped
+		for _, dim := range dims {
+			head = binary.AppendUvarint(head, uint64(dim.Len))
+			head = binary.AppendVarint(head, int64(dim.Lower))
+		}
+	}
+	return Datum{Kind: Array, S: string(head) + rest}
 }
 
 // ArrayDims returns the dimensions of an array, or nil if it is empty.
@@ -98,7 +109,7 @@ func sizeOf(dims []Dim) int {
 }
 
 // compareShapes orders arrays that have equal elements. It follows array_cmp in PostgreSQL's
-// arrayfuncs.c, except that lower bounds are also significant.
+// arrayfuncs.c, except for the position of the lower bound 1 (see RankBounds).
 func compareShapes(a, b Datum) int {
 	if !IsShaped(a) || !IsShaped(b) {
 		return cmp.Compare(a.S[0]&shaped, b.S[0]&shaped)

@@ -14,20 +14,20 @@ func compareFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
-			comparison("eq", k, [3]bool{false, true, false}).Infix("=").
+			comparison("eq", k, value.Compare, [3]bool{false, true, false}).Infix("=").
 				Describe("Tests whether two values are equal.", "1 = 1.0", "t"),
-			comparison("ne", k, [3]bool{true, false, true}).Infix("<>", "!=").
+			comparison("ne", k, value.Compare, [3]bool{true, false, true}).Infix("<>", "!=").
 				Describe("Tests whether two values are not equal.", "1 <> 2", "t").
 				Example("1 != 1", "f"),
-			comparison("lt", k, [3]bool{true, false, false}).Infix("<").
+			comparison("lt", k, value.Compare, [3]bool{true, false, false}).Infix("<").
 				Describe("Tests whether the first value is less than the second.", "1 < 2", "t"),
-			comparison("le", k, [3]bool{true, true, false}).Infix("<=").
+			comparison("le", k, value.Compare, [3]bool{true, true, false}).Infix("<=").
 				Describe("Tests whether the first value is less than or equal to the second.",
 					"'abc' <= 'abd'", "t"),
-			comparison("gt", k, [3]bool{false, false, true}).Infix(">").
+			comparison("gt", k, value.Compare, [3]bool{false, false, true}).Infix(">").
 				Describe("Tests whether the first value is greater than the second.",
 					"ARRAY[1, 3] > ARRAY[1, 2]", "t"),
-			comparison("ge", k, [3]bool{false, true, true}).Infix(">=").
+			comparison("ge", k, value.Compare, [3]bool{false, true, true}).Infix(">=").
 				Describe("Tests whether the first value is greater than or equal to the second.",
 					"date '2024-02-29' >= date '2024-03-01'", "f"),
 			distinctTest("is_distinct", k, true).As("%s IS DISTINCT FROM %s").
@@ -36,19 +36,52 @@ func compareFunctions() []*fn.Form {
 			distinctTest("is_not_distinct", k, false).As("%s IS NOT DISTINCT FROM %s").
 				Describe("Tests whether two values are equal, treating NULL as a comparable value.",
 					"1 IS NOT DISTINCT FROM NULL", "f"),
-			extreme("greatest", k, 1).
+			extreme("greatest", k, value.Compare, 1).
 				Describe("Returns the largest argument that is not NULL.", "greatest(1, 4, NULL, 3)", "4"),
-			extreme("least", k, -1).
+			extreme("least", k, value.Compare, -1).
 				Describe("Returns the smallest argument that is not NULL.", "least(1, 4, NULL, 3)", "1"))
 	}
 	return fs
 }
 
+// RankBounds and UnrankBounds name the functions that apply those of package value, so that sorts
+// order arrays as the exact comparisons do.
+const (
+	RankBounds   = fn.ExactVariant + "rank_bounds"
+	UnrankBounds = fn.ExactVariant + "unrank_bounds"
+)
+
+// exactCompareFunctions returns the variants that order arrays with value.CompareExact.
+func exactCompareFunctions() []*fn.Form {
+	mapping := func(name string, k fn.Shape, f func(value.Datum) value.Datum) *fn.Form {
+		return fn.Define(fn.Original(name), k,
+			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return f(a[0]), nil },
+			k).Safe()
+	}
+	var fs []*fn.Form
+	for _, k := range fn.AllKinds() {
+		if k != value.Record && !fn.IsArray(k) {
+			continue
+		}
+		fs = append(fs,
+			comparison("lt", k, value.CompareExact, [3]bool{true, false, false}),
+			comparison("le", k, value.CompareExact, [3]bool{true, true, false}),
+			comparison("gt", k, value.CompareExact, [3]bool{false, false, true}),
+			comparison("ge", k, value.CompareExact, [3]bool{false, true, true}),
+			extreme("greatest", k, value.CompareExact, 1), extreme("least", k, value.CompareExact, -1),
+			mapping(RankBounds, k, value.RankBounds), mapping(UnrankBounds, k, value.UnrankBounds))
+	}
+	return fn.Variants(fn.ExactVariant, fs)
+}
+
+// comparator orders two values that are not NULL, and returns -1, 0 or +1.
+type comparator func(a, b value.Datum) int
+
 // comparison defines a comparison operator. ok holds its results for the cases a < b, a = b and a >
 // b.
-func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
+func comparison(name string, k value.Kind, compare comparator, ok [3]bool) *fn.Form {
 	f := fn.Define(name, value.Bool, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return value.NewBool(ok[value.Compare(a[0], a[1])+1]), nil
+		return value.NewBool(ok[compare(a[0], a[1])+1]), nil
 	}, k, k).Safe().Matching().OnlyOperator()
 	var truth [3]int64
 	for i, v := range ok {
@@ -155,11 +188,11 @@ func distinctTest(name string, k value.Kind, want bool) *fn.Form {
 
 // extreme defines GREATEST (sign 1) or LEAST (sign -1). NULLs are ignored, and the first of equal
 // values wins.
-func extreme(name string, k value.Kind, sign int) *fn.Form {
+func extreme(name string, k value.Kind, compare comparator, sign int) *fn.Form {
 	return fn.Define(name, k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		best := value.NullDatum
 		for _, d := range a {
-			if !d.IsNull() && (best.IsNull() || value.Compare(d, best) == sign) {
+			if !d.IsNull() && (best.IsNull() || compare(d, best) == sign) {
 				best = d
 			}
 		}

@@ -33,6 +33,7 @@ var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
+	exactCompareFunctions(),
 )
 
 // Find returns the overload with the given ID and the kinds of its arguments, or nil if there is

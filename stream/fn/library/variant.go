@@ -18,7 +18,8 @@ func Variant(prefix string, id fn.Func) fn.Func {
 			}
 		}
 	}
-	if library.byID[fn.Func(to)] != nil {
+	name, _, _ := strings.Cut(to, "(")
+	if library.byID[fn.Func(to)] != nil || library.variants[name] != nil && library.has(fn.Func(to)) {
 		return fn.Func(to)
 	}
 	return id

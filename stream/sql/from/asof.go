@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
@@ -161,7 +162,7 @@ func (m *asofMatch) conditions(conds []expr.Expr, at int) error {
 			return m.malformed(at)
 		}
 		name, _, _ := strings.Cut(string(call.Fn), "(")
-		op, isOrder := asofOps[name]
+		op, isOrder := asofOps[fn.Original(name)]
 		switch {
 		case name == "eq":
 			m.lk, m.rk = append(m.lk, m.place(l, true)), append(m.rk, m.place(r, false))

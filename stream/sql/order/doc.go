@@ -18,8 +18,8 @@
 //	WITH RECURSIVE           the iteration in which UNION ALL produced the row
 //	table, GROUP BY          the key
 //
-// RankEnums replaces sort keys of enum types, whose values are stored as text, with the positions
-// of their labels.
+// ByRanks replaces the sort keys whose stored order is not their order in SQL: enums and other
+// types that are stored as text, and arrays.
 //
 // This package must never change or reorder the visible columns of a node.
 package order

@@ -210,7 +210,7 @@ func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error
 func (b *Binder) sortRank(blk *Block, col int) (int, error) {
 	s := blk.Outs[col]
 	if blk.distinct || s.Untyped() || s.Type().EnumNumber() == 0 ||
-		b.Options.EnumOrder && expr.Draws(s.Expr) { // left to order.RankEnums
+		b.Options.EnumOrder && expr.Draws(s.Expr) { // left to order.ByRanks
 		return col, nil
 	}
 	b.PayExpr(s.Expr)

@@ -122,7 +122,7 @@ type Binder struct {
 	Rereads, RanksEnums bool // see statement.Info
 
 	collations []string // names of linguistic collations, in order of their numbers
-	sorting    bool     // order.RankEnums is running
+	sorting    bool     // order.ByRanks is running
 	sortErr    error    // set if a sort is over values that have no sort key
 
 	Locks         []statement.Locking // locking clauses bound so far

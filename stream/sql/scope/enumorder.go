@@ -16,7 +16,7 @@ import (
 // comparisons use the rank of a value, which is the position of its label. Package order does the
 // same for sorts.
 
-// Rank implements order.Enums.
+// Rank returns an expression that comparisons order as SQL orders e.
 func (b *Binder) Rank(e expr.Expr) expr.Expr {
 	t := e.Type()
 	if t.Kind == value.Record && plan.HasRank(t) {
@@ -56,7 +56,7 @@ func (b *Binder) recordRank(e expr.Expr) expr.Expr {
 	}
 }
 
-// Unrank implements order.Enums.
+// Unrank is the inverse of Rank for an enum or a type with a sort key.
 func (b *Binder) Unrank(rank expr.Expr, t value.Type) expr.Expr {
 	if plan.HasSortKey(t) {
 		return b.fromSortKey(rank, t)

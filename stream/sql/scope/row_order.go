@@ -21,7 +21,7 @@ func (b *Binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	out := n
 	if b.Options.EnumOrder {
 		b.sorting = true
-		out = order.RankEnums(out, b.Meter, b)
+		out = order.ByRanks(out, b.Meter, sortRanks{b})
 		b.sorting = false
 		if err := cmp.Or(b.sortErr, b.checkPatterns(n)); err != nil {
 			return nil, err

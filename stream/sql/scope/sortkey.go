@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/texttype"
@@ -12,6 +13,31 @@ import (
 
 // Some values are stored as text but are not ordered like their text (see plan.HasSortKey).
 // Comparisons use sort keys for them, and so do sorts, through Rank.
+
+// sortRanks implements order.Ranks. Sorts compare keys, so unlike comparisons they also need the
+// ranks of the lower bounds of arrays (see value.RankBounds).
+type sortRanks struct{ b *Binder }
+
+func (r sortRanks) HasRank(t value.Type) bool { return plan.HasRank(t) || r.ranksBounds(t) }
+
+func (r sortRanks) Rank(e expr.Expr) expr.Expr {
+	return r.mapBounds(library.RankBounds, r.b.Rank(e))
+}
+
+func (r sortRanks) Unrank(rank expr.Expr, t value.Type) expr.Expr {
+	return r.b.Unrank(r.mapBounds(library.UnrankBounds, rank), t)
+}
+
+func (r sortRanks) ranksBounds(t value.Type) bool {
+	return r.b.Options.ExactValues && plan.HasArray(t)
+}
+
+func (r sortRanks) mapBounds(function string, e expr.Expr) expr.Expr {
+	if !r.ranksBounds(e.Type()) {
+		return e
+	}
+	return HiddenCall(function, e.Type(), e)
+}
 
 var byteaType = value.Of(value.Bytea)
 

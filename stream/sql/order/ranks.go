@@ -9,23 +9,25 @@ import (
 	"weir/stream/value"
 )
 
-// Enums converts between enum values and their ranks, which are the positions of their labels.
-type Enums interface {
-	// Rank returns an expression whose order is the label order of e.
+// Ranks converts between values and their ranks, for the types whose stored order is not their
+// order in SQL. The rank of an enum value is the position of its label.
+type Ranks interface {
+	// HasRank reports whether values of type t must be sorted by their ranks.
+	HasRank(t value.Type) bool
+	// Rank returns an expression whose stored order is the SQL order of e.
 	Rank(e expr.Expr) expr.Expr
-	// Unrank is the inverse of Rank for an enum type.
+	// Unrank is the inverse of Rank for the types that an ordered-set aggregate accepts.
 	Unrank(rank expr.Expr, t value.Type) expr.Expr
 }
 
-// RankEnums makes sorts, windows and aggregates order enums by label position, and other
-// text-backed values by their sort keys (see plan.HasRank).
-func RankEnums(n plan.Node, m *cost.Meter, enums Enums) plan.Node {
+// ByRanks makes sorts, windows and aggregates order values by their ranks.
+func ByRanks(n plan.Node, m *cost.Meter, ranks Ranks) plan.Node {
 	done := map[plan.Node]plan.Node{}
 	var visit func(plan.Node) plan.Node
 	visit = func(old plan.Node) plan.Node {
 		out, ok := done[old]
 		if !ok {
-			out = rankNode(withInputs(old, visit), m, enums, old == n)
+			out = rankNode(withInputs(old, visit), m, ranks, old == n)
 			done[old] = out
 		}
 		return out
@@ -35,40 +37,60 @@ func RankEnums(n plan.Node, m *cost.Meter, enums Enums) plan.Node {
 
 // ranker collects the ranks that one node needs, as hidden columns that follow those of its input.
 type ranker struct {
-	Enums
-	fields []plan.Field
-	input  *plan.Project // nil if no rank is needed
-	source plan.Node
-	ranks  map[int]int
+	Ranks
+	fields  []plan.Field
+	input   *plan.Project // nil if no rank is needed
+	source  plan.Node
+	extends *plan.Project // if set, input is a copy of it instead of a projection over source
+	added   map[int]int   // the rank column of each input column that has one
 }
 
-func rankNode(n plan.Node, m *cost.Meter, enums Enums, root bool) plan.Node {
+func rankNode(n plan.Node, m *cost.Meter, ranks Ranks, root bool) plan.Node {
 	switch n.(type) {
 	case *plan.Sort, *plan.TopN, *plan.Over, *plan.Aggregate:
 	default:
 		return n
 	}
 	in := n.Children()[0]
-	r := &ranker{Enums: enums, fields: in.Schema(), source: in, ranks: map[int]int{}}
+	r := &ranker{Ranks: ranks, fields: in.Schema(), source: in, added: map[int]int{}}
 	m.Pay(cost.Unit + len(r.fields))
+	s, isSort := n.(*plan.Sort)
+	if isSort && root {
+		r.extends = volatileAfter(s, m)
+	}
 	out, results := r.rank(n)
 	if r.input == nil {
 		return n
 	}
 	out = out.With([]plan.Node{r.input})
-	if _, isSort := n.(*plan.Sort); isSort && root {
+	if isSort && root {
 		return out // the root of a plan may have hidden columns
 	}
 	fields := n.Schema()
 	cols := span(0, len(fields))
 	if _, grouped := n.(*plan.Aggregate); !grouped {
 		for i := len(r.fields); i < len(cols); i++ {
-			cols[i] += len(r.ranks)
+			cols[i] += len(r.added)
 		}
 	}
 	p := projectColumns(out, cols)
 	for _, i := range results {
 		p.Exprs[i] = r.Unrank(p.Exprs[i], fields[i].Type)
+	}
+	return p
+}
+
+// volatileAfter returns the projection below the root's Sort if its volatile functions are called
+// after sorting, and otherwise nil. That happens only while it stays directly below the Sort.
+func volatileAfter(s *plan.Sort, m *cost.Meter) *plan.Project {
+	p, ok := s.Input.(*plan.Project)
+	if !ok || !slices.ContainsFunc(p.Exprs, expr.Draws) {
+		return nil
+	}
+	for _, k := range s.Keys {
+		if m.PayExpr(p.Exprs[k.Col]); expr.Draws(p.Exprs[k.Col]) {
+			return nil
+		}
 	}
 	return p
 }
@@ -106,16 +128,22 @@ func (r *ranker) rank(n plan.Node) (out plan.Node, results []int) {
 
 // column returns the column to sort by in place of col.
 func (r *ranker) column(col int) int {
-	if !plan.HasRank(r.fields[col].Type) {
+	if !r.HasRank(r.fields[col].Type) {
 		return col
 	}
-	if r.input == nil {
+	switch {
+	case r.input != nil:
+	case r.extends != nil:
+		p := *r.extends
+		p.Exprs, p.Names, p.Hide = slices.Clip(p.Exprs), slices.Clip(p.Names), slices.Clip(p.Hide)
+		r.input = &p
+	default:
 		r.input = projectColumns(r.source, span(0, len(r.fields)))
 	}
-	if _, ok := r.ranks[col]; !ok {
-		r.ranks[col] = appendHidden(r.input, r.Rank(column(col, r.fields)), "rank")
+	if _, ok := r.added[col]; !ok {
+		r.added[col] = appendHidden(r.input, r.Rank(r.input.Exprs[col]), "rank")
 	}
-	return r.ranks[col]
+	return r.added[col]
 }
 
 func (r *ranker) keys(keys []plan.SortKey) []plan.SortKey {
@@ -129,15 +157,15 @@ func (r *ranker) keys(keys []plan.SortKey) []plan.SortKey {
 // call makes an aggregate call order by ranks, and reports whether its result is now a rank.
 func (r *ranker) call(c *plan.AggCall) bool {
 	f := c.Func.Def()
-	ofEnum := c.Arg >= 0 && plan.HasRank(r.fields[c.Arg].Type)
-	if ofEnum && c.Distinct && f.OrderSensitive && len(c.OrderBy) == 0 { // DISTINCT sorts its values
+	ranked := c.Arg >= 0 && r.HasRank(r.fields[c.Arg].Type)
+	if ranked && c.Distinct && f.OrderSensitive && len(c.OrderBy) == 0 { // DISTINCT sorts its values
 		c.OrderBy = []plan.SortKey{{Col: c.Arg}}
 	}
 	c.OrderBy = r.keys(c.OrderBy)
 	switch {
 	case f.ByExtra:
 		c.Extra = r.column(c.Extra)
-	case !ofEnum:
+	case !ranked:
 	case c.Func == plan.Min:
 		c.Func, c.Extra = plan.MinBy, r.column(c.Arg)
 	case c.Func == plan.Max:
