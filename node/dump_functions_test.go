@@ -11,32 +11,56 @@ import (
 	"weir/node/nodetest"
 )
 
+func runProgram(t *testing.T, program, input string, args ...string) string {
+	t.Helper()
+	if _, err := exec.LookPath(program); err != nil {
+		t.Skipf("%s is not installed", program)
+	}
+	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd.Stdin = strings.NewReader(input)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v: %s", program, err, out)
+	}
+	return string(out)
+}
+
+func runPSQL(t *testing.T, url, input string) string {
+	t.Helper()
+	return runProgram(t, "psql", input, "-X", "-v", "ON_ERROR_STOP=1", "-d", url)
+}
+
+// The binder adds calls to an expression that SQL cannot name, or that mean something else there.
+// Arrays have the modifiers of their elements.
+func TestDumpRestoresChecksAndArrayTypes(t *testing.T) {
+	start := func() string {
+		return "postgres://weir@" + nodetest.Start(t, newestVersion).PG + "/weir"
+	}
+	first, second := start(), start()
+	runPSQL(t, first, `CREATE TYPE mood AS ENUM ('sad', 'ok');
+		CREATE TABLE t (c char(3) CHECK (c::text LIKE 'a'), s text CHECK (strpos(s, '@') = 2),
+			"Ip" inet CHECK (greatest("Ip", '9.0.0.1') < '10.0.0.10'), e text CHECK (e::mood > 'sad'),
+			m mood CHECK (least(m, 'ok') = 'sad'), ms mood[] DEFAULT '{ok}' CHECK (ms > '{sad}'),
+			ns numeric(4, 1)[], times timestamp(0)[], bits varbit(3)[],
+			padded bool GENERATED ALWAYS AS (c::text LIKE 'a_%') STORED);
+		INSERT INTO t VALUES ('a', 'x@y', '10.0.0.9', 'ok', 'sad', '{ok}');
+		CREATE POLICY p ON t USING ("Ip" IS NOT NULL);`)
+	runPSQL(t, second, runProgram(t, "pg_dump", "", "-d", first))
+	const look = `UPDATE t SET ns = '{1.26}', times = '{2024-01-01 10:00:00.6}'; TABLE t; \d t`
+	if before, after := runPSQL(t, first, look), runPSQL(t, second, look); before != after {
+		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	}
+}
+
 // TestDumpRestoresFunctions checks that pg_dump keeps every kind of function, also after the
 // objects that it names have changed.
 func TestDumpRestoresFunctions(t *testing.T) {
-	run := func(program, input string, args ...string) string {
-		t.Helper()
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed", program)
-		}
-		cmd := exec.CommandContext(t.Context(), program, args...)
-		cmd.Stdin = strings.NewReader(input)
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v: %s", program, err, out)
-		}
-		return string(out)
-	}
-	psql := func(url, input string) string {
-		t.Helper()
-		return run("psql", input, "-X", "-v", "ON_ERROR_STOP=1", "-d", url)
-	}
 	withWasm := func(g *auth.Genesis) { g.Parameters.Wasm = 1 }
 	start := func() string {
 		return "postgres://weir@" + nodetest.Start(t, newestVersion, withWasm).PG + "/weir"
 	}
 	first := start()
-	psql(first, `CREATE TYPE mood AS ENUM ('sad', 'ok');
+	runPSQL(t, first, `CREATE TYPE mood AS ENUM ('sad', 'ok');
 		CREATE TABLE t (id int PRIMARY KEY, n int);
 		INSERT INTO t VALUES (1, 10), (2, NULL), (3, 30);
 		CREATE FUNCTION one() RETURNS int RETURN 1;
@@ -53,11 +77,11 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		t.Fatal(err)
 	}
 	code = append(code, "\x00\xa0\x8d\x06"+strings.Repeat("\x00", 100_000)...) // a custom section
-	psql(first, "CREATE AGGREGATE w(int8, int) RETURNS float8 STRICT LANGUAGE wasm AS '"+
+	runPSQL(t, first, "CREATE AGGREGATE w(int8, int) RETURNS float8 STRICT LANGUAGE wasm AS '"+
 		base64.StdEncoding.EncodeToString(code)+"', 'vwap'")
 	const look = `TABLE v; SELECT * FROM beyond(6); SELECT w(n, id) FROM rows();
 		SELECT mean(n) FROM rows(); \df`
-	before := psql(first, look)
+	before := runPSQL(t, first, look)
 	for _, want := range []string{
 		"TABLE(id integer, m mood)", "x integer, y integer DEFAULT 0", "| agg", "3 | ok",
 		" 21\n", " 25\n",
@@ -67,11 +91,11 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		}
 	}
 	second := start()
-	psql(second, run("pg_dump", "", "-d", first))
+	runPSQL(t, second, runProgram(t, "pg_dump", "", "-d", first))
 	words := func(out string) string { // the dump qualifies the call in a default
 		return strings.NewReplacer("public.", "", " ", "", "-", "").Replace(out)
 	}
-	if after := psql(second, look); words(after) != words(before) {
+	if after := runPSQL(t, second, look); words(after) != words(before) {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}
 }

@@ -45,7 +45,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 		for i, c := range t.checks(r) {
 			visit(constraint{
 				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
-				check: checkText(r, c),
+				check: checkText(t.Catalog(), r, c),
 			})
 		}
 		for _, u := range r.Uniques {

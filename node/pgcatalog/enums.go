@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"maps"
 	"strconv"
 
 	"weir/node/pgwire"
@@ -13,16 +14,31 @@ import (
 func (t *tables) enumTypes() (out []row) {
 	for _, r := range t.Catalog().Types() {
 		id := int(pgwire.OID(r.Type()))
-		out = append(out, row{
+		enum := row{
 			"oid": id, "typname": r.Name, "typnamespace": schemaID(r.Schema), "typowner": t.owner(r.Owner),
 			"typlen": 4, "typbyval": true, "typtype": "e", "typcategory": "E", "typisdefined": true,
 			"typdelim": ",", "typelem": 0, "typarray": 0, "typtypmod": -1, "typalign": "i",
 			"typstorage": "p", "typinput": "enum_in", "typoutput": "enum_out",
 			"typreceive": "enum_recv", "typsend": "enum_send",
-		})
+		}
+		if out = append(out, enum); t.dumpsEnumArrays() {
+			array := maps.Clone(enum)
+			enum["typarray"] = enumArrayOID(r.Type())
+			maps.Copy(array, row{
+				"oid": enum["typarray"], "typname": "_" + r.Name, "typtype": "b", "typcategory": "A",
+				"typelem": id,
+			})
+			out = append(out, array)
+		}
 	}
 	return out
 }
+
+func (t *tables) dumpsEnumArrays() bool { return t.EnumArrays && Dumping(t.Settings) }
+
+// enumArrayOID returns the OID that a dump sees for the array type of an enum. Other clients see
+// varchar[], as on the wire, which they can decode without loading the type.
+func enumArrayOID(enum value.Type) int { return int(pgwire.OID(enum)) + value.MaxEnum + 1 }
 
 // enums returns the rows of pg_enum.
 func (t *tables) enums() (out []row) {
@@ -42,7 +58,9 @@ func (t *tables) typeNames() map[string]string {
 	names, cat := typeNamesByOID(), withSearchPath(t.Catalog(), t.Path)
 	for _, r := range cat.Types() {
 		visible := cat.TypeNamed(r.Name) == r
-		names[strconv.Itoa(int(pgwire.OID(r.Type())))] = displayName(cat, r, r.Name, visible)
+		name := displayName(cat, r, r.Name, visible)
+		names[strconv.Itoa(int(pgwire.OID(r.Type())))] = name
+		names[strconv.Itoa(enumArrayOID(r.Type()))] = name + "[]"
 	}
 	return names
 }

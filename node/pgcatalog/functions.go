@@ -11,7 +11,6 @@ import (
 
 	"weir/internal/invariant"
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -280,22 +279,11 @@ func plainAnswers() (out []*catalog.Function) {
 	return out
 }
 
-// formatType is the name of the type of an id with a modifier, which only numerics have.
+// formatType returns the body of format_type, given the names of the types by OID.
 func formatType(types map[string]string) expr.Expr {
-	whole := func(n int) expr.Expr { return constant(n, value.Of(small)) }
-	modifier := call("-", argument(1, small), whole(4))
-	of := func(e expr.Expr) expr.Expr { return cast(e, text) }
-	precise := call("||", call("||", call("||", call("||", textOf("numeric("),
-		of(call(">>", modifier, whole(16)))), textOf(",")), of(call("&", modifier, whole(1<<11-1)))),
-		textOf(")"))
-	numeric := constant(int(pgwire.OID(value.Of(value.Numeric))), value.Of(number))
 	whens, thens := typmodCases()
 	return &expr.Case{
-		Whens: append([]expr.Expr{&expr.And{Args: []expr.Expr{
-			call("=", argument(0, number), numeric), call(">", argument(1, small), whole(0)),
-		}}}, whens...),
-		Thens: append([]expr.Expr{precise}, thens...),
-		Else:  lookup(types, argument(0, number)), T: value.Of(text),
+		Whens: whens, Thens: thens, Else: lookup(types, argument(0, number)), T: value.Of(text),
 	}
 }
 

@@ -21,11 +21,7 @@ func policyText(r *catalog.Relation, code []byte) any {
 	if len(code) == 0 {
 		return nil
 	}
-	names := make([]string, len(r.Columns))
-	for i, c := range r.Columns {
-		names[i] = c.Name
-	}
-	return expr.Print(policy.Decode(code), names)
+	return expr.PrintSQL(policy.Decode(code), quotedNames(r))
 }
 
 func policyKind(p catalog.Policy) string {

@@ -201,6 +201,9 @@ func (t *tables) attributes() (out []row) {
 			a := attribute(int(r.ID), n+1, c.Name, c.Type)
 			a["attnotnull"], a["atthasdef"] = c.NotNull,
 				DefaultText(withSearchPath(t.Catalog(), t.Path), r, i) != ""
+			if c.Type.Kind == value.Array && c.Type.ElemType().EnumNumber() > 0 && t.dumpsEnumArrays() {
+				a["atttypid"] = enumArrayOID(c.Type.ElemType())
+			}
 			if c.Computed {
 				a["attgenerated"] = "s"
 			}

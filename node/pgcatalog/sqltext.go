@@ -1,12 +1,12 @@
 package pgcatalog
 
 import (
-	"slices"
 	"strings"
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
@@ -52,7 +52,7 @@ func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	text := expr.Print(e, quotedNames(def))
+	text := expr.PrintSQL(e, quotedNames(def))
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
@@ -68,14 +68,14 @@ func quotedNames(r *catalog.Relation) []string {
 	return names
 }
 
-// checkText returns the condition of a CHECK constraint. Its stored text does not quote names.
-func checkText(r *catalog.Relation, c catalog.Check) string {
-	names := quotedNames(r)
-	if !slices.ContainsFunc(checkColumns(c.Expr), func(i int) bool { return names[i][0] == '"' }) {
+// checkText returns the condition of a CHECK constraint. Its stored text is only for people.
+func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) string {
+	if len(checkColumns(c.Expr)) == 0 { // such as those that a dump adds
 		return c.SQL
 	}
-	e, _, _ := expr.DecodeExpr(c.Expr) // checkColumns has decoded it
-	return expr.Print(e, names)
+	e, _, err := expr.DecodeExpr(c.Expr)
+	invariant.Check(err == nil, "CHECK %q does not decode: %v", c.Name, err)
+	return resolverOf(cat).print(e, quotedNames(r))
 }
 
 // Literal formats a value as a typed SQL literal.
@@ -93,6 +93,30 @@ type nameResolver struct {
 	Enum     func(number int) string
 }
 
+func resolverOf(cat *catalog.Catalog) nameResolver {
+	name := func(r *catalog.Relation) string {
+		if r == nil {
+			return ""
+		}
+		return displayName(cat, r, r.Name, cat.Visible(r))
+	}
+	return nameResolver{
+		Sequence: func(id uint32) string { return name(cat.ByID(id)) },
+		Enum:     func(number int) string { return name(cat.TypeNumbered(number)) },
+	}
+}
+
+// print formats an expression, with the current names of the enums that it casts to.
+func (n nameResolver) print(e expr.Expr, columns []string) string {
+	return expr.PrintSQL(expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if c, ok := e.(*expr.Call); ok && c.Fn == texts.EnumLabel {
+			name := expr.Const{D: value.NewText(n.Enum(c.T.EnumNumber())), T: value.Of(value.Text)}
+			return &expr.Call{Fn: c.Fn, Args: []expr.Expr{c.Args[0], c.Args[1], name}, T: c.T}
+		}
+		return e
+	}), columns)
+}
+
 // Default formats the default expression of a column as PostgreSQL does.
 func Default(e expr.Expr, n nameResolver) string {
 	if k, ok := e.(expr.Const); ok {
@@ -103,7 +127,7 @@ func Default(e expr.Expr, n nameResolver) string {
 		call, ok = call.Args[0].(*expr.Call)
 	}
 	if !ok || call.Fn != volatile.Next {
-		return expr.Print(e, nil)
+		return n.print(e, nil)
 	}
 	id, _ := call.Args[0].(expr.Const)
 	return "nextval('" + quoted(n.Sequence(uint32(id.D.I))) + "'::regclass)"

@@ -49,20 +49,9 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
 	if c.Computed {
-		return expr.Print(e, quotedNames(r))
+		return resolverOf(cat).print(e, quotedNames(r))
 	}
-	return Default(e, nameResolver{
-		Sequence: func(id uint32) string {
-			if seq := cat.ByID(id); seq != nil {
-				return displayName(cat, seq, seq.Name, cat.Visible(seq))
-			}
-			return ""
-		},
-		Enum: func(n int) string {
-			t := cat.TypeNumbered(n)
-			return displayName(cat, t, t.Name, cat.Visible(t))
-		},
-	})
+	return Default(e, resolverOf(cat))
 }
 
 // IndexText is the statement that would create an index.

@@ -9,29 +9,32 @@ import (
 )
 
 // typmodCases returns the WHEN and THEN expressions of format_type for types with a length or
-// precision. The modifier appears in parentheses, after the first word of the type's name or at its
-// end.
+// precision, and for their arrays. The modifier appears in parentheses, after the first word of the
+// type's name or at its end.
 func typmodCases() (whens, thens []expr.Expr) {
-	add := func(t value.Type, least int, modifier expr.Expr) {
-		head, rest, _ := strings.Cut(t.String(), "(")
-		_, tail, _ := strings.Cut(rest, ")")
-		whens = append(whens, &expr.And{Args: []expr.Expr{
-			call("=", argument(0, number), constant(int(pgwire.OID(t)), value.Of(number))),
-			call(">", argument(1, small), constant(least, value.Of(small))),
-		}})
-		thens = append(thens, call("||", call("||", textOf(head+"("), cast(modifier, text)),
-			textOf(")"+tail)))
+	whole := func(n int) expr.Expr { return constant(n, value.Of(small)) }
+	add := func(elem value.Type, least int, modifier expr.Expr) {
+		for _, t := range []value.Type{elem, value.ArrayOf(elem)} {
+			head, rest, _ := strings.Cut(t.String(), "(")
+			_, tail, _ := strings.Cut(rest, ")")
+			whens = append(whens, &expr.And{Args: []expr.Expr{
+				call("=", argument(0, number), constant(int(pgwire.OID(t)), value.Of(number))),
+				call(">", argument(1, small), whole(least)),
+			}})
+			thens = append(thens, call("||", call("||", textOf(head+"("), modifier), textOf(")"+tail)))
+		}
 	}
-	length := call("-", argument(1, small), constant(4, value.Of(small)))
-	add(value.Varchar(1), 4, length)
-	add(value.Char(1), 4, length)
-	add(value.ArrayOf(value.Varchar(1)), 4, length)
-	add(value.ArrayOf(value.Char(1)), 4, length)
-	add(value.VarBit(1), 0, argument(1, small))
+	typmod := argument(1, small)
+	length := call("-", typmod, whole(4))
+	add(value.Type{Kind: value.Numeric, Precision: 1}, 0,
+		call("||", call("||", cast(call(">>", length, whole(16)), text), textOf(",")),
+			cast(call("&", length, whole(1<<11-1)), text)))
+	add(value.Varchar(1), 4, cast(length, text))
+	add(value.Char(1), 4, cast(length, text))
+	add(value.VarBit(1), 0, cast(typmod, text))
 	for _, k := range []value.Kind{value.Time, value.Timestamp, value.TimestampTZ} {
-		add(value.Rounded(k, 0), -1, argument(1, small))
+		add(value.Rounded(k, 0), -1, cast(typmod, text))
 	}
-	add(value.Rounded(value.Interval, 0), -1,
-		call("&", argument(1, small), constant(7, value.Of(small))))
+	add(value.Rounded(value.Interval, 0), -1, cast(call("&", typmod, whole(7)), text))
 	return whens, thens
 }

@@ -270,7 +270,8 @@ func queryOf(stmt sql.Statement) *sql.Select {
 func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
-		Version: "PostgreSQL " + s.vars["server_version"] + " (Weir)",
+		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
+		EnumArrays: state.TxLimits().Rules.EnumOrder,
 	}
 	if s.role != "" { // not for an Anonymous session
 		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)

@@ -11,20 +11,24 @@ import (
 )
 
 // Print writes e as SQL, for EXPLAIN: columns by name (or $i beyond names), every operator in
-// parentheses, literals with their type. The text is for people and never hashed.
+// parentheses, literals with their type. CHECK constraints store this text, so it must not change.
 func Print(e Expr, names []string) string {
 	var b strings.Builder
-	p := printer{&b, names}
+	p := printer{Builder: &b, names: names}
 	p.expr(e)
 	return b.String()
 }
 
 type printer struct {
 	*strings.Builder
-	names []string
+	names   []string
+	rebinds bool // see PrintSQL
 }
 
 func (p printer) expr(e Expr) {
+	if p.rebinds && p.source(e) {
+		return
+	}
 	switch e := e.(type) {
 	case Column:
 		if e.Index < len(p.names) {
@@ -188,7 +192,13 @@ func (p printer) caseForm(e *Case) {
 
 // subscripts writes an array with its subscripts, or slices, which have two ends each.
 func (p printer) subscripts(args []Expr, ends int) {
-	p.expr(args[0])
+	if _, bare := args[0].(Column); bare || !p.rebinds {
+		p.expr(args[0])
+	} else {
+		p.WriteByte('(')
+		p.expr(args[0])
+		p.WriteByte(')')
+	}
 	for part := range slices.Chunk(args[1:], ends) {
 		p.WriteByte('[')
 		p.list(part, ":")

@@ -88,7 +88,7 @@ func relabelled(e expr.Expr) expr.Expr {
 // expression is immutable, its casts between the timestamp types stand for AT TIME ZONE 'UTC'.
 func Text(e expr.Expr, names []string) string {
 	utc := expr.Const{D: value.NewText("UTC"), T: value.Of(value.Text)}
-	return expr.Print(expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+	return expr.PrintSQL(expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		if arg := relabelled(e); arg != nil {
 			return &expr.Call{Fn: fn.CastID(value.Text, value.Text), Args: []expr.Expr{arg}, T: e.Type()}
 		}

@@ -5,3 +5,4 @@ CREATE FUNCTION low(x mood[]) RETURNS bool LANGUAGE sql IMMUTABLE RETURN x[1] < 
 CREATE FUNCTION same(x mood[]) RETURNS mood[] LANGUAGE sql IMMUTABLE RETURN x
 SELECT less(a, b), low(a), low(b), same(a) < same(b), less('{sad}', '{ok}') FROM t
 SELECT pg_typeof(v), pg_typeof(k), pg_typeof(m) FROM t
+CREATE TABLE qualified (ms p.mood[] DEFAULT '{ok}'::p.mood[])

@@ -50,7 +50,7 @@ func (c *change) rebind(names []string, col int) error {
 			continue
 		}
 		if c.Options.StrictStatements {
-			k.SQL = c.checkText(withoutWidening(checkOf(*k), col))
+			k.SQL = expr.PrintSQL(withoutWidening(checkOf(*k), col), c.columnNames(expr.QuoteIdent))
 		}
 		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
 		if err != nil {
@@ -75,14 +75,16 @@ func (c *change) rebind(names []string, col int) error {
 }
 
 // reprint regenerates the SQL text of a CHECK constraint with the current column names.
-func (c *change) reprint(k *catalog.Check) { k.SQL = c.checkText(checkOf(*k)) }
+func (c *change) reprint(k *catalog.Check) {
+	k.SQL = expr.Print(checkOf(*k), c.columnNames(func(name string) string { return name }))
+}
 
-func (c *change) checkText(e expr.Expr) string {
+func (c *change) columnNames(quote func(string) string) []string {
 	names := make([]string, len(c.next.Columns))
 	for i, col := range c.next.Columns {
-		names[i] = col.Name
+		names[i] = quote(col.Name)
 	}
-	return expr.Print(e, names)
+	return names
 }
 
 // withoutWidening removes the casts of an integer column to a wider integer type. PostgreSQL has

@@ -35,7 +35,8 @@ func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 	if r := b.enumNamed(t); r != nil {
 		return r.Type(), nil
 	}
-	if len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog" {
+	enumArray := b.Options.EnumOrder && HasItems(t.ArrayBounds) // its element may have a schema
+	if !enumArray && (len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog") {
 		return value.Type{}, b.Errorf(at, StateNoObject, "type %q does not exist",
 			strings.Join(parts, "."))
 	}
