@@ -196,18 +196,24 @@ func DecodeFunction(b []byte) (*Function, error) {
 }
 
 // appendArgumentType appends kind, precision and scale; of an array the kind of its elements stands
-// for the precision. An array of an enum keeps the enum's modifier, whose first byte is no kind.
+// for the precision, unless it keeps its modifier.
 func appendArgumentType(b []byte, t value.Type) []byte {
-	if t.Kind == value.Array && t.ElemType().EnumNumber() == 0 {
+	if t.Kind == value.Array && !keepsModifier(t.ElemType()) {
 		return append(b, byte(t.Kind), byte(t.Elem), 0)
 	}
 	return append(b, byte(t.Kind), t.Precision, t.Scale)
 }
 
+// keepsModifier reports whether an array of elem is encoded with the modifier of elem. The first
+// byte of such a modifier is no kind.
+func keepsModifier(elem value.Type) bool {
+	return elem.EnumNumber() > 0 || elem.IsJSON() || elem.Spelling().Valid()
+}
+
 func readType(rd *canon.Reader) value.Type {
 	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
 	if t.Kind == value.Array {
-		if t.Elem = value.Text; t.ElemType().EnumNumber() > 0 {
+		if t.Elem = value.Text; keepsModifier(t.ElemType()) {
 			return t
 		}
 		t = value.Type{Kind: t.Kind, Elem: value.Kind(t.Precision)}

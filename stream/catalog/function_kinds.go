@@ -98,9 +98,11 @@ func (f *Function) SetDefaults(list [][]byte) {
 
 // SameResult reports whether two functions return the same type or columns.
 func (f *Function) SameResult(o *Function) bool {
-	// Protocol version 2 stores char and varchar as text.
-	widened := f.Result == value.Of(value.Text) &&
-		(o.Result == value.UnboundedChar() || o.Result == value.UnboundedVarchar())
+	// Protocol version 2 stores char, varchar, json and the text-backed types as text.
+	text := value.Of(value.Text)
+	widened := f.Result == text && (o.Result == value.UnboundedChar() ||
+		o.Result == value.UnboundedVarchar() || o.Result.Read()) ||
+		f.Result == value.ArrayOf(text) && o.Result.Kind == value.Array && o.Result.ElemType().Read()
 	return (f.Result == o.Result || widened) &&
 		f.Options.Get(optionColumns) == o.Options.Get(optionColumns)
 }

@@ -4,3 +4,4 @@ CREATE TABLE u AS SELECT jsonb_agg(DISTINCT a) AS a, jsonb_agg(DISTINCT ROW(j)) 
 CREATE TABLE w AS SELECT jsonb_agg(DISTINCT s) AS s, jsonb_agg(DISTINCT s) FILTER (WHERE false) AS nothing, jsonb_array_length(jsonb_agg(DISTINCT s)) AS n FROM (SELECT n, at FROM t) s
 SELECT id % 2, jsonb_agg(DISTINCT a) FROM t GROUP BY 1 ORDER BY 1
 SELECT jsonb_agg(DISTINCT jsonb_build_object('n', n)), jsonb_agg(DISTINCT n) FROM t
+CREATE TABLE floats AS SELECT jsonb_agg(DISTINCT x ORDER BY x) AS j FROM unnest('{NaN,1,-Infinity}'::float8[]) x

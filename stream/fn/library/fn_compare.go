@@ -3,6 +3,7 @@ package library
 import (
 	"bytes"
 	"math/bits"
+	"strings"
 
 	"weir/stream/fn"
 	"weir/stream/value"
@@ -51,14 +52,14 @@ const (
 	UnrankBounds = fn.ExactVariant + "unrank_bounds"
 )
 
-// exactCompareFunctions returns the variants that order arrays with value.CompareExact.
+// exactCompareFunctions returns the variants that order arrays and char as PostgreSQL does.
 func exactCompareFunctions() []*fn.Form {
 	mapping := func(name string, k fn.Shape, f func(value.Datum) value.Datum) *fn.Form {
 		return fn.Define(fn.Original(name), k,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return f(a[0]), nil },
 			k).Safe()
 	}
-	var fs []*fn.Form
+	fs := []*fn.Form{extremeText("greatest", 1), extremeText("least", -1)}
 	for _, k := range fn.AllKinds() {
 		if k != value.Record && !fn.IsArray(k) {
 			continue
@@ -72,6 +73,22 @@ func exactCompareFunctions() []*fn.Form {
 			mapping(RankBounds, k, value.RankBounds), mapping(UnrankBounds, k, value.UnrankBounds))
 	}
 	return fn.Variants(fn.ExactVariant, fs)
+}
+
+// extremeText is like extreme for text, but ignores trailing spaces if the result is a char. Its
+// arguments have them where the result is shown.
+func extremeText(name string, sign int) *fn.Form {
+	f := extreme(name, value.Text, value.Compare, sign)
+	text, char := f.Scalar, extreme(name, value.Text, func(a, b value.Datum) int {
+		return strings.Compare(strings.TrimRight(a.S, " "), strings.TrimRight(b.S, " "))
+	}, sign).Scalar
+	f.Scalar = func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		if x.Type.IsChar() {
+			return char(x, a)
+		}
+		return text(x, a)
+	}
+	return f
 }
 
 // comparator orders two values that are not NULL, and returns -1, 0 or +1.

@@ -36,9 +36,13 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	if err := b.OnCommit(s.Into.OnCommit, r, at); err != nil {
 		return nil, err
 	}
+	b.KeepsCasts = b.Options.ExactValues // for withoutComputedModifiers
 	n, err := b.RootQuery(q)
 	if err != nil {
 		return nil, err
+	}
+	if b.Options.ExactValues {
+		n = b.withoutComputedModifiers(n)
 	}
 	n = b.StoredTypes(n, r)
 	var names []string

@@ -30,6 +30,12 @@ func (b *Binder) exactAggregate(
 	}
 	forms := call.Distinct && t.Variable() && t.Kind.Class() != value.ClassFloat
 	switch {
+	case call.Func == plan.Min || call.Func == plan.Max:
+		inet, err := b.AsInet(scope.Scalar{Expr: call.Arg, At: call.At})
+		if inet.Type() != t {
+			call.Arg, call.Type = inet.Expr, inet.Type()
+		}
+		return err
 	case call.Func == plan.Sum && forms:
 		call.Func = aggregates.SumDistinct
 	case call.Func == plan.Avg && forms:
@@ -44,11 +50,15 @@ func (b *Binder) exactAggregate(
 }
 
 // collectsAsJSON reports whether a call of jsonb_agg is bound as json_agg and a cast. jsonb_agg
-// takes arrays and rows only as jsonb, but DISTINCT must compare them as they are.
+// takes these types only as jsonb, but DISTINCT must compare and sort them as they are.
 func (b *Binder) collectsAsJSON(f *ast.FuncCall, args []scope.Scalar) bool {
-	return b.Options.ExactValues && f.AggDistinct && f.Over == nil && len(args) == 1 &&
-		scope.CalledName(f) == "jsonb_agg" &&
-		(args[0].Type().Kind == value.Array || args[0].Type().Kind == value.Record)
+	if !b.Options.ExactValues || !f.AggDistinct || f.Over != nil || len(args) != 1 ||
+		scope.CalledName(f) != "jsonb_agg" {
+		return false
+	}
+	t := args[0].Type()
+	return t.Kind == value.Array || t.Kind == value.Record || t.IsChar() ||
+		t.Kind.Class() == value.ClassFloat
 }
 
 // jsonAgg binds json_agg. PostgreSQL starts a new line before each element that is an array or a

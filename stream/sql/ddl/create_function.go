@@ -242,7 +242,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	if err != nil {
 		return b.bodyError(f, err)
 	}
-	e, err := sub.CoerceAssign(s, f.Result)
+	e, err := coerceDeclaredType(sub, s, f.Result)
 	if err != nil {
 		perr := b.Errorf(0, "42P13", "return type mismatch in function declared to return %s",
 			f.Result)

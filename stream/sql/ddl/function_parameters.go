@@ -85,20 +85,20 @@ func (b *Binder) signatureTypes(s *ast.CreateFunctionStmt) func(*ast.TypeName) (
 	}
 	return func(name *ast.TypeName) (value.Type, error) {
 		t, err := b.SignatureType(name)
-		return b.withoutLength(t), err
+		if b.Options.ExactValues {
+			return scope.WithoutModifier(t), err
+		}
+		return b.plainType(t), err
 	}
 }
 
-// withoutLength is like plainType, but keeps char and varchar distinct from text.
-func (b *Binder) withoutLength(t value.Type) value.Type {
-	switch length, padded := t.Length(); {
-	case !b.Options.ExactValues:
-	case padded:
-		return value.UnboundedChar()
-	case length > 0 || t == value.UnboundedVarchar():
-		return value.UnboundedVarchar()
+// coerceDeclaredType coerces the body of a function, or a default, to its type in the signature.
+// Protocol version 2 accepts any text for json and the text-backed types, so that is still cast.
+func coerceDeclaredType(b *query.Binder, s scope.Scalar, t value.Type) (expr.Expr, error) {
+	if t.Read() && s.Type().Kind == value.Text {
+		return b.CastTo(s, t, true)
 	}
-	return b.plainType(t)
+	return b.CoerceAssign(s, t)
 }
 
 // parameterDefault binds and encodes the default of the last parameter of f.
@@ -110,7 +110,7 @@ func (b *Binder) parameterDefault(f *catalog.Function, n ast.Node) ([]byte, erro
 		return nil, err
 	}
 	t := f.Args[len(f.Args)-1].Type
-	e, err := sub.CoerceAssign(s, t)
+	e, err := coerceDeclaredType(sub, s, t)
 	if err != nil && !s.Untyped() {
 		err = b.Errorf(s.At, scope.StateMismatch, "argument of DEFAULT must be type %s, not type %s",
 			t, s.Type())

@@ -39,9 +39,9 @@ func (b *Binder) resultColumns(
 	scalar, err := b.SignatureType(&element)
 	if err == nil {
 		if len(declared) == 0 {
-			declared = []catalog.Argument{{Type: b.withoutLength(scalar)}}
+			declared = []catalog.Argument{{Type: scope.WithoutModifier(scalar)}}
 		}
-		if len(declared) > 1 || declared[0].Type != b.withoutLength(scalar) {
+		if len(declared) > 1 || declared[0].Type != scope.WithoutModifier(scalar) {
 			return b.Errorf(at, "42P13", "function result type does not match its OUT parameters")
 		}
 		f.SetColumns(declared)
@@ -61,7 +61,7 @@ func (b *Binder) resultColumns(
 			return b.Unsupported(at, "SETOF a relation with an array of char(n) is",
 				"Write RETURNS TABLE (...), with text[] for that column.")
 		}
-		declared = append(declared, catalog.Argument{Name: c.Name, Type: b.withoutLength(c.Type)})
+		declared = append(declared, catalog.Argument{Name: c.Name, Type: scope.WithoutModifier(c.Type)})
 	}
 	if len(declared) == 0 {
 		return b.Unsupported(at, "SETOF a relation without columns is", "")

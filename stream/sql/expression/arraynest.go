@@ -25,7 +25,7 @@ func (b *Binder) elements(e *ast.ArrayExpr, to *value.Type, c *Context) ([]scope
 	for _, n := range scope.Items(e.Elements) {
 		var s scope.Scalar
 		var err error
-		if inner, ok := n.(*ast.ArrayExpr); ok {
+		if inner, ok := b.bare(n).(*ast.ArrayExpr); ok {
 			s, err = b.array(inner, to, c)
 		} else {
 			s, err = b.Expr(scope.ExprString(n), c)

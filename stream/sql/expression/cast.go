@@ -34,7 +34,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 		t = scope.WithElement(t, value.UnboundedChar())
 	}
 	varchar := plain && name == "varchar"
-	if list, ok := e.Arg.(*ast.ArrayExpr); ok && t.Kind == value.Array {
+	if list, ok := b.bare(e.Arg).(*ast.ArrayExpr); ok && t.Kind == value.Array {
 		s, err := b.array(list, &t, c)
 		s.Varchar = varchar
 		return s, err
@@ -59,6 +59,8 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	}
 	if s.Type() != t {
 		s.At = e.Location()
+	} else if b.KeepsCasts && t != scope.WithoutModifier(t) {
+		out = &expr.Coalesce{Args: []expr.Expr{out}, T: t}
 	}
 	cast := scope.Scalar{Expr: out, At: s.At, Varchar: varchar}
 	return scope.WithCollation(cast, s.Type().Collation()), nil

@@ -73,7 +73,7 @@ func (b *Binder) plainOperator(e *ast.A_Expr, c *Context) (scope.Scalar, error) 
 // unary binds a prefix operator. As in PostgreSQL, a minus sign before a literal becomes part of
 // the literal.
 func (b *Binder) unary(e *ast.A_Expr, name string, c *Context) (scope.Scalar, error) {
-	if k, ok := e.Rexpr.(*ast.A_Const); ok && name == "-" {
+	if k, ok := b.bare(e.Rexpr).(*ast.A_Const); ok && name == "-" {
 		if lit, ok := negated(k); ok {
 			lit.SetLocation(e.Location())
 			return b.constant(lit)
@@ -84,6 +84,15 @@ func (b *Binder) unary(e *ast.A_Expr, name string, c *Context) (scope.Scalar, er
 		return scope.Scalar{}, err
 	}
 	return b.Apply(e.Location(), name, s)
+}
+
+// bare removes the parentheses around an operand whose syntax has a meaning. PostgreSQL's grammar
+// drops them, but Weir's keeps them.
+func (b *Binder) bare(n ast.Node) ast.Node {
+	if b.Options.ExactValues {
+		return scope.StripParens(n)
+	}
+	return n
 }
 
 // negated returns the literal with a minus sign in front.
@@ -140,7 +149,7 @@ func (b *Binder) nullif(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 		return scope.Scalar{}, err
 	}
 	if l.Untyped() {
-		if l, err = b.CoerceUntyped(l, typeOr(r.Type(), scope.TextType)); err != nil {
+		if l, err = b.CoerceOperand(l, typeOr(r.Type(), scope.TextType)); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
@@ -149,6 +158,9 @@ func (b *Binder) nullif(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 		return scope.Scalar{}, err
 	}
 	eq, err := b.Apply(e.Location(), "=", l, r)
+	if err == nil {
+		l, err = b.LeftOperand(l, r, eq.Expr)
+	}
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -178,11 +190,11 @@ func (b *Binder) in(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 		for _, s := range items {
 			types = typeOr(types, s.Type())
 		}
-		if l, err = b.CoerceUntyped(l, typeOr(types, scope.TextType)); err != nil {
+		if l, err = b.CoerceRepeatedOperand(l, typeOr(types, scope.TextType)); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
-	if items, err = b.listOfReals(l, items); err != nil {
+	if items, err = b.listConstants(l, items); err != nil {
 		return scope.Scalar{}, err
 	}
 	op, join := "=", scope.AnyOf
@@ -225,15 +237,20 @@ func (b *Binder) inTIDs(l scope.Scalar, items []scope.Scalar, at int) (scope.Sca
 	return scope.Scalar{Expr: call, At: at}, err
 }
 
-// listOfReals coerces the constants in an IN list to real if the left operand is a real and there
-// are at least two. PostgreSQL turns them into an array of the common type, so 1.1::real IN (1.1,
-// 2) is true although 1.1::real = 1.1 is not.
-func (b *Binder) listOfReals(l scope.Scalar, items []scope.Scalar) ([]scope.Scalar, error) {
+// listConstants coerces the constants in an IN list to the type of the left operand, if that is a
+// real or a char and there are at least two. PostgreSQL turns them into an array of the common
+// type, so 1.1::real IN (1.1, 2) is true although 1.1::real = 1.1 is not.
+func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Scalar, error) {
 	var consts []int
 	types := []value.Type{l.Type()}
 	for i, s := range items {
 		if _, ok := s.Expr.(expr.Const); ok {
 			consts, types = append(consts, i), append(types, s.Type())
+		}
+	}
+	if b.Options.ExactValues && l.Type().IsChar() && len(consts) >= 2 {
+		for _, i := range consts {
+			items[i].Varchar = items[i].Type() == scope.TextType || items[i].Varchar
 		}
 	}
 	if l.Type().Kind != value.Float4 || len(consts) < 2 {
@@ -269,7 +286,7 @@ func (b *Binder) between(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	}
 	if l.Untyped() {
 		t := typeOr(typeOr(ends[0].Type(), ends[1].Type()), scope.TextType)
-		if l, err = b.CoerceUntyped(l, t); err != nil {
+		if l, err = b.CoerceRepeatedOperand(l, t); err != nil {
 			return scope.Scalar{}, err
 		}
 	}

@@ -348,7 +348,7 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 // coalesceColumns returns COALESCE(l, r) in the common type of the two columns.
 func (b *Binder) coalesceColumns(l, r scope.Column, pos []int, at int) (expr.Expr, error) {
 	le, re := scope.ColumnAt(pos[l.Index], l.Type), scope.ColumnAt(pos[r.Index], r.Type)
-	if b.Options.ExactValues && (l.Type.HasChar() || r.Type.HasChar()) {
+	if b.Options.ExactValues && (l.Type.HasChar() || r.Type.HasChar() || l.Type.Read()) {
 		args, t, err := b.Unify([]scope.Scalar{{Expr: le, At: at}, {Expr: re, At: at}}, at)
 		return &expr.Coalesce{Args: args, T: t}, err
 	}

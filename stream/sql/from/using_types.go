@@ -9,6 +9,7 @@ import (
 	"weir/stream/fn/library"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/unnest"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -23,6 +24,9 @@ type mergedCast struct {
 func (b *Binder) mergedType(kept, other value.Type) (_ value.Type, ok bool) {
 	if !b.Options.ExactValues {
 		return kept, false
+	}
+	if inet := value.Spelled(texttype.Inet); kept.Spelling() == texttype.CIDR && other == inet {
+		return inet, true
 	}
 	t, err := library.CommonType([]value.Type{kept, other})
 	return t, err == nil && (t.Kind != kept.Kind || t.Elem != kept.Elem)

@@ -54,16 +54,15 @@ func rankNode(n plan.Node, m *cost.Meter, ranks Ranks, root bool) plan.Node {
 	in := n.Children()[0]
 	r := &ranker{Ranks: ranks, fields: in.Schema(), source: in, added: map[int]int{}}
 	m.Pay(cost.Unit + len(r.fields))
-	s, isSort := n.(*plan.Sort)
-	if isSort && root {
-		r.extends = volatileAfter(s, m)
+	if root {
+		r.extends = volatileAfterSort(n, m) // it must stay directly below the Sort
 	}
 	out, results := r.rank(n)
 	if r.input == nil {
 		return n
 	}
 	out = out.With([]plan.Node{r.input})
-	if isSort && root {
+	if _, isSort := n.(*plan.Sort); isSort && root {
 		return out // the root of a plan may have hidden columns
 	}
 	fields := n.Schema()
@@ -76,21 +75,6 @@ func rankNode(n plan.Node, m *cost.Meter, ranks Ranks, root bool) plan.Node {
 	p := projectColumns(out, cols)
 	for _, i := range results {
 		p.Exprs[i] = r.Unrank(p.Exprs[i], fields[i].Type)
-	}
-	return p
-}
-
-// volatileAfter returns the projection below the root's Sort if its volatile functions are called
-// after sorting, and otherwise nil. That happens only while it stays directly below the Sort.
-func volatileAfter(s *plan.Sort, m *cost.Meter) *plan.Project {
-	p, ok := s.Input.(*plan.Project)
-	if !ok || !slices.ContainsFunc(p.Exprs, expr.Draws) {
-		return nil
-	}
-	for _, k := range s.Keys {
-		if m.PayExpr(p.Exprs[k.Col]); expr.Draws(p.Exprs[k.Col]) {
-			return nil
-		}
 	}
 	return p
 }

@@ -136,6 +136,9 @@ func (b *Binder) sortNames(q *ast.SelectStmt, o *Ordering) error {
 // sortOutput interprets a sort key as the position or name of an output column. The boolean result
 // is false if it is neither.
 func (b *Binder) sortOutput(n ast.Node, outs []scope.Scalar, names []string) (int, bool, error) {
+	if b.Options.RowOrder {
+		n = scope.StripParens(n)
+	}
 	if i, ok, err := b.Ordinal(n, len(outs), "ORDER BY"); ok || err != nil {
 		return i, ok, err
 	}

@@ -217,7 +217,7 @@ func (b *Binder) comparison(
 	fields := n.Schema()
 	for i, t := range operands {
 		if !b.Options.Former {
-			if t, err = b.CoerceUntyped(t, fields[i].Type); err != nil {
+			if t, err = b.CoerceOperand(t, fields[i].Type); err != nil {
 				return nil, nil, err
 			}
 		}

@@ -128,6 +128,9 @@ type Binder struct {
 	Locks         []statement.Locking // locking clauses bound so far
 	VolatileReads []VolatileRead
 
+	// KeepsCasts is set if a cast to the type that its operand has becomes a COALESCE of one argument.
+	KeepsCasts bool
+
 	InDefault   bool                   // binding a column default
 	SettingUses []statement.SettingUse // see statement.Info
 	syntax      map[syntaxKey]ast.Node // see RecordSyntax
@@ -252,6 +255,11 @@ func (b *Binder) FinishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
 	}
 	if n = b.narrowCorrections(b.Rewriter(n)); readings != nil {
 		plan.KeepReadings(readings, n)
+	}
+	if split := b.sortBeforeVolatile(n); split != n { // rewriting has merged the projections
+		if n = split; plan.Check(n) != nil {
+			return nil, b.Limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+		}
 	}
 	b.PayCompile(n)
 	if err := b.checkRecordTypes(n); err != nil {

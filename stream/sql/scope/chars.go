@@ -76,7 +76,7 @@ func (b *Binder) castToChar(s Scalar, t value.Type, explicit bool) (expr.Expr, e
 func (b *Binder) beforeCast(s Scalar, t value.Type) Scalar {
 	switch have := s.Type(); {
 	case !b.Options.ExactValues || !have.HasChar():
-	case t.Kind == value.Text && have.Kind != value.Text:
+	case t.Kind == value.Text && have.Kind != value.Text, t.Kind == value.Bytea:
 		s = Scalar{Expr: b.withSpaces(s.Expr), At: s.At}
 	case have.HasUnboundedChar() && !t.HasChar():
 		if d, ok := b.ConstantOf(s.Expr); ok { // keys and indexes need a constant

@@ -2,6 +2,7 @@ package scope
 
 import (
 	"slices"
+	"strings"
 
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -25,6 +26,27 @@ func (b *Binder) restrictsText(t value.Type) bool {
 	_, padded := t.Length()
 	return b.Options.EnumOrder && t.EnumNumber() > 0 ||
 		b.Options.ExactValues && (padded || t.Spelling() > 0 && t.Bits() == 0)
+}
+
+// firstStringDecides prepares the arguments of a function that converts its arrays and elements to
+// a common type. Trailing spaces are then ignored if and only if the first string is a char.
+func (b *Binder) firstStringDecides(name string, args []Scalar) []Scalar {
+	hasChar := func(s Scalar) bool { return elementOf(s.Type()).IsChar() }
+	if !b.Options.ExactValues || name != "||" && !strings.HasPrefix(name, "array_") ||
+		!slices.ContainsFunc(args, hasChar) ||
+		!slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().Kind == value.Array }) {
+		return args
+	}
+	chars := hasChar(args[slices.IndexFunc(args, func(s Scalar) bool { return !s.Untyped() })])
+	out := slices.Clone(args)
+	for i, s := range out {
+		if chars {
+			out[i].Varchar = !hasChar(s)
+		} else if hasChar(s) {
+			out[i].Expr = Relabel(s.Expr, WithElement(s.Type(), TextType))
+		}
+	}
+	return out
 }
 
 // ElementOperands coerces the arguments of a function of arrays to the element type of another

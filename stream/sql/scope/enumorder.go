@@ -270,7 +270,7 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 	case single && strings.HasPrefix(name, "enum_"):
 		return b.enumRange(at, name, args, t)
 	case ok && (strings.HasPrefix(name, "array_") ||
-		slices.Contains([]string{"ARRAY[]", "[:]", "||", "trim_array"}, name)):
+		selectsStrings(name, value.ArrayOf(TextType))):
 		s, err = b.applyBuiltin(at, name, args)
 		if c, isCall := s.Expr.(*expr.Call); isCall && c.T.Kind == value.Array && c.T.Elem == value.Text {
 			s.Expr = &expr.Call{Fn: c.Fn, Args: c.Args, T: value.ArrayOf(elementOf(t))}

@@ -124,33 +124,6 @@ func (b *Binder) coercesToJSONB(name string, args []Scalar) bool {
 	return false
 }
 
-// unifyTextBacked coerces the untyped branches of a CASE, COALESCE or UNION to the type of the
-// other branches, if that is a text-backed type such as json or inet. If any branch is jsonb, json
-// branches are cast to jsonb.
-func (b *Binder) unifyTextBacked(list []Scalar) ([]Scalar, error) {
-	i := slices.IndexFunc(list, func(s Scalar) bool { return s.Type().Read() })
-	if i < 0 || !b.Options.ExactValues {
-		return list, nil
-	}
-	if slices.ContainsFunc(list, func(s Scalar) bool { return s.Type().Kind == value.JSONB }) {
-		return b.JSONToJSONB(list)
-	}
-	t := list[i].Type()
-	if t.Bits() > 0 || slices.ContainsFunc(list, func(s Scalar) bool {
-		return s.Type() != t && !s.Untyped()
-	}) {
-		return list, nil
-	}
-	out := make([]Scalar, len(list))
-	for i, s := range list {
-		var err error
-		if out[i], err = b.CoerceUntyped(s, t); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
-}
-
 // JSONValue converts the argument of a json aggregate to json.
 func (b *Binder) JSONValue(s Scalar) (expr.Expr, error) {
 	if s.Type().IsJSON() {

@@ -29,6 +29,15 @@ func isNetwork(t value.Type) bool {
 	return t.Spelling() == texttype.Inet || t.Spelling() == texttype.CIDR
 }
 
+// AsInet casts a cidr to inet, for the functions and operators that PostgreSQL has only for inet.
+// It returns other expressions unchanged.
+func (b *Binder) AsInet(s Scalar) (_ Scalar, err error) {
+	if b.Options.ExactValues && s.Type().Spelling() == texttype.CIDR {
+		s.Expr, err = b.CastTo(s, value.Spelled(texttype.Inet), true)
+	}
+	return s, err
+}
+
 // networkFunction binds the function host. ok is false for other calls.
 func (b *Binder) networkFunction(at int, name string, args []Scalar) (_ Scalar, ok bool, _ error) {
 	if name != "host" || len(args) != 1 || !isNetwork(args[0].Type()) || !b.Options.ExactValues {
@@ -52,11 +61,11 @@ func (b *Binder) textBackedOperands(op string, args []Scalar) (out []Scalar, err
 		switch {
 		case op == "||" && other.Kind != value.Array:
 			out[k] = b.NetworkText(out[k], TextType)
-		case !isEquality(op) || t.Bits() > 0:
+		case !isEquality(op):
 		case isNetwork(t) && isNetwork(other) && t != other:
 			out[k].Expr, err = b.CastTo(out[k], value.Spelled(texttype.Inet), true)
 		default:
-			out[k], err = b.CoerceUntyped(out[k], t)
+			out[k], err = b.CoerceOperand(out[k], t)
 		}
 	}
 	return out, err

@@ -132,6 +132,15 @@ func ProjectFirst(n plan.Node, width int) *plan.Project {
 	return p
 }
 
+// EditableProjection returns a new projection with the columns of n. It copies a projection instead
+// of covering it, so that volatile functions stay directly below the root's Sort.
+func EditableProjection(n plan.Node) *plan.Project {
+	if p, ok := n.(*plan.Project); ok {
+		return p.WithScalars(slices.Clone(p.Exprs)).(*plan.Project)
+	}
+	return ProjectFirst(n, plan.Width(n))
+}
+
 // Distinct removes duplicate rows from n by grouping on all columns.
 func Distinct(n plan.Node) plan.Node {
 	fields := n.Schema()

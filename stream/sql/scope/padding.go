@@ -318,6 +318,12 @@ func (b *Binder) paddedCall(in plan.Node, c plan.AggCall) (plan.Node, plan.AggCa
 	}
 	arg := c.Arg
 	c.Arg, c.OrderBy = plan.Width(in), slices.Clone(c.OrderBy)
+	switch c.Func { // the spaces must not take part in comparisons
+	case plan.Min:
+		c.Func, c.Extra = plan.MinBy, arg
+	case plan.Max:
+		c.Func, c.Extra = plan.MaxBy, arg
+	}
 	for i, key := range c.OrderBy {
 		if key.Col == arg && c.Func != plan.ArrayAgg {
 			c.OrderBy[i].Col = c.Arg
@@ -397,7 +403,7 @@ func (b *Binder) StoredTypes(n plan.Node, r *catalog.Relation) plan.Node {
 			continue
 		}
 		if p == nil {
-			p = ProjectFirst(n, len(fields))
+			p = EditableProjection(n)
 		}
 		if p.Exprs[i] = Relabel(p.Exprs[i], plain); padded {
 			b.Notice("01000", "column "+strconv.Quote(f.Name)+" has type "+plain.String()+

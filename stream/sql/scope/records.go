@@ -65,7 +65,7 @@ func (b *Binder) unifyRecords(list []Scalar) ([]Scalar, error) {
 				continue
 			}
 			var err error
-			if fields[i], err = b.CoerceUntyped(fields[i], t); err != nil {
+			if fields[i], err = b.CoerceOperand(fields[i], t); err != nil {
 				return nil, err
 			}
 		}
@@ -115,6 +115,9 @@ func (b *Binder) AsJSON(name string, args []Scalar) ([]Scalar, error) {
 	for i, s := range out {
 		k := s.Type().Kind
 		key := strings.Contains(name, "object") && i%2 == 0
+		if key && b.Options.ExactValues && s.Type().IsChar() {
+			out[i] = Scalar{Expr: b.withSpaces(s.Expr), At: s.At}
+		}
 		if k != value.Record && (b.Options.Former || k != value.Array) &&
 			(key || !b.losesValue(s.Type())) {
 			continue

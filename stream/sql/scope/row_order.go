@@ -18,7 +18,7 @@ func (b *Binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	if err := b.CheckPlan(n); err != nil || b.InPlainView {
 		return n, err
 	}
-	out := n
+	out := b.sortBeforeVolatile(n)
 	if b.Options.EnumOrder {
 		b.sorting = true
 		out = order.ByRanks(out, b.Meter, sortRanks{b})
@@ -34,6 +34,13 @@ func (b *Binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 		return n, nil
 	}
 	return out, b.CheckPlan(out)
+}
+
+func (b *Binder) sortBeforeVolatile(n plan.Node) plan.Node {
+	if !b.Options.RowOrder {
+		return n
+	}
+	return order.SortBeforeVolatile(n, b.Meter)
 }
 
 // addKeyColumns appends the key columns to a scan that comes from a plain view and does not read

@@ -8,6 +8,7 @@ import (
 	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -198,8 +199,9 @@ func (b *Binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr
 
 // castDeclared casts a typed scalar to a declared type.
 func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr, error) {
-	// the types differ at most in length
-	same := t.Spelling() > 0 && s.Type().Spelling() == t.Spelling()
+	// the types differ at most in length, or are inet and cidr
+	same := t.Spelling() > 0 && s.Type().Spelling() == t.Spelling() ||
+		b.Options.ExactValues && isNetwork(t) && isNetwork(s.Type())
 	if from := s.Type(); t.Read() && from.Kind == value.Text && !explicit && !same {
 		return nil, b.Errorf(s.At, StateMismatch, "a value of type %s cannot be assigned to %s", from, t)
 	}
@@ -210,10 +212,17 @@ func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr,
 		}
 		return b.castToEnum(s.Expr, r, s.At)
 	}
+	if b.Options.ExactValues && s.Type().Spelling() == texttype.Box &&
+		t.Spelling() == texttype.Polygon { // their texts list different corners
+		return nil, b.Unsupported(s.At, "a cast of a box to a polygon is", "")
+	}
 	if t == value.TimeTZ() && s.Type().Kind != value.Text {
 		return b.castTimeTZ(s)
 	}
 	e := s.Expr
+	if b.Options.ExactValues && s.Type().IsChar() && t.Read() { // it is parsed with its spaces
+		e = b.withSpaces(e)
+	}
 	if s.Type().Kind != t.Kind {
 		var err error
 		if e, err = b.CastTo(s, value.Of(t.Kind), explicit); err != nil {
@@ -308,6 +317,9 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	if s, ok, err := b.networkFunction(at, name, args); ok {
 		return s, err
 	}
+	if s, ok, err := b.distinctOverload(at, name, args); ok {
+		return s, err
+	}
 	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues &&
 		args[0].Type().Kind == value.Text && args[0].Type().Declared() {
 		t, _, _ := strings.Cut(b.TypeText(args[0].Type()), "(")
@@ -358,9 +370,12 @@ func (b *Binder) resolveCall(at int, name string, args []Scalar) (Scalar, error)
 		if s, ok, err := b.charFunction(at, name, args, fn, casts, result); ok {
 			return s, err
 		}
+		if s, ok, err := b.textBackedFunction(at, name, args, fn, casts, result); ok {
+			return s, err
+		}
 	}
 	if err == nil && sharesElements(name) {
-		if args, err = b.ElementOperands(args, casts, result); err != nil {
+		if args, err = b.ElementOperands(b.firstStringDecides(name, args), casts, result); err != nil {
 			return Scalar{}, err
 		}
 	}
@@ -467,8 +482,8 @@ func (b *Binder) UnifyFrom(list []Scalar, first, at int) ([]expr.Expr, value.Typ
 	if err != nil {
 		return nil, t, b.At(at, err)
 	}
-	if b.Options.ExactValues && (t.Kind == value.Numeric || t.Elem == value.Numeric) &&
-		slices.ContainsFunc(list, isUntypedValue) {
+	rounds := t.Kind == value.Numeric || t.Kind == value.Array && t.Elem != value.Text
+	if b.Options.ExactValues && rounds && slices.ContainsFunc(list, isUntypedValue) {
 		t.Precision, t.Scale = 0, 0 // a literal may have more digits than the modifier allows
 	}
 	out := make([]expr.Expr, len(list))

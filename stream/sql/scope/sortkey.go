@@ -109,6 +109,8 @@ func (b *Binder) applyToSortKeys(
 	case (name == "=" || name == "<>") && byArea(t):
 		return s, true, b.Unsupported(at, "comparing values of type "+t.String()+" is",
 			"PostgreSQL compares their sizes. To compare their coordinates, cast both to text.")
+	case name == "width_bucket":
+		return s, true, b.noOrder(t, at)
 	case !extreme && !isOrdering(name):
 		return s, false, nil
 	}
@@ -122,7 +124,12 @@ func (b *Binder) applyToSortKeys(
 	if err == nil {
 		s, err = b.applyBuiltin(at, name, keys)
 	}
-	if err == nil && extreme {
+	switch common, ok := b.commonTextBacked(args); {
+	case err != nil || !extreme:
+	case ok && isNetwork(common): // the keys are those of inet
+		inet := Scalar{Expr: b.fromSortKey(s.Expr, value.Spelled(texttype.Inet)), At: at}
+		s.Expr, err = b.CastTo(inet, common, true)
+	default:
 		s.Expr = b.fromSortKey(s.Expr, t)
 	}
 	return s, true, err

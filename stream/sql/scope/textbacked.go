@@ -1,6 +1,16 @@
 package scope
 
-import "slices"
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/texttype"
+	"weir/stream/value"
+)
+
+// Functions and operators see json and the text-backed types as text. This file keeps these types
+// through the constructs that combine values, since their order and their casts depend on them.
 
 // coerceTextBacked coerces a literal that is compared with a value of a text-backed type to that
 // type. This normalises the literal, since one value can be written in several ways.
@@ -13,7 +23,7 @@ func (b *Binder) coerceTextBacked(name string, args []Scalar) ([]Scalar, error) 
 		if t.Spelling() == 0 || !s.Untyped() {
 			continue
 		}
-		read, err := b.CoerceUntyped(s, t)
+		read, err := b.CoerceOperand(s, t)
 		if err != nil {
 			return nil, err
 		}
@@ -22,4 +32,89 @@ func (b *Binder) coerceTextBacked(name string, args []Scalar) ([]Scalar, error) 
 		return args, nil
 	}
 	return args, nil
+}
+
+// commonTextBacked returns the type of a list of json or text-backed values, or of their elements
+// where they are arrays. ok is false unless all typed scalars in the list have such a type.
+func (b *Binder) commonTextBacked(list []Scalar) (elem value.Type, ok bool) {
+	for _, s := range list {
+		switch t := elementOf(s.Type()); {
+		case s.Untyped():
+		case !t.Read():
+			return elem, false
+		case !ok || t == elem:
+			elem, ok = t, true
+		case isNetwork(t) && isNetwork(elem):
+			elem = value.Spelled(texttype.Inet)
+		case t.Spelling() == elem.Spelling(): // bit strings of different lengths
+			elem = value.Spelled(t.Spelling())
+		default:
+			return elem, false
+		}
+	}
+	if elem.Bits() > 0 && slices.ContainsFunc(list, isUntypedValue) { // a literal may be longer
+		elem = value.Spelled(texttype.Bits)
+	}
+	return elem, ok && b.Options.ExactValues
+}
+
+// unifyTextBacked coerces the branches of a CASE, COALESCE or UNION to their json or text-backed
+// type, if they have one.
+func (b *Binder) unifyTextBacked(list []Scalar) ([]Scalar, error) {
+	has := func(test func(value.Type) bool) bool {
+		return slices.ContainsFunc(list, func(s Scalar) bool { return test(s.Type()) })
+	}
+	if b.Options.ExactValues && has(value.Type.Read) &&
+		has(func(t value.Type) bool { return t.Kind == value.JSONB }) {
+		return b.JSONToJSONB(list)
+	}
+	t, ok := b.commonTextBacked(list)
+	if has(func(t value.Type) bool { return t.Kind == value.Array }) {
+		t, ok = value.ArrayOf(t), ok && !has(value.Type.Read)
+	}
+	if !ok {
+		return list, nil
+	}
+	out := slices.Clone(list)
+	for i, s := range list {
+		e, err := b.CoerceImplicit(s, t)
+		if err != nil {
+			return nil, err
+		}
+		out[i] = Scalar{Expr: e, At: s.At}
+	}
+	return out, nil
+}
+
+// textBackedFunction binds a call for which selectsStrings holds, if its strings have a json or
+// text-backed type. id, casts and result are those of overload resolution.
+func (b *Binder) textBackedFunction(
+	at int, name string, args []Scalar, id fn.Func, casts []value.Type, result value.Type,
+) (_ Scalar, ok bool, err error) {
+	if !selectsStrings(name, result) {
+		return Scalar{}, false, nil
+	}
+	var sources []Scalar
+	for i, s := range args {
+		if elementOf(casts[i]).Kind == value.Text {
+			sources = append(sources, s)
+		}
+	}
+	elem, ok := b.commonTextBacked(sources)
+	if !ok {
+		return Scalar{}, false, nil
+	}
+	call := &expr.Call{Fn: b.Variant(id, casts...), T: WithElement(result, elem)}
+	for i, s := range args {
+		t := casts[i]
+		if elementOf(t).Kind == value.Text {
+			t = WithElement(t, elem)
+		}
+		e, err := b.CoerceImplicit(s, t)
+		if err != nil {
+			return Scalar{}, true, err
+		}
+		call.Args = append(call.Args, e)
+	}
+	return Scalar{Expr: call, At: at}, true, nil
 }
