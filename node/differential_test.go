@@ -28,6 +28,7 @@ var (
 	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
 	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
 	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
+	stride           = flag.Int("sqldiff.stride", 53, "1 to try all combinations, n for one in n")
 )
 
 func newestVersion(g *auth.Genesis) {
@@ -51,6 +52,32 @@ func TestScriptsEqualPostgres(t *testing.T) {
 			}
 			if err != nil {
 				t.Error(err)
+			}
+		})
+	}
+}
+
+// TestCombinationsEqualPostgres passes each type through each construct and function.
+func TestCombinationsEqualPostgres(t *testing.T) {
+	reference := referenceDatabase(t)
+	tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+	files, err := filepath.Glob("testdata/combinations/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatal("no combinations: ", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			script, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c, err := tester.RunCombinations(t.Context(), string(script), *stride)
+			for _, d := range c.Differences {
+				t.Error(d)
+			}
+			t.Logf("%d compared, %d refused by Weir alone", c.Compared, c.Refused)
+			if err != nil || c.Compared < 4*c.Refused {
+				t.Errorf("it compares too little: %v", err)
 			}
 		})
 	}

@@ -12,6 +12,7 @@
 // is skipped. An error that only Weir raises is visible to the user, so it is counted and reported
 // but is not a difference. PostgreSQL gets a plain view wherever Weir has a materialized one.
 //
-// The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node, and
-// TestSearchPrograms runs for as long as its flags specify.
+// The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node,
+// TestSearchPrograms runs for as long as its flags specify, and TestCombinationsEqualPostgres
+// crosses types with constructs.
 package sqldiff
