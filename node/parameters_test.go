@@ -44,3 +44,34 @@ func TestBadParameterAbortsTheTransaction(t *testing.T) {
 		t.Errorf("COMMIT gives %s", done[0].CommandTag)
 	}
 }
+
+// Validators receive a write with literals in place of its parameters.
+func TestParametersKeepTheirMeaningInWrites(t *testing.T) {
+	ctx, address := t.Context(), node.ServeWithoutConsensus(t, newestVersion)
+	c, err := pgconn.Connect(ctx, "postgres://weir@"+address+"/weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close(ctx)
+	expectAll(t, c, "CREATE TABLE t (c char(4) PRIMARY KEY, s text, j json, b jsonb)", "",
+		"INSERT INTO t VALUES ('a')", "")
+	const inferred, json, varchar, document = 0, 114, 1043, `{"b":1,  "a":2}`
+	for _, test := range []struct {
+		sql, value string
+		oid        uint32
+		want       string
+	}{
+		{"UPDATE t SET s = 'x' WHERE c = $1 RETURNING s", "a   ", inferred, "x"},
+		{"UPDATE t SET s = $1 WHERE c = $1 RETURNING s", "a   ", varchar, "a   "},
+		{"UPDATE t SET s = 'y' WHERE c = ANY ($1) RETURNING s", `{"a   "}`, inferred, "y"},
+		{"SELECT s FROM t WHERE c = ANY ($1)", `{"a   "}`, inferred, "y"},
+		{"UPDATE t SET j = $1, b = $1 RETURNING j", document, json, document},
+		{"UPDATE t SET b = b || $1 WHERE b @> $1 RETURNING b", document, json, `{"a": 2, "b": 1}`},
+	} {
+		res := c.ExecParams(ctx, test.sql, [][]byte{[]byte(test.value)}, []uint32{test.oid}, nil,
+			nil).Read()
+		if res.Err != nil || len(res.Rows) != 1 || string(res.Rows[0][0]) != test.want {
+			t.Errorf("%s: %q, %v; want %q", test.sql, res.Rows, res.Err, test.want)
+		}
+	}
+}

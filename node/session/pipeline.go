@@ -192,7 +192,7 @@ func inlineParams(p *prepared, args []value.Datum) (string, error) {
 	}
 	literals := make([]string, len(args))
 	for i, a := range args {
-		literals[i] = pgcatalog.Literal(a, p.Params()[i])
+		literals[i] = pgcatalog.Literal(a, literalType(a, p.Params()[i]))
 	}
 	return sql.Inline(p.raw.Text, literals)
 }

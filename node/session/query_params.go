@@ -2,12 +2,37 @@ package session
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/node/pgwire"
+	"weir/node/pgwire/format"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
+
+// declaredType returns the type of a parameter that the client has declared, or the zero type if it
+// must be inferred. Before the feature ExactValues, the operators of jsonb do not take json.
+func declaredType(oid uint32, exactValues bool) value.Type {
+	if oid == format.OID(value.JSONText()) && exactValues {
+		return value.JSONText()
+	}
+	t, _ := format.TypeByOID(oid)
+	return t
+}
+
+// literalType returns the type of the literal that replaces a parameter of type t and value d. A
+// text parameter is compared with a char as a varchar is, without its trailing spaces.
+func literalType(d value.Datum, t value.Type) value.Type {
+	padded := func(d value.Datum) bool { return strings.HasSuffix(d.S, " ") }
+	switch text := value.Of(value.Text); {
+	case t == text && padded(d):
+		return value.UnboundedVarchar()
+	case t == value.ArrayOf(text) && !d.IsNull() && slices.ContainsFunc(value.ArrayElems(d), padded):
+		return value.ArrayOf(value.UnboundedVarchar())
+	}
+	return t
+}
 
 // ParseParams parses parameter values in text format, where nil is NULL.
 func ParseParams(types []value.Type, params []*string, s value.Settings) ([]value.Datum, error) {
@@ -44,7 +69,7 @@ func (q *Query) Inlined(text string) (string, error) {
 		// The name of an enum is not at hand, so its type is inferred, as the parameter's was.
 		t := q.Params[i]
 		if t.EnumNumber() == 0 && (t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
-			literals[i] += "::" + t.String()
+			literals[i] += "::" + literalType(d, t).String()
 		}
 		literals[i] = "(" + literals[i] + ")"
 	}

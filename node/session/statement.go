@@ -9,7 +9,6 @@ import (
 
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
-	"weir/node/pgwire/format"
 	"weir/node/plancache"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -86,11 +85,14 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 			oids[i] = oid
 		}
 	}
-	for _, oid := range oids {
-		t, _ := format.TypeByOID(oid) // an unknown type is inferred
-		declared = append(declared, t)
+	state, err := t.s.stateFor(ctx, raw)
+	if err != nil {
+		return nil, err
 	}
-	b, err := t.s.bind(ctx, raw, sql.Options{ParamTypes: declared})
+	for _, oid := range oids {
+		declared = append(declared, declaredType(oid, state.TxLimits().Rules.ExactValues))
+	}
+	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {
 		return nil, err
 	}

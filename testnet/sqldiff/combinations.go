@@ -16,7 +16,7 @@ import (
 //	@t = inet | '::1'  adds one alternative, with two fields
 //	SELECT @t.2::@t    stands for one statement for each choice of alternatives
 //
-// A variable has one value throughout a statement, and its alternatives may contain other variables.
+// A variable has one value throughout a statement. Its alternatives may contain other variables.
 
 var (
 	definitionPattern = regexp.MustCompile(`^((?:@[a-z_0-9]+ )+)([:=]) (.*)`)

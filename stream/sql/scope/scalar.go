@@ -27,8 +27,8 @@ type Scalar struct {
 
 	// Varchar marks a text, or an array of texts, that is the result of a cast to varchar.
 	Varchar bool
-	// TextParam marks a parameter of type text, which drivers declare as varchar or leave to be
-	// inferred.
+	// TextParam marks a parameter of type text or text[], which drivers declare as varchar or leave to
+	// be inferred.
 	TextParam bool
 
 	// Fields holds the fields of a row constructor or a whole-row reference to a FROM item.

@@ -117,7 +117,7 @@ func unwrap(e tokens) tokens {
 
 // outputIndex returns the output column that a position or a bare name refers to, or -1.
 func outputIndex(e tokens, names []string) int {
-	if len(e) != 1 {
+	if e = unwrap(e); len(e) != 1 {
 		return -1
 	}
 	if e.column() {

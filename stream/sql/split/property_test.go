@@ -63,7 +63,7 @@ var grammar = map[string]string{
 		var_pop(d) | variance(x) | stddev(d) | stddev_pop(x * 1013) | max_by(g, x) | min_by(x, d) |
 		sum(i) | avg(i) | any_value(g) | @hard`,
 	"hard": `sum(f) | string_agg(g, ',') | mode() WITHIN GROUP (ORDER BY x) | regr_count(x, x)`,
-	"top": `ORDER BY 2 DESC LIMIT 3 | ORDER BY b NULLS FIRST, 1 LIMIT 2 OFFSET 1 |
+	"top": `ORDER BY 2 DESC LIMIT 3 | ORDER BY (b) NULLS FIRST, (1) LIMIT 2 OFFSET 1 |
 		ORDER BY b FETCH FIRST 2 ROWS WITH TIES`,
 	"tail": `| | HAVING count(*) > 2 | @top | ORDER BY count(*) LIMIT 2`,
 	"total": `SELECT @key AS c, @agg AS b FROM @from GROUP BY 1 @tail |
