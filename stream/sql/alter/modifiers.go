@@ -68,6 +68,7 @@ func (b *Binder) isComputed(n plan.Node, col int) bool {
 
 // computes is like isComputed for an expression over the columns of in.
 func (b *Binder) computes(e expr.Expr, in plan.Node) bool {
+	b.Pay(scope.ExprTicks) // an expression is visited again for each reference to its column
 	some := func(list []expr.Expr) bool {
 		return slices.ContainsFunc(list, func(e expr.Expr) bool { return b.computes(e, in) })
 	}
