@@ -9,11 +9,11 @@ import (
 	"weir/stream/value"
 )
 
-// The function library has fewer names and types than PostgreSQL. This file corrects the calls for
-// which overload resolution would therefore select a function with another meaning.
+// This file gives operands the types that they have in PostgreSQL, where overload resolution in
+// Weir's smaller function library would choose others.
 
-// distinctOverload binds such a call. ok is false for other calls.
-func (b *Binder) distinctOverload(
+// correctedCall binds the calls whose usual overload has another meaning. ok is false for others.
+func (b *Binder) correctedCall(
 	at int, name string, args []Scalar,
 ) (s Scalar, ok bool, err error) {
 	if !b.Options.ExactValues || len(args) == 0 {

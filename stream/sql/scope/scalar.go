@@ -317,7 +317,7 @@ func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error
 	if s, ok, err := b.networkFunction(at, name, args); ok {
 		return s, err
 	}
-	if s, ok, err := b.distinctOverload(at, name, args); ok {
+	if s, ok, err := b.correctedCall(at, name, args); ok {
 		return s, err
 	}
 	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues &&
