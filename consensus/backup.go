@@ -282,7 +282,8 @@ func decodeStates(b []byte) ([]savedHeight, error) {
 func decodeHeight(fields [3][]byte) (at savedHeight, err error) {
 	var text cmtstate.State
 	var signed cmtproto.Commit
-	if text.Unmarshal(fields[0]) != nil || signed.Unmarshal(fields[1]) != nil {
+	if text.Unmarshal(fields[0]) != nil || signed.Unmarshal(fields[1]) != nil ||
+		!complete(&text.ConsensusParams) {
 		return at, errDamaged
 	}
 	if at.state, err = sm.FromProto(&text); err != nil {

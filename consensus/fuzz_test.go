@@ -29,7 +29,7 @@ type firstBlock struct {
 	vote                          *types.Vote
 }
 
-func newFirstBlock(f *testing.F) (out firstBlock) {
+func newFirstBlock(f testing.TB) (out firstBlock) {
 	must := func(b []byte, err error) []byte {
 		if err != nil {
 			f.Fatal(err)

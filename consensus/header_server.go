@@ -135,7 +135,15 @@ func (m *apiServer) params(ctx context.Context, height int64) (types.ConsensusPa
 	if err := p.Unmarshal(h.Parameters); err != nil {
 		return types.ConsensusParams{}, fmt.Errorf("the consensus parameters of %s: %w", m.url, err)
 	}
+	if !complete(&p) {
+		return types.ConsensusParams{}, fmt.Errorf("the consensus parameters of %s are incomplete", m.url)
+	}
 	return types.ConsensusParamsFromProto(p), nil
+}
+
+// complete reports whether p has the parts that CometBFT dereferences without checking them.
+func complete(p *cmtproto.ConsensusParams) bool {
+	return p.Block != nil && p.Evidence != nil && p.Validator != nil && p.Version != nil
 }
 
 // header fetches the header at a height, or the newest if height is 0. It returns the provider's
