@@ -44,7 +44,7 @@ require (
 	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // options for cosmos-db's goleveldb, in the version that cosmos-db pins
 	github.com/tetratelabs/wazero v1.12.0 // WebAssembly in pure Go; its results are consensus, so upgrade only with the tests of stream/wasm
 	github.com/transparency-dev/formats v0.1.1 // checkpoints, cosignatures and policies of witnesses, by the authors of their specifications
-	github.com/twmb/avro v1.9.1 // Avro records in Kafka; hamba/avro is unmaintained
+	github.com/twmb/avro v1.11.0 // Avro records in Kafka; hamba/avro is unmaintained
 	github.com/twmb/franz-go v1.22.4 // Kafka, with transactions
 	github.com/twmb/franz-go/pkg/kadm v1.20.1 // identities of Kafka clusters and topics
 	github.com/twmb/franz-go/pkg/sr v1.9.0 // client of the Schema Registry

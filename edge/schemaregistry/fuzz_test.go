@@ -31,3 +31,17 @@ func FuzzMessage(f *testing.F) {
 		})
 	})
 }
+
+func TestAvroArrayOfManyBlocksTakesLinearMemory(t *testing.T) {
+	read, err := avroReader(`{"type": "array", "items": "long"}`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const blocks = 20_000
+	b := []byte(strings.Repeat("\x02\x02", blocks) + "\x00")
+	fuzztest.Bounded(t, len(b), func() {
+		if v, err := read(b); err != nil || len(v.Items) != blocks {
+			t.Errorf("%d items, %v", len(v.Items), err)
+		}
+	})
+}

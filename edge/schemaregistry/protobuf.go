@@ -96,11 +96,22 @@ func protobufReader(text string, refs []reference) (func([]byte) (record.Value, 
 			candidates = message.Messages()
 		}
 		m := dynamicpb.NewMessage(message)
-		if err := options.Unmarshal(b, m); err != nil {
+		if err := unmarshal(options, b, m); err != nil {
 			return record.Value{}, err
 		}
 		return messageValue(m), nil
 	}, nil
+}
+
+// unmarshal converts a panic of the library into an error. It panics on a map entry that repeats
+// its key with another wire type.
+func unmarshal(options proto.UnmarshalOptions, b []byte, m proto.Message) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("the message is malformed: %v", p)
+		}
+	}()
+	return options.Unmarshal(b, m)
 }
 
 // addJSONNames supplies the JSON names that Python's descriptors omit and the compiler requires.

@@ -101,6 +101,7 @@ var encodings = []struct{ schema, bytes, want string }{
 		proto3 + `import "google/protobuf/struct.proto"; message A { google.protobuf.Struct s = 1; }`,
 		"\x00\x0a\x09\x0a\x07\x0a\x01k\x12\x02\x20\x01", `A(s=(k="true"))`,
 	},
+	{nested + "}", "\x00\x0a\x05\x0a\x01k\x08\x01", "the message is malformed"}, // two types of key
 }
 
 func TestEncodings(t *testing.T) {
