@@ -10,6 +10,7 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"weir/client/detect"
+	"weir/internal/parquetfile"
 	"weir/stream/value"
 )
 
@@ -25,17 +26,15 @@ import (
 // A given file must produce the same text in every release, because loaded files are recognised by
 // their text.
 //
-// No input may cause a panic, and memory use is bounded by the page size limit, maxPage.
-
-// maxPage is the maximum size of a page in bytes. Typical pages have 1 MiB.
-const maxPage = 256 << 20
+// No input may cause a panic. Package parquetfile bounds the sizes of pages, but the sizes inside
+// of a page are trusted, since validating them would refuse valid encodings.
 
 // rowsAtOnce is the number of rows that are decoded at a time.
 const rowsAtOnce = 256
 
 // parquetTable is an open Parquet file.
 type parquetTable struct {
-	file    *parquet.File
+	file    *parquetfile.File
 	columns []parquetColumn
 	leaves  []*format.SchemaElement
 }
@@ -60,7 +59,7 @@ func recoverDamaged(err *error) {
 // openParquet opens a Parquet file and reads its schema.
 func openParquet(in io.ReaderAt, size int64) (t *parquetTable, err error) {
 	defer recoverDamaged(&err)
-	file, err := openRepaired(in, size)
+	file, err := parquetfile.Open(in, size)
 	if err != nil {
 		return nil, err
 	}

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/format"
 
+	"weir/internal/parquetfile"
 	"weir/stream/value"
 )
 
@@ -18,17 +18,10 @@ func (s Schema) DecodeForeign(file []byte, rows int) (cols []*value.Vec) {
 			cols = nil
 		}
 	}()
-	f, err := parquet.OpenFile(bytes.NewReader(file), int64(len(file)),
-		parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
-	if err != nil || f.NumRows() != int64(rows) || len(f.Schema().Columns()) != len(s) {
+	f, err := parquetfile.Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil || f.NumRows() != int64(rows) || len(f.Schema().Columns()) != len(s) ||
+		f.ValidatePages(new(usage).add) != nil {
 		return nil
-	}
-	for _, group := range f.Metadata().RowGroups {
-		for _, chunk := range group.Columns {
-			if chunk.MetaData.Codec == format.Lz4Raw { // its decoder loops forever on a corrupt page
-				return nil
-			}
-		}
 	}
 	var used usage
 	for i, field := range s {

@@ -1,12 +1,29 @@
 package iceberg
 
-import "testing"
+import (
+	"bytes"
+	"testing"
 
-// FuzzDecodeForeign reads a data file that another program may have rewritten. It does not bound
-// allocation, since parquet-go trusts the sizes that a file states.
+	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/compress"
+)
+
+// FuzzDecodeForeign reads a data file that another program may have rewritten. It does not use
+// fuzztest.Bounded, since a small file can be a valid encoding of MaxValues values.
 func FuzzDecodeForeign(f *testing.F) {
 	s, cols := sample()
-	f.Add(must(s.Encode(cols)))
+	own := must(s.Encode(cols))
+	f.Add(own)
+	for _, codec := range []compress.Codec{&parquet.Uncompressed, &parquet.Snappy} {
+		var b bytes.Buffer
+		r := parquet.NewReader(bytes.NewReader(own))
+		w := parquet.NewWriter(&b, r.Schema(), parquet.Compression(codec))
+		must(parquet.CopyRows(w, struct{ parquet.RowReader }{r}))
+		if w.Close() != nil || s.DecodeForeign(b.Bytes(), 2) == nil {
+			f.Fatalf("the seed with %s is refused", codec)
+		}
+		f.Add(b.Bytes())
+	}
 	f.Fuzz(func(t *testing.T, file []byte) {
 		for i, c := range s.DecodeForeign(file, 2) {
 			if c.Len() != 2 {
