@@ -235,7 +235,9 @@ func (s *Decoder) Decode(r *record.Record, row []value.Datum) error {
 // fillMetadata fills the columns that receive record metadata.
 func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 	if i := s.time; i >= 0 && !s.filled[i] && !r.At.IsZero() {
-		row[i] = value.NewInt(s.schema.Types[i].Kind, r.At.UnixMicro())
+		if err := s.fit(i, value.NewInt(s.schema.Types[i].Kind, r.At.UnixMicro()), row); err != nil {
+			return err
+		}
 	}
 	if s.clockOK >= 0 {
 		row[s.clockOK] = value.NewBool(!r.ClockUnverified)
@@ -256,6 +258,17 @@ func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 		}
 	}
 	return s.fillHeaders(r, row)
+}
+
+// fit stores d in column i, within the length, precision or syntax that its type declares. The
+// network would refuse the whole batch for a value outside of those.
+func (s *Decoder) fit(i int, d value.Datum, row []value.Datum) error {
+	d, err := s.schema.Types[i].FitExact(d, false)
+	if err != nil {
+		return s.columnError(i, err.Msg)
+	}
+	row[i] = d
+	return nil
 }
 
 // set parses text as the value of column i.
@@ -300,11 +313,13 @@ func (s *Decoder) isNullText(text string) bool { return slices.Contains(s.rule.N
 // parseField parses text as type t by the rules of the frame. If that fails, reason explains why.
 func (s *Decoder) parseField(text string, t value.Type) (_ value.Datum, reason string) {
 	if isTimestamp(t) && s.rule.Epoch != "" {
-		if micros, ok := parseEpoch(text, s.rule.Epoch); ok {
+		if micros, ok := parseEpoch(text, s.rule.Epoch); ok && !t.Declared() {
 			return value.NewInt(t.Kind, micros), ""
+		} else if ok { // a lower precision rounds
+			return s.reading.Typed(value.Format(value.NewInt(t.Kind, micros)), t)
 		}
 	}
-	if t.Kind == value.Text && s.validText {
+	if t.Kind == value.Text && !t.Declared() && s.validText {
 		return value.NewText(text), ""
 	}
 	if s.rule.Decimal != "," {

@@ -69,6 +69,17 @@ const meter = "at timestamptz, kwh numeric(10,2), item text"
 var rows = []struct{ rule, match, time, columns, in, want string }{
 	{"text", "", "", "line text", "12 kg", "12 kg"},
 	{"text", "", "", "at timestamptz, line text", "12 kg", "2026-01-31 10:00:00+00|12 kg"},
+	{
+		"text", "", "", "line character varying(3)", "abcd",
+		"! column line: value too long for type character varying(3)",
+	},
+	{"json", "", "", "c character(3), ip inet", `{"c": "a  ", "ip": "0:0::1"}`, "a|::1"},
+	{"csv", "", "", "ip inet", "x", `! column ip: invalid input syntax for type inet: "x"`},
+	{"csv", "", "", "doc json", "{", "! column doc: invalid input syntax for type json"},
+	{
+		"json epoch=ms", "", "", "at timestamp(0) with time zone", `{"at": 1769853600600}`,
+		"2026-01-31 10:00:01+00",
+	},
 	{"text", "", "", "raw bytea", "\xff\x00", `\xff00`},
 	{"text", "", "", "line text", "\xff", `! column line: invalid byte sequence for encoding "UTF8"`},
 	{
@@ -260,4 +271,21 @@ func BenchmarkJSON(b *testing.B) {
 
 func BenchmarkCSV(b *testing.B) {
 	benchmark(b, "csv", `2026-03-04 05:06:07+00,till-17,4711,12.95,a note`)
+}
+
+func TestMetadataFitsTheModifiersOfItsColumns(t *testing.T) {
+	s, err := build(t, "text key=k", settings.Source{},
+		"k character varying(2), at timestamp(0) with time zone, line text")
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := time.Date(2026, 1, 31, 10, 0, 0, 6e8, time.UTC)
+	for key, want := range map[string]string{
+		"ab": "ab|2026-01-31 10:00:01+00|x", "abc": "! column k: value too long",
+	} {
+		got := row(t, s, record.Record{Key: []byte(key), Body: []byte("x"), At: at}, 3)
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("key %s: got %s, want %s", key, got, want)
+		}
+	}
 }

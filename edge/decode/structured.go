@@ -165,8 +165,7 @@ func (s *Decoder) fillKeyColumn(r *record.Record, row []value.Datum) error {
 	i := s.key
 	kind := s.schema.Types[i].Kind
 	if kind == value.Bytea || kind == value.Text && r.KeyValue == nil && value.ValidText(r.Key) {
-		row[i] = value.NewBytes(kind, r.Key)
-		return nil
+		return s.fit(i, value.NewBytes(kind, r.Key), row)
 	}
 	key, ok := s.structuredKey(r)
 	switch top := expand(key); {

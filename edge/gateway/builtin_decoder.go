@@ -28,11 +28,15 @@ func newBuiltinDecoder(s *client.Schema, known map[string]column) (builtinDecode
 	for i, c := range s.Relation.Columns {
 		k, ok := known[c.Name]
 		switch {
-		case ok && s.Types[i].Kind != k.kind:
+		case ok && (s.Types[i].Kind != k.kind || s.Types[i].Read()):
 			return nil, fmt.Errorf("column %q of %s must have type %s, not %s", c.Name, s.Relation.Name,
 				value.Of(k.kind), s.Types[i])
 		case ok:
-			out[i], found = k.value, true
+			found = true
+			out[i] = func(r *record.Record) value.Datum {
+				d, _ := s.Types[i].Fit(k.value(r), true) // truncates or rounds; a time out of range is NULL
+				return d
+			}
 		case c.NotNull:
 			return nil, fmt.Errorf("column %q of %s is NOT NULL, but the gateway has no value for it",
 				c.Name,

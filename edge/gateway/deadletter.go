@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 	"unicode/utf8"
+	"unique"
 
 	"weir/edge/record"
 )
@@ -31,8 +32,15 @@ type deadLetter struct {
 	Key    []byte    `json:"key_base64,omitempty"`
 }
 
-// deadLetterKey identifies a source and the relation that it is written to.
-type deadLetterKey struct{ to, source string }
+// deadLetterKey identifies a record of a source, and the relation that it was meant for.
+type deadLetterKey struct {
+	to, source unique.Handle[string]
+	next       int64
+}
+
+func (e *deadLetter) key() deadLetterKey {
+	return deadLetterKey{unique.Make(e.To), unique.Make(e.Source), e.Next}
+}
 
 // deadLetterFile stores the records of a source that could not become rows, with their bytes and
 // the cause, so that an operator can inspect them, correct the settings and resend them. It is safe
@@ -47,7 +55,9 @@ type deadLetterFile struct {
 	mu   sync.Mutex
 	file *os.File
 	size int64
-	last map[deadLetterKey]int64 // Next of the latest dead letter for each key
+	// The records in the current file and in the rotated one. They are not added in order: the network
+	// can reject a row after later records of its batch have failed to decode.
+	current, rotated map[deadLetterKey]bool
 }
 
 // openDeadLetterFile opens the file NAME.ndjson in dir. The file is not created until the first
@@ -55,12 +65,14 @@ type deadLetterFile struct {
 func openDeadLetterFile(dir, name string) (*deadLetterFile, error) {
 	f := &deadLetterFile{
 		path: filepath.Join(dir, name+".ndjson"), max: maxDeadLetterFile,
-		last: map[deadLetterKey]int64{},
+		current: map[deadLetterKey]bool{}, rotated: map[deadLetterKey]bool{},
 	}
-	for _, path := range []string{f.rotatedPath(), f.path} {
-		if _, err := f.read(path); err != nil {
-			return nil, fmt.Errorf("read the dead letters of %s: %w", name, err)
-		}
+	_, err := readDeadLetters(f.rotatedPath(), f.rotated)
+	if err == nil {
+		_, err = readDeadLetters(f.path, f.current)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the dead letters of %s: %w", name, err)
 	}
 	return f, nil
 }
@@ -70,8 +82,9 @@ func (f *deadLetterFile) Path() string { return f.path }
 
 func (f *deadLetterFile) rotatedPath() string { return f.path + ".old" }
 
-// read scans a file to update f.last, and returns the offset after its last complete line.
-func (f *deadLetterFile) read(path string) (end int64, err error) {
+// readDeadLetters adds the records in a file to keys, and returns the offset after its last
+// complete line.
+func readDeadLetters(path string, keys map[deadLetterKey]bool) (end int64, err error) {
 	in, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return 0, nil
@@ -92,20 +105,20 @@ func (f *deadLetterFile) read(path string) (end int64, err error) {
 		end += int64(len(line))
 		var e deadLetter
 		if json.Unmarshal(line, &e) == nil {
-			f.last[deadLetterKey{e.To, e.Source}] = e.Next
+			keys[e.key()] = true
 		}
 	}
 }
 
-// Add appends a dead letter for relation to, unless the record has already been stored.
-func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) error {
+// Add appends a dead letter for relation to. It returns false if the record is stored already.
+func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if last, ok := f.last[deadLetterKey{to, source}]; ok && r.Next <= last {
-		return nil
-	}
 	e := deadLetter{
 		To: to, Source: source, Next: r.Next, At: r.At, Cause: cause.Error(), Key: r.Key,
+	}
+	if f.current[e.key()] || f.rotated[e.key()] {
+		return false, nil
 	}
 	if utf8.Valid(r.Body) {
 		e.Text = string(r.Body)
@@ -117,10 +130,10 @@ func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) e
 		err = f.write(append(line, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("write a dead letter: %w", err)
+		return false, fmt.Errorf("write a dead letter: %w", err)
 	}
-	f.last[deadLetterKey{to, source}] = r.Next
-	return nil
+	f.current[e.key()] = true
+	return true, nil
 }
 
 func (f *deadLetterFile) write(line []byte) error {
@@ -132,6 +145,7 @@ func (f *deadLetterFile) write(line []byte) error {
 		if err := os.Rename(f.path, f.rotatedPath()); err != nil {
 			return err
 		}
+		f.current, f.rotated = map[deadLetterKey]bool{}, f.current
 	}
 	if f.file == nil {
 		if err := f.open(); err != nil {
@@ -150,7 +164,7 @@ func (f *deadLetterFile) open() error {
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
 		return err
 	}
-	end, err := f.read(f.path)
+	end, err := readDeadLetters(f.path, f.current)
 	if err != nil {
 		return err
 	}

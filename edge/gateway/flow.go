@@ -219,13 +219,16 @@ func (f *flow) attempt(ctx context.Context) error {
 // addDeadLetter stores a record that could not become a row. It logs only the 1st, 10th, 100th and
 // so on, because a wrong setting turns every record into a dead letter.
 func (f *flow) addDeadLetter(r *record.Record, cause error) error {
+	if added, err := f.in.deadLetters.Add(f.to, f.reader.Source(), r, cause); !added {
+		return err
+	}
 	n := f.deadLetters.Add(1)
 	if n == f.nextLogCount {
 		f.in.log("%s: %s not fit and went to %s. The last one: %v", f.to,
 			records(n, "does", "do"), f.in.deadLetters.Path(), cause)
 		f.nextLogCount *= 10
 	}
-	return f.in.deadLetters.Add(f.to, f.reader.Source(), r, cause)
+	return nil
 }
 
 // records formats a count of records, followed by the singular or plural form of a verb.

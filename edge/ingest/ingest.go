@@ -269,6 +269,7 @@ func (p *ingester) cancelOnFailure(ctx context.Context) (context.Context, contex
 
 // add appends a record's row to the batch, or handles the record as a gap, header or dead letter.
 func (p *ingester) add(ctx context.Context, r *record.Record) (err error) {
+	searching := p.reason != nil
 	switch {
 	case r.Gap != nil:
 		err = p.Gap(ctx, r)
@@ -286,8 +287,15 @@ func (p *ingester) add(ctx context.Context, r *record.Record) (err error) {
 	if r.PositionOnly && !p.stored { // without a first position, a restart could not detect a loss
 		p.stored, p.readAt = true, time.Now().Add(-idlePositionDelay)
 	}
-	if err == nil && p.bytes >= maxBatchBytes {
-		return p.send()
+	switch {
+	case err != nil:
+	case searching && p.reason == nil:
+		// If the next row is rejected too, the search must resume after this one.
+		if err = p.sendPosition(); err == nil {
+			err = p.w.Flush()
+		}
+	case p.bytes >= maxBatchBytes:
+		err = p.send()
 	}
 	return err
 }
@@ -362,13 +370,18 @@ func (p *ingester) maybeSend(ended bool) error {
 		time.Since(p.first) >= p.Wait):
 		return p.send()
 	case rows == 0 && !p.readAt.IsZero() && (ended || time.Since(p.readAt) >= idlePositionDelay):
-		if err := p.syncPending(); err != nil {
-			return err
-		}
-		p.position.Next, p.position.Mark, p.readAt = p.next, p.from.Mark(p.next), time.Time{}
-		return p.w.WritePosition(p.position)
+		return p.sendPosition()
 	}
 	return nil
+}
+
+// sendPosition writes the position after the last record that was read. The batch must be empty.
+func (p *ingester) sendPosition() error {
+	if err := p.syncPending(); err != nil {
+		return err
+	}
+	p.position.Next, p.position.Mark, p.readAt = p.next, p.from.Mark(p.next), time.Time{}
+	return p.w.WritePosition(p.position)
 }
 
 // send passes the batch to the writer. The final position also covers any trailing records that

@@ -129,9 +129,11 @@ func TestKilledAnywhere(t *testing.T) {
 	}
 }
 
-// changes is a source whose records repeatedly update a few rows. One record in a thousand has a
-// value that the table rejects.
+// changes is a source whose records repeatedly update a few rows. The table rejects some of them.
 type changes struct{ numbers }
+
+// rejected lists those records. Consecutive ones must not make the search for them loop.
+var rejected = map[int64]bool{500: true, 501: true, 502: true, 1399: true}
 
 func (s *changes) Read(ctx context.Context, most int) (out []record.Record, err error) {
 	for ; len(out) < min(most, 20) && s.at < s.count; s.at++ {
@@ -139,7 +141,7 @@ func (s *changes) Read(ctx context.Context, most int) (out []record.Record, err 
 		if s.at%7 != 0 {
 			r.Body = strconv.AppendInt(nil, s.at, 10)
 		}
-		if s.at%1000 == 500 {
+		if rejected[s.at] {
 			r.Body = []byte("-1")
 		}
 		out = append(out, r)
@@ -170,7 +172,7 @@ func lastChanges(count int64) map[int64]int64 {
 	want := map[int64]int64{}
 	for at := range count {
 		switch {
-		case at%1000 == 500:
+		case rejected[at]:
 		case at%7 == 0:
 			delete(want, at%50)
 		default:
@@ -233,7 +235,7 @@ func TestTable(t *testing.T) {
 	if err := run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if len(refused) != 1 || !refused[500] {
+	if !maps.Equal(refused, rejected) {
 		t.Errorf("%v went aside", refused)
 	}
 	want := lastChanges(count)

@@ -29,9 +29,9 @@ func (s *rejectionSearch) narrow(err error, maxRows int) bool {
 }
 
 // batchLimit returns the current maximum number of rows per batch. The search ends once the limit
-// has grown back to maxRows.
+// has grown beyond maxRows.
 func (s *rejectionSearch) batchLimit(maxRows int) int {
-	if s.limit == 0 || s.limit >= maxRows {
+	if s.limit == 0 || s.limit > maxRows {
 		s.limit = 0
 		return maxRows
 	}
