@@ -234,6 +234,10 @@ func (s *JSON) array(
 	if err := json.Unmarshal(raw, &members); err != nil {
 		return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
 	}
+	if len(members) > 0 && members[0][0] == '[' && elem.Kind != value.JSONB && !elem.IsJSON() &&
+		s.schema.Relation.Storage != 0 {
+		return s.nestedArray(column, members, elem)
+	}
 	elems := make([]value.Datum, len(members))
 	for i, m := range members {
 		var err *value.Error
@@ -242,6 +246,41 @@ func (s *JSON) array(
 		}
 	}
 	return value.NewArray(elem, elems), nil
+}
+
+// nestedArray parses JSON arrays of equal shape as the rows of an array with one more dimension.
+func (s *JSON) nestedArray(
+	column int, members []json.RawMessage, elem value.Type,
+) (value.Datum, *value.Error) {
+	inner := depth(members[0])
+	if inner >= value.MaxDims {
+		return value.NullDatum, value.Errorf(value.StateBadText,
+			"an array can have at most %d dimensions", value.MaxDims)
+	}
+	var dims []value.Dim
+	var elems []value.Datum
+	for i, m := range members {
+		var row value.Datum
+		if depth(m) == inner {
+			var err *value.Error
+			if row, err = s.array(column, m, elem); err != nil {
+				return row, err
+			}
+		}
+		if row.IsNull() || i > 0 && !slices.Equal(dims, value.ArrayDims(row)) {
+			return value.NullDatum, value.Errorf(value.StateBadText,
+				"the nested arrays differ in shape: load them into a jsonb column")
+		}
+		dims, elems = value.ArrayDims(row), append(elems, value.ArrayElems(row)...)
+	}
+	dims = slices.Insert(dims, 0, value.Dim{Len: len(members), Lower: 1})
+	return value.NewShapedArray(elem, dims, elems), nil
+}
+
+// depth returns the number of arrays that open at the start of a JSON value.
+func depth(raw []byte) int {
+	rest := bytes.TrimLeft(raw, "[ \t\r\n")
+	return bytes.Count(raw[:len(raw)-len(rest)], []byte("["))
 }
 
 // invalidUnicode describes the first invalid UTF-8 sequence or unpaired surrogate in a line, or

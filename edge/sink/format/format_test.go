@@ -317,3 +317,39 @@ func python(t *testing.T, script string, args ...string) string {
 	}
 	return string(out)
 }
+
+func TestArraysAreNotFlattened(t *testing.T) {
+	rel := &api.Relation{Storage: 1, Columns: []api.RelationColumn{{Name: "a", Type: "text[]"}}}
+	text := "{{{a,NULL}},{{c,d}}}"
+	write := func(kind string) (string, error) {
+		var out bytes.Buffer
+		w, err := format.New(kind, &out, rel.Columns, format.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = errors.Join(w.Write(&format.Row{Values: []*string{&text}}), w.Close())
+		return out.String(), err
+	}
+	if _, err := write("parquet"); err == nil || !strings.Contains(err.Error(), "several dimensions") {
+		t.Errorf("Parquet: %v", err)
+	}
+	line, err := write("ndjson")
+	if line != `{"a":[[["a",null]],[["c","d"]]]}`+"\n" || err != nil {
+		t.Fatalf("NDJSON: %s, %v", line, err)
+	}
+	schema, err := client.NewSchema(rel)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]string{
+		line: text, `{"a":[[[[[["a"]]]]]]}`: "{{{{{{a}}}}}}", `{"a":[[[[[[["a"]]]]]]]}`: "6 dimensions",
+		`{"a":[["a"],["b","c"]]}`: "differ in shape", `{"a":[["a"],"b"]}`: "differ in shape",
+	} {
+		cols := schema.NewColumns(1)
+		_, err := client.NewNDJSON(strings.NewReader(line), schema).Fill(cols, 1)
+		if err != nil && !strings.Contains(err.Error(), want) ||
+			err == nil && value.Format(cols[0].Datum(0)) != want {
+			t.Errorf("%s: %v; want %s", line, err, want)
+		}
+	}
+}

@@ -52,24 +52,32 @@ func (f *ndjson) Write(r *Row) error {
 		if err != nil {
 			return err
 		}
-		f.buf = append(f.buf, '[')
-		for at, e := range value.ArrayElems(d) {
-			if at > 0 {
-				f.buf = append(f.buf, ',')
-			}
-			if e.IsNull() {
-				f.buf = append(f.buf, "null"...)
-			} else {
-				f.buf = appendValue(f.buf, value.Format(e), e.Kind)
-			}
-		}
-		f.buf = append(f.buf, ']')
+		f.buf = appendArray(f.buf, value.ArrayDims(d), value.ArrayElems(d))
 	}
 	f.buf = append(f.buf, "}\n"...)
 	if len(f.buf) < flushThreshold {
 		return nil
 	}
 	return f.Flush()
+}
+
+// appendArray appends an array with one level of nesting for each dimension, as to_json does.
+func appendArray(to []byte, dims []value.Dim, elems []value.Datum) []byte {
+	to = append(to, '[')
+	for at, step := 0, 1; at < len(elems); at += step {
+		if at > 0 {
+			to = append(to, ',')
+		}
+		switch step = len(elems) / dims[0].Len; {
+		case len(dims) > 1:
+			to = appendArray(to, dims[1:], elems[at:at+step])
+		case elems[at].IsNull():
+			to = append(to, "null"...)
+		default:
+			to = appendValue(to, value.Format(elems[at]), elems[at].Kind)
+		}
+	}
+	return append(to, ']')
 }
 
 // appendValue appends a scalar value.

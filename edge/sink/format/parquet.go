@@ -2,6 +2,7 @@ package format
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io"
 	"math"
 	"reflect"
@@ -39,6 +40,7 @@ type parquetWriter struct {
 
 // column buffers the values of one column for the current chunk. Strings are stored in arena.
 type column struct {
+	name   string
 	t      value.Type
 	long   bool // stored as an INT64 of the unscaled digits
 	values []parquet.Value
@@ -73,7 +75,7 @@ func newParquet(
 		schema.Group[name] = n
 		schema.fields = append(schema.fields, &field{n, name})
 		f.cols = append(f.cols, column{
-			t:    t,
+			name: name, t: t,
 			long: t.Kind == value.Int8 || t.Kind == value.Numeric && t.Precision > 9 && t.Precision <= 18,
 		})
 	}
@@ -176,6 +178,10 @@ func (f *parquetWriter) Write(r *Row) error {
 		if c.t.Kind != value.Array {
 			c.values = append(c.values, c.value(d, c.t, *v).Level(0, 1, at))
 			continue
+		}
+		if len(value.ArrayDims(d)) > 1 {
+			return fmt.Errorf("column %q has an array with several dimensions, which a Parquet list "+
+				"cannot hold: export it as CSV or NDJSON, or cast it to text", c.name)
 		}
 		c.list(d, at)
 	}

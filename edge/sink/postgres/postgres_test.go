@@ -233,16 +233,18 @@ func open(t *testing.T, c *pgconn.PgConn) sink.Target {
 // enums checks that text can be written to an enum column.
 func enums(t *testing.T, c *pgconn.PgConn) {
 	rows(t, c, "CREATE TYPE state AS ENUM ('new', 'paid'); "+
-		"CREATE TABLE t (id bigint, s state, PRIMARY KEY (id, s))")
+		"CREATE TABLE t (id bigint, s state, past state[], PRIMARY KEY (id, s))")
 	to := open(t, c)
 	rel := &api.Relation{Name: "t", Kind: "table", Key: []int{0, 1}, Columns: []api.RelationColumn{
-		{Name: "id", Type: "bigint", NotNull: true}, {Name: "s", Type: "text", NotNull: true},
+		{Name: "id", Type: "bigint", NotNull: true},
+		{Name: "s", Type: "text", NotNull: true},
+		{Name: "past", Type: "text[]"},
 	}}
 	if err := to.Begin(t.Context(), rel); err != nil {
 		t.Fatal(err)
 	}
-	one, fresh, paid := "1", "new", "paid"
-	old, now := []*string{&one, &fresh}, []*string{&one, &paid}
+	one, fresh, paid, past := "1", "new", "paid", "{new}"
+	old, now := []*string{&one, &fresh, nil}, []*string{&one, &paid, &past}
 	for i, all := range [][]api.RowChange{
 		{{Diff: 1, Row: old}}, {{Diff: -1, Row: old}, {Diff: 1, Row: now}},
 	} {
@@ -253,7 +255,8 @@ func enums(t *testing.T, c *pgconn.PgConn) {
 			t.Fatal(err)
 		}
 	}
-	if got := rows(t, c, "SELECT t::text FROM t"); !maps.Equal(got, map[string]int64{"(1,paid)": 1}) {
+	want := map[string]int64{"(1,paid,{new})": 1}
+	if got := rows(t, c, "SELECT t::text FROM t"); !maps.Equal(got, want) {
 		t.Error(got)
 	}
 }

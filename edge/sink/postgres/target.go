@@ -185,11 +185,11 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	return classify(tx.Commit(ctx)) // the first change may not arrive for a long time
 }
 
-// castEnums adds casts for text columns that are enums in the target table. Only the target knows
-// the names of those types.
+// castEnums adds casts for text columns that are enums, or arrays of them, in the target table.
+// Only the target knows the names of those types.
 func (t *Target) castEnums(ctx context.Context, key []int) error {
 	rows, err := t.tx.Query(ctx, "SELECT attname::text, format_type(atttypid, NULL) "+
-		"FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid "+
+		"FROM pg_attribute JOIN pg_type ON atttypid IN (pg_type.oid, typarray) "+
 		"WHERE attrelid = to_regclass($1) AND typtype = 'e' AND NOT attisdropped", t.sql.table)
 	if err != nil {
 		return err
@@ -199,7 +199,7 @@ func (t *Target) castEnums(ctx context.Context, key []int) error {
 	rel.Columns = slices.Clone(rel.Columns)
 	_, err = pgx.ForEachRow(rows, []any{&column, &kind}, func() error {
 		for i := range rel.Columns {
-			if c := &rel.Columns[i]; c.Name == column && c.Type == "text" {
+			if c := &rel.Columns[i]; c.Name == column && (c.Type == "text" || c.Type == "text[]") {
 				c.Type = kind
 			}
 		}
