@@ -1,6 +1,8 @@
 package pgwire
 
 import (
+	"slices"
+
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/node/pgwire/format"
@@ -45,8 +47,12 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 	if !w.format.Header {
 		return nil
 	}
-	return w.copyRow(len(w.columns), func(j int) (value.Datum, bool) {
-		return value.NewText(w.columns[j].Name), true
+	// The names are plain text, whatever the types of their columns.
+	columns := w.columns
+	defer func() { w.columns = columns }()
+	w.columns = slices.Repeat([]Column{{Type: value.Of(value.Text)}}, len(columns))
+	return w.copyRow(len(columns), func(j int) (value.Datum, bool) {
+		return value.NewText(columns[j].Name), true
 	})
 }
 

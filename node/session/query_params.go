@@ -12,10 +12,17 @@ import (
 )
 
 // declaredType returns the type of a parameter that the client has declared, or the zero type if it
-// must be inferred. Before the feature ExactValues, the operators of jsonb do not take json.
+// must be inferred. Before the feature ExactValues, the operators of jsonb do not take json, and
+// bpchar is text.
 func declaredType(oid uint32, exactValues bool) value.Type {
-	if oid == format.OID(value.JSONText()) && exactValues {
-		return value.JSONText()
+	for _, t := range []value.Type{value.JSONText(), value.UnboundedChar()} {
+		switch {
+		case !exactValues:
+		case oid == format.OID(t):
+			return t
+		case oid == format.OID(value.ArrayOf(t)):
+			return value.ArrayOf(t)
+		}
 	}
 	t, _ := format.TypeByOID(oid)
 	return t

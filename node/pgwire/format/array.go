@@ -75,7 +75,7 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 	if count > value.MaxDims || flags > 1 {
 		return value.Datum{}, bad
 	}
-	if !known || elem.Kind != t.Elem {
+	if oid != OID(t.ElemType()) && (!known || elem.Kind != t.Elem) {
 		return value.Datum{}, Errorf("42804", "binary data has array element type %d instead of "+
 			"expected %d", oid, typeInfos[t.Elem].oid)
 	}

@@ -75,12 +75,16 @@ func parseElem(k value.Kind, oid uint32, b []byte, what string) (value.Datum, er
 	if t, ok := textBackedByOID(oid); ok && k == value.Text {
 		return parseTextBacked(t, b, what)
 	}
-	switch oid {
-	case OIDOid:
-	default:
-		if oid == oidJSON && k == value.JSONB { // json has no version byte
-			b = append([]byte{jsonbVersion}, b...)
+	switch {
+	case oid == oidJSON && k == value.Text:
+		d, err := value.Parse(string(b), value.JSONText())
+		if err != nil {
+			return d, err
 		}
+		return d, nil
+	case oid == oidJSON && k == value.JSONB: // json has no version byte
+		return parseBinary(k, append([]byte{jsonbVersion}, b...), what)
+	case oid != OIDOid:
 		return parseBinary(k, b, what)
 	}
 	if len(b) != 4 {

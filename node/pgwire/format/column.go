@@ -21,7 +21,7 @@ func AppendColumn(dst []byte, c Column, d value.Datum, format int16) []byte {
 		return c.Type.Padded(dst, []byte(d.S))
 	case c.As == OIDRecords && format == Binary:
 		return appendRecords(dst, c.Row, d)
-	case c.As != 0 && d.Kind == c.Type.Kind: // the kinds differ for the column names in a COPY header
+	case c.As != 0:
 		return appendAs(dst, c.As, d, format)
 	case format == Binary:
 		return appendTyped(dst, c.Type, d)

@@ -64,16 +64,19 @@ func ParseParams(
 		if b == nil {
 			continue
 		}
-		what := fmt.Sprintf("bind parameter %d", i+1)
+		t, what := types[i], fmt.Sprintf("bind parameter %d", i+1)
+		if t.HasUnboundedChar() { // read as text, which keeps its trailing spaces
+			t = value.Type{Kind: t.Kind, Elem: t.Elem}
+		}
 		switch {
 		case fs[i] == Binary && oids[i] == OIDOid:
-			args[i], err = parseElem(types[i].Kind, OIDOid, b, what)
+			args[i], err = parseElem(t.Kind, OIDOid, b, what)
 		case fs[i] == Binary && oids[i] == oidJSON:
-			args[i], err = parseElem(types[i].Kind, oidJSON, b, what)
+			args[i], err = parseElem(t.Kind, oidJSON, b, what)
 		case fs[i] == Binary:
-			args[i], err = Parse(types[i], b, what)
+			args[i], err = Parse(t, b, what)
 		default:
-			args[i], err = parseParamText(types[i], string(b), parse)
+			args[i], err = parseParamText(t, string(b), parse)
 		}
 		if err != nil {
 			return nil, err
