@@ -36,7 +36,7 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	if err := b.OnCommit(s.Into.OnCommit, r, at); err != nil {
 		return nil, err
 	}
-	b.KeepsCasts = b.Options.ExactValues // for withoutComputedModifiers
+	b.ExactModifiers = b.Options.ExactValues
 	n, err := b.RootQuery(q)
 	if err != nil {
 		return nil, err

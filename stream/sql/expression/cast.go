@@ -59,7 +59,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	}
 	if s.Type() != t {
 		s.At = e.Location()
-	} else if b.KeepsCasts && t != scope.WithoutModifier(t) {
+	} else if b.ExactModifiers && t != scope.WithoutModifier(t) {
 		out = &expr.Coalesce{Args: []expr.Expr{out}, T: t}
 	}
 	cast := scope.Scalar{Expr: out, At: s.At, Varchar: varchar}

@@ -238,8 +238,8 @@ func (b *Binder) inTIDs(l scope.Scalar, items []scope.Scalar, at int) (scope.Sca
 }
 
 // listConstants coerces the constants in an IN list to the type of the left operand, if that is a
-// real or a char and there are at least two. PostgreSQL turns them into an array of the common
-// type, so 1.1::real IN (1.1, 2) is true although 1.1::real = 1.1 is not.
+// real, a char or a varchar and there are at least two. PostgreSQL turns them into an array of the
+// common type, so 1.1::real IN (1.1, 2) is true although 1.1::real = 1.1 is not.
 func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Scalar, error) {
 	var consts []int
 	types := []value.Type{l.Type()}
@@ -251,6 +251,13 @@ func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Sc
 	if b.Options.ExactValues && l.Type().IsChar() && len(consts) >= 2 {
 		for _, i := range consts {
 			items[i].Varchar = items[i].Type() == scope.TextType || items[i].Varchar
+		}
+	}
+	if b.Options.ExactValues && l.IsVarchar() && len(consts) >= 2 {
+		for _, i := range consts {
+			if items[i].Type().IsChar() {
+				items[i].Expr = scope.Relabel(items[i].Expr, scope.TextType)
+			}
 		}
 	}
 	if l.Type().Kind != value.Float4 || len(consts) < 2 {

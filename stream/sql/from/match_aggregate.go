@@ -85,6 +85,10 @@ func (mb *matchBinder) fold(f *ast.FuncCall, name string) (v plan.Nav, err error
 		return v, mb.b.Unsupported(f.Location(), name+" of a column that needs a cast is",
 			"Cast it in a subquery.")
 	}
+	if t := sig.Result; mb.b.Options.EnumOrder && t.Kind != value.Text && plan.HasRank(t) {
+		return v, mb.b.Unsupported(f.Location(), name+" of this array or row in MATCH_RECOGNIZE is",
+			"Aggregate one of its elements or fields, computed in a subquery.")
+	}
 	v.Call, v.Type = plan.Call(sig.Func, v.Col, sig.Result), sig.Result
 	v.Call.Distinct = f.AggDistinct
 	v.Col = 0

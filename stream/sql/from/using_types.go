@@ -29,6 +29,9 @@ func (b *Binder) mergedType(kept, other value.Type) (_ value.Type, ok bool) {
 		return inet, true
 	}
 	t, err := library.CommonType([]value.Type{kept, other})
+	if err == nil && b.ExactModifiers && kept != other && scope.ElementOf(kept).Kind != value.Text {
+		return t, t != kept // a new table must not get a modifier that only one side has
+	}
 	return t, err == nil && (t.Kind != kept.Kind || t.Elem != kept.Elem)
 }
 

@@ -20,7 +20,7 @@ type Ranks interface {
 	Unrank(rank expr.Expr, t value.Type) expr.Expr
 }
 
-// ByRanks makes sorts, windows and aggregates order values by their ranks.
+// ByRanks makes sorts, windows, aggregates and row patterns order values by their ranks.
 func ByRanks(n plan.Node, m *cost.Meter, ranks Ranks) plan.Node {
 	done := map[plan.Node]plan.Node{}
 	var visit func(plan.Node) plan.Node
@@ -47,7 +47,7 @@ type ranker struct {
 
 func rankNode(n plan.Node, m *cost.Meter, ranks Ranks, root bool) plan.Node {
 	switch n.(type) {
-	case *plan.Sort, *plan.TopN, *plan.Over, *plan.Aggregate:
+	case *plan.Sort, *plan.TopN, *plan.Over, *plan.Aggregate, *plan.Match:
 	default:
 		return n
 	}
@@ -56,6 +56,9 @@ func rankNode(n plan.Node, m *cost.Meter, ranks Ranks, root bool) plan.Node {
 	m.Pay(cost.Unit + len(r.fields))
 	if root {
 		r.extends = volatileAfterSort(n, m) // it must stay directly below the Sort
+	}
+	if match, ok := n.(*plan.Match); ok {
+		return r.rankMatch(match, m)
 	}
 	out, results := r.rank(n)
 	if r.input == nil {
@@ -108,6 +111,37 @@ func (r *ranker) rank(n plan.Node) (out plan.Node, results []int) {
 		}
 	}
 	return &c, results
+}
+
+// rankMatch makes min and max in a row pattern aggregate ranks, which its expressions convert back.
+func (r *ranker) rankMatch(n *plan.Match, m *cost.Meter) plan.Node {
+	out := *n
+	out.Navs = slices.Clone(n.Navs)
+	for i := range out.Navs {
+		nav, c := &out.Navs[i], &out.Navs[i].Call
+		if nav.Kind == plan.NavAggregate && (c.Func == plan.Min || c.Func == plan.Max) &&
+			r.HasRank(r.fields[c.Arg].Type) {
+			c.Arg = r.column(c.Arg)
+			c.Type = r.input.Exprs[c.Arg].Type()
+			nav.Type = c.Type
+		}
+	}
+	if r.input == nil {
+		return n
+	}
+	unrank := func(e expr.Expr) expr.Expr {
+		m.Pay(cost.Unit)
+		if c, ok := e.(expr.Column); ok && out.Navs[c.Index].Call.Arg != n.Navs[c.Index].Call.Arg {
+			return r.Unrank(expr.Column{Index: c.Index, T: out.Navs[c.Index].Type}, c.T)
+		}
+		return e
+	}
+	scalars := n.Scalars()
+	for i, e := range scalars {
+		scalars[i] = expr.Rewrite(e, unrank)
+	}
+	out.Input = r.input
+	return out.WithScalars(scalars)
 }
 
 // column returns the column to sort by in place of col.

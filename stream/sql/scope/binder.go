@@ -128,8 +128,9 @@ type Binder struct {
 	Locks         []statement.Locking // locking clauses bound so far
 	VolatileReads []VolatileRead
 
-	// KeepsCasts is set if a cast to the type that its operand has becomes a COALESCE of one argument.
-	KeepsCasts bool
+	// ExactModifiers is set if type modifiers matter, because the columns define a table. A merge with
+	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
+	ExactModifiers bool
 
 	InDefault   bool                   // binding a column default
 	SettingUses []statement.SettingUse // see statement.Info

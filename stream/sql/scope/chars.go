@@ -51,7 +51,7 @@ func charOperand(name string, e expr.Expr) expr.Expr {
 // castToChar casts s to t, which is bpchar or an array of it. The operand stays in the expression
 // unless it is a constant without trailing spaces.
 func (b *Binder) castToChar(s Scalar, t value.Type, explicit bool) (expr.Expr, error) {
-	if have := s.Type(); have.Kind == t.Kind && elementOf(have).IsChar() {
+	if have := s.Type(); have.Kind == t.Kind && ElementOf(have).IsChar() {
 		return &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}, nil
 	}
 	plain := WithElement(t, TextType)
@@ -97,14 +97,14 @@ func (b *Binder) charType(list []Scalar, first int) (elem value.Type, ok bool) {
 			return elem, false
 		}
 	}
-	elem = elementOf(list[first].Type())
+	elem = ElementOf(list[first].Type())
 	lead := Scalar{Expr: expr.Const{T: elem}, Varchar: list[first].Varchar}
-	if !elem.IsChar() && !lead.isVarchar() {
+	if !elem.IsChar() && !lead.IsVarchar() {
 		return elem, false
 	}
 	same := elem != TextType
 	for _, s := range list {
-		t := elementOf(s.Type())
+		t := ElementOf(s.Type())
 		if !s.Untyped() && (!collatable(t) || t.Collation() > 0) {
 			return elem, false
 		}
@@ -121,7 +121,7 @@ func (b *Binder) charType(list []Scalar, first int) (elem value.Type, ok bool) {
 
 // asChars coerces s to a type that charType has chosen, or to an array of it.
 func (b *Binder) asChars(s Scalar, t value.Type) (Scalar, error) {
-	if elementOf(t) == value.UnboundedChar() {
+	if ElementOf(t) == value.UnboundedChar() {
 		e, err := b.CoerceImplicit(s, t)
 		return Scalar{Expr: e, At: s.At}, err
 	}
@@ -192,7 +192,7 @@ func selectsStrings(name string, result value.Type) bool {
 	if name == "||" {
 		return result.Elem == value.Text
 	}
-	return elementOf(result).Kind == value.Text && (strings.HasPrefix(name, "[") ||
+	return ElementOf(result).Kind == value.Text && (strings.HasPrefix(name, "[") ||
 		slices.Contains([]string{
 			"greatest", "least", "ARRAY[]", "ARRAY[][]", "array_append", "array_prepend", "array_cat",
 			"array_remove", "array_replace", "array_fill", "trim_array",
@@ -209,7 +209,7 @@ func (b *Binder) charFunction(
 	}
 	var sources []Scalar
 	for i, s := range args {
-		if elementOf(casts[i]).Kind == value.Text && (i == 0 || name != "array_remove") {
+		if ElementOf(casts[i]).Kind == value.Text && (i == 0 || name != "array_remove") {
 			sources = append(sources, s)
 		}
 	}
@@ -222,7 +222,7 @@ func (b *Binder) charFunction(
 	call := &expr.Call{Fn: b.Variant(id, casts...), T: WithElement(result, elem)}
 	for i, s := range args {
 		switch {
-		case elementOf(casts[i]).Kind != value.Text:
+		case ElementOf(casts[i]).Kind != value.Text:
 			s.Expr, err = b.CoerceImplicit(s, casts[i])
 		case name == "array_remove" && i > 0 && elem.IsChar():
 			s, err = b.asChars(s, value.UnboundedChar())
@@ -239,7 +239,7 @@ func (b *Binder) charFunction(
 
 // KeepVarchar gives the result of a cast to varchar that type, for use as a column of a subquery.
 func (b *Binder) KeepVarchar(s Scalar) Scalar {
-	if s.Varchar && b.Options.ExactValues && elementOf(s.Type()) == TextType {
+	if s.Varchar && b.Options.ExactValues && ElementOf(s.Type()) == TextType {
 		s.Expr = Relabel(s.Expr, WithElement(s.Type(), value.UnboundedVarchar()))
 	}
 	return s

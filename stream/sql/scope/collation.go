@@ -61,7 +61,7 @@ func (b *Binder) language(t value.Type) (name expr.Expr, ok bool) {
 
 // collatable reports whether t is text, varchar or char, or an array of one of these.
 func collatable(t value.Type) bool {
-	t = elementOf(t)
+	t = ElementOf(t)
 	return t.Kind == value.Text && !t.Read() && t.EnumNumber() == 0
 }
 
@@ -126,7 +126,7 @@ func (b *Binder) ColumnCollation(
 		return t, length, nil
 	}
 	n, err := b.collationNamed(c)
-	own, padded := elementOf(t).Length()
+	own, padded := ElementOf(t).Length()
 	switch {
 	case err != nil:
 	case !collatable(t):
@@ -208,8 +208,8 @@ func (b *Binder) RejectCollation(what string, args []Scalar) error {
 	return nil
 }
 
-// checkPatterns rejects linguistic collations in the input of MATCH_RECOGNIZE, which sorts its rows
-// and evaluates its aggregates without sort keys.
+// checkPatterns rejects linguistic collations in the input of MATCH_RECOGNIZE, which breaks ties
+// between its rows without sort keys.
 func (b *Binder) checkPatterns(n plan.Node) (err error) {
 	if !b.Collates() {
 		return nil

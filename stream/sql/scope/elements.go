@@ -31,7 +31,7 @@ func (b *Binder) restrictsText(t value.Type) bool {
 // firstStringDecides prepares the arguments of a function that converts its arrays and elements to
 // a common type. Trailing spaces are then ignored if and only if the first string is a char.
 func (b *Binder) firstStringDecides(name string, args []Scalar) []Scalar {
-	hasChar := func(s Scalar) bool { return elementOf(s.Type()).IsChar() }
+	hasChar := func(s Scalar) bool { return ElementOf(s.Type()).IsChar() }
 	if !b.Options.ExactValues || name != "||" && !strings.HasPrefix(name, "array_") ||
 		!slices.ContainsFunc(args, hasChar) ||
 		!slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().Kind == value.Array }) {
@@ -54,21 +54,21 @@ func (b *Binder) firstStringDecides(name string, args []Scalar) []Scalar {
 func (b *Binder) ElementOperands(
 	args []Scalar, casts []value.Type, result value.Type,
 ) ([]Scalar, error) {
-	at := slices.IndexFunc(args, func(s Scalar) bool { return b.restrictsText(elementOf(s.Type())) })
+	at := slices.IndexFunc(args, func(s Scalar) bool { return b.restrictsText(ElementOf(s.Type())) })
 	if at < 0 || !slices.ContainsFunc(casts, func(t value.Type) bool { return t.Elem == value.Text }) {
 		return args, nil
 	}
-	elem := elementOf(args[at].Type())
+	elem := ElementOf(args[at].Type())
 	_, padded := elem.Length()
 	if padded {
 		elem = value.Char(value.MaxLength) // only the blanks are removed
 	}
 	out := slices.Clone(args)
 	for i, s := range args {
-		own := Scalar{Expr: expr.Const{T: elementOf(s.Type())}, Varchar: s.Varchar || s.TextParam}
+		own := Scalar{Expr: expr.Const{T: ElementOf(s.Type())}, Varchar: s.Varchar || s.TextParam}
 		added := elem.EnumNumber() > 0 && result.Kind == value.Array && own.Type() != elem
-		if elementOf(casts[i]).Kind != value.Text ||
-			!s.Untyped() && !added && !(padded && own.isVarchar()) {
+		if ElementOf(casts[i]).Kind != value.Text ||
+			!s.Untyped() && !added && !(padded && own.IsVarchar()) {
 			continue
 		}
 		var err error
@@ -109,10 +109,40 @@ func skipsModifier(from, to value.Type) bool {
 		from.Kind == value.Text && to.ElemType().EnumNumber() > 0
 }
 
+// castElements binds the casts between arrays whose function would not convert an element as the
+// scalar cast does. ok is false for other casts.
+func (b *Binder) castElements(
+	s Scalar, t value.Type, explicit bool,
+) (e expr.Expr, ok bool, err error) {
+	if !b.Options.ExactValues || s.Type().Kind != value.Array || t.Kind != value.Array {
+		return nil, false, nil
+	}
+	switch from, to := s.Type().ElemType(), t.ElemType(); {
+	case from.Kind == value.TimestampTZ && to == value.TimeTZ():
+		return nil, true, b.Unsupported(s.At, "a cast of timestamptz[] to timetz[] is",
+			"Cast each element.")
+	case from.IsJSON() && to.Kind == value.JSONB, // trailing zeros
+		explicit && from.Kind == value.Text && to.Kind == value.JSONB,
+		explicit && from.IsChar() && to.Kind == value.Bytea: // trailing spaces
+		e, err = b.castThroughText(s, t)
+		return e, true, err
+	}
+	return nil, false, nil
+}
+
+// castThroughText parses the text form of s as t.
+func (b *Binder) castThroughText(s Scalar, t value.Type) (expr.Expr, error) {
+	text, err := b.CastTo(s, TextType, true)
+	if err != nil {
+		return nil, err
+	}
+	return b.CastTo(Scalar{Expr: text, At: s.At}, t, true)
+}
+
 // mayTruncate reports whether a cast between two types may shorten the elements of an array.
 func mayTruncate(from, to value.Type) bool {
-	have, _ := elementOf(from).Length()
-	most, _ := elementOf(to).Length()
+	have, _ := ElementOf(from).Length()
+	most, _ := ElementOf(to).Length()
 	return from.Elem == value.Text && to.Kind == value.Array && most > 0 && (have == 0 || have > most)
 }
 
@@ -122,9 +152,5 @@ func (b *Binder) assignTextArray(s Scalar, t value.Type) (expr.Expr, error) {
 	if s.Type().HasChar() { // its elements are assigned without their trailing spaces
 		s.Expr = Relabel(s.Expr, value.ArrayOf(TextType))
 	}
-	text, err := b.CastTo(s, TextType, true)
-	if err != nil {
-		return nil, err
-	}
-	return b.CastTo(Scalar{Expr: text, At: s.At}, t, true)
+	return b.castThroughText(s, t)
 }

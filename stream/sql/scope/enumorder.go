@@ -26,7 +26,7 @@ func (b *Binder) Rank(e expr.Expr) expr.Expr {
 		return b.sortKey(e)
 	}
 	b.RanksEnums = b.RanksEnums || b.sorting && plan.HasEnum(t)
-	r := b.enumOf(elementOf(t))
+	r := b.enumOf(ElementOf(t))
 	switch {
 	case r == nil:
 		return e
@@ -79,8 +79,8 @@ func libraryCall(name string, result value.Type, args ...expr.Expr) expr.Expr {
 	return &expr.Call{Fn: fn, Args: args, T: result}
 }
 
-// elementOf returns the element type if t is an array, and t otherwise.
-func elementOf(t value.Type) value.Type {
+// ElementOf returns the element type if t is an array, and t otherwise.
+func ElementOf(t value.Type) value.Type {
 	if t.Kind == value.Array {
 		return t.ElemType()
 	}
@@ -90,7 +90,7 @@ func elementOf(t value.Type) value.Type {
 // enumAmong returns the first type in list that is an enum or an array of enums.
 func (b *Binder) enumAmong(list []Scalar) (value.Type, bool) {
 	for _, s := range list {
-		if b.Options.EnumOrder && b.enumOf(elementOf(s.Type())) != nil {
+		if b.Options.EnumOrder && b.enumOf(ElementOf(s.Type())) != nil {
 			return s.Type(), true
 		}
 	}
@@ -102,7 +102,7 @@ func (b *Binder) checkLabels(d value.Datum, t value.Type, at int) error {
 	if !b.Options.EnumOrder || d.IsNull() {
 		return nil
 	}
-	r, elems := b.enumOf(elementOf(t)), []value.Datum{d}
+	r, elems := b.enumOf(ElementOf(t)), []value.Datum{d}
 	if r == nil {
 		return nil
 	}
@@ -239,8 +239,8 @@ func (b *Binder) EnumQuantified(op string, x, array Scalar) (_, _ Scalar, err er
 	if !ok || !isOrdering(op) && !isEquality(op) {
 		return x, array, nil
 	}
-	if x, err = b.enumOperand(op, x, elementOf(t)); err == nil {
-		array, err = b.enumOperand(op, array, value.ArrayOf(elementOf(t)))
+	if x, err = b.enumOperand(op, x, ElementOf(t)); err == nil {
+		array, err = b.enumOperand(op, array, value.ArrayOf(ElementOf(t)))
 	}
 	return x, array, err
 }
@@ -273,7 +273,7 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 		selectsStrings(name, value.ArrayOf(TextType))):
 		s, err = b.applyBuiltin(at, name, args)
 		if c, isCall := s.Expr.(*expr.Call); isCall && c.T.Kind == value.Array && c.T.Elem == value.Text {
-			s.Expr = &expr.Call{Fn: c.Fn, Args: c.Args, T: value.ArrayOf(elementOf(t))}
+			s.Expr = &expr.Call{Fn: c.Fn, Args: c.Args, T: value.ArrayOf(ElementOf(t))}
 		}
 		return s, true, err
 	}

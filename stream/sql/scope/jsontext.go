@@ -48,7 +48,7 @@ func (b *Binder) trimCharOperand(name string, args []Scalar) ([]Scalar, error) {
 		return args, nil
 	}
 	for i, s := range args {
-		varchar := b.Options.ExactValues && args[1-i].isVarchar()
+		varchar := b.Options.ExactValues && args[1-i].IsVarchar()
 		if _, padded := s.Type().Length(); !padded || !args[1-i].Untyped() && !varchar {
 			continue
 		}
@@ -63,7 +63,8 @@ func (b *Binder) trimCharOperand(name string, args []Scalar) ([]Scalar, error) {
 	return args, nil
 }
 
-func (s Scalar) isVarchar() bool {
+// IsVarchar reports whether s is a varchar in PostgreSQL, or a parameter that may be one.
+func (s Scalar) IsVarchar() bool {
 	n, padded := s.Type().Length()
 	return n > 0 && !padded || s.Varchar || s.TextParam || s.Type() == value.UnboundedVarchar()
 }

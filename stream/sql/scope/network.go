@@ -12,8 +12,8 @@ import (
 // NetworkText prepares s for a cast to t. An inet that is cast to text always includes its prefix
 // length.
 func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
-	have, to := s.Type(), elementOf(t)
-	if !b.Options.ExactValues || elementOf(have).Spelling() != texttype.Inet || have.Kind != t.Kind ||
+	have, to := s.Type(), ElementOf(t)
+	if !b.Options.ExactValues || ElementOf(have).Spelling() != texttype.Inet || have.Kind != t.Kind ||
 		to.Kind != value.Text || to.Read() {
 		return s
 	}

@@ -50,14 +50,14 @@ func int4(n int32) expr.Expr { return expr.Const{D: value.NewInt4(n), T: Int4Typ
 // WithoutModifier returns t without its length, precision or collation. Unlike its kind, this keeps
 // the types that are stored as text apart, except in arrays of char and varchar.
 func WithoutModifier(t value.Type) value.Type {
-	switch elem := elementOf(t); {
+	switch elem := ElementOf(t); {
 	case elem.Bits() > 0:
 		return WithElement(t, value.Spelled(texttype.Bits))
 	case elem.Read() || plan.HasEnum(t) || t.Kind == value.Record:
 		return t
 	case t.IsChar():
 		return value.UnboundedChar()
-	case (Scalar{Expr: expr.Const{T: t}}).isVarchar():
+	case (Scalar{Expr: expr.Const{T: t}}).IsVarchar():
 		return value.UnboundedVarchar()
 	}
 	return value.Type{Kind: t.Kind, Elem: t.Elem}
@@ -92,9 +92,9 @@ func (b *Binder) LeftOperand(l, r Scalar, eq expr.Expr) (Scalar, error) {
 	switch {
 	case have.Kind != t.Kind && !have.IsJSON() && !keepsLeft(have.Kind, other.Kind):
 		t = value.Of(t.Kind)
-	case have.IsChar() && other == TextType && !r.isVarchar():
+	case have.IsChar() && other == TextType && !r.IsVarchar():
 		t = TextType
-	case l.isVarchar() && other.IsChar():
+	case l.IsVarchar() && other.IsChar():
 		t = value.UnboundedChar()
 	default:
 		return b.AsInet(l)

@@ -395,7 +395,7 @@ func (b *Binder) StoredTypes(n plan.Node, r *catalog.Relation) plan.Node {
 	fields := n.Schema()
 	var p *plan.Project
 	for i, f := range fields {
-		elem, plain := elementOf(f.Type), WithElement(f.Type, TextType)
+		elem, plain := ElementOf(f.Type), WithElement(f.Type, TextType)
 		length, padded := elem.Length()
 		wasText := i < len(old) && old[i].Type == plain &&
 			(padded || length > 0 || elem == value.UnboundedVarchar())

@@ -31,5 +31,5 @@ func (b *Binder) Param(p *ast.ParamRef) (Scalar, error) {
 		return Scalar{Expr: expr.Const{}, Param: p.Number, At: at}, nil
 	}
 	e, err := b.typedParam(p.Number, t, at)
-	return Scalar{Expr: e, At: at, TextParam: elementOf(t) == TextType}, err
+	return Scalar{Expr: e, At: at, TextParam: ElementOf(t) == TextType}, err
 }

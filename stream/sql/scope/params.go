@@ -9,6 +9,9 @@ import (
 // it is inferred from t. Otherwise the parameter is cast to t.
 func (b *Binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 	if known := b.Params[n-1]; known.Kind != value.Null {
+		if known.HasUnboundedChar() { // the value has its trailing spaces
+			known = WithElement(known, TextType)
+		}
 		c, err := b.paramConst(n, known, at)
 		if err != nil {
 			return nil, err

@@ -52,7 +52,7 @@ func (b *Binder) CoerceUntyped(s Scalar, t value.Type) (Scalar, error) {
 	if !s.Untyped() {
 		return s, nil
 	}
-	if elementOf(t) == value.UnboundedChar() {
+	if ElementOf(t) == value.UnboundedChar() {
 		e, err := b.castToChar(s, t, true)
 		return Scalar{Expr: e, At: s.At}, err
 	}
@@ -247,11 +247,14 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 	if isWide(s) && t.Kind == value.Text && b.Options.ExactValues {
 		return nil, b.wideLiteralError(s)
 	}
-	if elementOf(t) == value.UnboundedChar() {
+	if ElementOf(t) == value.UnboundedChar() {
 		return b.castToChar(s, t, explicit)
 	}
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
+	}
+	if e, ok, err := b.castElements(s, t, explicit); ok {
+		return e, err
 	}
 	s = b.beforeCast(s, t)
 	if id, ok := library.RoundID(t); ok && b.Options.ExactValues { // an array of timestamp(n)
@@ -483,7 +486,8 @@ func (b *Binder) UnifyFrom(list []Scalar, first, at int) ([]expr.Expr, value.Typ
 		return nil, t, b.At(at, err)
 	}
 	rounds := t.Kind == value.Numeric || t.Kind == value.Array && t.Elem != value.Text
-	if b.Options.ExactValues && rounds && slices.ContainsFunc(list, isUntypedValue) {
+	if b.Options.ExactValues && rounds && (slices.ContainsFunc(list, isUntypedValue) ||
+		b.ExactModifiers && slices.ContainsFunc(list, Scalar.Untyped)) {
 		t.Precision, t.Scale = 0, 0 // a literal may have more digits than the modifier allows
 	}
 	out := make([]expr.Expr, len(list))

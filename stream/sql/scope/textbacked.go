@@ -38,7 +38,7 @@ func (b *Binder) coerceTextBacked(name string, args []Scalar) ([]Scalar, error) 
 // where they are arrays. ok is false unless all typed scalars in the list have such a type.
 func (b *Binder) commonTextBacked(list []Scalar) (elem value.Type, ok bool) {
 	for _, s := range list {
-		switch t := elementOf(s.Type()); {
+		switch t := ElementOf(s.Type()); {
 		case s.Untyped():
 		case !t.Read():
 			return elem, false
@@ -96,7 +96,7 @@ func (b *Binder) textBackedFunction(
 	}
 	var sources []Scalar
 	for i, s := range args {
-		if elementOf(casts[i]).Kind == value.Text {
+		if ElementOf(casts[i]).Kind == value.Text {
 			sources = append(sources, s)
 		}
 	}
@@ -107,7 +107,7 @@ func (b *Binder) textBackedFunction(
 	call := &expr.Call{Fn: b.Variant(id, casts...), T: WithElement(result, elem)}
 	for i, s := range args {
 		t := casts[i]
-		if elementOf(t).Kind == value.Text {
+		if ElementOf(t).Kind == value.Text {
 			t = WithElement(t, elem)
 		}
 		e, err := b.CoerceImplicit(s, t)
