@@ -14,6 +14,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/nodetest"
+	"weir/stream/plan"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -184,4 +185,14 @@ func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 		"INSERT INTO t (name, level) SELECT * FROM unnest('{y,b}'::text[], '{mid,NULL}'::level[]) "+
 			"ON CONFLICT DO NOTHING RETURNING id, name", "3|y;4|b",
 	)
+}
+
+// A volatile sort key is computed beside the input columns, if other outputs are volatile too.
+func TestVolatileSortKeyCountsTowardsTheColumnLimit(t *testing.T) {
+	c, _ := writeRoutes(t, protocol.Newest)
+	query := func(columns int) string {
+		return "SELECT random() < 2 FROM (SELECT 1" + strings.Repeat(", 1", columns-1) +
+			") s ORDER BY random()"
+	}
+	expectAll(t, c, query(plan.MaxColumns-1), "t", query(plan.MaxColumns), "54011")
 }

@@ -133,3 +133,39 @@ func TestSelectAgreesWithMatches(t *testing.T) {
 		}
 	}
 }
+
+// squared is a Source with a table of that many equal rows, and a view that joins it to itself.
+type squared struct{ counting }
+
+func (s squared) Relation(id uint32) (*catalog.Relation, error) {
+	def, err := s.counting.Relation(id)
+	if id == viewID {
+		scan := &plan.Scan{
+			Relation: tableID, Columns: []int{0}, Fields: []plan.Field{{Name: "n", Type: bigint}},
+		}
+		def.Columns = append(def.Columns, catalog.Column{Name: "m", Type: bigint})
+		def.Plan = plan.Encode(&plan.Join{Left: scan, Right: scan, Kind: plan.InnerJoin})
+	}
+	return def, err
+}
+
+func (s squared) Read(_ *Read, visit func([]value.Datum, int64) error) error {
+	return visit([]value.Datum{value.NewInt8(1)}, int64(s.counting))
+}
+
+func TestWeightsOfPairsDoNotOverflow(t *testing.T) {
+	const most = 1 << 30 // the square root of batch.MaxDuplicates
+	for _, n := range []counting{most, most + 1, 1 << 32} {
+		g, err := Load(viewID, squared{n})
+		if err != nil {
+			t.Fatal(err)
+		}
+		one := value.NewInt8(1)
+		asked := []oracle.Row{{Vals: []value.Datum{one, one}, Weight: int64(n) * int64(n)}}
+		_, err = g.trace(asked, squared{n}, MaxSteps)
+		e, _ := errors.AsType[*Error](err)
+		if n == most && err != nil || n > most && (e == nil || e.SQLState != "54000") {
+			t.Errorf("%d rows: %v", n, err)
+		}
+	}
+}

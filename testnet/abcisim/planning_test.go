@@ -110,3 +110,21 @@ func TestIndirectPlanningIsMetered(t *testing.T) {
 		}
 	}
 }
+
+// TestSearchForComputedColumnsIsMetered copies a column that each of 40 subqueries reads twice.
+func TestSearchForComputedColumnsIsMetered(t *testing.T) {
+	x := NewScript(t, "")
+	x.Block(nil)
+	x.Exec("CREATE TABLE t (id int PRIMARY KEY, n numeric(4, 1))", false)
+	query := strings.Repeat("SELECT coalesce(n, n) AS n FROM (", 40) + "SELECT n FROM t" +
+		strings.Repeat(" LIMIT 1) s", 40)
+	x.DeclaredWork = 100_000
+	x.Block([][]byte{
+		x.statements("INSERT INTO t SELECT 1, n FROM (" + query + ") s"),
+		x.statements("CREATE TABLE u AS " + query),
+	})
+	insert, create := x.LastBlock.Txs[0].Rejected, x.LastBlock.Txs[1].Rejected
+	if insert != nil || create == nil || create.Code != tx.CodeBlockWork {
+		t.Errorf("INSERT: %v; CREATE TABLE AS: %v", insert, create)
+	}
+}
