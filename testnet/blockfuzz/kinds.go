@@ -116,6 +116,10 @@ var views = []kind{
 	{"json", view + "SELECT id, {to_jsonb(x)|jsonb_build_object('k', |)} ->> 'k' AS j FROM $R"},
 	{"dates", view + "SELECT count(*) AS n FROM $R WHERE [ AND |to_char(ts + INTERVAL '# days', " +
 		"'YYYY') > '']"},
+	{"array order", view + "SELECT id, rank() OVER (ORDER BY l, id) AS r FROM (SELECT id, " + nulls +
+		" AS l FROM $R) s WHERE [ AND |greatest(l, l) <= l]"},
+	{"array casts", view + "SELECT id, [,|cardinality(CAST(l AS jsonb ARRAY)) + # AS c#] FROM " +
+		"(SELECT id, string_to_array(repeat('0,', $W) || id, ',') AS l FROM $R) s"},
 	{"errors", view + "SELECT *, 1 / (a - a) AS e FROM $R"},
 	{"groups", view + "SELECT id, x, [,|max(a + #) AS c#] FROM $R GROUP BY id, x"},
 	{"aggregates", view + "SELECT [,|sum(a) FILTER (WHERE b > #) AS c#] FROM $R"},
