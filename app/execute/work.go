@@ -52,6 +52,9 @@ func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 		b.s.Calls.Left = min(b.s.Calls.Left, b.s.CallsLeft())
 	}
 	defer func() {
+		if budget.Spent { // an operator stops before it is charged for the rows that it has begun
+			budget.Left = 0
+		}
 		budget.Left, budget.Metered = budget.Remaining(), false // applying must not be aborted
 		b.txWork += uint64(initial - budget.Left)
 		switch p := recover().(type) {

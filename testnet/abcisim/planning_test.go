@@ -128,3 +128,16 @@ func TestSearchForComputedColumnsIsMetered(t *testing.T) {
 		t.Errorf("INSERT: %v; CREATE TABLE AS: %v", insert, create)
 	}
 }
+
+// A join stops before it is charged for pairs that would exceed the budget. It has formed them,
+// though, so they must not be left to later transactions of the block.
+func TestAbortedStatementConsumesItsBudget(t *testing.T) {
+	x := NewScript(t, "")
+	x.Block(nil)
+	x.Exec("CREATE TABLE t (a int); INSERT INTO t SELECT generate_series(1, 400)", false)
+	x.DeclaredWork = 80_000
+	x.Block([][]byte{x.statements("INSERT INTO t SELECT max(l.a + r.a) FROM t l, t r")})
+	if b := x.LastBlock; b.Txs[0].Rejected == nil || b.TxWork < 80_000 {
+		t.Errorf("%d units were consumed: %v", b.TxWork, b.Txs[0].Rejected)
+	}
+}
