@@ -18,6 +18,9 @@ import (
 // bit-packed run, DuckDB to 256 values.
 const runPadding = 1024
 
+//lint:ignore SA1019 Spark and others still write this encoding
+const oldDictionary = format.PlainDictionary
+
 var errPage = errors.New("the Parquet file has a page that is damaged, or has an unusual encoding")
 
 // ValidatePages checks that no page decodes to more than its header states, and calls charge with
@@ -87,13 +90,13 @@ func (p *page) valid(c *parquet.Column, codec format.CompressionCodec, body []by
 		r.levels(v1.DefinitionLevelEncoding, definition)
 		encoding = v1.Encoding
 	case format.DictionaryPage:
-		if e := p.DictionaryPageHeader.V.Encoding; e != format.Plain && e != format.PlainDictionary {
+		if e := p.DictionaryPageHeader.V.Encoding; e != format.Plain && e != oldDictionary {
 			return false
 		}
 	}
 	switch encoding {
 	case format.Plain, format.ByteStreamSplit:
-	case format.PlainDictionary, format.RLEDictionary:
+	case oldDictionary, format.RLEDictionary:
 		if len(r.b) > 0 {
 			r.runs(r.b[1:], int(r.b[0]))
 		}
