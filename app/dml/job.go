@@ -68,7 +68,7 @@ func (j *Job) append(b []byte) []byte {
 }
 
 func readJob(rd *canon.Reader) *Job {
-	j := &Job{kind: jobKind(rd.Take(1)[0])}
+	j := &Job{kind: jobKind(rd.Byte())}
 	copy(j.fingerprint[:], rd.Take(sha256.Size))
 	for range rd.Count() {
 		j.inputs = append(j.inputs, rd.U32())

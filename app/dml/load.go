@@ -78,7 +78,10 @@ func decodeLoad(id uint64, leaf []byte) *Load {
 	rd := canon.NewReader(leaf)
 	l := &Load{ID: id}
 	if leaf[0] == 0 { // the name of a role is not empty
-		copy(l.Signer[:], rd.Take(1 + len(l.Signer))[1:])
+		rd.Byte()
+		if copy(l.Signer[:], rd.Take(len(l.Signer))); l.Signer == (auth.Key{}) {
+			rd.Fail(canon.ErrValue)
+		}
 		if rd.Bool() {
 			l.Job = readJob(rd)
 		}

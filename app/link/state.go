@@ -215,7 +215,7 @@ func (p *Position) Encode() []byte {
 }
 
 // LoadPosition reads a position from its Unit.
-func LoadPosition(from Reader, server string) (p Position) {
+func LoadPosition(from Getter, server string) (p Position) {
 	if b := from.Get(PositionKey(server)); b != nil {
 		r := canon.NewReader(b)
 		p.Key, p.Base = r.Bytes(), r.Varint()

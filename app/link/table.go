@@ -31,7 +31,8 @@ func (o *Origin) Encode() []byte {
 }
 
 func decodeOrigin(key, b []byte) Origin {
-	o, r := Origin{Key: slices.Clone(key), Hash: proof.Hash(b)}, canon.NewReader(b[sha256.Size:])
+	o, r := Origin{Key: slices.Clone(key)}, canon.NewReader(b)
+	copy(o.Hash[:], r.Take(len(o.Hash)))
 	for r.Len() > 0 && r.Err() == nil {
 		o.Rows = append(o.Rows, slices.Clone(r.Bytes()))
 	}

@@ -27,7 +27,7 @@ func DecodeCounter(b []byte, s *catalog.Sequence) Counter {
 	if b == nil {
 		return newCounter(s)
 	}
-	invariant.Check(len(b) == counterSize, "a counter of %d bytes", len(b))
+	invariant.Check(len(b) == counterSize && b[8] <= 1, "a counter does not decode")
 	return Counter{
 		Last: int64(binary.BigEndian.Uint64(b)), Called: b[8] == 1, Epoch: binary.BigEndian.Uint32(b[9:]),
 	}

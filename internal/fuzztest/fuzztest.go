@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"runtime/metrics"
 	"testing"
+
+	"weir/internal/invariant"
 )
 
 // A decoder may allocate baseBytes, and bytesPerInput for each byte of its input. The bound is
@@ -48,4 +50,23 @@ func Canonical(f *testing.F, reencode func(b []byte) ([]byte, bool), seeds ...[]
 			}
 		})
 	})
+}
+
+// Stored is Canonical for a decoder of replicated state. The app hash authenticates its input,
+// which is never empty, so it refuses other bytes as a broken invariant. Other panics fail.
+func Stored(f *testing.F, reencode func(b []byte) ([]byte, bool), seeds ...[]byte) {
+	f.Helper()
+	Canonical(f, func(b []byte) ([]byte, bool) {
+		defer func() {
+			switch p := recover().(type) {
+			case nil, invariant.Violation:
+			default:
+				panic(p)
+			}
+		}()
+		if len(b) == 0 {
+			return nil, false
+		}
+		return reencode(b)
+	}, seeds...)
 }

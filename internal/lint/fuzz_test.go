@@ -13,8 +13,8 @@ import (
 // notFuzzed lists the packages that export a decoder and have no fuzz target, with the reason.
 var notFuzzed = map[string]string{
 	"app/logrows":       "calls the decoders of stream/row and app/zstd",
-	"app/table":         "calls the decoders of stream/row, and reads state that the app hash covers",
-	"app/writeset":      "reads state that the app hash covers",
+	"app/table":         "calls the decoders of stream/row; app/dml fuzzes its state",
+	"app/writeset":      "app/dml fuzzes its state",
 	"edge/gateway":      "calls the decoders of edge/decode",
 	"edge/kafka":        "checks the options of an address that edge/settings has parsed",
 	"edge/serialport":   "splits a setting, and calls strconv",
@@ -28,7 +28,7 @@ var notFuzzed = map[string]string{
 	"node/pgcatalog":    "reads a value that the node itself has computed",
 	"node/plancache":    "calls the parser of stream/sql/parse",
 	"node/session":      "calls the parsers of stream/sql/parse and stream/value, and strconv",
-	"stream/agg":        "reads state that the app hash covers",
+	"stream/agg":        "stream/streamtest fuzzes its state",
 	"stream/blob":       "calls encoding/hex",
 	"stream/cost":       "calls the decoder of stream/plan",
 	"stream/engine":     "calls the decoders of stream/row",

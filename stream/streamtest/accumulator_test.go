@@ -46,56 +46,58 @@ func answerOf(n *plan.Aggregate) string {
 // TestAccumulatorsEqualOracle puts rows of all kinds in and out of an accumulator, one at a time
 // and in any order: it gives what the oracle makes of those that are in, and so does the operator.
 func TestAccumulatorsEqualOracle(t *testing.T) {
-	check(t, 20, func(t *rapid.T) {
-		table := drawTable(t)
-		p := planner{t: t}
-		c, ok := p.call(table)
-		if !ok {
-			return
-		}
-		n := named(&plan.Aggregate{Input: table, Calls: []plan.AggCall{c}})
-		if err := plan.Check(n); err != nil {
-			t.Fatal(err)
-		}
-		types := plan.Types(table.Fields)
-		cols := valuetest.Columns(types, table.Rows)
-		a := functions.NewAccumulator(compile.AggCall(c), types)
-		if rapid.Bool().Draw(t, "reset") && len(table.Rows) > 0 {
-			a.Add(cols, 0)
-			a.Reset()
-		}
-		order := rapid.Permutation(rangeOf(len(table.Rows))).Draw(t, "order")
-		for k, i := range order {
-			a.AddTimes(cols, i, 2)
-			a.Remove(cols, i)
-			if rapid.IntRange(0, 3).Draw(t, "store") == 0 {
-				b := a.Append(nil)
-				a = functions.NewAccumulator(compile.AggCall(c), types)
-				if rest := a.Load(b); len(rest) > 0 || !bytes.Equal(a.Append(nil), b) {
-					t.Fatalf("%x is not canonical", b)
-				}
-			}
-			if j := order[rapid.IntRange(0, k).Draw(t, "again")]; rapid.Bool().Draw(t, "out and in") {
-				a.Remove(cols, j)
-				_, _ = a.Result()
-				a.Add(cols, j)
+	check(t, 20, accumulatorEqualsOracle)
+}
+
+func accumulatorEqualsOracle(t *rapid.T) {
+	table := drawTable(t)
+	p := planner{t: t}
+	c, ok := p.call(table)
+	if !ok {
+		return
+	}
+	n := named(&plan.Aggregate{Input: table, Calls: []plan.AggCall{c}})
+	if err := plan.Check(n); err != nil {
+		t.Fatal(err)
+	}
+	types := plan.Types(table.Fields)
+	cols := valuetest.Columns(types, table.Rows)
+	a := functions.NewAccumulator(compile.AggCall(c), types)
+	if rapid.Bool().Draw(t, "reset") && len(table.Rows) > 0 {
+		a.Add(cols, 0)
+		a.Reset()
+	}
+	order := rapid.Permutation(rangeOf(len(table.Rows))).Draw(t, "order")
+	for k, i := range order {
+		a.AddTimes(cols, i, 2)
+		a.Remove(cols, i)
+		if rapid.IntRange(0, 3).Draw(t, "store") == 0 {
+			b := a.Append(nil)
+			a = functions.NewAccumulator(compile.AggCall(c), types)
+			if rest := a.Load(b); len(rest) > 0 || !bytes.Equal(a.Append(nil), b) {
+				t.Fatalf("%x is not canonical", b)
 			}
 		}
-		got := ""
-		if d, err := a.Result(); err != nil {
-			got = err.SQLState
-		} else {
-			got = show([]value.Datum{d})
+		if j := order[rapid.IntRange(0, k).Draw(t, "again")]; rapid.Bool().Draw(t, "out and in") {
+			a.Remove(cols, j)
+			_, _ = a.Result()
+			a.Add(cols, j)
 		}
-		if want := answerOf(n); got != want {
-			t.Fatalf("%s%s\naccumulator %s\noracle      %s", plan.Print(n), lines(rowsOf(table)), got,
-				want)
-		}
-		if op := operate(n); op != got {
-			t.Fatalf("%s%s\naccumulator %s\noperator    %s", plan.Print(n), lines(rowsOf(table)), got,
-				op)
-		}
-	})
+	}
+	got := ""
+	if d, err := a.Result(); err != nil {
+		got = err.SQLState
+	} else {
+		got = show([]value.Datum{d})
+	}
+	if want := answerOf(n); got != want {
+		t.Fatalf("%s%s\naccumulator %s\noracle      %s", plan.Print(n), lines(rowsOf(table)), got,
+			want)
+	}
+	if op := operate(n); op != got {
+		t.Fatalf("%s%s\naccumulator %s\noperator    %s", plan.Print(n), lines(rowsOf(table)), got,
+			op)
+	}
 }
 
 func rangeOf(n int) (out []int) {

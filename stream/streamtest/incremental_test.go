@@ -33,17 +33,19 @@ func run(h history) error {
 // TestIncrementalEqualsOracle drives random histories through views of random plans, with
 // discards and reloads in between.
 func TestIncrementalEqualsOracle(t *testing.T) {
-	check(t, 6, func(t *rapid.T) {
-		h := histories().Draw(t, "history")
-		for _, v := range h.views {
-			if err := plan.Check(v.plan); err != nil {
-				t.Fatalf("drawn plan is malformed: %v", err)
-			}
+	check(t, 6, viewsEqualOracle)
+}
+
+func viewsEqualOracle(t *rapid.T) {
+	h := histories().Draw(t, "history")
+	for _, v := range h.views {
+		if err := plan.Check(v.plan); err != nil {
+			t.Fatalf("drawn plan is malformed: %v", err)
 		}
-		if err := run(h); err != nil {
-			t.Fatal(err)
-		}
-	})
+	}
+	if err := run(h); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // parallel runs every piece of work in a goroutine of its own.

@@ -9,6 +9,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/canon"
+	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -237,6 +238,7 @@ func decodeTemplate(text string, decode func([]byte) expr.Expr) *scope.Template 
 		t.Calls = append(t.Calls, p)
 	}
 	t.Root = decode(rd.Bytes())
+	invariant.Check(rd.Close() == nil, "a template does not decode")
 	return t
 }
 
