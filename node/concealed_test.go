@@ -63,7 +63,7 @@ func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
 	rowsOrError(t, pg, "CREATE ROLE eve LOGIN;"+schema)
 	socket := strings.Trim(rowsOrError(t, pg, "SHOW unix_socket_directories"), "[]")
 	pgEve := dial(t, "user=eve dbname=postgres host="+socket)
-	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
+	for _, version := range []uint32{2, protocol.Drafted} {
 		_, owner, eve := withEve(t, version)
 		rowsOrError(t, owner, schema)
 		for _, text := range []string{
@@ -97,7 +97,7 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
+	for _, version := range []uint32{2, protocol.Drafted} {
 		n, owner, _ := withEve(t, version, func(g *auth.Genesis) {
 			g.Roles[0].Keys = append(g.Roles[0].Keys,
 				auth.RoleKey{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true})
@@ -131,7 +131,7 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 			{"TRUNCATE t", false}, // with few rows, which the view would receive as deletions
 			{"INSERT INTO t SELECT generate_series(1, 60000)", false},
 			{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
-			{"TRUNCATE t", version == protocol.Stable},
+			{"TRUNCATE t", version == 2},
 		} {
 			if got := rowsOrError(t, owner, step.text); strings.HasPrefix(got, "42501") != step.refused {
 				t.Errorf("version %d: %s: %s", version, step.text, got)

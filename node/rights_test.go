@@ -85,7 +85,7 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")
 	}
-	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
+	for _, version := range []uint32{2, protocol.Drafted} {
 		t.Run(fmt.Sprint("version", version), func(t *testing.T) {
 			w := newLeakProbe(t, version)
 			w.statements(t)

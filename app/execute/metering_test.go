@@ -60,7 +60,7 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 // without charge, 4 GB for one statement.
 func TestIndexEntriesAreWork(t *testing.T) {
 	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		x := abcisim.SingleNode(t, fmt.Sprint("version=", version))
 		x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
 			strings.Repeat("; CREATE INDEX ON t (a, id)", 16))

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"weir/app/execute"
-	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 	"weir/testnet/abcisim"
 )
@@ -14,7 +13,7 @@ import (
 // transaction declares no work, which once caused every change to a table with a unique constraint
 // or a foreign key to be rejected.
 func TestTypedRowsUnderConstraints(t *testing.T) {
-	x := abcisim.Restarting(t, protocol.Stable)
+	x := abcisim.Restarting(t, 2)
 	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 		CREATE TABLE child (id int PRIMARY KEY, n int REFERENCES t)`, "ok")
 	for _, table := range []string{"t", "child"} {

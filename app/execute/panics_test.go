@@ -37,7 +37,7 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 	const culprit = `INSERT INTO t SELECT g, nextval('q') FROM generate_series(10, 20) g;
 		DROP MATERIALIZED VIEW joined; ALTER TABLE t ADD COLUMN c int DEFAULT 1; CREATE INDEX ON t (n);
 		CREATE OR REPLACE MATERIALIZED VIEW total AS SELECT sum(n + 1) AS s FROM t`
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		var want string
 		for _, phase := range phases {
 			x := abcisim.NewScript(t, fmt.Sprint("version=", version), "checkpoint_blocks=3")
@@ -61,7 +61,7 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 			}
 			// Version 2 does not roll back sequences after a panic during validation.
 			hash := fmt.Sprintf("%x", x.Snapshot().AppHash())
-			if version == protocol.Stable && phase == execute.PhaseValidate {
+			if version == 2 && phase == execute.PhaseValidate {
 				continue
 			}
 			if want != "" && hash != want {

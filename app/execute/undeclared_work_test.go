@@ -21,7 +21,7 @@ import (
 const leastWork, own = 8192, 2 * 16
 
 func narrow(t *testing.T) *abcisim.Script {
-	return abcisim.Restarting(t, protocol.Stable, fmt.Sprint("block_work=", leastWork),
+	return abcisim.Restarting(t, 2, fmt.Sprint("block_work=", leastWork),
 		"batch_rows=512")
 }
 
@@ -191,7 +191,7 @@ func TestLateChecksPayForTheirCalls(t *testing.T) {
 // TestEqualRowsCountAsWork is a regression test: duplicates under a deferred constraint took
 // quadratic memory, 40 GB for 100,000 rows, but were charged once each.
 func TestEqualRowsCountAsWork(t *testing.T) {
-	x := abcisim.Restarting(t, protocol.Stable)
+	x := abcisim.Restarting(t, 2)
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE DEFERRABLE)", "ok")
 	x.DeclaredWork = 20_000
 	x.ExecAndRestart("INSERT INTO t SELECT generate_series(1, 1000), 1", "23505")

@@ -13,7 +13,7 @@ import (
 // TestLongRowOfASystemTable is a regression test: a node address or an upgrade name that was too
 // long for a row crashed all validators.
 func TestLongRowOfASystemTable(t *testing.T) {
-	x := abcisim.Restarting(t, protocol.Stable, "orgs=alpha")
+	x := abcisim.Restarting(t, 2, "orgs=alpha")
 	x.Block(nil)
 	x.SignAs("alpha")
 	x.ExecAndRestart(fmt.Sprintf("CALL add_node('n', '%x', repeat('x', %d))",

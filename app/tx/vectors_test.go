@@ -247,7 +247,7 @@ func TestEnvelopeVectors(t *testing.T) {
 	}
 	for _, r := range v.Refused {
 		t.Run(r.Name, func(t *testing.T) {
-			got, err := Decode(r.Envelope, LimitsOf(protocol.For(protocol.Stable)))
+			got, err := Decode(r.Envelope, LimitsOf(protocol.For(2)))
 			if err == nil {
 				err = Verify(got, d)
 			}

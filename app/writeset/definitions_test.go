@@ -65,7 +65,7 @@ func TestMigrationReadsItsNewColumn(t *testing.T) {
 
 	// Version 2 is frozen: nodes refuse both transactions, but blocks that contain them keep their
 	// results.
-	x = start(protocol.Stable)
+	x = start(2)
 	for _, statements := range []string{text, number} {
 		if code := x.Submit(x.SignSQL(statements)); code == 0 {
 			t.Errorf("a node admits %s", statements)

@@ -62,7 +62,7 @@ func start(t testing.TB, version uint32) *network {
 
 func eachVersion(t *testing.T, test func(*network)) {
 	t.Parallel()
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		t.Run(fmt.Sprint("version", version), func(t *testing.T) {
 			t.Parallel()
 			test(start(t, version))

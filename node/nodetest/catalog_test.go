@@ -56,7 +56,7 @@ func TestCatalogsEqualPostgres(t *testing.T) {
 	for _, text := range catalogScript(t, "schema") {
 		(&viewSession{t: t, conn: pg}).run(text)
 	}
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			n := startViewNet(t, version)
 			n.run(catalogScript(t, "schema")...)

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/nodetest"
 	"weir/stream/value"
 )
@@ -79,7 +78,7 @@ func TestQueryValuesAreBoundedByMemory(t *testing.T) {
 
 func TestVersion2KeepsItsLimitsOnValues(t *testing.T) {
 	c := startWith(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = protocol.Stable, auth.ParametersOf(protocol.Stable)
+		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
 	})
 	c.run("CREATE TABLE t (v text, a int[])")
 	c.rejects("54000", "65536 bytes", "INSERT INTO t (v) VALUES (repeat('x', 65537))")

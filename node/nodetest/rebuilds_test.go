@@ -21,7 +21,7 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 	if testing.Short() {
 		t.Skip("writes half a million rows")
 	}
-	for version := protocol.Stable; version <= protocol.Newest; version++ {
+	for version := uint32(2); version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version, func(g *auth.Genesis) { g.Parameters.SegmentLeaves = 1 })
 			n.run("CREATE STREAM sales (shop int, n int) WITH (retention = '1 second')",
@@ -71,7 +71,7 @@ func TestSuspendAndResumeInOneTransaction(t *testing.T) {
 		"CREATE TABLE t (id int)", "CREATE MATERIALIZED VIEW v AS TABLE t",
 		"CREATE MATERIALIZED VIEW w AS TABLE v", "INSERT INTO t VALUES (1)",
 	}
-	old := startViewNet(t, protocol.Stable)
+	old := startViewNet(t, 2)
 	old.run(setup...)
 	old.refuses(alter+"v SUSPEND;"+alter+"v RESUME", "55000", ddl.HintResumeLater)
 	old.expect("TABLE w", "1")

@@ -51,7 +51,7 @@ func rowsOrState(t *testing.T, conn *pgconn.PgConn, text string) string {
 
 func TestSettingsEqualPostgres(t *testing.T) {
 	pg := postgres.Start(t)
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			n := startViewNet(t, version)
 			rowsOrState(t, pg, "DISCARD ALL")
@@ -122,7 +122,7 @@ func TestStartupZoneReadsParametersOnEveryVersion(t *testing.T) {
 }
 
 func TestLargeCopyFollowsTheZone(t *testing.T) {
-	n := startViewNet(t, protocol.Stable)
+	n := startViewNet(t, 2)
 	n.run("CREATE TABLE big (id int PRIMARY KEY, at timestamptz, made timestamp DEFAULT now())",
 		"SET TIME ZONE 'Asia/Shanghai'")
 	var data strings.Builder
@@ -194,7 +194,7 @@ func TestViewComparesWithTheLocalDate(t *testing.T) {
 }
 
 func TestProofCarriesItsZone(t *testing.T) {
-	n := startViewNet(t, protocol.Stable)
+	n := startViewNet(t, 2)
 	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY)", "INSERT INTO v VALUES ('2026-02-28 20:00Z')")
 	v, file := n.proven("SET STATEMENT timezone = 'Asia/Shanghai' FOR SELECT at, at::date FROM v")
 	if row := v.Answer.Rows[0]; *row[0] != "2026-03-01 04:00:00+08" || *row[1] != "2026-03-01" ||
@@ -215,7 +215,7 @@ func TestProofCarriesItsZone(t *testing.T) {
 }
 
 func TestVersion2RefusesWhatItWouldStoreWrongly(t *testing.T) {
-	n := startViewNet(t, protocol.Stable)
+	n := startViewNet(t, 2)
 	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY, t text)", "CREATE STREAM s (at timestamptz)",
 		"INSERT INTO v VALUES ('2026-02-28 20:00Z', 'infinity')")
 	n.refuses("INSERT INTO v VALUES ('infinity')", "0A000", "infinite")

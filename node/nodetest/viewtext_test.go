@@ -75,7 +75,7 @@ func viewContents(relation string) string {
 // TestViewTextFollowsRenames checks that after each rename, the SQL text of every view still
 // produces the view's rows, as does a restored dump.
 func TestViewTextFollowsRenames(t *testing.T) {
-	for version := protocol.Stable; version <= protocol.Newest; version++ {
+	for version := uint32(2); version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version)
 			n.run(renamedTables...)
@@ -228,7 +228,7 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	n.run("CREATE STREAM s (a int CHECK (f(a) > 0))")
 	n.refuses(create+"7", "0A000", `stream "s"`)
 
-	old := startViewNet(t, protocol.Stable)
+	old := startViewNet(t, 2)
 	old.run(setup...)
 	old.warns(create + "19")
 	for _, text := range []string{create + "7", "DROP FUNCTION vat"} {

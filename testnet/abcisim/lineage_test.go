@@ -185,7 +185,7 @@ func TestLineage(t *testing.T) {
 	for _, v := range tracedViews {
 		views = append(views, v.name+" AS "+v.query)
 	}
-	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
+	for _, version := range []uint32{2, protocol.Newest} {
 		x := eventsNetwork(t, version, "", views...)
 		all := x.allRows()
 		for _, v := range tracedViews {
@@ -269,7 +269,7 @@ func says(sentences []string, part string) bool {
 }
 
 func TestLineageTampered(t *testing.T) {
-	x := eventsNetwork(t, protocol.Stable, "", sumsView)
+	x := eventsNetwork(t, 2, "", sumsView)
 	const text = "SELECT * FROM sums WHERE k = 1"
 	for _, c := range []struct {
 		about  string
@@ -319,7 +319,7 @@ func TestLineageTampered(t *testing.T) {
 }
 
 func TestLineageCompleteness(t *testing.T) {
-	x := eventsNetwork(t, protocol.Stable, "",
+	x := eventsNetwork(t, 2, "",
 		"north AS SELECT region, count(*) AS n FROM e JOIN m USING (k) WHERE id < 9 GROUP BY 1")
 	const text = "SELECT * FROM north WHERE region = 'south'"
 	v, _ := x.proven(text, false, false)
@@ -396,7 +396,7 @@ func TestSigningKeyColumn(t *testing.T) {
 			t.Errorf("a retracted row is an input: %v", in.Vals)
 		}
 	}
-	old := SingleNode(t, fmt.Sprint("version=", protocol.Stable))
+	old := SingleNode(t, "version=2")
 	for got, want := range map[string]string{
 		x.Exec("ALTER STREAM e SET (lineage = false)", false):            "changing the option lineage",
 		old.Exec("CREATE STREAM s (n int) WITH (lineage = true)", false): "needs protocol version 3",

@@ -51,7 +51,7 @@ func TestMigrations(t *testing.T) {
 // migrated returns a network with some relations. The seed selects the protocol version; a network
 // of version 1 is then upgraded to version 2.
 func migrated(t *testing.T, seed int, setup string) *Script {
-	version := []uint32{protocol.Newest, protocol.Stable, protocol.First}[seed%3]
+	version := []uint32{protocol.Newest, 2, protocol.First}[seed%3]
 	x := Restarting(t, version, fmt.Sprint("backfill_rows=", 1+seed%2*100))
 	x.Block(nil)
 	x.Exec(setup, false)

@@ -55,7 +55,7 @@ func (x *Script) until(blocks int, text string) []byte {
 // transaction records, and mempools rejected signers at their record limit. Such a signer was
 // locked out until another one wrote.
 func TestSignerRecoversFromRecordLimit(t *testing.T) {
-	x := votingAt(t, protocol.Stable, "signer_records=1")
+	x := votingAt(t, 2, "signer_records=1")
 	var got []uint32
 	for i := range 7 {
 		got = append(got, x.Submit(x.until(3, fmt.Sprintf("CREATE TABLE t%d (id int)", i))))
@@ -117,13 +117,13 @@ func bounds(p auth.Parameters, name string, now uint64) (least, greatest uint64)
 // including values that current nodes no longer admit. The chain must continue, a restarted node
 // must agree, and the next vote must be able to undo the change.
 func TestEndsOfParameters(t *testing.T) {
-	p := votingAt(t, protocol.Stable).nodes[0].app.Snapshot().Params()
+	p := votingAt(t, 2).nodes[0].app.Snapshot().Params()
 	text, _ := json.Marshal(p)
 	for _, m := range regexp.MustCompile(`"(\w+)":(\d+)`).FindAllStringSubmatch(string(text), -1) {
 		name := m[1]
 		was, _ := strconv.ParseUint(m[2], 10, 64)
 		t.Run(name, func(t *testing.T) {
-			x := votingAt(t, protocol.Stable)
+			x := votingAt(t, 2)
 			x.Exec(busy, true)
 			least, greatest := bounds(p, name, was)
 			for i, n := range []uint64{least, greatest, was} {
@@ -195,7 +195,7 @@ func (x *Script) appends(stream string, rows [][]value.Datum) uint32 {
 // MiB halted all validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
 	const limit = 1 << 20 // of the frozen versions, although a log can hold more
-	x := votingAt(t, protocol.Stable, roomy...)
+	x := votingAt(t, 2, roomy...)
 	x.ExecAndRestart("CREATE STREAM s (t text)", "ok")
 	rows := make([][]value.Datum, 21)
 	for i := range rows {
@@ -218,7 +218,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 // transferred to a joining node, and erased.
 func TestGreatestBatch(t *testing.T) {
 	const n = 1 << 20
-	x := votingAt(t, protocol.Stable, roomy...)
+	x := votingAt(t, 2, roomy...)
 	x.nodes[0].snapshots = 1
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)
