@@ -158,7 +158,7 @@ func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
 	defer cancel(nil)
 	go func() {
 		if node := "http://" + loopback(ports.HTTP); f.protocol == 0 {
-			sh.upgradeFromV1(ctx, node, home)
+			sh.upgradeToStable(ctx, node, home)
 		} else if err := sh.upgradeTo(ctx, node, home, f.protocol); err != nil {
 			cancel(err)
 		} else if f.wasm {

@@ -48,22 +48,22 @@ func checkProtocol(version uint32) error {
 		protocol.First, protocol.Newest, version)
 }
 
-// createdWithV1 reports whether a local network was created with protocol version 1.
-func createdWithV1(dir string) bool {
+// predatesStable reports whether a local network began before the newest frozen protocol version.
+func predatesStable(dir string) bool {
 	var begun struct {
 		Version uint32 `json:"protocol_version"`
 	}
 	gen, err := localGenesis(dir)
-	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version == protocol.First
+	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version < protocol.Stable
 }
 
-// upgradeFromV1 upgrades a local network of protocol version 1 to version 2. It is used when
+// upgradeToStable upgrades a local network to the newest frozen protocol version. It is used when
 // --protocol is not given. If the upgrade fails, the network keeps running unchanged.
-func (sh *shell) upgradeFromV1(ctx context.Context, node, dir string) {
-	if !createdWithV1(dir) {
+func (sh *shell) upgradeToStable(ctx context.Context, node, dir string) {
+	if !predatesStable(dir) {
 		return
 	}
-	err := sh.upgradeTo(ctx, node, dir, protocol.First+1)
+	err := sh.upgradeTo(ctx, node, dir, protocol.Stable)
 	if err != nil && !errors.Is(err, errDowngrade) && ctx.Err() == nil {
 		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
 	}

@@ -47,8 +47,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
-			moves := o.Protocol > protocol.First+1 ||
-				o.Protocol != protocol.First && createdWithV1(net.Dir)
+			moves := o.Protocol > protocol.Stable ||
+				o.Protocol != protocol.First && predatesStable(net.Dir)
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}
@@ -65,7 +65,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 					return err
 				}
 			} else if moves {
-				sh.upgradeFromV1(ctx, net.Nodes[0].HTTP(), net.Dir)
+				sh.upgradeToStable(ctx, net.Nodes[0].HTTP(), net.Dir)
 			}
 			return sh.print(net, func() { sh.printConnect(net) })
 		},
