@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"weir/app"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
@@ -17,11 +18,20 @@ import (
 	"weir/stream/plan"
 )
 
-// TestVersion2 replays the chains of protocol version 2. A failure means that frozen rules have
+func TestVersion2(t *testing.T) { replayVersion(t, 2) }
+
+func TestVersion3(t *testing.T) {
+	if protocol.DraftOf(3) != 0 {
+		t.Skip("a draft has no recorded chains")
+	}
+	replayVersion(t, 3)
+}
+
+// replayVersion replays the chains of a protocol version. A failure means that frozen rules have
 // changed, which would fork networks that use them. scripts/determinism also runs it on other
 // architectures.
-func TestVersion2(t *testing.T) {
-	files, err := filepath.Glob("testdata/version2/*.chain")
+func replayVersion(t *testing.T, version uint32) {
+	files, err := filepath.Glob(fmt.Sprintf("testdata/version%d/*.chain", version))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +43,7 @@ func TestVersion2(t *testing.T) {
 		}
 		var last *catalog.Catalog
 		err = c.Replay(t.Context(), func(b Block, s *app.Snapshot) {
-			if blocks++; s.Rules().Version != 2 {
+			if blocks++; s.Rules().Version != version {
 				return
 			}
 			seen.block(t, b, s)
@@ -47,7 +57,7 @@ func TestVersion2(t *testing.T) {
 		}
 	}
 	t.Logf("%d chains, %d blocks", len(files), blocks)
-	missing := slices.DeleteFunc(allKinds(), func(kind string) bool { return seen[kind] })
+	missing := slices.DeleteFunc(allKinds(version), func(kind string) bool { return seen[kind] })
 	if len(missing) > 0 {
 		t.Errorf("no chain has: %s", strings.Join(missing, ", "))
 	}
@@ -135,8 +145,8 @@ func (u used) catalog(t *testing.T, s *app.Snapshot) {
 	}
 }
 
-// allKinds lists the features of protocol version 2.
-func allKinds() []string {
+// allKinds lists the features of a protocol version.
+func allKinds(version uint32) []string {
 	all := []string{"misbehaviour", "other validators"}
 	list := func(prefix, words string) {
 		for word := range strings.FieldsSeq(words) {
@@ -150,6 +160,12 @@ func allKinds() []string {
 	list("relation of kind ", "1 2 3 4 5 6 7 8 9 10 11 12")
 	list("*plan.", "Scan Filter Project Window Aggregate EmitOnClose Join UnionAll Values SetOp TopN "+
 		"Over Session TemporalFilter Lateness Flatten Recursive Self Asof Match")
+	if version >= 3 {
+		list("unit ", "08 09 0a 0b 13")
+		list("counter ", "0d 0e")
+		list("relation of kind ", "13")
+		list("*plan.", "Admit Retract")
+	}
 	messages := weirv1.File_weir_v1_header_proto.Messages()
 	for i := range messages.Len() {
 		m := messages.Get(i)
@@ -157,10 +173,10 @@ func allKinds() []string {
 			all = append(all, fmt.Sprintf("field %s.%s", m.Name(), m.Fields().Get(k).Name()))
 		}
 	}
-	// Validators of version 2 reject the operations run and import, and holds.
+	// No version accepts the operation run, and version 2 has neither imports nor holds.
 	return slices.DeleteFunc(all, func(kind string) bool {
 		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.") ||
-			kind == "field Operation.import" || strings.HasPrefix(kind, "field Import.") ||
-			kind == "field Append.hold"
+			version == 2 && (kind == "field Operation.import" ||
+				strings.HasPrefix(kind, "field Import.") || kind == "field Append.hold")
 	})
 }

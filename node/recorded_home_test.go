@@ -6,6 +6,7 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
+	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/consensus"
@@ -14,25 +15,37 @@ import (
 	"weir/testnet/recorded"
 )
 
-// version2 is like version1, for protocol version 2. The file "make" in it describes how it was
-// produced.
-const version2 = "testdata/v2"
+// These are like version1, for later protocol versions. The file "make" in each has produced it.
+const version2, version3 = "testdata/v2", "testdata/v3"
 
-var recordTo = flag.String("chain", "", "folder to which TestVersion2 writes the chain of its home")
+var recordTo = flag.String("chain", "", "folder for the chain of a recorded home")
 
-// TestVersion2 opens a home of version 2. Its blocks must replay to the same hashes, queries must
-// return the same results, the old proof must verify, and the network must continue.
 func TestVersion2(t *testing.T) {
+	checkRecordedHome(t, version2,
+		map[string]int{"view.weir": 3, "stream.weir": 4, "functions.weir": 3})
+}
+
+func TestVersion3(t *testing.T) {
+	if protocol.DraftOf(3) != 0 {
+		t.Skip("a draft has no recorded home")
+	}
+	checkRecordedHome(t, version3,
+		map[string]int{"view.weir": 3, "functions.weir": 2, "lineage.weir": 1, "blinded.weir": 2})
+}
+
+// checkRecordedHome opens a home. Its blocks must replay to the same hashes, queries must
+// return the same results, the old proofs must verify, and the network must continue.
+func checkRecordedHome(t *testing.T, folder string, rowsOfProofs map[string]int) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := openRecordedHome(t, version2)
+	n := openRecordedHome(t, folder)
 	root, err := verify.ParseTrust("", readFile(t, n.home, "config", "genesis.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for file, rows := range map[string]int{"view.weir": 3, "stream.weir": 4, "functions.weir": 3} {
-		v, err := verdict.VerifyWithRoot(readFile(t, version2, file), root, verify.Options{})
+	for file, rows := range rowsOfProofs {
+		v, err := verdict.VerifyWithRoot(readFile(t, folder, file), root, verify.Options{})
 		if err != nil || len(v.Answer.Rows) != rows {
 			t.Errorf("%s: %+v, %v", file, v, err)
 		}
@@ -42,7 +55,7 @@ func TestVersion2(t *testing.T) {
 	}
 	n.start(t)
 	c := n.connect(t)
-	checkRecordedQueries(t, c, version2)
+	checkRecordedQueries(t, c, folder)
 	run(t, c, "INSERT 0 1", "INSERT INTO cities (name) VALUES ('Bodø')")
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city) SELECT 'm4', max(id) FROM cities")
 	var meters int

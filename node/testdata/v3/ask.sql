@@ -1,0 +1,17 @@
+SELECT * FROM city_totals ORDER BY city;
+SELECT meter, price, weir_deleted, weir_role FROM meters_history ORDER BY meter, weir_height, weir_tx;
+SELECT * FROM charged ORDER BY meter;
+SELECT weir_offset, weir_signing_key FROM charges ORDER BY 1;
+SELECT * FROM estimated ORDER BY day;
+SELECT weir_offset, kwh FROM estimates_corrections;
+SELECT * FROM demand_fit;
+SELECT * FROM demand_watch WHERE day > 58 ORDER BY day;
+SELECT * FROM predicted WHERE day > 58 ORDER BY day;
+SELECT * FROM coldest();
+SELECT * FROM computed ORDER BY valid;
+SELECT * FROM invoices ORDER BY 1, 2;
+SELECT id, fields, until FROM letters WHERE upper(title) = 'BLÅ';
+SELECT count(*) FROM letters_history;
+SELECT length(body), n FROM bodies;
+SELECT * FROM linked_totals ORDER BY meter;
+SELECT * FROM linked_charges ORDER BY meter, kwh;
