@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 
 	"weir/app/protocol"
 	"weir/app/tx"
@@ -55,5 +56,34 @@ func TestRareKinds(t *testing.T) {
 		"(SELECT count(*) FROM recent), (SELECT count(*) FROM reached)"
 	if said := x.Query(count); !strings.Contains(said, "3 | 2 | 0 | 3") {
 		t.Error(said)
+	}
+}
+
+// TestRareKindsOfLoads sends what only loaders do: a batch that holds back the watermark, and a
+// compressed part.
+func TestRareKindsOfLoads(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec("CREATE STREAM s (at timestamp, WATERMARK FOR at AS at)")
+	hour := time.Hour.Microseconds()
+	for _, b := range []struct{ at, hold int64 }{{9 * hour, 2 * hour}, {2 * hour, 0}, {3 * hour, 0}} {
+		op, payload, err := x.AppendOp(x.nodes[0].app.Snapshot().Catalog.Lookup("s"),
+			[][]value.Datum{{{Kind: value.Timestamp, I: b.at}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		op.GetAppend().Hold = b.hold
+		if got := x.Send([]*weirv1.Operation{op}, payload); !strings.HasPrefix(got, "ok") {
+			t.Fatal(got)
+		}
+	}
+	if got := x.Query("SELECT array_agg(at::time) FROM s_late"); !strings.Contains(got, "{03:00:00}") {
+		t.Errorf("only the row after the hold is late, but got %s", got)
+	}
+
+	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, note text)")
+	x.Command("stage load=1 of=t", "SELECT g, repeat('ab', g) FROM generate_series(1, 200) g")
+	x.ExecAndRestart("COPY t FROM 'load:1'", "ok")
+	if got := x.Query("SELECT sum(length(note)) FROM t"); !strings.Contains(got, "40200") {
+		t.Error(got)
 	}
 }

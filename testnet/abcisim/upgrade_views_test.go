@@ -26,10 +26,7 @@ func TestViewsAfterUpgrade(t *testing.T) {
 		case "query":
 			return x.Query(d.Input)
 		case "upgrade":
-			x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(3, %d, '%s')$$)", x.Height()+12,
-				protocol.UpgradeName("", 3)))
-			x.supports("alpha")
-			return x.Command("blocks n=12", "") + x.Command("version", "")
+			return x.upgradeToVersion3()
 		case "rebuild":
 			var out strings.Builder
 			for name := range strings.FieldsSeq(d.Input) {
@@ -39,6 +36,37 @@ func TestViewsAfterUpgrade(t *testing.T) {
 		}
 		return x.command(d)
 	})
+}
+
+func (x *Script) upgradeToVersion3() string {
+	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(3, %d, '%s')$$)", x.Height()+12,
+		protocol.UpgradeName("", 3)))
+	x.supports("alpha")
+	return x.Command("blocks n=12", "") + x.Command("version", "")
+}
+
+// Version 3 plans allowed_lateness differently, but must keep running the plans of version 2.
+func TestAllowedLatenessAfterUpgrade(t *testing.T) {
+	x := NewScript(t, "version=2 orgs=(alpha)")
+	x.SignAs("alpha")
+	x.MustExec("CREATE STREAM s (at timestamp, n int, WATERMARK FOR at AS at)")
+	x.MustExec("CREATE MATERIALIZED VIEW v WITH (allowed_lateness = '10 minutes') AS SELECT " +
+		"sum(n) AS n FROM TUMBLE(s, at, interval '1 hour') GROUP BY window_end EMIT ON WINDOW CLOSE")
+	insert := func(at string, n int) {
+		x.MustExec(fmt.Sprintf("INSERT INTO s VALUES ('2020-01-01 %s', %d)", at, n))
+	}
+	insert("08:30", 1)
+	insert("09:05", 20)
+	if out := x.upgradeToVersion3(); x.nodes[0].app.Snapshot().Rules().Version != 3 {
+		t.Fatal(out)
+	}
+	x.SignAs("alpha")
+	insert("08:58", 300)  // within the allowed lateness
+	insert("08:40", 4000) // beyond it
+	insert("09:30", 50000)
+	if got := x.Query("SELECT array_agg(n) FROM v"); !strings.Contains(got, "{301}") {
+		t.Error(got)
+	}
 }
 
 func errorsOf(output string) string {
