@@ -28,7 +28,6 @@ var notFuzzed = map[string]string{
 	"node/pgcatalog":    "reads a value that the node itself has computed",
 	"node/plancache":    "calls the parser of stream/sql/parse",
 	"node/session":      "calls the parsers of stream/sql/parse and stream/value, and strconv",
-	"stream/agg":        "stream/streamtest fuzzes its state",
 	"stream/blob":       "calls encoding/hex",
 	"stream/cost":       "calls the decoder of stream/plan",
 	"stream/engine":     "calls the decoders of stream/row",

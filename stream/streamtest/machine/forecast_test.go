@@ -242,24 +242,11 @@ func drawReading(r *rand.Rand, id int32) []value.Datum {
 // TestForecastsUnderChanges inserts, updates and deletes rows at any time of their series. Every
 // view must equal the oracle bit for bit after each step, and so must the same query.
 func TestForecastsUnderChanges(t *testing.T) {
-	checkUnderChanges(t, forecastQueries(), *forecastSeed)
-}
-
-// FuzzForecastState does the same for one view, whose steps decode what earlier ones have stored.
-func FuzzForecastState(f *testing.F) {
-	queries := forecastQueries()
-	f.Add(uint8(1), uint64(2))
-	f.Fuzz(func(t *testing.T, query uint8, seed uint64) {
-		checkUnderChanges(t, []string{queries[int(query)%len(queries)]}, seed)
-	})
-}
-
-func checkUnderChanges(t *testing.T, queries []string, seed uint64) {
-	schema := readings
+	queries, schema := forecastQueries(), readings
 	for i, q := range queries {
 		schema += fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s;", i, q)
 	}
-	r, m := rand.New(rand.NewPCG(1, seed)), forecastMachine(t, schema)
+	r, m := rand.New(rand.NewPCG(1, *forecastSeed)), forecastMachine(t, schema)
 	table := map[int32][]value.Datum{}
 	for step := range 24 {
 		var rows [][]value.Datum
