@@ -36,7 +36,7 @@ func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
 	if height == now.Height() {
 		return now, nil
 	}
-	if s := a.pasts.find(height); s != nil {
+	if s := a.pasts.find(height); s != nil && !a.ledger().Pruned(uint64(height)) {
 		return s, nil
 	}
 	v, err := a.version(height)

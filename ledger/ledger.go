@@ -69,6 +69,7 @@ type Ledger struct {
 	pins    pins
 	floors  atomic.Pointer[layout.Floors]
 	erased  atomic.Uint64 // see LastErasure
+	horizon atomic.Uint64 // heights below it are pruned; raised before anything is deleted
 
 	//weir:goroutine set and awaited by the writer alone
 	job     chan error // of the checkpoint that is being written, nil when there is none

@@ -111,6 +111,9 @@ func (p *past) find(v *Version, u Unit) *layout.Content {
 		return c
 	}
 	c, err := p.rebuild(v, u)
+	if err != nil && v.height < p.l.horizon.Load() {
+		err = ErrOutside
+	}
 	if err != nil {
 		invariant.Raise(fmt.Errorf("unit %x at height %d: %w", u[:], v.height, err))
 	}

@@ -48,6 +48,9 @@ func (l *Ledger) at(height uint64, walked *Version) (*Version, error) {
 	if v := l.inMemory(height); v != nil {
 		return v, nil
 	}
+	if height < l.horizon.Load() { // the cache may still have it
+		return nil, ErrOutside
+	}
 	checkpoint, err := l.checkpointOf(height)
 	if err != nil {
 		return nil, err

@@ -93,3 +93,20 @@ func TestPastCacheSize(t *testing.T) {
 		t.Error("versions that nobody uses are kept")
 	}
 }
+
+func TestCachedHeightIsOutsideOncePruned(t *testing.T) {
+	l := openWith(t, store.NewMemory(), Options{Window: 4, Versions: 1})
+	for h := uint64(1); h <= 8; h++ {
+		b := l.Begin()
+		if h%4 == 0 {
+			b.Checkpoint(h)
+		}
+		if _, err := b.Commit(h); err != nil {
+			t.Fatal(err)
+		}
+		_, err := l.At(1)
+		if pruned := h == 8; errors.Is(err, ErrOutside) != pruned || l.Pruned(1) != pruned {
+			t.Errorf("after block %d: %v; pruned: %t", h, err, l.Pruned(1))
+		}
+	}
+}

@@ -31,6 +31,7 @@ func (l *Ledger) prune() error {
 	if all, err := l.sinceFirst(heights); err != nil || all {
 		return err
 	}
+	l.horizon.Store(oldest)
 	var b store.Batch
 	b.DeleteRange(layout.HeightKey(layout.ClassChanges, 0),
 		layout.HeightKey(layout.ClassChanges, oldest+1))
@@ -42,6 +43,12 @@ func (l *Ledger) prune() error {
 		return err
 	}
 	return l.kv.Flush()
+}
+
+// Pruned reports whether some of the state at a height may have been deleted. A Version does not
+// hold back pruning, so a failed read of such a height is no sign of corruption.
+func (l *Ledger) Pruned(height uint64) bool {
+	return height < max(l.horizon.Load(), (*l.floors.Load())[layout.JournalUnit].At)
 }
 
 // sinceFirst reports whether the window reaches below the oldest checkpoint, and the changes of
@@ -72,6 +79,9 @@ func (l *Ledger) dropRecords() (left []uint64, gone bool, err error) {
 	next := l.raise(heights, heights[keep], &b)
 	if b.Len() == 0 {
 		return heights, false, nil
+	}
+	if keep > 0 {
+		l.horizon.Store(heights[keep])
 	}
 	if err := l.kv.Write(&b, true); err != nil {
 		return nil, false, err

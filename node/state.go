@@ -3,10 +3,13 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"weir/app"
+	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/ledger"
 	"weir/node/pgwire"
 	"weir/node/relay"
 	"weir/node/replication"
@@ -90,7 +93,7 @@ func (s *state) Keeps(view uint32) (entries, limit, late uint64) {
 
 // Path implements session.State.
 func (s *state) Path(role string) (path []string, err error) {
-	defer app.Recover(&err)
+	defer s.recoverRead(&err)
 	if role == "" {
 		return app.PathOfGateway(s.Snapshot, s.key)
 	}
@@ -99,7 +102,7 @@ func (s *state) Path(role string) (path []string, err error) {
 
 // MayRead implements session.State.
 func (s *state) MayRead(role string, p plan.Node) (err error) {
-	defer app.Recover(&err)
+	defer s.recoverRead(&err)
 	return s.Snapshot.MayRead(s.app.Snapshot(), role, p)
 }
 
@@ -126,16 +129,17 @@ func (s *state) Stream(p plan.Node, watch func(held int64) error, emit func(*bat
 	*engine.Answer, error,
 ) {
 	if err := s.Readable(p); err != nil {
-		return nil, notKept(err)
+		return nil, s.readError(err)
 	}
-	return s.Snapshot.Stream(p, watch, emit)
+	a, err := s.Snapshot.Stream(p, watch, emit)
+	return a, s.readError(err)
 }
 
 // Find implements session.Finder.
 func (s *state) Find(p plan.Node) (*engine.Answer, error) {
 	a, err := s.Snapshot.Find(p)
 	if err != nil {
-		return nil, notKept(err)
+		return nil, s.readError(err)
 	}
 	return a, nil
 }
@@ -143,7 +147,7 @@ func (s *state) Find(p plan.Node) (*engine.Answer, error) {
 // Notices implements session.State.
 func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	list, err := s.Snapshot.Notices(p)
-	return writepath.Notices(list), err
+	return writepath.Notices(list), s.readError(err)
 }
 
 // Analyze implements session.Inspector.
@@ -151,9 +155,10 @@ func (s *state) Analyze(p plan.Node, clock func() int64, watch func(held int64) 
 	*engine.Answer, *engine.Drawing, error,
 ) {
 	if err := s.Readable(p); err != nil {
-		return nil, nil, notKept(err)
+		return nil, nil, s.readError(err)
 	}
-	return s.Snapshot.Profile(p, clock, watch)
+	a, drawing, err := s.Snapshot.Profile(p, clock, watch)
+	return a, drawing, s.readError(err)
 }
 
 // Running implements session.Inspector.
@@ -171,6 +176,26 @@ func (s *state) Erasures() (out []session.Erasure) {
 		})
 	}
 	return out
+}
+
+// recoverRead is app.Recover followed by readError. It must be deferred.
+func (s *state) recoverRead(err *error) {
+	replicated.Recovered(recover(), err)
+	*err = s.readError(*err)
+}
+
+// readError converts an error of a read to the error that clients see. A transaction or a query
+// can outlive the history of its snapshot, and then misses pages that are not lost but pruned.
+func (s *state) readError(err error) error {
+	missing := errors.Is(err, ledger.ErrCorrupt) || errors.Is(err, ledger.ErrOutside)
+	if !missing || !s.app.Ledger().Pruned(uint64(s.Height())) {
+		return notKept(err)
+	}
+	return &pgwire.Error{
+		SQLState: "72000",
+		Message:  fmt.Sprintf("snapshot too old: this node has pruned height %d", s.Height()),
+		Hint:     "Retry the transaction, or retain more history: see [ledger] in weir.toml.",
+	}
 }
 
 // notKept converts an error about a height that this node does not retain to the error that clients

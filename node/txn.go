@@ -1,7 +1,6 @@
 package node
 
 import (
-	"weir/app"
 	"weir/app/optimistic"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -17,10 +16,9 @@ var _ session.OptimisticState = (*state)(nil)
 func (s *state) BeginLocal(role string, began int64, repeatable bool, temp session.TempRelations) (
 	_ session.LocalTxn, err error,
 ) {
-	defer app.Recover(&err)
-	t, err := writepath.BeginLocalTxn(optimistic.FromSnapshot(s.Snapshot), recovering, s.key, role,
-		began,
-		repeatable, temp)
+	defer s.recoverRead(&err)
+	t, err := writepath.BeginLocalTxn(optimistic.FromSnapshot(s.Snapshot), s.recovering, s.key, role,
+		began, repeatable, temp)
 	if err != nil {
 		return nil, err
 	}
@@ -28,8 +26,8 @@ func (s *state) BeginLocal(role string, began int64, repeatable bool, temp sessi
 }
 
 // recovering is the writepath.Guard for a snapshot of this node.
-func recovering(run func() error) (err error) {
-	defer app.Recover(&err)
+func (s *state) recovering(run func() error) (err error) {
+	defer s.recoverRead(&err)
 	return run()
 }
 
@@ -62,7 +60,8 @@ func (t *txnState) Now() int64 { return t.Txn.Began() }
 
 // Query implements session.State.
 func (t *txnState) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	return t.Txn.Answer(p, watch)
+	a, err := t.Txn.Answer(p, watch)
+	return a, t.readError(err)
 }
 
 // Executors implements session.State.
@@ -79,7 +78,7 @@ func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {
 
 // ImportLoad implements session.LoadImporter.
 func (t *txnState) ImportLoad(from session.State, load uint64) (err error) {
-	defer app.Recover(&err)
+	defer t.recoverRead(&err)
 	if now, ok := from.(*state); ok {
 		t.Txn.ImportLoad(optimistic.FromSnapshot(now.Snapshot), load)
 	}
@@ -88,7 +87,7 @@ func (t *txnState) ImportLoad(from session.State, load uint64) (err error) {
 
 // IsEmpty implements session.TableProber.
 func (t *txnState) IsEmpty(table uint32) (_ bool, err error) {
-	defer app.Recover(&err)
+	defer t.recoverRead(&err)
 	return t.Txn.IsEmpty(table), nil
 }
 
