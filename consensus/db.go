@@ -55,6 +55,7 @@ func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return new(Config).openStor
 func (c *Config) openStore(which *cfg.DBContext) (cmtdb.DB, error) {
 	o := disk.Options{
 		CacheSize: storeCache, MemTableSize: storeMemTable, OpenFiles: c.OpenTables, FS: c.fs,
+		OnFailure: c.OnStoreFailure,
 	}
 	if which.ID == "blockstore" {
 		o.MemTableSize = blocksMemTable

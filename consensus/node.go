@@ -47,6 +47,8 @@ type Config struct {
 	Backend disk.Backend
 	// OpenTables is the number of table files that each store keeps open. 0 means the default.
 	OpenTables int
+	// OnStoreFailure is the store.Options.OnFailure of each store.
+	OnStoreFailure func(error)
 
 	// ValidatorKey is the decrypted key of a home that stores it encrypted.
 	ValidatorKey ed25519.PrivateKey

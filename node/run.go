@@ -80,7 +80,14 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	kv, err := o.openStore()
+	storeFailure := make(chan error, 1)
+	onStoreFailure := func(err error) {
+		select {
+		case storeFailure <- err:
+		default:
+		}
+	}
+	kv, err := o.openStore(onStoreFailure)
 	if err != nil {
 		return err
 	}
@@ -117,8 +124,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	chain, err := consensus.Start(ctx, consensus.Config{
 		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
-		OpenTables: o.OpenTables,
-		Metrics:    count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
+		OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure,
+		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
 		return err
@@ -129,7 +136,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	bounds.chain.Store(chain)
 	n := &assembly{
-		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain,
+		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain, storeFailure: storeFailure,
 		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
 	}
 	count.node.Store(n)
@@ -178,12 +185,12 @@ func (n *assembly) awaitFirstBlock(ctx context.Context) {
 }
 
 // openStore opens the ledger's store, unless any store of the home has another backend.
-func (o *Options) openStore() (*store.Store, error) {
+func (o *Options) openStore(onFailure func(error)) (*store.Store, error) {
 	if err := home.CheckBackend(o.Home, o.Backend); err != nil {
 		return nil, err
 	}
 	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home),
-		store.Options{OpenFiles: o.OpenTables})
+		store.Options{OpenFiles: o.OpenTables, OnFailure: onFailure})
 	if err != nil {
 		return nil, home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
 	}
@@ -297,6 +304,8 @@ type assembly struct {
 	sub   *submit.Submitter
 	count *nodeMetrics
 	admin *adminActs
+	// storeFailure stops the node. An idle one would not use its ledger's store for hours.
+	storeFailure <-chan error
 
 	channels *session.Channels
 	sessions *session.Sessions // for the PostgreSQL wire, HTTP and proofs
@@ -308,7 +317,7 @@ type assembly struct {
 	headerLog *headerlog.Publisher
 }
 
-// serve opens the servers and returns when ctx ends, a server fails or consensus does.
+// serve opens the servers and returns when ctx ends, or a server, a store or consensus fails.
 func (n *assembly) serve(ctx context.Context, cancel func()) error {
 	n.sessions.Activity.Done = n.count.statement
 	failures := make(chan error, 4)
@@ -339,6 +348,8 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 	select {
 	case <-ctx.Done():
 	case err = <-failures:
+	case err = <-n.storeFailure:
+		err = fmt.Errorf("the node has stopped: %w", err)
 	case <-n.chain.Failed():
 		if err = checkRules(n.app); err == nil {
 			err = fmt.Errorf("the node has stopped: %w", n.chain.Err())

@@ -21,6 +21,7 @@ type Store struct {
 
 	emulating sync.Mutex // serialises batches on a database without range deletions
 	failed    atomic.Pointer[error]
+	onFailure func(error) // may be nil
 	closed    sync.Once
 }
 
@@ -188,7 +189,9 @@ func (s *Store) Write(b *Batch, sync bool) (err error) {
 	}
 	if err != nil {
 		cause := err
-		s.failed.CompareAndSwap(nil, &cause)
+		if s.failed.CompareAndSwap(nil, &cause) && s.onFailure != nil {
+			s.onFailure(s.Failure())
+		}
 		return fmt.Errorf("write store: %w", s.Failure())
 	}
 	return nil

@@ -44,6 +44,10 @@ type Options struct {
 	OpenFiles    int   // tables that are kept open; OpenFilesDefault
 	ReadOnly     bool  // nothing is written, and the store must exist
 
+	// OnFailure, if set, is called with an ErrFailed when the store fails, which a read or background
+	// work can also cause. It may be called more than once, and must not block.
+	OnFailure func(error)
+
 	FS FS // for Pebble only; nil means the operating system's
 }
 
@@ -83,7 +87,7 @@ func Open(backend Backend, name, dir string, o Options) (*Store, error) {
 		return nil, fmt.Errorf("open store %s in %s: %w", name, dir, err)
 	}
 	s := New(db)
-	s.backend = backend
+	s.backend, s.onFailure = backend, o.OnFailure
 	return s, nil
 }
 

@@ -26,7 +26,8 @@ type pebbleDB struct {
 	closed sync.Once
 	lock   io.Closer // of the folder
 	// failed is the first failure of a write, also of those that pebble makes by itself.
-	failed atomic.Pointer[error]
+	failed    atomic.Pointer[error]
+	onFailure func(error) // may be nil
 	//weir:goroutine waits for the disk; no answer depends on it
 	dead chan struct{} // closed at the first failure
 }
@@ -43,7 +44,7 @@ const shardTables = 16
 func openPebble(name, dir string, o Options) (dbm.DB, error) {
 	path := filepath.Join(dir, name+".db")
 	//weir:goroutine waits for the disk; no answer depends on it
-	p := &pebbleDB{path: path, dead: make(chan struct{})}
+	p := &pebbleDB{path: path, onFailure: o.OnFailure, dead: make(chan struct{})}
 	po := p.options(o)
 	p.opts, p.fs = po, o.FS
 	defer po.Cache.Unref()
@@ -133,6 +134,9 @@ func (p *pebbleDB) fail(err error) {
 	if p.failed.CompareAndSwap(nil, &err) {
 		//weir:goroutine waits for the disk; no answer depends on it
 		close(p.dead)
+		if p.onFailure != nil {
+			p.onFailure(p.Failure())
+		}
 	}
 }
 
