@@ -13,6 +13,7 @@ import (
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
 	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
+	"github.com/cometbft/cometbft/proxy"
 	"github.com/cometbft/cometbft/statesync"
 )
 
@@ -154,6 +155,24 @@ type fetchApp struct {
 	fetch *fetch
 	ended sync.Once
 	offer sync.Mutex // held while the application decides
+}
+
+// ListSnapshots implements abci.Application. It withholds a snapshot until the two headers that
+// verify it exist. On a halted network, a joining node would wait for them instead of using an
+// older snapshot or block sync, although the network may be waiting for that node.
+func (a *fetchApp) ListSnapshots(ctx context.Context, r *abci.RequestListSnapshots) (
+	*abci.ResponseListSnapshots, error,
+) {
+	list, err := a.Application.ListSnapshots(ctx, r)
+	if err != nil || len(list.Snapshots) == 0 {
+		return list, err
+	}
+	info, err := a.Info(ctx, proxy.RequestInfo)
+	if err != nil {
+		return nil, err
+	}
+	return &abci.ResponseListSnapshots{Snapshots: slices.DeleteFunc(slices.Clone(list.Snapshots),
+		func(s *abci.Snapshot) bool { return int64(s.Height)+2 > info.LastBlockHeight })}, nil
 }
 
 // OfferSnapshot implements abci.Application.

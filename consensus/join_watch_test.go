@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -10,19 +11,20 @@ import (
 	"testing"
 	"time"
 
+	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/libs/log"
 	"github.com/cometbft/cometbft/types"
 )
 
-// founder starts the sole validator of a network whose application offers no snapshots.
-func founder(t *testing.T) (home Home, rpc string, first []byte) {
+// founder starts the sole validator of a network.
+func founder(t *testing.T, app abci.Application) (home Home, rpc string, first []byte) {
 	t.Helper()
 	port := freePort(t)
 	home, err := InitHome(InitOptions{Home: memoryDir(t), ChainID: "young", Port: port})
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := Start(t.Context(), Config{Home: home.Dir, App: &chainApp{}})
+	n, err := Start(t.Context(), Config{Home: home.Dir, App: app})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,10 +39,26 @@ func founder(t *testing.T) (home Home, rpc string, first []byte) {
 
 // TestJoinYoungNetwork joins a network before its first snapshot. The node reports that it is
 // waiting for one, and then falls back on block sync.
-func TestJoinYoungNetwork(t *testing.T) {
+func TestJoinYoungNetwork(t *testing.T) { joinByBlocks(t, &chainApp{}) }
+
+// unverifiableApp has only a snapshot that no header covers yet, like a node of a halted network.
+type unverifiableApp struct{ chainApp }
+
+func (*unverifiableApp) ListSnapshots(context.Context, *abci.RequestListSnapshots) (
+	*abci.ResponseListSnapshots, error,
+) {
+	s := &abci.Snapshot{Height: 1 << 40, Format: 1, Chunks: 1, Hash: []byte("hash")}
+	return &abci.ResponseListSnapshots{Snapshots: []*abci.Snapshot{s}}, nil
+}
+
+func TestJoinDoesNotWaitForeverForTheHeadersOfASnapshot(t *testing.T) {
+	joinByBlocks(t, &unverifiableApp{})
+}
+
+func joinByBlocks(t *testing.T, ofFounder abci.Application) {
 	defer func(d time.Duration) { joinSnapshot = d }(joinSnapshot)
 	joinSnapshot = 2 * time.Second
-	first, rpc, hash := founder(t)
+	first, rpc, hash := founder(t, ofFounder)
 	genesis, err := os.ReadFile(filepath.Join(first.Dir, "config", "genesis.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -70,7 +88,7 @@ func TestJoinYoungNetwork(t *testing.T) {
 // TestHeadersWait uses a server that becomes available after a few seconds, and one whose header
 // differs from the trusted one.
 func TestHeadersWait(t *testing.T) {
-	home, rpc, hash := founder(t)
+	home, rpc, hash := founder(t, &chainApp{})
 	conf, err := loadSettings(home.Dir)
 	if err != nil {
 		t.Fatal(err)
