@@ -109,6 +109,13 @@ func (s skewedSigner) SignVote(chainID string, v *cmtproto.Vote) error {
 	return s.PrivValidator.SignVote(chainID, v)
 }
 
+// DelayNextHeight makes the machine wait after the block that it is committing, even if it has all
+// precommits. Only the application's Commit may call it.
+func (m *Machine) DelayNextHeight(d time.Duration) {
+	c := m.node.Config().Consensus
+	c.TimeoutCommit, c.SkipTimeoutCommit = d, false
+}
+
 // Stop ends the state machine. It leaves the stores open, which are in memory.
 func (m *Machine) Stop() error { return m.node.ConsensusReactor().Stop() }
 

@@ -11,6 +11,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/types"
 
+	"weir/app/tx"
 	"weir/stream/value"
 )
 
@@ -49,7 +50,7 @@ func (c *cluster) extend(request *abci.RequestFinalizeBlock) error {
 	if err != nil {
 		return err
 	}
-	c.chain = append(c.chain, execution{request, response})
+	c.chain = append(c.chain, execution{request: request, response: response})
 	c.logf("block %d is %X, with %d transactions", request.Height, request.Hash, len(request.Txs))
 	c.counts["blocks"]++
 	c.counts["equivocations"] += len(request.Misbehavior)
@@ -58,6 +59,7 @@ func (c *cluster) extend(request *abci.RequestFinalizeBlock) error {
 	c.counts["upgrades"] += int(n.app.NextVersion() - n.rules)
 	n.rules = n.app.NextVersion()
 	for i, raw := range request.Txs {
+		c.logOperations(raw)
 		result := response.TxResults[i]
 		if c.world.settled(raw, result.Code == 0); result.Code != 0 {
 			c.logf("rejected: %.200s", result.Log)
@@ -76,6 +78,15 @@ func (c *cluster) extend(request *abci.RequestFinalizeBlock) error {
 	return errors.Join(c.checkEvidence(request), c.checkAudited(), c.checkViews(), c.checkLinks(),
 		checkConstraints(c.feeds.heights[request.Height-1]), checkIndexes(snap), checkNames(snap),
 		checkStored(snap))
+}
+
+func (c *cluster) logOperations(raw []byte) {
+	if !*clusterLog {
+		return
+	}
+	if t, err := tx.Decode(raw, c.nodes[0].app.Snapshot().TxLimits()); err == nil {
+		c.logf("executes %.400s", fmt.Sprint(t.Header.GetOperations()))
+	}
 }
 
 // checkEvidence checks that no loss of power has made an honest validator sign twice.

@@ -1,11 +1,18 @@
 package abcisim
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing/synctest"
+	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/ledger/store"
 )
 
 // offeredSnapshot returns the newest snapshot of a peer that also has the two headers after it.
@@ -28,6 +35,9 @@ func (c *cluster) offeredSnapshot(to *replica) (peer *replica, newest *abci.Snap
 // transfer or the power may fail at any point.
 func (c *cluster) fetchSnapshot(r *replica) error {
 	peer, snap := c.offeredSnapshot(r)
+	if peer == nil && time.Since(r.restart) > snapshotWait {
+		return c.joinByBlocks(r)
+	}
 	if peer == nil || c.rng.IntN(8) > 0 {
 		return nil
 	}
@@ -49,4 +59,18 @@ func (c *cluster) fetchSnapshot(r *replica) error {
 		return fmt.Errorf("%s joins at height %d: %w", r.name, snap.Height, err)
 	}
 	return nil
+}
+
+// snapshotWait is how long a joining node waits for an offer.
+const snapshotWait = 15 * time.Second
+
+// joinByBlocks stands in for the fallback on block sync: the replica starts from the first block.
+func (c *cluster) joinByBlocks(r *replica) error {
+	c.logf("%s finds no snapshot", r.name)
+	r.disk = &disk{home: r.disk.home, stores: map[string]*store.Memory{}}
+	path := filepath.Join(r.disk.home, "config", "config.toml")
+	config, err := os.ReadFile(path)
+	config = bytes.Replace(config, []byte("\nenable = true"), []byte("\nenable = false"), 1)
+	return errors.Join(err, c.shutDown(r), os.WriteFile(path, config, 0o600),
+		os.RemoveAll(filepath.Join(r.disk.home, "data", "cs.wal")))
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"sync/atomic"
 	"testing/synctest"
 	"time"
 
@@ -45,6 +46,7 @@ type replica struct {
 type process struct {
 	*app.App
 	machine    *consensus.Machine
+	started    atomic.Pointer[consensus.Machine] // the same, for its own goroutines
 	rng        *rand.Rand
 	disk       *disk
 	dropsSyncs bool
@@ -61,6 +63,8 @@ type process struct {
 type execution struct {
 	request  *abci.RequestFinalizeBlock
 	response *abci.ResponseFinalizeBlock
+	// acknowledged is false if the power failed during Commit. The block may be durable all the same.
+	acknowledged bool
 }
 
 // step is a moment at which the power may fail.
@@ -81,15 +85,23 @@ func (p *process) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBloc
 	*abci.ResponseFinalizeBlock, error,
 ) {
 	response, err := p.App.FinalizeBlock(ctx, r)
-	p.executing = execution{r, response}
+	p.executing = execution{request: r, response: response}
 	return response, err
 }
 
+// blocksPerTick paces a sole validator. Its blocks take no virtual time, so the clock would stand
+// still for as long as it has a backfill or a training to continue.
+const blocksPerTick = 4
+
 func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.ResponseCommit, error) {
 	p.step()
+	powered := p.remains == nil
 	response, err := p.App.Commit(ctx, r)
-	if err == nil && p.remains == nil {
+	if p.executing.acknowledged = p.remains == nil; err == nil && powered {
 		p.committed = append(p.committed, p.executing)
+	}
+	if m := p.started.Load(); m != nil && len(p.committed) >= blocksPerTick {
+		m.DelayNextHeight(time.Second)
 	}
 	return response, err
 }
@@ -151,6 +163,7 @@ func (c *cluster) boot(r *replica) (err error) {
 	if p.machine, err = consensus.StartMachine(context.Background(), config, r.skew); err != nil {
 		return err
 	}
+	p.started.Store(p.machine)
 	synctest.Wait()
 	if height, _ := p.machine.Round(); height <= r.acknowledged && !r.damaged {
 		return fmt.Errorf("block %d, which it had acknowledged, is lost", r.acknowledged)
@@ -173,7 +186,9 @@ func (c *cluster) supervise(r *replica) error {
 		p = r.process
 	}
 	for _, e := range p.committed {
-		r.acknowledged = max(r.acknowledged, e.request.Height)
+		if e.acknowledged {
+			r.acknowledged = max(r.acknowledged, e.request.Height)
+		}
 		if err := c.check(e); err != nil {
 			return fmt.Errorf("%s, height %d: %w", r.name, e.request.Height, err)
 		}

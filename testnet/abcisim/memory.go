@@ -8,6 +8,7 @@ import (
 	"sort"
 
 	"weir/app"
+	"weir/app/replicated"
 	"weir/stream/catalog"
 	"weir/stream/oracle"
 	"weir/stream/row"
@@ -45,8 +46,12 @@ func (s *sim) remember(snap *app.Snapshot, def *catalog.Relation, got []oracle.R
 	if n := len(m.offsets); n > 0 {
 		last = m.offsets[n-1] + 1
 	}
-	slices.SortFunc(got, func(a, b oracle.Row) int { return cmp.Compare(a.Vals[at].I, b.Vals[at].I) })
-	for _, r := range got {
+	all, err := s.withJustErased(snap, def, got)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(all, func(a, b oracle.Row) int { return cmp.Compare(a.Vals[at].I, b.Vals[at].I) })
+	for _, r := range all {
 		if o := uint64(r.Vals[at].I); o >= last {
 			m.rows, m.offsets = append(m.rows, r), append(m.offsets, o)
 		}
@@ -60,6 +65,26 @@ func (s *sim) remember(snap *app.Snapshot, def *catalog.Relation, got []oracle.R
 		return nil, fmt.Errorf("the rows of %s from offset %d on: %s", def.Name, from, diff)
 	}
 	return m.rows, nil
+}
+
+// withJustErased adds to the visible rows of a log those that the snapshot's block has erased. If
+// they arrived in that block, views have received them but no query has.
+func (s *sim) withJustErased(snap *app.Snapshot, def *catalog.Relation, visible []oracle.Row) (
+	[]oracle.Row, error,
+) {
+	if !slices.ContainsFunc(snap.Erasures(), func(e app.Erasure) bool {
+		return e.Stream == sourceOf(def) && e.Height == snap.Height()
+	}) {
+		return visible, nil
+	}
+	x, err := replicated.LoadSharing(s.world.domain, snap.Version, snap.Catalog)
+	if err != nil {
+		return nil, err
+	}
+	log := x.Segments[sourceOf(def)]
+	log.Erased = slices.DeleteFunc(log.Erased,
+		func(e replicated.Erased) bool { return e.Height == snap.Height() })
+	return contents(x.Snapshot(snap.Version), def)
 }
 
 // left are the rows of a log, from one on, that were not erased.
