@@ -39,11 +39,12 @@ func TestMatchRecognizeAggregatesInTheOrderOfTheType(t *testing.T) {
 	}
 	defer c.Close(t.Context())
 	const query = `SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts
-		MEASURES concat_ws(' ', min(l), max(A.l), max(ip), min(a)) AS x
+		MEASURES concat_ws(' ', min(l), max(A.l), max(ip), min(a), min(net)) AS x
 		PATTERN (A{2,}) DEFINE A AS max(A.l) < 'fatal')`
-	const want = "low high 10.0.0.10 [0:0]={1}"
+	const want = "low high 10.0.0.10 [0:0]={1} 9.0.0.1"
 	expectAll(t, c, "CREATE TYPE level AS ENUM ('low', 'high', 'fatal')", "",
 		"CREATE TABLE t (ts timestamp, l level, ip inet, a int[], ls level[])", "",
+		"ALTER TABLE t ADD net cidr DEFAULT '9.0.0.1/32'", "",
 		"CREATE MATERIALIZED VIEW v AS "+query, "",
 		`INSERT INTO t VALUES ('2026-01-01', 'high', '10.0.0.10', '{1}'),
 			('2026-01-02', 'low', '10.0.0.9', '[0:0]={1}'), ('2026-01-03', 'fatal', '::1', '{}')`, "",

@@ -129,6 +129,12 @@ func (b *Binder) scalarCall(
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
+	if name == "like" && b.Options.ExactValues && len(args) == 2 && args[0].Type().IsChar() {
+		// Unlike the operator, PostgreSQL's function has no overload for char.
+		if args[0].Expr, err = b.CastTo(args[0], scope.TextType, true); err != nil {
+			return scope.Scalar{}, err
+		}
+	}
 	if name == "to_timestamp" {
 		if s, ok, err := b.flinkTimestamp(at, args); ok {
 			return s, err

@@ -30,7 +30,8 @@ func (mb *matchBinder) aggregate(
 	if err != nil {
 		return scope.Scalar{}, true, err
 	}
-	return mb.nav(v, f.Location()), true, nil
+	s, err = mb.b.AsInet(mb.nav(v, f.Location()))
+	return s, true, err
 }
 
 // aggregateForm checks the syntax of an aggregate call in MATCH_RECOGNIZE.
