@@ -9,11 +9,8 @@ import (
 // driverFunctions returns the functions that drivers and connection pools call when they open or
 // reuse a connection.
 func driverFunctions() []*catalog.Function {
-	name, local := argument(0, text), argument(2, truth)
+	name := argument(0, text)
 	return []*catalog.Function{
-		function("set_config", call("||", call("||", call("||", textOf(setConfigMark), cast(local, text)),
-			call("||", textOf(setConfigMark), name)),
-			either(call("||", textOf(setConfigMark), argument(1, text)), textOf(""))), text, text, truth),
 		function("parse_ident", parseIdent(name), text),
 		function("parse_ident", parseIdent(name, argument(1, truth)), text, truth),
 	}

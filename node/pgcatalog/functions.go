@@ -25,9 +25,8 @@ const (
 // functions are those of pg_catalog that clients call, as functions that a query takes over like
 // those of users. What depends on the catalog is looked up in a constant object.
 func (t *tables) functions() []*catalog.Function {
-	out := slices.Concat(t.aboutSession(), t.schemaFunctions(), t.transactionFunctions(),
-		t.catalogCasts(),
-		t.Functions)
+	out := slices.Concat(t.aboutSession(), t.settingFunctions(), t.schemaFunctions(),
+		t.transactionFunctions(), t.catalogCasts(), t.Functions)
 	for _, some := range []struct {
 		parts []string // of their names: what they look up takes time to collect
 		make  func() []*catalog.Function
@@ -157,15 +156,12 @@ func lookup(of map[string]string, key expr.Expr) expr.Expr {
 }
 
 func (t *tables) aboutSession() []*catalog.Function {
-	setting := lookup(t.Settings, call("lower", argument(0, text)))
 	return []*catalog.Function{
 		function("version", textOf(t.Version)),
 		function("current_database", textOf(t.Database)),
 		function("current_catalog", textOf(t.Database)),
 		function("current_user", textOf(t.Role)), function("current_role", textOf(t.Role)),
 		function("session_user", textOf(t.Role)), function("user", textOf(t.Role)),
-		function("current_setting", setting, text),
-		function("current_setting", setting, text, truth),
 		function("pg_backend_pid", constant(int(t.PID), value.Of(small))),
 		t.blocking(),
 		function("pg_is_in_recovery", constant(false, value.Of(truth))),

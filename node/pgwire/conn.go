@@ -53,6 +53,10 @@ type conn struct {
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
+	peeked received // see pipelineContinues
+
+	declarations int // see Connection.Declarations
+
 	idler IdleHandler // nil: nothing happens while the client is silent
 	quiet bool        // it has the answer to its last message
 
@@ -225,6 +229,9 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 		}
 		return c.simple(m.String)
 	case *pgproto3.Flush:
+		if len(c.waits) > 0 { // the client wants results now, but only Sync commits
+			c.beginImplicit()
+		}
 		if err := c.runDeferred(); err != nil {
 			c.skipping = true
 			return c.report(err)

@@ -121,11 +121,45 @@ func (n *Connection) Declare(name string, c Cursor, hold bool) error {
 		return err
 	}
 	columns := c.Columns()
+	n.c.declarations++
 	n.c.portals[name] = &portal{
 		name: name, statement: &statement{columns: columns}, formats: make([]int16, len(columns)),
 		cursor: c, began: time.Now(), hold: hold, lasts: hold && n.c.session.TxStatus() == TxIdle,
+		declaration: n.c.declarations,
 	}
 	return nil
+}
+
+// Declarations returns how many cursors the connection has ever declared.
+func (n *Connection) Declarations() int {
+	if n == nil {
+		return 0
+	}
+	return n.c.declarations
+}
+
+// CloseCursorsAfter closes the cursors that were declared since Declarations returned a count.
+func (n *Connection) CloseCursorsAfter(count int) {
+	if n == nil {
+		return
+	}
+	for name, p := range n.c.portals {
+		if p.declaration > count {
+			n.c.closePortal(name)
+		}
+	}
+}
+
+// EndTransaction closes the cursors of a transaction, except those WITH HOLD if it has committed.
+func (n *Connection) EndTransaction(committed bool) {
+	if n == nil {
+		return
+	}
+	for name, p := range n.c.portals {
+		if p.lasts = p.lasts || p.hold && committed; p.cursor != nil && !p.lasts {
+			n.c.closePortal(name)
+		}
+	}
 }
 
 // Cursor returns the cursor with the given name, or nil.

@@ -91,6 +91,10 @@ func (p *peer) listen(c *conn) received {
 
 // receive returns the client's next message.
 func (c *conn) receive() (pgproto3.FrontendMessage, error) {
+	if r := c.peeked; r.m != nil || r.err != nil {
+		c.peeked = received{}
+		return r.m, r.err
+	}
 	if c.next != nil {
 		r := <-c.next
 		c.next = nil

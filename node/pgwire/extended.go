@@ -230,7 +230,7 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 		}
 		return nil
 	}
-	if len(c.waits) > 0 {
+	if len(c.waits) > 0 || c.pipelineContinues(p, limit) {
 		c.beginImplicit()
 	}
 	if err := c.runDeferred(); err != nil {

@@ -28,6 +28,8 @@ type portal struct {
 	began  time.Time
 	hold   bool // such a one outlives its transaction, if that is committed
 	lasts  bool // and it was
+
+	declaration int // the number of a cursor among those of its connection, from 1
 }
 
 // start prepares the first run.

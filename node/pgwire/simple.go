@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -16,7 +17,7 @@ func (c *conn) simple(sql string) error {
 	if err == nil {
 		err = c.simpleStatements(sql)
 	}
-	if err != nil {
+	if err = cmp.Or(err, c.endImplicit(err != nil)); err != nil {
 		if err := c.report(err); err != nil {
 			return err
 		}
@@ -39,12 +40,12 @@ func (c *conn) simpleStatements(sql string) error {
 	if len(statements) > 1 && c.joins(statements) {
 		return c.simpleTogether(statements)
 	}
-	if len(statements) > 1 {
-		c.beginImplicit()
-	}
 	for i, s := range statements {
-		if err := c.simpleStatement(s, i == len(statements)-1); err != nil {
-			_ = c.endImplicit(true) // what has failed is the error
+		last := i == len(statements)-1
+		if !last { // also after a COMMIT or ROLLBACK in the message
+			c.beginImplicit()
+		}
+		if err := c.simpleStatement(s, last); err != nil {
 			return err
 		}
 	}
@@ -148,11 +149,6 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 
 // complete ends a statement that has succeeded.
 func (c *conn) complete(tag string, copied bool) error {
-	if tag == "COMMIT" {
-		for _, p := range c.portals {
-			p.lasts = p.hold
-		}
-	}
 	if copied {
 		if err := c.out.send(&pgproto3.CopyDone{}); err != nil {
 			return err

@@ -36,6 +36,7 @@ type AdvisorySession struct {
 	pid       uint32
 	owner     *LockOwner
 	client    *pgwire.Connection
+	ofTxn     []*advisoryHold // the transaction-level locks, in order of first acquisition
 
 	mu    sync.Mutex
 	locks map[tx.Lock]*advisoryHold
@@ -110,7 +111,9 @@ func (s *AdvisorySession) Lock(
 		s.node.setHolder(s, true)
 	}
 	if forTxn {
-		s.locks[l].txn++
+		if s.locks[l].txn++; s.locks[l].txn == 1 {
+			s.ofTxn = append(s.ofTxn, s.locks[l])
+		}
 	} else {
 		s.locks[l].session++
 	}
@@ -233,10 +236,14 @@ func (s *AdvisorySession) Steps(end bool) (out []tx.LockStep) {
 
 // End releases the transaction-level locks. applied means that a transaction with the operations
 // from Steps has committed, which has already released them in the replicated state.
-func (s *AdvisorySession) End(applied bool) {
-	for _, h := range s.locks {
+func (s *AdvisorySession) End(applied bool) { s.keepOfTxn(0, applied) }
+
+// keepOfTxn releases all but the first n transaction-level locks.
+func (s *AdvisorySession) keepOfTxn(n int, applied bool) {
+	for _, h := range s.ofTxn[n:] {
 		h.txn = 0
 	}
+	s.ofTxn = s.ofTxn[:n]
 	s.releaseUnused(applied)
 }
 

@@ -33,6 +33,8 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
 	case s.validatesRead(b):
 		_, err = stmt.write(ctx, (*session).writeOptimistic, b, args, discardAllWriter{})
+	default:
+		err = s.validateInputs(ctx, b)
 	}
 	if err == nil {
 		err = b.state.MayRead(s.role, q.Plan)

@@ -13,6 +13,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -35,6 +36,8 @@ type FunctionHost interface {
 	Notify(ctx context.Context, channel, payload string) error
 	// Variables returns the session's settings.
 	Variables() Vars
+	// Assign changes a setting and returns its new value.
+	Assign(st *sql.Set) (string, error)
 	// TxStatus returns the transaction status of the wire protocol.
 	TxStatus() byte
 }
@@ -50,20 +53,20 @@ type Resources struct {
 	Client   *pgwire.Connection          // nil if there is no connection
 	Sessions func() []pgcatalog.Activity // lists the node's sessions
 	// evaluates a subplan without session functions
-	Run func(context.Context, plan.Node) (*engine.Rows, error)
+	Run func(context.Context, State, plan.Node) (*engine.Rows, error)
 }
 
 // Answer evaluates a query that calls session functions, writes its rows to out and returns their
 // number.
-func (s *Resources) Answer(ctx context.Context, p plan.Node, out pgwire.RowWriter) (int, error) {
+func (s *Resources) Answer(ctx context.Context, q *Query, out pgwire.RowWriter) (int, error) {
 	c := &functionCaller{Resources: s, ctx: ctx, out: out}
 	h := engine.VolatileEvaluator{
-		Env: expr.Env{Draws: c},
+		Env: expr.Env{Draws: c, Now: q.State.Now()},
 		Run: func(p plan.Node) (*engine.Rows, error) {
-			return s.Run(ctx, p)
+			return s.Run(ctx, q.State, p)
 		},
 	}
-	rows, err := h.Answer(p)
+	rows, err := h.Answer(q.Plan)
 	if c.failed != nil {
 		err = c.failed
 	}
@@ -101,6 +104,12 @@ func (c *functionCaller) Ask(name, a, b string) (string, *value.Error) {
 
 func (c *functionCaller) call(name, a, b string) (string, error) {
 	switch name {
+	case pgcatalog.SetConfig, pgcatalog.SetConfigLocal:
+		to, given := strings.CutPrefix(b, "=")
+		local := name == pgcatalog.SetConfigLocal
+		return c.Host.Assign(&sql.Set{Name: a, Value: to, Reset: !given, Local: local})
+	case pgcatalog.CurrentSetting:
+		return c.currentSetting(a, b == "true")
 	case "pg_notify":
 		return "", c.Host.Notify(c.ctx, a, b)
 	case "pg_sleep", "pg_sleep_for", "pg_sleep_until":
@@ -121,6 +130,21 @@ func (c *functionCaller) call(name, a, b string) (string, error) {
 		return "", nil
 	}
 	return c.lock(name, a, b)
+}
+
+// currentSetting fails only for a custom setting. Tools also ask for settings of PostgreSQL that
+// Weir lacks.
+func (c *functionCaller) currentSetting(name string, missingOK bool) (string, error) {
+	switch now, known := c.Host.Variables()[name]; {
+	case known && (now != "" || name != searchPath): // the default path depends on the role
+		return "=" + now, nil
+	case missingOK || !isCustomSetting(name):
+		return "", nil
+	}
+	return "", &pgwire.Error{
+		SQLState: "42704", Message: "unrecognized configuration parameter " + strconv.Quote(name),
+		Hint: "Set it first, or pass true as the second argument to get NULL.",
+	}
 }
 
 func boolResult(is bool, err error) (string, error) { return strconv.FormatBool(is), err }

@@ -29,11 +29,7 @@ func (s *session) initResources() {
 }
 
 // evaluate evaluates a plan that calls no session functions.
-func (s *session) evaluate(ctx context.Context, p plan.Node) (*engine.Rows, error) {
-	state, err := s.newest(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (s *session) evaluate(ctx context.Context, state State, p plan.Node) (*engine.Rows, error) {
 	a, err := s.Queries.Answer(ctx, state, p)
 	if err != nil {
 		return nil, evaluationError(err)
@@ -48,8 +44,15 @@ func (s *session) runSessionCall(ctx context.Context, q *Query, out pgwire.RowWr
 	if err := q.State.MayRead(s.role, q.Plan); err != nil {
 		return 0, err
 	}
+	notices, err := q.State.Notices(q.Plan)
+	if err == nil {
+		err = sendNotices(notices, out)
+	}
+	if err != nil {
+		return 0, err
+	}
 	standalone := s.BeginImplicit(ctx)
-	n, err := s.resources.Answer(ctx, q.Plan, out)
+	n, err := s.resources.Answer(ctx, q, out)
 	if standalone {
 		if ended := s.EndImplicit(ctx, err != nil); err == nil {
 			err = ended

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"weir/node/pgwire"
+	"weir/stream/expr"
 	"weir/stream/sql"
 )
 
@@ -11,6 +12,10 @@ import (
 // node is read-only.
 func (s *session) checkWritable(stmt sql.Statement) error {
 	what := stmt.Tag()
+	if q, ok := stmt.(*sql.Select); ok && q.Draws && !q.Sets && s.vars[transactionReadOnly] == "on" &&
+		!s.txn.HasTemporaries() && anyScalar(q.Plan, expr.ChangesSequence) {
+		return cannotWrite("nextval()")
+	}
 	if c, ok := stmt.(*sql.Copy); ok && c.Query == nil {
 		what = "COPY FROM"
 	} else if !isWrite(stmt) || !isDDL(stmt) && onlyTemporary(stmt) {

@@ -7,7 +7,42 @@ import (
 	"weir/node/pgwire"
 )
 
-// The methods Steps, End and Close accept a nil *Resources, which is what an anonymous session has.
+// The methods that a transaction calls accept a nil *Resources, which an anonymous session has.
+
+// resourceMark counts what a transaction had acquired at a savepoint.
+type resourceMark struct{ locks, listens, cursors int }
+
+func (s *Resources) mark() (m resourceMark) {
+	if s == nil {
+		return m
+	}
+	if s.Locks != nil {
+		m.locks = len(s.Locks.ofTxn)
+	}
+	if s.Mail != nil {
+		m.listens = len(s.Mail.pending)
+	}
+	m.cursors = s.Client.Declarations()
+	return m
+}
+
+// rollbackTo undoes the advisory locks, LISTEN, UNLISTEN and DECLARE after a savepoint.
+func (s *Resources) rollbackTo(m resourceMark) {
+	if s == nil {
+		return
+	}
+	s.releaseLocksSince(m)
+	if s.Mail != nil {
+		s.Mail.pending = s.Mail.pending[:m.listens]
+	}
+	s.Client.CloseCursorsAfter(m.cursors)
+}
+
+func (s *Resources) releaseLocksSince(m resourceMark) {
+	if s != nil && s.Locks != nil {
+		s.Locks.keepOfTxn(m.locks, false)
+	}
+}
 
 // Steps returns the advisory lock operations to include in a transaction of the session. end means
 // that the write ends the SQL transaction.

@@ -3,10 +3,13 @@ package session
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -38,16 +41,40 @@ func (s *session) recordLastValues(list []tx.Drawn) {
 	if len(list) == 0 {
 		return
 	}
-	s.lastValues = nil
+	all := slices.DeleteFunc(slices.Clone(s.lastValues), func(n tx.Numbers) bool {
+		return slices.ContainsFunc(list, func(d tx.Drawn) bool { return d.Sequence == n.Sequence })
+	})
 	for _, d := range list {
-		s.lastValues = append(s.lastValues, tx.Numbers{Sequence: d.Sequence, First: d.Last})
+		all = append(all, tx.Numbers{Sequence: d.Sequence, First: d.Last})
 	}
+	s.lastValues = all[max(0, len(all)-maxLastValues):]
+}
+
+// maxLastValues limits the sequences for which a session remembers currval. A statement carries
+// these values together with its leases.
+const maxLastValues = tx.MaxRanges / 2
+
+// anyScalar reports whether test holds for an expression of a plan.
+func anyScalar(p plan.Node, test func(expr.Expr) bool) (found bool) {
+	plan.Walk(p, func(n plan.Node) { found = found || slices.ContainsFunc(n.Scalars(), test) })
+	return found
+}
+
+// warnOfSetval tells the client if a rollback has undone calls of setval. PostgreSQL keeps them.
+func warnOfSetval(undone int, out pgwire.RowWriter) error {
+	if undone == 0 {
+		return nil
+	}
+	return out.Notice(&pgwire.Error{
+		Severity: "WARNING", SQLState: "01000", Message: "the rollback has also undone setval",
+		Hint: "Call setval outside the transaction to keep its effect.",
+	})
 }
 
 // lastValuesFor returns the session's last sequence values if the statement calls currval or
-// lastval, because validators then need them.
+// lastval, because validators then need them. setval needs them to leave lastval as it is.
 func (s *session) lastValuesFor(stmt sql.Statement) []tx.Numbers {
-	if stmt.Common().Recalls {
+	if stmt.Common().Recalls || stmt.Common().Sets {
 		return s.lastValues
 	}
 	return nil

@@ -63,11 +63,12 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 			Message: fmt.Sprintf("role %q does not exist", p.User),
 		}
 	}
-	if err := checkSettings(p); err != nil {
+	vars, err := newSettings(p)
+	if err != nil {
 		return nil, err
 	}
 	s := &session{
-		Sessions: n, role: p.User, vars: newSettings(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
+		Sessions: n, role: p.User, vars: vars, pid: p.PID, client: pgwire.ConnectionOf(ctx),
 		outerVars: Vars{},
 	}
 	s.initial = maps.Clone(s.vars)
@@ -112,6 +113,7 @@ type session struct {
 	inserted     []insertedRow // the rows inserted in modeBuffered; see session.expected
 	outerVars    Vars          // the values of settings before SET LOCAL changed them
 	rollbackVars Vars          // the settings to restore on rollback; nil if none changed
+	setvals      int           // the transaction's statements that have called setval
 	txnID        uint64        // the transaction's ID, or 0 if none has been assigned
 }
 
@@ -131,6 +133,7 @@ func (s *session) Close() {
 	s.releaseTxnID()
 	s.txn.Reset()
 	s.txn.Release()
+	s.txn.setTemporaries(nil)
 	s.activity.unregister()
 }
 
@@ -309,6 +312,6 @@ func (s *session) checkNotAborted(raw *plancache.Raw) error {
 func (s *session) abortTxn() {
 	if s.status == pgwire.TxBlock {
 		s.status = pgwire.TxFailed
-		s.txn.ReleaseAfterAbort()
+		s.resources.releaseLocksSince(s.txn.ReleaseAfterAbort().resources)
 	}
 }

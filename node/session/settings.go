@@ -14,24 +14,16 @@ func (s *session) varScope() varScope {
 	return varScope{
 		Vars: s.vars, Outer: s.outerVars, Initial: s.initial, InTxn: s.status != 0,
 		HasRead: s.optimistic && pinned, Pinned: pinned, Role: s.role,
+		InSavepoint: len(s.txn.savepoints) > 0,
 	}
 }
 
-// varScopeForUpdate is like varScope, but first saves the settings so that a rollback can restore
-// them.
-func (s *session) varScopeForUpdate() varScope {
+// Assign implements FunctionHost. In a transaction, it first saves the settings for a rollback.
+func (s *session) Assign(st *sql.Set) (string, error) {
 	if s.status != 0 && s.rollbackVars == nil {
 		s.rollbackVars = maps.Clone(s.vars)
 	}
-	return s.varScope()
-}
-
-// restoreVars replaces the settings with an earlier copy, unless that is nil.
-func (s *session) restoreVars(earlier Vars) {
-	if earlier != nil {
-		clear(s.vars)
-		maps.Copy(s.vars, earlier)
-	}
+	return s.varScope().Assign(st)
 }
 
 // show executes SHOW.

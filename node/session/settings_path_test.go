@@ -27,7 +27,10 @@ func TestPath(t *testing.T) {
 		{`shop, "My shop"`, own, "[shop My shop]", `shop, "My shop"`},
 		{`""`, own, "[pg_catalog]", `""`},
 	} {
-		v := newSettings(pgwire.StartupParams{Options: map[string]string{searchPath: c.set}})
+		v, err := newSettings(pgwire.StartupParams{Options: map[string]string{searchPath: c.set}})
+		if err != nil {
+			t.Fatal(err)
+		}
 		if got := fmt.Sprint(v.Path(c.own)); got != c.want {
 			t.Errorf("%q of %v: %s, want %s", c.set, c.own, got, c.want)
 		}

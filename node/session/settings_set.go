@@ -18,6 +18,8 @@ type varScope struct {
 	InTxn   bool   // a transaction is open
 	HasRead bool   // the transaction has run a query or a write
 	Pinned  bool   // the transaction's read snapshot has been chosen
+
+	InSavepoint bool
 }
 
 // Assign executes a SET statement and returns the setting's new value. SET LOCAL lasts only until
@@ -28,6 +30,9 @@ func (p varScope) Assign(st *sql.Set) (now string, err error) {
 			return "", err
 		}
 	}
+	if st.Value == "" && !st.Reset && strings.HasSuffix(st.Name, transactionIsolation) {
+		return "", nil // only [NOT] DEFERRABLE, which changes nothing
+	}
 	name, before := strings.ToLower(st.Name), maps.Clone(p.Vars)
 	if err := p.set(st); err != nil {
 		return "", err
@@ -37,7 +42,7 @@ func (p varScope) Assign(st *sql.Set) (now string, err error) {
 	case !st.Local:
 		delete(p.Outer, name)
 	case !p.InTxn: // the transaction ends with this statement
-		p.replaceAll(before)
+		p.Vars.restore(before)
 	default:
 		if _, kept := p.Outer[name]; !kept {
 			p.Outer[name] = before[name]
@@ -46,9 +51,25 @@ func (p varScope) Assign(st *sql.Set) (now string, err error) {
 	return now, nil
 }
 
-func (p varScope) replaceAll(v Vars) {
-	clear(p.Vars)
-	maps.Copy(p.Vars, v)
+// reset restores the value that a setting, or "all", had when the session began.
+func (p varScope) reset(name string) error {
+	defaults := p.Initial
+	if defaults == nil {
+		defaults = defaultSettings()
+	}
+	switch initial, known := defaults[name]; {
+	case name == "all":
+		isolation, readOnly := p.Vars[transactionIsolation], p.Vars[transactionReadOnly]
+		p.Vars.restore(defaults)
+		if clear(p.Outer); p.InTxn {
+			p.Vars[transactionIsolation], p.Vars[transactionReadOnly] = isolation, readOnly
+		}
+	case !known:
+		p.Vars.unset(name)
+	default:
+		return p.store(name, initial)
+	}
+	return nil
 }
 
 // set validates and stores the value of a setting.
@@ -66,22 +87,10 @@ func (p varScope) set(st *sql.Set) error {
 		}
 	}
 	if st.Reset {
-		defaults := p.Initial
-		if defaults == nil {
-			defaults = newSettings(pgwire.StartupParams{})
-		}
-		if name == "all" {
-			p.replaceAll(defaults)
-			return nil
-		}
-		if _, known := defaults[name]; !known {
-			delete(p.Vars, name)
-			return nil
-		}
-		if p.Vars[name] = defaults[name]; name == defaultReadOnly && !p.InTxn {
-			p.Vars[transactionReadOnly] = defaults[name]
-		}
-		return nil
+		return p.reset(name)
+	}
+	if isCustomSetting(name) && !strings.HasPrefix(name, "weir.") {
+		return p.store(name, st.Value)
 	}
 	to, err := p.Vars.Normalize(name, strings.Trim(st.Value, "'"))
 	if err != nil {
@@ -107,6 +116,11 @@ func (p varScope) set(st *sql.Set) error {
 		}
 		to = path
 	}
+	return p.store(name, to)
+}
+
+// store sets a normalised value, if the state of the transaction allows that.
+func (p varScope) store(name, to string) error {
 	if name == transactionReadOnly || name == defaultReadOnly {
 		return p.setReadOnly(name, to)
 	}

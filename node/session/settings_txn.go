@@ -11,7 +11,9 @@ import (
 // mode unchanged.
 func (p varScope) SetModes(readOnly, isolation string) error {
 	if readOnly != "" {
-		p.Vars[transactionReadOnly] = readOnly
+		if err := p.setReadOnly(transactionReadOnly, readOnly); err != nil {
+			return err
+		}
 	}
 	if isolation == "" {
 		return nil
@@ -33,6 +35,11 @@ func (p varScope) setReadOnly(name, to string) error {
 		}
 	case !p.InTxn: // it would apply only to this statement
 		return nil
+	case !on && p.Vars[name] == "on" && (p.HasRead || p.InSavepoint):
+		return &pgwire.Error{
+			SQLState: "25001",
+			Message:  "transaction read-write mode must be set before any query or savepoint",
+		}
 	}
 	p.Vars[transactionReadOnly] = onOff[on]
 	return nil

@@ -7,16 +7,16 @@ import (
 
 	"weir/app/auth"
 	"weir/node/pgwire"
+	"weir/stream/sql"
 )
 
 // Vars holds the settings of a session, keyed by their lower-case names.
 type Vars map[string]string
 
-// newSettings returns the settings of a new session: the defaults, overridden by the valid values
-// in the startup message.
-func newSettings(p pgwire.StartupParams) Vars {
-	v := Vars{
-		"application_name": p.ApplicationName, "client_encoding": "UTF8",
+// defaultSettings returns the settings of a session that has changed none.
+func defaultSettings() Vars {
+	return Vars{
+		"application_name": "", "client_encoding": "UTF8",
 		"datestyle": "ISO, MDY", "intervalstyle": "postgres", "timezone": "UTC",
 		"standard_conforming_strings": "on", "server_version": "15.0", searchPath: "",
 		"transaction_isolation": "read committed", "server_encoding": "UTF8",
@@ -29,46 +29,50 @@ func newSettings(p pgwire.StartupParams) Vars {
 		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
 		MaxLag: "0", linearizable: "off",
 	}
-	for k, x := range startupSettings(p.Options) {
-		x, err := v.Normalize(k, x)
-		if err != nil {
-			continue
-		}
-		if isDuration(k) {
-			d, err := ParseTime(k, x)
-			if err != nil {
-				continue
-			}
-			x = formatDuration(d)
-		}
-		if k == transactionReadOnly || k == defaultReadOnly || k == linearizable {
-			on, known := boolSpellings[strings.ToLower(x)]
-			if !known {
-				continue
-			}
-			x = onOff[on]
-		}
-		if _, err := checkPath(x); k == searchPath && err != nil {
-			continue
-		}
-		if _, known := v[k]; known && !isReadOnlySetting(k) {
-			v[k] = x
-		}
-	}
-	v[transactionReadOnly], v[transactionIsolation] = v[defaultReadOnly], v[defaultIsolation]
-	return v
 }
 
-// checkSettings refuses a startup message with an invalid or unsupported value for a setting that
-// affects results.
-func checkSettings(p pgwire.StartupParams) error {
-	all := startupSettings(p.Options)
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if _, err := (Vars{}).Normalize(name, all[name]); err != nil {
-			return err
+// newSettings returns the settings of a new session. Those in the startup message are validated
+// as by SET, except that an attempt to change a fixed one is ignored.
+func newSettings(p pgwire.StartupParams) (Vars, error) {
+	scope, given := varScope{Vars: defaultSettings(), Role: p.User}, startupSettings(p.Options)
+	scope.Vars["application_name"] = p.ApplicationName
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if isProtocolParameter(name) || isReadOnlySetting(name) || isNetworkParameter(name) ||
+			name == searchPath && given[name] == "" {
+			continue
+		}
+		if err := scope.set(&sql.Set{Name: name, Value: given[name]}); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return scope.Vars, nil
+}
+
+// isProtocolParameter reports whether a parameter of the startup message is no setting.
+func isProtocolParameter(name string) bool {
+	return slices.Contains([]string{"user", "database", "options", "replication"}, name) ||
+		strings.HasPrefix(name, "_pq_.")
+}
+
+// isCustomSetting reports whether a name has a prefix, as in app.tenant.
+func isCustomSetting(name string) bool { return strings.Contains(name, ".") }
+
+// unset removes a setting that has no default. As in PostgreSQL, a custom one becomes empty.
+func (v Vars) unset(name string) {
+	if v[name] = ""; !isCustomSetting(name) {
+		delete(v, name)
+	}
+}
+
+// restore replaces the settings with an earlier copy, unless that is nil.
+func (v Vars) restore(earlier Vars) {
+	if earlier == nil {
+		return
+	}
+	for name := range v {
+		v.unset(name)
+	}
+	maps.Copy(v, earlier)
 }
 
 // startupSettings returns the settings in a startup message, keyed by lower-case name. Parameters

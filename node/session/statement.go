@@ -234,8 +234,8 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	if b.system && pgcatalog.CallsSetConfig(p.raw.Text) {
-		out = &setConfigWriter{RowWriter: out, scope: s.varScopeForUpdate()}
+	if err := s.validateInputs(ctx, b); err != nil {
+		return "", err
 	}
 	defer s.txn.noteCTIDs(b)
 	query, _ := b.stmt.(*sql.Select)

@@ -45,6 +45,7 @@ type transaction struct {
 	caught          *bufferedStatement // the statement that aborted the transaction; see recordError
 	memory          memoryAccount      // the memory of its write set
 	temporary       TempRelations      // the session's temporary relations, or nil
+	committedTemp   TempRelations      // the same, before a DISCARD in the transaction
 	temporaryMemory memoryAccount      // the memory of those relations
 	withTemporaries LocalTxn           // caches the result of WithTemporaries
 	nodeMemory      *TxnMemory
@@ -66,7 +67,7 @@ func newTxn(
 // Reset discards the transaction's writes and savepoints. Its row locks remain held until Release.
 func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
-	txn.sawRowNumbers = false
+	txn.sawRowNumbers, txn.temporary = false, txn.committedTemp
 	txn.memory.Release()
 	txn.discardSeries()
 }

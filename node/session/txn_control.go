@@ -25,9 +25,9 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		end := func() (string, error) { return s.rollback(out) }
 		return s.endAndChain(ctx, st.Chain, st.Tag(), out, end)
 	case *sql.Savepoint:
-		return stmt.Tag(), s.savepoint(st)
+		return stmt.Tag(), s.savepoint(st, out)
 	case *sql.Set:
-		_, err := s.varScopeForUpdate().Assign(st)
+		_, err := s.Assign(st)
 		return stmt.Tag(), err
 	case *sql.Show:
 		if strings.ToLower(st.Name) == erasuresName {
@@ -35,12 +35,7 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		}
 		return "SHOW", s.show(ctx, st, out)
 	case *sql.Discard:
-		if st.What == "ALL" || st.What == "TEMP" {
-			s.txn.DropTemporaries()
-		}
-		if st.What == "ALL" && s.status == 0 {
-			s.restoreVars(s.initial)
-		}
+		return stmt.Tag(), s.discard(st.What)
 	case *sql.Release:
 		if st.OutsideBlock && s.status == pgwire.TxBlock && !s.implicit {
 			return "", &pgwire.Error{
@@ -60,12 +55,38 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 	return stmt.Tag(), nil
 }
 
+// discard executes the session's part of DISCARD.
+func (s *session) discard(what string) error {
+	all := what == "ALL"
+	if all && s.status != 0 && !s.implicit {
+		return &pgwire.Error{
+			SQLState: "25001", Message: "DISCARD ALL cannot run inside a transaction block",
+		}
+	}
+	if all || what == "TEMP" {
+		if err := s.discardTemporaries(); err != nil {
+			return err
+		}
+	}
+	if all || what == "SEQUENCES" {
+		s.lastValues = nil
+	}
+	if !all {
+		return nil
+	}
+	_, err := s.Assign(&sql.Set{Name: "all", Reset: true})
+	return err
+}
+
 func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter) (string, error) {
 	if s.implicit && s.status == pgwire.TxBlock {
 		s.implicit = false // the implicit transaction becomes an explicit one
 		return st.Tag(), s.setModes(st)
 	}
 	if s.status != 0 {
+		if err := s.setModes(st); err != nil {
+			return "", err
+		}
 		return st.Tag(), out.Notice(&pgwire.Error{
 			Severity: "WARNING", SQLState: "25001",
 			Message: "there is already a transaction in progress",
@@ -101,6 +122,7 @@ func (s *session) endAndChain(
 	}
 	next := sql.Begin{ReadOnly: s.vars[transactionReadOnly], Isolation: s.vars[transactionIsolation]}
 	tag, err := end()
+	s.client.EndTransaction(tag == "COMMIT")
 	if chain && err == nil {
 		_, err = s.begin(ctx, &next, out)
 	}
@@ -134,7 +156,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	if !failed && err == nil {
 		keepTemporaries, err = s.txn.PrepareTemporaries(ctx)
 	}
-	undo := s.rollbackVars
+	undo, setvals := s.rollbackVars, s.setvals
 	defer func() {
 		if err != nil || failed {
 			s.undoSettings(undo)
@@ -149,7 +171,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
 		})
 	case failed:
-		return "ROLLBACK", nil
+		return "ROLLBACK", warnOfSetval(setvals, out)
 	case empty:
 		keepTemporaries()
 		return "COMMIT", nil
@@ -163,7 +185,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 }
 
 func (s *session) rollback(out pgwire.RowWriter) (string, error) {
-	idle, undo := s.status == 0, s.rollbackVars
+	idle, undo, setvals := s.status == 0, s.rollbackVars, s.setvals
 	s.resetTxn()
 	s.undoSettings(undo)
 	s.txn.Release()
@@ -173,7 +195,7 @@ func (s *session) rollback(out pgwire.RowWriter) (string, error) {
 			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
 		})
 	}
-	return "ROLLBACK", nil
+	return "ROLLBACK", warnOfSetval(setvals, out)
 }
 
 func (s *session) resetTxn() {
@@ -182,14 +204,14 @@ func (s *session) resetTxn() {
 	s.rollbackVars = nil
 	s.txn.Reset()
 	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
-	s.statementSet = false
+	s.statementSet, s.setvals = false, 0
 	s.releaseTxnID()
 	s.resetModes()
 }
 
 // undoSettings restores the settings after a transaction that did not commit.
 func (s *session) undoSettings(before Vars) {
-	s.restoreVars(before)
+	s.vars.restore(before)
 	s.resetModes()
 }
 

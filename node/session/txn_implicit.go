@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"weir/node/pgwire"
@@ -34,21 +35,26 @@ func (s *session) EndImplicit(ctx context.Context, failed bool) error {
 		return nil
 	}
 	var err error
-	if failed || s.status == pgwire.TxFailed {
+	if failed = failed || s.status == pgwire.TxFailed; failed {
 		_, err = s.rollback(discardWriter{})
 	} else {
 		_, err = s.commit(ctx, discardWriter{})
 	}
+	s.client.EndTransaction(!failed && err == nil)
 	return ClientError(err)
 }
 
 // commitAndContinue commits the implicit transaction and begins another for the rest of the
 // message.
 func (s *session) commitAndContinue(ctx context.Context) error {
+	vars, outer := maps.Clone(s.vars), maps.Clone(s.outerVars)
 	if _, err := s.commit(ctx, discardWriter{}); err != nil {
 		return err
 	}
-	s.BeginImplicit(ctx)
+	if s.BeginImplicit(ctx) { // SET LOCAL lasts until the end of the message
+		s.vars.restore(vars)
+		s.outerVars = outer
+	}
 	return nil
 }
 

@@ -47,3 +47,15 @@ func TestTxnMemoryLimits(t *testing.T) {
 		t.Errorf("%d bytes are held by nobody", n)
 	}
 }
+
+func TestClosedSessionReleasesTheMemoryOfItsTemporaryTables(t *testing.T) {
+	n := &Sessions{}
+	s := &session{Sessions: n, activity: n.Activity.register(pgwire.StartupParams{})}
+	s.txn = newTxn(s, "", 1, &n.Queries, &n.RowLocks, &n.TxnMemory)
+	if err := s.txn.temporaryMemory.Resize(&n.TxnMemory, 100); err != nil {
+		t.Fatal(err)
+	}
+	if s.Close(); n.TxnMemory.held.Load() != 0 {
+		t.Errorf("%d bytes are still held", n.TxnMemory.held.Load())
+	}
+}

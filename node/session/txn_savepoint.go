@@ -3,6 +3,8 @@ package session
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/sql"
@@ -11,35 +13,36 @@ import (
 // MaxSavepoints limits the savepoints of a transaction. Exceeding it fails with SQLSTATE 54000.
 const MaxSavepoints = 1000
 
-// savepoint records the state of a transaction at a SAVEPOINT statement.
+// savepoint records the state of a transaction and its session at a SAVEPOINT statement.
 type savepoint struct {
-	name        string
-	buffer      txnBuffer
-	locks       int    // the number of row locks held
-	undo        func() // undoes later writes; nil if no statement had run
-	undoSession func() // restores the session's own state, such as its settings
+	name   string
+	buffer txnBuffer
+	locks  int    // the number of row locks held
+	undo   func() // undoes later writes; nil if no statement had run
+
+	inserted        []insertedRow
+	vars, outerVars Vars
+	resources       resourceMark
+	setvals         int
 }
 
-// Savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO. For a new savepoint, undoSession restores
-// the state that the session keeps outside the transaction.
-func (txn *transaction) Savepoint(st *sql.Savepoint, undoSession func()) error {
-	if st.Do == sql.SavepointSet {
-		if len(txn.savepoints) == MaxSavepoints {
-			return &pgwire.Error{
-				SQLState: "54000",
-				Message:  fmt.Sprintf("a transaction can have at most %d savepoints", MaxSavepoints),
-			}
+var savepointWords = map[sql.SavepointAction]string{
+	sql.SavepointSet: "SAVEPOINT", sql.SavepointRelease: "RELEASE SAVEPOINT",
+	sql.SavepointRollback: "ROLLBACK TO SAVEPOINT",
+}
+
+// savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO.
+func (s *session) savepoint(st *sql.Savepoint, out pgwire.RowWriter) error {
+	if s.status == 0 {
+		return &pgwire.Error{
+			SQLState: "25P01",
+			Message:  savepointWords[st.Do] + " can only be used in transaction blocks",
 		}
-		at := savepoint{
-			name: st.Name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
-			undoSession: undoSession,
-		}
-		if txn.Local != nil {
-			at.undo = txn.Local.Mark()
-		}
-		txn.savepoints = append(txn.savepoints, at)
-		return txn.bufferSavepoint()
 	}
+	if st.Do == sql.SavepointSet {
+		return s.setSavepoint(st.Name)
+	}
+	txn := &s.txn
 	at := len(txn.savepoints) - 1
 	for at >= 0 && txn.savepoints[at].name != st.Name {
 		at--
@@ -49,13 +52,42 @@ func (txn *transaction) Savepoint(st *sql.Savepoint, undoSession func()) error {
 			SQLState: "3B001", Message: fmt.Sprintf("savepoint %q does not exist", st.Name),
 		}
 	}
+	to := &txn.savepoints[at]
 	if st.Do == sql.SavepointRelease {
-		txn.savepoints = txn.savepoints[:at]
+		txn.savepoints, s.vars[transactionReadOnly] = txn.savepoints[:at], to.vars[transactionReadOnly]
 		return nil
 	}
-	err := txn.rollbackTo(&txn.savepoints[at])
+	err := txn.rollbackTo(to)
 	txn.savepoints = txn.savepoints[:at+1]
-	return err
+	s.inserted, s.outerVars = slices.Clone(to.inserted), maps.Clone(to.outerVars)
+	s.vars.restore(to.vars)
+	s.resources.rollbackTo(to.resources)
+	if err != nil {
+		return err
+	}
+	undone := s.setvals - to.setvals
+	s.status, s.setvals = pgwire.TxBlock, to.setvals
+	return warnOfSetval(undone, out)
+}
+
+func (s *session) setSavepoint(name string) error {
+	txn := &s.txn
+	if len(txn.savepoints) == MaxSavepoints {
+		return &pgwire.Error{
+			SQLState: "54000",
+			Message:  fmt.Sprintf("a transaction can have at most %d savepoints", MaxSavepoints),
+		}
+	}
+	at := savepoint{
+		name: name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
+		inserted: slices.Clone(s.inserted), vars: maps.Clone(s.vars),
+		outerVars: maps.Clone(s.outerVars), resources: s.resources.mark(), setvals: s.setvals,
+	}
+	if txn.Local != nil {
+		at.undo = txn.Local.Mark()
+	}
+	txn.savepoints = append(txn.savepoints, at)
+	return txn.bufferSavepoint()
 }
 
 // rollbackTo rolls back to a savepoint.
@@ -73,19 +105,18 @@ func (txn *transaction) rollbackTo(to *savepoint) (err error) {
 	} else {
 		txn.Local = nil
 	}
-	to.undoSession()
 	txn.locks.Release(txn.owner, to.locks)
 	return err
 }
 
 // ReleaseAfterAbort releases the row locks acquired since the last savepoint, because an aborted
-// transaction must roll back at least that far.
-func (txn *transaction) ReleaseAfterAbort() {
-	rows := 0
+// transaction must roll back at least that far. It returns that savepoint, or the zero value.
+func (txn *transaction) ReleaseAfterAbort() (last savepoint) {
 	if n := len(txn.savepoints); n > 0 {
-		rows = txn.savepoints[n-1].locks
+		last = txn.savepoints[n-1]
 	}
-	txn.locks.Release(txn.owner, rows)
+	txn.locks.Release(txn.owner, last.locks)
+	return last
 }
 
 // Owner returns the owner of the transaction's row locks.

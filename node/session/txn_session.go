@@ -2,8 +2,6 @@ package session
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
@@ -54,6 +52,9 @@ func (s *session) runInTxn(
 		return 0, err
 	}
 	s.recordLastValues(done.LastValues)
+	if info := stmt.Common(); info.Sets && len(info.Parts) == 0 {
+		s.setvals++
+	}
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
 	one.ReadOnly = query && !stmt.Common().Sets
@@ -90,32 +91,6 @@ func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire
 	}
 	return tag, evaluationError(err)
 }
-
-// savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO.
-func (s *session) savepoint(st *sql.Savepoint) error {
-	if s.status == 0 {
-		return &pgwire.Error{
-			SQLState: "25P01",
-			Message:  savepointWords[st.Do] + " can only be used in transaction blocks",
-		}
-	}
-	inserted := slices.Clone(s.inserted)
-	now, outside := maps.Clone(s.vars), maps.Clone(s.outerVars)
-	err := s.txn.Savepoint(st, func() {
-		s.inserted, s.outerVars = slices.Clone(inserted), maps.Clone(outside)
-		s.restoreVars(now)
-	})
-	if err == nil && st.Do == sql.SavepointRollback {
-		s.status = pgwire.TxBlock
-	}
-	return err
-}
-
-var savepointWords = map[sql.SavepointAction]string{
-	sql.SavepointSet: "SAVEPOINT", sql.SavepointRelease: "RELEASE SAVEPOINT",
-	sql.SavepointRollback: "ROLLBACK TO SAVEPOINT",
-}
-
 // discardWriter discards rows and notices.
 type discardWriter struct{ pgwire.RowWriter }
 

@@ -2,8 +2,10 @@ package session
 
 import (
 	"context"
+	"slices"
 
 	"weir/node/pgwire"
+	"weir/stream/catalog"
 )
 
 // TempRelations holds the temporary relations of a session, which no other session sees. A value is
@@ -33,7 +35,8 @@ func (txn *transaction) WithTemporaries(state State) (State, error) {
 // function that installs the transaction's temporary relations once the commit has succeeded.
 func (txn *transaction) PrepareTemporaries(ctx context.Context) (keep func(), err error) {
 	if txn.Local == nil {
-		return func() {}, nil
+		left := txn.temporary
+		return func() { txn.setTemporaries(left) }, nil
 	}
 	if txn.Buffer.Empty() { // otherwise PrepareCommit has checked them
 		if err := txn.Local.CheckDeferred(); err != nil {
@@ -50,13 +53,32 @@ func (txn *transaction) PrepareTemporaries(ctx context.Context) (keep func(), er
 }
 
 func (txn *transaction) setTemporaries(t TempRelations) {
-	if txn.temporary, txn.withTemporaries = t, nil; t == nil {
+	if txn.temporary, txn.committedTemp, txn.withTemporaries = t, t, nil; t == nil {
 		txn.temporaryMemory.Release()
 	}
 }
 
-// DropTemporaries drops the session's temporary relations.
-func (txn *transaction) DropTemporaries() { txn.setTemporaries(nil) }
+// discardTemporaries drops the session's temporary relations. A rollback restores them.
+func (s *session) discardTemporaries() error {
+	txn := &s.txn
+	switch {
+	case s.status == 0:
+		txn.setTemporaries(nil)
+	case txn.Local == nil && s.asOf == nil && len(txn.savepoints) == 0:
+		txn.temporary, txn.withTemporaries = nil, nil
+	case txn.temporary != nil || txn.Local != nil && hasTemporaries(txn.Local):
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "DISCARD TEMP is not supported in the middle of a transaction",
+			Hint: "Run it as the first statement, or use DROP TABLE.",
+		}
+	}
+	return nil
+}
+
+func hasTemporaries(state State) bool {
+	return slices.ContainsFunc(state.Catalog().All(),
+		func(r *catalog.Relation) bool { return r.Schema == catalog.Temporary })
+}
 
 // checkValidated refuses, under SERIALIZABLE, a statement that copies replicated data into
 // temporary relations. Validators do not see that statement, so they could not validate its reads.

@@ -24,7 +24,7 @@ import (
 //	(:a|b:)      one of the alternatives
 //	#flag        sets a flag on the statement; see flags
 //
-//go:embed grammar/*.txt
+//go:embed grammar
 var grammarFiles embed.FS
 
 // flags describe properties of a statement that affect the comparison.
@@ -71,8 +71,11 @@ var (
 	partPattern = regexp.MustCompile(`<(\^?)(@?[a-zT][a-z_.]*)([?,]?)>|\(:(.*?):\)`)
 )
 
-func loadGrammar() (grammar, error) {
-	names, err := fs.Glob(grammarFiles, "grammar/*.txt")
+// The files of each grammar.
+const programGrammar, sessionGrammar = "grammar/*.txt", "grammar/session/*.txt"
+
+func loadGrammar(pattern string) (grammar, error) {
+	names, err := fs.Glob(grammarFiles, pattern)
 	if err != nil {
 		return nil, err
 	}

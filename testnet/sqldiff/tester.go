@@ -19,7 +19,7 @@ type Tester struct {
 
 // New returns a tester for two connections. PostgreSQL's database needs the locale C.UTF-8.
 func New(weir, postgres *pgconn.PgConn) (*Tester, error) {
-	g, err := loadGrammar()
+	g, err := loadGrammar(programGrammar)
 	if err != nil {
 		return nil, err
 	}
