@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"math"
@@ -156,7 +157,7 @@ func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, error
 func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf, need []bool) (
 	[]*value.Vec, error,
 ) {
-	payload, err := log.Payload(at)
+	payload, err := VerifiedPayload(log, at, lf)
 	if errors.Is(err, eventlog.ErrErased) { // erased after the height being read
 		return nil, ErasedSince(stream.Def.Name, lf.FirstOffset, lf.FirstOffset+uint64(lf.Rows))
 	}
@@ -166,4 +167,14 @@ func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf, 
 	cols, _, err := stream.Log.DecodeSome(lf.Schema, payload, int(lf.Rows), need)
 	invariant.Check(err == nil, "payload %d of stream %d is damaged", at, stream.Def.ID)
 	return cols, nil
+}
+
+// VerifiedPayload reads a payload and compares it with the hash in its leaf, which the log has
+// verified. Damage would otherwise change rows, or fail a view on this node alone.
+func VerifiedPayload(log *eventlog.Log, at uint64, lf *leaf.Leaf) ([]byte, error) {
+	payload, err := log.Payload(at)
+	if err == nil && sha256.Sum256(payload) != lf.PayloadHash {
+		return nil, fmt.Errorf("%w: the payload does not match its hash", ledger.ErrCorrupt)
+	}
+	return payload, err
 }

@@ -68,7 +68,7 @@ func (s *Snapshot) Judged(stream uint32, offset uint64, rows int) (RowCounts, er
 func (s *Snapshot) reasons(log *eventlog.Log, at uint64, stream uint32, lf *leaf.Leaf,
 	from, to int,
 ) (map[string]int, error) {
-	payload, err := log.Payload(at)
+	payload, err := VerifiedPayload(log, at, lf)
 	if errors.Is(err, eventlog.ErrErased) {
 		return nil, nil
 	}

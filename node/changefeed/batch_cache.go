@@ -7,6 +7,7 @@ import (
 	"weir/app"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/replicated"
 	"weir/app/zstd"
 	"weir/ledger"
 	"weir/ledger/eventlog"
@@ -70,7 +71,7 @@ func (c *batchCache) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, i
 			return nil, err
 		}
 	}
-	payload, err := log.Payload(index)
+	payload, err := replicated.VerifiedPayload(log, index, lf)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"weir/app"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/replicated"
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/ledger/eventlog"
@@ -228,7 +229,11 @@ func (s *stateSource) payload(log *eventlog.Log, def *catalog.Relation, at uint6
 		return nil, &api.Error{SQLState: "55000", Message: fmt.Sprintf(
 			"the lineage needs rows of %q that were erased: offsets %d to %d", def.Name, e.First, e.Last)}
 	}
-	return log.Payload(at)
+	lf, err := readLeaf(log, at)
+	if err != nil {
+		return nil, err
+	}
+	return replicated.VerifiedPayload(log, at, lf)
 }
 
 // recordAll records every batch of a stream that could hold requested rows.
