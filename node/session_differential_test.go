@@ -94,7 +94,16 @@ var sessionRegressions = map[string]string{
 	"a missing setting is NULL": `
 		simple: SELECT * FROM p.t WHERE id = current_setting('app.x')::int
 		simple: SET app.x = 1; RESET app.x`,
-	"now() is 1970 beside a session function": `
+	"coalesced INSERTs lose their WITH queries": `
+		simple: BEGIN; INSERT INTO p.t VALUES (2, 2)
+		simple: WITH d AS (DELETE FROM p.t WHERE id = 1) INSERT INTO p.t VALUES (3, 3); COMMIT`,
+	"a NULL parameter of a write loses its type": `
+		simple: PREPARE q (numeric) AS UPDATE p.t SET n = coalesce($1, 1) / 2 * 10; EXECUTE q (NULL)`,
+	"a SKIP LOCKED subquery reads the table that a WITH query hides": `
+		simple: SET search_path = p; BEGIN
+		simple: WITH a AS (TABLE t) DELETE FROM t WHERE id = (SELECT id FROM a FOR UPDATE SKIP LOCKED)`,
+	"now() is 1970 beside a volatile function": `
+		simple: SELECT now() - random() * interval '1 day' > '2020-01-01'
 		simple: SELECT set_config('app.x', (now() > '2020-01-01')::text, false)`,
 }
 

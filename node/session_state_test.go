@@ -20,10 +20,13 @@ func TestAdvisoryLockIsReleasedByRollbackToAndByAnError(t *testing.T) {
 func TestSerializableValidatesReadsThatOnlyTheSessionExecutes(t *testing.T) {
 	n := newNetwork(t)
 	a, b := connectTo(t, n.url()), connectTo(t, n.url())
-	runEach(t, a, "CREATE TABLE read (n int)", "CREATE TABLE written (n int)", "SET app.n = 1")
+	runEach(t, a, "CREATE TABLE read (n int)", "CREATE TABLE written (n int)", "SET app.n = 1",
+		"CREATE STREAM copied (n int)")
 	for _, query := range []string{
 		"SELECT * FROM read WHERE n = current_setting('app.n')::int", "COPY read TO STDOUT",
 		"SELECT pg_sleep(0), count(*) FROM read", "DECLARE c CURSOR FOR SELECT n, version() FROM read",
+		"SELECT n AS current_balance FROM read", "SELECT n FROM read FOR UPDATE",
+		"INSERT INTO copied SELECT n FROM read",
 	} {
 		for _, want := range []string{"", "40001"} {
 			runEach(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE", query, "INSERT INTO written VALUES (1)")
@@ -35,12 +38,40 @@ func TestSerializableValidatesReadsThatOnlyTheSessionExecutes(t *testing.T) {
 	}
 }
 
-func TestSessionFunctionDoesNotIgnoreAsOf(t *testing.T) {
+func TestLockingClauseWithoutRowLocksLosesNoUpdate(t *testing.T) {
 	n := newNetwork(t)
-	c := n.connect(t)
-	execAll(t, c, "CREATE STREAM s (n int)", "INSERT INTO s VALUES (1)", "INSERT INTO s VALUES (2)")
-	wantInt(t, c, 1, fmt.Sprint("SELECT count(*) FROM s WHERE pg_sleep(0) IS NOT NULL AS OF HEIGHT ",
-		queryInt(t, c, "SELECT min(weir_height) FROM s")))
+	a, b := connectTo(t, n.url()), connectTo(t, n.url())
+	runEach(t, a, "CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES (1, 0)",
+		"CREATE VIEW v AS TABLE t")
+	for _, query := range []string{
+		"SELECT n FROM t ORDER BY random() LIMIT 1 FOR UPDATE", "SELECT n FROM v FOR UPDATE",
+		"WITH q AS (SELECT n FROM t FOR UPDATE) TABLE q", "SELECT n, pg_sleep(0) FROM t FOR UPDATE",
+	} {
+		runEach(t, a, "BEGIN", query, "UPDATE t SET n = 1", "COMMIT", "BEGIN", query)
+		runEach(t, b, "UPDATE t SET n = 2")
+		expectAll(t, a, "UPDATE t SET n = 3; COMMIT", "40001", "ROLLBACK", "")
+	}
+}
+
+func TestQueryThatResemblesOneOfTheCatalogSeesItsMessage(t *testing.T) {
+	expectAll(t, connectTo(t, newNetwork(t).url()), "CREATE STREAM s (n int)", "",
+		"INSERT INTO s VALUES (1); SELECT count(*) AS has_rows FROM s", "1")
+}
+
+func TestNoModeOfExecutionIgnoresAsOf(t *testing.T) {
+	c := newNetwork(t).connect(t)
+	execAll(t, c, "CREATE SEQUENCE q", "CREATE STREAM s (n int)", "INSERT INTO s VALUES (1)",
+		"INSERT INTO s VALUES (2)")
+	asOf := fmt.Sprint(" AS OF HEIGHT ", queryInt(t, c, "SELECT min(weir_height) FROM s"))
+	wantState(t, c, "0A000", "SELECT setval('q', count(*)) FROM s"+asOf)
+	for _, before := range []string{
+		"SELECT 1", "BEGIN", "BEGIN ISOLATION LEVEL SERIALIZABLE", "CREATE TEMP TABLE t (n int)",
+	} {
+		execAll(t, c, "ROLLBACK", before)
+		for _, condition := range []string{"true", "random() < 2", "pg_sleep(0) IS NOT NULL"} {
+			wantInt(t, c, 1, "SELECT count(*) FROM s WHERE "+condition+asOf)
+		}
+	}
 }
 
 func TestStartupSettingsAreNotIgnored(t *testing.T) {

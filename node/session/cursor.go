@@ -28,13 +28,9 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 		return nil, nil, err
 	}
 	q := queryOf(b.stmt)
-	switch {
-	case s.inOptimisticTxn() && q.Keys != nil:
+	err = stmt.validateReads(ctx, b, args)
+	if err == nil && s.inOptimisticTxn() && q.Keys != nil && q.AsOf == nil {
 		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
-	case s.validatesRead(b):
-		_, err = stmt.write(ctx, (*session).writeOptimistic, b, args, discardAllWriter{})
-	default:
-		err = s.validateInputs(ctx, b)
 	}
 	if err == nil {
 		err = b.state.MayRead(s.role, q.Plan)

@@ -45,7 +45,7 @@ import (
 // An open transaction is an explicit one, or the implicit one around the statements of a message.
 //
 //  1. While this node has row locks, a dry run finds the rows to wait for.
-//  2. DDL has no result to digest, and a volatile query is validated only under SERIALIZABLE.
+//  2. DDL has no result to digest, and a volatile query is validated only if mustValidate.
 //  3. Outside a transaction nothing is sent, and the locks are released with the statement.
 type execMode uint8
 
@@ -68,21 +68,23 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 	switch st := b.stmt.(type) {
 	case *sql.Select:
 		switch {
+		case s.readsPendingWrites(b.state.Catalog(), st.Plan):
+			return modeCommitThenRead
 		case b.system && s.resources != nil && plan.Draws(st.Plan):
 			return modeSessionCall
-		case !b.system && s.readsPendingWrites(b.state.Catalog(), st.Plan):
-			return modeCommitThenRead
 		case st.Draws:
 			_, local := asOptimistic(b.state)
-			if local && !st.Sets && s.status != pgwire.TxBlock && !s.txn.HasTemporaries() {
+			alone := s.status != pgwire.TxBlock && !s.txn.HasTemporaries()
+			if local && !st.Sets && (alone || st.AsOf != nil) {
 				return modeVolatileRead
 			}
 			// Otherwise it is executed like a write: it changes data, may share sequences with the writes of
 			// its transaction, or needs validators to evaluate it.
-		case st.Keys != nil && st.AsOf == nil &&
-			(s.inOptimisticTxn() || s.status == 0 && s.RowLocks.Any()):
+		case st.AsOf != nil: // validators would read the newest state
+			return modeRead
+		case st.Keys != nil && (s.inOptimisticTxn() || s.status == 0 && s.RowLocks.Any()):
 			return modeLockingRead
-		case s.validatesRead(b):
+		case !b.system && s.mustValidate(st, text):
 			return modeOptimistic
 		default:
 			return modeRead
@@ -91,6 +93,11 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 		if st.Kind == catalog.Stream {
 			return modeAppend
 		}
+	case *sql.Copy:
+		if st.Query != nil && s.readsPendingWrites(b.state.Catalog(), st.Query.Plan) {
+			return modeCommitThenRead
+		}
+		return modeUtility
 	case *sql.SetConstraints:
 		if s.status == 0 {
 			return modeUtility // only a warning
@@ -113,11 +120,6 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 
 // inOptimisticTxn reports whether a transaction is open that uses optimistic concurrency.
 func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && s.optimistic }
-
-// validatesRead reports whether validators must check the result digest of a plain query.
-func (s *session) validatesRead(b *bound) bool {
-	return s.inOptimisticTxn() && !b.system && s.vars.Isolation() == serializable
-}
 
 // readsPendingWrites reports whether a query in an implicit transaction with uncommitted writes
 // reads a stream or a view. Those show the effect of a write only after it has committed.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
 	"weir/stream/catalog"
@@ -192,7 +191,7 @@ func inlineParams(p *prepared, args []value.Datum) (string, error) {
 	}
 	literals := make([]string, len(args))
 	for i, a := range args {
-		literals[i] = pgcatalog.Literal(a, literalType(a, p.Params()[i]))
+		literals[i] = paramLiteral(a, p.Params()[i])
 	}
 	return sql.Inline(p.raw.Text, literals)
 }

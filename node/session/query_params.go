@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
 	"weir/stream/sql"
@@ -39,6 +40,15 @@ func literalType(d value.Datum, t value.Type) value.Type {
 		return value.ArrayOf(value.UnboundedVarchar())
 	}
 	return t
+}
+
+// paramLiteral returns the literal that replaces a parameter. NULL keeps its type too, which can
+// decide that of an expression such as coalesce($1, 1) / 2.
+func paramLiteral(d value.Datum, t value.Type) string {
+	if d.IsNull() && t.Kind != value.Null && t.Kind != value.Record {
+		return "NULL::" + t.String()
+	}
+	return pgcatalog.Literal(d, literalType(d, t))
 }
 
 // ParseParams parses parameter values in text format, where nil is NULL.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -404,7 +405,8 @@ func TestReadOnlySessionCannotWrite(t *testing.T) {
 	} {
 		s, err := (&Sessions{Node: l, Sender: l}).NewSession(t.Context(), pgwire.StartupParams{
 			User: "ann", Options: map[string]string{
-				"options": "-c statement_timeout=5s -c default_transaction_read_only=" + c.options,
+				"options": "-c statement_timeout=5s -c default_transaction_read_only=" +
+					cmp.Or(c.options, "off"),
 			},
 		})
 		if err != nil {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"weir/node/pgcatalog"
@@ -9,6 +10,7 @@ import (
 	"weir/node/plancache"
 	"weir/stream/expr"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 )
 
 // Clients take jobs from a queue with a single statement: UPDATE jobs ... WHERE id = (SELECT id
@@ -28,7 +30,7 @@ func usesSkipLocked(stmt sql.Statement, text string) bool {
 func (s *session) inlineSkipLocked(ctx context.Context, text string) (string, error) {
 	for {
 		lo, hi, ok := sql.Skipping(text)
-		if !ok {
+		if !ok || namesEarlierQuery(text[:lo], text[lo:hi]) {
 			return text, nil
 		}
 		rows, err := s.lockAndInline(ctx, text[lo:hi])
@@ -37,6 +39,25 @@ func (s *session) inlineSkipLocked(ctx context.Context, text string) (string, er
 		}
 		text = text[:lo] + rows + text[hi:]
 	}
+}
+
+// namesEarlierQuery reports whether a subquery may refer to a WITH query in the text before it. On
+// its own, it would read a table of that name instead.
+func namesEarlierQuery(before, subquery string) bool {
+	outer, _ := parse.Tokens(before)
+	inner, _ := parse.Tokens(subquery)
+	if !slices.ContainsFunc(outer, func(t parse.Token) bool { return t.Text == "with" }) {
+		return false
+	}
+	const own = 4 // name AS MATERIALIZED ( introduces the subquery itself
+	for i := 1; i+own < len(outer); i++ {
+		if slices.Contains([]string{"with", "recursive", ","}, outer[i-1].Text) &&
+			(outer[i+1].Text == "as" || outer[i+1].Text == "(") &&
+			slices.ContainsFunc(inner, func(t parse.Token) bool { return t.Text == outer[i].Text }) {
+			return true
+		}
+	}
+	return false
 }
 
 // lockAndInline runs a locking subquery and returns a query that produces the same rows from

@@ -234,13 +234,16 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	if err := s.validateInputs(ctx, b); err != nil {
-		return "", err
+	mode := s.chooseMode(b, p.raw.Text)
+	if mode != modeOptimistic && mode != modeCommitThenRead {
+		if err := p.validateReads(ctx, b, args); err != nil {
+			return "", err
+		}
 	}
 	defer s.txn.noteCTIDs(b)
 	query, _ := b.stmt.(*sql.Select)
 	var write writeFunc
-	switch s.chooseMode(b, p.raw.Text) {
+	switch mode {
 	case modeUtility:
 		return s.runUtility(ctx, b, out)
 	case modeRead:

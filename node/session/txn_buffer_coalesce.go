@@ -32,7 +32,8 @@ const tokensPerSequenceCall = 16
 // asSimpleInsert returns a statement as a simpleInsert, or nil if it is not one.
 func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	st, ok := stmt.(*sql.Insert)
-	if !ok || st.Kind != catalog.Table || st.Conflict != nil || st.Returning != nil || st.Rows == nil {
+	if !ok || st.Kind != catalog.Table || st.Conflict != nil || st.Returning != nil ||
+		st.Rows == nil || len(st.Parts) > 0 {
 		return nil
 	}
 	def := cat.ByID(st.Target)

@@ -11,6 +11,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
+	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
 
@@ -23,7 +24,7 @@ func (txn *transaction) SelectForUpdate(
 ) error {
 	waiting, cancel := txn.session.Variables().WithLockTimeout(ctx)
 	defer cancel()
-	wanted := func(names ...string) RowLockSet { return locksFor(q.Lock[0].Strength, names) }
+	wanted := func(names ...string) RowLockSet { return locksFor(strongest(q.Lock), names) }
 	for try := 1; ; try++ {
 		t, err := txn.localTxn(ctx)
 		if err != nil {
@@ -68,6 +69,16 @@ func (txn *transaction) SelectForUpdate(
 			}
 		}
 	}
+}
+
+// strongest returns the mode that covers all locking clauses of a query.
+func strongest(clauses []statement.Locking) sql.LockStrength {
+	for _, s := range []sql.LockStrength{sql.ForUpdate, sql.ForNoKeyUpdate, sql.ForShare} {
+		if slices.ContainsFunc(clauses, func(l statement.Locking) bool { return l.Strength == s }) {
+			return s
+		}
+	}
+	return clauses[0].Strength
 }
 
 // locksFor returns the locks that a locking clause takes on rows. FOR UPDATE also blocks

@@ -2,13 +2,9 @@ package session
 
 import (
 	"bytes"
-	"context"
 	"strconv"
 
 	"weir/app/tx"
-	"weir/node/plancache"
-	"weir/stream/plan"
-	"weir/stream/sql"
 )
 
 // Under SERIALIZABLE, a transaction also sends the statements that ROLLBACK TO undid and the
@@ -71,32 +67,4 @@ func (txn *transaction) recordError(one bufferedStatement, err error) {
 func failsAsRecorded(one bufferedStatement, err error) bool {
 	rej := tx.AsReject(err)
 	return rej != nil && len(one.Digest) > 0 && bytes.Equal(one.Digest, tx.ShownError(rej))
-}
-
-// validateInputs makes a serializable transaction read all rows of the relations behind a query
-// that validators cannot execute: COPY TO, or one that uses the session's catalogs or functions.
-func (s *session) validateInputs(ctx context.Context, b *bound) error {
-	q := queryOf(b.stmt)
-	if q == nil || q.AsOf != nil || q == b.stmt && !b.system || !s.inOptimisticTxn() ||
-		s.vars.Isolation() != serializable {
-		return nil
-	}
-	if s.vars[transactionReadOnly] == "on" && s.txn.Buffer.Empty() && len(s.txn.savepoints) == 0 {
-		return nil // it will never write, so its snapshot is all it needs
-	}
-	cat := b.state.Catalog()
-	for _, id := range plan.Inputs(q.Plan) {
-		raws, err := plancache.Parse("TABLE " + sql.Written(cat, cat.ByID(id)))
-		if err != nil {
-			return err
-		}
-		all, err := (&parsedStatement{s, &raws[0]}).prepare(ctx, nil)
-		if err == nil && all.bound != nil {
-			_, err = all.write(ctx, (*session).writeOptimistic, all.bound, nil, discardAllWriter{})
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -58,7 +58,7 @@ func (s *session) runInTxn(
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
 	one.ReadOnly = query && !stmt.Common().Sets
-	if !stmt.Common().Draws || !query || s.vars.Isolation() == serializable {
+	if !stmt.Common().Draws || !query || s.mustValidate(stmt, one.Text) {
 		one.Digest = done.Digest
 	}
 	if err := s.txn.Buffer.Add(one, isDDL(stmt)); err != nil {
@@ -91,6 +91,7 @@ func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire
 	}
 	return tag, evaluationError(err)
 }
+
 // discardWriter discards rows and notices.
 type discardWriter struct{ pgwire.RowWriter }
 
