@@ -73,6 +73,14 @@ func (b *Binder) volatileCall(
 	return volatileScalar(at, volatile.Set, value.Int8, list...), true, nil
 }
 
+// SameForAllRows reports whether v calls no volatile function other than currval and lastval.
+func (b *Binder) SameForAllRows(v expr.Expr) bool {
+	return scope.WalkWhile(v, func(e expr.Expr) bool {
+		c, ok := e.(*expr.Call)
+		return !ok || c.Fn == volatile.Last || !expr.Draws(&expr.Call{Fn: c.Fn})
+	})
+}
+
 func volatileScalar(at int, id fn.Func, result value.Kind, args ...expr.Expr) scope.Scalar {
 	return scope.Scalar{Expr: &expr.Call{Fn: id, Args: args, T: value.Of(result)}, At: at}
 }

@@ -193,7 +193,7 @@ func (b *Binder) byKey(
 				i = k
 			}
 		}
-		if i < 0 {
+		if i < 0 || b.Options.ExactValues && !b.matchesOneKey(r.Columns[col].Type, c, v) {
 			other = append(other, c)
 			continue
 		}
@@ -221,6 +221,32 @@ func (b *Binder) byKey(
 		rest = scope.AllOf(other)
 	}
 	return key, rest, nil
+}
+
+// matchesOneKey reports whether the equality of a key column of type t with v holds for at most one
+// key, which is v converted to t. That is not so if a cast of the column merges values, as in
+// at::date = v, or if v changes from row to row.
+func (b *Binder) matchesOneKey(t value.Type, equality, v expr.Expr) bool {
+	stable := b.SameForAllRows(v)
+	sides := expr.Children(equality)
+	side := sides[slices.IndexFunc(sides, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 })]
+	if _, plain := side.(expr.Column); plain || !stable {
+		return stable
+	}
+	switch to := side.Type(); {
+	case t.Kind == value.Int8 && to.Kind == value.Float8:
+		d, ok := b.ConstantOf(v)
+		return ok && -1<<53 < d.F && d.F < 1<<53
+	case t.Kind.IsInteger():
+		return to.Kind.IsInteger() || to.Kind == value.Numeric || to.Kind == value.Float8
+	case t.Kind == value.Date || scope.IsTime(t):
+		// The cast is in UTC, as for AT TIME ZONE 'UTC', but v is converted in the session's zone.
+		zoned := t.Kind == value.TimestampTZ || to.Kind == value.TimestampTZ
+		return (to == value.Of(value.Timestamp) || to == value.Of(value.TimestampTZ)) &&
+			(!zoned || b.Options.Settings.Only(value.ZoneOffset).Zone() == nil)
+	default:
+		return t.Kind == value.Float4 && to.Kind == value.Float8
+	}
 }
 
 // strictKey checks the conversion of a compared value v to the key type t, which gave key or err. A

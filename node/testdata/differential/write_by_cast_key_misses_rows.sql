@@ -1,0 +1,24 @@
+CREATE TABLE days (at timestamp PRIMARY KEY, v int)
+INSERT INTO days VALUES ('2020-01-01', 1), ('2020-01-01 00:00:00.2', 2), ('2020-01-01 10:00', 3)
+UPDATE days SET v = v + 1 WHERE at::date = '2020-01-01'
+UPDATE days SET v = v + 1 WHERE at::timestamp(0) = '2020-01-01'
+UPDATE days SET v = v + 1 WHERE at::time = '10:00'
+UPDATE days SET v = v + 1 WHERE at = timestamptz '2020-01-01 10:00+00'
+DELETE FROM days WHERE '2020-01-01' = date(at) RETURNING v
+CREATE TABLE codes (id text PRIMARY KEY)
+INSERT INTO codes VALUES ('1'), ('01'), ('2')
+DELETE FROM codes WHERE id::int = 1 RETURNING id
+CREATE TABLE amounts (id numeric PRIMARY KEY)
+INSERT INTO amounts VALUES (1), (1.2), (0.1234567890123456789)
+DELETE FROM amounts WHERE id::int = 1 RETURNING id
+DELETE FROM amounts WHERE id = 0.1234567890123456789::float8 RETURNING id
+CREATE TABLE t (id bigint PRIMARY KEY, v int)
+INSERT INTO t VALUES (1, 0), (2, 0), (3, 0), (9007199254740992, 0), (9007199254740993, 0)
+CREATE SEQUENCE s
+UPDATE t SET v = 1 WHERE id = nextval('s') RETURNING id
+UPDATE t SET v = 2 WHERE id::text = '2' RETURNING id
+UPDATE t SET v = 3 WHERE id = 3::float8 RETURNING id
+DELETE FROM t WHERE id = 9007199254740992::float8 RETURNING id
+INSERT INTO days VALUES ('2020-01-01 10:00', 1)
+SET timezone = 'America/New_York'
+DELETE FROM days WHERE at AT TIME ZONE 'UTC' = '2020-01-01 10:00+00' RETURNING v
