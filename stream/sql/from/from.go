@@ -225,7 +225,7 @@ func (b *Binder) addAliased(
 	if a != nil {
 		table = a.AliasName
 		var err error
-		if names, err = b.ColumnAliases(table, names, a.ColNames, at); err != nil {
+		if names, err = b.aliasColumns(n, names, a, at); err != nil {
 			return nil, err
 		}
 	}
@@ -241,6 +241,27 @@ func (b *Binder) addAliased(
 		n, names = scope.AddMarker(n, names)
 	}
 	return f.AddItem(n, table, names, at), nil
+}
+
+// aliasColumns applies the column list of an alias to the names of n's columns. It skips the hidden
+// ones, such as dropped columns and the row number, which can precede visible columns.
+func (b *Binder) aliasColumns(n plan.Node, names []string, a *ast.Alias, at int) ([]string, error) {
+	if !b.Options.ExactValues || !scope.HasItems(a.ColNames) {
+		return b.ColumnAliases(a.AliasName, names, a.ColNames, at)
+	}
+	var positions []int
+	var visible []string
+	for i, f := range n.Schema() {
+		if !f.Hidden {
+			positions, visible = append(positions, i), append(visible, names[i])
+		}
+	}
+	visible, err := b.ColumnAliases(a.AliasName, visible, a.ColNames, at)
+	names = slices.Clone(names)
+	for i, name := range visible {
+		names[positions[i]] = name
+	}
+	return names, err
 }
 
 // fromSubquery binds a subquery in FROM. With LATERAL, it can refer to the items to its left.

@@ -1,6 +1,8 @@
 package scope
 
 import (
+	"slices"
+
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -54,12 +56,14 @@ func (b *Binder) rowOfTable(sc, level *Scope, table string, at int) (Scalar, err
 	}
 	s, err := b.Record(fields, names, at)
 	nullable, marker := false, -1
+	// A dropped column is unnamed too, but a real marker follows it.
+	marked := !b.Options.ExactValues || slices.Contains(b.Markers, table)
 	for i, c := range level.Cols {
 		switch {
 		case c.Table != table:
 		case c.Sole:
 			return b.columnOf(sc, level, c, at)
-		case c.Marker:
+		case c.Marker && marked:
 			marker = i
 		default:
 			nullable = nullable || c.nullable && !c.Joined
