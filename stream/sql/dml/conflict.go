@@ -224,7 +224,11 @@ func (b *Binder) returning(
 		if !ok {
 			return nil, b.Errorf(n.Location(), scope.StateSyntax, "malformed RETURNING list")
 		}
-		if ref, ok := t.Val.(*ast.ColumnRef); ok {
+		val := t.Val
+		if b.Options.ExactValues {
+			val = scope.StripParens(val)
+		}
+		if ref, ok := val.(*ast.ColumnRef); ok {
 			if parts, star := scope.NameParts(ref.Fields); star {
 				if err := b.Star(blk, ref, parts); err != nil {
 					return nil, err
