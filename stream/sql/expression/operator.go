@@ -239,12 +239,13 @@ func (b *Binder) inTIDs(l scope.Scalar, items []scope.Scalar, at int) (scope.Sca
 
 // listConstants coerces the constants in an IN list to the type of the left operand, if that is a
 // real, a char or a varchar and there are at least two. PostgreSQL turns them into an array of the
-// common type, so 1.1::real IN (1.1, 2) is true although 1.1::real = 1.1 is not.
+// common type, so 1.1::real IN (1.1, 2) is true although 1.1::real = 1.1 is not. An untyped
+// literal among dates and timestamps, or among floats, is also read as the common type.
 func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Scalar, error) {
 	var consts []int
 	types := []value.Type{l.Type()}
 	for i, s := range items {
-		if _, ok := s.Expr.(expr.Const); ok {
+		if _, ok := s.Expr.(expr.Const); ok || b.Options.ExactValues && readsNoColumn(s.Expr) {
 			consts, types = append(consts, i), append(types, s.Type())
 		}
 	}
@@ -260,11 +261,14 @@ func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Sc
 			}
 		}
 	}
-	if l.Type().Kind != value.Float4 || len(consts) < 2 {
+	untyped := b.Options.ExactValues && slices.Contains(types, scope.NoType)
+	if l.Type().Kind != value.Float4 && !untyped || len(consts) < 2 {
 		return items, nil
 	}
 	common, err := library.CommonType(types)
-	if err != nil || common.Kind != value.Float4 {
+	widens := untyped && common.Kind != l.Type().Kind &&
+		(scope.IsTime(common) || common.Kind.Class() == value.ClassFloat)
+	if err != nil || common.Kind != value.Float4 && !widens {
 		return items, nil //nolint:nilerr // the comparison reports the error
 	}
 	for _, i := range consts {
@@ -275,6 +279,16 @@ func (b *Binder) listConstants(l scope.Scalar, items []scope.Scalar) ([]scope.Sc
 		items[i].Expr = e
 	}
 	return items, nil
+}
+
+func readsNoColumn(e expr.Expr) bool {
+	return scope.WalkWhile(e, func(e expr.Expr) bool {
+		switch e.(type) {
+		case expr.Column, expr.Outer:
+			return false
+		}
+		return true
+	})
 }
 
 // between binds x BETWEEN a AND b as x >= a AND x <= b.
