@@ -75,7 +75,8 @@ func (b *Binder) shortCast(e *ast.TypeCast, c *Context) (_ scope.Scalar, ok bool
 	} else if name != "char" {
 		return scope.Scalar{}, false, nil
 	}
-	if !b.Options.ExactValues || scope.HasItems(e.TypeName.Typmods) {
+	if !b.Options.ExactValues || scope.HasItems(e.TypeName.Typmods) ||
+		scope.InUserSchema(e.TypeName.Names) {
 		return scope.Scalar{}, false, nil
 	}
 	text := *e.TypeName

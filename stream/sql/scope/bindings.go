@@ -45,6 +45,9 @@ func (b *Binder) NoteRelation(schema, name string, r *catalog.Relation) {
 	}
 }
 
+// InStoredText reports whether the text of an existing definition is being bound again.
+func (b *Binder) InStoredText() bool { return b.Options.Bindings != nil || b.InStoredFunction() }
+
 // recorded returns the entries of Options.Bindings for a name.
 func (b *Binder) recorded(class catalog.Class, schema, name string) (out []catalog.Binding) {
 	if b.Options.Bindings == nil {

@@ -8,6 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -28,7 +29,7 @@ func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	}
 	name := parts[len(parts)-1]
 	r := b.recordedType(written, name)
-	if r == nil {
+	if r == nil && (written != "" || !b.hidesEnum(name)) {
 		r = in.TypeNamed(name)
 	}
 	if r != nil {
@@ -36,6 +37,21 @@ func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 		b.Views = append(b.Views, r.ID)
 	}
 	return r
+}
+
+// hidesEnum reports whether an unqualified name means a built-in type even if an enum has it, since
+// PostgreSQL searches pg_catalog first. A name that pg_catalog lacks, such as string, does so only
+// in stored text, which would have recorded the enum.
+func (b *Binder) hidesEnum(name string) bool {
+	if !b.Options.EnumOrder {
+		return false
+	}
+	_, textBacked := texttype.Named(name)
+	kind, plain := TypeKinds[name]
+	_, alias := typeAliases[name]
+	_, flink := flinkTypes[name]
+	return textBacked || plain && kind.String() == name || (alias || flink) && b.InStoredText() ||
+		slices.Contains([]string{"varchar", "bpchar", "char", "json"}, name)
 }
 
 // enumOf returns the definition of an enum type, or nil for other types. It records the enum as a

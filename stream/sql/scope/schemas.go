@@ -141,3 +141,13 @@ func QualifiedName(cat *catalog.Catalog, r *catalog.Relation) string {
 	}
 	return parse.QuoteIdent(cat.SchemaName(r.Schema)) + "." + parse.QuoteIdent(r.Name)
 }
+
+// InUserSchema reports whether the name of a type or function is qualified by a schema that has no
+// built-in objects.
+func InUserSchema(name *ast.NodeList) bool {
+	if len(Items(name)) != 2 {
+		return false
+	}
+	parts, _ := NameParts(name)
+	return parts[0] != "pg_catalog" && parts[0] != "information_schema"
+}
