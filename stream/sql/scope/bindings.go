@@ -28,10 +28,10 @@ func (b *Binder) NoteBinding(class catalog.Class, schema, name string, id uint32
 	return &b.Bindings[len(b.Bindings)-1]
 }
 
-// NoteRelation records the relation that a name in a view's query resolved to, with its current
+// NoteRelation records the relation that a name in a view or function resolved to, with its current
 // column names.
 func (b *Binder) NoteRelation(schema, name string, r *catalog.Relation) {
-	if !b.InView && !b.InPlainView {
+	if !b.InView && !b.InPlainView && b.Function == nil {
 		return
 	}
 	if noted := b.NoteBinding(catalog.ClassRelation, schema, name, r.ID); noted != nil {
@@ -92,15 +92,15 @@ func (b *Binder) recordedType(schema, name string) *catalog.Relation {
 	return nil
 }
 
-// Candidates returns the functions that a call may refer to: those that Options.Bindings records
-// for the name or, if there are none, the overloads in cat.
+// Candidates returns the functions that a call may refer to: the overloads in cat or, in stored
+// text, those that Options.Bindings records for the name.
 func (b *Binder) Candidates(cat *catalog.Catalog, schema, name string) (out []*catalog.Function) {
 	for _, o := range b.recorded(catalog.ClassFunction, schema, name) {
 		if f := b.Catalog.FunctionByID(o.ID); f != nil {
 			out = append(out, f)
 		}
 	}
-	if out == nil && !b.InStoredFunction() {
+	if out == nil && !b.InStoredText() {
 		return b.Overloads(cat, name)
 	}
 	return out

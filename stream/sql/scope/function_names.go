@@ -26,7 +26,7 @@ func (b *Binder) IsAggregate(name string) bool {
 // NamesUserFunction reports whether an unqualified name refers to user-defined functions. A stored
 // query that called none of that name ignores those that were created since.
 func (b *Binder) NamesUserFunction(name string) bool {
-	if b.Options.Bindings != nil {
+	if b.InStoredText() {
 		return len(b.recorded(catalog.ClassFunction, "", name)) > 0
 	}
 	return len(b.Overloads(b.Catalog, name)) > 0
