@@ -9,6 +9,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/fn/windows"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
@@ -148,8 +149,23 @@ func (b *Binder) instantiate(
 	return e, b.CountRepeat(scope.Scalar{Expr: e, At: at})
 }
 
-// checkStable rejects a stored expression that reads the time where that is not allowed.
+// checkStable rejects a stored expression that reads the time where that is not allowed, and
+// records its volatile calls as if the statement had made them itself.
 func (b *Binder) checkStable(at int, e expr.Expr, c *expression.Context) (err error) {
+	if b.Options.MoreFunctions && expr.Draws(e) {
+		if b.InView && !b.InPlainView {
+			return b.Unsupported(at, "a volatile function in a materialized view is",
+				"Every validator must get the same value.")
+		}
+		b.HasVolatile = true
+		expr.Walk(e, func(e expr.Expr) bool {
+			if call, ok := e.(*expr.Call); ok {
+				b.CallsSetval = b.CallsSetval || call.Fn == volatile.Set
+				b.CallsCurrval = b.CallsCurrval || call.Fn == volatile.Last
+			}
+			return true
+		})
+	}
 	if scope.ReadsNow(e) {
 		_, err = b.blockTime(value.TimestampTZ, at, c)
 	}
