@@ -66,14 +66,15 @@ func (c *Catalog) FunctionByID(id uint32) *Function { return c.functions[id] }
 // there is none.
 func (c *Catalog) SameFunction(f *Function) *Function {
 	for _, id := range sortedIDs(c, c.functions) {
-		if o := c.functions[id]; o.Name == f.Name && o.Schema == f.Schema && f.sameArguments(o) {
+		if o := c.functions[id]; o.Name == f.Name && o.Schema == f.Schema && f.SameKinds(o) {
 			return o
 		}
 	}
 	return nil
 }
 
-func (f *Function) sameArguments(o *Function) bool {
+// SameKinds reports whether two functions have the same signature as far as the catalog can tell.
+func (f *Function) SameKinds(o *Function) bool {
 	return slices.EqualFunc(o.Args, f.Args, func(a, b Argument) bool { // an enum counts as text
 		return a.Type.Kind == b.Type.Kind && a.Type.Elem == b.Type.Elem
 	})

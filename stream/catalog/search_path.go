@@ -188,6 +188,21 @@ func (c *Catalog) IndexesCalled(name string) (out []*Index) {
 // argument types in later schemas. If name is "", Functions returns all functions in the catalog in
 // ascending order of ids.
 func (c *Catalog) Functions(name string) []*Function {
+	out := c.FunctionsWithHidden(name)
+	if name == "" || len(c.searchPath()) < 2 {
+		return out
+	}
+	seen := out[:0]
+	for _, f := range out {
+		if !slices.ContainsFunc(seen, f.SameKinds) {
+			seen = append(seen, f)
+		}
+	}
+	return seen
+}
+
+// FunctionsWithHidden is like Functions, but includes those that an earlier schema hides.
+func (c *Catalog) FunctionsWithHidden(name string) []*Function {
 	var out []*Function
 	for _, id := range sortedIDs(c, c.functions) {
 		if f := c.functions[id]; name == "" || f.Name == name && c.rank(f) >= 0 {
@@ -198,20 +213,14 @@ func (c *Catalog) Functions(name string) []*Function {
 		return out
 	}
 	slices.SortStableFunc(out, func(f, g *Function) int { return c.rank(f) - c.rank(g) })
-	seen := out[:0]
-	for _, f := range out {
-		if !slices.ContainsFunc(seen, f.sameArguments) {
-			seen = append(seen, f)
-		}
-	}
-	return seen
+	return out
 }
 
 // FunctionLike returns the visible function with the name and argument types of f, or nil if there
 // is none.
 func (c *Catalog) FunctionLike(f *Function) *Function {
 	for _, o := range c.Functions(f.Name) {
-		if f.sameArguments(o) {
+		if f.SameKinds(o) {
 			return o
 		}
 	}

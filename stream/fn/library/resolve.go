@@ -1,6 +1,7 @@
 package library
 
 import (
+	"slices"
 	"strings"
 
 	"weir/stream/fn"
@@ -410,4 +411,17 @@ func describe(e *value.Error, name string, args []value.Type, isOp bool) *value.
 		verb = " is not unique"
 	}
 	return &value.Error{SQLState: e.SQLState, Msg: what + verb}
+}
+
+// Outranked reports whether PostgreSQL would prefer a function with the given parameters to the
+// built-in scalar and set-returning functions of a name.
+func Outranked(name string, args, params []value.Type) bool {
+	rival, kinds := &fn.Form{}, make([]fn.Shape, len(args))
+	for i, t := range args {
+		kinds[i], rival.Args = fn.ShapeOf(t), append(rival.Args, fn.ShapeOf(params[i]))
+	}
+	lib, _ := library.meant(name, len(args))
+	all := slices.Concat(library.byName[lib], setLibrary.scalars.byName[name], []*fn.Form{rival})
+	f, _ := choose(all, lib, kinds, false)
+	return f == rival
 }

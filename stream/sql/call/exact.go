@@ -124,6 +124,9 @@ func (b *Binder) jsonbArgs(
 func (b *Binder) ResolveSetCall(
 	f *ast.FuncCall, args []scope.Scalar,
 ) (plan.SetCall, []fn.SetColumn, error) {
+	if err := b.checkNotOutranked(f, args); err != nil {
+		return plan.SetCall{}, nil, err
+	}
 	if name := b.JSONName(f); name != "" && len(args) == 1 {
 		if args, ok, err := b.AsJSONText(args); err != nil {
 			return plan.SetCall{}, nil, err

@@ -80,6 +80,9 @@ func (b *Binder) scalarCall(
 	f *ast.FuncCall, name string, c *expression.Context,
 ) (scope.Scalar, error) {
 	at := f.Location()
+	if name == "uuid_generate_v4" && b.Options.MoreFunctions && b.userDefined(name) {
+		return b.userFunctionCall(f, b.Catalog, "", c) // PostgreSQL has it only in an extension
+	}
 	if s, ok, err := b.volatileCall(f, name, c); ok {
 		return s, err
 	}
@@ -118,6 +121,9 @@ func (b *Binder) scalarCall(
 		return scope.Scalar{}, b.Unsupported(at, strings.ToUpper(name)+" is",
 			"Use "+window+" in FROM, which adds the columns window_start and window_end.")
 	}
+	if b.namesUserParameters(f) {
+		return b.userFunctionCall(f, b.Catalog, "", c)
+	}
 	list, err := b.positional(f, name)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -126,6 +132,24 @@ func (b *Binder) scalarCall(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	s, err := b.builtinCall(f, name, args, c)
+	if err == nil {
+		return s, b.checkNotOutranked(f, args)
+	}
+	if b.Options.MoreFunctions {
+		name = scope.LastPart(f.Funcname) // not the jsonb counterpart of a json function
+	} else if name == "age" && len(args) == 1 {
+		return s, err
+	}
+	s, err = b.orUserCall(err, at, name, args, c)
+	return s, b.withCastHint(err, name, len(args))
+}
+
+// builtinCall applies a built-in scalar function to its bound arguments.
+func (b *Binder) builtinCall(
+	f *ast.FuncCall, name string, args []scope.Scalar, c *expression.Context,
+) (_ scope.Scalar, err error) {
+	at := f.Location()
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
@@ -145,8 +169,7 @@ func (b *Binder) scalarCall(
 			return s, err
 		}
 	}
-	s, err := b.UserCall(at, name, args, c)
-	return s, b.withCastHint(err, name, len(args))
+	return b.Apply(at, name, args...)
 }
 
 // ageOf binds age(x), which subtracts x from midnight of the current date.

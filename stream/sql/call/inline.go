@@ -17,8 +17,18 @@ func (b *Binder) UserCall(
 	at int, name string, args []scope.Scalar, c *expression.Context,
 ) (scope.Scalar, error) {
 	s, err := b.Apply(at, name, args...)
-	if err == nil || b.AsError(err).SQLState != "42883" {
-		return s, err
+	if err == nil {
+		return s, nil
+	}
+	return b.orUserCall(err, at, name, args, c)
+}
+
+// orUserCall inlines a user-defined function if err says that no built-in one matches.
+func (b *Binder) orUserCall(
+	err error, at int, name string, args []scope.Scalar, c *expression.Context,
+) (scope.Scalar, error) {
+	if b.AsError(err).SQLState != "42883" {
+		return scope.Scalar{}, err
 	}
 	f, ferr := b.overload(at, b.Candidates(b.Catalog, "", name), args)
 	if ferr != nil {
@@ -37,6 +47,9 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 	*catalog.Function, error,
 ) {
 	b.Pay(len(list) * (1 + len(args)))
+	if b.Options.MoreFunctions && len(list) > 1 {
+		list = b.closestTypes(list, args)
+	}
 	var fits *catalog.Function
 	var exacts []*catalog.Function
 	several := false

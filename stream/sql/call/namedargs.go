@@ -109,10 +109,6 @@ func parametersOf(list []*catalog.Function, args []ast.Node) ([]parameter, bool)
 // positional puts the arguments of a call with names (days => 1) at their positions. Parameters
 // left out between others get their defaults.
 func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error) {
-	isNamed := func(n ast.Node) bool {
-		_, ok := n.(*ast.NamedArgExpr)
-		return ok
-	}
 	if len(scope.Items(f.Args)) > fn.MaxArgs {
 		return nil, b.Errorf(f.Location(), "54023",
 			"cannot pass more than %d arguments to a function", fn.MaxArgs)
@@ -121,8 +117,8 @@ func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 		return f.Args, nil
 	}
 	params, ok := namedParameters[strings.ToLower(name)]
-	if !ok && !b.Options.Former {
-		if params, ok = laterParameters[strings.ToLower(name)]; !ok {
+	if user := b.namesUserParameters(f); user || !ok && !b.Options.Former {
+		if params, ok = laterParameters[strings.ToLower(name)]; user || !ok {
 			in, schema := b.Catalog, ""
 			if b.Options.MoreFunctions {
 				in, schema, _ = b.calledIn(f)
@@ -166,4 +162,52 @@ func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 		}
 	}
 	return &ast.NodeList{Items: given[:last+1]}, nil
+}
+
+func isNamed(n ast.Node) bool {
+	_, ok := n.(*ast.NamedArgExpr)
+	return ok
+}
+
+// namesUserParameters reports whether a call has named arguments that no built-in function takes.
+func (b *Binder) namesUserParameters(f *ast.FuncCall) bool {
+	name := scope.CalledName(f)
+	return b.Options.MoreFunctions && slices.ContainsFunc(scope.Items(f.Args), isNamed) &&
+		(scope.InUserSchema(f.Funcname) || namedParameters[name] == nil && laterParameters[name] == nil)
+}
+
+// namedOverload is like overload for the arguments that positional has arranged. It considers only
+// the functions that have the named parameters, which must agree on their positions.
+func (b *Binder) namedOverload(f *ast.FuncCall, list []*catalog.Function, args []scope.Scalar) (
+	*catalog.Function, error,
+) {
+	if !b.namesUserParameters(f) {
+		return b.overload(f.Location(), list, args)
+	}
+	arranged, _ := parametersOf(list, f.Args.Items)
+	var kept []*catalog.Function
+	for i, o := range list {
+		b.PaySearch(len(args) * len(o.Args))
+		params, fits := parametersOf(list[i:i+1], f.Args.Items)
+		if !fits {
+			continue
+		}
+		moved := false
+		for k, n := range f.Args.Items {
+			from, to := k, k
+			if arg, ok := n.(*ast.NamedArgExpr); ok {
+				named := func(p parameter) bool { return p.name == arg.Name }
+				from, to = slices.IndexFunc(arranged, named), slices.IndexFunc(params, named)
+			}
+			moved, fits = moved || from != to, fits && coercible(args[from], o.Args[to].Type)
+		}
+		if !moved {
+			kept = append(kept, o)
+		} else if fits {
+			return nil, b.Unsupported(f.Location(),
+				"naming arguments that the overloads of "+o.Name+" take in different positions is",
+				"Pass the arguments by position.")
+		}
+	}
+	return b.overload(f.Location(), kept, args)
 }

@@ -28,7 +28,15 @@ func (b *Binder) qualifiedCall(f *ast.FuncCall, parts []string, c *expression.Co
 			return scope.Scalar{}, err
 		}
 	}
-	list, err := b.positional(f, parts[1])
+	return b.userFunctionCall(f, in, parts[0], c)
+}
+
+// userFunctionCall binds a call that can only mean a user-defined scalar function.
+func (b *Binder) userFunctionCall(
+	f *ast.FuncCall, in *catalog.Catalog, schema string, c *expression.Context,
+) (scope.Scalar, error) {
+	name := scope.LastPart(f.Funcname)
+	list, err := b.positional(f, name)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -36,14 +44,14 @@ func (b *Binder) qualifiedCall(f *ast.FuncCall, parts []string, c *expression.Co
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	fn, err := b.overload(at, b.Candidates(in, parts[0], parts[1]), args)
+	fn, err := b.namedOverload(f, b.Candidates(in, schema, name), args)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	if fn == nil {
 		return scope.Scalar{}, b.noFunction(f, args)
 	}
-	return b.callUDF(at, parts[0], parts[1], fn, args, c)
+	return b.callUDF(f.Location(), schema, name, fn, args, c)
 }
 
 // noFunction returns the error for a call that no user-defined function matches.

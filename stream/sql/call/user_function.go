@@ -51,7 +51,10 @@ func (b *Binder) CallsKind(f *ast.FuncCall, kind catalog.FunctionKind) bool {
 	callable := b.Callable // the call itself records the names that a proof must cover
 	list := b.Candidates(in, schema, name)
 	b.Callable = callable
-	return slices.ContainsFunc(list, func(f *catalog.Function) bool { return f.Kind() == kind })
+	b.PaySearch(len(list) * (len(list) - 1))
+	return slices.ContainsFunc(list, func(f *catalog.Function) bool {
+		return f.Kind() == kind && list[slices.IndexFunc(list, f.SameKinds)] == f
+	})
 }
 
 // ResolveKind resolves a call for which CallsKind holds. It returns the function, and an argument
@@ -69,7 +72,7 @@ func (b *Binder) ResolveKind(
 	if err != nil {
 		return nil, nil, err
 	}
-	fn, err := b.overload(at, b.Candidates(in, schema, name), args)
+	fn, err := b.namedOverload(f, b.Candidates(in, schema, name), args)
 	switch {
 	case err != nil:
 		return nil, nil, err

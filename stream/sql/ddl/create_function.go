@@ -198,7 +198,8 @@ func (b *Binder) checkNotBuiltin(f *catalog.Function) error {
 	for i := range casts {
 		exact = exact && casts[i] == types[i]
 	}
-	aggregate := aggregates.ByName(f.Name) != nil
+	aggregate := aggregates.ByName(f.Name) != nil ||
+		b.Options.MoreFunctions && (f.Name == "json_agg" || f.Name == "json_object_agg")
 	switch f.Name {
 	case "now", "transaction_timestamp", "statement_timestamp", "tumble", "hop", "cumulate",
 		"session", "timezone":

@@ -14,7 +14,7 @@ func (b *Binder) IsSet(f *ast.FuncCall) bool {
 	if b.Options.Former {
 		return library.IsSetInVersion1(CalledName(f))
 	}
-	return library.IsSet(CalledName(f))
+	return library.IsSet(CalledName(f)) && !(b.Options.MoreFunctions && InUserSchema(f.Funcname))
 }
 
 // IsAggregate reports whether name is an aggregate function whose name is reserved.
@@ -37,6 +37,9 @@ func (b *Binder) NamesUserFunction(name string) bool {
 func (b *Binder) Overloads(cat *catalog.Catalog, name string) []*catalog.Function {
 	for _, schema := range cat.Path() {
 		b.Callable = append(b.Callable, catalog.Name{Schema: schema, Name: name})
+	}
+	if b.Options.MoreFunctions { // f(json) does not hide f(text); overload resolution decides
+		return cat.FunctionsWithHidden(name)
 	}
 	return cat.Functions(name)
 }
