@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -65,6 +66,10 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	old := b.Catalog.SameFunction(f)
+	if old != nil && !b.isWasm(language) && b.declaresOtherTypes(old, f) {
+		return nil, b.Unsupported(at, "overloading "+f.Name+" by types that are all stored as text is",
+			"Use another name, or drop the existing function first.")
+	}
 	if err := b.checkReplacement(old, f); err != nil {
 		return nil, err
 	}
@@ -102,6 +107,19 @@ func (b *Binder) checkReplacement(old, f *catalog.Function) error {
 	e := b.Errorf(b.Raw.Offset, "42P13", "%s", message)
 	e.Hint = "Use DROP FUNCTION " + old.Signature() + " first."
 	return e
+}
+
+// declaresOtherTypes reports whether f differs from old in parameter types that the catalog does
+// not tell apart, such as text and json. Modules and functions from before protocol version 3 have
+// not kept these types.
+func (b *Binder) declaresOtherTypes(old, f *catalog.Function) bool {
+	if !b.Options.ExactValues || old.Module() != nil || old.IsModel() {
+		return false
+	}
+	_, kept := old.Options.Bindings()
+	return kept && !slices.EqualFunc(old.Args, f.Args, func(x, y catalog.Argument) bool {
+		return x.Type.Kind != value.Text || x.Type == y.Type
+	})
 }
 
 // functionSchema returns the schema in which a function is created.
@@ -370,17 +388,25 @@ func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 		if !ok {
 			return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed DROP FUNCTION")
 		}
-		t, err := b.TypeName(tn)
+		t, err := b.SignatureType(tn)
 		if err != nil {
 			return nil, err
 		}
 		arg := catalog.Argument{Type: value.Of(t.Kind)}
 		if b.Options.MoreFunctions { // earlier versions cannot name a function that takes an array
-			arg.Type.Elem = t.Elem
+			arg.Type = scope.WithoutModifier(t)
 		}
 		want.Args = append(want.Args, arg)
 	}
 	f, named := in.FunctionLike(want), want.Signature()
+	if f != nil && b.declaresOtherTypes(f, want) {
+		f = nil
+		for _, other := range slices.Backward(in.FunctionsWithHidden(want.Name)) {
+			if other.SameKinds(want) && !b.declaresOtherTypes(other, want) {
+				f = other
+			}
+		}
+	}
 	if o.ArgsUnspecified {
 		f, named = nil, want.Name
 		switch all := in.Functions(want.Name); {
