@@ -33,7 +33,7 @@ func (v *resolver) searchPath() []uint32 {
 // relationPath returns the schemas in which relations are looked up, including the temporary
 // schema.
 func (c *Catalog) relationPath() []uint32 {
-	if c.given == 0 || c.qualified {
+	if c.given == 0 || c.qualified || slices.Contains(c.path, Temporary) {
 		return c.searchPath()
 	}
 	return append([]uint32{Temporary}, c.searchPath()...)

@@ -7,7 +7,7 @@ import (
 )
 
 // Temporary is the id of the schema that holds a session's temporary relations. It is never part of
-// the replicated state, and is searched before every search path. The ids of its objects are
+// the replicated state, and is searched first unless the path lists it. The ids of its objects are
 // greater than Temporary and less than the ids of successors.
 const Temporary = 1 << 30
 

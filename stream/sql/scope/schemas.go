@@ -81,7 +81,9 @@ func (b *Binder) ResolveNewName(n *ast.RangeVar) (schema uint32, name string, er
 		_, _, err := b.ResolveName(n)
 		return 0, "", err
 	}
-	if n.RelPersistence == 't' || n.SchemaName == catalog.TemporaryName {
+	byPath := b.Options.Temporary && n.SchemaName == "" && len(b.Options.Path) > 0 &&
+		b.Options.Path[0] == catalog.TemporaryName
+	if n.RelPersistence == 't' || n.SchemaName == catalog.TemporaryName || byPath {
 		return b.newTemporary(n)
 	}
 	schema, err = b.CreationSchema(n.SchemaName, n.Location())
