@@ -99,6 +99,8 @@ var sessionRegressions = map[string]string{
 		simple: WITH d AS (DELETE FROM p.t WHERE id = 1) INSERT INTO p.t VALUES (3, 3); COMMIT`,
 	"a NULL parameter of a write loses its type": `
 		simple: PREPARE q (numeric) AS UPDATE p.t SET n = coalesce($1, 1) / 2 * 10; EXECUTE q (NULL)`,
+	"the subscript of a parameter becomes a part of its type": `
+		simple: PREPARE q (int[]) AS UPDATE p.t SET n = length($1[2]::text); EXECUTE q ('{4,5}')`,
 	"a SKIP LOCKED subquery reads the table that a WITH query hides": `
 		simple: SET search_path = p; BEGIN
 		simple: WITH a AS (TABLE t) DELETE FROM t WHERE id = (SELECT id FROM a FOR UPDATE SKIP LOCKED)`,

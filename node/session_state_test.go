@@ -105,3 +105,19 @@ func TestRollbackOfSetvalWarns(t *testing.T) {
 		t.Errorf("%d warnings, want 2", warnings)
 	}
 }
+
+func TestCommitStoresTheValuesThatTheTransactionSaw(t *testing.T) {
+	_, c := startNewest(t)
+	execAll(t, c, "CREATE TABLE t (n bigint)", "CREATE SEQUENCE q", "CREATE TEMP TABLE u (n bigint)")
+	for value, unsent := range map[string]string{
+		"random() * 1e15": "INSERT INTO u VALUES (random())",
+		"lastval()":       "INSERT INTO u VALUES (nextval('q'))",
+		"currval('q')":    "SAVEPOINT s; SELECT nextval('q'); ROLLBACK TO s",
+	} {
+		execAll(t, c, "BEGIN", "DELETE FROM t", "SELECT nextval('q')", unsent,
+			"INSERT INTO t VALUES ("+value+")")
+		seen := queryInt(t, c, "TABLE t")
+		execAll(t, c, "COMMIT")
+		wantInt(t, c, seen, "TABLE t")
+	}
+}

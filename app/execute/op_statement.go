@@ -44,7 +44,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 	}
 	if b.s.Leases = nil; len(op.GetNumbers()) > 0 {
 		list := tx.NumbersOf(op)
-		b.s.Remember(list)
+		b.s.Remember(list, t.Header.GetBegan() != 0)
 		b.s.Leases = &leasedNumbers{list, map[uint32]*leaseCursor{}}
 	}
 	b.s.Warnings = nil

@@ -36,13 +36,31 @@ func (n *names) note(r *catalog.Relation) {
 
 // isLocal reports whether a statement affects only the session's temporary relations.
 func (n *names) isLocal(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Reject) {
+	isSequence := func(r *catalog.Relation) bool { return r.Sequence != nil }
+	local, rej := n.changesOnlyTemporaries(cat, stmt)
+	switch info := stmt.Common(); {
+	case rej != nil:
+		return false, rej
+	case local && info.Sets && len(info.Parts) == 0 && slices.ContainsFunc(n.network, isSequence),
+		!local && slices.ContainsFunc(n.temporary, isSequence):
+		return false, mixedChanges()
+	}
+	return local, nil
+}
+
+func mixedChanges() *tx.Reject {
+	return tx.RejectSQL("0A000", "temporary relations and others cannot be changed by one statement")
+}
+
+func (n *names) changesOnlyTemporaries(
+	cat *catalog.Catalog, stmt sql.Statement,
+) (bool, *tx.Reject) {
 	if _, query := stmt.(*sql.Select); query && len(stmt.Common().Parts) == 0 {
 		return len(n.temporary) > 0 && len(n.network) == 0, nil
 	}
 	all, some := sql.Temporary(cat, stmt)
 	if some && !all {
-		return false, tx.RejectSQL("0A000",
-			"temporary relations and others cannot be changed by one statement")
+		return false, mixedChanges()
 	}
 	return all, nil
 }
@@ -53,6 +71,15 @@ func (t *Txn) withoutCharge(before batch.Budget) func() {
 	of := t.s.Budget
 	t.s.Budget = t.budget()
 	return func() { *of, t.s.Budget = before, of }
+}
+
+// withLocalRandoms switches to a separate range of random values until restore is called. The
+// statements that are sent must get the values that validators compute without the others.
+func (t *Txn) withLocalRandoms() (restore func()) {
+	const first = 1 << 63
+	sent := t.s.Randoms
+	t.s.Randoms = first + t.randoms
+	return func() { t.randoms, t.s.Randoms = t.s.Randoms-first, sent }
 }
 
 // atCommit records the ON COMMIT action of a new temporary table.
@@ -90,7 +117,7 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 		if rej != nil {
 			return "", rej
 		}
-		ctes[i] = expr.QuoteIdent(r.Name) + rowsAsText(q.(*sql.Select), rows.Rows)
+		ctes[i] = expr.QuoteIdent(r.Name) + t.rowsAsText(q.(*sql.Select), rows.Rows)
 	}
 	out, ok := sql.With(text, strings.Join(ctes, ", "))
 	if !ok {
@@ -107,11 +134,11 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 
 // rowsAsText formats rows as a common table expression, without its name. It uses one array literal
 // per column, so that the number of tokens does not grow with the rows.
-func rowsAsText(q *sql.Select, rows [][]value.Datum) string {
+func (t *Txn) rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 	var cols, casts, arrays []string
 	for i, f := range q.Columns {
 		name := expr.QuoteIdent(f.Name)
-		cols, casts = append(cols, name), append(casts, name+"::"+f.Type.String())
+		cols, casts = append(cols, name), append(casts, name+"::"+t.typeName(f.Type))
 		list := make([]value.Datum, len(rows))
 		for j, r := range rows {
 			if !r[i].IsNull() {
@@ -124,4 +151,16 @@ func rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 	names := strings.Join(cols, ", ")
 	return " (" + names + ") AS (SELECT " + strings.Join(casts, ", ") + " FROM unnest(" +
 		strings.Join(arrays, ", ") + ") AS weir_rows (" + names + "))"
+}
+
+// typeName returns the name of a type in SQL. An enum needs its own, or it would sort as text.
+func (t *Txn) typeName(of value.Type) string {
+	element, suffix := of, ""
+	if of.Kind == value.Array {
+		element, suffix = of.ElemType(), "[]"
+	}
+	if element.EnumNumber() == 0 || !t.on.X.Rules.EnumOrder {
+		return of.String()
+	}
+	return sql.Written(t.Catalog(), t.Catalog().TypeNumbered(element.EnumNumber())) + suffix
 }

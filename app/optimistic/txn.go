@@ -51,6 +51,7 @@ type Txn struct {
 
 	epochs   map[uint32]uint32 // cache for epoch
 	imported uint64            // number of imported loads
+	randoms  uint64            // random values of the statements that are not sent
 }
 
 // Begin starts a transaction for role, to be signed with key. began is the value of now(), or 0 for
@@ -129,6 +130,7 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 	}
 	if local {
 		defer t.withoutCharge(before)()
+		defer t.withLocalRandoms()()
 	}
 	if res, rej = t.run(stmt, from); rej != nil {
 		if tx.ShownError(rej) == nil { // it will not be sent, so it costs validators nothing

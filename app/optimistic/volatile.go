@@ -30,7 +30,7 @@ func (t *Txn) setVolatile(from VolatileSource) {
 		}
 		return
 	}
-	t.s.Remember(from.Known())
+	t.s.Remember(from.Known(), true)
 	t.s.Leases = leases{t, from}
 	t.s.Seed = func() ([]byte, *value.Error) {
 		return from.Seed(func(nonce uint64) []byte { return writeset.SeedOf(t.key, nonce) }), nil

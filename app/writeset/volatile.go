@@ -230,7 +230,11 @@ func (s *State) RestoreSequences(moved map[uint32]Counter) {
 // Remember records the session's sequence values from before the transaction, for currval. These
 // are the elements of list with a Count of 0. Values that the transaction has taken itself have
 // precedence.
-func (s *State) Remember(list []tx.Numbers) {
+//
+// current means that the session has run the earlier statements itself. Its values then prevail,
+// because they include those of statements that it has rolled back or not sent.
+func (s *State) Remember(list []tx.Numbers, current bool) {
+	current = current && s.X.Rules.StrictStatements
 	for _, n := range list {
 		if n.Count != 0 {
 			continue
@@ -238,10 +242,10 @@ func (s *State) Remember(list []tx.Numbers) {
 		if s.Sequences == nil {
 			s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]bool{}}
 		}
-		if _, newer := s.Sequences.Last[n.Sequence]; newer {
+		if _, newer := s.Sequences.Last[n.Sequence]; newer && !current {
 			continue
 		}
-		if s.Sequences.Last[n.Sequence] = n.First; !s.Sequences.own {
+		if s.Sequences.Last[n.Sequence] = n.First; current || !s.Sequences.own {
 			s.Sequences.Latest = n.Sequence
 		}
 	}

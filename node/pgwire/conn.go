@@ -229,10 +229,7 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 		}
 		return c.simple(m.String)
 	case *pgproto3.Flush:
-		if len(c.waits) > 0 { // the client wants results now, but only Sync commits
-			c.beginImplicit()
-		}
-		if err := c.runDeferred(); err != nil {
+		if err := c.runDeferredInTxn(); err != nil {
 			c.skipping = true
 			return c.report(err)
 		}

@@ -154,7 +154,7 @@ func (c *conn) renewed(s *statement) (*statement, error) {
 	if _, ok := s.prepared.(Renewed); !ok || s.parsed == nil {
 		return s, nil
 	}
-	if err := c.runDeferred(); err != nil { // what it depends on may wait for the Sync
+	if err := c.runDeferredInTxn(); err != nil { // what it depends on may wait for the Sync
 		return nil, err
 	}
 	now := *s

@@ -51,6 +51,14 @@ func (c *conn) runDeferred() error {
 	return c.runAtomically(all)
 }
 
+// runDeferredInTxn is runDeferred for results that are needed before Sync, which alone commits.
+func (c *conn) runDeferredInTxn() error {
+	if len(c.waits) > 0 {
+		c.beginImplicit()
+	}
+	return c.runDeferred()
+}
+
 // discardDeferred drops the deferred calls, and all output after the first of them.
 func (c *conn) discardDeferred() {
 	if len(c.waits) > 0 {

@@ -95,6 +95,9 @@ func bindBy(
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true
 	}
+	if q, ok := st.(*statement.Select); ok && q.AsOf != nil && q.Sets && b.Options.StrictStatements {
+		return nil, b.Unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
+	}
 	slices.Sort(b.Views)
 	info.Views = slices.Compact(b.Views)
 	slices.SortFunc(b.Callable, catalog.Name.Compare)

@@ -17,7 +17,7 @@ func Inline(text string, literals []string) (string, error) {
 	}
 	var b strings.Builder
 	at := 0
-	for _, t := range toks {
+	for i, t := range toks {
 		if t.kind != parser.PARAM {
 			continue
 		}
@@ -33,7 +33,11 @@ func Inline(text string, literals []string) (string, error) {
 			}
 		}
 		b.WriteString(text[at:t.start])
-		b.WriteString(literals[n-1])
+		if i+1 < len(toks) && toks[i+1].punct('[') { // or the subscript would be a part of the type
+			b.WriteString("(" + literals[n-1] + ")")
+		} else {
+			b.WriteString(literals[n-1])
+		}
 		at = t.end
 	}
 	b.WriteString(text[at:])

@@ -4,7 +4,7 @@ import "strings"
 
 // Skipping finds the first subquery with SKIP LOCKED. It is text[lo:hi], without its parentheses.
 func Skipping(text string) (lo, hi int, ok bool) {
-	if !strings.Contains(text, "LOCKED") && !strings.Contains(text, "locked") {
+	if !strings.Contains(text, "OCKED") && !strings.Contains(text, "ocked") {
 		return 0, 0, false // fast path that avoids lexing
 	}
 	toks, err := lex(text)
