@@ -155,7 +155,8 @@ func (b *Binder) instantiate(
 // checkStable rejects a stored expression that reads the time where that is not allowed, and
 // records its volatile calls as if the statement had made them itself.
 func (b *Binder) checkStable(at int, e expr.Expr, c *expression.Context) (err error) {
-	if b.Options.MoreFunctions && expr.Draws(e) {
+	// The functions of a session are volatile too, but validators never see them.
+	if b.Options.MoreFunctions && expr.Draws(e) && !expr.Calls(e, volatile.Ask) {
 		if b.InView && !b.InPlainView {
 			return b.Unsupported(at, "a volatile function in a materialized view is",
 				"Every validator must get the same value.")
