@@ -45,7 +45,10 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 				n.Name)
 		}
 	}
-	if q.Functions && !slices.Equal(q.Callable, rep.Callable) || !q.Functions && rep.Callable != nil {
+	// Some built-in functions, such as year, give way to a user's, so the file must show that there
+	// is none. Version 1 cannot prove names, and the releases before these functions did not need to.
+	optional := !q.Functions && (!features.MoreFunctions || rep.Protocol < 2)
+	if (!optional || rep.Callable != nil) && !slices.Equal(q.Callable, rep.Callable) {
 		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {

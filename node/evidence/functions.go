@@ -10,7 +10,7 @@ import (
 // proveFunctions proves every overload in the catalog that was a candidate for the query's function
 // calls.
 func proveFunctions(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) (err error) {
-	if !st.Functions {
+	if !st.Functions && !snap.Rules().Schemas {
 		return nil
 	}
 	if !snap.Rules().Schemas { // the catalog is not yet keyed by name

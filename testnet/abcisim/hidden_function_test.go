@@ -1,0 +1,36 @@
+package abcisim
+
+import (
+	"testing"
+
+	"weir/app/protocol"
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/node/evidence"
+)
+
+func TestProofCannotHideAFunctionThatReplacesABuiltinOne(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.Block(nil) // a script declares no work in the first block
+	x.MustExec("CREATE TABLE t (d date PRIMARY KEY); INSERT INTO t VALUES ('2026-01-01')")
+	const text = "SELECT year(d) FROM t"
+	x.Query(text) // with an honest proof
+	builtin := queryAs(t, x.Snapshot(), text, x.reading())
+	x.MustExec("CREATE FUNCTION year(date) RETURNS int LANGUAGE sql RETURN 7")
+	e, err := evidence.Of(x.Snapshot(), builtin, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSigner()
+	e.ChainID, e.Chain.Final, e.Overloads = "sim", s.sign(x.Snapshot()), nil
+	file, err := verify.Build(e)
+	if err == nil {
+		_, err = verify.Verify(file, s.root(), verify.Options{})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := verdict.VerifyWithRoot(file, s.root(), verify.Options{}); err == nil {
+		t.Error("the text is accepted for the plan of the built-in function")
+	}
+}
