@@ -72,15 +72,15 @@ var oidParam = regexp.MustCompile(`(?i)\$(\d{1,4})\s*::\s*(?:pg_catalog\.)?oid\b
 // OidParams returns the type OID for each parameter that text casts to oid or oid[], and 0 for the
 // others. Clients send those parameters in the wire format of these types.
 func OidParams(text string) (out []uint32) {
-	for _, m := range oidParam.FindAllStringSubmatch(text, -1) {
-		n, _ := strconv.Atoi(m[1])
+	for _, m := range findInCode(oidParam, text) {
+		n, _ := strconv.Atoi(text[m[2]:m[3]])
 		if n == 0 {
 			continue
 		}
 		for len(out) < n {
 			out = append(out, 0)
 		}
-		if out[n-1] = pgwire.OIDOid; m[2] != "" {
+		if out[n-1] = pgwire.OIDOid; m[4] >= 0 {
 			out[n-1] = pgwire.OIDOids
 		}
 	}

@@ -2,8 +2,11 @@ package pgcatalog
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"weir/stream/sql/parse"
 )
 
 // This file rewrites introspection queries into SQL that the binder supports. It handles the SHOW
@@ -30,8 +33,8 @@ var commandRewrites = []commandRewrite{
 	},
 	{
 		commandPattern(`SHOW\s+(?:SOURCES|STREAMS)`),
-		`SELECT tablename AS name FROM pg_catalog.pg_tables ` +
-			`WHERE NOT hasindexes ORDER BY 1`,
+		`SELECT relname AS name FROM pg_catalog.pg_class ` +
+			`WHERE weir_kind(oid, relkind) = 'stream' ORDER BY 1`,
 	},
 	{
 		commandPattern(`(?:DESCRIBE|DESC|SHOW\s+COLUMNS\s+FROM)\s+` + namePattern),
@@ -124,15 +127,40 @@ func Plain(text string) string {
 		return asyncpgTypeQuery.ReplaceAllString(text, asyncpgTypeReplacement)
 	}
 	if strings.Contains(text, "pg_") { // skip the regular expressions for ordinary queries
-		text = optionsToTable.ReplaceAllString(text, "$1")
-		text = unaliasedListeningChannels.ReplaceAllString(text,
+		text = replaceInCode(optionsToTable, text, "$1")
+		text = replaceInCode(unaliasedListeningChannels, text,
 			"unnest(pg_weir_channels()) AS pg_listening_channels$1")
-		text = listeningChannels.ReplaceAllString(text, "unnest(pg_weir_channels())")
-		text = partitionAncestors.ReplaceAllString(text, "(VALUES (0, 0))")
-		text = relkindCase.ReplaceAllString(text, `weir_kind(c.oid, c.relkind) as "Type"`)
-		text = typnameInitial.ReplaceAllString(text, "left($1, 1)")
+		text = replaceInCode(listeningChannels, text, "unnest(pg_weir_channels())")
+		text = replaceInCode(partitionAncestors, text, "(VALUES (0, 0))")
+		text = replaceInCode(relkindCase, text, `weir_kind(c.oid, c.relkind) as "Type"`)
+		text = replaceInCode(typnameInitial, text, "left($1, 1)")
 	}
 	return text
+}
+
+// findInCode is like FindAllStringSubmatchIndex, but returns only the matches that begin at a
+// token, and so none inside a string, a quoted name or a comment.
+func findInCode(pattern *regexp.Regexp, text string) [][]int {
+	matches := pattern.FindAllStringSubmatchIndex(text, -1)
+	if matches == nil {
+		return nil
+	}
+	toks, _ := parse.Tokens(text) // the parser reports the error
+	return slices.DeleteFunc(matches, func(m []int) bool {
+		_, ok := slices.BinarySearchFunc(toks, m[0],
+			func(t parse.Token, at int) int { return t.Start - at })
+		return !ok
+	})
+}
+
+// replaceInCode is like ReplaceAllString for the matches of findInCode.
+func replaceInCode(pattern *regexp.Regexp, text, template string) string {
+	var out []byte
+	at := 0
+	for _, m := range findInCode(pattern, text) {
+		out, at = pattern.ExpandString(append(out, text[at:m[0]]...), template, text, m), m[1]
+	}
+	return string(out) + text[at:]
 }
 
 // asyncpg looks up unknown types and all their component types with a recursive query over pg_type.

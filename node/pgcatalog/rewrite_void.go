@@ -28,9 +28,9 @@ func WithoutVoid(text string, oids []uint32) (string, []uint32) {
 		oids[i] = textOID
 		n := `\$` + strconv.Itoa(i+1) + `\b`
 		out := regexp.MustCompile(n + `\s*,|,\s*` + n + `|` + n)
-		text = out.ReplaceAllStringFunc(text, func(s string) string {
-			return strings.Repeat(" ", len(s))
-		})
+		for _, m := range findInCode(out, text) {
+			text = text[:m[0]] + strings.Repeat(" ", m[1]-m[0]) + text[m[1]:]
+		}
 	}
 	return text, oids
 }
