@@ -48,13 +48,19 @@ type insertSeries struct {
 	local  LocalTxn // the state that undo belongs to; a replay replaces it
 	undo   func()
 	before txnBuffer // the buffer when the series began; only its counters and lengths are valid
-	ran    []*sql.Insert
+	ran    []seriesInsert
 	bytes  int  // estimated size of the statements
 	pinned bool // it cannot be bulk-loaded
 
 	// Afterwards:
 	tables []*bulkRows
 	size   int64
+}
+
+// seriesInsert is a statement of a series.
+type seriesInsert struct {
+	*sql.Insert
+	from *VolatileSource // supplied its sequence values; nil unless it has run
 }
 
 // bulkRows holds the rows of a series for one table.
@@ -129,7 +135,7 @@ func (s *session) insertInSeries(
 	full := q.exceedsTxn(st, bytes, local.Work()) || local.Size() > maxTxnBytes/2
 	switch tag = commandTag(st, int64(len(st.Rows))); {
 	case series.tables != nil:
-		if kept, err := s.keepRows(ctx, t, series, st); kept || err != nil {
+		if kept, err := s.keepRows(ctx, t, series, seriesInsert{Insert: st}); kept || err != nil {
 			return tag, false, err
 		}
 		return "", true, s.endSeries(ctx, out)
@@ -140,7 +146,7 @@ func (s *session) insertInSeries(
 		series.pinned, series.ran = true, nil
 	}
 	if tag, err = run(); err == nil && !series.pinned {
-		series.ran = append(series.ran, st)
+		series.ran = append(series.ran, seriesInsert{st, q.Statements[len(q.Statements)-1].Volatile})
 	}
 	return tag, false, err
 }
@@ -151,7 +157,7 @@ func (s *session) convertSeries(
 	ctx context.Context, t BulkInserter, next *sql.Insert,
 ) (bool, error) {
 	old, rows, last := &s.txn.series, insertSeries{}, s.lastValues
-	for _, st := range append(old.ran, next) {
+	for _, st := range append(old.ran, seriesInsert{Insert: next}) {
 		if kept, err := s.keepRows(ctx, t, &rows, st); !kept || err != nil {
 			s.lastValues = last
 			s.txn.seriesMemory.Release()
@@ -174,7 +180,7 @@ func (q *txnBuffer) truncate(before *txnBuffer) {
 // keepRows adds the rows of a statement to a series. It reports false if they cannot be computed or
 // loaded. The statement must then run normally, which also reports its error, if it has one.
 func (s *session) keepRows(
-	ctx context.Context, t BulkInserter, series *insertSeries, st *sql.Insert,
+	ctx context.Context, t BulkInserter, series *insertSeries, st seriesInsert,
 ) (bool, error) {
 	at := slices.IndexFunc(series.tables, func(r *bulkRows) bool { return r.def.ID == st.Target })
 	var into *bulkRows
@@ -203,9 +209,12 @@ func (s *session) keepRows(
 
 // evaluateRows returns the rows of a statement, or nil if computing them is rejected.
 func (s *session) evaluateRows(
-	ctx context.Context, t BulkInserter, st *sql.Insert,
+	ctx context.Context, t BulkInserter, st seriesInsert,
 ) ([][]value.Datum, error) {
-	from := s.newVolatileSource(st)
+	from := s.newVolatileSource(st.Insert)
+	if st.from != nil { // nextval and currval must repeat their values: other rows may refer to them
+		from = st.from.rewoundCopy()
+	}
 	from.TxnID = nil // validators do not repeat the random values
 	for {
 		rows, drawn, err := t.Evaluate(st.Rows, from)
@@ -217,6 +226,16 @@ func (s *session) evaluateRows(
 			return nil, err
 		}
 	}
+}
+
+// rewoundCopy returns a source that repeats the values of d without changing d.
+func (d *VolatileSource) rewoundCopy() *VolatileSource {
+	out := *d
+	out.order, out.sequences = slices.Clone(d.order), map[uint32]*sequenceValues{}
+	for id, s := range d.sequences {
+		out.sequences[id] = &sequenceValues{ranges: slices.Clone(s.ranges), step: s.step}
+	}
+	return &out
 }
 
 // newBulkRows returns an empty bulkRows for a table, or nil if it has no columns to load.
