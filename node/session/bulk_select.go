@@ -25,7 +25,7 @@ type selectLoad struct {
 	// Copy is a COPY statement for the table.
 	Copy string
 
-	columns []string // the names of the result's columns
+	columns []string // the names of the result's columns; "" for a dropped one
 }
 
 // selectLoadFor returns the fallback for a statement that failed with err, or nil if there is none.
@@ -50,9 +50,10 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	}
 	name := expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name)
 	var typed []string
+	s.columns = make([]string, len(def.Columns))
 	for _, i := range def.ShownColumns() {
 		c := def.Columns[i]
-		s.columns = append(s.columns, c.Name)
+		s.columns[i] = c.Name
 		typed = append(typed, expr.QuoteIdent(c.Name)+" "+typeText(c.Type, cat))
 	}
 	if _, makes := stmt.(*sql.CreateTableAs); makes {

@@ -129,6 +129,9 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 }
 
 func typeText(t value.Type, cat *catalog.Catalog) string {
+	if t.Kind == value.Array && t.ElemType().EnumNumber() != 0 {
+		return typeText(t.ElemType(), cat) + "[]"
+	}
 	if n := t.EnumNumber(); n != 0 {
 		return sql.Written(cat, cat.TypeNumbered(n))
 	}
