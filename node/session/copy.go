@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
@@ -93,6 +94,12 @@ func (p *prepared) copyIn(
 	texts, ends, err := insertTexts(st, rows)
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
+	}
+	if rej := tx.AsReject(err); rej != nil && rej.SQLState == "23503" && p.s.status == 0 &&
+		len(texts) > 1 && load != nil && hasReference(load.Table(), st.Table) {
+		// The row may refer to one in a later statement. A load checks all rows together.
+		done := func() ([]byte, error) { return nil, pgwire.ErrCopyDone }
+		return p.s.bulkCopy(ctx, st, load, data, done, out)
 	}
 	if bad, ok := errors.AsType[*badText](err); ok {
 		err = p.s.findBadRow(ctx, bad, st, rows, ends)

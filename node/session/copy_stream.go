@@ -24,6 +24,9 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 	if err != nil {
 		return err
 	}
+	if err := s.ensureStreamCommitted(ctx, st); err != nil {
+		return err
+	}
 	parts := splitRows(all, state.TxLimits())
 	if s.status == pgwire.TxBlock {
 		if len(parts) > 1 {
