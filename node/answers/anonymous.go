@@ -1,6 +1,7 @@
 package answers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
+	"weir/node/plancache"
 	"weir/node/session"
 	"weir/stream/batch"
 	"weir/stream/plan"
@@ -41,7 +43,17 @@ func EvaluateAny(
 	if err := authn.RequireAuthenticated(ctx); err != nil {
 		return nil, err
 	}
-	at, err := n.Node.Newest(ctx, 0)
+	raws, err := plancache.Parse(text)
+	if err != nil || len(raws) != 1 {
+		return nil, refused
+	}
+	settings := *cmp.Or(raws[0].Settings, &value.Settings{})
+	var at session.State
+	if height := raws[0].Clauses.AsOf; height != nil {
+		at, err = n.Node.At(ctx, int64(*height))
+	} else {
+		at, err = n.Node.Newest(ctx, 0)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -55,12 +67,12 @@ func EvaluateAny(
 	if err != nil || len(p.Columns()) == 0 {
 		return nil, refused
 	}
-	args, err := session.ParseParams(p.Params(), params, value.Settings{})
+	args, err := session.ParseParams(p.Params(), params, settings)
 	if err != nil {
 		return nil, err
 	}
 	rows := &collectedRows{}
-	out := &Result{Height: at.Height(), Rows: heldRows{&rows.rows}}
+	out := &Result{Height: at.Height(), Settings: settings, Rows: heldRows{&rows.rows}}
 	for _, c := range p.Columns() {
 		out.Fields = append(out.Fields, value.Field{Name: c.Name, Type: c.Type})
 		rows.rows.Cols = append(rows.rows.Cols, value.NewVec(c.Type, 0))
