@@ -8,6 +8,7 @@ import (
 	"weir/app/units"
 	"weir/ledger"
 	"weir/node/pgwire"
+	"weir/node/subscribe"
 	"weir/stream/catalog"
 )
 
@@ -133,8 +134,7 @@ func dropped(def *catalog.Relation, height int64) error {
 // change, but its columns do not.
 func replaced(old, now *catalog.Relation) bool {
 	if old.Kind == catalog.Table { // the new definition cannot decode the stored rows
-		return !slices.EqualFunc(old.Columns, now.Columns[:min(len(old.Columns), len(now.Columns))],
-			func(a, b catalog.Column) bool { return a.Type.Loose() == b.Type.Loose() })
+		return subscribe.Retyped(old, now)
 	}
 	if old.Kind != catalog.View {
 		return false

@@ -8,10 +8,10 @@ import (
 	"weir/stream/plan"
 )
 
-// keyOf returns the columns of a query that form the key of its relation, or nil if some are
+// KeyOf returns the columns of a query that form the key of its relation, or nil if some are
 // missing. A PRIMARY KEY that was added to an existing table needs special handling: such a table
 // is stored by row number, so plans do not know the key.
-func keyOf(cat *catalog.Catalog, query plan.Node) []int {
+func KeyOf(cat *catalog.Catalog, query plan.Node) []int {
 	inputs := plan.Inputs(query)
 	if len(inputs) != 1 {
 		return plan.Derive(query).Key
@@ -19,6 +19,11 @@ func keyOf(cat *catalog.Catalog, query plan.Node) []int {
 	def := cat.ByID(inputs[0])
 	if def == nil || def.RowNumber() < 0 {
 		return plan.Derive(query).Key
+	}
+	for n := query; len(n.Children()) > 0; n = n.Children()[0] {
+		if _, repeatsKeys := n.(*plan.Flatten); repeatsKeys {
+			return nil
+		}
 	}
 	var key []int
 	from, shown := pgcatalog.OriginOf(query), plan.Visible(query.Schema())

@@ -27,8 +27,9 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &guarded{Changefeed: f, source: g, query: r.Query, bound: r.Catalog, checked: r.Catalog},
-		nil
+	return &guarded{
+		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
+	}, nil
 }
 
 // checkAccess returns an error, which names the height of now, if the subscriber may not read
@@ -53,6 +54,8 @@ type guarded struct {
 	bound   *catalog.Catalog // catalog against which the query was bound
 	checked *catalog.Catalog // catalog of the last chunk that checkAt checked; initially bound
 	changed bool             // a relation that the query reads was dropped or redefined after checked
+	keyed   bool             // see Request
+	stale   bool             // checkPlan has failed for the newest state
 }
 
 // Next implements Changefeed.
@@ -68,9 +71,11 @@ func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 	if err == nil && now.Height() > f.checkedHeight {
 		f.checkedHeight = now.Height()
 		f.changed = f.changed || redefined(f.query, f.checked, now.Catalog())
+		f.stale = f.stale || f.checkPlan(now) != nil
 		err = f.source.checkAccess(now, f.query)
 	}
-	if err == nil && f.changed && p.Rows.Len > 0 {
+	// A stale plan may have filtered out rows, so its empty chunks are checked too.
+	if err == nil && (f.stale || f.changed && p.Rows.Len > 0) {
 		err = f.checkAt(ctx, now, p.Height)
 	}
 	if err != nil {
@@ -103,6 +108,9 @@ func (f *guarded) checkAt(ctx context.Context, now session.State, height int64) 
 				Message: fmt.Sprintf("view %q has a different query or owner at height %d", was.Name, height),
 			}
 		}
+	}
+	if err := f.checkPlan(at); err != nil {
+		return err
 	}
 	f.checked = at.Catalog()
 	f.changed = redefined(f.query, f.checked, now.Catalog())

@@ -19,7 +19,7 @@ type resultFormat struct {
 	upsert   bool
 	visible  []int        // columns of the query, in result order
 	key      int          // number of leading key columns, for upsert only
-	types    []value.Type // types of all columns of the query
+	types    []value.Type // types of the columns of a chunk, which has no hidden ones
 }
 
 // newResultFormat returns the result format of a SUBSCRIBE.
@@ -27,16 +27,16 @@ func newResultFormat(
 	cat *catalog.Catalog, query plan.Node, st *subscribeStmt,
 ) (*resultFormat, error) {
 	fields := query.Schema()
-	f := &resultFormat{
-		progress: st.Progress, upsert: st.Upsert, visible: plan.Visible(fields),
-		types: plan.Types(fields),
+	f := &resultFormat{progress: st.Progress, upsert: st.Upsert, visible: plan.Visible(fields)}
+	for _, i := range f.visible {
+		f.types = append(f.types, fields[i].Type)
 	}
 	f.columns = append(f.columns, pgwire.Column{Name: "weir_height", Type: value.Of(value.Int8)})
 	if f.progress {
 		f.columns = append(f.columns, pgwire.Column{Name: "weir_progressed", Type: value.Of(value.Bool)})
 	}
 	if f.upsert {
-		if err := f.keyFirst(keyOf(cat, query), fields); err != nil {
+		if err := f.keyFirst(KeyOf(cat, query), fields); err != nil {
 			return nil, err
 		}
 		f.columns = append(f.columns, pgwire.Column{Name: "weir_state", Type: value.Of(value.Text)})

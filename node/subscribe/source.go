@@ -30,6 +30,8 @@ type Request struct {
 	Snapshot bool
 	// UpTo is the last height to deliver, or 0 for no end.
 	UpTo int64
+	// Keyed specifies that the subscriber applies the changes by the key of the relation.
+	Keyed bool
 }
 
 // Changefeed iterates over the changes of a relation on behalf of one subscriber.
@@ -68,4 +70,10 @@ func (w *Warner) Changed(now []*pgwire.Error) []*pgwire.Error {
 	}
 	w.last = now
 	return now
+}
+
+// Retyped reports whether a column of a table has changed its type, which must end a changefeed.
+func Retyped(old, now *catalog.Relation) bool {
+	return !slices.EqualFunc(old.Columns, now.Columns[:min(len(old.Columns), len(now.Columns))],
+		func(a, b catalog.Column) bool { return a.Type.Loose() == b.Type.Loose() })
 }

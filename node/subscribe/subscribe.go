@@ -70,6 +70,12 @@ func (c *changes) next(ctx context.Context) (*resultChunk, error) {
 func request(q *session.Query, st *subscribeStmt) (Request, error) {
 	r := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
+		Keyed: st.Upsert,
+	}
+	if q.Sets {
+		return r, &pgwire.Error{
+			SQLState: "0A000", Message: "a statement that changes data cannot be followed",
+		}
 	}
 	if st.UpTo >= 0 {
 		if r.UpTo = st.UpTo; r.UpTo < r.After {

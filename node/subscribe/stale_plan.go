@@ -1,0 +1,58 @@
+package subscribe
+
+import (
+	"fmt"
+	"slices"
+
+	"weir/node/pgwire"
+	"weir/node/session"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/scope"
+)
+
+// checkPlan returns an error if the changefeed relies on a primary key or on the labels of an enum,
+// and they differ in the given state.
+func (f *guarded) checkPlan(at session.State) error {
+	now := at.Catalog()
+	if now == f.bound {
+		return nil
+	}
+	changed := func(what, name string) error {
+		return &pgwire.Error{
+			SQLState: "55000", Hint: "Restart with a snapshot.",
+			Message: fmt.Sprintf("%s %q changed by height %d", what, name, at.Height()),
+		}
+	}
+	for _, id := range plan.Inputs(f.query) {
+		was, is := f.bound.ByID(id), now.ByID(id)
+		if f.keyed && was != nil && is != nil && !slices.Equal(was.ShownKey(), is.ShownKey()) {
+			return changed("the key of", was.Name)
+		}
+	}
+	for _, was := range f.bound.Types() {
+		if is := now.ByID(was.ID); is != nil && is != was && !slices.Equal(was.Labels(), is.Labels()) &&
+			usesExpr(f.query, new(scope.Binder).Labels(was)) {
+			return changed("the labels of type", was.Name)
+		}
+	}
+	return nil
+}
+
+// usesExpr reports whether a query contains an expression. Hidden columns do not count: they only
+// order rows, which a changefeed does not do.
+func usesExpr(query plan.Node, wanted expr.Expr) (found bool) {
+	plan.Walk(query, func(n plan.Node) {
+		_, projects := n.(*plan.Project)
+		for i, e := range n.Scalars() {
+			if projects && n.Schema()[i].Hidden {
+				continue
+			}
+			expr.Walk(e, func(e expr.Expr) bool {
+				found = found || expr.Equal(e, wanted)
+				return !found
+			})
+		}
+	})
+	return found
+}
