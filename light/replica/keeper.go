@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,9 @@ import (
 
 // maxViews is the number of recent versions of a unit that remain readable.
 const maxViews = 8
+
+// maxHeights is the number of recent heights at which one version remains readable.
+const maxHeights = 1 << 14
 
 // Keeper maintains the replicas of a set of units.
 type Keeper struct {
@@ -54,8 +58,10 @@ type Unit struct {
 // View is an immutable version of a unit's rows.
 type View struct {
 	state.Version
-	Root     proof.Hash
-	from, to int64 // the heights at which Root is known to be current
+	Root proof.Hash
+	// The heights at which Root was verified, ascending. Between two of them, the rows may have
+	// changed and changed back.
+	heights []int64
 }
 
 // Keep sets the units to replicate, with their names for messages, and drops all others. It must be
@@ -164,12 +170,12 @@ func (u *Unit) at(height int64) (v View, ok, later bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, v := range u.views {
-		if v.from <= height && height <= v.to {
+		if _, ok := slices.BinarySearch(v.heights, height); ok {
 			return v, true, false
 		}
 	}
 	n := len(u.views)
-	return v, false, n > 0 && height > u.views[n-1].to
+	return v, false, n > 0 && height > slices.Max(u.views[n-1].heights)
 }
 
 // Follow updates all units to a header.
@@ -244,10 +250,11 @@ func (u *Unit) publish() {
 	defer u.mu.Unlock()
 	r := u.rows
 	if n := len(u.views); n > 0 && u.views[n-1].Root == r.root {
-		u.views[n-1].to = r.height
+		heights := append(u.views[n-1].heights, r.height)
+		u.views[n-1].heights = heights[max(0, len(heights)-maxHeights):]
 		return
 	}
-	u.views = append(u.views, View{r.runs.Version(), r.root, r.height, r.height})
+	u.views = append(u.views, View{r.runs.Version(), r.root, []int64{r.height}})
 	if len(u.views) > maxViews {
 		u.views = append([]View(nil), u.views[1:]...)
 	}
