@@ -51,7 +51,7 @@ func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Ch
 	for _, i := range visible {
 		f.types = append(f.types, fields[i])
 	}
-	for _, k := range plan.Derive(r.Query).Key {
+	for _, k := range subscribe.KeyOf(r.Catalog, r.Query) {
 		if at := slices.Index(visible, k); at >= 0 {
 			f.key = append(f.key, at)
 		}
@@ -201,12 +201,18 @@ func (f *diffFeed) retracted(ctx context.Context, s *state) (*batch.Batch, error
 	return rows.Negate(), nil
 }
 
-// checkRelation returns an error if the feed's relation has been dropped or replaced in s.
+// checkRelation returns an error if the feed's relation is dropped, replaced or retyped in s.
 func (f *diffFeed) checkRelation(s *state) error {
 	now := s.catalog.ByID(f.def.ID)
 	if now == nil {
 		return &pgwire.Error{SQLState: "42P01", Message: fmt.Sprintf(
 			"relation %q was dropped by height %d", f.def.Name, s.Height())}
+	}
+	if now.Kind == catalog.Table && subscribe.Retyped(f.def, now) {
+		return &pgwire.Error{
+			SQLState: "55000", Hint: "Restart with a snapshot.",
+			Message: fmt.Sprintf("a column of %q changed its type by height %d", f.def.Name, s.Height()),
+		}
 	}
 	if now.Kind == catalog.View && now.SQL != f.def.SQL {
 		return &pgwire.Error{

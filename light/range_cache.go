@@ -16,6 +16,7 @@ type rangeID struct {
 	unit   proof.Unit
 	lo, hi string
 	span   access.Span // for a stream; the zero value for a tree
+	schema uint32      // the schema version into which a stream's rows are decoded
 }
 
 // rangeBytes is the approximate overhead of a cached range. It matters because many ranges are

@@ -74,7 +74,8 @@ func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
 		}
 	}
 	return &rangeFetch{
-		id: rangeID{unit: units.Log(of.ID), span: span}, about: of.Name, def: def, log: l,
+		id:    rangeID{unit: units.Log(of.ID), span: span, schema: of.Version},
+		about: of.Name, def: def, log: l,
 	}, nil
 }
 
