@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"strings"
 	"testing"
 
 	"weir/node/nodetest"
@@ -113,9 +114,20 @@ func TestSessionsEqualPostgres(t *testing.T) {
 	tester := newSessionTester(t)
 	for symptom, program := range sessionRegressions {
 		t.Run(symptom, func(t *testing.T) {
-			if err := tester.Run(t.Context(), sqldiff.ParseSession(program)); err != nil {
+			if err := tester.Run(t.Context(), parseSession(program)); err != nil {
 				t.Error(err)
 			}
 		})
 	}
+}
+
+// parseSession parses a program that has one message on each line.
+func parseSession(text string) (program []sqldiff.Message) {
+	for line := range strings.Lines(strings.TrimSpace(text)) {
+		framing, statements, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		program = append(program, sqldiff.Message{
+			Framing: sqldiff.Framing(framing), Statements: strings.Split(statements, "; "),
+		})
+	}
+	return program
 }

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -120,4 +121,14 @@ func TestCommitStoresTheValuesThatTheTransactionSaw(t *testing.T) {
 		execAll(t, c, "COMMIT")
 		wantInt(t, c, seen, "TABLE t")
 	}
+}
+
+func TestCurrvalIsNotStaleAfterALargeCopy(t *testing.T) {
+	c := connectTo(t, newNetwork(t).url())
+	runEach(t, c, "CREATE TABLE t (id serial, s text)", "INSERT INTO t DEFAULT VALUES")
+	rows := strings.NewReader(strings.Repeat(strings.Repeat("x", 999)+"\n", 300))
+	if _, err := c.CopyFrom(t.Context(), rows, "COPY t (s) FROM STDIN"); err != nil {
+		t.Fatal(err)
+	}
+	expectAll(t, c, "SELECT currval('t_id_seq')", "55000")
 }

@@ -25,7 +25,6 @@ var notFuzzed = map[string]string{
 	"internal/tlspin":   "calls encoding/pem and crypto/x509",
 	"node/answers":      "calls the parsers of stream/value",
 	"node/commands":     "calls the parser of stream/sql/parse",
-	"node/pgcatalog":    "reads a value that the node itself has computed",
 	"node/plancache":    "calls the parser of stream/sql/parse",
 	"node/session":      "calls the parsers of stream/sql/parse and stream/value, and strconv",
 	"stream/blob":       "calls encoding/hex",

@@ -107,6 +107,7 @@ func (s *session) bulkCopy(
 	out pgwire.RowWriter,
 ) (string, error) {
 	err := s.finishLoad(ctx, l, l.Copy(copyFormat(st), data, more), out)
+	s.forgetLastValues(l.Table())
 	return fmt.Sprintf("COPY %d", l.Rows), withCopyLine(err, st, nil)
 }
 

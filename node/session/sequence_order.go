@@ -40,10 +40,12 @@ func (r *SequenceCache) DiscardPassed(list []tx.Drawn) {
 }
 
 // DiscardForTable discards the cached values of the sequences that a table's defaults use.
-func (r *SequenceCache) DiscardForTable(def *catalog.Relation) {
+func (r *SequenceCache) DiscardForTable(def *catalog.Relation) { eachDefaultSequence(def, r.drop) }
+
+func eachDefaultSequence(def *catalog.Relation, visit func(sequence uint32)) {
 	for _, c := range def.Columns {
 		if e, _, err := expr.DecodeExpr(c.Default); err == nil {
-			eachSequence(e, r.drop)
+			eachSequence(e, visit)
 		}
 	}
 }

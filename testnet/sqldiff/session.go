@@ -35,15 +35,6 @@ func (m Message) String() string {
 	return string(m.Framing) + ": " + strings.Join(m.Statements, "; ")
 }
 
-// ParseSession parses a program that has one message on each line, as String writes it.
-func ParseSession(text string) (program []Message) {
-	for line := range strings.Lines(strings.TrimSpace(text)) {
-		framing, statements, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		program = append(program, Message{Framing(framing), strings.Split(statements, "; ")})
-	}
-	return program
-}
-
 const sessionSetup = `DROP SCHEMA IF EXISTS p CASCADE; CREATE SCHEMA p;
 	CREATE TABLE p.t (id int PRIMARY KEY, n int UNIQUE DEFERRABLE); INSERT INTO p.t VALUES (1, 1);
 	CREATE TABLE p.a (id serial); CREATE TABLE p.b (id int GENERATED ALWAYS AS IDENTITY (START 9000))`
