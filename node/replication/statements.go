@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"weir/node/pgwire"
+	"weir/node/session"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 )
@@ -203,9 +205,28 @@ func (s *connection) relations(ctx context.Context, tables []string) (out []uint
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, plan.Inputs(q.Plan)...)
+		def := namedRelation(q, name)
+		if def == nil || def.Kind == catalog.PlainView || catalog.IsTemporary(def.ID) {
+			return nil, &pgwire.Error{
+				SQLState: "22023", Message: fmt.Sprintf("cannot add relation %s to publication", name),
+				Hint: "Publish a permanent table, a stream or a materialized view.",
+			}
+		}
+		out = append(out, def.ID)
 	}
 	return union(out, nil), nil
+}
+
+// namedRelation returns the relation that q, the query TABLE name, refers to. Its plan may read
+// others too: the tables of a plain view or a policy, or the corrections of a stream.
+func namedRelation(q *session.Query, name string) *catalog.Relation {
+	toks, _ := parse.Tokens(name) // the name has been parsed before
+	for _, id := range slices.Concat(q.Views, plan.Inputs(q.Plan)) {
+		if def := q.State.Catalog().ByID(id); def != nil && def.Name == toks[len(toks)-1].Text {
+			return def
+		}
+	}
+	return nil
 }
 
 func (s *connection) setSnapshot(r *reader) (*action, error) {
