@@ -12,8 +12,9 @@ import (
 
 // httpChanges holds rows of a changefeed and the indexes of their visible columns.
 type httpChanges struct {
-	rows    *batch.Batch
-	visible []int
+	rows     *batch.Batch
+	visible  []int
+	settings value.Settings // for formatting values
 }
 
 func (c httpChanges) empty() bool { return c.rows == nil || c.rows.Len == 0 }
@@ -39,7 +40,7 @@ func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 			if v := c.rows.Cols[col]; v.IsNull(i) {
 				to = append(to, "null"...)
 			} else {
-				to = appendValue(to, v.Datum(i))
+				to = appendValue(to, v.Datum(i), c.settings)
 			}
 		}
 		to = append(to, "]}"...)
@@ -52,9 +53,9 @@ func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 }
 
 // appendValue appends the text form of a value as a JSON string.
-func appendValue(to []byte, d value.Datum) []byte {
+func appendValue(to []byte, d value.Datum, settings value.Settings) []byte {
 	from := len(to)
-	to = value.AppendText(append(to, '"'), d)
+	to = settings.AppendText(append(to, '"'), d)
 	for _, b := range to[from+1:] {
 		if b < ' ' || b == '"' || b == '\\' || b == 0xe2 { // 0xe2 is the first byte of U+2028
 			return appendQuoted(to[:from], string(to[from+1:]))

@@ -50,7 +50,7 @@ func TestChanges(t *testing.T) {
 		if err := enc.Encode(e); err != nil {
 			t.Fatal(err)
 		}
-		got := httpChanges{batch.FromRows(types, rows, weights), shown}.appendTo(nil, &e)
+		got := httpChanges{rows: batch.FromRows(types, rows, weights), visible: shown}.appendTo(nil, &e)
 		if string(got) != want.String() {
 			t.Errorf("%s\nwant\n%s", got, want.String())
 		}

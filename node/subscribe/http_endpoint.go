@@ -110,6 +110,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	}
 	open := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: a.snapshot,
+		Functions: q.Callable,
 	}
 	if a.upTo >= 0 {
 		if open.UpTo = a.upTo; open.UpTo < open.After {
@@ -131,7 +132,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	if err := out.send(headerEvent(q), httpChanges{}); err != nil {
 		return nil // the client is gone
 	}
-	err = sendChunks(r.Context(), Paced(feed), plan.Visible(q.Plan.Schema()), open, out)
+	err = sendChunks(r.Context(), Paced(feed), q, open, out)
 	if err == nil || r.Context().Err() != nil || errors.Is(err, errDisconnected) {
 		return nil
 	}
@@ -157,9 +158,9 @@ func headerEvent(q *session.Query) *api.Changes {
 
 // sendChunks sends the chunks of a changefeed.
 func sendChunks(
-	ctx context.Context, feed Changefeed, shown []int, open Request, out *writer,
+	ctx context.Context, feed Changefeed, q *session.Query, open Request, out *writer,
 ) error {
-	complete := int64(-1)
+	shown, complete := plan.Visible(q.Plan.Schema()), int64(-1)
 	for {
 		p, err := feed.Next(ctx)
 		if errors.Is(err, io.EOF) {
@@ -180,7 +181,7 @@ func sendChunks(
 		c := &api.Changes{
 			Height: p.Height, Whole: p.Complete, Snapshot: open.Snapshot && p.Height == open.After,
 		}
-		if err := out.send(c, httpChanges{p.Rows, shown}); err != nil {
+		if err := out.send(c, httpChanges{p.Rows, shown, q.Settings}); err != nil {
 			return err
 		}
 	}

@@ -29,6 +29,7 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	}
 	return &guarded{
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
+		functions: r.Functions,
 	}, nil
 }
 
@@ -48,7 +49,8 @@ type guarded struct {
 	Changefeed
 	source        Guarded
 	query         plan.Node
-	checkedHeight int64 // newest height at which privileges were checked
+	functions     []catalog.Name // see Request
+	checkedHeight int64          // newest height at which privileges were checked
 	ended         error
 
 	bound   *catalog.Catalog // catalog against which the query was bound

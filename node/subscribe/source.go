@@ -24,6 +24,8 @@ type Request struct {
 	Query plan.Node
 	// Catalog is the catalog against which Query was bound.
 	Catalog *catalog.Catalog
+	// Functions names the functions whose bodies Query may contain.
+	Functions []catalog.Name
 	// After is the starting height. The changefeed delivers the changes of later blocks.
 	After int64
 	// Snapshot makes the changefeed start with all rows as of After, each with weight 1.

@@ -6,13 +6,14 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
 )
 
-// checkPlan returns an error if the changefeed relies on a primary key or on the labels of an enum,
-// and they differ in the given state.
+// checkPlan returns an error if the changefeed relies on a primary key, the labels of an enum or
+// the body of a function, and they differ in the given state.
 func (f *guarded) checkPlan(at session.State) error {
 	now := at.Catalog()
 	if now == f.bound {
@@ -34,6 +35,15 @@ func (f *guarded) checkPlan(at session.State) error {
 		if is := now.ByID(was.ID); is != nil && is != was && !slices.Equal(was.Labels(), is.Labels()) &&
 			usesExpr(f.query, new(scope.Binder).Labels(was)) {
 			return changed("the labels of type", was.Name)
+		}
+	}
+	for _, name := range f.functions {
+		for _, was := range f.bound.Within(name.Schema).Functions(name.Name) {
+			if !slices.ContainsFunc(now.Functions(""), func(is *catalog.Function) bool {
+				return is.ID == was.ID && is.Strict == was.Strict && slices.Equal(is.Body, was.Body)
+			}) {
+				return changed("function", was.Name)
+			}
 		}
 	}
 	return nil

@@ -70,7 +70,7 @@ func (c *changes) next(ctx context.Context) (*resultChunk, error) {
 func request(q *session.Query, st *subscribeStmt) (Request, error) {
 	r := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
-		Keyed: st.Upsert,
+		Keyed: st.Upsert, Functions: q.Callable,
 	}
 	if q.Sets {
 		return r, &pgwire.Error{
