@@ -26,15 +26,14 @@ type commandRewrite struct {
 // be quoted.
 var commandRewrites = []commandRewrite{
 	{commandPattern(`SHOW\s+TABLES`), `SELECT tablename AS name FROM pg_catalog.pg_tables ` +
-		`WHERE schemaname = 'public' ORDER BY 1`},
-	{
-		commandPattern(`SHOW\s+(?:MATERIALIZED\s+)?VIEWS`),
-		`SELECT matviewname AS name FROM pg_catalog.pg_matviews ORDER BY 1`,
-	},
+		inSearchPath + `GROUP BY 1 ORDER BY 1`},
+	{commandPattern(`SHOW\s+MATERIALIZED\s+VIEWS`), materializedViews + `GROUP BY 1 ORDER BY 1`},
+	{commandPattern(`SHOW\s+VIEWS`), materializedViews +
+		`UNION SELECT viewname FROM pg_catalog.pg_views ` + inSearchPath + `ORDER BY 1`},
 	{
 		commandPattern(`SHOW\s+(?:SOURCES|STREAMS)`),
 		`SELECT relname AS name FROM pg_catalog.pg_class ` +
-			`WHERE weir_kind(oid, relkind) = 'stream' ORDER BY 1`,
+			`WHERE weir_kind(oid, relkind) = 'stream' AND pg_table_is_visible(oid) ORDER BY 1`,
 	},
 	{
 		commandPattern(`(?:DESCRIBE|DESC|SHOW\s+COLUMNS\s+FROM)\s+` + namePattern),
@@ -54,6 +53,11 @@ var commandRewrites = []commandRewrite{
 		`SELECT '$1' AS name, weir_statement('$1'::regclass) AS create_sql`,
 	},
 }
+
+const (
+	inSearchPath      = `WHERE schemaname = ANY (current_schemas(false)) `
+	materializedViews = `SELECT matviewname AS name FROM pg_catalog.pg_matviews ` + inSearchPath
+)
 
 const namePattern = `((?:(?:\w+|"[^"']+")\.)?(?:\w+|"[^"']+"))`
 
