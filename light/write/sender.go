@@ -103,7 +103,8 @@ func (s *Sender) submit(ctx context.Context, w session.Write) (*session.Outcome,
 			return nil, err
 		}
 	}
-	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.TxnID == 0 && w.LocalRun == nil {
+	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.TxnID == 0 && w.LocalRun == nil &&
+		w.SideEffects.Empty() {
 		s.lane(w.Role, w.Rows[0].Relation).Add(j)
 	} else {
 		go s.sendAlone(j)
