@@ -113,6 +113,8 @@ type follower struct {
 	scan       bool  // the snapshot as of at has yet to be delivered
 	delivered  int64 // rows of the next step that were delivered before a failure
 	singleStep bool  // the nodes cannot prove several steps in one response
+
+	warned []string // the warnings of the last step
 }
 
 // begin resolves the relation at the feed's starting height and delivers the first event.
@@ -184,6 +186,13 @@ func (w *follower) step(ctx context.Context, height int64) error {
 // emit delivers the rows that changes produces and advances to next.
 func (w *follower) emit(next *position, changes func(*changeBuffer) error) error {
 	proof := w.proof(next)
+	if next.warnings != nil && !slices.Equal(next.warnings, w.warned) {
+		e := &api.Changes{Height: next.height(), Warnings: next.warnings}
+		if err := w.deliver(e, proof); err != nil {
+			return &deliverError{err}
+		}
+	}
+	w.warned = next.warnings
 	out := &changeBuffer{skip: w.delivered, deliver: func(rows []api.RowChange, last bool) error {
 		e := &api.Changes{Height: next.height(), Snapshot: w.scan, Changes: rows, Whole: last}
 		if err := w.deliver(e, proof); err != nil {

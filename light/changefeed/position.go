@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 
+	"weir/app/entries"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/node/session"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 )
 
 // position describes the relation as of a verified header.
@@ -21,7 +23,8 @@ type position struct {
 	hasRoot bool              // false if unknown, or if the relation has never had a row
 	visible []int             // indexes of the feed's columns
 
-	catalog *proof.Hash // root of the catalog that def came from; nil until fetched
+	catalog  *proof.Hash // root of the catalog that def came from; nil until fetched
+	warnings []string    // about failed rows, whose counts are in the catalog
 }
 
 func (p *position) height() int64 { return p.head.State() }
@@ -64,8 +67,22 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position,
 	if def.Of != 0 && def.Log() {
 		p.base = s.Catalog().ByID(def.Of)
 	}
-	status, _ := s.Status(def.ID)
-	return p, checkLive(def, status, fmt.Sprintf("at block %d", head.State()))
+	return p, p.readStatus(s, fmt.Sprintf("at block %d", head.State()))
+}
+
+// readStatus sets the warnings, or returns an error if a query could not read the relation in s.
+func (p *position) readStatus(s session.State, when string) error {
+	status, _ := s.Status(p.def.ID)
+	if err := checkLive(p.def, status, when); err != nil {
+		return err
+	}
+	if rej := entries.CheckLive(&plan.Scan{Relation: p.def.ID}, s.Catalog(), s.Status); rej != nil {
+		return session.ClientError(rej)
+	}
+	for _, n := range entries.FailedRows([]uint32{p.def.ID}, s.Catalog(), s.Status) {
+		p.warnings = append(p.warnings, n.Message+". "+n.Hint)
+	}
+	return nil
 }
 
 // checkLive returns an error for a view that is being backfilled or is suspended. The relation with
@@ -118,8 +135,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 			return nil, relationChanged("42P01", old, "lost its stream "+when)
 		}
 	}
-	status, _ := s.Status(p.def.ID)
-	return p, checkLive(p.def, status, when)
+	return p, p.readStatus(s, when)
 }
 
 func relationChanged(state string, def *catalog.Relation, what string) error {

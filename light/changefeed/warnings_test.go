@@ -1,0 +1,60 @@
+package changefeed_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/client/lightclient"
+	"weir/light/changefeed"
+	"weir/node/nodetest"
+)
+
+func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	key, err := client.GenerateKey("test")
+	must(err)
+	node := nodetest.Start(t, nodetest.Signs(key.Private))
+	c, err := client.New(node.URL())
+	must(err)
+	defer c.Close()
+	signer, err := c.NewSigner(ctx, key, "weir")
+	must(err)
+	exec := func(sql string) int64 {
+		receipt, err := signer.Exec(ctx, sql)
+		must(err)
+		return receipt.Height
+	}
+	exec("CREATE TABLE t (n int PRIMARY KEY)")
+	exec("CREATE MATERIALIZED VIEW lenient AS SELECT 1 / n AS x FROM t")
+	exec("CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT 1 / n AS x FROM t")
+	feed := changefeed.Feed{From: exec("INSERT INTO t VALUES (1)"), Every: 1}
+	exec("INSERT INTO t VALUES (0)")
+	feed.UpTo = exec("INSERT INTO t VALUES (2)")
+
+	o := lightclient.Options{Root: node.Root(t), Dir: t.TempDir(), Log: slog.Default()}
+	o.Nodes, err = lightclient.Dial([]string{node.URL()}, client.New, o.Dir, o.Log)
+	must(err)
+	follower, err := lightclient.New(o)
+	must(err)
+	ended := make(chan error)
+	go func() { ended <- follower.Run(ctx) }()
+	defer func() { cancel(); must(<-ended) }()
+
+	for _, feed.Relation = range []string{"lenient", "exact"} {
+		var warnings []string
+		err := changefeed.Follow(ctx, follower, feed, func(e *api.Changes, _ *changefeed.Proof) error {
+			warnings = append(warnings, e.Warnings...)
+			return nil
+		})
+		got := fmt.Sprint(warnings, err)
+		if strings.Count(got, "1 row") != 1 || (err != nil) != (feed.Relation == "exact") {
+			t.Errorf("%s: %s", feed.Relation, got)
+		}
+	}
+}
