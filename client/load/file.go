@@ -62,6 +62,7 @@ type FileConfig struct {
 	// countFrom is the offset at which a load began, if it has reopened the file since. The rounded
 	// values of the rows that it has committed are counted again.
 	countFrom *int64
+	defaults  rows.Defaults
 }
 
 // File is a client.Source that reads a file. It infers the encoding, separator, header, date order
@@ -293,6 +294,7 @@ func (f *File) rewind() (err error) {
 	objects := rows.NewJSON(io.LimitReader(text, f.limit), f.schema, f.parser, f.config.Ignore,
 		f.transcoded)
 	objects.Rounding, objects.Null = &f.rounding.Rounding, f.config.Null
+	objects.Defaults = f.config.defaults
 	objects.More(f.config.Follow)
 	f.rows = objects
 	return nil
@@ -321,7 +323,7 @@ func (f *File) table() (*rows.CSV, error) {
 	return &rows.CSV{
 		Records: records, Schema: f.schema, Layout: f.layout, Parser: f.parser,
 		Options: &f.config.Options, Transcoded: f.transcoded, Typed: f.typed != nil,
-		Skip: f.config.SkipFirst, Rounding: &f.rounding.Rounding,
+		Skip: f.config.SkipFirst, Rounding: &f.rounding.Rounding, Defaults: f.config.defaults,
 	}, nil
 }
 

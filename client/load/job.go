@@ -267,6 +267,7 @@ func (r *run) open(
 	if err := r.seal.keyMarks(ctx, &config.Resume); err != nil {
 		return nil, err
 	}
+	config.defaults = r.defaults(ctx, schema)
 	src, err := OpenFile(in, schema, config)
 	if err != nil {
 		return nil, err

@@ -33,6 +33,7 @@ type CSV struct {
 	Typed    bool
 	Skip     int       // number of records to leave out before the first row
 	Rounding *Rounding // nil to round values silently, as SQL does
+	Defaults Defaults
 
 	plain *detect.Parser
 }
@@ -157,6 +158,9 @@ func (s *CSV) Next(cols []*value.Vec) error {
 		var field detect.Field
 		if f >= 0 {
 			field = record[f]
+		} else if s.Defaults.has(i) {
+			truncate(cols, before)
+			return s.inputError(s.Schema.Relation.Columns[i].Name, missingDefault)
 		}
 		if field.Text != "" && !s.Transcoded && s.Options.Null == nil &&
 			!(s.Typed && field.Text[0] == '#') &&

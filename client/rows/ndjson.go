@@ -21,6 +21,7 @@ import (
 type JSON struct {
 	Rounding *Rounding // nil to round values silently, as SQL does
 	Null     []string  // strings that mean NULL
+	Defaults Defaults
 
 	lines  *detect.Lines
 	schema *Schema
@@ -31,6 +32,8 @@ type JSON struct {
 	names      []detect.Column // set together with parser, to match names loosely
 	ignore     []string
 	transcoded bool // converted from another encoding, so U+FFFD marks invalid bytes
+
+	ignoresColumn bool // an ignored name is that of a column, which the fast path would fill
 }
 
 // NewNDJSON returns a Source for newline-delimited JSON objects whose member names match the
@@ -46,9 +49,12 @@ func NewNDJSON(in io.Reader, schema *Schema) Source {
 func NewJSON(
 	in io.Reader, schema *Schema, parser *detect.Parser, ignore []string, transcoded bool,
 ) *JSON {
+	ignoresColumn := slices.ContainsFunc(schema.Columns(), func(c detect.Column) bool {
+		return detect.IsIgnored(ignore, c.Name)
+	})
 	return &JSON{
 		lines: detect.NewLines(in), schema: schema, parser: parser, names: schema.Columns(),
-		ignore: ignore, transcoded: transcoded,
+		ignore: ignore, transcoded: transcoded, ignoresColumn: ignoresColumn,
 	}
 }
 
@@ -96,7 +102,7 @@ func (s *JSON) Next(cols []*value.Vec) error {
 		return err
 	}
 	s.object = text
-	if !s.transcoded && s.Null == nil && s.plainObject(cols, text) {
+	if !s.transcoded && s.Null == nil && !s.ignoresColumn && s.plainObject(cols, text) {
 		return nil
 	}
 	before := cols[0].Len()
@@ -133,6 +139,9 @@ func (s *JSON) members(cols []*value.Vec, line []byte) error {
 	s.rename(members)
 	for i, t := range s.schema.Types {
 		def := s.schema.Relation.Columns[i]
+		if members[def.Name] == nil && s.Defaults.has(i) {
+			return s.inputError(def.Name, missingDefault)
+		}
 		d, err := s.datum(i, members[def.Name], t)
 		delete(members, def.Name)
 		if err != nil {

@@ -25,7 +25,7 @@ func (s *JSON) plainObject(cols []*value.Vec, text string) bool {
 	for i, f := range s.fields {
 		switch {
 		case f.Text == "" && !f.Quoted:
-			if !s.schema.Relation.Columns[i].NotNull {
+			if !s.schema.Relation.Columns[i].NotNull && !s.Defaults.has(i) {
 				cols[i].AppendNull()
 				continue
 			}

@@ -53,6 +53,16 @@ type Reader interface {
 	More(live bool)
 }
 
+// Defaults reports whether a column has a default. A row must not omit such a column: a signed
+// batch has a value for every column, so the row would get NULL where COPY gives it the default. If
+// Defaults is nil, no column has one.
+type Defaults func(column int) bool
+
+func (d Defaults) has(column int) bool { return d != nil && d(column) }
+
+const missingDefault = "missing, and signed rows do not get its default: add it to the file, " +
+	"use COPY, or name it in --ignore to load NULL"
+
 // source adapts a Reader to Source.
 type source struct{ Reader }
 
