@@ -72,8 +72,8 @@ func hasStatement(t *tx.Tx) bool {
 }
 
 // measurePlanning binds the statements of t within one budget, each against the objects that the
-// earlier ones create. It rejects statements that are too complex, and leaves all other errors to
-// block execution.
+// earlier ones create. It rejects statements that are too complex or would miss rows, and leaves
+// all other errors to block execution.
 func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
 	cat, o := s.Catalog, statement.BindOptions(s.Rules(), role)
@@ -100,6 +100,9 @@ func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 		}
 		if e, ok := errors.AsType[*sql.Error](err); ok && e.SQLState == stateTooComplex {
 			return planningResult{err: statement.Refused(err)} // block execution may not enforce this limit
+		}
+		if err == nil && bound != nil && bound.Common().MissesRows != nil {
+			return planningResult{err: statement.Refused(bound.Common().MissesRows)}
 		}
 		if err == nil && i+1 < len(ops) {
 			create(mutable, bound)

@@ -89,7 +89,7 @@ func bindBy(
 	info.Now, info.Notices, info.Functions = b.UsesNow, b.Notices, b.CallsUDF
 	info.Draws, info.Sets, info.Numbered = b.HasVolatile, b.CallsSetval, b.NewSequences
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
-	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
+	info.Settings, info.SettingUses, info.MissesRows = b.Options.Settings, b.SettingUses, b.MissesRows
 	info.Collates, info.Converts, info.RoundsKey = b.Collates(), b.Converts, b.RoundsKey
 	info.Recalls, info.Parts, info.CTIDs = b.CallsCurrval, b.Parts, b.CTIDs
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {

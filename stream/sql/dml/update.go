@@ -184,7 +184,7 @@ func (b *Binder) byKey(
 	conds []expr.Expr, r *catalog.Relation, at int,
 ) (key []expr.Expr, rest expr.Expr, err error) {
 	var other []expr.Expr
-	key = make([]expr.Expr, len(r.Key))
+	key, misses := make([]expr.Expr, len(r.Key)), false
 	for _, c := range conds {
 		col, v, exact := keyEquality(c)
 		i := -1
@@ -198,6 +198,7 @@ func (b *Binder) byKey(
 			continue
 		}
 		t := r.Columns[col].Type
+		misses = misses || !b.Options.ExactValues && b.lookupMisses(t, c, v)
 		key[i], err = b.CoerceAssign(scope.Scalar{Expr: v, At: at}, t)
 		if b.Options.StrictStatements {
 			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
@@ -217,6 +218,14 @@ func (b *Binder) byKey(
 			return nil, scope.AllOf(conds), nil
 		}
 	}
+	if misses {
+		e := b.Errorf(at, scope.StateUnsupported, "a write that casts its primary key, or compares it "+
+			"with a volatile value, requires protocol version 3")
+		e.Hint = "Cast the value to the type of the key, or write the condition as (a = b) IS TRUE."
+		if b.MissesRows = e; b.Options.StrictStatements { // a session; validators must go on
+			return nil, nil, e
+		}
+	}
 	if len(other) > 0 {
 		rest = scope.AllOf(other)
 	}
@@ -227,9 +236,7 @@ func (b *Binder) byKey(
 // key, which is v converted to t. That is not so if a cast of the column merges values, as in
 // at::date = v, or if v changes from row to row.
 func (b *Binder) matchesOneKey(t value.Type, equality, v expr.Expr) bool {
-	stable := b.SameForAllRows(v)
-	sides := expr.Children(equality)
-	side := sides[slices.IndexFunc(sides, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 })]
+	stable, side := b.SameForAllRows(v), keySide(equality)
 	if _, plain := side.(expr.Column); plain || !stable {
 		return stable
 	}
@@ -247,6 +254,33 @@ func (b *Binder) matchesOneKey(t value.Type, equality, v expr.Expr) bool {
 	default:
 		return t.Kind == value.Float4 && to.Kind == value.Float8
 	}
+}
+
+// keySide returns the operand of an equality that reads the key.
+func keySide(equality expr.Expr) expr.Expr {
+	sides := expr.Children(equality)
+	return sides[slices.IndexFunc(sides, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 })]
+}
+
+// floatDigits is the number of decimal digits that survive a round trip through float8.
+const floatDigits = 15
+
+// lookupMisses reports whether protocol versions 1 and 2 may miss rows by looking up the one key v.
+// It accepts more than matchesOneKey, because the alternative is an error rather than a scan.
+func (b *Binder) lookupMisses(t value.Type, equality, v expr.Expr) bool {
+	_, literal := v.(expr.Const)
+	switch to := keySide(equality).Type(); {
+	case !b.SameForAllRows(v):
+		return true
+	case to == value.Of(t.Kind) && !t.Read(), // the cast only drops a modifier
+		t.Kind == value.Int2 && to.Kind == value.Float4,
+		t.Kind == value.Numeric && to.Kind == value.Float8 &&
+			t.Precision > 0 && t.Precision <= floatDigits:
+		return false
+	case t.Kind == value.Int8 && to.Kind == value.Float8 && !literal && !b.Options.StrictStatements:
+		return false // evaluating v would change the work that validators count
+	}
+	return !b.matchesOneKey(t, equality, v)
 }
 
 // strictKey checks the conversion of a compared value v to the key type t, which gave key or err. A

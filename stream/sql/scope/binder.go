@@ -62,14 +62,15 @@ const (
 type Binder struct {
 	*cost.Meter // the planning meter from Options
 
-	Raw       *parse.Raw
-	Catalog   *catalog.Catalog
-	Options   statement.Options
-	Params    []value.Type
-	Notices   []statement.Notice
-	RoundsKey bool             // see statement.Info
-	CTIDs     []statement.CTID // see statement.Info
-	Converts  bool             // see statement.Info
+	Raw        *parse.Raw
+	Catalog    *catalog.Catalog
+	Options    statement.Options
+	Params     []value.Type
+	Notices    []statement.Notice
+	MissesRows error            // see statement.Info
+	RoundsKey  bool             // see statement.Info
+	CTIDs      []statement.CTID // see statement.Info
+	Converts   bool             // see statement.Info
 	// Consumed contains the byte offsets of the streaming clauses of Raw that have been bound.
 	Consumed map[int]bool
 

@@ -41,6 +41,9 @@ type Info struct {
 	Rereads, RanksEnums bool
 	// RoundsKey: it compares the primary key with a value that the key's type would round.
 	RoundsKey bool
+	// MissesRows is set if protocol versions 1 and 2 look up one key although others may match. It is
+	// the error with which nodes refuse to admit the statement.
+	MissesRows error
 	// Collates: it has the collation of a language, so it cannot be proven.
 	Collates bool
 	// Converts: it may use an encoding other than UTF-8, so it cannot be proven either.
