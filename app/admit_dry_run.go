@@ -19,7 +19,7 @@ func (a *App) admitByDryRun(s *Snapshot, t *tx.Tx) error {
 	if r := s.Rules(); r.MeteredExecution || !r.Programs {
 		return nil
 	}
-	if t.Declared <= dryRunWork && !mayCostMore(t) {
+	if t.Declared <= dryRunWork && !mayCostMore(t) && !a.planned.result(s, t).mayCollide {
 		return nil
 	}
 	if last := a.rehearsed.Load(); last != nil && *last == t.Hash {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"sync"
 
+	"weir/app/dml"
 	"weir/app/schema"
 	"weir/app/statement"
 	"weir/app/tx"
@@ -35,22 +36,28 @@ type planningCache struct {
 // planningResult is the work of planning a transaction. If that exceeds the limit, err is the
 // rejection.
 type planningResult struct {
-	work int64
-	err  error
+	work       int64
+	err        error
+	mayCollide bool // see dml.MayCollide
 }
 
 // work returns the work of planning t on a network that does not meter planning. If it exceeds
 // cost.MaxWork, the error is a *tx.Reject.
 func (p *planningCache) work(s *Snapshot, t *tx.Tx) (int64, error) {
+	known := p.result(s, t)
+	return known.work, known.err
+}
+
+func (p *planningCache) result(s *Snapshot, t *tx.Tx) planningResult {
 	if s.Rules().MeteredPlanning || !hasStatement(t) {
-		return 0, nil
+		return planningResult{}
 	}
 	p.mu.Lock()
 	known, ok := p.byHash[t.Hash]
 	ok = ok && p.catalog == s.Catalog
 	p.mu.Unlock()
 	if ok {
-		return known.work, known.err
+		return known
 	}
 	known = measurePlanning(s, t)
 	p.mu.Lock()
@@ -59,7 +66,7 @@ func (p *planningCache) work(s *Snapshot, t *tx.Tx) (int64, error) {
 		p.catalog, p.byHash = s.Catalog, map[[tx.HashSize]byte]planningResult{}
 	}
 	p.byHash[t.Hash] = known
-	return known.work, known.err
+	return known
 }
 
 func hasStatement(t *tx.Tx) bool {
@@ -84,6 +91,7 @@ func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 		}
 		return cat
 	}
+	mayCollide := false
 	for i, op := range ops {
 		st := op.GetStatement()
 		if st == nil {
@@ -104,6 +112,7 @@ func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 		if err == nil && bound != nil && bound.Common().MissesRows != nil {
 			return planningResult{err: statement.Refused(bound.Common().MissesRows)}
 		}
+		mayCollide = mayCollide || err == nil && bound != nil && dml.MayCollide(cat, bound)
 		if err == nil && i+1 < len(ops) {
 			create(mutable, bound)
 		}
@@ -112,7 +121,7 @@ func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 				parse.TooMuchWork(cost.Exhausted{Units: cost.MaxWork}))}
 		}
 	}
-	return planningResult{work: o.Meter.Used() + o.Calls.Units}
+	return planningResult{work: o.Meter.Used() + o.Calls.Units, mayCollide: mayCollide}
 }
 
 // create adds the relation or function that stmt creates to the catalog that mutable returns.

@@ -17,3 +17,16 @@ func TestOlderNetworksRefuseWritesThatMissRows(t *testing.T) {
 		"DELETE FROM t WHERE eur::int = 1", "DELETE 2",
 	)
 }
+
+func TestOlderNetworksRefuseToMoveChildrenTwice(t *testing.T) {
+	c, _ := writeRoutes(t, 2)
+	expectAll(t, c,
+		"CREATE TABLE p (id int PRIMARY KEY)", "",
+		"CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES p ON UPDATE CASCADE)", "",
+		"INSERT INTO p VALUES (1), (2)", "",
+		"INSERT INTO c VALUES (1, 1), (2, 2)", "",
+		"UPDATE p SET id = id + 1", "23505",
+		"UPDATE p SET id = id - 1", "UPDATE 2",
+		"SELECT p FROM c ORDER BY id", "0;1",
+	)
+}

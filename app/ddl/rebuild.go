@@ -3,6 +3,7 @@ package ddl
 import (
 	"maps"
 
+	"weir/app/dml"
 	"weir/app/tx"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -52,7 +53,8 @@ const (
 // IsDryRunGuard reports whether rej is a rejection that only a dry run produces under protocol
 // versions 1 and 2.
 func IsDryRunGuard(rej *tx.Reject) bool {
-	return rej.Hint == HintTruncate || rej.Hint == HintCopy || rej.Hint == HintResumeLater
+	return rej.Hint == HintTruncate || rej.Hint == HintCopy || rej.Hint == HintResumeLater ||
+		rej.Hint == dml.HintCascade
 }
 
 // checkLossyRebuild refuses to rebuild the views over a table if one of them, or a view downstream,

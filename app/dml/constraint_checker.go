@@ -42,6 +42,7 @@ type Checker struct {
 	unvalidated   *tx.Reject     // set if a lookup used a constraint that is still being validated
 	fault         *tx.Reject     // set if removing rows has exhausted the budget for function calls
 	acted         int            // child rows changed by referential actions
+	added         int            // rows stored so far
 	writers       []*table.Writer
 	writerOf      map[uint32]*table.Writer
 }
@@ -58,6 +59,9 @@ type check struct {
 type parentChange struct {
 	child, id uint32
 	old, next []value.Datum
+	cascades  bool // it is an update with ON UPDATE CASCADE
+	batch     int  // equal for rows that were all removed before any of them was stored again
+	collides  bool // its children would join those of a parent whose action has yet to run
 }
 
 // newChecker returns the Checker for a statement. open creates writers for child tables. With
@@ -99,6 +103,7 @@ func (ck *Checker) End() *tx.Reject {
 	if ck.fault != nil {
 		return ck.fault
 	}
+	ck.orderCascades()
 	for i := 0; i < len(ck.parentChanges); i++ {
 		if ck.s.Budget.Gone() {
 			return table.BudgetExceeded()
@@ -281,6 +286,9 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	}
 	if action == catalog.Restrict {
 		return stillReferenced(ck.s, rel.Def, f, l.old)
+	}
+	if l.collides {
+		return ck.cascadeCollision(f)
 	}
 	if ck.acted += len(keys); ck.acted > table.StatementRows {
 		return table.TooManyRows()

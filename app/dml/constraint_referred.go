@@ -82,6 +82,7 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 		l := parentChange{child: r.child, id: r.key.ID, old: must(pick(vals, r.key.To))}
 		if next != nil {
 			l.next = must(pick(next, r.key.To))
+			l.cascades, l.batch = r.key.OnUpdate == catalog.Cascade, w.checker.added
 		}
 		w.checker.parentChanges = append(w.checker.parentChanges, l)
 	}

@@ -93,6 +93,7 @@ func (c *conditions) holds(s *writeset.State, u *catalog.Unique, vals []value.Da
 
 // Added implements table.Watcher.
 func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
+	w.checker.added++
 	for _, x := range w.indexes {
 		w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
 	}

@@ -1,0 +1,88 @@
+package dml
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// HintCascade is the hint of the rejection for an UPDATE whose cascades would mix up children.
+const HintCascade = "Move the rows to unused keys first, and then to their new keys."
+
+// orderCascades handles an UPDATE that gives one row the former key of another, as SET id = id + 1
+// does. An action finds children by value, so those of 2 must move on to 3 before those of 1 become
+// children of 2. A change collides if the keys form a cycle. Protocol version 2 keeps the order of
+// the rows, so outside its blocks every change that comes too early collides.
+func (ck *Checker) orderCascades() {
+	changes, reorder := ck.parentChanges, ck.s.X.Rules.StrictStatements
+	if len(changes) < 2 || !reorder && !ck.s.InSession() {
+		return
+	}
+	type parent struct {
+		child, id uint32
+		batch     int
+		key       string
+	}
+	vacatedBy := map[parent]int{}
+	for i, c := range changes {
+		if c.cascades {
+			vacatedBy[parent{c.child, c.id, c.batch, string(entryKey(c.old))}] = i
+		}
+	}
+	if len(vacatedBy) < 2 {
+		return
+	}
+	ordered, seen := make([]parentChange, 0, len(changes)), make([]bool, len(changes))
+	for first := range changes {
+		start := len(ordered)
+		for i := first; !seen[i]; {
+			c := changes[i]
+			if seen[i] = true; c.cascades {
+				j, ok := vacatedBy[parent{c.child, c.id, c.batch, string(entryKey(c.next))}]
+				switch {
+				case !ok || j == i:
+				case reorder:
+					c.collides, i = j == first, j
+				default:
+					c.collides = j > i
+				}
+			}
+			ordered = append(ordered, c)
+		}
+		slices.Reverse(ordered[start:])
+	}
+	ck.parentChanges = ordered
+}
+
+// cascadeCollision returns the rejection for a colliding change that has children. PostgreSQL
+// reports a cycle as a duplicate key, because it checks uniqueness after each row.
+func (ck *Checker) cascadeCollision(f *catalog.Reference) *tx.Reject {
+	rej := tx.RejectSQL("23505", "cannot give a row of table "+
+		strconv.Quote(ck.s.Catalog().ByID(f.Parent).Name)+
+		" the former key of another, because foreign key constraint "+strconv.Quote(f.Name)+" cascades")
+	rej.Hint = HintCascade
+	return rej
+}
+
+// MayCollide reports whether a statement may update several keys that have ON UPDATE CASCADE.
+func MayCollide(cat *catalog.Catalog, stmt sql.Statement) bool {
+	if st, ok := stmt.(*sql.Update); ok && st.Key == nil {
+		columns := cat.ByID(st.Target).Columns
+		changes := func(c int) bool { return columns[c].Computed || slices.Contains(st.Assigned, c) }
+		cascades := func(f catalog.Reference) bool {
+			return f.Parent == st.Target && f.OnUpdate == catalog.Cascade &&
+				slices.ContainsFunc(f.To, changes)
+		}
+		for _, child := range cat.ReferredBy(st.Target) {
+			if slices.ContainsFunc(child.References, cascades) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(stmt.Common().Parts, func(p *sql.Part) bool {
+		return MayCollide(cat, p.Statement)
+	})
+}
