@@ -301,24 +301,59 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	if action == catalog.Cascade && l.next == nil {
 		return w.DeleteRows(w.Lookup(keys, nil), nil)
 	}
-	next, rej := ck.newChildValues(rel.Def, f, l, action)
+	return ck.updateChildren(w, keys, l, action)
+}
+
+// updateChildren runs an action that assigns new values to the child rows with the given keys.
+func (ck *Checker) updateChildren(
+	w *table.Writer, keys [][]byte, l *parentChange, action catalog.Action,
+) *tx.Reject {
+	def := ck.s.Relation(l.child).Def
+	next, rej := ck.newChildValues(def, def.Reference(l.id), l, action)
 	if rej != nil {
 		return rej
 	}
-	rej = w.UpdateRows(w.Lookup(keys, func(old []value.Datum) []value.Datum {
+	var volatile map[int]expr.Expr
+	if action == catalog.SetDefault && ck.s.X.Rules.RowOrder {
+		volatile = volatileDefaults(def, next)
+	}
+	used := false // next has gone to a row
+	rows := w.Lookup(keys, func(old []value.Datum) []value.Datum {
 		out := slices.Clone(old)
 		for c, d := range next {
-			if d != nil {
+			if e := volatile[c]; e != nil && used && rej == nil {
+				var again []value.Datum
+				again, rej = ck.s.Eval([]expr.Expr{e})
+				copy(out[c:], again)
+			} else if d != nil {
 				out[c] = *d
 			}
 		}
+		used = true
 		return out
-	}), nil, nil)
+	})
+	if rej == nil {
+		rej = w.UpdateRows(rows, nil, nil)
+	}
 	if rej == nil && action == catalog.SetDefault {
 		// Children whose default equals their old value did not change, so no check was queued for them.
 		return runCheck(ck.s, check{l.child, l.id, l.old, true})
 	}
 	return rej
+}
+
+// volatileDefaults returns the defaults of assigned columns that each row must evaluate anew.
+func volatileDefaults(def *catalog.Relation, assigned []*value.Datum) map[int]expr.Expr {
+	out := map[int]expr.Expr{}
+	for c, d := range assigned {
+		if d == nil || len(def.Columns[c].Default) == 0 {
+			continue
+		}
+		if e, _, err := expr.DecodeExpr(def.Columns[c].Default); err == nil && expr.Draws(e) {
+			out[c] = e
+		}
+	}
+	return out
 }
 
 // newChildValues returns the values that an action assigns to child rows, by column. A nil element
