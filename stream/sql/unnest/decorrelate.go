@@ -459,7 +459,7 @@ func (u *unnester) pullJoin(n *plan.Join) (*flat, bool) {
 		if slices.ContainsFunc(r.outs, u.free) {
 			return nil, false
 		}
-		r = materialized(r)
+		r = u.materialized(r)
 	}
 	width := plan.Width(l.node)
 	outs := slices.Clone(l.outs)
@@ -536,10 +536,11 @@ func (u *unnester) shared(l, r *flat, width int) (on, rest []expr.Expr, ok bool)
 }
 
 // materialized computes outputs that are no columns, so that an outer join can make them NULL.
-func materialized(f *flat) *flat {
+// Protocol versions 1 and 2 omit those that read only a query further out.
+func (u *unnester) materialized(f *flat) *flat {
 	bare := func(e expr.Expr) bool {
 		_, ok := e.(expr.Column)
-		return ok || len(expr.Outers(e)) > 0 && len(expr.Columns(e)) == 0
+		return ok || !u.l.b.Options.ExactValues && len(expr.Outers(e)) > 0 && len(expr.Columns(e)) == 0
 	}
 	if !slices.ContainsFunc(f.outs, func(e expr.Expr) bool { return !bare(e) }) {
 		return f

@@ -7,6 +7,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // OuterOn computes the subqueries in the condition of an outer join as columns of one of its
@@ -196,6 +197,12 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 		p.Names = append(p.Names, fmt.Sprintf("pair%d", i+1))
 		pos[col] = i
 	}
+	for _, e := range p.Exprs[:len(reads)] {
+		if o.b.Packs(e.Type()) { // the subqueries can tell 1.0 from 1.00
+			p.Exprs = append(p.Exprs, o.b.Pack(e))
+			p.Names = append(p.Names, fmt.Sprintf("pair%d", len(p.Exprs)))
+		}
+	}
 	node, ids, err := o.answers(o.b.DistinctRows(p), pos, c)
 	if err != nil {
 		return nil, err
@@ -210,17 +217,21 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 		}
 		col, t := reads[i], p.Exprs[i].Type()
 		if rp[col] >= 0 {
-			same = append(same,
-				scope.Compare("is_not_distinct", scope.ColumnAt(rp[col], t), scope.ColumnAt(width+i, t)))
+			same = append(same, o.identical(rp[col], width+i, t))
 			continue
 		}
 		cols[i] = o.space.Width
-		on = append(on,
-			scope.Compare("is_not_distinct", scope.ColumnAt(col, t), scope.ColumnAt(cols[i], t)))
+		on = append(on, o.identical(col, cols[i], t))
 		o.space.Width++
 	}
 	found := FromItem{Node: node, Cols: cols}
 	c = o.replaced(&found, c, ids)
 	o.Right = beside(o.Right, found, plan.InnerJoin, same)
 	return scope.AllOf(append(on, scope.Conjuncts(c)...)), nil
+}
+
+// identical returns the condition that two columns have the same value and representation.
+func (o *outerOn) identical(x, y int, t value.Type) expr.Expr {
+	return scope.Compare("is_not_distinct",
+		o.b.Pack(scope.ColumnAt(x, t)), o.b.Pack(scope.ColumnAt(y, t)))
 }
