@@ -30,6 +30,9 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 		p.Exprs, types = append(p.Exprs, l.b.Pack(v)), append(types, v.Type())
 		p.Names = append(p.Names, fmt.Sprintf("domain%d", i+1))
 	}
+	if err := l.makeRepeatable(p); err != nil {
+		return nil, err
+	}
 	if err := l.b.CountCopy(p.Input); err != nil {
 		return nil, err
 	}

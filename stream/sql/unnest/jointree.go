@@ -169,6 +169,9 @@ func (t *joining) add(it FromItem, keys []keyPair, conds []expr.Expr) ([]expr.Ex
 			rest = append(rest, c)
 		}
 	}
+	if err := t.b.checkJoinKeys(on, width, it.At); err != nil {
+		return nil, err
+	}
 	t.set(beside(t.item, it, plan.InnerJoin, on))
 	return rest, nil
 }
@@ -218,7 +221,7 @@ func (b *Binder) JoinItems(
 	if kind == plan.LeftJoin && (len(b.OuterColumns(s, r.Node)) > 0 || isSet && isOneRow(f.Input)) {
 		return t.lateral(r, true, moved)
 	}
-	return beside(l, r, kind, moved), nil
+	return beside(l, r, kind, moved), b.checkJoinKeys(moved, width, r.At)
 }
 
 // KeySide is a side of a join whose keys may be expressions: those become hidden columns behind

@@ -177,6 +177,11 @@ func (o *outerOn) replaced(it *FromItem, c expr.Expr, ids []int) expr.Expr {
 // pairs computes the subqueries of a condition for all values of both sides that may meet, and
 // joins them to the right side.
 func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr, error) {
+	for _, side := range []*FromItem{&o.Left, &o.Right} { // both are read twice
+		if side.Node = o.b.OnceIfVolatile(side.Node); o.b.Volatile(side.Node) {
+			return nil, o.refuse("a correlated subquery with volatile functions")
+		}
+	}
 	met, err := o.b.JoinItems(o.space, plan.InnerJoin, o.Left, o.Right, plain)
 	if err != nil {
 		return nil, err
