@@ -78,6 +78,13 @@ func (b *Binder) planConflict(
 ) (err error) {
 	if c.Where == nil {
 		c.Where = scope.Bool(true)
+	} else if b.Options.RowOrder && !expr.Draws(c.Where) {
+		for i, e := range c.Set { // a row that WHERE skips must not fail or take a sequence value
+			if expr.CanFail(e) || expr.Draws(e) {
+				b.PayExpr(c.Where)
+				c.Set[i] = &expr.Case{Whens: []expr.Expr{c.Where}, Thens: []expr.Expr{e}, T: e.Type()}
+			}
+		}
 	}
 	if c.Asked, err = b.planOverRows(types, s, append([]expr.Expr{c.Where}, c.Set...)); err != nil {
 		return err

@@ -1,0 +1,5 @@
+CREATE TABLE t (id int PRIMARY KEY, v int)
+INSERT INTO t VALUES (1, 1), (2, 1), (3, NULL)
+CREATE SEQUENCE s
+INSERT INTO t VALUES (1, 0), (2, 0) ON CONFLICT (id) DO UPDATE SET v = nextval('s') WHERE t.id = (SELECT 2) RETURNING *
+INSERT INTO t VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET v = (SELECT 1) / excluded.v WHERE excluded.v <> 0
