@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"sync"
 	"time"
 )
 
@@ -23,16 +24,17 @@ func (c *conn) negotiateTLS() error {
 	if err := c.net.SetDeadline(time.Now().Add(c.server.config.Limits.Startup)); err != nil {
 		return err
 	}
-	over := make(chan struct{})
+	over, raw := make(chan struct{}), c.net
+	var watcher sync.WaitGroup
+	defer watcher.Wait() // or it could end a read of the session, and with it a running statement
 	defer close(over)
-	go func() {
+	watcher.Go(func() {
 		select {
 		case <-c.server.stop:
-			_ = c.net.SetReadDeadline(time.Now()) // serve reports the reason
+			_ = raw.SetReadDeadline(time.Now()) // serve reports the reason
 		case <-over:
 		}
-	}()
-	raw := c.net
+	})
 	for range maxNegotiations {
 		first := make([]byte, len(sslRequest))
 		n, err := io.ReadFull(raw, first[:1])
