@@ -41,7 +41,9 @@ var inZone = map[fn.Func]Local{
 	"date_trunc(text,timestamptz)": truncLocal,
 	"extract(text,timestamptz)":    extractLocal,
 	"date_part(text,timestamptz)":  datePartLocal,
-	"to_timestamp(text,text)":      scanLocal,
+
+	"to_timestamp(text,text)":                   scanLocal(false),
+	fn.ExactVariant + "to_timestamp(text,text)": scanLocal(true),
 
 	"to_char(timestamptz,text)":                   formatLocal(false),
 	fn.ExactVariant + "to_char(timestamptz,text)": formatLocal(true),
@@ -134,20 +136,26 @@ func formatLocal(exact bool) Local {
 	}
 }
 
-func scanLocal(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	scan, err := scanTime(a[1].S, a[0].S)
-	if err != nil {
-		return value.NullDatum, err
-	}
-	days, inDay, err := scan.moment()
-	if err != nil {
-		return value.NullDatum, err
-	}
-	t, err := value.TimestampFromParts(days, inDay)
-	if err != nil || scan.zoned {
+// scanLocal returns to_timestamp. Its exact variant rounds to the precision of FF1 to FF5.
+func scanLocal(exact bool) Local {
+	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		scan, err := scanTime(a[1].S, a[0].S)
+		if err != nil {
+			return value.NullDatum, err
+		}
+		days, inDay, err := scan.moment()
+		if err != nil {
+			return value.NullDatum, err
+		}
+		t, err := value.TimestampFromParts(days, inDay)
+		if err == nil && !scan.zoned {
+			t, err = s.FromLocal(t)
+		}
+		if err == nil && exact && scan.digits > 0 {
+			return value.Rounded(value.TimestampTZ, scan.digits).FitExact(value.NewTimestampTZ(t), false)
+		}
 		return instant(t, err)
 	}
-	return instant(s.FromLocal(t))
 }
 
 func makeLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

@@ -243,6 +243,9 @@ func (f *fields) appendName(dst []byte, p *timePart) (_ []byte, ok bool) {
 			return dst, true
 		}
 		i := ((f.month-1)%12 + 12) % 12
+		if f.exact && f.interval && f.year*12+f.month < 0 { // -1 is December
+			i = (i + 1) % 12
+		}
 		return appendWide(dst, romanMonths[i], 4, p), true
 	}
 	if f.interval {
@@ -473,6 +476,10 @@ func timeFormats() []*fn.Form {
 		timeFormat(value.TimestampTZ, timestamp),
 		timeFormat(value.Interval, interval))
 	return append(forms, fn.Variants(fn.ExactVariant, []*fn.Form{
+		fn.Define("to_timestamp", value.TimestampTZ,
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return scanLocal(true)(value.Settings{}, x, a)
+			}, value.Text, value.Text),
 		timeFormat(value.Timestamp, exactly(timestamp)),
 		timeFormat(value.TimestampTZ, exactly(timestamp)),
 		timeFormat(value.Interval, exactly(interval)),

@@ -21,6 +21,7 @@ type timeScan struct {
 	common bool
 	twelve bool // a 12-hour clock
 	width  int  // digits of the year
+	digits int  // of FF1 to FF6, or 0
 	west   bool
 	zoned  bool
 }
@@ -319,6 +320,9 @@ func (s *timeScan) numeric(i int, p timePart) *value.Error {
 			v = nearYear(v)
 		}
 	case "ms", "us":
+		if p.word[0] == 'F' {
+			s.digits = n.width
+		}
 		for full := map[string]int{"ms": 3, "us": 6}[n.field]; used < full; used++ {
 			v *= 10
 		}
