@@ -41,6 +41,9 @@ func isDDL(stmt sql.Statement) bool {
 // commandTag returns the command tag of a statement that affected n rows. A negative n is reported
 // as 0.
 func commandTag(stmt sql.Statement, n int64) string {
+	if st, ok := stmt.(*sql.CreateTableAs); ok && st.Source == nil {
+		return st.Tag()
+	}
 	switch stmt.(type) {
 	case *sql.Insert:
 		return fmt.Sprintf("INSERT 0 %d", max(n, 0))
