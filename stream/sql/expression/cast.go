@@ -127,6 +127,11 @@ func (b *Binder) withoutUnit(e *ast.TypeCast, t *ast.TypeName) *ast.TypeName {
 	if !ok || parts[len(parts)-1] != "interval" || strings.Trim(text.SVal, " +-0123456789") != "" {
 		return t
 	}
+	mods, _ := b.Typmods(t)
+	if unit, _ := scope.IntervalField(mods); strings.HasPrefix(unit, "year") &&
+		strings.Contains(strings.TrimLeft(text.SVal, " +-"), "-") { // years and months
+		return t
+	}
 	plain := *t
 	plain.Typmods = nil
 	return &plain

@@ -30,6 +30,8 @@ func (b *Binder) number(text string, at int) (scope.Scalar, error) {
 		out.Literal = text
 		if digits, exact := numericDigits(text); !exact && digits <= floatDigits {
 			t = value.Of(value.Float8)
+		} else if digits == 0 && b.Options.ExactValues {
+			out.Literal = "" // a numeric has no negative zero
 		}
 	}
 	d, err := scope.ParseDatum(text, t)

@@ -24,6 +24,9 @@ func (b *Binder) operator(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	if hasRow(e) {
 		return b.rowOperator(e, c)
 	}
+	if split := splitRowList(e); split != nil && b.Options.ExactValues {
+		return b.Expr(split, c)
+	}
 	switch e.Kind {
 	case ast.AEXPR_OP, ast.AEXPR_LIKE, ast.AEXPR_ILIKE, ast.AEXPR_SIMILAR:
 		return b.plainOperator(e, c)
@@ -80,6 +83,10 @@ func (b *Binder) unary(e *ast.A_Expr, name string, c *Context) (scope.Scalar, er
 		}
 	}
 	s, err := b.Expr(e.Rexpr, c)
+	if err == nil && name == "|/" && s.Type().Kind == value.Numeric && b.Options.ExactValues {
+		s.Expr, err = b.CoerceImplicit(s, value.Of(value.Float8)) // unlike sqrt, it has one overload
+		s.Literal = ""
+	}
 	if err != nil {
 		return scope.Scalar{}, err
 	}

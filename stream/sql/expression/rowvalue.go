@@ -30,6 +30,31 @@ func hasRow(e *ast.A_Expr) bool {
 	return !slices.ContainsFunc(list.Items, func(n ast.Node) bool { return RowOf(n) == nil })
 }
 
+// splitRowList divides the IN list of a row constructor into constructors and other records, which
+// are compared differently. It returns nil unless e has both.
+func splitRowList(e *ast.A_Expr) ast.Node {
+	list, ok := e.Rexpr.(*ast.NodeList)
+	if !ok || e.Kind != ast.AEXPR_IN || RowOf(e.Lexpr) == nil {
+		return nil
+	}
+	rows, others := ast.NewNodeList(), ast.NewNodeList()
+	for _, n := range list.Items {
+		if RowOf(n) != nil {
+			rows.Append(n)
+		} else {
+			others.Append(n)
+		}
+	}
+	if len(rows.Items) == 0 || len(others.Items) == 0 {
+		return nil
+	}
+	first, second, op := *e, *e, ast.OR_EXPR
+	if first.Rexpr, second.Rexpr = rows, others; scope.LastPart(e.Name) == "<>" {
+		op = ast.AND_EXPR
+	}
+	return ast.NewBoolExpr(op, ast.NewNodeList(&first, &second))
+}
+
 // rowOperator binds an operator whose operands are row constructors.
 func (b *Binder) rowOperator(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	switch e.Kind {
