@@ -25,7 +25,7 @@ func (b *Binder) aggregate(
 		return scope.Scalar{}, err
 	}
 	if list := fractions(f, name); list != nil {
-		return b.percentiles(f, name, list, c)
+		return b.percentiles(f, name, list, c.Expanding())
 	}
 	call, err := b.aggregateCall(f, name, &expression.Context{
 		Scope: c.Scope, Clause: "an aggregate", InAggregate: true, Seen: c.Seen,
@@ -33,14 +33,27 @@ func (b *Binder) aggregate(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	if len(b.Enclosing) > 0 && b.Options.ExactValues && hasSubLink(f) { // outerAggregate skips these
+		if s, ok, err := b.bindInOwner(f, name, &call, c); ok {
+			return s, err
+		}
+	}
+	b.keepDistinct(c, &call.Filter)
 	if len(call.Order) == 0 { // an ORDER BY expression may have to equal an argument
-		b.KeepDistinct(c.Clause, &call.Arg, &call.Extra)
+		b.keepDistinct(c, &call.Arg, &call.Extra)
 	}
 	s := scope.Scalar{Expr: scope.ColumnAt(scope.AggBase+c.Aggregates.Add(call), call.Type), At: at}
 	if call.Func == aggregates.JSONAgg && b.JSONName(f) == "" { // see collectsAsJSON
 		s.Expr, err = b.CastTo(s, value.Of(value.JSONB), true)
 	}
 	return s, err
+}
+
+// keepDistinct applies KeepDistinct, unless the arguments are copies that an expansion has made.
+func (b *Binder) keepDistinct(c *expression.Context, args ...*expr.Expr) {
+	if !c.InExpansion {
+		b.KeepDistinct(c.Clause, args...)
+	}
 }
 
 // aggregateAllowed rejects an aggregate or GROUPING call in a context that does not allow one.
@@ -80,6 +93,7 @@ func (b *Binder) aggregateCall(
 		if call.Filter, err = b.Condition(f.AggFilter, &filter); err != nil {
 			return call, err
 		}
+		call.VolatileFilter = b.Options.RowOrder && expr.Draws(call.Filter)
 	}
 	if f.AggStar {
 		call.Func, call.Type = plan.CountStar, scope.Int8Type

@@ -38,7 +38,7 @@ func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Context) (scope.Scalar,
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		return b.Expr(e, c)
+		return b.bindExpansion(f, e, c)
 	}
 	if b.callsAggregate(f, name) {
 		return b.aggregate(f, name, c)

@@ -3,6 +3,8 @@ package call
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/expr"
+	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
@@ -17,6 +19,24 @@ func (b *Binder) expandAggregate(f *ast.FuncCall, name string) (ast.Node, error)
 		return nil, err
 	}
 	return hypothetical(f, name), nil
+}
+
+// bindExpansion binds e, the result of expandAggregate for f, and records the direct arguments.
+func (b *Binder) bindExpansion(
+	f *ast.FuncCall, e ast.Node, c *expression.Context,
+) (scope.Scalar, error) {
+	s, err := b.Expr(e, c.Expanding())
+	if err != nil || !f.AggWithinGroup || c.Aggregates == nil || !b.Options.ExactValues {
+		return s, err
+	}
+	args, err := b.Exprs(f.Args, c)
+	for _, a := range args {
+		if expr.Draws(a.Expr) {
+			return s, b.Unsupported(a.At, "a volatile direct argument of an aggregate is", "")
+		}
+	}
+	c.Aggregates.Hypothetical = append(c.Aggregates.Hypothetical, args...)
+	return s, err
 }
 
 // isHypothetical reports whether f calls a hypothetical-set aggregate, such as rank(v) WITHIN GROUP

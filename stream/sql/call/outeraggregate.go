@@ -24,7 +24,14 @@ func (b *Binder) outerAggregate(
 	if err != nil {
 		return s, false, nil //nolint:nilerr // the caller binds it again and reports the error
 	}
-	i := b.ownerOf(&call)
+	return b.bindInOwner(f, name, &call, c)
+}
+
+// bindInOwner binds an aggregate again in the enclosing query to which it belongs, if there is one.
+func (b *Binder) bindInOwner(
+	f *ast.FuncCall, name string, call *expression.AggCall, c *expression.Context,
+) (s scope.Scalar, ok bool, err error) {
+	i := b.ownerOf(call, c.Scope.Space)
 	if i < 0 {
 		return s, false, nil
 	}
@@ -41,29 +48,44 @@ func (b *Binder) outerAggregate(
 	return scope.Scalar{Expr: e, At: at}, true, nil
 }
 
-// ownerOf returns the index in Enclosing of the innermost query whose columns a call refers to. It
-// returns -1 if the call refers to columns of the current query, or to no columns.
-func (b *Binder) ownerOf(call *expression.AggCall) int {
+// ownerOf returns the index in Enclosing of the innermost query whose columns a call or its
+// subqueries refer to. It returns -1 if they refer to columns of the current query, or to none.
+func (b *Binder) ownerOf(call *expression.AggCall, current *scope.Space) int {
 	owner, local := -1, false
-	call.Each(func(e *expr.Expr) {
-		expr.Walk(*e, func(e expr.Expr) bool {
-			switch e := e.(type) {
-			case expr.Column:
-				local = true
-			case expr.Outer:
-				for i, p := range b.Enclosing {
-					if o := b.OuterRefs[e.ID]; o.Sub == nil && o.Space == p.Scope.Space {
-						owner = max(owner, i)
-					}
-				}
+	var visit func(e expr.Expr) bool
+	visitOuter := func(id int) { visit(expr.Outer{ID: id}) }
+	visit = func(e expr.Expr) bool {
+		switch e := e.(type) {
+		case expr.Column:
+			local = true
+		case expr.Outer:
+			switch o := b.OuterRefs[e.ID]; {
+			case o.Sub != nil && b.Options.ExactValues:
+				b.EachOuter(o.Sub.Node, visitOuter)
+			case o.Sub != nil:
+			case o.Space == current && b.Options.ExactValues:
+				b.PayExpr(o.Expr)
+				expr.Walk(o.Expr, visit)
+			default:
+				owner = max(owner, b.enclosingWith(o.Space))
 			}
-			return true
-		})
-	})
+		}
+		return true
+	}
+	call.Each(func(e *expr.Expr) { expr.Walk(*e, visit) })
 	if local {
 		return -1
 	}
 	return owner
+}
+
+// enclosingWith returns the last index in Enclosing of a query with the given columns, or -1.
+func (b *Binder) enclosingWith(space *scope.Space) int {
+	i := len(b.Enclosing) - 1
+	for i >= 0 && b.Enclosing[i].Scope.Space != space {
+		i--
+	}
+	return i
 }
 
 func hasSubLink(f *ast.FuncCall) bool {

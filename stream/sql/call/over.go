@@ -19,7 +19,7 @@ func (b *Binder) overCall(
 ) (scope.Scalar, error) {
 	at := f.Location()
 	if e := regression(f, name); e != nil && !b.Options.Former {
-		return b.Expr(e, c)
+		return b.Expr(e, c.Expanding())
 	}
 	rule := windows.ByName(name)
 	switch {
@@ -54,9 +54,9 @@ func (b *Binder) overCall(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	b.KeepDistinct(c.Clause, &call.Agg.Arg, &call.Agg.Extra)
+	b.keepDistinct(c, &call.Agg.Arg, &call.Agg.Extra, &call.Agg.Filter)
 	if len(call.Args) > 0 {
-		b.KeepDistinct(c.Clause, &call.Args[0])
+		b.keepDistinct(c, &call.Args[0])
 	}
 	call.Spec = c.Windows.Spec(w.WindowSpec)
 	return scope.Scalar{

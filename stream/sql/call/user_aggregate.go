@@ -91,7 +91,7 @@ func (b *Binder) userAggregate(f *ast.FuncCall, c *expression.Context) (scope.Sc
 	for i, a := range args {
 		with[i], all.Order = a.Expr, append(all.Order, expression.OrderExpr{Expr: a.Expr})
 	}
-	if f.Over == nil && len(b.Enclosing) > 0 && b.ownerOf(&all) >= 0 {
+	if f.Over == nil && len(b.Enclosing) > 0 && b.ownerOf(&all, c.Scope.Space) >= 0 {
 		return scope.Scalar{}, b.Unsupported(at, "aggregate "+fn.Name+" of an outer query is",
 			"Compute it in the outer query.")
 	}

@@ -1,8 +1,11 @@
 package expression
 
 import (
+	"slices"
+
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -11,6 +14,8 @@ type Aggregates struct {
 	Calls     []AggCall
 	at        map[string]int // maps AggCall.id to an index in Calls
 	Groupings []GroupingCall
+	// Hypothetical holds the direct arguments of hypothetical-set aggregates.
+	Hypothetical []scope.Scalar
 }
 
 // AggCall is an aggregate call whose arguments are still expressions rather than input columns.
@@ -25,6 +30,9 @@ type AggCall struct {
 	Direct   bool // Extra is a direct argument of WITHIN GROUP, constant within a group
 	Type     value.Type
 	At       int
+	// VolatileFilter postpones Guard until ToPlan has made Filter a column, so that it is evaluated
+	// once for each row.
+	VolatileFilter bool
 }
 
 // OrderExpr is one ORDER BY item, as an expression.
@@ -92,7 +100,7 @@ func (a *Aggregates) Add(call AggCall) int {
 // filtered out cause no errors. Direct arguments are exempt, because they belong to the group
 // rather than to its rows.
 func (a *AggCall) Guard() {
-	if a.Filter == nil {
+	if a.Filter == nil || a.VolatileFilter {
 		return
 	}
 	keep := a.Filter
@@ -105,23 +113,29 @@ func (a *AggCall) Guard() {
 	})
 }
 
-// ToPlan converts the call to a plan.AggCall. addColumn must add an expression to the input and
-// return its column index.
-func (a *AggCall) ToPlan(addColumn func(e expr.Expr, name string) int) plan.AggCall {
+// ToPlan converts the call to a plan.AggCall, and adds its arguments to pre.
+func (a *AggCall) ToPlan(pre *scope.PreProject) plan.AggCall {
+	if a.VolatileFilter {
+		once := *a
+		once.Filter, once.VolatileFilter = pre.Shared(a.Filter, "filter"), false
+		once.Order = slices.Clone(a.Order)
+		once.Guard()
+		a = &once
+	}
 	call := plan.Call(a.Func, -1, a.Type)
 	call.Distinct = a.Distinct
 	if a.Arg != nil {
-		call.Arg = addColumn(a.Arg, "arg")
+		call.Arg = pre.Column(a.Arg, "arg")
 	}
 	if a.Extra != nil {
-		call.Extra = addColumn(a.Extra, "extra")
+		call.Extra = pre.Column(a.Extra, "extra")
 	}
 	if a.Filter != nil {
-		call.Filter = addColumn(a.Filter, "filter")
+		call.Filter = pre.Column(a.Filter, "filter")
 	}
 	for _, o := range a.Order {
 		call.OrderBy = append(call.OrderBy, plan.SortKey{
-			Col: addColumn(o.Expr, "order"), Desc: o.Desc, NullsFirst: o.NullsFirst,
+			Col: pre.Column(o.Expr, "order"), Desc: o.Desc, NullsFirst: o.NullsFirst,
 		})
 	}
 	return call

@@ -22,6 +22,8 @@ type Context struct {
 	// Aggregates collects aggregate calls. If it is nil, they are not allowed.
 	Aggregates  *Aggregates
 	InAggregate bool // inside the arguments of an aggregate
+	// InExpansion is set inside an aggregate that has been rewritten as several, such as regr_slope.
+	InExpansion bool
 	// Windows collects window function calls. If it is nil, they are not allowed.
 	Windows *WindowCalls
 	InOver  bool // inside the arguments or window definition of a window function
@@ -34,6 +36,13 @@ type Context struct {
 	NoTime bool
 	Match  PatternNames // set inside MATCH_RECOGNIZE
 	Seen   map[int]int  // if not nil, records the byte offset of each column's first reference
+}
+
+// Expanding returns a copy of the context with InExpansion set.
+func (c *Context) Expanding() *Context {
+	out := *c
+	out.InExpansion = true
+	return &out
 }
 
 // PatternNames resolves column references and function calls inside MATCH_RECOGNIZE.

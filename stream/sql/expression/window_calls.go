@@ -144,7 +144,7 @@ func (o *WindowCall) ToPlan(pre *scope.PreProject) plan.OverCall {
 		Func: o.Func, Frame: o.Frame, Type: o.Type, IgnoreNulls: o.IgnoreNulls,
 	}
 	if o.Func == plan.OverAggregate {
-		out.Call = o.Agg.ToPlan(pre.Column)
+		out.Call = o.Agg.ToPlan(pre)
 		return out
 	}
 	for _, e := range o.Args {

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"slices"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
@@ -23,6 +25,8 @@ type Block struct {
 	group      scope.ExprSet
 	hasGroupBy bool      // the block has a GROUP BY clause
 	sets       [][]int   // grouping sets as indexes into group; nil for a plain GROUP BY
+	hasSets    bool      // GROUP BY has ROLLUP, CUBE or GROUPING SETS
+	groupOuts  []int     // the outputs that GROUP BY refers to by position or name
 	windowEnd  expr.Expr // the end of the window of HOP or SESSION in GROUP BY, or nil
 	having     expr.Expr
 	Outs       []scope.Scalar
@@ -177,7 +181,7 @@ func (b *Binder) groupItem(blk *Block, n ast.Node) (scope.Scalar, error) {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		return b.fixOutputType(blk, i)
+		return b.groupByOutput(blk, i)
 	}
 	if ref, ok := n.(*ast.ColumnRef); ok {
 		b.PaySearch(len(blk.Scope.Cols))
@@ -188,18 +192,38 @@ func (b *Binder) groupItem(blk *Block, n ast.Node) (scope.Scalar, error) {
 				return scope.Scalar{}, err
 			}
 			if i >= 0 {
-				return b.fixOutputType(blk, i)
+				return b.groupByOutput(blk, i)
 			}
 		}
 	}
 	return b.Expr(n, &expression.Context{Scope: blk.Scope, Clause: "GROUP BY", Sets: &blk.calls})
 }
 
-// fixOutputType coerces output i to text if it is still untyped. GROUP BY now uses it too, so its
-// type cannot change later.
-func (b *Binder) fixOutputType(blk *Block, i int) (scope.Scalar, error) {
+// groupByOutput returns output i as a grouping expression. It coerces the output to text if it is
+// still untyped, since its type cannot change later.
+func (b *Binder) groupByOutput(blk *Block, i int) (scope.Scalar, error) {
 	b.Times(3, func() { b.PayExpr(blk.Outs[i].Expr) })
 	s, err := b.DefaultToText(blk.Outs[i])
+	if err == nil && b.Options.ExactValues && (blk.hasSets || expr.Draws(s.Expr)) {
+		s.Expr = b.distinguish(blk, i, s.Expr)
+	}
 	blk.Outs[i] = s
 	return s, err
+}
+
+// distinguish returns an equivalent of e, the expression of output i, that equals neither a literal
+// nor another output in GROUP BY. Grouping expressions are found by equality, but only this output
+// is NULL in a set that omits it, and each volatile output has its own value.
+func (b *Binder) distinguish(blk *Block, i int, e expr.Expr) expr.Expr {
+	if b.PaySearch(len(blk.groupOuts)); slices.Contains(blk.groupOuts, i) {
+		return e
+	}
+	equals := func(other int) bool { return b.Equal(e, blk.Outs[other].Expr) }
+	for {
+		if _, literal := e.(expr.Const); !literal && !slices.ContainsFunc(blk.groupOuts, equals) {
+			blk.groupOuts = append(blk.groupOuts, i)
+			return e
+		}
+		e = &expr.Coalesce{Args: []expr.Expr{e}, T: e.Type()}
+	}
 }

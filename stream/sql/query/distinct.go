@@ -12,14 +12,15 @@ import (
 
 // distinctOn is DISTINCT ON (...): one row for each value of the columns, the first in the order.
 type distinctOn struct {
-	cols []int          // outputs of the block
-	keys []plan.SortKey // over its outputs
+	cols   []int          // outputs of the block
+	keys   []plan.SortKey // over its outputs
+	sorted bool           // the query has an ORDER BY
 }
 
 // distinctOn binds DISTINCT ON with the ORDER BY that it needs. Expressions that the select list
 // does not have become outputs behind it.
 func (b *Binder) distinctOn(blk *Block, q *ast.SelectStmt) error {
-	on := &distinctOn{}
+	on := &distinctOn{sorted: scope.HasItems(q.SortClause)}
 	var places []int
 	for _, n := range q.DistinctClause.Items {
 		col, err := b.outputOf(blk, n, "DISTINCT ON")
@@ -116,9 +117,37 @@ func (b *Binder) firstRows(blk *Block, r *Rows) (*Rows, error) {
 			p.Hide[i] = true
 		}
 	}
-	return relOf(&plan.TopN{
+	return b.withVarchars(r, &plan.TopN{
 		Input: n, PartitionBy: blk.on.cols, Keys: blk.on.keys, Limit: 1,
 	}), nil
+}
+
+// firstRowsBeforeSets applies DISTINCT ON below the set-returning functions of a sorted query,
+// unless it depends on them. PostgreSQL calls them after sorting, so all their rows are returned.
+func (b *Binder) firstRowsBeforeSets(blk *Block, r *Rows) (*Rows, error) {
+	on := blk.on
+	if on == nil || !on.sorted || len(blk.calls.Calls) == 0 || !b.Options.RowOrder {
+		return r, nil
+	}
+	o := &Ordering{Rows: r, Sort: plan.Sort{Keys: slices.Clone(on.keys)}}
+	for _, col := range on.cols {
+		o.Sort.Keys = append(o.Sort.Keys, plan.SortKey{Col: col})
+	}
+	if slices.ContainsFunc(o.Sort.Keys, func(k plan.SortKey) bool {
+		return len(scope.SetsIn(r.Outs[k.Col].Expr)) > 0
+	}) {
+		return r, nil
+	}
+	keys, err := b.keyColumns(o)
+	if err != nil {
+		return nil, err
+	}
+	first := &plan.TopN{Input: o.In, Keys: slices.Clip(keys[:len(on.keys)]), Limit: 1}
+	for _, k := range keys[len(on.keys):] {
+		first.PartitionBy = append(first.PartitionBy, k.Col)
+	}
+	o.In, blk.on = first, nil
+	return o.Rows, nil
 }
 
 // shown drops the outputs behind the select list.

@@ -99,7 +99,7 @@ func (b *Binder) groupNode(blk *Block) (plan.Node, error) {
 		all.Names = append(all.Names, pre.Node.Names[i])
 	}
 	for _, c := range blk.aggs.Calls {
-		all.Calls = append(all.Calls, c.ToPlan(pre.Column))
+		all.Calls = append(all.Calls, c.ToPlan(pre))
 		all.Names = append(all.Names, c.Name)
 	}
 	if blk.sets == nil {
@@ -109,17 +109,25 @@ func (b *Binder) groupNode(blk *Block) (plan.Node, error) {
 	return b.groupingSets(blk, all)
 }
 
-// directArgs judges the direct arguments of WITHIN GROUP: they are the same in a whole group.
+// directArgs checks that the direct arguments of WITHIN GROUP are the same in all rows of a group.
 func (b *Binder) directArgs(blk *Block) error {
-	for i := range blk.aggs.Calls {
-		c := &blk.aggs.Calls[i]
-		if !c.Direct {
-			continue
+	args := slices.Clip(blk.aggs.Hypothetical)
+	for _, c := range blk.aggs.Calls {
+		if c.Direct {
+			args = append(args, scope.Scalar{Expr: c.Extra, At: c.At})
 		}
-		if _, err := b.overGroups(blk, c.Extra); err != nil {
+	}
+	for _, a := range args {
+		grouped, err := b.overGroups(blk, a.Expr)
+		if err != nil {
 			e := b.AsError(err)
 			e.Detail = "Direct arguments of an ordered-set aggregate must use only grouped columns."
 			return e
+		}
+		if b.Options.ExactValues &&
+			slices.ContainsFunc(expr.Columns(grouped), func(i int) bool { return !blk.inEverySet(i) }) {
+			return b.Unsupported(a.At, "a direct argument that some grouping set omits is",
+				"Write one query for each set, and combine them with UNION ALL.")
 		}
 	}
 	return nil

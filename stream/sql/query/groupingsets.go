@@ -18,12 +18,12 @@ var zero4 = value.NewInt4(0)
 // sets of those. Several elements give every combination of their sets.
 func (b *Binder) groupBy(blk *Block, list *ast.NodeList, unique bool) error {
 	sets := [][]int{nil}
-	written := false
+	blk.hasSets = slices.ContainsFunc(scope.Items(list), func(n ast.Node) bool {
+		_, ok := n.(*ast.GroupingSet)
+		return ok
+	})
 	for _, n := range scope.Items(list) {
 		blk.hasGroupBy = true
-		if _, ok := n.(*ast.GroupingSet); ok {
-			written = true
-		}
 		next, err := b.groupElement(blk, n)
 		if err != nil {
 			return err
@@ -42,7 +42,7 @@ func (b *Binder) groupBy(blk *Block, list *ast.NodeList, unique bool) error {
 		b.Pay(len(sets) * len(sets) * len(blk.group.List))
 		sets = uniqueSets(sets)
 	}
-	if written && len(sets) > 1 {
+	if blk.hasSets && len(sets) > 1 {
 		blk.sets = sets
 	}
 	return nil

@@ -49,6 +49,15 @@ func relOf(n plan.Node) *Rows {
 	return r
 }
 
+// withVarchars is like relOf for a plan whose columns are outputs of from. They stay varchar.
+func (b *Binder) withVarchars(from *Rows, n plan.Node) *Rows {
+	r := relOf(n)
+	for i := range r.Outs {
+		r.Outs[i].Varchar = b.Options.ExactValues && from.Outs[i].Varchar
+	}
+	return r
+}
+
 // Subquery binds a query below the root. Without the feature RowOrder, its ORDER BY only determines
 // which rows LIMIT keeps.
 func (b *Binder) Subquery(q *ast.SelectStmt) (*Rows, error) {
@@ -92,7 +101,7 @@ func (b *Binder) applyLimit(o *Ordering) (*Rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	return relOf(scope.VisibleOnly(o.Top(n))), nil
+	return b.withVarchars(o.Rows, scope.VisibleOnly(o.Top(n))), nil
 }
 
 // arrayInput binds the query of ARRAY(...), and returns its plan and sort keys.
@@ -145,7 +154,9 @@ func (b *Binder) finish(blk *Block) (*Rows, error) {
 	if r, err = b.joinSubqueries(blk, r); err != nil {
 		return nil, err
 	}
-	r = b.windows(blk, r)
+	if r, err = b.firstRowsBeforeSets(blk, b.windows(blk, r)); err != nil {
+		return nil, err
+	}
 	b.PayPlan(r.In)
 	b.paySets(blk)
 	r = b.setRows(blk, r)
@@ -156,7 +167,7 @@ func (b *Binder) finish(blk *Block) (*Rows, error) {
 	case blk.distinct:
 		var n plan.Node
 		if n, err = b.project(r); err == nil {
-			r = relOf(b.DistinctRows(n))
+			r = b.withVarchars(r, b.DistinctRows(n))
 		}
 	}
 	if err != nil || !blk.emit {

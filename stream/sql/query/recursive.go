@@ -60,7 +60,7 @@ func (b *Binder) plainCTE(c *ast.CommonTableExpr, q *ast.SelectStmt, entry *scop
 	if err != nil {
 		return err
 	}
-	if entry.Node, err = b.project(r); err != nil {
+	if entry.Node, err = b.projectColumns(r); err != nil {
 		return err
 	}
 	entry.Cols, err = b.ColumnAliases(c.Ctename, r.names, c.Aliascolnames, c.Location())

@@ -3,8 +3,10 @@ package query
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // setOperation binds UNION, INTERSECT and EXCEPT. A chain of UNION ALL is one node.
@@ -112,6 +114,9 @@ func (b *Binder) unified(rels []*Rows, word string, at int) ([]plan.Node, error)
 		for i, r := range rels {
 			column[i] = r.Outs[c]
 		}
+		if err := b.unifyPrefixes(column, at); err != nil {
+			return nil, err
+		}
 		es, _, err := b.Unify(column, at)
 		if err != nil {
 			return nil, err
@@ -125,4 +130,31 @@ func (b *Binder) unified(rels []*Rows, word string, at int) ([]plan.Node, error)
 		out[i] = p
 	}
 	return out, nil
+}
+
+// unifyPrefixes casts the first branches of a chain of UNION to their own common type where that
+// rounds them. PostgreSQL resolves the types of two branches at a time, from the left.
+func (b *Binder) unifyPrefixes(column []scope.Scalar, at int) error {
+	t := column[0].Type()
+	for i := 1; i < len(column) && b.Options.ExactValues; i++ {
+		if column[i].Untyped() || column[i].Type().Kind == t.Kind {
+			continue
+		}
+		wider, err := library.CommonType([]value.Type{t, column[i].Type()})
+		rounds := t.Kind == value.Float4 || t.Kind == value.Date || t.Kind == value.Timestamp
+		if err != nil {
+			break // Unify reports it
+		}
+		if i > 1 && rounds && wider.Kind != t.Kind {
+			es, _, err := b.Unify(column[:i], at)
+			if err != nil {
+				return err
+			}
+			for k, e := range es {
+				column[k] = scope.Scalar{Expr: e, At: column[k].At}
+			}
+		}
+		t = wider
+	}
+	return nil
 }

@@ -41,7 +41,7 @@ func (b *Binder) keyColumns(o *Ordering) ([]plan.SortKey, error) {
 			col = expr.Column{Index: width + len(extra), T: s.Type()}
 			extra = append(extra, s.Expr)
 		}
-		o.Outs[k.Col], keys[i].Col = scope.Scalar{Expr: col, At: s.At}, col.Index
+		o.Outs[k.Col], keys[i].Col = scope.Scalar{Expr: col, At: s.At, Varchar: s.Varchar}, col.Index
 	}
 	if len(extra) > 0 {
 		o.In = unnest.Extended(o.In, extra, slices.Repeat([]string{"order"}, len(extra)), true)

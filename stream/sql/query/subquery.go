@@ -227,7 +227,7 @@ func (b *Binder) comparison(
 			if _, known := e.(expr.Outer); !known || b.OuterRefs[e.(expr.Outer).ID].Sub != nil {
 				e = b.NewOuterRef(scope.OuterRef{Space: c.Scope.Space, Expr: t.Expr, At: t.At}, t.Type())
 			}
-			t = scope.Scalar{Expr: e, At: t.At}
+			t = scope.Scalar{Expr: e, At: t.At, Varchar: t.Varchar && b.Options.ExactValues}
 		}
 		values, outer[i] = append(values, t.Expr), t
 	}

@@ -77,7 +77,7 @@ func ScanOf(r *catalog.Relation) *plan.Scan {
 type PreProject struct {
 	Node   *plan.Project
 	have   ExprSet
-	below  *plan.Project // see shareTerms; nil if it is not needed
+	below  *plan.Project // see Shared; nil if it is not needed
 	terms  ExprSet       // the columns that below adds
 	Fields []plan.Field
 }
@@ -94,7 +94,7 @@ func (p *PreProject) Column(e expr.Expr, name string) int {
 	if !isNew {
 		return i
 	}
-	if c, ok := e.(expr.Column); ok {
+	if c, ok := e.(expr.Column); ok && c.Index < len(p.Fields) {
 		name = p.Fields[c.Index].Name
 	}
 	p.Node.Exprs, p.Node.Names = append(p.Node.Exprs, e), append(p.Node.Names, name)

@@ -13,17 +13,22 @@ func (p *PreProject) shareTerms(e expr.Expr) expr.Expr {
 	if term == nil {
 		return e
 	}
+	column := p.Shared(terms, "terms")
+	return &expr.Call{Fn: term.Fn, Args: []expr.Expr{column, term.Args[1]}, T: term.T}
+}
+
+// Shared computes e in a projection below p, and returns a column that p's expressions can read.
+func (p *PreProject) Shared(e expr.Expr, name string) expr.Expr {
 	if p.below == nil {
 		p.below = ProjectFirst(p.Node.Input, len(p.Fields))
 		p.Node.Input = p.below
 	}
-	i, isNew := p.terms.Add(terms)
+	i, isNew := p.terms.Add(e)
 	if isNew {
-		p.below.Exprs, p.below.Names = append(p.below.Exprs, terms), append(p.below.Names, "terms")
+		p.below.Exprs, p.below.Names = append(p.below.Exprs, e), append(p.below.Names, name)
 		p.below.Hide = append(p.below.Hide, false)
 	}
-	column := ColumnAt(len(p.Fields)+i, terms.Type())
-	return &expr.Call{Fn: term.Fn, Args: []expr.Expr{column, term.Args[1]}, T: term.T}
+	return ColumnAt(len(p.Fields)+i, e.Type())
 }
 
 // splitTerm finds a call of embedded.Term below the guards of a FILTER, and returns its first

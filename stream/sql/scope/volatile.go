@@ -71,7 +71,7 @@ func (b *Binder) Share(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
 	}
 	b.lets++
 	id := b.lets
-	return Scalar{Expr: expr.LetValue(id, s.Type()), At: s.At},
+	return Scalar{Expr: expr.LetValue(id, s.Type()), At: s.At, Varchar: s.Varchar},
 		func(e expr.Expr) expr.Expr { return expr.NewLet(id, s.Expr, e) }
 }
 
