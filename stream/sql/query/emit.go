@@ -2,6 +2,7 @@ package query
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"weir/stream/catalog"
@@ -109,17 +110,53 @@ func (b *Binder) addWindowEnd(blk *Block) {
 	if i, _ := blk.groupWindow(windowEnd); i >= 0 || blk.sets != nil {
 		return
 	}
-	_, n := blk.groupWindow(windowStart)
+	start, n := blk.groupWindow(windowStart)
 	_, calendar := n.(*plan.Project)
 	if w, ok := n.(*plan.Window); !calendar && (!ok || w.Kind == plan.Cumulate) {
 		return
 	}
 	for _, c := range blk.Scope.Cols {
-		if other, side := windowOf(blk.in, c.Index); other == n && side == windowEnd {
+		if other, side := windowOf(blk.in, c.Index); other != n || side != windowEnd {
+			continue
+		}
+		if !b.Options.EventTime ||
+			b.windowLength(blk.in, blk.group.List[start].(expr.Column).Index, c.Index) != "" {
 			blk.group.Add(scope.ColumnAt(c.Index, c.Type))
 			return
 		}
 	}
+}
+
+// windowLength identifies the length of the windows whose start and end two columns are. It returns
+// "" if they come from different rows, or if a set operation combines different lengths.
+func (b *Binder) windowLength(n plan.Node, start, end int) string {
+	b.PayPlan(n)
+	below, startAt := columnBelow(n, start)
+	other, endAt := columnBelow(n, end)
+	switch n := n.(type) {
+	case *plan.Window:
+		if below == nil && end == start+1 && n.Kind != plan.Cumulate {
+			return strconv.FormatInt(n.SizeMicros, 10)
+		}
+	case *plan.Project:
+		if calendarSide(n.Exprs[start]) == windowStart && calendarSide(n.Exprs[end]) == windowEnd {
+			return string(expr.AppendExpr(nil, expr.Remap(n.Exprs[end], func(int) int { return 0 })))
+		}
+	case *plan.Join, *plan.Asof:
+		if start-startAt != end-endAt {
+			return ""
+		}
+	}
+	if below == nil || other == nil {
+		return ""
+	}
+	length := b.windowLength(below, startAt, endAt)
+	if u, ok := n.(*plan.UnionAll); ok && slices.ContainsFunc(u.Inputs[1:], func(in plan.Node) bool {
+		return b.windowLength(in, start, end) != length
+	}) {
+		return ""
+	}
+	return length
 }
 
 // emitsGroups reports whether the groups of a block are what is held back: nothing above them
