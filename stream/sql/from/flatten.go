@@ -96,8 +96,9 @@ func (b *Binder) setCallsOf(n *ast.RangeFunction) ([]*ast.FuncCall, error) {
 	return out, b.CountFrom(len(out), out[0].Location())
 }
 
-// setNames names the columns: a single one takes the name of the alias, or of the function. Where
-// the function has a name for it (value of jsonb_array_elements), that one is known as well.
+// setNames names the columns. A single one takes the name of the alias, unless the function has a
+// name for it (value of jsonb_array_elements). Without ExactValues the alias takes precedence.
+// The other name is hidden.
 func (b *Binder) setNames(
 	f *unnest.FromList, n *ast.RangeFunction, node *plan.Flatten, fn string,
 ) (*scope.Scope, error) {
@@ -114,7 +115,10 @@ func (b *Binder) setNames(
 	if node.Ordinality {
 		width--
 	}
-	if width == 1 && n.Alias != nil {
+	hidden, keepsName := own, b.Options.ExactValues && own == "value"
+	if keepsName {
+		hidden = table
+	} else if width == 1 && n.Alias != nil {
 		names[0] = table
 	}
 	sc, err := b.addAliased(f, node, table, names, n.Alias, n.Location())
@@ -124,8 +128,11 @@ func (b *Binder) setNames(
 	if err != nil || width > 1 || n.Alias != nil && scope.HasItems(n.Alias.ColNames) || own == fn {
 		return sc, err
 	}
+	if keepsName && (node.Ordinality || n.Alias == nil || hidden == own) {
+		return sc, nil
+	}
 	c := sc.Cols[0]
-	c.Name, c.Hidden = own, true
+	c.Name, c.Hidden = hidden, true
 	sc.Cols = append(sc.Cols, c)
 	return sc, nil
 }
