@@ -162,7 +162,7 @@ func (c *compiler) build(n plan.Node) (built, error) {
 	case *plan.Project:
 		return c.project(op, n)
 	case *plan.Window:
-		return c.window(n)
+		return c.window(op, n)
 	case *plan.Aggregate:
 		return c.aggregate(op, n)
 	case *plan.EmitOnClose:
@@ -240,7 +240,7 @@ func (c *compiler) project(op int, n *plan.Project) (built, error) {
 	return c.add(p, 0, timed, in.at), nil
 }
 
-func (c *compiler) window(n *plan.Window) (built, error) {
+func (c *compiler) window(op int, n *plan.Window) (built, error) {
 	in, err := c.node(n.Input)
 	if err != nil {
 		return in, err
@@ -259,7 +259,11 @@ func (c *compiler) window(n *plan.Window) (built, error) {
 		return in, &Unsupported{"unknown window function"}
 	}
 	timed := append(append([]bool{}, in.timed...), in.timed[n.TimeCol], in.timed[n.TimeCol])
-	return c.add(operator.NewAssign(shape, n.TimeCol, in.types), 0, timed, in.at), nil
+	assign := operator.NewAssign(shape, n.TimeCol, in.types)
+	if !c.former {
+		assign.CheckRange(op)
+	}
+	return c.add(assign, 0, timed, in.at), nil
 }
 
 func (c *compiler) union(n *plan.UnionAll) (built, error) {

@@ -1,6 +1,9 @@
 package operator
 
 import (
+	"math"
+	"slices"
+
 	"weir/stream/batch"
 	"weir/stream/value"
 	"weir/stream/window"
@@ -29,6 +32,9 @@ type Assign struct {
 	time  int
 	shape WindowShape
 	types []value.Type
+
+	checked bool // see CheckRange
+	op      int
 }
 
 // NewAssign returns a window function over column time of an input with the given types.
@@ -36,6 +42,10 @@ func NewAssign(shape WindowShape, time int, in []value.Type) *Assign {
 	types := append(append([]value.Type{}, in...), in[time], in[time])
 	return &Assign{time: time, shape: shape, types: types}
 }
+
+// CheckRange makes a row fail, as an error of operator op, if one of its windows has a bound that
+// is not a timestamp. It has no effect in the blocks of protocol versions 1 and 2.
+func (a *Assign) CheckRange(op int) { a.checked, a.op = true, op }
 
 // Name implements Operator.
 func (a *Assign) Name() string { return "window" }
@@ -50,16 +60,8 @@ func (a *Assign) Step(ctx *Context, in []Delta) Delta {
 	if b == nil {
 		return out
 	}
-	if ts := b.Cols[a.time]; ts.HasNulls() || ts.HasInfinite() { // which lie in no window
-		sel := make([]int32, 0, b.Len)
-		for i := range b.Len {
-			if !ts.IsNull(i) && ts.Datum(i).Infinite() == 0 {
-				sel = append(sel, int32(i))
-			}
-		}
-		b = b.Select(sel)
-	}
-	ctx.Bound(b.Len * a.shape.most())
+	b = a.assignable(ctx, b)
+	ctx.Bound(a.shape.most(b.Cols[a.time].Ints[:b.Len]))
 	sel, starts, ends := a.assign(b.Cols[a.time].Ints[:b.Len])
 	if sel != nil {
 		ctx.ReserveGather(b.Cols, sel)
@@ -73,6 +75,28 @@ func (a *Assign) Step(ctx *Context, in []Delta) Delta {
 		Cols: cols, Len: b.Len, Weights: b.Weights, Ord: b.Ord, AppendOnly: b.AppendOnly,
 	})
 	return out
+}
+
+// assignable returns b without the rows that lie in no window, and those that CheckRange fails.
+func (a *Assign) assignable(ctx *Context, b *batch.Batch) *batch.Batch {
+	ts := b.Cols[a.time]
+	lo, hi := value.MinTimestamp+a.shape.Size, value.MaxTimestamp-a.shape.Size
+	checked := a.checked && ctx.ChecksOverflow() &&
+		slices.ContainsFunc(ts.Ints[:b.Len], func(t int64) bool { return t < lo || t > hi })
+	if !checked && !ts.HasNulls() && !ts.HasInfinite() {
+		return b
+	}
+	sel := make([]int32, 0, b.Len)
+	for i := range b.Len {
+		switch {
+		case ts.IsNull(i) || ts.Datum(i).Infinite() != 0:
+		case checked && !a.shape.inRange(ts.Ints[i]):
+			ctx.Errors.Add(a.op, "window_end", value.ErrTimestampRange.SQLState, b.Cols, i, b.Weight(i))
+		default:
+			sel = append(sel, int32(i))
+		}
+	}
+	return b.Select(sel)
 }
 
 // assign returns the windows of each time and the row that each belongs to; sel is nil when
@@ -97,12 +121,31 @@ func (a *Assign) assign(ts []int64) (sel []int32, starts, ends []int64) {
 	return sel, starts, ends
 }
 
-// most is the greatest number of windows that hold one time.
-func (w WindowShape) most() int {
+// most bounds the total number of windows that hold the times. It saturates instead of overflowing.
+func (w WindowShape) most(times []int64) int {
 	if w.Kind == Tumble {
-		return 1
+		return len(times)
 	}
-	return int(window.HopCount(w.Size, w.Slide))
+	total := int64(0)
+	if each := window.HopCount(w.Size, w.Slide); each > 0 {
+		total = int64(len(times)) * min(each, math.MaxInt32)
+	} else { // it has overflowed, for a size that only protocol versions 1 and 2 accept
+		for _, t := range times {
+			_, _, n := w.first(t)
+			total += min(n, math.MaxInt32)
+		}
+	}
+	return int(min(total, math.MaxInt))
+}
+
+// inRange reports whether the bounds of all windows that hold t are timestamps.
+func (w WindowShape) inRange(t int64) bool {
+	first, _ := w.Mark(t)
+	last := first
+	if w.Kind == Hop {
+		last = window.TumbleStart(t, w.Slide, w.Offset)
+	}
+	return first >= value.MinTimestamp && last <= value.MaxTimestamp-w.Size
 }
 
 // windows appends the windows that hold t, in ascending order of their ends.
@@ -137,17 +180,20 @@ func (a *Assign) outMarks(in []int64) []int64 {
 
 // Mark returns the least window_start and window_end that a time at or above w can get.
 func (w WindowShape) Mark(t int64) (start, end int64) {
+	start, end, _ = w.first(t)
+	return start, end
+}
+
+// first returns the first window that holds t, and the number of those that do. It must not
+// enumerate them: there can be trillions, and a step without rows is not charged for any.
+func (w WindowShape) first(t int64) (start, end, n int64) {
 	switch w.Kind {
-	case Tumble:
-		start = window.TumbleStart(t, w.Size, w.Offset)
-		return start, start + w.Size
 	case Cumulate:
-		s, ends := window.CumulateEnds(nil, t, w.Size, w.Slide, w.Offset)
-		return s, ends[0]
+		return window.FirstCumulation(t, w.Size, w.Slide, w.Offset)
+	case Hop:
+		start, n = window.FirstHop(t, w.Size, w.Slide, w.Offset)
+	default:
+		start, n = window.TumbleStart(t, w.Size, w.Offset), 1
 	}
-	start = window.TumbleStart(t, w.Slide, w.Offset) + w.Slide
-	if all := window.HopStarts(nil, t, w.Size, w.Slide, w.Offset); len(all) > 0 {
-		start = all[0]
-	}
-	return start, start + w.Size
+	return start, start + w.Size, n
 }

@@ -7,15 +7,16 @@ import (
 	"weir/stream/state"
 )
 
-// boundsWeights is false in the blocks of protocol versions 1 and 2, where weights wrap around.
-func (c *Context) boundsWeights() bool { return c.Metered() || c.Watch != nil }
+// ChecksOverflow is false in the blocks of protocol versions 1 and 2, where weights and times wrap
+// around.
+func (c *Context) ChecksOverflow() bool { return c.Metered() || c.Watch != nil }
 
 // TooManyDuplicates is the panic value of a step that exceeds batch.MaxDuplicates.
 type TooManyDuplicates struct{}
 
 // CountDuplicates counts the weights of a batch, which may be nil, against batch.MaxDuplicates.
 func (c *Context) CountDuplicates(b *batch.Batch) {
-	if b == nil || !c.boundsWeights() {
+	if b == nil || !c.ChecksOverflow() {
 		return
 	}
 	for _, w := range b.Weights {
@@ -28,7 +29,7 @@ func (c *Context) CountDuplicates(b *batch.Batch) {
 // PairWeight returns the weight of a pair of rows. A join adds such weights up before they reach
 // its output, so their total in a step has the same limit.
 func (c *Context) PairWeight(a, b int64) int64 {
-	if !c.pairs.AddPair(a, b) && c.boundsWeights() {
+	if !c.pairs.AddPair(a, b) && c.ChecksOverflow() {
 		panic(TooManyDuplicates{})
 	}
 	return a * b

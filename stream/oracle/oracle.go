@@ -118,7 +118,7 @@ func (e *evaluator) eval(n plan.Node) ([]Row, []int64) {
 	case *plan.Project:
 		return e.project(op, n)
 	case *plan.Window:
-		return e.window(n)
+		return e.window(op, n)
 	case *plan.Aggregate:
 		return e.aggregate(op, n)
 	case *plan.EmitOnClose:
@@ -254,7 +254,7 @@ next:
 }
 
 // window evaluates tumbling windows by their definition; other kinds try every window.
-func (e *evaluator) window(n *plan.Window) ([]Row, []int64) {
+func (e *evaluator) window(op int, n *plan.Window) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
 	t := n.Schema()[n.TimeCol].Type.Kind
 	marks := append(slices.Clone(m), window.None, window.None)
@@ -267,7 +267,14 @@ func (e *evaluator) window(n *plan.Window) ([]Row, []int64) {
 		if t := r.Vals[n.TimeCol]; t.IsNull() || t.Infinite() != 0 {
 			continue
 		}
-		for _, w := range windows(n, r.Vals[n.TimeCol].I) {
+		all := windows(n, r.Vals[n.TimeCol].I)
+		if slices.ContainsFunc(all, func(w [2]int64) bool {
+			return w[0] < value.MinTimestamp || w[0] > value.MaxTimestamp-n.SizeMicros
+		}) {
+			e.fail(op, "window_end", "22008", r)
+			continue
+		}
+		for _, w := range all {
 			vals := append(slices.Clone(r.Vals), value.NewInt(t, w[0]), value.NewInt(t, w[1]))
 			out = append(out, Row{vals, r.Weight})
 		}
@@ -294,8 +301,8 @@ func windows(n *plan.Window, t int64) [][2]int64 {
 		for (base-n.OffsetMicros)%size != 0 {
 			base -= slide
 		}
-		for end := start + slide; end <= base+size; end += slide {
-			out = append(out, [2]int64{base, end})
+		for k := (start-base)/slide + 1; k <= size/slide; k++ {
+			out = append(out, [2]int64{base, base + k*slide})
 		}
 		return out
 	}

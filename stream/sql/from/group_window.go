@@ -19,7 +19,7 @@ func (b *Binder) GroupWindow(in plan.Node, sc *scope.Scope, by *ast.NodeList) (p
 	var call *ast.FuncCall
 	var keys []ast.Node
 	for _, n := range scope.Items(by) {
-		f, ok := n.(*ast.FuncCall)
+		f, ok := scope.StripParens(n).(*ast.FuncCall)
 		switch {
 		case !ok || !b.Options.FlinkSQL ||
 			scope.CalledName(f) != "hop" && scope.CalledName(f) != "session" || !b.CallsFlink(f):

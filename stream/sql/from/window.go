@@ -38,6 +38,9 @@ func (b *Binder) fromFunction(f *unnest.FromList, n *ast.RangeFunction) (*scope.
 		return nil, b.Unsupported(call.Location(), "function "+name+" in FROM is",
 			"The functions in FROM are TUMBLE, HOP, CUMULATE and SESSION.")
 	}
+	if err := b.CheckPlainCall(call); err != nil && b.Options.StrictStatements {
+		return nil, err
+	}
 	args := scope.Items(call.Args)
 	zoned := name == "tumble" && b.Options.EventTime // it may have a zone as its last argument
 	switch {
@@ -140,6 +143,9 @@ func (b *Binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 			return err
 		}
 		col, ok := c.Expr.(expr.Column)
+		if !ok && b.Options.StrictStatements {
+			return b.Errorf(k.Location(), scope.StateMismatch, "the key of a session must be a column")
+		}
 		if !ok || slices.Contains(s.PartitionBy, col.Index) {
 			continue
 		}
@@ -210,12 +216,24 @@ func (b *Binder) windowTime(
 	if err != nil {
 		return 0, err
 	}
-	c := s.Expr.(expr.Column)
+	c, err := b.asColumn(s, at, "the time of a window")
+	if err != nil {
+		return 0, err
+	}
 	if c.T.Kind != value.Timestamp && c.T.Kind != value.TimestampTZ {
 		return 0, b.Errorf(at, scope.StateMismatch,
 			"the time of a window must be of type timestamp or timestamptz, not %s", c.T)
 	}
 	return c.Index, nil
+}
+
+// asColumn returns the column that a name has resolved to. A name can also stand for a whole row,
+// which is an internal error in protocol versions 1 and 2.
+func (b *Binder) asColumn(s scope.Scalar, at int, what string) (expr.Column, error) {
+	if c, ok := s.Expr.(expr.Column); !ok && b.Options.StrictStatements {
+		return c, b.Errorf(at, scope.StateMismatch, "%s must be a column", what)
+	}
+	return s.Expr.(expr.Column), nil
 }
 
 // windowSizes reads the intervals.
@@ -270,6 +288,9 @@ func (b *Binder) constantInterval(n ast.Node, what string) (v value.IntervalValu
 	return d.V, nil
 }
 
+// MaxIntervalDays limits a FixedInterval, so that adding it to a watermark cannot overflow.
+const MaxIntervalDays = 100_000_000
+
 // FixedInterval evaluates a constant interval without months, which have no fixed length.
 func (b *Binder) FixedInterval(n ast.Node, what string) (int64, error) {
 	v, err := b.constantInterval(n, what)
@@ -280,6 +301,10 @@ func (b *Binder) FixedInterval(n ast.Node, what string) (int64, error) {
 	if v.Months != 0 || !fits {
 		return 0, b.Errorf(n.Location(), scope.StateBadParameter,
 			"%s must have a fixed length: no months and no years", what)
+	}
+	if b.Options.StrictStatements && micros > MaxIntervalDays*value.MicrosPerDay {
+		return 0, b.Errorf(n.Location(), scope.StateBadParameter, "%s can be at most %d days", what,
+			MaxIntervalDays)
 	}
 	return micros, nil
 }
