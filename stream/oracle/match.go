@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,7 +21,7 @@ func (e *evaluator) match(op int, n *plan.Match) ([]Row, []int64) {
 	for _, p := range sequences(Consolidate(in), n.PartitionBy, n.TimeCol) {
 		slices.SortStableFunc(p, func(a, b []value.Datum) int {
 			if a[n.TimeCol].I != b[n.TimeCol].I {
-				return int(min(max(a[n.TimeCol].I-b[n.TimeCol].I, -1), 1))
+				return cmp.Compare(a[n.TimeCol].I, b[n.TimeCol].I)
 			}
 			for _, c := range visible {
 				if d := value.CompareNulls(a[c], b[c], false); d != 0 {
@@ -174,8 +175,8 @@ func (w *matcher) allowed(way []found) bool {
 	if last.at >= len(w.rows) {
 		return false
 	}
-	t := w.n.TimeCol
-	if d := w.n.WithinMicros; d > 0 && w.rows[last.at][t].I-w.rows[way[0].at][t].I > d {
+	span := w.rows[last.at][w.n.TimeCol].I - w.rows[way[0].at][w.n.TimeCol].I
+	if d := w.n.WithinMicros; d > 0 && uint64(span) > uint64(d) {
 		return false
 	}
 	define := w.n.Defines[last.symbol]

@@ -87,6 +87,14 @@ type matchBinder struct {
 	final   []int // places of functions and columns behind FINAL, where it says something
 }
 
+// name returns the name of an input column, which an alias or a WITH query may have changed.
+func (mb *matchBinder) name(col int) string {
+	if mb.b.Options.ExactValues {
+		return mb.scope.Cols[col].Name
+	}
+	return mb.in[col].Name
+}
+
 // pattern numbers the symbols in the order in which they come.
 func (mb *matchBinder) pattern(p *parse.Pattern) (*plan.Pattern, error) {
 	out := &plan.Pattern{Kind: plan.PatternConcat}
@@ -188,7 +196,7 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 				"Partition by its text, or by extract(epoch FROM ...).")
 		}
 		n.PartitionBy = append(n.PartitionBy, c)
-		n.Names = append(n.Names, mb.in[c].Name)
+		n.Names = append(n.Names, mb.name(c))
 	}
 	c, err := column(m.OrderBy[0], "ORDER BY")
 	if err != nil {
@@ -204,7 +212,7 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 	}
 	n.TimeCol = c
 	for _, c := range n.Lead()[len(n.PartitionBy):] {
-		n.Names = append(n.Names, mb.in[c].Name)
+		n.Names = append(n.Names, mb.name(c))
 	}
 	return nil
 }
@@ -229,6 +237,12 @@ func (mb *matchBinder) defines(n *plan.Match, list []parse.NamedExpr) error {
 		}
 		if n.Defines[i], err = mb.b.Condition(d.Expr, mb.ctx("DEFINE")); err != nil {
 			return err
+		}
+		numbered := slices.ContainsFunc(mb.navs,
+			func(v plan.Nav) bool { return v.Kind == plan.NavNumber })
+		if numbered && mb.b.Options.StrictStatements {
+			return mb.b.Unsupported(d.Name.At, "MATCH_NUMBER() in DEFINE is",
+				"Make it a measure, and filter the result.")
 		}
 	}
 	return nil
@@ -255,7 +269,7 @@ func (mb *matchBinder) measures(n *plan.Match, list []parse.NamedExpr) error {
 	}
 	mb.final = nil
 	for _, c := range n.Rest() {
-		n.Names = append(n.Names, mb.in[c].Name)
+		n.Names = append(n.Names, mb.name(c))
 	}
 	return nil
 }
@@ -306,7 +320,8 @@ func (mb *matchBinder) row(ref *ast.ColumnRef) (symbol, col int, err error) {
 	if err != nil {
 		return 0, 0, err
 	}
-	return symbol, s.Expr.(expr.Column).Index, nil
+	c, err := mb.b.asColumn(s, ref.Location(), "a value that MATCH_RECOGNIZE reads")
+	return symbol, c.Index, err
 }
 
 // Column is a column of the last row of a symbol.
@@ -326,10 +341,10 @@ func (mb *matchBinder) Call(f *ast.FuncCall) (s scope.Scalar, ok bool, err error
 	switch name := scope.LastPart(f.Funcname); name {
 	case "match_number":
 		return mb.nav(plan.Nav{Kind: plan.NavNumber, Symbol: -1, Type: value.Of(value.Int8)}, at),
-			true, nil
+			true, mb.checkCall(f, 0)
 	case "classifier":
 		return mb.nav(plan.Nav{Kind: plan.NavClassifier, Symbol: -1, Type: value.Of(value.Text)},
-			at), true, nil
+			at), true, mb.checkCall(f, 0)
 	case "first", "last", "prev", "next":
 		v, err := mb.navigation(f, name)
 		if err != nil {
@@ -342,11 +357,29 @@ func (mb *matchBinder) Call(f *ast.FuncCall) (s scope.Scalar, ok bool, err error
 	}
 }
 
+// checkCall rejects the syntax of aggregates, and more than most arguments, in a call of a function
+// that only MATCH_RECOGNIZE has.
+func (mb *matchBinder) checkCall(f *ast.FuncCall, most int) error {
+	switch {
+	case !mb.b.Options.StrictStatements:
+		return nil
+	case len(scope.Items(f.Args)) > most:
+		return mb.b.Unsupported(f.Location(), "an argument of "+scope.LastPart(f.Funcname)+" is", "")
+	}
+	return mb.b.CheckPlainCall(f)
+}
+
 // navigation binds FIRST and LAST of a column, and PREV and NEXT of a column or of those.
 func (mb *matchBinder) navigation(f *ast.FuncCall, name string) (plan.Nav, error) {
 	args := scope.Items(f.Args)
 	if len(args) < 1 || len(args) > 2 {
 		return plan.Nav{}, mb.b.Errorf(f.Location(), "42883", "%s takes a column and a count", name)
+	}
+	if err := mb.checkCall(f, 2); err != nil {
+		return plan.Nav{}, err
+	}
+	if mb.b.Options.StrictStatements { // earlier versions modify the tree, which may be bound again
+		args = slices.Clone(args)
 	}
 	count := 0
 	if name == "prev" || name == "next" {

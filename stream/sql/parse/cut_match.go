@@ -190,11 +190,11 @@ func (r *matchReader) piece() int {
 	for i := r.at; i < r.end; i++ {
 		t := r.c.toks[i]
 		switch {
-		case t.punct('('):
+		case t.punct('(') || r.c.newest && t.punct('['):
 			depth++
-		case t.punct(')'):
+		case t.punct(')') || r.c.newest && t.punct(']'):
 			depth--
-		case depth > 0:
+		case depth > 0, r.c.newest && t.is("all") && r.c.punct(i+1, '('):
 		case t.punct(','):
 			return i
 		default:

@@ -109,7 +109,13 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 	if !ok || sel.TargetList == nil || len(sel.TargetList.Items) != 1 {
 		return nil, syntaxAt(c.source, toks[0], "syntax error")
 	}
+	// Outside a query, FROM belongs to EXTRACT, IS DISTINCT FROM or the like.
+	allowsFrom := c.newest && (sel.FromClause == nil || len(sel.FromClause.Items) == 0) &&
+		!slices.ContainsFunc(toks, func(t token) bool { return t.kind == parser.SELECT })
 	for _, t := range toks { // an expression, not the rest of a query
+		if t.kind == parser.FROM && allowsFrom {
+			continue
+		}
 		switch t.kind {
 		case parser.FROM, parser.WHERE, parser.GROUP_P, parser.HAVING, parser.ORDER, parser.LIMIT,
 			parser.UNION, parser.EXCEPT, parser.INTERSECT, parser.INTO:
