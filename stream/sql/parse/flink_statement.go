@@ -73,10 +73,33 @@ func (r *Raw) InsertReads() (names []Name) {
 func (t *translator) option() {
 	if t.toks[1].str == "table.local-time-zone" {
 		t.rewrite(1, 2, " timezone ")
+		if zone := posixZone(t.toks[3].str); zone != "" {
+			t.rewrite(3, 4, "'"+zone+"'")
+		}
 		return
 	}
 	t.rewrite(1, 4, " flink.ignored = ''")
 	t.warn("Flink's option '"+t.toks[1].str+"' has no effect", "")
+}
+
+// posixZone translates an offset of Java, such as GMT+08:00, whose sign is the opposite of
+// PostgreSQL's. It returns "" for any other zone.
+func posixZone(zone string) string {
+	at := strings.IndexAny(zone, "+-")
+	if at < 0 || !slices.Contains([]string{"", "GMT", "UTC", "UT"}, strings.ToUpper(zone[:at])) {
+		return ""
+	}
+	digits := zone[at+1:]
+	if strings.Trim(digits, "0123456789:") != "" {
+		return ""
+	}
+	if n := len(digits); n > 2 && !strings.Contains(digits, ":") {
+		digits = digits[:n-2] + ":" + digits[n-2:]
+	}
+	if zone[at] == '+' {
+		return "GMT-" + digits
+	}
+	return "GMT+" + digits
 }
 
 // create translates CREATE TABLE and its relatives.

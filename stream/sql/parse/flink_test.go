@@ -54,6 +54,9 @@ func TestFlinkSyntaxIsTranslated(t *testing.T) {
 			"BEGIN STATEMENT SET; INSERT INTO t VALUES (1); END",
 		},
 		{"SET 'table.local-time-zone' = 'UTC'", "SET timezone = 'UTC'"},
+		{"SET 'table.local-time-zone' = 'GMT+08:00'", "SET timezone = 'GMT-08:00'"},
+		{"SET 'table.local-time-zone' = '-0530'", "SET timezone = 'GMT+05:30'"},
+		{"SET 'table.local-time-zone' = 'Etc/GMT+8'", "SET timezone = 'Etc/GMT+8'"},
 	} {
 		if got, want := canonicalOf(t, c[0]), canonicalOf(t, c[1]); got != want {
 			t.Errorf("%s\n got %s\nwant %s", c[0], got, want)
