@@ -1,6 +1,7 @@
 package flink
 
 import (
+	"strconv"
 	"strings"
 
 	"weir/stream/fn"
@@ -15,6 +16,7 @@ func Functions() []*fn.Form {
 		fn.Define("parse_timestamp", ts, parseTimestamp, text, text).Costs(fn.Work{Call: 1, Bytes: 16}),
 		fn.Define("timestampdiff", i4, timestampDiff, text, ts, ts).Costs(fn.Work{Bytes: 128}),
 		fn.Define("to_timestamp_ltz", value.TimestampTZ, fromEpoch, value.Int8, i4),
+		fn.Define("truncate", value.Float8, truncate, value.Float8, i4).Costs(fn.Work{Call: 16}),
 		fn.Define("split_index", text, splitIndex, text, text, i4).
 			Costs(fn.Work{Bytes: 64, Product: 2000}),
 		fn.Define("regexp_extract", text, regexpExtract, text, text, i4).
@@ -141,4 +143,21 @@ func splitIndex(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		}
 	}
 	return value.NullDatum, nil
+}
+
+// truncate cuts the shortest decimal form of a float after a number of places. A cast to numeric
+// would round it to 15 digits first.
+func truncate(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	mantissa, exponent, finite := strings.Cut(strconv.FormatFloat(a[0].F, 'e', -1, 64), "e")
+	e, _ := strconv.ParseInt(exponent, 10, 64)
+	places := e + a[1].I // that remain in the mantissa
+	whole, fraction, _ := strings.Cut(mantissa, ".")
+	switch {
+	case !finite || places >= int64(len(fraction)):
+		return a[0], nil
+	case places < 0:
+		return value.NewFloat(value.Float8, 0), nil
+	}
+	cut, _ := strconv.ParseFloat(whole+"."+fraction[:places]+"e"+exponent, 64)
+	return value.NewFloat(value.Float8, cut), nil
 }

@@ -104,10 +104,7 @@ func (x *expansion) expand(args []scope.Scalar) scope.Scalar {
 	case "locate":
 		return x.apply("position", args[1], args[0])
 	case "truncate":
-		if args[0].Type().Kind.Class() != value.ClassFloat || len(args) == 2 {
-			return x.apply("trunc", x.cast(args[0], value.Numeric), withDefault(1, x.integer(0)))
-		}
-		return x.apply("trunc", args[0])
+		return x.truncate(args[0], withDefault(1, x.integer(0)))
 	case "timestampdiff":
 		return x.difference(x.unit(args[0]), args[1], args[2])
 	case "timestampadd":
@@ -130,6 +127,18 @@ func (x *expansion) expand(args []scope.Scalar) scope.Scalar {
 		return x.epoch(x.cast(x.flink("parse_timestamp", args[0], pattern), value.TimestampTZ))
 	}
 	return x.field(args[0])
+}
+
+// truncate binds TRUNCATE, whose result has the type of its argument.
+func (x *expansion) truncate(s, digits scope.Scalar) scope.Scalar {
+	kind := s.Type().Kind
+	if kind.Class() == value.ClassFloat {
+		return x.cast(x.flink(x.name, x.cast(s, value.Float8), digits), kind)
+	}
+	if s = x.apply("trunc", x.cast(s, value.Numeric), digits); kind.IsInteger() {
+		return x.cast(s, kind)
+	}
+	return s
 }
 
 // proctime binds PROCTIME(). For a row of a stream it is the time of the row's block, so that a

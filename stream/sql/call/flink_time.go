@@ -72,6 +72,11 @@ func (x *expansion) field(s scope.Scalar) scope.Scalar {
 
 // difference binds TIMESTAMPDIFF. Between two instants it counts in UTC, as Flink does.
 func (x *expansion) difference(unit string, from, to scope.Scalar) scope.Scalar {
+	if from.Untyped() && to.Type().Kind == value.TimestampTZ { // a timestamp would drop its offset
+		from = x.cast(from, value.TimestampTZ)
+	} else if to.Untyped() && from.Type().Kind == value.TimestampTZ {
+		to = x.cast(to, value.TimestampTZ)
+	}
 	args := []scope.Scalar{x.text(unit), from, to}
 	instants := from.Type().Kind == value.TimestampTZ && to.Type().Kind == value.TimestampTZ
 	for i := 1; i < len(args); i++ {
