@@ -14,6 +14,7 @@ import (
 // stand the expressions that its set-returning and its window functions read, for setRows and
 // windows to take.
 func (b *Binder) grouped(blk *Block) (*Rows, error) {
+	b.orderByArrival(blk)
 	r := &Rows{In: blk.in, Outs: blk.Outs, names: blk.Names}
 	if blk.isGrouped() {
 		if err := b.overGroupNode(blk, r); err != nil {
