@@ -170,3 +170,20 @@ func TestMaxModulesWork(t *testing.T) {
 	x.MustExec(inWasm("FUNCTION g() RETURNS int STRICT", module(9, last), "f"))
 	x.MustExec(inWasm("FUNCTION same() RETURNS int STRICT", module(9, last), "f"))
 }
+
+func TestModulesKeepTextBackedTypes(t *testing.T) {
+	echo := w.Module{Memories: []string{"\x00\x01"}, Funcs: []w.Func{
+		{Export: "weir_alloc", Params: w.I32, Results: w.I32, Code: w.Const(0)},
+		{Export: "f", Params: w.I32 + w.I32, Results: w.I64, Code: "\x20\x01\xad"},
+	}}.Bytes()
+	x := NewScript(t, "wasm=1")
+	x.MustExec(inWasm("FUNCTION doc(text) RETURNS json STRICT", echo, "f"))
+	x.MustExec(inWasm("FUNCTION ip(inet) RETURNS inet STRICT", echo, "f"))
+	x.MustExec(inWasm("FUNCTION ips(text[]) RETURNS inet[] STRICT", echo, "f"))
+	x.MustExec(`CREATE MATERIALIZED VIEW v AS
+		SELECT json_build_array(doc('{}')), ip('9.0.0.1') < ip('10.0.0.1') AS less`)
+	x.expectRows("TABLE v", "[{}] | t")
+	for _, call := range []string{"doc('{')", "ip('x')", "ips('{x}')"} {
+		x.expect(x.Query("SELECT "+call), "22P02")
+	}
+}

@@ -71,13 +71,16 @@ func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 }
 
 // signatureTypes returns the function that resolves the types in a signature. A module receives and
-// returns every string as text.
+// returns every string as text, so it has no char and varchar.
 func (b *Binder) signatureTypes(s *ast.CreateFunctionStmt) func(*ast.TypeName) (value.Type, error) {
 	for _, n := range scope.Items(s.Options) {
 		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" {
 			if language, _ := scope.SettingText(d.Arg); b.isWasm(language) {
 				return func(name *ast.TypeName) (value.Type, error) {
 					t, err := b.TypeName(name)
+					if scope.ElementOf(t).Read() {
+						return scope.WithoutModifier(t), err
+					}
 					return b.plainType(t), err
 				}
 			}

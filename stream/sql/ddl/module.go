@@ -84,7 +84,10 @@ func (b *Binder) loadModule(f *catalog.Function, code *blob.Blob, m *catalog.Mod
 		return err
 	}
 	m.Work = uint32(work)
-	s := wasm.Signature{Args: argumentTypes(f), Result: f.Result, Strict: f.Strict}
+	s := wasm.Signature{Result: b.plainType(f.Result), Strict: f.Strict}
+	for _, a := range f.Args {
+		s.Args = append(s.Args, b.plainType(a.Type))
+	}
 	args := []expr.Expr{expr.NewBlob(code), expr.Const{D: value.NewText(m.Export), T: scope.TextType}}
 	if f.Kind() == catalog.AggregateFunction {
 		a, work, err := module.Aggregate(m.Export, s, min(wasm.MaxInitWork, b.Left()))
@@ -96,13 +99,25 @@ func (b *Binder) loadModule(f *catalog.Function, code *blob.Blob, m *catalog.Mod
 	if _, err := module.Scalar(m.Export, s); err != nil {
 		return err
 	}
-	body := &expr.Call{Fn: embedded.ModuleCall(s), Args: withParameters(args, s), T: f.Result}
+	body, fault := b.moduleResult(f,
+		&expr.Call{Fn: embedded.ModuleCall(s), Args: withParameters(args, f), T: s.Result})
+	if fault != nil {
+		return fault
+	}
 	f.Body = expr.AppendExpr(nil, body)
-	return b.CheckExpr(body, s.Args)
+	return b.CheckExpr(body, argumentTypes(f))
 }
 
-func withParameters(args []expr.Expr, s wasm.Signature) []expr.Expr {
-	for i, t := range s.Args {
+// moduleResult parses the text that a module returns for json or a text-backed type.
+func (b *Binder) moduleResult(f *catalog.Function, call *expr.Call) (expr.Expr, error) {
+	if call.T == f.Result {
+		return call, nil
+	}
+	return b.CastTo(scope.Scalar{Expr: call}, f.Result, true)
+}
+
+func withParameters(args []expr.Expr, f *catalog.Function) []expr.Expr {
+	for i, t := range argumentTypes(f) {
 		args = append(args, scope.ColumnAt(i, t))
 	}
 	return args
@@ -118,7 +133,7 @@ func (b *Binder) moduleAggregate(
 	sum, _ := library.ResolveAggregate("sum", []value.Type{scope.Int8Type})
 	terms := &expr.Call{
 		Fn: embedded.ModuleMap(s), T: value.Of(value.Bytea),
-		Args: withParameters([]expr.Expr{export[0], export[1], int4Const(sums)}, s),
+		Args: withParameters([]expr.Expr{export[0], export[1], int4Const(sums)}, f),
 	}
 	var calls []expression.AggCall
 	var halves [2][]scope.Scalar
@@ -128,7 +143,7 @@ func (b *Binder) moduleAggregate(
 			expression.AggCall{Func: sum.Func, Name: "sum", Arg: half, Type: sum.Result})
 		halves[i%2] = append(halves[i%2], scope.Scalar{Expr: scope.ColumnAt(i, sum.Result)})
 	}
-	root := &expr.Call{Fn: embedded.ModuleFinal(s), Args: export, T: f.Result}
+	root := &expr.Call{Fn: embedded.ModuleFinal(s), Args: export, T: s.Result}
 	for _, list := range halves {
 		array, err := b.Apply(0, "ARRAY[]", list...)
 		if err != nil {
@@ -136,7 +151,11 @@ func (b *Binder) moduleAggregate(
 		}
 		root.Args = append(root.Args, array.Expr)
 	}
-	f.Body = call.EncodeAggregate(root, calls)
+	result, err := b.moduleResult(f, root)
+	if err != nil {
+		return err
+	}
+	f.Body = call.EncodeAggregate(result, calls)
 	b.Pay(len(f.Body))
-	return b.CheckExpr(root, nil)
+	return b.CheckExpr(result, nil)
 }
