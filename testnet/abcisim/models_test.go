@@ -270,3 +270,37 @@ func TestTrainingJobs(t *testing.T) {
 		t.Errorf("dropped models have left %d keys", n)
 	}
 }
+
+func TestEvaluateUsesTheLabelsOfClasses(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec("CREATE TABLE t (a int, b int, y int); INSERT INTO t VALUES (1, 0, -1), (0, 1, 2)")
+	classes := []model.Output{{Name: "-1"}, {Name: "2", Slot: 1}}
+	for _, spec := range []model.Spec{
+		{Task: model.Multiclass, Outputs: classes}, {Task: model.Binary, Outputs: classes[1:]},
+	} {
+		spec.Inputs = []model.Input{{Name: "a"}, {Name: "b"}}
+		m, err := model.New(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x.MustExec("CREATE OR REPLACE MODEL m FROM '" + x.upload(m.Bytes()) + "'")
+		x.expectRows("SELECT accuracy FROM ML_EVALUATE(t, m, DESCRIPTOR(y), DESCRIPTOR(a, b))", "1")
+	}
+}
+
+func TestSwappedInputsAreRefused(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(`CREATE TABLE t (a int, b int);
+		CREATE MODEL m INPUT ("A" int, "B" int) FROM '` + x.upload(weightedSum(t, 2, 0)) + "'")
+	for _, inputs := range []string{"b, a", "b::float8, (a)", "ARRAY[b, a]"} {
+		x.expect(x.Query("SELECT predict(m, "+inputs+") FROM t"), "22023")
+	}
+}
+
+func TestRetrainingWithCallersIsExplained(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec("CREATE MODEL m FROM '" + x.upload(weightedSum(t, 1, 0)) + "'")
+	x.MustExec("CREATE VIEW v AS SELECT predict(m, 1)")
+	x.expect(x.Exec("CREATE OR REPLACE MODEL m WITH (kind = 'kmeans') AS SELECT 1 AS a", false),
+		"0A000")
+}

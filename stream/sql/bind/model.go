@@ -24,5 +24,11 @@ func (b *Binder) createModel(s *parse.CreateModel) (statement.Statement, error) 
 	if err != nil {
 		return nil, err
 	}
-	return st, b.rebindCallers(&st.CreateFunction)
+	err = b.rebindCallers(&st.CreateFunction)
+	if err != nil && query != nil && b.AsError(err).SQLState == "55000" {
+		e := b.AsError(b.Unsupported(s.Name.At, "training a model again while it has callers is",
+			"Train it under another name, then run CREATE OR REPLACE MODEL ... FROM with that version."))
+		e.Detail, err = b.AsError(err).Detail, e
+	}
+	return st, err
 }

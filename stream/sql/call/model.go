@@ -128,20 +128,26 @@ func (b *Binder) modelCall(f *ast.FuncCall, name string, c *expression.Context) 
 // CheckInputOrder rejects a column that has the name of another of the model's inputs than the one
 // in its position, since swapped features would give wrong scores without an error.
 func (b *Binder) CheckInputOrder(m *Model, args []ast.Node) error {
+	if len(args) == 1 {
+		if array, ok := withoutCasts(args[0]).(*ast.ArrayExpr); ok {
+			args = scope.Items(array.Elements)
+		}
+	}
 	if len(args) != len(m.Inputs) {
 		return nil
 	}
 	positions := map[string]int{}
 	for i, in := range m.Inputs {
-		positions[in.Name] = i
+		positions[foldASCII(in.Name)] = i // a model file keeps the case that SQL folds
 	}
 	for i, n := range args {
-		ref, ok := n.(*ast.ColumnRef)
+		ref, ok := withoutCasts(n).(*ast.ColumnRef)
 		if !ok {
 			continue
 		}
 		name := scope.LastPart(ref.Fields)
-		if at, named := positions[name]; named && name != m.Inputs[i].Name {
+		at, named := positions[foldASCII(name)]
+		if named && foldASCII(name) != foldASCII(m.Inputs[i].Name) {
 			e := b.Errorf(n.Location(), scope.StateBadParameter,
 				"%q is input %d of model %q, but is passed as input %d", name, at+1, m.Name, i+1)
 			e.Hint = "Pass the inputs in the order that weir_models shows, or rename the column."
@@ -149,6 +155,24 @@ func (b *Binder) CheckInputOrder(m *Model, args []ast.Node) error {
 		}
 	}
 	return nil
+}
+
+func withoutCasts(n ast.Node) ast.Node {
+	n = scope.StripParens(n)
+	if cast, ok := n.(*ast.TypeCast); ok {
+		return withoutCasts(cast.Arg)
+	}
+	return n
+}
+
+func foldASCII(name string) string {
+	folded := []byte(name)
+	for i, c := range folded {
+		if 'A' <= c && c <= 'Z' {
+			folded[i] += 'a' - 'A'
+		}
+	}
+	return string(folded)
 }
 
 // CallModel returns the call of a function of package embedded.

@@ -49,6 +49,9 @@ func (b *Binder) fromModel(f *unnest.FromList, n *ast.RangeFunction) (*scope.Sco
 	if n.Lateral || n.Ordinality || scope.HasItems(n.ColDefList) {
 		return nil, b.Unsupported(q.at, "this use of "+strings.ToUpper(name)+" is", "")
 	}
+	if err := b.CheckPlainCall(functionOf(n)); err != nil {
+		return nil, err
+	}
 	args, err := b.modelArguments(functionOf(n), name)
 	if err != nil {
 		return nil, err
@@ -220,7 +223,7 @@ func (b *Binder) metrics(q *modelQuery, label, task ast.Node) (plan.Node, []stri
 	if err != nil {
 		return nil, nil, err
 	}
-	p, err := b.CallModel(embedded.Predict, q.model, q.features, q.at)
+	p, err := b.predictedLabel(q)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -257,5 +260,48 @@ func (b *Binder) label(q *modelQuery, descriptor ast.Node) (expr.Expr, error) {
 		return nil, b.Errorf(at, scope.StateMismatch,
 			"the label must be one column with a number or a boolean")
 	}
-	return b.Feature(columns[0])
+	y, err := b.Feature(columns[0])
+	classes := classValues(q.model.Model)
+	if err != nil || q.model.Task != model.Binary || classes == nil ||
+		columns[0].Type().Kind == value.Bool {
+		return y, err
+	}
+	second, err := b.Apply(q.at, "=", scope.Scalar{Expr: y},
+		scope.Scalar{Expr: expr.Const{D: classes[0], T: y.Type()}})
+	if err != nil {
+		return nil, err
+	}
+	return b.Feature(second)
+}
+
+// classValues returns the labels that the outputs of a classifier stand for, such as -1 and 1 in an
+// ONNX file. It returns nil unless all of them are integers.
+func classValues(m *catalog.Model) (values []value.Datum) {
+	for _, name := range m.Outputs {
+		n, err := strconv.ParseInt(name, 10, 53)
+		if err != nil {
+			return nil
+		}
+		values = append(values, value.NewFloat(value.Float8, float64(n)))
+	}
+	return values
+}
+
+// predictedLabel returns the result of predict, but the label of a class instead of its position.
+func (b *Binder) predictedLabel(q *modelQuery) (expr.Expr, error) {
+	p, err := b.CallModel(embedded.Predict, q.model, q.features, q.at)
+	classes := classValues(q.model.Model)
+	if err != nil || q.model.Task != model.Multiclass || classes == nil {
+		return p, err
+	}
+	t := p.Type()
+	position, err := b.Apply(q.at, "+", scope.Scalar{Expr: p},
+		scope.Scalar{Expr: expr.Const{D: value.NewFloat(value.Float8, 1), T: t}})
+	if err == nil {
+		p, err = b.CastTo(position, scope.Int4Type, true)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b.element(expr.Const{D: value.NewArray(t, classes), T: value.ArrayOf(t)}, p, q.at)
 }
