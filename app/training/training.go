@@ -55,19 +55,36 @@ func Jobs(unit *replicated.Overlay) (ids []uint32) {
 	return ids
 }
 
-// job is the position of a trainer in its rows.
+// position is the cursor of a trainer in its rows, and the shape of those.
+type position struct{ next, chunks, columns int }
+
+func (p position) encode() (b []byte) {
+	for _, n := range [...]int{p.next, p.chunks, p.columns} {
+		b = binary.BigEndian.AppendUint32(b, uint32(n))
+	}
+	return b
+}
+
+// decodePosition is the inverse of encode. ok is false unless a job can have the position.
+func decodePosition(b []byte) (p position, ok bool) {
+	if len(b) != 12 {
+		return p, false
+	}
+	at := func(i int) int { return int(int32(binary.BigEndian.Uint32(b[4*i:]))) }
+	p = position{at(0), at(1), at(2)}
+	return p, p.chunks > 0 && p.chunks <= train.MaxRows/chunkRows &&
+		p.next >= 0 && p.next <= p.chunks*chunkRows && p.columns > 0 && p.columns <= train.MaxFeatures+1
+}
+
+// job is a model in training.
 type job struct {
-	unit                  *replicated.Overlay
-	id                    uint32
-	next, chunks, columns int
+	unit *replicated.Overlay
+	id   uint32
+	position
 }
 
 func (j *job) save(state []byte) {
-	var b []byte
-	for _, n := range [...]int{j.next, j.chunks, j.columns} {
-		b = binary.BigEndian.AppendUint32(b, uint32(n))
-	}
-	j.unit.Set(prefix(jobKey, j.id), b)
+	j.unit.Set(prefix(jobKey, j.id), j.encode())
 	j.clear(stateKey)
 	for i := 0; i*stateChunk < len(state); i++ {
 		j.unit.Set(key(stateKey, j.id, i), state[i*stateChunk:min((i+1)*stateChunk, len(state))])
@@ -75,13 +92,13 @@ func (j *job) save(state []byte) {
 }
 
 func load(unit *replicated.Overlay, id uint32) (j *job, state []byte) {
-	b := unit.Get(prefix(jobKey, id))
-	at := func(i int) int { return int(binary.BigEndian.Uint32(b[4*i:])) }
+	p, ok := decodePosition(unit.Get(prefix(jobKey, id)))
+	invariant.Check(ok, "the position of the job of model %d is malformed", id)
 	unit.Scan(key(stateKey, id, 0), key(stateKey, id, math.MaxInt32), func(_, chunk []byte) bool {
 		state = append(state, chunk...)
 		return true
 	})
-	return &job{unit, id, at(0), at(1), at(2)}, state
+	return &job{unit, id, p}, state
 }
 
 // clear deletes the job's keys of a kind, and returns the size of their values.
@@ -110,7 +127,7 @@ func BeginWork(rows, columns int) int64 { return int64(rows) * int64(columns) / 
 // NULL.
 func Begin(unit *replicated.Overlay, id uint32, o train.Options, rows [][]value.Datum) {
 	End(unit, id)
-	j := &job{unit: unit, id: id, columns: len(rows[0])}
+	j := &job{unit: unit, id: id, position: position{columns: len(rows[0])}}
 	for chunk := range slices.Chunk(rows, chunkRows) {
 		b := make([]byte, 0, 8*len(chunk)*j.columns)
 		for c := range j.columns {
