@@ -97,7 +97,9 @@ func CheckSet(id fn.SetFunc, args, columns []value.Type) error {
 		return fn.Malformed("%s gives %d columns, not %d", id, len(want), len(columns))
 	}
 	for i, c := range want {
-		if c.Type != columns[i] {
+		collated := columns[i].Collation() == value.CollationC &&
+			c.Type == fn.PlainType(fn.ShapeOf(columns[i]))
+		if c.Type != columns[i] && !collated {
 			return fn.Malformed("column %d of %s is %v, not %v", i, id, c.Type, columns[i])
 		}
 	}

@@ -111,6 +111,7 @@ func (b *Binder) inline(
 	if err := b.RejectCollation(f.Name, args); err != nil {
 		return scope.Scalar{}, err
 	}
+	b.WarnOfCollation(f.Name, body, args)
 	b.CallsUDF = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr

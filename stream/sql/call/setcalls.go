@@ -1,6 +1,8 @@
 package call
 
 import (
+	"slices"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/fn"
@@ -177,7 +179,12 @@ func (b *Binder) ResolveSet(
 	if err := b.RejectCollation(name, args); err != nil {
 		return call, nil, err
 	}
-	call.Fn, call.Width = b.SetVariant(fn, casts...), len(cols)
+	collation, _ := b.CommonCollation(types, at) // only "C" is left
+	cols = slices.Clone(cols)
+	for i := range cols {
+		cols[i].Type = scope.CollatedType(cols[i].Type, collation)
+	}
+	call.Fn, call.Width = b.SetVariant(fn, slices.Concat(casts, types)...), len(cols)
 	for i, a := range args {
 		e, err := b.CoerceImplicit(a, casts[i])
 		if err != nil {

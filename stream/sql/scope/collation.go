@@ -2,6 +2,7 @@ package scope
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -107,7 +108,21 @@ func (b *Binder) Collate(s Scalar, c *ast.CollateClause) (Scalar, error) {
 	if err != nil {
 		return s, err
 	}
+	s.DefaultCollation = n == 0
 	return WithCollation(s, n), nil
+}
+
+// applyInDefaultCollation is Apply where COLLATE "default" overrides the collations of the other
+// arguments.
+func (b *Binder) applyInDefaultCollation(at int, name string, args []Scalar) (Scalar, error) {
+	plain := make([]Scalar, len(args))
+	for i, a := range args {
+		a.DefaultCollation = false
+		plain[i] = WithCollation(a, 0)
+	}
+	s, err := b.Apply(at, name, plain...)
+	s.DefaultCollation = err == nil && collatable(s.Type())
+	return s, err
 }
 
 func (b *Binder) notCollatable(t value.Type, c *ast.CollateClause) error {
@@ -206,6 +221,19 @@ func (b *Binder) RejectCollation(what string, args []Scalar) error {
 		}
 	}
 	return nil
+}
+
+// WarnOfCollation warns if the body of a function would treat letters differently under the
+// collation of an argument. Unlike in PostgreSQL, the body was bound without it.
+func (b *Binder) WarnOfCollation(function string, body expr.Expr, args []Scalar) {
+	if slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().Collation() > 0 }) &&
+		!WalkWhile(body, func(e expr.Expr) bool {
+			call, ok := e.(*expr.Call)
+			return !ok || !strings.Contains(string(call.Fn), fn.UnicodeVariant)
+		}) {
+		b.Notice("01000", "function "+function+` ignores COLLATE "C" of its argument`,
+			`Write COLLATE "C" in its body, or COLLATE "default" after the argument.`)
+	}
 }
 
 // checkPatterns rejects linguistic collations in the input of MATCH_RECOGNIZE, which breaks ties

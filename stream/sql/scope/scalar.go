@@ -27,6 +27,8 @@ type Scalar struct {
 
 	// Varchar marks a text, or an array of texts, that is the result of a cast to varchar.
 	Varchar bool
+	// DefaultCollation marks a text with an explicit COLLATE "default", which its type cannot show.
+	DefaultCollation bool
 	// TextParam marks a parameter of type text or text[], which drivers declare as varchar or leave to
 	// be inferred.
 	TextParam bool
@@ -301,6 +303,9 @@ func (b *Binder) DefaultToText(s Scalar) (Scalar, error) { return b.CoerceUntype
 
 // Apply resolves and applies a built-in operator or function.
 func (b *Binder) Apply(at int, name string, args ...Scalar) (Scalar, error) {
+	if slices.ContainsFunc(args, func(s Scalar) bool { return s.DefaultCollation }) {
+		return b.applyInDefaultCollation(at, name, args)
+	}
 	b.Pay(resolveTicks + len(args))
 	if s, ok, err := b.enumFunction(at, name, args); ok {
 		return s, err
