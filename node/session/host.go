@@ -79,7 +79,7 @@ func (s *session) ReadAsOf(ctx context.Context, height int64) error {
 	}
 	state, err := s.Node.At(ctx, height)
 	if err == nil {
-		s.asOf = state
+		s.asOf, s.readsPast = state, true
 	}
 	return err
 }

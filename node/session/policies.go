@@ -29,3 +29,18 @@ func (s *session) checkRowSecurity(stmt sql.Statement) error {
 		Message:  fmt.Sprintf("query would be affected by row-level security policy for table %q", name),
 	}
 }
+
+// checkPastRead applies the newest privileges and policies to a query that is about to run in a
+// local transaction, which knows only those of its own height.
+func (s *session) checkPastRead(q *Query) error {
+	if q.AsOf == nil {
+		return nil
+	}
+	if q.Restricted != "" {
+		return &pgwire.Error{
+			SQLState: "0A000", Message: fmt.Sprintf(
+				"a query with AS OF HEIGHT cannot use sequences under the policies of %q", q.Restricted),
+		}
+	}
+	return q.State.MayRead(s.role, q.Plan)
+}

@@ -94,8 +94,12 @@ func (s *session) lastValuesFor(stmt sql.Statement) []tx.Numbers {
 func (s *session) readVolatile(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
-	if q := b.stmt.(*sql.Select); onlyRandom(q.Plan) {
-		return s.selectRandom(ctx, &Query{Select: q, State: b.state}, out)
+	q := &Query{Select: b.stmt.(*sql.Select), State: b.state}
+	if onlyRandom(q.Plan) {
+		return s.selectRandom(ctx, q, out)
+	}
+	if err := s.checkPastRead(q); err != nil {
+		return "", err
 	}
 	text, err := s.validatorText(ctx, p, b, args)
 	if err != nil {

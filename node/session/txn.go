@@ -20,7 +20,7 @@ import (
 
 // txnSession is the part of a session that its transaction needs.
 type txnSession interface {
-	// ReadState returns the state that the next statement reads.
+	// ReadState returns the state over which the next statement runs locally.
 	ReadState(ctx context.Context) (State, error)
 	// Latest returns the node's newest state, which includes all of the session's committed writes.
 	Latest(ctx context.Context) (State, error)

@@ -14,8 +14,17 @@ import (
 
 var _ txnSession = (*session)(nil)
 
-// ReadState implements txnSession.
-func (s *session) ReadState(ctx context.Context) (State, error) { return s.newest(ctx) }
+// ReadState implements txnSession. It refuses a snapshot that the client has chosen, because a
+// local transaction would apply the privileges and policies of that time.
+func (s *session) ReadState(ctx context.Context) (State, error) {
+	if s.readsPast {
+		return nil, &pgwire.Error{
+			SQLState: "0A000",
+			Message:  "cannot write, lock rows or call volatile functions after SET TRANSACTION SNAPSHOT",
+		}
+	}
+	return s.newest(ctx)
+}
 
 // Latest implements txnSession.
 func (s *session) Latest(ctx context.Context) (State, error) {

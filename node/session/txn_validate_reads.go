@@ -22,7 +22,7 @@ var lockingClause = regexp.MustCompile(`(?i)\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDA
 
 // mustValidate reports whether validators must check what a statement reads.
 func (s *session) mustValidate(stmt sql.Statement, text string) bool {
-	if !s.inOptimisticTxn() {
+	if !s.inOptimisticTxn() || s.readsPast {
 		return false
 	}
 	q, ok := stmt.(*sql.Select)
