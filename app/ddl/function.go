@@ -57,7 +57,8 @@ func (d *Runner) putFunction(f *catalog.Function) {
 }
 
 // updateCallers installs the new body of a replaced function in the definitions that call it. As in
-// PostgreSQL, this needs no privilege on them, because their owners chose to call it.
+// PostgreSQL, this needs no privilege on them, because their owners chose to call it. mayFollow
+// has the exception.
 func (d *Runner) updateCallers(s *sql.CreateFunction) *tx.Reject {
 	for _, f := range s.Callers {
 		d.s.Define().MoveFunction(f)
@@ -66,6 +67,9 @@ func (d *Runner) updateCallers(s *sql.CreateFunction) *tx.Reject {
 	for _, r := range s.Followers {
 		d.s.ChargeCatalog(1)
 		if r.Kind == catalog.PlainView {
+			if rej := d.mayFollow(r, s.Function); rej != nil {
+				return rej
+			}
 			d.s.Define().Replace(r)
 			d.s.Defined(r)
 			d.addStep(func(b Block) { b.Redefine(r) })

@@ -39,6 +39,16 @@ func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 	def.Uses = slices.Compact(named)
 }
 
+// mayFollow checks that the signer may give a plain view the new body of a function. That of a
+// table function reads with the privileges of the view's owner, so it is part of the view's query.
+func (d *Runner) mayFollow(view *catalog.Relation, f *catalog.Function) *tx.Reject {
+	old := d.s.Catalog().ByID(view.ID)
+	if !d.s.X.Rules.ViewRights || f.Kind() != catalog.TableFunction || old.PlanHash == view.PlanHash {
+		return nil
+	}
+	return d.s.MayOwn(old)
+}
+
 // Unauthorized returns the materialized views that must be suspended after the privileges, owners
 // or queries of the changed relations were modified. These are the downstream views whose owners
 // may no longer read their inputs, in dependency order. It reads the state as of the end of the
