@@ -65,7 +65,7 @@ func (b *backend) trace(
 	return b.prover.Why(ctx, &evidence.Why{
 		WhyOptions: o, Snapshot: at.Snapshot, Select: q.Select, Text: text,
 		MayRead: func(id uint32) error { return mayRead(&plan.Scan{Relation: id}) },
-		Query: func(p plan.Node) (rows [][]value.Datum, err error) {
+		Query: func(p plan.Node) ([][]value.Datum, error) {
 			a, err := b.sessions.Queries.Answer(ctx, at, p)
 			if err != nil {
 				return nil, err
@@ -74,11 +74,11 @@ func (b *backend) trace(
 			if err := lineage.CheckCount(a.Len()); err != nil {
 				return nil, err
 			}
-			all := a.Batch(0, a.Len())
-			for i := range all.Len {
-				rows = append(rows, all.Row(i))
+			all, err := a.AllRows()
+			if err != nil {
+				return nil, err
 			}
-			return rows, nil
+			return all.Rows, nil
 		},
 	})
 }

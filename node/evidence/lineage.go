@@ -26,7 +26,8 @@ type Why struct {
 	Snapshot *app.Snapshot
 	Select   *sql.Select
 	Text     string // from which Select was bound
-	// Query evaluates a plan over the snapshot, within the node's limits for queries.
+	// Query evaluates a plan over the snapshot, within the node's limits for queries. The rows
+	// must include the hidden columns.
 	Query func(plan.Node) ([][]value.Datum, error)
 	// MayRead returns an error unless the caller may read a relation.
 	MayRead func(relation uint32) error
