@@ -39,6 +39,9 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 	if q.AsOf != nil && *q.AsOf != uint64(rep.Height) {
 		return fmt.Errorf("it asks for height %d, but the file proves height %d", *q.AsOf, rep.Height)
 	}
+	if q.LacksEnum {
+		return errors.New("the file lacks the definition of an enum that it uses")
+	}
 	for _, n := range q.Missing {
 		if !slices.Contains(rep.Missing, n) {
 			return fmt.Errorf("it may mean another relation %q, which is earlier in the search path",

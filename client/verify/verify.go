@@ -230,6 +230,8 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 		return err
 	}
 	switch {
+	case catalog.Succeeds(r.ID) != r.ID: // it has the name of the relation that it will replace
+		err = errors.New("it belongs to a replacement that is in progress")
 	case e.Blinds(r.ID) && def.Blinding() == 0:
 		err = errors.New("it has no blinded tree")
 	case def.Stored():

@@ -99,7 +99,7 @@ func bindBy(
 		return nil, b.Unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
 	}
 	slices.Sort(b.Views)
-	info.Views = slices.Compact(b.Views)
+	info.Views, info.LacksEnum = slices.Compact(b.Views), b.LacksEnum
 	slices.SortFunc(b.Callable, catalog.Name.Compare)
 	info.Callable = slices.Compact(b.Callable)
 	for i, t := range b.Params {

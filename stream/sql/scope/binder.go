@@ -120,7 +120,7 @@ type Binder struct {
 	Markers        []string // FROM items that get a marker column (see AddMarker)
 	MissingMarkers []string // FROM items that need a marker column and have none
 
-	Rereads, RanksEnums bool // see statement.Info
+	Rereads, RanksEnums, LacksEnum bool // see statement.Info
 
 	collations []string // names of linguistic collations, in order of their numbers
 	sorting    bool     // order.ByRanks is running

@@ -64,6 +64,7 @@ func (b *Binder) enumOf(t value.Type) *catalog.Relation {
 	r := b.enums[n]
 	if r == nil {
 		if r = b.Catalog.TypeNumbered(n); r == nil {
+			b.LacksEnum = true
 			return nil
 		}
 		if b.enums == nil {

@@ -39,6 +39,9 @@ type Info struct {
 	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
 	// enums in a way that needs the feature EnumOrder. Sessions on older networks refuse both.
 	Rereads, RanksEnums bool
+	// LacksEnum is set if the catalog, such as that of a proof file, lacks an enum that the statement
+	// needs. The plan then treats its values as text.
+	LacksEnum bool
 	// RoundsKey: it compares the primary key with a value that the key's type would round.
 	RoundsKey bool
 	// MissesRows is set if protocol versions 1 and 2 look up one key although others may match. It is
