@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"weir/client/verify"
+	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -81,4 +83,19 @@ func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
 		return nil, err
 	}
 	return sql.Query(rep.SQL, cat, sql.Options{Features: features, Path: rep.Path, Schemas: true})
+}
+
+// CheckAnswerable returns an error if the query of a proof file cannot be bound or evaluated with
+// the file's contents. A node does not find that out, since it only collects the rows. The check
+// establishes no trust, and leaves all other faults of the file to Verify.
+func CheckAnswerable(file []byte) error {
+	e, err := verify.Decode(file)
+	if err == nil {
+		root := comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
+		_, err = verify.Verify(file, root, verify.Options{CheckText: checkSQL})
+	}
+	if code := refusal.CodeOf(err); code == refusal.SQL || code == refusal.Evaluation {
+		return fmt.Errorf("the query cannot be proven, because its proof would be %w", err)
+	}
+	return nil
 }

@@ -116,7 +116,9 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 	case f.renew != "":
 		file, err = os.ReadFile(f.renew)
 	default:
-		file, err = c.Prove(ctx, args[0])
+		if file, err = c.Prove(ctx, args[0]); err == nil {
+			err = verdict.CheckAnswerable(file)
+		}
 	}
 	if err != nil || f.renew == "" && f.trust == "" {
 		return file, err

@@ -58,6 +58,7 @@ func TestProveStream(t *testing.T) {
 	}
 	o.during(func() {
 		o.fly(dir)
+		o.refusesUnverifiableProofs(dir)
 		for query := range files {
 			if status, out := o.weir("prove", query, "--node", o.node, "-o", named(query)); status !=
 				exitDone {
@@ -94,5 +95,19 @@ func TestProveStream(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &v); status != exitDone || err != nil ||
 		len(v.Answer.Rows) != 1 || *v.Answer.Rows[0][0] != "5" {
 		t.Errorf("exit status %d, %v\n%s", status, err, out)
+	}
+}
+
+func (o *operated) refusesUnverifiableProofs(dir string) {
+	for query, want := range map[string]string{
+		"SELECT random()":                          "volatile",
+		"SELECT * FROM airports FOR UPDATE":        "locking",
+		"SELECT 1 / (id - 1) FROM flights":         "raise an error",
+		"WITH unused AS (TABLE airports) SELECT 1": "cannot be proven",
+	} {
+		status, out := o.weir("prove", query, "-o", filepath.Join(dir, "refused"), "--node", o.node)
+		if status == exitDone || !strings.Contains(out, want) {
+			o.t.Errorf("%s: %s", query, out)
+		}
 	}
 }

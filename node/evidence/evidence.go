@@ -53,6 +53,12 @@ func of(
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
 		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
 	}
+	if st.Draws || st.Lock != nil {
+		return nil, &api.Error{
+			SQLState: "0A000",
+			Message:  "a query with volatile functions, sequences or a locking clause cannot be proven",
+		}
+	}
 	if st.Role || st.Restricted != "" {
 		return nil, errReadsRole
 	}
