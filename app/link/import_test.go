@@ -394,3 +394,25 @@ func TestUpdateInTheSourceDeletesNoReferringRows(t *testing.T) {
 		contains(t, r.Exec(sql, false), "0A000")
 	}
 }
+
+func TestOldHeaderCannotPinAFormerSource(t *testing.T) {
+	s, r := pair(t)
+	old := s.answer(r.request("stock", s))
+	s.Advance(time.Minute)
+	s.MustExec(`ALTER TABLE stock RENAME TO former; CREATE TABLE stock (id int, n int);
+		INSERT INTO stock VALUES (1, 2)`)
+	r.sync("levels", s)
+	contains(t, r.submit("stock", s, old), "too old")
+	r.expectAll(s)
+}
+
+func TestOwnerOfAServerCannotBeDropped(t *testing.T) {
+	s, x := newSource(t, "north", ""), abcisim.SingleNode(t, "members")
+	x.SignAs("alpha/alpha-admin")
+	x.MustExec("CREATE ROLE clerk; ALTER ROLE clerk SET may_create = on")
+	x.SignAs("clerk/node-alpha")
+	x.MustExec(s.server())
+	x.SignAs("alpha/alpha-admin")
+	contains(t, x.Exec("DROP ROLE clerk", false), "2BP01")
+	x.MustExec("DROP SERVER north; DROP ROLE clerk")
+}

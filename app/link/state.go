@@ -32,6 +32,9 @@ const (
 	TrustPeriod = 14 * 24 * 3600_000_000
 	// PassTimeout is how long a pass over a table must have stalled before another can replace it.
 	PassTimeout = 30_000_000
+	// MaxPinLag is how much older than the server's header the one that resolves a source's name may
+	// be. It is not zero because the links of a server race each other.
+	MaxPinLag = 30_000_000
 )
 
 // Getter looks up keys in a unit of the replicated state.
@@ -236,6 +239,17 @@ func Load(r Getter, relation uint32, server string) *Link {
 
 // Servers returns all servers in the order of their names.
 func Servers(r Reader) []*Server { return scan(r, ServerKey(""), Key(0, ""), decodeServer) }
+
+// ServerOwnedBy returns the name of a server that a role owns, or "".
+func ServerOwnedBy(r Reader, role string) (name string) {
+	r.Scan(ServerKey(""), Key(0, ""), func(key, value []byte) bool {
+		if s := readServerHead(key, wire.NewReader(value)); s.Owner == role {
+			name = s.Name
+		}
+		return name == ""
+	})
+	return name
+}
 
 // All returns all links in the order of their relations and servers.
 func All(r Reader) []*Link { return scan(r, Key(0, ""), PositionKey(""), decodeLink) }

@@ -67,6 +67,11 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 			owned = "function " + f.Name
 		}
 	}
+	if s.Rules.Links {
+		if server := s.ServerOwnedBy(name); server != "" {
+			owned = "server " + server
+		}
+	}
 	if owned != "" {
 		rej := tx.RejectSQL("2BP01", "role "+strconv.Quote(name)+
 			" cannot be dropped because some objects depend on it")

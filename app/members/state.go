@@ -24,6 +24,8 @@ type State struct {
 	*replicated.State
 	Auth  *replicated.Overlay // roles, keys and privileges
 	Lanes lane.Reader         // of producers
+	// ServerOwnedBy returns the name of a server that a role owns, or "".
+	ServerOwnedBy func(role string) string
 	// Defined is the catalog including the transaction's DDL so far, which Catalog gets only on
 	// acceptance.
 	Defined *catalog.Catalog

@@ -3,6 +3,7 @@ package writeset
 import (
 	"math"
 
+	"weir/app/link"
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/schema"
@@ -145,6 +146,9 @@ func (s *State) Members() *members.State {
 		State: s.X, Auth: s.System(units.KindAuth), Lanes: s.System(units.KindLanes), Height: s.Height,
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
 		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls,
+		ServerOwnedBy: func(role string) string {
+			return link.ServerOwnedBy(s.System(units.KindLinks), role)
+		},
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
 			o := s.Binding(s.Network())
 			o.RowSecurity = nil // the network reads all rows
