@@ -80,6 +80,11 @@ func (r rows) Relation(id uint32) state.Reader {
 	if r.s.written[id] && r.s.Relation(id) != nil && r.s.Relation(id).Def.Grows() {
 		return r.s.seen(r.s.RowsOf(id))
 	}
+	// A view that is about to be rebuilt may have new storage, which is empty until the commit.
+	if old := r.s.X.Relations[id]; old != nil &&
+		(old.Def.Kind == catalog.View || old.Def.Kind == catalog.Errors) {
+		return r.s.reader(r.s.X.RowsOf(id))
+	}
 	return r.s.reader(r.s.RowsOf(id))
 }
 
