@@ -1,6 +1,8 @@
 package writeset
 
 import (
+	"slices"
+
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -32,6 +34,9 @@ func (s *State) expandNewView(m *cost.Meter, n *plan.Scan) plan.Node {
 	if r == nil || r.Def.Kind != catalog.View || s.X.Status[n.Relation] != nil {
 		return n
 	}
+	if s.X.Rules.StagedReads && slices.ContainsFunc(r.Def.Inputs, s.changesColumns) {
+		return n // it is reported as being backfilled
+	}
 	query := m.Decode(r.Def.Plan)
 	plan.Link(query, s.Catalog().Blob)
 	out := &plan.Project{Input: s.expandNewViews(m, query)}
@@ -41,4 +46,12 @@ func (s *State) expandNewView(m *cost.Meter, n *plan.Scan) plan.Node {
 		out.Names, out.Hide = append(out.Names, f.Name), append(out.Hide, f.Hidden)
 	}
 	return out
+}
+
+// changesColumns reports whether a view is being replaced by a query with other columns. New views
+// are bound against those, which its current rows do not have.
+func (s *State) changesColumns(view uint32) bool {
+	next := s.Catalog().ByID(catalog.SuccessorOf(view))
+	return next != nil && !slices.EqualFunc(next.Columns, s.Catalog().ByID(view).Columns,
+		func(a, b catalog.Column) bool { return a.Name == b.Name && a.Type == b.Type })
 }

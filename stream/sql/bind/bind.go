@@ -24,7 +24,7 @@ func Bind(
 	if opts.Meter.On() {
 		cat = cat.Counting(opts.Meter.PayScan)
 	}
-	if usesPendingCatalog(&raw) {
+	if usesPendingCatalog(&raw, opts) {
 		cat = cat.Next()
 	}
 	return bindBy((*Binder).ignoringStorage, &raw, cat, opts, rewriter)
@@ -138,9 +138,11 @@ func (b *Binder) checkBound(st statement.Statement) error {
 // usesPendingCatalog reports whether a statement is bound against the pending definitions of views
 // that are being replaced, rather than those that currently answer queries (see
 // catalog.Catalog.Next).
-func usesPendingCatalog(raw *parse.Raw) bool {
-	switch raw.Tree.(type) {
-	case *ast.CreateTableAsStmt, *ast.IndexStmt, *ast.DropStmt, *ast.AlterTableStmt:
+func usesPendingCatalog(raw *parse.Raw, opts statement.Options) bool {
+	switch s := raw.Tree.(type) {
+	case *ast.CreateTableAsStmt: // the query of a table runs now, over the current views
+		return s.ObjType == ast.OBJECT_MATVIEW || !opts.CompleteViews
+	case *ast.IndexStmt, *ast.DropStmt, *ast.AlterTableStmt:
 		return true
 	}
 	return raw.Clauses.Alter != nil

@@ -46,7 +46,10 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	if err := b.checkUniqueIndexes(r, at); err != nil {
 		return err
 	}
-	if err := b.KeepsColumns(old, r, at); err != nil || len(deps) == 0 {
+	if err := b.KeepsColumns(old, r, at); err != nil {
+		return err
+	}
+	if err := b.checkHiddenUnread(old, r, at); err != nil || len(deps) == 0 {
 		return err
 	}
 	was := b.Decode(old.Plan)
@@ -118,4 +121,27 @@ func keepsHidden(old, r *catalog.Relation) bool {
 		is.Since = was.Since
 	}
 	return true
+}
+
+// checkHiddenUnread rejects a new query that moves the hidden columns of a view while a plain view
+// reads one of them.
+func (b *Binder) checkHiddenUnread(old, r *catalog.Relation, at int) (err error) {
+	if !b.Options.CompleteViews || keepsHidden(old, r) {
+		return nil
+	}
+	shown := shownColumns(old)
+	hidden := func(c int) bool { return c >= shown }
+	for _, u := range b.Catalog.Users(old.ID) {
+		if u.Kind != catalog.PlainView {
+			continue
+		}
+		plan.Walk(b.Decode(u.Plan), func(n plan.Node) {
+			s, ok := n.(*plan.Scan)
+			if ok && s.Relation == old.ID && slices.ContainsFunc(s.Columns, hidden) {
+				err = b.Errorf(at, scope.StateBadTable,
+					"cannot move the hidden columns of view %q while %s reads them", r.Name, b.Dependent(u))
+			}
+		})
+	}
+	return err
 }
