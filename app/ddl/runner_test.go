@@ -37,3 +37,10 @@ func TestColumnsOfAReplacementAreNotReadEarly(t *testing.T) {
 		x.SignSQL(replace+"CREATE MATERIALIZED VIEW w AS SELECT z FROM v; CREATE TABLE c AS TABLE w"),
 		x.SignSQL("CREATE VIEW p AS SELECT weir_offset o FROM v"), x.SignSQL(replace))
 }
+
+func TestDeferredForeignKeySurvivesALargeChangeOfType(t *testing.T) {
+	const alter = "COPY c FROM 'load:1' WITH (statement 'ALTER TABLE c ALTER p TYPE bigint'"
+	x := network(t, `CREATE TABLE p (id int PRIMARY KEY);
+		CREATE TABLE c (p int REFERENCES p INITIALLY DEFERRED);`+alter+", step 9)")
+	x.ExpectResults("23503", x.SignSQL("INSERT INTO c VALUES (1);"+alter+")"))
+}

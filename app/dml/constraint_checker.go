@@ -172,7 +172,10 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 	parent, child := c.vals, c.vals
 	mine, theirs := typesOf(rel.Def, f.Columns), typesOf(s.Relation(f.Parent).Def, f.To)
 	fits := true
-	if c.parent {
+	if s.X.Rules.LargeChanges { // a job may have changed either type since the check was deferred
+		child, fits = coerceInts(c.vals, mine)
+		parent, _ = coerceInts(c.vals, theirs)
+	} else if c.parent {
 		child, fits = coerceInts(c.vals, mine)
 	} else if parent, fits = coerceInts(c.vals, theirs); !fits {
 		parent, fits = nil, true
