@@ -44,3 +44,11 @@ func TestDeferredForeignKeySurvivesALargeChangeOfType(t *testing.T) {
 		CREATE TABLE c (p int REFERENCES p INITIALLY DEFERRED);`+alter+", step 9)")
 	x.ExpectResults("23503", x.SignSQL("INSERT INTO c VALUES (1);"+alter+")"))
 }
+
+func TestRejectedTransactionDoesNotRestartASequence(t *testing.T) {
+	x := network(t, "CREATE TABLE t (id serial, v int UNIQUE); INSERT INTO t (v) VALUES (1), (2), (3)")
+	x.ExpectResults("23505 ok",
+		x.SignSQL("TRUNCATE t RESTART IDENTITY; INSERT INTO t (v) VALUES (1), (1)"),
+		x.SignSQL("INSERT INTO t (v) VALUES (4)"))
+	expectValue(x, "SELECT id FROM t WHERE v = 4", "4")
+}

@@ -221,7 +221,13 @@ func (s *State) AdvancedSequences() map[uint32]Counter {
 // in PostgreSQL, a retry then gets past a value that is already taken.
 func (s *State) RestoreSequences(moved map[uint32]Counter) {
 	for _, id := range slices.Sorted(maps.Keys(moved)) {
-		if def := s.X.Catalog.ByID(id); def != nil && def.Sequence != nil && moved[id] != s.Counter(def) {
+		def := s.X.Catalog.ByID(id)
+		if def == nil || def.Sequence == nil {
+			continue
+		}
+		// A restart is undone together with the deletion of the rows that had the earlier values.
+		was := s.Counter(def)
+		if moved[id] != was && (moved[id].Epoch == was.Epoch || !s.X.Rules.StrictStatements) {
 			s.SetCounter(def, moved[id])
 		}
 	}
