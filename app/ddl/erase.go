@@ -8,6 +8,8 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/app/writeset"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
@@ -30,26 +32,23 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	for _, o := range slices.Concat(d.erased[def.ID], d.s.X.Segments[def.ID].Erased) {
+	earlier := slices.Concat(d.s.ErasedFrom(def.ID), d.s.X.Segments[def.ID].Erased)
+	for _, o := range earlier {
 		if e.First < o.End && o.First < e.End {
 			return tx.RejectSQL("55000", fmt.Sprintf("offsets %d to %d of %q are already erased",
 				o.Offset, o.Last-1, def.Name))
 		}
 	}
-	if len(d.erased[def.ID])+len(d.s.X.Segments[def.ID].Erased) >= MaxErasures {
+	if len(earlier) >= MaxErasures {
 		return tx.RejectSQL(
 			"54000", fmt.Sprintf("%q has reached the limit of %d erasures", def.Name, MaxErasures))
 	}
 	if now := d.s.Catalog().ByID(def.ID); now.Corrected() {
-		w := dml.Writer(d.s, d.s.Relation(d.s.Catalog().CorrectionsOf(now).ID), d.s.Budget)
-		if rej := w.Blank(now, e.Offset, e.Last); rej != nil {
+		if rej := d.eraseCorrections(now, e); rej != nil {
 			return rej
 		}
 	}
-	if d.erased == nil {
-		d.erased = map[uint32][]replicated.Erased{}
-	}
-	d.erased[def.ID] = append(d.erased[def.ID], *e)
+	d.s.Erasures = append(slices.Clip(d.s.Erasures), writeset.Erasure{Stream: def.ID, Erased: *e})
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
 		Message:  fmt.Sprintf("rows with weir_offset BETWEEN %d AND %d are erased", e.Offset, e.Last-1),
@@ -58,4 +57,15 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	})
 	d.addStep(func(b Block) { b.Erase(def, *e) })
 	return nil
+}
+
+// eraseCorrections clears the copies of erased rows in a stream's corrections. A backfill may have
+// read such a row already, and would then need its copy to retract it.
+func (d *Runner) eraseCorrections(stream *catalog.Relation, e *replicated.Erased) *tx.Reject {
+	corrections := d.s.Catalog().CorrectionsOf(stream)
+	w := dml.Writer(d.s, d.s.Relation(corrections.ID), d.s.Budget)
+	if rej := w.Blank(stream, e.Offset, e.Last); rej != nil || w.Rows() == 0 {
+		return rej
+	}
+	return d.checkNoBackfill(corrections)
 }

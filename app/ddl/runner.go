@@ -70,10 +70,9 @@ type Runner struct {
 	Rows int64
 
 	s       *writeset.State
-	begun   bool                           // the signer's right to run DDL is checked
-	resumed map[uint32]bool                // views that the transaction resumes
-	erased  map[uint32][]replicated.Erased // the transaction's erasures, by stream
-	steps   []Step                         // of the current statement
+	begun   bool            // the signer's right to run DDL is checked
+	resumed map[uint32]bool // views that the transaction resumes
+	steps   []Step          // of the current statement
 	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
 	computed *dml.Result
 }
@@ -91,7 +90,7 @@ func New(s *writeset.State) *Runner { return &Runner{s: s} }
 // Copy returns a copy of the Runner for a savepoint.
 func (d *Runner) Copy() Runner {
 	out := *d
-	out.resumed, out.erased = maps.Clone(d.resumed), maps.Clone(d.erased)
+	out.resumed = maps.Clone(d.resumed)
 	out.Created, out.Notices = slices.Clip(d.Created), slices.Clip(d.Notices)
 	out.Regranted = slices.Clip(d.Regranted)
 	return out

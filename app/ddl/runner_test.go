@@ -52,3 +52,15 @@ func TestRejectedTransactionDoesNotRestartASequence(t *testing.T) {
 		x.SignSQL("INSERT INTO t (v) VALUES (4)"))
 	expectValue(x, "SELECT id FROM t WHERE v = 4", "4")
 }
+
+func TestErasureLeavesNoRetractedRowBehind(t *testing.T) {
+	x := network(t, `CREATE STREAM s (k int) WITH (corrections = true); INSERT INTO s VALUES (1);
+		INSERT INTO s VALUES (2), (3), (4)`, "backfill_rows=1")
+	const erase = "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 0;"
+	const retract = "DELETE FROM s WHERE k = 1"
+	x.ExpectResults("55000 ok ok 55000", x.SignSQL(erase+retract), x.SignSQL(retract),
+		x.SignSQL("CREATE MATERIALIZED VIEW v AS SELECT sum(k) FROM s"), x.SignSQL(erase))
+	x.RequireViewsLive()
+	expectValue(x, "TABLE v", "9")
+	x.MustExec(erase)
+}

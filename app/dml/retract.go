@@ -3,7 +3,9 @@ package dml
 import (
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // retract executes DELETE on a stream with corrections. Only the stream's owner may do so.
@@ -15,6 +17,9 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		return nil, rej
 	}
 	found, rej := s.AnswerAll(st.Source)
+	if rej == nil {
+		rej = r.checkNotErased(stream.Def, found.Rows)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -24,4 +29,20 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		marks = s.Base.Watermarks()[committed.Marked]
 	}
 	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
+}
+
+// checkNotErased rejects the retraction of rows that the transaction has erased, since their
+// corrections would keep a copy of them.
+func (r *run) checkNotErased(stream *catalog.Relation, rows [][]value.Datum) *tx.Reject {
+	column := len(stream.Columns) + catalog.HiddenOffset
+	for _, e := range r.s.ErasedFrom(stream.ID) {
+		for _, vals := range rows {
+			if offset := uint64(vals[column].I); e.Offset <= offset && offset < e.Last {
+				rej := tx.RejectSQL("55000", "cannot retract a row that the transaction has erased")
+				rej.Hint = "Run DELETE before ERASE."
+				return rej
+			}
+		}
+	}
+	return nil
 }

@@ -57,6 +57,7 @@ func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {
 		vals := w.decode(w.overlay.Get(key))
 		clear(vals[stream.CorrectionColumns():])
 		vals[catalog.CorrectedErased] = value.NewBool(true)
+		w.rows++
 		w.overlay.Set(key, w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals))
 	}
 	return w.spent()

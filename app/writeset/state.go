@@ -85,6 +85,9 @@ type TxState struct {
 	// Halted is true for the views that the transaction has suspended, and false for those that it has
 	// restarted. Savepoints share the map, so it is copy-on-write.
 	Halted map[uint32]bool
+	// Erasures lists the transaction's erasures, which take effect when it commits. It is
+	// copy-on-write too.
+	Erasures []Erasure
 	// DeferredChecks lists the constraint checks for the end of the transaction, newest first. Timings
 	// holds the effect of SET CONSTRAINTS.
 	DeferredChecks *DeferredCheck
@@ -106,6 +109,22 @@ type TxState struct {
 	catalog   *catalog.Catalog                // nil means X.Catalog
 	relations map[uint32]*replicated.Relation // created or altered; nil if dropped
 	engine    *engine.Engine                  // over those relations; built lazily
+}
+
+// Erasure is a range of a stream that a transaction erases.
+type Erasure struct {
+	Stream uint32
+	replicated.Erased
+}
+
+// ErasedFrom returns the transaction's erasures of a stream.
+func (s *State) ErasedFrom(stream uint32) (out []replicated.Erased) {
+	for _, e := range s.Erasures {
+		if e.Stream == stream {
+			out = append(out, e.Erased)
+		}
+	}
+	return out
 }
 
 // New returns an empty write set on top of x and base, for the given height and block time.
