@@ -64,3 +64,19 @@ func TestErasureLeavesNoRetractedRowBehind(t *testing.T) {
 	expectValue(x, "TABLE v", "9")
 	x.MustExec(erase)
 }
+
+func TestLoadMustGenerateColumnsLikeItsTable(t *testing.T) {
+	x := network(t, "CREATE TABLE t (a int PRIMARY KEY, g int GENERATED ALWAYS AS (a * 2) STORED)")
+	x.Command("stage load=1",
+		"CREATE TABLE x (a int PRIMARY KEY, g int GENERATED ALWAYS AS (a * 3) STORED); VALUES (1, 3)")
+	if got := x.Exec("COPY t FROM 'load:1'", false); !strings.Contains(got, "the definition of") {
+		t.Error(got)
+	}
+}
+
+func TestLoadFitsANewTableWithDefaultsAndHistory(t *testing.T) {
+	x := abcisim.NewScript(t)
+	x.Command("stage load=1", "CREATE TABLE x (a int PRIMARY KEY); VALUES (1)")
+	x.ExpectResults("ok", x.SignSQL(`CREATE TABLE t (a int PRIMARY KEY DEFAULT 1.5)
+		WITH (history = true); COPY t FROM 'load:1'`))
+}

@@ -14,6 +14,7 @@ import (
 	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
+	sqlddl "weir/stream/sql/ddl"
 )
 
 // A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks
@@ -183,6 +184,10 @@ func shape(def *catalog.Relation) []byte {
 	out.KeyName, out.Uses, out.Versioned, out.Uniques = "", nil, false, nil
 	out.References = nil                // checked when the load is attached
 	out.PlanCodec, out.Functions = 0, 0 // their effects are in the expressions
+	out.ClearHistory()
+	out.Options = slices.DeleteFunc(slices.Clone(out.Options), func(o catalog.Option) bool {
+		return o.Name == catalog.OptionErased || sqlddl.IsTemplate(o)
+	})
 	out.Columns = slices.Clone(def.Columns)
 	for i := range out.Columns {
 		c := &out.Columns[i]
@@ -200,6 +205,13 @@ func shape(def *catalog.Relation) []byte {
 func (l *Load) Refers(table *catalog.Relation) bool {
 	return slices.EqualFunc(l.Def.References, table.References, func(a, b catalog.Reference) bool {
 		return a.ID == b.ID
+	})
+}
+
+// Generates reports whether the load has computed its generated columns as table does.
+func (l *Load) Generates(table *catalog.Relation) bool {
+	return slices.EqualFunc(l.Def.Columns, table.Columns, func(a, b catalog.Column) bool {
+		return !b.Computed || bytes.Equal(a.Default, b.Default)
 	})
 }
 

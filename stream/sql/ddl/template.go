@@ -135,7 +135,7 @@ func (b *Binder) likeTemplates(
 		})
 	}
 	for _, o := range src.Options {
-		if !isTemplate(o) {
+		if !IsTemplate(o) {
 			continue
 		}
 		t := decodeTemplate(o.Value, decode)
@@ -168,7 +168,7 @@ func (b *Binder) storeTemplates(r *catalog.Relation) {
 		r.Options = r.Options.With(option, text)
 	}
 	for _, o := range r.Options {
-		if !isTemplate(o) {
+		if !IsTemplate(o) {
 			continue
 		}
 		b.Pay(len(r.Options) + len(r.Checks))
@@ -178,7 +178,8 @@ func (b *Binder) storeTemplates(r *catalog.Relation) {
 	}
 }
 
-func isTemplate(o catalog.Option) bool {
+// IsTemplate reports whether an option of a relation holds a template.
+func IsTemplate(o catalog.Option) bool {
 	return strings.HasPrefix(o.Name, defaultOption) || strings.HasPrefix(o.Name, checkOption)
 }
 
@@ -244,7 +245,7 @@ func decodeTemplate(text string, decode func([]byte) expr.Expr) *scope.Template 
 
 // templateCalls reports whether an option is a template that calls the given function.
 func templateCalls(o catalog.Option, function uint32) bool {
-	if !isTemplate(o) {
+	if !IsTemplate(o) {
 		return false
 	}
 	t := decodeTemplate(o.Value, func([]byte) expr.Expr { return nil })
