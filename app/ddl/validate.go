@@ -33,6 +33,9 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	case !bytes.Equal(catalog.AppendDefinition(nil, before), catalog.AppendDefinition(nil, old)):
 		rej.Hint = "Add constraints to a large table in a statement that does nothing else."
 		return false, rej
+	case d.s.X.Rules.StrictStatements && c.Filler(d.s, now).RefersToNewKey():
+		rej.Hint = "Add the foreign key in a later statement than the key that it references."
+		return false, rej
 	case !d.Alone:
 		rej.Hint = "Add constraints to a large table outside a transaction block."
 		return false, rej

@@ -2,6 +2,7 @@ package dml
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 
 	"weir/app/replicated"
@@ -31,7 +32,30 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 	if len(f.uniques)+len(f.references) == 0 {
 		return nil
 	}
-	seen, rej := 0, (*tx.Reject)(nil)
+	if s.X.Rules.StrictStatements && f.RefersToNewKey() {
+		keys := Filler{s: s, def: f.def, uniques: f.uniques}
+		if rej := keys.scan(rel); rej != nil {
+			return rej
+		}
+		f.uniques = nil
+	}
+	return f.scan(rel)
+}
+
+// RefersToNewKey reports whether one of the foreign keys finds its parents through one of the
+// unique constraints, whose entries must then be complete first.
+func (f *Filler) RefersToNewKey() bool {
+	return slices.ContainsFunc(f.references, func(r *catalog.Reference) bool {
+		to := slices.Sorted(slices.Values(r.To))
+		return r.Parent == f.def.ID && slices.ContainsFunc(f.uniques, func(u *catalog.Unique) bool {
+			return slices.Equal(to, slices.Sorted(slices.Values(u.Columns)))
+		})
+	})
+}
+
+// scan validates all rows of the table.
+func (f *Filler) scan(rel *replicated.Relation) (rej *tx.Reject) {
+	s, seen := f.s, 0
 	s.Rows(rel.Def.ID).Scan(nil, nil, func(key, entry []byte) bool {
 		if seen++; seen > table.StatementRows {
 			rej = table.TooManyRows()
