@@ -9,6 +9,7 @@ import (
 	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/node"
 )
 
 // Regression test: if several transactions in one block changed a row, the history recorded only
@@ -95,4 +96,11 @@ func TestErasedKeyIsUnreadableAtEveryHeight(t *testing.T) {
 	n.start(t)
 	c = n.connect(t)
 	check()
+}
+
+func TestTableAsOfNowIsTheSameBeforeAndAfterCommit(t *testing.T) {
+	c := connectTo(t, "postgres://weir@"+node.ServeWithoutConsensus(t, newestVersion)+"/weir")
+	runEach(t, c, "CREATE TABLE t (v int) WITH (history = true)", "INSERT INTO t VALUES (1)", "BEGIN",
+		"UPDATE t SET v = 2", "CREATE TABLE c AS SELECT v FROM t FOR SYSTEM_TIME AS OF now()")
+	expectAll(t, c, "TABLE c", "1", "COMMIT", "", "TABLE c", "1")
 }

@@ -171,7 +171,11 @@ func writer(
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)
-		w.KeepHistory(history, s.Rows(def.ID), s.Stamp())
+		by := s.Stamp()
+		if s.InSession() && !catalog.IsTemporary(def.ID) {
+			by.Time++ // the block that commits the version is later than the snapshot, and than now()
+		}
+		w.KeepHistory(history, s.Rows(def.ID), by)
 	}
 	w.SetEnv(s.Env())
 	if ck != nil && s.X.Rules.Programs {
