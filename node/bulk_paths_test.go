@@ -2,8 +2,10 @@ package node_test
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestLongSeriesOfInsertsKeepsItsSequenceValues(t *testing.T) {
@@ -47,5 +49,29 @@ func TestCopyIntoUncommittedStreamFailsAtOnce(t *testing.T) {
 	_, err := c.CopyFrom(t.Context(), strings.NewReader("1\n"), "COPY s FROM STDIN")
 	if !strings.Contains(fmt.Sprint(err), "55000") {
 		t.Error(err)
+	}
+}
+
+func TestCopyBehavesLikeOneStatement(t *testing.T) {
+	c := connectTo(t, newNetwork(t).url())
+	copyRows := func(text, data string) error {
+		_, err := c.CopyFrom(t.Context(), strings.NewReader(data), text)
+		return err
+	}
+	long := strings.Repeat("x", 40_000) + "\n"
+	runEach(t, c, "CREATE TABLE t (id serial PRIMARY KEY, parent int REFERENCES t, v text)")
+	if err := copyRows("COPY t (v) FROM STDIN", strings.Repeat(long, 5)); err != nil {
+		t.Fatal(err)
+	}
+	expectAll(t, c, "SELECT lastval()", "5", "BEGIN", "")
+	if err := copyRows("COPY t FROM STDIN", "6\t7\t"+long+"7\t6\t"+long); err != nil {
+		t.Fatal("a row that refers to a later one: ", err)
+	}
+	runEach(t, c, "COMMIT", "SET statement_timeout = 20")
+	slow, w := io.Pipe()
+	time.AfterFunc(300*time.Millisecond, func() { _ = w.Close() })
+	_, err := c.CopyFrom(t.Context(), slow, "COPY t FROM STDIN")
+	if !strings.Contains(fmt.Sprint(err), "57014") {
+		t.Error("after statement_timeout: ", err)
 	}
 }

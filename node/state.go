@@ -251,14 +251,14 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 
 // Stage implements session.BulkSender.
 func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64) (
-	height int64, err error,
+	_ tx.OpResult, err error,
 ) {
 	defer app.Recover(&err)
 	done, err := s.gate.Stage(ctx, role, p, began)
 	if err != nil {
-		return 0, undecided(err)
+		return tx.OpResult{}, undecided(err)
 	}
-	return done.Ops[0].Height, nil
+	return done.Ops[0], nil
 }
 
 // HasOtherWriters implements session.BulkSender.

@@ -12,12 +12,15 @@ import (
 
 // stageEffect is a validated part of a load. Its rows are in the write set, in storage that no
 // relation uses.
-type stageEffect struct{ rows, size int }
+type stageEffect struct {
+	rows, size int
+	drawn      []tx.Drawn
+}
 
 func (e stageEffect) apply(b *Block, _ int) tx.OpResult {
 	b.payload += e.size
 	b.rows += uint64(e.rows)
-	return tx.OpResult{Rows: int64(e.rows), Height: b.height, Part: true}
+	return tx.OpResult{Rows: int64(e.rows), Height: b.height, Part: true, Drawn: e.drawn}
 }
 
 // checkStage validates the rows of a load part. A part without rows drops the load.
@@ -41,7 +44,8 @@ func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 	if rej := b.checkEnumLabels(p.Def(), p.Cols); rej != nil {
 		return nil, rej
 	}
-	return stageEffect{int(t.Stage.GetRows()), len(raw)}, p.Write(b.s)
+	rej = p.Write(b.s)
+	return stageEffect{int(t.Stage.GetRows()), len(raw), b.s.LastValues()}, rej
 }
 
 // stepEffect is a validated step of a load's job. Its rows are in the write set.

@@ -107,7 +107,6 @@ func (s *session) bulkCopy(
 	out pgwire.RowWriter,
 ) (string, error) {
 	err := s.finishLoad(ctx, l, l.Copy(copyFormat(st), data, more), out)
-	s.forgetLastValues(l.Table())
 	return fmt.Sprintf("COPY %d", l.Rows), withCopyLine(err, st, nil)
 }
 
@@ -117,6 +116,7 @@ func (s *session) finishLoad(
 	ctx context.Context, l *bulkLoad, err error, out pgwire.RowWriter,
 ) error {
 	s.Sequences.DiscardForTable(l.Table())
+	s.recordLastValues(l.LastValues)
 	if s.lastWrite = max(s.lastWrite, l.Height); err == nil {
 		err = s.attach(ctx, l, out)
 	}

@@ -256,7 +256,7 @@ func (j *job) steps(ctx context.Context) (int64, error) {
 			continue
 		}
 		if err != nil { // whatever becomes of the step, the statement has no effect
-			return 0, cmp.Or(context.Cause(ctx), err)
+			return 0, cmp.Or(context.Cause(ctx), j.explain(err))
 		}
 		s.lastWrite = max(s.lastWrite, done.Height)
 		s.recordLastValues(done.LastValues)
@@ -277,6 +277,20 @@ func (j *job) steps(ctx context.Context) (int64, error) {
 		"could not serialize access: the table is written faster than the statement can follow")
 	rej.Hint = "Pause its writers, or change fewer rows at a time."
 	return 0, rej
+}
+
+// explain adds a hint to the error of a row if the open transaction may have changed that row.
+func (j *job) explain(err error) error {
+	rej := tx.AsReject(err)
+	local, _ := j.s.txn.Local.(LoadImporter)
+	if rej == nil || local == nil || !local.Changed(&plan.Scan{Relation: j.def.ID}) ||
+		!strings.HasPrefix(rej.SQLState, "22") && !strings.HasPrefix(rej.SQLState, "23") {
+		return err
+	}
+	out := *rej
+	out.Hint = "A large statement also processes the rows that its transaction has updated or " +
+		"deleted, as they were before. Commit those changes first."
+	return &out
 }
 
 // rebuildWait limits how long COMMIT waits for the indexes and views of a rewritten table.

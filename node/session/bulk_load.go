@@ -45,9 +45,9 @@ const (
 
 // BulkSender is a Sender that can submit the parts of a bulk load.
 type BulkSender interface {
-	// Stage submits a part and returns the height of the block that committed it. A rejection is
+	// Stage submits a part and returns its result once it is committed. A rejection is
 	// returned as a *tx.Reject. began is the value of now() in column defaults.
-	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
+	Stage(ctx context.Context, role string, p *tx.Part, began int64) (tx.OpResult, error)
 	// HasOtherWriters reports whether recent blocks contained transactions other than parts of loads.
 	HasOtherWriters() bool
 	// NewLoadID returns the ID for a load that this node begins.
@@ -63,6 +63,8 @@ type bulkLoad struct {
 	Height int64
 	// Rows is the number of rows sent so far.
 	Rows int64
+	// LastValues holds the last value that defaults have taken from each sequence.
+	LastValues []tx.Drawn
 
 	ctx        context.Context
 	to         BulkSender
@@ -89,9 +91,9 @@ type bulkPart struct {
 }
 
 type partResult struct {
-	height int64
-	took   time.Duration
-	err    error
+	tx.OpResult
+	took time.Duration
+	err  error
 }
 
 // lineError is the error of a row, with the line of the COPY data at which the row ends.
@@ -233,8 +235,8 @@ func (l *bulkLoad) send(cols []*value.Vec, lines []int32) error {
 	one := bulkPart{make(chan partResult, 1), l.first, lines}
 	go func() {
 		begun := time.Now()
-		height, err := l.to.Stage(l.ctx, l.role, &p, l.began)
-		one.done <- partResult{height, time.Since(begun), err}
+		result, err := l.to.Stage(l.ctx, l.role, &p, l.began)
+		one.done <- partResult{result, time.Since(begun), err}
 	}()
 	l.inFlight, l.Rows = append(l.inFlight, one), l.Rows+int64(n)
 	return nil
@@ -256,7 +258,9 @@ func (l *bulkLoad) await() error {
 	one := l.inFlight[0]
 	l.inFlight = l.inFlight[1:]
 	done := <-one.done
-	l.Height = max(l.Height, done.height)
+	if l.Height = max(l.Height, done.Height); done.Drawn != nil {
+		l.LastValues = done.Drawn
+	}
 	l.pace.observe(done.took, l.to.HasOtherWriters(), int(l.limits.BatchRows))
 	err := done.err
 	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
@@ -307,7 +311,7 @@ func (l *bulkLoad) Drop() {
 		for len(l.inFlight) > 0 {
 			_ = l.await() // the session already has an error
 		}
-		if l.staged {
+		if l.staged || l.ctx.Err() != nil { // a cancelled part may have been committed
 			DropLoad(context.WithoutCancel(l.ctx), l.to, l.role, l.id)
 		}
 	}()

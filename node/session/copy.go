@@ -57,7 +57,16 @@ func (p *prepared) CopiesIn() int {
 func (p *prepared) CopyIn(
 	ctx context.Context, data pgwire.CopyData, out pgwire.RowWriter,
 ) (tag string, err error) {
-	if tag, err = p.copyIn(ctx, data, out); err != nil {
+	ctx, cancel := p.s.vars.WithStatementTimeout(ctx)
+	defer cancel()
+	more := func() ([]byte, error) {
+		next, err := data()
+		if ctx.Err() != nil && (err == nil || errors.Is(err, pgwire.ErrCopyDone)) {
+			return nil, context.Cause(ctx)
+		}
+		return next, err
+	}
+	if tag, err = p.copyIn(ctx, more, out); err != nil {
 		p.s.abortTxn()
 	}
 	return tag, ClientError(err)
@@ -91,7 +100,11 @@ func (p *prepared) copyIn(
 	if err != nil {
 		return "", err
 	}
-	texts, ends, err := insertTexts(st, rows)
+	state, err := p.s.newest(ctx)
+	if err != nil {
+		return "", err
+	}
+	texts, ends, err := insertTexts(st, rows, copyTextScale(state, st))
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
 	}
@@ -121,7 +134,7 @@ func (s *session) findBadRow(
 ) error {
 	state, err := s.newest(ctx)
 	for i := append([]int{0}, ends...)[bad.At]; err == nil && i < ends[bad.At]; i++ {
-		one, _, _ := insertTexts(st, rows[i:i+1])
+		one, _, _ := insertTexts(st, rows[i:i+1], 1)
 		if _, err := s.bindText(state, one[0]); err != nil {
 			return &badRow{At: i, Err: err}
 		}

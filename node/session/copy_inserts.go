@@ -22,9 +22,19 @@ const (
 	maxInlineCopyBytes = 128 << 10
 )
 
+// copyTextScale returns the factor by which the statements of a COPY may exceed the usual size. A
+// row may refer to a later one of its table, which must then be in the same statement.
+func copyTextScale(state State, st *sql.Copy) int {
+	def := state.Catalog().ByID(st.Table)
+	if def != nil && hasReference(def, def.ID) && state.TxLimits().Rules.LargeValues {
+		return 32 // below the limits of 4 MiB and 524,288 tokens
+	}
+	return 1
+}
+
 // insertTexts returns INSERT statements for the rows. ends[i] is the index after the last row of
 // statement i.
-func insertTexts(st *sql.Copy, rows [][]*string) (out []string, ends []int, err error) {
+func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends []int, err error) {
 	names := make([]string, len(st.Columns))
 	for i, c := range st.Columns {
 		names[i] = expr.QuoteIdent(c)
@@ -47,7 +57,7 @@ func insertTexts(st *sql.Copy, rows [][]*string) (out []string, ends []int, err 
 			one.WriteString("'" + strings.ReplaceAll(*v, "'", "''") + "'")
 		}
 		need := 2*len(row) + 2
-		if b.Len() > 0 && (b.Len()+one.Len() > copyTextBytes || tokens+need > copyTextTokens) {
+		if b.Len() > 0 && (b.Len()+one.Len() > scale*copyTextBytes || tokens+need > scale*copyTextTokens) {
 			out, ends, tokens = append(out, b.String()), append(ends, i), 0
 			b.Reset()
 		}

@@ -50,15 +50,6 @@ func (s *session) recordLastValues(list []tx.Drawn) {
 	s.lastValues = all[max(0, len(all)-maxLastValues):]
 }
 
-// forgetLastValues makes currval fail for the sequences of a table, instead of returning a stale
-// value. Validators do not report the values that the parts of a load take.
-func (s *session) forgetLastValues(def *catalog.Relation) {
-	eachDefaultSequence(def, func(id uint32) {
-		s.lastValues = slices.DeleteFunc(slices.Clone(s.lastValues),
-			func(n tx.Numbers) bool { return n.Sequence == id })
-	})
-}
-
 // maxLastValues limits the sequences for which a session remembers currval. A statement carries
 // these values together with its leases.
 const maxLastValues = tx.MaxRanges / 2
