@@ -18,7 +18,9 @@ func (d *Runner) createColumnSequences(stmt sql.Statement) *tx.Reject {
 		}
 		c := &n.Of.Columns[n.Column]
 		e := sql.NextNumber(n.Sequence.ID, c.Type)
-		c.Default = expr.AppendExpr(nil, e)
+		if len(c.Default) == 0 || !d.s.X.Rules.StrictStatements { // SET DEFAULT may follow ADD COLUMN
+			c.Default = expr.AppendExpr(nil, e)
+		}
 		if st, ok := stmt.(*sql.Alter); ok && !n.Later &&
 			n.Column >= len(d.s.Catalog().ByID(n.Of.ID).Columns) {
 			st.Set[n.Column] = e // for the existing rows

@@ -35,8 +35,9 @@ func (c *change) addColumn(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	if fill != nil {
-		c.set[len(c.next.Columns)-1] = fill
+	last := len(c.next.Columns) - 1
+	if c.added[last] = c.next.Columns[last]; fill != nil {
+		c.set[last] = fill
 	}
 	c.st.Judged = c.st.Judged || validate
 	return nil

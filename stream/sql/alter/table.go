@@ -24,6 +24,7 @@ type change struct {
 	at        int
 
 	dropsHistory bool
+	added        map[int]catalog.Column // the new columns, as ADD COLUMN declares them
 }
 
 // tags maps object types to command tags.
@@ -66,6 +67,7 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 	}
 	c := &change{
 		Binder: b, st: &statement.Alter{What: tag}, set: map[int]expr.Expr{}, at: n.Location(),
+		added: map[int]catalog.Column{},
 	}
 	if missingOK && b.isMissing(n) {
 		b.Notice("00000", "relation \""+n.RelName+"\" does not exist, skipping", "")
@@ -206,6 +208,9 @@ func (c *change) end() (statement.Statement, error) {
 			e = scope.ColumnAt(i, c.old.Columns[i].Type)
 		}
 		if e == nil {
+			if c.Options.StrictStatements {
+				col = c.added[i] // a later SET DEFAULT does not apply to existing rows
+			}
 			e = c.DefaultOf(c.next, col)
 		}
 		c.st.Set = append(c.st.Set, e)
