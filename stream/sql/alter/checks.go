@@ -33,7 +33,7 @@ func (c *change) dropLengthChecks(i int) (others []string) {
 			}
 			return false
 		}
-		isLength := ddl.IsLengthCheck(c.next, k)
+		isLength := c.LimitsVarchar(c.next, k)
 		if !isLength {
 			others = append(others, k.Name)
 		}

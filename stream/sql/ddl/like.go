@@ -9,8 +9,10 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // like binds a LIKE clause. It copies the columns of another relation, and the properties that
@@ -136,7 +138,7 @@ func (b *Binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) 
 		names[i] = c.Name
 	}
 	for _, k := range src.Checks {
-		if !all && !IsLengthCheck(src, k) {
+		if !all && !b.LimitsVarchar(src, k) {
 			continue
 		}
 		e, _, err := expr.DecodeExpr(k.Expr)
@@ -211,4 +213,26 @@ func IsLengthCheck(r *catalog.Relation, k catalog.Check) bool {
 	cols := expr.Columns(e)
 	return len(cols) == 1 && strings.HasPrefix(k.SQL,
 		"(length("+parse.QuoteIdent(r.Columns[cols[0]].Name)+") <= ")
+}
+
+// LimitsVarchar is like IsLengthCheck, but tells such a constraint from a user's of the same form.
+func (b *Binder) LimitsVarchar(r *catalog.Relation, k catalog.Check) bool {
+	if !b.Options.StrictStatements {
+		return IsLengthCheck(r, k)
+	}
+	cols := expr.Columns(b.StoredExpr(k.Expr))
+	if len(cols) != 1 || !strings.HasSuffix(k.Name, "_check") {
+		return false
+	}
+	c := r.Columns[cols[0]]
+	limit := strings.TrimSuffix(strings.TrimPrefix(k.SQL, "(length("+c.Name+") <= "), ")")
+	n, err := strconv.Atoi(limit)
+	if err != nil || n <= value.MaxLength && r.PlanCodec > plan.CodecVersion {
+		return false // only tables of protocol version 1 have a constraint for a short varchar
+	}
+	if c.Type != scope.TextType {
+		return c.Type == value.UnboundedVarchar() && n > value.MaxLength
+	}
+	b.Pay(len(r.SQL) / 8) // before version 3, only the statement shows that the column is a varchar
+	return strings.Contains(strings.ReplaceAll(r.SQL, " ", ""), "("+limit+")")
 }
