@@ -101,10 +101,12 @@ func (d *Runner) alterRows(
 	switch now := d.s.Relation(old.ID); {
 	case s.Set != nil:
 		writer := dml.Writer(d.s, now, d.s.Budget)
+		writer.KeptChecks = s.KeptChecks
 		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set, d.s.X.Rules.Histories) }
 		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
-		w = dml.Writer(d.s, now, d.s.Budget).ValidateAll
+		writer := dml.Writer(d.s, now, d.s.Budget)
+		writer.KeptChecks, w = s.KeptChecks, writer.ValidateAll
 	}
 	if rej := w(); rej != nil {
 		return rej

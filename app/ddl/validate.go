@@ -77,6 +77,9 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	}
 	defer func() { n = max(n, int(spent()/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
+	if d.s.X.Rules.StrictStatements {
+		w.KeptChecks = c.KeptChecks(rel.Def)
+	}
 	type entry struct{ key, row []byte }
 	var rows []entry
 	done = true

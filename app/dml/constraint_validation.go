@@ -79,6 +79,16 @@ func (c *Validation) Without(def *catalog.Relation) *catalog.Relation {
 	return &next
 }
 
+// KeptChecks reports, for each CHECK constraint of def, whether it is not under validation.
+func (c *Validation) KeptChecks(def *catalog.Relation) (kept []bool) {
+	added := slices.Sorted(slices.Values(c.Checks))
+	for _, k := range def.Checks {
+		_, found := slices.BinarySearch(added, k.Name)
+		kept = append(kept, !found)
+	}
+	return kept
+}
+
 // Filler returns a Filler for the constraints under validation.
 func (c *Validation) Filler(s *writeset.State, def *catalog.Relation) *Filler {
 	f := &Filler{s: s, def: def}

@@ -274,6 +274,11 @@ func (p *program) encode(cat *catalog.Catalog) []byte {
 	if p.source != nil {
 		b = append(b, plan.Encode(p.source)...)
 	}
+	if st, ok := p.stmt.(*sql.Alter); ok {
+		for _, kept := range st.KeptChecks {
+			b = canon.AppendBool(b, kept)
+		}
+	}
 	for _, c := range p.changed { // SET a = a changes only the generated columns that read a
 		if !p.alters && p.table.Columns[c].Computed {
 			b = canon.AppendU32(b, uint32(c))

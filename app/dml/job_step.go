@@ -128,6 +128,9 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	r.w = table.NewWriter(rel, r.staged, s.Now)
 	r.w.KeepGenerated, r.w.Named = s.X.Rules.CompleteViews, p.named
 	r.w.NoDeltas, r.w.Budget, r.w.Wide = true, s.Budget, s.Budget
+	if st, ok := p.stmt.(*sql.Alter); ok {
+		r.w.KeptChecks = st.KeptChecks
+	}
 	if p.kind != jobPatch { // a patch is checked when it is applied
 		r.w.Watch = loadWatcher(s, l.Def)
 	}

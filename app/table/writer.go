@@ -42,6 +42,9 @@ type Writer struct {
 	// KeepGenerated makes ALTER TABLE, and an UPDATE of other columns, keep the stored values of
 	// generated columns. They can differ from their expressions after a function has been replaced.
 	KeepGenerated bool
+	// KeptChecks is true for each CHECK constraint that ALTER TABLE does not evaluate again. An old
+	// row can fail one that reads current_user, or calls a function that has been replaced.
+	KeptChecks []bool
 	// Named lists the columns that the SET clause of an UPDATE names.
 	Named []int
 	// Budget is charged for the entries that statements read, write and remove. A statement is
@@ -374,6 +377,9 @@ func (w *Writer) check(command catalog.Command, vals []value.Datum) *tx.Reject {
 		return BudgetExceeded()
 	}
 	for i := range w.rel.Def.Checks {
+		if w.KeptChecks != nil && w.KeptChecks[i] {
+			continue
+		}
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)
 		if err != nil {
 			return w.conceal(tx.RejectSQL(err.SQLState, err.Msg))

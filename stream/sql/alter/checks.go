@@ -33,6 +33,7 @@ func (c *change) dropLengthChecks(i int) (others []string) {
 			}
 			return false
 		}
+		c.recheck[k.Name] = true
 		isLength := c.LimitsVarchar(c.next, k)
 		if !isLength {
 			others = append(others, k.Name)
@@ -50,7 +51,7 @@ func (c *change) rebind(names []string, col int) error {
 			continue
 		}
 		if c.Options.StrictStatements {
-			k.SQL = expr.PrintSQL(withoutWidening(checkOf(*k), col), c.columnNames(expr.QuoteIdent))
+			k.SQL = expr.PrintSQL(c.withoutWidening(checkOf(*k)), c.columnNames(expr.QuoteIdent))
 		}
 		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
 		if err != nil {
@@ -69,7 +70,7 @@ func (c *change) rebind(names []string, col int) error {
 			return err
 		}
 		c.reprint(k)
-		c.st.Judged = true
+		c.st.Judged, c.recheck[k.Name] = true, true
 	}
 	return nil
 }
@@ -87,10 +88,10 @@ func (c *change) columnNames(quote func(string) string) []string {
 	return names
 }
 
-// withoutWidening removes the casts of an integer column to a wider integer type. PostgreSQL has
+// withoutWidening removes the casts of a retyped column to a wider integer type. PostgreSQL has
 // operators for mixed integer types and stores no such cast, which would round the values of the
 // column's new type.
-func withoutWidening(e expr.Expr, col int) expr.Expr {
+func (c *change) withoutWidening(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		call, ok := e.(*expr.Call)
 		if !ok || len(call.Args) != 1 {
@@ -98,10 +99,26 @@ func withoutWidening(e expr.Expr, col int) expr.Expr {
 		}
 		arg, ok := call.Args[0].(expr.Column)
 		from, to := arg.T.Kind, call.T.Kind
-		if ok && arg.Index == col && value.Int2 <= from && from < to && to <= value.Int8 &&
-			call.Fn == fn.CastID(from, to) {
-			return expr.Column{Index: col, T: call.T}
+		if ok && value.Int2 <= from && from < to && to <= value.Int8 &&
+			call.Fn == fn.CastID(from, to) &&
+			slices.ContainsFunc(c.retyped, func(r retyped) bool { return r.column == arg.Index }) {
+			return expr.Column{Index: arg.Index, T: call.T}
 		}
 		return e
 	})
+}
+
+// keptChecks returns the value of statement.Alter.KeptChecks.
+func (c *change) keptChecks() (kept []bool) {
+	if !c.Options.StrictStatements {
+		return nil
+	}
+	old := map[string][]byte{}
+	for _, k := range c.old.Checks {
+		old[k.Name] = k.Expr
+	}
+	for _, k := range c.next.Checks {
+		kept = append(kept, !c.recheck[k.Name] && slices.Equal(old[k.Name], k.Expr))
+	}
+	return kept
 }

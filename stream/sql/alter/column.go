@@ -168,13 +168,28 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		}
 	}
 	c.st.Judged = c.st.Judged || length > 0
-	if err := c.AddLengthCheck(c.next, i, length); err != nil {
-		return err
+	c.retyped = append(c.retyped, retyped{i, checks})
+	return c.AddLengthCheck(c.next, i, length)
+}
+
+// retyped is a column whose type has changed, with the names of the CHECK constraints that read it.
+type retyped struct {
+	column int
+	checks []string
+}
+
+// rebindRetyped binds the indexes and constraints over the columns in c.retyped again.
+func (c *change) rebindRetyped() error {
+	for _, r := range c.retyped {
+		if err := c.rebindIndexes(r.column); err != nil {
+			return err
+		}
+		if err := c.rebind(r.checks, r.column); err != nil {
+			return err
+		}
 	}
-	if err := c.rebindIndexes(i); err != nil {
-		return err
-	}
-	return c.rebind(checks, i)
+	c.retyped = nil
+	return nil
 }
 
 // widens reports whether every stored value of the text type old is also a valid stored value of

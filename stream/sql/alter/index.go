@@ -22,7 +22,7 @@ func (c *change) rebindIndexes(col int) error {
 		}
 		keys := slices.Clone(u.Keys)
 		for k := range keys {
-			if err := c.rebindKey(&keys[k], col); err != nil {
+			if err := c.rebindKey(&keys[k]); err != nil {
 				e := c.AsError(err)
 				e.Position = 0
 				e.Detail = "The index " + strconv.Quote(u.Name) + " reads the column " +
@@ -43,7 +43,7 @@ func (c *change) rebindIndexes(col int) error {
 }
 
 // rebindKey binds the text of an index expression again.
-func (c *change) rebindKey(k *catalog.IndexColumn, col int) error {
+func (c *change) rebindKey(k *catalog.IndexColumn) error {
 	if k.Expr == "" {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (c *change) rebindKey(k *catalog.IndexColumn, col int) error {
 	for i, column := range c.next.Columns {
 		names[i] = parse.QuoteIdent(column.Name)
 	}
-	e := withoutWidening(c.StoredExpr([]byte(k.Expr)), col)
+	e := c.withoutWidening(c.StoredExpr([]byte(k.Expr)))
 	raw, err := parse.Query("SELECT "+index.Text(e, names), c.Meter)
 	if err != nil {
 		return err

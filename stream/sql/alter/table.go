@@ -25,6 +25,8 @@ type change struct {
 
 	dropsHistory bool
 	added        map[int]catalog.Column // the new columns, as ADD COLUMN declares them
+	retyped      []retyped              // the columns whose checks and indexes must be bound again
+	recheck      map[string]bool        // the constraints that were dropped, or read such a column
 }
 
 // tags maps object types to command tags.
@@ -46,12 +48,19 @@ func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
 	if c.old == nil {
 		return c.st, nil
 	}
-	for _, cmd := range b.commands(s) {
+	cmds := b.commands(s)
+	for i, cmd := range cmds {
 		b.PayDefinition(c.next)
 		if err := c.checkIdentity(cmd); err != nil {
 			return nil, err
 		}
 		if err := c.subcommand(cmd); err != nil {
+			return nil, err
+		}
+		if b.Options.StrictStatements && i+1 < len(cmds) && pass(cmds[i+1]) == passType {
+			continue // an expression may be valid only once all its columns have their new types
+		}
+		if err := c.rebindRetyped(); err != nil {
 			return nil, err
 		}
 	}
@@ -67,7 +76,7 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 	}
 	c := &change{
 		Binder: b, st: &statement.Alter{What: tag}, set: map[int]expr.Expr{}, at: n.Location(),
-		added: map[int]catalog.Column{},
+		added: map[int]catalog.Column{}, recheck: map[string]bool{},
 	}
 	if missingOK && b.isMissing(n) {
 		b.Notice("00000", "relation \""+n.RelName+"\" does not exist, skipping", "")
@@ -157,6 +166,8 @@ func (c *change) subcommand(cmd *ast.AlterTableCmd) error {
 		return c.dropExpression(cmd)
 	case ast.AT_AddIdentity, ast.AT_SetIdentity, ast.AT_DropIdentity:
 		return c.identity(cmd)
+	case ast.AT_DropConstraint:
+		c.recheck[cmd.Name] = true
 	}
 	known, validate, err := c.AlterConstraint(c.next, cmd)
 	if err != nil {
@@ -198,7 +209,7 @@ func (c *change) end() (statement.Statement, error) {
 	if err := cmp.Or(c.checkHistory(), c.CheckBlinded(c.old, c.next, c.at)); err != nil {
 		return nil, err
 	}
-	c.st.Relation = c.next
+	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()
 	if len(c.set) == 0 {
 		return c.st, nil
 	}

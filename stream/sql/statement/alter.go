@@ -20,6 +20,9 @@ type Alter struct {
 	Set []expr.Expr
 	// Judged is set if existing rows must be validated against the constraints of the new definition.
 	Judged bool
+	// KeptChecks is true for each CHECK constraint of Relation that the statement does not affect.
+	// Existing rows are not validated against those.
+	KeptChecks []bool
 	// Sequences holds the new definitions of the sequences of identity columns whose type changes.
 	Sequences []*catalog.Relation
 	// Roles lists the roles that the statement names in a policy. They must exist.
