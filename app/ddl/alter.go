@@ -82,6 +82,9 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 
 // changeWithSequences stages the new definitions of a relation and of its columns' sequences.
 func (d *Runner) changeWithSequences(s *sql.Alter) *tx.Reject {
+	if rej := d.moveSequences(s.Relation); rej != nil {
+		return rej
+	}
 	if rej := d.change(s.Relation); rej != nil {
 		return rej
 	}
@@ -205,16 +208,32 @@ func (d *Runner) makeIndexes(list []*catalog.Index) *tx.Reject {
 	for _, x := range list {
 		def := d.s.Catalog().ByID(x.Of)
 		def.Uniques = slices.Clone(def.Uniques) // shared with the previous definition
-		unique := def.UniqueBy(x.ID)
+		unique, was := def.UniqueBy(x.ID), x.ID
 		if err := d.s.Define().CreateIndex(x); err != nil {
 			return statement.Refused(err)
 		}
 		if unique != nil {
 			unique.ID = x.ID
 		}
+		if d.s.X.Rules.StrictStatements {
+			d.renumberIndex(def, was, x.ID)
+		}
 		d.addStep(func(b Block) { b.DefineIndex(x) })
 	}
 	return nil
+}
+
+// renumberIndex transfers the comment and the effect of SET CONSTRAINTS to a recreated index.
+func (d *Runner) renumberIndex(def *catalog.Relation, old, id uint32) {
+	if text := def.Comments.On(catalog.OnIndex, old, ""); text != "" {
+		def.Comments = def.Comments.With(catalog.Comment{On: catalog.OnIndex, Number: old}).
+			With(catalog.Comment{On: catalog.OnIndex, Number: id, Text: text})
+	}
+	if t := d.s.Timings; t != nil {
+		if deferred, ok := t.By[old]; ok {
+			d.s.Timings = t.With([]uint32{id}, deferred)
+		}
+	}
 }
 
 func (d *Runner) removeIndex(x *catalog.Index) {

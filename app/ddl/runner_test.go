@@ -80,3 +80,9 @@ func TestLoadFitsANewTableWithDefaultsAndHistory(t *testing.T) {
 	x.ExpectResults("ok", x.SignSQL(`CREATE TABLE t (a int PRIMARY KEY DEFAULT 1.5)
 		WITH (history = true); COPY t FROM 'load:1'`))
 }
+
+func TestSequenceMovesWithItsTable(t *testing.T) {
+	x := network(t, `CREATE SCHEMA a; CREATE TABLE a.t (id serial); ALTER TABLE a.t SET SCHEMA public;
+		DROP SCHEMA a`)
+	x.ExecAndRestart("INSERT INTO t VALUES (nextval('t_id_seq'))", "ok 1")
+}

@@ -105,3 +105,19 @@ func (d *Runner) createSequence(s *sql.CreateSequence) *tx.Reject {
 	}
 	return d.create(s.Relation, nil, false)
 }
+
+// moveSequences moves the sequences of a table's columns along with it, if its next definition is
+// in another schema.
+func (d *Runner) moveSequences(table *catalog.Relation) *tx.Reject {
+	if !d.s.X.Rules.StrictStatements || d.s.Catalog().ByID(table.ID).Schema == table.Schema {
+		return nil
+	}
+	for _, seq := range d.s.Catalog().Owned(table.ID) {
+		next := *seq
+		next.Schema = table.Schema
+		if rej := d.change(&next); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}

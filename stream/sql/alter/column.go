@@ -79,6 +79,9 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
+	if err := c.dropSelfReferences(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
 	if err := c.dropPolicies(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
@@ -270,7 +273,7 @@ func (c *change) retype(i int, t value.Type) error {
 		source = exprOf(was)
 		c.KeepUncast(was)
 	}
-	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&
+	if seq := c.Sequences().Of(c.old, i); seq != nil && c.Options.StrictStatements &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {
 		source = sequence.Default(seq.ID, value.Of(value.Int8)) // without the cast to the old type
 	}

@@ -95,6 +95,9 @@ func (b *Binder) replacesPlain(r *catalog.Relation, at int) error {
 		return b.Errorf(at, scope.StateWrongObject, "%q is not a view", r.Name)
 	}
 	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
+	if b.Options.CompleteViews {
+		r.Comments = old.Comments
+	}
 	return nil
 }
 

@@ -29,7 +29,7 @@ func (c *change) checkIdentity(cmd *ast.AlterTableCmd) error {
 			return c.Errorf(c.at, scope.StateBadParameter,
 				"identity column type must be smallint, integer, or bigint")
 		}
-		if seq := c.Catalog.OwnedBy(c.old.ID, i); err == nil && seq != nil {
+		if seq := c.Sequences().Of(c.old, i); err == nil && seq != nil {
 			next := *seq
 			next.Sequence = seq.Sequence.As(t.Kind)
 			if s := next.Sequence; s.Min >= s.Max || s.Start < s.Min || s.Start > s.Max {
@@ -83,7 +83,7 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 	}
 	if cmd.Subtype == ast.AT_DropIdentity {
 		col.Identity, col.Default = catalog.NoIdentity, nil
-		if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil {
+		if seq := c.Sequences().Of(c.old, i); seq != nil {
 			c.st.Drops = append(c.st.Drops, seq.ID)
 		}
 		return nil

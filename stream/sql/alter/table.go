@@ -94,6 +94,8 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 		return nil, b.Errorf(c.at, scope.StateWrongObject,
 			"%q belongs to %q and cannot be altered separately",
 			old.Name, b.Catalog.ByID(old.Of).Name)
+	case kind == ast.OBJECT_SEQUENCE && old.Kind != catalog.Numbers && b.Options.StrictStatements:
+		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a sequence", old.Name)
 	case !fits && kind == ast.OBJECT_VIEW:
 		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a view", old.Name)
 	case !fits:
@@ -207,6 +209,9 @@ func (c *change) end() (statement.Statement, error) {
 		return nil, err
 	}
 	if err := cmp.Or(c.checkHistory(), c.CheckBlinded(c.old, c.next, c.at)); err != nil {
+		return nil, err
+	}
+	if err := c.checkSequencesUnused(); err != nil {
 		return nil, err
 	}
 	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()

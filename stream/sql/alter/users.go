@@ -91,3 +91,37 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	c.CascadeNotice(cascaded)
 	return nil
 }
+
+// dropSelfReferences drops the table's own foreign keys to a column. Without cascade, one that does
+// not include the column itself is an error.
+func (c *change) dropSelfReferences(col int, cascade bool) error {
+	refers := func(f catalog.Reference) bool {
+		return c.Options.StrictStatements && f.Parent == c.old.ID && slices.Contains(f.To, col) &&
+			!slices.Contains(f.Columns, col)
+	}
+	if i := slices.IndexFunc(c.next.References, refers); i >= 0 && !cascade {
+		e := c.Errorf(c.at, scope.StateDependents,
+			"cannot drop column %q because constraint %q depends on it", c.old.Columns[col].Name,
+			c.next.References[i].Name)
+		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
+		return e
+	}
+	c.next.References = slices.DeleteFunc(c.next.References, refers)
+	return nil
+}
+
+// checkSequencesUnused rejects dropping the sequence of a column while another table uses it.
+func (c *change) checkSequencesUnused() error {
+	if !c.Options.StrictStatements || len(c.st.Drops) == 0 && c.next.Oldest == c.old.Oldest {
+		return nil
+	}
+	own := map[uint32]*catalog.Relation{c.old.ID: c.old}
+	for _, seq := range c.Catalog.Owned(c.old.ID) {
+		if c.next.Columns[seq.Sequence.Column].Dropped() || slices.Contains(c.st.Drops, seq.ID) {
+			if err := c.Sequences().CheckUnused(seq, own); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

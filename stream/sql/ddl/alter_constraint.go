@@ -99,7 +99,13 @@ func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error
 func (b *Binder) checkUnreferenced(
 	r *catalog.Relation, u *catalog.Unique, what string, cascade bool,
 ) error {
+	if b.Options.StrictStatements && !servesReferences(r, u) {
+		return nil
+	}
 	for _, child := range b.Catalog.ReferredBy(r.ID) {
+		if child.ID == r.ID && b.Options.StrictStatements {
+			child = r // without the foreign keys that the statement has dropped
+		}
 		for _, f := range child.References {
 			if f.Parent != r.ID || !u.OnColumns() || !sameColumns(f.To, u.Columns) {
 				continue
@@ -117,6 +123,21 @@ func (b *Binder) checkUnreferenced(
 		}
 	}
 	return nil
+}
+
+// servesReferences reports whether foreign keys to the columns of u may depend on it, because r has
+// no older key on them.
+func servesReferences(r *catalog.Relation, u *catalog.Unique) bool {
+	for _, o := range r.Uniques {
+		if o.ID == u.ID {
+			break
+		}
+		if o.Timing == catalog.Immediate && o.Where == nil && o.OnColumns() &&
+			sameColumns(o.Columns, u.Columns) {
+			return false
+		}
+	}
+	return u.Where == nil && !sameColumns(r.Key, u.Columns)
 }
 
 func sameColumns(x, y []int) bool {

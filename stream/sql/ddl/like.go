@@ -111,7 +111,7 @@ func (b *Binder) likeIdentity(src *catalog.Relation, from int, r *catalog.Relati
 	if err := b.Sequences().AddSequence(r, to, nil); err != nil {
 		return err
 	}
-	if model := b.Catalog.OwnedBy(src.ID, from); model != nil {
+	if model := b.Sequences().Of(src, from); model != nil {
 		options := *model.Sequence
 		options.Table, options.Column = 0, 0
 		b.NewSequences[len(b.NewSequences)-1].Sequence.Sequence = &options

@@ -24,6 +24,9 @@ func (b *Binder) replaces(n *ast.RangeVar, r *catalog.Relation, ifNotExists bool
 		return b.Errorf(n.Location(), scope.StateWrongObject, "%q is not a materialized view", r.Name)
 	}
 	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
+	if b.Options.CompleteViews {
+		r.Comments = old.Comments
+	}
 	return nil
 }
 

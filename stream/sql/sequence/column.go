@@ -119,3 +119,16 @@ func (b Binder) freeName(r *catalog.Relation, column string) string {
 		}
 	}
 }
+
+// Of returns the sequence of a serial or identity column, or nil. A serial column that became an
+// identity column owns two, so the one in its default has precedence.
+func (b Binder) Of(r *catalog.Relation, column int) (out *catalog.Relation) {
+	for _, seq := range b.Catalog.Owned(r.ID) {
+		if seq.Sequence.Column == column && (out == nil ||
+			b.Options.StrictStatements && r.Columns[column].Identity != catalog.NoIdentity &&
+				UsedByDefault(r.Columns[column], seq.ID)) {
+			out = seq
+		}
+	}
+	return out
+}
