@@ -86,3 +86,11 @@ func TestSequenceMovesWithItsTable(t *testing.T) {
 		DROP SCHEMA a`)
 	x.ExecAndRestart("INSERT INTO t VALUES (nextval('t_id_seq'))", "ok 1")
 }
+
+func TestStoredExpressionsStayValid(t *testing.T) {
+	x := network(t, `CREATE FUNCTION f() RETURNS text RETURN 'x';
+		CREATE TABLE t (a int, g text GENERATED ALWAYS AS (f()) STORED);
+		ALTER TABLE t ADD CHECK (weir_rowid > 0)`)
+	x.ExpectResults("0A000 42P17", x.SignSQL("CREATE TABLE u (LIKE t INCLUDING ALL)"),
+		x.SignSQL("CREATE OR REPLACE FUNCTION f() RETURNS text RETURN current_user"))
+}

@@ -132,8 +132,7 @@ func servesReferences(r *catalog.Relation, u *catalog.Unique) bool {
 		if o.ID == u.ID {
 			break
 		}
-		if o.Timing == catalog.Immediate && o.Where == nil && o.OnColumns() &&
-			sameColumns(o.Columns, u.Columns) {
+		if keyOn(u.Columns)(o) {
 			return false
 		}
 	}

@@ -179,8 +179,7 @@ func (b *Binder) reference(r *catalog.Relation, c constraintDecl) error {
 		return b.notValid(c.Constraint)
 	}
 	parent := r
-	if in, name, err := b.ResolveName(c.Pktable); r.ID != 0 || err != nil || name != r.Name ||
-		in.Lookup(name) != nil {
+	if !b.namesNewTable(c.Pktable, r) {
 		if parent, err = b.Relation(c.Pktable); err != nil {
 			return err
 		}
@@ -215,7 +214,52 @@ func (b *Binder) reference(r *catalog.Relation, c constraintDecl) error {
 		return err
 	}
 	r.References = append(r.References, f)
+	return b.checkReference(parent, &f, c.Location())
+}
+
+// namesNewTable reports whether a name refers to r, which is not in the catalog yet.
+func (b *Binder) namesNewTable(n *ast.RangeVar, r *catalog.Relation) bool {
+	in, name, err := b.ResolveName(n)
+	if r.ID != 0 || err != nil || name != r.Name {
+		return false
+	}
+	other, path := in.Lookup(name), in.Path()
+	switch {
+	case !b.Options.StrictStatements:
+		return other == nil
+	case n.SchemaName != "":
+		return path[0] == r.Schema
+	case other == nil:
+		return true
+	case !slices.Contains(path, catalog.Temporary):
+		path = slices.Insert(path, 0, catalog.Temporary)
+	}
+	at := slices.Index(path, r.Schema)
+	return at >= 0 && at < slices.Index(path, other.Schema)
+}
+
+// checkReference rejects a foreign key that would set other columns than its own, or whose parents
+// need not be unique within a transaction.
+func (b *Binder) checkReference(parent *catalog.Relation, f *catalog.Reference, at int) error {
+	if !b.Options.StrictStatements {
+		return nil
+	}
+	if slices.ContainsFunc(f.Set, func(c int) bool { return !slices.Contains(f.Columns, c) }) {
+		return b.Errorf(at, "42P10", "a column of an ON DELETE SET action must be part of the foreign key")
+	}
+	if !sameColumns(parent.Key, f.To) && !slices.ContainsFunc(parent.Uniques, keyOn(f.To)) {
+		return b.Errorf(at, "55000", "cannot use a deferrable primary key for referenced table %q",
+			parent.Name)
+	}
 	return nil
+}
+
+// keyOn returns a test for the unique constraints that a foreign key to the columns can use.
+func keyOn(columns []int) func(catalog.Unique) bool {
+	return func(u catalog.Unique) bool {
+		return u.Timing == catalog.Immediate && u.Where == nil && u.OnColumns() &&
+			sameColumns(u.Columns, columns)
+	}
 }
 
 func actionOf(b byte) catalog.Action {
@@ -240,10 +284,7 @@ func (b *Binder) referencedColumns(parent *catalog.Relation, c constraintDecl) (
 	if err != nil {
 		return nil, err
 	}
-	same := func(columns []int) bool { return sameColumns(columns, to) }
-	if same(key) || slices.ContainsFunc(parent.Uniques, func(u catalog.Unique) bool {
-		return u.Timing == catalog.Immediate && u.Where == nil && u.OnColumns() && same(u.Columns)
-	}) {
+	if sameColumns(key, to) || slices.ContainsFunc(parent.Uniques, keyOn(to)) {
 		return to, nil
 	}
 	return nil, b.Errorf(c.Location(), "42830",
@@ -289,6 +330,32 @@ func (b *Binder) bindConstraints(r *catalog.Relation, list []constraintDecl) err
 		}
 	}
 	return nil
+}
+
+// columnConstraints returns the constraints of a column. With StrictStatements, each attribute such
+// as DEFERRABLE is merged into the constraint directly before it.
+func (b *Binder) columnConstraints(n *ast.ColumnDef) (out []*ast.Constraint, _ error) {
+	for _, item := range scope.Items(n.Constraints) {
+		c, ok := item.(*ast.Constraint)
+		if !ok {
+			continue
+		}
+		deferred := c.Contype == ast.CONSTR_ATTR_DEFERRED
+		if !b.Options.StrictStatements || !deferred && c.Contype != ast.CONSTR_ATTR_DEFERRABLE {
+			out = append(out, c)
+			continue
+		}
+		at := len(out) - 1
+		if at > 0 && !deferred && out[at].Contype == ast.CONSTR_ATTR_IMMEDIATE {
+			at--
+		}
+		if at < 0 || out[at].Contype != ast.CONSTR_PRIMARY && out[at].Contype != ast.CONSTR_UNIQUE &&
+			out[at].Contype != ast.CONSTR_FOREIGN {
+			return nil, b.Errorf(c.Location(), scope.StateSyntax, "misplaced DEFERRABLE clause")
+		}
+		out[at].Deferrable, out[at].Initdeferred = true, out[at].Initdeferred || deferred
+	}
+	return out, nil
 }
 
 // attribute applies an attribute such as DEFERRABLE to the preceding column constraint. ok is false

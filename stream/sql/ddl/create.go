@@ -260,11 +260,13 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 			return err
 		}
 	}
-	for _, c := range scope.Items(n.Constraints) {
-		if c, ok := c.(*ast.Constraint); ok {
-			if err := b.constraint(c, r, out, i); err != nil {
-				return err
-			}
+	constraints, err := b.columnConstraints(n)
+	if err != nil {
+		return err
+	}
+	for _, c := range constraints {
+		if err := b.constraint(c, r, out, i); err != nil {
+			return err
 		}
 	}
 	if !parse.IsNil(n.RawDefault) {
@@ -283,7 +285,10 @@ func (b *Binder) constraint(
 		if ok, err := b.attribute(c, out); ok || err != nil {
 			return err
 		}
-		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN {
+		// Rows cannot be stored by a key that may have duplicates.
+		deferrableKey := c.Contype == ast.CONSTR_PRIMARY && timingOf(c) != catalog.Immediate &&
+			b.Options.StrictStatements
+		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey {
 			out.constraints = append(out.constraints, constraintDecl{c, col})
 			return nil
 		}
@@ -451,6 +456,9 @@ func (b *Binder) bindExprs(r *catalog.Relation, sh *tableShape) error {
 func (b *Binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, error) {
 	taken := func(name string) bool {
 		b.PayName(r)
+		if b.Options.StrictStatements && r.ID != 0 && !r.TakesConstraint(name) {
+			return true
+		}
 		return name == catalog.KeyName(r) || slices.ContainsFunc(r.Checks,
 			func(o catalog.Check) bool { return o.Name == name })
 	}

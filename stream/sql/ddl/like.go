@@ -29,6 +29,10 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	out.likes++
 	has := func(o ast.TableLikeOption) bool { return options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
 	strict := b.Options.StrictStatements
+	if strict && b.copiesRowNumber(src, has) {
+		return b.Unsupported(n.Relation.Location(), "copying an expression that reads weir_rowid is",
+			"Exclude it, and add it afterwards.")
+	}
 	to := map[int]int{}
 	for _, i := range src.ShownColumns() {
 		c := src.Columns[i]
@@ -78,6 +82,22 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	return nil
 }
 
+// copiesRowNumber reports whether LIKE would copy an expression over the hidden row number, which
+// is not among the copied columns.
+func (b *Binder) copiesRowNumber(src *catalog.Relation, has func(ast.TableLikeOption) bool) bool {
+	reads := func(o ast.TableLikeOption, code []byte) bool {
+		return has(o) && len(code) > 0 &&
+			slices.Contains(expr.Columns(b.StoredExpr(code)), src.RowNumber())
+	}
+	column := func(c catalog.Column) bool { return reads(ast.CREATE_TABLE_LIKE_GENERATED, c.Default) }
+	check := func(k catalog.Check) bool { return reads(ast.CREATE_TABLE_LIKE_CONSTRAINTS, k.Expr) }
+	index := func(x *catalog.Index) bool {
+		return reads(ast.CREATE_TABLE_LIKE_INDEXES, src.Condition(x))
+	}
+	return src.RowNumber() >= 0 && (slices.ContainsFunc(src.Columns, column) ||
+		slices.ContainsFunc(src.Checks, check) || slices.ContainsFunc(b.Catalog.Indexes(src.ID), index))
+}
+
 var likeWords = map[string]ast.TableLikeOption{
 	"comments": ast.CREATE_TABLE_LIKE_COMMENTS, "constraints": ast.CREATE_TABLE_LIKE_CONSTRAINTS,
 	"defaults": ast.CREATE_TABLE_LIKE_DEFAULTS, "generated": ast.CREATE_TABLE_LIKE_GENERATED,
@@ -122,6 +142,9 @@ func (b *Binder) likeIdentity(src *catalog.Relation, from int, r *catalog.Relati
 // likeUnique returns a declaration that copies a unique constraint of src.
 func likeUnique(src *catalog.Relation, u catalog.Unique) constraintDecl {
 	c := ast.NewConstraint(ast.CONSTR_UNIQUE)
+	if u.Primary {
+		c.Contype = ast.CONSTR_PRIMARY
+	}
 	c.Keys, c.NullsNotDistinct = ast.NewNodeList(), u.NullsNotDistinct
 	c.Deferrable, c.Initdeferred = u.Timing != catalog.Immediate, u.Timing == catalog.InitiallyDeferred
 	for _, i := range u.Columns {
@@ -156,7 +179,9 @@ func (b *Binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) 
 func (b *Binder) likeIndexes(
 	n *ast.TableLikeClause, src, r *catalog.Relation, to map[int]int, out *tableShape,
 ) error {
-	if _, key := src.PrimaryKey(); len(key) > 0 {
+	deferrable := b.Options.StrictStatements && slices.ContainsFunc(src.Uniques,
+		func(u catalog.Unique) bool { return u.Primary && u.Timing != catalog.Immediate })
+	if _, key := src.PrimaryKey(); len(key) > 0 && !deferrable {
 		if out.key != nil {
 			return b.Errorf(n.Relation.Location(), scope.StateBadTable,
 				"multiple primary keys for a table are not allowed")
@@ -167,7 +192,7 @@ func (b *Binder) likeIndexes(
 	}
 	for _, u := range src.Uniques {
 		switch {
-		case u.Primary:
+		case u.Primary && !deferrable:
 		case !u.OnColumns():
 			b.likeExpressionIndex(u, r, to)
 		case b.Options.StrictStatements && u.Where != nil:

@@ -294,7 +294,8 @@ func (b *Binder) expand(r *catalog.Relation, option string, t *scope.Template) (
 	if err != nil {
 		return nil, err
 	}
-	if (k != nil || c.Computed) && (scope.ReadsNow(e) || expr.Draws(e)) {
+	if (k != nil || c.Computed) && (scope.ReadsNow(e) || expr.Draws(e)) ||
+		k == nil && c.Computed && expr.ReadsRole(e) {
 		return nil, b.Errorf(0, StateInvalid, "a check or a generated column would not be immutable")
 	}
 	names, fields := make([]string, len(r.Columns)), make([]plan.Field, len(r.Columns))
