@@ -23,7 +23,7 @@ func expectValue(x *abcisim.Script, query, want string) {
 
 func TestViewKeepsItsRowsInTheTransactionThatRebuildsIt(t *testing.T) {
 	x := network(t, `CREATE TABLE t AS SELECT generate_series(1, 1100) i;
-		CREATE MATERIALIZED VIEW v AS TABLE t`)
+		CREATE MATERIALIZED VIEW v AS TABLE t`, "backfill_rows=100000")
 	x.ExpectResults("ok", x.SignSQL(`ALTER MATERIALIZED VIEW v SUSPEND;
 		ALTER MATERIALIZED VIEW v RESUME; CREATE TABLE c AS SELECT count(*) FROM v`))
 	expectValue(x, "TABLE c", "1100")
@@ -32,9 +32,9 @@ func TestViewKeepsItsRowsInTheTransactionThatRebuildsIt(t *testing.T) {
 func TestColumnsOfAReplacementAreNotReadEarly(t *testing.T) {
 	x := network(t, `CREATE STREAM s (k int); INSERT INTO s VALUES (1);
 		CREATE MATERIALIZED VIEW v AS SELECT k FROM s`)
-	const replace = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 7::bigint z FROM s;"
-	x.ExpectResults("42703 55000 ok 42P16", x.SignSQL(replace+"CREATE TABLE c AS SELECT z FROM v"),
-		x.SignSQL(replace+"CREATE MATERIALIZED VIEW w AS SELECT z FROM v; CREATE TABLE c AS TABLE w"),
+	const replace = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 7::bigint z FROM s"
+	x.ExpectResults("42703 55000 ok 42P16", x.SignSQL(replace+";CREATE TABLE c AS SELECT z FROM v"),
+		x.SignSQL(replace+";CREATE MATERIALIZED VIEW w AS SELECT z FROM v; CREATE TABLE c AS TABLE w"),
 		x.SignSQL("CREATE VIEW p AS SELECT weir_offset o FROM v"), x.SignSQL(replace))
 }
 
@@ -56,9 +56,9 @@ func TestRejectedTransactionDoesNotRestartASequence(t *testing.T) {
 func TestErasureLeavesNoRetractedRowBehind(t *testing.T) {
 	x := network(t, `CREATE STREAM s (k int) WITH (corrections = true); INSERT INTO s VALUES (1);
 		INSERT INTO s VALUES (2), (3), (4)`, "backfill_rows=1")
-	const erase = "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 0;"
+	const erase = "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 0"
 	const retract = "DELETE FROM s WHERE k = 1"
-	x.ExpectResults("55000 ok ok 55000", x.SignSQL(erase+retract), x.SignSQL(retract),
+	x.ExpectResults("55000 ok ok 55000", x.SignSQL(erase+";"+retract), x.SignSQL(retract),
 		x.SignSQL("CREATE MATERIALIZED VIEW v AS SELECT sum(k) FROM s"), x.SignSQL(erase))
 	x.RequireViewsLive()
 	expectValue(x, "TABLE v", "9")
@@ -75,7 +75,7 @@ func TestLoadMustGenerateColumnsLikeItsTable(t *testing.T) {
 }
 
 func TestLoadFitsANewTableWithDefaultsAndHistory(t *testing.T) {
-	x := abcisim.NewScript(t)
+	x := network(t, "CREATE SCHEMA s")
 	x.Command("stage load=1", "CREATE TABLE x (a int PRIMARY KEY); VALUES (1)")
 	x.ExpectResults("ok", x.SignSQL(`CREATE TABLE t (a int PRIMARY KEY DEFAULT 1.5)
 		WITH (history = true); COPY t FROM 'load:1'`))

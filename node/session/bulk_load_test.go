@@ -12,9 +12,9 @@ import (
 // parts is a BulkSender that records the staged parts. It supports one part at a time.
 type parts []tx.Part
 
-func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (int64, error) {
+func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (tx.OpResult, error) {
 	*s = append(*s, *p)
-	return 1, nil
+	return tx.OpResult{Height: 1}, nil
 }
 
 func (*parts) HasOtherWriters() bool                       { return false }

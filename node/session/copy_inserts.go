@@ -57,7 +57,8 @@ func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends 
 			one.WriteString("'" + strings.ReplaceAll(*v, "'", "''") + "'")
 		}
 		need := 2*len(row) + 2
-		if b.Len() > 0 && (b.Len()+one.Len() > scale*copyTextBytes || tokens+need > scale*copyTextTokens) {
+		full := b.Len()+one.Len() > scale*copyTextBytes || tokens+need > scale*copyTextTokens
+		if b.Len() > 0 && full {
 			out, ends, tokens = append(out, b.String()), append(ends, i), 0
 			b.Reset()
 		}

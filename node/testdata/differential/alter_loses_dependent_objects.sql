@@ -24,4 +24,4 @@ COMMIT
 CREATE VIEW v AS SELECT 1 AS a
 COMMENT ON VIEW v IS 'view'
 CREATE OR REPLACE VIEW v AS SELECT 2 AS a
-SELECT obj_description('i'::regclass), obj_description('v'::regclass)
+SELECT obj_description('i'::regclass, 'pg_class'), obj_description('v'::regclass, 'pg_class')

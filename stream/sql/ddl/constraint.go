@@ -245,7 +245,7 @@ func (b *Binder) checkReference(parent *catalog.Relation, f *catalog.Reference, 
 		return nil
 	}
 	if slices.ContainsFunc(f.Set, func(c int) bool { return !slices.Contains(f.Columns, c) }) {
-		return b.Errorf(at, "42P10", "a column of an ON DELETE SET action must be part of the foreign key")
+		return b.Errorf(at, "42P10", "ON DELETE SET can name only columns of the foreign key")
 	}
 	if !sameColumns(parent.Key, f.To) && !slices.ContainsFunc(parent.Uniques, keyOn(f.To)) {
 		return b.Errorf(at, "55000", "cannot use a deferrable primary key for referenced table %q",
