@@ -78,6 +78,9 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	defer func() { n = max(n, int(spent()/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
 	if d.s.X.Rules.StrictStatements {
+		env := d.s.Env()
+		env.Role = rel.Def.Owner // with NULL, every row would pass a check on current_user
+		w.SetEnv(env)
 		w.KeptChecks = c.KeptChecks(rel.Def)
 	}
 	type entry struct{ key, row []byte }
