@@ -62,7 +62,9 @@ func TestErasureLeavesNoRetractedRowBehind(t *testing.T) {
 		x.SignSQL("CREATE MATERIALIZED VIEW v AS SELECT sum(k) FROM s"), x.SignSQL(erase))
 	x.RequireViewsLive()
 	expectValue(x, "TABLE v", "9")
+	x.SkipChecks = true // the oracle cannot retract an erased row
 	x.MustExec(erase)
+	expectValue(x, "TABLE v", "9")
 }
 
 func TestLoadMustGenerateColumnsLikeItsTable(t *testing.T) {

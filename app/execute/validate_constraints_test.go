@@ -46,6 +46,7 @@ func TestLateConstraints(t *testing.T) {
 	for _, c := range []struct{ add, fault string }{
 		{"ADD UNIQUE (twice)", "23505"},
 		{"ADD CHECK (id < 100000)", "23514"},
+		{"ADD CHECK (id::text = current_user)", "23514"},
 		{"ADD FOREIGN KEY (p) REFERENCES p", ""},
 		{"ADD FOREIGN KEY (twice) REFERENCES p", "23503"},
 		{"ALTER COLUMN p SET NOT NULL", ""},
