@@ -215,6 +215,7 @@ func TestChangesAndProofsOfALargeTableReadOnlyTheirKeys(t *testing.T) {
 	x.mustExec(
 		"UPDATE t SET v = 1 WHERE id BETWEEN 5 AND 6",
 		"DELETE FROM t WHERE id < 3 OR id > 101999",
+		"UPDATE t SET v = 1 WHERE id BETWEEN 5::smallint AND 2 * 3",
 		"UPDATE t SET v = 10 WHERE id IN (7, 90000) AND v = 0",
 		"UPDATE t SET v = 100 WHERE id = ANY ('{8,9}'::bigint[])",
 		"UPDATE t SET v = n FROM (VALUES (10, 1000), (50000, 1000)) c (id, n) WHERE t.id = c.id",

@@ -74,6 +74,11 @@ func (b *Binder) immutableExpr(r *catalog.Relation, n ast.Node) (expr.Expr, erro
 	if e, err = bind(); err != nil {
 		return nil, err
 	}
+	return b.FoldCalls(e), nil
+}
+
+// FoldCalls evaluates the calls in e whose arguments are constant, except those that fail.
+func (b *Binder) FoldCalls(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		call, ok := e.(*expr.Call)
 		if !ok || slices.ContainsFunc(call.Args, isVariable) {
@@ -83,7 +88,7 @@ func (b *Binder) immutableExpr(r *catalog.Relation, n ast.Node) (expr.Expr, erro
 			return expr.Const{D: d, T: call.T}
 		}
 		return e
-	}), nil
+	})
 }
 
 func isVariable(e expr.Expr) bool {

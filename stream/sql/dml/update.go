@@ -215,6 +215,9 @@ func (b *Binder) byKey(
 			if len(conds) == 0 {
 				return nil, nil, nil
 			}
+			if b.Options.ExactValues { // only constants select a range, and 5::bigint is a call
+				return nil, b.FoldCalls(scope.AllOf(conds)), nil
+			}
 			return nil, scope.AllOf(conds), nil
 		}
 	}
