@@ -42,9 +42,8 @@ func (t *Target) apply(ctx context.Context, all []change) error {
 	for _, i := range slices.Concat(ordered, split) {
 		upserts = append(upserts, contested[i].now)
 	}
-	upserts = append(upserts, inserts...)
 	if len(contested) < 2 {
-		return t.write(ctx, deletes, upserts)
+		return t.write(ctx, deletes, upserts, inserts)
 	}
 	var cyclic []change
 	for _, i := range split {
@@ -53,10 +52,10 @@ func (t *Target) apply(ctx context.Context, all []change) error {
 	// Only the server knows which rows conflict in an index with expressions or a predicate. If the
 	// order does not suit it, all contested rows give up their old entries first.
 	err := pgx.BeginFunc(ctx, t.tx, func(pgx.Tx) error { // a savepoint
-		return t.releaseAndWrite(ctx, cyclic, deletes, upserts)
+		return t.releaseAndWrite(ctx, cyclic, deletes, upserts, inserts)
 	})
 	if isConflict(err) {
-		err = t.releaseAndWrite(ctx, contested, deletes, upserts)
+		err = t.releaseAndWrite(ctx, contested, deletes, upserts, inserts)
 	}
 	return err
 }
@@ -98,13 +97,15 @@ func (t *Target) moves(c change) (moves []applyorder.Move) {
 
 // releaseAndWrite is like write, but first takes the rows of some updates out of the unique
 // indexes. It deletes them if that has no other effect, and otherwise gives them temporary values.
-func (t *Target) releaseAndWrite(ctx context.Context, some []change, deletes, upserts []row) error {
+func (t *Target) releaseAndWrite(
+	ctx context.Context, some []change, deletes, upserts, inserts []row,
+) error {
 	if t.constraints.reinsertable {
 		deletes = slices.Clip(deletes)
 		for _, c := range some {
 			deletes = append(deletes, c.old)
 		}
-		return t.write(ctx, deletes, upserts)
+		return t.write(ctx, deletes, upserts, inserts)
 	}
 	for _, u := range t.constraints.uniques {
 		var old []row
@@ -116,20 +117,21 @@ func (t *Target) releaseAndWrite(ctx context.Context, some []change, deletes, up
 		if old == nil {
 			continue
 		}
-		args := slices.Concat(arrays(upserts, []int{u.free}), arrays(old, t.sql.key))
+		taken := arrays(slices.Concat(upserts, inserts), []int{u.free})
+		args := slices.Concat(taken, arrays(old, t.sql.key))
 		if _, err := t.tx.Exec(ctx, t.sql.park(u.free, u.temporary), args...); err != nil {
 			return fmt.Errorf("%w: %w", errNoTemporaryValue, err)
 		}
 	}
-	return t.write(ctx, deletes, upserts)
+	return t.write(ctx, deletes, upserts, inserts)
 }
 
 var errNoTemporaryValue = errors.New("rows exchange unique values, and the table does not accept " +
 	"a temporary value in between: make its unique constraints DEFERRABLE")
 
-// write deletes rows by key and then upserts others in their order. It uses one statement, because
-// foreign keys are checked, and their actions run, at the end of each.
-func (t *Target) write(ctx context.Context, deletes, upserts []row) error {
+// write deletes, upserts and inserts rows, in that order. An insert fails if its key is taken. It
+// uses one statement, because foreign keys are checked, and their actions run, at the end of each.
+func (t *Target) write(ctx context.Context, deletes, upserts, inserts []row) error {
 	var plain, nullable []row // with keys that have no NULL, and with others
 	for _, r := range deletes {
 		if slices.ContainsFunc(t.sql.key, func(k int) bool { return r[k] == nil }) {
@@ -138,7 +140,7 @@ func (t *Target) write(ctx context.Context, deletes, upserts []row) error {
 			plain = append(plain, r)
 		}
 	}
-	args := arrays(upserts, t.sql.all)
+	args := slices.Concat(arrays(upserts, t.sql.all), arrays(inserts, t.sql.all))
 	for _, rows := range [][]row{plain, nullable} {
 		if len(rows) > 0 {
 			args = append(args, arrays(rows, t.sql.key)...)

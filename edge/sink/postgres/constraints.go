@@ -65,6 +65,11 @@ const tableTraits = tableTree + `SELECT
 	AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0
 		AND NOT attisdropped AND attname <> ALL ($2::text[]))`
 
+// cascadingKeys names the foreign keys through which a delete changes other tables, or is NULL.
+const cascadingKeys = tableTree + `SELECT string_agg(conname || ' of ' || conrelid::regclass, ', ')
+	FROM pg_constraint WHERE contype = 'f' AND confdeltype IN ('c', 'n', 'd')
+		AND confrelid IN (TABLE tree) AND conrelid NOT IN (TABLE tree)`
+
 // temporaryValues holds, by type, an expression for a value that no row is likely to have or to
 // get. old.n numbers the rows from 1, and weir_new holds the column's new values.
 var temporaryValues = map[string]string{

@@ -208,3 +208,30 @@ func latin1IsNotGarbled(t *testing.T, c *pgconn.PgConn) {
 		t.Errorf("a character that LATIN1 lacks: %v", err)
 	}
 }
+
+func duplicateKeysAreNotMerged(t *testing.T, c *pgconn.PgConn) {
+	m := newMirror(t, c, "&key=b", "SELECT 1")
+	m.become("1,1,x", "2,2,")
+	for _, state := range [][]string{{"1,1,x", "3,3,x"}, {"2,2,", "3,3,"}, {"3,3,y", "4,4,y"}} {
+		if err := m.try(state...); !strings.Contains(fmt.Sprint(err), "must identify a row") {
+			t.Errorf("%q: %v", state, err)
+		}
+	}
+}
+
+func valuesAreNotRounded(t *testing.T, c *pgconn.PgConn) {
+	m := newMirror(t, c, "", "CREATE TABLE t (id int PRIMARY KEY, a real, b text)")
+	m.become("1,1,x")
+	if err := m.try("1,16777217,x"); !strings.Contains(fmt.Sprint(err), "would round 16777217") {
+		t.Error(err)
+	}
+}
+
+func reloadDoesNotCascade(t *testing.T, c *pgconn.PgConn) {
+	m := newMirror(t, c, "", "CREATE TABLE t (id bigint PRIMARY KEY, a bigint, b text); "+
+		"CREATE TABLE other (id bigint REFERENCES t ON DELETE CASCADE)")
+	err := m.to.(sink.Replacer).Replace(t.Context())
+	if !strings.Contains(fmt.Sprint(err), "other_id_fkey of other") {
+		t.Error(err)
+	}
+}

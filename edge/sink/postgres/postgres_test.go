@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,7 +55,8 @@ func TestPostgres(t *testing.T) {
 		"unique values change hands": uniqueValuesChangeHands, "random constraints": randomConstraints,
 		"swap is refused with advice": swapIsRefusedWithAdvice, "own parent": ownParent,
 		"new row before old row": newRowBeforeOldRow, "parent comes later": parentComesLater,
-		"LATIN1 is not garbled": latin1IsNotGarbled,
+		"LATIN1 is not garbled": latin1IsNotGarbled, "duplicate keys": duplicateKeysAreNotMerged,
+		"rounding": valuesAreNotRounded, "reload does not cascade": reloadDoesNotCascade,
 	} {
 		rows(t, c, "DROP TABLE IF EXISTS t, other, weir_position")
 		t.Run(name, func(t *testing.T) { test(t, c) })
@@ -166,7 +168,9 @@ func types(t *testing.T, c *pgconn.PgConn) {
 		t.Errorf("%v are left", got)
 	}
 	write(4, false, api.RowChange{Diff: 1, Row: row}, api.RowChange{Diff: 1, Row: other})
-	write(5, false, api.RowChange{Diff: 1, Row: row}, api.RowChange{Diff: 1, Row: other})
+	old := slices.Clone(row)
+	old[2] = nil
+	write(5, false, api.RowChange{Diff: -1, Row: old}, api.RowChange{Diff: 1, Row: row})
 	check()
 }
 

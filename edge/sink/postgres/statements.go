@@ -18,6 +18,7 @@ type statements struct {
 	create       string
 	copy         string
 	upsert       string
+	insert       string
 }
 
 func newStatements(table string, rel *api.Relation, key []int) statements {
@@ -46,18 +47,21 @@ func newStatements(table string, rel *api.Relation, key []int) statements {
 	by := strings.Join(keys, ", ")
 	s.create = fmt.Sprintf("CREATE TABLE %s (%s, %s (%s))", table, strings.Join(defined, ", "), unique,
 		by)
-	// The condition makes the deletes of write run before the first row is inserted.
-	s.upsert = fmt.Sprintf("INSERT INTO %s (%s) SELECT %s FROM unnest(%s) AS new (%s) "+
-		"WHERE (TABLE weir_deleted) >= 0 ON CONFLICT (%s) DO UPDATE SET %s", table, all,
-		strings.Join(cast, ", "), numbered("$%d::text[]", 1, len(s.all)), numbered("c%d", 0, len(s.all)),
-		by, strings.Join(set, ", "))
+	// The conditions make the parts of write run one after the other.
+	insert := func(parameter int) string {
+		return fmt.Sprintf("INSERT INTO %s (%s) SELECT %s FROM unnest(%s) AS new (%s) "+
+			"WHERE (TABLE weir_deleted) >= 0", table, all, strings.Join(cast, ", "),
+			numbered("$%d::text[]", parameter, len(s.all)), numbered("c%d", 0, len(s.all)))
+	}
+	s.upsert = insert(1) + " ON CONFLICT (" + by + ") DO UPDATE SET " + strings.Join(set, ", ")
+	s.insert = insert(len(s.all)+1) + " AND (SELECT count(*) FROM weir_upserted) >= 0"
 	return s
 }
 
-// write returns a statement that deletes rows and upserts others. Its parameters are the columns of
-// the upserts, then the keys without NULL if plain is set, then those with NULL if nullable is.
+// write returns the statement of Target.write. Its parameters are the columns of the upserts and of
+// the inserts, then the deleted keys without NULL if plain is set, and with NULL if nullable is.
 func (s *statements) write(plain, nullable bool) string {
-	with, count, parameter := "WITH ", "0", len(s.all)+1
+	with, count, parameter := "WITH ", "0", 2*len(s.all)+1
 	for i, operator := range []string{"=", "IS NOT DISTINCT FROM"} {
 		if i == 0 && plain || i == 1 && nullable {
 			with += fmt.Sprintf("weir_delete%d AS (DELETE FROM %s t USING unnest(%s) AS old (%s) "+
@@ -67,7 +71,8 @@ func (s *statements) write(plain, nullable bool) string {
 			parameter += len(s.key)
 		}
 	}
-	return fmt.Sprintf("%sweir_deleted AS (SELECT %s) %s", with, count, s.upsert)
+	return fmt.Sprintf("%sweir_deleted AS (SELECT %s), weir_upserted AS (%s RETURNING 1) %s", with,
+		count, s.upsert, s.insert)
 }
 
 // park returns a statement that sets a column of some rows to one of temporaryValues, or to NULL.

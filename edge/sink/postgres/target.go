@@ -35,6 +35,7 @@ type Target struct {
 	copy []byte
 
 	constraints constraints
+	conversions []conversion
 	ownKey      bool // the option key names other columns than the relation's key
 	pending     pending
 	orphaned    time.Time // when a foreign key was first violated since the last commit, or zero
@@ -163,6 +164,9 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	if t.constraints, err = readConstraints(ctx, t.tx, t.sql.table, rel, key); err != nil {
 		return classify(err)
 	}
+	if t.conversions, err = t.readConversions(ctx); err != nil {
+		return classify(err)
+	}
 	if t.at.Height == 0 {
 		var hasRows bool
 		err := t.tx.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+t.sql.table+")").Scan(&hasRows)
@@ -176,7 +180,7 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 		}
 	}
 	if len(key) > 0 {
-		if err := t.write(ctx, nil, nil); err != nil { // an empty write checks the columns and the key
+		if err := t.write(ctx, nil, nil, nil); err != nil { // checks the columns and the key
 			return classify(err)
 		}
 	}
@@ -241,6 +245,14 @@ func (t *Target) Replace(ctx context.Context) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
+	var cascading *string
+	if err := t.tx.QueryRow(ctx, cascadingKeys, t.sql.table).Scan(&cascading); err != nil {
+		return classify(err)
+	}
+	if cascading != nil {
+		return sink.Permanent("reloading table %s would delete or change rows of other tables: drop "+
+			"these foreign keys until it is reloaded: %q", t.sql.table, *cascading)
+	}
 	_, err := t.tx.Exec(ctx, "DELETE FROM "+t.sql.table)
 	return classify(err)
 }
@@ -299,6 +311,8 @@ func (t *Target) classify(err error) error {
 	case isConflict(err) && len(t.constraints.uniques) > 0:
 		return fmt.Errorf("%w; drop that constraint if the rows of %s violate it, or else make it "+
 			"DEFERRABLE", classify(pg), cmp.Or(t.rel.Name, "the query"))
+	case isConflict(err) && len(t.sql.key) > 0:
+		return fmt.Errorf("%w; %s", classify(pg), uniqueKeyAdvice)
 	case pg.Code == "23503":
 		if t.orphaned.IsZero() {
 			t.orphaned = time.Now()

@@ -15,6 +15,9 @@ func (t *Target) Write(ctx context.Context, p *sink.Chunk) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
+	if err := t.checkExact(ctx, p.Changes.Changes); err != nil {
+		return err
+	}
 	if p.Height != t.pending.height {
 		if err := t.flush(ctx, 0); err != nil {
 			return err
@@ -40,9 +43,13 @@ func (t *Target) wholeBlocks() bool { return t.constraints.any || t.ownKey }
 // pending holds the net changes that have been written but not applied, in their order of arrival.
 type pending struct {
 	height  int64
-	changes []change
+	changes []keyChanges
 	byKey   map[string]int
 }
+
+// keyChanges holds the consolidated changes of one key. If the key is unique, each list has at most
+// one row at the end of a block.
+type keyChanges struct{ removed, added []row }
 
 func (p *pending) add(c api.RowChange, key []int) {
 	name := string(appendKey(nil, c.Row, key))
@@ -51,19 +58,18 @@ func (p *pending) add(c api.RowChange, key []int) {
 		if p.byKey == nil {
 			p.byKey = map[string]int{}
 		}
-		i, p.changes = len(p.changes), append(p.changes, change{})
+		i, p.changes = len(p.changes), append(p.changes, keyChanges{})
 		p.byKey[name] = i
 	}
-	net := &p.changes[i]
-	if c.Diff > 0 {
-		net.now = c.Row
-		return
+	same, opposite := &p.changes[i].added, &p.changes[i].removed
+	if c.Diff < 0 {
+		same, opposite = opposite, same
 	}
-	if net.old == nil {
-		net.old = c.Row
-	}
-	if slices.EqualFunc(net.now, c.Row, equal) { // a stream's row that is corrected in its own block
-		net.now = nil
+	at := slices.IndexFunc(*opposite, func(r row) bool { return slices.EqualFunc(r, c.Row, equal) })
+	if at < 0 {
+		*same = append(*same, c.Row)
+	} else { // such as a stream's row that is corrected in its own block
+		*opposite = slices.Delete(*opposite, at, at+1)
 	}
 }
 
@@ -74,14 +80,34 @@ func (t *Target) flush(ctx context.Context, keep int) error {
 		return nil
 	}
 	t.pending = pending{height: t.pending.height}
-	for _, c := range all[len(all)-keep:] {
-		for _, half := range []api.RowChange{{Diff: -1, Row: c.old}, {Diff: 1, Row: c.now}} {
-			if half.Row != nil {
-				t.pending.add(half, t.sql.key)
-			}
+	for _, k := range all[len(all)-keep:] {
+		for _, r := range k.removed {
+			t.pending.add(api.RowChange{Diff: -1, Row: r}, t.sql.key)
+		}
+		for _, r := range k.added {
+			t.pending.add(api.RowChange{Diff: 1, Row: r}, t.sql.key)
 		}
 	}
-	return t.classify(t.apply(ctx, all[:len(all)-keep]))
+	net := make([]change, 0, len(all))
+	for _, k := range all[:len(all)-keep] {
+		if len(k.removed) > 1 || len(k.added) > 1 {
+			return sink.Permanent("several rows have the same key at height %d; %s", t.pending.height,
+				uniqueKeyAdvice)
+		}
+		if c := (change{first(k.removed), first(k.added)}); c.old != nil || c.now != nil {
+			net = append(net, c)
+		}
+	}
+	return t.classify(t.apply(ctx, net))
+}
+
+const uniqueKeyAdvice = "the key, or the columns in the option key, must identify a row"
+
+func first(rows []row) row {
+	if len(rows) == 0 {
+		return nil
+	}
+	return rows[0]
 }
 
 // appendKey appends an unambiguous encoding of some columns of a row.
