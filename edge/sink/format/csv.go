@@ -91,7 +91,7 @@ func (f *csv) Write(r *Row) error {
 func (f *csv) text(text string) {
 	formula := text != "" && strings.IndexByte("=+-@\t\r", text[0]) >= 0
 	if text != "" && !formula && text[0]-'0' > 9 && text[0] != ' ' && text[len(text)-1] != ' ' &&
-		!strings.ContainsAny(text, f.quoted) {
+		!strings.ContainsAny(text, f.quoted) && text != `\.` { // which would end the input of COPY
 		f.buf = append(f.buf, text...)
 		return
 	}

@@ -353,3 +353,25 @@ func TestArraysAreNotFlattened(t *testing.T) {
 		}
 	}
 }
+
+func TestAmbiguousValuesAreKeptOrRefused(t *testing.T) {
+	for _, c := range [][4]string{
+		{"csv", "text", `\.`, `"\."`},
+		{"ndjson", "integer[]", "[0:0]={1}", `{"a":"[0:0]={1}"}`},
+		{"ndjson", "jsonb[]", "{{1},{2}}", `{"a":"{{1},{2}}"}`},
+		{"ndjson", "jsonb[]", `{"null"}`, `{"a":"{\"null\"}"}`},
+		{"ndjson", "jsonb[]", "{1,NULL}", `{"a":[1,null]}`},
+		{"ndjson", "jsonb", "null", `column "a" has a JSON null`},
+		{"parquet", "integer[]", "[0:0]={1}", "lower bound"},
+	} {
+		var out bytes.Buffer
+		columns := []api.RelationColumn{{Name: "a", Type: c[1]}}
+		w, err := format.New(c[0], &out, columns, format.Options{Exact: true})
+		if err == nil {
+			err = errors.Join(w.Write(&format.Row{Values: []*string{&c[2]}}), w.Close())
+		}
+		if got := fmt.Sprint(&out, err); !strings.Contains(got, c[3]) {
+			t.Errorf("%q: %q", c, got)
+		}
+	}
+}

@@ -2,15 +2,18 @@ package format
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
+	"slices"
 	"strconv"
+	"strings"
 
 	"weir/client/api"
 	"weir/stream/value"
 )
 
 // ndjson writes one JSON object per row. Numbers keep all their digits, jsonb is embedded
-// unchanged, and arrays become JSON arrays.
+// unchanged, and arrays become JSON arrays, or strings if that would change them.
 type ndjson struct {
 	Options
 	to    io.Writer
@@ -44,6 +47,10 @@ func (f *ndjson) Write(r *Row) error {
 			f.buf = append(f.buf, "null"...)
 			continue
 		}
+		if f.Exact && f.types[i].Kind == value.JSONB && *v == "null" {
+			return fmt.Errorf("column %s has a JSON null, which NDJSON cannot tell from NULL: export it "+
+				"as CSV or Parquet, or to standard output to accept that", strings.Trim(f.names[i], ",:"))
+		}
 		if f.types[i].Kind != value.Array {
 			f.buf = appendValue(f.buf, *v, f.types[i].Kind)
 			continue
@@ -52,13 +59,31 @@ func (f *ndjson) Write(r *Row) error {
 		if err != nil {
 			return err
 		}
-		f.buf = appendArray(f.buf, value.ArrayDims(d), value.ArrayElems(d))
+		if dims, elems := value.ArrayDims(d), value.ArrayElems(d); fitsJSON(f.types[i], dims, elems) {
+			f.buf = appendArray(f.buf, dims, elems)
+		} else {
+			f.buf = appendJSON(f.buf, *v)
+		}
 	}
 	f.buf = append(f.buf, "}\n"...)
 	if len(f.buf) < flushThreshold {
 		return nil
 	}
 	return f.Flush()
+}
+
+// fitsJSON reports whether a JSON array can represent an array unambiguously.
+func fitsJSON(t value.Type, dims []value.Dim, elems []value.Datum) bool {
+	if hasBounds(dims) || len(dims) > 1 && (t.Elem == value.JSONB || t.ElemType().IsJSON()) {
+		return false
+	}
+	return t.Elem != value.JSONB ||
+		!slices.ContainsFunc(elems, func(e value.Datum) bool { return e.S == "null" })
+}
+
+// hasBounds reports whether the subscripts of an array do not start at 1.
+func hasBounds(dims []value.Dim) bool {
+	return slices.ContainsFunc(dims, func(d value.Dim) bool { return d.Lower != 1 })
 }
 
 // appendArray appends an array with one level of nesting for each dimension, as to_json does.

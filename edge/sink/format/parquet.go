@@ -179,9 +179,9 @@ func (f *parquetWriter) Write(r *Row) error {
 			c.values = append(c.values, c.value(d, c.t, *v).Level(0, 1, at))
 			continue
 		}
-		if len(value.ArrayDims(d)) > 1 {
-			return fmt.Errorf("column %q has an array with several dimensions, which a Parquet list "+
-				"cannot hold: export it as CSV or NDJSON, or cast it to text", c.name)
+		if dims := value.ArrayDims(d); len(dims) > 1 || hasBounds(dims) {
+			return fmt.Errorf("column %q has an array with several dimensions or a lower bound, which a "+
+				"Parquet list cannot hold: export it as CSV or NDJSON, or cast it to text", c.name)
 		}
 		c.list(d, at)
 	}
