@@ -32,6 +32,9 @@ type Feed struct {
 	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
 	// It guards against a node that was reinitialised and has different blocks at the same heights.
 	Network api.Hex
+	// AllColumns ends the feed with SQLSTATE 55000 when its table gains a column, whose values in the
+	// existing rows no change would deliver.
+	AllColumns bool
 }
 
 // Position records how far a changefeed has been delivered. The zero Position means the latest
@@ -123,6 +126,9 @@ func (w *follower) path() string {
 	}
 	if w.feed.UpTo > 0 {
 		q.Set("upto", fmt.Sprint(w.feed.UpTo))
+	}
+	if w.feed.AllColumns {
+		q.Set("columns", "all")
 	}
 	return api.PathChanges + "?" + q.Encode()
 }

@@ -102,6 +102,9 @@ func (r *run) attempt(ctx context.Context) (err error) {
 		return err
 	}
 	f := r.feed
+	if _, able := r.target.(Replacer); able && f.Relation != "" {
+		f.AllColumns = true
+	}
 	if f.Network, err = r.checkOrigin(ctx); err != nil {
 		return err
 	}
@@ -203,7 +206,7 @@ func (r *run) write(ctx context.Context, e *api.Changes) error {
 		return nil
 	case r.written > 0 && r.policy.Rows > 0 && r.written >= r.policy.Rows,
 		!midBlock && r.written > 0 && r.commitDue(),
-		!midBlock && r.replacing, e.Snapshot && e.Whole,
+		!midBlock && (r.replacing || r.committed.Index != 0), e.Snapshot && e.Whole,
 		!midBlock && r.feed.UpTo > 0 && r.at.Height >= r.feed.UpTo,
 		!midBlock && r.written == 0 && r.at.Height >= r.committed.Height+idleCommitBlocks:
 		return r.commit(ctx)

@@ -119,6 +119,7 @@ paths:
           schema: { type: string, enum: ["1", "0", "true", "false"] }
         - $ref: "#/components/parameters/after"
         - { name: upto, in: query, description: Stop after this block., schema: { $ref: "#/components/schemas/Count" } }
+        - { name: columns, in: query, description: "With `all`, end when the table gains a column.", schema: { type: string } }
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/search_path"
         - $ref: "#/components/parameters/search_path_of"

@@ -110,7 +110,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	}
 	open := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: a.snapshot,
-		Functions: q.Callable,
+		Functions: q.Callable, Resumable: true, AllColumns: a.allColumns,
 	}
 	if a.upTo >= 0 {
 		if open.UpTo = a.upTo; open.UpTo < open.After {
@@ -193,6 +193,7 @@ type httpParams struct {
 	params          api.Params
 	after, upTo     int64 // -1 if absent
 	snapshot        bool
+	allColumns      bool
 	resuming        bool // the client is reconnecting with Last-Event-ID
 }
 
@@ -213,6 +214,9 @@ func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 		a.snapshot = true
 	default:
 		return a, badRequest("snapshot must be 1 or 0")
+	}
+	if a.allColumns = q.Has("columns"); a.allColumns && q.Get("columns") != "all" {
+		return a, badRequest("columns must be all")
 	}
 	after := q.Get("after")
 	if last := r.Header.Get("Last-Event-ID"); last != "" {

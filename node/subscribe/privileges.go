@@ -1,9 +1,11 @@
 package subscribe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -29,7 +31,7 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	}
 	return &guarded{
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
-		functions: r.Functions,
+		functions: r.Functions, resumable: r.Resumable, allColumns: r.AllColumns, upTo: r.UpTo,
 	}, nil
 }
 
@@ -58,6 +60,9 @@ type guarded struct {
 	changed bool             // a relation that the query reads was dropped or redefined after checked
 	keyed   bool             // see Request
 	stale   bool             // checkPlan has failed for the newest state
+
+	resumable, allColumns bool // see Request
+	upTo                  int64
 }
 
 // Next implements Changefeed.
@@ -66,6 +71,9 @@ func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 		return nil, f.ended
 	}
 	p, err := f.Changefeed.Next(ctx)
+	if errors.Is(err, io.EOF) && f.resumable { // the subscriber will resume after upTo
+		err = cmp.Or(f.checkEnd(ctx), err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -85,6 +93,18 @@ func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+// checkEnd checks the plan at the last height of a bounded changefeed, which may have had no chunk.
+func (f *guarded) checkEnd(ctx context.Context) error {
+	at, err := f.source.Node.Newest(ctx, 0)
+	if err != nil || f.checkPlan(at) == nil {
+		return err
+	}
+	if at, err = f.source.Node.At(ctx, f.upTo); err != nil {
+		return err
+	}
+	return f.checkPlan(at)
 }
 
 // checkAt checks privileges against the definitions at a chunk's own height. The newest state does

@@ -34,6 +34,11 @@ type Request struct {
 	UpTo int64
 	// Keyed specifies that the subscriber applies the changes by the key of the relation.
 	Keyed bool
+	// Resumable specifies that the subscriber resumes by binding the query again at a later height.
+	// The changefeed must then not pass a height at which the query would mean something else.
+	Resumable bool
+	// AllColumns specifies that the subscriber needs every column of a table, including later ones.
+	AllColumns bool
 }
 
 // Changefeed iterates over the changes of a relation on behalf of one subscriber.

@@ -12,8 +12,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// checkPlan returns an error if the changefeed relies on a primary key, the labels of an enum or
-// the body of a function, and they differ in the given state.
+// checkPlan returns an error if the changefeed relies on a name, a primary key, a list of columns,
+// the labels of an enum or the body of a function, and they differ in the given state.
 func (f *guarded) checkPlan(at session.State) error {
 	now := at.Catalog()
 	if now == f.bound {
@@ -29,6 +29,14 @@ func (f *guarded) checkPlan(at session.State) error {
 		was, is := f.bound.ByID(id), now.ByID(id)
 		if f.keyed && was != nil && is != nil && !slices.Equal(was.ShownKey(), is.ShownKey()) {
 			return changed("the key of", was.Name)
+		}
+		if f.allColumns && was != nil && is != nil && gainedColumn(was, is) {
+			return changed("the columns of", was.Name)
+		}
+	}
+	for _, r := range plan.Readings(f.query) {
+		if was := f.bound.ByID(r.Relation); f.resumable && was != nil && rebound(was, now) {
+			return changed("the relation named", was.Name)
 		}
 	}
 	for _, was := range f.bound.Types() {
@@ -47,6 +55,23 @@ func (f *guarded) checkPlan(at session.State) error {
 		}
 	}
 	return nil
+}
+
+// gainedColumn reports whether a column was added to a table. Dropped columns keep their indexes.
+func gainedColumn(was, is *catalog.Relation) bool {
+	for i, c := range is.Columns {
+		if !c.Hidden && (i >= len(was.Columns) || was.Columns[i].Hidden) {
+			return is.Kind == catalog.Table
+		}
+	}
+	return false
+}
+
+// rebound reports whether the name of a relation now denotes another relation or plain view query.
+func rebound(was *catalog.Relation, now *catalog.Catalog) bool {
+	is := now.Named(was.Named())
+	return is != nil &&
+		(is.ID != was.ID || is.Kind == catalog.PlainView && is.PlanHash != was.PlanHash)
 }
 
 // usesExpr reports whether a query contains an expression. Hidden columns do not count: they only
