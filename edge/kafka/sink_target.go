@@ -179,7 +179,11 @@ func (t *target) sent(r *kgo.Record, err error) {
 
 // Commit writes the position and commits the transaction.
 func (t *target) Commit(ctx context.Context, at sink.Position) error {
-	if t.held != nil {
+	if t.held != nil && at.Index > 0 { // the rest of the block may turn the deletion into an update
+		if at.Index--; at.Index == 0 {
+			at.Height--
+		}
+	} else if t.held != nil {
 		if err := t.write(ctx, t.held); err != nil {
 			return err
 		}

@@ -142,7 +142,7 @@ func TestRecords(t *testing.T) {
 			one.Key = nil
 		}
 		err := errors.Join(to.Begin(t.Context(), &one), to.Write(t.Context(), &sink.Chunk{Changes: all}),
-			to.Commit(t.Context(), sink.Position{Height: 7, Index: 5}))
+			to.Commit(t.Context(), sink.Position{Height: 7}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +153,7 @@ func TestRecords(t *testing.T) {
 		if strings.Join(got, "\n") != want {
 			t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), want)
 		}
-		if at, err := to.Position(t.Context()); err != nil || at != (sink.Position{Height: 7, Index: 5}) {
+		if at, err := to.Position(t.Context()); err != nil || at != (sink.Position{Height: 7}) {
 			t.Errorf("the place is %v: %v", at, err)
 		}
 	}
@@ -230,5 +230,23 @@ func TestTwoPrograms(t *testing.T) {
 		young.Commit(t.Context(), sink.Position{Height: 2}))
 	if err != nil {
 		t.Error("the younger one does not go on: ", err)
+	}
+}
+
+func TestCommitWithinAnUpdateWritesNoTombstone(t *testing.T) {
+	k, ctx := queuetest.StartKafka(t), t.Context()
+	to := openSink(t, k, "halves")
+	rel := &api.Relation{Key: []int{0}, Columns: []api.RelationColumn{{Name: "id", Type: "bigint"}}}
+	half := &api.Changes{Height: 7, Changes: []api.RowChange{
+		{Diff: 1, Row: texts("1")}, {Diff: -1, Row: texts("2")},
+	}}
+	_, err := to.Position(ctx)
+	if err = errors.Join(err, to.Begin(ctx, rel), to.Write(ctx, &sink.Chunk{Changes: half}),
+		to.Commit(ctx, sink.Position{Height: 7, Index: 2})); err != nil {
+		t.Fatal(err)
+	}
+	at, err := to.Position(ctx)
+	if n := len(consume(t, k, "halves")); err != nil || n != 1 || at.String() != "7,1" {
+		t.Errorf("%d records up to %v: %v", n, at, err)
 	}
 }
