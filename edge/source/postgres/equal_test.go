@@ -339,3 +339,17 @@ func TestUnenforcedKey(t *testing.T) {
 	w.inNetwork("TRUNCATE t") // which the idle source notices
 	w.awaitEqual("TABLE t ORDER BY id")
 }
+
+func TestRowThatEntersTheFilterKeepsItsLargeValue(t *testing.T) {
+	w := newFixture(t)
+	w.exec(`CREATE TABLE t (id int PRIMARY KEY, n int, v text);
+		ALTER TABLE t ALTER v SET STORAGE EXTERNAL; CREATE PUBLICATION p FOR TABLE t WHERE (id < 10);
+		INSERT INTO t VALUES (1, 1, 'a'), (20, 2, repeat('b', 9000))`)
+	w.start("&publication=p")
+	w.awaitLog("copied table t")
+	w.exec("DELETE FROM t WHERE id = 1; UPDATE t SET id = 1")
+	w.awaitEqual("SELECT id, n FROM t")
+	if got := w.network("SELECT left(v, 1) FROM t"); got != "|b" {
+		t.Errorf("the row has the value %s", got)
+	}
+}

@@ -183,7 +183,7 @@ func (s *session) handleMessage(ctx context.Context, data []byte) error {
 	case *pglogrepl.RelationMessage:
 		err = s.describeRelation(m)
 	case *pglogrepl.InsertMessage:
-		err = s.apply(ctx, m.RelationID, nil, m.Tuple)
+		err = s.insert(ctx, m)
 	case *pglogrepl.UpdateMessage:
 		err = s.apply(ctx, m.RelationID, m.OldTuple, m.NewTuple)
 	case *pglogrepl.DeleteMessage:
@@ -231,6 +231,19 @@ func (s *session) describeRelation(m *pglogrepl.RelationMessage) error {
 
 // identityFlag marks the columns of a Relation message that are part of the replica identity.
 const identityFlag = 1
+
+// insert processes an insert. An update that moves a row into the publication's row filter arrives
+// as one, but without its unchanged TOAST values, which no replicated row can supply.
+func (s *session) insert(ctx context.Context, m *pglogrepl.InsertMessage) error {
+	if r := s.relations[m.RelationID]; r != nil && int64(s.final) >= r.t.position.Next {
+		for i, f := range m.Tuple.Columns {
+			if f.DataType == pglogrepl.TupleDataTypeToast && slices.Contains(r.fields, i) {
+				return s.recompare(errors.New("a row has entered the row filter without a large value"), r.t)
+			}
+		}
+	}
+	return s.apply(ctx, m.RelationID, nil, m.Tuple)
+}
 
 // apply processes an insert, update or delete. before is the replica identity of the previous row
 // if the server sent it, as it does when the identity changes. after is nil for a delete.
