@@ -391,8 +391,9 @@ func (p *puller) handleOutOfRange(ctx context.Context) error {
 	}
 	p.log("%s; continuing at %d", cause, next)
 	now := time.Now()
+	gap := &record.Gap{Since: now, Until: now, Missing: missing, Cause: cause, Rewinds: next < p.next}
 	p.next = next
-	return p.send(ctx, pullResult{marks: []mark{{next, storeID{}}}, records: []record.Record{{
-		Next: next, At: now, Gap: &record.Gap{Since: now, Until: now, Missing: missing, Cause: cause},
-	}}})
+	return p.send(ctx, pullResult{
+		marks: []mark{{next, storeID{}}}, records: []record.Record{{Next: next, At: now, Gap: gap}},
+	})
 }
