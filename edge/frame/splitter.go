@@ -27,6 +27,7 @@ const (
 type Frame struct {
 	Body       []byte
 	Incomplete string // why the frame is incomplete; empty if it is complete
+	Continued  bool   // the next Frame is a further piece of the same oversized one
 }
 
 // Record converts the frame to a record received at the given time. An incomplete frame becomes a
@@ -85,11 +86,11 @@ func (c *Splitter) IdleTimeout() time.Duration { return c.silence }
 func (c *Splitter) Add(data []byte) {
 	if c.rule.Framing == None {
 		for ; len(data) > MaxFrame; data = data[MaxFrame:] {
-			c.emit(Frame{data[:MaxFrame], tooLong})
+			c.emit(Frame{Body: data[:MaxFrame], Incomplete: tooLong, Continued: true})
 			c.lost = tooLong
 		}
 		if len(data) > 0 {
-			c.emit(Frame{data, c.lost})
+			c.emit(Frame{Body: data, Incomplete: c.lost})
 		}
 		c.lost = ""
 		return
@@ -139,11 +140,11 @@ func (c *Splitter) orElse(cause string) string {
 // flush emits all buffered bytes, with the given cause if they are an incomplete frame.
 func (c *Splitter) flush(cause string) {
 	if len(c.buf) > MaxFrame {
-		c.emit(Frame{c.buf[:MaxFrame], tooLong})
+		c.emit(Frame{Body: c.buf[:MaxFrame], Incomplete: tooLong, Continued: true})
 		c.buf, cause = c.buf[MaxFrame:], tooLong
 	}
 	if len(c.buf) > 0 {
-		c.emit(Frame{c.buf, cause})
+		c.emit(Frame{Body: c.buf, Incomplete: cause})
 	}
 	c.buf, c.seen, c.lost = c.buf[:0], 0, ""
 }
@@ -157,7 +158,7 @@ func (c *Splitter) split() {
 			break
 		}
 		if end > 0 {
-			c.emit(Frame{c.buf[from : from+end], c.lost})
+			c.emit(Frame{Body: c.buf[from : from+end], Incomplete: c.lost})
 		}
 		c.seen, c.lost, from = 0, "", from+size
 	}
@@ -165,7 +166,7 @@ func (c *Splitter) split() {
 		if c.lost == "" {
 			c.lost = tooLong
 		}
-		c.emit(Frame{c.buf[:MaxFrame], c.lost})
+		c.emit(Frame{Body: c.buf[:MaxFrame], Incomplete: c.lost, Continued: true})
 		from, c.seen = MaxFrame, max(0, c.seen-MaxFrame)
 	}
 	if from > 0 {

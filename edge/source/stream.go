@@ -56,7 +56,7 @@ func receiveStream(ctx context.Context, in io.Reader, to Receiver, cfg streamCon
 		if errors.Is(err, ErrFull) {
 			err = nil // the spool counts dropped records
 		}
-		if failed = err; err == nil {
+		if failed = err; err == nil && !f.Continued {
 			records++
 		}
 	})

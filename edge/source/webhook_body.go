@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"weir/edge/frame"
 	"weir/edge/record"
@@ -133,7 +134,7 @@ func jsonValues(body []byte) (out [][]byte, ok bool) {
 }
 
 // formToJSON converts a URL-encoded form to a JSON object, in which a repeated field becomes an
-// array. It returns nil if the message is not a form.
+// array. It returns nil if the message is not a form in UTF-8.
 func formToJSON(contentType string, body []byte) []byte {
 	if contentType, _, _ := mime.ParseMediaType(
 		contentType); contentType != "application/x-www-form-urlencoded" {
@@ -145,6 +146,9 @@ func formToJSON(contentType string, body []byte) []byte {
 	}
 	members := make(map[string]any, len(fields))
 	for name, texts := range fields {
+		if !utf8.ValidString(name + " " + strings.Join(texts, " ")) {
+			return nil // encoding/json would replace the invalid bytes
+		}
 		members[name] = texts
 		if len(texts) == 1 {
 			members[name] = texts[0]

@@ -114,3 +114,10 @@ func TestMessages(t *testing.T) {
 		t.Error("without room: ", got)
 	}
 }
+
+func TestFormInLatin1IsNotGarbled(t *testing.T) {
+	const form = "city=Z%FCrich"
+	if got := objects("application/x-www-form-urlencoded", []byte(form)); string(got[0]) != form {
+		t.Errorf("%q", got)
+	}
+}
