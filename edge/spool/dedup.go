@@ -24,6 +24,8 @@ type dedupSet struct {
 	known map[[sumSize]byte]struct{}
 	ring  [][sumSize]byte
 	at    int // index of the oldest hash, once the ring is full
+	// unsynced is the number of newest hashes whose records are not durable yet.
+	unsynced int
 }
 
 func sumOf(key []byte) (out [sumSize]byte) {
@@ -56,13 +58,14 @@ func (s *dedupSet) addSum(sum [sumSize]byte) {
 func (s *Spool) seenPath() string { return filepath.Join(s.Dir, "seen") }
 
 // saveSeen saves the hashes to a file. It is called before a segment is deleted, since its IDs
-// could not be recovered afterwards.
+// could not be recovered afterwards. It omits the IDs of records that a crash could still lose,
+// whose senders would then be acknowledged for a duplicate.
 func (s *Spool) saveSeen() {
 	if s.ID == nil {
 		return
 	}
 	text := make([]byte, 0, len(s.seen.ring)*sumSize)
-	for i := range s.seen.ring {
+	for i := range len(s.seen.ring) - s.seen.unsynced {
 		text = append(text, s.seen.ring[(s.seen.at+i)%len(s.seen.ring)][:]...)
 	}
 	if err := atomicfile.Write(s.seenPath(), text); err != nil {
@@ -89,7 +92,7 @@ func (s *Spool) loadSeen() error {
 	if s.ID == nil {
 		return nil
 	}
-	s.seen = &dedupSet{known: map[[sumSize]byte]struct{}{}}
+	s.seen = dedupSet{known: map[[sumSize]byte]struct{}{}}
 	text, err := os.ReadFile(s.seenPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read the saved message IDs: %w", err)

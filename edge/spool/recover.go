@@ -114,10 +114,11 @@ func (s *Spool) findEnd() error {
 	clean, err := zeroFrom(f, s.end)
 	if err == nil && !clean {
 		// Stale bytes after the end could later be mistaken for the next entry.
-		err = errors.Join(f.Truncate(s.end), allocate(f, g.size), f.Sync())
+		err = errors.Join(f.Truncate(s.end), allocate(f, g.size))
 	}
-	if err != nil {
-		return fmt.Errorf("truncate the spool: %w", err)
+	// A killed process may have left entries in the page cache, which from now on count as durable.
+	if err = errors.Join(err, f.Sync()); err != nil {
+		return fmt.Errorf("recover the spool: %w", err)
 	}
 	return nil
 }

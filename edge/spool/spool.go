@@ -63,7 +63,7 @@ type Spool struct {
 	full           bool  // the last attempt to create a segment failed
 	lost           pendingGap
 	heartbeatFile  *os.File // stores the time of the last heartbeat
-	seen           *dedupSet
+	seen           dedupSet
 	readers        []*Reader
 	datasync       func(*os.File) error // replaced by tests to inject failures
 	body           []byte               // scratch buffer for the body of a new entry
@@ -175,6 +175,7 @@ func (s *Spool) add(r *record.Record, hasSpace bool) error {
 	}
 	if id != nil {
 		s.seen.add(id)
+		s.seen.unsynced++
 	}
 	return nil
 }
@@ -260,7 +261,10 @@ func (s *Spool) commitLoop() {
 		case <-s.done:
 		}
 		s.mu.Lock()
-		if wait = group; !s.writing && s.flush() != nil {
+		for s.writing { // the write of a Sync lacks the records that were added after it began
+			s.written.Wait()
+		}
+		if wait = group; s.flush() != nil {
 			wait = retryWait
 			s.wake()
 		}
@@ -275,7 +279,7 @@ func (s *Spool) flush() error {
 		s.written.Broadcast()
 		return s.failed
 	}
-	chunks, upTo, note := s.chunks, s.next, s.lost.checkpoint()
+	chunks, upTo, ids, note := s.chunks, s.next, s.seen.unsynced, s.lost.checkpoint()
 	s.chunks, s.writing = nil, true
 	s.mu.Unlock()
 	err := s.write(chunks)
@@ -296,6 +300,7 @@ func (s *Spool) flush() error {
 		s.unsyncedBytes -= len(c.buf)
 	}
 	s.failed, s.durable = nil, upTo
+	s.seen.unsynced -= ids
 	s.notifyReaders()
 	return nil
 }

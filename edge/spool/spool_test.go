@@ -523,3 +523,40 @@ func FuzzDecode(f *testing.F) {
 		_, _ = unpack(&e, c) // must not panic
 	})
 }
+
+func TestLostRecordIsNotADuplicate(t *testing.T) {
+	withID := func(o *Options) { o.ID = func(body []byte) []byte { return body } }
+	s, crashed := begin(t, t.TempDir(), withID), t.TempDir()
+	s.mu.Lock()
+	err := s.add(&record.Record{Body: []byte("a")}, true)
+	s.saveSeen() // as when an older segment is deleted
+	err = errors.Join(err, os.CopyFS(crashed, os.DirFS(s.Dir)))
+	s.mu.Unlock()
+	s = begin(t, crashed, withID)
+	add(t, s, "a")
+	if err := errors.Join(err, s.End()); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := all(t, s.NewReader(true)); len(got) != 1 {
+		t.Errorf("the spool has %q", got)
+	}
+}
+
+func TestRecordAddedDuringASlowSyncIsWritten(t *testing.T) {
+	s := begin(t, t.TempDir(), func(o *Options) { o.Wait = time.Millisecond })
+	setWriting := func(writing bool) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.writing = writing
+		s.written.Broadcast()
+	}
+	setWriting(true)
+	add(t, s, "a")
+	time.Sleep(50 * time.Millisecond)
+	setWriting(false)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	if _, err := s.NewReader(true).Read(ctx, 1); err != nil {
+		t.Error(err)
+	}
+}
