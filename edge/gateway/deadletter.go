@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -36,10 +38,12 @@ type deadLetter struct {
 type deadLetterKey struct {
 	to, source unique.Handle[string]
 	next       int64
+	sum        uint32 // of the contents, since Kafka reuses the offsets of a truncated log
 }
 
 func (e *deadLetter) key() deadLetterKey {
-	return deadLetterKey{unique.Make(e.To), unique.Make(e.Source), e.Next}
+	sum := crc32.ChecksumIEEE(slices.Concat(e.Key, e.Bytes, []byte(e.Text)))
+	return deadLetterKey{unique.Make(e.To), unique.Make(e.Source), e.Next, sum}
 }
 
 // deadLetterFile stores the records of a source that could not become rows, with their bytes and
@@ -117,13 +121,14 @@ func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) (
 	e := deadLetter{
 		To: to, Source: source, Next: r.Next, At: r.At, Cause: cause.Error(), Key: r.Key,
 	}
-	if f.current[e.key()] || f.rotated[e.key()] {
-		return false, nil
-	}
 	if utf8.Valid(r.Body) {
 		e.Text = string(r.Body)
 	} else {
 		e.Bytes = r.Body
+	}
+	key := e.key()
+	if f.current[key] || f.rotated[key] {
+		return false, nil
 	}
 	line, err := json.Marshal(e)
 	if err == nil {
@@ -132,7 +137,7 @@ func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) (
 	if err != nil {
 		return false, fmt.Errorf("write a dead letter: %w", err)
 	}
-	f.current[e.key()] = true
+	f.current[key] = true
 	return true, nil
 }
 

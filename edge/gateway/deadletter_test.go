@@ -29,3 +29,17 @@ func TestDeadLetterBeforeALaterOneIsNotLost(t *testing.T) {
 		}
 	}
 }
+
+func TestDeadLetterAtAReusedOffsetIsNotLost(t *testing.T) {
+	f, err := openDeadLetterFile(t.TempDir(), "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	for i, body := range []string{"a", "b", "a"} {
+		added, err := f.Add("t", "source", &record.Record{Body: []byte(body)}, errors.New("bad"))
+		if err != nil || added != (i < 2) {
+			t.Error(i, added, err)
+		}
+	}
+}

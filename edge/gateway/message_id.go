@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"weir/client/detect"
@@ -17,6 +18,27 @@ import (
 // returns nil if the record has no ID. It cannot use a decoder, because the spool needs it before
 // the relation's columns can be fetched from the network.
 func idExtractor(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, error) {
+	field, err := idField(s, rule)
+	if err != nil {
+		return nil, err
+	}
+	absent := append([]string{""}, rule.Null...)
+	if rule.Format == frame.JSON {
+		for i, text := range absent {
+			absent[i] = strconv.Quote(text)
+		}
+		absent = append(absent, "null")
+	}
+	return func(body []byte) []byte {
+		if id := field(body); !slices.Contains(absent, string(id)) {
+			return id
+		}
+		return nil
+	}, nil
+}
+
+// idField is like idExtractor, but also returns fields that are empty or mean NULL.
+func idField(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, error) {
 	switch {
 	case s.Match != "":
 		pattern, err := regexp.Compile(s.Match)
