@@ -358,7 +358,7 @@ var epochShift = map[string]int{"s": 6, "ms": 3, "us": 0}
 func parseEpoch(text, unit string) (micros int64, ok bool) {
 	integer, fraction, _ := strings.Cut(text, ".")
 	shift := epochShift[unit]
-	if strings.Trim(fraction, "0123456789") != "" {
+	if strings.Trim(fraction, "0123456789") != "" || !strings.ContainsAny(text, "0123456789") {
 		return 0, false
 	}
 	fraction += "000000"

@@ -85,7 +85,8 @@ func (s *Decoder) decodeKey(r *record.Record, key []int, row []value.Datum) erro
 			"the primary key has %d columns: the key of a message "+
 				"that deletes a row must be a JSON object that names them", len(key))}
 	}
-	if inner := ""; s.rule.Format == frame.JSON && json.Unmarshal(text, &inner) == nil {
+	if inner := ""; s.rule.Format == frame.JSON && string(text) != "null" &&
+		json.Unmarshal(text, &inner) == nil {
 		return s.set(unfilled[0], inner, row)
 	}
 	return s.set(unfilled[0], string(s.body), row)

@@ -39,3 +39,15 @@ func TestRoundedFieldIsReportedOrRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestEpochWithoutDigitsIsNot1970(t *testing.T) {
+	d, err := build(t, "json epoch=s", settings.Source{}, "at timestamp with time zone")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, body := range []string{`{"at":""}`, `{"at":"-"}`, `{"at":"."}`} {
+		if got := row(t, d, record.Record{Body: []byte(body)}, 1); strings.HasPrefix(got, "1970") {
+			t.Errorf("%s becomes %s", body, got)
+		}
+	}
+}
