@@ -185,6 +185,10 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 	if err != nil {
 		return nil, err
 	}
+	if config.Again && f.from.Next > 0 && f.end && f.good+f.bad == 0 { // nothing is left to resume
+		config.Positions = nil
+		return openOnce(in, schema, config)
+	}
 	if bad.Count > 0 && (config.OnBadRow == nil || config.MaxBad.Exceeded(f.bad, f.good)) {
 		return nil, bad
 	}

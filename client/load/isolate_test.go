@@ -93,3 +93,39 @@ func TestRoundedValuesAreCounted(t *testing.T) {
 		t.Fatalf("%+v, %v", res, err)
 	}
 }
+
+func TestFollowedFilesThatStartEmptyAreLoadedOnce(t *testing.T) {
+	p := newFixture(t)
+	p.job.Writer.Relation = "s"
+	p.exec("CREATE STREAM s (a int, b int)")
+	p.write("1.csv", "a,b\n")
+	p.write("2.csv", "a,b\n2,2\n")
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error)
+	go func() {
+		_, err := p.job.Follow(ctx, []string{"*.csv"})
+		ended <- err
+	}()
+	p.rows("SELECT count(*)::text FROM s", "1")
+	p.add("1.csv", "1,1\n")
+	p.rows("SELECT count(*)::text FROM s", "2")
+	stop()
+	if err := <-ended; err != nil {
+		t.Fatal(err)
+	}
+	if res, err := p.job.Run(t.Context(), "2.csv"); err != nil || res.Rows != 0 {
+		t.Errorf("%+v, %v", res, err)
+	}
+}
+
+func TestAgainReloadsAFileThatEndsWithBlankRows(t *testing.T) {
+	p := newFixture(t)
+	p.job.Writer.Relation, p.job.File.Again = "s", true
+	p.exec("CREATE STREAM s (a int, b int)")
+	p.write("1.csv", "a,b\n1,1\n,\n")
+	for range 2 {
+		if res, err := p.job.Run(t.Context(), "1.csv"); err != nil || res.Rows != 1 {
+			t.Errorf("%+v, %v", res, err)
+		}
+	}
+}

@@ -36,14 +36,19 @@ func newLoader(
 		return nil, fmt.Errorf("the batch size is %d rows, but it must be 1 to %d", batch,
 			client.MaxBatchRows)
 	}
-	if f.from.Source == "" {
-		f.from.Source = fileSource + strconv.FormatUint(w.LastSeq()+1, 10) + f.config.Label
-	}
 	l := &loader{f: f, w: w, maxRows: batch, seal: seal, covered: f.from.Next, position: f.from}
+	if f.from.Source == "" {
+		l.nameSource()
+	}
 	if w.Holds() {
 		l.holds = f.computeHolds()
 	}
 	return l, nil
+}
+
+// nameSource names the file after the sequence number of the lane's next row.
+func (l *loader) nameSource() {
+	l.f.from.Source = fileSource + strconv.FormatUint(l.w.LastSeq()+1, 10) + l.f.config.Label
 }
 
 // Position returns the position of the last rows that were passed to the writer.
@@ -124,6 +129,9 @@ func (l *loader) write(b *chunk) (err error) {
 	}
 	if l.first == 0 {
 		l.first = b.ends[0]
+	}
+	if l.f.from.Rows+l.rows == 0 { // another file may have taken the name while this one had no rows
+		l.nameSource()
 	}
 	before := l.rows
 	err = l.w.WriteAt(cols, func(rows int) (client.Position, error) {

@@ -2,7 +2,6 @@ package load
 
 import (
 	"bufio"
-	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
@@ -174,11 +173,6 @@ func (f *File) resume() error {
 		}
 		return f.partialLineError(known.Next)
 	}
-	if f.config.Again {
-		if complete, err := f.endsAt(known.Next); complete || err != nil {
-			return err
-		}
-	}
 	f.from, f.first = known.Position, 0
 	f.mark, _ = readMark(known.Mark)
 	if known.text.at == known.Next {
@@ -335,29 +329,6 @@ func (f *File) lineAt(offset int64) (number int, line string, at int, err error)
 			return number, line, int(offset - begin), err
 		}
 		begin += int64(len(line))
-	}
-}
-
-// endsAt reports whether only white space follows offset.
-func (f *File) endsAt(offset int64) (bool, error) {
-	text, err := f.characters()
-	if err != nil {
-		return false, err
-	}
-	if _, err := io.CopyN(io.Discard, text, offset); err != nil {
-		return false, fmt.Errorf("read the file again: %w", err)
-	}
-	buf := make([]byte, 64<<10)
-	for {
-		n, err := text.Read(buf)
-		switch {
-		case len(bytes.TrimSpace(buf[:n])) > 0:
-			return false, nil
-		case errors.Is(err, io.EOF):
-			return true, nil
-		case err != nil:
-			return false, fmt.Errorf("read the file again: %w", err)
-		}
 	}
 }
 
