@@ -38,6 +38,7 @@ type Replication struct {
 type Publication struct {
 	Name, Owner string
 	All         bool // FOR ALL TABLES
+	NoTruncate  bool
 	Relations   []*catalog.Relation
 }
 
@@ -80,7 +81,7 @@ func (t *tables) publications() (out []row) {
 		out = append(out, row{
 			"oid": publicationID(i), "pubname": p.Name, "pubowner": t.owner(p.Owner),
 			"puballtables": p.All, "pubinsert": true, "pubupdate": true, "pubdelete": true,
-			"pubtruncate": true,
+			"pubtruncate": !p.NoTruncate,
 		})
 	}
 	return out

@@ -12,7 +12,7 @@ func (s *Store) Shown(cat *catalog.Catalog, height int64) *pgcatalog.Replication
 	out := &pgcatalog.Replication{Position: End(height).String()}
 	for _, p := range s.all.Publications {
 		out.Publications = append(out.Publications, pgcatalog.Publication{
-			Name: p.Name, Owner: p.Owner, All: p.All, Relations: p.Of(cat),
+			Name: p.Name, Owner: p.Owner, All: p.All, Relations: p.Of(cat), NoTruncate: p.NoTruncate,
 		})
 	}
 	for _, one := range s.all.Slots {

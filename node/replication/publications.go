@@ -33,7 +33,7 @@ func (s *Store) createPublication(p Publication) error {
 				SQLState: "42710", Message: fmt.Sprintf("publication %q already exists", p.Name),
 			}
 		}
-		if len(all.Publications) == MaxPublications {
+		if len(all.Publications) >= MaxPublications {
 			return tooMany("publications", MaxPublications)
 		}
 		all.Publications = slices.Insert(all.Publications, i, p)
@@ -118,16 +118,17 @@ func (p *Publication) Of(cat *catalog.Catalog) (out []*catalog.Relation) {
 	return out
 }
 
-// named looks up publications by name.
+// named looks up committed publications by name.
 func (s *Store) named(names []string) (out []Publication, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	all := s.committed()
 	for _, name := range names {
-		i, found := findPublication(s.all.Publications, name)
+		i, found := findPublication(all, name)
 		if !found {
 			return nil, noPublication(name)
 		}
-		out = append(out, s.all.Publications[i])
+		out = append(out, all[i])
 	}
 	return out, nil
 }

@@ -15,7 +15,8 @@ import (
 // publishedRelation is a published relation as of a height.
 type publishedRelation struct {
 	*catalog.Relation
-	live bool // the relation is readable
+	live     bool // the relation is readable
+	truncate bool // one of its publications publishes TRUNCATE
 }
 
 // same reports whether m and o differ at most by ordinary changes of rows.
@@ -32,6 +33,11 @@ func (m publishedRelation) rebuilt(old publishedRelation) bool {
 		(m.PlanHash != old.PlanHash || m.SQL != old.SQL)
 }
 
+// truncated reports whether a table has lost its rows since old, rather than had them rewritten.
+func (m publishedRelation) truncated(old publishedRelation) bool {
+	return m.Kind == catalog.Table && m.Version == old.Version && m.Origin() != old.Origin()
+}
+
 // publishedRelations returns the relations of the publications in state, ordered by id. For FOR ALL
 // TABLES, it omits the relations that the role may not read. Privileges are checked against state,
 // which still knows the relations that have been dropped since.
@@ -45,6 +51,7 @@ func publishedRelations(
 				return cmp.Compare(m.ID, id)
 			})
 			if found {
+				out[i].truncate = out[i].truncate || !p.NoTruncate
 				continue
 			}
 			err := state.MayRead(role, scan(r))
@@ -56,7 +63,8 @@ func publishedRelations(
 				return nil, session.ClientError(err)
 			}
 			st, known := state.Status(r.ID)
-			out = slices.Insert(out, i, publishedRelation{r, !known || st.State == catalog.Live})
+			live := !known || st.State == catalog.Live
+			out = slices.Insert(out, i, publishedRelation{r, live, !p.NoTruncate})
 		}
 	}
 	return out, nil

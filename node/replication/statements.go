@@ -54,14 +54,16 @@ func (s *connection) createPublication(r *reader) (*action, error) {
 	case r.Word("for", "tables", "in", "schema"):
 		return nil, unsupported("FOR TABLES IN SCHEMA is not supported", "Name the tables.")
 	}
-	if err := r.parameters("with"); err != nil {
+	set, err := r.parameters("with")
+	if err != nil {
 		return nil, err
 	}
+	set(&p)
 	create := func(ctx context.Context, _ pgwire.RowWriter) error {
 		if p.Relations, err = s.relations(ctx, tables); err != nil {
 			return err
 		}
-		return s.Store.createPublication(p)
+		return s.transact(func() error { return s.Store.createPublication(p) }, p.Name)
 	}
 	return &action{tag: "CREATE PUBLICATION", run: create}, r.end()
 }
@@ -84,11 +86,12 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 			})
 		}
 	default:
-		if err := r.parameters("set"); err != nil {
+		set, err := r.parameters("set")
+		if err != nil {
 			return nil, err
 		}
 		return &action{tag: "ALTER PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
-			return s.Store.alterPublication(name, s.role, func(*Publication) error { return nil })
+			return s.alter(name, func(p *Publication) error { set(p); return nil })
 		}}, r.end()
 	}
 	tables, err := r.tables()
@@ -100,7 +103,7 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 		if err != nil {
 			return err
 		}
-		return s.Store.alterPublication(name, s.role, func(p *Publication) error {
+		return s.alter(name, func(p *Publication) error {
 			if p.All {
 				return &pgwire.Error{
 					SQLState: "55000", Message: fmt.Sprintf("publication %q is defined as FOR ALL TABLES", name),
@@ -111,6 +114,10 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 			return nil
 		})
 	}}, r.end()
+}
+
+func (s *connection) alter(name string, change func(*Publication) error) error {
+	return s.transact(func() error { return s.Store.alterPublication(name, s.role, change) }, name)
 }
 
 func union(a, b []uint32) []uint32 {
@@ -135,7 +142,7 @@ func (s *connection) dropPublication(r *reader) (*action, error) {
 		r.Word("restrict")
 	}
 	return &action{tag: "DROP PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
-		return s.Store.dropPublications(all, s.role, missing)
+		return s.transact(func() error { return s.Store.dropPublications(all, s.role, missing) }, all...)
 	}}, r.end()
 }
 
@@ -165,14 +172,18 @@ func (r *reader) tables() (out []string, err error) {
 	}
 }
 
-// parameters parses the parameters of a publication if the keyword word comes next.
-func (r *reader) parameters(word string) error {
+// parameters parses the parameters of a publication if the keyword word comes next, and returns a
+// function that applies them.
+func (r *reader) parameters(word string) (set func(*Publication), err error) {
+	set = func(*Publication) {}
 	if !r.Word(word) {
-		return nil
+		return set, nil
 	}
-	return r.options(func(name, value string) error {
+	err = r.options(func(name, value string) error {
 		switch name {
 		case "publish":
+			value = strings.ToLower(value)
+			set = func(p *Publication) { p.NoTruncate = !strings.Contains(value, "truncate") }
 			for _, op := range []string{"insert", "update", "delete"} {
 				if !strings.Contains(value, op) {
 					return unsupported("a publication must publish insert, update and delete",
@@ -187,6 +198,7 @@ func (r *reader) parameters(word string) error {
 		}
 		return nil
 	})
+	return set, err
 }
 
 // relations resolves names to relation ids, in ascending order. The session resolves each name and

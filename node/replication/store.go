@@ -23,10 +23,11 @@ const (
 
 // Publication is a named set of relations.
 type Publication struct {
-	Name      string
-	Owner     string
-	All       bool     // all tables and streams, including future ones
-	Relations []uint32 `json:",omitempty"` // ids, ascending
+	Name       string
+	Owner      string
+	All        bool     // all tables and streams, including future ones
+	Relations  []uint32 `json:",omitempty"` // ids, ascending
+	NoTruncate bool     `json:",omitempty"` // the parameter publish omits truncate
 }
 
 // Slot is a replication slot, which records the position of a client.
@@ -48,8 +49,9 @@ type Store struct {
 	changes sync.Mutex // serialises changes of the lists and writes of the file
 	mu      sync.Mutex
 	all     stored
-	dirty   bool // some positions have not been written to the file yet
-	saves   bool // a goroutine is writing the file
+	locks   map[string]publicationLock // by name
+	dirty   bool                       // some positions have not been written to the file yet
+	saves   bool                       // a goroutine is writing the file
 	saving  sync.WaitGroup
 }
 
@@ -64,7 +66,7 @@ const FileName = "replication.json"
 
 // Open loads the store from a node's home.
 func Open(home string, log *slog.Logger) (*Store, error) {
-	s := &Store{path: filepath.Join(home, FileName), log: log}
+	s := &Store{path: filepath.Join(home, FileName), log: log, locks: map[string]publicationLock{}}
 	text, err := os.ReadFile(s.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
@@ -84,7 +86,7 @@ func (s *Store) Close() { s.saving.Wait() }
 // write replaces the file atomically.
 func (s *Store) write() error {
 	s.mu.Lock()
-	now := stored{Publications: s.all.Publications}
+	now := stored{Publications: s.committed()}
 	for _, one := range s.all.Slots {
 		if !one.Temporary {
 			kept := *one

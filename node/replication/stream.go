@@ -306,7 +306,8 @@ func (s *stream) blocks(
 			Query: scan(m.Relation), Catalog: to.Catalog(), After: s.state.Height(), UpTo: to.Height(),
 		}
 		if !found && s.state.Catalog().ByID(m.ID) == nil || found && m.rebuilt(was[i]) {
-			open.After, open.Snapshot, c.snapshot, c.rebuilt = to.Height(), true, true, found
+			open.After, open.Snapshot, c.snapshot = to.Height(), true, true
+			c.rebuilt = found && (m.truncate || !m.truncated(was[i]))
 		}
 		if c.feed, err = s.Changes.Open(ctx, open); err != nil {
 			return err

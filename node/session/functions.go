@@ -54,6 +54,8 @@ type Resources struct {
 	Sessions func() []pgcatalog.Activity // lists the node's sessions
 	// evaluates a subplan without session functions
 	Run func(context.Context, State, plan.Node) (*engine.Rows, error)
+
+	atEnd []func(committed bool) // see AtEnd
 }
 
 // Answer evaluates a query that calls session functions, writes its rows to out and returns their

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"slices"
 	"time"
 
 	"weir/app/tx"
@@ -10,7 +11,7 @@ import (
 // The methods that a transaction calls accept a nil *Resources, which an anonymous session has.
 
 // resourceMark counts what a transaction had acquired at a savepoint.
-type resourceMark struct{ locks, listens, cursors int }
+type resourceMark struct{ locks, listens, cursors, atEnd int }
 
 func (s *Resources) mark() (m resourceMark) {
 	if s == nil {
@@ -22,7 +23,7 @@ func (s *Resources) mark() (m resourceMark) {
 	if s.Mail != nil {
 		m.listens = len(s.Mail.pending)
 	}
-	m.cursors = s.Client.Declarations()
+	m.cursors, m.atEnd = s.Client.Declarations(), len(s.atEnd)
 	return m
 }
 
@@ -36,6 +37,18 @@ func (s *Resources) rollbackTo(m resourceMark) {
 		s.Mail.pending = s.Mail.pending[:m.listens]
 	}
 	s.Client.CloseCursorsAfter(m.cursors)
+	s.runAtEnd(m.atEnd, false)
+}
+
+// AtEnd registers a function to call when the open transaction ends, or rolls back to an earlier
+// savepoint. Such functions run in reverse order.
+func (s *Resources) AtEnd(f func(committed bool)) { s.atEnd = append(s.atEnd, f) }
+
+func (s *Resources) runAtEnd(keep int, committed bool) {
+	for _, f := range slices.Backward(s.atEnd[keep:]) {
+		f(committed)
+	}
+	s.atEnd = s.atEnd[:keep]
 }
 
 func (s *Resources) releaseLocksSince(m resourceMark) {
@@ -67,6 +80,7 @@ func (s *Resources) End(committed, applied bool) {
 	if s == nil {
 		return
 	}
+	s.runAtEnd(0, committed)
 	if s.Mail != nil {
 		s.Mail.End(committed)
 	}
@@ -80,6 +94,7 @@ func (s *Resources) Close() {
 	if s == nil {
 		return
 	}
+	s.runAtEnd(0, false)
 	if s.Mail != nil {
 		s.Mail.Close()
 	}
