@@ -68,7 +68,11 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
 			return rej
 		}
-		s.Relation.ReplaceRows(d.s.NextStorage(old.Schema))
+		if storage := d.s.NextStorage(old.Schema); d.s.X.Rules.LargeChanges {
+			s.Relation.MoveRows(storage)
+		} else {
+			s.Relation.ReplaceRows(storage)
+		}
 		indexes = d.takeIndexes(old.ID)
 	}
 	if rej := d.changeWithSequences(s); rej != nil {

@@ -69,7 +69,7 @@ func (d *Runner) alterComputed(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		return dml.DefinitionChanged(old.Name)
 	}
 	r.Forget(d.s)
-	s.Relation.ReplaceRows(r.Def.Storage)
+	s.Relation.MoveRows(r.Def.Storage)
 	s.Relation.Uniques = uniques
 	indexes := d.takeIndexes(old.ID)
 	if rej := d.changeWithSequences(s); rej != nil {

@@ -6,7 +6,7 @@ import "strconv"
 const OptionOrigin = "weir.origin"
 
 // Origin identifies the rows of a relation for producers that resume: it changes when the rows are
-// replaced, as by TRUNCATE, but not when a large statement moves them to new storage.
+// replaced, as by TRUNCATE, but not when ALTER TABLE or a job moves them to new storage.
 func (r *Relation) Origin() uint64 {
 	if id, err := strconv.ParseUint(r.Options.Get(OptionOrigin), 10, 64); err == nil {
 		return id

@@ -150,7 +150,11 @@ func TestJobsEqualStatements(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(seed), 36))
 			x := jobNet{Restarting(t, protocol.Newest, "backfill_rows=1000"), rng, c.idle}
 			x.ExpectResults("ok ok", x.SignSQL(twin(jobSchema, "1")), x.SignSQL(twin(jobSchema, "2")))
-			origin := x.Snapshot().Catalog.Lookup("t1").Origin()
+			origins := func() [2]uint64 {
+				cat := x.Snapshot().Catalog
+				return [2]uint64{cat.Lookup("t1").Origin(), cat.Lookup("t2").Origin()}
+			}
+			before := origins()
 			options := ", statement '" + twin(c.text, "1") + "'"
 			if c.patch {
 				options += ", patch"
@@ -179,7 +183,7 @@ func TestJobsEqualStatements(t *testing.T) {
 				}
 			}
 			x.requireNoJobs()
-			if now := x.Snapshot().Catalog.Lookup("t1").Origin(); now != origin && c.text[:5] != "ALTER" {
+			if origins() != before {
 				t.Errorf("%s: the positions of producers are lost", c.text)
 			}
 		})
