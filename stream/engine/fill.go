@@ -80,7 +80,10 @@ func (f *fill) live(ctx *operator.Context, id uint32, r *relation, in selection)
 	var sel []int32
 	var key []byte
 	for _, i := range in.sel {
-		if key = row.StoredKey(row.AppendKey(key[:0], cols, int(i))); bytes.Compare(key, c.key) <= 0 {
+		if key = row.AppendKey(key[:0], cols, int(i)); r.view != nil {
+			key = r.view.sink.AppendForms(key, in.rows, int(i))
+		}
+		if key = row.StoredKey(key); bytes.Compare(key, c.key) <= 0 {
 			sel = append(sel, i)
 		}
 	}

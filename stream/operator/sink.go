@@ -154,10 +154,8 @@ func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, widest int) {
 	for i := range b.Len {
 		start := len(e.Arena)
 		e.Arena = keys.AppendKey(append(e.Arena, row.KeyTag), i)
-		if s.ExactValues {
-			for _, c := range s.forms {
-				e.Arena = row.AppendForm(e.Arena, c, s.types[c], b.Cols[c].Datum(i))
-			}
+		if s.forms != nil {
+			e.Arena = s.AppendForms(e.Arena, b, i)
 		}
 		if s.LongKeys && len(e.Arena)-start > row.KeyPrefixBytes {
 			e.Arena = append(e.Arena[:start], row.StoredKey(e.Arena[start:])...)
@@ -169,6 +167,16 @@ func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, widest int) {
 		}
 		e.Close(i, b.Weight(i))
 	}
+}
+
+// AppendForms completes the key of row i after its key columns; see ExactValues.
+func (s *Sink) AppendForms(key []byte, b *batch.Batch, i int) []byte {
+	if s.ExactValues {
+		for _, c := range s.forms {
+			key = row.AppendForm(key, c, s.types[c], b.Cols[c].Datum(i))
+		}
+	}
+	return key
 }
 
 // Grouped returns the entries of each distinct key, and the keys, in key order.
