@@ -3,6 +3,7 @@ package dml
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"slices"
 
 	"weir/stream/catalog"
@@ -91,7 +92,8 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 // sameKey reports whether an update leaves a referenced value unchanged. As in PostgreSQL, changing
 // 1.5 to 1.50 triggers the referential actions.
 func (w *watcher) sameKey(old, next value.Datum) bool {
-	if old == next || !w.checker.s.X.Rules.ExactValues {
+	identical := old == next && math.Signbit(old.F) == math.Signbit(next.F) // == equates -0 and 0
+	if identical || !w.checker.s.X.Rules.ExactValues {
 		return same(old, next)
 	}
 	return bytes.Equal(row.AppendRowDatums(nil, []value.Datum{old}),

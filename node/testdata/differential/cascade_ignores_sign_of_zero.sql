@@ -1,0 +1,6 @@
+CREATE TABLE parent (k float8 PRIMARY KEY)
+CREATE TABLE child (k float8 REFERENCES parent ON UPDATE CASCADE)
+INSERT INTO parent VALUES ('-0')
+INSERT INTO child VALUES ('-0')
+UPDATE parent SET k = 0
+SELECT k::text FROM child
