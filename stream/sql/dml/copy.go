@@ -31,6 +31,9 @@ func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	if err := b.copyOptions(s, out); err != nil {
 		return nil, err
 	}
+	if err := b.checkCopyColumns(s); err != nil {
+		return nil, err
+	}
 	if s.IsFrom {
 		return out, b.copyFrom(s, out)
 	}
@@ -54,6 +57,20 @@ func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	}
 	out.Query = st.(*statement.Select)
 	return out, nil
+}
+
+// checkCopyColumns rejects a column list that names a column twice.
+func (b *Binder) checkCopyColumns(s *ast.CopyStmt) error {
+	seen := map[string]bool{}
+	for _, n := range scope.Items(s.Attlist) {
+		name := scope.LastPart(ast.NewNodeList(n))
+		if seen[name] && b.Options.StrictStatements {
+			return b.Errorf(b.Raw.Offset, scope.StateDuplicateColumn,
+				"column %q specified more than once", name)
+		}
+		seen[name] = true
+	}
+	return nil
 }
 
 // copiedColumns returns the select list for COPY relation TO, which omits generated columns.
