@@ -101,6 +101,12 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 				"Add a value, and UPDATE the rows.")
 		}
 		next.Columns[i].Name = s.NewVal
+		if b.Options.EnumOrder { // validates the label
+			next.Columns = slices.Delete(next.Columns, i, i+1)
+			if err := b.addLabel(&next, i, s.NewVal); err != nil {
+				return nil, err
+			}
+		}
 		st.Relation = &next
 		return st, b.checkRenameLabel(old)
 	}
@@ -183,13 +189,20 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 	for _, n := range scope.Items(s.Objects) {
 		list, ok := n.(*ast.NodeList)
 		if t, isName := n.(*ast.TypeName); isName {
-			list, ok = t.Names, true
+			if list, ok = t.Names, true; b.Options.EnumOrder && scope.HasItems(t.ArrayBounds) {
+				return nil, b.Errorf(b.Raw.Offset, scope.StateDependents,
+					"cannot drop an array type because its element type requires it")
+			}
 		}
 		if !ok {
 			continue
 		}
 		_, name, r, err := b.typeNamed(list)
 		switch {
+		case err != nil && s.MissingOk && b.Options.EnumOrder &&
+			b.AsError(err).SQLState == scope.StateNoSchema:
+			b.Notice("00000", b.AsError(err).Message+", skipping", "")
+			continue
 		case err != nil:
 			return nil, err
 		case r == nil && s.MissingOk:
@@ -197,6 +210,8 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 			continue
 		case r == nil:
 			return nil, b.Errorf(b.Raw.Offset, scope.StateNoObject, "type %q does not exist", name)
+		case b.Options.EnumOrder && slices.Contains(st.Relations, r.ID):
+			continue
 		}
 		for _, u := range b.relationsOver(r) {
 			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
