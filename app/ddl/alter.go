@@ -86,9 +86,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 
 // changeWithSequences stages the new definitions of a relation and of its columns' sequences.
 func (d *Runner) changeWithSequences(s *sql.Alter) *tx.Reject {
-	if rej := d.moveSequences(s.Relation); rej != nil {
-		return rej
-	}
+	old := d.s.Catalog().ByID(s.Relation.ID)
 	if rej := d.change(s.Relation); rej != nil {
 		return rej
 	}
@@ -97,7 +95,10 @@ func (d *Runner) changeWithSequences(s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
-	return d.dropOrphanedSequences(s.Relation)
+	if rej := d.dropOrphanedSequences(s.Relation); rej != nil {
+		return rej
+	}
+	return d.moveSequences(old, s.Relation)
 }
 
 // alterRows rewrites or validates the rows of a table under its new definition.
@@ -136,6 +137,9 @@ func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 	old := d.s.Catalog().ByID(def.ID)
 	if rej := d.dropHistory(old, def); rej != nil {
 		return rej
+	}
+	if d.s.X.Rules.StrictStatements && len(def.Comments) > 0 {
+		dropOrphanedComments(def)
 	}
 	cat := d.s.Define()
 	changed, err := cat.Change(def)
@@ -262,6 +266,12 @@ func (d *Runner) renameIndex(s *sql.RenameIndex) *tx.Reject {
 		next := *of
 		next.Uniques = slices.Clone(of.Uniques)
 		next.Uniques[i].Name = s.Name
+		if u := of.Uniques[i]; !u.Index && d.s.X.Rules.StrictStatements {
+			next.Comments = of.Comments.With(catalog.Comment{
+				On: catalog.OnConstraint, Name: s.Name,
+				Text: of.Comments.On(catalog.OnConstraint, 0, u.Name),
+			})
+		}
 		return d.change(&next)
 	}
 	if err := d.s.Define().RenameIndex(x.ID, s.Name); err != nil {

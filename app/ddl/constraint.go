@@ -91,3 +91,22 @@ func (d *Runner) dropUnique(x *catalog.Index) (dropped bool, rej *tx.Reject) {
 		func(u catalog.Unique) bool { return u.ID == x.ID })
 	return true, d.change(&next)
 }
+
+// dropOrphanedComments removes the comments on constraints that a definition no longer has, which a
+// later constraint of the same name would inherit.
+func dropOrphanedComments(def *catalog.Relation) {
+	key, _ := def.PrimaryKey()
+	has := map[string]bool{key: true}
+	for _, k := range def.Checks {
+		has[k.Name] = true
+	}
+	for _, u := range def.Uniques {
+		has[u.Name] = true
+	}
+	for _, f := range def.References {
+		has[f.Name] = true
+	}
+	def.Comments = slices.DeleteFunc(slices.Clone(def.Comments), func(c catalog.Comment) bool {
+		return c.On == catalog.OnConstraint && !has[c.Name]
+	})
+}

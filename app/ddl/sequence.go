@@ -107,14 +107,21 @@ func (d *Runner) createSequence(s *sql.CreateSequence) *tx.Reject {
 }
 
 // moveSequences moves the sequences of a table's columns along with it, if its next definition is
-// in another schema.
-func (d *Runner) moveSequences(table *catalog.Relation) *tx.Reject {
-	if !d.s.X.Rules.StrictStatements || d.s.Catalog().ByID(table.ID).Schema == table.Schema {
+// in another schema or has another owner.
+func (d *Runner) moveSequences(old, table *catalog.Relation) *tx.Reject {
+	if !d.s.X.Rules.StrictStatements || old.Schema == table.Schema && old.Owner == table.Owner {
 		return nil
 	}
 	for _, seq := range d.s.Catalog().Owned(table.ID) {
 		next := *seq
-		next.Schema = table.Schema
+		if old.Schema != table.Schema {
+			next.Schema = table.Schema
+		} else {
+			next.Owner = table.Owner
+			if rej := d.mayAlter(seq, &next); rej != nil {
+				return rej
+			}
+		}
 		if rej := d.change(&next); rej != nil {
 			return rej
 		}

@@ -28,7 +28,7 @@ func (t *tables) descriptions() []row {
 }
 
 // comments returns the rows of pg_description for COMMENT ON a relation or on its columns, indexes
-// and constraints.
+// and constraints. A definition may still hold the comments of those that were dropped.
 func (t *tables) comments(r *catalog.Relation) (out []row) {
 	for _, c := range r.Comments {
 		line := row{
@@ -36,10 +36,19 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 		}
 		switch c.On {
 		case catalog.OnColumn:
+			if int(c.Number) >= len(r.Columns) || r.Columns[c.Number].Hidden {
+				continue
+			}
 			line["objsubid"] = numbers(r, []int{int(c.Number)})[0]
 		case catalog.OnIndex:
+			if t.Catalog().IndexByID(c.Number) == nil {
+				continue
+			}
 			line["objoid"] = int(c.Number)
 		case catalog.OnConstraint:
+			if r.TakesConstraint(c.Name) {
+				continue
+			}
 			line["classoid"] = classConstraint
 			t.eachConstraint(func(one constraint) {
 				if one.of == r && one.name == c.Name {
@@ -55,9 +64,13 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 // descriptionFunctions returns obj_description and col_description.
 func (t *tables) descriptionFunctions() []*catalog.Function {
 	byKey := map[string]string{} // keyed by OID, class and column
+	byOID := map[string]string{}
 	for _, d := range t.descriptions() {
 		column, _ := d["objsubid"].(int)
 		byKey[digitsOf(d["objoid"].(int), d["classoid"].(int), column)] = d["description"].(string)
+		if column == 0 {
+			byOID[digitsOf(d["objoid"].(int))] = d["description"].(string)
+		}
 	}
 	key := func(class, column expr.Expr) expr.Expr {
 		join := func(a, b expr.Expr) expr.Expr { return call("||", call("||", a, textOf(":")), b) }
@@ -68,10 +81,14 @@ func (t *tables) descriptionFunctions() []*catalog.Function {
 		class[r.Name] = digitsOf(tableOIDs[r.ID])
 	}
 	ofObject := lookup(byKey, key(lookup(class, argument(1, text)), textOf("0")))
+	ofFunction := call("->>", builtin().descriptions, cast(argument(0, number), text))
 	return []*catalog.Function{
+		function("obj_description", &expr.Coalesce{
+			Args: []expr.Expr{lookup(byOID, argument(0, number)), ofFunction}, T: value.Of(text),
+		}, number),
 		function("obj_description", &expr.Case{
 			Whens: []expr.Expr{call("=", argument(1, text), textOf("pg_proc"))},
-			Thens: []expr.Expr{call("->>", builtin().descriptions, cast(argument(0, number), text))},
+			Thens: []expr.Expr{ofFunction},
 			Else:  ofObject, T: value.Of(text),
 		}, number, text),
 		function("col_description",

@@ -264,7 +264,6 @@ func plainAnswers() (out []*catalog.Function) {
 	add("getdatabaseencoding", textOf("UTF8"))
 	add("pg_char_to_encoding", constant(6, value.Of(small)), text)
 	add("obj_description", null(text), text, text)
-	add("obj_description", null(text), number)
 	add("shobj_description", null(text), number, text)
 	add("pg_get_partkeydef", null(text), number)
 	add("pg_relation_is_publishable", constant(true, value.Of(truth)), number)

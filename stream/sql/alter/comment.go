@@ -97,3 +97,12 @@ func commentOn(r *catalog.Relation, c catalog.Comment) statement.Statement {
 	next.Comments = next.Comments.With(c)
 	return &statement.Alter{What: "COMMENT", Relation: &next}
 }
+
+// moveConstraintComment transfers the comment on a constraint to its new name.
+func (c *change) moveConstraintComment(from, to string) {
+	if c.Options.StrictStatements {
+		text := c.next.Comments.On(catalog.OnConstraint, 0, from)
+		c.next.Comments = c.next.Comments.With(
+			catalog.Comment{On: catalog.OnConstraint, Name: to, Text: text})
+	}
+}

@@ -98,6 +98,7 @@ func (c *change) renameConstraint(s *ast.RenameStmt) error {
 		return c.Errorf(c.at, "42710", "constraint %q for relation %q already exists", s.Newname,
 			c.next.Name)
 	}
+	c.moveConstraintComment(s.Subname, s.Newname)
 	if key, _ := c.next.PrimaryKey(); key == s.Subname && c.next.RowNumber() < 0 {
 		c.next.KeyName = s.Newname
 		return nil
