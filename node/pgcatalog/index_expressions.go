@@ -7,6 +7,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	keys "weir/stream/index"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -18,11 +19,15 @@ func indexColumnText(def *catalog.Relation, c catalog.IndexColumn) string {
 	if c.Expr == "" {
 		return expr.QuoteIdent(def.Columns[c.Column].Name)
 	}
-	text := keys.Text(keys.Expression(c), quotedNames(def))
+	text := indexExpression(def, c)
 	if functionCall.MatchString(text) && !strings.Contains(text, ")::") {
 		return text
 	}
 	return "(" + text + ")"
+}
+
+func indexExpression(def *catalog.Relation, c catalog.IndexColumn) string {
+	return keys.Text(scope.NameWholeRows(keys.Expression(c), def), scope.QuotedNames(def))
 }
 
 // columnText formats column n of the index, without its sort order.
@@ -46,7 +51,7 @@ func (x *index) expressions() any {
 	var list []string
 	for n, i := range x.columns {
 		if i < 0 {
-			list = append(list, keys.Text(keys.Expression(x.def.Columns[n]), quotedNames(x.of)))
+			list = append(list, indexExpression(x.of, x.def.Columns[n]))
 		}
 	}
 	if list == nil {

@@ -8,6 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/policy"
+	"weir/stream/sql/scope"
 )
 
 const (
@@ -21,7 +22,7 @@ func policyText(r *catalog.Relation, code []byte) any {
 	if len(code) == 0 {
 		return nil
 	}
-	return expr.PrintSQL(policy.Decode(code), quotedNames(r))
+	return expr.PrintSQL(scope.NameWholeRows(policy.Decode(code), r), scope.QuotedNames(r))
 }
 
 func policyKind(p catalog.Policy) string {

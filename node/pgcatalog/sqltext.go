@@ -8,6 +8,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/fn/volatile"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -52,20 +53,11 @@ func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	text := expr.PrintSQL(e, quotedNames(def))
+	text := expr.PrintSQL(scope.NameWholeRows(e, def), scope.QuotedNames(def))
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
 	return word + text
-}
-
-// quotedNames returns the names of a relation's columns as identifiers.
-func quotedNames(r *catalog.Relation) []string {
-	names := make([]string, len(r.Columns))
-	for i, c := range r.Columns {
-		names[i] = expr.QuoteIdent(c.Name)
-	}
-	return names
 }
 
 // checkText returns the condition of a CHECK constraint. Its stored text is only for people.
@@ -75,7 +67,7 @@ func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) strin
 	}
 	e, _, err := expr.DecodeExpr(c.Expr)
 	invariant.Check(err == nil, "CHECK %q does not decode: %v", c.Name, err)
-	return resolverOf(cat).print(e, quotedNames(r))
+	return resolverOf(cat).print(scope.NameWholeRows(e, r), scope.QuotedNames(r))
 }
 
 // Literal formats a value as a typed SQL literal.

@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql/scope"
 )
 
 // viewQueries keeps the queries of views for the last catalog and search path that they were asked
@@ -49,7 +50,7 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
 	if c.Computed {
-		return resolverOf(cat).print(e, quotedNames(r))
+		return resolverOf(cat).print(e, scope.QuotedNames(r))
 	}
 	return Default(e, resolverOf(cat))
 }

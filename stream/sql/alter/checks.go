@@ -12,6 +12,7 @@ import (
 	"weir/stream/sql/ddl"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -51,7 +52,8 @@ func (c *change) rebind(names []string, col int) error {
 			continue
 		}
 		if c.Options.StrictStatements {
-			k.SQL = expr.PrintSQL(c.withoutWidening(checkOf(*k)), c.columnNames(expr.QuoteIdent))
+			e := c.withoutWidening(scope.NameWholeRows(checkOf(*k), c.next))
+			k.SQL = expr.PrintSQL(e, scope.QuotedNames(c.next))
 		}
 		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
 		if err != nil {
@@ -77,13 +79,13 @@ func (c *change) rebind(names []string, col int) error {
 
 // reprint regenerates the SQL text of a CHECK constraint with the current column names.
 func (c *change) reprint(k *catalog.Check) {
-	k.SQL = expr.Print(checkOf(*k), c.columnNames(func(name string) string { return name }))
+	k.SQL = expr.Print(checkOf(*k), c.columnNames())
 }
 
-func (c *change) columnNames(quote func(string) string) []string {
+func (c *change) columnNames() []string {
 	names := make([]string, len(c.next.Columns))
 	for i, col := range c.next.Columns {
-		names[i] = quote(col.Name)
+		names[i] = col.Name
 	}
 	return names
 }

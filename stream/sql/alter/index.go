@@ -47,12 +47,8 @@ func (c *change) rebindKey(k *catalog.IndexColumn) error {
 	if k.Expr == "" {
 		return nil
 	}
-	names := make([]string, len(c.next.Columns))
-	for i, column := range c.next.Columns {
-		names[i] = parse.QuoteIdent(column.Name)
-	}
-	e := c.withoutWidening(c.StoredExpr([]byte(k.Expr)))
-	raw, err := parse.Query("SELECT "+index.Text(e, names), c.Meter)
+	e := c.withoutWidening(scope.NameWholeRows(c.StoredExpr([]byte(k.Expr)), c.next))
+	raw, err := parse.Query("SELECT "+index.Text(e, scope.QuotedNames(c.next)), c.Meter)
 	if err != nil {
 		return err
 	}

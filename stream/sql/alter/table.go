@@ -211,9 +211,10 @@ func (c *change) end() (statement.Statement, error) {
 	if err := cmp.Or(c.checkHistory(), c.CheckBlinded(c.old, c.next, c.at)); err != nil {
 		return nil, err
 	}
-	if err := c.checkSequencesUnused(); err != nil {
+	if err := cmp.Or(c.checkSequencesUnused(), c.checkRetypedKeys()); err != nil {
 		return nil, err
 	}
+	c.WarnOfWholeRows(c.old, c.next)
 	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()
 	if len(c.set) == 0 {
 		return c.st, nil

@@ -60,6 +60,9 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	if err := c.CheckColumnUnread(c.old, col, "drop"); err != nil {
 		return err
 	}
+	if err := c.checkWholeRowKept(col, cascade); err != nil {
+		return err
+	}
 	users := c.users(col)
 	if len(users) == 0 {
 		return nil
@@ -92,6 +95,22 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	return nil
 }
 
+// checkWholeRowKept requires cascade to drop a CHECK constraint on the whole row along with a
+// column. PostgreSQL would keep the constraint.
+func (c *change) checkWholeRowKept(col int, cascade bool) error {
+	if cascade || !c.Options.StrictStatements {
+		return nil
+	}
+	name := c.WholeRowCheck(c.next, col)
+	if name == "" {
+		return nil
+	}
+	e := c.Errorf(c.at, scope.StateDependents,
+		"cannot drop column %q because constraint %q reads the whole row", c.old.Columns[col].Name, name)
+	e.Hint = "Drop the constraint, and add it again afterwards."
+	return e
+}
+
 // dropSelfReferences drops the table's own foreign keys to a column. Without cascade, one that does
 // not include the column itself is an error.
 func (c *change) dropSelfReferences(col int, cascade bool) error {
@@ -120,6 +139,35 @@ func (c *change) checkSequencesUnused() error {
 		if c.next.Columns[seq.Sequence.Column].Dropped() || slices.Contains(c.st.Drops, seq.ID) {
 			if err := c.Sequences().CheckUnused(seq, own); err != nil {
 				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkRetypedKeys checks the foreign keys from and to the columns whose types have changed.
+func (c *change) checkRetypedKeys() error {
+	retyped := func(i int) bool {
+		return i < len(c.old.Columns) && c.old.Columns[i].Type != c.next.Columns[i].Type
+	}
+	if !c.Options.StrictStatements || !slices.ContainsFunc(c.next.ShownColumns(), retyped) {
+		return nil
+	}
+	for _, child := range append(c.Catalog.ReferredBy(c.old.ID), c.next) {
+		if child.ID == c.old.ID && child != c.next {
+			continue
+		}
+		c.Pay(len(child.References))
+		for _, f := range child.References {
+			parent := c.next
+			if f.Parent != c.old.ID {
+				parent = c.Catalog.ByID(f.Parent)
+			}
+			if child == c.next && slices.ContainsFunc(f.Columns, retyped) ||
+				parent == c.next && slices.ContainsFunc(f.To, retyped) {
+				if err := c.CheckKeyTypes(child, parent, &f, c.at); err != nil {
+					return err
+				}
 			}
 		}
 	}

@@ -65,6 +65,7 @@ func (b *Binder) AlterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 	if len(b.Params) > 0 {
 		return nil, b.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
 	}
+	b.WarnOfWholeRows(old, &next)
 	st.Relation = &next
 	return st, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // constraintDecl is an unbound constraint on column col, or on the table if col is negative.
@@ -210,7 +211,7 @@ func (b *Binder) reference(r *catalog.Relation, c constraintDecl) error {
 		false); err != nil {
 		return err
 	}
-	if err := b.checkKeyTypes(r, parent, &f, c.Location()); err != nil {
+	if err := b.CheckKeyTypes(r, parent, &f, c.Location()); err != nil {
 		return err
 	}
 	r.References = append(r.References, f)
@@ -291,14 +292,19 @@ func (b *Binder) referencedColumns(parent *catalog.Relation, c constraintDecl) (
 		"there is no unique constraint matching given keys for referenced table %q", parent.Name)
 }
 
-// checkKeyTypes checks that equal values in the referencing and referenced columns of a foreign key
+// CheckKeyTypes checks that equal values in the referencing and referenced columns of a foreign key
 // have equal key encodings.
-func (b *Binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference, at int) error {
+func (b *Binder) CheckKeyTypes(r, parent *catalog.Relation, f *catalog.Reference, at int) error {
 	if len(f.Columns) != len(f.To) {
 		return b.Errorf(at, "42830",
 			"number of referencing and referenced columns for foreign key disagree")
 	}
 	i := r.Strange(f, parent)
+	for k := 0; i < 0 && k < len(f.To) && b.Options.StrictStatements; k++ {
+		if !sameEnumAndElements(r.Columns[f.Columns[k]].Type, parent.Columns[f.To[k]].Type) {
+			i = k
+		}
+	}
 	if i < 0 {
 		return nil
 	}
@@ -307,6 +313,15 @@ func (b *Binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 	e.Detail = "Key columns " + strconv.Quote(x.Name) + " and " + strconv.Quote(y.Name) +
 		" are of incompatible types: " + x.Type.String() + " and " + y.Type.String() + "."
 	return e
+}
+
+// sameEnumAndElements reports whether two types are the same enum or neither is one, and likewise
+// for the elements of arrays, which must also be of one kind.
+func sameEnumAndElements(x, y value.Type) bool {
+	if x.Kind == value.Array {
+		return x.Elem == y.Elem && sameEnumAndElements(x.ElemType(), y.ElemType())
+	}
+	return x.EnumNumber() == y.EnumNumber()
 }
 
 // bindConstraints binds the unique constraints and then the foreign keys of a table whose columns

@@ -2,7 +2,9 @@ package scope
 
 import (
 	"slices"
+	"strconv"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -124,4 +126,47 @@ func (b *Binder) AsRecord(n plan.Node, at int) (plan.Node, value.Type, error) {
 	}
 	p := &plan.Project{Input: n, Exprs: []expr.Expr{s.Expr}, Names: []string{"row"}}
 	return p, s.Type(), nil
+}
+
+// NameWholeRows prepares a stored expression over the columns of r for printing with QuotedNames.
+// It replaces each whole-row reference by a column that stands for the relation, because ROW(...)
+// would lose the field names when the text is bound again.
+func NameWholeRows(e expr.Expr, r *catalog.Relation) expr.Expr {
+	shown := r.ShownColumns()
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if IsWholeRow(e, shown) {
+			return expr.Column{Index: len(r.Columns), T: e.Type()}
+		}
+		return e
+	})
+}
+
+// IsWholeRow reports whether e is a whole-row reference to a relation with the given visible
+// columns, the last of which may have been added after e was bound.
+func IsWholeRow(e expr.Expr, shown []int) bool {
+	row, ok := e.(*expr.Row)
+	if !ok || len(row.Args) > len(shown) {
+		return false
+	}
+	named := false
+	for i, f := range row.T.RecordFields() {
+		if c, ok := row.Args[i].(expr.Column); !ok || c.Index != shown[i] {
+			return false
+		}
+		named = named || f.Name != "f"+strconv.Itoa(i+1)
+	}
+	return named
+}
+
+// QuotedNames returns the identifiers of a relation's columns, followed by that of its whole row.
+func QuotedNames(r *catalog.Relation) []string {
+	names := make([]string, len(r.Columns), len(r.Columns)+1)
+	for i, c := range r.Columns {
+		names[i] = expr.QuoteIdent(c.Name)
+	}
+	row := expr.QuoteIdent(r.Name) // t.* would be expanded within ROW(...)
+	if slices.Contains(names, row) {
+		row += ".*"
+	}
+	return append(names, row)
 }
