@@ -14,6 +14,7 @@ const MaxBelow = 1<<16 - 1
 type provenView struct {
 	def    *catalog.Relation
 	errors uint64
+	live   bool
 }
 
 // failures verifies how many failed rows are missing from the views that the plan reads, and from
@@ -29,7 +30,11 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 			return refusal.New(refusal.Catalog,
 				"relation %d is not a view that the query depends on", def.ID)
 		}
-		l.views[def.ID] = provenView{def, status.ErrorCount}
+		l.views[def.ID] = provenView{def, status.ErrorCount, status.State == catalog.Live}
+	}
+	parents, err := l.liveParents(rep)
+	if err != nil {
+		return err
 	}
 	var read []uint32
 	for _, def := range rep.Relations {
@@ -42,7 +47,7 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 	})
 	for _, r := range slices.Concat(e.Relations, e.Below) {
 		v, ok := l.views[r.ID]
-		if !ok {
+		if !ok || !reached[r.ID] && slices.Contains(parents, r.ID) {
 			continue
 		}
 		if !reached[r.ID] {
@@ -63,6 +68,27 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 		rep.ErrorCount += f.Rows
 	}
 	return nil
+}
+
+// NeedsLiveParent reports whether a file that reads def must prove that the view def.Of is live. An
+// error relation has no state of its own, and is incomplete while its view is not maintained.
+func NeedsLiveParent(def *catalog.Relation, protocol uint64) bool {
+	return def.Kind == catalog.Errors && protocol >= 3
+}
+
+// liveParents returns the views whose error relations the plan reads, which must be live.
+func (l *ledger) liveParents(rep *Report) (ids []uint32, err error) {
+	for _, def := range rep.Relations {
+		if !NeedsLiveParent(def, rep.Protocol) {
+			continue
+		}
+		if !l.views[def.Of].live {
+			return nil, refusal.New(refusal.State,
+				"the file does not prove that the view of %q was live at height %d", def.Name, rep.Height)
+		}
+		ids = append(ids, def.Of)
+	}
+	return ids, nil
 }
 
 // Warnings returns one message for each of the Failures, and for each problem of a link.

@@ -89,9 +89,11 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 // header verifies the chain of trust and returns the app hash.
 func (e *Evidence) header(root *comet.Root, opts *Options, rep *Report) (h proof.Hash, err error) {
 	top, own := &e.Chain.Final.Header, e.StateHeader()
-	if e.ChainID != top.ChainID {
-		return h, refusal.New(refusal.Chain, "the file is from chain %q, but its header is from %q",
-			e.ChainID, top.ChainID)
+	for _, id := range []string{top.ChainID, own.ChainID} { // either header may be the trusted one
+		if e.ChainID != id {
+			return h, refusal.New(refusal.Chain, "the file is from chain %q, but its header is from %q",
+				e.ChainID, id)
+		}
 	}
 	if root, err = e.ownRoot(root); err != nil {
 		return h, err
@@ -248,7 +250,7 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 	}
 	rep.Relations = append(rep.Relations, def)
 	if def.Kind == catalog.View {
-		l.views[def.ID] = provenView{def, status.ErrorCount}
+		l.views[def.ID] = provenView{def, status.ErrorCount, true}
 	}
 	rep.Imports.Merge(status.Imports())
 	if len(status.CompleteFrom) > 0 {

@@ -1,9 +1,11 @@
 package evidence
 
 import (
+	"fmt"
 	"slices"
 
 	"weir/app"
+	"weir/client/api"
 	"weir/client/verify"
 	"weir/stream/catalog"
 )
@@ -25,8 +27,11 @@ func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 // Verifiers of earlier releases reject a file with these proofs, so for definitions from protocol
 // versions 1 and 2 they are included only if one of those views has omitted rows.
 func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
-	var below []uint32
-	needed := false
+	below, err := liveParents(snap, read)
+	if err != nil {
+		return err
+	}
+	needed := len(below) > 0
 	catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
 		def := snap.Catalog.ByID(id)
 		if def.Kind != catalog.View {
@@ -52,4 +57,22 @@ func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
 		e.Below = append(e.Below, verify.Relation{ID: id, Catalog: leaves})
 	}
 	return nil
+}
+
+// liveParents returns the views outside read whose status must accompany their error relations.
+func liveParents(snap *app.Snapshot, read []uint32) (ids []uint32, err error) {
+	for _, id := range read {
+		def := snap.Catalog.ByID(id)
+		if !verify.NeedsLiveParent(def, uint64(snap.Rules().Version)) || slices.Contains(read, def.Of) {
+			continue
+		}
+		if st, _ := snap.Status(def.Of); st.State != catalog.Live {
+			return nil, &api.Error{
+				SQLState: "0A000", Hint: "Query it without a proof.",
+				Message: fmt.Sprintf("%q cannot be proven while its view is not live", def.Name),
+			}
+		}
+		ids = append(ids, def.Of)
+	}
+	return ids, nil
 }

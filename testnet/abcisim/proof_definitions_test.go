@@ -10,6 +10,7 @@ import (
 	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/client/verify/comet"
 	"weir/node/evidence"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -81,4 +82,52 @@ func TestProofCannotShowTheErrorsOfASuccessor(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectRefusedProof(t, snap, e, "replacement")
+}
+
+func TestProofCannotShowTheErrorsOfASuspendedView(t *testing.T) {
+	x := WithViews(t)
+	const text = "SELECT count(*) FROM w_errors"
+	x.Query(text) // with an honest proof
+	x.MustExec("ALTER MATERIALIZED VIEW w SUSPEND")
+	snap := x.Snapshot()
+	q, def := queryAs(t, snap, text, x.reading()), snap.Catalog.Lookup("w_errors")
+	if _, err := evidence.Of(snap, q, text); err == nil {
+		t.Error("the node has proven it")
+	}
+	e, err := evidence.Of(snap, queryAs(t, snap, "SELECT count(*) FROM t", x.reading()), text)
+	must := func(b []byte, failed error) []byte {
+		if err := errors.Join(err, failed); err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	proven := func(id uint32) []verify.Relation {
+		lo, hi := verify.CatalogRange(id)
+		leaves := must(snap.Version.ProveRange(app.CatalogUnit(), lo, hi))
+		return []verify.Relation{{ID: id, Catalog: leaves}}
+	}
+	e.Relations, e.Plan = proven(def.ID), plan.EncodeAs(e.PlanCodec, q.Plan)
+	e.Units = must(snap.Version.ProveUnits(app.CatalogUnit(), app.RowsUnitOf(def)))
+	e.Ranges[0] = must(snap.Version.ProveRange(app.RowsUnitOf(def), nil, nil))
+	expectRefusedProof(t, snap, e, "was live")
+	e.Below = proven(def.Of)
+	expectRefusedProof(t, snap, e, "was live")
+}
+
+func TestRenewedProofCannotNameAnotherChain(t *testing.T) {
+	x := SingleNode(t)
+	e, err := evidence.Of(x.Snapshot(), queryAs(t, x.Snapshot(), "SELECT 1", x.reading()), "SELECT 1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Chain.Final = newSigner().sign(x.Snapshot())
+	own := e.Chain.Final.Header
+	e.Old, e.ChainID, e.Chain.Final.Header.ChainID = &verify.Old{Header: own}, "other", "other"
+	file, err := verify.Build(e)
+	if err == nil {
+		_, err = verify.Verify(file, comet.Root{Height: own.Height, Hash: own.Hash()}, verify.Options{})
+	}
+	if !strings.Contains(fmt.Sprint(err), "its header is from") {
+		t.Errorf("got %v", err)
+	}
 }
