@@ -10,7 +10,7 @@ import { encodeKey, parseType, toValue, WeirError } from "../dist/codec/index.js
 import { fullKey, keyRange, storedRange } from "../dist/verify/access.js";
 import { merkleRoot, sha256, verifySignature } from "../dist/verify/crypto.js";
 import { diffEntries, verifyDifference } from "../dist/verify/difference.js";
-import { verifyConsistencyFrom, verifyInputsFrom } from "../dist/verify/file.js";
+import { checkCurrent, verifyConsistencyFrom, verifyInputsFrom } from "../dist/verify/file.js";
 import { readSignedHeader, readValidatorSet, verifyCommit } from "../dist/verify/header.js";
 import { decodeLeaf, decodeRun, logRoot } from "../dist/verify/log.js";
 import { ALL_KEYS, contains, verifyHeaderPath, verifyRange } from "../dist/verify/tree.js";
@@ -289,4 +289,16 @@ test("the minified verifier has at most 100 KB compressed", async (t) => {
   const { length } = gzipSync(contents);
   t.diagnostic(`${contents.length} bytes, ${length} with gzip`);
   assert.ok(length <= 100_000, `${length} bytes`);
+});
+
+test("a file cannot show the errors of a successor or of a suspended view", () => {
+  const check = (id, state) => () => {
+    const errors = { definition: { id, kind: "view errors", parent: 7 }, status: {} };
+    const below = state ? [{ definition: { id: 7 }, status: { state } }] : [];
+    checkCurrent([errors], below, { appVersion: 3n });
+  };
+  check(8, "live")();
+  assert.throws(check(2 ** 31 + 8, "live"), /replacement/);
+  assert.throws(check(8, "suspended"), /not proven live/);
+  assert.throws(check(8), /not proven live/);
 });

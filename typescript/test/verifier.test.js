@@ -141,6 +141,7 @@ for (const protocol of [1, 2, 3]) {
         await verifier.range("quotients_errors"),
         "SELECT * FROM quotients_errors",
       );
+      await verifyInputs(await sql.prove("TABLE total_errors"), node.trust);
       if (protocol >= 3) {
         const minHeight = await sql.execute(`
           CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);

@@ -270,6 +270,21 @@ function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalo
   }
 }
 
+/** The ids from here on have the names of the relations that they will replace. */
+const FIRST_SUCCESSOR = 2 ** 31;
+
+/** Checks that each relation is the one that its name means, and that its rows are complete. */
+export function checkCurrent(relations: Relation[], below: Relation[], header: Header): void {
+  for (const relation of relations) {
+    const { id, name, kind, parent } = relation.definition;
+    ensure(id < FIRST_SUCCESSOR, "proof", `"${name}" belongs to a replacement in progress`);
+    checkLive(relation);
+    if (kind !== "view errors" || header.appVersion < 3n) continue;
+    const view = [...relations, ...below].find(({ definition }) => definition.id === parent);
+    ensure(view?.status.state === "live", "proof", `the view of "${name}" is not proven live`);
+  }
+}
+
 async function verifyFailures(relations: Relation[], below: Relation[]): Promise<Failure[]> {
   const views = new Map([...relations, ...below].map((view) => [view.definition.id, view]));
   const inputsOf = (view: Definition) => {
@@ -368,7 +383,7 @@ export function verifyInputsFrom(
     const relations = file.relations.map(decode);
     const definitions = relations.map(({ definition }) => definition);
     const below = file.viewsBelow.map(decode);
-    relations.forEach(checkLive);
+    checkCurrent(relations, below, header);
     verifyBindings(file, read);
     return {
       height: file.height,

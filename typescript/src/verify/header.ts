@@ -21,6 +21,8 @@ const PRECOMMIT = 2;
 
 export interface Header {
   hash: Uint8Array;
+  /** The version of Weir's protocol. */
+  appVersion: bigint;
   chainId: string;
   height: number;
   /** Nanoseconds since 1970. */
@@ -152,6 +154,7 @@ export function readHeader(reader: Reader): Header {
   const lastBlockHash = lastBlock.hash;
   return {
     hash,
+    appVersion,
     chainId,
     height,
     time: time.nanos,
