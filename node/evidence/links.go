@@ -55,7 +55,10 @@ func link(set comet.Set, list []setChange, final *types.Header) (links []comet.L
 		} else {
 			i = 0
 		}
-		links, set, list = append(links, next), next.Next, list[i+1:]
+		if !slices.Equal(next.Next, set) { // verifiers refuse a link that changes nothing
+			links = append(links, next)
+		}
+		set, list = next.Next, list[i+1:]
 	}
 	return links
 }

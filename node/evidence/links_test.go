@@ -174,3 +174,18 @@ func TestLightBlock(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestChainThroughARecurringSetVerifies(t *testing.T) {
+	n := newTurnover(t, 4, 2)
+	n.sets, n.changes = []*types.ValidatorSet{n.sets[0], n.sets[1], n.sets[0], n.sets[2]}, nil
+	for i, set := range n.sets[1:] {
+		height := int64(600 * (i + 1))
+		n.changes = append(n.changes, consensus.Transition{
+			Before: n.block(t, height-1, n.sets[i], set), First: n.block(t, height, set, set),
+		})
+	}
+	chain, root := n.chain(t, true)
+	if _, err := chain.Verify(root); err != nil {
+		t.Error(err)
+	}
+}
