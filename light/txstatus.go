@@ -23,6 +23,8 @@ type TxStatus struct {
 	Receipts []lane.Receipt // for its batches, if it was applied
 	Rejected int64          // the height of the block that rejected it permanently, or 0
 	Next     *tx.Reject     // why the next block would reject it; nil if it may still apply
+	// Forgotten is set if its receipts would have been pruned, so it may have been applied.
+	Forgotten bool
 }
 
 // TxStatusOf returns the status of a transaction as of height or later. It relies only on the
@@ -55,5 +57,21 @@ func TxStatusOf(ctx context.Context, n session.Node, t *tx.Tx, height int64) (*T
 	if f.Next == nil && s.Height() >= last {
 		f.Next = tx.Rejectf(tx.CodeExpired, "the transaction was valid until block %d", last)
 	}
+	if err == nil && rejected == 0 && !t.Laneless {
+		f.Forgotten, err = olderThanReceipts(r, t)
+	}
 	return f, err
+}
+
+// olderThanReceipts reports whether any lane of t has pruned the receipt at its position.
+func olderThanReceipts(r lane.Reader, t *tx.Tx) (bool, error) {
+	for i := range t.Batches {
+		_, err := lane.Judge(r, &t.Batches[i])
+		if rej := tx.AsReject(err); rej == nil && err != nil {
+			return false, err
+		} else if rej != nil && rej.Code == tx.CodeSeqTooOld {
+			return true, nil
+		}
+	}
+	return false, nil
 }

@@ -118,7 +118,7 @@ func (s *Sender) submitTo(ctx context.Context, b *body, at int) (a attempt) {
 		}
 		from = a.status.AsOf + 1
 	}
-	if a.receipt.Code == 0 && a.status.Applied == 0 {
+	if a.receipt.Code == 0 && a.status.Applied == 0 && !a.status.Forgotten {
 		lie := &lightclient.InvalidResponse{
 			About: "receipts", Height: a.receipt.Height, File: b.Raw,
 			Why: fmt.Errorf("the network has no record of the transaction at height %d", a.status.AsOf),
@@ -155,6 +155,8 @@ func (s *Sender) resolve(ctx context.Context, b *body, f *light.TxStatus, report
 		return f, nil
 	case f.Applied > 0:
 		return f, nil
+	case f.Forgotten: // signing it again could apply its rows twice
+		return nil, writepath.OutcomeUnknown(b.signedTx(), "Its lane no longer has the receipt. ")
 	case f.Rejected == 0:
 		return nil, f.Next
 	}

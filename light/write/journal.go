@@ -93,7 +93,10 @@ func openJournal(dir string) (*journal, error) {
 			dir, err)
 	}
 	j := &journal{name: filepath.Join(dir, "writes.json"), lock: lock, ended: map[*entry]bool{}}
-	if err := errors.Join(j.read(), j.rewrite()); err != nil {
+	if err = j.read(); err == nil {
+		err = j.rewrite()
+	}
+	if err != nil {
 		_ = lock.Close()
 		return nil, fmt.Errorf("the journal of writes: %w", err)
 	}

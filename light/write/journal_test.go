@@ -92,3 +92,15 @@ func TestJournalLimit(t *testing.T) {
 	}
 	_ = j.file.Close()
 }
+
+func TestDamagedJournalIsNotOverwritten(t *testing.T) {
+	const content = `{"writer":"w"}` + "\n?\n" + `{"id":2}` + "\n"
+	name := filepath.Join(t.TempDir(), "writes.json")
+	if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := openJournal(filepath.Dir(name))
+	if b, _ := os.ReadFile(name); err == nil || string(b) != content {
+		t.Errorf("%v, and the file has %q", err, b)
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"sync"
 
-	"weir/app/tx"
 	"weir/light"
 	"weir/node/writepath"
 )
@@ -81,7 +80,7 @@ func (s *Sender) TxnStatus(ctx context.Context, id uint64) (string, error) {
 			return "", err
 		case f.Applied > 0:
 			return writepath.Committed, nil
-		case f.Next != nil && f.Next.Code == tx.CodeSeqTooOld: // its record has been pruned
+		case f.Forgotten:
 			status = ""
 		case !decided(f) && status == writepath.Aborted:
 			status = writepath.InProgress
