@@ -30,13 +30,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 		err = tx.Rejectf(tx.CodeAlreadyRejected, "the transaction is no longer in the pool")
 	}
 	if err == nil {
-		err = a.checkRights(s, t)
-	}
-	if err == nil {
-		_, err = a.admit(s, t)
-	}
-	if err == nil {
-		err = a.admitByDryRun(s, t)
+		err = a.checkAdmission(s, t)
 	}
 	var o lane.Outcome
 	if err == nil {
@@ -114,16 +108,13 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 	if err != nil {
 		return Offered{}, err
 	}
-	if err := a.checkRights(s, t); err != nil {
-		return Offered{}, err
-	}
-	if _, err := a.admit(s, t); err != nil {
-		return Offered{}, err
-	}
-	if err := a.admitByDryRun(s, t); err != nil {
-		return Offered{}, err
-	}
 	out := Offered{Hash: t.Hash, Until: t.Header.GetValidUntil()}
+	if err := a.checkAdmission(s, t); err != nil {
+		if out.Resend = originalResult(s, t); out.Resend != nil {
+			return out, nil
+		}
+		return Offered{}, err
+	}
 	o, ready, err := p.Offer(t)
 	if err != nil {
 		return out, err
@@ -133,6 +124,41 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 	}
 	out.Waiting = !ready && !o.Resend
 	return out, nil
+}
+
+// checkAdmission applies the checks that do not depend on the contents of the mempool.
+func (a *App) checkAdmission(s *Snapshot, t *tx.Tx) error {
+	if err := a.checkRights(s, t); err != nil {
+		return err
+	}
+	if _, err := a.admit(s, t); err != nil {
+		return err
+	}
+	return a.admitByDryRun(s, t)
+}
+
+// Applied returns the receipt of a transaction that Offer has accepted, if a block has applied it.
+func (a *App) Applied(raw []byte) *tx.Result {
+	s := a.Snapshot()
+	t, err := a.read(s, raw)
+	if err != nil {
+		return nil
+	}
+	return originalResult(s, t)
+}
+
+// originalResult returns the receipt of a transaction that has been applied, or nil. Its own
+// effects, such as a spent quota or a replaced key, may keep it from being admitted again.
+func originalResult(s *Snapshot, t *tx.Tx) *tx.Result {
+	// Unlike a nonce, the receipt of a batch is not tied to a key. It would confirm anybody's guess.
+	if _, err := auth.CheckBody(s.Reader(units.KindAuth), t); err != nil && !t.Laneless {
+		return nil
+	}
+	o, err := lane.JudgeBody(s.Reader(units.KindLanes), t, uint64(s.Height())+1, s.TxLimits())
+	if err != nil || !o.Resend {
+		return nil
+	}
+	return &tx.Result{Hash: t.Hash, Ops: execute.Resent(t, &o)}
 }
 
 // Released returns transactions that waited for their predecessors and may go on now.

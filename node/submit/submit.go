@@ -92,6 +92,10 @@ func (s *Submitter) post(ctx context.Context, raw []byte) (
 		return nil, nil, err
 	}
 	if rej != nil {
+		// A block may have applied another copy since the offer.
+		if applied := s.app.Applied(raw); applied != nil {
+			return immediateResult(*applied)
+		}
 		return immediateResult(app.TxResult{Hash: offered.Hash, Rejected: rej})
 	}
 	s.wake()
