@@ -368,3 +368,23 @@ func TestDumpRestoresPolicies(t *testing.T) {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}
 }
+
+func TestOpenTransactionCannotReadRevokedRows(t *testing.T) {
+	address := node.ServeWithoutConsensus(t, withCustomers)
+	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	for _, change := range []string{
+		"ALTER TABLE t ENABLE ROW LEVEL SECURITY", "REVOKE SELECT ON t FROM alice",
+	} {
+		for _, read := range []string{"UPDATE t SET n = 2 RETURNING id", "TABLE t"} {
+			expectOutcome(t, owner, `DROP TABLE IF EXISTS t; CREATE TABLE t (id int PRIMARY KEY, n int);
+				INSERT INTO t VALUES (1, 1); GRANT ALL ON t TO alice`, "GRANT []")
+			expectOutcome(t, alice, "BEGIN ISOLATION LEVEL REPEATABLE READ; DELETE FROM t WHERE id = 9",
+				"DELETE 0 []")
+			if _, err := outcomeOf(t, owner, change); err != nil {
+				t.Fatal(err)
+			}
+			expectOutcome(t, alice, read, "40001")
+			expectOutcome(t, alice, "ROLLBACK", "ROLLBACK []")
+		}
+	}
+}

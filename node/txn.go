@@ -17,8 +17,11 @@ func (s *state) BeginLocal(role string, began int64, repeatable bool, temp sessi
 	_ session.LocalTxn, err error,
 ) {
 	defer s.recoverRead(&err)
-	t, err := writepath.BeginLocalTxn(optimistic.FromSnapshot(s.Snapshot), s.recovering, s.key, role,
-		began, repeatable, temp)
+	on := optimistic.FromSnapshot(s.Snapshot)
+	on.Revoked = func(read plan.Reading) bool {
+		return s.Snapshot.Revoked(s.app.Snapshot(), role, read)
+	}
+	t, err := writepath.BeginLocalTxn(on, s.recovering, s.key, role, began, repeatable, temp)
 	if err != nil {
 		return nil, err
 	}

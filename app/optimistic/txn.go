@@ -30,6 +30,8 @@ type ReadSnapshot struct {
 	Now    int64 // block time, in Unix microseconds
 	// Executor, if set, runs the queries that validators do not repeat.
 	Executor engine.VectorizedExecutor
+	// Revoked, if set, reports whether a later block has forbidden a reading.
+	Revoked func(plan.Reading) bool
 }
 
 // FromSnapshot returns a ReadSnapshot for a snapshot of this node's state.
@@ -70,7 +72,7 @@ func Begin(
 	if err != nil {
 		return nil, err
 	}
-	t.s.Member, t.s.Signer, t.s.Began = m, key, began
+	t.s.Member, t.s.Signer, t.s.Began, t.s.Revoked = m, key, began, on.Revoked
 	t.s.Adopt(temp)
 	t.s.Budget = t.budget()
 	return t, nil

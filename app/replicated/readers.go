@@ -22,6 +22,17 @@ func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
 	return r.Check(role, plan.Readings(p))
 }
 
+// Revoked reports whether the privileges and policies of s allow a reading, and those of newest
+// do not.
+func (s *Snapshot) Revoked(newest *Snapshot, role string, read plan.Reading) bool {
+	if s == newest || s.Catalog.ByID(read.Relation) == nil {
+		return false
+	}
+	r, list := newest.readers(), []plan.Reading{read}
+	r.Past = s.readers()
+	return r.Check(role, list) != nil && s.readers().Check(role, list) == nil
+}
+
 // Restricting is entries.Readers.Restricting for the same states as in MayRead.
 func (s *Snapshot) Restricting(newest *Snapshot, relation uint32, role string) *catalog.Relation {
 	if newest.Catalog.ByID(relation) == nil {

@@ -133,6 +133,10 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 			return catalog.IsTemporary(r.Relation)
 		})
 	}
+	if s.Revoked != nil && slices.ContainsFunc(relations, s.Revoked) {
+		return tx.RejectSQL("40001",
+			"could not serialize access due to a concurrent change of privileges or policies")
+	}
 	r := s.Readers(s.Catalog())
 	defer s.payRights(r)
 	return Refusal(r.Check(s.Member.Role, relations))

@@ -56,6 +56,9 @@ type State struct {
 	written  map[uint32]bool       // relations whose rows have an overlay
 	pinned   *statementSnapshot    // what queries see; nil means all writes
 
+	// Revoked reports whether a reading has been forbidden since the snapshot. It is nil in blocks.
+	Revoked func(plan.Reading) bool
+
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction
 
