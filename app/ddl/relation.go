@@ -169,6 +169,11 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		if rej := d.s.MayOwn(def); rej != nil {
 			return rej
 		}
+		if s.Revoke && s.Role != "" {
+			if rej := d.checkRevokedRoles(s.Role); rej != nil {
+				return rej
+			}
+		}
 		opened, notice, rej := d.s.Members().Grant(s, def)
 		if rej != nil {
 			return rej
@@ -185,6 +190,21 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 				b.Revoked(def.ID, s.Role)
 			}
 		})
+	}
+	return nil
+}
+
+// checkRevokedRoles rejects a REVOKE from a role that does not exist. Version 2 only warns.
+func (d *Runner) checkRevokedRoles(roles ...string) *tx.Reject {
+	for _, role := range roles {
+		rej := d.s.Members().CheckRole(role)
+		if rej == nil {
+			continue
+		}
+		if d.s.X.Rules.StrictStatements {
+			return rej
+		}
+		d.Notices = append(d.Notices, tx.Notice{SQLState: "01006", Message: rej.Message})
 	}
 	return nil
 }

@@ -1,6 +1,8 @@
 package ddl
 
 import (
+	"slices"
+
 	"weir/app/tx"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -9,6 +11,11 @@ import (
 // schema stages a statement about schemas. Dropping a schema drops its contents regardless of their
 // owners, but dependent objects in other schemas must belong to the signer.
 func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
+	if s, ok := stmt.(*sql.GrantSchema); ok && s.Revoke {
+		if rej := d.checkRevokedRoles(s.Roles...); rej != nil {
+			return rej
+		}
+	}
 	n := d.s.Schemas()
 	if s, ok := stmt.(*sql.DropSchema); ok {
 		if rej := n.MayDrop(d.s.Catalog(), s.Schemas); rej != nil {
@@ -30,8 +37,14 @@ func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 		}
 		var gone []*catalog.Function
 		for _, id := range s.Functions {
-			gone = append(gone, d.s.Catalog().FunctionByID(id))
-			d.removeFunction(gone[len(gone)-1])
+			f := d.s.Catalog().FunctionByID(id)
+			if !slices.Contains(s.Schemas, f.Schema) {
+				if rej := d.mayOwnFunction(f); rej != nil {
+					return rej
+				}
+			}
+			gone = append(gone, f)
+			d.removeFunction(f)
 		}
 		d.warnOfCopies(gone)
 		d.addStep(func(b Block) {

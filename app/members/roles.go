@@ -33,6 +33,12 @@ func (s *State) info(name string) (*auth.Info, *tx.Reject) {
 	return &i, nil
 }
 
+// CheckRole rejects the name of a role that does not exist.
+func (s *State) CheckRole(name string) *tx.Reject {
+	_, rej := s.info(name)
+	return rej
+}
+
 // ownRole returns the named role if the signer is an admin of the organisation that the role is or
 // belongs to.
 func (s *State) ownRole(who auth.Member, name value.Datum) (*auth.Info, *tx.Reject) {

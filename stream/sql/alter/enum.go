@@ -213,18 +213,32 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 		case b.Options.EnumOrder && slices.Contains(st.Relations, r.ID):
 			continue
 		}
-		for _, u := range b.relationsOver(r) {
-			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
-				"cannot drop type %s because other objects depend on it", name)
-			e.Detail = b.Dependent(u) + " depends on type " + name
-			e.Hint = "Drop the dependents first."
-			return nil, e
-		}
-		if f := b.functionOver(r); f != nil {
-			return nil, b.Errorf(b.Raw.Offset, scope.StateDependents,
-				"cannot drop type %s because function %s depends on it", name, f.Name)
+		if err := b.CheckEnumUnused(r, nil, nil); err != nil {
+			return nil, err
 		}
 		st.Relations = append(st.Relations, r.ID)
 	}
 	return st, nil
+}
+
+// CheckEnumUnused rejects dropping an enum that is used by anything but the relations and functions
+// that are dropped with it.
+func (b *Binder) CheckEnumUnused(
+	r *catalog.Relation, drop map[uint32]*catalog.Relation, functions []uint32,
+) error {
+	for _, u := range b.relationsOver(r) {
+		if drop[u.ID] != nil || drop[catalog.Succeeds(u.Of)] != nil {
+			continue
+		}
+		e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+			"cannot drop type %s because other objects depend on it", r.Name)
+		e.Detail = b.Dependent(u) + " depends on type " + r.Name
+		e.Hint = "Drop the dependents first."
+		return e
+	}
+	if f := b.functionOver(r, functions...); f != nil {
+		return b.Errorf(b.Raw.Offset, scope.StateDependents,
+			"cannot drop type %s because function %s depends on it", r.Name, f.Name)
+	}
+	return nil
 }

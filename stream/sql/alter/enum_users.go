@@ -64,13 +64,15 @@ func holdsEnum(t value.Type, enum *catalog.Relation) bool {
 }
 
 // functionOver returns a function that takes, returns or names an enum, or nil.
-func (b *Binder) functionOver(enum *catalog.Relation) *catalog.Function {
+func (b *Binder) functionOver(enum *catalog.Relation, except ...uint32) *catalog.Function {
 	if !b.Options.EnumOrder {
 		return nil
 	}
 	takes := func(a catalog.Argument) bool { return holdsEnum(a.Type, enum) }
 	for _, f := range b.Catalog.Functions("") {
-		b.PaySearch(len(f.SQL))
+		if b.PaySearch(len(f.SQL) + len(except)); slices.Contains(except, f.ID) {
+			continue
+		}
 		names, _ := f.Options.Bindings()
 		if holdsEnum(f.Result, enum) || slices.ContainsFunc(slices.Concat(f.Args, f.Columns()), takes) ||
 			slices.ContainsFunc(names, func(o catalog.Binding) bool {

@@ -89,6 +89,35 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
+// CascadeSchema extends the contents of dropped schemas by the views and functions that depend on
+// them through functions. It adds to drop, and returns all functions. It fails if a table that
+// remains needs one of the functions or sequences.
+func (b *Binder) CascadeSchema(
+	drop map[uint32]*catalog.Relation, functions []uint32,
+) ([]uint32, error) {
+	st := &statement.DropFunction{Functions: functions}
+	if len(functions) > 0 {
+		if err := b.dropOtherUsers(st, true, drop); err != nil {
+			return nil, err
+		}
+	}
+	for _, id := range st.Relations {
+		drop[id] = b.Catalog.ByID(id)
+	}
+	functions, err := b.dropReaders(drop, st.Functions...)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range slices.Sorted(maps.Keys(drop)) {
+		if drop[id].Kind == catalog.Numbers {
+			if err := b.Sequences().CheckUnused(drop[id], drop); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return functions, b.checkSequencesUnused(drop)
+}
+
 // checkSequencesUnused rejects dropping a table whose sequence another table still uses in a
 // default, as one created with LIKE ... INCLUDING DEFAULTS does.
 func (b *Binder) checkSequencesUnused(drop map[uint32]*catalog.Relation) error {

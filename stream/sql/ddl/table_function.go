@@ -169,12 +169,12 @@ func (b *Binder) readers(is func(id uint32) bool) (out []*catalog.Function) {
 // dropReaders extends a DROP ... CASCADE to the table functions that read the relations in drop,
 // and to everything that depends on those. It returns the functions, and adds the views to drop.
 // Without CASCADE, package app/ddl refuses to leave such a function behind.
-func (b *Binder) dropReaders(drop map[uint32]*catalog.Relation) ([]uint32, error) {
+func (b *Binder) dropReaders(drop map[uint32]*catalog.Relation, gone ...uint32) ([]uint32, error) {
 	dropped := func(id uint32) bool {
 		r := b.Catalog.ByID(id)
 		return r != nil && (drop[id] != nil || drop[r.Of] != nil)
 	}
-	st := &statement.DropFunction{}
+	st := &statement.DropFunction{Functions: gone}
 	for {
 		known := len(st.Functions)
 		for _, f := range b.readers(dropped) {

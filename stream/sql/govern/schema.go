@@ -1,6 +1,8 @@
 package govern
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,6 +24,9 @@ func (b *Binder) CreateSchema(s *ast.CreateSchemaStmt) (statement.Statement, err
 	}
 	st := &statement.CreateSchema{Name: s.Schemaname}
 	if s.Authrole != nil {
+		if s.Authrole.Roletype == ast.ROLESPEC_PUBLIC && b.Options.StrictStatements {
+			return nil, b.Errorf(at, scope.StateNoObject, `role "public" does not exist`)
+		}
 		if st.Owner = s.Authrole.Rolename; s.Authrole.Roletype != ast.ROLESPEC_CSTRING {
 			st.Owner = b.Options.Role
 		}
@@ -78,13 +83,13 @@ func (b *Binder) content(r *catalog.Relation) string {
 	if r.Kind == catalog.View || r.Kind == catalog.PlainView {
 		return b.Dependent(r)
 	}
-	return ddl.KindWord(r.Kind) + " " + scope.QualifiedName(b.Catalog, r)
+	return cmp.Or(ddl.KindWord(r.Kind), "type") + " " + scope.QualifiedName(b.Catalog, r)
 }
 
 // dropContents adds to st the contents of its schemas and their dependents. Without cascade, a
 // schema that is not empty is an error.
 func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
-	drop := map[uint32]bool{}
+	drop := map[uint32]*catalog.Relation{}
 	var cascaded []string
 	for _, id := range st.Schemas {
 		relations, functions := b.Catalog.InSchema(id)
@@ -94,8 +99,8 @@ func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
 				continue // dropped with the column that owns it
 			}
 			for _, d := range append(b.Catalog.Users(r.ID), r) {
-				if !drop[d.ID] {
-					drop[d.ID] = true
+				if drop[d.ID] == nil {
+					drop[d.ID] = d
 					cascaded = append(cascaded, b.content(d))
 				}
 			}
@@ -115,13 +120,33 @@ func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
 		}
 	}
 	b.CascadeNotice(cascaded)
+	if err := b.dropOutside(st, drop); err != nil {
+		return err
+	}
 	all, _ := b.Catalog.InOrder()
 	for _, r := range slices.Backward(all) {
-		if drop[r.ID] {
+		if drop[r.ID] != nil {
 			st.Relations = append(st.Relations, r.ID)
 		}
 	}
 	return nil
+}
+
+// dropOutside treats the users of a schema's functions, sequences and enums as dropping each of
+// those with CASCADE would.
+func (b *Binder) dropOutside(
+	st *statement.DropSchema, drop map[uint32]*catalog.Relation,
+) (err error) {
+	if !b.Options.StrictStatements {
+		return nil
+	}
+	st.Functions, err = b.CascadeSchema(drop, st.Functions)
+	for _, id := range slices.Sorted(maps.Keys(drop)) {
+		if err == nil && drop[id].Kind == catalog.Enum {
+			err = b.CheckEnumUnused(drop[id], drop, st.Functions)
+		}
+	}
+	return err
 }
 
 var schemaPrivileges = map[string]statement.Privilege{
