@@ -59,6 +59,11 @@ func (b *Block) Upgrade() error {
 		s.Deltas(b.stage)
 		b.syncOrgSchemas()
 	}
+	if b.x.Rules.SafeParameters && !before.SafeParameters {
+		s := b.s.Members()
+		s.ListLegacyKeys()
+		s.Deltas(b.stage)
+	}
 	return nil
 }
 

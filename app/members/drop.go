@@ -34,7 +34,9 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 			rej = tx.RejectSQL("42501", "only the network can remove an organisation")
 			rej.Hint = "Propose it: CALL propose('DROP ROLE ...')."
 		default:
-			rej = s.dropSubRole(name)
+			if rej = s.returnStake(name, i.Org); rej == nil {
+				rej = s.dropSubRole(name)
+			}
 		}
 		if rej != nil {
 			return rej

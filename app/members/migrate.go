@@ -152,3 +152,17 @@ func (s *State) reorganise(g *auth.Genesis, owners map[string]owner, nodes map[s
 		}
 	}
 }
+
+// ListLegacyKeys adds the keys that Migrate left out to weir_keys. Without a row there, a key can
+// be neither dropped nor replaced.
+func (s *State) ListLegacyKeys() {
+	for _, r := range auth.Roles(s.Auth) {
+		keys, err := auth.KeysOf(s.Auth, r.Name)
+		s.mustSucceed(rejection(err))
+		for _, k := range keys {
+			if s.Row(&Keys, text(r.Name), text(hex.EncodeToString(k.Key[:]))) == nil {
+				s.putKey(r.Name, k)
+			}
+		}
+	}
+}

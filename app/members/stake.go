@@ -35,10 +35,12 @@ func init() {
 
 // checkStakeCall rejects a stake operation that is signed by a gateway key or has no positive
 // amount.
-func checkStakeCall(who auth.Member, args []value.Datum) *tx.Reject {
+func (s *State) checkStakeCall(who auth.Member, args []value.Datum) *tx.Reject {
 	switch {
 	case who.Gateway != "":
 		return tx.RejectSQL("42501", "permission denied: a gateway cannot move units of its organisation")
+	case who.Stamp > 0 && s.Rules.StrictStatements: // anybody can make a stamp
+		return tx.RejectSQL("42501", "permission denied: only a key of the role can move its units")
 	case args[0].IsNull() || args[1].IsNull() || args[1].I < 1:
 		return tx.RejectSQL("22023", "the number of units must be greater than 0")
 	}
@@ -64,7 +66,7 @@ func (s *State) addFreeStake(holder string, units int64) *tx.Reject {
 
 // bond bonds free stake to a validator.
 func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := checkStakeCall(who, args); rej != nil {
+	if rej := s.checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	v := s.Row(&Validators, args[0])
@@ -88,7 +90,7 @@ func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // unbond starts to withdraw bonded stake. The stake keeps its voting power until a validator set
 // excludes it, and can be slashed until evidence from that period has expired.
 func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := checkStakeCall(who, args); rej != nil {
+	if rej := s.checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	old := s.Row(&Bonds, text(who.Role), args[0])
@@ -115,7 +117,7 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 
 // transfer moves free stake to another role.
 func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := checkStakeCall(who, args); rej != nil {
+	if rej := s.checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	if ok, err := auth.RoleExists(s.Auth, args[0].S); err != nil || !ok {
@@ -131,6 +133,9 @@ func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // stake that the validator set no longer includes.
 func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	var arrived func(Key) bool
+	if len(wanted) == 0 && s.Rules.SafeParameters { // the policy has failed, so all keep their power
+		arrived = func(Key) bool { return false }
+	}
 	for _, r := range s.Rows(&Unbonding) {
 		switch free := r[unbondingFree]; {
 		case free.IsNull():
@@ -180,4 +185,23 @@ func (s *State) slash(f Fault) {
 	if taken > 0 {
 		s.mustSucceed(s.addFreeStake(s.Catalog.Lookup(Units.Name).Owner, taken))
 	}
+}
+
+// returnStake moves the free stake of a sub-role that is being dropped to its organisation. It
+// rejects a role with other stake, which nobody could withdraw any more.
+func (s *State) returnStake(role, org string) *tx.Reject {
+	if !s.Rules.StrictStatements {
+		return nil
+	}
+	if len(s.Rows(&Bonds, text(role)))+len(s.Rows(&Unbonding, text(role))) > 0 {
+		rej := tx.RejectSQL("2BP01", fmt.Sprintf("role %q has bonded or unbonding units", role))
+		rej.Hint = "Unbond them, and wait until they are free."
+		return rej
+	}
+	free := s.Row(&Units, text(role))
+	if free == nil {
+		return nil
+	}
+	s.Delete(&Units, text(role))
+	return s.addFreeStake(org, free[1].I)
 }

@@ -104,6 +104,9 @@ func (s *State) Rows(t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 		out = append(out, s.decode(t, entry))
 		return true
 	})
+	if s.Rules.MeteredExecution {
+		s.Budget.Take(int64(len(out)))
+	}
 	return out
 }
 

@@ -6,6 +6,9 @@ import (
 
 	"weir/app/members"
 	"weir/app/protocol"
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/testnet/abcisim"
 )
@@ -61,5 +64,18 @@ func TestOwnersOfAnybody(t *testing.T) {
 	x.RequireViewsLive()
 	if got := x.Query("SELECT org FROM weir_orgs"); got != "  weir\n" {
 		t.Errorf("the organisations are\n%s", got)
+	}
+}
+
+func TestScanOfASystemTableIsCharged(t *testing.T) {
+	for version, want := range map[uint32]int64{2: 0, 3: 2} {
+		snap := abcisim.SingleNode(t, fmt.Sprint("orgs=(alpha, beta) version=", version)).Snapshot()
+		s := &members.State{State: snap.State(), Budget: &batch.Budget{Left: 100}}
+		s.Overlay = func(id uint32) *replicated.Overlay {
+			return replicated.NewOverlay(snap.Version.Reader(units.RowsOf(snap.Catalog.ByID(id))))
+		}
+		if s.Rows(&members.Validators); 100-s.Budget.Left != want {
+			t.Errorf("version %d charges %d, want %d", version, 100-s.Budget.Left, want)
+		}
 	}
 }

@@ -36,7 +36,9 @@ func (x *Script) setUpOrgs(d *datadriven.TestData, g *auth.Genesis) {
 		g.Gateways = append(g.Gateways, auth.Gateway{Node: org, Key: publicKey(GatewayKey(org))})
 		g.Roles = append(g.Roles, auth.Role{
 			Name: org, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{org},
-			Keys: []auth.RoleKey{{Key: publicKey(OrgKey(org)), Writers: []string{"*"}, Admin: true}},
+			Keys: []auth.RoleKey{
+				{Key: publicKey(OrgKey(org)), Writers: []string{"*"}, Admin: g.ProtocolVersion > 1},
+			},
 		})
 		if g.Policy == auth.Stake || g.Policy == auth.Delegated {
 			if g.Units == nil {
