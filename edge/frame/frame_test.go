@@ -71,7 +71,7 @@ func TestBrokenStream(t *testing.T) {
 	c.Add([]byte("12.5 k"))
 	c.End(true)
 	if len(got) != 1 || got[0].Incomplete == "" || got[0].Record(time.Now()).Gap == nil {
-		t.Errorf("half a line of a broken connection became %q", got)
+		t.Errorf("half a line of a broken connection became %v", got)
 	}
 }
 

@@ -16,7 +16,6 @@ var notFuzzed = map[string]string{
 	"app/table":         "calls the decoders of stream/row; app/dml fuzzes its state",
 	"app/writeset":      "app/dml fuzzes its state",
 	"edge/gateway":      "calls the decoders of edge/decode",
-	"edge/kafka":        "checks the options of an address that edge/settings has parsed",
 	"edge/serialport":   "splits a setting, and calls strconv",
 	"edge/serialserver": "checks the options of an address that edge/settings has parsed",
 	"edge/sink":         "splits a setting, and calls strconv",
