@@ -181,9 +181,11 @@ func (s *matchSearch) take(symbol int) bool {
 	if next >= len(s.rows) {
 		return false
 	}
-	span := s.rows[next][s.spec.TimeCol].I - s.rows[s.start][s.spec.TimeCol].I
-	if w := s.spec.Within; w > 0 && (span > w || span < 0 && s.ctx.ChecksOverflow()) {
-		return false
+	if w, c := s.spec.Within, s.spec.TimeCol; w > 0 {
+		span := s.rows[next][c].I - s.rows[s.start][c].I
+		if span > w || span < 0 && s.ctx.ChecksOverflow() {
+			return false
+		}
 	}
 	s.push(symbol)
 	e := s.spec.Defines[symbol]
