@@ -42,7 +42,9 @@ func TestRedefinedRelationIsNotMixedWithOldRows(t *testing.T) {
 		must(conn.Exec(t.Context(), step[0]).Close())
 		now, err := c.Query(t.Context(), "TABLE t")
 		must(err)
-		must(sink.Run(t.Context(), c, changes.Feed{Relation: "t", UpTo: now.Height}, to, sink.Options{}))
+		from := changes.Position{Height: now.Height, Snapshot: true} // for the empty target
+		feed := changes.Feed{Relation: "t", From: from, UpTo: now.Height}
+		must(sink.Run(t.Context(), c, feed, to, sink.Options{}))
 		if fmt.Sprint(to.rows) != "map["+step[1]+":1]" {
 			t.Errorf("after %s: %v", step[0], to.rows)
 		}
