@@ -30,6 +30,7 @@ func (b *Block) MakeSystemTables() bool {
 			continue
 		}
 		if owner == "" {
+			b.x.Catalog = b.x.Catalog.Clone() // queries and CheckTx are reading the committed one
 			var err error
 			owner, err = auth.SystemRole(b.auth, SystemRole)
 			invariant.Check(err == nil, "roles cannot be read: %v", err)

@@ -23,6 +23,25 @@ func TestCrashesAroundUpgrade(t *testing.T) {
 	}
 }
 
+// CheckTx and queries read a snapshot while the next block runs. A write to its catalog's maps is a
+// fatal error.
+func TestUpgradeDoesNotChangeThePublishedCatalog(t *testing.T) {
+	x := NewScript(t, "version=1")
+	x.Exec("CREATE TABLE t (id int PRIMARY KEY);"+
+		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);"+
+		"INSERT INTO protocol_upgrade VALUES (2, 8, 'soon')", false)
+	published := x.Snapshot().Catalog
+	relations := len(published.All())
+	for i := range 8 {
+		x.Exec(fmt.Sprintf("INSERT INTO t VALUES (%d)", i), false)
+	}
+	old, now := len(published.All()), len(x.Snapshot().Catalog.All())
+	if old != relations || now <= old {
+		t.Errorf("a catalog of %d relations has %d after the upgrade, and the new one %d",
+			relations, old, now)
+	}
+}
+
 // crashAround crashes nodes at each step of writing a checkpoint, in the first block of a version
 // and in the blocks before and after it. Each node restarts from its last checkpoint and replays
 // the later blocks, and its results must match the others'.
