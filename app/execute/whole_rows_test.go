@@ -58,3 +58,13 @@ func TestDropColumnKeepsCheckOnWholeRow(t *testing.T) {
 	}
 	x.MustExec("ALTER TABLE t DROP b CASCADE")
 }
+
+func TestDropColumnKeepsIndexOnWholeRow(t *testing.T) {
+	x := abcisim.SingleNode(t)
+	x.MustExec(`CREATE TABLE t (a int, b int); CREATE UNIQUE INDEX ON t ((to_jsonb(t) ->> 'a'));
+		ALTER TABLE t ADD c int; ALTER TABLE t DROP c`)
+	if got := x.Exec("ALTER TABLE t DROP b", false); !strings.Contains(got, "2BP01") {
+		t.Error(got)
+	}
+	x.MustExec("ALTER TABLE t DROP b CASCADE")
+}

@@ -10,3 +10,8 @@ ALTER TABLE c ALTER a TYPE bigint[]
 ALTER TABLE p ALTER a TYPE bigint[]
 ALTER TABLE c ALTER k TYPE f USING k::text::f
 ALTER TABLE c ALTER s TYPE varchar(9)
+CREATE TABLE hosts (a inet PRIMARY KEY, m macaddr UNIQUE)
+CREATE TABLE c5 (a text REFERENCES hosts)
+CREATE TABLE c6 (a inet REFERENCES hosts (m))
+CREATE TABLE c7 (a json REFERENCES p (s))
+CREATE TABLE c8 (a inet REFERENCES hosts)

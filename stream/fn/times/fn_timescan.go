@@ -10,23 +10,12 @@ import (
 func timeReaders() []*fn.Form {
 	t := value.Text
 	return []*fn.Form{
-		fn.Define("to_date", value.Date,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				s, err := scanTime(a[1].S, a[0].S)
-				if err != nil {
-					return value.NullDatum, err
-				}
-				days, _, err := s.moment()
-				if err == nil && (days < value.MinDate || days > value.MaxDate) {
-					err = value.ErrDateRange
-				}
-				return value.NewDate(days), err
-			}, t, t).
+		toDate(false).
 			Describe("Converts a string to a date according to a format.",
 				"to_date('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05"),
 		fn.Define("to_timestamp", value.TimestampTZ,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				s, err := scanTime(a[1].S, a[0].S)
+				s, err := scanTime(a[1].S, a[0].S, false)
 				if err != nil {
 					return value.NullDatum, err
 				}
@@ -41,6 +30,21 @@ func timeReaders() []*fn.Form {
 				"1970-01-01 00:00 UTC.",
 				"to_timestamp('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05 00:00:00+00"),
 	}
+}
+
+func toDate(exact bool) *fn.Form {
+	return fn.Define("to_date", value.Date,
+		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			s, err := scanTime(a[1].S, a[0].S, exact)
+			if err != nil {
+				return value.NullDatum, err
+			}
+			days, _, err := s.moment()
+			if err == nil && (days < value.MinDate || days > value.MaxDate) {
+				err = value.ErrDateRange
+			}
+			return value.NewDate(days), err
+		}, value.Text, value.Text)
 }
 
 var errTimeFields = &value.Error{

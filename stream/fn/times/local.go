@@ -139,7 +139,7 @@ func formatLocal(exact bool) Local {
 // scanLocal returns to_timestamp. Its exact variant rounds to the precision of FF1 to FF5.
 func scanLocal(exact bool) Local {
 	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		scan, err := scanTime(a[1].S, a[0].S)
+		scan, err := scanTime(a[1].S, a[0].S, exact)
 		if err != nil {
 			return value.NullDatum, err
 		}

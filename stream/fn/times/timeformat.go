@@ -9,8 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// timeWords are the words of formats, those first that begin with others. Case matters only for
-// the words of timeCased.
+// timeWords are the words of formats, those first that begin with others.
 var timeWords = strings.Fields(`A.D. A.M. AD AM B.C. BC CC DAY DDD DD DY D FF1 FF2 FF3 FF4 FF5 FF6
 	FX HH24 HH12 HH IDDD ID IW IYYY IYY IY I J MI MM MONTH MON MS OF P.M. PM Q RM SSSSS SSSS SS TZH
 	TZM TZ US WW W Y,YYY YYYY YYY YY Y`)
@@ -25,27 +24,20 @@ type timePart struct {
 	suffix string // th or TH
 }
 
-// parseTimeFormat takes a format apart.
-func parseTimeFormat(f string) []timePart {
+// parseTimeFormat takes a format apart. With exact, it recognises only PostgreSQL's spellings.
+func parseTimeFormat(f string, exact bool) []timePart {
 	var parts []timePart
 	literal := func(s string) { parts = append(parts, timePart{text: s}) }
 	for f != "" {
 		p := timePart{}
-		rest := f
-		for {
-			if len(rest) >= 2 && strings.EqualFold(rest[:2], "FM") {
-				p.fill, rest = true, rest[2:]
-			} else if len(rest) >= 2 && rest[:2] == "TM" {
-				p.bare, rest = true, rest[2:]
-			} else {
-				break
-			}
-		}
-		if w := timeWord(rest); w != "" {
+		rest := p.cutPrefixes(f, exact)
+		if w := timeWord(rest, exact); w != "" {
 			p.word, p.text = w, rest[:len(w)]
 			rest = rest[len(w):]
 			if len(rest) >= 2 && (rest[:2] == "TH" || rest[:2] == "th") {
 				p.suffix, rest = rest[:2], rest[2:]
+			} else if exact {
+				rest = strings.TrimPrefix(rest, "SP") // accepted, but without effect
 			}
 			parts, f = append(parts, p), rest
 			continue
@@ -77,19 +69,40 @@ func parseTimeFormat(f string) []timePart {
 	return parts
 }
 
+// cutPrefixes records the prefixes FM and TM at the start of f, and returns the rest. PostgreSQL
+// reads at most one.
+func (p *timePart) cutPrefixes(f string, exact bool) string {
+	for len(f) >= 2 {
+		switch prefix := f[:2]; {
+		case prefix == "FM" || prefix == "fm" || !exact && strings.EqualFold(prefix, "FM"):
+			p.fill = true
+		case prefix == "TM" || exact && prefix == "tm":
+			p.bare = true
+		default:
+			return f
+		}
+		if f = f[2:]; exact {
+			break
+		}
+	}
+	return f
+}
+
 // timeWord is the word that f begins with, in upper case.
-func timeWord(f string) string {
+func timeWord(f string, exact bool) string {
 	for _, w := range timeWords {
 		if len(f) < len(w) || !strings.EqualFold(f[:len(w)], w) {
 			continue
 		}
-		switch w { // mixed case is understood in names only
+		anyCase := !exact
+		switch w {
 		case "A.D.", "A.M.", "AD", "AM", "B.C.", "BC", "P.M.", "PM", "RM", "TZ":
-			if f[:len(w)] != w && f[:len(w)] != fn.MapASCII(w, 'A', 'Z') {
-				continue
-			}
+			anyCase = false
 		}
-		return w
+		if text := f[:len(w)]; anyCase || text == w || text == fn.MapASCII(w, 'A', 'Z') ||
+			slices.Contains([]string{"Day", "Dy", "Month", "Mon"}, text) {
+			return w
+		}
 	}
 	return ""
 }
@@ -201,7 +214,7 @@ func appendTime[T string | []byte](x *fn.Context, dst []byte, format T, f *field
 	kept, ok := x.Cache.(*keptFormat)
 	if !ok || string(format) != x.CacheKey {
 		x.CacheKey = string(format)
-		kept = newKeptFormat(x.CacheKey)
+		kept = newKeptFormat(x.CacheKey, f.exact)
 		x.Cache = kept
 	}
 	parts, from := kept.parts, len(dst)
@@ -476,6 +489,7 @@ func timeFormats() []*fn.Form {
 		timeFormat(value.TimestampTZ, timestamp),
 		timeFormat(value.Interval, interval))
 	return append(forms, fn.Variants(fn.ExactVariant, []*fn.Form{
+		toDate(true),
 		fn.Define("to_timestamp", value.TimestampTZ,
 			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return scanLocal(true)(value.Settings{}, x, a)
@@ -532,8 +546,8 @@ type keptFormat struct {
 	last  []byte // nil: none
 }
 
-func newKeptFormat(format string) *keptFormat {
-	k := &keptFormat{parts: parseTimeFormat(format), grain: value.MicrosPerDay}
+func newKeptFormat(format string, exact bool) *keptFormat {
+	k := &keptFormat{parts: parseTimeFormat(format, exact), grain: value.MicrosPerDay}
 	for _, p := range k.parts {
 		switch {
 		case p.word == "MS" || p.word == "US" || strings.HasPrefix(p.word, "FF"):

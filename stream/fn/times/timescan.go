@@ -37,11 +37,11 @@ func isSeparator(c byte) bool {
 }
 
 // scanTime reads the fields of a text.
-func scanTime(format, in string) (*timeScan, *value.Error) {
+func scanTime(format, in string, exact bool) (*timeScan, *value.Error) {
 	if len(format) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
 	}
-	s := &timeScan{parts: parseTimeFormat(format), in: in, got: map[string]int64{}}
+	s := &timeScan{parts: parseTimeFormat(format, exact), in: in, got: map[string]int64{}}
 	for i, p := range s.parts {
 		if s.at >= len(in) {
 			break

@@ -9,6 +9,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/ddl"
+	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -89,6 +90,9 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	st := &statement.Alter{What: "ALTER TYPE"}
 	next := *old
 	next.Columns, next.SQL = slices.Clone(old.Columns), old.SQL+"; "+b.Raw.Canonical
+	if b.Options.EnumOrder && s.NewVal != "" && hasEmptyString(b.Raw.Canonical) {
+		return nil, b.Errorf(at, scope.StateBadParameter, `"" is not an existing enum label`)
+	}
 	if s.OldVal != "" {
 		i := ddl.ColumnNamed(old.Columns, s.OldVal)
 		switch {
@@ -129,6 +133,15 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	}
 	st.Relation = &next
 	return st, b.addLabel(&next, index, s.NewVal)
+}
+
+// hasEmptyString reports whether a statement has an empty string literal. The syntax tree of ALTER
+// TYPE does not distinguish an empty label from an absent clause.
+func hasEmptyString(text string) bool {
+	tokens, _ := parse.Tokens(text) // it has been parsed
+	return slices.ContainsFunc(tokens, func(t parse.Token) bool {
+		return t.Kind == parse.String && t.Text == ""
+	})
 }
 
 // checkAddLabel rejects a new label while a stored plan or expression embeds the list of labels for

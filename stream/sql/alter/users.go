@@ -95,19 +95,19 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	return nil
 }
 
-// checkWholeRowKept requires cascade to drop a CHECK constraint on the whole row along with a
-// column. PostgreSQL would keep the constraint.
+// checkWholeRowKept requires cascade to drop a constraint or index on the whole row along with a
+// column. PostgreSQL would keep it.
 func (c *change) checkWholeRowKept(col int, cascade bool) error {
 	if cascade || !c.Options.StrictStatements {
 		return nil
 	}
-	name := c.WholeRowCheck(c.next, col)
+	name := c.WholeRowUser(c.next, col)
 	if name == "" {
 		return nil
 	}
 	e := c.Errorf(c.at, scope.StateDependents,
-		"cannot drop column %q because constraint %q reads the whole row", c.old.Columns[col].Name, name)
-	e.Hint = "Drop the constraint, and add it again afterwards."
+		"cannot drop column %q because %s reads the whole row", c.old.Columns[col].Name, name)
+	e.Hint = "Drop that first, and create it again afterwards."
 	return e
 }
 

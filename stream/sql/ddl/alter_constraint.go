@@ -166,6 +166,12 @@ func (b *Binder) uniqueIndex(
 			}
 			u.Columns = append(u.Columns, c.Column)
 		}
+		if slices.ContainsFunc(x.Columns, func(c catalog.IndexColumn) bool {
+			return c.Desc || c.NullsFirst
+		}) {
+			b.Notice("01000", "a unique index on columns is ascending, with NULLs last",
+				"To read rows in another order, add an index that is not unique.")
+		}
 	}
 	next.Uniques = append(slices.Clone(r.Uniques), u)
 	next.SQL = r.SQL + "; " + b.Raw.Canonical

@@ -301,7 +301,7 @@ func (b *Binder) CheckKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 	}
 	i := r.Strange(f, parent)
 	for k := 0; i < 0 && k < len(f.To) && b.Options.StrictStatements; k++ {
-		if !sameEnumAndElements(r.Columns[f.Columns[k]].Type, parent.Columns[f.To[k]].Type) {
+		if !sameSubtype(r.Columns[f.Columns[k]].Type, parent.Columns[f.To[k]].Type) {
 			i = k
 		}
 	}
@@ -315,13 +315,14 @@ func (b *Binder) CheckKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 	return e
 }
 
-// sameEnumAndElements reports whether two types are the same enum or neither is one, and likewise
-// for the elements of arrays, which must also be of one kind.
-func sameEnumAndElements(x, y value.Type) bool {
+// sameSubtype tells apart the types of one kind: enums, json and text-backed types, and arrays by
+// their elements.
+func sameSubtype(x, y value.Type) bool {
 	if x.Kind == value.Array {
-		return x.Elem == y.Elem && sameEnumAndElements(x.ElemType(), y.ElemType())
+		return x.Elem == y.Elem && sameSubtype(x.ElemType(), y.ElemType())
 	}
-	return x.EnumNumber() == y.EnumNumber()
+	return x.EnumNumber() == y.EnumNumber() && x.Spelling() == y.Spelling() &&
+		x.IsJSON() == y.IsJSON()
 }
 
 // bindConstraints binds the unique constraints and then the foreign keys of a table whose columns

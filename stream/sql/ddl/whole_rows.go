@@ -24,7 +24,7 @@ func (b *Binder) WarnOfWholeRows(old, next *catalog.Relation) {
 	}) {
 		return
 	}
-	names := b.wholeRowParts(old)
+	names := b.wholeRowParts(old, 0)
 	for _, r := range b.Catalog.All() {
 		b.PaySearch(len(r.Inputs) + len(r.Uses))
 		reads := slices.Contains(r.Inputs, old.ID) || slices.Contains(r.Uses, old.ID)
@@ -42,13 +42,14 @@ func (b *Binder) WarnOfWholeRows(old, next *catalog.Relation) {
 	}
 }
 
-// wholeRowParts describes the checks, indexes and policies of r that refer to its whole row.
-func (b *Binder) wholeRowParts(r *catalog.Relation) (names []string) {
+// wholeRowParts describes the checks, indexes and policies of r that refer to its whole row, and
+// were bound when that had at least the given number of fields.
+func (b *Binder) wholeRowParts(r *catalog.Relation, fields int) (names []string) {
 	shown := r.ShownColumns()
+	whole := func(e *expr.Row) bool { return len(e.Args) >= fields && scope.IsWholeRow(e, shown) }
 	note := func(kind, name string, codes ...[]byte) {
 		if slices.ContainsFunc(codes, func(code []byte) bool {
-			return len(code) > 0 &&
-				hasRow(b.StoredExpr(code), func(e *expr.Row) bool { return scope.IsWholeRow(e, shown) })
+			return len(code) > 0 && hasRow(b.StoredExpr(code), whole)
 		}) {
 			names = append(names, kind+" "+strconv.Quote(name))
 		}
@@ -106,16 +107,11 @@ func hasRow(e expr.Expr, test func(*expr.Row) bool) (found bool) {
 	return found
 }
 
-// WholeRowCheck returns the name of a CHECK constraint of r that reads a column as part of the
-// whole row, or "".
-func (b *Binder) WholeRowCheck(r *catalog.Relation, column int) string {
-	shown := r.ShownColumns()
-	for _, k := range r.Checks {
-		if hasRow(b.StoredExpr(k.Expr), func(e *expr.Row) bool {
-			return scope.IsWholeRow(e, shown) && slices.Contains(shown[:len(e.Args)], column)
-		}) {
-			return k.Name
-		}
+// WholeRowUser describes a check, index or policy of r that reads a column as part of the whole
+// row, or returns "".
+func (b *Binder) WholeRowUser(r *catalog.Relation, column int) string {
+	if names := b.wholeRowParts(r, slices.Index(r.ShownColumns(), column)+1); len(names) > 0 {
+		return names[0]
 	}
 	return ""
 }

@@ -70,6 +70,9 @@ func (b *Binder) Call(s *ast.CallStmt) (statement.Statement, error) {
 		e := b.Errorf(f.Location(), stateNoFunction, "procedure %s does not exist", name)
 		return nil, e
 	}
+	if err := b.checkCallSyntax(f); err != nil {
+		return nil, err
+	}
 	out := &statement.Call{Name: name, Args: make([]expr.Expr, len(p.parameters))}
 	for i, n := range scope.Items(f.Args) {
 		at := i
@@ -101,6 +104,21 @@ func (b *Binder) Call(s *ast.CallStmt) (statement.Statement, error) {
 		out.Args[i] = expr.Const{T: value.Of(p.parameters[i].kind)}
 	}
 	return out, nil
+}
+
+// checkCallSyntax rejects the parts of a function call that have no meaning for a procedure.
+func (b *Binder) checkCallSyntax(f *ast.FuncCall) error {
+	parts, _ := scope.NameParts(f.Funcname)
+	switch {
+	case !b.Options.StrictStatements:
+	case len(parts) > 1 && !slices.Contains([]string{"pg_catalog", "public"}, parts[len(parts)-2]):
+		return b.Errorf(f.Location(), stateNoFunction, "procedure %s does not exist",
+			strings.Join(parts, "."))
+	case f.AggDistinct || f.FuncVariadic || scope.HasItems(f.AggOrder):
+		return b.Errorf(f.Location(), scope.StateWrongObject,
+			"a procedure cannot be called with DISTINCT, ORDER BY or VARIADIC")
+	}
+	return nil
 }
 
 // usage describes the signature of a procedure for error messages.
