@@ -10,6 +10,7 @@ import (
 	"weir/light"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -22,6 +23,7 @@ const leaseAttempts = 10
 // applied the lease.
 func (s *Sender) lease(ctx context.Context, w session.Write) (*session.Outcome, error) {
 	for range leaseAttempts {
+		w.Lease = s.beforeLastValue(ctx, *w.Lease)
 		out, err := s.submit(ctx, w)
 		if err != nil {
 			return nil, err
@@ -45,6 +47,21 @@ func (s *Sender) lease(ctx context.Context, w session.Write) (*session.Outcome, 
 	}
 }
 
+// beforeLastValue shortens a lease that would reach the end of its sequence, because only the last
+// value of such a lease can be proven to belong to it.
+func (s *Sender) beforeLastValue(ctx context.Context, l tx.Numbers) *tx.Numbers {
+	now, err := s.l.Verified(ctx, 0)
+	if err != nil {
+		return &l // leased does not depend on this
+	}
+	if c, err := sequenceState(ctx, now, l.Sequence); err == nil {
+		l.Count = min(l.Count, tx.MaxLease)
+		_, available := c.Take(now.Catalog().ByID(l.Sequence).Sequence, l.Count+1)
+		l.Count = max(available, 2) - 1
+	}
+	return &l
+}
+
 // leased returns the values that a lease reserved in the block at height. sure is false if other
 // transactions also advanced the sequence.
 func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
@@ -66,10 +83,22 @@ func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 	if err != nil {
 		return n, false, err
 	}
-	def := before.Catalog().ByID(l.Sequence)
+	n, sure = provenLease(before.Catalog().ByID(l.Sequence).Sequence, l, from, to)
+	return n, sure, nil
+}
+
+// provenLease returns the values that belong to a lease, given the states of its sequence before and
+// after the block that applied it.
+func provenLease(
+	def *catalog.Sequence, l tx.Numbers, from, to writeset.Counter,
+) (n tx.Numbers, sure bool) {
 	n = tx.Numbers{Sequence: l.Sequence, Epoch: from.Epoch}
-	n.First, n.Count = from.Take(def.Sequence, min(l.Count, tx.MaxLease))
-	return n, n.Count > 0 && from == to, nil
+	n.First, n.Count = from.Take(def, min(l.Count, tx.MaxLease))
+	if _, more := def.After(to.Last); !more && n.Count > 1 {
+		// The sequence would be in the same state if others had taken values first.
+		n.First, n.Count = to.Last, 1
+	}
+	return n, n.Count > 0 && from == to
 }
 
 // sequenceState returns the state of a sequence.

@@ -182,3 +182,13 @@ func sameAsANode(t *testing.T, w *world) {
 		}
 	}
 }
+
+func TestShortSequenceHasNoGaps(t *testing.T) {
+	w := newWorld(t)
+	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.url)
+	out := psql(t, n.at, "weir", `CREATE SEQUENCE q MAXVALUE 3;
+		SELECT array_agg(nextval('q')) FROM generate_series(1, 3);`)
+	if !strings.Contains(out, "{1,2,3}") {
+		t.Error(out)
+	}
+}
