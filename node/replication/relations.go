@@ -39,8 +39,8 @@ func (m publishedRelation) truncated(old publishedRelation) bool {
 }
 
 // publishedRelations returns the relations of the publications in state, ordered by id. For FOR ALL
-// TABLES, it omits the relations that the role may not read. Privileges are checked against state,
-// which still knows the relations that have been dropped since.
+// TABLES, a relation that the role may not read is not live, so it is sent in full after a GRANT.
+// Privileges are checked against state, which still knows the relations that were dropped since.
 func publishedRelations(
 	all []Publication, state session.State, role string,
 ) (out []publishedRelation, err error) {
@@ -50,20 +50,18 @@ func publishedRelations(
 			i, found := slices.BinarySearchFunc(out, r.ID, func(m publishedRelation, id uint32) int {
 				return cmp.Compare(m.ID, id)
 			})
+			err := session.ClientError(state.MayRead(role, scan(r)))
+			e, ok := errors.AsType[*pgwire.Error](err)
+			omitted := ok && p.All && e.SQLState == "42501"
+			if err != nil && !omitted {
+				return nil, err
+			}
 			if found {
 				out[i].truncate = out[i].truncate || !p.NoTruncate
 				continue
 			}
-			err := state.MayRead(role, scan(r))
-			if e, ok := errors.AsType[*pgwire.Error](session.ClientError(err)); ok && p.All &&
-				e.SQLState == "42501" {
-				continue
-			}
-			if err != nil {
-				return nil, session.ClientError(err)
-			}
 			st, known := state.Status(r.ID)
-			live := !known || st.State == catalog.Live
+			live := !omitted && (!known || st.State == catalog.Live)
 			out = slices.Insert(out, i, publishedRelation{r, live, !p.NoTruncate})
 		}
 	}

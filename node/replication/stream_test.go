@@ -270,3 +270,19 @@ func TestResume(t *testing.T) {
 		t.Errorf("only %d blocks were kept", next-1)
 	}
 }
+
+func TestChangesBetweenRevokeAndGrantAreNotLost(t *testing.T) {
+	n := newNetwork(t, tables)
+	c := n.connect(t, "ann")
+	ask(t, c, "CREATE PUBLICATION everything FOR ALL TABLES")
+	n.Revoke(t, "t")
+	ask(t, c, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput")
+	n.Block(t, "", change(1, 1, "a"))
+	n.Revoke(t, "another") // which makes t readable again
+	n.Block(t, "", change(1, 2, "b"))
+	expect(t, follow(t, c, "s", "0/0", "everything").transaction(t), `B 4 xid 4
+		R public.t d id*:20 v:25
+		T t
+		I t N 1 a
+		C 4`)
+}
