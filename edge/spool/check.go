@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"weir/internal/atomicfile"
 )
 
 // Report is the result of checking a spool directory.
@@ -135,5 +137,5 @@ func replaceSegment(g *segment, text []byte) error {
 	if err := os.Rename(g.path, g.path+".damaged"); err != nil {
 		return err
 	}
-	return errors.Join(os.Rename(path, g.path), syncDir(filepath.Dir(g.path)))
+	return errors.Join(os.Rename(path, g.path), atomicfile.SyncDir(filepath.Dir(g.path)))
 }

@@ -10,5 +10,3 @@ func allocate(f *os.File, size int64) error { return f.Truncate(size) }
 
 // space returns zeros, which mean that the disk space is unknown.
 func space(string) (free, total int64) { return 0, 0 }
-
-func syncDir(string) error { return nil }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"sync"
+
+	"weir/internal/atomicfile"
 )
 
 const (
@@ -119,7 +121,7 @@ func (s *Spool) create(first, size int64) error {
 		err = f.Sync()
 	}
 	if err == nil {
-		err = syncDir(s.Dir)
+		err = atomicfile.SyncDir(s.Dir)
 	}
 	if err != nil {
 		g.close()

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
+	"syscall"
 )
 
-// Write replaces the contents of a file atomically. If it fails, the file is unchanged.
+// Write replaces the contents of a file atomically and durably. If it fails, the file has its old
+// contents, or new ones that may not survive a power loss.
 func Write(path string, text []byte) error {
 	next, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp") // mode 0600
 	if err != nil {
@@ -21,5 +24,21 @@ func Write(path string, text []byte) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(next.Name()))
 	}
-	return nil
+	return SyncDir(filepath.Dir(path))
+}
+
+// SyncDir makes the creation, renaming and removal of a directory's files durable. Like PostgreSQL,
+// it tolerates systems that cannot sync a directory.
+func SyncDir(dir string) error {
+	if runtime.GOOS == "windows" {
+		return nil
+	}
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	if err = d.Sync(); errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		err = nil
+	}
+	return errors.Join(err, d.Close())
 }

@@ -9,8 +9,9 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"runtime"
 	"strings"
+
+	"weir/internal/atomicfile"
 )
 
 // directory is a Store at an absolute path.
@@ -92,7 +93,7 @@ func (d directory) write(
 	if err := publish(f.Name(), path); err != nil {
 		return err
 	}
-	return syncDirectory(filepath.Dir(path))
+	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
 // makeDirectory is a durable os.MkdirAll.
@@ -107,18 +108,7 @@ func makeDirectory(path string) error {
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return err
 	}
-	return syncDirectory(parent)
-}
-
-func syncDirectory(path string) error {
-	if runtime.GOOS == "windows" { // which cannot sync a directory
-		return nil
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
+	return atomicfile.SyncDir(parent)
 }
 
 func (d directory) List(ctx context.Context, dir string) (names []string, err error) {

@@ -18,6 +18,7 @@ import (
 
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/internal/atomicfile"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -154,7 +155,7 @@ func (j *journal) rewrite() error {
 		err = errors.Join(err, lines.Encode(e))
 	}
 	if err = errors.Join(err, w.Flush(), f.Sync()); err == nil {
-		err = errors.Join(os.Rename(next, j.name), syncDir(filepath.Dir(j.name)))
+		err = errors.Join(os.Rename(next, j.name), atomicfile.SyncDir(filepath.Dir(j.name)))
 	}
 	if err != nil {
 		return errors.Join(err, f.Close())
@@ -164,15 +165,6 @@ func (j *journal) rewrite() error {
 	}
 	j.file = f
 	return nil
-}
-
-// syncDir makes a directory's entries durable.
-func syncDir(dir string) error {
-	d, err := vfs.Default.OpenDir(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }
 
 // add appends a transaction and syncs the file.

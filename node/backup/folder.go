@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/atomicfile"
 	"weir/ledger/snapshot"
 )
 
@@ -75,15 +76,7 @@ func write(path string, b []byte) error {
 	if err := os.Rename(path+".new", path); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(path))
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
 // sameGenesis makes sure that a folder and a home are of one network.

@@ -11,6 +11,7 @@ import (
 
 	"weir/app"
 	"weir/consensus"
+	"weir/internal/atomicfile"
 	"weir/ledger"
 	"weir/ledger/snapshot"
 	"weir/ledger/store"
@@ -317,5 +318,5 @@ func (o *RestoreOptions) settle(at func(string) string) error {
 			return err
 		}
 	}
-	return syncDir(o.Home)
+	return atomicfile.SyncDir(o.Home)
 }

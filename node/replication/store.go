@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync"
 
+	"weir/internal/atomicfile"
 	"weir/node/pgwire"
 )
 
@@ -99,19 +100,7 @@ func (s *Store) write() error {
 	if err != nil {
 		return fmt.Errorf("write %s: %w", s.path, err)
 	}
-	next, err := os.CreateTemp(filepath.Dir(s.path), FileName+".*")
-	if err != nil {
-		return fmt.Errorf("write %s: %w", s.path, err)
-	}
-	_, err = next.Write(append(text, '\n'))
-	err = errors.Join(err, next.Sync(), next.Close())
-	if err == nil {
-		err = os.Rename(next.Name(), s.path)
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("write %s: %w", s.path, err), os.Remove(next.Name()))
-	}
-	return nil
+	return atomicfile.Write(s.path, append(text, '\n'))
 }
 
 // change applies f to the lists, and rewrites the file if inFile is set. On error, it leaves both
