@@ -28,6 +28,7 @@ var (
 	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
 	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
 	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
+	restores         = flag.Bool("sqldiff.restore", false, "dump and restore Weir's schema after DDL")
 	stride           = flag.Int("sqldiff.stride", 53, "1 to try all combinations, n for one in n")
 )
 
@@ -169,6 +170,9 @@ func newTester(t *testing.T, address, reference string) *sqldiff.Tester {
 	tester, err := sqldiff.New(connect("postgres://weir@"+address+"/weir"), connect(reference))
 	if err != nil {
 		t.Fatal(err)
+	}
+	if *restores {
+		tester.RestoreWith(restoreSchema(t, address))
 	}
 	return tester
 }

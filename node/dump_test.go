@@ -1,9 +1,15 @@
 package node_test
 
 import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
+
+	"weir/node"
 )
 
 // TestDumpRestores checks that the output of pg_dump restores tables with their rows, views, types,
@@ -47,5 +53,39 @@ func TestDumpRestores(t *testing.T) {
 	if after := n.psql(t, psql, look); after != before || !strings.Contains(after, "REFERENCES") ||
 		strings.Contains(after, "ERROR") {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	}
+}
+
+func TestDumpKeepsDefinitions(t *testing.T) {
+	address := node.ServeWithoutConsensus(t, newestVersion)
+	tester := newTester(t, address, referenceDatabase(t))
+	tester.RestoreWith(restoreSchema(t, address))
+	script, err := os.ReadFile("testdata/differential/dump_changes_definitions.sql")
+	if err == nil {
+		err = tester.RunScript(t.Context(), string(script))
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// restoreSchema returns a function that replaces the schema p by a restored dump of it.
+func restoreSchema(t *testing.T, address string) func(context.Context) error {
+	if _, err := exec.LookPath("pg_dump"); err != nil {
+		t.Skip("pg_dump is not installed: ", err)
+	}
+	url := "postgres://weir@" + address + "/weir"
+	return func(ctx context.Context) error {
+		out, err := exec.CommandContext(ctx, "pg_dump", "-O", "-n", "p", url).CombinedOutput()
+		if err == nil {
+			psql := exec.CommandContext(ctx, "psql", "-Xqb", "-o", os.DevNull, "-v", "ON_ERROR_STOP=1",
+				"-c", "DROP SCHEMA p CASCADE", "-f", "-", url)
+			psql.Stdin = bytes.NewReader(out)
+			out, err = psql.CombinedOutput()
+		}
+		if err != nil {
+			return fmt.Errorf("%w: %s", err, out[max(0, bytes.Index(out, []byte("ERROR"))):])
+		}
+		return nil
 	}
 }

@@ -73,7 +73,8 @@ func keyColumns(def *catalog.Relation, u *catalog.Unique) (keys *catalog.Relatio
 		if k.Expr != "" {
 			e = index.Expression(k)
 		}
-		keys.Columns = append(keys.Columns, catalog.Column{Name: index.Text(e, names)})
+		text := expr.PrintSQL(expr.SpellUTC(e), names, nil)
+		keys.Columns = append(keys.Columns, catalog.Column{Name: text})
 		columns = append(columns, i)
 	}
 	return keys, columns

@@ -85,7 +85,7 @@ func (t *tables) relationCasts() []*catalog.Function {
 		return nil
 	}
 	id, names := argument(0, number), map[string]string{"0": noFunction}
-	cat := withSearchPath(t.Catalog(), t.Path)
+	cat := t.alongPath()
 	for _, r := range relations {
 		names[strconv.Itoa(tableOIDs[r.ID])] = r.Name
 	}
@@ -119,7 +119,7 @@ func fixedCasts() []*catalog.Function {
 func (t *tables) relationID() expr.Expr {
 	const dot = "\x01" // a separator that occurs in no name
 	ids := map[string]string{}
-	cat := withSearchPath(t.Catalog(), t.Path)
+	cat := t.alongPath()
 	add := func(of *catalog.Relation, name string, id int, visible bool) {
 		if ids[schemaOf(cat, of)+dot+name] = strconv.Itoa(id); visible {
 			ids[name] = strconv.Itoa(id)

@@ -20,7 +20,7 @@ func (t *tables) functionCasts() []*catalog.Function {
 	if !t.mentions(functionMentions...) {
 		return nil
 	}
-	cat, types := withSearchPath(t.Catalog(), t.Path), t.typeNames()
+	cat, types := t.alongPath(), t.typeNames()
 	names, signatures := map[string]string{}, map[string]string{}
 	byName, bySignature := map[string]string{}, map[string]string{}
 	for _, p := range t.procs() {

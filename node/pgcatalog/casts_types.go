@@ -91,7 +91,7 @@ func (t *tables) typeCasts() []*catalog.Function {
 	if !t.mentions("regtype") {
 		return nil
 	}
-	enums, cat := typeKeys{}, withSearchPath(t.Catalog(), t.Path)
+	enums, cat := typeKeys{}, t.alongPath()
 	for _, r := range cat.Types() {
 		visible := cat.TypeNamed(r.Name) == r
 		enums.add(cat.SchemaName(r.Schema), r.Name, visible, int(pgwire.OID(r.Type())), 0)

@@ -45,7 +45,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 		for i, c := range t.checks(r) {
 			visit(constraint{
 				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
-				check: checkText(t.Catalog(), r, c),
+				check: checkText(t.alongPath(), r, c),
 			})
 		}
 		for _, u := range r.Uniques {
@@ -229,12 +229,26 @@ func (t *tables) infoKeyColumns() (out []row) {
 			line := t.withTable(t.constraintRow(&c), c.of)
 			line["column_name"], line["ordinal_position"] = c.of.Columns[i].Name, n+1
 			if c.parent != nil {
-				line["position_in_unique_constraint"] = n + 1
+				line["position_in_unique_constraint"] = slices.Index(referencedKey(&c), c.referenced[n]) + 1
 			}
 			out = append(out, line)
 		}
 	})
 	return out
+}
+
+// referencedKey returns the columns that a foreign key references, in the order of their own key.
+func referencedKey(c *constraint) []int {
+	keys := [][]int{c.parent.Key}
+	for _, u := range c.parent.Uniques {
+		keys = append(keys, u.Columns)
+	}
+	for _, key := range keys {
+		if slices.Equal(sorted(key), sorted(c.referenced)) {
+			return key
+		}
+	}
+	return c.referenced
 }
 
 func (t *tables) infoChecks() (out []row) {

@@ -46,7 +46,7 @@ func (t *tables) enums() (out []row) {
 		id := int(pgwire.OID(r.Type()))
 		for i, label := range r.Labels() {
 			out = append(out, row{
-				"oid": int(r.ID)<<8 + i, "enumtypid": id, "enumsortorder": float64(i + 1), "enumlabel": label,
+				"oid": int(r.ID)<<8 + i, "enumtypid": id, "enumsortorder": i + 1, "enumlabel": label,
 			})
 		}
 	}
@@ -55,7 +55,7 @@ func (t *tables) enums() (out []row) {
 
 // typeNames returns a map from the OIDs of all types, including enums, to their names.
 func (t *tables) typeNames() map[string]string {
-	names, cat := typeNamesByOID(), withSearchPath(t.Catalog(), t.Path)
+	names, cat := typeNamesByOID(), t.alongPath()
 	for _, r := range cat.Types() {
 		visible := cat.TypeNamed(r.Name) == r
 		name := displayName(cat, r, r.Name, visible)

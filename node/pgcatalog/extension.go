@@ -54,7 +54,10 @@ func (t *tables) dependencies() (out []row) {
 		}
 		for n, i := range visible(r) { // makes pg_dump set the default after creating the sequence
 			c := r.Columns[i]
-			if id := defaultSequence(c.Default); id > 0 && c.Identity == catalog.NoIdentity {
+			if c.Identity != catalog.NoIdentity {
+				continue
+			}
+			for _, id := range defaultSequences(c.Default) {
 				out = append(out, row{
 					"classid": classDefault, "objid": defaultID(r, n), "refclassid": classTable,
 					"refobjid": int(id), "deptype": "n",

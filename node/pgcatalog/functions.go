@@ -192,7 +192,7 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 			views[strconv.Itoa(int(r.ID))] = t.viewQuery(r)
 		}
 	}
-	cat := withSearchPath(t.Catalog(), t.Path)
+	cat := t.alongPath()
 	for _, f := range userFunctions(t.Catalog()) {
 		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
 			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
@@ -244,7 +244,7 @@ func plainAnswers() (out []*catalog.Function) {
 	add("pg_get_expr", argument(0, text), text, number)
 	add("pg_get_expr", argument(0, text), text, number, truth)
 	for _, name := range []string{
-		"type", "function", "operator", "collation", "conversion", "opclass", "opfamily",
+		"function", "operator", "collation", "conversion", "opclass", "opfamily",
 		"statistics_obj", "ts_config", "ts_dict", "ts_parser", "ts_template",
 	} {
 		add("pg_"+name+"_is_visible", constant(true, value.Of(truth)), number)

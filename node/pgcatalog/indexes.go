@@ -11,6 +11,7 @@ const keyIndex = 1 << 31
 
 // index describes a primary key or a secondary index.
 type index struct {
+	cat     *catalog.Catalog // with the search path for names in expressions
 	id      int
 	name    string
 	of      *catalog.Relation
@@ -33,9 +34,11 @@ func (t *tables) eachIndex(visit func(index)) {
 			})
 		}
 	}
+	cat := t.alongPath()
 	for _, x := range t.Catalog().Indexes(0) {
 		r := t.Catalog().ByID(x.Of)
 		i := index{id: int(x.ID), name: x.Name, of: r, def: x, valid: catalog.IsTemporary(x.Of)}
+		i.cat = cat
 		i.valid = i.valid || slices.Contains(t.Indexes(x.Of), x)
 		i.unique = r.IsUnique(x)
 		if u := r.UniqueBy(x.ID); u != nil {
@@ -61,7 +64,7 @@ func (x *index) text(cat *catalog.Catalog) string {
 	if x.def == nil {
 		return KeyText(cat, x.of)
 	}
-	return IndexText(cat, x.of, x.def)
+	return IndexText(x.cat, x.of, x.def)
 }
 
 // indexes returns the rows of pg_index.
@@ -69,7 +72,7 @@ func (t *tables) indexes() (out []row) {
 	t.eachIndex(func(x index) {
 		var condition any
 		if x.def != nil && x.of.Condition(x.def) != nil {
-			condition = Condition(x.of, x.def, "")
+			condition = Condition(x.cat, x.of, x.def, "")
 		}
 		out = append(out, row{
 			"indpred": condition, "indexrelid": x.id, "indrelid": int(x.of.ID), "indnatts": len(x.columns),

@@ -9,8 +9,12 @@ import (
 
 func (t *tables) infoSchemata() (out []row) {
 	for _, n := range t.namespaces() {
+		owner := t.roles()[0]
+		if id := n["nspowner"].(int); id != databaseOwner {
+			owner = t.roles()[id-firstRole]
+		}
 		out = append(out, row{
-			"catalog_name": t.Database, "schema_name": n["nspname"], "schema_owner": t.roles()[0],
+			"catalog_name": t.Database, "schema_name": n["nspname"], "schema_owner": owner,
 		})
 	}
 	return out
@@ -77,12 +81,15 @@ func (t *tables) infoColumns() (out []row) {
 				"is_updatable": updatable, "identity_cycle": "NO", "dtd_identifier": strconv.Itoa(n + 1),
 			}
 			maps.Copy(line, identities[columnRef{r.ID, i}])
-			if text := DefaultText(withSearchPath(t.Catalog(), t.Path), r, i); c.Computed {
+			if text := DefaultText(t.alongPath(), r, i); c.Computed {
 				line["is_generated"], line["generation_expression"] = "ALWAYS", text
 			} else if text != "" {
 				line["column_default"] = text
 			}
 			maps.Copy(line, infoSchemaType(c.Type))
+			if c.Type.Collation() > 0 {
+				line["collation_name"] = "C"
+			}
 			if e := t.enumOf(c.Type); e != nil {
 				line["data_type"], line["udt_name"] = "USER-DEFINED", e.Name
 				line["udt_schema"] = t.Catalog().SchemaName(e.Schema)

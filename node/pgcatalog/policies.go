@@ -18,11 +18,11 @@ const (
 )
 
 // policyText returns the SQL of an expression of a policy, or nil if there is none.
-func policyText(r *catalog.Relation, code []byte) any {
+func (t *tables) policyText(r *catalog.Relation, code []byte) any {
 	if len(code) == 0 {
 		return nil
 	}
-	return expr.PrintSQL(scope.NameWholeRows(policy.Decode(code), r), scope.QuotedNames(r))
+	return scope.StoredSQL(t.alongPath(), r, policy.Decode(code))
 }
 
 func policyKind(p catalog.Policy) string {
@@ -51,7 +51,7 @@ func (t *tables) policies() (out []row) {
 			out = append(out, row{
 				"oid": firstPolicy + len(out), "polname": p.Name, "polrelid": int(r.ID),
 				"polcmd": string(rune(p.Command)), "polpermissive": !p.Restrictive, "polroles": roles,
-				"polqual": policyText(r, p.Using), "polwithcheck": policyText(r, p.Check),
+				"polqual": t.policyText(r, p.Using), "polwithcheck": t.policyText(r, p.Check),
 			})
 		}
 	}
@@ -79,7 +79,7 @@ func (t *tables) policyRows() (out []row) {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "policyname": p.Name,
 				"permissive": policyKind(p), "roles": policyRoles(p), "cmd": p.Command.String(),
-				"qual": policyText(r, p.Using), "with_check": policyText(r, p.Check),
+				"qual": t.policyText(r, p.Using), "with_check": t.policyText(r, p.Check),
 			})
 		}
 	}
@@ -100,7 +100,7 @@ func (t *tables) dumpedSecurity(r *catalog.Relation) string {
 			list = append(list, "ALTER TABLE "+name+" ENABLE ROW LEVEL SECURITY;")
 		}
 		for _, p := range t.livePolicies(r) {
-			list = append(list, createPolicy(r, name, p))
+			list = append(list, t.createPolicy(r, name, p))
 		}
 	}
 	if r.Blinding() != 0 {
@@ -109,7 +109,7 @@ func (t *tables) dumpedSecurity(r *catalog.Relation) string {
 	return strings.Join(list, "\n")
 }
 
-func createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
+func (t *tables) createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
 	var roles []string
 	for _, role := range policyRoles(p) {
 		roles = append(roles, expr.QuoteIdent(role))
@@ -117,10 +117,10 @@ func createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
 	out := fmt.Sprintf("CREATE POLICY %s ON %s AS %s FOR %s TO %s", expr.QuoteIdent(p.Name), name,
 		policyKind(p), p.Command, strings.Join(roles, ", "))
 	if len(p.Using) > 0 {
-		out += fmt.Sprintf(" USING (%s)", policyText(r, p.Using))
+		out += fmt.Sprintf(" USING (%s)", t.policyText(r, p.Using))
 	}
 	if len(p.Check) > 0 {
-		out += fmt.Sprintf(" WITH CHECK (%s)", policyText(r, p.Check))
+		out += fmt.Sprintf(" WITH CHECK (%s)", t.policyText(r, p.Check))
 	}
 	return out + ";"
 }

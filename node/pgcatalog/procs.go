@@ -33,7 +33,7 @@ func (t *tables) procs() []row {
 			"provolatile": "s", "proparallel": "s", "pronargs": len(f.Args),
 			"pronargdefaults": len(f.Args) - f.Required(), "proretset": f.Kind() == catalog.TableFunction,
 			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": named,
-			"prosrc": deparse.FunctionBody(f, withSearchPath(t.Catalog(), t.Path)),
+			"prosrc": deparse.FunctionBody(f, t.alongPath()),
 		}
 		if m := f.Module(); m != nil {
 			r["prolang"], r["probin"], r["prosrc"] = languageWasm, m.Hash.String(), m.Export
@@ -62,7 +62,7 @@ func (t *tables) procs() []row {
 // their results, by OID.
 func (t *tables) signatures() (arguments, identities, results map[string]string) {
 	arguments, identities, results = map[string]string{}, map[string]string{}, map[string]string{}
-	cat := withSearchPath(t.Catalog(), t.Path)
+	cat := t.alongPath()
 	for _, f := range userFunctions(t.Catalog()) {
 		id := strconv.Itoa(int(f.ID))
 		arguments[id], identities[id] = deparse.Arguments(f, cat, true), deparse.Arguments(f, cat, false)

@@ -194,6 +194,7 @@ func datum(v any, t value.Type) value.Datum {
 		}
 		return value.NewArray(value.Of(t.Elem), ds)
 	}
+	invariant.Check(v == nil, "a catalog row has a value of type %T", v)
 	switch t.Kind {
 	case value.Bool:
 		return value.NewBool(false)

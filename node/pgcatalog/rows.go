@@ -19,6 +19,7 @@ const (
 	schemaInfo    = 13000
 	database      = 5
 	heap, btree   = 2, 403
+	collationC    = 950
 	firstRole     = 10
 
 	firstPublication = 6100
@@ -57,6 +58,12 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_get_keywords": keywords, "pg_timezone_names": timeZones,
 		"pg_policy": t.policies, "pg_policies": t.policyRows,
 		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_tablespace": t.tablespaces,
+		"pg_collation": func() []row {
+			return []row{{
+				"oid": collationC, "collname": "C", "collnamespace": schemaCatalog, "collowner": firstRole,
+				"collprovider": "c", "collencoding": -1, "collisdeterministic": true,
+			}}
+		},
 		"pg_language": func() []row {
 			return []row{
 				{"oid": 12, "lanname": "internal", "lanowner": firstRole},
@@ -200,9 +207,12 @@ func (t *tables) attributes() (out []row) {
 			c := r.Columns[i]
 			a := attribute(int(r.ID), n+1, c.Name, c.Type)
 			a["attnotnull"], a["atthasdef"] = c.NotNull,
-				DefaultText(withSearchPath(t.Catalog(), t.Path), r, i) != ""
+				DefaultText(t.alongPath(), r, i) != ""
 			if c.Type.Kind == value.Array && c.Type.ElemType().EnumNumber() > 0 && t.dumpsEnumArrays() {
 				a["atttypid"] = enumArrayOID(c.Type.ElemType())
+			}
+			if c.Type.Collation() > 0 {
+				a["attcollation"] = collationC
 			}
 			if c.Computed {
 				a["attgenerated"] = "s"
@@ -274,7 +284,7 @@ func builtinTypes() (out []row) {
 func (t *tables) defaults() (out []row) {
 	for _, r := range t.Catalog().All() {
 		for n, i := range visible(r) {
-			if text := DefaultText(withSearchPath(t.Catalog(), t.Path), r, i); text != "" {
+			if text := DefaultText(t.alongPath(), r, i); text != "" {
 				out = append(out, row{
 					"oid": defaultID(r, n), "adrelid": int(r.ID), "adnum": n + 1, "adbin": text,
 				})

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"strconv"
 
+	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -49,6 +50,9 @@ func withSearchPath(cat *catalog.Catalog, path []string) *catalog.Catalog {
 	return cat.Along(path)
 }
 
+// alongPath returns the catalog with the session's search path.
+func (t *tables) alongPath() *catalog.Catalog { return withSearchPath(t.Catalog(), t.Path) }
+
 // displayName returns the quoted name of a relation or index in r's schema. It is qualified with
 // the schema unless it is visible in the search path.
 func displayName(cat *catalog.Catalog, r *catalog.Relation, name string, visible bool) string {
@@ -61,7 +65,7 @@ func displayName(cat *catalog.Catalog, r *catalog.Relation, name string, visible
 // schemaFunctions returns the functions that depend on the schemas and the search path.
 func (t *tables) schemaFunctions() []*catalog.Function {
 	texts := value.ArrayOf(value.Of(text))
-	cat := withSearchPath(t.Catalog(), t.Path)
+	cat := t.alongPath()
 	names, hidden := []string{}, map[string]string{}
 	for _, id := range cat.Path() {
 		names = append(names, cat.SchemaName(id))
@@ -76,11 +80,21 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 				hidden[strconv.Itoa(int(r.ID))] = ""
 			}
 		}
+		for _, r := range cat.Types() {
+			if cat.TypeNamed(r.Name) != r {
+				hidden[digitsOf(int(pgwire.OID(r.Type())))] = ""
+			}
+		}
 		t.eachIndex(func(x index) {
 			if !x.visible(cat) {
 				hidden[strconv.Itoa(x.id)] = ""
 			}
 		})
+	}
+	isVisible := &expr.Case{
+		Whens: []expr.Expr{call("?", object(hidden), cast(argument(0, number), text))},
+		Thens: []expr.Expr{constant(false, value.Of(truth))},
+		Else:  constant(true, value.Of(truth)), T: value.Of(truth),
 	}
 	tempSchema := 0
 	if t.Catalog().HasTemporaries() {
@@ -95,10 +109,7 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 			Thens: []expr.Expr{constant(append([]string{"pg_catalog"}, names...), texts)},
 			Else:  constant(names, texts), T: texts,
 		}, truth),
-		function("pg_table_is_visible", &expr.Case{
-			Whens: []expr.Expr{call("?", object(hidden), cast(argument(0, number), text))},
-			Thens: []expr.Expr{constant(false, value.Of(truth))},
-			Else:  constant(true, value.Of(truth)), T: value.Of(truth),
-		}, number),
+		function("pg_table_is_visible", isVisible, number),
+		function("pg_type_is_visible", isVisible, number),
 	}
 }

@@ -2,13 +2,14 @@ package pgcatalog
 
 import (
 	"maps"
+	"slices"
 	"strconv"
+	"strings"
 
 	"weir/internal/invariant"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -93,12 +94,18 @@ type columnRef struct {
 	index int
 }
 
+// isIdentity reports whether a column owns a sequence as its identity, and not by OWNED BY.
+func isIdentity(c catalog.Column, sequence *catalog.Relation) bool {
+	return c.Identity != catalog.NoIdentity &&
+		slices.Contains(defaultSequences(c.Default), sequence.ID)
+}
+
 // identities returns the fields of information_schema.columns that describe identity columns.
 func (t *tables) identities() map[columnRef]row {
 	out := map[columnRef]row{}
-	t.eachSequence(func(_ *catalog.Relation, s *catalog.Sequence) {
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
-		if table == nil || table.Columns[s.Column].Identity == catalog.NoIdentity {
+		if table == nil || !isIdentity(table.Columns[s.Column], r) {
 			return
 		}
 		n := sequenceOptions(s)
@@ -121,12 +128,12 @@ func (t *tables) sequenceOwners() (out []row) {
 			return
 		}
 		kind := "a"
-		if table.Columns[s.Column].Identity != catalog.NoIdentity {
+		if isIdentity(table.Columns[s.Column], r) {
 			kind = "i"
 		}
 		out = append(out, row{
 			"classid": classTable, "objid": int(r.ID), "refclassid": classTable, "refobjid": int(table.ID),
-			"refobjsubid": s.Column + 1, "deptype": kind,
+			"refobjsubid": numbers(table, []int{s.Column})[0], "deptype": kind,
 		})
 	})
 	return out
@@ -153,21 +160,32 @@ func (t *tables) serialSequence() expr.Expr {
 	return lookup(of, key)
 }
 
-// defaultSequence returns the ID of the sequence on which an encoded default calls nextval, or 0 if
-// there is none.
-func defaultSequence(of []byte) (id uint32) {
-	if len(of) == 0 {
+// sequenceOf returns the ID of the sequence if e is a call of nextval, currval or setval, or else 0.
+func sequenceOf(e expr.Expr) uint32 {
+	call, ok := e.(*expr.Call)
+	if !ok {
 		return 0
+	}
+	switch name, _, _ := strings.Cut(string(call.Fn), "("); name {
+	case "nextval", "currval", "setval":
+		id, _ := call.Args[0].(expr.Const)
+		return uint32(id.D.I)
+	}
+	return 0
+}
+
+// defaultSequences returns the IDs of the sequences that an encoded default uses.
+func defaultSequences(of []byte) (ids []uint32) {
+	if len(of) == 0 {
+		return nil
 	}
 	e, _, err := expr.DecodeExpr(of)
 	invariant.Check(err == nil, "a default does not decode: %v", err)
 	expr.Walk(e, func(e expr.Expr) bool {
-		if call, ok := e.(*expr.Call); ok && call.Fn == volatile.Next {
-			if c, ok := call.Args[0].(expr.Const); ok {
-				id = uint32(c.D.I)
-			}
+		if id := sequenceOf(e); id != 0 && !slices.Contains(ids, id) {
+			ids = append(ids, id)
 		}
 		return true
 	})
-	return id
+	return ids
 }

@@ -6,8 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/texts"
-	"weir/stream/fn/volatile"
+	"weir/stream/fn"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
@@ -27,10 +26,10 @@ func Columns(r *catalog.Relation, columns []int) string {
 
 // IndexColumns formats the columns of an index with their sort options. Like PostgreSQL, it omits
 // default options.
-func IndexColumns(def *catalog.Relation, x *catalog.Index) string {
+func IndexColumns(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) string {
 	parts := make([]string, len(x.Columns))
 	for i, c := range x.Columns {
-		parts[i] = indexColumnText(def, c)
+		parts[i] = indexColumnText(cat, def, c)
 		if c.Desc {
 			parts[i] += " DESC"
 		}
@@ -46,14 +45,14 @@ func IndexColumns(def *catalog.Relation, x *catalog.Index) string {
 
 // Condition formats the predicate of a partial index, preceded by word. It returns "" if the index
 // has none.
-func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
+func Condition(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, word string) string {
 	where := def.Condition(x)
 	if where == nil {
 		return ""
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	text := expr.PrintSQL(scope.NameWholeRows(e, def), scope.QuotedNames(def))
+	text := scope.StoredSQL(cat, def, e)
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
@@ -67,7 +66,7 @@ func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) strin
 	}
 	e, _, err := expr.DecodeExpr(c.Expr)
 	invariant.Check(err == nil, "CHECK %q does not decode: %v", c.Name, err)
-	return resolverOf(cat).print(scope.NameWholeRows(e, r), scope.QuotedNames(r))
+	return scope.StoredSQL(cat, r, e)
 }
 
 // Literal formats a value as a typed SQL literal.
@@ -79,55 +78,34 @@ func Literal(d value.Datum, t value.Type) string {
 	return "'" + strings.ReplaceAll(text, "'", "''") + "'::" + t.String()
 }
 
-// nameResolver maps the IDs of sequences and enum types to their SQL names.
-type nameResolver struct {
-	Sequence func(id uint32) string
-	Enum     func(number int) string
-}
-
-func resolverOf(cat *catalog.Catalog) nameResolver {
-	name := func(r *catalog.Relation) string {
-		if r == nil {
-			return ""
+// defaultText formats the default of a column of type t as PostgreSQL does.
+func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
+	if k, ok := e.(expr.Const); ok && !k.D.IsNull() {
+		return constantText(cat, k.D, k.T)
+	}
+	if cast, ok := e.(*expr.Call); ok && cast.Fn == fn.CastID(value.Int8, t.Kind) &&
+		sequenceOf(cast.Args[0]) != 0 {
+		e = cast.Args[0] // the cast of a serial column is implicit
+	}
+	// A sequence is stored by its ID. It is printed like a column whose name is its literal.
+	var literals []string
+	e = expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		id := sequenceOf(e)
+		if id == 0 || cat.ByID(id) == nil {
+			return e
 		}
-		return displayName(cat, r, r.Name, cat.Visible(r))
-	}
-	return nameResolver{
-		Sequence: func(id uint32) string { return name(cat.ByID(id)) },
-		Enum:     func(number int) string { return name(cat.TypeNumbered(number)) },
-	}
+		r, call := cat.ByID(id), *e.(*expr.Call)
+		call.Args = append([]expr.Expr{expr.Column{Index: len(literals), T: call.T}}, call.Args[1:]...)
+		name := displayName(cat, r, r.Name, cat.Visible(r))
+		literals = append(literals, "'"+quoted(name)+"'::regclass")
+		return &call
+	})
+	return expr.PrintSQL(e, literals, scope.EnumsOf(cat))
 }
 
-// print formats an expression, with the current names of the enums that it casts to.
-func (n nameResolver) print(e expr.Expr, columns []string) string {
-	return expr.PrintSQL(expr.Rewrite(e, func(e expr.Expr) expr.Expr {
-		if c, ok := e.(*expr.Call); ok && c.Fn == texts.EnumLabel {
-			name := expr.Const{D: value.NewText(n.Enum(c.T.EnumNumber())), T: value.Of(value.Text)}
-			return &expr.Call{Fn: c.Fn, Args: []expr.Expr{c.Args[0], c.Args[1], name}, T: c.T}
-		}
-		return e
-	}), columns)
-}
-
-// Default formats the default expression of a column as PostgreSQL does.
-func Default(e expr.Expr, n nameResolver) string {
-	if k, ok := e.(expr.Const); ok {
-		return n.constant(k.D, k.T)
-	}
-	call, ok := e.(*expr.Call)
-	if ok && len(call.Args) == 1 && expr.Draws(call.Args[0]) { // strip the cast to the column's type
-		call, ok = call.Args[0].(*expr.Call)
-	}
-	if !ok || call.Fn != volatile.Next {
-		return n.print(e, nil)
-	}
-	id, _ := call.Args[0].(expr.Const)
-	return "nextval('" + quoted(n.Sequence(uint32(id.D.I))) + "'::regclass)"
-}
-
-// constant formats a constant. Booleans and non-negative numbers are unquoted. Other values are
+// constantText formats a constant. Booleans and non-negative numbers are unquoted. Other values are
 // quoted and cast to their type, without the length, which the column determines.
-func (n nameResolver) constant(d value.Datum, t value.Type) string {
+func constantText(cat *catalog.Catalog, d value.Datum, t value.Type) string {
 	text := string(value.AppendText(nil, d))
 	length, padded := t.Length()
 	name := t.Loose().String()
@@ -140,7 +118,9 @@ func (n nameResolver) constant(d value.Datum, t value.Type) string {
 		}
 		name = value.Of(t.Kind).String()
 	case t.EnumNumber() > 0:
-		name = n.Enum(t.EnumNumber())
+		name, _ = scope.EnumsOf(cat)(t.EnumNumber())
+	case scope.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema
+		return "'" + quoted(text) + "'"
 	case padded:
 		name = "bpchar"
 	case length > 0 || t == value.UnboundedVarchar():

@@ -50,9 +50,12 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
 	if c.Computed {
-		return resolverOf(cat).print(e, scope.QuotedNames(r))
+		return scope.StoredSQL(cat, r, e)
 	}
-	return Default(e, resolverOf(cat))
+	if scope.ConvertsToUTC(r.SQL) { // see ApplySettings
+		e = expr.SpellUTC(e)
+	}
+	return defaultText(cat, e, c.Type)
 }
 
 // IndexText is the statement that would create an index.
@@ -61,8 +64,12 @@ func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) st
 	if def.IsUnique(x) {
 		create = "CREATE UNIQUE INDEX "
 	}
+	nulls := ""
+	if u := def.UniqueBy(x.ID); u != nil && u.NullsNotDistinct {
+		nulls = " NULLS NOT DISTINCT"
+	}
 	return create + expr.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +
-		" USING btree " + IndexColumns(def, x) + Condition(def, x, " WHERE ")
+		" USING btree " + IndexColumns(cat, def, x) + nulls + Condition(cat, def, x, " WHERE ")
 }
 
 // KeyText is the statement that would create the index of a table's primary key.

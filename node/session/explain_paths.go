@@ -46,7 +46,8 @@ func describeAccessPaths(state indexedState, p plan.Node) (out []string) {
 		}
 		by := "its key"
 		if at.Index != nil {
-			by = "index " + expr.QuoteIdent(at.Index.Name) + " " + pgcatalog.IndexColumns(def, at.Index)
+			by = "index " + expr.QuoteIdent(at.Index.Name) + " " +
+				pgcatalog.IndexColumns(state.Catalog(), def, at.Index)
 		} else if def.Kind == catalog.Table {
 			by += " " + pgcatalog.Columns(def, def.Key)
 		}

@@ -23,6 +23,7 @@ type printer struct {
 	*strings.Builder
 	names   []string
 	rebinds bool // see PrintSQL
+	enums   Enums
 }
 
 func (p printer) expr(e Expr) {

@@ -84,23 +84,6 @@ func relabelled(e expr.Expr) expr.Expr {
 	return nil
 }
 
-// Text prints the expression of an index as SQL that means the same in every session. Because the
-// expression is immutable, its casts between the timestamp types stand for AT TIME ZONE 'UTC'.
-func Text(e expr.Expr, names []string) string {
-	utc := expr.Const{D: value.NewText("UTC"), T: value.Of(value.Text)}
-	return expr.PrintSQL(expr.Rewrite(e, func(e expr.Expr) expr.Expr {
-		if arg := relabelled(e); arg != nil {
-			return &expr.Call{Fn: fn.CastID(value.Text, value.Text), Args: []expr.Expr{arg}, T: e.Type()}
-		}
-		call, ok := e.(*expr.Call)
-		if ok && (call.Fn == fn.CastID(value.Timestamp, value.TimestampTZ) ||
-			call.Fn == fn.CastID(value.TimestampTZ, value.Timestamp)) {
-			return &expr.Call{Fn: "timezone", Args: []expr.Expr{utc, call.Args[0]}, T: call.T}
-		}
-		return e
-	}), names)
-}
-
 // rowAt returns row i of cols.
 func rowAt(cols []*value.Vec, i int) []value.Datum {
 	vals := make([]value.Datum, len(cols))

@@ -126,6 +126,9 @@ func (c *Combinations) try(ctx context.Context, r *run, sql string, f flags) err
 		c.Refused++
 	}
 	err := r.outcome(ctx, f, weir, postgres)
+	if err == nil && weir.err == nil {
+		err = r.checkDeparsed(ctx, sql, postgres)
+	}
 	if d, ok := errors.AsType[*Difference](err); ok {
 		d.Program, c.Differences, err = []string{sql}, append(c.Differences, d), nil
 	}

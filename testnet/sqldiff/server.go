@@ -16,7 +16,8 @@ import (
 // server is a connection to one of the two systems.
 type server struct {
 	*pgconn.PgConn
-	statements map[string]bool // names of the prepared statements
+	statements map[string]bool             // names of the prepared statements
+	restore    func(context.Context) error // see RestoreWith
 }
 
 // result is the response to a statement.

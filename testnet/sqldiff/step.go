@@ -43,6 +43,7 @@ type run struct {
 	restarts       int     // number of times that the sequences were realigned
 	strict         bool    // see RunScript
 	changedSchema  bool    // the open transaction has run DDL
+	undumped       bool    // there has been DDL since the last restore
 }
 
 // Transaction statuses of the wire protocol.
@@ -76,6 +77,9 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 	f, req := s.flags()|r.inherited, s.request()
 	if f&defines != 0 && strings.Contains(req.sql, "VIEW") {
 		r.inherited = f & lazy
+	}
+	if err := r.restoreBefore(ctx, req.sql); err != nil {
+		return false, err
 	}
 	if f&joined != 0 && r.ambiguous(ctx, s) {
 		return false, nil

@@ -25,7 +25,8 @@ func New(weir, postgres *pgconn.PgConn) (*Tester, error) {
 	}
 	return &Tester{
 		Report: newReport(g), grammar: g,
-		weir: &server{PgConn: weir}, postgres: &server{postgres, map[string]bool{}},
+		weir:     &server{PgConn: weir},
+		postgres: &server{PgConn: postgres, statements: map[string]bool{}},
 	}, nil
 }
 

@@ -52,8 +52,7 @@ func (c *change) rebind(names []string, col int) error {
 			continue
 		}
 		if c.Options.StrictStatements {
-			e := c.withoutWidening(scope.NameWholeRows(checkOf(*k), c.next))
-			k.SQL = expr.PrintSQL(e, scope.QuotedNames(c.next))
+			k.SQL = c.retypedSQL(checkOf(*k))
 		}
 		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
 		if err != nil {
@@ -88,6 +87,11 @@ func (c *change) columnNames() []string {
 		names[i] = col.Name
 	}
 	return names
+}
+
+// retypedSQL returns the text by which a stored expression is bound to the new types of its columns.
+func (c *change) retypedSQL(e expr.Expr) string {
+	return scope.StoredSQL(c.Catalog, c.next, c.withoutWidening(e))
 }
 
 // withoutWidening removes the casts of a retyped column to a wider integer type. PostgreSQL has

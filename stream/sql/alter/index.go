@@ -7,7 +7,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/index"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
@@ -47,8 +46,7 @@ func (c *change) rebindKey(k *catalog.IndexColumn) error {
 	if k.Expr == "" {
 		return nil
 	}
-	e := c.withoutWidening(scope.NameWholeRows(c.StoredExpr([]byte(k.Expr)), c.next))
-	raw, err := parse.Query("SELECT "+index.Text(e, scope.QuotedNames(c.next)), c.Meter)
+	raw, err := parse.Query("SELECT "+c.retypedSQL(c.StoredExpr([]byte(k.Expr))), c.Meter)
 	if err != nil {
 		return err
 	}

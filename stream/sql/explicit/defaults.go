@@ -24,7 +24,7 @@ func (e *editor) columnDefault(use statement.SettingUse) {
 	if names == nil || e.is(open-1, "values") || !e.is(values, "values") {
 		return
 	}
-	text := expr.PrintSQL(use.Default, nil)
+	text := expr.PrintSQL(use.Default, nil, nil)
 	add := func(before int, item string) {
 		at := e.toks[before].Start
 		e.edits = append(e.edits, edit{lo: at, hi: at, text: ", " + item})

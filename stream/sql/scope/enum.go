@@ -46,11 +46,16 @@ func (b *Binder) hidesEnum(name string) bool {
 	if !b.Options.EnumOrder {
 		return false
 	}
-	_, textBacked := texttype.Named(name)
-	kind, plain := TypeKinds[name]
 	_, alias := typeAliases[name]
 	_, flink := flinkTypes[name]
-	return textBacked || plain && kind.String() == name || (alias || flink) && b.InStoredText() ||
+	return isBuiltinType(name) || (alias || flink) && b.InStoredText()
+}
+
+// isBuiltinType reports whether pg_catalog has a type of that name.
+func isBuiltinType(name string) bool {
+	_, textBacked := texttype.Named(name)
+	kind, plain := TypeKinds[name]
+	return textBacked || plain && kind.String() == name ||
 		slices.Contains([]string{"varchar", "bpchar", "char", "json"}, name)
 }
 
@@ -189,4 +194,23 @@ func (b *Binder) rankOperands(name string, args []Scalar) ([]Scalar, error) {
 		}
 	}
 	return out, nil
+}
+
+// EnumsOf returns the enums of a catalog, by names that are valid under its search path.
+func EnumsOf(cat *catalog.Catalog) expr.Enums {
+	known := map[int]*catalog.Relation{}
+	return func(number int) (string, []string) {
+		if known[number] == nil {
+			known[number] = cat.TypeNumbered(number)
+		}
+		r := known[number]
+		if r == nil {
+			return "text", nil
+		}
+		name := expr.QuoteIdent(r.Name)
+		if cat.TypeNamed(r.Name) != r || isBuiltinType(r.Name) {
+			name = expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + name
+		}
+		return name, r.Labels()
+	}
 }

@@ -221,7 +221,7 @@ func (b *Binder) ApplySettings(e expr.Expr, definition string) expr.Expr {
 			return e
 		case followsSession(call.Args):
 			return b.Localize(call.WithoutSettings())
-		case !b.tracing() || castsTimestamp(call) && convertsToUTC(definition):
+		case !b.tracing() || castsTimestamp(call) && ConvertsToUTC(definition):
 			return e
 		}
 		return b.Localize(call)
@@ -275,9 +275,9 @@ func castsTimestamp(call *expr.Call) bool {
 	return call.Fn == "cast(timestamp):timestamptz" || call.Fn == "cast(timestamptz):timestamp"
 }
 
-// convertsToUTC reports whether the canonical text of a definition contains any form of AT TIME
+// ConvertsToUTC reports whether the canonical text of a definition contains any form of AT TIME
 // ZONE 'UTC', or a temporal join, which interprets a timestamp as UTC.
-func convertsToUTC(definition string) bool {
+func ConvertsToUTC(definition string) bool {
 	text := strings.ReplaceAll(strings.ToLower(definition), " ", "")
 	if strings.Contains(text, "system_time") {
 		return true

@@ -170,3 +170,9 @@ func QuotedNames(r *catalog.Relation) []string {
 	}
 	return append(names, row)
 }
+
+// StoredSQL returns the text of a check, an index or another expression over the columns of r that
+// does not follow the session.
+func StoredSQL(cat *catalog.Catalog, r *catalog.Relation, e expr.Expr) string {
+	return expr.PrintSQL(expr.SpellUTC(NameWholeRows(e, r)), QuotedNames(r), EnumsOf(cat))
+}
