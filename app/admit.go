@@ -6,6 +6,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 )
 
 // admit refuses a transaction that the network's frozen protocol version would execute
@@ -35,10 +36,15 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 	return planning, admitRights(s, t)
 }
 
-// admitStatement refuses an UPDATE or DELETE whose joins the protocol version would execute
-// incorrectly. A statement that does not parse is admitted; block execution rejects it.
+// admitStatement refuses escapes, and joins in an UPDATE or DELETE, that the protocol version would
+// misread. A statement that does not parse is admitted; block execution rejects it.
 func admitStatement(s *Snapshot, text string) error {
 	r := s.Rules()
+	if !r.ExactValues {
+		if err := parse.CheckFrozenEscapes(text); err != nil {
+			return err
+		}
+	}
 	if r.JoinsInWrites || !strings.Contains(strings.ToLower(text), "join") {
 		return nil
 	}

@@ -22,8 +22,10 @@ import (
 	"weir/app/tx"
 	"weir/ledger/store"
 	"weir/node/answers"
+	"weir/node/commands"
 	"weir/node/pgwire"
 	"weir/node/submit"
+	"weir/node/subscribe"
 	"weir/stream/streamtest/machine"
 )
 
@@ -107,8 +109,9 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	must(err)
 	t.Cleanup(gate.Close)
 	o := &Options{Log: slog.New(slog.DiscardHandler)}
+	all := sessions(o, &states{app: a, hub: hub, key: gate.Key()}, sender{a, gate, count, hub})
 	srv := pgwire.New(pgwire.Config{
-		Backend:   sessions(o, &states{app: a, hub: hub, key: gate.Key()}, sender{a, gate, count, hub}),
+		Backend:   commands.Backend{Backend: &subscribe.Backend{Sessions: all}},
 		ParseText: answers.ParseText, Version: Version, Logger: o.Log,
 	})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

@@ -139,6 +139,9 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before))
 	}
+	if rej == nil {
+		d.assertLoadable(before)
+	}
 	return d.steps, rej
 }
 

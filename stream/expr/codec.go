@@ -115,7 +115,15 @@ func appendOperands(dst []byte, es []Expr) []byte {
 // DecodeExpr decodes one expression from the front of b and returns the rest. It accepts only
 // well-formed expressions (Check without input types) in their canonical encoding.
 func DecodeExpr(b []byte) (e Expr, rest []byte, err error) {
-	d := decoder{b: b}
+	return (&decoder{b: b}).checked()
+}
+
+// DecodeAnyText is like DecodeExpr, but a text constant may contain any bytes.
+func DecodeAnyText(b []byte) (e Expr, rest []byte, err error) {
+	return (&decoder{b: b, anyText: true}).checked()
+}
+
+func (d *decoder) checked() (e Expr, rest []byte, err error) {
 	e = d.expr(MaxDepth)
 	if d.bad {
 		return nil, nil, ErrMalformed
@@ -127,8 +135,9 @@ func DecodeExpr(b []byte) (e Expr, rest []byte, err error) {
 }
 
 type decoder struct {
-	b   []byte
-	bad bool
+	b       []byte
+	bad     bool
+	anyText bool
 }
 
 func (d *decoder) fail() {
@@ -230,6 +239,11 @@ func (d *decoder) constant() Expr {
 		return nil
 	}
 	ds, err := row.DecodeRow([]value.Type{t}, b)
+	if err != nil && d.anyText && t.Kind == value.Text {
+		if ds, err = row.DecodeRow([]value.Type{value.Of(value.Bytea)}, b); err == nil {
+			ds[0].Kind = value.Text
+		}
+	}
 	if err != nil {
 		d.fail()
 		return nil

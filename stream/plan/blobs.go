@@ -8,9 +8,10 @@ import (
 	"weir/stream/expr"
 )
 
-// DecodeLinked is like Decode, but also links the plan so that it can be evaluated.
+// DecodeLinked is like Decode, but also links the plan so that it can be evaluated. It is for
+// running views, in which protocol versions 1 and 2 accept invalid text constants such as E'\0'.
 func DecodeLinked(b []byte, lookup blob.Lookup) (Node, error) {
-	n, err := Decode(b)
+	n, err := decode(b, func(Node) {}, expr.DecodeAnyText)
 	if err == nil {
 		Link(n, lookup)
 	}

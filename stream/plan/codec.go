@@ -76,7 +76,14 @@ func Decode(b []byte) (Node, error) { return DecodeIf(b, func(Node) {}) }
 // DecodeIf is Decode that shows the plan to admit before it is checked, which takes more than
 // linear time. admit refuses a plan by panicking, as a meter does.
 func DecodeIf(b []byte, admit func(Node)) (Node, error) {
-	r := &reader{Reader: canon.NewReader(b)}
+	return decode(b, admit, expr.DecodeExpr)
+}
+
+// exprDecoder has the signature of expr.DecodeExpr.
+type exprDecoder func([]byte) (expr.Expr, []byte, error)
+
+func decode(b []byte, admit func(Node), decodeExpr exprDecoder) (Node, error) {
+	r := &reader{Reader: canon.NewReader(b), decodeExpr: decodeExpr}
 	if r.codec = uint32(r.Byte()); r.codec < CodecVersion || r.codec > NewestCodec {
 		r.Fail(errVersion)
 	}
@@ -149,7 +156,8 @@ func appendNode(b []byte, n Node) []byte {
 // reader reads nodes.
 type reader struct {
 	*canon.Reader
-	codec uint32
+	decodeExpr exprDecoder
+	codec      uint32
 }
 
 // node reads a node and its children. It never returns nil without an error in r.
@@ -231,7 +239,7 @@ func (r *reader) expr() expr.Expr {
 	if r.Err() != nil {
 		return nil
 	}
-	e, rest, err := expr.DecodeExpr(b)
+	e, rest, err := r.decodeExpr(b)
 	if err == nil && len(rest) > 0 {
 		err = canon.ErrTrailing
 	}

@@ -3,4 +3,4 @@ ALTER TYPE e RENAME VALUE '' TO 'b'
 ALTER TYPE e ADD VALUE 'c' BEFORE ''
 ALTER TYPE e ADD VALUE 'd' AFTER $$$$
 ALTER TYPE e ADD VALUE 'x '' y' BEFORE 'a'
-SELECT enumlabel::text FROM pg_enum ORDER BY enumsortorder
+SELECT enum_range(NULL::e)

@@ -306,6 +306,8 @@ func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 	dialect := parse.NoSettings
 	if b.Options.Former {
 		dialect = parse.Former
+	} else if b.Options.ExactValues {
+		dialect = parse.Untranslated
 	}
 	raws, err := parse.ParseAs(text, dialect, b.Meter)
 	if err != nil {

@@ -1,16 +1,60 @@
 package parse
 
 import (
+	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/multigres/multigres/go/common/parser"
 
 	"weir/stream/cost"
 )
 
-// plainEscapes replaces \v in escape strings with the letter v, which is its meaning in PostgreSQL
-// 15. The lexer would produce a vertical tab. Spaces after the string preserve all byte offsets.
-func plainEscapes(text string, toks []token, meter *cost.Meter) (string, []token, error) {
+// An unescaper is given the text after a backslash. If the lexer would misread that escape, it
+// returns the byte that the escape means, and its length without the backslash. Otherwise n is 0.
+type unescaper func(rest string) (c byte, n int)
+
+// letterEscape reads \v as the letter v, like PostgreSQL 15. The lexer produces a vertical tab.
+func letterEscape(rest string) (c byte, n int) {
+	if rest[0] == 'v' {
+		return 'v', 1
+	}
+	return 0, 0
+}
+
+// byteEscape reads the escapes of bytes outside ASCII. The lexer takes \303 and \xc3 for code
+// points, and repeats a part of any other such character that follows a backslash.
+func byteEscape(rest string) (c byte, n int) {
+	if rest[0] >= utf8.RuneSelf {
+		return rest[0], 1
+	}
+	if len(rest) < 3 {
+		return 0, 0
+	}
+	digits, base := rest[:3], 8
+	if rest[0] == 'x' {
+		digits, base = rest[1:3], 16
+	} else if !isDigit(rest[0]) {
+		return 0, 0
+	}
+	if v, err := strconv.ParseUint(digits, base, 8); err == nil && v >= utf8.RuneSelf {
+		return byte(v), 3
+	}
+	return 0, 0
+}
+
+func anyEscape(rest string) (c byte, n int) {
+	if c, n = letterEscape(rest); n == 0 {
+		return byteEscape(rest)
+	}
+	return c, n
+}
+
+// plainEscapes replaces escapes in E'...' by their bytes. Spaces after the string preserve all byte
+// offsets.
+func plainEscapes(
+	text string, toks []token, unescape unescaper, meter *cost.Meter,
+) (string, []token, error) {
 	var out []byte
 	for _, t := range toks {
 		if t.kind != parser.SCONST || !strings.HasPrefix(strings.ToLower(text[t.start:t.end]), "e'") {
@@ -18,13 +62,13 @@ func plainEscapes(text string, toks []token, meter *cost.Meter) (string, []token
 		}
 		var plain []byte
 		for i := t.start; i < t.end; i++ {
-			if text[i] == '\\' && i+1 < t.end {
-				i++
-				if text[i] != 'v' {
-					plain = append(plain, '\\')
-				}
+			if text[i] != '\\' || i+1 == t.end {
+				plain = append(plain, text[i])
+			} else if c, n := unescape(text[i+1 : t.end]); n > 0 {
+				plain, i = append(plain, c), i+n
+			} else {
+				plain, i = append(plain, text[i:i+2]...), i+1
 			}
-			plain = append(plain, text[i])
 		}
 		if len(plain) == t.end-t.start {
 			continue
@@ -40,4 +84,50 @@ func plainEscapes(text string, toks []token, meter *cost.Meter) (string, []token
 	}
 	toks, err := lexWithin(string(out), anySize, meter)
 	return string(out), toks, err
+}
+
+// exactEscapes gives all escapes the meaning that they have in PostgreSQL.
+func exactEscapes(text string, toks []token, meter *cost.Meter) (_ string, _ []token, err error) {
+	if text, toks, err = plainEscapes(text, toks, anyEscape, meter); err != nil {
+		return "", nil, err
+	}
+	return text, toks, checkDecoded(text, toks)
+}
+
+// checkDecoded rejects a string or a name whose escapes give a value that no row or plan can hold.
+func checkDecoded(text string, toks []token) error {
+	for _, t := range toks {
+		if (t.kind == parser.SCONST || t.quoted) && badByte(t.str) >= 0 {
+			return &Error{
+				SQLState: stateBadUTF8, Message: "an escape sequence gives NUL or invalid UTF-8",
+				Position: position(text, t.start), Hint: `Write binary data as '\x00ff'::bytea.`,
+			}
+		}
+	}
+	return nil
+}
+
+// CheckFrozenEscapes rejects the escapes that protocol versions 1 and 2 would store as other
+// characters or as undecodable text, also in the body of a function. It ignores other errors.
+func CheckFrozenEscapes(text string) error { return checkFrozenEscapes(text, true) }
+
+func checkFrozenEscapes(text string, bodies bool) error {
+	if !strings.Contains(text, `\`) && !strings.Contains(text, "&") { // U& can choose another sign
+		return nil
+	}
+	toks, _ := lexWithin(text, frozenSize, nil)
+	if plain, _, _ := plainEscapes(text, toks, byteEscape, nil); plain != text {
+		return &Error{
+			SQLState: stateBadUTF8, Message: "an escaped byte outside ASCII needs protocol version 3",
+			Hint: `Write the character itself, or an escape such as \u00e9.`,
+		}
+	}
+	for i := 1; bodies && i < len(toks); i++ {
+		if toks[i].kind == parser.SCONST && toks[i-1].is("as") {
+			if err := checkFrozenEscapes(toks[i].str, false); err != nil {
+				return err
+			}
+		}
+	}
+	return checkDecoded(text, toks)
 }

@@ -22,9 +22,10 @@ type Dialect uint8
 
 // The dialects.
 const (
-	Newest     Dialect = iota
-	NoSettings         // version 2: without SET STATEMENT and the syntax of Flink
-	Former             // version 1: what the grammar misreads stays so, and the text is shorter
+	Newest       Dialect = iota
+	NoSettings           // version 2: without SET STATEMENT and the syntax of Flink
+	Former               // version 1: what the grammar misreads stays so, and the text is shorter
+	Untranslated         // NoSettings with the escapes of Newest, for the bodies of functions
 )
 
 // What parsing charges, in ticks: see package cost.
@@ -63,8 +64,10 @@ func parseFrozen(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
 		limit = formerSize
 	}
 	toks, err := lexWithin(text, limit, meter)
-	if err == nil && d != Former {
-		text, toks, err = plainEscapes(text, toks, meter)
+	if err == nil && d == Untranslated {
+		text, toks, err = exactEscapes(text, toks, meter)
+	} else if err == nil && d == NoSettings {
+		text, toks, err = plainEscapes(text, toks, letterEscape, meter)
 	}
 	if err != nil {
 		return nil, err
@@ -148,7 +151,7 @@ func (r *reading) in(d Dialect, toks []token) (Raw, error) {
 	switch d {
 	case Former:
 		return r.statement(toks)
-	case NoSettings:
+	case NoSettings, Untranslated:
 		return r.parseQualified(toks)
 	}
 	settings, toks, err := cutSettings(r.source, toks)
