@@ -1,6 +1,7 @@
 package rtu
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -39,6 +40,9 @@ type Timing struct {
 type Master struct {
 	units    [256]unit
 	received []byte
+	// echo is the read of registers that was sent last, which a two-wire line may return. It has a
+	// valid CRC, so for some addresses it would pass for a response.
+	echo []byte
 }
 
 type unit struct {
@@ -141,12 +145,19 @@ func (m *Master) drain(ctx context.Context, line Line, t Timing) error {
 func (m *Master) send(ctx context.Context, line Line, t Timing, request []byte) ([]byte, error) {
 	u := &m.units[request[0]]
 	u.unanswered = append(u.unanswered, sent{formOfRequest(request), time.Now()})
-	if err := line.Write(Frame(request)); err != nil {
+	frame := Frame(request)
+	if m.echo = nil; request[1] == ReadHoldingRegisters || request[1] == ReadInputRegisters {
+		m.echo = frame
+	}
+	if err := line.Write(frame); err != nil {
 		return nil, err
 	}
 	var exception []byte
 	for deadline := time.Now().Add(t.Timeout); ; {
 		err := m.read(ctx, line, deadline)
+		if errors.Is(err, ErrNoResponse) && m.echo != nil {
+			m.echo, err = nil, nil // an echo that stays incomplete may be the response
+		}
 		if errors.Is(err, ErrNoResponse) && exception != nil {
 			// It was counted for an earlier request, but is probably the response, and has no values.
 			return exception, nil
@@ -194,6 +205,13 @@ func (m *Master) read(ctx context.Context, line Line, deadline time.Time) error 
 // no complete response.
 func (m *Master) next() []byte {
 	for got := m.received; len(got) >= minFrame; got = got[1:] {
+		if m.echo != nil && bytes.HasPrefix(got, m.echo) {
+			m.received, m.echo = append(m.received[:0], got[len(m.echo):]...), nil
+			return m.next()
+		}
+		if bytes.HasPrefix(m.echo, got) {
+			return nil
+		}
 		u := &m.units[got[0]]
 		oldest := slices.IndexFunc(u.unanswered, func(s sent) bool {
 			return s.function == got[1]&^Exception

@@ -144,3 +144,25 @@ func TestChecksum(t *testing.T) {
 		t.Errorf("%#x", got)
 	}
 }
+
+// The echo of a read has a valid CRC, and the high byte of its address looks like a byte count.
+func TestEchoIsNotTakenForTheResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for address := uint16(0x200); address < 0x500; address++ {
+			request := ReadRequest(4, ReadHoldingRegisters, address, address>>9)
+			want := numbered(request, address<<8) // for one address, this is a prefix of the request
+			for _, echo := range [][]byte{nil, append(Frame(request), 0)} {
+				line := &simulatedLine{respond: func([]byte) ([]byte, time.Duration) {
+					if echo != nil {
+						want = numbered(request, 7)
+					}
+					return slices.Concat(echo, want), 0
+				}}
+				got, err := new(Master).Exchange(t.Context(), line, timing, request)
+				if !bytes.Equal(Frame(got), want) {
+					t.Fatalf("address %#x, echo %x: got %x, %v", address, echo, got, err)
+				}
+			}
+		}
+	})
+}
