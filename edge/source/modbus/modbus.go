@@ -94,7 +94,19 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 		return nil, 0, err
 	}
 	d.plan = plan(d.registers, maxHole)
-	return d, every, nil
+	return d, every, d.checkNames()
+}
+
+// checkNames refuses two values for one column, of which a row could keep only one.
+func (d *device) checkNames() error {
+	taken := map[string]bool{"unit": len(d.units) > 1}
+	for _, r := range d.registers {
+		if taken[r.Name] {
+			return fmt.Errorf("register %q: another register or the unit ID fills this column", r.Name)
+		}
+		taken[r.Name] = true
+	}
+	return nil
 }
 
 func (d *device) parseSerial(at *settings.Address) error {

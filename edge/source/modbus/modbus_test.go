@@ -360,3 +360,13 @@ func TestInvalidSettings(t *testing.T) {
 		t.Error("a device without registers was taken")
 	}
 }
+
+func TestTwoValuesForOneColumnAreRefused(t *testing.T) {
+	at, _ := settings.Parse("modbus:h?unit=1,2")
+	for _, name := range []string{"a", "unit"} {
+		all := []settings.Register{{Name: "a", At: 40001}, {Name: name, At: 40002}}
+		if _, _, err := newDevice(&settings.Source{Registers: all}, at); err == nil {
+			t.Errorf("a second value for %s was accepted", name)
+		}
+	}
+}
