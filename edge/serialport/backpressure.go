@@ -37,6 +37,9 @@ func (l *Line) awaitSpace() {
 		grace := min(driverHalf*l.mode.Char(), maxGracePeriod)
 		for _, c := range l.clients {
 			left = max(left, c.pressure.left(len(c.buf), MaxBuffered, now, grace))
+			if c.opt.Source && l.recordsFirst() && !c.pressure.since.IsZero() {
+				left = maxGracePeriod // it is waiting for the recorder
+			}
 		}
 		if r := l.recorder; r != nil {
 			more := r.pressure.left(r.queuedBytes(), MaxUnrecorded, now, grace)

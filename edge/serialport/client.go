@@ -68,7 +68,7 @@ type Client struct {
 	buf                  []byte // bytes returned in a packet are never overwritten
 	searched             int    // length of the prefix of buf known not to contain End
 	first, last          time.Time
-	gaps                 []gapAt
+	boundaries           []boundary
 	timerArmed           bool // Next has a timer running and need not be woken
 	silencePending       bool // a silence has yet to be reported
 	full                 bool
@@ -79,11 +79,12 @@ type Client struct {
 	changedMode, inBreak bool // the client changed the mode; it is asserting a break
 }
 
-// gapAt is a gap at an offset in a client's buffer.
-type gapAt struct {
+// boundary is a gap or a silence at an offset in a source's buffer.
+type boundary struct {
 	at            int
-	gap           record.Gap
+	gap           *record.Gap // nil for a silence
 	discontinuity bool
+	next          time.Time // arrival time of the byte after it
 }
 
 // Join adds a client to the line.
@@ -171,13 +172,13 @@ func (c *Client) push(at time.Time, data []byte) {
 		if c.lost == 0 {
 			c.lostSince = at
 		}
-		c.lost += len(data)
+		c.lost, c.last = c.lost+len(data), at
 		c.line.status.Lost += int64(len(data))
 		return
 	}
-	if c.lost > 0 {
-		c.gap(record.Gap{Since: c.lostSince, Until: at, Cause: "the gateway was too busy"}, true)
-		c.lost = 0
+	if c.opt.Source {
+		c.reportLoss()
+		c.markArrival(at)
 	}
 	if len(c.buf) == 0 {
 		c.first = at
@@ -191,8 +192,30 @@ func (c *Client) push(at time.Time, data []byte) {
 	}
 }
 
+// reportLoss adds a gap for the bytes that did not fit in the buffer.
+func (c *Client) reportLoss() {
+	if c.lost > 0 {
+		c.gap(record.Gap{Since: c.lostSince, Until: c.last, Cause: "the gateway was too busy"}, true)
+		c.lost = 0
+	}
+}
+
+// markArrival keeps the silence before the next byte, which a busy source would otherwise miss.
+func (c *Client) markArrival(at time.Time) {
+	broken := false
+	for i := len(c.boundaries) - 1; i >= 0 && c.boundaries[i].at == len(c.buf); i-- {
+		c.boundaries[i].next = at
+		broken = broken || c.boundaries[i].discontinuity
+	}
+	quiet := c.quiet()
+	if quiet > 0 && at.Sub(c.last) >= quiet && !broken && (len(c.buf) > 0 || c.silencePending) {
+		c.boundaries = append(c.boundaries, boundary{at: len(c.buf), next: at})
+	}
+}
+
 func (c *Client) gap(g record.Gap, discontinuity bool) {
-	c.gaps = append(c.gaps, gapAt{len(c.buf), g, discontinuity})
+	c.boundaries = append(c.boundaries,
+		boundary{at: len(c.buf), gap: &g, discontinuity: discontinuity})
 	c.notify()
 }
 
@@ -216,12 +239,14 @@ func (c *Client) Next(ctx context.Context) (Packet, error) {
 	for {
 		c.line.mu.Lock()
 		p, wait, ok := c.packet(time.Now())
-		err := c.err
+		err, received := c.err, c.line.status.Received
 		c.timerArmed = wait > 0
 		c.line.mu.Unlock()
 		switch {
 		case err != nil:
 			return Packet{}, err
+		case ok && c.opt.Source && c.line.recordsFirst():
+			return p, c.awaitDurable(ctx, received)
 		case ok:
 			return p, nil
 		}
@@ -245,18 +270,38 @@ func (c *Client) Next(ctx context.Context) (Packet, error) {
 	}
 }
 
+// awaitDurable waits until the first n bytes from the device have been recorded.
+func (c *Client) awaitDurable(ctx context.Context, n int64) error {
+	for {
+		c.line.mu.Lock()
+		durable, err := c.line.durable, c.err
+		c.line.mu.Unlock()
+		if durable >= n || err != nil {
+			return err
+		}
+		select {
+		case <-c.wake:
+		case <-c.done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
 // packet returns the next packet if one is ready. Otherwise wait is the time until one may be, or 0
 // if that depends on new input.
 func (c *Client) packet(now time.Time) (p Packet, wait time.Duration, ok bool) {
 	quiet, all := c.quiet(), len(c.buf)
-	if len(c.gaps) > 0 {
-		if all = c.gaps[0].at; all == 0 {
-			p = Packet{At: now, Gap: &c.gaps[0].gap, Discontinuity: c.gaps[0].discontinuity}
-			c.gaps = c.gaps[1:]
+	c.reportLoss()
+	if len(c.boundaries) > 0 {
+		b := c.boundaries[0]
+		if all = b.at; all == 0 {
+			p = Packet{At: now, Gap: b.gap, Quiet: b.gap == nil, Discontinuity: b.discontinuity}
+			c.boundaries, c.first = c.boundaries[1:], b.next
 			return p, 0, true
 		}
 	}
-	silent := now.Sub(c.last) >= quiet && len(c.gaps) == 0
+	silent := now.Sub(c.last) >= quiet && len(c.boundaries) == 0
 	if all == 0 {
 		if !c.silencePending || silent {
 			p = Packet{At: now, Quiet: true}
@@ -266,7 +311,7 @@ func (c *Client) packet(now time.Time) (p Packet, wait time.Duration, ok bool) {
 		return p, quiet - now.Sub(c.last), false
 	}
 	n := min(all, c.opt.MaxSize)
-	ended := n == c.opt.MaxSize || len(c.gaps) > 0 || quiet < 0
+	ended := n == c.opt.MaxSize || len(c.boundaries) > 0 || quiet < 0
 	if c.opt.HasEnd {
 		if i := bytes.IndexByte(c.buf[c.searched:n], c.opt.End); i >= 0 {
 			n, ended = c.searched+i+1, true
@@ -281,8 +326,8 @@ func (c *Client) packet(now time.Time) (p Packet, wait time.Duration, ok bool) {
 	c.silencePending = c.opt.Source && quiet > 0 && !p.Quiet
 	c.buf, c.searched, c.first = c.buf[n:], 0, c.last
 	c.line.signalSpace(&c.pressure, len(c.buf), MaxBuffered)
-	for i := range c.gaps {
-		c.gaps[i].at -= n
+	for i := range c.boundaries {
+		c.boundaries[i].at -= n
 	}
 	return p, 0, true
 }

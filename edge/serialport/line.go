@@ -67,6 +67,7 @@ type Line struct {
 	readDelay   time.Duration
 	turn        turn
 	status      Status
+	durable     int64 // with RecordFirst, how many of the received bytes are on disk
 	opening     time.Time
 	loggedCause string // last logged reason why the port is unavailable
 	flaps       int    // consecutive openings shorter than stableAfter
@@ -261,12 +262,19 @@ func (l *Line) received(port Port, data []byte) {
 	}
 	if l.recorder != nil {
 		l.recorder.add(now, "", false, data)
-		if l.cfg.RecordFirst {
-			return // the recorder forwards the bytes once they are durable
+	}
+	// Sources find frames by the times of arrival, so they wait for the recorder only in Next.
+	for _, c := range l.clients {
+		if c.opt.Source {
+			c.push(now, data)
 		}
 	}
-	l.broadcast(now, data)
+	if !l.recordsFirst() { // otherwise the recorder forwards the bytes once they are durable
+		l.broadcast(now, data)
+	}
 }
+
+func (l *Line) recordsFirst() bool { return l.recorder != nil && l.cfg.RecordFirst }
 
 // countErrors reports the receive errors since the previous check as a gap.
 func (l *Line) countErrors(now Errors, at time.Time) {
@@ -280,11 +288,11 @@ func (l *Line) countErrors(now Errors, at time.Time) {
 	l.errors, l.checked = now, at
 }
 
-// broadcast delivers bytes from the device to the clients.
+// broadcast delivers bytes from the device to the clients that are not sources.
 func (l *Line) broadcast(at time.Time, data []byte) {
 	requester := l.noteResponse(at)
 	for _, c := range l.clients {
-		if !c.opt.OwnResponses || requester == nil || requester == c {
+		if !c.opt.Source && (!c.opt.OwnResponses || requester == nil || requester == c) {
 			c.push(at, data)
 		}
 	}

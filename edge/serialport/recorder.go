@@ -230,6 +230,10 @@ func (r *recorder) store(ctx context.Context, p *chunk) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.broadcast(p.last, p.data)
+		l.durable += int64(len(p.data))
+		for _, c := range l.clients {
+			c.notify()
+		}
 	}
 }
 

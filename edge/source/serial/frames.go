@@ -12,8 +12,8 @@ import (
 	"weir/edge/source"
 )
 
-// silence is how long a newly opened port must be silent to show that no frame was in progress. USB
-// adapters buffer bytes for up to 16 ms.
+// silence is how long a newly opened port must be silent, beyond the time of two characters, to
+// show that no frame was in progress. USB adapters buffer bytes for up to 16 ms.
 const silence = 20 * time.Millisecond
 
 // framer turns the device's output into records.
@@ -59,11 +59,14 @@ func (f *framer) run(ctx context.Context, c *serialport.Client, splitter *frame.
 }
 
 func (f *framer) packet(splitter *frame.Splitter, p serialport.Packet) {
-	f.at = p.At
+	if len(p.Data) > 0 || p.Gap != nil { // a silence ends a frame that arrived earlier
+		f.at = p.At
+	}
 	opened := f.line.Opened()
 	if len(p.Data) > 0 && opened != f.opened && !p.At.Before(opened) {
 		f.opened = opened
-		f.outOfSync = !f.prompted && p.At.Sub(opened) < silence
+		needed := max(silence+2*f.line.Mode().Char(), splitter.IdleTimeout())
+		f.outOfSync = !f.prompted && p.At.Sub(opened) < needed
 	}
 	splitter.Add(p.Data)
 	switch {
