@@ -37,6 +37,23 @@ func (b *builder) step(s model.Step) []int {
 	return out
 }
 
+// producer returns the step that computes a slot, and the slot's index among its results. For an
+// input, it returns the zero Step.
+func (b *builder) producer(slot int) (model.Step, int) {
+	first := b.slots
+	for _, s := range slices.Backward(b.spec.Steps) {
+		if first -= s.Width(); slot >= first {
+			return s, slot - first
+		}
+	}
+	return model.Step{}, 0
+}
+
+func (b *builder) isConstant(slot int, value float64) bool {
+	s, i := b.producer(slot)
+	return s.Op == model.Constant && s.Values[i] == value
+}
+
 // apply appends a step without values.
 func (b *builder) apply(op model.Op, single bool, args ...[]int) []int {
 	return b.step(model.Step{Op: op, Single: single, In: slices.Concat(args...)})

@@ -284,7 +284,7 @@ func (g *graph) addOutputs(infos []message) {
 	case predicted != nil:
 		g.checkScores(slots, predicted.scores)
 		task, classes = predicted.task, predicted.classes
-		if task == model.Multiclass && len(classes) == 2 && last != model.Softmax {
+		if task == model.Multiclass && len(classes) == 2 && g.complementary(slots[0], slots[1]) {
 			task, slots, classes = model.Binary, slots[1:], classes[1:]
 		}
 	case last == model.Softmax && len(infos) == 1 && len(slots) > 1:
@@ -302,6 +302,30 @@ func (g *graph) addOutputs(infos []message) {
 	for i, class := range classes {
 		g.spec.Outputs[i].Name = class
 	}
+}
+
+// complementary reports whether slot a is 1 - b or -b, perhaps before both are transformed alike.
+// Only then does the score of the second of two classes say which one wins.
+func (g *graph) complementary(a, b int) bool {
+	x, i := g.producer(a)
+	y, j := g.producer(b)
+	right := func(s model.Step, i int) int { return s.In[s.Width()+i] }
+	switch {
+	case x.Op == model.Sub && right(x, i) == b:
+		return g.isConstant(x.In[i], 0) || g.isConstant(x.In[i], 1)
+	case x.Op == model.Mul && x.In[i] == b:
+		return g.isConstant(right(x, i), -1)
+	case x.Op != y.Op:
+		return false
+	case x.Op == model.Dense:
+		n := len(x.In) + 1
+		return slices.Equal(x.In, y.In) && slices.EqualFunc(x.Values[i*n:][:n], y.Values[j*n:][:n],
+			func(v, w float64) bool { return v == -w })
+	case x.Op == model.Copy, x.Op == model.Sigmoid,
+		(x.Op == model.Mul || x.Op == model.Div) && right(x, i) == right(y, j):
+		return g.complementary(x.In[i], y.In[j])
+	}
+	return false
 }
 
 // checkScores makes sure that the label of the graph can be derived from its other outputs.

@@ -2,6 +2,7 @@ package modelimport
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"io/fs"
 	"math"
@@ -107,5 +108,30 @@ func TestExternalDataLimit(t *testing.T) {
 			}()
 			e.file("w")
 		}()
+	}
+}
+
+func TestTwoClassesKeepIndependentScores(t *testing.T) {
+	attribute := func(name string, values ...[]byte) []byte {
+		return field(nodeAttributes, field(attrName, []byte(name)), slices.Concat(values...))
+	}
+	shape := field(typeShape, field(shapeDims, varint(dimValue, 1)))
+	input := field(infoType, field(typeTensor, varint(typeElement, int(typeFloat)), shape))
+	for first, want := range map[float32][]float64{5: {5, 2}, -2: {2}} {
+		weights, _ := binary.Append(nil, binary.LittleEndian, []float32{first, 2})
+		m, _, err := Import(onnxFile(slices.Concat(
+			field(graphInputs, field(infoName, []byte("x")), input),
+			field(graphNodes, field(nodeOp, []byte("LinearClassifier")),
+				field(nodeDomain, []byte("ai.onnx.ml")), field(nodeInputs, []byte("x")),
+				field(nodeOutputs, []byte("label")), attribute("coefficients", field(attrFloats, weights)),
+				attribute("classlabels_ints", varint(attrInts, 0), varint(attrInts, 1))),
+			field(graphOutputs, field(infoName, []byte("label"))))))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := make([]float64, len(want))
+		if m.NewPredictor().Predict([]float64{1}, got); !slices.Equal(got, want) {
+			t.Errorf("got the scores %v, want %v", got, want)
+		}
 	}
 }
