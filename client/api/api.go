@@ -281,6 +281,8 @@ type RelationColumn struct {
 	// Generated is the expression of a generated column of a stream, as hexadecimal digits of its
 	// canonical encoding. The sender of a row computes it.
 	Generated string `json:"generated,omitempty"`
+	// Computed marks a generated column of a table. Validators compute it, whatever a row has there.
+	Computed bool `json:"computed,omitempty"`
 }
 
 // Relation describes a stream, table or view: what a writer needs to encode rows for it.

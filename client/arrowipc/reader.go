@@ -57,12 +57,12 @@ func (r *Reader) match(from *arrow.Schema) error {
 			return &api.Error{
 				SQLState: "42701", Message: fmt.Sprintf("column %q specified more than once", c.Name),
 			}
-		case len(found) == 1 && c.Generated != "":
+		case len(found) == 1 && (c.Generated != "" || c.Computed):
 			return &api.Error{
 				SQLState: "428C9", Hint: "Drop it from the frame.",
 				Message: fmt.Sprintf("column %q is generated, and cannot be written", c.Name),
 			}
-		case len(found) == 0 && c.NotNull && c.Generated == "":
+		case len(found) == 0 && c.NotNull && c.Generated == "" && !c.Computed:
 			return &api.Error{
 				SQLState: "23502", Message: fmt.Sprintf("column %q is NOT NULL, but is missing", c.Name),
 			}
@@ -147,7 +147,7 @@ func (r *Reader) nextBatch() (more bool, _ error) {
 func (r *Reader) appendRows(cols []*value.Vec, count int) error {
 	for c, get := range r.getters {
 		column := &r.schema.Relation.Columns[c]
-		required := column.NotNull && column.Generated == ""
+		required := column.NotNull && column.Generated == "" && !column.Computed
 		for i := range count {
 			d, fault := get(r.at + i)
 			if fault == nil && required && d.IsNull() {

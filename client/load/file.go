@@ -465,10 +465,10 @@ func (f *File) fill(to *chunk, maxRows int) error {
 			f.blank = append(f.blank, f.badRow(f.rows.Raw(), bad))
 			continue
 		}
-		if err == nil && f.keys != nil {
-			if reason := f.keys.add(to.cols, len(to.ends), line); reason != "" {
+		if err == nil {
+			if bad = f.checkRow(to, line); bad != nil {
 				to.dropPartial()
-				isBad, bad = true, &rows.InputError{Line: line, Reason: reason, Row: f.countsRows()}
+				isBad, bad.Line, bad.Row = true, line, f.countsRows()
 			}
 		}
 		for _, row := range f.blank {
@@ -491,6 +491,17 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		f.good++
 	}
 	f.metered.text.Store(f.seen)
+	return nil
+}
+
+// checkRow validates the generated columns and the key of the row that has just been parsed.
+func (f *File) checkRow(to *chunk, line int) *rows.InputError {
+	if bad := f.schema.CheckGenerated(to.cols, len(to.ends)); bad != nil || f.keys == nil {
+		return bad
+	}
+	if reason := f.keys.add(to.cols, len(to.ends), line); reason != "" {
+		return &rows.InputError{Reason: reason}
+	}
 	return nil
 }
 
@@ -603,5 +614,23 @@ func (f *File) Notes() (notes []string) {
 	}) {
 		notes = append(notes, "--zone has no effect, because no column is of type timestamptz")
 	}
+	for i, c := range f.schema.Relation.Columns {
+		if c.Computed && f.hasValues(i) {
+			notes = append(notes, fmt.Sprintf("the values of %s are not loaded, because the table "+
+				"generates that column", c.Name))
+		}
+	}
 	return append(notes, f.parser.Notes()...)
+}
+
+// hasValues reports whether a column is not NULL in one of the validated rows.
+func (f *File) hasValues(column int) bool {
+	for _, c := range f.checked {
+		for row := range c.ends {
+			if !c.cols[column].IsNull(row) {
+				return true
+			}
+		}
+	}
+	return false
 }

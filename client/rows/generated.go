@@ -69,3 +69,25 @@ func (s *Schema) Generate(cols []*value.Vec) []*value.Vec {
 	}
 	return out
 }
+
+// CheckGenerated returns an error, without a line, if a row has a value that Generate would change.
+// NULL stands for no value.
+func (s *Schema) CheckGenerated(cols []*value.Vec, row int) *InputError {
+	for _, g := range s.generated {
+		if cols[g.column].IsNull(row) {
+			continue
+		}
+		values := make([]value.Datum, len(cols))
+		for i, col := range cols {
+			values[i] = col.Datum(row)
+		}
+		computed, fault := expr.EvalRow(g.expr, values, expr.Env{Limits: expr.StoredLimits})
+		if fault != nil || !value.Equal(computed, values[g.column]) {
+			name := s.Relation.Columns[g.column].Name
+			return &InputError{Column: name, Reason: fmt.Sprintf("the column is generated, and its "+
+				"expression does not give %q; to load the computed values, use --ignore %q",
+				value.Format(values[g.column]), name)}
+		}
+	}
+	return nil
+}

@@ -648,6 +648,7 @@ components:
         not_null: { type: boolean }
         watermark: { type: boolean, description: "The column is an event time." }
         generated: { $ref: "#/components/schemas/Hex", description: "The encoded expression of a generated column, which the sender computes." }
+        computed: { type: boolean, description: "A generated column of a table. Validators compute it, whatever a row has there." }
     Lane:
       type: object
       required: [last_seq]
