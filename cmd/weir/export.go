@@ -20,6 +20,7 @@ type exportFlags struct {
 	format    string
 	separator string
 	decimal   string
+	jsonbText bool
 	csv       format.Options
 	iceberg   icebergFlags
 
@@ -82,6 +83,8 @@ func (sh *shell) exportCommand() *cobra.Command {
 	flags.StringVar(&f.decimal, "decimal", ".", "decimal mark in CSV: . or ,")
 	flags.BoolVar(&f.csv.ExcelSafe, "excel-safe", false,
 		"prefix an apostrophe to text that a spreadsheet would treat as a formula")
+	flags.BoolVar(&f.jsonbText, "jsonb-as-text", false,
+		"write jsonb columns as text, so that JSON can tell a jsonb null from NULL")
 	f.iceberg.register(flags)
 	return cmd
 }

@@ -53,7 +53,9 @@ func (f *exportFlags) checkIceberg(changed func(string) bool) error {
 		}
 		return nil
 	}
-	for _, name := range []string{"after", "name", "bom", "separator", "decimal", "excel-safe"} {
+	for _, name := range []string{
+		"after", "name", "bom", "separator", "decimal", "excel-safe", "jsonb-as-text",
+	} {
 		if changed(name) {
 			return cli.Usagef("--%s does not apply to --format iceberg", name)
 		}

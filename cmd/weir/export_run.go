@@ -54,7 +54,7 @@ func (sh *shell) runExport(ctx context.Context, f *exportFlags) error {
 	}
 	start, res := time.Now(), exportResult{To: what}
 	o := sink.Options{
-		Retry: f.follow, Log: sh.logf,
+		Retry: f.follow, Log: sh.logf, JSONBAsText: f.jsonbText,
 		Committed: func(at sink.Position, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
 	bar := exportProgress{to: sh.err}

@@ -61,7 +61,8 @@ func (o *output) run(ctx context.Context) error {
 	})
 	if err == nil {
 		err = sink.Run(ctx, o.g.clients[network], changes.Feed{Relation: relation}, to, sink.Options{
-			Retry: true, Log: o.log, Committed: func(at sink.Position, changes int64) {
+			Retry: true, Log: o.log, JSONBAsText: o.settings.JSONBAsText,
+			Committed: func(at sink.Position, changes int64) {
 				o.mu.Lock()
 				defer o.mu.Unlock()
 				o.at.State, o.at.Height, o.at.Changes = "", at.Height, o.at.Changes+changes

@@ -94,6 +94,8 @@ type Sink struct {
 	Name string `toml:"name"`
 	From string `toml:"from"` // NETWORK.RELATION
 	To   string `toml:"to"`   // an Address
+
+	JSONBAsText bool `toml:"jsonb_as_text"` // see sink.Options
 }
 
 // Duration is a time.Duration that is written as text, such as "1s".

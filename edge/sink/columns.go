@@ -35,3 +35,13 @@ func withFeedColumns(now *api.Relation, feed []api.Column) *api.Relation {
 	}
 	return &out
 }
+
+// retype applies JSONBAsText to the columns of rel, and returns rel.
+func (o *Options) retype(rel *api.Relation) *api.Relation {
+	for i, c := range rel.Columns {
+		if o.JSONBAsText && c.Type == "jsonb" {
+			rel.Columns[i].Type = "text"
+		}
+	}
+	return rel
+}

@@ -32,7 +32,7 @@ func Put(ctx context.Context, c *client.Client, f changes.Feed, to Target, o Opt
 	if err != nil {
 		return err
 	}
-	if err := to.Begin(ctx, &api.Relation{Columns: columns(answer.Columns)}); err != nil {
+	if err := to.Begin(ctx, o.retype(&api.Relation{Columns: columns(answer.Columns)})); err != nil {
 		return err
 	}
 	e := &api.Changes{Height: answer.Height, Snapshot: true, Whole: true}

@@ -18,6 +18,8 @@ import (
 type Options struct {
 	// Retry makes Run retry after transient errors. Otherwise it returns the first error.
 	Retry bool
+	// JSONBAsText delivers jsonb columns as text, so that JSON can tell a jsonb null from NULL.
+	JSONBAsText bool
 	// Log receives messages for the operator, such as the reason for a retry.
 	Log func(format string, args ...any)
 	// Written is called for each chunk that has been written but not yet committed.
@@ -244,7 +246,7 @@ func (r *run) begin(ctx context.Context, e *api.Changes) error {
 	} else {
 		rel.Columns = columns(e.Columns)
 	}
-	if err := r.target.Begin(ctx, rel); err != nil {
+	if err := r.target.Begin(ctx, r.retype(rel)); err != nil {
 		return err
 	}
 	r.policy = r.target.CommitPolicy()

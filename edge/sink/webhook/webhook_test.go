@@ -342,3 +342,25 @@ except Exception:
 		t.Error(err)
 	}
 }
+
+func TestJSONBNullDiffersFromNULL(t *testing.T) {
+	n := feedtest.New(t, "CREATE TABLE t (id bigint PRIMARY KEY, a jsonb, b jsonb)")
+	null, _ := value.Settings{}.Parse("null", value.Of(value.JSONB))
+	row := []value.Datum{value.NewInt8(1), null, value.NullDatum}
+	last := n.Block(t, "", feedtest.Change{Table: "t", Weight: 1, Row: row})
+	var got []byte
+	srv := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		got, _ = io.ReadAll(r.Body)
+	}))
+	to, err := sinktest.Open(t.Context(), webhook.Open, "webhook:"+srv.URL, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer to.Close()
+	err = sink.Run(t.Context(), sinktest.Client(t, n), changes.Feed{Relation: "t", UpTo: last}, to,
+		sink.Options{JSONBAsText: true})
+	srv.Close()
+	if err != nil || !strings.Contains(string(got), `{"id":1,"a":"null","b":null}`) {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
