@@ -117,6 +117,10 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	if head.State() > w.at.height()+1 {
 		when = fmt.Sprintf("between blocks %d and %d", w.at.height(), head.State())
 	}
+	named, err := session.Find(ctx, s, w.feed.Relation)
+	if err != nil {
+		return nil, err
+	}
 	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, visible: w.at.visible}
 	switch {
 	case p.def == nil && cat.Named(catalog.Name{Schema: old.Schema, Name: old.Name}) != nil:
@@ -125,6 +129,8 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 		return nil, &api.Error{
 			SQLState: "42P01", Message: fmt.Sprintf("relation %q was dropped %s", old.Name, when),
 		}
+	case named != nil && named.ID != old.ID: // a restart would continue with the other relation
+		return nil, relationChanged("55000", named, "was replaced "+when)
 	case p.def.Stored() && p.def.Kind != catalog.Table && units.RowsOf(p.def) != units.RowsOf(old):
 		return nil, relationChanged("55000", old, "was replaced "+when)
 	case !w.sameColumns(p.def):
