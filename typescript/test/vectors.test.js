@@ -5,14 +5,19 @@ import { gzipSync } from "node:zlib";
 
 import { build } from "esbuild";
 
-import { concat, decodeAll, fromHex, toHex, toUtf8 } from "../dist/codec/bytes.js";
+import { concat, decodeAll, fromHex, toHex, toUtf8, Writer } from "../dist/codec/bytes.js";
 import { encodeKey, parseType, toValue, WeirError } from "../dist/codec/index.js";
 import { fullKey, keyRange, storedRange } from "../dist/verify/access.js";
 import { merkleRoot, sha256, verifySignature } from "../dist/verify/crypto.js";
 import { diffEntries, verifyDifference } from "../dist/verify/difference.js";
-import { checkCurrent, verifyConsistencyFrom, verifyInputsFrom } from "../dist/verify/file.js";
+import {
+  checkBelow,
+  checkCurrent,
+  verifyConsistencyFrom,
+  verifyInputsFrom,
+} from "../dist/verify/file.js";
 import { readSignedHeader, readValidatorSet, verifyCommit } from "../dist/verify/header.js";
-import { decodeLeaf, decodeRun, logRoot } from "../dist/verify/log.js";
+import { decodeLeaf, decodeRun, logRoot, verifyConsistency } from "../dist/verify/log.js";
 import { ALL_KEYS, contains, verifyHeaderPath, verifyRange } from "../dist/verify/tree.js";
 import { decompress } from "../dist/verify/zstd.js";
 import { vectorDirectory, vectors } from "./support/vectors.js";
@@ -301,4 +306,18 @@ test("a file cannot show the errors of a successor or of a suspended view", () =
   assert.throws(check(2 ** 31 + 8, "live"), /replacement/);
   assert.throws(check(8, "suspended"), /not proven live/);
   assert.throws(check(8), /not proven live/);
+});
+
+test("a file cannot add a view on which its query does not depend", () => {
+  const view = (id, ...inputs) => ({ definition: { id, kind: "materialized view", inputs } });
+  checkBelow([view(3, 2)], [view(1), view(2, 1)]);
+  assert.throws(() => checkBelow([view(3, 2)], [view(1), view(2)]), /does not depend/);
+  assert.throws(() => checkBelow([view(3, 2), view(2)], [view(2)]), /does not depend/);
+});
+
+test("a log cannot gain rows without gaining leaves", () => {
+  const logs = [1n, 2n].map((nextOffset) => ({ size: 1, nextOffset, hash: new Uint8Array(32) }));
+  const proof = new Writer();
+  for (const { size, nextOffset, hash } of logs) proof.i64(size).i64(nextOffset).raw(hash);
+  assert.throws(() => verifyConsistency(proof.u8(0).finish(), ...logs.map(logRoot)), /outside/);
 });

@@ -192,6 +192,23 @@ for (const protocol of [1, 2, 3]) {
       );
     });
 
+    test("loses no batch that equals the one before it", { skip: protocol < 3 }, async () => {
+      const height = await sql.execute(`
+        CREATE STREAM twice (n int); INSERT INTO twice VALUES (1); INSERT INTO twice VALUES (1)`);
+      const file = await sql.prove(`SELECT n FROM twice WHERE weir_height = ${height}`);
+      const { logs } = await verifyInputs(file, node.trust);
+      assert.equal(logs[0].rows.at(-1).offset, 1n);
+    });
+
+    test("ends a feed when another relation takes its name", { skip: protocol < 3 }, async () => {
+      const after = await sql.execute("CREATE TABLE swapped (n int)");
+      const until = await sql.execute(`
+        ALTER TABLE swapped RENAME TO retired; CREATE TABLE swapped (n int)`);
+      const feed = verifier.changes("swapped", { after, until });
+      await feed.next();
+      await assert.rejects(feed.next(), { sqlstate: "55000", message: /replaced/ });
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);

@@ -196,7 +196,8 @@ export class Catalog {
     );
   }
 
-  async find(name: RelationName, searchPath: readonly string[]): Promise<Relation> {
+  /** Returns the id of the relation or index with a name, or undefined if there is none. */
+  async resolve(name: RelationName, searchPath: readonly string[]): Promise<number | undefined> {
     const dotted = typeof name === "string" ? splitName(name) : [name.schema, name.name];
     const candidates = typeof name === "string" ? searchPath.map((schema) => [schema, name]) : [];
     if (dotted.length === 2) candidates.push(dotted);
@@ -206,12 +207,19 @@ export class Catalog {
       const schema = system ? 0 : await this.schemaId(schemaName);
       const ids =
         schema === undefined ? [] : await this.named(schema, CatalogLeaf.Definition, relationName);
-      if (ids.length === 0) continue;
-      const relation = await this.byId(ids[0]);
-      if (relation) return relation;
-      throw new WeirError("42809", `"${relationName}" is an index`);
+      if (ids.length > 0) return ids[0];
     }
-    const text = typeof name === "string" ? name : dotted.join(".");
+    return undefined;
+  }
+
+  async find(name: RelationName, searchPath: readonly string[]): Promise<Relation> {
+    const text = typeof name === "string" ? name : `${name.schema}.${name.name}`;
+    const id = await this.resolve(name, searchPath);
+    if (id !== undefined) {
+      const relation = await this.byId(id);
+      if (relation) return relation;
+      throw new WeirError("42809", `"${text}" is an index`);
+    }
     throw new WeirError(
       "42P01",
       `relation "${text}" does not exist at height ${this.cache.state.height}`,

@@ -6,6 +6,7 @@ import {
   equal,
   fromUtf8,
   type Reader,
+  toHex,
   toUtf8,
 } from "../codec/bytes.js";
 import { decodeEntry, decodeIndex, type Definition, isStored } from "../codec/catalog.js";
@@ -222,6 +223,7 @@ async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Head
   const { chain, old, witnesses } = file;
   checkLongLinks(file.longLinks, chain);
   const header = old?.header ?? chain.final.header;
+  ensure(chain.final.header.chainId === file.chainId, "chain", "the file is from another network");
   if (!isRoot(root, header)) {
     const final = await verifyChain(chain, root);
     if (old) {
@@ -285,6 +287,24 @@ export function checkCurrent(relations: Relation[], below: Relation[], header: H
   }
 }
 
+/** Checks that the relations depend on each view below, whose models are reported as theirs. */
+export function checkBelow(relations: Relation[], below: Relation[]): void {
+  const unused = new Map(below.map(({ definition }) => [definition.id, definition]));
+  const reached = relations.map(({ definition }) => definition);
+  const valid =
+    below.every(({ definition }) => definition.kind === "materialized view") &&
+    !reached.some(({ id }) => unused.has(id));
+  for (const { kind, inputs } of reached) {
+    for (const id of kind === "materialized view" ? inputs : []) {
+      const view = unused.get(id);
+      if (view) reached.push(view);
+      unused.delete(id);
+    }
+  }
+  for (const { kind, parent } of reached) if (kind === "view errors") unused.delete(parent);
+  ensure(valid && unused.size === 0, "proof", "the query does not depend on a view in the file");
+}
+
 async function verifyFailures(relations: Relation[], below: Relation[]): Promise<Failure[]> {
   const views = new Map([...relations, ...below].map((view) => [view.definition.id, view]));
   const inputsOf = (view: Definition) => {
@@ -338,21 +358,29 @@ function verifyLogs(file: ProofFile, streams: Definition[], rootOf: RootOf): Pro
     parts.reduce((sum, part) => sum + sizeOf(part), 0) <= MAX_FILE_BYTES,
     "the payloads are too large",
   );
-  return file.logs.map(({ proof, payloads }) => {
+  // Only the plan says which leaf a payload is for. It holds for each leaf that has its hash, which
+  // may include the two that bound the run.
+  let budget = 3 * MAX_FILE_BYTES;
+  return file.logs.flatMap(({ proof, payloads }) => {
     const run = decodeRun(proof);
-    const stream = streams.find(({ id }) =>
-      equal(rootOf(unitName(UnitKind.Log, id)), logRoot(run)),
-    );
-    ensure(stream !== undefined, "proof", "the leaves do not belong to the signed state");
-    const hashes = payloads.map((payload) => sha256(payload));
-    let next = 0;
-    const rows = leavesOf(run, stream.id).flatMap((leaf) =>
-      next < hashes.length && equal(leaf.payloadHash, hashes[next])
-        ? rowsOf(stream, leaf, payloads[next++])
-        : [],
-    );
-    ensure(next === payloads.length, "proof", "a payload is not in the log");
-    return { relation: stream.id, rows };
+    const root = logRoot(run); // all empty logs have the same one
+    const matching = streams.filter(({ id }) => equal(rootOf(unitName(UnitKind.Log, id)), root));
+    ensure(matching.length > 0, "proof", "the leaves do not belong to the signed state");
+    const hashes = payloads.map((payload) => toHex(sha256(payload)));
+    const byHash = new Map(hashes.map((hash, i) => [hash, payloads[i]]));
+    return matching.map((stream) => {
+      let next = 0;
+      const rows = leavesOf(run, stream.id).flatMap((leaf) => {
+        const hash = toHex(leaf.payloadHash);
+        if (hash === hashes[next]) next++;
+        const payload = byHash.get(hash);
+        if (!payload) return [];
+        wellFormed((budget -= sizeOf(payload)) >= 0, "the payloads are too large");
+        return rowsOf(stream, leaf, payload);
+      });
+      ensure(next === payloads.length, "proof", "a payload is not in the log");
+      return { relation: stream.id, rows };
+    });
   });
 }
 
@@ -384,6 +412,7 @@ export function verifyInputsFrom(
     const definitions = relations.map(({ definition }) => definition);
     const below = file.viewsBelow.map(decode);
     checkCurrent(relations, below, header);
+    checkBelow(relations, below);
     verifyBindings(file, read);
     return {
       height: file.height,

@@ -136,6 +136,9 @@ export function verifyConsistency(
     const signed = equal(logRoot(old), oldRoot) && equal(logRoot(now), newRoot);
     ensure(signed, "proof", "the logs do not belong to the signed states");
     ensure(old.size <= now.size && old.nextOffset <= now.nextOffset, "proof", "the log has shrunk");
+    const valid =
+      old.size === now.size ? equal(oldRoot, newRoot) : old.size > 0 || old.nextOffset === 0n;
+    ensure(valid && old.nextOffset >= 0n, "proof", "the log has rows outside its leaves");
     const [oldHash, newHash] = withHashes(reader, (next) => {
       // Returns the hashes of the first m and of all n leaves of a subtree.
       const subtree = (m: number, n: number, leftmost: boolean): Uint8Array[] => {
@@ -164,7 +167,9 @@ export function leavesOf(run: Run, stream: number): Leaf[] {
   const atEnd = run.first + leaves.length === run.size;
   const valid = leaves.every((leaf, i) => {
     const next = leaves.at(i + 1)?.firstOffset ?? (atEnd ? run.nextOffset : endOf(leaf));
-    return leaf.relation === stream && endOf(leaf) === next;
+    const { height, time } = leaves.at(i + 1) ?? leaf;
+    const ordered = leaf.height <= height && leaf.time <= time;
+    return leaf.relation === stream && endOf(leaf) === next && ordered;
   });
   ensure(valid, "proof", "the leaves are not consecutive leaves of the stream");
   return leaves;

@@ -272,7 +272,7 @@ export class Verifier {
           at.state = new State(this.node, head, signal);
           continue;
         }
-        const next = continued(at, await this.reopen(at, head, options));
+        const next = continued(at, await this.reopen(name, at, head, options));
         const changed = failedRows(next) !== failedRows(at);
         yield* inParts(next, changesBetween(at, next), { always: changed });
         at = next;
@@ -351,6 +351,7 @@ export class Verifier {
 
   /** Resolves a feed's relation at a later head, by its id. */
   private reopen(
+    requested: RelationName,
     last: Position,
     head: Head,
     { signal, metadata }: ChangesOptions,
@@ -358,6 +359,13 @@ export class Verifier {
     const { id, name } = last.info;
     return this.withCatalog(head, id, signal, async (catalog, state) => {
       const relation = await catalog.byId(id);
+      // A feed is resumed by name, and would then continue with the other relation.
+      const named = catalog.protocol >= 2 && (await catalog.resolve(requested, this.searchPath));
+      if (relation && named && named !== id) {
+        throw new WeirError("55000", `"${name}" was replaced after height ${last.state.height}`, {
+          hint: "Start again with a snapshot.",
+        });
+      }
       if (relation) return openSource(state, catalog, relation, metadata);
       throw new WeirError(
         "42P01",
