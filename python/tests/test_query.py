@@ -140,3 +140,9 @@ def test_a_query_without_trust_needs_no_executable(net, monkeypatch, tmp_path):
 def test_an_invalid_trust_root_never_disables_verification(net, trust):
     with pytest.raises(weir.Error):
         weir.connect(net.url, trust=trust)
+
+
+def test_numerics_of_very_different_scales_do_not_become_strings(plain):
+    result = plain.query("SELECT n, ARRAY[n], ROW(n) FROM unnest(ARRAY[1e-20, 1e30]) n ORDER BY n")
+    n = Decimal("1e-20")
+    assert result.rows[0] == tuple(result.to_pandas().iloc[0]) == (n, [n], {"f1": n})

@@ -286,3 +286,22 @@ def test_a_killed_worker_resumes_exactly(net, plain, proxy):
     with warnings.catch_warnings(action="ignore", category=weir.WeirWarning):
         job.worker(fan_out(COPIES), batch_rows=30).run(height)
     job.assert_fanned_out(range(inputs), COPIES)
+
+
+def test_blocks_with_numerics_of_different_scales(plain, monkeypatch):
+    monkeypatch.setattr(_worker, "_LINGER_SECONDS", 60)
+    job = Job(plain, "STREAM {} (n numeric)", "STREAM {} (n numeric)")
+    first, _, last = (job.feed([n]) for n in (1, 1.5, 1.75))
+    job.worker(copy).run(first)
+    job.worker(copy).run(last)
+    assert job.numbers() == [1, 1.5, 1.75]
+
+
+def test_another_relation_takes_the_name_of_the_source(verified):
+    job = Job(verified, "TABLE {} (n int)")
+    job.worker(copy).run(job.feed([1]))
+    verified.execute(
+        f"ALTER TABLE {job.source} RENAME TO {job.name}_old; CREATE TABLE {job.source} (n int)"
+    )
+    with pytest.raises(weir.OperationalError, match="was replaced"):
+        job.worker(copy).run(job.feed([2]))

@@ -1,8 +1,9 @@
 import concurrent.futures
 import datetime as dt
 import stat
-from decimal import Decimal
+from decimal import Decimal, localcontext
 
+import numpy as np
 import pandas as pd
 import polars as pl
 import pyarrow as pa
@@ -81,7 +82,9 @@ def test_an_omitted_column_does_not_lose_its_default(either, create):
 
 @pytest.mark.parametrize("kind", ["STREAM", "TABLE"])
 def test_generated_columns_are_computed(plain, create, kind):
-    relation = create(kind, "n int, twice int GENERATED ALWAYS AS (2 * n) STORED")
+    relation = create(kind, "n int, twice int NOT NULL GENERATED ALWAYS AS (2 * n) STORED")
+    with pytest.raises(weir.ProgrammingError, match="is generated"):
+        plain.write(relation, [{"n": 2, "twice": 5}])
     plain.write(relation, [{"n": 2}])
     assert plain.query(f"SELECT n, twice FROM {relation}").rows == [(2, 4)]
 
@@ -193,3 +196,28 @@ def test_a_stream_stores_no_unknown_label(protocol):
             con.write("moods", {"m": ["ok", "angry"]})
         con.write("moods", {"m": ["ok"]})
         assert con.query("TABLE moods").rows == [("ok",)]
+
+
+def test_values_do_not_depend_on_their_container(plain, create):
+    times = [dt.date(2024, 1, 1), dt.datetime(2024, 1, 1, 12)]
+    cases = [
+        *(
+            ("timestamp", container(times), "2024-01-01 12:00:00")
+            for container in (pd.Series, np.array, iter, lambda v: pd.Series(v, dtype="category"))
+        ),
+        ("float8", pd.Series([1.0, None]), None),
+        ("numeric", [1, 1e23], str(10**23)),
+        ("interval[]", [None, np.array([1000], "m8[ns]")], "{00:00:00.000001}"),
+        ("interval", [None, np.timedelta64(2, "D")], "2 days"),
+        ("interval", [None, pa.MonthDayNano([0, 0, 12345678000])], "00:00:12.345678"),
+        ("jsonb", [None, {None: 1, True: 2}], '{"null": 1, "true": 2}'),
+    ]
+    stream = create("STREAM", ", ".join(f"c{i} {case[0]}" for i, case in enumerate(cases)))
+    frame = {f"c{i}": case[1] for i, case in enumerate(cases)}
+    with localcontext(prec=4):
+        plain.write(stream, frame)
+    texts = ", ".join(f"{name}::text" for name in frame)
+    (row,) = plain.query(f"SELECT {texts} FROM {stream} WHERE weir_offset = 1")
+    assert list(row) == [case[2] for case in cases]
+    with pytest.raises(weir.DataError, match="cannot hold"):
+        plain.write(stream, {"c7": [pd.Timedelta(nanoseconds=1500)]})

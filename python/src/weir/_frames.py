@@ -88,16 +88,19 @@ def _from_pandas(frame: pd.DataFrame, types: Types) -> pa.Table:
     names, columns = [], []
     for label, series in frame.items():
         names.append(name := str(label))
-        if series.dtype == object:
-            values = [None if isinstance(v, float) and math.isnan(v) else v for v in series]
-            columns.append(_column(name, values, types))
-        else:
-            columns.append(_array(name, series, from_pandas=True))
+        columns.append(_from_series(name, series, types))
     return _table(names, columns)
 
 
+def _from_series(name: str, series: Any, types: Types) -> pa.Array:
+    if getattr(series.dtype, "categories", series).dtype == object:
+        values = [None if isinstance(v, float) and math.isnan(v) else v for v in series]
+        return _column(name, values, types)
+    return _array(name, series, from_pandas=True)
+
+
 def _from_columns(frame: Mapping[str, Any], types: Types) -> pa.Table:
-    columns = []
+    pandas, columns = sys.modules.get("pandas"), []
     for name, values in frame.items():
         if isinstance(values, str | bytes | Mapping) or not isinstance(values, Iterable):
             raise errors.DataError(
@@ -105,11 +108,19 @@ def _from_columns(frame: Mapping[str, Any], types: Types) -> pa.Table:
                 f'column "{name}" must be a list of values',
                 "Write a single event as [event], or with Writer.append.",
             )
-        if isinstance(values, Sequence):
-            columns.append(_column(name, values, types))
-        else:
+        if pandas and isinstance(values, pandas.Series | pandas.Index):
+            columns.append(_from_series(name, values, types))
+        elif _is_typed(values):
             columns.append(_array(name, values))
+        else:
+            columns.append(_column(name, list(values), types))
     return _table(list(frame), columns)
+
+
+def _is_typed(values: Any) -> bool:
+    """Whether a column has one type, so that Arrow need not infer it from Python objects."""
+    arrow = isinstance(values, pa.Array | pa.ChunkedArray)
+    return arrow or str(getattr(values, "dtype", "object")) != "object"
 
 
 def _from_events(events: Iterable[Event], types: Types) -> Iterator[pa.Table]:
@@ -170,7 +181,8 @@ def _column(name: str, values: Sequence[Any], types: Types) -> pa.Array:
 
 def _exact_text(value: Any, target: str) -> str:
     if isinstance(value, float) and value.is_integer():
-        value = int(value)
+        # As in a column of floats, 1e23 is the numeric that it is printed as.
+        value = int(decimal.Decimal(str(value)) if target.startswith("numeric") else value)
     zoned = isinstance(value, datetime.datetime) and value.utcoffset()
     if zoned and "with time zone" not in target:
         return str(value.isoformat())  # with its offset, so that the sidecar refuses to drop it

@@ -86,7 +86,11 @@ class Result:
                 columns[i] = column.to_pandas(
                     types_mapper={column.type: pd.api.types.pandas_dtype(nullable)}.get
                 )
-            elif pa.types.is_nested(column.type) or isinstance(column.type, pa.UuidType):
+            elif (
+                pa.types.is_nested(column.type)
+                or isinstance(column.type, pa.UuidType)
+                or _has_numeric_text(self._table.field(i))
+            ):
                 columns[i] = pd.Series(_python_values(self._table.field(i), column), dtype=object)
             else:
                 columns[i] = column.to_pandas()
@@ -173,9 +177,24 @@ def _python_values(field: pa.Field, column: pa.ChunkedArray) -> list[Any]:
             f'column "{field.name}" has a value that Python cannot hold: {error}',
             "Cast the column to text.",
         ) from error
-    if pa.types.is_string(field.type) and (field.metadata or {}).get(b"weir.type") == b"numeric":
-        return [None if v is None else decimal.Decimal(v) for v in values]  # beyond 38 digits
-    return values
+    return [_with_decimals(field, v) for v in values] if _has_numeric_text(field) else values
+
+
+def _has_numeric_text(field: pa.Field) -> bool:
+    """Whether a field has numerics as strings, because they need more than 38 digits together."""
+    if pa.types.is_string(field.type):
+        return (field.metadata or {}).get(b"weir.type") == b"numeric"
+    return any(_has_numeric_text(field.type.field(i)) for i in range(field.type.num_fields))
+
+
+def _with_decimals(field: pa.Field, value: Any) -> Any:
+    if value is None or not _has_numeric_text(field):
+        return value
+    if isinstance(value, list):
+        return [_with_decimals(field.type.value_field, v) for v in value]
+    if isinstance(value, dict):
+        return {f.name: _with_decimals(f, value[f.name]) for f in field.type}
+    return decimal.Decimal(value)
 
 
 def _for_polars(field: pa.Field, column: pa.ChunkedArray) -> pa.Array | pa.ChunkedArray:

@@ -42,7 +42,11 @@ def native(value: Any) -> Any:
         return _interval(value)
     if kind.__module__ != "numpy":
         return value
-    if value.dtype.kind in "mM" and value.ndim == 0:  # tolist() makes nanoseconds an integer
+    if value.dtype.kind in "mM":  # tolist() makes nanoseconds an integer
+        if value.ndim:
+            return list(map(native, value))
+        if value.dtype.name.endswith(("[W]", "[D]", "[h]", "[m]")):  # units that Arrow lacks
+            return value.tolist()
         return pa.array(value.reshape(1), from_pandas=True)[0].as_py()
     return value.tolist()
 
@@ -63,7 +67,7 @@ def json_text(value: Any) -> str:
     """Is json.dumps, but also takes Decimal, with all its digits, and values that JSON lacks."""
     value = native(value)
     if isinstance(value, Mapping):
-        members = (f"{json.dumps(str(k))}:{json_text(v)}" for k, v in value.items())
+        members = (f"{json.dumps(_json_key(k))}:{json_text(v)}" for k, v in value.items())
         return "{" + ",".join(members) + "}"
     if isinstance(value, list | tuple):
         return "[" + ",".join(map(json_text, value)) + "]"
@@ -72,6 +76,12 @@ def json_text(value: Any) -> str:
     if value is None or isinstance(value, str | int | float):
         return json.dumps(value)
     return json.dumps(text(value))
+
+
+def _json_key(key: Any) -> str:
+    if isinstance(key, str):
+        return key  # str() would give the name of an enum's member
+    return json.dumps(key) if key is None or isinstance(key, int | float) else str(key)
 
 
 def text(value: Any) -> str:
@@ -92,9 +102,11 @@ def text(value: Any) -> str:
         case datetime.date() | datetime.time():
             return value.isoformat()
         case datetime.timedelta():
-            return f"{value.days} days {value.seconds}.{value.microseconds:06} seconds"
+            nanoseconds = 1000 * value.microseconds + getattr(value, "nanoseconds", 0)  # pandas
+            fraction = f"{nanoseconds:09}".removesuffix("000")
+            return f"{value.days} days {value.seconds}.{fraction} seconds"
         case pa.MonthDayNano():
-            seconds = decimal.Decimal(value.nanoseconds).scaleb(-9)
+            seconds = decimal.Decimal(f"{value.nanoseconds}e-9")  # exact in any decimal context
             return f"{value.months} months {value.days:+} days {seconds:+f} seconds"
         case bytes() | bytearray() | memoryview():
             return "\\x" + value.hex()

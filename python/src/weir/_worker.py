@@ -141,6 +141,9 @@ class Worker:
                     return
                 continue
             rows = self._rows(block)
+            if pending and rows.schema != pending[0].schema:  # a numeric's scale depends on values
+                yield pa.concat_tables(pending), cursor
+                pending, saved = [], cursor
             done = (start.rows or 0) if block.height == start.height else 0
             cursor = Cursor(block.height)
             while done < rows.num_rows:
