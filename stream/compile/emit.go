@@ -11,7 +11,9 @@ func (c *compiler) emit(n *plan.EmitOnClose) (built, error) {
 		return in, err
 	}
 	timed := make([]bool, len(in.types))
-	timed[n.WindowEnd] = in.timed[n.WindowEnd]
+	for _, col := range n.Passed() {
+		timed[col] = in.timed[col]
+	}
 	at := []int{in.at}
 	if n.Lateness > 0 {
 		clock, err := c.clock(n.Input)
@@ -20,7 +22,9 @@ func (c *compiler) emit(n *plan.EmitOnClose) (built, error) {
 		}
 		at = append(at, clock.at)
 	}
-	return c.add(operator.NewEmit(n.WindowEnd, in.types), 0, timed, at...), nil
+	e := operator.NewEmit(n.WindowEnd, in.types)
+	e.PassMarks(n.Passed())
+	return c.add(e, 0, timed, at...), nil
 }
 
 // clock builds the operators of a plan that is built already once more, without rows, for what

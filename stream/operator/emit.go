@@ -17,12 +17,17 @@ import (
 // what changes between the two leaves at once, as a correction. Only the latter goes on.
 type Emit struct {
 	end     int
+	passed  []int
 	types   []value.Type
 	waiting state.Runs
 }
 
 // NewEmit returns the operator for rows whose window end is column end.
 func NewEmit(end int, types []value.Type) *Emit { return &Emit{end: end, types: types} }
+
+// PassMarks passes on the marks of other columns than the window end. No waiting row may be below
+// them.
+func (e *Emit) PassMarks(cols []int) { e.passed = cols }
 
 // Name implements Operator.
 func (e *Emit) Name() string { return "emit_on_close" }
@@ -53,6 +58,9 @@ func (e *Emit) Step(ctx *Context, in []Delta) Delta {
 			out.Marks[i] = window.None
 		}
 		out.Marks[e.end] = final
+		for _, col := range e.passed {
+			out.Marks[col] = in[0].Mark(col)
+		}
 	}
 	out.Rows = RowsOrNil(e.release(ctx, MarkKey(e.types[e.end].Kind, w)))
 	return out

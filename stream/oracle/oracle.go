@@ -317,7 +317,9 @@ func (e *evaluator) emit(n *plan.EmitOnClose) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
 	marks := none(len(m))
 	w := m[n.WindowEnd]
-	marks[n.WindowEnd] = w
+	for _, col := range n.Passed() {
+		marks[col] = m[col]
+	}
 	if n.Lateness > 0 {
 		w = max(w, e.clock(n.Input, n.WindowEnd))
 	}

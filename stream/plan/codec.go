@@ -49,6 +49,7 @@ const (
 	tagRetract     = 27
 	tagAdmit       = 28
 	tagLateSession = 29
+	tagEmitWindows = 30 // an EmitOnClose with PassesStart
 )
 
 var (
@@ -185,7 +186,7 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
-		tagRetract: r.retract, tagLateSession: r.lateSession,
+		tagRetract: r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
 		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }

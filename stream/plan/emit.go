@@ -14,10 +14,24 @@ import (
 // Lateness): rows leave when the streams' own watermarks pass (those of Clock of the input), and
 // what changes from then on follows as corrections until the input's watermark passes too, which
 // is the one that goes on to what reads this.
+//
+// Only the watermark of WindowEnd goes on, and with PassesStart that of WindowStart. Derive reports
+// those of all input columns, because protocol versions 1 and 2 store that in definitions.
 type EmitOnClose struct {
 	Input     Node
 	WindowEnd int   // column of the input
 	Lateness  int64 // microseconds, 0: none
+
+	PassesStart bool
+	WindowStart int
+}
+
+// Passed returns the columns whose watermarks reach the output, if the input has them.
+func (n *EmitOnClose) Passed() []int {
+	if n.PassesStart {
+		return []int{n.WindowEnd, n.WindowStart}
+	}
+	return []int{n.WindowEnd}
 }
 
 // Schema implements Node.
@@ -60,7 +74,10 @@ func (n *EmitOnClose) check() error {
 		return errors.New("negative lateness")
 	}
 	in := n.Input.Schema()
-	if inRange(n.WindowEnd, len(in)) == nil && in[n.WindowEnd].Type.Kind == value.Date {
+	if err := allInRange(n.Passed(), len(in)); err != nil {
+		return err
+	}
+	if in[n.WindowEnd].Type.Kind == value.Date {
 		return nil
 	}
 	return timeColumn(in, n.WindowEnd)
@@ -75,12 +92,24 @@ func (n *EmitOnClose) describe() string {
 }
 
 func (n *EmitOnClose) encode(b []byte) []byte {
-	b = canon.AppendUvarint(append(b, tagEmitOnClose), uint64(n.WindowEnd))
+	if n.PassesStart {
+		b = canon.AppendUvarint(append(b, tagEmitWindows), uint64(n.WindowStart))
+	} else {
+		b = append(b, tagEmitOnClose)
+	}
+	b = canon.AppendUvarint(b, uint64(n.WindowEnd))
 	return canon.AppendUvarint(b, uint64(n.Lateness))
 }
 
 func (r *reader) emit(depth int) Node {
 	n := &EmitOnClose{WindowEnd: r.col(), Lateness: r.int64()}
 	n.Input = r.node(depth + 1)
+	return n
+}
+
+func (r *reader) emitWindows(depth int) Node {
+	start := r.col()
+	n := r.emit(depth).(*EmitOnClose)
+	n.PassesStart, n.WindowStart = true, start
 	return n
 }

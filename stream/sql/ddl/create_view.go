@@ -61,7 +61,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return nil, b.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
 	}
 	slices.Sort(b.Views)
-	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.Views)), plan.FrozenColumns(n)
+	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.Views)), b.Watermarked(n)
 	r.Inputs, r.EmitOnClose = plan.Inputs(n), b.Raw.Clauses.EmitOnClose
 	if b.Options.LongKeys {
 		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
@@ -119,6 +119,9 @@ func (b *Binder) viewPlan(q *ast.SelectStmt, r *catalog.Relation) (plan.Node, er
 		return nil, err
 	}
 	if n, err = b.AdmitLateRows(n); err != nil {
+		return nil, err
+	}
+	if n, err = b.CloseWindows(n); err != nil {
 		return nil, err
 	}
 	return b.SubtractCorrections(n)

@@ -56,10 +56,10 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 		return err
 	}
 	was := b.Decode(old.Plan)
-	before, after := plan.Derive(was), plan.Derive(n)
+	before, after := b.Watermarked(was), b.Watermarked(n)
 	frozen := true
 	for i := range min(len(old.Columns), len(r.Columns)) {
-		frozen = frozen && (!before.Frozen[i] || after.Frozen[i])
+		frozen = frozen && (!slices.Contains(before, i) || slices.Contains(after, i))
 	}
 	if !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) || old.AppendOnly && !r.AppendOnly ||
 		!frozen {

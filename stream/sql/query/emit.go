@@ -9,6 +9,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/times"
 	"weir/stream/plan"
+	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
@@ -315,14 +316,20 @@ func mayBeAbsent(n plan.Node, col int) bool {
 	return false
 }
 
-// noWatermark refuses to emit a plan, naming the inputs that have no watermark.
-func (b *Binder) noWatermark(n plan.Node, column string) error {
+// unreached refuses to emit by a column without a watermark, or by any column if it is "".
+func (b *Binder) unreached(column string) *parse.Error {
 	e := b.Errorf(b.Raw.Clauses.EmitAt, scope.StateUnsupported,
 		"EMIT ON WINDOW CLOSE is not possible: no watermark reaches the result")
 	if column != "" {
 		e.Message = "EMIT ON WINDOW CLOSE is not possible: no watermark reaches \"" + column + "\""
 	}
 	e.Hint = emitHint
+	return e
+}
+
+// noWatermark refuses to emit a plan, naming the inputs that have no watermark.
+func (b *Binder) noWatermark(n plan.Node, column string) error {
+	e := b.unreached(column)
 	var without []string
 	timed, table := false, false
 	plan.Walk(n, func(n plan.Node) {

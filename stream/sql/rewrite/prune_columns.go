@@ -83,10 +83,14 @@ func prune(n plan.Node, need []bool) (plan.Node, moved) {
 		return pruneAggregate(n, need)
 	case *plan.EmitOnClose:
 		below := append([]bool(nil), need...)
-		below[n.WindowEnd] = true
+		for _, col := range n.Passed() {
+			below[col] = true
+		}
 		in, m := prune(n.Input, below)
 		c := *n
-		c.Input, c.WindowEnd = in, m[n.WindowEnd]
+		if c.Input, c.WindowEnd = in, m[n.WindowEnd]; n.PassesStart {
+			c.WindowStart = m[n.WindowStart]
+		}
 		return &c, m
 	case *plan.Session:
 		return pruneSession(n, need)

@@ -1,0 +1,57 @@
+package abcisim
+
+import "testing"
+
+const timedStreams = `CREATE STREAM a (k int, ts timestamp, WATERMARK FOR ts AS ts);
+	CREATE STREAM b (k int, ts timestamp, WATERMARK FOR ts AS ts)`
+
+func emitting(name, query string) string {
+	return "CREATE MATERIALIZED VIEW " + name + " AS " + query + " EMIT ON WINDOW CLOSE"
+}
+
+func countPerWindow(window string) string {
+	return "SELECT window_start AS ws, window_end AS we, count(*) AS n FROM " + window +
+		" GROUP BY 1, 2"
+}
+
+const yearlyTotal = "SELECT sum(n) AS n FROM fine GROUP BY date_trunc('year', ws)"
+
+func TestRollupByWindowStartEmits(t *testing.T) {
+	for window, want := range map[string]string{
+		"TUMBLE(a, ts, '1 hour')": "2", "TUMBLE(a, ts, '1 month')": "2",
+		"HOP(a, ts, '1 hour', '2 hours')": "5", "CUMULATE(a, ts, '1 hour', '2 hours')": "3",
+		"SESSION(a, ts, '1 hour')": "3",
+	} {
+		x := NewScript(t)
+		x.MustExec(timedStreams)
+		x.MustExec(emitting("fine", countPerWindow(window)))
+		x.MustExec(emitting("coarse", yearlyTotal))
+		x.MustExec("INSERT INTO a VALUES (1, '2020-06-01'), (1, '2020-12-31 23:30')")
+		x.expectRows("SELECT count(*) FROM coarse", "0")
+		x.MustExec("INSERT INTO a VALUES (1, '2021-01-01 00:10')")
+		x.MustExec("INSERT INTO a VALUES (1, '2021-03-01')")
+		x.expectRows("SELECT n FROM coarse", want)
+	}
+}
+
+func TestViewThatWouldNeverEmitIsRejected(t *testing.T) {
+	x := NewScript(t, "version=2 orgs=(alpha)")
+	x.SignAs("alpha")
+	x.MustExec(timedStreams)
+	fine := emitting("fine", countPerWindow("TUMBLE(a, ts, '1 hour')"))
+	x.MustExec(fine)
+	x.MustExec(emitting("older", yearlyTotal))
+	x.upgradeToVersion3()
+	x.SignAs("alpha")
+	x.expect(x.Exec(emitting("coarse", yearlyTotal), false), "no watermark reaches")
+	x.MustExec("CREATE OR REPLACE" + fine[len("CREATE"):])
+	x.MustExec(emitting("coarse", yearlyTotal))
+	x.MustExec("INSERT INTO a VALUES (1, '2020-06-01'), (1, '2021-06-01')")
+	x.expectRows("SELECT n FROM coarse UNION ALL SELECT n FROM older", "1 1")
+
+	x.SignAs("alpha")
+	x.MustExec(`CREATE STREAM w (t timestamp, u timestamp,
+		WATERMARK FOR t AS t, WATERMARK FOR u AS u)`)
+	x.expect(x.Exec(emitting("v", "SELECT u FROM SESSION(w, t, '1 hour', u) GROUP BY u"), false),
+		"no watermark reaches")
+}
