@@ -55,3 +55,21 @@ func TestViewThatWouldNeverEmitIsRejected(t *testing.T) {
 	x.expect(x.Exec(emitting("v", "SELECT u FROM SESSION(w, t, '1 hour', u) GROUP BY u"), false),
 		"no watermark reaches")
 }
+
+func TestClosingViewKeepsUnmatchedRows(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(timedStreams)
+	const left = "SELECT b.ts AS bt, a.ts FROM a LEFT JOIN b ON a.ts = b.ts"
+	const full = "SELECT a.ts FROM a FULL JOIN b ON a.ts = b.ts"
+	x.MustExec(emitting("grouped", left+" GROUP BY 1, 2"))
+	x.MustExec("CREATE MATERIALIZED VIEW pairs WITH (allowed_lateness = '1 s') AS " + left)
+	x.MustExec(emitting("stacked", "SELECT * FROM pairs"))
+	x.expect(x.Exec(emitting("v", full+" GROUP BY 1"), false), "outer join can make NULL")
+	x.MustExec(emitting("v", full+" WHERE a.ts IS NOT NULL GROUP BY 1"))
+	x.MustExec(emitting("monthly", countPerWindow("TUMBLE(pairs, bt, '1 month')")))
+	x.MustExec("INSERT INTO a VALUES (1, '2020-01-01'), (1, '2021-01-01')")
+	x.MustExec("INSERT INTO b VALUES (1, '2021-01-01')")
+	for _, view := range []string{"grouped", "stacked", "v"} {
+		x.expectRows("SELECT count(*) FROM "+view, "1")
+	}
+}

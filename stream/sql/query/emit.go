@@ -7,6 +7,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
@@ -168,13 +169,19 @@ func (blk *Block) emitsGroups() bool { return len(blk.overs.Calls) == 0 && blk.o
 // the time that they are grouped by has passed.
 func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
 	n = b.localDays(n)
-	frozen := plan.Derive(n).Frozen
-	if !slices.Contains(frozen, true) && b.Rewriter != nil {
-		// Rewriting finds the bounds in time of joins, which pass watermarks on.
+	frozen, absent := b.groupMarks(n)
+	if (!slices.Contains(frozen, true) || absent) && b.Rewriter != nil {
+		// Rewriting finds the bounds in time of joins, which pass watermarks on, and outer joins that
+		// are inner ones.
 		n = b.localDays(b.Rewriter(n))
-		frozen = plan.Derive(n).Frozen
+		frozen, absent = b.groupMarks(n)
 	}
-	if i, _ := blk.groupWindow(windowEnd); i >= 0 {
+	if absent && !slices.Contains(frozen, true) {
+		return nil, b.Unsupported(b.Raw.Clauses.EmitAt,
+			"EMIT ON WINDOW CLOSE by a time that an outer join can make NULL is",
+			"Group by a time of the other side too, or exclude such rows with IS NOT NULL.")
+	}
+	if i, _ := blk.groupWindow(windowEnd); i >= 0 && (frozen[i] || !absent) {
 		if !frozen[i] {
 			return nil, b.noWatermark(n, n.Schema()[i].Name)
 		}
@@ -194,6 +201,18 @@ func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
 		return nil, b.noWatermark(n, "")
 	}
 	return nil, b.emitNeedsGroups()
+}
+
+// groupMarks reports for each column whether groups can be emitted by its watermark. absent is set
+// if a column is excluded because it can be NULL.
+func (b *Binder) groupMarks(n plan.Node) (frozen []bool, absent bool) {
+	frozen = slices.Clone(plan.Derive(n).Frozen)
+	for i := range frozen {
+		if frozen[i] && b.Options.EventTime && b.mayBeAbsent(n, i) {
+			frozen[i], absent = false, true
+		}
+	}
+	return frozen, absent
 }
 
 // closable reports whether rows can be emitted by a column of a type.
@@ -255,7 +274,7 @@ func (b *Binder) emitColumn(r *Rows, in plan.Node) int {
 	best, rank := -1, 0
 	consider := func(col, weight int) {
 		if col >= len(frozen) || !frozen[col] || !b.closable(in.Schema()[col].Type) ||
-			mayBeAbsent(in, col) {
+			b.mayBeAbsent(in, col) {
 			return
 		}
 		if _, side := windowOf(in, col); side == windowEnd {
@@ -286,9 +305,13 @@ func (b *Binder) EmitsOnce(n plan.Node) error {
 }
 
 // mayBeAbsent reports whether an outer join can leave a column NULL: such rows would never leave.
-func mayBeAbsent(n plan.Node, col int) bool {
-	for n != nil {
+func (b *Binder) mayBeAbsent(n plan.Node, col int) bool {
+	b.PayPlan(n)
+	for n != nil && !(b.Options.EventTime && dropsNulls(n, col)) {
 		switch j := n.(type) {
+		case *plan.Scan:
+			r := b.scannedView(j)
+			return r != nil && b.Options.EventTime && b.mayBeAbsent(b.Decode(r.Plan), j.Columns[col])
 		case *plan.Join:
 			right := col >= len(j.Left.Schema())
 			if j.Kind == plan.FullJoin || j.Kind == plan.LeftJoin && right {
@@ -305,13 +328,33 @@ func mayBeAbsent(n plan.Node, col int) bool {
 			}
 		case *plan.UnionAll:
 			for _, in := range j.Inputs {
-				if mayBeAbsent(in, col) {
+				if b.mayBeAbsent(in, col) {
 					return true
 				}
 			}
 			return false
 		}
 		n, col = columnBelow(n, col)
+	}
+	return false
+}
+
+// dropsNulls reports whether n removes the rows in which a time column is NULL.
+func dropsNulls(n plan.Node, col int) bool {
+	switch n := n.(type) {
+	case *plan.EmitOnClose:
+		return slices.Contains(n.Passed(), col)
+	case *plan.Window:
+		return n.TimeCol == col
+	case *plan.Filter:
+		return slices.ContainsFunc(scope.Conjuncts(n.Pred), func(e expr.Expr) bool {
+			c, ok := e.(*expr.Call)
+			if !ok || len(c.Args) != 1 || plan.Carries(c.Args[0]) != col {
+				return false
+			}
+			name, _, _ := strings.Cut(string(c.Fn), "(")
+			return name == "is_not_null" || fn.Original(name) == "isfinite"
+		})
 	}
 	return false
 }
