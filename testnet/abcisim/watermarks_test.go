@@ -73,3 +73,13 @@ func TestClosingViewKeepsUnmatchedRows(t *testing.T) {
 		x.expectRows("SELECT count(*) FROM "+view, "1")
 	}
 }
+
+func TestInlinedViewReadsItsColumnsAfterAddColumn(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(timedStreams)
+	x.MustExec("CREATE MATERIALIZED VIEW early AS SELECT ts, weir_offset AS n FROM a")
+	x.MustExec("ALTER STREAM a ADD COLUMN e bigint DEFAULT 77")
+	x.MustExec(emitting("v", "SELECT ts, n FROM early UNION ALL SELECT ts, e FROM a"))
+	x.MustExec("INSERT INTO a (ts) VALUES ('2020-01-01'), ('2021-01-01')")
+	x.expectRows("SELECT n FROM v ORDER BY n", "0 77")
+}

@@ -44,7 +44,7 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 	case r.Kind != catalog.View || b.NoLateRows[r.ID]:
 		return s
 	}
-	query := scope.UndoCorrections(b.Decode(r.Plan))
+	query := b.withCurrentVersions(scope.UndoCorrections(b.Decode(r.Plan)))
 	over := b.onTime(query)
 	if over == query {
 		b.NoLateRows[r.ID] = true
@@ -56,6 +56,28 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 		p.Names, p.Hide = append(p.Names, f.Name), append(p.Hide, f.Hidden)
 	}
 	return p
+}
+
+// withCurrentVersions converts the scans of a stored plan to the current schema versions. A view
+// reads each relation under one version, and added columns move the system columns of a stream.
+func (b *Binder) withCurrentVersions(n plan.Node) plan.Node {
+	if !b.Options.EventTime {
+		return n
+	}
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		s, ok := n.(*plan.Scan)
+		if !ok {
+			return n
+		}
+		r := b.Catalog.ByID(s.Relation)
+		if r == nil || r.Version == s.Version {
+			return n
+		}
+		b.PayDefinition(r)
+		out := *s
+		out.Version, out.Columns = r.Version, scope.RebindScan(s, r, nil).Columns
+		return &out
+	})
 }
 
 // scanOnTime returns a scan of the same columns from r, in which the columns that have one of the
