@@ -27,13 +27,19 @@ func (d *Runner) createPlain(s *sql.CreatePlainView) *tx.Reject {
 	d.s.Define().Replace(def)
 	d.s.Defined(def)
 	d.addStep(func(b Block) { b.Redefine(def) })
-	for _, view := range s.Rebuilt {
+	return d.replaceAll(s.Rebuilt, hintReplacePlain)
+}
+
+// replaceAll replaces the materialized views whose plans contain a query that has changed. hint is
+// for a view whose inputs have lost rows.
+func (d *Runner) replaceAll(views []*sql.CreateView, hint string) *tx.Reject {
+	for _, view := range views {
 		d.s.ChargeCatalog(1)
 		if rej := d.replace(view); rej != nil {
 			rej.Detail = "The statement would rebuild materialized view " +
 				d.s.Catalog().Describe(view.Relation) + "."
 			if rej.Hint == HintCreate {
-				rej.Hint = hintReplacePlain
+				rej.Hint = hint
 			}
 			return rej
 		}

@@ -75,7 +75,7 @@ func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rej
 
 // mayRun checks that a new view's query is permitted, within the limits and executable.
 func (d *Runner) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
-	if rej := d.s.MayRead(p); rej != nil {
+	if rej := d.mayRead(def, p); rej != nil {
 		return rej
 	}
 	if rej := d.s.ViewWork.CheckViewCount(d.s.Catalog(), d.s.Member.Org); rej != nil {
@@ -91,6 +91,18 @@ func (d *Runner) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
 		return statement.QueryRefused(err)
 	}
 	return nil
+}
+
+// mayRead checks the privileges for a view's plan, and for the materialized views inlined in it.
+func (d *Runner) mayRead(def *catalog.Relation, p plan.Node) *tx.Reject {
+	for _, id := range def.Uses {
+		if r := d.s.Catalog().ByID(id); r != nil && r.Kind == catalog.View {
+			if rej := d.s.MayRead(&plan.Scan{Relation: id}); rej != nil {
+				return rej
+			}
+		}
+	}
+	return d.s.MayRead(p)
 }
 
 // drop drops relations, dependents first.

@@ -160,10 +160,10 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 	case *sql.AlterLink:
 		rej = d.alterLink(s)
 	case *sql.CreateView:
-		if s.Replaces {
-			rej = d.replace(s)
-		} else {
+		if !s.Replaces {
 			rej = d.createView(s)
+		} else if rej = d.replace(s); rej == nil {
+			rej = d.replaceAll(s.Rebuilt, HintCreate)
 		}
 	case *sql.CreatePlainView:
 		rej = d.createPlain(s)

@@ -42,7 +42,7 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 	if rej := d.s.MayReplace(cat.ByID(s.Relation.ID)); rej != nil {
 		return rej
 	}
-	if rej := d.s.MayRead(s.Plan); rej != nil {
+	if rej := d.mayRead(s.Relation, s.Plan); rej != nil {
 		return rej
 	}
 	if rej := d.s.X.CheckInputsLive(s.Relation); rej != nil {

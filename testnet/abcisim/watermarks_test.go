@@ -83,3 +83,35 @@ func TestInlinedViewReadsItsColumnsAfterAddColumn(t *testing.T) {
 	x.MustExec("INSERT INTO a (ts) VALUES ('2020-01-01'), ('2021-01-01')")
 	x.expectRows("SELECT n FROM v ORDER BY n", "0 77")
 }
+
+func TestClosingViewFollowsTheViewThatItInlines(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(timedStreams)
+	x.MustExec("CREATE VIEW base AS SELECT k, ts FROM a")
+	x.MustExec("CREATE MATERIALIZED VIEW low AS SELECT k, ts FROM base")
+	x.MustExec(emitting("direct", "SELECT k FROM low"))
+	x.expect(x.Exec("DROP MATERIALIZED VIEW low", false), "2BP01")
+	x.MustExec("CREATE MATERIALIZED VIEW middle AS SELECT k, ts FROM low")
+	x.MustExec("CREATE VIEW high AS SELECT k, ts FROM middle")
+	x.MustExec(emitting("indirect", "SELECT k FROM high"))
+	x.MustExec("INSERT INTO a VALUES (1, '2020-01-01'), (2, '2021-01-01')")
+	const both = "SELECT k FROM direct UNION ALL SELECT k FROM indirect"
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW low AS SELECT 10 * k AS k, ts FROM base")
+	x.expectRows(both, "10 10")
+	x.MustExec("CREATE OR REPLACE VIEW base AS SELECT 2 * k AS k, ts FROM a")
+	x.expectRows(both, "20 20")
+	x.MustExec("DROP VIEW base CASCADE")
+	x.Restart()
+}
+
+func TestInlinedViewNeedsSelect(t *testing.T) {
+	x := NewScript(t, "orgs=(alpha,beta)")
+	x.SignAs("alpha")
+	x.MustExec(timedStreams)
+	x.MustExec("CREATE MATERIALIZED VIEW low AS SELECT k, ts FROM a")
+	x.MustExec("GRANT SELECT ON a TO beta; REVOKE SELECT ON low FROM PUBLIC")
+	x.MustExec("GRANT USAGE ON SCHEMA alpha TO beta")
+	x.SignAs("beta")
+	x.expect(x.Exec(emitting("v", "SELECT k FROM alpha.low"), false), "permission denied for low")
+	x.MustExec(emitting("v", "SELECT k FROM alpha.a"))
+}

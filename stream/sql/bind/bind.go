@@ -187,7 +187,7 @@ func (b *Binder) statement() (statement.Statement, error) {
 		}
 		return b.CreateTable(s)
 	case *ast.CreateTableAsStmt:
-		return b.CreateView(s)
+		return b.createView(s)
 	case *ast.ViewStmt:
 		return nil, b.Unsupported(b.Raw.Offset, "CREATE VIEW is",
 			"Use CREATE MATERIALIZED VIEW: its rows are kept up to date and can be proven.")

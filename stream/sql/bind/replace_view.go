@@ -22,10 +22,36 @@ func (b *Binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if old == nil || !b.Options.MoreDDL || bytes.Equal(old.Plan, st.Relation.Plan) {
 		return st, nil
 	}
+	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(old))
+	return st, err
+}
+
+// createView is like createPlainView for CREATE MATERIALIZED VIEW.
+func (b *Binder) createView(s *ast.CreateTableAsStmt) (statement.Statement, error) {
+	bound, err := b.CreateView(s)
+	if err != nil {
+		return nil, err
+	}
+	st := bound.(*statement.CreateView)
+	if !st.Replaces || !b.Options.CompleteViews ||
+		bytes.Equal(b.Catalog.ByID(st.Relation.ID).Plan, st.Relation.Plan) {
+		return st, nil
+	}
+	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(st.Relation))
+	for _, view := range st.Rebuilt {
+		view.Retained = st.Retained
+	}
+	return st, err
+}
+
+// rebindViews returns the statements that replace those views whose plans a new definition changes.
+func (b *Binder) rebindViews(def *catalog.Relation, views []*catalog.Relation) (
+	out []*statement.CreateView, _ error,
+) {
 	b.Pay(b.Catalog.Len())
 	next := b.Catalog.Next().Clone()
-	next.Replace(st.Relation)
-	for _, view := range b.expanders(old) {
+	next.Replace(def)
+	for _, view := range views {
 		now, err := b.rebindView(next, view)
 		if err != nil {
 			e := *b.AsError(err)
@@ -34,25 +60,38 @@ func (b *Binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 		}
 		if !bytes.Equal(now.Relation.Plan, view.Plan) {
 			next.Replace(now.Relation)
-			st.Rebuilt = append(st.Rebuilt, now)
+			out = append(out, now)
 		}
 	}
-	return st, nil
+	return out, nil
 }
 
-// expanders returns the materialized views that read a plain view, directly or through other plain
-// views, in dependency order. Of a view that is being replaced it considers the new definition.
-func (b *Binder) expanders(plain *catalog.Relation) (out []*catalog.Relation) {
-	expanded := map[uint32]bool{plain.ID: true}
+// expanders returns the materialized views whose plans may contain the query of a view, in
+// dependency order. Every view expands plain views, and one that excludes late rows also inlines
+// the materialized views that include them. Of a view that is being replaced it considers the new
+// definition.
+func (b *Binder) expanders(view *catalog.Relation) (out []*catalog.Relation) {
+	expanded := map[uint32]bool{view.ID: view.Kind == catalog.PlainView}
+	inlined := map[uint32]bool{} // views that bring the query into a plan if they are inlined
+	late := map[uint32]bool{}    // relations that include late rows
+	anyOf := func(ids []uint32, set map[uint32]bool) bool {
+		return slices.ContainsFunc(ids, func(id uint32) bool { return set[id] })
+	}
 	all, _ := b.Catalog.Next().InOrder()
 	b.Pay(len(all))
 	for _, r := range all {
+		late[r.ID] = r.ShowsLate || anyOf(r.Inputs, late)
+		expands, inlines := anyOf(r.Uses, expanded), anyOf(r.Uses, inlined)
 		switch {
-		case !slices.ContainsFunc(r.Uses, func(id uint32) bool { return expanded[id] }):
+		case r.ID == view.ID:
+			inlined[r.ID] = late[r.ID]
 		case r.Kind == catalog.PlainView:
-			expanded[r.ID] = true
+			expanded[r.ID], inlined[r.ID] = expands, inlines
 		case r.Kind == catalog.View:
-			out = append(out, r)
+			inlined[r.ID] = late[r.ID] && (expands || anyOf(r.Inputs, inlined))
+			if expands || inlines && !late[r.ID] {
+				out = append(out, r)
+			}
 		}
 	}
 	return out

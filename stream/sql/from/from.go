@@ -138,7 +138,11 @@ func (b *Binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 		}
 	}
 	if b.excludesLateRows() {
-		return b.onTime(s), names, nil
+		node = b.onTime(s)
+		if node != plan.Node(s) && r.Kind == catalog.View && b.Options.CompleteViews {
+			b.Views = append(b.Views, r.ID) // inlined, so it is not among the inputs
+		}
+		return node, names, nil
 	}
 	return s, names, nil
 }

@@ -121,6 +121,8 @@ type CreateView struct {
 	// version; views that read it keep their plans.
 	Replaces bool
 	Retained bool // FROM RETAINED: its inputs may have forgotten rows
+	// Rebuilt replaces the views whose plans contain the old query.
+	Rebuilt []*CreateView
 }
 
 // AlterTable gives a stream or a table more columns, or a stream other options or watermarks.
