@@ -1,10 +1,12 @@
 package from
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -71,6 +73,9 @@ func (b *Binder) asofJoin(
 		it.Cols = append(it.Cols, -1)
 	}
 	it.Cols = append(it.Cols, r.Cols...)
+	for width := plan.Width(n); b.Options.StrictStatements && len(it.Cols) < width; {
+		it.Cols = append(it.Cols, -1) // computed keys
+	}
 	f.Items = append(f.Items, it)
 	return s.scope, b.castMerged(f, s)
 }
@@ -82,6 +87,10 @@ func (m *asofMatch) bind(
 	at := m.clause.At
 	if !parse.IsNil(j.Quals) {
 		at = j.Quals.Location()
+	}
+	if m.b.Options.RowOrder && slices.ContainsFunc(conds, expr.Draws) {
+		return nil, m.b.Unsupported(at, "a volatile function in a join condition is",
+			"Compute the value in a subquery in FROM.")
 	}
 	var err error
 	if table != nil {
@@ -102,6 +111,27 @@ func (m *asofMatch) bind(
 	m.width = len(n.Left.Schema())
 	if table != nil {
 		return m.versionJoin(n, table, conds)
+	}
+	if m.clause.Temporal() && m.b.Options.EventTime {
+		return m.rowVersions(n, right)
+	}
+	return n, nil
+}
+
+// rowVersions completes a temporal join in which each row of the right side is a version.
+func (m *asofMatch) rowVersions(n *plan.Asof, right plan.Node) (plan.Node, error) {
+	m.b.PayPlan(right)
+	p := plan.Derive(right)
+	if len(p.Key) == 1 && right.Schema()[p.Key[0]].Name == catalog.HiddenNames[catalog.HiddenOffset] &&
+		right.Schema()[p.Key[0]].Hidden {
+		return m.newestFirst(n, p.Key[0])
+	}
+	unjoined := func(col int) bool { return col == n.RightTime || !slices.Contains(n.RightKeys, col) }
+	if len(p.Key) > 0 && !p.AppendOnly && !p.Frozen[n.RightTime] &&
+		!slices.ContainsFunc(p.Key, unjoined) {
+		return nil, m.b.Unsupported(m.clause.At,
+			"FOR SYSTEM_TIME AS OF over a view that keeps only one version of each key is",
+			"Join the stream of versions, or a table with a history.")
 	}
 	return n, nil
 }

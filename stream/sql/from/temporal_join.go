@@ -81,30 +81,38 @@ func (m *asofMatch) versionJoin(n *plan.Asof, v *versioned, conds []expr.Expr) (
 	if n.Left, err = m.coveredRows(n, v.table); err != nil {
 		return nil, err
 	}
-	fields := n.Schema()
 	var out plan.Node = n
 	if v.table.PerTransaction() {
-		// Of versions of one time the join takes the least by the visible columns. The last one is meant.
-		right := scope.ProjectFirst(n.Right, len(fields)-m.width)
-		for i := range right.Hide {
-			right.Hide[i] = true
+		out, err = m.newestFirst(n, v.validFrom+catalog.HistHeight, v.validFrom+catalog.HistTx)
+		if err != nil {
+			return nil, err
 		}
-		for _, c := range []int{catalog.HistHeight, catalog.HistTx} {
-			back, err := m.b.Apply(m.clause.At, "-", scope.Scalar{Expr: right.Exprs[v.validFrom+c]})
-			if err != nil {
-				return nil, err
-			}
-			right.Exprs, right.Hide = append(right.Exprs, back.Expr), append(right.Hide, false)
-			right.Names = append(right.Names, scope.UnusedName("newest_first", right.Names))
-		}
-		n.Right = right
-		p := scope.ProjectFirst(n, len(fields))
-		for i, f := range fields {
-			p.Hide[i] = f.Hidden
-		}
-		out = p
 	}
 	return m.valid(out, n.Outer, v, conds), nil
+}
+
+// newestFirst makes a join choose, among the versions of one time, the greatest by some integer
+// columns. On its own, it takes the least by the visible columns.
+func (m *asofMatch) newestFirst(n *plan.Asof, order ...int) (plan.Node, error) {
+	fields := n.Schema()
+	right := scope.ProjectFirst(n.Right, len(fields)-m.width)
+	for i := range right.Hide {
+		right.Hide[i] = true
+	}
+	for _, c := range order {
+		back, err := m.b.Apply(m.clause.At, "-", scope.Scalar{Expr: right.Exprs[c]})
+		if err != nil {
+			return nil, err
+		}
+		right.Exprs, right.Hide = append(right.Exprs, back.Expr), append(right.Hide, false)
+		right.Names = append(right.Names, scope.UnusedName("newest_first", right.Names))
+	}
+	n.Right = right
+	p := scope.ProjectFirst(n, len(fields))
+	for i, f := range fields {
+		p.Hide[i] = f.Hidden
+	}
+	return p, nil
 }
 
 // coveredRows makes the left rows of a join fail whose time lies before the history of a table that

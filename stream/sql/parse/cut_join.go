@@ -98,6 +98,9 @@ func (c *cutter) joinBefore(i int) int {
 			depth--
 		case depth == 0 && c.toks[i].kind == parser.JOIN:
 			return i
+		case depth == 0 && c.newest && (c.punct(i, ',') || c.words(i, "select") ||
+			c.words(i, "where") || c.words(i, "table")):
+			return len(c.toks) // any earlier join has ended
 		}
 	}
 	return len(c.toks)
@@ -107,6 +110,9 @@ func (c *cutter) joinBefore(i int) int {
 func (c *cutter) joinClause(i int, clause JoinClause) error {
 	for ; i < len(c.toks); i++ {
 		if c.toks[i].kind == parser.JOIN {
+			if c.newest && c.clauses.Joins[c.toks[i].start] != nil {
+				return syntaxAt(c.source, c.toks[i], "more than one ASOF or FOR SYSTEM_TIME in the join")
+			}
 			if c.clauses.Joins == nil {
 				c.clauses.Joins = map[int]*JoinClause{}
 			}
