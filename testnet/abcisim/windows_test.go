@@ -35,3 +35,15 @@ func TestWindowArgumentsAreNotIgnored(t *testing.T) {
 		x.expect(x.Query("SELECT * FROM "+window), want)
 	}
 }
+
+func TestGroupSessionMergesRowsOneGapApart(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(timedStreams)
+	x.MustExec(emitting("v", `SELECT count(*) AS n, SESSION_END(ts, '1 hour')::time AS till
+		FROM a GROUP BY SESSION(ts, '1 hour')`))
+	for _, at := range []string{"01:00", "02:00", "03:00:00.000001"} {
+		x.MustExec("INSERT INTO a VALUES (1, '2020-01-01 " + at + "')")
+	}
+	x.expectRows("SELECT n FROM v WHERE till = '03:00'", "2")
+	x.expectRows("SELECT count(DISTINCT window_end) FROM SESSION(a, ts, '1 hour')", "3")
+}

@@ -189,10 +189,14 @@ func (b *Binder) groupWindowCall(
 		case start.Name != hidden:
 		case bound == "" || bound == "start":
 			return start.Scalar(f.Location()), nil
-		case bound == "end":
-			return sc.Cols[i+1].Scalar(f.Location()), nil
 		default:
-			return b.WindowTime(sc.Cols[i+1].Scalar(f.Location()))
+			if s = sc.Cols[i+1].Scalar(f.Location()); window == "session" { // its gap was extended
+				s, err = b.Apply(s.At, "-", s, scope.IntervalAt(s.At, value.IntervalValue{Micros: 1}))
+			}
+			if err != nil || bound == "end" {
+				return s, err
+			}
+			return b.WindowTime(s)
 		}
 	}
 	return s, b.Errorf(f.Location(), scope.StateGrouping,

@@ -72,6 +72,8 @@ func (b *Binder) groupSession(
 	if s.GapMicros, err = b.sessionGap(gap); err != nil {
 		return err
 	}
+	// Flink also merges rows that are exactly one gap apart. SESSION_END subtracts this again.
+	s.GapMicros++
 	for _, k := range keys {
 		col, err := b.groupColumn(k, sc)
 		if err != nil {
