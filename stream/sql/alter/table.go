@@ -96,6 +96,8 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 			old.Name, b.Catalog.ByID(old.Of).Name)
 	case kind == ast.OBJECT_SEQUENCE && old.Kind != catalog.Numbers && b.Options.StrictStatements:
 		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a sequence", old.Name)
+	case b.Raw.Clauses.Stream && old.Kind != catalog.Stream && b.Options.StrictStatements:
+		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a stream", old.Name)
 	case !fits && kind == ast.OBJECT_VIEW:
 		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a view", old.Name)
 	case !fits:

@@ -352,10 +352,10 @@ func (b *Binder) checkClausePlacement() error {
 			tree = q
 		}
 	}
-	_, isSelect := tree.(*ast.SelectStmt)
+	query, isSelect := tree.(*ast.SelectStmt)
 	_, isCreate := tree.(*ast.CreateStmt)
 	create, isView := tree.(*ast.CreateTableAsStmt)
-	_, isGrant := tree.(*ast.GrantStmt)
+	grant, isGrant := tree.(*ast.GrantStmt)
 	switch {
 	case c.AsOf != nil && !isSelect:
 		return b.Errorf(0, scope.StateSyntax, "AS OF HEIGHT belongs to a query")
@@ -373,6 +373,13 @@ func (b *Binder) checkClausePlacement() error {
 	case c.Writers != nil && !isGrant:
 		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT")
 	case !b.Options.StrictStatements:
+	case isView && (c.Stream || c.Versioned):
+		return b.Unsupported(0, "creating a stream or a table with history from a query is",
+			"Create it with a column list and use INSERT ... SELECT, or use CREATE MATERIALIZED VIEW.")
+	case c.AsOf != nil && query.IntoClause != nil:
+		return b.Unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
+	case c.Writers != nil && grant.Objtype != ast.OBJECT_TABLE:
+		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT INSERT on a stream")
 	case (c.Retained || c.Key != nil) && !(isView && create.ObjType == ast.OBJECT_MATVIEW):
 		return b.Errorf(0, scope.StateSyntax,
 			"FROM RETAINED and the option key belong to CREATE MATERIALIZED VIEW")

@@ -96,6 +96,9 @@ func (f *storageFilter) statement(tree ast.Stmt) ast.Stmt {
 		out.Options = f.options(s.Options, tableParameter, false)
 		f.clear(&out.TableSpaceName, defaultTablespace)
 		f.clear(&out.AccessMethod, "heap")
+		for _, n := range scope.Items(s.TableElts) {
+			f.checkElement(n)
+		}
 		return &out
 	case *ast.CreateTableAsStmt:
 		out, into := *s, *s.Into
@@ -170,9 +173,58 @@ func (f *storageFilter) subcommand(
 			return &cmd
 		}
 	default:
+		f.checkElement(cmd.Def)
 		return &cmd
 	}
 	f.found = true
+	return nil
+}
+
+// checkElement validates the storage clauses of a column or constraint, which the binder ignores.
+func (f *storageFilter) checkElement(n ast.Node) {
+	if !f.Options.MoreDDL || f.err != nil {
+		return
+	}
+	switch n := n.(type) {
+	case *ast.ColumnDef:
+		if !slices.Contains([]string{"", "default", "pglz", "lz4"}, n.Compression) {
+			f.err = f.Errorf(n.Location(), scope.StateBadParameter, "invalid compression method %q",
+				n.Compression)
+		} else if scope.HasItems(n.Fdwoptions) {
+			f.err = f.Unsupported(n.Location(), "OPTIONS of a column are", "")
+		}
+		for _, c := range scope.Items(n.Constraints) {
+			f.checkElement(c)
+		}
+	case *ast.Constraint:
+		if n.Indexspace != "" && n.Indexspace != defaultTablespace {
+			f.err = f.Unsupported(n.Location(), "TABLESPACE is", "")
+		} else if n.Contype == ast.CONSTR_PRIMARY || n.Contype == ast.CONSTR_UNIQUE {
+			f.rejectAll(f.options(n.Options, indexParameter, false))
+		}
+	}
+}
+
+// checkNames rejects the parts of a list of options, including Weir's own, that would be ignored.
+func (f *storageFilter) checkNames(list *ast.NodeList, reset bool) error {
+	seen, at := map[[2]string]bool{}, f.Raw.Offset
+	for _, n := range scope.Items(list) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			continue
+		}
+		name := [2]string{d.Defnamespace, d.Defname}
+		switch _, storage := tableParameter(d.Defname); {
+		case reset && d.Arg != nil:
+			return f.Errorf(at, scope.StateSyntax, "RESET must not include values for parameters")
+		case d.Defnamespace != "" && (d.Defnamespace != "toast" || !storage):
+			return f.Errorf(at, scope.StateBadParameter, "unrecognized parameter namespace %q",
+				d.Defnamespace)
+		case seen[name] && !reset:
+			return f.Errorf(at, scope.StateBadParameter, "parameter %q specified more than once", d.Defname)
+		}
+		seen[name] = true
+	}
 	return nil
 }
 
@@ -180,6 +232,9 @@ func (f *storageFilter) subcommand(
 func (f *storageFilter) options(
 	list *ast.NodeList, lookup func(name string) (parameter, bool), reset bool,
 ) *ast.NodeList {
+	if f.err == nil {
+		f.err = f.checkNames(list, reset)
+	}
 	return ast.NewNodeList(slices.DeleteFunc(slices.Clone(scope.Items(list)), func(n ast.Node) bool {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
@@ -211,10 +266,6 @@ func (f *storageFilter) rejectAll(list *ast.NodeList) {
 
 func (f *storageFilter) checkValue(d *ast.DefElem, p parameter) error {
 	text, at := scope.OptionText(d), f.Raw.Offset
-	if d.Defnamespace != "" && d.Defnamespace != "toast" {
-		return f.Errorf(at, scope.StateBadParameter, "unrecognized parameter namespace %q",
-			d.Defnamespace)
-	}
 	_, valid := scope.BooleanOption(d)
 	if p.least != p.most {
 		n, err := strconv.ParseFloat(strings.TrimSpace(text), 64)

@@ -121,6 +121,10 @@ func (b *Binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 		} else if !known {
 			return b.UnknownOption(r, d)
 		}
+		if d.Defname == "history" && !r.Versioned && b.Raw.Clauses.Versioned &&
+			b.Options.StrictStatements {
+			return b.Errorf(d.Location(), scope.StateSyntax, "conflicting or redundant options")
+		}
 	}
 	b.SetHistory(r, r.Versioned || b.Raw.Clauses.Versioned)
 	if r.Versioned && r.Kind != catalog.Table {
@@ -264,6 +268,11 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if err != nil {
 		return err
 	}
+	if b.Options.StrictStatements && hasConstraint(constraints, ast.CONSTR_NULL) &&
+		(n.IsNotNull || hasConstraint(constraints, ast.CONSTR_NOTNULL)) {
+		return b.Errorf(at, scope.StateSyntax, "conflicting NULL/NOT NULL declarations for column %q",
+			n.Colname)
+	}
 	for _, c := range constraints {
 		if err := b.constraint(c, r, out, i); err != nil {
 			return err
@@ -273,6 +282,10 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		out.defaults = append(out.defaults, columnDefault{i, n.RawDefault})
 	}
 	return nil
+}
+
+func hasConstraint(list []*ast.Constraint, kind ast.ConstrType) bool {
+	return slices.ContainsFunc(list, func(c *ast.Constraint) bool { return c.Contype == kind })
 }
 
 // constraint records a constraint on column col, or on the table if col is negative.

@@ -258,6 +258,9 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		c.Aggregates = &expression.Aggregates{}
 	}
 	s, err := sub.Expr(n, c)
+	if err == nil && raw != b.Raw {
+		err = sub.CheckConsumed()
+	}
 	if err != nil {
 		return b.bodyError(f, err)
 	}
@@ -313,7 +316,8 @@ func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 	if err != nil {
 		return nil, nil, b.bodyError(f, err)
 	}
-	if len(raws) != 1 {
+	if len(raws) != 1 ||
+		b.Options.StrictStatements && (raws[0].Clauses.AsOf != nil || raws[0].Clauses.EmitOnClose) {
 		return nil, nil, b.Unsupported(b.Raw.Offset, "a function body other than a single SELECT is", "")
 	}
 	q, ok := raws[0].Tree.(*ast.SelectStmt)

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -33,6 +34,9 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 			"A stream keeps every row; use CREATE TABLE without a watermark for rows that replace each "+
 				"other.")
 	}
+	if err := b.checkTableFeatures(s, r, sh); err != nil {
+		return nil, err
+	}
 	if err := b.watermarks(r); err != nil {
 		return nil, err
 	}
@@ -51,6 +55,25 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	return &statement.CreateStream{Relation: r, Servers: servers}, nil
+}
+
+// checkTableFeatures rejects ON COMMIT, and what LIKE has copied that only a table can have.
+func (b *Binder) checkTableFeatures(s *ast.CreateStmt, r *catalog.Relation, sh *tableShape) error {
+	at := s.Relation.Location()
+	volatile := func(c catalog.Column) bool {
+		return len(c.Default) > 0 && expr.Draws(b.StoredExpr(c.Default))
+	}
+	switch {
+	case !b.Options.StrictStatements:
+		return nil
+	case len(sh.constraints)+len(sh.indexes)+len(r.Uniques) > 0:
+		return b.Unsupported(at, "indexes and unique constraints on a stream are",
+			"Write EXCLUDING INDEXES.")
+	case len(b.NewSequences) > 0 || slices.ContainsFunc(r.Columns, volatile):
+		return b.Unsupported(at, "random values and sequences in a stream are",
+			"Write EXCLUDING DEFAULTS EXCLUDING IDENTITY.")
+	}
+	return b.OnCommit(s.OnCommit, r, at)
 }
 
 // watermarks binds all WATERMARK FOR clauses. Each must name a different column.

@@ -123,9 +123,16 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 		}
 	}
 	target, ok := sel.TargetList.Items[0].(*ast.ResTarget)
-	if !ok || target.Name != "" {
+	if !ok || target.Name != "" || c.newest && hasQueryClauses(sel) {
 		return nil, syntaxAt(c.source, toks[len(toks)-1], "syntax error")
 	}
 	locate(target.Val, toks, c.meter)
 	return target.Val, nil
+}
+
+// hasQueryClauses reports whether a SELECT has DISTINCT, OFFSET, FETCH, FOR UPDATE or WINDOW.
+func hasQueryClauses(s *ast.SelectStmt) bool {
+	has := func(l *ast.NodeList) bool { return l != nil && len(l.Items) > 0 }
+	return s.DistinctClause != nil || !IsNil(s.LimitOffset) || !IsNil(s.LimitCount) ||
+		has(s.LockingClause) || has(s.WindowClause)
 }
