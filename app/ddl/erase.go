@@ -69,3 +69,18 @@ func (d *Runner) eraseCorrections(stream *catalog.Relation, e *replicated.Erased
 	}
 	return d.checkNoBackfill(corrections)
 }
+
+// checkRetained is like replicated.State.CheckRetained, but also knows the transaction's erasures.
+func (d *Runner) checkRetained(view *catalog.Relation, fromRetained bool, hint string) *tx.Reject {
+	x := d.s.X
+	rej := x.CheckRetained(view, fromRetained, hint)
+	erased := func(in uint32) bool { return len(d.s.ErasedFrom(x.Source(in))) > 0 }
+	if rej != nil || fromRetained || !x.Rules.CompleteViews ||
+		!slices.ContainsFunc(view.Inputs, erased) {
+		return rej
+	}
+	rej = tx.RejectSQL("55000",
+		fmt.Sprintf("%q reads a stream from which the transaction has erased rows", view.Name))
+	rej.Hint = hint
+	return rej
+}

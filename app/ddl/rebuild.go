@@ -78,7 +78,7 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 				st.State == catalog.Suspended && st.Reason != engine.ReasonInput {
 				continue
 			}
-			if rej := x.CheckRetained(v, false, hint); rej != nil {
+			if rej := d.checkRetained(v, false, hint); rej != nil {
 				return rej
 			}
 		}

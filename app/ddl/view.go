@@ -26,7 +26,7 @@ func (d *Runner) createView(s *sql.CreateView) *tx.Reject {
 	if s.Exists {
 		return nil
 	}
-	if rej := d.s.X.CheckRetained(s.Relation, s.Retained, HintCreate); rej != nil {
+	if rej := d.checkRetained(s.Relation, s.Retained, HintCreate); rej != nil {
 		return rej
 	}
 	return d.create(s.Relation, s.Plan, false)
@@ -56,7 +56,7 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	for _, def := range rebuilt {
-		if rej := d.s.X.CheckRetained(def, s.Retained, HintCreate); rej != nil {
+		if rej := d.checkRetained(def, s.Retained, HintCreate); rej != nil {
 			return rej
 		}
 	}
@@ -202,7 +202,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 		if rej := d.s.MayStop(v, true); rej != nil {
 			return rej
 		}
-		if rej := x.CheckRetained(v, s.Retained, HintResume); rej != nil {
+		if rej := d.checkRetained(v, s.Retained, HintResume); rej != nil {
 			return rej
 		}
 		if rej := d.s.PayRestart(v); rej != nil {

@@ -117,3 +117,13 @@ func TestErasureLimits(t *testing.T) {
 		t.Errorf("%d batches: %s", app.MaxEraseLeaves, said)
 	}
 }
+
+func TestViewAfterEraseInOneTransactionNeedsFromRetained(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec("CREATE STREAM s (k int)")
+	x.MustExec("INSERT INTO s VALUES (1)")
+	const erase = "ERASE FROM s WHERE weir_offset = 0; CREATE MATERIALIZED VIEW v "
+	x.expect(x.Exec(erase+"AS SELECT k FROM s", true), "55000")
+	x.Exec(erase+"FROM RETAINED AS SELECT k FROM s", true)
+	x.expectRows("SELECT count(*) FROM v", "0")
+}
