@@ -379,7 +379,8 @@ func (b *Binder) checkClausePlacement() error {
 	case c.AsOf != nil && query.IntoClause != nil:
 		return b.Unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
 	case c.Writers != nil && grant.Objtype != ast.OBJECT_TABLE:
-		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT INSERT on a stream")
+		return b.Errorf(c.Writers[0].At, scope.StateSyntax,
+			"WRITERS belongs to GRANT INSERT on a stream")
 	case (c.Retained || c.Key != nil) && !(isView && create.ObjType == ast.OBJECT_MATVIEW):
 		return b.Errorf(0, scope.StateSyntax,
 			"FROM RETAINED and the option key belong to CREATE MATERIALIZED VIEW")

@@ -221,7 +221,8 @@ func (f *storageFilter) checkNames(list *ast.NodeList, reset bool) error {
 			return f.Errorf(at, scope.StateBadParameter, "unrecognized parameter namespace %q",
 				d.Defnamespace)
 		case seen[name] && !reset:
-			return f.Errorf(at, scope.StateBadParameter, "parameter %q specified more than once", d.Defname)
+			return f.Errorf(at, scope.StateBadParameter, "parameter %q specified more than once",
+				d.Defname)
 		}
 		seen[name] = true
 	}

@@ -121,9 +121,9 @@ func (m *asofMatch) bind(
 // rowVersions completes a temporal join in which each row of the right side is a version.
 func (m *asofMatch) rowVersions(n *plan.Asof, right plan.Node) (plan.Node, error) {
 	m.b.PayPlan(right)
-	p := plan.Derive(right)
-	if len(p.Key) == 1 && right.Schema()[p.Key[0]].Name == catalog.HiddenNames[catalog.HiddenOffset] &&
-		right.Schema()[p.Key[0]].Hidden {
+	p, fields := plan.Derive(right), right.Schema()
+	if len(p.Key) == 1 && fields[p.Key[0]].Hidden &&
+		fields[p.Key[0]].Name == catalog.HiddenNames[catalog.HiddenOffset] {
 		return m.newestFirst(n, p.Key[0])
 	}
 	unjoined := func(col int) bool { return col == n.RightTime || !slices.Contains(n.RightKeys, col) }
