@@ -79,8 +79,8 @@ func hasStatement(t *tx.Tx) bool {
 }
 
 // measurePlanning binds the statements of t within one budget, each against the objects that the
-// earlier ones create. It rejects statements that are too complex or would miss rows, and leaves
-// all other errors to block execution.
+// earlier ones create. It rejects statements that are too complex, or would lose a clause or miss
+// rows, and leaves all other errors to block execution.
 func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
 	cat, o := s.Catalog, statement.BindOptions(s.Rules(), role)
@@ -104,6 +104,9 @@ func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 		raws, err := sql.ParseAs(st.GetSql(), o)
 		var bound sql.Statement
 		if err == nil && len(raws) == 1 {
+			if err := parse.CheckClausesLocated(&raws[0]); err != nil {
+				return planningResult{err: statement.Refused(err)}
+			}
 			bound, err = sql.Bind(raws[0], cat, o)
 		}
 		if e, ok := errors.AsType[*sql.Error](err); ok && e.SQLState == stateTooComplex {

@@ -36,7 +36,6 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 			return nil, err
 		}
 		raws[0].Settings = &info.Settings
-		raws[0].LocateAll()
 		b, err := s.bindOver(state, &raws[0], sql.Options{Syntax: true}, pgcatalog.Transactions{})
 		if err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/row"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
 )
@@ -133,6 +134,10 @@ func checkMetered(
 		if got := byRow[i]; (got == nil) != (wantErr == nil) ||
 			got != nil && *got != *wantErr {
 			t.Fatalf("%s row %d: error %v, naive %v", expr.Print(e, nil), i, got, wantErr)
+		}
+		stored := row.AppendRowDatums(nil, []value.Datum{want})
+		if _, err := row.DecodeRow([]value.Type{e.Type()}, stored); err != nil && wantErr == nil {
+			t.Fatalf("%s of %v: the result %v cannot be stored: %v", expr.Print(e, nil), r, want, err)
 		}
 		w := value.FromDatums(e.Type(), want)
 		if !col.Identical(i, w, 0) {

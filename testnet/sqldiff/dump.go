@@ -32,18 +32,19 @@ func (r *run) checkDeparsed(ctx context.Context, sql string, want *result) error
 }
 
 // catalogQueries read the properties of tables and their parts whose spelling is the same in both
-// systems.
+// systems. Unlike PostgreSQL, Weir keeps a UNIQUE that repeats the primary key, and does not number
+// a repeated column in the name of an index.
 var catalogQueries = []string{
 	`SELECT typname::text, array_agg(enumlabel::text ORDER BY enumsortorder)
 	FROM pg_enum JOIN pg_type t ON t.oid = enumtypid WHERE typnamespace = $p GROUP BY 1`,
 	`SELECT relname::text, attname::text, attnotnull, attidentity::text, attgenerated::text
 	FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
 	WHERE relnamespace = $p AND relkind = 'r' AND attnum > 0 AND NOT attisdropped`,
-	`SELECT relname::text, conname::text, pg_get_constraintdef(k.oid)
+	`SELECT DISTINCT relname::text, replace(pg_get_constraintdef(k.oid), 'PRIMARY KEY', 'UNIQUE')
 	FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid
 	WHERE relnamespace = $p AND contype <> 'c'`,
-	`SELECT relname::text, indisunique, indisprimary, indimmediate, indnullsnotdistinct,
-	indpred IS NULL FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE relnamespace = $p`,
+	`SELECT DISTINCT relname::text, indnatts, indisunique, indimmediate, indnullsnotdistinct,
+	indpred IS NULL FROM pg_index JOIN pg_class c ON c.oid = indrelid WHERE relnamespace = $p`,
 	`SELECT relname::text, seqstart, seqincrement, seqmin, seqmax, seqcycle, attname::text
 	FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid
 	LEFT JOIN pg_depend ON objid = c.oid AND deptype IN ('a', 'i')

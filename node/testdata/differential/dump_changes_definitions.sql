@@ -14,3 +14,5 @@ SET TimeZone = 'Asia/Tokyo'
 INSERT INTO u VALUES ('É', '2024-01-01') RETURNING lower(s)
 ALTER TABLE u ALTER d TYPE timestamp
 INSERT INTO u VALUES ('x', '2024-01-06')
+CREATE VIEW v AS SELECT nullif(n, 0) AS u, at AT TIME ZONE 'UTC' AS z, ARRAY[(SELECT max(id) FROM t)] AS a FROM u WHERE at = at
+TABLE v

@@ -24,7 +24,6 @@ func inBerlin(t *testing.T) explicit.Bind {
 		if err != nil {
 			return nil, err
 		}
-		raws[0].LocateAll()
 		return sql.Bind(raws[0], cat, sql.Options{Role: "r", Programs: true, Settings: s, Syntax: true})
 	}
 	stmt, err := bind(

@@ -126,7 +126,7 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 	if !ok || target.Name != "" || c.newest && hasQueryClauses(sel) {
 		return nil, syntaxAt(c.source, toks[len(toks)-1], "syntax error")
 	}
-	locate(target.Val, toks, c.meter)
+	c.locate(target.Val, toks)
 	return target.Val, nil
 }
 

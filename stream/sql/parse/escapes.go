@@ -86,14 +86,6 @@ func plainEscapes(
 	return string(out), toks, err
 }
 
-// exactEscapes gives all escapes the meaning that they have in PostgreSQL.
-func exactEscapes(text string, toks []token, meter *cost.Meter) (_ string, _ []token, err error) {
-	if text, toks, err = plainEscapes(text, toks, anyEscape, meter); err != nil {
-		return "", nil, err
-	}
-	return text, toks, checkDecoded(text, toks)
-}
-
 // checkDecoded rejects a string or a name whose escapes give a value that no row or plan can hold.
 func checkDecoded(text string, toks []token) error {
 	for _, t := range toks {

@@ -68,7 +68,7 @@ func lexNewest(text string, meter *cost.Meter) (string, []token, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	return exactEscapes(text, toks, meter)
+	return correct(text, toks, meter)
 }
 
 // translate collects the edits that rules makes to each statement of a text.

@@ -17,33 +17,25 @@ type locator struct {
 	toks  []token
 	at    int
 	meter *cost.Meter // pays for searches that find nothing
-	all   bool        // see Raw.LocateAll
+	exact bool        // false in protocol versions 1 and 2: see locate_syntax.go
 }
 
 // locate sets the location of every node below n to a byte offset of the whole text.
-func locate(n ast.Node, toks []token, meter *cost.Meter) {
-	l := locator{toks: toks, meter: meter}
+func (c *cutter) locate(n ast.Node, toks []token) {
+	l := locator{toks: toks, meter: c.meter, exact: c.newest}
 	l.node(n)
-}
-
-// LocateAll also gives places to the expressions of ON CONFLICT, RETURNING and the WITH of an
-// UPDATE or DELETE. Parse leaves them out, and blocks depend on that.
-func (r *Raw) LocateAll() {
-	if toks, err := lex(r.source[:r.Offset+len(r.Text)]); err == nil && r.Offset == 0 {
-		(&locator{toks: toks, all: true}).node(r.Tree)
-	}
 }
 
 // leading visits the WITH clause of an UPDATE or DELETE.
 func (l *locator) leading(with *ast.WithClause) {
-	if l.all {
+	if l.exact {
 		l.node(with)
 	}
 }
 
 // rest visits the last clauses of a statement that changes rows.
 func (l *locator) rest(on *ast.OnConflictClause, returning *ast.NodeList) {
-	if !l.all {
+	if !l.exact {
 		return
 	}
 	if on != nil && on.TargetList != nil {
@@ -117,7 +109,7 @@ func (l *locator) node(n ast.Node) {
 	if IsNil(n) {
 		return
 	}
-	if l.expression(n) || l.query(n) || l.statement(n) {
+	if l.exact && l.special(n) || l.expression(n) || l.query(n) || l.statement(n) {
 		return
 	}
 	n.SetLocation(l.here())
@@ -151,6 +143,9 @@ func (l *locator) call(f *ast.FuncCall) {
 }
 
 func (l *locator) callArgs(f *ast.FuncCall) {
+	if l.exact && f.AggStar {
+		l.text("*")
+	}
 	l.list(f.Args)
 	l.list(f.AggOrder)
 	l.node(f.AggFilter)

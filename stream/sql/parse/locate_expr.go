@@ -69,7 +69,14 @@ func (l *locator) columnRef(e *ast.ColumnRef) {
 		case *ast.String:
 			at = l.name(f.SVal)
 		case *ast.A_Star:
-			at = l.text("*")
+			at = l.find(func(t token) bool { // TABLE t has an implied star
+				return t.str == "*" && t.kind != parser.SCONST || l.exact && i == 0 && t.is("table")
+			})
+		default:
+			if l.exact {
+				l.node(f)
+				continue
+			}
 		}
 		f.SetLocation(at)
 		if i == 0 {

@@ -65,8 +65,11 @@ func (l *locator) selectStmt(q *ast.SelectStmt) {
 	l.list(q.WindowClause)
 	l.list(q.ValuesLists)
 	l.list(q.SortClause)
-	l.node(q.LimitCount)
-	l.node(q.LimitOffset)
+	if l.offsetComesFirst(q) {
+		l.nodes(q.LimitOffset, q.LimitCount)
+	} else {
+		l.nodes(q.LimitCount, q.LimitOffset)
+	}
 	l.list(q.LockingClause)
 }
 
@@ -80,7 +83,7 @@ func (l *locator) resTarget(t *ast.ResTarget) {
 	t.SetLocation(l.here())
 	l.node(t.Val)
 	if t.Name != "" && l.at < len(l.toks) &&
-		(l.toks[l.at].str == t.Name || l.toks[l.at].is("as")) {
+		(l.exact || l.toks[l.at].str == t.Name || l.toks[l.at].is("as")) {
 		l.name(t.Name)
 	}
 }

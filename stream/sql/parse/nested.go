@@ -49,7 +49,7 @@ func (c *cutter) merge(offset int) *merged {
 	c.meter.Pay(grammarTicks * len(toks))
 	tree, err := c.tree(string(text), offset, toks)
 	if err == nil {
-		locate(tree, toks, c.meter)
+		c.locate(tree, toks)
 	}
 	return &merged{tree, err}
 }
@@ -98,7 +98,7 @@ func (c *cutter) startsLimit(i int) bool {
 // and the clause at token next would overwrite one of its clauses.
 func (c *cutter) overridden(g group, next int) bool {
 	if c.words(next, "order", "by") {
-		return g.sorts && g.open == 0
+		return g.sorts && (g.open == 0 || c.newest && c.beginsQuery(g.open))
 	}
 	locks := slices.ContainsFunc([]string{"update", "share", "no", "key", "read"},
 		func(word string) bool { return c.words(next, "for", word) })
@@ -118,4 +118,14 @@ func (c *cutter) overridden(g group, next int) bool {
 		c.words(before-1, "into") || c.words(before-3, "into") && c.punct(before-1, '.') ||
 		slices.ContainsFunc([]string{"as", "for", "explain", "analyze"},
 			func(word string) bool { return c.words(before, word) })
+}
+
+// beginsQuery reports whether the parenthesis at token i can only be the start of a query, and not
+// that of an aggregate's argument or an operand.
+func (c *cutter) beginsQuery(i int) bool {
+	if !c.punct(i-1, '(') {
+		return c.words(i-1, "as") || c.words(i-2, "into")
+	}
+	return i < 2 || !c.toks[i-2].word() || c.words(i-2, "join") ||
+		c.toks[i-2].keyword && reserved(c.toks[i-2].str)
 }

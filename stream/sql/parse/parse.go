@@ -25,7 +25,7 @@ const (
 	Newest       Dialect = iota
 	NoSettings           // version 2: without SET STATEMENT and the syntax of Flink
 	Former               // version 1: what the grammar misreads stays so, and the text is shorter
-	Untranslated         // NoSettings with the escapes of Newest, for the bodies of functions
+	Untranslated         // NoSettings with the corrections of Newest, for the bodies of functions
 )
 
 // What parsing charges, in ticks: see package cost.
@@ -65,7 +65,7 @@ func parseFrozen(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
 	}
 	toks, err := lexWithin(text, limit, meter)
 	if err == nil && d == Untranslated {
-		text, toks, err = exactEscapes(text, toks, meter)
+		text, toks, err = correct(text, toks, meter)
 	} else if err == nil && d == NoSettings {
 		text, toks, err = plainEscapes(text, toks, letterEscape, meter)
 	}
@@ -193,7 +193,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 		return Raw{}, err
 	}
 	raw.Tree = tree
-	locate(tree, c.toks, r.meter)
+	c.locate(tree, c.toks)
 	raw.merged = c.merge(r.done)
 	return raw, nil
 }

@@ -1,0 +1,43 @@
+package execute_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/testnet/abcisim"
+)
+
+func TestCallIgnoresNoClause(t *testing.T) {
+	x := abcisim.SingleNode(t)
+	for _, c := range [][2]string{
+		{"CALL mine.transfer('weir', 1)", "42883"},
+		{"CALL transfer(DISTINCT 'weir', 1)", "42809"},
+		{"CALL transfer('weir', 1 ORDER BY 1)", "42809"},
+	} {
+		if got := x.Exec(c[0], false); !strings.Contains(got, c[1]) {
+			t.Errorf("%s: %s", c[0], got)
+		}
+	}
+}
+
+func TestAsofJoinAfterNullifIsNoPlainJoin(t *testing.T) {
+	const view = "CREATE MATERIALIZED VIEW v AS SELECT %s AS n FROM l " +
+		"ASOF JOIN r ON l.k = r.k AND l.t >= r.t"
+	for _, version := range []string{"version=2", "version=3"} {
+		x := abcisim.SingleNode(t, version)
+		x.MustExec(`CREATE TABLE l (k int, t int); CREATE TABLE r (k int, t int);
+			INSERT INTO l VALUES (1, 5); INSERT INTO r VALUES (1, 1), (1, 2)`)
+		if x.CheckTx(x.SignSQL(fmt.Sprintf(view, "r.t"))) != 0 {
+			t.Errorf("%s refuses a correct view", version)
+		}
+		text := fmt.Sprintf(view, "nullif(r.t, 0)")
+		if version == "version=2" && x.CheckTx(x.SignSQL(text)) != 0 {
+			continue
+		}
+		x.MustExec(text)
+		if x.Block(nil); x.StoredRows("v") != 1 {
+			t.Errorf("%s: %s", version, x.Query("TABLE v"))
+		}
+	}
+}
