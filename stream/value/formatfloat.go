@@ -2,7 +2,6 @@ package value
 
 import (
 	"math"
-	"math/big"
 	"strconv"
 	"strings"
 )
@@ -49,26 +48,21 @@ func onBoundary(s string, f float64, bits int) bool {
 	if bits == 64 && f < 1<<53 || bits == 32 && f < 1<<22 {
 		return false
 	}
-	lower, upper := math.Nextafter(f, 0), math.Nextafter(f, math.Inf(1))
+	// Since s reads back as f, it is such a middle if it has exactly one more significant bit.
+	least := uint64(1) << 53
 	if bits == 32 {
-		lower = float64(math.Nextafter32(float32(f), 0))
-		upper = float64(math.Nextafter32(float32(f), float32(math.Inf(1))))
+		least = 1 << 24
 	}
-	shown, ok := new(big.Rat).SetString(strings.TrimPrefix(s, "-"))
-	if !ok {
-		return false
+	mantissa, exponent, _ := strings.Cut(strings.TrimPrefix(s, "-"), "e")
+	whole, fraction, _ := strings.Cut(mantissa, ".")
+	odd, _ := strconv.ParseUint(whole+fraction, 10, 64)
+	fives, _ := strconv.Atoi(exponent)
+	odd /= odd & -odd
+	for fives -= len(fraction); fives < 0 && odd%5 == 0; fives++ {
+		odd /= 5
 	}
-	exact := new(big.Rat).SetFloat64(f)
-	for _, near := range [2]float64{lower, upper} {
-		if math.IsInf(near, 0) {
-			continue
-		}
-		middle := new(big.Rat).SetFloat64(near)
-		middle.Add(middle, exact)
-		middle.Quo(middle, big.NewRat(2, 1))
-		if middle.Cmp(shown) == 0 {
-			return true
-		}
+	for ; fives > 0 && odd < 2*least; fives-- {
+		odd *= 5
 	}
-	return false
+	return fives == 0 && least <= odd && odd < 2*least
 }
