@@ -20,7 +20,10 @@ const arrayHeadBytes = 16 * (1 + MaxDims)
 
 // Elements returns the metered size of the documents, arrays and rows among the values. Other
 // values count as 0. It does not parse documents, so a comma or bracket in a string counts too.
-func Elements(values ...Datum) (n int64) {
+func Elements(values ...Datum) int64 { return elementsWithin(0, values) }
+
+// elementsWithin is Elements for values that are nested in the given number of rows.
+func elementsWithin(depth int, values []Datum) (n int64) {
 	for i := range values {
 		d := &values[i]
 		if d.Kind < JSONB {
@@ -30,7 +33,10 @@ func Elements(values ...Datum) (n int64) {
 		switch d.Kind {
 		case Record:
 			fields := RecordValues(*d)
-			n += int64(len(fields)) + Elements(fields...)
+			n += int64(len(fields)) + elementsWithin(depth+1, fields)
+			if depth > 0 { // the text form of each enclosing row doubles these characters
+				n += int64(strings.Count(d.S, `"`)+strings.Count(d.S, `\`)) << depth / 4
+			}
 			continue
 		case Array:
 			if n += int64(ArrayLen(*d)); ArrayElem(*d) != JSONB {
@@ -70,6 +76,15 @@ func (v *Vec) Elements(rows int) (n int64) {
 	}
 	for i := range rows {
 		n += v.ElementsAt(i)
+	}
+	return n
+}
+
+// TextBytes returns the total length of the variable-length values. They may share their memory, so
+// a row can be far too large to encode.
+func TextBytes(values []Datum) (n int) {
+	for i := range values {
+		n += len(values[i].S)
 	}
 	return n
 }
