@@ -87,8 +87,12 @@ func (l *Limits) TooLong() *value.Error {
 const DatumBytes = 96
 
 // Fits reports whether the current call may return a value of n bytes. In an ad hoc query, it first
-// reserves memory for the value and for its copy in the column.
+// reserves memory for the value and for its copy in the column. A detailed meter is charged for it.
 func (x *Context) Fits(n int) bool {
+	if n > freeGrowth &&
+		!x.grow(&x.paid.bytes, (min(n, x.Env.Limits.MaxValue())-freeGrowth)/growthBytes) {
+		return false
+	}
 	if n <= MaxTextResult {
 		return true
 	}
@@ -101,6 +105,10 @@ func (x *Context) TooLong() *value.Error { return x.Env.Limits.TooLong() }
 
 // FitsArray is like Fits for an array of n elements.
 func (x *Context) FitsArray(n int) bool {
+	if n > freeGrowth &&
+		!x.grow(&x.paid.elements, (min(n, x.Env.Limits.MaxArray())-freeGrowth)*growthCalls) {
+		return false
+	}
 	if n <= value.MaxArrayLen {
 		return true
 	}
@@ -116,6 +124,9 @@ func (x *Context) ArrayTooLong() *value.Error { return value.ArrayTooLong(x.Env.
 func (x *Context) CheckInput(text string) *value.Error {
 	if x.Type.Kind == value.Array || x.Type.Kind == value.JSONB {
 		x.Env.Limits.Hold(int64(x.Held) + ParseFactor*int64(len(text)))
+	}
+	if err := x.ChargeInput(text); err != nil {
+		return err
 	}
 	return value.CheckArrayInput(text, x.Type, x.Env.Limits.MaxArray())
 }

@@ -31,6 +31,7 @@ type Context struct {
 	Held int
 	// scale is the number of multiples of Meter.Most that the current call may use beyond the first.
 	scale int64
+	paid  growth
 	// Blob is the model or module that the call runs, if any.
 	Blob *blob.Blob
 }
@@ -231,6 +232,9 @@ func (o Operand) Column(n int) *value.Vec {
 		return o.Vec
 	}
 	v := value.NewVec(o.Vec.Type, n)
+	if v.Type.Kind.Class() == value.ClassBytes {
+		v.Bytes = slices.Grow(v.Bytes, n*len(o.Text(0)))
+	}
 	for range n {
 		v.AppendFrom(o.Vec, 0)
 	}
@@ -260,8 +264,13 @@ type Texts struct {
 	from uint32
 }
 
+// maxTextsBytes is the size above which a column is converted row by row instead, since a call may
+// have a hundred arguments and stop after its first row.
+const maxTextsBytes = 1 << 20
+
 func TextsOf(v *value.Vec) (t Texts) {
-	if n := v.Len(); n > 0 && v.Type.Kind.Class() == value.ClassBytes {
+	if n := v.Len(); n > 0 && v.Type.Kind.Class() == value.ClassBytes &&
+		v.Offs[n]-v.Offs[0] <= maxTextsBytes {
 		t.from = v.Offs[0]
 		t.all = string(v.Bytes[t.from:v.Offs[n]])
 	}

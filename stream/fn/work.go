@@ -195,6 +195,12 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	if units += fixed; units > x.most() {
 		return value.NullDatum, units, ErrCallWork // fail without doing the work
 	}
+	if f.Work.Recompile > 0 && f.Work.Bytes == 0 {
+		m.scan(a)
+	}
+	if m.Detailed && units > m.Left {
+		return value.NullDatum, units, ErrWork
+	}
 	x.begin()
 	if d, err = call(x, a); err != nil {
 		d = value.NullDatum
@@ -251,6 +257,9 @@ func (w *Work) of(a []value.Datum) (size int, units int64) {
 // Metered calls f for one row and charges the meter in x.
 func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	m := x.Env.Meter
+	if f.Work.Bytes == 0 {
+		m.scan(a)
+	}
 	if m.ParseValues(a...); m.Out() {
 		return ErrWork
 	}
@@ -270,7 +279,7 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 
 // begin resets the step count for a new call.
 func (x *Context) begin() {
-	x.Steps = 0
+	x.Steps, x.paid = 0, growth{metered: x.Env.Meter.Detailed}
 	if x.re != nil {
 		x.re.Allow(x.steps())
 	}

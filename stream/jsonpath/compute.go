@@ -54,6 +54,9 @@ func (e *eval) binary(n *node, j value.JSON, out *items) result {
 		return e.fail(stateSingleton,
 			"right operand of jsonpath operator "+n.name+" is not a single numeric value")
 	}
+	if !e.read(&x) || !e.read(&y) {
+		return failed
+	}
 	d, err := compute(n.name, x, y)
 	if err != nil {
 		e.err = err
@@ -102,6 +105,9 @@ func (e *eval) unary(n *node, j value.JSON, out *items) result {
 		}
 		if asked {
 			return found
+		}
+		if !e.charge(stepCalls) || !e.read(&v) {
+			return failed
 		}
 		if n.name == "-" {
 			v = negated(v)
@@ -154,10 +160,16 @@ func (e *eval) method(n *node, j value.JSON, out *items, unwrap bool) result {
 	if unwrap && j.Kind == value.JSONArray {
 		return e.unwrapped(n, j, out)
 	}
+	if !e.read(&j) {
+		return failed
+	}
 	switch n.name {
 	case "keyvalue":
 		return e.keyValue(n, j, out)
 	case "double":
+		if !e.charge(doubleCalls) {
+			return failed
+		}
 		return e.double(n, j, out)
 	}
 	if j.Kind != value.JSONNumber {

@@ -107,7 +107,7 @@ func (e *eval) pairs(n *node, j value.JSON) truth {
 	ok, unknown := false, false
 	for _, a := range left {
 		for _, b := range right {
-			if !e.step(1) {
+			if !e.step(1) || !e.read(&a) || !e.read(&b) {
 				return isUnknown
 			}
 			switch e.pair(n, a, b) {
@@ -145,6 +145,9 @@ func (e *eval) pair(n *node, a, b value.JSON) truth {
 			return isUnknown
 		}
 		m := e.matcher(n.re)
+		if e.meter != nil { // a match that exceeds this is certain to exhaust the budget
+			m.Allow(int(min(e.meter.CallsLeft(), regex.MaxSteps)) + matcherSteps)
+		}
 		ok, err := m.Match(a.Str)
 		if !e.step(m.Steps() / 8) {
 			return isUnknown
@@ -162,7 +165,7 @@ func (e *eval) pair(n *node, a, b value.JSON) truth {
 func (e *eval) matcher(re *regex.Regexp) *regex.Matcher {
 	if e.re == nil || e.re.Regexp() != re {
 		e.re = re.Matcher()
-		e.step(1000) // as making one is no cheaper
+		e.count(matcherSteps)
 	}
 	return e.re
 }

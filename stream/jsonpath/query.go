@@ -34,6 +34,7 @@ type eval struct {
 	lax        bool
 	ignore     bool // structural errors
 	steps      int
+	meter      Meter
 	re         *regex.Matcher // the last one
 	objects    int64          // that keyvalue() met
 	err        *value.Error   // the last error
@@ -88,7 +89,9 @@ func (p *Path) start(root, vars value.JSON) (*eval, *value.Error) {
 			SQLState: value.StateBadParameter, Msg: `"vars" argument is not an object`,
 		}
 	}
-	return &eval{root: root, vars: vars, current: root, lax: !p.strict, ignore: !p.strict}, nil
+	return &eval{
+		root: root, vars: vars, current: root, lax: !p.strict, ignore: !p.strict, meter: p.meter,
+	}, nil
 }
 
 func (e *eval) failure() *value.Error {
@@ -126,8 +129,11 @@ func (e *eval) tell(steps *int) {
 	}
 }
 
-// step counts n steps; false if there were too many.
-func (e *eval) step(n int) bool {
+// step charges for n steps and counts them.
+func (e *eval) step(n int) bool { return e.charge(stepCalls*n) && e.count(n) }
+
+// count counts n steps; false if there were too many.
+func (e *eval) count(n int) bool {
 	if e.steps += n; e.steps > MaxSteps {
 		e.abort(value.Errorf(value.StateTooLarge, "a path takes more than %d steps", MaxSteps))
 		return false
@@ -359,6 +365,9 @@ func (e *eval) position(n *node, j value.JSON) (int64, bool) {
 	}
 	if len(seq.list) != 1 || seq.list[0].Kind != value.JSONNumber {
 		e.fail(stateSubscript, "jsonpath array subscript is not a single numeric value")
+		return 0, false
+	}
+	if !e.read(&seq.list[0]) {
 		return 0, false
 	}
 	num, wide := seq.list[0].Numeric()

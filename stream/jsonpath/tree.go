@@ -16,6 +16,7 @@ const (
 type Path struct {
 	strict bool
 	root   *node
+	meter  Meter // nil if evaluation is not charged
 }
 
 type kind uint8

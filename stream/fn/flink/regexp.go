@@ -36,7 +36,7 @@ func regexpExtract(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return value.NullDatum, m.err
 	}
 	m.text, m.group, m.steps = a[0].S, int(a[2].I), 0
-	match, ok := m.find()
+	match, ok := m.find(int(min(regex.MaxSteps, x.CallsLeft()))) // a step costs more than a call
 	x.Steps, m.text = x.Steps+m.steps, ""
 	switch {
 	case !ok:
@@ -48,11 +48,11 @@ func regexpExtract(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewText(a[0].S[match.start:match.end]), nil
 }
 
-// find returns the thread of the first match. ok is false if it exceeds regex.MaxSteps.
-func (m *matcher) find() (match thread, ok bool) {
+// find returns the thread of the first match. ok is false if it exceeds maxSteps.
+func (m *matcher) find(maxSteps int) (match thread, ok bool) {
 	clear(m.added)
 	match, m.next = thread{-1, -1, -1}, m.next[:0]
-	for at := 0; m.steps <= regex.MaxSteps; {
+	for at := 0; m.steps <= maxSteps; {
 		if match.pc < 0 {
 			m.add(thread{0, -1, -1}, at)
 		}

@@ -13,6 +13,9 @@ func textCastFunctions() []*fn.Form {
 			continue
 		}
 		m.add(value.Text, k, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if err := x.ChargeInput(a[0].S); err != nil {
+				return value.NullDatum, err
+			}
 			return value.Parse(a[0].S, x.Type)
 		})
 	}

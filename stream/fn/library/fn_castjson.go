@@ -27,6 +27,9 @@ func jsonCastFunctions() []*fn.Form {
 				return value.NullDatum, jsonCastError(j, k)
 			}
 			if j.Wide != "" && k.Class() == value.ClassFloat {
+				if err := x.ChargeInput(j.Wide); err != nil {
+					return value.NullDatum, err
+				}
 				return value.Parse(j.Wide, x.Type)
 			}
 			d, err := j.Numeric()

@@ -206,9 +206,12 @@ func distinctTest(name string, k value.Kind, want bool) *fn.Form {
 // extreme defines GREATEST (sign 1) or LEAST (sign -1). NULLs are ignored, and the first of equal
 // values wins.
 func extreme(name string, k value.Kind, compare comparator, sign int) *fn.Form {
-	return fn.Define(name, k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	return fn.Define(name, k, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		best := value.NullDatum
 		for _, d := range a {
+			if err := x.ChargeCompare(&best); err != nil {
+				return value.NullDatum, err
+			}
 			if !d.IsNull() && (best.IsNull() || compare(d, best) == sign) {
 				best = d
 			}

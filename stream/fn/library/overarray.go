@@ -107,6 +107,9 @@ func overElems(
 			continue
 		}
 		args[1] = e
+		if err := x.ChargeCompare(&v); err != nil {
+			return value.NullDatum, err
+		}
 		if err := x.Inner(op, args); err != nil {
 			return value.NullDatum, err
 		}

@@ -118,7 +118,7 @@ func EvalSet(
 			return nil
 		}
 	}
-	if x.Env.Meter != nil && f.Work != (fn.Work{}) {
+	if m := x.Env.Meter; m != nil && (m.Detailed || f.Work != fn.Work{}) {
 		return f.Metered(x, args, emit)
 	}
 	return f.Rows(x, args, emit)

@@ -210,6 +210,9 @@ func (m *memberSetter) setInArray(j *value.JSON, level int) *value.Error {
 		if m.padding -= i - n; m.padding < 0 {
 			return m.x.TooLong()
 		}
+		if err := m.x.Charge(fn.ElementCalls * (i - n)); err != nil {
+			return err
+		}
 		m.x.Env.Limits.Hold(2 * fn.DatumBytes * i)
 		j.Elems = append(append(j.Elems, make([]value.JSON, i-n)...), m.empty(level+1))
 	}

@@ -37,7 +37,9 @@ type pathScalar func(c pathCall) (value.Datum, *value.Error)
 // it.
 func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, silent bool) pathCall {
 	c := pathCall{x: x, path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
-	c.scaled = d.scaled
+	if c.scaled = d.scaled; x.Env.Meter.IsDetailed() {
+		c.path = p.Metered(x)
+	}
 	if !silent { // the operators have no variables and treat references to them as null
 		c.vars = value.JSON{Kind: value.JSONObject}
 	}

@@ -103,7 +103,7 @@ func bucketsOf() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.ScalarKinds() {
 		fs = append(fs, fn.Define("width_bucket", value.Int4,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				elems := value.ArrayElems(a[1])
 				for _, e := range elems {
 					if e.IsNull() {
@@ -114,6 +114,9 @@ func bucketsOf() []*fn.Form {
 				}
 				lo, hi := 0, len(elems)
 				for lo < hi {
+					if err := x.ChargeCompare(&a[0]); err != nil {
+						return value.NullDatum, err
+					}
 					mid := (lo + hi) / 2
 					if value.Compare(a[0], elems[mid]) < 0 {
 						hi = mid

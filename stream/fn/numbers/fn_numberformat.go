@@ -26,11 +26,11 @@ func numberFormats() []*fn.Form {
 		{value.Float8, formatFloat},
 	} {
 		fs = append(fs,
-			fn.Define("to_char", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			fn.Define("to_char", t, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				if a[1].S == "" {
 					return value.NewText(""), nil
 				}
-				n, err := readNumberFormat(a[1].S)
+				n, err := readNumberFormat(x, a[1].S)
 				if err != nil {
 					return value.NullDatum, err
 				}
@@ -40,11 +40,11 @@ func numberFormats() []*fn.Form {
 					"to_char(1234.5, 'FM9,999.00')", "1,234.50"))
 	}
 	return append(fs, fn.Define("to_number", value.Numeric,
-		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[1].S == "" {
 				return value.NullDatum, nil
 			}
-			n, err := readNumberFormat(a[1].S)
+			n, err := readNumberFormat(x, a[1].S)
 			if err != nil {
 				return value.NullDatum, err
 			}

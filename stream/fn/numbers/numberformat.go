@@ -39,11 +39,14 @@ const (
 )
 
 // readNumberFormat takes a format apart.
-func readNumberFormat(f string) (*numberFormat, *value.Error) {
+func readNumberFormat(x *fn.Context, f string) (*numberFormat, *value.Error) {
 	if len(f) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
 	}
-	n := &numberFormat{}
+	if err := x.ChargeFormat(len(f)); err != nil {
+		return nil, err
+	}
+	n := &numberFormat{parts: make([]numberPart, 0, len(f))}
 	for f != "" {
 		if w := numberWord(f); w != "" {
 			n.parts = append(n.parts, numberPart{word: w, text: f[:len(w)]})
@@ -85,7 +88,8 @@ func literalPart(f string) (texts []string, rest string) {
 // numberWord is the word that f begins with, in upper case.
 func numberWord(f string) string {
 	for _, w := range numberWords {
-		if len(f) >= len(w) && (f[:len(w)] == w || f[:len(w)] == fn.MapASCII(w, 'A', 'Z')) {
+		if len(f) >= len(w) && f[0]|0x20 == w[0]|0x20 &&
+			(f[:len(w)] == w || f[:len(w)] == fn.MapASCII(w, 'A', 'Z')) {
 			return w
 		}
 	}

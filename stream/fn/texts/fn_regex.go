@@ -1,6 +1,8 @@
 package texts
 
 import (
+	"cmp"
+
 	"weir/stream/fn"
 	"weir/stream/regex"
 	"weir/stream/value"
@@ -122,6 +124,9 @@ func substringSimilar(by compiler) *fn.Form {
 	t := value.Text
 	o := regexOptions{by: by, pattern: 1, flags: -1, name: "substring"}
 	call := func(x *fn.Context, a []value.Datum, text string) (value.Datum, *value.Error) {
+		if err := cmp.Or(x.ChargeBytes(len(text)), x.ChargePattern(text)); err != nil {
+			return value.NullDatum, err
+		}
 		p, err := o.compile(text, "")
 		if err != nil {
 			return value.NullDatum, err
@@ -141,7 +146,7 @@ func substringSimilar(by compiler) *fn.Form {
 func splitRegex(x *fn.Context, m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
 	var parts []value.Datum
 	last := 0
-	err := eachMatch(m, s, 0, true, func(loc []int) bool {
+	err := eachMatch(x, m, s, 0, true, func(loc []int) bool {
 		parts = append(parts, value.NewText(s[last:loc[0]]))
 		last = loc[1]
 		return x.FitsArray(len(parts) + 1)
@@ -206,8 +211,17 @@ func emitMatches(
 	if err != nil {
 		return err
 	}
-	return eachMatch(x.Matcher(p.re), a[0].S, 0, false, func(loc []int) bool {
+	var fault *value.Error
+	err = eachMatch(x, x.Matcher(p.re), a[0].S, 0, false, func(loc []int) bool {
+		size := 0
+		for i := 2; i < len(loc); i += 2 { // nested groups repeat the text
+			size += loc[i+1] - loc[i]
+		}
+		if fault = x.ChargeBytes(size); fault != nil {
+			return false
+		}
 		emit([]value.Datum{value.NewArray(value.Of(value.Text), groupTexts(a[0].S, loc))})
 		return p.global
 	})
+	return cmp.Or(err, fault)
 }

@@ -1,6 +1,7 @@
 package texts
 
 import (
+	"cmp"
 	"unicode/utf8"
 
 	"weir/stream/fn"
@@ -106,10 +107,10 @@ func intAt(a []value.Datum, i int, missing int64) int64 {
 }
 
 func regexCount(
-	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	x *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
 ) (value.Datum, *value.Error) {
 	n := int32(0)
-	err := eachMatch(m, a[0].S, startOffset(a[0].S, intAt(a, 2, 1)), false, func([]int) bool {
+	err := eachMatch(x, m, a[0].S, startOffset(a[0].S, intAt(a, 2, 1)), false, func([]int) bool {
 		n++
 		return true
 	})
@@ -119,13 +120,13 @@ func regexCount(
 // nthMatch returns the place of a group of match number n, nil if there is none. Of a pattern
 // without groups group 1 is the match.
 func nthMatch(
-	m *regex.Matcher, s string, start, n, group int64,
+	x *fn.Context, m *regex.Matcher, s string, start, n, group int64,
 ) (loc []int, err *value.Error) {
 	groups := m.Regexp().Groups()
 	if groups == 0 && group == 1 {
 		group = 0
 	}
-	err = eachMatch(m, s, startOffset(s, start), false, func(l []int) bool {
+	err = eachMatch(x, m, s, startOffset(s, start), false, func(l []int) bool {
 		n--
 		loc = l
 		return n > 0
@@ -137,10 +138,10 @@ func nthMatch(
 }
 
 func regexInstr(
-	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	x *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
 ) (value.Datum, *value.Error) {
 	end := intAt(a, 4, 0)
-	loc, err := nthMatch(m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 6, 0))
+	loc, err := nthMatch(x, m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 6, 0))
 	if err != nil {
 		return value.NullDatum, err
 	}
@@ -151,9 +152,9 @@ func regexInstr(
 }
 
 func regexSubstr(
-	_ *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
+	x *fn.Context, m *regex.Matcher, _ bool, a []value.Datum,
 ) (value.Datum, *value.Error) {
-	loc, err := nthMatch(m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 5, 0))
+	loc, err := nthMatch(x, m, a[0].S, intAt(a, 2, 1), intAt(a, 3, 1), intAt(a, 5, 0))
 	if err != nil || loc == nil {
 		return value.NullDatum, err
 	}
@@ -173,17 +174,21 @@ func regexReplace(
 	n = intAt(a, 4, n)
 	from := startOffset(s, intAt(a, 3, 1))
 	var out []byte
+	var fault *value.Error
 	copied, count := 0, int64(0)
-	err := eachMatch(m, s, from, false, func(loc []int) bool {
+	err := eachMatch(x, m, s, from, false, func(loc []int) bool {
 		if count++; n > 0 && count != n {
 			return true
+		}
+		if fault = x.ChargeBytes(len(with)); fault != nil { // it may refer only to empty groups
+			return false
 		}
 		out = append(out, s[copied:loc[0]]...)
 		out = appendReplacement(x, out, s, with, loc)
 		copied = loc[1]
 		return n == 0 && x.Fits(len(out))
 	})
-	if err != nil {
+	if err = cmp.Or(err, fault); err != nil {
 		return value.NullDatum, err
 	}
 	return x.TextResult(string(append(out, s[copied:]...)))

@@ -94,10 +94,13 @@ func regexFunction(o regexOptions, ret fn.Shape, call regexScalar, args ...fn.Sh
 // visit says no. plain leaves out empty matches at the start, at the end and behind another match.
 // Source: setup_regexp_matches of PostgreSQL's regexp.c.
 func eachMatch(
-	m *regex.Matcher, s string, from int, plain bool, visit func(loc []int) bool,
+	x *fn.Context, m *regex.Matcher, s string, from int, plain bool, visit func(loc []int) bool,
 ) *value.Error {
 	last := 0
 	for from <= len(s) {
+		if !x.AffordsSteps(m.Spent()) { // the fast paths of Find ignore its allowance
+			return fn.ErrWork
+		}
 		loc, err := m.Find(s, from)
 		if err != nil {
 			return err

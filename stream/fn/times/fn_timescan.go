@@ -14,8 +14,8 @@ func timeReaders() []*fn.Form {
 			Describe("Converts a string to a date according to a format.",
 				"to_date('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05"),
 		fn.Define("to_timestamp", value.TimestampTZ,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				s, err := scanTime(a[1].S, a[0].S, false)
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				s, err := scanTime(x, a[1].S, a[0].S, false)
 				if err != nil {
 					return value.NullDatum, err
 				}
@@ -34,8 +34,8 @@ func timeReaders() []*fn.Form {
 
 func toDate(exact bool) *fn.Form {
 	return fn.Define("to_date", value.Date,
-		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			s, err := scanTime(a[1].S, a[0].S, exact)
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			s, err := scanTime(x, a[1].S, a[0].S, exact)
 			if err != nil {
 				return value.NullDatum, err
 			}

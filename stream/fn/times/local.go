@@ -138,8 +138,8 @@ func formatLocal(exact bool) Local {
 
 // scanLocal returns to_timestamp. Its exact variant rounds to the precision of FF1 to FF5.
 func scanLocal(exact bool) Local {
-	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		scan, err := scanTime(a[1].S, a[0].S, exact)
+	return func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		scan, err := scanTime(x, a[1].S, a[0].S, exact)
 		if err != nil {
 			return value.NullDatum, err
 		}

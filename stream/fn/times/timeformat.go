@@ -91,7 +91,7 @@ func (p *timePart) cutPrefixes(f string, exact bool) string {
 // timeWord is the word that f begins with, in upper case.
 func timeWord(f string, exact bool) string {
 	for _, w := range timeWords {
-		if len(f) < len(w) || !strings.EqualFold(f[:len(w)], w) {
+		if len(f) < len(w) || f[0]|0x20 != w[0]|0x20 || !strings.EqualFold(f[:len(w)], w) {
 			continue
 		}
 		anyCase := !exact
@@ -210,6 +210,9 @@ func appendTime[T string | []byte](x *fn.Context, dst []byte, format T, f *field
 	}
 	if len(format) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
+	}
+	if err := x.ChargeFormat(len(format)); err != nil {
+		return nil, err
 	}
 	kept, ok := x.Cache.(*keptFormat)
 	if !ok || string(format) != x.CacheKey {

@@ -37,9 +37,12 @@ func isSeparator(c byte) bool {
 }
 
 // scanTime reads the fields of a text.
-func scanTime(format, in string, exact bool) (*timeScan, *value.Error) {
+func scanTime(x *fn.Context, format, in string, exact bool) (*timeScan, *value.Error) {
 	if len(format) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
+	}
+	if err := x.ChargeFormat(len(format)); err != nil {
+		return nil, err
 	}
 	s := &timeScan{parts: parseTimeFormat(format, exact), in: in, got: map[string]int64{}}
 	for i, p := range s.parts {
