@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -121,8 +123,25 @@ func (p *picker) take(i int32, k int) {
 	p.at[i] = int32(k & p.from[len(p.from)-1].Mask)
 }
 
-func (p *picker) column(t value.Type) fn.Operand {
+// bytes returns the total length of the chosen values, which must have variable length.
+func (p *picker) bytes() (n int) {
+	for i, s := range p.src {
+		if s >= 0 && !p.from[s].Vec.IsNull(int(p.at[i])) {
+			n += len(p.from[s].Vec.Text(int(p.at[i])))
+		}
+	}
+	return n
+}
+
+func (p *picker) column(r *run, sel []int32, t value.Type) fn.Operand {
 	out := value.NewVec(t, len(p.src))
+	if r.env.Meter.IsDetailed() && t.Kind.Class() == value.ClassBytes {
+		size := p.bytes()
+		if !r.env.Meter.AffordsResults(int64(size)) {
+			return r.stop(sel, len(p.src), "", t)
+		}
+		out.Bytes = slices.Grow(out.Bytes, size)
+	}
 	for i, s := range p.src {
 		if s < 0 {
 			out.AppendNull()
@@ -174,7 +193,7 @@ func (c *caseNode) eval(r *run, sel []int32, n int) fn.Operand {
 		branch(taken[:took], c.thens[w])
 	}
 	branch(u.at, c.otherwise)
-	return p.column(c.t)
+	return p.column(r, sel, c.t)
 }
 
 // coalesceNode evaluates each argument of COALESCE only for the rows that are still NULL.
@@ -205,5 +224,5 @@ func (c *coalesceNode) eval(r *run, sel []int32, n int) fn.Operand {
 		}
 		u.keep(kept)
 	}
-	return p.column(c.t)
+	return p.column(r, sel, c.t)
 }

@@ -106,3 +106,49 @@ func (r *run) holdCopies(o fn.Operand, n int) {
 		r.env.Limits.Hold(int64(len(o.Text(0))) * int64(n))
 	}
 }
+
+// chargeGather charges a detailed meter for copying the selected values of a column, which each
+// reference in a branch does.
+func chargeGather(m *fn.Meter, v *value.Vec, sel []int32) {
+	const freeRowBytes, bytesPerCall = 64, 8
+	size := -freeRowBytes * len(sel)
+	if !m.IsDetailed() || len(v.Bytes)+size <= 0 {
+		return
+	}
+	for _, i := range sel {
+		size += len(v.Text(int(i)))
+	}
+	m.Surcharge(int64(max(0, size) / bytesPerCall))
+}
+
+// textBytes returns the total length of the operands in rows lo..hi-1.
+func textBytes(args []fn.Operand, lo, hi int) (n int64) {
+	for _, a := range args {
+		switch {
+		case lo == hi || a.Vec.Type.Kind.Class() != value.ClassBytes:
+		case a.Mask == 0:
+			n += int64(hi-lo) * int64(len(a.Text(0)))
+		default:
+			n += int64(a.Vec.Offs[hi] - a.Vec.Offs[lo])
+		}
+	}
+	return n
+}
+
+// ProjectRow evaluates expressions over one row. Columns and constants cost no calls, so a detailed
+// meter is charged for the size by which the result exceeds the row.
+func ProjectRow(list []Expr, row []value.Datum, env fn.Env) ([]value.Datum, *value.Error) {
+	const datumBytes = 80
+	out := make([]value.Datum, len(list))
+	for i, e := range list {
+		var err *value.Error
+		if out[i], err = EvalRow(e, row, env); err != nil {
+			return nil, err
+		}
+	}
+	added := datumBytes*(len(out)-len(row)) + value.TextBytes(out) - value.TextBytes(row)
+	if env.Meter.Made(int64(max(0, added))); env.Meter.Overdrawn() {
+		return nil, fn.ErrWork
+	}
+	return out, nil
+}

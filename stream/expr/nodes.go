@@ -68,6 +68,9 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 			c.charge(r, n, args)
 		}
 	}
+	if r.env.Meter.Overdrawn() {
+		return c.stop(r, sel, n)
+	}
 	var out *value.Vec
 	switch {
 	case c.f.Kernel != nil:
@@ -171,7 +174,7 @@ func (c *callNode) loop(
 		}
 		x.Held = len(out.Bytes)
 		d, err := value.NullDatum, fn.ErrWork
-		if !c.parses || !r.env.Meter.IsDetailed() || !r.env.Meter.Out() {
+		if r.env.Meter.AffordsResults(int64(len(out.Bytes))) {
 			d, err = c.scalar(x, in.datums)
 		}
 		if err != nil {

@@ -70,6 +70,9 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value
 			env.Meter.ParseValues(args...)
 			defer func() { env.Meter.ParseValues(d) }()
 		}
+		if env.Meter.Out() {
+			return value.NullDatum, fn.ErrWork
+		}
 	}
 	if anyNull && !f.Nullable {
 		return value.NullDatum, nil
@@ -85,6 +88,7 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value
 	if d, err = f.Scalar(x, args); err != nil {
 		return value.NullDatum, err
 	}
+	env.Meter.Made(int64(len(d.S)))
 	return d, nil
 }
 

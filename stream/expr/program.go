@@ -36,6 +36,15 @@ func Compile(e Expr) (*Program, error) {
 // Type returns the type of the result.
 func (p *Program) Type() value.Type { return p.t }
 
+// ConstantBytes returns the length of the value if the expression is a constant, and otherwise 0.
+// Eval copies it for each row without charging for that.
+func (p *Program) ConstantBytes() int64 {
+	if c, ok := p.root.(constNode); ok {
+		return int64(len(c.v.Bytes))
+	}
+	return 0
+}
+
 // Eval evaluates the expression for every row of b. The column has NULL at rows with an error;
 // errors are in ascending order of rows, one a row. The column may share storage with b.
 func (p *Program) Eval(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
@@ -208,9 +217,12 @@ func (c *compiler) all(es []Expr) []node {
 
 type columnNode int
 
-func (c columnNode) eval(r *run, sel []int32, _ int) fn.Operand {
+func (c columnNode) eval(r *run, sel []int32, n int) fn.Operand {
 	v := r.b.Cols[c]
 	if sel != nil && len(sel) != v.Len() { // it ascends, so as many rows as there are are all
+		if chargeGather(r.env.Meter, v, sel); r.env.Meter.Overdrawn() {
+			return r.stop(sel, n, "", v.Type)
+		}
 		v = v.Gather(sel)
 	}
 	return fn.Column(v)

@@ -84,6 +84,11 @@ func (c *rowNode) eval(r *run, sel []int32, n int) fn.Operand {
 	args, whole := make([]fn.Operand, len(c.args)), make([]fn.Texts, len(c.args))
 	for j, a := range c.args {
 		args[j] = a.eval(r, sel, n)
+	}
+	if !r.env.Meter.AffordsResults(textBytes(args, 0, n)) {
+		return r.stop(sel, n, rowFunc, c.t)
+	}
+	for j := range args {
 		whole[j] = fn.TextsOf(args[j].Vec)
 	}
 	out, limit := value.NewVec(c.t, n), r.env.Limits.MaxValue()
@@ -91,8 +96,12 @@ func (c *rowNode) eval(r *run, sel []int32, n int) fn.Operand {
 		out.Bytes = binary.AppendUvarint(out.Bytes, uint64(len(args)))
 		for j, a := range args {
 			out.Bytes = value.AppendRecordField(out.Bytes, whole[j].Datum(a.Vec, i&a.Mask))
+			if len(out.Bytes)-int(out.Offs[i]) > limit {
+				break
+			}
 		}
 		if r.env.Limits.Hold(int64(len(out.Bytes))); len(out.Bytes)-int(out.Offs[i]) > limit {
+			r.env.Meter.Made(textBytes(args, i, i+1))
 			out.Bytes = out.Bytes[:out.Offs[i]]
 			r.fail(rowAt(sel, i), rowFunc, r.env.Limits.TooLong())
 			out.AppendNull()
@@ -121,10 +130,7 @@ func (c *fieldNode) eval(r *run, sel []int32, n int) fn.Operand {
 			m.Surcharge(int64(c.index + len(arg.Text(i))/fieldBytes))
 		}
 		if m.Out() {
-			for i := range n {
-				r.fail(rowAt(sel, i), rowFunc, fn.ErrWork)
-			}
-			return fn.Single(allNull(c.t, 1))
+			return r.stop(sel, n, rowFunc, c.t)
 		}
 	}
 	whole := fn.TextsOf(arg.Vec)
@@ -151,6 +157,13 @@ func evalRowForm(e *Row, row []value.Datum, env fn.Env) (value.Datum, *value.Err
 			return value.NullDatum, err
 		}
 		fields[i] = d
+	}
+	size := value.TextBytes(fields)
+	if size > env.Limits.MaxValue() {
+		return value.NullDatum, env.Limits.TooLong()
+	}
+	if env.Meter.Made(int64(size)); env.Meter.Overdrawn() {
+		return value.NullDatum, fn.ErrWork
 	}
 	d := value.NewRecord(fields)
 	if len(d.S) > env.Limits.MaxValue() {

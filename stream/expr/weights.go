@@ -15,7 +15,14 @@ const (
 	weightBatch   = 32 // charged once per batch, regardless of its size
 )
 
+// Each argument beyond freeArguments adds weightArgument.
+const freeArguments, weightArgument = 8, 4
+
 func weightOf(e *Call) int64 {
+	return weightOfTypes(e) + weightArgument*int64(max(0, len(e.Args)-freeArguments))
+}
+
+func weightOfTypes(e *Call) int64 {
 	if c := e.T.Kind.Class(); c == value.ClassBytes || c == value.ClassDecimal {
 		return weightLong
 	}
@@ -54,10 +61,7 @@ func (l longNode) eval(r *run, sel []int32, n int) fn.Operand {
 		return l.node.eval(r, sel, n)
 	}
 	if m.Out() {
-		for i := range n {
-			r.fail(rowAt(sel, i), "", fn.ErrWork)
-		}
-		return fn.Single(allNull(l.t, 1))
+		return r.stop(sel, n, "", l.t)
 	}
 	o := l.node.eval(r, sel, n)
 	if v := o.Vec; v.Len() > 0 {
@@ -65,7 +69,9 @@ func (l longNode) eval(r *run, sel []int32, n int) fn.Operand {
 		if o.Mask == 0 {
 			size *= int64(n)
 		}
-		m.Made(size)
+		if m.Made(size); m.Out() { // before a single value is copied for each row
+			return r.stop(sel, n, "", l.t)
+		}
 	}
 	return o
 }

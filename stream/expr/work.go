@@ -31,10 +31,15 @@ func (r *run) alive(sel []int32, n int) int {
 
 // stop fails all selected rows because the work budget for calls is exhausted.
 func (c *callNode) stop(r *run, sel []int32, n int) fn.Operand {
+	return r.stop(sel, n, c.fn, c.t)
+}
+
+// stop is callNode.stop for any node of type t.
+func (r *run) stop(sel []int32, n int, id fn.Func, t value.Type) fn.Operand {
 	for i := range n {
-		r.fail(rowAt(sel, i), c.fn, fn.ErrWork)
+		r.fail(rowAt(sel, i), id, fn.ErrWork)
 	}
-	return fn.Single(allNull(c.t, 1))
+	return fn.Single(allNull(t, 1))
 }
 
 // metered is the variant of loop for a function that declares its work. A call with constant
@@ -46,11 +51,18 @@ func (c *callNode) metered(
 	if constant {
 		rows, times = 1, int64(r.alive(sel, n))
 	}
+	if times == 0 && r.env.Meter.IsDetailed() {
+		// The call would be free, and could fail for lack of budget without exhausting it.
+		return fn.Single(allNull(c.t, 1))
+	}
 	out, in, fixed := value.NewVec(c.t, rows), newArguments(args), c.work
 	if c.anew && r.env.Meter.IsDetailed() {
 		fixed = c.f.FixedWork(false)
 	}
 	for i := range rows {
+		if !r.env.Meter.AffordsResults(int64(len(out.Bytes))) {
+			return c.stop(r, sel, n)
+		}
 		if !constant && r.failed.Get(rowAt(sel, i)) || !in.row(i) && !c.f.Nullable {
 			out.AppendNull()
 			continue
