@@ -1,6 +1,8 @@
 package cost
 
 import (
+	"math"
+
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -124,6 +126,7 @@ func (m *Meter) payLists(n plan.Node) {
 		m.Pay(len(n.PartitionBy) + len(n.Keys))
 		for _, c := range n.Calls {
 			m.Pay(8 + len(c.Call.OrderBy) + len(c.Type.Fields)/typeBytes)
+			m.payShift(n.ShiftExpr(c))
 		}
 	case *plan.TopN:
 		m.Pay(len(n.PartitionBy) + len(n.Keys))
@@ -142,6 +145,21 @@ func (m *Meter) payLists(n plan.Node) {
 		}
 		m.payPattern(n.Pattern)
 	}
+}
+
+// payShift charges for the offset of lag or lead, if it has not been folded. Deriving the
+// properties of a plan evaluates a constant offset without a meter.
+func (m *Meter) payShift(e expr.Expr) {
+	if _, folded := e.(expr.Const); folded || e == nil {
+		return
+	}
+	if m.PayExpr(e); expr.Check(e, []value.Type{}) != nil || !expr.IsConst(e) {
+		return
+	}
+	m.PayPatterns(e)
+	calls := &expr.Meter{Most: math.MaxInt64, Left: m.Left(), Patterns: true, Detailed: true}
+	_, _ = expr.EvalRow(e, nil, expr.Env{Meter: calls})
+	m.Pay(Unit * int(calls.Units))
 }
 
 func typeTicks(fields []plan.Field) (ticks int) {

@@ -181,34 +181,38 @@ func (n *Over) Shift(c OverCall) (by int64, ok bool) {
 	if len(c.Args) < 2 {
 		return 1, true
 	}
-	d, ok := constantColumn(n.Input, c.Args[1])
-	return d.I, ok
+	e := n.ShiftExpr(c)
+	if e == nil || !expr.IsConst(e) {
+		return 0, false
+	}
+	d, err := expr.EvalRow(e, nil, fn.Env{})
+	return d.I, err == nil
 }
 
-// constantColumn returns the value of a column that a projection made of a constant.
-func constantColumn(n Node, col int) (value.Datum, bool) {
-	for {
-		switch m := n.(type) {
+// ShiftExpr returns the expression from which a projection computes the offset of lag or lead, or
+// nil if there is none. The plan need not have passed Check.
+func (n *Over) ShiftExpr(c OverCall) expr.Expr {
+	if c.Func != OverLag && c.Func != OverLead || len(c.Args) < 2 {
+		return nil
+	}
+	for in, col := n.Input, c.Args[1]; ; {
+		switch m := in.(type) {
 		case *Project:
-			e := m.Exprs[col]
-			if c, ok := e.(expr.Column); ok {
-				n, col = m.Input, c.Index
-				continue
+			if col < 0 || col >= len(m.Exprs) { // the result of a window function above m
+				return nil
 			}
-			if expr.IsConst(e) {
-				d, err := expr.EvalRow(e, nil, fn.Env{})
-				return d, err == nil
+			ref, ok := m.Exprs[col].(expr.Column)
+			if !ok {
+				return m.Exprs[col]
 			}
+			in, col = m.Input, ref.Index
 		case *Filter:
-			n = m.Input
-			continue
+			in = m.Input
 		case *Over:
-			if col < len(m.Input.Schema()) {
-				n = m.Input
-				continue
-			}
+			in = m.Input
+		default:
+			return nil
 		}
-		return value.Datum{}, false
 	}
 }
 
