@@ -121,12 +121,27 @@ func (a *Accumulator) canonical(cols []*value.Vec, i int) []*value.Vec {
 	return out
 }
 
+// Prices of the list, in the elements of Meter.Parse.
+const (
+	rowElements = 2  // for decoding a row
+	movedRows   = 32 // rows behind a changed one that count as one element
+)
+
+// elements returns the price of encoding or decoding the given number of bytes of a row.
+func (a *Accumulator) elements(bytes int) int64 {
+	if slices.ContainsFunc(a.cols, func(v *value.Vec) bool { return v.Type.Kind >= value.JSONB }) {
+		return int64(bytes)
+	}
+	return int64(bytes / value.ElementBytes)
+}
+
 // listRow adds to the weight of a row in the list.
 func (a *Accumulator) listRow(cols []*value.Vec, i int, w int64) (before, after int64) {
 	a.key = a.order.AppendKey(a.key[:0], cols, i)
 	at, found := slices.BinarySearchFunc(a.list, a.key, func(l listed, key []byte) int {
 		return bytes.Compare(l.key, key)
 	})
+	a.call.parse(a.elements(len(a.key)) + int64(len(a.list)-at)/movedRows)
 	if !found {
 		a.list = slices.Insert(a.list, at, listed{
 			key: bytes.Clone(a.key), rest: a.order.AppendRest(nil, cols, i),
@@ -151,6 +166,7 @@ func (a *Accumulator) Result() (value.Datum, *value.Error) {
 	case a.linear != nil:
 		a.linear.Load(a.base)
 		a.linear.Merge(0)
+		c.ChargeLinear()
 		return a.linear.Result(c.Func, c.Type)
 	}
 	list := a.list
@@ -168,6 +184,7 @@ func (a *Accumulator) Result() (value.Datum, *value.Error) {
 	}
 	weights := make([]int64, len(list))
 	for i, l := range list {
+		a.call.parse(rowElements + a.elements(len(l.key)+len(l.rest)))
 		key := append([]byte{row.KeyTag}, l.key...)
 		err := a.order.DecodeInto(a.cols, key, l.rest)
 		invariant.Check(err == nil, "own row does not decode: %v", err)

@@ -10,7 +10,8 @@ import (
 )
 
 var _ = keep(&state{
-	make: func(value.Type) Linear { return &grouped[pairs, *pairs]{} },
+	costly: true,
+	make:   func(value.Type) Linear { return &grouped[pairs, *pairs]{} },
 }, aggregates.CovarPop, aggregates.CovarSamp, aggregates.Corr)
 
 // pairs is the state of covar_pop, covar_samp and corr: exact sums over rows in which both y (the

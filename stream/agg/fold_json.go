@@ -83,7 +83,9 @@ func newJSON(size *resultSize, text []byte, t value.Type) (value.Datum, *value.E
 	} else if t.Kind == value.JSONB {
 		parse = value.ParseExactJSON
 	}
-	s, err := parse(string(text))
+	raw := value.Datum{Kind: value.JSONB, S: string(text)}
+	size.raise(&size.length, value.Elements(raw))
+	s, err := parse(raw.S)
 	switch {
 	case err != nil:
 		return value.Datum{}, err

@@ -53,6 +53,8 @@ type Linear interface {
 type state struct {
 	// make returns an empty state for an argument of a type; value.Type{}: there is none.
 	make func(arg value.Type) Linear
+	// costly is set if a result is computed with big numbers.
+	costly bool
 }
 
 // Shares reports whether two additive calls can have one state. One for sums counts as well.

@@ -23,6 +23,12 @@ func (c *Call) charge(calls, bytes int64) {
 	}
 }
 
+func (c *Call) parse(elements int64) {
+	if c.Meter != nil {
+		c.Meter.Parse(elements)
+	}
+}
+
 func (c *Call) chargeRows(n int64) { c.charge(n*c.Func.Def().Work.Row, 0) }
 
 func (c *Call) chargeResults(n int64) { c.charge(n*c.Func.Def().Work.Result, 0) }
@@ -46,5 +52,15 @@ func (c *Call) ChargeOrder(o *Order, cols []*value.Vec, i, j int) {
 	}
 	for _, a := range o.Args {
 		charge(cols[a])
+	}
+}
+
+// costlyElements is the price of a result that is computed with big numbers.
+const costlyElements = 64
+
+// ChargeLinear charges for Linear.Result of an additive call.
+func (c *Call) ChargeLinear() {
+	if states[c.Func].costly {
+		c.parse(costlyElements)
 	}
 }

@@ -24,6 +24,8 @@ type resultSize struct {
 	max    int   // the size that the result may reach
 	paid   int   // the size up to which nothing more is charged
 	factor int64 // memory that is used temporarily for each byte of the result
+	// The elements that have been charged for the first MaxResult bytes, and for the array.
+	short, length int64
 }
 
 // bytesPerCall is how many bytes of a large result take as long as one plain function call.
@@ -38,8 +40,18 @@ func newResultSize(c *Call, factor int64) resultSize {
 	return s
 }
 
+// raise charges for the elements by which n exceeds *paid. The rows of the group do not pay for
+// them, since one row may have any weight.
+func (s *resultSize) raise(paid *int64, n int64) {
+	if n > *paid {
+		s.call.parse(n - *paid)
+		*paid = n
+	}
+}
+
 // fits reports whether the result may grow to n bytes.
 func (s *resultSize) fits(n int) bool {
+	s.raise(&s.short, int64(min(n, MaxResult)-fn.FreeBytes)/value.ElementBytes)
 	if n <= s.paid || s.limits == nil {
 		return n <= s.max
 	}
@@ -55,6 +67,7 @@ func (s *resultSize) fits(n int) bool {
 
 // fitsArray reports whether the result may be an array of n elements.
 func (s *resultSize) fitsArray(n int64) bool {
+	s.raise(&s.length, min(n, int64(s.limits.MaxArray())))
 	if n > value.MaxArrayLen {
 		s.limits.Hold(fn.DatumBytes * min(n, value.MaxQueryArrayLen+1))
 	}

@@ -11,7 +11,8 @@ import (
 )
 
 var _ = keep(&state{
-	make: func(value.Type) Linear { return &grouped[cubes, *cubes]{} },
+	costly: true,
+	make:   func(value.Type) Linear { return &grouped[cubes, *cubes]{} },
 }, aggregates.Skewness)
 
 // cubeZero is the bit position that represents 1 in a sum of cubes, as productZero is in a sum of

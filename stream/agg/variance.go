@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-var _ = keep(&state{make: func(arg value.Type) Linear {
+var _ = keep(&state{costly: true, make: func(arg value.Type) Linear {
 	if arg.Kind == value.Float4 || arg.Kind == value.Float8 {
 		return &grouped[floatSquares, *floatSquares]{}
 	}

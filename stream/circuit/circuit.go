@@ -18,6 +18,9 @@ type Node struct {
 	In []int // numbers of earlier nodes; empty for sources and constants
 	// Relation is the relation of a source, 0 for other nodes.
 	Relation uint32
+	// Repeats is the number of further copies of its input that the operator is charged for, because
+	// its keys repeat a column.
+	Repeats int64
 
 	nested bool // see operator.Cost.Nested
 }
@@ -167,8 +170,12 @@ func (n Node) step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	if ctx.Reserve(max(size, least)); rows > 0 && stateful {
 		ctx.Afford(operator.EntryWork * rows) // it is charged only once it has written them
 		for _, d := range in {
-			ctx.Parse(d.Rows, 1)
+			ctx.Parse(d.Rows, 1+n.Repeats)
 		}
+	}
+	if n.Repeats > 0 {
+		ctx.Reserve(n.Repeats * size)
+		ctx.Charge(0, batch.StoredByteWeight*n.Repeats*size)
 	}
 	ctx.Cost.Nested = n.nested
 	out := n.Op.Step(ctx, in)

@@ -152,6 +152,15 @@ func (c *compiler) node(n plan.Node) (built, error) {
 }
 
 func (c *compiler) build(n plan.Node) (built, error) {
+	b, err := c.operators(n)
+	if repeats := keyRepeats(n) - freeRepeats; err == nil && repeats > 0 {
+		c.nodes[b.at].Repeats = int64(repeats)
+	}
+	return b, err
+}
+
+// operators builds the operators of a node, after those of its inputs.
+func (c *compiler) operators(n plan.Node) (built, error) {
 	c.op++
 	op := c.op
 	switch n := n.(type) {

@@ -82,6 +82,23 @@ func (c *Context) Reread(b *batch.Batch) {
 	}
 }
 
+// Surcharge charges a metered step for as much time as the given number of function calls take.
+func (c *Context) Surcharge(calls int) {
+	if calls > 0 && c.Metered() {
+		c.Env.Meter.Surcharge(int64(calls))
+		c.Afford(0)
+	}
+}
+
+// Copy charges a metered step for a value of the given length that an operator reads or computes.
+// Its output is charged only when it is complete, and not if the changes cancel each other.
+func (c *Context) Copy(bytes int) {
+	if bytes > fn.FreeBytes && c.Metered() {
+		c.Env.Meter.Made(int64(bytes - fn.FreeBytes))
+		c.Afford(0)
+	}
+}
+
 // AggregateMeter implements agg.Meter. It charges the step between Begin and End.
 type AggregateMeter struct {
 	ctx  *Context

@@ -85,8 +85,10 @@ func (e *Emit) hold(ctx *Context, b *batch.Batch) {
 // that is put out.
 func (e *Emit) release(ctx *Context, bound []byte) *batch.Batch {
 	b := batch.NewBuilder(e.types, 0)
-	prefix := len(bound)
+	prefix, fixed, size := len(bound), batch.FixedBytes(e.types), int64(0)
 	e.waiting.Version().Scan(nil, bound, func(key, value []byte) bool {
+		size += max(fixed, int64(len(key)-prefix))
+		ctx.Reserve(size)
 		if err := row.DecodeRowInto(b.Cols, key[prefix:]); err != nil {
 			panic("operator: own waiting row does not decode: " + err.Error())
 		}

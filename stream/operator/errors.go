@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"weir/stream/batch"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -54,6 +55,9 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 	e.input = row.AppendRow(e.input[:0], cols, i)
 	if e.ctx != nil {
 		e.ctx.Charge(int64(ErrorWork+len(cols)), batch.StoredByteWeight*int64(len(e.input)))
+		for _, c := range cols { // for the text form
+			e.ctx.Surcharge(fn.ElementCalls * int(c.ElementsAt(i)))
+		}
 	}
 	e.input = CutErrorInput(e.input)
 	e.text = e.text[:0]

@@ -197,6 +197,9 @@ func (f *Flatten) arguments(ctx *Context, b *batch.Batch) ([][]*value.Vec, value
 	args := make([][]*value.Vec, len(f.spec.Calls))
 	for c, call := range f.spec.Calls {
 		for _, p := range call.Args {
+			copies := int64(b.Len) * p.ConstantBytes()
+			ctx.Reserve(copies)
+			ctx.Charge(0, copies)
 			vec, errs := p.Eval(b, ctx.Env)
 			args[c] = append(args[c], vec)
 			for _, e := range errs {

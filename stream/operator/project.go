@@ -106,6 +106,7 @@ func (p *Project) joined(b *batch.Batch, parts []*batch.Batch) *batch.Batch {
 func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 	cols := make([]*value.Vec, len(p.progs))
 	var failed []fn.RowError
+	var seen value.Bitmap
 	size := int64(0)
 	for j, prog := range p.progs {
 		if c, ok := p.exprs[j].(expr.Const); ok {
@@ -118,12 +119,11 @@ func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 			ctx.Reserve(size)
 		}
 		for _, e := range errs {
-			at, seen := slices.BinarySearchFunc(failed, e.Row,
-				func(x fn.RowError, row int) int { return cmp.Compare(x.Row, row) })
-			if seen {
+			if seen.Get(e.Row) {
 				continue
 			}
-			failed = slices.Insert(failed, at, e)
+			seen.Set(e.Row)
+			failed = append(failed, e)
 			ctx.Errors.Add(p.op, p.names[j], e.Err.SQLState, b.Cols, e.Row, b.Weight(e.Row))
 		}
 	}
@@ -131,6 +131,7 @@ func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 		Cols: cols, Len: b.Len, Weights: b.Weights, Ord: b.Ord, AppendOnly: b.AppendOnly,
 	}
 	if len(failed) > 0 {
+		slices.SortFunc(failed, func(x, y fn.RowError) int { return cmp.Compare(x.Row, y.Row) })
 		res = res.Select(complement(b.Len, failed))
 	}
 	return res

@@ -119,8 +119,8 @@ func (t *TemporalFilter) move(ctx *Context) *batch.Batch {
 	if left == 0 {
 		left = int(^uint(0) >> 1)
 	}
-	entering := t.take(&t.waiting, ctx.Env.Now, 1, left)
-	leaving := t.take(&t.inside, ctx.Env.Now, -1, left-entering.Len)
+	entering := t.take(ctx, &t.waiting, ctx.Env.Now, 1, left)
+	leaving := t.take(ctx, &t.inside, ctx.Env.Now, -1, left-entering.Len)
 	if t.until < 0 || entering.Len == 0 {
 		return batch.Concat(t.types, entering, leaving)
 	}
@@ -139,14 +139,19 @@ func (t *TemporalFilter) move(ctx *Context) *batch.Batch {
 
 // take frees up to limit rows whose time is at or before now; their weights are multiplied by
 // sign.
-func (t *TemporalFilter) take(r *state.Runs, now, sign int64, limit int) *batch.Batch {
+func (t *TemporalFilter) take(
+	ctx *Context, r *state.Runs, now, sign int64, limit int,
+) *batch.Batch {
 	b := batch.NewBuilder(t.types, 0)
 	bound := row.AppendKeyDatum(nil, value.NewTimestamp(now+1))
+	size := int64(0)
 	r.Version().Scan(nil, bound, func(key, weight []byte) bool {
 		if b.Len() >= limit {
 			bound = key
 			return false
 		}
+		size += int64(len(key) - TimeBytes)
+		ctx.Reserve(size)
 		if err := row.DecodeRowInto(b.Cols, key[TimeBytes:]); err != nil {
 			panic("operator: own waiting row does not decode: " + err.Error())
 		}

@@ -185,6 +185,7 @@ func (r *groupRun) read(
 			break
 		}
 		ctx.Again(len(key) + len(stored))
+		ctx.Copy(len(key) - len(group) + len(stored))
 		w, rest := operator.CutWeight(stored)
 		r.key = decodePart(r.order, r.cols, r.key, key[len(group):], rest)
 		r.weights = append(r.weights, w)

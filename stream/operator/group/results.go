@@ -81,6 +81,7 @@ func (o *emitter) emit(key []byte, g int32, weight int64) {
 		case n.key == nil:
 			o.results[c].AppendNull()
 		default:
+			o.ctx.Copy(len(n.key) + len(n.rest))
 			o.key = decodePart(o.a.orderOf(from), o.into(c), o.key, n.key, n.rest)
 		}
 	}
@@ -114,6 +115,7 @@ func (o *emitter) find(c int, key []byte, g int32, weight int64) (err *value.Err
 	case fromRows:
 		n.d = value.NewInt8(a.now.rows)
 	case fromSum:
+		call.ChargeLinear()
 		n.d, err = a.sums[from.at].Result(call.Func, call.Type)
 	case fromFirst:
 		f := a.firsts[from.at]

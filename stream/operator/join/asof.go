@@ -130,10 +130,16 @@ func (m *matches) added(d asofDelta, now state.Version) {
 	for _, at := range d.order {
 		if moment := d.moment(at); last == nil || string(moment) != string(last) {
 			last = moment
-			match = m.right.read(m.j.seek(&cur, moment, d.cuts[at]))
+			match = m.read(m.j.seek(&cur, moment, d.cuts[at]))
 		}
 		m.put(d.e.Rows[at], match, d.e.Weights[at])
 	}
+}
+
+// read charges for decoding a right entry, and returns its number.
+func (m *matches) read(key, stored []byte) int32 {
+	m.ctx.Copy(len(key))
+	return m.right.read(key, stored)
 }
 
 // apart lists the rows of a left delta that match nothing because of a NULL.
@@ -195,8 +201,8 @@ func (m *matches) moved(d asofDelta, left, before, after state.Version) {
 			if same && bytes.Compare(last, low) > 0 {
 				low = last
 			}
-			m.rematch(&rows, low, moment, cut, m.right.read(oldKey, oldValue),
-				m.right.read(newKey, newValue))
+			m.rematch(&rows, low, moment, cut, m.read(oldKey, oldValue),
+				m.read(newKey, newValue))
 		}
 		last, lastCut = moment, cut
 	}
@@ -222,6 +228,7 @@ func (m *matches) rematch(
 		}
 		v := decodeAsof(stored)
 		at := int32(m.left.Len())
+		m.ctx.Copy(len(key))
 		decodeOwn(m.left.Cols, key[v.row:])
 		m.left.Close(1)
 		m.ctx.Bound(2 * m.left.Len())

@@ -46,11 +46,16 @@ func (v *overEval) init() {
 	}
 }
 
+// Prices in function calls: each function beyond freeCalls costs resultCalls for each row, and
+// IGNORE NULLS costs skipCalls for each row that it examines.
+const freeCalls, resultCalls, skipCalls = 4, 16, 1
+
 // run computes everything; the run over the new version also writes running state.
 func (v *overEval) run(isNew bool) {
 	v.new = isNew
 	v.expand()
 	n := v.hi - v.lo
+	v.w.ctx.Surcharge(n * (len(v.vals) - freeCalls) * resultCalls)
 	v.faults = v.faults[:0]
 	for c := range v.vals {
 		v.vals[c] = zeroed(v.vals[c], n)
@@ -113,7 +118,26 @@ func (v *overEval) expand() {
 func (v *overEval) row(unit int) int { return v.w.rowOf(&v.w.list[v.u.entry[unit]]) }
 
 // datum is the value of a column for a unit.
-func (v *overEval) datum(col, unit int) value.Datum { return v.w.rows.Cols[col].Datum(v.row(unit)) }
+func (v *overEval) datum(col, unit int) value.Datum {
+	d := v.w.rows.Cols[col].Datum(v.row(unit))
+	v.w.ctx.Copy(len(d.S))
+	return d
+}
+
+// add adds a row to the accumulator of a call, which may copy its arguments.
+func (v *overEval) add(f group.Accumulator, call *OverCall, row int) {
+	args := call.Args
+	if call.Func == OverAggregate {
+		args = []int{call.Agg.Arg, call.Agg.Extra}
+	}
+	cols := v.w.rows.Cols
+	for _, c := range args {
+		if c >= 0 && len(cols[c].Bytes) > 0 {
+			v.w.ctx.Copy(len(cols[c].Text(row)))
+		}
+	}
+	f.Add(cols, row)
+}
 
 func (v *overEval) orderDatum(unit int) value.Datum {
 	return v.datum(v.w.o.spec.Keys[0].Col, unit)
@@ -174,7 +198,7 @@ func (v *overEval) set(i, c int, f group.Accumulator, own bool) {
 // runAggregate moves the frame of an aggregate along.
 func (v *overEval) runAggregate(c int) {
 	call := &v.w.o.spec.Calls[c]
-	s := slider{f: v.folds[c], v: v}
+	s := slider{f: v.folds[c], v: v, call: call}
 	s.f.Reset()
 	for i := v.lo; i < v.hi; i++ {
 		v.w.ctx.Again(0)
@@ -184,7 +208,7 @@ func (v *overEval) runAggregate(c int) {
 		} else {
 			s.f.Reset()
 			v.each(&call.Frame, i, from, to, func(k int) bool {
-				s.f.Add(v.w.rows.Cols, v.row(k))
+				v.add(s.f, call, v.row(k))
 				return true
 			})
 		}
@@ -205,6 +229,7 @@ func (v *overEval) frame(call *OverCall, i int) (from, to int) {
 type slider struct {
 	f        group.Accumulator
 	v        *overEval
+	call     *OverCall
 	from, to int
 }
 
@@ -221,7 +246,7 @@ func (s *slider) move(from, to int) {
 	}
 	for k := first; k < to; k++ {
 		s.v.w.ctx.Again(0)
-		s.f.Add(s.v.w.rows.Cols, s.v.row(k))
+		s.v.add(s.f, s.call, s.v.row(k))
 	}
 	s.from, s.to = from, to
 }

@@ -86,7 +86,7 @@ func (v *overEval) running(unit int) {
 			if before {
 				v.set(unit-v.lo, c, k, false)
 			}
-			if k.Add(v.w.rows.Cols, row); call.Frame.Mode == plan.FrameRows && !before {
+			if v.add(k, call, row); call.Frame.Mode == plan.FrameRows && !before {
 				v.set(unit-v.lo, c, k, true)
 			}
 		}

@@ -65,7 +65,11 @@ func (v *overEval) nth(call *OverCall, i, from, to int, n int64) int {
 
 // passes reports whether a call passes over unit k.
 func (v *overEval) passes(call *OverCall, k int) bool {
-	return call.IgnoreNulls && v.datum(call.Args[0], k).IsNull()
+	if !call.IgnoreNulls {
+		return false
+	}
+	v.w.ctx.Surcharge(skipCalls)
+	return v.w.rows.Cols[call.Args[0]].IsNull(v.row(k))
 }
 
 // last returns the last unit of a frame that a call sees, -1 if there is none.

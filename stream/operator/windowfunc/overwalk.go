@@ -73,6 +73,7 @@ func (w *overWalk) grow(bytes int) {
 	if w.bytes += bytes; w.ctx.Wide && bytes > 0 {
 		w.ctx.Bound(w.bytes >> 10)
 		w.ctx.Reserve(int64(w.bytes))
+		w.ctx.Copy(bytes)
 	}
 }
 
@@ -218,6 +219,7 @@ func (w *overWalk) rowOf(e *overEntry) int {
 		if e.delta >= 0 {
 			w.rows.AddFrom(w.l.b.Cols, int(w.l.row(e.delta)), 1)
 		} else {
+			w.ctx.Copy(len(e.key))
 			decodeRow(w.rows.Cols, e.key, e.at)
 			w.rows.Close(1)
 		}

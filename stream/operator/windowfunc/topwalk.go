@@ -258,6 +258,7 @@ func (w *topWalk) rowOf(e *topEntry) int32 {
 	}
 	if e.row < 0 {
 		e.row = int32(w.l.b.Len + w.stored.Len())
+		w.ctx.Copy(len(e.key))
 		decodeRow(w.stored.Cols, e.key, e.at)
 		w.stored.Close(1)
 	}
