@@ -44,9 +44,9 @@ func (r *Returned) add(vals []value.Datum, env expr.Env) *tx.Reject {
 		r.raw = append(r.raw, vals)
 		return nil
 	}
-	out, rej := EvalAll(r.exprs, vals, env)
-	if rej != nil {
-		return rej
+	out, fault := expr.ProjectRow(r.exprs, vals, env)
+	if fault != nil {
+		return tx.RejectSQL(fault.SQLState, fault.Msg)
 	}
 	return r.emit(out)
 }
@@ -69,7 +69,11 @@ func (r *Returned) Answer(ask func(rows [][]value.Datum) ([][]value.Datum, *tx.R
 
 // emit accounts for one result row, adds it to the digest, and keeps it if requested.
 func (r *Returned) emit(out []value.Datum) *tx.Reject {
-	if r.size += len(row.AppendRowDatums(nil, out)); r.size > ReturningBytes {
+	size := value.TextBytes(out)
+	if size <= ReturningBytes {
+		size = len(row.AppendRowDatums(nil, out))
+	}
+	if r.size += size; r.size > ReturningBytes {
 		return tx.RejectSQL("54000", "the result of RETURNING exceeds the fixed limit of "+
 			strconv.Itoa(ReturningBytes>>20)+" MiB")
 	}

@@ -400,6 +400,9 @@ func (w *Writer) size(vals []value.Datum) int {
 	if w.limitsVersions() {
 		vals = w.rel.Def.VersionOf(vals, w.history.by.Time, false)
 	}
+	if n := value.TextBytes(vals); n > w.env.Limits.MaxValue() {
+		return n // too large already
+	}
 	w.scratch = row.AppendRowDatums(w.scratch[:0], vals)
 	return len(w.scratch)
 }

@@ -6,6 +6,7 @@ import (
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -13,6 +14,9 @@ import (
 
 // run evaluates a plan and returns all its rows, with the hidden columns last.
 func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
+	if !s.chargeValues(p) {
+		return nil, table.BudgetExceeded()
+	}
 	env := s.QueryEnv(p)
 	env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
 	a, err := s.Engine().Answer(p, env)
@@ -45,4 +49,23 @@ func (s *State) answer(p plan.Node) (*engine.Rows, *tx.Reject) {
 		return nil, tx.RejectSQL(e.SQLState, e.Msg)
 	}
 	return rows, Refusal(err)
+}
+
+// chargeValues charges for compiling the constant relations of a plan, and reports whether the
+// budget sufficed. The rows of volatile and data-modifying subqueries enter it after planning, once
+// for each reference.
+func (s *State) chargeValues(p plan.Node) bool {
+	if !s.Budget.Meters() {
+		return true
+	}
+	plan.Walk(p, func(n plan.Node) {
+		if v, ok := n.(*plan.Values); ok && !s.Budget.Gone() {
+			size := int64(len(v.Rows)) * batch.FixedBytes(plan.Types(v.Fields))
+			for _, r := range v.Rows {
+				size += int64(value.TextBytes(r))
+			}
+			s.Budget.Charge(0, 2*size)
+		}
+	})
+	return !s.Budget.Gone()
 }

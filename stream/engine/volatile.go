@@ -217,13 +217,9 @@ func unhide(p plan.Node) plan.Node {
 
 // evalAll evaluates a list of expressions over one row.
 func evalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, error) {
-	out := make([]value.Datum, len(list))
-	for i, e := range list {
-		d, fault := expr.EvalRow(e, row, env)
-		if fault != nil {
-			return nil, fault
-		}
-		out[i] = d
+	out, fault := expr.ProjectRow(list, row, env)
+	if fault != nil {
+		return nil, fault
 	}
 	return out, nil
 }
