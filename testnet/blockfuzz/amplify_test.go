@@ -1,0 +1,84 @@
+package blockfuzz
+
+import (
+	"strings"
+	"testing"
+)
+
+// lastBlock executes each text in a block with a tenth of the default budgets. The table t has
+// 1,000 short rows, and u has two of 100 KB. The texts are expanded like kinds, with a Count of 90;
+// $L is a literal of 60 KB.
+func lastBlock(t *testing.T, texts ...string) Block {
+	t.Helper()
+	n, err := newNetwork(10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.app.Close() })
+	r := &run{network: n}
+	for _, text := range append([]string{
+		strings.Join(schema, ";"),
+		"INSERT INTO t SELECT g, g, g, 'x' || g FROM generate_series(1, 1000) g;" +
+			"INSERT INTO u SELECT g, g, g, repeat('x', 100000) FROM generate_series(1, 2) g",
+	}, texts...) {
+		r.add(kind{text: text}.expand(90, "$I", "", "$L", "'"+strings.Repeat("l", 60_000)+"'::text"),
+			false)
+		if err := r.flush(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b := r.blocks[len(r.blocks)-1]
+	if rej := b.Txs[0].Rejected; rej != nil && !strings.HasPrefix(rej.Error(), "54000") {
+		t.Errorf("%s: %v", texts, rej)
+	}
+	return b
+}
+
+func TestLargeValuesAreNotCopiedBeforeTheyAreCharged(t *testing.T) {
+	for _, text := range []string{
+		sink + "t WHERE CASE WHEN a > 0 THEN $L ELSE x END = x",
+		sink + "t WHERE ROW(a, $L)::text = x",
+		sink + "t, string_to_table(x, $L)",
+		sink + "(SELECT $L AS l, random() AS r FROM t) q WHERE l < r::text",
+		sink + "u WHERE ROW(ROW(ROW(ROW(ROW(ROW(ROW(repeat(chr(34), 100000 * a))))))))::text = x",
+		sink + "u JOIN u w ON [ AND |u.x = w.x]",
+		"INSERT INTO k (x) SELECT max(repeat('a', 70000)) FROM t",
+		"UPDATE u SET a = length(ROW([,|x, x, x])::text)",
+		"UPDATE u SET a = a RETURNING [,|x, x, x]",
+	} {
+		if b := lastBlock(t, text); b.Allocated > 100<<20 {
+			t.Errorf("%s: %v", text, &b)
+		}
+	}
+}
+
+// Each statement takes at least as long as the budget allows, and must be charged accordingly.
+func TestCostlyFunctionsExhaustTheBudget(t *testing.T) {
+	const (
+		zeros = "string_to_array(repeat('0,', 900) || a, ',')"
+		list  = "to_jsonb(" + zeros + ")"
+		where = sink + "t WHERE "
+	)
+	for _, text := range []string{
+		where + "id < 20 AND array_fill(a::float8, array_append(NULL, 250000)) IS NULL",
+		where + "id < 80 AND format('%1000000s%z', x) = ''",
+		where + "id = 1 AND " + list + " = ANY (CAST(" + zeros + " AS jsonb ARRAY))",
+		where + "id < 9 AND greatest(" + list + ", [,|'#']) IS NULL",
+		where + "id = 1 AND " + list + " @? '$ ? (@ > $ && @ < $ && @ == 1)'",
+		where + "id = 1 AND regexp_replace($L || x, '(y)?l', repeat('\\1', 2000), 'g') = ''",
+		where + "regexp_instr($L, 'x', 29000 + a) > 0",
+		where + "substring(x SIMILAR repeat('y', 200) ESCAPE '!') = ''",
+		where + "to_char(a, repeat('y', 1000)) < to_char(a, repeat('z', 1000))",
+		where + "id < 200 AND ([ OR |(a || '#e-320')::float8 < 0])",
+		sink + "t, jsonb_object_keys(jsonb_build_object('k', array_fill(0, array_append(NULL, 600))))",
+		sink + "(SELECT string_agg(left(x, 0), '') OVER () AS c FROM t) q WHERE c > ''",
+		sink + "(SELECT [,|corr(a + #, b) AS c#] FROM t WHERE id < 400 GROUP BY id) q " +
+			"WHERE [ OR |c# > 0]",
+		sink + "(SELECT [,|lead(a + #, o) OVER (ORDER BY ts) AS c#] FROM " +
+			"(SELECT *, length(repeat(coalesce('a'), 60000)) AS o FROM s) i) q WHERE [ OR |c# > 0]",
+	} {
+		if b := lastBlock(t, text); b.TxWork < 199_000 {
+			t.Errorf("%s: %v", text, &b)
+		}
+	}
+}
