@@ -48,6 +48,15 @@ func (a *Address) Only(known ...string) error {
 	return nil
 }
 
+// Switch returns an error if an option that is turned on by its presence has a value that says off.
+func (a *Address) Switch(name string) error {
+	if v := a.Options.Get(name); slices.Contains([]string{"false", "off", "no", "0"},
+		strings.ToLower(v)) {
+		return fmt.Errorf("%s=%s is not supported: omit the option to turn it off", name, v)
+	}
+	return nil
+}
+
 // Listen returns the target as an address to listen on. The host defaults to loopback, so that a
 // port is exposed to other machines only explicitly, as in 0.0.0.0:4001.
 func (a *Address) Listen() (string, error) {

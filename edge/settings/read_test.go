@@ -114,3 +114,10 @@ func FuzzDecodeSettings(f *testing.F) {
 		_, _ = Decode(text) // must not panic
 	})
 }
+
+func TestFalseDoesNotTurnAnOptionOn(t *testing.T) {
+	a, err := Parse("webhook:8080?open=False&tls&rtu=true")
+	if err != nil || a.Switch("open") == nil || a.Switch("tls") != nil || a.Switch("rtu") != nil {
+		t.Error(a, err)
+	}
+}

@@ -47,7 +47,7 @@ type tcp struct {
 func OpenTCP(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
 ) (*Instance, error) {
-	if err := at.Only("connect", "ack"); err != nil {
+	if err := errors.Join(at.Switch("connect"), at.Only("connect", "ack")); err != nil {
 		return nil, err
 	}
 	rule, err := frame.Parse(s.Frame)

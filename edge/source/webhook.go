@@ -74,7 +74,8 @@ func OpenWebhook(
 }
 
 func newHTTPSource(s *settings.Source, at settings.Address, env Env) (*httpSource, error) {
-	if err := at.Only("token", "hmac", "header", "cert", "key", "open"); err != nil {
+	if err := errors.Join(at.Switch("open"),
+		at.Only("token", "hmac", "header", "cert", "key", "open")); err != nil {
 		return nil, err
 	}
 	h := &httpSource{

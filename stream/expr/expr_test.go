@@ -68,6 +68,9 @@ func genCall(t *rapid.T, input []value.Type, k value.Type, depth int) expr.Expr 
 	for _, a := range kinds {
 		c.Args = append(c.Args, gen(t, input, a, depth-1))
 	}
+	if len(kinds) == 0 && expr.Check(c, input) != nil { // let has no fixed signature
+		return nil
+	}
 	return c
 }
 

@@ -135,5 +135,5 @@ func (d *device) parseNetwork(at *settings.Address) (err error) {
 		err = fmt.Errorf("%q is not the address of a Modbus device: write it as modbus:10.0.0.5:502 "+
 			"or modbus:/dev/ttyUSB0", at.Target)
 	}
-	return errors.Join(err, at.Only("unit", "every", "timeout", "late", "rtu"))
+	return errors.Join(err, at.Only("unit", "every", "timeout", "late", "rtu"), at.Switch("rtu"))
 }

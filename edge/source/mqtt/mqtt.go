@@ -71,7 +71,7 @@ var options = []string{
 }
 
 func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
-	if err := at.Only(options...); err != nil {
+	if err := errors.Join(at.Switch("tls"), at.Only(options...)); err != nil {
 		return nil, err
 	}
 	address, topic, _ := strings.Cut(at.Target, "/")
