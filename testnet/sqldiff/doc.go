@@ -15,4 +15,5 @@
 // The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node,
 // TestSearchPrograms runs for as long as its flags specify, and TestCombinationsEqualPostgres
 // crosses types with constructs. TestSearchSessions compares the state of sessions; see session.go.
+// With -sqldiff.restore, programs continue on a restored dump after each change of the schema.
 package sqldiff
