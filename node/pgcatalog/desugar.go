@@ -42,6 +42,9 @@ type desugarer struct {
 
 // rewriteTree replaces each node with the result of f, children first.
 func rewriteTree(n ast.Node, f func(ast.Node) ast.Node) ast.Node {
+	if _, writes := n.(*ast.MultiAssignRef); writes { // its source is shared: see parse.Visit
+		return n
+	}
 	for v, i := reflect.ValueOf(n).Elem(), 0; i < v.NumField(); i++ {
 		rewriteField(v.Field(i), f)
 	}

@@ -47,6 +47,7 @@ func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 		}
 	}
 	payContinuations(text, meter)
+	payBadEscapes(text, meter)
 	lx := parser.NewLexer(text)
 	var toks []token
 	for {
@@ -76,6 +77,7 @@ func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 		if rest := text[min(tok.end, len(text)):]; meter.On() { // the lexer has read all signs
 			meter.Pay(2 * (len(rest) - len(strings.TrimLeft(rest, operatorSigns))))
 		}
+		payDollar(text, tok, meter)
 		toks = append(toks, tok)
 	}
 }
@@ -94,7 +96,7 @@ func payContinuations(text string, meter *cost.Meter) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		if open && line[0] == '\'' {
+		if open && strings.HasPrefix(strings.TrimLeft(line, "Ee"), "'") {
 			meter.PaySearch(read)
 		}
 		read += len(line)

@@ -140,12 +140,10 @@ func CheckClausesLocated(raw *Raw) error {
 	}
 	located := map[int]bool{}
 	Visit(raw.Tree, func(n ast.Node) bool {
-		switch n := n.(type) {
+		switch n.(type) {
 		case *ast.JoinExpr, *ast.FuncCall, *ast.ColumnRef, *ast.RangeVar, *ast.RangeSubselect,
 			*ast.RangeFunction, *ast.Alias:
 			located[n.Location()] = true
-		case *ast.MultiAssignRef:
-			return n.Colno == 1
 		}
 		return true
 	})

@@ -201,6 +201,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 // tree returns the syntax tree of a text that stands at an offset of the source.
 func (c *cutter) tree(text string, offset int, toks []token) (ast.Stmt, error) {
 	c.meter.Pay(startTicks + len(text)/lexBytes)
+	payGrammar(toks, offset, c.meter)
 	tree, err := grammar(c.source, text, offset, toks)
 	if err == nil {
 		err = c.checkDepth(tree, toks)

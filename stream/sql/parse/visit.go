@@ -21,6 +21,11 @@ func Visit(n ast.Node, visit func(ast.Node) bool) {
 
 // appendChildren appends the child nodes of n to out.
 func appendChildren(out []ast.Node, n ast.Node) []ast.Node {
+	// The columns of SET (a, b) = ... share one source. Visiting it for each would take time that is
+	// exponential in the nesting of such statements.
+	if ref, ok := n.(*ast.MultiAssignRef); ok && ref.Colno != 1 {
+		return out
+	}
 	v := reflect.ValueOf(n).Elem()
 	for i := range v.NumField() {
 		if f := v.Field(i); f.CanInterface() {

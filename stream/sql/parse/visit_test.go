@@ -35,7 +35,8 @@ func TestVisit(t *testing.T) {
 				})
 				ast.Rewrite(raw.Tree, func(c *ast.Cursor) bool {
 					want = append(want, c.Node())
-					return true
+					ref, shared := c.Node().(*ast.MultiAssignRef)
+					return !shared || ref.Colno == 1
 				}, nil)
 				if !slices.Equal(got, want) {
 					t.Errorf("%s: %d nodes, want %d", raw.Text, len(got), len(want))
@@ -46,5 +47,27 @@ func TestVisit(t *testing.T) {
 	}
 	if nodes < 10_000 {
 		t.Errorf("only %d nodes are compared", nodes)
+	}
+}
+
+func TestSharedSourceDoesNotTakeExponentialTime(t *testing.T) {
+	const depth = 4
+	text := "SELECT 1"
+	for range depth {
+		text = "WITH u AS (UPDATE t SET (a, b, c) = (" + text + ")) SELECT 1"
+	}
+	raws, err := Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	updates := 0
+	Visit(raws[0].Tree, func(n ast.Node) bool {
+		if _, ok := n.(*ast.UpdateStmt); ok {
+			updates++
+		}
+		return true
+	})
+	if updates != depth {
+		t.Errorf("%d visits of %d statements", updates, depth)
 	}
 }

@@ -26,8 +26,6 @@ func CheckWriteJoins(raw *Raw) error {
 			if j := raw.conditionalJoin(n.UsingClause); j != nil {
 				found, verb, clause = j, "DELETE", "USING"
 			}
-		case *ast.MultiAssignRef:
-			return n.Colno == 1 // the columns share one source
 		}
 		return found == nil
 	})

@@ -1,0 +1,37 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+
+	"weir/stream/cost"
+)
+
+func TestQuadraticParsingIsCharged(t *testing.T) {
+	for _, c := range []struct {
+		before, repeated, after string
+		quadratic               bool
+	}{
+		{"SELECT E'", `\u`, "'", true},
+		{"SELECT E'", `\x`, "'", true},
+		{"SELECT E'", `\777`, "'", true},
+		{"SELECT ''\nE'", `\ud800`, "'", true},
+		{"SELECT ", "E'a'\n", "", true},
+		{"SELECT ", "$a$ $a$, ", "1", true},
+		{"SELECT 1 OPERATOR(", "a.", "+) 1", true},
+		{"SELECT ", "a IS NULL IS NULL, ", "1", true},
+		{"CREATE ROLE r ", "unknown_option ", "", true},
+		{"SELECT E'", `\\u\u00e9\ud83d\ude00\x41\101`, "'", false},
+		{"SELECT 'name', '", `C:\users`, "'", false},
+		{"SELECT ", "t.a IS NULL, $1, ", "1", false},
+	} {
+		work := func(n int) int64 {
+			meter := cost.New(cost.MaxWork)
+			_, _ = ParseAs(c.before+strings.Repeat(c.repeated, n)+c.after, Newest, meter)
+			return meter.Used()
+		}
+		if small, large := work(300), work(1200); large > 5*small != c.quadratic {
+			t.Errorf("%q: %d units, and %d for four times as many", c.repeated, small, large)
+		}
+	}
+}
