@@ -48,3 +48,18 @@ func TestInvalidTextInViewDoesNotPreventRestart(t *testing.T) {
 		x.MustExec("DROP MATERIALIZED VIEW v")
 	}
 }
+
+func TestInvalidTextInArrayOrJSONDoesNotPreventRestart(t *testing.T) {
+	for _, condition := range []string{`s <> ALL (ARRAY[E'\0'])`, `j <> to_jsonb(E'\0'::text)`} {
+		x := abcisim.Restarting(t, 2)
+		x.MustExec("CREATE TABLE t (s text PRIMARY KEY, j jsonb DEFAULT '1')")
+		x.SkipChecks = true // they require a valid plan
+		x.ExpectResults("ok",
+			x.SignSQL("CREATE MATERIALIZED VIEW v AS SELECT s FROM t WHERE "+condition))
+		x.ExecAndRestart("INSERT INTO t VALUES ('first')", "ok")
+		x.ExecAndRestart("INSERT INTO t VALUES ('second')", "ok")
+		if got := x.Query("SELECT s FROM v"); !strings.Contains(got, "second") {
+			t.Error(got)
+		}
+	}
+}

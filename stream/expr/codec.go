@@ -118,7 +118,8 @@ func DecodeExpr(b []byte) (e Expr, rest []byte, err error) {
 	return (&decoder{b: b}).checked()
 }
 
-// DecodeAnyText is like DecodeExpr, but a text constant may contain any bytes.
+// DecodeAnyText is like DecodeExpr, but text in a constant may contain any bytes. It does not
+// validate the structure of arrays and jsonb either, so b must come from the replicated state.
 func DecodeAnyText(b []byte) (e Expr, rest []byte, err error) {
 	return (&decoder{b: b, anyText: true}).checked()
 }
@@ -239,9 +240,10 @@ func (d *decoder) constant() Expr {
 		return nil
 	}
 	ds, err := row.DecodeRow([]value.Type{t}, b)
-	if err != nil && d.anyText && t.Kind == value.Text {
+	hasText := t.Kind == value.Text || t.Kind == value.JSONB || t.Kind == value.Array
+	if err != nil && d.anyText && hasText {
 		if ds, err = row.DecodeRow([]value.Type{value.Of(value.Bytea)}, b); err == nil {
-			ds[0].Kind = value.Text
+			ds[0].Kind = t.Kind
 		}
 	}
 	if err != nil {
