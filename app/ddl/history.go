@@ -10,6 +10,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -54,9 +55,13 @@ func (d *Runner) dropHistory(old, next *catalog.Relation) *tx.Reject {
 	if h == nil || next.Versioned {
 		return nil
 	}
-	if users := d.s.Catalog().Users(h.ID); len(users) > 0 { // the binder saw only their successors
-		return d.checkNoSuccessor(users[0])
+	users := d.s.Catalog().Users(h.ID) // the binder saw only their successors
+	for _, user := range users {
+		if rej := d.checkNoSuccessor(user); rej != nil {
+			return rej
+		}
 	}
+	invariant.Check(len(users) == 0, "history %d is still in use", h.ID)
 	d.s.Define().DropHistory(h)
 	d.s.Dropped(h.ID)
 	d.addStep(func(b Block) { b.Forget(h) })
