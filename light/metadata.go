@@ -152,14 +152,14 @@ func (k *metadata) define(defs sortedEntries, u *unsealer) error {
 		}
 	}
 	k.statuses = c.Statuses
-	all, _ := k.catalog.InOrder()
+	all, _ := k.catalog.LoadOrder()
 	for _, def := range all {
 		if def.Static() {
 			continue // it has no circuit
 		}
 		var p plan.Node
 		if def.Kind == catalog.View {
-			if p, err = plan.Decode(def.Plan); err != nil {
+			if p, err = plan.DecodeLinked(def.Plan, k.catalog.Blob); err != nil {
 				return fmt.Errorf("the plan of view %d: %w", def.ID, err)
 			}
 		}

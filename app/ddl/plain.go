@@ -64,5 +64,40 @@ func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
 			left = append(append(append(left, r.Of), r.Inputs...), r.Uses...)
 		}
 	}
+	if now := d.s.Catalog(); d.s.X.Rules.CompleteViews && now != next && mayCycle(def, now, next) {
+		rej := tx.RejectSQL("55000", strconv.Quote(def.Name)+
+			" would depend on itself through the old query of a view that is being replaced")
+		rej.Hint = "Try again when its new query has been backfilled."
+		return rej
+	}
 	return nil
+}
+
+// mayCycle reports whether def would depend on itself if only some successors were swapped in. A
+// cycle of inputs alone does not count, because such views are swapped in together.
+func mayCycle(def *catalog.Relation, now, next *catalog.Catalog) bool {
+	type path struct {
+		to      uint32
+		viaUses bool
+	}
+	var left []path
+	follow := func(r *catalog.Relation, viaUses bool) {
+		if r == nil {
+			return
+		}
+		for _, id := range slices.Concat(r.Inputs, r.Uses) {
+			left = append(left, path{id, viaUses || !slices.Contains(r.Inputs, id)})
+		}
+		left = append(left, path{r.Of, viaUses})
+	}
+	seen := map[path]bool{}
+	for follow(def, false); len(left) > 0; left = left[1:] {
+		p := left[0]
+		if !seen[p] && p.to != def.ID {
+			follow(now.ByID(p.to), p.viaUses)
+			follow(next.ByID(p.to), p.viaUses)
+		}
+		seen[p] = true
+	}
+	return seen[path{def.ID, true}]
 }

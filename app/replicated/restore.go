@@ -80,7 +80,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 		return nil, err
 	}
 	x.loadIndexes(l.Fills)
-	all, _ := x.Catalog.InOrder()
+	all, _ := x.Catalog.LoadOrder()
 	for _, s := range x.Catalog.Successors() {
 		all = append(append(all, s), x.Catalog.Derived(s.ID)...)
 	}

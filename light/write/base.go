@@ -129,7 +129,7 @@ func (r *relationCache) state(v light.Verified) (*replicated.State, error) {
 	}
 	x := replicated.NewState(v.Rules().Version, v.Parameters())
 	x.Catalog, x.Engine = v.Catalog(), v.Engine()
-	all, _ := x.Catalog.InOrder()
+	all, _ := x.Catalog.LoadOrder()
 	for _, def := range all {
 		if err := x.AddRelation(def); err != nil {
 			return nil, err

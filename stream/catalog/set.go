@@ -108,6 +108,19 @@ func (c *Catalog) Entries() int {
 // InOrder returns every relation, each after what it reads and after the one it belongs to, in
 // ascending order of ids as far as that allows. ok is false if there is no such order.
 func (c *Catalog) InOrder() (out []*Relation, ok bool) {
+	return c.orderBy(func(r *Relation) []uint32 {
+		return append(r.Inputs[:len(r.Inputs):len(r.Inputs)], r.Uses...)
+	})
+}
+
+// LoadOrder is like InOrder, but ignores Uses. In protocol version 2, those can form a cycle
+// through the old query of a view that is being replaced.
+func (c *Catalog) LoadOrder() (out []*Relation, ok bool) {
+	return c.orderBy(func(r *Relation) []uint32 { return r.Inputs })
+}
+
+// orderBy sorts the relations topologically.
+func (c *Catalog) orderBy(reads func(r *Relation) []uint32) (out []*Relation, ok bool) {
 	const visiting, done = 1, 2
 	mark := make(map[uint32]int, len(c.byID))
 	ok = true
@@ -122,7 +135,7 @@ func (c *Catalog) InOrder() (out []*Relation, ok bool) {
 		}
 		mark[r.ID] = visiting
 		visit(c.byID[r.Of])
-		for _, in := range append(r.Inputs[:len(r.Inputs):len(r.Inputs)], r.Uses...) {
+		for _, in := range reads(r) {
 			visit(c.byID[in])
 		}
 		mark[r.ID] = done
@@ -274,7 +287,7 @@ func LoadSchemas(
 		}
 		c.putIndex(x, r.Schema)
 	}
-	_, ok := c.InOrder()
+	_, ok := c.LoadOrder()
 	if _, next := c.Next().InOrder(); !ok || !next {
 		return nil, errors.New("catalog: relations read each other in a circle")
 	}
