@@ -10,7 +10,7 @@ import (
 )
 
 // assertLoadable decodes the catalog entries that a statement has written. Running nodes use the
-// entries in memory, so one that does not decode would otherwise stop each node at its next restart.
+// entries in memory, so one that does not decode would otherwise stop each node at its restart.
 // The panic rejects only the transaction.
 func (d *Runner) assertLoadable(before *catalog.Catalog) {
 	if !d.s.X.Rules.StrictStatements {

@@ -87,8 +87,8 @@ func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 	return n, sure, nil
 }
 
-// provenLease returns the values that belong to a lease, given the states of its sequence before and
-// after the block that applied it.
+// provenLease returns the values that belong to a lease, given the states of its sequence before
+// and after the block that applied it.
 func provenLease(
 	def *catalog.Sequence, l tx.Numbers, from, to writeset.Counter,
 ) (n tx.Numbers, sure bool) {

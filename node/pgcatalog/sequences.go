@@ -160,7 +160,7 @@ func (t *tables) serialSequence() expr.Expr {
 	return lookup(of, key)
 }
 
-// sequenceOf returns the ID of the sequence if e is a call of nextval, currval or setval, or else 0.
+// sequenceOf returns the ID of the sequence if e is a call of nextval, currval or setval, or 0.
 func sequenceOf(e expr.Expr) uint32 {
 	call, ok := e.(*expr.Call)
 	if !ok {

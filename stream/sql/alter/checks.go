@@ -89,7 +89,7 @@ func (c *change) columnNames() []string {
 	return names
 }
 
-// retypedSQL returns the text by which a stored expression is bound to the new types of its columns.
+// retypedSQL returns the text by which a stored expression is bound to the new types of columns.
 func (c *change) retypedSQL(e expr.Expr) string {
 	return scope.StoredSQL(c.Catalog, c.next, c.withoutWidening(e))
 }

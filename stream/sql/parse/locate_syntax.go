@@ -8,8 +8,8 @@ import (
 )
 
 // For some syntax, the grammar reorders operands or adds nodes that have no token. A search for
-// these runs past the tokens of later nodes, which then lose clauses such as ASOF. Protocol versions
-// 1 and 2 depend on that.
+// these runs past the tokens of later nodes, which then lose clauses such as ASOF. Protocol
+// versions 1 and 2 depend on that.
 
 // special visits such syntax, and the nodes that those versions skip. It reports whether n is one.
 func (l *locator) special(n ast.Node) bool {
