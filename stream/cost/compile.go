@@ -9,14 +9,15 @@ import (
 )
 
 const (
-	checkPasses   = 6        // cost of checking a plan, in passes over it
-	compilePasses = 12       // cost of compiling a tree, in passes over it
-	operatorTicks = 8 * Unit // cost of creating an operator and its empty states
+	checkPasses   = 6         // cost of checking a plan, in passes over it
+	compilePasses = 12        // cost of compiling a tree, in passes over it
+	operatorTicks = 8 * Unit  // cost of creating an operator and its empty states
+	decodeTicks   = 16 * Unit // fixed cost of decoding and expanding a stored plan
 )
 
 // Decode decodes the stored plan of a view and charges for doing so.
 func (m *Meter) Decode(code []byte) plan.Node {
-	m.Pay(len(code) / 2)
+	m.Pay(decodeTicks + len(code)/2)
 	n, err := plan.DecodeIf(code, m.PayCheck)
 	invariant.Check(err == nil, "the plan of a view does not decode: %v", err)
 	return n

@@ -82,6 +82,12 @@ const (
 		"TUMBLE(%s, ts, INTERVAL '1 minute') GROUP BY window_end EMIT ON WINDOW CLOSE"
 )
 
+// enum has many long labels, and enums is a table that uses it.
+var (
+	enum  = "CREATE TYPE z AS ENUM ('a'," + list(250, "'#"+strings.Repeat("l", 60)+"'", ",") + ")"
+	enums = "CREATE TABLE y (a int, l z)"
+)
+
 var nestedSubqueries = deep("nested subqueries",
 	"CREATE MATERIALIZED VIEW z AS SELECT * FROM @ WHERE a > 0", "(SELECT a + a AS a FROM @) q", "t")
 
@@ -204,6 +210,34 @@ var families = []family{
 	long("TRUNCATE", "TRUNCATE «t|,»"),
 	long("GRANT", "GRANT SELECT ON «t|,» TO «r#|,»"),
 	long("arguments of a function", "CREATE FUNCTION z(«a# int|,») RETURNS int RETURN 1"),
+
+	// Enums, histories and other features of version 3.
+	long("casts to an enum", enum, "SELECT 1 FROM t WHERE «s::z IS NULL| OR »"),
+	long("array of labels", enum, "SELECT '{«a|,»}'::z[]"),
+	long("greatest label", enum, enums, "SELECT greatest(«l|,») FROM y"),
+	long("ranges of labels", enum, enums, "SELECT «enum_range(l,l)|,» FROM y"),
+	long("ORDER BY labels", enum, enums, "SELECT 1 FROM y ORDER BY «ROW(l,#)|,»"),
+	long("extreme labels", enum, enums, "SELECT «max(l) FILTER (WHERE a>#)|,» FROM y"),
+	long("labels in a plain view", enum, enums,
+		"CREATE VIEW x AS SELECT 1 FROM y WHERE «l<l| OR »", "TABLE x"),
+	long("DROP TYPE", enum, "DROP TYPE «z|,»"),
+	long("past versions", "CREATE TABLE y (LIKE t INCLUDING ALL) WITH (history = true)",
+		"SELECT «(SELECT a FROM y FOR SYSTEM_TIME AS OF now())|,»"),
+	long("corrected streams",
+		"CREATE STREAM y ("+list(200, "c# int", ",")+") WITH (corrections = true)",
+		"SELECT «(SELECT c1 FROM y)|,»"),
+	long("MERGE", "MERGE INTO w USING t ON c0=id «WHEN MATCHED AND a=# THEN UPDATE SET c1=#| »"),
+	long("MERGE that inserts",
+		"MERGE INTO w USING t ON c0=id «WHEN NOT MATCHED AND a=# THEN INSERT VALUES (#)| »"),
+	long("assigned elements", "UPDATE t SET «v[#]=1|,»"),
+	long("assigned path", "UPDATE t SET j«['a']|»='1'"),
+	long("volatile calls", "INSERT INTO t (id) SELECT 1 FROM w WHERE 1 IN («random()|,»)"),
+	long("time zones", "SELECT 1 FROM t WHERE now() IN («ts AT TIME ZONE 'Europe/Paris'|,»)"),
+	long("indexed expressions", "CREATE INDEX ON w («(c1+#)|,»)"),
+	long("policy", "CREATE POLICY p ON w USING (c1 IN («#|,»))"),
+	long("partitions of sessions", "SELECT 1 FROM SESSION(e, ts, INTERVAL '1 s', «a|,»)"),
+	long("recursive queries",
+		"WITH RECURSIVE «q# AS (TABLE w UNION TABLE q#)|,» SELECT 1"),
 
 	// Nesting.
 	nestedSubqueries,

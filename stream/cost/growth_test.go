@@ -45,7 +45,7 @@ func planned(t testing.TB, cat *catalog.Catalog, text string, units int64) (out 
 	o := sql.Options{
 		Role: "r", PlanCodec: 2, LateRows: true, Members: true, Schemas: true, Programs: true,
 		Meter: cost.New(units), Calls: expr.NewMeter(math.MaxInt64, units),
-		Features: sql.Features{CompleteViews: true, MoreFunctions: true},
+		Features: sql.AllFeatures(),
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

@@ -9,7 +9,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
-	"weir/stream/sql/ddl"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
@@ -60,7 +59,7 @@ func (c *change) rebind(names []string, col int) error {
 		}
 		q, _ := raw.Tree.(*ast.SelectStmt)
 		e, err := c.Condition(q.TargetList.Items[0].(*ast.ResTarget).Val, &expression.Context{
-			Scope: ddl.RowScope(c.next), Clause: "CHECK", NoTime: true,
+			Scope: c.RowScope(c.next), Clause: "CHECK", NoTime: true,
 		})
 		if err != nil {
 			c.AsError(err).Detail = "The constraint \"" + k.Name + "\" reads the column \"" +

@@ -227,7 +227,7 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 	s := scope.Scalar{Expr: scope.ColumnAt(i, c.old.Columns[i].Type)}
 	if !parse.IsNil(using) {
 		var err error
-		ctx := &expression.Context{Scope: ddl.RowScope(c.old), Clause: "transform expression"}
+		ctx := &expression.Context{Scope: c.RowScope(c.old), Clause: "transform expression"}
 		if s, err = c.Expr(using, ctx); err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ import (
 func (b *Binder) AddColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	fill expr.Expr, validate bool, err error,
 ) {
-	sh := &tableShape{scope: RowScope(r)}
+	sh := &tableShape{scope: b.RowScope(r)}
 	checks := len(r.Checks)
 	if err := b.columnDef(n, r, sh); err != nil {
 		return nil, false, err
@@ -78,7 +78,7 @@ func (b *Binder) AddColumn(r *catalog.Relation, n *ast.ColumnDef) (
 
 // RowScope returns a scope with the columns of a table, at their indexes in its rows.
 func RowScope(r *catalog.Relation) *scope.Scope {
-	sc := &scope.Scope{Tables: []string{r.Name}}
+	sc := &scope.Scope{Tables: []string{r.Name}, Cols: make([]scope.Column, 0, len(r.Columns))}
 	for i, c := range r.Columns {
 		if !c.Dropped() {
 			sc.Cols = append(sc.Cols, scope.Column{
@@ -87,6 +87,13 @@ func RowScope(r *catalog.Relation) *scope.Scope {
 		}
 	}
 	return sc
+}
+
+// RowScope is the metered form of the function RowScope, for scopes that a statement may build
+// many times.
+func (b *Binder) RowScope(r *catalog.Relation) *scope.Scope {
+	b.Pay(8 * len(r.Columns))
+	return RowScope(r)
 }
 
 // DefaultExpr binds the DEFAULT of an existing column.
@@ -103,6 +110,6 @@ func (b *Binder) AddLengthCheck(r *catalog.Relation, i, length int) error {
 		return nil
 	}
 	n := ast.NewColumnDef(r.Columns[i].Name, nil, 0)
-	sh := &tableShape{scope: RowScope(r), checks: []check{{expression.LengthCheck(n, length), i}}}
+	sh := &tableShape{scope: b.RowScope(r), checks: []check{{expression.LengthCheck(n, length), i}}}
 	return b.bindExprs(r, sh)
 }

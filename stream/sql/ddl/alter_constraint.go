@@ -25,7 +25,7 @@ func (b *Binder) AlterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 			if n.SkipValidation {
 				return true, false, b.notValid(n)
 			}
-			return true, true, b.bindExprs(r, &tableShape{scope: RowScope(r), checks: []check{{n, -1}}})
+			return true, true, b.bindExprs(r, &tableShape{scope: b.RowScope(r), checks: []check{{n, -1}}})
 		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY,
 			n.Contype == ast.CONSTR_FOREIGN:
 			return true, n.Contype == ast.CONSTR_PRIMARY, b.bindConstraints(r, []constraintDecl{{n, -1}})

@@ -81,7 +81,7 @@ func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 		return nil, nil
 	}
 	e, err := b.Condition(s.WhereClause, &expression.Context{
-		Scope: RowScope(r), Clause: "index predicate", NoTime: true,
+		Scope: b.RowScope(r), Clause: "index predicate", NoTime: true,
 	})
 	if err != nil {
 		return nil, err

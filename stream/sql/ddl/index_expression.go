@@ -50,7 +50,7 @@ func (b *Binder) IndexExpression(r *catalog.Relation, n ast.Node) (catalog.Index
 // folded, as they are in the filters that it will be compared with.
 func (b *Binder) immutableExpr(r *catalog.Relation, n ast.Node) (expr.Expr, error) {
 	bind := func() (expr.Expr, error) {
-		s, err := b.Expr(n, &expression.Context{Scope: RowScope(r), Clause: "index expressions"})
+		s, err := b.Expr(n, &expression.Context{Scope: b.RowScope(r), Clause: "index expressions"})
 		if err == nil {
 			s, err = b.DefaultToText(s)
 		}

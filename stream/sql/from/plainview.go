@@ -78,6 +78,7 @@ func (b *Binder) expandView(
 		n = &plan.Filter{Input: n, Pred: cond}
 	}
 	view := plan.PlainView{ID: r.ID, Owner: r.Owner, Policies: policies}
+	b.Pay(4 * len(through))
 	return b.resolveScans(n, append(slices.Clip(through), view), at)
 }
 

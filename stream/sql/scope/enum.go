@@ -142,9 +142,9 @@ func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
 
 // Labels returns the current labels of an enum as a constant array.
 func (b *Binder) Labels(r *catalog.Relation) expr.Const {
-	b.Pay(8 * len(r.Columns))
-	var list []value.Datum
+	list := make([]value.Datum, 0, len(r.Columns))
 	for _, l := range r.Labels() {
+		b.Pay(8 + len(l)) // like a literal, it is copied whenever the plan is encoded
 		list = append(list, value.NewText(l))
 	}
 	return expr.Const{D: value.NewArray(TextType, list), T: value.ArrayOf(TextType)}
