@@ -60,6 +60,9 @@ func CheckLabels(
 			slices.Sort(labels)
 			sorted[number] = labels
 		}
+		if isArray && !meter.Charge(v.Elements(v.Len())/batch.KeyElements, 0) {
+			return nil
+		}
 		for row := range v.Len() {
 			values := []value.Datum{v.Datum(row)}
 			if isArray && !v.IsNull(row) {

@@ -48,9 +48,13 @@ func DecodeMaintenance(b []byte) *Maintenance {
 	}
 }
 
-// spend charges a quota for an entry of the table or its history.
-func (w *Writer) spend(q *Quota, key, entry []byte) {
+// elementBytes is the charge to a quota for decoding an element; see value.Elements.
+const elementBytes = 8
+
+// spend charges a quota for an entry of the table or its history, and for its decoded values.
+func (w *Writer) spend(q *Quota, key, entry []byte, vals []value.Datum) {
 	q.Rows--
+	q.Bytes -= elementBytes * value.Elements(vals...)
 	q.Bytes -= int64(len(key)+len(entry)) + w.fill + engine.DatumBytes*int64(len(w.rel.Types))
 }
 
@@ -67,8 +71,9 @@ func (w *Writer) Seed(u *Maintenance, q *Quota) (done bool) {
 			u.Cursor = bytes.Clone(key)
 			return false
 		}
-		w.spend(q, key, entry)
-		rows = append(rows, w.decode(entry))
+		vals := w.decode(entry)
+		w.spend(q, key, entry, vals)
+		rows = append(rows, vals)
 		return true
 	})
 	for _, vals := range rows {
@@ -109,8 +114,8 @@ func (w *Writer) Prune(u *Maintenance, q *Quota) (pruned bool) {
 			}
 			return false
 		}
-		w.spend(q, key, entry)
 		version := h.decode(entry)
+		w.spend(q, key, entry, version)
 		at, deleted := version[catalog.HistValidFrom].I, version[catalog.HistDeleted].Bool()
 		replaces := last != nil && bytes.HasPrefix(key, prefix)
 		if at > u.Horizon && (replaces || deleted) {

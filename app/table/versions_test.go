@@ -20,6 +20,14 @@ func (noRows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	}
 }
 
+func TestMaintenanceIsChargedForElements(t *testing.T) {
+	w, q := &Writer{rel: &replicated.Relation{}}, &Quota{Rows: 2, Bytes: 1000 * elementBytes}
+	nulls := value.NewArray(value.Of(value.Int4), make([]value.Datum, 1000))
+	if w.spend(q, nil, nil, []value.Datum{nulls}); q.Left() {
+		t.Errorf("the quota still has %+v", *q)
+	}
+}
+
 // TestEraseReportsVersionsBeyondItsQuota checks that Erase reports more only if the quota stopped
 // it, not if the versions fit exactly.
 func TestEraseReportsVersionsBeyondItsQuota(t *testing.T) {
