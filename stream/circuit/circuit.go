@@ -178,14 +178,25 @@ func (n Node) step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 		ctx.Charge(0, batch.StoredByteWeight*n.Repeats*size)
 	}
 	ctx.Cost.Nested = n.nested
+	work, bytes := ctx.Done+ctx.Cost.Work, ctx.Cost.Bytes
 	out := n.Op.Step(ctx, in)
 	if stateful {
 		ctx.Reread(out.Rows)
+		ctx.Cost.MinBytes = max(ctx.Cost.MinBytes, size)
 	}
 	size = max(least, out.Rows.MeteredBytes())
 	ctx.Reserve(size)
 	ctx.Charge(NodeWork+int64(len(types)/2), size)
+	chargeMinimum(ctx, ctx.Done+ctx.Cost.Work-work+int64(out.Len()), ctx.Cost.Bytes-bytes)
 	return out
+}
+
+// chargeMinimum raises the charges of an operator, which are given, to its minimum.
+func chargeMinimum(ctx *operator.Context, work, bytes int64) {
+	c := &ctx.Cost
+	work, bytes = max(0, c.MinWork-work), max(0, c.MinBytes-bytes)
+	c.MinWork, c.MinBytes = 0, 0
+	ctx.Charge(work, bytes)
 }
 
 // Timed reports whether time alone can ever move rows of an operator.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/access"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
@@ -68,7 +69,7 @@ func (e *Engine) lookUpJoin(
 			e.countEntries(pathsThrough([]access.Access{a}, env.Indexes), env, enough) <= enough {
 			continue
 		}
-		if !payPlan(env, p, lookupPasses) {
+		if !payPlan(env, p, lookupPasses) || !payPatterns(env, probe.By) {
 			return nil
 		}
 		sub := *env
@@ -102,6 +103,18 @@ func payPlan(env *Env, p plan.Node, passes int64) bool {
 		}
 	})
 	return env.Budget.Charge(passes*size, 0)
+}
+
+// payPatterns charges for compiling the constant patterns of a plan again, and reports whether the
+// budget sufficed.
+func payPatterns(env *Env, p plan.Node) bool {
+	work := int64(0)
+	plan.Walk(p, func(n plan.Node) {
+		for _, e := range n.Scalars() {
+			work += cost.PatternWork(e)
+		}
+	})
+	return env.Budget.Charge(work, 0)
 }
 
 func depth(n plan.Node) (d int) {

@@ -21,6 +21,9 @@ type Cost struct {
 	// Nested is set while an operator runs whose input has documents, arrays or rows. Each byte that
 	// it reads again then counts as an element.
 	Nested bool
+	// MinWork and MinBytes are the least that the running operator is charged in total. They cover
+	// intermediate rows, which may cancel or merge before they reach its state or its output.
+	MinWork, MinBytes int64
 }
 
 const (
@@ -79,6 +82,41 @@ func (c *Context) Reread(b *batch.Batch) {
 	if c.Metered() {
 		c.Env.Meter.Parse(b.Elements() / 2)
 		c.Afford(0)
+	}
+}
+
+// Intermediate raises the minimum charge of the running operator for rows that it builds.
+func (c *Context) Intermediate(rows int, bytes int64) {
+	c.Cost.MinWork += int64(rows)
+	c.Cost.MinBytes += bytes
+}
+
+// Sorting is Intermediate for a batch that an operator encodes and sorts.
+func (c *Context) Sorting(b *batch.Batch) {
+	if c.Metered() {
+		c.Intermediate(b.Len, 2*b.MeteredBytes())
+	}
+}
+
+// Decoded charges a metered step for the last row of cols, which a join has decoded from a state
+// entry of the given length.
+func (c *Context) Decoded(cols []*value.Vec, bytes int) {
+	if !c.Metered() {
+		return
+	}
+	if c.Cost.Nested {
+		for _, v := range cols {
+			c.Env.Meter.Parse(v.ElementsAt(v.Len()-1) / 2)
+		}
+	}
+	c.Charge(0, int64(bytes+8*len(cols)))
+}
+
+// Load charges a metered step for a state entry of the given length, before it is decoded.
+func (c *Context) Load(bytes int) {
+	if c.Metered() {
+		c.Again(bytes)
+		c.Charge(0, int64(bytes))
 	}
 }
 

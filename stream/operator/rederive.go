@@ -76,6 +76,7 @@ func (d *rederivation) count(b *batch.Batch) {
 	if b == nil {
 		return
 	}
+	d.ctx.Parse(b, 1)
 	e := d.ctx.NewEntries(b.Len, 32)
 	for i := range b.Len {
 		e.Arena = row.AppendKey(e.Arena, b.Cols, i)
@@ -133,6 +134,7 @@ func truth(b bool) int {
 func (d *rederivation) takeAll() {
 	var all Entries
 	d.r.counts.Version().Scan(nil, nil, func(key, _ []byte) bool {
+		d.ctx.Load(len(key) + 8*len(d.r.types))
 		all.copy(key)
 		return true
 	})

@@ -82,3 +82,27 @@ func TestCostlyFunctionsExhaustTheBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestIntermediateRowsAreCharged(t *testing.T) {
+	const shared = ") [ UNION ALL |(SELECT '#' INTERSECT TABLE w)]) q"
+	for name, texts := range map[string][]string{
+		"pairs that cancel": {
+			view + "SELECT t.id, h.id AS j FROM t, h",
+			"DELETE FROM t; INSERT INTO h (id) SELECT generate_series(1, 100)",
+		},
+		"input rows that merge": {
+			sink + "(WITH w AS (SELECT 0 * g FROM generate_series(1, 3000) g" + shared,
+		},
+		"input bytes that merge": {
+			sink + "(WITH w AS (SELECT u.x FROM u, t WHERE t.id < 4" + shared,
+		},
+		"patterns of a lookup join": {
+			sink + "(SELECT * FROM t WHERE id = 1 AND (a = 1 OR [ OR |x ~ (repeat('y?', 200) || #)])) w " +
+				"JOIN t p ON p.id = w.a JOIN t q ON q.id = w.a JOIN t r ON r.id = w.a",
+		},
+	} {
+		if b := lastBlock(t, texts...); b.TxWork+b.Work < 199_000 {
+			t.Errorf("%s: %v", name, &b)
+		}
+	}
+}

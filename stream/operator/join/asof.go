@@ -139,7 +139,7 @@ func (m *matches) added(d asofDelta, now state.Version) {
 // read charges for decoding a right entry, and returns its number.
 func (m *matches) read(key, stored []byte) int32 {
 	m.ctx.Copy(len(key))
-	return m.right.read(key, stored)
+	return m.right.read(m.ctx, key, stored)
 }
 
 // apart lists the rows of a left delta that match nothing because of a NULL.
@@ -230,6 +230,7 @@ func (m *matches) rematch(
 		at := int32(m.left.Len())
 		m.ctx.Copy(len(key))
 		decodeOwn(m.left.Cols, key[v.row:])
+		m.ctx.Decoded(m.left.Cols, len(key))
 		m.left.Close(1)
 		m.ctx.Bound(2 * m.left.Len())
 		m.change(at, was, -v.weight)

@@ -42,6 +42,7 @@ func (s *asofSide) absorb(ctx *operator.Context, b *batch.Batch) asofDelta {
 	if b == nil {
 		return asofDelta{}
 	}
+	ctx.Sorting(b)
 	d := asofDelta{b: b, e: operator.NewEntries(b.Len, 64)}
 	keys, ties := pickVecs(b.Cols, s.keys), pickVecs(b.Cols, s.ties)
 	for i := range b.Len {
@@ -154,12 +155,13 @@ func newMatched(types []value.Type) *matched {
 }
 
 // read returns the number of an entry's row; none is row 0.
-func (m *matched) read(key, stored []byte) int32 {
+func (m *matched) read(ctx *operator.Context, key, stored []byte) int32 {
 	switch {
 	case key == nil:
 		return 0
 	case m.last == nil || !bytes.Equal(key, m.last):
 		decodeOwn(m.cols, key[decodeAsof(stored).row:])
+		ctx.Decoded(m.cols, len(key))
 		m.last = key
 		m.n++
 	}

@@ -33,6 +33,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 	if b == nil {
 		return operator.Keyed{}
 	}
+	ctx.Sorting(b)
 	k := operator.Keyed{
 		Batch: b, Entries: ctx.NewEntries(b.Len, 48), Cuts: make([]uint32, 0, b.Len),
 	}
@@ -104,10 +105,10 @@ func (s *side) found(ctx *operator.Context, capacity int) *found {
 // makes a row of the output or a pair to judge.
 func (s *side) read(f *found, head int, key, stored []byte) {
 	f.ctx.Bound(len(f.weights) + 1)
-	f.ctx.Charge(0, int64(len(key)+8*len(f.cols)))
 	if err := row.DecodeRowInto(f.cols, key[head:]); err != nil {
 		panic("operator: own join row does not decode: " + err.Error())
 	}
+	f.ctx.Decoded(f.cols, len(key))
 	if !s.counted {
 		f.weights = append(f.weights, operator.WeightOf(stored))
 		return

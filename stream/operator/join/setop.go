@@ -68,6 +68,7 @@ func (s *SetOp) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 
 // step takes rows in, the first ones of the left side.
 func (s *SetOp) step(ctx *operator.Context, b *batch.Batch, left int) *batch.Batch {
+	ctx.Sorting(b)
 	e := operator.NewEntries(b.Len, 48)
 	cols := make([]*value.Vec, len(s.order))
 	for i, c := range s.order {

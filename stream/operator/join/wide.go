@@ -13,7 +13,9 @@ func boundWide(
 	ctx *operator.Context, left []*value.Vec, own []int32, right []*value.Vec, other []int32,
 ) {
 	if ctx.Metered() {
-		ctx.Reserve(batch.GatheredBytes(left, own) + batch.GatheredBytes(right, other))
+		size := batch.GatheredBytes(left, own) + batch.GatheredBytes(right, other)
+		ctx.Reserve(size)
+		ctx.Intermediate(len(own), size)
 	}
 	if !ctx.Wide {
 		return

@@ -114,6 +114,7 @@ func (s *Session) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 // encode writes partition ++ time for every row, and with whole the row, each of which is then
 // there once; cuts are where the time starts. A row whose time has no end a gap later is an error.
 func (s *Session) encode(ctx *operator.Context, b *batch.Batch, whole bool) operator.Keyed {
+	ctx.Sorting(b)
 	k := operator.Keyed{
 		Batch: b, Entries: operator.NewEntries(b.Len, 64), Cuts: make([]uint32, 0, b.Len),
 	}

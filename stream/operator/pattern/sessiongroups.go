@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"weir/stream/batch"
+	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/operator/group"
 	"weir/stream/state"
@@ -23,6 +24,7 @@ type SessionGroups struct {
 	groupBy  []int // columns of Session's output: partition columns, window_start or window_end
 	types    []value.Type
 	now, old []group.Merger // accumulators of the session being built, and of one being merged into it
+	meter    operator.AggregateMeter
 }
 
 // NewSessionGroups returns the fused operator. It returns nil if a call cannot be merged, or if
@@ -36,6 +38,7 @@ func NewSessionGroups(s *Session, groupBy []int, calls []group.Call) *SessionGro
 		}
 	}
 	for _, c := range calls {
+		c.Meter = &g.meter
 		m := group.NewMerger(c, s.in)
 		if m == nil {
 			return nil
@@ -70,6 +73,8 @@ func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operato
 }
 
 func (g *SessionGroups) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
+	g.meter.Begin(ctx)
+	defer g.meter.End()
 	d := g.sessions.encode(ctx, b, false)
 	d.PrefetchEntries(g.sessions.open.Version())
 	w := &groupWalk{
@@ -140,6 +145,7 @@ func (w *groupWalk) cluster(i int) int {
 	w.arena = appendTime(appendTime(w.arena, kind, w.start), kind, w.end)
 	for _, m := range w.now {
 		w.arena = m.Append(w.arena)
+		w.ctx.Reserve(int64(len(w.arena)))
 	}
 	made := w.arena[from:len(w.arena):len(w.arena)]
 	w.writes.put(w.ctx, s, part, made[:operator.TimeBytes], made[operator.TimeBytes:])
@@ -153,6 +159,9 @@ func (w *groupWalk) absorb(part, key, stored []byte, row int) {
 	start, end := operator.KeyTime(key[len(part):]), operator.KeyTime(stored)
 	w.start, w.end = min(w.start, start), max(w.end, end)
 	rest := stored[operator.TimeBytes:]
+	if len(rest) > fn.FreeBytes {
+		w.ctx.Load(len(rest))
+	}
 	for c, m := range w.old {
 		rest = m.Load(rest)
 		w.now[c].Merge(m)

@@ -157,6 +157,7 @@ func (w *sessionWalk) collect(part []byte, i, j int) {
 				break
 			}
 			w.ctx.Again(len(key))
+			w.ctx.Charge(0, int64(len(key)+8*len(w.s.in)))
 			for i < j && bytes.Compare(w.d.Entries.Key(w.d.Order[i]), key) < 0 {
 				w.add(i, 0)
 				i++
