@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
@@ -41,9 +42,10 @@ type Nodes struct {
 	Dir  string        // directory in which invalid responses are saved
 	Log  *slog.Logger  // receives warnings about invalid responses
 	Wait time.Duration // timeout of a request to one node
-	// Banned, if set, is called after a node has been banned. Calls may be concurrent.
-	Banned func(*FaultyNode)
-	next   atomic.Uint32
+	// Banned, if set, is called after a node has been banned. It must not call Ask or Try.
+	Banned  func(*FaultyNode)
+	banning sync.Mutex // held from a ban until Banned has returned
+	next    atomic.Uint32
 }
 
 // Dial returns the nodes at the given URLs, without connecting to them. dial creates the client for
@@ -114,6 +116,8 @@ func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Nod
 		}
 	}
 	if last == nil {
+		n.banning.Lock() // the owner must learn the cause before this error
+		defer n.banning.Unlock()
 		return fmt.Errorf("%w: each of them has sent an invalid proof within the last hour", ErrNobody)
 	}
 	return fmt.Errorf("%w: %w", ErrNobody, last)
@@ -127,10 +131,12 @@ func (n *Nodes) Try(
 	defer cancel()
 	err := ask(one, node)
 	if invalid, ok := errors.AsType[*InvalidResponse](err); ok {
+		n.banning.Lock()
 		savedAs := n.ban(node, invalid)
 		if n.Banned != nil {
 			n.Banned(&FaultyNode{node.URL, invalid, savedAs})
 		}
+		n.banning.Unlock()
 		if handler, ok := ctx.Value(handlerKey{}).(func(*FaultyNode)); ok {
 			handler(&FaultyNode{node.URL, invalid, savedAs})
 		}
