@@ -98,19 +98,14 @@ func (c *cutter) startsLimit(i int) bool {
 // and the clause at token next would overwrite one of its clauses.
 func (c *cutter) overridden(g group, next int) bool {
 	if c.words(next, "order", "by") {
-		return g.sorts && (g.open == 0 || c.newest && c.beginsQuery(g.open))
+		return g.sorts && (g.open == 0 || c.newest && c.enclosesQuery(g.open) && c.beginsQuery(g.open))
 	}
 	locks := slices.ContainsFunc([]string{"update", "share", "no", "key", "read"},
 		func(word string) bool { return c.words(next, "for", word) })
 	if !(g.sorts || g.limits) || !(locks || c.startsLimit(next)) {
 		return false
 	}
-	first := g.open
-	for c.punct(first, '(') {
-		first++
-	}
-	if !slices.ContainsFunc([]string{"select", "values", "table", "with"},
-		func(word string) bool { return c.words(first, word) }) {
+	if !c.enclosesQuery(g.open) {
 		return false
 	}
 	before := g.open - 1
@@ -118,6 +113,15 @@ func (c *cutter) overridden(g group, next int) bool {
 		c.words(before-1, "into") || c.words(before-3, "into") && c.punct(before-1, '.') ||
 		slices.ContainsFunc([]string{"as", "for", "explain", "analyze"},
 			func(word string) bool { return c.words(before, word) })
+}
+
+// enclosesQuery reports whether a query follows the parentheses at token i.
+func (c *cutter) enclosesQuery(i int) bool {
+	for c.punct(i, '(') {
+		i++
+	}
+	return slices.ContainsFunc([]string{"select", "values", "table", "with"},
+		func(word string) bool { return c.words(i, word) })
 }
 
 // beginsQuery reports whether the parenthesis at token i can only be the start of a query, and not
