@@ -39,7 +39,7 @@ func (t *translator) statement() error {
 // END, as clients send it that split a script at semicolons.
 func OpensStatementSet(text string) bool {
 	text, _ = plainBackticks(text)
-	toks, _ := lex(text)
+	toks, _ := lexBounded(text)
 	c := cutter{toks: toks}
 	semicolon := slices.IndexFunc(toks, func(t token) bool { return t.punct(';') })
 	return c.words(0, "execute", "statement", "set") && (semicolon < 0 || semicolon == len(toks)-1)

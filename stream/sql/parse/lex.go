@@ -31,6 +31,16 @@ func (t token) punct(c byte) bool { return t.kind == int(c) }
 // lex splits a text into tokens, without the end marker.
 func lex(text string) ([]token, error) { return lexWithin(text, anySize, nil) }
 
+// lexBounded is lex for a text that may not have been parsed. It fails with 54001 only if Parse
+// does.
+func lexBounded(text string) (toks []token, err error) {
+	meter := cost.New(cost.MaxWork)
+	if over := meter.Run(func() { toks, err = lexWithin(text, anySize, meter) }); over != nil {
+		return nil, TooMuchWork(over)
+	}
+	return toks, err
+}
+
 func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 	if len(text) > limit.bytes {
 		return nil, &Error{
@@ -74,10 +84,7 @@ func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 				Position: position(text, tok.start),
 			}
 		}
-		if rest := text[min(tok.end, len(text)):]; meter.On() { // the lexer has read all signs
-			meter.Pay(2 * (len(rest) - len(strings.TrimLeft(rest, operatorSigns))))
-		}
-		payDollar(text, tok, meter)
+		payToken(text, tok, meter)
 		toks = append(toks, tok)
 	}
 }

@@ -63,9 +63,14 @@ func escapeLength(s string) (n int, ok bool) {
 	return 2, true
 }
 
-// payDollar pays for a dollar sign other than that of a parameter, at which the lexer copies the
-// rest of the text.
-func payDollar(text string, t token, meter *cost.Meter) {
+// payToken pays for the text after a token that the lexer has also read: all operator signs that
+// follow it, and the whole rest at a dollar sign other than that of a parameter.
+func payToken(text string, t token, meter *cost.Meter) {
+	if !meter.On() {
+		return
+	}
+	rest := text[min(t.end, len(text)):]
+	meter.Pay(2 * (len(rest) - len(strings.TrimLeft(rest, operatorSigns))))
 	if t.kind != parser.PARAM && text[t.start] == '$' {
 		meter.Pay((len(text) - t.start) / scanBytes)
 	}

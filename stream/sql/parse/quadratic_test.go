@@ -35,3 +35,23 @@ func TestQuadraticParsingIsCharged(t *testing.T) {
 		}
 	}
 }
+
+// Each of these texts would take minutes.
+func TestLexingOutsideBlocksIsBounded(t *testing.T) {
+	for _, text := range []string{
+		"SELECT E'" + strings.Repeat(`\u`, 1<<20) + "'",
+		"SELECT " + strings.Repeat("'aaaaaaaa'\n", 1<<19),
+		"SELECT 1 " + strings.Repeat("+", 1<<19),
+	} {
+		_, tokens := Tokens(text)
+		_, query := Query(text, cost.New(cost.MaxWork))
+		for _, err := range []error{tokens, query} {
+			if e, ok := err.(*Error); !ok || e.SQLState != stateTooComplex {
+				t.Errorf("%.20q: %v", text, err)
+			}
+		}
+		if _, ok := Outlines(text, 1); ok || OpensStatementSet(text) {
+			t.Errorf("%.20q was read", text)
+		}
+	}
+}

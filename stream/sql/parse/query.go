@@ -17,7 +17,12 @@ var (
 // Query parses a text that consists of one query. It passes no other kind of statement to the
 // grammar, because the browser build has a grammar that is reduced to queries.
 func Query(text string, meter *cost.Meter) (Raw, error) {
-	text, toks, err := lexNewest(text, nil)
+	var toks []token
+	var err error
+	bound := cost.New(cost.MaxWork) // the caller's meter pays when the text is read again
+	if over := bound.Run(func() { text, toks, err = lexNewest(text, bound) }); over != nil {
+		err = TooMuchWork(over)
+	}
 	if err != nil {
 		return Raw{}, err
 	}

@@ -26,7 +26,7 @@ const (
 // Tokens splits a text into tokens as Parse does, with the same limits.
 func Tokens(text string) ([]Token, error) {
 	text, _ = plainBackticks(text) // Parse reports the error
-	toks, err := lex(text)
+	toks, err := lexBounded(text)
 	if err != nil {
 		return nil, err
 	}

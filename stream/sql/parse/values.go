@@ -1,6 +1,10 @@
 package parse
 
-import "github.com/multigres/multigres/go/common/parser"
+import (
+	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/stream/cost"
+)
 
 // Span is a range of bytes in a text.
 type Span struct{ Start, End int }
@@ -16,7 +20,7 @@ type Outline struct {
 
 // Outlines finds the statements of a text, in constant memory beside its result. A run of rows ends
 // with the row that brings it to runBytes. ok is false if the text has a lexical error or is too
-// long, which Parse then reports.
+// long or too costly to read, which Parse then reports.
 func Outlines(text string, runBytes int) (out []Outline, ok bool) {
 	if len(text) > MaxTextBytes {
 		return nil, false
@@ -25,14 +29,25 @@ func Outlines(text string, runBytes int) (out []Outline, ok bool) {
 	if err != nil {
 		return nil, false
 	}
-	lx, s := parser.NewLexer(plain), valuesScanner{runBytes: runBytes}
+	meter := cost.New(cost.MaxWork)
+	over := meter.Run(func() { out, ok = outlines(plain, runBytes, meter) })
+	return out, ok && over == nil
+}
+
+// outlines charges only for the inputs that take quadratic time.
+func outlines(text string, runBytes int, meter *cost.Meter) (out []Outline, ok bool) {
+	payContinuations(text, meter)
+	payBadEscapes(text, meter)
+	lx, s := parser.NewLexer(text), valuesScanner{runBytes: runBytes}
 	for {
 		t := lx.NextToken()
 		if lx.HasErrors() || t.Type == parser.INVALID {
 			return nil, false
 		}
 		if t.Type != ';' && t.Type != parser.EOF {
-			s.scan(t.Type, t.Position, min(lx.GetPosition(), len(text)))
+			end := min(lx.GetPosition(), len(text))
+			payToken(text, token{kind: t.Type, start: t.Position, end: end}, meter)
+			s.scan(t.Type, t.Position, end)
 			continue
 		}
 		if s.state != atStart {
