@@ -1,9 +1,7 @@
 package node
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"sync"
 
 	"weir/app"
@@ -23,21 +21,16 @@ type adminActs struct {
 	erased  chan struct{}
 
 	mu      sync.Mutex
-	pending map[[32]byte]adminTx // of the block that is being executed
-	live    bool                 // the replay at startup has ended
-	events  []auditlog.Event     // of the last block
-}
-
-type adminTx struct {
-	*tx.Tx
-	actions []string
+	pending map[[32]byte]*tx.Tx // of the block that is being executed
+	live    bool                // the replay at startup has ended
+	events  []auditlog.Event    // of the last block
 }
 
 // watchAdminActs hooks into the application.
 func watchAdminActs(o *Options, genesis *home.Genesis, conf *app.Config) *adminActs {
 	a := &adminActs{
 		opts: o, genesis: genesis, audit: auditlog.Open(o.Home, o.Audit, o.Log),
-		erased: make(chan struct{}, 1), pending: map[[32]byte]adminTx{},
+		erased: make(chan struct{}, 1), pending: map[[32]byte]*tx.Tx{},
 	}
 	next := conf.OnCommit
 	conf.Delivered = a.delivered
@@ -49,47 +42,29 @@ func watchAdminActs(o *Options, genesis *home.Genesis, conf *app.Config) *adminA
 }
 
 func (a *adminActs) delivered(t *tx.Tx) {
-	var actions []string
-	for _, op := range t.Header.GetOperations() {
-		if s := cmp.Or(op.GetStatement(), op.GetRun().GetStatement()); s != nil {
-			actions = append(actions, auditlog.Administrative(s.GetSql())...)
-		} else if v := op.GetGovern().GetSuspendView(); v != nil {
-			actions = append(actions, fmt.Sprint("suspend view ", v.GetRelation()))
-		} else if v := op.GetGovern().GetResumeView(); v != nil {
-			actions = append(actions, fmt.Sprint("resume view ", v.GetRelation()))
-		}
-	}
-	if actions != nil {
+	if t.Laneless {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		a.pending[t.Hash] = adminTx{t, actions}
+		a.pending[t.Hash] = t
 	}
 }
 
 func (a *adminActs) committed(c *app.Committed) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.events = nil
+	block := auditlog.Block{Height: c.Height}
 	var erasures []backup.Erasure
 	for _, result := range c.Txs {
-		t, ok := a.pending[result.Hash]
-		if !ok {
-			continue
-		}
-		e := auditlog.Event{
-			Kind: auditlog.Transaction, Role: t.Header.GetRole(),
-			Subject: fmt.Sprintf("%x", t.Header.GetSigner()),
-			Height:  c.Height, Tx: fmt.Sprintf("%x", result.Hash),
-		}
-		if result.Rejected != nil {
-			e.Error = "SQLSTATE " + result.Rejected.SQLState // the message may quote rows
-		} else if erasures == nil {
-			erasures = backup.Erasures(t.Tx, c.Height)
-		}
-		for _, e.Action = range t.actions {
-			a.events = append(a.events, e)
+		switch t := a.pending[result.Hash]; {
+		case t == nil:
+		case result.Rejected != nil:
+			block.Rejected(t, result.Rejected)
+		case result.Ops[0].Resend:
+		case block.Applied(t) && erasures == nil:
+			erasures = backup.Erasures(t, c.Height)
 		}
 	}
+	a.events = block.Events()
 	clear(a.pending)
 	if a.live {
 		a.record()

@@ -16,11 +16,13 @@ var routineVerbs = strings.Fields(`select insert update delete begin commit with
 // Administrative returns the administrative statements of a text as the log shows them. Constants
 // may be rows or secrets, so they become ?, except in GRANT, REVOKE and CALL.
 func Administrative(text string) (actions []string) {
-	text = strings.Trim(text, "; \t\r\n")
-	if startsRoutine(text) && !strings.Contains(text, ";") {
-		return nil // the common case needs no lexer
+	if isPlainRoutine(text) {
+		return nil
 	}
-	tokens, _ := parse.Tokens(text) // text without tokens is not executed either
+	tokens, err := parse.Tokens(text)
+	if err != nil { // protocol versions 1 and 2 can execute a text that takes too long to read
+		return []string{"unreadable statement"}
+	}
 	for len(tokens) > 0 {
 		var one []parse.Token
 		if one, tokens = cut(tokens, parse.Sign, ";"); len(one) > 1 && one[0].Text == "set" {
@@ -33,12 +35,15 @@ func Administrative(text string) (actions []string) {
 	return actions
 }
 
-func startsRoutine(text string) bool {
+// isPlainRoutine recognises most routine statements without the lexer.
+func isPlainRoutine(text string) bool {
+	text = strings.Trim(text, "; \t\r\n")
+	first := text
 	if end := strings.IndexAny(text, " \n"); end >= 0 {
-		text = text[:end]
+		first = text[:end]
 	}
-	return slices.ContainsFunc(routineVerbs,
-		func(verb string) bool { return strings.EqualFold(verb, text) })
+	return !strings.Contains(text, ";") && slices.ContainsFunc(routineVerbs,
+		func(verb string) bool { return strings.EqualFold(verb, first) })
 }
 
 func cut(tokens []parse.Token, kind parse.TokenKind, text string) (before, after []parse.Token) {
