@@ -340,17 +340,10 @@ func (b *backend) Follow(ctx context.Context, after int64, deliver func(api.Bloc
 }
 
 // block is a committed block as readers of events get it.
-func (b *backend) block(c *app.Committed) api.Block {
+func (b *backend) block(c submit.Summary) api.Block {
 	out := api.Block{
-		Height: c.Height, AppHash: c.AppHash[:], Txs: len(c.Txs),
+		Height: c.Height, AppHash: c.AppHash[:], Txs: c.Txs, Rows: c.Rows,
 		Time: time.UnixMicro(c.TimeMicros).UTC(),
-	}
-	for _, t := range c.Txs {
-		for _, op := range t.Ops {
-			if op.Relation != 0 && !op.Resend {
-				out.Rows += op.Rows
-			}
-		}
 	}
 	if h := b.chain.Attendance().Summary(c.Height); h != nil { // else it is pruned
 		out.Hash, out.Proposer = h.Hash, h.Proposer

@@ -17,8 +17,8 @@ const KeptBlocks = 4096
 type Hub struct {
 	mu             sync.Mutex
 	waiting        map[[32]byte][]waiter
-	blocks         []*app.Committed // the recent blocks, in ascending order of height
-	heights        chan struct{}    // closed and replaced at every block
+	blocks         []Summary     // the recent blocks, in ascending order of height
+	heights        chan struct{} // closed and replaced at every block
 	height         int64
 	lastOtherWrite int64 // the last height with a transaction other than a part of a bulk load
 }
@@ -51,8 +51,8 @@ func (h *Hub) Committed(c *app.Committed) {
 		}
 	}
 	h.expire(uint64(c.Height))
-	if h.blocks = append(h.blocks, withoutRows(c)); len(h.blocks) > KeptBlocks {
-		h.blocks = append(h.blocks[:0:0], h.blocks[len(h.blocks)-KeptBlocks:]...)
+	if h.blocks = append(h.blocks, summarize(c)); len(h.blocks) > KeptBlocks {
+		h.blocks = h.blocks[1:]
 	}
 	h.height = c.Height
 	close(h.heights)
@@ -87,21 +87,25 @@ func (h *Hub) expire(height uint64) {
 	}
 }
 
-// withoutRows returns a copy of a block's results without the rows of RETURNING, which only the
-// transactions' waiters receive.
-func withoutRows(c *app.Committed) *app.Committed {
-	out := *c
-	out.Txs = slices.Clone(c.Txs)
-	for i := range out.Txs {
-		t := &out.Txs[i]
-		if slices.ContainsFunc(t.Ops, func(o app.OpResult) bool { return o.Returned != nil }) {
-			t.Ops = slices.Clone(t.Ops)
-			for k := range t.Ops {
-				t.Ops[k].Returned = nil
+// Summary is what a Hub retains of a block. It has a fixed size, whereas the results of a block can
+// hold megabytes of notifications and messages.
+type Summary struct {
+	Height, TimeMicros int64
+	AppHash            [32]byte
+	Txs                int
+	Rows               int64 // appended to streams
+}
+
+func summarize(c *app.Committed) Summary {
+	s := Summary{Height: c.Height, TimeMicros: c.TimeMicros, AppHash: c.AppHash, Txs: len(c.Txs)}
+	for _, t := range c.Txs {
+		for i := range t.Ops {
+			if op := &t.Ops[i]; op.Relation != 0 && !op.Resend {
+				s.Rows += op.Rows
 			}
 		}
 	}
-	return &out
+	return s
 }
 
 // Waits reports whether any goroutine is waiting for a transaction.
@@ -135,7 +139,7 @@ func (h *Hub) expect(hash [32]byte, until uint64) (result <-chan app.TxResult, f
 
 // Next returns the oldest retained block above a height, and waits if there is none yet. gone
 // reports that blocks in between are no longer retained.
-func (h *Hub) Next(ctx context.Context, after int64) (c *app.Committed, gone bool, err error) {
+func (h *Hub) Next(ctx context.Context, after int64) (_ Summary, gone bool, err error) {
 	for {
 		h.mu.Lock()
 		wake := h.heights
@@ -149,7 +153,7 @@ func (h *Hub) Next(ctx context.Context, after int64) (c *app.Committed, gone boo
 		select {
 		case <-wake:
 		case <-ctx.Done():
-			return nil, false, ctx.Err()
+			return Summary{}, false, ctx.Err()
 		}
 	}
 }

@@ -3,8 +3,10 @@ package submit
 import (
 	"context"
 	"errors"
+	"runtime"
 	"testing"
 	"time"
+	"weak"
 
 	"weir/app"
 	"weir/app/tx"
@@ -47,7 +49,7 @@ func TestHubWakesWaiters(t *testing.T) {
 		t.Error("somebody still waits")
 	}
 	b, missed, err := h.Next(t.Context(), 0)
-	if err != nil || missed || b.Height != 1 || b.Txs[0].Ops[0].Returned != nil {
+	if err != nil || missed || b.Height != 1 || b.Txs != 1 {
 		t.Errorf("the block is kept as %+v, %v, %v", b, missed, err)
 	}
 }
@@ -103,5 +105,19 @@ func TestWaitersLearnOfExpiry(t *testing.T) {
 		}
 	default:
 		t.Error("nobody was told")
+	}
+}
+
+// KeptBlocks blocks full of notifications would take tens of gigabytes.
+func TestHubDoesNotRetainResults(t *testing.T) {
+	h, ops := NewHub(), []tx.OpResult{{Said: &tx.Said{}}, {Relation: 1024, Rows: 7}}
+	notification := weak.Make(ops[0].Said)
+	h.Committed(&tx.Committed{Height: 1, Txs: []tx.Result{{Ops: ops}}})
+	runtime.GC()
+	if notification.Value() != nil {
+		t.Error("the hub retains a notification")
+	}
+	if b, _, err := h.Next(t.Context(), 0); err != nil || b.Txs != 1 || b.Rows != 7 {
+		t.Errorf("the block is kept as %+v, %v", b, err)
 	}
 }
