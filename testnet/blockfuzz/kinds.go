@@ -265,7 +265,36 @@ var others = []kind{
 	{"searches", view + "SELECT count(*) AS n FROM $R WHERE [ OR |position(repeat('x', $W) || '#' " +
 		"IN x) > 0 OR ltrim(x, repeat('#', $W) || 'x') = 'y' OR translate(x, '#x', '') = 'y']"},
 	{"ilike in a write", sink + "$R WHERE [ OR |x ILIKE '%' || " + almost + " || '#' ESCAPE '!']"},
+	{"corrections", "DELETE FROM c WHERE id % $K = 0"},
+	{"corrected windows", "[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT a, window_end, max(x) AS m " +
+		"FROM TUMBLE(c, ts, INTERVAL '# seconds') GROUP BY a, window_end]; DELETE FROM c"},
+	{"corrections by offset", "[;|DELETE FROM c WHERE weir_offset = $I + #];" + sink + "c"},
+	{"stream retention", "ALTER STREAM s SET (retention = '1 minute')"},
+	{"history retention", "ALTER TABLE $R SET (history = true, history_retention = '1 minute');" +
+		"UPDATE $R SET a = a + 1"},
+	{"erase keys", "[;|ERASE FROM h WHERE id = $I + #]"},
+	{"read as of", "INSERT INTO h SELECT id, a, b, x, ts FROM $R ON CONFLICT DO NOTHING;" +
+		"[;|" + sink + "h FOR SYSTEM_TIME AS OF now() WHERE a <> #]"},
+	{"temporal join", view + "SELECT s.id, h.x FROM s LEFT JOIN h FOR SYSTEM_TIME AS OF s.ts " +
+		"ON h.id = s.a;" + idle},
+	{"interval join", view + "SELECT count(*) AS n, max(r.x) AS m FROM s l LEFT JOIN s r ON " +
+		"l.a = r.a AND r.ts BETWEEN l.ts AND l.ts + INTERVAL '$K milliseconds';" + idle},
+	{"expiring asof join", view + "SELECT l.id, r.x FROM s l ASOF JOIN s r ON l.b = r.b AND " +
+		"l.ts >= r.ts EMIT ON WINDOW CLOSE;" + idle},
+	{"allowed lateness", "CREATE MATERIALIZED VIEW v$I WITH (allowed_lateness = '10 minutes') AS " +
+		"SELECT a, window_end, max(x) AS m FROM HOP(s, ts, INTERVAL '1 second', INTERVAL " +
+		"'$K seconds') GROUP BY a, window_end EMIT ON WINDOW CLOSE;" + idle},
+	{"calendar windows", view + "SELECT a, window_end, count(*) AS n FROM TUMBLE(s, ts, INTERVAL " +
+		"'1 month', 'Europe/Berlin') GROUP BY a, window_end;" + idle},
+	{"replaced plain views", "[;|CREATE VIEW p$I_# AS SELECT id FROM $V];" +
+		"CREATE OR REPLACE MATERIALIZED VIEW $V AS SELECT * FROM $R WHERE a <> -$I;" +
+		"[;|CREATE OR REPLACE VIEW p$I_# AS SELECT id FROM $V WHERE id > #]"},
+	{"enums", "CREATE TYPE e$I AS ENUM ([,|'l#']); ALTER TABLE $R ADD COLUMN e$I e$I DEFAULT 'l$K';" +
+		sink + "(SELECT id FROM $R ORDER BY e$I, id LIMIT $N) q"},
 }
+
+// idle lets the empty blocks after a program close all windows of s at once.
+const idle = "ALTER STREAM s SET (idle_timeout = '1 minute')"
 
 var allKinds = slices.Concat(definitions, views, loads, statements, modules, models, others)
 

@@ -43,7 +43,14 @@ var preparations = map[string]string{
 		columns + ") FROM NETWORK self TABLE $R",
 	"imported stream": createServer + "CREATE STREAM IF NOT EXISTS copy_of_s (network text, id int, " +
 		columns + ") FROM NETWORK self STREAM s",
+	"corrections":           createCorrected,
+	"corrected windows":     createCorrected,
+	"corrections by offset": createCorrected,
 }
+
+// createCorrected creates the stream c, which a step then fills before its statements.
+const createCorrected = "CREATE STREAM IF NOT EXISTS c (id int, " + columns +
+	", WATERMARK FOR ts AS ts - INTERVAL '1 second') WITH (corrections = true)"
 
 var packer, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false),
 	zstd.WithSingleSegment(true))
@@ -73,10 +80,12 @@ func (r *run) rows(types []value.Type, first, n int, s Step) []*value.Vec {
 	return rows.Cols
 }
 
-// typed adds a batch for a stream or table. The batch uses the first schema version, so that the
-// network has to fill in all later columns.
-func (r *run) typed(s Step) {
-	def := r.app.Snapshot().Catalog.Lookup(names[s.Rel])
+func (r *run) typed(s Step) { r.typedInto(names[s.Rel], s) }
+
+// typedInto adds a batch for a stream or table. The batch uses the first schema version, so that
+// the network has to fill in all later columns.
+func (r *run) typedInto(name string, s Step) {
+	def := r.app.Snapshot().Catalog.Lookup(name)
 	if def == nil {
 		return
 	}

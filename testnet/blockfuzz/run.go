@@ -38,8 +38,8 @@ func Run(p Program, scale int) ([]Block, error) {
 	}
 	r.blocks = nil
 	for _, s := range p {
-		if text := preparations[s.Kind]; text != "" {
-			r.add(r.expand(kind{text: text}, s), false)
+		if err := r.prepare(s); err != nil {
+			return nil, err
 		}
 		if s.Join <= OneTx || operations[s.Kind] != nil && r.defines() {
 			if err := r.flush(); err != nil {
@@ -58,6 +58,23 @@ func Run(p Program, scale int) ([]Block, error) {
 		r.now = r.now.Add(25 * time.Minute)
 	}
 	return r.blocks, r.app.Close()
+}
+
+// prepare creates the relations that only some kinds need.
+func (r *run) prepare(s Step) error {
+	text := preparations[s.Kind]
+	if text != "" {
+		r.add(r.expand(kind{text: text}, s), false)
+	}
+	if text != createCorrected {
+		return nil
+	}
+	if err := r.flush(); err != nil {
+		return err
+	}
+	r.serial++
+	r.typedInto("c", s)
+	return r.flush()
 }
 
 // defines reports whether the pending transactions may change what an operation depends on.

@@ -47,6 +47,10 @@ func (f *Finding) String() string {
 	return text
 }
 
+// normalisedAbove is the time of a block above which Try measures the speed of the machine. That
+// takes too long to do for every program, and shorter blocks are never the slowest of a search.
+const normalisedAbove = time.Second
+
 // Try runs a program and returns its worst block. If that exceeds a bound, the best of three runs
 // counts, since a garbage collection or another process may have interfered.
 func Try(p Program, scale int) (best Finding, err error) {
@@ -60,7 +64,7 @@ func Try(p Program, scale int) (best Finding, err error) {
 		if len(f.Block.Panics) > 0 {
 			return f, nil
 		}
-		if f.Failed() {
+		if f.Failed() || f.Slowest.Elapsed > normalisedAbove {
 			f = worstOf(p, blocks, slowdown())
 		}
 		if run == 0 || f.Block.Load() < best.Block.Load() {

@@ -131,10 +131,11 @@ func TestEveryKindRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if why = "its block is empty"; len(blocks[2].Txs) == 0 {
+			last := blocks[len(blocks)-idleBlocks-1]
+			if why = "its block is empty"; len(last.Txs) == 0 {
 				continue
 			}
-			if rej := blocks[2].Txs[0].Rejected; rej != nil {
+			if rej := last.Txs[0].Rejected; rej != nil {
 				why = rej.Error()
 				continue
 			}
