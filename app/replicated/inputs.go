@@ -48,12 +48,21 @@ func (x *State) CompleteFrom(def *catalog.Relation) []uint64 {
 		for _, at := range x.Status[x.InputOf(def, in)].CompleteFrom {
 			out[i] = max(out[i], at)
 		}
+		if x.isPrunedHistory(in) {
+			out[i] = catalog.PrunedHistory
+		}
 		complete = complete && out[i] == 0
 	}
 	if complete {
 		return nil
 	}
 	return out
+}
+
+// isPrunedHistory reports whether id is a history from which retention has removed versions.
+func (x *State) isPrunedHistory(id uint32) bool {
+	table := x.Catalog.ByID(x.Source(id))
+	return table != nil && table.ID != id && table.Options.Get(catalog.OptionGap) == catalog.GapPruned
 }
 
 // CheckRetained refuses to backfill a view from a stream or history whose rows have expired, unless
@@ -65,7 +74,7 @@ func (x *State) CheckRetained(def *catalog.Relation, fromRetained bool, hint str
 	for _, in := range def.Inputs {
 		id := x.Source(in)
 		st, of := x.Status[id], x.Catalog.ByID(id)
-		if of != nil && in != id && of.Options.Get(catalog.OptionGap) == catalog.GapPruned {
+		if x.isPrunedHistory(in) {
 			rej := tx.RejectSQL("55000", fmt.Sprintf(
 				"%q reads the history of %q, which has lost old versions to its retention", def.Name, of.Name))
 			rej.Hint = hint

@@ -109,7 +109,11 @@ func (p Partial) String() string {
 	}
 	var parts []string
 	for i, from := range p.From {
-		if from > 0 && i < len(p.Inputs) {
+		switch {
+		case from == 0 || i >= len(p.Inputs):
+		case from == catalog.PrunedHistory:
+			parts = append(parts, fmt.Sprintf("of relation %d after a history was pruned", p.Inputs[i]))
+		default:
 			parts = append(parts, fmt.Sprintf("of relation %d from offset %d on", p.Inputs[i], from))
 		}
 	}

@@ -67,11 +67,11 @@ func TestHonest(t *testing.T) {
 func TestPartial(t *testing.T) {
 	w := newWorld(t, 3)
 	def := relation(1024, "totals")
-	def.Inputs = []uint32{1000, 1001}
+	def.Inputs = []uint32{1000, 1001, 1002}
 	w.put(t, verify.CatalogUnit(), []tree.Change{
 		{Key: verify.CatalogKey(1024, 1), Value: catalog.AppendDefinition(nil, def)},
 		{Key: verify.CatalogKey(1024, 2), Value: catalog.AppendStatus(nil, &catalog.Status{
-			State: catalog.Live, CompleteFrom: []uint64{0, 77},
+			State: catalog.Live, CompleteFrom: []uint64{0, 77, catalog.PrunedHistory},
 		})},
 	})
 	e := w.evidence(t, 1024, 1)
@@ -80,7 +80,8 @@ func TestPartial(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "totals was made from the rows of relation 1001 from offset 77 on"
+	const want = "totals was made from the rows of relation 1001 from offset 77 on, " +
+		"of relation 1002 after a history was pruned"
 	if len(rep.Partial) != 1 || rep.Partial[0].String() != want {
 		t.Errorf("%v", rep.Partial)
 	}

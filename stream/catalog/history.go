@@ -188,3 +188,7 @@ func (c *Catalog) DropHistory(h *Relation) {
 	delete(c.byID, h.ID)
 	delete(c.byName, h.Named())
 }
+
+// PrunedHistory stands in Status.CompleteFrom for a history that had lost versions to its
+// retention. Histories have no offsets. It exceeds all offsets, so views over the view inherit it.
+const PrunedHistory = 1<<63 - 1

@@ -103,6 +103,7 @@ func (c *Circuit) Step(
 	ctx *operator.Context, source func(relation uint32) operator.Delta,
 ) (operator.Delta, Work) {
 	var w Work
+	inLarge := ctx.Cost.Large
 	outs := make([]operator.Delta, len(c.Nodes))
 	in := make([]operator.Delta, 0, 4)
 	sizes := columnRefs(nil)
@@ -117,10 +118,13 @@ func (c *Circuit) Step(
 		for _, k := range node.In {
 			in = append(in, outs[k])
 		}
-		if c.large != nil && c.large[i] {
+		large := c.large != nil && c.large[i] || inLarge && len(node.Op.States()) > 0
+		if large {
 			w.enterLarge(ctx, in)
 		}
+		ctx.Cost.Large = large && ctx.Metered()
 		outs[i] = node.step(ctx, in)
+		ctx.Cost.Large = inLarge
 		n := ctx.Left(outs[i].Rows)
 		ctx.CountDuplicates(outs[i].Rows)
 		if c.Observe != nil {
@@ -145,6 +149,9 @@ func (c *Circuit) Step(
 				outs[k] = operator.Delta{}
 			}
 		}
+	}
+	if inLarge { // the output returns to the recursion
+		w.enterLarge(ctx, outs[len(outs)-1:])
 	}
 	return outs[len(outs)-1], w
 }

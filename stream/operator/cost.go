@@ -21,6 +21,8 @@ type Cost struct {
 	// Nested is set while an operator runs whose input has documents, arrays or rows. Each byte that
 	// it reads again then counts as an element.
 	Nested bool
+	// Large is set while an operator with large state runs. The body of a recursion inherits it.
+	Large bool
 	// MinWork and MinBytes are the least that the running operator is charged in total. They cover
 	// intermediate rows, which may cancel or merge before they reach its state or its output.
 	MinWork, MinBytes int64

@@ -2,6 +2,7 @@ package machine_test
 
 import (
 	"encoding/binary"
+	"fmt"
 	"testing"
 
 	"weir/stream/batch"
@@ -25,6 +26,17 @@ func (farEntries) Read(wants []state.Want, visit func(want int, key, value []byt
 	}
 }
 
+// fillStates gives each state circuit.LargeState entries.
+func fillStates(m *machine.Machine) {
+	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) {
+		r.Open(farEntries{}, func(yield func(state.Leaf) bool) {
+			for i := uint64(0); i < circuit.LargeState; i += 250 {
+				yield(state.Leaf{Key: farKey(i), Entries: 250, Cost: 250 * state.EntryCost})
+			}
+		})
+	})
+}
+
 // TestRowsIntoLargeState checks that a row costs eight units when it enters an operator that had
 // more than circuit.LargeState entries at the last call of Weigh.
 func TestRowsIntoLargeState(t *testing.T) {
@@ -34,13 +46,7 @@ func TestRowsIntoLargeState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) {
-		r.Open(farEntries{}, func(yield func(state.Leaf) bool) {
-			for i := uint64(0); i < circuit.LargeState; i += 250 {
-				yield(state.Leaf{Key: farKey(i), Entries: 250, Cost: 250 * state.EntryCost})
-			}
-		})
-	})
+	fillStates(m)
 	var least int64
 	for i, c := range []struct {
 		weigh bool
@@ -69,3 +75,44 @@ func TestRowsIntoLargeState(t *testing.T) {
 		}
 	}
 }
+
+// One input row makes a recursion probe its state in every round.
+func TestRoundsOfLargeRecursionAreSurcharged(t *testing.T) {
+	const rounds = 50
+	surcharge := func(metered bool) int64 {
+		m := machine.New(engine.Limits{})
+		err := m.Exec(fmt.Sprintf("CREATE TABLE t (k bigint PRIMARY KEY); CREATE MATERIALIZED VIEW v "+
+			"AS WITH RECURSIVE r AS (SELECT k, 0 AS d FROM t UNION SELECT k, d + 1 FROM r WHERE d < %d) "+
+			"SELECT * FROM r", rounds))
+		if err != nil {
+			t.Fatal(err)
+		}
+		fillStates(m)
+		m.CallWork = 1000
+		m.Configure = func(s *engine.Segment) { s.Metered, s.Budget = metered, ampleBudget{} }
+		var costs [2]int64
+		for i := range costs {
+			k := value.NewVec(value.Of(value.Int8), 1)
+			k.AppendInt(int64(i))
+			row := &batch.Batch{Cols: []*value.Vec{k}, Len: 1}
+			res, err := m.Step(map[string]machine.Input{"t": {Rows: row}})
+			if err != nil || len(res.Views) != 1 {
+				t.Fatal(res, err)
+			}
+			costs[i] = res.Views[0].Meter.Cost
+			m.Eng.Weigh()
+		}
+		return costs[1] - costs[0]
+	}
+	if got, want := surcharge(true), int64((1+rounds)*circuit.LargeWork); got != want {
+		t.Errorf("version 3: a surcharge of %d, want %d", got, want)
+	}
+	if got := surcharge(false); got != circuit.LargeWork {
+		t.Errorf("version 2: a surcharge of %d, want %d", got, circuit.LargeWork)
+	}
+}
+
+type ampleBudget struct{}
+
+func (ampleBudget) Left(uint32) int64   { return 1 << 20 }
+func (ampleBudget) Spent(uint32, int64) {}
