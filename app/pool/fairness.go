@@ -88,8 +88,9 @@ func (p *Pool) checkCapacity(t *tx.Tx) error {
 	}
 	org := p.orgOf(t)
 	u := p.shares[org]
+	// One transaction always fits, or a small share could never send a large one.
 	if u.count < int(p.members.Of(org, uint64(p.limits.Transactions))) &&
-		u.bytes+t.Memory() <= int(p.members.Of(org, uint64(p.limits.Bytes))) {
+		(u.count == 0 || u.bytes+t.Memory() <= int(p.members.Of(org, uint64(p.limits.Bytes)))) {
 		return nil
 	}
 	return tx.Rejectf(tx.CodePoolFull, "organisation %q has filled its share of this node's mempool: "+

@@ -173,3 +173,21 @@ func TestEveryRoleComesFirst(t *testing.T) {
 		t.Errorf("first are only %v", first)
 	}
 }
+
+func TestTransactionLargerThanItsShareIsAdmittedAlone(t *testing.T) {
+	var p *Pool
+	for nonce, want := range []uint32{0, tx.CodePoolFull} {
+		body, err := open(sqlOf(t, "a1", uint64(1+nonce), 0))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p == nil {
+			lim := DefaultLimits()
+			lim.Bytes = 2 * body.Memory() // the share is a third
+			p = New(lim, tx.LimitsOf(protocol.For(2)), mapState{}, 1)
+			p.Divide(twoOrgs{})
+		}
+		_, err = p.Check(body)
+		wantCode(t, err, want)
+	}
+}

@@ -54,10 +54,24 @@ type Tx struct {
 	signature   []byte
 	sealed      []sealed // the operations with a payload, in order
 	texts       int      // bytes of those that came packed
+	lists       int      // see listMemory
 }
 
-// Memory is about how many bytes the transaction holds: its own, and its texts once unpacked.
-func (t *Tx) Memory() int { return len(t.Raw) + t.texts }
+// Memory estimates the bytes that the transaction holds: its own, its unpacked texts, and the lists
+// of its decoded header. Callers bound the rest by the number of transactions.
+func (t *Tx) Memory() int { return len(t.Raw) + t.texts + t.lists }
+
+// listMemory returns the memory of the repeated fields of a header, beyond its first operation. It
+// can be forty times their encoded size.
+func listMemory(h *weirv1.Header) int {
+	const operation, schema, numbers = 256, 24, 80
+	n := operation * (len(h.GetOperations()) - 1)
+	for _, op := range h.GetOperations() {
+		s := op.GetStatement()
+		n += schema*len(s.GetPath()) + numbers*len(s.GetNumbers())
+	}
+	return n
+}
 
 // sealed is what an operation says of its payload.
 type sealed struct {
@@ -120,6 +134,7 @@ func decodeForm(raw []byte, lim Limits) (*Tx, error) {
 		Raw:         raw,
 		Header:      h,
 		headerBytes: header,
+		lists:       listMemory(h),
 		signature:   raw[signatureAt:lengthAt:lengthAt],
 	}
 	if rej := t.readOperations(lim); rej != nil {
