@@ -3,6 +3,7 @@ package gossip
 import (
 	"context"
 	"errors"
+	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/mempool"
@@ -19,6 +20,9 @@ const (
 	// several blocks. It gets another attempt for each bytesPerRetry.
 	bytesPerRetry   = 8 << 10
 	maxExtraRetries = 8
+	// Retries delay the next block, and a peer can fill the queue with small transactions that are
+	// costly to decompress or plan. Those that are not reached in this time lose an attempt.
+	maxRetryTime = 250 * time.Millisecond
 )
 
 type retryEntry struct {
@@ -53,10 +57,10 @@ func mayPassLater(res *abci.ResponseCheckTx, err error) bool {
 
 // retry checks the queued transactions again. p.admitMu must be held.
 func (p *Pool) retry(ctx context.Context) {
-	list := p.toRetry.list
+	list, began := p.toRetry.list, time.Now()
 	p.toRetry = retryQueue{}
 	for _, r := range list {
-		if mayPassLater(p.admit(ctx, r.entry)) {
+		if time.Since(began) >= maxRetryTime || mayPassLater(p.admit(ctx, r.entry)) {
 			p.toRetry.add(retryEntry{r.entry, r.left - 1})
 		}
 	}
