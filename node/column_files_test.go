@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -218,5 +219,53 @@ func TestChunksOfLongRowsAreSplit(t *testing.T) {
 				t.Errorf("a chunk of %s has %d bytes", from, info.Size())
 			}
 		}
+	}
+}
+
+// Older rows do not store the defaults of added columns, but a decoded chunk has them in each row.
+func TestLongDefaultsDoNotInflateChunks(t *testing.T) {
+	n, c := startNewest(t)
+	const rows, columns, width = 2000, 40, 1000
+	for _, kind := range []string{"TABLE", "STREAM"} {
+		execAll(t, c, fmt.Sprintf("CREATE %s of_%[1]s (id int)", kind),
+			fmt.Sprintf("INSERT INTO of_%s SELECT generate_series(1, %d)", kind, rows))
+		var added []string
+		for i := range columns {
+			added = append(added, fmt.Sprintf("ADD c%d text DEFAULT repeat('d', %d)", i, width))
+		}
+		execAll(t, c, fmt.Sprintf("ALTER %s of_%[1]s %s", kind, strings.Join(added, ", ")))
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	wantInt(t, c, rows*width, "SELECT sum(length(c7)) FROM of_stream")
+	if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > rows*columns*width {
+		t.Errorf("reading one column allocated %d MiB", (after.TotalAlloc-before.TotalAlloc)>>20)
+	}
+	wantInt(t, c, rows*width, "SELECT sum(length(c7)) FROM of_table")
+	if files := n.columnFiles("dddd"); len(files) < rows*columns*width/(8<<20) {
+		t.Errorf("the table has only %d chunks", len(files))
+	}
+}
+
+// The size of a chunk is estimated from a few of its rows, which here are all short.
+func TestUnderestimatedChunkIsSplitInTheBackground(t *testing.T) {
+	n, c := startNewest(t)
+	execAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, v text)",
+		"INSERT INTO t SELECT generate_series(1, 60000)")
+	for id := 100; id < 160; id += 10 {
+		execAll(t, c, fmt.Sprintf("UPDATE t SET v = id || repeat('x', 600000) WHERE id - %d BETWEEN "+
+			"0 AND 9 AND id < 200", id))
+	}
+	execAll(t, c, "ALTER TABLE t ADD more text DEFAULT 'added'") // all files are written again
+	var last []string
+	eventually(t, "the file of the last long row was written", func() bool {
+		current := n.columnFiles("added")
+		last = slices.DeleteFunc(n.columnFiles("159xxx"), func(path string) bool {
+			return !slices.Contains(current, path)
+		})
+		return len(last) > 0
+	})
+	if slices.Contains(n.columnFiles("100xxx"), last[0]) {
+		t.Error("all long rows were read as one chunk")
 	}
 }

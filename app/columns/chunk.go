@@ -23,7 +23,7 @@ type Chunk struct {
 	Types []value.Type // the row space
 	// Height is that of the snapshot that reads the chunk; see Cache.Retain.
 	Height uint64
-	// Transient is set if the chunk is about to be replaced, and therefore gets no file.
+	// Transient is set if the chunk gets no file, usually because it is about to be replaced.
 	Transient bool
 	// Count returns the number of rows, or an upper bound, without decoding them.
 	Count func() int

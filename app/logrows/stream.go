@@ -83,7 +83,7 @@ func (s *Stream) DecodeUnpacked(version uint32, raw []byte, rows int, need []boo
 	if err != nil {
 		return nil, 0, err
 	}
-	return s.Shape.Pad(cols, n), n, nil
+	return s.Shape.PadSome(cols, n, need), n, nil
 }
 
 // Needs says which columns of the stream Rows must have to give some of the row space of a kind of

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"slices"
 
 	"weir/app/columns"
@@ -19,6 +20,13 @@ import (
 // chunkBytes is the estimated size above which a chunk is split.
 const chunkBytes = 8 << 20
 
+// backgroundChunkBytes limits the entries of a chunk that is read without a query. Every node does
+// that by itself, and a writer can keep large rows out of the sample that gives the estimate.
+const backgroundChunkBytes = 4 * chunkBytes
+
+// errUnderestimated is the error of such a chunk, which is split when it is listed again.
+var errUnderestimated = errors.New("the chunk is much larger than its estimate")
+
 // chunkWrites is the largest number of a transaction's writes in one chunk.
 const chunkWrites = 16 << 10
 
@@ -31,6 +39,7 @@ type pieces struct {
 	cache      *columns.Cache // may be nil
 	height     uint64
 	cachedOnly bool // chunks of logs fail to load instead of reading the ledger
+	background bool // see backgroundChunkBytes
 }
 
 // UseCache makes the snapshot's queries use c. It must be called before the snapshot is shared.
@@ -141,7 +150,32 @@ func (s *storedScan) chunk(t *tree.Tree, part tree.Part) *columns.Chunk {
 	if hash, whole := part.Hash(); whole {
 		c.Cache, c.Key.Hash, c.Key.Level = s.cache, hash, uint8(part.Level())
 	}
+	if s.background && part.Level() > 0 {
+		c.Read = func(need []int) (*batch.Batch, error) {
+			from := &limitedTree{t, backgroundChunkBytes}
+			rows, err := s.reader(from, lo, hi, part.Len)(need)
+			if from.left < 0 {
+				c.Cache.Note(c.Key, true, 0)
+				return nil, errUnderestimated
+			}
+			return rows, err
+		}
+	}
 	return &c
+}
+
+// limitedTree ends a scan when left, a number of bytes, becomes negative.
+type limitedTree struct {
+	*tree.Tree
+	left int
+}
+
+// Scan implements state.Reader.
+func (l *limitedTree) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	l.Tree.Scan(lo, hi, func(key, value []byte) bool {
+		l.left -= len(value)
+		return l.left >= 0 && visit(key, value)
+	})
 }
 
 func (s *storedScan) reader(
@@ -160,7 +194,8 @@ func (s *storedScan) tooLarge(c *columns.Chunk, part tree.Part) bool {
 	}
 	large, ok := c.Cache.Noted(c.Key).(bool)
 	if !ok {
-		large = part.EstimateBytes() > chunkBytes
+		defaults := int64(part.Len()) * engine.FillBytes(s.def, 0) // older rows do not store them
+		large = int64(part.EstimateBytes())+defaults > chunkBytes
 		c.Cache.Note(c.Key, large, 0)
 	}
 	return large

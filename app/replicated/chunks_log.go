@@ -13,6 +13,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/zonemap"
 )
 
@@ -47,7 +48,7 @@ func (p *pieces) Logged(id uint32, at access.Interval, visit func(zonemap.Chunk)
 		Cache: p.cache.At(stream.Def.ID, p.height), Types: rowTypes(rel.Def), Height: p.height,
 		Key: columns.Key{Relation: id, Shape: logShape(rel.Def, stream.Def)},
 	}
-	erased := p.history.Erased(stream.Def.ID)
+	erased, defaults := p.history.Erased(stream.Def.ID), engine.FillBytes(stream.Def, 0)
 	i, ok, err := log.Find(max(uint64(max(at.From, 0)), log.Kept().Offset))
 	for ok && err == nil && i < log.Size() {
 		for len(erased) > 0 && erased[0].End <= i {
@@ -70,6 +71,8 @@ func (p *pieces) Logged(id uint32, at access.Interval, visit func(zonemap.Chunk)
 		}
 		c := model
 		c.Key.Hash, c.Key.First, c.Key.End, c.Transient = r.hash, r.first, r.end, !r.full
+		// A file would have the defaults of all later columns, even if the query reads none of them.
+		c.Transient = c.Transient || int64(r.rows)*defaults > chunkBytes
 		if c.Count = func() int { return r.rows }; !p.cachedOnly {
 			c.Read = func(need []int) (*batch.Batch, error) { return r.read(log, rel, stream, need) }
 		}

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"weir/app/columns"
@@ -108,7 +109,7 @@ func (f *ColumnFiles) planLoads(s *Snapshot, loads []stagedRows) {
 	before := f.loading
 	f.loading = map[proof.Hash]bool{}
 	for _, l := range loads {
-		p, root := s.pieces(), l.Ref().Hash()
+		p, root := s.backgroundPieces(), l.Ref().Hash()
 		p.rows, f.loading[root] = l, true
 		l.Parts(nil, nil, func(part tree.Part) bool {
 			hash, _ := part.Hash()
@@ -119,6 +120,12 @@ func (f *ColumnFiles) planLoads(s *Snapshot, loads []stagedRows) {
 			return true
 		})
 	}
+}
+
+func (s *Snapshot) backgroundPieces() *pieces {
+	p := s.pieces()
+	p.background = true
+	return p
 }
 
 // addMissing adds a chunk to the pending ones unless it has a file.
@@ -172,7 +179,7 @@ func (f *ColumnFiles) plan(s *Snapshot) {
 		now, was := treeState{root: t.Ref().Hash(), shape: storedShape(def)}, before[def.ID]
 		quiet := was.root == now.root && was.shape == now.shape
 		if now.filled = quiet && was.filled; quiet && !now.filled && f.pending == nil {
-			s.pieces().Stored(def.ID, nil, nil, f.addMissing)
+			s.backgroundPieces().Stored(def.ID, nil, nil, f.addMissing)
 			if len(f.pending) < fillChunks && !was.filling {
 				f.pending = nil
 			}
@@ -191,6 +198,9 @@ func (f *ColumnFiles) WriteNext() (more bool, err error) {
 	c := f.pending[0]
 	f.pending = f.pending[1:]
 	ok, err := c.WriteFile()
+	if errors.Is(err, errUnderestimated) {
+		ok, err = true, nil // the next round lists its parts
+	}
 	if !ok {
 		f.pending = nil
 		if table, planned := f.tables[c.Key.Relation]; planned {

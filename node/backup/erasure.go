@@ -141,7 +141,7 @@ func erasuresOf(raw []byte, height int64, version uint64) (list []Erasure) {
 // Erasures returns the ERASE statements of a transaction in the block of a height.
 func Erasures(t *tx.Tx, height int64) (list []Erasure) {
 	for _, op := range t.Header.GetOperations() {
-		text := cmp.Or(op.GetStatement(), op.GetRun().GetStatement()).GetSql()
+		text := op.GetStatement().GetSql()
 		if strings.Contains(strings.ToLower(text), "erase") {
 			statements, _ := parse.Parse(text)
 			for _, s := range statements {

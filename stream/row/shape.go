@@ -107,8 +107,15 @@ func (s *Shape) DecodeEntryInto(cols []*value.Vec, b []byte) (weight uint64, err
 }
 
 // Pad appends to the columns of n rows of a version those that came later.
-func (s *Shape) Pad(cols []*value.Vec, n int) []*value.Vec {
+func (s *Shape) Pad(cols []*value.Vec, n int) []*value.Vec { return s.PadSome(cols, n, nil) }
+
+// PadSome is like Pad, but leaves column i nil unless need is nil or need[i] is set.
+func (s *Shape) PadSome(cols []*value.Vec, n int, need []bool) []*value.Vec {
 	for i := len(cols); i < len(s.Types); i++ {
+		if need != nil && !need[i] {
+			cols = append(cols, nil)
+			continue
+		}
 		v := value.NewVec(s.Types[i], n)
 		for range n {
 			v.AppendDatum(s.fill[i])
