@@ -160,7 +160,13 @@ func referenceDatabase(t *testing.T) string {
 
 func newTester(t *testing.T, address, reference string) *sqldiff.Tester {
 	connect := func(dsn string) *pgconn.PgConn {
-		c, err := pgconn.Connect(t.Context(), dsn)
+		var c *pgconn.PgConn
+		var err error
+		eventually(t, "PostgreSQL recovered", func() bool { // a few programs crash it
+			c, err = pgconn.Connect(t.Context(), dsn)
+			refusal, ok := errors.AsType[*pgconn.PgError](err)
+			return !ok || refusal.Code != "57P03"
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
