@@ -9,6 +9,7 @@ import (
 	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/stream/batch"
 	"weir/stream/value"
 )
 
@@ -84,6 +85,35 @@ func TestRareKindsOfLoads(t *testing.T) {
 	x.Command("stage load=1 of=t", "SELECT g, repeat('ab', g) FROM generate_series(1, 200) g")
 	x.ExecAndRestart("COPY t FROM 'load:1'", "ok")
 	if got := x.Query("SELECT sum(length(note)) FROM t"); !strings.Contains(got, "40200") {
+		t.Error(got)
+	}
+}
+
+// TestRareKindsOfBatches sends a batch as a node's sessions do: compressed and atomic.
+func TestRareKindsOfBatches(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec("CREATE STREAM s (n bigint, f float8, note text)")
+	x.MustExec("CREATE MATERIALIZED VIEW v AS " +
+		"SELECT sum(n) AS n, sum(f) AS f, sum(length(note)) AS l FROM s")
+	const n = 200
+	types := []value.Type{value.Of(value.Int8), value.Of(value.Float8), value.Of(value.Text)}
+	rows := batch.NewBuilder(types, n)
+	for i := 1; i <= n; i++ {
+		rows.Add([]value.Datum{
+			value.NewInt8(int64(i)), {Kind: value.Float8, F: float64(i) / 4},
+			value.NewText(strings.Repeat("ab", i)),
+		}, 1)
+	}
+	s := tx.Spec{
+		Relation: x.RelationID("s"), SchemaVersion: 1, Writer: "w", FirstSeq: 1, Rows: n, Whole: true,
+	}
+	if s.SetRows(protocol.For(protocol.Newest), rows.Cols, n); s.RawLength == 0 {
+		t.Fatal("the batch is not compressed")
+	}
+	if got := x.Send([]*weirv1.Operation{tx.AppendOp(s)}, s.Payload); !strings.HasPrefix(got, "ok") {
+		t.Fatal(got)
+	}
+	if got := x.Query("TABLE v"); !strings.Contains(got, "20100 | 5025 | 40200") {
 		t.Error(got)
 	}
 }

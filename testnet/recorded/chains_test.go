@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"weir/app"
+	"weir/app/protocol"
 )
 
 var chains = flag.String("chains", "", "directory of chains for TestChains")
@@ -31,15 +31,5 @@ func TestChains(t *testing.T) {
 	}
 	// The smallest chain that differs is the quickest to find, and the easiest to read.
 	slices.SortStableFunc(files, func(a, b string) int { return cmp.Compare(size(a), size(b)) })
-	blocks := map[uint32]int{}
-	for _, file := range files {
-		c, err := Read(file)
-		if err == nil {
-			err = c.Replay(t.Context(), func(_ Block, s *app.Snapshot) { blocks[s.Rules().Version]++ })
-		}
-		if err != nil {
-			t.Fatalf("%s: %v", filepath.Base(file), err)
-		}
-	}
-	t.Logf("%d chains; blocks by protocol version: %v", len(files), blocks)
+	replayAllKinds(t, files, protocol.Newest)
 }

@@ -35,6 +35,12 @@ func replayVersion(t *testing.T, version uint32) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	replayAllKinds(t, files, version)
+}
+
+// replayAllKinds replays chains up to the first that differs, and checks that they have all kinds
+// of a protocol version.
+func replayAllKinds(t *testing.T, files []string, version uint32) {
 	seen, blocks := used{}, 0
 	for _, file := range files {
 		c, err := Read(file)
@@ -53,7 +59,7 @@ func replayVersion(t *testing.T, version uint32) {
 			last = s.Catalog
 		})
 		if err != nil {
-			t.Errorf("%s: %v", file, err)
+			t.Fatalf("%s: %v", filepath.Base(file), err)
 		}
 	}
 	t.Logf("%d chains, %d blocks", len(files), blocks)
