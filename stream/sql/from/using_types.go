@@ -45,6 +45,9 @@ func (b *Binder) mergeSides(s *joinSides, l, r int) (kept int) {
 	switch t, ok := b.mergedType(cols[kept].Type, cols[other].Type); {
 	case b.Options.ExactValues && kept == r && cols[r].Type.IsChar() && !cols[l].Type.IsChar():
 		s.casts = append(s.casts, mergedCast{r, scope.TextType}) // the left type decides
+	case b.Options.ExactValues && s.kind == ast.JOIN_INNER && cols[r].Type == t &&
+		cols[l].Type != t && scope.ElementOf(t).Kind == value.Numeric:
+		kept, other = r, l // the sides can differ in their trailing zeros
 	case !ok:
 	case s.kind == ast.JOIN_INNER && cols[r].Type == t:
 		kept, other = r, l

@@ -483,7 +483,7 @@ func (u *unnester) pullJoin(n *plan.Join) (*flat, bool) {
 			return nil, false
 		}
 	}
-	j, base := pair(kind, l.node, r.node, on)
+	j, base := u.l.b.pair(kind, l.node, r.node, on)
 	out := &flat{node: j, flag: -1}
 	for _, p := range lifted {
 		out.preds = append(out.preds, moveRight(p, width, base))

@@ -71,7 +71,7 @@ func (d *domain) apply(n plan.Node) (plan.Node, error) {
 		return d.values, nil
 	}
 	if !d.depends(n) {
-		j, _ := pair(plan.InnerJoin, d.values, n, nil)
+		j, _ := d.l.b.pair(plan.InnerJoin, d.values, n, nil)
 		return j, nil
 	}
 	switch n := n.(type) {
@@ -209,7 +209,7 @@ func (d *domain) filter(n *plan.Filter) (plan.Node, error) {
 				on = append(on, c)
 			}
 		}
-		j, base := pair(plan.InnerJoin, d.values, n.Input, on)
+		j, base := d.l.b.pair(plan.InnerJoin, d.values, n.Input, on)
 		return scope.Filtered(d.inOrder(j, n.Input.Schema(), base), after), nil
 	}
 	in, err := d.apply(n.Input)
@@ -255,7 +255,7 @@ func (d *domain) aggregate(n *plan.Aggregate) (plan.Node, error) {
 	if len(n.GroupBy) > 0 || len(n.Calls) == 0 {
 		return a, nil
 	}
-	j, base := pair(plan.LeftJoin, d.values, a, d.same(d.width))
+	j, base := d.l.b.pair(plan.LeftJoin, d.values, a, d.same(d.width))
 	p := scope.ProjectFirst(j, d.width)
 	for i, c := range n.Calls {
 		p.Exprs = append(p.Exprs, ofNothing(c, scope.ColumnAt(base+d.width+i, c.Type)))
@@ -315,7 +315,7 @@ func (d *domain) join(n *plan.Join) (plan.Node, error) {
 			return rbase + i - lw
 		}))
 	}
-	j, base := pair(n.Kind, left, right, on)
+	j, base := d.l.b.pair(n.Kind, left, right, on)
 	move := base - width // by keys that are behind the left side's columns
 	p := &plan.Project{Input: j}
 	if values >= width {

@@ -172,13 +172,13 @@ func (t *joining) add(it FromItem, keys []keyPair, conds []expr.Expr) ([]expr.Ex
 	if err := t.b.checkJoinKeys(on, width, it.At); err != nil {
 		return nil, err
 	}
-	t.set(beside(t.item, it, plan.InnerJoin, on))
+	t.set(t.b.beside(t.item, it, plan.InnerJoin, on))
 	return rest, nil
 }
 
 // beside is the join of two items on conditions over their columns side by side.
-func beside(l, r FromItem, kind plan.JoinKind, on []expr.Expr) FromItem {
-	j, base := pair(kind, l.Node, r.Node, on)
+func (b *Binder) beside(l, r FromItem, kind plan.JoinKind, on []expr.Expr) FromItem {
+	j, base := b.pair(kind, l.Node, r.Node, on)
 	out := FromItem{Node: j, Cols: slices.Clone(l.Cols)}
 	for len(out.Cols) < base {
 		out.Cols = append(out.Cols, -1)
@@ -221,7 +221,7 @@ func (b *Binder) JoinItems(
 	if kind == plan.LeftJoin && (len(b.OuterColumns(s, r.Node)) > 0 || isSet && isOneRow(f.Input)) {
 		return t.lateral(r, true, moved)
 	}
-	return beside(l, r, kind, moved), b.checkJoinKeys(moved, width, r.At)
+	return b.beside(l, r, kind, moved), b.checkJoinKeys(moved, width, r.At)
 }
 
 // KeySide is a side of a join whose keys may be expressions: those become hidden columns behind
@@ -268,14 +268,14 @@ func Extended(n plan.Node, extra []expr.Expr, names []string, hide bool) plan.No
 // sides are its keys, conditions on one side that change no other row are filters there, and the
 // rest is judged by the pair. The left side keeps its columns; those of the right one begin at
 // the column that is returned (of the pairs, not of a half join's output).
-func pair(
+func (b *Binder) pair(
 	kind plan.JoinKind, left, right plan.Node, conds []expr.Expr,
 ) (j *plan.Join, base int) {
 	width := plan.Width(left)
 	var lf, rf, residual []expr.Expr
 	var keys [][2]expr.Expr
 	for _, c := range conds {
-		k := pairKeys(c, width)
+		k := b.pairKeys(c, width)
 		cols := expr.Columns(c)
 		safe := len(cols) > 0 && !expr.CanFail(c)
 		switch {
@@ -312,7 +312,7 @@ func pair(
 // pairKeys reads a condition over two sides as equalities between them, left first; nil if it is
 // none. IS NOT DISTINCT FROM, which NULL fulfils, is equality of two keys: whether there is a
 // value, and the value or, without, one that stands for none.
-func pairKeys(cond expr.Expr, width int) [][2]expr.Expr {
+func (b *Binder) pairKeys(cond expr.Expr, width int) [][2]expr.Expr {
 	c, ok := cond.(*expr.Call)
 	nullSafe := ok && strings.HasPrefix(string(c.Fn), "is_not_distinct(")
 	if !ok || !nullSafe && !IsEquality(c) || len(c.Args) != 2 || !SameKind(c.Args) {
@@ -332,6 +332,9 @@ func pairKeys(cond expr.Expr, width int) [][2]expr.Expr {
 		return nil
 	}
 	value := func(e expr.Expr) expr.Expr {
+		if b.Options.ExactValues && e.Type().Kind == value.Numeric {
+			zero, _ = zeroOf(e.Type()) // a stored value must have the scale of its type
+		}
 		return &expr.Coalesce{Args: []expr.Expr{e, zero}, T: e.Type()}
 	}
 	return [][2]expr.Expr{{value(l), value(r)}, {scope.IsNull(l), scope.IsNull(r)}}

@@ -207,7 +207,7 @@ func (l *Linker) half(n plan.Node, kind plan.JoinKind) error {
 	if err != nil {
 		return err
 	}
-	l.Node, _ = pair(kind, l.Node, f.node, conds)
+	l.Node, _ = l.b.pair(kind, l.Node, f.node, conds)
 	l.b.PayPlan(l.Node)
 	return nil
 }
@@ -273,7 +273,7 @@ func (l *Linker) exists(n plan.Node) (expr.Expr, error) {
 		}
 	}
 	p.Exprs, p.Names = append(p.Exprs, scope.Bool(true)), append(p.Names, "exists")
-	j, base := pair(plan.LeftJoin, l.Node, scope.Distinct(p), conds)
+	j, base := l.b.pair(plan.LeftJoin, l.Node, scope.Distinct(p), conds)
 	l.Node = j
 	return scope.Test("is_not_null", scope.ColumnAt(base+len(eqs), scope.BoolType)), nil
 }
@@ -425,7 +425,7 @@ func (l *Linker) join(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, error) {
 	if keep {
 		kind = plan.LeftJoin
 	}
-	j, base := pair(kind, l.Node, f.node, all)
+	j, base := l.b.pair(kind, l.Node, f.node, all)
 	l.Node = j
 	for i, e := range outs {
 		outs[i] = moveRight(e, width, base)
@@ -470,7 +470,7 @@ func (l *Linker) joinAlways(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, er
 	if err != nil {
 		return nil, err
 	}
-	j, base := pair(plan.LeftJoin, l.Node, f.node, all)
+	j, base := l.b.pair(plan.LeftJoin, l.Node, f.node, all)
 	l.Node = j
 	outs := make([]expr.Expr, len(f.outs))
 	for i, e := range f.outs {

@@ -231,7 +231,7 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 	}
 	found := FromItem{Node: node, Cols: cols}
 	c = o.replaced(&found, c, ids)
-	o.Right = beside(o.Right, found, plan.InnerJoin, same)
+	o.Right = o.b.beside(o.Right, found, plan.InnerJoin, same)
 	return scope.AllOf(append(on, scope.Conjuncts(c)...)), nil
 }
 

@@ -74,7 +74,7 @@ func splitColumns(cols []int, width int) (left, right []int) {
 // checkJoinKeys refuses a volatile equality between the sides of a join. As a key, it would be
 // evaluated for each row instead of each pair.
 func (b *Binder) checkJoinKeys(conds []expr.Expr, width, at int) error {
-	volatile := func(c expr.Expr) bool { return expr.Draws(c) && pairKeys(c, width) != nil }
+	volatile := func(c expr.Expr) bool { return expr.Draws(c) && b.pairKeys(c, width) != nil }
 	if !b.Options.RowOrder || !slices.ContainsFunc(conds, volatile) {
 		return nil
 	}
