@@ -100,7 +100,8 @@ func TestRareKindsOfBatches(t *testing.T) {
 	rows := batch.NewBuilder(types, n)
 	for i := 1; i <= n; i++ {
 		rows.Add([]value.Datum{
-			value.NewInt8(int64(i)), {Kind: value.Float8, F: float64(i) / 4},
+			value.NewInt8(int64(i)),
+			{Kind: value.Float8, F: float64(i) / 4},
 			value.NewText(strings.Repeat("ab", i)),
 		}, 1)
 	}
