@@ -19,7 +19,8 @@ var pureStd = strings.Fields(`bytes cmp container/heap crypto/md5 crypto/sha256 
 // its API requires, and a mutex and weak pointers for the pool of instances. Modules can reach none
 // of the interpreter's I/O, because stream/wasm/instrument refuses their imports.
 var wasmEngine = []string{
-	"github.com/tetratelabs/wazero", "github.com/tetratelabs/wazero/api", "context", "sync", "weak",
+	"github.com/tetratelabs/wazero", "github.com/tetratelabs/wazero/api",
+	"github.com/tetratelabs/wazero/experimental", "context", "sync", "weak",
 }
 
 // rule is one line of layers.txt.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
+	"github.com/tetratelabs/wazero/experimental"
 
 	"weir/stream/value"
 	"weir/stream/wasm/instrument"
@@ -31,6 +32,7 @@ func instanceBytes(m *instrument.Module, memoryBytes int) int {
 type instance struct {
 	module    api.Module
 	memory    api.Memory // nil if the module has none
+	backing   *linearMemory
 	functions map[string]api.Function
 
 	steps, stack, dirty, stale api.MutableGlobal
@@ -49,9 +51,14 @@ type savedGlobal struct {
 }
 
 // instantiate creates and initialises an instance, and returns the work of the initialisation.
-func (m *Module) instantiate(limit int64) (*instance, int64, *value.Error) {
+// backing is the memory of a closed instance of m, or nil.
+func (m *Module) instantiate(limit int64, backing *linearMemory) (*instance, int64, *value.Error) {
+	if backing == nil {
+		backing = &linearMemory{initial: []byte{}}
+	}
+	ctx := experimental.WithMemoryAllocator(context.Background(), backing)
 	config := wazero.NewModuleConfig().WithName("").WithStartFunctions()
-	module, cause := m.runtime.InstantiateModule(context.Background(), m.compiled, config)
+	module, cause := m.runtime.InstantiateModule(ctx, m.compiled, config)
 	if cause != nil {
 		return nil, 0, engineError(cause)
 	}
@@ -59,7 +66,7 @@ func (m *Module) instantiate(limit int64) (*instance, int64, *value.Error) {
 		return module.ExportedGlobal(name).(api.MutableGlobal)
 	}
 	in := &instance{
-		module: module, memory: module.ExportedMemory(instrument.ExportMemory),
+		module: module, memory: module.ExportedMemory(instrument.ExportMemory), backing: backing,
 		functions: map[string]api.Function{},
 		steps:     global(instrument.ExportSteps), stack: global(instrument.ExportStack),
 		dirty: global(instrument.ExportDirty), stale: global(instrument.ExportStale),
@@ -86,6 +93,7 @@ func (m *Module) instantiate(limit int64) (*instance, int64, *value.Error) {
 	}
 	in.dirty.Set(0)
 	in.stale.Set(0)
+	backing.initialised = true
 	return in, in.work, nil
 }
 

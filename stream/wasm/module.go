@@ -31,8 +31,9 @@ type Module struct {
 	resetWork   int64 // of restoring memory and globals
 	replaceWork int64 // of creating and initialising an instance
 
-	mu   sync.Mutex
-	idle *instance // the first idle instance, or nil
+	mu    sync.Mutex
+	idle  *instance     // the first idle instance, or nil
+	freed *linearMemory // while idle is nil: the memory of a discarded instance, or nil
 
 	asSpare spare       // the pool's entry for each further one
 	spares  []*instance // guarded by the pool's mutex, the oldest first
@@ -65,7 +66,7 @@ func load(code []byte, limit int64, engine wazero.RuntimeConfig) (*Module, int64
 	if err := m.compile(engine); err != nil {
 		return nil, work, err
 	}
-	in, initWork, err := m.instantiate(min(limit-work, MaxInitWork))
+	in, initWork, err := m.instantiate(min(limit-work, MaxInitWork), nil)
 	if work += initWork; work > limit {
 		return nil, work, loadExceeded(limit)
 	}
@@ -123,7 +124,7 @@ func (m *Module) run(limit int64, f func(*instance) *value.Error) (int64, *value
 	grown := in.grownPages(m.memoryBytes)
 	if grown > 0 || in.stale.Get() != 0 || err != nil && err.SQLState == StateInternal {
 		work += m.replaceWork + grown*newPageWork
-		in.close()
+		m.discard(in)
 	} else {
 		if in.dirty.Get() != 0 {
 			work += m.resetWork

@@ -102,6 +102,7 @@ func TestCallsStartFromTheInitialState(t *testing.T) {
 		Elements: []string{"\x01\x00\x01\x00"},
 	}
 	far, isNull := w.Const(60_000), zero+"\x25\x00\xd1"
+	grown, beyond := one+memoryGrow+drop, w.Const(70_000)
 	for name, c := range map[string]struct {
 		code string
 		want int64
@@ -112,6 +113,10 @@ func TestCallsStartFromTheInitialState(t *testing.T) {
 		"memory.copy": {zero + i32Load + zero + far + one + memoryCopy, 7},
 		"memory.init": {zero + i32Load + zero + zero + one + "\xfc\x08\x01\x00", 7},
 		"memory.grow": {one + memoryGrow, 1},
+		"grown page":  {grown + beyond + i32Load + beyond + one + i32Store, 0},
+		"grown data":  {grown + zero + i32Load + zero + one + i32Store, 7},
+		"grown zeros": {far + i32Load + far + one + i32Store + grown, 0},
+		"grown twice": {grown + beyond + one + i32Store + grown + beyond + i32Load, 1},
 		"data.drop":   {zero + zero + one + "\xfc\x08\x01\x00\xfc\x09\x01" + one, 1},
 		"global":      {globalGet + "\x00" + one + globalSet + "\x00", 0},
 		"table.set":   {isNull + zero + refFunc + "\x00\x26\x00", 1},

@@ -64,8 +64,8 @@ func (p *pool) put(m *Module, in *instance) {
 // that discarded its predecessor has paid, or it is one more for a concurrent caller.
 func (m *Module) acquire() (*instance, *value.Error) {
 	m.mu.Lock()
-	in := m.idle
-	m.idle = nil
+	in, freed := m.idle, m.freed
+	m.idle, m.freed = nil, nil
 	m.mu.Unlock()
 	if in == nil {
 		in = spares.take(m)
@@ -73,17 +73,27 @@ func (m *Module) acquire() (*instance, *value.Error) {
 	if in != nil {
 		return in, nil
 	}
-	in, _, err := m.instantiate(MaxInitWork)
+	in, _, err := m.instantiate(MaxInitWork, freed)
 	return in, err
 }
 
 func (m *Module) release(in *instance) {
 	m.mu.Lock()
 	if m.idle == nil {
-		m.idle, in = in, nil
+		m.idle, m.freed, in = in, nil, nil
 	}
 	m.mu.Unlock()
 	if in != nil {
 		spares.put(m, in)
+	}
+}
+
+// discard closes an instance, and keeps its memory for the one that replaces it.
+func (m *Module) discard(in *instance) {
+	in.close()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.idle == nil {
+		m.freed = in.backing
 	}
 }
