@@ -236,6 +236,9 @@ func (s *session) bindOver(
 		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
 			pgcatalog.Desugar(&raw.Raw, cat)
 			stmt, err := raw.Bind(cat, o)
+			if err == nil {
+				err = checkLateBinding(stmt, state.Catalog())
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -252,6 +255,9 @@ func (s *session) bindOver(
 	}
 	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
 		err = b.checkRowOrder(raw, o)
+	}
+	if err == nil {
+		err = checkLateBinding(b.stmt, state.Catalog())
 	}
 	if err == nil {
 		err = s.checkContinuous(raw, b)

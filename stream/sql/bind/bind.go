@@ -101,7 +101,7 @@ func bindBy(
 	slices.Sort(b.Views)
 	info.Views, info.LacksEnum = slices.Compact(b.Views), b.LacksEnum
 	slices.SortFunc(b.Callable, catalog.Name.Compare)
-	info.Callable = slices.Compact(b.Callable)
+	info.Callable, info.Bindings = slices.Compact(b.Callable), b.Bindings
 	for i, t := range b.Params {
 		if t.Kind == value.Null {
 			return nil, b.Errorf(0, scope.StateIndeterminate,

@@ -71,6 +71,8 @@ type Info struct {
 	// Callable are the names, each in a schema, among whose functions its calls were resolved,
 	// ascending.
 	Callable []catalog.Name
+	// Bindings include the user-defined functions that its text calls.
+	Bindings []catalog.Binding
 	// Views are the plain views whose queries the statement has taken over, ascending.
 	Views []uint32
 	// Path is that of the Options. Missing are the names that were looked up in schemas of it and are

@@ -1,0 +1,37 @@
+CREATE TABLE t (x int, unread int)
+INSERT INTO t VALUES (1)
+CREATE FUNCTION bare() RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT x FROM t'
+CREATE FUNCTION qualified() RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT x FROM p.t'
+CREATE FUNCTION nested() RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT * FROM bare()'
+CREATE SCHEMA tenant
+CREATE TABLE tenant.t AS SELECT 2 AS x
+SET search_path = tenant, p
+SELECT * FROM bare() #refused
+SELECT * FROM nested() #refused
+SELECT * FROM bare(), pg_namespace #refused
+INSERT INTO t SELECT * FROM bare() #refused
+SELECT * FROM qualified()
+SET search_path = p, tenant
+SELECT * FROM nested()
+DROP SCHEMA tenant CASCADE
+CREATE TEMPORARY TABLE t (x int)
+SELECT * FROM bare() #refused
+SELECT * FROM qualified()
+DROP TABLE t
+ALTER TABLE t RENAME unread TO former
+ALTER TABLE t ADD unread int
+SELECT * FROM bare()
+ALTER TABLE t RENAME x TO old
+ALTER TABLE t ADD x int DEFAULT 3
+SELECT * FROM bare() #refused
+ALTER TABLE t RENAME TO old
+CREATE TABLE t AS SELECT 4 AS x
+SELECT * FROM qualified() #refused
+CREATE OR REPLACE FUNCTION bare() RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT x FROM t'
+SELECT * FROM nested()
+CREATE FUNCTION late() RETURNS int LANGUAGE sql AS 'SELECT f(1)'
+CREATE FUNCTION early() RETURNS int RETURN f(1)
+ALTER FUNCTION f RENAME TO former
+CREATE FUNCTION f(int) RETURNS int RETURN 2
+SELECT late() #refused
+SELECT early()
