@@ -142,7 +142,11 @@ func FuzzSignedInWAL(f *testing.F) {
 		if err := os.WriteFile(path, slices.Concat(wal.Bytes(), tail), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		last, err := new(signer).lastSignedIn(path, "test")
+		if kept, _, end := intactWAL(slices.Concat(wal.Bytes(), tail)); end > len(kept) ||
+			!bytes.HasPrefix(kept, wal.Bytes()) {
+			t.Errorf("the intact records are %x, with a marker before %d", kept, end)
+		}
+		last, err := walSigner().lastSignedIn(path, "test")
 		if err == nil && (last == nil || !bytes.Equal(last.Signature, vote.Signature)) {
 			t.Errorf("the last signed message is %+v", last)
 		}

@@ -2,10 +2,9 @@ package consensus
 
 import (
 	"bytes"
-	"encoding/binary"
+	"cmp"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"os"
 	"path/filepath"
 	"slices"
@@ -130,11 +129,6 @@ func voteStep(t cmtproto.SignedMsgType) int8 {
 	return stepPrecommit
 }
 
-// walHeaderSize is the size of the checksum and length that precede each WAL record.
-const walHeaderSize = 8
-
-var walCRC = crc32.MakeTable(crc32.Castagnoli)
-
 // Address returns the validator's address.
 func (s *signer) Address() types.Address { return s.key.PubKey.Address() }
 
@@ -154,12 +148,10 @@ func (s *signer) Replace(path string, last *privval.FilePVLastSignState) error {
 // from the newest. A validator syncs every signed message to its WAL before it sends the message to
 // a peer.
 func (s *signer) LastSigned(wal, chainID string) (*privval.FilePVLastSignState, error) {
-	files, err := filepath.Glob(wal + ".[0-9]*")
+	files, err := walFiles(wal)
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(files) // older files are numbered; the newest is not
-	files = append(files, wal)
 	for _, path := range slices.Backward(files) {
 		last, err := s.lastSignedIn(path, chainID)
 		if err != nil {
@@ -181,24 +173,23 @@ func (s *signer) lastSignedIn(path, chainID string) (last *privval.FilePVLastSig
 	if err != nil {
 		return nil, err
 	}
-	gap, lost := false, false
+	gap, lost, searched := false, false, false
 	for len(b) > walHeaderSize {
-		n := walHeaderSize + int64(binary.BigEndian.Uint32(b[4:]))
-		if n == walHeaderSize || n > int64(len(b)) ||
-			crc32.Checksum(b[walHeaderSize:n], walCRC) != binary.BigEndian.Uint32(b) {
-			b, gap = b[1:], true
+		record, intact := firstWALRecord(b)
+		if !intact {
+			b, gap, searched = b[1:], true, true
 			continue
 		}
-		m, err := cs.NewWALDecoder(bytes.NewReader(b[:n])).Decode()
+		m, err := cs.NewWALDecoder(bytes.NewReader(record)).Decode()
 		if err != nil {
 			return nil, err
 		}
-		b, gap, lost = b[n:], false, lost || gap
+		b, gap, lost = b[len(record):], false, lost || gap
 		signed, err := s.signed(m, chainID)
 		if err != nil {
 			return nil, err
 		}
-		if signed != nil {
+		if signed != nil && (!searched || s.follows(signed, last)) {
 			last, lost = signed, false
 		}
 	}
@@ -206,6 +197,14 @@ func (s *signer) lastSignedIn(path, chainID string) (last *privval.FilePVLastSig
 		return nil, errors.New("it is damaged")
 	}
 	return last, nil
+}
+
+// follows reports whether the validator has signed next, and not before last. A record that was
+// found by searching may be an imitation in a transaction, inside a torn record.
+func (s *signer) follows(next, last *privval.FilePVLastSignState) bool {
+	return (last == nil || cmp.Or(cmp.Compare(next.Height, last.Height),
+		cmp.Compare(next.Round, last.Round), cmp.Compare(next.Step, last.Step)) >= 0) &&
+		s.key.PubKey.VerifySignature(next.SignBytes, next.Signature)
 }
 
 // signed returns the signing state for a WAL record that holds this validator's vote or proposal,

@@ -109,7 +109,8 @@ func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Resp
 // forbiddenLog matches failures that a node survives: a contained panic, and a rejected proposal.
 // All proposers run honest code.
 var forbiddenLog = regexp.MustCompile(
-	"contained an internal error|deems this block invalid|rejected a proposed block")
+	"contained an internal error|deems this block invalid|rejected a proposed block|" +
+		"WAL does not contain #ENDHEIGHT for [1-9]|Corrupted entry")
 
 // Write reads the log of a process.
 func (p *process) Write(line []byte) (int, error) {
