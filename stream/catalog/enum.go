@@ -112,3 +112,8 @@ func (c *Catalog) everything() []*Relation {
 	}
 	return out
 }
+
+// OptionListsEnum returns the name of the option that marks a materialized view as dependent on the
+// list of labels of the enum with the given number. Constant folding can remove that list from the
+// view's plan, as in enum_last(NULL::mood).
+func OptionListsEnum(number int) string { return fmt.Sprint("weir.lists_enum.", number) }

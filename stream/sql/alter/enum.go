@@ -159,12 +159,13 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 	user := ""
 	for _, r := range b.relationsOver(enum) {
 		b.PayDefinition(r)
-		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) {
+		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) ||
+			r.Options.Get(catalog.OptionListsEnum(int(enum.Number))) != "" {
 			user = b.Dependent(r)
 		}
 	}
 	for _, f := range b.Catalog.Functions("") {
-		if has(f.Body) {
+		if has(f.Body) || slices.ContainsFunc(f.Defaults(), has) {
 			user = "function " + f.Name
 		}
 	}
@@ -173,8 +174,8 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 	}
 	e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 		"cannot add a value to type %s because %s depends on its list of labels", enum.Name, user)
-	e.Hint = "Drop the view, function or constraint that orders by the type or casts to it, " +
-		"add the value, and create it again."
+	e.Hint = "Drop the view, function, default or constraint that orders by the type, casts to it " +
+		"or lists its labels, add the value, and create it again."
 	return e
 }
 

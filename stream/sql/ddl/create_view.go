@@ -70,6 +70,10 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		b.Catalog.NoteInputViews(r)
 		r.Options = r.Options.WithBindings(b.Bindings)
 	}
+	for _, number := range b.ListedEnums {
+		b.Pay(scope.ColumnTicks + len(r.Options))
+		r.Options = r.Options.With(catalog.OptionListsEnum(number), "on")
+	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
 	if err := b.CheckDefinition(r, rel.Location()); err != nil {

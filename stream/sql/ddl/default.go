@@ -15,6 +15,7 @@ import (
 func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte, error) {
 	b.InDefault = true
 	defer func() { b.InDefault = false }()
+	listed := len(b.ListedEnums)
 	s, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if err != nil {
 		if e := b.AsError(err); e.SQLState == scope.StateNoColumn {
@@ -37,7 +38,8 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 	}
 	b.noteTemplate(scope.Template{Name: c.Name, Root: b.uncast(s, e)}, n, c.Type,
 		&expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
-	if d, ok := b.ConstantOf(e); ok {
+	// A list of labels stays in the expression, where ALTER TYPE ... ADD VALUE looks for it.
+	if d, ok := b.ConstantOf(e); ok && len(b.ListedEnums) == listed {
 		if d.IsNull() {
 			return nil, nil
 		}

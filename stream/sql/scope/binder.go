@@ -92,6 +92,7 @@ type Binder struct {
 	Callable     []catalog.Name            // see Overloads
 	Views        []uint32                  // IDs of the plain views and enums used
 	enums        map[int]*catalog.Relation // enums used so far, by type number
+	ListedEnums  []int                     // see catalog.OptionListsEnum; with repetitions
 	InPlainView  bool                      // binding a plain view; others are not expanded
 	Function     *catalog.Function         // the function whose body is being bound, or nil
 	Expansion    *Expansion                // the call of a table function being bound, or nil

@@ -126,6 +126,13 @@ func (b *Binder) labelList(r *catalog.Relation) expr.Expr {
 	return &expr.Call{Fn: texts.EnumLabels, Args: []expr.Expr{number}, T: value.ArrayOf(TextType)}
 }
 
+// noteListed records that the statement depends on the list of an enum's labels.
+func (b *Binder) noteListed(enum *catalog.Relation) {
+	if b.Options.EnumOrder {
+		b.ListedEnums = append(b.ListedEnums, int(enum.Number))
+	}
+}
+
 // WithLabels replaces the label placeholders in an expression of a plain view with the current
 // labels.
 func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
@@ -133,6 +140,7 @@ func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
 		if c, ok := e.(*expr.Call); ok && c.Fn == texts.EnumLabels {
 			number, _ := c.Args[0].(expr.Const)
 			if r := b.enumOf(value.Enum(int(number.D.I))); r != nil {
+				b.noteListed(r)
 				return b.Labels(r)
 			}
 		}

@@ -322,5 +322,8 @@ func (b *Binder) enumRange(at int, name string, args []Scalar, t value.Type) (Sc
 		}
 		s.Expr = libraryCall("[:]", list, labels, ends[0], ends[1])
 	}
+	if s.Expr != nil {
+		b.noteListed(b.enumOf(t))
+	}
 	return s, s.Expr != nil, nil
 }
