@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -17,10 +18,14 @@ import (
 //	SELECT @t.2::@t    stands for one statement for each choice of alternatives
 //
 // A variable has one value throughout a statement. Its alternatives may contain other variables.
+//
+// A query that is followed by indented statements is the condition of a scenario. For each choice
+// with which it returns rows in PostgreSQL, the statements run in order, in a schema of their own.
 
 var (
 	definitionPattern = regexp.MustCompile(`^((?:@[a-z_0-9]+ )+)([:=]) (.*)`)
 	referencePattern  = regexp.MustCompile(`@([a-z][a-z_0-9]*)(?:\.([1-9]))?`)
+	entryPattern      = regexp.MustCompile(`.+(\n\t.+)*`)
 )
 
 // variables maps a name to its alternatives, each of which is a list of fields.
@@ -44,9 +49,11 @@ func (v variables) define(line string) bool {
 	return true
 }
 
-// expand yields the statements that text stands for.
-func (v variables) expand(text string) iter.Seq[string] {
-	return func(yield func(string) bool) { v.choose(text, map[string][]string{}, yield) }
+// expand yields the statements that text stands for. While one is yielded, chosen also has the
+// values of its variables.
+func (v variables) expand(text string, chosen map[string][]string) iter.Seq[string] {
+	text = flagPattern.ReplaceAllString(text, "")
+	return func(yield func(string) bool) { v.choose(text, chosen, yield) }
 }
 
 // choose replaces the first variable in text, and continues with the result.
@@ -84,7 +91,8 @@ type Combinations struct {
 }
 
 // RunCombinations compares the statements of a file of combinations that PostgreSQL accepts. Of
-// those marked #read, it tries one in every stride. Weir may refuse only those.
+// those marked #read, it tries one in every stride. Weir may refuse only those, and the statements
+// of scenarios.
 func (t *Tester) RunCombinations(
 	ctx context.Context, script string, stride int,
 ) (c Combinations, err error) {
@@ -93,17 +101,22 @@ func (t *Tester) RunCombinations(
 		return c, err
 	}
 	defined, queries := variables{}, 0
-	for line := range strings.Lines(script) {
-		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "--") ||
-			defined.define(line) {
+	for _, entry := range entryPattern.FindAllString(script, -1) {
+		line, scenario, _ := strings.Cut(entry, "\n")
+		if strings.HasPrefix(line, "--") || defined.define(line) {
 			continue
 		}
-		f := flagsOf(line)
-		for sql := range defined.expand(flagPattern.ReplaceAllString(line, "")) {
+		f, chosen := flagsOf(line), map[string][]string{}
+		for sql := range defined.expand(line, chosen) {
 			if queries++; f&reads != 0 && queries%stride != 0 {
 				continue
 			}
-			if err := c.try(ctx, r, sql, f); err != nil {
+			if scenario == "" {
+				err = c.try(ctx, r, sql, f)
+			} else if len(r.postgres.exec(ctx, sql).rows) > 0 {
+				err = c.runScenario(ctx, r, sql, scenario, defined, chosen)
+			}
+			if err != nil {
 				return c, fmt.Errorf("%s: %w", sql, err)
 			}
 		}
@@ -120,11 +133,7 @@ func (c *Combinations) try(ctx context.Context, r *run, sql string, f flags) err
 	if err := errors.Join(postgres.err, weir.err); err != nil && f&reads == 0 {
 		return err
 	}
-	if weir.err == nil {
-		c.Compared++
-	} else {
-		c.Refused++
-	}
+	c.count(weir, postgres)
 	err := r.outcome(ctx, f, weir, postgres)
 	if err == nil && weir.err == nil {
 		err = r.checkDeparsed(ctx, sql, postgres)
@@ -133,4 +142,52 @@ func (c *Combinations) try(ctx context.Context, r *run, sql string, f flags) err
 		d.Program, c.Differences, err = []string{sql}, append(c.Differences, d), nil
 	}
 	return err
+}
+
+// runScenario compares each statement of a scenario, until a write has different outcomes.
+func (c *Combinations) runScenario(
+	ctx context.Context, r *run, condition, scenario string, v variables, chosen map[string][]string,
+) (err error) {
+	if err := r.both(ctx, "CREATE SCHEMA scenario; SET search_path = scenario, p"); err != nil {
+		return err
+	}
+	defer func() {
+		err = errors.Join(err, r.both(ctx, "DROP SCHEMA scenario CASCADE; RESET ALL; SET search_path = p"))
+	}()
+	program := []string{condition}
+	for line := range strings.Lines(scenario) {
+		f := flagsOf(line)
+		for sql := range v.expand(strings.TrimSpace(line), chosen) {
+			weir, postgres := r.weir.exec(ctx, sql), (*result)(nil)
+			req := request{sql: strings.ReplaceAll(sql, "MATERIALIZED VIEW", "VIEW")}
+			if weir.err == nil {
+				postgres = r.postgres.send(ctx, req)
+			} else {
+				postgres = r.rehearse(ctx, req)
+			}
+			c.count(weir, postgres)
+			err := r.outcome(ctx, f, weir, postgres)
+			if d, ok := errors.AsType[*Difference](err); ok {
+				d.Program, c.Differences = append(slices.Clone(program), sql), append(c.Differences, d)
+			} else if err != nil && !errors.Is(err, errDiverged) {
+				return err
+			}
+			if f&reads == 0 && err != nil {
+				return nil
+			} else if f&reads == 0 && weir.err == nil {
+				program = append(program, sql)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *Combinations) count(weir, postgres *result) {
+	switch {
+	case postgres.err != nil:
+	case weir.err == nil:
+		c.Compared++
+	default:
+		c.Refused++
+	}
 }

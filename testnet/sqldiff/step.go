@@ -208,6 +208,7 @@ var lenient = regexp.MustCompile(
 		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
 		`can only be updated to DEFAULT|automatically to type json|operator does not exist: .*mood|` +
 		`function (lower|upper|length)\((json|mood)\) does not exist|` +
+		`operator does not exist: anyarray|` + // a foreign key between arrays of char or varchar
 		`query-specified row type do not match`) // a MERGE with several SET (a) = (SELECT ...)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with the given SQLSTATE.
