@@ -134,6 +134,26 @@ func (m *Machine) Power(key []byte) (own, total int64) {
 	return own, set.TotalVotingPower()
 }
 
+// OwnVotes returns the number of its own votes that the machine has at the height being decided.
+// unlocked reports a precommit for a block on which it is not locked, although no later round has a
+// quorum of prevotes.
+func (m *Machine) OwnVotes() (n int, unlocked bool) {
+	r := m.state.GetRoundState()
+	key, _ := m.node.PrivValidator().GetPubKey() // only a remote signer can fail
+	own, _ := r.Validators.GetByAddress(key.Address())
+	quorum, _ := r.Votes.POLInfo()
+	for round := int32(0); own >= 0 && round <= r.Round; round++ {
+		if r.Votes.Prevotes(round).GetByIndex(own) != nil {
+			n++
+		}
+		if v := r.Votes.Precommits(round).GetByIndex(own); v != nil {
+			n++
+			unlocked = unlocked || !v.BlockID.IsZero() && r.LockedRound < round && quorum <= round
+		}
+	}
+	return n, unlocked
+}
+
 // Message is a proposal, a part of a block or a vote on its way to a machine.
 type Message struct {
 	Name    string // equal for equal messages

@@ -36,6 +36,8 @@ type replica struct {
 	acknowledged int64 // the highest block that it has reported to clients
 	damaged      bool  // its disk may be corrupt, so it may stop; it must still not be wrong
 	forgetful    bool  // it has lost its WAL or its signing state, or rejoined
+	votedAt      int64 // the height at which it was last seen running
+	votes        int   // its own at that height
 
 	side      int // of a partition
 	mute      bool
@@ -209,7 +211,20 @@ func (c *cluster) supervise(r *replica) error {
 	case p.machine.Joining():
 		return c.fetchSnapshot(r)
 	}
-	return p.err
+	return errors.Join(p.err, r.checkVotes())
+}
+
+// checkVotes checks that a replica with a sound disk keeps its votes and its lock across restarts.
+// Losing them leads to a fork or a halt only under rare schedules.
+func (r *replica) checkVotes() error {
+	height, _ := r.process.machine.Round()
+	votes, unlocked := r.process.machine.OwnVotes()
+	if !r.twin && !r.damaged && !r.forgetful && (unlocked || height == r.votedAt && votes < r.votes) {
+		return fmt.Errorf("after a restart, %s has %d of its %d votes at height %d; unlocked: %t",
+			r.name, votes, r.votes, height, unlocked)
+	}
+	r.votedAt, r.votes = height, votes
+	return nil
 }
 
 func (c *cluster) shutDown(r *replica) error {
