@@ -3,7 +3,8 @@ package consensus
 import "fmt"
 
 // Header holds the light block and consensus parameters that a joining node needs for one height,
-// in CometBFT's encoding.
+// in CometBFT's encoding. A node can have headers below its oldest block, such as that of the
+// snapshot from which it started, but has no parameters for them.
 type Header struct {
 	LightBlock, Parameters []byte
 	Oldest, Newest         int64 // the range of blocks that this node stores
@@ -29,7 +30,10 @@ func (n *Node) Header(height int64) (*Header, error) {
 		return nil, fmt.Errorf("consensus: header %d: %w", height, err)
 	}
 	params, err := n.states.LoadConsensusParams(height)
-	if err != nil {
+	if err != nil && (h.Oldest == 0 || height <= h.Oldest) {
+		h.Parameters = []byte{}
+		return h, nil
+	} else if err != nil {
 		return nil, fmt.Errorf("consensus: parameters of height %d: %w", height, err)
 	}
 	p := params.ToProto()

@@ -31,19 +31,25 @@ type serverStatus struct {
 	oldest, newest int64
 }
 
-// server returns a client for an address. host:port and http:// addresses use CometBFT's RPC.
-// https:// addresses use Weir's HTTP API, which members expose to one another.
+// server returns a client for an address. An https:// address is Weir's HTTP API, which members
+// expose to one another. Any other is CometBFT's RPC, unless it answers as that API.
 func (s *headerSource) server(address string) (headerServer, error) {
-	if strings.HasPrefix(address, "https://") {
-		return &apiServer{
-			url: strings.TrimRight(address, "/"), chain: s.genesis.ChainID,
-			http: &http.Client{Transport: &http.Transport{
-				TLSClientConfig: s.trusted, ForceAttemptHTTP2: true, DisableKeepAlives: true,
-			}},
-		}, nil
-	}
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
+	}
+	weir := &apiServer{
+		url: strings.TrimRight(address, "/"), chain: s.genesis.ChainID,
+		http: &http.Client{Transport: &http.Transport{
+			TLSClientConfig: s.trusted, ForceAttemptHTTP2: true, DisableKeepAlives: true,
+		}},
+	}
+	if strings.HasPrefix(address, "https://") {
+		return weir, nil
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, probeTimeout)
+	defer cancel()
+	if st, err := weir.status(ctx); err == nil && st.chain != "" {
+		return weir, nil
 	}
 	c, err := rpc.New(address, "/websocket")
 	if err != nil {

@@ -230,6 +230,7 @@ func TestJoinByStateSync(t *testing.T) {
 	if first < 5 {
 		t.Errorf("its first block is %d: it has replayed", first)
 	}
+	servesHeaderOfSnapshot(t, fifth, first-1)
 	provesFromGenesis(t, fifth)
 	provesOldHeaders(t, fifth, nodes[0])
 	_, err := fifth.connect(t).Exec(t.Context(), "INSERT INTO readings VALUES ('m1', '2026-01-01', 1)")
@@ -250,6 +251,18 @@ func TestJoinByStateSync(t *testing.T) {
 	}
 }
 
+// servesHeaderOfSnapshot checks that another node can join through m from the same snapshot.
+func servesHeaderOfSnapshot(t *testing.T, m *member, height int64) {
+	t.Helper()
+	res, err := http.Get(fmt.Sprintf("http://%s%s?height=%d", m.http, api.PathHeaders, height))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if res.Body.Close(); res.StatusCode != http.StatusOK {
+		t.Errorf("header %d: %s", height, res.Status)
+	}
+}
+
 // startsOver runs a node that has fallen behind with its ledger alone. The others may no longer
 // have the header that it trusted.
 func startsOver(t *testing.T, m *member, others []*member) {
@@ -261,7 +274,7 @@ func startsOver(t *testing.T, m *member, others []*member) {
 	}
 	height := statusOf(t, others[2])
 	if err := consensus.SetJoin(m.home, &consensus.Join{
-		RPC:    []string{others[0].rpc, others[1].rpc},
+		RPC:    []string{"http://" + others[0].http, others[1].http}, // the HTTP API, without TLS
 		Height: height, Hash: header(t, others[2].rpc, height),
 	}); err != nil {
 		t.Fatal(err)

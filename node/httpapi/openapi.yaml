@@ -706,7 +706,7 @@ components:
         oldest: { type: integer, description: "The lowest block that the node has." }
         newest: { type: integer }
         light_block: { type: string, contentEncoding: base64, description: "CometBFT's `LightBlock`, in Base64." }
-        parameters: { type: string, contentEncoding: base64, description: "CometBFT's `ConsensusParams`, in Base64." }
+        parameters: { type: string, contentEncoding: base64, description: "CometBFT's `ConsensusParams`, in Base64. Empty for a header below the oldest block." }
     Reported:
       type: object
       required: [guilty]
