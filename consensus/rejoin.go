@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -50,7 +51,7 @@ func LastHeader(home string) (height int64, hash []byte, err error) {
 			continue
 		}
 		_ = guarded(func() error { return read(db.(cometDB)) }) // if this store is damaged, use the other
-		if err := db.Close(); err != nil {
+		if err := db.Close(); err != nil && !errors.Is(err, disk.ErrFailed) {
 			return 0, nil, err
 		}
 	}
