@@ -3,12 +3,10 @@ package consensus
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/cometbft/cometbft/blocksync"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
-	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 
@@ -19,9 +17,6 @@ import (
 // trustStore is the name of the store that keeps validator set changes and header hashes after
 // their blocks are pruned.
 const trustStore = "trust"
-
-// blockSync is CometBFT's name for its block sync reactor.
-const blockSync = "BLOCKSYNC"
 
 // historyOption is a node.Option that installs the history reactor, through which peers exchange
 // the headers that evidence of misbehaviour can refer to. A node that starts from a snapshot does
@@ -43,57 +38,6 @@ func (n *Node) window() *history.Window {
 		Blocks: n.node.BlockStore(), States: n.states, BlockDB: n.copied["blockstore"],
 		StateDB: n.copied["state"], Trust: n.copied[trustStore],
 		Initial: max(n.node.GenesisDoc().InitialHeight, 1),
-	}
-}
-
-// delayedBlockSync delays block sync until the node has all the headers that evidence in a block
-// can refer to.
-type delayedBlockSync struct {
-	*blocksync.Reactor
-	node *Node
-}
-
-// Start implements service.Service.
-func (r *delayedBlockSync) Start() error {
-	st, err := r.node.states.Load()
-	if err != nil || st.LastBlockHeight == 0 {
-		// a joining node fetches the headers in syncStateProvider.Commit
-		return r.Reactor.Start()
-	}
-	go func() {
-		if r.node.fillHistory(&st) != nil {
-			return
-		}
-		if err := r.Reactor.Start(); err != nil {
-			r.node.alarm.Raise(err)
-			return
-		}
-		pollPeerHeights(r.Switch, r.node.node.ConsensusReactor().WaitSync, r.node.node.Quit())
-	}()
-	return nil
-}
-
-// peerHeightsEvery is the interval of pollPeerHeights. Block sync begins to fetch after 3 s, and
-// checks every second whether it has caught up. The second poll therefore comes just in time, and
-// later ones cannot keep coming just before that check.
-const peerHeightsEvery = 1550 * time.Millisecond
-
-// pollPeerHeights asks the peers for their heights while block sync runs. CometBFT asks only every
-// 10 s, so it would stop at the heights from when the peers connected, and leave the blocks since
-// then to consensus, which catches up much more slowly.
-func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan struct{}) {
-	for tick := time.Tick(peerHeightsEvery); ; {
-		select {
-		case <-end:
-			return
-		case <-tick:
-		}
-		if !syncing() {
-			return
-		}
-		peers.TryBroadcast(p2p.Envelope{
-			ChannelID: blocksync.BlocksyncChannel, Message: &bcproto.StatusRequest{},
-		})
 	}
 }
 
@@ -137,6 +81,10 @@ func (p *syncStateProvider) Commit(ctx context.Context, height uint64) (*types.C
 	}
 	if err == nil {
 		err = saveSnapshotCommit(p.node.copied["blockstore"], c)
+	}
+	if err == nil {
+		r, _ := p.node.node.Switch().Reactor(blockSync)
+		setStartHeight(r.(*delayedBlockSync).Reactor, int64(height)+1)
 	}
 	return c, err
 }
