@@ -156,11 +156,7 @@ func build(
 		return nil, err
 	}
 	n.past.Store, n.past.Window = n.trust, n.window()
-	st, err := n.states.Load()
-	if err == nil {
-		err = repairWAL(conf.Consensus.WalFile(), st.LastBlockHeight, c.Logger)
-	}
-	if err != nil {
+	if err := n.prepareWAL(c.Logger); err != nil {
 		return nil, fmt.Errorf("consensus: write-ahead log: %w", err)
 	}
 	if err := run(n, fetched, &c); err != nil {

@@ -36,7 +36,7 @@ const (
 
 var walCRC = crc32.MakeTable(crc32.Castagnoli)
 
-// walFiles returns the paths of the rotated files of a WAL, oldest first, and then that of its head.
+// walFiles returns the rotated files of a WAL, oldest first, and then its head.
 func walFiles(head string) ([]string, error) {
 	files, err := filepath.Glob(head + ".[0-9]*")
 	slices.SortFunc(files, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
@@ -86,6 +86,15 @@ func markedHeight(record []byte) int64 {
 	}
 	marker, _ := m.Msg.(cs.EndHeightMessage)
 	return marker.Height
+}
+
+// prepareWAL repairs the WAL of a node that has finished the ABCI handshake, but has not started.
+func (n *Node) prepareWAL(log *slog.Logger) error {
+	st, err := n.states.Load()
+	if err != nil {
+		return err
+	}
+	return repairWAL(n.node.Config().Consensus.WalFile(), st.LastBlockHeight, log)
 }
 
 // repairWAL lets CometBFT replay the records that follow the last committed height, and those that

@@ -152,7 +152,8 @@ func (c *Combinations) runScenario(
 		return err
 	}
 	defer func() {
-		err = errors.Join(err, r.both(ctx, "DROP SCHEMA scenario CASCADE; RESET ALL; SET search_path = p"))
+		const reset = "DROP SCHEMA scenario CASCADE; RESET ALL; SET search_path = p"
+		err = errors.Join(err, r.both(ctx, reset))
 	}()
 	program := []string{condition}
 	for line := range strings.Lines(scenario) {

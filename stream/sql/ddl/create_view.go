@@ -63,17 +63,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	slices.Sort(b.Views)
 	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.Views)), b.Watermarked(n)
 	r.Inputs, r.EmitOnClose = plan.Inputs(n), b.Raw.Clauses.EmitOnClose
-	if b.Options.LongKeys {
-		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
-	}
-	if b.Options.CompleteViews {
-		b.Catalog.NoteInputViews(r)
-		r.Options = r.Options.WithBindings(b.Bindings)
-	}
-	for _, number := range b.ListedEnums {
-		b.Pay(scope.ColumnTicks + len(r.Options))
-		r.Options = r.Options.With(catalog.OptionListsEnum(number), "on")
-	}
+	b.recordViewOptions(r)
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
 	if err := b.CheckDefinition(r, rel.Location()); err != nil {
@@ -87,6 +77,21 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	return &statement.CreateView{
 		Relation: r, Plan: n, Replaces: r.ID != 0, Retained: b.Raw.Clauses.Retained,
 	}, nil
+}
+
+// recordViewOptions sets the options of a view that follow from binding its query.
+func (b *Binder) recordViewOptions(r *catalog.Relation) {
+	if b.Options.LongKeys {
+		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
+	}
+	if b.Options.CompleteViews {
+		b.Catalog.NoteInputViews(r)
+		r.Options = r.Options.WithBindings(b.Bindings)
+	}
+	for _, number := range b.ListedEnums {
+		b.Pay(scope.ColumnTicks + len(r.Options))
+		r.Options = r.Options.With(catalog.OptionListsEnum(number), "on")
+	}
 }
 
 // viewPlan binds the query of a materialized view, whose rows are unordered.
