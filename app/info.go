@@ -4,6 +4,7 @@ import (
 	"context"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 
 	"weir/app/execute"
 	"weir/app/protocol"
@@ -22,6 +23,15 @@ func (a *App) NextVersion() uint64 {
 		return 0
 	}
 	return uint64(execute.NextVersion(a.state, a.ledger(), int64(last)))
+}
+
+// ConsensusParams returns the consensus parameters that follow from the state after the last
+// executed block.
+func (a *App) ConsensusParams() *cmtproto.ConsensusParams {
+	next := a.NextVersion()
+	a.running.Lock()
+	defer a.running.Unlock()
+	return consensusParams(uint32(next), &a.state.Params)
 }
 
 // Info tells CometBFT the height of the last durable checkpoint, from which it re-executes.

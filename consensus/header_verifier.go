@@ -25,13 +25,13 @@ const lightRetries = 5
 // CometBFT continues after restoring a snapshot. CometBFT's equivalent works only with its own RPC.
 type headerVerifier struct {
 	light   *light.Client
-	initial int64
+	genesis *types.GenesisDoc
 	servers []headerServer
 }
 
 // newVerifier starts a light client, which fetches and checks the trusted header.
 func (s *headerSource) newVerifier(ctx context.Context) (*headerVerifier, error) {
-	r := &headerVerifier{initial: max(s.genesis.InitialHeight, 1)}
+	r := &headerVerifier{genesis: s.genesis}
 	var all []provider.Provider
 	for _, address := range s.conf.RPCServers {
 		server, err := s.server(address)
@@ -93,20 +93,24 @@ func (r *headerVerifier) state(ctx context.Context, height uint64) (sm.State, er
 	if err != nil {
 		return sm.State{}, err
 	}
-	return stateAfter(b, r.initial, params), nil
+	return stateAfter(b, r.genesis, params), nil
 }
 
-// stateAfter returns CometBFT's state after the first of three consecutive blocks.
-func stateAfter(b [3]*types.LightBlock, initial int64, params types.ConsensusParams) sm.State {
+// stateAfter returns CometBFT's state after the first of three consecutive blocks. reported are
+// the consensus parameters according to a peer.
+func stateAfter(
+	b [3]*types.LightBlock, g *types.GenesisDoc, reported types.ConsensusParams,
+) sm.State {
 	last, now, next := b[0], b[1], b[2]
 	return sm.State{
-		ChainID: now.ChainID, InitialHeight: initial,
+		ChainID: now.ChainID, InitialHeight: max(g.InitialHeight, 1),
 		Version:         cmtstate.Version{Consensus: now.Version, Software: version.TMCoreSemVer},
 		LastBlockHeight: last.Height, LastBlockTime: last.Time, LastBlockID: last.Commit.BlockID,
 		AppHash: now.AppHash, LastResultsHash: now.LastResultsHash,
 		LastValidators: last.ValidatorSet, Validators: now.ValidatorSet,
 		NextValidators: next.ValidatorSet, LastHeightValidatorsChanged: next.Height,
-		ConsensusParams: params, LastHeightConsensusParamsChanged: now.Height,
+		ConsensusParams:                  provisionalParams(*g.ConsensusParams, reported, now.Header),
+		LastHeightConsensusParamsChanged: now.Height,
 	}
 }
 

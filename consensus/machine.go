@@ -81,7 +81,7 @@ func (m *Machine) Join(peer *Machine, height int64) (err error) {
 	}
 	w := m.window()
 	w.BlockDB, w.StateDB = m.dbs["blockstore"], m.dbs["state"]
-	st := stateAfter(b, w.Initial, params)
+	st := stateAfter(b, m.node.GenesisDoc(), params)
 	if err := w.FillFrom(peer.window(), &st); err != nil {
 		return err
 	}

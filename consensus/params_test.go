@@ -1,14 +1,18 @@
 package consensus
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"testing"
+	"time"
 
 	cmtstate "github.com/cometbft/cometbft/proto/tendermint/state"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	"github.com/cometbft/cometbft/types"
 
 	"weir/client/api"
 )
@@ -46,5 +50,54 @@ func TestIncompleteConsensusParametersDoNotPanic(t *testing.T) {
 		if server.Close(); (err == nil) != (name == "nothing") {
 			t.Errorf("a server's answer without %s: %v", name, err)
 		}
+	}
+}
+
+// votedApp has a state in which the maximum age of evidence was changed, but reports no change.
+type votedApp struct {
+	chainApp
+	age time.Duration
+}
+
+func (a *votedApp) ConsensusParams() *cmtproto.ConsensusParams {
+	return &cmtproto.ConsensusParams{
+		Evidence: &cmtproto.EvidenceParams{MaxAgeNumBlocks: 7, MaxAgeDuration: a.age, MaxBytes: 9},
+	}
+}
+
+func TestMissedChangeOfEvidenceParametersIsCorrected(t *testing.T) {
+	home := t.TempDir()
+	if _, err := InitHome(InitOptions{Home: home, ChainID: "t", Port: freePort(t)}); err != nil {
+		t.Fatal(err)
+	}
+	for _, age := range []time.Duration{time.Hour, time.Minute} { // the second start replays blocks
+		n, err := Start(t.Context(), Config{Home: home, App: &votedApp{age: age}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		last := n.node.BlockStore().Height()
+		if _, _, err := n.SubmitTx(t.Context(), []byte(age.String())); err != nil {
+			t.Fatal(err)
+		}
+		waitHeight(t, n, last+2)
+		st, err := n.states.Load()
+		want := types.EvidenceParams{MaxAgeNumBlocks: 7, MaxAgeDuration: age, MaxBytes: 9}
+		if err = errors.Join(err, n.Stop()); err != nil || st.ConsensusParams.Evidence != want {
+			t.Fatalf("got %v, want %v: %v", st.ConsensusParams.Evidence, want, err)
+		}
+	}
+}
+
+func TestServerCannotTightenTheParametersOfAJoiningNode(t *testing.T) {
+	genesis := *genesisParams(2)
+	forged, h := genesis, &types.Header{}
+	forged.Evidence = types.EvidenceParams{MaxAgeNumBlocks: 1, MaxAgeDuration: 1}
+	forged.Validator.PubKeyTypes = []string{types.ABCIPubKeyTypeSecp256k1}
+	forged.ABCI.VoteExtensionsEnableHeight, forged.Version.App, h.Version.App = 1, 9, 2
+	if !bytes.Equal(forged.Hash(), genesis.Hash()) {
+		t.Fatal("headers cover these parameters")
+	}
+	if got := provisionalParams(genesis, forged, h); !reflect.DeepEqual(got, genesis) {
+		t.Errorf("got %v, want %v", got, genesis)
 	}
 }
