@@ -86,7 +86,8 @@ func (d *Runner) alterServer(s *link.Server, trust string) *tx.Reject {
 	unit := d.s.System(units.KindLinks)
 	for _, l := range link.All(unit) {
 		if l.Server == s.Name && l.State != link.Dropped {
-			l.Unpin()
+			l.Unpin(d.s.Now)
+			l.Height, l.Header = 0, comet.Hash{} // the new header may be on another branch
 			unit.Set(link.Key(l.Relation, l.Server), l.Encode())
 		}
 	}
@@ -129,7 +130,7 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 		if l == nil {
 			l = link.NewLink(def, name)
 		}
-		l.State, l.Detail, l.Source = link.Waiting, "", 0
+		l.Unpin(d.s.Now)
 		unit.Set(link.Key(def.ID, name), l.Encode())
 	}
 	if len(link.All(unit)) > link.MaxLinks {

@@ -406,6 +406,19 @@ func TestOldHeaderCannotPinAFormerSource(t *testing.T) {
 	r.expectAll(s)
 }
 
+func TestHeaderOlderThanTheLinkCannotPinAFormerSource(t *testing.T) {
+	s, r := pair(t)
+	old := s.answer(r.request("stock", s))
+	s.Advance(time.Hour)
+	s.MustExec(`ALTER TABLE stock RENAME TO former; CREATE TABLE stock (id int, n int);
+		INSERT INTO stock VALUES (1, 2)`)
+	r.Advance(time.Hour)
+	r.MustExec("DROP TABLE stock; CREATE TABLE stock (network text, id int, n int) " +
+		"FROM NETWORK north TABLE stock")
+	contains(t, r.submit("stock", s, old), "too old")
+	r.expectAll(s)
+}
+
 func TestOwnerOfAServerCannotBeDropped(t *testing.T) {
 	s, x := newSource(t, "north", ""), abcisim.SingleNode(t, "members")
 	x.SignAs("alpha/alpha-admin")

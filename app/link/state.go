@@ -32,8 +32,8 @@ const (
 	TrustPeriod = 14 * 24 * 3600_000_000
 	// PassTimeout is how long a pass over a table must have stalled before another can replace it.
 	PassTimeout = 30_000_000
-	// MaxPinLag is how much older than the server's header the one that resolves a source's name may
-	// be. It is not zero because the links of a server race each other.
+	// MaxPinLag is how much older than the link, and than the server's header, the header that
+	// resolves a source's name may be. It allows for clock skew, and for links that race each other.
 	MaxPinLag = 30_000_000
 )
 
@@ -86,6 +86,7 @@ type Link struct {
 	Detail   string // why it is paused, or what the source lacks
 	Level    int    // of the relation, which is above that of its sources; 0 if unknown
 	Source   uint32 // the id of the source relation; 0 until it is pinned
+	Named    int64  // the block time of the statement that last named the source
 	// Height, Header and Time describe the source's header in the last import.
 	Height    int64
 	Header    comet.Hash
@@ -102,9 +103,10 @@ func NewLink(def *catalog.Relation, server string) *Link {
 	return &Link{Relation: def.ID, Server: server, Level: level, Watermark: window.None}
 }
 
-// Unpin makes the link look up its source by name again. It keeps its position.
-func (l *Link) Unpin() {
-	l.State, l.Detail, l.Source, l.Height, l.Header = Waiting, "", 0, 0, comet.Hash{}
+// Unpin makes the link look up its source by name again, as of block time now. It keeps its
+// position.
+func (l *Link) Unpin(now int64) {
+	l.State, l.Detail, l.Source, l.Named = Waiting, "", 0, now
 }
 
 // Imports returns the link's contribution to the status of its relation.
@@ -191,7 +193,7 @@ func decodeServer(key, b []byte) *Server {
 // Encode returns the stored form.
 func (l *Link) Encode() []byte {
 	b := canon.AppendU32(canon.AppendString([]byte{byte(l.State), byte(l.Level)}, l.Detail), l.Source)
-	for _, n := range []int64{l.Height, l.Time, l.Watermark, l.Updated} {
+	for _, n := range []int64{l.Height, l.Time, l.Watermark, l.Updated, l.Named} {
 		b = canon.AppendVarint(b, n)
 	}
 	return append(append(canon.AppendUvarint(b, l.Rows), l.Header[:]...), l.Relay[:]...)
@@ -203,7 +205,7 @@ func decodeLink(key, b []byte) *Link {
 		Relation: binary.BigEndian.Uint32(key[2:]), Server: string(key[6:]),
 		State: State(r.Byte()), Level: int(r.Byte()), Detail: r.String(), Source: r.U32(),
 		Height: r.Varint(), Time: r.Varint(), Watermark: r.Varint(), Updated: r.Varint(),
-		Rows: r.Uvarint(),
+		Named: r.Varint(), Rows: r.Uvarint(),
 	}
 	copy(l.Header[:], r.Take(len(l.Header)))
 	copy(l.Relay[:], r.Take(len(l.Relay)))
