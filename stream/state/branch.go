@@ -17,7 +17,8 @@ const (
 // these and no chunk. Its entries never change once it is made; which chunks are in memory does.
 type branch struct {
 	links  []link
-	lows   []byte   // the first keys
+	lows   []byte   // the first keys, each cut to maxShared bytes
+	long   [][]byte // nil, or those that were cut, whole. Versions of the branch share them
 	shared int      // bytes that all of them start with
 	heads  []uint64 // of each first key, what follows those
 	size
@@ -73,8 +74,14 @@ func newLink(c chunk, s size, turn uint8) link {
 
 func (l *link) size() size { return size{int(l.entries), int(l.bytes), int(l.cost)} }
 
+// oversized reports whether the chunk is a single long entry. Its first key is then its only one.
+func (l *link) oversized() bool { return l.cost > chunkBytes && l.entries == 1 }
+
 // low returns the first key of chunk i.
 func (br *branch) low(i int) []byte {
+	if br.long != nil && br.long[i] != nil {
+		return br.long[i]
+	}
 	from, to := uint32(0), br.links[i].lowEnd
 	if i > 0 {
 		from = br.links[i-1].lowEnd
@@ -82,12 +89,12 @@ func (br *branch) low(i int) []byte {
 	return br.lows[from:to:to]
 }
 
-// newBranch makes a branch of links whose first keys are lows.
+// newBranch makes a branch of links whose first keys are lows. It retains the long ones.
 func newBranch(links []link, lows [][]byte) *branch {
 	br := &branch{links: append([]link(nil), links...), heads: make([]uint64, len(links))}
 	n := 0
 	for _, low := range lows {
-		n += len(low)
+		n += min(len(low), maxShared)
 	}
 	br.lows = make([]byte, 0, n)
 	br.shared = common(lows[0], lows[len(lows)-1])
@@ -95,15 +102,21 @@ func newBranch(links []link, lows [][]byte) *branch {
 		l := &br.links[i]
 		br.add(l.size())
 		br.heads[i] = head(lows[i][br.shared:])
-		br.lows = append(br.lows, lows[i]...)
+		br.lows = append(br.lows, lows[i][:min(len(lows[i]), maxShared)]...)
 		l.lowEnd = uint32(len(br.lows))
+		if len(lows[i]) > maxShared {
+			if br.long == nil {
+				br.long = make([][]byte, len(links))
+			}
+			br.long[i] = lows[i]
+		}
 	}
 	return br
 }
 
-// common is how many bytes a and b both start with.
+// common is how many bytes a and b both start with, up to maxShared.
 func common(a, b []byte) int {
-	n := min(len(a), len(b))
+	n := min(len(a), len(b), maxShared)
 	for i := range n {
 		if a[i] != b[i] {
 			return i

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"sort"
 	"strings"
@@ -334,5 +335,33 @@ func TestWrongStoreIsAFault(t *testing.T) {
 func TestLinkFillsACacheLine(t *testing.T) {
 	if n := unsafe.Sizeof(link{}); n > cacheLine {
 		t.Errorf("a link has %d bytes", n)
+	}
+}
+
+func TestShortWritesDoNotReadLongNeighbours(t *testing.T) {
+	var store checkpoint
+	var short []Change
+	var keys [][]byte
+	for i := range 100 {
+		key := fmt.Appendf(nil, "%03d", i)
+		store.entries = append(store.entries, Change{key, make([]byte, chunkBytes)})
+		short = append(short, Change{fmt.Appendf(nil, "%03dx", i), key})
+		keys = append(keys, fmt.Appendf(nil, "%03dw", i))
+	}
+	r := store.open(1)
+	before := r.Accepted()
+	r.Apply(short)
+	r.Version().ProbeSorted(keys, func(i int, value []byte) {
+		if value != nil {
+			t.Errorf("key %s has a value", keys[i])
+		}
+	})
+	if store.calls != 0 || r.Version().Len() != 200 {
+		t.Errorf("%d reads for %d entries", store.calls, r.Version().Len())
+	}
+	var changes []Change
+	r.Version().Changes(before, func(k, v []byte) { changes = append(changes, Change{k, v}) })
+	if store.calls != 0 || !reflect.DeepEqual(changes, short) {
+		t.Errorf("%d reads for the changes %q", store.calls, changes)
 	}
 }

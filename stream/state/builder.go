@@ -1,6 +1,9 @@
 package state
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
 // scratchMax is how many bytes of entries a builder keeps room for between two versions.
 const scratchMax = 64 << 10
@@ -45,9 +48,23 @@ func (b *builder) begin(old Version, turn uint8) {
 
 // add adds an entry.
 func (b *builder) add(key, value []byte) {
-	b.open.add(key, nil, value)
-	if b.open.len() >= chunkMax {
-		b.flush(chunkGoal)
+	if b.open.add(key, nil, value); b.overfull() {
+		b.trim()
+	}
+}
+
+func (b *builder) overfull() bool {
+	return b.open.len() >= chunkMax || len(b.open.data) > chunkBytes
+}
+
+// trim closes chunks at the front of the open entries until the rest may grow.
+func (b *builder) trim() {
+	for b.overfull() {
+		n := min(chunkGoal, b.open.len())
+		for n > 1 && b.open.ends[2*n] > chunkGoalBytes {
+			n--
+		}
+		b.flush(n)
 	}
 }
 
@@ -90,9 +107,7 @@ func (b *builder) copyPage(p page, from, to int) {
 	for from < to {
 		end := min(to, from+chunkMax-b.open.len())
 		b.open.copy(p, from, end)
-		if b.open.len() >= chunkMax {
-			b.flush(chunkGoal)
-		}
+		b.trim()
 		from = end
 	}
 }
@@ -157,7 +172,7 @@ func (b *builder) enter(to place) bool {
 // wants tells whether what is open is too small to stand as a chunk.
 func (b *builder) wants() bool {
 	n := b.open.len()
-	return n > 0 && n < chunkMin
+	return n > 0 && underfull(n, len(b.open.data))
 }
 
 // closed closes what is open, and tells whether that could be.
@@ -174,7 +189,7 @@ func (b *builder) closed() bool {
 func (b *builder) shareLinks(br *branch, from, to int) {
 	for i := from; i < to; i++ {
 		l := &br.links[i]
-		if b.wants() {
+		if b.wants() && !l.oversized() {
 			if l.evicted() {
 				b.old.shelf.load([]missingChunk{{br: br, chunk: i}})
 			}
@@ -202,7 +217,9 @@ func (b *builder) flush(n int) {
 // push adds a chunk; low is its first key, nil if it has to be looked up.
 func (b *builder) push(l link, low []byte) {
 	if low == nil {
-		low = l.low()
+		if low = l.low(); len(low) > maxShared {
+			low = bytes.Clone(low) // or the branch would keep the page from being evicted
+		}
 	}
 	b.links, b.lows = append(b.links, l), append(b.lows, low)
 	if len(b.links) == branchMax {

@@ -17,6 +17,14 @@ func (v Version) Changes(before Version, visit func(key, value []byte)) {
 	for {
 		for old.skipShared(&now) {
 		}
+		if key, value := now.nextBefore(&old); key != nil {
+			visit(key, value)
+			continue
+		}
+		if key, _ := old.nextBefore(&now); key != nil {
+			visit(key, nil)
+			continue
+		}
 		a, b := old.resident(), now.resident()
 		switch {
 		case a == nil && b == nil:
@@ -37,6 +45,23 @@ func (v Version) Changes(before Version, visit func(key, value []byte)) {
 			now.move(b, j)
 		}
 	}
+}
+
+// nextBefore returns the entry at c and moves on, if d stands at an oversized chunk with a greater
+// key. That chunk then need not be read to compare them.
+func (c *Cursor) nextBefore(d *Cursor) (key, value []byte) {
+	if l := d.v.at(d.at); l == nil || !l.oversized() || c.v.at(c.at) == nil {
+		return nil, nil
+	}
+	limit := d.v.low(d.at)
+	if bytes.Compare(c.v.low(c.at), limit) >= 0 {
+		return nil, nil
+	}
+	if key, value = c.Entry(); bytes.Compare(key, limit) >= 0 {
+		return nil, nil
+	}
+	c.Next()
+	return key, value
 }
 
 // diffChunks visits the difference from spot i of a and spot j of b until either chunk ends, and

@@ -11,6 +11,20 @@ const (
 	patchMax  = 16  // entries of a patch; with more the chunk is rewritten
 )
 
+// Sizes of chunks, in bytes of keys and values. They bound what a short write copies of long
+// neighbours. A longer entry than chunkBytes has an oversized chunk of its own.
+const (
+	chunkBytes     = 32 << 10           // a chunk of several entries above this is cut
+	chunkGoalBytes = chunkBytes * 3 / 4 // size that cuts aim at
+	chunkMinBytes  = chunkBytes / 4     // from this size on, a chunk may have fewer than chunkMin
+	patchBytes     = chunkBytes / 4     // with a larger patch the chunk is rewritten
+	// maxShared is the longest common prefix that a page or a branch skips in searches.
+	maxShared = 1 << 10
+)
+
+// underfull reports whether entries are too few to stand as a chunk.
+func underfull(entries, bytes int) bool { return entries < chunkMin && bytes < chunkMinBytes }
+
 // chunk is a run of entries: a base and a patch, which overrides it. A few writes into a chunk make
 // a new patch and share the base, so that they copy a tenth of what rewriting it would; every
 // patchMax of them the two become one.

@@ -69,6 +69,17 @@ func (r *Runs) edit(
 		if l == nil {
 			l = none
 		}
+		if l.oversized() && !bytes.Equal(key(i), v.low(at)) {
+			if i > 0 {
+				checkOrder(key(i-1), key(i))
+			}
+			if value, write := f(i, nil); write && value != nil {
+				r.noteLong(key(i), value)
+				b.addBeside(at, key(i), value)
+			}
+			i++
+			continue
+		}
 		e := edited{at: at, link: l, comes: l.size()}
 		end := len(v.branches) == 0 || v.at(v.next(at)) == nil // nothing is behind this chunk
 		for ; i < n && ahead.find(i) == at; i++ {
@@ -96,6 +107,16 @@ func (r *Runs) edit(
 		b.shareUpTo(place{branch: len(v.branches)})
 		r.cur = b.finish()
 	}
+}
+
+// addBeside adds an entry before or after an oversized chunk, which it neither reads nor copies.
+func (b *builder) addBeside(at place, key, value []byte) {
+	if bytes.Compare(key, b.old.low(at)) > 0 {
+		at = b.old.next(at)
+	}
+	b.shareUpTo(at)
+	b.add(key, value)
+	b.wrote = true
 }
 
 // edited is a chunk under its writes: they are collected as long as they may fit into a patch, and
@@ -155,7 +176,11 @@ func (e *edited) write(b *builder, o *op) {
 // patch gives the chunk a patch with the writes that were collected, if it stays of a good size and
 // can stand where it is.
 func (e *edited) patch(b *builder) bool {
-	if n := e.comes.entries; n < chunkMin || n > chunkMax || b.patched(e.link) > patchMax {
+	n, size := e.comes.entries, e.comes.bytes
+	if underfull(n, size) || n > chunkMax || size > chunkBytes || !b.fitsPatch(e.link) {
+		return false
+	}
+	if n == 1 || e.oversized() { // a patch could delete the first key, which oversized relies on
 		return false
 	}
 	low := b.old.branches[e.at.branch].low(e.at.chunk)
@@ -183,15 +208,16 @@ func (e *edited) patched(b *builder) link {
 	return l
 }
 
-// patched is how many entries the patch of l has under b.ops, at most.
-func (b *builder) patched(l *link) int {
-	n := l.patch.len() + len(b.ops)
-	for _, o := range b.ops {
-		if o.inPatch {
+// fitsPatch reports whether the patch of l certainly stays within its limits under b.ops.
+func (b *builder) fitsPatch(l *link) bool {
+	n, size := l.patch.len()+len(b.ops), len(l.patch)
+	for i := range b.ops {
+		o := &b.ops[i]
+		if size += len(o.key) + len(o.value); o.inPatch {
 			n--
 		}
 	}
-	return n
+	return n <= patchMax && size <= patchBytes
 }
 
 // patch is that of c under b.ops.

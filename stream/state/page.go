@@ -145,15 +145,16 @@ func newPage(shared []byte, n, size int) (p page, heads, places int) {
 	return p, heads, places
 }
 
-// pack makes a page of entries, of which there is one at least, unless one has no value.
+// pack makes a page of entries, of which there is one at least, unless one has no value or they
+// exceed chunkBytes.
 func pack(entries []Change) (_ page, _ size, ok bool) {
 	bytes, cost := 0, 0
 	for i := range entries {
 		e := &entries[i]
-		if e.Value == nil {
+		bytes, cost = bytes+len(e.Key)+len(e.Value), cost+costOf(len(e.Key), len(e.Value))
+		if e.Value == nil || bytes > chunkBytes {
 			return nil, size{}, false
 		}
-		bytes, cost = bytes+len(e.Key)+len(e.Value), cost+costOf(len(e.Key), len(e.Value))
 	}
 	s := size{entries: len(entries), bytes: bytes, cost: cost}
 	shared := common(entries[0].Key, entries[len(entries)-1].Key)

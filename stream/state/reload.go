@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"fmt"
 	"iter"
 	"slices"
@@ -141,6 +142,9 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 			continue
 		}
 		l := v.at(at)
+		if l.oversized() && !bytes.Equal(key(i), v.low(at)) {
+			continue
+		}
 		if l.used, last = true, at; l.evicted() {
 			list = append(list, v.missing(at))
 		}
@@ -213,9 +217,9 @@ func (s *loader) read(list []missingChunk) {
 
 // install attaches the reloaded entries to the chunk's link.
 func (s *loader) install(a missingChunk, p page) {
-	l, bytes := &a.br.links[a.chunk], len(p)-int(p.start(0))
+	l, size := &a.br.links[a.chunk], len(p)-int(p.start(0))
 	s.tally.count(a.br, l, -1)
-	a.br.bytes += bytes - int(l.bytes)
-	l.base, l.bytes = p, uint32(bytes)
+	a.br.bytes += size - int(l.bytes)
+	l.base, l.bytes = p, uint32(size)
 	s.tally.count(a.br, l, 1)
 }

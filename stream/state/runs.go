@@ -118,6 +118,48 @@ func (r *Runs) FreeSome(bound []byte, most int) int {
 	return r.FreeBelow(bound)
 }
 
+// Weight returns the number of entries that one counts as: its cost in units of EntryCost.
+func Weight(key, value []byte) int { return weightOf(costOf(len(key), len(value))) }
+
+func weightOf(cost int) int { return (cost + EntryCost - 1) / EntryCost }
+
+// FreeWeight drops the first entries whose key is below bound until their cost reaches the given
+// weight, and returns the weight of their total cost.
+func (r *Runs) FreeWeight(bound []byte, weight int) int {
+	if low := r.cur.low(place{}); low == nil || bytes.Compare(low, bound) >= 0 {
+		return 0
+	}
+	if key := r.cur.after(weight * EntryCost); key != nil && bytes.Compare(key, bound) < 0 {
+		bound = key
+	}
+	before := r.cur.cost
+	r.FreeBelow(bound)
+	return weightOf(before - r.cur.cost)
+}
+
+// after returns the first key whose predecessors cost at least cost, or nil if there is none.
+func (v Version) after(cost int) []byte {
+	for i, b := range v.branches {
+		if cost >= b.cost {
+			cost -= b.cost
+			continue
+		}
+		at := place{branch: i}
+		for cost >= int(b.links[at.chunk].cost) {
+			cost -= int(b.links[at.chunk].cost)
+			at.chunk++
+		}
+		c := Cursor{v: v}
+		for c.enter(at); cost > 0; c.Next() {
+			key, value := c.Entry()
+			cost -= costOf(len(key), len(value))
+		}
+		key, _ := c.Entry()
+		return key
+	}
+	return nil
+}
+
 // nth returns the key of the entry that has n before it, nil if there is none.
 func (v Version) nth(n int) []byte {
 	for i, b := range v.branches {
@@ -217,7 +259,7 @@ func (v Version) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 			at, from = next, spot{}
 		}
 		c := v.at(at)
-		if c == nil {
+		if c == nil || c.oversized() && !bytes.Equal(key, v.low(at)) {
 			visit(i, nil)
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -42,6 +43,8 @@ func TestRunsAgainstMap(t *testing.T) {
 				if got := r.FreeSome([]byte(bound), most); got != want {
 					t.Fatalf("FreeSome(%s, %d) = %d, want %d", bound, most, got, want)
 				}
+			case 6:
+				freeWeight(t, &r, cur, space)
 			case 3, 4, 5:
 				update(t, &r, cur, space)
 			default:
@@ -53,6 +56,20 @@ func TestRunsAgainstMap(t *testing.T) {
 		r.Accept()
 		reload(t, &r)
 	})
+}
+
+func freeWeight(t *rapid.T, r *Runs, cur map[string]string, space int) {
+	bound := fmt.Sprintf("%05d", rapid.IntRange(0, space).Draw(t, "bound"))
+	weight, cost := rapid.SampledFrom([]int{1, 7, 300, 9000, 1 << 40}).Draw(t, "weight"), 0
+	for _, k := range slices.Sorted(maps.Keys(cur)) {
+		if k < bound && cost < weight*EntryCost {
+			cost += costOf(len(k), len(cur[k]))
+			delete(cur, k)
+		}
+	}
+	if got := r.FreeWeight([]byte(bound), weight); got != weightOf(cost) {
+		t.Fatalf("FreeWeight(%s, %d) = %d, want %d", bound, weight, got, weightOf(cost))
+	}
 }
 
 // branches is a number of keys that needs several branches.
@@ -72,14 +89,22 @@ func fill(r *Runs, cur, accepted map[string]string) {
 
 func draw(t *rapid.T, cur map[string]string, space int) []Change {
 	set := map[string][]byte{}
+	long := rapid.SampledFrom([]int{0, 0, 0, 1500, 9000, chunkBytes - 8, 40_000}).Draw(t, "long")
 	for range rapid.IntRange(1, 300).Draw(t, "writes") {
-		k := fmt.Sprintf("%05d", rapid.IntRange(0, space).Draw(t, "k"))
+		n := rapid.IntRange(0, space).Draw(t, "k")
+		k := fmt.Sprintf("%05d", n)
+		if n%31 == 7 {
+			k += strings.Repeat("k", long)
+		}
 		if rapid.IntRange(0, 2).Draw(t, "del") == 0 {
 			set[k] = nil
 			delete(cur, k)
 			continue
 		}
 		v := fmt.Sprint(rapid.IntRange(0, 9).Draw(t, "v"))
+		if n%13 < 2 {
+			v += strings.Repeat("v", long)
+		}
 		set[k], cur[k] = []byte(v), v
 	}
 	var out []Change
@@ -131,7 +156,7 @@ func shape(t *rapid.T, v Version) {
 				return true
 			})
 			if live != int(l.entries) || bytes != int(l.bytes) || live > chunkMax || live == 0 ||
-				l.base.len() > chunkMax || l.patch.len() > patchMax {
+				l.base.len() > chunkMax || l.patch.len() > patchMax || live > 1 && bytes > chunkBytes {
 				t.Fatalf("a link says %d entries, %d bytes; %d, %d", l.entries, l.bytes, live, bytes)
 			}
 			if low := string(br.low(i)); low > string(l.low()) || n+i > 0 && low <= last(v, n, i) {
@@ -143,7 +168,7 @@ func shape(t *rapid.T, v Version) {
 			t.Fatalf("a branch of %d chunks with %d entries, says %d", n, entries, br.entries)
 		}
 	}
-	if most := v.entries/chunkMin/branchMin + 3; len(v.branches) > most {
+	if most := (v.entries/chunkMin+2*v.bytes/chunkMinBytes)/branchMin + 3; len(v.branches) > most {
 		t.Fatalf("%d branches for %d entries", len(v.branches), v.entries)
 	}
 }
@@ -220,7 +245,8 @@ func walk(t *rapid.T, v Version, keys []string, space int) {
 			at = min(len(keys), at+1)
 		}
 		if at < len(keys) {
-			sought, _ = strconv.Atoi(keys[at])
+			sought, _ = strconv.Atoi(keys[at][:5])
+			sought += min(1, len(keys[at])-5) // past a long key
 		} else {
 			sought = space + 1
 		}

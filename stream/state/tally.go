@@ -66,7 +66,13 @@ func sameBranches(a, b []*branch) int {
 	return n
 }
 
-func (br *branch) memory() int { return branchMemory + linkMemory*len(br.links) + len(br.lows) }
+func (br *branch) memory() int {
+	n := branchMemory + linkMemory*len(br.links) + len(br.lows)
+	for _, low := range br.long {
+		n += len(low)
+	}
+	return n
+}
 
 // take adds a branch to the tally.
 func (t *tally) take(br *branch) {
