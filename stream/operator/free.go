@@ -16,6 +16,15 @@ func (c *Context) FreeAllowance() int {
 	return int(max(0, *c.Freeing))
 }
 
+// FreeWeight returns the number of entries that one counts as towards the allowance. A freed key is
+// read and journalled, so a metered step counts by size.
+func (c *Context) FreeWeight(key, value []byte) int {
+	if c.Metered() {
+		return state.Weight(key, value)
+	}
+	return 1
+}
+
 // CountFreed deducts n freed entries from the allowance.
 func (c *Context) CountFreed(n int) {
 	if c.Freeing != nil {
@@ -26,9 +35,13 @@ func (c *Context) CountFreed(n int) {
 
 // Free deletes the obsolete entries of a state, which are those below bound, up to the allowance.
 func (c *Context) Free(r *state.Runs, bound []byte) {
-	if c.Freeing == nil {
+	switch allowance := c.FreeAllowance(); {
+	case c.Freeing == nil:
 		r.FreeBelow(bound)
-	} else if allowance := c.FreeAllowance(); allowance > 0 {
+	case allowance == 0:
+	case c.Metered():
+		c.CountFreed(r.FreeWeight(bound, allowance))
+	default:
 		c.CountFreed(r.FreeSome(bound, allowance))
 	}
 }
@@ -39,12 +52,12 @@ func (c *Context) Free(r *state.Runs, bound []byte) {
 func (c *Context) Expired(index *state.Runs, bound []byte) (keys [][]byte, end []byte) {
 	allowance := c.FreeAllowance()
 	end = bound
-	index.Version().Scan(nil, bound, func(key, _ []byte) bool {
-		if len(keys) == allowance {
+	index.Version().Scan(nil, bound, func(key, value []byte) bool {
+		if allowance <= 0 {
 			end = key
 			return false
 		}
-		keys = append(keys, key)
+		keys, allowance = append(keys, key), allowance-c.FreeWeight(key, value)
 		return true
 	})
 	return keys, end

@@ -172,14 +172,15 @@ func (c *Context) Again(bytes int) {
 // Wrote counts state writes. As many entries more may be forgotten: so no state grows for ever
 // because it waits.
 func (c *Context) Wrote(changes []state.Change) {
-	size := int64(0)
+	size, weight := int64(0), 0
 	for i := range changes {
 		size += int64(len(changes[i].Key) + len(changes[i].Value))
+		weight += c.FreeWeight(changes[i].Key, changes[i].Value)
 	}
 	c.Entries, c.Bytes = c.Entries+int64(len(changes)), c.Bytes+size
 	c.Charge(EntryWork*int64(len(changes)), batch.StoredByteWeight*size)
 	if c.Freeing != nil {
-		*c.Freeing += int64(len(changes))
+		*c.Freeing += int64(weight)
 	}
 }
 

@@ -24,11 +24,25 @@ func TestRestartWhileRowsWait(t *testing.T) {
 		{"neighbours", "SELECT k, at - lag(at) OVER (PARTITION BY k % 20 ORDER BY at, k) AS d " +
 			"FROM s_on_time", 1300},
 	} {
-		t.Run(c.name, func(t *testing.T) { restartWhileRowsWait(t, c.view, c.rows) })
+		t.Run(c.name, func(t *testing.T) { restartWhileRowsWait(t, c.view, c.rows, 0) })
 	}
 }
 
-func restartWhileRowsWait(t *testing.T, query string, n int) {
+func TestWideStateIsFreedBySize(t *testing.T) {
+	for name, view := range map[string]string{
+		"joined": "SELECT a.x, b.at FROM s_on_time a " +
+			"JOIN s_on_time b ON a.k = b.k AND b.at BETWEEN a.at AND a.at + INTERVAL '1 second'",
+		"as of": "SELECT a.x, b.at FROM s_on_time a " +
+			"ASOF JOIN s_on_time b ON a.k % 2 = b.k % 2 AND a.at >= b.at",
+		"sessions":   "SELECT k, x, window_end FROM SESSION(s_on_time, at, INTERVAL '1 second', k)",
+		"neighbours": "SELECT x, lag(at) OVER (PARTITION BY k % 2 ORDER BY at, k) FROM s_on_time",
+	} {
+		t.Run(name, func(t *testing.T) { restartWhileRowsWait(t, view, 150, 800) })
+	}
+}
+
+// restartWhileRowsWait inserts n rows whose column x has the given width, and lets them expire.
+func restartWhileRowsWait(t *testing.T, query string, n, width int) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "drain_rows", Vals: []string{"1"}}, // 100 entries per block
 		{Key: "checkpoint_blocks", Vals: []string{"3"}},
@@ -39,12 +53,12 @@ func restartWhileRowsWait(t *testing.T, query string, n int) {
 			t.Fatal(out)
 		}
 	}
-	run("CREATE STREAM s (at timestamp, k int, WATERMARK FOR at AS at);" +
+	run("CREATE STREAM s (at timestamp, k int, x text, WATERMARK FOR at AS at);" +
 		"CREATE MATERIALIZED VIEW v AS " + query)
 	at := x.now.UTC().Format("2006-01-02 15:04:05")
 	rows := make([]string, n)
 	for i := range rows {
-		rows[i] = fmt.Sprintf("('%s', %d)", at, i)
+		rows[i] = fmt.Sprintf("('%s', %d, '%s')", at, i, strings.Repeat("x", width))
 	}
 	run("INSERT INTO s VALUES " + strings.Join(rows, ","))
 	view := x.nodes[0].app.Snapshot().Catalog.Lookup("v").ID
@@ -52,13 +66,13 @@ func restartWhileRowsWait(t *testing.T, query string, n int) {
 	for i := range 24 {
 		x.Block(nil)
 		at = x.now.UTC().Format("2006-01-02 15:04:05")
-		run(fmt.Sprintf("INSERT INTO s VALUES ('%s', %d)", at, i))
+		run(fmt.Sprintf("INSERT INTO s VALUES ('%s', %d, '')", at, i))
 		if err := x.crash(x.nodes[i%2]); err != nil {
 			t.Fatal(err)
 		}
 		now := x.nodes[0].app.Snapshot().StateEntries(view)
 		if now < left {
-			if left-now > 100 {
+			if left-now > uint64(100+width/100) { // the last entry may exceed the allowance
 				t.Fatalf("%d entries went in a block", left-now)
 			}
 			waited++

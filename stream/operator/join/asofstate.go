@@ -210,10 +210,7 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 	}
 	slices.SortFunc(groups, bytes.Compare)
 	groups = slices.CompactFunc(groups, bytes.Equal)
-	f := freeing{
-		spec: j.spec, left: j.left.rows.Version(), right: j.right.rows.Version(),
-		most: ctx.FreeAllowance(),
-	}
+	f := freeing{ctx: ctx, spec: j.spec, left: j.left.rows.Version(), right: j.right.rows.Version()}
 	f.left.PrefetchKeys(groups)
 	f.right.PrefetchKeys(groups)
 	for _, g := range groups {
@@ -226,16 +223,15 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 	}
 	j.left.rows.Apply(f.leftGone)
 	j.right.rows.Apply(f.rightGone)
-	ctx.CountFreed(len(f.leftGone) + len(f.rightGone))
 	ctx.Free(&j.expiry, end)
 }
 
 // freeing collects the entries that go.
 type freeing struct {
+	ctx                 *operator.Context
 	spec                AsofSpec
 	left, right         state.Version
 	moment              []byte // join key ++ the mark
-	most                int    // how many more may go
 	leftGone, rightGone []state.Change
 }
 
@@ -264,19 +260,19 @@ func (f *freeing) future(group []byte) {
 	f.rightGone = f.gone(f.rightGone, f.right, group, f.moment, 0)
 }
 
-// gone lists deletions of the entries from from to to, but for the first keep, until there are as
-// many as may be.
+// gone lists deletions of the entries from from to to, but for the first keep, up to the freeing
+// allowance.
 func (f *freeing) gone(
 	out []state.Change, v state.Version, from, to []byte, keep int,
 ) []state.Change {
-	v.Scan(from, to, func(key, _ []byte) bool {
+	v.Scan(from, to, func(key, value []byte) bool {
 		if keep--; keep >= 0 {
 			return true
 		}
-		if f.most == 0 {
+		if f.ctx.FreeAllowance() == 0 {
 			return false
 		}
-		f.most--
+		f.ctx.CountFreed(f.ctx.FreeWeight(key, value))
 		out = append(out, state.Change{Key: key})
 		return true
 	})

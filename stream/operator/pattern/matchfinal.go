@@ -49,7 +49,9 @@ func (m *Match) finalize(s *matchSearch, touched [][]byte, mark int64) {
 func write(ctx *operator.Context, r *state.Runs, changes []state.Change) {
 	r.Apply(changes)
 	ctx.Wrote(changes)
-	ctx.CountFreed(len(changes))
+	for _, c := range changes {
+		ctx.CountFreed(ctx.FreeWeight(c.Key, c.Value))
+	}
 }
 
 // finalizePartition drops the rows of a partition whose matches are final, except those that PREV

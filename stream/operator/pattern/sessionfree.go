@@ -118,21 +118,21 @@ func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
 		key := closed[i]
 		part := key[:len(key)-operator.TimeBytes]
 		for cur.Seek(key); left > 0; cur.Next() {
-			k, _, ok := cur.Under(part)
+			k, v, ok := cur.Under(part)
 			if !ok || operator.KeyTime(k[len(part):]) >= ends[i] {
 				break
 			}
 			rows.Remove(k)
-			left--
+			left -= ctx.FreeWeight(k, v)
 		}
 		known := ends[i] != math.MinInt64
 		if left > 0 && known {
 			sessions.Remove(key)
-			left--
+			left -= ctx.FreeWeight(key, nil)
 		}
 		if left > 0 && (known || s.starts.has(key[len(part):], part)) {
 			starts.Remove(key[len(part):], part)
-			left--
+			left -= ctx.FreeWeight(key, nil)
 		}
 	}
 	s.rows.Apply(rows.Sorted())

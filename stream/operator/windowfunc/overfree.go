@@ -76,12 +76,10 @@ func (o *Over) free(ctx *operator.Context, w int64) {
 	parts = slices.CompactFunc(parts, bytes.Equal)
 	o.rows.Version().PrefetchKeys(parts)
 	var writes []state.Change
-	most := ctx.FreeAllowance()
 	for _, p := range parts {
-		writes = o.freeIn(writes, most, p, bound[1:], operator.MarkKey(kind, w)[1:])
+		writes = o.freeIn(ctx, writes, p, bound[1:], operator.MarkKey(kind, w)[1:])
 	}
 	o.rows.Apply(writes)
-	ctx.CountFreed(len(writes))
 	ctx.Free(&o.times, end)
 }
 
@@ -103,11 +101,11 @@ func (k *overKeep) least(kind value.Kind, w int64) (int64, bool) {
 }
 
 // freeIn appends the deletions of the rows of a partition below bound that are not among its last
-// ones below mark, until there are as many as may be.
+// ones below mark, up to the freeing allowance.
 func (o *Over) freeIn(
-	writes []state.Change, most int, partition, bound, mark []byte,
+	ctx *operator.Context, writes []state.Change, partition, bound, mark []byte,
 ) []state.Change {
-	if len(writes) == most {
+	if ctx.FreeAllowance() == 0 {
 		return writes
 	}
 	v := o.rows.Version()
@@ -115,9 +113,10 @@ func (o *Over) freeIn(
 	if o.keep.rows > 0 || o.keep.groups > 0 {
 		end = o.lastKept(v, partition, mark, end)
 	}
-	v.Scan(partition, end, func(key, _ []byte) bool {
+	v.Scan(partition, end, func(key, value []byte) bool {
 		writes = append(writes, state.Change{Key: key})
-		return len(writes) < most
+		ctx.CountFreed(ctx.FreeWeight(key, value))
+		return ctx.FreeAllowance() > 0
 	})
 	return writes
 }
