@@ -21,11 +21,13 @@ type Block struct {
 	top     *tree.Top                // set by Root
 	set     []tree.TopChange         // by which top differs from the base's; set by Root
 	saved   *checkpoint              // set by Checkpoint
+	shape   tree.Shape               // set by SetShape
 
 	journal   *journal       // set by Journal, if something changed
 	journaled *journalKeeper // its new pages
 	time      int64          // set by SetTime
 	erases    bool           // set by Erase
+	replaced  int64          // see Replaced
 	ended     bool
 }
 
@@ -40,6 +42,12 @@ func (b *Block) get(u Unit) *layout.Content {
 // change checks that the block may still change.
 func (b *Block) change() {
 	invariant.Check(!b.ended && b.top == nil && b.saved == nil, "a change after the block's end")
+}
+
+// SetShape selects the rules for the leaves that the block writes. It must precede Apply.
+func (b *Block) SetShape(shape tree.Shape) {
+	invariant.Check(len(b.done) == 0, "the shape of leaves changes within a block")
+	b.shape = shape
 }
 
 // Create makes an empty tree or log, unless the unit exists.
@@ -72,16 +80,23 @@ func (b *Block) Apply(u Unit, batch []tree.Change) error {
 	if c := b.get(u); c != nil {
 		old = c.Tree
 	}
-	next, err := old.Apply(batch)
+	next, err := old.ApplyAs(b.shape, batch)
 	if err != nil {
 		return fmt.Errorf("unit %x: %w", u[:], err)
 	}
 	if next != old || b.get(u) == nil {
 		b.touched[u] = &layout.Content{Unit: u, Tree: next}
+		b.replaced += next.Replaced() - old.Replaced()
+		if b.done[u] == nil {
+			b.done[u] = layout.AppendShape(nil, b.shape)
+		}
 		b.done[u] = layout.AppendBatch(b.done[u], batch)
 	}
 	return nil
 }
+
+// Replaced returns what the block has added to tree.Tree.Replaced, over all trees.
+func (b *Block) Replaced() int64 { return b.replaced }
 
 // Append adds a leaf, which covers rows offsets, and its payload to a log, which is created
 // if it does not exist. It returns the leaf's index and its first offset. The block keeps leaf

@@ -96,6 +96,40 @@ func TestVectors(t *testing.T) {
 	golden(t, "leaves.json", runs(t, l))
 }
 
+func TestVectorsOfBoundedLeaves(t *testing.T) {
+	var out []vector
+	tr := tree.New()
+	for _, s := range []struct{ from, to, step, bytes int }{
+		{0, 2000, 2, 5},
+		{500, 600, 2, 1000},
+		{0, 2000, 50, 9000},
+		{1, 2000, 50, 5},
+		{700, 1900, 1, 0},
+		{0, 700, 3, 0},
+		{0, 2000, 100, 5},
+		{0, 2000, 2, 0},
+	} {
+		var batch []tree.Change
+		for i := s.from; i < s.to; i += s.step {
+			c := tree.Change{Key: fmt.Appendf(nil, "\x10k%04d", i)}
+			if s.bytes > 0 {
+				c.Value = bytes.Repeat([]byte("v"), s.bytes)
+			}
+			batch = append(batch, c)
+		}
+		var err error
+		if tr, err = tr.ApplyAs(tree.BySize, batch); err != nil {
+			t.Fatal(err)
+		}
+		step := fmt.Sprintf("keys %d to %d by %d, %d times v (0 deletes)", s.from, s.to, s.step, s.bytes)
+		root := tr.Root()
+		id := pages.SetIDs(tr.Ref())
+		out = append(out, vector{step, "root", hex.EncodeToString(root[:])},
+			vector{step, "root page id", hex.EncodeToString(id[:])})
+	}
+	golden(t, "bounded-leaves.json", out)
+}
+
 // changesSince are difference proofs of a step that changes few rows.
 func changesSince(t *testing.T, old, tr *tree.Tree, step string) (out []vector) {
 	for _, bounds := range [][2]string{{}, {"k0001", "k0003"}, {"k1000", ""}} {

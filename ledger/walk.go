@@ -156,12 +156,10 @@ func (w *Walk) apply(d *blockChanges) (next *Walk, err error) {
 	if d.dropped {
 		next.tree, next.hashed = tree.New(), false
 	}
-	for _, batch := range d.batches {
-		if next.tree, err = next.tree.Apply(batch); err != nil {
-			return nil, fmt.Errorf("%w: %w", layout.ErrCorrupt, err)
-		}
-		next.hashed = false
+	if next.tree, err = layout.ApplyBatches(next.tree, d.batches); err != nil {
+		return nil, err
 	}
+	next.hashed = next.hashed && len(d.batches) == 0
 	if err := next.adoptCheckpoint(); err != nil {
 		return nil, err // not cached, so the next caller fails too
 	}
@@ -251,7 +249,7 @@ func (l *Ledger) readChanges(u Unit, height uint64) (*blockChanges, error) {
 
 // mergeBatches merges sorted batches into one, keeping the last write to each key.
 func mergeBatches(batches [][]tree.Change) []tree.Change {
-	if len(batches) < 2 {
+	if len(batches) < 2 || len(batches) == 2 && len(batches[0]) == 0 { // see layout.AppendShape
 		return slices.Concat(batches...)
 	}
 	all := slices.Concat(batches...)

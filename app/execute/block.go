@@ -89,6 +89,7 @@ func Begin(
 		inputRows: map[uint32]uint64{},
 	}
 	b.fillRows = b.fillLeft
+	b.ledger.SetShape(replicated.TreeShape(x.Rules))
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)
 	b.s.Inherit, b.viewWork = b.inherit, b.s.ViewWork
 	//weir:unordered each overlay is made on its own
@@ -159,10 +160,17 @@ func (b *Block) Finish() {
 // Abort discards an unsealed block. The caller must rewind the in-memory state.
 func (b *Block) Abort() { b.ledger.Discard() }
 
+// replacedPerByte is the size of replaced leaves that counts as one byte towards checkpoint_work.
+// By default, nodes then hold about 1 GiB of their copies, however the writes are scattered.
+const replacedPerByte = 16
+
 // Seal ends the block. It takes a checkpoint if one is due and computes the app hash, hashing each
 // dirty page once. It cannot be undone.
 func (b *Block) Seal() {
 	b.x.Work.Payload += uint64(b.payload)
+	if b.x.Rules.BoundedLeaves {
+		b.x.Work.Payload += uint64(b.ledger.Replaced() / replacedPerByte)
+	}
 	b.x.Work.Rows += b.rows
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++

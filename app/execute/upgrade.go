@@ -50,6 +50,7 @@ func (b *Block) Upgrade() error {
 	}
 	auth.SetProtocol(b.auth, next, b.x.Params)
 	b.x.Rules, b.upgraded = protocol.For(next), true
+	b.ledger.SetShape(replicated.TreeShape(b.x.Rules))
 	if !before.Names {
 		b.s.Names().AddAll(b.x.Catalog)
 	}

@@ -4,8 +4,10 @@ import (
 	"slices"
 	"sync"
 
+	"weir/app/protocol"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/ledger/tree"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -14,6 +16,14 @@ import (
 // This file stores the engine's output in the ledger: a stored relation as a tree, and the state of
 // an operator as a unit of pages. Block execution uses it, and so do benchmarks that run the engine
 // on the ledger without consensus.
+
+// TreeShape returns the rules for the leaves of trees.
+func TreeShape(rules protocol.Rules) tree.Shape {
+	if rules.BoundedLeaves {
+		return tree.BySize
+	}
+	return tree.ByCount
+}
 
 // ApplyRows applies the net changes that one step made to a stored relation to a ledger block. It
 // can fail with tree.ErrBatch, which leaves the block unchanged.

@@ -56,15 +56,11 @@ func (w treeWalk) page(r *tree.Ref, end []byte, root bool) (*seenPage, error) {
 			w.f.seen[r.Loc().Under()] = &seenPage{unit: w.unit, newest: newest, copy: true}
 		}
 	}
-	least := tree.MinFill
-	if root {
-		least = 2
-	}
 	var err error
 	switch {
 	case s.id != id || s.level != r.Level():
 		err = w.f.corrupt(w.height, w.unit, r.First(), "the page does not match its hash")
-	case s.n < least:
+	case s.n < tree.MinEntries(s.level, root):
 		err = w.f.corrupt(w.height, w.unit, r.First(), "the page has only %d entries", s.n)
 	case bytes.Compare(s.last, end) >= 0:
 		err = w.f.corrupt(w.height, w.unit, r.First(), "a key is outside the range of its page")

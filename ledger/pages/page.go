@@ -191,14 +191,14 @@ func CutLoc(b []byte) (tree.Loc, []byte, bool) {
 type Child struct {
 	Key  []byte   // smallest key below the child
 	Hash [32]byte // Merkle root of the child
-	Fill int      // of a leaf: how many entries it has
+	Fill int      // of a leaf: how many entries it has, or tree.OversizedFill
 	id   ID       // of any other
 }
 
 // ID is the page id of the child.
 func (c *Child) ID() ID {
 	if c.Fill > 0 {
-		return tree.LeafID(c.Fill, c.Hash)
+		return tree.LeafID(tree.EntriesOf(c.Fill), c.Hash)
 	}
 	return c.id
 }
@@ -267,7 +267,7 @@ func (c *Child) cut(level int, b []byte) (rest []byte, err error) {
 		copy(c.id[:], b[len(c.Hash):])
 		return b[size:], nil
 	}
-	if c.Fill = int(b[len(c.Hash)]); c.Fill < 1 || c.Fill > tree.Fanout {
+	if c.Fill = int(b[len(c.Hash)]); c.Fill < 1 || tree.EntriesOf(c.Fill) > tree.Fanout {
 		return nil, invalid("a leaf of %d entries", c.Fill)
 	}
 	return b[size:], nil

@@ -13,23 +13,35 @@ import (
 // Change is one net write: a nil Value deletes Key.
 type Change = struct{ Key, Value []byte }
 
-// Apply returns the tree after a batch of changes with strictly ascending keys. The batch's
+// Apply is ApplyAs with the shape ByCount.
+func (t *Tree) Apply(batch []Change) (*Tree, error) { return t.ApplyAs(ByCount, batch) }
+
+// ApplyAs returns the tree after a batch of changes with strictly ascending keys. The batch's
 // bytes are copied. Writing the value that a key has, or deleting an absent key, changes
 // nothing; a batch of only such changes returns t itself. Hashing waits for Root.
 //
 // Errors: ErrBatch.
-func (t *Tree) Apply(batch []Change) (*Tree, error) {
+func (t *Tree) ApplyAs(shape Shape, batch []Change) (*Tree, error) {
 	if err := checkBatch(batch); err != nil || len(batch) == 0 {
 		return t, err
 	}
+	next := t.apply(shape, batch)
+	if invariant.Expensive && next != t {
+		next.checkShape()
+	}
+	return next, nil
+}
+
+// apply is ApplyAs for a valid batch.
+func (t *Tree) apply(shape Shape, batch []Change) *Tree {
 	w := writers.Get().(*writer)
 	defer w.release()
-	w.epoch = t.epoch
+	w.epoch, w.shape = t.epoch, shape
 	w.ahead = prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
 	base := t.root.Page()
 	r, changed := w.rewrite(base, batch)
 	if !changed {
-		return t, nil
+		return t
 	}
 	pages := w.cut(r, base)
 	for len(pages) > 1 {
@@ -43,11 +55,7 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) {
 		}
 		root = p.kids[0]
 	}
-	next := &Tree{root, t.epoch}
-	if invariant.Expensive {
-		next.checkShape()
-	}
-	return next, nil
+	return &Tree{root, t.epoch, t.replaced + w.replaced}
 }
 
 func checkBatch(batch []Change) error {
@@ -93,7 +101,10 @@ type writer struct {
 	rows  []row
 	edits []edit
 	epoch uint32
+	shape Shape
 	ahead prefetcher
+
+	replaced int64 // see Tree.Replaced
 }
 
 // writers recycles the rows, which for an append take as much memory as the new entries.
@@ -115,7 +126,10 @@ func (w *writer) release() {
 // stay the same pages.
 func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 	if p.level == 0 {
-		return w.merge(p, batch)
+		if r, changed = w.merge(p, batch); changed {
+			w.replace(p)
+		}
+		return r, changed
 	}
 	out := make([]*Ref, 0, len(p.kids)+1)
 	var small run // an under-full run that waits for its right neighbour
@@ -131,37 +145,45 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 			w.dropRows()
 		}
 		var r run
-		var touched bool
-		if len(part) > 0 {
-			page := w.ahead.page(kid, part[0].Key)
+		var base *Page
+		touched := false
+		switch {
+		case kid.Oversized() && (len(part) == 0 || !bytes.Equal(part[0].Key, kid.first)):
+			if waits {
+				out, small, waits = w.mergeLast(out, small), run{}, false
+			}
+			out = append(out, kid)
+			if r, touched = w.merge(new(Page), part); !touched {
+				continue
+			}
+		case len(part) > 0:
+			base = w.ahead.page(kid, part[0].Key)
 			if p.level == 1 && !waits {
-				if next, edited, fits := w.patch(page, part); fits {
+				if next, edited, fits := w.patch(base, part); fits {
 					if edited {
 						kid, changed = newRef(next), true
+						w.replace(base)
 					}
 					out = append(out, kid)
 					continue
 				}
 			}
-			r, touched = w.rewrite(page, part)
+			if r, touched = w.rewrite(base, part); !touched && !waits {
+				out = append(out, kid)
+				continue
+			}
 		}
-		if !touched && !waits {
-			out = append(out, kid)
-			continue
-		}
-		changed = true
-		if !touched {
-			r = w.content(kid.Page())
+		if changed = true; !touched {
+			base = kid.Page()
+			r = w.content(base)
 		}
 		if waits {
 			r, small = w.join(small, r), run{}
 		}
-		switch {
-		case r.len() == 0:
-		case r.len() < MinFill:
+		if w.shape.underfullRun(r) {
 			small = r
-		default:
-			out = append(out, w.cut(r, kid.Page())...)
+		} else {
+			out = append(out, w.cut(r, base)...)
 		}
 	}
 	if small.len() > 0 {
@@ -170,10 +192,10 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 	return run{level: p.level, kids: out}, changed
 }
 
-// mergeLast joins an under-full last run with its left neighbour, if it has one.
+// mergeLast joins an under-full run with its left neighbour, if it has one that is not oversized.
 func (w *writer) mergeLast(out []*Ref, small run) []*Ref {
-	if len(out) == 0 {
-		return w.cut(small, nil)
+	if len(out) == 0 || out[len(out)-1].Oversized() {
+		return append(out, w.cut(small, nil)...)
 	}
 	last := out[len(out)-1].Page()
 	return append(out[:len(out)-1], w.cut(w.join(w.content(last), small), last)...)
@@ -273,10 +295,12 @@ func (w *writer) join(a, b run) run {
 		return run{rows: append(append(rows, a.rows...), b.rows...)}
 	}
 	kids := make([]*Ref, 0, len(a.kids)+len(b.kids)+1)
-	left, right := a.kids[len(a.kids)-1].Page(), b.kids[0].Page()
-	if left.Len() >= MinFill && right.Len() >= MinFill {
+	last, first := a.kids[len(a.kids)-1], b.kids[0]
+	if last.Oversized() || first.Oversized() ||
+		!w.shape.underfullPage(last.Page()) && !w.shape.underfullPage(first.Page()) {
 		return run{level: a.level, kids: append(append(kids, a.kids...), b.kids...)}
 	}
+	left, right := last.Page(), first.Page()
 	seam := w.cut(w.join(w.content(left), w.content(right)), left)
 	kids = append(append(kids, a.kids[:len(a.kids)-1]...), seam...)
 	return run{level: a.level, kids: append(kids, b.kids[1:]...)}
@@ -290,15 +314,24 @@ func (w *writer) cut(r run, base *Page) []*Ref {
 	if n > Fanout {
 		parts = (n + cutFill - 1) / cutFill
 	}
-	pages := make([]*Ref, parts)
-	for q := range pages {
+	pages := make([]*Ref, 0, parts)
+	for q := range parts {
 		from, to := n*q/parts, n*(q+1)/parts
 		if r.level == 0 {
-			pages[q] = newRef(newLeaf(r.rows[from:to], base, w.epoch))
+			pages = w.appendLeaves(pages, r.rows[from:to], base)
 		} else {
-			pages[q] = newRef(newInner(r.kids[from:to], base))
+			pages = append(pages, newRef(newInner(r.kids[from:to], base)))
 		}
 		base = nil
 	}
 	return pages
+}
+
+// appendLeaves appends the leaf of at most Fanout rows, or those of its halves if it is too large.
+func (w *writer) appendLeaves(pages []*Ref, rows []row, base *Page) []*Ref {
+	size := sizeOf(rows)
+	if half := len(rows) / 2; w.shape.overfull(len(rows), size) {
+		return w.appendLeaves(w.appendLeaves(pages, rows[:half], base), rows[half:], nil)
+	}
+	return append(pages, newRef(newLeaf(rows, size, base, w.epoch)))
 }

@@ -228,6 +228,10 @@ func (g *differenceWriter) expand() {
 	if n.level == 0 {
 		n = g.root(n.page.kids[n.i].Page(), n.left == int8(n.i), n.right == int8(n.i))
 	}
+	if n.level == 0 { // a leaf of one entry is that entry, without a node of its own
+		g.push(n)
+		return
+	}
 	g.w.Inner()
 	left, right := n, n
 	left.level, left.i = n.level-1, 2*n.i

@@ -15,6 +15,6 @@
 // sorted net changes; read a clock; start a goroutine; store anything.
 //
 // Invariants: keys ascend strictly; the sentinels 00 and FF are the first and the last entry;
-// a page other than the root has between MinFill and Fanout entries; a root that is not a leaf
-// has at least two; an inner page's separator is the smallest key below the child.
+// a page has between MinEntries and Fanout entries; a leaf written under the shape BySize has one
+// entry or at most LeafBytes; an inner page's separator is the smallest key below the child.
 package tree

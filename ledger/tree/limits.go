@@ -6,7 +6,7 @@ import "errors"
 const (
 	// Fanout is the greatest number of entries of a page.
 	Fanout = 32
-	// MinFill is the least number of entries of a page that is not the root.
+	// MinFill is the number of entries below which a page is joined to a neighbour; but see Shape.
 	MinFill = 8
 	// cutFill is the greatest number of entries of the parts into which an over-full run is cut.
 	cutFill = 24

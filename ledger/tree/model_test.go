@@ -70,12 +70,17 @@ func drawBatch(rt *rapid.T, space int) map[string][]byte {
 		}
 		return m
 	}
+	padding := rapid.SampledFrom([]int{0, 0, 300, 2100, LeafBytes - 20, 9000}).Draw(rt, "padding")
+	every := rapid.SampledFrom([]int{1, 2, 40}).Draw(rt, "every")
 	for i := range n {
 		k := string(userKey((from + i*step) % space))
 		if rapid.IntRange(0, 99).Draw(rt, "p") < deletes {
 			m[k] = nil
 		} else {
 			m[k] = rapid.SliceOfN(rapid.Byte(), 1, 20).Draw(rt, "value")
+			if i%every == 0 {
+				m[k] = append(m[k], make([]byte, padding)...)
+			}
 		}
 	}
 	return m
@@ -93,7 +98,12 @@ func TestModel(t *testing.T) {
 			}
 			tr = mustApply(rt, tr, sortedBatch(model))
 		}
-		for range rapid.IntRange(1, 12).Draw(rt, "batches") {
+		upgrade := rapid.SampledFrom([]int{0, 0, 4, 12}).Draw(rt, "upgrade")
+		for i := range rapid.IntRange(1, 12).Draw(rt, "batches") {
+			shape := ByCount
+			if i >= upgrade {
+				shape = BySize
+			}
 			old, oldRoot := tr, tr.Root()
 			m := drawBatch(rt, space)
 			for _, k := range slices.Sorted(maps.Keys(m)) {
@@ -104,16 +114,23 @@ func TestModel(t *testing.T) {
 				}
 			}
 			batch := sortedBatch(m)
-			tr = mustApply(rt, tr, batch)
-			again := mustApply(rt, old, batch)
+			tr = mustApplyAs(rt, tr, shape, batch)
+			again := mustApplyAs(rt, old, shape, batch)
 			checkTree(rt, tr, model)
+			eachLeaf(tr.root, func(leaf *Ref) {
+				p := leaf.Page()
+				if upgrade == 0 && p.Len() > 1 && len(p.body) > LeafBytes ||
+					shape == ByCount && leaf != tr.root && p.Len() < MinFill {
+					rt.Fatalf("a leaf has %d entries and %d bytes", p.Len(), len(p.body))
+				}
+			})
 			if again.Root() != tr.Root() || !samePages(again.root.Page(), tr.root.Page()) {
 				rt.Fatal("the same batch gives other pages")
 			}
 			if old.Root() != oldRoot || naiveRoot(old.root.Page()) != oldRoot {
 				rt.Fatal("an old version changed")
 			}
-			if noop := mustApply(rt, tr, batch); noop != tr {
+			if noop := mustApplyAs(rt, tr, shape, batch); noop != tr {
 				rt.Fatal("a batch without net changes makes another tree")
 			}
 		}
@@ -121,7 +138,11 @@ func TestModel(t *testing.T) {
 }
 
 func mustApply(tb interface{ Fatalf(string, ...any) }, t *Tree, batch []Change) *Tree {
-	next, err := t.Apply(batch)
+	return mustApplyAs(tb, t, ByCount, batch)
+}
+
+func mustApplyAs(tb interface{ Fatalf(string, ...any) }, t *Tree, s Shape, batch []Change) *Tree {
+	next, err := t.ApplyAs(s, batch)
 	if err != nil {
 		tb.Fatalf("apply: %v", err)
 	}

@@ -17,7 +17,7 @@ type Page struct {
 	body []byte
 	at   []uint32 // where each entry starts in body
 	kids []*Ref   // inner: children
-	fill []uint8  // level 1: how many entries each child has, for the same reason
+	fill []uint8  // level 1: the fill of each child, for the same reason
 
 	// hashes holds the page's binary tree level by level: first one hash per entry, then
 	// half as many, an odd last one moving up unchanged, and at the end the root.
@@ -56,7 +56,8 @@ func (p *Page) Entry(i int) (key, value []byte) {
 // Child returns the reference to child i of an inner page.
 func (p *Page) Child(i int) *Ref { return p.kids[i] }
 
-// Fill tells how many entries each child of a page at level 1 has; not to be written to.
+// Fill returns the entry count, or OversizedFill, of each child of a page at level 1. The caller
+// must not modify it.
 func (p *Page) Fill() []uint8 { return p.fill }
 
 // Size is about how many bytes of memory the page takes.
@@ -132,12 +133,8 @@ type row struct {
 	hash       *proof.Hash
 }
 
-// newLeaf makes a leaf of at most Fanout rows, copying them.
-func newLeaf(rows []row, base *Page, epoch uint32) *Page {
-	size := 0
-	for i := range rows {
-		size += fieldLen(rows[i].key) + fieldLen(rows[i].value)
-	}
+// newLeaf makes a leaf of at most Fanout rows of the given encoded size, copying them.
+func newLeaf(rows []row, size int, base *Page, epoch uint32) *Page {
 	p := &Page{
 		at:     make([]uint32, len(rows)),
 		hashes: make([]proof.Hash, hashCount(len(rows))),
@@ -187,7 +184,7 @@ func newInner(kids []*Ref, base *Page) *Page {
 		case in[i] >= 0:
 			p.fill[i] = base.fill[in[i]]
 		default:
-			p.fill[i] = uint8(kid.entries())
+			p.fill[i] = kid.fill()
 		}
 		if k := int(in[i]); k >= 0 && base.fresh>>k&1 == 0 {
 			p.hashes[i] = base.hashes[k]

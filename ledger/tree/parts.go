@@ -82,8 +82,8 @@ func (p Part) Len() (n int) {
 	_, whole := p.Hash()
 	switch {
 	case whole && p.Level() == 1 && isUserKey(p.ref.first) && isUserKey(p.end):
-		for _, entries := range p.ref.Page().fill {
-			n += int(entries)
+		for _, fill := range p.ref.Page().fill {
+			n += EntriesOf(int(fill))
 		}
 	case whole && p.Level() == 0 && isUserKey(p.ref.first) && isUserKey(p.end):
 		n = p.ref.entries()

@@ -48,7 +48,7 @@ func (w *writer) patch(p *Page, batch []Change) (next *Page, changed, fits bool)
 	if len(w.edits) == 0 {
 		return p, false, true
 	}
-	if n < MinFill || n > Fanout {
+	if w.shape.underfull(n, size) || w.shape.overfull(n, size) {
 		return nil, true, false
 	}
 	return p.edited(w.edits, n, size, w.epoch), true, true

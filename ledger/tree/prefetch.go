@@ -49,7 +49,8 @@ func (a *prefetcher) read(src ManySource, from int) {
 		for i, r := range at {
 			p := r.Page()
 			at[i] = p.kids[max(0, p.floor(0, a.key(from+i)))]
-			if at[i].Resident() == nil && (i == 0 || at[i] != at[i-1]) {
+			if at[i].Resident() == nil && (i == 0 || at[i] != at[i-1]) &&
+				!at[i].excludes(a.key(from+i)) {
 				absent = append(absent, at[i])
 			}
 		}

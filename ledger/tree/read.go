@@ -24,6 +24,11 @@ func (p *Page) probe(a *prefetcher, keys [][]byte, first int, visit func(i int, 
 			continue
 		}
 		at = max(p.floor(at, keys[i]), at)
+		if p.kids[at].excludes(keys[i]) {
+			visit(first+i, nil)
+			i++
+			continue
+		}
 		end := len(keys)
 		if at+1 < len(p.kids) {
 			n, _ := slices.BinarySearchFunc(keys[i:], p.Key(at+1), bytes.Compare)
@@ -33,6 +38,12 @@ func (p *Page) probe(a *prefetcher, keys [][]byte, first int, visit func(i int, 
 		i = end
 	}
 }
+
+// excludes reports whether the page is an oversized leaf with another key, and so need not be read.
+func (r *Ref) excludes(key []byte) bool { return r.Oversized() && !bytes.Equal(r.first, key) }
+
+// endsBefore reports whether the page is an oversized leaf whose key is below lo.
+func (r *Ref) endsBefore(lo []byte) bool { return r.Oversized() && bytes.Compare(r.first, lo) < 0 }
 
 // match returns the value of entry i if it has this user key.
 func (p *Page) match(i int, key []byte) []byte {
@@ -70,7 +81,7 @@ func (p *Page) scan(lo, hi []byte, visit func(key, value []byte) bool) bool {
 			if bytes.Compare(p.Key(i), hi) >= 0 {
 				return true
 			}
-			if !p.kids[i].Page().scan(lo, hi, visit) {
+			if kid := p.kids[i]; !kid.endsBefore(lo) && !kid.Page().scan(lo, hi, visit) {
 				return false
 			}
 		}
@@ -118,7 +129,8 @@ func (p *Page) scanBackward(lo, hi []byte, visit func(key, value []byte) bool) b
 		order := bytes.Compare(p.Key(i), lo)
 		switch {
 		case p.level > 0:
-			if !p.kids[i].Page().scanBackward(lo, hi, visit) || order <= 0 {
+			kid := p.kids[i]
+			if kid.endsBefore(lo) || !kid.Page().scanBackward(lo, hi, visit) || order <= 0 {
 				return false
 			}
 		case order < 0 || !visit(p.Entry(i)):

@@ -47,7 +47,7 @@ type Ref struct {
 	id    *proof.Hash // nil: not known, or that of a leaf, which follows from hash and entries
 	loc   Loc
 	level uint8
-	n     uint8       // entries of a leaf, 0: known when it is in memory
+	n     uint8       // fill of a leaf, 0: known when it is in memory
 	used  atomic.Bool // since the keeper last asked
 	page  atomic.Pointer[Page]
 	src   Source
@@ -56,7 +56,7 @@ type Ref struct {
 func newRef(p *Page) *Ref {
 	r := &Ref{first: p.Key(0), level: uint8(p.level)}
 	if p.level == 0 {
-		r.n = uint8(p.Len())
+		r.n = fillOf(p)
 	}
 	r.page.Store(p)
 	return r
@@ -67,9 +67,9 @@ func StoredRef(level int, first []byte, hash, id proof.Hash, loc Loc, src Source
 	return &Ref{first: first, hash: hash, id: &id, loc: loc, level: uint8(level), src: src}
 }
 
-// StoredLeaf returns the reference to a stored leaf of n entries that is not in memory.
-func StoredLeaf(first []byte, hash proof.Hash, n int, loc Loc, src Source) *Ref {
-	return &Ref{first: first, hash: hash, loc: loc, n: uint8(n), src: src}
+// StoredLeaf returns the reference to a stored leaf that is not in memory. fill is as in Page.Fill.
+func StoredLeaf(first []byte, hash proof.Hash, fill int, loc Loc, src Source) *Ref {
+	return &Ref{first: first, hash: hash, loc: loc, n: uint8(fill), src: src}
 }
 
 // Page returns the page, from the source if need be. A page that cannot be had is a Fault.
@@ -144,11 +144,14 @@ func (r *Ref) HasID() bool { return r.id != nil || r.level == 0 }
 func (r *Ref) SetID(id proof.Hash) { r.id = &id }
 
 // entries is the number of entries of a leaf.
-func (r *Ref) entries() int {
+func (r *Ref) entries() int { return EntriesOf(int(r.fill())) }
+
+// fill is the entry count of a leaf, or OversizedFill.
+func (r *Ref) fill() uint8 {
 	if r.n == 0 {
-		return r.Page().Len()
+		return fillOf(r.Page())
 	}
-	return int(r.n)
+	return r.n
 }
 
 // Loc is where the page is stored, zero if it is not.

@@ -22,7 +22,7 @@ func (t *Tree) EstimateLen() int64 {
 	for i := range uint64(estimateDescents) {
 		p, pages := root.descend((i+1)*golden, 1)
 		for _, n := range p.fill {
-			sum += pages * int64(n)
+			sum += pages * int64(EntriesOf(int(n)))
 		}
 	}
 	return sum/estimateDescents - sentinels

@@ -14,16 +14,19 @@ import (
 type Tree struct {
 	root  *Ref
 	epoch uint32 // grows with each checkpoint; see Seal
+
+	replaced int64 // see Replaced
 }
 
 var sentinelValue = []byte{proof.SentinelValue}
 
 // New returns a tree without user entries: the two sentinels.
 func New() *Tree {
-	return Open(newRef(newLeaf([]row{
+	rows := []row{
 		{key: []byte{proof.SentinelLow}, value: sentinelValue},
 		{key: []byte{proof.SentinelHigh}, value: sentinelValue},
-	}, nil, 1)))
+	}
+	return Open(newRef(newLeaf(rows, sizeOf(rows), nil, 1)))
 }
 
 // Root returns the root hash. The first call hashes every page that Apply made since the last
@@ -37,7 +40,7 @@ func (t *Tree) Root() proof.Hash {
 func (t *Tree) Ref() *Ref { return t.root }
 
 // Open returns the tree under a stored root page. Pages are loaded when they are read.
-func Open(root *Ref) *Tree { return &Tree{root, 1} }
+func Open(root *Ref) *Tree { return &Tree{root: root, epoch: 1} }
 
 // Check reads the whole tree and tells whether it obeys all rules of shape and order.
 //
@@ -65,11 +68,7 @@ func (t *Tree) Check() error {
 // the key end.
 func (p *Page) check(isRoot bool, end []byte) error {
 	n := p.Len()
-	least := MinFill
-	if isRoot {
-		least = min(1+p.level, 2) // an inner root has two children
-	}
-	if n < least || n > Fanout {
+	if n < MinEntries(p.level, isRoot) || n > Fanout {
 		return fmt.Errorf("%w: %d entries at level %d", ErrPage, n, p.level)
 	}
 	for i := 1; i < n; i++ {

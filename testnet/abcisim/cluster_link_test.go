@@ -26,7 +26,7 @@ const linkServer = "self"
 var linkSchema = []string{
 	"CREATE STREAM events_copy (network text, id bigint) FROM NETWORK self STREAM events",
 	"CREATE TABLE accounts_copy (network text, id int, balance int, generation int, " +
-		"PRIMARY KEY (network, id)) FROM NETWORK self TABLE accounts",
+		"note text, PRIMARY KEY (network, id)) FROM NETWORK self TABLE accounts",
 	"CREATE TABLE balances_copy (network text, balance int, n bigint) FROM NETWORK self VIEW balances",
 }
 

@@ -33,11 +33,14 @@ type clients struct {
 var auditedSchema = []string{
 	"CREATE TABLE counter (id int PRIMARY KEY, n bigint)", "INSERT INTO counter VALUES (1, 0)",
 	"CREATE STREAM events (id bigint)",
-	"CREATE TABLE accounts (id int PRIMARY KEY, balance int CHECK (balance >= 0), generation int)",
+	"CREATE TABLE accounts (id int PRIMARY KEY, balance int CHECK (balance >= 0), generation int, " +
+		"note text)",
 	"CREATE INDEX ON accounts (balance)",
 	fmt.Sprintf("INSERT INTO accounts SELECT i, %d, 0 FROM generate_series(1, %d) i", balance,
 		accounts),
 	"CREATE MATERIALIZED VIEW balances AS SELECT balance, count(*) AS n FROM accounts GROUP BY 1",
+	"CREATE MATERIALIZED VIEW notes AS SELECT a.id, length(a.note || b.note) AS n " +
+		"FROM accounts a JOIN accounts b ON a.id = b.id + 1",
 }
 
 const accounts, balance = 12, 10
@@ -112,11 +115,15 @@ func (c *cluster) increment() {
 		c.signedOps(c.world.owner, smallWork, ops, payload))
 }
 
+// noteBytes has a length for each amount. Some exceed a leaf of a tree, and one a chunk of state.
+var noteBytes = [balance]int{0, 0, 0, 300, 1000, 3000, 5000, 9000, 9000, 33_000}
+
 func (c *cluster) transfer() {
-	const update = "UPDATE accounts SET balance = balance + %d WHERE id = %d"
+	const update = "UPDATE accounts SET balance = balance + %d, note = repeat('n', %d) WHERE id = %d"
 	amount := c.rng.IntN(balance)
-	c.audited(func() {}, c.signed(c.world.owner, fmt.Sprintf(update, amount, 1+c.rng.IntN(accounts)),
-		fmt.Sprintf(update, -amount, 1+c.rng.IntN(accounts))))
+	c.audited(func() {}, c.signed(c.world.owner,
+		fmt.Sprintf(update, amount, noteBytes[amount], 1+c.rng.IntN(accounts)),
+		fmt.Sprintf(update, -amount, 0, 1+c.rng.IntN(accounts))))
 }
 
 // changeAllAccounts sends a step of a job, and tries to complete it. Transfers go on meanwhile.

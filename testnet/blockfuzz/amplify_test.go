@@ -1,6 +1,7 @@
 package blockfuzz
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -48,6 +49,31 @@ func TestLargeValuesAreNotCopiedBeforeTheyAreCharged(t *testing.T) {
 	} {
 		if b := lastBlock(t, text); b.Allocated > 100<<20 {
 			t.Errorf("%s: %v", text, &b)
+		}
+	}
+}
+
+func TestShortWritesDoNotCopyLongNeighbours(t *testing.T) {
+	const rows, megabytes = 120, 30
+	for name, ddl := range map[string]string{
+		"table": "",
+		"index": "CREATE INDEX ON h (a)",
+		"view":  view + "SELECT a, id, x FROM h",
+		"state": view + "SELECT h.x, k.x AS y FROM h JOIN k ON h.a = k.a",
+	} {
+		texts := []string{"DROP TABLE h; CREATE TABLE h (id int PRIMARY KEY, a int, x text)"}
+		if ddl != "" {
+			texts = append(texts, ddl)
+		}
+		for i := 0; i < rows; i += 4 {
+			texts = append(texts, fmt.Sprintf("INSERT INTO h SELECT 2 * g, 2 * g, repeat('x', %d) "+
+				"FROM generate_series(%d, %d) g", megabytes<<20/rows, i, i+3))
+		}
+		b := lastBlock(t, append(texts, fmt.Sprintf(
+			"INSERT INTO h SELECT 2 * g + 1, 2 * g + 1 FROM generate_series(0, %d, 4) g", rows))...)
+		ran := b.Txs[0].Rejected == nil && (b.Work > 0) == strings.HasPrefix(ddl, view)
+		if !ran || b.Allocated > megabytes<<20/3 {
+			t.Errorf("%s: %v", name, &b)
 		}
 	}
 }

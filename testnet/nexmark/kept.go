@@ -10,6 +10,7 @@ import (
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/ledger/tree"
 	"weir/node/config"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -78,6 +79,7 @@ func (k *kept) Apply(id uint32, changes []state.Change) {
 func (k *kept) open() *ledger.Block {
 	if k.block == nil {
 		k.block = k.ledger.Begin()
+		k.block.SetShape(tree.BySize)
 	}
 	return k.block
 }

@@ -31,6 +31,7 @@ const elsewhere = {
   "header.json": "only validators decode the headers of transactions",
   "lane.json": "only validators apply batches to lanes",
   "pages.json": "no proof contains the pages of a tree",
+  "bounded-leaves.json": "no proof contains the pages of a tree",
   "state.json": "no proof contains operator state",
   "snapshot.json": "only nodes exchange snapshots",
   "routing.json": "this package does not route rows to parts",
