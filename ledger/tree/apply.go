@@ -148,7 +148,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 		var base *Page
 		touched := false
 		switch {
-		case kid.Oversized() && (len(part) == 0 || !bytes.Equal(part[0].Key, kid.first)):
+		case w.shape.isolates(kid) && (len(part) == 0 || !bytes.Equal(part[0].Key, kid.first)):
 			if waits {
 				out, small, waits = w.mergeLast(out, small), run{}, false
 			}
@@ -194,7 +194,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 
 // mergeLast joins an under-full run with its left neighbour, if it has one that is not oversized.
 func (w *writer) mergeLast(out []*Ref, small run) []*Ref {
-	if len(out) == 0 || out[len(out)-1].Oversized() {
+	if len(out) == 0 || w.shape.isolates(out[len(out)-1]) {
 		return append(out, w.cut(small, nil)...)
 	}
 	last := out[len(out)-1].Page()
@@ -296,7 +296,7 @@ func (w *writer) join(a, b run) run {
 	}
 	kids := make([]*Ref, 0, len(a.kids)+len(b.kids)+1)
 	last, first := a.kids[len(a.kids)-1], b.kids[0]
-	if last.Oversized() || first.Oversized() ||
+	if w.shape.isolates(last) || w.shape.isolates(first) ||
 		!w.shape.underfullPage(last.Page()) && !w.shape.underfullPage(first.Page()) {
 		return run{level: a.level, kids: append(append(kids, a.kids...), b.kids...)}
 	}

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"bytes"
 	"sync/atomic"
 
 	"weir/internal/invariant"
@@ -56,7 +57,7 @@ type Ref struct {
 func newRef(p *Page) *Ref {
 	r := &Ref{first: p.Key(0), level: uint8(p.level)}
 	if p.level == 0 {
-		r.n = fillOf(p)
+		r.first, r.n = bytes.Clone(r.first), fillOf(p) // or evicting the leaf would not free its body
 	}
 	r.page.Store(p)
 	return r

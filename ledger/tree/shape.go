@@ -44,6 +44,10 @@ func EntriesOf(fill int) int {
 // Oversized reports whether the page is a leaf with a single entry of more than LeafBytes.
 func (r *Ref) Oversized() bool { return r.n == OversizedFill }
 
+// isolates reports whether a page is never joined with its neighbours. Under ByCount, an oversized
+// leaf exists only within a batch, as the last child that is left of its parent.
+func (s Shape) isolates(r *Ref) bool { return s == BySize && r.Oversized() }
+
 // underfull reports whether a leaf of n entries and the given size must be joined to a neighbour.
 func (s Shape) underfull(n, size int) bool {
 	return n < MinFill && (s == ByCount || size < minLeafBytes)

@@ -3,7 +3,9 @@ package tree
 import (
 	"errors"
 	"reflect"
+	"runtime"
 	"testing"
+	"weak"
 
 	"pgregory.net/rapid"
 
@@ -122,6 +124,35 @@ func TestProofsOverLeavesOfOneEntry(t *testing.T) {
 		value, err := key.Verify(b.Root(), lo)
 		b.ProbeSorted([][]byte{lo}, func(_ int, want []byte) { check("value", value, want, err) })
 	})
+}
+
+// Versions 1 and 2 must keep their hashes.
+func TestShapeByCountJoinsALongSurvivor(t *testing.T) {
+	var all, gone []Change
+	for i := range 3000 {
+		all = append(all, Change{userKey(i), []byte{1}})
+		if i == 1500 {
+			all[i].Value = make([]byte, LeafBytes)
+		} else if i >= 400 && i < 2600 {
+			gone = append(gone, Change{Key: userKey(i)})
+		}
+	}
+	eachLeaf(mustApply(t, mustApply(t, New(), all), gone).root, func(r *Ref) {
+		if r.entries() < MinFill {
+			t.Errorf("the leaf at %q has %d entries", r.first, r.entries())
+		}
+	})
+}
+
+func TestEvictingALeafFreesIt(t *testing.T) {
+	tr := mustApply(t, New(), []Change{{userKey(1), make([]byte, 1000)}})
+	body := weak.Make(&tr.root.Page().body[0])
+	tr.root.Stored(Loc{Batch: 1}, unreadable{})
+	tr.root.Evict()
+	if runtime.GC(); body.Value() != nil {
+		t.Errorf("the leaf at %q is still in memory", tr.root.first)
+	}
+	runtime.KeepAlive(tr)
 }
 
 func TestLeafIsOversizedAboveLeafBytes(t *testing.T) {
