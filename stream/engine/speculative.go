@@ -98,8 +98,9 @@ func (e *Engine) speculationCandidates(
 }
 
 // valid reports whether a speculative run did exactly what the view would do now, with the given
-// amount of work left. An operator that is cut short by the freeing allowance stops within a few
-// entries of it, so a run that used less than half of its share was not cut short.
+// amount of work left. An operator that is cut short by the freeing allowance has used more than
+// half of it, since rounding an entry's weight up less than doubles it. A run that used less than
+// half of its share was therefore not cut short.
 func (a *attempt) valid(seg Segment, left int64) bool {
 	if seg.Budget == nil && seg.Freeing == nil {
 		return true

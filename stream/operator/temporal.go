@@ -134,6 +134,10 @@ func (t *TemporalFilter) move(ctx *Context) *batch.Batch {
 		}
 	}
 	addEntries(ctx, &t.inside, inside)
+	if over := entering.Len - len(stay); over > 0 && ctx.Metered() { // these never become output
+		ctx.Reread(entering)
+		ctx.Charge(EntryWork*int64(over), entering.MeteredBytes())
+	}
 	return batch.Concat(t.types, entering.Select(stay), leaving)
 }
 

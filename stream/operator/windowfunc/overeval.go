@@ -98,6 +98,7 @@ func (v *overEval) expand() {
 		}
 		if weight > 0 {
 			v.w.ctx.Bound(int(min(weight, math.MaxInt32)) + u.len())
+			v.chargeCopies(weight - 1)
 			if order := e.order(); len(u.start) == 0 || !bytes.Equal(order, last) {
 				u.start = append(u.start, int32(u.len()))
 				last = order
@@ -112,6 +113,16 @@ func (v *overEval) expand() {
 		}
 	}
 	u.start = append(u.start, int32(u.len()))
+}
+
+// The price of computing the results for one more copy of a row.
+const copiesPerUnit, copyBytes, resultBytes = 4, 8, 80
+
+// chargeCopies charges for n duplicates of a row, whose results may all merge or cancel.
+func (v *overEval) chargeCopies(n int64) {
+	if n = min(n, math.MaxInt32); n > 0 {
+		v.w.ctx.Charge(n/copiesPerUnit, n*int64(copyBytes+resultBytes*len(v.vals)))
+	}
 }
 
 // row is the number of a unit's row.

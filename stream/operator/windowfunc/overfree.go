@@ -111,7 +111,7 @@ func (o *Over) freeIn(
 	v := o.rows.Version()
 	end := append(bytes.Clone(partition), bound...)
 	if o.keep.rows > 0 || o.keep.groups > 0 {
-		end = o.lastKept(v, partition, mark, end)
+		end = o.lastKept(ctx, v, partition, mark, end)
 	}
 	v.Scan(partition, end, func(key, value []byte) bool {
 		writes = append(writes, state.Change{Key: key})
@@ -122,7 +122,9 @@ func (o *Over) freeIn(
 }
 
 // lastKept returns the first key of the partition that stays, at most end.
-func (o *Over) lastKept(v state.Version, partition, mark, end []byte) []byte {
+func (o *Over) lastKept(
+	ctx *operator.Context, v state.Version, partition, mark, end []byte,
+) []byte {
 	cur := v.Cursor()
 	cur.Seek(append(bytes.Clone(partition), mark...))
 	var order []byte
@@ -130,6 +132,9 @@ func (o *Over) lastKept(v state.Version, partition, mark, end []byte) []byte {
 		key, val, ok := cur.Under(partition)
 		if !ok {
 			break
+		}
+		if ctx.Metered() {
+			ctx.Again(len(key))
 		}
 		weight, at, _ := placed(key, val, len(partition))
 		if o := key[at.part:at.order]; order == nil || !bytes.Equal(o, order) {

@@ -47,6 +47,7 @@ func (v *overEval) start() (order []byte) {
 	v.state = overRunning{}
 	before := v.w.before
 	rest := before.more
+	v.w.ctx.Copy(len(rest))
 	if before.order != nil {
 		rest = v.state.load(rest)
 	}
