@@ -132,10 +132,13 @@ func (b *Block) Forget(u Unit, before uint64) error {
 // Erase removes the payload of one leaf of a log.
 //
 // Errors: those of eventlog.Log.Erase.
-func (b *Block) Erase(u Unit, index uint64) error {
+func (b *Block) Erase(u Unit, index uint64) error { return b.EraseAll(u, []uint64{index}) }
+
+// EraseAll is Erase for several leaves.
+func (b *Block) EraseAll(u Unit, indexes []uint64) error {
 	b.change()
 	b.erases = true
-	return b.edit(u, func(l *eventlog.Log) (*eventlog.Log, error) { return l.Erase(index) })
+	return b.edit(u, func(l *eventlog.Log) (*eventlog.Log, error) { return l.EraseAll(indexes) })
 }
 
 // edit changes what a log keeps, not what it commits to.

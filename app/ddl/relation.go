@@ -167,6 +167,9 @@ func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 	return nil
 }
 
+// producerWork is the work of opening a producer for one watermark, and of its later timeout.
+const producerWork = 12
+
 // grant grants or revokes privileges on relations, and opens the producers that it names.
 func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 	if all.Relation == 0 {
@@ -190,6 +193,7 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
+		d.s.Budget.Charge(int64(producerWork*len(opened)*len(def.Watermarks)), 0)
 		if slices.Contains(s.Privileges, sql.PrivSelect) {
 			d.Regranted = append(d.Regranted, def.ID)
 		}

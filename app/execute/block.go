@@ -73,6 +73,8 @@ type Block struct {
 	results []tx.Result
 	panics  []tx.Panic
 	appHash [32]byte
+
+	cachedEdges catalogEdges // see edges
 }
 
 // Begin starts a block on top of the replicated state x. If wants is not nil, it reports whether a

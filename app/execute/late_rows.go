@@ -11,6 +11,31 @@ import (
 	"weir/stream/catalog"
 )
 
+// catalogEdges holds the results of Catalog.Derived and Catalog.Readers for all relations. Those
+// search the whole catalog, for which a batch is not charged.
+type catalogEdges struct {
+	of               *catalog.Catalog
+	derived, readers map[uint32][]*catalog.Relation
+}
+
+// edges returns the edges of the current catalog. A change replaces that, and never modifies it.
+func (b *Block) edges() *catalogEdges {
+	e := &b.cachedEdges
+	if e.of == b.x.Catalog {
+		return e
+	}
+	*e = catalogEdges{b.x.Catalog, map[uint32][]*catalog.Relation{}, map[uint32][]*catalog.Relation{}}
+	for _, r := range e.of.All() {
+		e.derived[r.Of] = append(e.derived[r.Of], r)
+		for _, in := range r.Inputs {
+			if list := e.readers[in]; len(list) == 0 || list[len(list)-1] != r {
+				e.readers[in] = append(list, r)
+			}
+		}
+	}
+	return e
+}
+
 // countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that
 // its allowed_lateness does not admit. Views created under protocol version 3 do their own
 // counting.
@@ -18,7 +43,7 @@ func (e *appendEffect) countExcluded(b *Block, lf *leaf.Leaf) {
 	if e.rel.Marked == e.rel.Def.ID || len(lf.Late) == 0 {
 		return
 	}
-	for _, r := range b.x.Catalog.Readers(e.rel.Marked) {
+	for _, r := range b.edges().readers[e.rel.Marked] {
 		if r.Kind != catalog.View || b.x.Engine.CountsLate(r.ID) {
 			continue
 		}

@@ -218,7 +218,7 @@ func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
 	rows := e.rows(b, lf, def.Shown())
 	b.stage(def.ID, rows)
 	if len(lf.Late) > 0 || len(lf.Rejected) > 0 {
-		for _, d := range b.x.Catalog.Derived(def.ID) {
+		for _, d := range b.edges().derived[def.ID] {
 			if d.Log() {
 				b.stage(d.ID, e.rows(b, lf, d.Kind))
 			}

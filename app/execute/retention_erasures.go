@@ -60,6 +60,7 @@ func (k *logRetention) AdvanceErasures() {
 			continue
 		}
 		s.Erased = slices.Clone(s.Erased)
+		var leaves []uint64
 		for i := range s.Erased {
 			e := &s.Erased[i]
 			switch e.State {
@@ -68,13 +69,16 @@ func (k *logRetention) AdvanceErasures() {
 			case replicated.EraseCheckpointed:
 				e.State, e.Done = replicated.EraseDone, k.Height
 				for at := e.First; at < e.End; at++ {
-					err := k.Ledger.Erase(units.Log(id), at)
-					invariant.Check(err == nil, "leaf %d of stream %d cannot be erased: %v", at, id, err)
+					leaves = append(leaves, at)
 				}
 			default:
 				continue
 			}
 			k.Leaves.Set(units.ErasureKey(id, e.First), e.Encode())
+		}
+		if len(leaves) > 0 {
+			err := k.Ledger.EraseAll(units.Log(id), leaves)
+			invariant.Check(err == nil, "leaves of stream %d cannot be erased: %v", id, err)
 		}
 	}
 }

@@ -37,9 +37,13 @@ func (k *logRetention) due(id uint32) int {
 	if r == (catalog.Retention{}) {
 		return 0
 	}
+	next := k.Ledger.Log(units.Log(id)).Next()
+	if s.Due(r, k.Now, next, next) == 0 { // Unread searches the whole catalog
+		return 0
+	}
 	unread := k.State.Unread(def)
 	if at, ok := s.Pending(); ok {
 		unread = min(unread, at)
 	}
-	return s.Due(r, k.Now, unread, k.Ledger.Log(units.Log(id)).Next())
+	return s.Due(r, k.Now, unread, next)
 }

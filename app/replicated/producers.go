@@ -11,25 +11,31 @@ import (
 func (x *State) OpenProducers(
 	role string, visit func(stream uint32, p *window.Producers, producer string),
 ) {
-	for _, r := range x.Catalog.All() {
-		if x.Relations[r.ID] == nil {
-			continue
+	for _, def := range x.Catalog.All() {
+		if r := x.Relations[def.ID]; r != nil {
+			r.openProducers(role, func(p *window.Producers, name string) { visit(def.ID, p, name) })
 		}
-		for _, p := range x.Relations[r.ID].Producers {
-			for _, name := range p.OpenNames(logrows.Producer(role, "")) {
-				visit(r.ID, p, name)
-			}
+	}
+}
+
+func (r *Relation) openProducers(role string, visit func(p *window.Producers, producer string)) {
+	for _, p := range r.Producers {
+		for _, name := range p.OpenNames(logrows.Producer(role, "")) {
+			visit(p, name)
 		}
 	}
 }
 
 // CloseProducers closes a role's producers on one stream, or on all streams if stream is 0.
 func (x *State) CloseProducers(role string, stream uint32) {
-	x.OpenProducers(role, func(of uint32, p *window.Producers, producer string) {
-		if stream == 0 || of == stream {
-			p.Close(producer)
-		}
-	})
+	closeAll := func(r *Relation) {
+		r.openProducers(role, func(p *window.Producers, name string) { p.Close(name) })
+	}
+	if stream == 0 {
+		x.Marked(closeAll)
+	} else if r := x.Relations[stream]; r != nil {
+		closeAll(r)
+	}
 }
 
 // OpenWriters opens the producers that a grant names, so that the stream's watermark waits for

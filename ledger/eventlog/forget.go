@@ -43,16 +43,21 @@ func (l *Log) Forget(before uint64) (*Log, error) {
 // of the payload that it binds. Erasing twice is erasing once.
 //
 // Errors: ErrRange, ErrForgotten.
-func (l *Log) Erase(index uint64) (*Log, error) {
-	if err := l.has(index); err != nil {
-		return l, err
-	}
-	i, ok := slices.BinarySearch(l.erased, index)
-	if ok {
-		return l, nil
+func (l *Log) Erase(index uint64) (*Log, error) { return l.EraseAll([]uint64{index}) }
+
+// EraseAll is Erase for several leaves. It copies the list of erased leaves only once.
+func (l *Log) EraseAll(indexes []uint64) (*Log, error) {
+	for _, index := range indexes {
+		if err := l.has(index); err != nil {
+			return l, err
+		}
 	}
 	next := *l
-	next.erased = slices.Insert(slices.Clone(l.erased), i, index)
+	next.erased = slices.Concat(l.erased, indexes)
+	slices.Sort(next.erased)
+	if next.erased = slices.Compact(next.erased); len(next.erased) == len(l.erased) {
+		return l, nil
+	}
 	return &next, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/datadriven"
 )
@@ -38,6 +39,25 @@ func TestWideStateIsFreedBySize(t *testing.T) {
 		"neighbours": "SELECT x, lag(at) OVER (PARTITION BY k % 2 ORDER BY at, k) FROM s_on_time",
 	} {
 		t.Run(name, func(t *testing.T) { restartWhileRowsWait(t, view, 150, 800) })
+	}
+}
+
+func TestFreeingIsChargedForTheRowsThatAFrameKeeps(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec("CREATE STREAM s (at timestamp, WATERMARK FOR at AS at - INTERVAL '1 day');" +
+		"CREATE MATERIALIZED VIEW v AS SELECT lag(at, 3000) OVER (ORDER BY at) FROM s_on_time")
+	at := func(ms int) string {
+		ago := time.Hour - time.Duration(ms)*time.Millisecond
+		return start.Add(-ago).Format("'2006-01-02 15:04:05.000'")
+	}
+	rows := make([]string, 3000)
+	for i := range rows {
+		rows[i] = "(" + at(i) + ")"
+	}
+	x.MustExec("INSERT INTO s VALUES " + strings.Join(rows, ","))
+	x.MustExec("ALTER STREAM s ADVANCE WATERMARK TO " + at(2900))
+	if x.MustExec("ALTER STREAM s ADVANCE WATERMARK TO " + at(2901)); x.LastBlock.Work < 2900 {
+		t.Errorf("walking 2,900 rows costs %d units", x.LastBlock.Work)
 	}
 }
 

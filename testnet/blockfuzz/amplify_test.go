@@ -78,6 +78,33 @@ func TestShortWritesDoNotCopyLongNeighbours(t *testing.T) {
 	}
 }
 
+// The last block of each case is short, but works through what earlier ones have stored.
+func TestWorkOnStoredStateIsCharged(t *testing.T) {
+	for name, c := range map[string]struct {
+		work  uint64
+		texts []string
+	}{
+		"duplicates in a window function": {25_000, []string{
+			view + "SELECT ntile(1) OVER (ORDER BY a) FROM " +
+				"(SELECT h.a FROM h, t, t w WHERE w.id <= 20 UNION ALL SELECT a FROM k) q",
+			"INSERT INTO h (id, a) VALUES (1, 0)", "INSERT INTO k (a) VALUES (1)",
+		}},
+		"running state": {3000, []string{
+			view + "SELECT length(max_by(x, b) OVER (ORDER BY id)) FROM u",
+			"INSERT INTO u SELECT g, g, g, '' FROM generate_series(3, 5) g", "DELETE FROM u WHERE id = 5",
+		}},
+		"rows that come and go between blocks": {4000, []string{
+			view + "SELECT id FROM t WHERE now() >= ts AND now() < ts + INTERVAL '1 microsecond'",
+			"UPDATE t SET ts = now() + INTERVAL '0.5 seconds'", "DELETE FROM k",
+		}},
+		"producers of a grant": {1500, []string{"GRANT INSERT ON s TO clerk WRITERS ([,|w#])"}},
+	} {
+		if b := lastBlock(t, c.texts...); b.Work+b.TxWork < c.work || b.Txs[0].Rejected != nil {
+			t.Errorf("%s: %v: %v", name, &b, b.Txs[0].Rejected)
+		}
+	}
+}
+
 // Each statement takes at least as long as the budget allows, and must be charged accordingly.
 func TestCostlyFunctionsExhaustTheBudget(t *testing.T) {
 	const (
