@@ -47,6 +47,7 @@ func (a *paramsApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 	want := a.genesis.Update(a.source.ConsensusParams())
 	if st.ConsensusParams.Update(res.ConsensusParamUpdates).Evidence != want.Evidence {
 		all := want.ToProto()
+		res = new(*res) // the application's response stays as it is on all nodes
 		res.ConsensusParamUpdates = &cmtproto.ConsensusParams{
 			Evidence: all.Evidence, Version: all.Version,
 		}
