@@ -344,7 +344,7 @@ var atHeight = regexp.MustCompile(`height (\d+)`)
 func (f *followers) refused(r *follower, err error, after int64, must bool) error {
 	e, ok := errors.AsType[*pgwire.Error](err)
 	if !ok || errors.Is(err, io.EOF) {
-		return fmt.Errorf("%s ends behind height %d: %v (%v)", r.def.Name, after, err, must)
+		return fmt.Errorf("%s ends behind height %d: %w (%v)", r.def.Name, after, err, must)
 	}
 	at := atHeight.FindStringSubmatch(e.Message)
 	if at == nil {

@@ -85,9 +85,9 @@ func TestWorkOnStoredStateIsCharged(t *testing.T) {
 		texts []string
 	}{
 		"duplicates in a window function": {25_000, []string{
-			view + "SELECT ntile(1) OVER (ORDER BY a) FROM " +
-				"(SELECT h.a FROM h, t, t w WHERE w.id <= 20 UNION ALL SELECT a FROM k) q",
-			"INSERT INTO h (id, a) VALUES (1, 0)", "INSERT INTO k (a) VALUES (1)",
+			"CREATE MATERIALIZED VIEW d AS SELECT 0 AS a FROM t, generate_series(1, 20) " +
+				"UNION ALL SELECT a FROM k",
+			view + "SELECT ntile(1) OVER (ORDER BY a) FROM d", "INSERT INTO k (a) VALUES (1)",
 		}},
 		"running state": {3000, []string{
 			view + "SELECT length(max_by(x, b) OVER (ORDER BY id)) FROM u",
