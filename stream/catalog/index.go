@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -50,11 +51,14 @@ type Index struct {
 // those of successors.
 func (c *Catalog) Indexes(of uint32) []*Index {
 	var out []*Index
-	for _, id := range sortedIDs(c, c.indexes) {
-		if x := c.indexes[id]; x.Of == of || of == 0 && c.successors[x.Of] == nil {
+	c.scan(len(c.indexes))
+	//weir:unordered the result is sorted below
+	for _, x := range c.indexes {
+		if x.Of == of || of == 0 && c.successors[x.Of] == nil {
 			out = append(out, x)
 		}
 	}
+	slices.SortFunc(out, func(a, b *Index) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 

@@ -150,27 +150,41 @@ func (c *Catalog) Successors() (out []*Relation) {
 // Replacements partitions the successors of views into groups that must be swapped in atomically,
 // because the successors or their views read one another.
 func (c *Catalog) Replacements() (out [][]*Relation) {
+	readBy := map[uint32][]uint32{} // for a view, the earlier replaced views that read it
 	for _, s := range c.Successors() {
-		group := []*Relation{s}
-		out = slices.DeleteFunc(out, func(g []*Relation) bool {
-			joins := slices.ContainsFunc(g, func(o *Relation) bool { return c.joined(s, o) })
-			if joins {
-				group = append(g, group...)
+		old := c.sources(c.byID[s.Of].Inputs)
+		joined := map[uint32]bool{}
+		for _, view := range slices.Concat(c.sources(s.Inputs), old, readBy[s.Of]) {
+			if c.successors[SuccessorOf(view)] != nil {
+				joined[view] = true
 			}
-			return joins
-		})
+		}
+		for _, view := range old {
+			readBy[view] = append(readBy[view], s.Of)
+		}
+		group := []*Relation{s}
+		if len(joined) > 0 {
+			out = slices.DeleteFunc(out, func(g []*Relation) bool {
+				joins := slices.ContainsFunc(g, func(o *Relation) bool { return joined[o.Of] })
+				if joins {
+					group = append(g, group...)
+				}
+				return joins
+			})
+		}
 		out = append(out, group)
 	}
 	return out
 }
 
-// joined reports whether successor s reads the earlier successor o, or whether either of their
-// views reads the other.
-func (c *Catalog) joined(s, o *Relation) bool {
-	isS := func(in uint32) bool { return in == s.Of || c.byID[in].Of == s.Of } // or its error relation
-	isO := func(in uint32) bool { return in == o.Of || c.byID[in].Of == o.Of }
-	return slices.ContainsFunc(slices.Concat(s.Inputs, c.byID[s.Of].Inputs), isO) ||
-		slices.ContainsFunc(c.byID[o.Of].Inputs, isS)
+// sources returns the inputs, and the relations that they belong to.
+func (c *Catalog) sources(inputs []uint32) (out []uint32) {
+	for _, in := range inputs {
+		if out = append(out, in); c.byID[in].Of != 0 {
+			out = append(out, c.byID[in].Of)
+		}
+	}
+	return out
 }
 
 // Promote swaps in a successor and its error relation for the relations that they replace. It
