@@ -21,7 +21,7 @@ type emptyBase struct{}
 
 func (emptyBase) Reader(ledger.Unit) ledger.Reader                 { return emptyBase{} }
 func (emptyBase) Log(ledger.Unit) *eventlog.Log                    { return nil }
-func (emptyBase) Watermarks() map[uint32][]int64                   { return nil }
+func (emptyBase) WatermarksOf(uint32) []int64                      { return nil }
 func (emptyBase) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
 func (emptyBase) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	for i := range keys {

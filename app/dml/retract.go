@@ -26,7 +26,7 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	c := r.open(s.Relation(s.Catalog().CorrectionsOf(stream.Def).ID), st.Returning, keep, visible)
 	var marks []int64
 	if committed := s.X.Relations[st.Target]; committed != nil { // a new stream has no rows yet
-		marks = s.Base.Watermarks()[committed.Marked]
+		marks = s.Base.WatermarksOf(committed.Marked)
 	}
 	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
 }

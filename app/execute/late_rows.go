@@ -36,6 +36,18 @@ func (b *Block) edges() *catalogEdges {
 	return e
 }
 
+// The price of countExcluded: a unit for every readersPerUnit views, and again for each
+// excludedRows rows.
+const readersPerUnit, excludedRows = 2, 256
+
+// chargeExcluded charges for countExcluded.
+func (e *appendEffect) chargeExcluded(b *Block) {
+	if b.s.Budget.Meters() && e.rel.Marked != e.rel.Def.ID && e.verdict.Late.Count() > 0 {
+		readers := int64(len(b.edges().readers[e.rel.Marked]))
+		b.s.Budget.Charge(readers*(1+int64(e.batch.Rows)/excludedRows)/readersPerUnit, 0)
+	}
+}
+
 // countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that
 // its allowed_lateness does not admit. Views created under protocol version 3 do their own
 // counting.

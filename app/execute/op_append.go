@@ -54,6 +54,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 		return nil, rej
 	}
 	e.classify(b)
+	e.chargeExcluded(b)
 	if rej = e.checkAtomic(b); rej != nil {
 		return nil, rej
 	}

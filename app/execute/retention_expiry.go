@@ -2,6 +2,7 @@ package execute
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"weir/app/units"
@@ -16,12 +17,12 @@ const RetentionSegments = 64
 // block's first transaction, and changes nothing if no segment is due. It is deterministic, because
 // it depends only on block time and stored sizes.
 func (k *logRetention) Retain() {
-	left := RetentionSegments
+	left, unread := RetentionSegments, k.State.Unread()
 	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {
 		if left == 0 {
 			return
 		}
-		if n := min(k.due(id), left); n > 0 {
+		if n := min(k.due(id, unread), left); n > 0 {
 			k.expire(id, n)
 			left -= n
 		}
@@ -31,19 +32,18 @@ func (k *logRetention) Retain() {
 // due returns how many leading segments of a stream's log can expire. A segment can if its last row
 // is older than the retention period, or if retention_bytes remain without it, unless a backfill
 // has yet to read it.
-func (k *logRetention) due(id uint32) int {
+func (k *logRetention) due(id uint32, backfills map[uint32]uint64) int {
 	def, s := k.State.Catalog.ByID(id), k.State.Segments[id]
 	r := def.Retention
 	if r == (catalog.Retention{}) {
 		return 0
 	}
-	next := k.Ledger.Log(units.Log(id)).Next()
-	if s.Due(r, k.Now, next, next) == 0 { // Unread searches the whole catalog
-		return 0
+	unread, ok := backfills[id]
+	if !ok {
+		unread = math.MaxUint64
 	}
-	unread := k.State.Unread(def)
 	if at, ok := s.Pending(); ok {
 		unread = min(unread, at)
 	}
-	return s.Due(r, k.Now, unread, next)
+	return s.Due(r, k.Now, unread, k.Ledger.Log(units.Log(id)).Next())
 }

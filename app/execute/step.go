@@ -81,19 +81,21 @@ func (b *Block) stageUnread(stream uint32) {
 // statements.
 func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
-// watermarks returns the effective watermarks of all streams, capped at block time. An idle
-// stream's watermark follows block time only if a view reads the stream, because only the steps of
-// views are metered.
+// watermarks returns the effective watermarks of all streams.
 func (b *Block) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
-	b.x.Marked(func(r *replicated.Relation) {
-		if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
-			out[r.Marked] = window.Capped(r.Producers.At(b.now), b.now)
-		} else {
-			out[r.Marked] = window.Capped(r.Producers.Uncapped(), b.now)
-		}
-	})
+	b.x.Marked(func(r *replicated.Relation) { out[r.Marked] = b.watermarksOf(r) })
 	return out
+}
+
+// watermarksOf returns the effective watermarks of a stream, capped at block time. An idle stream's
+// watermark follows block time only if a view reads the stream, because only the steps of views are
+// metered.
+func (b *Block) watermarksOf(r *replicated.Relation) []int64 {
+	if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
+		return window.Capped(r.Producers.At(b.now), b.now)
+	}
+	return window.Capped(r.Producers.Uncapped(), b.now)
 }
 
 // Tick fires the idle timeouts that are due at this block's time. It runs before the first
@@ -129,5 +131,14 @@ func (i inBlock) Reader(u ledger.Unit) ledger.Reader { return i.b.ledger.Reader(
 // Log implements writeset.Base.
 func (i inBlock) Log(u ledger.Unit) *eventlog.Log { return i.b.ledger.Log(u) }
 
-// Watermarks implements writeset.Base.
-func (i inBlock) Watermarks() map[uint32][]int64 { return i.b.watermarks() }
+// WatermarksOf implements writeset.Base.
+func (i inBlock) WatermarksOf(marked uint32) []int64 {
+	r := i.b.x.Relations[marked]
+	if r != nil && r.Def.Kind == catalog.OnTime {
+		r = i.b.x.Relations[r.Def.Of]
+	}
+	if r == nil || r.Producers == nil || r.Marked != marked {
+		return nil
+	}
+	return i.b.watermarksOf(r)
+}

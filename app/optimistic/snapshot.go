@@ -33,10 +33,10 @@ func (s *trackedSnapshot) Log(u ledger.Unit) *eventlog.Log {
 	return s.Snapshot.Log(u)
 }
 
-// Watermarks implements writeset.Base.
-func (s *trackedSnapshot) Watermarks() map[uint32][]int64 {
+// WatermarksOf implements writeset.Base.
+func (s *trackedSnapshot) WatermarksOf(marked uint32) []int64 {
 	s.marks = true
-	return s.Marks()
+	return s.Marks()[marked]
 }
 
 // unchangedIn reports whether everything that was read is unchanged in a later snapshot. It

@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"fmt"
-	"math"
 
 	"weir/app/tx"
 	"weir/stream/catalog"
@@ -127,13 +126,16 @@ func (x *State) RaiseCompleteFrom(id uint32, from uint64) {
 	}
 }
 
-// Unread returns the smallest offset of a stream that a backfill has yet to read.
-func (x *State) Unread(def *catalog.Relation) uint64 {
-	least := uint64(math.MaxUint64)
-	for _, r := range append(x.Catalog.Derived(def.ID), def) {
-		if at, ok := x.Engine.Unread(r.ID); ok {
-			least = min(least, uint64(at))
+// Unread returns, for each stream that a backfill has yet to read, the smallest such offset.
+func (x *State) Unread() map[uint32]uint64 {
+	least := map[uint32]uint64{}
+	x.Engine.EachUnread(func(id uint32, offset int64) {
+		if def := x.Catalog.ByID(id); def != nil && def.Of != 0 {
+			id = def.Of
 		}
-	}
+		if at, ok := least[id]; !ok || uint64(offset) < at {
+			least[id] = uint64(offset)
+		}
+	})
 	return least
 }

@@ -29,7 +29,7 @@ func (s *State) Env() expr.Env {
 // QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
-		BlockTime: s.Began, Wide: s.X.Rules.WideRows, Watermarks: s.Base.Watermarks(),
+		BlockTime: s.Began, Wide: s.X.Rules.WideRows, WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
 		Limits:    fn.LimitsFor(s.X.Rules.LargeValues),
 		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,

@@ -27,8 +27,9 @@ import (
 type Base interface {
 	Reader(u ledger.Unit) ledger.Reader
 	Log(u ledger.Unit) *eventlog.Log
-	// Watermarks returns the current effective watermarks of all streams.
-	Watermarks() map[uint32][]int64
+	// WatermarksOf returns the current effective watermarks of the relation that carries those of a
+	// stream, and nil for any other.
+	WatermarksOf(marked uint32) []int64
 }
 
 // Remote is a Base that does not have the rows of streams locally, and fetches those that a query

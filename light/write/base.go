@@ -93,8 +93,8 @@ func (g *verifiedBase) Log(ledger.Unit) *eventlog.Log {
 	return nil
 }
 
-// Watermarks implements writeset.Base.
-func (g *verifiedBase) Watermarks() map[uint32][]int64 { return nil }
+// WatermarksOf implements writeset.Base.
+func (g *verifiedBase) WatermarksOf(uint32) []int64 { return nil }
 
 // emptyUnit is a unit without entries.
 type emptyUnit struct{}

@@ -154,9 +154,11 @@ type History interface {
 type Env struct {
 	BlockTime  int64              // now()
 	Watermarks map[uint32][]int64 // per stream, as used; for EMIT ON WINDOW CLOSE
-	Relations  state.Relations
-	History    History
-	Indexes    Indexes // nil: none, and ranges are read whole
+	// WatermarksOf, if set, replaces Watermarks. It returns nil for a stream that has none.
+	WatermarksOf func(stream uint32) []int64
+	Relations    state.Relations
+	History      History
+	Indexes      Indexes // nil: none, and ranges are read whole
 	// Statistics, if set, are for optimize.Plan. They are local to a node, so blocks have none.
 	Statistics optimize.Statistics
 	// Vectorized, if set, evaluates queries that have no Budget. A scalar error is then the error of

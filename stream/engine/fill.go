@@ -152,6 +152,25 @@ func (e *Engine) Unread(log uint32) (offset int64, ok bool) {
 	return offset, ok
 }
 
+// EachUnread visits each input that a backfill has not finished with the result of UnreadBy, in no
+// particular order.
+func (e *Engine) EachUnread(visit func(log uint32, offset int64)) {
+	if !e.mayFill && !e.isFrozen {
+		return
+	}
+	//weir:unordered callers take a minimum
+	for id, r := range e.rels {
+		if r.view == nil || r.view.fill == nil {
+			continue
+		}
+		for _, in := range r.view.prog.Inputs {
+			if at, ok := e.UnreadBy(id, in); ok {
+				visit(in, at)
+			}
+		}
+	}
+}
+
 // UnreadBy is the smallest offset of a log that the backfill of one view has still to read.
 func (e *Engine) UnreadBy(id, log uint32) (offset int64, ok bool) {
 	r := e.rels[id]

@@ -289,7 +289,12 @@ func (e *Engine) queryMarks(r *relation, env Env) []int64 {
 	case r.def.Kind == catalog.History:
 		return streamMarks(r, env.BlockTime)
 	case len(r.def.Marks()) > 0:
-		if w, ok := env.Watermarks[r.def.ID]; ok {
+		w, ok := env.Watermarks[r.def.ID]
+		if env.WatermarksOf != nil {
+			w = env.WatermarksOf(r.def.ID)
+			ok = w != nil
+		}
+		if ok {
 			return streamMarks(r, w...)
 		}
 	}

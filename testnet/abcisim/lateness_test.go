@@ -311,3 +311,21 @@ func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestLateBatchIsChargedForTheViewsThatCountIt(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec("CREATE STREAM s (at timestamp, WATERMARK FOR at AS at)")
+	x.MustExec("INSERT INTO s VALUES ('2020-01-02')")
+	late := func() uint64 {
+		x.MustExec("INSERT INTO s VALUES ('2020-01-01')")
+		return x.LastBlock.TxWork
+	}
+	late()
+	alone := late()
+	for i := range 20 {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS SELECT count(*) FROM s_on_time", i))
+	}
+	if read := late(); read < alone+9 {
+		t.Errorf("%d units with 20 views, and %d without", read, alone)
+	}
+}
