@@ -127,9 +127,7 @@ func build(
 	log := Logger{To: c.Logger, Alarm: n.alarm}
 	n.source = newHeaderSource(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
 	fetched := &fetchApp{Application: withEvidenceMetric(c.monitored(), c.Metrics), fetch: &n.fetch}
-	params := &paramsApp{Application: fetched, genesis: genesis.ConsensusParams, node: n}
-	params.source, _ = c.App.(Parameterised)
-	app := &versionApp{Application: params, node: n}
+	app := &versionApp{Application: n.withParams(fetched, c.App, genesis), node: n}
 	app.versioned, _ = c.App.(Versioned)
 	n.index = n.newReadIndex(genesis.ChainID, signs)
 	watched := n.book.Watch(n.index.Watch(app), c.Executed)

@@ -29,6 +29,12 @@ type paramsApp struct {
 	node    *Node
 }
 
+// withParams wraps inner, which in turn wraps app.
+func (n *Node) withParams(inner, app abci.Application, g *types.GenesisDoc) *paramsApp {
+	source, _ := app.(Parameterised)
+	return &paramsApp{Application: inner, source: source, genesis: g.ConsensusParams, node: n}
+}
+
 // FinalizeBlock implements abci.Application.
 func (a *paramsApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
 	*abci.ResponseFinalizeBlock, error,
