@@ -2,6 +2,7 @@ package abcisim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"flag"
@@ -36,7 +37,7 @@ func TestCluster(t *testing.T) {
 	if bug, child := os.LookupEnv(clusterEnv); child {
 		runClusterAndExit(t, bug)
 	}
-	sums, first := map[string]int{}, max(1, *seed)
+	sums, first := map[string]int{}, cmp.Or(*seed, 4) // seeds 4 to 6 have every kind of event
 	for s := first; s < first+*clusters; s++ {
 		t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
 			outcome, err := spawnCluster(t, s, "")

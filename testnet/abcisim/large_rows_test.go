@@ -2,26 +2,43 @@ package abcisim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/app/units"
 	"weir/ledger/snapshot"
+	"weir/ledger/tree"
 )
 
-// A page of large rows does not fit in a message of state sync, so it is sent in pieces.
+func largestLeaf(r *tree.Ref) (bytes int) {
+	p := r.Page()
+	if p.Level() == 0 {
+		return len(p.Body())
+	}
+	for i := range p.Len() {
+		bytes = max(bytes, largestLeaf(p.Child(i)))
+	}
+	return bytes
+}
+
+// Before version 3, a leaf with long definitions does not fit in a message of state sync, so it is
+// sent in pieces.
 func TestJoinWithAPageOfLargeRows(t *testing.T) {
-	x := Restarting(t, protocol.Newest)
+	x := Restarting(t, 2)
 	x.nodes[0].snapshots, x.SkipChecks = 1, true
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)
 	}
-	x.Block(nil) // a script declares no work in the first block
-	x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
-	const rows = snapshot.ChunkMax>>20 + 1
-	for i := range rows {
-		x.ExecAndRestart(fmt.Sprintf("INSERT INTO d VALUES (%d, repeat('x', 1 << 20))", i), "ok")
+	const terms, length = 8, 60_000
+	body := strings.Repeat(" + length(a || '"+strings.Repeat("x", length)+"')", terms)
+	for i, size := 0, 0; size <= snapshot.ChunkMax; i++ {
+		if i == 2*tree.Fanout {
+			t.Fatal("no leaf is large enough")
+		}
+		x.MustExec(fmt.Sprint("CREATE FUNCTION f", i, "(a text) RETURNS int LANGUAGE sql RETURN 0", body))
+		size = largestLeaf(x.Snapshot().Version.Tree(units.System(units.KindCatalog)).Ref())
 	}
-	for range 20 { // until a checkpoint has all rows
+	for range 3 { // until a snapshot has all functions
 		x.Block(nil)
 	}
 	sum := joins{pieces: true}
@@ -29,7 +46,7 @@ func TestJoinWithAPageOfLargeRows(t *testing.T) {
 		t.Fatal(err, len(x.nodes), sum)
 	}
 	x.Block(nil)
-	if got := x.Query("SELECT sum(length(body)) FROM d"); got != fmt.Sprintf("  %d\n", rows<<20) {
+	if got := x.Query("SELECT f0('')"); got != fmt.Sprintf("  %d\n", terms*length) {
 		t.Error(got)
 	}
 }
