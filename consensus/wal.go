@@ -94,7 +94,15 @@ func (n *Node) prepareWAL(log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	return repairWAL(n.node.Config().Consensus.WalFile(), st.LastBlockHeight, log)
+	head, round := n.node.Config().Consensus.WalFile(), n.book.view.state.GetRoundState()
+	if err := repairWAL(head, st.LastBlockHeight, log); err != nil {
+		return err
+	}
+	precommits, err := ownPrecommits(head, round.Height)
+	if err != nil {
+		return err
+	}
+	return claimQuorums(round.Votes, precommits)
 }
 
 // repairWAL lets CometBFT replay the records that follow the last committed height, and those that
