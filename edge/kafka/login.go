@@ -176,17 +176,18 @@ func (b *bearer) currentToken(ctx context.Context) (string, error) {
 	if time.Now().Before(b.renewAt) {
 		return b.token, nil
 	}
-	token, err := b.client.Token(context.WithValue(ctx, oauth2.HTTPClient, b.http))
-	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		// The body is left out, because it may repeat the request.
-		err = fmt.Errorf("the token endpoint answered with status %d %q", e.Response.StatusCode,
-			e.ErrorCode)
-		if s := e.Response.StatusCode; s == http.StatusBadRequest || s == http.StatusUnauthorized {
-			return "", fmt.Errorf("%w: %w", errToken, err)
+	// Endpoints differ in where they expect the credentials. The library's own detection reports only
+	// its second attempt, whose refusal would hide that the first one failed temporarily.
+	token, err := b.requestToken(ctx, oauth2.AuthStyleInHeader)
+	if err != nil {
+		var second error
+		token, second = b.requestToken(ctx, oauth2.AuthStyleInParams)
+		if !errors.Is(second, errToken) {
+			err = second
 		}
 	}
 	if err != nil {
-		return "", fmt.Errorf("cannot get a token from token-url: %w", err)
+		return "", err
 	}
 	age := defaultTokenAge
 	if !token.Expiry.IsZero() {
@@ -194,6 +195,24 @@ func (b *bearer) currentToken(ctx context.Context) (string, error) {
 	}
 	b.token, b.renewAt = token.AccessToken, time.Now().Add(age)
 	return b.token, nil
+}
+
+// requestToken asks the endpoint once. The error is errToken if it refuses the credentials.
+func (b *bearer) requestToken(ctx context.Context, style oauth2.AuthStyle) (*oauth2.Token, error) {
+	b.client.AuthStyle = style
+	token, err := b.client.Token(context.WithValue(ctx, oauth2.HTTPClient, b.http))
+	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
+		// The body is left out, because it may repeat the request.
+		err = fmt.Errorf("the token endpoint answered with status %d %q", e.Response.StatusCode,
+			e.ErrorCode)
+		if s := e.Response.StatusCode; s == http.StatusBadRequest || s == http.StatusUnauthorized {
+			return nil, fmt.Errorf("%w: %w", errToken, err)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot get a token from token-url: %w", err)
+	}
+	return token, nil
 }
 
 // isLoginFailure reports whether a broker or the token endpoint has refused the login.
