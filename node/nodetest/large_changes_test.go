@@ -3,6 +3,7 @@ package nodetest_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"testing"
 	"time"
@@ -146,4 +147,32 @@ func TestLargeCopyIntoTableWithRows(t *testing.T) {
 	}
 	c.run("COMMIT")
 	c.ask(fmt.Sprint(rows+1, " ", rows), "SELECT concat_ws(' ', count(DISTINCT id), max(id)) FROM t")
+}
+
+// TestFewRowsThatExceedABlockAreMerged adds fewer rows than one statement may insert, but more than
+// the work of a block allows.
+func TestFewRowsThatExceedABlockAreMerged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	c := connectTo(t, nodetest.Start(t, smallBlocks))
+	c.run("CREATE TABLE t (id int PRIMARY KEY, v text UNIQUE)", "CREATE INDEX ON t (v)",
+		"CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM t", "INSERT INTO t VALUES (0)")
+	copies := func(first, rows int) {
+		t.Helper()
+		if got, err := c.copies("t", numbered(first, first+rows-1)); err != nil || got != int64(rows) {
+			t.Fatal(got, err)
+		}
+	}
+	copies(1, 4000) // small enough to be tried as INSERT statements
+	copies(10_000, 9000)
+	c.run("BEGIN", "DELETE FROM t WHERE id = 0")
+	copies(20_000, 9000)
+	c.run("COMMIT")
+	c.tagged("INSERT 0 9000", "INSERT INTO t SELECT -i, i FROM generate_series(1, 9000) i")
+	_, err := c.copies("t", io.MultiReader(numbered(-20_000, -10_000), numbered(28_999, 28_999)))
+	if sqlState(err) != "23505" {
+		t.Errorf("a duplicate key: %v", err)
+	}
+	c.ask("31000 31000", "SELECT concat_ws(' ', count(v), (TABLE total)) FROM t")
 }

@@ -8,6 +8,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/table"
+	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -178,19 +179,36 @@ func (s *session) retryAsBulkLoad(
 // attach attaches the rows of a load to their table, as part of the open transaction if there is
 // one.
 func (s *session) attach(ctx context.Context, l *bulkLoad, out pgwire.RowWriter) error {
-	if l.Rows > table.StatementRows {
-		merge, err := s.checkLargeLoad(ctx, l.Table(), l.target.part.Relation != 0)
-		if err != nil {
-			return err
-		}
-		if merge {
-			j := &job{s: s, to: l.to, id: l.id, def: l.Table(), into: l.target.Into, opened: true}
-			if _, err = j.steps(ctx); err == nil {
-				_, err = j.attach(ctx, out)
-			}
-			return err
+	j := &job{s: s, to: l.to, id: l.id, def: l.Table(), into: l.target.Into, opened: true}
+	return j.attachOrMerge(ctx, l.Rows, l.target.part.Relation != 0, out,
+		func() error { return s.attachUnmerged(ctx, l, out) })
+}
+
+// attachOrMerge calls attach for a load of new rows. If they are too many for their table, or too
+// much work for a block, it merges the table's rows into the load and attaches that instead.
+func (j *job) attachOrMerge(
+	ctx context.Context, rows int64, known bool, out pgwire.RowWriter, attach func() error,
+) error {
+	var refused error
+	if rows <= table.StatementRows {
+		if refused = attach(); !dml.TooLarge(tx.AsReject(refused)) {
+			return refused
 		}
 	}
+	merge, err := j.s.checkLargeLoad(ctx, j.def, known)
+	switch {
+	case merge:
+		if _, err = j.steps(ctx); err == nil {
+			_, err = j.attach(ctx, out)
+		}
+		return err
+	case refused != nil || err != nil:
+		return cmp.Or(refused, err)
+	}
+	return attach()
+}
+
+func (s *session) attachUnmerged(ctx context.Context, l *bulkLoad, out pgwire.RowWriter) error {
 	one := bufferedStatement{Text: l.AttachStatement()}
 	if s.inOptimisticTxn() {
 		if err := s.txn.ImportLoad(ctx, l.ID(), l.Drop); err != nil {

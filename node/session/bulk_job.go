@@ -195,16 +195,10 @@ func (j *job) run(ctx context.Context, stmt sql.Statement, out pgwire.RowWriter)
 	}
 	if _, ok := stmt.(*sql.Insert); ok {
 		j.text = "" // its load is attached like that of a COPY
-		merge := false
-		if n > table.StatementRows {
-			merge, err = j.s.checkLargeLoad(ctx, j.def, true)
-		}
-		if merge {
-			_, err = j.steps(ctx)
-		}
-		if err != nil {
-			return 0, true, err
-		}
+		return n, true, j.attachOrMerge(ctx, n, true, out, func() error {
+			_, err := j.attach(ctx, out)
+			return err
+		})
 	}
 	n, err = j.attach(ctx, out)
 	return n, true, err

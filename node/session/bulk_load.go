@@ -113,7 +113,7 @@ func newBulkLoad(
 ) *bulkLoad {
 	l := &bulkLoad{
 		ctx: ctx, to: to, role: role, began: began, limits: lim, target: t, checkLarge: checkLarge,
-		id: to.NewLoadID(), pace: partSizer{rows: minPartRows},
+		id: to.NewLoadID(), pace: partSizer{rows: min(minPartRows, maxPartRows(t.Def, lim))},
 	}
 	l.cols = make([]*value.Vec, len(t.types))
 	for i, at := range t.payloadIndex {
@@ -261,7 +261,7 @@ func (l *bulkLoad) await() error {
 	if l.Height = max(l.Height, done.Height); done.Drawn != nil {
 		l.LastValues = done.Drawn
 	}
-	l.pace.observe(done.took, l.to.HasOtherWriters(), int(l.limits.BatchRows))
+	l.pace.observe(done.took, l.to.HasOtherWriters(), maxPartRows(l.target.Def, l.limits))
 	err := done.err
 	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
 		return &lineError{one.first + int(one.lines[rej.Row-1]), err}

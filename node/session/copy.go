@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/app/dml"
 	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -108,9 +109,10 @@ func (p *prepared) copyIn(
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
 	}
-	if rej := tx.AsReject(err); rej != nil && rej.SQLState == "23503" && p.s.status == 0 &&
-		len(texts) > 1 && load != nil && hasReference(load.Table(), st.Table) {
-		// The row may refer to one in a later statement. A load checks all rows together.
+	if rej := tx.AsReject(err); rej != nil && p.s.status == 0 && load != nil && (dml.TooLarge(rej) ||
+		rej.SQLState == "23503" && len(texts) > 1 && hasReference(load.Table(), st.Table)) {
+		// A load can take several blocks. It also checks all rows together, so a row may refer to one in
+		// a later statement.
 		done := func() ([]byte, error) { return nil, pgwire.ErrCopyDone }
 		return p.s.bulkCopy(ctx, st, load, data, done, out)
 	}
