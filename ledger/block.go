@@ -23,12 +23,13 @@ type Block struct {
 	saved   *checkpoint              // set by Checkpoint
 	shape   tree.Shape               // set by SetShape
 
-	journal   *journal       // set by Journal, if something changed
-	journaled *journalKeeper // its new pages
-	time      int64          // set by SetTime
-	erases    bool           // set by Erase
-	replaced  int64          // see Replaced
-	ended     bool
+	journal    *journal       // set by Journal, if something changed
+	journaled  *journalKeeper // its new pages
+	time       int64          // set by SetTime
+	erases     bool           // set by Erase
+	replaced   int64          // see Replaced
+	superseded int64          // the size of the pages of base that the block has copied
+	ended      bool
 }
 
 // get returns a unit as the block has it so far, nil when it does not exist.
@@ -87,12 +88,21 @@ func (b *Block) Apply(u Unit, batch []tree.Change) error {
 	if next != old || b.get(u) == nil {
 		b.touched[u] = &layout.Content{Unit: u, Tree: next}
 		b.replaced += next.Replaced() - old.Replaced()
+		b.superseded += next.Superseded() - old.Superseded()
 		if b.done[u] == nil {
 			b.done[u] = layout.AppendShape(nil, b.shape)
 		}
 		b.done[u] = layout.AppendBatch(b.done[u], batch)
 	}
 	return nil
+}
+
+// Footprint returns tree.Tree.Footprint for a tree as the block has it so far.
+func (b *Block) Footprint(u Unit, batch []tree.Change, limit int64) int64 {
+	if c := b.get(u); c != nil {
+		return c.Tree.Footprint(batch, limit)
+	}
+	return 0
 }
 
 // Replaced returns what the block has added to tree.Tree.Replaced, over all trees.
@@ -340,7 +350,7 @@ func (b *Block) Commit(height uint64) (*Version, error) {
 	}
 	l.recent.Store(&recent)
 	b.ended = true
-	b.ledger.publish(v)
+	b.ledger.publish(v, b.superseded)
 	b.ledger.writing = false
 	return v, nil
 }

@@ -23,6 +23,7 @@ type Options struct {
 	// them.
 	Below uint64
 	// Versions is the number of latest versions that stay in memory; 0 means VersionsDefault.
+	// Fewer stay if their superseded pages exceed half of CacheBytes.
 	Versions int
 	// Window is the number of heights below the last checkpoint that At can still read. The
 	// checkpoints and changes for it stay in the store, at least two checkpoints in any case.
@@ -52,6 +53,7 @@ type Ledger struct {
 	kv       store.KV
 	opts     Options
 	versions atomic.Pointer[[]*Version] // ascending by height, never empty
+	commits  atomic.Pointer[[]commit]   // the last Options.Versions, ascending
 	writing  bool                       // a block is open
 
 	batchSize int // of batches of deletions, in bytes
@@ -104,19 +106,6 @@ func (d *durable) nets(l *Ledger) (map[Unit]*layout.OpNet, error) {
 		d.net = net
 	}
 	return net, err
-}
-
-// publish makes a version the newest.
-func (l *Ledger) publish(v *Version) {
-	var old []*Version
-	if p := l.versions.Load(); p != nil {
-		old = *p
-	}
-	if n := l.opts.Versions - 1; len(old) > n {
-		old = old[len(old)-n:]
-	}
-	next := append(slices.Clone(old), v)
-	l.versions.Store(&next)
 }
 
 // Latest returns the newest version; before the first block it is empty, at height 0.

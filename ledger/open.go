@@ -64,7 +64,7 @@ func Open(kv store.KV, opts Options) (*Ledger, error) {
 	}
 	l.damage = errors.Join(failures...)
 	l.trimmed = l.Durable()
-	l.publish(l.durable.Load().version)
+	l.publish(l.durable.Load().version, 0)
 	if opts.ReadOnly {
 		return l, nil
 	}

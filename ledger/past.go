@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"weir/internal/invariant"
 	"weir/ledger/layout"
@@ -23,6 +24,8 @@ type past struct {
 	begun  map[Unit]begun
 	recent []*layout.Changes
 	latest *Version // has the logs
+
+	copied atomic.Int64 // about the size of the pages that only this version has
 
 	mu   sync.Mutex
 	done map[Unit]*layout.Content // nil: the unit does not exist
@@ -165,6 +168,9 @@ func (p *past) rebuild(v *Version, u Unit) (*layout.Content, error) {
 	}
 	if c.Tree == nil && c.Log == nil || c.Root() != root {
 		return nil, fmt.Errorf("%w: the stored changes do not lead to the root hash", layout.ErrCorrupt)
+	}
+	if at.content != nil && at.content.Tree != nil {
+		p.copied.Add(c.Tree.Superseded() - at.content.Tree.Superseded())
 	}
 	return c, nil
 }

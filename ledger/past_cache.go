@@ -72,7 +72,7 @@ func (l *Ledger) at(height uint64, walked *Version) (*Version, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.pasts.add(cachedVersion{v, walked != nil, latest.height}, walked)
+	l.pasts.add(cachedVersion{v, walked != nil, latest.height}, walked, l.versionBytes())
 	return v, nil
 }
 
@@ -97,8 +97,9 @@ func (p *pastCache) nearest(height, checkpoint, now uint64) *Version {
 	return found.Version
 }
 
-// add caches a version. It replaces before if that was also created by After.
-func (p *pastCache) add(v cachedVersion, before *Version) {
+// add caches a version. It replaces before if that was also created by After. It evicts the
+// least recently used versions whose own pages exceed limit, but keeps minVersions.
+func (p *pastCache) add(v cachedVersion, before *Version, limit int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.entries = slices.DeleteFunc(p.entries,
@@ -107,6 +108,12 @@ func (p *pastCache) add(v cachedVersion, before *Version) {
 		p.entries = slices.Delete(p.entries, PastsMax-1, PastsMax)
 	}
 	p.entries = slices.Insert(p.entries, 0, v)
+	for i, e := range p.entries {
+		if limit -= e.past.copied.Load(); limit < 0 && i >= minVersions {
+			p.entries = slices.Delete(p.entries, i, len(p.entries))
+			break
+		}
+	}
 }
 
 // evict removes the versions that were last used at or below the given ledger height.

@@ -116,7 +116,7 @@ func (l *Ledger) forgetRecords(oldest uint64) error {
 func (l *Ledger) keepFrom(heights []uint64, window uint64) int {
 	newest := heights[len(heights)-1]
 	low := newest - min(newest, window)
-	if p := l.versions.Load(); p != nil { // pages of versions in memory may have left it
+	if p := l.commits.Load(); p != nil { // readers of recent versions may need evicted pages
 		low = min(low, (*p)[0].height)
 	}
 	low = l.pins.lowest(low)

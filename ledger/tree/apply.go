@@ -55,7 +55,7 @@ func (t *Tree) apply(shape Shape, batch []Change) *Tree {
 		}
 		root = p.kids[0]
 	}
-	return &Tree{root, t.epoch, t.replaced + w.replaced}
+	return &Tree{root, t.epoch, t.replaced + w.replaced, t.superseded + w.superseded}
 }
 
 func checkBatch(batch []Change) error {
@@ -104,7 +104,8 @@ type writer struct {
 	shape Shape
 	ahead prefetcher
 
-	replaced int64 // see Tree.Replaced
+	replaced   int64 // see Tree.Replaced
+	superseded int64 // see Tree.Superseded
 }
 
 // writers recycles the rows, which for an append take as much memory as the new entries.
@@ -188,6 +189,9 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 	}
 	if small.len() > 0 {
 		out = w.mergeLast(out, small)
+	}
+	if changed {
+		w.replace(p)
 	}
 	return run{level: p.level, kids: out}, changed
 }

@@ -72,17 +72,21 @@ func without(kept, all, fresh uint32, i int) uint32 {
 // are now.
 func (t *Tree) Seal() *Tree { return &Tree{root: t.root, epoch: t.epoch + 1} }
 
-// LeafOverhead is what Replaced counts for the hashes of a leaf, in bytes.
-const LeafOverhead = 2 << 10
-
 // Replaced returns the total size of the leaves of the last checkpoint whose entries have changed
 // since. Their successors cannot be evicted before the next one. It is part of the protocol, and so
 // must be the same whether the tree was sealed or opened.
 func (t *Tree) Replaced() int64 { return t.replaced }
 
-// replace notes that entries of a leaf change.
-func (w *writer) replace(leaf *Page) {
-	if leaf.from.epoch < w.epoch {
-		w.replaced += int64(len(leaf.body) + LeafOverhead)
+// Superseded returns the total size of the hashed pages that Apply has copied since the tree was
+// sealed or opened. Earlier versions keep them in memory. It is not part of the protocol.
+func (t *Tree) Superseded() int64 { return t.superseded }
+
+// replace notes that entries of a page change.
+func (w *writer) replace(p *Page) {
+	if p.level == 0 && p.from.epoch < w.epoch {
+		w.replaced += p.footprint()
+	}
+	if p.hashed {
+		w.superseded += p.footprint()
 	}
 }

@@ -15,7 +15,8 @@ type Tree struct {
 	root  *Ref
 	epoch uint32 // grows with each checkpoint; see Seal
 
-	replaced int64 // see Replaced
+	replaced   int64 // see Replaced
+	superseded int64 // see Superseded
 }
 
 var sentinelValue = []byte{proof.SentinelValue}

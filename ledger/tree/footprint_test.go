@@ -1,0 +1,72 @@
+package tree
+
+import (
+	"bytes"
+	"math"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+// copiedFrom returns the size of the pages below p whose range, which ends before hi, has a key.
+func copiedFrom(p *Page, hi []byte, batch []Change) (size int64) {
+	for i, kid := range p.kids {
+		end := hi
+		if i+1 < p.Len() {
+			end = p.Key(i + 1)
+		}
+		for _, c := range batch {
+			if bytes.Compare(c.Key, kid.first) >= 0 && bytes.Compare(c.Key, end) < 0 && !kid.Oversized() {
+				size += int64(len(kid.Page().body)) + 2048 + copiedFrom(kid.Page(), end, batch)
+				break
+			}
+		}
+	}
+	return size
+}
+
+// reloaded returns the page with new references, as a node has it after an eviction.
+func reloaded(t *rapid.T, p *Page) *Page {
+	next, err := LoadLeaf(p.body, p.Len())
+	if p.level > 0 {
+		var kids []*Ref
+		for _, kid := range p.kids {
+			kids = append(kids, newRef(reloaded(t, kid.Page())))
+		}
+		next, err = LoadInner(kids)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+func TestFootprintDependsOnNeitherOrderNorEviction(t *testing.T) {
+	const keys = 4000
+	rapid.Check(t, func(rt *rapid.T) {
+		var dense []Change
+		for i := range rapid.SampledFrom([]int{0, 100, keys / 2}).Draw(rt, "rows") {
+			dense = append(dense, Change{userKey(2 * i), []byte{1}})
+		}
+		tr := mustApplyAs(rt, New(), BySize, dense)
+		for range 3 {
+			tr = mustApplyAs(rt, tr, BySize, sortedBatch(drawBatch(rt, keys)))
+		}
+		batch := sortedBatch(drawBatch(rt, keys))
+		want := copiedFrom(tr.root.Page(), pastEnd, batch)
+		for _, limit := range []int64{math.MaxInt64, want, want / 2} {
+			if got := tr.Footprint(batch, limit); got > want || got < want && got <= limit {
+				rt.Fatalf("footprint with limit %d is %d, want %d", limit, got, want)
+			}
+		}
+		set, sum := tr.NewPathSet(), int64(0)
+		for i, c := range rapid.Permutation(batch).Draw(rt, "order") {
+			if sum += set.Add(c.Key); i == len(batch)/2 {
+				tr.root.page.Store(reloaded(rt, tr.root.Page()))
+			}
+		}
+		if sum != want {
+			rt.Fatalf("the paths add up to %d, want %d", sum, want)
+		}
+	})
+}
