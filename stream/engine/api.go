@@ -59,6 +59,9 @@ type Segment struct {
 	Metered bool
 	// Indexes returns how many indexes a view has, each of which stores its rows again; nil: none.
 	Indexes func(view uint32) int
+	// Storage, if set, is called with each view's result, and returns the work of storing it. That is
+	// the minimum of Meter.Cost. If it exceeds limit, the view's remaining budget, the view fails.
+	Storage func(v *ViewResult, limit int64) int64
 	// SkipIdle leaves out the views that the segment cannot change. They do no work, and free no
 	// state.
 	SkipIdle bool

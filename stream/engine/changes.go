@@ -120,6 +120,7 @@ func (e *Engine) detachSaved() {
 // done since. e must have the definitions and suspensions of that time, and no state. It takes time
 // in proportion to the number of operators, not of entries. from must not be used again.
 func (e *Engine) RestoreSaved(from *Engine) error {
+	e.dropInstant()
 	saved := from.saved
 	if from.base != nil {
 		saved = from.base

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"slices"
-
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/operator"
@@ -14,19 +12,7 @@ const DrainRows = 10_000
 
 // Due reports whether a step at block time now would move rows of a view even without input, or
 // the mark of a history that a view reads, for which rows may wait.
-func (e *Engine) Due(now int64) bool {
-	for _, v := range e.graph().timed {
-		if v.reason != "" {
-			continue
-		}
-		if v.prog.Circuit.Due(now) || slices.ContainsFunc(v.prog.Inputs, func(id uint32) bool {
-			return e.behind(id, now)
-		}) {
-			return true
-		}
-	}
-	return false
-}
+func (e *Engine) Due(now int64) bool { return len(e.dueViews(now)) > 0 }
 
 // behind reports whether a relation is a history whose mark stands before block time now.
 func (e *Engine) behind(id uint32, now int64) bool {

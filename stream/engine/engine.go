@@ -262,6 +262,7 @@ func (e *Engine) suspend(v *view, reason string) {
 // restart makes a view empty, to be filled from its inputs.
 func (e *Engine) restart(v *view) {
 	e.suspend(v, "")
+	e.dropInstant()
 	fresh, err := compile.View(v.plan, v.codec, !v.sink.ExactValues)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog, v.fill, e.mayFill = fresh, newFill(), true
@@ -310,6 +311,7 @@ func (e *Engine) inputSuspended(v *view) bool {
 func (e *Engine) Accept() {
 	for _, v := range e.open {
 		v.prog.Circuit.Accept()
+		e.recheck(v)
 		e.dirty[v.id] = true
 		if v.fill != nil && v.fill.accept() {
 			v.fill = nil
@@ -324,6 +326,7 @@ func (e *Engine) Accept() {
 
 // Discard drops the step under way, as if it had not been.
 func (e *Engine) Discard() {
+	e.dropInstant()
 	for _, v := range e.open {
 		v.prog.Circuit.Discard()
 		if v.fill != nil {

@@ -19,6 +19,7 @@ type graph struct {
 	readers map[uint32]*readers  // by relation id
 	frozen  map[uint32]*relation // an immutable copy of Engine.rels, built on demand by Frozen
 	read    map[uint32]bool      // see Reads
+	instant *instant             // may be nil
 }
 
 // readers are the views that read one relation.

@@ -87,6 +87,7 @@ func (e *Engine) LoadStream(id StreamID, next func() (key, value []byte, ok bool
 func (e *Engine) loadStream(
 	r *relation, stream int, next func() (key, value []byte, ok bool),
 ) error {
+	e.dropInstant()
 	switch stream {
 	case opMarks:
 		_, value, _ := next()

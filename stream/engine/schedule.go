@@ -44,7 +44,7 @@ func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule
 	for _, id := range slices.Sorted(maps.Keys(deltas)) {
 		s.changed(id, deltas[id])
 	}
-	for _, v := range e.graph().timed {
+	for _, v := range e.dueViews(seg.BlockTime) {
 		if v.prog.Circuit.Due(seg.BlockTime) {
 			s.wake(v)
 		}

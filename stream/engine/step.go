@@ -71,7 +71,8 @@ func (e *Engine) baseDeltas(seg Segment, read map[uint32][]bool) (
 	}
 	// A step that moves nothing leaves no trace: a node that has restarted may make one that the
 	// others do not.
-	if moves {
+	if at := e.instant(seg.BlockTime); moves && !at.histories {
+		at.histories = true
 		for _, r := range e.graph().histories {
 			e.advance(r, seg.BlockTime)
 		}
@@ -163,6 +164,12 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 		fallthrough
 	default:
 		a.out = e.guard(a, seg, tooMuch)
+	}
+	if seg.Storage != nil && a.out.failed == "" {
+		work := seg.Storage(&a.out.res, left)
+		if a.out.res.Meter.Cost = max(a.out.res.Meter.Cost, work); work > left {
+			a.out = outcome{failed: ReasonBudget}
+		}
 	}
 	if seg.Budget == nil {
 		return
