@@ -151,6 +151,14 @@ func (s Secret) Rows(def *catalog.Relation, rows []state.Change) []state.Change 
 	return sorted(out)
 }
 
+// Key returns the key of a row in the blinded tree, or nil if the row has no group.
+func (s Secret) Key(def *catalog.Relation, key []byte) []byte {
+	if group := groupOf(def, key); group != nil {
+		return treeKey(s.Tag(group), inside, key)
+	}
+	return nil
+}
+
 // Fences returns the fences for values of the leading key column.
 func (s Secret) Fences(keys []value.Datum) (out []state.Change) {
 	for _, d := range keys {

@@ -24,19 +24,21 @@ type watcher struct {
 	children    []*catalog.Relation // tables that reference this one
 	referred    []referredKey       // built from children on first use
 	indexes     []*catalog.Index    // updated immediately, so that statements can use them
-	unvalidated *tx.Reject          // set while constraints are being validated
+	late        []lateCopy
+	unvalidated *tx.Reject // set while constraints are being validated
 	where       conditions
 	skipParents bool // do not check for parent rows yet
 }
 
 // Watch returns the watcher that enforces a table's constraints other than its primary key. It
-// returns nil if the table has no such constraints, no indexes and no children.
+// returns nil if the table has no such constraints, no copies of its rows and no children.
 func (ck *Checker) Watch(rel *replicated.Relation) table.Watcher {
 	id := rel.Def.ID
 	w := &watcher{
 		checker: ck, def: rel.Def, children: ck.s.Catalog().ReferredBy(id), indexes: ck.s.Indexes(id),
+		late: lateCopies(ck.s, rel.Def),
 	}
-	if len(w.def.Uniques)+len(w.def.References)+len(w.children)+len(w.indexes) == 0 {
+	if len(w.def.Uniques)+len(w.def.References)+len(w.children)+len(w.indexes)+len(w.late) == 0 {
 		return nil
 	}
 	ck.s.Budget.Charge(int64(len(w.children)), 0)
@@ -94,6 +96,7 @@ func (c *conditions) holds(s *writeset.State, u *catalog.Unique, vals []value.Da
 // Added implements table.Watcher.
 func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	w.checker.added++
+	w.chargeLateCopies(key, vals)
 	for _, x := range w.indexes {
 		w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
 	}
@@ -156,6 +159,7 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 	if w.checker.fault != nil {
 		return
 	}
+	w.chargeLateCopies(key, vals)
 	for _, x := range w.indexes {
 		moves := func(c catalog.IndexColumn) bool {
 			return c.Expr != "" || !same(vals[c.Column], next[c.Column])

@@ -74,10 +74,7 @@ func (b *Block) fill(id uint32) {
 			return
 		}
 		env := b.fillEnv(id, work)
-		chunk := min(fillChunk, left)
-		if def.Options.Blobs() != nil {
-			chunk = min(blobFillChunk, left)
-		}
+		chunk := min(b.chunkRows(def), left)
 		res, err := b.x.Engine.Fill(id, env, int(chunk))
 		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {
@@ -90,11 +87,19 @@ func (b *Block) fill(id uint32) {
 			return
 		}
 		invariant.Check(err == nil, "view %d cannot be filled: %v", id, err)
-		cost := res.Meter.Cost
+		writes := b.viewWrites(&res.ViewResult)
+		pages := b.pageWork(work, writes.trees...)
+		if pages > work {
+			b.x.Engine.Discard()
+			b.viewWork.SpentOnBackfill(id, work, 0)
+			b.suspend(id, engine.ReasonBudget)
+			return
+		}
+		cost := max(res.Meter.Cost, pages)
 		if reading := env.Budget; reading != nil {
 			cost += max(work-reading.Left, work-reading.Bytes/engine.ViewUnitBytes)
 		}
-		b.applyView(&res.ViewResult)
+		b.applyView(&res.ViewResult, writes)
 		b.x.Engine.Accept()
 		b.changed = true
 		if res.Done {
@@ -108,6 +113,17 @@ func (b *Block) fill(id uint32) {
 			return
 		}
 	}
+}
+
+// chunkRows returns the number of rows in a backfill chunk of a view.
+func (b *Block) chunkRows(def *catalog.Relation) int64 {
+	switch {
+	case def.Options.Blobs() != nil:
+		return blobFillChunk
+	case b.x.Rules.BoundedLeaves: // each row can copy a leaf of each tree
+		return max(1, fillChunk/int64(1+b.copiesOf(def.ID)))
+	}
+	return fillChunk
 }
 
 // fillEnv returns the environment and limits for one backfill chunk. Under metered execution,

@@ -58,16 +58,16 @@ func (t *blindedTree) progress() []byte {
 		binary.BigEndian.AppendUint32(nil, t.version), t.next)
 }
 
-// applyBlinded copies the net changes of a relation's rows to its blinded tree, if it has one. It
-// returns their cost as a number of index entries.
-func (b *Block) applyBlinded(id uint32, net []state.Change) int {
+// blindedWrite converts the net changes of a relation's rows into those of its blinded tree, if it
+// has one. rows is the number of changes that the tree's backfill has reached.
+func (b *Block) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows int) {
 	r := b.x.Relations[id]
-	if len(net) == 0 || r == nil || r.Def.Blinding() == 0 {
-		return 0
+	if r == nil || r.Def.Blinding() == 0 {
+		return w, 0
 	}
 	t, exists := b.blindedTree(r.Def)
 	if !exists {
-		return 0
+		return w, 0
 	}
 	if t.phase == copyingRows {
 		n, _ := slices.BinarySearchFunc(net, t.next, func(c state.Change, key []byte) int {
@@ -75,8 +75,7 @@ func (b *Block) applyBlinded(id uint32, net []state.Change) int {
 		})
 		net = net[:n]
 	}
-	b.apply(t.unit, t.secret.Rows(r.Def, net))
-	return blind.Weight * len(net)
+	return treeWrite{t.unit, t.secret.Rows(r.Def, net)}, len(net)
 }
 
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
@@ -136,7 +135,7 @@ func (t *blindedTree) backfill(roles []state.Change) {
 	}
 	for t.phase == copyingRows && b.fillLeft > 0 {
 		rows := t.read(b.ledger.Reader(units.RowsOf(t.def)), []byte{units.Tag}, blind.Weight)
-		b.apply(t.unit, t.secret.Rows(t.def, rows))
+		b.applyFilled(treeWrite{t.unit, t.secret.Rows(t.def, rows)}, blind.Weight*int64(len(rows)))
 	}
 	for t.phase == fencingRoles && b.fillLeft > 0 {
 		t.fenceRoles(t.read(b.auth, auth.RolePrefix(), 1))

@@ -43,6 +43,7 @@ type Block struct {
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
 	payload  int                       // uncompressed bytes of applied payloads
 	rows     uint64                    // rows towards a checkpoint; see replicated.Work
+	written  int                       // bytes of all entries written to trees; see writtenPerByte
 	changed  bool                      // replicated state was written
 	upgraded bool                      // first block of a protocol version
 	applying bool                      // a transaction is being applied (EventTime only)
@@ -75,6 +76,9 @@ type Block struct {
 	appHash [32]byte
 
 	cachedEdges catalogEdges // see edges
+
+	marksCatalog *catalog.Catalog   // under which all watermarks were last computed
+	pendingMarks map[uint32][]int64 // watermarks for the engine's next step
 }
 
 // Begin starts a block on top of the replicated state x. If wants is not nil, it reports whether a
@@ -136,7 +140,7 @@ func (b *Block) Finish() {
 		if b.x.Relations[id] != nil {
 			net := b.s.Rows(id).Net()
 			b.rows += uint64(len(net))
-			b.applyRows(id, net)
+			b.applyWrites(b.writesOf(id, net))
 		}
 	}
 	b.applyConstraintEntries()
@@ -166,13 +170,19 @@ func (b *Block) Abort() { b.ledger.Discard() }
 // By default, nodes then hold about 1 GiB of their copies, however the writes are scattered.
 const replacedPerByte = 16
 
+// The entries that a block writes to trees stay in memory until the next checkpoint, including
+// those of indexes, constraints and backfills, which count neither as payload nor as rows. A block
+// therefore counts at least one byte for every writtenPerByte of them, with entryOverhead for each.
+const writtenPerByte, entryOverhead = 4, 32
+
 // Seal ends the block. It takes a checkpoint if one is due and computes the app hash, hashing each
 // dirty page once. It cannot be undone.
 func (b *Block) Seal() {
-	b.x.Work.Payload += uint64(b.payload)
 	if b.x.Rules.BoundedLeaves {
+		b.payload = max(b.payload, b.written/writtenPerByte-replicated.RowReplayBytes*int(b.rows))
 		b.x.Work.Payload += uint64(b.ledger.Replaced() / replacedPerByte)
 	}
+	b.x.Work.Payload += uint64(b.payload)
 	b.x.Work.Rows += b.rows
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++

@@ -69,25 +69,6 @@ func (b *Block) saveIndex(k *replicated.Index) {
 	b.catalogLeaves.Set(units.CatalogKey(k.Def.ID, catalog.LeafIndexFill), leaf)
 }
 
-// applyRows writes the net changes of a stored relation to the ledger and updates its indexes. It
-// returns the number of index entries changed.
-func (b *Block) applyRows(id uint32, net []state.Change) (changed int) {
-	u, changed := b.x.RowsOf(id), b.applyBlinded(id, net)
-	list := b.x.Indexes[id]
-	if len(list) == 0 || len(net) == 0 {
-		b.apply(u, net)
-		return changed
-	}
-	m := index.NewMoves(b.x.Relations[id].Def, b.x.Decoder(id), net, b.ledger.Reader(u))
-	b.apply(u, net)
-	for _, k := range list {
-		moved := m.Of(k.Def, k.Limit())
-		changed += len(moved)
-		b.apply(units.Index(k.Def.ID), moved)
-	}
-	return changed
-}
-
 // fillIndexes advances the backfills of indexes in id order, using the backfill budget that views
 // have left. It runs after the block's last write to rows. Every chunk but the last is charged in
 // full.
@@ -124,7 +105,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	})
 	def := b.x.Relations[k.Def.Of].Def
 	entries := index.Fill(def, k.Def, b.x.Decoder(def.ID), rows)
-	b.apply(units.Index(k.Def.ID), entries)
+	b.applyFilled(treeWrite{units.Index(k.Def.ID), entries}, int64(len(rows)))
 	b.fillLeft -= int64(limit)
 	if metered {
 		b.fillLeft -= size / replicated.FillRowBytes

@@ -245,6 +245,7 @@ func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.B
 // advance advances the watermarks of the producer and the stream.
 func (e *appendEffect) advance(b *Block) {
 	idle := b.x.IdleMicros(e.batch.Lane.Writer)
+	b.x.Advanced = append(b.x.Advanced, e.rel.Def.ID)
 	if b.x.Rules.EventTime {
 		e.rel.Producers.Accept(window.Append{
 			Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,

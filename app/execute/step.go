@@ -1,9 +1,6 @@
 package execute
 
 import (
-	"maps"
-	"slices"
-
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/internal/invariant"
@@ -13,36 +10,37 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
-	"weir/stream/window"
 )
 
 // flush ends the current segment. The engine runs one step over its deltas, and the net changes of
 // each view are written to the ledger. It does nothing if there are no deltas, no watermark has
 // advanced and no row of a temporal filter is due.
 func (b *Block) flush() {
-	used := b.watermarks()
-	if b.applying { // the rest of the transaction was classified against the earlier watermarks
-		used = nil
-	}
-	if len(b.segment) == 0 && maps.EqualFunc(used, b.x.Used, slices.Equal) && !b.x.Engine.Due(b.now) {
+	if moved := b.updateWatermarks(); !moved && len(b.segment) == 0 && !b.x.Engine.Due(b.now) {
 		return
 	}
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.MeteredPatterns,
-		Wide: b.x.Rules.WideRows, Deltas: b.segment, Watermarks: used, Relations: b.x.BlockRows(b.ledger),
-		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
+		Wide: b.x.Rules.WideRows, Deltas: b.segment, Relations: b.x.BlockRows(b.ledger),
+		Watermarks: b.pendingMarks,
+		CallWork:   replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
 	if b.x.Rules.CallWork {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
 	seg.Metered, seg.SkipIdle = b.x.Rules.MeteredExecution, b.x.Rules.BudgetsByUse
 	seg.Indexes = b.copiesOf
+	writes := map[uint32]rowWrites{}
+	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
+		writes[v.ID] = b.viewWrites(v)
+		return b.pageWork(limit, writes[v.ID].trees...)
+	}
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	for i := range res.Views {
-		indexed := b.applyView(&res.Views[i])
-		if v := &res.Views[i]; !v.Filling {
-			b.charge(v, indexed)
+		v := &res.Views[i]
+		if b.applyView(v, writes[v.ID]); !v.Filling {
+			b.charge(v, writes[v.ID].indexed)
 		}
 	}
 	b.x.Engine.Accept()
@@ -51,7 +49,7 @@ func (b *Block) flush() {
 	}
 	b.viewsPanicked(res.Panics)
 	b.suspendOverBudget(res)
-	b.x.Used = used
+	b.pendingMarks = map[uint32][]int64{}
 	b.segment = map[uint32][]*batch.Batch{}
 }
 
@@ -81,29 +79,6 @@ func (b *Block) stageUnread(stream uint32) {
 // statements.
 func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
-// watermarks returns the effective watermarks of all streams.
-func (b *Block) watermarks() map[uint32][]int64 {
-	out := map[uint32][]int64{}
-	b.x.Marked(func(r *replicated.Relation) { out[r.Marked] = b.watermarksOf(r) })
-	return out
-}
-
-// watermarksOf returns the effective watermarks of a stream, capped at block time. An idle stream's
-// watermark follows block time only if a view reads the stream, because only the steps of views are
-// metered.
-func (b *Block) watermarksOf(r *replicated.Relation) []int64 {
-	if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
-		return window.Capped(r.Producers.At(b.now), b.now)
-	}
-	return window.Capped(r.Producers.Uncapped(), b.now)
-}
-
-// Tick fires the idle timeouts that are due at this block's time. It runs before the first
-// transaction, so that results do not depend on how transactions were divided into blocks.
-func (b *Block) Tick() {
-	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
-}
-
 // apply writes the net changes of a unit to the ledger.
 func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	if len(net) == 0 {
@@ -114,7 +89,9 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	b.changed = true
 	if b.x.Rules.MeteredExecution { // large entries stay in memory until the checkpoint, like payloads
 		for i := range net {
-			b.payload += max(0, len(net[i].Key)+len(net[i].Value)-rowBytes)
+			size := len(net[i].Key) + len(net[i].Value)
+			b.payload += max(0, size-rowBytes)
+			b.written += size + entryOverhead
 		}
 	}
 }

@@ -179,18 +179,14 @@ func (b *Block) putDefinition(def *catalog.Relation) {
 	}
 }
 
-// applyView writes the net changes of one view to the ledger, and returns the number of index
-// entries changed.
-func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
-	indexed = b.applyRows(v.ID, v.Changes)
+// applyView writes the net changes of one view to the ledger. w is its viewWrites.
+func (b *Block) applyView(v *engine.ViewResult, w rowWrites) {
+	b.applyWrites(w)
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
 	}
 	b.recordWatermark(v)
 	b.countLeftOut(v.ID, uint64(v.LeftOut))
-	if v.ErrorsID != 0 {
-		b.applyRows(v.ErrorsID, v.ErrorChanges)
-	}
 	if v.ErrorCount != 0 {
 		st := b.x.Status[v.ID]
 		before := st.ErrorCount
@@ -198,7 +194,6 @@ func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 		b.failuresChanged = b.failuresChanged || before == 0 || st.ErrorCount == 0
 		b.x.Touched[v.ID] = true
 	}
-	return indexed
 }
 
 // suspend suspends a view and its dependents. Their rows are kept.
@@ -234,7 +229,7 @@ func (b *Block) resume(id uint32) {
 func (b *Block) clear(id uint32) {
 	o := replicated.NewOverlay(b.ledger.Reader(b.x.RowsOf(id)))
 	writeset.ClearPrefix(o, []byte{units.Tag})
-	b.applyRows(id, o.Net())
+	b.applyWrites(b.writesOf(id, o.Net()))
 }
 
 // saveStatuses writes the status leaves that the block has changed.

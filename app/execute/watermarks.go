@@ -1,13 +1,20 @@
 package execute
 
 import (
+	"maps"
+	"slices"
+
 	"weir/app/entries"
+	"weir/app/replicated"
+	"weir/internal/invariant"
 	"weir/stream/catalog"
+	"weir/stream/window"
 )
 
 // AdvanceWatermark implements ddl.Block. Views see the new watermark in the next step.
 func (b *Block) AdvanceWatermark(stream uint32, k int, to int64) {
 	b.x.Relations[stream].Producers[k].Raise(to)
+	b.x.Advanced = append(b.x.Advanced, stream)
 }
 
 // configureWatermarks applies the delays and the idle timeout of a stream's new definition.
@@ -15,4 +22,58 @@ func (b *Block) configureWatermarks(def *catalog.Relation) {
 	for k, p := range b.x.Relations[def.ID].Producers {
 		p.Configure(entries.WatermarkConfig(def, k), b.now)
 	}
+}
+
+// updateWatermarks brings State.Used and pendingMarks up to date, and reports whether a watermark
+// has changed. It runs before every transaction with a statement, so it visits all streams only
+// once for each block and catalog.
+func (b *Block) updateWatermarks() (moved bool) {
+	advanced, before := b.x.Advanced, b.x.Used
+	b.x.Advanced = nil
+	switch {
+	case b.applying: // the rest of the transaction was classified against the earlier watermarks
+		b.x.Used, b.pendingMarks, b.marksCatalog = nil, nil, nil
+		return len(before) > 0
+	case b.marksCatalog != b.x.Catalog || !b.x.Rules.EventTime: // older versions step within DDL
+		b.x.Used, b.marksCatalog = b.watermarks(), b.x.Catalog
+		b.pendingMarks = b.x.Used
+		return !maps.EqualFunc(before, b.x.Used, slices.Equal)
+	}
+	for _, id := range advanced {
+		r := b.x.Relations[id]
+		if r == nil || r.Producers == nil {
+			continue
+		}
+		if marks := b.watermarksOf(r); !slices.Equal(marks, b.x.Used[r.Marked]) {
+			b.x.Used[r.Marked], b.pendingMarks[r.Marked], moved = marks, marks, true
+		}
+	}
+	if invariant.Expensive {
+		invariant.Check(maps.EqualFunc(b.watermarks(), b.x.Used, slices.Equal),
+			"a watermark has changed without an entry in Advanced")
+	}
+	return moved
+}
+
+// watermarks returns the effective watermarks of all streams.
+func (b *Block) watermarks() map[uint32][]int64 {
+	out := map[uint32][]int64{}
+	b.x.Marked(func(r *replicated.Relation) { out[r.Marked] = b.watermarksOf(r) })
+	return out
+}
+
+// watermarksOf returns the effective watermarks of a stream, capped at block time. An idle stream's
+// watermark follows block time only if a view reads the stream, because only the steps of views are
+// metered.
+func (b *Block) watermarksOf(r *replicated.Relation) []int64 {
+	if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
+		return window.Capped(r.Producers.At(b.now), b.now)
+	}
+	return window.Capped(r.Producers.Uncapped(), b.now)
+}
+
+// Tick fires the idle timeouts that are due at this block's time. It runs before the first
+// transaction, so that results do not depend on how transactions were divided into blocks.
+func (b *Block) Tick() {
+	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
 }

@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 19 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 20 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -156,7 +156,7 @@ type Rules struct {
 	// Policies: a policy restricts a role to its own rows, which can be proven in a blinded tree.
 	Policies bool
 	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
-	// that it is not charged for. Copied leaves count towards the next checkpoint.
+	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
 	BoundedLeaves bool
 }
 

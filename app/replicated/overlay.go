@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/btree"
 
+	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/state"
 )
@@ -35,6 +36,7 @@ type Overlay struct {
 	gaps    *btree.BTreeG[gap] // disjoint; may be nil
 
 	budget **batch.Budget // see ChargeTo
+	paths  *tree.PathSet  // see MeterPages; not rolled back, since a rejected write has paid too
 }
 
 // write is an undo log record, with the previous value of a key.
@@ -55,6 +57,21 @@ func NewOverlay(base state.Reader) *Overlay {
 // ChargeTo charges each read and write to the budget that *budget points to at that time, if it is
 // metered.
 func (o *Overlay) ChargeTo(budget **batch.Budget) { o.budget = budget }
+
+// MeterPages makes writes pay for the pages of base that they will copy, once for each page.
+// Temporary tables and the rows of a light node have no pages.
+func (o *Overlay) MeterPages() {
+	if t, ok := o.base.(*tree.Tree); ok {
+		o.paths = t.NewPathSet()
+	}
+}
+
+// ChargePages charges for the pages that a write to key will copy.
+func (o *Overlay) ChargePages(key []byte) {
+	if o.paths != nil && o.metered() {
+		o.charge(0, o.paths.Add(key))
+	}
+}
 
 func (o *Overlay) metered() bool { return o.budget != nil && (*o.budget).Meters() }
 
@@ -142,6 +159,7 @@ func (o *Overlay) beginWrite(key, value []byte) (follows bool) {
 			work = RewriteWork
 		}
 		o.charge(work, batch.StoredByteWeight*int64(len(key)+len(value)))
+		o.ChargePages(key)
 	}
 	o.size += cost(len(key), value)
 	return follows
@@ -151,6 +169,7 @@ func (o *Overlay) beginWrite(key, value []byte) (follows bool) {
 // write is applied lazily, on the next access. The overlay retains both key and value.
 func (o *Overlay) Queue(key, value []byte) {
 	o.charge(IndexWork, batch.StoredByteWeight*int64(len(key)+len(value)))
+	o.ChargePages(key)
 	o.size += cost(len(key), value)
 	o.queued, o.ascending = append(o.queued, queuedWrite{key, value}), false
 }

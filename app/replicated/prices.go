@@ -27,6 +27,9 @@ const (
 // index is backfilled or a new constraint is validated under metered execution.
 const FillRowBytes = 256
 
+// FillRowWork is the work of copying pages that counts as one row towards backfill_rows.
+const FillRowWork = 8
+
 // CallWeight is the work that a metered transaction is charged for one unit of function calls.
 const CallWeight = 2
 

@@ -7,7 +7,7 @@ import (
 )
 
 // OpenProducers visits, in order, a role's open producers, which hold back their streams'
-// watermarks. visit may close them.
+// watermarks.
 func (x *State) OpenProducers(
 	role string, visit func(stream uint32, p *window.Producers, producer string),
 ) {
@@ -29,7 +29,10 @@ func (r *Relation) openProducers(role string, visit func(p *window.Producers, pr
 // CloseProducers closes a role's producers on one stream, or on all streams if stream is 0.
 func (x *State) CloseProducers(role string, stream uint32) {
 	closeAll := func(r *Relation) {
-		r.openProducers(role, func(p *window.Producers, name string) { p.Close(name) })
+		r.openProducers(role, func(p *window.Producers, name string) {
+			p.Close(name)
+			x.Advanced = append(x.Advanced, r.Def.ID)
+		})
 	}
 	if stream == 0 {
 		x.Marked(closeAll)
@@ -41,6 +44,7 @@ func (x *State) CloseProducers(role string, stream uint32) {
 // OpenWriters opens the producers that a grant names, so that the stream's watermark waits for
 // them.
 func (x *State) OpenWriters(stream uint32, role string, writers []string, now int64) {
+	x.Advanced = append(x.Advanced, stream)
 	for _, w := range writers {
 		x.Relations[stream].Producers.Grant(logrows.Producer(role, w), now, x.IdleMicros(w))
 	}

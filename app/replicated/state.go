@@ -53,6 +53,7 @@ type State struct {
 	droppedStates []ledger.Unit      // operator states that the block has dropped
 	Touched       map[uint32]bool    // statuses that the block has changed
 	Used          map[uint32][]int64 // watermarks of the last step
+	Advanced      []uint32           // streams whose producers have changed since
 }
 
 // Relation is a catalog relation, with the structures needed to validate and encode its rows.
@@ -173,13 +174,13 @@ type Work struct {
 // journalShare is the journal size, as a multiple of checkpoint_work, that triggers a checkpoint.
 const journalShare = 4
 
-// rowWork is the replay cost of one row, expressed in payload bytes. It was measured as 0.4 µs on a
+// RowReplayBytes is the replay cost of one row, in payload bytes. It was measured as 0.4 µs on a
 // machine that replays the default checkpoint_work in one second.
-const rowWork = 24
+const RowReplayBytes = 24
 
 // Due reports whether a checkpoint is due.
 func (w Work) Due(p auth.Parameters) bool {
-	return w.Payload+rowWork*w.Rows >= p.CheckpointWork || w.Blocks >= p.CheckpointBlocks ||
+	return w.Payload+RowReplayBytes*w.Rows >= p.CheckpointWork || w.Blocks >= p.CheckpointBlocks ||
 		w.Journal/journalShare >= p.CheckpointWork
 }
 

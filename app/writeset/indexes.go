@@ -49,9 +49,18 @@ func (s *State) KeyRanges(p plan.Node, relation uint32) (out []table.KeyRange) {
 
 // Indexes returns the fully backfilled indexes of a relation.
 func (s *State) Indexes(relation uint32) []*catalog.Index {
+	return s.indexesWhere(relation, func(k *replicated.Index) bool { return !k.Filling })
+}
+
+// PartlyFilledIndexes returns the indexes of a relation whose backfill has begun and not finished.
+func (s *State) PartlyFilledIndexes(relation uint32) []*catalog.Index {
+	return s.indexesWhere(relation, func(k *replicated.Index) bool { return len(k.Limit()) > 0 })
+}
+
+func (s *State) indexesWhere(relation uint32, keep func(*replicated.Index) bool) []*catalog.Index {
 	var out []*catalog.Index
 	for _, k := range s.X.Indexes[relation] {
-		if !k.Filling && (s.catalog == nil || s.catalog.IndexByID(k.Def.ID) != nil) {
+		if keep(k) && (s.catalog == nil || s.catalog.IndexByID(k.Def.ID) != nil) {
 			out = append(out, k.Def)
 		}
 	}

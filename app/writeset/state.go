@@ -152,6 +152,9 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 	if o == nil {
 		o = replicated.NewOverlay(s.reader(u))
 		o.ChargeTo(&s.Budget)
+		if s.X.Rules.BoundedLeaves && u != units.System(u[0]) {
+			o.MeterPages()
+		}
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
 	}
 	return o

@@ -11,12 +11,7 @@ import (
 // $L is a literal of 60 KB.
 func lastBlock(t *testing.T, texts ...string) Block {
 	t.Helper()
-	n, err := newNetwork(10)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.app.Close() })
-	r := &run{network: n}
+	r := newRun(t, 10)
 	for _, text := range append([]string{
 		strings.Join(schema, ";"),
 		"INSERT INTO t SELECT g, g, g, 'x' || g FROM generate_series(1, 1000) g;" +

@@ -1,6 +1,7 @@
 package blockfuzz
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -32,6 +33,12 @@ func Run(p Program, scale int) ([]Block, error) {
 		return nil, err
 	}
 	r := &run{network: n, Generator: NewGenerator()}
+	blocks, err := r.execute(p)
+	return blocks, errors.Join(err, r.app.Close())
+}
+
+// execute creates the schema and runs a program.
+func (r *run) execute(p Program) ([]Block, error) {
 	r.add(schema, true)
 	if err := r.flush(); err != nil {
 		return nil, err
@@ -57,7 +64,7 @@ func Run(p Program, scale int) ([]Block, error) {
 		}
 		r.now = r.now.Add(25 * time.Minute)
 	}
-	return r.blocks, r.app.Close()
+	return r.blocks, nil
 }
 
 // prepare creates the relations that only some kinds need.

@@ -1,0 +1,82 @@
+package execute
+
+import (
+	"math"
+
+	"weir/app/blind"
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/ledger"
+	"weir/stream/batch"
+	"weir/stream/engine"
+	"weir/stream/index"
+	"weir/stream/state"
+)
+
+// treeWrite is a batch of net changes for one tree.
+type treeWrite struct {
+	unit ledger.Unit
+	net  []state.Change
+}
+
+// rowWrites holds the changes of stored rows for all trees that have a copy of them. They are
+// computed first, so that their cost is known before any page is copied.
+type rowWrites struct {
+	trees   []treeWrite
+	indexed int // the number of index entries that they count as
+}
+
+// writesOf returns the writes for the net changes of a stored relation.
+func (b *Block) writesOf(id uint32, net []state.Change) (w rowWrites) {
+	if len(net) == 0 {
+		return w
+	}
+	rows := b.x.RowsOf(id)
+	w.trees = append(w.trees, treeWrite{rows, net})
+	if blinded, n := b.blindedWrite(id, net); n > 0 {
+		w.trees, w.indexed = append(w.trees, blinded), blind.Weight*n
+	}
+	if list := b.x.Indexes[id]; len(list) > 0 {
+		m := index.NewMoves(b.x.Relations[id].Def, b.x.Decoder(id), net, b.ledger.Reader(rows))
+		for _, k := range list {
+			moved := m.Of(k.Def, k.Limit())
+			w.trees = append(w.trees, treeWrite{units.Index(k.Def.ID), moved})
+			w.indexed += len(moved)
+		}
+	}
+	return w
+}
+
+// viewWrites returns the writes for the rows and errors of a view's step.
+func (b *Block) viewWrites(v *engine.ViewResult) rowWrites {
+	w := b.writesOf(v.ID, v.Changes)
+	if v.ErrorsID != 0 {
+		w.trees = append(w.trees, b.writesOf(v.ErrorsID, v.ErrorChanges).trees...)
+	}
+	return w
+}
+
+func (b *Block) applyWrites(w rowWrites) {
+	for _, t := range w.trees {
+		b.apply(t.unit, t.net)
+	}
+}
+
+// pageWork returns the work of copying the pages that the writes change, or any amount above limit
+// if it exceeds that.
+func (b *Block) pageWork(limit int64, writes ...treeWrite) (work int64) {
+	if !b.x.Rules.BoundedLeaves {
+		return 0
+	}
+	for _, t := range writes {
+		work += b.ledger.Footprint(t.unit, t.net, (limit-work+1)*batch.UnitBytes) / batch.UnitBytes
+	}
+	return work
+}
+
+// applyFilled writes a chunk of the backfill of an index or a blinded tree. The chunk has already
+// been charged as the given number of rows, and is charged more if its pages cost more.
+func (b *Block) applyFilled(w treeWrite, charged int64) {
+	b.fillLeft -= max(0, b.pageWork(math.MaxInt32, w)/replicated.FillRowWork-charged)
+	b.apply(w.unit, w.net)
+}

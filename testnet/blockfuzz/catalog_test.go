@@ -1,0 +1,122 @@
+package blockfuzz
+
+import (
+	"flag"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"weir/stream/catalog"
+)
+
+var tenants = flag.Int("tenants", 0, "the size of TestSweepOfLargeCatalog; 0 skips it")
+
+// tenant defines objects that no kind uses.
+const tenant = `CREATE STREAM zs$I (ts timestamptz, WATERMARK FOR ts AS ts);
+	CREATE TABLE zt$I (id serial PRIMARY KEY, a int REFERENCES zt$I, ts timestamptz)
+		WITH (history = true);
+	CREATE INDEX ON zt$I (ts); CREATE VIEW zp$I AS SELECT * FROM zt$I;
+	CREATE MATERIALIZED VIEW zv$I AS SELECT * FROM zt$I WHERE ts < now();
+	CREATE FUNCTION zf$I(n int) RETURNS int LANGUAGE sql IMMUTABLE RETURN n;
+	CREATE ROLE zr$I; GRANT SELECT ON zt$I TO zr$I`
+
+func newRun(t *testing.T, scale uint64) *run {
+	t.Helper()
+	n, err := newNetwork(scale)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.app.Close() })
+	return &run{network: n, Generator: NewGenerator()}
+}
+
+// try executes a block with a transaction for each text.
+func (r *run) try(t *testing.T, texts ...string) *Block {
+	t.Helper()
+	for _, text := range texts {
+		r.add(strings.Split(text, ";"), false)
+	}
+	if err := r.flush(); err != nil {
+		t.Fatal(err)
+	}
+	return &r.blocks[len(r.blocks)-1]
+}
+
+// must is like try, but fails if a transaction is rejected.
+func (r *run) must(t *testing.T, texts ...string) *Block {
+	t.Helper()
+	b := r.try(t, texts...)
+	for i := range b.Txs {
+		if rej := b.Txs[i].Rejected; rej != nil {
+			t.Fatalf("%.200s: %v", texts[i], rej)
+		}
+	}
+	return b
+}
+
+func (r *run) addTenants(t *testing.T, n int) {
+	for i := range n {
+		r.must(t, strings.ReplaceAll(tenant, "$I", strconv.Itoa(i)))
+	}
+}
+
+// dropFrom drops the tables and streams from an id on, with their dependents.
+func (r *run) dropFrom(t *testing.T, id uint32) {
+	r.restricted, r.view = false, "t"
+	for _, def := range r.app.Snapshot().Catalog.All() {
+		word := map[catalog.Kind]string{catalog.Table: "TABLE", catalog.Stream: "STREAM"}[def.Kind]
+		if def.ID >= id && word != "" {
+			r.must(t, "DROP "+word+" IF EXISTS "+def.Name+" CASCADE")
+		}
+	}
+}
+
+func TestTransactionsDoNotVisitIdleStreamsAndHistories(t *testing.T) {
+	r := newRun(t, 1)
+	r.must(t, schema...)
+	inserts := slices.Repeat([]string{"INSERT INTO k (id) VALUES (1)"}, 400)
+	r.must(t, inserts...)
+	few := r.must(t, inserts...).Allocated
+	r.addTenants(t, 100)
+	if many := r.must(t, inserts...).Allocated; many > few+1<<20 {
+		t.Errorf("the block allocates %d KiB, but %d KiB without idle relations", many>>10, few>>10)
+	}
+}
+
+// TestSweepOfLargeCatalog tries every kind beside thousands of idle objects, both in one
+// transaction and in many. Creating the objects takes a minute, so the kinds share a network.
+func TestSweepOfLargeCatalog(t *testing.T) {
+	if *tenants == 0 {
+		t.Skip("it takes minutes: pass -tenants 500")
+	}
+	r := newRun(t, 1)
+	r.addTenants(t, *tenants)
+	first := r.app.Snapshot().Catalog.NextID()
+	for i, k := range allKinds {
+		if uint64(i+1) < *firstSeed {
+			continue
+		}
+		p := Program{
+			{"typed rows", table, other, 4, 4, 2, 1, NewBlock},
+			{"typed rows", stream, other, 4, 4, 2, 1, SameBlock},
+			{"all columns", table, other, 4, 4, 2, 1, NewBlock},
+			{k.name, table, other, 4, 4, 2, 4, OneTx},
+			{k.name, table, other, 4, 4, 2, 400, NewBlock},
+		}
+		var f Finding
+		for run := 0; run == 0 || run < 2 && f.Failed(); run++ {
+			blocks, err := r.execute(p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if f = worstOf(p, blocks, 1); f.Failed() {
+				f = worstOf(p, blocks, slowdown())
+			}
+			r.dropFrom(t, first)
+		}
+		if t.Logf("seed %d, %s: %v", i+1, k.name, &f.Block); f.Failed() {
+			t.Errorf("%v", &f)
+		}
+	}
+}
