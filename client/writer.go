@@ -145,6 +145,9 @@ func (w *Writer) LastSeq() uint64 { return w.seq }
 
 // Fitting is how many rows like the last ones a batch should have, at most most.
 func (w *Writer) Fitting(most int) int {
+	if advised := w.schema.Relation.BatchRows; advised > 0 {
+		most = min(most, advised)
+	}
 	if w.full > 0 {
 		return min(most, w.full)
 	}

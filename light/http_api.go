@@ -118,6 +118,7 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 		return nil, unknownRelation(name)
 	}
 	out := answers.Relation(def)
+	out.BatchRows = session.BatchRows(s.Catalog(), def, s.TxLimits())
 	return &out, nil
 }
 

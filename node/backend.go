@@ -210,6 +210,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 		}
 	}
 	out := answers.Relation(def)
+	out.BatchRows = session.BatchRows(s.Catalog, def, s.TxLimits())
 	return &out, nil
 }
 

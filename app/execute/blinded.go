@@ -186,6 +186,7 @@ func (t *blindedTree) fenceRoles(roles []state.Change) {
 }
 
 func (t *blindedTree) fence(keys []value.Datum) {
-	t.b.fillLeft -= fenceRows * int64(len(keys))
-	t.b.apply(t.unit, t.secret.Fences(keys))
+	rows := fenceRows * int64(len(keys))
+	t.b.fillLeft -= rows
+	t.b.applyFilled(treeWrite{t.unit, t.secret.Fences(keys)}, rows)
 }

@@ -15,7 +15,7 @@ func (t *Txn) MarkWithWork() (undo func()) {
 	m, budget := t.s.Mark(), *t.s.Budget
 	return func() {
 		t.s.Undo(m)
-		*t.s.Budget = budget
+		t.s.Refund(budget)
 	}
 }
 

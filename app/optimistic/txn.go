@@ -136,7 +136,7 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 	}
 	if res, rej = t.run(stmt, from); rej != nil {
 		if tx.ShownError(rej) == nil { // it will not be sent, so it costs validators nothing
-			*t.s.Budget = before
+			t.s.Refund(before)
 		}
 		return nil, rej
 	}

@@ -36,7 +36,7 @@ type Overlay struct {
 	gaps    *btree.BTreeG[gap] // disjoint; may be nil
 
 	budget **batch.Budget // see ChargeTo
-	paths  *tree.PathSet  // see MeterPages; not rolled back, since a rejected write has paid too
+	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget
 }
 
 // write is an undo log record, with the previous value of a key.

@@ -15,8 +15,8 @@ func TestCheckpointDue(t *testing.T) {
 	}{
 		{Work{Payload: 999, Blocks: 49, Journal: journalShare*1000 - 1}, false},
 		{Work{Payload: 1000}, true},
-		{Work{Payload: 1000 - 10*rowWork - 1, Rows: 10}, false},
-		{Work{Payload: 1000 - 10*rowWork, Rows: 10}, true},
+		{Work{Payload: 1000 - 10*RowReplayBytes - 1, Rows: 10}, false},
+		{Work{Payload: 1000 - 10*RowReplayBytes, Rows: 10}, true},
 		{Work{Blocks: 50}, true},
 		{Work{Journal: journalShare * 1000}, true},
 	} {

@@ -152,12 +152,25 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 	if o == nil {
 		o = replicated.NewOverlay(s.reader(u))
 		o.ChargeTo(&s.Budget)
-		if s.X.Rules.BoundedLeaves && u != units.System(u[0]) {
-			o.MeterPages()
-		}
+		s.meterPages(u, o)
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
 	}
 	return o
+}
+
+func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
+	if s.X.Rules.BoundedLeaves && u != units.System(u[0]) {
+		o.MeterPages()
+	}
+}
+
+// Refund restores an earlier budget, for undone statements that a session will not send. All pages
+// are then charged anew, since validators will not have seen them paid for.
+func (s *State) Refund(to batch.Budget) {
+	*s.Budget = to
+	for i, o := range s.order {
+		s.meterPages(s.units[i], o)
+	}
 }
 
 // System returns the overlay of a system unit.

@@ -297,6 +297,9 @@ type Relation struct {
 	Storage uint64 `json:"storage,omitempty"`
 	// Corrections: it is a stream whose rows can be retracted, so its changes are not only insertions.
 	Corrections bool `json:"corrections,omitempty"`
+	// BatchRows, if set, is the number of rows beyond which a batch may need more work than a block
+	// has, because of the table's indexes and constraints.
+	BatchRows int `json:"batch_rows,omitempty"`
 }
 
 // Lane is the state of one (role, writer, relation). A lane that never was has LastSeq 0.

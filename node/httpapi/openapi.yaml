@@ -639,6 +639,7 @@ components:
         key: { type: [array, "null"], items: { type: integer }, description: "Indexes into `columns`." }
         storage: { type: integer, description: "Changes when the relation is truncated." }
         corrections: { type: boolean, description: "The stream's rows can be retracted." }
+        batch_rows: { type: integer, description: "A batch with more rows may need more work than a block has." }
     RelationColumn:
       type: object
       required: [name, type, not_null]

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -175,4 +176,25 @@ func TestFewRowsThatExceedABlockAreMerged(t *testing.T) {
 		t.Errorf("a duplicate key: %v", err)
 	}
 	c.ask("31000 31000", "SELECT concat_ws(' ', count(v), (TABLE total)) FROM t")
+}
+
+// The series first pays for the leaves, and is then refunded because it becomes a load.
+func TestSeriesOfScatteredInsertsCommits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	c := connectTo(t, nodetest.Start(t, smallBlocks))
+	c.run("CREATE TABLE t (id int PRIMARY KEY, v text)")
+	c.tagged("INSERT 0 12000",
+		"INSERT INTO t SELECT 2 * i, repeat('x', 1000) FROM generate_series(1, 12000) i")
+	c.run("BEGIN")
+	for first := 0; first < 3000; first += 100 {
+		var rows []string
+		for i := first; i < first+100; i++ {
+			rows = append(rows, fmt.Sprintf("(%d, '%0100d')", 8*i+1, i))
+		}
+		c.run("INSERT INTO t VALUES " + strings.Join(rows, ","))
+	}
+	c.run("COMMIT")
+	c.ask("15000", "SELECT count(*)::text FROM t")
 }

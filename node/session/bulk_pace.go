@@ -4,8 +4,6 @@ import (
 	"time"
 
 	"weir/app/dml"
-	"weir/app/tx"
-	"weir/stream/catalog"
 )
 
 const (
@@ -14,20 +12,7 @@ const (
 	// maxSlowdown is how many times longer than the fastest part a part may take, while other clients
 	// are writing, before the parts are made smaller.
 	maxSlowdown = 2
-	// scatteredWork is about the work of a write that copies a full leaf and its parent.
-	scatteredWork = 50
 )
-
-// maxPartRows returns the size up to which a part fits into the half of a block's work that it can
-// get, however its keys are scattered.
-func maxPartRows(def *catalog.Relation, lim tx.Limits) int {
-	rows := uint64(lim.BatchRows)
-	if lim.Rules.BoundedLeaves {
-		trees := uint64(1 + len(def.Uniques) + len(def.References))
-		rows = max(1, min(rows, lim.Work/2/(trees*scatteredWork)))
-	}
-	return int(rows)
-}
 
 // partSizer adapts the number of rows in a part, so that blocks stay fast for other writers. The
 // latency of a part grows slowly with its size at first, and then in proportion to the validators'

@@ -29,8 +29,6 @@ const (
 	minBulkSeriesStatements = 1024
 	// maxBulkRowBytes limits the rows that a series holds. Exceeding it fails with SQLSTATE 53200.
 	maxBulkRowBytes = 512 << 20
-	// insertRowWork is a generous estimate of the work of binding and inserting one row.
-	insertRowWork = 64
 )
 
 // BulkInserter is implemented by a LocalTxn whose INSERT statements can become bulk loads.
@@ -93,10 +91,10 @@ func insertBytes(text string, args []value.Datum) int {
 
 // exceedsTxn reports whether a plain insert of the given size brings a transaction that has used
 // the given work close to one of its limits.
-func (q *txnBuffer) exceedsTxn(st *sql.Insert, bytes int, work uint64) bool {
+func (q *txnBuffer) exceedsTxn(state State, st *sql.Insert, bytes int, work uint64) bool {
 	return q.size+bytes > q.Limits.HeaderBytes-headerReserve ||
 		q.operations > q.Limits.Operations*3/4 ||
-		work+uint64(len(st.Rows))*insertRowWork > q.Limits.Work*3/4
+		work+uint64(len(st.Rows))*insertRowWork(state, st.Target) > q.Limits.Work*3/4
 }
 
 // needsBulkLoad reports whether a statement is a plain insert that is too large to be a transaction
@@ -107,7 +105,7 @@ func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool
 		return false
 	}
 	q := txnBuffer{Limits: state.TxLimits()}
-	return len(st.Rows) > 1 && q.exceedsTxn(st, bytes, 0)
+	return len(st.Rows) > 1 && q.exceedsTxn(state, st, bytes, 0)
 }
 
 // insertInSeries executes a plain insert of an open transaction, by run unless its rows are kept
@@ -132,14 +130,14 @@ func (s *session) insertInSeries(
 	}
 	series.bytes += bytes
 	long := series.bytes >= minBulkSeriesBytes || len(series.ran) >= minBulkSeriesStatements
-	full := q.exceedsTxn(st, bytes, local.Work()) || local.Size() > maxTxnBytes/2
+	full := long && (q.exceedsTxn(local, st, bytes, local.Work()) || local.Size() > maxTxnBytes/2)
 	switch tag = commandTag(st, int64(len(st.Rows))); {
 	case series.tables != nil:
 		if kept, err := s.keepRows(ctx, t, series, seriesInsert{Insert: st}); kept || err != nil {
 			return tag, false, err
 		}
 		return "", true, s.endSeries(ctx, out)
-	case !series.pinned && (force || long && full):
+	case !series.pinned && (force || full):
 		if kept, err := s.convertSeries(ctx, t, st); kept || err != nil {
 			return tag, false, err
 		}

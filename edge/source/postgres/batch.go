@@ -166,6 +166,14 @@ func (s *session) commit(ctx context.Context, end pglogrepl.LSN) error {
 	if err := s.flushIfFull(ctx); err != nil {
 		return err
 	}
+	// Transactions are combined only up to the batch size that their tables advise.
+	rows := len(s.done.changes) + len(s.open.changes)
+	tooMany := func(t *table) bool { return t.w.Fitting(rows) < rows }
+	if slices.ContainsFunc(s.done.touched, tooMany) || slices.ContainsFunc(s.open.touched, tooMany) {
+		if err := s.send(ctx); err != nil {
+			return err
+		}
+	}
 	if len(s.open.touched) > 0 && len(s.done.touched) == 0 {
 		s.first = time.Now()
 	}

@@ -43,7 +43,7 @@ func newFixture(t *testing.T) *fixture {
 }
 
 // newFixtureOf starts a major version of PostgreSQL, and a network with a protocol version.
-func newFixtureOf(t *testing.T, major int, version uint32) *fixture {
+func newFixtureOf(t *testing.T, major int, version uint32, edits ...func(*auth.Genesis)) *fixture {
 	t.Helper()
 	t.Parallel() // the tests mostly wait
 	w := &fixture{T: t, server: server.StartVersion(t, major, "wal_level=logical", "fsync=off")}
@@ -52,8 +52,8 @@ func newFixtureOf(t *testing.T, major int, version uint32) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := nodetest.Start(t, nodetest.Signs(key.Private),
-		func(g *auth.Genesis) { g.ProtocolVersion = version })
+	n := nodetest.Start(t, append(edits, nodetest.Signs(key.Private),
+		func(g *auth.Genesis) { g.ProtocolVersion = version })...)
 	if w.weir, err = pgx.Connect(t.Context(), n.DSN("weir")); err != nil {
 		t.Fatal(err)
 	}
@@ -279,6 +279,15 @@ func (w *fixture) inNetwork(sql string) {
 	if _, err := w.weir.PgConn().Exec(w.Context(), sql).ReadAll(); err != nil {
 		w.Fatalf("%s: %v", sql, err)
 	}
+}
+
+func TestIndexesOfAReplicaDoNotStopItsCopy(t *testing.T) {
+	w := newFixtureOf(t, 15, 3, func(g *auth.Genesis) { g.Parameters.BlockWork = 150_000 })
+	const create = "CREATE TABLE t (id int PRIMARY KEY, v text);"
+	w.exec(create + "INSERT INTO t SELECT i, md5(i::text) FROM generate_series(1, 9000) i")
+	w.inNetwork(create + strings.Repeat("CREATE INDEX ON t (v);", 10))
+	w.start("")
+	w.awaitEqual("SELECT count(*), max(v) FROM t")
 }
 
 // TestKills repeatedly kills the database, the network and the gateway while transactions transfer
