@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -31,7 +32,9 @@ func TestPartsUnpackWithinLimit(t *testing.T) {
 		col.AppendBytes([]byte(strings.Repeat("x", 1000)))
 	}
 	var sent parts
-	target := &bulkTarget{types: []value.Type{text}, payloadIndex: []int{0}, sequential: true}
+	target := &bulkTarget{
+		Def: new(catalog.Relation), types: []value.Type{text}, payloadIndex: []int{0}, sequential: true,
+	}
 	l := newBulkLoad(t.Context(), &sent, "r", target, 0, lim, nil)
 	if err := l.send([]*value.Vec{col}, make([]int32, 100)); err != nil {
 		t.Fatal(err)
