@@ -25,11 +25,11 @@ var bugs = []struct {
 	symptom string // a regular expression
 }{
 	{"skipped-retraction", edit{
-		"app/execute/views.go", "	indexed = b.applyRows(v.ID, v.Changes)\n",
+		"app/execute/tree_writes.go", "	w := b.writesOf(v.ID, v.Changes)\n",
 		`if n := len(v.Changes); planted == "skipped-retraction" && n > 1 && v.Changes[n-1].Value == nil {
 			v.Changes = v.Changes[:n-1]
 		}
-		indexed = b.applyRows(v.ID, v.Changes)
+		w := b.writesOf(v.ID, v.Changes)
 		`,
 	}, cluster, `view \w+ differs from the oracle`},
 	{"map-order", edit{
