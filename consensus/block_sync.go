@@ -8,6 +8,8 @@ import (
 	"github.com/cometbft/cometbft/blocksync"
 	"github.com/cometbft/cometbft/p2p"
 	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
+	sm "github.com/cometbft/cometbft/state"
+	"github.com/cometbft/cometbft/types"
 )
 
 // blockSync is CometBFT's name for its block sync reactor.
@@ -18,6 +20,7 @@ const blockSync = "BLOCKSYNC"
 type delayedBlockSync struct {
 	*blocksync.Reactor
 	node *Node
+	mu   sync.Mutex // orders the delayed start before Stop
 }
 
 // Start implements service.Service.
@@ -34,16 +37,31 @@ func (r *delayedBlockSync) Start() error {
 		return r.Reactor.Start()
 	}
 	go func() {
-		if r.node.fillHistory(&st) != nil {
-			return
+		if r.node.fillHistory(&st) == nil && r.startUnlessStopping() {
+			poll()
 		}
-		if err := r.Reactor.Start(); err != nil {
-			r.node.alarm.Raise(err)
-			return
-		}
-		poll()
 	}()
 	return nil
+}
+
+func (r *delayedBlockSync) startUnlessStopping() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.node.source.Context().Err() != nil {
+		return false
+	}
+	err := r.Reactor.Start()
+	if err != nil {
+		r.node.alarm.Raise(err)
+	}
+	return err == nil
+}
+
+// Stop implements service.Service.
+func (r *delayedBlockSync) Stop() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.Reactor.Stop()
 }
 
 // peerHeightsEvery is the interval of pollPeerHeights. Block sync begins to fetch after 3 s, and
@@ -77,11 +95,50 @@ func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan stru
 // answered. A node that is far behind a busy network may never catch up there. The field has no
 // setter, and CometBFT's node does not let a custom reactor take over after state sync.
 func setStartHeight(r *blocksync.Reactor, height int64) {
-	pool := privateField(r, "pool").(**blocksync.BlockPool)
-	lock := privateField(*pool, "mtx").(sync.Locker)
+	pool := *privateField(r, "pool").(**blocksync.BlockPool)
+	defer lockPrivate(pool).Unlock()
+	*privateField(pool, "startHeight").(*int64) = height
+}
+
+// pinValidatedBlocks keeps block sync from crashing when a peer disconnects.
+//
+// CometBFT v0.40 drops a peer's blocks from its pool even while it is validating one of them, and
+// then dereferences that block in BlockPool.PopRequest. The evidence check is the last step of the
+// validation, so it puts the block back and detaches it from the peer.
+func pinValidatedBlocks(r *blocksync.Reactor) {
+	executor := *privateField(r, "blockExec").(**sm.BlockExecutor)
+	evidence := privateField(executor, "evpool").(*sm.EvidencePool)
+	*evidence = &blockPinner{*evidence, executor, *privateField(r, "pool").(**blocksync.BlockPool)}
+}
+
+type blockPinner struct {
+	sm.EvidencePool
+	executor *sm.BlockExecutor
+	pool     *blocksync.BlockPool
+}
+
+// CheckEvidence implements state.EvidencePool.
+func (p *blockPinner) CheckEvidence(list types.EvidenceList) error {
+	if err := p.EvidencePool.CheckEvidence(list); err != nil {
+		return err
+	}
+	block := p.executor.GetLastValidatedBlock()
+	defer lockPrivate(p.pool).Unlock()
+	requesters := reflect.ValueOf(privateField(p.pool, "requesters")).Elem()
+	if found := requesters.MapIndex(reflect.ValueOf(block.Height)); found.IsValid() {
+		requester := found.Interface()
+		defer lockPrivate(requester).Unlock()
+		*privateField(requester, "block").(**types.Block) = block
+		*privateField(requester, "gotBlockFrom").(*p2p.ID) = "validated"
+	}
+	return nil
+}
+
+// lockPrivate locks and returns the mutex of the CometBFT struct that p points to.
+func lockPrivate(p any) sync.Locker {
+	lock := privateField(p, "mtx").(sync.Locker)
 	lock.Lock()
-	defer lock.Unlock()
-	*privateField(*pool, "startHeight").(*int64) = height
+	return lock
 }
 
 // privateField returns a pointer to an unexported field of the struct that p points to.

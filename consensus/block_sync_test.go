@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/cometbft/cometbft/blocksync"
 	sm "github.com/cometbft/cometbft/state"
 	blocks "github.com/cometbft/cometbft/store"
+	"github.com/cometbft/cometbft/types"
 )
 
 func TestBlockSyncDoesNotEndAtTheSnapshot(t *testing.T) {
@@ -25,5 +27,63 @@ func TestBlockSyncDoesNotEndAtTheSnapshot(t *testing.T) {
 	}
 	if setStartHeight(r, 501); endsAtFirstRequest() {
 		t.Error("block sync ends 8,500 blocks behind its peer")
+	}
+}
+
+type hookedEvidence struct {
+	sm.EvidencePool
+	before, after func()
+}
+
+func (h hookedEvidence) CheckEvidence(list types.EvidenceList) error {
+	h.before()
+	defer h.after()
+	return h.EvidencePool.CheckEvidence(list)
+}
+
+func TestBlockSyncSurvivesLosingThePeerOfTheBlockItValidates(t *testing.T) {
+	homes, err := InitNetwork(memoryDir(t), 4, freePorts(t, 4), []byte(`{}`), "sync")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var peer *Node
+	for _, h := range homes[1:] {
+		if peer, err = Start(t.Context(), Config{Home: h.Dir, App: &chainApp{}}); err != nil {
+			t.Fatal(err)
+		}
+		defer peer.Stop()
+	}
+	const height = 6
+	waitHeight(t, peer, height)
+
+	var losses atomic.Int32
+	late, err := build(t.Context(), Config{Home: homes[0].Dir, App: &chainApp{}},
+		func(n *Node, app *fetchApp, c *Config) error {
+			r, _ := n.node.Switch().Reactor(blockSync)
+			pool := *privateField(r.(*delayedBlockSync).Reactor, "pool").(**blocksync.BlockPool)
+			executor := *privateField(r.(*delayedBlockSync).Reactor, "blockExec").(**sm.BlockExecutor)
+			losePeersAt := func(height int64) func() {
+				return func() {
+					if !pool.IsRunning() || pool.Height() != height {
+						return
+					}
+					losses.Add(1)
+					for _, p := range n.node.Switch().Peers().Copy() {
+						pool.RemovePeer(p.ID())
+					}
+					time.Sleep(100 * time.Millisecond) // the pool drops their blocks asynchronously
+				}
+			}
+			evidence := privateField(executor, "evpool").(*sm.EvidencePool)
+			*evidence = hookedEvidence{*evidence, losePeersAt(1), losePeersAt(2)}
+			go pollPeerHeights(n.node.Switch(), n.node.ConsensusReactor().WaitSync, n.node.Quit())
+			return n.run(app, c)
+		})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer late.Stop()
+	if waitHeight(t, late, height); losses.Load() == 0 {
+		t.Skip("on this slow machine, block sync gave up before its first block")
 	}
 }

@@ -27,7 +27,10 @@ func (n *Node) historyOption(of *node.Node) {
 	all := map[string]p2p.Reactor{history.ReactorName: n.past}
 	if r, ok := of.Switch().Reactor(blockSync); ok {
 		if own, ok := r.(*blocksync.Reactor); ok {
-			all[blockSync] = &delayedBlockSync{own, n}
+			all[blockSync] = &delayedBlockSync{Reactor: own, node: n}
+			if !of.Config().BlockSync.AdaptiveSync { // then consensus validates undecided blocks meanwhile
+				pinValidatedBlocks(own)
+			}
 		}
 	}
 	node.CustomReactors(all)(of)
