@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +41,8 @@ func InitMachine(home string, genesis, key []byte, twin bool) error {
 }
 
 // StartMachine is Start for a Machine, whose votes carry the time of a clock that is ahead by skew.
-// c.DBWrap must be set. A home that SetJoin has configured waits for Join.
+// A negative skew makes it faulty: its votes can precede their block. c.DBWrap must be set. A home
+// that SetJoin has configured waits for Join.
 func StartMachine(ctx context.Context, c Config, skew time.Duration) (m *Machine, err error) {
 	m = &Machine{dbs: map[string]cmtdb.DB{}}
 	wrap := c.DBWrap
@@ -103,7 +105,7 @@ type skewedSigner struct {
 
 // SignVote implements types.PrivValidator.
 func (s skewedSigner) SignVote(chainID string, v *cmtproto.Vote) error {
-	if now := time.Now().Add(s.skew).UTC(); now.After(v.Timestamp) {
+	if now := time.Now().Add(s.skew).UTC(); s.skew < 0 || now.After(v.Timestamp) {
 		v.Timestamp = now
 	}
 	return s.PrivValidator.SignVote(chainID, v)
@@ -152,6 +154,20 @@ func (m *Machine) OwnVotes() (n int, unlocked bool) {
 		}
 	}
 	return n, unlocked
+}
+
+// OwnProposal returns the proposal of the current round and its block, if they are the machine's.
+func (m *Machine) OwnProposal() (*types.Proposal, *types.Block) {
+	r := m.state.GetRoundState()
+	if r.ProposalBlock == nil || !bytes.Equal(r.Validators.GetProposer().Address, m.book.view.address) {
+		return nil, nil
+	}
+	return r.Proposal, r.ProposalBlock
+}
+
+// Propose delivers a proposal with all its parts, which may hold any bytes.
+func (m *Machine) Propose(p *types.Proposal, parts *types.PartSet) error {
+	return m.state.SetProposalAndBlock(p, nil, parts, "proposer")
 }
 
 // Message is a proposal, a part of a block or a vote on its way to a machine.

@@ -147,6 +147,7 @@ func build(
 		return nil, err
 	}
 	n.installRelay()
+	n.installProposalFilter()
 	db, err := c.openStore(&cfg.DBContext{ID: trustStore, Config: conf})
 	if err != nil {
 		return nil, err

@@ -42,7 +42,8 @@ func (c *cluster) gossip() {
 			if from == to || !from.running() || !to.running() || from.side != to.side || from.mute {
 				continue
 			}
-			for _, m := range from.process.machine.Gossip(to.process.machine) {
+			messages := from.process.machine.Gossip(to.process.machine)
+			for _, m := range append(c.forgedProposal(from, to), messages...) {
 				t := transmission{from.process, to.process, m.Name}
 				if m.Payload && from.withholds || now.Before(c.sent[t]) {
 					continue

@@ -30,6 +30,7 @@ type replica struct {
 	// (Bano et al., "Twins: BFT Systems Made Robust").
 	twin         bool
 	skew         time.Duration
+	deceived     bool // twins send it forged proposals
 	disk         *disk
 	process      *process // nil while it is down
 	restart      time.Time
@@ -109,7 +110,7 @@ func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Resp
 }
 
 // forbiddenLog matches failures that a node survives: a contained panic, and a rejected proposal.
-// All proposers run honest code.
+// Forged proposals must be discarded before they are validated.
 var forbiddenLog = regexp.MustCompile(
 	"contained an internal error|deems this block invalid|rejected a proposed block|" +
 		"WAL does not contain #ENDHEIGHT for [1-9]|Corrupted entry")

@@ -34,7 +34,8 @@ type cluster struct {
 
 // clusterCounts are the events that only some seeds have. The default seeds must have each.
 var clusterCounts = []string{
-	"corruptions", "imports", "joins by snapshot", "models", "modules", "partitions", "power losses",
+	"corruptions", "forged proposals", "imports", "joins by snapshot", "models", "modules",
+	"partitions", "power losses",
 }
 
 // Planted bugs, which the checks must find.
@@ -48,6 +49,7 @@ const (
 	clusterTick    = 25 * time.Millisecond
 	faultsDuration = 30 * time.Second
 	recoveryLimit  = time.Minute
+	century        = 100 * 365 * 24 * time.Hour
 )
 
 func (c *cluster) logf(format string, args ...any) {
@@ -83,6 +85,10 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 		if c.rng.IntN(3) == 0 {
 			r.skew = c.upTo(20 * time.Second)
 		}
+		if r.twin && seed%5 < 2 {
+			r.skew = []time.Duration{-century, century}[seed%5]
+		}
+		r.deceived = !r.twin && bug == "" && seed>>i&1 == 1
 		if r.disk.home, err = os.MkdirTemp("", "home"); err == nil {
 			err = consensus.InitMachine(r.disk.home, genesis, c.council.key(name), r.twin)
 		}

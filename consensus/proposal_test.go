@@ -1,0 +1,122 @@
+package consensus
+
+import (
+	"testing"
+	"time"
+
+	cmtdb "github.com/cometbft/cometbft-db"
+	"github.com/cometbft/cometbft/crypto/ed25519"
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	"github.com/cometbft/cometbft/types"
+
+	disk "weir/ledger/store"
+)
+
+// scriptedValidator is the only validator of a network, which a machine follows.
+type scriptedValidator struct {
+	*testing.T
+	types.MockPV
+	follower *Machine
+}
+
+func newScriptedValidator(t *testing.T) *scriptedValidator {
+	v, home := &scriptedValidator{T: t, MockPV: types.NewMockPV()}, memoryDir(t)
+	spec := GenesisSpec{ID: "t", Time: time.Now().UTC(), AppState: []byte(`{}`)}
+	spec.Validators = append(spec.Validators,
+		GenesisValidator("v", [32]byte(v.PrivKey.PubKey().Bytes()), 10))
+	genesis, err := spec.Genesis()
+	v.must(err)
+	v.must(InitMachine(home, genesis, ed25519.GenPrivKey(), false))
+	v.follower, err = StartMachine(t.Context(), Config{
+		Home: home, App: &chainApp{}, Backend: disk.BackendMemory,
+		DBWrap: func(_ string, db cmtdb.DB) (cmtdb.DB, error) { return db, nil },
+	}, 0)
+	v.must(err)
+	t.Cleanup(func() { _ = v.follower.Stop() })
+	return v
+}
+
+func (v *scriptedValidator) must(err error) {
+	if v.Helper(); err != nil {
+		v.Fatal(err)
+	}
+}
+
+// variant changes a block, and returns bytes to append to its encoding.
+type variant func(*cmtproto.Block) []byte
+
+func original(*cmtproto.Block) []byte     { return nil }
+func unknownField(*cmtproto.Block) []byte { return []byte{15 << 3, 0} }
+
+// decide proposes one variant of the next block, votes for another, and waits for the follower.
+func (v *scriptedValidator) decide(proposed, decided variant) {
+	m, last := v.follower, &types.Commit{}
+	st := m.state.GetState()
+	height := st.LastBlockHeight + 1
+	if height > 1 {
+		last = m.node.BlockStore().LoadSeenCommit(height - 1)
+	}
+	block, err := st.MakeBlock(height, nil, last, nil, v.PrivKey.PubKey().Address())
+	v.must(err)
+	encode := func(change variant) (types.BlockID, *types.PartSet) {
+		b, err := block.ToProto()
+		v.must(err)
+		suffix := change(b)
+		encoded, err := b.Marshal()
+		v.must(err)
+		parts := types.NewPartSetFromData(append(encoded, suffix...), types.BlockPartSizeBytes)
+		return types.BlockID{Hash: block.Hash(), PartSetHeader: parts.Header()}, parts
+	}
+	id, parts := encode(proposed)
+	p := types.NewProposal(height, 0, -1, id)
+	p.Signature, err = v.PrivKey.Sign(types.ProposalSignBytes("t", p.ToProto()))
+	v.must(err)
+	v.must(m.Propose(p, parts))
+
+	id, parts = encode(decided)
+	vote := types.MakeVoteNoError(v.T, v.MockPV, "t", 0, height, 0, cmtproto.PrecommitType, id,
+		block.Time.Add(time.Millisecond))
+	vote.ExtensionSignature = nil
+	_, err = m.state.AddVote(vote, "peer")
+	v.must(err)
+	v.must(m.state.AddProposalBlockPart(height, 0, parts.GetPart(0), "peer"))
+	for end := time.Now().Add(2 * time.Minute); m.state.GetLastHeight() < height; {
+		if v.must(m.Err()); time.Now().After(end) {
+			v.Fatalf("the follower does not commit block %d", height)
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+func TestProposalWithTheHashOfTheDecidedBlockDoesNotStopANode(t *testing.T) {
+	for name, forged := range map[string]variant{
+		"encoding": unknownField,
+		"round":    func(b *cmtproto.Block) []byte { b.LastCommit.Round++; return nil },
+		"height":   func(b *cmtproto.Block) []byte { b.LastCommit.Height++; return nil },
+		"block id": func(b *cmtproto.Block) []byte { b.LastCommit.BlockID.PartSetHeader.Total++; return nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := newScriptedValidator(t)
+			v.decide(forged, original) // the first block has an empty last commit
+			v.decide(forged, original)
+		})
+	}
+}
+
+func TestNodeFollowsAQuorumForAProposalThatItDiscarded(t *testing.T) {
+	newScriptedValidator(t).decide(unknownField, unknownField)
+}
+
+func TestOnlyOneSplitOfABlockIsCanonical(t *testing.T) {
+	const size = types.BlockPartSizeBytes
+	block := types.MakeBlock(1, []types.Tx{make([]byte, 2*size)}, &types.Commit{}, nil)
+	for _, partSize := range []uint32{size - 1, size, size + 1} {
+		parts, err := block.MakePartSet(partSize)
+		if err == nil {
+			err = checkEncoding(block, parts)
+		}
+		if (err == nil) != (partSize == size) {
+			t.Errorf("parts of %d bytes: %v", partSize, err)
+		}
+	}
+}

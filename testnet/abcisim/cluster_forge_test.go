@@ -1,0 +1,56 @@
+package abcisim
+
+import (
+	"crypto/ed25519"
+	"fmt"
+
+	"github.com/cometbft/cometbft/types"
+
+	"weir/consensus"
+)
+
+// forgedProposal returns a variant of a twin's own proposal with the same block hash, if it is
+// deceiving that replica. The twin itself votes for the original.
+func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
+	if !from.twin || !to.deceived {
+		return nil
+	}
+	p, block := from.process.machine.OwnProposal()
+	if p == nil {
+		return nil
+	}
+	deliver := func() error {
+		c.counts["forged proposals"]++
+		encoded, err := c.malleate(block)
+		if err != nil {
+			return err
+		}
+		forged, parts := *p, types.NewPartSetFromData(encoded, types.BlockPartSizeBytes)
+		forged.BlockID.PartSetHeader = parts.Header()
+		forged.Signature = ed25519.Sign(c.council.key(from.name),
+			types.ProposalSignBytes(block.ChainID, forged.ToProto()))
+		return to.process.machine.Propose(&forged, parts)
+	}
+	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
+}
+
+// malleate encodes a block with a change that its hash does not cover.
+func (c *cluster) malleate(block *types.Block) ([]byte, error) {
+	b, err := block.ToProto()
+	if err != nil {
+		return nil, err
+	}
+	var suffix []byte
+	switch c.rng.IntN(4) {
+	case 0:
+		b.LastCommit.Round++
+	case 1:
+		b.LastCommit.Height++
+	case 2:
+		b.LastCommit.BlockID.PartSetHeader.Total++
+	default:
+		suffix = []byte{15 << 3, 0} // an unknown field
+	}
+	encoded, err := b.Marshal()
+	return append(encoded, suffix...), err
+}
