@@ -27,11 +27,15 @@ type headerVerifier struct {
 	light   *light.Client
 	genesis *types.GenesisDoc
 	servers []headerServer
+	trusted int64    // the height of the trusted header
+	hashes  [][]byte // of that header and then of its ancestors, as far as they are known
 }
 
 // newVerifier starts a light client, which fetches and checks the trusted header.
 func (s *headerSource) newVerifier(ctx context.Context) (*headerVerifier, error) {
-	r := &headerVerifier{genesis: s.genesis}
+	r := &headerVerifier{
+		genesis: s.genesis, trusted: s.conf.TrustHeight, hashes: [][]byte{s.conf.TrustHashBytes()},
+	}
 	var all []provider.Provider
 	for _, address := range s.conf.RPCServers {
 		server, err := s.server(address)
@@ -54,8 +58,59 @@ func (s *headerSource) newVerifier(ctx context.Context) (*headerVerifier, error)
 	return r, nil
 }
 
+// at returns the light block of a height. All its signatures are valid: the light client checks
+// only two thirds, but consensus panics on any invalid one in the commit from which it starts.
 func (r *headerVerifier) at(ctx context.Context, height uint64) (*types.LightBlock, error) {
-	return r.light.VerifyLightBlockAtHeight(ctx, int64(height), time.Now())
+	h := int64(height)
+	if 0 < h && h < r.trusted {
+		return r.ancestor(ctx, h)
+	}
+	b, err := r.light.VerifyLightBlockAtHeight(ctx, h, time.Now())
+	if err == nil && r.validate(b, b.Hash()) != nil {
+		return r.fetch(ctx, h, b.Hash())
+	}
+	return b, err
+}
+
+// ancestor follows the hash chain down from the trusted header. CometBFT's light client does that
+// too, but then returns a separately fetched header without comparing it to the chain.
+func (r *headerVerifier) ancestor(ctx context.Context, height int64) (*types.LightBlock, error) {
+	for depth := int64(len(r.hashes)) - 1; r.trusted-depth > height; depth++ {
+		b, err := r.fetch(ctx, r.trusted-depth, r.hashes[depth])
+		if err != nil {
+			return nil, err
+		}
+		r.hashes = append(r.hashes, b.LastBlockID.Hash)
+	}
+	return r.fetch(ctx, height, r.hashes[r.trusted-height])
+}
+
+// fetch returns the light block with a known hash. The server that has it is asked first next time.
+func (r *headerVerifier) fetch(
+	ctx context.Context, height int64, hash []byte,
+) (_ *types.LightBlock, failed error) {
+	for i, server := range r.servers {
+		b, err := server.LightBlock(ctx, height)
+		if err == nil {
+			err = r.validate(b, hash)
+		}
+		if err == nil {
+			r.servers[0], r.servers[i] = server, r.servers[0]
+			return b, nil
+		}
+		failed = errors.Join(failed, err)
+	}
+	return nil, fmt.Errorf("header %d: %w", height, failed)
+}
+
+func (r *headerVerifier) validate(b *types.LightBlock, hash []byte) error {
+	if err := b.ValidateBasic(r.genesis.ChainID); err != nil {
+		return err
+	}
+	if !bytes.Equal(b.Hash(), hash) {
+		return errors.New("it does not follow from the trusted header")
+	}
+	return b.ValidatorSet.VerifyCommit(b.ChainID, b.Commit.BlockID, b.Height, b.Commit)
 }
 
 // appHash returns the app hash after a height, which is in the next header. It also verifies the
@@ -87,6 +142,11 @@ func (r *headerVerifier) state(ctx context.Context, height uint64) (sm.State, er
 		var err error
 		if b[i], err = r.at(ctx, height+uint64(i)); err != nil {
 			return sm.State{}, err
+		}
+		// The light client may have skipped to each on its own. Only the first gets a chain of trust.
+		if i > 0 && (!b[i].LastBlockID.Equals(b[i-1].Commit.BlockID) ||
+			!bytes.Equal(b[i].ValidatorsHash, b[i-1].NextValidatorsHash)) {
+			return sm.State{}, fmt.Errorf("header %d does not follow from the one before", b[i].Height)
 		}
 	}
 	params, err := r.params(ctx, b[1])

@@ -43,7 +43,8 @@ func (f proposalFilter) Info(msg string, kv ...any) {
 	if msg != proposalMessage || hasQuorum(r) {
 		return
 	}
-	err := errors.Join(checkEncoding(r.ProposalBlock, r.ProposalBlockParts), f.checkLastCommit())
+	err := errors.Join(checkEncoding(r.ProposalBlock, r.ProposalBlockParts), f.checkLastCommit(),
+		checkTime(r.ProposalBlock))
 	if err == nil {
 		return
 	}
@@ -99,4 +100,13 @@ func (f proposalFilter) checkLastCommit() error {
 		return nil // as in the first block
 	}
 	return f.round.LastValidators.VerifyCommitLight(f.chainID, block.LastBlockID, block.Height-1, c)
+}
+
+// checkTime refuses the last year that protobuf can encode. CometBFT dates even a vote against a
+// block after that block, and panics if it cannot encode the vote.
+func checkTime(block *types.Block) error {
+	if block.Time.Year() >= 9999 {
+		return errors.New("the block is dated " + block.Time.String())
+	}
+	return nil
 }

@@ -12,7 +12,7 @@ import (
 	disk "weir/ledger/store"
 )
 
-// scriptedValidator is the only validator of a network, which a machine follows.
+// scriptedValidator has a quorum by itself. A machine with little power follows it.
 type scriptedValidator struct {
 	*testing.T
 	types.MockPV
@@ -22,11 +22,14 @@ type scriptedValidator struct {
 func newScriptedValidator(t *testing.T) *scriptedValidator {
 	v, home := &scriptedValidator{T: t, MockPV: types.NewMockPV()}, memoryDir(t)
 	spec := GenesisSpec{ID: "t", Time: time.Now().UTC(), AppState: []byte(`{}`)}
-	spec.Validators = append(spec.Validators,
-		GenesisValidator("v", [32]byte(v.PrivKey.PubKey().Bytes()), 10))
+	key := ed25519.GenPrivKey()
+	spec.Validators = []types.GenesisValidator{
+		GenesisValidator("scripted", [32]byte(v.PrivKey.PubKey().Bytes()), 1000),
+		GenesisValidator("follower", [32]byte(key.PubKey().Bytes()), 1),
+	}
 	genesis, err := spec.Genesis()
 	v.must(err)
-	v.must(InitMachine(home, genesis, ed25519.GenPrivKey(), false))
+	v.must(InitMachine(home, genesis, key, false))
 	v.follower, err = StartMachine(t.Context(), Config{
 		Home: home, App: &chainApp{}, Backend: disk.BackendMemory,
 		DBWrap: func(_ string, db cmtdb.DB) (cmtdb.DB, error) { return db, nil },
@@ -93,7 +96,10 @@ func TestProposalWithTheHashOfTheDecidedBlockDoesNotStopANode(t *testing.T) {
 		"encoding": unknownField,
 		"round":    func(b *cmtproto.Block) []byte { b.LastCommit.Round++; return nil },
 		"height":   func(b *cmtproto.Block) []byte { b.LastCommit.Height++; return nil },
-		"block id": func(b *cmtproto.Block) []byte { b.LastCommit.BlockID.PartSetHeader.Total++; return nil },
+		"block id": func(b *cmtproto.Block) []byte {
+			b.LastCommit.BlockID.PartSetHeader.Total++
+			return nil
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := newScriptedValidator(t)
@@ -101,6 +107,13 @@ func TestProposalWithTheHashOfTheDecidedBlockDoesNotStopANode(t *testing.T) {
 			v.decide(forged, original)
 		})
 	}
+}
+
+func TestProposalFromTheYear9999DoesNotStopAValidator(t *testing.T) {
+	newScriptedValidator(t).decide(func(b *cmtproto.Block) []byte {
+		b.Header.Time = time.Date(10000, 1, 1, 0, 0, 0, -1, time.UTC)
+		return nil
+	}, original)
 }
 
 func TestNodeFollowsAQuorumForAProposalThatItDiscarded(t *testing.T) {

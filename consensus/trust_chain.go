@@ -36,6 +36,9 @@ func verifyTrustChain(
 		if err != nil {
 			return err
 		}
+		if !commit.BlockID.Equals(next.LastBlockID) {
+			return fmt.Errorf("consensus: the servers have sent two headers for height %d", commit.Height)
+		}
 		err = at.Validators.VerifyCommitLightTrusting(to.ChainID, commit, twoThirds)
 		if err == nil {
 			at, pending = *next, pending[:len(pending)-1]

@@ -20,6 +20,10 @@ type fakeHeaders struct {
 	asked             int
 }
 
+var fakeBlockID = types.BlockID{
+	Hash: make([]byte, 32), PartSetHeader: types.PartSetHeader{Total: 1, Hash: make([]byte, 32)},
+}
+
 func (s *fakeHeaders) set(height int64) (*types.ValidatorSet, map[string]ed25519.PrivKey) {
 	first, count := int(height)/s.every, s.validators
 	if s.forged > 0 && height >= s.forged {
@@ -49,15 +53,13 @@ func (s *fakeHeaders) State(_ context.Context, height uint64) (sm.State, error) 
 	}
 	return sm.State{
 		ChainID: "told", LastBlockHeight: h, LastValidators: last, Validators: now,
+		LastBlockID: fakeBlockID,
 	}, nil
 }
 
 func (s *fakeHeaders) Commit(_ context.Context, height uint64) (*types.Commit, error) {
 	set, keys := s.set(int64(height))
-	hash := make([]byte, 32)
-	c := &types.Commit{Height: int64(height), BlockID: types.BlockID{
-		Hash: hash, PartSetHeader: types.PartSetHeader{Total: 1, Hash: hash},
-	}}
+	c := &types.Commit{Height: int64(height), BlockID: fakeBlockID}
 	for i, v := range set.Validators {
 		c.Signatures = append(c.Signatures, types.CommitSig{
 			BlockIDFlag: types.BlockIDFlagCommit, ValidatorAddress: v.Address,

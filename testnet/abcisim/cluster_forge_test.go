@@ -3,14 +3,15 @@ package abcisim
 import (
 	"crypto/ed25519"
 	"fmt"
+	"time"
 
 	"github.com/cometbft/cometbft/types"
 
 	"weir/consensus"
 )
 
-// forgedProposal returns a variant of a twin's own proposal with the same block hash, if it is
-// deceiving that replica. The twin itself votes for the original.
+// forgedProposal returns a variant of a twin's own proposal if it is deceiving that replica. The
+// twin itself votes for the original.
 func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 	if !from.twin || !to.deceived {
 		return nil
@@ -34,20 +35,22 @@ func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
 }
 
-// malleate encodes a block with a change that its hash does not cover.
+// malleate encodes a block with a change that its hash does not cover, or with the latest time.
 func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 	b, err := block.ToProto()
 	if err != nil {
 		return nil, err
 	}
 	var suffix []byte
-	switch c.rng.IntN(4) {
+	switch c.rng.IntN(5) {
 	case 0:
 		b.LastCommit.Round++
 	case 1:
 		b.LastCommit.Height++
 	case 2:
 		b.LastCommit.BlockID.PartSetHeader.Total++
+	case 3:
+		b.Header.Time = time.Date(10000, 1, 1, 0, 0, 0, -1, time.UTC)
 	default:
 		suffix = []byte{15 << 3, 0} // an unknown field
 	}
