@@ -20,7 +20,6 @@ const blockSync = "BLOCKSYNC"
 type delayedBlockSync struct {
 	*blocksync.Reactor
 	node *Node
-	mu   sync.Mutex // orders the delayed start before Stop
 }
 
 // Start implements service.Service.
@@ -37,30 +36,24 @@ func (r *delayedBlockSync) Start() error {
 		return r.Reactor.Start()
 	}
 	go func() {
-		if r.node.fillHistory(&st) == nil && r.startUnlessStopping() {
-			poll()
-		}
+		r.node.unlessStopping(func() {
+			if r.node.fillHistory(&st) != nil {
+				return
+			}
+			if err := r.Reactor.Start(); err != nil {
+				r.node.alarm.Raise(err)
+			}
+		})
+		poll()
 	}()
 	return nil
 }
 
-func (r *delayedBlockSync) startUnlessStopping() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.node.source.Context().Err() != nil {
-		return false
-	}
-	err := r.Reactor.Start()
-	if err != nil {
-		r.node.alarm.Raise(err)
-	}
-	return err == nil
-}
-
-// Stop implements service.Service.
+// Stop implements service.Service. The reactor need not be running.
 func (r *delayedBlockSync) Stop() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	if !r.IsRunning() {
+		return nil
+	}
 	return r.Reactor.Stop()
 }
 
@@ -95,7 +88,7 @@ func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan stru
 // answered. A node that is far behind a busy network may never catch up there. The field has no
 // setter, and CometBFT's node does not let a custom reactor take over after state sync.
 func setStartHeight(r *blocksync.Reactor, height int64) {
-	pool := *privateField(r, "pool").(**blocksync.BlockPool)
+	pool := poolOf(r)
 	defer lockPrivate(pool).Unlock()
 	*privateField(pool, "startHeight").(*int64) = height
 }
@@ -108,7 +101,7 @@ func setStartHeight(r *blocksync.Reactor, height int64) {
 func pinValidatedBlocks(r *blocksync.Reactor) {
 	executor := *privateField(r, "blockExec").(**sm.BlockExecutor)
 	evidence := privateField(executor, "evpool").(*sm.EvidencePool)
-	*evidence = &blockPinner{*evidence, executor, *privateField(r, "pool").(**blocksync.BlockPool)}
+	*evidence = &blockPinner{*evidence, executor, poolOf(r)}
 }
 
 type blockPinner struct {
@@ -132,6 +125,10 @@ func (p *blockPinner) CheckEvidence(list types.EvidenceList) error {
 		*privateField(requester, "gotBlockFrom").(*p2p.ID) = "validated"
 	}
 	return nil
+}
+
+func poolOf(r *blocksync.Reactor) *blocksync.BlockPool {
+	return *privateField(r, "pool").(**blocksync.BlockPool)
 }
 
 // lockPrivate locks and returns the mutex of the CometBFT struct that p points to.

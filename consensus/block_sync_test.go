@@ -15,7 +15,7 @@ import (
 func TestBlockSyncDoesNotEndAtTheSnapshot(t *testing.T) {
 	r := blocksync.NewReactor(false, false, sm.State{InitialHeight: 1}, nil,
 		blocks.NewBlockStore(cmtdb.NewMemDB()), nil, 0, blocksync.NopMetrics())
-	pool := *privateField(r, "pool").(**blocksync.BlockPool)
+	pool := poolOf(r)
 	*privateField(pool, "height").(*int64) = 501 // as Reactor.Enable does
 	pool.SetPeerRange("peer", 1, 9000)
 	endsAtFirstRequest := func() bool {
@@ -60,7 +60,7 @@ func TestBlockSyncSurvivesLosingThePeerOfTheBlockItValidates(t *testing.T) {
 	late, err := build(t.Context(), Config{Home: homes[0].Dir, App: &chainApp{}},
 		func(n *Node, app *fetchApp, c *Config) error {
 			r, _ := n.node.Switch().Reactor(blockSync)
-			pool := *privateField(r.(*delayedBlockSync).Reactor, "pool").(**blocksync.BlockPool)
+			pool := poolOf(r.(*delayedBlockSync).Reactor)
 			executor := *privateField(r.(*delayedBlockSync).Reactor, "blockExec").(**sm.BlockExecutor)
 			losePeersAt := func(height int64) func() {
 				return func() {

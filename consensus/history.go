@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"context"
 	"errors"
 
@@ -60,14 +61,24 @@ func (n *Node) fillHistory(st *sm.State) (err error) {
 // verifies the chain of trust and fetches the headers that evidence can refer to.
 type syncStateProvider struct {
 	*headerSource
-	node  *Node
-	state sm.State // the state from which CometBFT will start
+	node    *Node
+	appHash []byte   // against which the snapshot is restored
+	state   sm.State // the state from which CometBFT will start
+}
+
+// AppHash implements statesync.StateProvider. CometBFT calls it before State.
+func (p *syncStateProvider) AppHash(ctx context.Context, height uint64) (_ []byte, err error) {
+	p.appHash, err = p.headerSource.AppHash(ctx, height)
+	return p.appHash, err
 }
 
 // State implements statesync.StateProvider.
 func (p *syncStateProvider) State(ctx context.Context, height uint64) (st sm.State, err error) {
 	if p.state, err = p.headerSource.State(ctx, height); err != nil {
 		return p.state, err
+	}
+	if !bytes.Equal(p.state.AppHash, p.appHash) { // only the former has a chain of trust
+		return p.state, errors.New("consensus: the servers have sent two headers for one height")
 	}
 	trusted := p.node.node.Config().StateSync.TrustHeight
 	if err = verifyTrustChain(ctx, p.headerSource, trusted, &p.state); errors.Is(err, errTrust) {
@@ -84,6 +95,9 @@ func (p *syncStateProvider) Commit(ctx context.Context, height uint64) (*types.C
 	}
 	if err == nil {
 		err = saveSnapshotCommit(p.node.copied["blockstore"], c)
+	}
+	if err == nil {
+		err = p.node.evidence.setSnapshotHeight(int64(height))
 	}
 	if err == nil {
 		r, _ := p.node.node.Switch().Reactor(blockSync)

@@ -55,7 +55,8 @@ func (j *joining) watch() {
 			j.fetch.moved.Store(time.Now().UnixNano())
 		}
 		if !j.fetch.offered.Load() && time.Since(j.begin) > joinSnapshot && j.headers.AllBlocks() {
-			if err := j.switchToBlockSync(); err != nil {
+			var err error
+			if j.unlessStopping(func() { err = j.switchToBlockSync() }); err != nil {
 				j.alarm.Raise(fmt.Errorf("consensus: joining by blocks: %w", err))
 				return
 			}

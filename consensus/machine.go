@@ -90,7 +90,8 @@ func (m *Machine) Join(peer *Machine, height int64) (err error) {
 	if err := saveSnapshotCommit(w.BlockDB, b[0].Commit); err != nil {
 		return err
 	}
-	err = errors.Join(m.states.Bootstrap(st), w.Blocks.SaveSeenCommit(height, b[0].Commit))
+	err = errors.Join(m.evidence.setSnapshotHeight(height), m.states.Bootstrap(st),
+		w.Blocks.SaveSeenCommit(height, b[0].Commit))
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	cmtdb "github.com/cometbft/cometbft-db"
@@ -42,6 +43,9 @@ type Config struct {
 	Trusted *tls.Config
 	// Peers, if set, returns addresses of nodes to connect to beside those of config.toml.
 	Peers func() []string
+	// BlockBytes, if set, returns the application's limit on the transactions of the next block.
+	// Proposals that are far larger are not fetched.
+	BlockBytes func() int64
 
 	// Backend is the storage backend of all stores. Empty means the one that the home already uses.
 	Backend disk.Backend
@@ -82,6 +86,9 @@ type Node struct {
 	opened []cmtdb.DB
 	source *headerSource
 	join   *joining // nil: it does not join by state sync
+
+	evidence   evidenceStore
+	background sync.RWMutex // see unlessStopping
 
 	remote     *remoteValidator // nil: it has its validator key
 	persistent string           // peers of config.toml
@@ -146,7 +153,7 @@ func build(
 	if err := n.book.Attach(n.node); err != nil {
 		return nil, err
 	}
-	n.installRelay()
+	n.installRelay(c.BlockBytes)
 	n.installProposalFilter()
 	db, err := c.openStore(&cfg.DBContext{ID: trustStore, Config: conf})
 	if err != nil {
@@ -239,7 +246,13 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 	if err := n.node.Start(); err != nil {
 		return errors.Join(err, n.rpc.Close())
 	}
-	go redial(n.node.Switch(), n.persistent, c.Peers, c.Logger, n.node.Quit())
+	members := func() (list []string) {
+		if c.Peers != nil {
+			n.unlessStopping(func() { list = c.Peers() })
+		}
+		return list
+	}
+	go redial(n.node.Switch(), n.persistent, members, c.Logger, n.node.Quit())
 	if n.join != nil {
 		go n.join.watch()
 	}
@@ -277,6 +290,8 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 		}
 		if err == nil && c.ID == "evidence" {
 			db, err = openEvidence(db, n.copied["blockstore"], n.states)
+			n.evidence = evidenceStore{db, n.states}
+			db = n.evidence
 		}
 		if err == nil && c.ID == "state" {
 			n.states = sm.NewStore(db, sm.StoreOptions{})
@@ -291,11 +306,27 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 	}
 }
 
+// unlessStopping runs f, background work that needs the stores or the application, unless Stop has
+// begun. Stop waits for it.
+func (n *Node) unlessStopping(f func()) {
+	n.background.RLock()
+	defer n.background.RUnlock()
+	if n.source.Context().Err() == nil {
+		f()
+	}
+}
+
 // Stop ends the node and closes its stores.
 func (n *Node) Stop() error {
 	n.source.Close()
 	n.remote.close()
 	_ = n.rpc.Close() // nothing is lost with a listener
+	n.background.Lock()
+	defer n.background.Unlock()
+	// CometBFT stops reactors in any order, so block sync could start consensus after its stop.
+	if r, ok := n.node.Switch().Reactor(blockSync); ok {
+		_ = r.Stop() // it cannot fail
+	}
 	if err := n.node.Stop(); err != nil {
 		return fmt.Errorf("consensus: stop: %w", err)
 	}

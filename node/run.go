@@ -124,7 +124,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	chain, err := consensus.Start(ctx, consensus.Config{
 		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
-		OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure,
+		OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure, BlockBytes: blockBytes(a),
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
@@ -395,4 +395,15 @@ func (o *Options) gatewayKey() crypto.Signer {
 		return o.GatewaySigner
 	}
 	return o.Gateway
+}
+
+// blockBytes returns consensus.Config.BlockBytes. Before the first block no state is published, and
+// no transaction is admitted.
+func blockBytes(a *app.App) func() int64 {
+	return func() int64 {
+		if s := a.Snapshot(); s != nil {
+			return int64(s.Params().BlockBytes)
+		}
+		return 0
+	}
 }

@@ -10,7 +10,7 @@ import (
 	"weir/consensus/remotesigner"
 )
 
-// nonce identifies one request: random bytes for the round, followed by the attempt number.
+// nonce identifies one request: random bytes for the round, and more for the attempt.
 type nonce [roundBytes + 4]byte
 
 const roundBytes = 16

@@ -3,7 +3,6 @@ package readindex
 import (
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"sync"
 	"time"
 
@@ -105,7 +104,8 @@ func (r *Reactor) run(rd *round) bool {
 		}
 		select {
 		case <-retry.C:
-			binary.BigEndian.PutUint32(n[roundBytes:], attempt)
+			// A peer that could predict a retry would send it first, and make it a duplicate.
+			_, _ = rand.Read(n[roundBytes:])
 			r.request(n, min(attempt, 1)*maxHops, &t)
 			retry.Reset(pause)
 			attempt, pause = attempt+1, min(2*pause, maxRetry)

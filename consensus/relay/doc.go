@@ -17,8 +17,8 @@
 // # Safety and liveness
 //
 // Every message enters CometBFT as if its gossip had delivered it, and is validated there. Blocks
-// contain their transactions, so a validator votes only for a block that it has in full. No message
-// of CometBFT is lost, and none is delayed for more than maxHold. A peer that withholds or forges
+// contain their transactions, so a validator votes only for a block that it has in full. No valid
+// message of CometBFT is lost, or delayed for more than maxHold. A peer that withholds or forges
 // messages can therefore delay a block, until CometBFT's own gossip delivers it, but cannot stop
 // the chain. Peers of earlier releases get only that gossip.
 //

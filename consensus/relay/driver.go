@@ -131,6 +131,9 @@ func (d *driver) consider(l *link, m *message) {
 }
 
 func (d *driver) verify(p *types.Proposal) error {
+	if d.conf.tooLarge(p.BlockID.PartSetHeader.Total) {
+		return errors.New("relay: the proposed block is too large")
+	}
 	signed := types.ProposalSignBytes(d.conf.ChainID, p.ToProto())
 	if p.Height != d.at.Height || p.Round != d.at.Round ||
 		!d.at.Validators.GetProposer().PubKey.VerifySignature(signed, p.Signature) {

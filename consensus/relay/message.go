@@ -47,12 +47,16 @@ type buffer struct {
 	bytes    int
 }
 
+// footprint returns the memory that a message holds. If a sender encodes the body twice, the second
+// keeps the capacity of the first.
+func footprint(m *message) int { return cap(m.Chunk) + messageOverhead }
+
 func (b *buffer) add(m *message, maxBytes int) {
 	if b.byHeight == nil {
 		b.byHeight = map[uint64][]*message{}
 	}
 	b.byHeight[m.Height] = append(b.byHeight[m.Height], m)
-	b.bytes += len(m.Chunk) + messageOverhead
+	b.bytes += footprint(m)
 	for b.bytes > maxBytes || len(b.byHeight) > maxBufferHeights {
 		b.remove(slices.Min(slices.Collect(maps.Keys(b.byHeight))))
 	}
@@ -62,7 +66,7 @@ func (b *buffer) remove(height uint64) []*message {
 	list := b.byHeight[height]
 	delete(b.byHeight, height)
 	for _, m := range list {
-		b.bytes -= len(m.Chunk) + messageOverhead
+		b.bytes -= footprint(m)
 	}
 	return list
 }

@@ -40,6 +40,9 @@ type Config struct {
 	Blocks     sm.BlockStore
 	Events     *types.EventBus
 	RoundState func() *cstypes.RoundState
+
+	InitialHeight int64
+	MaxBlockBytes func() int64 // bounds the encoding of the next block
 }
 
 // Reactor is CometBFT's consensus reactor with the fast path.
@@ -161,6 +164,9 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 
 // receiveGossip passes one of CometBFT's own messages on. l may be nil.
 func (r *Reactor) receiveGossip(l *link, e p2p.Envelope) {
+	if r.conf.harmful(e.Message) {
+		return
+	}
 	if m, ok := e.Message.(*cmtcons.Vote); ok && m.Vote != nil {
 		r.recordVote(m.Vote, e.Src.ID())
 	}
@@ -169,6 +175,23 @@ func (r *Reactor) receiveGossip(l *link, e p2p.Envelope) {
 		l.changed.notify()
 		r.wake.notify()
 	}
+}
+
+// harmful reports whether a message, which no honest node originates, must not reach CometBFT.
+func (c *Config) harmful(message any) bool {
+	switch m := message.(type) {
+	case *cmtcons.Vote: // CometBFT panics on a precommit for the height before the first
+		return m.Vote.GetHeight() < c.InitialHeight
+	case *cmtcons.Proposal:
+		return c.tooLarge(m.Proposal.BlockID.PartSetHeader.Total)
+	}
+	return false
+}
+
+// tooLarge reports whether a block with so many parts must be invalid. Decoding it could take a
+// hundred times its size, also when the WAL is replayed.
+func (c *Config) tooLarge(parts uint32) bool {
+	return (int64(parts)-1)*int64(types.BlockPartSizeBytes) >= c.MaxBlockBytes()
 }
 
 // enqueue leaves a message to the driver, unless it is a vote that consensus is ready for.

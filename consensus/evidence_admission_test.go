@@ -1,0 +1,57 @@
+package consensus
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	"github.com/cometbft/cometbft/types"
+)
+
+// duplicateVote returns evidence against the validator, with the given unsigned padding.
+func (v *scriptedValidator) duplicateVote(height int64, padding int) types.Evidence {
+	b, err := v.follower.LightBlock(height)
+	v.must(err)
+	vote := func(block byte) *types.Vote {
+		id := b.Commit.BlockID
+		id.Hash = bytes.Repeat([]byte{block}, 32)
+		return types.MakeVoteNoError(v.T, v.MockPV, "t", 0, height, 0, cmtproto.PrecommitType, id, b.Time)
+	}
+	e, err := types.NewDuplicateVoteEvidence(vote(1), vote(2), b.Time, b.ValidatorSet)
+	v.must(err)
+	e.VoteA.Extension = make([]byte, padding)
+	return e
+}
+
+// refuses checks that the follower does not queue the evidence, but accepts it in a block.
+func (v *scriptedValidator) refuses(e types.Evidence, reason string) {
+	v.Helper()
+	pool := v.follower.node.EvidencePool()
+	if err := pool.AddEvidence(e); err == nil || !strings.Contains(err.Error(), reason) {
+		v.Errorf("got %v, want %q", err, reason)
+	}
+	v.must(pool.CheckEvidence(types.EvidenceList{e}))
+}
+
+func TestVariantsOfEvidenceCannotFillThePool(t *testing.T) {
+	v := newScriptedValidator(t)
+	v.decide(original, original)
+	pool := v.follower.node.EvidencePool()
+	sample := types.EvidenceData{Evidence: types.EvidenceList{v.duplicateVote(1, 200)}}
+	largest := 200 + maxDuplicateVoteBytes - int(sample.ByteSize())
+	v.refuses(v.duplicateVote(1, largest+1), "the limit is 1024")
+	for i := range maxPendingPerValidator {
+		v.must(pool.AddEvidence(v.duplicateVote(1, largest-i)))
+	}
+	v.refuses(v.duplicateVote(1, 0), "16 duplicate votes")
+}
+
+func TestJoinedNodeDoesNotProposeEvidenceThatMayBeCommitted(t *testing.T) {
+	v := newScriptedValidator(t)
+	v.decide(original, original)
+	v.decide(original, original)
+	v.must(v.follower.evidence.setSnapshotHeight(2))
+	v.refuses(v.duplicateVote(1, 0), "joined at height 2")
+	v.must(v.follower.node.EvidencePool().AddEvidence(v.duplicateVote(2, 0)))
+}
