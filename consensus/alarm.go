@@ -27,6 +27,9 @@ const failureMessage = "CONSENSUS FAILURE"
 // progress.
 const joinMessage = "State sync failed"
 
+// evidenceMessage is logged by CometBFT for each item that evidenceStore refuses.
+const evidenceMessage = "Evidence has not been added"
+
 // Alarm records the first consensus failure and signals it by closing a channel.
 type Alarm struct {
 	once   sync.Once
@@ -82,7 +85,8 @@ func (l Logger) Warn(msg string, kv ...any) { l.log(slog.LevelWarn, msg, kv) }
 
 // Error implements log.Logger.
 func (l Logger) Error(msg string, kv ...any) {
-	if causedByShutdown(msg, kv) || slices.Contains(kv, any(errSignerAway)) {
+	kv = withoutPayloads(kv)
+	if causedByShutdown(msg, kv) || slices.Contains(kv, any(errSignerAway)) || msg == evidenceMessage {
 		l.log(slog.LevelDebug, msg, kv)
 		return
 	}
@@ -101,6 +105,17 @@ func (l Logger) Error(msg string, kv ...any) {
 	case walFailed(msg, reason):
 		l.Alarm.Raise(fmt.Errorf("consensus: cannot write the write-ahead log: %v", reason))
 	}
+}
+
+// withoutPayloads replaces the messages of peers, which can have megabytes, with their types.
+func withoutPayloads(kv []any) []any {
+	kv = slices.Clone(kv)
+	for i := 0; i+1 < len(kv); i += 2 {
+		if kv[i] == "msg" || kv[i] == "evidence" {
+			kv[i+1] = fmt.Sprintf("%T", kv[i+1])
+		}
+	}
+	return kv
 }
 
 // causedByShutdown reports whether an error message is an expected consequence of stopping the

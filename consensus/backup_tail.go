@@ -44,6 +44,13 @@ func ReadTail(genesis, state []byte, changes *Changes) (_ *Tail, err error) {
 			if !bytes.Equal(b.LastBlockID.Hash, t.Hash) || b.Height != at.state.LastBlockHeight {
 				return nil, fmt.Errorf("block %d does not follow the block before it", b.Height)
 			}
+			// Only the block's own commit binds the stored validators of the height before it.
+			if b.Height > g.InitialHeight {
+				err := signers.VerifyCommit(g.ChainID, b.LastBlockID, b.Height-1, b.LastCommit)
+				if err != nil {
+					return nil, fmt.Errorf("the validators of block %d: %w", b.Height-1, err)
+				}
+			}
 			request := finalizeRequest(b, signers, g.InitialHeight)
 			t.Blocks, t.Time = append(t.Blocks, &ArchivedBlock{&b.Header, request}), b.Time
 		}

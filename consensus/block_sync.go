@@ -99,7 +99,7 @@ func setStartHeight(r *blocksync.Reactor, height int64) {
 // then dereferences that block in BlockPool.PopRequest. The evidence check is the last step of the
 // validation, so it puts the block back and detaches it from the peer.
 func pinValidatedBlocks(r *blocksync.Reactor) {
-	executor := *privateField(r, "blockExec").(**sm.BlockExecutor)
+	executor := executorOf(r)
 	evidence := privateField(executor, "evpool").(*sm.EvidencePool)
 	*evidence = &blockPinner{*evidence, executor, poolOf(r)}
 }
@@ -125,6 +125,11 @@ func (p *blockPinner) CheckEvidence(list types.EvidenceList) error {
 		*privateField(requester, "gotBlockFrom").(*p2p.ID) = "validated"
 	}
 	return nil
+}
+
+// executorOf returns the executor that block sync shares with consensus.
+func executorOf(r *blocksync.Reactor) *sm.BlockExecutor {
+	return *privateField(r, "blockExec").(**sm.BlockExecutor)
 }
 
 func poolOf(r *blocksync.Reactor) *blocksync.BlockPool {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cometbft/cometbft/p2p"
 	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
+	"github.com/cometbft/cometbft/types"
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
@@ -28,11 +29,39 @@ func (r *delayedBlockSync) FilterMsgBytes(channel byte, peer p2p.Peer, message [
 	return r.Reactor.FilterMsgBytes(channel, peer, message)
 }
 
-// Receive implements p2p.Reactor. CometBFT would start a goroutine for each unsolicited block.
+// maxQueuedBlocks limits the responses that wait for one peer, which asks for at most 20 at a time.
+// CometBFT would hold 1,000 blocks for a peer that does not read them.
+const maxQueuedBlocks = 32
+
+// GetChannels implements p2p.Reactor.
+func (r *delayedBlockSync) GetChannels() []*p2p.ChannelDescriptor {
+	channels := r.Reactor.GetChannels()
+	channels[0].SendQueueCapacity = maxQueuedBlocks
+	return channels
+}
+
+// Receive implements p2p.Reactor. It handles a block on the peer's connection, which recovers from
+// panics. CometBFT would start a goroutine for each block, even after block sync has ended.
 func (r *delayedBlockSync) Receive(e p2p.Envelope) {
-	if _, block := e.Message.(*bcproto.BlockResponse); !block || poolOf(r.Reactor).IsRunning() {
+	m, ok := e.Message.(*bcproto.BlockResponse)
+	if !ok {
 		r.Reactor.Receive(e)
+		return
 	}
+	pool := poolOf(r.Reactor)
+	if !pool.IsRunning() {
+		return
+	}
+	block, err := types.BlockFromProto(m.Block)
+	var commit *types.ExtendedCommit
+	if err == nil && m.ExtCommit != nil {
+		commit, err = types.ExtendedCommitFromProto(m.ExtCommit)
+	}
+	if err != nil {
+		r.Switch.StopPeerForError(e.Src, err)
+		return
+	}
+	_ = pool.AddBlock(e.Src.ID(), block, commit, m.Block.Size()) // it drops a peer that is at fault
 }
 
 func checkBlockMessage(message []byte) error {

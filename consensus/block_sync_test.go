@@ -61,7 +61,7 @@ func TestBlockSyncSurvivesLosingThePeerOfTheBlockItValidates(t *testing.T) {
 		func(n *Node, app *fetchApp, c *Config) error {
 			r, _ := n.node.Switch().Reactor(blockSync)
 			pool := poolOf(r.(*delayedBlockSync).Reactor)
-			executor := *privateField(r.(*delayedBlockSync).Reactor, "blockExec").(**sm.BlockExecutor)
+			executor := executorOf(r.(*delayedBlockSync).Reactor)
 			losePeersAt := func(height int64) func() {
 				return func() {
 					if !pool.IsRunning() || pool.Height() != height {

@@ -15,6 +15,8 @@
 //     the write-ahead log, and a validator refuses to sign if another node has used its key.
 //   - Joining. State sync is resumable, retries its header servers, and requires signatures from
 //     two thirds of the voting power at each link of the chain of trust.
+//   - Faulty peers. Proposals, blocks and evidence that would crash or stall CometBFT are filtered;
+//     docs/design/networking.md lists them.
 //   - Access control. The RPC server can be restricted to routes that reveal no transactions.
 //   - Reactors. Package gossip replaces the mempool, package relay pushes votes and compact
 //     blocks, package history serves the headers of pruned blocks, and package readindex implements

@@ -13,8 +13,9 @@ import (
 
 // Prefixes of keys in the evidence store.
 const (
-	pendingPrefix  = 0x01 // CometBFT's
-	snapshotPrefix = 0x80 // alone: the height of the snapshot from which the node has joined
+	committedPrefix = 0x00
+	pendingPrefix   = 0x01
+	snapshotPrefix  = 0x80 // added by Weir, for setSnapshotHeight
 )
 
 // Limits on evidence of duplicate votes. Not all fields of a vote are signed, so anyone can derive
@@ -71,13 +72,21 @@ func (s evidenceStore) setSnapshotHeight(height int64) error {
 	return s.SetSync([]byte{snapshotPrefix}, binary.AppendVarint(nil, height))
 }
 
+// initSnapshotHeight covers a new home, a restored backup and the store of an earlier release.
+func (s evidenceStore) initSnapshotHeight(height int64) error {
+	if known, err := s.Has([]byte{snapshotPrefix}); known || err != nil {
+		return err
+	}
+	return s.setSnapshotHeight(height)
+}
+
 // checkSnapshotHeight refuses evidence that may be in a block that the node has skipped. Its peers
 // would reject every proposal that repeats it.
 func (s evidenceStore) checkSnapshotHeight(height int64) error {
 	stored, err := s.Get([]byte{snapshotPrefix})
 	if joined, _ := binary.Varint(stored); height < joined {
-		return fmt.Errorf("this node joined at height %d, and cannot tell whether evidence of height "+
-			"%d is new. Submit it to another node", joined, height)
+		return fmt.Errorf("this node's record of evidence starts at height %d, so it cannot tell "+
+			"whether that of height %d is new. Submit it to another node", joined, height)
 	}
 	return err
 }

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 )
 
@@ -52,6 +54,36 @@ func TestJoinedNodeDoesNotProposeEvidenceThatMayBeCommitted(t *testing.T) {
 	v.decide(original, original)
 	v.decide(original, original)
 	v.must(v.follower.evidence.setSnapshotHeight(2))
-	v.refuses(v.duplicateVote(1, 0), "joined at height 2")
+	v.refuses(v.duplicateVote(1, 0), "starts at height 2")
 	v.must(v.follower.node.EvidencePool().AddEvidence(v.duplicateVote(2, 0)))
+}
+
+func TestStalePendingEvidenceIsNeitherProposedNorAccepted(t *testing.T) {
+	for _, expired := range []bool{false, true} {
+		v := newScriptedValidator(t)
+		v.decide(original, original)
+		m, e := v.follower, v.duplicateVote(1, 0)
+		executor := *privateField(m.state, "blockExec").(**sm.BlockExecutor)
+		pool := *privateField(executor, "evpool").(*sm.EvidencePool)
+		v.must(pool.AddEvidence(e))
+		record, err := m.evidence.Get(evidenceKey(pendingPrefix, e))
+		v.must(err)
+		if pending, _ := pool.PendingEvidence(-1); len(pending) != 1 || record == nil {
+			t.Fatalf("pending: %v", pending)
+		}
+
+		st, committed := m.state.GetState(), types.EvidenceList{e}
+		if st.LastBlockHeight++; expired {
+			st.LastBlockHeight, st.LastBlockTime, committed = 1e6, time.Now().AddDate(1, 0, 0), nil
+		}
+		pool.Update(st, committed)
+		// As if the evidence had been queued just too late for that update.
+		v.must(m.evidence.Set(evidenceKey(pendingPrefix, e), record))
+		*privateField(m.node.EvidencePool(), "evidenceSize").(*uint32) = 1
+
+		err = pool.CheckEvidence(types.EvidenceList{e})
+		if pending, _ := pool.PendingEvidence(-1); err == nil || len(pending) > 0 {
+			t.Errorf("expired: %t; accepted: %t; proposed: %d", expired, err == nil, len(pending))
+		}
+	}
 }

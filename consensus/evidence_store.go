@@ -20,6 +20,9 @@ func openEvidence(db, blockDB cmtdb.DB, states sm.Store) (_ cmtdb.DB, err error)
 	defer caught(&err)
 	db = synced{db}
 	st, err := states.Load()
+	if err == nil {
+		err = evidenceStore{db, states}.initSnapshotHeight(st.LastBlockHeight)
+	}
 	if err != nil || st.LastBlockHeight == 0 {
 		return db, err
 	}

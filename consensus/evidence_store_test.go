@@ -58,7 +58,7 @@ func TestCommittedEvidenceIsNotProposedAgain(t *testing.T) {
 	}
 }
 
-// firstWrite copies the first write to a store into another.
+// firstWrite copies the first write of evidence to a store into another.
 type firstWrite struct {
 	cmtdb.DB
 	copy *cmtdb.MemDB
@@ -67,7 +67,7 @@ type firstWrite struct {
 func (d firstWrite) Set(key, value []byte) error { return d.SetSync(key, value) }
 
 func (d firstWrite) SetSync(key, value []byte) error {
-	if d.copy.Stats()["database.size"] == "0" {
+	if key[0] == pendingPrefix && d.copy.Stats()["database.size"] == "0" {
 		_ = d.copy.Set(key, value)
 	}
 	return d.DB.Set(key, value)

@@ -49,6 +49,15 @@ type fetch struct {
 	offered atomic.Bool  // some peer has a snapshot
 	moved   atomic.Int64 // when it came further last, in Unix nanoseconds
 	ended   atomic.Bool  // the node has its state, or gets it by blocks
+
+	// requested has a chunkRequest for each awaited response. CometBFT takes the first chunk from
+	// anyone, so even a rejected peer could keep ahead of the one that was asked.
+	requested sync.Map
+}
+
+type chunkRequest struct {
+	peer p2p.ID
+	ssproto.ChunkRequest
 }
 
 // roundSize is the length of what an offer's metadata have behind them inside CometBFT.
@@ -110,6 +119,10 @@ func (r *fetchReactor) Receive(e p2p.Envelope) {
 		offer.Metadata = binary.BigEndian.AppendUint64(slices.Clip(m.Metadata), r.fetch.round.Load())
 		e.Message = &offer
 	case *ssproto.ChunkResponse:
+		request := ssproto.ChunkRequest{Height: m.Height, Format: m.Format, Index: m.Index}
+		if _, ok := r.fetch.requested.LoadAndDelete(chunkRequest{e.Src.ID(), request}); !ok {
+			return
+		}
 		if r.fetch.chunks != nil && !m.Missing && r.fetch.restores(m.Height, m.Format) {
 			r.fetch.chunks.Keep(m.Index, m.Chunk)
 		}
@@ -126,11 +139,15 @@ type fetchPeer struct {
 // Send implements p2p.Peer.
 func (p *fetchPeer) Send(e p2p.Envelope) bool {
 	m, ok := e.Message.(*ssproto.ChunkRequest)
-	if !ok || p.fetch.chunks == nil || !p.fetch.restores(m.Height, m.Format) {
+	if !ok {
 		return p.Peer.Send(e)
 	}
-	chunk := p.fetch.chunks.Chunk(m.Index)
+	var chunk []byte
+	if p.fetch.chunks != nil && p.fetch.restores(m.Height, m.Format) {
+		chunk = p.fetch.chunks.Chunk(m.Index)
+	}
 	if chunk == nil {
+		p.fetch.requested.Store(chunkRequest{p.ID(), *m}, true)
 		return p.Peer.Send(e)
 	}
 	go p.fetch.to.Receive(p2p.Envelope{

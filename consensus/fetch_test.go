@@ -110,6 +110,9 @@ func TestFetch(t *testing.T) {
 	if got, want := f.standing(), (Joining{Height: 8, Chunks: 6, Applied: 3}); got != want {
 		t.Errorf("it stands at %+v, not %+v", got, want)
 	}
+	ask(8, 1, 1)
+	ask(9, 1, 1)
+	ask(8, 2, 1)
 	f.receive(t, w)
 	for range 2 {
 		if _, err := app.FinalizeBlock(t.Context(), &abci.RequestFinalizeBlock{}); err != nil {
@@ -131,6 +134,8 @@ func (f *fetch) receive(t *testing.T, from p2p.Peer) {
 		statesync.NopMetrics()), f}
 	for _, m := range []*ssproto.ChunkResponse{
 		{Height: 8, Format: 1, Index: 1, Chunk: []byte{7}},
+		{Height: 8, Format: 1, Index: 1, Chunk: []byte{6}}, // a second answer
+		{Height: 8, Format: 1, Index: 5, Chunk: []byte{5}}, // unsolicited
 		{Height: 8, Format: 1, Index: 3, Missing: true},
 		{Height: 9, Format: 1, Index: 1, Chunk: []byte{8}},
 		{Height: 8, Format: 2, Index: 1, Chunk: []byte{9}},

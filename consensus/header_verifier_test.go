@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"crypto/tls"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -20,7 +21,7 @@ import (
 
 // serveHeaders serves a node's light blocks as the HTTP API does, after tamper has seen them.
 func serveHeaders(t *testing.T, n *Node, tamper func(*types.LightBlock)) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := api.Header{ChainID: "t", Oldest: 1, Newest: n.node.BlockStore().Height()}
 		height, _ := strconv.ParseInt(r.FormValue("height"), 10, 64)
 		if stored, err := n.LightBlock(height); err == nil {
@@ -42,7 +43,8 @@ func verifierOf(t *testing.T, n *Node, trusted int64, servers ...string) *header
 		RPCServers: servers, TrustHeight: trusted, TrustPeriod: time.Hour,
 		TrustHash: n.node.BlockStore().LoadBlockMeta(trusted).BlockID.Hash.String(),
 	}
-	source := newHeaderSource(n.node.GenesisDoc(), conf, cmtlog.NewNopLogger(), nil, nil)
+	anyServer := &tls.Config{InsecureSkipVerify: true}
+	source := newHeaderSource(n.node.GenesisDoc(), conf, cmtlog.NewNopLogger(), anyServer, nil)
 	r, err := source.newVerifier(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/cometbft/cometbft/blocksync"
+	cfg "github.com/cometbft/cometbft/config"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
 	sm "github.com/cometbft/cometbft/state"
@@ -29,12 +30,24 @@ func (n *Node) historyOption(of *node.Node) {
 	if r, ok := of.Switch().Reactor(blockSync); ok {
 		if own, ok := r.(*blocksync.Reactor); ok {
 			all[blockSync] = &delayedBlockSync{Reactor: own, node: n}
+			n.installEvidencePool(executorOf(own), of.EvidencePool())
 			if !of.Config().BlockSync.AdaptiveSync { // then consensus validates undecided blocks meanwhile
 				pinValidatedBlocks(own)
 			}
 		}
 	}
 	node.CustomReactors(all)(of)
+}
+
+func (n *Node) openHistory(c *Config) error {
+	db, err := c.openStore(&cfg.DBContext{ID: trustStore, Config: n.node.Config()})
+	if err != nil {
+		return err
+	}
+	n.copied[trustStore], n.opened = db.(cometDB), append(n.opened, db)
+	n.trust, err = history.Open(db, n.node.BlockStore(), n.states)
+	n.past.Store, n.past.Window = n.trust, n.window()
+	return err
 }
 
 func (n *Node) window() *history.Window {

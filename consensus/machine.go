@@ -160,7 +160,8 @@ func (m *Machine) OwnVotes() (n int, unlocked bool) {
 // OwnProposal returns the proposal of the current round and its block, if they are the machine's.
 func (m *Machine) OwnProposal() (*types.Proposal, *types.Block) {
 	r := m.state.GetRoundState()
-	if r.ProposalBlock == nil || !bytes.Equal(r.Validators.GetProposer().Address, m.book.view.address) {
+	proposer := r.Validators.GetProposer().Address
+	if r.ProposalBlock == nil || !bytes.Equal(proposer, m.book.view.address) {
 		return nil, nil
 	}
 	return r.Proposal, r.ProposalBlock

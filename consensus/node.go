@@ -155,15 +155,9 @@ func build(
 	}
 	n.installRelay(c.BlockBytes)
 	n.installProposalFilter()
-	db, err := c.openStore(&cfg.DBContext{ID: trustStore, Config: conf})
-	if err != nil {
+	if err := n.openHistory(&c); err != nil {
 		return nil, err
 	}
-	n.copied[trustStore], n.opened = db.(cometDB), append(n.opened, db)
-	if n.trust, err = history.Open(db, n.node.BlockStore(), n.states); err != nil {
-		return nil, err
-	}
-	n.past.Store, n.past.Window = n.trust, n.window()
 	if err := n.prepareWAL(c.Logger); err != nil {
 		return nil, fmt.Errorf("consensus: write-ahead log: %w", err)
 	}

@@ -86,7 +86,7 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 			r.skew = c.upTo(20 * time.Second)
 		}
 		if r.twin && seed%5 < 2 {
-			r.skew = []time.Duration{-century, century}[seed%5]
+			r.skew = []time.Duration{century, -century}[seed%5]
 		}
 		r.deceived = !r.twin && bug == "" && seed>>i&1 == 1
 		if r.disk.home, err = os.MkdirTemp("", "home"); err == nil {
