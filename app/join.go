@@ -18,6 +18,7 @@ import (
 type joining struct {
 	offer   snapshot.Offer
 	restore *ledger.Restore
+	leaves  replicated.Leaves
 	parts   []snapshot.Part
 	runs    []snapshot.Run
 	// pieces holds the beginning of a part that spans several chunks, and senders who sent each.
@@ -120,7 +121,7 @@ func (a *App) beginJoin(j *joining, chunk []byte) error {
 	}
 	led, err := ledger.Open(a.cfg.Store, ledger.Options{CrashPoint: a.cfg.CrashPoint})
 	if err == nil {
-		j.restore, err = led.Restore(m, &replicated.Leaves{})
+		j.restore, err = led.Restore(m, &j.leaves)
 	}
 	return err
 }
@@ -196,6 +197,9 @@ func (j *joining) add(index uint32, chunk []byte, sender string) (err error) {
 func (a *App) endJoin(j *joining) error {
 	if _, more := j.restore.Next(); more {
 		return fmt.Errorf("%w: parts are missing", snapshot.ErrManifest)
+	}
+	if err := j.leaves.CheckHeight(j.offer.Height); err != nil {
+		return err
 	}
 	if err := j.restore.Finish(); err != nil {
 		return err

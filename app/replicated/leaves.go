@@ -3,7 +3,9 @@ package replicated
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 
+	"weir/app/headertree"
 	"weir/app/leaf"
 	"weir/app/units"
 	"weir/ledger"
@@ -84,6 +86,22 @@ func (l *Leaves) Kept(u ledger.Unit, log proof.LogState, k eventlog.Kept) error 
 		return errKept
 	}
 	return nil
+}
+
+// CheckHeight checks the height of a snapshot whose trees are all restored. The app hash does not
+// determine it, since empty blocks leave that unchanged.
+//
+// Errors: snapshot.ErrManifest.
+func (l *Leaves) CheckHeight(height uint64) error {
+	leaf := NewOverlay(scanned{l.trees, units.System(units.KindMeta)}).Get(units.MetaHeaders)
+	if leaf == nil { // then nothing counts the empty blocks
+		return nil
+	}
+	headers, err := headertree.Decode(leaf)
+	if err == nil && headers.First+headers.Size-1 != height {
+		return fmt.Errorf("%w: its state is not that of height %d", snapshot.ErrManifest, height)
+	}
+	return err
 }
 
 // scanned reads one restored tree.

@@ -82,6 +82,26 @@ func TreeKids(canonical []byte) (id ID, kids []ID, err error) {
 	return innerID(new([]byte), p), kids, nil
 }
 
+// TreeHash returns the Merkle hash of a page of a tree, by its canonical encoding.
+//
+// Errors: ErrInvalid, tree.ErrPage.
+func TreeHash(canonical []byte) (hash ID, err error) {
+	d, err := Decode(canonical)
+	if err != nil {
+		return hash, err
+	}
+	var p *tree.Page
+	if d.Level == 0 {
+		p, err = tree.LoadLeaf(d.Body, d.Len)
+	} else {
+		p, err = openInner(d, make([]byte, d.Len*linkLen(d.Level)), nil)
+	}
+	if err != nil {
+		return hash, err
+	}
+	return p.Hash(), nil
+}
+
 // StateKids returns the ids of the children of an inner page of operator state, none of a leaf,
 // by its canonical encoding, whose id is its SHA-256.
 //

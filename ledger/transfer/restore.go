@@ -207,7 +207,7 @@ func (r *Restore) endUnit() error {
 	}
 	if r.log == nil {
 		if u.Unit.IsTree() {
-			return r.setLevel(&r.record.Units[r.unit])
+			return r.endTree(&r.record.Units[r.unit])
 		}
 		return nil
 	}
@@ -230,8 +230,8 @@ func (r *Restore) scan(u Unit, lo, hi []byte, visit func(key, value []byte) bool
 	}
 }
 
-// setLevel notes the level of a tree's root page, which is written or about to be.
-func (r *Restore) setLevel(u *layout.UnitRecord) error {
+// endTree verifies the root page of a tree, and notes its level.
+func (r *Restore) endTree(u *layout.UnitRecord) error {
 	if err := r.flush(false); err != nil {
 		return err
 	}
@@ -240,8 +240,15 @@ func (r *Restore) setLevel(u *layout.UnitRecord) error {
 		return err
 	}
 	d, _, err := pages.SplitTree(stored)
-	if err == nil {
-		u.Level = d[1]
+	if err != nil {
+		return err
+	}
+	u.Level = d[1]
+	// Between checkpoints, the app hash covers a tree's new root and the id of its old root page.
+	hash, err := pages.TreeHash(d)
+	if err == nil && hash != u.Root {
+		return fmt.Errorf("%w: %w: the pages of unit %x are of another height", snapshot.ErrInvalid,
+			snapshot.ErrManifest, u.Unit[:])
 	}
 	return err
 }
