@@ -255,7 +255,7 @@ func entryOf(id uint64, t *tx.Tx) *entry {
 		b := &t.Batches[i]
 		e.Batches = append(e.Batches, batch{
 			Role: b.Lane.Role, Writer: b.Lane.Writer, Relation: b.Lane.Relation, First: b.FirstSeq,
-			Rows: b.Rows, Hash: b.PayloadHash[:],
+			Rows: b.Rows, Hash: b.PayloadHash[:], Previous: b.Previous[:],
 		})
 	}
 	return e

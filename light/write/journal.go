@@ -35,6 +35,9 @@ type entry struct {
 	Body     api.Hex `json:"body"`
 	Laneless bool    `json:"laneless,omitempty"`
 	Batches  []batch `json:"batches,omitempty"`
+	// Ended is set, under journal.mu, once it can no longer apply. A later transaction can then leave
+	// the same record.
+	Ended bool `json:"ended,omitempty"`
 }
 
 type batch struct {
@@ -44,6 +47,7 @@ type batch struct {
 	First    uint64  `json:"first"`
 	Rows     uint32  `json:"rows"`
 	Hash     api.Hex `json:"hash"`
+	Previous api.Hex `json:"previous,omitempty"` // absent in the journals of earlier releases
 }
 
 // tx reconstructs as much of the transaction as a status lookup needs.
@@ -59,6 +63,7 @@ func (e *entry) tx() *tx.Tx {
 			FirstSeq: b.First, Rows: b.Rows,
 		}
 		copy(one.PayloadHash[:], b.Hash)
+		copy(one.Previous[:], b.Previous)
 		t.Batches = append(t.Batches, one)
 	}
 	return t
@@ -74,8 +79,7 @@ type journal struct {
 	mu      sync.Mutex
 	file    *os.File
 	entries []*entry
-	ended   map[*entry]bool // entries that can no longer apply
-	torn    bool            // the file may end with a partial line
+	stale   bool // the file may end with a partial line, or lack a mark of markEnded
 }
 
 // journalHeader is the first line of a journal.
@@ -93,7 +97,7 @@ func openJournal(dir string) (*journal, error) {
 		return nil, fmt.Errorf("another weir light signs from %s: stop it, or use another --home: %w",
 			dir, err)
 	}
-	j := &journal{name: filepath.Join(dir, "writes.json"), lock: lock, ended: map[*entry]bool{}}
+	j := &journal{name: filepath.Join(dir, "writes.json"), lock: lock}
 	if err = j.read(); err == nil {
 		err = j.rewrite()
 	}
@@ -138,9 +142,6 @@ func (j *journal) read() error {
 // rewrite atomically replaces the file with one that holds the most recent entries.
 func (j *journal) rewrite() error {
 	if n := len(j.entries) - journalEntries; n > 0 {
-		for _, e := range j.entries[:n] {
-			delete(j.ended, e)
-		}
 		j.entries = slices.Clone(j.entries[n:])
 	}
 	next := j.name + ".new"
@@ -173,12 +174,12 @@ func (j *journal) add(e *entry) error {
 	defer j.mu.Unlock()
 	j.entries = append(j.entries, e)
 	var err error
-	if j.torn || len(j.entries) >= 2*journalEntries {
+	if j.stale || len(j.entries) >= 2*journalEntries {
 		err = j.rewrite()
 	} else {
 		err = errors.Join(json.NewEncoder(j.file).Encode(e), j.file.Sync())
 	}
-	if j.torn = err != nil; j.torn {
+	if j.stale = err != nil; j.stale {
 		j.entries = j.entries[:len(j.entries)-1] // the transaction will not be sent
 		return fmt.Errorf("record the transaction in the journal: %w", err)
 	}
@@ -195,7 +196,7 @@ func (j *journal) overlapping(e *entry) (out []*entry) {
 			a.First == b.First && a.Rows == b.Rows && bytes.Equal(a.Hash, b.Hash)
 	}
 	for _, o := range j.entries {
-		if !j.ended[o] && slices.ContainsFunc(o.Batches, func(b batch) bool {
+		if !o.Ended && slices.ContainsFunc(o.Batches, func(b batch) bool {
 			return slices.ContainsFunc(e.Batches, func(own batch) bool { return same(own, b) })
 		}) {
 			out = append(out, o)
@@ -204,11 +205,17 @@ func (j *journal) overlapping(e *entry) (out []*entry) {
 	return out
 }
 
-// markEnded records that a transaction can no longer apply.
+// markEnded records that a transaction can no longer apply. The next add persists that.
 func (j *journal) markEnded(e *entry) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.ended[e] = true
+	e.Ended, j.stale = true, j.stale || len(e.Batches) > 0
+}
+
+func (j *journal) hasEnded(e *entry) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return e.Ended
 }
 
 // byID returns the transactions that were signed with the given ID.

@@ -76,7 +76,7 @@ func TestJournalFullDisk(t *testing.T) {
 // TestJournalLimit checks that a rewrite retains journalEntries entries.
 func TestJournalLimit(t *testing.T) {
 	j := &journal{
-		name: filepath.Join(t.TempDir(), "writes.json"), writer: "w", ended: map[*entry]bool{},
+		name: filepath.Join(t.TempDir(), "writes.json"), writer: "w",
 	}
 	for _, n := range []int{journalEntries, journalEntries + 1} {
 		j.entries = make([]*entry, n)
@@ -102,5 +102,20 @@ func TestDamagedJournalIsNotOverwritten(t *testing.T) {
 	_, err := openJournal(filepath.Dir(name))
 	if b, _ := os.ReadFile(name); err == nil || string(b) != content {
 		t.Errorf("%v, and the file has %q", err, b)
+	}
+}
+
+func TestRejectedBatchStaysEndedAfterARestart(t *testing.T) {
+	dir, same := t.TempDir(), []batch{{Rows: 1}}
+	j, rejected := open(t, dir), &entry{ID: 1, Batches: same}
+	err := j.add(rejected)
+	if j.markEnded(rejected); err == nil {
+		err = j.add(&entry{ID: 2, Batches: same})
+	}
+	j.close()
+	j = open(t, dir)
+	defer j.close()
+	if err != nil || !j.hasEnded(j.byID(1)[0]) || j.hasEnded(j.byID(2)[0]) {
+		t.Errorf("%+v, %v", j.byID(1)[0], err)
 	}
 }

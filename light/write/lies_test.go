@@ -151,7 +151,10 @@ func testOnlyLiars(t *testing.T, w *world) {
 func testCrash(t *testing.T, w *world) {
 	run(t, connect(t, w.pg, "weir"), "CREATE STREAM sx (k int)")
 	dir, held := t.TempDir(), make(chan []byte, 1)
-	n := w.light(t, dir, &write.Options{Key: w.user}, w.proxy(t,
+	n := w.light(t, dir, &write.Options{Key: w.user}, w.url)
+	run(t, connect(t, n.at, "weir"), "INSERT INTO sx VALUES (0)") // the next batch refers to this one
+	n.stop()
+	n = w.light(t, dir, &write.Options{Key: w.user}, w.proxy(t,
 		func(_ http.ResponseWriter, r *http.Request) bool {
 			if r.URL.Path != api.PathTx {
 				return false
@@ -171,6 +174,10 @@ func testCrash(t *testing.T, w *world) {
 	if !ok || e.Code != "08007" {
 		t.Fatalf("a transaction that nobody decides: %v", err)
 	}
+	id := regexp.MustCompile(`\d{9,}`).FindString(e.Hint)
+	if got := one(t, c, "SELECT pg_xact_status('"+id+"')"); got != "in progress" {
+		t.Errorf("a transaction that can still commit is %s", got)
+	}
 	n.stop()
 	c = connect(t, w.light(t, dir, &write.Options{Key: w.user}, w.url).at, "weir")
 	time.AfterFunc(time.Second, func() {
@@ -179,10 +186,9 @@ func testCrash(t *testing.T, w *world) {
 		}
 	})
 	run(t, c, "INSERT INTO sx VALUES (1)")
-	if got := one(t, c, "SELECT count(*)::text FROM sx"); got != "2" {
+	if got := one(t, c, "SELECT count(*)::text FROM sx WHERE k = 1"); got != "2" {
 		t.Errorf("%s rows, want 2", got)
 	}
-	id := regexp.MustCompile(`\d{9,}`).FindString(e.Hint)
 	if got := one(t, c, "SELECT pg_xact_status('"+id+"')"); got != "committed" {
 		t.Errorf("the first transaction, %s, is %s", id, got)
 	}

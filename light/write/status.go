@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"weir/app/tx"
 	"weir/light"
 	"weir/node/writepath"
 )
@@ -76,11 +77,13 @@ func (s *Sender) TxnStatus(ctx context.Context, id uint64) (string, error) {
 	for _, e := range signed {
 		f, err := light.TxStatusOf(ctx, s.l, e.tx(), s.wrote.Load())
 		switch {
+		case s.journal.hasEnded(e):
 		case err != nil:
 			return "", err
 		case f.Applied > 0:
 			return writepath.Committed, nil
-		case f.Forgotten:
+		case f.Forgotten,
+			f.Next != nil && f.Next.Code == tx.CodePreviousMismatch && e.Batches[0].Previous == nil:
 			status = ""
 		case !decided(f) && status == writepath.Aborted:
 			status = writepath.InProgress
