@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -72,6 +73,7 @@ type diffFeed struct {
 	rows *batch.Batch // the query's result at that height; nil for a stream
 	root proof.Hash   // root of the relation's rows at that height, or zero if unknown
 	meta *metadata
+	last *state // of that height
 
 	next  *batch.Batch // changes computed but not yet delivered
 	ended error
@@ -86,7 +88,7 @@ func (f *diffFeed) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.at = f.r.After
+	f.at, f.last = f.r.After, stateOf(s)
 	if f.def.Log() && !f.r.Snapshot {
 		return nil
 	}
@@ -147,6 +149,9 @@ func (f *diffFeed) step(ctx context.Context) error {
 		return err
 	}
 	if f.def.Log() {
+		if err := f.checkRetained(ctx, s); err != nil {
+			return err
+		}
 		s.above = f.at
 	}
 	rows, err := f.answer(ctx, s)
@@ -167,8 +172,32 @@ func (f *diffFeed) step(ctx context.Context) error {
 	default:
 		f.next, f.rows = f.weighted(f.rows.Negate(), rows), rows
 	}
-	f.at = s.Height()
+	f.at, f.last = s.Height(), s
 	return nil
+}
+
+// checkRetained returns an error if rows were appended after f.at, and have expired by state s.
+func (f *diffFeed) checkRetained(ctx context.Context, s *state) (err error) {
+	stream := cmp.Or(f.def.Of, f.def.ID)
+	_, before, _ := f.last.retained[stream].from()
+	_, first, some := s.retained[stream].from()
+	if !some {
+		first, err = s.logEnd(ctx, f.def.ID)
+	}
+	if err != nil || first == before {
+		return err
+	}
+	delivered := int64(0)
+	if f.last.catalog.ByID(f.def.ID) != nil {
+		delivered, err = f.last.logEnd(ctx, f.def.ID)
+	}
+	if err == nil && first > delivered {
+		return &pgwire.Error{
+			SQLState: "55000", Hint: "Start with a snapshot.",
+			Message: fmt.Sprintf("rows above height %d have expired before they were delivered", f.at),
+		}
+	}
+	return err
 }
 
 // retracted returns, with negative weights, the query's output for stream rows that were delivered

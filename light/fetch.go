@@ -281,7 +281,7 @@ func (w *rangeFetch) accept(p *ranges.Part, units *proof.Units, hash proof.Hash)
 	if w.log != nil {
 		return w.log.accept(w, p, root)
 	}
-	if p.Kind == ranges.Changes && w.got.end != nil && !w.partial {
+	if p.Kind == ranges.Changes && w.got.end != nil && !w.partial && !w.got.blinded {
 		return w.acceptDifference(p, root)
 	}
 	if p.Kind != ranges.Rows {
@@ -328,6 +328,7 @@ func (w *rangeFetch) acceptRows(p *ranges.Part, root proof.Hash) error {
 	if bytes.Compare(hi, lo) <= 0 && !bytes.Equal(p.End, to) {
 		return refusal.New(refusal.Incomplete, "the range does not advance")
 	}
+	w.got.blinded = p.Kind == ranges.Blinded
 	if w.got.root, w.got.end = root, p.End; w.backward() {
 		w.got.rows = slices.Concat(entries, w.got.rows)
 	} else {

@@ -11,6 +11,7 @@ import (
 	"weir/app/protocol"
 	"weir/client/api"
 	"weir/client/lightclient"
+	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/node/answers"
@@ -182,10 +183,19 @@ func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
+	q, err := d.Sessions.BindQuery(ctx, text)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
+	oldest := q.State.Height()
 	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
-		return n.Client.Prove(ctx, text)
+		file, err := n.Client.Prove(ctx, text)
+		if e, _ := verify.Decode(file); e != nil && e.Height < oldest { // an honest node can lag
+			err = fmt.Errorf("the proof is of height %d, but %d is known", e.Height, oldest)
+		}
+		return file, err
 	}, func(file []byte) error {
-		rep, err := verify.Verify(file, d.Follower.Root, verify.Options{})
+		_, rep, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
 		switch {
 		case err != nil:
 		case rep.SQL != text:
@@ -219,12 +229,33 @@ func orPublic(path []string) []string {
 
 // Consistency implements httpapi.Querier.
 func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64) ([]byte, error) {
-	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
+	s, err := d.newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	def, err := session.Find(ctx, s, stream)
+	if err != nil {
+		return nil, answers.Error(err)
+	}
+	if def == nil {
+		return nil, unknownRelation(stream)
+	}
+	var rep *verify.ConsistencyReport
+	fetch := func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		return n.Client.Consistency(ctx, stream, from)
-	}, func(file []byte) error {
-		_, err := verify.VerifyConsistency(file, d.Follower.Root, verify.Options{})
+	}
+	file, err := d.verified(ctx, "evidence", fetch, func(file []byte) (err error) {
+		rep, err = verify.VerifyConsistency(file, d.Follower.Root, verify.Options{})
 		return err
 	})
+	if err == nil &&
+		(rep.Stream.ID != def.ID || rep.Old.Height != from || rep.New.Height < s.Height()) {
+		return nil, &api.Error{
+			SQLState: "40001", Hint: "Try again, with the stream's schema.",
+			Message: "the node has proven another stream or other heights",
+		}
+	}
+	return file, err
 }
 
 // checkCosigned applies the witness policy to the headers of the states in a verified proof file.

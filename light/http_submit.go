@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,8 +20,8 @@ import (
 // header proves. That record does not include the number of late rows.
 //
 // A transaction applies at most once, so it is safe to resend it to another node if one does not
-// respond. A rejection cannot be proven. It is accepted if a second node also rejects the
-// transaction, or if there is no other node.
+// respond. A rejection is accepted if a second node gives the same reason, if there is no other
+// node, or if a block has recorded it.
 func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 	now, err := d.newest(ctx)
 	if err != nil {
@@ -31,17 +32,22 @@ func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, err
 		return rejectionReceipt(err)
 	}
 	var done, rejected *api.Receipt
+	byCode := map[uint32]*api.Receipt{}
 	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		reported, err := n.Client.Submit(ctx, raw)
 		if reported == nil {
 			return err
 		}
-		if reported.Code != 0 && rejected == nil {
-			rejected = reported
-			return err
-		}
 		if reported.Code != 0 {
-			return nil
+			if same := byCode[reported.Code]; same != nil {
+				rejected = same
+				return nil
+			}
+			byCode[reported.Code], rejected = reported, cmp.Or(rejected, reported)
+			if d.recordedAsRejected(ctx, t, reported) {
+				return nil
+			}
+			return reported.Err()
 		}
 		done, err = d.recorded(ctx, t, reported.Height)
 		return lightclient.AsInvalidResponse(err, "receipts", reported.Height, raw)
@@ -50,6 +56,13 @@ func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, err
 	case done != nil:
 		done.Hash = t.Hash[:]
 		return done, nil
+	case rejected != nil && err != nil && len(d.Follower.Nodes.All) > 1:
+		return nil, &api.Error{
+			Status: http.StatusUnprocessableEntity, SQLState: "08007",
+			Message: "outcome unknown: no second node confirms this rejection: " +
+				lightclient.Plain(rejected.Message),
+			Hint: "Send the same bytes again when a second node is available.",
+		}
 	case rejected != nil:
 		rejected.Message, rejected.Hint = lightclient.Plain(rejected.Message),
 			lightclient.Plain(rejected.Hint)
@@ -89,6 +102,11 @@ func (d *httpBackend) recorded(ctx context.Context, t *tx.Tx, height int64) (*ap
 		r.FirstOffset = &f.Receipts[0].FirstOffset
 	}
 	return r, nil
+}
+
+func (d *httpBackend) recordedAsRejected(ctx context.Context, t *tx.Tx, r *api.Receipt) bool {
+	f, err := TxStatusOf(ctx, d.Node, t, r.Height)
+	return err == nil && f.Rejected > 0
 }
 
 // Lane implements httpapi.Inspector.

@@ -62,7 +62,7 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 		return l.Proof, nil
 	}
 	file, err := d.verified(ctx, "lineage", fetch, func(file []byte) (err error) {
-		rep, err = verify.Verify(file, d.Follower.Root, verify.Options{})
+		_, rep, err = verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
 		if err == nil && (rep.SQL != text || rep.Lineage == nil) {
 			err = errors.New("the proof file is not the lineage of this query")
 		}

@@ -1,6 +1,7 @@
 package light
 
 import (
+	"context"
 	"math"
 	"slices"
 
@@ -79,6 +80,20 @@ func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
 	}, nil
 }
 
+// logEnd returns the next offset of the log of a relation, even if it retains no rows.
+func (s *state) logEnd(ctx context.Context, relation uint32) (int64, error) {
+	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
+	beyond := access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64}
+	w, err := s.newLogFetch(access.Span{Relation: relation, Offset: beyond, Height: all, Time: all})
+	if err != nil {
+		return 0, err
+	}
+	w.log.offsets = []access.Interval{beyond}
+	w.log.retained = &retention{segments: make([]entries.Segment, 1)}
+	err = s.l.fetch(ctx, s.at, []*rangeFetch{w})
+	return w.got.next, err
+}
+
 // begin removes from a cached range the batches that have since expired or been erased. It marks
 // the fetch as done if there are no rows to request.
 func (l *streamFetch) begin(w *rangeFetch) {
@@ -90,7 +105,7 @@ func (l *streamFetch) begin(w *rangeFetch) {
 	w.got.log = slices.DeleteFunc(slices.Clone(w.got.log), func(p logBatch) bool {
 		return p.Leaf < first || entries.ErasedAt(l.retained.erased, p.Leaf) != nil
 	})
-	if len(l.offsets) == 0 {
+	if _, more := l.next(w); !more {
 		w.done = true
 	}
 }
@@ -141,7 +156,8 @@ func (l *streamFetch) accept(w *rangeFetch, p *ranges.Part, root proof.Hash) err
 			c.bytes += b.Rows.Size()
 		}
 	}
-	l.end = int64(leaves.Next)
+	l = new(*l) // another part of the response may yet be invalid
+	w.log, l.end = l, int64(leaves.Next)
 	c.next = l.end
 	if p.Last < l.end {
 		c.next = p.Last + 1

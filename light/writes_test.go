@@ -116,3 +116,37 @@ func testLane(t *testing.T, w *world) {
 		t.Error("the lie was not told")
 	}
 }
+
+func TestOneOfTwoNodesCannotReportACommittedWriteAsRejected(t *testing.T) {
+	w := newWorld(t)
+	w.run(t, "CREATE TABLE t (id int PRIMARY KEY)")
+	pass := proxytest.New(t, w.url)
+	liar := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != api.PathTx {
+			pass.ServeHTTP(rw, r)
+			return
+		}
+		pass.ServeHTTP(httptest.NewRecorder(), r)
+		_, _ = rw.Write([]byte(`{"hash":"00","code":9,"sqlstate":"42501","message":"no"}`))
+	}))
+	t.Cleanup(liar.Close)
+	down := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(down.Close)
+	n := w.light(t, w.root, liar.URL, down.URL)
+	srv := httptest.NewServer(httpapi.New(n.newHTTPBackend(n.sessions), httpapi.Options{}))
+	t.Cleanup(srv.Close)
+	n.reach(t, w)
+	c, err := client.New(srv.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signer, err := c.NewSigner(t.Context(), &client.Key{Private: w.gateway}, "weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	signer.SetPatience(2 * time.Second)
+	_, err = signer.Exec(t.Context(), "INSERT INTO t VALUES (1)")
+	if !errors.Is(err, client.ErrOutcomeUnknown) {
+		t.Errorf("got %v, want an unknown outcome", err)
+	}
+}

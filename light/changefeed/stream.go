@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/http"
+	"slices"
 
 	"weir/app/logproof"
 	"weir/app/logrows"
@@ -29,7 +30,7 @@ func (w *follower) stream(ctx context.Context, next *position, out *changeBuffer
 	if w.scan {
 		q.Span.Height.From = 0
 	}
-	for {
+	for nextLeaf := uint64(0); ; {
 		var batches []logproof.Batch
 		last := int64(math.MaxInt64)
 		err := w.request(ctx, next.head, logRequest(q), func(p *part) (err error) {
@@ -48,6 +49,11 @@ func (w *follower) stream(ctx context.Context, next *position, out *changeBuffer
 		})
 		if err != nil {
 			return err
+		}
+		// A response can end within a batch, which the next one then repeats.
+		batches = slices.DeleteFunc(batches, func(b logproof.Batch) bool { return b.Leaf < nextLeaf })
+		if n := len(batches); n > 0 {
+			nextLeaf = batches[n-1].Leaf + 1
 		}
 		if err := next.addRows(batches, out); err != nil {
 			return err

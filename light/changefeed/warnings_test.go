@@ -1,7 +1,6 @@
 package changefeed_test
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -14,22 +13,39 @@ import (
 	"weir/node/nodetest"
 )
 
-func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
+// startNode returns a node, and a function that runs a statement and returns its height.
+func startNode(t *testing.T) (*nodetest.Network, func(sql string) int64) {
+	ctx := t.Context()
 	key, err := client.GenerateKey("test")
 	must(err)
 	node := nodetest.Start(t, nodetest.Signs(key.Private))
 	c, err := client.New(node.URL())
 	must(err)
-	defer c.Close()
+	t.Cleanup(func() { c.Close() })
 	signer, err := c.NewSigner(ctx, key, "weir")
 	must(err)
-	exec := func(sql string) int64 {
+	return node, func(sql string) int64 {
 		receipt, err := signer.Exec(ctx, sql)
 		must(err)
 		return receipt.Height
 	}
+}
+
+func followHeaders(t *testing.T, node *nodetest.Network, url string) *lightclient.Follower {
+	o := lightclient.Options{Root: node.Root(t), Dir: t.TempDir(), Log: slog.Default()}
+	var err error
+	o.Nodes, err = lightclient.Dial([]string{url}, client.New, o.Dir, o.Log)
+	must(err)
+	follower, err := lightclient.New(o)
+	must(err)
+	ended := make(chan error)
+	go func() { ended <- follower.Run(t.Context()) }()
+	t.Cleanup(func() { must(<-ended) })
+	return follower
+}
+
+func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
+	node, exec := startNode(t)
 	exec("CREATE TABLE t (n int PRIMARY KEY)")
 	exec("CREATE MATERIALIZED VIEW lenient AS SELECT 1 / n AS x FROM t")
 	exec("CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT 1 / n AS x FROM t")
@@ -37,15 +53,7 @@ func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
 	exec("INSERT INTO t VALUES (0)")
 	feed.UpTo = exec("INSERT INTO t VALUES (2)")
 
-	o := lightclient.Options{Root: node.Root(t), Dir: t.TempDir(), Log: slog.Default()}
-	o.Nodes, err = lightclient.Dial([]string{node.URL()}, client.New, o.Dir, o.Log)
-	must(err)
-	follower, err := lightclient.New(o)
-	must(err)
-	ended := make(chan error)
-	go func() { ended <- follower.Run(ctx) }()
-	defer func() { cancel(); must(<-ended) }()
-
+	ctx, follower := t.Context(), followHeaders(t, node, node.URL())
 	for _, feed.Relation = range []string{"lenient", "exact"} {
 		var warnings []string
 		err := changefeed.Follow(ctx, follower, feed, func(e *api.Changes, _ *changefeed.Proof) error {

@@ -47,6 +47,7 @@ type Unit struct {
 	updateMu  sync.Mutex // held while fetching and applying changes
 	rows      *rows
 	file      *file       // nil if the replica is not being persisted
+	confirmed bool        // by a header; no proof in the file covers its height
 	loading   atomic.Bool // a full load, which is slow, is in progress
 	abandoned atomic.Bool // abandoned for exceeding the memory limit
 	bytes     atomic.Int64
@@ -120,7 +121,6 @@ func (k *Keeper) open(unit proof.Unit, about string) *Unit {
 	default:
 		u.file, u.rows = f, r
 		u.bytes.Store(r.size())
-		u.publish()
 	}
 	return u
 }
@@ -199,7 +199,7 @@ func (k *Keeper) Follow(ctx context.Context, head *lightclient.Head) error {
 func (u *Unit) Follow(ctx context.Context, head *lightclient.Head) error {
 	u.updateMu.Lock()
 	defer u.updateMu.Unlock()
-	if u.abandoned.Load() || u.rows.complete() && u.rows.height >= head.State() {
+	if u.abandoned.Load() || u.confirmed && u.rows.complete() && u.rows.height >= head.State() {
 		return nil
 	}
 	if u.file != nil && u.file.needsRewrite() {
@@ -220,6 +220,7 @@ func (u *Unit) Follow(ctx context.Context, head *lightclient.Head) error {
 			return nil
 		}
 	}
+	u.confirmed = true
 	u.publish()
 	return nil
 }
