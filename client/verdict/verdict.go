@@ -25,6 +25,8 @@ type Verdict struct {
 	// ReliedOn lists the assumptions as sentences: the trust root, the header, the validator sets, and
 	// the conditions that must hold.
 	ReliedOn []string `json:"relied_on"`
+	// SearchPath has the schemas in which SQL looks up names, unless that is only public.
+	SearchPath []string `json:"search_path,omitempty"`
 	// Errors is the number of rows that the views in the answer omit because of errors.
 	Errors uint64 `json:"errors"`
 	// Warnings names those views, and the relations that hold the failed rows.
@@ -163,7 +165,7 @@ func render(rep *verify.Report) *Verdict {
 		v.Through = append(v.Through, strings.TrimSuffix(x.Name+": "+x.SQL, ": "))
 	}
 	v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
-	if rep.Path != nil {
+	if v.SearchPath = rep.Path; rep.Path != nil {
 		v.ReliedOn = append(v.ReliedOn,
 			"Relations without a schema are looked up in these: "+strings.Join(rep.Path, ", ")+".")
 	}

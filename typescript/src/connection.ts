@@ -169,6 +169,7 @@ export class Connection {
       name,
       await network.laneHead(signer.role, name, description),
       options,
+      await network.advisedBatchRows({ ...description, name: relation }),
     );
   }
 

@@ -9,6 +9,7 @@ export interface Verdict {
   sql: string;
   answer: Record<string, unknown>;
   relied_on: string[];
+  search_path?: string[];
   warnings?: string[];
   complete_from?: string[];
   consistency?: string[];

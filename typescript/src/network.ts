@@ -107,6 +107,16 @@ export class Network {
     return { id, name, kind: String(relation.kind), version, columns };
   }
 
+  /**
+   * Returns the number of rows beyond which a batch may need more work than a block has, or
+   * Infinity. It affects no result, so it needs no proof.
+   */
+  async advisedBatchRows({ name, kind }: Description): Promise<number> {
+    if (kind !== "table" || this.protocol < 3) return Infinity;
+    const relation = await this.transport.json("/v1/relation", { params: { name } });
+    return count(relation.batch_rows ?? 0, "batch_rows") || Infinity;
+  }
+
   /** Queries the columns of a relation. It returns no rows to a producer that may not run queries. */
   async #attributes(relation: string, select: string): Promise<unknown[][]> {
     const where = "WHERE attrelid = coalesce(to_regclass(quote_ident($1)), to_regclass($1))";

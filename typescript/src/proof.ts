@@ -62,8 +62,6 @@ export function readResult(answer: Record<string, unknown>, verified: boolean): 
   };
 }
 
-const pathSentence = /^Relations without a schema are looked up in these: (.*)\.$/s;
-
 /**
  * Verifies a proof file, including its SQL, without contacting a node. Check that `sql` and
  * `searchPath` are the question that you mean. The first call loads the Go verifier.
@@ -92,12 +90,11 @@ export async function verifyFile(
       },
     );
   }
-  const path = verdict.relied_on.map((sentence) => pathSentence.exec(sentence)).find(Boolean);
   return {
     ...readResult(verdict.answer, true),
     warnings: [...(verdict.warnings ?? []), ...(verdict.complete_from ?? [])],
     sql: verdict.sql,
-    searchPath: path?.[1].split(", ") ?? ["public"],
+    searchPath: verdict.search_path ?? ["public"],
     header: `${verdict.header.height}:${verdict.header.hash}`,
     reliedOn: verdict.relied_on,
     models: verdict.models ?? [],

@@ -64,11 +64,11 @@ function columnsOf(relation: RelationInfo): Column[] {
   return relation.columns.map(({ name, type }) => ({ name, type: typeName(type) }));
 }
 
-function warningsOf({ name, failures, completeFrom }: RelationInfo): string[] {
+function warningsOf({ name, failures, completeFrom, links }: RelationInfo): string[] {
   const warnings = failures.map(({ view, rows }) => `view "${view}" omits ${rows} failed rows`);
   if (completeFrom.length > 0)
     warnings.push(`"${name}" lacks rows that have expired or been erased`);
-  return warnings;
+  return [...warnings, ...(links?.problems ?? [])];
 }
 
 export class Trusted {

@@ -20,7 +20,7 @@ export interface WriterOptions {
    * and stops the writer; "divert" puts the row into `<stream>_rejected`.
    */
   onInvalid?: "fail" | "divert";
-  /** Rows in a transaction, at most 8,192, which is the default. */
+  /** Rows in a transaction, at most 8,192. The default is that, or what the node advises. */
   batchRows?: number;
   /** Transactions that may be unacknowledged at once, at most 16. The default is 8. */
   inFlight?: number;
@@ -80,6 +80,7 @@ export class Writer {
     name: string,
     head: LaneHead,
     options: WriterOptions,
+    advisedRows = maxBatchRows,
   ) {
     this.name = name;
     this.#signer = signer;
@@ -90,7 +91,7 @@ export class Writer {
     this.#whole = options.onInvalid !== "divert" && signer.network.protocol >= 2;
     this.#batchRows = integerOption(
       "batchRows",
-      options.batchRows ?? maxBatchRows,
+      options.batchRows ?? Math.min(advisedRows, maxBatchRows),
       1,
       maxBatchRows,
     );

@@ -218,6 +218,13 @@ function testFalseAnswers(env) {
       "XX001",
       /search path/,
     );
+    const merged = `search_path=${encodeURIComponent('"a, b",public')}`;
+    const withComma = await env.node.connect({
+      fetch: (url, init) => fetch(String(url).replace(/search_path=[^&]*/, merged), init),
+      trust: env.node.trust,
+      searchPath: ["a", "b", "public"],
+    });
+    await rejects(withComma.query("SELECT n FROM replayed"), VerificationError, "XX001", /path/);
   });
 
   test("mutated proof files are refused as weir verify refuses them", async () => {
