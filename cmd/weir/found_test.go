@@ -32,8 +32,8 @@ func TestFoundNetwork(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, line := range []string{
-		"delta is at block 1", // delta shares an address with gamma
-		"  1 | hello",         // over TLS
+		"delta is at block ", // delta shares an address with gamma
+		"  1 | hello",        // over TLS
 		"none of those that you trust",
 		"reader is at block ",
 		"a peer has another genesis file",

@@ -262,7 +262,11 @@ func TestDryRun(t *testing.T) {
 		}
 		go func() { _ = o.Receive(t.Context(), to) }()
 	}
-	for n := 0; n < 3; { // the first messages may precede the subscription
+	end := time.Now().Add(2 * time.Minute)
+	for n := 0; n < 3 || d.has() == 0; { // the first messages may precede either subscription
+		if time.Now().After(end) {
+			t.Fatalf("the dry run got %d messages, and the gateway %d", n, d.has())
+		}
 		if err := publish(t.Context(), m.address, 1, 1); err != nil {
 			t.Fatal(err)
 		}
@@ -271,9 +275,6 @@ func TestDryRun(t *testing.T) {
 			n++
 		case <-time.After(50 * time.Millisecond):
 		}
-	}
-	if d.has() == 0 {
-		t.Error("the gateway that runs got nothing")
 	}
 }
 
