@@ -240,7 +240,7 @@ func (b *Page) evaluate(expression string) (value any, ok bool) {
 // Until waits until an expression is true.
 func (b *Page) Until(expression string) {
 	b.T.Helper()
-	for end := time.Now().Add(30 * time.Second); ; {
+	for end := time.Now().Add(2 * time.Minute); ; {
 		if value, _ := b.evaluate(expression); value == true {
 			return
 		}

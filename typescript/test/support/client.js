@@ -265,8 +265,8 @@ function testRefusals(env, protocol) {
   const noAdvice = protocol < 3 && "only version 3 charges for copied pages";
   test("batches for a table with indexes have the advised size", { skip: noAdvice }, async () => {
     const { db } = env;
-    await db.execute("CREATE TABLE wide (n int PRIMARY KEY, a int UNIQUE, b int UNIQUE)");
-    const writer = await db.writer("wide", { inFlight: 1 });
+    await db.execute("CREATE TABLE advised (n int PRIMARY KEY, a int UNIQUE, b int UNIQUE)");
+    const writer = await db.writer("advised", { inFlight: 1 });
     const rows = Array.from({ length: 8191 }, (_, n) => ({ n }));
     const all = writer.write([...rows, rows[0]]).then(() => writer.flush());
     await rejects(all, WeirError, "23505");
