@@ -33,8 +33,8 @@ type verifiedRange struct {
 	log   []logBatch    // for a stream
 	next  int64         // for a stream: rows may be missing from this offset on
 	bytes int64
-	// blinded is set if root is that of the blinded tree. Its keys are others, so a difference from it
-	// would show no deletions.
+	// blinded is set if root is that of the blinded tree. That tree has different keys, so a
+	// difference proof against it would show no deletions.
 	blinded bool
 }
 

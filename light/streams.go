@@ -80,15 +80,23 @@ func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
 	}, nil
 }
 
+// beyondAllRows returns an empty span, whose proof shows where the log of a relation ends.
+func beyondAllRows(relation uint32) access.Span {
+	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
+	return access.Span{
+		Relation: relation, Height: all, Time: all,
+		Offset: access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64},
+	}
+}
+
 // logEnd returns the next offset of the log of a relation, even if it retains no rows.
 func (s *state) logEnd(ctx context.Context, relation uint32) (int64, error) {
-	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
-	beyond := access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64}
-	w, err := s.newLogFetch(access.Span{Relation: relation, Offset: beyond, Height: all, Time: all})
+	w, err := s.newLogFetch(beyondAllRows(relation))
 	if err != nil {
 		return 0, err
 	}
-	w.log.offsets = []access.Interval{beyond}
+	// Without a retained segment, the fetch would send no request.
+	w.log.offsets = []access.Interval{w.log.span.Offset}
 	w.log.retained = &retention{segments: make([]entries.Segment, 1)}
 	err = s.l.fetch(ctx, s.at, []*rangeFetch{w})
 	return w.got.next, err

@@ -3,7 +3,6 @@ package light
 import (
 	"context"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	"weir/client/lightclient"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -124,12 +122,8 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var wants []*rangeFetch
-	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
 	for _, def := range streams {
-		w, err := s.newLogFetch(access.Span{
-			Relation: def.ID, Height: all, Time: all,
-			Offset: access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64}, // beyond all rows
-		})
+		w, err := s.newLogFetch(beyondAllRows(def.ID))
 		if err != nil {
 			return nil, err
 		}

@@ -75,14 +75,16 @@ func (s *Sender) TxnStatus(ctx context.Context, id uint64) (string, error) {
 	}
 	status := writepath.Aborted
 	for _, e := range signed {
+		if s.journal.hasEnded(e) {
+			continue
+		}
 		f, err := light.TxStatusOf(ctx, s.l, e.tx(), s.wrote.Load())
 		switch {
-		case s.journal.hasEnded(e):
 		case err != nil:
 			return "", err
 		case f.Applied > 0:
 			return writepath.Committed, nil
-		case f.Forgotten,
+		case f.Forgotten, // or journalled by an earlier release, without the previous hash
 			f.Next != nil && f.Next.Code == tx.CodePreviousMismatch && e.Batches[0].Previous == nil:
 			status = ""
 		case !decided(f) && status == writepath.Aborted:
