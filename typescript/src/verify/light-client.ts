@@ -60,6 +60,10 @@ export class LightClient {
       const start = !known || atRoot ? root : wait ? known.header : known.block;
       let head = await this.poll(start, signal);
       if (!head && !known && !isGenesis(root)) head = await this.advance(root, root.height, signal);
+      if (head && known) {
+        const [sent, seen] = [head.header.height, known.header.height];
+        ensure(sent >= seen, "stale", `the node's newest header, ${sent}, is below ${seen}`);
+      }
       if (head) checkAge(head.header, now(), maxAgeMs);
       else if (known) checkAge(known.header, now(), maxAgeMs);
       if (head && head.block.height >= minHeight) return head;

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { concat } from "../dist/codec/bytes.js";
+import { NodeError } from "../dist/verify/errors.js";
+import { LightClient } from "../dist/verify/light-client.js";
+import { parseTrust } from "../dist/verify/trust.js";
+import { encodeChain, genesisOf, newValidator, sha256, signedHeader } from "./support/chain.js";
+
+const chainId = "test";
+const founded = Math.floor(Date.now() / 1000);
+const founders = [newValidator()];
+const genesis = parseTrust(genesisOf(chainId, founders));
+const pruned = new NodeError("55000", "the header was pruned");
+
+/** Returns a signed header, with its predecessor as last. */
+function header(height, fields) {
+  const base = { chainId, set: founders, appHash: sha256(""), ...fields };
+  const seconds = founded + height;
+  const last = signedHeader({ ...base, next: base.set, height: height - 1, seconds: seconds - 1 });
+  return { ...signedHeader({ ...base, height, seconds, last }), last };
+}
+
+const way = (final, anchor, links = []) =>
+  concat(encodeChain(links, final, anchor), final.last.header);
+
+/** Returns a node that gives these replies in order. */
+function replying(...replies) {
+  const request = async () => {
+    const reply = replies.shift() ?? new NodeError("08006", "the node is down");
+    if (reply instanceof Error) throw reply;
+    return reply;
+  };
+  return { request };
+}
+
+/** Returns a client that has verified the first reply of its node. */
+async function following(node, options) {
+  const defaults = { root: genesis, witnesses: [], maxAgeMs: Infinity, trustPeriodMs: 1e9 };
+  const client = new LightClient({ ...defaults, now: Date.now, node, ...options });
+  await client.newest(0, 0);
+  return client;
+}
+
+test("a node that claims to have pruned a header cannot roll the state back", async () => {
+  const client = await following(
+    replying(way(header(9)), pruned, way(header(5)), pruned, way(header(12))),
+  );
+  await assert.rejects(client.newest(0, 0), { reason: "stale" });
+  assert.equal((await client.newest(0, 0)).header.height, 12);
+});
