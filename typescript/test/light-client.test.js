@@ -49,3 +49,33 @@ test("a node that claims to have pruned a header cannot roll the state back", as
   await assert.rejects(client.newest(0, 0), { reason: "stale" });
   assert.equal((await client.newest(0, 0)).header.height, 12);
 });
+
+test("replaced validators cannot sign the headers after a verified change", async () => {
+  const successors = [newValidator()];
+  const change = header(5, { next: successors });
+  const [forged, honest] = [header(9), header(9, { set: successors })];
+  const misled = await following(
+    replying(way(change), way(forged, change.last), way(forged, change)),
+  );
+  await assert.rejects(misled.newest(0, 0), { reason: "chain" });
+
+  const client = await following(replying(way(change), way(honest, change.last, [change])));
+  assert.equal((await client.newest(0, 0)).header.height, 9);
+});
+
+test("a node that claims to have pruned a header cannot revive replaced validators", async () => {
+  const successors = [newValidator()];
+  const root = header(2);
+  const honest = way(header(9, { set: successors }), root, [header(5, { next: successors })]);
+  const client = await following(replying(honest, pruned, way(header(12), root), pruned), { root });
+  await assert.rejects(client.at(11), { sqlstate: "55000" });
+});
+
+test("a node that claims to have pruned a header cannot extend the trust period", async () => {
+  const root = header(2);
+  let time = Date.now();
+  const node = replying(way(header(5), root), pruned, way(header(9), root));
+  const client = await following(node, { root, now: () => time });
+  time += 2e9;
+  await assert.rejects(client.newest(0, 0), { reason: "expired" });
+});

@@ -114,11 +114,19 @@ export class LightClient {
     if (this.fork) throw this.fork;
     const { node, root } = this.options;
     let start = from;
-    const head = await this.fetch(node, start, height, signal).catch((error: unknown) => {
+    let head = await this.fetch(node, start, height, signal).catch((error: unknown) => {
       const pruned = error instanceof NodeError && error.sqlstate === "55000";
       if (!pruned || start === root) throw error;
       return this.fetch(node, (start = root), height, signal);
     });
+    // A chain that skips a verified header must not evade its validators or its trust period.
+    // A chain from the genesis file is limited by the trust period of that file.
+    const last = this.heads.findLast(({ header }) => header.height < head.header.height)?.header;
+    if (last && !isGenesis(start) && last.height > start.height) {
+      start = last;
+      if (!equal(last.nextValidatorsHash, head.header.validatorsHash))
+        head = await this.fetch(node, last, head.header.height, signal);
+    }
     const confirmations = await this.confirm(start, head, signal);
     if (confirmations < WITNESSES) this.checkTrustPeriod(start, head);
     this.record(head);
