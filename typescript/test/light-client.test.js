@@ -79,3 +79,24 @@ test("a node that claims to have pruned a header cannot extend the trust period"
   time += 2e9;
   await assert.rejects(client.newest(0, 0), { reason: "expired" });
 });
+
+test("a witness reveals a fork that began while it was down", async () => {
+  const first = header(5);
+  const [other, later] = [5, 9].map((height) => header(height, { appHash: sha256("other") }));
+  const witness = replying(new NodeError("08006", "down"), way(later, other), way(later));
+  const node = replying(way(first), way(header(9), first));
+  const client = await following(node, { witnesses: [witness] });
+  await assert.rejects(client.at(8), { reason: "fork" });
+});
+
+test("a header that arrives after a fork was detected is refused", async () => {
+  const first = header(5);
+  let deliver;
+  const delayed = new Promise((resolve) => (deliver = resolve));
+  const conflicting = way(header(4, { appHash: sha256("other") }));
+  const client = await following(replying(way(first), delayed, conflicting));
+  const pending = client.at(8);
+  await assert.rejects(client.at(3), { reason: "fork" });
+  deliver(way(header(9), first));
+  await assert.rejects(pending, { reason: "fork" });
+});

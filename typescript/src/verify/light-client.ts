@@ -159,8 +159,13 @@ export class LightClient {
   /** Returns the number of witnesses that have the same header. Those that fail do not count. */
   private async confirm(start: Start, head: Head, signal?: AbortSignal): Promise<number> {
     if (this.heads.some(({ header }) => equal(header.hash, head.header.hash))) return WITNESSES;
-    const asked = this.options.witnesses.map((node) =>
-      this.fetch(node, start, head.header.height, signal),
+    const { witnesses, root } = this.options;
+    const asked = witnesses.map((node) =>
+      this.fetch(node, start, head.header.height, signal).catch((error: unknown) => {
+        // A witness on the other side of a fork may not share the start.
+        if (!(error instanceof VerificationError) || start === root) throw error;
+        return this.fetch(node, root, head.header.height, signal);
+      }),
     );
     const others = (await Promise.allSettled(asked)).filter(
       (other) => other.status === "fulfilled",
@@ -197,6 +202,7 @@ export class LightClient {
   }
 
   private record(head: Head): void {
+    if (this.fork) throw this.fork;
     const { heads } = this;
     for (const known of heads) {
       for (const a of [known.header, known.block]) {
