@@ -209,6 +209,24 @@ for (const protocol of [1, 2, 3]) {
       await assert.rejects(feed.next(), { sqlstate: "55000", message: /replaced/ });
     });
 
+    test("keeps the rows that precede an erasure", async () => {
+      const minHeight = await sql.execute(`
+        CREATE STREAM erased (n int);
+        ${[0, 1, 2, 3, 4].map((n) => `INSERT INTO erased VALUES (${n}), (${n});`).join("")}
+        ERASE FROM erased WHERE weir_offset BETWEEN 6 AND 7 WITHIN '1 day';
+        ERASE FROM erased WHERE weir_offset BETWEEN 2 AND 3`);
+      for (const lt of [1, 3, 5, 99]) {
+        await sql.assertSame(
+          await verifier.range("erased", { lt, minHeight }),
+          `SELECT * FROM erased WHERE weir_offset < ${lt} ORDER BY weir_offset`,
+        );
+      }
+      const numbers = [];
+      for await (const part of verifier.changes("erased", { snapshot: true, until: minHeight }))
+        numbers.push(...part.changes.map(({ row }) => row.n));
+      assert.deepEqual(numbers, [0, 0, 2, 2, 4, 4]);
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);

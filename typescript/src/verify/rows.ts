@@ -1,5 +1,5 @@
 // Proven rows of tables, views and streams.
-import { compare, equal } from "../codec/bytes.js";
+import { compare, equal, Reader, Writer } from "../codec/bytes.js";
 import { decodeEntry, type Definition, isStored, type RelationKind } from "../codec/catalog.js";
 import { toValue } from "../codec/convert.js";
 import { UnsupportedError, WeirError } from "../codec/errors.js";
@@ -16,7 +16,7 @@ import {
 } from "./catalog.js";
 import { MAX_I64, type Span } from "./log.js";
 import type { State } from "./state.js";
-import { contains } from "./tree.js";
+import { contains, UnitKind, unitName } from "./tree.js";
 
 export type Row = Record<string, Value>;
 
@@ -34,8 +34,8 @@ export interface RelationInfo {
   /** The views, among this one and those that it depends on, that omit failed rows. */
   failures: Failure[];
   /**
-   * Empty if no rows are missing. For a stream, the offset below which rows have expired or been
-   * erased. For a view, that offset for each of its inputs when the view was filled.
+   * Empty if no rows are missing. For a stream, the offset after the last expired or erased
+   * row. For a view, that offset for each of its inputs when the view was filled.
    */
   completeFrom: bigint[];
   /** Set if rows come from other networks: their names, and why the rows may be incomplete. */
@@ -145,8 +145,8 @@ export async function* treeRows(
   yield sortedTies();
 }
 
-/** Returns the span of a stream's offsets that conditions select among those that it retains. */
-export function spanOf({ definition, info }: Source, conditions: KeyConditions): Span {
+/** Returns the span of a stream's offsets that conditions select. */
+export function spanOf({ definition }: Source, conditions: KeyConditions): Span {
   const { prefix = [], gt, gte, lt, lte } = conditions;
   const bounded = [gt, gte, lt, lte].some((bound) => bound !== undefined);
   if (prefix.length + Number(bounded) > 1)
@@ -161,7 +161,7 @@ export function spanOf({ definition, info }: Source, conditions: KeyConditions):
   const lower = [...offsets(prefix), ...offsets(given(gte)), ...offsets(given(gt), 1n)];
   const upper = [...offsets(prefix), ...offsets(given(lte)), ...offsets(given(lt), -1n)];
   return {
-    minOffset: (lower.length > 0 ? lower : info.completeFrom).reduce((a, b) => (b > a ? b : a), 0n),
+    minOffset: lower.reduce((a, b) => (b > a ? b : a), 0n),
     maxOffset: upper.reduce((a, b) => (b < a ? b : a), MAX_I64),
     minHeight: 0n,
     maxHeight: MAX_I64,
@@ -177,4 +177,44 @@ export async function* streamRows(
 ): AsyncGenerator<Weighted[]> {
   for await (const rows of state.logRows(stream, span))
     yield rows.map(({ values }) => ({ values, weight: 1n }));
+}
+
+/**
+ * Yields the rows of a stream that satisfy conditions. Without a lower bound, it skips those that
+ * have expired or been erased.
+ */
+export async function* streamRange(
+  source: Source,
+  conditions: KeyConditions,
+): AsyncGenerator<Weighted[]> {
+  const { state, info, stream = source.definition } = source;
+  const { prefix = [], gt, gte } = conditions;
+  const span = spanOf(source, conditions);
+  const bounded = prefix.length > 0 || gt !== undefined || gte !== undefined;
+  const spans =
+    bounded || info.completeFrom.length === 0 ? [span] : retainedSpans(state, stream, span);
+  for await (const part of spans) yield* streamRows(state, stream, part);
+}
+
+const RetentionKey = { Segment: 0, Erasure: 1 } as const;
+
+/** Yields the retained parts of a span that starts at 0: docs/spec/units.md#stream-retention. */
+async function* retainedSpans(state: State, stream: Definition, span: Span): AsyncGenerator<Span> {
+  const unit = unitName(UnitKind.Retention);
+  const key = (kind: number) => new Writer().u8(0x10).u32(stream.id).u8(kind).finish();
+  const range = (kind: number) => ({ unit, lo: key(kind), hi: key(kind + 1) });
+  const offsetsOf = (value: Uint8Array) => new Reader(value.subarray(8)); // skips the end leaf
+  const [segments] = await state.firstPages([{ ...range(RetentionKey.Segment), most: 1 }]);
+  if (segments.entries.length === 0) return;
+  let minOffset = offsetsOf(segments.entries[0].value).i64();
+  for await (const { entries } of state.pages(range(RetentionKey.Erasure))) {
+    for (const { value } of entries) {
+      const offsets = offsetsOf(value);
+      const [first, end] = [offsets.i64(), offsets.i64()];
+      if (first > span.maxOffset) break;
+      yield { ...span, minOffset, maxOffset: first - 1n };
+      if (end > minOffset) minOffset = end;
+    }
+  }
+  yield { ...span, minOffset };
 }

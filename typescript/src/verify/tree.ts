@@ -54,6 +54,7 @@ export const UnitKind = {
   Roles: 2,
   Lanes: 3,
   Catalog: 5,
+  Retention: 7,
   Rows: 0x10,
   Index: 0x11,
   Log: 0x40,

@@ -13,8 +13,7 @@ import {
   type RelationInfo,
   type Row,
   type Source,
-  spanOf,
-  streamRows,
+  streamRange,
   toRow,
   treeRows,
   type Weighted,
@@ -413,7 +412,7 @@ function rowsOf(
   most = 0,
 ): AsyncGenerator<Weighted[]> {
   if (path) return treeRows(source, path, conditions, most < 2 ** 32 ? most : 0);
-  return streamRows(source.state, source.stream ?? source.definition, spanOf(source, conditions));
+  return streamRange(source, conditions);
 }
 
 /** Yields the pages that have changes, and marks the last. With always, it yields at least one. */
