@@ -227,6 +227,19 @@ for (const protocol of [1, 2, 3]) {
       assert.deepEqual(numbers, [0, 0, 2, 2, 4, 4]);
     });
 
+    test("refuses a limit that would select the wrong rows", { skip: protocol < 3 }, async () => {
+      const minHeight = await sql.execute(`
+        CREATE TYPE level AS ENUM ('low', 'high');
+        CREATE TABLE alerts (l level, n int, host inet, PRIMARY KEY (l, n));
+        CREATE INDEX by_host ON alerts (host);
+        INSERT INTO alerts VALUES ('low', 1, '9.0.0.1'), ('high', 2, '10.0.0.1')`);
+      const first = (options) => verifier.range("alerts", { limit: 1, minHeight, ...options });
+      await assert.rejects(first(), { name: "UnsupportedError" });
+      await assert.rejects(first({ index: "by_host" }), { name: "UnsupportedError" });
+      assert.equal((await first({ prefix: ["low"] })).rows[0].n, 1);
+      assert.equal((await verifier.range("alerts")).rows.length, 2);
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);

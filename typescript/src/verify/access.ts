@@ -120,8 +120,8 @@ function invalid(message: string): WeirError {
   return new WeirError("22023", message);
 }
 
-/** Encodes a value that a column is compared with, and that need not fit the column's modifier. */
-function operand(type: Type, input: unknown, ordering: boolean): Uint8Array {
+/** Checks that keys of a type compare as its values do: for equality, or also for their order. */
+function checkComparable(type: Type, ordering: boolean): void {
   const scalar = type.kind === Kind.Array ? elementType(type) : type;
   // Their keys depend on a normalised text, or are not in the order of their values.
   if (isTextBacked(scalar) || isJsonText(scalar) || (ordering && isEnum(scalar))) {
@@ -131,6 +131,22 @@ function operand(type: Type, input: unknown, ordering: boolean): Uint8Array {
       "Use a query instead.",
     );
   }
+}
+
+/** Checks that the first keys of a range are those of the first rows in SQL's order. */
+export function checkOrdered(
+  definition: Definition,
+  { columns }: AccessPath,
+  { prefix = [] }: KeyConditions,
+): void {
+  for (const { column } of columns.slice(prefix.length))
+    checkComparable(definition.columns[column].type, true);
+}
+
+/** Encodes a value that a column is compared with, and that need not fit the column's modifier. */
+function operand(type: Type, input: unknown, ordering: boolean): Uint8Array {
+  checkComparable(type, ordering);
+  const scalar = type.kind === Kind.Array ? elementType(type) : type;
   if (input === undefined || (ordering && input === null))
     throw invalid(`a key condition is ${input}`);
   const loose = { ...type, modifier: isPadded(scalar) && scalar !== type ? type.modifier : 0 };

@@ -2,7 +2,7 @@ import { equal } from "../codec/bytes.js";
 import type { Definition, Status } from "../codec/catalog.js";
 import { WeirError } from "../codec/errors.js";
 import { Timestamp } from "../codec/time.js";
-import { type AccessPath, accessPath, type KeyConditions } from "./access.js";
+import { type AccessPath, accessPath, checkOrdered, type KeyConditions } from "./access.js";
 import { Catalog, type RelationName } from "./catalog.js";
 import { changesBetween, continued, type Position } from "./changes.js";
 import { asRefusal, ensure, refusing } from "./errors.js";
@@ -379,6 +379,7 @@ export class Verifier {
     options: RangeOptions,
   ): Promise<RowsResult> {
     const { limit = Infinity } = options;
+    if (path && limit > 0 && limit < Infinity) checkOrdered(source.definition, path, options);
     const rows: Row[] = [];
     for await (const page of rowsOf(
       source,
