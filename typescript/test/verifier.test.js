@@ -240,6 +240,13 @@ for (const protocol of [1, 2, 3]) {
       assert.equal((await verifier.range("alerts")).rows.length, 2);
     });
 
+    test("refuses the lanes of another network with the same validators", async () => {
+      const key = Uint8Array.of(0x10);
+      assert.equal((await verifier.laneEntry(key)).value, undefined);
+      const other = sql.verifier({ trust: `${node.trust} ` });
+      await assert.rejects(other.laneEntry(key), { reason: "chain" });
+    });
+
     test("reads the log of a stream, and follows it", async () => {
       const start = await sql.execute(`
         CREATE STREAM s (n int CHECK (n <> 4), ts timestamptz, WATERMARK FOR ts AS ts)`);

@@ -168,8 +168,7 @@ export class Catalog {
     likely: TreeRange[],
     genesisHash?: Uint8Array,
   ): Promise<Catalog> {
-    const others = likely.filter(({ unit }) => equal(unit, CATALOG));
-    await cache.prefetch([GENESIS_HASH, PROTOCOL_VERSION, ...others]);
+    await cache.prefetch([GENESIS_HASH, PROTOCOL_VERSION, ...likely]);
     const hash = (await cache.read(GENESIS_HASH)).at(0)?.value;
     const version = (await cache.read(PROTOCOL_VERSION)).at(0)?.value;
     const expected =

@@ -3,7 +3,7 @@ import type { Definition, Status } from "../codec/catalog.js";
 import { WeirError } from "../codec/errors.js";
 import { Timestamp } from "../codec/time.js";
 import { type AccessPath, accessPath, checkOrdered, type KeyConditions } from "./access.js";
-import { Catalog, type RelationName } from "./catalog.js";
+import { CATALOG, Catalog, type RelationName } from "./catalog.js";
 import { changesBetween, continued, type Position } from "./changes.js";
 import { asRefusal, ensure, refusing } from "./errors.js";
 import { nameOf } from "./header.js";
@@ -289,7 +289,9 @@ export class Verifier {
     return refusing(async () => {
       const head = await this.head(options);
       const cache = new RangeCache(new State(this.node, head, options.signal));
-      const entries = await cache.read({ unit: unitName(UnitKind.Lanes), ...singleKey(key) });
+      const range = { unit: unitName(UnitKind.Lanes), ...singleKey(key) };
+      await Catalog.open(cache, [range], this.genesisHash);
+      const entries = await cache.read(range);
       return { ...verified(head), value: entries.at(0)?.value };
     });
   }
@@ -324,7 +326,8 @@ export class Verifier {
     const catalog = await Catalog.open(cache, likelyRanges.get(id) ?? [], this.genesisHash);
     const result = await use(catalog, cache.state);
     if (likelyRanges.size >= MAX_REMEMBERED_NAMES) likelyRanges.clear();
-    likelyRanges.set(id, [...cache.used.values()]);
+    const used = [...cache.used.values()].filter(({ unit }) => equal(unit, CATALOG));
+    likelyRanges.set(id, used);
     return result;
   }
 
