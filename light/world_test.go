@@ -38,9 +38,14 @@ type world struct {
 // backfillRows is the number of rows per block with which an index is backfilled.
 const backfillRows = 2000
 
-func newWorld(t testing.TB) *world {
+func newWorld(t testing.TB, changes ...func(*auth.Genesis)) *world {
 	t.Helper()
-	n := nodetest.Start(t, func(g *auth.Genesis) { g.Parameters.BackfillRows = backfillRows })
+	n := nodetest.Start(t, func(g *auth.Genesis) {
+		g.Parameters.BackfillRows = backfillRows
+		for _, change := range changes {
+			change(g)
+		}
+	})
 	w := &world{
 		gateway: n.Gateway, home: n.Home, url: n.URL(), pg: n.DSN("weir"), root: n.Root(t),
 	}
