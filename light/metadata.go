@@ -32,6 +32,7 @@ type metadata struct {
 	learned int                          // unsealer.learned when this was built
 	stored  map[uint32]*catalog.Relation // original definitions of relations with decrypted columns
 	opened  map[uint32][]decryptedColumn
+	sealed  map[uint32]bool // relations with columns to decrypt, even if their types are unknown
 }
 
 // systemUnits are the units that make up the metadata. They are always fetched in full.
@@ -146,6 +147,7 @@ func (k *metadata) define(defs sortedEntries, u *unsealer) error {
 		return err
 	}
 	if u != nil {
+		k.sealed = u.relations(k.catalog.Find)
 		k.stored, k.opened = u.retype(c.Relations, k.catalog.Find)
 		if k.catalog, err = c.Set(next + 1); err != nil {
 			return err

@@ -16,6 +16,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/index"
+	"weir/stream/plan"
 	encoded "weir/stream/row"
 	"weir/stream/value"
 )
@@ -246,6 +247,50 @@ func (u *unsealer) retype(
 		}
 	}
 	return stored, opened
+}
+
+// relations returns the IDs of the relations with sealed columns, whether or not their types are
+// known yet.
+func (u *unsealer) relations(find func(name string) *catalog.Relation) map[uint32]bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	out := map[uint32]bool{}
+	for _, c := range u.columns {
+		if def := find(c.Relation); canDecrypt(def, c.Column) {
+			out[def.ID] = true
+		}
+	}
+	return out
+}
+
+var _ session.DecryptingState = (*state)(nil)
+
+// CheckTarget implements session.DecryptingState.
+func (s *state) CheckTarget(relation uint32) error {
+	if !s.Opened(relation) {
+		return nil
+	}
+	return &pgwire.Error{
+		SQLState: "0A000", Hint: "Write them with weir load --seal.",
+		Message: fmt.Sprintf("%q has sealed columns, which this light node can only read",
+			s.catalog.ByID(relation).Name),
+	}
+}
+
+// CheckSource implements session.DecryptingState.
+func (s *state) CheckSource(p plan.Node) (err error) {
+	if len(s.opened) == 0 {
+		return nil
+	}
+	plan.Walk(p, func(n plan.Node) {
+		scan, ok := n.(*plan.Scan)
+		if ok && slices.ContainsFunc(s.opened[scan.Relation], func(c decryptedColumn) bool {
+			return slices.Contains(scan.Columns, c.at)
+		}) {
+			err = s.CheckTarget(scan.Relation)
+		}
+	})
+	return err
 }
 
 // openRows is like open, but for the rows of a table.

@@ -96,8 +96,10 @@ func (s *state) Parameters() auth.Parameters { return s.params }
 func (s *state) Roles() auth.Reader { return s.roles }
 
 // Opened reports whether some columns of a relation are decrypted, and so differ from the
-// replicated state.
-func (s *state) Opened(relation uint32) bool { return s.stored[relation] != nil }
+// replicated state, or will be once their types are known.
+func (s *state) Opened(relation uint32) bool {
+	return s.sealed[relation] || s.stored[relation] != nil
+}
 
 const aboutRecords = "records of transactions"
 

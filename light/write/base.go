@@ -13,6 +13,8 @@ import (
 	"weir/ledger/eventlog"
 	"weir/light"
 	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
 )
 
 // readWait limits how long a statement waits for the rows that it reads.
@@ -25,6 +27,8 @@ type verifiedBase struct {
 	*light.StateReader
 	v     light.Verified
 	units map[ledger.Unit]ledger.Reader
+	// querying is set during a query whose result is not part of the signed transaction.
+	querying bool
 }
 
 // newBase returns the base for a verified state, together with the in-memory state that statements
@@ -61,12 +65,20 @@ func (g *verifiedBase) Reader(u ledger.Unit) ledger.Reader {
 	var r ledger.Reader = emptyUnit{} // units that the transaction itself has created start empty
 	switch def := g.owner(u); {
 	case def != nil && g.v.Opened(def.ID):
-		invariant.Raise(sealedError(def))
+		invariant.Raise(g.v.CheckTarget(def.ID))
 	case def != nil || u == units.System(u.Kind()):
 		r = g.Unit(u, def)
 	}
 	g.units[u] = r
 	return r
+}
+
+// History implements writeset.Remote.
+func (g *verifiedBase) History(p plan.Node) engine.History {
+	if err := g.v.CheckSource(p); err != nil && !g.querying {
+		invariant.Raise(err)
+	}
+	return g.StateReader.History(p)
 }
 
 // owner returns the relation to which a unit belongs, or nil if the state has none.

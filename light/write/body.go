@@ -3,7 +3,6 @@ package write
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 
 	"weir/app/auth"
@@ -11,11 +10,9 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/light"
-	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -175,8 +172,8 @@ func writable(v light.Verified, r session.Rows) error {
 	if def == nil {
 		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", r.Relation)
 	}
-	if v.Opened(r.Relation) {
-		return sealedError(def)
+	if err := v.CheckTarget(r.Relation); err != nil {
+		return err
 	}
 	for _, c := range r.Cols {
 		if !v.Rules().Exact && c.Type.Kind == value.JSONB && c.HasWideJSON() {
@@ -185,16 +182,6 @@ func writable(v light.Verified, r session.Rows) error {
 		}
 	}
 	return nil
-}
-
-// sealedError returns the error for a write that involves decrypted columns, whose values differ
-// from those that validators see.
-func sealedError(def *catalog.Relation) error {
-	return &pgwire.Error{
-		SQLState: "0A000",
-		Message:  fmt.Sprintf("%q has sealed columns, which this light node can only read", def.Name),
-		Hint:     "Write them with weir load --seal.",
-	}
 }
 
 // writer returns the writer name that the key uses for a role. If the role allows any name, it is

@@ -65,6 +65,8 @@ func (t *txn) Query(p plan.Node, watch func(held int64) error) (a *engine.Answer
 	}
 	defer recoverError(&err)
 	defer t.base.withTimeout()()
+	t.base.querying = true
+	defer func() { t.base.querying = false }()
 	return t.Txn.Answer(p, watch)
 }
 

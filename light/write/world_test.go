@@ -31,6 +31,7 @@ type world struct {
 	url, pg string
 	root    comet.Root
 	user    *client.Key
+	opened  []light.Sealed // the columns that its light nodes decrypt
 }
 
 func newWorld(t testing.TB) *world {
@@ -88,7 +89,7 @@ func (w *world) light(t testing.TB, dir string, signs *write.Options, urls ...st
 		t.Fatal(err)
 	}
 	o := light.Options{
-		Version: "test", Log: log,
+		Version: "test", Log: log, Sealed: w.opened,
 		Follow: lightclient.Options{Root: w.root, Nodes: nodes, Dir: dir, Log: log},
 	}
 	if signs != nil {

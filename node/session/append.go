@@ -133,6 +133,9 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 		if err := state.MayRead(s.role, st.Source); err != nil {
 			return nil, err
 		}
+		if err := checkSealedSource(state, st.Source); err != nil {
+			return nil, err
+		}
 		a, err := s.Queries.Answer(ctx, state, st.Source)
 		if err != nil {
 			return nil, evaluationError(err)

@@ -83,6 +83,9 @@ func (p *prepared) copyIn(
 	if err := p.s.endSeries(ctx, out); err != nil {
 		return "", err
 	}
+	if err := p.s.checkSealedCopy(ctx, st); err != nil {
+		return "", err
+	}
 	load, err := p.s.prepareBulkLoad(ctx, st)
 	if err != nil {
 		return "", err

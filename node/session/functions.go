@@ -61,7 +61,7 @@ type Resources struct {
 // Answer evaluates a query that calls session functions, writes its rows to out and returns their
 // number.
 func (s *Resources) Answer(ctx context.Context, q *Query, out pgwire.RowWriter) (int, error) {
-	c := &functionCaller{Resources: s, ctx: ctx, out: out}
+	c := &functionCaller{Resources: s, ctx: ctx, out: out, query: q}
 	h := engine.VolatileEvaluator{
 		Env: expr.Env{Draws: c, Now: q.State.Now()},
 		Run: func(p plan.Node) (*engine.Rows, error) {
@@ -89,6 +89,7 @@ type functionCaller struct {
 	*Resources
 	ctx    context.Context
 	out    pgwire.RowWriter
+	query  *Query
 	failed error // the original error, which a *value.Error cannot represent
 }
 
@@ -113,6 +114,9 @@ func (c *functionCaller) call(name, a, b string) (string, error) {
 	case pgcatalog.CurrentSetting:
 		return c.currentSetting(a, b == "true")
 	case "pg_notify":
+		if err := checkSealedSource(c.query.State, c.query.Plan); err != nil {
+			return "", err
+		}
 		return "", c.Host.Notify(c.ctx, a, b)
 	case "pg_sleep", "pg_sleep_for", "pg_sleep_until":
 		return "", sleep(c.ctx, name, a)

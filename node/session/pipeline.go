@@ -112,6 +112,9 @@ func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
 	if err := m.s.checkWritable(b.stmt); err != nil {
 		return err
 	}
+	if err := checkSealedTarget(b.state, b.stmt); err != nil {
+		return err
+	}
 	if m.buffer.Limits.Operations == 0 {
 		m.buffer.Limits = b.state.TxLimits()
 	}

@@ -106,6 +106,7 @@ type session struct {
 	status       byte        // pgwire's transaction status, or 0 if no transaction is open
 	asOf         State       // the transaction's fixed read snapshot, if it has one
 	readsPast    bool        // the client has chosen asOf
+	sealedRead   error       // if set, the transaction cannot commit writes; see checkSealedRead
 	txn          transaction // what the transaction has done so far
 	implicit     bool        // the transaction is implicit
 	optimistic   bool        // the transaction's statements run locally at once

@@ -234,11 +234,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	mode := s.chooseMode(b, p.raw.Text)
-	if mode != modeOptimistic && mode != modeCommitThenRead {
-		if err := p.validateReads(ctx, b, args); err != nil {
-			return "", err
-		}
+	mode, err := p.enterMode(ctx, b, args)
+	if err != nil {
+		return "", err
 	}
 	defer s.txn.noteCTIDs(b)
 	query, _ := b.stmt.(*sql.Select)
@@ -273,6 +271,25 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		write = (*session).writeBuffered
 	}
 	return p.write(ctx, write, b, args, out)
+}
+
+// enterMode chooses the mode of a statement, and has its reads validated if that mode does not.
+func (p *prepared) enterMode(ctx context.Context, b *bound, args []value.Datum) (execMode, error) {
+	mode := p.s.chooseMode(b, p.raw.Text)
+	if err := checkSealedTarget(b.state, b.stmt); err != nil || mode == modeCommitThenRead {
+		return mode, err
+	}
+	if err := p.s.checkSealedRead(b, p.raw.Text); err != nil {
+		p.s.sealedRead = err // a transaction that only reads needs no validation
+		if mode == modeOptimistic {
+			mode = modeRead
+		}
+		return mode, nil
+	}
+	if mode == modeOptimistic {
+		return mode, nil
+	}
+	return mode, p.validateReads(ctx, b, args)
 }
 
 // runUtility executes a statement in modeUtility.

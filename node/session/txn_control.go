@@ -204,7 +204,7 @@ func (s *session) resetTxn() {
 	s.rollbackVars = nil
 	s.txn.Reset()
 	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
-	s.readsPast = false
+	s.readsPast, s.sealedRead = false, nil
 	s.statementSet, s.setvals = false, 0
 	s.releaseTxnID()
 	s.resetModes()

@@ -78,6 +78,9 @@ func (s *session) runInTxn(
 
 // commitWrite returns the write that commits the open transaction.
 func (s *session) commitWrite(ctx context.Context) (Write, error) {
+	if s.sealedRead != nil {
+		return Write{}, s.sealedRead
+	}
 	list, localRun, err := s.txn.PrepareCommit(ctx)
 	w := newWrite(s.txn.Buffer.Rows, list)
 	w.TxnID, w.IgnoreCounts, w.LocalRun = s.txnID, true, localRun
