@@ -63,6 +63,7 @@ type FileConfig struct {
 	// values of the rows that it has committed are counted again.
 	countFrom *int64
 	defaults  rows.Defaults
+	sealed    []int // indexes of the columns to seal
 }
 
 // File is a client.Source that reads a file. It infers the encoding, separator, header, date order
@@ -255,8 +256,10 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 	if len(head) == 0 {
 		return errEmpty
 	}
-	f.layout, err = detect.FindLayout(head, name, cols, f.config.Options)
-	return err
+	if f.layout, err = detect.FindLayout(head, name, cols, f.config.Options); err != nil {
+		return err
+	}
+	return f.checkSealedFields(head)
 }
 
 // head returns the part of the text that is searched for the header.

@@ -267,7 +267,7 @@ func (r *run) open(
 	if err := r.seal.keyMarks(ctx, &config.Resume); err != nil {
 		return nil, err
 	}
-	config.defaults = r.defaults(ctx, schema)
+	config.defaults, config.sealed = r.defaults(ctx, schema), r.seal.indexes()
 	src, err := OpenFile(in, schema, config)
 	if err != nil {
 		return nil, err

@@ -130,6 +130,9 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 		rel.Columns[at].Type = c.Type.String()
 		s.columns = append(s.columns, sealedColumn{Seal: c, at: at})
 	}
+	if err := s.checkColumns(rel.Columns); err != nil {
+		return nil, nil, err
+	}
 	clear, err := client.NewSchema(&rel)
 	return s, clear, err
 }
