@@ -198,9 +198,14 @@ func sealedAt(def *catalog.Relation, column string) int {
 }
 
 func (u *unsealer) place(def *catalog.Relation, column string) sealed.Location {
-	return sealed.Location{
-		Genesis: u.genesis, Relation: def.ID, Column: uint16(sealedAt(def, column)),
+	at := sealedAt(def, column)
+	loc := sealed.Location{Genesis: u.genesis, Relation: def.ID, Column: uint16(at)}
+	for _, c := range def.Columns[:at] {
+		if c.Hidden {
+			loc.HiddenBefore++
+		}
 	}
+	return loc
 }
 
 // decryptedColumn is a column that a state presents in plaintext.

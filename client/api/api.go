@@ -283,6 +283,9 @@ type RelationColumn struct {
 	Generated string `json:"generated,omitempty"`
 	// Computed marks a generated column of a table. Validators compute it, whatever a row has there.
 	Computed bool `json:"computed,omitempty"`
+	// HiddenBefore is the number of dropped or hidden columns before this one. Added to its index, it
+	// gives a number that never changes. Older nodes omit it.
+	HiddenBefore uint16 `json:"hidden_before,omitempty"`
 }
 
 // Relation describes a stream, table or view: what a writer needs to encode rows for it.

@@ -188,7 +188,7 @@ func (s *sealer) seal(ctx context.Context, rel *api.Relation, cols []*value.Vec)
 	cols = slices.Clone(cols)
 	for _, c := range s.columns {
 		var err error
-		s.place.Column = uint16(c.at)
+		s.place.Column = uint16(c.at) + rel.Columns[c.at].HiddenBefore
 		if cols[c.at], err = c.key.SealColumn(s.place, cols[c.at]); err != nil {
 			return nil, fmt.Errorf("column %s: %w", c.Column, err)
 		}

@@ -69,6 +69,7 @@ func keyIn(cell []byte) (id KeyID, err error) {
 // reader decrypts the cells of one column.
 type reader struct {
 	additionalData []byte
+	alternatives   [][]byte // tried if additionalData fails
 	plain          []byte
 	one            []*value.Vec // the value that was opened last
 }
@@ -77,6 +78,11 @@ type reader struct {
 func (r *reader) open(k *Key, cell []byte) (err error) {
 	nonce := cell[headSize-nonceSize : headSize]
 	r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.additionalData)
+	for i := 0; err != nil && i < len(r.alternatives); i++ {
+		// The one that fits stays in front, since the next cell probably has the same writer.
+		r.additionalData, r.alternatives[i] = r.alternatives[i], r.additionalData
+		r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.additionalData)
+	}
 	if err != nil {
 		return errAltered
 	}

@@ -233,3 +233,18 @@ func FuzzPlain(f *testing.F) {
 		}
 	})
 }
+
+func TestCellsOfOlderWritersOpenAfterDropColumn(t *testing.T) {
+	key, loc := NewKey(), Location{Column: 3, HiddenBefore: 2}
+	r := reader{additionalData: loc.bytes(), alternatives: loc.alternatives()}
+	for column, want := range []bool{false, true, true, true, false} {
+		cells, err := key.SealColumn(Location{Column: uint16(column)},
+			value.FromDatums(value.Of(value.Text), value.NewText("x")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.open(key, cells.Text(0)); (err == nil) != want {
+			t.Errorf("sealed for column %d: %v", column, err)
+		}
+	}
+}

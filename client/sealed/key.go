@@ -53,7 +53,19 @@ func (k *Key) ID() KeyID { return k.id }
 type Location struct {
 	Genesis  [sha256.Size]byte // hash of the network's genesis file
 	Relation uint32            // relation ID
-	Column   uint16            // zero-based index in the relation
+	Column   uint16            // zero-based index in the relation, counting dropped columns
+	// HiddenBefore is the number of dropped or hidden columns before this one. Older writers did not
+	// count them, so an Opener also accepts cells whose index is lower by up to this number.
+	HiddenBefore uint16
+}
+
+// alternatives returns the additional authenticated data that older writers may have used.
+func (p Location) alternatives() (out [][]byte) {
+	for range min(p.HiddenBefore, p.Column) {
+		p.Column--
+		out = append(out, p.bytes())
+	}
+	return out
 }
 
 // bytes returns the additional authenticated data for a cell at this location.

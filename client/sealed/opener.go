@@ -102,7 +102,7 @@ func (o *Opener) each(
 	if err != nil {
 		return err
 	}
-	r := &reader{additionalData: loc.bytes()}
+	r := &reader{additionalData: loc.bytes(), alternatives: loc.alternatives()}
 	for i := range cells.Len() {
 		if cells.IsNull(i) {
 			if !to(nil, nil) {

@@ -153,7 +153,9 @@ func (col *sealedColumn) resolve(
 		return "", fmt.Errorf("%s is a view: name the stream from which it reads %s, as in --open "+
 			"STREAM.%s", relation, name, name)
 	}
-	col.name, col.location.Relation, col.location.Column = name, rel.ID, uint16(at)
+	hidden := rel.Columns[at].HiddenBefore
+	col.name, col.location.Relation = name, rel.ID
+	col.location.Column, col.location.HiddenBefore = uint16(at)+hidden, hidden
 	return relation, nil
 }
 

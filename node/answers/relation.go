@@ -23,7 +23,8 @@ func Relation(def *catalog.Relation) api.Relation {
 		position[i] = len(out.Columns)
 		out.Columns = append(out.Columns, api.RelationColumn{
 			Name: c.Name, Type: c.Type.String(), NotNull: c.NotNull,
-			Computed: c.Computed && def.Kind == catalog.Table,
+			Computed:     c.Computed && def.Kind == catalog.Table,
+			HiddenBefore: uint16(i - position[i]),
 		})
 		if last := &out.Columns[position[i]]; c.Computed && def.Kind == catalog.Stream {
 			// input files may omit the column

@@ -650,6 +650,7 @@ components:
         watermark: { type: boolean, description: "The column is an event time." }
         generated: { $ref: "#/components/schemas/Hex", description: "The encoded expression of a generated column, which the sender computes." }
         computed: { type: boolean, description: "A generated column of a table. Validators compute it, whatever a row has there." }
+        hidden_before: { type: integer, description: "The number of dropped or hidden columns before this one. Sealed values are bound to its index plus this number." }
     Lane:
       type: object
       required: [last_seq]
