@@ -118,6 +118,9 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 	if def == nil {
 		return nil, unknownRelation(name)
 	}
+	if stored := stateOf(s).stored[def.ID]; stored != nil {
+		def = stored // writers must send ciphertext
+	}
 	out := answers.Relation(def)
 	out.BatchRows = session.BatchRows(s.Catalog(), def, s.TxLimits())
 	return &out, nil
