@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/internal/objstore"
 	"weir/node/backup"
 	"weir/node/config"
 )
@@ -45,10 +46,22 @@ func (sh *shell) backupDefaults(location, identity *string) error {
 	if *location == "" {
 		*location = scheduled
 	}
-	if *location == scheduled && *identity == "" {
+	if *identity == "" && sameLocation(*location, scheduled) {
 		*identity = config.Resolve(home, c.Backup.Identity)
 	}
 	return nil
+}
+
+// sameLocation reports whether two locations name one store. Another spelling must not lose the
+// identity, without which a plain backup there would be restored unauthenticated.
+func sameLocation(a, b string) bool {
+	canonical := func(location string) string {
+		if store, err := objstore.Open(location); err == nil {
+			return store.URL()
+		}
+		return location
+	}
+	return canonical(a) == canonical(b)
 }
 
 // locateBackups sets the location from a command's optional argument, or else from weir.toml.
