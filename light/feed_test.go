@@ -49,3 +49,27 @@ func TestFeedDoesNotSkipExpiredRows(t *testing.T) {
 		t.Errorf("without undelivered rows: %v", err)
 	}
 }
+
+func TestExpiredStreamKeepsItsNextOffset(t *testing.T) {
+	w := newWorld(t)
+	w.run(t, "CREATE STREAM s (n int) WITH (retention = '1 ms')", "CREATE TABLE t (n int)",
+		"CREATE STREAM empty (n int)", "INSERT INTO s VALUES (1), (2)")
+	for w.honest(t, "SELECT count(*) FROM s") != "0 ; " {
+		w.run(t, "INSERT INTO t VALUES (1)")
+	}
+	n, id := w.light(t, w.root, w.url), w.relation(t, "s").ID
+	check := func(want uint64) {
+		t.Helper()
+		v, err := n.Verified(t.Context(), w.height(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if ends, err := v.Ends(t.Context()); err != nil || ends[id] != want {
+			t.Errorf("got %v, %v, want %d", ends, err, want)
+		}
+	}
+	check(2)
+	w.run(t, "REVOKE SELECT ON s, empty FROM PUBLIC")
+	n = w.light(t, w.root, w.url)
+	check(0)
+}

@@ -89,15 +89,24 @@ func beyondAllRows(relation uint32) access.Span {
 	}
 }
 
-// logEnd returns the next offset of the log of a relation, even if it retains no rows.
-func (s *state) logEnd(ctx context.Context, relation uint32) (int64, error) {
+// newEndFetch returns a fetch of the next offset of a relation's log, even if it retains no rows.
+func (s *state) newEndFetch(relation uint32) (*rangeFetch, error) {
 	w, err := s.newLogFetch(beyondAllRows(relation))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	// Without a retained segment, the fetch would send no request.
 	w.log.offsets = []access.Interval{w.log.span.Offset}
 	w.log.retained = &retention{segments: make([]entries.Segment, 1)}
+	return w, nil
+}
+
+// logEnd returns the next offset of the log of a relation.
+func (s *state) logEnd(ctx context.Context, relation uint32) (int64, error) {
+	w, err := s.newEndFetch(relation)
+	if err != nil {
+		return 0, err
+	}
 	err = s.l.fetch(ctx, s.at, []*rangeFetch{w})
 	return w.got.next, err
 }

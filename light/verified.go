@@ -2,6 +2,7 @@ package light
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -125,7 +126,7 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 	defer cancel()
 	var wants []*rangeFetch
 	for _, def := range streams {
-		w, err := s.newLogFetch(beyondAllRows(def.ID))
+		w, err := s.newEndFetch(def.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -136,7 +137,9 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 			// One denied stream fails the entire request, so retry each separately.
 			return s.l.fetch(ctx, s.at, []*rangeFetch{w}) != nil
 		})
-		if len(wants) == 0 || ctx.Err() != nil {
+		e, ok := errors.AsType[*pgwire.Error](err)
+		denied := ok && (e.SQLState == "42501" || e.SQLState == "28000")
+		if len(wants) == 0 && !denied || ctx.Err() != nil {
 			return nil, err
 		}
 	}
