@@ -198,16 +198,26 @@ func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string)
 		}
 		return file, err
 	}, func(file []byte) error {
-		_, rep, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
-		switch {
-		case err != nil:
-		case rep.SQL != text:
-			err = errors.New("the proof file is for a different query")
-		case path != nil && !slices.Equal(path, orPublic(rep.Path)):
+		rep, err := d.verifyProof(file, text, false)
+		if err == nil && path != nil && !slices.Equal(path, orPublic(rep.Path)) {
 			err = fmt.Errorf("the proof file has the search path %q, not %q", rep.Path, path)
 		}
 		return err
 	})
+}
+
+// verifyProof verifies the proof file of a query, or of its lineage. It compares the question
+// first, because verification evaluates whichever query the file contains.
+func (d *httpBackend) verifyProof(file []byte, text string, lineage bool) (*verify.Report, error) {
+	e, err := verify.Decode(file)
+	if err != nil {
+		return nil, err
+	}
+	if e.SQL != text || (e.Lineage != nil) != lineage {
+		return nil, errors.New("the proof file is for a different query")
+	}
+	_, rep, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
+	return rep, err
 }
 
 // askedPath returns the search path that a request asks for, or nil if it leaves that to the node.
@@ -261,20 +271,20 @@ func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64
 	return file, err
 }
 
-// checkCosigned applies the witness policy to the headers of the states in a verified proof file.
-func (d *httpBackend) checkCosigned(ctx context.Context, file []byte) error {
-	if d.Follower.Policy == nil {
-		return nil
-	}
+// checkFollowed checks that the states in a verified proof file are on the followed chain, to which
+// the trust period, the fork check and the witness policy apply.
+func (d *httpBackend) checkFollowed(ctx context.Context, file []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout) // a forged height may never be reached
+	defer cancel()
 	if c, err := verify.DecodeConsistency(file); err == nil {
-		return errors.Join(d.Follower.CheckCosigned(ctx, &c.Old.Chain.Final.Header),
-			d.Follower.CheckCosigned(ctx, &c.New.Chain.Final.Header))
+		return errors.Join(d.Follower.CheckFollowed(ctx, &c.Old.Chain.Final.Header),
+			d.Follower.CheckFollowed(ctx, &c.New.Chain.Final.Header))
 	}
 	e, err := verify.Decode(file)
 	if err != nil {
 		return err
 	}
-	return d.Follower.CheckCosigned(ctx, e.StateHeader())
+	return d.Follower.CheckFollowed(ctx, e.StateHeader())
 }
 
 // verified returns the file from the first node whose file passes check.
@@ -282,8 +292,8 @@ func (d *httpBackend) verified(
 	ctx context.Context, about string,
 	get func(ctx context.Context, n *lightclient.Node) ([]byte, error), check func(file []byte) error,
 ) (file []byte, err error) {
-	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
-		b, err := get(ctx, n)
+	err = d.Follower.Nodes.Ask(ctx, func(request context.Context, n *lightclient.Node) error {
+		b, err := get(request, n)
 		if err != nil {
 			return err
 		}
@@ -291,7 +301,7 @@ func (d *httpBackend) verified(
 			return &lightclient.InvalidResponse{About: about, File: b, Why: err}
 		}
 		file = b
-		return d.checkCosigned(ctx, b)
+		return d.checkFollowed(ctx, b) // check may have used up the time of the request
 	})
 	if known, ok := errors.AsType[*api.Error](err); ok {
 		return nil, known // pass on the node's own error

@@ -3,7 +3,6 @@ package light
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -62,10 +61,7 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 		return l.Proof, nil
 	}
 	file, err := d.verified(ctx, "lineage", fetch, func(file []byte) (err error) {
-		_, rep, err = verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
-		if err == nil && (rep.SQL != text || rep.Lineage == nil) {
-			err = errors.New("the proof file is not the lineage of this query")
-		}
+		rep, err = d.verifyProof(file, text, true)
 		return err
 	})
 	if err != nil {

@@ -1,29 +1,27 @@
 package light
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify"
+	"weir/client/verify/comet"
 	"weir/internal/proxytest"
 )
 
-func TestGenuineProofOfAnotherQuestionIsRefused(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.run(t, "CREATE STREAM a (n int)", "CREATE STREAM b (n int)", "CREATE TABLE t (n int)",
-		"INSERT INTO a VALUES (1)", "INSERT INTO b VALUES (2)")
-	full, err := client.New(w.url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	// fooled returns a light node whose only node answers all requests for a proof with one file.
-	fooled := func(file []byte, err error) *httpBackend {
+// fooled returns a function that starts a light node whose only node answers all requests for a
+// proof with one file.
+func (w *world) fooled(t *testing.T) func(file []byte, err error) *httpBackend {
+	return func(file []byte, err error) *httpBackend {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +38,62 @@ func TestGenuineProofOfAnotherQuestionIsRefused(t *testing.T) {
 		n.reach(t, w)
 		return n.newHTTPBackend(n.sessions)
 	}
+}
 
+func TestProofFromAForkIsRefused(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.run(t, "CREATE STREAM a (n int)", "INSERT INTO a VALUES (1)")
+	full, err := client.New(w.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fooled, height := w.fooled(t), w.height(t)
+	fork := func(h *comet.SignedHeader) {
+		h.Header.Proposer[0] ^= 1
+		w.sign(h)
+	}
+	file, fetchErr := full.Prove(ctx, fmt.Sprint("SELECT n FROM a AS OF HEIGHT ", height))
+	e, err := verify.Decode(file)
+	if err != nil {
+		t.Fatal(fetchErr, err)
+	}
+	fork(&e.Chain.Final)
+	if _, err := fooled(verify.Build(e)).Prove(ctx, e.SQL); err == nil {
+		t.Error("accepted an answer from a fork")
+	}
+
+	w.run(t, "INSERT INTO a VALUES (2)")
+	file, fetchErr = full.Consistency(ctx, "a", height)
+	c, err := verify.DecodeConsistency(file)
+	if err != nil {
+		t.Fatal(fetchErr, err)
+	}
+	fork(&c.Old.Chain.Final)
+	_, err = fooled(verify.BuildConsistency(c)).Consistency(ctx, "a", height)
+	if refused, ok := errors.AsType[*api.Error](err); !ok || refused.SQLState != "58000" {
+		t.Errorf("consistency with a fork: %v", err)
+	}
+
+	// Verification would fail for another reason, so the reason shows which check came first.
+	asked := e.SQL
+	e.SQL = "SELECT 1"
+	d := fooled(verify.Build(e))
+	var why error
+	ctx = lightclient.OnInvalidResponse(ctx, func(n *lightclient.FaultyNode) { why = n.Why })
+	if _, err := d.Prove(ctx, asked); !strings.Contains(fmt.Sprint(why), "different query") {
+		t.Errorf("the proof of another query was verified first: %v, %v", why, err)
+	}
+}
+
+func TestGenuineProofOfAnotherQuestionIsRefused(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.run(t, "CREATE STREAM a (n int)", "CREATE STREAM b (n int)", "CREATE TABLE t (n int)",
+		"INSERT INTO a VALUES (1)", "INSERT INTO b VALUES (2)")
+	full, err := client.New(w.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fooled := w.fooled(t)
 	const query = "SELECT n FROM t"
 	old, err := full.Prove(ctx, query)
 	w.run(t, "INSERT INTO t VALUES (1)")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -225,6 +226,35 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	if err != nil {
 		return nil, err
 	}
+	return f.before(ctx, newest, state)
+}
+
+// CheckFollowed returns an error unless a header is on the chain that f follows. Signatures that
+// lead from the original trust root do not show that: they may be those of former validators. It
+// waits until f has reached the header's height.
+func (f *Follower) CheckFollowed(ctx context.Context, h *comet.Header) error {
+	newest, err := f.Newest(ctx, h.Height-1, math.MaxInt64)
+	if err != nil {
+		return err
+	}
+	own, err := f.before(ctx, newest, h.Height-1)
+	if err != nil {
+		// A header that is pruned, or older than the trust root, can still be proven by a later one.
+		past := new(Head)
+		past.Header = *h
+		if f.failIfFatal(nil) != nil || f.proveAncestor(ctx, past, newest) != nil {
+			return err
+		}
+		return f.CheckCosigned(ctx, h)
+	}
+	if own.Header.Hash() != h.Hash() {
+		return fmt.Errorf("header %d is not on the chain that this machine follows", h.Height)
+	}
+	return nil
+}
+
+// before is like At, given the newest header.
+func (f *Follower) before(ctx context.Context, newest *Head, state int64) (*Head, error) {
 	root, height, since := f.Root, state+1, f.rootTime()
 	if state < 1 || height > newest.Header.Height || height < root.Height {
 		return nil, &api.Error{SQLState: "22023", Message: fmt.Sprintf(
@@ -244,7 +274,7 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	f.mu.Unlock()
 	var head *Head
 	var from *Node
-	err = f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
+	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
 		head, err = fetch(ctx, n, root, height)
 		if from = n; err != nil {
 			return err
