@@ -85,8 +85,10 @@ func (d *Runner) alterServer(s *link.Server, trust string) *tx.Reject {
 	}
 	unit := d.s.System(units.KindLinks)
 	for _, l := range link.All(unit) {
-		if l.Server == s.Name && l.State != link.Dropped {
-			l.Unpin(d.s.Now)
+		if l.Server == s.Name {
+			if l.State != link.Dropped {
+				l.Unpin(d.s.Now)
+			}
 			l.Height, l.Header = 0, comet.Hash{} // the new header may be on another branch
 			unit.Set(link.Key(l.Relation, l.Server), l.Encode())
 		}

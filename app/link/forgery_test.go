@@ -257,3 +257,13 @@ func TestLimitsOnServersAndLinks(t *testing.T) {
 	contains(t, x.Exec(fmt.Sprintf(create, "b", "s0"), false), "at most 4096 links")
 	contains(t, x.Query("TABLE a"), "is waiting; and more")
 }
+
+func TestFirstImportCannotStartFromAnExpiredHeader(t *testing.T) {
+	s, r := pair(t)
+	s.Advance(link.TrustPeriod*time.Microsecond + time.Minute)
+	s.change()
+	contains(t, r.submit("odd", s, s.answer(r.request("odd", s))), "older than 14 days")
+	s.anchor.Header = s.header(s.keys).Header
+	r.MustExec("ALTER SERVER north OPTIONS (SET trust " + s.trust() + ")")
+	r.expectAll(s)
+}

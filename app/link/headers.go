@@ -41,6 +41,9 @@ func (i *Import) verifyHeaders(m *Message) error {
 			return fmt.Errorf("the headers do not start at the trusted header %d:%s", s.Height, s.Hash)
 		}
 		s.Anchor = m.Chain.Anchor // Chain.Verify checks its validators
+		if s.Expired(i.Now) {
+			return errors.New("the trusted header is older than 14 days: set a newer one with ALTER SERVER")
+		}
 	} else if i.contradictsAnchor(&m.Chain.Final) {
 		s.Frozen = Forked
 		return nil

@@ -429,3 +429,21 @@ func TestOwnerOfAServerCannotBeDropped(t *testing.T) {
 	contains(t, x.Exec("DROP ROLE clerk", false), "2BP01")
 	x.MustExec("DROP SERVER north; DROP ROLE clerk")
 }
+
+func TestDroppedLinkForgetsTheHeadersOfAReplacedSource(t *testing.T) {
+	s, r := pair(t)
+	for range 5 {
+		s.change()
+	}
+	r.expectAll(s)
+	next := newSource(t, "successor", sourceSQL)
+	next.Advance(now(r.Script).Sub(now(next.Script)))
+	next.sell(1)
+	next.header(next.keys)
+	next.name = "north"
+	r.MustExec(`ALTER TABLE levels DROP FROM NETWORK north;
+		ALTER SERVER north OPTIONS (SET trust ` + next.trust() + `);
+		ALTER TABLE levels ADD FROM NETWORK north`)
+	r.step("levels", next)
+	r.expectEqual("SELECT n FROM levels", next, "SELECT n FROM levels")
+}
