@@ -40,7 +40,7 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
 		case nil:
 		case oracle.TooManyRounds:
 			a, err = nil, r
-		case oracle.TooManyDuplicates:
+		case oracle.TooLarge:
 			a, err = nil, r
 		case oracle.TooManySteps:
 			a, err = nil, r

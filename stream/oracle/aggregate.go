@@ -39,7 +39,7 @@ func (e *evaluator) aggregate(op int, n *plan.Aggregate) ([]Row, []int64) {
 	for i, g := range groups {
 		vals, alive := e.fold(op, n, in, heads[i], Consolidate(g))
 		if alive {
-			out = append(out, Row{vals, 1})
+			out = append(out, e.row(vals, 1))
 		}
 	}
 	return out, marks

@@ -30,7 +30,7 @@ func (e *evaluator) asof(n *plan.Asof) ([]Row, []int64) {
 			best = make([]value.Datum, len(rm))
 		}
 		if best != nil {
-			out = append(out, Row{append(slices.Clone(l.Vals), best...), l.Weight})
+			out = append(out, e.row(append(slices.Clone(l.Vals), best...), l.Weight))
 		}
 	}
 	return out, marks

@@ -34,10 +34,10 @@ func (e *evaluator) fail(op int, expression, sqlState string, r Row) {
 			text = value.AppendText(text, d)
 		}
 	}
-	e.errors = append(e.errors, Row{Weight: r.Weight, Vals: []value.Datum{
+	e.errors = append(e.errors, e.row([]value.Datum{
 		value.NewInt4(int32(op)), value.NewText(cut(expression, maxExpression)),
 		value.NewText(sqlState), value.NewBytea(input), value.NewText(cut(string(text), maxText)),
-	}})
+	}, r.Weight))
 }
 
 // cut keeps the whole characters among the first n bytes.

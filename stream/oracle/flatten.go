@@ -24,7 +24,7 @@ func (e *evaluator) flatten(op int, n *plan.Flatten) (out []Row, marks []int64) 
 			made = [][]value.Datum{make([]value.Datum, len(n.Fields))}
 		}
 		for _, extra := range made {
-			out = append(out, Row{append(slices.Clone(r.Vals), extra...), r.Weight})
+			out = append(out, e.row(append(slices.Clone(r.Vals), extra...), r.Weight))
 		}
 	}
 	return out, marks
@@ -48,7 +48,8 @@ func (e *evaluator) sets(
 	for i, c := range n.Calls {
 		k := 0
 		err := library.EvalSet(&fn.Context{Env: e.in.Env}, c.Fn, args[i], func(r []value.Datum) {
-			if k == len(out) {
+			if e.allocate(sizeOf(r)); k == len(out) {
+				e.allocate(datumBytes * int64(len(n.Fields)-len(r)))
 				out = append(out, make([]value.Datum, len(n.Fields)))
 			}
 			copy(out[k][from:], r)

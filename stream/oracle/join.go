@@ -26,19 +26,19 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 			some, met[k] = true, true
 			if !n.Kind.Half() {
 				vals := append(slices.Clone(l.Vals), r.Vals...)
-				out = append(out, Row{vals, e.product(l.Weight, r.Weight)})
+				out = append(out, e.row(vals, e.product(l.Weight, r.Weight)))
 			}
 		}
 		switch {
 		case n.Kind == plan.SemiJoin && some, n.Kind == plan.AntiJoin && !some:
 			out = append(out, l)
 		case (n.Kind == plan.LeftJoin || n.Kind == plan.FullJoin) && !some:
-			out = append(out, Row{append(slices.Clone(l.Vals), make([]value.Datum, len(rm))...), l.Weight})
+			out = append(out, e.row(slices.Concat(l.Vals, make([]value.Datum, len(rm))), l.Weight))
 		}
 	}
 	for k, r := range right {
 		if n.Kind == plan.FullJoin && !met[k] {
-			out = append(out, Row{append(make([]value.Datum, len(lm)), r.Vals...), r.Weight})
+			out = append(out, e.row(append(make([]value.Datum, len(lm)), r.Vals...), r.Weight))
 		}
 	}
 	return out, marks

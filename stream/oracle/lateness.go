@@ -16,6 +16,7 @@ func (e *evaluator) lateness(n *plan.Lateness) ([]Row, []int64) {
 	if w := m[n.TimeCol]; w != window.None {
 		marks[n.TimeCol] = max(w-n.Micros, value.MinTimestamp)
 	}
+	e.allocate(rowBytes * int64(len(rows)+len(late)))
 	return append(slices.Clone(rows), late...), marks
 }
 

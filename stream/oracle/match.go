@@ -224,7 +224,7 @@ func (w *matcher) measures(sofar, whole []found, at found, number int) []Row {
 			vals = append(vals, in[c])
 		}
 	}
-	return []Row{{vals, 1}}
+	return []Row{w.e.row(vals, 1)}
 }
 
 // stands reports whether a row of a symbol counts for a name of the pattern or of SUBSET.

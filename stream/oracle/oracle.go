@@ -76,6 +76,7 @@ type evaluator struct {
 	given map[plan.Node][]Row
 	// duplicates counts the rows of all operators. It is nil if the caller bounds their weights.
 	duplicates *batch.Duplicates
+	allocated  int64 // bytes of all rows made so far
 }
 
 type answer struct {
@@ -156,7 +157,7 @@ func (e *evaluator) eval(n plan.Node) ([]Row, []int64) {
 	case *plan.Values:
 		var out []Row
 		for _, r := range n.Rows {
-			out = append(out, Row{r, 1})
+			out = append(out, e.row(r, 1))
 		}
 		return out, none(len(n.Fields))
 	}
@@ -167,6 +168,7 @@ func (e *evaluator) eval(n plan.Node) ([]Row, []int64) {
 func (e *evaluator) union(n *plan.UnionAll) (out []Row, marks []int64) {
 	for i, c := range n.Inputs {
 		rows, m := e.node(c)
+		e.allocate(rowBytes * int64(len(rows)))
 		out = append(out, rows...)
 		if i == 0 {
 			marks = slices.Clone(m)
@@ -193,7 +195,7 @@ func (e *evaluator) scan(n *plan.Scan) ([]Row, []int64) {
 		for i, c := range n.Columns {
 			vals[i] = r.Vals[c]
 		}
-		out = append(out, Row{vals, r.Weight})
+		out = append(out, e.row(vals, r.Weight))
 	}
 	marks := none(len(n.Columns))
 	if m := e.in.Marks[n.Relation]; m != nil {
@@ -215,6 +217,7 @@ func (e *evaluator) keep(op int, name string, rows []Row, pred expr.Expr) []Row 
 		if err != nil {
 			e.fail(op, name, err.SQLState, r)
 		} else if d.Bool() {
+			e.allocate(rowBytes)
 			out = append(out, r)
 		}
 	}
@@ -248,7 +251,7 @@ next:
 			}
 			vals[j] = d
 		}
-		out = append(out, Row{vals, r.Weight})
+		out = append(out, e.row(vals, r.Weight))
 	}
 	return out, marks
 }
@@ -276,7 +279,7 @@ func (e *evaluator) window(op int, n *plan.Window) ([]Row, []int64) {
 		}
 		for _, w := range all {
 			vals := append(slices.Clone(r.Vals), value.NewInt(t, w[0]), value.NewInt(t, w[1]))
-			out = append(out, Row{vals, r.Weight})
+			out = append(out, e.row(vals, r.Weight))
 		}
 	}
 	return out, marks

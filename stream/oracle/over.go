@@ -33,7 +33,7 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 				}
 				vals = append(vals, d)
 			}
-			out = append(out, Row{vals, 1})
+			out = append(out, e.row(vals, 1))
 		}
 	}
 	return out, marks

@@ -54,7 +54,7 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 		start, end := around(times[parts[i]], r.Vals[n.TimeCol].I, n.GapMicros)
 		kind := fields[n.TimeCol].Type.Kind
 		vals := append(slices.Clone(r.Vals), value.NewInt(kind, start), value.NewInt(kind, end))
-		out = append(out, Row{vals, r.Weight})
+		out = append(out, e.row(vals, r.Weight))
 		if end > w {
 			least = min(least, start)
 		}

@@ -27,7 +27,7 @@ func (e *evaluator) setOp(n *plan.SetOp) ([]Row, []int64) {
 			for c, f := range fields {
 				vals[c] = row.Canonical(f.Type, vals[c])
 			}
-			out[i] = Row{vals, r.Weight}
+			out[i] = e.row(vals, r.Weight)
 		}
 		return Consolidate(out)
 	}

@@ -64,7 +64,7 @@ func (e *evaluator) topN(n *plan.TopN) ([]Row, []int64) {
 			if n.Numbered {
 				vals = append(vals, value.NewInt8(number))
 			}
-			out = append(out, Row{vals, 1})
+			out = append(out, e.row(vals, 1))
 		}
 	}
 	return out, marks
