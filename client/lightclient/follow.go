@@ -43,8 +43,9 @@ type Options struct {
 // Follower tracks the latest verified header of a network.
 type Follower struct {
 	Options
-	savedRoot *comet.Root // the header saved by an earlier run, or nil
-	trusted   time.Time   // time of the latest trusted header
+	savedRoot  *comet.Root // the header saved by an earlier run, or nil
+	validators []byte      // hash of those after the latest header; earlier releases did not save it
+	trusted    time.Time   // time of the latest trusted header
 
 	mu       sync.Mutex
 	heads    []*Head       // in ascending order of height
@@ -118,14 +119,15 @@ func stoppedError(why error) error { return &api.Error{SQLState: "58000", Messag
 
 // step waits for a newer header, checks it against the witnesses and records it.
 func (f *Follower) step(ctx context.Context) error {
-	root := f.root()
+	var root comet.Root
 	var head *Head
 	var from *Node
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
+		root = f.root()
 		head, err = fetch(ctx, n, root, 0)
 		if refusedWith(err, "55000") && root.Height != f.Root.Height {
-			// the node has pruned our latest header
-			head, err = fetch(ctx, n, f.Root, 0)
+			root = f.Root
+			head, err = f.fetchAcrossGap(ctx, n)
 		}
 		if from = n; err != nil {
 			return err
@@ -149,6 +151,7 @@ func (f *Follower) step(ctx context.Context) error {
 	if f.heads = append(f.heads, head); len(f.heads) > maxCachedHeads {
 		f.heads = slices.Clone(f.heads[1:])
 	}
+	f.validators = head.Header.NextValidatorsHash
 	close(f.advanced)
 	f.advanced = make(chan struct{})
 	f.saveLocked(false)

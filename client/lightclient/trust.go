@@ -3,6 +3,7 @@ package lightclient
 import (
 	"bytes"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,7 +17,8 @@ import (
 	"weir/client/verify/comet"
 )
 
-// headerFile stores the latest header as HEIGHT:HASH, followed by its time.
+// headerFile stores the latest header as HEIGHT:HASH, followed by its time and the hash of its next
+// validators.
 const headerFile = "header"
 
 // saveEvery is the minimum interval between writes of headerFile.
@@ -100,12 +102,43 @@ func (f *Follower) checkTrustPeriod(h *Head) error {
 		f.mu.Unlock()
 		return nil
 	}
+	return &Expired{Since: since, Head: h, Again: f.restartCommand(h)}
+}
+
+// restartCommand returns the command that makes h the trust root.
+func (f *Follower) restartCommand(h *Head) string {
 	root := fmt.Sprintf("%d:%s", h.Header.Height, h.Header.Hash())
-	again := "weir light --trust " + root
 	if f.Again != nil {
-		again = f.Again(root)
+		return f.Again(root)
 	}
-	return &Expired{Since: since, Head: h, Again: again}
+	return "weir light --trust " + root
+}
+
+// fetchAcrossGap fetches the newest header from a node that claims to have pruned the latest
+// verified one. The chain starts at the trust root, whose validators may have retired long ago. So
+// the header needs the latest known validators, or witnesses, or a recent genesis file.
+func (f *Follower) fetchAcrossGap(ctx context.Context, n *Node) (*Head, error) {
+	h, err := fetch(ctx, n, f.Root, 0)
+	if err != nil {
+		return nil, err
+	}
+	if last := f.root().Height; h.Header.Height < last {
+		return nil, fmt.Errorf("header %d is older than header %d", h.Header.Height, last)
+	}
+	f.mu.Lock()
+	known := f.validators
+	f.mu.Unlock()
+	if len(known) == 0 || bytes.Equal(known, h.Header.ValidatorsHash) ||
+		f.Root.Genesis != nil && !expired(f.rootTime()) {
+		return h, nil
+	}
+	confirmed := *h // the caller counts the witnesses of h
+	if err := f.witness(ctx, f.Root, &confirmed, n); err != nil || confirmed.Witnesses >= Witnesses {
+		return h, err
+	}
+	return nil, fmt.Errorf("the node has pruned the last verified header, and other validators have "+
+		"signed header %d. Compare that with an organisation that you know, then run: %s",
+		h.Header.Height, f.restartCommand(h))
 }
 
 // restore resumes from the saved header if it is newer than the trust root.
@@ -118,13 +151,15 @@ func (f *Follower) restore() error {
 		return fmt.Errorf("read the saved header: %w", err)
 	}
 	text, at, _ := strings.Cut(strings.TrimSpace(string(b)), " ")
+	at, next, _ := strings.Cut(at, " ")
 	root, err := comet.ParseRoot(text)
 	when, err2 := time.Parse(time.RFC3339, at)
-	if err != nil || err2 != nil {
+	validators, err3 := hex.DecodeString(next)
+	if errors.Join(err, err2, err3) != nil {
 		return fmt.Errorf("%s is damaged: remove it", filepath.Join(f.Dir, headerFile))
 	}
 	if root.Height > f.Root.Height {
-		f.savedRoot, f.trusted = &root, when
+		f.savedRoot, f.trusted, f.validators = &root, when, validators
 	}
 	return nil
 }
@@ -143,7 +178,8 @@ func (f *Follower) saveLocked(now bool) {
 	}
 	f.saved = time.Now()
 	h := f.heads[n-1]
-	text := fmt.Sprintf("%d:%s %s\n", h.Header.Height, h.Header.Hash(), h.Time().Format(time.RFC3339))
+	text := fmt.Sprintf("%d:%s %s %X\n", h.Header.Height, h.Header.Hash(),
+		h.Time().Format(time.RFC3339), f.validators)
 	name := filepath.Join(f.Dir, headerFile)
 	tmp := fmt.Sprintf("%s-%d.new", name, os.Getpid()) // other processes may share the directory
 	err := os.WriteFile(tmp, []byte(text), 0o600)

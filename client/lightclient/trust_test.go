@@ -2,11 +2,17 @@ package lightclient
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/client/api"
+	"weir/internal/proxytest"
 	"weir/node/nodetest"
 )
 
@@ -42,5 +48,44 @@ func TestProveAncestor(t *testing.T) {
 	forged.Header.Time.Seconds--
 	if err := f.proveAncestor(ctx, &forged, newest); !refusedWith(err, "55000") {
 		t.Errorf("a forged header: %v", err)
+	}
+}
+
+func TestClaimOfPruningDoesNotReviveRetiredValidators(t *testing.T) {
+	n := nodetest.Start(t)
+	pass, ctx := proxytest.New(t, n.URL()), t.Context()
+	pruned := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Get("trust") == "0" {
+			pass.ServeHTTP(w, r)
+			return
+		}
+		w.WriteHeader(http.StatusConflict)
+		_ = json.NewEncoder(w).Encode(api.Error{SQLState: "55000", Message: "pruned"})
+	}))
+	defer pruned.Close()
+	log := slog.New(slog.DiscardHandler)
+	nodes, err := Dial([]string{pruned.URL}, client.New, t.TempDir(), log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := Options{Root: n.Root(t), Nodes: nodes, Dir: t.TempDir(), Log: log}
+	restart := func() *Follower {
+		f, err := New(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	if err := restart().step(ctx); err != nil {
+		t.Fatal(err)
+	}
+	o.Root.Genesis.Time.Seconds -= int64(2 * TrustPeriod.Seconds())
+	if err := restart().step(ctx); err != nil {
+		t.Errorf("with the same validators: %v", err)
+	}
+	f := restart()
+	f.validators[0]++ // those of the genesis file have been replaced
+	if err := f.step(ctx); err == nil || !strings.Contains(err.Error(), "other validators") {
+		t.Errorf("with retired validators: %v", err)
 	}
 }
