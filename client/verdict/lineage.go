@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 
 	"weir/client/api"
 	"weir/client/verify"
@@ -77,6 +78,8 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 	out.Checked = []string{fmt.Sprintf(
 		"Each row of a view (%d in all) was recomputed from its inputs, and equals the stored row.",
 		recomputed)}
+	// A join reads one input by the keys of the other, so any missing row can hide more.
+	partial := slices.ContainsFunc(l.Inputs, func(in *verify.Input) bool { return in.Partial })
 	for _, in := range l.Inputs {
 		name := in.Def.Name
 		if in.Signed > 0 {
@@ -89,7 +92,7 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 				"were not checked: the file lacks their transaction headers.",
 				in.Batches-in.Signed, in.Batches, name))
 		}
-		if in.Read && !in.Partial && in.Def.Kind != catalog.View {
+		if in.Read && !partial && in.Def.Kind != catalog.View {
 			out.Checked = append(out.Checked, fmt.Sprintf(
 				"The file has every row of %q that could be an input of these rows.", name))
 		}

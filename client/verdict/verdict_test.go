@@ -64,7 +64,7 @@ func TestGoldenEvidence(t *testing.T) {
 			len(rep.Indexes) > 0 && got.Through[0] != "i1041: CREATE INDEX" {
 			t.Errorf("%d indexes, told as %q", len(rep.Indexes), got.Through)
 		}
-		if n := len(got.Signers); n == 0 || n > got.Validators {
+		if n := len(got.Signers); (n == 0) != (root.Hash == rep.HeaderHash) || n > got.Validators {
 			t.Errorf("%d of %d validators signed", n, got.Validators)
 		}
 		through += len(rep.Indexes)

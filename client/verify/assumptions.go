@@ -152,7 +152,7 @@ type Signer struct {
 // size of the validator set. A file contains only as many signatures as are needed, and none if the
 // header is itself the trust root.
 func (r *Report) Signers() (by []Signer, of int) {
-	if r.signed == nil {
+	if r.signed == nil || r.root.Names(&r.signed.Header) { // its commit has not been verified
 		return nil, 0
 	}
 	for i := range r.signed.Commit.Signatures {

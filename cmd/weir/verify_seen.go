@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 
 	"weir/client/verdict"
@@ -51,7 +52,7 @@ func checkSeenHeader(now verdict.Header, warn func(error)) error {
 	}
 	at := -1
 	for i := range seen {
-		if seen[i].ChainID == now.ChainID && bytes.Equal(seen[i].Genesis, now.Genesis) {
+		if sameNetwork(&seen[i], &now) {
 			at = i
 		}
 	}
@@ -71,6 +72,16 @@ func checkSeenHeader(now verdict.Header, warn func(error)) error {
 		warn(err)
 	}
 	return nil
+}
+
+// foundedID matches the chain ids that weir found derives from the contents of a genesis file.
+var foundedID = regexp.MustCompile(`-[0-9a-f]{32}$`)
+
+// sameNetwork uses the genesis hash only for chain ids that networks share, such as weir-dev. Under
+// a trusted header, a file can claim any genesis hash.
+func sameNetwork(a, b *verdict.Header) bool {
+	return a.ChainID == b.ChainID &&
+		(foundedID.MatchString(a.ChainID) || bytes.Equal(a.Genesis, b.Genesis))
 }
 
 // contradicts reports whether two headers cannot belong to the same chain, given that block times

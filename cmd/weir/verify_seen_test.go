@@ -61,3 +61,18 @@ func TestCheckSeenHeader(t *testing.T) {
 		t.Errorf("a damaged file: %v, told %d times", err, told)
 	}
 }
+
+func TestFalseGenesisHashDoesNotHideAFork(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	warn := func(err error) { t.Error(err) }
+	for id, refused := range map[string]bool{"weir-dev": false, "a-" + strings.Repeat("f", 32): true} {
+		if err := checkSeenHeader(testHeader(id, 100, 1, 1000), warn); err != nil {
+			t.Fatal(err)
+		}
+		fork := testHeader(id, 100, 2, 1000)
+		fork.Genesis = []byte{2}
+		if err := checkSeenHeader(fork, warn); (err != nil) != refused {
+			t.Errorf("%s: %v", id, err)
+		}
+	}
+}

@@ -17,7 +17,9 @@ import (
 	"weir/client"
 	"weir/internal/iceberg"
 	"weir/internal/objstore"
+	"weir/internal/scan"
 	"weir/node/nodetest"
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -207,6 +209,10 @@ func TestRefusals(t *testing.T) {
 	n.sql("CREATE TABLE many (n int); INSERT INTO many SELECT generate_series(1, 100)",
 		"CREATE MATERIALIZED VIEW ones AS SELECT 1 AS n FROM many",
 		"CREATE MATERIALIZED VIEW heavy AS SELECT a.n FROM ones a, ones b, ones c, ones d")
+	n.sql("CREATE MATERIALIZED VIEW off AS TABLE t; ALTER MATERIALIZED VIEW off SUSPEND")
+	n.refuses(n.exporter("off_errors"), "suspended")
+	_, err := scan.Replay(catalog.SuccessorOf(catalog.FirstUserID), scan.State{}, nil)
+	wantError(n, err, "replacement")
 	for relation, text := range map[string]string{
 		"m": `"a" has an array with several dimensions`, "d": `"t" has the time 24:00:00`,
 		"c": "corrected", "plain": "plain", "absent": "does not exist", "heavy": "copies of one row",

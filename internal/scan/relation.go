@@ -170,8 +170,17 @@ func (r *Relation) definition(ctx context.Context, id uint32) (
 
 // prove fills in r. docs/spec/export.md specifies the order of its questions.
 func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
+	if catalog.Succeeds(id) != id { // it has the name of the relation that it will replace
+		return reject("55000", "", "relation %d belongs to a replacement that is in progress", id)
+	}
 	if r.Def, r.Status, err = r.definition(ctx, id); err != nil {
 		return err
+	}
+	status := r.Status
+	if r.Def.Kind == catalog.Errors { // it is only as complete as its view
+		if _, status, err = r.definition(ctx, r.Def.Of); err != nil {
+			return err
+		}
 	}
 	const useView = "Create a materialized view that selects from it, and use that."
 	switch def := r.Def; {
@@ -179,7 +188,7 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 		return reject("0A000", useView, "%q is not a table, a stream or a materialized view", def.Name)
 	case def.Corrected():
 		return reject("0A000", useView, "the log of %q includes the rows that were corrected", def.Name)
-	case r.Status.State != catalog.Live:
+	case status.State != catalog.Live:
 		return reject("55000", "Try again when it is live.",
 			"%q is being filled or is suspended at block %d", def.Name, r.Height)
 	}

@@ -16,6 +16,7 @@ import (
 	"weir/app/protocol"
 	"weir/client"
 	"weir/client/networks"
+	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/nodetest"
 )
@@ -130,9 +131,19 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 		must(t, err)
 		north.proof, err = anchor(proof, link.LoadServer(links, "north"))
 		must(t, err)
-		if _, _, err := f.verify(top.Root(t), verify.Options{}); (err == nil) != (i == 0) {
+		if v, _, err := f.verify(top.Root(t), verify.Options{}); (err == nil) != (i == 0) {
 			t.Errorf("%+v: %v", c, err)
+		} else if err == nil && !slices.ContainsFunc(v.Parts[0].Verdict.Parts, func(p verdict.Part) bool {
+			return p.Verdict != nil && strings.Contains(fmt.Sprint(p.Verdict.Warnings), "other inputs")
+		}) {
+			t.Error("the newer state has no warning")
 		}
+	}
+	e, err = verify.Decode(north.proof)
+	must(t, err)
+	_, err = north.verifyPart(nil, &link.Link{Height: e.Height + 2}, links)
+	if !strings.Contains(fmt.Sprint(err), "before the import") {
+		t.Errorf("an older state: %v", err)
 	}
 }
 

@@ -70,12 +70,20 @@ func (f *file) verifyPart(m *imported, l *link.Link, links provenLinks) (*verdic
 	if err != nil {
 		return nil, err
 	}
+	if e.Height < l.Height-1 {
+		return nil, refusal.New(refusal.Height, "it is of height %d, before the import of height %d",
+			e.Height, l.Height-1)
+	}
 	v, rep, err := f.verify(links.rootFor(l, e.Height), verify.Options{})
 	if err != nil {
 		return nil, err
 	}
 	if err := m.check(rep, l); err != nil {
 		return nil, refusal.New(refusal.Incomplete, "%v", err)
+	}
+	if e.Height >= l.Height {
+		v.Warnings = append(v.Warnings, fmt.Sprintf("this shows the source at height %d; the same rows "+
+			"may have had other inputs when they were imported at height %d", e.Height, l.Height-1))
 	}
 	return v, nil
 }

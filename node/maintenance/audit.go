@@ -302,6 +302,8 @@ func (a *audit) block(ctx context.Context, h int64) (bool, error) {
 func (a *audit) agrees(h int64, appHash, results []byte) bool {
 	wantHash, wantResults, err := a.chain.Agreed(h)
 	switch {
+	case err != nil && h > 0 && h < a.chain.Height():
+		a.fault(h, "app hash, since the next header cannot be read", nil, appHash)
 	case err != nil:
 		return true // the last block, whose outcome nobody has signed yet
 	case !bytes.Equal(wantHash, appHash):

@@ -8,6 +8,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
 	"weir/stream/fn/library"
 	"weir/stream/fn/volatile"
 	"weir/stream/fn/windows"
@@ -50,7 +51,9 @@ func (b *Binder) CallsKind(f *ast.FuncCall, kind catalog.FunctionKind) bool {
 	}
 	callable := b.Callable // the call itself records the names that a proof must cover
 	list := b.Candidates(in, schema, name)
-	b.Callable = callable
+	if aggregates.Forecast(name) == nil { // these can bind without another lookup
+		b.Callable = callable
+	}
 	b.PaySearch(len(list) * (len(list) - 1))
 	return slices.ContainsFunc(list, func(f *catalog.Function) bool {
 		return f.Kind() == kind && list[slices.IndexFunc(list, f.SameKinds)] == f
