@@ -137,21 +137,20 @@ func (c *Catalog) Lookup(name string) *Relation {
 	return nil
 }
 
-// Find resolves a relation name that a client passes outside SQL: the exact name, or else name or
-// schema.name in SQL's syntax. It returns nil if there is no such relation.
+// Find resolves a relation name that a client passes outside SQL: schema.name in SQL's syntax, or
+// else the exact name, or else a name in SQL's syntax. In any other order, a table "a.b" in public
+// could capture the clients of b in schema a. It returns nil if there is no such relation.
 func (c *Catalog) Find(text string) *Relation {
-	if r := c.Lookup(text); r != nil {
-		return r
-	}
-	switch parts := Dotted(text); len(parts) {
-	case 1:
-		return c.Lookup(parts[0])
-	case 2:
-		if id, ok := c.SchemaNamed(parts[0]); ok {
+	parts := Dotted(text)
+	if len(parts) == 2 {
+		if id, ok := c.SchemaNamed(parts[0]); ok && c.byName[Name{id, parts[1]}] != nil {
 			return c.byName[Name{id, parts[1]}]
 		}
 	}
-	return nil
+	if r := c.Lookup(text); r != nil || len(parts) != 1 {
+		return r
+	}
+	return c.Lookup(parts[0])
 }
 
 // Named returns the relation with the given qualified name, or nil if there is none.

@@ -199,7 +199,7 @@ export class Catalog {
   async resolve(name: RelationName, searchPath: readonly string[]): Promise<number | undefined> {
     const dotted = typeof name === "string" ? splitName(name) : [name.schema, name.name];
     const candidates = typeof name === "string" ? searchPath.map((schema) => [schema, name]) : [];
-    if (dotted.length === 2) candidates.push(dotted);
+    if (dotted.length === 2) candidates.unshift(dotted);
     else if (dotted.length === 1) candidates.push(...searchPath.map((at) => [at, dotted[0]]));
     for (const [schemaName, relationName] of candidates) {
       const system = schemaName === "pg_catalog" && relationName.startsWith("weir_");
