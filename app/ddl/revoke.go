@@ -12,7 +12,7 @@ import (
 )
 
 // noteNamed records in Uses the relations that a materialized view's query names directly, if it
-// reads through a plain view. Inputs alone does not show whose privileges an input is read with;
+// also names a plain view. Inputs alone does not show whose privileges an input is read with;
 // see entries.Readers.
 func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 	if !d.s.X.Rules.ViewRights || len(def.Uses) == 0 {
@@ -27,7 +27,10 @@ func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 			indirect[r.Relation] = true
 		}
 	}
-	if len(indirect) == 0 {
+	if len(indirect) == 0 && !slices.ContainsFunc(def.Uses, func(id uint32) bool {
+		r := d.s.Catalog().ByID(id) // an unused WITH query names a view without reading it
+		return r != nil && r.Kind == catalog.PlainView
+	}) {
 		return
 	}
 	for _, id := range def.Uses { // types, and plain views that read nothing

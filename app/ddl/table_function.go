@@ -10,10 +10,10 @@ import (
 // checkTableFunctions rejects a statement that has dropped an object which the text of a remaining
 // table function names. Checking the outcome covers every statement that can drop something.
 func (d *Runner) checkTableFunctions(before *catalog.Catalog) *tx.Reject {
-	if !d.s.X.Rules.MoreFunctions {
-		return nil
-	}
 	now := d.s.Catalog()
+	if !d.s.X.Rules.MoreFunctions || now.Includes(before) {
+		return nil // anybody's functions raise the price, which must not stop REVOKE or a vote
+	}
 	for _, f := range now.Functions("") {
 		if f.Kind() == catalog.TableFunction {
 			d.s.Budget.Take(1 + int64(searchCost(f.Options)>>7))

@@ -19,6 +19,10 @@ import (
 	"weir/stream/value"
 )
 
+// MaxRowsAhead limits how far a part may begin beyond the rows that its load has received. The load
+// takes those row numbers from its table, whose counter must never wrap.
+const MaxRowsAhead = 1 << 24
+
 // Part is one part of a load, with its payload decoded.
 type Part struct {
 	// Cols holds a vector for each table column, or nil if the column takes its default.
@@ -49,6 +53,11 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	}
 	if l.Job != nil {
 		return nil, tx.RejectSQL("55000", "a load that validators compute accepts no parts")
+	}
+	if s.X.Rules.LargeChanges && op.GetFirst() > l.Rows+MaxRowsAhead {
+		return nil, tx.RejectSQL("54000", fmt.Sprintf(
+			"a part can begin at most %d rows ahead of its load: send the earlier parts first",
+			MaxRowsAhead))
 	}
 	if l.Def.ID != op.GetRelation() || l.Def.ID == 0 && l.Def.SQL != op.GetTable() {
 		return nil, tx.RejectSQL("55000", "the parts of a load must be for one table")

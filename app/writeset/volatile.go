@@ -52,6 +52,10 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	rights, err := auth.RightsOn(roles, id, s.Member.Role)
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
 		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
+		// The writers of a table may draw from its sequences, but not set them.
+		if want == auth.Update && s.X.Rules.StrictStatements && s.MayOwn(def) != nil {
+			rights = 0
+		}
 	}
 	if rej := Refusal(err); rej != nil {
 		return nil, value.Errorf(rej.SQLState, "%s", rej.Message)

@@ -97,6 +97,21 @@ func (c *Catalog) Alter(r *Relation) []*Relation {
 	return out
 }
 
+// Includes reports whether c has the ids of all relations and functions of an earlier catalog.
+func (c *Catalog) Includes(earlier *Catalog) bool {
+	return c == earlier || hasKeys(c.byID, earlier.byID) && hasKeys(c.functions, earlier.functions)
+}
+
+func hasKeys[V any](m, of map[uint32]*V) bool {
+	//weir:unordered the result does not depend on which key is found missing
+	for id := range of {
+		if m[id] == nil {
+			return false
+		}
+	}
+	return true
+}
+
 // Len is how many relations there are.
 func (c *Catalog) Len() int { return len(c.byID) }
 
