@@ -67,19 +67,23 @@ func SaveInfo(st State, i Info) {
 // CheckRoleName returns a *tx.Reject unless name is a valid role name.
 func CheckRoleName(name string, lim tx.Limits) error { return tx.CheckName("role", name, lim) }
 
-// RemoveRole deletes a role with its keys, grants and quota bucket. Its name stays taken.
-func RemoveRole(st Directory, role string) {
-	for _, k := range st.Keys(memberPrefix(role)) {
-		st.Delete(k)
+// RemoveRoles deletes roles with their keys, grants and quota buckets. Their names stay taken.
+func RemoveRoles(st Directory, roles []string) {
+	removed := map[string]bool{}
+	for _, role := range roles {
+		removed[role] = true
+		for _, k := range st.Keys(memberPrefix(role)) {
+			st.Delete(k)
+		}
+		st.Delete(bucketKey(role))
+		SetMembership(st, role, Membership{})
+		st.Delete(roleKey(role))
 	}
 	for _, k := range st.Keys([]byte{kindGrant}) {
-		if string(k[1+4:]) == role {
+		if removed[string(k[1+4:])] {
 			st.Delete(k)
 		}
 	}
-	st.Delete(bucketKey(role))
-	SetMembership(st, role, Membership{})
-	st.Delete(roleKey(role))
 }
 
 // memberPrefix returns the common prefix of the state entries for a role's signing keys.

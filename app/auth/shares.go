@@ -16,19 +16,35 @@ type Shares struct {
 // LoadShares reads the organisations and their shares. Protocol version 1 has none.
 func LoadShares(r Scanner) Shares {
 	s := Shares{parts: map[string]int{}, org: map[string]string{}}
-	r.Scan([]byte{kindMembership}, []byte{kindMembership + 1}, func(key, value []byte) bool {
-		role := string(key[1:])
-		m, err := decodeMembership(value)
-		if err != nil || m.Org == "" {
-			return true
-		}
+	eachMember(r, func(role string, m Membership) {
 		if s.org[role] = m.Org; m.IsOrganisation(role) {
 			s.parts[role] = m.parts()
 			s.total += m.parts()
 		}
-		return true
 	})
 	return s
+}
+
+// eachMember visits the roles that belong to an organisation. Every dropped role leaves an empty
+// membership, and their number has no limit, so it skips from one to the next role that exists.
+func eachMember(r Scanner, visit func(role string, m Membership)) {
+	for from := []byte{kindMembership}; from != nil; {
+		var after []byte
+		r.Scan(from, []byte{kindMembership + 1}, func(key, value []byte) bool {
+			if m, err := decodeMembership(value); err == nil && m.Org != "" {
+				visit(string(key[1:]), m)
+			} else {
+				after = append(roleKey(string(key[1:])), 0)
+			}
+			return after == nil
+		})
+		if from = nil; after != nil {
+			r.Scan(after, []byte{kindRole + 1}, func(key, _ []byte) bool {
+				from = membershipKey(string(key[1:]))
+				return false
+			})
+		}
+	}
 }
 
 // parts returns the organisation's number of shares.

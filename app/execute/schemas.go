@@ -10,6 +10,6 @@ func (b *Block) syncOrgSchemas() {
 		return
 	}
 	cat := b.x.Catalog.Clone()
-	b.s.Schemas().SyncOrgSchemas(cat, b.s.Names())
+	b.s.Schemas().SyncOrgSchemas(cat, b.s.Names(), b.x.Rules)
 	b.x.Catalog = cat
 }

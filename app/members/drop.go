@@ -1,12 +1,14 @@
 package members
 
 import (
+	"math"
 	"slices"
 	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/sql"
 	"weir/stream/window"
 )
@@ -91,24 +93,32 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 	if open != nil {
 		return open
 	}
-	s.deleteRole(name)
+	s.deleteRoles(name)
 	return nil
 }
 
-// deleteRole deletes a role and its keys. Keys marked as stolen stay listed in weir_keys.
-func (s *State) deleteRole(name string) {
-	for _, row := range s.Rows(&Keys, text(name)) {
-		if row[keyStolen].IsNull() {
-			s.Delete(&Keys, row[:2]...)
+// deleteRoles deletes roles and their keys. Keys marked as stolen stay listed in weir_keys.
+func (s *State) deleteRoles(names ...string) {
+	for _, name := range names {
+		for _, row := range s.Rows(&Keys, text(name)) {
+			if row[keyStolen].IsNull() {
+				s.Delete(&Keys, row[:2]...)
+			}
 		}
 	}
-	auth.RemoveRole(s.Auth, name)
+	auth.RemoveRoles(s.Auth, names)
 }
 
 // expel removes an organisation with its sub-roles, keys and nodes. The network inherits their
 // objects, so that other members can keep reading them. Their producers are closed, so that they do
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
+	// The organisation could otherwise add keys until its removal exceeds any budget. The limits on
+	// roles and keys bound the work.
+	if s.Rules.FairElections && s.Budget != nil {
+		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
+		*s.Budget = batch.Budget{Left: math.MaxInt64}
+	}
 	all, err := auth.List(s.Auth)
 	if rej := rejection(err); rej != nil {
 		return rej
@@ -120,9 +130,9 @@ func (s *State) expel(org string) *tx.Reject {
 	for _, i := range all {
 		if i.Org == org {
 			gone = append(gone, i.Name)
-			s.deleteRole(i.Name)
 		}
 	}
+	s.deleteRoles(gone...)
 	for _, row := range s.Rows(&Nodes) {
 		if row[nodeOrg].S == org {
 			s.removeNode(row)

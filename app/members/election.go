@@ -54,7 +54,9 @@ func (s *State) Elect() []Update {
 		}
 		s.restartCount()
 	}
-	o := ElectionOptions{Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats)}
+	o := ElectionOptions{
+		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.FairElections,
+	}
 	updates := electionStep(s.present(), wanted, o)
 	s.recordUpdates(updates)
 	if due {
@@ -136,7 +138,7 @@ func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 		}
 		seen[r[0].S] = true
 		if !r[1].IsNull() && r[1].I > 0 {
-			out = append(out, Candidate{Key: keyOf(v), Weight: r[1].I})
+			out = append(out, Candidate{Key: keyOf(v), Weight: r[1].I, Org: v[validatorOrg].S})
 		}
 	}
 	if len(out) == 0 {

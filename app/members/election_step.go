@@ -2,8 +2,6 @@ package members
 
 import (
 	"bytes"
-	"cmp"
-	"math"
 	"math/bits"
 	"slices"
 )
@@ -45,12 +43,14 @@ type Validator struct {
 type Candidate struct {
 	Key    Key
 	Weight int64
+	Org    string
 }
 
 // ElectionOptions holds the network parameters that affect elections.
 type ElectionOptions struct {
 	Unit  int64 // weight per unit of power, at least 1
 	Seats int   // maximum number of validators; 0 means unlimited
+	Fair  bool  // protocol.Rules.FairElections
 }
 
 // Update sets the power of a validator. A power of 0 removes it.
@@ -76,17 +76,46 @@ func electionStep(present []Validator, wanted []Candidate, o ElectionOptions) []
 	if !slices.ContainsFunc(seats, func(s seat) bool { return s.proven }) {
 		return nil // no validator is known to be running, so no step is safe
 	}
-	goals := targetPowers(wanted, gone, o)
-	if len(goals) == 0 { // the policy selects nobody, so the current set stays
-		return updates(seats, gone)
+	if goals := targetPowers(wanted, gone, o); len(goals) > 0 { // or else the current set stays
+		if seats = assignGoals(seats, goals); !atGoal(seats) {
+			moveProven(seats)
+			admitNewcomers(seats, o)
+		}
 	}
-	seats = assignGoals(seats, goals)
-	if atGoal(seats) {
-		return updates(seats, gone)
+	if o.Fair {
+		protectMedian(seats)
 	}
-	moveProven(seats)
-	admitNewcomers(seats)
 	return updates(seats, gone)
+}
+
+// MedianFactor returns the factor, 1 or 2, that powers need so that less than a third of them
+// cannot choose the time of a block. CometBFT v0.40.0 rounds the position of the median down, so in
+// a commit of 2f+1 units it is that of f backdated ones (GHSA-xhmq-g59g-c4cv). Such a commit needs
+// a total of 3f+1, and powers without a common factor.
+func MedianFactor(powers []int64) int64 {
+	var sum, gcd int64
+	for _, p := range powers {
+		for sum += p; p > 0; {
+			gcd, p = p, gcd%p
+		}
+	}
+	// Only a genesis file can have a sum that CometBFT might not accept if doubled.
+	if sum%3 == 1 && sum > 1 && sum <= 100*maxTotal && gcd == 1 {
+		return 2
+	}
+	return 1
+}
+
+// protectMedian applies MedianFactor to the next powers.
+func protectMedian(seats []seat) {
+	powers := make([]int64, len(seats))
+	for i, s := range seats {
+		powers[i] = s.next
+	}
+	factor := MedianFactor(powers)
+	for i := range seats {
+		seats[i].next *= factor
+	}
 }
 
 // removeOusted separates the validators that stay for now from the ousted ones. If no proven
@@ -115,76 +144,6 @@ func removeOusted(present []Validator) (seats []seat, gone []Validator) {
 		seats = append(seats, seat{key: v.Key, current: v.Power, next: v.Power, proven: v.Proven})
 	}
 	return seats, gone
-}
-
-// targetPowers converts the policy's weights into powers, sorted in descending order.
-func targetPowers(wanted []Candidate, gone []Validator, o ElectionOptions) []Candidate {
-	goals := slices.DeleteFunc(slices.Clone(wanted), func(c Candidate) bool {
-		return c.Weight < 1 ||
-			slices.ContainsFunc(gone, func(v Validator) bool { return v.Key == c.Key })
-	})
-	slices.SortFunc(goals, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(b.Weight, a.Weight), bytes.Compare(a.Key[:], b.Key[:]))
-	})
-	if o.Seats > 0 && len(goals) > o.Seats {
-		goals = goals[:o.Seats]
-	}
-	if len(goals) == 0 {
-		return nil
-	}
-	for i := range goals {
-		goals[i].Weight = max(goals[i].Weight/max(o.Unit, 1), 1)
-	}
-	scaleDown(goals, math.MaxInt64/4) // so that their sum cannot overflow
-	capPowers(goals)
-	scaleDown(goals, maxTotal)
-	for total(goals) < minMeanPower*int64(len(goals)) {
-		for i := range goals {
-			goals[i].Weight *= 10
-		}
-	}
-	return goals
-}
-
-// scaleDown scales descending weights proportionally, so that their sum is at most limit.
-func scaleDown(goals []Candidate, bound int64) {
-	bound /= int64(len(goals))
-	top := goals[0].Weight
-	if top <= bound {
-		return
-	}
-	for i := range goals {
-		goals[i].Weight = max(mulDiv(goals[i].Weight, bound, top), 1)
-	}
-}
-
-func total(goals []Candidate) (sum int64) {
-	for _, c := range goals {
-		sum += c.Weight
-	}
-	return sum
-}
-
-// capPowers caps descending weights at three tenths of their sum, so that no single validator can
-// halt the chain. Fewer than four validators all get the same weight.
-func capPowers(goals []Candidate) {
-	if len(goals) < 4 {
-		for i := range goals {
-			goals[i].Weight = goals[len(goals)-1].Weight
-		}
-		return
-	}
-	rest := total(goals)
-	for k := range int64(4) { // with k capped, the cap is 3/10 of (k*cap + rest)
-		bound := max(3*rest/(10-3*k), 1)
-		if goals[k].Weight <= bound {
-			for i := range goals[:k] {
-				goals[i].Weight = min(goals[i].Weight, bound)
-			}
-			return
-		}
-		rest -= goals[k].Weight
-	}
 }
 
 // assignGoals sets the goal of each seat, and adds seats for newcomers.
@@ -248,24 +207,31 @@ func moveProven(seats []seat) {
 
 // admitNewcomers gives unproven validators as much of their goals as leaves the proven ones more
 // than two thirds of all power. If possible, that holds even without the largest proven validator.
-func admitNewcomers(seats []seat) {
-	var proven, greatest, asked int64
+func admitNewcomers(seats []seat, o ElectionOptions) {
+	var proven, greatest, asked, newcomers int64
 	for _, s := range seats {
 		if s.proven {
 			proven += s.next
 			greatest = max(greatest, s.next)
-		} else {
+		} else if s.goal > 0 {
 			asked += s.goal
+			newcomers++
 		}
 	}
 	available := (proven - 3*greatest - 1) / 2
 	if available < 1 {
 		available = (proven - 1) / 2
 	}
+	// A share that is rounded down to 0 could never sign, and so never become proven.
+	var least int64
+	if o.Fair && newcomers <= (proven-1)/2 {
+		least = 1
+		available = min(available, (proven-1)/2-(newcomers-1))
+	}
 	for i := range seats {
 		if s := &seats[i]; !s.proven {
-			if s.next = s.goal; asked > available {
-				s.next = mulDiv(s.goal, available, asked)
+			if s.next = s.goal; s.goal > 0 && asked > available {
+				s.next = max(mulDiv(s.goal, available, asked), least)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -79,7 +80,7 @@ func (w *world) prove() {
 
 func equal(from, to int) (all []Candidate) {
 	for i := from; i < to; i++ {
-		all = append(all, Candidate{key(i), 1000})
+		all = append(all, Candidate{key(i), 1000, fmt.Sprint(i)})
 	}
 	return all
 }
@@ -92,12 +93,13 @@ func TestNewcomersCannotStopTheChain(t *testing.T) {
 	defer func() { t.Logf("%d epochs", epochs) }()
 	rapid.Check(t, func(rt *rapid.T) {
 		w := begin(rapid.SliceOfN(rapid.Int64Range(1, 1e15), 1, 10).Draw(rt, "powers")...)
+		fair, orgs := rapid.Bool().Draw(rt, "fair"), rapid.IntRange(1, 24).Draw(rt, "organisations")
 		for range rapid.IntRange(1, 30).Draw(rt, "epochs") {
 			var wanted []Candidate
 			for i := range 24 {
 				if rapid.IntRange(0, 2).Draw(rt, "named") > 0 {
 					weight := rapid.Int64Range(0, 1<<rapid.IntRange(0, 62).Draw(rt, "size"))
-					wanted = append(wanted, Candidate{key(i), weight.Draw(rt, "weight")})
+					wanted = append(wanted, Candidate{key(i), weight.Draw(rt, "weight"), fmt.Sprint(i % orgs)})
 				}
 			}
 			for i := range w.present {
@@ -106,6 +108,7 @@ func TestNewcomersCannotStopTheChain(t *testing.T) {
 			w.step(rt, wanted, ElectionOptions{
 				Unit:  rapid.Int64Range(1, 1000).Draw(rt, "unit"),
 				Seats: rapid.IntRange(0, 21).Draw(rt, "seats"),
+				Fair:  fair,
 			})
 			epochs++
 			proven, _, all := w.power()

@@ -97,10 +97,17 @@ func (s *State) markReady(org string, key [32]byte, node value.Datum) *tx.Reject
 			number(0), value.NewBool(false), value.Datum{}, number(s.Height))
 		return nil
 	}
+	moved := s.Rules.FairElections && v[validatorNode].S != node.S
+	if moved { // the new node announces its own version
+		v[validatorNode], v[validatorVersion] = node, value.Datum{}
+	}
 	switch state := v[validatorState].S; {
 	case v[validatorOrg].S != org:
 		return tx.RejectSQL("42501", "the key belongs to a validator of another organisation")
 	case state == Ready:
+		if moved {
+			s.Put(&Validators, v...)
+		}
 		return nil
 	case state != Jailed:
 		return tx.RejectSQL("55000", "the validator is "+state+": register one with a new key")

@@ -91,7 +91,7 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 	}
 	s.pay(len(all))
 	if who.Network {
-		if rej := schema.CheckOrganisation(s.Catalog, c.Name); rej != nil {
+		if rej := schema.CheckOrganisation(s.Catalog, c.Name, s.Rules); rej != nil {
 			return rej
 		}
 		return s.createOrganisation(c, all)

@@ -156,13 +156,14 @@ func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	}
 }
 
-// wasBonded reports whether unbonding stake still backed its validator at the given time.
-func (s *State) wasBonded(r []value.Datum, at int64) bool {
+// liable reports whether unbonding stake is slashed for an offence at the given time. Only the
+// first evidence counts, so under version 2 a validator can save its stake by offending again.
+func (s *State) liable(r []value.Datum, at int64) bool {
 	free := r[unbondingFree]
-	return free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
+	return s.Rules.FairElections || free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
 }
 
-// slash confiscates a fraction of the stake that backed a validator when it misbehaved. The stake
+// slash confiscates a fraction of the stake behind a validator that misbehaved. The stake
 // goes to the network, so the total never changes.
 func (s *State) slash(f Fault) {
 	taken := int64(0)
@@ -174,7 +175,7 @@ func (s *State) slash(f Fault) {
 		}
 	}
 	for _, r := range s.Rows(&Unbonding) {
-		if r[bondValidator].S == f.Validator && s.wasBonded(r, f.Time) {
+		if r[bondValidator].S == f.Validator && s.liable(r, f.Time) {
 			part := r[unbondingUnits].I / slashDivisor
 			taken += part
 			r = slices.Clone(r)

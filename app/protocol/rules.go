@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 20 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 21 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -158,6 +158,9 @@ type Rules struct {
 	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
 	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
 	BoundedLeaves bool
+	// FairElections: an organisation gains nothing by dividing its weight among validators, and
+	// cannot escape slashing, keep validators out, or make its own removal fail.
+	FairElections bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -222,6 +225,7 @@ func For(version uint32) Rules {
 		r.Links = true
 		r.Policies = true
 		r.BoundedLeaves = true
+		r.FairElections = true
 	}
 	return r
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/auth"
+	"weir/app/protocol"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -104,7 +105,7 @@ func (n *Network) mayOwn(cat *catalog.Catalog, schema uint32) *tx.Reject {
 
 // CheckOrganisation rejects a name for a new organisation that is taken by a schema or is not a
 // valid schema name, because the name heads the organisation's search path.
-func CheckOrganisation(cat *catalog.Catalog, name string) *tx.Reject {
+func CheckOrganisation(cat *catalog.Catalog, name string, rules protocol.Rules) *tx.Reject {
 	if id, taken := cat.SchemaNamed(name); taken && id != catalog.Public {
 		rej := tx.RejectSQL("42710", "organisation "+strconv.Quote(name)+
 			" cannot be created because a schema of role "+strconv.Quote(cat.SchemaByID(id).Owner)+
@@ -112,7 +113,11 @@ func CheckOrganisation(cat *catalog.Catalog, name string) *tx.Reject {
 		rej.Hint = "Choose another name, or ask the owner to drop the schema."
 		return rej
 	}
-	if err := cat.CheckNewSchema(name); err != nil {
+	check := cat.CheckNewSchema
+	if rules.FairElections { // or one member could use up the schemas, and so prevent all admissions
+		check = cat.CheckSchemaName
+	}
+	if err := check(name); err != nil {
 		return statement.Refused(err)
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/entries"
+	"weir/app/protocol"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -38,7 +39,7 @@ func PathOfGateway(cat *catalog.Catalog, roles auth.Reader, key auth.Key) ([]str
 // SyncOrgSchemas creates the missing schemas of organisations, if there are several, and transfers
 // the schemas of former organisations to the network. It runs at the end of a block, and modifies
 // cat.
-func (n *Network) SyncOrgSchemas(cat *catalog.Catalog, names Names) {
+func (n *Network) SyncOrgSchemas(cat *catalog.Catalog, names Names, rules protocol.Rules) {
 	for _, org := range n.Left {
 		id, _ := cat.SchemaNamed(org)
 		if s := cat.SchemaByID(id); s != nil && s.Owner == org {
@@ -51,10 +52,9 @@ func (n *Network) SyncOrgSchemas(cat *catalog.Catalog, names Names) {
 		return
 	}
 	for _, org := range n.Orgs {
-		if _, taken := cat.SchemaNamed(org); taken {
-			continue
-		}
-		if s := (&catalog.Schema{Name: org, Owner: org}); cat.CreateSchema(s) == nil {
+		if _, taken := cat.SchemaNamed(org); !taken && CheckOrganisation(cat, org, rules) == nil {
+			s := &catalog.Schema{Name: org, Owner: org}
+			cat.AddSchema(s)
 			names.put(s)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
+	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
@@ -48,7 +49,7 @@ func TestSyncOrgSchemas(t *testing.T) {
 		{[]string{"alpha"}, []string{"beta"}, "alpha of alpha, beta of network"},
 	} {
 		n := &Network{Orgs: c.orgs, Left: c.left, System: "network"}
-		n.SyncOrgSchemas(cat, Names{Leaves: leaves})
+		n.SyncOrgSchemas(cat, Names{Leaves: leaves}, protocol.For(protocol.Newest))
 		if got := owners(cat); got != c.want {
 			t.Errorf("organisations %v, left %v: %s, want %s", c.orgs, c.left, got, c.want)
 		}
@@ -63,7 +64,7 @@ func TestCheckOrganisation(t *testing.T) {
 	for name, state := range map[string]string{
 		"beta": "", "gamma": "42710", "public": "42P06", "pg_beta": "42939",
 	} {
-		rej := CheckOrganisation(cat, name)
+		rej := CheckOrganisation(cat, name, protocol.For(protocol.Newest))
 		if (rej == nil) != (state == "") || rej != nil && rej.SQLState != state {
 			t.Errorf("%s: %v, want %q", name, rej, state)
 		}
@@ -82,7 +83,7 @@ func TestMayCreate(t *testing.T) {
 		t.Fatal(err)
 	}
 	(&Network{Orgs: []string{"alpha", "beta"}}).SyncOrgSchemas(cat,
-		Names{Leaves: replicated.NewOverlay(empty{})})
+		Names{Leaves: replicated.NewOverlay(empty{})}, protocol.For(protocol.Newest))
 	alpha, _ := cat.SchemaNamed("alpha")
 	beta, _ := cat.SchemaNamed("beta")
 	grant := func(by string, revoke bool) *tx.Reject {

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/members"
+	"weir/app/protocol"
 )
 
 // equalPower is the voting power of an organisation with an equal share.
@@ -32,6 +34,12 @@ func powers(p *Plan, all []*Organisation) ([]int64, error) {
 		high, low := bits.Mul64(units, equalPower*uint64(len(all)))
 		share, _ := bits.Div64(high, low, total) // units < total, so the quotient fits
 		list[i] = int64(max(share, 1))
+	}
+	if protocol.For(p.Version()).FairElections {
+		factor := members.MedianFactor(list)
+		for i := range list {
+			list[i] *= factor
+		}
 	}
 	return list, nil
 }

@@ -98,6 +98,18 @@ func (c *Catalog) SchemaName(id uint32) string {
 // CheckNewSchema checks whether a schema could be created. It validates the name (42602, 42622,
 // 42939, 42P06) and the limit on the number of schemas (54000).
 func (c *Catalog) CheckNewSchema(name string) error {
+	if err := c.CheckSchemaName(name); err != nil || len(c.schemas) < MaxSchemas {
+		return err
+	}
+	return &Error{
+		SQLState: "54000",
+		Message:  fmt.Sprintf("the network has reached the protocol's limit of %d schemas", MaxSchemas),
+		Hint:     "Drop one first.",
+	}
+}
+
+// CheckSchemaName is CheckNewSchema without the limit.
+func (c *Catalog) CheckSchemaName(name string) error {
 	if err := checkName("schema", name); err != nil {
 		return err
 	}
@@ -110,12 +122,6 @@ func (c *Catalog) CheckNewSchema(name string) error {
 			SQLState: "42939", Message: fmt.Sprintf("unacceptable schema name %q", name),
 			Hint: `The prefix "pg_" is reserved for system schemas.`,
 		}
-	case len(c.schemas) >= MaxSchemas:
-		return &Error{
-			SQLState: "54000",
-			Message:  fmt.Sprintf("the network has reached the protocol's limit of %d schemas", MaxSchemas),
-			Hint:     "Drop one first.",
-		}
 	}
 	return nil
 }
@@ -126,10 +132,15 @@ func (c *Catalog) CreateSchema(s *Schema) error {
 	if err := c.CheckNewSchema(s.Name); err != nil {
 		return err
 	}
+	c.AddSchema(s)
+	return nil
+}
+
+// AddSchema is CreateSchema for a name that the caller has checked.
+func (c *Catalog) AddSchema(s *Schema) {
 	s.ID = c.next
 	c.next++
 	c.schemas[s.ID], c.schemaIDs[s.Name] = s, s.ID
-	return nil
 }
 
 // ReplaceSchema replaces the definition that has the id of s. The name must be unchanged.

@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
@@ -73,14 +74,13 @@ func (x *Script) twoMembers(g *auth.Genesis) {
 	}
 }
 
-// named returns the signer with the given name: an organisation with its admin key or, in a network
-// from twoMembers, role/key. The key defaults to the role's name, with a dash in place of the
-// underscore of a sub-role.
+// named returns the signer with the name role/key. The key defaults to an organisation's admin key
+// or, in a network from twoMembers, to the role's name with a dash in place of an underscore.
 func (x *Script) named(who string) *actor {
-	if x.keyring == nil {
-		return &actor{role: who, key: OrgKey(who)}
-	}
 	role, key, found := strings.Cut(who, "/")
+	if x.keyring == nil {
+		return &actor{role: role, key: OrgKey(cmp.Or(key, role))}
+	}
 	if !found {
 		key = strings.ReplaceAll(role, "_", "-")
 	}

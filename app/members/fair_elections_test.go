@@ -1,0 +1,120 @@
+package members
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	cmttime "github.com/cometbft/cometbft/types/time"
+	"pgregory.net/rapid"
+)
+
+// candidates returns one organisation for each list of weights.
+func candidates(orgs ...[]int64) (all []Candidate) {
+	for org, weights := range orgs {
+		for _, w := range weights {
+			all = append(all, Candidate{key(len(all)), w, fmt.Sprint(org)})
+		}
+	}
+	return all
+}
+
+// shareOf returns the fraction of the power that the election aims to give an organisation.
+func shareOf(org string, wanted []Candidate, o ElectionOptions) float64 {
+	goals := targetPowers(wanted, nil, o)
+	var own int64
+	for _, c := range goals {
+		if c.Org == org {
+			own += c.Weight
+		}
+	}
+	return float64(own) / float64(total(goals))
+}
+
+func TestMinorityCannotTakeOverWithMoreKeys(t *testing.T) {
+	for name, c := range map[string]struct {
+		weights [][]int64
+		o       ElectionOptions
+	}{
+		"cap":      {weights: [][]int64{{80, 80, 80}, {750}, {5}, {5}}},
+		"rounding": {[][]int64{{1, 1, 1, 1, 1, 1, 1}, {99}, {99}, {99}}, ElectionOptions{Unit: 99}},
+		"seats":    {[][]int64{{8, 8, 8, 8}, {7}, {7}, {7}, {7}}, ElectionOptions{Seats: 4}},
+	} {
+		wanted := candidates(c.weights...)
+		before := shareOf("0", wanted, c.o)
+		c.o.Fair = true
+		if now := shareOf("0", wanted, c.o); before <= 2.0/3 || now > 0.3 {
+			t.Errorf("%s: it gets %.2f in version 2, and %.2f in version 3", name, before, now)
+		}
+	}
+}
+
+func TestDividingAWeightChangesNoShare(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		org := rapid.SliceOfN(rapid.Int64Range(1, 1e9), 1, 6)
+		divided := rapid.SliceOfN(org, 2, 8).Draw(rt, "weights")
+		var joined [][]int64
+		for _, weights := range divided {
+			joined = append(joined, []int64{total(candidates(weights))})
+		}
+		o := ElectionOptions{Unit: rapid.Int64Range(1, 1e6).Draw(rt, "unit"), Fair: true}
+		got, want := shareOf("0", candidates(divided...), o), shareOf("0", candidates(joined...), o)
+		if got != want || len(joined) >= 4 && got >= 1.0/3 {
+			rt.Fatalf("the share is %v, and %v with one key each", got, want)
+		}
+	})
+}
+
+func TestNewcomerIsNotRoundedOutForever(t *testing.T) {
+	for fair, want := range map[bool]int{false: 4, true: 6} {
+		w := begin(1000, 1000, 501, 502)
+		wanted := candidates([]int64{1000}, []int64{1000}, []int64{501, 502, 1}, []int64{1000})
+		if w.step(t, wanted, ElectionOptions{Fair: fair}); len(w.present) != want {
+			t.Errorf("fair: %v: %v", fair, w.present)
+		}
+	}
+}
+
+// backdates reports whether less than a third of the power can set the time of some commit, as
+// CometBFT computes it.
+func (w *world) backdates() bool {
+	early, all := time.Unix(1, 0), w.comet.TotalVotingPower()
+	for signers := range 1 << len(w.present) {
+		for faulty := signers; faulty > 0; faulty = (faulty - 1) & signers {
+			var times []*cmttime.WeightedTime
+			var signed, lying int64
+			for i, v := range w.present {
+				at := early.Add(time.Hour)
+				if faulty>>i&1 == 1 {
+					at, lying = early, lying+v.Power
+				}
+				if signers>>i&1 == 1 {
+					times, signed = append(times, cmttime.NewWeightedTime(at, v.Power)), signed+v.Power
+				}
+			}
+			if 3*lying < all && 3*signed > 2*all && cmttime.WeightedMedian(times, signed).Equal(early) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func TestLessThanAThirdCannotBackdateBlocks(t *testing.T) {
+	exposed := 0
+	for n := range int64(6 * 6 * 6 * 6) {
+		w := begin(1+n%6, 1+n/6%6, 1+n/36%6, 1+n/216, 2)
+		if w.backdates() {
+			exposed++
+		}
+		if w.step(t, nil, ElectionOptions{Fair: true}); w.backdates() {
+			t.Fatal(w.present)
+		}
+		if w.step(t, nil, ElectionOptions{Fair: true}) > 0 {
+			t.Fatalf("the powers keep changing: %v", w.present)
+		}
+	}
+	if exposed == 0 {
+		t.Error("no set was exposed before its election: has CometBFT corrected its median?")
+	}
+}

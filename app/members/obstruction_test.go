@@ -1,0 +1,120 @@
+package members_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/app/auth"
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/app/units"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/catalog"
+	"weir/testnet/abcisim"
+)
+
+// repeat runs n statements, a hundred in each transaction.
+func repeat(x *abcisim.Script, n int, statement func(i int) string) {
+	x.T().Helper()
+	var ops []*weirv1.Operation
+	for i := range n {
+		if ops = append(ops, tx.StatementOp(statement(i))); len(ops) < 100 && i < n-1 {
+			continue
+		}
+		if out := x.Send(ops, nil); strings.Contains(out, "ERROR") {
+			x.T().Fatal(out)
+		}
+		ops = nil
+	}
+}
+
+// pass proposes a statement and votes for it, and expects it to be executed.
+func pass(x *abcisim.Script, statement string, voters ...string) {
+	x.T().Helper()
+	x.Command("exec as="+voters[0], "CALL propose($$"+statement+"$$)")
+	for _, voter := range voters[1:] {
+		x.Command("exec as="+voter, "CALL vote(1, true)")
+	}
+	if got := x.Query("TABLE weir_proposals"); !strings.Contains(got, "passed") {
+		x.T().Error(got)
+	}
+}
+
+func TestManyKeysDoNotPreventRemoval(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma) block_work=100000 batch_rows=512")
+	x.Block(nil)
+	x.SkipChecks = true
+	x.SignAs("gamma")
+	const roles, keys = 200, 100
+	repeat(x, roles, func(i int) string { return fmt.Sprint("CREATE ROLE r", i) })
+	repeat(x, roles*keys, func(i int) string {
+		return x.ExpandKeys(fmt.Sprintf("CALL add_key('r%d', '<admin k%d>')", i/keys, i%keys))
+	})
+	pass(x, "DROP ROLE gamma", "alpha", "beta")
+}
+
+func TestUsingUpTheSchemasDoesNotPreventAdmission(t *testing.T) {
+	x := abcisim.Restarting(t, 3, "members")
+	x.Block(nil)
+	x.SignAs("alpha")
+	repeat(x, catalog.MaxSchemas-2, func(i int) string { return fmt.Sprint("CREATE SCHEMA s", i) })
+	pass(x, "CREATE ROLE gamma ADMIN '<gamma>'", "alpha/alpha-admin", "beta/beta-admin")
+	x.SignAs("gamma")
+	x.ExecAndRestart("CREATE TABLE gamma.t (n int)", "ok")
+	x.ExecAndRestart("CREATE SCHEMA more", "54000")
+}
+
+type countingScanner struct {
+	*replicated.Overlay
+	visits int
+}
+
+func (c *countingScanner) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	c.Overlay.Scan(lo, hi, func(key, value []byte) bool {
+		c.visits++
+		return visit(key, value)
+	})
+}
+
+func TestDroppedRolesDoNotSlowEveryBlock(t *testing.T) {
+	x := abcisim.NewScript(t, "members")
+	x.Block(nil)
+	x.SignAs("alpha/alpha-admin")
+	repeat(x, 300, func(i int) string { return fmt.Sprint("CREATE ROLE b", i) })
+	repeat(x, 290, func(i int) string { return fmt.Sprint("DROP ROLE b", i+10) })
+	c := &countingScanner{Overlay: x.Snapshot().Reader(units.KindAuth)}
+	s := auth.LoadShares(c)
+	if s.Roles("alpha") != 12 || s.Org("beta") != "beta" || c.visits > 50 {
+		t.Errorf("alpha has %d roles, after reading %d entries", s.Roles("alpha"), c.visits)
+	}
+}
+
+func TestDottedNameDoesNotCaptureTheClientsOfAnotherSchema(t *testing.T) {
+	x := abcisim.NewScript(t)
+	x.MustExec(`CREATE SCHEMA a; CREATE TABLE a.b (n int);
+		CREATE TABLE "a.b" (n int); CREATE TABLE "a.c" (n int)`)
+	for text, want := range map[string]string{`a.b`: "b", `"a.b"`: "a.b", `a.c`: "a.c"} {
+		if got := x.Snapshot().Catalog.Find(text); got == nil || got.Name != want {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}
+
+func TestTableFunctionsDoNotMakeOtherDDLUnaffordable(t *testing.T) {
+	x := abcisim.NewScript(t)
+	x.Block(nil)
+	columns := make([]string, 200)
+	for i := range columns {
+		columns[i] = fmt.Sprintf("c%060d int", i)
+	}
+	x.MustExec("CREATE TABLE wide (" + strings.Join(columns, ", ") + `); CREATE TABLE t (n int);
+		CREATE MATERIALIZED VIEW v AS TABLE t`)
+	repeat(x, 50, func(i int) string {
+		return fmt.Sprintf("CREATE FUNCTION f%d() RETURNS SETOF int LANGUAGE sql "+
+			"AS 'SELECT 1 FROM wide'", i)
+	})
+	x.ExecAndRestart("DROP TABLE wide", "2BP01")
+	x.DeclaredWork = 3000
+	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
+}
