@@ -98,9 +98,10 @@ func (p *Pool) checkCapacity(t *tx.Tx) error {
 }
 
 // hold adds a transaction to the mempool's order and accounting.
-func (p *Pool) hold(t *tx.Tx) {
+func (p *Pool) hold(t *tx.Tx, org string) {
 	p.order = append(p.order, t)
 	p.held[t.Hash] = true
 	p.bytes += t.Memory()
-	add(p.shares, p.orgOf(t), 1, t.Memory())
+	p.orgs[t.Header.GetRole()] = org
+	add(p.shares, org, 1, t.Memory())
 }

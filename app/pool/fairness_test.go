@@ -191,3 +191,34 @@ func TestTransactionLargerThanItsShareIsAdmittedAlone(t *testing.T) {
 		wantCode(t, err, want)
 	}
 }
+
+// withoutA1 is twoOrgs after DROP ROLE a1.
+type withoutA1 struct{ twoOrgs }
+
+func (o withoutA1) Org(role string) string {
+	if role == "a1" {
+		return ""
+	}
+	return o.twoOrgs.Org(role)
+}
+
+func TestDroppingARoleDoesNotResetItsShareOfTheMempool(t *testing.T) {
+	limits := DefaultLimits()
+	limits.Transactions = 3
+	p := New(limits, tx.LimitsOf(protocol.For(2)), mapState{}, 1)
+	check := func(role string) error {
+		body, err := open(sqlOf(t, role, 1, 0))
+		if err == nil {
+			_, err = p.Check(body)
+		}
+		return err
+	}
+	p.Divide(twoOrgs{})
+	wantCode(t, check("a1"), 0)
+	p.Divide(withoutA1{})
+	for height := range uint64(2) {
+		wantCode(t, p.Advance(mapState{}, 2+height), 0)
+		wantCode(t, check("a2"), tx.CodePoolFull)
+	}
+	wantCode(t, check("b"), 0)
+}

@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -51,8 +52,9 @@ type Pool struct {
 	bytes     int
 	pending   *Block // committed state and order
 	waiting   waiting
-	members   Members          // nil: nothing is divided
-	shares    map[string]usage // what the transactions of each organisation take
+	members   Members           // nil: nothing is divided
+	orgs      map[string]string // of the roles with transactions in order
+	shares    map[string]usage  // what the transactions of each organisation take
 }
 
 // New makes an empty pool over committed state, a snapshot that does not change; height is that
@@ -83,7 +85,7 @@ func (p *Pool) Check(t *tx.Tx) (lane.Outcome, error) {
 	if err := p.pending.Add(t); err != nil {
 		return o, err
 	}
-	p.hold(t)
+	p.hold(t, p.orgOf(t))
 	return o, nil
 }
 
@@ -165,12 +167,13 @@ func (p *Pool) Advance(committed lane.Reader, height uint64) error {
 
 // readd judges the whole content again, in order.
 func (p *Pool) readd() error {
-	order := p.order
+	order, orgs := p.order, p.orgs
 	p.rebuild(p.committed, p.height)
 	for _, t := range order {
 		err := p.pending.Add(t)
 		if err == nil {
-			p.hold(t)
+			// A dropped role still counts, or its organisation could fill one share after another.
+			p.hold(t, cmp.Or(p.orgOf(t), orgs[t.Header.GetRole()]))
 		} else if tx.AsReject(err) == nil {
 			return err
 		}
@@ -180,7 +183,7 @@ func (p *Pool) readd() error {
 
 func (p *Pool) rebuild(committed lane.Reader, height uint64) {
 	p.committed, p.height = committed, height
-	p.order, p.bytes = nil, 0
+	p.order, p.bytes, p.orgs = nil, 0, map[string]string{}
 	p.held, p.shares = map[[tx.HashSize]byte]bool{}, map[string]usage{}
 	p.pending = NewBlock(committed, height, unlimited(p.txLim))
 }
