@@ -25,3 +25,15 @@ func TestIDsRunOut(t *testing.T) {
 		}
 	}
 }
+
+func TestIDsNeverReachThoseOfTemporaryTables(t *testing.T) {
+	if rej := checkNewIDs(MaxIDs-1, MaxIDs); rej != nil || catalog.IsTemporary(MaxIDs) {
+		t.Errorf("at the limit: %v", rej)
+	}
+	if rej := checkNewIDs(MaxIDs, MaxIDs+1); rej == nil || rej.SQLState != "54000" {
+		t.Errorf("above the limit: %v", rej)
+	}
+	if rej := checkNewIDs(MaxIDs+1, MaxIDs+1); rej != nil {
+		t.Errorf("a statement that allocates none: %v", rej)
+	}
+}

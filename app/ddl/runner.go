@@ -139,6 +139,9 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before))
 	}
+	if rej == nil && d.s.X.Rules.StrictStatements {
+		rej = checkNewIDs(before.NextID(), d.s.Catalog().NextID())
+	}
 	if rej == nil {
 		d.assertLoadable(before)
 	}
@@ -216,7 +219,19 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 	return rej
 }
 
-// spareIDs is the maximum number of ids that one statement allocates.
+// MaxIDs bounds the ids that statements allocate. They must stay below those of temporary
+// relations, which have no privileges. The margin is for the schemas of new organisations.
+const MaxIDs = catalog.Temporary - 1<<16
+
+// checkNewIDs rejects a statement that has advanced the counter of ids beyond MaxIDs.
+func checkNewIDs(before, after uint32) *tx.Reject {
+	if after == before || after <= MaxIDs {
+		return nil
+	}
+	return tx.RejectSQL("54000", fmt.Sprintf("the network has used up its %d ids for objects", MaxIDs))
+}
+
+// spareIDs is the margin that versions 1 and 2 leave for the ids of one statement.
 const spareIDs = 8
 
 // idsLeft rejects DDL when relation ids are about to run out. Ids are never reused.

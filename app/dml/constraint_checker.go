@@ -326,7 +326,7 @@ func (ck *Checker) updateChildren(
 		for c, d := range next {
 			if e := volatile[c]; e != nil && used && rej == nil {
 				var again []value.Datum
-				again, rej = ck.s.Eval([]expr.Expr{e})
+				again, rej = ck.s.EvalAs(def.Owner, e)
 				copy(out[c:], again)
 			} else if d != nil {
 				out[c] = *d
@@ -395,7 +395,7 @@ func (ck *Checker) newChildValues(
 			return nil, tx.Rejectf(tx.CodeInternal, "the default of column %q does not decode",
 				def.Columns[c].Name)
 		}
-		vals, rej := ck.s.Eval([]expr.Expr{e})
+		vals, rej := ck.s.EvalAs(def.Owner, e)
 		if rej != nil {
 			return nil, rej
 		}

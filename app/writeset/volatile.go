@@ -11,6 +11,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/value"
 )
 
@@ -27,14 +28,24 @@ type Leases interface {
 // SequenceUse tracks a transaction's use of sequences, for currval and lastval. It is not
 // replicated state.
 type SequenceUse struct {
-	Last    map[uint32]int64 // last value, by sequence
-	Latest  uint32           // the sequence used most recently
-	own     bool             // the transaction itself has called nextval
-	allowed map[uint32]bool
+	Last    map[uint32]int64  // last value, by sequence
+	Latest  uint32            // the sequence used most recently
+	own     bool              // the transaction itself has called nextval
+	allowed map[uint32]string // the role last found to have USAGE
 }
 
 // draws implements the volatile functions for a statement's expressions.
 type draws struct{ s *State }
+
+// EvalAs evaluates a default for a referential action. As in PostgreSQL, that has the privileges of
+// the table's owner, who could otherwise set the sequences of whoever changes the parent.
+func (s *State) EvalAs(owner string, e expr.Expr) ([]value.Datum, *tx.Reject) {
+	if s.X.Rules.StrictStatements && owner != s.Member.Role {
+		defer func(signer auth.Member) { s.Member = signer }(s.Member)
+		s.Member = auth.Member{Role: owner}
+	}
+	return s.Eval([]expr.Expr{e})
+}
 
 // Sequence returns a sequence on which the signer has one of the privileges in want, or UPDATE.
 func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value.Error) {
@@ -43,9 +54,10 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 		return nil, value.Errorf("42P01", "sequence %d does not exist", id)
 	}
 	if s.Sequences == nil {
-		s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]bool{}}
+		s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]string{}}
 	}
-	if want == auth.Insert && s.Sequences.allowed[id] || s.session && catalog.IsTemporary(id) {
+	role, known := s.Sequences.allowed[id]
+	if want == auth.Insert && known && role == s.Member.Role || s.session && catalog.IsTemporary(id) {
 		return def, nil
 	}
 	roles := s.System(units.KindAuth)
@@ -64,7 +76,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 		return nil, value.Errorf("42501", "permission denied for sequence %s", def.Name)
 	}
 	if want == auth.Insert {
-		s.Sequences.allowed[id] = true
+		s.Sequences.allowed[id] = s.Member.Role
 	}
 	return def, nil
 }
@@ -250,7 +262,7 @@ func (s *State) Remember(list []tx.Numbers, current bool) {
 			continue
 		}
 		if s.Sequences == nil {
-			s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]bool{}}
+			s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]string{}}
 		}
 		if _, newer := s.Sequences.Last[n.Sequence]; newer && !current {
 			continue
