@@ -30,8 +30,15 @@ var policies = map[string]string{
 		"WHERE v.state = 'ready' AND b.holder = v.org GROUP BY b.validator",
 	auth.Delegated: "SELECT b.validator, sum(b.units)::bigint AS weight " +
 		"FROM weir_bonds b JOIN weir_validators v ON v.validator = b.validator " +
-		"WHERE v.state = 'ready' GROUP BY b.validator ORDER BY weight DESC, b.validator LIMIT 100",
+		"WHERE v.state = 'ready' GROUP BY b.validator" + topDelegates,
 }
+
+// topDelegates lets one organisation displace all others with a hundred keys, so version 3 applies
+// the limit as a number of seats.
+const (
+	topDelegates = " ORDER BY weight DESC, b.validator LIMIT 100"
+	maxDelegates = 100
+)
 
 // Elect returns the validator updates of this block. At the end of an epoch, it takes one step
 // towards the policy's result. Otherwise it only removes ousted validators.
@@ -42,6 +49,9 @@ func (s *State) Elect() []Update {
 	if !due && !s.Agenda.Ousted {
 		return nil
 	}
+	o := ElectionOptions{
+		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.FairElections,
+	}
 	var wanted []Candidate
 	reason, fault := "misbehaviour", ""
 	if due {
@@ -49,13 +59,13 @@ func (s *State) Elect() []Update {
 		s.reviewAttendance()
 		policy, err := auth.LoadPolicy(s.Auth)
 		invariant.Check(err == nil, "the policy cannot be read: %v", err)
+		if o.Fair && policy == auth.Delegated && (o.Seats == 0 || o.Seats > maxDelegates) {
+			o.Seats = maxDelegates
+		}
 		if wanted, fault = s.Candidates(policy); fault == "" {
 			reason = "end of an epoch"
 		}
 		s.restartCount()
-	}
-	o := ElectionOptions{
-		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.FairElections,
 	}
 	updates := electionStep(s.present(), wanted, o)
 	s.recordUpdates(updates)
@@ -84,7 +94,7 @@ func (s *State) present() (out []Validator) {
 		if v[validatorPower].I > 0 {
 			out = append(out, Validator{
 				Key: keyOf(v), Power: v[validatorPower].I, Proven: v[validatorProven].Bool(),
-				Ousted: v[validatorState].S == Ousted,
+				Ousted: v[validatorState].S == Ousted, Org: v[validatorOrg].S,
 			})
 		}
 	}
@@ -151,7 +161,9 @@ func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 // tables.
 func (s *State) plan(policy string) (plan.Node, *tx.Reject) {
 	if known := policies[policy]; known != "" {
-		policy = known
+		if policy = known; s.Rules.FairElections {
+			policy = strings.TrimSuffix(known, topDelegates)
+		}
 	}
 	stmt, rej := s.Bind(policy)
 	if rej != nil {

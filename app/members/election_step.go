@@ -37,6 +37,7 @@ type Validator struct {
 	Power  int64
 	Proven bool // signed half of an epoch, and has not missed an entire one since
 	Ousted bool // to be removed immediately
+	Org    string
 }
 
 // Candidate is a validator that the policy selects, with its weight.
@@ -62,6 +63,7 @@ type Update struct {
 // seat tracks one key during an election step.
 type seat struct {
 	key     Key
+	org     string
 	current int64 // power in the current set; 0 for a newcomer
 	scaled  int64 // current, rescaled to the total of the goals
 	goal    int64 // power that the policy asks for
@@ -141,7 +143,9 @@ func removeOusted(present []Validator) (seats []seat, gone []Validator) {
 			gone = append(gone, v)
 			continue
 		}
-		seats = append(seats, seat{key: v.Key, current: v.Power, next: v.Power, proven: v.Proven})
+		seats = append(seats, seat{
+			key: v.Key, org: v.Org, current: v.Power, next: v.Power, proven: v.Proven,
+		})
 	}
 	return seats, gone
 }
@@ -154,7 +158,7 @@ func assignGoals(seats []seat, goals []Candidate) []seat {
 			i = len(seats)
 			seats = append(seats, seat{key: c.Key})
 		}
-		seats[i].goal = c.Weight
+		seats[i].goal, seats[i].org = c.Weight, c.Org
 	}
 	return seats
 }
@@ -206,13 +210,19 @@ func moveProven(seats []seat) {
 }
 
 // admitNewcomers gives unproven validators as much of their goals as leaves the proven ones more
-// than two thirds of all power. If possible, that holds even without the largest proven validator.
+// than two thirds of all power. If possible, that holds even without the largest proven validator,
+// or organisation.
 func admitNewcomers(seats []seat, o ElectionOptions) {
 	var proven, greatest, asked, newcomers int64
+	byOrg := o.Fair && slices.ContainsFunc(seats, func(s seat) bool { return s.org != seats[0].org })
+	held, goals := map[string]int64{}, map[string]int64{} // by organisation
 	for _, s := range seats {
-		if s.proven {
+		if goals[s.org] += s.goal; s.proven {
 			proven += s.next
-			greatest = max(greatest, s.next)
+			held[s.org] += s.next
+			if greatest = max(greatest, s.next); byOrg {
+				greatest = max(greatest, held[s.org])
+			}
 		} else if s.goal > 0 {
 			asked += s.goal
 			newcomers++
@@ -232,6 +242,10 @@ func admitNewcomers(seats []seat, o ElectionOptions) {
 		if s := &seats[i]; !s.proven {
 			if s.next = s.goal; s.goal > 0 && asked > available {
 				s.next = max(mulDiv(s.goal, available, asked), least)
+			}
+			if byOrg { // weight that moves to a new key must not count twice
+				s.next = min(s.next, max(goals[s.org]-held[s.org], least))
+				held[s.org] += s.next
 			}
 		}
 	}
@@ -265,6 +279,9 @@ func Arrived(present []Validator, wanted []Candidate, o ElectionOptions) func(Ke
 	seats, gone := removeOusted(present)
 	seats = assignGoals(seats, targetPowers(wanted, gone, o))
 	current, goal := sums(seats)
+	if o.Fair && (onlyNewcomersLag(seats, 1) || onlyNewcomersLag(seats, 2)) {
+		return func(Key) bool { return true }
+	}
 	return func(k Key) bool {
 		i := slices.IndexFunc(seats, func(s seat) bool { return s.key == k })
 		if i < 0 {
@@ -274,4 +291,13 @@ func Arrived(present []Validator, wanted []Candidate, o ElectionOptions) func(Ke
 		hi2, lo2 := bits.Mul64(uint64(seats[i].goal), uint64(current))
 		return hi1 < hi2 || hi1 == hi2 && lo1 <= lo2
 	}
+}
+
+// onlyNewcomersLag reports whether all proven validators have their goals times a MedianFactor, and
+// no other has more. A newcomer that never signs inflates their fractions indefinitely.
+func onlyNewcomersLag(seats []seat, factor int64) bool {
+	return slices.ContainsFunc(seats, func(s seat) bool { return s.proven }) &&
+		!slices.ContainsFunc(seats, func(s seat) bool {
+			return s.current > factor*s.goal || s.proven && s.current < factor*s.goal
+		})
 }

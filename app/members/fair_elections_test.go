@@ -52,23 +52,62 @@ func TestMinorityCannotTakeOverWithMoreKeys(t *testing.T) {
 func TestDividingAWeightChangesNoShare(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		org := rapid.SliceOfN(rapid.Int64Range(1, 1e9), 1, 6)
-		divided := rapid.SliceOfN(org, 2, 8).Draw(rt, "weights")
+		divided := rapid.SliceOfN(org, 4, 8).Draw(rt, "weights")
 		var joined [][]int64
 		for _, weights := range divided {
 			joined = append(joined, []int64{total(candidates(weights))})
 		}
 		o := ElectionOptions{Unit: rapid.Int64Range(1, 1e6).Draw(rt, "unit"), Fair: true}
 		got, want := shareOf("0", candidates(divided...), o), shareOf("0", candidates(joined...), o)
-		if got != want || len(joined) >= 4 && got >= 1.0/3 {
+		if got != want || got >= 1.0/3 {
 			rt.Fatalf("the share is %v, and %v with one key each", got, want)
 		}
 	})
 }
 
+func TestOneUnitDoesNotBuyAThird(t *testing.T) {
+	wanted := candidates([]int64{1}, []int64{500, 500}, []int64{500, 500})
+	if got := shareOf("0", wanted, ElectionOptions{Fair: true}); got > 0.001 {
+		t.Errorf("the share is %v", got)
+	}
+}
+
+func TestChangeOfKeysDoesNotGiveAThird(t *testing.T) {
+	for name, c := range map[string][2][][]int64{
+		"another's": {{{150, 150}, {200}, {200}, {300, 0}}, {{150, 150}, {200}, {200}, {0, 300}}},
+		"its own":   {{{300, 0}, {300}, {300}, {100}}, {{0, 300}, {100}, {300}, {300}}},
+	} {
+		set := candidates(c[0]...)
+		var present []Validator
+		for _, v := range set {
+			if v.Weight > 0 {
+				present = append(present, Validator{Key: v.Key, Power: v.Weight, Proven: true, Org: v.Org})
+			}
+		}
+		for _, u := range electionStep(present, candidates(c[1]...), ElectionOptions{Fair: true}) {
+			set[u.Key[1]].Weight = u.Power
+		}
+		if own := total(set[:2]); 3*own >= total(set) {
+			t.Errorf("%s: it has %d of %d", name, own, total(set))
+		}
+	}
+}
+
+func TestOfflineNewcomerDoesNotLockUnbondingStake(t *testing.T) {
+	for _, fair := range []bool{false, true} {
+		w, o := begin(1200, 1000, 1000, 1000), ElectionOptions{Fair: fair}
+		before := Arrived(w.present, equal(0, 5), o)(key(0))
+		w.step(t, equal(0, 5), o)
+		if after := Arrived(w.present, equal(0, 5), o)(key(0)); before || after != fair {
+			t.Errorf("fair: %v: arrived before: %v, after: %v", fair, before, after)
+		}
+	}
+}
+
 func TestNewcomerIsNotRoundedOutForever(t *testing.T) {
 	for fair, want := range map[bool]int{false: 4, true: 6} {
-		w := begin(1000, 1000, 501, 502)
-		wanted := candidates([]int64{1000}, []int64{1000}, []int64{501, 502, 1}, []int64{1000})
+		w := begin(1000, 1000, 1000, 3)
+		wanted := candidates([]int64{1000}, []int64{1000}, []int64{1000}, []int64{3, 1}, []int64{1000})
 		if w.step(t, wanted, ElectionOptions{Fair: fair}); len(w.present) != want {
 			t.Errorf("fair: %v: %v", fair, w.present)
 		}

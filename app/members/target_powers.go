@@ -91,7 +91,10 @@ func toPowers(goals []Candidate, unit int64, validators int) {
 		goals[i].Weight = max(goals[i].Weight/max(unit, 1), 1)
 	}
 	scaleDown(goals, maxWeights)
-	capPowers(goals)
+	// Two or three organisations cannot be capped, and equal shares would give a third to the least.
+	if len(goals) >= 4 || validators < 4 {
+		capPowers(goals)
+	}
 	scaleDown(goals, maxTotal)
 	for total(goals) < minMeanPower*int64(validators) {
 		for i := range goals {

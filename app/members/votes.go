@@ -172,6 +172,10 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 		return subject{stmt: st, great: greatParameters[st.Name]}, nil
 	case *sql.CreateRole, *sql.AlterRole:
 		return subject{stmt: st, great: true}, nil
+	case *sql.Drop, *sql.DropFunction, *sql.DropModel: // of what the network has inherited
+		if s.Rules.FairElections {
+			return subject{stmt: st, great: true}, nil
+		}
 	case *sql.DropRole:
 		if len(st.Names) == 1 {
 			return subject{stmt: st, great: true, against: st.Names[0]}, nil

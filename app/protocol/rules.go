@@ -158,7 +158,7 @@ type Rules struct {
 	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
 	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
 	BoundedLeaves bool
-	// FairElections: an organisation gains nothing by dividing its weight among validators, and
+	// FairElections: a minority gains no power by dividing its weight among validators. A member
 	// cannot escape slashing, keep validators out, or make its own removal fail.
 	FairElections bool
 }
