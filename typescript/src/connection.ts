@@ -45,7 +45,8 @@ export async function connect(
   }
   const status = await readStatus(transport);
   // `trust: undefined`, as from an unset variable, must not turn verification off.
-  const trusted = "trust" in options ? await Trusted.open(transport, options, role) : undefined;
+  const trusted =
+    "trust" in options ? await Trusted.open(transport, options, status, role) : undefined;
   const searchPath = trusted?.searchPath ?? options.searchPath;
   const quoted = searchPath?.map((schema) => `"${schema.replaceAll('"', '""')}"`);
   transport.naming = quoted ? { search_path: quoted.join() } : { search_path_of: role };

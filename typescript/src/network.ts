@@ -19,6 +19,8 @@ export interface LaneHead {
 export interface Status {
   domain: Domain;
   height: number;
+  /** In hexadecimal, after the block of that height. */
+  appHash: string;
   protocol: number;
 }
 
@@ -40,6 +42,7 @@ export async function readStatus(transport: Transport, signal?: AbortSignal): Pr
   return {
     domain: { chainId: status.chain_id, genesisHash: hash(status.genesis_hash, "genesis_hash") },
     height: count(status.height, "height"),
+    appHash: String(status.app_hash),
     protocol: count(status.protocol_version ?? 1, "protocol_version"),
   };
 }

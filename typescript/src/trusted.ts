@@ -2,7 +2,7 @@
 // and queries through the Go verifier.
 import { sha256 } from "@noble/hashes/sha2.js";
 
-import { equal, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
+import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
 import {
   classify,
   ConnectionError,
@@ -11,7 +11,7 @@ import {
   WeirError,
 } from "./errors.js";
 import type { ChangeBlock, Cursor, FeedOptions } from "./feed.js";
-import type { LaneHead } from "./network.js";
+import type { LaneHead, Status } from "./network.js";
 import type { Result } from "./proof.js";
 import { trustRoot, verifyFile } from "./proof.js";
 import { Backoff } from "./retry.js";
@@ -80,9 +80,19 @@ export class Trusted {
   /** The greatest height that was verified. No later answer may be older. */
   #height = 0;
 
-  static async open(transport: Transport, options: TrustOptions, role?: string): Promise<Trusted> {
+  static async open(
+    transport: Transport,
+    options: TrustOptions,
+    status: Status,
+    role?: string,
+  ): Promise<Trusted> {
     const trusted = new Trusted(transport, options);
-    trusted.#domain = await trusted.#read((verifier) => verifier.network());
+    const network = await trusted.#read((verifier) => verifier.network());
+    trusted.#domain = network;
+    // Headers lag one block behind. Names must not resolve as before a statement that has returned.
+    if (network.height < status.height && toHex(network.appHash) !== status.appHash) {
+      await trusted.#read((verifier) => verifier.network({ minHeight: status.height }));
+    }
     if (role !== undefined && !options.searchPath) {
       const { searchPath } = await trusted.#read((verifier) => verifier.searchPathOf(role));
       trusted.#verifier.searchPath = searchPath;

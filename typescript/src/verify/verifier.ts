@@ -89,6 +89,7 @@ export interface Verified {
 export interface Network extends Verified {
   chainId: string;
   genesisHash: Uint8Array;
+  appHash: Uint8Array;
   protocol: number;
 }
 
@@ -180,8 +181,9 @@ export class Verifier {
   network(options: ReadOptions = {}): Promise<Network> {
     return refusing(async () => {
       const head = await this.head(options);
+      const [chainId, appHash] = [head.header.chainId, Uint8Array.from(head.header.appHash)];
       return this.withCatalog(head, "", options.signal, ({ genesisHash, protocol }) =>
-        Promise.resolve({ ...verified(head), chainId: head.header.chainId, genesisHash, protocol }),
+        Promise.resolve({ ...verified(head), chainId, appHash, genesisHash, protocol }),
       );
     });
   }

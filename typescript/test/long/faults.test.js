@@ -90,6 +90,18 @@ function testLostConnections(env) {
 }
 
 function testStalls(env) {
+  test("a new connection waits for the header that signs the last statement", async (t) => {
+    const { url, routes } = await startProxy(t, env.node.url);
+    await env.direct.execute("CREATE TABLE lagging (n int PRIMARY KEY)");
+    const { height } = await env.direct.execute("INSERT INTO lagging VALUES (1)");
+    routes["/v1/way"] = ({ url, forward }) => {
+      if (Number(url.searchParams.get("trust")) < height) url.searchParams.set("height", height);
+      return forward();
+    };
+    const db = await env.node.connect({ url, trust: env.node.trust });
+    assert.deepEqual(await db.get("lagging", [1]), { n: 1 });
+  });
+
   test("a stalled node raises an error", async (t) => {
     const { url, routes } = await env.proxied(t);
     // Only stalled requests may time out, however slow the machine is.
