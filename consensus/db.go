@@ -70,7 +70,8 @@ func (c *Config) openStore(which *cfg.DBContext) (cmtdb.DB, error) {
 // caught returns what CometBFT throws when it cannot read or write a store, as an error.
 func caught(err *error) {
 	p := recover()
-	if _, own := p.(runtime.Error); own || invariant.Passes(p) {
+	switch p.(type) { // an invariant.Fault is returned: replaying the WAL can read a damaged ledger
+	case runtime.Error, invariant.Violation:
 		panic(p)
 	}
 	if e, ok := p.(error); ok {
