@@ -134,7 +134,7 @@ func (r *replica) running() bool {
 // corrupt, the process exits.
 func (r *replica) guarded(f func() error) (err error) {
 	defer func() {
-		if r.damaged && errors.Is(err, layout.ErrCorrupt) {
+		if r.damaged && layout.IsDamage(err) {
 			r.process.exit, err = err, nil
 		}
 	}()
