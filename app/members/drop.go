@@ -113,8 +113,8 @@ func (s *State) deleteRoles(names ...string) {
 // objects, so that other members can keep reading them. Their producers are closed, so that they do
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
-	// The organisation could otherwise add keys until its removal exceeds any budget. The limits on
-	// roles and keys bound the work.
+	// The organisation could otherwise add keys until its removal exceeds any budget. The work is
+	// linear in its keys and in the network's grants.
 	if s.Rules.FairElections && s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}

@@ -38,7 +38,7 @@ type SequenceUse struct {
 type draws struct{ s *State }
 
 // EvalAs evaluates a default for a referential action. As in PostgreSQL, that has the privileges of
-// the table's owner, who could otherwise set the sequences of whoever changes the parent.
+// the table's owner, who could otherwise call setval with the signer's privileges.
 func (s *State) EvalAs(owner string, e expr.Expr) ([]value.Datum, *tx.Reject) {
 	if s.X.Rules.StrictStatements && owner != s.Member.Role {
 		defer func(signer auth.Member) { s.Member = signer }(s.Member)
@@ -64,7 +64,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	rights, err := auth.RightsOn(roles, id, s.Member.Role)
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
 		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
-		// The writers of a table may draw from its sequences, but not set them.
+		// The writers of a table may call nextval on its sequences, but not setval.
 		if want == auth.Update && s.X.Rules.StrictStatements && s.MayOwn(def) != nil {
 			rights = 0
 		}
