@@ -3,7 +3,6 @@ package node_test
 import (
 	"encoding/json"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"regexp"
@@ -29,12 +28,7 @@ func TestMetrics(t *testing.T) {
 		t.Skip("runs a validator for some seconds")
 	}
 	n := makeNetwork(t, func(*parameters) {})
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.metrics = free.Addr().String()
-	free.Close()
+	n.metrics = porttest.Address(t)
 	n.start(t)
 	c := n.connect(t)
 	run(t, c, "CREATE STREAM", `CREATE STREAM "odd "" name" (at timestamptz, v bigint NOT NULL,

@@ -2,7 +2,6 @@ package gateway_test
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -16,6 +15,7 @@ import (
 	"weir/client"
 	"weir/edge/gateway"
 	"weir/edge/source"
+	"weir/internal/porttest"
 )
 
 // childHome is the environment variable that makes the test binary run as a gateway to be killed.
@@ -115,14 +115,9 @@ func TestKilled(t *testing.T) {
 	if err := client.HomeKeys(home).Save(w.key); err != nil {
 		t.Fatal(err)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
+	address := porttest.Address(t)
 	text := fmt.Sprintf(killedSettings, w.URL(), address)
-	err = os.WriteFile(filepath.Join(home, "edge.toml"), []byte(text), 0o600)
-	if err := errors.Join(l.Close(), err); err != nil {
+	if err := os.WriteFile(filepath.Join(home, "edge.toml"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	draw := rand.New(rand.NewPCG(3, 4))

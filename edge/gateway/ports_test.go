@@ -16,26 +16,8 @@ import (
 	"weir/edge/gateway"
 	"weir/edge/source"
 	"weir/edge/spool"
+	"weir/internal/porttest"
 )
-
-// freeAddress returns a local address on which nothing is listening.
-func freeAddress(t *testing.T, network string) string {
-	t.Helper()
-	if network == "udp" {
-		c, err := net.ListenPacket("udp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer c.Close()
-		return c.LocalAddr().String()
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
 
 // start runs a gateway until stop is called or the test ends.
 func start(t *testing.T, cfg gateway.Config) (g *gateway.Gateway, stop func() error) {
@@ -113,7 +95,7 @@ func TestPorts(t *testing.T) {
 	w := newTestNetwork(t, "CREATE STREAM posted (id text, v bigint)", "CREATE STREAM sent (v text)",
 		"CREATE STREAM read (v bigint)", "CREATE STREAM gaps (source text, since timestamptz, "+
 			"until timestamptz, missing bigint, cause text)")
-	home, web, datagrams := t.TempDir(), freeAddress(t, "tcp"), freeAddress(t, "udp")
+	home, web, datagrams := t.TempDir(), porttest.Address(t), porttest.Address(t)
 	token := filepath.Join(home, "token")
 	if err := os.WriteFile(token, []byte("0123456789abcdef\n"), 0o600); err != nil {
 		t.Fatal(err)

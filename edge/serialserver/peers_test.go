@@ -15,6 +15,7 @@ import (
 
 	"weir/edge/rfc2217"
 	"weir/edge/serialport"
+	"weir/internal/porttest"
 )
 
 // program returns the path of a third-party program that scripts/peers installs.
@@ -80,25 +81,6 @@ func background(t *testing.T, name string, args ...string) (stop func()) {
 		}
 	})
 	return stop
-}
-
-// freePort returns a port that is currently unused.
-func freePort(t *testing.T, network string) string {
-	t.Helper()
-	if network == "udp" {
-		conn, err := net.ListenPacket("udp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-		return conn.LocalAddr().String()
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 func TestPyserial(t *testing.T) {
@@ -177,7 +159,7 @@ func TestSer2netClient(t *testing.T) {
 	port, open := fake(serialport.Mode{Speed: 115_200, Bits: 8, Parity: serialport.None, Stop: 1})
 	r := run(t, serialport.Config{Open: open, Mode: port.Device().Mode()}, "rfc2217:0")
 	go echo(port.Device())
-	at := freePort(t, "tcp")
+	at := porttest.Address(t)
 	startSer2net(t, ser2net, gensio(at), "telnet(rfc2217),"+gensio(r.at["rfc2217"]))
 	var conn net.Conn
 	r.await("ser2net listens", func() (ok bool) {
@@ -197,7 +179,7 @@ func TestSer2net(t *testing.T) {
 	t.Parallel()
 	ser2net := program(t, "ser2net")
 	device, name := virtualPort(t)
-	at := freePort(t, "tcp")
+	at := porttest.Address(t)
 	startSer2net(t, ser2net, "telnet(rfc2217),"+gensio(at), "serialdev,"+name+",9600n81,local")
 	var far serialport.Port
 	var err error
@@ -229,7 +211,7 @@ func TestConnect(t *testing.T) {
 	t.Parallel()
 	socat := program(t, "socat")
 	port, open := fake(serialport.Mode{Speed: 115_200, Bits: 8, Parity: serialport.None, Stop: 1})
-	device, at, dir := port.Device(), freePort(t, "tcp"), t.TempDir()
+	device, at, dir := port.Device(), porttest.Address(t), t.TempDir()
 	r := run(t, serialport.Config{Open: open, Mode: device.Mode()},
 		"connect:"+at+"?retry=50ms&when=data")
 	r.clients(1)

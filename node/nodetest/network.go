@@ -11,6 +11,7 @@ import (
 	"weir/app/auth"
 	"weir/client/verify/comet"
 	"weir/consensus"
+	"weir/internal/porttest"
 	"weir/node/config"
 )
 
@@ -72,7 +73,7 @@ func prepare(t host, found ...func(*auth.Genesis)) *Network {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port := ports(t)
+	port := porttest.Reserve(t)
 	n := &Network{Home: t.TempDir(), PG: loopback(port + 2), HTTP: loopback(port + 3), Gateway: key}
 	_, err = consensus.InitHome(consensus.InitOptions{
 		Home: n.Home, Port: port, ChainID: "test", AppState: state,

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"weir/edge/record"
 	"weir/edge/settings"
 	"weir/edge/source"
+	"weir/internal/porttest"
 )
 
 // meter simulates a device. It lacks the holding registers from 110 upwards, except 113 and 114.
@@ -90,12 +90,7 @@ func serve(t *testing.T, at string, m *meter) *modbus.ModbusServer {
 
 // A TCP device is polled, produces a gap while it is down, and is polled again.
 func TestNetwork(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address, m := l.Addr().String(), &meter{}
-	l.Close()
+	address, m := porttest.Address(t), &meter{}
 	server := serve(t, address, m)
 	at, err := settings.Parse("modbus:" + address + "?every=100ms&unit=7")
 	if err != nil {
@@ -154,12 +149,7 @@ func TestNetwork(t *testing.T) {
 
 // TestIdleConnection checks that no poll is missed if the device closes idle connections.
 func TestIdleConnection(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
-	l.Close()
+	address := porttest.Address(t)
 	s, err := modbus.NewServer(&modbus.ServerConfiguration{
 		URL: "tcp://" + address, MaxClients: 5, Timeout: 20 * time.Millisecond,
 	}, &meter{})

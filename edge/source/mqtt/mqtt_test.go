@@ -27,6 +27,7 @@ import (
 	"weir/edge/record"
 	"weir/edge/settings"
 	"weir/edge/source"
+	"weir/internal/porttest"
 )
 
 // mosquitto is a broker that can be restarted.
@@ -46,12 +47,7 @@ func newBrokerProcess(t *testing.T, extra string) *mosquitto {
 	if _, err := os.Stat(path); err != nil {
 		t.Skip("mosquitto is not installed: scripts/peers does it")
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := &mosquitto{t: t, dir: t.TempDir(), address: l.Addr().String()}
-	l.Close()
+	m := &mosquitto{t: t, dir: t.TempDir(), address: porttest.Address(t)}
 	_, port, _ := net.SplitHostPort(m.address)
 	conf := fmt.Sprintf("listener %s 127.0.0.1\npersistence true\npersistence_location %s/\n"+
 		"autosave_on_changes true\nautosave_interval 1\nmax_queued_messages 0\n"+

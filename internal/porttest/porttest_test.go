@@ -1,4 +1,4 @@
-package nodetest
+package porttest
 
 import (
 	"net"
@@ -10,7 +10,7 @@ import (
 func TestPorts(t *testing.T) {
 	seen := map[int]bool{}
 	for range 3 {
-		first := ports(t)
+		first := Reserve(t)
 		for port := first; port < first+4; port++ {
 			if seen[port] {
 				t.Errorf("two networks have port %d", port)
