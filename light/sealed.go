@@ -183,11 +183,13 @@ func (s *state) sample(ctx context.Context, def *catalog.Relation) (string, erro
 // canDecrypt reports whether a column can be presented in plaintext. A key column cannot, because
 // the rows are in ciphertext order.
 func canDecrypt(def *catalog.Relation, column string) bool {
-	if def == nil || def.Kind != catalog.Stream && def.Kind != catalog.Table {
-		return false
-	}
-	at := sealedAt(def, column)
-	return at >= 0 && !slices.Contains(def.Key, at)
+	return canSeal(def, column) && !slices.Contains(def.Key, sealedAt(def, column))
+}
+
+// canSeal reports whether sealed values can be written to a column.
+func canSeal(def *catalog.Relation, column string) bool {
+	return def != nil && (def.Kind == catalog.Stream || def.Kind == catalog.Table) &&
+		sealedAt(def, column) >= 0
 }
 
 // sealedAt returns the index of the named column if it can hold sealed values, and -1 otherwise.
@@ -255,13 +257,13 @@ func (u *unsealer) retype(
 }
 
 // relations returns the IDs of the relations with sealed columns, whether or not their types are
-// known yet.
+// known yet, and even if they are key columns.
 func (u *unsealer) relations(find func(name string) *catalog.Relation) map[uint32]bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	out := map[uint32]bool{}
 	for _, c := range u.columns {
-		if def := find(c.Relation); canDecrypt(def, c.Column) {
+		if def := find(c.Relation); canSeal(def, c.Column) {
 			out[def.ID] = true
 		}
 	}

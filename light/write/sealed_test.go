@@ -14,12 +14,13 @@ func TestWritesDoNotPublishOpenedColumns(t *testing.T) {
 	psql(t, w.pg, "weir", `CREATE STREAM bills (meter text, price bytea);
 		CREATE TABLE offers (id int PRIMARY KEY, price bytea);
 		CREATE STREAM new_bills (price bytea); CREATE TABLE new_offers (price bytea);
-		CREATE STREAM s (x text); CREATE TABLE t (x text);
+		CREATE STREAM s (x text); CREATE TABLE t (x text); CREATE TABLE ids (id bytea PRIMARY KEY);
 		INSERT INTO bills VALUES ('m', 'cell'); INSERT INTO offers VALUES (1, 'cell');`)
 	text := value.Of(value.Text)
 	w.opened = []light.Sealed{
 		{Relation: "bills", Column: "price", As: &text},
 		{Relation: "offers", Column: "price", As: &text},
+		{Relation: "ids", Column: "id", As: &text},
 		{Relation: "new_bills", Column: "price"},
 		{Relation: "new_offers", Column: "price"},
 	}
@@ -37,6 +38,7 @@ func TestWritesDoNotPublishOpenedColumns(t *testing.T) {
 		"COPY offers FROM STDIN;\n3\tsecret\n\\.\n",
 		"INSERT INTO new_bills VALUES ('secret')",
 		"INSERT INTO new_offers VALUES ('secret')",
+		"INSERT INTO ids VALUES ('secret')",
 		"UPDATE new_offers SET price = 'secret'",
 		"WITH w AS (INSERT INTO new_offers VALUES ('secret')) SELECT 1",
 	} {
