@@ -53,16 +53,10 @@ const hintReplacePlain = "Create the view under another name, and use that in " 
 // checkAcyclic rejects a new definition that would make a view depend on itself, even if only
 // through a plain view that it names but does not read.
 func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
-	next, seen := d.s.Catalog().Next(), map[uint32]bool{}
-	for left := slices.Concat(def.Inputs, def.Uses); len(left) > 0; left = left[1:] {
-		if left[0] == def.ID {
-			return tx.RejectSQL("42P17", "infinite recursion detected in rules for relation "+
-				strconv.Quote(def.Name))
-		}
-		if r := next.ByID(left[0]); r != nil && !seen[r.ID] {
-			seen[r.ID] = true
-			left = append(append(append(left, r.Of), r.Inputs...), r.Uses...)
-		}
+	next := d.s.Catalog().Next()
+	if next.DependsOnItself(def) {
+		return tx.RejectSQL("42P17", "infinite recursion detected in rules for relation "+
+			strconv.Quote(def.Name))
 	}
 	if now := d.s.Catalog(); d.s.X.Rules.CompleteViews && now != next && mayCycle(def, now, next) {
 		rej := tx.RejectSQL("55000", strconv.Quote(def.Name)+

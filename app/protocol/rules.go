@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 21 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 22 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.
@@ -158,7 +158,7 @@ type Rules struct {
 	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
 	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
 	BoundedLeaves bool
-	// FairElections: a minority gains no power by dividing its weight among validators. A member
+	// FairElections: power is capped for each organisation instead of each validator. A member
 	// cannot escape slashing, keep validators out, or make its own removal fail.
 	FairElections bool
 }

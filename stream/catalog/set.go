@@ -309,6 +309,22 @@ func LoadSchemas(
 	return c, nil
 }
 
+// DependsOnItself reports whether a new definition of a relation would close a cycle, even if only
+// through relations that are named but not read.
+func (c *Catalog) DependsOnItself(def *Relation) bool {
+	seen := map[uint32]bool{}
+	for left := slices.Concat(def.Inputs, def.Uses); len(left) > 0; left = left[1:] {
+		if left[0] == def.ID {
+			return true
+		}
+		if r := c.ByID(left[0]); r != nil && !seen[r.ID] {
+			seen[r.ID] = true
+			left = append(append(append(left, r.Of), r.Inputs...), r.Uses...)
+		}
+	}
+	return false
+}
+
 // Replace puts a new definition in the place of the one with its id, which has its name and kind.
 func (c *Catalog) Replace(r *Relation) {
 	old := c.byID[r.ID]

@@ -180,3 +180,15 @@ func TestCycleThroughPlainView(t *testing.T) {
 	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM v", "42P17")
 	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "ok")
 }
+
+func TestCycleThroughAnUnusedQueryIsNoInternalError(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.ExecAndRestart(
+		`CREATE TABLE t (id int PRIMARY KEY); CREATE VIEW over_t AS SELECT id FROM t;
+		CREATE MATERIALIZED VIEW v AS SELECT id FROM over_t; CREATE VIEW over_v AS SELECT id FROM v;
+		CREATE MATERIALIZED VIEW w AS WITH unread AS (SELECT id FROM over_v) SELECT id FROM t`, "ok")
+	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS TABLE w", "42P17")
+	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS TABLE w", "42P17")
+	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS "+
+		"WITH unread AS (TABLE over_v) SELECT id FROM t WHERE id > 1", "42P17")
+}

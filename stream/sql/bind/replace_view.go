@@ -50,7 +50,9 @@ func (b *Binder) rebindViews(def *catalog.Relation, views []*catalog.Relation) (
 ) {
 	b.Pay(b.Catalog.Len())
 	next := b.Catalog.Next().Clone()
-	next.Replace(def)
+	if err := b.replaceAcyclic(next, def); err != nil {
+		return nil, err
+	}
 	for _, view := range views {
 		now, err := b.rebindView(next, view)
 		if err != nil {
@@ -59,11 +61,22 @@ func (b *Binder) rebindViews(def *catalog.Relation, views []*catalog.Relation) (
 			return nil, &e
 		}
 		if !bytes.Equal(now.Relation.Plan, view.Plan) {
-			next.Replace(now.Relation)
+			if err := b.replaceAcyclic(next, now.Relation); err != nil {
+				return nil, err
+			}
 			out = append(out, now)
 		}
 	}
 	return out, nil
+}
+
+// replaceAcyclic replaces a definition in cat, unless that would close a cycle.
+func (b *Binder) replaceAcyclic(cat *catalog.Catalog, def *catalog.Relation) error {
+	if cat.DependsOnItself(def) {
+		return b.Errorf(0, "42P17", "infinite recursion detected in rules for relation %q", def.Name)
+	}
+	cat.Replace(def)
+	return nil
 }
 
 // expanders returns the materialized views whose plans may contain the query of a view, in
