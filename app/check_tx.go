@@ -82,7 +82,7 @@ func (a *App) checkRights(s *replicated.Snapshot, t *tx.Tx) error {
 	if a.cfg.Now != nil {
 		now = max(now, a.cfg.Now())
 	}
-	return m.CheckRows(r, t.Rows(), now)
+	return m.CheckRows(r, t.QuotaRows(s.Rules()), now)
 }
 
 func refusedTx(rej *tx.Reject) *abci.ResponseCheckTx {

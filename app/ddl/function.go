@@ -27,6 +27,9 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 			return rej
 		}
 	}
+	if rej := checkBindingSize(append([]*catalog.Function{f}, s.Callers...)); rej != nil {
+		return rej
+	}
 	if s.Module != nil {
 		if rej := d.storeModule(s); rej != nil {
 			return rej

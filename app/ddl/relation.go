@@ -3,6 +3,7 @@ package ddl
 import (
 	"slices"
 
+	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/stream/catalog"
@@ -167,9 +168,6 @@ func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 	return nil
 }
 
-// producerWork is the work of opening a producer for one watermark, and of its later timeout.
-const producerWork = 12
-
 // grant grants or revokes privileges on relations, and opens the producers that it names.
 func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 	if all.Relation == 0 {
@@ -193,17 +191,18 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
-		d.s.Budget.Charge(int64(producerWork*len(opened)*len(def.Watermarks)), 0)
+		d.s.Budget.Charge(int64(replicated.ProducerWork*len(opened)*len(def.Watermarks)), 0)
 		if slices.Contains(s.Privileges, sql.PrivSelect) {
 			d.Regranted = append(d.Regranted, def.ID)
 		}
 		if notice != nil {
 			d.Notices = append(d.Notices, *notice)
 		}
+		revoked := d.s.Members().RevokedWriters(s, def)
 		d.addStep(func(b Block) {
 			b.Granted(def.ID, s.Role, opened)
-			if s.Revoke && slices.Contains(s.Privileges, sql.PrivInsert) {
-				b.Revoked(def.ID, s.Role)
+			if len(revoked) > 0 {
+				b.Revoked(def.ID, revoked)
 			}
 		})
 	}

@@ -36,9 +36,9 @@ type Block interface {
 	// Halt suspends a view, and Restart rebuilds it.
 	Halt(view uint32, reason string)
 	Restart(view uint32)
-	// Granted opens the producers that a grant names, and Revoked closes those of a role.
+	// Granted opens the producers that a grant names, and Revoked closes those of roles.
 	Granted(relation uint32, role string, writers []string)
-	Revoked(relation uint32, role string)
+	Revoked(relation uint32, roles []string)
 	// AdvanceWatermark raises watermark k of a stream to at least the given time.
 	AdvanceWatermark(stream uint32, k int, to int64)
 	// DropGrants deletes all grants on a relation or a schema.

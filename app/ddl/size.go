@@ -17,6 +17,9 @@ const (
 	MaxLeafBytes = 1_000_000
 	// firstLeafBytes is the limit in protocol version 1, which is the ledger's maximum value size.
 	firstLeafBytes = 1 << 20
+	// MaxBindingBytes limits the names that a function records. A DROP searches those of all
+	// functions, which must fit into a block, or no function could ever be dropped again.
+	MaxBindingBytes = 32 << 10
 )
 
 // checkLeafSize rejects a statement that has added a catalog entry too large for a leaf.
@@ -58,4 +61,17 @@ func longest(now, before *catalog.Catalog) (name string, size int) {
 		}
 	}
 	return name, size
+}
+
+// checkBindingSize rejects functions that exceed MaxBindingBytes.
+func checkBindingSize(functions []*catalog.Function) *tx.Reject {
+	for _, f := range functions {
+		if n := f.Options.BindingBytes(); n > MaxBindingBytes {
+			rej := tx.RejectSQL("54000", fmt.Sprintf("the names of the objects and columns that function "+
+				"%s uses have %d bytes, more than the fixed limit of %d", f.Signature(), n, MaxBindingBytes))
+			rej.Hint = "Let it read views that have only the columns that it needs."
+			return rej
+		}
+	}
+	return nil
 }

@@ -15,8 +15,8 @@ func (d *Runner) checkTableFunctions(before *catalog.Catalog) *tx.Reject {
 		return nil // anybody's functions raise the price, which must not stop REVOKE or a vote
 	}
 	for _, f := range now.Functions("") {
-		if f.Kind() == catalog.TableFunction && !d.s.Member.Network { // a vote must be able to drop them
-			d.s.Budget.Take(1 + int64(searchCost(f.Options)>>7))
+		if f.Kind() == catalog.TableFunction {
+			d.s.Budget.Take(1 + int64(f.Options.BindingBytes()>>7))
 		}
 		for _, o := range f.Names() {
 			name := o.Name

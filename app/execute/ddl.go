@@ -81,7 +81,7 @@ func (b *Block) Granted(relation uint32, role string, writers []string) {
 }
 
 // Revoked implements ddl.Block.
-func (b *Block) Revoked(relation uint32, role string) { b.x.CloseProducers(role, relation) }
+func (b *Block) Revoked(relation uint32, roles []string) { b.x.CloseProducers(relation, roles) }
 
 // Stage implements ddl.Block.
 func (b *Block) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"fmt"
 
 	"weir/app/auth"
@@ -80,11 +81,14 @@ func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 	for i := range out {
 		out[i] = tx.OpResult{Height: int64(o.Height), Resend: true}
 	}
-	for i, r := range o.Receipts {
-		op := &out[t.Batches[i].Operation]
-		op.Rows, op.Height = int64(r.Rows), int64(r.Height)
-		if !t.Batches[i].Change {
-			op.FirstOffset, op.Relation = r.FirstOffset, t.Batches[i].Lane.Relation
+	for i := range t.Batches {
+		in := &t.Batches[i]
+		op := &out[in.Operation]
+		if op.Rows = int64(in.Rows); o.Receipts == nil || o.Receipts[i] == (lane.Receipt{}) {
+			continue // the nonce has outlived the receipt
+		}
+		if op.Height = int64(o.Receipts[i].Height); !in.Change {
+			op.FirstOffset, op.Relation = o.Receipts[i].FirstOffset, in.Lane.Relation
 		}
 	}
 	return out
@@ -114,8 +118,8 @@ func (b *Block) leavesSequences(rej *tx.Reject) bool {
 func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	effects []effect, before *lane.Outcome, rej *tx.Reject,
 ) {
-	m, err := auth.CheckBody(b.auth, t)
-	if rej := writeset.Refusal(err); rej != nil {
+	m, rej := b.checkSigner(t)
+	if rej != nil {
 		return nil, nil, rej
 	}
 	b.s.Begin()
@@ -152,14 +156,29 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	}
 	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Members {
-		rej = writeset.Refusal(m.TakeRows(b.auth, rowsWritten(t, effects), b.now))
+		rej = writeset.Refusal(m.TakeRows(b.auth, b.rowsWritten(t, effects), b.now))
 	}
 	return effects, nil, rej
 }
 
+// checkSigner checks the privileges that a transaction's batches need. The rejection of a member is
+// recorded, so from protocol version 3 the limits on records take precedence.
+func (b *Block) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
+	m, err := auth.CheckBody(b.auth, t)
+	rej := writeset.Refusal(err)
+	if rej == nil || !b.x.Rules.MeteredExecution ||
+		rej.Code != tx.CodeNoInsertRight && rej.Code != tx.CodeWriterNotGranted {
+		return m, rej
+	}
+	if err = t.CheckHeight(uint64(b.height), b.x.TxLimits()); err == nil {
+		err = lane.CheckRoom(b.lanes, t, b.x.TxLimits())
+	}
+	return m, cmp.Or(writeset.Refusal(err), rej)
+}
+
 // rowsWritten returns the number of rows that a transaction's batches and statements write.
-func rowsWritten(t *tx.Tx, effects []effect) uint64 {
-	n := t.Rows()
+func (b *Block) rowsWritten(t *tx.Tx, effects []effect) uint64 {
+	n := t.QuotaRows(b.x.Rules)
 	for _, e := range effects {
 		switch e := e.(type) {
 		case dmlEffect:

@@ -41,6 +41,10 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
+	// tx.BaseWork covers one new producer, so that full blocks cannot keep it from starting.
+	if in.FirstSeq == 1 && in != &t.Batches[0] {
+		b.s.Budget.Charge(int64(replicated.ProducerWork*len(rel.Def.Watermarks)), 0)
+	}
 	e := &appendEffect{rel: rel, t: t, batch: in, payload: t.Payloads[in.Operation]}
 	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej

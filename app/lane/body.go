@@ -6,7 +6,17 @@ import "weir/app/tx"
 type Outcome struct {
 	Resend   bool      // applied before: Height and Receipts are those of the first time
 	Height   uint64    // of the block in which it applied, for a resend
-	Receipts []Receipt // one per entry of Tx.Batches, for a resend
+	Receipts []Receipt // one per entry of Tx.Batches, for a resend; zero if it has been evicted
+}
+
+// found returns the number of batches that have a receipt.
+func (o Outcome) found() (n int) {
+	for _, r := range o.Receipts {
+		if r != (Receipt{}) {
+			n++
+		}
+	}
+	return n
 }
 
 // JudgeBody judges all that numbers, nonces and memory say about a body in the block of the
@@ -44,15 +54,15 @@ func JudgeBody(r Reader, t *tx.Tx, height uint64, lim tx.Limits) (Outcome, error
 	if laneFault != nil {
 		return Outcome{}, laneFault
 	}
-	if len(o.Receipts) > 0 {
+	if n := o.found(); n > 0 {
 		return Outcome{}, tx.Rejectf(tx.CodeMixedResend,
-			"%d of %d batches were already applied in another transaction", len(o.Receipts), len(t.Batches))
+			"%d of %d batches were already applied in another transaction", n, len(t.Batches))
 	}
 	return Outcome{}, nil
 }
 
-// judgeLanes judges every batch. Resend means all of them have been applied, and only then does
-// every receipt belong to the batch of its index. laneFault is the first rejection.
+// judgeLanes judges every batch. Resend means all of them have been applied. laneFault is the first
+// rejection.
 func judgeLanes(r Reader, t *tx.Tx) (o Outcome, laneFault *tx.Reject, err error) {
 	for i := range t.Batches {
 		v, err := Judge(r, &t.Batches[i])
@@ -63,11 +73,14 @@ func judgeLanes(r Reader, t *tx.Tx) (o Outcome, laneFault *tx.Reject, err error)
 		case err != nil:
 			return Outcome{}, nil, err
 		case v.Resend:
-			o.Receipts = append(o.Receipts, v.Receipt)
+			if o.Receipts == nil {
+				o.Receipts = make([]Receipt, len(t.Batches))
+			}
+			o.Receipts[i] = v.Receipt
 			o.Height = max(o.Height, v.Receipt.Height)
 		}
 	}
-	o.Resend = len(t.Batches) > 0 && len(o.Receipts) == len(t.Batches)
+	o.Resend = len(t.Batches) > 0 && o.found() == len(t.Batches)
 	return o, laneFault, nil
 }
 

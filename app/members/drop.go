@@ -6,11 +6,11 @@ import (
 	"strconv"
 
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/sql"
-	"weir/stream/window"
 )
 
 // dropRole executes DROP ROLE. An organisation can drop its sub-roles, and the network can drop an
@@ -82,16 +82,12 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 		rej.Detail = "It owns " + owned + "."
 		return rej
 	}
-	var open *tx.Reject
-	s.OpenProducers(name, func(stream uint32, _ *window.Producers, producer string) {
-		if open == nil {
-			open = tx.RejectSQL("55006", "role "+strconv.Quote(name)+" still sends rows to "+
-				strconv.Quote(s.Catalog.ByID(stream).Name)+" as "+strconv.Quote(producer))
-			open.Hint = "Close the producer, or wait until it is idle."
-		}
-	})
-	if open != nil {
-		return open
+	s.Budget.Charge(s.ProducerSearchWork(replicated.AllStreams), 0)
+	if stream, producer := s.OpenProducer(name); producer != "" {
+		rej := tx.RejectSQL("55006", "role "+strconv.Quote(name)+" still sends rows to "+
+			strconv.Quote(s.Catalog.ByID(stream).Name)+" as "+strconv.Quote(producer))
+		rej.Hint = "Close the producer, or wait until it is idle."
+		return rej
 	}
 	s.deleteRoles(name)
 	return nil
@@ -113,8 +109,7 @@ func (s *State) deleteRoles(names ...string) {
 // objects, so that other members can keep reading them. Their producers are closed, so that they do
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
-	// The organisation could otherwise add keys until its removal exceeds any budget. The work is
-	// linear in its keys and in the network's grants.
+	// The organisation could otherwise add keys until its removal exceeds any budget.
 	if s.Rules.FairElections && s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}
@@ -140,15 +135,20 @@ func (s *State) expel(org string) *tx.Reject {
 	}
 	for _, v := range s.Rows(&Validators) {
 		stays := v[validatorState].S == Ready || v[validatorState].S == Jailed
-		if stays && v[validatorOrg].S == org {
+		switch {
+		case !stays || v[validatorOrg].S != org:
+		case s.Rules.FairElections && v[validatorPower].I == 0:
+			s.setState(v, Gone)
+		default:
 			s.setState(v, Leaving)
 		}
 	}
+	if s.Rules.FairElections {
+		s.unbondAll(gone)
+	}
 	s.Put(&Orgs, text(org), text(Gone), number(s.Height))
 	s.deferred = append(s.deferred, func() {
-		for _, role := range gone {
-			s.CloseProducers(role, 0)
-		}
+		s.CloseProducers(replicated.AllStreams, gone)
 		invariant.Check(s.Inherit != nil, "nobody inherits from organisation %s", org)
 		s.Inherit(gone)
 	})

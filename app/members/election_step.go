@@ -85,6 +85,7 @@ func electionStep(present []Validator, wanted []Candidate, o ElectionOptions) []
 		}
 	}
 	if o.Fair {
+		limitSeats(seats)
 		protectMedian(seats)
 	}
 	return updates(seats, gone)
@@ -247,6 +248,19 @@ func admitNewcomers(seats []seat, o ElectionOptions) {
 				s.next = min(s.next, max(goals[s.org]-held[s.org], least))
 				held[s.org] += s.next
 			}
+		}
+	}
+}
+
+// limitSeats keeps new keys waiting while MaxCandidates have power, which is the most votes that
+// CometBFT accepts from a peer. Departing validators come on top of the policy's.
+func limitSeats(seats []seat) {
+	seated := 0
+	for i := range seats { // new keys are last
+		if s := &seats[i]; s.current == 0 && seated >= MaxCandidates {
+			s.next = 0
+		} else if s.next > 0 {
+			seated++
 		}
 	}
 }

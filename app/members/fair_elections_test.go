@@ -2,9 +2,11 @@ package members
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/cometbft/cometbft/types"
 	cmttime "github.com/cometbft/cometbft/types/time"
 	"pgregory.net/rapid"
 )
@@ -155,5 +157,13 @@ func TestLessThanAThirdCannotBackdateBlocks(t *testing.T) {
 	}
 	if exposed == 0 {
 		t.Error("no set was exposed before its election: has CometBFT corrected its median?")
+	}
+}
+
+func TestDepartingValidatorsDoNotOverfillTheSet(t *testing.T) {
+	seats := slices.Repeat([]seat{{current: 2, next: 1}}, types.MaxVotesCount-1)
+	seats = append(seats, seat{current: 1}, seat{next: 1}, seat{next: 1})
+	if limitSeats(seats); seats[len(seats)-2].next != 1 || seats[len(seats)-1].next != 0 {
+		t.Errorf("the newcomers get %v", seats[len(seats)-2:])
 	}
 }

@@ -96,3 +96,23 @@ func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 	}
 	return nil, nil
 }
+
+// RevokedWriters returns the roles whose producers are closed by a statement that Grant has run.
+func (s *State) RevokedWriters(g *sql.Grant, def *catalog.Relation) (roles []string) {
+	if !g.Revoke || !slices.Contains(g.Privileges, sql.PrivInsert) {
+		return nil
+	}
+	s.Budget.Charge(s.ProducerSearchWork(def.ID), 0)
+	if g.Role != "" || !s.Rules.EventTime || len(def.Watermarks) == 0 {
+		return []string{g.Role}
+	}
+	all, err := auth.List(s.Auth)
+	s.mustSucceed(rejection(err))
+	s.Budget.Charge(int64(len(all)), 0)
+	for _, r := range all {
+		if rejection(auth.CheckInsert(s.Auth, r.Name, def.ID)) != nil {
+			roles = append(roles, r.Name)
+		}
+	}
+	return roles
+}

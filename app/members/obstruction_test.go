@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
+	"weir/app/ddl"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
@@ -32,11 +33,15 @@ func repeat(x *abcisim.Script, n int, statement func(i int) string) {
 // pass proposes a statement and votes for it, and expects it to be executed.
 func pass(x *abcisim.Script, statement string, voters ...string) {
 	x.T().Helper()
-	x.Command("exec as="+voters[0], "CALL propose($$"+statement+"$$)")
+	id := x.StoredRows("weir_proposals") + 1
+	x.SignAs(voters[0])
+	x.MustExec(x.ExpandKeys("CALL propose($$" + statement + "$$)"))
 	for _, voter := range voters[1:] {
-		x.Command("exec as="+voter, "CALL vote(1, true)")
+		x.SignAs(voter)
+		x.MustExec(fmt.Sprintf("CALL vote(%d, true)", id))
 	}
-	if got := x.Query("TABLE weir_proposals"); !strings.Contains(got, "passed") {
+	got := x.Query("TABLE weir_proposals")
+	if strings.Count(got, "passed") != id {
 		x.T().Error(got)
 	}
 }
@@ -117,4 +122,44 @@ func TestTableFunctionsDoNotMakeOtherDDLUnaffordable(t *testing.T) {
 	x.ExecAndRestart("DROP TABLE wide", "2BP01")
 	x.DeclaredWork = 3000
 	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
+}
+
+func TestLargeFunctionsCanStillBeDropped(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma)")
+	x.Block(nil)
+	x.KeepOneNode()
+	x.SignAs("gamma")
+	columns := make([]string, 255)
+	for i := range columns {
+		columns[i] = fmt.Sprintf("c%062d int", i)
+	}
+	x.MustExec(fmt.Sprintf("CREATE TABLE a (%s); CREATE TABLE b (%[1]s); CREATE TABLE c (n int)",
+		strings.Join(columns, ", ")))
+	create := func(i int) string {
+		return fmt.Sprintf("CREATE OR REPLACE FUNCTION f%d() RETURNS SETOF int LANGUAGE sql "+
+			"AS 'SELECT 1 FROM a, b, c'", i)
+	}
+	x.MustExec(create(0))
+	left := ddl.MaxBindingBytes - x.Snapshot().Catalog.Functions("")[0].Options.BindingBytes()
+	first, second := strings.Repeat("x", left/2-1), strings.Repeat("y", left-left/2-1)
+	x.MustExec(fmt.Sprintf("ALTER TABLE c ADD %s int, ADD %s int", first, second))
+	repeat(x, ddl.MaxFunctions, create)
+	x.MustExec("ALTER TABLE c RENAME n TO nn")
+	if got := x.Exec(create(0), false); !strings.Contains(got, "32769 bytes") {
+		t.Error(got)
+	}
+	pass(x, "DROP ROLE gamma", "alpha", "beta")
+	pass(x, "DROP FUNCTION gamma.f0", "alpha", "beta")
+}
+
+func TestStakeOfARemovedMemberGivesNoPower(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma, delta) policy=delegated")
+	x.Block(nil)
+	pass(x, "DROP ROLE gamma", "alpha", "beta", "delta")
+	if got := x.Query("TABLE weir_bonds"); strings.Contains(got, "gamma") {
+		t.Error(got)
+	}
+	if got := x.Query("TABLE weir_unbonding"); !strings.Contains(got, "1000") {
+		t.Error(got)
+	}
 }

@@ -140,7 +140,7 @@ func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Rejec
 		return tx.RejectSQL("53400",
 			"the network has reached the fixed limit of "+strconv.Itoa(auth.MaxRoles)+" roles")
 	}
-	err := auth.ExpandGateways(s.Auth, s.nodesOf)
+	err := auth.ExpandGateways(s.Auth, s.gatewaysOf)
 	invariant.Check(err == nil, "the gateways of roles cannot be named: %v", err)
 	org := &auth.Info{
 		Name: c.Name, Rights: auth.Create | auth.Govern, Membership: auth.Membership{Org: c.Name},
@@ -167,6 +167,9 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		return rej
 	}
 	switch {
+	case who.Network && a.Setting == "organisation" && s.Rules.FairElections && i.Org == "" &&
+		i.Name != who.Role:
+		return s.adopt(i, a.Value)
 	case who.Network && !i.Organisation():
 		return foreignRole(i)
 	case !who.Network:

@@ -102,17 +102,31 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("53400", fmt.Sprintf("a role can have at most %d unbondings in progress",
 			MaxBonds))
 	}
-	if left := old[bondUnits].I - args[1].I; left > 0 {
-		s.Put(&Bonds, text(who.Role), args[0], number(left))
+	s.startUnbonding(old, args[1].I)
+	return nil
+}
+
+// startUnbonding moves units from a row of Bonds to Unbonding.
+func (s *State) startUnbonding(bonded []value.Datum, units int64) {
+	holder, validator := bonded[bondHolder], bonded[bondValidator]
+	if left := bonded[bondUnits].I - units; left > 0 {
+		s.Put(&Bonds, holder, validator, number(left))
 	} else {
-		s.Delete(&Bonds, text(who.Role), args[0])
+		s.Delete(&Bonds, holder, validator)
 	}
-	units := args[1].I
-	if r := s.Row(&Unbonding, text(who.Role), args[0], number(s.Height)); r != nil {
+	if r := s.Row(&Unbonding, holder, validator, number(s.Height)); r != nil {
 		units += r[unbondingUnits].I
 	}
-	s.Put(&Unbonding, text(who.Role), args[0], number(s.Height), number(units), value.Datum{})
-	return nil
+	s.Put(&Unbonding, holder, validator, number(s.Height), number(units), value.Datum{})
+}
+
+// unbondAll withdraws the stake of removed roles, which would otherwise give power forever.
+func (s *State) unbondAll(roles []string) {
+	for _, role := range roles {
+		for _, bonded := range s.Rows(&Bonds, text(role)) {
+			s.startUnbonding(bonded, bonded[bondUnits].I)
+		}
+	}
 }
 
 // transfer moves free stake to another role.

@@ -1,44 +1,86 @@
 package replicated
 
 import (
+	"slices"
+	"strings"
+
 	"weir/app/logrows"
 	"weir/app/units"
 	"weir/stream/window"
 )
 
-// OpenProducers visits, in order, a role's open producers, which hold back their streams'
-// watermarks.
-func (x *State) OpenProducers(
-	role string, visit func(stream uint32, p *window.Producers, producer string),
-) {
-	for _, def := range x.Catalog.All() {
-		if r := x.Relations[def.ID]; r != nil {
-			r.openProducers(role, func(p *window.Producers, name string) { visit(def.ID, p, name) })
+const (
+	// ProducerWork is the work of opening a producer for one watermark, and of its later timeout.
+	ProducerWork = 12
+	// searchedPerUnit is the number of open producers that can be searched for one unit of work.
+	searchedPerUnit = 32
+)
+
+// AllStreams stands for the id of every stream.
+const AllStreams = 0
+
+// visitProducers visits the producers of each watermark of a stream, or of AllStreams.
+func (x *State) visitProducers(stream uint32, visit func(stream uint32, p *window.Producers)) {
+	each := func(r *Relation) {
+		for _, p := range r.Producers {
+			visit(r.Def.ID, p)
 		}
 	}
-}
-
-func (r *Relation) openProducers(role string, visit func(p *window.Producers, producer string)) {
-	for _, p := range r.Producers {
-		for _, name := range p.OpenNames(logrows.Producer(role, "")) {
-			visit(p, name)
-		}
-	}
-}
-
-// CloseProducers closes a role's producers on one stream, or on all streams if stream is 0.
-func (x *State) CloseProducers(role string, stream uint32) {
-	closeAll := func(r *Relation) {
-		r.openProducers(role, func(p *window.Producers, name string) {
-			p.Close(name)
-			x.Advanced = append(x.Advanced, r.Def.ID)
-		})
-	}
-	if stream == 0 {
-		x.Marked(closeAll)
+	if stream == AllStreams {
+		x.Marked(each)
 	} else if r := x.Relations[stream]; r != nil {
-		closeAll(r)
+		each(r)
 	}
+}
+
+// ProducerSearchWork returns the work of finding a role's producers on a stream, or on AllStreams.
+func (x *State) ProducerSearchWork(stream uint32) int64 {
+	open := 0
+	x.visitProducers(stream, func(_ uint32, p *window.Producers) { open += p.OpenCount() })
+	return int64(open / searchedPerUnit)
+}
+
+// OpenProducer returns the first of a role's open producers, which hold back their streams'
+// watermarks. name is empty if there is none.
+func (x *State) OpenProducer(role string) (stream uint32, name string) {
+	x.visitProducers(AllStreams, func(id uint32, p *window.Producers) {
+		if name != "" {
+			return
+		}
+		if names := p.OpenNames(logrows.Producer(role, "")); len(names) > 0 {
+			stream, name = id, names[0]
+		}
+	})
+	return stream, name
+}
+
+// CloseProducers closes the producers of roles on a stream, or on AllStreams. It does so role by
+// role, and that order matters: a watermark stays where the last open producer had it.
+func (x *State) CloseProducers(stream uint32, roles []string) {
+	index := map[string][]int{} // by the text before any slash, which a founding role can contain
+	for i, role := range roles {
+		head, _, _ := strings.Cut(role, "/")
+		index[head] = append(index[head], i)
+	}
+	rank := func(producer string) int {
+		head, _, _ := strings.Cut(producer, "/")
+		for _, i := range index[head] {
+			if strings.HasPrefix(producer, logrows.Producer(roles[i], "")) {
+				return i
+			}
+		}
+		return len(roles)
+	}
+	x.visitProducers(stream, func(id uint32, p *window.Producers) {
+		names := p.OpenNamesFunc(func(name string) bool { return rank(name) < len(roles) })
+		slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
+		for _, name := range names {
+			p.Close(name)
+		}
+		if len(names) > 0 {
+			x.Advanced = append(x.Advanced, id)
+		}
+	})
 }
 
 // OpenWriters opens the producers that a grant names, so that the stream's watermark waits for

@@ -47,6 +47,18 @@ func (t *Tx) Rows() (n uint64) {
 	return n
 }
 
+// QuotaRows is Rows for the quota of a role. From protocol version 3, an empty batch that starts a
+// lane counts as a row, since the lane is stored forever.
+func (t *Tx) QuotaRows(r protocol.Rules) uint64 {
+	n := t.Rows()
+	for i := range t.Batches {
+		if b := &t.Batches[i]; r.MeteredExecution && b.Rows == 0 && b.FirstSeq == 1 {
+			n++
+		}
+	}
+	return n
+}
+
 // readWork reads the work that the transaction declares, and rejects one that could not fit into
 // any block.
 func (t *Tx) readWork(lim Limits) *Reject {

@@ -45,7 +45,7 @@ func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, offset uint64) (
 	out := &session.Outcome{Height: f.Applied}
 	for i, r := range j.Rows {
 		out.Changed, out.Returned = append(out.Changed, int64(r.N)), append(out.Returned, nil)
-		if i < len(f.Receipts) && !j.closes {
+		if i < len(f.Receipts) && f.Receipts[i].Rows > 0 { // neither a close nor evicted
 			out.Notices = append(out.Notices, lateNotices(ctx, now, r, f.Receipts[i].FirstOffset+offset)...)
 		}
 	}

@@ -59,3 +59,6 @@ func (o Options) WithBindings(list []Binding) Options {
 	}
 	return o.With(optionBindings, string(out))
 }
+
+// BindingBytes returns the size of the encoded bindings.
+func (o Options) BindingBytes() int { return len(o.Get(optionBindings)) }

@@ -1,17 +1,17 @@
 package catalog
 
-import (
-	"slices"
-)
-
 // Inherit transfers everything owned by the roles in from to heir. It returns the changed
 // definitions in ascending order of ids.
 func (c *Catalog) Inherit(from []string, heir string) (
 	relations []*Relation, functions []*Function,
 ) {
+	gone := make(map[string]bool, len(from))
+	for _, role := range from {
+		gone[role] = true
+	}
 	for _, all := range []map[uint32]*Relation{c.byID, c.successors} {
 		for _, id := range sortedIDs(c, all) {
-			if !slices.Contains(from, all[id].Owner) {
+			if !gone[all[id].Owner] {
 				continue
 			}
 			r := *all[id]
@@ -23,7 +23,7 @@ func (c *Catalog) Inherit(from []string, heir string) (
 		}
 	}
 	for _, id := range sortedIDs(c, c.functions) {
-		if slices.Contains(from, c.functions[id].Owner) {
+		if gone[c.functions[id].Owner] {
 			f := *c.functions[id]
 			f.Owner, c.functions[id] = heir, &f
 			functions = append(functions, &f)

@@ -92,9 +92,17 @@ func (p *Producers) Clone() *Producers {
 func (p *Producers) Names() []string { return slices.Sorted(maps.Keys(p.by)) }
 
 // OpenNames returns the open producers whose names have a prefix, in ascending order.
-func (p *Producers) OpenNames(prefix string) (names []string) {
+func (p *Producers) OpenNames(prefix string) []string {
+	return p.OpenNamesFunc(func(name string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// OpenCount returns the number of open producers.
+func (p *Producers) OpenCount() int { return len(p.marks) }
+
+// OpenNamesFunc returns the open producers whose names match, in ascending order.
+func (p *Producers) OpenNamesFunc(match func(name string) bool) (names []string) {
 	for _, x := range p.marks {
-		if strings.HasPrefix(x.of.name, prefix) {
+		if match(x.of.name) {
 			names = append(names, x.of.name)
 		}
 	}

@@ -1,10 +1,13 @@
 package abcisim
 
 import (
+	"crypto/ed25519"
 	"fmt"
 	"testing"
 
 	"weir/app/members"
+	"weir/app/protocol"
+	"weir/app/tx"
 )
 
 func TestKeyOfVersion1CanBeReplaced(t *testing.T) {
@@ -23,4 +26,47 @@ func TestKeyOfVersion1CanBeReplaced(t *testing.T) {
 	x.upgradeToVersion3()
 	x.SignAs("alpha")
 	x.MustExec(replace)
+}
+
+func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
+	x := NewScript(t, "version=1 orgs=(old, alpha)")
+	x.SignAs("old")
+	x.MustExec(fmt.Sprintf(`
+		CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
+		INSERT INTO protocol_owners VALUES ('%s', 'beta', '%x'), ('%s', 'alpha', '%x');
+		CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
+		INSERT INTO protocol_upgrade VALUES (2, 7, '')`,
+		members.AddressOf(x.council.founders[0].Key), OrgKey("beta").Public(),
+		members.AddressOf(x.council.founders[1].Key), OrgKey("alpha").Public()))
+	x.Command("blocks n=4", "")
+	proposals := 0
+	vote := func(statement, want string) {
+		t.Helper()
+		proposals++
+		x.Command("exec as=alpha", "CALL propose($$"+statement+"$$)")
+		x.Command("exec as=beta", fmt.Sprintf("CALL vote(%d, true)", proposals))
+		x.expect(x.Query(fmt.Sprint("SELECT * FROM weir_proposals WHERE id = ", proposals)), want)
+	}
+	vote("ALTER ROLE old SET organisation = 'alpha'", "42501")
+	name := protocol.UpgradeName("", 3)
+	vote(fmt.Sprintf("CALL upgrade(3, %d, '%s')", x.Height()+14, name), "passed")
+	x.supports("alpha")
+	x.actor = &actor{role: "beta", key: GatewayKey("old")}
+	x.MustExec("CALL supports(3)")
+	x.Command("blocks n=14", "")
+
+	drop := fmt.Sprintf("CALL drop_key('old', '%x')", OrgKey("old").Public())
+	x.expect(x.Command("exec as=alpha", drop), "42501")
+	vote("ALTER ROLE network SET organisation = 'alpha'", "42501")
+	vote("ALTER ROLE old SET organisation = 'old'", "42704")
+	vote("ALTER ROLE old SET organisation = 'alpha'", "passed")
+	vote("ALTER ROLE old SET organisation = 'beta'", "42501")
+	x.Restart()
+	x.expect(x.Command("exec as=alpha", drop), "ok")
+	for _, key := range []ed25519.PrivateKey{OrgKey("old"), GatewayKey("old")} {
+		x.actor = &actor{role: "old", key: key}
+		if code := x.CheckTx(x.SignSQL("CREATE TABLE t (n int)")); code != tx.CodeKeyNotInRole {
+			t.Errorf("a former key gets code %d", code)
+		}
+	}
 }

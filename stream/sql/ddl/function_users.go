@@ -42,7 +42,7 @@ func (b *Binder) WithCallers(functions []uint32) (out []uint32) {
 		}
 		seen[id] = true
 		for _, f := range all {
-			if b.payOptions(f.Options, 1); f.Options.Calls(id) {
+			if b.Pay(1 + f.Options.BindingBytes()/8); f.Options.Calls(id) {
 				visit(f.ID)
 			}
 		}

@@ -1,0 +1,33 @@
+package members
+
+import (
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/tx"
+)
+
+// A network of several organisations can have roles that belong to none, from protocol version 1.
+// No admin can replace their keys, or drop them.
+
+// adopt makes such a role a sub-role of org, so that exactly the nodes of org can sign for it.
+func (s *State) adopt(role *auth.Info, org string) *tx.Reject {
+	if to, rej := s.info(org); rej != nil || !to.Organisation() {
+		return tx.RejectSQL("42704", "organisation "+strconv.Quote(org)+" does not exist")
+	}
+	role.Org, role.Gateways = org, nil
+	auth.SaveInfo(s.Auth, *role)
+	return nil
+}
+
+// gatewaysOf returns the nodes that replace auth.AnyWriter in the roles of org when the network
+// admits a member. In protocol version 2, a role without an organisation loses its nodes.
+func (s *State) gatewaysOf(org string) (nodes []string) {
+	if org != "" || !s.Rules.FairElections {
+		return s.nodesOf(org)
+	}
+	for _, row := range s.Rows(&Nodes) {
+		nodes = append(nodes, row[nodeName].S)
+	}
+	return nodes
+}
