@@ -1,6 +1,8 @@
 package app
 
 import (
+	"strings"
+
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
@@ -13,7 +15,7 @@ import (
 // stores such a text in a stream or in an array.
 func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
-	if s.Rules().EnumOrder || hasStatement(t) { // a statement may add the label
+	if s.Rules().EnumOrder || mayAlterTypes(t) {
 		return nil
 	}
 	for i := range t.Batches {
@@ -28,6 +30,16 @@ func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
 		}
 	}
 	return nil
+}
+
+// mayAlterTypes reports whether a statement of t could add a label, or change a column.
+func mayAlterTypes(t *tx.Tx) bool {
+	for _, op := range t.Header.GetOperations() {
+		if strings.Contains(strings.ToLower(op.GetStatement().GetSql()), "alter") {
+			return true
+		}
+	}
+	return false
 }
 
 // batchColumns decodes a batch. It returns nil for a malformed one, which block execution rejects.

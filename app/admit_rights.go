@@ -17,9 +17,6 @@ import (
 	"weir/stream/sql"
 )
 
-// admitParts limits the expression nodes that admitRights binds for one transaction.
-const admitParts = 100_000
-
 // admitRights refuses statements through which protocol version 2 would let a role read data
 // without the privilege, or restart a view that a vote has suspended. It binds against committed
 // state, so it misses cases that depend on an earlier statement of the same transaction. Only
@@ -29,7 +26,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 	if r := s.Rules(); !r.ReadRights || r.ViewRights && r.VotedSuspensions {
 		return nil
 	}
-	role, ops, parts := t.Header.GetRole(), t.Header.GetOperations(), admitParts
+	role, ops := t.Header.GetRole(), t.Header.GetOperations()
 	meter := cost.New(cost.MaxWork)
 	for _, op := range ops {
 		text := op.GetStatement().GetSql()
@@ -41,8 +38,11 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		if err != nil {
 			return err
 		}
-		o.Path, o.Parts, o.Meter = path, &parts, meter
+		o.Path, o.Meter = path, meter
 		stmt, rej := statement.Bind(text, s.Catalog, o)
+		if rej != nil && meter.Gone() {
+			return rej // a block has no such limit, and would run the statement unchecked
+		}
 		if rej != nil {
 			continue // block execution reports the error
 		}
@@ -63,8 +63,8 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 func mayReadOrRebuild(text string) bool {
 	text = strings.ToLower(text)
 	has := func(word string) bool { return strings.Contains(text, word) }
-	return slices.ContainsFunc([]string{"select", "table", "using", "truncate", "view"}, has) ||
-		has("update") && has("from")
+	words := []string{"select", "table", "using", "truncate", "copy", "view"}
+	return slices.ContainsFunc(words, has) || has("update") && has("from")
 }
 
 // admitReadings refuses a query that passes the privilege checks of version 2 but fails those of
@@ -116,10 +116,10 @@ func queriesOf(stmt sql.Statement) (out []plan.Node) {
 	return out
 }
 
-// restartedViews returns the views that stmt would rebuild even if they are suspended. TRUNCATE
-// rebuilds the views over a large table. mayGrow means that other operations of the transaction
-// could make the table large.
-func restartedViews(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Relation) {
+// restartedViews returns the views that stmt may rebuild even if they are suspended. TRUNCATE
+// rebuilds those over a large table, and a load those over an empty one. mayChange means that other
+// operations of the transaction could change the size of the table.
+func restartedViews(s *Snapshot, stmt sql.Statement, mayChange bool) (out []*catalog.Relation) {
 	switch st := stmt.(type) {
 	case *sql.CreateView:
 		if st.Replaces {
@@ -127,25 +127,34 @@ func restartedViews(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catal
 		}
 	case *sql.Truncate:
 		for _, id := range st.Tables {
-			voted := slices.DeleteFunc(s.Catalog.Readers(id), func(v *catalog.Relation) bool {
-				status, _ := s.Status(v.ID)
-				return status.Reason != replicated.ReasonVoted
-			})
-			if len(voted) > 0 && (mayGrow || isLarge(s, s.Catalog.ByID(id))) {
+			voted := votedReaders(s, id)
+			if len(voted) > 0 && (mayChange || hasMoreRows(s, id, table.StatementRows)) {
 				out = append(out, voted...)
 			}
+		}
+	case *sql.Attach:
+		voted := votedReaders(s, st.Table)
+		if len(voted) > 0 && (mayChange || !hasMoreRows(s, st.Table, 0)) {
+			return voted
 		}
 	}
 	return out
 }
 
-// isLarge reports whether a table has more rows than TRUNCATE passes to its views as deletions.
-func isLarge(s *Snapshot, def *catalog.Relation) bool {
-	n := 0
-	s.Version.Reader(units.RowsOf(def)).Scan([]byte{units.Tag}, []byte{units.Tag + 1},
+// votedReaders returns the views over a table that a vote has suspended.
+func votedReaders(s *Snapshot, id uint32) []*catalog.Relation {
+	return slices.DeleteFunc(s.Catalog.Readers(id), func(v *catalog.Relation) bool {
+		status, _ := s.Status(v.ID)
+		return status.Reason != replicated.ReasonVoted
+	})
+}
+
+// hasMoreRows reports whether a table has more than n rows.
+func hasMoreRows(s *Snapshot, id uint32, n int) bool {
+	s.Version.Reader(units.RowsOf(s.Catalog.ByID(id))).Scan([]byte{units.Tag}, []byte{units.Tag + 1},
 		func(_, _ []byte) bool {
-			n++
-			return n <= table.StatementRows
+			n--
+			return n >= 0
 		})
-	return n > table.StatementRows
+	return n < 0
 }
