@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"weir/internal/porttest"
 )
 
 // dashboards lists the files that refer to metrics which a node must export.
