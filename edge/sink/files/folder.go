@@ -134,26 +134,31 @@ func (f *Folder) Position(context.Context) (sink.Position, error) {
 	if err != nil {
 		return sink.Position{}, err
 	}
+	saved := f.at.Height
 	for _, entry := range files {
-		if err := f.recoverEntry(entry); err != nil {
+		if err := f.recoverEntry(entry, saved); err != nil {
 			return sink.Position{}, err
 		}
 	}
 	return f.at, nil
 }
 
-// recoverEntry advances the position according to the name of a finished file, or deletes an
-// unfinished one.
-func (f *Folder) recoverEntry(entry fs.DirEntry) error {
+// recoverEntry advances the position according to the name of a finished file. It publishes a
+// temporary file that the saved height has committed, and deletes any other.
+func (f *Folder) recoverEntry(entry fs.DirEntry, saved int64) error {
 	rest, ours := strings.CutPrefix(entry.Name(), f.Name+"-")
 	if !ours || !entry.Type().IsRegular() {
 		return nil
 	}
 	if tmp, ok := strings.CutSuffix(rest, ".tmp"); ok {
-		if name, _, _ := strings.Cut(tmp, "."); digits(name) {
-			return os.Remove(filepath.Join(f.Dir, entry.Name()))
+		name, _, _ := strings.Cut(tmp, ".")
+		if !digits(name) {
+			return nil
 		}
-		return nil
+		if from, err := strconv.ParseInt(name, 10, 64); err == nil && max(from, 1) <= saved {
+			return f.publish(entry.Name(), saved)
+		}
+		return os.Remove(filepath.Join(f.Dir, entry.Name()))
 	}
 	name, _, _ := strings.Cut(rest, ".")
 	from, to, ok := strings.Cut(name, "-")
@@ -203,24 +208,33 @@ func (f *Folder) Write(_ context.Context, p *sink.Chunk) error {
 	return write(f.w, p, f.Changes)
 }
 
-// Commit implements sink.Target.
+// Commit implements sink.Target. Saving the position commits the file, and precedes its final name:
+// a reader may move it away as soon as it has that.
 func (f *Folder) Commit(_ context.Context, at sink.Position) error {
+	tmp := ""
 	if f.file != nil {
-		if err := errors.Join(f.w.Close(), f.file.Sync(), f.file.Close()); err != nil {
+		err := errors.Join(f.w.Close(), f.file.Sync(), f.file.Close(), sink.SyncFolder(f.Dir))
+		if err != nil {
 			return err
 		}
-		tmp := f.file.Name()
-		name := strings.TrimSuffix(tmp, "."+f.Format+".tmp")
-		if err := os.Rename(tmp, fmt.Sprintf("%s-%010d.%s", name, at.Height, f.Format)); err != nil {
-			return err
-		}
-		f.file = nil
-		if err := sink.SyncFolder(f.Dir); err != nil {
-			return err
-		}
+		tmp, f.file = filepath.Base(f.file.Name()), nil // after a failure, Position decides
 	}
 	f.at = at
-	return f.positionFile.Save(at) // in case the files are moved away
+	if err := f.positionFile.Save(at); err != nil || tmp == "" {
+		return err
+	}
+	return f.publish(tmp, at.Height)
+}
+
+// publish gives a committed file its final name, which includes its last height.
+func (f *Folder) publish(tmp string, height int64) error {
+	name := strings.TrimSuffix(tmp, ".tmp")
+	ext := filepath.Ext(name)
+	name = fmt.Sprintf("%s-%010d%s", strings.TrimSuffix(name, ext), height, ext)
+	if err := os.Rename(filepath.Join(f.Dir, tmp), filepath.Join(f.Dir, name)); err != nil {
+		return err
+	}
+	return sink.SyncFolder(f.Dir)
 }
 
 // abort discards the unfinished file.

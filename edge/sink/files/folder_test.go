@@ -2,7 +2,9 @@ package files_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -96,6 +98,42 @@ func TestKills(t *testing.T) {
 	if _, err := other.Position(t.Context()); err == nil ||
 		!strings.Contains(err.Error(), "is locked") {
 		t.Errorf("two programs write into one folder: %v", err)
+	}
+}
+
+// interrupted is a folder that stops at its first error.
+type interrupted struct{ *files.Folder }
+
+func (f interrupted) Commit(ctx context.Context, at sink.Position) error {
+	if err := f.Folder.Commit(ctx, at); err != nil {
+		return sink.Permanent("%w", err)
+	}
+	return nil
+}
+
+// A file that got its name before the position was saved would be written again, if a reader moved
+// it away after a crash.
+func TestMovedFileCannotBeRepeatedAfterACrash(t *testing.T) {
+	n, rows := feedtest.New(t, ddl), sinktest.NewRows()
+	last := n.Block(t, "", rows.Change(rand.New(rand.NewPCG(1, 2)))...)
+	f := &files.Folder{Dir: t.TempDir(), Name: "t", Format: "csv"}
+	defer f.Close()
+	obstacle := filepath.Join(f.Dir, fmt.Sprintf("t-0000000000-%010d.csv", last))
+	if err := errors.Join(f.Check(), os.Mkdir(obstacle, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	from := changes.Feed{Relation: "t", UpTo: last, From: changes.Position{Snapshot: true}}
+	if sink.Run(t.Context(), sinktest.Client(t, n), from, interrupted{f}, sink.Options{}) == nil {
+		t.Fatal("the rename has not failed")
+	}
+	if err := errors.Join(f.Close(), os.Remove(obstacle)); err != nil {
+		t.Fatal(err)
+	}
+	if at, err := f.Position(t.Context()); err != nil || at.Height != last {
+		t.Errorf("the position before the rename is %v, want %d, %v", at, last, err)
+	}
+	if got, height := count(t, f.Dir); !maps.Equal(got, rows.Count()) || height != last {
+		t.Errorf("recovered %v up to %d", got, height)
 	}
 }
 
