@@ -61,8 +61,8 @@ func JudgeBody(r Reader, t *tx.Tx, height uint64, lim tx.Limits) (Outcome, error
 	return Outcome{}, nil
 }
 
-// judgeLanes judges every batch. Resend means all of them have been applied. laneFault is the first
-// rejection.
+// judgeLanes validates every batch. Resend means all of them have been applied. laneFault is the
+// first rejection.
 func judgeLanes(r Reader, t *tx.Tx) (o Outcome, laneFault *tx.Reject, err error) {
 	for i := range t.Batches {
 		v, err := Judge(r, &t.Batches[i])
