@@ -7,7 +7,6 @@ import (
 
 	"weir/client/verify/refusal"
 	"weir/stream/expr"
-	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -51,7 +50,7 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
 	if readsClock(n) {
 		return nil, errors.New("it depends on the current time, which is not proven")
 	}
-	env := expr.Env{Now: until, Limits: &limits}
+	env := expr.Env{Now: until, Limits: oracle.ProofLimits}
 	got, failed := oracle.Eval(n, oracle.Input{Rows: rows, Env: env})
 	if failed > 0 {
 		return nil, fmt.Errorf("%d rows raise an error", failed)
@@ -155,10 +154,4 @@ func readsClock(n plan.Node) bool {
 		})
 	}
 	return found || slices.ContainsFunc(n.Children(), readsClock)
-}
-
-// limits allow a proven query every value that can be stored. Nothing meters a verifier, so
-// set-returning functions keep their cap.
-var limits = fn.Limits{
-	ValueBytes: fn.StoredLimits.ValueBytes, ArrayLen: fn.StoredLimits.ArrayLen, SetRows: fn.MaxSetRows,
 }

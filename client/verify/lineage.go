@@ -127,7 +127,7 @@ func (e *Evidence) lineage(appHash proof.Hash, query plan.Node, rows map[uint32]
 			"the view depends on relations %d, but the lineage proves %d", wanted, given)
 	}
 	in := oracle.Input{Rows: rows}
-	in.Env.Limits = &limits
+	in.Env.Limits = oracle.ProofLimits
 	result, _ := oracle.Query(q.Plan, in) // the answer has shown that none fails
 	asked, err := q.Rows(result, src)
 	if err == nil {

@@ -7,24 +7,26 @@ import (
 	"weir/stream/value"
 )
 
-// asof looks for the match of each left row among all right rows.
+// asof sorts the right rows of each key by preference: by time, then by the whole visible row, then
+// by their encoding. The first one that qualifies for a left row is its match.
 func (e *evaluator) asof(n *plan.Asof) ([]Row, []int64) {
 	left, lm := e.node(n.Left)
 	right, rm := e.node(n.Right)
 	marks := none(len(lm) + len(rm))
-	if n.Op == plan.AsofGE || n.Op == plan.AsofGT {
+	back := n.Op == plan.AsofGE || n.Op == plan.AsofGT
+	if back {
 		marks[n.LeftTime] = min(lm[n.LeftTime], rm[n.RightTime])
 	}
 	right = Consolidate(right)
-	visible := plan.Visible(n.Right.Schema())
+	byTime := []plan.SortKey{{Col: n.RightTime, Desc: back, NullsFirst: true}}
+	sortByColumns(right, n.RightKeys, byTime, plan.Visible(n.Right.Schema()))
 	var out []Row
 	for _, l := range left {
 		var best []value.Datum
-		for _, r := range right {
-			if sameKeys(l, r, n.LeftKeys, n.RightKeys) && qualifies(n, l, r) &&
-				(best == nil || nearer(n, visible, r, Row{best, 1})) {
-				best = r.Vals
-			}
+		lo, hi := lookUpEqual(right, n.RightKeys, l, n.LeftKeys)
+		at := lo + search(hi-lo, func(i int) bool { return qualifies(n, l, right[lo+i]) })
+		if at < hi {
+			best = right[at].Vals
 		}
 		if best == nil && n.Outer {
 			best = make([]value.Datum, len(rm))
@@ -51,11 +53,4 @@ func qualifies(n *plan.Asof, l, r Row) bool {
 	default:
 		return c < 0
 	}
-}
-
-// nearer reports whether a is a better match than b: by time, then by the whole visible row; rows
-// come in the order of their encoding, which decides last.
-func nearer(n *plan.Asof, visible []int, a, b Row) bool {
-	back := n.Op == plan.AsofGE || n.Op == plan.AsofGT
-	return order([]plan.SortKey{{Col: n.RightTime, Desc: back}}, visible, a, b) < 0
 }

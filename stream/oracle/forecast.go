@@ -11,9 +11,9 @@ import (
 func (p *partition) series(c plan.OverCall, i int) (value.Datum, *value.Error) {
 	scores := c.Call.Func == aggregates.Anomaly
 	var frame []Row
-	for k, r := range p.rows {
+	for k, end := p.bounds(c.Frame, i); k < end; k++ {
 		if p.inFrame(c.Frame, i, k) && !(scores && k == i) {
-			frame = append(frame, Row{r, 1})
+			frame = append(frame, Row{p.rows[k], 1})
 		}
 	}
 	if scores {

@@ -9,17 +9,23 @@ import (
 	"weir/stream/window"
 )
 
-// join judges every pair of rows.
+// join tests each left row against the right rows that have its keys and are within its band.
 func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 	left, lm := e.node(n.Left)
 	right, rm := e.node(n.Right)
 	marks := joinMarks(n, lm, rm)[:len(n.Schema())]
 	left, right = Consolidate(left), Consolidate(right)
+	var byTime []int
+	if n.Band != nil {
+		byTime = []int{n.Band.Right}
+	}
+	sortByColumns(right, n.RightKeys, nil, byTime)
 	var out []Row
 	met := make([]bool, len(right)) // right rows with a match
 	for _, l := range left {
 		some := false
-		for k, r := range right {
+		for k, end := candidates(n, l, right); k < end; k++ {
+			r := right[k]
 			if !e.pairs(op, n, l, r) {
 				continue
 			}
@@ -27,6 +33,8 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 			if !n.Kind.Half() {
 				vals := append(slices.Clone(l.Vals), r.Vals...)
 				out = append(out, e.row(vals, e.product(l.Weight, r.Weight)))
+			} else if n.Residual == nil { // no further pair can raise an error
+				break
 			}
 		}
 		switch {
@@ -44,23 +52,38 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 	return out, marks
 }
 
+// candidates returns the range of the sorted right rows that can match l.
+func candidates(n *plan.Join, l Row, right []Row) (lo, hi int) {
+	first, end := lookUpEqual(right, n.RightKeys, l, n.LeftKeys)
+	if n.Band == nil || l.Vals[n.Band.Left].Infinite() != 0 {
+		return first, end
+	}
+	lo, hi = equalRange(end-first, func(i int) int { return bandSide(n.Band, l, right[first+i]) })
+	return first + lo, first + hi
+}
+
+// bandSide returns -1 if the time of r is too early for l, 1 if it is too late or either is NULL,
+// and otherwise 0.
+func bandSide(b *plan.Band, l, r Row) int {
+	x, y := l.Vals[b.Left], r.Vals[b.Right]
+	switch gap := value.Int128FromInt64(x.I).Sub(value.Int128FromInt64(y.I)); {
+	case x.IsNull() || y.IsNull():
+		return 1
+	case x.Infinite() != 0 && x.I == y.I:
+		return 0
+	case b.High != plan.NoHigh && gap.Cmp(value.Int128FromInt64(b.High)) > 0:
+		return -1
+	case b.Low != plan.NoLow && gap.Cmp(value.Int128FromInt64(b.Low)) < 0:
+		return 1
+	}
+	return 0
+}
+
 // pairs reports whether two rows match: their keys are equal, they lie within the band, and the
 // residual condition is true.
 func (e *evaluator) pairs(op int, n *plan.Join, l, r Row) bool {
-	if !sameKeys(l, r, n.LeftKeys, n.RightKeys) {
+	if !sameKeys(l, r, n.LeftKeys, n.RightKeys) || n.Band != nil && bandSide(n.Band, l, r) != 0 {
 		return false
-	}
-	if b := n.Band; b != nil {
-		x, y := l.Vals[b.Left], r.Vals[b.Right]
-		if x.IsNull() || y.IsNull() {
-			return false
-		}
-		gap := value.Int128FromInt64(x.I).Sub(value.Int128FromInt64(y.I))
-		outside := b.Low != plan.NoLow && gap.Cmp(value.Int128FromInt64(b.Low)) < 0 ||
-			b.High != plan.NoHigh && gap.Cmp(value.Int128FromInt64(b.High)) > 0
-		if outside && (x.Infinite() == 0 || x.I != y.I) {
-			return false
-		}
 	}
 	if n.Residual == nil {
 		return true

@@ -4,9 +4,16 @@ import (
 	"fmt"
 
 	"weir/stream/batch"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
+
+// ProofLimits allow a proof or a lineage every value that can be stored. Nothing meters a verifier,
+// so set-returning functions keep their cap.
+var ProofLimits = &fn.Limits{
+	ValueBytes: fn.StoredLimits.ValueBytes, ArrayLen: fn.StoredLimits.ArrayLen, SetRows: fn.MaxSetRows,
+}
 
 // MaxCopies limits the rows of an operator that takes duplicates one by one: top-n, window
 // functions and patterns. A few bytes of a proof can stand for billions of them.

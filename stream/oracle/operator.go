@@ -12,6 +12,7 @@ import (
 // watermarks. Rows that fail are left out.
 func Apply(n plan.Node, inputs ...[]Row) []Row {
 	e := &evaluator{given: map[plan.Node][]Row{}}
+	e.in.Env.Limits = ProofLimits
 	for i, child := range n.Children() {
 		e.given[child] = inputs[i]
 	}
@@ -21,7 +22,9 @@ func Apply(n plan.Node, inputs ...[]Row) []Row {
 
 // Matches reports whether a join pairs two rows.
 func Matches(n *plan.Join, left, right []value.Datum) bool {
-	return new(evaluator).pairs(0, n, Row{left, 1}, Row{right, 1})
+	var e evaluator
+	e.in.Env.Limits = ProofLimits
+	return e.pairs(0, n, Row{left, 1}, Row{right, 1})
 }
 
 // Compare orders two rows by sort keys, and then by the columns in ties.
@@ -34,13 +37,13 @@ type Partition struct{ p *partition }
 
 // NewPartition returns the partition with the given rows, which must be in order.
 func NewPartition(n *plan.Over, rows [][]value.Datum) Partition {
-	return Partition{newPartition(n, rows, nil)}
+	return Partition{newPartition(n, rows, ProofLimits)}
 }
 
 // Results returns the values of the window functions for row i. ok is false if one of them fails.
 func (w Partition) Results(i int) (results []value.Datum, ok bool) {
-	for _, c := range w.p.n.Calls {
-		d, err := w.p.call(c, i)
+	for call := range w.p.n.Calls {
+		d, err := w.p.call(call, i)
 		if err != nil {
 			return nil, false
 		}
@@ -51,15 +54,16 @@ func (w Partition) Results(i int) (results []value.Datum, ok bool) {
 
 // Uses reports whether the results for row i are computed from row k.
 func (w Partition) Uses(i, k int) bool {
-	for _, c := range w.p.n.Calls {
-		if w.p.uses(c, i, k) {
+	for call := range w.p.n.Calls {
+		if w.p.uses(call, i, k) {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *partition) uses(c plan.OverCall, i, k int) bool {
+func (p *partition) uses(call, i, k int) bool {
+	c := p.n.Calls[call]
 	switch c.Func {
 	case plan.OverRowNumber:
 		return k < i
@@ -68,7 +72,7 @@ func (p *partition) uses(c plan.OverCall, i, k int) bool {
 	case plan.OverPercentRank, plan.OverCumeDist, plan.OverNtile:
 		return true
 	case plan.OverLag, plan.OverLead: // the rows in between decide which row is reached
-		by, away := int64(1), int64(p.away(c, i, k))
+		by, away := int64(1), int64(p.away(call, i, k))
 		if len(c.Args) > 1 {
 			by = p.rows[i][c.Args[1]].I
 		}

@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// over computes every function for every row by looking at its whole partition.
+// over computes every function for every row of the sorted partitions.
 func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 	rows, m := e.expandable(n.Input)
 	marks := none(len(n.Schema()))
@@ -25,8 +25,8 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 	next:
 		for i, r := range part {
 			vals := slices.Clone(r)
-			for k, c := range n.Calls {
-				d, err := p.call(c, i)
+			for k := range n.Calls {
+				d, err := p.call(k, i)
 				if err != nil {
 					e.fail(op, n.Names[k], err.SQLState, Row{r, 1})
 					continue next
@@ -46,11 +46,15 @@ type partition struct {
 	rows   [][]value.Datum
 	group  []int
 	limits *fn.Limits
+	// For each call: the positions of the rows that it does not ignore, and its latest aggregate.
+	counted [][]int
+	running []*runningAggregate
 }
 
 func newPartition(n *plan.Over, rows [][]value.Datum, limits *fn.Limits) *partition {
 	p := &partition{
 		n: n, in: n.Input.Schema(), rows: rows, group: make([]int, len(rows)), limits: limits,
+		counted: make([][]int, len(n.Calls)), running: make([]*runningAggregate, len(n.Calls)),
 	}
 	for i := 1; i < len(rows); i++ {
 		p.group[i] = p.group[i-1]
@@ -61,16 +65,24 @@ func newPartition(n *plan.Over, rows [][]value.Datum, limits *fn.Limits) *partit
 	return p
 }
 
-func (p *partition) call(c plan.OverCall, i int) (value.Datum, *value.Error) {
-	before, upTo := 0, 0 // rows before the peers of i; and with them
-	for _, g := range p.group {
-		if g < p.group[i] {
-			before++
-		}
-		if g <= p.group[i] {
-			upTo++
+// positions returns those of the rows that a call does not ignore.
+func (p *partition) positions(call int) []int {
+	if c := p.n.Calls[call]; p.counted[call] == nil {
+		p.counted[call] = []int{}
+		for i, r := range p.rows {
+			if c.Func == plan.OverNtile && r[c.Args[0]].I <= 0 || c.IgnoreNulls && r[c.Args[0]].IsNull() {
+				continue
+			}
+			p.counted[call] = append(p.counted[call], i)
 		}
 	}
+	return p.counted[call]
+}
+
+func (p *partition) call(call, i int) (value.Datum, *value.Error) {
+	c := p.n.Calls[call]
+	// The rows before the peers of i, and with them.
+	before, upTo := equalRange(len(p.rows), func(k int) int { return p.group[k] - p.group[i] })
 	switch c.Func {
 	case plan.OverRowNumber:
 		return value.NewInt(c.Type.Kind, int64(i)+1), nil
@@ -88,83 +100,69 @@ func (p *partition) call(c plan.OverCall, i int) (value.Datum, *value.Error) {
 		share := float64(float64(upTo) / float64(len(p.rows)))
 		return value.NewFloat(value.Float8, share), nil
 	case plan.OverNtile:
-		return p.ntile(c, i)
+		return p.ntile(call, i)
 	case plan.OverLag, plan.OverLead:
-		return p.shifted(c, i), nil
+		return p.shifted(call, i), nil
 	}
-	return p.framed(c, i)
+	return p.framed(call, i)
 }
 
 // ntile deals rows into buckets, one after another, each filled to its size.
-func (p *partition) ntile(c plan.OverCall, i int) (value.Datum, *value.Error) {
-	first := 0 // the row that says how many buckets there are
-	for first < len(p.rows) {
-		if d := p.rows[first][c.Args[0]]; !d.IsNull() && d.I > 0 {
-			break
-		}
-		first++
-	}
-	if i < first {
+func (p *partition) ntile(call, i int) (value.Datum, *value.Error) {
+	c, valid := p.n.Calls[call], p.positions(call) // the first says how many buckets there are
+	if len(valid) == 0 || i < valid[0] {
 		if p.rows[i][c.Args[0]].IsNull() {
 			return value.Datum{}, nil
 		}
 		return value.Datum{}, value.Errorf("22014", "argument of ntile must be greater than zero")
 	}
-	total, buckets := int64(len(p.rows)), p.rows[first][c.Args[0]].I
-	at, bucket := int64(first), int64(0)
-	for at <= int64(i) {
-		size := total / buckets
-		if bucket < total%buckets {
-			size++
-		}
-		at += max(size, 1)
-		bucket++
+	total, buckets := int64(len(p.rows)), p.rows[valid[0]][c.Args[0]].I
+	at, size, larger := int64(i-valid[0]), total/buckets, total%buckets
+	if at < larger*(size+1) {
+		return value.NewInt(c.Type.Kind, at/(size+1)+1), nil
 	}
-	return value.NewInt(c.Type.Kind, bucket), nil
+	return value.NewInt(c.Type.Kind, (at-larger)/size+1), nil
 }
 
-func (p *partition) shifted(c plan.OverCall, i int) value.Datum {
-	by := value.NewInt8(1)
+// shifted computes lag or lead.
+func (p *partition) shifted(call, i int) value.Datum {
+	c, by := p.n.Calls[call], value.NewInt8(1)
 	if len(c.Args) > 1 {
 		by = p.rows[i][c.Args[1]]
 	}
 	if by.IsNull() {
 		return value.Datum{}
 	}
-	for k, r := range p.rows {
-		away := int64(p.away(c, i, k))
-		if c.IgnoreNulls && k != i && r[c.Args[0]].IsNull() {
-			continue
-		}
-		if c.Func == plan.OverLag && -away == by.I || c.Func == plan.OverLead && away == by.I {
-			return r[c.Args[0]]
-		}
+	if c.Func == plan.OverLag {
+		by.I = -by.I
 	}
-	if len(c.Args) > 2 {
+	all := p.positions(call)
+	before, after := all[:countBelow(all, i)], all[countBelow(all, i+1):]
+	switch {
+	case by.I == 0:
+		return p.rows[i][c.Args[0]]
+	case by.I > 0 && by.I <= int64(len(after)):
+		return p.rows[after[by.I-1]][c.Args[0]]
+	case by.I < 0 && by.I >= -int64(len(before)):
+		return p.rows[before[len(before)+int(by.I)]][c.Args[0]]
+	case len(c.Args) > 2:
 		return p.rows[i][c.Args[2]]
 	}
 	return value.Datum{}
 }
 
-// away says how many rows that a call sees behind row i row k is.
-func (p *partition) away(c plan.OverCall, i, k int) int {
-	if !c.IgnoreNulls {
-		return k - i
-	}
-	n := 0
-	for at := min(i, k); at <= max(i, k); at++ {
-		if at != i && !p.rows[at][c.Args[0]].IsNull() {
-			n++
-		}
-	}
+// away returns the distance from row i to row k, in the rows that a call does not ignore.
+func (p *partition) away(call, i, k int) int {
+	all := p.positions(call)
 	if k < i {
-		return -n
+		return countBelow(all, k) - countBelow(all, i)
 	}
-	return n
+	return countBelow(all, k+1) - countBelow(all, i+1)
 }
 
-// framed computes a function over its frame, row by row of the partition.
-func (p *partition) framed(c plan.OverCall, i int) (value.Datum, *value.Error) {
+// framed computes a function over its frame.
+func (p *partition) framed(call, i int) (value.Datum, *value.Error) {
+	c := p.n.Calls[call]
 	if negativeOffset(c.Frame.Start) || negativeOffset(c.Frame.End) {
 		return value.Datum{}, value.Errorf("22013", "frame offset must not be negative")
 	}
@@ -172,16 +170,18 @@ func (p *partition) framed(c plan.OverCall, i int) (value.Datum, *value.Error) {
 		f.Family == aggregates.Ordered {
 		return p.series(c, i)
 	}
-	var frame []Row
-	for k, r := range p.rows {
-		if p.inFrame(c.Frame, i, k) && !(c.IgnoreNulls && r[c.Args[0]].IsNull()) {
-			frame = append(frame, Row{r, 1})
-		}
+	all := p.positions(call)
+	lo, hi := p.bounds(c.Frame, i)
+	frame := all[countBelow(all, lo):countBelow(all, hi)]
+	if c.Frame.Exclude != plan.ExcludeNone {
+		frame = slices.DeleteFunc(slices.Clone(frame), func(k int) bool {
+			return !p.inFrame(c.Frame, i, k)
+		})
 	}
 	at := int64(1)
 	switch c.Func {
 	case plan.OverAggregate:
-		return fold(c.Call, p.in, frame, p.limits)
+		return p.aggregate(call, lo, frame)
 	case plan.OverLast:
 		at = int64(len(frame))
 	case plan.OverNth:
@@ -194,133 +194,5 @@ func (p *partition) framed(c plan.OverCall, i int) (value.Datum, *value.Error) {
 	if at < 1 || at > int64(len(frame)) {
 		return value.Datum{}, nil
 	}
-	return frame[at-1].Vals[c.Args[0]], nil
-}
-
-func negativeOffset(b plan.Bound) bool {
-	d := b.Offset
-	return d.I < 0 || d.F < 0 || d.D.Sign() < 0 || d.V.Span().Sign() < 0
-}
-
-// inFrame reports whether row i sees row k.
-func (p *partition) inFrame(f plan.Frame, i, k int) bool {
-	peer := p.group[i] == p.group[k]
-	switch {
-	case f.Exclude == plan.ExcludeRow && k == i,
-		f.Exclude == plan.ExcludeGroup && peer,
-		f.Exclude == plan.ExcludeTies && peer && k != i:
-		return false
-	}
-	return p.side(f, f.Start, i, k) >= 0 && p.side(f, f.End, i, k) <= 0
-}
-
-// side says where row k lies against a bound of the frame of row i: before, at or behind it.
-func (p *partition) side(f plan.Frame, b plan.Bound, i, k int) int {
-	switch {
-	case b.Kind == plan.UnboundedPreceding:
-		return 1
-	case b.Kind == plan.UnboundedFollowing:
-		return -1
-	case f.Mode == plan.FrameRows:
-		return distance(int64(k-i), b)
-	case f.Mode == plan.FrameGroups || b.Kind == plan.CurrentRow:
-		return distance(int64(p.group[k]-p.group[i]), b)
-	}
-	return p.rangeSide(b, p.rows[i], p.rows[k])
-}
-
-// distance compares how many rows or groups away something is with a bound.
-func distance(d int64, b plan.Bound) int {
-	at := b.Offset.I
-	if b.Kind == plan.Preceding {
-		at = -at
-	}
-	switch {
-	case d < at:
-		return -1
-	case d > at:
-		return 1
-	}
-	return 0
-}
-
-// rangeSide compares the value of a row with the current row's moved by the offset.
-func (p *partition) rangeSide(b plan.Bound, current, r []value.Datum) int {
-	k := p.n.Keys[0]
-	base, v := current[k.Col], r[k.Col]
-	if base.IsNull() || v.IsNull() {
-		return value.CompareNulls(v, base, k.NullsFirst)
-	}
-	plus := (b.Kind == plan.Following) != k.Desc
-	c := 0
-	if base.Infinite() != 0 {
-		c = value.Compare(v, base)
-	} else if bound, beyond := shiftedValue(base, b.Offset, plus); beyond {
-		c = map[bool]int{true: -1, false: 1}[plus]
-	} else if p.in[k.Col].Type.Kind == value.Date {
-		c = value.Compare(value.NewTimestamp(v.I*value.MicrosPerDay), bound)
-	} else {
-		c = compareWide(v, bound)
-	}
-	if k.Desc {
-		return -c
-	}
-	return c
-}
-
-// compareWide compares numbers that need not be of one kind.
-func compareWide(v, bound value.Datum) int {
-	if v.Kind.IsInteger() && bound.Kind == value.Numeric {
-		return value.DecimalFromInt64(v.I).Cmp(bound.D)
-	}
-	bound.Kind = v.Kind
-	return value.Compare(v, bound)
-}
-
-// shiftedValue is base plus or minus an offset; beyond: it has left the range of its type.
-func shiftedValue(base, off value.Datum, plus bool) (d value.Datum, beyond bool) {
-	var err *value.Error
-	switch {
-	case base.Kind.IsInteger():
-		x, y := value.DecimalFromInt64(base.I), value.DecimalFromInt64(off.I)
-		d.D, err = x.Add(signed(y, plus))
-		d.Kind = value.Numeric
-	case base.Kind == value.Numeric:
-		d.D, err = base.D.Add(signed(off.D, plus))
-		d.Kind = value.Numeric
-	case base.Kind == value.Float4 || base.Kind == value.Float8:
-		by := off.F
-		if !plus {
-			by = -by
-		}
-		return value.NewFloat(value.Float8, float64(base.F+by)), false
-	case base.Kind == value.Interval:
-		d.Kind = value.Interval
-		if d.V, err = base.V.Sub(off.V); plus {
-			d.V, err = base.V.Add(off.V)
-		}
-	case base.Kind == value.Time:
-		by := off.V.Micros
-		if !plus {
-			by = -by
-		}
-		d = value.NewInt(value.Time, base.I+by)
-	default:
-		at := base.I
-		if base.Kind == value.Date {
-			at *= value.MicrosPerDay
-		}
-		d.Kind = value.Timestamp
-		if d.I, err = value.SubInterval(at, off.V); plus {
-			d.I, err = value.AddInterval(at, off.V)
-		}
-	}
-	return d, err != nil
-}
-
-func signed(d value.Decimal, plus bool) value.Decimal {
-	if plus {
-		return d
-	}
-	return d.Neg()
+	return p.rows[frame[at-1]][c.Args[0]], nil
 }

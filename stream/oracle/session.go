@@ -10,11 +10,11 @@ import (
 	"weir/stream/window"
 )
 
-// session sorts the times of each partition and cuts them where the gap is reached.
+// session gives each row an interval as long as the gap, and merges those that overlap.
 func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
 	fields := n.Input.Schema()
-	times := map[string][]int64{}
+	byKey := map[string]sessions{}
 	var kept []Row
 	var parts []string
 	add := func(r Row, missed value.Datum) {
@@ -31,12 +31,14 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 			key[i] = row.Canonical(fields[c].Type, r.Vals[c])
 		}
 		k := string(row.AppendKeyDatums(nil, key))
-		if missed.IsNull() || endAt(times[k], t.I, n.GapMicros) > missed.I {
-			times[k] = append(times[k], t.I)
+		if missed.IsNull() || byKey[k].at(t.I, n.GapMicros).end > missed.I {
+			byKey[k] = byKey[k].add(t.I, n.GapMicros)
 			kept, parts = append(kept, r), append(parts, k)
 		}
 	}
-	for _, r := range Consolidate(rows) {
+	rows = Consolidate(rows)
+	sortByColumns(rows, []int{n.TimeCol}, nil, nil) // so that new sessions are appended
+	for _, r := range rows {
 		add(r, value.NullDatum)
 	}
 	w := m[n.TimeCol]
@@ -51,12 +53,12 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	}
 	var out []Row
 	for i, r := range kept {
-		start, end := around(times[parts[i]], r.Vals[n.TimeCol].I, n.GapMicros)
+		s := byKey[parts[i]].at(r.Vals[n.TimeCol].I, n.GapMicros)
 		kind := fields[n.TimeCol].Type.Kind
-		vals := append(slices.Clone(r.Vals), value.NewInt(kind, start), value.NewInt(kind, end))
+		vals := append(slices.Clone(r.Vals), value.NewInt(kind, s.start), value.NewInt(kind, s.end))
 		out = append(out, e.row(vals, r.Weight))
-		if end > w {
-			least = min(least, start)
+		if s.end > w {
+			least = min(least, s.start)
 		}
 	}
 	marks := none(len(fields) + 2)
@@ -69,30 +71,37 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	return out, marks
 }
 
-// endAt returns the end of the session that contains time t, or t plus the gap if there is none.
-func endAt(times []int64, t, gap int64) int64 {
-	for _, x := range times {
-		if x <= t && t-x < gap {
-			_, end := around(times, x, gap)
-			return end
+// interval includes its start, but not its end.
+type interval struct{ start, end int64 }
+
+// sessions are disjoint intervals in ascending order.
+type sessions []interval
+
+func (s sessions) overlapping(with interval) (lo, hi int) {
+	return equalRange(len(s), func(i int) int {
+		switch {
+		case s[i].end <= with.start:
+			return -1
+		case s[i].start >= with.end:
+			return 1
 		}
-	}
-	return t + gap
+		return 0
+	})
 }
 
-// around grows a session from time t until no other time is less than a gap away.
-func around(times []int64, t, gap int64) (start, end int64) {
-	start, end = t, t
-	for grown := true; grown; {
-		grown = false
-		for _, x := range times {
-			if x < start && start-x < gap {
-				start, grown = x, true
-			}
-			if x > end && x-end < gap {
-				end, grown = x, true
-			}
-		}
+// at returns the session that contains time t, or else the one that t would form alone.
+func (s sessions) at(t, gap int64) interval {
+	if lo, hi := s.overlapping(interval{t, t + 1}); lo < hi {
+		return s[lo]
 	}
-	return start, end + gap
+	return interval{t, t + gap}
+}
+
+func (s sessions) add(t, gap int64) sessions {
+	merged := interval{t, t + gap}
+	lo, hi := s.overlapping(merged)
+	if lo < hi {
+		merged = interval{min(t, s[lo].start), max(t+gap, s[hi-1].end)}
+	}
+	return slices.Replace(s, lo, hi, merged)
 }

@@ -5,7 +5,6 @@ import (
 
 	"weir/stream/plan"
 	"weir/stream/row"
-	"weir/stream/value"
 )
 
 // setOp counts each row on both sides.
@@ -31,14 +30,16 @@ func (e *evaluator) setOp(n *plan.SetOp) ([]Row, []int64) {
 		}
 		return Consolidate(out)
 	}
-	times := counts(right)
+	times, all := counts(right), make([]int, len(fields))
+	for c := range all {
+		all[c] = c
+	}
+	sortByColumns(times, all, nil, nil)
 	var out []Row
 	for _, l := range counts(left) {
 		r := int64(0)
-		for _, o := range times {
-			if sameRow(l.Vals, o.Vals) {
-				r += o.Weight
-			}
+		for i, end := lookUp(times, all, l, all); i < end; i++ {
+			r += times[i].Weight
 		}
 		switch {
 		case n.Except && n.All:
@@ -55,14 +56,4 @@ func (e *evaluator) setOp(n *plan.SetOp) ([]Row, []int64) {
 		}
 	}
 	return out, marks
-}
-
-// sameRow is IS NOT DISTINCT FROM, column by column.
-func sameRow(a, b []value.Datum) bool {
-	return slices.EqualFunc(a, b, func(x, y value.Datum) bool {
-		if x.IsNull() || y.IsNull() {
-			return x.IsNull() && y.IsNull()
-		}
-		return value.Equal(x, y)
-	})
 }

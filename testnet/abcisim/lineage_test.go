@@ -462,3 +462,16 @@ func TestLineageOfStackedWindows(t *testing.T) {
 		})
 	}
 }
+
+func TestLineageKeepsRowsWithLargeValues(t *testing.T) {
+	const long = "repeat('x', 70000 + id)"
+	x := eventsNetwork(t, protocol.Newest, "",
+		"grouped AS SELECT length(string_agg("+long+", '')) AS n FROM e WHERE id < 3",
+		"framed AS SELECT id, length(string_agg("+long+", '') OVER ()) AS n FROM e WHERE id < 3",
+		"paired AS SELECT id, m.k FROM e LEFT JOIN m ON length("+long+" || region) > 0 WHERE id < 3")
+	for _, name := range []string{"grouped", "framed", "paired"} {
+		if _, l := x.proven("TABLE "+name, false, false); len(l.Rows) == 0 {
+			t.Errorf("%s is empty", name)
+		}
+	}
+}

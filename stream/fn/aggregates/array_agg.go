@@ -42,7 +42,7 @@ func listed(c Call, list []Input) (value.Datum, *value.Error) {
 // listedArrays aggregates arrays into an array of one more dimension, by joining their text forms
 // and parsing the result.
 func listedArrays(c Call, list []value.Datum) (value.Datum, *value.Error) {
-	text, size := "{", 0
+	texts, size := make([]string, len(list)), 0
 	for i, d := range list {
 		switch {
 		case d.IsNull():
@@ -56,18 +56,15 @@ func listedArrays(c Call, list []value.Datum) (value.Datum, *value.Error) {
 		if size += value.ArrayLen(d); size > c.Limits.MaxArray() {
 			return value.Datum{}, tooLarge()
 		}
-		if i > 0 {
-			text += ","
-		}
 		one := value.Format(d)
 		if at := strings.Index(one, "]={"); one[0] == '[' && at > 0 {
 			one = one[at+2:]
 		}
-		text += one
+		texts[i] = one
 	}
 	bounds := "[1:" + strconv.Itoa(len(list)) + "]"
 	for _, d := range value.ArrayDims(list[0]) {
 		bounds += "[" + strconv.Itoa(int(d.Lower)) + ":" + strconv.Itoa(int(d.Lower)+d.Len-1) + "]"
 	}
-	return value.ParseWide(bounds+"="+text+"}", c.Type)
+	return value.ParseWide(bounds+"={"+strings.Join(texts, ",")+"}", c.Type)
 }

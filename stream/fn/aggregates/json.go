@@ -90,6 +90,7 @@ func jsonOf(d value.Datum) string {
 		return fmt.Sprint(d.Bool())
 	case d.Kind.Class() == value.ClassFloat && !math.IsNaN(d.F) && !math.IsInf(d.F, 0):
 		return text
+	case d.Infinite() != 0:
 	case d.Kind == value.Timestamp || d.Kind == value.TimestampTZ:
 		date, clock, _ := strings.Cut(text, " ")
 		text = date + "T" + strings.Replace(clock, "+00", "+00:00", 1)

@@ -19,12 +19,10 @@ var _ = declare(Function{
 
 func mostFrequent(_ Call, list []Input) (value.Datum, *value.Error) {
 	best, most := value.Datum{}, int64(0)
-	for i := range list {
+	for i, end := 0, 0; i < len(list); i = end { // equal values are adjacent
 		n := int64(0)
-		for _, g := range list {
-			if value.Equal(g.Arg, list[i].Arg) {
-				n += g.Weight
-			}
+		for ; end < len(list) && value.Equal(list[end].Arg, list[i].Arg); end++ {
+			n += list[end].Weight
 		}
 		if n > most {
 			best, most = list[i].Arg, n

@@ -39,20 +39,49 @@ var (
 	})
 )
 
-// sumNaive computes the exact sum or mean, and rounds once at the end.
 func sumNaive(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
-	count := total(list)
+	var s ExactSum
+	for _, g := range list {
+		s.Add(g)
+	}
+	return s.Result(c, mean)
+}
+
+// ExactSum adds values without rounding them. Its zero value is the sum of no values.
+type ExactSum struct {
+	count     int64
+	finite    big.Rat
+	scale     int
+	nonFinite float64    // the sum of NaNs and infinities, which takes precedence
+	parts     [3]big.Int // months, days and microseconds
+}
+
+// Add adds a value that is not NULL.
+func (s *ExactSum) Add(g Input) {
+	switch s.count += g.Weight; {
+	case g.Arg.Kind == value.Interval:
+		v := g.Arg.V
+		for i, x := range [3]int64{int64(v.Months), int64(v.Days), v.Micros} {
+			x := big.NewInt(x)
+			s.parts[i].Add(&s.parts[i], x.Mul(x, big.NewInt(g.Weight)))
+		}
+	case isFinite(g.Arg):
+		s.finite.Add(&s.finite, times(rational(g.Arg), g.Weight))
+		s.scale = max(s.scale, int(g.Arg.D.Scale))
+	default:
+		s.nonFinite = float64(s.nonFinite + g.Arg.F)
+	}
+}
+
+// Result rounds the sum or the mean of at least one value.
+func (s *ExactSum) Result(c Call, mean bool) (value.Datum, *value.Error) {
 	switch c.Arg.Kind {
 	case value.Float4, value.Float8:
-		return sumFloats(c, list, mean)
+		return s.float(c, mean)
 	case value.Interval:
-		return sumIntervals(list, mean)
+		return s.interval(mean)
 	}
-	sum, scale := new(big.Rat), 0
-	for _, g := range list {
-		sum.Add(sum, times(rational(g.Arg), g.Weight))
-		scale = max(scale, int(g.Arg.D.Scale))
-	}
+	sum, scale := new(big.Rat).Set(&s.finite), s.scale
 	switch {
 	case c.Type.Kind == value.Int8:
 		if !sum.Num().IsInt64() {
@@ -62,47 +91,30 @@ func sumNaive(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
 	case !mean:
 		return toNumeric(sum, scale)
 	}
-	n := new(big.Rat).SetInt64(count)
+	n := new(big.Rat).SetInt64(s.count)
 	return toNumeric(new(big.Rat).Quo(sum, n), divisionScale(sum, scale, n))
 }
 
-// sumFloats sums the finite values exactly, as rationals. NaNs and infinities are summed separately
-// and take precedence.
-func sumFloats(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
-	sum, nonFinite := new(big.Rat), 0.0
-	for _, g := range list {
-		if isFinite(g.Arg) {
-			sum.Add(sum, times(rational(g.Arg), g.Weight))
-		} else {
-			nonFinite = float64(nonFinite + g.Arg.F)
-		}
+func (s *ExactSum) float(c Call, mean bool) (value.Datum, *value.Error) {
+	if s.nonFinite != 0 {
+		return value.NewFloat(c.Type.Kind, s.nonFinite), nil
 	}
-	if nonFinite != 0 {
-		return value.NewFloat(c.Type.Kind, nonFinite), nil
-	}
-	x, _ := sum.Float64()
+	x, _ := s.finite.Float64()
 	if c.Type.Kind == value.Float4 {
-		y, _ := sum.Float32()
+		y, _ := s.finite.Float32()
 		x = float64(y)
 	}
 	if math.IsInf(x, 0) {
 		return value.Datum{}, value.ErrFloatOverflow
 	}
 	if mean {
-		x = float64(x / float64(total(list)))
+		x = float64(x / float64(s.count))
 	}
 	return value.NewFloat(c.Type.Kind, x), nil
 }
 
-func sumIntervals(list []Input, mean bool) (value.Datum, *value.Error) {
-	var parts [3]big.Int
-	for _, g := range list {
-		v := g.Arg.V
-		for i, x := range [3]int64{int64(v.Months), int64(v.Days), v.Micros} {
-			x := big.NewInt(x)
-			parts[i].Add(&parts[i], x.Mul(x, big.NewInt(g.Weight)))
-		}
-	}
+func (s *ExactSum) interval(mean bool) (value.Datum, *value.Error) {
+	parts := &s.parts
 	m, d, us := parts[0].Int64(), parts[1].Int64(), parts[2].Int64()
 	v := value.IntervalValue{Months: int32(m), Days: int32(d), Micros: us}
 	for i, x := range [3]int64{int64(v.Months), int64(v.Days), v.Micros} {
@@ -112,7 +124,7 @@ func sumIntervals(list []Input, mean bool) (value.Datum, *value.Error) {
 	}
 	if mean {
 		var err *value.Error
-		if v, err = v.Div(float64(total(list))); err != nil {
+		if v, err = v.Div(float64(s.count)); err != nil {
 			return value.Datum{}, err
 		}
 	}

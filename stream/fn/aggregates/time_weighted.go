@@ -27,6 +27,9 @@ var _ = declare(Function{
 	},
 	Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 		last := rows[len(rows)-1]
+		if err := CheckTimeSpan(rows[0].Extra, last.Extra, c.Limits); err != nil {
+			return value.Datum{}, err
+		}
 		all := last.Extra.I - rows[0].Extra.I
 		if all == 0 {
 			return last.Arg, nil
@@ -35,7 +38,7 @@ var _ = declare(Function{
 		for i, g := range rows[:len(rows)-1] {
 			held := rows[i+1].Extra.I - g.Extra.I
 			switch {
-			case held <= 0: // negative if the times are more than 292,000 years apart
+			case held <= 0: // negative if it overflows in protocol version 2
 			case isFinite(g.Arg):
 				sum.Add(sum, times(rational(g.Arg), held))
 			default:
@@ -52,3 +55,12 @@ var _ = declare(Function{
 		return value.NewFloat(c.Type.Kind, x), nil
 	},
 })
+
+// CheckTimeSpan refuses times that are infinite or more than 292,000 years apart, since they give
+// no weights. The writes and views of protocol version 2, whose limits are nil, accept them.
+func CheckTimeSpan(first, last value.Datum, limits *fn.Limits) *value.Error {
+	if limits != nil && (first.Infinite() != 0 || last.Infinite() != 0 || last.I-first.I < 0) {
+		return value.Errorf("22008", "the times are infinite or too far apart")
+	}
+	return nil
+}
