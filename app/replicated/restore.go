@@ -89,7 +89,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 			return nil, err
 		}
 	}
-	return x, nil
+	return x, x.restoreSuspensions(all)
 }
 
 // checkDomain rejects a store that belongs to another chain or another genesis file.
@@ -158,11 +158,20 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 	if err := x.Engine.Define(def, p); err != nil {
 		return fmt.Errorf("relation %d: %w", def.ID, err)
 	}
-	reason := x.Status[def.ID].Reason
-	if x.Replaced(def.ID) {
-		reason = engine.ReasonReplaced
-	}
-	if reason != "" {
+	return nil
+}
+
+// restoreSuspensions runs after all definitions, since each of those invalidates the dependency
+// graph that a suspension needs.
+func (x *State) restoreSuspensions(all []*catalog.Relation) error {
+	for _, def := range all {
+		reason := x.Status[def.ID].Reason
+		if x.Replaced(def.ID) {
+			reason = engine.ReasonReplaced
+		}
+		if reason == "" || def.Static() {
+			continue
+		}
 		if _, err := x.Engine.Suspend(def.ID, reason); err != nil {
 			return fmt.Errorf("view %d: %w", def.ID, err)
 		}

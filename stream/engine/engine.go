@@ -62,7 +62,11 @@ type view struct {
 	admits  bool                // see plan.AdmitsLateRows
 	next    bool                // it is the successor of a view: see input
 
-	retracts bool // its plan has a plan.Retract
+	// These are computed once, since no budget pays for walking the plan again.
+	retracts bool             // its plan has a plan.Retract
+	timed    bool             // see circuit.Circuit.Timed
+	lateness int64            // see Engine.Lateness
+	columns  map[uint32][]int // see compile.Program.Columns
 }
 
 // New returns an engine without relations.
@@ -167,7 +171,13 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
 	v.uses, v.retracts = usesOf(p), retracts(p)
-	plan.Walk(p, func(n plan.Node) { v.admits = v.admits || plan.AdmitsLateRows(n) })
+	v.timed, v.columns = prog.Circuit.Timed(), prog.Columns()
+	plan.Walk(p, func(n plan.Node) {
+		v.admits = v.admits || plan.AdmitsLateRows(n)
+		if l, ok := n.(*plan.Lateness); ok {
+			v.lateness = l.Micros
+		}
+	})
 	for _, id := range prog.Inputs {
 		r := e.input(v, id)
 		if r == nil {
@@ -234,8 +244,13 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 	if r == nil || r.view == nil {
 		return nil, ErrUnknown
 	}
+	g := e.graph()
+	affected := g.views
+	if g.propagated { // one statement can suspend thousands of views, one after another
+		affected = g.downstream(r.view)
+	}
 	var out []Suspension
-	for _, v := range e.views() {
+	for _, v := range affected {
 		why := reason
 		if v.id != id {
 			why = ReasonInput
@@ -245,6 +260,9 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 			out = append(out, Suspension{v.id, why})
 		}
 	}
+	g.propagated = !slices.ContainsFunc(affected, func(v *view) bool {
+		return v.reason == "" && e.inputSuspended(v)
+	})
 	return out, nil
 }
 
@@ -257,6 +275,9 @@ func (e *Engine) suspend(v *view, reason string) {
 	v.reason, v.fill, e.dirty[v.id] = reason, nil, true
 	delete(e.marks, v.id)
 	delete(e.next, v.id)
+	if e.cached != nil {
+		e.cached.propagated = false
+	}
 }
 
 // restart makes a view empty, to be filled from its inputs.

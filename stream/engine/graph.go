@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -20,6 +21,8 @@ type graph struct {
 	frozen  map[uint32]*relation // an immutable copy of Engine.rels, built on demand by Frozen
 	read    map[uint32]bool      // see Reads
 	instant *instant             // may be nil
+	// propagated is set only if every view with a suspended input is suspended.
+	propagated bool
 }
 
 // readers are the views that read one relation.
@@ -46,7 +49,7 @@ func (e *Engine) graph() *graph {
 	}
 	slices.SortStableFunc(g.views, func(a, b *view) int { return a.level - b.level })
 	for _, v := range g.views {
-		timed := v.prog.Circuit.Timed()
+		timed := v.timed
 		for _, id := range v.prog.Inputs {
 			if r := e.input(v, id); r != nil {
 				timed = timed || r.def.Kind == catalog.History
@@ -82,6 +85,27 @@ func (g *graph) addReader(relation uint32, v *view, use inputUse) {
 		r.routers = append(r.routers, &router{column: use.route.column, views: map[string][]*view{}})
 	}
 	r.routers[at].add(v, use.route)
+}
+
+// downstream returns a view and the running views that depend on it, in topological order.
+func (g *graph) downstream(from *view) []*view {
+	out, seen := []*view{from}, map[*view]bool{from: true}
+	for i := 0; i < len(out); i++ {
+		for _, r := range []*readers{g.readers[out[i].id], g.readers[out[i].errors]} {
+			if r == nil {
+				continue
+			}
+			for _, v := range r.all {
+				if v.reason == "" && !seen[v] {
+					out, seen[v] = append(out, v), true
+				}
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b *view) int {
+		return cmp.Or(a.level-b.level, cmp.Compare(a.id, b.id))
+	})
+	return out
 }
 
 // views returns all views in topological order. The caller must not modify the slice.

@@ -28,7 +28,7 @@ func (e *Engine) dropInstant() {
 
 // recheck notes that rows of a view may have become due.
 func (e *Engine) recheck(v *view) {
-	if g := e.cached; g != nil && g.instant != nil && v.prog.Circuit.Timed() {
+	if g := e.cached; g != nil && g.instant != nil && v.timed {
 		g.instant.maybeDue = append(g.instant.maybeDue, v)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"weir/stream/plan"
 	"weir/stream/state"
 )
 
@@ -79,13 +78,9 @@ func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
 // node.
 func (e *Engine) Lateness(id uint32) (micros int64) {
 	if r := e.rels[id]; r != nil && r.view != nil {
-		plan.Walk(r.view.plan, func(n plan.Node) {
-			if l, ok := n.(*plan.Lateness); ok {
-				micros = l.Micros
-			}
-		})
+		return r.view.lateness
 	}
-	return micros
+	return 0
 }
 
 // CountsLate reports whether a view counts the late rows that it excludes (see ViewResult.LeftOut).

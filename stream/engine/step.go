@@ -47,7 +47,10 @@ func (e *Engine) read(views []*view) map[uint32][]bool {
 				out[r.def.ID] = make([]bool, len(r.types))
 				fallthrough
 			case need != nil:
-				v.prog.Reads(id, out[r.def.ID])
+				need = out[r.def.ID]
+				for _, c := range v.columns[id] {
+					need[c] = true
+				}
 			}
 		}
 	}
