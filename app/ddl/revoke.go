@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -52,11 +53,33 @@ func (d *Runner) mayFollow(view *catalog.Relation, f *catalog.Function) *tx.Reje
 	return d.s.MayOwn(old)
 }
 
+// The price of the checks after a change of privileges, which run up to three times.
+const regrantPasses, regrantLookupWork = 8, 2
+
+// ChargeRegrants charges for Unauthorized and AffectedViews. Those run when the transaction can no
+// longer fail, so it rehearses them.
+func ChargeRegrants(s *writeset.State, changed []uint32) {
+	if len(changed) > 0 && s.Budget.Meters() {
+		s.ChargeCatalog(regrantPasses)
+		unauthorized(s, changed, s.Budget)
+		affectedViews(s, changed, nil, s.Budget)
+	}
+}
+
+func payLookups(budget *batch.Budget, readers *entries.Readers) {
+	budget.Charge(regrantLookupWork*readers.Visited, 0)
+	readers.Visited = 0
+}
+
 // Unauthorized returns the materialized views that must be suspended after the privileges, owners
 // or queries of the changed relations were modified. These are the downstream views whose owners
 // may no longer read their inputs, in dependency order. It reads the state as of the end of the
 // transaction, so a REVOKE followed by a GRANT suspends nothing.
-func Unauthorized(s *writeset.State, changed []uint32) (out []uint32) {
+func Unauthorized(s *writeset.State, changed []uint32) []uint32 {
+	return unauthorized(s, changed, nil)
+}
+
+func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (out []uint32) {
 	if !s.X.Rules.ViewRights || len(changed) == 0 {
 		return nil
 	}
@@ -73,6 +96,7 @@ func Unauthorized(s *writeset.State, changed []uint32) (out []uint32) {
 			if writeset.Refusal(readers.CheckOwner(v)) != nil {
 				out = append(out, v.ID)
 			}
+			payLookups(budget, readers)
 		}
 	}
 	return out
@@ -101,7 +125,13 @@ func downstreamViews(cat *catalog.Catalog, ids []uint32) (out []*catalog.Relatio
 // AffectedViews returns a notice for each view that is affected by privilege changes on the changed
 // relations. stopped lists the results of Unauthorized that were not already suspended for that
 // reason.
-func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notice) {
+func AffectedViews(s *writeset.State, changed, stopped []uint32) []tx.Notice {
+	return affectedViews(s, changed, stopped, nil)
+}
+
+func affectedViews(
+	s *writeset.State, changed, stopped []uint32, budget *batch.Budget,
+) (out []tx.Notice) {
 	if !s.X.Rules.ViewRights || len(changed) == 0 {
 		return nil
 	}
@@ -135,6 +165,7 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notic
 		case slices.ContainsFunc(r.Uses, isAffected), unreadable(readers, r, below):
 			notify(r, "view", "cannot be read any more")
 		}
+		payLookups(budget, readers)
 	}
 	return out
 }

@@ -137,7 +137,8 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	before := d.s.Catalog()
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
-		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before))
+		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
+			d.checkDependencies(before))
 	}
 	if rej == nil && d.s.X.Rules.StrictStatements {
 		rej = checkNewIDs(before.NextID(), d.s.Catalog().NextID())

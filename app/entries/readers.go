@@ -23,10 +23,18 @@ type Readers struct {
 	// ImpliedLate is set from protocol version 3 on, where views read <stream>_late in addition to
 	// <stream>_on_time.
 	ImpliedLate bool
-	// Visited counts the relations whose privileges were looked up.
+	// Visited counts the relations whose privileges were looked up, and the cost of following
+	// their dependencies.
 	Visited int64
 
 	allowed map[plan.Reading]bool
+	refused map[plan.Reading]refusal // views whose inputs may not be read
+}
+
+// refusal is a result of Readers.denied.
+type refusal struct {
+	denied *catalog.Relation
+	err    error
 }
 
 // Check returns a 42501 rejection unless role may read all the relations. The empty role is
@@ -73,7 +81,7 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 	}
 	var visited []plan.Reading
 	if r.allowed == nil {
-		r.allowed = map[plan.Reading]bool{}
+		r.allowed, r.refused = map[plan.Reading]bool{}, map[plan.Reading]refusal{}
 	}
 	for ; len(left) > 0; left = left[1:] {
 		next := left[0]
@@ -87,6 +95,7 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 			for _, v := range visited {
 				delete(r.allowed, v)
 			}
+			r.refused[read] = refusal{denied, err}
 			return denied, err
 		}
 		left = append(left, also...)
@@ -99,6 +108,9 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 func (r *Readers) needs(read plan.Reading) (
 	denied *catalog.Relation, also []plan.Reading, err error,
 ) {
+	if known, ok := r.refused[read]; ok {
+		return known.denied, nil, known.err
+	}
 	id, role := read.Relation, read.By
 	def := r.Catalog.ByID(id)
 	switch {
@@ -141,6 +153,9 @@ func allRowsOf(relations []uint32, role string) []plan.Reading {
 	return out
 }
 
+// dependencyLookups is the number of lookups that a unit of DependencyCost counts as.
+const dependencyLookups = 4
+
 // currentAndPast concatenates the results of inputs for a view's definitions in this state and in
 // Past.
 func (r *Readers) currentAndPast(
@@ -148,6 +163,7 @@ func (r *Readers) currentAndPast(
 ) (out []uint32) {
 	for state := r; state != nil; state = state.Past {
 		if def := state.Catalog.ByID(view); def != nil {
+			r.Visited += dependencyLookups * int64(def.DependencyCost())
 			out = append(out, inputs(state, def)...)
 		}
 	}
@@ -163,6 +179,7 @@ func (r *Readers) named(view *catalog.Relation) []uint32 {
 		if def == nil || def.Kind != catalog.PlainView {
 			continue
 		}
+		r.Visited += 1 + int64(def.DependencyCost())
 		for _, id := range def.Uses {
 			if !indirect[id] {
 				indirect[id], left = true, append(left, id)
@@ -186,6 +203,7 @@ func (r *Readers) isSubstitute(view, in *catalog.Relation) bool {
 	if in.Kind != catalog.Late || !r.ImpliedLate {
 		return in.Kind == catalog.OnTime || in.Kind == catalog.Corrections
 	}
+	r.Visited += int64(view.DependencyCost())
 	return slices.ContainsFunc(view.Inputs, func(id uint32) bool {
 		other := r.Catalog.ByID(id)
 		return other != nil && other.Kind == catalog.OnTime && other.Of == in.Of

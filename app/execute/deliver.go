@@ -244,9 +244,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		}
 		effects = append(effects, e)
 	}
-	if len(defs.Regranted) > 0 {
-		b.s.ChargeCatalog(regrantPasses)
-	}
+	ddl.ChargeRegrants(b.s, defs.Regranted)
 	if rej := dml.CheckDeferred(b.s); rej != nil {
 		return nil, rej
 	}

@@ -6,9 +6,6 @@ import (
 	"weir/stream/catalog"
 )
 
-// regrantPasses is the number of catalog passes charged for the checks after a privilege change.
-const regrantPasses = 8
-
 // stopUnauthorized suspends the views downstream of the changed relations whose owners may no
 // longer read their inputs. It returns those that were not already suspended for that reason.
 func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {

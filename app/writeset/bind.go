@@ -122,7 +122,7 @@ func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
 	return s.Planning(func(m *cost.Meter) {
 		for _, r := range relations {
 			if m.Pay(1); r.Kind == catalog.View {
-				m.PayScan(restartScans * s.Catalog().Len())
+				m.PayScan(restartScans * (s.Catalog().Len() + s.Catalog().DependencyCost()))
 				m.PayCompile(m.Decode(r.Plan))
 			}
 		}

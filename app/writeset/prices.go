@@ -57,7 +57,8 @@ func (s *State) ChargeDefinition(size int) {
 // ChargeCatalog charges for the given number of passes over the catalog.
 func (s *State) ChargeCatalog(times int64) {
 	if s.Budget.Meters() {
-		s.Budget.Charge(times*entryWork*int64(s.Catalog().Entries()), 0)
+		cat := s.Catalog()
+		s.Budget.Charge(times*entryWork*int64(cat.Entries()+cat.DependencyCost()), 0)
 	}
 }
 

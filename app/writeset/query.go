@@ -140,7 +140,9 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	}
 	visited := int64(0)
 	rej := entries.CheckLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
-		visited++
+		if visited++; s.Catalog().ByID(id) != nil {
+			visited += int64(s.Catalog().ByID(id).DependencyCost())
+		}
 		return s.status(id)
 	})
 	if s.X.Rules.CompleteViews {

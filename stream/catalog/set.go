@@ -149,6 +149,7 @@ func (c *Catalog) orderBy(reads func(r *Relation) []uint32) (out []*Relation, ok
 			return
 		}
 		mark[r.ID] = visiting
+		c.scan(1 + r.DependencyCost())
 		visit(c.byID[r.Of])
 		for _, in := range reads(r) {
 			visit(c.byID[in])

@@ -10,7 +10,10 @@ import (
 	"weir/stream/catalog"
 )
 
-var tenants = flag.Int("tenants", 0, "the size of TestSweepOfLargeCatalog; 0 skips it")
+var (
+	tenants = flag.Int("tenants", 0, "the size of TestSweepOfLargeCatalog; 0 skips it")
+	dense   = flag.Int("dense", 0, "the number of its views that read the streams of all tenants")
+)
 
 // tenant defines objects that no kind uses.
 const tenant = `CREATE STREAM zs$I (ts timestamptz, WATERMARK FOR ts AS ts);
@@ -86,6 +89,20 @@ func TestTransactionsDoNotVisitIdleStreamsAndHistories(t *testing.T) {
 	}
 }
 
+// addDenseViews creates n views, each of which reads the streams of the first tenants.
+func (r *run) addDenseViews(t *testing.T, n, tenants int) {
+	var union func(lo, hi int) string
+	union = func(lo, hi int) string {
+		if hi-lo == 1 {
+			return "TABLE zs" + strconv.Itoa(lo)
+		}
+		return "(" + union(lo, (lo+hi)/2) + ") UNION ALL (" + union((lo+hi)/2, hi) + ")"
+	}
+	for i := range n {
+		r.must(t, "CREATE MATERIALIZED VIEW zd"+strconv.Itoa(i)+" AS "+union(0, tenants))
+	}
+}
+
 // TestSweepOfLargeCatalog tries every kind beside thousands of idle objects, both in one
 // transaction and in many. Creating the objects takes a minute, so the kinds share a network.
 func TestSweepOfLargeCatalog(t *testing.T) {
@@ -94,6 +111,7 @@ func TestSweepOfLargeCatalog(t *testing.T) {
 	}
 	r := newRun(t, 1)
 	r.addTenants(t, *tenants)
+	r.addDenseViews(t, *dense, *tenants)
 	first := r.app.Snapshot().Catalog.NextID()
 	for i, k := range allKinds {
 		if uint64(i+1) < *firstSeed {
