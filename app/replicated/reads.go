@@ -11,6 +11,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/plan"
 )
 
@@ -28,7 +29,9 @@ func (s *Snapshot) Query(p plan.Node) (rows *engine.Rows, err error) {
 
 func (s *Snapshot) circuitEnv() engine.Env {
 	env := s.Env()
-	env.Vectorized = nil
+	if env.Vectorized = nil; s.rules.LargeValues {
+		env.Limits = expr.StoredLimits
+	}
 	return env
 }
 

@@ -17,6 +17,12 @@ func timeWeighted(c Call, cols []*value.Vec, weights []int64) (value.Datum, *val
 	}
 	x, at := cols[0], cols[1].Ints
 	last := len(weights) - 1
+	if c.Meter != nil {
+		err := aggregates.CheckTimeSpan(cols[1].Datum(0), cols[1].Datum(last), c.Meter.Limits())
+		if err != nil {
+			return value.Datum{}, err
+		}
+	}
 	all := at[last] - at[0]
 	if all == 0 {
 		return x.Datum(last), nil

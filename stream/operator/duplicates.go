@@ -9,7 +9,9 @@ import (
 
 // ChecksOverflow is false in the blocks of protocol versions 1 and 2, where weights and times wrap
 // around.
-func (c *Context) ChecksOverflow() bool { return c.Metered() || c.Watch != nil }
+func (c *Context) ChecksOverflow() bool {
+	return c.Metered() || c.Watch != nil || c.Env.Limits != nil
+}
 
 // TooManyDuplicates is the panic value of a step that exceeds batch.MaxDuplicates.
 type TooManyDuplicates struct{}

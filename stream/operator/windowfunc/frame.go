@@ -41,7 +41,7 @@ func (u *units) len() int { return len(u.entry) }
 // frame returns the units s <= k < e that unit i sees, before exclusion; s >= e: none. order gives
 // the value of the ORDER BY column of a unit, for RANGE with an offset.
 func (u *units) frame(
-	f *plan.Frame, key OrderKey, i int, order func(unit int) value.Datum,
+	f *plan.Frame, key rangeKey, i int, order func(unit int) value.Datum,
 ) (s, e int) {
 	e = u.len()
 	if f.Start.Kind != plan.UnboundedPreceding {
@@ -54,7 +54,7 @@ func (u *units) frame(
 }
 
 // edge returns the first unit of a frame, or, with end, the first behind it.
-func (u *units) edge(mode plan.FrameMode, b plan.Bound, key OrderKey, i int,
+func (u *units) edge(mode plan.FrameMode, b plan.Bound, key rangeKey, i int,
 	order func(unit int) value.Datum, end bool,
 ) int {
 	groups := len(u.start) - 1
@@ -107,19 +107,34 @@ func moved(i int, b plan.Bound, n int) int {
 
 // beyond reports whether a value lies at or behind the start that a RANGE bound makes from base,
 // or, with end, behind the end.
-func (u *units) beyond(v, base value.Datum, b plan.Bound, key OrderKey, end bool) bool {
+func (u *units) beyond(v, base value.Datum, b plan.Bound, key rangeKey, end bool) bool {
 	if v.IsNull() {
 		return !key.NullsFirst
 	}
-	c := compareShifted(v, base, b.Offset, key.Desc, b.Kind == plan.Following)
+	c := key.compareShifted(v, base, b.Offset, b.Kind == plan.Following)
 	return c > 0 || c == 0 && !end
+}
+
+// rangeKey is the sort key of a RANGE frame.
+type rangeKey struct {
+	OrderKey
+	// overflows is set in the writes and views of protocol versions 1 and 2, where dates beyond the
+	// range of timestamps wrap around.
+	overflows bool
+}
+
+func (w *overWalk) rangeKey() rangeKey {
+	if len(w.o.spec.Keys) == 0 {
+		return rangeKey{}
+	}
+	return rangeKey{w.o.spec.Keys[0], w.ctx.Env.Limits == nil}
 }
 
 // compareShifted compares v, in the direction of an order, with base moved by an offset of at
 // least 0 forward or backward in that direction. A sum beyond the range of its type is beyond
 // every value.
-func compareShifted(v, base, off value.Datum, desc, forward bool) int {
-	add := forward != desc
+func (k rangeKey) compareShifted(v, base, off value.Datum, forward bool) int {
+	add := forward != k.Desc
 	c := 0
 	switch v.Kind.Class() {
 	case value.ClassDecimal:
@@ -129,9 +144,13 @@ func compareShifted(v, base, off value.Datum, desc, forward bool) int {
 	case value.ClassInterval:
 		c = compareInterval(v.V, base.V, off.V, add)
 	default:
-		c = compareInts(v, base, off, add)
+		if v.Kind == value.Date && !k.overflows {
+			c = compareDate(v, base, off.V, add)
+		} else {
+			c = compareInts(v, base, off, add)
+		}
 	}
-	if desc {
+	if k.Desc {
 		return -c
 	}
 	return c
@@ -182,6 +201,25 @@ func compareInterval(v, base, off value.IntervalValue, add bool) int {
 		return over(add)
 	}
 	return v.Cmp(sum)
+}
+
+// compareDate is exact for all dates and offsets. The calendar repeats after 400 years, so whole
+// cycles are set aside, and the rest is within the range of timestamps.
+func compareDate(v, base value.Datum, off value.IntervalValue, add bool) int {
+	if v.Infinite() != 0 || base.Infinite() != 0 {
+		return value.Compare(v, base)
+	}
+	const cycleDays, cycleMonths = 146_097, 4800
+	sign := int64(-1)
+	if add {
+		sign = 1
+	}
+	rest := base.I % cycleDays
+	t, _ := shiftTime(rest*value.MicrosPerDay, value.IntervalValue{Months: off.Months % cycleMonths},
+		add)
+	days := int64(off.Months/cycleMonths)*cycleDays + int64(off.Days)
+	bound := base.I - rest + t/value.MicrosPerDay + sign*days
+	return value.MulInt64(v.I-bound, value.MicrosPerDay).Cmp(value.MulInt64(sign, off.Micros))
 }
 
 func compareInts(v, base, off value.Datum, add bool) int {

@@ -111,7 +111,8 @@ func TestCompareShifted(t *testing.T) {
 		},
 		{iv(3), iv(1), iv(2), false, true, 0},
 	} {
-		if got := compareShifted(c.v, c.base, c.off, c.desc, c.forward); got != c.want {
+		key := rangeKey{OrderKey: OrderKey{Desc: c.desc}}
+		if got := key.compareShifted(c.v, c.base, c.off, c.forward); got != c.want {
 			t.Errorf("case %d: %d, want %d", i, got, c.want)
 		}
 	}

@@ -229,11 +229,7 @@ func (v *overEval) runAggregate(c int) {
 }
 
 func (v *overEval) frame(call *OverCall, i int) (from, to int) {
-	var key OrderKey
-	if len(v.w.o.spec.Keys) > 0 {
-		key = v.w.o.spec.Keys[0]
-	}
-	return v.u.frame(&call.Frame, key, i, v.orderDatum)
+	return v.u.frame(&call.Frame, v.w.rangeKey(), i, v.orderDatum)
 }
 
 // slider is an accumulator over units from..to-1.

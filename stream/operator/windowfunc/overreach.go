@@ -146,7 +146,7 @@ func (s *strider) spans(e *overEntry) bool {
 		return base.IsNull() && v.IsNull()
 	}
 	for _, off := range s.r.spans {
-		c := compareShifted(v, base, off, s.w.o.spec.Keys[0].Desc, ahead)
+		c := s.w.rangeKey().compareShifted(v, base, off, ahead)
 		if ahead && c <= 0 || !ahead && c >= 0 {
 			return true
 		}
