@@ -49,6 +49,22 @@ func TestProveAncestor(t *testing.T) {
 	if err := f.proveAncestor(ctx, &forged, newest); !refusedWith(err, "55000") {
 		t.Errorf("a forged header: %v", err)
 	}
+
+	later, err := New(Options{Root: newest.Root(), Nodes: nodes, Dir: t.TempDir(), Log: log})
+	if err == nil {
+		err = later.step(ctx)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for root, f := range map[string]*Follower{"earlier": f, "later": later} {
+		if err := f.CheckFollowed(ctx, &past.Header); err != nil {
+			t.Errorf("%s root: %v", root, err)
+		}
+		if f.CheckFollowed(ctx, &forged.Header) == nil {
+			t.Errorf("%s root: a forged header is on the followed chain", root)
+		}
+	}
 }
 
 func TestClaimOfPruningDoesNotReviveRetiredValidators(t *testing.T) {
