@@ -20,10 +20,10 @@ import (
 // The requests that Debezium sends when it first starts, as recorded by TestDebeziumEngine. To
 // record them again:
 //
-//	go test ./node -run TestDebezium -debezium 5m -record
+//	go test ./node -run TestDebezium -debezium 5m -debezium.record
 const debeziumRecord = "testdata/replication/debezium.json"
 
-var recording = flag.Bool("record", false, "record what Debezium sends, and what the answers are")
+var recording = flag.Bool("debezium.record", false, "record the requests and their answers")
 
 // request is a statement as the client sent it.
 type request struct {

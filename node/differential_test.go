@@ -18,7 +18,9 @@ import (
 	"weir/app/protocol"
 	"weir/node"
 	"weir/node/nodetest"
+	"weir/stream/sql"
 	"weir/stream/streamtest/postgres"
+	"weir/testnet/abcisim"
 	"weir/testnet/sqldiff"
 )
 
@@ -40,7 +42,7 @@ func newestVersion(g *auth.Genesis) {
 // named after its symptom.
 func TestScriptsEqualPostgres(t *testing.T) {
 	reference := referenceDatabase(t)
-	tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+	tester := newProvingTester(t, reference)
 	files, err := filepath.Glob("testdata/differential/*.sql")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no scripts: ", err)
@@ -61,7 +63,7 @@ func TestScriptsEqualPostgres(t *testing.T) {
 // TestCombinationsEqualPostgres passes each type through each construct and function.
 func TestCombinationsEqualPostgres(t *testing.T) {
 	reference := referenceDatabase(t)
-	tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+	tester := newProvingTester(t, reference)
 	files, err := filepath.Glob("testdata/combinations/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no combinations: ", err)
@@ -119,7 +121,7 @@ func TestSearchPrograms(t *testing.T) {
 		// The store is in memory and keeps every block, so each network runs only some programs.
 		first := seed
 		t.Run(fmt.Sprint("from ", seed), func(t *testing.T) {
-			tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+			tester := newProvingTester(t, reference)
 			if report != nil {
 				tester.Continue(report)
 			}
@@ -156,6 +158,22 @@ func referenceDatabase(t *testing.T) string {
 		t.Skipf("PostgreSQL has no locale C.UTF-8: %v", err)
 	}
 	return "host=" + server.Dir + " user=weir dbname=reference"
+}
+
+// newProvingTester starts Weir without consensus, and also verifies a proof of each query.
+func newProvingTester(t *testing.T, reference string) *sqldiff.Tester {
+	address, a := node.ServeApplication(t, newestVersion)
+	tester, proofs := newTester(t, address, reference), 0
+	o := sql.Options{Role: "weir", Path: []string{"p"}, Schemas: true, Features: sql.AllFeatures()}
+	tester.ProveWith(func(text string) error {
+		proven, err := abcisim.CheckProof(a.Snapshot(), text, o)
+		if proven {
+			proofs++
+		}
+		return err
+	})
+	t.Cleanup(func() { t.Logf("%d queries proven", proofs) })
+	return tester
 }
 
 func newTester(t *testing.T, address, reference string) *sqldiff.Tester {

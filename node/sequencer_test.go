@@ -73,6 +73,13 @@ func (*sequencer) CatchingUp() bool { return false }
 // memory and with a sequencer in place of CometBFT. It returns the address.
 func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	t.Helper()
+	address, _ := ServeApplication(t, found)
+	return address
+}
+
+// ServeApplication is like ServeWithoutConsensus, and also returns the application.
+func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App) {
+	t.Helper()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -90,7 +97,7 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	found(&genesis)
 	state, err := json.Marshal(genesis)
 	must(err)
-	ctx, hub, domain := t.Context(), submit.NewHub(), tx.Domain{ChainID: "test"}
+	ctx, hub, domain := t.Context(), submit.NewHub(), tx.Domain{ChainID: "sim"}
 	count := newNodeMetrics()
 	a, err := app.New(app.Config{
 		Domain: domain, Store: store.NewMemory(), OnCommit: count.committed(hub), Wants: hub.Waits,
@@ -118,5 +125,5 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	must(err)
 	go func() { _ = srv.Serve(ln) }()
 	t.Cleanup(func() { _ = srv.Shutdown(ctx) })
-	return ln.Addr().String()
+	return ln.Addr().String(), a
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"weir/app"
@@ -12,6 +13,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
 	"weir/node/evidence"
 	"weir/stream/engine"
 	"weir/stream/sql"
@@ -76,37 +78,64 @@ func unprovable(err error, notices []app.Notice) bool {
 	return errors.As(err, &e) && e.SQLState == "0A000"
 }
 
-// prove builds a proof of the first node's result under a header that it signs itself. It fails the
-// test unless verification yields the same rows in the same order.
+// prove fails the test unless a proof yields the first node's result.
 func (x *Script) prove(text string, res *engine.Rows, notices []app.Notice) {
 	x.t.Helper()
 	snap := x.nodes[0].app.Snapshot()
-	e, err := evidence.Of(snap, queryAs(x.t, snap, text, x.reading()), text)
-	if unprovable(err, notices) {
-		return
-	}
-	if err != nil {
+	err := checkProof(snap, queryAs(x.t, snap, text, x.reading()), text, res)
+	if err != nil && !unprovable(err, notices) {
 		x.t.Errorf("%s: %v", text, err)
-		return
+	}
+}
+
+// CheckProof returns an error if a proof of a query does not yield the node's result. proven is
+// false for other statements, and for queries that fail or cannot be proven.
+func CheckProof(snap *app.Snapshot, text string, o sql.Options) (proven bool, err error) {
+	raws, err := sql.Parse(text)
+	if err != nil || len(raws) != 1 {
+		return false, nil
+	}
+	st, err := sql.Bind(raws[0], snap.Catalog, o)
+	query, ok := st.(*sql.Select)
+	if err != nil || !ok {
+		return false, nil
+	}
+	res, err := snap.Query(query.Plan)
+	if err != nil {
+		return false, nil
+	}
+	err = checkProof(snap, query, text, res)
+	// A file lacks the relations of an unused WITH query, so weir prove refuses it.
+	unused := refusal.CodeOf(err) == refusal.SQL && strings.Contains(err.Error(), "42P01") &&
+		strings.Contains(text, "WITH ")
+	if unused || unprovable(err, nil) {
+		return false, nil
+	}
+	return true, err
+}
+
+// checkProof builds a proof under a header that it signs itself. Verification must yield the rows
+// of res in the same order.
+func checkProof(snap *app.Snapshot, query *sql.Select, text string, res *engine.Rows) error {
+	e, err := evidence.Of(snap, query, text)
+	if err != nil {
+		return err
 	}
 	s := newSigner()
 	e.ChainID, e.Chain.Final = "sim", s.sign(snap)
 	file, err := verify.Build(e)
 	if err != nil {
-		x.t.Errorf("%s: %v", text, err)
-		return
+		return err
 	}
 	rep, err := verify.Verify(file, s.root(), verify.Options{})
 	if err != nil {
-		x.t.Errorf("%s: %v", text, err)
-		return
+		return err
 	}
 	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(visibleRows(res)); got != want {
-		x.t.Errorf("%s: the proof yields %s, the node returned %s", text, got, want)
+		return fmt.Errorf("the proof yields %s, the node returned %s", got, want)
 	}
-	if _, err := verdict.VerifyWithRoot(file, s.root(), verify.Options{}); err != nil {
-		x.t.Errorf("%s: %v", text, err)
-	}
+	_, err = verdict.VerifyWithRoot(file, s.root(), verify.Options{})
+	return err
 }
 
 func queryAs(t *testing.T, snap *app.Snapshot, text string, o sql.Options) *sql.Select {

@@ -136,7 +136,7 @@ func (c *Combinations) try(ctx context.Context, r *run, sql string, f flags) err
 	c.count(weir, postgres)
 	err := r.outcome(ctx, f, weir, postgres)
 	if err == nil && weir.err == nil {
-		err = r.checkDeparsed(ctx, sql, postgres)
+		err = errors.Join(r.checkDeparsed(ctx, sql, postgres), r.checkProof(sql, weir))
 	}
 	if d, ok := errors.AsType[*Difference](err); ok {
 		d.Program, c.Differences, err = []string{sql}, append(c.Differences, d), nil

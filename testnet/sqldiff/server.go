@@ -18,6 +18,7 @@ type server struct {
 	*pgconn.PgConn
 	statements map[string]bool             // names of the prepared statements
 	restore    func(context.Context) error // see RestoreWith
+	prove      func(sql string) error      // see ProveWith
 }
 
 // result is the response to a statement.

@@ -100,6 +100,11 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 	if err := r.outcome(ctx, f, weir, postgres); err != nil {
 		return false, err
 	}
+	if len(req.params) == 0 {
+		if err := r.checkProof(req.sql, weir); err != nil {
+			return false, err
+		}
+	}
 	accepted = weir.err == nil && postgres.err == nil
 	if a, b := r.weir.TxStatus(), r.postgres.TxStatus(); a != b {
 		return false, differ(fmt.Sprintf("transaction status %c, not %c", a, b), weir, postgres)
