@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
+	"weir/testnet"
 )
 
 // TestUpMovesItsNetwork starts a network of the first release with the current binary. The network
@@ -23,6 +24,10 @@ func TestUpMovesItsNetwork(t *testing.T) {
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
 	run(t, today, "testnet", "down", "--dir", n.Dir)
 	run(t, today, "testnet", "up", "--dir", n.Dir)
-	wait(t, n, 2)
-	agree(t, n)
+	restarted, err := testnet.Open(n.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wait(t, restarted, 2)
+	agree(t, restarted)
 }
