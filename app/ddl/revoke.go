@@ -57,7 +57,7 @@ func (d *Runner) mayFollow(view *catalog.Relation, f *catalog.Function) *tx.Reje
 const regrantPasses, regrantLookupWork = 8, 2
 
 // ChargeRegrants charges for Unauthorized and AffectedViews. Those run when the transaction can no
-// longer fail, so it rehearses them.
+// longer fail, so this measures their cost in a dry run.
 func ChargeRegrants(s *writeset.State, changed []uint32) {
 	if len(changed) > 0 && s.Budget.Meters() {
 		s.ChargeCatalog(regrantPasses)

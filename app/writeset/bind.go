@@ -120,9 +120,13 @@ func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
 		return nil
 	}
 	return s.Planning(func(m *cost.Meter) {
+		size := 0 // computed only if a view pays for the pass over the catalog
 		for _, r := range relations {
 			if m.Pay(1); r.Kind == catalog.View {
-				m.PayScan(restartScans * (s.Catalog().Len() + s.Catalog().DependencyCost()))
+				if size == 0 {
+					size = s.Catalog().Len() + s.Catalog().DependencyCost()
+				}
+				m.PayScan(restartScans * size)
 				m.PayCompile(m.Decode(r.Plan))
 			}
 		}

@@ -2,7 +2,6 @@ package compile
 
 import (
 	"fmt"
-	"slices"
 
 	"weir/stream/batch"
 	"weir/stream/circuit"
@@ -70,19 +69,6 @@ func compile(root plan.Node, c compiler) (*Program, error) {
 		}
 	}
 	return p, nil
-}
-
-// Columns returns, for each input, the columns that the circuit reads.
-func (p *Program) Columns() map[uint32][]int {
-	out := map[uint32][]int{}
-	for _, n := range p.Circuit.Nodes {
-		if n.Relation != 0 {
-			all := slices.Concat(out[n.Relation], n.Op.(*operator.Source).Columns)
-			slices.Sort(all)
-			out[n.Relation] = slices.Compact(all)
-		}
-	}
-	return out
 }
 
 func contains(ids []uint32, id uint32) bool {

@@ -63,10 +63,9 @@ type view struct {
 	next    bool                // it is the successor of a view: see input
 
 	// These are computed once, since no budget pays for walking the plan again.
-	retracts bool             // its plan has a plan.Retract
-	timed    bool             // see circuit.Circuit.Timed
-	lateness int64            // see Engine.Lateness
-	columns  map[uint32][]int // see compile.Program.Columns
+	retracts bool  // its plan has a plan.Retract
+	timed    bool  // see circuit.Circuit.Timed
+	lateness int64 // see Engine.Lateness
 }
 
 // New returns an engine without relations.
@@ -170,8 +169,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	}
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
-	v.uses, v.retracts = usesOf(p), retracts(p)
-	v.timed, v.columns = prog.Circuit.Timed(), prog.Columns()
+	v.uses, v.retracts, v.timed = usesOf(p), retracts(p), prog.Circuit.Timed()
 	plan.Walk(p, func(n plan.Node) {
 		v.admits = v.admits || plan.AdmitsLateRows(n)
 		if l, ok := n.(*plan.Lateness); ok {

@@ -48,7 +48,7 @@ func (e *Engine) read(views []*view) map[uint32][]bool {
 				fallthrough
 			case need != nil:
 				need = out[r.def.ID]
-				for _, c := range v.columns[id] {
+				for _, c := range v.uses[id].columns {
 					need[c] = true
 				}
 			}

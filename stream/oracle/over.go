@@ -65,7 +65,7 @@ func newPartition(n *plan.Over, rows [][]value.Datum, limits *fn.Limits) *partit
 	return p
 }
 
-// positions returns those of the rows that a call does not ignore.
+// positions returns the indexes of the rows that a call does not ignore.
 func (p *partition) positions(call int) []int {
 	if c := p.n.Calls[call]; p.counted[call] == nil {
 		p.counted[call] = []int{}
