@@ -172,6 +172,10 @@ func newProvingTester(t *testing.T, reference string) *sqldiff.Tester {
 		}
 		return err
 	})
+	err := tester.RunScript(t.Context(), "CREATE TABLE t (n int);\nSELECT n FROM t;\n")
+	if err != nil || proofs == 0 {
+		t.Fatal("a simple query was not proven: ", err)
+	}
 	t.Cleanup(func() { t.Logf("%d queries proven", proofs) })
 	return tester
 }
