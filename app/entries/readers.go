@@ -1,6 +1,7 @@
 package entries
 
 import (
+	"encoding/binary"
 	"slices"
 	"strconv"
 
@@ -29,6 +30,8 @@ type Readers struct {
 
 	allowed map[plan.Reading]bool
 	refused map[plan.Reading]refusal // views whose inputs may not be read
+	owners  map[uint32]error         // results of CheckOwner for plain views
+	reached map[string][]uint32      // results of indirectInputs, by the ids of the plain views
 }
 
 // refusal is a result of Readers.denied.
@@ -59,17 +62,34 @@ func (r *Readers) Check(role string, relations []plan.Reading) error {
 // CheckOwner returns a 42501 rejection unless the owner of a materialized view may read its inputs,
 // and likewise the owner of each plain view that its query uses.
 func (r *Readers) CheckOwner(view *catalog.Relation) error {
-	var needed []plan.Reading
-	seen := map[uint32]bool{}
-	for left := []*catalog.Relation{view}; len(left) > 0; left = left[1:] {
-		for _, id := range r.named(left[0]) {
-			needed = append(needed, plan.Reading{Relation: id, By: left[0].Owner})
-			if in := r.Catalog.ByID(id); in != nil && in.Kind == catalog.PlainView && !seen[id] {
-				seen[id], left = true, append(left, in)
-			}
+	if err := r.Check("", allRowsOf(r.named(view), view.Owner)); err != nil {
+		return err
+	}
+	if r.owners == nil {
+		r.owners = map[uint32]error{}
+	}
+	for _, used := range r.plainViews(view) {
+		err, checked := r.owners[used.ID]
+		if !checked {
+			r.owners[used.ID] = nil // DDL rejects cycles, but a stack overflow could not be recovered
+			err = r.CheckOwner(used)
+			r.owners[used.ID] = err
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return r.Check("", needed)
+	return nil
+}
+
+// plainViews returns the plain views among the uses of a view.
+func (r *Readers) plainViews(view *catalog.Relation) (out []*catalog.Relation) {
+	for _, id := range view.Uses {
+		if def := r.Catalog.ByID(id); def != nil && def.Kind == catalog.PlainView {
+			out = append(out, def)
+		}
+	}
+	return out
 }
 
 // denied returns a relation on which the reading role lacks a required SELECT privilege, or nil.
@@ -173,28 +193,54 @@ func (r *Readers) currentAndPast(
 // named returns the relations that a view's query names directly. The Inputs of a materialized view
 // include relations read through plain views; those count only if they are also in Uses.
 func (r *Readers) named(view *catalog.Relation) []uint32 {
-	indirect := map[uint32]bool{}
-	for left := slices.Clone(view.Uses); len(left) > 0 && len(view.Inputs) > 0; left = left[1:] {
-		def := r.Catalog.ByID(left[0])
-		if def == nil || def.Kind != catalog.PlainView {
-			continue
-		}
-		r.Visited += 1 + int64(def.DependencyCost())
-		for _, id := range def.Uses {
-			if !indirect[id] {
-				indirect[id], left = true, append(left, id)
-			}
-		}
+	reached := r.indirectInputs(view)
+	indirect := func(id uint32) bool {
+		_, found := slices.BinarySearch(reached, id)
+		return found
 	}
 	out := slices.Clone(view.Uses)
 	for _, id := range view.Inputs {
 		// A view that excludes late rows reads <stream>_on_time and <stream>_late where its query names
 		// the stream.
 		in := r.Catalog.ByID(id)
-		if !indirect[id] && (in == nil || !indirect[in.Of] || !r.isSubstitute(view, in)) {
+		if !indirect(id) && (in == nil || !indirect(in.Of) || !r.isSubstitute(view, in)) {
 			out = append(out, id)
 		}
 	}
+	return out
+}
+
+// indirectInputs returns the sorted ids that a materialized view reaches through plain views.
+func (r *Readers) indirectInputs(view *catalog.Relation) []uint32 {
+	if len(view.Inputs) == 0 {
+		return nil
+	}
+	left := r.plainViews(view)
+	var key []byte
+	for _, def := range left {
+		key = binary.BigEndian.AppendUint32(key, def.ID)
+	}
+	out, known := r.reached[string(key)]
+	if known || len(left) == 0 {
+		return out
+	}
+	for seen := map[uint32]bool{}; len(left) > 0; left = left[1:] {
+		r.Visited += 1 + int64(left[0].DependencyCost())
+		for _, id := range left[0].Uses {
+			if seen[id] {
+				continue
+			}
+			seen[id], out = true, append(out, id)
+			if def := r.Catalog.ByID(id); def != nil && def.Kind == catalog.PlainView {
+				left = append(left, def)
+			}
+		}
+	}
+	if r.reached == nil {
+		r.reached = map[string][]uint32{}
+	}
+	slices.Sort(out)
+	r.reached[string(key)] = out
 	return out
 }
 

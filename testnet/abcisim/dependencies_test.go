@@ -39,6 +39,40 @@ func TestLimitOfDependencies(t *testing.T) {
 	x.MustExec("DROP VIEW v0_0; CREATE MATERIALIZED VIEW more AS " + union)
 }
 
+func TestViewsOverSharedPlainViewsDoNotPreventARevoke(t *testing.T) {
+	x := NewScript(t, "orgs=(alpha, beta)")
+	x.Block(nil)
+	x.KeepOneNode()
+	x.SkipChecks = true
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (n int)")
+	x.SignAs("beta")
+	x.execNumbered(200, "CREATE TYPE e# AS ENUM ('a')")
+	condition, union := "true", "TABLE p0"
+	for i := range 200 {
+		condition += fmt.Sprintf(" AND NULL::e%d IS NULL", i)
+	}
+	for i := 1; i < 40; i++ {
+		union += fmt.Sprint(" UNION ALL TABLE p", i)
+	}
+	x.execNumbered(40, "CREATE VIEW p# AS SELECT n FROM alpha.t WHERE "+condition)
+	x.MustExec("CREATE VIEW hub AS " + union)
+	for i := range 120 {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW m%d AS TABLE hub", i))
+	}
+	for _, step := range []struct{ change, want string }{
+		{"GRANT SELECT ON t TO beta; REVOKE SELECT ON t FROM PUBLIC", "4242"},
+		{"REVOKE SELECT ON t FROM beta", "suspended"},
+	} {
+		x.SignAs("alpha")
+		x.MustExec(step.change)
+		x.SignAs("beta")
+		for _, view := range []string{"m0", "m119"} {
+			x.expect(x.Query("SELECT count(*) + 4242 FROM "+view), step.want)
+		}
+	}
+}
+
 func TestSuspendedViewsDoNotSlowARestart(t *testing.T) {
 	x := NewScript(t, "orgs=(alpha, beta) checkpoint_blocks=1")
 	x.Block(nil)
