@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
@@ -60,8 +59,7 @@ func MoveInternalPorts(dir string) (Ports, error) {
 	if from.taken() == 0 {
 		return from, nil
 	}
-	// From a random base, because networks that start together race for the first free ports.
-	to, err := FreePortsFrom(searchFrom+PortStep*rand.IntN(800), 1)
+	to, err := RandomPorts(1)
 	if err != nil {
 		return from, err
 	}

@@ -2,6 +2,7 @@ package testnet
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"time"
 )
@@ -55,6 +56,12 @@ func FreePorts(n int) (Ports, error) {
 		return p, nil
 	}
 	return FreePortsFrom(searchFrom, n)
+}
+
+// RandomPorts returns free ports for n nodes from a random base. Another network could take the
+// first free ones before a node has started, or while it is down.
+func RandomPorts(n int) (Ports, error) {
+	return FreePortsFrom(searchFrom+PortStep*rand.IntN(800), n)
 }
 
 // ChoosePorts returns the ports for n nodes from base on, or FreePorts if base is 0.

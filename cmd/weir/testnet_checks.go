@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"math/rand/v2"
 	"os"
 
 	"weir/consensus"
@@ -22,10 +21,9 @@ func fourValidators(dir, command string, protocol uint32) testnet.Options {
 	}
 }
 
-// createTested creates a network, in a temporary directory if o names none. Its ports are random,
-// because another run could take the first free ones while a node is down.
+// createTested creates a network, in a temporary directory if o names none.
 func createTested(o testnet.Options) (_ *testnet.Network, err error) {
-	o.Ports, err = testnet.FreePortsFrom(21_000+40*rand.IntN(200), o.Nodes)
+	o.Ports, err = testnet.RandomPorts(o.Nodes)
 	if err == nil && o.Dir == "" {
 		o.Dir, err = os.MkdirTemp("", "weir-"+o.ChainID)
 	}

@@ -83,7 +83,7 @@ func Churn(ctx context.Context, cfg ChurnConfig) (res *ChurnResult, err error) {
 	if err := checkMemory(); err != nil {
 		return nil, err
 	}
-	ports, err := testnet.FreePorts(testnet.MaxNodes)
+	ports, err := testnet.RandomPorts(testnet.MaxNodes)
 	if err != nil {
 		return nil, err
 	}

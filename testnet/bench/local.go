@@ -26,7 +26,7 @@ func temporary(
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	ports, err := testnet.FreePorts(nodes + 1)
+	ports, err := testnet.RandomPorts(nodes + 1)
 	if err != nil {
 		return err
 	}
