@@ -53,6 +53,8 @@ type fetch struct {
 	// requested has a chunkRequest for each awaited response. CometBFT takes the first chunk from
 	// anyone, so even a rejected peer could keep ahead of the one that was asked.
 	requested sync.Map
+
+	availability availability
 }
 
 type chunkRequest struct {
@@ -114,6 +116,11 @@ func (r *fetchReactor) Receive(e p2p.Envelope) {
 	switch m := e.Message.(type) {
 	case *ssproto.SnapshotsResponse:
 		r.fetch.offered.Store(true)
+		if r.fetch.restores(m.Height, m.Format) {
+			r.fetch.availability.current.Store(true)
+		} else {
+			r.fetch.availability.other.Store(true)
+		}
 		e.Src = &fetchPeer{e.Src, r.fetch}
 		offer := *m
 		offer.Metadata = binary.BigEndian.AppendUint64(slices.Clip(m.Metadata), r.fetch.round.Load())
@@ -123,7 +130,11 @@ func (r *fetchReactor) Receive(e p2p.Envelope) {
 		if _, ok := r.fetch.requested.LoadAndDelete(chunkRequest{e.Src.ID(), request}); !ok {
 			return
 		}
-		if r.fetch.chunks != nil && !m.Missing && r.fetch.restores(m.Height, m.Format) {
+		if m.Missing || !r.fetch.restores(m.Height, m.Format) {
+			break
+		}
+		r.fetch.availability.current.Store(true)
+		if r.fetch.chunks != nil {
 			r.fetch.chunks.Keep(m.Index, m.Chunk)
 		}
 	}
@@ -150,13 +161,18 @@ func (p *fetchPeer) Send(e p2p.Envelope) bool {
 		p.fetch.requested.Store(chunkRequest{p.ID(), *m}, true)
 		return p.Peer.Send(e)
 	}
-	go p.fetch.to.Receive(p2p.Envelope{
-		ChannelID: e.ChannelID, Src: self{},
+	go p.fetch.deliver(m, chunk)
+	return true
+}
+
+// deliver answers a request of CometBFT locally.
+func (f *fetch) deliver(m *ssproto.ChunkRequest, chunk []byte) {
+	f.to.Receive(p2p.Envelope{
+		ChannelID: statesync.ChunkChannel, Src: self{},
 		Message: &ssproto.ChunkResponse{
 			Height: m.Height, Format: m.Format, Index: m.Index, Chunk: chunk,
 		},
 	})
-	return true
 }
 
 // self is the sender of what is here. It has no id, so nobody is banned should it be wrong.
@@ -222,6 +238,11 @@ func (a *fetchApp) OfferSnapshot(ctx context.Context, r *abci.RequestOfferSnapsh
 func (a *fetchApp) ApplySnapshotChunk(ctx context.Context, r *abci.RequestApplySnapshotChunk) (
 	*abci.ResponseApplySnapshotChunk, error,
 ) {
+	if abandons(r) {
+		return &abci.ResponseApplySnapshotChunk{
+			Result: abci.ResponseApplySnapshotChunk_REJECT_SNAPSHOT,
+		}, nil
+	}
 	resp, err := a.Application.ApplySnapshotChunk(ctx, r)
 	if err == nil && resp.Result == abci.ResponseApplySnapshotChunk_ACCEPT {
 		a.fetch.applied.Store(r.Index + 1)

@@ -103,7 +103,7 @@ func TestFetch(t *testing.T) {
 		m.Format != 1 || m.Index != 2 || !bytes.Equal(m.Chunk, []byte{2, 1}) {
 		t.Errorf("the answer is %+v", e)
 	}
-	third := &abci.RequestApplySnapshotChunk{Index: 2}
+	third := &abci.RequestApplySnapshotChunk{Index: 2, Chunk: m.Chunk}
 	if _, err := app.ApplySnapshotChunk(t.Context(), third); err != nil {
 		t.Fatal(err)
 	}

@@ -31,8 +31,8 @@ type joining struct {
 	begin   time.Time
 }
 
-// watch logs what the join is waiting for, and falls back on block sync if no peer offers a
-// snapshot.
+// watch logs what the join is waiting for, abandons a snapshot that the peers have withdrawn, and
+// falls back on block sync if no peer offers any.
 func (j *joining) watch() {
 	logged, when := "", time.Time{}
 	for !j.fetch.ended.Load() {
@@ -48,6 +48,7 @@ func (j *joining) watch() {
 		if j.node.Switch().Peers().Size() == 0 { // without peers there can be no offer
 			j.begin = time.Now()
 		}
+		j.fetch.pollOffers(j.node.Switch())
 		moved := time.Unix(0, j.fetch.moved.Load())
 		if j.fetch.offered.Load() && time.Since(moved) > joinStallTimeout &&
 			j.headers.WaitingFor() == "" {
