@@ -93,7 +93,8 @@ func (p *process) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBloc
 }
 
 // blocksPerTick paces a sole validator. Its blocks take no virtual time, so the clock would stand
-// still for as long as it has a backfill or a training to continue.
+// still for as long as it has a backfill or a training to continue. That includes a process that
+// has lost power, which runs until the end of the tick.
 const blocksPerTick = 4
 
 func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.ResponseCommit, error) {
@@ -103,7 +104,7 @@ func (p *process) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Resp
 	if p.executing.acknowledged = p.remains == nil; err == nil && powered {
 		p.committed = append(p.committed, p.executing)
 	}
-	if m := p.started.Load(); m != nil && len(p.committed) >= blocksPerTick {
+	if m := p.started.Load(); m != nil && (!powered || len(p.committed) >= blocksPerTick) {
 		m.DelayNextHeight(time.Second)
 	}
 	return response, err

@@ -67,6 +67,13 @@ func TestClusterReplaysASeed(t *testing.T) {
 	}
 }
 
+// In this seed, the only remaining validator loses power during a long training.
+func TestClusterClockAdvancesAfterASoleValidatorLosesPower(t *testing.T) {
+	if _, err := spawnCluster(t, 60443, ""); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestClusterFindsPlantedBugs(t *testing.T) {
 	for bug, want := range map[string]string{droppedSync: "restart", twoTwins: "fork"} {
 		if _, err := spawnCluster(t, 2, bug); err == nil || !strings.Contains(err.Error(), want) {
