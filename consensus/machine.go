@@ -120,7 +120,10 @@ func (m *Machine) DelayNextHeight(d time.Duration) {
 }
 
 // Stop ends the state machine. It leaves the stores open, which are in memory.
-func (m *Machine) Stop() error { return m.node.ConsensusReactor().Stop() }
+func (m *Machine) Stop() error {
+	defer m.closeWAL()
+	return m.node.ConsensusReactor().Stop()
+}
 
 // Round returns the height and round that the machine is deciding.
 func (m *Machine) Round() (int64, int32) {

@@ -15,6 +15,7 @@ import (
 	cmtdb "github.com/cometbft/cometbft-db"
 	abci "github.com/cometbft/cometbft/abci/types"
 	cfg "github.com/cometbft/cometbft/config"
+	cs "github.com/cometbft/cometbft/consensus"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/proxy"
@@ -81,6 +82,7 @@ type Node struct {
 	pool   *gossip.Pool
 	index  *readindex.Reactor
 	relay  *relay.Reactor
+	wal    cs.WAL
 	fetch  fetch
 	copied map[string]cometDB // those of storeNames
 	opened []cmtdb.DB
@@ -116,6 +118,7 @@ func build(
 	defer func() {
 		if err != nil { // CometBFT leaves them open
 			n.remote.close()
+			n.closeWAL()
 			for _, db := range n.opened {
 				err = errors.Join(err, db.Close())
 			}
@@ -325,6 +328,7 @@ func (n *Node) Stop() error {
 		return fmt.Errorf("consensus: stop: %w", err)
 	}
 	n.node.Wait()
+	n.closeWAL()
 	return n.trust.Close()
 }
 

@@ -88,7 +88,8 @@ func markedHeight(record []byte) int64 {
 	return marker.Height
 }
 
-// prepareWAL repairs the WAL of a node that has finished the ABCI handshake, but has not started.
+// prepareWAL repairs and opens the WAL of a node that has finished the ABCI handshake, but has not
+// started.
 func (n *Node) prepareWAL(log *slog.Logger) error {
 	st, err := n.states.Load()
 	if err != nil {
@@ -98,11 +99,22 @@ func (n *Node) prepareWAL(log *slog.Logger) error {
 	if err := repairWAL(head, st.LastBlockHeight, log); err != nil {
 		return err
 	}
-	precommits, err := ownPrecommits(head, round.Height)
+	votes, err := loggedVotes(head, round.Height)
 	if err != nil {
 		return err
 	}
-	return claimQuorums(round.Votes, precommits)
+	if err := claimQuorums(round.Votes, votes); err != nil {
+		return err
+	}
+	n.wal, err = installWAL(n.book.view.state.(*cs.State), head)
+	return err
+}
+
+// closeWAL closes the WAL if consensus has not done so, as when the node stops during block sync.
+func (n *Node) closeWAL() {
+	if n.wal != nil {
+		_ = n.wal.Stop() // it fails only if it has stopped already
+	}
 }
 
 // repairWAL lets CometBFT replay the records that follow the last committed height, and those that
