@@ -154,6 +154,9 @@ func (c *cluster) advance() error {
 }
 
 func (c *cluster) runFaults() error {
+	if c.bug == replays {
+		return c.runReplays()
+	}
 	if c.heal(); c.bug == twoTwins {
 		for _, r := range c.replicas[3:] {
 			r.side = 1
