@@ -37,7 +37,7 @@ func TestCluster(t *testing.T) {
 	if bug, child := os.LookupEnv(clusterEnv); child {
 		runClusterAndExit(t, bug)
 	}
-	sums, first := map[string]int{}, cmp.Or(*seed, 4) // seeds 4 to 6 have every kind of event
+	sums, first := map[string]int{}, cmp.Or(*seed, 3) // seeds 3 to 5 have every kind of event
 	for s := first; s < first+*clusters; s++ {
 		t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
 			outcome, err := spawnCluster(t, s, "")
