@@ -50,13 +50,11 @@ func RepairSigning(home string) error {
 		return err
 	}
 	above := signedAbove(chain.blocks, s.Address(), last.Height, allHeights)
-	empty := chain.blocks.Height() == 0
 	if err := chain.Close(); err != nil {
 		return err
 	}
-	if empty && last.Height == 0 { // a validator that rejoins starts with a new log
-		return errors.New("consensus: the consensus log has no signature, and the node has no blocks" +
-			" to show that it has never signed")
+	if isNewWAL(c.Consensus.WalFile()) { // as at a validator that is rejoining
+		return errors.New("consensus: the consensus log is empty, and does not show what was signed last")
 	}
 	if above > 0 && c.PrivValidatorListenAddr == "" { // a remote signer may have served another node
 		return fmt.Errorf("consensus: the consensus log ends at height %d, but the validator has"+

@@ -7,7 +7,7 @@ import (
 )
 
 // A validator that rejoins has lost the log of what it signed before.
-func TestSigningStateIsNotResetFromTheEmptyLogOfANodeWithoutBlocks(t *testing.T) {
+func TestSigningStateIsNotResetFromAnEmptyLog(t *testing.T) {
 	homes, err := InitNetwork(memoryDir(t), 4, freePorts(t, 4), []byte(`{}`), "empty")
 	if err != nil {
 		t.Fatal(err)
@@ -19,7 +19,7 @@ func TestSigningStateIsNotResetFromTheEmptyLogOfANodeWithoutBlocks(t *testing.T)
 	if err := os.WriteFile(n.node.Config().PrivValidatorStateFile(), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := RepairSigning(homes[0].Dir); err == nil || !strings.Contains(err.Error(), "no blocks") {
+	if err := RepairSigning(homes[0].Dir); err == nil || !strings.Contains(err.Error(), "is empty") {
 		t.Errorf("got %v", err)
 	}
 }

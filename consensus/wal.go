@@ -43,6 +43,13 @@ func walFiles(head string) ([]string, error) {
 	return append(files, head), err
 }
 
+// isNewWAL reports whether a WAL has been opened, but is too short for more than a marker.
+func isNewWAL(head string) bool {
+	files, _ := walFiles(head) // it always lists the head
+	info, err := os.Stat(head)
+	return err == nil && len(files) == 1 && info.Size() <= maxWALMarkerSize
+}
+
 // firstWALRecord returns the record at the start of b, or nil if its length is impossible. intact
 // reports whether it matches its checksum.
 func firstWALRecord(b []byte) (record []byte, intact bool) {
