@@ -25,7 +25,7 @@ var (
 	clusterLog = flag.Bool("cluster-log", false, "print the events of a cluster")
 )
 
-// clusterEnv makes the test binary run one cluster. Its value is the planted bug, if any.
+// clusterEnv makes the test binary run one cluster. Its value is a planted bug, replays, or empty.
 const clusterEnv = "WEIR_CLUSTER"
 
 type clusterOutcome struct {
