@@ -163,3 +163,44 @@ func TestStakeOfARemovedMemberGivesNoPower(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Only a change of power ends the state "leaving", so such a validator would never be gone.
+func TestRemovedValidatorWithoutPowerIsGone(t *testing.T) {
+	for version, want := range map[int]string{2: "leaving", 3: "gone"} {
+		x := abcisim.NewScript(t, fmt.Sprint("orgs=(alpha, beta, gamma) version=", version))
+		x.Block(nil)
+		x.Command("ready as=gamma validator=spare", "")
+		pass(x, "DROP ROLE gamma", "alpha", "beta")
+		x.Command("epoch n=2", "")
+		got := x.Query(x.ExpandKeys("SELECT state FROM weir_validators WHERE validator = '<spare>'"))
+		if strings.TrimSpace(got) != want {
+			t.Errorf("version %d: the validator is %s, want %s", version, got, want)
+		}
+	}
+}
+
+func TestManyDelegatesDoNotDisplaceASmallOrganisation(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma, delta) policy=delegated evidence_ms=3600000")
+	x.Block(nil)
+	x.SkipChecks = true
+	x.Command("unbond as=alpha units=500", "")
+	x.Command("unbond as=beta units=500", "")
+	x.Command("unbond as=delta units=991", "")
+	x.Command("epoch n=12", "") // until the units are free
+
+	const seats = 100
+	validators := 4
+	for _, candidates := range []int{seats, seats + 1} {
+		for ; validators < candidates; validators++ {
+			org := []string{"alpha", "beta"}[validators%2]
+			x.Command(fmt.Sprintf("ready as=%s validator=v%d", org, validators), "")
+			x.SignAs(org)
+			x.MustExec(x.ExpandKeys(fmt.Sprintf("CALL bond('<v%d>', 10)", validators)))
+		}
+		x.Command("epoch n=12", "")
+		got := x.Query("SELECT count(*), count(DISTINCT org) FROM weir_validators WHERE power > 0")
+		if strings.TrimSpace(got) != fmt.Sprint(seats, " | 4") {
+			t.Errorf("%d candidates give these validators and organisations: %s", candidates, got)
+		}
+	}
+}

@@ -28,8 +28,10 @@ func TestKeyOfVersion1CanBeReplaced(t *testing.T) {
 	x.MustExec(replace)
 }
 
-func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
-	x := NewScript(t, "version=1 orgs=(old, alpha)")
+// withLegacyRole upgrades a network from version 1 to version 3, so that the role old belongs to
+// neither alpha nor beta. vote puts a statement to their vote, and checks the outcome.
+func withLegacyRole(t *testing.T, args string) (x *Script, vote func(statement, want string)) {
+	x = NewScript(t, "version=1 orgs=(old, alpha)", args)
 	x.SignAs("old")
 	x.MustExec(fmt.Sprintf(`
 		CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
@@ -40,7 +42,7 @@ func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
 		members.AddressOf(x.council.founders[1].Key), OrgKey("alpha").Public()))
 	x.Command("blocks n=4", "")
 	proposals := 0
-	vote := func(statement, want string) {
+	vote = func(statement, want string) {
 		t.Helper()
 		proposals++
 		x.Command("exec as=alpha", "CALL propose($$"+statement+"$$)")
@@ -54,7 +56,24 @@ func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
 	x.actor = &actor{role: "beta", key: GatewayKey("old")}
 	x.MustExec("CALL supports(3)")
 	x.Command("blocks n=14", "")
+	return x, vote
+}
 
+func TestAdmissionKeepsTheNodesOfARoleWithoutOrganisation(t *testing.T) {
+	x, vote := withLegacyRole(t, "any_gateway")
+	vote(fmt.Sprintf("CREATE ROLE gamma ADMIN '%x'", OrgKey("gamma").Public()), "passed")
+	x.SignAs("gamma")
+	x.MustExec(fmt.Sprintf("CALL add_node('gamma', '%x')", GatewayKey("gamma").Public()))
+	for node, want := range map[string]uint32{"old": 0, "alpha": 0, "gamma": tx.CodeKeyNotInRole} {
+		x.actor = &actor{role: "old", key: GatewayKey(node)}
+		if code := x.CheckTx(x.SignSQL("CREATE TABLE t (n int)")); code != want {
+			t.Errorf("node %s gets code %d, want %d", node, code, want)
+		}
+	}
+}
+
+func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
+	x, vote := withLegacyRole(t, "")
 	drop := fmt.Sprintf("CALL drop_key('old', '%x')", OrgKey("old").Public())
 	x.expect(x.Command("exec as=alpha", drop), "42501")
 	vote("ALTER ROLE network SET organisation = 'alpha'", "42501")

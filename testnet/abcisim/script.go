@@ -158,6 +158,9 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 			case "role":
 				g.Roles[0].Name = a.Vals[0]
 				continue
+			case "any_gateway": // every node can sign for the first role
+				g.Roles[0].Gateways = []string{auth.AnyWriter}
+				continue
 			case "members":
 				x.twoMembers(&g)
 				continue
