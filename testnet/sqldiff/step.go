@@ -43,6 +43,7 @@ type run struct {
 	restarts       int     // number of times that the sequences were realigned
 	strict         bool    // see RunScript
 	changedSchema  bool    // the open transaction has run DDL
+	cascaded       flags   // cascades, if an accepted statement of the open transaction had it
 	undumped       bool    // there has been DDL since the last restore
 }
 
@@ -124,6 +125,14 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 		if err := r.alignSequences(ctx); err != nil {
 			return false, err
 		}
+	}
+	if accepted && r.postgres.TxStatus() != idle {
+		r.cascaded |= f & cascades
+	} else if weir.tag == "COMMIT" { // materialized views are compared only now
+		f |= r.cascaded
+	}
+	if r.postgres.TxStatus() == idle {
+		r.cascaded = 0
 	}
 	return accepted, r.compareRelations(ctx, f)
 }
