@@ -249,7 +249,7 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 		return c.usedByViewError(i, u[0])
 	}
 	c.set[i] = e
-	return nil
+	return c.CheckAssignedConstants(e)
 }
 
 // retype changes the type of a column and coerces its default to the new type.

@@ -286,7 +286,7 @@ func (b *Binder) insertQuery(
 	for _, c := range r.Columns {
 		p.Names = append(p.Names, c.Name)
 	}
-	return p, nil
+	return p, b.CheckAssignedConstants(row...)
 }
 
 // insertOrdered binds INSERT ... SELECT with ORDER BY. Rows are inserted in that order, so that
@@ -320,5 +320,5 @@ func (b *Binder) insertOrdered(
 		b.Pay(6 * len(p.Names))
 		p.Names = append(p.Names, scope.UnusedName("order", p.Names))
 	}
-	return &s, nil
+	return &s, b.CheckAssignedConstants(row...)
 }

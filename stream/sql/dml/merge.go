@@ -146,7 +146,11 @@ func (m *merge) insertedRow(w *ast.MergeWhenClause, targets *ast.NodeList) ([]ex
 		}
 	}
 	m.override = w.Override
-	return m.insertRow(row, m.r, cols, scope.HasItems(targets), w.Location())
+	values, err := m.insertRow(row, m.r, cols, scope.HasItems(targets), w.Location())
+	if err != nil {
+		return nil, err
+	}
+	return values, m.CheckAssignedConstants(values...)
 }
 
 // join joins the source with the target. It keeps the source rows without a match only if an action

@@ -175,7 +175,7 @@ func (b *Binder) assignments(
 			named = append(named, i)
 		}
 	}
-	return out, named, nil
+	return out, named, b.CheckAssignedConstants(out...)
 }
 
 // byKey splits WHERE into the value of each key column and what else it asks of the row. The key

@@ -160,18 +160,38 @@ func (b *Binder) Env() fn.Env { return fn.Env{Meter: b.Options.Calls} }
 
 // ConstantOf evaluates e. It reports false if e is not constant or its evaluation fails.
 func (b *Binder) ConstantOf(e expr.Expr) (value.Datum, bool) {
+	d, constant, err := b.evalConstant(e)
+	return d, constant && err == nil
+}
+
+func (b *Binder) evalConstant(e expr.Expr) (d value.Datum, constant bool, err *value.Error) {
 	if c, ok := e.(expr.Const); ok {
-		return c.D, true
+		return c.D, true, nil
 	}
 	b.PayExpr(e)
 	if !expr.IsConst(e) || expr.Check(e, []value.Type{}) != nil {
-		return value.Datum{}, false
+		return value.Datum{}, false, nil
 	}
 	b.Times(decodePasses, func() { b.PayExpr(e) })
 	b.PayPatterns(e)
-	d, err := expr.EvalRow(e, nil, b.Env())
+	d, err = expr.EvalRow(e, nil, b.Env())
 	b.Pay(len(d.S) / 2)
-	return d, err == nil
+	return d, true, err
+}
+
+// CheckAssignedConstants returns the first data exception among the constant values of a new row.
+// PostgreSQL raises it while planning, so the statement fails even if it changes no row.
+func (b *Binder) CheckAssignedConstants(row ...expr.Expr) error {
+	describing := b.Options.Args == nil && len(b.Params) > 0 // all parameters are NULL
+	if !b.Options.StrictStatements || describing {
+		return nil
+	}
+	for _, e := range row {
+		if _, _, err := b.evalConstant(e); err != nil && strings.HasPrefix(err.SQLState, "22") {
+			return b.AsError(err)
+		}
+	}
+	return nil
 }
 
 // FrozenTime returns the index of the first time column of a scan that has a watermark, or -1.
