@@ -114,6 +114,9 @@ func parseTextBacked(t value.Type, b []byte, what string) (value.Datum, error) {
 
 // textBackedString converts the binary form of a value to text. The caller validates the result.
 func textBackedString(s texttype.Type, b []byte) (text string, ok bool) {
+	if size := int(textBackedInfos[s].size); size > 0 && len(b) != size {
+		return "", false
+	}
 	switch s {
 	case texttype.Inet, texttype.CIDR:
 		if len(b) < 4 || len(b) != 4+int(b[3]) {
@@ -124,7 +127,7 @@ func textBackedString(s texttype.Type, b []byte) (text string, ok bool) {
 		for _, n := range b {
 			text += ":" + strconv.FormatUint(256|uint64(n), 16)[1:]
 		}
-		return strings.TrimPrefix(text, ":"), len(b) == 6
+		return strings.TrimPrefix(text, ":"), true
 	case texttype.Bits:
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > 8*uint64(len(b)-4) {
 			return "", false
@@ -136,14 +139,8 @@ func textBackedString(s texttype.Type, b []byte) (text string, ok bool) {
 		}
 		return string(out), true
 	case texttype.TID:
-		if len(b) != 6 {
-			return "", false
-		}
 		return texttype.FormatTID(binary.BigEndian.Uint64(append([]byte{0, 0}, b...))), true
 	case texttype.TimeTZ:
-		if len(b) != 12 {
-			return "", false
-		}
 		micros := int64(binary.BigEndian.Uint64(b))
 		east := -int64(int32(binary.BigEndian.Uint32(b[8:])))
 		return string(value.AppendTimeTZ(nil, micros, east)), micros >= 0
@@ -156,7 +153,10 @@ func textBackedString(s texttype.Type, b []byte) (text string, ok bool) {
 		b = b[1:]
 	}
 	if (s == texttype.Path || s == texttype.Polygon) && len(b) >= 4 {
-		b = b[4:]
+		points := uint64(binary.BigEndian.Uint32(b))
+		if b = b[4:]; uint64(len(b)) != 16*points {
+			return "", false
+		}
 	}
 	var numbers []string
 	for ; len(b) >= 8; b = b[8:] {
