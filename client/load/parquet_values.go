@@ -13,6 +13,9 @@ import (
 // valueFormatter appends the text of a Parquet value to dst.
 type valueFormatter = func(dst []byte, v parquet.Value) []byte
 
+// widestDecimal is the number of digits in a decimal of 256 bits.
+const widestDecimal = 76
+
 // formatterOf returns the formatter for a Parquet type, or nil if the type has no text form.
 func formatterOf(t parquet.Type) (w valueFormatter, quoted bool) {
 	if logical := t.LogicalType(); logical != nil {
@@ -106,6 +109,9 @@ func decimalFormatter(k parquet.Kind, scale int) valueFormatter {
 			dst, n = append(dst, '-'), n.Neg(n)
 		}
 		digits := n.String()
+		if scale < 0 || scale > widestDecimal { // the file's scale must not determine the length
+			return strconv.AppendInt(append(append(dst, digits...), 'e'), -int64(scale), 10)
+		}
 		for len(digits) <= scale {
 			digits = "0" + digits
 		}

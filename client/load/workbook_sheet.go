@@ -196,7 +196,8 @@ func (t *sheetReader) cell(e xml.StartElement) (cell, error) {
 	if s := attr(e, "s"); s != "" {
 		style, _ = strconv.Atoi(s) // an invalid style applies no format
 	}
-	value, inline, formula, phonetic := "", "", false, false
+	var inline strings.Builder
+	value, formula, phonetic := "", false, false
 	for {
 		token, err := t.in.token()
 		if err != nil {
@@ -205,7 +206,7 @@ func (t *sheetReader) cell(e xml.StartElement) (cell, error) {
 		switch e := token.(type) {
 		case xml.EndElement:
 			if e.Name.Local == "c" {
-				text := t.book.value(kind, value, inline, style, formula)
+				text := t.book.value(kind, value, inline.String(), style, formula)
 				return cell{text, value, kindOfCell(text, t.book.style(style)), formula}, nil
 			}
 		case xml.StartElement:
@@ -222,7 +223,7 @@ func (t *sheetReader) cell(e xml.StartElement) (cell, error) {
 			case "t":
 				var part string
 				if part, err = t.in.text(); !phonetic {
-					inline += unescape(part)
+					inline.WriteString(unescape(part))
 				}
 			}
 			if err != nil {

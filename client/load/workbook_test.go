@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"weir/internal/fuzztest"
 )
 
 // sheet returns the text of a workbook whose only sheet has the given XML rows.
@@ -68,6 +70,17 @@ func TestMergedTextOverEmptyRows(t *testing.T) {
 	if mib := (after.TotalAlloc - before.TotalAlloc) >> 20; mib > 64 {
 		t.Errorf("1 MiB of text takes %d MiB of memory", mib)
 	}
+}
+
+func TestCellWithManyRunsTakesNoQuadraticTime(t *testing.T) {
+	const runs = 30_000
+	rows := `<row r="1"><c t="inlineStr"><is>` + strings.Repeat("<r><t>x</t></r>", runs) +
+		`</is></c></row>`
+	fuzztest.Bounded(t, runs, func() {
+		if text, err := sheet(t, rows); err != nil || strings.Count(text, "x") != runs {
+			t.Errorf("%d bytes, %v", len(text), err)
+		}
+	})
 }
 
 // TestLimits checks that Excel's last row and column are accepted, and anything beyond them is
