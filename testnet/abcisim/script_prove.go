@@ -101,14 +101,15 @@ func CheckProof(snap *app.Snapshot, text string, o sql.Options) (proven bool, er
 		return false, nil
 	}
 	res, err := snap.Query(query.Plan)
-	if err != nil {
+	if err != nil || len(res.Rows) > verify.MaxAnswer {
 		return false, nil
 	}
 	err = checkProof(snap, query, text, res)
 	// A file lacks the relations of an unused WITH query, so weir prove refuses it.
 	unused := refusal.CodeOf(err) == refusal.SQL && strings.Contains(err.Error(), "42P01") &&
 		strings.Contains(text, "WITH ")
-	if unused || unprovable(err, nil) {
+	tooLarge := err != nil && strings.Contains(err.Error(), "more than the limit of")
+	if unused || tooLarge || unprovable(err, nil) {
 		return false, nil
 	}
 	return true, err
