@@ -6,7 +6,6 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/consensus"
@@ -26,9 +25,6 @@ func TestVersion2(t *testing.T) {
 }
 
 func TestVersion3(t *testing.T) {
-	if protocol.DraftOf(3) != 0 {
-		t.Skip("a draft has no recorded home")
-	}
 	checkRecordedHome(t, version3,
 		map[string]int{"view.weir": 3, "functions.weir": 2, "lineage.weir": 1, "blinded.weir": 2})
 }

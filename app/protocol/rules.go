@@ -7,9 +7,9 @@ import "fmt"
 // uses another draft.
 const (
 	First   uint32 = 1
-	Stable  uint32 = 2
+	Stable  uint32 = 3
 	Drafted uint32 = 3
-	Draft   uint32 = 25 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 0 // draft number of Drafted; 0 once it is frozen
 )
 
 // Rules lists the features of a protocol version.

@@ -36,7 +36,7 @@ var errDowngrade = errors.New("cannot go back")
 // protocolFlag adds --protocol to a command that runs a local network.
 func protocolFlag(cmd *cobra.Command, version *uint32) {
 	cmd.Flags().Uint32Var(version, "protocol", 0,
-		"protocol version to start with or upgrade to (0: a new network has the newest)")
+		"protocol version to start with or upgrade to (0: the newest)")
 }
 
 // checkProtocol refuses a version that this release does not support.
@@ -48,19 +48,19 @@ func checkProtocol(version uint32) error {
 		protocol.First, protocol.Newest, version)
 }
 
-// predatesStable reports whether a local network began before the newest frozen protocol version.
-func predatesStable(dir string) bool {
+// predates reports whether a local network began with an earlier protocol version.
+func predates(dir string, version uint32) bool {
 	var begun struct {
 		Version uint32 `json:"protocol_version"`
 	}
 	gen, err := localGenesis(dir)
-	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version < protocol.Stable
+	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version < version
 }
 
 // upgradeToStable upgrades a local network to the newest frozen protocol version. It is used when
 // --protocol is not given. If the upgrade fails, the network keeps running unchanged.
 func (sh *shell) upgradeToStable(ctx context.Context, node, dir string) {
-	if !predatesStable(dir) {
+	if !predates(dir, protocol.Stable) {
 		return
 	}
 	err := sh.upgradeTo(ctx, node, dir, protocol.Stable)
@@ -118,6 +118,8 @@ func (sh *shell) upgradeTo(ctx context.Context, node, dir string, version uint32
 		}
 		fmt.Fprintf(sh.err, "protocol: version %d since block %d\n", next, at)
 	}
+	fmt.Fprintln(sh.err, "protocol: existing views keep their old meaning until you replace them; "+
+		"see Upgrading in the manual")
 	sh.warnOfDraft(version)
 	return nil
 }

@@ -14,10 +14,9 @@ import (
 	"weir/testnet"
 )
 
-// TestDevMovesToVersion2 creates a network of version 1 with weir dev and restarts it without
-// --protocol. Although it is idle, it soon upgrades to version 2, and then refuses to downgrade. It
-// upgrades to version 3 on request.
-func TestDevMovesToVersion2(t *testing.T) {
+// TestDevUpgradesItsNetwork restarts an idle network of version 1. It upgrades to the version that
+// --protocol names, or else to the newest, and refuses to downgrade.
+func TestDevUpgradesItsNetwork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
 	}
@@ -35,17 +34,17 @@ func TestDevMovesToVersion2(t *testing.T) {
 	if status, out := dev.until("connect:", "--protocol", "1"); status != exitDone {
 		t.Fatalf("weir dev ends with %d: %s", status, out)
 	}
-	status, out := dev.until("since block")
+	status, out := dev.until("since block", "--protocol", "2")
 	if status != exitDone || !strings.Contains(out, "protocol: version 2 since block") {
-		t.Errorf("the next start ends with %d: %s", status, out)
+		t.Errorf("--protocol 2 ends with %d: %s", status, out)
 	}
 	status, out = dev.until("never", "--protocol", "1")
 	if status != exitFailed || !strings.Contains(out, "cannot go back to version 1") {
 		t.Errorf("--protocol 1 ends with %d: %s", status, out)
 	}
-	status, out = dev.until("is a draft", "--protocol", "3")
+	status, out = dev.until("existing views")
 	if status != exitDone || !strings.Contains(out, "protocol: version 3 since block") {
-		t.Errorf("--protocol 3 ends with %d: %s", status, out)
+		t.Errorf("a start without --protocol ends with %d: %s", status, out)
 	}
 	if status, out = dev.until("connect:"); status != exitDone || strings.Contains(out, "protocol:") {
 		t.Errorf("the start after that ends with %d: %s", status, out)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/app/protocol"
 	"weir/testnet/chaos"
 )
 
@@ -33,7 +34,7 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 			"writes and syncs. Some faults overlap. Then it checks what the clients saw. Exit\n" +
 			"status 0 means that all guarantees held. Otherwise the homes, logs and history are\n" +
 			"kept. Ctrl-C ends it early.",
-		Example: "  weir testnet chaos\n  weir testnet chaos --faults 500 --seed 7 --protocol 3\n" +
+		Example: "  weir testnet chaos\n  weir testnet chaos --faults 500 --seed 7 --protocol 2\n" +
 			"  weir testnet chaos --kinds kill,partition,damage",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -53,7 +54,7 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.Kinds, "kinds", nil, "kinds of faults (default: all)")
 	cmd.Flags().DurationVar(&f.Longest, "longest", 6*time.Second, "longest duration of a fault")
 	cmd.Flags().Uint64Var(&f.Seed, "seed", 1, "selects the faults")
-	cmd.Flags().Uint32Var(&f.protocol, "protocol", 2, "protocol version of the network")
+	cmd.Flags().Uint32Var(&f.protocol, "protocol", protocol.Stable, "protocol version of the network")
 	cmd.Flags().StringVar(&f.plot, "plot", "chaos.svg", "file for the timeline")
 	return cmd
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,8 +26,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 		Short: "Create a network of -n validators, or start the existing one",
 		Long: "Starts a process for each validator, and returns once all of them respond. They run\n" +
 			"until weir testnet down. The ports of node i are 10*i above those of node 0.\n" +
-			"A stopped network of protocol version 1 is restarted with this binary and upgraded to\n" +
-			"version 2.\n" +
+			"A stopped network of an earlier protocol version is restarted with this binary and\n" +
+			"upgraded, unless --protocol names its version.\n" +
 			"With --rtt, --bandwidth, --loss or --slow, a new network emulates links between sites, and\n" +
 			"its default profile is production instead of local.",
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000\n" +
@@ -47,8 +48,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
-			moves := o.Protocol > protocol.Stable ||
-				o.Protocol != protocol.First && predatesStable(net.Dir)
+			moves := predates(net.Dir, cmp.Or(o.Protocol, protocol.Stable))
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}

@@ -6,7 +6,7 @@
 //	tidy_test.go    sizes of files, functions and lines, a doc.go per package, forbidden words
 //	pins_test.go    versions that must not move by themselves
 //	links_test.go   every relative link in a Markdown page points to an existing file
-//	reserved_test.go  no code takes a number that docs/spec/version3.md reserves
+//	reserved_test.go  no code takes a number that docs/spec/reserved.md reserves
 //
 // The tests read the files themselves, so that the go test cache sees what each verdict depends
 // on. Each check is itself tested by planted faults. What it must never do: check what depends on

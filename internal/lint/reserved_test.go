@@ -14,7 +14,7 @@ import (
 )
 
 // reservedPage contains a table of registries, each with reserved and free numbers.
-const reservedPage = "docs/spec/version3.md"
+const reservedPage = "docs/spec/reserved.md"
 
 // registry specifies where the code assigns the numbers of one row of that table.
 type registry struct {

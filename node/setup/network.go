@@ -14,6 +14,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app/auth"
+	"weir/app/protocol"
 	"weir/consensus"
 )
 
@@ -137,6 +138,10 @@ func (n *Network) Warnings() (list []string) {
 	if n.Plan.Draft != 0 {
 		list = append(list, fmt.Sprintf("protocol version %d is a draft: a later release may refuse "+
 			"this network", n.Plan.Version()))
+	}
+	if version := n.Plan.Version(); version < protocol.Stable {
+		list = append(list, fmt.Sprintf("protocol version %d has known bugs: set protocol_version = %d "+
+			"if the releases of all founders support it", version, protocol.Stable))
 	}
 	if have := len(n.Organisations); have < minFaultTolerant {
 		list = append(list, fmt.Sprintf("with %d organisations each one can stop the network: %d are "+

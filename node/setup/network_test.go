@@ -17,7 +17,7 @@ import (
 )
 
 // rewrite regenerates the golden file after an intended change to the genesis of new networks.
-var rewrite = flag.Bool("rewrite", false, "write testdata/genesis.json anew")
+var rewrite = flag.Bool("rewrite", false, "rewrite the genesis files in testdata")
 
 // organisations reads the organisations' files from testdata.
 func organisations(t *testing.T) (all []*Organisation) {
@@ -44,26 +44,36 @@ func mustSucceed(t *testing.T, err error) {
 	}
 }
 
-// TestSameBytesEverywhere compares the genesis file with the golden file, for different orders of
-// the input files.
+// TestSameBytesEverywhere compares genesis files with golden files, for different orders of the
+// input files. A plan without a protocol version must keep meaning version 2.
 func TestSameBytesEverywhere(t *testing.T) {
+	for setting, golden := range map[string]string{
+		"":                     "testdata/genesis.json",
+		"protocol_version = 2": "testdata/genesis.json",
+		"protocol_version = 3": "testdata/genesis3.json",
+	} {
+		checkGenesis(t, plan(t, "protocol_version = 3", setting), golden)
+	}
+}
+
+func checkGenesis(t *testing.T, p *Plan, golden string) {
 	all := organisations(t)
 	if *rewrite {
-		n, err := NewNetwork(plan(t, "", ""), all)
+		n, err := NewNetwork(p, all)
 		mustSucceed(t, err)
-		mustSucceed(t, os.WriteFile("testdata/genesis.json", n.Genesis, 0o644))
+		mustSucceed(t, os.WriteFile(golden, n.Genesis, 0o644))
 	}
-	want, err := os.ReadFile("testdata/genesis.json")
+	want, err := os.ReadFile(golden)
 	mustSucceed(t, err)
 	for range 4 {
 		all = append(all[1:], all[0])
 		for _, order := range [][]*Organisation{all, {all[2], all[0], all[3], all[1]}} {
-			n, err := NewNetwork(plan(t, "", ""), order)
+			n, err := NewNetwork(p, order)
 			mustSucceed(t, err)
 			if !bytes.Equal(n.Genesis, want) {
-				t.Fatalf("the genesis file is\n%s\nnot that of testdata", n.Genesis)
+				t.Fatalf("the genesis file is\n%s\nnot %s", n.Genesis, golden)
 			}
-			if n.MinToHalt() != 2 || len(n.Warnings()) != 0 {
+			if n.MinToHalt() != 2 || (len(n.Warnings()) > 0) != (p.Version() == 2) {
 				t.Errorf("%d can stop it, warnings %q", n.MinToHalt(), n.Warnings())
 			}
 		}
@@ -160,26 +170,6 @@ func TestRefusedFiles(t *testing.T) {
 	}
 }
 
-// TestProtocolVersion checks that specifying the default version changes nothing, and that a draft
-// version produces a warning.
-func TestProtocolVersion(t *testing.T) {
-	want, err := os.ReadFile("testdata/genesis.json")
-	mustSucceed(t, err)
-	second, err := NewNetwork(plan(t, "# protocol_version = 2", "protocol_version = 2"),
-		organisations(t))
-	mustSucceed(t, err)
-	if !bytes.Equal(second.Genesis, want) {
-		t.Errorf("the genesis file is\n%s\nnot that of testdata", second.Genesis)
-	}
-	third, err := NewNetwork(plan(t, "# protocol_version = 2", "protocol_version = 3"),
-		organisations(t))
-	mustSucceed(t, err)
-	if third.ChainID == second.ChainID || len(third.Warnings()) != 1 ||
-		!bytes.Contains(third.Genesis, []byte(`"protocol_version": 3`)) {
-		t.Errorf("version 3 gives warnings %q and\n%s", third.Warnings(), third.Genesis)
-	}
-}
-
 func TestRefusedPlans(t *testing.T) {
 	for _, c := range []struct{ old, now, want string }{
 		{`"readings"`, `"` + strings.Repeat("a", maxNetworkName) + `"`, ""},
@@ -190,8 +180,8 @@ func TestRefusedPlans(t *testing.T) {
 		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
 		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
 		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
-		{"# protocol_version = 2", "protocol_version = 1", "versions 2 to"},
-		{"# protocol_version = 2", "protocol_version = 99", "versions 2 to"},
+		{"protocol_version = 3", "protocol_version = 1", "versions 2 to"},
+		{"protocol_version = 3", "protocol_version = 99", "versions 2 to"},
 		{"policy", "polcy", "unknown settings"},
 		{`, "gamma"`, `, "alpha"`, "twice"},
 	} {

@@ -1,4 +1,4 @@
-"""A network from weir init --tls, which runs the frozen protocol version and asks for a token."""
+"""A network from weir init --tls, which asks for a token."""
 
 import contextlib
 import re

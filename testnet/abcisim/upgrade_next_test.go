@@ -15,10 +15,14 @@ var fourOrgs = []string{"alpha", "beta", "gamma", "delta"}
 // votedUpgrade returns a network of protocol version 2 that has voted to upgrade to version 3 at
 // block 14.
 func votedUpgrade(t *testing.T, name, parameters string) *Script {
-	x := NewScript(t, "version=2 orgs=(alpha, beta, gamma, delta) "+parameters)
+	return votedUpgradeFrom(t, 2, name, parameters)
+}
+
+func votedUpgradeFrom(t *testing.T, version uint32, name, parameters string) *Script {
+	x := NewScript(t, fmt.Sprintf("version=%d orgs=(alpha, beta, gamma, delta) ", version)+parameters)
 	x.execAs("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
 	x.execAs("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
-	x.execAs("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(3, 14, '%s')$$)", name),
+	x.execAs("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(%d, 14, '%s')$$)", version+1, name),
 		"ok 0\nNOTICE 00000: this is proposal 1\n")
 	x.execAs("beta", "CALL vote(1, true)", "ok 0\n")
 	x.execAs("gamma", "CALL vote(1, true)", "ok 0\n")
@@ -48,7 +52,6 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 	for name, want := range map[string]uint32{
 		protocol.UpgradeName("ours", 3):                   protocol.Newest,
 		fmt.Sprintf("later (draft %d)", protocol.Draft+1): 2,
-		"frozen": 2,
 	} {
 		x := votedUpgrade(t, name, "")
 		n := x.nodes[0]
@@ -64,6 +67,25 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 		_, err := n.app.FinalizeBlock(t.Context(), x.history[12].request(14))
 		if _, stops := errors.AsType[protocol.Unsupported](err); stops != (want == 2) {
 			t.Errorf("%s: block 14: %v", name, err)
+		}
+	}
+}
+
+// TestNewestVersionCanBeUpgraded votes for a version that does not exist yet, which is the only way
+// to correct frozen rules. This release must stop if the validators support it, and else continue.
+func TestNewestVersionCanBeUpgraded(t *testing.T) {
+	for _, ready := range [][]string{nil, fourOrgs} {
+		x := votedUpgradeFrom(t, protocol.Newest, "next", "")
+		for _, org := range ready {
+			x.supports(org)
+		}
+		for len(x.history) < 13 {
+			x.Block(nil)
+		}
+		_, err := x.nodes[0].app.FinalizeBlock(t.Context(), x.history[12].request(14))
+		_, stops := errors.AsType[protocol.Unsupported](err)
+		if stops != (ready != nil) || !stops && err != nil {
+			t.Errorf("with the support of %q, block 14: %v", ready, err)
 		}
 	}
 }
@@ -97,11 +119,11 @@ func (x *Script) execAs(org, statement, want string) {
 	}
 }
 
-// supports makes an organisation's node announce its support for version 3.
+// supports makes an organisation's node announce its support for the next version.
 func (x *Script) supports(org string) {
 	x.t.Helper()
 	x.actor = &actor{role: org, key: GatewayKey(org)}
-	if got := x.Exec("CALL supports(3)", false); got != "ok 0\n" {
+	if got := x.Exec(fmt.Sprintf("CALL supports(%d)", x.nodes[0].rules+1), false); got != "ok 0\n" {
 		x.t.Fatal(got)
 	}
 }

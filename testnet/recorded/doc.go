@@ -2,7 +2,7 @@
 // test for determinism.
 //
 //	a test with -record DIR -> Save -> DIR/NAME.chain
-//	testdata/version2/*.chain -> Read -> Replay, which compares app hashes and results
+//	testdata/versionN/*.chain -> Read -> Replay, which compares app hashes and results
 //
 // The files contain the bytes of the blocks rather than the inputs that produced them, so changes
 // to clients or tests cannot affect them. They also serve as test vectors for other

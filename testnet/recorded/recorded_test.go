@@ -10,7 +10,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
@@ -20,12 +19,7 @@ import (
 
 func TestVersion2(t *testing.T) { replayVersion(t, 2) }
 
-func TestVersion3(t *testing.T) {
-	if protocol.DraftOf(3) != 0 {
-		t.Skip("a draft has no recorded chains")
-	}
-	replayVersion(t, 3)
-}
+func TestVersion3(t *testing.T) { replayVersion(t, 3) }
 
 // replayVersion replays the chains of a protocol version. A failure means that frozen rules have
 // changed, which would fork networks that use them. scripts/determinism also runs it on other

@@ -27,7 +27,7 @@ node=(--node https://127.0.0.1:9048 --tls-ca alpha/config/members.pem)
 say "four organisations write"
 for org in alpha beta gamma delta; do new $org; done
 "$weir" found --example | sed -e "s/^genesis_time = .*/genesis_time = $(date -u +%FT%TZ)/" \
-	-e "s/^# protocol_version.*/protocol_version = $version/" \
+	-e "s/^protocol_version.*/protocol_version = $version/" \
 	-e 's/^# checkpoint_blocks.*/checkpoint_blocks = 10/' >network.toml
 if ((version == 2)); then # so that the two runs cover two policies
 	sed -i 's/^policy.*/policy = "stake"/' network.toml

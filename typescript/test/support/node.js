@@ -11,7 +11,7 @@ import { connect, Key } from "../../dist/index.js";
 
 const binary = process.env.WEIR_BINARY ?? "weir";
 
-/** The frozen protocol version that founded networks run, and the draft of weir dev. */
+/** The protocol versions that founded networks can run. */
 export const protocols = [2, 3];
 
 /** A network of one validator, in a temporary home. */
