@@ -193,8 +193,9 @@ for (const protocol of [1, 2, 3]) {
     });
 
     test("loses no batch that equals the one before it", { skip: protocol < 3 }, async () => {
-      const height = await sql.execute(`
+      await sql.execute(`
         CREATE STREAM twice (n int); INSERT INTO twice VALUES (1); INSERT INTO twice VALUES (1)`);
+      const [[height]] = (await sql.query("SELECT max(weir_height) FROM twice")).rows;
       const file = await sql.prove(`SELECT n FROM twice WHERE weir_height = ${height}`);
       const { logs } = await verifyInputs(file, node.trust);
       assert.equal(logs[0].rows.at(-1).offset, 1n);
