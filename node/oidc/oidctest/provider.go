@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
@@ -22,6 +23,9 @@ var script string
 
 // RedirectURI is the default of the clients weir and confidential. Code does not visit it.
 const RedirectURI = "https://localhost:9348/"
+
+// startTimeout ends a provider that hangs, which would otherwise block its package's tests.
+const startTimeout = 5 * time.Minute
 
 // Provider is a running provider.
 type Provider struct {
@@ -43,8 +47,9 @@ func Start(t testing.TB, env ...string) *Provider {
 	out, err := cmd.StdoutPipe()
 	p.check(err)
 	p.check(cmd.Start())
-	p.Stop = sync.OnceFunc(func() { _, _ = in.Close(), cmd.Wait() })
+	p.Stop = sync.OnceFunc(func() { _, _, _ = in.Close(), cmd.Process.Kill(), cmd.Wait() })
 	t.Cleanup(p.Stop)
+	defer time.AfterFunc(startTimeout, p.Stop).Stop()
 	for lines := bufio.NewScanner(out); !strings.HasPrefix(p.Issuer, "http"); p.Issuer = lines.Text() {
 		if !lines.Scan() {
 			p.Stop()

@@ -1,6 +1,6 @@
 // Runs oidc-provider on loopback, and prints its address. It ends with its standard input.
 // Environment: PORT, REDIRECT_URI, and LIFETIME of ID tokens in seconds.
-import { generateKeyPairSync } from "node:crypto";
+import { createPrivateKey, generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import process from "node:process";
@@ -12,9 +12,11 @@ await once(server, "listening");
 const issuer = `http://127.0.0.1:${server.address().port}`;
 const groups = { ada: ["staff", "analysts"], grace: ["admins", "analysts"] };
 const browser = { redirect_uris: [REDIRECT_URI], grant_types: ["authorization_code", "refresh_token"] };
+// Node 20 deadlocks if it collects garbage while it exports a generated key as a JWK. An imported key is safe.
+const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding: { type: "pkcs8", format: "pem" } });
 
 const provider = new Provider(issuer, {
-  jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" })] },
+  jwks: { keys: [createPrivateKey(privateKey).export({ format: "jwk" })] },
   clients: [
     { ...browser, client_id: "weir", token_endpoint_auth_method: "none" },
     { ...browser, client_id: "confidential", client_secret: "secret" },
