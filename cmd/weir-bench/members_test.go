@@ -10,12 +10,13 @@ import (
 	"weir/testnet/bench"
 )
 
-// TestMembers runs each kind of validator change once.
+// TestMembers runs each kind of validator change once. Its epoch exceeds the four seconds after
+// which a busy network records the signature of a slow validator.
 func TestMembers(t *testing.T) {
 	longtest.Require(t, "runs a network of processes")
 	var out, errOut bytes.Buffer
 	args := []string{
-		"members", "--short", "--validators", "5", "--epoch", "3s", "--rate", "0.2", "--weir", weir(t),
+		"members", "--short", "--validators", "5", "--epoch", "5s", "--rate", "0.2", "--weir", weir(t),
 		"--output", "json",
 	}
 	if status := run(t.Context(), args, &out, &errOut); status != cli.Done {

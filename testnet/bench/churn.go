@@ -247,11 +247,22 @@ func (r *churnRun) arrive(
 		return err
 	}
 	r.arrived(kind, first.Sub(began))
-	count := len(r.turn) + 2
-	if r.jailed.IsZero() {
-		count++ // the validator that is yet to be jailed
+	if err := r.net.Until(ctx, "all ready validators have the same power", equalPower); err != nil {
+		return err
 	}
-	return r.net.Until(ctx, fmt.Sprint(count, " validators have the same power"), equalPower(count))
+	return r.reportJailed(ctx)
+}
+
+// reportJailed warns of validators that were jailed although they ran. On an overloaded machine, a
+// node can lag for an entire epoch, and the figures are then those of a smaller network.
+func (r *churnRun) reportJailed(ctx context.Context) error {
+	rows, err := r.net.table(ctx, "SELECT node FROM weir_validators WHERE state = 'jailed'")
+	for _, row := range rows {
+		if row[0] != testnet.NodeName(r.silent) {
+			fmt.Fprintf(r.Out, "%s fell behind and is jailed: raise --epoch or lower --rate\n", row[0])
+		}
+	}
+	return err
 }
 
 func (r *churnRun) arrived(kind string, took time.Duration) {

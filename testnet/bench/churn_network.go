@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/app/members"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/config"
@@ -178,19 +179,18 @@ func (n *churnNetwork) Until(
 	}
 }
 
-// equalPower returns a predicate that holds if exactly count validators have power, and all have
-// the same.
-func equalPower(count int) func(map[string]validator) bool {
-	return func(all map[string]validator) bool {
-		powers, have := map[int64]bool{}, 0
-		for _, v := range all {
-			if v.Power > 0 {
-				powers[v.Power] = true
-				have++
-			}
+// equalPower reports whether exactly the ready validators have power, and all have the same.
+func equalPower(all map[string]validator) bool {
+	powers := map[int64]bool{}
+	for _, v := range all {
+		if (v.State == members.Ready) != (v.Power > 0) {
+			return false
 		}
-		return have == count && len(powers) == 1
+		if v.Power > 0 {
+			powers[v.Power] = true
+		}
 	}
+	return len(powers) == 1
 }
 
 // Remove stops a node and deletes its home.

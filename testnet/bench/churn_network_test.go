@@ -172,7 +172,7 @@ func TestOneOfFour(t *testing.T) {
 			old, err := validatorAddress(net.Nodes[1].Home)
 			must(t, err)
 			must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 1000"))
-			r := &churnRun{net: net, turn: []int{1, 3}, jailed: time.Now()} // nodes 0 and 2 do not change
+			r := &churnRun{net: net, turn: []int{1}, ChurnConfig: ChurnConfig{Out: t.Output()}}
 			must(t, r.replace(t.Context()))
 			must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
 			if now, err := validatorAddress(net.Nodes[1].Home); err != nil || now == old {

@@ -74,3 +74,14 @@ func TestPhases(t *testing.T) {
 		t.Errorf("%v\nwant\n%v", got, want)
 	}
 }
+
+func TestChurnGoesOnAfterALaggingValidatorIsJailed(t *testing.T) {
+	for third, want := range map[validator]bool{
+		{"ready", 9}: true, {"jailed", 0}: true, {"gone", 0}: true,
+		{"ready", 0}: false, {"ready", 4}: false, {"jailed", 9}: false, {"leaving", 9}: false,
+	} {
+		if equalPower(map[string]validator{"a": {"ready", 9}, "b": {"ready", 9}, "c": third}) != want {
+			t.Errorf("with %v: want %v", third, want)
+		}
+	}
+}
