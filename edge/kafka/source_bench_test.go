@@ -4,6 +4,7 @@ package kafka_test
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"os/exec"
@@ -39,7 +40,7 @@ func BenchmarkRead(b *testing.B) {
 
 func benchmarkRead(b *testing.B, format, text string) {
 	k := queuetest.StartKafka(b)
-	topic := fmt.Sprint(format, b.N)
+	topic := format + rand.Text() // the broker outlives a run
 	k.Topic(b, topic, 1, nil)
 	c := k.Client(b, kgo.MaxBufferedRecords(100_000))
 	for i := range b.N {
