@@ -60,26 +60,39 @@ func line(cells []string, width []int, right []bool) string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-// Printable writes control characters as \xNN (line ends as \n) and those that turn the direction
-// of text as \uNNNN, so that text from elsewhere cannot steer the terminal or imitate other text.
+// Printable writes control characters as \xNN (line ends as \n), and other characters that are
+// invisible or pass for a space as \uNNNN, so that text from elsewhere cannot steer the terminal or
+// hide a part of itself.
 func Printable(s string) string {
-	turns := func(r rune) bool { return r >= 0x61c && unicode.Is(unicode.Bidi_Control, r) }
-	control := func(r rune) bool { return r < 0x20 || r >= 0x7f && r < 0xa0 || turns(r) }
-	if strings.IndexFunc(s, control) < 0 {
+	if strings.IndexFunc(s, invisible) < 0 {
 		return s
 	}
 	var b strings.Builder
 	for _, r := range s {
 		switch {
+		case !invisible(r):
+			b.WriteRune(r)
 		case r == '\n':
 			b.WriteString(`\n`)
-		case turns(r):
-			fmt.Fprintf(&b, `\u%04X`, r)
-		case control(r):
+		case r < 0xa0:
 			fmt.Fprintf(&b, `\x%02X`, r)
+		case r <= 0xffff:
+			fmt.Fprintf(&b, `\u%04X`, r)
 		default:
-			b.WriteRune(r)
+			fmt.Fprintf(&b, `\U%08X`, r)
 		}
 	}
 	return b.String()
+}
+
+// Exact is Printable that also doubles backslashes, so that different texts never print alike.
+func Exact(s string) string { return Printable(strings.ReplaceAll(s, `\`, `\\`)) }
+
+func invisible(r rune) bool {
+	if r < 0xa0 {
+		return r < 0x20 || r >= 0x7f
+	}
+	const blankBraille = 0x2800
+	return r == blankBraille || unicode.In(r, unicode.Cf, unicode.Z, unicode.Variation_Selector,
+		unicode.Other_Default_Ignorable_Code_Point)
 }

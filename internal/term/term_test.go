@@ -51,9 +51,16 @@ func TestPrintable(t *testing.T) {
 	for in, want := range map[string]string{
 		"": "", "naïve": "naïve", "a\x1b[2Jb\r\n": `a\x1B[2Jb\x0D\n`, "\u009b": `\x9B`,
 		"a\u202eb": `a\u202Eb`, "\u2066x\u2069": `\u2066x\u2069`,
+		"a\u200b\u00a0\u3164\ufe0f\U000e0041": `a\u200B\u00A0\u3164\uFE0F\U000E0041`,
 	} {
 		if got := Printable(in); got != want {
 			t.Errorf("%q: got %q, want %q", in, got, want)
 		}
+	}
+}
+
+func TestLineEndAndItsEscapePrintDifferently(t *testing.T) {
+	if a, b := Exact("-- a\nb"), Exact(`-- a\nb`); a != `-- a\nb` || b != `-- a\\nb` {
+		t.Errorf("got %s and %s", a, b)
 	}
 }
