@@ -238,7 +238,7 @@ func testMissingRows(t *testing.T, n *network, c *pgx.Conn) {
 		}
 	}
 	partial("SELECT id FROM flights WHERE weir_offset < 3", 3,
-		"flights has no rows below offset 5 any more; the answer needs none")
+		"flights has lost some of its rows below offset 5")
 	run(t, c, "CREATE STREAM", "CREATE STREAM brief (n int) WITH (retention = '1 ms')")
 	run(t, c, "INSERT 0 2", "INSERT INTO brief VALUES (1), (2)")
 	time.Sleep(50 * time.Millisecond)

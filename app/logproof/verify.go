@@ -39,6 +39,8 @@ func sizeOf(payload []byte) int { return max(len(payload), zstd.Length(payload))
 type Batch struct {
 	Leaf uint64
 	Rows *batch.Batch
+	// First and End bound the offsets of the leaf, including rows that are not shown.
+	First, End uint64
 }
 
 // Verify returns every batch of the log with this unit root that has a row of the answer, whole:
@@ -78,7 +80,7 @@ func (p *Proof) Verify(root proof.Hash, s *logrows.Stream, q Question) ([]Batch,
 		if err != nil {
 			return nil, fmt.Errorf("the payload of batch %d: %w", at, err)
 		}
-		out, payloads = append(out, Batch{at, rows}), payloads[1:]
+		out, payloads = append(out, Batch{at, rows, lf.FirstOffset, uint64(end(lf))}), payloads[1:]
 	}
 	if len(payloads) > 0 {
 		return nil, errors.New("it has payloads that the answer does not need")

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/client/api"
 	"weir/client/verify"
-	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -19,23 +19,28 @@ import (
 // height. The file must also prove that no relation earlier in the search path shadows a name, and
 // must include every function that a call could resolve to.
 //
-// Earlier releases bound the text without the features of protocol version 3, and their proofs
-// remain valid. No such release can serve a network of version 3, so the old interpretation is not
-// accepted there.
+// A file of release 0.1 does not name its dialect, so that is tried second where the release could
+// have served the network.
 func checkSQL(rep *verify.Report, want []byte) error {
-	err := checkSQLWith(rep, want, sql.AllFeatures())
-	if err != nil && rep.Protocol <= lastLegacyProtocol &&
-		checkSQLWith(rep, want, sql.Features{}) == nil {
+	err := checkSQLIn(rep.Dialect, rep, want)
+	if err != nil && rep.Dialect == verify.Dialect02 && rep.Protocol <= lastProtocolOf01 &&
+		checkSQLIn(verify.Dialect01, rep, want) == nil {
 		return nil
 	}
 	return err
 }
 
-const lastLegacyProtocol = 2
-
-func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error {
+// checkSQLIn changes the report only if it succeeds.
+func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
+	features := dialects[dialect]
 	q, err := bindText(rep, features)
 	if err != nil {
+		return err
+	}
+	if rep.Protocol <= lastProtocolOf01 {
+		q.Lock = nil // release 0.1 ignored a locking clause, which does not change the answer
+	}
+	if err := Provable(q); err != nil {
 		return err
 	}
 	if q.AsOf != nil && *q.AsOf != uint64(rep.Height) {
@@ -44,11 +49,9 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 	if q.LacksEnum {
 		return errors.New("the file lacks the definition of an enum that it uses")
 	}
-	for _, n := range q.Missing {
-		if !slices.Contains(rep.Missing, n) {
-			return fmt.Errorf("it may mean another relation %q, which is earlier in the search path",
-				n.Name)
-		}
+	ambiguities, err := checkMissing(q, rep)
+	if err != nil {
+		return err
 	}
 	// Some built-in functions, such as year, give way to a user's, so the file must show that there
 	// is none. Version 1 cannot prove names, and the releases before these functions did not need to.
@@ -58,6 +61,52 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
 		return errors.New("it gives another plan")
+	}
+	rep.Dialect, rep.AsOf = dialect, q.AsOf != nil
+	rep.Ambiguities = append(rep.Ambiguities, ambiguities...)
+	return nil
+}
+
+// checkMissing checks that no schema earlier in the search path has a name that the query uses.
+// Releases up to 0.2.0 did not prove that for enums, so their files are only ambiguous.
+func checkMissing(q *sql.Select, rep *verify.Report) (ambiguities []string, err error) {
+	for _, n := range q.Missing {
+		if slices.Contains(rep.Missing, n) {
+			continue
+		}
+		enum, ok := n.Enum()
+		if !ok {
+			return nil, fmt.Errorf("it may mean another relation %q, which is earlier in the search path",
+				n.Name)
+		}
+		ambiguities = append(ambiguities, fmt.Sprintf(
+			"the type %s may mean an enum that is earlier in the search path", verify.QuoteName(enum)))
+	}
+	return slices.Compact(ambiguities), nil
+}
+
+// Provable returns an *api.Error if the answer to a query depends on anything but the state that a
+// file can prove. Nodes and verifiers both call it, so that they refuse the same queries.
+func Provable(q *sql.Select) error {
+	reject := func(message, hint string) error {
+		return &api.Error{SQLState: "0A000", Message: message, Hint: hint}
+	}
+	switch why, unprovable := errors.AsType[*refusal.Error](verify.Provable(q.Plan)); {
+	case q.Collates:
+		return reject("a query with a language-specific collation cannot be proven",
+			"Prove it without COLLATE.")
+	case q.Converts:
+		return reject("a query that converts to or from an encoding cannot be proven",
+			"Only the constant encoding 'UTF8' can be part of a proof.")
+	case unprovable:
+		return reject(why.Reason, "")
+	case q.Draws || q.Lock != nil:
+		return reject("a query with volatile functions, sequences or a locking clause cannot be proven",
+			"")
+	case q.Role || q.Restricted != "":
+		return reject("the query depends on current_user, which cannot be proven", "")
+	case q.Unbound:
+		return reject("a query whose parameters have no values cannot be proven", "")
 	}
 	return nil
 }
@@ -83,19 +132,4 @@ func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
 		return nil, err
 	}
 	return sql.Query(rep.SQL, cat, sql.Options{Features: features, Path: rep.Path, Schemas: true})
-}
-
-// CheckAnswerable returns an error if the query of a proof file cannot be bound or evaluated with
-// the file's contents. A node does not find that out, since it only collects the rows. The check
-// establishes no trust, and leaves all other faults of the file to Verify.
-func CheckAnswerable(file []byte) error {
-	e, err := verify.Decode(file)
-	if err == nil {
-		root := comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
-		_, err = verify.Verify(file, root, verify.Options{CheckText: checkSQL})
-	}
-	if code := refusal.CodeOf(err); code == refusal.SQL || code == refusal.Evaluation {
-		return fmt.Errorf("the query cannot be proven, because its proof would be %w", err)
-	}
-	return nil
 }

@@ -78,8 +78,7 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 	out.Checked = []string{fmt.Sprintf(
 		"Each row of a view (%d in all) was recomputed from its inputs, and equals the stored row.",
 		recomputed)}
-	// A join reads one input by the keys of the other, so any missing row can hide more.
-	partial := slices.ContainsFunc(l.Inputs, func(in *verify.Input) bool { return in.Partial })
+	partial := isPartial(l)
 	for _, in := range l.Inputs {
 		name := in.Def.Name
 		if in.Signed > 0 {
@@ -102,6 +101,24 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 		}
 	}
 	return out
+}
+
+// isPartial reports whether the file may lack input rows. A join reads one input by the keys of the
+// other, so any missing row can hide more.
+func isPartial(l *verify.Lineage) bool {
+	return slices.ContainsFunc(l.Inputs, func(in *verify.Input) bool { return in.Partial })
+}
+
+// UnprovenInputs returns a notice for each relation of which a lineage may lack rows. It is for
+// callers that pass on a lineage without the assumptions of its verdict.
+func UnprovenInputs(l *verify.Lineage) (notices []string) {
+	for _, in := range l.Inputs {
+		if in.Partial {
+			notices = append(notices, fmt.Sprintf("It is not proven that no further row of %q is an input. "+
+				"Ask for a complete lineage to prove that.", in.Def.Name))
+		}
+	}
+	return notices
 }
 
 // lineageAssumptions lists what a lineage still takes from the validators.

@@ -27,6 +27,14 @@ type Verdict struct {
 	ReliedOn []string `json:"relied_on"`
 	// SearchPath has the schemas in which SQL looks up names, unless that is only public.
 	SearchPath []string `json:"search_path,omitempty"`
+	// Dialect is the release whose rules gave SQL its meaning. AsOf is set if SQL names its height.
+	Dialect string `json:"dialect,omitempty"`
+	AsOf    bool   `json:"as_of,omitempty"`
+	// Objects lists the relations, types and functions to which the names in SQL refer.
+	Objects []Object `json:"objects,omitempty"`
+	// Ambiguities are the choices of the prover that may have changed the answer. Honest nodes of
+	// this release leave none. They are among the Warnings too.
+	Ambiguities []string `json:"ambiguities,omitempty"`
 	// Errors is the number of rows that the views in the answer omit because of errors.
 	Errors uint64 `json:"errors"`
 	// Warnings names those views, and the relations that hold the failed rows.
@@ -38,7 +46,9 @@ type Verdict struct {
 	Through []string `json:"through,omitempty"`
 	// Models lists the models and WebAssembly modules on which the answer depends.
 	Models []Model `json:"models,omitempty"`
-	// Header is the newest header that the file proves.
+	// StateHeader is the header that signs the answer. Only its time dates the answer.
+	StateHeader Header `json:"state_header,omitzero"`
+	// Header is the newest header that the file proves. In a renewed file it is newer than the answer.
 	Header Header `json:"header"`
 	// Signers lists the validators whose signatures on that header are in the file. Validators is the
 	// size of the validator set.
@@ -50,6 +60,8 @@ type Verdict struct {
 	// Lineage is set if the file also proves the input rows behind the answer. Its Checked says what
 	// was verified about them, and ReliedOn what was not.
 	Lineage *api.Lineage `json:"lineage,omitempty"`
+	// Complete is set if the file proves that Lineage lacks no row of a stream or table.
+	Complete bool `json:"complete,omitempty"`
 	// Parts is set for a deep proof. It lists the links through which rows of the lineage came.
 	Parts []Part `json:"parts,omitempty"`
 	// Cosignatures is set by weir verify --witness.
@@ -91,6 +103,10 @@ func newest(rep *verify.Report) Header {
 	return Header{rep.ChainID, rep.Genesis[:], height, hash[:], at}
 }
 
+func stateHeader(rep *verify.Report) Header {
+	return Header{rep.ChainID, rep.Genesis[:], rep.Height + 1, rep.HeaderHash[:], rep.HeaderTime}
+}
+
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
 // nothing.
 func Verify(file []byte, o Options) (*Verdict, error) {
@@ -112,7 +128,6 @@ func VerifyWithRoot(file []byte, root comet.Root, o verify.Options) (*Verdict, e
 func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 	*Verdict, *verify.Answer, error,
 ) {
-	o.CheckText = checkSQL
 	if verify.IsConsistency(file) {
 		rep, err := verify.VerifyConsistency(file, root, o)
 		if err != nil {
@@ -120,7 +135,7 @@ func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 		}
 		return renderConsistency(rep), &verify.Answer{}, nil
 	}
-	rep, err := verify.Verify(file, root, o)
+	rep, err := verifyQuery(file, root, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -131,8 +146,7 @@ func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 func VerifyReport(
 	file []byte, root comet.Root, o verify.Options,
 ) (*Verdict, *verify.Report, error) {
-	o.CheckText = checkSQL
-	rep, err := verify.Verify(file, root, o)
+	rep, err := verifyQuery(file, root, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -141,7 +155,10 @@ func VerifyReport(
 
 // renderConsistency formats the report of a consistency proof.
 func renderConsistency(rep *verify.ConsistencyReport) *Verdict {
+	s := rep.Stream
 	return &Verdict{
+		Objects:     []Object{newObject(&rep.New, kindOf(s), s.Schema, s.Name, s.Owner)},
+		StateHeader: stateHeader(&rep.New),
 		Answer:      api.Result{Height: rep.New.Height, Rows: [][]*string{}},
 		Header:      newest(&rep.New),
 		Consistency: sentences(rep.Claim()),
@@ -151,7 +168,11 @@ func renderConsistency(rep *verify.ConsistencyReport) *Verdict {
 
 // render formats a report's values as text.
 func render(rep *verify.Report) *Verdict {
-	v := &Verdict{SQL: rep.SQL, Errors: rep.ErrorCount, Warnings: rep.Warnings()}
+	v := &Verdict{
+		SQL: rep.SQL, Dialect: rep.Dialect.String(), AsOf: rep.AsOf, Objects: objectsOf(rep),
+		Ambiguities: rep.Ambiguities, Errors: rep.ErrorCount, Warnings: rep.Warnings(),
+		StateHeader: stateHeader(rep),
+	}
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})
@@ -166,8 +187,12 @@ func render(rep *verify.Report) *Verdict {
 	}
 	v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
 	if v.SearchPath = rep.Path; rep.Path != nil {
+		path := make([]string, len(rep.Path))
+		for i, schema := range rep.Path {
+			path[i] = verify.QuoteName(schema)
+		}
 		v.ReliedOn = append(v.ReliedOn,
-			"Relations without a schema are looked up in these: "+strings.Join(rep.Path, ", ")+".")
+			"Relations without a schema are looked up in these: "+strings.Join(path, ", ")+".")
 	}
 	settings := sql.SettingsOf(rep.SQL)
 	for _, name := range settings.Changed() {
@@ -175,7 +200,7 @@ func render(rep *verify.Report) *Verdict {
 			"The query is computed and shown with "+name+" = '"+settings.Get(name)+"'.")
 	}
 	if rep.Lineage != nil {
-		v.Lineage = ProvenLineage(rep, settings)
+		v.Lineage, v.Complete = ProvenLineage(rep, settings), !isPartial(rep.Lineage)
 		v.ReliedOn = append(v.ReliedOn, lineageAssumptions(rep.Lineage)...)
 		v.Warnings = append(v.Warnings, v.Lineage.Notices...)
 	}

@@ -78,7 +78,7 @@ func (r *Report) rootText() string {
 	text += ": " + count(len(g.Set), "validator")
 	var names []string
 	for _, n := range g.Names[:min(len(g.Names), namesShown)] {
-		names = append(names, quoteName(n))
+		names = append(names, quoteValidator(n))
 	}
 	if more := len(g.Names) - len(names); more > 0 {
 		names = append(names, fmt.Sprint(more, " more"))
@@ -89,14 +89,23 @@ func (r *Report) rootText() string {
 	return text
 }
 
-// quoteName formats a validator name from the genesis file. It quotes any name with unusual
+// quoteValidator formats a validator name from the genesis file. It quotes any name with unusual
 // characters, so that a name cannot imitate the surrounding text.
-func quoteName(name string) string {
+func quoteValidator(name string) string {
 	for _, c := range name {
 		if c < '0' && c != '-' && c != '.' || c > '9' && c < 'A' || c > 'Z' && c < 'a' && c != '_' ||
 			c > 'z' {
 			return strconv.QuoteToASCII(name)
 		}
+	}
+	return name
+}
+
+// QuoteName formats the name of a schema, relation or role in ASCII. It quotes all but the plainest
+// names, so that different names never look alike, and none can imitate the surrounding text.
+func QuoteName(name string) string {
+	if name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
+		return strconv.QuoteToASCII(name)
 	}
 	return name
 }

@@ -16,20 +16,28 @@ const attackMagic = "WEIRATTK"
 type Attack [2]comet.Signed
 
 // Contradiction compares the headers of two proof files that are both valid under root. It returns
-// a conflicting pair, or nil if there is none.
+// a conflicting pair, or nil if there is none. A conflict with the old header of a renewed file is
+// an error, since that header has no signatures with which to accuse anybody.
 func Contradiction(a, b []byte, root comet.Root) (*Attack, error) {
 	var headers [2][]comet.Signed
+	var all [2][]*comet.Header // with or without signatures
 	for i, file := range [][]byte{a, b} {
-		chains, err := chainsOf(file)
+		chains, old, err := chainsOf(file)
 		if err != nil {
 			return nil, err
 		}
 		for _, c := range chains {
-			all, err := c.Headers(&root)
+			signed, err := c.Headers(&root)
 			if err != nil {
 				return nil, err
 			}
-			headers[i] = append(headers[i], all...)
+			headers[i] = append(headers[i], signed...)
+		}
+		for k := range headers[i] {
+			all[i] = append(all[i], &headers[i][k].Header)
+		}
+		if old != nil {
+			all[i] = append(all[i], &old.Header)
 		}
 	}
 	for i := range headers[0] {
@@ -39,23 +47,32 @@ func Contradiction(a, b []byte, root comet.Root) (*Attack, error) {
 			}
 		}
 	}
+	for _, x := range all[0] {
+		for _, y := range all[1] {
+			if contradict(x, y) {
+				return nil, refusal.New(refusal.Chain, "the files contradict each other in the headers %d:%s "+
+					"and %d:%s. A renewed file has no signatures on its old header: to report the validators, "+
+					"compare the files from before the renewal", x.Height, x.Hash(), y.Height, y.Hash())
+			}
+		}
+	}
 	return nil, nil
 }
 
-// chainsOf returns the header chains of a proof file or a consistency file.
-func chainsOf(file []byte) ([]comet.Chain, error) {
+// chainsOf returns the header chains of a proof file or a consistency file, and any old header.
+func chainsOf(file []byte) ([]comet.Chain, *Old, error) {
 	if IsConsistency(file) {
 		c, err := DecodeConsistency(file)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return []comet.Chain{c.Old.Chain, c.New.Chain}, nil
+		return []comet.Chain{c.Old.Chain, c.New.Chain}, nil, nil
 	}
 	e, err := Decode(file)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return []comet.Chain{e.Chain}, nil
+	return []comet.Chain{e.Chain}, e.Old, nil
 }
 
 // contradict reports whether two headers cannot belong to the same chain: they differ at the same

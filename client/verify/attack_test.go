@@ -103,3 +103,14 @@ func FuzzDecodeAttack(f *testing.F) {
 		}
 	})
 }
+
+func TestForkWithTheOldHeaderOfARenewedFile(t *testing.T) {
+	w, file, _ := renewed(t)
+	_, err := verify.Contradiction(file, fork(t, 101, 3), w.root)
+	if refusal.CodeOf(err) != refusal.Chain {
+		t.Errorf("the fork is not found: %v", err)
+	}
+	if found, err := verify.Contradiction(file, file, w.root); found != nil || err != nil {
+		t.Errorf("a file contradicts itself: %v, %v", found, err)
+	}
+}

@@ -180,6 +180,17 @@ func (c *Consistency) logRoot(a *Anchor, root *comet.Root, opts *Options, rep *R
 	return h, &units{u, appHash}, nil
 }
 
+// ClaimedStream returns the definition of the stream, if the file's own header is trusted.
+func (c *Consistency) ClaimedStream() (*catalog.Relation, error) {
+	header, rep := &c.New.Chain.Final.Header, &ConsistencyReport{}
+	root := comet.Root{Height: header.Height, Hash: header.Hash()}
+	_, u, err := c.logRoot(&c.New, &root, &Options{}, &rep.New)
+	if err == nil {
+		err = c.stream(u, rep)
+	}
+	return rep.Stream, err
+}
+
 // stream proves what the log is that of.
 func (c *Consistency) stream(u *units, rep *ConsistencyReport) error {
 	catalogRoot, err := u.proof.TreeRoot(u.appHash, CatalogUnit())
@@ -208,7 +219,8 @@ func (r *ConsistencyReport) Claim() string {
 			rep.Height, rep.HeaderTime.Format(time.RFC3339Nano), s.Next, s.Size, s.MTH)
 	}
 	fmt.Fprintf(&b, "Stream %s (relation %d) has only grown from height %d to height %d: "+
-		"no older row was changed or moved.\n", r.Stream.Name, r.Stream.ID, r.Old.Height, r.New.Height)
+		"no older row was changed or moved.\n", QuoteName(r.Stream.Name), r.Stream.ID, r.Old.Height,
+		r.New.Height)
 	at(&r.Old, r.OldState)
 	at(&r.New, r.NewState)
 	fmt.Fprintf(&b, "Nodes still store its rows from offset %d on.\n", r.CompleteFrom)

@@ -44,12 +44,15 @@ const (
 	FormatBlinded   = 1 << 13 // some of its ranges are in blinded trees
 
 	FormatPredecessors = 1 << 14 // its lineage is from a successor network
+	FormatThird        = 1 << 15 // a third byte follows, with the kinds below
+
+	FormatRetention = 1 << 16 // it proves the erasures of streams
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
-	FormatPaths | FormatBlinded | FormatPredecessors
+	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -66,8 +69,9 @@ type Evidence struct {
 	ChainID     string
 	GenesisHash comet.Hash
 	SQL         string
-	PlanCodec   uint32 // version under which Plan is encoded
-	Functions   uint32 // version of the function library that Plan is bound to
+	PlanCodec   uint32  // version under which Plan is encoded
+	Functions   uint32  // version of the function library that Plan is bound to
+	Dialect     Dialect // in which SQL gives Plan
 	Plan        []byte
 	Height      int64 // of the state; the header that has its app hash is one above
 	Units       []byte
@@ -95,6 +99,8 @@ type Evidence struct {
 	Below []Relation
 	// Lineage has the rows from which the rows of the answer can be recomputed. It is usually nil.
 	Lineage *LineageProof
+	// Retention is set only if the file has batches of a stream from before an erasure.
+	Retention *Retention
 	// Predecessors are the chains for which older batches of the lineage were signed, newest first.
 	Predecessors []Predecessor
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
@@ -148,11 +154,14 @@ func Build(e *Evidence) ([]byte, error) {
 		b[len(magic)] |= FormatMore
 		b = append(b, more)
 	}
+	if e.Retention != nil {
+		b = append(b, FormatRetention>>16)
+	}
 	b = wire.AppendShort(b, []byte(e.ChainID))
 	b = append(b, e.GenesisHash[:]...)
 	b = wire.AppendBlob(e.appendPredecessors(b), []byte(e.SQL))
 	b = binary.BigEndian.AppendUint32(b, e.PlanCodec)
-	b = binary.BigEndian.AppendUint32(b, e.Functions)
+	b = binary.BigEndian.AppendUint32(b, uint32(e.Dialect)<<16|e.Functions)
 	b = wire.AppendBlob(b, e.Plan)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.Height))
 	b = wire.AppendBlob(b, e.Units)
@@ -165,7 +174,7 @@ func Build(e *Evidence) ([]byte, error) {
 		return nil, err
 	}
 	b = e.appendBlobs(e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views)))
-	b = e.Chain.Append(e.Lineage.append(appendViews(b, e.Below)))
+	b = e.Chain.Append(e.Retention.append(e.Lineage.append(appendViews(b, e.Below))))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -201,6 +210,9 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	if len(e.Predecessors) > 0 {
 		more |= FormatPredecessors >> 8
 	}
+	if e.Retention != nil {
+		more |= FormatThird >> 8
+	}
 	return more
 }
 
@@ -225,20 +237,38 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	e.ChainID = string(r.Short(comet.MaxChainID, "the chain id"))
 	copy(e.GenesisHash[:], r.Take(comet.HashSize))
-	e.decodePredecessors(r, format)
+	e.decodePredecessors(r, uint16(format))
 	e.SQL = string(r.Blob(MaxSQL, "the SQL text"))
 	if !utf8.ValidString(e.SQL) {
 		r.Fail(refusal.Malformed, "the SQL text is not UTF-8")
 	}
-	e.PlanCodec, e.Functions = r.U32(), r.U32()
+	e.PlanCodec, e.Dialect, e.Functions = r.U32(), Dialect(r.U16()), uint32(r.U16())
 	e.Plan = r.Blob(MaxPlan, "the plan")
 	if e.Height = r.I64(); e.Height <= 0 {
 		r.Fail(refusal.Malformed, "the file names height %d", e.Height)
 	}
 	e.Units = r.Blob(MaxFile, "the proof of units")
 	e.decodeRelations(r)
-	e.decodeBlinded(r, format)
+	e.decodeBlinded(r, uint16(format))
 	e.decodeRanges(r, format&FormatIndexes != 0)
+	e.decodeOptional(r, format)
+	e.Chain = comet.DecodeChain(r)
+	if r.Err() == nil && e.Chain.Long() != (format&FormatLong != 0) {
+		r.Fail(refusal.Malformed, "the format does not say whether the file has long links")
+	}
+	if format&FormatOld != 0 {
+		e.Old = &Old{Header: comet.DecodeHeader(r)}
+		e.Old.Tree = decodeTree(r)
+	}
+	e.decodeWitnesses(r)
+	if err := r.Done(); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// decodeOptional reads the sections between the ranges and the chain of trust.
+func (e *Evidence) decodeOptional(r *wire.Reader, format uint32) {
 	if format&FormatLogs != 0 {
 		e.decodeLogs(r)
 	}
@@ -260,31 +290,23 @@ func Decode(b []byte) (*Evidence, error) {
 	if format&FormatLineage != 0 {
 		e.Lineage = decodeLineage(r)
 	}
-	e.Chain = comet.DecodeChain(r)
-	if r.Err() == nil && e.Chain.Long() != (format&FormatLong != 0) {
-		r.Fail(refusal.Malformed, "the format does not say whether the file has long links")
+	if format&FormatRetention != 0 {
+		e.Retention = decodeRetention(r)
 	}
-	if format&FormatOld != 0 {
-		e.Old = &Old{Header: comet.DecodeHeader(r)}
-		e.Old.Tree = decodeTree(r)
-	}
-	e.decodeWitnesses(r)
-	if err := r.Done(); err != nil {
-		return nil, err
-	}
-	return e, nil
 }
 
-func decodeFormat(r *wire.Reader) uint16 {
-	format := uint16(r.U8())
-	if format&FormatMore == 0 {
-		return format
+// decodeFormat reads up to three bytes of flags. The highest bit of each announces the next.
+func decodeFormat(r *wire.Reader) uint32 {
+	format := uint32(r.U8())
+	for shift := 8; shift <= 16 && format>>(shift-1) != 0; shift += 8 {
+		more := uint32(r.U8())
+		if more == 0 {
+			r.Fail(refusal.Malformed, "the %s byte of the format is 0",
+				map[int]string{8: "second", 16: "third"}[shift])
+		}
+		format |= more << shift
 	}
-	more := uint16(r.U8())
-	if more == 0 {
-		r.Fail(refusal.Malformed, "the second byte of the format is 0")
-	}
-	return format | more<<8
+	return format
 }
 
 func (e *Evidence) decodeRelations(r *wire.Reader) {

@@ -91,8 +91,10 @@ func (l *ledger) liveParents(rep *Report) (ids []uint32, err error) {
 	return ids, nil
 }
 
-// Warnings returns one message for each of the Failures, and for each problem of a link.
-func (r *Report) Warnings() (out []string) {
+// Warnings returns the Ambiguities, and one message for each of the Failures and for each problem
+// of a link.
+func (r *Report) Warnings() []string {
+	out := slices.Clone(r.Ambiguities)
 	for _, f := range r.Failures {
 		schema := ""
 		for _, s := range r.Schemas {

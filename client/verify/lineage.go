@@ -60,6 +60,7 @@ type provenRow struct {
 }
 
 type provenBatch struct {
+	index   uint64 // of the leaf in its log
 	leaf    *leaf.Leaf
 	payload []byte // decoded for each read, because its rows may be far larger
 	key     []byte // nil if neither the leaf nor a header has it
@@ -187,6 +188,9 @@ func (e *Evidence) lineageInputs(appHash proof.Hash) (*Lineage, error) {
 			if rows, err = units.LogRoot(appHash, LogUnit(r.ID)); err == nil {
 				err = e.proveBatches(in, r.Batches, rows, &budget)
 			}
+			if rows == (proof.LogState{MTH: proof.EmptyLogHash()}).Root() {
+				in.next = 0 // there is no batch that could show it
+			}
 		case len(r.Ranges)+len(r.Batches) > 0:
 			err = errors.New("they are of the wrong kind")
 		}
@@ -307,7 +311,7 @@ func (in *Input) proveBatch(b *LineageBatch, root proof.Hash) (p provenBatch, er
 	if sha256.Sum256(b.Payload) != p.leaf.PayloadHash {
 		return p, fmt.Errorf("the payload of batch %d does not match its hash", run.First)
 	}
-	p.payload, in.next = b.Payload, int64(run.Next)
+	p.index, p.payload, in.next = run.First, b.Payload, int64(run.Next)
 	return p, nil
 }
 

@@ -88,6 +88,7 @@ func (e *Evidence) logRows(
 		for _, b := range batches {
 			if at := (batch{def.ID, b.Leaf}); !seen[at] {
 				seen[at] = true
+				rep.batches[of.ID] = append(rep.batches[of.ID], usedBatch{b.Leaf, b.First, b.End})
 				for i := range b.Rows.Len {
 					rows[def.ID] = append(rows[def.ID], oracle.Row{Vals: b.Rows.Row(i), Weight: 1})
 				}

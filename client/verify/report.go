@@ -51,8 +51,14 @@ func ParseTrust(text string, genesis []byte) (comet.Root, error) {
 type Report struct {
 	SQL        string
 	SQLChecked bool // SQL was bound and gave the plan that was evaluated
-	Answer     Answer
-	ErrorCount uint64 // the sum of the rows of Failures
+	// Dialect is the one that the file names. CheckText corrects it for a file of release 0.1.
+	Dialect Dialect
+	AsOf    bool // SQL has AS OF HEIGHT; set by CheckText
+	// Ambiguities are the choices of the prover that may have changed the answer, and that the file
+	// does not justify. Only files of earlier releases, and forged ones, have any.
+	Ambiguities []string
+	Answer      Answer
+	ErrorCount  uint64 // the sum of the rows of Failures
 	// Failures are the views, read or below those, that have moved rows to their error relations.
 	Failures []catalog.Failure
 	// Partial are the views read that were made from inputs that had forgotten rows, and the streams
@@ -86,10 +92,11 @@ type Report struct {
 	// Witnesses are keys with valid cosignatures; only a reader who knows a key learns from it.
 	Witnesses []comet.Hash
 
-	root   *comet.Root
-	signed *comet.SignedHeader // in which the chain of trust ends; nil: the root is the state's header
-	long   bool                // the chain has long links
-	now    time.Time
+	root    *comet.Root
+	signed  *comet.SignedHeader // at which the chain ends; nil: the root is the state's header
+	long    bool                // the chain has long links
+	now     time.Time
+	batches map[uint32][]usedBatch // that the answer uses, by stream
 }
 
 // Partial says from where on the inputs of a view were complete when it was made, or from where on
@@ -99,12 +106,18 @@ type Partial struct {
 	Name   string
 	Inputs []uint32
 	From   []uint64 // per input, of a stream its own: see catalog.Status.CompleteFrom
+
+	usesEarlier bool // the answer uses rows of the stream below From
 }
 
 // String is a sentence about it.
 func (p Partial) String() string {
+	name := QuoteName(p.Name)
+	if p.usesEarlier {
+		return fmt.Sprintf("%s has lost some of its rows below offset %d", name, p.From[0])
+	}
 	if len(p.Inputs) == 0 {
-		return fmt.Sprintf("%s has no rows below offset %d any more; the answer needs none", p.Name,
+		return fmt.Sprintf("%s has no rows below offset %d any more; the answer needs none", name,
 			p.From[0])
 	}
 	var parts []string
@@ -117,7 +130,7 @@ func (p Partial) String() string {
 			parts = append(parts, fmt.Sprintf("of relation %d from offset %d on", p.Inputs[i], from))
 		}
 	}
-	return fmt.Sprintf("%s was made from the rows %s", p.Name, strings.Join(parts, ", "))
+	return fmt.Sprintf("%s was made from the rows %s", name, strings.Join(parts, ", "))
 }
 
 // headerTime converts a header's time.

@@ -93,7 +93,7 @@ func decodeNames(r *wire.Reader) *Names {
 	for i := range n.Missing {
 		m := &n.Missing[i]
 		m.Schema = r.U32()
-		m.Name.Name = string(r.Short(catalog.MaxNameBytes, "a name"))
+		m.Name.Name = string(r.Short(catalog.MaxNameBytes+1, "a name")) // that of an enum has a prefix
 		m.Proof = r.Blob(MaxFile, "the proof of a name")
 		if i > 0 && m.Name.Compare(n.Missing[i-1].Name) <= 0 {
 			r.Fail(refusal.Malformed, "the missing names are not in order")

@@ -31,6 +31,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, err
 	}
 	rep = &Report{SQL: e.SQL, ChainID: e.ChainID, Root: root.String(), Height: e.Height}
+	rep.Dialect, rep.batches = e.Dialect, map[uint32][]usedBatch{}
 	appHash, err := e.header(&root, &opts, rep)
 	if err != nil {
 		return nil, err
@@ -43,17 +44,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		units: e.Units, appHash: appHash, views: map[uint32]provenView{},
 		roots: map[uint32]proof.Hash{}, indexRoots: map[uint32]proof.Hash{},
 	}
-	if err := e.definitions(l, scans, rep); err != nil {
-		return nil, err
-	}
-	for _, prove := range []func(*ledger, *Report) error{
-		e.failures, e.views, e.overloads, e.names, e.indexes,
-	} {
-		if err := prove(l, rep); err != nil {
-			return nil, err
-		}
-	}
-	if err := checkScans(scans, rep.Relations); err != nil {
+	if err := e.proveCatalog(l, scans, rep); err != nil {
 		return nil, err
 	}
 	rows, err := e.rows(l, node, rep)
@@ -80,10 +71,28 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 			return nil, err
 		}
 	}
+	if err := e.retention(appHash, rep); err != nil {
+		return nil, err
+	}
 	if err := e.reportBlobs(l, node, rep); err != nil {
 		return nil, err
 	}
 	return rep, nil
+}
+
+// proveCatalog proves all that the file takes from the catalog.
+func (e *Evidence) proveCatalog(l *ledger, scans []*plan.Scan, rep *Report) error {
+	if err := e.definitions(l, scans, rep); err != nil {
+		return err
+	}
+	for _, prove := range []func(*ledger, *Report) error{
+		e.failures, e.views, e.overloads, e.names, e.indexes,
+	} {
+		if err := prove(l, rep); err != nil {
+			return err
+		}
+	}
+	return checkScans(scans, rep.Relations)
 }
 
 // header verifies the chain of trust and returns the app hash.
@@ -137,6 +146,11 @@ func (e *Evidence) plan() (plan.Node, []*plan.Scan, error) {
 		return nil, nil, refusal.New(refusal.Version,
 			"the plan has codec %d and functions %d, but this program knows only up to %d and %d",
 			e.PlanCodec, e.Functions, plan.NewestCodec, Functions)
+	}
+	if e.Dialect > NewestDialect {
+		return nil, nil, refusal.New(refusal.Version,
+			"the query is in SQL dialect %d, but this program knows only up to %d: install a newer release",
+			e.Dialect, NewestDialect)
 	}
 	var n plan.Node
 	var err error

@@ -58,9 +58,9 @@ var registries = map[string]registry{
 	"aggregates":              {"stream/fn/aggregates/*.go", "", ` ID = (\d+)`, nil},
 	"window functions":        {"stream/fn/windows/*.go", "", ` ID = (\d+)`, nil},
 	"versions of a log leaf":  {"app/leaf/*.go", "", `\tVersion\w* += (\d+)`, nil},
-	"second byte of an evidence format": {
+	"third byte of an evidence format": {
 		"client/verify/*.go", "", `Format\w+ += 1 << (\d+)`,
-		func(_ int, shift uint64) uint64 { return 1 << shift >> 8 },
+		func(_ int, shift uint64) uint64 { return 1 << shift >> 16 },
 	},
 }
 

@@ -12,6 +12,7 @@ import (
 	"weir/app"
 	"weir/app/blind"
 	"weir/client/api"
+	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/stream/access"
 	"weir/stream/catalog"
@@ -40,7 +41,7 @@ func (p *Prover) ProveOwn(
 ) (file []byte, err error) {
 	defer app.Recover(&err)
 	if st.Role {
-		return nil, errReadsRole
+		return nil, verdict.Provable(st)
 	}
 	prove := func(text string) ([]byte, error) {
 		q, err := sql.Query(text, snap.Catalog, sql.Options{

@@ -1,13 +1,11 @@
 package evidence
 
 import (
-	"errors"
 	"slices"
 
 	"weir/app"
-	"weir/client/api"
+	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/client/verify/refusal"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -23,55 +21,38 @@ import (
 // Errors: *api.Error for what cannot be proven; those of relations that do not answer;
 // app.ErrProofTooLarge; those of a damaged store, some of them as panics for app.Recover.
 func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, error) {
-	return of(snap, st, text, snap.Rules().AccessPaths, nil)
+	return of(snap, st, text, nil, nil)
 }
 
 // OfLineage is Of for a file with a lineage, which is traced over all rows that pass the filters.
 func OfLineage(
 	snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
 ) (*verify.Evidence, error) {
-	e, err := of(snap, st, text, false, nil)
-	if err != nil {
-		return nil, err
-	}
-	e.Lineage = l
-	for _, r := range l.Relations {
-		e.AddBlobs(snap.Catalog.ByID(r.ID).Options.Blobs(), snap.Catalog.Blob)
-	}
-	return e, nil
+	return of(snap, st, text, l, nil)
 }
 
-var errReadsRole = &api.Error{
-	SQLState: "0A000", Message: "the query depends on current_user, which cannot be proven",
-}
-
-// of is Of, with the ranges of access.Extended only if extended is set. The relations in own are
-// proven in their blinded trees.
+// of is Of for a file that may have a lineage. The relations in own are proven in their blinded
+// trees.
 func of(
-	snap *app.Snapshot, st *sql.Select, text string, extended bool, own OwnKeys,
+	snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof, own OwnKeys,
 ) (*verify.Evidence, error) {
-	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
-		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
-	}
-	if st.Draws || st.Lock != nil {
-		return nil, &api.Error{
-			SQLState: "0A000",
-			Message:  "a query with volatile functions, sequences or a locking clause cannot be proven",
-		}
-	}
-	if st.Role || st.Restricted != "" {
-		return nil, errReadsRole
+	if err := verdict.Provable(st); err != nil {
+		return nil, err
 	}
 	if err := snap.Readable(st.Plan); err != nil {
 		return nil, err
 	}
 	codec := snap.Rules().PlanCodec
 	e := &verify.Evidence{
-		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion,
-		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(),
+		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion, Dialect: verify.NewestDialect,
+		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(), Lineage: l,
 	}
 	e.AddBlobs(plan.Blobs(st.Plan), snap.Catalog.Blob)
-	v := snap.Version
+	if l != nil {
+		for _, r := range l.Relations {
+			e.AddBlobs(snap.Catalog.ByID(r.ID).Options.Blobs(), snap.Catalog.Blob)
+		}
+	}
 	units, err := proveRelations(e, snap, plan.Inputs(st.Plan), st.Bases)
 	if err != nil {
 		return nil, err
@@ -88,7 +69,7 @@ func of(
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
-	paths := choosePaths(e, provable{snap, e}, st.Plan, extended)
+	paths := choosePaths(e, provable{snap, e}, st.Plan, l == nil && snap.Rules().AccessPaths)
 	if !own.cover(snap.Catalog, paths) {
 		return nil, errForeignRange
 	}
@@ -96,7 +77,7 @@ func of(
 	if err != nil {
 		return nil, err
 	}
-	if e.Units, err = v.ProveUnits(append(units, through...)...); err != nil {
+	if e.Units, err = snap.Version.ProveUnits(append(units, through...)...); err != nil {
 		return nil, err
 	}
 	if e.Ranges, err = proveRanges(e, snap, paths); err != nil {
@@ -111,7 +92,7 @@ func of(
 		e.Logs = append(e.Logs, *rows)
 		left -= rows.Size()
 	}
-	return e, nil
+	return e, proveRetention(e, snap)
 }
 
 // basicPaths makes the engine find the paths that the verifiers of all releases expect.

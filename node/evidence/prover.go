@@ -52,25 +52,7 @@ func (p *Prover) prove(
 	ctx context.Context, snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
 	own OwnKeys,
 ) ([]byte, error) {
-	if st.Collates {
-		return nil, &api.Error{
-			SQLState: "0A000", Message: "a query with a language-specific collation cannot be proven",
-			Hint: "Prove it without COLLATE.",
-		}
-	}
-	if st.Converts {
-		return nil, &api.Error{
-			SQLState: "0A000", Message: "a query that converts to or from an encoding cannot be proven",
-			Hint: "Only the constant encoding 'UTF8' can be part of a proof.",
-		}
-	}
-	var e *verify.Evidence
-	var err error
-	if l != nil {
-		e, err = OfLineage(snap, st, text, l)
-	} else {
-		e, err = of(snap, st, text, snap.Rules().AccessPaths, own)
-	}
+	e, err := of(snap, st, text, l, own)
 	if err != nil {
 		return nil, err
 	}

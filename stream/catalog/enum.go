@@ -3,6 +3,7 @@ package catalog
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"weir/internal/invariant"
 	"weir/stream/value"
@@ -39,12 +40,19 @@ func (r *Relation) Type() value.Type { return value.Enum(int(r.Number)) }
 // TypeNamed looks up an enum by name in the search path. It returns nil if there is none.
 func (c *Catalog) TypeNamed(name string) *Relation {
 	for _, schema := range c.searchPath() {
-		if r := c.byName[Name{schema, typePrefix + name}]; r != nil {
+		at := Name{schema, typePrefix + name}
+		if r := c.byName[at]; r != nil {
 			return r
+		}
+		if c.missing != nil && schema != Temporary {
+			c.missing(at)
 		}
 	}
 	return nil
 }
+
+// Enum returns the name of the enum that n stands for. ok is false if n is that of a relation.
+func (n Name) Enum() (name string, ok bool) { return strings.CutPrefix(n.Name, typePrefix) }
 
 // Types returns the enums in ascending order of ids.
 func (c *Catalog) Types() (out []*Relation) {

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/klauspost/compress/zstd"
@@ -92,11 +94,19 @@ func TestReleasedProofsStillVerify(t *testing.T) {
 					t.Errorf("proof %d, of %q: %v", i, queryOf(p.file), err)
 				} else if !bytes.Equal(digest(v), p.digest) {
 					t.Errorf("proof %d, of %q, gives another answer", i, v.SQL)
+				} else if slices.ContainsFunc(v.Ambiguities, unexpected) {
+					t.Errorf("proof %d, of %q, has become ambiguous: %q", i, v.SQL, v.Ambiguities)
 				}
 			}
 			t.Logf("%d proofs", len(rec.proofs))
 		})
 	}
+}
+
+// unexpected reports whether an ambiguity is neither of the two that release 0.2.0 left open.
+func unexpected(ambiguity string) bool {
+	return !strings.Contains(ambiguity, "the file uses rows of clicks") &&
+		!strings.Contains(ambiguity, "the type level may mean")
 }
 
 func queryOf(file []byte) string {

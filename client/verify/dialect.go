@@ -1,0 +1,28 @@
+package verify
+
+import "fmt"
+
+// Dialect identifies the rules by which SQL text becomes a plan. A release that would give some
+// text another plan has a new dialect, and its verifier keeps the rules of all earlier ones.
+type Dialect uint16
+
+const (
+	// Dialect02 is that of the releases from 0.2.0 on.
+	Dialect02 Dialect = 0
+	// NewestDialect is the dialect of the files that this release writes.
+	NewestDialect = Dialect02
+	// Dialect01 is that of release 0.1, whose files carry the number of Dialect02. It occurs only in
+	// reports.
+	Dialect01 Dialect = 1<<16 - 1
+)
+
+// String returns the release that introduced the dialect.
+func (d Dialect) String() string {
+	switch d {
+	case Dialect01:
+		return "0.1"
+	case Dialect02:
+		return "0.2"
+	}
+	return fmt.Sprint("number ", uint16(d))
+}
