@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
+	"strings"
 	"time"
 
 	"weir/app/protocol"
@@ -20,6 +20,7 @@ import (
 	"weir/node/subscribe"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/plan"
 )
 
@@ -182,62 +183,58 @@ func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	path, err := d.askedPath(ctx)
-	if err != nil {
-		return nil, answers.Error(err)
-	}
 	q, err := d.Sessions.BindQuery(ctx, text)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	oldest := q.State.Height()
-	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
-		file, err := n.Client.Prove(ctx, text)
-		if e, _ := verify.Decode(file); e != nil && e.Height < oldest { // an honest node can lag
-			err = fmt.Errorf("the proof is of height %d, but %d is known", e.Height, oldest)
+	file, _, err := d.proven(ctx, q, verdict.Question{SQL: text})
+	return file, err
+}
+
+// proven returns a verified proof file that answers a question, from which q was bound. The search
+// path and the height are those of q, so that the node has no choice.
+func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdict.Question) (
+	file []byte, rep *verify.Report, err error,
+) {
+	asked.SearchPath, asked.MinHeight = q.Path, q.State.Height()
+	ctx = api.WithSearchPath(ctx, searchPathOf(q))
+	about := "evidence"
+	if asked.Lineage {
+		about = "lineage"
+	}
+	file, err = d.verified(ctx, about, func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
+		if !asked.Lineage {
+			return n.Client.Prove(ctx, asked.SQL)
 		}
-		return file, err
+		l, err := n.Client.Why(ctx, asked.SQL, api.WhyOptions{Proof: true, Complete: asked.Complete})
+		if err != nil {
+			return nil, err
+		}
+		return l.Proof, nil
 	}, func(file []byte) error {
-		rep, err := d.verifyProof(file, text, false)
-		if err == nil && path != nil && !slices.Equal(path, orPublic(rep.Path)) {
-			err = fmt.Errorf("the proof file has the search path %q, not %q", rep.Path, path)
+		// Verification evaluates whichever query the file contains, so compare that first.
+		if e, err := verify.Decode(file); err == nil && e.SQL != asked.SQL {
+			return errors.New("the proof file is for a different query")
 		}
-		return err
+		v, proven, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
+		if rep = proven; err != nil {
+			return err
+		}
+		return asked.Check(v)
 	})
+	return file, rep, err
 }
 
-// verifyProof verifies the proof file of a query, or of its lineage. It compares the question
-// first, because verification evaluates whichever query the file contains.
-func (d *httpBackend) verifyProof(file []byte, text string, lineage bool) (*verify.Report, error) {
-	e, err := verify.Decode(file)
-	if err != nil {
-		return nil, err
+// searchPathOf returns the search path under which a query was bound, for a request to a node.
+func searchPathOf(q *session.Query) api.SearchPath {
+	if q.Path == nil {
+		return api.SearchPath{List: catalog.PublicName}
 	}
-	if e.SQL != text || (e.Lineage != nil) != lineage {
-		return nil, errors.New("the proof file is for a different query")
+	list := make([]string, len(q.Path))
+	for i, schema := range q.Path {
+		list[i] = expr.QuoteIdent(schema)
 	}
-	_, rep, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
-	return rep, err
-}
-
-// askedPath returns the search path that a request asks for, or nil if it leaves that to the node.
-func (d *httpBackend) askedPath(ctx context.Context) ([]string, error) {
-	if api.SearchPathOf(ctx) == (api.SearchPath{}) {
-		return nil, nil
-	}
-	s, err := d.newest(ctx)
-	if err != nil || !s.Rules().Schemas {
-		return nil, err
-	}
-	path, err := session.RequestPath(ctx, s)
-	return orPublic(path), err
-}
-
-func orPublic(path []string) []string {
-	if path == nil {
-		return []string{catalog.PublicName}
-	}
-	return path
+	return api.SearchPath{List: strings.Join(list, ",")}
 }
 
 // Consistency implements httpapi.Querier.
@@ -297,7 +294,9 @@ func (d *httpBackend) verified(
 		if err != nil {
 			return err
 		}
-		if err := check(b); err != nil {
+		if err := check(b); errors.Is(err, verdict.ErrInconclusive) {
+			return err // the node may be honest, so it is not banned
+		} else if err != nil {
 			return &lightclient.InvalidResponse{About: about, File: b, Why: err}
 		}
 		file = b

@@ -7,13 +7,11 @@ import (
 	"strings"
 
 	"weir/client/api"
-	"weir/client/lightclient"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/answers"
 	"weir/node/httpapi"
 	"weir/node/session"
-	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -47,23 +45,8 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 	if err != nil {
 		return nil, err
 	}
-	var path []string
-	for _, schema := range orPublic(q.Path) {
-		path = append(path, expr.QuoteIdent(schema))
-	}
-	ctx = api.WithSearchPath(ctx, api.SearchPath{List: strings.Join(path, ",")})
-	var rep *verify.Report
-	fetch := func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
-		l, err := n.Client.Why(ctx, text, api.WhyOptions{Proof: true, Complete: o.Complete})
-		if err != nil {
-			return nil, err
-		}
-		return l.Proof, nil
-	}
-	file, err := d.verified(ctx, "lineage", fetch, func(file []byte) (err error) {
-		rep, err = d.verifyProof(file, text, true)
-		return err
-	})
+	asked := verdict.Question{SQL: text, Lineage: true, Complete: o.Complete}
+	file, rep, err := d.proven(ctx, q, asked)
 	if err != nil {
 		return nil, err
 	}
@@ -71,6 +54,7 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 		return nil, err
 	}
 	l := verdict.ProvenLineage(rep, q.Settings)
+	l.Notices = append(l.Notices, verdict.UnprovenInputs(rep.Lineage)...)
 	all := &plan.UnionAll{Inputs: []plan.Node{q.Plan}}
 	for _, in := range rep.Lineage.Inputs {
 		scan := &plan.Scan{Relation: in.Def.ID}
@@ -89,14 +73,13 @@ func (d *httpBackend) trace(ctx context.Context, q *session.Query, text string, 
 	return l, err
 }
 
-// checkLineage returns an error unless a valid proof answers the query as this node has bound it,
-// from a state that is no older than the query's.
+// checkLineage returns an error unless a valid proof answers the query as this node has bound it.
 func checkLineage(q *session.Query, rep *verify.Report, file []byte) error {
 	e, err := verify.Decode(file)
 	if err != nil {
 		return err
 	}
-	if rep.Height < q.State.Height() || !bytes.Equal(e.Plan, plan.EncodeAs(e.PlanCodec, q.Plan)) {
+	if !bytes.Equal(e.Plan, plan.EncodeAs(e.PlanCodec, q.Plan)) {
 		return &api.Error{
 			SQLState: "40001", Hint: "Try again.",
 			Message: fmt.Sprintf("the node has proven the lineage at height %d, which does not fit the "+

@@ -39,6 +39,7 @@ func (p *Prover) Prove(ctx context.Context, c *client.Client, query string) (
 		return nil, nil, err
 	}
 	f := &file{proof: l.Proof}
+	ctx = api.WithSearchPath(ctx, api.SearchPath{}) // it applies only to the first network
 	root, err := p.addParts(ctx, c, f, "", 0)
 	if err == nil {
 		v, _, err = f.verify(root, verify.Options{})
@@ -109,6 +110,7 @@ func (p *Prover) fetchPart(
 		return nil, err
 	}
 	defer c.Close()
+	var v *verdict.Verdict
 	f, l := new(file), link.Load(links, m.def.ID, m.server)
 	if f.proof, err = p.fetchRows(ctx, c, asOf(m.query(), l), path); err != nil {
 		// The source may have pruned that height, and still have the rows.
@@ -120,7 +122,10 @@ func (p *Prover) fetchPart(
 		_, err = p.addParts(ctx, c, f, path+"/", level)
 	}
 	if err == nil {
-		_, err = f.verifyPart(m, l, links)
+		v, err = f.verifyPart(m, l, links)
+	}
+	if err == nil && p.Complete && v.Lineage != nil && !v.Complete {
+		err = errors.New("the source's proof does not show that its lineage is complete")
 	}
 	return f, err
 }
