@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"weir/client/ranges"
+	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
@@ -167,6 +168,11 @@ type Snapshot struct {
 }
 
 func (s *Snapshot) schema() iceberg.Schema { return s.columns.Fields }
+
+// QuotedName is Name for people. Unlike Name, it is different for all relations.
+func (s *Snapshot) QuotedName() string {
+	return verify.QuoteName(s.Schema) + "." + verify.QuoteName(s.Def.Name)
+}
 
 // Header returns the header that signs the state.
 func (s *Snapshot) Header() *comet.Header { return &s.headers.Chain.Final.Header }

@@ -79,13 +79,7 @@ func Open(ctx context.Context, c *client.Client, name string, at State) (*Relati
 		return nil, err
 	}
 	r.ask = ask
-	parts := catalog.Dotted(name)
-	if !slices.Equal(parts, []string{r.Schema, r.Def.Name}) && (r.Schema != catalog.PublicName ||
-		name != r.Def.Name && !slices.Equal(parts, []string{r.Def.Name})) {
-		return nil, reject("42P01", "Give the name with its schema.",
-			"the node resolves %q to the relation that is named %q at block %d", name, r.Name(), at.Height)
-	}
-	return r, nil
+	return r, r.proveMeant(ctx, name)
 }
 
 // Replay proves a relation offline, from the Proof of an earlier Open. The result reads no rows.

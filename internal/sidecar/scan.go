@@ -182,6 +182,7 @@ type exportArgs struct {
 	Location string    `json:"location"`
 	Trust    trustRoot `json:"trust"`
 	Height   int64     `json:"height"`
+	Relation string    `json:"relation"` // if set, the export must be of this relation
 }
 
 func (e *exportReader) open(ctx context.Context, a exportArgs, _ []byte) (reply, error) {
@@ -197,6 +198,10 @@ func (e *exportReader) open(ctx context.Context, a exportArgs, _ []byte) (reply,
 	s, err := export.Open(ctx, store, export.Options{Trust: root, Height: a.Height, Moved: true})
 	if err != nil {
 		return reply{}, exportFailure(fmt.Errorf("%s: %w", a.Location, err))
+	}
+	if a.Relation != "" && !s.IsNamed(a.Relation) {
+		return reply{}, fail("22023", "the export has the rows of %s, not of %s", s.QuotedName(),
+			a.Relation)
 	}
 	e.snapshot, e.segments = s, len(s.Segments(export.Whole))
 	return describeScan(s.Relation, fields{

@@ -160,11 +160,9 @@ class _Scan:
         args = {"relation": options.relation, "height": height, "since": since}
         if options.path:
             args |= {"location": options.path, "trust": trust_root(options.trust)}
+            args["relation"] = options.values.get("relation", "")
         op = "export" if options.path else "scan"
         self.info, columns = sidecar.call(op, args, handle=self._handle)
-        expected = options.values.get("relation")
-        if options.path and expected and self.info["name"] not in (expected, f"public.{expected}"):
-            raise _invalid(f"the export has the rows of {self.info['name']}, not of {expected}")
         self.identity: str = self.info["digest" if options.path else "identity"]
         fields = [field.remove_metadata() for field in read_table(columns).schema]
         self.schema: StructType = from_arrow_schema(pa.schema(fields), prefer_timestamp_ntz=True)
