@@ -53,6 +53,7 @@ func exportTrust(text string) (*comet.Root, error) {
 // verifiedExport is what weir verify prints for an export.
 type verifiedExport struct {
 	Relation string         `json:"relation"`
+	Owner    string         `json:"owner"`
 	Height   int64          `json:"height"`
 	AppHash  api.Hex        `json:"app_hash"`
 	Header   verdict.Header `json:"header"`
@@ -86,14 +87,15 @@ func (sh *shell) verifyExport(ctx context.Context, location string, f *verifyFla
 		Trust: *root, Height: f.export.asOf, Moved: f.export.moved, Now: time.Now(), MaxAge: f.maxAge,
 	})
 	if err == nil && f.remember {
-		err = checkSeenHeader(v.Header, func(err error) { sh.logf("note: %v", err) })
+		err = sh.remember(root.Genesis, v.Header)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", location, err)
 	}
 	return sh.print(v, func() {
-		fmt.Fprintf(sh.out, "proven: %s of %s, as of block %d\napp hash: %X\n", countRows(v.Rows),
-			term.Printable(v.Relation), v.Height, []byte(v.AppHash))
+		fmt.Fprintf(sh.out, "proven: %s of %s, as of block %d\n", countRows(v.Rows), v.Relation, v.Height)
+		fmt.Fprintf(sh.out, "signed at %s\nowner: %s\napp hash: %X\n",
+			v.Header.Time.Format(time.RFC3339), v.Owner, []byte(v.AppHash))
 		if part != export.Whole {
 			fmt.Fprintf(sh.out, "This is only part %s. All parts must report the digest %s\n", v.Part,
 				v.Digest)
@@ -113,7 +115,8 @@ func (sh *shell) verifySnapshot(
 	}
 	header, hash := s.Header(), s.Header().Hash()
 	v := &verifiedExport{
-		Relation: s.Name(), Height: s.Height, AppHash: s.AppHash[:], Digest: s.Digest(),
+		Relation: s.QuotedName(), Owner: verify.QuoteName(s.Def.Owner),
+		Height: s.Height, AppHash: s.AppHash[:], Digest: s.Digest(),
 		Part: fmt.Sprintf("%d/%d", part.Index, part.Count), Rows: s.Rows(part), Warnings: s.AllWarnings(),
 		Header: verdict.Header{
 			ChainID: header.ChainID, Genesis: s.Genesis, Height: header.Height, Hash: hash[:],

@@ -86,7 +86,7 @@ func (f *deepFlags) add(cmd *cobra.Command) {
 
 // proveDeep fetches a deep proof, and reports the sources that it leaves out.
 func (sh *shell) proveDeep(
-	ctx context.Context, c *client.Client, query string, f deepFlags, complete bool,
+	ctx context.Context, c *client.Client, q verdict.Question, f deepFlags,
 ) ([]byte, *verdict.Verdict, error) {
 	home, err := sh.homeDir()
 	if f.file == "" {
@@ -97,20 +97,24 @@ func (sh *shell) proveDeep(
 	if err != nil {
 		return nil, nil, err
 	}
-	p := deep.Prover{Complete: complete, Skipped: func(server string, reason error) {
+	p := deep.Prover{Complete: q.Complete, Skipped: func(server string, reason error) {
 		fmt.Fprintln(sh.err, term.Printable(fmt.Sprintf("note: %s: %v", server, reason)))
 	}}
 	if p.Networks, err = networks.Read(f.file); err != nil {
 		return nil, nil, err
 	}
-	return p.Prove(ctx, c, query)
+	file, v, err := p.Prove(ctx, c, q.SQL)
+	if q.Lineage = true; err == nil {
+		err = sh.checkAnswers(v, q)
+	}
+	return file, v, err
 }
 
 // whyDeep prints a lineage with those of its imported rows, and writes its proof if file is set.
 func (sh *shell) whyDeep(
-	ctx context.Context, c *client.Client, query string, f deepFlags, complete bool, file string,
+	ctx context.Context, c *client.Client, q verdict.Question, f deepFlags, file string,
 ) error {
-	proof, v, err := sh.proveDeep(ctx, c, query, f, complete)
+	proof, v, err := sh.proveDeep(ctx, c, q, f)
 	if err == nil && file != "" {
 		err = os.WriteFile(file, proof, 0o644)
 	}

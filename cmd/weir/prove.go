@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +20,7 @@ type proveFlags struct {
 	from                       int64
 	deep                       deepFlags
 	witness                    policyFlag
+	path                       searchPathFlag
 }
 
 func (sh *shell) proveCommand() *cobra.Command {
@@ -74,6 +76,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
 	f.deep.add(cmd)
+	f.path.add(cmd)
 	f.witness.register(cmd,
 		"also fetch the cosignatures that this `policy` requires, as FILE"+cosignaturesExt)
 	return cmd
@@ -94,6 +97,8 @@ func (f *proveFlags) check(query bool) error {
 			"--renew FILE")
 	case f.witness.Policy != nil && (f.deep.on || f.stream != ""):
 		return usagef("--witness cannot be combined with --deep or --consistency")
+	case f.path.list != "" && !query:
+		return usagef("--search-path applies only to a query")
 	case f.deep.on && (!query || f.trust != ""):
 		return usagef("--deep takes a query, and no --trust")
 	case f.stream != "" && f.trust != "":
@@ -108,16 +113,20 @@ func (f *proveFlags) check(query bool) error {
 func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, args []string) (
 	file []byte, err error,
 ) {
+	ctx, q, err := f.path.ask(ctx, strings.Join(args, ""))
 	switch {
+	case err != nil:
 	case f.deep.on:
-		file, _, err = sh.proveDeep(ctx, c, args[0], f.deep, false)
+		file, _, err = sh.proveDeep(ctx, c, q, f.deep)
 	case f.stream != "":
-		return c.Consistency(ctx, f.stream, f.from)
+		if file, err = c.Consistency(ctx, f.stream, f.from); err == nil {
+			err = verdict.CheckConsistency(file, f.stream, f.from)
+		}
 	case f.renew != "":
 		file, err = os.ReadFile(f.renew)
 	default:
-		if file, err = c.Prove(ctx, args[0]); err == nil {
-			err = verdict.CheckAnswerable(file)
+		if file, err = c.Prove(ctx, q.SQL); err == nil {
+			_, err = sh.checkFetched(file, q)
 		}
 	}
 	if err != nil || f.renew == "" && f.trust == "" {

@@ -97,14 +97,22 @@ func (sh *shell) verifyFile(name string, f *verifyFlags) error {
 	}
 	if f.remember && v.Header.Height > 0 {
 		g, _ := comet.ParseGenesis(o.Genesis) // nil if the trust root is a header
-		if err = checkSuccessor(g, sh.note); err == nil {
-			err = checkSeenHeader(v.Header, sh.note)
-		}
-		if err != nil {
+		if err := sh.remember(g, v.StateHeader, v.Header); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	return sh.print(v, func() { sh.printVerdict(v) })
+}
+
+// remember compares a trust root and verified headers with those of earlier runs, and records them.
+func (sh *shell) remember(g *comet.Genesis, headers ...verdict.Header) error {
+	err := checkSuccessor(g, sh.note)
+	for _, h := range headers {
+		if err == nil {
+			err = checkSeenHeader(h, sh.note)
+		}
+	}
+	return err
 }
 
 // note reports a problem that does not fail the command.
@@ -204,8 +212,14 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 		fmt.Fprintln(sh.out, term.Printable(s))
 	}
 	if v.Consistency == nil {
-		fmt.Fprintf(sh.out, "%s\n\n", term.Printable(v.SQL))
+		fmt.Fprintf(sh.out, "%s\n\n", term.Exact(v.SQL))
 		printResult(sh.out, &v.Answer)
+		if at := v.StateHeader.Time; !at.IsZero() {
+			fmt.Fprintf(sh.out, "signed at %s\n", at.Format(time.RFC3339))
+		}
+	}
+	for _, o := range v.Objects {
+		fmt.Fprintf(sh.out, "uses %s\n", o)
 	}
 	if v.Lineage != nil {
 		fmt.Fprintln(sh.out)

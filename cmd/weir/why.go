@@ -1,13 +1,16 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"weir/client"
 	"weir/client/api"
+	"weir/client/verdict"
 	"weir/internal/cli"
 	"weir/internal/term"
 )
@@ -17,6 +20,7 @@ func (sh *shell) whyCommand() *cobra.Command {
 	var file string
 	var o api.WhyOptions
 	var deep deepFlags
+	var path searchPathFlag
 	cmd := &cobra.Command{
 		Use:   "why QUERY",
 		Short: "Show the input rows behind rows of a view",
@@ -38,35 +42,52 @@ func (sh *shell) whyCommand() *cobra.Command {
 			if err != nil {
 				return cli.Usage(err)
 			}
-			if deep.on {
-				return sh.whyDeep(cmd.Context(), c, args[0], deep, o.Complete, file)
-			}
-			l, err := c.Why(cmd.Context(), args[0], o)
+			ctx, q, err := path.ask(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
-			proof := l.Proof
-			if l.Proof = nil; o.Proof {
-				if err := os.WriteFile(file, proof, 0o644); err != nil {
-					return fmt.Errorf("write the proof: %w", err)
-				}
+			if q.Lineage, q.Complete = true, o.Complete; deep.on {
+				return sh.whyDeep(ctx, c, q, deep, file)
 			}
-			return sh.print(l, func() {
-				sh.printLineage(l)
-				for _, n := range l.Notices {
-					fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(n))
-				}
-				if o.Proof {
-					fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", file, len(proof))
-				}
-			})
+			return sh.why(ctx, c, q, file)
 		},
 	}
 	sh.nodeFlag(cmd, &nodes)
 	cmd.Flags().StringVar(&file, "proof", "", "file to write a proof of the lineage to")
 	cmd.Flags().BoolVar(&o.Complete, "complete", false, "also prove that no input row was left out")
 	deep.add(cmd)
+	path.add(cmd)
 	return cmd
+}
+
+// why prints a lineage, and writes its proof if file is set.
+func (sh *shell) why(ctx context.Context, c *client.Client, q verdict.Question, file string) error {
+	l, err := c.Why(ctx, q.SQL, api.WhyOptions{Proof: file != "", Complete: q.Complete})
+	if err != nil {
+		return err
+	}
+	proof := l.Proof
+	if l.Proof = nil; file != "" {
+		v, err := sh.checkFetched(proof, q)
+		if err != nil {
+			return err
+		}
+		if v != nil { // show the rows of the file, whichever the node has listed beside it
+			l.Height, l.Rows = v.Lineage.Height, v.Lineage.Rows
+		}
+		if err := os.WriteFile(file, proof, 0o644); err != nil {
+			return fmt.Errorf("write the proof: %w", err)
+		}
+	}
+	return sh.print(l, func() {
+		sh.printLineage(l)
+		for _, n := range l.Notices {
+			fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(n))
+		}
+		if file != "" {
+			fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", file, len(proof))
+		}
+	})
 }
 
 // shortKeyBytes is how much of a signing key each row shows. The entire keys follow the rows.
@@ -99,7 +120,7 @@ func (sh *shell) printLineage(l *api.Lineage) {
 		if r.Depth == 0 {
 			asked++
 		}
-		fmt.Fprintln(sh.out, term.Printable(strings.ReplaceAll(line, "\n", `\n`)))
+		fmt.Fprintln(sh.out, term.Printable(line))
 	}
 	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", count(asked, "row"),
 		count(len(l.Rows)-asked, "input"), l.Height)

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client/api"
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/stream/sql/parse"
+)
+
+// searchPathFlag is --search-path of the commands that fetch proofs.
+type searchPathFlag struct{ list string }
+
+func (f *searchPathFlag) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.list, "search-path", "",
+		"`schemas` in which to look up names, as in SET search_path (default: the node's choice)")
+}
+
+// ask returns the question for a query, and the context in which to send it.
+func (f searchPathFlag) ask(ctx context.Context, query string) (
+	context.Context, verdict.Question, error,
+) {
+	q := verdict.Question{SQL: query}
+	if f.list == "" {
+		return ctx, q, nil
+	}
+	if err := q.SetSearchPath(f.list); err != nil {
+		return ctx, q, usagef("--search-path: %v", err)
+	}
+	return api.WithSearchPath(ctx, api.SearchPath{List: f.list}), q, nil
+}
+
+// checkFetched checks that a proof file answers the question. The verdict is nil for a file that
+// this program cannot decode, which is left to a newer weir verify.
+func (sh *shell) checkFetched(file []byte, q verdict.Question) (*verdict.Verdict, error) {
+	e, err := verify.Decode(file)
+	if err != nil {
+		return nil, nil
+	}
+	if len(e.Blinded) > 0 && selectsOwnRows(e.SQL, q.SQL) {
+		q.SQL = e.SQL
+	}
+	v, err := verdict.Inspect(file)
+	if err != nil {
+		return nil, err
+	}
+	return v, sh.checkAnswers(v, q)
+}
+
+// checkAnswers is Question.Check, except that without --search-path the node may use the default
+// path of an organisation. Nothing here proves which one is the caller's, so the user is told.
+func (sh *shell) checkAnswers(v *verdict.Verdict, q verdict.Question) error {
+	path := v.SearchPath
+	chosen := q.SearchPath == nil && len(path) == 2 && path[1] == "public"
+	if chosen {
+		q.SearchPath = path
+	}
+	if err := q.Check(v); err != nil {
+		return err
+	}
+	if chosen && slices.ContainsFunc(v.Objects, func(o verdict.Object) bool {
+		return strings.HasPrefix(o.Name, verify.QuoteName(path[0])+".")
+	}) {
+		sh.note(fmt.Errorf("the node has looked up names in the schema %s first: give --search-path "+
+			"to decide that yourself", verify.QuoteName(path[0])))
+	}
+	return nil
+}
+
+const identifierPattern = `(?:[\w$]+|"(?:[^"]|"")*")`
+
+// ownRows matches one of the WITH queries by which a node selects the rows of a restricted role.
+var ownRows = regexp.MustCompile(fmt.Sprintf(
+	`(%[1]s) AS \(SELECT \* FROM (%[1]s) WHERE %[1]s = '(?:[^']|'')*'\)`, identifierPattern))
+
+// selectsOwnRows reports whether proven is the query that was asked, with such WITH queries added.
+func selectsOwnRows(proven, asked string) bool {
+	var added []string
+	for _, m := range ownRows.FindAllStringSubmatch(proven, -1) {
+		if m[1] != m[2] {
+			return false
+		}
+		added = append(added, m[0])
+		if text, ok := parse.With(asked, strings.Join(added, ", ")); ok && text == proven {
+			return true
+		}
+	}
+	return false
+}
