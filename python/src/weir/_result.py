@@ -141,8 +141,12 @@ class Proof(Result):
     """What a proof file proves: that these rows are the complete result of `sql`."""
 
     sql: str
+    search_path: list[str]
+    """The schemas in which `sql` looks up names. Check that they are those you mean."""
+    objects: list[str]
+    """The relations, types and functions that `sql` uses, with their schemas and owners."""
     time: datetime.datetime
-    """The time of the header that proves the rows."""
+    """The time of the header that signs the rows, even if the file was renewed later."""
     relied_on: list[str]
     """The assumptions, as sentences."""
     consistency: list[str]
@@ -158,7 +162,12 @@ class Proof(Result):
         ]
         super().__init__(table, verdict["answer"]["height"], True, notices)
         self.sql, self.relied_on = verdict["sql"], verdict["relied_on"]
-        self.time = datetime.datetime.fromisoformat(verdict["header"]["time"])
+        self.search_path = verdict.get("search_path", ["public"])
+        self.objects = [
+            f"{o['kind']} {o['name']}" + (f", owned by {o['owner']}" if "owner" in o else "")
+            for o in verdict.get("objects", [])
+        ]
+        self.time = datetime.datetime.fromisoformat(verdict["state_header"]["time"])
         self.consistency = verdict.get("consistency", [])
         self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
         self.models = [
