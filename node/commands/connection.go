@@ -89,7 +89,7 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	}
 	if s.addColumns != nil && hasLink(toks) {
 		if completed, err := s.addColumns(text); err != nil {
-			return nil, s.host.Run(context.Background(), text, func(context.Context) error { return err })
+			return nil, session.ClientError(err)
 		} else if toks, err = parse.Tokens(completed); err != nil {
 			return s.inner.Parse(completed)
 		} else {
@@ -97,14 +97,8 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 		}
 	}
 	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
-		r := &reader{subscribe.Reader{Text: text, Tokens: one}}
-		st, err := s.statement(r)
-		if err != nil {
-			return nil, s.host.Run(context.Background(), r.statementText(), func(context.Context) error {
-				return err
-			})
-		}
-		return st, nil
+		st, err := s.statement(&reader{subscribe.Reader{Text: text, Tokens: one}})
+		return st, session.ClientError(err)
 	}, s.inner.Parse)
 }
 

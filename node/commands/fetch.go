@@ -132,6 +132,15 @@ type fetchStatement struct {
 // Params implements pgwire.Prepared.
 func (*fetchStatement) Params() []value.Type { return nil }
 
+// Strategy implements pgwire.Suspendable. A long result is not copied out of the cursor.
+func (f *fetchStatement) Strategy() pgwire.Strategy {
+	d := f.direction
+	if !d.absolute && !d.relative && max(d.count, -d.count) > fetchBatchRows {
+		return pgwire.Incremental
+	}
+	return pgwire.RunToCompletion
+}
+
 // Renews implements pgwire.Renewed.
 func (*fetchStatement) Renews() {}
 
@@ -165,12 +174,12 @@ func (f *fetchStatement) Execute(ctx context.Context, _ []value.Datum, out pgwir
 				Hint: "Declare it with SCROLL option to enable backward scan.",
 			}
 		}
+		c.at = to // before the rows, of which the client may fetch only some
 		if !f.move {
-			if err := c.writeRows(from, n, out); err != nil {
+			if err := f.writeRows(c, from, n, out); err != nil {
 				return err
 			}
 		}
-		c.at = to
 		if tag = "FETCH "; f.move {
 			tag = "MOVE "
 		}
@@ -240,14 +249,21 @@ func (c *cursor) span(s direction) (from, n, to int) {
 const fetchBatchRows = 1024
 
 // writeRows writes n rows starting at from, going backwards if n is negative.
-func (c *cursor) writeRows(from, n int, out pgwire.RowWriter) error {
-	if check := c.answer.Check; check != nil {
-		if err := check(); err != nil {
-			return err
+func (f *fetchStatement) writeRows(c *cursor, from, n int, out pgwire.RowWriter) error {
+	check := func() error {
+		if f.Strategy() == pgwire.Incremental && f.s.names.Cursor(f.name) != c {
+			return unknownCursor(f.name) // its rows have been freed
 		}
-		if w, ok := out.(pgwire.Suspender); ok {
-			w.OnResume(check)
+		if c.answer.Check == nil {
+			return nil
 		}
+		return c.answer.Check()
+	}
+	if err := check(); err != nil {
+		return err
+	}
+	if w, ok := out.(pgwire.Suspender); ok {
+		w.OnResume(check)
 	}
 	for ; n < 0; n++ {
 		if err := out.Batch(c.answer.Batch(from-1, from)); err != nil {

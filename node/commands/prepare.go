@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"weir/node/pgwire"
+	"weir/node/session"
 	"weir/stream/batch"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -147,13 +148,22 @@ type execution struct {
 // Params implements pgwire.Prepared.
 func (*execution) Params() []value.Type { return nil }
 
+// Strategy implements pgwire.Suspendable. The arguments may have side effects, so a query is not
+// started early.
+func (e *execution) Strategy() pgwire.Strategy {
+	if p, ok := e.Prepared.(pgwire.Suspendable); ok {
+		return min(p.Strategy(), pgwire.Incremental)
+	}
+	return pgwire.RunToCompletion
+}
+
 // Execute implements pgwire.Prepared.
 func (e *execution) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
 	args, err := e.values(ctx)
 	if err != nil {
-		return "", e.s.host.Run(ctx, e.name, func(context.Context) error { return err })
+		return "", session.ClientError(err)
 	}
 	return e.Prepared.Execute(ctx, args, out)
 }

@@ -44,6 +44,9 @@ type Session interface {
 	Parse(text string) ([]Statement, error)
 	// TxStatus is TxIdle, TxBlock or TxFailed.
 	TxStatus() byte
+	// Abort fails the open transaction, if any, because the client is being sent an error. Nothing
+	// else may fail it: an error that a statement returns may never reach the client.
+	Abort()
 	Close()
 }
 
@@ -51,7 +54,8 @@ type Session interface {
 type Joiner interface {
 	// Joins reports whether a statement may be one of several. It does not bind it.
 	Joins(s Statement) bool
-	// Together runs calls of such statements, all or nothing, and returns what each gives.
+	// Together runs calls of such statements, all or nothing, and returns what each gives. With an
+	// error, it returns the answers of the calls before the one that failed, as far as it knows them.
 	Together(ctx context.Context, calls []Call) ([]Answer, error)
 }
 
@@ -76,6 +80,40 @@ type Prepared interface {
 	Params() []value.Type
 	Columns() []Column
 	Execute(ctx context.Context, args []value.Datum, out RowWriter) (commandTag string, err error)
+}
+
+// Strategy is how a portal runs its statement if the client limits the rows of an Execute message.
+type Strategy uint8
+
+const (
+	// RunToCompletion finishes the statement at once, and holds the rows beyond the limit. Its effects
+	// thus do not depend on how many rows the client fetches, or on what it runs in between.
+	RunToCompletion Strategy = iota
+	// Incremental suspends the statement inside its RowWriter. Other statements may run meanwhile, and
+	// it may never be resumed.
+	Incremental
+	// OneSelect is Incremental for a query without side effects, which may also be started before the
+	// client executes it.
+	OneSelect
+)
+
+// Suspendable is implemented by a Prepared whose strategy may be another than RunToCompletion.
+type Suspendable interface{ Strategy() Strategy }
+
+func strategyOf(p Prepared) Strategy {
+	if s, ok := p.(Suspendable); ok {
+		return s.Strategy()
+	}
+	return RunToCompletion
+}
+
+// TxnExit is implemented by a Prepared that may be COMMIT, ROLLBACK or ROLLBACK TO. Only these can
+// run in a failed transaction.
+type TxnExit interface{ EndsTxn() bool }
+
+func endsTxn(p Prepared) bool {
+	e, ok := p.(TxnExit)
+	return ok && e.EndsTxn()
 }
 
 // Constant is implemented by a Prepared whose rows may depend on nothing. PostgreSQL computes such

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -18,8 +19,6 @@ import (
 
 // conn serves one client.
 type conn struct {
-	onError func() // see Connection.OnError; may be nil
-
 	server   *Server
 	net      net.Conn
 	in       *clientReader
@@ -39,10 +38,14 @@ type conn struct {
 	statements map[string]*statement
 	portals    map[string]*portal
 	skipping   bool // an extended message failed: ignore everything up to Sync
+	aborted    bool // the client has been sent an error in the open transaction
+	committed  bool // see Connection.Committed
 
 	whole      bool            // a transaction for several statements is open
 	waits      []*deferredCall // calls that become one transaction at the Sync
 	waitsBytes int             // of their parameters
+
+	replacedBytes int // see maxHeldBack
 
 	since   time.Time            // of the first message for a statement of the extended protocol
 	timeout func() time.Duration // of statements; nil: none
@@ -53,16 +56,18 @@ type conn struct {
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
-	peeked received // see pipelineContinues
+	peeked []received // see pipelineContinues
 
-	declarations int // see Connection.Declarations
+	portalCount int // see Connection.PortalCount
 
-	idler IdleHandler // nil: nothing happens while the client is silent
-	quiet bool        // it has the answer to its last message
+	idler   IdleHandler // nil: nothing happens while the client is silent
+	quiet   bool        // it has the answer to its last message
+	flushed bool        // its last message was Flush, so it has all answers, but no ReadyForQuery
 
-	mu      sync.Mutex
-	running context.CancelFunc // what a CancelRequest ends; nil between statements
-	ended   *Error             // why somebody has ended the connection; nil: nobody has
+	mu        sync.Mutex
+	running   context.CancelFunc // what a CancelRequest ends; nil between statements
+	cancelled bool               // a CancelRequest has arrived since the connection was last idle
+	ended     *Error             // why somebody has ended the connection; nil: nobody has
 }
 
 func newConn(s *Server, nc net.Conn) *conn {
@@ -233,13 +238,12 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 			c.skipping = true
 			return c.report(err)
 		}
+		c.flushed = true
 		return c.out.flush()
 	case *pgproto3.FunctionCall:
-		err := c.report(errorf(stateUnsupported, "function call messages are not supported"))
-		if err != nil {
-			return err
-		}
-		return c.ready()
+		return c.cycle(func() error {
+			return errorf(stateUnsupported, "function call messages are not supported")
+		})
 	case *pgproto3.CopyData, *pgproto3.CopyDone, *pgproto3.CopyFail:
 		return nil // leftovers of a COPY that failed
 	}
@@ -255,8 +259,16 @@ func (c *conn) extended(m pgproto3.FrontendMessage) error {
 	if err == nil {
 		err = c.extendedMessage(m)
 	}
+	if err == nil && len(c.out.buf)+c.replacedBytes > maxHeldBack {
+		err = c.runDeferredInTxn()
+	}
 	if err != nil {
-		c.discardDeferred() // a transaction is all or nothing
+		// The deferred calls precede this message, so their results or their own error come first.
+		// Sync will roll them back.
+		if len(c.waits) > 0 && c.beginImplicit() {
+			err = cmp.Or(c.runDeferred(), err)
+		}
+		c.discardDeferred()
 		c.skipping = true
 		return c.report(err)
 	}
@@ -282,34 +294,6 @@ func (c *conn) extendedMessage(m pgproto3.FrontendMessage) (err error) {
 	return err
 }
 
-// report tells the client of a failed statement; what it returns ends the connection.
-func (c *conn) report(err error) error {
-	var w *writeError
-	if errors.As(err, &w) || c.ctx.Err() != nil && c.server.ctx.Err() == nil {
-		return err
-	}
-	if err := c.terminationError(); err != nil {
-		return err
-	}
-	if c.onError != nil {
-		c.onError()
-	}
-	e := wireError(err)
-	if m := c.server.config.Logins; m != nil && e.SQLState == stateDenied {
-		m.Denied(&c.login, e)
-	}
-	if e.SQLState == stateInternal {
-		c.server.config.Logger.Error("pgwire: statement failed", "err", err)
-	}
-	if e.Severity == severityFatal {
-		return e
-	}
-	if err := c.out.send(errorResponse(e, severityError)); err != nil {
-		return err
-	}
-	return c.out.flush()
-}
-
 // ready ends an exchange.
 func (c *conn) ready() error {
 	if err := c.reportVariables(); err != nil {
@@ -318,8 +302,8 @@ func (c *conn) ready() error {
 	if err := c.notify(); err != nil {
 		return err
 	}
-	c.quiet = true
-	if err := c.out.send(&pgproto3.ReadyForQuery{TxStatus: c.session.TxStatus()}); err != nil {
+	c.quiet, c.committed = true, false
+	if err := c.out.send(&pgproto3.ReadyForQuery{TxStatus: c.txStatus()}); err != nil {
 		return err
 	}
 	return c.out.flush()
@@ -335,15 +319,24 @@ func (c *conn) cancelable(cancel context.CancelFunc, f func()) {
 func (c *conn) setRunning(cancel context.CancelFunc) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running = cancel; cancel != nil && c.ended != nil {
+	if c.running = cancel; cancel != nil && (c.cancelled || c.ended != nil) {
 		cancel()
 	}
 }
 
+// cancelRunning cancels the running statement. A request that arrives between two steps of a
+// statement, or too late for one of them, cancels the next.
 func (c *conn) cancelRunning() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running != nil {
+	if c.cancelled = true; c.running != nil {
 		c.running()
 	}
+}
+
+// ignoreCancel discards requests that arrived while the connection was idle, as PostgreSQL does.
+func (c *conn) ignoreCancel() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cancelled = false
 }

@@ -23,12 +23,12 @@ func ConnectionOf(ctx context.Context) *Connection {
 	return c
 }
 
-// OnError registers a function that is called whenever an error is sent to the client. Some errors,
-// such as an invalid parameter value, arise outside any statement but must still abort the
-// transaction.
-func (n *Connection) OnError(f func()) {
+// Committed records that a write has committed before the Sync or the end of the Query message.
+// From then on a cancel request does not interrupt the sending of rows, and any error says that
+// changes remain, because the client would otherwise take it for a rollback.
+func (n *Connection) Committed() {
 	if n != nil {
-		n.c.onError = f
+		n.c.committed = true
 	}
 }
 
@@ -121,42 +121,42 @@ func (n *Connection) Declare(name string, c Cursor, hold bool) error {
 		return err
 	}
 	columns := c.Columns()
-	n.c.declarations++
-	n.c.portals[name] = &portal{
+	n.c.addPortal(&portal{
 		name: name, statement: &statement{columns: columns}, formats: make([]int16, len(columns)),
-		cursor: c, began: time.Now(), hold: hold, lasts: hold && n.c.session.TxStatus() == TxIdle,
-		declaration: n.c.declarations,
-	}
+		cursor: c, began: time.Now(), hold: hold, lasts: hold && n.c.txStatus() == TxIdle,
+	})
 	return nil
 }
 
-// Declarations returns how many cursors the connection has ever declared.
-func (n *Connection) Declarations() int {
+// PortalCount returns how many portals and cursors the connection has ever had.
+func (n *Connection) PortalCount() int {
 	if n == nil {
 		return 0
 	}
-	return n.c.declarations
+	return n.c.portalCount
 }
 
-// CloseCursorsAfter closes the cursors that were declared since Declarations returned a count.
-func (n *Connection) CloseCursorsAfter(count int) {
+// ClosePortalsAfter closes the portals and cursors that were created since PortalCount returned a
+// count.
+func (n *Connection) ClosePortalsAfter(count int) {
 	if n == nil {
 		return
 	}
 	for name, p := range n.c.portals {
-		if p.declaration > count {
+		if p.number > count {
 			n.c.closePortal(name)
 		}
 	}
 }
 
-// EndTransaction closes the cursors of a transaction, except those WITH HOLD if it has committed.
+// EndTransaction closes the portals and cursors of a transaction, except cursors WITH HOLD if it
+// has committed.
 func (n *Connection) EndTransaction(committed bool) {
 	if n == nil {
 		return
 	}
 	for name, p := range n.c.portals {
-		if p.lasts = p.lasts || p.hold && committed; p.cursor != nil && !p.lasts {
+		if p.lasts = p.lasts || p.hold && committed; !p.lasts {
 			n.c.closePortal(name)
 		}
 	}

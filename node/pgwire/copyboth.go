@@ -3,6 +3,7 @@ package pgwire
 import (
 	"bytes"
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -91,18 +92,30 @@ func (p *peer) listen(c *conn) received {
 
 // receive returns the client's next message.
 func (c *conn) receive() (pgproto3.FrontendMessage, error) {
-	if r := c.peeked; r.m != nil || r.err != nil {
-		c.peeked = received{}
+	if len(c.peeked) > 0 {
+		r := c.peeked[0]
+		c.peeked = slices.Delete(c.peeked, 0, 1)
 		return r.m, r.err
 	}
+	return c.receiveFromClient()
+}
+
+// receiveFromClient returns the next message that has not been read ahead.
+func (c *conn) receiveFromClient() (pgproto3.FrontendMessage, error) {
 	if c.next != nil {
 		r := <-c.next
 		c.next = nil
+		if c.quiet {
+			c.ignoreCancel()
+		}
 		return r.m, r.err
 	}
 	c.prepareIdleWait()
 	m, err := c.messages.Receive()
-	c.quiet, c.in.Idle = false, c.defaultIdlePolicy()
+	if c.quiet || c.flushed {
+		c.ignoreCancel()
+	}
+	c.quiet, c.flushed, c.in.Idle = false, false, c.defaultIdlePolicy()
 	return m, err
 }
 

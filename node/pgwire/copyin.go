@@ -33,18 +33,20 @@ var ErrCopyDone = errors.New("pgwire: the data have ended")
 // takeCopy executes a portal that takes rows from the client.
 func (c *conn) takeCopy(p *portal, in CopyIn) error {
 	p.start(c)
-	p.finished = true
+	p.finished, p.running = true, true
+	defer func() { p.running = false }()
 	var tag string
 	var err error
-	c.cancelable(p.cancel, func() { tag, err = c.copyIn(p.writer.ctx, in, p.writer) })
+	c.cancelable(p.cancel, func() { tag, err = c.copyIn(p.writer.ctx, in, p.writer, true) })
 	if err != nil {
 		return err
 	}
 	return c.complete(tag, false)
 }
 
-// copyIn asks the client for data and hands them on.
-func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter) (string, error) {
+// copyIn asks the client for data and hands them on. extended tells that an Execute message has
+// started the COPY.
+func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter, extended bool) (string, error) {
 	ask := &pgproto3.CopyInResponse{ColumnFormatCodes: make([]uint16, p.CopiesIn())}
 	binary := p.CopyFormat().Binary != nil
 	code, err := c.out.copyCharset(p.CopyFormat().Encoding)
@@ -63,7 +65,14 @@ func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter) (string, err
 	if err != nil {
 		return "", err
 	}
-	data := func() ([]byte, error) { return c.copyData(ctx) }
+	data := func() ([]byte, error) {
+		data, err := c.copyData(ctx)
+		// Only after the data can the server see whether the COPY stands alone.
+		if extended && errors.Is(err, ErrCopyDone) && c.pipelineContinues(false) {
+			c.beginImplicit()
+		}
+		return data, err
+	}
 	if code != nil && !binary {
 		data = decoded(data, code)
 	}

@@ -16,6 +16,7 @@ const (
 	stateUnsupported      = "0A000" // feature_not_supported
 	stateBadEncoding      = "22021" // character_not_in_repertoire
 	stateBadParameter     = "22023" // invalid_parameter_value
+	stateAborted          = "25P02" // in_failed_sql_transaction
 	stateNoStatement      = "26000" // invalid_sql_statement_name
 	stateNoUser           = "28000" // invalid_authorization_specification
 	stateBadPassword      = "28P01" // invalid_password

@@ -2,7 +2,6 @@ package pgwire
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -38,7 +37,7 @@ func (s *statement) describe() {
 // newStatement reports whether there is room for a statement of this name.
 func (c *conn) newStatement(name string) error {
 	if name == "" {
-		delete(c.statements, "")
+		c.setStatement("", nil)
 	} else if c.statements[name] != nil {
 		return errorf(stateDuplicate, "prepared statement %q already exists", name)
 	}
@@ -79,9 +78,14 @@ func (c *conn) newPortal(name string) error {
 	return nil
 }
 
+func (c *conn) addPortal(p *portal) {
+	c.portalCount++
+	p.number, c.portals[p.name] = c.portalCount, p
+}
+
 func (c *conn) parse(m *pgproto3.Parse) error {
-	if err := c.newStatement(m.Name); err != nil {
-		return err
+	if m.Name == "" { // it is gone even if this message fails
+		c.setStatement("", nil)
 	}
 	for _, text := range []string{m.Name, m.Query} {
 		if err := value.CheckText(text); err != nil {
@@ -108,12 +112,18 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 		c.cancelable(cancel, func() {
 			s.prepared, err = parts[0].Prepare(ctx, s.hints)
 		})
+		if err == nil {
+			err = c.checkNotAborted(s.prepared)
+		}
 		if err != nil {
 			return err
 		}
 		s.describe()
 	}
-	c.statements[m.Name] = s
+	if err := c.newStatement(m.Name); err != nil {
+		return err
+	}
+	c.setStatement(m.Name, s)
 	return c.out.send(&pgproto3.ParseComplete{})
 }
 
@@ -122,16 +132,19 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 	if err != nil {
 		return err
 	}
+	if len(m.Parameters) != len(s.params) {
+		return errorf(stateProtocol,
+			"bind message supplies %d parameters, but prepared statement %q requires %d",
+			len(m.Parameters), m.PreparedStatement, len(s.params))
+	}
+	if err := c.checkNotAborted(s.prepared); err != nil {
+		return err
+	}
 	if err := c.newPortal(m.DestinationPortal); err != nil {
 		return err
 	}
 	if s, err = c.renewed(s); err != nil {
 		return err
-	}
-	if len(m.Parameters) != len(s.params) {
-		return errorf(stateProtocol,
-			"bind message supplies %d parameters, but prepared statement %q requires %d",
-			len(m.Parameters), m.PreparedStatement, len(s.params))
 	}
 	p := &portal{name: m.DestinationPortal, statement: s}
 	for _, v := range m.Parameters {
@@ -145,7 +158,7 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 	if p.formats, err = format.Codes(m.ResultFormatCodes, len(s.columns), "result"); err != nil {
 		return err
 	}
-	c.portals[p.name] = p
+	c.addPortal(p)
 	return c.out.send(&pgproto3.BindComplete{})
 }
 
@@ -172,16 +185,30 @@ func (c *conn) describe(m *pgproto3.Describe) error {
 		if err != nil {
 			return err
 		}
+		if err := c.checkDescribable(p.statement); err != nil {
+			return err
+		}
 		return c.describeRows(p.statement, p.formats)
 	}
 	s, err := c.statement(m.Name)
 	if err != nil {
 		return err
 	}
+	if err := c.checkDescribable(s); err != nil {
+		return err
+	}
 	if err := c.out.send(&pgproto3.ParameterDescription{ParameterOIDs: s.oids()}); err != nil {
 		return err
 	}
 	return c.describeRows(s, make([]int16, len(s.columns)))
+}
+
+// checkDescribable refuses to describe rows in a failed transaction, as PostgreSQL does.
+func (c *conn) checkDescribable(s *statement) error {
+	if s.columns == nil || s.copies {
+		return nil
+	}
+	return c.checkNotAborted(s.prepared)
 }
 
 // oids are the types in which the client sends the parameters.
@@ -217,32 +244,38 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	if p.statement.prepared == nil && p.cursor == nil {
 		return c.out.send(&pgproto3.EmptyQueryResponse{})
 	}
-	if p.finished && strings.HasPrefix(p.tag, "SELECT") {
-		return c.complete("SELECT 0", false) // its rows are all given
+	if err := c.checkNotAborted(p.statement.prepared); err != nil {
+		return err
 	}
 	if p.finished || p.cursor != nil {
-		return errorf(stateWrongState, "portal %q cannot be run", p.name)
+		return c.executeAgain(p)
+	}
+	if err := c.prefetchQueries(p.statement.prepared); err != nil {
+		return err
 	}
 	limit := int(m.MaxRows)
-	if p.cancel == nil && c.deferCall(p, limit) {
+	if p.statement.columns == nil || p.statement.copies { // PostgreSQL suspends neither
+		limit = 0
+	}
+	if p.unstarted() && c.deferCall(p, limit) {
 		if len(c.waits) >= maxDeferredCalls || c.waitsBytes >= maxDeferredBytes {
 			return c.runDeferred()
 		}
 		return nil
 	}
-	if len(c.waits) > 0 || c.pipelineContinues(p, limit) {
-		c.beginImplicit()
-	}
-	if err := c.runDeferred(); err != nil {
+	if err := c.runDeferredInTxn(); err != nil {
 		return err
 	}
 	if in, ok := p.statement.prepared.(CopyIn); ok && in.CopiesIn() > 0 {
 		return c.takeCopy(p, in)
 	}
+	paging := limit > 0 && strategyOf(p.statement.prepared) != RunToCompletion
+	if p.unstarted() && c.pipelineContinues(paging) {
+		c.beginImplicit()
+	}
 	var suspended bool
 	p.start(c)
-	if p.statement.copies { // PostgreSQL's COPY knows no suspension either
-		limit = 0
+	if p.statement.copies {
 		if err := p.writer.beginCopy(p.statement.prepared); err != nil {
 			return err
 		}
@@ -257,12 +290,28 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	return c.complete(p.tag, p.statement.copies)
 }
 
+// executeAgain executes a portal that has finished. One that has returned rows returns no more.
+func (c *conn) executeAgain(p *portal) error {
+	if err := c.runDeferredInTxn(); err != nil { // it may be among them
+		return err
+	}
+	if p.cursor != nil || p.err != nil || p.statement.columns == nil || p.statement.copies {
+		return errorf(stateWrongState, "portal %q cannot be run", p.name)
+	}
+	return c.complete(withCount(p.tag, 0), false)
+}
+
 // close drops a statement or portal; one that is not there is no error.
 func (c *conn) close(m *pgproto3.Close) error {
 	if m.ObjectType == 'P' {
+		if p := c.portals[m.Name]; p != nil && p.lasts { // it must survive if a deferred call fails
+			if err := c.runDeferredInTxn(); err != nil {
+				return err
+			}
+		}
 		c.closePortal(m.Name)
 	} else {
-		delete(c.statements, m.Name)
+		c.setStatement(m.Name, nil)
 	}
 	return c.out.send(&pgproto3.CloseComplete{})
 }
@@ -286,7 +335,7 @@ func (c *conn) sync() error {
 // endStatement ends what lives only as long as a transaction. In a block that has failed portals
 // stay, since it may go back to a savepoint.
 func (c *conn) endStatement() {
-	if c.session.TxStatus() != TxIdle {
+	if c.txStatus() != TxIdle {
 		return
 	}
 	for name, p := range c.portals {

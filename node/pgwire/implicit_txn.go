@@ -17,32 +17,41 @@ type ImplicitTxnSession interface {
 	EndImplicit(ctx context.Context, failed bool) error
 }
 
-// beginImplicit starts an implicit transaction for several statements.
-func (c *conn) beginImplicit() {
-	if w, ok := c.session.(ImplicitTxnSession); ok && w.BeginImplicit(c.ctx) {
-		c.whole = true
-	}
+// beginImplicit starts an implicit transaction for several statements, and reports whether it did.
+func (c *conn) beginImplicit() bool {
+	w, ok := c.session.(ImplicitTxnSession)
+	began := ok && w.BeginImplicit(c.ctx)
+	c.whole = c.whole || began
+	return began
 }
 
-// pipelineContinues reports whether other statements can follow a portal before the next Sync, and
-// so share its transaction. It waits for the next message, as a client must send one before it can
-// expect a result. A statement that stands alone needs no transaction, and then cannot conflict.
-func (c *conn) pipelineContinues(p *portal, limit int) bool {
-	if _, ok := c.session.(ImplicitTxnSession); !ok || c.session.TxStatus() != TxIdle {
+// maxPeeked limits the Close messages that pipelineContinues reads ahead.
+const maxPeeked = 4
+
+// pipelineContinues reports whether anything that can fail follows a statement before the next
+// Sync, and so shares its transaction. It waits for the next message, as a client must send one
+// before it can expect a result. A statement that stands alone needs no transaction, and then
+// cannot conflict. Neither does a read through whose result the client is paging.
+func (c *conn) pipelineContinues(paging bool) bool {
+	if _, ok := c.session.(ImplicitTxnSession); !ok || c.txStatus() != TxIdle {
 		return false
 	}
-	if in, ok := p.statement.prepared.(CopyIn); ok && in.CopiesIn() > 0 || p.cancel != nil {
-		return false
+	for range maxPeeked {
+		m, err := c.receiveFromClient()
+		if closing, ok := m.(*pgproto3.Close); ok {
+			c.peeked = append(c.peeked, received{m: new(*closing)}) // the decoder reuses its message
+			continue
+		}
+		c.peeked = append(c.peeked, received{m, err})
+		switch m.(type) {
+		case *pgproto3.Sync:
+			return false
+		case *pgproto3.Flush, *pgproto3.Execute:
+			return !paging
+		}
+		break
 	}
-	m, err := c.receive()
-	c.peeked = received{m, err}
-	switch m.(type) {
-	case *pgproto3.Parse, *pgproto3.Bind:
-		return true
-	case *pgproto3.Flush, *pgproto3.Execute: // with a limit, the client is paging through one result
-		return limit == 0
-	}
-	return false
+	return true
 }
 
 // endImplicit ends the transaction that beginImplicit started.

@@ -12,6 +12,9 @@ type Limits struct {
 	MessageBytes int
 	// Statements and Portals that one session may hold; beyond them 53400.
 	Statements, Portals int
+	// HeldBytes bounds the rows that a session's suspended portals hold for statements that have run
+	// to completion; beyond it 54000.
+	HeldBytes int
 	// Startup bounds the time from accept to a finished startup.
 	Startup time.Duration
 	// Message bounds the time between the first and the last byte of a message.
@@ -29,6 +32,7 @@ const (
 	DefaultMessageBytes = 32 << 20
 	DefaultStatements   = 1000
 	DefaultPortals      = 1000
+	DefaultHeldBytes    = 256 << 20
 	DefaultStartup      = 10 * time.Second
 	DefaultMessage      = time.Minute
 	DefaultIdle         = -1
@@ -60,6 +64,7 @@ func (l Limits) withDefaults() Limits {
 	orInt(&l.MessageBytes, DefaultMessageBytes)
 	orInt(&l.Statements, DefaultStatements)
 	orInt(&l.Portals, DefaultPortals)
+	orInt(&l.HeldBytes, DefaultHeldBytes)
 	orTime(&l.Startup, DefaultStartup)
 	orTime(&l.Message, DefaultMessage)
 	orTime(&l.Idle, DefaultIdle)

@@ -46,6 +46,7 @@ type memorySession struct {
 
 func (s *memorySession) Close()         {}
 func (s *memorySession) TxStatus() byte { return s.status }
+func (s *memorySession) Abort()         {}
 
 func (s *memorySession) Parse(sql string) ([]Statement, error) {
 	var out []Statement
@@ -102,7 +103,7 @@ func (m *memoryStatement) Prepare(context.Context, []uint32) (Prepared, error) {
 		if words[0] == "COPY" {
 			p.columns = append(p.columns, Column{Name: "t", Type: value.Of(value.Text)})
 		}
-	case "FAIL", "NOTE", "PANIC", "WAIT", "BEGIN", "COMMIT":
+	case "FAIL", "NOTE", "PANIC", "WAIT", "BEGIN", "COMMIT", "SPOIL":
 	default:
 		return nil, &Error{
 			SQLState: "42601", Position: m.before + 1,
@@ -153,6 +154,14 @@ func (p *memoryPrepared) CopiesOut() bool      { return p.words[0] == "COPY" }
 func (p *memoryPrepared) Params() []value.Type { return p.params }
 func (p *memoryPrepared) Columns() []Column    { return p.columns }
 
+// Strategy suspends ROWS, while SINGLE runs to completion like a write.
+func (p *memoryPrepared) Strategy() Strategy {
+	if p.words[0] == "ROWS" {
+		return OneSelect
+	}
+	return RunToCompletion
+}
+
 func (p *memoryPrepared) Execute(
 	ctx context.Context, args []value.Datum, out RowWriter,
 ) (string, error) {
@@ -192,6 +201,8 @@ func (p *memoryPrepared) Execute(
 		panic("out of order")
 	case "BEGIN":
 		p.session.status = TxBlock
+	case "SPOIL": // fails the transaction without an error
+		p.session.status = TxFailed
 	case "COMMIT":
 		p.session.status = TxIdle
 	case "DRIP":

@@ -1,35 +1,78 @@
 package pgwire
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // Limits on the calls that may be deferred until Sync.
 const (
 	maxDeferredCalls = 4096
 	maxDeferredBytes = 4 << 20 // total size of their parameters
+
+	// maxHeldBack limits the output and the replaced statements that are kept for them. A statement
+	// counts as its text plus statementBytes.
+	maxHeldBack    = 64 << 20
+	statementBytes = 4 << 10
 )
 
 // deferredCall is the execution of a write in a pipeline. All writes up to the next Sync become one
 // transaction, so the result is not known until then.
 type deferredCall struct {
 	call      Call
+	portal    *portal // nil for a statement of a Query message
 	columns   []Column
 	formats   []int16
 	described bool // the result starts with a RowDescription
 
 	at   int    // offset in the output buffer at which the result belongs
 	next []byte // the output that follows the result, up to the next deferred call
+
+	// replaced lists the prepared statements that Parse and Close have changed since the call, with
+	// their former values. If the call fails, those messages should have been skipped.
+	replaced []namedStatement
+}
+
+type namedStatement struct {
+	name string
+	*statement
+}
+
+// setStatement sets the prepared statement of a name, or removes it if s is nil.
+func (c *conn) setStatement(name string, s *statement) {
+	if n, old := len(c.waits), c.statements[name]; n > 0 && s != old {
+		c.waits[n-1].replaced = append(c.waits[n-1].replaced, namedStatement{name, old})
+		if old != nil {
+			c.replacedBytes += statementBytes + len(name) + len(old.text)
+		}
+	}
+	if s == nil {
+		delete(c.statements, name)
+	} else {
+		c.statements[name] = s
+	}
+}
+
+// skipAfter undoes the Parse and Close messages that followed the first of some deferred calls.
+func (c *conn) skipAfter(calls []*deferredCall) {
+	for _, w := range slices.Backward(calls) {
+		for _, r := range slices.Backward(w.replaced) {
+			c.setStatement(r.name, r.statement)
+		}
+	}
 }
 
 // deferCall defers the execution of a portal until Sync, if it can be combined with others into one
 // transaction. It reports whether it did. No output is sent to the client in the meantime.
 func (c *conn) deferCall(p *portal, limit int) bool {
 	s := p.statement
-	if limit > 0 && s.columns != nil || !c.joins([]Statement{s.parsed}) {
+	if limit > 0 || !c.joins([]Statement{s.parsed}) {
 		return false
 	}
 	p.finished, c.out.held = true, true
 	c.waits = append(c.waits, &deferredCall{
-		call: Call{s.prepared, p.args}, columns: s.columns, formats: p.formats, at: len(c.out.buf),
+		call: Call{s.prepared, p.args}, portal: p, columns: s.columns, formats: p.formats,
+		at: len(c.out.buf),
 	})
 	c.waitsBytes += p.bytes
 	return true
@@ -38,8 +81,8 @@ func (c *conn) deferCall(p *portal, limit int) bool {
 // runDeferred runs the deferred calls and inserts their results at the right positions in the
 // output.
 func (c *conn) runDeferred() error {
-	all, out := c.waits, c.out.buf
-	c.discardDeferred()
+	out := c.out.buf
+	all := c.takeDeferred()
 	if len(all) == 0 {
 		return nil
 	}
@@ -59,12 +102,17 @@ func (c *conn) runDeferredInTxn() error {
 	return c.runDeferred()
 }
 
-// discardDeferred drops the deferred calls, and all output after the first of them.
-func (c *conn) discardDeferred() {
-	if len(c.waits) > 0 {
-		c.out.buf = c.out.buf[:c.waits[0].at]
+// discardDeferred drops the deferred calls, as if the first of them had failed.
+func (c *conn) discardDeferred() { c.skipAfter(c.takeDeferred()) }
+
+// takeDeferred removes and returns the deferred calls, and drops all output after the first.
+func (c *conn) takeDeferred() []*deferredCall {
+	all := c.waits
+	if len(all) > 0 {
+		c.out.buf = c.out.buf[:all[0].at]
 	}
-	c.waits, c.waitsBytes, c.out.held = nil, 0, false
+	c.waits, c.waitsBytes, c.replacedBytes, c.out.held = nil, 0, 0, false
+	return all
 }
 
 // runAtomically runs calls as one transaction and sends their results.
@@ -78,18 +126,22 @@ func (c *conn) runAtomically(all []*deferredCall) error {
 	var answers []Answer
 	var err error
 	c.cancelable(cancel, func() { answers, err = c.session.(Joiner).Together(ctx, calls) })
-	for i := 0; i < len(answers) && err == nil; i++ {
-		err = c.sendResult(ctx, all[i], &answers[i])
+	c.skipAfter(all[len(answers):])
+	for i := range answers {
+		if err := c.sendResult(all[i], &answers[i]); err != nil {
+			return err
+		}
 	}
 	return err
 }
 
 // sendResult sends the result of a deferred call, followed by the output that was buffered after
 // it.
-func (c *conn) sendResult(ctx context.Context, w *deferredCall, a *Answer) error {
-	out := &resultWriter{
-		ctx: ctx, out: c.out, columns: w.columns, formats: w.formats, settings: c.settings(),
+func (c *conn) sendResult(w *deferredCall, a *Answer) error {
+	if w.portal != nil {
+		w.portal.tag = a.Tag
 	}
+	out := c.newWriter(c.ctx, w.columns, w.formats)
 	for _, n := range a.Notices {
 		if err := out.Notice(n); err != nil {
 			return err

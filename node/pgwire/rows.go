@@ -37,6 +37,13 @@ type resultWriter struct {
 
 	settings value.Settings // of the session when the result began
 
+	committed *bool // see Connection.Committed; nil for false
+
+	hold          bool   // rows go to held instead of to the client
+	held          []byte // DataRow messages
+	heldElsewhere int    // by the session's other portals
+	holdLimit     int    // on the sum of both
+
 	mute    bool         // rows are passed over
 	limit   int          // rows until the next pause, 0 for no limit
 	sent    int          // rows since the last pause
@@ -50,11 +57,18 @@ var (
 	_ Suspender = (*resultWriter)(nil)
 )
 
-// errPortalClosed tells a suspended statement that nobody wants its other rows.
-var errPortalClosed = errorf(stateCancelled, "portal closed")
+// ErrPortalClosed tells a suspended statement that nobody wants its other rows.
+var ErrPortalClosed = errorf(stateCancelled, "portal closed")
+
+func (c *conn) newWriter(ctx context.Context, columns []Column, formats []int16) *resultWriter {
+	return &resultWriter{
+		ctx: ctx, out: c.out, columns: columns, formats: formats, settings: c.settings(),
+		committed: &c.committed,
+	}
+}
 
 func (w *resultWriter) Row(row []value.Datum) error {
-	if len(row) != len(w.columns) {
+	if len(row) != len(w.columns) || w.columns == nil { // an undescribed row would end the connection
 		return errorf(stateInternal, "row of %d values for %d columns", len(row), len(w.columns))
 	}
 	if w.copy {
@@ -81,7 +95,7 @@ func (w *resultWriter) Row(row []value.Datum) error {
 }
 
 func (w *resultWriter) Batch(b *batch.Batch) error {
-	if len(b.Cols) != len(w.columns) {
+	if len(b.Cols) != len(w.columns) || w.columns == nil {
 		return errorf(stateInternal, "batch of %d columns for %d", len(b.Cols), len(w.columns))
 	}
 	for j, c := range b.Cols {
@@ -167,25 +181,53 @@ func (w *resultWriter) finish(start int) error {
 		}
 	}
 	binary.BigEndian.PutUint32(w.out.buf[start+1:], uint32(len(w.out.buf)-start-1))
-	if err := w.ctx.Err(); err != nil {
+	if err := w.ctx.Err(); err != nil && (w.committed == nil || !*w.committed) {
 		w.out.buf = w.out.buf[:start]
 		return err
 	}
-	if w.mute {
+	if w.hold {
+		w.held, w.out.buf = append(w.held, w.out.buf[start:]...), w.out.buf[:start]
+		if w.heldElsewhere+len(w.held) > w.holdLimit {
+			e := errorf(stateTooLarge, "the rows of suspended portals exceed the limit of %d bytes",
+				w.holdLimit)
+			e.Hint = "Fetch the result of this statement without a row limit."
+			return e
+		}
+	}
+	if err := w.emit(start); err != nil {
+		return err
+	}
+	if w.pause != nil && w.full() && !w.pause() {
+		return ErrPortalClosed
+	}
+	return nil
+}
+
+// emit counts the row that begins at start, and writes when enough has come together.
+func (w *resultWriter) emit(start int) error {
+	if w.sent++; w.mute {
 		w.out.buf = w.out.buf[:start]
 	}
 	if len(w.out.buf) >= flushBytes {
-		if err := w.out.flush(); err != nil {
+		return w.out.flush()
+	}
+	return nil
+}
+
+// full reports whether the row limit has been reached.
+func (w *resultWriter) full() bool { return w.limit > 0 && w.sent >= w.limit }
+
+// sendHeld sends held rows, up to the limit.
+func (w *resultWriter) sendHeld() error {
+	for len(w.held) > 0 && !w.full() {
+		start, size := len(w.out.buf), 1+int(binary.BigEndian.Uint32(w.held[1:]))
+		w.out.buf, w.held = append(w.out.buf, w.held[:size]...), w.held[size:]
+		if err := w.emit(start); err != nil {
 			return err
 		}
 	}
-	w.sent++
-	switch {
-	case w.limit == 0 || w.sent < w.limit:
-	case !w.pause():
-		return errPortalClosed
-	case w.resumed != nil:
-		return w.resumed()
+	if len(w.held) == 0 {
+		w.held = nil
 	}
 	return nil
 }

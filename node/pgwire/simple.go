@@ -11,12 +11,17 @@ import (
 
 // simple serves a Query message: its statements in order, up to the first that fails.
 func (c *conn) simple(sql string) error {
-	c.closePortal("")
-	delete(c.statements, "")
-	err := c.runDeferred()
-	if err == nil {
-		err = c.simpleStatements(sql)
+	return c.cycle(func() error { return c.simpleStatements(sql) })
+}
+
+// cycle serves a message that, like Sync, ends the implicit transaction and is answered by
+// ReadyForQuery.
+func (c *conn) cycle(serve func() error) error {
+	if err := c.runDeferredInTxn(); err != nil {
+		c.skipping = true // an Execute message has failed, so this one is skipped
+		return c.report(err)
 	}
+	err := serve()
 	if err = cmp.Or(err, c.endImplicit(err != nil)); err != nil {
 		if err := c.report(err); err != nil {
 			return err
@@ -27,6 +32,7 @@ func (c *conn) simple(sql string) error {
 }
 
 func (c *conn) simpleStatements(sql string) error {
+	delete(c.statements, "")
 	if err := value.CheckText(sql); err != nil {
 		return err
 	}
@@ -38,7 +44,14 @@ func (c *conn) simpleStatements(sql string) error {
 		return c.out.send(&pgproto3.EmptyQueryResponse{})
 	}
 	if len(statements) > 1 && c.joins(statements) {
-		return c.simpleTogether(statements)
+		calls, err := c.prepareAll(statements)
+		if err == nil {
+			return c.runAtomically(calls)
+		}
+		// The results of earlier statements precede the error, which then rolls them back.
+		if !c.beginImplicit() {
+			return err
+		}
 	}
 	for i, s := range statements {
 		last := i == len(statements)-1
@@ -61,13 +74,16 @@ func (c *conn) joins(all []Statement) bool {
 	return ok
 }
 
-// simpleTogether runs the statements of a message as one transaction.
-func (c *conn) simpleTogether(all []Statement) error {
-	calls, err := c.prepareAll(all)
+// prepareSimple prepares a statement of a Query message, which has no parameters.
+func (c *conn) prepareSimple(ctx context.Context, s Statement) (Prepared, error) {
+	p, err := s.Prepare(ctx, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return c.runAtomically(calls)
+	if len(p.Params()) > 0 {
+		return nil, errorf(stateNoParameter, "there is no parameter $1")
+	}
+	return p, c.checkNotAborted(p)
 }
 
 func (c *conn) prepareAll(all []Statement) (calls []*deferredCall, err error) {
@@ -76,12 +92,9 @@ func (c *conn) prepareAll(all []Statement) (calls []*deferredCall, err error) {
 	c.setRunning(cancel)
 	defer c.setRunning(nil)
 	for _, one := range all {
-		p, err := one.Prepare(ctx, nil)
+		p, err := c.prepareSimple(ctx, one)
 		if err != nil {
 			return nil, err
-		}
-		if len(p.Params()) > 0 {
-			return nil, errorf(stateNoParameter, "there is no parameter $1")
 		}
 		columns := p.Columns()
 		calls = append(calls, &deferredCall{
@@ -98,24 +111,23 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 	defer cancel()
 	var tag string
 	var copied bool
+	var p Prepared
 	var err error
+	c.cancelable(cancel, func() { p, err = c.prepareSimple(ctx, s) })
+	if err == nil {
+		c.closePortal("")
+		err = c.prefetchQueries(p)
+	}
+	if err != nil {
+		return err
+	}
 	c.cancelable(cancel, func() {
-		var p Prepared
-		if p, err = s.Prepare(ctx, nil); err != nil {
-			return
-		}
-		if len(p.Params()) > 0 {
-			err = errorf(stateNoParameter, "there is no parameter $1")
-			return
-		}
 		if both, ok := p.(CopyBoth); ok {
 			tag, err = c.copyBoth(ctx, both)
 			return
 		}
-		w := &resultWriter{
-			ctx: ctx, out: c.out, columns: p.Columns(), settings: c.settings(),
-			formats: make([]int16, len(p.Columns())),
-		}
+		columns := p.Columns()
+		w := c.newWriter(ctx, columns, make([]int16, len(columns)))
 		switch {
 		case copiesOut(p):
 			err = w.beginCopy(p)
@@ -126,7 +138,7 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 			}
 		}
 		if in, ok := p.(CopyIn); ok && err == nil && in.CopiesIn() > 0 {
-			tag, err = c.copyIn(ctx, in, w)
+			tag, err = c.copyIn(ctx, in, w, false)
 			return
 		}
 		if err == nil {

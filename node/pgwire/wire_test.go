@@ -144,7 +144,7 @@ func TestPortals(t *testing.T) {
 	all := &pgproto3.Describe{ObjectType: 'P'}
 	c.send(&pgproto3.Parse{Query: "ROWS 5"}, &pgproto3.Bind{}, all, ask("", 2), ask("", 2),
 		ask("", 2), ask("", 2), &pgproto3.Sync{})
-	c.expect("1 2 T D D s D D s D C(SELECT 5) C(SELECT 0) ZI")
+	c.expect("1 2 T D D s D D s D C(SELECT 1) C(SELECT 0) ZI")
 
 	c.send(query("BEGIN"))
 	c.expect("C(BEGIN) ZT")
@@ -155,7 +155,7 @@ func TestPortals(t *testing.T) {
 	c.expect("1 2 2 D s D D s ZT")
 	c.send(ask("a", 0), ask("b", 1), &pgproto3.Close{ObjectType: 'P', Name: "b"}, ask("b", 1),
 		ask("a", 1), &pgproto3.Sync{})
-	c.expect("D D D C(SELECT 4) D s 3 E34000 ZT")
+	c.expect("D D D C(SELECT 3) D s 3 E34000 ZT")
 	c.send(&pgproto3.Bind{PreparedStatement: "s", DestinationPortal: "c"}, ask("c", 1),
 		&pgproto3.Bind{PreparedStatement: "s", DestinationPortal: "c"}, &pgproto3.Sync{})
 	c.expect("2 D s E42P03 ZT")
@@ -163,6 +163,53 @@ func TestPortals(t *testing.T) {
 	c.expect("C(COMMIT) ZI")
 	c.send(ask("c", 1), &pgproto3.Sync{})
 	c.expect("E34000 ZI")
+}
+
+// TestHeldRowsLimit holds as many bytes as are allowed, and one more.
+func TestHeldRowsLimit(t *testing.T) {
+	const row = 1 + 4 + 2 + 4 + len("0") + 4 + len("row 0")
+	for limit, want := range map[int]string{5 * row: "D s", 5*row - 1: "E54000"} {
+		addr, _ := serve(t, &memory{}, Limits{HeldBytes: limit})
+		c := login(t, addr)
+		c.send(&pgproto3.Parse{Query: "SINGLE 3"},
+			&pgproto3.Bind{DestinationPortal: "a"}, ask("a", 1),
+			&pgproto3.Bind{DestinationPortal: "b"}, ask("b", 1), &pgproto3.Sync{})
+		c.expect("1 2 D s 2 " + want + " ZI")
+	}
+}
+
+// TestTransactionCannotFailSilently breaks the invariant, which must cost the connection.
+func TestTransactionCannotFailSilently(t *testing.T) {
+	addr, _ := serve(t, &memory{}, Limits{})
+	c := login(t, addr)
+	c.send(query("BEGIN; SPOIL; COMMIT"))
+	if got := c.until("E"); strings.Contains(got, "COMMIT") || !strings.HasSuffix(got, "EXX000") {
+		t.Error(got)
+	}
+}
+
+// TestCancelBetweenMessages cancels a statement after its Bind, and an idle connection.
+func TestCancelBetweenMessages(t *testing.T) {
+	addr, s := serve(t, &memory{stopped: make(chan error, 1)}, Limits{})
+	c := login(t, addr)
+	cancel := func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for _, one := range s.sessions {
+			one.cancelRunning()
+		}
+	}
+	cancel()
+	c.send(query("ROWS 1"))
+	c.expect("T D C(SELECT 1) ZI")
+	// The rows fill the output buffer, so the first arrives before the connection is idle again.
+	c.send(&pgproto3.Parse{Query: "SINGLE 9000"}, &pgproto3.Bind{}, ask("", 0))
+	c.until("D")
+	cancel()
+	c.send(&pgproto3.Parse{Query: "WAIT"}, &pgproto3.Bind{}, ask("", 0), &pgproto3.Sync{})
+	if got := c.until("Z"); !strings.HasSuffix(got, "E57014 ZI") {
+		t.Errorf("...%s", got[max(0, len(got)-40):])
+	}
 }
 
 func TestExtendedErrors(t *testing.T) {

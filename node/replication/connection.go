@@ -92,6 +92,9 @@ func (s *connection) Follows(cursor string) bool { return s.inner.Follows(cursor
 // TxStatus implements pgwire.Session.
 func (s *connection) TxStatus() byte { return s.inner.TxStatus() }
 
+// Abort implements pgwire.Session.
+func (s *connection) Abort() { s.inner.Abort() }
+
 // Joins implements pgwire.Joiner.
 func (s *connection) Joins(one pgwire.Statement) bool { return s.inner.Joins(one) }
 
@@ -135,7 +138,7 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 		r := newReader(text, commandTokens(text))
 		do, err := s.command(r)
 		if err != nil {
-			return nil, s.refuse(text, err)
+			return nil, session.ClientError(err)
 		}
 		if do != nil {
 			return []pgwire.Statement{&statement{s, text, do}}, nil
@@ -155,12 +158,6 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	return s.split(text, toks)
 }
 
-// refuse reports err through the session, so that it aborts an open explicit transaction like any
-// other failed statement.
-func (s *connection) refuse(text string, err error) error {
-	return s.host.Run(context.Background(), text, func(context.Context) error { return err })
-}
-
 // split parses the statements of this package in text, and passes the others to the wrapped
 // session.
 func (s *connection) split(text string, toks []parse.Token) ([]pgwire.Statement, error) {
@@ -168,7 +165,7 @@ func (s *connection) split(text string, toks []parse.Token) ([]pgwire.Statement,
 		source := text[one[0].Start:one[len(one)-1].End]
 		do, err := s.statement(newReader(text, one))
 		if err != nil {
-			return nil, s.refuse(source, err)
+			return nil, session.ClientError(err)
 		}
 		if do == nil {
 			return nil, nil

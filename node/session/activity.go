@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"strings"
@@ -73,6 +74,8 @@ func (s *activityEntry) update(change func(*pgcatalog.Activity)) {
 	}
 }
 
+const abortedState = "idle in transaction (aborted)"
+
 // beginStatement marks the session as active, until the returned function is called with the
 // session's transaction status after the statement.
 func (s *activityEntry) beginStatement(text string) (done func(status byte)) {
@@ -89,7 +92,7 @@ func (s *activityEntry) beginStatement(text string) (done func(status byte)) {
 				a.State, a.TxnStart = "idle", time.Time{}
 				return
 			case pgwire.TxFailed:
-				a.State = "idle in transaction (aborted)"
+				a.State = abortedState
 			default:
 				a.State = "idle in transaction"
 			}
@@ -153,6 +156,9 @@ func (s *session) trackStatement(text string) (done func(*error)) {
 	start, ended := time.Now(), s.activity.beginStatement(text)
 	return func(err *error) {
 		ended(s.TxStatus())
+		if errors.Is(*err, pgwire.ErrPortalClosed) { // the client has all the rows that it wants
+			*err = nil
+		}
 		s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, time.Since(start))
 		s.Activity.reportDone(time.Since(start), ClientError(*err))
 		if s.Activity.Ran != nil && s.activity != nil {

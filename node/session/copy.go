@@ -67,9 +67,7 @@ func (p *prepared) CopyIn(
 		}
 		return next, err
 	}
-	if tag, err = p.copyIn(ctx, more, out); err != nil {
-		p.s.abortTxn()
-	}
+	tag, err = p.copyIn(ctx, more, out)
 	return tag, ClientError(err)
 }
 

@@ -25,6 +25,18 @@ func (p *prepared) Origins() []pgwire.Origin {
 	return nil
 }
 
+// Strategy implements pgwire.Suspendable. Only a query that takes no locks and has no other effects
+// may be left unfinished.
+func (p *prepared) Strategy() pgwire.Strategy {
+	if st, ok := p.stmt.(*sql.Select); ok && !st.Sets && st.Keys == nil && onlyRandom(st.Plan) {
+		return pgwire.OneSelect
+	}
+	return pgwire.RunToCompletion
+}
+
+// EndsTxn implements pgwire.TxnExit.
+func (p *prepared) EndsTxn() bool { return endsTxn(p.raw) }
+
 // Constant implements pgwire.Constant.
 func (p *prepared) Constant() bool {
 	st, ok := p.stmt.(*sql.Select)
@@ -35,7 +47,7 @@ func (p *prepared) Constant() bool {
 	for {
 		switch of := n.(type) {
 		case *plan.Values:
-			return true
+			return !plan.Draws(st.Plan)
 		case *plan.Project:
 			n = of.Input
 		default:

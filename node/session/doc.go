@@ -40,7 +40,8 @@
 //  5. A query is checked against the role's privileges and evaluated by the [QueryRunner]. A write
 //     is rendered as self-contained text, with its parameters inlined and its settings attached,
 //     and is either sent or buffered until COMMIT.
-//  6. [ClientError] converts any error for the client. An error aborts the open transaction.
+//  6. [ClientError] converts any error for the client. The open transaction is aborted when package
+//     pgwire sends the error, and never by the statement itself.
 //
 // A statement with AS OF HEIGHT n reads the state after block n. Any other statement reads the
 // state of its open transaction, or else the node's newest state. The session remembers the height

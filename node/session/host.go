@@ -17,8 +17,7 @@ type Host interface {
 	// Bound binds a prepared query as an execution would, and returns it without running it. It fails
 	// if the role may not read the query's relations.
 	Bound(ctx context.Context, p pgwire.Prepared, args []value.Datum) (*Query, error)
-	// Run calls do as a statement of the session, under statement_timeout. An error aborts the open
-	// transaction.
+	// Run calls do as a statement of the session, under statement_timeout.
 	Run(ctx context.Context, text string, do func(context.Context) error) error
 	// ReadAsOf makes the open transaction read the state at a height.
 	ReadAsOf(ctx context.Context, height int64) error
@@ -62,9 +61,6 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	}
 	if err == nil {
 		err = do(ctx)
-	}
-	if err != nil {
-		s.abortTxn()
 	}
 	return ClientError(err)
 }

@@ -107,7 +107,6 @@ func (t *largeStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Pre
 	p, err := t.prepare(ctx, 0, oids)
 	switch {
 	case err != nil:
-		t.s.abortTxn()
 		t.s.Activity.reportDone(0, ClientError(err))
 		return nil, ClientError(err)
 	case t.outline.Rows == nil:
@@ -133,7 +132,6 @@ func (t largeInsert) Execute(ctx context.Context, _ []value.Datum, out pgwire.Ro
 	ctx, cancel := t.s.vars.WithStatementTimeout(ctx)
 	defer cancel()
 	if tag, err = t.s.withinTxn(ctx, func() (string, error) { return t.run(ctx, out) }); err != nil {
-		t.s.abortTxn()
 		return "", ClientError(err)
 	}
 	return tag, nil

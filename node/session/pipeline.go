@@ -60,20 +60,44 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	if ok {
 		if err == nil {
 			answers[0].Notices = append(answers[0].Notices, commitResult.Notices...)
+		} else if len(answers) == len(calls) { // the commit has failed
+			answers = nil
 		}
 		return answers, ClientError(err)
 	}
 	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
 	m := &pipelineBatch{s: s}
-	for _, c := range calls {
-		if err := m.add(ctx, c); err != nil {
-			return nil, ClientError(err)
-		}
+	for i := 0; i < len(calls) && err == nil; i++ {
+		err = m.add(ctx, calls[i])
 	}
-	if err := m.send(ctx); err != nil {
-		return nil, ClientError(err)
+	if err == nil {
+		err = m.send(ctx)
+	}
+	if err = ClientError(err); err != nil {
+		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), err
 	}
 	return m.answers, nil
+}
+
+// answersBefore returns the answers of the calls that precede the one that caused a rejection, so
+// that the client can tell which one it was. Validators report no results of a rejected
+// transaction, so the calls are run locally and rolled back. It returns nil if they do not fail in
+// the same way.
+func (s *session) answersBefore(
+	ctx context.Context, calls []pgwire.Call, err error,
+) []pgwire.Answer {
+	// The classes 2x and 42 are errors of a statement or its data, rather than of the node.
+	rejection, ok := errors.AsType[*pgwire.Error](err)
+	if !ok || len(calls) < 2 || rejection.SQLState[0] != '2' && rejection.SQLState[:2] != "42" ||
+		!s.BeginImplicit(ctx) {
+		return nil
+	}
+	answers, err := s.executeEach(ctx, calls)
+	_, _ = s.rollback(discardWriter{})
+	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != rejection.SQLState {
+		return nil
+	}
+	return answers
 }
 
 // mayNeedLocalRun reports whether an INSERT may need more than execution by validators: cached
@@ -208,6 +232,7 @@ func (m *pipelineBatch) send(ctx context.Context) error {
 		if done, err = m.s.send(ctx, newWrite(m.buffer.Rows, list)); err != nil {
 			return err
 		}
+		m.s.client.Committed()
 	}
 	for i, stmt := range m.stmts {
 		a := pgwire.Answer{}

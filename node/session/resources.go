@@ -23,11 +23,11 @@ func (s *Resources) mark() (m resourceMark) {
 	if s.Mail != nil {
 		m.listens = len(s.Mail.pending)
 	}
-	m.cursors, m.atEnd = s.Client.Declarations(), len(s.atEnd)
+	m.cursors, m.atEnd = s.Client.PortalCount(), len(s.atEnd)
 	return m
 }
 
-// rollbackTo undoes the advisory locks, LISTEN, UNLISTEN and DECLARE after a savepoint.
+// rollbackTo undoes the advisory locks, LISTEN, UNLISTEN, DECLARE and Bind after a savepoint.
 func (s *Resources) rollbackTo(m resourceMark) {
 	if s == nil {
 		return
@@ -36,7 +36,7 @@ func (s *Resources) rollbackTo(m resourceMark) {
 	if s.Mail != nil {
 		s.Mail.pending = s.Mail.pending[:m.listens]
 	}
-	s.Client.CloseCursorsAfter(m.cursors)
+	s.Client.ClosePortalsAfter(m.cursors)
 	s.runAtEnd(m.atEnd, false)
 }
 

@@ -15,6 +15,9 @@ import (
 func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWriter) (
 	rows [][]value.Datum, warnings []*pgwire.Error,
 ) {
+	if described == nil {
+		return nil, nil
+	}
 	rows = o.Returned[op]
 	if len(rows) == 0 || op >= len(o.Columns) || o.Columns[op] == nil {
 		return rows, nil

@@ -75,7 +75,6 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
-	s.client.OnError(s.abortTxn)
 	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
 	s.activity = n.Activity.register(p)
 	s.initResources()
@@ -303,23 +302,31 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 // checkNotAborted refuses all statements in an aborted transaction, except those that end it or
 // roll it back. As in PostgreSQL, only a syntax error takes precedence over this error.
 func (s *session) checkNotAborted(raw *plancache.Raw) error {
-	if s.status != pgwire.TxFailed {
+	if s.status != pgwire.TxFailed || endsTxn(raw) {
 		return nil
 	}
-	switch firstWord(raw) {
-	case "ROLLBACK", "ABORT", "COMMIT", "END":
-		return nil
-	}
-	return &pgwire.Error{
-		SQLState: "25P02",
-		Message:  "current transaction is aborted, commands ignored until end of transaction block",
-	}
+	return pgwire.ErrAborted
 }
 
-// abortTxn marks the open transaction, if any, as aborted.
-func (s *session) abortTxn() {
-	if s.status == pgwire.TxBlock {
-		s.status = pgwire.TxFailed
-		s.resources.releaseLocksSince(s.txn.ReleaseAfterAbort().resources)
+func endsTxn(raw *plancache.Raw) bool {
+	return slices.Contains([]string{"ROLLBACK", "ABORT", "COMMIT", "END"}, firstWord(raw))
+}
+
+// Abort implements pgwire.Session. Only package pgwire calls it, when it sends an error.
+func (s *session) Abort() {
+	if s.status != pgwire.TxBlock {
+		return
 	}
+	s.status = pgwire.TxFailed
+	s.activity.update(func(a *pgcatalog.Activity) { a.State = abortedState })
+	// The transaction must roll back at least to its last savepoint, so its locks and settings do at
+	// once. Its modes stay for AND CHAIN.
+	last := s.txn.ReleaseAfterAbort()
+	s.resources.releaseLocksSince(last.resources)
+	readOnly, isolation := s.vars[transactionReadOnly], s.vars[transactionIsolation]
+	if last.vars == nil {
+		last.vars = s.rollbackVars
+	}
+	s.vars.restore(last.vars)
+	s.vars[transactionReadOnly], s.vars[transactionIsolation] = readOnly, isolation
 }

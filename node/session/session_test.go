@@ -203,6 +203,9 @@ func ask(t *testing.T, s pgwire.Session, text string) string {
 		}
 		return nil
 	}()
+	if err != nil {
+		s.Abort()
+	}
 	return strings.TrimSpace(w.text + code(err))
 }
 

@@ -34,7 +34,6 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 		if s.status == 0 && sql.OpensStatementSet(text) {
 			s.status = pgwire.TxBlock // or else the rest of the set would commit without this statement
 		}
-		s.abortTxn()
 		s.Activity.reportDone(0, ClientError(err))
 		return nil, ClientError(err)
 	}
@@ -55,7 +54,6 @@ type parsedStatement struct {
 func (t *parsedStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	p, err := t.prepare(ctx, oids)
 	if err != nil {
-		t.s.abortTxn()
 		t.s.Activity.reportDone(0, ClientError(err))
 		return nil, ClientError(err)
 	}
@@ -199,7 +197,6 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 ) {
 	defer p.s.trackStatement(p.raw.Text)(&err)
 	if tag, err = p.run(ctx, args, out); err != nil {
-		p.s.abortTxn()
 		return "", ClientError(err)
 	}
 	return tag, nil

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"strings"
@@ -84,13 +85,11 @@ func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter
 		return st.Tag(), s.setModes(st)
 	}
 	if s.status != 0 {
-		if err := s.setModes(st); err != nil {
-			return "", err
-		}
-		return st.Tag(), out.Notice(&pgwire.Error{
+		err := out.Notice(&pgwire.Error{
 			Severity: "WARNING", SQLState: "25001",
 			Message: "there is already a transaction in progress",
 		})
+		return st.Tag(), cmp.Or(err, s.setModes(st))
 	}
 	state, err := s.localState(ctx)
 	if err != nil {
@@ -110,6 +109,11 @@ func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter
 	return st.Tag(), s.setModes(st)
 }
 
+// noTransaction is the warning for COMMIT or ROLLBACK outside an explicit transaction.
+var noTransaction = &pgwire.Error{
+	Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
+}
+
 // endAndChain ends a transaction with end. For AND CHAIN it then begins another with the same
 // modes.
 func (s *session) endAndChain(
@@ -118,6 +122,11 @@ func (s *session) endAndChain(
 	if chain && s.status == 0 {
 		return "", &pgwire.Error{
 			SQLState: "25P01", Message: what + " AND CHAIN can only be used in transaction blocks",
+		}
+	}
+	if s.implicit {
+		if err := out.Notice(noTransaction); err != nil {
+			return "", err
 		}
 	}
 	next := sql.Begin{ReadOnly: s.vars[transactionReadOnly], Isolation: s.vars[transactionIsolation]}
@@ -167,9 +176,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	case err != nil:
 		return "", err
 	case idle:
-		return "COMMIT", out.Notice(&pgwire.Error{
-			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
-		})
+		return "COMMIT", out.Notice(noTransaction)
 	case failed:
 		return "ROLLBACK", warnOfSetval(setvals, out)
 	case empty:
@@ -191,9 +198,7 @@ func (s *session) rollback(out pgwire.RowWriter) (string, error) {
 	s.txn.Release()
 	s.resources.End(false, false)
 	if idle {
-		return "ROLLBACK", out.Notice(&pgwire.Error{
-			Severity: "WARNING", SQLState: "25P01", Message: "there is no transaction in progress",
-		})
+		return "ROLLBACK", out.Notice(noTransaction)
 	}
 	return "ROLLBACK", warnOfSetval(setvals, out)
 }

@@ -51,6 +51,7 @@ func (s *session) commitAndContinue(ctx context.Context) error {
 	if _, err := s.commit(ctx, discardWriter{}); err != nil {
 		return err
 	}
+	s.client.Committed()
 	if s.BeginImplicit(ctx) { // SET LOCAL lasts until the end of the message
 		s.vars.restore(vars)
 		s.outerVars = outer
@@ -58,13 +59,13 @@ func (s *session) commitAndContinue(ctx context.Context) error {
 	return nil
 }
 
-// executeEach executes calls one by one and collects their results.
+// executeEach executes calls one by one and collects their results, up to the first that fails.
 func (s *session) executeEach(ctx context.Context, calls []pgwire.Call) ([]pgwire.Answer, error) {
 	out := make([]pgwire.Answer, len(calls))
 	for i, c := range calls {
 		var err error
 		if out[i].Tag, err = c.Prepared.Execute(ctx, c.Args, &resultCollector{&out[i]}); err != nil {
-			return nil, err
+			return out[:i], err
 		}
 	}
 	return out, nil

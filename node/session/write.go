@@ -25,6 +25,10 @@ func (p *prepared) write(
 	if err := warnOfIntervals(b, out); err != nil {
 		return "", err
 	}
+	if _, attach := b.stmt.(*sql.Attach); attach {
+		// The step of a job returns a row for the session that drives it. COPY has no result set.
+		out = withoutRows{out}
+	}
 	s := p.s
 	text, err := s.validatorText(ctx, p, b, args)
 	if err != nil {
@@ -40,6 +44,12 @@ func (p *prepared) write(
 	}
 	return tag, nil
 }
+
+// withoutRows is a row writer that passes on only notices.
+type withoutRows struct{ pgwire.RowWriter }
+
+// Row implements pgwire.RowWriter.
+func (withoutRows) Row([]value.Datum) error { return nil }
 
 // isIndependent reports whether a statement is an INSERT ... VALUES that cannot observe where its
 // transaction begins and ends: through currval, a view or a deferred foreign key.
@@ -70,6 +80,7 @@ func (s *session) writeDirect(
 	if err != nil {
 		return "", err
 	}
+	s.client.Committed()
 	rows, warnings := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
 	return commandTag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
 }
@@ -142,8 +153,8 @@ func (s *session) runImplicitTxn(
 		}
 		if err = run(); err != nil {
 			_, _ = s.rollback(discardWriter{})
-		} else {
-			_, err = s.commit(ctx, out)
+		} else if _, err = s.commit(ctx, out); err == nil {
+			s.client.Committed()
 		}
 		if e, differs := errors.AsType[*pgwire.Error](ClientError(err)); !differs ||
 			e.SQLState != "40001" {

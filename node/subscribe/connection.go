@@ -61,6 +61,9 @@ func (s *connection) Host() session.Host { return s.host }
 // TxStatus implements pgwire.Session.
 func (s *connection) TxStatus() byte { return s.host.TxStatus() }
 
+// Abort implements pgwire.Session.
+func (s *connection) Abort() { s.host.Abort() }
+
 // Joins implements pgwire.Joiner.
 func (s *connection) Joins(one pgwire.Statement) bool { return s.host.Joins(one) }
 
@@ -103,7 +106,7 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 		return s.host.Parse(text) // the session reports exceeded limits itself
 	}
 	if err != nil {
-		return nil, s.run(context.Background(), text, func(context.Context) error { return err })
+		return nil, session.ClientError(err)
 	}
 	if rest == "" {
 		rest = text

@@ -24,6 +24,10 @@ func (*fetch) Params() []value.Type { return nil }
 // Columns implements pgwire.Prepared.
 func (p *fetch) Columns() []pgwire.Column { return p.cursor.form.columns }
 
+// Strategy implements pgwire.Suspendable. A FETCH that is not read to its end leaves the cursor's
+// position unchanged, so no change is lost.
+func (*fetch) Strategy() pgwire.Strategy { return pgwire.Incremental }
+
 // Execute implements pgwire.Prepared. If it fails, the cursor's position is unchanged.
 func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	string, error,

@@ -67,6 +67,11 @@ func TestLive(t *testing.T) {
 	if rows.Err() == nil {
 		t.Error("it has ended without an error")
 	}
+	// The first feed must have closed, or it would pass for the next, and the cancel request could
+	// arrive before the statement. A server ignores such a request.
+	for open, _ := n.Feeds(); open > 0; open, _ = n.Feeds() {
+		time.Sleep(time.Millisecond)
+	}
 	other := n.connect(t)
 	done := make(chan string, 1)
 	go func() { done <- respond(t, other, "SUBSCRIBE t") }()

@@ -131,6 +131,9 @@ type preparedTxnEnd struct {
 	t *txnEnd
 }
 
+// EndsTxn implements pgwire.TxnExit.
+func (p *preparedTxnEnd) EndsTxn() bool { return !p.t.discards }
+
 // Execute implements pgwire.Prepared. The end of an explicit transaction closes the cursors that
 // were declared in it: all of them after a rollback, and otherwise those without HOLD.
 func (p *preparedTxnEnd) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (

@@ -107,6 +107,9 @@ var (
 // Columns implements pgwire.Prepared.
 func (p *prepared) Columns() []pgwire.Column { return p.form.columns }
 
+// Strategy implements pgwire.Suspendable.
+func (*prepared) Strategy() pgwire.Strategy { return pgwire.Incremental }
+
 // CopiesOut implements pgwire.CopyOut.
 func (p *prepared) CopiesOut() bool { return p.copy != nil }
 
