@@ -146,6 +146,12 @@ func (sh *shell) runSubscribe(
 func (sh *shell) finishSubscribe(
 	ctx context.Context, err error, f *subscribeFlags, out *subscribeSink,
 ) error {
+	// The state file overrides --snapshot, so a node's advice to restart with one is not enough.
+	if e, ok := errors.AsType[*api.Error](err); ok && out.state != nil && out.state.Height > 0 &&
+		strings.Contains(e.Hint, "with a snapshot") {
+		e.Hint += fmt.Sprintf(" %s resumes after block %d, even with --snapshot: use a new --state and "+
+			"a new output, because the snapshot repeats the rows that you have.", f.file, out.state.Height)
+	}
 	if ctx.Err() == nil || !errors.Is(err, ctx.Err()) {
 		return err
 	}

@@ -17,6 +17,8 @@ type subscribeState struct {
 	// Snapshot is set if the rows as of Height are still to be written.
 	Snapshot bool `json:"snapshot,omitempty"`
 	Headed   bool `json:"headed,omitempty"` // the header line has been written
+	// Columns are the names in the output so far. Files of release 0.2.0 and before lack them.
+	Columns []string `json:"columns,omitempty"`
 	// Output is the fileID of the output, or empty if that is not a file. Bytes is its size at Height.
 	Output string `json:"output,omitempty"`
 	Bytes  int64  `json:"bytes,omitempty"`
@@ -62,8 +64,9 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 	return saved, nil
 }
 
-// begin saves the output file and, for a new feed, the starting height.
-func (s *subscribeState) begin(height int64, snapshot bool) error {
+// begin saves the output file, the columns and, for a new feed, the starting height.
+func (s *subscribeState) begin(height int64, snapshot bool, columns []string) error {
+	s.Columns = columns
 	if s.Height == 0 {
 		s.Height, s.Snapshot = height, snapshot
 	}
