@@ -72,6 +72,10 @@ func (sh *shell) backup(ctx context.Context, home string, o backup.Options) erro
 	if err != nil {
 		return err
 	}
+	if o.Identity == "" && c.Backup.Identity != "" {
+		fmt.Fprintf(sh.err, "WARNING: this backup is not encrypted. The identity in weir.toml applies "+
+			"only to %s; add --identity to use it here.\n", term.Printable(c.Backup.To))
+	}
 	parts, blocks := sh.byteBar(), &bar{out: sh.err, unit: "blocks"}
 	finishParts := sync.OnceFunc(parts.finish)
 	o.Home, o.Window, o.Progress = home, c.Ledger.HistoryBlocks, parts.done

@@ -36,6 +36,27 @@ func List(ctx context.Context, s Source) (all []Info, err error) {
 	return all, err
 }
 
+// ListOwn is List for the backups of the network in a home. It fails at a location that belongs to
+// another network, such as its predecessor, because no backup can be added there.
+func ListOwn(ctx context.Context, s Source, home string) ([]Info, error) {
+	all, err := List(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if !encrypted(s.Location, s.Identity) {
+		return all, sameGenesis(s.Location, home)
+	}
+	genesis, err := os.ReadFile(filepath.Join(home, "config", genesisFile))
+	if err != nil {
+		return nil, err
+	}
+	r, err := newRepository(s.Location, s.Identity)
+	if err != nil {
+		return nil, err
+	}
+	return all, r.checkNetwork(ctx, genesis)
+}
+
 func listRepository(ctx context.Context, s Source) (all []Info, t tombstone, err error) {
 	r, err := newRepository(s.Location, s.Identity)
 	if err != nil {

@@ -96,17 +96,25 @@ func (r *repository) readMarker(ctx context.Context) (m marker, err error) {
 	return m, err
 }
 
-// claim creates the repository for a network, or checks that it belongs to it.
-func (r *repository) claim(ctx context.Context, genesis []byte) error {
-	want := marker{
+func (r *repository) markerFor(genesis []byte) marker {
+	return marker{
 		repositoryFormat, r.key.identity.Recipient().String(),
 		fmt.Sprintf("%x", r.key.mac("network", genesis)),
 	}
+}
+
+// checkNetwork checks that the repository belongs to a network.
+func (r *repository) checkNetwork(ctx context.Context, genesis []byte) error {
 	m, err := r.readMarker(ctx)
-	if err == nil && m != want {
-		return fmt.Errorf("%s has backups of a different network", r.store.URL())
+	if err == nil && m != r.markerFor(genesis) {
+		return fmt.Errorf("%s has backups of a different network: use a new location", r.store.URL())
 	}
-	if !errors.Is(err, ErrNone) {
+	return err
+}
+
+// claim creates the repository for a network, or checks that it belongs to it.
+func (r *repository) claim(ctx context.Context, genesis []byte) error {
+	if err := r.checkNetwork(ctx, genesis); !errors.Is(err, ErrNone) {
 		return err
 	}
 	for _, dir := range []string{".", recordsDir, chunksDir, locksDir} { // prune deletes in these
@@ -119,7 +127,7 @@ func (r *repository) claim(ctx context.Context, genesis []byte) error {
 				r.store.URL())
 		}
 	}
-	b, err := json.Marshal(want)
+	b, err := json.Marshal(r.markerFor(genesis))
 	if err != nil {
 		return err
 	}

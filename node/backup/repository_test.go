@@ -89,6 +89,41 @@ func TestLease(t *testing.T) {
 	})
 }
 
+// homeWith returns a home that has only a genesis file.
+func homeWith(t *testing.T, genesis string) string {
+	home := t.TempDir()
+	must(0, os.Mkdir(filepath.Join(home, "config"), 0o700))
+	must(0, os.WriteFile(filepath.Join(home, "config", genesisFile), []byte(genesis), 0o600))
+	return home
+}
+
+func TestBackupsOfAPredecessorDoNotCount(t *testing.T) {
+	r, source := testRepository(t)
+	must(0, r.putJSON(t.Context(), Info{Time: time.Now()}.name(), record{}))
+	if all, err := ListOwn(t.Context(), source, homeWith(t, "")); len(all) != 1 || err != nil {
+		t.Errorf("its own network: %v, %v", all, err)
+	}
+	successor := homeWith(t, "successor")
+	if _, err := ListOwn(t.Context(), source, successor); err == nil {
+		t.Error("the successor has a backup")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		attempts := 0
+		s := &Schedule{
+			Home: successor, Source: source, Interval: time.Hour, Log: slog.New(slog.DiscardHandler),
+			Take: func(ctx context.Context) (*Result, error) {
+				attempts++
+				return nil, r.claim(ctx, []byte("successor"))
+			},
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if s.Run(ctx); attempts != 1 || s.LastSuccess() != 0 {
+			t.Errorf("%d attempts, last success at %d", attempts, s.LastSuccess())
+		}
+	})
+}
+
 func TestScheduleResumesAndRetries(t *testing.T) {
 	r, source := testRepository(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -96,7 +131,7 @@ func TestScheduleResumesAndRetries(t *testing.T) {
 		must(0, r.putJSON(t.Context(), Info{Time: start.Add(-40 * time.Minute)}.name(), record{}))
 		var minutes []float64
 		s := &Schedule{
-			Home: t.TempDir(), Source: source, Interval: time.Hour,
+			Home: homeWith(t, ""), Source: source, Interval: time.Hour,
 			Log: slog.New(slog.DiscardHandler),
 		}
 		s.Take = func(context.Context) (*Result, error) {

@@ -30,7 +30,7 @@ func (s *Schedule) LastSuccess() int64 { return s.lastSuccess.Load() }
 // neither add backups nor postpone them.
 func (s *Schedule) Run(ctx context.Context) {
 	var newest Info
-	if all, err := List(ctx, s.Source); err == nil { // otherwise Take reports the cause
+	if all, err := ListOwn(ctx, s.Source, s.Home); err == nil { // otherwise Take reports the cause
 		newest = all[len(all)-1]
 		s.lastSuccess.Store(newest.Time.Unix())
 	}

@@ -58,7 +58,8 @@ const storeName = "weir"
 // backup of height 0.
 func Take(ctx context.Context, o Options) (res *Result, err error) {
 	if _, err := os.Stat(filepath.Join(o.Home, "data", storeName+".db")); err != nil {
-		return nil, fmt.Errorf("%s: %w", o.Home, home.ErrEmpty)
+		return nil, fmt.Errorf("%s: %w, so it has no data to back up: run weir start first. Backups "+
+			"never include config/ and keys/, so copy those now", o.Home, home.ErrEmpty)
 	}
 	switch sealed := encrypted(o.To, o.Identity); {
 	case sealed && o.Blocks:

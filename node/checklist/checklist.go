@@ -147,9 +147,9 @@ func (c *checker) backups() (string, error) {
 	if b.To == "" {
 		return "", errors.New("none is scheduled: set to and identity under [backup]")
 	}
-	all, err := backup.List(c.ctx, backup.Source{
+	all, err := backup.ListOwn(c.ctx, backup.Source{
 		Location: config.Resolve(c.home, b.To), Identity: config.Resolve(c.home, b.Identity),
-	})
+	}, c.home)
 	if err != nil {
 		return "", err
 	}
