@@ -46,6 +46,13 @@ func fetch(ctx context.Context, n *Node, root comet.Root, height int64) (*Head, 
 		return nil, err
 	}
 	h, err := verifyChain(b, root, height)
+	if g := root.Genesis; g != nil && refusal.CodeOf(err) == refusal.Chain {
+		// A node that admits to serving another network has not lied. That happens after a recovery.
+		if st, failed := n.Status(ctx); failed == nil && !bytes.Equal(st.GenesisHash, g.Hash[:]) {
+			return nil, fmt.Errorf("%s serves another network than the trusted one. If that is its "+
+				"successor, verify the new genesis file and pass it as --trust", n.URL)
+		}
+	}
 	return h, AsInvalidResponse(err, "headers", max(height, root.Height), b)
 }
 
