@@ -10,13 +10,16 @@ import (
 )
 
 // TestChangelogBeginsWithThisVersion checks that the changelog has an entry for the current
-// version.
+// version. Only an entry that is marked as unreleased may precede it.
 func TestChangelogBeginsWithThisVersion(t *testing.T) {
 	b, err := os.ReadFile("../../CHANGELOG.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, entries, _ := strings.Cut(string(b), "\n## ")
+	if heading, _, _ := strings.Cut(entries, "\n"); strings.HasSuffix(heading, "(unreleased)") {
+		_, entries, _ = strings.Cut(entries, "\n## ")
+	}
 	if fields := strings.Fields(entries); len(fields) == 0 || fields[0] != node.Version {
 		t.Errorf("the changelog begins with %.40q, and node.Version is %s", entries, node.Version)
 	}
