@@ -305,6 +305,9 @@ func (d *httpBackend) verified(
 	if known, ok := errors.AsType[*api.Error](err); ok {
 		return nil, known // pass on the node's own error
 	}
+	if errors.Is(err, verdict.ErrInconclusive) {
+		return nil, &api.Error{SQLState: "58000", Message: err.Error()}
+	}
 	if err != nil {
 		return nil, answers.Error(d.ClientError(err))
 	}

@@ -57,3 +57,15 @@ def test_the_sql_of_a_proof_is_checked(net, plain, create):
     with pytest.raises(weir.VerificationError) as caught:
         weir.verify(file, net.genesis, max_age=1e-6)
     assert caught.value.reason == "stale"
+
+
+def test_a_proof_names_its_relations_and_is_dated_by_its_state(net, plain, create):
+    table = create("TABLE", "n int")
+    file = plain.prove(f"TABLE {table}")
+    proof = weir.verify(file, net.genesis)
+    assert proof.search_path == ["public"]
+    assert proof.objects == [f"table public.{table}, owned by weir"]
+    with Sidecar() as sidecar:
+        verdict = sidecar.call("verify", {"trust": trust_root(net.genesis)}, file).result
+    verdict["header"]["time"] = "2999-01-01T00:00:00Z"  # as in a renewed file
+    assert weir.Proof(pa.table({}), verdict).time == proof.time

@@ -119,6 +119,9 @@ await ' 1123 ' ask
 say "a second successor is refused"
 at beta found --from plain beta.org.json --replace >/dev/null
 refused 'two successors' "$weir" verify old.weir --trust beta/config/genesis.json
+at alpha export alpha.total --format iceberg --to lake
+XDG_STATE_HOME=$PWD/other "$weir" verify old.weir --trust beta/config/genesis.json >/dev/null
+XDG_STATE_HOME=$PWD/other refused 'two successors' "$weir" verify lake --trust new.json
 refused 'two successors' timeout 60 "$weir" "${light[@]}" --trust beta/config/genesis.json
 crash alpha beta2
 refused 'another successor' at alpha found --from plain alpha.org.json

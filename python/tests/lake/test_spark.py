@@ -105,6 +105,15 @@ def test_a_task_refuses_a_changed_export(net, create, plain, tmp_path):
         rows(batch, batch.partitions())
 
 
+def test_an_export_of_a_table_with_a_dot_does_not_pass_for_another_schemas(net, plain, tmp_path):
+    plain.execute('CREATE TABLE "acme.orders" (id int)')
+    export(net, 'public."acme.orders"', tmp_path)
+    options = {"path": str(tmp_path), "trust": str(net.genesis)}
+    assert reader(options, relation='public."acme.orders"').partitions()
+    with pytest.raises(weir.DataError, match=r"not of acme\.orders"):
+        reader(options, relation="acme.orders")
+
+
 def test_a_task_refuses_a_lying_node(options, create, plain, proxy):
     for kind in ("TABLE", "STREAM"):
         name = create(kind, "t text")
