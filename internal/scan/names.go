@@ -3,9 +3,11 @@ package scan
 import (
 	"context"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"weir/app/units"
+	"weir/ledger/proof"
 	"weir/stream/catalog"
 )
 
@@ -36,16 +38,10 @@ func (r *Relation) proveMeant(ctx context.Context, text string) error {
 	rank := slices.Index(all, reading{r.Schema, r.Def.Name})
 	meant := rank == 0
 	if rank == 1 {
-		// Protocol version 1 has no name keys. There the relation's own is absent, and proves nothing.
-		keyed, err := r.exists(ctx, all[1])
-		if err != nil {
+		shadowed, err := r.shadowedBy(ctx, all[0])
+		if meant = !shadowed; err != nil {
 			return err
 		}
-		shadowed, err := r.exists(ctx, all[0])
-		if err != nil {
-			return err
-		}
-		meant = keyed && !shadowed
 	}
 	if !meant {
 		return reject("42P01", "Give the name with its schema, in SQL's syntax.",
@@ -53,6 +49,26 @@ func (r *Relation) proveMeant(ctx context.Context, text string) error {
 			r.Def.Name, r.Height)
 	}
 	return nil
+}
+
+// shadowedBy proves whether another reading exists.
+func (r *Relation) shadowedBy(ctx context.Context, other reading) (bool, error) {
+	keyed, err := r.exists(ctx, reading{r.Schema, r.Def.Name})
+	if err != nil {
+		return false, err
+	} else if keyed {
+		return r.exists(ctx, other)
+	}
+	// Protocol version 1 has neither name keys nor schemas, so read all definitions.
+	leaves, err := r.system(ctx, units.KindCatalog, units.CatalogKey(0, catalog.LeafDefinition),
+		units.CatalogKey(math.MaxUint32, catalog.LeafDefinition))
+	return slices.ContainsFunc(leaves, func(leaf proof.Entry) bool {
+		if catalog.LeafKind(leaf.Key[len(leaf.Key)-1]) != catalog.LeafDefinition {
+			return false
+		}
+		def, err := catalog.DecodeDefinition(leaf.Value)
+		return err != nil || other == reading{catalog.PublicName, def.Name}
+	}), err
 }
 
 // exists proves whether the catalog has a name key for a reading.

@@ -111,7 +111,7 @@ v3 "$weir" verify why.weir --trust new.json
 light=(light "${node[@]}" --pg 127.0.0.1:7347 --http 127.0.0.1:7348 --home light)
 ask() { "$weir" sql --node http://127.0.0.1:7348 -c "SELECT * FROM alpha.total"; }
 "$weir" "${light[@]}" --trust old.json 2>light.log & pid[light]=$!
-await 'is from chain .*, not from' cat light.log
+await 'serves another network' cat light.log
 crash light
 "$weir" "${light[@]}" --trust new.json 2>>light.log &
 await ' 1123 ' ask
