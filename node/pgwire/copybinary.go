@@ -3,6 +3,8 @@ package pgwire
 import (
 	"encoding/binary"
 
+	"github.com/jackc/pgx/v5/pgproto3"
+
 	"weir/node/pgwire/format"
 	"weir/stream/value"
 )
@@ -40,12 +42,17 @@ func (w *resultWriter) beginCopyData() (start int) {
 	return start
 }
 
-// endCopy writes what stands behind the last row: nothing, but for the binary format.
+// endCopy ends the data of a COPY, in the binary format with a trailer.
 func (w *resultWriter) endCopy() error {
-	if !w.copy || w.format.Binary == nil {
+	if !w.copy {
 		return nil
 	}
-	start := w.beginCopyData()
-	w.out.buf = binary.BigEndian.AppendUint16(w.out.buf, 0xffff)
-	return w.finish(start)
+	if w.format.Binary != nil {
+		start := w.beginCopyData()
+		w.out.buf = binary.BigEndian.AppendUint16(w.out.buf, 0xffff)
+		if err := w.finish(start); err != nil {
+			return err
+		}
+	}
+	return w.out.send(&pgproto3.CopyDone{})
 }

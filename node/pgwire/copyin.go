@@ -41,7 +41,7 @@ func (c *conn) takeCopy(p *portal, in CopyIn) error {
 	if err != nil {
 		return err
 	}
-	return c.complete(tag, false)
+	return c.complete(tag)
 }
 
 // copyIn asks the client for data and hands them on. extended tells that an Execute message has

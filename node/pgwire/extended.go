@@ -287,7 +287,7 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	if p.err != nil {
 		return p.err
 	}
-	return c.complete(p.tag, p.statement.copies)
+	return c.complete(p.tag)
 }
 
 // executeAgain executes a portal that has finished. One that has returned rows returns no more.
@@ -298,7 +298,7 @@ func (c *conn) executeAgain(p *portal) error {
 	if p.cursor != nil || p.err != nil || p.statement.columns == nil || p.statement.copies {
 		return errorf(stateWrongState, "portal %q cannot be run", p.name)
 	}
-	return c.complete(withCount(p.tag, 0), false)
+	return c.complete(withCount(p.tag, 0))
 }
 
 // close drops a statement or portal; one that is not there is no error.

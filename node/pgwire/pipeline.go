@@ -157,7 +157,7 @@ func (c *conn) sendResult(w *deferredCall, a *Answer) error {
 			return err
 		}
 	}
-	if err := c.complete(a.Tag, false); err != nil {
+	if err := c.complete(a.Tag); err != nil {
 		return err
 	}
 	c.out.buf = append(c.out.buf, w.next...)

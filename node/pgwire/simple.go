@@ -110,7 +110,6 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	var tag string
-	var copied bool
 	var p Prepared
 	var err error
 	c.cancelable(cancel, func() { p, err = c.prepareSimple(ctx, s) })
@@ -144,7 +143,7 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 		if err == nil {
 			tag, err = p.Execute(ctx, nil, w)
 		}
-		if copied = w.copy; err == nil {
+		if err == nil {
 			if err = w.describe(); err == nil {
 				err = w.endCopy()
 			}
@@ -156,16 +155,11 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 	if err != nil {
 		return err
 	}
-	return c.complete(tag, copied)
+	return c.complete(tag)
 }
 
 // complete ends a statement that has succeeded.
-func (c *conn) complete(tag string, copied bool) error {
-	if copied {
-		if err := c.out.send(&pgproto3.CopyDone{}); err != nil {
-			return err
-		}
-	}
+func (c *conn) complete(tag string) error {
 	return c.out.send(&pgproto3.CommandComplete{CommandTag: []byte(tag)})
 }
 

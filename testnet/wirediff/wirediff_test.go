@@ -200,6 +200,8 @@ var regressions = map[string]string{
 		query: SELEC
 		query: ROLLBACK TO s; RELEASE s
 		query: SELEC`,
+	"a failed commit cuts off the data of a COPY": `
+		query: INSERT INTO u VALUES (1), (1); COPY (SELECT 1) TO STDOUT`,
 	"COMMIT does not warn in an implicit transaction": `
 		query: DELETE FROM t; COMMIT; SELECT 1`,
 	"a suspended portal goes on in a failed transaction": `
