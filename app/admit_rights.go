@@ -62,6 +62,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 // which need not be bound: INSERT ... VALUES, and single-table UPDATE and DELETE.
 func mayReadOrRebuild(text string) bool {
 	text = strings.ToLower(text)
+	//weir:superlinear the words are constants
 	has := func(word string) bool { return strings.Contains(text, word) }
 	words := []string{"select", "table", "using", "truncate", "copy", "view"}
 	return slices.ContainsFunc(words, has) || has("update") && has("from")

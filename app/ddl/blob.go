@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/substr"
 	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -131,7 +131,8 @@ func (d *Runner) deleteUnused(selected func(entries.Upload) bool) {
 // the budget is gone.
 func (d *Runner) refersTo(h blob.Hash) func(code []byte) bool {
 	return func(code []byte) bool {
-		return !d.s.Budget.Take(1+int64(len(code)/searchedBytes)) || bytes.Contains(code, h[:])
+		return !d.s.Budget.Take(1+int64(len(code)/searchedBytes)) ||
+			substr.ContainsBytes(code, h[:])
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -82,14 +83,16 @@ func searchCost(options catalog.Options) (n int) {
 
 // mentions reports whether text appears to call a function with the given name.
 func mentions(text, name string) bool {
-	for at := 0; ; at++ {
-		i := strings.Index(text[at:], name)
+	for at, next := 0, 0; ; at++ {
+		i := substr.Index(text[at:], name)
 		if i < 0 {
 			return false
 		}
 		at += i
-		rest := strings.TrimLeft(text[at+len(name):], "\" \t\n")
-		if strings.HasPrefix(rest, "(") && (at == 0 || !inName(text[at-1])) {
+		if next < at+len(name) { // a name of spaces occurs at every position of a run of them
+			next = len(text) - len(strings.TrimLeft(text[at+len(name):], "\" \t\n"))
+		}
+		if strings.HasPrefix(text[next:], "(") && (at == 0 || !inName(text[at-1])) {
 			return true
 		}
 	}

@@ -104,9 +104,17 @@ func (c *checker) node(cur inspector.Cursor) {
 	}
 }
 
+// generatorOrTest reports whether a package never sees a user's values.
+func generatorOrTest(path string) bool {
+	return strings.HasSuffix(path, "/gen") || strings.HasPrefix(path, "weir/stream/streamtest")
+}
+
 // report makes a finding unless the line before waives the word.
 func (c *checker) report(at token.Pos, w word, what string) {
 	if w == float && c.pass.Pkg.Path() == optimizer {
+		return
+	}
+	if w == superlinear && generatorOrTest(c.pass.Pkg.Path()) {
 		return
 	}
 	if !c.waivers.cover(c.pass.Fset.Position(at), w) {

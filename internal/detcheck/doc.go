@@ -19,6 +19,9 @@
 //	encoding   protobuf marshalling, whose bytes are not canonical
 //	signature  signature checks other than ZIP-215
 //
+// One more word, superlinear, is about routines on which chosen input takes more time than a block
+// is charged for: substring searches, hashes with fixed seeds, and package regexp.
+//
 // A waiver with an unknown word, without a reason, or that waives nothing is itself reported.
 // Test files are not checked, nor is the engine's bench: they do not run in a replica.
 //

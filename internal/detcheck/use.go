@@ -54,6 +54,9 @@ var banned = map[string]word{
 	"(reflect.Value).Pointer":    pointer,
 	"(reflect.Value).UnsafeAddr": pointer,
 
+	"weir/stream/value.HashBytes":       superlinear,
+	"(*weir/stream/value.Vec).HashInto": superlinear,
+
 	"crypto/ed25519.VerifyWithOptions":                      signature,
 	protoPath + ".Marshal":                                  encoding,
 	"(" + protoPath + ".MarshalOptions).Marshal":            encoding,
@@ -69,6 +72,9 @@ var bannedPackages = map[string]word{
 	"math/rand/v2": random,
 	"crypto/rand":  random,
 	"hash/maphash": random,
+	"hash/adler32": superlinear,
+	"hash/fnv":     superlinear,
+	"regexp":       superlinear,
 }
 
 // platformMath has the functions of package math that are written in assembly on some platform or
@@ -111,6 +117,10 @@ func (c *checker) use(cur inspector.Cursor, n *ast.Ident) {
 	if fn.Pkg().Path() == "math" && platformMath[fn.Name()] {
 		c.report(n.Pos(), float, name)
 	}
+	if path := fn.Pkg().Path(); (path == "strings" || path == "bytes") && searches[fn.Name()] &&
+		fn.Signature().Recv() == nil {
+		c.search(cur, name)
+	}
 	if w, ok := banned[name]; ok && !c.handedOn(cur) {
 		c.report(n.Pos(), w, name)
 	}
@@ -119,21 +129,33 @@ func (c *checker) use(cur inspector.Cursor, n *ast.Ident) {
 // handedOn reports whether the function named at cur is called, and its result is an argument of
 // a function for which the order of a sequence makes no difference.
 func (c *checker) handedOn(cur inspector.Cursor) bool {
+	if callOf(cur) == nil {
+		return false
+	}
+	outer, ok := enclosing(cur).Parent().Node().(*ast.CallExpr)
+	return ok && orderFree[c.callee(outer)]
+}
+
+// enclosing returns the node around the qualified name at cur.
+func enclosing(cur inspector.Cursor) inspector.Cursor {
 	up := cur.Parent()
 	for {
 		switch up.Node().(type) {
 		case *ast.SelectorExpr, *ast.IndexExpr, *ast.IndexListExpr, *ast.ParenExpr:
 			up = up.Parent()
-			continue
+		default:
+			return up
 		}
-		break
 	}
-	call, ok := up.Node().(*ast.CallExpr)
-	if !ok || cur.Node().End() > call.Fun.End() { // mentioned, but not what is called
-		return false
+}
+
+// callOf returns the call of the function named at cur, or nil if it is only mentioned.
+func callOf(cur inspector.Cursor) *ast.CallExpr {
+	call, ok := enclosing(cur).Node().(*ast.CallExpr)
+	if !ok || cur.Node().End() > call.Fun.End() {
+		return nil
 	}
-	outer, ok := up.Parent().Node().(*ast.CallExpr)
-	return ok && orderFree[c.callee(outer)]
+	return call
 }
 
 // callee returns the full name of the function that is called, or "".

@@ -13,6 +13,8 @@ const (
 	pointer   word = "pointer"
 	encoding  word = "encoding"
 	signature word = "signature"
+
+	superlinear word = "superlinear"
 )
 
 // advice says what to write instead, or "" if there is no such word.
@@ -36,6 +38,8 @@ func (w word) advice() string {
 		return "use the canonical codec"
 	case signature:
 		return "verify with app/tx, by the rules of ZIP-215"
+	case superlinear:
+		return "use internal/substr, stream/regex or a map, or bound the worst case"
 	default:
 		return ""
 	}

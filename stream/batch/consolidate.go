@@ -21,6 +21,7 @@ func (b *Batch) Consolidate() *Batch {
 	}
 	h := make([]uint64, b.Len)
 	for _, c := range b.Cols {
+		//weir:superlinear groupByHash gives up when hashes collide
 		c.HashInto(h)
 	}
 	first, ok := b.groupByHash(h)
@@ -97,7 +98,11 @@ func (b *Batch) groupByHash(h []uint64) (first []int32, ok bool) {
 				table[slot], first[i] = int32(i)+1, int32(i)
 				break
 			}
-			if h[j] == h[i] && b.identical(j, int32(i)) {
+			if h[j] == h[i] {
+				// The budget does not count the length of rows, so it allows no failed comparison.
+				if !b.identical(j, int32(i)) {
+					return nil, false
+				}
 				first[i] = j
 				break
 			}

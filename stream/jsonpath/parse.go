@@ -259,7 +259,7 @@ func (p *parser) arithmetic(
 	left, err := operand()
 	for err == nil {
 		t := p.peek()
-		if t.kind != tSymbol || len(t.text) != 1 || !strings.Contains(ops, t.text) {
+		if t.kind != tSymbol || len(t.text) != 1 || strings.IndexByte(ops, t.text[0]) < 0 {
 			break
 		}
 		if left.predicate() {

@@ -3,6 +3,8 @@ package regex
 import (
 	"strings"
 	"unicode/utf8"
+
+	"weir/internal/substr"
 )
 
 var errRange = malformed("invalid character range")
@@ -105,7 +107,7 @@ func (p *parser) member1(c *class, first bool) (r rune, set class, isSet bool) {
 	case p.has("[.") || p.has("[="):
 		end := p.s[p.pos+1:p.pos+2] + "]"
 		p.pos += 2
-		i := strings.Index(p.s[p.pos:], end)
+		i := substr.Index(p.s[p.pos:], end)
 		if i < 0 {
 			p.fail(malformed("brackets [] not balanced"))
 			return 0, set, false

@@ -2,9 +2,9 @@ package regex
 
 import (
 	"math/bits"
-	"strings"
 	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/value"
 )
 
@@ -60,7 +60,7 @@ func (m *Matcher) Match(text string) (bool, *value.Error) {
 	m.begin(text)
 	if m.re.literal != "" {
 		m.scanned(len(text))
-		return strings.Contains(text, m.re.literal), nil
+		return substr.Index(text, m.re.literal) >= 0, nil
 	}
 	begin, err := m.leftmost(0, true)
 	return begin >= 0, err
@@ -72,7 +72,7 @@ func (m *Matcher) Match(text string) (bool, *value.Error) {
 func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
 	m.begin(text)
 	if m.re.literal != "" {
-		i := strings.Index(text[from:], m.re.literal)
+		i := substr.Index(text[from:], m.re.literal)
 		if i < 0 {
 			m.scanned(len(text) - from)
 			return nil, nil

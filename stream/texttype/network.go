@@ -210,6 +210,7 @@ func macAddress(text string) (string, bool) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	var digits string
 	for _, separator := range []string{":", "-", "."} {
+		//weir:superlinear each separator is one byte
 		parts := strings.Split(text, separator)
 		if len(parts) == 1 {
 			continue

@@ -69,6 +69,7 @@ func (p *posix) skip(prefix string) (ok bool) {
 func (p *posix) expect(prefix string) { p.bad = !p.skip(prefix) || p.bad }
 
 func (p *posix) span(of string) string {
+	//weir:superlinear callers pass constant sets of ASCII characters
 	n := len(p.rest) - len(strings.TrimLeft(p.rest, of))
 	s := p.rest[:n]
 	p.rest = p.rest[n:]

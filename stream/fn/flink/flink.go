@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -138,7 +139,7 @@ func splitIndex(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	}
 	for n, more := a[2].I, rest != ""; n >= 0 && more; n-- {
 		var field string
-		if field, rest, more = strings.Cut(rest, separator); n == 0 {
+		if field, rest, more = substr.Cut(rest, separator); n == 0 {
 			return value.NewText(field), nil
 		}
 	}

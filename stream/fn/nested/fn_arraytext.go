@@ -1,8 +1,9 @@
 package nested
 
 import (
-	"strings"
+	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -90,6 +91,9 @@ func splitText(x *fn.Context, a []value.Datum) ([]value.Datum, *value.Error) {
 	var parts []string
 	switch {
 	case a[1].IsNull():
+		if !x.FitsArray(utf8.RuneCountInString(a[0].S)) {
+			return nil, x.ArrayTooLong()
+		}
 		for s := a[0].S; s != ""; {
 			n := fn.RuneLen(s)
 			parts = append(parts, s[:n])
@@ -98,10 +102,10 @@ func splitText(x *fn.Context, a []value.Datum) ([]value.Datum, *value.Error) {
 	case a[1].S == "":
 		parts = []string{a[0].S}
 	default:
-		parts = strings.Split(a[0].S, a[1].S)
-	}
-	if !x.FitsArray(len(parts)) {
-		return nil, x.ArrayTooLong()
+		if !x.FitsArray(substr.Count(a[0].S, a[1].S) + 1) {
+			return nil, x.ArrayTooLong()
+		}
+		parts = substr.Split(a[0].S, a[1].S)
 	}
 	elems := make([]value.Datum, len(parts))
 	for i, p := range parts {

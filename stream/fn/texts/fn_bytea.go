@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"strings"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -52,7 +53,7 @@ func byteaMore() []*fn.Form {
 		}, b).Safe().
 			Describe("Returns the number of bits set in a bytea.", `bit_count('\x1234567890'::bytea)`, "15"),
 		fn.Define("position", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return value.NewInt4(int32(strings.Index(a[0].S, a[1].S) + 1)), nil
+			return value.NewInt4(int32(substr.Index(a[0].S, a[1].S) + 1)), nil
 		}, b, b).Safe(),
 		fn.Define("overlay", b, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return overlayBytes(x, a[0].S, a[1].S, a[2].I, int64(len(a[1].S)))

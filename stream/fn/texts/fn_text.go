@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -176,7 +177,7 @@ func searchFunctions() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	return []*fn.Form{
 		fn.Define("position", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			at := strings.Index(a[0].S, a[1].S)
+			at := substr.Index(a[0].S, a[1].S)
 			if at >= 0 {
 				at = utf8.RuneCountInString(a[0].S[:at]) + 1
 			}
@@ -244,17 +245,17 @@ func splitPart(s, sep string, n int64) (string, *value.Error) {
 		return "", nil
 	}
 	if n < 0 {
-		if n += int64(strings.Count(s, sep)) + 2; n <= 0 {
+		if n += int64(substr.Count(s, sep)) + 2; n <= 0 {
 			return "", nil
 		}
 	}
 	for ; n > 1; n-- {
-		_, rest, found := strings.Cut(s, sep)
+		_, rest, found := substr.Cut(s, sep)
 		if !found {
 			return "", nil
 		}
 		s = rest
 	}
-	s, _, _ = strings.Cut(s, sep)
+	s, _, _ = substr.Cut(s, sep)
 	return s, nil
 }

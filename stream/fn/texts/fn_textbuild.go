@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -87,13 +88,16 @@ func trims() []*fn.Form {
 			}, t, t).Safe().Costs(pairsWork))
 		return fs[len(fs)-1]
 	}
+	//weir:superlinear pairsWork charges for the product of the lengths
 	trim("btrim", strings.Trim).
 		Describe("Removes the given characters (spaces by default) from both ends.",
 			"btrim('xyxtrimyyx', 'xyz')", "trim").
 		Example("trim('  both ')", "both")
+	//weir:superlinear pairsWork charges for the product of the lengths
 	trim("ltrim", strings.TrimLeft).
 		Describe("Removes the given characters (spaces by default) from the start.",
 			"ltrim('zzzytest', 'xyz')", "test")
+	//weir:superlinear pairsWork charges for the product of the lengths
 	trim("rtrim", strings.TrimRight).
 		Describe("Removes the given characters (spaces by default) from the end.",
 			"rtrim('testxxzx', 'xyz')", "test")
@@ -123,10 +127,10 @@ func replace(x *fn.Context, s, from, to string) (value.Datum, *value.Error) {
 	if from == "" {
 		return value.NewText(s), nil
 	}
-	if !x.Fits(len(s) + strings.Count(s, from)*(len(to)-len(from))) {
+	if !x.Fits(len(s) + substr.Count(s, from)*(len(to)-len(from))) {
 		return value.NullDatum, x.TooLong()
 	}
-	return value.NewText(strings.ReplaceAll(s, from, to)), nil
+	return value.NewText(substr.ReplaceAll(s, from, to)), nil
 }
 
 // pad extends s to n characters with fill, or truncates it to n characters.

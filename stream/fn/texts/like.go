@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -73,7 +74,7 @@ func plainLike(pattern []byte) (test func(text, part []byte) bool, part []byte) 
 		parts := bytes.Split(pattern, []byte("%"))
 		return func(text, _ []byte) bool { return containsInOrder(text, parts) }, nil
 	case anyStart && anyEnd:
-		return bytes.Contains, part
+		return substr.ContainsBytes, part
 	case anyStart:
 		return bytes.HasSuffix, part
 	case anyEnd:
@@ -88,7 +89,10 @@ func containsInOrder(text []byte, parts [][]byte) bool {
 	last := len(parts) - 1
 	text, ok := bytes.CutPrefix(text, parts[0])
 	for i := 1; ok && i < last; i++ {
-		_, text, ok = bytes.Cut(text, parts[i])
+		at := substr.IndexBytes(text, parts[i])
+		if ok = at >= 0; ok {
+			text = text[at+len(parts[i]):]
+		}
 	}
 	return ok && bytes.HasSuffix(text, parts[last])
 }

@@ -1,11 +1,11 @@
 package alter
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/ddl"
@@ -154,7 +154,7 @@ func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 	labels := expr.AppendExpr(nil, b.Labels(enum))
 	has := func(code []byte) bool {
 		b.PaySearch(len(code))
-		return bytes.Contains(code, labels)
+		return substr.ContainsBytes(code, labels)
 	}
 	user := ""
 	for _, r := range b.relationsOver(enum) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -259,5 +260,5 @@ func (b *Binder) LimitsVarchar(r *catalog.Relation, k catalog.Check) bool {
 		return c.Type == value.UnboundedVarchar() && n > value.MaxLength
 	}
 	b.Pay(len(r.SQL) / 8) // before version 3, only the statement shows that the column is a varchar
-	return strings.Contains(strings.ReplaceAll(r.SQL, " ", ""), "("+limit+")")
+	return substr.Index(strings.ReplaceAll(r.SQL, " ", ""), "("+limit+")") >= 0
 }

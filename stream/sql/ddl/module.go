@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/substr"
 	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -46,7 +47,10 @@ func (b *Binder) moduleBody(
 	if len(as) > 1 {
 		m.Export = as[1]
 	}
-	st.Module, f.SQL = code, strings.Replace(f.SQL, as[0], m.Hash.String(), 1)
+	st.Module = code
+	if before, after, found := substr.Cut(f.SQL, as[0]); found {
+		f.SQL = before + m.Hash.String() + after
+	}
 	f.Options = b.WithBindings(f.Options, b.Bindings)
 	if b.Options.LoadModules {
 		if err := b.loadModule(f, code, &m); err != nil {

@@ -114,6 +114,7 @@ func (e *editor) call(use statement.SettingUse) {
 
 func mentionsZone(text string, words ...string) bool {
 	for _, w := range words {
+		//weir:superlinear callers pass constant words
 		if strings.Contains(strings.ToLower(text), w) {
 			return true
 		}

@@ -1,6 +1,10 @@
 package parse
 
-import "strings"
+import (
+	"strings"
+
+	"weir/internal/substr"
+)
 
 // plainBackticks rewrites each name in backticks as a name in double quotes, in as many bytes. The
 // name is folded to lower case, because in Flink `dateTime` and dateTime are the same column.
@@ -51,7 +55,7 @@ func plainBackticks(text string) (_ string, err error) {
 // skipLexeme returns the end of the comment, string, name or single byte at text[i].
 func skipLexeme(text string, i int) int {
 	past := func(from int, closer string) int {
-		if n := strings.Index(text[from:], closer); n >= 0 {
+		if n := substr.Index(text[from:], closer); n >= 0 {
 			return from + n + len(closer)
 		}
 		return len(text)

@@ -283,6 +283,7 @@ func ConvertsToUTC(definition string) bool {
 		return true
 	}
 	return slices.ContainsFunc([]string{"'utc'", "'gmt'", "'z'"}, func(zone string) bool {
+		//weir:superlinear zone is one of the constants above
 		return strings.Contains(text, "timezone"+zone) || strings.Contains(text, "timezone("+zone)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -167,7 +168,7 @@ func (s *splitter) read(text string) (out []statement, err error) {
 	pieces, rest, _ := parse.Split(text)
 	line := 1
 	for _, piece := range append(pieces, rest) {
-		before, after, _ := strings.Cut(text, piece)
+		before, after, _ := substr.Cut(text, piece)
 		line += strings.Count(before, "\n")
 		raws, err := sql.Parse(piece)
 		if err != nil {
