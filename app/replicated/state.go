@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,7 +89,12 @@ func NewState(version uint32, params auth.Parameters) *State {
 }
 
 // NewRelation builds the Relation for a definition.
-func NewRelation(def *catalog.Relation) (*Relation, error) {
+func NewRelation(def *catalog.Relation) (*Relation, error) { return Redefined(nil, def) }
+
+// Redefined is NewRelation for the next definition of old, which may be nil. It shares the CHECK
+// constraints if they are the same: pruning a history changes its table's definition at no charge,
+// and decoding them may take far longer than all the rest.
+func Redefined(old *Relation, def *catalog.Relation) (*Relation, error) {
 	r := &Relation{Def: def, Marked: def.ID}
 	r.Types, _, _ = def.Growth()
 	if def.Kind == catalog.Stream || def.Grows() {
@@ -97,18 +103,14 @@ func NewRelation(def *catalog.Relation) (*Relation, error) {
 			return nil, fmt.Errorf("columns of relation %d: %w", def.ID, err)
 		}
 	}
-	var err error
-	if r.Exprs, err = logrows.Checks(def); err != nil {
+	sameCheck := func(a, b catalog.Check) bool { return bytes.Equal(a.Expr, b.Expr) }
+	if old != nil && old.Def.Kind == def.Kind &&
+		slices.EqualFunc(old.Def.Checks, def.Checks, sameCheck) {
+		r.Exprs, r.Checks = old.Exprs, old.Checks
+	} else if err := r.loadChecks(); err != nil {
 		return nil, err
 	}
-	if def.Kind == catalog.Stream { // a table validates one row at a time
-		for _, e := range r.Exprs {
-			p, err := expr.Compile(e)
-			if err != nil {
-				return nil, fmt.Errorf("CHECK of relation %d: %w", def.ID, err)
-			}
-			r.Checks = append(r.Checks, p)
-		}
+	if def.Kind == catalog.Stream {
 		r.Log = &logrows.Stream{Def: def, Shape: r.Shape, Checks: r.Exprs}
 	}
 	r.RowWork, r.OpenWork = validationWork(def)
@@ -118,9 +120,24 @@ func NewRelation(def *catalog.Relation) (*Relation, error) {
 	return r, nil
 }
 
+func (r *Relation) loadChecks() (err error) {
+	// A table validates one row at a time, and needs no programs.
+	if r.Exprs, err = logrows.Checks(r.Def); err != nil || r.Def.Kind != catalog.Stream {
+		return err
+	}
+	for _, e := range r.Exprs {
+		p, err := expr.Compile(e)
+		if err != nil {
+			return fmt.Errorf("CHECK of relation %d: %w", r.Def.ID, err)
+		}
+		r.Checks = append(r.Checks, p)
+	}
+	return nil
+}
+
 // AddRelation builds the Relation for a definition and adds it to x, replacing any earlier version.
 func (x *State) AddRelation(def *catalog.Relation) error {
-	r, err := NewRelation(def)
+	r, err := Redefined(x.Relations[def.ID], def)
 	if err != nil {
 		return err
 	}

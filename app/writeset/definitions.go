@@ -35,7 +35,7 @@ func (s *State) Defined(def *catalog.Relation) {
 		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
 		s.chargePatterns(def)
 	}
-	r, err := replicated.NewRelation(def)
+	r, err := replicated.Redefined(s.Relation(def.ID), def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	s.setRelation(def.ID, r)
 }
