@@ -123,9 +123,11 @@ func (c *Circuit) Step(
 			w.enterLarge(ctx, in)
 		}
 		ctx.Cost.Large = large && ctx.Metered()
+		reserved := ctx.Reserved // of the recursion that this circuit is the body of
 		outs[i] = node.step(ctx, in)
 		ctx.Cost.Large = inLarge
 		n := ctx.Left(outs[i].Rows)
+		ctx.Reserved = reserved
 		ctx.CountDuplicates(outs[i].Rows)
 		if c.Observe != nil {
 			c.Observe(i, outs[i])

@@ -6,6 +6,19 @@ import (
 	"weir/stream/value"
 )
 
+// Scratch lists the buffers that the operators keep between steps, without those of their states.
+func (c *Circuit) Scratch() (all []operator.Scratch) {
+	for _, n := range c.Nodes {
+		switch op := n.Op.(type) {
+		case operator.Scratch:
+			all = append(all, op)
+		case *operator.Recursive:
+			all = append(all, op.Scratch()...)
+		}
+	}
+	return all
+}
+
 // columnRefs counts references to the columns in flight between operators, to account for their
 // memory in a step that has a memory limit. A column that several operators have emitted is counted
 // once.

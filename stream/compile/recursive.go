@@ -32,6 +32,9 @@ func (b body) Step(
 // States implements operator.Body.
 func (b body) States() []state.Operator { return b.inside.States() }
 
+// Scratch lists the buffers of the body's operators.
+func (b body) Scratch() []operator.Scratch { return b.inside.Scratch() }
+
 // recursive builds the step of a recursion as a circuit of its own, from Self up. Parts of the
 // step that do not read Self are built around it, so that each is shared and keeps its marks, and
 // their deltas enter through ports.

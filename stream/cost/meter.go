@@ -14,6 +14,9 @@ const MaxWork = 2_000_000
 type Meter struct {
 	limit, used int64 // in ticks
 	off         bool
+
+	watch    func(bytes int64) error // see Watch
+	nextPoll int64                   // the ticks at which it is called again
 }
 
 // Off is the meter for statements executed under protocol versions that do not meter planning.
@@ -21,6 +24,19 @@ var Off = &Meter{off: true}
 
 // New returns a meter with a budget of the given number of units, capped at MaxWork.
 func New(units int64) *Meter { return &Meter{limit: min(units, MaxWork) * Unit} }
+
+// TickBytes is the memory that planning typically keeps for a tick.
+const TickBytes = 16
+
+// pollTicks is the number of ticks between calls of a meter's watch.
+const pollTicks = 1 << 16
+
+// Watch makes the meter report the memory of planning as it grows. If watch fails, the budget is
+// exhausted. Blocks have no watch.
+func (m *Meter) Watch(watch func(bytes int64) error) *Meter {
+	m.watch, m.nextPoll = watch, pollTicks
+	return m
+}
 
 // Exhausted is the value with which a meter panics when its budget is used up. Planning has no side
 // effects, so its entry points can recover and reject the statement.
@@ -54,7 +70,12 @@ func (m *Meter) Pay(ticks int) {
 	if !m.On() {
 		return
 	}
-	if m.used += int64(ticks); m.used > m.limit {
+	if m.used += int64(ticks); m.watch != nil && m.used >= m.nextPoll && m.used <= m.limit {
+		if m.nextPoll = m.used + pollTicks; m.watch(TickBytes*m.used) != nil {
+			m.limit = 0
+		}
+	}
+	if m.used > m.limit {
 		panic(Exhausted{m.limit / Unit})
 	}
 }

@@ -104,6 +104,21 @@ func (a *Answer) Batch(lo, hi int) *batch.Batch {
 	return visible.Select(a.order[lo:hi])
 }
 
+// Fit returns the end of the leading rows among lo..hi-1 that take about most bytes, and an upper
+// estimate of their size. It includes at least one row.
+func (a *Answer) Fit(lo, hi int, most int64) (end int, bytes int64) {
+	if a.result != nil {
+		return a.result.Fit(lo, hi, most)
+	}
+	if bytes = batch.GatheredBytes(a.cols.Cols, a.order[lo:hi]); bytes <= most {
+		return hi, bytes
+	}
+	for end, bytes = lo, 0; end < hi && bytes < most; end++ {
+		bytes += batch.GatheredBytes(a.cols.Cols, a.order[end:end+1])
+	}
+	return end, bytes
+}
+
 // Rows converts the answer to row form.
 func (a *Answer) Rows() *Rows {
 	r := &Rows{

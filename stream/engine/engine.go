@@ -26,6 +26,8 @@ type Engine struct {
 	next   map[uint32][]int64   // and those of the step under way
 	open   []*view              // views that a step under way has touched
 	busy   bool
+	// scratch bounds the buffers that views keep between steps.
+	scratch scratchQuota
 	// isFrozen: it is a result of Frozen. mayFill is false only if no view is being filled.
 	isFrozen, mayFill bool
 
@@ -66,6 +68,7 @@ type view struct {
 	retracts bool  // its plan has a plan.Retract
 	timed    bool  // see circuit.Circuit.Timed
 	lateness int64 // see Engine.Lateness
+	buffers  []operator.Scratch
 }
 
 // New returns an engine without relations.
@@ -191,6 +194,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	v.sink.Reuse, v.sink.LongKeys = e.cfg.Reuse, def.LongKeys()
 	v.sink.ExactValues = def.ExactValues()
 	v.errSink = operator.NewSink(operator.ErrorKey(), operator.ErrorTypes())
+	v.buffers = buffersOf(v)
 	return v, nil
 }
 
@@ -285,6 +289,7 @@ func (e *Engine) restart(v *view) {
 	fresh, err := compile.View(v.plan, v.codec, !v.sink.ExactValues)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog, v.fill, e.mayFill = fresh, newFill(), true
+	v.buffers = buffersOf(v)
 }
 
 // Suspended tells why a view is suspended, "" if it is not or there is no such view.

@@ -258,6 +258,7 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 		}
 		return v.scans.adapt(in, r, d)
 	}
+	defer e.keepScratch(v)
 	return read, e.run(a, seg, tooMuch), nil
 }
 

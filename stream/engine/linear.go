@@ -82,7 +82,7 @@ func (l *Linear) Relation() uint32 { return l.scan.Relation }
 
 // Step maps rows of the relation, given in the row space of the definition def, to the visible
 // columns of the result. It preserves the order of rows, and adds no ordinals if the query expands
-// one row into several. Only the limits in env are used.
+// one row into several. Only the limits and the Watch of env are used.
 //
 // Like SELECT, Step fails with the first scalar error of an inserted row. It can also fail with
 // ErrTooManyRows.
@@ -91,7 +91,11 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 ) {
 	ctx := &operator.Context{
 		Env:    fn.Env{Meter: fn.NewMeter(env.CallWork, math.MaxInt64), Limits: env.Limits},
-		Errors: operator.NewErrors(), MaxRows: env.MaxRows, Wide: env.Wide,
+		Errors: operator.NewErrors(), MaxRows: env.MaxRows, Wide: env.Wide, Watch: env.Watch,
+	}
+	if env.Watch != nil {
+		ctx.Env.Limits = env.Limits.Reserving(ctx.Hold)
+		ctx.Env.Interrupt, ctx.Env.Meter = ctx.CheckInterrupt, ctx.Env.Meter.Polling(ctx.CheckInterrupt)
 	}
 	defer func() {
 		switch r := recover().(type) {
@@ -100,6 +104,8 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 			if out, err = nil, ErrTooManyRows; ctx.Env.Meter.Out() {
 				err = fn.ErrWork
 			}
+		case operator.Interrupted:
+			out, err = nil, r.Err
 		case invariant.Fault:
 			panic(r)
 		default: // the panic affects only this query

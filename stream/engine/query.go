@@ -101,11 +101,10 @@ func (env *Env) context() *operator.Context {
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Wide: env.Wide,
 		Watch: env.Watch, MeteredPatterns: env.MeteredPatterns,
 	}
-	if env.limit(ctx); env.Watch != nil {
+	// Polling would divide the work of a metered query differently, and its meter outlives it.
+	if env.limit(ctx); env.Watch != nil && env.Budget == nil {
 		ctx.Env.Interrupt = ctx.CheckInterrupt
-		if env.Calls != nil {
-			env.Calls.Interrupt = ctx.CheckInterrupt
-		}
+		env.Calls.Polling(ctx.CheckInterrupt)
 	}
 	return ctx
 }

@@ -143,6 +143,7 @@ func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Resu
 	for i := range all {
 		if all[i].source != nil {
 			e.inTurn(&all[i], seg)
+			e.keepScratch(all[i].view)
 		}
 	}
 	for i := range all {

@@ -35,6 +35,7 @@ func (e *Engine) Promote(defs []*catalog.Relation) error {
 		r := *e.rels[from]
 		if r.def = def; r.view != nil {
 			v := *r.view
+			v.releaseScratch() // the quota knows it by its old id
 			v.id, v.errors, v.next = def.ID, catalog.Succeeds(v.errors), false
 			r.view = &v
 		}

@@ -40,6 +40,8 @@ type SortedRows interface {
 	Len() int
 	// Rows returns a copy of the rows lo to hi-1. It raises an invariant.Fault if the disk fails.
 	Rows(lo, hi int) *batch.Batch
+	// Fit is as in Answer.
+	Fit(lo, hi int, most int64) (end int, bytes int64)
 	// Size returns the memory that the result holds, and RowsBytes the size of all its rows.
 	Size() int64
 	RowsBytes() int64

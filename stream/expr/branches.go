@@ -135,9 +135,9 @@ func (p *picker) bytes() (n int) {
 
 func (p *picker) column(r *run, sel []int32, t value.Type) fn.Operand {
 	out := value.NewVec(t, len(p.src))
-	if r.env.Meter.IsDetailed() && t.Kind.Class() == value.ClassBytes {
+	if (r.env.Meter.IsDetailed() || r.env.Limits.Reserves()) && t.Kind.Class() == value.ClassBytes {
 		size := p.bytes()
-		if !r.env.Meter.AffordsResults(int64(size)) {
+		if r.hold(int64(size)); !r.env.Meter.AffordsResults(int64(size)) {
 			return r.stop(sel, len(p.src), "", t)
 		}
 		out.Bytes = slices.Grow(out.Bytes, size)
@@ -162,12 +162,12 @@ type caseNode struct {
 func (c *caseNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(c.whens))
 	p, u, taken := newPicker(n), newUndecided(sel, n), make([]int32, n)
+	defer r.release(r.held)
 	branch := func(taken []int32, then node) {
 		if len(taken) == 0 {
 			return
 		}
-		p.from = append(p.from, then.eval(r, rowsAt(sel, taken), len(taken)))
-		r.holdCopies(p.from[len(p.from)-1], len(taken))
+		p.from = append(p.from, r.operand(then, rowsAt(sel, taken), len(taken)))
 		for k, i := range taken {
 			p.take(i, k)
 		}
@@ -205,12 +205,13 @@ type coalesceNode struct {
 func (c *coalesceNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(c.args))
 	p, u := newPicker(n), newUndecided(sel, n)
+	defer r.release(r.held)
 	for _, a := range c.args {
 		if len(u.at) == 0 {
 			break
 		}
 		rows := u.rows()
-		p.from = append(p.from, a.eval(r, rows, len(u.at)))
+		p.from = append(p.from, r.operand(a, rows, len(u.at)))
 		o, kept := p.from[len(p.from)-1], 0
 		for k, i := range u.at {
 			switch {

@@ -36,6 +36,7 @@ func (p *Program) evalChunked(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowE
 			env.Interrupt()
 		}
 		part, failed := p.Eval(b.Slice(lo, min(lo+Piece, b.Len)), env)
+		env.Limits.Hold(int64(len(out.Bytes) + 2*len(part.Bytes)))
 		out.AppendVec(part)
 		for _, e := range failed {
 			e.Row += lo

@@ -100,13 +100,6 @@ func (c *callNode) chargeResult(r *run, d value.Datum, times int64) {
 // each field before that one.
 const fieldBytes = 32
 
-// holdCopies reserves the memory of an ad hoc query for n copies of a single value.
-func (r *run) holdCopies(o fn.Operand, n int) {
-	if o.Mask == 0 && r.env.Limits != nil && o.Vec.Type.Kind.Class() == value.ClassBytes {
-		r.env.Limits.Hold(int64(len(o.Text(0))) * int64(n))
-	}
-}
-
 // chargeGather charges a detailed meter for copying the selected values of a column, which each
 // reference in a branch does.
 func chargeGather(m *fn.Meter, v *value.Vec, sel []int32) {

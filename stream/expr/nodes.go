@@ -32,8 +32,9 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.env.Meter.Surcharge(weightBatch + int64(n)*(c.weight-1))
 	args := make([]fn.Operand, len(c.args))
 	rows, constant := 1, true
+	defer r.release(r.held)
 	for i, a := range c.args {
-		args[i] = a.eval(r, sel, n)
+		args[i] = r.operand(a, sel, n)
 		constant = constant && args[i].Mask == 0
 	}
 	if !constant {
@@ -74,9 +75,12 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 	var out *value.Vec
 	switch {
 	case c.f.Kernel != nil:
+		if c.t.Kind.Class() == value.ClassBytes && r.env.Limits.Reserves() {
+			r.hold(textBytes(args, 0, rows)) // no kernel returns more than that
+		}
 		out = c.runKernel(args, rows, x, fail)
 	case c.f.Appender != nil:
-		out = c.runAppender(args, rows, x, fail)
+		out = c.runAppender(r, args, rows, x, fail)
 	default:
 		out = c.loop(r, args, rows, int64(n/max(rows, 1)), x, fail)
 	}
@@ -138,7 +142,7 @@ func allNull(t value.Type, n int) *value.Vec {
 }
 
 func (c *callNode) runAppender(
-	args []fn.Operand, rows int, x *fn.Context, fail func(int, *value.Error),
+	r *run, args []fn.Operand, rows int, x *fn.Context, fail func(int, *value.Error),
 ) *value.Vec {
 	out := value.NewVec(c.t, rows)
 	nulls := slices.ContainsFunc(args, func(a fn.Operand) bool { return a.Vec.HasNulls() })
@@ -147,7 +151,7 @@ func (c *callNode) runAppender(
 			out.AppendNull()
 			continue
 		}
-		x.Held = len(out.Bytes)
+		r.holdResults(x, out)
 		b, err := c.f.Appender(x, out.Bytes, args, i)
 		if err != nil {
 			fail(i, err)
@@ -172,7 +176,7 @@ func (c *callNode) loop(
 			out.AppendNull()
 			continue
 		}
-		x.Held = len(out.Bytes)
+		r.holdResults(x, out)
 		d, err := value.NullDatum, fn.ErrWork
 		if r.env.Meter.AffordsResults(int64(len(out.Bytes))) {
 			d, err = c.scalar(x, in.datums)

@@ -45,6 +45,14 @@ func (p *Program) ConstantBytes() int64 {
 	return 0
 }
 
+// OwnBytes returns the memory of a result of Eval, unless that is a column of the input.
+func (p *Program) OwnBytes(result *value.Vec) int64 {
+	if p.col >= 0 {
+		return 0
+	}
+	return batch.Bytes(result)
+}
+
 // Eval evaluates the expression for every row of b. The column has NULL at rows with an error;
 // errors are in ascending order of rows, one a row. The column may share storage with b.
 func (p *Program) Eval(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
@@ -100,6 +108,9 @@ type run struct {
 	failed value.Bitmap
 	costly int // calls whose work followed from their arguments
 	known  [maxShared]cachedResult
+	// held is the size of the operands that enclosing nodes have evaluated and still need. It is
+	// counted only in ad hoc queries.
+	held int
 }
 
 // fail records the first error of a row.
@@ -222,6 +233,9 @@ func (c columnNode) eval(r *run, sel []int32, n int) fn.Operand {
 	if sel != nil && len(sel) != v.Len() { // it ascends, so as many rows as there are are all
 		if chargeGather(r.env.Meter, v, sel); r.env.Meter.Overdrawn() {
 			return r.stop(sel, n, "", v.Type)
+		}
+		if v.Offs != nil && r.env.Limits.Reserves() {
+			r.hold(batch.GatheredBytes([]*value.Vec{v}, sel))
 		}
 		v = v.Gather(sel)
 	}

@@ -82,8 +82,9 @@ type rowNode struct {
 func (c *rowNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(c.args))
 	args, whole := make([]fn.Operand, len(c.args)), make([]fn.Texts, len(c.args))
+	defer r.release(r.held)
 	for j, a := range c.args {
-		args[j] = a.eval(r, sel, n)
+		args[j] = r.operand(a, sel, n)
 	}
 	if !r.env.Meter.AffordsResults(textBytes(args, 0, n)) {
 		return r.stop(sel, n, rowFunc, c.t)
@@ -100,7 +101,7 @@ func (c *rowNode) eval(r *run, sel []int32, n int) fn.Operand {
 				break
 			}
 		}
-		if r.env.Limits.Hold(int64(len(out.Bytes))); len(out.Bytes)-int(out.Offs[i]) > limit {
+		if r.hold(int64(len(out.Bytes))); len(out.Bytes)-int(out.Offs[i]) > limit {
 			r.env.Meter.Made(textBytes(args, i, i+1))
 			out.Bytes = out.Bytes[:out.Offs[i]]
 			r.fail(rowAt(sel, i), rowFunc, r.env.Limits.TooLong())

@@ -67,7 +67,7 @@ func (c *callNode) metered(
 			out.AppendNull()
 			continue
 		}
-		x.Held = len(out.Bytes)
+		r.holdResults(x, out)
 		d, units, err := c.f.Metered(x, c.scalar, in.datums, fixed)
 		r.env.Meter.Spend(units * times)
 		c.chargeResult(r, d, times)

@@ -44,6 +44,16 @@ func QueryLimits(reserve func(bytes int64)) *Limits {
 	}
 }
 
+// Reserving returns a copy of the limits with Reserve set.
+func (l *Limits) Reserving(reserve func(bytes int64)) *Limits {
+	return &Limits{
+		ValueBytes: l.MaxValue(), ArrayLen: l.MaxArray(), SetRows: l.MaxSetRows(), Reserve: reserve,
+	}
+}
+
+// Reserves reports whether Hold has any effect, so that its argument is worth computing.
+func (l *Limits) Reserves() bool { return l != nil && l.Reserve != nil }
+
 // MaxValue returns the maximum size of a value in bytes.
 func (l *Limits) MaxValue() int {
 	if l == nil {
@@ -70,7 +80,7 @@ func (l *Limits) MaxSetRows() int64 {
 
 // Hold calls Reserve, if there is one, for an allocation that is large enough to matter.
 func (l *Limits) Hold(bytes int64) {
-	if bytes > MaxTextResult && l != nil && l.Reserve != nil {
+	if bytes > MaxTextResult && l.Reserves() {
 		l.Reserve(bytes)
 	}
 }

@@ -27,7 +27,8 @@ type Context struct {
 	// Steps counts the steps of the current call, for a function with Work.Steps. The steps of a
 	// Matcher are added automatically.
 	Steps int
-	// Held is the size of the results for the earlier rows of the batch.
+	// Held is the size of the intermediate results of the expression, and of the results for the
+	// earlier rows of the batch.
 	Held int
 	// scale is the number of multiples of Meter.Most that the current call may use beyond the first.
 	scale int64

@@ -104,6 +104,14 @@ func (m *Meter) WithPatterns(on bool) *Meter {
 	return m
 }
 
+// Polling sets Interrupt and returns the meter.
+func (m *Meter) Polling(interrupt func()) *Meter {
+	if m != nil {
+		m.Interrupt = interrupt
+	}
+	return m
+}
+
 // Errors for exceeding the per-call limit and the total budget.
 var (
 	ErrCallWork = value.Errorf(value.StateTooLarge, "a call of a function takes too much work")

@@ -47,6 +47,12 @@ type Source interface {
 	Interrupted() error
 }
 
+// Accountant is implemented by a Source that limits the memory of a trace.
+type Accountant interface {
+	// Hold is polled with the number of bytes that the trace holds, and stops it like Interrupted.
+	Hold(bytes int64) error
+}
+
 // Row is a row of a relation.
 type Row struct {
 	Relation *catalog.Relation
@@ -190,6 +196,7 @@ type tracer struct {
 	queued   map[*Row]bool
 	listed   int // inputs of all rows that have been explained
 	steps    int64
+	held     int64 // bytes of the rows read and derived
 	nextPoll int64
 	err      error
 	pairs    batch.Duplicates // the total weight of the pairs that joins have formed
@@ -215,6 +222,9 @@ const narrowHint = "Select fewer rows, or put a materialized view of smaller gro
 func (t *tracer) charge(steps int) bool {
 	if t.steps >= t.nextPoll && t.err == nil {
 		t.err, t.nextPoll = t.src.Interrupted(), t.steps+pollSteps
+		if a, ok := t.src.(Accountant); ok && t.err == nil {
+			t.err = a.Hold(t.held)
+		}
 	}
 	if t.steps += int64(steps); t.steps > t.maxSteps && t.err == nil {
 		t.err = &Error{"54000", fmt.Sprintf(

@@ -31,6 +31,7 @@ func (t *tracer) hold(vals []value.Datum) {
 	for _, d := range vals {
 		steps += valueSteps + len(d.S)/4
 	}
+	t.held += 4 * int64(steps)
 	t.charge(steps)
 }
 

@@ -38,10 +38,14 @@ const (
 // Metered reports whether the step counts its Cost.
 func (c *Context) Metered() bool { return c.Cost.MaxBytes > 0 }
 
-// Reserve panics with TooManyRows if the step cannot afford the given number of additional bytes.
-// It charges nothing. Operators call it before allocating an output that may be far larger than
+// Reserves reports whether Reserve has any effect, so that its argument is worth computing.
+func (c *Context) Reserves() bool { return c.Metered() || c.Watch != nil }
+
+// Reserve aborts a metered step or an ad hoc query that cannot afford an output of the given size.
+// It charges no work. Operators call it before allocating an output that may be far larger than
 // their input.
 func (c *Context) Reserve(bytes int64) {
+	c.reserveOutput(bytes)
 	if c.Metered() && (bytes > MaxOperatorBytes || c.Cost.Bytes+bytes > c.Cost.MaxBytes) {
 		c.Cost.TooLarge = bytes > MaxOperatorBytes
 		c.Cost.Exceeded = !c.Cost.TooLarge
@@ -51,7 +55,7 @@ func (c *Context) Reserve(bytes int64) {
 
 // ReserveGather calls Reserve for a copy of the selected rows of the given columns.
 func (c *Context) ReserveGather(cols []*value.Vec, sel []int32) {
-	if c.Metered() {
+	if c.Reserves() {
 		c.Reserve(batch.GatheredBytes(cols, sel))
 	}
 }
@@ -103,7 +107,7 @@ func (c *Context) Sorting(b *batch.Batch) {
 // Decoded charges a metered step for the last row of cols, which a join has decoded from a state
 // entry of the given length.
 func (c *Context) Decoded(cols []*value.Vec, bytes int) {
-	if !c.Metered() {
+	if c.Allocate(int64(bytes + 8*len(cols))); !c.Metered() {
 		return
 	}
 	if c.Cost.Nested {
@@ -133,7 +137,10 @@ func (c *Context) Surcharge(calls int) {
 // Copy charges a metered step for a value of the given length that an operator reads or computes.
 // Its output is charged only when it is complete, and not if the changes cancel each other.
 func (c *Context) Copy(bytes int) {
-	if bytes > fn.FreeBytes && c.Metered() {
+	if bytes <= fn.FreeBytes {
+		return
+	}
+	if c.tick(bytes / fn.FreeBytes); c.Metered() {
 		c.Env.Meter.Made(int64(bytes - fn.FreeBytes))
 		c.Afford(0)
 	}
@@ -171,7 +178,7 @@ func (m *AggregateMeter) Parse(elements int64) {
 	if m.ctx == nil {
 		return
 	}
-	if m.ctx.Tick(); m.ctx.Metered() {
+	if m.ctx.tick(1 + int(min(elements, watchEvery))); m.ctx.Metered() {
 		m.ctx.Env.Meter.Parse(elements)
 		m.ctx.Afford(0)
 	}

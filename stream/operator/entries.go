@@ -75,9 +75,15 @@ func (e *Entries) Close(row int, weight int64) {
 	e.Rows = append(e.Rows, int32(row))
 	e.Weights = append(e.Weights, weight)
 	if e.ctx != nil {
-		e.ctx.Tick()
+		e.ctx.Allocate(entryBytes + int64(len(e.Key(int32(e.Len()-1)))))
 	}
 }
+
+// entryBytes is the memory of an entry beside its key, including what Sorted needs.
+const entryBytes = 52
+
+// Memory returns the size of the list's buffers.
+func (e *Entries) Memory() int { return cap(e.Arena) + entryBytes*cap(e.ends) }
 
 func (e *Entries) Key(i int32) []byte {
 	start := uint32(0)

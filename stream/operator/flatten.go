@@ -92,6 +92,7 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 		if ctx.Reserve(int64(len(sel)+height) * fixed); len(f.spec.Calls) > 1 {
 			ctx.Charge(int64(height*len(f.spec.Fields)/4), 0) // shorter calls are padded with NULLs
 		}
+		ctx.Allocate(sets.texts)
 		for k := range height {
 			ctx.Tick()
 			sets.row(made, k)
@@ -101,9 +102,7 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 	}
-	if ctx.ReserveGather(b.Cols, sel); ctx.Watch != nil {
-		ctx.Hold(batch.GatheredBytes(b.Cols, sel))
-	}
+	ctx.ReserveGather(b.Cols, sel)
 	out := b.Select(sel)
 	out.Ord = nil
 	out.Cols = append(out.Cols, made.Cols...)
@@ -118,7 +117,8 @@ type sets struct {
 	datum []value.Datum
 	rows  [][][]value.Datum
 	emits []func([]value.Datum)
-	held  int64 // bytes of rows, counted only in ad hoc queries
+	// Counted only in ad hoc queries: the bytes of rows, and of their variable-length values.
+	held, texts int64
 }
 
 func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
@@ -133,7 +133,9 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 				ctx.Charge(0, setRowBytes(r))
 			} else if ctx.Env.Limits != nil { // the function does not bound its rows
 				ctx.Bound(len(s.rows[c]))
-				if s.held += setRowBytes(r); len(s.rows[c])%watchEvery == 0 {
+				before := s.held
+				s.held, s.texts = before+setRowBytes(r), s.texts+int64(value.TextBytes(r))
+				if s.held/reportBytes > before/reportBytes {
 					ctx.Hold(s.held)
 				}
 			}
@@ -144,7 +146,7 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 
 // call calls all functions for row i: the rows of the longest, or the function that failed.
 func (s *sets) call(i int) (height int, fn fn.SetFunc, err *value.Error) {
-	s.held = 0
+	s.held, s.texts = 0, 0
 	for c, call := range s.calls {
 		s.rows[c] = s.rows[c][:0]
 		if err := library.EvalSet(&s.ctx, call.Fn, s.arguments(c, i), s.emits[c]); err != nil {
@@ -202,6 +204,7 @@ func (f *Flatten) arguments(ctx *Context, b *batch.Batch) ([][]*value.Vec, value
 			ctx.Charge(0, copies)
 			vec, errs := p.Eval(b, ctx.Env)
 			args[c] = append(args[c], vec)
+			ctx.Allocate(p.OwnBytes(vec))
 			for _, e := range errs {
 				if failed.Get(e.Row) {
 					continue

@@ -23,7 +23,9 @@ const (
 // have been emitted already. If the operator has several calls, their rows for one input row are
 // held in memory.
 func (f *Flatten) Expand(ctx *Context, in *batch.Batch, emit func(*batch.Batch) bool) (more bool) {
+	reserved := ctx.Reserved
 	defer func() {
+		ctx.Reserved = reserved
 		if r := recover(); r != nil && r != (expansionStopped{}) {
 			panic(r)
 		}

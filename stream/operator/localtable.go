@@ -78,6 +78,7 @@ func (t *LocalTable) number(ctx *Context, cols []*value.Vec, n int) bool {
 	t.hash = Resize(t.hash, n)
 	clear(t.hash)
 	for _, c := range cols {
+		//weir:superlinear probes have a budget, and each key is compared once
 		c.HashInto(t.hash)
 	}
 	// The hashes of the keys take the place of those of the rows, which have been read by then.
@@ -206,6 +207,11 @@ func (t *LocalTable) EnsureGlobal() {
 		t.e.Arena = append(t.e.Arena, row.KeyTag)
 		t.e.Close(0, 1)
 	}
+}
+
+// Memory returns the size of the table's buffers.
+func (t *LocalTable) Memory() int {
+	return 4*(cap(t.slots)+cap(t.of)+cap(t.First)) + 8*cap(t.hash) + t.e.Memory()
 }
 
 func (t *LocalTable) Len() int           { return t.e.Len() }

@@ -85,8 +85,10 @@ type Context struct {
 	// Watch follows a query: see engine.Env. Steps of views have none.
 	Watch func(held int64) error
 	// Held is the size of the rows between operators, kept while Watch is set.
-	Held  int64
-	ticks int
+	Held int64
+	// Reserved is the memory of the running operator, kept while Watch is set.
+	Reserved Reservation
+	ticks    int
 	// The total weights of the rows that operators have put out, and of the pairs that joins have
 	// formed.
 	duplicates, pairs batch.Duplicates
@@ -114,6 +116,7 @@ func (c *Context) Bound(n int) {
 	if c.MaxRows > 0 && int64(n) > c.MaxRows {
 		panic(TooManyRows{})
 	}
+	c.reserveOutput(rowIndexBytes * int64(n))
 	c.Tick()
 	c.Afford(int64(n))
 }
@@ -194,6 +197,14 @@ type Operator interface {
 	Step(ctx *Context, in []Delta) Delta
 	// States are the operator's states, in a fixed order; none for linear operators.
 	States() []state.Operator
+}
+
+// Scratch is implemented by whatever keeps buffers from one step for the next.
+type Scratch interface {
+	// ScratchBytes estimates the size of the buffers.
+	ScratchBytes() int
+	// ReleaseScratch drops them. It affects no result, and must not be called during a step.
+	ReleaseScratch()
 }
 
 // stateless is embedded by linear operators.

@@ -61,7 +61,7 @@ func (p *Project) Step(ctx *Context, in []Delta) Delta {
 		return out
 	}
 	var parts []*batch.Batch
-	made, size := int64(0), int64(0)
+	made, size, before := int64(0), int64(0), ctx.Reserved.working
 	for lo := 0; lo < b.Len; lo += expr.Piece {
 		part := p.rows(ctx, b.Slice(lo, min(lo+expr.Piece, b.Len)))
 		made += ctx.Count(part)
@@ -73,6 +73,7 @@ func (p *Project) Step(ctx *Context, in []Delta) Delta {
 		ctx.CheckInterrupt()
 		parts = append(parts, part)
 	}
+	ctx.Allocate(ctx.Reserved.working - before) // the pieces are copied once more
 	out.Rows = RowsOrNil(p.joined(b, parts))
 	return out
 }
@@ -114,7 +115,7 @@ func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 		}
 		var errs []fn.RowError
 		cols[j], errs = prog.Eval(b, ctx.Env)
-		if ctx.Metered() {
+		if ctx.Allocate(prog.OwnBytes(cols[j])); ctx.Metered() {
 			size += (&batch.Batch{Cols: cols[j : j+1], Len: b.Len}).MeteredBytes()
 			ctx.Reserve(size)
 		}

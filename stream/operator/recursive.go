@@ -18,6 +18,14 @@ type Body interface {
 	States() []state.Operator
 }
 
+// Scratch lists the buffers of the operators in the body.
+func (r *Recursive) Scratch() []Scratch {
+	if b, ok := r.body.(interface{ Scratch() []Scratch }); ok {
+		return b.Scratch()
+	}
+	return nil
+}
+
 // TooManyRounds is what a step panics with when a recursion does not settle within its rounds.
 // Whoever runs the step recovers it.
 type TooManyRounds struct{ Rounds int }

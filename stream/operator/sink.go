@@ -60,6 +60,14 @@ func (s *Sink) memory(n, size int) *sinkMemory {
 	return m
 }
 
+// ScratchBytes implements Scratch.
+func (s *Sink) ScratchBytes() int {
+	return s.last.entries.Memory() + state.ChangeBytes*cap(s.last.changes) + cap(s.last.arena)
+}
+
+// ReleaseScratch implements Scratch.
+func (s *Sink) ReleaseScratch() { s.last = sinkMemory{} }
+
 // NewSink returns a sink; an empty key means the whole row.
 func NewSink(key []int, types []value.Type) *Sink {
 	s := &Sink{key: key, types: types}

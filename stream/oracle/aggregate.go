@@ -37,7 +37,7 @@ func (e *evaluator) aggregate(op int, n *plan.Aggregate) ([]Row, []int64) {
 	}
 	var out []Row
 	for i, g := range groups {
-		vals, alive := e.fold(op, n, in, heads[i], Consolidate(g))
+		vals, alive := e.fold(op, n, in, heads[i], e.consolidate(g))
 		if alive {
 			out = append(out, e.row(vals, 1))
 		}
@@ -52,14 +52,16 @@ func (e *evaluator) fold(
 	if len(rows) == 0 && len(n.GroupBy) > 0 {
 		return nil, false
 	}
-	vals = append(vals, head...)
+	vals, size := append(vals, head...), int64(0)
 	for i, c := range n.Calls {
 		d, err := fold(c, in, rows, e.in.Env.Limits)
 		if err != nil {
 			e.fail(op, n.Names[len(head)+i], err.SQLState, Row{head, 1})
 			return nil, false
 		}
-		vals = append(vals, d)
+		vals, size = append(vals, d), size+int64(len(d.S))
+		e.poll()
+		e.reserve(size)
 	}
 	return vals, true
 }

@@ -17,7 +17,7 @@ func (e *evaluator) asof(n *plan.Asof) ([]Row, []int64) {
 	if back {
 		marks[n.LeftTime] = min(lm[n.LeftTime], rm[n.RightTime])
 	}
-	right = Consolidate(right)
+	right = e.consolidate(right)
 	byTime := []plan.SortKey{{Col: n.RightTime, Desc: back, NullsFirst: true}}
 	sortByColumns(right, n.RightKeys, byTime, plan.Visible(n.Right.Schema()))
 	var out []Row

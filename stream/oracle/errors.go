@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"crypto/sha256"
+	"strings"
 	"unicode/utf8"
 
 	"weir/stream/row"
@@ -34,10 +35,13 @@ func (e *evaluator) fail(op int, expression, sqlState string, r Row) {
 			text = value.AppendText(text, d)
 		}
 	}
+	held := e.held
 	e.errors = append(e.errors, e.row([]value.Datum{
 		value.NewInt4(int32(op)), value.NewText(cut(expression, maxExpression)),
-		value.NewText(sqlState), value.NewBytea(input), value.NewText(cut(string(text), maxText)),
+		value.NewText(sqlState), value.NewBytea(input),
+		value.NewText(strings.Clone(cut(string(text), maxText))),
 	}, r.Weight))
+	e.kept, e.held = e.kept+e.held-held, held
 }
 
 // cut keeps the whole characters among the first n bytes.

@@ -15,7 +15,9 @@ func (e *evaluator) flatten(op int, n *plan.Flatten) (out []Row, marks []int64) 
 	rows, m := e.node(n.Input)
 	marks = append(slices.Clone(m), none(len(n.Fields))...)
 	for _, r := range rows {
+		held := e.held
 		made, fn, err := e.sets(n, r.Vals)
+		e.held = held // the rows below take the place of these
 		if err != nil {
 			e.fail(op, string(fn), err.SQLState, r)
 			continue

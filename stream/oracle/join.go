@@ -14,7 +14,7 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 	left, lm := e.node(n.Left)
 	right, rm := e.node(n.Right)
 	marks := joinMarks(n, lm, rm)[:len(n.Schema())]
-	left, right = Consolidate(left), Consolidate(right)
+	left, right = e.consolidate(left), e.consolidate(right)
 	var byTime []int
 	if n.Band != nil {
 		byTime = []int{n.Band.Right}
@@ -25,6 +25,7 @@ func (e *evaluator) join(op int, n *plan.Join) ([]Row, []int64) {
 	for _, l := range left {
 		some := false
 		for k, end := candidates(n, l, right); k < end; k++ {
+			e.poll()
 			r := right[k]
 			if !e.pairs(op, n, l, r) {
 				continue

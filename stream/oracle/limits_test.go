@@ -1,10 +1,12 @@
 package oracle
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"weir/stream/batch"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -52,7 +54,41 @@ func TestSmallPlanCannotExhaustMemory(t *testing.T) {
 		texts.Rows = append(texts.Rows, []value.Datum{value.NewText(long[i:])})
 	}
 	r := refusalOf(func() { Eval(&plan.Join{Left: texts, Right: texts}, Input{}) })
-	if !strings.Contains(string(r), "limit of 4 GiB") {
+	if !strings.Contains(string(r), "memory limit of 2048 MiB") {
 		t.Errorf("got %q", r)
 	}
+}
+
+func TestLimitOfMemory(t *testing.T) {
+	fields := []plan.Field{{Name: "t", Type: value.Of(value.Text)}}
+	var n plan.Node = &plan.Values{Fields: fields, Rows: [][]value.Datum{{value.NewText("x")}}}
+	for range 100 { // the rows of an operator are released when the next one has used them
+		n = &plan.Project{Input: n, Exprs: []expr.Expr{expr.Column{T: fields[0].Type}}, Names: []string{"t"}}
+	}
+	const need = 2 * (rowBytes + datumBytes + 1)
+	for limit, refused := range map[int64]bool{need: false, need - 1: true} {
+		if r := refusalOf(func() { Eval(n, Input{MaxMemory: limit}) }); (r != "") != refused {
+			t.Errorf("a limit of %d bytes: %q", limit, r)
+		}
+	}
+}
+
+func TestJoinWithoutResultCanBeInterrupted(t *testing.T) {
+	ones := &plan.Values{Fields: []plan.Field{{Name: "n", Type: value.Of(value.Int8)}}}
+	for i := range int64(100) {
+		ones.Rows = append(ones.Rows, []value.Datum{value.NewInt8(i)})
+	}
+	never := expr.Const{D: value.NewBool(false), T: value.Of(value.Bool)}
+	polls, stop := 0, errors.New("stop")
+	defer func() {
+		if r := recover(); r != (Interrupted{stop}) {
+			t.Errorf("%v after %d polls", r, polls)
+		}
+	}()
+	Eval(&plan.Join{Left: ones, Right: ones, Residual: never}, Input{Watch: func(int64) error {
+		if polls++; polls == 5000 {
+			return stop
+		}
+		return nil
+	}})
 }

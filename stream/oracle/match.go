@@ -18,7 +18,7 @@ func (e *evaluator) match(op int, n *plan.Match) ([]Row, []int64) {
 	visible := plan.Visible(n.Input.Schema())
 	var out []Row
 	// Rows that are equal but for their representation, 0 and -0, go by their encoding.
-	for _, p := range sequences(Consolidate(in), n.PartitionBy, n.TimeCol) {
+	for _, p := range sequences(e.consolidate(in), n.PartitionBy, n.TimeCol) {
 		slices.SortStableFunc(p, func(a, b []value.Datum) int {
 			if a[n.TimeCol].I != b[n.TimeCol].I {
 				return cmp.Compare(a[n.TimeCol].I, b[n.TimeCol].I)

@@ -26,6 +26,12 @@ type Input struct {
 	// (window.None: none).
 	Marks map[uint32][]int64
 	Env   fn.Env
+	// MaxMemory limits the size of the rows that Eval holds at once; 0 means DefaultMemory. Held is
+	// the part of it that the caller has used.
+	MaxMemory, Held int64
+	// Watch, if set, is told that size for each row that is made and each pair that is tested. If it
+	// fails, the evaluation panics with Interrupted.
+	Watch func(held int64) error
 }
 
 // Eval returns the rows of a plan, consolidated and ordered by their encoding; a Sort at the root
@@ -34,8 +40,9 @@ type Input struct {
 func Eval(n plan.Node, in Input) (rows []Row, failed int64) {
 	e := newEvaluator(in)
 	e.duplicates = new(batch.Duplicates)
+	e.findRepeated(n, map[int]bool{}, false)
 	rows, _ = e.node(unsorted(n))
-	return Consolidate(rows), e.failed()
+	return e.consolidate(rows), e.failed()
 }
 
 // Consolidate sums the weights of equal rows and orders the rest by their encoding.
@@ -77,6 +84,10 @@ type evaluator struct {
 	// duplicates counts the rows of all operators. It is nil if the caller bounds their weights.
 	duplicates *batch.Duplicates
 	allocated  int64 // bytes of all rows made so far
+	// held is the size of the rows that operators still need, and kept that of known and errors.
+	held, kept int64
+	// repeated has the numbers of the subtrees whose answers are needed again; nil: any may be.
+	repeated map[int]bool
 }
 
 type answer struct {
@@ -85,7 +96,7 @@ type answer struct {
 }
 
 func newEvaluator(in Input) *evaluator {
-	return &evaluator{in: in, known: map[int]answer{}}
+	return &evaluator{in: in, known: map[int]answer{}, kept: in.Held}
 }
 
 // node returns the rows of a plan and the mark of each of its columns.
@@ -101,9 +112,29 @@ func (e *evaluator) node(n plan.Node) ([]Row, []int64) {
 		e.op += plan.Size(n)
 		return a.rows, a.marks
 	}
+	before := e.held
 	rows, marks := e.counted(n)
-	e.known[key] = answer{rows, marks}
+	if e.repeated == nil || e.repeated[key] {
+		e.known[key] = answer{rows, marks}
+		e.kept, e.held = e.kept+e.held-before, before
+	}
 	return rows, marks
+}
+
+// findRepeated fills e.repeated. A recursion evaluates its step many times.
+func (e *evaluator) findRepeated(n plan.Node, seen map[int]bool, inRecursion bool) {
+	if e.repeated == nil {
+		e.repeated = map[int]bool{}
+	}
+	key, closed := e.subtrees.Number(n)
+	if e.repeated[key] = inRecursion || seen[key]; seen[key] && closed {
+		return
+	}
+	seen[key] = true
+	_, recursive := n.(*plan.Recursive)
+	for _, child := range n.Children() {
+		e.findRepeated(child, seen, recursive || !closed)
+	}
 }
 
 // eval evaluates by kind.
@@ -213,6 +244,7 @@ func (e *evaluator) keep(op int, name string, rows []Row, pred expr.Expr) []Row 
 	}
 	var out []Row
 	for _, r := range rows {
+		e.poll()
 		d, err := expr.EvalRow(pred, r.Vals, e.in.Env)
 		if err != nil {
 			e.fail(op, name, err.SQLState, r)
@@ -242,14 +274,15 @@ func (e *evaluator) project(op int, n *plan.Project) ([]Row, []int64) {
 	var out []Row
 next:
 	for _, r := range rows {
-		vals := make([]value.Datum, len(n.Exprs))
+		vals, size := make([]value.Datum, len(n.Exprs)), int64(0)
 		for j, x := range n.Exprs {
 			d, err := expr.EvalRow(x, r.Vals, e.in.Env)
 			if err != nil {
 				e.fail(op, n.Names[j], err.SQLState, r)
 				continue next
 			}
-			vals[j] = d
+			vals[j], size = d, size+int64(len(d.S))
+			e.reserve(size)
 		}
 		out = append(out, e.row(vals, r.Weight))
 	}

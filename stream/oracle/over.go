@@ -20,18 +20,19 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 		marks[c] = m[c]
 	}
 	var out []Row
-	for _, part := range partitions(rows, n.Input, n.PartitionBy, n.Keys) {
+	for _, part := range partitions(e.consolidate(rows), n.Input, n.PartitionBy, n.Keys) {
 		p := newPartition(n, part, e.in.Env.Limits)
 	next:
 		for i, r := range part {
-			vals := slices.Clone(r)
+			vals, size := slices.Clone(r), int64(0)
 			for k := range n.Calls {
 				d, err := p.call(k, i)
 				if err != nil {
 					e.fail(op, n.Names[k], err.SQLState, Row{r, 1})
 					continue next
 				}
-				vals = append(vals, d)
+				vals, size = append(vals, d), size+int64(len(d.S))
+				e.reserve(size)
 			}
 			out = append(out, e.row(vals, 1))
 		}

@@ -27,7 +27,7 @@ func (e *evaluator) recursive(n *plan.Recursive) ([]Row, []int64) {
 		e.self = rows
 		out, _ := e.node(n.Step)
 		e.self = outer
-		return Consolidate(out)
+		return e.consolidate(out)
 	}
 	// The first time also evaluates the parts that do not read the recursion; their errors stay.
 	base := step(nil)
@@ -53,7 +53,7 @@ func (e *evaluator) recursive(n *plan.Recursive) ([]Row, []int64) {
 		}
 		work = found.fresh(out)
 	}
-	all = Consolidate(all)
+	all = e.consolidate(all)
 	step(all) // for its errors
 	return all, none(len(n.Schema()))
 }

@@ -36,7 +36,7 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 			kept, parts = append(kept, r), append(parts, k)
 		}
 	}
-	rows = Consolidate(rows)
+	rows = e.consolidate(rows)
 	sortByColumns(rows, []int{n.TimeCol}, nil, nil) // so that new sessions are appended
 	for _, r := range rows {
 		add(r, value.NullDatum)

@@ -28,7 +28,7 @@ func (e *evaluator) setOp(n *plan.SetOp) ([]Row, []int64) {
 			}
 			out[i] = e.row(vals, r.Weight)
 		}
-		return Consolidate(out)
+		return e.consolidate(out)
 	}
 	times, all := counts(right), make([]int, len(fields))
 	for c := range all {

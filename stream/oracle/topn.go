@@ -8,11 +8,10 @@ import (
 	"weir/stream/value"
 )
 
-// partitions cuts rows by the values of columns, expands them to single rows, and sorts each
+// partitions cuts consolidated rows by the values of columns, expands them to single rows, and sorts each
 // partition: by the keys, then the whole visible row, then the row's encoding.
 func partitions(rows []Row, in plan.Node, by []int, keys []plan.SortKey) (out [][][]value.Datum) {
 	visible := plan.Visible(in.Schema())
-	rows = Consolidate(rows)
 	slices.SortStableFunc(rows, func(a, b Row) int { return order(keys, visible, a, b) })
 	at := map[string]int{}
 	for _, r := range rows {
@@ -45,7 +44,7 @@ func (e *evaluator) topN(n *plan.TopN) ([]Row, []int64) {
 		marks[c] = m[c]
 	}
 	var out []Row
-	for _, part := range partitions(rows, n.Input, n.PartitionBy, n.Keys) {
+	for _, part := range partitions(e.consolidate(rows), n.Input, n.PartitionBy, n.Keys) {
 		rank, dense := int64(0), int64(0)
 		for i, r := range part {
 			position := int64(i) + 1

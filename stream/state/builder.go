@@ -37,6 +37,27 @@ func (r *Runs) build() *builder {
 	return r.scratch
 }
 
+// ChangeBytes is the size of a Change without its key and value.
+const ChangeBytes = 48
+
+// ScratchBytes estimates the memory that is kept only to speed up the next write or reload.
+func (r *Runs) ScratchBytes() (n int) {
+	if b := r.scratch; b != nil {
+		n = cap(b.open.data) + cap(b.patches.data) + linkMemory*(cap(b.links)+cap(b.ops))
+	}
+	if s := r.cur.shelf; s != nil {
+		n += cap(s.draft.data)
+	}
+	return n
+}
+
+// ReleaseScratch drops that memory.
+func (r *Runs) ReleaseScratch() {
+	if r.scratch = nil; r.cur.shelf != nil {
+		r.cur.shelf.draft = draft{}
+	}
+}
+
 // begin empties the builder, of whatever it may have been left with.
 func (b *builder) begin(old Version, turn uint8) {
 	b.open.reset()

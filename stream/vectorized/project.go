@@ -59,7 +59,7 @@ func (x *execution) project(n *plan.Project, only []restriction, out *stage) {
 		return col.Index, ok && col.T.Kind.Class() == n.Exprs[i].Type().Kind.Class()
 	})
 	x.produce(n.Input, only, x.stage(func(w *worker) consumer {
-		p := &projection{exprs: n.Exprs, next: out.on(w), step: chunkRows}
+		p := &projection{ctx: w.ctx, exprs: n.Exprs, next: out.on(w), step: chunkRows}
 		p.evals, p.out.cols = make([]*evaluator, len(n.Exprs)), make([]column, len(n.Exprs))
 		for i, e := range n.Exprs {
 			if _, plain := e.(expr.Column); plain {
@@ -75,6 +75,7 @@ func (x *execution) project(n *plan.Project, only []restriction, out *stage) {
 
 // projection is a Project as one worker evaluates it.
 type projection struct {
+	ctx   *operator.Context
 	exprs []expr.Expr
 	evals []*evaluator // nil for a plain column
 	next  consumer
@@ -94,7 +95,7 @@ func (p *projection) add(c *chunk) {
 }
 
 func (p *projection) evaluate(c *chunk) {
-	made := 0
+	made, held := 0, p.ctx.Held
 	for i, eval := range p.evals {
 		if eval == nil {
 			p.out.cols[i] = c.cols[p.exprs[i].(expr.Column).Index]
@@ -103,8 +104,13 @@ func (p *projection) evaluate(c *chunk) {
 		v := eval.at(c, identity[:c.n])
 		if p.out.cols[i] = (column{vec: v}); v.Offs != nil {
 			made += int(v.Offs[c.n] - v.Offs[0])
+			p.ctx.Held = held + int64(made) // the later columns and operators reserve on top of it
 		}
 	}
 	p.step, p.out.n = min(8*p.step, rowsWithin(made/c.n)), c.n
 	p.next(&p.out)
+	p.ctx.Held = held
+	if made > chunkBytes { // which would stay in memory uncounted
+		clear(p.out.cols)
+	}
 }

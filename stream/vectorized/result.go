@@ -64,6 +64,15 @@ func (r *result) Rows(lo, hi int) *batch.Batch {
 	return out.batch()
 }
 
+// Fit implements engine.SortedRows. It counts whole blocks, since they are read as a whole.
+func (r *result) Fit(lo, hi int, most int64) (end int, bytes int64) {
+	end = lo
+	for i := sort.SearchInts(r.ends, lo+1); end < hi && bytes < most; i++ {
+		end, bytes = min(hi, r.ends[i]), bytes+r.blocks[i].bytes
+	}
+	return end, bytes
+}
+
 // reader reads rows of a result by position, and keeps the block that it read last.
 type reader struct {
 	of    *result

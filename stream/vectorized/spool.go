@@ -52,6 +52,7 @@ func (s *store) close() {
 type block struct {
 	rows   *batch.Batch // nil if the block is in the file
 	n      int
+	bytes  int64 // the size of its rows in memory
 	offset int64
 	length int
 }
@@ -198,7 +199,8 @@ func (w *writer) added() {
 
 func (w *writer) flush() {
 	s, rows := w.spool, w.rows.batch()
-	b, size, held := block{n: rows.Len}, usedBy(rows.Cols...), int64(0)
+	size, held := usedBy(rows.Cols...), int64(0)
+	b := block{n: rows.Len, bytes: size}
 	if w.memory.x.keepsBlocks() {
 		b.rows, held = rows, sizeOf(rows.Cols...)
 		w.rows.release()

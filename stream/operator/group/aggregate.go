@@ -132,6 +132,7 @@ func (a *Aggregate) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 		r.step(ctx, b, of, &a.table)
 	}
 	for _, s := range a.sums {
+		ctx.Allocate(sumBytes * int64(groups))
 		ctx.CheckInterrupt()
 		s.Reset(groups)
 		s.step(b, of, a.runs)
@@ -139,7 +140,11 @@ func (a *Aggregate) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 	for _, f := range a.firsts {
 		f.step(b, of, groups)
 	}
-	return a.merge(ctx, b)
+	out := a.merge(ctx, b)
+	for _, r := range a.runs {
+		r.before = state.Version{} // which would keep the replaced chunks in memory
+	}
+	return out
 }
 
 func (a *Aggregate) countRows(b *batch.Batch, of []int32, groups int) {

@@ -24,19 +24,24 @@ type groupRun struct {
 	filters  []int     // boolean columns, -1: every row
 	distinct bool
 	state    state.Runs
-	before   state.Version // at the start of the step
-	touched  []bool        // local groups of which the step wrote entries
-	turns    []turns       // per filter
-	entries  operator.Entries
-	passes   []uint64 // per entry: a bit for each filter that lets its row in
-	first    []int32  // per key that changes: its first entry
-	keys     [][]byte
-	net      []int64 // per key that changes: what it gains, for each filter
-	writes   []state.Change
-	arena    []byte
-	cols     []*value.Vec // scratch: the arguments of a group's rows
-	weights  []int64
-	key      []byte
+	runScratch
+}
+
+// runScratch is the part of a groupRun that matters only during a step.
+type runScratch struct {
+	before  state.Version // at the start of the step
+	touched []bool        // local groups of which the step wrote entries
+	turns   []turns       // per filter
+	entries operator.Entries
+	passes  []uint64 // per entry: a bit for each filter that lets its row in
+	first   []int32  // per key that changes: its first entry
+	keys    [][]byte
+	net     []int64 // per key that changes: what it gains, for each filter
+	writes  []state.Change
+	arena   []byte
+	cols    []*value.Vec // scratch: the arguments of a group's rows
+	weights []int64
+	key     []byte
 }
 
 // turns are the rows of the delta whose value appeared (+1) or is gone (-1) in a step.

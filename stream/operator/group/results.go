@@ -35,6 +35,7 @@ type groupResult struct {
 }
 
 func (a *Aggregate) emitter(ctx *operator.Context, in *batch.Batch, groups int) *emitter {
+	ctx.Allocate(2 * int64(groups) * batch.FixedBytes(a.types))
 	o := &emitter{
 		a: a, ctx: ctx, in: in, before: a.cursors(true), after: a.cursors(false),
 		now:  make([]groupResult, len(a.calls)),
@@ -77,11 +78,13 @@ func (o *emitter) emit(key []byte, g int32, weight int64) {
 	for c, from := range o.a.from {
 		switch n := &o.now[c]; {
 		case from.kind != fromFirst && from.kind != fromEnd:
+			o.ctx.Allocate(int64(min(len(n.d.S), agg.MaxResult))) // its Meter has counted the rest
 			appendResult(o.results[c], &n.d)
 		case n.key == nil:
 			o.results[c].AppendNull()
 		default:
 			o.ctx.Copy(len(n.key) + len(n.rest))
+			o.ctx.Allocate(int64(len(n.key) + len(n.rest)))
 			o.key = decodePart(o.a.orderOf(from), o.into(c), o.key, n.key, n.rest)
 		}
 	}

@@ -54,6 +54,7 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	if !ok { // too many hash collisions
 		return NewJoin(j.spec).Step(ctx, in)
 	}
+	ctx.Reserve(batch.GatheredBytes(l.Cols, left) + batch.GatheredBytes(r.Cols, right))
 	out, other := selected(l, left), selected(r, right)
 	out.Cols, out.Ord = slices.Concat(out.Cols, other.Cols), nil
 	out.AppendOnly = l.AppendOnly && r.AppendOnly
@@ -94,13 +95,21 @@ func hashJoin(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, 
 		}
 	}
 	of, to = make([]int32, 0, long.Len), make([]int32, 0, long.Len)
-	misses := missesMax * (long.Len + short.Len)
+	misses, matched := missesMax*(long.Len+short.Len), int64(0)
 	for i, h := range hashes(long) {
 		for k := heads[h&mask] - 1; k >= 0; k = next[k] - 1 {
-			if known[k] == h && sameKey(short, int(k), long, i) {
-				of, to = append(of, k), append(to, int32(i))
-			} else if misses--; misses < 0 {
+			switch {
+			case known[k] != h:
+				if misses--; misses < 0 {
+					return nil, nil, false
+				}
+			case !sameKey(short, int(k), long, i): // keys may be long, so one such miss is too many
 				return nil, nil, false
+			default:
+				// Each match copies its key, so this also bounds the time of the comparisons.
+				matched += keyBytes(long, i)
+				ctx.Reserve(matched)
+				of, to = append(of, k), append(to, int32(i))
 			}
 		}
 		ctx.Bound(len(of))
@@ -143,9 +152,19 @@ func denseJoin(ctx *operator.Context, short, long *batch.Batch) (of, to []int32,
 func hashes(keys *batch.Batch) []uint64 {
 	out := make([]uint64, keys.Len)
 	for _, c := range keys.Cols {
+		//weir:superlinear hashJoin gives up when hashes collide
 		c.HashInto(out)
 	}
 	return out
+}
+
+func keyBytes(keys *batch.Batch, i int) (n int64) {
+	for _, v := range keys.Cols {
+		if v.Offs != nil {
+			n += int64(len(v.Text(i)))
+		}
+	}
+	return n
 }
 
 func sameKey(a *batch.Batch, i int, b *batch.Batch, k int) bool {

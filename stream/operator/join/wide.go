@@ -12,10 +12,11 @@ import (
 func boundWide(
 	ctx *operator.Context, left []*value.Vec, own []int32, right []*value.Vec, other []int32,
 ) {
-	if ctx.Metered() {
+	if ctx.Reserves() {
 		size := batch.GatheredBytes(left, own) + batch.GatheredBytes(right, other)
-		ctx.Reserve(size)
-		ctx.Intermediate(len(own), size)
+		if ctx.Reserve(size); ctx.Metered() {
+			ctx.Intermediate(len(own), size)
+		}
 	}
 	if !ctx.Wide {
 		return

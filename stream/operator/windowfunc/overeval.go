@@ -56,6 +56,7 @@ func (v *overEval) run(isNew bool) {
 	v.expand()
 	n := v.hi - v.lo
 	v.w.ctx.Surcharge(n * (len(v.vals) - freeCalls) * resultCalls)
+	v.w.reserveRegion(n)
 	v.faults = v.faults[:0]
 	for c := range v.vals {
 		v.vals[c] = zeroed(v.vals[c], n)
@@ -132,6 +133,7 @@ func (v *overEval) row(unit int) int { return v.w.rowOf(&v.w.list[v.u.entry[unit
 func (v *overEval) datum(col, unit int) value.Datum {
 	d := v.w.rows.Cols[col].Datum(v.row(unit))
 	v.w.ctx.Copy(len(d.S))
+	v.w.ctx.Allocate(int64(len(d.S)))
 	return d
 }
 
@@ -205,6 +207,9 @@ func (v *overEval) set(i, c int, f group.Accumulator, own bool) {
 	v.vals[c][i] = d
 	v.w.grow(len(d.S))
 }
+
+// grown reports whether set has counted the results of a call.
+func (v *overEval) grown(c int) bool { return v.keepers[c] != nil || v.folds[c] != nil }
 
 // runAggregate moves the frame of an aggregate along.
 func (v *overEval) runAggregate(c int) {

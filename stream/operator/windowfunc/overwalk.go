@@ -32,6 +32,7 @@ type overWalk struct {
 	made    []*value.Vec // per call
 	doubled bool         // some row came more than once
 	bytes   int          // see grow
+	region  int64        // see reserveRegion
 }
 
 // overEntry is one key of a region; old and new are its weights.
@@ -51,6 +52,7 @@ type runningState struct{ more, order []byte }
 
 func newOverWalk(ctx *operator.Context, o *Over, l *laid) *overWalk {
 	n := len(l.order)
+	ctx.Allocate(int64(n) * (changeBytes + batch.FixedBytes(o.types)))
 	w := &overWalk{
 		ctx: ctx, o: o, l: l, v: o.rows.Version(), rows: batch.NewBuilder(o.spec.Types, n),
 		writes: make([]state.Change, 0, n), arena: make([]byte, 0, 16*n),
@@ -70,10 +72,23 @@ func newOverWalk(ctx *operator.Context, o *Over, l *laid) *overWalk {
 // grow counts bytes of results and of running state: each row may have a list of all before it, so
 // they are work before they take the memory.
 func (w *overWalk) grow(bytes int) {
+	w.ctx.Allocate(int64(bytes)) // Reserve counts its copy in the output or the state
 	if w.bytes += bytes; w.ctx.Wide && bytes > 0 {
 		w.ctx.Bound(w.bytes >> 10)
 		w.ctx.Reserve(int64(w.bytes))
 		w.ctx.Copy(bytes)
+	}
+}
+
+// The sizes of an overEntry, and of a state.Change with its share of the arena and the output.
+const entryBytes, changeBytes = 96, 76
+
+// reserveRegion reserves the memory for evaluating n rows. Partitions reuse it.
+func (w *overWalk) reserveRegion(n int) {
+	bytes := int64(entryBytes*len(w.list)) + int64(n)*int64(copyBytes+resultBytes*len(w.made))
+	if bytes > w.region {
+		w.ctx.Allocate(bytes - w.region)
+		w.region = bytes
 	}
 }
 
@@ -232,6 +247,9 @@ func (w *overWalk) orderValue(e *overEntry) value.Datum {
 	return w.rows.Cols[w.o.spec.Keys[0].Col].Datum(w.rowOf(e))
 }
 
+// arenaBytes is the size up to which the blocks of the arena double.
+const arenaBytes = 256 << 10
+
 // write stores an entry with its new weight and running state, if anything of it changed.
 func (w *overWalk) write(e *overEntry, more []byte) {
 	if e.old == e.new && bytes.Equal(e.more, more) {
@@ -239,6 +257,10 @@ func (w *overWalk) write(e *overEntry, more []byte) {
 	}
 	change := state.Change{Key: e.key}
 	if e.new != 0 {
+		// Earlier writes point into the arena, so growing it by copying would keep every copy.
+		if need := 3*binary.MaxVarintLen64 + len(more); cap(w.arena)-len(w.arena) < need {
+			w.arena = make([]byte, 0, max(need, min(2*cap(w.arena), arenaBytes)))
+		}
 		start := len(w.arena)
 		w.arena = append(appendPlaced(w.arena, e.new, e.key, e.at), more...)
 		change.Value = w.arena[start:len(w.arena):len(w.arena)]
@@ -285,6 +307,9 @@ func (w *overWalk) emit(e *overEntry, v *overEval, i int, weight int64) {
 	w.ctx.Bound(len(w.from) + 1)
 	w.from, w.weights = append(w.from, int32(row)), append(w.weights, weight)
 	for c := range w.made {
+		if !v.grown(c) {
+			w.ctx.Allocate(int64(len(v.vals[c][i].S)))
+		}
 		appendValue(w.made[c], &v.vals[c][i])
 	}
 }
