@@ -27,7 +27,7 @@ import (
 // for the counter. A block that is discarded leaves that of its base as it was.
 type journal struct {
 	state  *pages.State
-	bodies map[pages.Loc][]byte // its pages
+	bodies map[pages.Loc][]byte // its leaves
 	parts  uint32               // one for each block that changed something
 	bytes  int                  // of keys and values
 	batch  uint64               // of its pages
@@ -65,7 +65,7 @@ var journalParts = sync.Pool{New: func() any { return new(layout.JournalPart) }}
 // journalKeeper collects the pages of one block's part of a journal.
 type journalKeeper struct {
 	old     *journal
-	bodies  map[pages.Loc][]byte // new pages
+	bodies  map[pages.Loc][]byte // new leaves
 	orphans []pages.Loc
 }
 
@@ -81,9 +81,14 @@ func (k *journalKeeper) Fetch(loc pages.Loc) (stored []byte, same bool, err erro
 
 // Put implements pages.Keeper.
 func (k *journalKeeper) Put(stored []byte) pages.Loc {
-	loc := pages.Loc{Batch: k.old.batch, Seq: k.old.seq.Add(1) - 1}
+	loc := k.Place()
 	k.bodies[loc] = stored
 	return loc
+}
+
+// Place implements pages.ResidentKeeper.
+func (k *journalKeeper) Place() pages.Loc {
+	return pages.Loc{Batch: k.old.batch, Seq: k.old.seq.Add(1) - 1}
 }
 
 // Orphan implements pages.Keeper.
@@ -123,8 +128,10 @@ func (b *Block) journalNow() *journal {
 // journalPages are the pages of the journal with this block's part.
 func (b *Block) journalPages() []layout.StatePage {
 	var out []layout.StatePage
-	b.journalNow().state.EachPage(func(_ int, _ pages.ID, loc pages.Loc) {
-		body := b.ledger.journal.bodies[loc]
+	b.journalNow().state.EachStored(func(loc pages.Loc, body []byte) {
+		if body == nil {
+			body = b.ledger.journal.bodies[loc]
+		}
 		if b.journal != nil && body == nil {
 			body = b.journaled.bodies[loc]
 		}

@@ -17,6 +17,15 @@ type Keeper interface {
 	Orphan(Loc)
 }
 
+// ResidentKeeper is a Keeper that holds all leaves in memory. With long keys, inner pages are
+// larger than the leaves, so the State then points into the leaves for its keys, and encodes inner
+// pages only in EachStored.
+type ResidentKeeper interface {
+	Keeper
+	// Place is Put for an inner page.
+	Place() Loc
+}
+
 // ManyKeeper is a Keeper that fetches several pages at once. What it has fetched stays valid.
 type ManyKeeper interface {
 	Keeper

@@ -28,6 +28,7 @@ func (s *State) Apply(changes []Change, k Keeper) (*State, error) {
 	}
 	memory := leafRuns.Get().(*leafRun)
 	w := packer{k: k, run: *memory}
+	w.resident, _ = k.(ResidentKeeper)
 	w.run.reset()
 	defer func() {
 		*memory = w.run
@@ -76,6 +77,8 @@ type packer struct {
 	side leafRun
 	out  []ref // pages in place of those of the parent that is rewritten
 	buf  []byte
+
+	resident ResidentKeeper // k, if it is one
 }
 
 // push adds a page. The one before can be joined with nothing any more and is finished; the
@@ -105,6 +108,10 @@ func (w *packer) finish(r *ref) {
 	}
 	w.buf = r.kid.append(w.buf[:0])
 	r.id = sha256.Sum256(w.buf)
+	if w.resident != nil {
+		r.loc, r.fresh = w.resident.Place(), false
+		return
+	}
 	w.buf = r.kid.appendLocs(w.buf, r.id)
 	r.loc, r.fresh = w.k.Put(bytes.Clone(w.buf)), false
 }

@@ -176,7 +176,8 @@ func (w *packer) page(from, to int, cost uint64) {
 	body := append(appendHead(nil, 0, to-from), entries...)
 	key, _, err := stateField(body[packedHead:], StateKeyMax)
 	invariant.Check(err == nil, "an entry that was just written does not read: %v", err)
-	w.push(ref{
-		key: bytes.Clone(key), entries: uint64(to - from), cost: cost, fresh: true, body: body,
-	})
+	if w.resident == nil {
+		key = bytes.Clone(key)
+	}
+	w.push(ref{key: key, entries: uint64(to - from), cost: cost, fresh: true, body: body})
 }

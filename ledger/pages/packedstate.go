@@ -260,17 +260,34 @@ func eachLeaf(r *ref, visit func(*ref) bool) bool {
 // EachPage visits every page, children before their parent.
 func (s *State) EachPage(visit func(level int, id ID, loc Loc)) {
 	if s.root.entries > 0 {
-		eachPage(&s.root, visit)
+		eachPage(&s.root, func(r *ref) { visit(r.level(), r.id, r.loc) })
 	}
 }
 
-func eachPage(r *ref, visit func(level int, id ID, loc Loc)) {
+// EachStored is EachPage for a state with a ResidentKeeper. inner is what another keeper would have
+// been given for an inner page, and nil for a leaf.
+func (s *State) EachStored(visit func(loc Loc, inner []byte)) {
+	if s.root.entries == 0 {
+		return
+	}
+	var buf []byte
+	eachPage(&s.root, func(r *ref) {
+		if r.kid == nil {
+			visit(r.loc, nil)
+			return
+		}
+		buf = r.kid.appendLocs(r.kid.append(buf[:0]), r.id)
+		visit(r.loc, bytes.Clone(buf))
+	})
+}
+
+func eachPage(r *ref, visit func(*ref)) {
 	if r.kid != nil {
 		for i := range r.kid.refs {
 			eachPage(&r.kid.refs[i], visit)
 		}
 	}
-	visit(r.level(), r.id, r.loc)
+	visit(r)
 }
 
 // OrphanAll orphans every page: the state is dropped.

@@ -238,8 +238,9 @@ func (b *builder) flush(n int) {
 // push adds a chunk; low is its first key, nil if it has to be looked up.
 func (b *builder) push(l link, low []byte) {
 	if low == nil {
-		if low = l.low(); len(low) > maxShared {
-			low = bytes.Clone(low) // or the branch would keep the page from being evicted
+		// Without a copy the branch keeps the page in memory, which is cheaper if it has little else.
+		if low = l.low(); len(low) > maxShared && len(low) < int(l.bytes-l.bytes/8) {
+			low = bytes.Clone(low)
 		}
 	}
 	b.links, b.lows = append(b.links, l), append(b.lows, low)

@@ -69,7 +69,7 @@ func sameBranches(a, b []*branch) int {
 func (br *branch) memory() int {
 	n := branchMemory + linkMemory*len(br.links) + len(br.lows)
 	for _, low := range br.long {
-		n += len(low)
+		n += 2 * len(low) // the inner pages of the store hold it too
 	}
 	return n
 }
