@@ -63,13 +63,16 @@ func orPublic(path []string) []string {
 
 // Inspect returns what the proof of a query would prove if its own header were trusted. It thus
 // establishes no trust, but lets a client without a trust root check that a file is worth keeping.
-func Inspect(file []byte) (*Verdict, error) {
+func Inspect(file []byte) (*Verdict, error) { return InspectWith(file, verify.Options{}) }
+
+// InspectWith is Inspect with options, such as a Watch.
+func InspectWith(file []byte, o verify.Options) (*Verdict, error) {
 	e, err := verify.Decode(file)
 	if err != nil {
 		return nil, err
 	}
 	root := comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
-	v, err := VerifyWithRoot(file, root, verify.Options{})
+	v, err := VerifyWithRoot(file, root, o)
 	if unanswerable(err) {
 		err = fmt.Errorf("the query cannot be proven, because its proof would be %w", err)
 	}

@@ -10,12 +10,23 @@ import (
 	"weir/stream/sql"
 )
 
+// DefaultMemory is the default of Options.MaxMemory.
+const DefaultMemory = verify.DefaultMemory
+
 // Options specifies what the verifier trusts.
 type Options struct {
 	Genesis []byte        // the exact bytes of the trusted genesis.json, or nil
 	Header  string        // the trusted header as HEIGHT:HASH, instead of Genesis
 	MaxAge  time.Duration // 0 accepts any age
 	Now     time.Time
+	// MaxMemory and Watch are as in verify.Options.
+	MaxMemory int64
+	Watch     func(held int64) error
+}
+
+// Checks returns the options that do not concern the trust root.
+func (o Options) Checks() verify.Options {
+	return verify.Options{Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch}
 }
 
 // Verdict describes what a proof file proves.
@@ -114,7 +125,7 @@ func Verify(file []byte, o Options) (*Verdict, error) {
 	if err != nil {
 		return nil, err
 	}
-	return VerifyWithRoot(file, root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
+	return VerifyWithRoot(file, root, o.Checks())
 }
 
 // VerifyWithRoot is like Verify, but takes a trust root that has already been parsed.

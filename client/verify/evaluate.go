@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -27,9 +28,7 @@ const (
 // evaluate runs a plan over rows by relation id with the naive evaluator, orders and cuts the
 // result. A scalar error anywhere fails the query, as it does at the node. until is the last time
 // that histories cover.
-func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
-	a *Answer, err error,
-) {
+func evaluate(n plan.Node, in oracle.Input, until int64) (a *Answer, err error) {
 	cut := &plan.Sort{Limit: -1}
 	if s, ok := n.(*plan.Sort); ok {
 		cut, n = s, s.Input
@@ -50,8 +49,8 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
 	if readsClock(n) {
 		return nil, errors.New("it depends on the current time, which is not proven")
 	}
-	env := expr.Env{Now: until, Limits: oracle.ProofLimits}
-	got, failed := oracle.Eval(n, oracle.Input{Rows: rows, Env: env})
+	in.Env.Now = until
+	got, failed := oracle.Eval(n, in)
 	if failed > 0 {
 		return nil, fmt.Errorf("%d rows raise an error", failed)
 	}
@@ -60,7 +59,7 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
 	slices.SortStableFunc(got, func(a, b oracle.Row) int {
 		return compareRows(cut.Keys, visible, a.Vals, b.Vals)
 	})
-	out, err := expand(got, visible, cut)
+	out, err := expand(got, visible, cut, cmp.Or(in.MaxMemory, DefaultMemory))
 	if err != nil {
 		return nil, err
 	}
@@ -102,8 +101,10 @@ func comparePeers(keys []plan.SortKey, a, b []value.Datum) int {
 
 // expand repeats ordered rows by weight, skips the offset of a cut and keeps as many as its limit,
 // or also the peers of the last one.
-func expand(rows []oracle.Row, visible []int, cut *plan.Sort) (out [][]value.Datum, err error) {
-	offset := cut.Offset
+func expand(rows []oracle.Row, visible []int, cut *plan.Sort, maxBytes int64) (
+	out [][]value.Datum, err error,
+) {
+	offset, bytes := cut.Offset, int64(0)
 	var last []value.Datum // the row that was kept last
 	for _, r := range rows {
 		w := r.Weight
@@ -124,6 +125,9 @@ func expand(rows []oracle.Row, visible []int, cut *plan.Sort) (out [][]value.Dat
 			shown := make([]value.Datum, len(visible))
 			for i, c := range visible {
 				shown[i] = r.Vals[c]
+			}
+			if bytes += oracle.RowSize(shown); bytes > maxBytes { // each copy is formatted separately
+				return nil, oracle.OutOfMemory(maxBytes)
 			}
 			out, last = append(out, shown), r.Vals
 		}

@@ -210,7 +210,7 @@ func (e *Evidence) rows(l *ledger, node plan.Node, rep *Report) (
 		if seen[id] == nil {
 			seen[id] = map[string]bool{}
 		}
-		out[id], err = appendRows(out[id], seen[id], entries, def, p)
+		out[id], err = l.appendRows(out[id], seen[id], entries, def, p)
 		if err != nil {
 			return nil, err
 		}

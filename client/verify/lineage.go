@@ -97,14 +97,14 @@ func (l *Lineage) logOf(def *catalog.Relation) *Input {
 }
 
 // lineage proves the rows of the lineage, and recomputes the rows that the query selects from them.
-func (e *Evidence) lineage(appHash proof.Hash, query plan.Node, rows map[uint32][]oracle.Row) (
-	*Lineage, error,
-) {
+func (e *Evidence) lineage(
+	appHash proof.Hash, query plan.Node, rows map[uint32][]oracle.Row, m *memory,
+) (*Lineage, error) {
 	l, err := e.lineageInputs(appHash)
 	if err != nil {
 		return nil, err
 	}
-	src := provenSource{l}
+	src := provenSource{l, m}
 	q, err := lineage.Ask(query, src)
 	if err != nil {
 		return nil, lineageRefusal(refusal.Plan, err)
@@ -127,9 +127,7 @@ func (e *Evidence) lineage(appHash proof.Hash, query plan.Node, rows map[uint32]
 		return nil, refusal.New(refusal.Catalog,
 			"the view depends on relations %d, but the lineage proves %d", wanted, given)
 	}
-	in := oracle.Input{Rows: rows}
-	in.Env.Limits = oracle.ProofLimits
-	result, _ := oracle.Query(q.Plan, in) // the answer has shown that none fails
+	result, _ := oracle.Query(q.Plan, m.input(rows)) // the answer has shown that none fails
 	asked, err := q.Rows(result, src)
 	if err == nil {
 		l.Rows, err = g.Trace(asked, src)
@@ -316,7 +314,10 @@ func (in *Input) proveBatch(b *LineageBatch, root proof.Hash) (p provenBatch, er
 }
 
 // provenSource is the lineage.Source over the rows of a file. It records where they may be partial.
-type provenSource struct{ *Lineage }
+type provenSource struct {
+	*Lineage
+	memory *memory
+}
 
 // Relation implements lineage.Source.
 func (s provenSource) Relation(id uint32) (*catalog.Relation, error) {
@@ -328,6 +329,14 @@ func (s provenSource) Relation(id uint32) (*catalog.Relation, error) {
 
 // Interrupted implements lineage.Source.
 func (provenSource) Interrupted() error { return nil }
+
+// Hold implements lineage.Accountant. It panics, because an error would count against the file.
+func (s provenSource) Hold(bytes int64) error {
+	if err := s.memory.watch(bytes); err != nil {
+		panic(oracle.Interrupted{Err: err})
+	}
+	return nil
+}
 
 // Read implements lineage.Source.
 func (s provenSource) Read(r *lineage.Read, visit func([]value.Datum, int64) error) error {

@@ -90,7 +90,9 @@ func (e *Evidence) logRows(
 				seen[at] = true
 				rep.batches[of.ID] = append(rep.batches[of.ID], usedBatch{b.Leaf, b.First, b.End})
 				for i := range b.Rows.Len {
-					rows[def.ID] = append(rows[def.ID], oracle.Row{Vals: b.Rows.Row(i), Weight: 1})
+					vals := b.Rows.Row(i)
+					l.hold(vals)
+					rows[def.ID] = append(rows[def.ID], oracle.Row{Vals: vals, Weight: 1})
 				}
 			}
 		}

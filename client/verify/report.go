@@ -26,6 +26,11 @@ type Options struct {
 	// CheckText is CheckSQL for a program that knows schemas: it sees what the file proves of names
 	// too. If it is set, CheckSQL is not asked.
 	CheckText func(rep *Report, plan []byte) error
+	// MaxMemory limits the size in bytes of the rows that are held at once; 0 means DefaultMemory.
+	MaxMemory int64
+	// Watch, if set, is called very often with that size. Its first error interrupts the verification
+	// and is returned as it is, since it says nothing about the file.
+	Watch func(held int64) error
 }
 
 // check is what judges the text, nil if nothing does.

@@ -18,11 +18,15 @@ import (
 	"weir/stream/value"
 )
 
-// Verify judges an evidence file and returns the answer that it proves. Every error is a
-// *refusal.Error; a panic is one too.
+// Verify judges an evidence file and returns the answer that it proves. Every error but that of
+// Options.Watch is a *refusal.Error; a panic is one too.
 func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error) {
 	defer func() {
-		if p := recover(); p != nil {
+		switch p := recover().(type) {
+		case nil:
+		case oracle.Interrupted:
+			rep, err = nil, p.Err
+		default:
 			rep, err = nil, refusal.New(refusal.Panic, "the verifier failed on this file: %v", p)
 		}
 	}()
@@ -41,7 +45,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, err
 	}
 	l := &ledger{
-		units: e.Units, appHash: appHash, views: map[uint32]provenView{},
+		memory: memory{opts: &opts}, units: e.Units, appHash: appHash, views: map[uint32]provenView{},
 		roots: map[uint32]proof.Hash{}, indexRoots: map[uint32]proof.Hash{},
 	}
 	if err := e.proveCatalog(l, scans, rep); err != nil {
@@ -61,13 +65,13 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		rep.SQLChecked = true
 	}
 	// The proven state holds until the time of the next header.
-	answer, err := evaluate(node, rows, rep.HeaderTime.UnixMicro()-1)
+	answer, err := evaluate(node, l.input(rows), rep.HeaderTime.UnixMicro()-1)
 	if err != nil {
 		return nil, refusal.New(refusal.Evaluation, "the query fails on the proven rows: %v", err)
 	}
 	rep.Answer = *answer
 	if e.Lineage != nil {
-		if rep.Lineage, err = e.lineage(appHash, node, rows); err != nil {
+		if rep.Lineage, err = e.lineage(appHash, node, rows, &l.memory); err != nil {
 			return nil, err
 		}
 	}
@@ -191,6 +195,7 @@ func scansOf(out []*plan.Scan, n plan.Node) ([]*plan.Scan, error) {
 
 // ledger finds unit roots under one app hash.
 type ledger struct {
+	memory
 	units   []byte
 	appHash proof.Hash
 	proven  *proof.Units
@@ -351,7 +356,7 @@ func fits(s *plan.Scan, def *catalog.Relation) bool {
 }
 
 // appendRows decodes entries that were not seen yet.
-func appendRows(
+func (m *memory) appendRows(
 	dst []oracle.Row, seen map[string]bool, entries []proof.Entry, def *catalog.Relation,
 	path *access.Path,
 ) ([]oracle.Row, error) {
@@ -384,6 +389,7 @@ func appendRows(
 			continue
 		}
 		seen[string(key)] = true
+		m.hold(ds)
 		dst = append(dst, oracle.Row{Vals: ds, Weight: int64(weight)})
 	}
 	return dst, nil

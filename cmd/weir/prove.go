@@ -126,7 +126,7 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 		file, err = os.ReadFile(f.renew)
 	default:
 		if file, err = c.Prove(ctx, q.SQL); err == nil {
-			_, err = sh.checkFetched(file, q)
+			_, err = sh.checkFetched(ctx, file, q)
 		}
 	}
 	if err != nil || f.renew == "" && f.trust == "" {

@@ -39,7 +39,9 @@ func (f searchPathFlag) ask(ctx context.Context, query string) (
 
 // checkFetched checks that a proof file answers the question. The verdict is nil for a file that
 // this program cannot decode, which is left to a newer weir verify.
-func (sh *shell) checkFetched(file []byte, q verdict.Question) (*verdict.Verdict, error) {
+func (sh *shell) checkFetched(
+	ctx context.Context, file []byte, q verdict.Question,
+) (*verdict.Verdict, error) {
 	e, err := verify.Decode(file)
 	if err != nil {
 		return nil, nil
@@ -47,7 +49,7 @@ func (sh *shell) checkFetched(file []byte, q verdict.Question) (*verdict.Verdict
 	if len(e.Blinded) > 0 && selectsOwnRows(e.SQL, q.SQL) {
 		q.SQL = e.SQL
 	}
-	v, err := verdict.Inspect(file)
+	v, err := verdict.InspectWith(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
 	if err != nil {
 		return nil, err
 	}

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
+	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,6 +24,9 @@ var trustedHeader = regexp.MustCompile(`^[0-9]+:[0-9a-fA-F]{64}$`)
 // attackFile is where weir verify --against writes two headers that contradict each other.
 const attackFile = "attack.weir"
 
+// baseMemory is what weir verify needs beside the rows of a query.
+const baseMemory = 256 << 20
+
 // verifyFunc checks evidence. An error says why it proves nothing.
 type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, error)
 
@@ -30,6 +35,7 @@ type verifyFlags struct {
 	trust, against string
 	models         []string
 	maxAge         time.Duration
+	maxMemoryMiB   uint32
 	remember       bool
 	page           bool
 	export         verifyExportFlags
@@ -73,18 +79,26 @@ func (sh *shell) verifyCommand() *cobra.Command {
 			if f.export.selects(args[0]) {
 				return sh.verifyExport(cmd.Context(), args[0], &f)
 			}
-			return sh.verifyFile(args[0], &f)
+			return sh.verifyFile(cmd.Context(), args[0], &f)
 		},
 	}
 	f.register(cmd)
 	return cmd
 }
 
-func (sh *shell) verifyFile(name string, f *verifyFlags) error {
+func (sh *shell) verifyFile(ctx context.Context, name string, f *verifyFlags) error {
 	o, err := f.options()
 	if err != nil {
 		return err
 	}
+	if o.MaxMemory == 0 {
+		return usagef("--max-memory must be at least 1 MiB")
+	}
+	o.Watch = func(int64) error { return ctx.Err() }
+	// Garbage would otherwise double the memory that the limit allows.
+	before := debug.SetMemoryLimit(-1)
+	debug.SetMemoryLimit(min(before, o.MaxMemory+o.MaxMemory/4+baseMemory))
+	defer debug.SetMemoryLimit(before)
 	v, err := sh.judge(name, o, f.witness)
 	if err != nil {
 		return err
@@ -124,6 +138,8 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.models, "model", nil,
 		"refuse the file unless the answer depends on exactly these models or modules: files or hashes")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
+	cmd.Flags().Uint32Var(&f.maxMemoryMiB, "max-memory", uint32(verdict.DefaultMemory>>20),
+		"refuse a query whose rows take more memory than this, in `MiB`")
 	cmd.Flags().StringVar(&f.against, "against", "",
 		"another proof file to check for conflicts with this one")
 	cmd.Flags().BoolVar(&f.remember, "remember", true,
@@ -135,7 +151,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 }
 
 func (f *verifyFlags) options() (o verdict.Options, err error) {
-	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now()}
+	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

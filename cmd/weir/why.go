@@ -68,7 +68,7 @@ func (sh *shell) why(ctx context.Context, c *client.Client, q verdict.Question, 
 	}
 	proof := l.Proof
 	if l.Proof = nil; file != "" {
-		v, err := sh.checkFetched(proof, q)
+		v, err := sh.checkFetched(ctx, proof, q)
 		if err != nil {
 			return err
 		}

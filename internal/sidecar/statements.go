@@ -121,13 +121,17 @@ type verifyArgs struct {
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
-func verifyFile(_ context.Context, a verifyArgs, file []byte) (reply, error) {
+func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 	root, err := a.Trust.parse()
 	if err != nil {
 		return reply{}, err
 	}
 	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge)}
+	o.Watch = func(int64) error { return ctx.Err() }
 	v, answer, err := verdict.VerifyValues(file, root, o)
+	if err != nil && ctx.Err() != nil {
+		return reply{}, ctx.Err()
+	}
 	if err == nil && a.Models != nil {
 		err = v.RequireModels(a.Models)
 	}

@@ -42,9 +42,13 @@ func (p *Prover) Prove(ctx context.Context, c *client.Client, query string) (
 	ctx = api.WithSearchPath(ctx, api.SearchPath{}) // it applies only to the first network
 	root, err := p.addParts(ctx, c, f, "", 0)
 	if err == nil {
-		v, _, err = f.verify(root, verify.Options{})
+		v, _, err = f.verify(root, interruptedBy(ctx))
 	}
 	return f.append([]byte(magic)), v, err
+}
+
+func interruptedBy(ctx context.Context) verify.Options {
+	return verify.Options{Watch: func(int64) error { return ctx.Err() }}
 }
 
 // addParts completes a file that has only its proof, and returns the header of that proof.
@@ -56,7 +60,7 @@ func (p *Prover) addParts(ctx context.Context, c *client.Client, f *file, path s
 		return root, err
 	}
 	root = comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
-	rep, err := verify.Verify(f.proof, root, verify.Options{})
+	rep, err := verify.Verify(f.proof, root, interruptedBy(ctx))
 	if err != nil {
 		return root, err
 	}
@@ -122,7 +126,7 @@ func (p *Prover) fetchPart(
 		_, err = p.addParts(ctx, c, f, path+"/", level)
 	}
 	if err == nil {
-		v, err = f.verifyPart(m, l, links)
+		v, err = f.verifyPart(m, l, links, interruptedBy(ctx))
 	}
 	if err == nil && p.Complete && v.Lineage != nil && !v.Complete {
 		err = errors.New("the source's proof does not show that its lineage is complete")

@@ -24,7 +24,7 @@ func Verify(b []byte, o verdict.Options) (v *verdict.Verdict, err error) {
 	if err != nil {
 		return nil, err
 	}
-	v, _, err = f.verify(root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
+	v, _, err = f.verify(root, o.Checks())
 	return v, err
 }
 
@@ -51,7 +51,7 @@ func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *ver
 		l := link.Load(links, m.def.ID, m.server)
 		out := verdict.Part{Server: m.server, Relation: m.def.Name, Height: max(l.Height-1, 0)}
 		if len(parts) > 0 && parts[0].relation == m.def.ID && parts[0].server == m.server {
-			if out.Verdict, err = parts[0].verifyPart(m, l, links); err != nil {
+			if out.Verdict, err = parts[0].verifyPart(m, l, links, o); err != nil {
 				return nil, nil, fmt.Errorf("the proof from %q: %w", m.server, err)
 			}
 			parts = parts[1:]
@@ -65,7 +65,9 @@ func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *ver
 	return v, rep, nil
 }
 
-func (f *file) verifyPart(m *imported, l *link.Link, links provenLinks) (*verdict.Verdict, error) {
+func (f *file) verifyPart(
+	m *imported, l *link.Link, links provenLinks, o verify.Options,
+) (*verdict.Verdict, error) {
 	e, err := verify.Decode(f.proof)
 	if err != nil {
 		return nil, err
@@ -74,7 +76,8 @@ func (f *file) verifyPart(m *imported, l *link.Link, links provenLinks) (*verdic
 		return nil, refusal.New(refusal.Height, "it is of height %d, before the import of height %d",
 			e.Height, l.Height-1)
 	}
-	v, rep, err := f.verify(links.rootFor(l, e.Height), verify.Options{})
+	v, rep, err := f.verify(links.rootFor(l, e.Height),
+		verify.Options{MaxMemory: o.MaxMemory, Watch: o.Watch})
 	if err != nil {
 		return nil, err
 	}
