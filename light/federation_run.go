@@ -42,7 +42,7 @@ func (o *Options) runFederation(ctx context.Context) error {
 		Log: o.Log, Guard: o.onlyQueries, Origins: o.Origins,
 	})
 	defer sessions.Queries.Wait()
-	return o.serve(ctx, cancel, backend, server, tasks)
+	return o.serve(ctx, cancel, sessions, backend, server, tasks)
 }
 
 // Open implements subscribe.Source.

@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/memory"
 	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
@@ -135,8 +137,7 @@ func (d *httpBackend) Query(ctx context.Context, text string, params ...*string)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	defer r.Rows.Free()
-	return r.Text(), nil
+	return r.HeldText(ctx)
 }
 
 // systemOnly is a state in which only the system catalogs can be read.
@@ -216,7 +217,7 @@ func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdic
 		if e, err := verify.Decode(file); err == nil && e.SQL != asked.SQL {
 			return errors.New("the proof file is for a different query")
 		}
-		v, proven, err := verdict.VerifyReport(file, d.Follower.Root, verify.Options{})
+		v, proven, err := d.verifyReport(ctx, file)
 		if rep = proven; err != nil {
 			return err
 		}
@@ -312,6 +313,20 @@ func (d *httpBackend) verified(
 		return nil, answers.Error(d.ClientError(err))
 	}
 	return file, nil
+}
+
+// verifyReport verifies the proof of a query within the light node's memory for queries.
+func (d *httpBackend) verifyReport(
+	ctx context.Context, file []byte,
+) (*verdict.Verdict, *verify.Report, error) {
+	step := memory.Step{Pool: &d.Sessions.Queries.Pool}
+	defer step.Close()
+	return verdict.VerifyReport(file, d.Follower.Root, verify.Options{Watch: func(held int64) error {
+		if err := cmp.Or(ctx.Err(), step.Watch(held)); err != nil {
+			return fmt.Errorf("%w: %w", verdict.ErrInconclusive, err)
+		}
+		return nil
+	}})
 }
 
 // Above implements httpapi.Historian. The response is forwarded unverified, since the client

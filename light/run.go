@@ -18,6 +18,7 @@ import (
 	"weir/node/authn"
 	"weir/node/commands"
 	"weir/node/httpapi"
+	"weir/node/memory"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/subscribe"
@@ -123,13 +124,13 @@ func Run(ctx context.Context, o Options) error {
 		Trace:   l.newHTTPBackend(sessions).explainRow,
 	}
 	defer sessions.Queries.Wait()
-	return o.serve(ctx, cancel, backend, o.httpServer(l.newHTTPBackend(sessions)), tasks)
+	return o.serve(ctx, cancel, sessions, backend, o.httpServer(l.newHTTPBackend(sessions)), tasks)
 }
 
 // serve runs the servers and the tasks until ctx is done. It calls cancel if one of them fails.
 func (o *Options) serve(
-	ctx context.Context, cancel func(), backend commands.Backend, api *httpapi.Server,
-	tasks []func(context.Context) error,
+	ctx context.Context, cancel func(), sessions *session.Sessions, backend commands.Backend,
+	api *httpapi.Server, tasks []func(context.Context) error,
 ) error {
 	failures := make(chan error, len(tasks)+2)
 	var running sync.WaitGroup
@@ -148,6 +149,7 @@ func (o *Options) serve(
 		srv := pgwire.New(pgwire.Config{
 			Backend:   backend,
 			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
+			OpenAccount: func() pgwire.MemoryAccount { return sessions.Queries.Open() },
 		})
 		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })
 		context.AfterFunc(ctx, func() {
@@ -178,7 +180,7 @@ func (l *Light) Handler() http.Handler {
 func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 	return &session.Sessions{
 		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
-		Queries:  session.QueryRunner{Each: queryBytes, All: queriesBytes},
+		Queries:  session.QueryRunner{Pool: memory.Pool{Each: queryBytes, All: queriesBytes}},
 		Activity: session.Activity{Log: log, Slow: time.Second},
 	}
 }

@@ -241,8 +241,7 @@ func (b *backend) Query(ctx context.Context, text string, params ...*string) (*a
 	if err != nil {
 		return nil, err
 	}
-	defer r.Rows.Free()
-	return r.Text(), nil
+	return r.HeldText(ctx)
 }
 
 // QueryArrow implements httpapi.ArrowQuerier.

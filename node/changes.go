@@ -16,6 +16,9 @@ type feeds struct {
 
 // changes returns the node's changefeed source.
 func (n *assembly) changes() subscribe.Source {
-	n.feeds.once.Do(func() { n.feeds.source = changefeed.New(n.app, n.hub) })
+	n.feeds.once.Do(func() {
+		n.feeds.source = changefeed.New(n.app, n.hub)
+		n.feeds.source.Memory = &n.sessions.Queries.Pool
+	})
 	return n.feeds.source
 }

@@ -9,6 +9,7 @@ import (
 	"weir/node/authn"
 	"weir/node/evidence"
 	"weir/node/httpapi"
+	"weir/node/memory"
 	"weir/node/monitor"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -37,7 +38,9 @@ func (b *backend) Why(ctx context.Context, ask api.Query, o api.WhyOptions) (
 		return nil, apiError(err)
 	}
 	mayRead := func(p plan.Node) error { return authn.MayRead(ctx, q.State, p) }
-	l, err := b.trace(ctx, q, text, o, mayRead)
+	account := b.sessions.Queries.Start()
+	defer account.CloseAfter(ctx)
+	l, err := b.trace(ctx, q, text, o, mayRead, account)
 	return l, apiError(err)
 }
 
@@ -45,7 +48,9 @@ func (b *backend) Why(ctx context.Context, ask api.Query, o api.WhyOptions) (
 func (b *backend) explainRow(ctx context.Context, q *session.Query, text string) (
 	*api.Lineage, error,
 ) {
-	l, err := b.trace(ctx, q, text, api.WhyOptions{}, q.MayRead)
+	account := b.sessions.Queries.Start()
+	defer account.Close()
+	l, err := b.trace(ctx, q, text, api.WhyOptions{}, q.MayRead, account)
 	return l, notKept(err)
 }
 
@@ -54,7 +59,7 @@ func (s *state) committed() *state { return s }
 
 func (b *backend) trace(
 	ctx context.Context, q *session.Query, text string, o api.WhyOptions,
-	mayRead func(plan.Node) error,
+	mayRead func(plan.Node) error, account *memory.Account,
 ) (*api.Lineage, error) {
 	if q.Draws {
 		return nil, &pgwire.Error{
@@ -63,7 +68,7 @@ func (b *backend) trace(
 	}
 	at := q.State.(interface{ committed() *state }).committed()
 	return b.prover.Why(ctx, &evidence.Why{
-		WhyOptions: o, Snapshot: at.Snapshot, Select: q.Select, Text: text,
+		WhyOptions: o, Snapshot: at.Snapshot, Select: q.Select, Text: text, Memory: account,
 		MayRead: func(id uint32) error { return mayRead(&plan.Scan{Relation: id}) },
 		Query: func(p plan.Node) ([][]value.Datum, error) {
 			a, err := b.sessions.Queries.Answer(ctx, at, p)

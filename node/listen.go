@@ -87,6 +87,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
 		ParseText: answers.ParseText, Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
+		OpenAccount: func() pgwire.MemoryAccount { return n.sessions.Queries.Open() },
 	})
 	start("serve PostgreSQL clients", func() error { return srv.Serve(ln) })
 	context.AfterFunc(ctx, func() {
@@ -130,7 +131,8 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(), n.headerLog.Routes(),
 		(&ranges.Server{
-			App: n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
+			Memory: &n.sessions.Queries.Pool,
+			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
 			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },
 		}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())

@@ -27,6 +27,7 @@ import (
 	"weir/node/headerlog"
 	"weir/node/home"
 	"weir/node/httpapi"
+	"weir/node/memory"
 	"weir/node/relay"
 	"weir/node/replication"
 	"weir/node/session"
@@ -225,6 +226,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	from := &states{n.app, n.hub, n.key, n.store, n.relay}
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
+	n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
@@ -269,7 +271,9 @@ func sessions(o *Options, from session.Node, to session.Sender) *session.Session
 	q := o.queryLimits()
 	return &session.Sessions{
 		Node: from, Sender: to,
-		Queries:  session.QueryRunner{Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20},
+		Queries: session.QueryRunner{Pool: memory.Pool{
+			Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20,
+		}},
 		Activity: session.Activity{Log: o.Log, Slow: time.Duration(q.Slow)},
 	}
 }
@@ -381,7 +385,7 @@ func (n *assembly) backend() *backend {
 		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain, origin: n.gen.Origin,
 		sessions: n.sessions, prover: &evidence.Prover{
 			App: n.app, Heights: n.hub, Chain: n.chain, Domain: n.gen.Domain, Initial: n.gen.Initial,
-			Genesis: n.gen.File, Gateway: n.key,
+			Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool,
 		},
 		sub: n.sub, count: n.count, moniker: n.opts.Name, home: n.opts.Home, kv: n.kv,
 	}

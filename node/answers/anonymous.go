@@ -145,6 +145,12 @@ type heldRows struct{ rows *batch.Batch }
 func (h heldRows) Len() int { return h.rows.Len }
 func (h heldRows) Free()    {}
 
+func (h heldRows) Keep(int64) error          { return nil }
+func (h heldRows) FreeAfter(context.Context) {}
+
+func (h heldRows) Fit(_, hi int, _ int64) (int, int64)   { return hi, h.rows.Size() }
+func (h heldRows) Part(lo, hi int) (*batch.Batch, error) { return h.Batch(lo, hi), nil }
+
 func (h heldRows) Batch(lo, hi int) *batch.Batch {
 	order := make([]int32, hi-lo)
 	for i := range order {

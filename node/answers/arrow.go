@@ -33,9 +33,13 @@ func (r *Result) WriteArrow(out io.Writer, warning string) error {
 		api.ArrowHeight: strconv.FormatInt(r.Height, 10), api.ArrowRows: strconv.Itoa(r.Rows.Len()),
 		api.ArrowNotices: string(encoded),
 	})
-	w.Scan(r.records)
+	var unread error // why a pass over the records has ended early
+	records := func(yield func(*batch.Batch) bool) { unread = r.records(yield) }
+	if w.Scan(records); unread != nil {
+		return unread
+	}
 	begun := false
-	for b := range r.records {
+	for b := range records {
 		if begun && r.Check != nil { // rows may have been erased while a slow client was reading
 			err = Error(r.Check())
 		}
@@ -50,15 +54,21 @@ func (r *Result) WriteArrow(out io.Writer, warning string) error {
 		}
 		begun = true
 	}
+	if unread != nil {
+		return unread
+	}
 	return w.Close()
 }
 
 // records yields the rows in record batches, each of which is valid until the next.
-func (r *Result) records(yield func(*batch.Batch) bool) {
+func (r *Result) records(yield func(*batch.Batch) bool) error {
 	var record *batch.Batch
-	for lo, n := 0, r.Rows.Len(); lo < n; lo += gatherRows {
-		hi := min(lo+gatherRows, n)
-		if part := r.Rows.Batch(lo, hi); record == nil {
+	for done, n := 0, r.Rows.Len(); done < n; {
+		part, err := r.Rows.Part(done, min(done+gatherRows, n))
+		if err != nil {
+			return Error(err)
+		}
+		if done += part.Len; record == nil {
 			record = part
 		} else {
 			for i, v := range part.Cols {
@@ -66,15 +76,16 @@ func (r *Result) records(yield func(*batch.Batch) bool) {
 			}
 			record.Len += part.Len
 		}
-		if hi < n && record.Len < arrowipc.BatchRows && record.Size() < recordBytes {
+		if done < n && record.Len < arrowipc.BatchRows && record.Size() < recordBytes {
 			continue
 		}
 		if !yield(record) {
-			return
+			return nil
 		}
 		for _, v := range record.Cols {
 			v.Reset()
 		}
 		record.Len = 0
 	}
+	return nil
 }

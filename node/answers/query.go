@@ -3,6 +3,7 @@ package answers
 import (
 	"context"
 	"errors"
+	"math"
 	"net/http"
 
 	"weir/app/tx"
@@ -31,7 +32,12 @@ type Result struct {
 type Rows interface {
 	Len() int
 	Batch(lo, hi int) *batch.Batch // a copy of rows lo..hi-1
+	// These are as in session.HeldAnswer.
+	Fit(lo, hi int, most int64) (end int, bytes int64)
+	Part(lo, hi int) (*batch.Batch, error)
+	Keep(bytes int64) error
 	Free()
+	FreeAfter(ctx context.Context)
 }
 
 // Evaluate runs text, which must be a single query. The caller must free the result's rows. Use
@@ -72,6 +78,24 @@ func Evaluate(
 	return out, nil
 }
 
+// A value exists in a batch, as a string with a pointer to it, and in a growing JSON buffer.
+const textCopies, cellBytes = 4, 24
+
+func (r *Result) textRows() int { return min(r.Rows.Len(), httpapi.DefaultLimits().ResultRows+1) }
+
+// HeldText is Text within the memory limit of a query, for a response that is complete when ctx is
+// done. It frees the rows.
+func (r *Result) HeldText(ctx context.Context) (*api.Result, error) {
+	defer r.Rows.FreeAfter(ctx)
+	if n := r.textRows(); n > 0 {
+		_, bytes := r.Rows.Fit(0, n, math.MaxInt64)
+		if err := r.Rows.Keep(textCopies*bytes + cellBytes*int64(n*len(r.Fields))); err != nil {
+			return nil, Error(err)
+		}
+	}
+	return r.Text(), nil
+}
+
 // Text returns the result in text format. It stops one row beyond what the API sends as JSON.
 func (r *Result) Text() *api.Result {
 	out := &api.Result{
@@ -80,7 +104,7 @@ func (r *Result) Text() *api.Result {
 	for _, f := range r.Fields {
 		out.Columns = append(out.Columns, api.Column{Name: f.Name, Type: f.Type.String()})
 	}
-	rows := r.Rows.Batch(0, min(r.Rows.Len(), httpapi.DefaultLimits().ResultRows+1))
+	rows := r.Rows.Batch(0, r.textRows())
 	for i := range rows.Len {
 		line := make([]*string, len(rows.Cols))
 		for c, v := range rows.Cols {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 
 	"weir/app"
+	"weir/node/memory"
 	"weir/node/pgwire"
 	"weir/node/subscribe"
 	"weir/stream/batch"
@@ -24,6 +26,8 @@ type changefeed struct {
 	upTo   int64
 	ended  error
 	failed *failures // nil unless the relation is a view
+	// memory covers the last chunk, until the subscriber asks for the next. It is nil for a small one.
+	memory *memory.Account
 
 	reported int64 // last complete height reported to the subscriber
 	fresh    bool  // nothing has been returned yet
@@ -58,6 +62,7 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 		}
 	}()
 	defer app.Recover(&err)
+	f.release()
 	p, err := f.next(ctx)
 	if err == nil && f.failed != nil {
 		if err := f.failed.check(f.source.ledger(), p); err != nil {
@@ -114,11 +119,11 @@ func (f *changefeed) progress(height int64) *subscribe.Chunk {
 func (f *changefeed) chunk(p *rawChunk) (*subscribe.Chunk, error) {
 	out := &subscribe.Chunk{Height: p.height, Rows: &batch.Batch{}, Complete: p.complete}
 	if p.rows != nil && p.rows.Len > 0 {
-		made, err := f.source.step(f.query, p)
-		if err != nil {
+		var err error
+		if out.Rows, err = f.step(p); err != nil {
+			f.release()
 			return nil, queryError(p.height, err)
 		}
-		out.Rows = expandWeights(dropNoOps(made))
 	}
 	if out.Rows.Len == 0 && !(p.complete && (f.begun || f.fresh)) {
 		return nil, nil
@@ -151,21 +156,62 @@ func (f *changefeed) Close() {
 		f.ended = io.EOF
 	}
 	f.from = nil
+	f.release()
+}
+
+func (f *changefeed) release() {
+	f.memory.Close()
+	f.memory = nil
+}
+
+// smallChunk is the memory that a changefeed may use without an account, so that an ordinary
+// subscription does not end because queries have filled the pool.
+const smallChunk = 16 * ChunkBytes
+
+// reserve is the Watch of the query. It ignores the subscriber's context, since an interrupted step
+// would lose its chunk.
+func (f *changefeed) reserve(bytes int64) error {
+	if f.memory == nil && bytes > smallChunk {
+		f.memory = f.source.Memory.Start()
+	}
+	return f.memory.Set(context.Background(), bytes)
 }
 
 // step evaluates a query over a chunk. Concurrency is limited to the number of processors, because
 // an evaluation can use a lot of memory before it hits a limit.
-func (s *Source) step(query *engine.Linear, p *rawChunk) (*batch.Batch, error) {
+func (f *changefeed) step(p *rawChunk) (*batch.Batch, error) {
+	f.release()
+	s := f.source
 	s.steps <- struct{}{}
 	defer func() { <-s.steps }()
-	made, err := query.Step(p.def, p.rows, engine.Env{
-		Limits:  expr.StoredLimits,
+	made, err := f.query.Step(p.def, p.rows, engine.Env{
+		Limits: expr.StoredLimits, Watch: f.reserve,
 		MaxRows: MaxOutputRows, Wide: true, CallWork: s.app.Snapshot().Env().CallWork,
 	})
-	if err == nil && made.Size() > MaxOutputBytes {
-		err = engine.ErrTooManyRows
+	if err != nil {
+		return nil, err
 	}
-	return made, err
+	if made.Size() > MaxOutputBytes {
+		return nil, engine.ErrTooManyRows
+	}
+	made = dropNoOps(made)
+	// The subscriber encodes the rows once more.
+	if err := f.reserve(2 * expandedSize(made)); err != nil {
+		return nil, err
+	}
+	f.memory.Stop()
+	return expandWeights(made), nil
+}
+
+// expandedSize returns the size of the result of expandWeights.
+func expandedSize(b *batch.Batch) int64 {
+	size := b.Size()
+	for i, w := range b.Weights {
+		if copies := max(w, -w) - 1; copies > 0 {
+			size += min(copies, math.MaxInt32) * (8 + batch.GatheredBytes(b.Cols, []int32{int32(i)}))
+		}
+	}
+	return size
 }
 
 // queryError converts the failure of a changefeed's query into the error that SELECT would report

@@ -12,6 +12,7 @@ import (
 	"weir/app"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/node/memory"
 	"weir/node/pgwire"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
@@ -42,6 +43,9 @@ type Heights interface {
 
 // Source opens changefeeds on the ledger of an application.
 type Source struct {
+	// Memory, if set, accounts for the queries of changefeeds and for their undelivered chunks.
+	Memory *memory.Pool
+
 	app     *app.App
 	heights Heights
 	walks   walkPool

@@ -272,11 +272,14 @@ func (f *fetchStatement) writeRows(c *cursor, from, n int, out pgwire.RowWriter)
 		from--
 	}
 	for n > 0 {
-		some := min(n, fetchBatchRows)
-		if err := out.Batch(c.answer.Batch(from-1, from-1+some)); err != nil {
+		part, err := c.answer.Part(from-1, from-1+min(n, fetchBatchRows))
+		if err != nil {
 			return err
 		}
-		from, n = from+some, n-some
+		if err := out.Batch(part); err != nil {
+			return err
+		}
+		from, n = from+part.Len, n-part.Len
 	}
 	return nil
 }

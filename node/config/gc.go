@@ -73,7 +73,7 @@ const outsideRuntime = 192 << 20
 // FollowBudgets makes the garbage collector keep the process within its budgets plus a quarter
 // until stop is called, unless GOGC or GOMEMLIMIT is set. LimitMemory and TuneGC must have run.
 func FollowBudgets(b Budgets) (stop func()) {
-	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+	if !paced() {
 		return func() {}
 	}
 	b.most = Available() / 10 * 9
@@ -88,9 +88,27 @@ func FollowBudgets(b Budgets) (stop func()) {
 // limit returns Go's memory limit for a live heap of the given size. Live data beyond the budgets
 // raises it, since a collector that runs without pause would free nothing and stall consensus.
 func (b *Budgets) limit(live int64) int64 {
+	return min(max(b.granted(), live+live/4+2*minHeadroom), b.most)
+}
+
+func (b Budgets) granted() int64 {
 	n := b.Configured + b.Configured/4 - outsideRuntime
 	if b.State != nil {
 		n += 2 * b.State()
 	}
-	return min(max(n, live+live/4+2*minHeadroom), b.most)
+	return n
 }
+
+func paced() bool { return os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" }
+
+// Ceiling returns the memory of the Go runtime above which the node cancels queries. With GOGC or
+// GOMEMLIMIT, the budgets set none.
+func (b Budgets) Ceiling() int64 {
+	if !paced() {
+		return Unknown
+	}
+	return max(b.granted(), minCeiling)
+}
+
+// minCeiling leaves a node with tiny budgets the memory that it needs in any case.
+const minCeiling = baseBytes / 2

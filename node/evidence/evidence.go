@@ -178,6 +178,7 @@ func proveIndexes(e *verify.Evidence, snap *app.Snapshot, paths []access.Path) (
 func proveRanges(
 	e *verify.Evidence, snap *app.Snapshot, paths []access.Path,
 ) (out [][]byte, err error) {
+	budget := proofBudget{file: verify.MaxFile} // ranges may overlap, so each may be that large
 	for i := range paths {
 		p := &paths[i]
 		u := app.RowsUnitOf(snap.Catalog.ByID(p.Relation))
@@ -200,6 +201,9 @@ func proveRanges(
 			b, err = snap.ProveBlinded(snap.Catalog.ByID(p.Relation), lo, hi)
 		} else {
 			b, err = snap.Version.ProveRange(u, lo, hi)
+		}
+		if err == nil {
+			err = budget.take(len(b), 0)
 		}
 		if err != nil {
 			return nil, err

@@ -13,6 +13,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
+	"weir/node/memory"
 	"weir/stream/catalog"
 	"weir/stream/lineage"
 	"weir/stream/plan"
@@ -31,6 +32,8 @@ type Why struct {
 	Query func(plan.Node) ([][]value.Datum, error)
 	// MayRead returns an error unless the caller may read a relation.
 	MayRead func(relation uint32) error
+	// Memory, if set, is charged for the trace and its answer.
+	Memory *memory.Account
 }
 
 // Traced is a lineage, with the record of the rows that were read to find it.
@@ -43,7 +46,7 @@ type Traced struct {
 // Trace finds the lineage. Its errors are like those of Of.
 func (w *Why) Trace(ctx context.Context) (t *Traced, err error) {
 	t = &Traced{src: &stateSource{
-		ctx: ctx, snap: w.Snapshot, mayRead: w.MayRead, complete: w.Complete,
+		ctx: ctx, snap: w.Snapshot, mayRead: w.MayRead, complete: w.Complete, memory: w.Memory,
 		ranges: map[uint32][]lineage.Range{}, leaves: map[uint32]map[uint64]bool{},
 	}}
 	defer func() { err = t.clientError(err) }()

@@ -12,6 +12,7 @@ import (
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/ledger/eventlog"
+	"weir/node/memory"
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -28,6 +29,7 @@ type stateSource struct {
 	snap     *app.Snapshot
 	mayRead  func(relation uint32) error
 	complete bool // record everything that was searched, not only what was found
+	memory   *memory.Account
 
 	ranges map[uint32][]lineage.Range // by stored relation
 	leaves map[uint32]map[uint64]bool // by stream
@@ -49,6 +51,9 @@ func (s *stateSource) Relation(id uint32) (*catalog.Relation, error) {
 
 // Interrupted implements lineage.Source.
 func (s *stateSource) Interrupted() error { return context.Cause(s.ctx) }
+
+// Hold implements lineage.Accountant. It reserves as much again for the text of the answer.
+func (s *stateSource) Hold(bytes int64) error { return s.memory.Set(s.ctx, 2*bytes) }
 
 // Read implements lineage.Source. It searches the columns of the conditions in the column cache,
 // and decodes entire rows only where they match.

@@ -16,6 +16,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/consensus"
+	"weir/node/memory"
 	"weir/stream/sql"
 )
 
@@ -28,6 +29,8 @@ type Prover struct {
 	Initial int64    // the first height of the chain
 	Genesis []byte   // the contents of genesis.json
 	Gateway [32]byte // the node's public gateway key
+	// Memory, if set, accounts for a proof until the context of its request is done.
+	Memory *memory.Pool
 }
 
 // Heights waits for blocks.
@@ -52,10 +55,17 @@ func (p *Prover) prove(
 	ctx context.Context, snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof,
 	own OwnKeys,
 ) ([]byte, error) {
+	// The parts may reach the limit before a further one, which is as large, exceeds it.
+	account, err := p.Memory.Acquire(ctx, 3*verify.MaxFile)
+	if err != nil {
+		return nil, err
+	}
+	defer account.CloseAfter(ctx)
 	e, err := of(snap, st, text, l, own)
 	if err != nil {
 		return nil, err
 	}
+	account.Shrink(2 * int64(rowBytes(e))) // the parts, and the file
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
 	if l != nil {
 		g, err := comet.ParseGenesis(p.Genesis)
@@ -71,6 +81,17 @@ func (p *Prover) prove(
 		return nil, err
 	}
 	return verify.Build(e)
+}
+
+// rowBytes returns the size of the proofs of rows, which make up nearly all of a large file.
+func rowBytes(e *verify.Evidence) (n int) {
+	for _, r := range e.Ranges {
+		n += len(r)
+	}
+	for i := range e.Logs {
+		n += e.Logs[i].Size()
+	}
+	return n
 }
 
 // headerWait is how long a proof waits for the header that signs its state.

@@ -22,8 +22,13 @@ type Network struct {
 	HTTP    string             // address of the HTTP API
 	Gateway ed25519.PrivateKey // signs for sessions
 
-	StateMiB int // memory limit for operator state; 0 derives it from the machine
-	queries  config.Queries
+	Budgets
+}
+
+// Budgets are a node's limits on memory. A zero field means the default.
+type Budgets struct {
+	CacheMiB, StateMiB, ColumnsMiB int
+	Queries                        config.Queries
 }
 
 // Start runs a network until the test ends. Each function in found modifies its genesis state.
@@ -47,7 +52,7 @@ func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Netwo
 func StartWithQueries(t testing.TB, limits config.Queries) *Network {
 	t.Helper()
 	n := prepare(t)
-	n.queries = limits
+	n.Queries = limits
 	n.run(t)
 	return n
 }

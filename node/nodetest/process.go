@@ -1,6 +1,7 @@
 package nodetest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -24,6 +25,7 @@ const childVar = "WEIR_NODETEST_NODE"
 type Process struct {
 	*Network
 	cmd *exec.Cmd
+	pid int
 }
 
 // Child must be the first call in TestMain of packages that use Spawn, which runs the test binary
@@ -46,7 +48,14 @@ func Child() {
 // Spawn is like Start, but runs the node in a child process.
 func Spawn(t testing.TB, found ...func(*auth.Genesis)) *Process {
 	t.Helper()
+	return SpawnWithin(t, Budgets{}, found...)
+}
+
+// SpawnWithin is like Spawn, but with the given budgets.
+func SpawnWithin(t testing.TB, b Budgets, found ...func(*auth.Genesis)) *Process {
+	t.Helper()
 	p := &Process{Network: prepare(t, found...)}
+	p.Budgets = b
 	t.Cleanup(p.Kill)
 	p.Start(t)
 	return p
@@ -65,8 +74,12 @@ func (p *Process) Start(t testing.TB) {
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	p.pid = p.cmd.Process.Pid
 	p.await(t, nil)
 }
+
+// PID returns the id of the process that was started last.
+func (p *Process) PID() int { return p.pid }
 
 // Kill stops the node with SIGKILL.
 func (p *Process) Kill() {
@@ -79,11 +92,12 @@ func (p *Process) Kill() {
 
 // serve runs the node in this process.
 func (n *Network) serve(ctx context.Context) error {
-	ledger := config.DefaultLedger()
-	ledger.StateMiB = n.StateMiB
+	ledger, columns := config.DefaultLedger(), config.DefaultColumns()
+	ledger.CacheMiB, ledger.StateMiB = cmp.Or(n.CacheMiB, ledger.CacheMiB), n.StateMiB
+	columns.MemoryMiB = cmp.Or(n.ColumnsMiB, columns.MemoryMiB)
 	return node.Run(ctx, node.Options{
 		Home: n.Home, Name: "node0", Gateway: n.Gateway, PG: n.PG, HTTP: n.HTTP,
-		Ledger: ledger, Queries: n.queries,
+		Ledger: ledger, Queries: n.Queries, Columns: columns,
 	})
 }
 

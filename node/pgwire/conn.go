@@ -47,7 +47,10 @@ type conn struct {
 
 	replacedBytes int // see maxHeldBack
 
-	since   time.Time            // of the first message for a statement of the extended protocol
+	since          time.Time     // of the first message for a statement of the extended protocol
+	statementBytes int64         // of the named statements
+	memory         MemoryAccount // nil until they exceed FreeStatementBytes
+
 	timeout func() time.Duration // of statements; nil: none
 	// of the session, see Connection.SetVariableSource; nil: none change
 	variables func(name string) string
@@ -105,6 +108,7 @@ func (c *conn) run() {
 		c.in.SkipReadAhead()
 	}
 	c.closePortals()
+	c.deallocateAll()
 	if c.session != nil {
 		c.session.Close()
 		c.server.unregister(c)

@@ -75,7 +75,10 @@ func (n *Connection) Prepare(name, text string, p Prepared) error {
 	}
 	s := &statement{prepared: p, text: text, sql: true, made: time.Now()}
 	s.describe()
-	n.c.statements[name] = s
+	if err := n.c.reserveStatement(name, s); err != nil {
+		return err
+	}
+	n.c.putStatement(name, s)
 	return nil
 }
 
@@ -84,14 +87,14 @@ func (n *Connection) Deallocate(name string) error {
 	if _, err := n.Statement(name); err != nil {
 		return err
 	}
-	delete(n.c.statements, name)
+	n.c.putStatement(name, nil)
 	return nil
 }
 
 // DeallocateAll removes all prepared statements.
 func (n *Connection) DeallocateAll() {
 	if n != nil {
-		clear(n.c.statements)
+		n.c.deallocateAll()
 	}
 }
 

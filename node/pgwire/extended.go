@@ -20,6 +20,8 @@ type statement struct {
 	hints    []uint32
 	parsed   Statement
 
+	planBytes int64 // see Sized
+
 	text string
 	sql  bool // PREPARE has named it
 	made time.Time
@@ -121,6 +123,9 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 		s.describe()
 	}
 	if err := c.newStatement(m.Name); err != nil {
+		return err
+	}
+	if err := c.reserveStatement(m.Name, s); err != nil {
 		return err
 	}
 	c.setStatement(m.Name, s)

@@ -46,11 +46,7 @@ func (c *conn) setStatement(name string, s *statement) {
 			c.replacedBytes += statementBytes + len(name) + len(old.text)
 		}
 	}
-	if s == nil {
-		delete(c.statements, name)
-	} else {
-		c.statements[name] = s
-	}
+	c.putStatement(name, s)
 }
 
 // skipAfter undoes the Parse and Close messages that followed the first of some deferred calls.

@@ -27,6 +27,8 @@ type Config struct {
 	Version   string
 	Limits    Limits
 	Logger    *slog.Logger
+	// OpenAccount, if set, returns an account for the prepared statements of a session.
+	OpenAccount func() MemoryAccount
 }
 
 // Server accepts PostgreSQL clients on any number of listeners.

@@ -32,7 +32,7 @@ func (c *conn) cycle(serve func() error) error {
 }
 
 func (c *conn) simpleStatements(sql string) error {
-	delete(c.statements, "")
+	c.putStatement("", nil)
 	if err := value.CheckText(sql); err != nil {
 		return err
 	}

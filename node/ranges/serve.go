@@ -12,6 +12,7 @@ import (
 	"weir/client/api"
 	"weir/client/ranges"
 	"weir/node/httpapi"
+	"weir/node/memory"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -45,6 +46,9 @@ type Server struct {
 	OwnKey func(r *http.Request, at *app.Snapshot, def *catalog.Relation) (value.Datum, error)
 	// MayReadLanes returns an error if the caller may not read the records of transactions.
 	MayReadLanes func(r *http.Request) error
+
+	// Memory, if set, accounts for the answers.
+	Memory *memory.Pool
 
 	past pastQueue
 }
@@ -126,9 +130,18 @@ func (s *Server) ranges(r *http.Request) (b []byte, err error) {
 	if err != nil {
 		return nil, badRequest(err.Error())
 	}
+	account, err := s.Memory.Acquire(r.Context(), 2*ranges.MaxAnswer) // the parts, and their encoding
+	if err != nil {
+		return nil, &api.Error{
+			Status: http.StatusServiceUnavailable, SQLState: "53200", Message: err.Error(),
+		}
+	}
+	defer account.CloseAfter(r.Context())
 	a, err := s.answer(r, q)
 	if err != nil {
 		return nil, err
 	}
-	return a.Append(nil), nil
+	b = a.Append(nil)
+	account.Shrink(int64(cap(b)))
+	return b, nil
 }

@@ -74,7 +74,7 @@ func evaluatedLocally() *pgwire.Error {
 // rowSource provides the rows of a query result, in order.
 type rowSource interface {
 	Len() int
-	Batch(lo, hi int) *batch.Batch
+	Part(lo, hi int) (*batch.Batch, error) // see HeldAnswer
 }
 
 // Select loads the result of the statement's query.
@@ -83,11 +83,14 @@ func (l *bulkLoad) Select(ctx context.Context, s *selectLoad, a rowSource) error
 	for i, name := range l.target.columns {
 		at[i] = slices.Index(s.columns, name)
 	}
-	for lo := 0; lo < a.Len(); lo += minPartRows {
+	for lo := 0; lo < a.Len(); {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		b := a.Batch(lo, min(lo+minPartRows, a.Len()))
+		b, err := a.Part(lo, min(lo+minPartRows, a.Len()))
+		if err != nil {
+			return err
+		}
 		for r := range b.Len {
 			for i, c := range at {
 				vals[i] = b.Cols[c].Datum(r)
@@ -96,6 +99,7 @@ func (l *bulkLoad) Select(ctx context.Context, s *selectLoad, a rowSource) error
 				return withoutLine(err)
 			}
 		}
+		lo += b.Len
 	}
 	return withoutLine(l.finish())
 }

@@ -127,13 +127,18 @@ func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter
 	if err := to.begin(); err != nil {
 		return "", err
 	}
-	for lo := 0; lo < a.Len(); lo += resultBatchRows {
+	for lo := 0; lo < a.Len(); {
 		if ctx.Err() != nil {
 			return "", context.Cause(ctx)
 		}
-		if err := to.send(a.Batch(lo, min(lo+resultBatchRows, a.Len()))); err != nil {
+		part, err := a.Part(lo, min(lo+resultBatchRows, a.Len()))
+		if err != nil {
 			return "", err
 		}
+		if err := to.send(part); err != nil {
+			return "", err
+		}
+		lo += part.Len
 	}
 	return fmt.Sprintf("SELECT %d", to.rows), nil
 }

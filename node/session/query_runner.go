@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 
-	"weir/node/pgwire"
+	"weir/node/memory"
+	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -36,15 +36,15 @@ type Finder interface {
 // client has received the last. A query that is cancelled, times out or exceeds a limit stops soon
 // afterwards. The zero value has no limits.
 type QueryRunner struct {
-	Each, All int64 // limits in bytes for one query and for all together; 0 means none
-	held      atomic.Int64
-	running   sync.WaitGroup
+	memory.Pool
+	running sync.WaitGroup
 }
 
 // HeldAnswer is a query result that counts against the memory limits until Free is called.
 type HeldAnswer struct {
 	*engine.Answer
-	memory *queryMemory
+	memory *memory.Account
+	copies int64 // see Keep
 	// Check, if set, returns an error once the rows must no longer be delivered.
 	Check func() error
 }
@@ -52,66 +52,66 @@ type HeldAnswer struct {
 // Free releases the result's memory and its temporary file.
 func (h *HeldAnswer) Free() {
 	h.Close()
-	h.memory.set(0)
+	h.memory.Close()
+}
+
+// resultPartBytes is the size at which Part stops.
+const resultPartBytes = 4 << 20
+
+// Part returns a copy of at least one of the leading rows among lo..hi-1. A result may be larger
+// than memory, and a single row nearly as large as a query's limit, so a part that is not small is
+// reserved first, together with its encoding.
+func (h *HeldAnswer) Part(lo, hi int) (*batch.Batch, error) {
+	end, bytes := h.Fit(lo, hi, resultPartBytes)
+	if bytes > resultPartBytes {
+		if err := h.reserve(2 * bytes); err != nil {
+			return nil, err
+		}
+	}
+	return h.Batch(lo, end), nil
+}
+
+// Keep reserves memory for further copies of rows, which the caller keeps until the result is freed.
+func (h *HeldAnswer) Keep(bytes int64) error {
+	h.copies += bytes
+	return h.reserve(0)
+}
+
+// reserve counts memory that is needed for a moment, on top of the result and its copies.
+func (h *HeldAnswer) reserve(bytes int64) error {
+	return h.memory.Set(context.Background(), h.Size()+h.copies+bytes)
+}
+
+// FreeAfter is Free for a result whose copies are in use until ctx is done.
+func (h *HeldAnswer) FreeAfter(ctx context.Context) {
+	h.Close()
+	h.memory.CloseAfter(ctx)
 }
 
 // AllRows returns the entire result in row form, unless that would exceed the memory limits.
 func (h *HeldAnswer) AllRows() (*engine.Rows, error) {
-	if err := h.memory.watch(context.Background(), h.Size()+h.RowsBytes()); err != nil {
+	if err := h.Keep(h.RowsBytes()); err != nil {
 		return nil, err
 	}
 	return h.Rows(), nil
 }
 
-// queryMemory is the memory account of one query.
-type queryMemory struct {
-	runner *QueryRunner
-	held   int64
-}
-
-func (l *queryMemory) set(held int64) (all int64) {
-	all = l.runner.held.Add(held - l.held)
-	l.held = held
-	return all
-}
-
-// watch records the query's memory use. It returns an error if ctx is done or a limit is exceeded.
-func (l *queryMemory) watch(ctx context.Context, held int64) error {
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	all := l.set(held)
-	switch q := l.runner; {
-	case q.Each > 0 && held > q.Each:
-		return &pgwire.Error{
-			SQLState: "54000",
-			Message:  fmt.Sprintf("the query needs more than %d MiB of memory", q.Each>>20),
-			Hint:     "Ask for fewer rows or columns, or raise query_mib in the node's weir.toml.",
-		}
-	case q.All > 0 && all > q.All:
-		return &pgwire.Error{
-			SQLState: "53200",
-			Message: fmt.Sprintf("all running queries together need more than %d MiB of memory",
-				q.All>>20),
-			Hint: "Try again later, or raise queries_mib in the node's weir.toml.",
-		}
-	}
-	return nil
-}
-
 // hold finishes a query. From then on, the account covers only the result, or nothing after an
 // error.
-func (l *queryMemory) hold(ctx context.Context, a *engine.Answer, err error) (*HeldAnswer, error) {
+func hold(
+	ctx context.Context, account *memory.Account, a *engine.Answer, err error,
+) (*HeldAnswer, error) {
 	if err == nil {
-		if err = l.watch(ctx, a.Size()); err != nil {
+		if err = account.Set(ctx, a.Size()); err != nil {
 			a.Close()
 		}
 	}
 	if err != nil {
-		l.set(0)
+		account.Close()
 		return nil, err
 	}
-	return &HeldAnswer{Answer: a, memory: l}, nil
+	account.Stop()
+	return &HeldAnswer{Answer: a, memory: account}, nil
 }
 
 // Answer evaluates a plan. It returns as soon as ctx is done; the evaluation stops a little later,
@@ -145,7 +145,7 @@ func (q *QueryRunner) find(
 	if a == nil && err == nil {
 		return nil, nil
 	}
-	return (&queryMemory{runner: q}).hold(ctx, a, err)
+	return hold(ctx, q.Open(), a, err)
 }
 
 // Run calls query in a separate goroutine, under the memory limits.
@@ -173,11 +173,11 @@ func (q *QueryRunner) start(ctx context.Context,
 	done := make(chan queryOutcome, 1)
 	q.running.Go(func() {
 		growStack(0)
-		l := &queryMemory{runner: q}
+		account := q.Start()
 		a, err := recoverQuery(func() (*engine.Answer, error) {
-			return query(func(held int64) error { return l.watch(ctx, held) })
+			return query(func(held int64) error { return account.Set(ctx, held) })
 		})
-		held, err := l.hold(ctx, a, err)
+		held, err := hold(ctx, account, a, err)
 		done <- queryOutcome{held, err}
 	})
 	return done
@@ -213,7 +213,7 @@ func recoverQuery(f func() (*engine.Answer, error)) (a *engine.Answer, err error
 }
 
 // MemoryInUse returns the number of bytes that all queries hold.
-func (q *QueryRunner) MemoryInUse() int64 { return q.held.Load() }
+func (q *QueryRunner) MemoryInUse() int64 { return q.InUse() }
 
 // Wait returns when no query is running.
 func (q *QueryRunner) Wait() { q.running.Wait() }

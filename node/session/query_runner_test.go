@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/node/memory"
 	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -178,7 +179,7 @@ func TestFoundAnswers(t *testing.T) {
 		batch.FromRows(plan.Types(fields), [][]value.Datum{{value.NewText("row")}}, nil))
 	found := finder(func() *engine.Answer { return a })
 
-	q := &QueryRunner{Each: a.Size()}
+	q := &QueryRunner{Pool: memory.Pool{Each: a.Size()}}
 	held, err := q.Answer(t.Context(), found, nil)
 	if err != nil || held.Len() != 1 || q.MemoryInUse() != a.Size() {
 		t.Fatalf("%v, holding %d bytes", err, q.MemoryInUse())
