@@ -89,7 +89,7 @@ func TestLargestQueryIsCancelledNearTheLimit(t *testing.T) {
 	others := int64(0)
 	p := poolUnder(func() int64 { return others })
 	small, large := p.Start(), p.Start()
-	if err := errors.Join(large.Set(t.Context(), 400*mib), large.Set(t.Context(), 400*mib)); err != nil {
+	if err := large.Set(t.Context(), 400*mib); err != nil {
 		t.Fatal(err)
 	}
 	others = 600 * mib

@@ -71,7 +71,7 @@ func (h *HeldAnswer) Part(lo, hi int) (*batch.Batch, error) {
 	return h.Batch(lo, end), nil
 }
 
-// Keep reserves memory for further copies of rows, which the caller keeps until the result is freed.
+// Keep reserves memory for copies of rows that the caller keeps until the result is freed.
 func (h *HeldAnswer) Keep(bytes int64) error {
 	h.copies += bytes
 	return h.reserve(0)

@@ -63,7 +63,8 @@ func TestLimitOfMemory(t *testing.T) {
 	fields := []plan.Field{{Name: "t", Type: value.Of(value.Text)}}
 	var n plan.Node = &plan.Values{Fields: fields, Rows: [][]value.Datum{{value.NewText("x")}}}
 	for range 100 { // the rows of an operator are released when the next one has used them
-		n = &plan.Project{Input: n, Exprs: []expr.Expr{expr.Column{T: fields[0].Type}}, Names: []string{"t"}}
+		same := []expr.Expr{expr.Column{T: fields[0].Type}}
+		n = &plan.Project{Input: n, Exprs: same, Names: []string{"t"}}
 	}
 	const need = 2 * (rowBytes + datumBytes + 1)
 	for limit, refused := range map[int64]bool{need: false, need - 1: true} {

@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// partitions cuts consolidated rows by the values of columns, expands them to single rows, and sorts each
+// partitions cuts consolidated rows by the values of columns, expands them, and sorts each
 // partition: by the keys, then the whole visible row, then the row's encoding.
 func partitions(rows []Row, in plan.Node, by []int, keys []plan.SortKey) (out [][][]value.Datum) {
 	visible := plan.Visible(in.Schema())

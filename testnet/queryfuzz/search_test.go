@@ -191,7 +191,8 @@ func (s *search) probe(ctx context.Context) {
 	defer cancel()
 	for {
 		err := s.send(ctx, Request{Session, []string{
-			"INSERT INTO events VALUES (0, 0, '')", "SELECT length(repeat(s, 1500000)) FROM narrow WHERE k = 1",
+			"INSERT INTO events VALUES (0, 0, '')",
+			"SELECT length(repeat(s, 1500000)) FROM narrow WHERE k = 1",
 		}})
 		if err == nil {
 			break

@@ -22,7 +22,8 @@ func TestOneCollisionEndsHashing(t *testing.T) {
 	}
 	both := []int{0, 1}
 	j := NewOnce(JoinSpec{Left: keys.Types(), Right: keys.Types(), LeftKeys: both, RightKeys: both})
-	if out := j.Step(&operator.Context{}, []operator.Delta{{Rows: keys}, {Rows: keys}}); out.Len() != 2 {
+	out := j.Step(&operator.Context{}, []operator.Delta{{Rows: keys}, {Rows: keys}})
+	if out.Len() != 2 {
 		t.Errorf("the join gives\n%v", out)
 	}
 }

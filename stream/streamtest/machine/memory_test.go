@@ -43,7 +43,8 @@ func TestQueriesReserveBeforeTheyAllocate(t *testing.T) {
 		"medium results": "SELECT length(repeat(s, 2000) || repeat(s, 1999)) FROM " + short,
 		"a constant in a branch": "SELECT coalesce(nullif(s, s), repeat('x', 1000000)) = s FROM " +
 			short,
-		"a wide join": "SELECT t.s, u.g FROM " + long + " JOIN generate_series(1, 300) u(g) ON t.g <> u.g",
+		"a wide join": "SELECT t.s, u.g FROM " + long +
+			" JOIN generate_series(1, 300) u(g) ON t.g <> u.g",
 	} {
 		m := machine.New(engine.Limits{})
 		m.Features = sql.AllFeatures()
