@@ -16,7 +16,7 @@ import (
 // cachedPlan is a query as it was bound for one set of values.
 type cachedPlan struct {
 	cat     weak.Pointer[catalog.Catalog] // weak, so that an idle session does not pin an old catalog
-	options sql.Options                   // without Args and RowSecurity
+	options sql.Options                   // without Args, RowSecurity and Barrier
 	args    []value.Datum
 	query   sql.Select
 	terms   []expr.Expr // the conjuncts of its filter
@@ -54,7 +54,7 @@ func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 // find returns the plan that was bound with the same catalog and options, or nil.
 func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 	args := o.Args
-	o.Args, o.RowSecurity = nil, nil
+	o.Args, o.RowSecurity, o.Barrier = nil, nil, nil
 	for _, k := range s.plans {
 		differs := func(i int) bool { return args != nil && args[i] != k.args[i] }
 		if k.cat.Value() == cat && (k.args == nil) == (args == nil) && len(k.args) == len(args) &&
@@ -75,7 +75,7 @@ func (r *Raw) cachePlan(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 		return
 	}
 	k := &cachedPlan{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}
-	k.options.Args, k.options.Path = nil, slices.Clone(o.Path)
+	k.options.Args, k.options.Barrier, k.options.Path = nil, nil, slices.Clone(o.Path)
 	k.options.ParamTypes, k.options.RowSecurity = slices.Clone(o.ParamTypes), nil
 	if k.terms = termsOf(filter.Pred, nil); len(k.terms) != len(r.template.terms) {
 		return

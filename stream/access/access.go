@@ -163,9 +163,10 @@ const harmless = " eq ne lt le gt ge is_distinct is_not_distinct not is_null is_
 
 func isHarmless(c *expr.Call) bool { return strings.Contains(harmless, " "+function(c)+" ") }
 
-// skippable reports whether it makes no difference for which rows e is evaluated.
+// skippable reports whether it makes no difference for which rows e is evaluated. A range only
+// spares rows the evaluation, so a guarded call may narrow it too.
 func skippable(e expr.Expr, extended bool) bool {
-	return safe(e) || extended && !CanFail(e) && !expr.Draws(e)
+	return safe(e) || extended && !canFail(e, false) && !expr.Draws(e)
 }
 
 // safe reports whether evaluating e cannot raise a scalar error, under the basic rules.

@@ -150,7 +150,7 @@ func likePrefix(pattern string) (prefix, rest string) {
 func unwidened(e expr.Expr) expr.Expr {
 	c, ok := e.(*expr.Call)
 	if ok && function(c) == fn.CastName && len(c.Args) == 1 && isInteger(c.T.Kind) &&
-		widens(c.Args[0].Type(), c.T) {
+		Widens(c.Args[0].Type(), c.T) {
 		return c.Args[0]
 	}
 	return e

@@ -13,17 +13,30 @@ import (
 // CanFail reports whether evaluating e may raise a scalar error. It is more precise than
 // expr.CanFail, on which stored plans depend, because it also considers constant arguments and
 // casts to a wider type.
-func CanFail(e expr.Expr) bool {
+func CanFail(e expr.Expr) bool { return canFail(e, true) }
+
+// canFail is CanFail, which ignores expr.Call.Guarded unless guards is set.
+func canFail(e expr.Expr, guards bool) bool {
 	switch e := e.(type) {
 	case *expr.Call:
-		if !neverFails(e) && expr.CanFail(&expr.Call{Fn: e.Fn}) {
+		if guards && e.Guarded || !neverFails(e) && expr.CanFail(&expr.Call{Fn: e.Fn}) {
 			return true
 		}
 	case *expr.Row:
 		return true
 	}
-	return slices.ContainsFunc(expr.Children(e), CanFail)
+	return slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool { return canFail(c, guards) })
 }
+
+// MayBeTotal reports whether a call, apart from its arguments, may count as unable to fail, now or
+// once its constants have been folded.
+func MayBeTotal(c *expr.Call) bool {
+	return !expr.CanFail(&expr.Call{Fn: c.Fn}) || neverFails(c) ||
+		slices.Contains(totalForConstants, function(c))
+}
+
+// totalForConstants lists the functions that cannot fail if they have suitable constant arguments.
+var totalForConstants = []string{"like", "not_like", "ilike", "not_ilike", "substring", "extract"}
 
 // neverFails reports whether a call of a function that can fail has arguments for which it cannot.
 func neverFails(c *expr.Call) bool {
@@ -40,7 +53,7 @@ func neverFails(c *expr.Call) bool {
 		return ok && (field.S == "year" || field.S == "month" || field.S == "day") &&
 			(c.Args[1].Type().Kind == value.Date || c.Args[1].Type().Kind == value.Timestamp)
 	case fn.CastName:
-		return len(c.Args) == 1 && widens(c.Args[0].Type(), c.T)
+		return len(c.Args) == 1 && Widens(c.Args[0].Type(), c.T)
 	}
 	return false
 }
@@ -53,8 +66,8 @@ func constantArg(c *expr.Call, i int, kind value.Kind) (value.Datum, bool) {
 	return con.D, ok && con.D.Kind == kind
 }
 
-// widens reports whether from is an integer type and every value of it is also one of the type to.
-func widens(from, to value.Type) bool {
+// Widens reports whether from is an integer type and every value of it is also one of the type to.
+func Widens(from, to value.Type) bool {
 	order := []value.Kind{value.Int2, value.Int4, value.Int8, value.Numeric}
 	i := slices.Index(order, from.Kind)
 	return i >= 0 && i < slices.Index(order, to.Kind) && to == value.Of(to.Kind)

@@ -31,6 +31,9 @@ type Call struct {
 	Fn   fn.Func
 	Args []Expr
 	T    value.Type
+	// Guarded makes CanFail true, so that no planner evaluates the call for more rows than the query
+	// says (see package barrier). It is not in the canonical bytes.
+	Guarded bool
 }
 
 // And and Or follow SQL's three-valued logic. An error of one operand is an error of the whole

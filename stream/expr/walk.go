@@ -70,7 +70,7 @@ func Rewrite(e Expr, f func(Expr) Expr) Expr {
 func withChildren(e Expr, kids []Expr) Expr {
 	switch e := e.(type) {
 	case *Call:
-		return &Call{Fn: e.Fn, Args: kids, T: e.T}
+		return &Call{Fn: e.Fn, Args: kids, T: e.T, Guarded: e.Guarded}
 	case *And:
 		return &And{Args: kids}
 	case *Or:
@@ -201,7 +201,7 @@ func CanFail(e Expr) bool {
 		switch e := e.(type) {
 		case *Call:
 			f, _ := library.Find(e.Fn)
-			fails = fails || f == nil || !f.Total
+			fails = fails || f == nil || !f.Total || e.Guarded
 		case *Row: // may grow too large
 			fails = true
 		}

@@ -30,6 +30,9 @@ type Features = statement.Features
 // RowSecurity tells the binder to whom policies apply.
 type RowSecurity = statement.RowSecurity
 
+// Barrier describes the security barrier of a statement.
+type Barrier = statement.Barrier
+
 // ByCommandAndSelect marks an UPDATE or DELETE to which the policies for SELECT apply too.
 const ByCommandAndSelect = statement.ByCommandAndSelect
 
@@ -253,6 +256,9 @@ func Skipping(text string) (lo, hi int, ok bool) { return parse.Skipping(text) }
 func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error) {
 	defer guard(&err)
 	opts = metered(opts)
+	if opts.Barrier != nil {
+		return bindWithBarrier(raw, cat, opts)
+	}
 	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
 }
 

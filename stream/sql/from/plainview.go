@@ -1,6 +1,7 @@
 package from
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -79,7 +80,11 @@ func (b *Binder) expandView(
 	}
 	view := plan.PlainView{ID: r.ID, Owner: r.Owner, Policies: policies}
 	b.Pay(4 * len(through))
-	return b.resolveScans(n, append(slices.Clip(through), view), at)
+	invoked, err := b.restrictedInFunctions(r, at)
+	if err != nil {
+		return nil, err
+	}
+	return b.resolveScans(n, append(slices.Clip(through), view), invoked, at)
 }
 
 // instantiate prepares the stored plan of a plain view for one use. It fills in the current labels
@@ -122,8 +127,10 @@ func setsSequence(e expr.Expr) bool {
 }
 
 // resolveScans rebinds the scans in the plan of a plain view to the current definitions, and
-// expands those of other plain views.
-func (b *Binder) resolveScans(n plan.Node, through []plan.PlainView, at int) (plan.Node, error) {
+// expands those of other plain views. The reader's policies apply to the relations in invoked.
+func (b *Binder) resolveScans(
+	n plan.Node, through []plan.PlainView, invoked []uint32, at int,
+) (plan.Node, error) {
 	n, err := b.withCurrentBounds(n, at)
 	if err != nil {
 		return nil, err
@@ -136,7 +143,7 @@ func (b *Binder) resolveScans(n plan.Node, through []plan.PlainView, at int) (pl
 		kids := slices.Clone(n.Children())
 		for i, c := range kids {
 			var err error
-			if kids[i], err = b.resolveScans(c, through, at); err != nil {
+			if kids[i], err = b.resolveScans(c, through, invoked, at); err != nil {
 				return nil, err
 			}
 		}
@@ -149,10 +156,19 @@ func (b *Binder) resolveScans(n plan.Node, through []plan.PlainView, at int) (pl
 	if r == nil { // a proof contains only the definitions that its query needs
 		return nil, b.Errorf(at, scope.StateNoTable, "relation %d does not exist", s.Relation)
 	}
+	asReader := slices.Contains(invoked, cmp.Or(r.Of, r.ID))
 	if r.Kind != catalog.PlainView {
-		return scope.RebindScan(s, r, through), nil
+		if s = scope.RebindScan(s, r, through); asReader {
+			return b.WithReaderPolicies(s)
+		}
+		return s, nil
 	}
 	in, err := b.expandView(r, through, at)
+	if err == nil && asReader {
+		var cond expr.Expr
+		cond, _, err = b.SelectPolicy(r, nil)
+		in = &plan.Filter{Input: in, Pred: cond}
+	}
 	if err != nil {
 		return nil, err
 	}

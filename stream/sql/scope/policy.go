@@ -120,6 +120,24 @@ func (b *Binder) restrictScan(s *plan.Scan) (plan.Node, error) {
 	return f, nil
 }
 
+// WithReaderPolicies filters a scan in a plain view by the policies for the reader, who then needs
+// SELECT too. Those for the view's owner are applied later, as for any scan.
+func (b *Binder) WithReaderPolicies(s *plan.Scan) (plan.Node, error) {
+	direct := *s
+	direct.Through = nil
+	n, err := b.restrictScan(&direct)
+	if err != nil {
+		return nil, err
+	}
+	plan.Walk(n, func(n plan.Node) {
+		if own, ok := n.(*plan.Scan); ok {
+			own.Merged = []plan.Reading{{Relation: s.Relation, Policies: own.Policies}}
+			own.Through, own.Policies = s.Through, ""
+		}
+	})
+	return n, nil
+}
+
 // FollowsSession reports whether an expression that was bound with InDefault depends on the
 // settings of the session that evaluates it.
 func FollowsSession(e expr.Expr) bool {

@@ -29,6 +29,9 @@ type Options struct {
 	// RowSecurity selects the policies to apply. If it is nil, none are, and the privilege check
 	// refuses the statement to a role that they restrict.
 	RowSecurity RowSecurity
+	// Barrier keeps the statement's expressions away from hidden rows. It must be nil in a block,
+	// because no protocol version has it.
+	Barrier *Barrier
 	// LateRows makes a stream that the statement creates include its late rows in query results.
 	LateRows bool
 	// PlanCodec is the plan codec version for the definitions that the statement creates. Zero means

@@ -9,6 +9,21 @@ type RowSecurity interface {
 	Restricting(relation uint32, role string) *catalog.Relation
 }
 
+// Barrier describes the security barrier of a statement; see package barrier.
+type Barrier struct {
+	// Hides reports whether the reader may not read all rows of a relation that a plain view reads.
+	Hides func(relation uint32) bool
+	// Frozen is set if validators will run the statement, so that its plan must be the one that they
+	// make. If that plan is unsafe, the statement is refused.
+	Frozen bool
+}
+
+// The hints of statements that validators would let see hidden rows.
+const (
+	HintBarrier      = "Write the condition as (condition)::int = 1, which sees only visible rows."
+	HintViewFunction = "Call the view's table function directly."
+)
+
 // Restriction says which policies the Source of an UPDATE or DELETE applies to its target.
 type Restriction uint8
 

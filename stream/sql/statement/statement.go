@@ -63,6 +63,9 @@ type Info struct {
 	Role bool
 	// Restricted names a relation whose policies the statement applies, or is empty.
 	Restricted string
+	// Unguarded is set if the plan lacks a barrier only because of the reader's present privileges.
+	// It then requires them, and should not be kept for a later execution.
+	Unguarded bool
 	// Bases are the relations that the statement names but reads through others, as a table through
 	// its history; ascending.
 	Bases []uint32
