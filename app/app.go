@@ -95,6 +95,8 @@ type App struct {
 	erasures replicated.ErasureLog
 	planned  planningCache // what admission knows of waiting transactions
 
+	screened screenCache // the results of screen
+
 	// rehearsed is the transaction that passed its dry run last: Offer and CheckTx both ask.
 	rehearsed atomic.Pointer[[32]byte]
 
@@ -122,6 +124,7 @@ type App struct {
 type pasts struct {
 	mu   sync.Mutex
 	kept []*replicated.Snapshot
+	last map[uint32]int64 // the last heights of dropped relations; see lastHeight
 }
 
 var _ abci.Application = (*App)(nil)
@@ -226,6 +229,7 @@ func (a *App) publish(s *replicated.Snapshot) {
 	s.UseCache(a.columns)
 	s.UseExecutor(a.cfg.Executor)
 	s.Observe(&a.erasures)
+	s.UseLastState(a.lastState)
 	a.erasures.Commit(s)
 	a.published.Store(s)
 }

@@ -134,6 +134,9 @@ func (a *App) checkAdmission(s *Snapshot, t *tx.Tx) error {
 	if _, err := a.admit(s, t); err != nil {
 		return err
 	}
+	if err := a.screened.screen(s, t, true).err; err != nil {
+		return err
+	}
 	return a.admitByDryRun(s, t)
 }
 

@@ -8,6 +8,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/stream/catalog"
 )
 
 // pastsKept is how many snapshots of past heights are kept for the next question.
@@ -51,8 +52,59 @@ func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
 	s.UseExecutor(a.cfg.Executor)
 	s.UseCache(a.columns)
 	s.Observe(&a.erasures)
+	s.UseLastState(a.lastState)
 	a.pasts.add(s)
 	return s, nil
+}
+
+// lastState implements replicated.LastState.
+func (a *App) lastState(relation uint32, from int64) (*replicated.Snapshot, error) {
+	height, err := a.lastHeight(relation, from)
+	if err != nil {
+		return nil, err
+	}
+	return a.SnapshotAt(height)
+}
+
+// lastHeightsKept is the number of results of lastHeight that are remembered.
+const lastHeightsKept = 1024
+
+// lastHeight finds the last height at which a dropped relation existed, by binary search. Ids are
+// never reused, and the state keeps nothing of a dropped relation.
+func (a *App) lastHeight(relation uint32, from int64) (_ int64, err error) {
+	defer replicated.Recover(&err)
+	a.pasts.mu.Lock()
+	height, known := a.pasts.last[relation]
+	a.pasts.mu.Unlock()
+	if known {
+		return height, nil
+	}
+	oldest, err := a.ledger().Oldest()
+	if err != nil {
+		return 0, err
+	}
+	// If it was dropped before the oldest height, the result is a height that SnapshotAt refuses.
+	height = max(from, int64(oldest)-1)
+	for gone := a.Snapshot().Height(); gone-height > 1; {
+		middle := (height + gone) / 2
+		v, err := a.version(middle)
+		if err != nil {
+			return 0, err
+		}
+		leaves := replicated.NewOverlay(v.Reader(CatalogUnit()))
+		if leaves.Get(units.CatalogKey(relation, catalog.LeafDefinition)) != nil {
+			height = middle
+		} else {
+			gone = middle
+		}
+	}
+	a.pasts.mu.Lock()
+	defer a.pasts.mu.Unlock()
+	if len(a.pasts.last)%lastHeightsKept == 0 {
+		a.pasts.last = map[uint32]int64{}
+	}
+	a.pasts.last[relation] = height
+	return height, nil
 }
 
 func (a *App) version(height int64) (*ledger.Version, error) {

@@ -25,6 +25,7 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 	b.LimitRows(a.pressure.rows)
 	s := a.Snapshot()
 	left := int64(cost.MaxWork) + 1 // for planning that the protocol version does not count
+	screens := &proposalScreen{cache: &a.screened, left: cost.MaxWork}
 	admitted := func(raw []byte) (*tx.Tx, error) {
 		t, err := open(raw)
 		if err != nil {
@@ -36,6 +37,9 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		}
 		if left -= planning; err == nil && left <= 0 && hasStatement(t) {
 			err = tx.Rejectf(tx.CodeBlockWork, "the block has no work left to plan statements")
+		}
+		if err == nil {
+			err = screens.admit(s, t)
 		}
 		return t, err
 	}

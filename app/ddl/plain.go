@@ -38,7 +38,7 @@ func (d *Runner) replaceAll(views []*sql.CreateView, hint string) *tx.Reject {
 		if rej := d.replace(view); rej != nil {
 			rej.Detail = "The statement would rebuild materialized view " +
 				d.s.Catalog().Describe(view.Relation) + "."
-			if rej.Hint == HintCreate {
+			if rej.Hint == HintReplace {
 				rej.Hint = hint
 			}
 			return rej

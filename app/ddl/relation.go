@@ -2,7 +2,9 @@ package ddl
 
 import (
 	"slices"
+	"strconv"
 
+	"weir/app/dml"
 	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
@@ -198,6 +200,7 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		if notice != nil {
 			d.Notices = append(d.Notices, *notice)
 		}
+		d.warnOfIdleGrant(s, def)
 		revoked := d.s.Members().RevokedWriters(s, def)
 		d.addStep(func(b Block) {
 			b.Granted(def.ID, s.Role, opened)
@@ -207,6 +210,20 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		})
 	}
 	return nil
+}
+
+// warnOfIdleGrant warns of privileges on a stream that allow nothing. GRANT ALL gets no warning.
+func (d *Runner) warnOfIdleGrant(s *sql.Grant, def *catalog.Relation) {
+	has := func(p sql.Privilege) bool { return slices.Contains(s.Privileges, p) }
+	all := has(sql.PrivSelect) && has(sql.PrivInsert) && has(sql.PrivUpdate) && has(sql.PrivDelete)
+	idle := has(sql.PrivUpdate) || has(sql.PrivDelete)
+	if def.Kind == catalog.Stream && !s.Revoke && idle && !all {
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "01007",
+			Message:  "UPDATE and DELETE privileges have no effect on stream " + strconv.Quote(def.Name),
+			Hint:     dml.HintRetract,
+		})
+	}
 }
 
 // checkRevokedRoles rejects a REVOKE from a role that does not exist. Version 2 only warns.

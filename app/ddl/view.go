@@ -17,9 +17,16 @@ import (
 
 // Hints on how to backfill a view from the rows that its inputs still retain.
 const (
-	HintCreate = "CREATE MATERIALIZED VIEW ... FROM RETAINED AS fills it from the rows that are kept."
-	HintResume = "RESUME ... FROM RETAINED fills it from the rows that are kept."
+	HintCreate  = "CREATE MATERIALIZED VIEW ... FROM RETAINED AS fills it from the rows that are kept."
+	HintResume  = "RESUME ... FROM RETAINED fills it from the rows that are kept."
+	HintReplace = "CREATE OR REPLACE MATERIALIZED VIEW ... FROM RETAINED AS fills it from the rows " +
+		"that are kept. What it has computed from the expired rows is then lost."
 )
+
+// HintForeignView is the hint for a replacement that would rebuild another owner's view without its
+// expired rows.
+const HintForeignView = "That view has another owner, and would lose what it has computed from " +
+	"the expired rows. Create your new query under another name."
 
 // createView defines a materialized view.
 func (d *Runner) createView(s *sql.CreateView) *tx.Reject {
@@ -55,10 +62,8 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 	if rej := d.s.PayRestart(rebuilt...); rej != nil {
 		return rej
 	}
-	for _, def := range rebuilt {
-		if rej := d.checkRetained(def, s.Retained, HintCreate); rej != nil {
-			return rej
-		}
+	if rej := d.checkRebuilt(rebuilt, s.Retained); rej != nil {
+		return rej
 	}
 	d.noteNamed(s.Relation, s.Plan)
 	d.Created, d.Regranted = append(d.Created, s.Relation.ID), append(d.Regranted, s.Relation.ID)
@@ -69,6 +74,26 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 	d.s.Define().Replace(s.Relation)
 	d.s.Defined(s.Relation)
 	d.addStep(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
+	return nil
+}
+
+// checkRebuilt refuses a replacement after which one of the rebuilt views would lack expired rows.
+// FROM RETAINED accepts that for the signer's own views. Blocks also take it as the consent of
+// other owners, so only nodes refuse it for theirs.
+func (d *Runner) checkRebuilt(rebuilt []*catalog.Relation, fromRetained bool) *tx.Reject {
+	if !fromRetained || d.s.InSession() { // first, so that no hint recommends FROM RETAINED in vain
+		for _, def := range rebuilt {
+			rej := d.checkRetained(def, false, HintForeignView)
+			if rej != nil && !d.s.Member.Network && d.s.MayOwn(def) != nil {
+				return rej
+			}
+		}
+	}
+	for _, def := range rebuilt {
+		if rej := d.checkRetained(def, fromRetained, HintReplace); rej != nil {
+			return rej
+		}
+	}
 	return nil
 }
 

@@ -97,6 +97,18 @@ func decodeLoad(id uint64, leaf []byte) *Load {
 	return l
 }
 
+// CursorTables returns the tables of which the entry of a load in the meta unit may contain a key.
+func CursorTables(key, leaf []byte) []uint32 {
+	l := decodeLoad(units.LoadOf(key), leaf)
+	if l.Job == nil || len(l.Job.cursor) == 0 {
+		return nil
+	}
+	if l.Def.ID == 0 { // the job creates its target
+		return l.Job.inputs
+	}
+	return append(l.Job.inputs, l.Def.ID)
+}
+
 // lookupLoad returns the load with the given id, or nil.
 func lookupLoad(s *writeset.State, id uint64) *Load {
 	leaf := s.System(units.KindMeta).Get(units.LoadKey(id))

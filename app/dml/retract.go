@@ -8,12 +8,16 @@ import (
 	"weir/stream/value"
 )
 
+// HintRetract is the hint for a role that expects the privilege DELETE to apply to a stream.
+const HintRetract = "Only the owner of a stream with corrections can retract its rows."
+
 // retract executes DELETE on a stream with corrections. Only the stream's owner may do so.
 func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible bool) (
 	*Change, *tx.Reject,
 ) {
 	s := r.s
 	if rej := s.MayOwn(stream.Def); rej != nil {
+		rej.Hint = HintRetract
 		return nil, rej
 	}
 	found, rej := s.AnswerAll(st.Source)

@@ -13,8 +13,12 @@ import (
 // exempt from its policies.
 func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
 	def := r.Catalog.ByID(relation)
-	if def == nil && r.Past != nil {
-		return r.Past.Restricting(relation, role)
+	if r.dropped(relation) {
+		last, err := r.Last(relation)
+		if err != nil {
+			return nil // Check reports it
+		}
+		return last.Restricting(relation, role)
 	}
 	if def == nil || def.ActivePolicies() == "" {
 		return nil

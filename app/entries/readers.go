@@ -16,9 +16,12 @@ import (
 type Readers struct {
 	Catalog *catalog.Catalog
 	Grants  auth.Reader
-	// Past is the older state whose rows are being read, or nil. It supplies the privileges of
-	// relations that have since been dropped, and the former inputs of replaced views.
+	// Past is the older state whose rows are being read, or nil. It supplies the former inputs of
+	// replaced views.
 	Past *Readers
+	// Last returns the last state that had a relation of Past which has since been dropped. That state
+	// supplies its privileges and policies. Last must be set if Past is.
+	Last func(relation uint32) (*Readers, error)
 	// OpenErrors lets every reader of a view read its error relation, as protocol version 2 does.
 	OpenErrors bool
 	// ImpliedLate is set from protocol version 3 on, where views read <stream>_late in addition to
@@ -134,8 +137,12 @@ func (r *Readers) needs(read plan.Reading) (
 	id, role := read.Relation, read.By
 	def := r.Catalog.ByID(id)
 	switch {
-	case def == nil && r.Past != nil:
-		return r.Past.needs(read)
+	case r.dropped(id):
+		last, err := r.Last(id)
+		if err != nil {
+			return nil, nil, err
+		}
+		return last.needs(read)
 	case def == nil:
 		return nil, nil, nil // the query reports that it does not exist
 	case def.Kind == catalog.Errors && !r.OpenErrors:
@@ -162,6 +169,11 @@ func (r *Readers) needs(read plan.Reading) (
 		return nil, nil, err
 	}
 	return nil, allRowsOf(r.currentAndPast(id, (*Readers).named), role), nil
+}
+
+// dropped reports whether a relation of Past no longer exists.
+func (r *Readers) dropped(id uint32) bool {
+	return r.Past != nil && r.Catalog.ByID(id) == nil && r.Past.Catalog.ByID(id) != nil
 }
 
 // allRowsOf returns readings that apply no policies.

@@ -47,7 +47,8 @@
 // # Dry runs
 //
 // [DryRun] uses the same machinery during mempool admission, to refuse transactions that older
-// protocol versions would execute too slowly or incorrectly.
+// protocol versions would execute too slowly or incorrectly. [Screen] does so for transactions that
+// could bypass a right.
 //
 // This package must never change replicated state. A Txn belongs to one session, and is not safe
 // for concurrent use.

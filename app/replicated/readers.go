@@ -10,16 +10,12 @@ import (
 // MayRead returns an error unless role may read all relations that p reads in s. The empty role is
 // anonymous and can read only public relations. Privileges are taken from newest, so that a revoked
 // privilege does not give access to past states. For a relation that has been dropped, they are
-// taken from s.
+// taken from the last state that had it.
 func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
 	if !newest.rules.ReadRights {
 		return nil
 	}
-	r := newest.readers()
-	if s != newest {
-		r.Past = s.readers()
-	}
-	return r.Check(role, plan.Readings(p))
+	return s.readersIn(newest).Check(role, plan.Readings(p))
 }
 
 // Revoked reports whether the privileges and policies of s allow a reading, and those of newest
@@ -28,17 +24,38 @@ func (s *Snapshot) Revoked(newest *Snapshot, role string, read plan.Reading) boo
 	if s == newest || s.Catalog.ByID(read.Relation) == nil {
 		return false
 	}
-	r, list := newest.readers(), []plan.Reading{read}
-	r.Past = s.readers()
-	return r.Check(role, list) != nil && s.readers().Check(role, list) == nil
+	list := []plan.Reading{read}
+	return s.readersIn(newest).Check(role, list) != nil && s.readers().Check(role, list) == nil
 }
 
 // Restricting is entries.Readers.Restricting for the same states as in MayRead.
 func (s *Snapshot) Restricting(newest *Snapshot, relation uint32, role string) *catalog.Relation {
-	if newest.Catalog.ByID(relation) == nil {
-		newest = s
+	return s.readersIn(newest).Restricting(relation, role)
+}
+
+// LastState returns the last state that had a relation. It exists at the height from, and has been
+// dropped since.
+type LastState func(relation uint32, from int64) (*Snapshot, error)
+
+// UseLastState gives the snapshot access to the privileges of relations that are dropped later. It
+// must be called before the snapshot is shared.
+func (s *Snapshot) UseLastState(f LastState) { s.lastState = f }
+
+// readersIn returns the checker that applies the privileges of newest to the rows of s.
+func (s *Snapshot) readersIn(newest *Snapshot) *entries.Readers {
+	r := newest.readers()
+	if s == newest {
+		return r
 	}
-	return newest.readers().Restricting(relation, role)
+	r.Past = s.readers()
+	r.Last = func(relation uint32) (*entries.Readers, error) {
+		last, err := s.lastState(relation, s.Height())
+		if err != nil {
+			return nil, err
+		}
+		return s.readersIn(last), nil
+	}
+	return r
 }
 
 func (s *Snapshot) readers() *entries.Readers {

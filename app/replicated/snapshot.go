@@ -35,6 +35,8 @@ type Snapshot struct {
 	later    *ErasureLog                 // erasures of later blocks; may be nil
 	executor engine.VectorizedExecutor   // may be nil
 	readOnly readOnlyState
+
+	lastState LastState // set in the snapshots that the application publishes
 }
 
 // shared holds the data that successive snapshots share until a definition or a status changes.

@@ -155,7 +155,7 @@ func (s *State) Members() *members.State {
 		},
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
 			o := s.Binding(s.Network())
-			o.RowSecurity = nil // the network reads all rows
+			o.RowSecurity, o.Barrier = nil, nil // the network reads all rows
 			return s.bindCharged(text, s.X.Catalog, o)
 		},
 		Query: func(p plan.Node) ([][]value.Datum, *tx.Reject) {

@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/stream/barrier"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -130,7 +131,10 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	if rej := s.Planning(func(m *cost.Meter) {
 		if expanded := s.expandNewViews(m, p); expanded != p {
 			m.PayCompile(expanded)
-			p = expanded
+			if p = expanded; s.session && s.Budget == nil {
+				// The node's optimizer is next, and a stored plan does not say what its plain views hide.
+				p = barrier.Guard(p, func(*plan.Scan) bool { return true }, barrier.Leaky)
+			}
 		}
 	}); rej != nil {
 		return nil, rej

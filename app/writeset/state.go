@@ -293,5 +293,10 @@ func (s *State) Binding(role string) sql.Options {
 	if s.X.Rules.Policies {
 		o.RowSecurity = s
 	}
+	if s.session && s.X.Rules.ReadRights {
+		o.Barrier = &sql.Barrier{Frozen: true, Hides: func(id uint32) bool {
+			return s.Readers(s.Catalog()).Check(role, []plan.Reading{{Relation: id}}) != nil
+		}}
+	}
 	return o
 }
