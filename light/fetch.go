@@ -337,6 +337,9 @@ func (w *rangeFetch) acceptRows(p *ranges.Part, root proof.Hash) error {
 	for _, e := range entries {
 		w.got.bytes += entrySize(e)
 	}
+	if !bytes.Equal(p.End, to) {
+		w.skipCursor()
+	}
 	return w.updateDone()
 }
 

@@ -1,6 +1,7 @@
 package light
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 
@@ -53,6 +54,18 @@ func entireUnit(u proof.Unit, about string) *rangeFetch {
 	return &rangeFetch{
 		id:    rangeID{unit: u, lo: string(allKeys.lo), hi: string(allKeys.hi)},
 		about: about,
+	}
+}
+
+// skipCursor continues an incomplete range of the catalog after the backfill cursor of an index, if
+// it ends at one. A node withholds that entry unless the caller may read the table. Only its
+// presence matters here, and a node that invents one merely keeps the index from being used.
+func (w *rangeFetch) skipCursor() {
+	key := w.got.end
+	if w.id.unit == units.System(units.KindCatalog) && len(key) == len(units.CatalogKey(0, 0)) &&
+		key[0] == units.Tag && catalog.LeafKind(key[len(key)-1]) == catalog.LeafIndexFill {
+		w.got.rows = append(w.got.rows, proof.Entry{Key: key, Value: catalog.AppendIndexFill(nil, nil)})
+		w.got.end = append(bytes.Clone(key), 0)
 	}
 }
 

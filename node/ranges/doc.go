@@ -5,7 +5,7 @@
 //	POST /v1/ranges              ranges of units and streams, proven at one height
 //	POST /v1/link                the next rows for a linked network; see app/link
 //
-// It deals only in keys and offsets, and never sees a statement. It checks the caller's read
-// privileges with package authn for every relation that a request touches. It reads committed state
-// and changes nothing.
+// It deals only in keys and offsets, and never sees a statement. It denies by default: unitRules
+// and keyRules list who may read each kind of unit and key, and package authn decides who may read
+// a relation. It reads committed state and changes nothing.
 package ranges

@@ -2,6 +2,7 @@ package ranges
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"net/http"
@@ -14,65 +15,109 @@ import (
 	"weir/stream/catalog"
 )
 
-// mayRead checks the caller's privileges on every relation whose rows or watermarks are requested.
-// The catalog and the roles are readable by any client that can connect.
-func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalog) error {
-	var wanted []uint32
-	for i := range q.Trees {
-		u := q.Trees[i].Unit
-		switch u.Kind() {
-		case units.KindCatalog, units.KindAuth, units.KindMeta, units.KindRetention,
-			units.KindLog, units.KindBlobs:
-		case units.KindLinks:
-			if u != units.System(units.KindLinks) {
-				return badRequest("the positions of links cannot be requested")
-			}
-		case units.KindLanes:
-			if err := s.MayReadLanes(r); err != nil {
-				return err
-			}
-		case units.KindBlinded:
-			if err := s.mayReadBlinded(r, q, &q.Trees[i]); err != nil {
-				return err
-			}
-		case units.KindProducers:
-			id, ok := streamOf(&q.Trees[i])
-			if !ok {
-				return badRequest("watermarks must be requested for one stream at a time")
-			}
-			wanted = append(wanted, id)
-		case units.KindRows, units.KindIndex, units.KindConstraint:
-			def := relationOf(cat, u)
-			if def == nil {
-				def = s.formerTable(cat, u, q.Height)
-			}
-			if def == nil { // dropped since that height
-				return &api.Error{
-					Status: http.StatusNotFound, SQLState: "42P01",
-					Message: "these rows are gone: the relation was dropped or recreated",
-				}
-			}
-			if err := s.App.Snapshot().KeyErasedAfter(def, q.Height); err != nil {
-				return &api.Error{Status: http.StatusNotFound, SQLState: "55000", Message: err.Error()}
-			}
-			wanted = append(wanted, def.ID)
-		default:
-			return badRequest(fmt.Sprintf("units of kind %d cannot be requested", u.Kind()))
+// unitRule checks that the caller may request a range of a unit.
+type unitRule func(c *check, t *ranges.Tree) error
+
+// unitRules says who may read each kind of unit. Nobody may read a kind that is not listed.
+var unitRules = map[byte]unitRule{
+	units.KindMeta:       (*check).public, // see keyRules
+	units.KindAuth:       (*check).public,
+	units.KindLanes:      (*check).lanes,
+	units.KindCatalog:    (*check).public, // see keyRules
+	units.KindProducers:  (*check).watermarks,
+	units.KindRetention:  (*check).public,
+	units.KindLinks:      (*check).public, // not the units of relations, which have their keys
+	units.KindBlobs:      (*check).public,
+	units.KindTraining:   (*check).private,
+	units.KindSecrets:    (*check).private,
+	units.KindRows:       (*check).rows,
+	units.KindIndex:      (*check).rows,
+	units.KindConstraint: (*check).rows,
+	units.KindBlinded:    (*check).blinded,
+	units.KindLog:        (*check).root,
+	units.KindOperator:   (*check).private,
+}
+
+// check is the check of one request's privileges.
+type check struct {
+	*Server
+	r   *http.Request
+	q   *ranges.Request
+	cat *catalog.Catalog // the newest
+}
+
+// mayRead checks the caller's privileges on every unit and stream of a request.
+func (c *check) mayRead() error {
+	for i := range c.q.Trees {
+		t := &c.q.Trees[i]
+		rule := unitRules[t.Unit.Kind()]
+		if rule == nil {
+			rule = (*check).private
+		}
+		if err := rule(c, t); err != nil {
+			return err
 		}
 	}
-	for i := range q.Logs {
-		wanted = append(wanted, q.Logs[i].Stream)
-	}
-	for _, id := range wanted {
-		if err := s.MayRead(r, q.Height, id); err != nil {
+	for i := range c.q.Logs {
+		if err := c.MayRead(c.r, c.q.Height, c.q.Logs[i].Stream); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// formerTable returns the table whose rows a unit held at a height, before TRUNCATE or a load moved
-// it to new storage. It returns nil if that table no longer exists.
+// private is the rule for units that only validators read.
+func (c *check) private(t *ranges.Tree) error {
+	return badRequest(fmt.Sprintf("the unit %x cannot be requested", t.Unit[:]))
+}
+
+// public is the rule for the system units that any client may read.
+func (c *check) public(t *ranges.Tree) error {
+	if t.Unit != units.System(t.Unit.Kind()) {
+		return c.private(t)
+	}
+	return nil
+}
+
+// root is the rule for a log among the trees, of which the prover serves only the root.
+func (c *check) root(*ranges.Tree) error { return nil }
+
+func (c *check) lanes(t *ranges.Tree) error { return cmp.Or(c.public(t), c.MayReadLanes(c.r)) }
+
+func (c *check) blinded(t *ranges.Tree) error { return c.mayReadBlinded(c.r, c.q, t) }
+
+// watermarks is the rule for the producers unit. Watermarks are values of a relation's rows.
+func (c *check) watermarks(t *ranges.Tree) error {
+	id, ok := streamOf(t)
+	if !ok {
+		return badRequest("watermarks must be requested for one stream at a time")
+	}
+	return cmp.Or(c.public(t), c.MayRead(c.r, c.q.Height, id))
+}
+
+// rows is the rule for the units that a relation's definition names. They need SELECT on all rows.
+func (c *check) rows(t *ranges.Tree) error {
+	def := relationOf(c.cat, t.Unit)
+	if def == nil {
+		def = c.formerTable(c.cat, t.Unit, c.q.Height)
+	}
+	if def == nil { // dropped since that height
+		return &api.Error{
+			Status: http.StatusNotFound, SQLState: "42P01",
+			Message: "these rows are gone: the relation was dropped or recreated",
+		}
+	}
+	if def.Kind == catalog.Successor { // its readers are not known until it replaces its view
+		return c.private(t)
+	}
+	if err := c.App.Snapshot().KeyErasedAfter(def, c.q.Height); err != nil {
+		return &api.Error{Status: http.StatusNotFound, SQLState: "55000", Message: err.Error()}
+	}
+	return c.MayRead(c.r, c.q.Height, def.ID)
+}
+
+// formerTable returns the table that had a unit at a height, before TRUNCATE or a load moved it to
+// new storage. It returns nil if that table no longer exists.
 func (s *Server) formerTable(cat *catalog.Catalog, u proof.Unit, height int64) *catalog.Relation {
 	then, err := s.App.SnapshotAt(height)
 	if err != nil {
@@ -96,21 +141,33 @@ func streamOf(t *ranges.Tree) (id uint32, ok bool) {
 		bytes.Compare(t.Hi, units.RelationPrefix(id+1)) <= 0
 }
 
-// relationOf returns the relation whose rows or index a unit holds, or nil.
+// relationOf returns the relation whose definition names a unit, or nil. Other units with its
+// storage id, such as the change logs of a load that it has adopted, hold rows of other tables.
 func relationOf(cat *catalog.Catalog, u proof.Unit) *catalog.Relation {
-	all := cat.All()
-	i := slices.IndexFunc(all, func(def *catalog.Relation) bool {
-		if u.Kind() != units.KindIndex {
-			return def.Stored() && def.StorageID() == u.ID()
+	if u.Kind() == units.KindIndex {
+		if x := cat.IndexByID(uint32(u.ID())); x != nil && units.Index(x.ID) == u {
+			return cat.ByID(x.Of)
 		}
-		return slices.ContainsFunc(cat.Indexes(def.ID), func(x *catalog.Index) bool {
-			return units.Index(x.ID) == u
-		})
-	})
-	if i < 0 {
 		return nil
 	}
-	return all[i]
+	for _, def := range cat.All() {
+		if def.Stored() && def.StorageID() == u.ID() && slices.Contains(unitsOf(def), u) {
+			return def
+		}
+	}
+	return nil
+}
+
+// unitsOf returns the units of a stored relation that have its storage id.
+func unitsOf(def *catalog.Relation) []proof.Unit {
+	out := []proof.Unit{units.RowsOf(def), units.Blinded(def)}
+	for i := range def.Uniques {
+		out = append(out, units.Constraint(def, def.Uniques[i].ID))
+	}
+	for i := range def.References {
+		out = append(out, units.Constraint(def, def.References[i].ID))
+	}
+	return out
 }
 
 // asksForDropped reports whether a request refers to a stream that no longer exists. The privileges

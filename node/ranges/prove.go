@@ -29,6 +29,7 @@ type prover struct {
 	now     *app.Snapshot // the newest state, which records later erasures
 	left    int           // remaining byte budget of the response
 	hasRows bool          // the response already contains rows
+	check   *check
 
 	at func(height int64) (*app.Snapshot, error)
 	// For a client that reads consecutive heights:
@@ -61,12 +62,14 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 	if err != nil {
 		return nil, err
 	}
-	if err := s.mayRead(r, q, now.Catalog); err != nil {
+	c := &check{Server: s, r: r, q: q, cat: now.Catalog}
+	if err := c.mayRead(); err != nil {
 		return nil, err
 	}
 	end := time.Now().Add(FurtherTime)
 	p := &prover{
 		led: led, v: v, now: now, left: ranges.MaxPiece, sequential: q.Further > 0, at: s.App.SnapshotAt,
+		check: c,
 	}
 	a, err := p.height(q)
 	if err == nil && p.sequential && !asksForDropped(q, now.Catalog) {
@@ -149,7 +152,12 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	case !p.v.Keeps(q.Unit):
 		return &ranges.Part{Kind: ranges.Gone}, nil
 	}
-	if b := p.difference(q); b != nil {
+	if hidden := p.check.firstHidden(p.v, q); hidden != nil {
+		if q.Backward || bytes.Equal(hidden, q.Lo) {
+			return nil, errHiddenKey
+		}
+		q = &ranges.Tree{Unit: q.Unit, Lo: q.Lo, Hi: hidden, Most: q.Most}
+	} else if b := p.difference(q); b != nil {
 		return &ranges.Part{Kind: ranges.Changes, Proof: b}, nil
 	}
 	lo, hi, end := p.fit(q.Unit, q)
@@ -202,7 +210,8 @@ func (p *prover) difference(q *ranges.Tree) []byte {
 	if err != nil || !old.Keeps(q.Unit) {
 		return nil
 	}
-	if t := old.Tree(q.Unit); t == nil || t.Root() != q.Known.Root {
+	if t := old.Tree(q.Unit); t == nil || t.Root() != q.Known.Root ||
+		p.check.firstHidden(old, q) != nil {
 		return nil
 	}
 	b, err := p.v.ProveDifference(old, q.Unit, q.Lo, q.Hi)
