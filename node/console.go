@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"weir/client/api"
@@ -35,10 +36,14 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			if err != nil {
 				return err
 			}
+			denied := func(id uint32) bool { return n.mayRead(r, s.Height(), id) != nil }
 			for i := range list.Relations {
 				one := &list.Relations[i]
-				if len(one.Watermarks) > 0 && n.mayRead(r, s.Height(), one.ID) != nil {
+				if len(one.Watermarks) > 0 && denied(one.ID) {
 					one.Watermarks = nil // watermarks reveal values of the rows
+				}
+				if one.Late > 0 && slices.ContainsFunc(s.Catalog.ByID(one.ID).Inputs, denied) {
+					one.Late = 0 // as in weir_views
 				}
 			}
 			return sendList(w, r, list)

@@ -42,6 +42,8 @@ type Source struct {
 	Text      string                  // that asks, in lower case; "": any
 	// LastValue returns the last value of a sequence, if it has been used. nil: unknown
 	LastValue func(*catalog.Relation) (last int64, called bool)
+	// ReadsAll reports whether the role may read all rows of the relations. nil: it may
+	ReadsAll func(relations []uint32) bool
 	// EnumArrays is set if the network can restore an array of an enum that is named with its schema.
 	EnumArrays bool
 	Transactions

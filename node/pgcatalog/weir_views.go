@@ -43,9 +43,9 @@ func Relation() *catalog.Relation {
 			{Name: "debt", Type: number, NotNull: true},
 			{Name: "step_rows", Type: number, NotNull: true},
 			{Name: "step_debt", Type: number, NotNull: true},
-			{Name: "state_entries", Type: number, NotNull: true},
+			{Name: "state_entries", Type: number},
 			{Name: "state_limit", Type: number, NotNull: true},
-			{Name: "late", Type: number, NotNull: true},
+			{Name: "late", Type: number},
 			{Name: "next", Type: text},
 			{Name: "waiting_for", Type: text},
 			{Name: "schema", Type: text, NotNull: true},
@@ -56,7 +56,7 @@ func Relation() *catalog.Relation {
 
 // viewRows returns the rows of weir_views, ordered by name and schema. streams is nil if the
 // watermarks are not known.
-func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
+func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 	waits := Waits{Catalog: s.Catalog(), Streams: streams}
 	all := slices.Clone(s.Catalog().All())
 	slices.SortFunc(all, func(a, b *catalog.Relation) int {
@@ -83,11 +83,15 @@ func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 		if def.StateEntries > 0 {
 			limit = min(limit, def.StateEntries)
 		}
+		kept, excluded := value.NewInt8(int64(entries)), value.NewInt8(int64(late))
+		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
+			kept, excluded = value.NullDatum, value.NullDatum
+		}
 		out = append(out, []value.Datum{
 			value.NewText(def.Name), value.NewText(def.Owner), value.NewText(StateName(st.State)),
 			reason, value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt)),
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
-			value.NewInt8(int64(entries)), value.NewInt8(int64(limit)), value.NewInt8(int64(late)),
+			kept, value.NewInt8(int64(limit)), excluded,
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
 			value.NewInt8(definedUnder(def)),
 		})

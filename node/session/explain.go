@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,6 +96,12 @@ func (s *session) explainGraph(
 		if state.MayRead(s.role, &plan.Scan{Relation: st.View}) != nil {
 			d.Marks = nil // watermarks reveal values of the rows
 		}
+		if !readsAll(state, s.role, v.Def.Inputs) {
+			d.Nodes = slices.Clone(d.Nodes)
+			for i, n := range d.Nodes { // the size of a state counts rows that the view may hide
+				d.Nodes[i] = engine.DrawnNode{Operator: n.Operator, Relation: n.Relation, In: n.In}
+			}
+		}
 		return runningViewGraph(state.Catalog(), v.Def, &d, v.Status), nil
 	}
 	if st.Plan == nil || st.Text != "" {
@@ -124,6 +131,12 @@ func (s *session) analyze(
 	from, err := asInspector(state)
 	if err == nil {
 		err = state.MayRead(s.role, st.Plan)
+	}
+	if err == nil && !readsAll(state, s.role, plan.Inputs(st.Plan)) {
+		err = &pgwire.Error{
+			SQLState: "42501", Message: "EXPLAIN ANALYZE would count rows that a view hides",
+			Hint: "It needs SELECT on all relations that the view reads. EXPLAIN does not.",
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -2,8 +2,11 @@ package session
 
 import (
 	"fmt"
+	"slices"
 
+	"weir/node/authn"
 	"weir/node/pgwire"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -28,6 +31,24 @@ func (s *session) checkRowSecurity(stmt sql.Statement) error {
 		SQLState: "42501",
 		Message:  fmt.Sprintf("query would be affected by row-level security policy for table %q", name),
 	}
+}
+
+// readsAll reports whether a role may read all rows of the relations.
+func readsAll(state State, role string, relations []uint32) bool {
+	return !slices.ContainsFunc(relations, func(id uint32) bool {
+		return state.MayRead(role, &plan.Scan{Relation: id}) != nil
+	})
+}
+
+// barrier returns the security barrier for the plans that this node runs on a state. Those of
+// validators are checked by app/writeset.
+func (s *session) barrier(state State) *sql.Barrier {
+	return &sql.Barrier{Hides: func(id uint32) bool {
+		if s.request != nil {
+			return authn.MayRead(s.request, state, &plan.Scan{Relation: id}) != nil
+		}
+		return !readsAll(state, s.role, []uint32{id})
+	}}
 }
 
 // checkPastRead applies the newest privileges and policies to a query that is about to run in a

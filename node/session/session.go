@@ -10,6 +10,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/node/authn"
 	_ "weir/node/collation" // for sql.Options.Collations
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -98,6 +99,8 @@ type session struct {
 	lastValues []tx.Numbers    // the last value taken from each sequence, most recent last
 	plans      plancache.Cache // the plan cache
 
+	request context.Context // set if the caller has a token that is limited to some relations
+
 	client    *pgwire.Connection // nil without a connection
 	activity  *activityEntry     // its row of pg_stat_activity
 	resources *Resources         // nil without a connection
@@ -111,11 +114,12 @@ type session struct {
 	optimistic   bool        // the transaction's statements run locally at once
 	statementSet bool        // the transaction is a statement set of Flink
 
-	inserted     []insertedRow // the rows inserted in modeBuffered; see session.expected
-	outerVars    Vars          // the values of settings before SET LOCAL changed them
-	rollbackVars Vars          // the settings to restore on rollback; nil if none changed
-	setvals      int           // the transaction's statements that have called setval
-	txnID        uint64        // the transaction's ID, or 0 if none has been assigned
+	inserted     []insertedRow  // the rows inserted in modeBuffered; see session.expected
+	outerVars    Vars           // the values of settings before SET LOCAL changed them
+	rollbackVars Vars           // the settings to restore on rollback; nil if none changed
+	noticed      []pgwire.Error // the notices of the transaction's local runs; see newNotices
+	setvals      int            // the transaction's statements that have called setval
+	txnID        uint64         // the transaction's ID, or 0 if none has been assigned
 }
 
 var _ pgwire.Session = (*session)(nil)
@@ -160,6 +164,9 @@ func (s *session) bind(ctx context.Context, raw *plancache.Raw, o sql.Options) (
 	state, err := s.stateFor(ctx, raw)
 	if err != nil {
 		return nil, err
+	}
+	if authn.CallerOf(ctx).Relations != nil {
+		s.request = ctx
 	}
 	return s.bindOver(state, raw, o, pgcatalog.Transactions{})
 }
@@ -220,6 +227,7 @@ func (s *session) bindOver(
 	o.StrictStatements = true // refuse what validators of earlier protocol versions would get wrong
 	o.Settings = s.vars.Formats()
 	o.RowSecurity, _ = state.(sql.RowSecurity)
+	o.Barrier = s.barrier(state)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings}
 	if o.Schemas {
 		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
@@ -282,6 +290,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		EnumArrays: state.TxLimits().Rules.EnumOrder,
+		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.role, relations) },
 	}
 	if s.role != "" { // not for an Anonymous session
 		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)

@@ -165,7 +165,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	if !failed && err == nil {
 		keepTemporaries, err = s.txn.PrepareTemporaries(ctx)
 	}
-	undo, setvals := s.rollbackVars, s.setvals
+	undo, setvals, noticed := s.rollbackVars, s.setvals, s.noticed
 	defer func() {
 		if err != nil || failed {
 			s.undoSettings(undo)
@@ -188,7 +188,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 		return "", err
 	}
 	keepTemporaries()
-	return "COMMIT", sendNotices(done.Notices, out)
+	return "COMMIT", sendNotices(newNotices(done.Notices, noticed), out)
 }
 
 func (s *session) rollback(out pgwire.RowWriter) (string, error) {
@@ -210,7 +210,7 @@ func (s *session) resetTxn() {
 	s.txn.Reset()
 	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
 	s.readsPast, s.sealedRead = false, nil
-	s.statementSet, s.setvals = false, 0
+	s.statementSet, s.setvals, s.noticed = false, 0, nil
 	s.releaseTxnID()
 	s.resetModes()
 }

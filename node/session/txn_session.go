@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"slices"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
@@ -73,7 +74,19 @@ func (s *session) runInTxn(
 	if err := s.txn.Buffer.Add(one, isDDL(stmt)); err != nil {
 		return 0, err // the caller aborts the transaction
 	}
+	if isDDL(stmt) { // validators do not repeat the warnings of other statements
+		for _, n := range done.Notices {
+			s.noticed = append(s.noticed, *n)
+		}
+	}
 	return done.Count, deliver(done.Notices, done.Returned, out)
+}
+
+// newNotices returns the notices of a commit that the client has not had from a local run.
+func newNotices(all []*pgwire.Error, had []pgwire.Error) []*pgwire.Error {
+	return slices.DeleteFunc(all, func(n *pgwire.Error) bool {
+		return slices.ContainsFunc(had, func(h pgwire.Error) bool { return h.Message == n.Message })
+	})
 }
 
 // commitWrite returns the write that commits the open transaction.
