@@ -1,8 +1,10 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -38,6 +40,9 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	if err == nil {
 		err = sh.tokens.authorize(c, home)
 	}
+	if err == nil && sh.readsAsOwner && !sh.tokens.used {
+		err = errors.Join(authorizeOwner(c, filepath.Join(home, "dev")), authorizeOwner(c, home))
+	}
 	if err != nil || !strings.HasPrefix(strings.Join(nodes, " "), "https://") &&
 		!strings.Contains(strings.Join(nodes, " "), " https://") {
 		return c, err
@@ -49,8 +54,24 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	return c, authn.ConfigureClient(c, home, file)
 }
 
-// findRole sets the defaults of --role and --key to the organisation that owns the home.
+// authorizeOwner makes a client read as the organisation that owns a home, at that home's own node.
+func authorizeOwner(c *client.Client, home string) error {
+	conf, err := config.Load(home)
+	owner := setup.DefaultRole(home)
+	if err != nil || owner == "" {
+		return nil //nolint:nilerr // it is not the home of a node
+	}
+	token, err := authn.OperatorToken(home, owner)
+	if err != nil {
+		return nil //nolint:nilerr // without the node's keys, the client is anonymous
+	}
+	return c.Authorize(token, conf.URL())
+}
+
+// findRole sets the defaults of --role and --key to the organisation that owns the home. Commands
+// that only read have no such flags, and read as that organisation.
 func (sh *shell) findRole(cmd *cobra.Command) error {
+	sh.readsAsOwner = slices.Contains([]string{"prove", "why", "subscribe", "export"}, cmd.Name())
 	if cmd.Flags().Lookup("role") == nil || cmd.Flags().Lookup("key") == nil {
 		return nil
 	}

@@ -2,12 +2,17 @@ package main
 
 import (
 	"bytes"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"weir/node/authn"
+	"weir/node/config"
 )
 
 // TestTokens checks that each node receives only the token that is meant for it.
@@ -53,6 +58,49 @@ func TestTokens(t *testing.T) {
 		run(t.Context(), args, strings.NewReader(""), &out, &out, assembly{})
 		if shown != c.shown || !strings.Contains(out.String(), c.refuse) {
 			t.Errorf("%q: shown %q, want %q: %s", c.flags, shown, c.shown, out.String())
+		}
+	}
+}
+
+// TestProveReadsAsTheOwnerOfTheHome checks who a node takes weir prove for, without a token.
+func TestProveReadsAsTheOwnerOfTheHome(t *testing.T) {
+	weir := func(args ...string) string {
+		var out bytes.Buffer
+		run(t.Context(), args, strings.NewReader(""), &out, &out, assembly{})
+		return out.String()
+	}
+	own, other := t.TempDir(), t.TempDir()
+	weir("init", "--home", own)
+	weir("init", "--home", other)
+	node, err := authn.Open(own, &config.Access{TrustLocal: true}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var role string
+	serve := func() string {
+		srv := httptest.NewServer(node.Handler(http.HandlerFunc(
+			func(w http.ResponseWriter, r *http.Request) {
+				role = authn.Role(r.Context())
+				w.WriteHeader(http.StatusBadRequest)
+			})))
+		t.Cleanup(srv.Close)
+		return srv.URL
+	}
+	address, elsewhere := serve(), serve()
+	for _, home := range []string{own, other} {
+		file := filepath.Join(home, "config", "weir.toml")
+		text, _ := os.ReadFile(file)
+		text = regexp.MustCompile(`(?m)^http = .*`).ReplaceAll(text,
+			[]byte(`http = "`+strings.TrimPrefix(address, "http://")+`"`))
+		if err := os.WriteFile(file, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range [][3]string{{own, address, "weir"}, {own, elsewhere, ""}, {other, address, ""}} {
+		role = "no request"
+		out := weir("prove", "--home", c[0], "--node", c[1], "TABLE t", "-o", filepath.Join(own, "p"))
+		if role != c[2] {
+			t.Errorf("%q: the role is %q: %s", c, role, out)
 		}
 	}
 }

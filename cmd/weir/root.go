@@ -37,6 +37,8 @@ type shell struct {
 	tokens   tokens // --token
 	parts    assembly
 	keys     *keys.Cache
+
+	readsAsOwner bool // see findRole
 }
 
 // run executes one command line and returns its exit status.

@@ -7,6 +7,13 @@ import (
 	"strings"
 )
 
+// The token that a command derives from a node's home begins with OperatorPrefix. It travels in
+// OperatorHeader, so that a node of an earlier release ignores it instead of refusing the request.
+const (
+	OperatorPrefix = "weir_operator."
+	OperatorHeader = "Weir-Operator"
+)
+
 // Tokens maps node URLs to API tokens. The entry for "" applies to nodes without their own.
 type Tokens map[string]string
 
@@ -45,6 +52,10 @@ func (t Tokens) Authorize(r *http.Request, node string) error {
 	if r.URL.Scheme != "https" && host != "localhost" && (ip == nil || !ip.IsLoopback()) {
 		return errors.New("a token is sent to other machines only over https://")
 	}
-	r.Header.Set("Authorization", "Bearer "+token)
+	if strings.HasPrefix(token, OperatorPrefix) {
+		r.Header.Set(OperatorHeader, token)
+	} else {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
 	return nil
 }

@@ -39,6 +39,7 @@ type Authenticator struct {
 	access    *config.Access
 	secret    []byte                          // for the mock verifiers of unknown roles
 	operator  func() *scram.StoredCredentials // nil if the home has no operator password
+	homeProof func() (string, error)          // returns OperatorPassword
 	passwords *file[password]
 	clients   *file[Client]
 	tokens    *file[Token]
@@ -60,6 +61,7 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 		access: access, secret: secretOf(home),
 		throttle: newThrottle(), exchanges: make(chan struct{}, concurrentExchanges),
 		operator:  sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
+		homeProof: sync.OnceValues(func() (string, error) { return OperatorPassword(home) }),
 		passwords: lineFile(home, PasswordsFile, parsePassword, log),
 		clients:   lineFile(home, ClientsFile, parseClient, log),
 		tokens:    lineFile(home, TokensFile, parseToken, log),

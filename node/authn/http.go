@@ -98,11 +98,14 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 		return c, apiErr
 	}
 	roles, err := d.rolesOf(r.TLS)
+	operator := d.operatorRole(r)
 	switch {
 	case err != nil:
 		return Caller{method: methodCertificate, subject: keyID(r.TLS)}, unauthorized(err.Error(), "")
 	case len(roles) > 0:
 		return Caller{Role: roles[0], method: methodCertificate, subject: keyID(r.TLS)}, nil
+	case operator != "":
+		return Caller{Role: operator, method: methodOperator}, nil
 	case d.trusts(remote(r)):
 		return Caller{Trusted: true}, nil
 	case d.isMember(r):

@@ -4,10 +4,15 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/xdg-go/scram"
+
+	"weir/internal/tlspin"
 )
 
 // OperatorPassword returns the password with which weir sql opens a session, as any role, on the
@@ -23,6 +28,37 @@ func OperatorPassword(home string) (string, error) {
 		mac.Write(key)
 	}
 	return hex.EncodeToString(mac.Sum(nil)), nil
+}
+
+// OperatorToken returns the token with which commands read as a role over the HTTP API of a home's
+// own node. It allows less than OperatorPassword, from which it is derived.
+func OperatorToken(home, role string) (string, error) {
+	password, err := OperatorPassword(home)
+	if err != nil {
+		return "", err
+	}
+	return operatorToken(password, role), nil
+}
+
+func operatorToken(password, role string) string {
+	mac := hmac.New(sha256.New, []byte(password))
+	mac.Write([]byte("weir operator token\x00" + role))
+	return fmt.Sprintf("%s%x.%x", tlspin.OperatorPrefix, role, mac.Sum(nil))
+}
+
+// operatorRole returns the role of a request's operator token, or "" if it has no valid one.
+func (d *Authenticator) operatorRole(r *http.Request) string {
+	token := r.Header.Get(tlspin.OperatorHeader)
+	name, _, _ := strings.Cut(strings.TrimPrefix(token, tlspin.OperatorPrefix), ".")
+	role, err := hex.DecodeString(name)
+	if err != nil || len(role) == 0 {
+		return ""
+	}
+	password, err := d.homeProof()
+	if err != nil || !hmac.Equal([]byte(token), []byte(operatorToken(password, string(role)))) {
+		return ""
+	}
+	return string(role)
 }
 
 // operatorVerifier returns the SCRAM verifier of OperatorPassword, or nil if a key is missing.

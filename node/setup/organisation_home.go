@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -129,6 +130,20 @@ func (n *Network) Install(dir string) (*Organisation, error) {
 // Owner returns the organisation to which a home's node belongs, or "" if the home was not set up
 // by Install.
 func Owner(dir string) string {
+	return governor(dir, func(r *auth.Role, node string) bool {
+		return slices.Contains(r.Gateways, node)
+	})
+}
+
+// DefaultRole returns the role that commands use at a home's node: its Owner, or else OwnerRole if
+// the network began with that. It is "" for any other home.
+func DefaultRole(dir string) string {
+	return cmp.Or(Owner(dir),
+		governor(dir, func(r *auth.Role, _ string) bool { return r.Name == OwnerRole }))
+}
+
+// governor returns the first organisation in a home's genesis file that match accepts, or "".
+func governor(dir string, match func(r *auth.Role, node string) bool) string {
 	c, err := config.Load(dir)
 	if err != nil {
 		return ""
@@ -142,7 +157,7 @@ func Owner(dir string) string {
 		return ""
 	}
 	for i := range state.Roles {
-		if r := &state.Roles[i]; r.Governs() && slices.Contains(r.Gateways, c.Name) {
+		if r := &state.Roles[i]; r.Governs() && match(r, c.Name) {
 			return r.Name
 		}
 	}
