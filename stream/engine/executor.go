@@ -15,7 +15,7 @@ type Executor uint8
 const (
 	// PointLookup reads one row by its key, or by an integer column of a stream (package point).
 	PointLookup Executor = iota + 1
-	// Vectorized evaluates any plan in parallel, with bounded memory (package vectorized).
+	// Vectorized evaluates plans in parallel, with bounded memory (package vectorized).
 	Vectorized
 	// Circuit evaluates any plan in one step of a new circuit. It is the only executor that runs
 	// inside blocks, where work is metered and must be the same on every node.
@@ -27,14 +27,50 @@ func (x Executor) String() string {
 	return [...]string{"none", "point lookup", "vectorized", "circuit"}[x]
 }
 
-func (env *Env) vectorized() bool { return env.Vectorized != nil && env.Budget == nil }
+// vectorizes reports whether the vectorized executor evaluates a plan. It derives watermarks
+// without reading rows, so it cannot evaluate one in which they depend on the rows.
+func (env *Env) vectorizes(p plan.Node) bool {
+	can := env.Vectorized != nil && env.Budget == nil
+	plan.Walk(p, func(n plan.Node) {
+		if emit, ok := n.(*plan.EmitOnClose); ok && can {
+			can = !heldBackByRows(emit.Input, emit.WindowEnd)
+		}
+	})
+	return can
+}
+
+// heldBackByRows reports whether the watermark of a column may depend on rows. That is so only
+// above a Session: an open session holds back the watermarks of its start and of its rows' time,
+// though not that of its end.
+func heldBackByRows(n plan.Node, col int) bool {
+	switch n := n.(type) {
+	case *plan.Session:
+		return col != plan.Width(n)-1 || heldBackByRows(n.Input, n.TimeCol)
+	case *plan.Filter:
+		return heldBackByRows(n.Input, col)
+	case *plan.Project:
+		if from := plan.Carries(n.Exprs[col]); from >= 0 {
+			return heldBackByRows(n.Input, from)
+		}
+	case *plan.Aggregate:
+		if col < len(n.GroupBy) {
+			return heldBackByRows(n.Input, n.GroupBy[col])
+		}
+	}
+	found := false
+	plan.Walk(n, func(n plan.Node) {
+		_, session := n.(*plan.Session)
+		found = found || session
+	})
+	return found
+}
 
 // Executors returns the preferred executor for a query, followed by its fallback if it can decline.
 // A point lookup in a stream does so when several rows match or the stream is not cached.
 // Executors reads no rows, so EXPLAIN reveals nothing about them.
 func (e *Engine) Executors(p plan.Node, env Env) []Executor {
 	general := Circuit
-	if env.vectorized() {
+	if env.vectorizes(p) {
 		general = Vectorized
 	}
 	switch q, ok := e.Lookup(p); {

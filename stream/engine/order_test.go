@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/plan"

@@ -73,7 +73,7 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 		}
 	}()
 	p = e.lookUpJoins(p, env)
-	if env.vectorized() {
+	if env.vectorizes(p) {
 		return e.runVectorized(p, &env)
 	}
 	return e.query(p, env)

@@ -45,6 +45,30 @@ func TestQueryEqualsOracle(t *testing.T) {
 	})
 }
 
+// TestOpenSessionIsNotEmitted closes by each time column of a session that the watermark has
+// entered, but not left.
+func TestOpenSessionIsNotEmitted(t *testing.T) {
+	w := newWorld(nil)
+	_, err := w.step(step{mark: 2_000_000, txs: []transaction{{events, []oracle.Row{
+		event(0, 0, "a", 1),
+	}}}})
+	must(err)
+	sessions := &plan.Session{Input: scan(events), GapMicros: 5_000_000}
+	end := plan.Width(sessions) - 1
+	for col, want := range map[int]engine.Executor{
+		0: engine.Circuit, end - 1: engine.Circuit, end: engine.Vectorized,
+	} {
+		q, env := &plan.EmitOnClose{Input: sessions, WindowEnd: col}, w.env()
+		if got, err := machine.CrossCheck(w.eng, q, env); err != nil || len(got.Rows) > 0 {
+			t.Errorf("column %d: %v, %v", col, got, err)
+		}
+		env.Vectorized = machine.Spilling(0, &machine.TempFiles{})
+		if got := w.eng.Executors(q, env); got[0] != want {
+			t.Errorf("column %d: the executor is %v, want %v", col, got, want)
+		}
+	}
+}
+
 func drawSort(t *rapid.T, in plan.Node) plan.Node {
 	s := &plan.Sort{
 		Input: in, Limit: rapid.Int64Range(-1, 6).Draw(t, "limit"),

@@ -276,8 +276,8 @@ func (x *execution) emitOnClose(n *plan.EmitOnClose, only []restriction, out *st
 	}))
 }
 
-// watermark returns the watermark of a column of a node. It does not depend on the rows, so a
-// circuit computes it without any.
+// watermark returns the watermark of a column of a node. A circuit computes it without any rows;
+// the engine does not pass on a plan in which it depends on them.
 func (x *execution) watermark(n plan.Node, col int) int64 {
 	prog, err := compile.Once(n)
 	must(err)
