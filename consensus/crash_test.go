@@ -56,7 +56,7 @@ type crashes struct {
 func newCrashes(t *testing.T, every int64, power bool, lie int) *crashes {
 	t.Helper()
 	longtest.Require(t, "kills processes for many seconds")
-	seed := uint64(time.Now().UnixNano())
+	seed := uint64(1)
 	if s := os.Getenv("WEIR_CRASH_SEED"); s != "" {
 		v, err := strconv.ParseUint(s, 10, 64)
 		if err != nil {

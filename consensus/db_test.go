@@ -14,6 +14,8 @@ import (
 	"pgregory.net/rapid"
 
 	disk "weir/ledger/store"
+
+	_ "weir/internal/fixedseed"
 )
 
 func openTestStore(t testing.TB, fs vfs.FS, dir string) cometDB {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/internal/longtest"
 	"weir/ledger/check"
 	"weir/ledger/layout"

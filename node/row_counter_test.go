@@ -8,6 +8,7 @@ import (
 
 	"weir/app"
 	"weir/app/leaf"
+	_ "weir/internal/fixedseed"
 	"weir/ledger/eventlog"
 	"weir/ledger/tree"
 	"weir/stream/row"

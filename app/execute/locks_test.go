@@ -9,6 +9,7 @@ import (
 
 	"weir/app/replicated"
 	"weir/app/tx"
+	_ "weir/internal/fixedseed"
 	"weir/stream/state"
 )
 

@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"weir/app/tx"
+	_ "weir/internal/fixedseed"
 	weirv1 "weir/proto/weir/v1"
 )
 

@@ -8,6 +8,8 @@ import (
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/types"
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // key returns the nth test key.

@@ -10,6 +10,7 @@ import (
 
 	"weir/app/lane"
 	"weir/app/tx"
+	_ "weir/internal/fixedseed"
 	weirv1 "weir/proto/weir/v1"
 )
 

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"weir/app/protocol"
+	_ "weir/internal/fixedseed"
 	weirv1 "weir/proto/weir/v1"
 )
 

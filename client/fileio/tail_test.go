@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // log simulates a program that writes numbered lines.

@@ -10,6 +10,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/rows"
+	_ "weir/internal/fixedseed"
 )
 
 // TestAHalfWrittenLastLineWaits truncates a growing file at arbitrary offsets. Each row must be

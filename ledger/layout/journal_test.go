@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/ledger/pages"
 	"weir/ledger/proof"
 )

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // shelf is a keeper in memory. What one Apply does is pending until commit or drop.

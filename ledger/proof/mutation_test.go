@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/ledger/eventlog"
 	"weir/ledger/proof"
 	"weir/ledger/tree"

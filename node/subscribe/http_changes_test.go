@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"weir/client/api"
+	_ "weir/internal/fixedseed"
 	"weir/stream/batch"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"

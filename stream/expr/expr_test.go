@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/fn"

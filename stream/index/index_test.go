@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/catalog"
 	"weir/stream/index"
 	"weir/stream/row"

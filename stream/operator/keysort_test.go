@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // TestSortedIsStableByteOrder sorts keys of all lengths, with shared prefixes, zeros and

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/plan"

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // TestOnePassEqualsGeneral checks that the one-pass matcher finds the same match and groups as the

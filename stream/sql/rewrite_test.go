@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"

@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/internal/invariant"
 )
 

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	functions "weir/stream/agg"
 	"weir/stream/compile"
 	"weir/stream/operator"

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"weir/internal/cputime"
+	_ "weir/internal/fixedseed"
 )
 
 // plain is a reference model of watermarks that iterates over all producers for every operation.

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"pgregory.net/rapid"
+
+	_ "weir/internal/fixedseed"
 )
 
 // null represents NULL among the integers of the model.

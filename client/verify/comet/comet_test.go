@@ -11,6 +11,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
+	_ "weir/internal/fixedseed"
 )
 
 // TestHeaderHash compares header hashes with CometBFT's, and round-trips the codec.

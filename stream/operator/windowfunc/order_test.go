@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/stream/agg"
 	"weir/stream/batch"
 	"weir/stream/fn/aggregates"
