@@ -10,8 +10,8 @@ import (
 )
 
 // admit refuses a transaction that the network's frozen protocol version would execute
-// incorrectly or plan without bound. It returns the planning work that such a version does not
-// meter. The error is a *tx.Reject.
+// incorrectly, plan without bound, or compile beyond this node's memory. It returns the planning
+// work that such a version does not meter. The error is a *tx.Reject.
 //
 // This is a node-local admission policy for CheckTx and PrepareProposal. ProcessProposal and
 // FinalizeBlock must never call it, because existing chains and proposers running earlier releases
@@ -29,6 +29,9 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 				return 0, err
 			}
 		}
+	}
+	if err := a.admitDefinitions(s, t); err != nil {
+		return 0, err
 	}
 	if err := admitLabels(s, t); err != nil {
 		return 0, err

@@ -95,6 +95,8 @@ type App struct {
 	erasures replicated.ErasureLog
 	planned  planningCache // what admission knows of waiting transactions
 
+	definitions definitionMemory // of the newest snapshot, for admission
+
 	screened screenCache // the results of screen
 
 	// rehearsed is the transaction that passed its dry run last: Offer and CheckTx both ask.

@@ -32,8 +32,9 @@ type residency struct {
 	limit int
 	now   func() int64
 
-	bufferPool state.BufferPool
-	checkpoint uint64 // height of the last checkpoint reported to the states
+	definitions definitionMemory
+	bufferPool  state.BufferPool
+	checkpoint  uint64 // height of the last checkpoint reported to the states
 
 	// These counters are atomic because views run concurrently.
 	reads  atomic.Uint64
@@ -43,7 +44,7 @@ type residency struct {
 // residencyUsage reports where the operator state of all views is held. Sizes are in-memory sizes,
 // in bytes.
 type residencyUsage struct {
-	Memory int // resident state, plus the directories of all state
+	Memory int // resident state, the directories of all state, and large compiled definitions
 	Held   int // part of Memory that is dirty since the last checkpoint and cannot be evicted
 	Disk   int // evicted state
 	Limit  int // limit on Memory; 0 means unlimited
@@ -80,6 +81,7 @@ func (s *residency) Evict() residencyUsage {
 		inner += innerBytes(r, int(n))
 		entries[id.Relation] += n
 	})
+	inner += min(s.definitions.excess(s.x.Catalog), definitionShare(s.limit))
 	// Keep a positive limit positive: a limit of 0 evicts even the chunks that every block needs.
 	s.checkpoint, s.bufferPool.Limit = checkpoint, max(min(1, s.limit), s.limit-inner)
 	p := s.led.Packed()

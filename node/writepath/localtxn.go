@@ -20,6 +20,9 @@ type LocalTxn struct {
 	guard Guard
 }
 
+// Watch is as in optimistic.Txn.
+func (t *LocalTxn) Watch(watch func(held int64) error) { t.Txn.Watch(watch) }
+
 // BeginLocalTxn starts a transaction that key will sign. For role, began, repeatable and temp, see
 // session.OptimisticState.
 func BeginLocalTxn(
