@@ -104,6 +104,10 @@ type Result struct {
 	Drawn []tx.Drawn
 }
 
+// Watch sets the function that is told the memory of the following statements, as in engine.Env. A
+// statement for which it fails is rejected, but its caller must report the error of watch instead.
+func (t *Txn) Watch(watch func(held int64) error) { t.s.Watch = watch }
+
 // Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
 // changes nothing.
 func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result, rej *tx.Reject) {

@@ -19,6 +19,7 @@ func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 	}
 	env := s.QueryEnv(p)
 	env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
+	env.Watch = s.Watch
 	a, err := s.Engine().Answer(p, env)
 	if err == nil && a.Fault != nil {
 		err = a.Fault
@@ -28,6 +29,11 @@ func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 	}
 	if s.Budget.Meters() && !s.Budget.Charge(0, a.RowsBytes()) {
 		return nil, table.BudgetExceeded()
+	}
+	if s.Watch != nil {
+		if err := s.Watch(a.Size() + a.RowsBytes()); err != nil {
+			return nil, statement.QueryRefused(err)
+		}
 	}
 	return a.Rows(), nil
 }

@@ -59,6 +59,8 @@ type State struct {
 
 	// Revoked reports whether a reading has been forbidden since the snapshot. It is nil in blocks.
 	Revoked func(plan.Reading) bool
+	// Watch is told the memory of evaluating statements, as in engine.Env. It is nil in blocks.
+	Watch func(held int64) error
 
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction

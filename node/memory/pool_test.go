@@ -70,8 +70,11 @@ func TestStepIsLimitedOnlyByOthers(t *testing.T) {
 	if err := p.Open().Set(t.Context(), 1); err != nil || step.Watch(p.All-1) != nil {
 		t.Fatal("refused at the limit")
 	}
-	if step.Watch(p.All) == nil || stateOf(step.End(failed)) != "53200" || p.InUse() != 1 {
-		t.Errorf("above the limit, with %d bytes in use", p.InUse())
+	if step.Watch(p.All) == nil || stateOf(step.Cause(failed)) != "53200" {
+		t.Error("accepted above the limit")
+	}
+	if step.Close(); p.InUse() != 1 {
+		t.Errorf("%d bytes are in use", p.InUse())
 	}
 }
 

@@ -30,10 +30,9 @@ func (s *Step) Watch(bytes int64) error {
 // Close releases the memory.
 func (s *Step) Close() { s.account.Close() }
 
-// End is Close. It returns err, the outcome of the step, or else the refusal of Watch that has
-// caused it.
-func (s *Step) End(err error) error {
-	if s.Close(); err != nil && s.err != nil {
+// Cause returns err, the outcome of the step, or else the refusal of Watch that has led to it.
+func (s *Step) Cause(err error) error {
+	if err != nil && s.err != nil {
 		return s.err
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/node/memory"
 	"weir/node/pgcatalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -16,10 +17,16 @@ const (
 	MaxTemplates = 64   // query templates; the least recently used one is evicted
 	MaxBytes     = 4096 // length of a cacheable query string
 	MaxPlans     = 8    // plans per template, for different options; the oldest is evicted
+	// MaxPlanBytes is the estimated memory of a cacheable plan. Inlined functions can make that of a
+	// short text very large.
+	MaxPlanBytes = 256 << 10
 )
 
 // Cache is the plan cache of one session. The zero value is an empty cache.
 type Cache struct {
+	// Memory, if set, accounts for parsing.
+	Memory *memory.Pool
+
 	templates map[string]*template
 	clock     uint64
 	key       []byte
@@ -29,6 +36,10 @@ type Cache struct {
 // contains the literals of an earlier query.
 type Raw struct {
 	sql.Raw
+	// Memory, if set, accounts for binding. PlanBytes estimates what the last binding has built.
+	Memory    *memory.Pool
+	PlanBytes int64
+
 	template    *template // nil if the statement cannot be cached
 	queryString string    // the query string that contains the statement
 	literals    []literal
@@ -57,9 +68,9 @@ func (k *Cache) Parse(text string) ([]Raw, error) {
 		k.clock++
 		s.lastUsed = k.clock
 		raw := sql.Raw{Text: text[s.before : len(text)-s.after], Offset: s.before, Canonical: s.canonical}
-		return []Raw{{raw, s, text, literals}}, nil
+		return []Raw{{Raw: raw, template: s, queryString: text, literals: literals}}, nil
 	}
-	raws, err := parse(text)
+	raws, err := parse(text, k.Memory)
 	if err != nil {
 		return nil, err
 	}
@@ -73,8 +84,11 @@ func (k *Cache) Parse(text string) ([]Raw, error) {
 }
 
 // Parse parses a query string without rewriting or caching it.
-func Parse(text string) ([]Raw, error) {
-	raws, err := parseOnWorker(text)
+func Parse(text string) ([]Raw, error) { return ParseWithin(text, nil) }
+
+// ParseWithin is Parse for a client's text, whose syntax tree is reserved in a pool.
+func ParseWithin(text string, pool *memory.Pool) ([]Raw, error) {
+	raws, err := parseOnWorker(text, pool)
 	out := make([]Raw, len(raws))
 	for i := range raws {
 		out[i].Raw = raws[i]
@@ -82,8 +96,8 @@ func Parse(text string) ([]Raw, error) {
 	return out, err
 }
 
-func parse(text string) ([]Raw, error) {
-	raws, err := Parse(text)
+func parse(text string, pool *memory.Pool) ([]Raw, error) {
+	raws, err := ParseWithin(text, pool)
 	if err != nil {
 		return nil, err
 	}

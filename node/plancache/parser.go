@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"weir/node/memory"
+	"weir/stream/cost"
 	"weir/stream/sql"
 )
 
@@ -27,6 +29,7 @@ var parseWorkers = sync.OnceValue(func() chan<- *parseJob {
 // parseJob is a text to parse. Its results are valid once done is closed.
 type parseJob struct {
 	text     string
+	pool     *memory.Pool
 	raws     []sql.Raw
 	err      error
 	panicked any // the parser's panic, if any
@@ -40,17 +43,25 @@ func (p *parseJob) run() {
 			p.panicked = fmt.Sprintf("%v\n%s", r, debug.Stack())
 		}
 	}()
-	p.raws, p.err = sql.Parse(p.text)
+	p.raws, p.err = p.parse()
+}
+
+func (p *parseJob) parse() ([]sql.Raw, error) {
+	step := memory.Step{Pool: p.pool}
+	defer step.Close()
+	meter := cost.New(cost.MaxWork).Watch(step.Watch)
+	raws, err := sql.ParseAs(p.text, sql.Options{Features: sql.AllFeatures(), Meter: meter})
+	return raws, step.Cause(err)
 }
 
 // parseOnWorker is sql.Parse on an idle worker, or on the calling goroutine if all workers are
 // busy.
-func parseOnWorker(text string) ([]sql.Raw, error) {
-	p := &parseJob{text: text, done: make(chan struct{})}
+func parseOnWorker(text string, pool *memory.Pool) ([]sql.Raw, error) {
+	p := &parseJob{text: text, pool: pool, done: make(chan struct{})}
 	select {
 	case parseWorkers() <- p:
 	default:
-		return sql.Parse(text)
+		return p.parse()
 	}
 	<-p.done
 	if p.panicked != nil {

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"weak"
 
+	"weir/node/memory"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -34,7 +36,7 @@ func (r *Raw) Bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 		}
 	}
 	stmt, err := r.bind(cat, o)
-	if q, ok := stmt.(*sql.Select); ok && err == nil && k == nil {
+	if q, ok := stmt.(*sql.Select); ok && err == nil && k == nil && r.PlanBytes <= MaxPlanBytes {
 		r.cachePlan(q, cat, o)
 	}
 	return stmt, err
@@ -42,13 +44,21 @@ func (r *Raw) Bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 
 func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 	if r.template != nil && r.Tree == nil {
-		raws, err := parseOnWorker(r.queryString)
+		raws, err := parseOnWorker(r.queryString, nil)
 		if err != nil {
 			return nil, err
 		}
 		r.Raw = raws[0]
 	}
-	return sql.Bind(r.Raw, cat, o)
+	if o.Meter != nil {
+		return sql.Bind(r.Raw, cat, o)
+	}
+	step := memory.Step{Pool: r.Memory}
+	defer step.Close()
+	o.Meter = cost.New(cost.MaxWork).Watch(step.Watch)
+	stmt, err := sql.Bind(r.Raw, cat, o)
+	r.PlanBytes = cost.TickBytes * cost.Unit * o.Meter.Used()
+	return stmt, step.Cause(err)
 }
 
 // find returns the plan that was bound with the same catalog and options, or nil.

@@ -31,7 +31,7 @@ func (q *Query) MayRead(p plan.Node) error { return q.State.MayRead(q.role, p) }
 // connection. The caller's role comes from ctx, and a missing privilege results in SQLSTATE 42501.
 // params are the values of $1, $2, ... in text format, where nil is NULL.
 func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string) (*Query, error) {
-	raws, err := plancache.Parse(text)
+	raws, err := plancache.ParseWithin(text, &n.Queries.Pool)
 	if err != nil {
 		return nil, err
 	}

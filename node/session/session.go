@@ -208,6 +208,7 @@ func (s *session) newest(ctx context.Context) (State, error) {
 func (s *session) bindOver(
 	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
 ) (*bound, error) {
+	raw.Memory = &s.Queries.Pool
 	rolePath, err := resolvePath(state, s.role, s.askedPath)
 	if err != nil {
 		return nil, err

@@ -24,6 +24,7 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 	}
 	var raws []plancache.Raw
 	if err == nil {
+		s.plans.Memory = &s.Queries.Pool
 		if raws, err = s.plans.Parse(text); err != nil {
 			if other := pgcatalog.EmitWithData(text); other != text {
 				raws, err = s.plans.Parse(other)
@@ -152,6 +153,9 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	}
 	return b, nil
 }
+
+// PlanBytes implements pgwire.Sized.
+func (p *prepared) PlanBytes() int64 { return p.raw.PlanBytes }
 
 // Params implements pgwire.Prepared.
 func (p *prepared) Params() []value.Type { return p.stmt.Common().Params }

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"weir/app/tx"
+	"weir/node/memory"
 	"weir/node/pgwire"
 )
 
@@ -124,7 +125,14 @@ func (txn *transaction) localTxn(ctx context.Context) (LocalTxn, error) {
 func (txn *transaction) runIn(
 	ctx context.Context, t LocalTxn, one bufferedStatement,
 ) (*RunResult, error) {
-	return runWithRefill(ctx, t, one, txn.session.Lease)
+	step := memory.Step{Pool: &txn.queries.Pool}
+	defer step.Close() // even after a panic
+	if w, ok := t.(interface{ Watch(func(held int64) error) }); ok {
+		w.Watch(step.Watch)
+		defer w.Watch(nil)
+	}
+	done, err := runWithRefill(ctx, t, one, txn.session.Lease)
+	return done, step.Cause(err)
 }
 
 // runWithRefill runs a statement in t. Whenever the cached sequence values run out, it leases more

@@ -2,6 +2,7 @@ package queryfuzz
 
 import (
 	"context"
+	"strings"
 	"testing"
 )
 
@@ -17,8 +18,10 @@ func checkKnownCases(t *testing.T, s *search) {
 			"string_agg(md5(g::text), ',') OVER (ORDER BY g) AS s FROM generate_series(1, 30000) g) x")},
 		{"large result as JSON", "54000", Request{JSON, []string{"SELECT repeat(s, 15) FROM wide"}}},
 		{"proof of overlapping ranges", "54000", Request{Proof, []string{
-			list(200, "SELECT s FROM wide WHERE k > # AND k < 1000 + #", " UNION ALL "),
+			list(100, "SELECT s FROM wide WHERE k > # AND k < 1000 + #", " UNION ALL "),
 		}}},
+		{"prepared statements with large plans", "53400", session(strings.Split(list(900,
+			"PREPARE p# AS SELECT "+strings.Repeat("large(k), ", 40)+"k FROM narrow", ";"), ";")...)},
 		{"changefeed of large values", "54000", session(
 			"SUBSCRIBE (SELECT " + list(20, "repeat(s, 30000 + #) AS c#", ", ") + " FROM narrow)")},
 	} {

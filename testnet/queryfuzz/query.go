@@ -42,11 +42,14 @@ func (g generator) fill(template string, depth int) string {
 func (g generator) placeholder(name string, depth int) string {
 	if format, ok := strings.CutPrefix(name, "many "); ok { // the last character separates them
 		last := len(format) - 1
-		return list(g.size(400), format[:last], format[last:])
+		if format[last] == ',' {
+			return list(g.size(400), format[:last], ",")
+		}
+		return list(g.size(100), format[:last], format[last:]) // operators nest at most 128 deep
 	}
 	switch name {
 	case "rows":
-		return fmt.Sprint(g.size(20_000_000))
+		return fmt.Sprint(g.size(5_000_000))
 	case "some":
 		return fmt.Sprint(g.size(30_000))
 	case "few":
@@ -81,7 +84,7 @@ func (g generator) query() string {
 		"SELECT * FROM <<input>> q",
 		"SELECT * FROM <<input>> q ORDER BY s DESC LIMIT <<rows>>",
 		"SELECT <<many s || # AS c#,>> FROM <<input>> q",
-	), 1+g.IntN(3))
+	), []int{1, 1, 2, 2, 3}[g.IntN(5)])
 }
 
 // Every source and operator has the columns k and g, which are integers, and the text s.

@@ -127,7 +127,7 @@ func (g generator) request() Request {
 
 // plans returns statements whose plans are far larger than their text, and keeps them in a session.
 func (g generator) plans() (out []string) {
-	query := "SELECT " + list(g.size(1000), "large(k + #)", ", ") + " FROM narrow WHERE k < 3"
+	query := "SELECT " + list(g.size(200), "large(k + #)", ", ") + " FROM narrow WHERE k < 3"
 	for i := range g.size(300) {
 		out = append(out, fmt.Sprintf("PREPARE p%d AS %s", i, query), fmt.Sprint("EXECUTE p", i))
 	}

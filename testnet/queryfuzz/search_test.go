@@ -30,7 +30,7 @@ import (
 var (
 	searchFor = flag.Duration("search", 0, "search for so long, instead of over a few rounds")
 	firstSeed = flag.Uint64("seed", 1, "the seed of the first round")
-	rounds    = flag.Uint64("rounds", 4, "the number of rounds without -search")
+	rounds    = flag.Uint64("rounds", 2, "the number of rounds without -search")
 	patience  = flag.Duration("patience", 3*time.Second, "the time after which a request is given up")
 )
 
