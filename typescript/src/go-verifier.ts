@@ -4,16 +4,27 @@ import { WeirError } from "./errors.js";
 import type { ModelUse, Reason } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
 
+/** A relation, type or function that a query uses. Unusual names are quoted and escaped. */
+export interface ProvenObject {
+  kind: string;
+  /** With its schema. */
+  name: string;
+  owner?: string;
+}
+
 /** The output of `weir verify --output json`, as far as the client reads it. */
 export interface Verdict {
   sql: string;
   answer: Record<string, unknown>;
   relied_on: string[];
   search_path?: string[];
+  objects?: ProvenObject[];
+  ambiguities?: string[];
   warnings?: string[];
   complete_from?: string[];
   consistency?: string[];
   models?: ModelUse[];
+  state_header: { time: string };
   header: { height: number; hash: string };
 }
 

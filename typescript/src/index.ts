@@ -21,6 +21,7 @@ export {
 } from "./errors.js";
 export type { Change, ChangeBlock, FeedOptions } from "./feed.js";
 export { Key, type SigningKey } from "./key.js";
+export type { ProvenObject } from "./go-verifier.js";
 export type { Proven, Result, VerifyOptions } from "./proof.js";
 export { verifyProof } from "./proof.js";
 export type { KeyRange } from "./trusted.js";

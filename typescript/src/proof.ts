@@ -1,4 +1,5 @@
 import { WeirError } from "./errors.js";
+import type { ProvenObject } from "./go-verifier.js";
 import { verifyWithGo } from "./go-verifier.js";
 import { count, malformed } from "./transport.js";
 import type { Column, Row } from "./values.js";
@@ -23,6 +24,12 @@ export interface Proven<R = Row> extends Result<R> {
   sql: string;
   /** The schemas in which the query's unqualified names were looked up. */
   searchPath: string[];
+  /** What the names in the query refer to. */
+  objects: ProvenObject[];
+  /** When the answer was signed, even if the file was renewed later. */
+  time: Date;
+  /** The prover's choices that may have changed the answer. They are among the warnings too. */
+  ambiguities: string[];
   /** The newest header in the proof, as HEIGHT:HASH. */
   header: string;
   /** The assumptions, as `weir verify` prints them. */
@@ -95,6 +102,9 @@ export async function verifyFile(
     warnings: [...(verdict.warnings ?? []), ...(verdict.complete_from ?? [])],
     sql: verdict.sql,
     searchPath: verdict.search_path ?? ["public"],
+    objects: verdict.objects ?? [],
+    time: new Date(verdict.state_header.time),
+    ambiguities: verdict.ambiguities ?? [],
     header: `${verdict.header.height}:${verdict.header.hash}`,
     reliedOn: verdict.relied_on,
     models: verdict.models ?? [],

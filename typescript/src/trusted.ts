@@ -173,6 +173,11 @@ export class Trusted {
       const message = `the node has used the search path ${used}, not ${wanted}`;
       throw new VerificationError("proof", message);
     }
+    if (proven.ambiguities.length > 0) {
+      throw new VerificationError("proof", `the proof is inconclusive: ${proven.ambiguities[0]}`, {
+        hint: "Ask a node of the newest release.",
+      });
+    }
     if (height < current.height) {
       throw new VerificationError(
         "stale",

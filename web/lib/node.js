@@ -107,16 +107,22 @@ async function* lines(response, end) {
   }
 }
 
-/** Returns the proof file of a query. */
-export const prove = async (sql, signal) =>
-  new Uint8Array(await (await post("/v1/prove", sql, signal)).arrayBuffer());
+/** Returns the schemas in which this node looks up names by default. */
+export const searchPath = async (signal) =>
+  (await query("SELECT unnest(current_schemas(false))", signal)).rows.map(([schema]) => schema);
+
+const along = (path) => new URLSearchParams({ search_path: path.map((schema) => `"${schema.replaceAll('"', '""')}"`).join() });
+
+/** Returns the proof file of a query under a search path. */
+export const prove = async (sql, path, signal) =>
+  new Uint8Array(await (await post(`/v1/prove?${along(path)}`, sql, signal)).arrayBuffer());
 
 /** Returns the input rows behind the rows of a view that a query selects. */
 export const why = async (sql, signal) => (await post("/v1/why", sql, signal)).json();
 
 /** Returns the proof file of such a lineage. */
-export async function proveWhy(sql, signal) {
-  const { proof } = await (await post("/v1/why?proof=1", sql, signal)).json();
+export async function proveWhy(sql, path, signal) {
+  const { proof } = await (await post(`/v1/why?proof=1&${along(path)}`, sql, signal)).json();
   return Uint8Array.from(atob(proof), (c) => c.charCodeAt(0));
 }
 

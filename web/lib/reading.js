@@ -4,7 +4,7 @@ import * as node from "./node.js";
 import { rolesOf, seconds } from "./series.js";
 import { qualified, quoted } from "./sql.js";
 import { count, isTime, nameOf } from "./text.js";
-import { verify } from "./verifier.js";
+import { mismatch, verify } from "./verifier.js";
 
 export const WALL_ROWS = 50_000; // maximum rows in a reading
 const TIMEOUT = 60_000; // milliseconds
@@ -52,12 +52,13 @@ async function queryOf(relation, signal) {
  * @returns {Promise<object>} the verdict
  */
 async function proven(sql, root, signal) {
-  const proof = await verify(await node.prove(sql, signal), root.genesis);
+  const path = ["public"], proof = await verify(await node.prove(sql, path, signal), root.genesis);
   if (proof.refused) throw new Unproven(proof.refused);
   if (root.hash && proof.header.genesis !== root.hash) {
     throw new Unproven({ kind: "chain", message: "Its genesis file does not have the hash in this page’s address." });
   }
-  if (proof.sql !== sql) throw new Unproven({ kind: "sql", message: "It proves the result of a different query." });
+  const refusal = mismatch(proof, { sql, path }); // the wall compares the height itself
+  if (refusal) throw new Unproven(refusal);
   return proof;
 }
 

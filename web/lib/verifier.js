@@ -41,3 +41,18 @@ export async function verify(file, genesis) {
   const ms = performance.now() - began;
   return error ? { refused: error, ms } : { ...verdict, ms };
 }
+
+/**
+ * Returns a refusal unless a verdict answers the question that was asked, without ambiguity.
+ * @param {object} verdict
+ * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean}} question
+ * @returns {{kind: string, message: string} | undefined}
+ */
+export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false }) {
+  const { search_path: used = ["public"], answer: { height }, ambiguities = [] } = verdict;
+  const message = verdict.sql !== sql || lineage !== !!verdict.lineage ? "It proves the result of a different query."
+    : JSON.stringify(used) !== JSON.stringify(path) ? `It looks up names in ${JSON.stringify(used)}, not in ${JSON.stringify(path)}.`
+    : !verdict.as_of && height < minHeight ? `It proves block ${height}, although block ${minHeight} exists.`
+    : ambiguities.length > 0 && `It is inconclusive: ${ambiguities[0]}.`;
+  return message ? { kind: "question", message } : undefined;
+}

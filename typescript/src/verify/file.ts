@@ -8,6 +8,7 @@ import {
   type Reader,
   toHex,
   toUtf8,
+  Writer,
 } from "../codec/bytes.js";
 import { decodeEntry, decodeIndex, type Definition, isStored } from "../codec/catalog.js";
 import { UnsupportedError, WeirError, wellFormed } from "../codec/errors.js";
@@ -35,6 +36,7 @@ import { ensure, refusing } from "./errors.js";
 import { type Header, nameOf, readChainId, readHeader, readList } from "./header.js";
 import {
   decodeRun,
+  type Leaf,
   leavesOf,
   type LogRow,
   logRoot,
@@ -59,7 +61,7 @@ import { contentSize, isFrame } from "./zstd.js";
 
 export const MAX_FILE_BYTES = 16 << 20;
 
-/** The flags of a file's format. Those of its second byte are shifted left by 8. */
+/** The flags of a file's format. Those of its further bytes are shifted left by 8 and 16. */
 const Flag = {
   Indexes: 1,
   Logs: 2,
@@ -74,6 +76,8 @@ const Flag = {
   ViewsBelow: 8 << 8,
   ExtendedRanges: 16 << 8,
   Blinded: 32 << 8,
+  Third: 128 << 8,
+  Retention: 1 << 16,
 };
 
 export interface FileOptions {
@@ -100,7 +104,7 @@ export interface ProvenInputs {
     before: Uint8Array;
     rows: Weighted[];
   }[];
-  /** The rows of the batches whose payloads the file has. */
+  /** The rows of the batches whose payloads the file has, unless it proves that they are lost. */
   logs: { relation: number; rows: LogRow[] }[];
 }
 
@@ -131,12 +135,15 @@ function readItems(r: Reader, min: number, max: number): Item[] {
   return items;
 }
 
-function readProofFile(r: Reader) {
-  readStart(r, "WEIREVID");
+function readFlags(r: Reader): number {
   let flags = r.u8();
   if (flags & Flag.More) {
     flags |= r.u8() << 8;
     wellFormed(flags > 0xff, "a file has an empty second byte of flags");
+  }
+  if (flags & Flag.Third) {
+    flags |= r.u8() << 16;
+    wellFormed(flags > 0xffff, "a file has an empty third byte of flags");
   }
   if (flags & Flag.Lineage) {
     throw new UnsupportedError(
@@ -150,15 +157,22 @@ function readProofFile(r: Reader) {
   }
   if (flags & Flag.Blinded)
     throw new UnsupportedError("the file proves rows of a blinded tree: use `weir verify`");
-  if (flags & ~(0xff | Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges))
+  const second = Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges | Flag.Third;
+  if (flags & ~(0xff | second | Flag.Retention))
     throw new UnsupportedError("the file has an unknown format");
+  return flags;
+}
+
+function readProofFile(r: Reader) {
+  readStart(r, "WEIREVID");
+  const flags = readFlags(r);
   const optional = <T>(flag: number, read: () => T) => (flags & flag ? read() : undefined);
   const named = () => ({ schema: r.u32(), name: r.short(), proof: r.blob() });
   return {
     longLinks: (flags & Flag.LongLinks) !== 0,
     chainId: readChainId(r),
     genesisHash: r.take(32),
-    query: [r.blob(), r.u32(), r.u32(), r.blob()], // the SQL, two versions and the plan
+    query: [r.blob(), r.u32(), r.u32(), r.blob()], // the SQL, its versions and the plan
     height: r.count64(),
     units: r.blob(),
     relations: readItems(r, 0, 256),
@@ -185,6 +199,10 @@ function readProofFile(r: Reader) {
         readList(r, 1, 1024, () => ({ ...named(), leaves: readList(r, 0, 256, () => r.blob()) })),
       ) ?? [],
     viewsBelow: optional(Flag.ViewsBelow, () => readItems(r, 1, 0xffff)) ?? [],
+    retention: optional(Flag.Retention, () => ({
+      units: r.blob(),
+      streams: readList(r, 1, 256, () => ({ id: r.u32(), oldest: r.blob(), erasures: r.blob() })),
+    })),
     chain: readChain(r),
     old: optional(Flag.OldHeader, () => ({
       header: readHeader(r),
@@ -350,7 +368,38 @@ function verifyRanges(
   });
 }
 
-function verifyLogs(file: ProofFile, streams: Definition[], rootOf: RootOf): ProvenInputs["logs"] {
+/** Returns a test for the leaves of a stream that the file proves to be expired or erased. */
+function lostLeaves(
+  { retention }: ProofFile,
+  { definition: { id }, status }: Relation,
+  appHash: Uint8Array,
+): (leaf: Leaf, index: number) => boolean {
+  const lastLost = (status.completeFrom.at(0) ?? 0n) - 1n;
+  const lost: [bigint, bigint][] = [];
+  const proofs = retention?.streams.find((stream) => stream.id === id);
+  if (retention && proofs) {
+    const root = verifyUnits(retention.units, appHash)(unitName(UnitKind.Retention));
+    const key = (kind: number, leaf: bigint) =>
+      new Writer().u8(0x10).u32(id).u8(kind).bigEndian(leaf, 8).finish();
+    const number = (bytes: Uint8Array) => BigInt(`0x${toHex(bytes.subarray(0, 8))}`);
+    const [all, claimed] = [2n ** 64n - 1n, decodeRange(proofs.oldest).entries.at(0)];
+    const kept = claimed ? number(claimed.key.subarray(6)) : all;
+    verifyRange(proofs.oldest, root, { lo: key(0, 0n), hi: key(0, claimed ? kept + 1n : all) });
+    lost.push([0n, kept]);
+    for (const entry of verifyRange(proofs.erasures, root, { lo: key(1, 0n), hi: key(1, all) }))
+      lost.push([number(entry.key.subarray(6)), number(entry.value)]);
+  }
+  return ({ firstOffset, rows }, index) =>
+    (firstOffset <= lastLost && lastLost < firstOffset + BigInt(rows)) ||
+    lost.some(([from, end]) => from <= index && index < end);
+}
+
+function verifyLogs(
+  file: ProofFile,
+  streams: Relation[],
+  rootOf: RootOf,
+  appHash: Uint8Array,
+): ProvenInputs["logs"] {
   const sizeOf = (bytes: Uint8Array) =>
     Math.max(bytes.length, isFrame(bytes) ? contentSize(bytes) : 0);
   const parts = file.logs.flatMap(({ proof, payloads }) => [proof, ...payloads]);
@@ -364,17 +413,20 @@ function verifyLogs(file: ProofFile, streams: Definition[], rootOf: RootOf): Pro
   return file.logs.flatMap(({ proof, payloads }) => {
     const run = decodeRun(proof);
     const root = logRoot(run); // all empty logs have the same one
-    const matching = streams.filter(({ id }) => equal(rootOf(unitName(UnitKind.Log, id)), root));
+    const matching = streams.filter(({ definition: { id } }) =>
+      equal(rootOf(unitName(UnitKind.Log, id)), root),
+    );
     ensure(matching.length > 0, "proof", "the leaves do not belong to the signed state");
     const hashes = payloads.map((payload) => toHex(sha256(payload)));
     const byHash = new Map(hashes.map((hash, i) => [hash, payloads[i]]));
-    return matching.map((stream) => {
+    return matching.map((relation) => {
+      const [stream, isLost] = [relation.definition, lostLeaves(file, relation, appHash)];
       let next = 0;
-      const rows = leavesOf(run, stream.id).flatMap((leaf) => {
+      const rows = leavesOf(run, stream.id).flatMap((leaf, i) => {
         const hash = toHex(leaf.payloadHash);
         if (hash === hashes[next]) next++;
         const payload = byHash.get(hash);
-        if (!payload) return [];
+        if (!payload || isLost(leaf, run.first + i)) return [];
         wellFormed((budget -= sizeOf(payload)) >= 0, "the payloads are too large");
         return rowsOf(stream, leaf, payload);
       });
@@ -423,8 +475,9 @@ export function verifyInputsFrom(
       ranges: verifyRanges(file, definitions.filter(isStored), read, rootOf),
       logs: verifyLogs(
         file,
-        definitions.filter(({ kind }) => kind === "stream"),
+        relations.filter(({ definition }) => definition.kind === "stream"),
         rootOf,
+        header.appHash,
       ),
     };
   });

@@ -5,7 +5,7 @@
 const SVG = "http://www.w3.org/2000/svg";
 const MOST = { trust: 4 << 20, proof: 64 << 20 }; // bytes
 const ROWS = 500; // rows that the table shows initially
-const hidden = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+const hidden = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Creates an element. Strings among its children become text nodes. */
 function el(name, kind, ...children) {
@@ -129,19 +129,23 @@ const modelUse = ({ version, view, recomputed }) =>
   `${view ? `View ${view}` : "The query"} calls ${version}. ${recomputed ? "It was run again on this machine." : "Only the validators have run it."}`;
 
 function proven(v) {
-  const { answer, header, signers = [], validators = 0 } = v;
+  const { answer, header, signers = [], validators = 0, warnings = [], objects = [] } = v;
   const title = v.consistency ? "This is proven." : "This result is proven.";
   const list = (texts) => el("ul", "", texts.map((t) => el("li", "", plain(t))));
+  const uses = list(objects.map(({ kind, name, owner }) => `Uses ${kind} ${name}${owner ? `, owned by ${owner}` : ""}`));
+  // Lines are numbered, so that a comment that wraps cannot pass for two lines.
+  const lines = v.sql.split("\n").map((line) => el("span", "line", plain(line)));
   return [
     el("section", "state", validators ? tally(signers.length, validators) : [], el("h2", "", title, " ", el("span", "soft",
       validators ? `${count(signers.length)} of ${some(validators, "validator")} signed it.` : ""))),
-    v.consistency ? part("Statement", "", list(v.consistency)) : [
-      part("Query", "Exactly this query was evaluated.", el("pre", "", plain(v.sql))),
-      part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}`, table(answer))],
+    warnings.length ? part("Warnings", "The result may not mean what it seems to.", list(warnings)) : [],
+    v.consistency ? part("Statement", "", list(v.consistency), uses) : [
+      part("Query", "Exactly this query was evaluated.", el("pre", "", lines), uses),
+      part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}, ${when(v.state_header.time)}`, table(answer))],
     v.models ? part("Models", "Compare each version with that of the model or module that you expect.", list(v.models.map(modelUse))) : [],
     v.lineage ? [
       part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows")),
-      part("Checked", "", list([...v.lineage.checked, ...(v.lineage.notices ?? []).map((n) => `Warning: ${n}`),
+      part("Checked", "", list([...v.lineage.checked,
         ...new Set(v.lineage.rows.filter((r) => r.signing_key).map((r) => `Signing key of ${r.producer}: ${r.signing_key}`))]))] : [],
     part("Signed", `Block ${count(header.height)}, ${when(header.time)}`,
       signers.length ? el("ul", "signers", signers.map((s) => el("li", "", plain(s.name || "Validator"), " ",
