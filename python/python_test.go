@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
+	"weir/testnet/liar"
 )
 
 // interpreter returns a Python with the packages that the tests need, or skips the test.
@@ -56,13 +57,23 @@ func TestPytest(t *testing.T) {
 		}
 	}
 	t.Run("package", func(t *testing.T) { pytest(t, python, binary, "tests", "--ignore=tests/lake") })
+	t.Run("lying node", func(t *testing.T) {
+		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
+	})
 	t.Run("lake", func(t *testing.T) {
 		const python = "/opt/weir-programs/spark/bin/python"
 		if _, err := os.Stat(python); err != nil {
 			t.Skip("Spark and PyIceberg are missing: run scripts/peers")
 		}
-		pytest(t, python, binary, "tests/lake")
+		t.Run("tests", func(t *testing.T) { pytest(t, python, binary, "tests/lake") })
+		t.Run("lying node", func(t *testing.T) { askLiar(t, python, binary, liar.Scan) })
 	})
+}
+
+func askLiar(t *testing.T, python, binary string, kinds ...liar.Kind) {
+	client := exec.Command(python, "tests/ask_liar.py")
+	client.Env = append(os.Environ(), "WEIR_BINARY="+binary, "PYTHONPATH=src", "PYTHONWARNINGS=ignore")
+	liar.Start(t).CheckProgram(t, client, kinds...)
 }
 
 func pytest(t *testing.T, python, binary string, args ...string) {

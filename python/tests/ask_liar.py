@@ -1,0 +1,47 @@
+"""Answers the questions of testnet/liar on standard input, with verification."""
+
+import json
+import sys
+from typing import Any
+
+import weir
+
+
+def scan(question: dict[str, Any]) -> int:
+    """Counts rows as the tasks of Spark read them."""
+    from weir.spark import WeirDataSource
+
+    source = WeirDataSource(
+        {
+            "url": question["url"],
+            "trust": question["genesis"],
+            "home": question["home"],
+            "relation": question["subject"],
+        }
+    )
+    reader = source.reader(source.schema())
+    return sum(len(batch) for part in reader.partitions() for batch in reader.read(part))
+
+
+def answer(question: dict[str, Any]) -> object:
+    if question["kind"] == "scan":
+        return scan(question)
+    trust = question["genesis"]
+    with weir.connect(question["url"], trust=trust, home=question["home"]) as connection:
+        if question["kind"] == "lineage":
+            [row] = connection.why(question["subject"], complete=True).rows
+            return 1 + len(row.inputs)
+        file = connection.prove(question["subject"])
+    try:
+        proof = weir.verify(file, trust=trust)
+    except weir.Error as error:
+        return f"a file that does not verify: {error}"
+    return proof.rows[0][0]
+
+
+for line in sys.stdin:
+    try:
+        reply = {"answer": str(answer(json.loads(line)))}
+    except weir.Error as error:
+        reply = {"error": str(error)}
+    print(json.dumps(reply), flush=True)

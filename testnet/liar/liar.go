@@ -1,0 +1,254 @@
+package liar
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/auth"
+	"weir/client"
+	"weir/client/api"
+	"weir/client/verify"
+	"weir/internal/proxytest"
+	"weir/node/nodetest"
+)
+
+// Kind is a kind of question.
+type Kind string
+
+// The kinds of question, and what a client answers for each.
+const (
+	Query       Kind = "query"       // the first value of the result
+	Current     Kind = "current"     // likewise, for clients that know the network's height
+	Lineage     Kind = "lineage"     // the number of rows in the complete lineage
+	Scan        Kind = "scan"        // the number of rows of the relation
+	Consistency Kind = "consistency" // nothing
+)
+
+// Question is what a client is to ask the node, with verification.
+type Question struct {
+	Kind    Kind   `json:"kind"`
+	URL     string `json:"url"`
+	Genesis string `json:"genesis"` // the path of the genesis file
+	Home    string `json:"home"`    // an empty directory, in which no node has been banned yet
+	Subject string `json:"subject"` // a query or a relation
+	From    int64  `json:"from"`    // the older height of a consistency proof
+}
+
+// Node is a network of one validator behind a proxy that lies on request.
+type Node struct {
+	Honest *nodetest.Network
+	URL    string
+
+	t      *testing.T
+	client *client.Client
+	conn   *pgconn.PgConn
+	from   int64
+	lies   []lie
+	active atomic.Pointer[lie]
+	told   atomic.Int32
+}
+
+// lie is a well-formed answer to another question than the one about its subject.
+type lie struct {
+	name    string
+	kind    Kind
+	subject string
+	truth   string // the honest answer, or refused
+	// proof returns the file to send. A lie without one replaces parameters of the request.
+	proof      func(ctx context.Context) (*verify.Evidence, error)
+	parameters map[string]string
+}
+
+const refused = "(refused)"
+
+// Start runs a node until the test ends. It has protocol version 2, on which a prover has the most
+// choices.
+func Start(t *testing.T) *Node {
+	n := &Node{t: t, Honest: nodetest.Start(t, func(g *auth.Genesis) {
+		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
+	})}
+	n.conn = n.connect()
+	proxy := proxytest.New(t, n.Honest.URL())
+	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the client has gone
+	honest := n.hurry(proxy)
+	var err error
+	n.client, err = client.New(n.serve(honest))
+	n.must(err)
+	n.lies = n.prepare()
+	n.URL = n.serve(func(w http.ResponseWriter, r *http.Request) {
+		if l := n.active.Load(); l != nil && r.URL.Path == routes[l.kind] {
+			n.tell(l, w, r, honest)
+		} else {
+			honest(w, r)
+		}
+	})
+	return n
+}
+
+func (n *Node) connect() *pgconn.PgConn {
+	conn, err := pgconn.Connect(n.t.Context(), n.Honest.DSN("weir"))
+	n.must(err)
+	n.t.Cleanup(func() { _ = conn.Conn().Close() })
+	return conn
+}
+
+func (n *Node) serve(h http.HandlerFunc) (url string) {
+	server := httptest.NewServer(h)
+	n.t.Cleanup(func() {
+		server.CloseClientConnections()
+		server.Close()
+	})
+	return server.URL
+}
+
+// hurry causes a block while a proof waits for its header, which on an idle network takes a second.
+func (n *Node) hurry(next http.Handler) http.HandlerFunc {
+	conn, mu := n.connect(), new(sync.Mutex)
+	return func(w http.ResponseWriter, r *http.Request) {
+		if p := r.URL.Path; p == api.PathProve || p == api.PathWhy || p == api.PathConsistency {
+			defer time.AfterFunc(20*time.Millisecond, func() {
+				mu.Lock()
+				defer mu.Unlock()
+				_ = conn.Exec(n.t.Context(), "NOTIFY hurry").Close() // the block comes in any case
+			}).Stop()
+		}
+		next.ServeHTTP(w, r)
+	}
+}
+
+var routes = map[Kind]string{
+	Query: api.PathProve, Current: api.PathProve, Lineage: api.PathWhy, Scan: api.PathRelation,
+	Consistency: api.PathConsistency,
+}
+
+func (n *Node) tell(l *lie, w http.ResponseWriter, r *http.Request, honest http.Handler) {
+	if l.proof == nil {
+		n.told.Add(1)
+		r = r.Clone(r.Context())
+		parameters := r.URL.Query()
+		for name, value := range l.parameters {
+			parameters.Set(name, value)
+		}
+		r.URL.RawQuery = parameters.Encode()
+		honest.ServeHTTP(w, r)
+		return
+	}
+	e, err := l.proof(r.Context())
+	var body []byte
+	if err == nil {
+		body, err = verify.Build(e)
+	}
+	if err == nil && l.kind == Lineage {
+		body, err = json.Marshal(api.Lineage{Height: e.Height, Proof: body})
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	n.told.Add(1)
+	_, _ = w.Write(body)
+}
+
+func (n *Node) must(err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+// Exec runs statements on the honest node.
+func (n *Node) Exec(statements ...string) {
+	n.t.Helper()
+	for _, s := range statements {
+		n.must(n.conn.Exec(n.t.Context(), s).Close())
+	}
+}
+
+// Check asks each question of some kinds twice: ask must return the truth while the node is honest,
+// and an error while it lies.
+func (n *Node) Check(t *testing.T, ask func(Question) (string, error), kinds ...Kind) {
+	t.Helper()
+	defer n.active.Store(nil)
+	answered := map[string]bool{}
+	for _, l := range n.lies {
+		if !slices.Contains(kinds, l.kind) {
+			continue
+		}
+		if n.active.Store(nil); !answered[l.subject] {
+			answered[l.subject] = true
+			got, err := ask(n.question(t, &l))
+			if err != nil && l.truth != refused || err == nil && got != l.truth {
+				t.Errorf("%s: the honest node's answer is %q, %v, want %s", l.subject, got, err, l.truth)
+			}
+		}
+		n.told.Store(0)
+		n.active.Store(&l)
+		got, err := ask(n.question(t, &l))
+		if t.Logf("%s: %v", l.name, err); err == nil {
+			t.Errorf("%s: the lie is accepted, with the answer %q", l.name, got)
+		} else if n.told.Load() == 0 {
+			t.Errorf("%s: the client failed before the lie was told: %v", l.name, err)
+		}
+	}
+}
+
+// CheckUnaffected is for clients that leave the node no choice, because they resolve names and
+// evaluate queries themselves. ask must return the truth even while the node would lie.
+func (n *Node) CheckUnaffected(t *testing.T, ask func(Question) (string, error), kinds ...Kind) {
+	t.Helper()
+	defer n.active.Store(nil)
+	for _, l := range n.lies {
+		if !slices.Contains(kinds, l.kind) || l.truth == refused {
+			continue
+		}
+		n.active.Store(&l)
+		if got, err := ask(n.question(t, &l)); err != nil || got != l.truth {
+			t.Errorf("%s: the answer is %q, %v, want %s", l.name, got, err, l.truth)
+		}
+	}
+}
+
+func (n *Node) question(t *testing.T, l *lie) Question {
+	return Question{l.kind, n.URL, n.Honest.GenesisFile(), t.TempDir(), l.subject, n.from}
+}
+
+// CheckProgram is Check for a client in another language. The program reads a Question as JSON from
+// each line, and writes a line with {"answer": text} or {"error": text}.
+func (n *Node) CheckProgram(t *testing.T, program *exec.Cmd, kinds ...Kind) {
+	t.Helper()
+	program.Stderr = os.Stderr
+	in, inErr := program.StdinPipe()
+	out, outErr := program.StdoutPipe()
+	if err := errors.Join(inErr, outErr, program.Start()); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := errors.Join(in.Close(), program.Wait()); err != nil {
+			t.Error(err)
+		}
+	}()
+	replies := json.NewDecoder(bufio.NewReader(out))
+	n.Check(t, func(q Question) (string, error) {
+		var reply struct{ Answer, Error string }
+		if err := errors.Join(json.NewEncoder(in).Encode(q), replies.Decode(&reply)); err != nil {
+			t.Fatalf("%s: %v", q.Subject, err)
+		}
+		if reply.Error != "" {
+			return "", errors.New(reply.Error)
+		}
+		return reply.Answer, nil
+	}, kinds...)
+}

@@ -1,0 +1,146 @@
+package liar
+
+import (
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/client/verdict"
+	"weir/client/verify"
+)
+
+// askInGo does what the manual tells Go programs to do.
+func askInGo(t *testing.T, q Question) (string, error) {
+	c, err := client.New(q.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	genesis, err := os.ReadFile(q.Genesis)
+	if err != nil {
+		t.Fatal(err)
+	}
+	asked := verdict.Question{SQL: q.Subject, MinHeight: q.From, Complete: q.Kind == Lineage}
+	l := &api.Lineage{}
+	if asked.Complete {
+		l, err = c.Why(t.Context(), q.Subject, api.WhyOptions{Complete: true})
+	} else {
+		l.Proof, err = c.Prove(t.Context(), q.Subject)
+	}
+	if err != nil {
+		return "", err
+	}
+	v, err := verdict.Verify(l.Proof, verdict.Options{Genesis: genesis})
+	if err == nil {
+		err = asked.Check(v)
+	}
+	if err != nil {
+		return "", err
+	} else if asked.Complete {
+		return strconv.Itoa(len(v.Lineage.Rows)), nil
+	}
+	return *v.Answer.Rows[0][0], nil
+}
+
+func TestLies(t *testing.T) {
+	n := Start(t)
+	t.Run("a Go program refuses them", func(t *testing.T) {
+		n.Check(t, func(q Question) (string, error) { return askInGo(t, q) }, Query, Current, Lineage)
+	})
+	t.Run("their hashes are genuine", n.testGenuine)
+	t.Run("an offline verifier refuses or warns", n.testOffline)
+	t.Run("an enum later in the search path is ambiguous", n.testShadowedEnum)
+	t.Run("a parameter without a value is not NULL", n.testUnboundParameter)
+	t.Run("planners that agree cause no warning", n.testPlannersAgree)
+}
+
+func (n *Node) file(t *testing.T, proof prover) []byte {
+	e, err := proof(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := verify.Build(e)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+func (n *Node) verify(t *testing.T, proof prover) (*verdict.Verdict, error) {
+	return verdict.VerifyWithRoot(n.file(t, proof), n.Honest.Root(t), verify.Options{})
+}
+
+func (n *Node) testGenuine(t *testing.T) {
+	for _, l := range n.lies {
+		if l.proof == nil {
+			continue
+		}
+		_, err := verify.Verify(n.file(t, l.proof), n.Honest.Root(t), verify.Options{})
+		if err != nil && !strings.Contains(err.Error(), "had expired or been erased") {
+			t.Errorf("%s: %v", l.name, err)
+		}
+	}
+}
+
+// A reader of a file has asked no question, so only the file's own text can be held against it.
+func (n *Node) testOffline(t *testing.T) {
+	for _, l := range n.lies {
+		want, listed := map[string]string{
+			"a table in another schema":        "does not match",
+			"a table of a similar name":        "does not match",
+			"the older planner":                "warning: the query is read as release 0.1 read it",
+			"the last erased rows":             "offsets 2 to 2 of clicks had expired or been erased",
+			"erased rows":                      "offsets 0 to 0 of clicks had expired or been erased",
+			"erased rows without the erasures": "warning: the file uses rows of clicks below offset 3",
+		}[l.name]
+		if !listed || l.proof == nil {
+			continue
+		}
+		if got := n.complaint(t, l.proof); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", l.name, got, want)
+		}
+	}
+}
+
+// complaint returns the verifier's refusal of a proof, or else its warnings.
+func (n *Node) complaint(t *testing.T, proof prover) (text string) {
+	v, err := n.verify(t, proof)
+	if err != nil {
+		return err.Error()
+	}
+	for _, w := range v.Warnings {
+		text += "warning: " + w
+	}
+	return text
+}
+
+func (n *Node) testShadowedEnum(t *testing.T) {
+	const query, path = "SELECT 'a'::grade < 'b'", "acme,public"
+	n.Exec("CREATE TYPE grade AS ENUM ('b', 'a')")
+	if got := n.complaint(t, n.proofOf(query, path)); got != "" {
+		t.Error(got)
+	}
+	n.Exec("CREATE TYPE acme.grade AS ENUM ('a', 'b')")
+	got := n.complaint(t, n.proofOf("SELECT 'a'::public.grade < 'b'", path, labelled(query)))
+	if !strings.Contains(got, "warning: the type grade may mean") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func (n *Node) testUnboundParameter(t *testing.T) {
+	got := n.complaint(t, n.proofOf("SELECT NULL::int AS n", "", labelled("SELECT $1::int AS n")))
+	if !strings.Contains(got, "parameters have no values") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func (n *Node) testPlannersAgree(t *testing.T) {
+	const lowest = "SELECT amount FROM (SELECT amount FROM bids ORDER BY amount) b LIMIT 1"
+	v, err := n.verify(t, n.proofOf("SELECT amount FROM bids LIMIT 1", "", labelled(lowest)))
+	if err != nil || v.Dialect != "0.1" || len(v.Warnings) > 0 {
+		t.Errorf("%+v, %v", v, err)
+	}
+}
