@@ -105,6 +105,7 @@ func mayDefine(t *tx.Tx) bool {
 func inspectTexts(t *tx.Tx) (reads, retained bool) {
 	for _, op := range t.Header.GetOperations() {
 		if text := strings.ToLower(op.GetStatement().GetSql()); text != "" {
+			//weir:superlinear the words are short constants
 			has := func(word string) bool { return strings.Contains(text, word) }
 			reads = reads || !strings.HasPrefix(text, "insert") || has("select") || has("table") ||
 				has("with")
