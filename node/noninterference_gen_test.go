@@ -138,6 +138,12 @@ var twinCalls = []string{
 
 var twinHole = regexp.MustCompile(`<[a-z]+>`)
 
+// comparison returns a leakproof condition that only one hidden row can pass.
+func (g *twinGen) comparison() string {
+	return fmt.Sprintf("x.id = %d AND %s", 1+2*g.IntN(5),
+		g.pick("x.n > 2", "x.n = 1", "x.s = '12'", "x.d > '2021-01-01'", "x.who IS NULL"))
+}
+
 // operand returns an expression over the alias x. One in three is harmless for alice's rows, and
 // extreme for the hidden rows that pass a test.
 func (g *twinGen) operand(column string) string {
@@ -146,8 +152,7 @@ func (g *twinGen) operand(column string) string {
 	case 0:
 		return "(" + g.pick(values[0]...) + ")"
 	case 1, 2:
-		test := g.pick("x.n > 2", "x.n = 1", "x.s = '12'", "x.d > '2021-01-01'", "x.who IS NULL")
-		return fmt.Sprintf("(CASE WHEN x.id = %d AND %s THEN %s ELSE %s END)", 1+2*g.IntN(5), test,
+		return fmt.Sprintf("(CASE WHEN %s THEN %s ELSE %s END)", g.comparison(),
 			strings.ReplaceAll(g.pick(values[1]...), "!", "?"), g.pick(values[0]...))
 	}
 	return "x." + column
@@ -190,7 +195,7 @@ var twinQueries = []string{
 var twinSlot = regexp.MustCompile(`\{[A-Z]\}`)
 
 // fill replaces the slots of a template: Q is a query, R a relation with hidden rows, V such a
-// plain view, T such a table that alice may write, and C a condition.
+// plain view, T such a table that alice may write, K a comparison, and C any condition.
 func (g *twinGen) fill(template string) string {
 	return twinSlot.ReplaceAllStringFunc(template, func(slot string) string {
 		switch slot[1] {
@@ -200,6 +205,8 @@ func (g *twinGen) fill(template string) string {
 			return g.pick(twinSources...)
 		case 'V':
 			return g.pick("joined", "semi", "anti", "filtered", "subtracted")
+		case 'K':
+			return g.comparison()
 		case 'T':
 			return g.pick("nullable", "blinded")
 		}
@@ -210,7 +217,7 @@ func (g *twinGen) fill(template string) string {
 // twinReads are the scripts of a session that change nothing. $past precedes the policies.
 var twinReads = []string{
 	"{Q}", "{Q}", "{Q}", "{Q}", "COPY ({Q}) TO STDOUT", "EXPLAIN {Q}", "EXPLAIN ANALYZE {Q}",
-	"EXPLAIN ANALYZE SELECT id FROM {V} WHERE n > 2", "SELECT id, who, n, s, j FROM {R}",
+	"EXPLAIN ANALYZE SELECT id FROM {V} x WHERE {K}", "SELECT id, who, n, s, j FROM {R}",
 	"SELECT * FROM ({Q}) q AS OF HEIGHT $past", "SELECT * FROM gone AS OF HEIGHT $past",
 	"SELECT * FROM gone_events AS OF HEIGHT $past", "SELECT *, random() < 2 FROM ({Q}) q",
 	"SELECT q.*, nspname FROM ({Q}) q, pg_namespace WHERE nspname = 'public'",

@@ -163,7 +163,7 @@ func (g *twinGen) probe(i int) twinProbe {
 	case i%200 == 150:
 		return of("job", "SELECT g FROM generate_series(1, 4) g JOIN nullable ON id = g", (*twin).job)
 	case i%25 == 10:
-		return of("view", "SELECT id FROM {V} x WHERE "+g.pick("{C}", "n > 2"), (*twin).materialize)
+		return of("view", "SELECT id FROM {V} x WHERE "+g.pick("{C}", "{K}"), (*twin).materialize)
 	case n < 55:
 		return of("session", g.pick(twinReads...), (*twin).script)
 	case n < 67:
