@@ -141,7 +141,7 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 	}
 	e, err = verify.Decode(north.proof)
 	must(t, err)
-	_, err = north.verifyPart(nil, &link.Link{Height: e.Height + 2}, links)
+	_, err = north.verifyPart(nil, &link.Link{Height: e.Height + 2}, links, verify.Options{})
 	if !strings.Contains(fmt.Sprint(err), "before the import") {
 		t.Errorf("an older state: %v", err)
 	}
