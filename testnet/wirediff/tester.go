@@ -120,8 +120,7 @@ func (t *Tester) Run(ctx context.Context, p Program) error {
 			}
 			got, want = got[1:], want[1:]
 		}
-		// Weir also accepts savepoints and AND CHAIN in an implicit transaction.
-		if len(want) > 0 && want[0] == "ErrorResponse ERROR 25P01" {
+		if len(want) > 0 && slices.Contains(onlyPostgresRefuses, want[0]) {
 			return nil
 		}
 		if from = i + 1; len(got)+len(want) > 0 {
@@ -130,6 +129,10 @@ func (t *Tester) Run(ctx context.Context, p Program) error {
 	}
 	return nil
 }
+
+// onlyPostgresRefuses lists the errors that end a program without a difference. Weir also accepts
+// savepoints and AND CHAIN in an implicit transaction, and a new isolation level after a Parse.
+var onlyPostgresRefuses = []string{"ErrorResponse ERROR 25P01", "ErrorResponse ERROR 25001"}
 
 // begin resets the tables and opens a connection.
 func (s *server) begin(ctx context.Context) (*connection, error) {
