@@ -32,11 +32,19 @@ type screening struct {
 
 // screenCache caches screenings under one catalog and one set of privileges.
 type screenCache struct {
-	mu         sync.Mutex
-	catalog    *catalog.Catalog
-	grants     ledger.Hash
-	restricted map[string]bool // by role; see hidesRowsFrom
-	byHash     map[[tx.HashSize]byte]screening
+	mu      sync.Mutex
+	catalog *catalog.Catalog
+	grants  ledger.Hash
+	roles   map[string]exposure
+	byHash  map[[tx.HashSize]byte]screening
+}
+
+// exposure tells which rights a role's statements could bypass.
+type exposure struct {
+	restricted bool // see hidesRowsFrom
+	// foreignViews is set if another role has a materialized view. One that is created later in the
+	// same block has computed nothing that FROM RETAINED could lose.
+	foreignViews bool
 }
 
 // screen screens a transaction, unless its role and its text show that it is harmless. Without
@@ -50,9 +58,9 @@ func (c *screenCache) screen(s *Snapshot, t *tx.Tx, mayWork bool) (out screening
 	if !reads {
 		return out
 	}
-	out, known, restricted := c.lookup(s, t)
-	switch {
-	case known, !restricted && !retained:
+	out, known, role := c.lookup(s, t)
+	switch retained = retained && role.foreignViews; {
+	case known, !role.restricted && !retained:
 		return out
 	case !mayWork:
 		return screening{err: tx.Rejectf(tx.CodeBlockWork, "the block has no work left to screen")}
@@ -115,22 +123,25 @@ func inspectTexts(t *tx.Tx) (reads, retained bool) {
 	return reads, retained
 }
 
-// lookup returns the screening of t if it is cached, and whether rows are hidden from its role.
-func (c *screenCache) lookup(s *Snapshot, t *tx.Tx) (_ screening, known, restricted bool) {
+// lookup returns the screening of t if it is cached, and the exposure of its role.
+func (c *screenCache) lookup(s *Snapshot, t *tx.Tx) (_ screening, known bool, e exposure) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.reset(s)
 	role := t.Header.GetRole()
-	if restricted, known = c.restricted[role]; !known {
-		restricted = hidesRowsFrom(s, role)
-		c.restricted[role] = restricted
+	if e, known = c.roles[role]; !known {
+		e.restricted = hidesRowsFrom(s, role)
+		e.foreignViews = slices.ContainsFunc(s.Catalog.All(), func(def *catalog.Relation) bool {
+			return def.Kind == catalog.View && def.Owner != role
+		})
+		c.roles[role] = e
 	}
 	out, known := c.byHash[t.Hash]
 	if !known || out.height != 0 && out.height != s.Height() {
-		return screening{}, false, restricted
+		return screening{}, false, e
 	}
 	out.Work = 0
-	return out, true, restricted
+	return out, true, e
 }
 
 func (c *screenCache) store(s *Snapshot, t *tx.Tx, found screening) {
@@ -144,9 +155,9 @@ func (c *screenCache) store(s *Snapshot, t *tx.Tx, found screening) {
 func (c *screenCache) reset(s *Snapshot) {
 	grants, _ := s.Version.Root(units.System(units.KindAuth))
 	if c.catalog != s.Catalog || c.grants != grants ||
-		len(c.byHash)+len(c.restricted) >= maxCachedPlanning {
+		len(c.byHash)+len(c.roles) >= maxCachedPlanning {
 		c.catalog, c.grants = s.Catalog, grants
-		c.restricted, c.byHash = map[string]bool{}, map[[tx.HashSize]byte]screening{}
+		c.roles, c.byHash = map[string]exposure{}, map[[tx.HashSize]byte]screening{}
 	}
 }
 

@@ -135,10 +135,15 @@ func TestProposalsScreenStatementsAgainstTheirCatalog(t *testing.T) {
 	expectOutcome(t, connectTo(t, roleDSN("alice", address)), define, "CREATE VIEW []")
 	proposes(2, sign(harmless), sign(probe), sign(harmless))
 
-	// The owner's statements are not screened, and FROM RETAINED waits for them too.
+	// The owner's statements are not screened, and FROM RETAINED waits for them too, once another
+	// role has a view.
 	const replace = "CREATE OR REPLACE MATERIALIZED VIEW m FROM RETAINED AS TABLE mine"
 	role = "weir"
-	proposes(1, sign("ALTER MATERIALIZED VIEW other RENAME TO m"), sign(replace))
+	const rename = "ALTER MATERIALIZED VIEW other RENAME TO m"
+	proposes(2, sign(rename), sign(replace))
+	expectOutcome(t, connectTo(t, roleDSN("alice", address)),
+		"CREATE MATERIALIZED VIEW hers AS TABLE mine", "CREATE MATERIALIZED VIEW []")
+	proposes(1, sign(rename), sign(replace))
 	proposes(2, sign("DELETE FROM mine"), sign(replace))
 }
 
