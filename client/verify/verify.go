@@ -18,7 +18,7 @@ import (
 	"weir/stream/value"
 )
 
-// Verify judges an evidence file and returns the answer that it proves. Every error but that of
+// Verify checks an evidence file and returns the answer that it proves. Every error but that of
 // Options.Watch is a *refusal.Error; a panic is one too.
 func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error) {
 	defer func() {
