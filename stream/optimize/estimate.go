@@ -60,6 +60,9 @@ type source struct {
 	total    float64      // rows of the relation
 	sample   *batch.Batch // in the scan's columns; nil if there is none
 	complete bool         // the sample has all rows
+	// passing lists the rows of the sample that have passed. Copies of those rows for each filter of
+	// a large query would take gigabytes. It is nil before the first filter.
+	passing []int32
 }
 
 func (e *Estimator) of(n plan.Node) *estimate {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -204,4 +205,30 @@ func (g *joins) query() string {
 			aliases[0], g.column(last), g.column(last), from)
 	}
 	return fmt.Sprintf("SELECT %s, %s FROM %s", g.column(aliases...), g.column(aliases...), from)
+}
+
+func TestFiltersDoNotCopySamples(t *testing.T) {
+	const sampleBytes, filters = 1 << 20, 100
+	m := newMachine(t, "CREATE TABLE wide (k bigint PRIMARY KEY, s text)")
+	var rows [][]value.Datum
+	for k := range int64(128) {
+		rows = append(rows,
+			[]value.Datum{value.NewInt8(k), value.NewText(strings.Repeat("x", sampleBytes/128))})
+	}
+	id := m.Cat.Lookup("wide").ID
+	s := &fixed{map[uint32]float64{id: 128}, map[uint32]*optimize.Sample{
+		id: optimize.NewSample([]*batch.Batch{batch.FromRows(m.Types("wide"), rows, nil)}, 128),
+	}}
+	text := "SELECT * FROM wide WHERE k >= 0"
+	for k := range filters {
+		text += fmt.Sprint(" AND k <> ", k)
+	}
+	p := bind(t, m, text)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := optimize.NewEstimator(s).Rows(p)
+	runtime.ReadMemStats(&after)
+	if n := after.TotalAlloc - before.TotalAlloc; n > 8*sampleBytes || math.Round(got) != 128-filters {
+		t.Errorf("an estimate of %v rows has taken %d bytes", got, n)
+	}
 }

@@ -59,27 +59,46 @@ func (e *Estimator) sampled(est *estimate, c expr.Expr, reads []int) (float64, b
 		return 0, false
 	}
 	src := est.cols[reads[0]].source
-	if src == nil || src.sample == nil || src.sample.Len == 0 ||
-		!src.complete && src.sample.Len < minSampleRows ||
+	if src == nil || src.sample == nil {
+		return 0, false
+	}
+	n := src.sample.Len
+	if src.passing != nil {
+		n = len(src.passing)
+	}
+	if n == 0 || !src.complete && n < minSampleRows ||
 		slices.ContainsFunc(reads, func(i int) bool { return est.cols[i].source != src }) ||
 		!e.mayEvaluate(c) {
 		return 0, false
 	}
-	prog, err := expr.Compile(expr.Remap(c, func(i int) int { return est.cols[i].at }))
+	prog, err := expr.Compile(expr.Remap(c, func(i int) int { return slices.Index(reads, i) }))
 	if err != nil {
 		return 0, false
 	}
+	columns := make([]int, len(reads))
+	for k, i := range reads {
+		columns[k] = est.cols[i].at
+	}
+	rows := src.sample.Project(columns)
+	if n < rows.Len {
+		rows = rows.Select(src.passing)
+	}
 	meter := fn.NewMeter(sampleWork, sampleWork)
-	passing, _ := prog.Filter(src.sample, fn.Env{Now: e.stats.Now(), Meter: meter})
+	passing, _ := prog.Filter(rows, fn.Env{Now: e.stats.Now(), Meter: meter})
 	if meter.Out() {
 		return 0, false
 	}
-	sel := float64(len(passing)) / float64(src.sample.Len)
+	sel := float64(len(passing)) / float64(n)
 	if len(passing) == 0 {
-		sel = min(0.5/float64(src.sample.Len), e.guess(est, c))
+		sel = min(0.5/float64(n), e.guess(est, c))
 	}
 	rest := *src
-	rest.sample = src.sample.Select(passing)
+	rest.passing = append([]int32{}, passing...)
+	if src.passing != nil {
+		for k, i := range passing {
+			rest.passing[k] = src.passing[i]
+		}
+	}
 	for i := range est.cols {
 		if est.cols[i].source == src {
 			est.cols[i].source = &rest
