@@ -85,10 +85,15 @@ func FollowBudgets(b Budgets) (stop func()) {
 	}
 }
 
-// limit returns Go's memory limit for a live heap of the given size. Live data beyond the budgets
-// raises it, since a collector that runs without pause would free nothing and stall consensus.
+// limit returns Go's memory limit for a live heap of the given size. It stays at what the budgets
+// grant for as long as the live data fits, or else the garbage of large queries would exceed them.
+// Beyond that it rises, since a collector that runs without pause would stall consensus.
 func (b *Budgets) limit(live int64) int64 {
-	return min(max(b.granted(), live+live/4+2*minHeadroom), b.most)
+	n := b.granted()
+	if live > n-max(n/16, minHeadroom/2) {
+		n = live + live/4 + 2*minHeadroom
+	}
+	return min(n, b.most)
 }
 
 func (b Budgets) granted() int64 {

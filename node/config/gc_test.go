@@ -46,6 +46,7 @@ func TestMemoryLimitFollowsBudgets(t *testing.T) {
 	b := Budgets{Configured: 4 * gib, State: func() int64 { return state }, most: 20 * gib}
 	for _, c := range []struct{ state, live, want int64 }{
 		{0, gib, 5*gib - outsideRuntime},
+		{0, 4 * gib, 5*gib - outsideRuntime}, // full budgets
 		{3 * gib, 4 * gib, 11*gib - outsideRuntime},
 		{0, 8 * gib, 10*gib + 2*minHeadroom},
 		{0, 19 * gib, 20 * gib},
