@@ -29,6 +29,7 @@ func (n *assembly) openAuthenticator(ctx context.Context, start func(string, fun
 		if a.Provider, err = oidc.New(o.Home, o.OIDC); err != nil {
 			return nil, err
 		}
+		a.HasRole = n.sessions.Node.HasRole
 		start("follow the OpenID provider", func() error { a.Provider.Run(ctx, o.Log); return nil })
 	}
 	return a, nil

@@ -39,6 +39,7 @@ func oidcNetwork(t *testing.T, env ...string) (*network, *oidctest.Provider) {
 			Issuer: p.Issuer, ClientID: "weir", Scopes: []string{"email", "groups"},
 			Roles: []config.RoleRule{
 				{Claim: "groups", Value: "analysts", Role: "analyst"},
+				{Claim: "sub", Value: "reports", Role: "offline_access"}, // does not exist
 				{Claim: "sub", Value: "reports", Role: "analyst"},
 			},
 		}
@@ -92,7 +93,7 @@ func TestOpenIDLogins(t *testing.T) {
 		c := sure(n.login(t, method+"analyst", token))
 		run(t, c, "SELECT 0", "TABLE prices")
 		wantState(t, c, "42501", "TABLE wages")
-		wantMatch(t, refused(method+"weir", token), `gives the roles \["analyst"\], not "weir"`)
+		wantMatch(t, refused(method+"weir", token), `gives the roles .*"analyst"\], not "weir"`)
 		wantMatch(t, refused(method+"analyst", foreign), "audience")
 	}
 	wantMatch(t, query(token, "wages"), "42501")

@@ -28,8 +28,9 @@ import (
 
 // Authenticator authenticates the clients of a node, using the credential files in its home.
 type Authenticator struct {
-	// Provider and Audit may be set before the first use.
+	// These may be set before the first use. A Provider needs HasRole.
 	Provider *oidc.Provider
+	HasRole  func(name string) (bool, error)
 	Audit    *auditlog.Log
 
 	throttle  *throttle

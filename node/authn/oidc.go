@@ -34,13 +34,22 @@ func (d *Authenticator) oidcCaller(id oidc.Identity, err error) (Caller, *api.Er
 	if err != nil {
 		return c, providerError(err)
 	}
-	c.Role = id.Roles[0]
-	c.signTicket = func(feed url.Values,
-		expires int64,
-	) string {
-		return d.oidcTicket(c, feed, expires)
+	// Providers add values that are no roles of the network, such as Keycloak's offline_access.
+	for _, role := range id.Roles {
+		exists, err := d.HasRole(role)
+		if err != nil {
+			return c, &api.Error{
+				Status: http.StatusServiceUnavailable, SQLState: "57P03", Message: err.Error(),
+			}
+		}
+		if exists {
+			c.Role = role
+			c.signTicket = func(feed url.Values, until int64) string { return d.oidcTicket(c, feed, until) }
+			return c, nil
+		}
 	}
-	return c, nil
+	return c, unauthorized(fmt.Sprintf("none of the OpenID token's roles %.63q exists", id.Roles),
+		"Create the role, or add a rule under [oidc] in weir.toml.")
 }
 
 // AdmitToken implements pgwire.TokenVerifier.

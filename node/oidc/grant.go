@@ -85,8 +85,17 @@ func (p *Provider) Exchange(ctx context.Context, g Grant) (s Session, err error)
 	}
 	s.Token, _ = t.Extra("id_token").(string)
 	s.RefreshToken = t.RefreshToken
-	if s.Identity, err = p.Verify(ctx, s.Token); err == nil && g.RefreshToken == "" &&
-		s.nonce != g.Nonce {
+	refreshed := g.RefreshToken != ""
+	if s.Token == "" && refreshed { // the ID token is optional here (OpenID Connect Core, 12.2)
+		s.Token = t.AccessToken
+		if s.Identity, err = p.Verify(ctx, s.Token); err != nil {
+			err = fmt.Errorf("sign in again: the provider has renewed only the access token, and %w", err)
+		}
+		return s, err
+	}
+	s.Identity, err = p.Verify(ctx, s.Token)
+	if err == nil &&
+		(!refreshed && s.nonce != g.Nonce || s.party != "" && s.party != p.config.ClientID) {
 		err = errors.New("the OpenID token belongs to another sign-in")
 	}
 	return s, err

@@ -1,15 +1,21 @@
 package oidc
 
 import (
+	"crypto"
+	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	gooidc "github.com/coreos/go-oidc/v3/oidc"
+	"github.com/go-jose/go-jose/v4"
 	"golang.org/x/oauth2"
 
 	"weir/node/config"
@@ -113,12 +119,64 @@ func TestClaims(t *testing.T) {
 		{`{"email": "a", "email_verified": true}`, "email", "[a]"},
 		{`{"email": "a", "email_verified": false}`, "email", "[]"},
 		{`{"email": "a"}`, "email", "[]"},
+		{`{"email": "a", "xms_edov": true}`, "email", "[a]"},
+		{`{"access": {"my": {}, "my.app": {"roles": ["a"]}}}`, "access.my.app.roles", "[a]"},
 		{`{"": "a"}`, "", "[]"},
 	} {
 		var all claims
 		must(0, json.Unmarshal([]byte(c[0]), &all))
 		if got := fmt.Sprint(all.roles(config.OIDC{RoleClaim: c[1]})); got != c[2] {
 			t.Errorf("%q: %s", c, got)
+		}
+	}
+}
+
+func TestRefusalNamesItsCause(t *testing.T) {
+	for _, c := range [][3]string{
+		{`{"_claim_names": {"groups": "src1"}}`, "groups", "too many values"},
+		{`{"hasgroups": true}`, "groups", "too many values"},
+		{`{"email": "a@example.com"}`, "email", "xms_edov"},
+		{`{"groups": ["a"]}`, "roles", `no claim "roles"`},
+	} {
+		var all claims
+		must(0, json.Unmarshal([]byte(c[0]), &all))
+		got := all.whyNoRole(config.OIDC{Roles: []config.RoleRule{{Claim: c[1]}}})
+		if !strings.Contains(got, c[2]) {
+			t.Errorf("%q: %s", c, got)
+		}
+	}
+}
+
+// TestProviderVariants uses responses that the standard permits, but oidc-provider does not send.
+func TestProviderVariants(t *testing.T) {
+	const google = "https://accounts.google.com"
+	public, private, _ := ed25519.GenerateKey(nil)
+	signer := must(jose.NewSigner(jose.SigningKey{Algorithm: jose.EdDSA, Key: private}, nil))
+	token := func(issuer, party string) string {
+		return must(must(signer.Sign(must(json.Marshal(claims{
+			"iss": issuer, "azp": party, "aud": "weir", "sub": "reports", "exp": int64(1) << 33,
+		})))).CompactSerialize())
+	}
+	for _, c := range []struct{ id, access, want string }{
+		{token("accounts.google.com", "weir"), "opaque", "[reporter] <nil>"},
+		{token("google.com", "weir"), "opaque", "from the issuer"},
+		{token(google, "shop"), "opaque", "another sign-in"},
+		{"", token(google, "weir"), "[reporter] <nil>"},
+		{"", "opaque", "sign in again"},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprintf(w, `{"id_token": %q, "access_token": %q}`, c.id, c.access)
+		}))
+		p := must(New("", settings(google)))
+		p.fetched = time.Now().AddDate(1, 0, 0) // so the issuer is never contacted
+		p.known.Store(&metadata{
+			oauth2.Endpoint{TokenURL: server.URL},
+			gooidc.StaticKeySet{PublicKeys: []crypto.PublicKey{public}},
+		})
+		s, err := p.Exchange(t.Context(), Grant{RefreshToken: "r"})
+		if server.Close(); !strings.Contains(fmt.Sprint(s.Roles, err), c.want) {
+			t.Errorf("got %v and %v, want %s", s.Roles, err, c.want)
 		}
 	}
 }

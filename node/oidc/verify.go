@@ -27,7 +27,7 @@ type Identity struct {
 	Roles   []string // in the order of the rules
 	Expires time.Time
 
-	nonce string
+	nonce, party string // party is the client that the token was issued to, if it says so
 }
 
 // Expired returns the error for a token that expired at a time.
@@ -69,8 +69,10 @@ func (p *Provider) Verify(ctx context.Context, token string) (Identity, error) {
 		Subject: t.Subject, Name: c.name(), Roles: c.roles(p.config), Expires: t.Expiry,
 		nonce: t.Nonce,
 	}
+	id.party, _ = c["azp"].(string)
 	if len(id.Roles) == 0 {
-		return id, fmt.Errorf("no rule under [oidc] in weir.toml gives a role to %.100q", id.Name)
+		return id, fmt.Errorf("no rule under [oidc] in weir.toml gives a role to %.100q%s", id.Name,
+			c.whyNoRole(p.config))
 	}
 	return id, nil
 }
@@ -91,7 +93,10 @@ func (p *Provider) screen(token string) (algorithm string, err error) {
 		return "", errors.New(
 			"the token is not a signed JWT: send the ID token if access tokens are opaque")
 	}
-	if unverified.Iss != p.config.Issuer {
+	// Google documents that its tokens may name it without the scheme.
+	google := p.config.Issuer == "https://accounts.google.com" &&
+		"https://"+unverified.Iss == p.config.Issuer
+	if unverified.Iss != p.config.Issuer && !google {
 		return "", fmt.Errorf("the OpenID token is from the issuer %.100q, not %q", unverified.Iss,
 			p.config.Issuer)
 	}
