@@ -29,6 +29,9 @@ var witnessClient = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
+var errOtherHeaders = fmt.Errorf("it has cosigned other headers than this node's: %w",
+	witness.ErrRewritten)
+
 // remote is what the node knows of a witness.
 type remote struct {
 	size     int64        // of the last checkpoint that it has cosigned, for any node
@@ -57,6 +60,10 @@ func (r *remote) cosign(
 			return fmt.Sprintf("— %s %s\n", n.Sigs[0].Name, n.Sigs[0].Base64), nil
 		case http.StatusConflict:
 			known, err := strconv.ParseUint(strings.TrimSpace(string(body)), 10, 62)
+			// Without another size to report, the conflict is one of roots (c2sp.org/tlog-witness).
+			if r.size == size && (err != nil || int64(known) == size) {
+				return "", errOtherHeaders
+			}
 			if err != nil {
 				return "", fmt.Errorf("it reports a conflict: %.100q", body)
 			}
@@ -66,7 +73,7 @@ func (r *remote) cosign(
 			}
 			r.size = int64(known)
 		case http.StatusUnprocessableEntity:
-			return "", fmt.Errorf("it has cosigned other headers than this node's: %w", witness.ErrRewritten)
+			return "", errOtherHeaders
 		case http.StatusForbidden, http.StatusNotFound:
 			return "", errors.New("it does not know this log or its key: send its operator the line " +
 				"that weir witness init prints")
