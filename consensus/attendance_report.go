@@ -110,6 +110,18 @@ func (b *Attendance) lastBlockReport(now time.Time) (AttendanceReport, *nodeView
 	return r, b.view, b.highest
 }
 
+// silent returns the number and the power of the validators that missed the most recent blocks.
+func (b *Attendance) silent() (count, power int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, m := range b.validators {
+		if m.misses(signedAt{b.height - 1, b.blockTime}) {
+			count, power = count+1, power+m.power
+		}
+	}
+	return count, power
+}
+
 // misses reports whether the validator has missed the most recent blocks. Blocks from before it
 // joined the set do not count.
 func (m *validatorRecord) misses(last signedAt) bool {

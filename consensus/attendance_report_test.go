@@ -8,9 +8,11 @@ import (
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+	cfg "github.com/cometbft/cometbft/config"
 	cstypes "github.com/cometbft/cometbft/consensus/types"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
+	"github.com/prometheus/client_golang/prometheus"
 )
 
 // block returns a block whose last commit has votes from a subset of four validators.
@@ -52,7 +54,21 @@ func TestMissedBlocks(t *testing.T) {
 	if r := b.Report(); silent(r) != "" || r.Height != 8 || r.Validators[3].Signed != 1 {
 		t.Errorf("after 3 s: %+v", r)
 	}
+	registry := prometheus.NewRegistry()
+	m, _, _, _, _, _, _ := metricsTo(registry, cfg.DefaultInstrumentationConfig(), b)("chain")
+	wantMissing := func(want float64) {
+		t.Helper()
+		m.MissingValidators.Set(1) // as CometBFT does after each of these commits
+		m.MissingValidatorsPower.Set(1)
+		all, err := registry.Gather()
+		if err != nil || len(all) != 2 || all[0].Metric[0].Gauge.GetValue() != want ||
+			all[1].Metric[0].Gauge.GetValue() != want {
+			t.Errorf("the alerts get %v, %v; want %v", all, err, want)
+		}
+	}
+	wantMissing(0)
 	next(9, "abc", 3*time.Second)
+	wantMissing(1)
 	if r := b.Report(); silent(r) != "d" {
 		t.Errorf("after 6 s: %+v", r)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/cometbft/cometbft/proxy"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/statesync"
+	"github.com/go-kit/kit/metrics"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -22,7 +23,9 @@ var registering sync.Mutex
 // itself uses only the process-wide registry, where a second node could not register, and would
 // open its own port on all interfaces. If config.toml enables that port, the metrics are registered
 // with both.
-func metricsTo(to prometheus.Registerer, c *cfg.InstrumentationConfig) node.MetricsProvider {
+func metricsTo(
+	to prometheus.Registerer, c *cfg.InstrumentationConfig, attendance *Attendance,
+) node.MetricsProvider {
 	if to == nil {
 		return node.DefaultMetricsProvider(c)
 	}
@@ -40,9 +43,28 @@ func metricsTo(to prometheus.Registerer, c *cfg.InstrumentationConfig) node.Metr
 		if c.Prometheus {
 			prometheus.DefaultRegisterer = &teeRegisterer{to, former}
 		}
-		return node.DefaultMetricsProvider(&own)(chainID)
+		m, peers, pool, state, app, blocks, snapshots := node.DefaultMetricsProvider(&own)(chainID)
+		// Commits do not wait for distant validators, so one commit does not show who is missing.
+		m.MissingValidators = derivedGauge{m.MissingValidators, func() int64 {
+			count, _ := attendance.silent()
+			return count
+		}}
+		m.MissingValidatorsPower = derivedGauge{m.MissingValidatorsPower, func() int64 {
+			_, power := attendance.silent()
+			return power
+		}}
+		return m, peers, pool, state, app, blocks, snapshots
 	}
 }
+
+// derivedGauge takes a value of its own whenever it is set.
+type derivedGauge struct {
+	metrics.Gauge
+	value func() int64
+}
+
+// Set implements metrics.Gauge.
+func (g derivedGauge) Set(float64) { g.Gauge.Set(float64(g.value())) }
 
 // teeRegisterer registers collectors with two registries.
 type teeRegisterer struct {

@@ -145,7 +145,7 @@ func build(
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
 		proxy.NewConnSyncLocalClientCreator(newPacemaker(n.pool, n, conf.Consensus)),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
-		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
+		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation, n.book),
 		log, n.fetch.option, n.historyOption, n.gossipOption, n.readIndexOption,
 		node.StateProvider(&syncStateProvider{headerSource: n.source, node: n}))
 	app.versioned = nil // CometBFT has read the record for good
