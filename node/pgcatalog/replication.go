@@ -103,6 +103,10 @@ func (t *tables) publicationRels() (out []row) {
 func (t *tables) publicationTables() (out []row) {
 	for _, p := range t.replication().Publications {
 		for _, r := range p.Relations {
+			// A subscriber would copy what the role may see of it, and then get no changes.
+			if p.All && t.ReadsAll != nil && !t.ReadsAll([]uint32{r.ID}) {
+				continue
+			}
 			var names []string
 			for _, c := range visible(r) {
 				names = append(names, r.Columns[c].Name)

@@ -198,6 +198,7 @@ func (r *reader) next(t *testing.T) string {
 		switch m := r.receive(t).(type) {
 		case *pgproto3.ErrorResponse:
 			return m.Code + " " + m.Message
+		case *pgproto3.NoticeResponse:
 		case *pgproto3.CopyData:
 			if m.Data[0] != 'w' {
 				continue

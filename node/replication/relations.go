@@ -3,7 +3,9 @@ package replication
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -16,6 +18,7 @@ import (
 type publishedRelation struct {
 	*catalog.Relation
 	live     bool // the relation is readable
+	withheld bool // the role may not read all its rows, or it is a suspended view
 	truncate bool // one of its publications publishes TRUNCATE
 }
 
@@ -62,10 +65,30 @@ func publishedRelations(
 			}
 			st, known := state.Status(r.ID)
 			live := !omitted && (!known || st.State == catalog.Live)
-			out = slices.Insert(out, i, publishedRelation{r, live, !p.NoTruncate})
+			withheld := omitted || known && st.State == catalog.Suspended
+			out = slices.Insert(out, i, publishedRelation{r, live, withheld, !p.NoTruncate})
 		}
 	}
 	return out, nil
+}
+
+// withheldWarning returns the warning, if any, about the relations whose changes are not sent.
+func withheldWarning(all []publishedRelation, cat *catalog.Catalog) []*pgwire.Error {
+	var names []string
+	for _, m := range all {
+		if m.withheld {
+			names = append(names, fmt.Sprintf("%q.%q", cat.SchemaName(m.Schema), m.Name))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []*pgwire.Error{{
+		Severity: "WARNING", SQLState: "01000",
+		Message: "changes are not replicated, so any copy is stale, for " + strings.Join(names, ", "),
+		Detail:  "The role lacks SELECT, a policy hides rows from it, or the view is suspended.",
+		Hint:    "Once that ends, the relation is sent again in full.",
+	}}
 }
 
 // scan returns a plan that reads the columns that SELECT * returns.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -294,6 +295,9 @@ func (s *stream) blocks(
 			c.feed.Close()
 		}
 	}()
+	if err := s.warner(wholeStream)(withheldWarning(now, to.Catalog())); err != nil {
+		return err
+	}
 	for _, m := range now {
 		i, found := slices.BinarySearchFunc(was, m.ID, func(o publishedRelation, id uint32) int {
 			return cmp.Compare(o.ID, id)
@@ -336,6 +340,9 @@ func (s *stream) blocks(
 		}
 	}
 }
+
+// wholeStream is the id of no relation.
+const wholeStream = math.MaxUint32
 
 // warner returns a function that sends the warnings of a relation. It suppresses the repetitions
 // that result from reopening the changefeed for each run of blocks.
