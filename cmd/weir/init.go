@@ -99,14 +99,14 @@ func portsFrom(base int) testnet.Ports {
 }
 
 // certify gives a home a certificate of its own, if it has none.
-func certify(home, host string) error {
+func certify(home, host string, aliases ...string) error {
 	c, err := config.Load(home)
 	if err != nil || c.Encrypted() {
 		return err
 	}
 	_, err = os.Stat(filepath.Join(home, authn.CertFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = authn.MakeCertificate(home, host)
+		_, err = authn.MakeCertificate(home, host, aliases...)
 	}
 	return err
 }

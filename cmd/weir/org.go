@@ -105,6 +105,7 @@ func (f *orgKeyFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.Gateway, "gateway-key", "", "key file to use as the gateway key")
 	flags.StringVar(&f.validator, "validator-key", "", "public key in a remote signer")
 	flags.StringVar(&f.Signer, "signer", "", signerUsage)
+	flags.StringSliceVar(&f.TLSNames, "tls-name", nil, tlsNameUsage)
 	flags.BoolVar(&f.encrypt, "encrypt", false, "encrypt the generated signing keys with a passphrase")
 }
 

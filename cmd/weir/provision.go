@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,8 +18,9 @@ import (
 
 // provisionFlags holds the flags of weir provision.
 type provisionFlags struct {
-	from, files, settings, consensus, host string
-	wait                                   bool
+	from, files, settings, consensus string
+	hosts                            []string
+	wait                             bool
 }
 
 func (sh *shell) provisionCommand() *cobra.Command {
@@ -53,6 +55,7 @@ func (sh *shell) provisionCommand() *cobra.Command {
 			if err := f.apply(home); err != nil {
 				return err
 			}
+			sh.warnOfMissingNames(home, f.hosts)
 			return sh.print(map[string]any{"home": home, "unpacked": unpack}, func() {
 				if f.from != "" && !unpack {
 					fmt.Fprintln(sh.out, "the home exists, so the archive was not read")
@@ -66,7 +69,8 @@ func (sh *shell) provisionCommand() *cobra.Command {
 	flags.StringVar(&f.files, "files", "", "directory whose files replace those of the home")
 	flags.StringVar(&f.settings, "settings", "", "TOML file to merge into weir.toml")
 	flags.StringVar(&f.consensus, "consensus-settings", "", "TOML file to merge into config.toml")
-	flags.StringVar(&f.host, "tls", "", "generate a certificate for this host name, if there is none")
+	flags.StringSliceVar(&f.hosts, "tls", nil,
+		"generate a certificate for these host names, if there is none")
 	flags.BoolVar(&f.wait, "wait", false, "only make keys private, and idle until stopped")
 	return cmd
 }
@@ -100,8 +104,8 @@ func (f *provisionFlags) apply(home string) error {
 			return err
 		}
 	}
-	if f.host != "" {
-		if err := certifyJoined(home, f.host); err != nil {
+	if len(f.hosts) > 0 {
+		if err := certifyJoined(home, f.hosts); err != nil {
 			return err
 		}
 	}
@@ -125,15 +129,32 @@ func (f *provisionFlags) apply(home string) error {
 
 // certifyJoined gives a home a certificate if it has none. The commands of a joined home trust only
 // members.pem, so the certificate is added there.
-func certifyJoined(home, host string) error {
+func certifyJoined(home string, hosts []string) error {
 	if c, err := config.Load(home); err != nil || c.Encrypted() {
 		return err
 	}
-	if err := certify(home, host); err != nil {
+	if err := certify(home, hosts[0], hosts[1:]...); err != nil {
 		return err
 	}
 	trusted, _ := os.ReadFile(filepath.Join(home, authn.MembersFile)) // nil without the file
 	return (&setup.Members{Certificates: trusted}).Write(home)
+}
+
+// warnOfMissingNames reports the hosts that the served certificate is not valid for. It cannot be
+// replaced here, because the other members pin it.
+func (sh *shell) warnOfMissingNames(home string, hosts []string) {
+	c, err := config.Load(home)
+	if err != nil || !c.Encrypted() {
+		return
+	}
+	certs, err := authn.ReadCertificates(config.Resolve(home, c.TLS.Cert))
+	if err != nil {
+		return // the node reports it
+	}
+	if missing := strings.Join(authn.MissingNames(certs[0], hosts), ","); missing != "" {
+		fmt.Fprintf(sh.err, "warning: clients that verify host names cannot connect to %s; to add "+
+			"those to a self-signed certificate, run weir tls renew --tls-name %[1]s\n", missing)
+	}
 }
 
 func overlaySettings(file, from string, validate func() error) error {

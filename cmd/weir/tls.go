@@ -13,6 +13,8 @@ import (
 	"weir/node/config"
 )
 
+const tlsNameUsage = "further host names or IP addresses for the certificate"
+
 func (sh *shell) tlsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tls",
@@ -26,12 +28,16 @@ func (sh *shell) tlsCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	var valid time.Duration
+	var names []string
 	renew := &cobra.Command{
 		Use: "renew", Short: "Prepare the node's next key and certificate",
 		Example: "  weir tls renew --valid 8760h", Args: cobra.NoArgs,
-		RunE: sh.inHome(func(home string, _ []string) error { return sh.renewCertificate(home, valid) }),
+		RunE: sh.inHome(func(home string, _ []string) error {
+			return sh.renewCertificate(home, valid, names)
+		}),
 	}
 	renew.Flags().DurationVar(&valid, "valid", 0, "how long it is valid (default: 20 years)")
+	renew.Flags().StringSliceVar(&names, "tls-name", nil, tlsNameUsage)
 	cmd.AddCommand(renew, &cobra.Command{
 		Use: "list", Short: "List the certificates that the home serves and trusts",
 		Example: "  weir tls list", Args: cobra.NoArgs, RunE: sh.inHome(sh.listCertificates),
@@ -76,7 +82,7 @@ func (sh *shell) inHome(run func(home string, args []string) error) runFunc {
 	}
 }
 
-func (sh *shell) renewCertificate(home string, valid time.Duration) error {
+func (sh *shell) renewCertificate(home string, valid time.Duration, names []string) error {
 	if valid < 0 {
 		return usagef("--valid must be positive")
 	}
@@ -89,7 +95,7 @@ func (sh *shell) renewCertificate(home string, valid time.Duration) error {
 		return fmt.Errorf("the node does not serve %s: replace the files under [tls] in weir.toml "+
 			"instead, which it reloads", authn.CertFile)
 	}
-	next, err := authn.PrepareCertificate(home, valid)
+	next, err := authn.PrepareCertificate(home, valid, names...)
 	return sh.printCertificates(err, "next", "Send "+filepath.Join(home, authn.NextCertFile)+
 		" to the other members and to clients.\nnext: weir tls activate, once they trust it", next)
 }

@@ -14,6 +14,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -31,9 +33,9 @@ const (
 const validYears = 20
 
 // MakeCertificate generates a key and a self-signed certificate for a home, and returns the
-// certificate. Weir pins certificates and ignores their names; host is included for other clients.
-func MakeCertificate(home, host string) ([]byte, error) {
-	cert, key, err := selfSign(host, 0, nil)
+// certificate. Weir pins certificates and ignores their names; those are for other clients.
+func MakeCertificate(home, host string, aliases ...string) ([]byte, error) {
+	cert, key, err := selfSign(host, 0, append([]string{host}, aliases...))
 	if err != nil {
 		return nil, err
 	}
@@ -47,9 +49,9 @@ func MakeCertificate(home, host string) ([]byte, error) {
 	return cert, nil
 }
 
-// selfSign returns a new certificate and its key as PEM. It has the names of previous, if that is
-// not nil. A validity of 0 means validYears.
-func selfSign(host string, valid time.Duration, previous *x509.Certificate) (_, _ []byte, _ error) {
+// selfSign returns a new certificate and its key as PEM. It is valid for the names and for
+// loopback. A validity of 0 means validYears.
+func selfSign(host string, valid time.Duration, names []string) (_, _ []byte, _ error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create a certificate: %w", err)
@@ -73,12 +75,16 @@ func selfSign(host string, valid time.Duration, previous *x509.Certificate) (_, 
 	if valid != 0 {
 		t.NotAfter = time.Now().Add(valid)
 	}
-	if previous != nil {
-		t.DNSNames, t.IPAddresses = previous.DNSNames, previous.IPAddresses
-	} else if ip := net.ParseIP(host); ip != nil {
-		t.IPAddresses = append(t.IPAddresses, ip)
-	} else {
-		t.DNSNames = append(t.DNSNames, host)
+	for _, name := range names {
+		switch ip := net.ParseIP(name); {
+		case slices.Contains(namesOf(t), name):
+		case ip != nil:
+			t.IPAddresses = append(t.IPAddresses, ip)
+		case name == "" || strings.ContainsAny(name, " ,:/"):
+			return nil, nil, fmt.Errorf("create a certificate: %q is not a host name or IP address", name)
+		default:
+			t.DNSNames = append(t.DNSNames, name)
+		}
 	}
 	der, err := x509.CreateCertificate(rand.Reader, t, t, key.Public(), key)
 	if err != nil {
@@ -90,6 +96,22 @@ func selfSign(host string, valid time.Duration, previous *x509.Certificate) (_, 
 	}
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), nil
+}
+
+// namesOf returns the host names and IP addresses of a certificate.
+func namesOf(c *x509.Certificate) []string {
+	names := slices.Clone(c.DNSNames)
+	for _, ip := range c.IPAddresses {
+		names = append(names, ip.String())
+	}
+	return names
+}
+
+// MissingNames returns those of the names for which a certificate is not valid.
+func MissingNames(c *x509.Certificate, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return c.VerifyHostname(name) == nil
+	})
 }
 
 // Fingerprint returns the SHA-256 of a certificate, formatted as browsers and openssl display it.

@@ -36,10 +36,12 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	return all, nil
 }
 
-// PrepareCertificate makes a new key, and a certificate with the names of the current one, valid
-// for a time or, if that is 0, for validYears. One that is already prepared is returned instead,
-// because it may have been distributed.
-func PrepareCertificate(home string, valid time.Duration) (*x509.Certificate, error) {
+// PrepareCertificate makes a new key, and a certificate with the names of the current one and any
+// further ones, valid for a time or, if that is 0, for validYears. One that is already prepared is
+// returned instead, because it may have been distributed.
+func PrepareCertificate(home string, valid time.Duration, names ...string) (
+	*x509.Certificate, error,
+) {
 	path := filepath.Join(home, NextCertFile)
 	if !exists(path) {
 		current, err := ReadCertificates(filepath.Join(home, CertFile))
@@ -51,7 +53,7 @@ func PrepareCertificate(home string, valid time.Duration) (*x509.Certificate, er
 			return nil, fmt.Errorf("%s was issued by %q: renew it there, and replace the files", CertFile,
 				c.Issuer)
 		}
-		cert, key, err := selfSign(c.Subject.CommonName, valid, c)
+		cert, key, err := selfSign(c.Subject.CommonName, valid, append(namesOf(c), names...))
 		if err == nil {
 			err = atomicfile.Write(filepath.Join(home, nextKeyFile), key)
 		}
@@ -65,6 +67,10 @@ func PrepareCertificate(home string, valid time.Duration) (*x509.Certificate, er
 	next, err := ReadCertificates(path)
 	if err != nil {
 		return nil, err
+	}
+	if missing := MissingNames(next[0], names); len(missing) > 0 {
+		return nil, fmt.Errorf("%s is already prepared, without the names %q: activate or delete it",
+			path, missing)
 	}
 	if exists(filepath.Join(home, MembersFile)) {
 		err = TrustCertificates(home, next)

@@ -33,7 +33,10 @@ func TestRenewalAndExpiry(t *testing.T) {
 		trusted := func(c ...*x509.Certificate) bool {
 			return running.VerifyConnection(tls.ConnectionState{PeerCertificates: c}) == nil
 		}
-		old, next := sure(ReadCertificates(at(CertFile)))[0], sure(PrepareCertificate(home, valid))
+		old, next := sure(ReadCertificates(at(CertFile)))[0], sure(PrepareCertificate(home, valid, "a"))
+		if _, err := PrepareCertificate(home, 0, "b"); err == nil || next.VerifyHostname("a") != nil {
+			t.Error("a requested name is missing")
+		}
 		if !next.Equal(sure(PrepareCertificate(home, 0))) || next.VerifyHostname("alpha.example") != nil {
 			t.Error("the prepared certificate was replaced, or has other names")
 		}

@@ -57,7 +57,8 @@ func (k *KeyOptions) NewOrganisation(
 		return nil, err
 	}
 	o = &Organisation{Format: format, Name: name, Node: node, NodeID: made.NodeID, Address: address}
-	cert, err := authn.MakeCertificate(dir, host)
+	// The organisation's name is usually that of the Service for clients in Kubernetes.
+	cert, err := authn.MakeCertificate(dir, host, append([]string{name}, k.TLSNames...)...)
 	if err != nil {
 		return nil, err
 	}

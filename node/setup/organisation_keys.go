@@ -16,6 +16,8 @@ type KeyOptions struct {
 	Validator            []byte // the public key of a remote signer
 	Signer               string // where the node listens for that signer
 	Passphrase           string // encrypts the keys that are generated
+	// TLSNames are names for the certificate, beside those of the organisation and its address.
+	TLSNames []string
 }
 
 // install gives a prepared home its keys, and enters them into o, which it signs.

@@ -64,7 +64,8 @@ spec:
             - --files=/etc/weir/files
             {{- end }}
             {{- if include "weir.isNode" . }}
-            - --tls={{ $name }}
+            {{- $service := printf "%s.%s" $name .Release.Namespace }}
+            - --tls={{ $name }},{{ $service }},{{ $service }}.svc,{{ $service }}.svc.cluster.local
             - --settings=/etc/weir/settings/weir.toml
             - --consensus-settings=/etc/weir/settings/config.toml
             {{- end }}
