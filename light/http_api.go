@@ -15,6 +15,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
 	"weir/node/answers"
 	"weir/node/httpapi"
 	"weir/node/memory"
@@ -51,6 +52,8 @@ type httpBackend struct {
 	PG          int                   // port of the PostgreSQL listener, or 0
 	Genesis     []byte                // the trusted genesis file; nil if the trust root is a header
 	ClientError func(err error) error // converts the failure of all nodes into a client error
+
+	MaxProofMemory int64 // as in Light
 }
 
 var _ httpapi.Backend = (*httpBackend)(nil)
@@ -321,12 +324,19 @@ func (d *httpBackend) verifyReport(
 ) (*verdict.Verdict, *verify.Report, error) {
 	step := memory.Step{Pool: &d.Sessions.Queries.Pool}
 	defer step.Close()
-	return verdict.VerifyReport(file, d.Follower.Root, verify.Options{Watch: func(held int64) error {
+	o := verify.Options{MaxMemory: d.MaxProofMemory}
+	o.Watch = func(held int64) error {
 		if err := cmp.Or(ctx.Err(), step.Watch(held)); err != nil {
 			return fmt.Errorf("%w: %w", verdict.ErrInconclusive, err)
 		}
 		return nil
-	}})
+	}
+	v, rep, err := verdict.VerifyReport(file, d.Follower.Root, o)
+	if refusal.CodeOf(err) == refusal.Evaluation {
+		// An honest node proves the rows of a query that fails on them or exceeds a limit.
+		err = fmt.Errorf("%w: %w", verdict.ErrInconclusive, err)
+	}
+	return v, rep, err
 }
 
 // Above implements httpapi.Historian. The response is forwarded unverified, since the client

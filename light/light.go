@@ -18,6 +18,8 @@ import (
 type Light struct {
 	*lightclient.Follower
 	MaxLag time.Duration // maximum age of the newest header; 0 means the default
+	// MaxProofMemory is verify.Options.MaxMemory for the proofs of queries and lineages.
+	MaxProofMemory int64
 
 	unsealer *unsealer   // nil if no sealed columns are decrypted
 	replicas *replicaSet // nil if there are no local replicas

@@ -201,6 +201,8 @@ func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 	return &httpBackend{
 		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: feedSource{l},
 		ClientError: func(err error) error { return toSQLError(noNodeError(err)) },
+
+		MaxProofMemory: l.MaxProofMemory,
 	}
 }
 
