@@ -33,6 +33,8 @@ type connectArgs struct {
 	PathOf  string            `json:"search_path_of"` // the role whose search path resolves names
 	Trust   *trustRoot        `json:"trust"`
 	Home    string            `json:"home"`
+
+	MaxMemoryMiB uint32 `json:"max_memory_mib"` // see verifyArgs
 }
 
 // dial returns a client of some of the nodes.

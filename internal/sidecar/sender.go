@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"math/bits"
 	"net/http"
 	"slices"
 	"sync"
@@ -40,6 +39,8 @@ type sender struct {
 	stored      client.Position // as it was when lane was opened
 	next        int64           // the number of rows of the source that earlier rounds had
 	fingerprint uint64          // of those rows
+	width       int             // of the fingerprint: see fingerprints
+	candidates  []uint64        // while a replay is below stored: the fingerprint for each width
 	reported    int64           // next at the last flush, or the first position if that is higher
 
 	acks      sync.Mutex // guards the rest
@@ -47,6 +48,9 @@ type sender struct {
 	height    int64
 	outcomes  api.RowOutcomes
 }
+
+const resumeHint = "A write with the same source= resumes after the rows that are committed. " +
+	"Without a source, repeating the write can duplicate rows."
 
 func newSender(c *connection) *sender {
 	s := &sender{conn: c}
@@ -83,6 +87,10 @@ func (s *sender) start(a writerArgs) error {
 		return err
 	}
 	s.schema, s.reported = s.lane.Schema(), s.stored.Next
+	s.width = len(s.schema.Types)
+	if a.Replay && s.stored.Next > s.next {
+		s.candidates = make([]uint64, s.width)
+	}
 	if s.schema.Relation.Kind == "view" {
 		return fail("42809", "%q is a view: write to a stream or a table", a.Relation)
 	}
@@ -94,8 +102,7 @@ func (s *sender) start(a writerArgs) error {
 	}
 	s.watchdog = time.AfterFunc(c.timeout, func() {
 		s.stop(fail(stateUnknown, "no rows were acknowledged within the timeout of %v, and some may "+
-			"still commit", c.timeout).withHint("A write with the same source= resumes after the rows " +
-			"that are committed."))
+			"still commit", c.timeout).withHint(resumeHint))
 	})
 	s.watchdog.Stop()
 	return nil
@@ -151,14 +158,19 @@ func (s *sender) failed() error {
 func (s *sender) differs() error {
 	return fail(stateConflict, "source %q of writer %q already has %d rows, which differ from these",
 		s.source, s.config.Writer, s.stored.Next-s.base).
-		withHint("Give other rows another source, and let only one program at a time write a source.")
+		withHint("Pass the committed rows first, in the same order, with no values in columns that " +
+			"were added since. Another source adds all of its rows, and so duplicates any that are " +
+			"committed. Let only one program at a time write a source.")
 }
 
 // send commits a round.
 func (s *sender) send(r *round) error {
 	s.watchdog.Reset(s.conn.timeout)
 	defer s.watchdog.Stop()
-	prints := fingerprints(s.fingerprint, r.cols)
+	if s.candidates != nil {
+		s.findWidth(r.cols)
+	}
+	prints := fingerprints(s.fingerprint, r.cols, s.width)
 	if err := s.retry(func() error { return s.attempt(r, prints) }); err != nil {
 		return err
 	}
@@ -176,6 +188,23 @@ func (s *sender) send(r *round) error {
 	}
 	r.flushed <- s.totals()
 	return nil
+}
+
+// findWidth follows a replay up to the stored position, and there adopts the width that gives the
+// stored fingerprint. Columns may have been added since the source was first written.
+func (s *sender) findWidth(cols []*value.Vec) {
+	left := max(s.stored.Next-s.next, 0)
+	after := fingerprintsByWidth(s.candidates, cols, int(min(left, int64(cols[0].Len()))))
+	if left > int64(cols[0].Len()) {
+		s.candidates = after
+		return
+	}
+	for i, fingerprint := range after {
+		if bytes.Equal(s.stored.Mark, mark(fingerprint)) {
+			s.width, s.fingerprint = i+1, s.candidates[i]
+		}
+	}
+	s.candidates = nil
 }
 
 // retry repeats a step after lane conflicts and lost connections, until the watchdog fires.
@@ -289,7 +318,7 @@ func (s *sender) confirm() error {
 		s.acks.Lock()
 		s.committed = at.Next
 		s.acks.Unlock()
-		return out.withHint("Write them again through another node.")
+		return out.withHint("Connect to another node. " + resumeHint)
 	}
 	return nil
 }
@@ -310,23 +339,6 @@ func (s *sender) totals() fields {
 	s.reported, s.outcomes = s.next, api.RowOutcomes{}
 	return out
 }
-
-// fingerprints returns, for each n, the fingerprint of the source up to the first n of these rows.
-// It is stored in positions, so it must never change. It detects mistakes, not attacks: only the
-// owner of the lane can write a position.
-func fingerprints(before uint64, cols []*value.Vec) []uint64 {
-	out := make([]uint64, 1+cols[0].Len())
-	for _, c := range cols {
-		c.HashInto(out[1:])
-	}
-	out[0] = before
-	for i := 1; i < len(out); i++ {
-		out[i] = bits.RotateLeft64((out[i-1]^out[i])*0x9e3779b97f4a7c15, 31)
-	}
-	return out
-}
-
-func mark(fingerprint uint64) []byte { return binary.BigEndian.AppendUint64(nil, fingerprint) }
 
 // holds returns, for each n, the watermark hold of a batch that ends after n rows: the lowest event
 // time that follows. It keeps the rows of a frame from making each other late.

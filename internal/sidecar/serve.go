@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -117,7 +118,10 @@ func readRequest(in io.Reader) (*request, error) {
 func (s *server) send(id uint64, out reply, failed error) {
 	header := fields{"id": id, "result": out.result}
 	if failed != nil {
-		header, out.body = fields{"id": id, "error": describe(failed)}, nil
+		e := describe(failed)
+		// The verifier's advice names the flag of the command.
+		e.Message = strings.Replace(e.Message, "--max-memory of weir verify", "max_memory_mib", 1)
+		header, out.body = fields{"id": id, "error": e}, nil
 	}
 	text, err := json.Marshal(header)
 	if err != nil {

@@ -117,7 +117,8 @@ type verifyArgs struct {
 	Trust  trustRoot `json:"trust"`
 	MaxAge float64   `json:"max_age"` // in seconds; 0 accepts any age
 	// Models are the versions on which the answer must depend. Nil accepts any, and empty none.
-	Models []string `json:"models"`
+	Models       []string `json:"models"`
+	MaxMemoryMiB uint32   `json:"max_memory_mib"` // 0 means the default
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
@@ -127,6 +128,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 		return reply{}, err
 	}
 	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge)}
+	o.MaxMemory = int64(a.MaxMemoryMiB) << 20
 	o.Watch = func(int64) error { return ctx.Err() }
 	v, answer, err := verdict.VerifyValues(file, root, o)
 	if err != nil && ctx.Err() != nil {

@@ -82,7 +82,9 @@ func startVerifier(ctx context.Context, a *connectArgs) (*verifier, error) {
 		}
 	}
 	v := &verifier{Follower: f, ctx: ctx, stopped: make(chan struct{})}
-	v.handler = light.New(f, 0).Handler()
+	node := light.New(f, 0)
+	node.MaxProofMemory = int64(a.MaxMemoryMiB) << 20
+	v.handler = node.Handler()
 	go func() {
 		defer close(v.stopped)
 		stop(fatal(f.Run(ctx)))

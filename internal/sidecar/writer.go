@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"weir/app/tx"
 	"weir/client"
@@ -23,6 +24,9 @@ const (
 // form the next round, so single events share transactions without waiting for a timer.
 type writer struct {
 	*sender
+
+	// replayed counts the committed rows that the parent has yet to supply again.
+	replayed atomic.Int64
 
 	mu      sync.Mutex
 	queued  *round        // nil if nothing is queued
@@ -64,6 +68,7 @@ func (w *writer) open(_ context.Context, a writerArgs, _ []byte) (reply, error) 
 		return reply{}, err
 	}
 	out := fields{"position": w.stored.Next, "columns": w.schema.Relation.Columns}
+	w.replayed.Store(w.stored.Next - w.next)
 	go w.run()
 	return reply{result: out}, nil
 }
@@ -136,9 +141,13 @@ func (w *writer) dispatch(ctx context.Context, r *request) (reply, error) {
 	return reply{}, fail("08P01", "a writer has no operation %q", r.Op)
 }
 
+type checkArgs struct {
+	Before int64 `json:"before"` // the number of rows that will be written before these
+}
+
 // check converts rows without writing them, and returns their lowest event time.
-func (w *writer) check(ctx context.Context, _ struct{}, rows []byte) (reply, error) {
-	cols, err := w.convert(ctx, rows)
+func (w *writer) check(ctx context.Context, a checkArgs, rows []byte) (reply, error) {
+	cols, err := w.convert(ctx, rows, w.replayed.Load()-a.Before)
 	if err != nil {
 		return reply{}, err
 	}
@@ -155,7 +164,7 @@ type writeArgs struct {
 
 // write queues all the rows of an Arrow stream, or none of them.
 func (w *writer) write(ctx context.Context, a writeArgs, rows []byte) (reply, error) {
-	cols, err := w.convert(ctx, rows)
+	cols, err := w.convert(ctx, rows, w.replayed.Load())
 	if err != nil {
 		return reply{}, err
 	}
@@ -164,6 +173,7 @@ func (w *writer) write(ctx context.Context, a writeArgs, rows []byte) (reply, er
 			r.cols[i].AppendVec(c)
 		}
 		r.bytes, r.hold = r.bytes+len(rows), a.Hold
+		w.replayed.Add(-int64(cols[0].Len()))
 	})
 }
 
@@ -188,8 +198,20 @@ func (w *writer) flush(ctx context.Context, a flushArgs, _ []byte) (reply, error
 	}
 }
 
-// convert decodes an Arrow stream into the columns of the relation.
-func (w *writer) convert(ctx context.Context, rows []byte) ([]*value.Vec, error) {
+// convert decodes an Arrow stream into the columns of the relation. If it has no more than the
+// given number of replayed rows, it will not be sent. It may then omit any column, such as one with
+// a default that was added after its rows were committed.
+func (w *writer) convert(ctx context.Context, rows []byte, replayed int64) ([]*value.Vec, error) {
+	if replayed > 0 {
+		schema := nullable(w.schema)
+		r, err := arrowipc.NewReader(bytes.NewReader(rows), schema)
+		if err != nil {
+			return nil, err
+		}
+		if cols, err := readAll(r, schema); err != nil || int64(cols[0].Len()) <= replayed {
+			return cols, err
+		}
+	}
 	r, err := arrowipc.NewReader(bytes.NewReader(rows), w.schema)
 	if err != nil {
 		return nil, err
@@ -201,11 +223,26 @@ func (w *writer) convert(ctx context.Context, rows []byte) ([]*value.Vec, error)
 			}
 		}
 	}
-	cols := w.schema.NewColumns(0)
+	return readAll(r, w.schema)
+}
+
+func readAll(r *arrowipc.Reader, schema *client.Schema) (cols []*value.Vec, err error) {
+	cols = schema.NewColumns(0)
 	for n := 1; n > 0 && err == nil; {
 		n, err = r.Fill(cols, arrowipc.BatchRows)
 	}
 	return cols, err
+}
+
+// nullable returns a copy of a schema without NOT NULL.
+func nullable(schema *client.Schema) *client.Schema {
+	out, relation := *schema, *schema.Relation
+	relation.Columns = slices.Clone(relation.Columns)
+	for i := range relation.Columns {
+		relation.Columns[i].NotNull = false
+	}
+	out.Relation = &relation
+	return &out
 }
 
 // checkOmitted refuses to omit a column that has a default. A signed batch has a value for every
