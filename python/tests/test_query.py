@@ -146,3 +146,40 @@ def test_numerics_of_very_different_scales_do_not_become_strings(plain):
     result = plain.query("SELECT n, ARRAY[n], ROW(n) FROM unnest(ARRAY[1e-20, 1e30]) n ORDER BY n")
     n = Decimal("1e-20")
     assert result.rows[0] == tuple(result.to_pandas().iloc[0]) == (n, [n], {"f1": n})
+
+
+def test_options_of_to_pandas_give_floats_and_timedeltas(plain):
+    result = plain.query(
+        """SELECT * FROM (VALUES
+            (1 / 3.0, 1e37, 19.99::numeric(4,2), interval '1 day 1 us'),
+            (NULL, 1e-37, NULL, NULL)) AS v (mean, wide, price, took)"""
+    )
+    assert set(map(str, result.to_pandas().dtypes)) == {"object"}
+    frame = result.to_pandas(numeric_as_float=True, interval_as_timedelta=True)
+    assert [dtype.kind for dtype in frame.dtypes] == ["f", "f", "f", "m"]
+    assert frame.iloc[0].tolist() == [1 / 3, 1e37, 19.99, dt.timedelta(days=1, microseconds=1)]
+    assert frame.iloc[1].isna().tolist() == [True, False, True, True]
+    for interval in "1 month", "2000000000 days":
+        with pytest.raises(weir.DataError, match="timedelta64"):
+            plain.query("SELECT $1::interval", [interval]).to_pandas(interval_as_timedelta=True)
+
+
+def test_a_view_can_be_queried_after_waiting_for_it(plain, verified, create):
+    stream, count = create("STREAM", "n int"), 210_000  # a backfill takes 100,000 rows in a block
+    plain.write(stream, {"n": range(count)})
+    plain.execute(
+        f'''CREATE MATERIALIZED VIEW "Awaited" AS SELECT count(*) AS n FROM {stream};
+        CREATE VIEW over_awaited AS TABLE "Awaited"'''
+    )
+    plain.wait_for_view("over_awaited")
+    assert plain.query("TABLE over_awaited").rows == [(count,)]
+    verified.execute(
+        f'CREATE OR REPLACE MATERIALIZED VIEW "Awaited" AS SELECT sum(n) AS n FROM {stream}'
+    )
+    verified.wait_for_view("Awaited")
+    assert verified.query("TABLE over_awaited").rows == [(sum(range(count)),)]
+    plain.execute('ALTER MATERIALIZED VIEW "Awaited" SUSPEND')
+    with pytest.raises(weir.OperationalError, match="suspended"):
+        verified.wait_for_view("Awaited")
+    with pytest.raises(weir.ProgrammingError, match="does not exist"):
+        plain.wait_for_view("absent")

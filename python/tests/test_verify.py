@@ -69,3 +69,16 @@ def test_a_proof_names_its_relations_and_is_dated_by_its_state(net, plain, creat
         verdict = sidecar.call("verify", {"trust": trust_root(net.genesis)}, file).result
     verdict["header"]["time"] = "2999-01-01T00:00:00Z"  # as in a renewed file
     assert weir.Proof(pa.table({}), verdict).time == proof.time
+
+
+def test_the_memory_limit_can_be_set(net, plain):
+    file = plain.prove("SELECT count(*) FROM generate_series(1, 20000)")
+    with pytest.raises(weir.VerificationError, match=r"limit of 1 MiB.*max_memory_mib"):
+        weir.verify(file, net.genesis, max_memory_mib=1)
+    assert weir.verify(file, net.genesis, max_memory_mib=8192).rows == [(20000,)]
+    with pytest.raises(weir.DataError):
+        weir.verify(file, net.genesis, max_memory_mib=0)
+    with net.connect(max_memory_mib=1) as con:
+        with pytest.raises(weir.Error, match=r"limit of 1 MiB.*max_memory_mib"):
+            con.prove("SELECT count(*) FROM generate_series(1, 20000)")
+        assert weir.verify(con.prove("SELECT 1"), net.genesis).rows == [(1,)]

@@ -1,6 +1,7 @@
 import concurrent.futures
 import datetime as dt
 import stat
+import warnings
 from decimal import Decimal, localcontext
 
 import numpy as np
@@ -97,6 +98,81 @@ def test_a_source_is_written_once(either, create):
         with pytest.raises(weir.ConflictError):
             either.write(stream, other, source="log")
     assert either.query(f"SELECT n FROM {stream} ORDER BY n").rows == [(n,) for n in range(5)]
+
+
+@pytest.mark.parametrize("kind", ["STREAM", "TABLE"])
+def test_a_source_is_recognised_after_add_column(either, create, kind):
+    relation = create(kind, "n int, t text")
+    rows = [{"n": 0, "t": None}, {"n": 1, "t": "a"}]
+    either.write(relation, rows, source="log")
+    for added, row in [
+        ("a text", {"n": 2, "a": "x"}),
+        ("b int", {"n": 3}),
+        ("c int NOT NULL DEFAULT 7", {"n": 4, "c": 8}),
+    ]:
+        either.execute(f"ALTER {kind} {relation} ADD COLUMN {added}")
+        again = either.write(relation, iter(rows), source="log")
+        assert (again.rows, again.skipped) == (0, len(rows))
+        rows.append(row)
+        assert either.write(relation, rows, source="log").rows == 1
+    for changed in {"n": 0, "t": "b"}, {"n": 0, "b": 1}:
+        with pytest.raises(weir.ConflictError, match="duplicates"):
+            either.write(relation, [changed, *rows[1:]], source="log")
+    with pytest.raises(weir.IntegrityError):
+        either.write(relation, [*rows, {"n": 5}], source="log")
+    stored = either.query(f"SELECT n, c FROM {relation} ORDER BY n").rows
+    assert stored == [(0, 7), (1, 7), (2, 7), (3, 7), (4, 8)]
+
+
+def test_a_long_source_is_recognised_after_add_column(plain, create):
+    stream, count = create("STREAM", "n int"), CHUNK_ROWS + 5
+    plain.write(stream, numbers(count), source="log")
+    plain.execute(f"ALTER STREAM {stream} ADD COLUMN t text DEFAULT 'x'")
+    assert plain.write(stream, numbers(count), source="log").skipped == count
+    with pytest.raises(weir.NotSupportedError, match="default"):
+        plain.write(stream, numbers(count + 1), source="log")
+    assert plain.query(f"SELECT count(*) FROM {stream}").rows == [(count,)]
+
+
+def test_the_fingerprint_is_that_of_earlier_releases(plain, create):
+    stream = create("STREAM", "n int, t text, f float8")
+    plain.write(stream, [{"n": 1, "t": "a", "f": 0.5}, {"n": 2}], source="pinned")
+    marks = plain.query("SELECT mark FROM weir_positions WHERE source = 'pinned'").rows
+    assert marks == [(bytes.fromhex("39e1d2d0f1f1d16a"),)]
+
+
+def test_nan_outside_a_frame_gets_a_warning_before_it_is_signed(plain, create):
+    stream, frame = create("STREAM", "v float8"), pd.DataFrame({"v": [1.0, None]})
+    inputs = [
+        frame.to_dict("records"),
+        frame.to_dict("list"),
+        {"V": frame.v.to_numpy("float32")},
+        iter([{"v": np.float32("nan")}]),
+    ]
+    with warnings.catch_warnings(action="error"):
+        for rows in inputs:
+            with pytest.raises(weir.WeirWarning, match="NaN"):
+                plain.write(stream, rows)
+        for rows in frame, frame.astype(object), {"v": frame.v}, [{"v": 1.0}, {"v": None}]:
+            plain.write(stream, rows)
+        assert plain.query(f"SELECT count(*), avg(v) FROM {stream}").rows == [(8, 1.0)]
+        plain.write(stream, pa.table({"v": [float("nan")]}))  # Arrow tells NaN from null
+    with pytest.warns(weir.WeirWarning, match="NaN") as caught, plain.writer(stream) as writer:
+        writer.append({"v": float("nan")})
+    assert caught[0].filename == __file__
+    assert plain.query(f"SELECT count(*) FROM {stream} WHERE v = 'NaN'").rows == [(2,)]
+
+
+def test_names_match_in_any_case_unless_that_is_ambiguous(plain, create):
+    stream = create("STREAM", 'id int, doc jsonb, "aB" int, "Ab" int')
+    plain.write(stream, [{"ID": 1, "Doc": {"a": 1}, "Ab": 2}])
+    plain.write(stream, pd.DataFrame({"ID": [3], "aB": [4]}).set_index("ID"))
+    for rows, state in ([{"ab": 1}], "42703"), ([{"id": 1, "ID": 2}], "42701"):
+        with pytest.raises(weir.ProgrammingError) as caught:
+            plain.write(stream, rows)
+        assert caught.value.sqlstate == state
+    stored = plain.query(f"TABLE {stream} ORDER BY id").rows
+    assert stored == [(1, '{"a": 1}', None, 2), (3, None, 4, None)]
 
 
 def test_a_named_writer_resumes(either, create):

@@ -47,3 +47,9 @@ def interruptible(wake: Callable[[], object]) -> Iterator[None]:
         yield
     finally:
         scope.expect(None)
+
+
+def sleep(seconds: float) -> None:
+    cancelled = threading.Event()
+    with interruptible(cancelled.set):
+        cancelled.wait(seconds)

@@ -93,7 +93,7 @@ class Checkpoint:
             "55000",
             f"{self._table} does not match what worker {self._name} has written to {self._target}",
             "One of them was truncated, replaced or edited, or the worker had another role. "
-            "To start again, give the worker a new name.",
+            "Under a new name, the worker starts again and writes its results a second time.",
         )
 
     def __exit__(self, *_: object) -> None:

@@ -12,7 +12,7 @@ import weakref
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self, TypedDict, Unpack
 
-from weir import _models, _values, errors
+from weir import _create, _models, _values, _views, errors
 from weir._frames import Frame
 from weir._http import Node
 from weir._keys import Key, StrPath, home_directory
@@ -21,7 +21,7 @@ from weir._models import Model, ModelSource
 from weir._result import Result, read_table, warn
 from weir._sidecar import Sidecar
 from weir._subscription import Subscription
-from weir._trust import Trust, read_file, trust_root
+from weir._trust import Trust, memory_limit, read_file, trust_root
 from weir._values import Params
 from weir._writer import Writer, WriteResult, close_writers
 
@@ -40,6 +40,7 @@ class Options(TypedDict, total=False):
     tls_ca: StrPath | None
     timeout: float
     home: StrPath | None
+    max_memory_mib: int | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,6 +65,7 @@ class Connection:
         tls_ca: StrPath | None = None,
         timeout: float = 60,
         home: StrPath | None = None,
+        max_memory_mib: int | None = None,
     ) -> None:
         urls = [u.rstrip("/") for u in ([url] if isinstance(url, str) else url)]
         if not urls:
@@ -86,6 +88,7 @@ class Connection:
             "search_path_of": role or ("weir" if key else ""),
             "trust": None if trust is None else trust_root(trust),
             "home": str(home_directory(home).absolute()),
+            "max_memory_mib": memory_limit(max_memory_mib),
         }
         self._key = key
         self._closed = False
@@ -133,6 +136,14 @@ class Connection:
     def execute(self, sql: str, params: Params = ()) -> Receipt:
         """Signs statements as one transaction, and waits until it is committed."""
         return Receipt(**self._sidecar().call("execute", _values.statement(sql, params)).result)
+
+    def wait_for_view(self, name: str, *, timeout: float | None = None) -> None:
+        """Waits until a view has read its existing inputs, after CREATE, OR REPLACE or RESUME.
+
+        Raises OperationalError if it is suspended, and RequestTimeoutError after `timeout` seconds.
+        """
+        if not _views.wait(self.query, name, timeout):
+            raise errors.RequestTimeoutError("57014", f"view {name} is still being backfilled")
 
     def prove(self, sql: str, params: Params = ()) -> bytes:
         """Returns a proof file of a query's result, which anyone can check with `weir.verify`."""
@@ -202,6 +213,8 @@ class Connection:
         name: str = DEFAULT_NAME,
         replace: bool = False,
         final: bool = False,
+        create: bool = False,
+        primary_key: str | Sequence[str] = (),
     ) -> WriteResult:
         """Signs and writes a frame to a stream or a table, and waits until it is committed.
 
@@ -209,7 +222,14 @@ class Connection:
         source, even after a crash, skips the rows that are committed. `name` is the producer for
         which the key is authorised. `replace` overwrites the rows of a table that have the same
         primary key. With `final`, the stream's watermark no longer waits for `name`.
+
+        With `create`, a relation that does not exist is created with the frame's columns: as a
+        table if there is a `primary_key`, and otherwise as a stream.
         """
+        if primary_key and not create:
+            raise errors.DataError("22023", "primary_key applies only with create=True")
+        if create:
+            frame = self._create(relation, frame, name, primary_key)
         if source is not None:
             return self._write(self._writer(relation, name, source, replace, True), frame, final)
         # Each source is a row of weir_positions, so sources without a name are used again.
@@ -327,6 +347,19 @@ class Connection:
                 self._nodes = nodes[i + 1 :] + nodes[: i + 1]
         return nodes[-1].post(path, body, accept)
 
+    def _create(self, relation: str, frame: Frame, name: str, key: str | Sequence[str]) -> Frame:
+        """Creates a relation unless a write would find one, and returns the frame to write."""
+        try:
+            self._writer(relation, name, _random_source(), False, False).abort()
+        except errors.ProgrammingError as error:
+            if error.sqlstate != "42P01":
+                raise
+        else:
+            return frame
+        sql, frame = _create.statement(relation, frame, [key] if isinstance(key, str) else key)
+        self.execute(sql)
+        return frame
+
     def _writer(self, relation: str, name: str, source: str, replace: bool, replay: bool) -> Writer:
         args = {"relation": relation, "name": name, "source": source}
         return Writer(self._sidecar(), args | {"replace": replace, "replay": replay}, self)
@@ -361,6 +394,7 @@ def connect(url: str | Sequence[str] = DEFAULT_URL, **options: Unpack[Options]) 
     tls_ca: a PEM file with the certificates to trust; $WEIR_TLS_CA or the system's by default.
     timeout: how many seconds a request, or a write without progress, may take; 60 by default.
     home: the directory with the keys and the newest verified header; ~/.weir by default.
+    max_memory_mib: limits the rows held to verify `prove` and `why`; 2,048 MiB by default.
     """
     return Connection(url, **options)
 

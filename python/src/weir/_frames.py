@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import decimal
-import math
+import numbers
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
 import pyarrow as pa
 
 from weir import _values, errors
+from weir._result import warn
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -30,6 +31,11 @@ Types: TypeAlias = Mapping[str, str]
 """The SQL type of each column of a relation."""
 
 _PLAIN = {str, int, float, bool, bytes, datetime.date, datetime.datetime, decimal.Decimal}
+_FLOATS = ("real", "double precision")
+_NAN_WARNING = (
+    'column "{}" has NaN, which is stored as NaN and makes sum, avg and max NaN; a pandas frame '
+    "would store NULL. For a missing value, pass None or write the frame itself"
+)
 
 
 def parts(frame: Frame, types: Types) -> Iterator[list[pa.Table]]:
@@ -37,13 +43,26 @@ def parts(frame: Frame, types: Types) -> Iterator[list[pa.Table]]:
 
     A frame in memory is a single part. A reader or a generator is consumed one part at a time.
     """
+    for chunks in _parts(frame, types):
+        yield [c.rename_columns([column_name(n, types) for n in c.column_names]) for c in chunks]
+
+
+def column_name(name: str, types: Types) -> str:
+    """Returns the column with this name, or else the only one that differs from it in case."""
+    if name in types or not isinstance(name, str):
+        return name
+    similar = [column for column in types if column.lower() == name.lower()]
+    return similar[0] if len(similar) == 1 else name
+
+
+def _parts(frame: Frame, types: Types) -> Iterator[list[pa.Table]]:
     pandas, polars = sys.modules.get("pandas"), sys.modules.get("polars")
     data: Any = frame
     if pandas and isinstance(data, pandas.DataFrame):
         yield _chunks(_from_pandas(data, types))
     elif polars and isinstance(data, polars.DataFrame):
         yield _chunks(data.to_arrow(compat_level=polars.CompatLevel.oldest()))
-    elif isinstance(data, pa.Table | pa.RecordBatch) or hasattr(data, "to_arrow"):
+    elif is_in_memory(data):
         yield _chunks(pa.table(data))
     elif hasattr(data, "__arrow_c_stream__"):
         for batch in pa.RecordBatchReader.from_stream(data):
@@ -55,11 +74,20 @@ def parts(frame: Frame, types: Types) -> Iterator[list[pa.Table]]:
     elif isinstance(data, Iterator):
         yield from map(_chunks, _from_events(data, types))
     else:
-        raise errors.DataError(
-            "42804",
-            f"cannot write a {type(frame).__name__}",
-            "Pass a pandas, Polars or Arrow frame, a dict of columns, or a list of dicts.",
-        )
+        raise not_a_frame(frame)
+
+
+def is_in_memory(frame: Any) -> bool:
+    """Whether Arrow data is complete, as opposed to a stream that can be read only once."""
+    return isinstance(frame, pa.Table | pa.RecordBatch) or hasattr(frame, "to_arrow")
+
+
+def not_a_frame(value: object) -> errors.Error:
+    return errors.DataError(
+        "42804",
+        f"cannot write a {type(value).__name__}",
+        "Pass a pandas, Polars or Arrow frame, a dict of columns, or a list of dicts.",
+    )
 
 
 def serialize(table: pa.Table) -> pa.Buffer:
@@ -82,45 +110,73 @@ def _chunks(table: pa.Table) -> list[pa.Table]:
 
 
 def _from_pandas(frame: pd.DataFrame, types: Types) -> pa.Table:
-    named = [name for name in frame.index.names if name in types and name not in frame.columns]
-    if named:
-        frame = frame.reset_index(level=named)
-    names, columns = [], []
-    for label, series in frame.items():
-        names.append(name := str(label))
-        columns.append(_from_series(name, series, types))
-    return _table(names, columns)
+    items: list[tuple[str, Any]] = [(str(label), series) for label, series in frame.items()]
+    missing = types.keys() - {column_name(name, types) for name, _ in items}
+    items += [
+        (name, frame.index.get_level_values(level))
+        for level, name in enumerate(frame.index.names)
+        if isinstance(name, str) and column_name(name, types) in missing
+    ]
+    return _table([name for name, _ in items], [_from_series(*item, types) for item in items])
 
 
 def _from_series(name: str, series: Any, types: Types) -> pa.Array:
-    if getattr(series.dtype, "categories", series).dtype == object:
-        values = [None if isinstance(v, float) and math.isnan(v) else v for v in series]
-        return _column(name, values, types)
-    return _array(name, series, from_pandas=True)
+    if is_typed(series):
+        return to_array(name, series)
+    return _column(name, series_values(series), types)
+
+
+def is_series(values: Any) -> bool:
+    pandas = sys.modules.get("pandas")
+    return pandas is not None and isinstance(values, pandas.Series | pandas.Index)
+
+
+def series_values(series: Iterable[Any]) -> list[Any]:
+    """Returns the values of a pandas series, in which NaN means a missing value."""
+    return [None if isinstance(v, numbers.Real) and v != v else v for v in series]
 
 
 def _from_columns(frame: Mapping[str, Any], types: Types) -> pa.Table:
-    pandas, columns = sys.modules.get("pandas"), []
+    columns = []
     for name, values in frame.items():
-        if isinstance(values, str | bytes | Mapping) or not isinstance(values, Iterable):
-            raise errors.DataError(
-                "42804",
-                f'column "{name}" must be a list of values',
-                "Write a single event as [event], or with Writer.append.",
-            )
-        if pandas and isinstance(values, pandas.Series | pandas.Index):
+        check_column(name, values)
+        if is_series(values):
             columns.append(_from_series(name, values, types))
-        elif _is_typed(values):
-            columns.append(_array(name, values))
+        elif is_typed(values):
+            columns.append(to_array(name, values))
+            if getattr(getattr(values, "dtype", None), "kind", "") == "f":  # NumPy has no None
+                _warn_of_nan(name, columns[-1], types)
         else:
             columns.append(_column(name, list(values), types))
     return _table(list(frame), columns)
 
 
-def _is_typed(values: Any) -> bool:
+def check_column(name: str, values: Any) -> None:
+    if isinstance(values, str | bytes | Mapping) or not isinstance(values, Iterable):
+        raise errors.DataError(
+            "42804",
+            f'column "{name}" must be a list of values',
+            "Write a single event as [event], or with Writer.append.",
+        )
+
+
+def is_typed(values: Any) -> bool:
     """Whether a column has one type, so that Arrow need not infer it from Python objects."""
-    arrow = isinstance(values, pa.Array | pa.ChunkedArray)
-    return arrow or str(getattr(values, "dtype", "object")) != "object"
+    if isinstance(values, pa.Array | pa.ChunkedArray):
+        return True
+    if is_series(values):
+        values = getattr(values.dtype, "categories", values)
+    return str(getattr(values, "dtype", "object")) != "object"
+
+
+def _warn_of_nan(name: str, column: pa.Array, types: Types) -> None:
+    """Warns of a value that pandas means as missing. Columns of other types refuse it."""
+    if types.get(column_name(name, types)) not in _FLOATS or not pa.types.is_floating(column.type):
+        return
+    import pyarrow.compute as pc  # slow to import
+
+    if pc.any(pc.is_nan(column)).as_py():
+        warn([_NAN_WARNING.format(name)])
 
 
 def _from_events(events: Iterable[Event], types: Types) -> Iterator[pa.Table]:
@@ -133,14 +189,20 @@ def _from_events(events: Iterable[Event], types: Types) -> Iterator[pa.Table]:
         return _table(names, [_column(n, [e[n] for e in run], types) for n in names])
 
     for event in events:
-        if not isinstance(event, Mapping) or not event:
-            raise errors.DataError("42804", "an event must be a dict with at least one column")
+        event = copy_event(event)
         if run and (len(run) == CHUNK_ROWS or event.keys() != run[0].keys()):
             yield table()
             run = []
-        run.append(dict(event))  # a generator may reuse its dict
+        run.append(event)
     if run:
         yield table()
+
+
+def copy_event(event: Event) -> Event:
+    """Checks an event, and copies it because a generator may reuse its dict."""
+    if not isinstance(event, Mapping) or not event:
+        raise errors.DataError("42804", "an event must be a dict with at least one column")
+    return dict(event)
 
 
 def _table(names: list[str], columns: list[pa.Array]) -> pa.Table:
@@ -151,32 +213,38 @@ def _table(names: list[str], columns: list[pa.Array]) -> pa.Table:
 
 
 def _column(name: str, values: Sequence[Any], types: Types) -> pa.Array:
-    target = types.get(name, "")
+    column = _convert(name, values, types.get(column_name(name, types), ""))
+    _warn_of_nan(name, column, types)
+    return column
+
+
+def _convert(name: str, values: Sequence[Any], target: str) -> pa.Array:
     kinds = set(map(type, values)) - {type(None)}
     if not kinds <= _PLAIN:
         values = [_values.native(v) for v in values]
         kinds = set(map(type, values)) - {type(None)}
     if target in ("json", "jsonb"):
         documents = [v if v is None or isinstance(v, str) else _values.json_text(v) for v in values]
-        return _array(name, documents)
+        return to_array(name, documents)
     if target.endswith("[]") and kinds <= {list, tuple}:
         offsets, elements = [0], list[Any]()
         for value in values:
             elements.extend(value or ())
             offsets.append(len(elements))
-        child = _column(name, elements, {name: target[:-2]})
+        child = _convert(name, elements, target[:-2])
         nulls = pa.array([v is None for v in values], pa.bool_())
         return pa.ListArray.from_arrays(pa.array(offsets, pa.int32()), child, mask=nulls)
-    if target in ("real", "double precision"):
-        return _array(name, values)
+    if target in _FLOATS:
+        return to_array(name, values)
     if target.startswith(("text", "char", "bytea")):
         if len({str if issubclass(k, str) else k for k in kinds}) > 1:
-            raise errors.DataError("42804", f'column "{name}" has values of several types')
-        return _array(name, values)
+            hint = "A missing value is None, not NaN." if float in kinds else None
+            raise errors.DataError("42804", f'column "{name}" has values of several types', hint)
+        return to_array(name, values)
     if kinds in ({float}, {bool}, {bytes}):
-        return _array(name, values)
+        return to_array(name, values)
     # Arrow would infer one type, and cut the other values to it. Text keeps each value exact.
-    return _array(name, [None if v is None else _exact_text(v, target) for v in values])
+    return to_array(name, [None if v is None else _exact_text(v, target) for v in values])
 
 
 def _exact_text(value: Any, target: str) -> str:
@@ -189,8 +257,8 @@ def _exact_text(value: Any, target: str) -> str:
     return _values.text(value)
 
 
-def _array(name: str, values: Any, from_pandas: bool = False) -> pa.Array:
+def to_array(name: str, values: Any) -> pa.Array:
     try:
-        return pa.array(values, from_pandas=from_pandas)
+        return pa.array(values, from_pandas=is_series(values))
     except (TypeError, ValueError, OverflowError, pa.ArrowException) as error:
         raise errors.DataError("42804", f'column "{name}" cannot be converted: {error}') from error

@@ -75,23 +75,35 @@ class Result:
     def to_arrow(self) -> pa.Table:
         return self._table
 
-    def to_pandas(self) -> pd.DataFrame:
-        """Returns a pandas frame. Integer and boolean columns with NULLs get nullable dtypes."""
+    def to_pandas(
+        self, *, numeric_as_float: bool = False, interval_as_timedelta: bool = False
+    ) -> pd.DataFrame:
+        """Returns a pandas frame. Integer and boolean columns with NULLs get nullable dtypes.
+
+        `numeric_as_float` rounds numeric columns to float64, in place of exact Decimal objects.
+        `interval_as_timedelta` gives timedelta64 in place of DateOffset objects. It counts a day
+        as 24 hours, and raises DataError for an interval with months.
+        """
         import pandas as pd
 
         columns = {}
         for i, column in enumerate(self._table.columns):
-            nullable = _PANDAS_NULLABLE.get(str(column.type))
-            if nullable and column.null_count:  # the default, float64, would round
+            field, nullable = self._table.field(i), _PANDAS_NULLABLE.get(str(column.type))
+            if numeric_as_float and _is_numeric(field):
+                # Arrow's direct cast of a decimal does not always give the nearest float.
+                columns[i] = column.cast(pa.string()).cast(pa.float64()).to_pandas()
+            elif interval_as_timedelta and pa.types.is_interval(column.type):
+                columns[i] = _durations(field, column, "timedelta64").to_pandas()
+            elif nullable and column.null_count:  # the default, float64, would round
                 columns[i] = column.to_pandas(
                     types_mapper={column.type: pd.api.types.pandas_dtype(nullable)}.get
                 )
             elif (
                 pa.types.is_nested(column.type)
                 or isinstance(column.type, pa.UuidType)
-                or _has_numeric_text(self._table.field(i))
+                or _has_numeric_text(field)
             ):
-                columns[i] = pd.Series(_python_values(self._table.field(i), column), dtype=object)
+                columns[i] = pd.Series(_python_values(field, column), dtype=object)
             else:
                 columns[i] = column.to_pandas()
         frame = pd.DataFrame(columns, index=pd.RangeIndex(len(self)), copy=False)
@@ -189,6 +201,12 @@ def _python_values(field: pa.Field, column: pa.ChunkedArray) -> list[Any]:
     return [_with_decimals(field, v) for v in values] if _has_numeric_text(field) else values
 
 
+def _is_numeric(field: pa.Field) -> bool:
+    return bool(pa.types.is_decimal(field.type)) or (
+        pa.types.is_string(field.type) and _has_numeric_text(field)
+    )
+
+
 def _has_numeric_text(field: pa.Field) -> bool:
     """Whether a field has numerics as strings, because they need more than 38 digits together."""
     if pa.types.is_string(field.type):
@@ -211,14 +229,19 @@ def _for_polars(field: pa.Field, column: pa.ChunkedArray) -> pa.Array | pa.Chunk
         return pa.array([v and str(v) for v in column.to_pylist()], pa.string())
     if isinstance(field.type, pa.BaseExtensionType):
         return column.cast(field.type.storage_type)
-    if not pa.types.is_interval(field.type):
-        return column
+    return _durations(field, column, "Polars") if pa.types.is_interval(field.type) else column
+
+
+def _durations(field: pa.Field, column: pa.ChunkedArray, target: str) -> pa.Array:
     intervals = column.to_pylist()
     if any(v and v.months for v in intervals):
         raise errors.DataError(
             "22015",
-            f'column "{field.name}" has an interval of months, which Polars cannot hold',
+            f'column "{field.name}" has an interval of months, which {target} cannot hold',
             "Cast the column to text.",
         )
     micros = [v and v.days * 86_400_000_000 + v.nanoseconds // 1000 for v in intervals]
+    if any(v and abs(v) >= 2**63 for v in micros):
+        message = f'column "{field.name}" has an interval that is too long for {target}'
+        raise errors.DataError("22015", message, "Cast the column to text.")
     return pa.array(micros, pa.duration("us"))

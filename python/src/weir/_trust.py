@@ -34,17 +34,25 @@ def trust_root(trust: Trust) -> dict[str, str]:
     return {"genesis": base64.b64encode(read_file(trust, "the trust root")).decode()}
 
 
+def memory_limit(mib: int | None) -> int | None:
+    if mib is not None and not (isinstance(mib, int) and 0 < mib < 2**32):
+        raise errors.DataError("22023", "max_memory_mib must be a positive integer")
+    return mib
+
+
 def verify(
     file: StrPath | bytes,
     trust: Trust,
     *,
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
+    max_memory_mib: int | None = None,
 ) -> Proof:
     """Verifies a proof file, including its SQL, without contacting any node.
 
     Returns the query and its complete result. Raises VerificationError if the file proves nothing,
-    or if its header is older than `max_age` seconds.
+    or if its header is older than `max_age` seconds. `max_memory_mib` limits the rows that the
+    verifier holds at once; the default is 2,048 MiB.
 
     With `models`, it also raises unless the result depends on exactly these models and WebAssembly
     modules. Each is a `Model`, a version, a file, or a fitted model of XGBoost or LightGBM.
@@ -56,6 +64,7 @@ def verify(
     if isinstance(models, str | bytes) or not isinstance(models, Sequence | None):
         raise errors.DataError("22023", "models must be a list")
     args: dict[str, object] = {"trust": trust_root(trust), "max_age": max_age}
+    args["max_memory_mib"] = memory_limit(max_memory_mib)
     with Sidecar() as sidecar:
         if models is not None:
             args["models"] = [_version(sidecar, model) for model in models]

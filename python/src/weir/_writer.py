@@ -129,7 +129,8 @@ class Writer:
         lowest, before = [], 0
         try:
             for chunk in chunks:
-                lowest.append(self._call("check", {}, _frames.serialize(chunk))["hold"])
+                checked = self._call("check", {"before": before}, _frames.serialize(chunk))
+                lowest.append(checked["hold"])
                 before += chunk.num_rows
         except errors.Error as error:  # the sidecar counts rows from the start of the chunk
             error.message = re.sub(

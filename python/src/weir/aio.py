@@ -181,6 +181,9 @@ class Connection:
     async def execute(self, sql: str, params: Params = ()) -> weir.Receipt:
         return await _run(lambda: self._connection.execute(sql, params))
 
+    async def wait_for_view(self, name: str, *, timeout: float | None = None) -> None:
+        await _run(lambda: self._connection.wait_for_view(name, timeout=timeout))
+
     async def prove(self, sql: str, params: Params = ()) -> bytes:
         return await _run(lambda: self._connection.prove(sql, params))
 
@@ -216,10 +219,19 @@ class Connection:
         name: str = DEFAULT_NAME,
         replace: bool = False,
         final: bool = False,
+        create: bool = False,
+        primary_key: str | Sequence[str] = (),
     ) -> weir.WriteResult:
         return await _run(
             lambda: self._connection.write(
-                relation, frame, source=source, name=name, replace=replace, final=final
+                relation,
+                frame,
+                source=source,
+                name=name,
+                replace=replace,
+                final=final,
+                create=create,
+                primary_key=primary_key,
             )
         )
 
@@ -286,6 +298,11 @@ async def verify(
     *,
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
+    max_memory_mib: int | None = None,
 ) -> weir.Proof:
     """See `weir.verify`."""
-    return await _run(lambda: weir.verify(file, trust, max_age=max_age, models=models))
+    return await _run(
+        lambda: weir.verify(
+            file, trust, max_age=max_age, models=models, max_memory_mib=max_memory_mib
+        )
+    )

@@ -5,7 +5,7 @@ from typing import Any
 
 
 class WeirWarning(UserWarning):
-    """Rows are late or rejected, or a result may lack rows."""
+    """Rows are late or rejected, a value may be unintended, or a result may lack rows."""
 
 
 class Error(Exception):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import datetime
-import time
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, TypeAlias
 from urllib.parse import ParseResult, unquote
@@ -26,12 +25,12 @@ from ibis.expr.api import Watermark
 from ibis.expr.schema import Schema
 
 import weir
+from weir import _views
 from weir.ibis._compiler import MAX_IDENTIFIER_BYTES, compiler
 from weir.ibis._types import WeirType, quote_identifier, quote_literal, to_arrow, to_pandas
 from weir.ibis._windows import interval_sql
 
 DEFAULT_PORT = 9348
-_POLL_SECONDS = 0.05
 
 Database = str | tuple[str | None, str | None] | None
 Duration: TypeAlias = ir.IntervalScalar | datetime.timedelta | str
@@ -354,26 +353,12 @@ class Backend(
         self, name: str, /, *, database: Database = None, timeout: float | None = None
     ) -> None:
         """Waits until a materialized view has finished its backfill, and raises if it cannot."""
-        started = time.monotonic()
-        while self._is_backfilling(self._name(name, database)):
-            if timeout is not None and time.monotonic() - started >= timeout:
-                raise TimeoutError(f"{name} is still backfilling: call wait_for_view to wait on")
-            time.sleep(_POLL_SECONDS)
-        # Reading a suspended view fails with the reason.
-        self.con.query(f"SELECT 1 FROM {self._name(name, database)} LIMIT 1")
-
-    def _is_backfilling(self, name: str) -> bool:
-        views = self.con.query(
-            "SELECT state, reason, next FROM weir_views"
-            " WHERE to_regclass(format('%I.%I', schema, name)) = to_regclass($1)",
-            [name],
-        )
-        for state, reason, replacement in views.rows:
-            if replacement is not None and replacement.startswith("suspended"):
-                raise exc.IbisError(f"the new query of {name} is {replacement}: see weir_views")
-            if state == "backfilling" or reason == "REPLACED" or replacement is not None:
-                return True
-        return False
+        try:
+            ready = _views.wait(self.con.query, self._name(name, database), timeout)
+        except _views.ReplacementError as error:
+            raise exc.IbisError(error.message) from error
+        if not ready:
+            raise TimeoutError(f"{name} is still backfilling: call wait_for_view to wait on")
 
     def _definition(self, expr: ir.Table) -> str:
         for column in expr.as_table().columns:
