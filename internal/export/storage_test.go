@@ -11,6 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
 	"weir/app/protocol"
 	"weir/internal/objstore"
 	"weir/node/nodetest"
@@ -56,6 +60,24 @@ func startS3(t *testing.T) {
 	}
 }
 
+// lockedBucket creates a bucket that retains every object for a day.
+func lockedBucket(t *testing.T, name string) {
+	client := s3.New(s3.Options{
+		BaseEndpoint: new(os.Getenv("AWS_ENDPOINT_URL_S3")), Region: "us-east-1", UsePathStyle: true,
+		Credentials: credentials.NewStaticCredentialsProvider("test", "test-secret", ""),
+	})
+	must(client.CreateBucket(t.Context(),
+		&s3.CreateBucketInput{Bucket: &name, ObjectLockEnabledForBucket: new(true)}))
+	must(client.PutObjectLockConfiguration(t.Context(), &s3.PutObjectLockConfigurationInput{
+		Bucket: &name, ObjectLockConfiguration: &types.ObjectLockConfiguration{
+			ObjectLockEnabled: types.ObjectLockEnabledEnabled,
+			Rule: &types.ObjectLockRule{DefaultRetention: &types.DefaultRetention{
+				Mode: types.ObjectLockRetentionModeCompliance, Days: new(int32(1)),
+			}},
+		},
+	}))
+}
+
 func testStore(t *testing.T, s objstore.Store) {
 	ctx, name := t.Context(), "d/a b+é=%41"
 	is := func(err, want error) {
@@ -85,6 +107,8 @@ func TestDirectory(t *testing.T) { testStore(t, must(objstore.Open(t.TempDir()+"
 func TestS3(t *testing.T) {
 	startS3(t)
 	testStore(t, must(objstore.Open("s3://lake/some objects/")))
+	lockedBucket(t, "locked")
+	testStore(t, must(objstore.Open("s3://locked/p")))
 	n := start(t, protocol.Newest)
 	e := n.exporter(n.sample("table"))
 	e.Store, e.Snapshots = must(objstore.Open("s3://lake/db/t")), 1

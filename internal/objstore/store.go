@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"strings"
 )
@@ -19,7 +20,8 @@ type Store interface {
 	Get(ctx context.Context, name string, limit int64) ([]byte, error)
 	// Put creates or replaces an object.
 	Put(ctx context.Context, name string, data []byte) error
-	// Create is like Put, but fails with fs.ErrExist if the object exists.
+	// Create is like Put, but fails with fs.ErrExist if the object exists. Some S3 services
+	// lack this condition: they fail with errors.ErrUnsupported, or replace the object.
 	Create(ctx context.Context, name string, data []byte) error
 	// List returns the sorted names of the objects directly in dir, each beginning with dir. An
 	// interrupted write can leave an object whose name is the intended one, extended to end in .tmp.
@@ -41,7 +43,7 @@ func IsS3(location string) bool { return strings.HasPrefix(location, "s3://") }
 // of the environment. Open creates nothing and sends no request.
 func Open(location string) (Store, error) {
 	if IsS3(location) {
-		return openS3(location, os.Getenv)
+		return openS3(location, environment{os.Getenv, http.DefaultTransport})
 	}
 	path := strings.TrimPrefix(location, "file://")
 	if path == "" || strings.Contains(path, "://") {
