@@ -20,7 +20,7 @@ func (u *uploader) prune(ctx context.Context, earlier []Info) error {
 		if !expired {
 			var r record
 			if err := u.getJSON(ctx, b.name(), &r); lost(err) {
-				return fmt.Errorf("%w. Restore or delete that object", err)
+				return fmt.Errorf("%w. Restore that object, or delete it and lose that backup", err)
 			} else if err != nil {
 				return err
 			}

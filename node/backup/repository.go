@@ -131,7 +131,12 @@ func (r *repository) claim(ctx context.Context, genesis []byte) error {
 	if err != nil {
 		return err
 	}
-	return r.store.Create(ctx, markerFile, b)
+	// Without conditional writes, two first backups can both get here. The marker is therefore
+	// checked again before a backup counts as complete.
+	if err = r.store.Create(ctx, markerFile, b); errors.Is(err, errors.ErrUnsupported) {
+		err = r.store.Put(ctx, markerFile, b)
+	}
+	return err
 }
 
 func (r *repository) put(ctx context.Context, name string, b []byte) error {

@@ -89,6 +89,20 @@ func TestLease(t *testing.T) {
 	})
 }
 
+// unconditional is a store that refuses If-None-Match.
+type unconditional struct{ objstore.Store }
+
+func (unconditional) Create(context.Context, string, []byte) error { return errors.ErrUnsupported }
+
+func TestClaimNeedsNoConditionalWrite(t *testing.T) {
+	r, _ := testRepository(t)
+	r.store = unconditional{must(objstore.Open(t.TempDir()))}
+	must(0, r.claim(t.Context(), []byte("ours")))
+	if r.checkNetwork(t.Context(), []byte("ours")) != nil || r.claim(t.Context(), nil) == nil {
+		t.Error("the repository does not belong to the first network")
+	}
+}
+
 // homeWith returns a home that has only a genesis file.
 func homeWith(t *testing.T, genesis string) string {
 	home := t.TempDir()

@@ -141,8 +141,8 @@ func (o *RestoreOptions) CheckHome() error {
 // checkHome refuses a home whose data would be lost, or whose node runs.
 func (o *RestoreOptions) checkHome(at func(string) string) error {
 	if _, err := os.Stat(at(oldDir)); err == nil {
-		return fmt.Errorf("%s is left from an earlier restore: first delete it or move it back",
-			at(oldDir))
+		return fmt.Errorf("%s has the data from before an earlier restore: move it back, or delete it "+
+			"if that data is no longer needed", at(oldDir))
 	}
 	list, err := os.ReadDir(at(dataDir))
 	if err != nil {

@@ -75,6 +75,9 @@ func (u *uploader) run(ctx context.Context) error {
 	if err := cmp.Or(uploads.Wait(), err); err != nil {
 		return err
 	}
+	if err := u.checkNetwork(ctx, u.x.genesis.File); err != nil { // see claim
+		return err
+	}
 	if err := u.putJSON(ctx, info.name(), u.record); err != nil {
 		return err
 	}
