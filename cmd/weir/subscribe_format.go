@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"weir/client/api"
+	"weir/edge/sink/format"
 	"weir/internal/cli"
 	"weir/internal/term"
 )
@@ -80,7 +81,8 @@ func jsonText(b *bytes.Buffer, text *string) {
 }
 
 func csvHead(b *bytes.Buffer, names []string, terminal bool) {
-	b.WriteString("weir_height,weir_diff")
+	b.WriteString(format.ChangeColumn(format.Height, names) + "," +
+		format.ChangeColumn(format.Diff, names))
 	for _, n := range names {
 		csvText(b, &n, terminal)
 	}

@@ -31,7 +31,7 @@ func newCSV(
 	}
 	names := make([]string, 0, len(columns)+3)
 	if o.Changes {
-		names = append(names, Height, Index, Diff)
+		names = append(names, changeColumns(columns)...)
 	}
 	for _, c := range columns {
 		names = append(names, c.Name)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 
 	"weir/client"
@@ -17,6 +18,24 @@ const (
 	Index  = "weir_index"
 	Diff   = "weir_diff"
 )
+
+// ChangeColumn returns the name of Height, Index or Diff in front of the given columns. These keep
+// their names, so beside the weir_height of a history, Height becomes weir_change_height.
+func ChangeColumn(name string, columns []string) string {
+	for slices.Contains(columns, name) {
+		name = "weir_change_" + strings.TrimPrefix(name, "weir_")
+	}
+	return name
+}
+
+// changeColumns returns the names of Height, Index and Diff in front of the given columns.
+func changeColumns(columns []api.RelationColumn) []string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = c.Name
+	}
+	return []string{ChangeColumn(Height, names), ChangeColumn(Index, names), ChangeColumn(Diff, names)}
+}
 
 // Row is an inserted or deleted row with its position.
 type Row struct {

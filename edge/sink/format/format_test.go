@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parquet-go/parquet-go"
 	"pgregory.net/rapid"
 
 	"weir/client"
@@ -372,6 +373,40 @@ func TestAmbiguousValuesAreKeptOrRefused(t *testing.T) {
 		}
 		if got := fmt.Sprint(&out, err); !strings.Contains(got, c[3]) {
 			t.Errorf("%q: %q", c, got)
+		}
+	}
+}
+
+func TestChangeColumnsDoNotRepeatThoseOfAHistory(t *testing.T) {
+	var columns []api.RelationColumn
+	for _, name := range []string{"weir_height", "weir_diff", "weir_change_diff"} {
+		columns = append(columns, api.RelationColumn{Name: name, Type: "bigint"})
+	}
+	const header = "weir_change_height,weir_index,weir_change_change_diff," +
+		"weir_height,weir_diff,weir_change_diff"
+	for kind, want := range map[string]string{
+		"csv": header + " 9,2,1,4,5,6", "parquet": header,
+		"ndjson": `{"weir_change_height":9,"weir_index":2,"weir_change_change_diff":1,` +
+			`"weir_height":4,"weir_diff":5,"weir_change_diff":6}`,
+	} {
+		var out bytes.Buffer
+		w, err := format.New(kind, &out, columns, format.Options{Changes: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := format.Row{Height: 9, Index: 2, Diff: 1, Values: []*string{new("4"), new("5"), new("6")}}
+		if err := errors.Join(w.Write(&row), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(out.String()), " ")
+		if kind == "parquet" {
+			got = ""
+			for _, path := range parquet.NewReader(bytes.NewReader(out.Bytes())).Schema().Columns() {
+				got = strings.TrimPrefix(got+","+path[0], ",")
+			}
+		}
+		if got != want {
+			t.Errorf("%s: %s", kind, got)
 		}
 	}
 }

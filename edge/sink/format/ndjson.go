@@ -16,14 +16,19 @@ import (
 // unchanged, and arrays become JSON arrays, or strings if that would change them.
 type ndjson struct {
 	Options
-	to    io.Writer
-	buf   []byte
-	types []value.Type
-	names []string // encoded member names, with their comma and colon
+	to     io.Writer
+	buf    []byte
+	types  []value.Type
+	names  []string // encoded member names, with their comma and colon
+	change []string // likewise, for the height, the index and the sign
 }
 
 func newNDJSON(w io.Writer, columns []api.RelationColumn, types []value.Type, o Options) *ndjson {
 	f := &ndjson{Options: o, to: w, types: types}
+	for _, name := range changeColumns(columns) {
+		f.change = append(f.change, `,"`+name+`":`)
+	}
+	f.change[0] = f.change[0][1:]
 	for i, c := range columns {
 		name := string(appendJSON(nil, c.Name)) + ":"
 		if i > 0 || o.Changes {
@@ -37,9 +42,9 @@ func newNDJSON(w io.Writer, columns []api.RelationColumn, types []value.Type, o 
 func (f *ndjson) Write(r *Row) error {
 	f.buf = append(f.buf, '{')
 	if f.Changes {
-		f.buf = strconv.AppendInt(append(f.buf, `"`+Height+`":`...), r.Height, 10)
-		f.buf = strconv.AppendInt(append(f.buf, `,"`+Index+`":`...), r.Index, 10)
-		f.buf = strconv.AppendInt(append(f.buf, `,"`+Diff+`":`...), r.Diff, 10)
+		for i, n := range [...]int64{r.Height, r.Index, r.Diff} {
+			f.buf = strconv.AppendInt(append(f.buf, f.change[i]...), n, 10)
+		}
 	}
 	for i, v := range r.Values {
 		f.buf = append(f.buf, f.names[i]...)

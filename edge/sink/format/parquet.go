@@ -80,7 +80,7 @@ func newParquet(
 		})
 	}
 	if o.Changes {
-		for _, name := range []string{Height, Index, Diff} {
+		for _, name := range changeColumns(columns) {
 			add(name, value.Of(value.Int8), parquet.Optional(parquet.Int(64)))
 		}
 	}
