@@ -15,8 +15,8 @@ import (
 )
 
 // s3Help ends the description of a command that takes the location of backups.
-const s3Help = "For s3://BUCKET/PREFIX, set AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and\n" +
-	"AWS_SECRET_ACCESS_KEY."
+const s3Help = "For s3://BUCKET/PREFIX, set AWS_ENDPOINT_URL, and credentials such as\n" +
+	"AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."
 
 func backupIdentityFlag(cmd *cobra.Command, file *string) {
 	cmd.Flags().StringVar(file, "identity", "",

@@ -45,8 +45,9 @@ func (sh *shell) exportCommand() *cobra.Command {
 			"that line.\n" +
 			"\n" +
 			"With --format iceberg it maintains an Apache Iceberg table, in a directory or on S3, whose\n" +
-			"rows weir verify checks against the app hash. S3 needs AWS_ENDPOINT_URL,\n" +
-			"AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+			"rows weir verify checks against the app hash. S3 needs AWS_ENDPOINT_URL, and credentials\n" +
+			"such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. --catalog takes WEIR_CATALOG_TOKEN,\n" +
+			"or WEIR_CATALOG_CREDENTIAL as CLIENT_ID:SECRET.",
 		Example: "  weir export usage --to usage.parquet\n" +
 			"  weir export usage --to usage.csv --bom --separator \";\" --decimal ,\n" +
 			"  weir export \"SELECT meter, total FROM bills WHERE total > 100\" --as-of 120\n" +

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -14,13 +15,14 @@ import (
 	"weir/client/api"
 	"weir/internal/cli"
 	"weir/internal/export"
+	"weir/internal/iceberg"
 	"weir/internal/objstore"
 	"weir/internal/term"
 )
 
 // icebergFlags holds the flags of weir export that apply only to Iceberg tables.
 type icebergFlags struct {
-	trust              string
+	trust, catalog     string
 	every              time.Duration
 	fileMiB, snapshots int
 }
@@ -28,6 +30,8 @@ type icebergFlags struct {
 func (f *icebergFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&f.trust, "trust", "",
 		"for Iceberg: verify headers from this genesis.json or HEIGHT:HASH while exporting")
+	flags.StringVar(&f.catalog, "catalog", "",
+		"for Iceberg: also commit to this REST catalog, as in https://HOST/PATH?table=lake.usage")
 	flags.DurationVar(&f.every, "every", time.Minute,
 		"for Iceberg with --follow: time between two snapshots")
 	flags.IntVar(&f.fileMiB, "file-mib", export.DefaultFileBytes>>20,
@@ -43,7 +47,7 @@ func (f *exportFlags) isIceberg() bool {
 // checkIceberg validates the flags that depend on whether the target is an Iceberg table.
 func (f *exportFlags) checkIceberg(changed func(string) bool) error {
 	if !f.isIceberg() {
-		for _, name := range []string{"trust", "every", "file-mib", "snapshots"} {
+		for _, name := range []string{"trust", "catalog", "every", "file-mib", "snapshots"} {
 			if changed(name) {
 				return cli.Usagef("--%s applies only to --format iceberg", name)
 			}
@@ -84,6 +88,11 @@ func (sh *shell) exportIceberg(ctx context.Context, f *exportFlags) (err error) 
 	}
 	if e.Store, err = objstore.Open(f.to); err != nil {
 		return cli.Usage(err)
+	}
+	if f.iceberg.catalog != "" {
+		if e.Catalog, err = iceberg.OpenCatalog(f.iceberg.catalog, os.Getenv); err != nil {
+			return cli.Usagef("--catalog: %v", err)
+		}
 	}
 	if f.iceberg.trust != "" {
 		if e.Trust, err = exportTrust(f.iceberg.trust); err != nil {

@@ -49,12 +49,15 @@ func TestExportIceberg(t *testing.T) {
 		t.Fatal(err)
 	}
 	for flags, want := range map[string]string{
-		"--file-mib 32 --snapshots 1000": dir,
-		"--file-mib 33":                  "between 1 and 32",
-		"--snapshots 1001":               "between 1 and 1000",
-		"--every 1s":                     "needs --follow",
-		"--bom":                          "does not apply",
-		"--format csv --snapshots 1":     "only to --format iceberg",
+		"--file-mib 32 --snapshots 1000":    dir,
+		"--file-mib 33":                     "between 1 and 32",
+		"--snapshots 1001":                  "between 1 and 1000",
+		"--every 1s":                        "needs --follow",
+		"--catalog lake":                    "http:// or https://",
+		"--catalog http://c.test?tabel=a.b": `no option "tabel"`,
+		"--catalog http://c.test?table=a":   "NAMESPACE.NAME",
+		"--bom":                             "does not apply",
+		"--format csv --snapshots 1":        "only to --format iceberg",
 	} {
 		var out bytes.Buffer
 		runExportCommand(t.Context(), n.URL(), &out, &out, command(flags)...)

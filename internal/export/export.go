@@ -30,7 +30,7 @@ const (
 // headerPolls is how often a node is asked for a header. It waits five seconds each time.
 const headerPolls = 12
 
-const useNewLocation = "export to a new location"
+const useNewLocation = "export to a new location, and keep this table if it has expired rows"
 
 // Exporter keeps an Iceberg table equal to a relation.
 type Exporter struct {
@@ -41,9 +41,13 @@ type Exporter struct {
 	// a later verification checks its signatures.
 	Trust     *comet.Root
 	FileBytes int // the approximate size of a data file before compression
-	Snapshots int // how many snapshots the table keeps
+	Snapshots int // how many commits keep their snapshots
+	// Catalog, if set, follows the table. No file is deleted while its snapshots may still use it.
+	Catalog *iceberg.Catalog
 	// Progress, if set, is called with the rows of each data file, new or reused.
 	Progress func(rows uint64)
+
+	checkedStore bool // for the detection of conflicts
 }
 
 // Result describes the table after Sync.
@@ -63,7 +67,6 @@ type writer struct {
 	*Snapshot
 	fileBytes int
 	progress  func(rows int)
-	reused    int
 	result    Result
 }
 
@@ -99,7 +102,7 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	case height > 0 && height < old.Height:
 		return nil, fmt.Errorf("the table is at block %d already: %s", old.Height, useNewLocation)
 	case s.Height <= old.Height, height == 0 && s.sameRows(old):
-		return old.describe(Result{}), nil
+		return e.finish(ctx, old, Result{})
 	}
 	return e.commit(ctx, s, old)
 }
@@ -177,65 +180,103 @@ func (e *Exporter) commit(ctx context.Context, s, old *Snapshot) (*Result, error
 			e.Progress(uint64(rows))
 		}
 	}
-	var reusable []segment
-	if old != nil {
-		reusable = old.segments
+	s.schema = s.table.NewSchema(s.columns.Fields, s.keptFields(old))
+	err := w.writeSegments(ctx, old)
+	if err == nil {
+		err = s.checkProof(e.Trust)
 	}
-	if old != nil && !s.SameColumns(old.Relation) {
-		if s.isLog && len(reusable) > 0 && reusable[0].offsets.From < s.Retained().From {
-			return nil, fmt.Errorf("the columns of %q have changed, and the table has rows that have "+
-				"expired and cannot be written again: %s", s.Name(), useNewLocation)
-		}
-		old, reusable = nil, nil
+	c := iceberg.Commit{
+		ID: s.Height, Millis: s.blockTime().UnixMilli(), Stem: s.table.NewStem(), Schema: s.schema,
+		Final: iceberg.Step{Files: files(s.segments)}, Properties: s.properties(),
+		Keep: cmp.Or(e.Snapshots, DefaultSnapshots),
 	}
-	var err error
-	if s.isLog {
-		err = w.writeLog(ctx, old)
-	} else {
-		err = w.writeTree(ctx, reusable)
+	if err == nil && s.table.HasSchema(s.schema) {
+		err = s.separateNewRows(ctx, old, &c)
 	}
 	if errors.Is(err, iceberg.ErrTooLarge) {
 		err = fmt.Errorf("%w: lower --file-mib", err)
 	}
 	if err == nil {
-		err = s.checkProof(e.Trust)
+		err = s.table.Put(ctx, proofFile(c.Stem), s.encode())
 	}
 	if err == nil {
-		err = s.publish(ctx, w.reused == len(reusable), cmp.Or(e.Snapshots, DefaultSnapshots))
+		err = s.table.Commit(ctx, c)
 	}
 	if err != nil {
 		return nil, err
 	}
-	w.result.Committed = true
-	return s.describe(w.result), nil
-}
-
-// publish makes s the current snapshot, and deletes the files that no snapshot uses any more.
-func (s *Snapshot) publish(ctx context.Context, appended bool, keep int) error {
-	c := iceberg.Commit{
-		ID: s.Height, Millis: s.blockTime().UnixMilli(), Stem: s.table.NewStem(), Schema: s.schema(),
-		Appended: appended, Properties: s.properties(), Keep: keep,
-	}
-	for _, seg := range s.segments {
-		if seg.rows > 0 {
-			c.Entries = append(c.Entries, seg.entry)
+	if w.result.Committed = true; !e.checkedStore {
+		if ok, err := s.table.DetectsConflicts(ctx); err != nil {
+			return nil, err
+		} else if e.checkedStore = true; !ok {
+			w.result.Warnings = []string{"the storage ignores If-None-Match, so two exports at once " +
+				"could damage the table: run only one"}
 		}
 	}
-	if err := s.table.Put(ctx, proofFile(c.Stem), s.encode()); err != nil {
-		return err
+	return e.finish(ctx, s, w.result)
+}
+
+// keptFields returns the fields of old whose columns s still has. A column that was dropped and
+// added again is another one.
+func (s *Snapshot) keptFields(old *Snapshot) (kept iceberg.Schema) {
+	if old == nil {
+		return nil
 	}
-	if err := s.table.Commit(ctx, c); err != nil {
-		return err
+	before, now := old.Def.RowSpace(), s.Def.RowSpace()
+	for i, f := range old.schema {
+		if slices.ContainsFunc(s.columns.Sources, func(c int) bool {
+			return now[c].Name == f.Name && now[c].Since == before[old.columns.Sources[i]].Since
+		}) {
+			kept = append(kept, f)
+		}
 	}
-	live, err := liveStems(ctx, s.table)
-	if err != nil {
-		return err
+	return kept
+}
+
+// writeSegments writes the segments that the previous snapshot, if any, cannot provide.
+func (w *writer) writeSegments(ctx context.Context, old *Snapshot) error {
+	var firstNew int64
+	if old != nil && w.table.HasSchema(w.schema) {
+		firstNew = int64(old.Log.Next)
 	}
-	return s.table.Sweep(ctx, live, "metadata", "data", "proofs")
+	if old != nil && !w.SameColumns(old.Relation) {
+		if w.isLog && len(old.segments) > 0 && old.segments[0].offsets.From < w.Retained().From {
+			return fmt.Errorf("the columns of %q have changed, and the table has rows that have "+
+				"expired and cannot be written again: %s", w.Name(), useNewLocation)
+		}
+		old = nil
+	}
+	switch {
+	case w.isLog:
+		return w.writeLog(ctx, old, firstNew)
+	case old == nil:
+		return w.writeTree(ctx, nil)
+	}
+	return w.writeTree(ctx, old.segments)
+}
+
+// finish updates the catalog, and only then deletes the files that no snapshot uses any more.
+func (e *Exporter) finish(ctx context.Context, s *Snapshot, r Result) (_ *Result, err error) {
+	published := false
+	if e.Catalog != nil {
+		if published, err = e.Catalog.Publish(ctx, s.table, s.Schema, s.Def.Name); err != nil {
+			return nil, err
+		}
+	}
+	if r.Committed || published {
+		live, err := liveStems(ctx, s.table)
+		if err == nil {
+			err = s.table.Sweep(ctx, live, "metadata", "data", "proofs")
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return s.describe(r), nil
 }
 
 func (s *Snapshot) describe(r Result) *Result {
-	r.Height, r.AppHash, r.Warnings = s.Height, s.AppHash[:], s.AllWarnings()
+	r.Height, r.AppHash, r.Warnings = s.Height, s.AppHash[:], append(s.AllWarnings(), r.Warnings...)
 	r.Metadata, r.TotalRows = s.table.Location+"/"+s.table.MetadataFile(), s.Rows(Whole)
 	return &r
 }
@@ -243,8 +284,18 @@ func (s *Snapshot) describe(r Result) *Result {
 // reuse adds a segment of the previous snapshot.
 func (w *writer) reuse(seg segment) {
 	w.segments = append(w.segments, seg)
-	w.reused++
 	w.progress(seg.rows)
+}
+
+func (s *Snapshot) writeData(
+	ctx context.Context, stem string, cols []*value.Vec,
+) (iceberg.DataFile, error) {
+	file, err := s.schema.Encode(cols)
+	if err != nil {
+		return iceberg.DataFile{}, err
+	}
+	name := dataFile(stem)
+	return s.schema.Describe(s.table.Location+"/"+name, len(file), cols), s.table.Put(ctx, name, file)
 }
 
 // write stores a new segment.
@@ -257,14 +308,10 @@ func (w *writer) write(ctx context.Context, seg segment, cols []*value.Vec, witn
 		return fmt.Errorf("this release cannot reproduce the hashes of %q from its rows", w.Name())
 	}
 	if seg.rows > 0 {
-		file, err := w.schema().Encode(cols)
-		if err == nil {
-			err = w.table.Put(ctx, dataFile(seg.stem), file)
-		}
-		if err != nil {
+		var err error
+		if seg.file, err = w.writeData(ctx, seg.stem, cols); err != nil {
 			return err
 		}
-		seg.entry.File = iceberg.Describe(w.path(&seg), len(file), cols)
 		w.result.Files++
 		w.result.Rows += int64(seg.rows)
 	}

@@ -329,9 +329,64 @@ func TestSmallFilesAreMerged(t *testing.T) {
 	for i := range MaxSmallFiles + 1 {
 		n.sql("INSERT INTO s VALUES (1)")
 		n.sync(e)
-		if files := len(must(n.verify(e.Store, Whole)).segments); files != i%MaxSmallFiles+1 {
+		files := len(must(n.verify(e.Store, Whole)).segments)
+		if files != i%MaxSmallFiles+1+i/MaxSmallFiles {
 			t.Fatalf("%d files after %d snapshots", files, i+1)
 		}
+	}
+}
+
+// Release 0.2.0 committed overwrites whose manifests did not list the deleted files.
+func TestOverwriteOfAnEarlierReleaseContinues(t *testing.T) {
+	t.Parallel()
+	n := start(t, protocol.Newest)
+	e := n.exporter(n.sample("table"))
+	old := n.sync(e).Height
+	f := forgery{must(n.verify(e.Store, Whole)), t.Context()}
+	f.commit(slices.Clone)
+	inMetadata(`"operation":"append"`, `"operation":"overwrite"`)(f)
+	n.sql("INSERT INTO a_table VALUES (0)")
+	n.sync(e)
+	s := must(Open(t.Context(), e.Store, Options{Trust: n.node.Root(n), Height: old}))
+	check(s.Verify(t.Context(), Whole, func(uint64) {}))
+	if strays := must(s.Strays(t.Context())); len(strays) > 0 {
+		t.Errorf("the files of the intermediate snapshot count as strays: %q", strays)
+	}
+}
+
+func TestHistories(t *testing.T) {
+	t.Parallel()
+	n := start(t, protocol.Newest)
+	n.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (history = true)", "INSERT INTO t VALUES (1)",
+		"CREATE STREAM s (n int) WITH (corrections = true)", "INSERT INTO s VALUES (1)",
+		"DELETE FROM s WHERE weir_offset = 0")
+	for _, relation := range []string{"t_history", "s_corrections"} {
+		e, seen := n.exporter(relation), map[string]bool{}
+		n.sync(e)
+		for _, f := range must(n.verify(e.Store, Whole)).schema {
+			if seen[f.Name] {
+				t.Errorf("%s has %s twice", relation, f.Name)
+			}
+			seen[f.Name] = true
+		}
+	}
+}
+
+// unconditional is a store that ignores If-None-Match.
+type unconditional struct{ objstore.Store }
+
+func (u unconditional) Create(ctx context.Context, name string, b []byte) error {
+	return u.Put(ctx, name, b)
+}
+
+func TestWarnsOfStorageWithoutConditionalWrites(t *testing.T) {
+	t.Parallel()
+	n := start(t, protocol.Newest)
+	n.sql("CREATE TABLE t (n int)")
+	e := n.exporter("t")
+	e.Store = unconditional{e.Store}
+	if r := n.sync(e); !strings.Contains(fmt.Sprint(r.Warnings), "ignores If-None-Match") {
+		t.Errorf("warnings: %q", r.Warnings)
 	}
 }
 

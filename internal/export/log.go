@@ -17,7 +17,7 @@ import (
 )
 
 // MaxSmallFiles is how many small files can accumulate at the end of a stream's table. The next
-// snapshot merges them.
+// commit merges them.
 const MaxSmallFiles = 32
 
 // interval is the leaves of a log with lo <= index < hi.
@@ -188,8 +188,9 @@ type logWriter struct {
 	witness []byte
 }
 
-// writeLog writes the retained rows of a stream that are not in the segments of old, if any.
-func (w *writer) writeLog(ctx context.Context, old *Snapshot) error {
+// writeLog writes the retained rows of a stream that are not in the segments of old, if any. The
+// rows from the offset firstNew on get files of their own.
+func (w *writer) writeLog(ctx context.Context, old *Snapshot, firstNew int64) error {
 	l := logWriter{writer: w, known: logHashes{{0, w.Log.Size}: w.Log.MTH}}
 	if old != nil {
 		if lost := (scan.Span{From: int64(old.Log.Next), End: w.Retained().From}); lost.From < lost.End {
@@ -199,20 +200,12 @@ func (w *writer) writeLog(ctx context.Context, old *Snapshot) error {
 		maps.Copy(l.known, old.logHashes)
 		l.keep(old.segments)
 	}
-	for _, span := range w.missing(w.Retained()) {
-		for span.From < span.End {
-			run, err := w.Batches(ctx, span)
-			if err == nil {
-				err = l.add(ctx, run)
-			}
-			if err != nil {
-				return err
-			}
-			span.From = run.End
+	all := w.Retained()
+	firstNew = max(firstNew, all.From)
+	for _, part := range []scan.Span{{From: all.From, End: firstNew}, {From: firstNew, End: all.End}} {
+		if err := l.writeMissing(ctx, part); err != nil {
+			return err
 		}
-	}
-	if err := l.flush(ctx); err != nil {
-		return err
 	}
 	slices.SortFunc(w.segments, func(a, b segment) int {
 		return cmp.Compare(a.leaves.lo, b.leaves.lo)
@@ -225,6 +218,22 @@ func (w *writer) writeLog(ctx context.Context, old *Snapshot) error {
 		w.hashes = append(w.hashes, h)
 	}
 	return nil
+}
+
+func (l *logWriter) writeMissing(ctx context.Context, within scan.Span) error {
+	for _, span := range l.missing(within) {
+		for span.From < span.End {
+			run, err := l.Batches(ctx, span)
+			if err == nil {
+				err = l.add(ctx, run)
+			}
+			if err != nil {
+				return err
+			}
+			span.From = run.End
+		}
+	}
+	return l.flush(ctx)
 }
 
 // keep reuses the old segments, except for small ones at the end and those with erased rows. A

@@ -6,7 +6,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
+	"path"
+	"strings"
 	"time"
 
 	"weir/client/ranges"
@@ -39,7 +40,7 @@ type segment struct {
 	offsets scan.Span
 	size    int // a hint for compaction, measured like Exporter.FileBytes
 
-	entry iceberg.Entry // from the manifest
+	file iceberg.DataFile // from the manifest
 }
 
 func dataFile(stem string) string    { return "data/" + stem + ".parquet" }
@@ -164,10 +165,10 @@ type Snapshot struct {
 	snapshotProof
 	table     *iceberg.Table
 	columns   scan.Projection
+	schema    iceberg.Schema
+	entries   []iceberg.Entry // of its manifest
 	logHashes logHashes
 }
-
-func (s *Snapshot) schema() iceberg.Schema { return s.columns.Fields }
 
 // QuotedName is Name for people. Unlike Name, it is different for all relations.
 func (s *Snapshot) QuotedName() string {
@@ -201,19 +202,18 @@ func load(
 	if err := s.checkProof(trust); err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(t.Schema, s.schema().JSON()) {
+	var ok bool
+	if s.schema, ok = t.SchemaFor(s.columns.Fields); !ok {
 		return nil, fmt.Errorf("the schema in %s is not that of %q", t.MetadataFile(), s.Name())
 	}
-	entries, err := t.Entries(ctx, listed)
-	if err == nil {
-		err = s.matchEntries(entries)
+	if s.entries, err = t.Entries(ctx, listed); err == nil {
+		err = s.matchEntries()
 	}
 	if err != nil {
 		return nil, err
 	}
-	summary := iceberg.Summary(entries, listed.Summary["operation"] == "append", s.properties())
 	if listed.ID != s.Height || listed.Millis != s.blockTime().UnixMilli() ||
-		!maps.Equal(listed.Summary, summary) {
+		!listed.Summarises(s.entries, s.properties()) {
 		return nil, fmt.Errorf("the ID, time or summary of the snapshot in %s is not that of block %d",
 			t.MetadataFile(), s.Height)
 	}
@@ -251,9 +251,9 @@ func (s *Snapshot) checkProof(trust *comet.Root) error {
 var errSegments = errors.New("the files that the proof lists do not reproduce the app hash")
 
 // matchEntries checks that the manifest lists exactly the data files of the segments.
-func (s *Snapshot) matchEntries(entries []iceberg.Entry) error {
-	listed := make(map[string]iceberg.Entry, len(entries))
-	for _, e := range entries {
+func (s *Snapshot) matchEntries() error {
+	listed := make(map[string]iceberg.Entry, len(s.entries))
+	for _, e := range s.entries {
 		if _, twice := listed[e.File.Path]; twice {
 			return fmt.Errorf("the manifest lists %q twice", e.File.Path)
 		}
@@ -264,14 +264,16 @@ func (s *Snapshot) matchEntries(entries []iceberg.Entry) error {
 		if seg.rows == 0 {
 			continue
 		}
-		var ok bool
-		if seg.entry, ok = listed[s.path(seg)]; !ok {
+		e, ok := listed[s.path(seg)]
+		if seg.file = e.File; !ok || !e.Live() {
 			return fmt.Errorf("the manifest omits %s", dataFile(seg.stem))
 		}
 		delete(listed, s.path(seg))
 	}
-	for path := range listed {
-		return fmt.Errorf("the manifest lists %q, which the proof does not cover", path)
+	for path, e := range listed {
+		if e.Live() {
+			return fmt.Errorf("the manifest lists %q, which the proof does not cover", path)
+		}
 	}
 	return nil
 }
@@ -282,12 +284,23 @@ func (s *Snapshot) path(seg *segment) string { return s.table.Location + "/" + d
 // liveStems returns the stems of all files that the snapshots of a table use.
 func liveStems(ctx context.Context, t *iceberg.Table) (map[string]bool, error) {
 	live := map[string]bool{}
-	for i := range t.Snapshots {
-		p, err := readProof(ctx, t, &t.Snapshots[i])
+	for _, s := range t.Snapshots {
+		if live[s.Stem()] = true; s.Intermediate() {
+			entries, err := t.Entries(ctx, &s)
+			if err != nil {
+				return nil, err
+			}
+			for _, e := range entries {
+				if e.Live() {
+					live[strings.TrimSuffix(path.Base(e.File.Path), ".parquet")] = true
+				}
+			}
+			continue
+		}
+		p, err := readProof(ctx, t, &s)
 		if err != nil {
 			return nil, err
 		}
-		live[t.Snapshots[i].Stem()] = true
 		for _, seg := range p.segments {
 			live[seg.stem] = true
 		}

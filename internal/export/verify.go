@@ -57,14 +57,16 @@ func Open(ctx context.Context, store objstore.Store, o Options) (*Snapshot, erro
 			"or pass --moved to verify this copy", t.Location)
 	}
 	var heights []int64
-	for _, s := range t.Snapshots {
+	listed := slices.DeleteFunc(slices.Clone(t.Snapshots),
+		func(s iceberg.Snapshot) bool { return s.Intermediate() })
+	for _, s := range listed {
 		heights = append(heights, s.ID)
 	}
 	i := slices.Index(heights, cmp.Or(o.Height, t.Current().ID))
 	if i < 0 {
 		return nil, fmt.Errorf("it has no snapshot of block %d, only of blocks %d", o.Height, heights)
 	}
-	s, err := load(ctx, t, &t.Snapshots[i], &o.Trust)
+	s, err := load(ctx, t, &listed[i], &o.Trust)
 	if err != nil || o.Now.IsZero() {
 		return s, err
 	}
@@ -221,8 +223,8 @@ func (s *Snapshot) verifySegment(seg *segment, file, witness []byte) (
 	}
 	if seg.rows == 0 {
 		cols = s.columns.Apply(s.NewColumns(0))
-	} else if cols, err = s.schema().Decode(file, seg.rows); err != nil {
-		if foreign := s.schema().DecodeForeign(file, seg.rows); foreign != nil {
+	} else if cols, err = s.schema.Decode(file, seg.rows); err != nil {
+		if foreign := s.schema.DecodeForeign(file, seg.rows); foreign != nil {
 			err = cmp.Or(check(seg, foreign, witness), err)
 		}
 		return nil, err
@@ -230,7 +232,7 @@ func (s *Snapshot) verifySegment(seg *segment, file, witness []byte) (
 	if err := check(seg, cols, witness); err != nil || seg.rows == 0 {
 		return cols, err
 	}
-	if actual := iceberg.Describe(s.path(seg), len(file), cols); !actual.Equal(&seg.entry.File) {
+	if actual := s.schema.Describe(s.path(seg), len(file), cols); !actual.Equal(&seg.file) {
 		return nil, errors.New("the manifest has wrong statistics for it")
 	}
 	return cols, nil

@@ -32,25 +32,25 @@ type forgery struct {
 func (f forgery) rows(change func([]*value.Vec)) {
 	seg, cols := &f.segments[1], must(f.Read(f.ctx, 1))
 	change(cols)
-	file := must(f.schema().Encode(cols))
+	file := must(f.schema.Encode(cols))
 	check(f.table.Put(f.ctx, dataFile(seg.stem), file))
-	seg.rows, seg.entry.File = cols[0].Len(), iceberg.Describe(f.path(seg), len(file), cols)
+	seg.rows, seg.file = cols[0].Len(), f.schema.Describe(f.path(seg), len(file), cols)
 	f.commit(slices.Clone)
 }
 
-type entries = []iceberg.Entry
+type entries = []iceberg.DataFile
 
 // commit replaces the snapshot with one whose manifest is changed.
 func (f forgery) commit(change func(entries) entries) {
-	var all entries
-	for _, seg := range f.segments {
-		all = append(all, iceberg.Entry{File: seg.entry.File})
-	}
+	f.commitAfter(nil, change(files(f.segments)))
+}
+
+func (f forgery) commitAfter(previous []iceberg.Entry, all entries) {
 	stem := f.table.NewStem()
 	check(f.table.Put(f.ctx, proofFile(stem), f.encode()))
 	check(f.table.Commit(f.ctx, iceberg.Commit{
-		ID: f.Height, Millis: f.blockTime().UnixMilli(), Stem: stem, Schema: f.schema(),
-		Entries: change(all), Properties: f.properties(), Keep: 1,
+		ID: f.Height, Millis: f.blockTime().UnixMilli(), Stem: stem, Schema: f.schema,
+		Previous: previous, Final: iceberg.Step{Files: all}, Properties: f.properties(), Keep: 1,
 	}))
 }
 
@@ -59,7 +59,7 @@ func inManifest(change func(entries) entries) func(forgery) {
 }
 
 func inEntry(change func(*iceberg.DataFile)) func(forgery) {
-	return inManifest(func(e entries) entries { change(&e[1].File); return e })
+	return inManifest(func(e entries) entries { change(&e[1]); return e })
 }
 
 func inRows(change func([]*value.Vec)) func(forgery) { return func(f forgery) { f.rows(change) } }
@@ -99,12 +99,21 @@ var forgeries = []struct {
 	})},
 	{"omits data/", inManifest(func(e entries) entries { return e[1:] })},
 	{"twice", inManifest(func(e entries) entries { return append(e, e[0]) })},
-	{"does not cover", inManifest(func(e entries) entries { return append(e, iceberg.Entry{}) })},
+	{"does not cover", inManifest(func(e entries) entries { return append(e, iceberg.DataFile{}) })},
 	{"delete file", inEntry(func(f *iceberg.DataFile) { f.Content = 1 })},
 	{"wrong statistics", inEntry(func(f *iceberg.DataFile) { f.Upper = f.Lower })},
 	{"wrong statistics", inEntry(func(f *iceberg.DataFile) { f.Nulls[0].Value++ })},
 	{"wrong statistics", inEntry(func(f *iceberg.DataFile) { f.Rows++ })},
 	{"the schema in", inMetadata(`"name":"v"`, `"name":"w"`)},
+	{"the schema in", inMetadata(`"id":2,`, `"id":1,`)},
+	{"the schema in", inMetadata(`"id":2,`, `"id":2147483645,`)},
+	{"was changed", inMetadata(`"last-column-id":1024`, `"last-column-id":2147483645`)},
+	{"omits data/", func(f forgery) { // it is listed as deleted
+		for i := range f.entries {
+			f.entries[i].Snapshot--
+		}
+		f.commitAfter(f.entries, files(f.segments)[1:])
+	}},
 	{"summary", inMetadata(`"total-records":"`, `"total-records":"1`)},
 	{"summary", inMetadata(`"weir.height":"`, `"weir.height":"1`)},
 	{"was changed", inMetadata(`"properties":{}`, `"properties":{"a":"b"}`)},

@@ -3,6 +3,8 @@
 //
 //	version-hint.text ─► vN.metadata.json ─► manifest list ─► manifest ─► data files
 //
+// A Catalog mirrors the snapshots of such a table in a REST catalog.
+//
 // # Why not a library
 //
 // A verifier has to know that every engine reads the rows that it has verified. Both formats offer

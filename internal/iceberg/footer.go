@@ -104,11 +104,11 @@ func (s Schema) footer(pages []page, rows int) []byte {
 		if f.Type.Kind == value.Array {
 			path = append(path, "list", "element")
 			elements = append(elements,
-				thrift{3: optional, 4: f.Name, 5: 1, 6: convertedList, 9: i + 1, 10: thrift{3: thrift{}}},
+				thrift{3: optional, 4: f.Name, 5: 1, 6: convertedList, 9: f.ID, 10: thrift{3: thrift{}}},
 				thrift{3: repeated, 4: "list", 5: 1},
-				schemaElement("element", len(s)+i+1, f.Type.ElemType()))
+				schemaElement("element", f.ElementID, f.Type.ElemType()))
 		} else {
-			elements = append(elements, schemaElement(f.Name, i+1, f.Type))
+			elements = append(elements, schemaElement(f.Name, f.ID, f.Type))
 		}
 		p := &pages[i]
 		header := len(p.header())

@@ -15,12 +15,13 @@ import (
 
 // sample returns two rows: one with a value of each layout, and one of NULLs.
 func sample() (s Schema, cols []*value.Vec) {
+	var fields []value.Field
 	add := func(t value.Type, text string) {
 		d, err := value.Parse(text, t)
 		if err != nil {
 			panic(err)
 		}
-		s = append(s, value.Field{Name: fmt.Sprint("c", len(s)), Type: t})
+		fields = append(fields, value.Field{Name: fmt.Sprint("c", len(fields)), Type: t})
 		cols = append(cols, value.FromDatums(t, d, value.NullDatum))
 	}
 	for _, k := range []value.Kind{
@@ -36,16 +37,18 @@ func sample() (s Schema, cols []*value.Vec) {
 	add(value.Of(value.Time), "08:00")
 	add(value.Of(value.TimestampTZ), "2026-03-04")
 	add(value.Of(value.UUID), "00000000-0000-0000-0000-000000000007")
-	return s, cols
+	return new(Table).NewSchema(fields, nil), cols
 }
 
 func sampleTable() (*Table, []Entry) {
 	s, cols := sample()
-	entries := []Entry{{statusAdded, 7, 1, 1, Describe("s3://b/data/f", 9, cols)}}
-	return &Table{Version: 1, Location: "s3://b", Schema: s.JSON(), Snapshots: []Snapshot{{
+	entries := []Entry{{statusAdded, 7, 1, 1, s.Describe("s3://b/data/f", 9, cols)}}
+	table := &Table{Version: 1, Location: "s3://b", schema: s.json(0), lastColumnID: firstLastColumnID}
+	table.Snapshots = []Snapshot{{
 		ID: 7, Sequence: 1, ManifestList: "s3://b/metadata/0000000001-0000000000000000" + listSuffix,
-		Summary: Summary(entries, true, nil),
-	}}}, entries
+		Summary: Summary(entries, false, nil),
+	}}
+	return table, entries
 }
 
 // Verifiers compare bytes, so a changed encoding would make them refuse existing exports.
@@ -60,8 +63,8 @@ func TestEncodingIsFrozen(t *testing.T) {
 	}
 	h.Write(s.footer(pages, 2))
 	h.Write(table.encode())
-	h.Write(encodeManifest(table.Schema, entries))
-	h.Write(encodeManifest(table.Schema, []Entry{{}}))
+	h.Write(table.encodeManifest(entries))
+	h.Write(table.encodeManifest([]Entry{{}}))
 	h.Write(encodeManifestList(table.Current(), "m", 9, entries))
 	if got := fmt.Sprintf("%.16x", h.Sum(nil)); got != "29add259de1110f7cc050aaf701422ea" {
 		t.Fatal(got)
@@ -125,13 +128,13 @@ func FuzzDecode(f *testing.F) {
 	table, entries := sampleTable()
 	f.Add(must(s.Encode(cols)))
 	f.Add(table.encode())
-	f.Add(encodeManifest(table.Schema, entries))
+	f.Add(table.encodeManifest(entries))
 	for _, c := range cols {
 		f.Add(must(encodePage(nil, c)).raw)
 	}
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		_, _ = s.Decode(b, 2)
-		_, _ = decodeManifest(table.Schema, b)
+		_, _ = table.decodeManifest(b)
 		(&Table{Version: 1}).decode(b)
 		for _, field := range s {
 			for _, values := range []int{2, 3} {

@@ -29,7 +29,11 @@ type Entry struct {
 const (
 	statusExisting = 0
 	statusAdded    = 1
+	statusDeleted  = 2 // no longer read, but listed for changelog scans
 )
+
+// Live reports whether a scan of the snapshot reads the file.
+func (e *Entry) Live() bool { return e.Status != statusDeleted }
 
 // DataFile describes a data file. Engines skip files and answer queries by its statistics.
 type DataFile struct {
@@ -51,13 +55,13 @@ type Metric[T any] struct {
 }
 
 // Describe returns the description of a data file with the given columns.
-func Describe(path string, size int, cols []*value.Vec) DataFile {
+func (s Schema) Describe(path string, size int, cols []*value.Vec) DataFile {
 	f := DataFile{Path: path, Format: "PARQUET", Rows: int64(cols[0].Len()), Bytes: int64(size)}
 	for i, c := range cols {
 		if c.Type.Kind == value.Array {
 			continue
 		}
-		id := int32(i + 1)
+		id := int32(s[i].ID)
 		f.Nulls = append(f.Nulls, Metric[int64]{id, int64(c.Nulls.Count())})
 		if lower, upper := bounds(c); lower != nil && upper != nil {
 			f.Lower = append(f.Lower, Metric[[]byte]{id, lower})
@@ -180,17 +184,18 @@ func container(count int, records []byte, metadata ...string) []byte {
 	return append(append(b, records...), avroSync...)
 }
 
-func encodeManifest(schema []byte, entries []Entry) []byte {
+func (t *Table) encodeManifest(entries []Entry) []byte {
 	var records []byte
 	for i := range entries {
 		records = must(entrySchema().AppendEncode(records, &entries[i]))
 	}
-	return container(len(entries), records, "avro.schema", entryJSON, "schema", string(schema),
-		"schema-id", "0", "partition-spec", "[]", "partition-spec-id", "0", "content", "data")
+	return container(len(entries), records, "avro.schema", entryJSON, "schema", string(t.schema),
+		"schema-id", fmt.Sprint(t.schemaID), "partition-spec", "[]", "partition-spec-id", "0",
+		"content", "data")
 }
 
-func decodeManifest(schema, file []byte) (entries []Entry, err error) {
-	b, ok := bytes.CutPrefix(file, encodeManifest(schema, nil))
+func (t *Table) decodeManifest(file []byte) (entries []Entry, err error) {
+	b, ok := bytes.CutPrefix(file, t.encodeManifest(nil))
 	if !ok {
 		return nil, fmt.Errorf("it does not have the schema of the table, or %w", errEncoding)
 	}
@@ -205,7 +210,7 @@ func decodeManifest(schema, file []byte) (entries []Entry, err error) {
 		}
 		entries = append(entries, e)
 	}
-	if !bytes.Equal(file, encodeManifest(schema, entries)) {
+	if !bytes.Equal(file, t.encodeManifest(entries)) {
 		return nil, errEncoding
 	}
 	return entries, nil
@@ -213,12 +218,14 @@ func decodeManifest(schema, file []byte) (entries []Entry, err error) {
 
 // encodeManifestList returns the manifest list of a snapshot whose only manifest is at path.
 func encodeManifestList(s *Snapshot, path string, size int, entries []Entry) []byte {
-	var files, rows [2]int64 // by status
+	var files, rows [3]int64 // by status
 	oldest := s.Sequence
 	for _, e := range entries {
 		files[e.Status]++
 		rows[e.Status] += e.File.Rows
-		oldest = min(oldest, e.Sequence)
+		if e.Status != statusDeleted {
+			oldest = min(oldest, e.Sequence)
+		}
 	}
 	fields := []string{avroField(500, "manifest_path", avroString)}
 	record := appendAvroString(nil, path)
@@ -233,10 +240,10 @@ func encodeManifestList(s *Snapshot, path string, size int, entries []Entry) []b
 	add(503, "added_snapshot_id", avroLong, s.ID)
 	add(504, "added_files_count", avroInt, files[statusAdded])
 	add(505, "existing_files_count", avroInt, files[statusExisting])
-	add(506, "deleted_files_count", avroInt, 0)
+	add(506, "deleted_files_count", avroInt, files[statusDeleted])
 	add(512, "added_rows_count", avroLong, rows[statusAdded])
 	add(513, "existing_rows_count", avroLong, rows[statusExisting])
-	add(514, "deleted_rows_count", avroLong, 0)
+	add(514, "deleted_rows_count", avroLong, rows[statusDeleted])
 	return container(min(len(entries), 1), record,
 		"avro.schema", avroRecord("manifest_file", fields...))
 }

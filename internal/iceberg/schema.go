@@ -1,16 +1,32 @@
 package iceberg
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 
 	"weir/stream/value"
 )
 
-// Schema lists the columns of a table. Each has a type that Supports accepts, or an array of one.
-// Field IDs count from 1. The elements of column i have the ID of that column plus len(Schema).
-type Schema []value.Field
+// Schema lists the columns of a table.
+type Schema []Field
+
+// Field is a column. It has a type that Supports accepts, or an array of one.
+type Field struct {
+	value.Field
+	ID        int
+	ElementID int // of an array
+}
+
+const (
+	// firstLastColumnID is the last-column-id of a new table. It is above the IDs of the widest
+	// relation, and so above all that release 0.2.0 has ever given out.
+	firstLastColumnID = 1 << 10
+	// maxFieldID is far below the reserved IDs, for which engines return values such as _pos.
+	maxFieldID = 1 << 30
+)
 
 // Parquet's physical types.
 const (
@@ -76,17 +92,74 @@ func primitiveOf(t value.Type) primitive {
 // object is a JSON object, which encodes with its keys in order.
 type object = map[string]any
 
-// JSON returns the schema as table metadata and manifests contain it.
-func (s Schema) JSON() json.RawMessage {
+// NewSchema returns the schema of the next snapshot. A column keeps the IDs of a field in kept that
+// has its name and its Iceberg type. Any other gets IDs that the table has never had.
+func (t *Table) NewSchema(columns []value.Field, kept Schema) Schema {
+	s, last := make(Schema, len(columns)), t.lastColumnID
+	for i, c := range columns {
+		s[i] = Field{Field: c}
+		same := slices.IndexFunc(kept, func(f Field) bool {
+			return f.Name == c.Name && (f.Type.Kind == value.Array) == (c.Type.Kind == value.Array) &&
+				primitiveOf(scalar(f.Type)) == primitiveOf(scalar(c.Type))
+		})
+		switch {
+		case t.Version == 0:
+			s[i].ID, s[i].ElementID = i+1, len(s)+i+1
+		case same >= 0:
+			s[i].ID, s[i].ElementID = kept[same].ID, kept[same].ElementID
+		default:
+			s[i].ID, s[i].ElementID, last = last+1, last+2, last+2
+		}
+	}
+	return s
+}
+
+// SchemaFor returns the schema of the table, provided that it has exactly these columns.
+func (t *Table) SchemaFor(columns []value.Field) (_ Schema, ok bool) {
+	var listed struct {
+		Fields []struct {
+			ID   int
+			Type json.RawMessage
+		}
+	}
+	if json.Unmarshal(t.schema, &listed) != nil || len(listed.Fields) != len(columns) {
+		return nil, false
+	}
+	s, seen := make(Schema, len(columns)), map[int]bool{}
+	for i, f := range listed.Fields {
+		var list struct {
+			ElementID int `json:"element-id"`
+		}
+		ids := []int{f.ID}
+		if columns[i].Type.Kind == value.Array {
+			_ = json.Unmarshal(f.Type, &list) // 0 is refused below
+			ids = append(ids, list.ElementID)
+		}
+		for _, id := range ids {
+			if id < 1 || id > t.lastColumnID || seen[id] {
+				return nil, false
+			}
+			seen[id] = true
+		}
+		s[i] = Field{columns[i], f.ID, list.ElementID}
+	}
+	return s, t.HasSchema(s)
+}
+
+// HasSchema reports whether engines see no difference between s and the schema of the table.
+func (t *Table) HasSchema(s Schema) bool { return bytes.Equal(t.schema, s.json(t.schemaID)) }
+
+// json returns the schema as table metadata and manifests contain it.
+func (s Schema) json(id int) json.RawMessage {
 	fields := make([]object, len(s))
 	for i, f := range s {
 		var t any = primitiveOf(scalar(f.Type)).name
 		if f.Type.Kind == value.Array {
-			t = object{"type": "list", "element-id": len(s) + i + 1, "element": t, "element-required": false}
+			t = object{"type": "list", "element-id": f.ElementID, "element": t, "element-required": false}
 		}
-		fields[i] = object{"id": i + 1, "name": f.Name, "required": false, "type": t}
+		fields[i] = object{"id": f.ID, "name": f.Name, "required": false, "type": t}
 	}
-	return must(json.Marshal(object{"type": "struct", "schema-id": 0, "fields": fields}))
+	return must(json.Marshal(object{"type": "struct", "schema-id": id, "fields": fields}))
 }
 
 // must returns the encoding of a value whose type always encodes.

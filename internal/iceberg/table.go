@@ -8,10 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -24,9 +22,12 @@ import (
 const MaxObjectBytes = 256 << 20
 
 const (
-	hintFile     = "metadata/version-hint.text"
-	listSuffix   = ".list.avro"
-	lastColumnID = 1 << 10 // above the field IDs of the widest relation
+	hintFile   = "metadata/version-hint.text"
+	listSuffix = ".list.avro"
+
+	// intermediateIDs is added to the ID of a commit to get that of its intermediate snapshot. The
+	// sum is still exact as a float64.
+	intermediateIDs = 1_000_000_000_000_000
 )
 
 // ErrConflict reports that another process has committed to the table.
@@ -48,6 +49,10 @@ type Snapshot struct {
 	SchemaID     int               `json:"schema-id"`
 }
 
+// Intermediate reports whether the snapshot is only the first step of a Commit. It is never the
+// current one.
+func (s *Snapshot) Intermediate() bool { return s.ID >= intermediateIDs }
+
 // Stem returns the stem of the snapshot's own files.
 func (s *Snapshot) Stem() string { return stemOf(s.ManifestList) }
 
@@ -63,11 +68,14 @@ func IsStem(text string) bool { return stemPattern.MatchString(text) }
 // Table is one version of a table, in the layout of Iceberg's file system tables.
 type Table struct {
 	Store     objstore.Store
-	Version   int64  // 0 if the table does not exist yet
-	Location  string // the prefix of all paths in the metadata
-	Schema    json.RawMessage
+	Version   int64      // 0 if the table does not exist yet
+	Location  string     // the prefix of all paths in the metadata
 	Snapshots []Snapshot // oldest first; the last is the current one
-	uuid      string
+
+	uuid         string
+	schema       json.RawMessage // of all snapshots
+	schemaID     int
+	lastColumnID int
 }
 
 // MetadataFile returns the name of the table's metadata file.
@@ -83,8 +91,10 @@ func (t *Table) Current() *Snapshot { return &t.Snapshots[len(t.Snapshots)-1] }
 func (t *Table) NewStem() string {
 	var random [8]byte
 	_, _ = rand.Read(random[:]) // it never fails
-	return fmt.Sprintf("%010d-%x", t.Version+1, random)
+	return fmt.Sprintf("%s%x", stemPrefix(t.Version+1), random)
 }
+
+func stemPrefix(version int64) string { return fmt.Sprintf("%010d-", version) }
 
 // Get reads a file of the table.
 func (t *Table) Get(ctx context.Context, name string) ([]byte, error) {
@@ -102,7 +112,9 @@ func (t *Table) Put(ctx context.Context, name string, data []byte) error {
 
 // Load reads the newest version of a table.
 func Load(ctx context.Context, store objstore.Store) (t *Table, err error) {
-	t = &Table{Store: store, Location: store.URL(), uuid: uuid.NewString()}
+	t = &Table{
+		Store: store, Location: store.URL(), uuid: uuid.NewString(), lastColumnID: firstLastColumnID,
+	}
 	if t.Version, err = newestVersion(ctx, store); err != nil || t.Version == 0 {
 		return t, err
 	}
@@ -139,12 +151,14 @@ func newestVersion(ctx context.Context, store objstore.Store) (newest int64, err
 func (t *Table) encode() []byte {
 	current, log := t.Current(), []object{}
 	for _, s := range t.Snapshots {
-		log = append(log, object{"snapshot-id": s.ID, "timestamp-ms": s.Millis})
+		if !s.Intermediate() { // which a query by time must not find
+			log = append(log, object{"snapshot-id": s.ID, "timestamp-ms": s.Millis})
+		}
 	}
 	return must(json.Marshal(object{
 		"format-version": 2, "table-uuid": t.uuid, "location": t.Location, "properties": object{},
-		"last-sequence-number": t.Version, "last-updated-ms": current.Millis,
-		"schemas": []any{t.Schema}, "current-schema-id": 0, "last-column-id": lastColumnID,
+		"last-sequence-number": current.Sequence, "last-updated-ms": current.Millis,
+		"schemas": []any{t.schema}, "current-schema-id": t.schemaID, "last-column-id": t.lastColumnID,
 		"partition-specs": []object{{"spec-id": 0, "fields": []any{}}},
 		"sort-orders":     []object{{"order-id": 0, "fields": []any{}}},
 		"default-spec-id": 0, "last-partition-id": 999, "default-sort-order-id": 0,
@@ -156,25 +170,31 @@ func (t *Table) encode() []byte {
 // decode reads a metadata file, and reports whether it is canonical.
 func (t *Table) decode(b []byte) bool {
 	var m struct {
-		UUID      string `json:"table-uuid"`
-		Location  string
-		Schemas   []json.RawMessage
-		Snapshots []Snapshot
+		UUID         string `json:"table-uuid"`
+		SchemaID     int    `json:"current-schema-id"`
+		LastColumnID int    `json:"last-column-id"`
+		Location     string
+		Schemas      []json.RawMessage
+		Snapshots    []Snapshot
 	}
 	if json.Unmarshal(b, &m) != nil || len(m.Schemas) != 1 || len(m.Snapshots) == 0 {
 		return false
 	}
-	t.uuid, t.Location, t.Schema, t.Snapshots = m.UUID, m.Location, m.Schemas[0], m.Snapshots
+	t.uuid, t.Location, t.Snapshots = m.UUID, m.Location, m.Snapshots
+	t.schema, t.schemaID, t.lastColumnID = m.Schemas[0], m.SchemaID, m.LastColumnID
 	var parent Snapshot
 	for i, s := range t.Snapshots {
-		if s.ID <= parent.ID || s.Millis < parent.Millis || s.Parent != parent.ID || s.SchemaID != 0 ||
-			s.Sequence != t.Version-int64(len(t.Snapshots)-1-i) || !IsStem(s.Stem()) ||
+		id, after := s.ID%intermediateIDs, parent.ID%intermediateIDs
+		if parent.Intermediate() && s.ID != after || !parent.Intermediate() && id <= after ||
+			s.Millis < parent.Millis || s.Parent != parent.ID || s.SchemaID != t.schemaID ||
+			s.Sequence < 1 || i > 0 && s.Sequence != parent.Sequence+1 || !IsStem(s.Stem()) ||
 			s.ManifestList != t.Location+"/metadata/"+s.Stem()+listSuffix {
 			return false
 		}
 		parent = s
 	}
-	return bytes.Equal(b, t.encode())
+	return !parent.Intermediate() && strings.HasPrefix(parent.Stem(), stemPrefix(t.Version)) &&
+		t.schemaID >= 0 && max(t.schemaID, t.lastColumnID) <= maxFieldID && bytes.Equal(b, t.encode())
 }
 
 // Hinted reports whether the version hint, which some engines follow, names this version.
@@ -191,24 +211,25 @@ func (t *Table) WriteHint(ctx context.Context) error {
 	return t.Put(ctx, hintFile, fmt.Append(nil, t.Version))
 }
 
-// Entries returns the data files that an engine reads for a snapshot.
+// Entries returns the entries of a snapshot's manifest.
 func (t *Table) Entries(ctx context.Context, s *Snapshot) ([]Entry, error) {
 	base := "metadata/" + s.Stem()
 	manifest, err := t.Get(ctx, base+".avro")
 	if err != nil {
 		return nil, err
 	}
-	entries, err := decodeManifest(t.Schema, manifest)
+	entries, err := t.decodeManifest(manifest)
 	if err != nil {
 		return nil, fmt.Errorf("the manifest %s.avro: %w", base, err)
 	}
 	for _, e := range entries {
 		added := e.Status == statusAdded && e.Snapshot == s.ID && e.Sequence == s.Sequence
-		existing := e.Status == statusExisting && e.Snapshot < s.ID && e.Sequence < s.Sequence
+		existing := e.Status == statusExisting && e.Snapshot != s.ID && e.Sequence < s.Sequence
+		deleted := e.Status == statusDeleted && e.Snapshot == s.ID && e.Sequence < s.Sequence
 		switch {
 		case e.File.Content != 0:
 			return nil, fmt.Errorf("the manifest lists the delete file %q", e.File.Path)
-		case !added && !existing || e.Sequence < 1 || e.FileSequence != e.Sequence:
+		case !added && !existing && !deleted || e.Sequence < 1 || e.FileSequence != e.Sequence:
 			return nil, fmt.Errorf("the manifest has a wrong status or sequence number for %q", e.File.Path)
 		}
 	}
@@ -223,91 +244,9 @@ func (t *Table) Entries(ctx context.Context, s *Snapshot) ([]Entry, error) {
 	return entries, nil
 }
 
-// Summary returns the summary of a snapshot with the given files and further properties.
-func Summary(entries []Entry, appended bool, properties map[string]string) map[string]string {
-	counts := map[string]int64{
-		"total-data-files": int64(len(entries)), "total-records": 0, "total-files-size": 0,
-		"total-delete-files": 0, "total-position-deletes": 0, "total-equality-deletes": 0,
-		"added-data-files": 0, "added-records": 0,
-	}
-	for _, e := range entries {
-		counts["total-records"] += e.File.Rows
-		counts["total-files-size"] += e.File.Bytes
-		if e.Status == statusAdded {
-			counts["added-data-files"]++
-			counts["added-records"] += e.File.Rows
-		}
-	}
-	summary := map[string]string{"operation": "overwrite"}
-	if appended {
-		summary["operation"] = "append"
-	}
-	for key, n := range counts {
-		summary[key] = fmt.Sprint(n)
-	}
-	maps.Copy(summary, properties)
-	return summary
-}
-
-// Commit describes a new snapshot.
-type Commit struct {
-	ID, Millis int64 // neither may decrease
-	Stem       string
-	Schema     Schema  // if it differs from the table's, the earlier snapshots expire
-	Entries    []Entry // of the current snapshot, or with only a File
-	Appended   bool    // no file of the current snapshot is removed
-	Properties map[string]string
-	Keep       int // how many snapshots remain, including this one
-}
-
-// Commit atomically creates the next version. After an error, t must be loaded again.
-func (t *Table) Commit(ctx context.Context, c Commit) error {
-	t.Version++
-	entries := slices.Clone(c.Entries)
-	for i, e := range entries {
-		if entries[i].Status = statusExisting; e.Sequence == 0 {
-			entries[i] = Entry{statusAdded, c.ID, t.Version, t.Version, e.File}
-		}
-	}
-	base := "metadata/" + c.Stem
-	s := Snapshot{
-		ID: c.ID, Sequence: t.Version, Millis: c.Millis,
-		ManifestList: t.Location + "/" + base + listSuffix,
-		Summary:      Summary(entries, c.Appended, c.Properties),
-	}
-	if schema := c.Schema.JSON(); bytes.Equal(schema, t.Schema) {
-		s.Parent = t.Current().ID
-	} else {
-		t.Schema, t.Snapshots = schema, nil
-	}
-	t.Snapshots = append(t.Snapshots[max(0, len(t.Snapshots)+1-c.Keep):], s)
-	t.Snapshots[0].Parent = 0
-	manifest := encodeManifest(t.Schema, entries)
-	if err := t.Put(ctx, base+".avro", manifest); err != nil {
-		return err
-	}
-	list := encodeManifestList(&s, t.Location+"/"+base+".avro", len(manifest), entries)
-	if err := t.Put(ctx, base+listSuffix, list); err != nil {
-		return err
-	}
-	if err := t.Store.Create(ctx, t.MetadataFile(), t.encode()); errors.Is(err, fs.ErrExist) {
-		return ErrConflict
-	} else if err != nil {
-		return err
-	}
-	// Create also succeeds if another process has written this version and swept it since.
-	if newest, err := newestVersion(ctx, t.Store); err != nil {
-		return err
-	} else if newest != t.Version {
-		return ErrConflict
-	}
-	return t.WriteHint(ctx)
-}
-
 // Sweep deletes from dirs the files of this version and of earlier ones whose stems are not live,
 // and old metadata files.
 func (t *Table) Sweep(ctx context.Context, live map[string]bool, dirs ...string) error {
-	next := fmt.Sprintf("%010d", t.Version+1)
 	for _, dir := range dirs {
 		names, err := t.Store.List(ctx, dir)
 		if err != nil {
@@ -315,8 +254,8 @@ func (t *Table) Sweep(ctx context.Context, live map[string]bool, dirs ...string)
 		}
 		for _, name := range names {
 			stem, version := stemOf(name), versionOf(name)
-			if IsStem(stem) && stem < next && !live[stem] ||
-				version > 0 && version < t.Snapshots[0].Sequence {
+			if IsStem(stem) && stem < stemPrefix(t.Version+1) && !live[stem] ||
+				version > 0 && stemPrefix(version+1) <= t.Snapshots[0].Stem() {
 				if err := t.Store.Delete(ctx, name); err != nil {
 					return err
 				}
