@@ -94,6 +94,24 @@ type Receiver interface {
 	Sync() error
 }
 
+// Receipt identifies a message that its sender may deliver again until it releases the ID.
+type Receipt struct {
+	ID  uint16
+	Sum uint32 // checksum of the message
+}
+
+// ReceiptKeeper is a Receiver that stores receipts atomically with their records, so that a source
+// can recognise a redelivered message after a crash. Sync makes all changes to receipts durable.
+type ReceiptKeeper interface {
+	// AddPart is like Add, and counts the record as the next one of a message.
+	AddPart(r record.Record, of Receipt) error
+	// Stored returns how many of the first records of a message need not be added again.
+	Stored(of Receipt) int
+	// Release forgets a receipt. The sender may reuse the ID only after the next Sync.
+	Release(id uint16)
+	ReleaseAll()
+}
+
 // AddAll adds the records of one message, atomically if the receiver supports that. A sender
 // retries the entire message, so a partial add would produce duplicates.
 func AddAll(to Receiver, records []record.Record) error {

@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// heartbeatInterval is how often a spool records that it is running. After a power failure, the gap
-// for the downtime may start up to this much too early.
-const heartbeatInterval = time.Minute
+// heartbeatInterval is how often a spool with RecordDowntime records that it is running. After a
+// crash, the gap for the downtime may start up to this much too early.
+const heartbeatInterval = time.Second
 
 // resume opens the heartbeat file and, with RecordDowntime, adds a gap for the time since the last
-// heartbeat.
+// heartbeat or entry.
 func (s *Spool) resume() (err error) {
 	s.heartbeatFile, err = os.OpenFile(filepath.Join(s.Dir, "alive"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -23,6 +23,9 @@ func (s *Spool) resume() (err error) {
 	if before, _, err := decode(note); err == nil && s.RecordDowntime {
 		now := s.Clock.Now()
 		g := gap{since: before.at, until: now, cause: "the gateway was off"}
+		if last := s.recoveredAt; last.Boot == g.since.Boot && last.Mono > g.since.Mono {
+			g.since = last
+		}
 		e := entry{at: now, kind: kindGap, body: g.append(nil)}
 		if !s.flushGap() {
 			s.recordLoss(&e, 0) // extend the pending gap up to now
@@ -30,15 +33,20 @@ func (s *Spool) resume() (err error) {
 			s.recordLoss(&e, 1)
 		}
 	}
-	s.heartbeat()
+	// The heartbeat must not advance before the gap is durable.
+	at := s.Clock.Now()
+	if s.Sync() == nil {
+		s.heartbeat(at, true)
+	}
 	return nil
 }
 
-// heartbeat records that the spool is running. A failure only makes the next downtime gap start
-// earlier.
-func (s *Spool) heartbeat() {
-	e := entry{at: s.Clock.Now(), kind: kindGap}
-	if _, err := s.heartbeatFile.WriteAt(e.append(nil), 0); err == nil {
+// heartbeat records that the spool was running at a time. A failure only makes the next downtime
+// gap start earlier. Regular heartbeats are not synced, which spares flash memory: they survive a
+// crash of the process, and the kernel writes them back within about half a minute.
+func (s *Spool) heartbeat(at Stamp, sync bool) {
+	e := entry{at: at, kind: kindGap}
+	if _, err := s.heartbeatFile.WriteAt(e.append(nil), 0); err == nil && sync {
 		_ = datasync(s.heartbeatFile)
 	}
 }

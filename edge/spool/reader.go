@@ -225,18 +225,32 @@ func (r *Reader) decodeEntries(b []byte, until int64, limit int) (out []record.R
 // reader got to them.
 func (r *Reader) dropped(until int64) record.Record {
 	now, verified := r.s.Clock.At(r.s.Clock.Now())
+	end := now
+	if first, ok := r.s.firstStamp(until); ok { // the records from there on are delivered
+		end, _ = r.s.Clock.At(first)
+	}
 	since := r.at
-	if since.IsZero() {
-		since = now
+	if since.IsZero() || since.After(end) {
+		since = end
 	}
 	gap := record.Record{Next: until, At: now, ClockUnverified: !verified, Gap: &record.Gap{
-		Since: since, Until: now, Missing: until - r.next,
+		Since: since, Until: end, Missing: until - r.next,
 		Cause: "the network did not take them before the spool needed their room",
 	}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.next, r.from, r.sums = until, until, nil
 	return gap
+}
+
+// firstStamp returns the time of an entry that starts a segment, if that entry exists.
+func (s *Spool) firstStamp(number int64) (_ Stamp, ok bool) {
+	b, err := os.ReadFile(s.name(number))
+	if err != nil {
+		return Stamp{}, false
+	}
+	e, _, err := decode(b)
+	return e.at, err == nil
 }
 
 // markSize is the length of a mark, which is the checksum of the entry before a position.

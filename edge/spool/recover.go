@@ -44,7 +44,7 @@ func (s *Spool) recover() error {
 		s.lost.gap = gap{}
 	}
 	s.durable = s.next
-	return s.loadSeen()
+	return errors.Join(s.loadSeen(), s.loadReceipts())
 }
 
 // identify reads the spool's ID, or creates one. A new spool has a new ID, so the networks treat it
@@ -93,7 +93,7 @@ func (s *Spool) findEnd() error {
 	for {
 		i := len(s.segments) - 1
 		s.next = s.segments[i].first
-		end, err := s.scan(i, func(e *entry, _ int64) { s.next = e.number + 1 })
+		end, err := s.scan(i, func(e *entry, _ int64) { s.next, s.recoveredAt = e.number+1, e.at })
 		if err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"weir/edge/record"
 	"weir/edge/source"
+	"weir/internal/atomicfile"
 )
 
 const (
@@ -63,7 +64,9 @@ type Spool struct {
 	full           bool  // the last attempt to create a segment failed
 	lost           pendingGap
 	heartbeatFile  *os.File // stores the time of the last heartbeat
+	recoveredAt    Stamp    // time of the last entry that Open found
 	seen           dedupSet
+	receipts       receipts
 	readers        []*Reader
 	datasync       func(*os.File) error // replaced by tests to inject failures
 	body           []byte               // scratch buffer for the body of a new entry
@@ -225,7 +228,7 @@ func (s *Spool) Sync() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	failures := 0
-	for want := s.next; s.durable < want; {
+	for want, version := s.next, s.receipts.version; s.durable < want || s.receipts.saved < version; {
 		if s.writing {
 			s.written.Wait()
 			continue
@@ -241,8 +244,10 @@ func (s *Spool) Sync() error {
 
 // commitLoop performs group commits in the background, and writes the heartbeat.
 func (s *Spool) commitLoop() {
-	ticker := time.NewTicker(heartbeatInterval)
-	defer ticker.Stop()
+	var beats <-chan time.Time
+	if s.RecordDowntime {
+		beats = time.Tick(heartbeatInterval)
+	}
 	group := groupCommitDelay
 	if s.Wait > 0 {
 		group = min(group, s.Wait)
@@ -250,8 +255,11 @@ func (s *Spool) commitLoop() {
 	for wait := group; ; {
 		select {
 		case <-s.dirty:
-		case <-ticker.C:
-			s.heartbeat()
+		case <-beats:
+			// The gap after a crash must include the records that were not durable yet.
+			if at := s.Clock.Now(); s.Sync() == nil {
+				s.heartbeat(at, false)
+			}
 			continue
 		case <-s.done:
 			return
@@ -280,9 +288,10 @@ func (s *Spool) flush() error {
 		return s.failed
 	}
 	chunks, upTo, ids, note := s.chunks, s.next, s.seen.unsynced, s.lost.checkpoint()
+	receipts, version := s.receipts.checkpoint(), s.receipts.version
 	s.chunks, s.writing = nil, true
 	s.mu.Unlock()
-	err := s.write(chunks)
+	err := s.write(receipts, chunks)
 	if note != nil {
 		err = errors.Join(err, s.lost.write(note))
 	}
@@ -299,7 +308,7 @@ func (s *Spool) flush() error {
 	for _, c := range chunks {
 		s.unsyncedBytes -= len(c.buf)
 	}
-	s.failed, s.durable = nil, upTo
+	s.failed, s.durable, s.receipts.saved = nil, upTo, version
 	s.seen.unsynced -= ids
 	s.notifyReaders()
 	return nil
@@ -311,9 +320,14 @@ func (s *Spool) notifyReaders() {
 	s.durableChanged = make(chan struct{})
 }
 
-// write writes and syncs chunks in order, so that a later segment never becomes durable before an
-// earlier one.
-func (s *Spool) write(chunks []chunk) error {
+// write writes and syncs the receipts, unless they are nil, and then the chunks in order. An entry
+// thus never becomes durable before its receipt, or before an earlier segment.
+func (s *Spool) write(receipts []byte, chunks []chunk) error {
+	if receipts != nil {
+		if err := atomicfile.Write(s.receiptsPath(), receipts); err != nil {
+			return err
+		}
+	}
 	for _, c := range chunks {
 		if _, err := c.to.file.WriteAt(c.buf, c.off); err != nil {
 			return err
@@ -381,7 +395,7 @@ func (s *Spool) Close() error {
 	for _, g := range s.segments {
 		g.close()
 	}
-	s.heartbeat()
+	s.heartbeat(s.Clock.Now(), true)
 	s.unlock()
 	return errors.Join(err, s.lost.file.Close(), s.heartbeatFile.Close())
 }

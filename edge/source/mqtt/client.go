@@ -31,7 +31,9 @@ type client interface {
 // handler receives the events of a client.
 type handler struct {
 	message func(m message) // called for one message at a time
-	lost    func(err error)
+	// released is called for the PUBREL of a QoS 2 message. complete sends its PUBCOMP.
+	released func(id uint16, complete func() error)
+	lost     func(err error)
 }
 
 // message is a received PUBLISH packet.
@@ -39,8 +41,9 @@ type message struct {
 	topic     string
 	payload   []byte
 	qos       byte
-	retained  bool // sent because of a subscription, not because it has just been published
-	duplicate bool // a redelivery
+	id        uint16 // packet identifier
+	retained  bool   // sent because of a subscription, not because it has just been published
+	duplicate bool   // a redelivery
 	ack       func() error
 }
 

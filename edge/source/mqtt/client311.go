@@ -3,10 +3,11 @@ package mqtt
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"net"
 	"net/url"
-	"sync"
+	"slices"
 
 	paho "github.com/eclipse/paho.mqtt.golang"
 	"github.com/eclipse/paho.mqtt.golang/packets"
@@ -26,28 +27,19 @@ func (s *session) connect311(ctx context.Context, conn net.Conn, h handler) (cli
 	o := paho.NewClientOptions().SetProtocolVersion(level).SetClientID(s.client).
 		SetUsername(s.user).SetPassword(string(s.password)).SetCleanSession(s.keep == 0).
 		SetKeepAlive(keepAlive).SetConnectTimeout(replyWait).SetAutoReconnect(false).
-		SetAutoAckDisabled(true).SetStore(&s.packets311)
+		SetAutoAckDisabled(true).SetStore(noStore{})
 	o.Servers = []*url.URL{{Scheme: "tcp", Host: s.address}}
 	o.SetCustomOpenConnectionFn(func(*url.URL, paho.ClientOptions) (net.Conn, error) {
-		return conn, nil
+		return completingConn{conn, h.released}, nil
 	})
 	o.SetConnectionLostHandler(func(_ paho.Client, err error) {
 		h.lost(fmt.Errorf("the connection broke: %w", err))
 	})
 	o.SetDefaultPublishHandler(func(_ paho.Client, m paho.Message) {
-		if m.Qos() == 2 && m.Duplicate() && s.packets311.has(m.MessageID()) {
-			m.Ack()
-			return
-		}
 		h.message(message{
-			topic: m.Topic(), payload: m.Payload(), qos: m.Qos(), retained: m.Retained(),
-			duplicate: m.Duplicate(), ack: func() error {
-				if m.Qos() == 2 {
-					s.packets311.ids.Store(m.MessageID(), nil)
-				}
-				m.Ack()
-				return nil
-			},
+			topic: m.Topic(), payload: m.Payload(), qos: m.Qos(), id: m.MessageID(),
+			retained: m.Retained(), duplicate: m.Duplicate(),
+			ack: func() error { m.Ack(); return nil },
 		})
 	})
 	c := client311{paho.NewClient(o), conn}
@@ -58,9 +50,6 @@ func (s *session) connect311(ctx context.Context, conn net.Conn, h handler) (cli
 			return nil, terms{}, code
 		}
 		return nil, terms{}, fmt.Errorf("connect: %w", cmp.Or(ctx.Err(), ack.Error()))
-	}
-	if !ack.SessionPresent() {
-		s.packets311.ids.Clear()
 	}
 	return c, terms{version: version311, resumed: ack.SessionPresent(), maxQoS: 2, keep: s.keep}, nil
 }
@@ -102,26 +91,33 @@ func await(ctx context.Context, t paho.Token) error {
 	}
 }
 
-// unreleased holds the IDs of the QoS 2 messages that are stored, and that the broker has not
-// released yet. The library would deliver such a message again if its acknowledgement was lost. It
-// implements paho.Store only to learn of the releases; a client that never publishes has no packets
-// to store.
-type unreleased struct{ ids sync.Map }
-
-func (u *unreleased) has(id uint16) bool {
-	_, ok := u.ids.Load(id)
-	return ok
+// completingConn holds back the PUBCOMP packets, which the library sends as soon as it has read a
+// release. The library writes each packet with a single call.
+type completingConn struct {
+	net.Conn
+	released func(id uint16, complete func() error)
 }
 
-func (u *unreleased) Put(_ string, p packets.ControlPacket) {
-	if release, ok := p.(*packets.PubrelPacket); ok {
-		u.ids.Delete(release.MessageID)
+func (c completingConn) Write(b []byte) (int, error) {
+	if len(b) != 4 || b[0] != packets.Pubcomp<<4 {
+		return c.Conn.Write(b)
 	}
+	packet := slices.Clone(b)
+	c.released(binary.BigEndian.Uint16(b[2:]), func() error {
+		_, err := c.Conn.Write(packet)
+		return err
+	})
+	return len(b), nil
 }
 
-func (*unreleased) Open()                            {}
-func (*unreleased) Get(string) packets.ControlPacket { return nil }
-func (*unreleased) All() []string                    { return nil }
-func (*unreleased) Del(string)                       {}
-func (*unreleased) Close()                           {}
-func (*unreleased) Reset()                           {}
+// noStore implements paho.Store for a client that never publishes. The library's own store would
+// keep received messages in memory.
+type noStore struct{}
+
+func (noStore) Open()                             {}
+func (noStore) Put(string, packets.ControlPacket) {}
+func (noStore) Get(string) packets.ControlPacket  { return nil }
+func (noStore) All() []string                     { return nil }
+func (noStore) Del(string)                        {}
+func (noStore) Close()                            {}
+func (noStore) Reset()                            {}

@@ -21,10 +21,20 @@ type client5 struct {
 	acks *ackCounter
 }
 
-// ackCounter counts the acknowledgements that the library has yet to send.
+// ackCounter counts the acknowledgements that the library has yet to send, and holds back its
+// answers to releases. Its state lasts for one connection, so it never discards a redelivery.
 type ackCounter struct {
 	*paho5.State
-	unsent atomic.Int64
+	unsent   atomic.Int64
+	released func(id uint16, complete func() error)
+}
+
+func (a *ackCounter) PacketReceived(p *packets.ControlPacket, to chan<- *packets.Publish) error {
+	if p.Type != packets.PUBREL {
+		return a.State.PacketReceived(p, to)
+	}
+	a.released(p.PacketID(), func() error { return a.State.PacketReceived(p, to) })
+	return nil
 }
 
 func (a *ackCounter) Ack(p *packets.Publish) error {
@@ -33,7 +43,7 @@ func (a *ackCounter) Ack(p *packets.Publish) error {
 }
 
 func (s *session) connect5(ctx context.Context, conn net.Conn, h handler) (client, terms, error) {
-	acks := &ackCounter{State: s.packets5}
+	acks := &ackCounter{State: paho5.NewInMemory(), released: h.released}
 	c := client5{paho.NewClient(paho.ClientConfig{
 		Conn: packets.NewThreadSafeConn(conn), Session: acks, PacketTimeout: replyWait,
 		EnableManualAcknowledgment: true, SendAcksInterval: ackInterval,
@@ -45,7 +55,7 @@ func (s *session) connect5(ctx context.Context, conn net.Conn, h handler) (clien
 			func(r paho.PublishReceived) (bool, error) {
 				p := r.Packet
 				h.message(message{
-					topic: p.Topic, payload: p.Payload, qos: p.QoS, retained: p.Retain,
+					topic: p.Topic, payload: p.Payload, qos: p.QoS, id: p.PacketID, retained: p.Retain,
 					duplicate: p.Duplicate(), ack: func() error {
 						acks.unsent.Add(1)
 						return r.Client.Ack(p)

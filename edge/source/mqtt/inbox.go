@@ -3,11 +3,14 @@ package mqtt
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"weir/edge/frame"
+	"weir/edge/record"
+	"weir/edge/source"
 )
 
 // inbox stores and acknowledges the messages of one connection.
@@ -83,14 +86,43 @@ func (in *inbox) store(ctx context.Context, m message) (err error) {
 	if m.qos == 0 && in.qos > 0 {
 		err = in.noteQoS0()
 	}
+	put, stored := in.to.Add, 0
+	switch {
+	case m.qos == 2 && in.receipts != nil:
+		sum := crc32.Update(crc32.ChecksumIEEE([]byte(m.topic)), crc32.IEEETable, m.payload)
+		receipt := source.Receipt{ID: m.id, Sum: sum}
+		if !m.duplicate { // a broker that was restored may reuse an identifier without releasing it
+			in.receipts.Release(m.id)
+		}
+		put = func(r record.Record) error { return in.receipts.AddPart(r, receipt) }
+		stored = in.receipts.Stored(receipt)
+	case m.qos == 1 && m.duplicate && !in.hasID:
+		in.logOnce("the broker has sent messages with QoS 1 again, which may become duplicate rows: " +
+			"publish and subscribe with QoS 2, or set id")
+	}
 	in.messages.Each(m.payload, func(f frame.Frame) {
-		if err == nil {
+		if stored--; err == nil && stored < 0 {
 			r := f.Record(time.Time{})
 			r.Key = []byte(m.topic)
-			err = in.add(ctx, r)
+			err = in.add(ctx, r, put)
 		}
 	})
 	return err
+}
+
+// release forgets a QoS 2 message, and completes its delivery once that is durable. The broker then
+// reuses the identifier, and a receipt that survived a crash would discard the new message.
+func (in *inbox) release(id uint16, complete func() error) {
+	if in.receipts != nil {
+		in.receipts.Release(id)
+	}
+	go func() { // concurrent releases share a sync
+		if err := in.to.Sync(); err != nil {
+			in.fail(&receiverError{err})
+		} else if err := complete(); err != nil {
+			in.fail(fmt.Errorf("acknowledge a release: %w", err))
+		}
+	}()
 }
 
 // noteQoS0 records that there are messages which the broker does not keep for the session.

@@ -45,6 +45,7 @@ type broker struct {
 	tls      *tls.Config // nil without TLS
 	messages source.MessageSplitter
 	log      func(format string, args ...any)
+	hasID    bool   // the spool discards records whose ID it has seen
 	dir      string // where the state of the session is stored; empty in a dry run
 }
 
@@ -77,6 +78,7 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 	address, topic, _ := strings.Cut(at.Target, "/")
 	b := &broker{
 		address: address, client: "weir-" + s.Name, keep: DefaultKeep, user: at.Options.Get("user"),
+		hasID: s.ID != "",
 	}
 	if topic != "" {
 		b.topics = []string{topic}
@@ -164,7 +166,6 @@ func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 	if err != nil {
 		return err
 	}
-	defer s.close()
 	wait, logged := backoff.New(), ""
 	for {
 		up, err := s.run(ctx)

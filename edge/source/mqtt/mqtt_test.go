@@ -331,7 +331,6 @@ func TestSecured(t *testing.T) {
 		if up != (c.want == "") || !up && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s with %q: %v, %v", c.options, c.password, up, err)
 		}
-		s.close()
 	}
 }
 

@@ -8,17 +8,17 @@ import (
 	"sync"
 	"time"
 
-	paho5 "github.com/eclipse/paho.golang/paho/session/state"
-
 	"weir/edge/record"
 	"weir/edge/source"
 )
 
 const (
 	fullRetryDelay = time.Second
-	// heartbeatInterval is how often the state records that the connection works. After a crash, a gap
-	// may start up to this much too early.
-	heartbeatInterval = time.Minute
+	// heartbeatInterval is how often the state records that an idle connection works, and
+	// busyHeartbeatInterval how often while messages arrive. After a crash, a gap may start up to that
+	// much too early.
+	heartbeatInterval     = time.Minute
+	busyHeartbeatInterval = time.Second
 )
 
 // session is the state that outlives a connection.
@@ -27,23 +27,19 @@ type session struct {
 	to      source.Receiver
 	started time.Time
 	retry   bool // this is not the first attempt to connect
-	// packets5 and packets311 track received messages, so that QoS 2 delivers each exactly once.
-	packets5   *paho5.State
-	packets311 unreleased
-	logged     map[string]bool
+	// receipts remembers the QoS 2 messages that the broker has not released. It is nil if to cannot.
+	receipts source.ReceiptKeeper
+	logged   map[string]bool
 
 	mu    sync.Mutex
 	state state
 }
 
 func newSession(b *broker, to source.Receiver) (*session, error) {
-	s := &session{
-		broker: b, to: to, started: time.Now(), packets5: paho5.NewInMemory(), logged: map[string]bool{},
-	}
+	s := &session{broker: b, to: to, started: time.Now(), logged: map[string]bool{}}
+	s.receipts, _ = to.(source.ReceiptKeeper)
 	return s, s.state.load(b.dir)
 }
-
-func (s *session) close() { _ = s.packets5.Close() }
 
 // update changes the state and stores it.
 func (s *session) update(change func(st *state)) error {
@@ -69,9 +65,15 @@ func (s *session) run(outer context.Context) (up bool, err error) {
 	ctx, cancel := context.WithCancelCause(outer)
 	defer cancel(nil)
 	in := newInbox(s, cancel)
-	c, t, err := s.connect(ctx, handler{func(m message) { in.receive(ctx, m) }, cancel})
+	c, t, err := s.connect(ctx, handler{func(m message) { in.receive(ctx, m) }, in.release, cancel})
 	if err != nil {
 		return false, err
+	}
+	if !t.resumed && s.receipts != nil { // a new session reuses the packet identifiers
+		s.receipts.ReleaseAll()
+		if err := s.to.Sync(); err != nil {
+			cancel(&receiverError{err})
+		}
 	}
 	before := s.state
 	if before.Connected.IsZero() && before.Filters == nil && t.resumed {
@@ -104,16 +106,25 @@ func (s *session) run(outer context.Context) (up bool, err error) {
 
 // heartbeat records from time to time that the connection works, until ctx is done.
 func (s *session) heartbeat(ctx context.Context, cancel context.CancelCauseFunc, in *inbox) {
-	for ticks := time.Tick(heartbeatInterval); ; {
+	saved := time.Now()
+	for ticks := time.Tick(busyHeartbeatInterval); s.dir != ""; {
 		select {
 		case <-ticks:
-			if err := s.update(func(st *state) { st.Connected = in.lastAlive() }); err != nil {
+			if in.heard.Load() < saved.UnixNano() && time.Since(saved) < heartbeatInterval {
+				continue
+			}
+			saved = time.Now()
+			alive := in.lastAlive()
+			if err := s.to.Sync(); err != nil { // a gap must include the messages that a crash loses
+				cancel(&receiverError{err})
+			} else if err := s.update(func(st *state) { st.Connected = alive }); err != nil {
 				cancel(err)
 			}
 		case <-ctx.Done():
 			return
 		}
 	}
+	<-ctx.Done()
 }
 
 // subscribe brings the subscriptions of the session in line with the settings, and records what may
@@ -218,7 +229,8 @@ func (s *session) loss(t terms, before state, stale []string) string {
 }
 
 func (s *session) addGap(ctx context.Context, since, until time.Time, cause string) error {
-	err := s.add(ctx, record.Record{Gap: &record.Gap{Since: since, Until: until, Cause: cause}})
+	gap := record.Record{Gap: &record.Gap{Since: since, Until: until, Cause: cause}}
+	err := s.add(ctx, gap, s.to.Add)
 	if err != nil || s.dir == "" {
 		return err
 	}
@@ -228,11 +240,11 @@ func (s *session) addGap(ctx context.Context, since, until time.Time, cause stri
 	return nil
 }
 
-// add passes a record to the receiver. If the spool is full, it waits, unless the source has QoS 0;
-// the spool then counts the dropped record.
-func (s *session) add(ctx context.Context, r record.Record) error {
+// add passes a record to put. If the spool is full, it waits, unless the source has QoS 0; the
+// spool then counts the dropped record.
+func (s *session) add(ctx context.Context, r record.Record, put func(record.Record) error) error {
 	for {
-		switch err := s.to.Add(r); {
+		switch err := put(r); {
 		case err == nil || errors.Is(err, source.ErrFull) && s.qos == 0:
 			return nil
 		case !errors.Is(err, source.ErrFull):

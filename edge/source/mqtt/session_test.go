@@ -75,9 +75,15 @@ func (s *scene) run(topic, options string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	s.receive(func(ctx context.Context) error { return o.Receive(ctx, s) })
+}
+
+// receive runs a source until stop is called, and waits until it has subscribed.
+func (s *scene) receive(run func(ctx context.Context) error) {
+	s.t.Helper()
 	ctx, cancel := context.WithCancel(s.t.Context())
 	started, ended := time.Now(), make(chan error, 1)
-	go func() { ended <- o.Receive(ctx, s); close(ended) }()
+	go func() { ended <- run(ctx); close(ended) }()
 	s.stop = func() {
 		cancel()
 		if err := <-ended; err != nil {
