@@ -61,8 +61,14 @@ func (q *queue) Source() string {
 	return name
 }
 
+// startMark distinguishes a stored position 0 from that of a source that has not read the queue.
+var startMark = []byte{0}
+
 // Mark returns the store ID of the last message before position next.
 func (q *queue) Mark(next int64) []byte {
+	if next == 0 {
+		return startMark
+	}
 	i, found := slices.BinarySearchFunc(q.marks, next, func(m mark, next int64) int {
 		return int(min(max(m.next-next, -1), 1))
 	})
@@ -84,7 +90,7 @@ func (q *queue) Seek(_ context.Context, next int64, mark []byte) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	results := make(chan pullResult, prefetchResponses)
 	q.stop, q.results, q.marks, q.pending = cancel, results, nil, pullResult{}
-	p := &puller{queue: q, next: next, mark: mark, to: results}
+	p := &puller{queue: q, next: next, mark: mark, placed: next > 0 || len(mark) > 0, to: results}
 	q.running.Go(func() {
 		err := p.run(ctx)
 		select {
@@ -151,6 +157,7 @@ type puller struct {
 	*queue
 	next     int64
 	mark     []byte // mark of the message before next; nil once verified
+	placed   bool   // next is known
 	to       chan<- pullResult
 	conn     *conn
 	routedAt time.Time // when the route was last looked up
@@ -224,15 +231,11 @@ func (p *puller) connect(ctx context.Context) error {
 
 // begin determines the first offset or, when resuming, verifies that the previous message matches
 // the mark.
-func (p *puller) begin(ctx context.Context) (err error) {
-	switch {
-	case p.next == 0 && !p.since.IsZero():
-		p.next, err = p.offset(ctx, searchOffset, p.since.UnixMilli())
-		return err
-	case p.next == 0:
-		p.next, err = p.offset(ctx, getMinOffset, 0)
-		return err
-	case len(p.mark) == 0:
+func (p *puller) begin(ctx context.Context) error {
+	if !p.placed {
+		return p.place(ctx)
+	}
+	if p.next == 0 || len(p.mark) == 0 {
 		return nil
 	}
 	h, body, err := p.request(ctx, p.next-1, 1, 0)
@@ -246,11 +249,30 @@ func (p *puller) begin(ctx context.Context) (err error) {
 	if r.Next == p.next && !bytes.Equal(s.bytes(), p.mark) {
 		return permanent("queue %d of topic %q on broker %s has another message at offset %d than the "+
 			"one that was read: the topic was recreated, or the broker restored; to read it from its "+
-			"beginning as another source, add the option anew=1, or another word than last time",
+			"beginning as another source, add the option anew=1, or another word than last time; "+
+			"messages that a restored broker still has then become rows a second time",
 			p.id.number, p.name, p.id.broker, p.next-1)
 	}
 	p.mark = nil
 	return nil
+}
+
+// place finds the offset at which a new source starts, and passes it on as a position to store.
+// From then on, messages that expire unread are a gap even if the queue has never had any.
+func (p *puller) place(ctx context.Context) (err error) {
+	if p.since.IsZero() {
+		p.next, err = p.offset(ctx, getMinOffset, 0)
+	} else {
+		p.next, err = p.offset(ctx, searchOffset, p.since.UnixMilli())
+	}
+	if err != nil {
+		return err
+	}
+	p.placed = true
+	return p.send(ctx, pullResult{
+		marks:   []mark{{next: p.next}},
+		records: []record.Record{{Next: p.next, At: time.Now(), PositionOnly: true}},
+	})
 }
 
 // offset queries an offset of the queue. which is the request code.
@@ -338,6 +360,15 @@ func (p *puller) deliver(ctx context.Context, body []byte) error {
 		if r.Next <= p.next {
 			continue
 		}
+		if r.Next-1 > p.next { // a broker silently skips the messages of a file that it is deleting
+			if err := p.send(ctx, a); err != nil {
+				return err
+			}
+			a, size = pullResult{}, 0
+			if err := p.skipDeleted(ctx, r.Next-1); err != nil {
+				return err
+			}
+		}
 		p.next = r.Next
 		a.records, a.marks = append(a.records, r), append(a.marks, mark{r.Next, s})
 		if size += len(r.Body); size >= maxMessage {
@@ -348,13 +379,13 @@ func (p *puller) deliver(ctx context.Context, body []byte) error {
 			a, size = pullResult{}, 0
 		}
 	}
-	if len(a.records) == 0 {
-		return nil
-	}
 	return p.send(ctx, a)
 }
 
 func (p *puller) send(ctx context.Context, a pullResult) error {
+	if len(a.records) == 0 {
+		return nil
+	}
 	select {
 	case p.to <- a:
 		return nil
@@ -373,25 +404,36 @@ func (p *puller) handleOutOfRange(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	at := fmt.Sprintf("of queue %d of topic %q on broker %s", p.id.number, p.name, p.id.broker)
-	next, missing, cause := from, from-p.next, ""
 	switch {
 	case p.next < from:
-		cause = fmt.Sprintf("RocketMQ deleted offsets %d to %d %s before they were read", p.next,
-			from-1, at)
+		return p.skipDeleted(ctx, from)
 	case p.next > to:
-		next, missing = to, 0
-		cause = fmt.Sprintf("RocketMQ has lost offsets %d to %d %s after they were read", to,
-			p.next-1, at)
-	default:
-		return nil
+		return p.skip(ctx, to, fmt.Sprintf("RocketMQ has lost offsets %d to %d of %s after they were "+
+			"read", to, p.next-1, p.description()))
 	}
+	return nil
+}
+
+func (p *puller) description() string {
+	return fmt.Sprintf("queue %d of topic %q on broker %s", p.id.number, p.name, p.id.broker)
+}
+
+// skipDeleted handles the messages before offset next, which no longer exist.
+func (p *puller) skipDeleted(ctx context.Context, next int64) error {
+	return p.skip(ctx, next, fmt.Sprintf("RocketMQ deleted offsets %d to %d of %s before they were "+
+		"read", p.next, next-1, p.description()))
+}
+
+// skip passes on a gap and continues at offset next, or fails unless gaps are accepted.
+func (p *puller) skip(ctx context.Context, next int64, cause string) error {
 	if !p.acceptGap {
 		return permanent("%s: add the option accept-gap to continue at %d and record a gap", cause, next)
 	}
 	p.log("%s; continuing at %d", cause, next)
 	now := time.Now()
-	gap := &record.Gap{Since: now, Until: now, Missing: missing, Cause: cause, Rewinds: next < p.next}
+	gap := &record.Gap{
+		Since: now, Until: now, Missing: max(0, next-p.next), Cause: cause, Rewinds: next < p.next,
+	}
 	p.next = next
 	return p.send(ctx, pullResult{
 		marks: []mark{{next, storeID{}}}, records: []record.Record{{Next: next, At: now, Gap: gap}},

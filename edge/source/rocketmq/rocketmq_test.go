@@ -106,14 +106,16 @@ func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, er
 		}
 		for i := range records {
 			one := &records[i]
-			if one.Gap != nil {
+			if one.PositionOnly {
+				continue
+			}
+			if seen++; one.Gap != nil {
 				text += fmt.Sprintf("[%d gone] ", one.Gap.Missing)
 			} else {
 				text += fmt.Sprintf("%s=%.20s ", one.Key, one.Body)
 			}
 			next = one.Next
 		}
-		seen += len(records)
 	}
 	return text, next, nil
 }
@@ -138,6 +140,12 @@ func TestReader(t *testing.T) {
 	if err := r.Seek(t.Context(), 0, nil); err != nil {
 		t.Fatal(err)
 	}
+	// A new source stores where it starts. From that position, it does not look for a start again,
+	// which would skip expired messages without a gap.
+	if first, err := r.Read(t.Context(), 1); err != nil || !first[0].PositionOnly {
+		t.Fatalf("a new source starts with %+v: %v", first, err)
+	}
+	start := r.Mark(0)
 	text, next, err := read(t, r, 3)
 	if want := "k=1 k=2 k=packed packed packed "; text != want || next != 3 || err != nil {
 		t.Fatalf("%q up to %d, want %q: %v", text, next, want, err)
@@ -160,6 +168,9 @@ func TestReader(t *testing.T) {
 		}
 		text, _, err := read(t, parts[0].Reader, 1)
 		return text, err
+	}
+	if text, err := seek(0, start, "?since=2999-01-01T00:00:00Z"); text != "k=1 " || err != nil {
+		t.Errorf("from the stored start: %q, %v", text, err)
 	}
 	if text, err := seek(next, mark, ""); text != "k=4 " || err != nil {
 		t.Errorf("it goes on with %q: %v", text, err)
