@@ -85,6 +85,7 @@ type connectSchema struct {
 	Name       string // the logical type
 	Field      string // the name of a field within its struct
 	Parameters map[string]string
+	Optional   bool
 	Default    json.RawMessage
 	Fields     []*connectSchema
 	Items      *connectSchema
@@ -216,7 +217,10 @@ func (c *connectSchema) applyToFields(v record.Value) record.Value {
 		if f == nil {
 			return invalid("the payload has a member %.40q that its schema lacks", name)
 		}
+		raw := v.Items[i].Text
 		v.Items[i] = f.apply(v.Items[i])
+		v.Items[i].Default = f.Optional && f.Default != nil && string(f.Default) != "null" &&
+			(raw == "null" || raw == string(f.Default))
 	}
 	if len(v.Names) == len(c.Fields) {
 		return v

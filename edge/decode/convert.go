@@ -46,6 +46,9 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 		}
 		return value.NewArray(t.ElemType(), elems), nil
 	}
+	if d, ok := s.distantTime(v, t); ok {
+		return d, nil
+	}
 	from, err := resolve(v)
 	if err != nil {
 		return value.NullDatum, err

@@ -61,6 +61,16 @@ func (s *Decoder) isPlaceholder(v record.Value) bool {
 	return len(v.Items) == 1 && isString(expand(v.Items[0]))
 }
 
+// isPlaceholderText is isPlaceholder for valid JSON. It spares most values from being parsed.
+func (s *Decoder) isPlaceholderText(raw string) bool {
+	if raw[0] == '"' {
+		return slices.Contains(s.placeholder.strings, raw[1:len(raw)-1])
+	}
+	// The longest form is the list of the placeholder's bytes, such as [95, 95, 100].
+	return (raw[0] == '[' || raw[0] == '{') && len(raw) <= 64+8*len(s.placeholder.text) &&
+		s.isPlaceholder(record.Value{Kind: record.JSON, Text: raw})
+}
+
 // checkEventTarget checks that change events can be applied to the relation.
 func (s *Decoder) checkEventTarget(from *settings.Source) error {
 	switch rel := s.schema.Relation; {
@@ -102,7 +112,7 @@ func (s *Decoder) isKey(column int) bool { return slices.Contains(s.schema.Relat
 func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Datum) error {
 	if !isEvent(event) {
 		return &record.DecodeError{Reason: "the record is not a change event with op, before and " +
-			"after: if the connector flattens its events, remove debezium from the frame"}
+			"after: if the connector flattens its events, add flattened to the frame"}
 	}
 	op := expand(event.Field("op")).Text
 	before, after := expand(event.Field("before")), expand(event.Field("after"))
@@ -119,16 +129,15 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 	case op == "t":
 		s.change.Action = ingest.Truncate
 		return nil
+	case op == "d":
+		return s.fillDeletion(r, before, row)
 	}
-	key, err := s.eventKey(r)
-	if err != nil {
+	if _, err := s.eventKey(r); err != nil {
 		return err
 	}
-	if op == "d" {
-		if s.change.Action = ingest.Delete; key.Kind != record.Struct {
-			key = before
-		}
-		return s.fillPrimaryKey(key, row)
+	source := event.Field("source")
+	if snapshot := source.Field("snapshot"); snapshot.Default && snapshot.Kind == record.Null {
+		s.keepsNulls = true
 	}
 	if after.Kind != record.Struct {
 		if after.Kind == record.Invalid {
@@ -145,6 +154,7 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 	if err := s.fillFields(after, row); err != nil {
 		return err
 	}
+	s.checkRow(row, op == "u" && before.Kind != record.Struct)
 	if old := s.change.OldKey; old != nil && !slices.ContainsFunc(s.schema.Relation.Key,
 		func(k int) bool { return !value.Equal(old[k], row[k]) }) {
 		s.change.OldKey = nil

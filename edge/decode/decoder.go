@@ -27,9 +27,10 @@ type format interface {
 
 // Decoder turns records into rows of one relation. It is not safe for concurrent use.
 type Decoder struct {
-	// Log, if not nil, is told when a column rounds values.
+	// Log, if not nil, is told when a column rounds values, or may not receive the original ones.
 	Log     func(format string, args ...any)
 	rounded []int64 // the number of rounded values in each column
+	warned  map[warning]bool
 
 	rule    frame.Rule
 	schema  *client.Schema
@@ -54,6 +55,7 @@ type Decoder struct {
 	placeholder    placeholder
 	storesWrapper  bool // the relation has columns for Kafka Connect's schema and payload
 	storesEvents   bool // the relation has columns for the members of a change event
+	keepsNulls     bool // Kafka Connect has been seen not to replace NULL with a default
 }
 
 // New returns a Decoder that turns the records of source s into rows of schema. part is the name of
@@ -65,6 +67,7 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 		rule: rule, schema: schema, part: part,
 		opt:     detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
 		rounded: make([]int64, len(schema.Types)),
+		warned:  map[warning]bool{},
 		filled:  make([]bool, len(schema.Types)),
 		fields:  jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
 	}

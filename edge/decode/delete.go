@@ -19,7 +19,8 @@ func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	key := s.schema.Relation.Key
 	s.change.Action = ingest.Delete
 	switch {
-	case s.rule.Debezium && (!s.schema.IsTable() || r.Key == nil): // it repeats a deletion
+	case s.rule.Debezium && !s.rule.Flattened && (!s.schema.IsTable() || r.Key == nil):
+		// It repeats a deletion.
 		s.change.Action = ingest.Ignore
 		return nil
 	case !s.schema.IsTable():

@@ -15,6 +15,8 @@
 // Protobuf are in package schemaregistry, so that the small binary weir-edge does not link them.
 //
 // With the option debezium, a record is a change event, and Decoder.Change reports its effect.
+// The marks that Debezium leaves in flattened events are obeyed even without that option, so that a
+// placeholder or a deleted row is never stored as data.
 //
 // # OCMF
 //

@@ -76,7 +76,7 @@ func (f *jsonFormat) column(s *Decoder, n int, name string) (int, error) {
 	c, known := f.columns[name]
 	if !known {
 		var err error
-		if c, err = s.columnForField(name); err != nil {
+		if c, err = s.columnForField(name); err != nil && name != deletedField {
 			return -1, err
 		}
 		name = strings.Clone(name)
@@ -98,6 +98,10 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 	}
 	if s.filled[c] {
 		return s.columnError(c, "two members for one column")
+	}
+	if s.isPlaceholderText(raw) {
+		s.warn(warnFlattened, name)
+		return s.keepUnchanged(c)
 	}
 	t := s.schema.Types[c]
 	switch {

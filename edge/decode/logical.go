@@ -95,7 +95,7 @@ func resolve(v record.Value) (scalar, error) {
 			return scalar{value.Numeric, v.Text}, nil
 		}
 	case record.String:
-		if v.Logical == "io.debezium.time.ZonedTimestamp" {
+		if v.Logical == zonedTimestamp {
 			at, err := time.Parse(time.RFC3339Nano, v.Text)
 			if err != nil {
 				return scalar{}, fmt.Errorf("%.40q is not a time in the years 1 to 9999", v.Text)
@@ -195,11 +195,13 @@ func (t temporal) scalar(count string) (scalar, error) {
 	return scalar{value.Time, clock(seconds, nanos)}, nil
 }
 
+// firstSecond and endSecond are the Unix times that enclose the years 1 to 9999.
+const firstSecond, endSecond = -62_135_596_800, 253_402_300_800
+
 // timeScalar formats a Unix time. Producers encode infinity as a time far outside the accepted
 // years.
 func timeScalar(kind value.Kind, seconds, nanos int64) (scalar, error) {
-	const first, end = -62_135_596_800, 253_402_300_800
-	if seconds < first || seconds >= end {
+	if seconds < firstSecond || seconds >= endSecond {
 		return scalar{}, fmt.Errorf("the %s is not in the years 1 to 9999", value.Of(kind))
 	}
 	layout := "2006-01-02T15:04:05.999999999"

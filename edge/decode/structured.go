@@ -33,7 +33,7 @@ func (s *Decoder) structured(r *record.Record, text string) (body record.Value, 
 	case format != frame.JSON:
 		return invalid("the record lacks the schema ID with which a Schema Registry's serializer "+
 			"begins %s", format), true
-	case s.rule.Debezium || s.mayHaveEnvelope(text):
+	case s.rule.Debezium || s.mayHaveEnvelope(text) || strings.Contains(text, deletedField):
 		body = document(text)
 	default:
 		return body, false
@@ -47,7 +47,11 @@ func (s *Decoder) structured(r *record.Record, text string) (body record.Value, 
 	if top.Kind == record.Struct {
 		body = top
 	}
-	return body, r.Value != nil || s.rule.Debezium || s.isUnexpectedEvent(top)
+	if top.Field(deletedField).Kind != record.Null && !s.rule.Debezium {
+		s.warn(warnFlattened, deletedField)
+	}
+	return body, r.Value != nil || s.rule.Debezium || s.isUnexpectedEvent(top) ||
+		s.isRewrittenDeletion(top)
 }
 
 // mayHaveEnvelope is a quick test that spares most plain JSON a second scan. An event is looked for
@@ -76,6 +80,10 @@ func (s *Decoder) fillStructured(r *record.Record, body record.Value, row []valu
 		return &record.DecodeError{Reason: top.Text}
 	case top.Kind == record.Null: // some converters wrap the null value of a tombstone
 		return s.decodeTombstone(r, row)
+	case s.isRewrittenDeletion(top):
+		return s.fillRewrittenDeletion(r, top, row)
+	case s.rule.Flattened && isRow(top) && !s.isUnexpectedEvent(top):
+		return s.fillFlattened(r, top, row)
 	case s.rule.Debezium:
 		return s.fillEvent(r, top, row)
 	case s.isUnexpectedEvent(top):
@@ -107,21 +115,17 @@ func (s *Decoder) fillFields(v record.Value, row []value.Datum) error {
 	for n, name := range v.Names {
 		c, err := s.fields.column(s, n, name)
 		switch {
-		case err != nil:
-			return err
-		case c < 0:
+		case err != nil || c < 0:
 		case s.filled[c]:
 			return s.columnError(c, "two members for one column")
-		case !s.isPlaceholder(v.Items[n]):
-			if err := s.assign(c, v.Items[n], row); err != nil {
-				return err
-			}
-		case !s.rule.Debezium || !s.schema.IsTable() || s.isKey(c):
-			return s.columnError(c, "Debezium has omitted this unchanged value: set REPLICA IDENTITY "+
-				"FULL on the source table")
+		case s.isPlaceholder(v.Items[n]):
+			err = s.keepUnchanged(c)
 		default:
-			s.filled[c] = true
-			s.change.Unchanged = append(s.change.Unchanged, c)
+			err = s.assign(c, v.Items[n], row)
+			s.checkField(c, v.Items[n])
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

@@ -73,6 +73,7 @@ type Rule struct {
 	Headers                []string // headers to store, each as NAME or NAME:COLUMN
 
 	Debezium    bool   // records are change events
+	Flattened   bool   // each change event is only the new row; implies Debezium
 	Unavailable string // Debezium's placeholder for an unchanged value, if not the default
 	Binary      string // base64 or hex: the encoding of bytes in strings
 	Round       bool   // values of records with a schema may be rounded to fit their columns
@@ -122,8 +123,8 @@ func (r Rule) String() string { return r.text }
 func (r *Rule) set(name, v string, hasValue bool) (err error) {
 	if plain := Format(name); !hasValue {
 		switch plain {
-		case "debezium":
-			r.Debezium = true
+		case "debezium", "flattened":
+			r.Debezium, r.Flattened = true, r.Flattened || name == "flattened"
 			return nil
 		case "round", "exact":
 			r.Round, r.Exact = name == "round", name == "exact"

@@ -39,6 +39,7 @@ type flow struct {
 	spooled    *spool.Reader // same as reader if that reads a spool, else nil
 	newDecoder decoderFactory
 	key        *client.Key
+	origins    *ingest.KeyOrigins // nil unless the source has several partitions
 
 	rows, late, rejected, deadLetters, gaps atomic.Int64
 	nextLogCount                            int64 // dead-letter count at which to log next
@@ -198,7 +199,7 @@ func (f *flow) attempt(ctx context.Context) error {
 		return f.replicate(ctx, writer)
 	}
 	return ingest.Run(ctx, f.reader, ingest.Config{
-		Client: c, Writer: writer, Route: f.route(),
+		Client: c, Writer: writer, Route: f.route(), Keys: f.origins,
 		Wait: f.in.wait(),
 		NewDecoder: func(s *client.Schema) (ingest.Decoder, error) {
 			decoder, err := f.newDecoder(s)

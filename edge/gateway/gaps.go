@@ -44,6 +44,10 @@ func (f *flow) logGap(g *record.Gap) {
 		more = fmt.Sprintf(" (%d more since the last message)", f.unloggedGaps)
 	}
 	f.gapLoggedAt, f.unloggedGaps = time.Now(), 0
+	if g.Since.Equal(g.Until) {
+		f.in.log("%s: a gap at %s: %s%s", f.to, g.Since.UTC().Format(time.RFC3339), g.Cause, more)
+		return
+	}
 	f.in.log("%s: missing from %s to %s: %s%s", f.to, g.Since.UTC().Format(time.RFC3339),
 		g.Until.UTC().Format(time.RFC3339), g.Cause, more)
 }

@@ -194,10 +194,14 @@ func (in *input) find(ctx context.Context, r *replay) (flows []*flow, err error)
 			return nil, err
 		}
 	}
+	origins := new(ingest.KeyOrigins)
 	for _, p := range parts {
 		f, err := in.newFlow(r.to, p.Name, p.Reader, in.decoderFor(p.Name))
 		if err != nil {
 			return nil, err
+		}
+		if len(parts) > 1 {
+			f.origins = origins
 		}
 		flows = append(flows, f)
 	}
@@ -241,7 +245,20 @@ func (in *input) run(ctx context.Context) error {
 		failed.add(in.receive(ctx))
 	}
 	running.Wait()
+	in.logDeadLetterTotal()
 	return failed.err
+}
+
+// logDeadLetterTotal logs the number of dead letters of this run, of which the flows log only a
+// few. The flows must have ended.
+func (in *input) logDeadLetterTotal() {
+	total := int64(0)
+	for _, f := range in.flows {
+		total += f.deadLetters.Load()
+	}
+	if total > 1 {
+		in.log("%d records in total did not fit and went to %s", total, in.deadLetters.Path())
+	}
 }
 
 // errorList joins the errors of several goroutines.

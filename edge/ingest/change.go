@@ -34,6 +34,8 @@ type Change struct {
 	OldKey []value.Datum
 	// Unchanged lists the columns that the record omits, and that keep their current values.
 	Unchanged []int
+	// Infinite is true if the row has an infinite date or timestamp.
+	Infinite bool
 }
 
 // ChangeOf returns the change for the record that d has just decoded. A decoder of change events
@@ -109,6 +111,21 @@ func (p *ingester) fillUnchanged(ctx context.Context, c Change) error {
 	}
 	for _, i := range c.Unchanged {
 		p.row[i] = current[i]
+	}
+	return nil
+}
+
+// checkInfinite refuses a row with an infinite value if the network would reject its whole batch.
+func (p *ingester) checkInfinite(ctx context.Context) error {
+	if p.hasInfinity {
+		return nil
+	}
+	status, err := p.Client.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if p.hasInfinity = status.ProtocolVersion >= 3; !p.hasInfinity {
+		return &record.DecodeError{Reason: value.ErrInfinite.Msg}
 	}
 	return nil
 }
@@ -198,7 +215,7 @@ func parseRows(schema *client.Schema, columns []int, texts [][]*string) ([][]val
 				continue
 			}
 			var err *value.Error
-			if rows[n][c], err = value.ParseExact(*texts[n][i], schema.Types[c]); err != nil {
+			if rows[n][c], err = (value.Settings{}).Parse(*texts[n][i], schema.Types[c]); err != nil {
 				return nil, fmt.Errorf("read column %s of %s: %s", schema.Relation.Columns[c].Name,
 					schema.Relation.Name, err.Msg)
 			}

@@ -87,6 +87,8 @@ type Config struct {
 	Committed func(at client.Position)
 	// Route, if set, selects the rows of one part.
 	Route *Route
+	// Keys, if set, is shared by the partitions of a source that write to the same relation.
+	Keys *KeyOrigins
 }
 
 // ErrProducerInUse reports that another process is writing as the same producer.
@@ -155,6 +157,7 @@ type ingester struct {
 
 	router      *route.Router // nil without Route
 	routeColumn int
+	hasInfinity bool // the network is known to accept infinite dates and timestamps
 }
 
 func (p *ingester) attempt(ctx context.Context) (err error) {
@@ -176,6 +179,9 @@ func (p *ingester) attempt(ctx context.Context) (err error) {
 	for {
 		records, err := p.readMore(reading)
 		if err != nil && !errors.Is(err, io.EOF) {
+			if reading.Err() == nil { // the source may stay at this error, so deliver the rows before it
+				return cmp.Or(p.commitPending(), err)
+			}
 			return cmp.Or(p.w.Flush(), err) // a writer failure cancels the read, so report it first
 		}
 		for i := range records {
@@ -311,6 +317,15 @@ func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	}
 	c, err := p.routeChange(ChangeOf(p.decoder, r))
 	if err != nil || c.Action == Ignore {
+		return err
+	}
+	if c.Infinite {
+		err = p.checkInfinite(ctx)
+	}
+	if err == nil && c.Action != Truncate {
+		err = p.checkKeyOrigin(ctx)
+	}
+	if err != nil {
 		return err
 	}
 	size := len(r.Body)
