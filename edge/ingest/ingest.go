@@ -124,7 +124,8 @@ func Run(ctx context.Context, from Reader, cfg Config) error {
 		// once inFlightTimeout has passed.
 		if time.Since(p.began) > inFlightTimeout {
 			return fmt.Errorf("%w: another program is writing to %s as producer %s of role %s: if this "+
-				"gateway was copied, give the copy a name and a key of its own (%w)", ErrProducerInUse,
+				"gateway was copied, stop the copy, or give it a name and a key of its own, with which it "+
+				"reads a queue or file again from the beginning (%w)", ErrProducerInUse,
 				cfg.Writer.Relation, cfg.Writer.Writer, cfg.Writer.Role, err)
 		}
 		if err := wait.Wait(ctx); err != nil {

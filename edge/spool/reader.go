@@ -83,7 +83,8 @@ var ErrForeign = errors.New("the spool is not the one that was read")
 func (r *Reader) foreign(next int64) error {
 	return fmt.Errorf("%w: the network has %d records of %s, which differ from those in the spool. "+
 		"If this gateway was copied, give the copy a name and a key of its own; if it was restored "+
-		"from a backup, move the directory away to start a new spool", ErrForeign, next, r.s.Dir)
+		"from a backup, move the directory away to start a new spool, without the records in it that "+
+		"the network lacks", ErrForeign, next, r.s.Dir)
 }
 
 // sumOf reads the checksum of an entry. known is false if the entry is a gap or has been replaced

@@ -45,8 +45,8 @@ func (s *state) load(dir string) error {
 		err = json.Unmarshal(text, s)
 	}
 	if err != nil {
-		return fmt.Errorf("read the state of the MQTT session: %w; delete %s to go on without it", err,
-			path)
+		return fmt.Errorf("read the state of the MQTT session: %w; delete %s to go on without it, which "+
+			"may repeat retained messages and hide a lost session", err, path)
 	}
 	return nil
 }
