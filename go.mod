@@ -58,6 +58,7 @@ require (
 	golang.org/x/text v0.43.0
 	golang.org/x/tools v0.52.0
 	gonum.org/v1/plot v0.16.0
+	google.golang.org/genproto v0.0.0-20260414002931-afd174a4e478 // the Protobuf types that a Schema Registry has built in
 	google.golang.org/protobuf v1.36.12
 	gopkg.in/yaml.v3 v3.0.1 // tests: reads the OpenAPI file
 	modernc.org/sqlite v1.62.0

@@ -135,9 +135,11 @@ func TestSignsOfLostInformationAreLoggedOnce(t *testing.T) {
 		want   string
 	}{
 		{"text", []string{insert(optional, `"d"`)}, "replace.null.with.default=false"},
-		{"text", []string{insert(optional, `"x"`), insert(optional, "null"), insert(optional, `"d"`)}, ""},
+		{"text", []string{insert(optional, "null"), insert(optional, `"d"`)}, ""},
 		{"real[]", []string{event("u", "null", doubles, `, "v": null`)}, "REPLICA IDENTITY FULL"},
-		{"real[]", []string{event("u", `{"id": 1}`, doubles, `, "v": null`), insert(doubles, "null")}, ""},
+		{"real[]", []string{event("u", `{"id": 1}`, doubles, `, "v": null`)}, ""},
+		{"real[]", []string{insert(doubles, "null")}, ""},
+		{"text", []string{insert(optional, `"x"`)}, ""},
 		{"real[]", []string{insert(doubles, "[null, null]")}, "several dimensions"},
 		{"text", []string{event("c", "null", `"type": "string"`, "")}, "include.unknown.datatypes"},
 		{"numeric", []string{insert(`"type": "double"`, "0.1")}, "decimal.handling.mode=string"},

@@ -20,8 +20,8 @@ const (
 		"columns of types that it does not know, unless include.unknown.datatypes=true"
 	warnDouble = "column %q receives floating-point numbers, so digits may have been lost: if the " +
 		"source column is a decimal, set decimal.handling.mode=string in Debezium"
-	warnMillis = "column %q receives only milliseconds: if the source column is more precise, remove " +
-		"time.precision.mode=connect from Debezium's settings"
+	warnMillis = "column %q receives only milliseconds: if the source column is more precise, " +
+		"remove time.precision.mode=connect from Debezium's settings"
 	warnFlattened = "field %q suggests flattened events of Debezium without a schema: add flattened " +
 		"to the frame, or decimals, bytes and JSON may be stored in their encoded form"
 )

@@ -12,9 +12,9 @@
 // A position is the offset after a record, under the source ID "cluster ID/topic ID/partition". A
 // recreated topic has a new ID, and is a gap. The leader epoch is stored with the position, so that
 // a broker can detect that records already read have been truncated. So is the time at which the
-// reader was last caught up, which shows whether compaction may have removed unread tombstones.
-// Offsets are also committed to a consumer group, but only for lag monitoring; they are never read
-// back.
+// reader was last caught up, which shows whether compaction may have removed unread tombstones,
+// and the number of partitions, whose growth is a gap. Offsets are also committed to a consumer
+// group, but only for lag monitoring; they are never read back.
 //
 // The client must never reset its offset by itself. When offsets are gone it would go back one
 // minute, which duplicates or loses rows. The reader stops instead and reports which offsets
@@ -24,7 +24,7 @@
 //
 // OpenSink writes the changes of a relation to a topic, exactly once for consumers that read
 // committed records. Each Kafka transaction contains one record per change, and the sink's position
-// in the topic weir-positions.
+// in the topic weir-positions. The position names the ID of the topic, which it outlives.
 //
 // A record's key is the relation's key as JSON, and its value is the row. A deletion is a
 // tombstone, and an update is a single record. The headers weir-height and weir-index identify the

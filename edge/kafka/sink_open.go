@@ -17,12 +17,18 @@ func OpenSink(
 	if err != nil {
 		return nil, err
 	}
-	if err := address.Done(); err != nil {
+	acceptGap, err := address.Flag("accept-gap")
+	if err != nil {
+		return nil, err
+	}
+	if err := address.Done("accept-gap"); err != nil {
 		return nil, err
 	}
 	if address.Topic == positionsTopic {
 		return nil, fmt.Errorf("topic %s is reserved for the positions of sinks: choose another one",
 			positionsTopic)
 	}
-	return &target{Address: address, name: name, log: env.Log, id: rand.Text()}, nil
+	return &target{
+		Address: address, name: name, log: env.Log, acceptGap: acceptGap, id: rand.Text(),
+	}, nil
 }

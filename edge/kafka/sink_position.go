@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -29,11 +30,13 @@ const (
 
 var errNoResponse = errors.New("no answer from Kafka")
 
-// storedPosition is the value of a record in positionsTopic. It has the fields of sink.Position.
+// storedPosition is the value of a record in positionsTopic. It has the fields of sink.Position,
+// and the ID of the topic that holds the changes, unless an earlier release wrote it.
 type storedPosition struct {
 	Height int64  `json:"height,omitempty"`
 	Index  int64  `json:"index,omitempty"`
 	Of     string `json:"of,omitempty"`
+	Topic  string `json:"topic_id,omitempty"`
 }
 
 // positionKey returns the record key of the sink's position.
@@ -75,7 +78,7 @@ func (t *target) fenceAndRead(ctx context.Context) (at sink.Position, err error)
 		return at, err
 	}
 	clean, least := "compact", "0.1"
-	err = t.ensureTopic(ctx, positionsTopic, 1, map[string]*string{
+	_, err = t.ensureTopic(ctx, positionsTopic, 1, map[string]*string{
 		"cleanup.policy": &clean, "min.cleanable.dirty.ratio": &least,
 	})
 	if err != nil {
@@ -92,7 +95,48 @@ func (t *target) fenceAndRead(ctx context.Context) (at sink.Position, err error)
 		return at, err
 	}
 	t.begun = true
-	return sink.Position(found), nil
+	return t.checkPosition(ctx, found)
+}
+
+// checkPosition returns the stored position, unless its changes were deleted with their topic.
+func (t *target) checkPosition(ctx context.Context, at storedPosition) (sink.Position, error) {
+	id, err := t.lookUp(ctx, t.Topic)
+	missing := errors.Is(err, kerr.UnknownTopicOrPartition)
+	if err != nil && !missing {
+		return sink.Position{}, err
+	}
+	if t.topicID = id; at.Height == 0 || !missing && (at.Topic == "" || at.Topic == id) {
+		return sink.Position{Height: at.Height, Index: at.Index, Of: at.Of}, nil
+	}
+	cause := fmt.Sprintf("topic %q was deleted after the sink had written the changes up to block %d",
+		t.Topic, at.Height)
+	if !t.acceptGap {
+		return sink.Position{}, sink.Permanent("%s: add the option accept-gap to start again with all "+
+			"current rows; consumers of the old topic then get rows a second time, and miss deletions",
+			cause)
+	}
+	t.log("%s; starting again with all current rows", cause)
+	return sink.Position{}, nil
+}
+
+// lookUp returns the ID of a topic, from metadata that may be a second old. The ID is empty before
+// Kafka 2.8.
+func (t *target) lookUp(ctx context.Context, topic string) (id string, err error) {
+	m, err := kadm.NewClient(t.client).Metadata(ctx, topic)
+	if err != nil {
+		return "", err
+	}
+	return formatTopicID(m.Topics[topic].ID), m.Topics[topic].Err
+}
+
+// checkTopicID fails if the topic has been replaced since the position was read. The next call to
+// Position decides what follows.
+func (t *target) checkTopicID(id string) error {
+	if t.topicID != "" && id != "" && id != t.topicID {
+		return fmt.Errorf("topic %q was deleted and recreated", t.Topic)
+	}
+	t.topicID = cmp.Or(id, t.topicID)
+	return nil
 }
 
 // checkNotFenced fails if another process has taken over the sink. It must not fence that process
@@ -118,27 +162,22 @@ func (t *target) checkNotFenced(ctx context.Context) error {
 	return err
 }
 
-// ensureTopic creates a topic unless it exists.
+// ensureTopic creates a topic unless it exists, and returns its ID if that is known.
 func (t *target) ensureTopic(
 	ctx context.Context, topic string, partitions int32, settings map[string]*string,
-) error {
-	admin := kadm.NewClient(t.client)
-	m, err := admin.Metadata(ctx, topic)
-	if err != nil {
-		return err
+) (id string, err error) {
+	if id, err = t.lookUp(ctx, topic); !errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return id, err
 	}
-	if err := m.Topics[topic].Err; !errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return err
-	}
-	_, err = admin.CreateTopic(ctx, partitions, -1, settings, topic)
+	created, err := kadm.NewClient(t.client).CreateTopic(ctx, partitions, -1, settings, topic)
 	if errors.Is(err, kerr.TopicAlreadyExists) {
-		return nil
+		return "", nil
 	}
 	if err != nil {
-		return fmt.Errorf("create topic %q: %w", topic, err)
+		return "", fmt.Errorf("create topic %q: %w", topic, err)
 	}
 	t.log("Kafka had no topic %q: it was created", topic)
-	return nil
+	return formatTopicID(created.ID), nil
 }
 
 // The client must be told the largest batch that the brokers accept.

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -23,6 +24,9 @@ type target struct {
 	*Address
 	name string
 	log  func(format string, args ...any)
+	// acceptGap lets the sink start again with all rows after its topic has been deleted.
+	acceptGap bool
+	topicID   string // of the topic that receives the changes; empty if it is not known
 
 	id        string // random ID of this process; see runKey
 	runs      int
@@ -55,7 +59,8 @@ func (t *target) Begin(ctx context.Context, rel *api.Relation) error {
 		clean := "compact"
 		settings["cleanup.policy"] = &clean
 	}
-	if err := t.ensureTopic(ctx, t.Topic, -1, settings); err != nil {
+	id, err := t.ensureTopic(ctx, t.Topic, -1, settings)
+	if err = cmp.Or(err, t.checkTopicID(id)); err != nil {
 		return t.classify(err)
 	}
 	t.loadMaxMessageBytes(ctx)
@@ -189,7 +194,14 @@ func (t *target) Commit(ctx context.Context, at sink.Position) error {
 		}
 		t.held = nil
 	}
-	value, err := json.Marshal(storedPosition(at))
+	// The client may have followed the name to a new topic. If this fails, the next commit checks.
+	looking, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	id, _ := t.lookUp(looking, t.Topic)
+	if err := t.checkTopicID(id); err != nil {
+		return err
+	}
+	value, err := json.Marshal(storedPosition{at.Height, at.Index, at.Of, t.topicID})
 	if err != nil {
 		return err
 	}

@@ -250,3 +250,56 @@ func TestCommitWithinAnUpdateWritesNoTombstone(t *testing.T) {
 		t.Errorf("%d records up to %v: %v", n, at, err)
 	}
 }
+
+func TestDeletedTopicStopsTheSink(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	t.Parallel()
+	n := feedtest.New(t, "CREATE TABLE t (id bigint PRIMARY KEY, v text)")
+	export := func(options string) error {
+		f := changes.Feed{Relation: "t", UpTo: n.Block(t, "")}
+		f.From = changes.Position{Height: f.UpTo, Snapshot: true}
+		return sink.Run(t.Context(), sinktest.Client(t, n), f, openSink(t, k, "gone"+options),
+			sink.Options{})
+	}
+	rows := sinktest.NewRows()
+	for r := rand.New(rand.NewPCG(5, 6)); len(rows.Count()) < 3; {
+		n.Block(t, "", rows.Change(r)...)
+	}
+	if err := export(""); err != nil {
+		t.Fatal(err)
+	}
+	admin := kadm.NewClient(k.Client(t))
+	if _, err := admin.DeleteTopic(t.Context(), "gone"); err != nil {
+		t.Fatal(err)
+	}
+	for _, recreate := range []bool{false, true} {
+		if recreate {
+			k.Topic(t, "gone", 1, nil)
+		}
+		if err := export(""); err == nil || !strings.Contains(err.Error(), "accept-gap") {
+			t.Errorf("recreated is %v: %v", recreate, err)
+		}
+	}
+	if err := errors.Join(export("?accept-gap"), export("")); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := len(consume(t, k, "gone")), len(rows.Count()); got != want {
+		t.Errorf("the topic has %d records, and the table %d rows", got, want)
+	}
+
+	// A position of an earlier release has no topic ID.
+	stored := &kgo.Record{Key: []byte("t/gone"), Value: []byte(`{"height":3}`)}
+	write(t, k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner())), "weir-positions", stored)
+	running := openSink(t, k, "gone")
+	at, err := running.Position(t.Context())
+	if at.Height != 3 || err != nil {
+		t.Fatalf("the position is %v: %v", at, err)
+	}
+	if _, err := admin.DeleteTopic(t.Context(), "gone"); err != nil {
+		t.Fatal(err)
+	}
+	k.Topic(t, "gone", 1, nil)
+	eventually(t, "deleted and recreated", func() string {
+		return fmt.Sprint(running.Commit(t.Context(), at))
+	})
+}

@@ -116,8 +116,9 @@ func (r *reader) checkHole(ctx context.Context, end int64) (*record.Gap, error) 
 		"delete.retention.ms is %d", r.next, end-1, r.partition, r.Topic,
 		since.UTC().Format(time.RFC3339), r.tombstoneAge.Milliseconds())
 	if !r.acceptGap {
-		return nil, fmt.Errorf("%s; a table may keep deleted rows, so TRUNCATE it to read the topic "+
-			"again, or add the option accept-gap to continue and record a gap", cause)
+		return nil, fmt.Errorf("%s; a table may keep deleted rows, so add the option accept-gap to "+
+			"continue and record a gap, or TRUNCATE the table to read the topic again, which loses "+
+			"the rows that the topic does not have", cause)
 	}
 	r.log("%s; continuing at %d", cause, end)
 	now := time.Now()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"weir/app/auth"
 	"weir/edge/queuetest"
 )
 
@@ -234,5 +235,78 @@ func TestUnreachableRegistrySetsNoRecordAside(t *testing.T) {
 	got, aside := n.query(t, "SELECT id FROM waits ORDER BY id"), g.deadLetters("waits")
 	if got != "1\n2\n" || !strings.Contains(aside, "has no such schema") {
 		t.Errorf("the rows are %q, and the dead letters %s", got, aside)
+	}
+}
+
+func TestUnreadableSchemaStopsTheSource(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	t.Parallel()
+	n, c := startNetwork(t), k.Client(t)
+	registry := recording{Registry: map[string]json.RawMessage{
+		"/schemas/ids/1": []byte(`{"schema": "\"long\""}`),
+		"/schemas/ids/2": []byte(`{"schemaType": "PROTOBUF", "schema": "import \"absent.proto\";"}`),
+	}}.serve(t, nil)
+	const good = "\x00\x00\x00\x00\x01\x02"
+	apicurio := []kgo.RecordHeader{{Key: "apicurio.value.globalId", Value: make([]byte, 8)}}
+	cases := []struct {
+		name, value   string
+		headers       []kgo.RecordHeader
+		problem, skip string
+	}{
+		{"unusable", "\x00\x00\x00\x00\x02\x00", nil, "absent.proto", "2"},
+		{"unknown", "\x00\x00\x00\x00\x03\x02", nil, "has no such schema", "3"},
+		{"long_id", "\x00\x00\x00\x00" + good, nil, "as-confluent=true", "unknown"},
+		{"header_id", "\x02", apicurio, "headers.enabled=false", "unknown"},
+	}
+	stopping, skipping := "", ""
+	for _, one := range cases {
+		k.Topic(t, one.name, 1, nil)
+		write(t, c, one.name, &kgo.Record{Value: []byte(good)})
+		for range 2 {
+			write(t, c, one.name, &kgo.Record{Value: []byte(one.value), Headers: one.headers})
+		}
+		// These keys resemble the unusable schema, and an ID for which a registry has no answer.
+		write(t, c, one.name, &kgo.Record{Key: []byte(cases[0].value), Value: []byte(good)},
+			&kgo.Record{Key: []byte("\x00\xc4\x1b\x7e\x52"), Value: []byte(good)})
+		n.query(t, "CREATE STREAM "+one.name+" (n bigint)")
+		address := k.Address + "/" + one.name + registry
+		stopping += sourceOf(one.name, address, "avro")
+		skipping += sourceOf(one.name, address+"&skip-schemas="+one.skip, "avro")
+	}
+	g := n.run(t, stopping)
+	for _, one := range cases {
+		g.awaitProblem(t, one.name, one.problem)
+		if got := n.query(t, "SELECT n FROM "+one.name); got != "1\n" {
+			t.Errorf("%s has %q, want the row before the stop", one.name, got)
+		}
+	}
+	if g.stop(); n.query(t, "SELECT count(*) FROM weir_positions WHERE next > 2") != "0\n" {
+		t.Error("a source has moved past the records")
+	}
+	g = n.run(t, skipping)
+	for _, one := range cases {
+		n.awaitPosition(t, one.name, 5)
+		got, aside := n.query(t, "SELECT n FROM "+one.name), g.deadLetters(one.name)
+		if got != "1\n1\n1\n" || aside == "" {
+			t.Errorf("%s has %q, and the dead letters %s", one.name, got, aside)
+		}
+	}
+	if g.stop(); !strings.Contains(g.log(), "unusable: 2 records in total did not fit") {
+		t.Error("the log lacks the total of dead letters")
+	}
+}
+
+func TestInfinityIsADeadLetterBeforeVersion3(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	t.Parallel()
+	k.Topic(t, "endless", 1, nil)
+	produce(t, k.Client(t), "endless", `{"id": 1, "at": "infinity"}`, `{"id": 2, "at": null}`)
+	n := startNetwork(t, func(g *auth.Genesis) { g.ProtocolVersion = 2 })
+	n.query(t, "CREATE TABLE endless (id int PRIMARY KEY, at timestamptz)")
+	g := n.run(t, sourceOf("endless", k.Address+"/endless", "flattened"))
+	n.awaitPosition(t, "endless", 2)
+	got, aside := n.query(t, "SELECT id FROM endless"), g.deadLetters("endless")
+	if got != "2\n" || !strings.Contains(aside, "protocol version 3") {
+		t.Errorf("the table has %q, and the dead letters %s", got, aside)
 	}
 }

@@ -215,3 +215,37 @@ func TestAbortedTransactionAfterLongAbsenceIsNoGap(t *testing.T) {
 		renewed = string(r.Mark(records[0].Next)) > string(mark)
 	}
 }
+
+func TestAddedPartitionIsAGap(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	t.Parallel()
+	k.Topic(t, "grown", 1, nil)
+	c, n := k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner())), startNetwork(t)
+	n.query(t, "CREATE STREAM grown (id int, v text);"+
+		"CREATE TABLE fresh (id int PRIMARY KEY, v text);"+gapsStream)
+	settings := func(name string) string {
+		return sourceOf(name, k.Address+"/grown", "json") + "gaps = \"gaps\"\n"
+	}
+	g := n.run(t, settings("grown"))
+	n.awaitPosition(t, "grown", 0)
+	g.stop()
+	write(t, c, "grown", &kgo.Record{Value: []byte(`{"id": 1, "v": "old"}`)})
+	if _, err := kadm.NewClient(c).CreatePartitions(t.Context(), 1, "grown"); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "<nil>", func() string { // a client takes a moment to learn of the partition
+		one := &kgo.Record{Topic: "grown", Partition: 1, Value: []byte(`{"id": 1, "v": "new"}`)}
+		c.ForceMetadataRefresh()
+		return fmt.Sprint(c.ProduceSync(t.Context(), one).FirstErr())
+	})
+	// The source fresh has no position that would show the change, but sees a key in both partitions.
+	n.run(t, settings("grown")+settings("fresh"))
+	eventually(t, "2|2\n", func() string {
+		return n.query(t, "SELECT count(*), (SELECT count(*) FROM gaps) FROM grown")
+	})
+	got := n.query(t, `SELECT left(source, 5), cause LIKE '%from 1 to 2 partitions%',
+		cause LIKE '%the same rows of fresh%' FROM gaps ORDER BY 1`)
+	if got != "fresh|f|t\ngrown|t|f\n" {
+		t.Errorf("the gaps are %q", got)
+	}
+}

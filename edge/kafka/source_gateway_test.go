@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"weir/app/auth"
 	"weir/client"
 	"weir/edge/gateway"
 	"weir/edge/kafka"
@@ -39,28 +40,37 @@ func eventually(t *testing.T, want string, get func() string) {
 // network is a node with a key that may write as any producer.
 type network struct {
 	*nodetest.Network
-	db  *pgx.Conn
+	database
 	key *client.Key
 }
 
-func startNetwork(t *testing.T) *network {
+// database is a connection to a node or to PostgreSQL.
+type database struct{ *pgx.Conn }
+
+func connectTo(t *testing.T, dsn string) database {
+	t.Helper()
+	c, err := pgx.Connect(t.Context(), dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(context.Background()) })
+	return database{c}
+}
+
+func startNetwork(t *testing.T, edits ...func(*auth.Genesis)) *network {
 	t.Helper()
 	key, err := client.GenerateKey("weir")
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &network{Network: nodetest.Start(t, nodetest.Signs(key.Private)), key: key}
-	if n.db, err = pgx.Connect(t.Context(), n.DSN("weir")); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = n.db.Close(context.Background()) })
-	return n
+	n := nodetest.Start(t, append(edits, nodetest.Signs(key.Private))...)
+	return &network{n, connectTo(t, n.DSN("weir")), key}
 }
 
 // query runs statements, and returns the rows of the last one as psql -At prints them.
-func (n *network) query(t *testing.T, sql string) (text string) {
+func (d database) query(t *testing.T, sql string) (text string) {
 	t.Helper()
-	results, err := n.db.PgConn().Exec(t.Context(), sql).ReadAll()
+	results, err := d.PgConn().Exec(t.Context(), sql).ReadAll()
 	if err != nil {
 		t.Fatalf("%s: %v", sql, err)
 	}

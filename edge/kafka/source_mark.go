@@ -6,36 +6,43 @@ import (
 	"time"
 )
 
-// mark is stored with a position. Its encoding is the three fields in big-endian order, with the
-// time in Unix milliseconds. Earlier releases stored only the epoch, or nothing.
+// mark is stored with a position. Its encoding is the fields in big-endian order, with the time in
+// Unix milliseconds. Earlier releases stored only the first three, the epoch, or nothing.
 type mark struct {
 	epoch int32 // leader epoch of the record before the position, or -1
 	// caughtUp is a time at which none of the records from the position on had been written yet, or
 	// else the time at which the source first read the partition.
 	caughtUp time.Time
 	topic    uint32 // checksum of the topic's name
+	// partitions is the number of partitions that the topic had.
+	partitions int32
 }
 
 const (
-	epochSize = 4
-	markSize  = 16
+	epochSize     = 4
+	shortMarkSize = 16 // without the number of partitions
+	markSize      = 20
 )
 
 func (m mark) encode() []byte {
 	b := binary.BigEndian.AppendUint32(nil, uint32(m.epoch))
 	b = binary.BigEndian.AppendUint64(b, uint64(m.caughtUp.UnixMilli()))
-	return binary.BigEndian.AppendUint32(b, m.topic)
+	b = binary.BigEndian.AppendUint32(b, m.topic)
+	return binary.BigEndian.AppendUint32(b, uint32(m.partitions))
 }
 
 // parseMark decodes a mark. What the bytes lack is taken to be the current time and this topic.
 func (t *topic) parseMark(b []byte) mark {
-	m := mark{epoch: -1, caughtUp: time.Now(), topic: t.checksum()}
+	m := mark{epoch: -1, caughtUp: time.Now(), topic: t.checksum(), partitions: t.partitions}
 	if len(b) >= epochSize {
 		m.epoch = int32(binary.BigEndian.Uint32(b))
 	}
-	if len(b) >= markSize {
+	if len(b) >= shortMarkSize {
 		m.caughtUp = time.UnixMilli(int64(binary.BigEndian.Uint64(b[epochSize:])))
-		m.topic = binary.BigEndian.Uint32(b[markSize-4:])
+		m.topic = binary.BigEndian.Uint32(b[shortMarkSize-4:])
+	}
+	if len(b) >= markSize {
+		m.partitions = int32(binary.BigEndian.Uint32(b[shortMarkSize:]))
 	}
 	return m
 }
@@ -66,5 +73,5 @@ func (s steps[T]) from(next int64) steps[T] {
 // Mark implements ingest.Reader. Its calls have ascending positions.
 func (r *reader) Mark(next int64) []byte {
 	r.epochs, r.caughtUp = r.epochs.from(next), r.caughtUp.from(next)
-	return mark{r.epochs.at(next), r.caughtUp.at(next), r.checksum()}.encode()
+	return mark{r.epochs.at(next), r.caughtUp.at(next), r.checksum(), r.partitions}.encode()
 }

@@ -8,8 +8,8 @@ import (
 
 // FuzzMark checks that a reader stores again the fields that it has read from a mark.
 func FuzzMark(f *testing.F) {
-	whole := mark{7, time.UnixMilli(1 << 40), 9}.encode()
-	for _, n := range []int{0, epochSize, markSize - 1, markSize} {
+	whole := mark{7, time.UnixMilli(1 << 40), 9, 2}.encode()
+	for _, n := range []int{0, epochSize, shortMarkSize, markSize - 1, markSize} {
 		f.Add(whole[:n])
 	}
 	f.Fuzz(func(t *testing.T, stored []byte) {
@@ -18,8 +18,8 @@ func FuzzMark(f *testing.F) {
 			t.Fatal(err)
 		}
 		want := []byte{0xff, 0xff, 0xff, 0xff} // no epoch
-		if len(stored) >= markSize {
-			want = stored[:markSize-4] // the checksum is that of the reader's topic
+		if len(stored) >= shortMarkSize {
+			want = stored[:shortMarkSize-4] // the checksum is that of the reader's topic
 		} else if len(stored) >= epochSize {
 			want = stored[:epochSize]
 		}

@@ -34,14 +34,13 @@ func OpenSource(
 				"2026-03-01T00:00:00Z", since)
 		}
 	}
-	rule, err := frame.Parse(s.Frame)
-	if err != nil {
+	if t.rule, err = frame.Parse(s.Frame); err != nil {
 		return nil, err
 	}
-	t.keepHeaders = rule.Headers != nil
-	if t.registry, err = address.parseRegistry(rule); err != nil {
+	if t.registry, err = address.parseRegistry(t.rule); err != nil {
 		return nil, err
 	}
+	t.skipSchemas = settings.Split(address.Option("skip-schemas"))
 	known := append([]string{"accept-gap", "group", "since"}, registryOptions...)
 	if err := address.Done(known...); err != nil {
 		return nil, err

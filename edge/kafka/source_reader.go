@@ -44,6 +44,9 @@ type reader struct {
 	out          []record.Record
 	failed       error     // fetch error, handled after the records that preceded it
 	unknownSince time.Time // when the topic was first reported as unknown
+	// hadPartitions is the number of partitions at the stored position, until a change is reported.
+	hadPartitions int32
+	strayIDs      map[string]int64 // offset of the first record with an unknown schema ID
 	compaction
 }
 
@@ -68,7 +71,7 @@ func (r *reader) Succeeds(source string, mark []byte) {
 func (r *reader) Seek(_ context.Context, next int64, stored []byte) error {
 	r.disconnect()
 	m := r.parseMark(stored)
-	r.next, r.firstFetch = next, false
+	r.next, r.firstFetch, r.hadPartitions = next, false, m.partitions
 	r.epochs, r.caughtUp = steps[int32]{{next, m.epoch}}, steps[time.Time]{{next, m.caughtUp}}
 	r.probedAt, r.refreshedAt = time.Time{}, m.caughtUp
 	if next == 0 && len(stored) == 0 {
@@ -157,6 +160,8 @@ func (r *reader) Read(ctx context.Context, limit int) (records []record.Record, 
 			}
 		case r.next == unplaced:
 			records, err = r.place(ctx)
+		case r.partition == 0 && r.hadPartitions < r.partitions: // one gap for the whole topic
+			records = r.addedPartitionsGap()
 		case r.client == nil:
 			err = r.consume()
 		default:
@@ -256,7 +261,7 @@ func (r *reader) checkTopicID(ctx context.Context) error {
 
 func (r *reader) recreatedError() error {
 	return fmt.Errorf("topic %q was deleted and recreated: restart the source with the option "+
-		"accept-gap to read the new one from its beginning", r.Topic)
+		"accept-gap to read the new one from its beginning and record a gap", r.Topic)
 }
 
 // newPartitionError reports that the topic has a partition without a reader. All partitions stop
@@ -265,6 +270,19 @@ func (r *reader) newPartitionError() error {
 	return fmt.Errorf("topic %q has a new partition %d, whose rows need a producer of their own: "+
 		"weir edge enrol prints the GRANT for producer %q; run it, then restart the source",
 		r.Topic, r.partitions, fmt.Sprintf("%s-%d", r.name, r.partitions))
+}
+
+// addedPartitionsGap reports that the topic has gained partitions. It does not stop the source,
+// because reading on loses nothing that could still be saved.
+func (r *reader) addedPartitionsGap() []record.Record {
+	now := time.Now()
+	cause := fmt.Sprintf("topic %q has grown from %d to %d partitions: keys have moved, so their "+
+		"records may arrive out of order, and those that have expired in a new partition were not read",
+		r.Topic, r.hadPartitions, r.partitions)
+	r.hadPartitions = r.partitions
+	return []record.Record{{Next: r.next, At: now, Gap: &record.Gap{
+		Since: r.caughtUp.at(r.next), Until: now, Cause: cause, Rewinds: true,
+	}}}
 }
 
 // handleFetchError classifies and handles r.failed. It returns no records and no error if the

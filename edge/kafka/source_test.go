@@ -146,14 +146,16 @@ func TestReader(t *testing.T) {
 		t.Fatalf("%q up to %d, want %q up to 6: %v", text, next, want, err)
 	}
 	s.source, s.next, s.mark = r.Source(), next, r.Mark(next)
-	if len(s.mark) != 16 {
+	if len(s.mark) != 20 {
 		t.Errorf("the mark is %x", s.mark)
 	}
 	r.Committed(next)
 	produce(t, c, "sales", "5", "6", "7", "8")
-	// Earlier releases stored only the leader epoch.
-	if text, _, err := read(t, resume(t, k.Address+"/sales", next, s.mark[:4]), 1); text != "k=5 " {
-		t.Errorf("after a short mark: %q, %v", text, err)
+	// Earlier releases stored only the leader epoch, or no number of partitions.
+	for _, short := range [][]byte{s.mark[:4], s.mark[:16]} {
+		if text, _, err := read(t, resume(t, k.Address+"/sales", next, short), 1); text != "k=5 " {
+			t.Errorf("after a short mark: %q, %v", text, err)
+		}
 	}
 	t.Run("login", s.login)
 	t.Run("lag", s.lag)

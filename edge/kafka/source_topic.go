@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"weir/edge/frame"
 	"weir/edge/schemaregistry"
 	"weir/edge/source"
 	"weir/internal/backoff"
@@ -35,7 +37,8 @@ type topic struct {
 	log         func(format string, args ...any)
 	refresh     time.Duration
 	registry    *schemaregistry.Registry // nil if there is none
-	keepHeaders bool
+	skipSchemas []string                 // IDs of the schemas whose records may become dead letters
+	rule        frame.Rule
 
 	client     *kgo.Client // for metadata and offset commits; nil until find
 	id         kadm.TopicID
@@ -87,10 +90,7 @@ func (t *topic) find(ctx context.Context) ([]source.Partition, error) {
 // newPartitions creates a reader for each partition, and starts reporting offsets.
 func (t *topic) newPartitions(m kadm.Metadata) []source.Partition {
 	details := m.Topics[t.Topic]
-	id := base64.RawURLEncoding.EncodeToString(details.ID[:]) // the format of Kafka's tools
-	if details.ID == (kadm.TopicID{}) {                       // Kafka before 2.8 has no topic IDs
-		id = t.Topic
-	}
+	id := cmp.Or(formatTopicID(details.ID), t.Topic)
 	t.id, t.partitions = details.ID, int32(len(details.Partitions))
 	var parts []source.Partition
 	for _, p := range details.Partitions.Sorted() {
@@ -106,6 +106,15 @@ func (t *topic) newPartitions(m kadm.Metadata) []source.Partition {
 	t.stop = cancel
 	t.reporter.Go(func() { t.reportOffsets(ctx) })
 	return parts
+}
+
+// formatTopicID formats an ID as Kafka's tools do. It returns "" for Kafka before 2.8, which has no
+// topic IDs.
+func formatTopicID(id kadm.TopicID) string {
+	if id == (kadm.TopicID{}) {
+		return ""
+	}
+	return base64.RawURLEncoding.EncodeToString(id[:])
 }
 
 // connect creates a client, which dials on its first request.

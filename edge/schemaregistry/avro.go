@@ -1,6 +1,7 @@
 package schemaregistry
 
 import (
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,7 +54,11 @@ func avroReader(text string, refs []reference) (func([]byte) (record.Value, erro
 	if err != nil {
 		return nil, err
 	}
+	unprefixed := s.Root().Type == "bytes"
 	return func(b []byte) (record.Value, error) {
+		if unprefixed { // Confluent's serializers omit the length if the whole value is bytes
+			b = append(binary.AppendVarint(nil, int64(len(b))), b...)
+		}
 		var decoded any
 		rest, err := s.Decode(b, &decoded)
 		if err == nil && len(rest) > 0 {

@@ -5,7 +5,7 @@
 // Each record is read with the schema that it was written with, into a record.Value. Package decode
 // then matches its fields with columns by name, which is all that schema evolution needs here.
 //
-// A fault of a record must never stop the source, and a fault of the registry must never make a
-// record a dead letter. Read therefore returns the former as a value of kind Invalid, and the
-// latter as an error.
+// A fault of a record must never stop the source, and a fault of the registry or of a schema must
+// never turn a topic into dead letters. Read therefore returns the former as a value of kind
+// Invalid, and the latter as an error.
 package schemaregistry

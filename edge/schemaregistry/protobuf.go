@@ -13,7 +13,24 @@ import (
 
 	"github.com/bufbuild/protocompile"
 	"github.com/twmb/franz-go/pkg/sr"
+	"google.golang.org/genproto/googleapis/type/calendarperiod"
+	"google.golang.org/genproto/googleapis/type/color"
+	"google.golang.org/genproto/googleapis/type/date"
+	"google.golang.org/genproto/googleapis/type/datetime"
+	"google.golang.org/genproto/googleapis/type/dayofweek"
+	"google.golang.org/genproto/googleapis/type/decimal"
+	"google.golang.org/genproto/googleapis/type/expr"
+	"google.golang.org/genproto/googleapis/type/fraction"
+	"google.golang.org/genproto/googleapis/type/interval"
+	"google.golang.org/genproto/googleapis/type/latlng"
+	"google.golang.org/genproto/googleapis/type/money"
+	"google.golang.org/genproto/googleapis/type/month"
+	"google.golang.org/genproto/googleapis/type/phone_number"
+	"google.golang.org/genproto/googleapis/type/postaladdress"
+	"google.golang.org/genproto/googleapis/type/quaternion"
+	"google.golang.org/genproto/googleapis/type/timeofday"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
@@ -24,9 +41,20 @@ import (
 // maxMessageDepth is the maximum nesting depth of messages, the default of Protobuf for Java.
 const maxMessageDepth = 100
 
-const googleType = `syntax = "proto3"; package google.type; `
+// googleTypes lists the files in google/type that Confluent's registry knows by itself.
+var googleTypes = []protoreflect.FileDescriptor{
+	calendarperiod.File_google_type_calendar_period_proto, color.File_google_type_color_proto,
+	date.File_google_type_date_proto, datetime.File_google_type_datetime_proto,
+	dayofweek.File_google_type_dayofweek_proto, decimal.File_google_type_decimal_proto,
+	expr.File_google_type_expr_proto, fraction.File_google_type_fraction_proto,
+	interval.File_google_type_interval_proto, latlng.File_google_type_latlng_proto,
+	money.File_google_type_money_proto, month.File_google_type_month_proto,
+	phone_number.File_google_type_phone_number_proto,
+	postaladdress.File_google_type_postal_address_proto,
+	quaternion.File_google_type_quaternion_proto, timeofday.File_google_type_timeofday_proto,
+}
 
-// builtinImports declares the files that Confluent's registry knows by itself, so that a schema
+// builtinImports declares the other files that the registry knows by itself, so that a schema
 // imports them without a reference.
 var builtinImports = map[string]string{
 	"confluent/meta.proto": `syntax = "proto3"; package confluent;
@@ -39,15 +67,6 @@ var builtinImports = map[string]string{
 		extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }`,
 	"confluent/type/decimal.proto": `syntax = "proto3"; package confluent.type;
 		message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }`,
-	"google/type/date.proto": googleType +
-		`message Date { int32 year = 1; int32 month = 2; int32 day = 3; }`,
-	"google/type/decimal.proto": googleType + `message Decimal { string value = 1; }`,
-	"google/type/latlng.proto": googleType +
-		`message LatLng { double latitude = 1; double longitude = 2; }`,
-	"google/type/money.proto": googleType +
-		`message Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }`,
-	"google/type/timeofday.proto": googleType +
-		`message TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }`,
 }
 
 func protobufReader(text string, refs []reference) (func([]byte) (record.Value, error), error) {
@@ -60,6 +79,11 @@ func protobufReader(text string, refs []reference) (func([]byte) (record.Value, 
 	find := func(path string) (protocompile.SearchResult, error) {
 		text, ok := files[path]
 		if !ok {
+			for _, file := range googleTypes {
+				if file.Path() == path { // as a message, so that the compiler resolves its imports
+					return protocompile.SearchResult{Proto: protodesc.ToFileDescriptorProto(file)}, nil
+				}
+			}
 			if text, ok = builtinImports[path]; !ok {
 				return protocompile.SearchResult{}, fmt.Errorf("%s: %w", path, fs.ErrNotExist)
 			}
@@ -144,8 +168,8 @@ func declaredMessage(
 	case all.Get(index).IsMapEntry() || all.Get(index) == declared[index]:
 		return declared[index], nil
 	}
-	return nil, fmt.Errorf("the index %d may mean %s or %s: declare nested messages before maps",
-		index, declared[index].Name(), all.Get(index).Name())
+	return nil, fmt.Errorf("%w: the index %d may mean %s or %s: declare nested messages before maps",
+		errUnusable, index, declared[index].Name(), all.Get(index).Name())
 }
 
 // messageValue converts a message. An unset field is NULL if it has explicit presence and no

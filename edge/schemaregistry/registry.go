@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -20,9 +21,9 @@ const (
 	maxSchemas = 1000
 	// maxReferences is the number of schemas to which one schema may refer, directly or not.
 	maxReferences = 1000
-	// unknownSchemaAge is how long the registry is not asked again for an ID that it lacks.
-	unknownSchemaAge = 10 * time.Second
-	requestTimeout   = 10 * time.Second
+	// unusableSchemaAge is how long the registry is not asked again for an unusable schema.
+	unusableSchemaAge = 10 * time.Second
+	requestTimeout    = 10 * time.Second
 	// codeSchemaNotFound is the registry's error code for an unknown ID. Any other failure, including
 	// the status 404 of a wrong URL, says nothing about the record.
 	codeSchemaNotFound = 40403
@@ -58,8 +59,23 @@ func (id schemaID) String() string {
 // schema reads the values of one schema.
 type schema struct {
 	read    func(b []byte) (record.Value, error)
-	expires time.Time // zero unless the registry lacks the schema
+	expires time.Time // zero unless the schema is unusable
 }
+
+// SchemaError reports that no record with a schema ID can be read.
+type SchemaError struct {
+	ID string
+	// Unknown is true if the registry has no such schema. The bytes may then only resemble an ID.
+	Unknown bool
+	cause   error
+}
+
+func (e *SchemaError) Error() string { return fmt.Sprintf("schema %s: %.300s", e.ID, e.cause) }
+
+var (
+	errUnknown  = errors.New("has no such schema")
+	errUnusable = errors.New("the schema cannot be used")
+)
 
 // reference is a schema that another one imports under a name.
 type reference struct{ name, text string }
@@ -85,8 +101,8 @@ func New(c Config) (*Registry, error) {
 }
 
 // Read reads a key or a body. header is the content of the record's header with the schema ID, if
-// the serializer has put it there. Read returns nil if the bytes have no schema ID. An error means
-// that the registry has failed, and that the record must be read again.
+// the serializer has put it there. Read returns nil if the bytes have no schema ID. An error other
+// than a *SchemaError means that the registry has failed, and that the record must be read again.
 func (r *Registry) Read(ctx context.Context, b, header []byte) (*record.Value, error) {
 	var id schemaID
 	var err error
@@ -100,10 +116,13 @@ func (r *Registry) Read(ctx context.Context, b, header []byte) (*record.Value, e
 		}
 		b = append(indexes[:len(indexes):len(indexes)], b...)
 	default:
-		// No schema has the ID 0, with which most binary integers start.
-		if id.number, b, err = wire.DecodeID(b); err != nil || id.number == 0 {
+		if id.number, b, err = wire.DecodeID(b); err != nil {
 			return nil, nil
 		}
+	}
+	// IDs are positive Java integers. For any other, a registry answers as it does for a wrong URL.
+	if id.guid == "" && (id.number <= 0 || int64(id.number) > math.MaxInt32) {
+		return nil, &SchemaError{id.String(), true, r.unknown()}
 	}
 	s, ok := r.schemas.Get(id)
 	if !ok || !s.expires.IsZero() && time.Now().After(s.expires) {
@@ -113,6 +132,9 @@ func (r *Registry) Read(ctx context.Context, b, header []byte) (*record.Value, e
 		r.schemas.Add(id, s)
 	}
 	v, err := s.read(b)
+	if unknown := errors.Is(err, errUnknown); unknown || errors.Is(err, errUnusable) {
+		return nil, &SchemaError{id.String(), unknown, err}
+	}
 	if err != nil {
 		return invalid("schema %v: %.300s", id, err), nil
 	}
@@ -123,9 +145,14 @@ func invalid(format string, args ...any) *record.Value {
 	return &record.Value{Kind: record.Invalid, Text: fmt.Sprintf(format, args...)}
 }
 
+func (r *Registry) unknown() error { return fmt.Errorf("the registry %s %w", r.name, errUnknown) }
+
 // unusable returns a schema that reads no value.
 func unusable(cause error) *schema {
-	return &schema{read: func([]byte) (record.Value, error) { return record.Value{}, cause }}
+	return &schema{
+		read:    func([]byte) (record.Value, error) { return record.Value{}, cause },
+		expires: time.Now().Add(unusableSchemaAge),
+	}
 }
 
 // load fetches and parses a schema with its references.
@@ -137,9 +164,7 @@ func (r *Registry) load(ctx context.Context, id schemaID) (_ *schema, err error)
 		root.Schema, err = r.client.SchemaByID(ctx, id.number)
 	}
 	if e, ok := errors.AsType[*sr.ResponseError](err); ok && e.ErrorCode == codeSchemaNotFound {
-		s := unusable(fmt.Errorf("the registry %s has no such schema", r.name))
-		s.expires = time.Now().Add(unknownSchemaAge)
-		return s, nil
+		return unusable(r.unknown()), nil
 	}
 	if err != nil {
 		return nil, err
@@ -168,7 +193,7 @@ func (r *Registry) load(ctx context.Context, id schemaID) (_ *schema, err error)
 		s.read, err = avroReader(text, refs)
 	}
 	if err != nil {
-		return unusable(fmt.Errorf("the schema cannot be used: %w", err)), nil
+		return unusable(fmt.Errorf("%w: %w", errUnusable, err)), nil
 	}
 	return s, nil
 }

@@ -2,6 +2,7 @@ package schemaregistry
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -32,6 +33,28 @@ func show(v *record.Value) string {
 	return v.Logical + "(" + strings.Join(items, ", ") + ")"
 }
 
+// outcome reads a value, and marks the errors that concern all records of a schema.
+func outcome(t *testing.T, r *Registry, b, header []byte) string {
+	t.Helper()
+	v, err := r.Read(t.Context(), b, header)
+	bad, ok := errors.AsType[*SchemaError](err)
+	switch {
+	case ok && bad.Unknown:
+		return "unknown"
+	case ok:
+		return "stops: " + err.Error()
+	case err != nil:
+		t.Fatal(err)
+	}
+	return show(v)
+}
+
+// expected reports whether an outcome has the wanted words, and stops a source only if it should.
+func expected(got, want string) bool {
+	words, stops := strings.CutPrefix(want, "stops: ")
+	return strings.Contains(got, words) && stops == strings.HasPrefix(got, "stops: ")
+}
+
 func start(t *testing.T) (*srfake.Registry, *Registry) {
 	t.Helper()
 	fake := srfake.New()
@@ -55,7 +78,7 @@ var encodings = []struct{ schema, bytes, want string }{
 	{`"long"`, "\x02\x02", "1 bytes follow the value"},
 	{`"string"`, "\x10a", "! schema"},
 	{`{"type": "array", "items": "long"}`, "\xfe\xff\xff\xff\x0f", "! schema"},
-	{`{"type": "nothing"}`, "", "cannot be used"},
+	{`{"type": "nothing"}`, "", "stops: cannot be used"},
 	{
 		`["null", {"type": "long", "logicalType": "local-timestamp-nanos"}]`, "\x02\x01",
 		`local-timestamp-nanos "-1"`,
@@ -69,7 +92,13 @@ var encodings = []struct{ schema, bytes, want string }{
 		`{"type": "fixed", "name": "f", "size": 12, "logicalType": "duration"}`, "0123456789ab",
 		`duration "0123456789ab"`,
 	},
-	{`{"type": "bytes", "logicalType": "big-decimal"}`, "\x06\x02a\x02", `big-decimal "\x02a\x02"`},
+	{`{"type": "bytes", "logicalType": "big-decimal"}`, "\x02a\x02", `big-decimal "\x02a\x02"`},
+	{`"bytes"`, "abc", `"abc"`}, // Confluent's serializers write no length, except in a union
+	{`["null", "bytes"]`, "\x02\x06abc", `"abc"`},
+	{
+		proto3 + `import "google/type/dayofweek.proto"; message A { google.type.DayOfWeek d = 1; }`,
+		"\x00\x08\x01", `A(d="MONDAY")`,
+	},
 	{
 		`{"type": "record", "name": "n", "fields": [{"name": "next", "type": ["null", "n"]},
 			{"name": "d", "type": {"type": "int", "logicalType": "date"}}]}`,
@@ -80,10 +109,10 @@ var encodings = []struct{ schema, bytes, want string }{
 	{proto3 + "message A { int32 a = 1; }", "\x02\x02", "no message with the index 1"},
 	{proto3 + "message A { int32 a = 1; }", "\x02\x01", "no message with the index -1"},
 	{proto3 + "message A { int32 a = 1; }", "", "indexes are malformed"},
-	{proto3 + `import "registry.go"; message A {}`, "\x00", "does not exist"},
+	{proto3 + `import "registry.go"; message A {}`, "\x00", "stops: does not exist"},
 	{nested + "}", "\x04\x00\x00", `A.B(b="0")`},
 	{nested + "}", "\x04\x00\x02", `A.B(b="0")`},
-	{nested + "message C {} }", "\x04\x00\x02", "may mean C or B"},
+	{nested + "message C {} }", "\x04\x00\x02", "stops: may mean C or B"},
 	{
 		proto3 + "message A { oneof o { int32 a = 1; string b = 2; } E e = 3; } enum E { Z = 0; }",
 		"\x00\x08\x00\x18\x05", `A(a="0", b=null, e="5")`,
@@ -113,9 +142,8 @@ func TestEncodings(t *testing.T) {
 		}
 		fake.SeedSchema(fmt.Sprint("s", i), 1, i+1, s)
 		id := binary.BigEndian.AppendUint32([]byte{0}, uint32(i+1))
-		v, err := r.Read(t.Context(), append(id, c.bytes...), nil)
-		if got := show(v); err != nil || !strings.Contains(got, c.want) {
-			t.Errorf("%s, %q: %s, %v; want %s", c.schema, c.bytes, got, err, c.want)
+		if got := outcome(t, r, append(id, c.bytes...), nil); !expected(got, c.want) {
+			t.Errorf("%s, %q: %s; want %s", c.schema, c.bytes, got, c.want)
 		}
 	}
 }
@@ -137,10 +165,12 @@ func TestSchemaIDInHeaderOrAbsent(t *testing.T) {
 		{[]byte{4}, header, `"2"`},
 		{[]byte{4}, header[:3], "! the header with the schema ID is malformed"},
 		{[]byte(`{"a": 1}`), nil, "unframed"},
-		{[]byte{0, 0, 0, 0, 0, 0, 0, 7}, nil, "unframed"},
+		{[]byte{0, 0, 0, 0, 0, 0, 0, 7}, nil, "unknown"},
+		{[]byte{0, 0x7f, 0xff, 0xff, 0xff}, nil, "unknown"},
+		{[]byte{0, 0x80, 0, 0, 0}, nil, "unknown"},
 	} {
-		if v, err := r.Read(t.Context(), c.b, c.header); err != nil || show(v) != c.want {
-			t.Errorf("%q: %s, %v; want %s", c.b, show(v), err, c.want)
+		if got := outcome(t, r, c.b, c.header); got != c.want {
+			t.Errorf("%q: %s; want %s", c.b, got, c.want)
 		}
 	}
 }
@@ -154,6 +184,10 @@ func TestWrongURLIsNoUnknownSchema(t *testing.T) {
 	v, err := r.Read(t.Context(), []byte{0, 0, 0, 0, 1, 2}, nil)
 	if err == nil || !strings.Contains(err.Error(), "check the option registry") {
 		t.Errorf("%s, %v", show(v), err)
+	}
+	// A registry answers in the same way for a number that is not a Java integer.
+	if got := outcome(t, r, []byte{0, 0x80, 0, 0, 0}, nil); got != "unknown" {
+		t.Errorf("the ID 2^31 gives %s", got)
 	}
 }
 
@@ -180,13 +214,29 @@ func TestLimits(t *testing.T) {
 		want string
 	}{
 		{[]byte{2, 2}, `"1"`},
-		{[]byte{3, 2}, "more than 1000 references"},
+		{[]byte{3, 2}, "stops: more than 1000 references"},
 		{deep(maxMessageDepth), "a=null"},
 		{deep(maxMessageDepth + 1), "recursion depth"},
 	} {
-		v, err := r.Read(t.Context(), append([]byte{0, 0, 0, 0}, c.b...), nil)
-		if err != nil || !strings.Contains(show(v), c.want) {
-			t.Errorf("%.100s, %v; want %s", show(v), err, c.want)
+		if got := outcome(t, r, append([]byte{0, 0, 0, 0}, c.b...), nil); !expected(got, c.want) {
+			t.Errorf("%.100s; want %s", got, c.want)
 		}
+	}
+}
+
+func TestImportsThatTheRegistryKnowsByItself(t *testing.T) {
+	text := proto3
+	for name := range strings.FieldsSeq(`calendar_period color date datetime dayofweek decimal expr
+		fraction interval latlng money month phone_number postal_address quaternion timeofday`) {
+		text += `import "google/type/` + name + `.proto"; `
+	}
+	read, err := protobufReader(text+`import "google/protobuf/timestamp.proto";
+		message A { google.type.Interval i = 1; google.protobuf.Timestamp t = 2; }`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := read([]byte("\x00\x0a\x04\x0a\x02\x08\x01"))
+	if want := `start_time=google.protobuf.Timestamp(seconds="1"`; !strings.Contains(show(&v), want) {
+		t.Errorf("%s, %v", show(&v), err)
 	}
 }

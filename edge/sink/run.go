@@ -324,7 +324,8 @@ func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 	}
 	if _, able := r.target.(Replacer); !able {
 		return Permanent("%w; the target has all changes up to block %d and cannot resume: export to a "+
-			"new target, which gets all current rows but not the changes in between", why, r.committed.Height)
+			"new target, which gets all current rows but not the changes in between", why,
+			r.committed.Height)
 	}
 	r.Log("%v; reloading the target with all rows", why)
 	r.reload = true

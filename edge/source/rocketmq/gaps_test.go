@@ -19,7 +19,8 @@ func TestSkippedOffsetsAreAGap(t *testing.T) {
 		true: "5 [2 gone] 8 9 ", false: "5 RocketMQ deleted offsets 6 to 7",
 	} {
 		results := make(chan pullResult, prefetchResponses)
-		p := &puller{queue: &queue{topic: &topic{acceptGap: acceptGap, log: t.Logf}}, next: 5, to: results}
+		q := &queue{topic: &topic{acceptGap: acceptGap, log: t.Logf}}
+		p := &puller{queue: q, next: 5, to: results}
 		err := p.deliver(t.Context(), response)
 		close(results)
 		got := ""

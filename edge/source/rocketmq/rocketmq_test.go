@@ -120,6 +120,19 @@ func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, er
 	return text, next, nil
 }
 
+// place starts a new source, and returns the mark of its first position. From that position, it
+// must not look for a start again, which would skip expired messages without a gap.
+func place(t *testing.T, r ingest.Reader) []byte {
+	t.Helper()
+	if err := r.Seek(t.Context(), 0, nil); err != nil {
+		t.Fatal(err)
+	}
+	if first, err := r.Read(t.Context(), 1); err != nil || !first[0].PositionOnly {
+		t.Fatalf("a new source starts with %+v: %v", first, err)
+	}
+	return r.Mark(0)
+}
+
 // TestReader reads from a real broker.
 func TestReader(t *testing.T) {
 	defer rocketmq.SetRouteAge(200 * time.Millisecond)()
@@ -137,15 +150,7 @@ func TestReader(t *testing.T) {
 	if r.Source() != "test/a/sales/0" {
 		t.Errorf("the source is called %s", r.Source())
 	}
-	if err := r.Seek(t.Context(), 0, nil); err != nil {
-		t.Fatal(err)
-	}
-	// A new source stores where it starts. From that position, it does not look for a start again,
-	// which would skip expired messages without a gap.
-	if first, err := r.Read(t.Context(), 1); err != nil || !first[0].PositionOnly {
-		t.Fatalf("a new source starts with %+v: %v", first, err)
-	}
-	start := r.Mark(0)
+	start := place(t, r)
 	text, next, err := read(t, r, 3)
 	if want := "k=1 k=2 k=packed packed packed "; text != want || next != 3 || err != nil {
 		t.Fatalf("%q up to %d, want %q: %v", text, next, want, err)
