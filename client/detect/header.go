@@ -10,9 +10,9 @@ import (
 	"weir/stream/value"
 )
 
-// InferLayout finds the separator and the header of a file for which no relation exists yet. The
-// header is the first line that consists of names and whose field count matches most of the lines
-// below it.
+// InferLayout finds the separator and the header of a file for which no relation exists yet, and
+// returns the names of the columns. The header is the first line that differs from data, and whose
+// field count matches most of the lines below it.
 func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 	var best *inferredHeader
 	for _, separator := range separators(head, opt) {
@@ -21,19 +21,48 @@ func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 			best = h
 		}
 	}
+	if best != nil && best.Width == 1 && opt.Header == 0 && hasFields(head, best.Line, opt) {
+		best = nil
+	}
 	switch {
 	case best == nil:
-		return nil, nil, refuse("the file has no header: its first line must name the columns. If " +
-			"some names are numbers or dates, give the line of the header, as in --header 1")
+		return nil, nil, refuse("the file has no header, or its names cannot be told from values: if " +
+			"the first line names the columns and is no row, use --header 1")
 	case best.rival > 0:
-		return nil, nil, refuse("%s does not look like a header, because its names are repeated, "+
-			"missing, or numbers or dates; %s does, but it may be data: use --header %d or --header %d",
+		return nil, nil, refuse("%s does not look like a header, because some names are missing, "+
+			"or are numbers or dates; %s does, but it may be data: use --header %d, or --header %d to "+
+			"leave out the lines above it",
 			opt.location(best.rival), opt.location(best.Line), best.rival, best.Line)
 	case best.duplicate != "":
 		return nil, nil, refuse("%s: column %s appears twice in the header", opt.location(best.Line),
 			best.duplicate)
 	}
 	return &best.Layout, best.names, nil
+}
+
+// hasFields reports whether a separator splits all lines below the given one alike. The file then
+// has several columns, even though no header was found for them.
+func hasFields(head []byte, line int, opt Options) bool {
+	for _, separator := range separators(head, opt) {
+		records := slices.DeleteFunc(sampleRecords(head, separator, opt), func(r sampledRecord) bool {
+			return r.line < line
+		})
+		if len(records) < 2 {
+			continue
+		}
+		// Below a single name, a comma may be a decimal mark, and other characters may be text.
+		width, split := len(records[1].fields), 0
+		for _, r := range records[1:] {
+			if len(r.fields) == width && (len(records[0].fields) == width ||
+				separator == ',' && family(r.raw) == 0) {
+				split++
+			}
+		}
+		if width > 1 && 2*split > len(records)-1 {
+			return true
+		}
+	}
+	return false
 }
 
 // inferredHeader is the best candidate for the header under one separator.
@@ -83,33 +112,21 @@ func filled(record []Field) (n int) {
 func inferHeader(head []byte, separator byte, opt Options) *inferredHeader {
 	records := sampleRecords(head, separator, opt)
 	for i, r := range records {
-		if opt.Header > 0 && r.line != opt.Header ||
-			opt.Header == 0 && (i > MaxAbove || !areNames(r.fields)) {
+		if opt.Header > 0 && r.line != opt.Header || opt.Header == 0 && i > MaxAbove {
 			continue
 		}
-		h := &inferredHeader{}
-		var cols []Column
-		for _, f := range r.fields {
-			if name := strings.TrimSpace(f.Text); name != "" && !IsIgnored(opt.Ignore, name) {
-				cols = append(cols, Column{Name: name, Type: value.Of(value.Text)})
-				h.names = append(h.names, name)
+		c := candidate{r.fields, records[i+1:]}
+		for _, b := range c.below {
+			for opt.Cells && len(c.fields) < len(b.fields) { // empty cells at the end of the header
+				c.fields = append(c.fields, Field{})
 			}
 		}
-		h.header = readHeader(r.fields, cols, opt.Ignore)
-		below := records[i+1:]
-		for _, b := range below {
-			for opt.Cells && len(b.fields) < h.Width { // empty cells at the end of a row
-				b.fields = append(b.fields, Field{})
-			}
-			if len(b.fields) > 1 == (h.Width > 1) && h.CheckWidth(b.fields) == "" {
-				h.fit++
-			}
-		}
+		h := c.read(opt)
 		if opt.Header == 0 {
-			if h.fit*2 < len(below) {
+			if h.fit*2 < len(c.below) || !c.isHeader() {
 				continue
 			}
-			h.rival = rivalOf(r, records[:i])
+			h.rival = c.rival(records[:i])
 		}
 		h.Separator, h.Line, h.Header = separator, r.line, r.raw
 		n := strings.Count(r.raw, string(separator))
@@ -119,29 +136,36 @@ func inferHeader(head []byte, separator byte, opt Options) *inferredHeader {
 	return nil
 }
 
-// rivalOf returns the first line above a header that has as many values as the header, and so is
-// no title. It returns 0 if there is none.
-func rivalOf(header sampledRecord, above []sampledRecord) int {
+// read takes the line as the header. A field without a name is a column only if it has values.
+func (c candidate) read(opt Options) *inferredHeader {
+	h := &inferredHeader{}
+	var cols []Column
+	for i, name := range namesOf(c.fields) {
+		given := cell(c.fields, i).Text
+		if !IsIgnored(opt.Ignore, name) &&
+			(given == "" && c.count(i) > 0 || given != "" && !IsIgnored(opt.Ignore, given)) {
+			cols = append(cols, Column{Name: name, Type: value.Of(value.Text)})
+			h.names = append(h.names, name)
+		}
+	}
+	h.header = readHeader(c.fields, cols, opt.Ignore)
+	for _, b := range c.below {
+		if opt.Cells || len(b.fields) > 1 == (h.Width > 1) && h.CheckWidth(b.fields) == "" {
+			h.fit++
+		}
+	}
+	return h
+}
+
+// rival returns the first line above a header that has too many values for a title, or 0 if there
+// is none.
+func (c candidate) rival(above []sampledRecord) int {
+	certain := c.onlyNames() && c.contrasts()
 	for _, r := range above {
-		if filled(r.fields) >= filled(header.fields) {
+		if n := filled(r.fields); n >= filled(c.fields) && (n > 1 || len(c.fields) == 1) ||
+			!certain && 2*n > len(c.fields) {
 			return r.line
 		}
 	}
 	return 0
-}
-
-// areNames reports whether the fields of a record look like column names.
-func areNames(record []Field) bool {
-	seen, parser := map[string]bool{}, &Parser{}
-	for _, f := range record {
-		name := strings.TrimSpace(f.Text)
-		if name == "" {
-			continue
-		}
-		if parser.KindsOf(name) != 0 || seen[Fold(name)] || len(name) > 200 {
-			return false
-		}
-		seen[Fold(name)] = true
-	}
-	return len(seen) >= (len(record)+1)/2
 }

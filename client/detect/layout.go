@@ -22,7 +22,11 @@ type Layout struct {
 	Width     int    // number of fields in the header
 	Ignored   []int  // indexes of the skipped fields, named or not
 	Declared  bool   // the names come from the file's schema, so every record is a row
-	unnamed   []int  // the subset of Ignored that has no name
+	// Names has the name of each field; see FieldNames.
+	Names []string
+	// Repeated lists the names that the header has more than once.
+	Repeated []string
+	unnamed  []int // the subset of Ignored that must be empty, because it has no name or column
 }
 
 // IsIgnored reports whether name is in the list of columns to ignore.
@@ -38,20 +42,46 @@ type header struct {
 	duplicate string
 }
 
-func readHeader(record []Field, cols []Column, ignore []string) *header {
-	h := &header{Layout: Layout{Fields: make([]int, len(cols)), Width: len(record)}}
-	for i := range h.Fields {
-		h.Fields[i] = -1
+func namesOf(record []Field) []string {
+	cells := make([]string, len(record))
+	for i, f := range record {
+		cells[i] = f.Text
 	}
+	return FieldNames(cells)
+}
+
+// padHeader appends the empty cells that a workbook omits, as far as columns are named after them.
+func padHeader(record []Field, cols []Column, ignore []string) []Field {
+	names := slices.Clone(ignore)
+	for _, c := range cols {
+		names = append(names, c.Name)
+	}
+	for _, name := range names {
+		digits, ok := strings.CutPrefix(name, "column_")
+		if n, err := strconv.ParseUint(digits, 10, 14); ok && err == nil && int(n) > len(record) {
+			record = append(slices.Clip(record), make([]Field, int(n)-len(record))...)
+		}
+	}
+	return record
+}
+
+func readHeader(record []Field, cols []Column, ignore []string) *header {
+	h := &header{Layout: Layout{
+		Fields: slices.Repeat([]int{-1}, len(cols)), Width: len(record), Names: namesOf(record),
+	}}
 	var others []int // fields that match no column name
-	for f, field := range record {
-		name := strings.TrimSpace(field.Text)
-		c := matchColumn(cols, name, Fold)
+	for f, name := range h.Names {
+		given, c := strings.TrimSpace(record[f].Text), matchColumn(cols, name, Fold)
+		if given != "" && given != name {
+			h.Repeated = append(h.Repeated, given)
+		}
 		switch {
-		case name == "":
-			h.Ignored, h.unnamed = append(h.Ignored, f), append(h.unnamed, f)
-		case IsIgnored(ignore, name):
+		case IsIgnored(ignore, name) || given != "" && IsIgnored(ignore, given):
 			h.Ignored = append(h.Ignored, f)
+		case given == "" && c < 0:
+			h.Ignored, h.unnamed = append(h.Ignored, f), append(h.unnamed, f)
+		case given == "": // it does not show that the line is the header
+			h.Fields[c] = f
 		case c < 0:
 			others = append(others, f)
 		case h.Fields[c] >= 0:
@@ -62,7 +92,7 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 		}
 	}
 	for _, f := range others {
-		name := strings.TrimSpace(record[f].Text)
+		name := h.Names[f]
 		if c := matchColumn(cols, name, letters); c >= 0 && h.Fields[c] < 0 {
 			h.Fields[c] = f
 			h.named++
@@ -102,6 +132,9 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 			}
 			if err != nil || opt.Header > 0 && r.Line() != opt.Header {
 				continue
+			}
+			if opt.Cells {
+				record = padHeader(record, cols, opt.Ignore)
 			}
 			h := readHeader(record, cols, opt.Ignore)
 			if h.named > best.named || h.named == best.named && h.named > 0 &&
@@ -162,6 +195,9 @@ func (h *header) validate(relation string, cols []Column) (*Layout, error) {
 	case h.duplicate != "":
 		return nil, refuse("%scolumn %s appears twice in the header", line, h.duplicate)
 	case len(h.unknown) > 0:
+		if len(h.Repeated) > 0 {
+			line += "column " + h.Repeated[0] + " appears twice in the header, and "
+		}
 		return nil, refuse(
 			"%s%s has no column %s; %s. To skip unknown columns, use --ignore %q", line, relation,
 			strings.Join(h.unknown, ", "), has, strings.Join(h.unknown, ",")).
@@ -184,7 +220,8 @@ func (l *Layout) CheckWidth(record []Field) string {
 	}
 	for _, f := range l.unnamed {
 		if f < len(record) && record[f].Text != "" {
-			return "field " + strconv.Itoa(f+1) + " has a value, but no name in the header"
+			return "field " + strconv.Itoa(f+1) + " has a value, but no name in the header: " +
+				"to leave it out, use --ignore " + l.Names[f]
 		}
 	}
 	n := len(record)

@@ -1,6 +1,7 @@
 package detect
 
 import (
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -23,6 +24,38 @@ func ColumnNames(names []string) []string {
 		}
 	}
 	return out
+}
+
+// UnnamedColumn returns the name of the field at an index whose header cell is empty.
+func UnnamedColumn(field int) string { return "column_" + strconv.Itoa(field+1) }
+
+// UnnamedMember is the name of the column for a JSON member whose name is empty.
+const UnnamedMember = "unnamed"
+
+// FieldNames returns a distinct name for each cell of a header. An empty cell is named after its
+// position, as in column_1, and a repeated name gets a number, as in price_2.
+func FieldNames(cells []string) []string {
+	names, taken, next := make([]string, len(cells)), map[string]bool{}, map[string]int{}
+	for i, text := range cells {
+		names[i] = strings.TrimSpace(text)
+		taken[letters(names[i])] = true
+	}
+	seen := map[string]bool{}
+	for i, name := range names {
+		base := name
+		if name == "" {
+			base = UnnamedColumn(i)
+			names[i] = base
+		} else if !seen[name] {
+			seen[name] = true
+			continue
+		}
+		for next[base] = max(next[base], 2); taken[letters(names[i])]; next[base]++ {
+			names[i] = base + "_" + strconv.Itoa(next[base])
+		}
+		taken[letters(names[i])] = true
+	}
+	return names
 }
 
 func identifierFor(name string) string {
@@ -57,6 +90,9 @@ func Fold(name string) string {
 // FindColumn returns the index of the column that a name refers to, or -1 if there is none or the
 // name is ambiguous.
 func FindColumn(cols []Column, name string) int {
+	if name == "" {
+		name = UnnamedMember
+	}
 	if c := matchColumn(cols, name, Fold); c >= 0 {
 		return c
 	}

@@ -27,7 +27,7 @@ type content struct {
 	typed            func(io.ReaderAt, *detect.Layout, []value.Type) (typedRows, error)
 	declared         *parquetTable // the schema, if the file has one
 	json             bool
-	array            bool // one JSON array, whose elements have been put on a line each
+	array            bool // one JSON array or object of columns, converted to a line for each row
 	transcoded       bool // converted from another encoding, so U+FFFD marks invalid bytes
 	notes            []string
 	lastLineComplete *atomic.Bool // for a followed file: treat the last line as complete
@@ -201,6 +201,19 @@ func (f *File) openText(c *content) error {
 	}
 	if c.transcoded = text.Name != ""; c.transcoded {
 		c.notes = append(c.notes, text.Name)
+	}
+	if c.json && !f.config.Follow {
+		object, err := onlyObject(c.in, text, maxColumnsJSON)
+		if err != nil {
+			return err
+		}
+		if lines := columnsAsLines(object, f.schema.Columns()); lines != nil {
+			c.array = true
+			c.notes = append(c.notes, "one object of columns, in which pandas writes times as "+
+				"milliseconds since 1970 by default")
+			c.open = func(io.ReaderAt) (io.Reader, error) { return bytes.NewReader(lines), nil }
+			return nil
+		}
 	}
 	array := c.json && !f.config.Follow && isArray(c.in, text)
 	c.array = array

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -159,16 +160,18 @@ func (f *File) newProfiles() (profiles []*profile, err error) {
 			return nil, err
 		}
 		var names []string
-		f.layout, names, err = detect.InferLayout(head, f.config.Options)
+		if f.layout, names, err = detect.InferLayout(head, f.config.Options); err == nil {
+			f.detectNA(head)
+		}
 		for _, name := range names {
 			profiles = append(profiles, newProfile(name, f.parser))
 		}
 		return profiles, err
 	}
 	var cols []detect.Column
-	for _, c := range f.declared.columns {
-		name := strings.TrimSpace(c.name)
-		if name == "" || detect.IsIgnored(f.config.Ignore, name) {
+	for i, name := range detect.FieldNames(f.declared.names()) {
+		c := f.declared.columns[i]
+		if detect.IsIgnored(f.config.Ignore, name) || detect.IsIgnored(f.config.Ignore, c.name) {
 			continue
 		}
 		if c.append == nil {
@@ -224,7 +227,8 @@ func (f *File) valueOf(record []detect.Field, i int) (field detect.Field, ok boo
 	if at := f.layout.Fields[i]; at >= 0 && at < len(record) {
 		field = record[at]
 	}
-	return field, field.Text != "" && !slices.Contains(f.config.Null, field.Text) &&
+	isNull := slices.Contains(f.config.Null, field.Text) && !(f.bareNA && field.Quoted)
+	return field, field.Text != "" && !isNull &&
 		(f.typed == nil || field.Quoted || field.Text[0] != '#')
 }
 
@@ -234,7 +238,7 @@ func (f *File) observe(profiles []*profile, record []detect.Field, line int) {
 		switch field, ok := f.valueOf(record, i); {
 		case !ok || f.declared != nil && p.declared.Kind != value.Text:
 		case f.typed == nil:
-			p.observeText(field.Text, detect.AnyKind, line)
+			p.observeField(field, line)
 		case field.Quoted:
 			p.observeText(field.Text, 0, line)
 		default:
@@ -255,7 +259,8 @@ func (f *File) refuseUnits(profiles []*profile, first []detect.Field, line int) 
 		switch typed := p.kinds != 0 && p.values > 0; {
 		case !ok:
 			isRow = isRow && p.values == 0
-		case field.Kind != value.Null || f.parser.KindsOf(field.Text) != 0:
+		case field.Kind != value.Null || f.parser.KindsOf(field.Text) != 0 ||
+			detect.IsInfinity(field.Text):
 			return nil
 		case typed:
 			isRow = isRow && detect.MayMeanNull(field.Text)
@@ -308,7 +313,7 @@ func (f *File) profileJSON() (profiles []*profile, err error) {
 				continue
 			}
 			if byName[name] == nil {
-				byName[name] = newProfile(name, f.parser)
+				byName[name] = newProfile(cmp.Or(name, detect.UnnamedMember), f.parser)
 				profiles = append(profiles, byName[name])
 			}
 			byName[name].observeJSON(member, f.config.Null, lines.Line())

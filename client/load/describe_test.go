@@ -174,10 +174,10 @@ func TestRowOfUnitsIsNotLoadedAsData(t *testing.T) {
 }
 
 func TestRowIsNotTakenForTheHeader(t *testing.T) {
-	const text = "0,1\nada,ulm\nbo,rome\n"
-	expect(t, created(t, text, flags()), "use --header 1 or --header 2")
+	const text = "7,3\nada,ulm\nbo,rome\n"
+	expect(t, created(t, text, flags()), "use --header 1, or --header 2")
 	expect(t, created(t, text, flags(func(c *config) { c.Header = 1 })),
-		"_0 text, _1 text: ada|ulm;bo|rome;")
+		"_7 text, _3 text: ada|ulm;bo|rome;")
 	expect(t, created(t, "a,b\nx,y\na,b\n", flags()), "line 3: the header is repeated")
 }
 

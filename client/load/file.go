@@ -78,6 +78,7 @@ type File struct {
 	limit       int64 // number of text bytes to load
 	pendingLine int   // number of the last line, if it is held back as incomplete
 	layout      *detect.Layout
+	bareNA      bool // see detectNA
 	parser      *detect.Parser
 	checked     []chunk  // validated rows that have not been returned yet
 	at          int      // rows already returned from the first chunk
@@ -220,7 +221,7 @@ func wasLoaded(in io.ReaderAt, schema *rows.Schema, config FileConfig) bool {
 func canGrow(in io.ReaderAt, json bool) bool {
 	kind, err := kindOf(in)
 	return err == nil && kind == fileText && !fileio.IsCompressed(in) &&
-		!(json && isArray(in, &detect.Text{}))
+		!(json && (isArray(in, &detect.Text{}) || isColumns(in)))
 }
 
 // countsRows reports whether messages number the rows of the file rather than its lines.
@@ -259,7 +260,22 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 	if f.layout, err = detect.FindLayout(head, name, cols, f.config.Options); err != nil {
 		return err
 	}
+	f.detectNA(head)
 	return f.checkSealedFields(head)
+}
+
+// detectNA makes an unquoted NA mean NULL in a file that quotes its strings, as R writes them.
+func (f *File) detectNA(head []byte) {
+	if f.typed != nil || len(f.config.Null) > 0 {
+		return
+	}
+	var found bool
+	if f.bareNA, found = f.layout.QuotesStrings(head); f.bareNA {
+		f.config.Null = []string{"NA"}
+	}
+	if found {
+		f.notes = append(f.notes, "NA without quotes is NULL")
+	}
 }
 
 // head returns the part of the text that is searched for the header.

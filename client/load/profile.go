@@ -24,6 +24,11 @@ type profile struct {
 	withUnit example // the first number with a unit
 	unit     string
 	units    int // values with that unit
+
+	marker example // the first unquoted field that programs write for NULL
+	digits bool    // a number of a workbook has more digits than Excel displays
+	// letters counts the fields t, those that are f, and the others.
+	letters [3]int
 }
 
 const (
@@ -75,6 +80,26 @@ func newProfile(name string, parser *detect.Parser) *profile {
 // longer examined.
 const textSample = 1000
 
+// observeField adds a field of a text file.
+func (p *profile) observeField(f detect.Field, line int) {
+	switch {
+	case f.Text == "t":
+		p.letters[0]++
+	case f.Text == "f":
+		p.letters[1]++
+	default:
+		p.letters[2]++
+	}
+	if !f.Quoted && (f.Text == "NA" || f.Text == "NULL" || f.Text == `\N`) {
+		p.marker.keepFirst(f.Text, line)
+	}
+	if detect.IsInfinity(f.Text) {
+		p.add(f.Text, detect.IsFloat, line)
+		return
+	}
+	p.observeText(f.Text, detect.AnyKind, line)
+}
+
 // observeText adds a field of a text file, or a string of a typed one. allowed has the types as
 // which the format lets it be read.
 func (p *profile) observeText(text string, allowed detect.Kinds, line int) {
@@ -110,6 +135,8 @@ func (p *profile) observeTyped(text string, kind value.Kind, line int) {
 		kinds = detect.IsBool
 	case value.Numeric:
 		kinds = detect.NumberKinds(text)
+	case value.Float8:
+		kinds, p.digits = detect.IsFloat, true
 	case value.Date:
 		kinds = detect.IsDate | detect.IsTimestamp
 	case value.Timestamp:
@@ -166,6 +193,10 @@ func (p *profile) infer(name, lineWord string) (t value.Type, note string) {
 	case p.values == 0 && p.declared.Kind == value.Null:
 		return t, fmt.Sprintf("is text because it has no values: for another type, use --type %q",
 			name+"=numeric")
+	case p.letters[0] > 0 && p.letters[1] > 0 && p.letters[2] == 0: // as PostgreSQL writes them
+		return value.Of(value.Bool), ""
+	case t.Kind == value.Float8 && p.digits:
+		return t, "is double precision because it has more digits than Excel displays"
 	case t.Kind == value.Float8:
 		return t, "is double precision because numeric cannot hold its largest or smallest values"
 	case t.Kind != value.Text:
@@ -181,6 +212,10 @@ func (p *profile) infer(name, lineWord string) (t value.Type, note string) {
 		if c.count > 0 && 2*c.count >= present {
 			return t, p.explain(name, i, where)
 		}
+	}
+	if p.marker.line > 0 {
+		return t, fmt.Sprintf("has the text %s: if that means no value, use --null %q", where(p.marker),
+			p.marker.text)
 	}
 	return t, ""
 }

@@ -63,6 +63,12 @@ func (f *File) checkSealedFields(head []byte) error {
 	separates := func(r rune) bool { return strings.ContainsRune(separators, r) }
 	for _, at := range f.config.sealed {
 		name := f.schema.Relation.Columns[at].Name
+		for _, repeated := range f.layout.Repeated {
+			if namesColumn(repeated, name) {
+				return fmt.Errorf("the header has the sealed column %q twice, so its values could be "+
+					"sent in clear text: rename one of them", name)
+			}
+		}
 		if f.layout.Fields[at] >= 0 || detect.IsIgnored(f.config.Ignore, name) {
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"weir/client/detect"
@@ -50,7 +51,8 @@ func (f *File) openSheet(c *content) error {
 		cells, err := book.Text(sheet)
 		return &sheetRows{
 			in: cells, layout: layout, targets: targets,
-			distrust: book.uncalculated && !f.config.TrustFormulas,
+			skipsEmpty: f.config.EmptyRows == "" && layout.Width > 1 && !f.schema.HasNotNull(),
+			distrust:   book.uncalculated && !f.config.TrustFormulas,
 		}, err
 	}
 	return nil
@@ -174,8 +176,13 @@ type sheetRows struct {
 	layout   *detect.Layout
 	targets  []value.Type
 	distrust bool // the stored values of formulas may not have been calculated
-	fields   []detect.Field
+	// skipsEmpty is set if empty rows could be rows of NULLs, and no option says what they are.
+	skipsEmpty bool
+	fields     []detect.Field
 
+	shortened int // numbers that are loaded with fewer digits than they have
+	empty     int // empty rows since the last row with cells
+	skipped   int // empty rows above that row
 	headerEnd int // last row of a merged header
 	suspect   int // formulas with a value that is loaded despite distrust
 }
@@ -187,6 +194,13 @@ func (r *sheetRows) notes() (notes []string) {
 	if r.suspect > 0 {
 		notes = append(notes, "the workbook asks to be recalculated, so the stored values of its "+
 			"formulas may be out of date")
+	}
+	if r.shortened > 0 {
+		notes = append(notes, fmt.Sprintf("numbers are rounded to the %d digits that Excel displays, "+
+			"except in columns of type double precision", excelDigits))
+	}
+	if r.skipped > 0 && r.skipsEmpty {
+		notes = append(notes, "empty rows are skipped (--empty-rows null loads them as NULLs)")
 	}
 	return notes
 }
@@ -221,6 +235,13 @@ func (r *sheetRows) next() ([]detect.Field, string, error) {
 	if len(r.fields) == 0 {
 		r.fields = append(r.fields, detect.Field{})
 	}
+	switch {
+	case t.row <= r.layout.Line:
+	case text == "":
+		r.empty++
+	default:
+		r.skipped, r.empty = r.skipped+r.empty, 0
+	}
 	return r.fields, text, nil
 }
 
@@ -242,8 +263,27 @@ func (r *sheetRows) field(column int, c cell) detect.Field {
 	}
 	f := fieldOf(c.text)
 	f.Kind = c.kind
-	if c.kind == value.Numeric && column < len(r.targets) && r.targets[column].Kind == value.Float8 {
-		f.Text = strings.TrimSpace(c.stored)
+	if c.kind != value.Numeric || column >= len(r.targets) {
+		return f
+	}
+	stored := strings.TrimSpace(c.stored)
+	switch target := r.targets[column].Kind; {
+	case target == value.Float8:
+		f.Text = stored
+	case c.formula || sameDouble(stored, f.Text): // the last digits of a formula are noise
+	case target == value.Null:
+		f.Kind = value.Float8
+	default:
+		r.shortened++
 	}
 	return f
+}
+
+func sameDouble(a, b string) bool {
+	if a == b {
+		return true
+	}
+	x, errA := strconv.ParseFloat(a, 64)
+	y, errB := strconv.ParseFloat(b, 64)
+	return errA != nil || errB != nil || x == y
 }

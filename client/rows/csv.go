@@ -162,7 +162,7 @@ func (s *CSV) Next(cols []*value.Vec) error {
 			truncate(cols, before)
 			return s.inputError(s.Schema.Relation.Columns[i].Name, missingDefault)
 		}
-		if field.Text != "" && !s.Transcoded && s.Options.Null == nil &&
+		if field.Text != "" && !s.Transcoded && !slices.Contains(s.Options.Null, field.Text) &&
 			!(s.Typed && field.Text[0] == '#') &&
 			s.plain.Append(cols[i], field.Text) {
 			continue
