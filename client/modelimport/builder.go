@@ -1,6 +1,8 @@
 package modelimport
 
 import (
+	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -9,9 +11,40 @@ import (
 
 // builder assembles the description of a model. All inputs must be added before the first step.
 type builder struct {
-	spec   model.Spec
-	slots  int
-	values int // in all steps
+	Options
+	// earlier reproduces the models of Weir 0.2.0, mistakes included, whose versions are in proofs.
+	earlier bool
+
+	spec         model.Spec
+	slots        int
+	values       int   // in all steps
+	preprocessed []int // the slots of the output of Options.Preprocessing
+
+	categories  map[int]categories // by input
+	splitValues map[int][]float64  // by input: values on both sides of its splits
+	notes       []string
+	doubt       string
+}
+
+func (b *builder) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(b.notes, text) {
+		b.notes = append(b.notes, text)
+	}
+}
+
+// features returns the slots of a model's features, which are new inputs unless they have been
+// preprocessed.
+func (b *builder) features(names []string) (slots []int) {
+	if b.preprocessed != nil {
+		if len(names) != len(b.preprocessed) {
+			unsupported("preprocessing: it has %d results for %d features", len(b.preprocessed), len(names))
+		}
+		return slices.Clone(b.preprocessed)
+	}
+	for _, name := range names {
+		slots = append(slots, b.input(name))
+	}
+	return slots
 }
 
 func (b *builder) input(name string) int {
@@ -63,6 +96,42 @@ func (b *builder) apply(op model.Op, single bool, args ...[]int) []int {
 func (b *builder) applyScalar(op model.Op, single bool, x []int, c float64) []int {
 	slot := b.step(model.Step{Op: model.Constant, Values: []float64{c}})
 	return b.apply(op, single, x, slices.Repeat(slot, len(x)))
+}
+
+// nullUnless makes x NULL where keep is 0 rather than 1, by a factor of 0/0.
+func (b *builder) nullUnless(x, keep []int) []int {
+	return b.apply(model.Mul, false, x, b.apply(model.Div, false, keep, keep))
+}
+
+// lookup returns a slot with the value of the key that equals slot x, or else with fallback. NaN
+// stands for NULL in all of them.
+func (b *builder) lookup(x int, keys, values []float64, fallback float64) int {
+	if sorted := slices.Sorted(slices.Values(keys)); len(slices.Compact(sorted)) < len(keys) {
+		unsupported("categories: two of them are the same number")
+	}
+	// A step cannot hold NaN.
+	split := func(v float64) (number, known float64) {
+		if math.IsNaN(v) {
+			return 0, 0
+		}
+		return v, 1
+	}
+	constants := make([]float64, len(keys)+1)
+	base, baseKnown := split(fallback)
+	numbers, knowns := []float64{base}, []float64{baseKnown}
+	for i, key := range keys {
+		constants[i+1], _ = split(key)
+		number, known := split(values[i])
+		numbers, knowns = append(numbers, number-base), append(knowns, known-baseKnown)
+	}
+	slots := b.step(model.Step{Op: model.Constant, Values: constants})
+	zero, slots := slots[:1], slots[1:]
+	if i := slices.IndexFunc(keys, math.IsNaN); i >= 0 {
+		slots[i] = b.apply(model.Div, false, zero, zero)[0]
+	}
+	flags := b.apply(model.Equal, false, slices.Repeat([]int{x}, len(keys)), slots)
+	out := b.step(model.Step{Op: model.Dense, In: flags, Values: append(numbers, knowns...)})
+	return b.nullUnless(out[:1], out[1:])[0]
 }
 
 // finish defines the outputs, with names that suit the task.

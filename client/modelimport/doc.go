@@ -4,6 +4,10 @@
 // lists the objectives and operators. An ONNX graph is executed symbolically on a batch of one row:
 // operators that only move elements disappear, and the others become steps of the model.
 //
+// A file lacks much of what an estimator knows; Options supplies it. Check compares the converted
+// model with the predictions of its library.
+//
 // It must never approximate: whatever it cannot reproduce, it refuses by name. No file may make it
-// panic, and the same file gives the same model on every platform.
+// panic, and the same file gives the same model on every platform. If a change gives a file
+// another model, Versions must keep returning the version that a release made of it.
 package modelimport

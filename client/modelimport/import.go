@@ -30,29 +30,95 @@ const (
 	Weir          Format = "Weir"
 )
 
+// Options holds what an estimator knows, but its file does not say.
+type Options struct {
+	// Dir is the directory of an ONNX file, from which its external data is read.
+	Dir fs.FS `json:"-"`
+	// Missing lists the numbers that XGBoost treats like NULL: its parameter missing, and 0 if it
+	// was trained on a sparse matrix.
+	Missing []float64 `json:"missing"`
+	// AllRounds keeps the rounds of XGBoost after the best one, as Booster.predict does.
+	AllRounds bool `json:"all_rounds"`
+	// Categories has, by position, the categories of the data frame's categorical columns: strings,
+	// float64s or bools. It only supplies what a file lacks.
+	Categories map[int][]any `json:"categories"`
+	// Inputs and Classes replace the names of the inputs and of all classes.
+	Inputs  []string `json:"inputs"`
+	Classes []string `json:"classes"`
+	// Preprocessing is an ONNX file whose output has the features of the model.
+	Preprocessing []byte `json:"preprocessing"`
+}
+
+// Result is a converted model.
+type Result struct {
+	Model  *model.Model
+	Format Format
+	// Notes are sentences that the user must read before relying on the model.
+	Notes []string
+	// Doubt, if it is not empty, says why the model is probably wrong. It must then not be used
+	// unless Check accepts it.
+	Doubt string
+
+	builder *builder
+}
+
 // Import converts a file, whose format it detects from the content.
 func Import(file []byte) (m *model.Model, format Format, err error) { return ImportFS(file, nil) }
 
 // ImportFS is like Import, but reads the external data of an ONNX file from dir, the directory that
 // holds the file.
 func ImportFS(file []byte, dir fs.FS) (m *model.Model, format Format, err error) {
+	r, err := Convert(file, Options{Dir: dir})
+	return r.Model, r.Format, err
+}
+
+// Convert is like Import, with options. After an error, the result has only the format.
+func Convert(file []byte, o Options) (*Result, error) { return convert(file, &builder{Options: o}) }
+
+// Versions returns the version of the model that Convert makes of a file. If Weir 0.2.0 made
+// another model of it, that version follows.
+func Versions(file []byte, o Options) ([]string, error) {
+	r, err := Convert(file, o)
+	if err != nil {
+		return nil, err
+	}
+	versions := []string{fmt.Sprintf("%x", r.Model.Hash())}
+	old, err := convert(file, &builder{Options: Options{Dir: o.Dir}, earlier: true})
+	if err == nil && o.Preprocessing == nil && old.Model.Hash() != r.Model.Hash() {
+		versions = append(versions, fmt.Sprintf("%x", old.Model.Hash()))
+	}
+	return versions, nil
+}
+
+func convert(file []byte, b *builder) (r *Result, err error) {
+	r = &Result{builder: b}
 	defer func() {
-		switch r := recover().(type) {
+		switch cause := recover().(type) {
 		case nil:
 		case refusal:
-			err = r.error
+			err = cause.error
 		default:
-			panic(r)
+			panic(cause)
 		}
-		if err != nil && format != "" {
-			err = fmt.Errorf("%s: %w", format, err)
+		if err != nil && r.Format != "" {
+			err = fmt.Errorf("%s: %w", r.Format, err)
 		}
 	}()
-	b := &builder{}
-	switch format = detect(file); format {
+	b.categories, b.splitValues = map[int]categories{}, map[int][]float64{}
+	r.Format = detect(file)
+	if r.Format != XGBoostJSON && r.Format != XGBoostUBJSON && (b.Missing != nil || b.AllRounds) {
+		unsupported("option: missing values and rounds can be set only for XGBoost")
+	}
+	if b.Preprocessing != nil {
+		importPreprocessing(b)
+	}
+	switch r.Format {
 	case Weir:
-		m, err = model.Decode(file)
-		return m, format, err
+		if b.Inputs != nil || b.Classes != nil || b.Preprocessing != nil {
+			unsupported("option: a model that is already converted cannot be changed")
+		}
+		r.Model, err = model.Decode(file)
+		return r, err
 	case XGBoostJSON:
 		importXGBoost(b, parseJSON(file))
 	case XGBoostUBJSON:
@@ -60,10 +126,15 @@ func ImportFS(file []byte, dir fs.FS) (m *model.Model, format Format, err error)
 	case LightGBM:
 		importLightGBM(b, string(file))
 	case ONNX:
-		importONNX(b, file, dir)
+		importONNX(b, file)
 	}
-	m, err = model.New(b.spec)
-	return m, format, err
+	if !b.earlier {
+		b.reduceToBinary()
+	}
+	b.applyNames()
+	r.Notes, r.Doubt = b.notes, b.doubt
+	r.Model, err = model.New(b.spec)
+	return r, err
 }
 
 var byteOrderMark = []byte("\ufeff")

@@ -2,8 +2,10 @@ package modelimport
 
 import (
 	"encoding/json"
+	"maps"
 	"math"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -66,14 +68,10 @@ func importLightGBM(b *builder, text string) {
 		unsupported("version %q", version)
 	}
 	link, scale := lightGBMObjective(header["objective"])
-	step := model.Step{Op: model.Trees}
-	for name := range strings.SplitSeq(header["feature_names"], " ") {
-		step.In = append(step.In, b.input(name))
-	}
+	step := model.Step{Op: model.Trees, In: b.features(strings.Split(header["feature_names"], " "))}
 	if want := header.int("max_feature_idx") + 1; len(step.In) != want {
 		malformed("feature_names has %d names for %d features", len(step.In), want)
 	}
-	lightGBMVocabularies(b, trailer)
 	outputs := header.int("num_tree_per_iteration")
 	if outputs < 1 || len(trees) == 0 || len(trees)%outputs != 0 {
 		malformed("%d trees do not fit num_tree_per_iteration=%d", len(trees), outputs)
@@ -82,7 +80,7 @@ func importLightGBM(b *builder, text string) {
 	for i, tree := range trees {
 		step.Trees = append(step.Trees, model.Tree{Output: i % outputs, Nodes: lightGBMNodes(tree)})
 	}
-	margins := b.step(step)
+	margins := b.ensemble(step, b.lightGBMLists(header, trailer, len(step.In)))
 	scores := margins
 	if _, ok := header["average_output"]; ok {
 		scores = b.applyScalar(model.Div, false, scores, float64(len(trees)/outputs))
@@ -123,37 +121,94 @@ func trailerValue(trailer, prefix string) string {
 	return strings.TrimSpace(line)
 }
 
-// lightGBMVocabularies reads the categories of a data frame's columns, whose codes the splits use.
-// The file does not say to which columns they belong, so they must be the categorical features.
-func lightGBMVocabularies(b *builder, trailer string) {
-	var columns [][]any
+// lightGBMLists returns the categories of the features that were columns of a data frame. The file
+// has the lists in order, but does not say to which features they belong.
+func (b *builder) lightGBMLists(header section, trailer string, features int) map[int]categories {
+	var columns []categories
 	if text := trailerValue(trailer, "pandas_categorical:"); text != "" {
 		if err := json.Unmarshal([]byte(text), &columns); err != nil {
 			malformed("pandas_categorical: %v", err)
 		}
 	}
 	if len(columns) == 0 {
-		return
+		return nil
 	}
-	list := strings.TrimSuffix(trailerValue(trailer, "[categorical_feature:"), "]")
 	const key = "categorical_feature"
-	features := section{key: strings.ReplaceAll(list, ",", " ")}.ints(key)
-	if len(features) != len(columns) {
-		unsupported("option pandas_categorical: %d columns have categories, but %d are "+
-			"categorical features", len(columns), len(features))
+	list := strings.TrimSuffix(trailerValue(trailer, "["+key+":"), "]")
+	categorical := section{key: strings.ReplaceAll(list, ",", " ")}.ints(key)
+	infos := strings.Fields(header["feature_infos"])
+	var owners []int
+	switch {
+	case b.earlier:
+		owners = categorical
+	case len(b.Categories) == len(columns):
+		owners = slices.Sorted(maps.Keys(b.Categories))
+	case len(columns) <= len(infos) && len(infos) == features:
+		// By default all categorical features have lists, and so have ordered categories.
+		var ways int
+		if owners, ways = placeLists(columns, infos, categorical); ways == 0 {
+			owners, _ = placeLists(columns, infos, nil)
+		}
 	}
-	for i, column := range columns {
-		in := at(b.spec.Inputs, features[i], "feature_names")
-		for _, category := range column {
-			if text, ok := category.(string); ok {
-				in.Vocabulary = append(in.Vocabulary, text)
+	if len(owners) != len(columns) || slices.Min(owners) < 0 || slices.Max(owners) >= features {
+		unsupported("option pandas_categorical: the file does not show which features have its %d "+
+			"lists of categories; import the model from Python, with a data frame as examples",
+			len(columns))
+	}
+	lists := map[int]categories{}
+	for i, feature := range owners {
+		lists[feature] = columns[i]
+	}
+	return lists
+}
+
+// placeLists returns the features to which the lists of categories belong, if there is only one
+// way to place them in order so that the required features have one. ways is 0, 1, or 2 for more.
+func placeLists(lists []categories, infos []string, required []int) (owners []int, ways int) {
+	// rest[f][l] counts the ways to place the lists from l on the features from f.
+	rest := make([][]uint8, len(infos)+1)
+	for f := range rest {
+		rest[f] = make([]uint8, len(lists)+1)
+	}
+	rest[len(infos)][len(lists)] = 1
+	codes := make([]float64, len(infos))
+	taking := func(f, l int) uint8 {
+		if l == len(lists) || codes[f] >= float64(len(lists[l])) {
+			return 0
+		}
+		return rest[f+1][l+1]
+	}
+	for f, info := range slices.Backward(infos) {
+		codes[f] = greatestCode(info)
+		optional := !slices.Contains(required, f)
+		for l := range rest[f] {
+			if rest[f][l] = taking(f, l); optional {
+				rest[f][l] = min(rest[f][l]+rest[f+1][l], 2)
 			}
 		}
-		if len(in.Vocabulary) != len(column) {
-			requireCodes(in.Name, len(column), func(code int) bool { return column[code] == float64(code) })
-		}
-		b.spec.Inputs[features[i]] = in
 	}
+	for f := 0; rest[0][0] == 1 && f < len(infos); f++ {
+		if taking(f, len(owners)) > 0 {
+			owners = append(owners, f)
+		}
+	}
+	return owners, int(rest[0][0])
+}
+
+// greatestCode reads an entry of feature_infos, which is a range such as [0:2], categories such as
+// -1:2:0, or none. It returns infinity if the values cannot be codes.
+func greatestCode(info string) (greatest float64) {
+	if info == "none" {
+		return 0
+	}
+	for field := range strings.SplitSeq(strings.Trim(info, "[]"), ":") {
+		v, err := strconv.ParseFloat(field, 64)
+		if err != nil || v != math.Trunc(v) || v < 0 && info[0] == '[' {
+			return math.Inf(1)
+		}
+		greatest = max(greatest, v)
+	}
+	return greatest
 }
 
 // The bits of decision_type.

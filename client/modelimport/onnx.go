@@ -1,7 +1,6 @@
 package modelimport
 
 import (
-	"io/fs"
 	"maps"
 	"slices"
 	"strconv"
@@ -28,7 +27,7 @@ type term struct {
 type tensor struct {
 	kind  elementType
 	shape []int
-	terms []term   // in row-major order; the slots of a text tensor are inputs
+	terms []term   // in row-major order; the slots of a text tensor are keys of graph.inputOf
 	texts []string // of a constant text tensor
 	label *label   // if set, the tensor is a predicted class and has no terms
 }
@@ -92,7 +91,23 @@ type graph struct {
 	external  externalData
 }
 
-func importONNX(b *builder, file []byte, dir fs.FS) {
+func importONNX(b *builder, file []byte) {
+	g, outputs := executeGraph(b, file)
+	g.addOutputs(outputs)
+}
+
+// importPreprocessing adds the steps of Options.Preprocessing.
+func importPreprocessing(b *builder) {
+	g, outputs := executeGraph(b, b.Preprocessing)
+	t := g.values[at(outputs, 0, "the list of outputs").text(infoName)]
+	if len(outputs) != 1 || t == nil || t.kind == typeString {
+		unsupported("preprocessing: it must have one output, of numbers")
+	}
+	b.preprocessed = g.slotsOf(t.terms)
+}
+
+// executeGraph adds the inputs and steps of a file, and returns the descriptions of its outputs.
+func executeGraph(b *builder, file []byte) (*graph, []message) {
 	root := parseMessage(file)
 	if root[modelGraph] == nil || root[modelOpsets] == nil {
 		malformed("the model has no graph or no opset")
@@ -104,7 +119,7 @@ func importONNX(b *builder, file []byte, dir fs.FS) {
 	}
 	g := &graph{
 		builder: b, values: map[string]*tensor{}, origins: map[int]origin{}, inputOf: map[int]int{},
-		external: externalData{dir: dir, files: map[string][]byte{}},
+		external: externalData{dir: b.Dir, files: map[string][]byte{}},
 	}
 	proto := root.child(modelGraph)
 	nodes := proto.children(graphNodes)
@@ -118,12 +133,12 @@ func importONNX(b *builder, file []byte, dir fs.FS) {
 		total += g.execute(m)
 		checkLimit("elements in all tensors", total, maxTotalElements)
 	}
-	g.addOutputs(proto.children(graphOutputs))
 	for _, input := range g.texts {
 		if in := &b.spec.Inputs[input]; in.Vocabulary == nil { // unused, but its type is still text
 			in.Vocabulary = []string{""}
 		}
 	}
+	return g, proto.children(graphOutputs)
 }
 
 func operatorName(node message) string {
@@ -175,13 +190,14 @@ func (g *graph) addInputs(infos []message) {
 		}
 		t := &tensor{kind: checkType(kind.int(typeElement)), shape: shape}
 		t.terms = make([]term, elements(shape))
-		for i := range t.terms {
-			element := name
-			if len(t.terms) > 1 {
-				element += "_" + strconv.Itoa(i)
+		checkLimit("inputs", len(t.terms), model.MaxInputs)
+		if g.preprocessed != nil && t.kind == typeString {
+			unsupported("input %q: text after preprocessing", name)
+		}
+		for i, slot := range g.features(elementNames(name, len(t.terms))) {
+			if t.terms[i].slot = slot; g.preprocessed == nil {
+				g.inputOf[slot] = slot
 			}
-			slot := g.input(element)
-			t.terms[i].slot, g.inputOf[slot] = slot, slot
 			switch t.kind {
 			case typeFloat:
 				floats, slots = append(floats, &t.terms[i]), append(slots, slot)
@@ -193,9 +209,21 @@ func (g *graph) addInputs(infos []message) {
 	}
 	if len(slots) > 0 {
 		for i, rounded := range g.apply(model.Copy, true, slots) {
-			floats[i].slot, g.inputOf[rounded] = rounded, slots[i]
+			if floats[i].slot = rounded; g.preprocessed == nil {
+				g.inputOf[rounded] = slots[i]
+			}
 		}
 	}
+}
+
+func elementNames(tensor string, count int) (names []string) {
+	if count == 1 {
+		return []string{tensor}
+	}
+	for i := range count {
+		names = append(names, tensor+"_"+strconv.Itoa(i))
+	}
+	return names
 }
 
 // execute evaluates a node and returns the number of elements that it read and wrote.

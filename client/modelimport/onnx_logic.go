@@ -56,12 +56,18 @@ func comparison(extreme model.Op, orEqual bool) func(*node) *tensor {
 	}
 }
 
-// where turns the value that is not chosen into NaN, by a factor of 0/0, and coalesces the two.
-// Multiplying by the condition would let a NaN or an infinity through from that value.
 func (n *node) where() *tensor {
-	only := func(t, when *tensor) *tensor {
-		return n.binary(model.Mul, t, n.binary(model.Div, when, when))
+	if n.operand(1).kind == typeString {
+		return n.replaceText()
 	}
-	c := n.boolean(0)
-	return n.binary(model.Coalesce, only(n.numeric(1), c), only(n.numeric(2), n.negated(c)))
+	return n.choose(n.boolean(0), n.numeric(1), n.numeric(2))
+}
+
+// choose turns the value that is not chosen into NaN, by a factor of 0/0, and coalesces the two.
+// Multiplying by the condition would let a NaN or an infinity through from that value.
+func (g *graph) choose(c, yes, no *tensor) *tensor {
+	only := func(t, when *tensor) *tensor {
+		return g.binary(model.Mul, t, g.binary(model.Div, when, when))
+	}
+	return g.binary(model.Coalesce, only(yes, c), only(no, g.negated(c)))
 }

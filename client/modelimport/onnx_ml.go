@@ -105,8 +105,13 @@ func (n *node) normalizer() *tensor {
 	return out
 }
 
-// codes returns the codes of texts as values of an input, whose vocabulary it extends.
-func (g *graph) codes(input int, texts []string) []float64 {
+// codes returns the codes of texts as values of a text slot. It extends the vocabulary of the input
+// that the slot holds.
+func (g *graph) codes(slot int, texts []string) []float64 {
+	input, ok := g.inputOf[slot]
+	if !ok {
+		unsupported("use of text that is not an input")
+	}
 	in := &g.spec.Inputs[input]
 	in.Baseline = -1
 	known := map[string]int{}
@@ -115,6 +120,14 @@ func (g *graph) codes(input int, texts []string) []float64 {
 	}
 	codes := make([]float64, len(texts))
 	for i, text := range texts {
+		if text == nullKey {
+			codes[i] = math.NaN()
+			continue
+		}
+		if (text == "nan" || text == "None") && g.Preprocessing == nil {
+			g.note("input %q has the category %q, which NULL does not match: if it stands for a missing "+
+				"value, pass coalesce(value, '%[2]s')", in.Name, text)
+		}
 		if _, ok := known[text]; !ok {
 			known[text], in.Vocabulary = len(in.Vocabulary), append(in.Vocabulary, text)
 		}

@@ -47,6 +47,7 @@ var operators = map[string]func(*node) *tensor{
 
 	"ai.onnx.ml.ArrayFeatureExtractor":  (*node).extractFeatures,
 	"ai.onnx.ml.Imputer":                (*node).imputer,
+	"ai.onnx.ml.LabelEncoder":           (*node).labelEncoder,
 	"ai.onnx.ml.Scaler":                 (*node).scaler,
 	"ai.onnx.ml.Normalizer":             (*node).normalizer,
 	"ai.onnx.ml.OneHotEncoder":          (*node).oneHot,

@@ -1,6 +1,7 @@
 package modelimport
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -42,15 +43,8 @@ func importXGBoost(b *builder, file document) {
 		unsupported("objective %q", objective)
 	}
 	params := learner.get("learner_model_param")
-	names := learner.optional("feature_names").list()
-	var inputs []int
-	for i := range params.get("num_feature").count() {
-		name := "f" + strconv.Itoa(i)
-		if len(names) > 0 {
-			name = at(names, i, "feature_names").text()
-		}
-		inputs = append(inputs, b.input(name))
-	}
+	names := xgboostNames(learner)
+	inputs := b.features(names)
 	outputs := max(params.optional("num_class").count(), params.optional("num_target").count(), 1)
 	checkLimit("outputs", outputs, model.MaxOutputs)
 	if objective == "reg:quantileerror" && outputs > 1 {
@@ -63,12 +57,34 @@ func importXGBoost(b *builder, file document) {
 	switch name := booster.get("name").text(); name {
 	case "gbtree", "dart":
 		step := model.Step{Op: model.Trees, Single: true, In: inputs, Values: base}
-		step.Trees = xgboostTrees(b, booster, learner.optional("attributes"))
-		margins = b.step(step)
+		weights := booster.optional("weight_drop").numbers(32)
+		if inner := booster.optional("gbtree"); inner.value != nil {
+			booster = inner
+		}
+		ensemble := booster.get("model")
+		step.Trees = xgboostTrees(ensemble, weights)
+		if best := learner.optional("attributes").optional("best_iteration"); best.value != nil {
+			step.Trees = b.untilBestRound(step.Trees, ensemble, best.count(), outputs)
+		}
+		margins = b.ensemble(step, b.xgboostLists(file, ensemble, names))
 	default:
 		unsupported("booster %q", name)
 	}
 	b.finish(link.task, link.apply(b, true, margins), margins)
+}
+
+func xgboostNames(learner document) (names []string) {
+	given := learner.optional("feature_names").list()
+	count := learner.get("learner_model_param").get("num_feature").count()
+	checkLimit("inputs", count, model.MaxInputs)
+	for i := range count {
+		name := "f" + strconv.Itoa(i)
+		if len(given) > 0 {
+			name = at(given, i, "feature_names").text()
+		}
+		names = append(names, name)
+	}
+	return names
 }
 
 // xgboostBase converts base_score, which is a prediction, to a margin for each output.
@@ -96,22 +112,10 @@ func xgboostBase(text string, outputs int, link link) []float64 {
 	return base
 }
 
-func xgboostTrees(b *builder, booster, attributes document) []model.Tree {
-	weights := booster.optional("weight_drop").numbers(32)
-	if inner := booster.optional("gbtree"); inner.value != nil {
-		booster = inner
-	}
-	ensemble := booster.get("model")
+func xgboostTrees(ensemble document, weights []float64) []model.Tree {
 	if weights == nil {
 		weights = ensemble.optional("weight_drop").numbers(32)
 	}
-	// Booster.predict uses all rounds, but the scikit-learn interface stops at the best one.
-	if best := attributes.optional("best_iteration"); best.value != nil &&
-		best.count()+2 != len(ensemble.optional("iteration_indptr").ints()) {
-		unsupported("option best_iteration: the file has rounds after the best one; "+
-			"save booster[:%d] instead", best.count()+1)
-	}
-	xgboostVocabularies(b, ensemble.optional("cats").optional("enc").list())
 	groups := ensemble.get("tree_info").ints()
 	var trees []model.Tree
 	for i, tree := range ensemble.get("trees").list() {
@@ -125,38 +129,90 @@ func xgboostTrees(b *builder, booster, attributes document) []model.Tree {
 	return trees
 }
 
-// xgboostVocabularies reads the categories of a data frame's columns, whose codes the splits use.
-func xgboostVocabularies(b *builder, columns []document) {
-	for i, column := range columns {
-		name := at(b.spec.Inputs, i, "the list of features").Name
-		values, offsets := column.optional("values").ints(), column.optional("offsets").ints()
-		if len(offsets) == 0 {
-			requireCodes(name, len(values), func(code int) bool { return values[code] == code })
-			continue
+// untilBestRound drops the rounds that early stopping has found to be worse, as the estimators do.
+func (b *builder) untilBestRound(
+	trees []model.Tree, ensemble document, best, outputs int,
+) []model.Tree {
+	parallel := ensemble.optional("gbtree_model_param").optional("num_parallel_tree").count()
+	perRound := outputs * max(parallel, 1)
+	rounds := len(trees) / perRound
+	if best+1 >= rounds || b.AllRounds {
+		if best+1 < rounds {
+			b.note("all %d rounds are used, as by Booster.predict, although the best iteration is %d",
+				rounds, best)
 		}
-		for j := range len(offsets) - 1 {
-			if offsets[j] < 0 || offsets[j] > offsets[j+1] || offsets[j+1] > len(values) {
-				malformed("%s has offsets out of range", column.path)
-			}
-			var text []byte
-			for _, c := range values[offsets[j]:offsets[j+1]] {
-				if c < 0 || c > 127 { // XGBoost counts characters in the offsets but stores bytes
-					unsupported("categories of feature %q: text other than ASCII", name)
-				}
-				text = append(text, byte(c))
-			}
-			b.spec.Inputs[i].Vocabulary = append(b.spec.Inputs[i].Vocabulary, string(text))
-		}
+		return trees
 	}
+	b.note("the first %d of %d rounds are used, up to the best iteration, as by XGBoost's estimators",
+		best+1, rounds)
+	return trees[:(best+1)*perRound]
 }
 
-// requireCodes refuses numeric categories that differ from the codes by which splits name them.
-func requireCodes(feature string, n int, isCode func(int) bool) {
-	for code := range n {
-		if !isCode(code) {
-			unsupported("categories of feature %q: use text, or the integers from 0", feature)
+// xgboostLists returns the categories of the features that were columns of a data frame.
+func (b *builder) xgboostLists(file, ensemble document, names []string) map[int]categories {
+	lists, learner := map[int]categories{}, file.get("learner")
+	columns := ensemble.optional("cats").optional("enc").list()
+	for i, column := range columns {
+		name := at(names, i, "the list of features")
+		var ok bool
+		if lists[i], ok = xgboostList(column); !ok && b.Categories[i] == nil {
+			unsupported("categories of feature %q: XGBoost saves only a part of text other than ASCII; "+
+				"import the model from Python, with the training frame as examples", name)
 		}
 	}
+	var coded []string
+	for i, kind := range learner.optional("feature_types").list() {
+		switch {
+		case kind.value != "c" || lists[i] != nil:
+		case b.Categories[i] != nil:
+			lists[i] = b.Categories[i]
+			b.note("the categories of %q are taken from the examples, and must be those of the training "+
+				"frame in the same order", at(names, i, "the list of features"))
+		default:
+			coded = append(coded, strconv.Quote(at(names, i, "the list of features")))
+		}
+	}
+	if coded == nil || b.preprocessed != nil {
+		return lists
+	}
+	lacking := fmt.Sprintf("the model does not list the categories of %s", strings.Join(coded, ", "))
+	b.note("%s, so predict takes their codes, from 0, and not their values", lacking)
+	// Since 3.1 XGBoost saves the categories of a frame, which also gives the features their names.
+	if slices.Compare(file.optional("version").ints(), []int{3, 1}) >= 0 &&
+		len(learner.optional("feature_names").list()) > 0 {
+		b.doubt = lacking + ": XGBoost drops them when a booster is sliced, as save_best does"
+	}
+	return lists
+}
+
+// xgboostList reads the categories of a column. XGBoost counts characters in the offsets but stores
+// bytes, so ok is false for text other than ASCII.
+func xgboostList(column document) (list categories, ok bool) {
+	offsets := column.optional("offsets").ints()
+	if len(offsets) == 0 {
+		for _, v := range column.optional("values").numbers(64) {
+			if !(math.Abs(v) <= 1<<53) {
+				unsupported("category %v: a double cannot hold it", v)
+			}
+			list = append(list, v)
+		}
+		return list, true
+	}
+	values := column.optional("values").ints()
+	for j := range len(offsets) - 1 {
+		if offsets[j] < 0 || offsets[j] > offsets[j+1] || offsets[j+1] > len(values) {
+			malformed("%s has offsets out of range", column.path)
+		}
+		var text []byte
+		for _, c := range values[offsets[j]:offsets[j+1]] {
+			if c < 0 || c > 127 {
+				return nil, false
+			}
+			text = append(text, byte(c))
+		}
+		list = append(list, string(text))
+	}
+	return list, true
 }
 
 func xgboostNodes(tree document, weight float64) []model.Node {

@@ -54,3 +54,25 @@ func (v *Verdict) RequireModels(versions []string) error {
 	}
 	return nil
 }
+
+// RequireModelFiles is RequireModels for files, of which releases may have made different models.
+// Each list has the versions of one file, the current one first. An earlier one adds a warning.
+func (v *Verdict) RequireModelFiles(files [][]string) error {
+	var chosen []string
+	for _, versions := range files {
+		before := len(chosen)
+		for i, s := range versions {
+			if !slices.ContainsFunc(v.Models, func(m Model) bool { return m.is(s) }) {
+				continue
+			}
+			if chosen = append(chosen, s); i > 0 {
+				v.Warnings = append(v.Warnings, fmt.Sprintf("model %s was imported by Weir 0.2.0, and its "+
+					"predictions can differ from those of its library: import it again", s))
+			}
+		}
+		if len(chosen) == before && len(versions) > 0 {
+			chosen = append(chosen, versions[0])
+		}
+	}
+	return v.RequireModels(chosen)
+}

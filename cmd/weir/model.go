@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +15,7 @@ import (
 	"weir/client/api"
 	"weir/client/modelimport"
 	"weir/internal/cli"
+	"weir/internal/term"
 	"weir/stream/model"
 )
 
@@ -24,6 +27,7 @@ type modelInfo struct {
 	Task        string       `json:"task"`
 	Inputs      []modelInput `json:"inputs"`
 	Outputs     []string     `json:"outputs"`
+	Classes     string       `json:"classes,omitempty"` // how predict numbers them
 	Steps       int          `json:"steps"`
 	Trees       int          `json:"trees"`
 	Work        int64        `json:"work"`
@@ -53,8 +57,9 @@ func (sh *shell) modelCommand() *cobra.Command {
 // modelImportFlags are the flags of weir model import.
 type modelImportFlags struct {
 	sqlFlags
-	out, name string
-	replace   bool
+	options             modelimport.Options
+	out, name, examples string
+	replace             bool
 }
 
 func (sh *shell) modelImportCommand() *cobra.Command {
@@ -65,8 +70,11 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 		Long: "Converts a model that XGBoost saved as JSON or UBJSON, that LightGBM saved as text, or\n" +
 			"an ONNX file. --name creates the model in a network, and -o writes it to a file. The same\n" +
 			"file always gives the same bytes, whose SHA-256 is the model's version. An unsupported\n" +
-			"operator, objective or option is an error that names it.",
-		Example: "  weir model import fraud.json --name fraud\n" +
+			"operator, objective or option is an error that names it.\n\n" +
+			"--examples refuses a model that does not reproduce the library's predictions. Its file, in\n" +
+			"any format of weir load, has a column for each input, and the column prediction or one\n" +
+			"column for each output.",
+		Example: "  weir model import fraud.json --name fraud --examples scored.csv\n" +
 			"  weir model import pipeline.onnx -o churn.model --output json",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -76,6 +84,14 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.name, "name", "", "create the model under this name in the network")
 	cmd.Flags().BoolVar(&f.replace, "replace", false, "replace a model of that name")
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "file to write the model to")
+	cmd.Flags().StringVar(&f.examples, "examples", "",
+		"file of inputs and the library's predictions, which the model must reproduce")
+	cmd.Flags().Float64SliceVar(&f.options.Missing, "missing", nil,
+		"for XGBoost: a number that means NULL, such as 0 after training on a sparse matrix")
+	cmd.Flags().BoolVar(&f.options.AllRounds, "all-rounds", false,
+		"for XGBoost: keep the rounds after the best iteration, as Booster.predict does")
+	cmd.Flags().StringSliceVar(&f.options.Classes, "classes", nil,
+		"labels of all classes, in the library's order")
 	sh.sessionFlags(cmd, &f.sqlFlags)
 	return cmd
 }
@@ -89,8 +105,21 @@ func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlag
 	case sameFile(path, f.out):
 		return usagef("-o names the file to import; choose another name")
 	}
-	m, format, err := readModel(path)
-	if err == nil && f.out != "" {
+	if f.options.Missing != nil {
+		f.options.Missing = slices.DeleteFunc(f.options.Missing, math.IsNaN) // it always means NULL
+	}
+	r, err := readModel(path, f.options, modelimport.Convert)
+	if err != nil {
+		return err
+	}
+	sh.printNotes(r.Notes...)
+	outcome, err := checkExamples(r, f.examples)
+	if err != nil {
+		return err
+	}
+	sh.printNotes(outcome)
+	m := r.Model
+	if f.out != "" {
 		err = os.WriteFile(f.out, m.Bytes(), 0o644)
 	}
 	if err == nil && f.name != "" {
@@ -99,7 +128,15 @@ func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlag
 	if err != nil {
 		return err
 	}
-	return sh.printModel(m, format)
+	return sh.printModel(m, r.Format)
+}
+
+func (sh *shell) printNotes(notes ...string) {
+	for _, note := range notes {
+		if note != "" {
+			fmt.Fprintln(sh.err, "note:", term.Printable(note))
+		}
+	}
 }
 
 func (sh *shell) createModel(ctx context.Context, m *model.Model, f modelImportFlags) error {
@@ -125,11 +162,12 @@ func (sh *shell) modelShowCommand() *cobra.Command {
 		Example: "  weir model show fraud.model\n  weir model show pipeline.onnx --output json",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			m, format, err := readModel(args[0])
+			r, err := readModel(args[0], modelimport.Options{}, modelimport.Convert)
 			if err != nil {
 				return err
 			}
-			return sh.printModel(m, format)
+			sh.printNotes(r.Notes...)
+			return sh.printModel(r.Model, r.Format)
 		},
 	}
 }
@@ -140,26 +178,29 @@ func sameFile(a, b string) bool {
 	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
 }
 
-func readModel(path string) (*model.Model, modelimport.Format, error) {
+// readModel passes the content of a file to convert.
+func readModel[T any](
+	path string, o modelimport.Options, convert func([]byte, modelimport.Options) (T, error),
+) (result T, _ error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, "", err
+		return result, err
 	}
 	defer f.Close()
 	content, err := io.ReadAll(io.LimitReader(f, modelimport.MaxFileBytes+1))
 	if err != nil {
-		return nil, "", err
+		return result, err
 	}
 	dir, err := os.OpenRoot(filepath.Dir(path)) // for the external data of an ONNX file
 	if err != nil {
-		return nil, "", err
+		return result, err
 	}
 	defer dir.Close()
-	m, format, err := modelimport.ImportFS(content, dir.FS())
-	if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", path, err)
+	o.Dir = dir.FS()
+	if result, err = convert(content, o); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
 	}
-	return m, format, nil
+	return result, err
 }
 
 func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
@@ -169,6 +210,7 @@ func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
 		Steps: len(spec.Steps), Work: m.Work(),
 		Explanation: string(m.Method(0)), ExplainWork: m.ExplainWork(0),
 	}
+	info.Classes, _ = modelimport.Numbering(m)
 	var inputs []string
 	for _, in := range spec.Inputs {
 		kind := "float8"
@@ -190,6 +232,9 @@ func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
 		fmt.Fprintf(sh.out, "version  %x\nformat   %s\ntask     %s\n", hash, format, info.Task)
 		fmt.Fprintf(sh.out, "inputs   %s\noutputs  %s\n",
 			strings.Join(inputs, ", "), strings.Join(outputs, ", "))
+		if info.Classes != "" {
+			fmt.Fprintf(sh.out, "classes  %s\n", info.Classes)
+		}
 		fmt.Fprintf(sh.out, "size     bytes: %d, steps: %d, trees: %d\n",
 			info.Bytes, info.Steps, info.Trees)
 		fmt.Fprintf(sh.out, "work     %d to predict, %d to explain (%s)\n",

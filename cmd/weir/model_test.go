@@ -44,6 +44,21 @@ func TestModelImportAndShow(t *testing.T) {
 	write(stump)
 	expect(exitUsage, "-o", "import", source)
 	expect(exitUsage, "another name", "import", source, "-o", source)
+	check := func(status int, want, examples string, flags ...string) {
+		t.Helper()
+		path := filepath.Join(dir, "examples.csv")
+		if err := os.WriteFile(path, []byte(examples), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		expect(status, want, append(flags, "import", source, "-o", out, "--examples", path)...)
+	}
+	check(exitFailed, "in 1 of 2 examples", "amount,prediction\n1,0.622459\n2,1\n")
+	check(exitFailed, `no column has the input "amount"`, "prediction\n0.622459\n")
+	check(exitFailed, "there are no examples", "amount,prediction\n")
+	expect(exitFailed, "stump.model", "show", out)
+	check(exitDone, "agrees with all 2", ",0,p0,p1\n0,5,0.377541,0.622459\n1,,0.377541,0.622459\n")
+	check(exitDone, `second class, "yes"`, "prediction;Amount\n0,622459;1\n", "--classes=no,yes")
+	expect(exitDone, "not checked", "import", source, "-o", out)
 	expect(exitDone, `"amount" float8`, "import", source, "-o", out)
 	written, err := os.ReadFile(out)
 	if err != nil {

@@ -2,8 +2,8 @@ package main
 
 import (
 	"bytes"
-	"os"
 
+	"weir/client/modelimport"
 	"weir/client/verdict"
 	"weir/stream/blob"
 )
@@ -17,25 +17,29 @@ func (f *verifyFlags) checkModels(v *verdict.Verdict) error {
 	if err != nil || versions == nil {
 		return err
 	}
-	return v.RequireModels(versions)
+	return v.RequireModelFiles(versions)
 }
 
-// modelVersions returns the version of each argument of --model, which is a hash, a model in any
+// modelVersions returns the versions of each argument of --model, which is a hash, a model in any
 // format that weir model import accepts, or a module.
-func modelVersions(args []string) (versions []string, _ error) {
+func modelVersions(args []string) (all [][]string, _ error) {
 	for _, arg := range args {
-		hash, ok := blob.ParseHash(arg)
-		if !ok {
-			m, _, err := readModel(arg)
-			if err == nil {
-				hash = m.Hash()
-			} else if content, _ := os.ReadFile(arg); bytes.HasPrefix(content, []byte(wasmMagic)) {
-				hash = blob.New(content).Hash()
-			} else {
-				return nil, err
-			}
+		if hash, ok := blob.ParseHash(arg); ok {
+			all = append(all, []string{hash.String()})
+			continue
 		}
-		versions = append(versions, hash.String())
+		versions, err := readModel(arg, modelimport.Options{}, fileVersions)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, versions)
 	}
-	return versions, nil
+	return all, nil
+}
+
+func fileVersions(file []byte, o modelimport.Options) ([]string, error) {
+	if bytes.HasPrefix(file, []byte(wasmMagic)) {
+		return []string{blob.New(file).Hash().String()}, nil
+	}
+	return modelimport.Versions(file, o)
 }

@@ -14,23 +14,48 @@ import (
 // wasmMagic begins every WebAssembly module.
 const wasmMagic = "\x00asm"
 
-// convertModel returns the bytes of the model that a file of XGBoost, LightGBM, ONNX or Weir has.
-func convertModel(file []byte) ([]byte, error) {
-	m, _, err := modelimport.Import(file)
+func cannotImport(err error) error { return fail("22023", "cannot import the model: %v", err) }
+
+// convertModel returns the model that a file of XGBoost, LightGBM, ONNX or Weir has.
+func convertModel(_ context.Context, o modelimport.Options, file []byte) (reply, error) {
+	r, err := modelimport.Convert(file, o)
 	if err != nil {
-		return nil, fail("22023", "cannot import the model: %v", err)
+		return reply{}, cannotImport(err)
 	}
-	return m.Bytes(), nil
+	if text, plain := modelimport.Numbering(r.Model); !plain {
+		r.Notes = append(r.Notes, text)
+	}
+	return reply{fields{
+		"format": r.Format, "notes": r.Notes, "doubt": r.Doubt,
+		"samples": r.Samples(), "categories": r.Categories(),
+	}, r.Model.Bytes()}, nil
 }
 
-// modelVersion returns the version that a model or a module has in a network.
-func modelVersion(_ context.Context, _ struct{}, file []byte) (_ reply, err error) {
+type examplesArgs struct {
+	Examples []modelimport.Example `json:"examples"`
+}
+
+// checkModel compares a converted model with the predictions of its library.
+func checkModel(_ context.Context, a examplesArgs, file []byte) (reply, error) {
+	m, _, err := modelimport.Import(file)
+	if err == nil {
+		err = modelimport.Check(m, a.Examples)
+	}
+	if err != nil {
+		return reply{}, cannotImport(err)
+	}
+	return reply{}, nil
+}
+
+// modelVersions returns the versions that a model or a module may have in a network.
+func modelVersions(_ context.Context, o modelimport.Options, file []byte) (_ reply, err error) {
+	versions := []string{fmt.Sprintf("%x", sha256.Sum256(file))}
 	if !bytes.HasPrefix(file, []byte(wasmMagic)) {
-		if file, err = convertModel(file); err != nil {
-			return reply{}, err
+		if versions, err = modelimport.Versions(file, o); err != nil {
+			return reply{}, cannotImport(err)
 		}
 	}
-	return reply{result: fields{"version": fmt.Sprintf("%x", sha256.Sum256(file))}}, nil
+	return reply{result: fields{"versions": versions}}, nil
 }
 
 type importArgs struct {
@@ -38,12 +63,8 @@ type importArgs struct {
 	Replace bool     `json:"replace"`
 }
 
-// importModel converts and uploads a model, and creates it. The timeout applies to each chunk.
-func (c *connection) importModel(ctx context.Context, a importArgs, file []byte) (reply, error) {
-	data, err := convertModel(file)
-	if err != nil {
-		return reply{}, err
-	}
+// importModel uploads a converted model, and creates it. The timeout applies to each chunk.
+func (c *connection) importModel(ctx context.Context, a importArgs, data []byte) (reply, error) {
 	create := "CREATE MODEL "
 	if a.Replace {
 		create = "CREATE OR REPLACE MODEL "

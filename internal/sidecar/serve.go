@@ -159,8 +159,12 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, checkKey)
 	case "verify":
 		return call(ctx, r, verifyFile)
-	case "model_version":
-		return call(ctx, r, modelVersion)
+	case "model_versions":
+		return call(ctx, r, modelVersions)
+	case "convert_model":
+		return call(ctx, r, convertModel)
+	case "check_model":
+		return call(ctx, r, checkModel)
 	case "connect":
 		return call(ctx, r, s.connect)
 	case "export":

@@ -116,9 +116,10 @@ func (c *connection) prove(ctx context.Context, a sqlArgs, _ []byte) (reply, err
 type verifyArgs struct {
 	Trust  trustRoot `json:"trust"`
 	MaxAge float64   `json:"max_age"` // in seconds; 0 accepts any age
-	// Models are the versions on which the answer must depend. Nil accepts any, and empty none.
-	Models       []string `json:"models"`
-	MaxMemoryMiB uint32   `json:"max_memory_mib"` // 0 means the default
+	// Models has the versions of each model on which the answer must depend. Nil accepts any
+	// models, and empty none.
+	Models       [][]string `json:"models"`
+	MaxMemoryMiB uint32     `json:"max_memory_mib"` // 0 means the default
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
@@ -135,7 +136,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 		return reply{}, ctx.Err()
 	}
 	if err == nil && a.Models != nil {
-		err = v.RequireModels(a.Models)
+		err = v.RequireModelFiles(a.Models)
 	}
 	if err != nil {
 		out := describe(err)

@@ -21,7 +21,7 @@ from weir._models import Model, ModelSource
 from weir._result import Result, read_table, warn
 from weir._sidecar import Sidecar
 from weir._subscription import Subscription
-from weir._trust import Trust, memory_limit, read_file, trust_root
+from weir._trust import Trust, memory_limit, read_file, read_model, trust_root
 from weir._values import Params
 from weir._writer import Writer, WriteResult, close_writers
 
@@ -177,14 +177,30 @@ class Connection:
         """Returns the models of the network, including those in training."""
         return [Model(*row) for row in self.query(_models.LIST_MODELS).rows]
 
-    def import_model(self, name: str, model: ModelSource, *, replace: bool = False) -> Model:
-        """Converts a model on this machine, uploads it, and creates it under `name`.
+    def import_model(
+        self,
+        name: str,
+        model: ModelSource,
+        *,
+        examples: Any = None,
+        predictions: Any = None,
+        missing: float | None = None,
+        replace: bool = False,
+    ) -> Model:
+        """Converts a model on this machine, checks it, uploads it, and creates it under `name`.
 
-        `model` is the path or the bytes of a file of XGBoost, LightGBM, ONNX or Weir, or a fitted
-        model of XGBoost or LightGBM. `replace` overwrites a model of that name.
+        `model` is a fitted model of scikit-learn, XGBoost or LightGBM, or the path or the bytes of
+        a file of XGBoost, LightGBM, ONNX or Weir. `replace` overwrites a model of that name.
+
+        Raises DataError, before anything is signed, if Weir and the library score a row
+        differently. `examples` is a frame or an array of such rows. scikit-learn needs it, and a
+        file is checked only with it and the library's `predictions`. `missing` is a number that
+        XGBoost treats like NULL, such as 0 after training on a sparse matrix.
         """
         args = {"name": _models.split_name(name), "replace": replace}
-        file = read_file(_models.serialize(model), "the model")
+        source = read_model(model)
+        file, notes = _models.convert(self._sidecar(), source, examples, predictions, missing)
+        warn(notes)
         version = self._sidecar().call("import_model", args, file).result["version"]
         # Other schemas may have a model of this name.
         same = [m for m in self.models() if m.version == version]

@@ -1,7 +1,6 @@
 """The models of a network, and the files and objects from which they are imported."""
 
 import dataclasses
-import os
 import re
 import string
 import threading
@@ -9,8 +8,9 @@ import time
 from collections.abc import Callable
 from typing import Any, Literal, Protocol
 
-from weir import _cancel, errors
+from weir import _cancel, _estimators, errors
 from weir._keys import StrPath
+from weir._sidecar import Sidecar
 
 _POLL_SECONDS = 0.2
 _IDENTIFIER = r'\s*("(?:[^"]|"")+"|[^\W\d][\w$]*)\s*'
@@ -18,26 +18,12 @@ _NAME = re.compile(rf"(?:{_IDENTIFIER}\.)?{_IDENTIFIER}")
 _FOLD = str.maketrans(string.ascii_uppercase, string.ascii_lowercase)
 
 
-class _XGBoostEstimator(Protocol):
-    def get_booster(self) -> Any: ...
+class Fitted(Protocol):
+    def predict(self, *args: Any, **kwargs: Any) -> Any: ...
 
 
-class _XGBoostBooster(Protocol):
-    def save_raw(self) -> Any: ...
-
-
-class _LightGBMEstimator(Protocol):
-    @property
-    def booster_(self) -> Any: ...
-
-
-class _LightGBMBooster(Protocol):
-    def model_to_string(self) -> str: ...
-
-
-Fitted = _XGBoostEstimator | _XGBoostBooster | _LightGBMEstimator | _LightGBMBooster
 ModelSource = StrPath | bytes | Fitted
-"""The path or the bytes of a model file, or a fitted model of XGBoost or LightGBM."""
+"""The path or the bytes of a model file, or a fitted model of scikit-learn, XGBoost or LightGBM."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,23 +64,55 @@ LIST_MODELS = (
 )
 
 
-def serialize(model: ModelSource) -> StrPath | bytes:
-    """Returns a fitted model in its library's file format, without importing that library."""
-    if isinstance(model, str | os.PathLike | bytes | bytearray | memoryview):
-        return model
-    if hasattr(model, "get_booster"):
-        model = model.get_booster()
-    elif hasattr(model, "booster_"):
-        model = model.booster_
-    if hasattr(model, "save_raw"):
-        return bytes(model.save_raw())
-    if hasattr(model, "model_to_string"):
-        return model.model_to_string().encode()
-    raise errors.DataError(
-        "22023",
-        f"a {type(model).__name__} is neither a model file nor a fitted XGBoost or LightGBM model",
-        "Convert other models to ONNX, and pass the path or the bytes of that file.",
-    )
+def versions(sidecar: Sidecar, model: Any) -> list[str]:
+    """Returns the versions that releases have made of the bytes of a file or of a fitted model."""
+    file, options = model, {}
+    if not isinstance(model, bytes):
+        export = _estimators.export(model, None, None)
+        file, options = export.file, export.options
+    return list(sidecar.call("model_versions", options, file).result["versions"])
+
+
+def convert(
+    sidecar: Sidecar, model: Any, examples: Any, predictions: Any, missing: float | None
+) -> tuple[bytes, list[str]]:
+    """Converts and checks the bytes of a file or a fitted model. Returns it with its notes."""
+    is_file = isinstance(model, bytes)
+    if (predictions is not None) != (is_file and examples is not None):
+        raise _estimators.refuse("the examples of a file, and only those, need predictions")
+    if missing is not None and missing != missing:
+        missing = None
+    examples = None if examples is None else _estimators.select(examples)
+    if is_file:
+        file, options = model, {"missing": None if missing is None else [missing]}
+    else:
+        export = _estimators.export(model, examples, missing)
+        file, options = export.file, export.options
+    result, converted = sidecar.call("convert_model", options, file)
+    notes = result["notes"] or []
+    if result["doubt"] and examples is None:
+        raise _estimators.refuse(
+            f"cannot import the model: {result['doubt']}",
+            "Import the whole model, or pass the training frame as examples.",
+        )
+    if is_file and examples is None:
+        if result["format"] != "Weir":
+            notes.append(
+                "the model is not checked, because there are no examples: import the fitted model,"
+                " or pass examples and the library's predictions for them"
+            )
+        return bytes(converted), notes
+    if is_file:
+        scored = _estimators.pair(examples, _estimators.select(predictions))
+    else:
+        scored = [] if examples is None else _estimators.score(export, examples)
+        if export.frame:
+            categories = {int(i): values for i, values in result["categories"].items()}
+            scored += _estimators.score(export, export.frame(result["samples"], categories))
+        else:
+            scored += _estimators.score_variations(export, examples)
+    sidecar.call("check_model", {"examples": scored}, converted)
+    return bytes(converted), notes
 
 
 def split_name(name: str) -> list[str]:

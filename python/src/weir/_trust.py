@@ -2,13 +2,14 @@
 
 import base64
 import datetime
+import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 
 from weir import errors
 from weir._keys import StrPath
-from weir._models import Model, ModelSource, serialize
+from weir._models import Model, ModelSource, versions
 from weir._result import Proof, read_table
 from weir._sidecar import Sidecar
 
@@ -26,6 +27,13 @@ def read_file(source: StrPath | bytes, what: str) -> bytes:
         return Path(source).expanduser().read_bytes()
     except OSError as error:
         raise errors.OperationalError("58P01", f"cannot read {what}: {error}") from error
+
+
+def read_model(model: ModelSource) -> ModelSource:
+    """Returns the bytes of a file, and a fitted model as it is."""
+    if isinstance(model, str | os.PathLike | bytes | bytearray | memoryview):
+        return read_file(model, "the model")
+    return model
 
 
 def trust_root(trust: Trust) -> dict[str, str]:
@@ -67,17 +75,16 @@ def verify(
     args["max_memory_mib"] = memory_limit(max_memory_mib)
     with Sidecar() as sidecar:
         if models is not None:
-            args["models"] = [_version(sidecar, model) for model in models]
+            args["models"] = [_versions(sidecar, model) for model in models]
         verdict, rows = sidecar.call("verify", args, read_file(file, "the proof"))
     return Proof(read_table(rows), verdict)
 
 
-def _version(sidecar: Sidecar, model: Model | ModelSource) -> str:
+def _versions(sidecar: Sidecar, model: Model | ModelSource) -> list[str]:
     if isinstance(model, Model):
         if model.version is None:
             raise errors.DataError("22023", f"model {model.name} has no version: it is not ready")
-        return model.version
+        return [model.version]
     if isinstance(model, str) and _VERSION.fullmatch(model):
-        return model
-    file = read_file(serialize(model), "the model")
-    return str(sidecar.call("model_version", {}, file).result["version"])
+        return [model]
+    return versions(sidecar, read_model(model))

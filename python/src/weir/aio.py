@@ -195,8 +195,20 @@ class Connection:
     async def models(self) -> list[Model]:
         return await _run(self._connection.models)
 
-    async def import_model(self, name: str, model: ModelSource, *, replace: bool = False) -> Model:
-        return await _run(lambda: self._connection.import_model(name, model, replace=replace))
+    async def import_model(
+        self,
+        name: str,
+        model: ModelSource,
+        *,
+        examples: Any = None,
+        predictions: Any = None,
+        missing: float | None = None,
+        replace: bool = False,
+    ) -> Model:
+        options = {"examples": examples, "predictions": predictions, "missing": missing}
+        return await _run(
+            lambda: self._connection.import_model(name, model, replace=replace, **options)
+        )
 
     async def wait_for_model(
         self,
