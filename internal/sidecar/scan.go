@@ -44,7 +44,7 @@ func arrowReply(result fields, columns []value.Field, batches ...[]*value.Vec) (
 // describeScan returns the properties and the schema of a relation.
 func describeScan(r *scan.Relation, more fields) (reply, error) {
 	more["identity"] = fmt.Sprintf("%X/%d", r.Genesis, r.Def.ID)
-	more["name"], more["height"] = r.Name(), r.Height
+	more["name"], more["height"], more["root"] = r.Name(), r.Height, fmt.Sprintf("%X", r.Root)
 	more["stream"], more["first"], more["next"] = r.IsStream(), r.Retained().From, r.Retained().End
 	return arrowReply(more, r.Project(sparkSupports).Fields)
 }
@@ -80,7 +80,8 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 		}
 		if s.since.Def.ID != s.relation.Def.ID || !s.since.SameColumns(s.relation) {
 			return reply{}, fail("55000", "the columns of %q have changed since block %d", a.Relation,
-				a.Since).withHint("Start the query again with a new checkpoint.")
+				a.Since).withHint("Start the query with a new checkpoint. It then reads all rows again, " +
+				"and so duplicates them in a sink that appends.")
 		}
 	}
 	return describeScan(s.relation,

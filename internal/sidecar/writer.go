@@ -67,7 +67,8 @@ func (w *writer) open(_ context.Context, a writerArgs, _ []byte) (reply, error) 
 	if err := w.start(a); err != nil {
 		return reply{}, err
 	}
-	out := fields{"position": w.stored.Next, "columns": w.schema.Relation.Columns}
+	relation := w.schema.Relation
+	out := fields{"position": w.stored.Next, "columns": relation.Columns, "key": relation.Key}
 	w.replayed.Store(w.stored.Next - w.next)
 	go w.run()
 	return reply{result: out}, nil

@@ -48,6 +48,7 @@ class Writer:
         self.position = opened["position"]
         self._skipped = self.position if args["replay"] else 0
         self._types = {column["name"]: column["type"] for column in opened["columns"]}
+        self._key = [opened["columns"][i]["name"] for i in opened.get("key") or ()]
         self._lock = threading.RLock()
         self._closed = False
         _open.add(self)

@@ -9,10 +9,13 @@ from the trust root; see internal/sidecar/scan.go.
 
 import contextlib
 import dataclasses
+import hashlib
 import itertools
 import os
 import secrets
-from collections.abc import Iterator, Mapping
+import time
+import uuid
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import pyarrow as pa
@@ -34,6 +37,7 @@ from pyspark.sql.types import LongType, StructType
 
 from weir import errors
 from weir._connection import Connection
+from weir._frames import column_name
 from weir._result import read_table, warn
 from weir._sidecar import Sidecar
 from weir._trust import _HEADER, Trust, read_file, trust_root
@@ -46,6 +50,8 @@ PARTITION_ROWS = 500_000
 MAX_PARTITIONS = 10_000
 MAX_TASK_ROWS = (1 << 31) - 1
 """How many rows one task can write. A position has the micro-batch in the bits above."""
+COMPARED_KEYS = 1000
+"""With `replace`, how many of its lowest keys each task sends to the driver for comparison."""
 
 _BATCH_ROWS = 1 << 16
 _OPTIONS = {
@@ -54,6 +60,12 @@ _OPTIONS = {
     *("key", "role", "name", "source", "replace", "final"),
     *("checkpointlocation", "queryname"),  # Spark's own
 }
+
+_TABLE_OPTIONS = "weir.options"
+_STALE = (
+    "{} has changed, but this frame keeps reading block {}. For the newest rows, load it again or "
+    "use CREATE TABLE ... USING weir. To keep a block without this warning, set the option height"
+)
 
 _Offset = dict[str, Any]
 
@@ -71,7 +83,8 @@ def _replaced(name: str) -> errors.Error:
     return errors.OperationalError(
         "55000",
         f"{name} was replaced, or does not have the columns that the query expects",
-        "Load it again. A streaming query also needs a new checkpoint.",
+        "Load it again. A streaming query also needs a new checkpoint, with which it reads all "
+        "rows again, and so duplicates them in a sink that appends. startingHeight skips rows.",
     )
 
 
@@ -150,6 +163,7 @@ class _Partition(InputPartition):
     identity: str
     height: int
     since: int = 0
+    planned: float = 0  # the driver's time, in the first partition of a read of the newest block
 
 
 class _Scan:
@@ -169,7 +183,8 @@ class _Scan:
         if options.flag("changes"):
             if self.info["stream"] or options.path:
                 raise _invalid("the option changes applies only to tables and views of a network")
-            self.schema.add("weir_diff", LongType()).add("weir_height", LongType())
+            for name in ("weir_diff", "weir_height"):
+                self.schema.add(_change_column(name, self.schema.names), LongType())
 
     def close(self) -> None:
         self._sidecar.release(self._handle)
@@ -194,6 +209,21 @@ class _Scan:
                 yield from _repeat(rows.remove_column(rows.num_columns - 1), rows.columns[-1])
 
 
+def _change_column(name: str, columns: list[str]) -> str:
+    """Returns a name that the relation does not use, as in the files of weir export."""
+    while name in map(str.lower, columns):
+        name = "weir_change_" + name.removeprefix("weir_")
+    return name
+
+
+def _query_start() -> float:
+    """Returns the driver's time at the start of the task's query, or 0 if it is unknown."""
+    task = TaskContext.get()
+    text = task.getLocalProperty("spark.sql.execution.query.id") if task else None
+    query = uuid.UUID(text) if text else None
+    return (query.int >> 80) / 1000 if query and query.version == 7 else 0
+
+
 def _divide(start: int, end: int, count: int) -> list[int]:
     count = max(1, min(count, end - start))
     return [start + (end - start) * i // count for i in range(count + 1)]
@@ -215,15 +245,25 @@ class _Reader:
 
     def read(self, partition: Any) -> Iterator[pa.RecordBatch]:
         """Runs on an executor, and yields rows only after they are verified."""
-        if partition.start == partition.end:
+        reused = 0 < partition.planned < _query_start()
+        if partition.start == partition.end and not reused:
             return
         schema = to_arrow_schema(self._schema, timezone="UTC")
         with self._options.sidecar() as sidecar:
             scan = _Scan(sidecar, self._options, partition.height, partition.since)
             if scan.identity != partition.identity or scan.schema != self._schema:
                 raise _replaced(scan.info["name"])
+            if reused:
+                self._warn_if_stale(sidecar, scan)
             for rows in scan.pieces(partition.start, partition.end):
-                yield from rows.cast(schema).to_batches(_BATCH_ROWS)
+                yield from rows.rename_columns(schema.names).cast(schema).to_batches(_BATCH_ROWS)
+
+    def _warn_if_stale(self, sidecar: Sidecar, scan: _Scan) -> None:
+        """Spark plans the partitions of a frame only once. Its tasks cannot agree on a newer
+        height by themselves, so later queries of that frame read the same one."""
+        newest = _Scan(sidecar, self._options, 0).info
+        if newest["root"] != scan.info["root"]:
+            warn([_STALE.format(newest["name"], scan.info["height"])])
 
 
 class _BatchReader(_Reader, DataSourceReader):
@@ -233,7 +273,10 @@ class _BatchReader(_Reader, DataSourceReader):
             scan = _Scan(sidecar, options, options.number("height"))
             cuts = scan.cuts(options.count(scan.info["rows"]))
         height = scan.info["height"]
-        return [_Partition(*span, scan.identity, height) for span in itertools.pairwise(cuts)]
+        partitions = [_Partition(*span, scan.identity, height) for span in itertools.pairwise(cuts)]
+        if not options.number("height"):
+            partitions[0].planned = time.time()
+        return partitions
 
 
 class _StreamReader(_Reader, DataSourceStreamReader, SupportsTriggerAvailableNow):
@@ -291,13 +334,55 @@ class _StreamReader(_Reader, DataSourceStreamReader, SupportsTriggerAvailableNow
             self._connection.close()
 
 
+def _comparable(rows: pa.Table) -> pa.Table:
+    """Returns rows in types that Arrow can sort and group, with their positions as names."""
+    columns = [
+        list(map(repr, column.to_pylist())) if pa.types.is_nested(column.type) else column
+        for column in rows.columns
+    ]
+    return pa.table({str(i): column for i, column in enumerate(columns)})
+
+
 def _sorted(rows: pa.Table) -> pa.Table:
     """Orders rows by their values, since a shuffle delivers them differently to each attempt."""
-    keys = {
-        str(i): list(map(repr, column.to_pylist())) if pa.types.is_nested(column.type) else column
-        for i, column in enumerate(rows.columns)
-    }
-    return rows.take(pc.sort_indices(pa.table(keys), [(name, "ascending") for name in keys]))
+    keys = _comparable(rows)
+    return rows.take(pc.sort_indices(keys, [(name, "ascending") for name in keys.column_names]))
+
+
+@dataclasses.dataclass
+class _Written(WriterCommitMessage):
+    """With `replace`, the digests of the rows with the lowest keys, by the text of the key."""
+
+    rows: dict[str, bytes] = dataclasses.field(default_factory=dict)
+
+
+def _repeated_key(key: str, effect: str) -> errors.Error:
+    return errors.DataError(
+        "21000",
+        f"several different rows have the key {key}, and Spark gives them no order; {effect}",
+        "Keep one row for each key, for example with row_number() over the key, ordered by time.",
+    )
+
+
+def _key_text(row: Mapping[str, Any], key: Iterable[str]) -> str:
+    return "(" + ", ".join(repr(row[name]) for name in key) + ")"
+
+
+def _check_keys(rows: pa.Table, positions: list[int]) -> _Written:
+    """Refuses different rows with the same key, of which an arbitrary one would remain."""
+    rows, key = _comparable(rows), [str(i) for i in positions]
+    if len(rows.group_by(key).aggregate([])) < len(rows):
+        rows = rows.group_by(rows.column_names).aggregate([])
+        counts = rows.group_by(key).aggregate([([], "count_all")])
+        for row in counts.filter(pc.field("count_all") > 1)[:1].to_pylist():
+            raise _repeated_key(_key_text(row, key), "this partition was not written")
+    order = pc.sort_indices(rows, [(name, "ascending") for name in key])
+    return _Written(
+        {
+            _key_text(row, key): hashlib.sha256(repr(sorted(row.items())).encode()).digest()[:8]
+            for row in rows.take(order[:COMPARED_KEYS]).to_pylist()
+        }
+    )
 
 
 class _Sink:
@@ -323,13 +408,25 @@ class _Sink:
     def write(self, iterator: Iterator[pa.RecordBatch]) -> WriterCommitMessage:
         task = TaskContext.get()
         assert task is not None
-        if batches := list(iterator):
-            self._write(pa.Table.from_batches(batches), task.partitionId(), *self._identify(task))
-        return WriterCommitMessage()
+        if not (batches := list(iterator)):
+            return _Written()
+        rows = pa.Table.from_batches(batches)
+        return self._write(rows, task.partitionId(), *self._identify(task))
 
-    def _write(self, rows: pa.Table, partition: int, source: str, batch: int) -> None:
+    def commit(self, messages: list[WriterCommitMessage | None], batchId: int = 0) -> None:
+        """Runs on the driver, which alone can find a key that is in two partitions."""
+        seen: dict[str, bytes] = {}
+        for message in messages:
+            for key, digest in message.rows.items() if isinstance(message, _Written) else ():
+                if seen.setdefault(key, digest) != digest:
+                    raise _repeated_key(key, "the table now has an arbitrary one of them")
+
+    def _write(self, rows: pa.Table, partition: int, source: str, batch: int) -> _Written:
         if len(rows) > MAX_TASK_ROWS:
-            raise _invalid(f"a task can write {MAX_TASK_ROWS} rows", "Use more partitions.")
+            raise _invalid(
+                f"a task can write {MAX_TASK_ROWS} rows",
+                "Use more partitions. That writes again any rows that other tasks have committed.",
+            )
         args = {
             "relation": self._options.relation,
             "name": f"{self._options.values.get('name', 'spark')}-{partition}",
@@ -340,7 +437,14 @@ class _Sink:
         }
         with self._options.connect(self._key) as connection:
             writer = Writer(connection._sidecar(), args, connection)
-            connection._write(writer, _sorted(rows), self._final)
+            names, written = [column_name(n, writer._types) for n in rows.column_names], _Written()
+            try:
+                if self._replace and writer._key and set(writer._key) <= set(names):
+                    written = _check_keys(rows, [names.index(name) for name in writer._key])
+                connection._write(writer, _sorted(rows), self._final)
+            finally:
+                writer.abort()
+        return written
 
 
 class _BatchSink(_Sink, DataSourceArrowWriter):
@@ -364,19 +468,33 @@ class WeirDataSource(DataSource):
         return "weir"
 
     def schema(self) -> StructType:
-        options = _Options(self.options)
+        # CREATE TABLE passes its options with a prefix, among the properties of the table.
+        stored = {
+            name.removeprefix("option."): value
+            for name, value in self.options.items()
+            if name.startswith("option.")
+        }
+        options = _Options(stored or self.options)
+        if "token" in stored and not os.path.isfile(os.path.expanduser(stored["token"])):
+            raise _invalid("the token of a table must be the path of a file, to keep it secret")
         with options.sidecar() as sidecar:
             scan = _Scan(sidecar, options, options.number("height"))
         warn(scan.info["notices"] or [])
+        if stored:  # Spark gives the readers of a table its schema, but not its options
+            scan.schema[0].metadata = {_TABLE_OPTIONS: stored}
         return scan.schema
 
+    def _read_options(self, schema: StructType) -> _Options:
+        stored = schema[0].metadata.pop(_TABLE_OPTIONS, {}) if schema else {}
+        return _Options({**stored, **self.options})
+
     def reader(self, schema: StructType) -> DataSourceReader:
-        options = _Options(self.options)
+        options = self._read_options(schema)
         options.refuse("a batch read", "startingHeight")
         return _BatchReader(options, schema)
 
     def streamReader(self, schema: StructType) -> DataSourceStreamReader:
-        options = _Options(self.options)
+        options = self._read_options(schema)
         options.refuse("a streaming read", "path", "height")
         return _StreamReader(options, schema)
 

@@ -146,6 +146,36 @@ def test_repeated_tasks_write_once(options, create, plain, monkeypatch):
     assert len(plain.query(f"SELECT 1 FROM weir_positions WHERE source ~ '{name}:'").rows) == 1
 
 
+def test_replace_refuses_different_rows_with_one_key(options, create, plain, monkeypatch):
+    name = create("TABLE", "a int[], id int, v text, PRIMARY KEY (id)")
+    settings = options | {"relation": name, "key": "weir", "replace": "true"}
+
+    def write(*partitions):
+        sink = source.WeirDataSource(settings).writer(None, False)
+        tables = [pa.table({"v": list(v), "ID": ids, "a": [[1]] * len(v)}) for ids, v in partitions]
+        sink.commit([sink._write(table, i, sink._source, 0) for i, table in enumerate(tables)])
+
+    with pytest.raises(weir.DataError, match=r"the key \(1\).*not written"):
+        write(([1, 2, 1], "oxc"))
+    assert not plain.query(f"TABLE {name}").rows
+    write(([1, 1, 2], "oox"), ([2], "x"))  # equal rows leave no choice
+    assert [v for (v,) in plain.query(f"SELECT v FROM {name} ORDER BY id").rows] == ["o", "x"]
+    monkeypatch.setattr(source, "COMPARED_KEYS", 2)
+    with pytest.raises(weir.DataError, match=r"the key \(2\).*arbitrary"):
+        write(([3, 2, 1], "abc"), ([2], "d"))
+    write(([3, 2, 1], "abc"), ([3], "d"))  # beyond the limit
+
+
+def test_changes_of_a_history_have_each_column_once(options, create, plain):
+    table = create("TABLE", "id int PRIMARY KEY")
+    plain.execute(f"ALTER TABLE {table} SET (history = true)")
+    height = plain.execute(f"INSERT INTO {table} VALUES (1)").height
+    later = plain.execute(f"INSERT INTO {table} VALUES (2)").height
+    batch = reader(options, relation=f"{table}_history", changes="true", height=str(later))
+    first = min(rows(batch, batch.partitions()), key=lambda row: row["id"])
+    assert (first["weir_height"], first["weir_change_height"]) == (height, later)
+
+
 def test_invalid_options(options):
     options |= {"relation": "t", "partitions": str(source.MAX_PARTITIONS)}
     source.WeirDataSource(options).reader(None)
@@ -158,6 +188,12 @@ def test_invalid_options(options):
     ]:
         with pytest.raises(weir.DataError, match=message):
             source.WeirDataSource(options | more).reader(None)
+
+
+def test_a_table_stores_no_token(options):
+    stored = options | {"relation": "t", "token": "weir_secret"}
+    with pytest.raises(weir.DataError, match="path of a file"):
+        source.WeirDataSource({f"option.{k}": v for k, v in stored.items()}).schema()
 
 
 def wait_for(condition):
@@ -252,6 +288,24 @@ def test_all_types_from_an_export_back_to_a_table(cluster, net, options, create,
     frame = spark.read.format("weir").load(str(tmp_path), trust=str(net.genesis))
     frame.write.format("weir").mode("append").save(**options, relation=copy, key="weir")
     assert plain.query(f"TABLE {copy}").rows == plain.query(f"TABLE {table}").rows
+
+
+def test_a_query_sees_new_rows_or_warns(cluster, options, create, plain, tmp_path_factory):
+    spark, _ = cluster
+    name = create("STREAM", "n int")
+    settings = ", ".join(f"{k} '{v}'" for k, v in (options | {"relation": name}).items())
+    spark.sql(f"CREATE TABLE live USING weir OPTIONS ({settings})")
+    frame = spark.read.format("weir").load(**options, relation=name)
+
+    def warned():
+        logs = tmp_path_factory.getbasetemp().glob("spark*/*/app-*/*/stderr")
+        return any(f"{name} has changed, but this frame" in log.read_text() for log in logs)
+
+    assert (len(spark.table("live").collect()), len(frame.collect()), warned()) == (0, 0, False)
+    plain.write(name, {"n": [1]})
+    assert len(spark.table("live").collect()) == 1
+    assert not frame.select("n").collect()
+    wait_for(warned)
 
 
 def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plain, proxy, tmp_path):
