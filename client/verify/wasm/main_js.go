@@ -1,10 +1,21 @@
 package main
 
-import "syscall/js"
+import (
+	"runtime/debug"
+	"syscall/js"
+)
+
+// heapLimit makes the collector run before garbage exhausts the 4 GiB of WebAssembly.
+const heapLimit = 3584 << 20
 
 func main() {
+	debug.SetMemoryLimit(heapLimit)
 	js.Global().Set("weirVerify", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		return string(verifyToJSON(bytesOf(args[0]), bytesOf(args[1]), args[2].String()))
+		var maxMemory int64
+		if len(args) > 3 {
+			maxMemory = int64(args[3].Int()) << 20
+		}
+		return string(verifyToJSON(bytesOf(args[0]), bytesOf(args[1]), args[2].String(), maxMemory))
 	}))
 	select {}
 }

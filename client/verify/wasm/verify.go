@@ -23,9 +23,11 @@ type failure struct {
 }
 
 // verifyToJSON verifies a proof file and returns the result as JSON. If genesis is nil, header is
-// the trust root.
-func verifyToJSON(file, genesis []byte, header string) []byte {
-	v, err := verdict.Verify(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
+// the trust root. maxMemory is as in verdict.Options.
+func verifyToJSON(file, genesis []byte, header string, maxMemory int64) []byte {
+	v, err := verdict.Verify(file, verdict.Options{
+		Genesis: genesis, Header: header, Now: time.Now(), MaxMemory: maxMemory,
+	})
 	err = blameAge(err, file, protocol.Newest)
 	out := response{Verdict: v}
 	if err != nil {
