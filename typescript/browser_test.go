@@ -2,20 +2,20 @@ package typescript
 
 import (
 	"bufio"
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
 	"testing"
 
 	"weir/internal/browser"
+	"weir/internal/longtest"
 )
 
-// TestBrowser runs test/browser/page.js in Chromium, on another origin than the node's.
-func TestBrowser(t *testing.T) {
-	t.Parallel()
-	dir := builtPackage(t)
-	page := browser.Open(t, "")
-	server := exec.Command("node", "test/browser/serve.js")
+// serve runs a script that serves pages until the test ends, and returns their addresses.
+func serve(t *testing.T, dir string, args ...string) []string {
+	t.Helper()
+	server := exec.Command("node", args...)
 	server.Dir, server.Stderr = dir, os.Stderr
 	server.Env = append(server.Environ(), "WEIR_BINARY="+weirBinary(t))
 	stdin, err := server.StdinPipe()
@@ -37,7 +37,32 @@ func TestBrowser(t *testing.T) {
 	if err != nil {
 		t.Fatalf("the page's server did not start: %v", err)
 	}
-	page.Ask("Page.navigate", map[string]any{"url": strings.TrimSpace(url)}, nil)
+	return strings.Fields(url)
+}
+
+// TestVite opens the guide's page, which runs a verified query, under Vite's development server.
+func TestVite(t *testing.T) {
+	longtest.Require(t, "runs Vite and a browser")
+	const vite = "/opt/weir-programs/vite/node_modules/vite"
+	if _, err := os.Stat(vite); err != nil {
+		t.Skip("Vite is not installed: run scripts/peers")
+	}
+	t.Parallel()
+	dir := builtPackage(t)
+	page := browser.Open(t, "")
+	for _, url := range serve(t, dir, "test/browser/vite.js", vite) {
+		page.Ask("Page.navigate", map[string]any{"url": url}, nil)
+		page.Until(fmt.Sprintf("location.origin === %q", url))
+		page.Shows("323.58, verified: true")
+	}
+}
+
+// TestBrowser runs test/browser/page.js in Chromium, on another origin than the node's.
+func TestBrowser(t *testing.T) {
+	t.Parallel()
+	dir := builtPackage(t)
+	page := browser.Open(t, "")
+	page.Ask("Page.navigate", map[string]any{"url": serve(t, dir, "test/browser/serve.js")[0]}, nil)
 	page.Until("typeof steps === 'object'")
 	for _, step := range []struct{ name, want string }{
 		{"refusesWithoutToken", "AuthorizationError 28000"},

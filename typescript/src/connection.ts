@@ -8,12 +8,14 @@ import { Network, readStatus } from "./network.js";
 import { inlineParameters } from "./parameters.js";
 import type { Result } from "./proof.js";
 import { readResult } from "./proof.js";
+import { splitStatements } from "./statements.js";
 import type { TransportOptions } from "./transport.js";
 import { Transport } from "./transport.js";
 import type { KeyRange, TrustOptions } from "./trusted.js";
 import { Trusted } from "./trusted.js";
 import type { Input, Row } from "./values.js";
 import { checkText, toText } from "./values.js";
+import { waitForView } from "./views.js";
 import type { Receipt } from "./write/signer.js";
 import { Signer } from "./write/signer.js";
 import type { InputRow } from "./write/target.js";
@@ -54,6 +56,9 @@ export async function connect(
   return new Connection(network, key && role ? new Signer(network, key, role) : undefined);
 }
 
+/** The default writer name of the Python package. Its programs take turns with others. */
+const pythonName = "python";
+
 function inline(sql: string, params: readonly Input[]): string {
   return inlineParameters(checkText(sql), Array.from(params, toText));
 }
@@ -64,6 +69,10 @@ export class Connection {
   readonly #signer: Signer | undefined;
   /** Random producer names that no call is using. Reusing them keeps the network's state small. */
   readonly #idleNames: string[] = [];
+  /** Whether the key is known to allow any producer name. */
+  #anyName = false;
+  /** Settles after the last call of write under a shared name. */
+  #turn: Promise<unknown> = Promise.resolve();
 
   /** Use connect. */
   constructor(network: Network, signer: Signer | undefined) {
@@ -78,7 +87,7 @@ export class Connection {
     { signal }: CallOptions = {},
   ): Promise<Result<R>> {
     const { transport, trusted } = this.#network;
-    if (trusted) return (await trusted.prove(inline(sql, params), signal)).answer as Result<R>;
+    if (trusted) return (await trusted.query(inline(sql, params), signal)) as Result<R>;
     const body = {
       sql: checkText(sql),
       params: params.length ? Array.from(params, toText) : undefined,
@@ -93,7 +102,7 @@ export class Connection {
     { signal }: CallOptions = {},
   ): Promise<Uint8Array> {
     const { transport, trusted } = this.#network;
-    if (trusted) return (await trusted.prove(inline(sql, params), signal)).file;
+    if (trusted) return trusted.prove(inline(sql, params), signal);
     return transport.read("/v1/prove", { body: { sql: inline(sql, params) }, signal });
   }
 
@@ -145,23 +154,51 @@ export class Connection {
     ) as AsyncGenerator<ChangeBlock<R>, void>;
   }
 
-  /** Signs a statement that defines or changes something, and waits until it is committed. */
+  /** Signs one or more statements as one transaction, and waits until it is committed. */
   async execute(
     sql: string,
     params: readonly Input[] = [],
     { signal }: CallOptions = {},
   ): Promise<Receipt> {
-    return this.#signing().execute(inline(sql, params), signal);
+    return this.#signing().execute(splitStatements(inline(sql, params)), signal);
+  }
+
+  /**
+   * Waits until a view has read its existing inputs, after CREATE, OR REPLACE or RESUME. It throws
+   * if the view is suspended.
+   */
+  async waitForView(view: string, { signal }: CallOptions = {}): Promise<void> {
+    const { transport, trusted } = this.#network;
+    await waitForView(transport, checkText(view), signal);
+    await trusted?.catchUp(await readStatus(transport, signal), signal);
   }
 
   /** Opens a writer of signed rows for a stream or a table. */
   async writer(relation: string, options: WriterOptions = {}): Promise<Writer> {
-    const signer = this.#signing();
-    if (options.resume && options.name === undefined) {
-      throw new WeirError("22023", "a writer can resume only if it has a name");
-    }
-    const network = this.#network;
-    const name = options.name ?? randomName();
+    const shared = await this.#sharedName(options);
+    return this.#open(relation, options.name ?? shared ?? randomName(), options, !!shared);
+  }
+
+  /** Returns the name for a writer that has none, if the key does not allow a random one. */
+  async #sharedName({ name, resume }: WriterOptions): Promise<string | undefined> {
+    const { role, key } = this.#signing();
+    if (name !== undefined) return undefined;
+    if (resume) throw new WeirError("22023", "a writer can resume only if it has a name");
+    if (this.#anyName) return undefined;
+    const allowed = await this.#network.writersOf(role, key.publicKey);
+    if (allowed === "visitor") return key.publicKey.slice(0, 16).toLowerCase();
+    this.#anyName = allowed?.includes("*") ?? false;
+    // Any other name of the key may belong to a program that resumes by the number of its rows.
+    return !this.#anyName && allowed?.includes(pythonName) ? pythonName : undefined;
+  }
+
+  async #open(
+    relation: string,
+    name: string,
+    options: WriterOptions,
+    shared: boolean,
+  ): Promise<Writer> {
+    const [signer, network] = [this.#signing(), this.#network];
     const [description] = await Promise.all([network.describe(relation), network.refresh()]);
     const target = new Target(description, network.protocol, options.onInvalid === "divert");
     return new Writer(
@@ -171,6 +208,7 @@ export class Connection {
       await network.laneHead(signer.role, name, description),
       options,
       await network.advisedBatchRows({ ...description, name: relation }),
+      shared,
     );
   }
 
@@ -180,13 +218,17 @@ export class Connection {
     rows: InputRow | Iterable<InputRow>,
     options: WriterOptions & { upsert?: boolean } = {},
   ): Promise<WriteResult> {
-    const borrowed = options.name === undefined && !options.resume;
-    const name = borrowed ? (this.#idleNames.pop() ?? randomName()) : options.name;
-    const writer = await this.writer(relation, { ...options, name });
-    await (options.upsert ? writer.upsert(rows) : writer.write(rows));
-    const result = await writer.close();
+    const shared = await this.#sharedName(options);
+    const name = options.name ?? shared ?? this.#idleNames.pop() ?? randomName();
+    const write = async () => {
+      const writer = await this.#open(relation, name, options, !!shared);
+      await (options.upsert ? writer.upsert(rows) : writer.write(rows));
+      return writer.close();
+    };
+    if (shared) return (this.#turn = this.#turn.then(write, write));
+    const result = await write();
     // After a failure the name is not reused, since its batches may still be applied.
-    if (borrowed) this.#idleNames.push(writer.name);
+    if (options.name === undefined) this.#idleNames.push(name);
     return result;
   }
 

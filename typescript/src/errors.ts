@@ -65,6 +65,7 @@ export const Code = {
   nonceUsed: 13,
   alreadyRejected: 14,
   unknownRole: 15,
+  writerNotGranted: 18,
   seqConflict: 22,
   seqGap: 24,
   previousMismatch: 26,
@@ -83,8 +84,14 @@ export function classify(
 ): DatabaseError {
   const code = details.code ?? 0;
   if (code >= Code.seqConflict && code <= Code.previousMismatch) {
-    const hint = "Use each name in one program at a time. A new writer resumes at its position.";
+    const hint =
+      "Use each name in one program at a time. Earlier batches remain, so repeating a write " +
+      "of several batches duplicates them.";
     return new WriterConflictError(sqlstate, message, { ...details, hint });
+  }
+  if (code === Code.writerNotGranted) {
+    const hint = "Pass one of the key's names in weir_keys.writers as the option name.";
+    return new AuthorizationError(sqlstate, message, { ...details, hint });
   }
   if (/^(28|42501)/.test(sqlstate) || code === Code.unknownRole || code === Code.badSignature) {
     return new AuthorizationError(sqlstate, message, details);

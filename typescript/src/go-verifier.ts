@@ -1,6 +1,6 @@
 // Runs the verifier of `weir verify`, compiled to WebAssembly. Nothing is loaded before the first
 // call. scripts/build.js puts the program and Go's runtime support into dist/go.
-import { WeirError } from "./errors.js";
+import { integerOption, WeirError } from "./errors.js";
 import type { ModelUse, Reason } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
 
@@ -28,7 +28,19 @@ export interface Verdict {
   header: { height: number; hash: string };
 }
 
-type Verify = (file: Uint8Array, genesis: Uint8Array | null, header: string) => string;
+export interface VerifierOptions {
+  /** The address of verify.wasm.gz, if a bundler has not kept it next to the package's code. */
+  verifierUrl?: string | URL | undefined;
+  /** Limits the rows that the Go verifier holds at once. The default is 2,048, and the most 4,096. */
+  maxMemoryMiB?: number | undefined;
+}
+
+type Verify = (
+  file: Uint8Array,
+  genesis: Uint8Array | null,
+  header: string,
+  maxMemoryMiB: number,
+) => string;
 
 interface NodeProcess {
   getBuiltinModule?(name: "node:fs/promises"): { readFile(url: URL): Promise<Uint8Array> };
@@ -38,6 +50,29 @@ interface NodeProcess {
 const sharedReasons: Reason[] = ["malformed", "chain", "signature"];
 
 const instances = new Map<string, Promise<Verify>>();
+
+/** Returns the memory limit in MiB. WebAssembly cannot address more than 4 GiB. */
+export function memoryLimit({ maxMemoryMiB = 2048 }: VerifierOptions): number {
+  return integerOption("maxMemoryMiB", maxMemoryMiB, 1, 4096);
+}
+
+/** Returns the address of the package's own copy of the verifier. */
+function packagedUrl(): URL {
+  // Bundlers recognise this form of URL, and copy the file.
+  const url = new URL("./go/verify.wasm.gz", import.meta.url);
+  // Up to version 7, Vite's development server moves the package's code but not its files.
+  url.pathname = url.pathname.replace("/.vite/deps/go/", "/weir-sql/dist/go/");
+  try {
+    // That server also refuses a file of a linked package unless a module imports it. Vite turns
+    // this call into such an import; anywhere else it throws.
+    // @ts-expect-error: only Vite defines glob.
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-call
+    import.meta.glob("./go/verify.wasm.gz", { query: "?url", eager: true });
+  } catch {
+    // The address works without it.
+  }
+  return url;
+}
 
 async function download(url: URL): Promise<BufferSource> {
   const node = (globalThis as { process?: NodeProcess }).process;
@@ -70,18 +105,19 @@ async function start(url: URL): Promise<Verify> {
 export async function verifyWithGo(
   file: Uint8Array,
   root: Uint8Array | string,
-  location: string | URL | undefined,
+  options: VerifierOptions,
 ): Promise<Verdict> {
-  // Bundlers recognise this form of URL, and copy the file.
-  const url = location
-    ? new URL(location, globalThis.location?.href ?? import.meta.url)
-    : new URL("./go/verify.wasm.gz", import.meta.url);
+  const limit = memoryLimit(options);
+  const url = options.verifierUrl
+    ? new URL(options.verifierUrl, globalThis.location?.href ?? import.meta.url)
+    : packagedUrl();
   const instance = instances.get(url.href) ?? start(url);
   instances.set(url.href, instance);
   let result: { verdict?: Verdict; error?: { kind: string; message: string } };
   try {
     const verify = await instance;
-    const text = typeof root === "string" ? verify(file, null, root) : verify(file, root, "");
+    const text =
+      typeof root === "string" ? verify(file, null, root, limit) : verify(file, root, "", limit);
     result = JSON.parse(text) as typeof result;
   } catch (cause) {
     instances.delete(url.href);
@@ -93,5 +129,6 @@ export async function verifyWithGo(
   if (result.verdict) return result.verdict;
   const { kind = "malformed", message = "no verdict" } = result.error ?? {};
   const reason = sharedReasons.find((shared) => shared === kind) ?? "proof";
-  throw new VerificationError(reason, `the proof is refused (${kind}): ${message}`);
+  const text = message.replace("--max-memory of weir verify", "maxMemoryMiB");
+  throw new VerificationError(reason, `the proof is refused (${kind}): ${text}`);
 }

@@ -123,14 +123,31 @@ export class Network {
   /** Queries the columns of a relation. It returns no rows to a producer that may not run queries. */
   async #attributes(relation: string, select: string): Promise<unknown[][]> {
     const where = "WHERE attrelid = coalesce(to_regclass(quote_ident($1)), to_regclass($1))";
-    const sql = inlineParameters(`${select} ${where}`, [relation]);
+    return (await this.#optionalQuery(`${select} ${where}`, [relation])) ?? [];
+  }
+
+  /** Returns undefined if the node refuses the query. */
+  async #optionalQuery(text: string, values: string[]): Promise<unknown[][] | undefined> {
+    const sql = inlineParameters(text, values);
     try {
       const { rows } = await this.transport.json("/v1/query", { body: { sql } });
       return Array.isArray(rows) ? (rows.filter(Array.isArray) as unknown[][]) : [];
     } catch (error) {
-      if (error instanceof DatabaseError && !isTransient(error)) return [];
+      if (error instanceof DatabaseError && !isTransient(error)) return undefined;
       throw error;
     }
+  }
+
+  /**
+   * Returns the writer names that a key may use, "visitor" if the role has no such key, or
+   * undefined if the node does not say. Validators check the name, so this needs no proof.
+   */
+  async writersOf(role: string, key: string): Promise<string[] | "visitor" | undefined> {
+    const sql = "SELECT writers FROM weir_keys WHERE role = $1 AND key = $2";
+    const rows = await this.#optionalQuery(sql, [role, key.toLowerCase()]);
+    // On version 2, the table lacks the keys from before the upgrade.
+    if (!rows?.length) return rows && this.protocol >= 3 ? "visitor" : undefined;
+    return String(rows[0][0]).split(",").filter(Boolean);
   }
 
   async laneHead(role: string, writer: string, relation: Description): Promise<LaneHead> {

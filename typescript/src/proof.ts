@@ -1,5 +1,5 @@
 import { WeirError } from "./errors.js";
-import type { ProvenObject } from "./go-verifier.js";
+import type { ProvenObject, VerifierOptions } from "./go-verifier.js";
 import { verifyWithGo } from "./go-verifier.js";
 import { count, malformed } from "./transport.js";
 import type { Column, Row } from "./values.js";
@@ -38,10 +38,8 @@ export interface Proven<R = Row> extends Result<R> {
   models: ModelUse[];
 }
 
-export interface VerifyOptions {
+export interface VerifyOptions extends VerifierOptions {
   trust: Trust;
-  /** The address of verify.wasm.gz, if a bundler has not kept it next to the package's code. */
-  verifierUrl?: string | URL | undefined;
 }
 
 /** Returns the bytes of a genesis file, or the text of a header. */
@@ -79,15 +77,15 @@ export async function verifyProof<R = Row>(
 ): Promise<Proven<R>> {
   if (!(file instanceof Uint8Array))
     throw new WeirError("22023", "a proof file must be a Uint8Array");
-  return (await verifyFile(file, trustRoot(options.trust), options.verifierUrl)) as Proven<R>;
+  return (await verifyFile(file, trustRoot(options.trust), options)) as Proven<R>;
 }
 
 export async function verifyFile(
   file: Uint8Array,
   root: Uint8Array | string,
-  verifierUrl?: string | URL,
+  options: VerifierOptions,
 ): Promise<Proven> {
-  const verdict = await verifyWithGo(file, root, verifierUrl);
+  const verdict = await verifyWithGo(file, root, options);
   if (verdict.consistency) {
     throw new VerificationError(
       "malformed",

@@ -2,6 +2,7 @@
 // and queries through the Go verifier.
 import { sha256 } from "@noble/hashes/sha2.js";
 
+import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
 import {
   classify,
@@ -11,10 +12,13 @@ import {
   WeirError,
 } from "./errors.js";
 import type { ChangeBlock, Cursor, FeedOptions } from "./feed.js";
+import type { VerifierOptions } from "./go-verifier.js";
+import { memoryLimit } from "./go-verifier.js";
 import type { LaneHead, Status } from "./network.js";
 import type { Result } from "./proof.js";
 import { trustRoot, verifyFile } from "./proof.js";
 import { Backoff } from "./retry.js";
+import { inlineClock } from "./statements.js";
 import type { Transport } from "./transport.js";
 import type { Column, Row } from "./values.js";
 import type { KeyConditions, RelationInfo, Trust } from "./verify/index.js";
@@ -22,7 +26,7 @@ import { NodeError, VerificationError, Verifier } from "./verify/index.js";
 import type { Batch, Domain, Header } from "./write/envelope.js";
 import type { Description, TargetColumn } from "./write/target.js";
 
-export interface TrustOptions {
+export interface TrustOptions extends VerifierOptions {
   /** With a trust root, every answer and every acknowledgement is verified, or the call throws. */
   trust?: Trust;
   /** The schemas in which unqualified names are looked up. The default is the path of the role. */
@@ -33,8 +37,6 @@ export interface TrustOptions {
   trustPeriod?: number;
   /** The addresses of other nodes, with which headers are compared. They get no token. */
   witnesses?: readonly string[];
-  /** The address of verify.wasm.gz, if a bundler has not kept it next to the package's code. */
-  verifierUrl?: string | URL;
 }
 
 export interface KeyRange extends KeyConditions {
@@ -74,7 +76,7 @@ function warningsOf({ name, failures, completeFrom, links }: RelationInfo): stri
 export class Trusted {
   readonly #transport: Transport;
   readonly #verifier: Verifier;
-  readonly #verifierUrl: string | URL | undefined;
+  readonly #goOptions: VerifierOptions;
   #domain!: Domain;
   #genesis: Uint8Array | undefined;
   /** The greatest height that was verified. No later answer may be older. */
@@ -87,12 +89,8 @@ export class Trusted {
     role?: string,
   ): Promise<Trusted> {
     const trusted = new Trusted(transport, options);
-    const network = await trusted.#read((verifier) => verifier.network());
-    trusted.#domain = network;
-    // Headers lag one block behind. Names must not resolve as before a statement that has returned.
-    if (network.height < status.height && toHex(network.appHash) !== status.appHash) {
-      await trusted.#read((verifier) => verifier.network({ minHeight: status.height }));
-    }
+    // Names must not resolve as before a statement that has returned.
+    trusted.#domain = await trusted.catchUp(status);
     if (role !== undefined && !options.searchPath) {
       const { searchPath } = await trusted.#read((verifier) => verifier.searchPathOf(role));
       trusted.#verifier.searchPath = searchPath;
@@ -104,7 +102,7 @@ export class Trusted {
     const root = trustRoot(options.trust);
     this.#transport = transport;
     this.#genesis = typeof root === "string" ? undefined : root;
-    this.#verifierUrl = options.verifierUrl;
+    this.#goOptions = { verifierUrl: options.verifierUrl, maxMemoryMiB: memoryLimit(options) };
     this.#verifier = new Verifier({
       url: transport.url,
       fetch: (url, init) => transport.relay(url, init),
@@ -123,6 +121,13 @@ export class Trusted {
 
   get domain(): Domain {
     return this.#domain;
+  }
+
+  /** Waits until the state that a node has reported is proven. Headers lag one block behind. */
+  async catchUp({ height, appHash }: Status, signal?: AbortSignal): Promise<Domain> {
+    const network = await this.#read((v, minHeight) => v.network({ minHeight, signal }));
+    if (network.height >= height || toHex(network.appHash) === appHash) return network;
+    return this.#read((v) => v.network({ minHeight: height, signal }));
   }
 
   async #read<T extends { height: number }>(
@@ -158,11 +163,24 @@ export class Trusted {
     };
   }
 
+  /** Returns a verified answer, in which now() is the time of the newest verified block. */
+  async query(sql: string, signal?: AbortSignal): Promise<Result> {
+    return (await this.#prove((now) => inlineClock(sql, now), signal)).answer;
+  }
+
+  async prove(sql: string, signal?: AbortSignal): Promise<Uint8Array> {
+    return (await this.#prove(() => sql, signal)).file;
+  }
+
   /** Fetches a proof of a query, and checks that it answers this query, and is current. */
-  async prove(sql: string, signal?: AbortSignal): Promise<{ file: Uint8Array; answer: Result }> {
+  async #prove(
+    sqlAt: (now: Timestamp) => string,
+    signal?: AbortSignal,
+  ): Promise<{ file: Uint8Array; answer: Result }> {
     const current = await this.#read((v, minHeight) => v.network({ minHeight, signal }));
+    const sql = sqlAt(current.time);
     const file = await this.#transport.read("/v1/prove", { body: { sql }, signal });
-    const proven = await verifyFile(file, await this.#genesisFile(signal), this.#verifierUrl);
+    const proven = await verifyFile(file, await this.#genesisFile(signal), this.#goOptions);
     const { columns, rows, height, warnings } = proven;
     if (proven.sql !== sql)
       throw new VerificationError("proof", "the node has proven another query");
@@ -322,7 +340,7 @@ export class Trusted {
       "proof",
       `the node has acknowledged a write that block ${entry.height} does not reflect`,
       {
-        hint: "It may still be applied. Resume on another node, with a writer of the same name.",
+        hint: "It may still be applied, so repeating it can duplicate it. Resume on another node, with a writer of the same name.",
       },
     );
   }

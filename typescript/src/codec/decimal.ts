@@ -76,4 +76,19 @@ export class Decimal {
   toJSON(): string {
     return this.toString();
   }
+
+  /**
+   * Gives <, > and arithmetic a number, and concatenation the text. It throws unless the number
+   * prints as this value, since different values would otherwise compare as equal.
+   */
+  [Symbol.toPrimitive](hint: string): string | number {
+    if (hint !== "number") return this.toString();
+    const n = this.toNumber();
+    if (Math.abs(n) <= Number.MAX_SAFE_INTEGER && Decimal.parse(String(n)).compare(this) === 0) {
+      return n;
+    }
+    throw new TypeError(
+      `${this.toString()} has more digits than a number: use compare(), or toNumber() to round it`,
+    );
+  }
 }

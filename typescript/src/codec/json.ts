@@ -40,6 +40,14 @@ export class Json {
   toJSON(): unknown {
     return this.parse();
   }
+
+  /** Only a number can be an operand of <, > or arithmetic, under the rules of Decimal. */
+  [Symbol.toPrimitive](hint: string): string | number {
+    if (hint !== "number") return this.text;
+    const tree = this.parseExact();
+    if (tree instanceof Decimal) return Number(tree);
+    throw new TypeError("a Json that is not a number cannot be compared: use parse()");
+  }
 }
 
 function checkDepth(depth: number): void {

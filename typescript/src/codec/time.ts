@@ -68,12 +68,33 @@ function parseDate(text: string): [number, string] | undefined {
   return actualMonth === month && actualDay === day ? [days, match[4]] : undefined;
 }
 
+const signOf = (n: bigint) => (n < 0n ? -1 : Number(n > 0n));
+
+/** The conversions that dates, times and intervals share. */
+abstract class TimeValue {
+  abstract toString(): string;
+
+  toJSON(): string {
+    return this.toString();
+  }
+
+  /**
+   * Gives concatenation the text, and refuses <, > and arithmetic. No primitive would compare
+   * correctly both with a Date and with a string.
+   */
+  [Symbol.toPrimitive](hint: string): string {
+    if (hint !== "number") return this.toString();
+    throw new TypeError(`${this.toString()} is not a number: use compare() instead of < and >`);
+  }
+}
+
 /** A value of the type date. */
-export class CalendarDate {
+export class CalendarDate extends TimeValue {
   /** Days since 1970-01-01. The numbers just outside the range stand for the infinities. */
   readonly days: number;
 
   constructor(days: number) {
+    super();
     this.days = days;
   }
 
@@ -97,17 +118,19 @@ export class CalendarDate {
     return this.days > MAX_DATE ? "infinity" : formatDate(this.days);
   }
 
-  toJSON(): string {
-    return this.toString();
+  /** Returns -1, 0 or 1 if this date is before, equal to or after the other. */
+  compare(other: CalendarDate): number {
+    return signOf(BigInt(this.days - other.days));
   }
 }
 
 /** A value of the type time. */
-export class Time {
+export class Time extends TimeValue {
   /** Microseconds since midnight. */
   readonly micros: bigint;
 
   constructor(micros: bigint) {
+    super();
     this.micros = micros;
   }
 
@@ -121,19 +144,21 @@ export class Time {
     return formatClock(this.micros);
   }
 
-  toJSON(): string {
-    return this.toString();
+  /** Returns -1, 0 or 1 if this time is before, equal to or after the other. */
+  compare(other: Time): number {
+    return signOf(this.micros - other.micros);
   }
 }
 
 /** A value of the type timestamptz or timestamp. */
-export class Timestamp {
+export class Timestamp extends TimeValue {
   /** Microseconds since 1970 UTC. The numbers just outside the range stand for the infinities. */
   readonly micros: bigint;
   /** False for a timestamp without time zone, whose micros count as if it were in UTC. */
   readonly withZone: boolean;
 
   constructor(micros: bigint, withZone = true) {
+    super();
     this.micros = micros;
     this.withZone = withZone;
   }
@@ -180,8 +205,10 @@ export class Timestamp {
     return formatDate(Number(days), ` ${clock}${this.withZone ? "+00" : ""}`);
   }
 
-  toJSON(): string {
-    return this.toString();
+  /** Returns -1, 0 or 1 if this timestamp is before, equal to or after the other. */
+  compare(other: Timestamp | Date): number {
+    const { micros } = other instanceof Date ? Timestamp.fromDate(other) : other;
+    return signOf(this.micros - micros);
   }
 }
 
@@ -198,12 +225,13 @@ const UNITS = new Map<string, readonly [number, number, bigint]>([
 ]);
 
 /** A value of the type interval. */
-export class Interval {
+export class Interval extends TimeValue {
   readonly months: number;
   readonly days: number;
   readonly micros: bigint;
 
   constructor(months: number, days: number, micros: bigint) {
+    super();
     this.months = months;
     this.days = days;
     this.micros = micros;
@@ -242,7 +270,9 @@ export class Interval {
     return parts.join(" ");
   }
 
-  toJSON(): string {
-    return this.toString();
+  /** Returns -1, 0 or 1 as this is shorter, equal or longer. As in SQL, a month has 30 days. */
+  compare(other: Interval): number {
+    const days = 30 * (this.months - other.months) + this.days - other.days;
+    return signOf(BigInt(days) * DAY + this.micros - other.micros);
   }
 }

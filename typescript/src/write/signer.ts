@@ -38,14 +38,14 @@ export class Signer {
   ) {}
 
   /**
-   * Applies a statement at most once. Every signature of it has the same nonce and expiry, so a
-   * node that falsely reports a rejection cannot get a second one applied.
+   * Applies statements atomically, and at most once. Every signature of them has the same nonce
+   * and expiry, so a node that falsely reports a rejection cannot get a second one applied.
    */
-  async execute(sql: string, signal?: AbortSignal): Promise<Receipt> {
+  async execute(statements: string[], signal?: AbortSignal): Promise<Receipt> {
     const { network } = this;
     await network.refresh(signal);
     const path = network.protocol >= 2 ? network.searchPath : undefined;
-    const header = this.#header({ kind: "statement", sql, path });
+    const header = this.#header(statements.map((sql) => ({ kind: "statement", sql, path })));
     const bodies: Uint8Array[] = [];
     const backoff = new Backoff(network.transport.retryFor);
     const attempts = new Attempts(network, backoff, signal);
@@ -89,13 +89,13 @@ export class Signer {
     payload: Uint8Array,
     preceding: Promise<unknown>,
     signal: AbortSignal,
-  ): Promise<Receipt & { late: number; rejected: number }> {
+  ): Promise<Receipt & Reply> {
     const { network } = this;
     const backoff = new Backoff(network.transport.retryFor);
     const attempts = new Attempts(network, backoff, signal);
     let reply: Reply | undefined;
     for (let first = false; !reply;) {
-      const header = await this.#stamped(this.#header(batch), signal);
+      const header = await this.#stamped(this.#header([batch]), signal);
       try {
         reply = await attempts.submit(
           await signEnvelope(this.key, network.domain, header, [payload]),
@@ -121,13 +121,13 @@ export class Signer {
     return { ...reply, height: network.acknowledged(height ?? reply.height), verified: !!trusted };
   }
 
-  #header(operation: Header["operations"][number]): Header {
+  #header(operations: Header["operations"]): Header {
     return {
       signer: hexToBytes(this.key.publicKey),
       role: this.role,
       validUntil: this.network.height + validBlocks,
       nonce: randomNonce(),
-      operations: [operation],
+      operations,
     };
   }
 
@@ -162,6 +162,8 @@ interface Reply {
   height: number;
   late: number;
   rejected: number;
+  /** Whether the lane had the same rows at the same place before this call could have sent them. */
+  foreign: boolean;
 }
 
 /** The attempts to get one operation decided. */
@@ -189,6 +191,7 @@ class Attempts {
           height: count(receipt.height, "height"),
           late: count(receipt.late ?? 0, "late"),
           rejected: count(receipt.rejected ?? 0, "rejected"),
+          foreign: receipt.resend === true && !this.doubtful,
         };
       } catch (error) {
         // Only a result code is the network's decision. Any other refusal, such as that of an
@@ -200,7 +203,7 @@ class Attempts {
         if (!this.doubtful || (decided && !isTransient(error))) throw error;
         throw new OutcomeUnknownError("it is not known whether the write was applied", {
           cause: signal?.aborted ? signal.reason : error,
-          hint: "Look at the data before you repeat it, or resume with a writer of the same name.",
+          hint: "Repeating it can duplicate it. Look at the data first, or resume with a writer of the same name.",
         });
       }
     }

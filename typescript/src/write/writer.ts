@@ -1,7 +1,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 
 import { Op } from "../codec/index.js";
-import { integerOption, WeirError } from "../errors.js";
+import { integerOption, WeirError, WriterConflictError } from "../errors.js";
 import type { LaneHead } from "../network.js";
 import type { Batch } from "./envelope.js";
 import type { Receipt, Signer } from "./signer.js";
@@ -10,7 +10,8 @@ import type { InputRow, PendingRow, Target } from "./target.js";
 export interface WriterOptions {
   /**
    * The producer's name within its role. The network counts the rows of each name, so that a
-   * program can resume after a crash. Use a name in one program at a time. The default is random.
+   * program can resume after a crash. Use a name in one program at a time. The default is random
+   * if the key allows any name.
    */
   name?: string;
   /** Skips the first `position` rows that are written: the program replays its input from the start. */
@@ -50,6 +51,7 @@ export class Writer {
   readonly #signer: Signer;
   readonly #target: Target;
   readonly #whole: boolean;
+  readonly #shared: boolean;
   readonly #batchRows: number;
   readonly #maxInFlight: number;
   readonly #result: WriteResult;
@@ -73,7 +75,7 @@ export class Writer {
   /** Whether the stream's watermark waits for this producer. */
   #open = false;
 
-  /** Use Connection.writer. */
+  /** Use Connection.writer. A `shared` name is a default that other programs may use too. */
   constructor(
     signer: Signer,
     target: Target,
@@ -81,10 +83,12 @@ export class Writer {
     head: LaneHead,
     options: WriterOptions,
     advisedRows = maxBatchRows,
+    shared = false,
   ) {
     this.name = name;
     this.#signer = signer;
     this.#target = target;
+    this.#shared = shared;
     this.#head = head;
     this.#start = head.lastSeq;
     this.#skip = options.resume ? head.lastSeq : 0;
@@ -95,7 +99,9 @@ export class Writer {
       1,
       maxBatchRows,
     );
-    this.#maxInFlight = integerOption("inFlight", options.inFlight ?? 8, 1, maxInFlight);
+    const inFlight = integerOption("inFlight", options.inFlight ?? 8, 1, maxInFlight);
+    // A later batch could otherwise be applied after another program's copy of an earlier one.
+    this.#maxInFlight = shared ? 1 : inFlight;
     const verified = signer.network.trusted !== undefined;
     this.#result = { rows: 0, late: 0, rejected: 0, height: head.height, verified };
   }
@@ -201,8 +207,10 @@ export class Writer {
       this.#queue = this.#queue.slice(this.#next);
       this.#next = 0;
     }
-    const close = target.hasWatermark && this.#closed && this.#queued === 0;
-    this.#open = target.hasWatermark && !close;
+    // Closing a shared producer could make the rows of other programs late.
+    const closes = target.hasWatermark && !this.#shared;
+    const close = closes && this.#closed && this.#queued === 0;
+    this.#open = closes && !close;
     const batch: Batch = {
       kind: target.isTable ? "change" : "append",
       relation: target.id,
@@ -238,6 +246,12 @@ export class Writer {
           .sendBatch(batch, payload, preceding, signal)
           .finally(() => preceding);
         signal.throwIfAborted();
+        if (receipt.foreign && this.#shared) {
+          const message = `another program has just written the same rows as ${this.name}`;
+          throw new WriterConflictError("40001", message, {
+            hint: "They are stored only once. Give each program a writer name of its own.",
+          });
+        }
         result.rows += batch.rows;
         result.late += receipt.late;
         result.rejected += receipt.rejected;

@@ -55,7 +55,7 @@ export function testClient(protocol, verified) {
       });
       after(() => env.node.remove());
       testValues(env, verified);
-      testWrites(env);
+      testWrites(env, protocol);
       testRefusals(env, protocol);
       testFeeds(env, verified);
       if (verified) testVerifiedReads(env);
@@ -92,6 +92,60 @@ function testValues(env, verified) {
     if (verified) assert.deepEqual((await db.range("samples")).rows, want);
   });
 
+  test("comparisons of exact values are right or throw, and texts stay texts", async () => {
+    const { rows } = await env.db.query(`SELECT 9.50 AS a, 10.50 AS b, -2.0 AS c, 1 / 3.0 AS third,
+      9007199254740993.0 AS big, '9'::jsonb AS j, '10'::jsonb AS k, '"x"'::jsonb AS text,
+      timestamptz '2026-01-01Z' AS t, date '2026-01-01' AS d, time '09:00' AS clock,
+      interval '10 days' AS i`);
+    const { a, b, c, third, big, j, k, text, t, d, clock, i } = rows[0];
+    const comparisons = [a < b, b > a, c < -1, b > 10n, b > "9", a <= a, j < k, a < k];
+    assert.deepEqual(comparisons, Array(8).fill(true));
+    assert.deepEqual(
+      [Number(a), `${a}`, a + " EUR", String(third)[3]],
+      [9.5, "9.50", "9.50 EUR", "3"],
+    );
+    for (const value of [third, big, text, t, d, clock, i]) {
+      assert.throws(() => value < a, TypeError);
+      assert.deepEqual([`${value}`, value + ""], [value.toString(), value.toString()]);
+    }
+    const orders = [
+      third.compare(a),
+      t.compare(new Date(0)),
+      t.compare(new Timestamp(t.micros + 1n)),
+      d.compare(weir.CalendarDate.parse("10000-01-01")),
+      clock.compare(weir.Time.parse("09:00")),
+      i.compare(weir.Interval.parse("9 days")),
+      i.compare(weir.Interval.parse("1 mon -20 days")),
+    ];
+    assert.deepEqual(orders, [-1, 1, -1, -1, 0, 1, 0]);
+  });
+
+  test("Json.from serialises rows that JSON.stringify refuses", async () => {
+    const { rows } = await env.db.query("SELECT count(*), 9.50 AS price");
+    assert.equal(Json.from(rows).text, '[{"count":1,"price":9.50}]');
+  });
+
+  test("a query can read the clock", async () => {
+    const { db } = env;
+    await db.execute(`CREATE TABLE due (at timestamptz PRIMARY KEY);
+      INSERT INTO due VALUES ('2000-01-01'), ('2999-01-01')`);
+    const result = await db.query(`SELECT NOW(), at IS DISTINCT FROM pg_catalog.now() AS other,
+      current_date, current_time, CAST(localtimestamp(0) AS date), 'now()' AS "now()" -- now()
+      FROM due WHERE at < current_timestamp - interval '1 day'`);
+    const [{ now, ...rest }, ...others] = result.rows;
+    const today = weir.CalendarDate.parse(`${now}`.slice(0, 10));
+    assert.deepEqual([others, result.verified], [[], verified]);
+    assert.deepEqual(Object.keys(rest), [
+      "other",
+      "current_date",
+      "current_time",
+      "localtimestamp",
+      "now()",
+    ]);
+    assert.deepEqual([rest.other, rest.current_date, rest["now()"]], [true, today, "now()"]);
+    assert.ok(Math.abs(now.toDate() - Date.now()) < 3_600_000);
+  });
+
   test("no column hides another", async () => {
     const { rows } = await env.db.query('SELECT 1 AS a, 2 AS a, 3 AS a_2, 4 AS "__proto__"');
     assert.deepEqual(Object.entries(rows[0]), [
@@ -103,7 +157,7 @@ function testValues(env, verified) {
   });
 }
 
-function testWrites(env) {
+function testWrites(env, protocol) {
   test("a writer resumes where its name stands", async () => {
     const { db } = env;
     await db.execute("CREATE STREAM resumed (n int)");
@@ -154,6 +208,70 @@ function testWrites(env) {
     assert.deepEqual((await env.db.query("SELECT count(*) FROM many")).rows, [{ count: 3000n }]);
   });
 
+  test("a script is one transaction", async () => {
+    const { db } = env;
+    await db.execute(
+      `CREATE TABLE script (t text PRIMARY KEY); /* ; /* ; */ */ INSERT INTO script VALUES ($1);;
+       INSERT INTO script VALUES ('b;'), ($$c;$$), (E'd\\';') -- ;
+       ; -- the end`,
+      ["a;"],
+    );
+    await rejects(db.execute("DELETE FROM script; SELECT 1 / 0 FROM absent"), WeirError, ".....");
+    await rejects(db.execute("DELETE FROM script; /* open"), WeirError, "42601");
+    await rejects(db.execute(" ; -- nothing"), WeirError, "42601");
+    const { rows } = await db.query("SELECT string_agg(t, ' ' ORDER BY t) AS all FROM script");
+    assert.deepEqual(rows, [{ all: "a; b; c; d';" }]);
+  });
+
+  test("the password of a connector is never sent", async () => {
+    const bodies = [];
+    const db = await env.connect({
+      fetch: (url, init) => (bodies.push(Buffer.from(init.body ?? "")), fetch(url, init)),
+    });
+    for (const sql of [
+      "CREATE TABLE k (n int) WITH ('password' = 'hunter2', 'connector' = 'jdbc')",
+      "CREATE TABLE ok (n int); CREATE SOURCE k (n int) WITH (connector = 'x', password = 'hunter2')",
+      "CREATE SECRET s WITH (backend = 'meta') AS 'hunter2'",
+    ]) {
+      await rejects(db.execute(sql), WeirError, "0A000");
+    }
+    assert.ok(!bodies.some((body) => body.includes("hunter2")));
+    await db.execute("CREATE TABLE plugs (connector text CHECK (connector = 'usb'))");
+  });
+
+  test("a key that is registered for Python writes without a name", async () => {
+    const { db } = env;
+    const [key, named] = [Key.generate(), Key.generate()];
+    await db.execute(
+      `CREATE STREAM air (n int); CREATE ROLE sensors; GRANT INSERT ON air TO sensors;
+       CALL add_key('sensors', $1, 'python,roof'); CALL add_key('sensors', $2, 'cellar')`,
+      [key.publicKey, named.publicKey],
+    );
+    const sensors = await env.connect({ key, role: "sensors" });
+    await Promise.all(numbers(1, 3).map(() => sensors.write("air", { n: 1 })));
+    const overtaken = await sensors.writer("air");
+    await sensors.write("air", { n: 1 });
+    await overtaken.write({ n: 1 });
+    await rejects(overtaken.close(), weir.WriterConflictError, "40001");
+    const { rows } = await db.query("SELECT weir_producer AS by, count(*) FROM air GROUP BY 1");
+    assert.deepEqual(rows, [{ by: "sensors/python", count: 4n }]);
+    const cellar = await env.connect({ key: named, role: "sensors" });
+    await assert.rejects(cellar.write("air", { n: 1 }), { sqlstate: "42501", hint: /option name/ });
+    assert.equal((await cellar.write("air", { n: 1 }, { name: "cellar" })).rows, 1);
+  });
+
+  test("a view can be read after waiting for it", async () => {
+    const { db } = env;
+    await db.execute("CREATE STREAM backlog (n int)");
+    await db.write("backlog", numbers(1, 110_000)); // a backfill takes 100,000 rows in a block
+    await db.execute('CREATE MATERIALIZED VIEW "Awaited" AS SELECT count(*) AS n FROM backlog');
+    await db.waitForView("Awaited");
+    assert.deepEqual((await db.query('TABLE "Awaited"')).rows, [{ n: 110_000n }]);
+    await db.execute('ALTER MATERIALIZED VIEW "Awaited" SUSPEND');
+    await rejects(db.waitForView("Awaited"), WeirError, "55000", /suspended/);
+    await rejects(db.waitForView("absent"), WeirError, "42P01");
+  });
+
   test("a visitor stamps its rows", async () => {
     const { db } = env;
     await db.execute("CREATE STREAM notes (n int)");
@@ -162,7 +280,8 @@ function testWrites(env) {
     await db.execute("GRANT INSERT ON notes TO visitors");
     const key = Key.generate();
     const visitor = await env.connect({ key, role: "visitors" });
-    await visitor.write("notes", numbers(1, 2), { name: key.publicKey.slice(0, 16) });
+    const name = protocol < 3 ? key.publicKey.slice(0, 16) : undefined;
+    await visitor.write("notes", numbers(1, 2), { name });
     await holdsNumbers(db, "notes", 2);
   });
 }
@@ -367,6 +486,17 @@ function testVerifiedReads(env) {
     const file = await env.db.prove("SELECT $1::int + 1 AS n", [1]);
     const proven = await weir.verifyProof(file, { trust: env.node.trust });
     assert.deepEqual([proven.sql, proven.rows], ["SELECT ('1')::int + 1 AS n", [{ n: 2 }]]);
+  });
+
+  test("the memory limit of the Go verifier can be set", async () => {
+    const [sql, { trust }] = ["SELECT count(*) FROM generate_series(1, 20000)", env.node];
+    const small = await env.connect({ maxMemoryMiB: 1 });
+    await rejects(small.query(sql), weir.VerificationError, "XX001", /1 MiB.*maxMemoryMiB/);
+    const file = await env.db.prove(sql);
+    const verify = (maxMemoryMiB) => weir.verifyProof(file, { trust, maxMemoryMiB });
+    await rejects(verify(1), weir.VerificationError, "XX001", /1 MiB/);
+    assert.deepEqual((await verify(4096)).rows, [{ count: 20000n }]);
+    await rejects(verify(4097), WeirError, "22023", /4096/);
   });
 
   test("another trust root, or none, is refused", async () => {
