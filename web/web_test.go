@@ -129,6 +129,7 @@ CREATE MATERIALIZED VIEW shop.sales AS
   FROM shop.orders GROUP BY 1, 2;
 CREATE MATERIALIZED VIEW shop.products AS
   SELECT product, sum(units) AS units FROM shop.orders GROUP BY 1;
+CREATE VIEW shop.kettles AS SELECT product, amount FROM shop.orders WHERE product = 'kettle';
 CREATE MATERIALIZED VIEW shop.a_view_with_a_long_name_that_waits_for_its_windows AS
   SELECT window_start, count(*) FROM TUMBLE(shop.orders, at, INTERVAL '1 day') GROUP BY 1`
 
@@ -244,6 +245,8 @@ func TestInBrowser(t *testing.T) {
 	}{
 		{"overview", c.overview},
 		{"exact numbers and charts", c.charts},
+		{"plain view", c.plainView},
+		{"wall without a time column", c.wallWithoutTime},
 		{"wall", c.wall},
 		{"wall of a lying node", c.lyingNode},
 	} {
@@ -281,6 +284,7 @@ func (c *console) charts() {
 	c.open("data/shop.sales", 1280, 800)
 	c.has("h1", "shop.sales")
 	c.has("td", "316.08", "9007199254740993", "0.13333333333333333333", "12345678901234567.89")
+	c.Until(`document.querySelector("td .cut")?.firstChild.data === "0.1333"`)
 	c.Until(drawn)
 	c.has("figcaption", "2026-01-05 09:00:00+00", "kettle 0.40", "12,345,678,901,234,567.89")
 	c.Run(`document.querySelector(".u-over").dispatchEvent(new MouseEvent("mouseenter"))`)
@@ -298,6 +302,27 @@ func (c *console) charts() {
 	c.Until(drawn)
 	c.exec("INSERT INTO shop.orders VALUES ('2026-01-05 10:00Z', 'mug', 1, 7.70)")
 	c.has("figcaption", "sum 7.70")
+}
+
+func (c *console) plainView() {
+	c.open("data/shop.kettles", 1280, 800)
+	c.has("h1", "is a plain view")
+	c.has("td", "316.08")
+	c.Until(`!/backfilled|0 rows|Why\?|raised an error/.test(document.body.innerText)`)
+	c.open("data", 1280, 800)
+	c.has(".relations li", "plain view")
+	c.open("", 1280, 800)
+	c.has("th", "shop.products")
+	c.Until(`!document.body.innerText.includes("kettles")`)
+}
+
+func (c *console) wallWithoutTime() {
+	c.exec("CREATE TABLE stock (item text PRIMARY KEY, units int)")
+	c.exec("INSERT INTO stock SELECT 'item ' || n, n FROM generate_series(1, 13) n")
+	c.open("wall/stock", 1280, 720)
+	c.has(".ranking:only-child", "top 10 of 13", "item 1313")
+	c.fits("html, .bars b")
+	c.Until("document.documentElement.scrollHeight <= innerHeight")
 }
 
 func (c *console) wall() {

@@ -4,8 +4,8 @@ import uPlot from "../packages/uplot-1.6.32/uPlot.esm.js";
 import { grouped } from "./decimal.js";
 import { Component, html } from "./html.js";
 import { Part } from "./parts.js";
-import { curvesOf, labelOf, rolesOf, SERIES } from "./series.js";
-import { codes, count, plain } from "./text.js";
+import { curvesOf, defaultMeasure, labelOf, rolesOf, SERIES } from "./series.js";
+import { brief, codes, count, plain } from "./text.js";
 
 /** @typedef {import("./series.js").Curves} Curves */
 
@@ -64,7 +64,8 @@ function optionsOf(element, { series, scattered }, zone, onCursor) {
       y: { range: (_, min, max) => uPlot.rangeNum(Math.min(0, min), Math.max(0, max) || (min < 0 ? 0 : 1), 0.1, true) },
     },
     axes: [
-      { ...axis, grid: { show: false }, space: 6 * em, size: 3.6 * em, gap: 0.6 * em, values: (_, splits, i, space, step) => timeLabels(splits, step, zone) },
+      { ...axis, grid: { show: false }, space: (_, i, min, max) => (max - min < 60 ? 9 : 6) * em, // wider for fractions of seconds
+        size: 3.6 * em, gap: 0.6 * em, values: (_, splits, i, space, step) => timeLabels(splits, step, zone) },
       { ...axis, grid: { stroke: colour("--line"), width: 1 }, space: 3 * em,
         size: (_, labels) => Math.ceil((0.7 * widest(labels) + 1) * em), values: (_, splits) => splits.map((n) => tick.format(n)) },
     ],
@@ -114,7 +115,7 @@ export class TimeChart extends Component {
     return html`<figure class="chart">
       <figcaption><span class="soft">${times[at]}</span>${series.map(({ label, points }, i) => html`
         <span class="key series-${i}">${plain(points[at]?.label || label || name)}${" "}
-          <b>${points[at] ? grouped(points[at].value ?? "NULL") : "no row"}</b></span>`)}</figcaption>
+          <b>${points[at] ? brief(grouped(points[at].value ?? "NULL")) : "no row"}</b></span>`)}</figcaption>
       <div class="plot" role="img" aria-label="${codes(name)} over time" ref=${(e) => { this.element = e; }} />
     </figure>`;
   }
@@ -129,7 +130,7 @@ export function Bars({ items, name }) {
   const least = Math.min(0, ...lengths), range = Math.max(0, ...lengths) - least || 1;
   const x = (length) => (100 * ((length - least) / range)).toFixed(2);
   return html`<ol class="bars" aria-label=${codes(name)}>${items.map(({ label, value }, i) => html`<li>
-    <span title=${codes(label)}>${plain(label)}</span><b>${grouped(value ?? "NULL")}</b>
+    <span title=${codes(label)}>${plain(label)}</span><b>${brief(grouped(value ?? "NULL"))}</b>
     <svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><path d="M${x(0)} 0H${x(lengths[i])}V1H${x(0)}Z" /></svg>
   </li>`)}</ol>`;
 }
@@ -161,7 +162,7 @@ export class Chart extends Component {
 
   render({ answer: { columns, rows }, keyed, first, note }, { chosen = first }) {
     const roles = rolesOf(columns, keyed), { time, categories, measures } = roles;
-    const column = measures.includes(chosen) ? chosen : measures[0], { name } = columns[column];
+    const column = measures.includes(chosen) ? chosen : defaultMeasure(columns, measures), { name } = columns[column];
     const curves = time >= 0 && this.curves(rows, roles, column), zone = curves && zoneOf(columns[time].type);
     const scope = !curves ? rows.length > BARS && `The first ${BARS} rows.`
       : [curves.omitted > 0 && `The ${SERIES} largest of ${count(SERIES + curves.omitted)} series. `,

@@ -46,6 +46,14 @@ export function compare(a, b) {
 }
 
 /**
+ * Splits a number with ten or more decimals, such as an average, after four of them. A number below 1 keeps four
+ * significant digits.
+ * @type {(text: string) => [string, string]} the digits to show, and the rest
+ */
+export const abridged = (text) => (/\.\d{10,}$/.test(text)
+  ? /^(-?0\.0*[1-9]\d{0,3}|.*\.\d{4})(\d*)$/.exec(text).slice(1) : [text, ""]);
+
+/**
  * Separates the thousands of a number with commas, and keeps all of its digits.
  * @type {(text: string) => string}
  */

@@ -4,7 +4,7 @@
 import { Component, html } from "./html.js";
 import * as node from "./node.js";
 import { Chart, drawable } from "./chart.js";
-import { rolesOf } from "./series.js";
+import { identifies, rolesOf } from "./series.js";
 import { qualified, quoted } from "./sql.js";
 import { Failure, Part, Rows } from "./parts.js";
 import { count, some } from "./text.js";
@@ -12,6 +12,7 @@ import { count, some } from "./text.js";
 const SHOWN = 12, MOST = 200; // rows shown initially, and at most
 const WHOLE = 1_000; // largest relation that a proof may include in full
 const OFTEN = 1_000; // milliseconds between polls
+const REST = 10; // a plain view is read again after this many times as long as its query took
 const LATEST = 8, NOTED = 2_000; // changes that are listed, and that are fetched at once
 const FRESH = 4_000; // milliseconds for which a change is highlighted
 const SORTED = 20_000; // largest view that is sorted by its measure
@@ -25,7 +26,7 @@ const keyOf = (relation) => relation.key.filter((k) => k < relation.columns.leng
 export function measure(relation) {
   const { kind, columns } = relation, key = keyOf(relation);
   if (kind !== "view" || relation.of || !key.length || key.some((k) => columns[k].type.startsWith("timestamp"))) return -1;
-  return columns.findIndex((c, i) => !key.includes(i) && (c.type === "bigint" || c.type === "integer"));
+  return columns.findIndex((c, i) => !key.includes(i) && !identifies(c) && (c.type === "bigint" || c.type === "integer"));
 }
 
 /** Returns a query for the most interesting rows: the newest, the largest, or the first by key. */
@@ -33,7 +34,7 @@ export function question(relation, limit = MOST) {
   if (relation.kind === "stream") {
     return `SELECT weir_offset, * FROM ${qualified(relation)} WHERE weir_offset >= ${Math.max(0, relation.next - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
   }
-  const timed = relation.rows <= TIMED && relation.columns[rolesOf(relation.columns, relation.key).time]; // newest first, like late rows
+  const timed = (relation.plain || relation.rows <= TIMED) && relation.columns[rolesOf(relation.columns, relation.key).time]; // newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
     : (timed || (relation.rows <= SORTED && relation.columns[measure(relation)]))?.name;
   const order = by ? ` ORDER BY ${quoted(by)} DESC` : "";
@@ -86,6 +87,7 @@ export class Live extends Component {
       if (await this.changed(relation, height)) {
         const answer = await node.query(question(relation, rolesOf(relation.columns).time >= 0 ? DRAWN : MOST));
         if (!this.gone) this.setState({ answer, error: null });
+        if (relation.plain) this.asked += REST * (Date.now() - this.asked);
         clearTimeout(this.timer);
         this.timer = setTimeout(() => this.setState({}), FRESH + 50); // remove the highlights
       }
@@ -108,7 +110,7 @@ export class Live extends Component {
       }
       return first || seen !== relation.next;
     }
-    if (first || relation.of) return true;
+    if (first || relation.of || relation.plain) return true;
     // If the changes are too many or no longer available, the rows are refreshed without highlights.
     const list = await node.changes(qualified(relation), this.height, height, NOTED).catch(() => null);
     const pairs = paired(list ?? [], this.keyOf);
@@ -129,12 +131,12 @@ export class Live extends Component {
     if (error && !answer) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
     if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Loading.</p><//>`;
     const { columns } = answer, rows = answer.rows.slice(0, MOST), stream = relation.kind === "stream";
-    const keyed = stream ? [] : keyOf(relation), partial = answer.rows.length === DRAWN && relation.rows > DRAWN;
+    const keyed = stream ? [] : keyOf(relation), partial = answer.rows.length === DRAWN && (relation.plain || relation.rows > DRAWN);
     const note = stream ? "Newest first. New rows are highlighted."
-      : relation.of ? "" : "Recent changes are highlighted, with the previous value.";
-    const rest = rows.length < (relation.rows ?? 0) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
+      : relation.of || relation.plain ? "" : "Recent changes are highlighted, with the previous value.";
+    const rest = (relation.plain ? rows.length === MOST : rows.length < (relation.rows ?? 0)) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
     return html`${!relation.of && !relation.system && drawable(answer, keyed) && html`<${Chart} answer=${answer} keyed=${keyed}
-        first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} of the ${count(relation.rows)} rows.`} />`}
+        first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} ${relation.plain ? "" : `of the ${count(relation.rows)} `}rows.`} />`}
       <${Part} title="Rows" note=${note}>
       ${rows.length ? html`<${Rows} caption="Rows" columns=${columns} rows=${all ? rows : rows.slice(0, SHOWN)} keyOf=${this.keyOf}
         was=${this.was} onWhy=${onWhy} />` : html`<p>There are no rows.</p>`}

@@ -19,7 +19,9 @@ import { isNumber, isTime } from "./text.js";
 
 export const SERIES = 6; // maximum lines in a chart
 
-const IDENTIFIER = /(^|_)id$|^weir_/i;
+const IDENTIFIER = /(^|_)id$|^weir_/;
+const INTEGER_IDENTIFIER = /(^|_)(key|code|no|nr|number|seq|zip|postcode|phone|sku|version|year)$/;
+const QUANTITY = /(^|_)(n|num|count|sum|total|max|min|amount|qty|quantity|units|cents|price|value)(_|$)/;
 const TIME = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d:\d\d)(\.\d+)?(?:([+-]\d\d)(:\d\d)?)?)?$/;
 
 /**
@@ -33,23 +35,42 @@ export function seconds(text) {
   return date ? Date.parse(`${date}T${time}${hours}${minutes}`) / 1000 + Number(fraction) : NaN;
 }
 
+/** @type {(column: Column) => boolean} */
+const isInteger = ({ type }) => /^(bigint|integer|smallint)$/.test(type);
+
+/** @type {(pattern: RegExp, column: Column) => boolean} */
+const isNamed = (pattern, { name }) => pattern.test(name.replace(/([a-z])([A-Z])|[ -]/g, "$1_$2").toLowerCase());
+
+/** @type {(column: Column) => boolean} */
+export const identifies = (column) => isNamed(IDENTIFIER, column) || (isInteger(column) && isNamed(INTEGER_IDENTIFIER, column));
+
+/** @type {(column: Column) => boolean} */
+const isQuantity = (column) => !isInteger(column) || isNamed(QUANTITY, column);
+
+/**
+ * Returns the measure that a chart shows first. Among integers, references to other rows tend to precede quantities.
+ * @type {(columns: Column[], measures: number[]) => number}
+ */
+export const defaultMeasure = (columns, measures) => measures.find((i) => isQuantity(columns[i])) ?? measures.at(-1);
+
 /**
  * Assigns the columns of a result to their roles in a chart.
  * @param {Column[]} columns
  * @param {number[]} [key] the key columns of a relation
+ * @param {boolean[]} [aggregates] which columns are known to be results of aggregate functions
  * @returns {Roles}
  */
-export function rolesOf(columns, key = []) {
+export function rolesOf(columns, key = [], aggregates = []) {
   const all = columns.map((_, i) => i), keyed = key.filter((i) => i < columns.length);
-  const timed = (i) => isTime(columns[i].type), identifies = (i) => IDENTIFIER.test(columns[i].name);
+  const timed = (i) => isTime(columns[i].type);
   const time = all.find((i) => timed(i) && keyed.includes(i)) ?? all.find(timed) ?? -1;
-  const measures = all.filter((i) => isNumber(columns[i].type) && !keyed.includes(i) && !identifies(i));
+  const measures = all.filter((i) => isNumber(columns[i].type) && !keyed.includes(i) && !identifies(columns[i]));
+  // In rows such as (hour, orders), or (meter, at, kwh) unless meter could be a count, the leading integer is a category.
+  const first = all.find((i) => !columns[i].name.startsWith("weir_"));
+  if (!keyed.length && measures.length > 1 && measures[0] === first && !isQuantity(columns[first]) && !aggregates[first]
+    && (columns[first].type !== "bigint" || measures.length === all.length)) measures.shift();
   const categories = (keyed.length ? keyed : all)
     .filter((i) => !timed(i) && !measures.includes(i) && !columns[i].name.startsWith("weir_"));
-  // In a result such as (hour, orders), the leading integer is the category.
-  if (time < 0 && !categories.length && measures.length > 1 && /int/.test(columns[measures[0]].type)) {
-    categories.push(measures.shift());
-  }
   return { time, categories, measures };
 }
 

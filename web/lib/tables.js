@@ -30,7 +30,7 @@ export class Tables {
 
   /** Refreshes the relations if a block may have changed them. */
   async refresh(last) {
-    const counting = this.all.some((r) => r.rows === undefined);
+    const counting = this.all.some((r) => r.rows === undefined && !r.plain);
     if (this.known && ((last?.height ?? 0) <= this.height && !counting || Date.now() - this.#asked < OFTEN)) return;
     this.#asked = Date.now();
     let answer;
@@ -46,6 +46,8 @@ export class Tables {
     }
     this.all = answer.relations.map((r) => (r.columns ? r
       : { ...r, columns: this.#old(r).columns, key: this.#old(r).key, sql: this.#old(r).sql, owner: this.#old(r).owner }));
+    // A plain view has no state, and stores no rows that could be counted.
+    for (const r of this.all) if (r.kind === "view" && !r.of && !r.state) Object.assign(r, { plain: true, rows: undefined });
     Object.assign(this, { known: true, height: answer.height, time: Date.parse(answer.block_time) });
     this.all.sort((a, b) => byName(a.schema ?? "", b.schema ?? "") || byName(a.name, b.name));
     this.#by = new Map(this.all.map((r) => [r.text, r]));

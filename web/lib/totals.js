@@ -119,7 +119,8 @@ function overlap(rows, start, end) {
  * @returns {Summary}
  */
 export function summarise({ sql = "", key }, { columns, rows }) {
-  const roles = rolesOf(columns, key), merges = mergesOf(sql, columns);
+  const aggregates = selectList(sql).map((item) => aggregateOf(item) !== null);
+  const roles = rolesOf(columns, key, aggregates), merges = mergesOf(sql, columns);
   const [start, end] = ["window_start", "window_end"].map((name) => columns.findIndex((c) => c.name === name));
   // Hopping and cumulating windows count each event several times. Sessions overlap, but share no events.
   const repeats = roles.time >= 0 && (/\b(hop|cumulate)\s*\(/i.test(sql)

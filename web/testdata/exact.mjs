@@ -1,7 +1,7 @@
 // Checks exact arithmetic, and which columns of a view get a total.
 import assert from "node:assert/strict";
-import { add, compare, grouped, subtract } from "../lib/decimal.js";
-import { curvesOf, seconds } from "../lib/series.js";
+import { abridged, add, compare, grouped, subtract } from "../lib/decimal.js";
+import { curvesOf, defaultMeasure, rolesOf, seconds } from "../lib/series.js";
 import { cell } from "../lib/text.js";
 import { curve, mergesOf, ranking, summarise } from "../lib/totals.js";
 
@@ -33,7 +33,29 @@ assert.equal(n.total, "12");
 assert.deepEqual(curve(hopping, n).map((p) => p.value), ["5", "12"]);
 assert.deepEqual(ranking(hopping, n).items, [{ label: "b", value: "10" }, { label: "a", value: "2" }]);
 
+// Every aggregate of a view with one row is a total, even an integer in the first column.
+const sums = [{ name: "kwh", type: "bigint" }, { name: "readings", type: "bigint" }];
+const single = summarise({ sql: "SELECT sum(kwh) AS kwh, count(*) AS readings FROM s", key: [] }, { columns: sums, rows: [["7", "2"]] });
+assert.deepEqual(single.measures.map((m) => m.total), ["7", "2"]);
+
 // Rows with equal times are all drawn.
 const twice = curvesOf(["1", "2"].map((value) => ({ time: "2026-01-01", label: "", value })));
 assert.deepEqual(twice.series[0].points.map((p) => p.value), ["1", "2"]);
+
+// Only long fractions are abridged, and no digit is lost.
+for (const [head, tail] of [
+  ["0.1333", "3333333333333333"], ["-1,234.5000", "000000"], ["0.000001234", "56789"], ["0.0000", "000000000000"],
+  ["1.123456789", ""], ["1.2345678901234e-07", ""], ["12345678901234567.89", ""], ["NaN", ""],
+]) assert.deepEqual(abridged(head + tail), [head, tail]);
+
+// A chart begins with a quantity, not with an identifier.
+for (const [definition, want] of Object.entries({
+  "meter integer, at date, kwh integer": "kwh", "at date, sensor integer, celsius real": "celsius",
+  "city text, customerId bigint, zip integer, visits integer, year integer": "visits",
+  "item text, store integer, qty integer, shelf integer": "qty", "hour integer, orders bigint": "orders",
+  "count bigint, city text, mean numeric": "count", "name text, order_no bigint": undefined,
+})) {
+  const list = definition.split(", ").map((text) => text.split(" ")).map(([name, type]) => ({ name, type }));
+  assert.equal(list[defaultMeasure(list, rolesOf(list).measures)]?.name, want, definition);
+}
 console.log("ok");
