@@ -39,6 +39,7 @@ type shell struct {
 	keys     *keys.Cache
 
 	readsAsOwner bool // see findRole
+	shortLineage bool // see shownInputs
 }
 
 // run executes one command line and returns its exit status.

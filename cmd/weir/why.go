@@ -21,6 +21,7 @@ func (sh *shell) whyCommand() *cobra.Command {
 	var o api.WhyOptions
 	var deep deepFlags
 	var path searchPathFlag
+	var all bool
 	cmd := &cobra.Command{
 		Use:   "why QUERY",
 		Short: "Show the input rows behind rows of a view",
@@ -46,6 +47,7 @@ func (sh *shell) whyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			sh.shortLineage = !all
 			if q.Lineage, q.Complete = true, o.Complete; deep.on {
 				return sh.whyDeep(ctx, c, q, deep, file)
 			}
@@ -55,6 +57,8 @@ func (sh *shell) whyCommand() *cobra.Command {
 	sh.nodeFlag(cmd, &nodes)
 	cmd.Flags().StringVar(&file, "proof", "", "file to write a proof of the lineage to")
 	cmd.Flags().BoolVar(&o.Complete, "complete", false, "also prove that no input row was left out")
+	cmd.Flags().BoolVar(&all, "all", false, fmt.Sprintf(
+		"print all inputs of each row, not only the first %d from each relation", shownInputs))
 	deep.add(cmd)
 	path.add(cmd)
 	return cmd
@@ -93,35 +97,25 @@ func (sh *shell) why(ctx context.Context, c *client.Client, q verdict.Question, 
 // shortKeyBytes is how much of a signing key each row shows. The entire keys follow the rows.
 const shortKeyBytes = 4
 
+// shownInputs is how many inputs of a row weir why prints from each relation, without --all.
+const shownInputs = 10
+
 // printLineage writes each row on a line, indented below the row that was computed from it.
 func (sh *shell) printLineage(l *api.Lineage) {
 	var signers []string
 	listed, asked := map[string]bool{}, 0
 	for i := range l.Rows {
 		r := &l.Rows[i]
-		line := strings.Repeat("  ", min(max(r.Depth, 0), i)) + r.Relation + ": " + r.Text()
-		if r.Count != 1 {
-			line += fmt.Sprintf("  (%d times)", r.Count)
-		}
-		if r.Repeated {
-			line += "  (inputs above)"
-		}
-		if r.Offset != nil && r.Height != nil {
-			key := "unknown"
-			if len(r.SigningKey) > shortKeyBytes {
-				key = fmt.Sprintf("%x", []byte(r.SigningKey[:shortKeyBytes]))
-				if s := fmt.Sprintf("%x, for %s", []byte(r.SigningKey), r.Producer); !listed[s] {
-					listed[s], signers = true, append(signers, s)
-				}
+		if r.Offset != nil && r.Height != nil && len(r.SigningKey) > shortKeyBytes {
+			if s := fmt.Sprintf("%x, for %s", []byte(r.SigningKey), r.Producer); !listed[s] {
+				listed[s], signers = true, append(signers, s)
 			}
-			line += fmt.Sprintf("  [offset %d, height %d, producer %s, key %s]", *r.Offset, *r.Height,
-				r.Producer, key)
 		}
 		if r.Depth == 0 {
 			asked++
 		}
-		fmt.Fprintln(sh.out, term.Printable(line))
 	}
+	sh.printInputs(l.Rows, 0, map[string]bool{})
 	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", count(asked, "row"),
 		count(len(l.Rows)-asked, "input"), l.Height)
 	for _, s := range signers {
@@ -133,4 +127,54 @@ func (sh *shell) printLineage(l *api.Lineage) {
 	for _, s := range l.Checked {
 		fmt.Fprintf(sh.out, "  - %s\n", term.Printable(s))
 	}
+}
+
+// printInputs prints the inputs of one row, each followed by its own. printed has the rows of views
+// that are printed so far.
+func (sh *shell) printInputs(rows []api.LineageRow, depth int, printed map[string]bool) {
+	indent, seen := strings.Repeat("  ", depth), map[string]int{}
+	var cut []string
+	for len(rows) > 0 {
+		r, end := &rows[0], 1
+		for end < len(rows) && rows[end].Depth > r.Depth {
+			end++
+		}
+		if seen[r.Relation]++; !sh.shortLineage || depth == 0 || seen[r.Relation] <= shownInputs {
+			fmt.Fprintln(sh.out, indent+term.Printable(lineageLine(r, printed)))
+			sh.printInputs(rows[1:end], depth+1, printed)
+		} else if seen[r.Relation] == shownInputs+1 {
+			cut = append(cut, r.Relation)
+		}
+		rows = rows[end:]
+	}
+	for _, relation := range cut {
+		fmt.Fprintf(sh.out, "%s... and %d more from %s; --all prints them\n", indent,
+			seen[relation]-shownInputs, term.Printable(relation))
+	}
+}
+
+// lineageLine describes a row, and adds it to printed if it belongs to a view.
+func lineageLine(r *api.LineageRow, printed map[string]bool) string {
+	row := r.Relation + ": " + r.Text()
+	line := row
+	if r.Count != 1 {
+		line += fmt.Sprintf("  (%d times)", r.Count)
+	}
+	switch {
+	case r.Repeated && printed[row]:
+		line += "  (inputs above)"
+	case r.Repeated:
+		line += "  (--all prints its inputs)"
+	case r.Kind == "view":
+		printed[row] = true
+	}
+	if r.Offset != nil && r.Height != nil {
+		key := "unknown"
+		if len(r.SigningKey) > shortKeyBytes {
+			key = fmt.Sprintf("%x", []byte(r.SigningKey[:shortKeyBytes]))
+		}
+		line += fmt.Sprintf("  [offset %d, height %d, producer %s, key %s]", *r.Offset, *r.Height,
+			r.Producer, key)
+	}
+	return line
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -44,6 +45,18 @@ func TestWhy(t *testing.T) {
 	err := json.Unmarshal(expect(exitDone, "", append(why, "--output", "json")...), &l)
 	if err != nil || len(l.Rows) != 3 || *l.Rows[2].Offset != 2 || len(l.Rows[2].SigningKey) == 0 {
 		t.Errorf("the lineage as JSON is %+v, %v", l, err)
+	}
+	for inputs, more := range map[int]bool{shownInputs: false, shownInputs + 1: true} {
+		expect(exitDone, "", "sql", "--node=postgres://"+n.PG, "-c", fmt.Sprintf(
+			"INSERT INTO usage SELECT %d, n, '' FROM generate_series(1, %[1]d) n", inputs))
+		long := []string{"why", why[1], fmt.Sprintf("SELECT * FROM bills WHERE meter = %d", inputs)}
+		total := fmt.Sprintf("(1 row with %d inputs", inputs)
+		text, all := expect(exitDone, total, long...), expect(exitDone, total, append(long, "--all")...)
+		if bytes.Count(text, []byte("usage:")) != shownInputs ||
+			bytes.Contains(text, []byte("\n  ... and 1 more from usage; --all")) != more ||
+			bytes.Count(all, []byte("usage:")) != inputs {
+			t.Errorf("%d inputs are printed as\n%s\nand with --all as\n%s", inputs, text, all)
+		}
 	}
 	expect(exitUsage, "--proof", append(why, "--complete")...)
 	expect(exitFailed, "materialized view", "why", "--node="+n.URL(), "SELECT 1")
