@@ -14,8 +14,7 @@ const pollMilliseconds = 50;
 const findQuery =
   "SELECT coalesce(to_regclass(quote_ident($1))::text, to_regclass($1)::text) AS name";
 const statesQuery = `SELECT to_regclass(format('%I.%I', schema, name)) = to_regclass($1) AS target,
-  state = 'backfilling' OR coalesce(reason = 'REPLACED', false) OR next IS NOT NULL AS busy, next
-  FROM weir_views`;
+  state = 'backfilling' OR coalesce(reason = 'REPLACED', false) AS busy, next FROM weir_views`;
 
 /** Resolves once a view can be read with its newest query. */
 export async function waitForView(
@@ -40,7 +39,7 @@ async function isReady(query: Query, name: string): Promise<boolean> {
   if (typeof own?.next === "string" && own.next.startsWith("suspended")) {
     throw new DatabaseError("55000", `the new query of ${name} is ${own.next}: see weir_views`);
   }
-  if (own?.busy) return false;
+  if (own && (own.busy || own.next !== null)) return false;
   try {
     await query(`SELECT 1 FROM ${name} LIMIT 1`); // a suspended view fails with its reason
     return true;

@@ -13,8 +13,7 @@ _POLL_SECONDS = 0.05
 # As in a write, an exact name precedes a name in SQL's syntax.
 _FIND = "SELECT coalesce(to_regclass(quote_ident($1))::text, to_regclass($1)::text)"
 _STATES = """SELECT to_regclass(format('%I.%I', schema, name)) = to_regclass($1),
-    state = 'backfilling' OR coalesce(reason = 'REPLACED', false) OR next IS NOT NULL, next
-    FROM weir_views"""
+    state = 'backfilling' OR coalesce(reason = 'REPLACED', false), next FROM weir_views"""
 
 
 class ReplacementError(errors.OperationalError):
@@ -40,7 +39,7 @@ def _is_ready(query: Query, name: str) -> bool:
         if is_target and (replacement or "").startswith("suspended"):
             message = f"the new query of {name} is {replacement}: see weir_views"
             raise ReplacementError("55000", message)
-        if is_target and busy:
+        if is_target and (busy or replacement is not None):
             return False
     try:
         query(f"SELECT 1 FROM {name} LIMIT 1", [])  # a suspended view fails with its reason
