@@ -40,25 +40,28 @@ func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 	return &best.Layout, best.names, nil
 }
 
-// hasFields reports whether a separator splits all lines below the given one alike. The file then
+// hasFields reports whether a separator splits most lines from the given one on. The file then
 // has several columns, even though no header was found for them.
 func hasFields(head []byte, line int, opt Options) bool {
 	for _, separator := range separators(head, opt) {
 		records := slices.DeleteFunc(sampleRecords(head, separator, opt), func(r sampledRecord) bool {
 			return r.line < line
 		})
+		if len(records) == 1 && len(records[0].fields) > 1 {
+			return true
+		}
 		if len(records) < 2 {
 			continue
 		}
 		// Below a single name, a comma may be a decimal mark, and other characters may be text.
 		width, split := len(records[1].fields), 0
 		for _, r := range records[1:] {
-			if len(r.fields) == width && (len(records[0].fields) == width ||
-				separator == ',' && family(r.raw) == 0) {
+			if len(r.fields) > 1 && (len(records[0].fields) > 1 ||
+				len(r.fields) == width && separator == ',' && family(r.raw) == 0) {
 				split++
 			}
 		}
-		if width > 1 && 2*split > len(records)-1 {
+		if 2*split > len(records)-1 {
 			return true
 		}
 	}

@@ -86,7 +86,11 @@ func (c candidate) onlyNames() bool {
 func (c candidate) isHeader() bool {
 	gaps := c.gaps()
 	switch {
-	case c.contrasts() || c.hasRowNumbers():
+	case c.hasRowNumbers():
+		return true
+	case (gaps != nil || c.repeats()) && len(c.below) > 0 && c.next().isSeries(true):
+		return false // group labels above years
+	case c.contrasts():
 		return true
 	case 2*filled(c.fields) < len(c.fields):
 		return false
@@ -95,7 +99,12 @@ func (c candidate) isHeader() bool {
 	case len(gaps) == 1 && c.next().contrasts(): // group labels above the header
 		return false
 	}
-	return c.onlyNames() || c.isSeries()
+	return c.onlyNames() || c.isSeries(false)
+}
+
+// repeats reports whether two neighbouring fields have the same name.
+func (c candidate) repeats() bool {
+	return len(slices.Compact(slices.Clone(c.fields))) < len(c.fields)
 }
 
 // next returns the following line, which must exist.
@@ -142,7 +151,7 @@ func (c candidate) hasRowNumbers() bool {
 
 // isSeries reports whether the numbers of the line are ordered years, or count from 0, above
 // values that are not of that sort.
-func (c candidate) isSeries() bool {
+func (c candidate) isSeries(onlyYears bool) bool {
 	isYear := func(n int) bool { return n >= 1800 && n <= 2200 }
 	var numbers []int
 	values, integers, years := 0, 0, 0
@@ -172,7 +181,7 @@ func (c candidate) isSeries() bool {
 		return false
 	}
 	first, last := numbers[0], numbers[len(numbers)-1]
-	if first == 0 && last == len(numbers)-1 { // the default names of pandas
+	if !onlyYears && first == 0 && last == len(numbers)-1 { // the default names of pandas
 		return integers < values && (len(numbers) > 1 || len(c.fields) == 1 && integers == 0)
 	}
 	return len(numbers) > 1 && isYear(first) && isYear(last) && 2*years < values

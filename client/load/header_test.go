@@ -39,7 +39,8 @@ func TestFileWithoutHeaderIsNotLoadedAsOneColumn(t *testing.T) {
 	for _, text := range []string{
 		"DE,1.5,2.5\nFR,3.5,4.5\n", "Alien,1979,1986\nJaws,1975,1978\n", "0,1,2\n3,4,5\n",
 		",1.5\n7,2.5\n9,3.5\n", "a;1,5\nb;2,5\n", "a\t1\nb\t2\n", "Report\nDE,1\nFR,2\n",
-		"a,,c\nx,y,z\nu,v,w\n",
+		"a,,c\nx,y,z\nu,v,w\n", "k,2019,2020\n", "k,7,9\nDE,1\nFR,2,3\n",
+		"place,sales,\ncountry,2019,2020\nDE,1,2\n", "place,sales,sales\ncountry,2019,2020\nDE,1,2\n",
 	} {
 		expect(t, created(t, text, flags()), "--header 1")
 	}
