@@ -131,10 +131,15 @@ func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlag
 	return sh.printModel(m, r.Format)
 }
 
+// printNotes prints a part of a model's description before the model is signed.
 func (sh *shell) printNotes(notes ...string) {
+	out := sh.out
+	if sh.Output == cli.JSON {
+		out = sh.err
+	}
 	for _, note := range notes {
 		if note != "" {
-			fmt.Fprintln(sh.err, "note:", term.Printable(note))
+			fmt.Fprintln(out, "note    ", term.Printable(note))
 		}
 	}
 }

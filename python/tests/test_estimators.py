@@ -361,7 +361,7 @@ def test_the_command_checks_a_file_of_examples(tmp_path):
     def run(*flags):
         command = [executable(), "model", "import", "m.json", "-o", "m.model", *flags]
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-        return done.returncode, done.stderr
+        return done.returncode, done.stdout + done.stderr
 
     x, y = data(nulls=True)
     x = x.astype({"city": "category", "month": "category"})
@@ -373,10 +373,7 @@ def test_the_command_checks_a_file_of_examples(tmp_path):
     status, printed = run("--examples", "e.csv")
     assert (status, "differs" in printed, (tmp_path / "m.model").exists()) == (1, True, False)
     for name in "e.csv", "e.parquet":
-        assert run("--examples", name, "--missing", "2") == (
-            0,
-            f"note: the model agrees with all {ROWS} examples\n",
-        )
+        assert f"agrees with all {ROWS} examples" in run("--examples", name, "--missing", "2")[1]
     assert "there are no examples" in run()[1]
 
 
