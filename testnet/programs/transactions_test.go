@@ -29,6 +29,9 @@ func TestTransactionIdioms(t *testing.T) {
 		"psycopg":       {7, python("psycopg", "psycopg")},
 		"SQLAlchemy":    {4, python("sqlalchemy", "sqlalchemy, psycopg")},
 		"ADBC":          {4, python("adbc", "adbc_driver_postgresql, pyarrow")},
+		"Django":        {4, djangoIdioms},
+		"GORM":          {3, gormIdioms},
+		"sqlx":          {5, sqlxIdioms},
 		"JDBC":          {13, jdbcIdioms},
 		"ActiveRecord":  {4, activeRecordIdioms},
 		"node-postgres": {5, nodePostgresIdioms},
@@ -68,6 +71,21 @@ func python(driver, modules string) func(*testing.T, *dev) string {
 		requireSuccess(t, "python3", "-c", "import "+modules)
 		return d.output(t, idiomsDir, "python3", "idioms.py", driver, d.url())
 	}
+}
+
+func djangoIdioms(t *testing.T, d *dev) string {
+	python := filepath.Join(installed(t, "django"), "bin", "python")
+	return d.output(t, idiomsDir, python, "idioms.py", "django", d.url())
+}
+
+func gormIdioms(t *testing.T, d *dev) string {
+	dir := filepath.Join(idiomsDir, "gorm")
+	requireSuccess(t, "go", "-C", dir, "mod", "download")
+	return d.output(t, dir, "go", "run", ".", d.url())
+}
+
+func sqlxIdioms(t *testing.T, d *dev) string {
+	return d.output(t, "", filepath.Join(installed(t, "sqlx"), "bin", "idioms"), d.url())
 }
 
 func jdbcIdioms(t *testing.T, d *dev) string {

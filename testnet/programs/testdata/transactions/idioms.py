@@ -109,6 +109,39 @@ def with_sqlalchemy():
         c.execute(sa.insert(Purchase), {"item": "undone: no commit"})
 
 
+def with_django():
+    import django
+    from django.conf import settings
+    from django.db import models, transaction
+
+    settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "NAME": "weir"}})
+    django.setup()
+
+    class Purchase(models.Model):
+        item = models.TextField()
+
+        class Meta:
+            app_label, db_table = "shop", "purchase"
+
+    rows = Purchase.objects
+    rows.create(item="kept: autocommit")
+    with transaction.atomic():
+        rows.bulk_create([Purchase(item="kept: bulk"), Purchase(item="draft")])
+        with failing(), transaction.atomic():
+            rows.create(item="undone: savepoint")
+            rows.create(item=BAD)
+        print(next(rows.order_by("item").iterator(chunk_size=1)).item)
+        draft = rows.select_for_update().get(item="draft")
+        draft.item = "kept: save"
+        draft.save()
+        print(rows.get_or_create(item="kept: get_or_create")[1])
+    with failing():
+        rows.bulk_create([Purchase(item="undone: bulk"), Purchase(item=BAD)], batch_size=1)
+    with failing(), transaction.atomic():
+        rows.create(item="undone: exception")
+        raise KeyError
+
+
 def with_adbc():
     import pyarrow
     from adbc_driver_postgresql import dbapi
