@@ -78,17 +78,27 @@ export class Decimal {
   }
 
   /**
-   * Gives <, > and arithmetic a number, and concatenation the text. It throws unless the number
-   * prints as this value, since different values would otherwise compare as equal.
+   * Gives <, >, arithmetic and Number() the nearest number, and concatenation the text. Rounding
+   * preserves order except for ties, so it throws if this value would tie with a different one: with
+   * an integer, which a bigint may be, or with the Decimal that was converted just before, which is
+   * the left operand of a comparison.
    */
   [Symbol.toPrimitive](hint: string): string | number {
     if (hint !== "number") return this.toString();
     const n = this.toNumber();
-    if (Math.abs(n) <= Number.MAX_SAFE_INTEGER && Decimal.parse(String(n)).compare(this) === 0) {
-      return n;
+    const left = lastConverted;
+    lastConverted = { exact: this, rounded: n };
+    if (
+      (left?.rounded === n && left.exact.compare(this) !== 0) ||
+      (Number.isInteger(n) && Decimal.parse(BigInt(n).toString()).compare(this) !== 0)
+    ) {
+      lastConverted = undefined;
+      throw new TypeError(
+        `a number cannot tell ${this.toString()} from a close value: use compare(), or toNumber() to round it`,
+      );
     }
-    throw new TypeError(
-      `${this.toString()} has more digits than a number: use compare(), or toNumber() to round it`,
-    );
+    return n;
   }
 }
+
+let lastConverted: { exact: Decimal; rounded: number } | undefined;

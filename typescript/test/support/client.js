@@ -104,7 +104,12 @@ function testValues(env, verified) {
       [Number(a), `${a}`, a + " EUR", String(third)[3]],
       [9.5, "9.50", "9.50 EUR", "3"],
     );
-    for (const value of [third, big, text, t, d, clock, i]) {
+    const close = weir.Decimal.parse("0.33333333333333333334");
+    assert.deepEqual([Number(third), third < a, third <= third], [1 / 3, true, true]);
+    assert.throws(() => third < close, TypeError);
+    assert.throws(() => close > third, TypeError);
+    assert.throws(() => weir.Decimal.parse("1.00000000000000000001") > 1n, TypeError);
+    for (const value of [big, text, t, d, clock, i]) {
       assert.throws(() => value < a, TypeError);
       assert.deepEqual([`${value}`, value + ""], [value.toString(), value.toString()]);
     }
