@@ -16,6 +16,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/protocol"
+	"weir/internal/longtest"
 	"weir/node"
 	"weir/node/nodetest"
 	"weir/stream/sql"
@@ -26,12 +27,12 @@ import (
 
 var (
 	searchSeed       = flag.Uint64("sqldiff.seed", 1, "the first seed of TestSearchPrograms")
-	searchStatements = flag.Int("sqldiff.statements", 3000, "how many statements it compares")
+	searchStatements = flag.Int("sqldiff.statements", longtest.Choose(300, 3000), "how many to run")
 	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
 	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
 	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
 	restores         = flag.Bool("sqldiff.restore", false, "dump and restore Weir's schema after DDL")
-	stride           = flag.Int("sqldiff.stride", 53, "1 to try all combinations, n for one in n")
+	stride           = flag.Int("sqldiff.stride", longtest.Choose(211, 53), "try one in n combinations")
 )
 
 func newestVersion(g *auth.Genesis) {
@@ -41,6 +42,7 @@ func newestVersion(g *auth.Genesis) {
 // TestScriptsEqualPostgres runs the programs whose results once differed from PostgreSQL's. Each is
 // named after its symptom.
 func TestScriptsEqualPostgres(t *testing.T) {
+	longtest.Require(t, "proves thousands of queries")
 	reference := referenceDatabase(t)
 	tester := newProvingTester(t, reference)
 	files, err := filepath.Glob("testdata/differential/*.sql")

@@ -24,6 +24,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	wire "weir/client/ranges"
+	"weir/internal/longtest"
 	"weir/ledger/proof"
 	"weir/node/authn"
 	"weir/node/config"
@@ -44,8 +45,8 @@ var (
 //   - constraints: alice writes no key that a hidden row could have;
 //   - the number of hidden rows and their places in the order of keys, which are equal in both.
 func TestNonInterference(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs validators for some seconds")
+	if *twinTime == 0 {
+		longtest.Require(t, "runs two networks")
 	}
 	end, seeds := time.Now().Add(*twinTime), 0
 	for seed := *twinSeed; seeds == 0 || time.Now().Before(end); seed++ {

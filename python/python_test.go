@@ -61,6 +61,7 @@ func TestPytest(t *testing.T) {
 		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
 	})
 	t.Run("lake", func(t *testing.T) {
+		longtest.Require(t, "starts Spark")
 		const python = "/opt/weir-programs/spark/bin/python"
 		if _, err := os.Stat(python); err != nil {
 			t.Skip("Spark and PyIceberg are missing: run scripts/peers")

@@ -15,3 +15,11 @@ func Require(t testing.TB, why string) {
 		t.Skipf("%s: run scripts/test-long, or set WEIR_LONG_TESTS=1", why)
 	}
 }
+
+// Choose returns the size of a search for the kind of run.
+func Choose(short, long int) int {
+	if Enabled() {
+		return long
+	}
+	return short
+}
