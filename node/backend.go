@@ -25,7 +25,7 @@ import (
 )
 
 // Version is what this binary calls itself.
-const Version = "0.2.0"
+const Version = "0.2.1"
 
 // backend is the node behind the HTTP API.
 type backend struct {
