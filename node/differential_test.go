@@ -27,12 +27,12 @@ import (
 
 var (
 	searchSeed       = flag.Uint64("sqldiff.seed", 1, "the first seed of TestSearchPrograms")
-	searchStatements = flag.Int("sqldiff.statements", longtest.Choose(300, 3000), "how many to run")
+	searchStatements = flag.Int("sqldiff.statements", longtest.Choose(300, 3000), "its statements")
 	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
 	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
 	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
 	restores         = flag.Bool("sqldiff.restore", false, "dump and restore Weir's schema after DDL")
-	stride           = flag.Int("sqldiff.stride", longtest.Choose(211, 53), "try one in n combinations")
+	stride           = flag.Int("sqldiff.stride", longtest.Choose(211, 53), "run one combination in n")
 )
 
 func newestVersion(g *auth.Genesis) {
