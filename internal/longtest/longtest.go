@@ -17,7 +17,7 @@ func Require(t testing.TB, why string) {
 }
 
 // Choose returns the size of a search for the kind of run.
-func Choose(short, long int) int {
+func Choose[T any](short, long T) T {
 	if Enabled() {
 		return long
 	}

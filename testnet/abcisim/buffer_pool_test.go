@@ -13,6 +13,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
+	"weir/internal/longtest"
 	"weir/ledger"
 	"weir/ledger/store"
 )
@@ -96,6 +97,7 @@ CREATE MATERIALIZED VIEW visits AS SELECT k, window_end
 // TestTwinsOfMemory checks that the size of the buffer pool affects no app hash, across a crash at
 // each step of a checkpoint, restarts, a joining node, a rollback and a replaced view.
 func TestTwinsOfMemory(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	for version, onTime := range map[string]string{"1": "s", "2": "s_on_time"} {
 		t.Run("version "+version, func(t *testing.T) {
 			x := newTwins(t, version, fmt.Sprintf(residentViews, onTime))

@@ -17,11 +17,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"weir/internal/longtest"
 	"weir/testnet/recorded"
 )
 
 var (
-	clusters   = flag.Uint64("clusters", 3, "number of seeds for TestCluster, from -seed on")
+	clusters   = flag.Uint64("clusters", longtest.Choose[uint64](1, 3), "seeds of TestCluster")
 	clusterLog = flag.Bool("cluster-log", false, "print the events of a cluster")
 )
 
@@ -60,6 +61,7 @@ func TestCluster(t *testing.T) {
 }
 
 func TestClusterReplaysASeed(t *testing.T) {
+	longtest.Require(t, "runs a cluster twice")
 	first, err := spawnCluster(t, 5, "", "GOMAXPROCS=2")
 	second, _ := spawnCluster(t, 5, "")
 	if err != nil || !reflect.DeepEqual(first, second) {
@@ -69,6 +71,7 @@ func TestClusterReplaysASeed(t *testing.T) {
 
 // In this seed, the only remaining validator loses power during a long training.
 func TestClusterClockAdvancesAfterASoleValidatorLosesPower(t *testing.T) {
+	longtest.Require(t, "runs a cluster")
 	if _, err := spawnCluster(t, 60443, ""); err != nil {
 		t.Error(err)
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"weir/internal/longtest"
 )
 
 // expectCorrected is like expect, but rows with a negative value are retractions. A window whose
@@ -49,6 +51,7 @@ var followingViews = []string{
 // A retraction affects exactly the windows that are still open, and every view without closing
 // windows, whether the view existed from the start or is backfilled later.
 func TestRetractionReachesOpenWindows(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	x := newScript(t, &datadriven.TestData{})
 	exec := x.MustExec
 	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/protocol"
+	"weir/internal/longtest"
 )
 
 func TestRangeFrameDoesNotWrapDistantDates(t *testing.T) {
@@ -98,6 +99,7 @@ func TestProofsAndViewsAgreeOnExtremeValues(t *testing.T) {
 
 // An evaluator that compared all pairs of rows would need hours for these proofs.
 func TestProofsOfLargeJoinsAndWindowsAreVerified(t *testing.T) {
+	longtest.Require(t, "proves large queries")
 	x := Restarting(t, protocol.Newest)
 	x.Block(nil)
 	x.MustExec("CREATE TABLE t (n int PRIMARY KEY, k int, at timestamptz)")

@@ -7,12 +7,15 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"weir/internal/longtest"
 )
 
 // TestRestartWhileRowsWait checks the gradual freeing of operator state that is no longer needed. A
 // node that restarts in the middle must free the same entries in each block, or its app hash would
 // diverge.
 func TestRestartWhileRowsWait(t *testing.T) {
+	longtest.Require(t, "restarts many times")
 	for _, c := range []struct {
 		name, view string
 		rows       int

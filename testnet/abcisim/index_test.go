@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
+	"weir/internal/longtest"
 	"weir/stream/catalog"
 )
 
@@ -17,6 +18,7 @@ import (
 // and at a height before; what a query reads through an index is what it finds without; a node
 // that crashes has the same app hashes, and so has one that joins by state sync.
 func TestIndexes(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	for seed := range uint64(3) {
 		x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 			{Key: "backfill_rows", Vals: []string{"30"}},

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/units"
+	"weir/internal/longtest"
 	"weir/ledger/snapshot"
 	"weir/ledger/tree"
 )
@@ -24,6 +25,7 @@ func largestLeaf(r *tree.Ref) (bytes int) {
 // Before version 3, a leaf with long definitions does not fit in a message of state sync, so it is
 // sent in pieces.
 func TestJoinWithAPageOfLargeRows(t *testing.T) {
+	longtest.Require(t, "copies large rows")
 	x := Restarting(t, 2)
 	x.nodes[0].snapshots, x.SkipChecks = 1, true
 	if err := x.crash(x.nodes[0]); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"weir/internal/longtest"
 	"weir/stream/engine"
 )
 
@@ -134,6 +135,7 @@ func (x *Script) awaitBackfills() {
 // A window contains exactly the rows that arrived before it closed. This holds for existing and for
 // backfilled views, however the transactions are divided into blocks.
 func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	x := newScript(t, &datadriven.TestData{})
 	exec := x.MustExec
 	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);
@@ -242,6 +244,7 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 
 // A late row joins its session unless that session has been emitted.
 func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	x := newScript(t, &datadriven.TestData{})
 	x.MustExec("CREATE STREAM s (k text, ts timestamptz, v int, WATERMARK FOR ts AS ts)")
 	const sessions = "SESSION(%s, ts, INTERVAL '10 minutes', k)"

@@ -15,11 +15,12 @@ import (
 
 	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/engine"
 )
 
-var migrations = flag.Int("migrations", 12, "networks that TestMigrations tries")
+var migrations = flag.Int("migrations", longtest.Choose(4, 12), "networks of TestMigrations")
 
 // TestMigrations sends random transactions that mix DDL and DML, including on relations from
 // protocol version 1 and on views that are being backfilled or replaced. After each block, the

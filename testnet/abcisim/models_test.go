@@ -12,6 +12,7 @@ import (
 	"weir/app/training"
 	"weir/app/units"
 	"weir/client"
+	"weir/internal/longtest"
 	"weir/stream/blob"
 	"weir/stream/model"
 )
@@ -109,6 +110,7 @@ func TestModelWithMoreInputsThanArguments(t *testing.T) {
 }
 
 func TestViewOfACostlyModelIsBackfilled(t *testing.T) {
+	longtest.Require(t, "scores with a large model")
 	const inputs, rows = 1000, 8192
 	x := SingleNode(t, "backfill_rows=100000", "view_work=1000000", "step_rows=200000")
 	x.MustExec(fmt.Sprintf(`CREATE MODEL m FROM '%s';

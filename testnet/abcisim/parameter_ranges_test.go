@@ -17,6 +17,7 @@ import (
 	"weir/app/auth"
 	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/internal/longtest"
 	"weir/ledger/eventlog"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/batch"
@@ -217,6 +218,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 // batch used to halt all validators. A valid batch must be stored, read by views, proven,
 // transferred to a joining node, and erased.
 func TestGreatestBatch(t *testing.T) {
+	longtest.Require(t, "sends the largest batch")
 	const n = 1 << 20
 	x := votingAt(t, 2, roomy...)
 	x.nodes[0].snapshots = 1

@@ -9,6 +9,7 @@ import (
 
 	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -39,6 +40,7 @@ func (x *Script) proposed(txs ...[]byte) int {
 // planning rejects it in the block. On older networks, a node neither admits nor proposes it, but
 // accepts a block that contains it.
 func TestExpensivePlanning(t *testing.T) {
+	longtest.Require(t, "plans up to the limit of work")
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
 		x.Block(nil)

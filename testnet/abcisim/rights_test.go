@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app/tx"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/sql"
 )
@@ -44,6 +45,7 @@ var newer = map[string]bool{
 // nodes and sub-roles, and as the network. It compares the outcomes, "yes" or an SQLSTATE, with the
 // privilege matrix. A kind of statement that is missing from the matrix fails the test.
 func TestRights(t *testing.T) {
+	longtest.Require(t, "tries each statement with each privilege")
 	text, err := os.ReadFile(rightsFile)
 	if err != nil {
 		t.Fatal(err)

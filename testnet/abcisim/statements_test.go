@@ -338,6 +338,7 @@ func largeStatements() []string {
 // TestLargeStatements runs each large statement alone, and a transaction with the maximum number of
 // statements.
 func TestLargeStatements(t *testing.T) {
+	longtest.Require(t, "executes statements at their limits")
 	x := newStatementRunner(t)
 	for _, text := range largeStatements() {
 		if code := x.run(text); code != 0 {
