@@ -17,7 +17,7 @@ func Require(t testing.TB, why string) {
 }
 
 // Choose returns the size of a search for the kind of run.
-func Choose[T any](short, long T) T {
+func Choose(short, long int) int {
 	if Enabled() {
 		return long
 	}

@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	clusters   = flag.Uint64("clusters", longtest.Choose[uint64](1, 3), "seeds of TestCluster")
+	clusters   = flag.Uint64("clusters", 3, "number of seeds for TestCluster, from -seed on")
 	clusterLog = flag.Bool("cluster-log", false, "print the events of a cluster")
 )
 
