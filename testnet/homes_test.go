@@ -15,7 +15,7 @@ import (
 func TestMakeHomes(t *testing.T) {
 	net, err := testnet.Create(testnet.Options{
 		Dir: filepath.Join(t.TempDir(), "net"), ChainID: "c", Nodes: 3,
-		Ports: testnet.PortsAt(21000), Executable: os.DevNull,
+		Ports: testnet.PortsAt(testPorts), Executable: os.DevNull,
 	})
 	if err != nil {
 		t.Fatal(err)

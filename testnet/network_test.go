@@ -221,9 +221,9 @@ func TestLimits(t *testing.T) {
 		ports testnet.Ports
 		ok    bool
 	}{
-		{0, testnet.PortsAt(21000), false},
-		{testnet.MaxNodes, testnet.PortsAt(21000), true},
-		{testnet.MaxNodes + 1, testnet.PortsAt(21000), false},
+		{0, testnet.PortsAt(testPorts), false},
+		{testnet.MaxNodes, testnet.PortsAt(testPorts), true},
+		{testnet.MaxNodes + 1, testnet.PortsAt(testPorts), false},
 		{1, testnet.PortsAt(65531), true},
 		{1, testnet.PortsAt(65532), false},
 		{1, testnet.PortsAt(0), false},
@@ -241,7 +241,7 @@ func TestLimits(t *testing.T) {
 func TestCreateNeedsAnEmptyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "x"), nil, 0o600))
-	_, err := testnet.Create(testnet.Options{Dir: dir, Nodes: 1, Ports: testnet.PortsAt(21000)})
+	_, err := testnet.Create(testnet.Options{Dir: dir, Nodes: 1, Ports: testnet.PortsAt(testPorts)})
 	if err == nil || !strings.Contains(err.Error(), "is not empty") {
 		t.Errorf("got %v", err)
 	}
@@ -260,5 +260,6 @@ func TestFreePortsAvoidsOneInUse(t *testing.T) {
 	}
 }
 
-// testPorts is where this package's tests look for ports.
-const testPorts = 27_000
+// testPorts is the start of this package's port range. Like the ranges of other packages' tests, it
+// is below those of RandomPorts, which tests that run at the same time use.
+const testPorts = 17_000

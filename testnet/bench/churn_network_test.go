@@ -16,7 +16,7 @@ import (
 )
 
 // testPorts is the start of a port range that the tests of other packages do not use.
-const testPorts = 28_500
+const testPorts = 18_000
 
 // testNetworks counts the test networks, which run in parallel.
 var testNetworks atomic.Int32
