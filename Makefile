@@ -4,7 +4,7 @@ PKG ?= ./...
 RUN ?= .
 COUNT ?= 100
 
-.PHONY: help build test test-long lint race stress generate verifier
+.PHONY: help build test test-long lint race stress generate docs verifier
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -32,6 +32,9 @@ generate: ## Regenerate the references for the CLI, weir.toml and HTTP, and LICE
 	go test ./cmd/weir -run TestReference -rewrite
 	go test ./node/httpapi -run TestReference -rewrite
 	go test ./internal/release -run Licen -rewrite
+
+docs: ## Build the manual as a site in bin/site
+	scripts/site
 
 verifier: ## Rebuild the committed verifier for browsers (rarely: see CONTRIBUTING.md)
 	go generate ./web/verify

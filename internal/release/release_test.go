@@ -77,7 +77,7 @@ func TestRelease(t *testing.T) {
 	packed := unpack(t, plain)
 	for _, f := range []string{
 		"LICENSE", "LICENSES-THIRD-PARTY", "NOTICE", "README.md", "docs/start/installing.md",
-		"man/weir.1",
+		"man/weir.1", "site/index.html", "site/search.js", "site/assets/LICENSES.txt",
 		"weir-bench", "completions/weir.bash", "container/Dockerfile", "container/compose.yaml",
 		"helm/weir/alerts.yml",
 	} {
