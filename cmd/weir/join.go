@@ -67,8 +67,8 @@ func (sh *shell) joinCommand() *cobra.Command {
 				}
 				fmt.Fprintln(sh.out, did)
 				if res.Peer != "" && !strings.Contains(res.Peer, "@") {
-					fmt.Fprintf(sh.out,
-						"its node is %s: members must add this id to [peers] in weir.toml\n", res.Peer)
+					fmt.Fprintf(sh.out, "its node is %s: unless it is registered with weir org register, "+
+						"members must add this id to [peers] in weir.toml\n", res.Peer)
 				}
 				fmt.Fprintf(sh.out, "run it with: weir start --home %s\n", home)
 			})

@@ -48,7 +48,7 @@ var (
 func brokenAnchors(root fs.FS) (faults []string, err error) {
 	headings := map[string][]string{}
 	err = fs.WalkDir(root, ".", func(page string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && d.Name() == "node_modules" {
+		if err == nil && d.IsDir() && (d.Name() == "node_modules" || page == "bin") {
 			return fs.SkipDir
 		}
 		if err != nil || d.IsDir() || path.Ext(page) != ".md" {

@@ -28,7 +28,7 @@ var markdownLink = regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`) // relative li
 // deadLinks describes each link in the Markdown pages under root whose target does not exist.
 func deadLinks(root string) (faults []string, err error) {
 	err = fs.WalkDir(os.DirFS(root), ".", func(page string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && d.Name() == "node_modules" {
+		if err == nil && d.IsDir() && (d.Name() == "node_modules" || page == "bin") {
 			return fs.SkipDir
 		}
 		if err != nil || d.IsDir() || path.Ext(page) != ".md" {

@@ -9,7 +9,7 @@ import (
 	"weir/consensus"
 )
 
-// TestProblem checks the diagnoses listed in docs/operations/monitoring.md, and related cases.
+// TestProblem checks the diagnoses listed in docs/operations/runbooks.md, and related cases.
 func TestProblem(t *testing.T) {
 	const stood = 40 * time.Second
 	for _, c := range []struct {
