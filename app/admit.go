@@ -5,6 +5,8 @@ import (
 
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
 )
@@ -43,15 +45,15 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 // misread. A statement that does not parse is admitted; block execution rejects it.
 func admitStatement(s *Snapshot, text string) error {
 	r := s.Rules()
-	if !r.ExactValues {
+	if !r.Supports(feature.ExactValues) {
 		if err := parse.CheckFrozenEscapes(text); err != nil {
 			return err
 		}
 	}
-	if r.JoinsInWrites || !strings.Contains(strings.ToLower(text), "join") {
+	if !r.Has(legacy.WritesIgnoreJoinConditions) || !strings.Contains(strings.ToLower(text), "join") {
 		return nil
 	}
-	raws, err := sql.ParseAs(text, sql.Options{Former: !r.Exact})
+	raws, err := sql.ParseAs(text, sql.Options{Rules: r})
 	if err != nil || len(raws) != 1 {
 		return nil
 	}

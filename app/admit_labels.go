@@ -7,6 +7,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/zstd"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -15,7 +16,7 @@ import (
 // stores such a text in a stream or in an array.
 func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
-	if s.Rules().EnumOrder || mayAlterTypes(t) {
+	if !s.Rules().Has(legacy.EnumOrderBugs) || mayAlterTypes(t) {
 		return nil
 	}
 	for i := range t.Batches {

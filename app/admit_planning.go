@@ -10,6 +10,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -49,7 +50,7 @@ func (p *planningCache) work(s *Snapshot, t *tx.Tx) (int64, error) {
 }
 
 func (p *planningCache) result(s *Snapshot, t *tx.Tx) planningResult {
-	if s.Rules().MeteredPlanning || !hasStatement(t) {
+	if s.Rules().Supports(feature.MeteredPlanning) || !hasStatement(t) {
 		return planningResult{}
 	}
 	p.mu.Lock()
@@ -83,7 +84,7 @@ func hasStatement(t *tx.Tx) bool {
 // rows, and leaves all other errors to block execution.
 func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
-	cat, o := s.Catalog, statement.BindOptions(s.Rules(), role)
+	cat, o := s.Catalog, sql.Options{Rules: s.Rules(), Role: role}
 	o.Meter, o.Calls = cost.New(cost.MaxWork), expr.NewMeter(math.MaxInt64, cost.MaxWork)
 	mutable := func() *catalog.Catalog { // copy-on-write
 		if cat == s.Catalog {

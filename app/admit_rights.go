@@ -11,6 +11,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/plan"
@@ -23,7 +24,7 @@ import (
 // version 3 closes that gap.
 func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
-	if r := s.Rules(); !r.ReadRights || r.ViewRights && r.VotedSuspensions {
+	if r := s.Rules(); !r.Supports(feature.ReadRights) || r.Supports(feature.ViewRights) && r.Supports(feature.VotedSuspensions) {
 		return nil
 	}
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
@@ -33,7 +34,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		if !mayReadOrRebuild(text) {
 			continue
 		}
-		o := statement.BindOptions(s.Rules(), role)
+		o := sql.Options{Rules: s.Rules(), Role: role}
 		path, err := entries.Path(s.Catalog, s.Reader(units.KindAuth), role, op.GetStatement().GetPath())
 		if err != nil {
 			return err

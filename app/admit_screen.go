@@ -11,6 +11,7 @@ import (
 	"weir/app/units"
 	"weir/ledger"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -50,7 +51,7 @@ type exposure struct {
 // screen screens a transaction, unless its role and its text show that it is harmless. Without
 // mayWork, it refuses one whose result is not cached. The Work of a cached result is 0.
 func (c *screenCache) screen(s *Snapshot, t *tx.Tx, mayWork bool) (out screening) {
-	if !s.Rules().ReadRights || !hasStatement(t) {
+	if !s.Rules().Supports(feature.ReadRights) || !hasStatement(t) {
 		return out
 	}
 	defer Recover(&out.err)

@@ -7,6 +7,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -20,12 +21,10 @@ const callParts = 10_000
 // from voting to undo it.
 func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	r, text := s.Rules(), st.GetSql()
-	if r.SafeParameters || !r.Members || !strings.Contains(strings.ToLower(text), "call") {
+	if r.Supports(feature.SafeParameters) || !r.Supports(feature.Members) || !strings.Contains(strings.ToLower(text), "call") {
 		return nil
 	}
-	o := sql.Options{
-		Role: t.Header.GetRole(), Members: true, Schemas: r.Schemas, Programs: r.Programs,
-	}
+	o := sql.Options{Role: t.Header.GetRole(), Rules: r}
 	raws, err := sql.ParseAs(text, o)
 	if err != nil || len(raws) != 1 ||
 		!strings.HasPrefix(strings.ToLower(raws[0].Canonical), "call") {

@@ -12,6 +12,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 )
 
 // CheckTx is the door of the pool: framing, limits, signature, rights, and the lanes' next
@@ -75,7 +76,7 @@ func (a *App) read(s *replicated.Snapshot, raw []byte) (*tx.Tx, error) {
 func (a *App) checkRights(s *replicated.Snapshot, t *tx.Tx) error {
 	r := s.Reader(units.KindAuth)
 	m, err := auth.CheckBody(r, t)
-	if err != nil || !s.Rules().Members {
+	if err != nil || !s.Rules().Supports(feature.Members) {
 		return err
 	}
 	now := s.TimeMicros
@@ -216,7 +217,7 @@ func (a *App) advancePool(s *replicated.Snapshot, results []tx.Result) error {
 // dividing are the organisations that share the pool and the turns of blocks, nil if there are not
 // several.
 func dividing(s *replicated.Snapshot) pool.Members {
-	if !s.Rules().Members {
+	if !s.Rules().Supports(feature.Members) {
 		return nil
 	}
 	if shares := auth.LoadShares(s.Reader(units.KindAuth)); shares.Several() {

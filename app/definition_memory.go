@@ -74,7 +74,7 @@ func (a *App) admitDefinitions(s *Snapshot, t *tx.Tx) error {
 		return nil
 	}
 	for _, op := range t.Header.GetOperations() {
-		raws, err := sql.ParseAs(op.GetStatement().GetSql(), sql.Options{Former: !s.Rules().Exact})
+		raws, err := sql.ParseAs(op.GetStatement().GetSql(), sql.Options{Rules: s.Rules()})
 		if err == nil && len(raws) == 1 && raws[0].AddsDefinition() {
 			rej := tx.RejectSQL("53200", fmt.Sprintf("the compiled views and constraints exceed this "+
 				"node's limit of %d MiB", (FreeDefinitionBytes+share)>>20))

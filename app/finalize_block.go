@@ -13,10 +13,11 @@ import (
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // FinalizeBlock executes a decided block: it judges every transaction in order, steps the engine,
@@ -50,7 +51,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	}
 	next, moves := b.Next()
 	if !moves {
-		next = a.state.Rules.Version
+		next = a.state.Rules.Version()
 	}
 	a.next = uint64(next)
 	if moves || b.EvidenceAgeChanged() {
@@ -110,7 +111,7 @@ const (
 // long misbehaviour can be punished. The version has to be there each time, or headers lose it.
 func consensusParams(version uint32, p *auth.Parameters) *cmtproto.ConsensusParams {
 	out := &cmtproto.ConsensusParams{Version: &cmtproto.VersionParams{App: uint64(version)}}
-	if protocol.For(version).Members {
+	if protocol.For(version).Supports(feature.Members) {
 		out.Evidence = &cmtproto.EvidenceParams{
 			MaxAgeNumBlocks: evidenceBlocks, MaxBytes: evidenceBytes,
 			MaxAgeDuration: time.Duration(p.EvidenceMS) * time.Millisecond,

@@ -7,7 +7,7 @@ import (
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 
 	"weir/app/execute"
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // NextVersion is the version of the rules of the next block, 0 before the first. It may be called
@@ -38,7 +38,7 @@ func (a *App) ConsensusParams() *cmtproto.ConsensusParams {
 func (a *App) Info(context.Context, *abci.RequestInfo) (*abci.ResponseInfo, error) {
 	r := &abci.ResponseInfo{Data: "weir", AppVersion: uint64(protocol.First)}
 	if s := a.Snapshot(); s != nil {
-		r.AppVersion = uint64(s.Rules().Version)
+		r.AppVersion = uint64(s.Rules().Version())
 	}
 	if h := int64(a.ledger().Height()); h > 0 && !a.atRecovery() {
 		hash := a.ledger().AppHash()

@@ -9,8 +9,8 @@ import (
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/replicated"
+	"weir/protocol"
 )
 
 // InitChain makes the state of a new network from the application state of its genesis file. It

@@ -12,6 +12,7 @@ import (
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/units"
+	"weir/protocol/feature"
 )
 
 // Recovered is the genesis state of a successor network.
@@ -30,7 +31,7 @@ func (a *App) ExecuteRecovery(
 	defer replicated.Recover(&err)
 	a.running.Lock()
 	defer a.running.Unlock()
-	if !a.state.Rules.Members {
+	if !a.state.Rules.Supports(feature.Members) {
 		return nil, errors.New("a network of protocol version 1 has no organisations that could " +
 			"found a successor: restore the backup, and copy the rows with pg_dump")
 	}
@@ -50,7 +51,7 @@ func (a *App) ExecuteRecovery(
 	if _, err := b.Commit(); err != nil {
 		return nil, err
 	}
-	r.AppHash, r.Version, r.Parameters = b.Summary().AppHash, a.state.Rules.Version, a.state.Params
+	r.AppHash, r.Version, r.Parameters = b.Summary().AppHash, a.state.Rules.Version(), a.state.Params
 	return r, a.ledger().Wait()
 }
 
@@ -73,6 +74,6 @@ func (a *App) initSuccessor(p *auth.Predecessor) (*abci.ResponseInitChain, error
 			"not have that state: get it with weir join or weir restore")
 	}
 	return &abci.ResponseInitChain{
-		AppHash: hash[:], ConsensusParams: consensusParams(a.state.Rules.Version, &a.state.Params),
+		AppHash: hash[:], ConsensusParams: consensusParams(a.state.Rules.Version(), &a.state.Params),
 	}, nil
 }

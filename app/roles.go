@@ -4,6 +4,7 @@ import (
 	"weir/app/entries"
 	"weir/app/replicated"
 	"weir/app/units"
+	"weir/protocol/feature"
 )
 
 type (
@@ -18,5 +19,5 @@ func Roles(s *replicated.Snapshot) []Role { return entries.Roles(s.Reader(units.
 
 // Grants returns the grants in s, sorted by relation and role.
 func Grants(s *replicated.Snapshot) []Grant {
-	return entries.Grants(s.Reader(units.KindAuth), s.Catalog, s.Rules().ReadRights)
+	return entries.Grants(s.Reader(units.KindAuth), s.Catalog, s.Rules().Supports(feature.ReadRights))
 }

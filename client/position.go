@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/internal/backoff"
+	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
 )

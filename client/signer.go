@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/internal/backoff"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // validBlocks is how many blocks ahead of the last known one a signature ends. It stays below

@@ -14,6 +14,7 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/internal/backoff"
+	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -208,7 +209,7 @@ func (w *Writer) Hold(micros int64) {
 }
 
 // Holds reports whether Hold has an effect, as it does from protocol version 3 on.
-func (w *Writer) Holds() bool { return w.signer.rules.EventTime }
+func (w *Writer) Holds() bool { return w.signer.rules.Supports(feature.EventTime) }
 
 // WriteClose says that this producer sends no more: windows need not wait for it any longer.
 // Nothing waits for the producers of a table.

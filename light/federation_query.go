@@ -7,14 +7,15 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/rewrite"
-	"weir/stream/sql/scope"
 )
 
 // federatedState is one verified state of each member. A query is cut into fragments that read one
@@ -129,9 +130,7 @@ func (s *federatedState) translate(scan *plan.Scan) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := sql.Bind(raws[0], from, sql.Options{
-		Features: sql.AllFeatures(), Members: true, Schemas: true, Programs: true, Collations: true,
-	})
+	st, err := sql.Bind(raws[0], from, sql.Options{Collations: true})
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +148,7 @@ func (s *federatedState) translate(scan *plan.Scan) (plan.Node, error) {
 
 // pushable reports whether an expression has the same value when a member evaluates it.
 func pushable(e expr.Expr) bool {
-	return !scope.ReadsNow(e) && !expr.Draws(e) && !expr.ReadsRole(e)
+	return !bind.ReadsNow(e) && !expr.Draws(e) && !expr.ReadsRole(e)
 }
 
 // fragment returns the only scan below a chain of filters, projections and aggregates, or nil.
@@ -192,7 +191,7 @@ func (s *federatedState) Query(p plan.Node, watch func(held int64) error) (*engi
 	}
 	first := s.states[0]
 	env := &engine.Env{BlockTime: s.Now(), Wide: true, MaxRows: QueryRows}
-	if first.rules.CallWork {
+	if first.rules.Supports(feature.CallWork) {
 		env.CallWork = int64(first.params.CallWork)
 	}
 	return first.answer(p, env, q.watch())
@@ -205,9 +204,9 @@ func separateFilter(n plan.Node) plan.Node {
 	if !ok || pushable(f.Pred) {
 		return n
 	}
-	early := slices.DeleteFunc(slices.Clone(scope.Conjuncts(f.Pred)),
+	early := slices.DeleteFunc(slices.Clone(bind.Conjuncts(f.Pred)),
 		func(e expr.Expr) bool { return !pushable(e) || expr.CanFail(e) })
-	return f.With([]plan.Node{scope.Filtered(f.Input, early)})
+	return f.With([]plan.Node{bind.Filtered(f.Input, early)})
 }
 
 // resolve replaces each fragment with its verified rows.

@@ -18,7 +18,7 @@ import (
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -204,13 +204,13 @@ func (f *diffFeed) checkRetained(ctx context.Context, s *state) (err error) {
 // up to height f.at and have since been retracted by a correction.
 func (f *diffFeed) retracted(ctx context.Context, s *state) (*batch.Batch, error) {
 	stream := s.catalog.ByID(f.def.ID)
-	scan := scope.ScanOf(s.catalog.CorrectionsOf(stream))
-	column := func(c int) expr.Expr { return scope.ColumnAt(c, scan.Fields[c].Type) }
-	at := expr.Const{D: value.NewInt8(f.at), T: scope.Int8Type}
-	p := &plan.Project{Input: scope.Filtered(scan, []expr.Expr{
-		scope.Compare(">", column(catalog.CorrectedHeight), at),
-		scope.Compare("<=", column(catalog.HiddenHeight), at),
-		scope.Test("is_false", column(catalog.CorrectedErased)),
+	scan := bind.ScanOf(s.catalog.CorrectionsOf(stream))
+	column := func(c int) expr.Expr { return bind.ColumnAt(c, scan.Fields[c].Type) }
+	at := expr.Const{D: value.NewInt8(f.at), T: bind.Int8Type}
+	p := &plan.Project{Input: bind.Filtered(scan, []expr.Expr{
+		bind.Compare(">", column(catalog.CorrectedHeight), at),
+		bind.Compare("<=", column(catalog.HiddenHeight), at),
+		bind.Test("is_false", column(catalog.CorrectedErased)),
 	})}
 	for _, c := range stream.RetractedColumns(stream.Version)[:len(stream.RowSpace())] {
 		p.Exprs, p.Names = append(p.Exprs, column(c)), append(p.Names, scan.Fields[c].Name)

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"weir/app/protocol"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/verdict"
@@ -21,6 +20,7 @@ import (
 	"weir/node/memory"
 	"weir/node/session"
 	"weir/node/subscribe"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -68,7 +68,7 @@ func (d *httpBackend) Status(ctx context.Context) (*api.Status, error) {
 	return &api.Status{
 		ChainID: h.ChainID, GenesisHash: d.genesis(), Height: s.Height(), AppHash: h.AppHash,
 		BlockTime: s.Head().Now, Header: fmt.Sprintf("%d:%s", h.Height, h.Hash()), Moniker: "light",
-		Peers: s.Head().Witnesses, Version: d.Version, ProtocolVersion: int64(s.Rules().Version),
+		Peers: s.Head().Witnesses, Version: d.Version, ProtocolVersion: int64(s.Rules().Version()),
 		Disk: []api.DiskPart{}, SessionsPort: d.PG, OriginHash: d.origin(),
 	}, nil
 }

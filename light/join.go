@@ -7,6 +7,7 @@ import (
 
 	"weir/app/units"
 	"weir/ledger/proof"
+	"weir/protocol/feature"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -61,7 +62,7 @@ func (s *state) newJoinFetcher(p plan.Node, rows *fetchedRows) (*joinFetcher, []
 		r := &pathFetch{path, s.newPathFetch(path)}
 		// A range that ends early looks complete, so a join must not take it for another path.
 		if path.First() && len(s.opened[path.Relation]) == 0 &&
-			(!path.Backward || s.rules.AccessPaths) &&
+			(!path.Backward || s.rules.Supports(feature.AccessPaths)) &&
 			(len(j.probes) == 0 || perRelation[path.Relation] == 1) {
 			r.path = &r.Path
 		}

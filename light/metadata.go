@@ -7,10 +7,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/entries"
-	"weir/app/protocol"
 	"weir/app/units"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"

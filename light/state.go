@@ -16,6 +16,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/protocol/feature"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -73,7 +74,7 @@ func (s *state) Members() (out []pgcatalog.Member) {
 
 // Grants implements pgcatalog.Members.
 func (s *state) Grants() (out []pgcatalog.Grant) {
-	for _, g := range entries.Grants(s.roles, s.catalog, s.rules.ReadRights) {
+	for _, g := range entries.Grants(s.roles, s.catalog, s.rules.Supports(feature.ReadRights)) {
 		out = append(out, pgcatalog.Grant{Relation: g.Relation, Role: g.Role, Rights: g.Rights})
 	}
 	return out
@@ -257,10 +258,10 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		return nil, err
 	}
 	env := &engine.Env{
-		BlockTime: s.Now(), Wide: s.rules.WideRows,
+		BlockTime: s.Now(), Wide: s.rules.Supports(feature.WideRows),
 		Relations: rows, History: history, Indexes: rows, MaxRows: QueryRows,
 	}
-	if s.rules.CallWork {
+	if s.rules.Supports(feature.CallWork) {
 		env.CallWork = int64(s.params.CallWork)
 	}
 	return env, join.fetchRest(ctx, env)

@@ -9,12 +9,12 @@ import (
 
 	"weir/app/auth"
 	"weir/app/lane"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/lightclient"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/ledger/snapshot"
 	"weir/node/backup"
+	"weir/protocol"
 )
 
 // archived is a network, and the folder of its archive.

@@ -127,7 +127,7 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 		hash := s.AppHash()
 		out.Height, out.AppHash = s.Height(), hash[:]
 		out.BlockTime = time.UnixMicro(s.TimeMicros).UTC()
-		out.ProtocolVersion = int64(s.Rules().Version)
+		out.ProtocolVersion = int64(s.Rules().Version())
 	}
 	txs, bytes := b.app.PoolLen()
 	out.PoolTxs, out.PoolBytes = txs, int64(bytes)

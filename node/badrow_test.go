@@ -11,9 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/consensus"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // refusal formats an error as a client sees it.
@@ -203,7 +204,7 @@ func TestStatementsSendWholeAppends(t *testing.T) {
 				}
 				for _, op := range sent.Batches {
 					appends++
-					if want := protocol.For(version).WholeAppends; op.Whole != want {
+					if want := protocol.For(version).Supports(feature.WholeAppends); op.Whole != want {
 						t.Errorf("version %d: an Append is whole: %v", version, op.Whole)
 					}
 				}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // columnFiles returns the paths of the node's column files that contain a text.

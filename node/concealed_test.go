@@ -9,10 +9,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 )
 

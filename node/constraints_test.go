@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 // TestLateConstraintsAreAwaited checks that ALTER TABLE returns only after all rows of a large

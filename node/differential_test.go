@@ -15,10 +15,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/internal/longtest"
 	"weir/node"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/stream/sql"
 	"weir/stream/streamtest/postgres"
 	"weir/testnet/abcisim"
@@ -166,7 +166,7 @@ func referenceDatabase(t *testing.T) string {
 func newProvingTester(t *testing.T, reference string) *sqldiff.Tester {
 	address, a := node.ServeApplication(t, newestVersion)
 	tester, proofs := newTester(t, address, reference), 0
-	o := sql.Options{Role: "weir", Path: []string{"p"}, Schemas: true, Features: sql.AllFeatures()}
+	o := sql.Options{Role: "weir", Path: []string{"p"}}
 	tester.ProveWith(func(text string) error {
 		proven, err := abcisim.CheckProof(a.Snapshot(), text, o)
 		if proven {

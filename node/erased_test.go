@@ -12,10 +12,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/maintenance"
+	"weir/protocol"
 )
 
 func queryInt(t *testing.T, c *pgx.Conn, sql string) (n int64) {

@@ -11,6 +11,7 @@ import (
 	"weir/app/members"
 	"weir/node/monitor"
 	"weir/node/session"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -53,7 +54,7 @@ func validators(
 		hash := sha256.Sum256(f.Key[:]) // a CometBFT address is a prefix of the key's hash
 		list[[20]byte(hash[:20])] = monitor.Member{Node: f.Node}
 	}
-	if s == nil || !s.Rules().Members {
+	if s == nil || !s.Rules().Supports(feature.Members) {
 		return list
 	}
 	ctx := context.Background()

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/client"
@@ -23,6 +22,7 @@ import (
 	"weir/node/authn"
 	"weir/node/config"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // salaries hides the row with the id 2 from alice: in t, by a policy that is NULL for it; in

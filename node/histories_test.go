@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node"
+	"weir/protocol"
 )
 
 // Regression test: if several transactions in one block changed a row, the history recorded only

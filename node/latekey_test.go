@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 
 	"github.com/jackc/pgx/v5/pgconn"

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/node/config"
+	"weir/protocol"
 )
 
 func TestLineageOfAQueryThatOmitsOrReordersColumns(t *testing.T) {

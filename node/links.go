@@ -8,6 +8,7 @@ import (
 	"weir/app/units"
 	"weir/node/monitor"
 	"weir/node/pgcatalog"
+	"weir/protocol/feature"
 )
 
 var _ pgcatalog.Linked = (*state)(nil)
@@ -25,7 +26,7 @@ func (s *state) RelayProblem(relation uint32, server string) string {
 
 // linkMetrics returns the status of the links that have not been dropped.
 func (n *assembly) linkMetrics(s *app.Snapshot) (out []monitor.Link) {
-	if !s.Rules().Links {
+	if !s.Rules().Supports(feature.Links) {
 		return nil
 	}
 	var storeErr error // it stops the node elsewhere

@@ -19,7 +19,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
@@ -28,6 +27,7 @@ import (
 	"weir/ledger/proof"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/protocol"
 )
 
 var (

@@ -9,11 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/stream/plan"
 	"weir/stream/streamtest/postgres"
 )

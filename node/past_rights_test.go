@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/node/config"
+	"weir/protocol"
 )
 
 func TestPastStatesDoNotRestoreLostPrivileges(t *testing.T) {

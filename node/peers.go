@@ -15,6 +15,7 @@ import (
 	"weir/consensus"
 	"weir/node/config"
 	"weir/node/session"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -68,7 +69,7 @@ func newPeerAllowlist(
 // addresses returns the addresses of the members' nodes, as ID@HOST:PORT.
 func (c *peerAllowlist) addresses() []string {
 	s := c.Snapshot()
-	if s == nil || !s.Rules().Members {
+	if s == nil || !s.Rules().Supports(feature.Members) {
 		return c.founders
 	}
 	ctx := context.Background()

@@ -19,7 +19,6 @@ import (
 
 	"weir/app/auth"
 	"weir/app/blind"
-	"weir/app/protocol"
 	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
@@ -33,6 +32,7 @@ import (
 	"weir/node"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/protocol"
 	"weir/stream/value"
 )
 

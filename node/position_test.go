@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/internal/longtest"
+	"weir/protocol"
 	"weir/stream/value"
 )
 

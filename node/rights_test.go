@@ -26,7 +26,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/units"
 	"weir/client/api"
 	wire "weir/client/ranges"
@@ -35,6 +34,7 @@ import (
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/httpapi"
+	"weir/protocol"
 	"weir/stream/catalog"
 )
 

@@ -7,12 +7,12 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/verify"
 	"weir/consensus"
 	"weir/node/home"
 	"weir/node/maintenance"
+	"weir/protocol"
 )
 
 // TestUpgrade upgrades a running network from protocol version 1 to 2. The headers and the status

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )

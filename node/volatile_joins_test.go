@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 func TestJoinsRefuseVolatileValuesThatTheyWouldMisread(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
+	"weir/protocol"
 )
 
 // Regression test: SHOW and pg_settings did not include the parameters of the network.

@@ -9,10 +9,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/nodetest"
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -91,13 +93,13 @@ func TestWritesKeepJoinConditions(t *testing.T) {
 		c, routes := writeRoutes(t, version)
 		must(c, writeJoinTables...)
 		before, forms := must(c, reset...), writeJoinForms
-		if !protocol.For(version).Programs {
+		if !protocol.For(version).Supports(feature.Programs) {
 			forms = forms[:2]
 		}
 		for i, j := range writeJoins {
 			for k, form := range forms {
 				text := fmt.Sprintf(form, j.from)
-				if j.refused && !protocol.For(version).JoinsInWrites {
+				if j.refused && protocol.For(version).Has(legacy.WritesIgnoreJoinConditions) {
 					for _, route := range routes {
 						if err := route(text); !isWriteJoinRefusal(err) || must(c, rows) != before {
 							t.Fatalf("version %d: %s: %v", version, text, err)

@@ -9,12 +9,12 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/browser"
 	"weir/internal/longtest"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/web/verify"
 )
 

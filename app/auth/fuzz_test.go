@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/internal/fuzztest"
+	"weir/protocol"
 )
 
 func FuzzParameters(f *testing.F) {

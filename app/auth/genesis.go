@@ -10,8 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // ProtocolVersion is the version with which local and test networks begin; it may be a draft.
@@ -136,7 +137,7 @@ func (g *Genesis) Check() error {
 	if err := g.Parameters.checkVersion(g.ProtocolVersion); err != nil {
 		return err
 	}
-	if r := protocol.For(g.ProtocolVersion); r.SafeParameters && g.Predecessor == nil {
+	if r := protocol.For(g.ProtocolVersion); r.Supports(feature.SafeParameters) && g.Predecessor == nil {
 		if err := g.Parameters.CheckSafe(r); err != nil {
 			return err
 		}
@@ -177,7 +178,7 @@ func (g *Genesis) Check() error {
 
 // checkMembers judges what version 2 of the rules adds to gateways, roles and keys.
 func (g *Genesis) checkMembers() error {
-	has := protocol.For(g.ProtocolVersion).Members
+	has := protocol.For(g.ProtocolVersion).Supports(feature.Members)
 	orgs, governing := map[string]bool{}, 0
 	for i := range g.Roles {
 		if orgs[g.Roles[i].Name] = g.Roles[i].Governs(); g.Roles[i].Governs() {

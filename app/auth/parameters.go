@@ -1,8 +1,9 @@
 package auth
 
 import (
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // Parameters are the agreed numbers of a network. In genesis each may be left out for its
@@ -57,10 +58,10 @@ func ParametersOf(version uint32) Parameters {
 	if version > 1 {
 		p.ViewWork = 8_000_000
 	}
-	if protocol.For(version).BudgetsByUse {
+	if protocol.For(version).Supports(feature.BudgetsByUse) {
 		p.Views, p.ViewWork = 4096, 6_000_000
 	}
-	if rules := protocol.For(version); rules.LargeValues {
+	if rules := protocol.For(version); rules.Supports(feature.LargeValues) {
 		p.TxBytes, p.BlockBytes = uint32(tx.LimitsOf(rules).TxBytes), 2<<20
 	}
 	return p
@@ -163,10 +164,10 @@ func (p *Parameters) bounds() []bound {
 
 // boundsOf are those that a version of the rules has.
 func (p *Parameters) boundsOf(r protocol.Rules) []bound {
-	if !r.CountedParameters {
+	if !r.Supports(feature.CountedParameters) {
 		return p.bounds()[:firstParameters]
 	}
-	if !r.Modules {
+	if !r.Supports(feature.Modules) {
 		return p.bounds()[:secondParameters]
 	}
 	return p.bounds()

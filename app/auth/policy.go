@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
 )
 
 // The built-in policies, which determine the validators and the weight of votes.

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strconv"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // Range is a parameter with the inclusive range of values that a vote may give it. Parameters.Check
@@ -124,7 +125,7 @@ func Voted(r Reader, p Parameters, rules protocol.Rules) (map[string]string, err
 	for _, b := range p.boundsOf(rules) {
 		out[b.name] = strconv.FormatUint(b.value, 10)
 	}
-	if !rules.Members {
+	if !rules.Supports(feature.Members) {
 		return out, nil
 	}
 	policy, err := LoadPolicy(r)

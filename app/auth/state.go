@@ -5,8 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // Reader is agreed state, read one key at a time. An error is trouble of this node.
@@ -181,7 +182,7 @@ func SetProtocol(st State, version uint32, p Parameters) {
 // that knows version 1 alone refuses to open the state of a later one.
 func (p *Parameters) encode(r protocol.Rules) []byte {
 	var b []byte
-	if r.CountedParameters {
+	if r.Supports(feature.CountedParameters) {
 		b = binary.BigEndian.AppendUint64(b, uint64(len(p.boundsOf(r))))
 	}
 	for _, v := range p.boundsOf(r) {
@@ -201,7 +202,7 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 		return Parameters{}, err
 	}
 	v, by := whole, protocol.For(version)
-	if by.CountedParameters && len(v) >= 8 {
+	if by.Supports(feature.CountedParameters) && len(v) >= 8 {
 		v = v[8:]
 	}
 	if !found || len(v) != 8*len(p.boundsOf(by)) {
@@ -218,14 +219,14 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 		SegmentLeaves: uint32(at(19)), SegmentBytes: at(20), SegmentMS: at(21),
 	}
 	p.setLater(DefaultParameters())
-	if by.CountedParameters {
+	if by.Supports(feature.CountedParameters) {
 		p.setLater(Parameters{
 			ViewEntries: at(22), IdleBlocks: at(23), CallWork: at(24), EpochMS: at(25),
 			EvidenceMS: at(26), PowerUnit: at(27), Seats: at(28), Pass: at(29), GreatPass: at(30),
 			ReadyPower: at(31), OpenLoads: at(32), LoadBytes: at(33),
 		})
 	}
-	if by.Modules {
+	if by.Supports(feature.Modules) {
 		p.Wasm = at(secondParameters)
 	}
 	if string(p.encode(by)) != string(whole) || p.Check() != nil {

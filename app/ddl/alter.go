@@ -10,6 +10,8 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -68,7 +70,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
 			return rej
 		}
-		if storage := d.s.NextStorage(old.Schema); d.s.X.Rules.LargeChanges {
+		if storage := d.s.NextStorage(old.Schema); d.s.X.Rules.Supports(feature.LargeChanges) {
 			s.Relation.MoveRows(storage)
 		} else {
 			s.Relation.ReplaceRows(storage)
@@ -110,7 +112,7 @@ func (d *Runner) alterRows(
 	case s.Set != nil:
 		writer := dml.Writer(d.s, now, d.s.Budget)
 		writer.KeptChecks = s.KeptChecks
-		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set, d.s.X.Rules.Histories) }
+		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set, d.s.X.Rules.Supports(feature.Histories)) }
 		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
 		writer := dml.Writer(d.s, now, d.s.Budget)
@@ -123,7 +125,7 @@ func (d *Runner) alterRows(
 		return rej
 	}
 	rej := dml.Fill(d.s, old, d.s.Relation(old.ID))
-	if rej != nil || s.Set == nil || !d.s.X.Rules.StrictStatements {
+	if rej != nil || s.Set == nil || d.s.X.Rules.Has(legacy.LaxStatements) {
 		return rej
 	}
 	return dml.CheckChildren(d.s, old.ID, func(c int) bool {
@@ -138,7 +140,7 @@ func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 	if rej := d.dropHistory(old, def); rej != nil {
 		return rej
 	}
-	if d.s.X.Rules.StrictStatements && len(def.Comments) > 0 {
+	if !d.s.X.Rules.Has(legacy.LaxStatements) && len(def.Comments) > 0 {
 		dropOrphanedComments(def)
 	}
 	cat := d.s.Define()
@@ -223,7 +225,7 @@ func (d *Runner) makeIndexes(list []*catalog.Index) *tx.Reject {
 		if unique != nil {
 			unique.ID = x.ID
 		}
-		if d.s.X.Rules.StrictStatements {
+		if !d.s.X.Rules.Has(legacy.LaxStatements) {
 			d.renumberIndex(def, was, x.ID)
 		}
 		d.addStep(func(b Block) { b.DefineIndex(x) })
@@ -266,7 +268,7 @@ func (d *Runner) renameIndex(s *sql.RenameIndex) *tx.Reject {
 		next := *of
 		next.Uniques = slices.Clone(of.Uniques)
 		next.Uniques[i].Name = s.Name
-		if u := of.Uniques[i]; !u.Index && d.s.X.Rules.StrictStatements {
+		if u := of.Uniques[i]; !u.Index && !d.s.X.Rules.Has(legacy.LaxStatements) {
 			next.Comments = of.Comments.With(catalog.Comment{
 				On: catalog.OnConstraint, Name: s.Name,
 				Text: of.Comments.On(catalog.OnConstraint, 0, u.Name),

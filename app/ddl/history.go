@@ -11,6 +11,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -36,7 +37,7 @@ func (d *Runner) beginHistory(def *catalog.Relation) {
 // scheduleMaintenance records whether a table's history needs background maintenance. A change of
 // retention restarts the pruning pass.
 func (d *Runner) scheduleMaintenance(def *catalog.Relation) {
-	if def.Kind != catalog.Table || def.Schema == catalog.Temporary || !d.s.X.Rules.Histories {
+	if def.Kind != catalog.Table || def.Schema == catalog.Temporary || !d.s.X.Rules.Supports(feature.Histories) {
 		return
 	}
 	meta, key := d.s.System(units.KindMeta), units.MaintenanceKey(def.ID)

@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/substr"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -57,7 +58,7 @@ func (d *Runner) warnOfCopies(functions []*catalog.Function) {
 			break
 		}
 	}
-	if d.s.X.Rules.CompleteViews {
+	if d.s.X.Rules.Supports(feature.CompleteViews) {
 		d.s.Budget.Take(int64(copiesSearched-left) >> 10)
 	}
 	if len(names) > copiesNamed || left <= 0 {

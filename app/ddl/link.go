@@ -10,6 +10,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/client/verify/comet"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -166,7 +167,7 @@ func (d *Runner) alterLink(st *sql.AlterLink) *tx.Reject {
 // checkLinked rejects a statement that has changed the columns or the rows of a linked relation, or
 // made a foreign key refer to one.
 func (d *Runner) checkLinked(before *catalog.Catalog) *tx.Reject {
-	if !d.s.X.Rules.Links || before == d.s.Catalog() {
+	if !d.s.X.Rules.Supports(feature.Links) || before == d.s.Catalog() {
 		return nil
 	}
 	for _, old := range before.All() {

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -19,7 +20,7 @@ const clearRows = 1024
 func (d *Runner) beforeRebuild(view *catalog.Relation) (*catalog.Relation, *tx.Reject) {
 	view = d.s.Catalog().ByID(view.ID)
 	switch {
-	case !d.s.X.Rules.MeteredExecution:
+	case !d.s.X.Rules.Supports(feature.MeteredExecution):
 		return view, nil
 	case d.checkNoSuccessor(view) != nil: // its successor is rebuilt, and already has new storage
 		d.s.ChargeRebuild(d.s.Catalog().ByID(catalog.SuccessorOf(view.ID)), -1)
@@ -62,14 +63,14 @@ func IsDryRunGuard(rej *tx.Reject) bool {
 // regardless.
 func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Reject {
 	x := d.s.X
-	if !x.Rules.CompleteViews && !d.s.InSession() {
+	if !x.Rules.Supports(feature.CompleteViews) && !d.s.InSession() {
 		return nil
 	}
 	for _, r := range d.readers(table.ID) {
 		if d.staysSuspended(r) {
 			continue
 		}
-		if x.Rules.CompleteViews {
+		if x.Rules.Supports(feature.CompleteViews) {
 			d.s.ChargeCatalog(1)
 		}
 		for _, v := range append(d.s.Catalog().Dependents(r.ID), r) {
@@ -89,7 +90,7 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 // staysSuspended reports whether a rebuild skips the view. RESUME will backfill it later, and
 // require FROM RETAINED.
 func (d *Runner) staysSuspended(view *catalog.Relation) bool {
-	return d.s.X.Rules.CompleteViews && view.Kind == catalog.View && d.checkNoSuccessor(view) == nil &&
+	return d.s.X.Rules.Supports(feature.CompleteViews) && view.Kind == catalog.View && d.checkNoSuccessor(view) == nil &&
 		d.suspended(view)
 }
 

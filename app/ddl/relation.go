@@ -8,6 +8,8 @@ import (
 	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -34,7 +36,7 @@ func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rej
 	if err != nil {
 		return statement.Refused(err)
 	}
-	if d.s.X.Rules.Storage {
+	if d.s.X.Rules.Supports(feature.Storage) {
 		for _, r := range made {
 			r.Storage = d.s.NextStorage(def.Schema)
 		}
@@ -233,7 +235,7 @@ func (d *Runner) checkRevokedRoles(roles ...string) *tx.Reject {
 		if rej == nil {
 			continue
 		}
-		if d.s.X.Rules.StrictStatements {
+		if !d.s.X.Rules.Has(legacy.LaxStatements) {
 			return rej
 		}
 		d.Notices = append(d.Notices, tx.Notice{SQLState: "01006", Message: rej.Message})

@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -140,7 +141,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
 			d.checkDependencies(before))
 	}
-	if rej == nil && d.s.X.Rules.StrictStatements {
+	if rej == nil && !d.s.X.Rules.Has(legacy.LaxStatements) {
 		rej = checkNewIDs(before.NextID(), d.s.Catalog().NextID())
 	}
 	if rej == nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -25,7 +26,7 @@ const (
 // checkLeafSize rejects a statement that has added a catalog entry too large for a leaf.
 func (d *Runner) checkLeafSize(before *catalog.Catalog) *tx.Reject {
 	limit := MaxLeafBytes
-	if !d.s.X.Rules.Storage {
+	if !d.s.X.Rules.Supports(feature.Storage) {
 		limit = firstLeafBytes
 	}
 	name, size := longest(d.s.Catalog(), before)

@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -63,7 +64,7 @@ func (d *Runner) propagateTruncate(def *catalog.Relation) *tx.Reject {
 	few, rej := w.Clear(limit)
 	var lossy *tx.Reject
 	if !few && rej == nil && !def.Versioned {
-		if lossy = d.checkLossyRebuild(def, HintTruncate); lossy != nil && d.s.X.Rules.CompleteViews {
+		if lossy = d.checkLossyRebuild(def, HintTruncate); lossy != nil && d.s.X.Rules.Supports(feature.CompleteViews) {
 			limit = MaxTruncatedRows
 			few, rej = w.Clear(limit)
 		}

@@ -10,6 +10,8 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -33,7 +35,7 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	case !bytes.Equal(catalog.AppendDefinition(nil, before), catalog.AppendDefinition(nil, old)):
 		rej.Hint = "Add constraints to a large table in a statement that does nothing else."
 		return false, rej
-	case d.s.X.Rules.StrictStatements && c.Filler(d.s, now).RefersToNewKey():
+	case !d.s.X.Rules.Has(legacy.LaxStatements) && c.Filler(d.s, now).RefersToNewKey():
 		rej.Hint = "Add the foreign key in a later statement than the key that it references."
 		return false, rej
 	case !d.Alone:
@@ -69,7 +71,7 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	d.s.Calls = calls
 	// Under metered execution, all the work and bytes of a row are charged like its calls.
 	spent := func() int64 { return calls.Units }
-	if d.s.X.Rules.MeteredExecution {
+	if d.s.X.Rules.Supports(feature.MeteredExecution) {
 		const plenty = 1 << 40 // a chunk ends only between rows
 		budget := (&batch.Budget{Left: plenty}).Meter()
 		d.s.Budget = budget
@@ -77,7 +79,7 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	}
 	defer func() { n = max(n, int(spent()/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
-	if d.s.X.Rules.StrictStatements {
+	if !d.s.X.Rules.Has(legacy.LaxStatements) {
 		env := d.s.Env()
 		env.Role = rel.Def.Owner // with NULL, every row would pass a check on current_user
 		w.SetEnv(env)

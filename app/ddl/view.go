@@ -8,6 +8,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -67,7 +68,7 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 	}
 	d.noteNamed(s.Relation, s.Plan)
 	d.Created, d.Regranted = append(d.Created, s.Relation.ID), append(d.Regranted, s.Relation.ID)
-	if d.s.X.Rules.Successors && cat.CanSucceed(spareIDs) {
+	if d.s.X.Rules.Supports(feature.Successors) && cat.CanSucceed(spareIDs) {
 		d.succeed(s.Relation)
 		return nil
 	}
@@ -208,7 +209,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	for _, v := range cat.Next().ReadBy(def.ID) {
 		st := x.Status[x.Upcoming(v.ID)]
 		resumes := st != nil && st.State == catalog.Suspended && !d.resumed[v.ID]
-		if x.Rules.CompleteViews {
+		if x.Rules.Supports(feature.CompleteViews) {
 			resumes = d.suspended(v)
 		} else if !resumes && d.s.InSession() && d.suspended(v) {
 			rej := tx.RejectSQL("55000", "cannot resume "+strconv.Quote(v.Name)+

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -17,7 +18,7 @@ const HintCascade = "Move the rows to unused keys first, and then to their new k
 // children of 2. A change collides if the keys form a cycle. Protocol version 2 keeps the order of
 // the rows, so outside its blocks every change that comes too early collides.
 func (ck *Checker) orderCascades() {
-	changes, reorder := ck.parentChanges, ck.s.X.Rules.StrictStatements
+	changes, reorder := ck.parentChanges, !ck.s.X.Rules.Has(legacy.LaxStatements)
 	if len(changes) < 2 || !reorder && !ck.s.InSession() {
 		return
 	}

@@ -10,6 +10,8 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -172,7 +174,7 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 	parent, child := c.vals, c.vals
 	mine, theirs := typesOf(rel.Def, f.Columns), typesOf(s.Relation(f.Parent).Def, f.To)
 	fits := true
-	if s.X.Rules.LargeChanges { // a job may have changed either type since the check was deferred
+	if s.X.Rules.Supports(feature.LargeChanges) { // a job may have changed either type since the check was deferred
 		child, fits = coerceInts(c.vals, mine)
 		parent, _ = coerceInts(c.vals, theirs)
 	} else if c.parent {
@@ -317,7 +319,7 @@ func (ck *Checker) updateChildren(
 		return rej
 	}
 	var volatile map[int]expr.Expr
-	if action == catalog.SetDefault && ck.s.X.Rules.RowOrder {
+	if action == catalog.SetDefault && !ck.s.X.Rules.Has(legacy.RowOrderBugs) {
 		volatile = volatileDefaults(def, next)
 	}
 	used := false // next has gone to a row
@@ -371,7 +373,7 @@ func (ck *Checker) newChildValues(
 			return nil, tx.RejectSQL("22003", "integer out of range")
 		}
 		for i, c := range f.Columns {
-			if ck.s.X.Rules.StrictStatements {
+			if !ck.s.X.Rules.Has(legacy.LaxStatements) {
 				if rej := ck.fit(def, f, c, &vals[i]); rej != nil {
 					return nil, rej
 				}

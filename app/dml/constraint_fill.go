@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -32,7 +33,7 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 	if len(f.uniques)+len(f.references) == 0 {
 		return nil
 	}
-	if s.X.Rules.StrictStatements && f.RefersToNewKey() {
+	if !s.X.Rules.Has(legacy.LaxStatements) && f.RefersToNewKey() {
 		keys := Filler{s: s, def: f.def, uniques: f.uniques}
 		if rej := keys.scan(rel); rej != nil {
 			return rej

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/writeset"
 	"weir/ledger"
 	"weir/ledger/eventlog"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"

@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/index"
@@ -200,7 +201,7 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 // that its entry need not be rewritten. Without metered execution it returns false, because earlier
 // protocol versions charge for the rewrite.
 func (w *watcher) keepsEntry(columns []int, old, next []value.Datum) bool {
-	if old == nil || next == nil || !w.checker.s.X.Rules.MeteredExecution {
+	if old == nil || next == nil || !w.checker.s.X.Rules.Supports(feature.MeteredExecution) {
 		return false
 	}
 	changed := func(c int) bool { return !same(old[c], next[c]) }

@@ -9,6 +9,8 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -163,8 +165,8 @@ func writer(
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
 	w.IndexedColumns = s.IndexedColumns(rel.Def)
-	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
-	w.KeepGenerated = s.X.Rules.CompleteViews
+	w.Lenient, w.Budget, w.Wide, w.Digest = s.X.Rules.Has(legacy.Version1Bugs), budget, s.Budget, s.Digest
+	w.KeepGenerated = s.X.Rules.Supports(feature.CompleteViews)
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
@@ -178,7 +180,7 @@ func writer(
 		w.KeepHistory(history, s.Rows(def.ID), by)
 	}
 	w.SetEnv(s.Env())
-	if ck != nil && s.X.Rules.Programs {
+	if ck != nil && s.X.Rules.Supports(feature.Programs) {
 		w.Watch = ck.Watch(rel)
 	}
 	return w
@@ -210,8 +212,8 @@ func (r *run) findRows(
 ) ([]table.Row, *tx.Reject) {
 	s := r.s
 	if source == nil && len(r.parts) == 0 && s.Restricting(def.ID, s.Member.Role) == nil &&
-		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Programs) {
-		if key == nil && where != nil && s.X.Rules.AccessPaths {
+		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Supports(feature.Programs)) {
+		if key == nil && where != nil && s.X.Rules.Supports(feature.AccessPaths) {
 			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
 		}
 		return w.Matching(key, where)

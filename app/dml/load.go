@@ -14,7 +14,7 @@ import (
 	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
-	sqlddl "weir/stream/sql/ddl"
+	"weir/stream/sql/bind"
 )
 
 // A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks
@@ -198,7 +198,7 @@ func shape(def *catalog.Relation) []byte {
 	out.PlanCodec, out.Functions = 0, 0 // their effects are in the expressions
 	out.ClearHistory()
 	out.Options = slices.DeleteFunc(slices.Clone(out.Options), func(o catalog.Option) bool {
-		return o.Name == catalog.OptionErased || sqlddl.IsTemplate(o)
+		return o.Name == catalog.OptionErased || bind.IsTemplate(o)
 	})
 	out.Columns = slices.Clone(def.Columns)
 	for i := range out.Columns {

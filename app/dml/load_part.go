@@ -12,6 +12,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -54,7 +55,7 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	if l.Job != nil {
 		return nil, tx.RejectSQL("55000", "a load that validators compute accepts no parts")
 	}
-	if s.X.Rules.LargeChanges && op.GetFirst() > l.Rows+MaxRowsAhead {
+	if s.X.Rules.Supports(feature.LargeChanges) && op.GetFirst() > l.Rows+MaxRowsAhead {
 		return nil, tx.RejectSQL("54000", fmt.Sprintf(
 			"a part can begin at most %d rows ahead of its load: send the earlier parts first",
 			MaxRowsAhead))
@@ -77,7 +78,7 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 // newLoad returns an empty load of the signer, for rows with the given definition.
 func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Reject) {
 	l := &Load{ID: id, Role: s.Member.Role, Org: loadOrg(s), Begun: uint64(s.Height), Next: 1}
-	if s.X.Rules.LargeChanges {
+	if s.X.Rules.Supports(feature.LargeChanges) {
 		l.Signer = s.Signer
 	}
 	if rej := checkLoadLimits(s, l.Org, 1, 0); rej != nil {
@@ -172,7 +173,7 @@ func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
 	}
 	cols, n, err := row.DecodePayload(types, payload, int(p.op.GetRows()))
 	if err != nil || tx.RefusesArrays(s.X.Rules, cols) || tx.RefusesNumbers(s.X.Rules, cols) ||
-		!s.X.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
+		!s.X.Rules.Supports(feature.SessionZones) && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
 		return tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q", def.Name)
 	}
 	if n != int(p.op.GetRows()) {

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -37,7 +38,7 @@ func (b *Block) beginFill(id uint32) {
 	if b.x.Engine.CountsLate(id) {
 		b.recountLeftOut(id)
 	}
-	if b.x.Rules.Programs {
+	if b.x.Rules.Supports(feature.Programs) {
 		b.started = append(b.started, id)
 	} else {
 		b.fill(id)
@@ -120,7 +121,7 @@ func (b *Block) chunkRows(def *catalog.Relation) int64 {
 	switch {
 	case def.Options.Blobs() != nil:
 		return blobFillChunk
-	case b.x.Rules.BoundedLeaves: // each row can copy a leaf of each tree
+	case b.x.Rules.Supports(feature.BoundedLeaves): // each row can copy a leaf of each tree
 		return max(1, fillChunk/int64(1+b.copiesOf(def.ID)))
 	}
 	return fillChunk
@@ -130,7 +131,7 @@ func (b *Block) chunkRows(def *catalog.Relation) int64 {
 // reading the input is charged to a budget that temporarily replaces the transaction's.
 func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	b.s.Budget = nil
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		b.s.Budget = &batch.Budget{Left: work, Metered: true, Bytes: work * engine.ViewUnitBytes}
 	}
 	env := b.s.QueryEnv(nil)
@@ -138,7 +139,7 @@ func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	env.KeptFrom = func(stream uint32) int64 {
 		return int64(b.ledger.Log(units.Log(stream)).Kept().Offset)
 	}
-	if b.x.Rules.CallWork {
+	if b.x.Rules.Supports(feature.CallWork) {
 		env.Work, env.Freeing = work, &b.freeing
 	}
 	return env

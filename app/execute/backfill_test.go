@@ -3,7 +3,7 @@ package execute_test
 import (
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 

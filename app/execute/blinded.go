@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/policy"
 	"weir/stream/state"
@@ -81,7 +82,7 @@ func (b *Block) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows i
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
 // runs after the block's last write to rows.
 func (b *Block) maintainBlinded() {
-	if !b.x.Rules.Policies {
+	if !b.x.Rules.Supports(feature.Policies) {
 		return
 	}
 	blinded := b.updateSecrets()

@@ -16,6 +16,7 @@ import (
 	"weir/app/zstd"
 	"weir/internal/invariant"
 	"weir/ledger"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 )
@@ -131,7 +132,7 @@ func (b *Block) Finish() {
 	if len(b.results) > 0 {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)
 		invariant.Check(err == nil, "expired records cannot be forgotten: %v", err)
-		if b.x.Rules.Programs {
+		if b.x.Rules.Supports(feature.Programs) {
 			sweepLocks(b.lanes, b.now)
 		}
 	}
@@ -178,7 +179,7 @@ const writtenPerByte, entryOverhead = 4, 32
 // Seal ends the block. It takes a checkpoint if one is due and computes the app hash, hashing each
 // dirty page once. It cannot be undone.
 func (b *Block) Seal() {
-	if b.x.Rules.BoundedLeaves {
+	if b.x.Rules.Supports(feature.BoundedLeaves) {
 		b.payload = max(b.payload, b.written/writtenPerByte-replicated.RowReplayBytes*int(b.rows))
 		b.x.Work.Payload += uint64(b.ledger.Replaced() / replacedPerByte)
 	}
@@ -187,7 +188,7 @@ func (b *Block) Seal() {
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++
 	}
-	if b.x.Rules.OldHeaders && !b.recovery {
+	if b.x.Rules.Supports(feature.OldHeaders) && !b.recovery {
 		b.x.Headers.Add(uint64(b.height), [32]byte(b.head.Hash))
 	}
 	b.x.JournalStates(b.ledger)
@@ -212,7 +213,7 @@ func (b *Block) Seal() {
 // idleCheckpointDue reports whether idle_blocks blocks have passed since the last checkpoint.
 // Without this rule, an idle network would have to retain and replay all of its blocks.
 func (b *Block) idleCheckpointDue() bool {
-	return b.x.Rules.IdleCheckpoints && b.x.Work.Height >= b.x.Params.IdleBlocks
+	return b.x.Rules.Supports(feature.IdleCheckpoints) && b.x.Work.Height >= b.x.Params.IdleBlocks
 }
 
 // writeSystem writes the system units to the ledger, except for the retention unit, which a

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/replicated"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -18,9 +19,9 @@ func (b *Block) charge(v *engine.ViewResult, indexed int) {
 	index := b.indexWork(indexed)
 	b.metered[v.ID] += uint64(v.Meter.Rows + index)
 	b.rows += uint64(v.Meter.Rows + index)
-	if b.x.Rules.MeteredExecution { // the engine has already charged for the indexes
+	if b.x.Rules.Supports(feature.MeteredExecution) { // the engine has already charged for the indexes
 		index = 0
-	} else if b.x.Rules.CallWork {
+	} else if b.x.Rules.Supports(feature.CallWork) {
 		b.viewWork.Spent(v.ID, uint64(index))
 	}
 	b.costs[v.ID] += uint64(v.Meter.Cost + index)
@@ -30,7 +31,7 @@ func (b *Block) charge(v *engine.ViewResult, indexed int) {
 // later transactions in the block cause no more work for them. If the views together have exceeded
 // view_work, it also suspends the most expensive one.
 func (b *Block) suspendOverBudget(res *engine.Result) {
-	if !b.x.Rules.JudgedSteps {
+	if !b.x.Rules.Supports(feature.JudgedSteps) {
 		return
 	}
 	stopped := slices.ContainsFunc(res.Suspensions, func(s engine.Suspension) bool {
@@ -45,7 +46,7 @@ func (b *Block) suspendOverBudget(res *engine.Result) {
 			stopped = true
 		}
 	}
-	if !b.x.Rules.CallWork || !b.viewWork.Over() {
+	if !b.x.Rules.Supports(feature.CallWork) || !b.viewWork.Over() {
 		return
 	}
 	live := slices.DeleteFunc(slices.Sorted(maps.Keys(b.metered)), func(id uint32) bool {

@@ -13,6 +13,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -110,7 +111,7 @@ func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
 // leavesSequences reports whether a rejected transaction keeps its sequence advances. It does not
 // if it declared too little work, because it will be signed and sent again, or if it panicked.
 func (b *Block) leavesSequences(rej *tx.Reject) bool {
-	return rej.Code != tx.CodeBlockWork && (rej.Code != tx.CodeInternal || !b.x.Rules.MeteredExecution)
+	return rej.Code != tx.CodeBlockWork && (rej.Code != tx.CodeInternal || !b.x.Rules.Supports(feature.MeteredExecution))
 }
 
 // check validates an entire transaction. It may write to the write set, which the caller rolls back
@@ -155,7 +156,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 		return nil, nil, over
 	}
 	b.failpoint(PhaseValidate, t.Hash)
-	if rej == nil && b.x.Rules.Members {
+	if rej == nil && b.x.Rules.Supports(feature.Members) {
 		rej = writeset.Refusal(m.TakeRows(b.auth, b.rowsWritten(t, effects), b.now))
 	}
 	return effects, nil, rej
@@ -166,7 +167,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 func (b *Block) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 	m, err := auth.CheckBody(b.auth, t)
 	rej := writeset.Refusal(err)
-	if rej == nil || !b.x.Rules.MeteredExecution ||
+	if rej == nil || !b.x.Rules.Supports(feature.MeteredExecution) ||
 		rej.Code != tx.CodeNoInsertRight && rej.Code != tx.CodeWriterNotGranted {
 		return m, rej
 	}
@@ -248,7 +249,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	if rej := dml.CheckDeferred(b.s); rej != nil {
 		return nil, rej
 	}
-	if definitions > 0 && definitions != len(effects) && !b.x.Rules.Programs {
+	if definitions > 0 && definitions != len(effects) && !b.x.Rules.Supports(feature.Programs) {
 		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
 			"a transaction with DDL can contain only DDL statements")
 	}

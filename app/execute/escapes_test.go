@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 

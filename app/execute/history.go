@@ -9,6 +9,7 @@ import (
 	"weir/app/table"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 )
 
 // Limits on the maintenance of all histories in one block.
@@ -20,7 +21,7 @@ const (
 
 // maintainHistories seeds and prunes the histories that are due, longest overdue first.
 func (b *Block) maintainHistories() {
-	if !b.x.Rules.Histories {
+	if !b.x.Rules.Supports(feature.Histories) {
 		return
 	}
 	type due struct {

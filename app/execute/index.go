@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -93,7 +94,7 @@ func (b *Block) fillIndexes() {
 func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	var rows []state.Change
 	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)
-	metered := b.x.Rules.MeteredExecution
+	metered := b.x.Rules.Supports(feature.MeteredExecution)
 	k.Filling = false
 	from := slices.Concat(k.Read, []byte{0})
 	b.ledger.Reader(b.x.RowsOf(k.Def.Of)).Scan(from, nil, func(key, value []byte) bool {
@@ -126,7 +127,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 func (b *Block) keyBytes(x *catalog.Index, entry []byte) (size int64) {
 	rel := b.x.Relations[x.Of]
 	nested := slices.ContainsFunc(rel.Types, func(t value.Type) bool { return t.Kind >= value.JSONB })
-	if !b.x.Rules.MeteredExecution || !nested && !catalog.HasExpression(x.Columns) {
+	if !b.x.Rules.Supports(feature.MeteredExecution) || !nested && !catalog.HasExpression(x.Columns) {
 		return 0
 	}
 	row := batch.NewBuilder(rel.Types, 1)

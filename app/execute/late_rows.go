@@ -8,6 +8,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -78,7 +79,7 @@ func (b *Block) countLeftOut(view uint32, n uint64) {
 
 // recountLeftOut resets the count of excluded late rows for a view that is about to be backfilled.
 func (b *Block) recountLeftOut(view uint32) {
-	if b.x.Rules.EventTime {
+	if b.x.Rules.Supports(feature.EventTime) {
 		b.meta.Set(units.LeftOutKey(view), nil)
 	}
 }

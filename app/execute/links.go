@@ -6,6 +6,7 @@ import (
 	"weir/app/link"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/value"
@@ -13,7 +14,7 @@ import (
 
 // recordWatermark stores the watermark of a view that other networks may import.
 func (b *Block) recordWatermark(v *engine.ViewResult) {
-	if !b.x.Rules.Links {
+	if !b.x.Rules.Supports(feature.Links) {
 		return
 	}
 	def := b.x.Relations[v.ID].Def
@@ -31,7 +32,7 @@ func (b *Block) recordWatermark(v *engine.ViewResult) {
 
 // inheritWatermark moves the recorded watermark from a promoted successor to its view.
 func (b *Block) inheritWatermark(view, successor uint32) {
-	if b.x.Rules.Links {
+	if b.x.Rules.Supports(feature.Links) {
 		b.producers.Set(units.ViewMarkKey(view), b.producers.Get(units.ViewMarkKey(successor)))
 		b.producers.Delete(units.ViewMarkKey(successor))
 	}
@@ -40,7 +41,7 @@ func (b *Block) inheritWatermark(view, successor uint32) {
 // markFailedInputs records in the status of each live view whether a view below it has failed rows.
 // A network that imports the view learns this without the definitions of those views.
 func (b *Block) markFailedInputs() {
-	if !b.x.Rules.Links || !b.failuresChanged && !b.upgraded {
+	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded {
 		return
 	}
 	memo := map[uint32]bool{}
@@ -81,7 +82,7 @@ func (b *Block) saveLinks() {
 		b.rows += uint64(len(net))
 		b.apply(link.Unit(id), net)
 	}
-	if !b.x.Rules.Links || !b.linksChanged && len(b.x.Touched) == 0 || !b.hasServers() {
+	if !b.x.Rules.Supports(feature.Links) || !b.linksChanged && len(b.x.Touched) == 0 || !b.hasServers() {
 		return
 	}
 	all := map[uint32]catalog.Imports{}

@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 )
@@ -33,7 +34,7 @@ func (b *Block) inherit(gone []string) {
 
 // SeatFounders records the founding members of a network whose first protocol version has members.
 func (b *Block) SeatFounders(g *auth.Genesis) {
-	if b.x.Rules.Members {
+	if b.x.Rules.Supports(feature.Members) {
 		s := b.s.Members()
 		members.InstallGenesis(s, g, b.x.Founders)
 		s.Deltas(b.stage)
@@ -43,7 +44,7 @@ func (b *Block) SeatFounders(g *auth.Genesis) {
 
 // RecordAttendance records the votes and the misbehaviour that consensus reports with this block.
 func (b *Block) RecordAttendance() {
-	if b.x.Rules.Members {
+	if b.x.Rules.Supports(feature.Members) {
 		s := b.s.Members()
 		s.Attend(&b.head)
 		s.Deltas(b.stage)
@@ -53,7 +54,7 @@ func (b *Block) RecordAttendance() {
 // RunGovernance executes the proposals that passed in this block, holds an election if one is due,
 // and returns the validator updates. It runs after the last transaction.
 func (b *Block) RunGovernance() []members.Update {
-	if !b.x.Rules.Members {
+	if !b.x.Rules.Supports(feature.Members) {
 		return nil
 	}
 	for _, id := range b.s.Agenda.Passed {
@@ -98,7 +99,7 @@ func (b *Block) runProposal(text string) *tx.Reject {
 func (b *Block) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		left := max(ProposalWork, b.pool()-b.poolUsed)
 		b.s.Budget = &batch.Budget{Left: left}
 		defer func(budget *batch.Budget) { b.poolUsed += left - budget.Left }(b.s.Budget)
@@ -133,10 +134,10 @@ func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
 // make an idle network produce blocks continuously.
 func (b *Block) saveCounts() {
 	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
-	if b.x.Rules.OldHeaders && !b.recovery {
+	if b.x.Rules.Supports(feature.OldHeaders) && !b.recovery {
 		meta.Set(units.MetaHeaders, b.x.Headers.Append(nil))
 	}
-	if b.x.Rules.Members {
+	if b.x.Rules.Supports(feature.Members) {
 		meta.Set(units.MetaAttendance, b.x.Attendance.Encode())
 	}
 	b.apply(units.System(units.KindMeta), meta.Net())

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/replicated"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/testnet/abcisim"

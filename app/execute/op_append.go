@@ -12,6 +12,8 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger/eventlog"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -49,7 +51,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej
 	}
-	if b.x.Rules.EnumOrder {
+	if !b.x.Rules.Has(legacy.EnumOrderBugs) {
 		if rej = b.checkEnumLabels(rel.Def, e.cols); rej != nil {
 			return nil, rej
 		}
@@ -88,7 +90,7 @@ func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 // classify marks the rows that are late or rejected.
 func (e *appendEffect) classify(b *Block) {
 	n := int(e.batch.Rows)
-	if b.x.Rules.EventTime {
+	if b.x.Rules.Supports(feature.EventTime) {
 		e.verdict = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
 	} else {
 		e.verdict = e.rel.Producers.Judge(e.producer(), e.times(), b.now, b.aheadMicros())
@@ -173,7 +175,7 @@ const firstPayloadBytes = 1 << 20
 // fits rejects a batch that is too large for a log, although tx_bytes and batch_rows allow it.
 func (e *appendEffect) fits(b *Block) *tx.Reject {
 	limit := firstPayloadBytes
-	if b.x.Rules.LargeValues {
+	if b.x.Rules.Supports(feature.LargeValues) {
 		limit = eventlog.PayloadMax
 	}
 	if len(e.payload) > limit {
@@ -240,7 +242,7 @@ func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.B
 		return &batch.Batch{}
 	}
 	log := e.rel.Log
-	if kind == catalog.Rejected && b.x.Rules.MeteredExecution { // a meter compiles each pattern once
+	if kind == catalog.Rejected && b.x.Rules.Supports(feature.MeteredExecution) { // a meter compiles each pattern once
 		log = log.Metered(b.s.NewCalls(math.MaxInt64, math.MaxInt64))
 	}
 	return log.Rows(e.cols, lf, kind, sel)
@@ -250,7 +252,7 @@ func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.B
 func (e *appendEffect) advance(b *Block) {
 	idle := b.x.IdleMicros(e.batch.Lane.Writer)
 	b.x.Advanced = append(b.x.Advanced, e.rel.Def.ID)
-	if b.x.Rules.EventTime {
+	if b.x.Rules.Supports(feature.EventTime) {
 		e.rel.Producers.Accept(window.Append{
 			Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,
 			IdleMicros: idle, Hold: e.batch.Hold, Closes: e.batch.Close,

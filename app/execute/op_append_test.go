@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/replicated"
+	"weir/protocol"
 	"weir/stream/value"
 )
 

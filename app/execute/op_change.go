@@ -8,6 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -89,7 +90,7 @@ var neededFor = map[row.Op]auth.Rights{
 // protocol version 1, which requires only the INSERT privilege checked earlier, and for system
 // tables, which are checked row by row.
 func (b *Block) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, *tx.Reject) {
-	if !b.x.Rules.Members || def.System() {
+	if !b.x.Rules.Supports(feature.Members) || def.System() {
 		return auth.Owner, nil
 	}
 	rights, err := auth.RightsOn(b.auth, def.ID, in.Lane.Role)

@@ -6,6 +6,7 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -20,7 +21,7 @@ func (e governEffect) apply(b *Block, _ int) tx.OpResult {
 // checkGovern validates an operation that suspends or resumes a view. Protocol version 1 requires
 // the GOVERN privilege, and later versions require ownership of the view.
 func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
-	if !b.x.Rules.Members {
+	if !b.x.Rules.Supports(feature.Members) {
 		if rej := writeset.Refusal(b.s.Member.CheckGovern()); rej != nil {
 			return nil, rej
 		}
@@ -52,7 +53,7 @@ func (b *Block) governView(
 	if rej := b.checkNotRedefined(def); rej != nil {
 		return nil, rej
 	}
-	if b.x.Rules.Members {
+	if b.x.Rules.Supports(feature.Members) {
 		if rej := b.s.MayStop(def, resume); rej != nil {
 			return nil, rej
 		}

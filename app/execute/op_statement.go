@@ -9,6 +9,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -69,7 +70,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 		}
 		return queryEffect{int64(len(rows)), rows, b.s.LastValues(), b.warnings()}, rej
 	}
-	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Programs {
+	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Supports(feature.Programs) {
 		return savepoint{st: st}, nil
 	}
 	if st, ok := stmt.(*sql.Attach); ok && st.Step > 0 && defs.Alone {

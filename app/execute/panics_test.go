@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"weir/app/execute"
-	"weir/app/protocol"
 	"weir/app/table"
 	"weir/internal/invariant"
 	"weir/ledger"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 

@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"weir/app/blind"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger/proof"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/row"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/stream/fn"
 	"weir/testnet/abcisim"
 )

@@ -6,6 +6,7 @@ import (
 
 	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -13,7 +14,7 @@ import (
 // limit at the end of the block, together with its dependents. The count depends only on the
 // content of the state, so it is the same on nodes that have restarted or newly joined.
 func (b *Block) boundStates() {
-	if !b.x.Rules.BoundedState {
+	if !b.x.Rules.Supports(feature.BoundedState) {
 		return
 	}
 	ids := b.x.Engine.Changed()

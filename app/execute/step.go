@@ -6,6 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/ledger/eventlog"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -20,15 +21,15 @@ func (b *Block) flush() {
 		return
 	}
 	seg := engine.Segment{
-		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.MeteredPatterns,
-		Wide: b.x.Rules.WideRows, Deltas: b.segment, Relations: b.x.BlockRows(b.ledger),
+		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.Supports(feature.MeteredPatterns),
+		Wide: b.x.Rules.Supports(feature.WideRows), Deltas: b.segment, Relations: b.x.BlockRows(b.ledger),
 		Watermarks: b.pendingMarks,
 		CallWork:   replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
-	if b.x.Rules.CallWork {
+	if b.x.Rules.Supports(feature.CallWork) {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
-	seg.Metered, seg.SkipIdle = b.x.Rules.MeteredExecution, b.x.Rules.BudgetsByUse
+	seg.Metered, seg.SkipIdle = b.x.Rules.Supports(feature.MeteredExecution), b.x.Rules.Supports(feature.BudgetsByUse)
 	seg.Indexes = b.copiesOf
 	writes := map[uint32]rowWrites{}
 	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
@@ -87,7 +88,7 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	err := b.ledger.Apply(u, net)
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
-	if b.x.Rules.MeteredExecution { // large entries stay in memory until the checkpoint, like payloads
+	if b.x.Rules.Supports(feature.MeteredExecution) { // large entries stay in memory until the checkpoint, like payloads
 		for i := range net {
 			size := len(net[i].Key) + len(net[i].Value)
 			b.payload += max(0, size-rowBytes)

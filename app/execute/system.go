@@ -8,6 +8,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -22,7 +23,7 @@ const SystemRole = "network"
 // reports whether there were any. It runs at the start of a version's first block.
 func (b *Block) MakeSystemTables() bool {
 	owner := ""
-	if !b.x.Rules.Members {
+	if !b.x.Rules.Supports(feature.Members) {
 		return false
 	}
 	for _, s := range members.Tables {
@@ -37,7 +38,7 @@ func (b *Block) MakeSystemTables() bool {
 		}
 		def := definition(s, b.s.Binding(owner))
 		b.x.Catalog.CreateSystem(def)
-		if b.x.Rules.Storage {
+		if b.x.Rules.Supports(feature.Storage) {
 			def.Storage = b.s.NextStorage(def.Schema)
 		}
 		b.Define(def)

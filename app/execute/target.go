@@ -4,6 +4,8 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -34,7 +36,7 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 
 // checkEnumLabels rejects signed rows with a text that is not a label of its enum.
 func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
-	return replicated.CheckLabels(b.s.Catalog(), def, cols, b.x.Rules.EnumOrder, b.s.Budget)
+	return replicated.CheckLabels(b.s.Catalog(), def, cols, !b.x.Rules.Has(legacy.EnumOrderBugs), b.s.Budget)
 }
 
 // checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier
@@ -42,7 +44,7 @@ func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Re
 // version 1 rejects such a transaction anyway, with a different code.
 func (b *Block) checkNotRedefined(def *catalog.Relation) *tx.Reject {
 	switch now := b.s.Catalog().ByID(def.ID); {
-	case !b.x.Rules.Programs || b.s.Relation(def.ID) == b.x.Relations[def.ID]:
+	case !b.x.Rules.Supports(feature.Programs) || b.s.Relation(def.ID) == b.x.Relations[def.ID]:
 		return nil
 	case now == nil:
 		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", def.ID)

@@ -5,6 +5,7 @@ import (
 	"weir/app/training"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 )
@@ -20,7 +21,7 @@ const storingWork = 250_000
 // Some steps of training cannot be divided. What they use beyond the budget is a debt, and training
 // pauses while that amounts to the budget of a block.
 func (b *Block) train() {
-	if !b.x.Rules.Models || b.fillLeft <= 0 {
+	if !b.x.Rules.Supports(feature.Models) || b.fillLeft <= 0 {
 		return
 	}
 	jobs, turn := training.Jobs(b.training), training.LoadTurn(b.training)

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/stream/value"

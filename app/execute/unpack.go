@@ -3,8 +3,10 @@ package execute
 import (
 	"slices"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -14,9 +16,9 @@ import (
 // uncompressed size.
 func (b *Block) allowsCompression() bool {
 	if b.upgraded {
-		return protocol.For(b.x.Rules.Version - 1).PackedBodies
+		return protocol.For(b.x.Rules.Version() - 1).Supports(feature.PackedBodies)
 	}
-	return b.x.Rules.PackedBodies
+	return b.x.Rules.Supports(feature.PackedBodies)
 }
 
 // unpack returns the uncompressed payload of a batch. The result is valid until the next call.
@@ -33,7 +35,7 @@ func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
 func (b *Block) unsupportedPayload(raw []byte, cols []*value.Vec) bool {
 	return tx.RefusesArrays(b.x.Rules, cols) ||
 		!b.allowsCompression() && row.FormatOf(raw) != row.Format1 ||
-		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
+		b.x.Rules.Has(legacy.Version1Bugs) && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
 		tx.RefusesNumbers(b.x.Rules, cols) ||
-		!b.x.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
+		!b.x.Rules.Supports(feature.SessionZones) && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
 }

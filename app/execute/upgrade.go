@@ -5,9 +5,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/ledger"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // Next returns the protocol version after the current one, and whether it begins with the next
@@ -16,7 +17,7 @@ import (
 // It is called after Finish. Headers are checked against the state of the previous block, so
 // consensus must learn of an upgrade at height H with block H-1.
 func (b *Block) Next() (version uint32, upgrades bool) {
-	next := b.x.Rules.Version + 1
+	next := b.x.Rules.Version() + 1
 	return next, b.beginsAt(next) == b.height+1
 }
 
@@ -27,7 +28,7 @@ func NextVersion(x *replicated.State, led *ledger.Ledger, height int64) uint32 {
 	if next, upgrades := b.Next(); upgrades {
 		return next
 	}
-	return x.Rules.Version
+	return x.Rules.Version()
 }
 
 // Upgrade switches to the next protocol version if that begins with this block. It stores the
@@ -37,12 +38,12 @@ func NextVersion(x *replicated.State, led *ledger.Ledger, height int64) uint32 {
 // An error is local to this node: it does not support the version or its draft, and must not
 // execute the block.
 func (b *Block) Upgrade() error {
-	next := b.x.Rules.Version + 1
+	next := b.x.Rules.Version() + 1
 	if b.beginsAt(next) != b.height {
 		return nil
 	}
 	before, draft := b.x.Rules, uint32(0)
-	if before.Members {
+	if before.Supports(feature.Members) {
 		draft = b.s.Members().PlannedDraft(next)
 	}
 	if err := protocol.Known(next, draft); err != nil {
@@ -51,16 +52,16 @@ func (b *Block) Upgrade() error {
 	auth.SetProtocol(b.auth, next, b.x.Params)
 	b.x.Rules, b.upgraded = protocol.For(next), true
 	b.ledger.SetShape(replicated.TreeShape(b.x.Rules))
-	if !before.Names {
+	if !before.Supports(feature.Names) {
 		b.s.Names().AddAll(b.x.Catalog)
 	}
-	if b.MakeSystemTables() && !before.Members {
+	if b.MakeSystemTables() && !before.Supports(feature.Members) {
 		s := b.s.Members()
 		s.Migrate()
 		s.Deltas(b.stage)
 		b.syncOrgSchemas()
 	}
-	if b.x.Rules.SafeParameters && !before.SafeParameters {
+	if b.x.Rules.Supports(feature.SafeParameters) && !before.Supports(feature.SafeParameters) {
 		s := b.s.Members()
 		s.ListLegacyKeys()
 		s.Deltas(b.stage)
@@ -70,7 +71,7 @@ func (b *Block) Upgrade() error {
 
 // beginsAt returns the height at which a protocol version is scheduled to begin, or 0.
 func (b *Block) beginsAt(version uint32) int64 {
-	if b.x.Rules.Members {
+	if b.x.Rules.Supports(feature.Members) {
 		return b.s.Members().Planned(version)
 	}
 	return b.s.Members().LegacyUpgradeHeight(version)

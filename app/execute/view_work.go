@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -22,7 +23,7 @@ func (v viewBudget) Spent(id uint32, work int64) {
 // indexWork returns the work of changing index entries of a view. An entry costs as much as a row
 // of the view.
 func (b *Block) indexWork(entries int) int64 {
-	if !b.x.Rules.CallWork {
+	if !b.x.Rules.Supports(feature.CallWork) {
 		return int64(entries)
 	}
 	return engine.SinkWork * int64(entries)

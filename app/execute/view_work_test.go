@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/testnet/abcisim"
 )

@@ -8,6 +8,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -73,7 +74,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 	b.meta.Set(units.LeftOutKey(def.ID), nil)
 	b.meta.Set(units.RowNumberKey(def.ID), nil)
 	b.meta.Set(units.SequenceKey(def.ID), nil)
-	if b.x.Rules.Histories {
+	if b.x.Rules.Supports(feature.Histories) {
 		b.meta.Set(units.MaintenanceKey(def.ID), nil)
 		b.x.DropErasure(def)
 	}

@@ -7,6 +7,7 @@ import (
 	"weir/app/entries"
 	"weir/app/replicated"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/window"
 )
@@ -34,7 +35,7 @@ func (b *Block) updateWatermarks() (moved bool) {
 	case b.applying: // the rest of the transaction was classified against the earlier watermarks
 		b.x.Used, b.pendingMarks, b.marksCatalog = nil, nil, nil
 		return len(before) > 0
-	case b.marksCatalog != b.x.Catalog || !b.x.Rules.EventTime: // older versions step within DDL
+	case b.marksCatalog != b.x.Catalog || !b.x.Rules.Supports(feature.EventTime): // older versions step within DDL
 		b.x.Used, b.marksCatalog = b.watermarks(), b.x.Catalog
 		b.pendingMarks = b.x.Used
 		return !maps.EqualFunc(before, b.x.Used, slices.Equal)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/statement"
+	"weir/stream/sql"
 	"weir/testnet/abcisim"
 )
 
@@ -26,7 +27,7 @@ func TestAlterNamesStaleWholeRows(t *testing.T) {
 		{"ALTER TABLE t DROP z", ""},
 		{"ALTER STREAM s ADD z int", `in: view "public.w"`},
 	} {
-		opts := statement.BindOptions(x.Snapshot().Rules(), "")
+		opts := sql.Options{Rules: x.Snapshot().Rules()}
 		opts.Temporary = true
 		st, rej := statement.Bind(c[0], x.Snapshot().Catalog, opts)
 		if rej != nil {

@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -24,16 +25,16 @@ const ChangeWork = 1_000_000
 
 // newBudget returns the work budget of a transaction, or nil if the protocol version has none.
 func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
-	if !b.x.Rules.DeclaredWork {
+	if !b.x.Rules.Supports(feature.DeclaredWork) {
 		return nil
 	}
 	left := int64(min(t.Declared, math.MaxInt64))
 	switch {
-	case !b.x.Rules.MeteredExecution && left == 0: // no SQL
+	case !b.x.Rules.Supports(feature.MeteredExecution) && left == 0: // no SQL
 		left = ChangeWork
 	case left == 0:
 		left = b.bodyLimit(t)
-	case b.x.Rules.MeteredExecution:
+	case b.x.Rules.Supports(feature.MeteredExecution):
 		left += b.ownAllowance(t) // batches add their own allowance
 	}
 	return &batch.Budget{Left: left}
@@ -43,7 +44,7 @@ func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
 // exceeds the budget aborts them, wherever it occurs.
 func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	budget := b.s.Budget
-	if budget == nil || !b.x.Rules.MeteredExecution {
+	if budget == nil || !b.x.Rules.Supports(feature.MeteredExecution) {
 		return run()
 	}
 	initial := budget.Left
@@ -75,7 +76,7 @@ func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() 
 // pool returns the work that all transactions without SQL in a block share, beyond their own
 // allowances.
 func (b *Block) pool() int64 {
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		return int64(b.x.Params.BlockWork / poolShare)
 	}
 	return int64(b.x.Params.BlockWork)
@@ -83,7 +84,7 @@ func (b *Block) pool() int64 {
 
 // ownAllowance returns the work that a transaction's rows may use without drawing on the pool.
 func (b *Block) ownAllowance(t *tx.Tx) int64 {
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		return int64(t.Work()-t.Declared)/ownShare + table.KiBWork*int64(t.Unpacked>>10)
 	}
 	return OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
@@ -118,7 +119,7 @@ type allowance struct {
 
 // limitToPool limits a transaction without SQL to its own allowance plus the remainder of the pool.
 func (b *Block) limitToPool(t *tx.Tx) (a allowance) {
-	if !b.x.Rules.DeclaredWork || t.Declared != 0 {
+	if !b.x.Rules.Supports(feature.DeclaredWork) || t.Declared != 0 {
 		return a
 	}
 	a.own = b.ownAllowance(t)
@@ -134,7 +135,7 @@ func (b *Block) chargePool(a allowance) {
 		return
 	}
 	took := a.rows - b.s.Budget.Left
-	if !b.x.Rules.MeteredExecution { // which charges calls to the budget
+	if !b.x.Rules.Supports(feature.MeteredExecution) { // which charges calls to the budget
 		took += a.calls - b.s.Calls.Left
 	}
 	b.poolUsed += max(0, took-a.own)
@@ -160,7 +161,7 @@ func (b *Block) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	exhausted, initial := b.s.Budget.Gone(), a.rows
 	limit := min(ChangeWork, a.own+b.pool())
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		limit = b.bodyLimit(t)
 	} else if !exhausted && a.limit != 0 && a.calls < replicated.BodyCalls {
 		exhausted, initial = b.s.Calls.Out(), a.calls
@@ -179,7 +180,7 @@ func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	}
 	rej := tx.RejectSQL("54000", fmt.Sprintf(
 		"the rows and their constraints need more than %d units of work, the limit", initial))
-	if b.x.Rules.MeteredExecution {
+	if b.x.Rules.Supports(feature.MeteredExecution) {
 		rej.Hint = "Send fewer rows in each batch, or raise block_work by a vote."
 	}
 	return rej

@@ -84,7 +84,7 @@ func (s *source) header(next validators) comet.SignedHeader {
 	height, hash := s.Height()+1, s.Snapshot().AppHash()
 	if _, signed := s.headers[height]; !signed {
 		s.headers[height] = s.keys.sign(comet.Header{
-			VersionBlock: comet.BlockProtocol, VersionApp: uint64(s.Snapshot().Rules().Version),
+			VersionBlock: comet.BlockProtocol, VersionApp: uint64(s.Snapshot().Rules().Version()),
 			ChainID: s.name, Height: height, Time: comet.Time{Seconds: now(s.Script).Unix() + 1},
 			ValidatorsHash: s.keys.hash(), NextValidatorsHash: next.hash(), AppHash: hash[:],
 		})

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 )
 
 // A network of several organisations can have roles that belong to none, from protocol version 1.
@@ -23,7 +24,7 @@ func (s *State) adopt(role *auth.Info, org string) *tx.Reject {
 // gatewaysOf returns the nodes that replace auth.AnyWriter in the roles of org when the network
 // admits a member. In protocol version 2, a role without an organisation loses its nodes.
 func (s *State) gatewaysOf(org string) (nodes []string) {
-	if org != "" || !s.Rules.FairElections {
+	if org != "" || !s.Rules.Supports(feature.FairElections) {
 		return s.nodesOf(org)
 	}
 	for _, row := range s.Rows(&Nodes) {

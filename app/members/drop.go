@@ -9,6 +9,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/sql"
 )
@@ -71,7 +72,7 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 			owned = "function " + f.Name
 		}
 	}
-	if s.Rules.Links {
+	if s.Rules.Supports(feature.Links) {
 		if server := s.ServerOwnedBy(name); server != "" {
 			owned = "server " + server
 		}
@@ -110,7 +111,7 @@ func (s *State) deleteRoles(names ...string) {
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
 	// The organisation could otherwise add keys until its removal exceeds any budget.
-	if s.Rules.FairElections && s.Budget != nil {
+	if s.Rules.Supports(feature.FairElections) && s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}
 	}
@@ -137,13 +138,13 @@ func (s *State) expel(org string) *tx.Reject {
 		stays := v[validatorState].S == Ready || v[validatorState].S == Jailed
 		switch {
 		case !stays || v[validatorOrg].S != org:
-		case s.Rules.FairElections && v[validatorPower].I == 0:
+		case s.Rules.Supports(feature.FairElections) && v[validatorPower].I == 0:
 			s.setState(v, Gone)
 		default:
 			s.setState(v, Leaving)
 		}
 	}
-	if s.Rules.FairElections {
+	if s.Rules.Supports(feature.FairElections) {
 		s.unbondAll(gone)
 	}
 	s.Put(&Orgs, text(org), text(Gone), number(s.Height))

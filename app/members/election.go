@@ -8,6 +8,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -50,7 +51,7 @@ func (s *State) Elect() []Update {
 		return nil
 	}
 	o := ElectionOptions{
-		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.FairElections,
+		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.Supports(feature.FairElections),
 	}
 	var wanted []Candidate
 	reason, fault := "misbehaviour", ""
@@ -161,7 +162,7 @@ func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 // tables.
 func (s *State) plan(policy string) (plan.Node, *tx.Reject) {
 	if known := policies[policy]; known != "" {
-		if policy = known; s.Rules.FairElections {
+		if policy = known; s.Rules.Supports(feature.FairElections) {
 			policy = strings.TrimSuffix(known, topDelegates)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -35,7 +36,7 @@ func (s *State) Grant(g *sql.Grant, def *catalog.Relation) ([]string, *tx.Notice
 	for _, p := range g.Privileges {
 		rights |= RightOf(p)
 	}
-	reads := s.Rules.ReadRights && slices.Contains(g.Privileges, sql.PrivSelect)
+	reads := s.Rules.Supports(feature.ReadRights) && slices.Contains(g.Privileges, sql.PrivSelect)
 	if reads && def.Kind == catalog.Numbers { // the state of a sequence is public
 		rights, reads = rights|auth.Select, false
 	}
@@ -103,7 +104,7 @@ func (s *State) RevokedWriters(g *sql.Grant, def *catalog.Relation) (roles []str
 		return nil
 	}
 	s.Budget.Charge(s.ProducerSearchWork(def.ID), 0)
-	if g.Role != "" || !s.Rules.EventTime || len(def.Watermarks) == 0 {
+	if g.Role != "" || !s.Rules.Supports(feature.EventTime) || len(def.Watermarks) == 0 {
 		return []string{g.Role}
 	}
 	all, err := auth.List(s.Auth)

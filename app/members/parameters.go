@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 )
 
@@ -31,7 +32,7 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	auth.SetParameters(s.Auth, s.Rules.Version, next)
+	auth.SetParameters(s.Auth, s.Rules.Version(), next)
 	s.Agenda.Params = &next
 	return nil
 }
@@ -39,7 +40,7 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 // checkAlterSystem rejects a change that could not be applied now. It tests a policy by running it.
 func (s *State) checkAlterSystem(st *sql.AlterSystem) *tx.Reject {
 	if st.Name != "policy" {
-		if s.Rules.SafeParameters {
+		if s.Rules.Supports(feature.SafeParameters) {
 			if rej := auth.CheckSafeValue(s.Rules, st.Name, st.Value); rej != nil {
 				return rej
 			}

@@ -12,9 +12,10 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/testnet/abcisim"
 )
 
@@ -264,7 +265,7 @@ func TestUnsafeGenesis(t *testing.T) {
 		}
 		_, err = auth.Parse(text)
 		if refused := err != nil && strings.Contains(err.Error(), "signer_records"); refused !=
-			protocol.For(version).SafeParameters || !refused && err != nil {
+			protocol.For(version).Supports(feature.SafeParameters) || !refused && err != nil {
 			t.Errorf("version %d: %v", version, err)
 		}
 	}

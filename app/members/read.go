@@ -3,9 +3,9 @@ package members
 import (
 	"bytes"
 
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/units"
+	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -35,7 +35,7 @@ func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]valu
 // CheckUpgrade returns the height of the pending protocol upgrade, or 0 if there is none. It
 // returns an error if this release cannot execute that version or its draft.
 func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {
-	next := s.Rules().Version + 1
+	next := s.Rules().Version() + 1
 	plan := Read(s, &Upgrades, value.NewInt4(int32(next)))
 	if len(plan) == 0 || plan[0][upgradeHeight].I <= s.Height() {
 		return 0, nil
@@ -52,7 +52,7 @@ func Supports(s *replicated.Snapshot, node string) (org string, version uint32) 
 		return "", 0
 	}
 	if version = protocol.Newest; err != nil {
-		version = s.Rules().Version
+		version = s.Rules().Version()
 	}
 	for _, v := range Read(s, &Validators) {
 		if v[validatorNode].S == node && v[validatorPower].I > 0 {

@@ -9,6 +9,7 @@ import (
 	"weir/app/schema"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -167,7 +168,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		return rej
 	}
 	switch {
-	case who.Network && a.Setting == "organisation" && s.Rules.FairElections && i.Org == "" &&
+	case who.Network && a.Setting == "organisation" && s.Rules.Supports(feature.FairElections) && i.Org == "" &&
 		i.Name != who.Role:
 		return s.adopt(i, a.Value)
 	case who.Network && !i.Organisation():
@@ -183,7 +184,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		}
 	}
 	set, known := settings[a.Setting]
-	known = known && (a.Setting != mayCreateWasm || s.Rules.Modules)
+	known = known && (a.Setting != mayCreateWasm || s.Rules.Supports(feature.Modules))
 	if !known || set.network != who.Network && !set.both {
 		rej := tx.RejectSQL("42704", "role "+strconv.Quote(a.Name)+" has no setting "+
 			strconv.Quote(a.Setting))

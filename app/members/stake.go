@@ -7,6 +7,8 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -39,7 +41,7 @@ func (s *State) checkStakeCall(who auth.Member, args []value.Datum) *tx.Reject {
 	switch {
 	case who.Gateway != "":
 		return tx.RejectSQL("42501", "permission denied: a gateway cannot move units of its organisation")
-	case who.Stamp > 0 && s.Rules.StrictStatements: // anybody can make a stamp
+	case who.Stamp > 0 && !s.Rules.Has(legacy.LaxStatements): // anybody can make a stamp
 		return tx.RejectSQL("42501", "permission denied: only a key of the role can move its units")
 	case args[0].IsNull() || args[1].IsNull() || args[1].I < 1:
 		return tx.RejectSQL("22023", "the number of units must be greater than 0")
@@ -147,7 +149,7 @@ func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // stake that the validator set no longer includes.
 func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	var arrived func(Key) bool
-	if len(wanted) == 0 && s.Rules.SafeParameters { // the policy has failed, so all keep their power
+	if len(wanted) == 0 && s.Rules.Supports(feature.SafeParameters) { // the policy has failed, so all keep their power
 		arrived = func(Key) bool { return false }
 	}
 	for _, r := range s.Rows(&Unbonding) {
@@ -174,7 +176,7 @@ func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 // first evidence counts, so under version 2 a validator can save its stake by offending again.
 func (s *State) liable(r []value.Datum, at int64) bool {
 	free := r[unbondingFree]
-	return s.Rules.FairElections || free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
+	return s.Rules.Supports(feature.FairElections) || free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
 }
 
 // slash confiscates a fraction of the stake behind a validator that misbehaved. The stake
@@ -205,7 +207,7 @@ func (s *State) slash(f Fault) {
 // returnStake moves the free stake of a sub-role that is being dropped to its organisation. It
 // rejects a role with other stake, which nobody could withdraw any more.
 func (s *State) returnStake(role, org string) *tx.Reject {
-	if !s.Rules.StrictStatements {
+	if s.Rules.Has(legacy.LaxStatements) {
 		return nil
 	}
 	if len(s.Rows(&Bonds, text(role)))+len(s.Rows(&Unbonding, text(role))) > 0 {

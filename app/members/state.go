@@ -8,6 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -104,7 +105,7 @@ func (s *State) Rows(t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 		out = append(out, s.decode(t, entry))
 		return true
 	})
-	if s.Rules.MeteredExecution {
+	if s.Rules.Supports(feature.MeteredExecution) {
 		s.Budget.Take(int64(len(out)))
 	}
 	return out

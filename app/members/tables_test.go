@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/units"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/testnet/abcisim"

@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -47,7 +48,7 @@ func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	switch {
-	case args[0].IsNull() || args[0].I != int64(s.Rules.Version)+1:
+	case args[0].IsNull() || args[0].I != int64(s.Rules.Version())+1:
 		return tx.RejectSQL("22023", "the network can move only to the next version of the protocol")
 	case args[1].IsNull() || args[1].I <= s.Height+1:
 		return tx.RejectSQL("22023", "the height of an upgrade must be after the next block")
@@ -69,7 +70,7 @@ func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	for _, v := range s.Rows(&Validators) {
 		if v[validatorNode].S == who.Gateway && v[validatorPower].I > 0 &&
-			(v[validatorOrg].S == who.Org || !s.Rules.FairElections) && // a node's name can be reused
+			(v[validatorOrg].S == who.Org || !s.Rules.Supports(feature.FairElections)) && // a node's name can be reused
 			(v[validatorVersion].IsNull() || v[validatorVersion].I != args[0].I) {
 			v[validatorVersion] = args[0]
 			s.Put(&Validators, v...)
@@ -97,7 +98,7 @@ func (s *State) PlannedDraft(version uint32) uint32 {
 // PrepareUpgrade checks, at the end of the block before an upgrade, that enough validators support
 // it. If not, it postpones the upgrade, and eventually cancels it.
 func (s *State) PrepareUpgrade() {
-	next := s.Rules.Version + 1
+	next := s.Rules.Version() + 1
 	if s.Planned(next) != s.Height+1 {
 		return
 	}

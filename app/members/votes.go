@@ -8,6 +8,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -173,7 +174,7 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 	case *sql.CreateRole, *sql.AlterRole:
 		return subject{stmt: st, great: true}, nil
 	case *sql.Drop, *sql.DropFunction, *sql.DropModel: // of what the network has inherited
-		if s.Rules.FairElections {
+		if s.Rules.Supports(feature.FairElections) {
 			return subject{stmt: st, great: true}, nil
 		}
 	case *sql.DropRole:

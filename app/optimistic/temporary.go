@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -159,7 +160,7 @@ func (t *Txn) typeName(of value.Type) string {
 	if of.Kind == value.Array {
 		element, suffix = of.ElemType(), "[]"
 	}
-	if element.EnumNumber() == 0 || !t.on.X.Rules.EnumOrder {
+	if element.EnumNumber() == 0 || t.on.X.Rules.Has(legacy.EnumOrderBugs) {
 		return of.String()
 	}
 	return sql.Written(t.Catalog(), t.Catalog().TypeNumbered(element.EnumNumber())) + suffix

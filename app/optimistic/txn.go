@@ -14,6 +14,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -81,7 +82,7 @@ func Begin(
 // budget returns the work budget for all statements of a transaction.
 func (t *Txn) budget() *batch.Budget {
 	b := &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
-	if t.on.X.Rules.MeteredExecution {
+	if t.on.X.Rules.Supports(feature.MeteredExecution) {
 		b.Meter()
 	}
 	return b

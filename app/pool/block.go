@@ -6,6 +6,7 @@ import (
 
 	"weir/app/lane"
 	"weir/app/tx"
+	"weir/protocol/feature"
 )
 
 // BlockLimits are the agreed limits of a block.
@@ -177,7 +178,7 @@ type Open func(raw []byte) (*tx.Tx, error)
 func Select(open Open, b *Block, candidates [][]byte, maxCost int64,
 	cost func(n int) int64,
 ) ([][]byte, error) {
-	if b.limits.Tx.Rules.DeclaredWork {
+	if b.limits.Tx.Rules.Supports(feature.DeclaredWork) {
 		candidates = fairOrder(candidates, b.height, b.members)
 	}
 	var chosen [][]byte

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // sqlOf returns a transaction with one statement that declares the given work.

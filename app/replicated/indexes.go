@@ -3,6 +3,7 @@ package replicated
 import (
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/index"
 	"weir/stream/state"
@@ -67,7 +68,7 @@ func (s *Snapshot) Indexes(relation uint32) []*catalog.Index { return s.indexes[
 // version 1 it returns none, because verifiers of that release accept only proofs based on complete
 // keys.
 func (s *Snapshot) Key(relation uint32) []int {
-	if !s.rules.Members {
+	if !s.rules.Supports(feature.Members) {
 		return nil
 	}
 	return s.Catalog.ByID(relation).Key

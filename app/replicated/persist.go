@@ -4,10 +4,11 @@ import (
 	"slices"
 	"sync"
 
-	"weir/app/protocol"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/ledger/tree"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -19,7 +20,7 @@ import (
 
 // TreeShape returns the rules for the leaves of trees.
 func TreeShape(rules protocol.Rules) tree.Shape {
-	if rules.BoundedLeaves {
+	if rules.Supports(feature.BoundedLeaves) {
 		return tree.BySize
 	}
 	return tree.ByCount
@@ -68,7 +69,7 @@ func JournalStates(b *ledger.Block, e *engine.Engine) {
 // JournalStates is like the function of that name, but identifies operators by the storage ids of
 // their relations, which change when a view is replaced.
 func (x *State) JournalStates(b *ledger.Block) {
-	if x.Rules.LargeStates {
+	if x.Rules.Supports(feature.LargeStates) {
 		x.Engine.WeighChanged()
 	}
 	journalStates(b, x.Engine, x.droppedStates, x.StorageOf)
@@ -80,7 +81,7 @@ func (x *State) StorageOf(relation uint32) uint64 { return x.Relations[relation]
 
 // Weigh determines, between two blocks, which operators count as large in the next one.
 func (x *State) Weigh() {
-	if x.Rules.LargeStates {
+	if x.Rules.Supports(feature.LargeStates) {
 		x.Engine.Weigh()
 	}
 }

@@ -3,6 +3,7 @@ package replicated
 import (
 	"weir/app/entries"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -12,7 +13,7 @@ import (
 // privilege does not give access to past states. For a relation that has been dropped, they are
 // taken from the last state that had it.
 func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
-	if !newest.rules.ReadRights {
+	if !newest.rules.Supports(feature.ReadRights) {
 		return nil
 	}
 	return s.readersIn(newest).Check(role, plan.Readings(p))

@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -29,7 +30,7 @@ func (s *Snapshot) Query(p plan.Node) (rows *engine.Rows, err error) {
 
 func (s *Snapshot) circuitEnv() engine.Env {
 	env := s.Env()
-	if env.Vectorized = nil; s.rules.LargeValues {
+	if env.Vectorized = nil; s.rules.Supports(feature.LargeValues) {
 		env.Limits = expr.StoredLimits
 	}
 	return env

@@ -7,6 +7,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -41,7 +42,7 @@ func NewSharedWork(x *State, roles *Overlay) *SharedWork {
 func (w *SharedWork) parts() *auth.Shares {
 	if w.shares == nil {
 		s := auth.Shares{}
-		if w.x.Rules.Members {
+		if w.x.Rules.Supports(feature.Members) {
 			s = auth.LoadShares(w.roles)
 		}
 		w.shares = &s
@@ -80,7 +81,7 @@ func (w *SharedWork) of(view uint32) *orgWork {
 	org := w.org(view)
 	o := w.by[org]
 	if o == nil {
-		o = &orgWork{ViewWork: ViewWork{ByUse: w.x.Rules.BudgetsByUse}, params: w.x.Params}
+		o = &orgWork{ViewWork: ViewWork{ByUse: w.x.Rules.Supports(feature.BudgetsByUse)}, params: w.x.Params}
 		o.share = w.parts().Of(org, w.x.Params.ViewWork)
 		o.params.BackfillRows = w.parts().Of(org, w.x.Params.BackfillRows)
 		w.by[org] = o
@@ -94,7 +95,7 @@ func (w *SharedWork) of(view uint32) *orgWork {
 const SpareShare = 2
 
 func (w *SharedWork) spare() uint64 {
-	if !w.x.Rules.BudgetsByUse || !w.parts().Several() {
+	if !w.x.Rules.Supports(feature.BudgetsByUse) || !w.parts().Several() {
 		return 0
 	}
 	return w.x.Params.ViewWork / SpareShare
@@ -125,13 +126,13 @@ func (w *SharedWork) Spent(view uint32, work uint64) {
 // remaining rows it may read. If rows is 0, it must wait for the next block.
 func (w *SharedWork) BackfillLimits(view uint32, left int64) (work, rows int64) {
 	o := w.of(view)
-	if w.x.Rules.CallWork && o.Full(&o.params) {
+	if w.x.Rules.Supports(feature.CallWork) && o.Full(&o.params) {
 		return 0, 0
 	}
 	if w.parts().Several() {
 		left = min(left, int64(o.params.BackfillRows-min(o.params.BackfillRows, o.filled)))
 	}
-	if !w.x.Rules.MeteredExecution {
+	if !w.x.Rules.Supports(feature.MeteredExecution) {
 		return int64(o.params.ViewWork), left
 	}
 	if o.Done > o.params.ViewWork/2 { // a chunk gets at least half, and live views the rest
@@ -199,7 +200,7 @@ func tooManyViews(message string, limit uint32) *tx.Reject {
 func (w *SharedWork) CheckRunningViews(
 	cat *catalog.Catalog, org string, more int, resumed map[uint32]bool,
 ) *tx.Reject {
-	if w.x.Rules.BudgetsByUse {
+	if w.x.Rules.Supports(feature.BudgetsByUse) {
 		return nil
 	}
 	all, own := w.count(cat, org, func(r *catalog.Relation) bool {

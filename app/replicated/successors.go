@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -15,7 +16,7 @@ func (x *State) RunningViews() uint64 {
 
 // CanRunMore reports whether n more views can run in addition to the running ones.
 func (x *State) CanRunMore(n int) bool {
-	if x.Rules.BudgetsByUse {
+	if x.Rules.Supports(feature.BudgetsByUse) {
 		return true
 	}
 	for _, r := range append(x.Catalog.All(), x.Catalog.Successors()...) {

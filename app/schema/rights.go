@@ -5,10 +5,11 @@ import (
 	"strconv"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -114,7 +115,7 @@ func CheckOrganisation(cat *catalog.Catalog, name string, rules protocol.Rules) 
 		return rej
 	}
 	check := cat.CheckNewSchema
-	if rules.FairElections { // or one member could use up the schemas, and so prevent all admissions
+	if rules.Supports(feature.FairElections) { // or one member could use up the schemas, and so prevent all admissions
 		check = cat.CheckSchemaName
 	}
 	if err := check(name); err != nil {

@@ -5,10 +5,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/entries"
-	"weir/app/protocol"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )

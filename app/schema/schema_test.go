@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )

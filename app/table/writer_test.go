@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger/tree"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"

@@ -7,8 +7,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"weir/app/protocol"
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // checkCanonical accepts exactly one encoding of every message of type md: known fields in
@@ -52,18 +53,18 @@ func checkCanonical(md protoreflect.MessageDescriptor, b []byte, by protocol.Rul
 func hasField(by protocol.Rules, fd protoreflect.FieldDescriptor) bool {
 	switch fd.FullName() {
 	case wholeField:
-		return by.WholeAppends
+		return by.Supports(feature.WholeAppends)
 	case "weir.v1.Append.hold":
-		return by.EventTime
+		return by.Supports(feature.EventTime)
 	case "weir.v1.Operation.import":
-		return by.Links
+		return by.Supports(feature.Links)
 	case pathField:
-		return by.Schemas
+		return by.Supports(feature.Schemas)
 	case "weir.v1.Header.began", "weir.v1.Header.repeatable", "weir.v1.Statement.shown",
 		"weir.v1.Statement.numbers", "weir.v1.Header.texts", "weir.v1.Statement.length",
 		"weir.v1.Operation.lease", "weir.v1.Operation.stage",
 		"weir.v1.Operation.notify", "weir.v1.Operation.lock":
-		return by.Programs
+		return by.Supports(feature.Programs)
 	case "weir.v1.Operation.run":
 		return false
 	}

@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"weir/app/protocol"
 	_ "weir/internal/fixedseed"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 func TestSignDecodeVerify(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 )
 
 // checkHeader checks what a header says by itself, beside its operations.
@@ -20,7 +21,7 @@ func checkHeader(h *weirv1.Header, lim Limits) *Reject {
 	if h.GetValidUntil() == 0 {
 		return Rejectf(CodeMalformed, "the header has no valid_until")
 	}
-	if h.GetQuota() != 0 && !lim.Rules.DeclaredWork {
+	if h.GetQuota() != 0 && !lim.Rules.Supports(feature.DeclaredWork) {
 		return Rejectf(CodeQuota, "the quota field is reserved and must be 0")
 	}
 	switch n := len(h.GetOperations()); {

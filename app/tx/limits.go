@@ -3,7 +3,8 @@ package tx
 import (
 	"math"
 
-	"weir/app/protocol"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // Limits are the bounds that every replica applies to a transaction. They are agreed state: a
@@ -55,13 +56,13 @@ func LimitsOf(by protocol.Rules) Limits {
 		SignerRecords:   10_000,
 		Rules:           by,
 	}
-	if by.LargeBodies {
+	if by.Supports(feature.LargeBodies) {
 		lim.HeaderBytes = 512 << 10
 		lim.SQLBytes = 480 << 10
 		lim.TextBytes = 4 << 20
 		lim.Operations = 16384
 	}
-	if by.LargeValues {
+	if by.Supports(feature.LargeValues) {
 		lim.TxBytes, lim.HeaderBytes, lim.SQLBytes = largeTxBytes, largeTxBytes, lim.TextBytes
 	}
 	return lim

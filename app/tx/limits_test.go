@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // batches returns n operations of one kind, each with rows in a separate lane.

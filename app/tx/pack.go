@@ -6,9 +6,10 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"weir/app/protocol"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -44,7 +45,7 @@ func pack(raw []byte) []byte {
 
 // RowFormat returns the best payload format that the protocol version accepts.
 func RowFormat(rules protocol.Rules) row.Format {
-	if rules.PackedBodies {
+	if rules.Supports(feature.PackedBodies) {
 		return row.Format2
 	}
 	return row.Format1
@@ -53,14 +54,14 @@ func RowFormat(rules protocol.Rules) row.Format {
 // RefusesNumbers reports whether cols has a jsonb number with trailing zeros and the protocol
 // version rejects those. Versions 1 and 2 treat such a payload as malformed.
 func RefusesNumbers(rules protocol.Rules, cols []*value.Vec) bool {
-	return !rules.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
+	return !rules.Supports(feature.ExactValues) && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
 }
 
 // RefusesArrays reports whether cols has an array with more elements than the protocol version can
 // store.
 func RefusesArrays(rules protocol.Rules, cols []*value.Vec) bool {
 	limit := value.MaxArrayLen
-	if rules.LargeValues {
+	if rules.Supports(feature.LargeValues) {
 		limit = value.MaxStoredArrayLen
 	}
 	return slices.ContainsFunc(cols, func(v *value.Vec) bool { return v.HasLongArray(limit) })
@@ -84,7 +85,7 @@ func AcceptedNumbers(rules protocol.Rules, cols []*value.Vec) []*value.Vec {
 func (s *Spec) SetRows(rules protocol.Rules, cols []*value.Vec, n int) {
 	cols = AcceptedNumbers(rules, cols)
 	s.Payload = row.EncodePayload(cols, n)
-	if rules.PackedBodies {
+	if rules.Supports(feature.PackedBodies) {
 		if b := row.Format2.Payload(cols, n); len(b) <= len(s.Payload)+len(s.Payload)/256 {
 			s.Payload = b
 		}
@@ -95,7 +96,7 @@ func (s *Spec) SetRows(rules protocol.Rules, cols []*value.Vec, n int) {
 // Pack compresses the payload if the rules allow it and it saves enough. The lane's next batch
 // refers to the hash of the resulting payload.
 func (s *Spec) Pack(rules protocol.Rules) {
-	if !rules.PackedBodies {
+	if !rules.Supports(feature.PackedBodies) {
 		return
 	}
 	if frame := pack(s.Payload); frame != nil {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
 )

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // TestPath checks that a search path has at most MaxPath valid names, and that protocol version 1

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 )
 
 // Pack compresses the statement texts of a header together, if the rules allow it and it saves
@@ -14,7 +15,7 @@ func Pack(h *weirv1.Header, lim Limits) {
 	for _, op := range h.GetOperations() {
 		all = append(all, op.GetStatement().GetSql()...)
 	}
-	if !lim.Rules.Programs || len(all) > lim.TextBytes {
+	if !lim.Rules.Supports(feature.Programs) || len(all) > lim.TextBytes {
 		return
 	}
 	frame := pack(all)

@@ -3,12 +3,13 @@ package tx
 import (
 	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 )
 
 // readUnpacked adds the payloads to what the body unpacks to, by what its header declares. No
 // frame is looked at before its block is executed, and then none gives more.
 func (t *Tx) readUnpacked(lim Limits) *Reject {
-	if !lim.Rules.PackedBodies {
+	if !lim.Rules.Supports(feature.PackedBodies) {
 		return nil
 	}
 	sum := uint64(t.Stage.GetPayloadLength())

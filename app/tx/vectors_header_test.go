@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // headerVectors is docs/spec/vectors/header.json.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 var rewriteVectors = flag.Bool("vectors", false, "write docs/spec/vectors anew")

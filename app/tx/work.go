@@ -1,7 +1,8 @@
 package tx
 
 import (
-	"weir/app/protocol"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 import weirv1 "weir/proto/weir/v1"
@@ -52,7 +53,7 @@ func (t *Tx) Rows() (n uint64) {
 func (t *Tx) QuotaRows(r protocol.Rules) uint64 {
 	n := t.Rows()
 	for i := range t.Batches {
-		if b := &t.Batches[i]; r.MeteredExecution && b.Rows == 0 && b.FirstSeq == 1 {
+		if b := &t.Batches[i]; r.Supports(feature.MeteredExecution) && b.Rows == 0 && b.FirstSeq == 1 {
 			n++
 		}
 	}
@@ -62,7 +63,7 @@ func (t *Tx) QuotaRows(r protocol.Rules) uint64 {
 // readWork reads the work that the transaction declares, and rejects one that could not fit into
 // any block.
 func (t *Tx) readWork(lim Limits) *Reject {
-	if !lim.Rules.DeclaredWork {
+	if !lim.Rules.Supports(feature.DeclaredWork) {
 		return nil
 	}
 	t.Declared = t.Header.GetQuota()
@@ -76,7 +77,7 @@ func (t *Tx) readWork(lim Limits) *Reject {
 		return Rejectf(CodeBlockWork,
 			"the transaction declares more than %d units of work, the limit of a block", lim.Work)
 	}
-	if lim.Rules.MeteredExecution { // a valid transaction must fit into an empty block
+	if lim.Rules.Supports(feature.MeteredExecution) { // a valid transaction must fit into an empty block
 		t.tableWork = min((TableRowWork-1)*t.tableRows(), lim.Work-t.Work())
 	}
 	return nil
@@ -104,7 +105,7 @@ func DeclareMore(work *uint64, limit uint64) bool {
 // whose rows are literals; others may need more.
 func FirstWork(r protocol.Rules, statements []string) (work uint64) {
 	for _, text := range statements {
-		if r.MeteredPlanning {
+		if r.Supports(feature.MeteredPlanning) {
 			work += 100 + 3*uint64(len(text))
 		} else {
 			work += uint64(len(text))

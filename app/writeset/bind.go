@@ -11,6 +11,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -51,7 +52,7 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 func (s *State) bindCharged(text string, cat *catalog.Catalog, o sql.Options) (
 	sql.Statement, *tx.Reject,
 ) {
-	if s.X.Rules.MeteredPlanning {
+	if s.X.Rules.Supports(feature.MeteredPlanning) {
 		return s.bindMetered(text, cat, o)
 	}
 	if s.session { // no block replays this
@@ -98,7 +99,7 @@ func (s *State) chargeMeter(m *cost.Meter) {
 // that exceeds the budget.
 func (s *State) Planning(do func(m *cost.Meter)) (rej *tx.Reject) {
 	m := cost.Off
-	if s.X.Rules.MeteredPlanning {
+	if s.X.Rules.Supports(feature.MeteredPlanning) {
 		m = cost.New(s.Budget.Within(cost.MaxWork))
 		defer s.chargeMeter(m)
 	} else if s.session {
@@ -116,7 +117,7 @@ const restartScans = 2
 // PayRestart charges for decoding and compiling the views among relations, which a statement
 // suspends or restarts.
 func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
-	if !s.X.Rules.MeteredPlanning {
+	if !s.X.Rules.Supports(feature.MeteredPlanning) {
 		return nil
 	}
 	return s.Planning(func(m *cost.Meter) {

@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -88,7 +89,7 @@ func (s *State) Engine() *engine.Engine {
 // readsStaged reports whether queries read a relation under the definition that the transaction
 // gave it.
 func (s *State) readsStaged(def *catalog.Relation) bool {
-	if s.X.Rules.StagedReads && (def.Log() || def.Grows()) {
+	if s.X.Rules.Supports(feature.StagedReads) && (def.Log() || def.Grows()) {
 		return true
 	}
 	return def.Kind == catalog.Table || def.Kind == catalog.Stream
@@ -98,7 +99,7 @@ func (s *State) readsStaged(def *catalog.Relation) bool {
 // StagedReads this is the definition from before the transaction, whichever one the query was bound
 // against; see refuseStale.
 func (s *State) logRelation(id uint32) *replicated.Relation {
-	if s.X.Rules.StagedReads {
+	if s.X.Rules.Supports(feature.StagedReads) {
 		return s.Relation(id)
 	}
 	return s.X.Relations[id]
@@ -112,7 +113,7 @@ const HintStale = "Commit the definition first."
 // StagedReads only sessions reject it, because validators must reproduce the original result, even
 // if it is wrong.
 func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
-	if len(s.relations) == 0 || !s.session && !s.X.Rules.StagedReads {
+	if len(s.relations) == 0 || !s.session && !s.X.Rules.Supports(feature.StagedReads) {
 		return nil
 	}
 	plan.Walk(p, func(n plan.Node) {
@@ -131,7 +132,7 @@ func (s *State) stale(scan *plan.Scan) bool {
 	switch {
 	case def.Kind == catalog.Errors:
 		return old == nil
-	case s.X.Rules.StagedReads || !def.Log() && def.Kind != catalog.History:
+	case s.X.Rules.Supports(feature.StagedReads) || !def.Log() && def.Kind != catalog.History:
 		return false
 	case old == nil:
 		return def.Kind != catalog.Stream

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 

@@ -4,6 +4,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -37,7 +38,7 @@ func (x indexes) Index(id uint32) state.Reader {
 func (x indexes) Key(relation uint32) []int { return x.s.Catalog().ByID(relation).Key }
 
 // ExtendedPaths implements engine.PathRules.
-func (x indexes) ExtendedPaths() bool { return x.s.X.Rules.AccessPaths }
+func (x indexes) ExtendedPaths() bool { return x.s.X.Rules.Supports(feature.AccessPaths) }
 
 // KeyRanges returns ascending ranges of a table's key that hold all rows of it that a plan needs.
 func (s *State) KeyRanges(p plan.Node, relation uint32) (out []table.KeyRange) {

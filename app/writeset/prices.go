@@ -6,6 +6,7 @@ import (
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -41,9 +42,9 @@ func (s *State) ChargeStatement() {
 
 // NewCalls returns a meter for function calls, with limits per call and in total.
 func (s *State) NewCalls(perCall, total int64) *expr.Meter {
-	m := expr.NewMeter(perCall, total).WithPatterns(s.X.Rules.MeteredPatterns)
+	m := expr.NewMeter(perCall, total).WithPatterns(s.X.Rules.Supports(feature.MeteredPatterns))
 	if m != nil {
-		m.Detailed = s.X.Rules.MeteredExecution
+		m.Detailed = s.X.Rules.Supports(feature.MeteredExecution)
 	}
 	return m
 }

@@ -13,6 +13,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -71,13 +72,13 @@ func (s *State) MayRead(p plan.Node) *tx.Reject {
 
 // frozenRights reports whether privileges are checked as in blocks of protocol version 2. Sessions
 // apply the newest checks in every version.
-func (s *State) frozenRights() bool { return !s.X.Rules.ViewRights && !s.session }
+func (s *State) frozenRights() bool { return !s.X.Rules.Supports(feature.ViewRights) && !s.session }
 
 // Readers returns a checker of SELECT privileges over cat, with the transaction's grants.
 func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
 	return &entries.Readers{
 		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.frozenRights(),
-		ImpliedLate: s.X.Rules.EventTime,
+		ImpliedLate: s.X.Rules.Supports(feature.EventTime),
 	}
 }
 
@@ -86,7 +87,7 @@ const rightsPerUnit = 10
 
 // payRights charges the transaction for the privilege lookups of r.
 func (s *State) payRights(r *entries.Readers) {
-	if s.X.Rules.ViewRights {
+	if s.X.Rules.Supports(feature.ViewRights) {
 		s.Budget.Take(r.Visited / rightsPerUnit)
 	}
 }
@@ -108,7 +109,7 @@ func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
 
 // Reads reports whether the role may read all rows of a table.
 func (s *State) Reads(def *catalog.Relation) bool {
-	if !s.X.Rules.ReadRights || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
+	if !s.X.Rules.Supports(feature.ReadRights) || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
 		return true
 	}
 	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
@@ -125,7 +126,7 @@ func (s *State) MayReadAll(relations ...uint32) *tx.Reject {
 }
 
 func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
-	if !s.X.Rules.ReadRights || s.Member.Network {
+	if !s.X.Rules.Supports(feature.ReadRights) || s.Member.Network {
 		return nil
 	}
 	if s.session {
@@ -183,7 +184,7 @@ func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 		rej = s.MayOwn(def)
 	}
 	networks := s.Member.Network && def.Owner == s.Member.Role // the network can read everything
-	if rej != nil || !resume || !s.X.Rules.ViewRights || networks {
+	if rej != nil || !resume || !s.X.Rules.Supports(feature.ViewRights) || networks {
 		return rej
 	}
 	r := s.Readers(s.Catalog().Next())
@@ -193,7 +194,7 @@ func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 
 // MayReplace checks that the role may replace a view's query, which would restart the view.
 func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
-	if rej := s.MayOwn(def); rej != nil || !s.X.Rules.VotedSuspensions && !s.session {
+	if rej := s.MayOwn(def); rej != nil || !s.X.Rules.Supports(feature.VotedSuspensions) && !s.session {
 		return rej
 	}
 	return s.Members().MayStop(s.Member, def, true)
@@ -202,7 +203,7 @@ func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
 // MayDefine rejects DDL from a role that may not create objects in any schema.
 func (s *State) MayDefine() *tx.Reject {
 	rej := Refusal(s.Member.CheckCreate())
-	if rej != nil && s.X.Rules.Schemas {
+	if rej != nil && s.X.Rules.Supports(feature.Schemas) {
 		return Refusal(s.Schemas().MayDefine(s.Catalog()))
 	}
 	return rej
@@ -225,7 +226,7 @@ func (s *State) MayLoadModules() *tx.Reject {
 
 // MayCreate checks that the role may create objects in a schema.
 func (s *State) MayCreate(id uint32) *tx.Reject {
-	if !s.X.Rules.Schemas || s.session && id == catalog.Temporary {
+	if !s.X.Rules.Supports(feature.Schemas) || s.session && id == catalog.Temporary {
 		return nil
 	}
 	return s.Schemas().MayCreate(s.Catalog(), id)
@@ -234,7 +235,7 @@ func (s *State) MayCreate(id uint32) *tx.Reject {
 // InheritReaders makes a new view readable only by the roles that can read its inputs.
 func (s *State) InheritReaders(def *catalog.Relation) {
 	view := def.Kind == catalog.View || def.Kind == catalog.PlainView
-	if view && s.X.Rules.ViewRights && def.Schema != catalog.Temporary {
+	if view && s.X.Rules.Supports(feature.ViewRights) && def.Schema != catalog.Temporary {
 		auth.InheritReaders(s.System(units.KindAuth), def.ID)
 	}
 }

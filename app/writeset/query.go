@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/barrier"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -23,23 +24,23 @@ import (
 func (s *State) Env() expr.Env {
 	return expr.Env{
 		Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s},
-		Limits: fn.LimitsFor(s.X.Rules.LargeValues),
+		Limits: fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
 	}
 }
 
 // QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
-		BlockTime: s.Began, Wide: s.X.Rules.WideRows, WatermarksOf: s.Base.WatermarksOf,
+		BlockTime: s.Began, Wide: s.X.Rules.Supports(feature.WideRows), WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
-		Limits:    fn.LimitsFor(s.X.Rules.LargeValues),
-		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,
+		Limits:    fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
+		Relations: rows{s}, MeteredPatterns: s.X.Rules.Supports(feature.MeteredPatterns),
 		History: history{s.logs()},
 	}
 	if r, ok := s.Base.(Remote); ok {
 		env.History = r.History(p)
 	}
-	if s.X.Rules.Programs {
+	if s.X.Rules.Supports(feature.Programs) {
 		env.Indexes = indexes{s}
 	}
 	return env
@@ -149,7 +150,7 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 		}
 		return s.status(id)
 	})
-	if s.X.Rules.CompleteViews {
+	if s.X.Rules.Supports(feature.CompleteViews) {
 		s.Budget.Take(visited / statusesPerUnit)
 	}
 	return p, rej

@@ -8,12 +8,12 @@ import (
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/schema"
-	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/ledger/eventlog"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -161,7 +161,7 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 }
 
 func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
-	if s.X.Rules.BoundedLeaves && u != units.System(u[0]) {
+	if s.X.Rules.Supports(feature.BoundedLeaves) && u != units.System(u[0]) {
 		o.MeterPages()
 	}
 }
@@ -281,7 +281,7 @@ func ClearPrefix(o *replicated.Overlay, prefix []byte) {
 
 // Names returns the writer for the name keys of the catalog unit.
 func (s *State) Names() schema.Names {
-	if !s.X.Rules.Names {
+	if !s.X.Rules.Supports(feature.Names) {
 		return schema.Names{}
 	}
 	return schema.Names{Leaves: s.System(units.KindCatalog)}
@@ -289,13 +289,13 @@ func (s *State) Names() schema.Names {
 
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
-	o := statement.BindOptions(s.X.Rules, role)
+	o := sql.Options{Rules: s.X.Rules, Role: role}
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
-	o.Temporary = s.session && s.X.Rules.Programs
-	if s.X.Rules.Policies {
+	o.Temporary = s.session && s.X.Rules.Supports(feature.Programs)
+	if s.X.Rules.Supports(feature.Policies) {
 		o.RowSecurity = s
 	}
-	if s.session && s.X.Rules.ReadRights {
+	if s.session && s.X.Rules.Supports(feature.ReadRights) {
 		o.Barrier = &sql.Barrier{Frozen: true, Hides: func(id uint32) bool {
 			return s.Readers(s.Catalog()).Check(role, []plan.Reading{{Relation: id}}) != nil
 		}}

@@ -9,6 +9,8 @@ import (
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -32,8 +34,8 @@ func checkSQL(rep *verify.Report, want []byte) error {
 
 // checkSQLIn changes the report only if it succeeds.
 func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
-	features := dialects[dialect]
-	q, err := bindText(rep, features)
+	rules := dialects[dialect]
+	q, err := bindText(rep, rules)
 	if err != nil {
 		return err
 	}
@@ -55,7 +57,7 @@ func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
 	}
 	// Some built-in functions, such as year, give way to a user's, so the file must show that there
 	// is none. Version 1 cannot prove names, and the releases before these functions did not need to.
-	optional := !q.Functions && (!features.MoreFunctions || rep.Protocol < 2)
+	optional := !q.Functions && (!rules.Supports(feature.MoreFunctions) || rep.Protocol < 2)
 	if (!optional || rep.Callable != nil) && !slices.Equal(q.Callable, rep.Callable) {
 		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}
@@ -112,7 +114,7 @@ func Provable(q *sql.Select) error {
 }
 
 // bindText binds the query of a report against its definitions.
-func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
+func bindText(rep *verify.Report, rules protocol.Rules) (*sql.Select, error) {
 	next := uint32(catalog.FirstUserID)
 	for _, s := range rep.Schemas {
 		next = max(next, s.ID+1)
@@ -131,5 +133,5 @@ func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sql.Query(rep.SQL, cat, sql.Options{Features: features, Path: rep.Path, Schemas: true})
+	return sql.Query(rep.SQL, cat, sql.Options{Rules: rules, Path: rep.Path})
 }

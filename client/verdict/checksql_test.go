@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"weir/client/verify"
+	"weir/protocol"
 	"weir/stream/plan"
-	"weir/stream/sql"
 )
 
 // The SQL text of a file may specify only the height that is proven.
@@ -18,7 +18,7 @@ func TestCheckSQLHeight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q, err := bindText(rep, sql.AllFeatures())
+	q, err := bindText(rep, protocol.Rules{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,22 +5,16 @@ import (
 
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/protocol"
 	"weir/stream/plan"
-	"weir/stream/sql"
 	"weir/stream/value"
 )
 
-// dialects has the features with which each dialect binds a query. Released entries must never
-// change: a change of plans needs a new feature, and a new dialect that has it.
-var dialects = map[verify.Dialect]sql.Features{
-	verify.Dialect01: {},
-	verify.Dialect02: {
-		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,
-		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
-		StrictStatements: true, MoreDML: true, MoreDDL: true, FlinkSQL: true, MeteredPlanning: true,
-		Models: true, Modules: true, MoreFunctions: true, Forecasts: true, Lineage: true,
-		LargeChanges: true, LargeValues: true, Links: true, Policies: true,
-	},
+// dialects has the rules under which each dialect binds a query. Released entries must never
+// change: a change of plans needs a new protocol version, and a new dialect that has it.
+var dialects = map[verify.Dialect]protocol.Rules{
+	verify.Dialect01: protocol.For(2),
+	verify.Dialect02: protocol.For(3),
 }
 
 // lastProtocolOf01 is the newest protocol version that release 0.1 can serve.

@@ -6,12 +6,12 @@ import (
 
 	"weir/client/verify"
 	"weir/client/verify/refusal"
-	"weir/stream/sql"
+	"weir/protocol"
 )
 
-// Nodes bind queries with all features, and name the newest dialect in their files.
-func TestANewFeatureNeedsANewDialect(t *testing.T) {
-	if dialects[verify.NewestDialect] != sql.AllFeatures() {
+// Nodes bind queries under the newest rules, and name the newest dialect in their files.
+func TestANewVersionNeedsANewDialect(t *testing.T) {
+	if dialects[verify.NewestDialect] != (protocol.Rules{}) {
 		t.Error("add a dialect: see docs/design/proofs.md")
 	}
 }

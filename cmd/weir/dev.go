@@ -15,11 +15,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/maintenance"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/testnet"
 )
 
@@ -66,7 +67,7 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 		return err
 	}
 	if f.wasm {
-		if f.protocol = cmp.Or(f.protocol, protocol.Newest); !protocol.For(f.protocol).Modules {
+		if f.protocol = cmp.Or(f.protocol, protocol.Newest); !protocol.For(f.protocol).Supports(feature.Modules) {
 			return usagef("--wasm needs protocol version 3")
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 func TestFn(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/protocol"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/protocol"
 	"weir/testnet"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/client"
+	"weir/protocol"
 )
 
 // loadStep is one load of a file with given contents.

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 func TestModelImportAndShow(t *testing.T) {

@@ -12,11 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/home"
 	"weir/node/setup"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // upgradeAhead is the number of blocks between the row that schedules the upgrade of a local
@@ -108,7 +109,7 @@ func (sh *shell) upgradeTo(ctx context.Context, node, dir string, version uint32
 	}
 	for next := uint32(st.ProtocolVersion) + 1; next <= version; next++ {
 		var at int64
-		if protocol.For(next - 1).Members {
+		if protocol.For(next - 1).Supports(feature.Members) {
 			at, err = upgradeByVote(ctx, c, signer, next)
 		} else if err = upgradeTables(ctx, signer, dir, key); err == nil {
 			at, err = upgradeByRow(ctx, c, signer, next)

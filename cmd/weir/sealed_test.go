@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // writeTestFile creates a file for the test.

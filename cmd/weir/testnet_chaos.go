@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/testnet/chaos"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/protocol"
 	"weir/client/api"
+	"weir/protocol"
 	"weir/testnet"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 func TestSealedValuesSurviveDropColumn(t *testing.T) {

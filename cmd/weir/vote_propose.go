@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/protocol"
 	"weir/internal/cli"
+	"weir/protocol"
 )
 
 func (sh *shell) voteProposeCommand() *cobra.Command {

@@ -21,7 +21,7 @@ var Analyzer = &analysis.Analyzer{
 
 // floors are the packages, with all below them, whose code must be a pure function of the
 // committed state and the block.
-var floors = []string{"weir/stream", "weir/ledger", "weir/app"}
+var floors = []string{"weir/protocol", "weir/stream", "weir/ledger", "weir/app"}
 
 // besideFloors are packages below a floor that no replica runs: they measure it with a clock.
 // layers.txt keeps the floors from importing them.

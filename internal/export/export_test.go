@@ -13,12 +13,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/internal/iceberg"
 	"weir/internal/objstore"
 	"weir/internal/scan"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )

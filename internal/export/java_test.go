@@ -16,10 +16,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/internal/iceberg"
 	"weir/internal/longtest"
 	"weir/internal/objstore"
+	"weir/protocol"
 )
 
 // java is testdata/java/Lake.java: Iceberg's Java library, on which Spark, Flink and Trino build,

@@ -15,9 +15,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 
-	"weir/app/protocol"
 	"weir/internal/objstore"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 // startS3 runs SeaweedFS on loopback, and points the environment at it.

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/zstd"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/internal/iceberg"
 	"weir/internal/objstore"
+	"weir/protocol"
 	"weir/stream/value"
 )
 

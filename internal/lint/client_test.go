@@ -11,7 +11,7 @@ var serverSide = []string{"app/...", "consensus/...", "node/...", "light/...", "
 
 // appFormats are the exceptions: packages under app that define formats, not the state machine.
 var appFormats = []string{
-	"app/headertree", "app/leaf", "app/logproof", "app/logrows", "app/zstd", "app/protocol", "app/tx",
+	"app/headertree", "app/leaf", "app/logproof", "app/logrows", "app/zstd", "protocol", "app/tx",
 	"app/units", "app/blind",
 }
 

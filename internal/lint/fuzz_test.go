@@ -32,7 +32,6 @@ var notFuzzed = map[string]string{
 	"stream/fn":         "only charges for parsing",
 	"stream/operator":   "only charges for parsing",
 	"stream/policy":     "calls the decoder of stream/expr",
-	"stream/sql/scope":  "calls the decoders of stream/plan and stream/value",
 }
 
 var (

@@ -13,8 +13,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/nodetest"
+	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"weir/app/auth"
 	"weir/app/link"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/networks"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 type network struct {

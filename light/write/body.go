@@ -13,6 +13,8 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -78,7 +80,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		return nil, err
 	}
 	t.Stamp = tx.StampOf(raw, d, v.TxLimits())
-	if m, err = auth.CheckBody(v.Roles(), t); err == nil && v.Rules().Members {
+	if m, err = auth.CheckBody(v.Roles(), t); err == nil && v.Rules().Supports(feature.Members) {
 		err = m.CheckRows(v.Roles(), t.Rows(), v.Now())
 	}
 	if err != nil {
@@ -142,9 +144,9 @@ func (s *Sender) operations(
 		spec := tx.Spec{
 			Relation: r.Relation, SchemaVersion: r.Version, Writer: l.Writer,
 			FirstSeq: head.LastSeq + 1, Rows: uint32(r.N), Previous: head.LastHash,
-			Close: jobs[0].closes, Whole: v.Rules().WholeAppends && !jobs[0].closes,
+			Close: jobs[0].closes, Whole: v.Rules().Supports(feature.WholeAppends) && !jobs[0].closes,
 		}
-		if v.Rules().EventTime && r.N > 0 {
+		if v.Rules().Supports(feature.EventTime) && r.N > 0 {
 			spec.Hold = s.lane(jobs[0].Role, r.Relation).hold(jobs)
 		}
 		if r.N > 0 {
@@ -176,7 +178,7 @@ func writable(v light.Verified, r session.Rows) error {
 		return err
 	}
 	for _, c := range r.Cols {
-		if !v.Rules().Exact && c.Type.Kind == value.JSONB && c.HasWideJSON() {
+		if v.Rules().Has(legacy.Version1Bugs) && c.Type.Kind == value.JSONB && c.HasWideJSON() {
 			return tx.RejectSQL("22003",
 				"a number in a jsonb value has more digits than this network allows")
 		}

@@ -138,10 +138,7 @@ func lateNotices(
 	if err != nil {
 		return nil
 	}
-	rules := v.Rules()
-	stmt, err := sql.Bind(raws[0], v.Catalog(), sql.Options{
-		Members: rules.Members, Schemas: rules.Schemas, LateRows: rules.LateRows,
-	})
+	stmt, err := sql.Bind(raws[0], v.Catalog(), sql.Options{Rules: v.Rules()})
 	if err != nil {
 		return nil
 	}

@@ -13,6 +13,8 @@ import (
 	"weir/internal/invariant"
 	"weir/light"
 	"weir/node/session"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -76,7 +78,7 @@ func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, e
 			texts = append(texts, statementText{st.GetSql(), st.GetPath()})
 		}
 	}
-	if v.Rules().Programs {
+	if v.Rules().Supports(feature.Programs) {
 		return nil, s.retrace(ctx, v, t.Header.GetRole(), texts)
 	}
 	return s.run(ctx, v, t.Header.GetRole(), texts, true)
@@ -108,7 +110,7 @@ func (s *Sender) run(
 	}
 	r := &replay{
 		ctx: ctx, v: v, s: s, role: role, effects: e,
-		env:  expr.Env{Now: v.Now(), Role: role, Limits: fn.LimitsFor(v.TxLimits().Rules.LargeValues)},
+		env:  expr.Env{Now: v.Now(), Role: role, Limits: fn.LimitsFor(v.TxLimits().Rules.Supports(feature.LargeValues))},
 		over: map[uint32]*replicated.Overlay{}, base: map[uint32]*light.Rows{},
 	}
 	for _, stmt := range stmts {
@@ -124,13 +126,13 @@ func (s *Sender) run(
 // bind binds a statement as validators do.
 func bind(v light.Verified, role string, t statementText) (sql.Statement, *tx.Reject) {
 	rules, path := v.Rules(), t.path
-	if len(path) == 0 && rules.Schemas {
+	if len(path) == 0 && rules.Supports(feature.Schemas) {
 		var err error
 		if path, err = v.Path(role); err != nil {
 			return nil, tx.Rejectf(tx.CodeInternal, "the search path of role %q: %v", role, err)
 		}
 	}
-	o := statement.BindOptions(rules, role)
+	o := sql.Options{Rules: rules, Role: role}
 	o.Path = path
 	return statement.Bind(t.sql, v.Catalog(), o)
 }
@@ -219,7 +221,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	}
 	r.read(id)
 	w := table.NewWriter(rel, r.over[id], r.v.Now())
-	w.Lenient = !r.v.Rules().Exact
+	w.Lenient = r.v.Rules().Has(legacy.Version1Bugs)
 	w.SetEnv(r.env)
 	return w, nil
 }

@@ -14,11 +14,11 @@ import (
 	"strings"
 
 	"weir/app/entries"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/consensus"
 	"weir/ledger"
+	"weir/protocol"
 	"weir/stream/sql/parse"
 )
 

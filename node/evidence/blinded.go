@@ -44,9 +44,7 @@ func (p *Prover) ProveOwn(
 		return nil, verdict.Provable(st)
 	}
 	prove := func(text string) ([]byte, error) {
-		q, err := sql.Query(text, snap.Catalog, sql.Options{
-			Features: sql.AllFeatures(), Path: st.Path, Schemas: true, Collations: true,
-		})
+		q, err := sql.Query(text, snap.Catalog, sql.Options{Path: st.Path, Collations: true})
 		if err != nil || !slices.Equal(q.Columns, st.Columns) ||
 			!slices.Equal(plan.Inputs(q.Plan), plan.Inputs(st.Plan)) {
 			return nil, errForeignRange

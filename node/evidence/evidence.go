@@ -6,6 +6,7 @@ import (
 	"weir/app"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/protocol/feature"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -42,7 +43,7 @@ func of(
 	if err := snap.Readable(st.Plan); err != nil {
 		return nil, err
 	}
-	codec := snap.Rules().PlanCodec
+	codec := snap.Rules().PlanCodec()
 	e := &verify.Evidence{
 		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion, Dialect: verify.NewestDialect,
 		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(), Lineage: l,
@@ -69,7 +70,7 @@ func of(
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
-	paths := choosePaths(e, provable{snap, e}, st.Plan, l == nil && snap.Rules().AccessPaths)
+	paths := choosePaths(e, provable{snap, e}, st.Plan, l == nil && snap.Rules().Supports(feature.AccessPaths))
 	if !own.cover(snap.Catalog, paths) {
 		return nil, errForeignRange
 	}

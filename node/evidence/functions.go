@@ -4,16 +4,17 @@ import (
 	"weir/app"
 	"weir/client/api"
 	"weir/client/verify"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 )
 
 // proveFunctions proves every overload in the catalog that was a candidate for the query's function
 // calls.
 func proveFunctions(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) (err error) {
-	if !st.Functions && !snap.Rules().Schemas {
+	if !st.Functions && !snap.Rules().Supports(feature.Schemas) {
 		return nil
 	}
-	if !snap.Rules().Schemas { // the catalog is not yet keyed by name
+	if !snap.Rules().Supports(feature.Schemas) { // the catalog is not yet keyed by name
 		return &api.Error{
 			SQLState: "0A000",
 			Message:  "a query that calls a user-defined function cannot be proven under version 1",

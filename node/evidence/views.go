@@ -63,7 +63,7 @@ func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
 func liveParents(snap *app.Snapshot, read []uint32) (ids []uint32, err error) {
 	for _, id := range read {
 		def := snap.Catalog.ByID(id)
-		if !verify.NeedsLiveParent(def, uint64(snap.Rules().Version)) || slices.Contains(read, def.Of) {
+		if !verify.NeedsLiveParent(def, uint64(snap.Rules().Version())) || slices.Contains(read, def.Of) {
 			continue
 		}
 		if st, _ := snap.Status(def.Of); st.State != catalog.Live {

@@ -9,11 +9,11 @@ import (
 	"math"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/consensus"
 	"weir/node/home"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // BlockReport is a stored block with its transactions.

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/consensus"
@@ -20,6 +19,7 @@ import (
 	"weir/node/config"
 	"weir/node/home"
 	"weir/node/setup"
+	"weir/protocol"
 )
 
 // Thresholds of ExamineNetwork.

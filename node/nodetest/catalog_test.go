@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"weir/app/protocol"
-	"weir/stream/sql/scope"
+	"weir/protocol"
+	"weir/stream/sql/bind"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -80,11 +80,11 @@ func TestRelationsInACatalogQuery(t *testing.T) {
 		return "(" + union(n/2) + ") UNION ALL (" + union(n-n/2) + ")"
 	}
 	n := startViewNet(t, protocol.Newest)
-	got := n.run(union(scope.MaxMeteredFromItems))
-	if strings.Count(got, "1663") != scope.MaxMeteredFromItems {
+	got := n.run(union(bind.MaxMeteredFromItems))
+	if strings.Count(got, "1663") != bind.MaxMeteredFromItems {
 		t.Errorf("at the limit: %s", got)
 	}
-	if _, err := n.try(union(scope.MaxMeteredFromItems + 1)); viewSQLState(err) != "54001" {
+	if _, err := n.try(union(bind.MaxMeteredFromItems + 1)); viewSQLState(err) != "54001" {
 		t.Errorf("above the limit: %v", err)
 	}
 }

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 const (
@@ -62,7 +63,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 			n.warns("INSERT INTO bill TABLE total", totalWarning)
 			n.warns("INSERT INTO sent TABLE total", totalWarning)
 			n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
-			if protocol.For(version).Programs {
+			if protocol.For(version).Supports(feature.Programs) {
 				n.run("CREATE VIEW plain AS TABLE total")
 				n.warns("COPY (TABLE plain) TO STDOUT", totalWarning)
 				n.warns("CREATE TABLE copied AS TABLE plain", totalWarning)

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/protocol"
+	"weir/protocol"
 	rowcodec "weir/stream/row"
 	"weir/stream/streamtest/postgres"
 )

@@ -11,8 +11,9 @@ import (
 
 	"weir/app/auth"
 	"weir/app/ddl"
-	"weir/app/protocol"
 	"weir/app/table"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // TestRefillKeepsForgottenRows uses a view over a stream whose rows retention has removed. TRUNCATE
@@ -47,7 +48,7 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 			n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 			n.run("DELETE FROM shops WHERE id = 0")
 			n.expect("TABLE totals", "1|110|2")
-			if !protocol.For(version).CompleteViews {
+			if !protocol.For(version).Supports(feature.CompleteViews) {
 				n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 				return
 			}

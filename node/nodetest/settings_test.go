@@ -13,9 +13,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -62,7 +63,7 @@ func TestSettingsEqualPostgres(t *testing.T) {
 			}
 			script = slices.Concat(script, []string{"RESET ALL"}, settingsScript(t, "session"),
 				settingsScript(t, "writes"))
-			if protocol.For(version).SessionZones {
+			if protocol.For(version).Supports(feature.SessionZones) {
 				script = slices.Concat(script, settingsScript(t, "writes3"), settingsScript(t, "infinity"))
 			}
 			for _, text := range script {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/client/api"
+	"weir/protocol"
 )
 
 func TestProofsKeepValues(t *testing.T) {

@@ -8,7 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -89,7 +90,7 @@ func TestViewTextFollowsRenames(t *testing.T) {
 				}
 			}
 			steps := renames
-			if protocol.For(version).CompleteViews {
+			if protocol.For(version).Supports(feature.CompleteViews) {
 				steps = append(steps[:len(steps):len(steps)], renamesOfVersion3)
 			}
 			for i, step := range steps {
@@ -108,12 +109,12 @@ func TestViewTextFollowsRenames(t *testing.T) {
 						"SELECT id, net_2025 AS net, tax, note FROM price;")
 				}
 			}
-			if !protocol.For(version).CompleteViews {
+			if !protocol.For(version).Supports(feature.CompleteViews) {
 				// older versions do not track dependencies on a key that was added later
 				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}
-			if protocol.For(version).CompleteViews {
+			if protocol.For(version).Supports(feature.CompleteViews) {
 				n.expect("SELECT pg_get_functiondef(oid) ~ 'other.four.*double_it[(]double_it' "+
 					"FROM pg_proc WHERE proname = 'four'", "t")
 			}

@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -108,8 +108,8 @@ func fixedCasts() []*catalog.Function {
 	return []*catalog.Function{
 		function("oid", id, number), function("xid8", id, number),
 		function("oid", cast(name, number), text), function("xid8", cast(name, number), text),
-		function("name", scope.CharCall(texts.CutName, name, value.Of(text)), text),
-		function("char", scope.CharCall(texts.CutChar, name, value.Of(text)), text),
+		function("name", bind.CharCall(texts.CutName, name, value.Of(text)), text),
+		function("char", bind.CharCall(texts.CutChar, name, value.Of(text)), text),
 		function("bpchar", call("left", name, constant(1, value.Of(small))), text),
 	}
 }

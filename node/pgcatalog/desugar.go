@@ -9,8 +9,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/scope"
 )
 
 // This file translates constructs that occur only in queries over PostgreSQL's catalogs into ones
@@ -96,7 +96,7 @@ func (d desugarer) target(t *ast.ResTarget) {
 	switch v := t.Val.(type) {
 	case *ast.A_Indirection: // a field of an expansion keeps its name
 		if d.expandsArrays && t.Name == "" {
-			t.Name = map[string]string{"f1": "x", "f2": "n"}[scope.OutputName(v)]
+			t.Name = map[string]string{"f1": "x", "f2": "n"}[bind.OutputName(v)]
 		}
 	case *ast.A_Const:
 		// Liquibase orders the objects of a generated changelog by the dependencies above this OID,
@@ -118,8 +118,8 @@ var (
 )
 
 func (d desugarer) call(f *ast.FuncCall) ast.Node {
-	parts, _ := scope.NameParts(f.Funcname)
-	args := scope.Items(f.Args)
+	parts, _ := bind.NameParts(f.Funcname)
+	args := bind.Items(f.Args)
 	if len(parts) == 0 || len(args) == 0 {
 		return f
 	}
@@ -139,7 +139,7 @@ func (d desugarer) call(f *ast.FuncCall) ast.Node {
 			return attribute
 		}
 	case name == "array_agg" && d.readsCatalog:
-		if _, ok := scope.StripParens(args[0]).(*ast.RowExpr); ok {
+		if _, ok := bind.StripParens(args[0]).(*ast.RowExpr); ok {
 			args[0] = rowElement(args[0])
 		}
 	case takesRelation.MatchString(name) && isString(args[0]):
@@ -166,7 +166,7 @@ func expansion(array ast.Node) ast.Node {
 // tableFunction replaces a catalog function in FROM. pg_get_keywords is a relation of
 // relations.txt.
 func tableFunction(n *ast.RangeFunction) ast.Node {
-	items := scope.Items(n.Functions)
+	items := bind.Items(n.Functions)
 	if len(items) != 1 || n.Ordinality {
 		return n
 	}
@@ -176,7 +176,7 @@ func tableFunction(n *ast.RangeFunction) ast.Node {
 	}
 	switch f := list.Items[0].(type) {
 	case *ast.FuncCall:
-		if name := scope.LastPart(f.Funcname); name == "pg_get_keywords" && !scope.HasItems(f.Args) {
+		if name := bind.LastPart(f.Funcname); name == "pg_get_keywords" && !bind.HasItems(f.Args) {
 			out := ast.NewRangeVar(name, "pg_catalog", "")
 			out.Alias = n.Alias
 			out.SetLocation(n.Location())
@@ -188,7 +188,7 @@ func tableFunction(n *ast.RangeFunction) ast.Node {
 		if n.Alias == nil {
 			n.Alias = ast.NewAlias(expandArray, nil)
 		}
-		if !scope.HasItems(n.Alias.ColNames) {
+		if !bind.HasItems(n.Alias.ColNames) {
 			n.Alias.ColNames = ast.NewNodeList(ast.NewString("x"), ast.NewString("n"))
 		}
 	}
@@ -207,15 +207,15 @@ var aliasTypes = []string{
 // aliasType returns the OID alias type of an expression, or "" if it has another type.
 func aliasType(n ast.Node) string {
 	name := ""
-	switch n := scope.StripParens(n).(type) {
+	switch n := bind.StripParens(n).(type) {
 	case *ast.TypeCast:
 		name = castTarget(n)
 	case *ast.FuncCall:
-		if after, ok := strings.CutPrefix(scope.LastPart(n.Funcname), "to_"); ok {
+		if after, ok := strings.CutPrefix(bind.LastPart(n.Funcname), "to_"); ok {
 			name = after
 		}
 	case *ast.ColumnRef:
-		name = catalogColumnTypes[scope.LastPart(n.Fields)]
+		name = catalogColumnTypes[bind.LastPart(n.Fields)]
 	}
 	if !slices.Contains(aliasTypes, name) {
 		return ""
@@ -264,7 +264,7 @@ func (d desugarer) indexLiteral(c *ast.TypeCast) {
 // compareOIDs converts the operands of a comparison if all of them are OIDs of some kind.
 func compareOIDs(e *ast.A_Expr) {
 	if parse.IsNil(e.Lexpr) || parse.IsNil(e.Rexpr) ||
-		!slices.Contains([]string{"=", "<>", "!=", "<", ">", "<=", ">="}, scope.LastPart(e.Name)) {
+		!slices.Contains([]string{"=", "<>", "!=", "<", ">", "<=", ">="}, bind.LastPart(e.Name)) {
 		return
 	}
 	operands := []*ast.Node{&e.Lexpr, &e.Rexpr}
@@ -284,7 +284,7 @@ func compareOIDs(e *ast.A_Expr) {
 
 // isOID reports whether an expression is evidently an OID or has an alias type.
 func isOID(n ast.Node) bool {
-	switch n := scope.StripParens(n).(type) {
+	switch n := bind.StripParens(n).(type) {
 	case *ast.A_Const:
 		_, ok := n.Val.(*ast.Integer)
 		return ok
@@ -293,7 +293,7 @@ func isOID(n ast.Node) bool {
 			return true
 		}
 	case *ast.ColumnRef:
-		if catalogColumnTypes[scope.LastPart(n.Fields)] == "oid" {
+		if catalogColumnTypes[bind.LastPart(n.Fields)] == "oid" {
 			return true
 		}
 	}
@@ -302,13 +302,13 @@ func isOID(n ast.Node) bool {
 
 // showNames makes the output columns of alias types return names.
 func showNames(q *ast.SelectStmt) {
-	for _, item := range scope.Items(q.TargetList) {
+	for _, item := range bind.Items(q.TargetList) {
 		if t, ok := item.(*ast.ResTarget); ok && aliasType(t.Val) != "" {
 			if _, column := t.Val.(*ast.ColumnRef); column && !holdsOID(t.Val) {
 				continue
 			}
 			if t.Name == "" {
-				t.Name = scope.OutputName(t.Val)
+				t.Name = bind.OutputName(t.Val)
 			}
 			t.Val = asName(t.Val)
 		}
@@ -319,7 +319,7 @@ func showNames(q *ast.SelectStmt) {
 const aggregateColumn = "aggfnoid"
 
 func holdsOID(column ast.Node) bool {
-	return scope.LastPart(column.(*ast.ColumnRef).Fields) == aggregateColumn
+	return bind.LastPart(column.(*ast.ColumnRef).Fields) == aggregateColumn
 }
 
 // catalogRelationNames is the set of the relations of pg_catalog. catalogColumnTypes maps the names
@@ -340,10 +340,10 @@ var catalogRelationNames, catalogColumnTypes = func() (map[string]bool, map[stri
 
 // castTarget returns the name of the type that a cast converts to, or "" for an array type.
 func castTarget(c *ast.TypeCast) string {
-	if scope.HasItems(c.TypeName.ArrayBounds) {
+	if bind.HasItems(c.TypeName.ArrayBounds) {
 		return ""
 	}
-	return scope.LastPart(c.TypeName.Names)
+	return bind.LastPart(c.TypeName.Names)
 }
 
 func isString(n ast.Node) bool {

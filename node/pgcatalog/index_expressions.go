@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	keys "weir/stream/index"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -27,7 +27,7 @@ func indexColumnText(cat *catalog.Catalog, def *catalog.Relation, c catalog.Inde
 }
 
 func indexExpression(cat *catalog.Catalog, def *catalog.Relation, c catalog.IndexColumn) string {
-	return scope.StoredSQL(cat, def, keys.Expression(c))
+	return bind.StoredSQL(cat, def, keys.Expression(c))
 }
 
 // columnText formats column n of the index, without its sort order.

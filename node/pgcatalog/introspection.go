@@ -70,7 +70,7 @@ func timeZones() (out []row) {
 func sqlFunction(definition string) *catalog.Function {
 	raws, err := sql.Parse("CREATE FUNCTION " + definition)
 	invariant.Check(err == nil, "pgcatalog: %v", err)
-	st, err := sql.Bind(raws[0], catalog.New(), sql.Options{Features: sql.AllFeatures()})
+	st, err := sql.Bind(raws[0], catalog.New(), sql.Options{})
 	invariant.Check(err == nil, "pgcatalog: %v", err)
 	f := st.(*sql.CreateFunction).Function
 	f.SQL = "" // as for the other system functions

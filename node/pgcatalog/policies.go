@@ -8,7 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/policy"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 )
 
 const (
@@ -22,7 +22,7 @@ func (t *tables) policyText(r *catalog.Relation, code []byte) any {
 	if len(code) == 0 {
 		return nil
 	}
-	return scope.StoredSQL(t.alongPath(), r, policy.Decode(code))
+	return bind.StoredSQL(t.alongPath(), r, policy.Decode(code))
 }
 
 func policyKind(p catalog.Policy) string {

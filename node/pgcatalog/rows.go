@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/node/pgwire"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )

@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -52,7 +52,7 @@ func Condition(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, wo
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	text := scope.StoredSQL(cat, def, e)
+	text := bind.StoredSQL(cat, def, e)
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
@@ -66,7 +66,7 @@ func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) strin
 	}
 	e, _, err := expr.DecodeExpr(c.Expr)
 	invariant.Check(err == nil, "CHECK %q does not decode: %v", c.Name, err)
-	return scope.StoredSQL(cat, r, e)
+	return bind.StoredSQL(cat, r, e)
 }
 
 // Literal formats a value as a typed SQL literal.
@@ -100,7 +100,7 @@ func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
 		literals = append(literals, "'"+quoted(name)+"'::regclass")
 		return &call
 	})
-	return expr.PrintSQL(e, literals, scope.EnumsOf(cat))
+	return expr.PrintSQL(e, literals, bind.EnumsOf(cat))
 }
 
 // constantText formats a constant. Booleans and non-negative numbers are unquoted. Other values are
@@ -118,8 +118,8 @@ func constantText(cat *catalog.Catalog, d value.Datum, t value.Type) string {
 		}
 		name = value.Of(t.Kind).String()
 	case t.EnumNumber() > 0:
-		name, _ = scope.EnumsOf(cat)(t.EnumNumber())
-	case scope.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema
+		name, _ = bind.EnumsOf(cat)(t.EnumNumber())
+	case bind.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema
 		return "'" + quoted(text) + "'"
 	case padded:
 		name = "bpchar"

@@ -9,7 +9,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 )
 
 // viewQueries keeps the queries of views for the last catalog and search path that they were asked
@@ -50,9 +50,9 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
 	if c.Computed {
-		return scope.StoredSQL(cat, r, e)
+		return bind.StoredSQL(cat, r, e)
 	}
-	if scope.ConvertsToUTC(r.SQL) { // see ApplySettings
+	if bind.ConvertsToUTC(r.SQL) { // see ApplySettings
 		e = expr.SpellUTC(e)
 	}
 	return defaultText(cat, e, c.Type)

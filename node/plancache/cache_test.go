@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	_ "weir/internal/fixedseed"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/sql"
@@ -102,7 +103,7 @@ func TestCachedLiteralsMatchBinder(t *testing.T) {
 					}
 					text += rapid.SampledFrom(from).Draw(t, "value") + part
 				}
-				if asked++; agree(t, &k, text, cat, sql.Options{Programs: true}) {
+				if asked++; agree(t, &k, text, cat, sql.Options{}) {
 					spared++
 				}
 			}
@@ -132,7 +133,7 @@ func TestCachedParametersMatchBinder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var k Cache
 		for range 8 {
-			text, o := pattern(t), sql.Options{Programs: true}
+			text, o := pattern(t), sql.Options{}
 			for strings.Contains(text, "?") {
 				if len(o.ParamTypes) == 0 || rapid.IntRange(0, 5).Draw(t, "again") != 3 {
 					o.ParamTypes = append(o.ParamTypes, value.Of(rapid.SampledFrom([]value.Kind{
@@ -186,7 +187,7 @@ func TestPlansAreOfOneCatalogAndOptions(t *testing.T) {
 	const text = "SELECT * FROM t WHERE id = 1"
 	cat := catalogOf(t, "CREATE TABLE t"+columns)
 	for name, o := range map[string]sql.Options{
-		"role": {Role: "ann"}, "path": {Path: []string{"other"}}, "rules": {Former: true},
+		"role": {Role: "ann"}, "path": {Path: []string{"other"}}, "rules": {Rules: protocol.For(1)},
 		"temporary": {Temporary: true}, "types": {ParamTypes: []value.Type{value.Of(value.Text)}},
 	} {
 		var k Cache

@@ -50,7 +50,7 @@ func (p *parseJob) parse() ([]sql.Raw, error) {
 	step := memory.Step{Pool: p.pool}
 	defer step.Close()
 	meter := cost.New(cost.MaxWork).Watch(step.Watch)
-	raws, err := sql.ParseAs(p.text, sql.Options{Features: sql.AllFeatures(), Meter: meter})
+	raws, err := sql.ParseAs(p.text, sql.Options{Meter: meter})
 	return raws, step.Cause(err)
 }
 

@@ -12,6 +12,7 @@ import (
 	"weir/app/units"
 	"weir/client/networks"
 	"weir/node/submit"
+	"weir/protocol/feature"
 )
 
 // Relay runs the links of one node.
@@ -96,7 +97,7 @@ func (r *Relay) configured() map[linkID]networks.Network {
 	var storeErr error // it stops the node elsewhere
 	defer app.Recover(&storeErr)
 	s := r.App.Snapshot()
-	if s == nil || !s.Rules().Links {
+	if s == nil || !s.Rules().Supports(feature.Links) {
 		return nil
 	}
 	out := map[linkID]networks.Network{}

@@ -13,6 +13,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -55,7 +56,7 @@ var errNoPatch = errors.New("too many rows for a patch")
 // state to attach their loads, which it cannot do if it reads from a single snapshot.
 func (s *session) mayRunJobs(state State) bool {
 	_, ok := s.Sender.(BulkSender)
-	return ok && state.TxLimits().Rules.LargeChanges && !(s.inOptimisticTxn() && s.txn.usesSnapshot())
+	return ok && state.TxLimits().Rules.Supports(feature.LargeChanges) && !(s.inOptimisticTxn() && s.txn.usesSnapshot())
 }
 
 // jobTarget returns the table of a statement for which a job is worth trying after the given
@@ -108,7 +109,7 @@ func (s *session) retryAsJob(
 	cat := b.state.Catalog()
 	def := jobTarget(cat, b.stmt, tx.AsReject(refused))
 	to, ok := s.Sender.(BulkSender)
-	if def == nil || !ok || !b.state.TxLimits().Rules.LargeChanges {
+	if def == nil || !ok || !b.state.TxLimits().Rules.Supports(feature.LargeChanges) {
 		return s.retryAsBulkLoad(ctx, b, refused, out)
 	}
 	if err := s.checkJob(ctx, b, one.Text); err != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
+	"weir/protocol/feature"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -14,7 +15,7 @@ import (
 // refused.
 func warnOfIntervals(b *bound, out pgwire.RowWriter) error {
 	view, ok := b.stmt.(*sql.CreateView)
-	if !ok || view.Plan == nil || b.state.TxLimits().Rules.ExactValues {
+	if !ok || view.Plan == nil || b.state.TxLimits().Rules.Supports(feature.ExactValues) {
 		return nil
 	}
 	rewrites := hasInterval(view.Plan.Schema(), view.Relation.Key)

@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -38,7 +39,7 @@ func (b *bound) checkRowOrder(raw *plancache.Raw, o sql.Options) error {
 		return needsVersion3("comparing a primary key with a value that its type would round",
 			"No row can match. Round the value, or cast it to the type of the key.")
 	}
-	if raw.LosesClauses() && (!o.RowOrder || b.stmt.Common().Draws) {
+	if raw.LosesClauses() && (o.Rules.Has(legacy.RowOrderBugs) || b.stmt.Common().Draws) {
 		return needsVersion3("a clause after a query in parentheses that has ORDER BY or LIMIT",
 			"Remove the parentheses.")
 	}
@@ -49,14 +50,14 @@ func (b *bound) checkRowOrder(raw *plancache.Raw, o sql.Options) error {
 			return nil
 		}
 		if st.Kind == catalog.Stream { // this node computes the rows
-			o.RowOrder, o.EnumOrder = true, true
+			o.Rules = o.Rules.Without(legacy.RowOrder | legacy.EnumOrder)
 			var err error
 			b.stmt, err = raw.Bind(cat, o)
 			return err
 		}
 		if st.Draws && len(st.Parts)+len(plan.Inputs(st.Source)) == 0 {
 			ordered := o
-			ordered.RowOrder = true
+			ordered.Rules = o.Rules.Without(legacy.RowOrder)
 			if again, err := raw.Bind(cat, ordered); err == nil {
 				b.ordered = again.(*sql.Insert).Source
 			}
@@ -72,7 +73,7 @@ func (b *bound) checkRowOrder(raw *plancache.Raw, o sql.Options) error {
 	if len(cat.Types()) == 0 {
 		return nil
 	}
-	o.EnumOrder = true
+	o.Rules = o.Rules.Without(legacy.EnumOrder)
 	if again, err := raw.Bind(cat, o); err == nil && again.Common().RanksEnums {
 		return needsVersion3("ordering an enum by an aggregate, a window, DISTINCT, a set operation, "+
 			"greatest or least in a write or a materialized view",

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/protocol/feature"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -84,7 +85,7 @@ func (s *session) sendSideEffects(ctx context.Context, effects tx.Beside) error 
 	if err != nil {
 		return err
 	}
-	if s.Channels == nil || !state.TxLimits().Rules.Programs {
+	if s.Channels == nil || !state.TxLimits().Rules.Supports(feature.Programs) {
 		return &pgwire.Error{
 			SQLState: "0A000", Message: "NOTIFY and advisory locks are not supported here",
 			Hint: "They require a full node and protocol version 2 or later.",

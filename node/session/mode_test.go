@@ -6,6 +6,7 @@ import (
 
 	"weir/app/tx"
 	"weir/node/plancache"
+	"weir/protocol"
 	"weir/stream/sql"
 )
 
@@ -26,7 +27,7 @@ func (panickingState) BeginLocal(string, int64, bool, TempRelations) (LocalTxn, 
 
 func (o panickingState) TxLimits() tx.Limits {
 	limits := o.fakeState.TxLimits()
-	limits.Rules.Programs = true
+	limits.Rules = protocol.For(2)
 	return limits
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"weir/node/pgcatalog"
 	"weir/node/plancache"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 	"weir/stream/sql/explicit"
 	"weir/stream/value"
@@ -43,7 +44,7 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 		return b.stmt, nil
 	}
 	var err error
-	switch sendsSettings := state.TxLimits().Rules.SessionZones; {
+	switch sendsSettings := state.TxLimits().Rules.Supports(feature.SessionZones); {
 	case !sendsSettings && len(info.SettingUses) == 0:
 		return text, nil
 	case !sendsSettings:

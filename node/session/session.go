@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"weir/app/statement"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/node/authn"
@@ -15,6 +14,9 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -214,23 +216,21 @@ func (s *session) bindOver(
 		return nil, err
 	}
 	rules := state.TxLimits().Rules
-	if !rules.JoinsInWrites {
+	if rules.Has(legacy.WritesIgnoreJoinConditions) {
 		if err := sql.CheckWriteJoins(&raw.Raw); err != nil {
 			return nil, err
 		}
 	}
-	o.Role, o.Members, o.Schemas = s.role, rules.Members, rules.Schemas
-	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
-	if o.Features = statement.Features(rules); raw.ReadOnly() {
-		o.Features = sql.AllFeatures() // validators that replay a query bind its text themselves
-		o.Collations = true
+	o.Role, o.Rules = s.role, rules.Without(legacy.Screened)
+	o.Temporary = rules.Supports(feature.Programs) && s.role != ""
+	if raw.ReadOnly() { // validators that replay a query bind its text themselves
+		o.Rules, o.Collations = protocol.Rules{}, true
 	}
-	o.StrictStatements = true // refuse what validators of earlier protocol versions would get wrong
 	o.Settings = s.vars.Formats()
 	o.RowSecurity, _ = state.(sql.RowSecurity)
 	o.Barrier = s.barrier(state)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings}
-	if o.Schemas {
+	if rules.Supports(feature.Schemas) {
 		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
 			b.validatorPath = b.path
 		}
@@ -262,7 +262,7 @@ func (s *session) bindOver(
 		b.stmt = &sql.Release{What: "ALTER TABLE"}
 		return b, nil
 	}
-	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
+	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && rules.Has(legacy.RowOrderBugs) {
 		err = b.checkRowOrder(raw, o)
 	}
 	if err == nil {
@@ -290,7 +290,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
-		EnumArrays: state.TxLimits().Rules.EnumOrder,
+		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumOrderBugs),
 		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.role, relations) },
 	}
 	if s.role != "" { // not for an Anonymous session

@@ -4,6 +4,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
+	"weir/protocol/feature"
 	"weir/stream/engine"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -87,5 +88,5 @@ type RunResult struct {
 // version does not support optimistic concurrency.
 func asOptimistic(state State) (OptimisticState, bool) {
 	g, ok := state.(OptimisticState)
-	return g, ok && state.TxLimits().Rules.Programs
+	return g, ok && state.TxLimits().Rules.Supports(feature.Programs)
 }

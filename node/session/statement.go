@@ -10,6 +10,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -89,7 +90,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	for _, oid := range oids {
-		declared = append(declared, declaredType(oid, state.TxLimits().Rules.ExactValues))
+		declared = append(declared, declaredType(oid, state.TxLimits().Rules.Supports(feature.ExactValues)))
 	}
 	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {

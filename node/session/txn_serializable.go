@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/protocol/feature"
 )
 
 // Under SERIALIZABLE, a transaction also sends the statements that ROLLBACK TO undid and the
@@ -14,7 +15,7 @@ import (
 // sendsSavepoints reports whether the transaction sends everything that the client has seen,
 // including statements that were rolled back.
 func (txn *transaction) sendsSavepoints() bool {
-	return txn.Buffer.Limits.Rules.Programs &&
+	return txn.Buffer.Limits.Rules.Supports(feature.Programs) &&
 		txn.session.Variables().Isolation() == serializable
 }
 

@@ -5,8 +5,9 @@ import (
 	"fmt"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // The names that new networks give.
@@ -58,7 +59,7 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 		Name: OwnerRole, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{auth.AnyWriter},
 		Keys: []auth.RoleKey{{
 			Key: auth.Key(owner.Public()), Writers: []string{auth.AnyWriter},
-			Admin: protocol.For(version).Members,
+			Admin: protocol.For(version).Supports(feature.Members),
 		}},
 	}}
 	for _, m := range members {

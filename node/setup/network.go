@@ -14,8 +14,8 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/consensus"
+	"weir/protocol"
 )
 
 // minFaultTolerant is the number of organisations that a network needs to tolerate the failure of

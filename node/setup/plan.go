@@ -13,7 +13,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"weir/app/auth"
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // maxNetworkName is the maximum length of a network's name in bytes. It follows from CometBFT's

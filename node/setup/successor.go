@@ -9,7 +9,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // Successor is a network that continues the state of another one. Its genesis file exists only

@@ -17,6 +17,7 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
 )
 
 // ValidBlocks is the number of blocks after which a gateway's transaction expires. If no block has
@@ -113,7 +114,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
-	case w.groupable() && s != nil && s.Rules().DeclaredWork:
+	case w.groupable() && s != nil && s.Rules().Supports(feature.DeclaredWork):
 		group := g.grouper(w.Role)
 		group.add(w)
 		defer group.done()

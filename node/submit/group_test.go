@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/writepath"
+	"weir/protocol"
 )
 
 // grouped flushes statements as if they had arrived together, and returns their results and the

@@ -11,6 +11,8 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 const (
@@ -129,15 +131,15 @@ func (p *pipeline) appendOp(r session.Rows) (
 	op *weirv1.Operation, payload []byte, end lanePosition,
 ) {
 	rules := p.g.sub.app.Snapshot().Rules()
-	if !rules.Exact {
+	if rules.Has(legacy.Version1Bugs) {
 		r.Cols = roundJSONNumbers(r.Cols)
 	}
 	spec := tx.Spec{
 		Relation: r.Relation, SchemaVersion: r.Version, Writer: p.lane.Writer,
 		FirstSeq: p.end.seq + 1, Rows: uint32(r.N), Previous: p.end.hash,
-		Whole: rules.WholeAppends,
+		Whole: rules.Supports(feature.WholeAppends),
 	}
-	if rules.EventTime {
+	if rules.Supports(feature.EventTime) {
 		spec.Hold = p.Holds.Time()
 	}
 	spec.SetRows(rules, r.Cols, r.N)

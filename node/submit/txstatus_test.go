@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/node/writepath"
+	"weir/protocol"
 )
 
 // wantStatus fails the test unless a gateway reports the given status for a transaction.

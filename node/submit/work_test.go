@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/writepath"
+	"weir/protocol"
 )
 
 // run writes statements, and returns their rejection, if any, and the number of transactions that

@@ -17,11 +17,11 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/ledger/store"
 	"weir/node/session"
 	"weir/node/writepath"
+	"weir/protocol"
 	"weir/stream/value"
 )
 

@@ -9,7 +9,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 )
 
 // checkPlan returns an error if the changefeed relies on a name, a primary key, a list of columns,
@@ -41,7 +41,7 @@ func (f *guarded) checkPlan(at session.State) error {
 	}
 	for _, was := range f.bound.Types() {
 		if is := now.ByID(was.ID); is != nil && is != was && !slices.Equal(was.Labels(), is.Labels()) &&
-			usesExpr(f.query, new(scope.Binder).Labels(was)) {
+			usesExpr(f.query, bind.Labels(was)) {
 			return changed("the labels of type", was.Name)
 		}
 	}

@@ -1,10 +1,11 @@
 package writepath
 
 import (
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // StatementOps returns the operations for the statements and the sequence lease of a write. In a
@@ -33,7 +34,7 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 // InitialWork returns the work that the first transaction for a write declares, given the work
 // limit of a block. Zero declares nothing, which allows tx.UndeclaredWork.
 func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {
-	if !r.DeclaredWork {
+	if !r.Supports(feature.DeclaredWork) {
 		return 0
 	}
 	work := tx.FirstWork(r, w.Statements)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/session"
+	"weir/protocol"
 	"weir/stream/value"
 )
 
@@ -136,11 +136,11 @@ func TestIDLayout(t *testing.T) {
 
 func TestInitialWorkFitsBlock(t *testing.T) {
 	w := &session.Write{Statements: []string{string(make([]byte, 2*tx.UndeclaredWork))}}
-	if got := InitialWork(w, protocol.Rules{}, 1<<30); got != 0 {
+	if got := InitialWork(w, protocol.For(1), 1<<30); got != 0 {
 		t.Errorf("declared %d under a protocol version without declarations", got)
 	}
 	const block = tx.UndeclaredWork + 10
-	if got := InitialWork(w, protocol.Rules{DeclaredWork: true}, block); got != block-1 {
+	if got := InitialWork(w, protocol.Rules{}, block); got != block-1 {
 		t.Errorf("declared %d, want %d", got, block-1)
 	}
 }

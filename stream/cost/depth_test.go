@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -48,7 +49,7 @@ func TestDeepestTreesFitTheStack(t *testing.T) {
 	} {
 		toks, _ := parse.Tokens(strings.Replace(form, "@", "", 1))
 		n := min(version2Text/(len(form)-1), parse.MaxTokens/len(toks)) - 20
-		o := sql.Options{Meter: cost.Off, Programs: true}
+		o := sql.Options{Meter: cost.Off, Rules: protocol.For(2)}
 		// The innermost name is undefined, so the binder descends all the way and then fails immediately.
 		raws, err := sql.ParseAs("SELECT "+nest(n, form, "missing ")+" FROM d", o)
 		if err == nil {

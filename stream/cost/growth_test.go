@@ -43,9 +43,8 @@ type outcome struct {
 // creates to cat.
 func planned(t testing.TB, cat *catalog.Catalog, text string, units int64) (out outcome) {
 	o := sql.Options{
-		Role: "r", PlanCodec: 2, LateRows: true, Members: true, Schemas: true, Programs: true,
+		Role:  "r",
 		Meter: cost.New(units), Calls: expr.NewMeter(math.MaxInt64, units),
-		Features: sql.AllFeatures(),
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

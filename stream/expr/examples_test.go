@@ -25,7 +25,7 @@ func exampleText(query string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	st, err := sql.Bind(raws[0], catalog.New(), sql.Options{Features: sql.Features{Forecasts: true}})
+	st, err := sql.Bind(raws[0], catalog.New(), sql.Options{})
 	if err != nil {
 		return "", err
 	}

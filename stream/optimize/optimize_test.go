@@ -13,7 +13,6 @@ import (
 	"weir/stream/engine"
 	"weir/stream/optimize"
 	"weir/stream/plan"
-	"weir/stream/sql"
 	"weir/stream/streamtest/machine"
 	"weir/stream/streamtest/sqlfuzz"
 	"weir/stream/value"
@@ -32,7 +31,6 @@ func (s *fixed) Now() int64                        { return 0 }
 
 func newMachine(t testing.TB, schema string) *machine.Machine {
 	m := machine.New(engine.Limits{})
-	m.Features = sql.AllFeatures()
 	if err := m.Exec(schema); err != nil {
 		t.Fatal(err)
 	}

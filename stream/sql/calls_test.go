@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -133,7 +134,7 @@ func callOutcome(cat *catalog.Catalog, text string) string {
 	raws, err := sql.Parse(text)
 	if err == nil {
 		var st sql.Statement
-		if st, err = sql.Bind(raws[0], cat, sql.Options{Role: "weir", Former: true}); err == nil {
+		if st, err = sql.Bind(raws[0], cat, sql.Options{Role: "weir", Rules: protocol.For(1)}); err == nil {
 			node := st.(*sql.Select).Plan
 			return fmt.Sprintf("%v %x", node.Schema()[0].Type, plan.Hash(node))
 		}

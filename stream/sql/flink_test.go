@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/engine"
 	"weir/stream/regex"
 	"weir/stream/sql"
@@ -19,7 +20,7 @@ func evalInBerlin(t *testing.T, expression string) (string, error) {
 	t.Helper()
 	m := machine.New(engine.Limits{})
 	q, err := sql.Query("SET STATEMENT TimeZone = 'Europe/Berlin' FOR SELECT CAST("+expression+
-		" AS STRING)", m.Cat, sql.Options{Features: sql.AllFeatures()})
+		" AS STRING)", m.Cat, sql.Options{})
 	if err != nil {
 		return "", err
 	}
@@ -126,7 +127,7 @@ func TestFrozenVersionsRejectFlinkSQL(t *testing.T) {
 		{"SELECT hop_start" + hop + " FROM bids", "0A000"},
 		{"SELECT window_time FROM tumble(bids, ts, INTERVAL '1' SECOND)", "42703"},
 	} {
-		for _, o := range []sql.Options{{Former: true}, {Programs: true}} {
+		for _, o := range []sql.Options{{Rules: protocol.For(1)}, {Rules: protocol.For(2)}} {
 			raws, err := sql.ParseAs(c[0], o)
 			if err == nil {
 				_, err = sql.Bind(raws[0], cat, o)

@@ -7,8 +7,8 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/scope"
 )
 
 // guard is deferred to convert a panic during binding into an error. Binding is a pure function of
@@ -24,7 +24,7 @@ func guard(err *error) {
 		panic(p)
 	default:
 		*err = &Error{
-			SQLState: scope.StateInternal, Message: "internal error while planning the statement",
+			SQLState: bind.StateInternal, Message: "internal error while planning the statement",
 			Detail: fmt.Sprint(p),
 		}
 	}

@@ -10,9 +10,8 @@ import (
 	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
-	"weir/stream/sql/expression"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -85,19 +84,19 @@ func TestLimitsAtTheirEdge(t *testing.T) {
 		limit int
 		state string
 	}{
-		{"relations in FROM", joins, scope.MaxFromItems, "54001"},
+		{"relations in FROM", joins, bind.MaxFromItems, "54001"},
 		{
 			"parameters", func(n int) string { return fmt.Sprintf("SELECT $%d::int", n) },
-			scope.MaxParams, "54000",
+			bind.MaxParams, "54000",
 		},
 		{"columns of a relation", columns, catalog.MaxColumns, "54011"},
 		{"outputs", outputs, plan.MaxColumns, "54011"},
 		{"writer name", writer, parse.MaxNameBytes, "42622"},
 		{"relation name", name, catalog.MaxNameBytes, "42622"},
 		{"nested WITH", ctes, 4, "54001"},
-		{"grouping sets", sets, expression.MaxGroupingSets, "54001"},
-		{"grouping sets of a rollup", rollup, expression.MaxGroupingSets - 1, "54001"},
-		{"arguments of GROUPING", grouping, expression.MaxGroupingArgs, "54023"},
+		{"grouping sets", sets, bind.MaxGroupingSets, "54001"},
+		{"grouping sets of a rollup", rollup, bind.MaxGroupingSets - 1, "54001"},
+		{"arguments of GROUPING", grouping, bind.MaxGroupingArgs, "54023"},
 	} {
 		at, over := state(t, cat, c.text(c.limit)), state(t, cat, c.text(c.limit+1))
 		if c.what == "parameters" && at == "42P18" { // those below it have no type
@@ -143,7 +142,7 @@ func TestRowsAreBounded(t *testing.T) {
 	}{
 		{"fields of a row", fields, value.MaxRecordFields, "54011"},
 		{"rows within rows", nested, value.MaxRecordDepth, "54001"},
-		{"types of rows", fieldTypes, scope.MaxFieldBytes / 64 / 64, "54001"},
+		{"types of rows", fieldTypes, bind.MaxFieldBytes / 64 / 64, "54001"},
 	} {
 		at, over := state(t, cat, c.text(c.limit)), state(t, cat, c.text(c.limit+1))
 		if at != "" || over != c.state {
@@ -191,7 +190,7 @@ func TestSubqueriesAreBounded(t *testing.T) {
 		text  func(int) string
 		limit int
 	}{
-		{"subqueries", subqueries, scope.MaxSubqueries},
+		{"subqueries", subqueries, bind.MaxSubqueries},
 		{"decorrelated plan", deep, 60},
 		{"nested NOT IN", notIn, 5},
 	} {
@@ -210,7 +209,7 @@ func TestRepeatedOperandsAreBounded(t *testing.T) {
 		return "SELECT id FROM flights WHERE " + sum + " IN (1" + strings.Repeat(", 1", list) + ")"
 	}
 	// The operand has 2n+1 parts and is repeated once for each item behind the first.
-	const terms, list = 63, scope.MaxRepeated / 127
+	const terms, list = 63, bind.MaxRepeated / 127
 	if got := state(t, cat, text(terms, list)); got != "" {
 		t.Errorf("at the limit: %s", got)
 	}

@@ -1,16 +1,14 @@
 package sql
 
 import (
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/bind"
-	"weir/stream/sql/ddl"
-	"weir/stream/sql/dml"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/rewrite"
-	"weir/stream/sql/scope"
-	"weir/stream/sql/sequence"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
@@ -24,9 +22,6 @@ type Raw = parse.Raw
 // Options say how a statement is bound: declared types and values of its parameters.
 type Options = statement.Options
 
-// Features are the parts of protocol version 3 that change what a statement means.
-type Features = statement.Features
-
 // RowSecurity tells the binder to whom policies apply.
 type RowSecurity = statement.RowSecurity
 
@@ -35,9 +30,6 @@ type Barrier = statement.Barrier
 
 // ByCommandAndSelect marks an UPDATE or DELETE to which the policies for SELECT apply too.
 const ByCommandAndSelect = statement.ByCommandAndSelect
-
-// AllFeatures is for queries that no validator replays.
-func AllFeatures() Features { return statement.AllFeatures() }
 
 // The bound statements.
 type (
@@ -194,9 +186,9 @@ func Parse(text string) ([]Raw, error) {
 // ParseAs is Parse by the rules under which the statements are bound.
 func ParseAs(text string, opts Options) ([]Raw, error) {
 	dialect := parse.Newest
-	if opts.Former {
+	if opts.Rules.Has(legacy.Version1Bugs) {
 		dialect = parse.Former
-	} else if !opts.SessionZones {
+	} else if !opts.Rules.Supports(feature.SessionZones) {
 		dialect = parse.NoSettings
 	}
 	return parse.ParseAs(text, dialect, metered(opts).Meter)
@@ -217,25 +209,25 @@ func CheckWriteJoins(raw *Raw) error { return parse.CheckWriteJoins(raw) }
 
 // Changed is a query for the rows of r, its target, that an UPDATE or DELETE changes; nil for other
 // statements. The visible columns of r come first.
-func Changed(r *catalog.Relation, stmt Statement) plan.Node { return dml.Changed(r, stmt) }
+func Changed(r *catalog.Relation, stmt Statement) plan.Node { return bind.Changed(r, stmt) }
 
 // Calls reports whether the definition of a relation has recorded a call of a function.
-func Calls(r *catalog.Relation, function uint32) bool { return ddl.Calls(r, function) }
+func Calls(r *catalog.Relation, function uint32) bool { return bind.Calls(r, function) }
 
 // RecordedSettings returns the settings under which the literals of a plain view or a function were
 // read.
-func RecordedSettings(o catalog.Options) value.Settings { return ddl.RecordedSettings(o) }
+func RecordedSettings(o catalog.Options) value.Settings { return bind.RecordedSettings(o) }
 
 // Returns is what a statement gives back, nil if nothing.
 func Returns(stmt Statement) *Returning { return statement.Returns(stmt) }
 
 // Written is the name of a relation in a statement that any session understands.
 func Written(cat *catalog.Catalog, r *catalog.Relation) string {
-	return scope.QualifiedName(cat, r)
+	return bind.QualifiedName(cat, r)
 }
 
 // NextNumber is the default of a column of a type that draws from a sequence.
-func NextNumber(id uint32, t value.Type) expr.Expr { return sequence.Default(id, t) }
+func NextNumber(id uint32, t value.Type) expr.Expr { return bind.NextNumber(id, t) }
 
 // With puts common table expressions in front of a statement; see parse.With.
 func With(text, ctes string) (out string, ok bool) { return parse.With(text, ctes) }
@@ -263,7 +255,7 @@ func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error)
 }
 
 // SetModel stores the description of a model in its function.
-func SetModel(f *catalog.Function, m *catalog.Model) { ddl.SetModel(f, m) }
+func SetModel(f *catalog.Function, m *catalog.Model) { bind.SetModel(f, m) }
 
 // The actions of Server.
 const (

@@ -150,7 +150,6 @@ func TestGoldens(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			opts := sql.Options{Role: "weir"}
 			for _, a := range d.CmdArgs {
-				opts.Programs = opts.Programs || a.Key == "programs"
 				if a.Key == "params" {
 					for _, v := range a.Vals {
 						k, _ := value.KindByName(v)

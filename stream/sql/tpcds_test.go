@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/stream/sql"
-	"weir/stream/sql/scope"
+	"weir/stream/sql/bind"
 )
 
 // balancedUnion returns the UNION ALL of n copies of a query, nested so that it is not deep.
@@ -19,7 +19,7 @@ func balancedUnion(query string, n int) string {
 
 // bindMetered binds a query as a session does, and returns the error's text.
 func bindMetered(t *testing.T, text string) string {
-	_, err := sql.Query(text, newCatalog(t), sql.Options{Features: sql.AllFeatures()})
+	_, err := sql.Query(text, newCatalog(t), sql.Options{})
 	if err != nil {
 		return err.Error()
 	}
@@ -28,8 +28,8 @@ func bindMetered(t *testing.T, text string) string {
 
 func TestLimitsWherePlanningIsMetered(t *testing.T) {
 	for query, limit := range map[string]int{
-		"SELECT id FROM flights": scope.MaxMeteredFromItems,
-		"SELECT (SELECT 1)":      scope.MaxMeteredSubqueries,
+		"SELECT id FROM flights": bind.MaxMeteredFromItems,
+		"SELECT (SELECT 1)":      bind.MaxMeteredSubqueries,
 	} {
 		if got := bindMetered(t, balancedUnion(query, limit)); got != "" {
 			t.Errorf("%d times %s: %s", limit, query, got)

@@ -36,7 +36,7 @@ func answerTo(t *testing.T, text string) string {
 		t.Fatalf("%s: %v", text, err)
 	}
 	cat := catalog.New()
-	st, err := sql.Bind(raws[0], cat, sql.Options{Features: sql.Features{Forecasts: true}})
+	st, err := sql.Bind(raws[0], cat, sql.Options{})
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}

@@ -9,8 +9,8 @@ import (
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/sql"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -67,7 +67,7 @@ func TestHostileInput(t *testing.T) {
 		}, parse.MaxNesting / 2, "54001"},
 		{"IN list", func(n int) string {
 			return "SELECT a FROM t WHERE a IN (1" + strings.Repeat(",2", n-1) + ")"
-		}, scope.MaxRepeated + 1, "54001"},
+		}, bind.MaxRepeated + 1, "54001"},
 		{"digits of a number", func(n int) string {
 			return "SELECT " + strings.Repeat("9", n)
 		}, value.MaxPrecision, "22003"},

@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/node/changefeed"
 	"weir/node/subscribe"
+	"weir/protocol"
 )
 
 // TestFeedSnapshotIsStable checks that the snapshot of a stream at a height has the same rows when

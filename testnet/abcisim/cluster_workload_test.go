@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
 	"weir/testnet/blockfuzz"

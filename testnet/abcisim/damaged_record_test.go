@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/ledger/layout"
 	"weir/ledger/store"
+	"weir/protocol"
 )
 
 var flips = flag.Int("flips", 0, "bits to flip in each record of a ledger; 0: one, in a sample")

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // withDoubledRows returns a network in which the view v<i> has each row of t 2^i times.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/internal/longtest"
+	"weir/protocol"
 )
 
 func TestRangeFrameDoesNotWrapDistantDates(t *testing.T) {

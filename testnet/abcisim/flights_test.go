@@ -15,7 +15,7 @@ import (
 	"weir/stream/value"
 	"weir/testnet/flights"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 const flightBatch = 100 // rows of a batch, as in the demo

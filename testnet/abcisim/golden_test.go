@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // rewriting reports whether -rewrite, datadriven's flag, asks for new goldens.

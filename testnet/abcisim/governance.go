@@ -8,9 +8,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // epochMS is the length of an epoch in a random walk, which amounts to a few blocks.
@@ -19,7 +20,7 @@ const epochMS = 10_000
 // govern sets up validators that join, leave, fall silent and misbehave during a random walk, if
 // the protocol version supports membership. They use a separate random number generator.
 func (s *sim) govern() error {
-	if !protocol.For(s.opts.version()).Members {
+	if !protocol.For(s.opts.version()).Supports(feature.Members) {
 		return nil
 	}
 	s.lots = rand.New(rand.NewPCG(s.opts.Seed, 12))

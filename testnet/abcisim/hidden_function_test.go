@@ -3,10 +3,10 @@ package abcisim
 import (
 	"testing"
 
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/evidence"
+	"weir/protocol"
 )
 
 func TestProofCannotHideAFunctionThatReplacesABuiltinOne(t *testing.T) {

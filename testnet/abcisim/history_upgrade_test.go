@@ -3,7 +3,7 @@ package abcisim
 import (
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // A history created under protocol version 2 keeps one version per block. It can be read as of a

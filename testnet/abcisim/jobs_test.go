@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"weir/app/dml"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // jobSchema is created twice, with 1 and with 2 in place of #.

@@ -11,8 +11,8 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/protocol"
 	"weir/internal/longtest"
+	"weir/protocol"
 )
 
 // joins counts what the joins of a walk met.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/value"
 )

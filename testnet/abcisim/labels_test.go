@@ -5,8 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -31,7 +32,7 @@ func TestSignedRowsStoreNoUnknownLabel(t *testing.T) {
 				if name == "t" {
 					spec.Payload = row.EncodeChanges(slices.Repeat([]row.Op{row.OpUpsert}, 200), cols, 200)
 				}
-				inBlocks, unknown := protocol.For(version).EnumOrder, label == "angry"
+				inBlocks, unknown := !protocol.For(version).Has(legacy.EnumOrderBugs), label == "angry"
 				refused := unknown && !inBlocks && x.CheckTx(x.signedBatchOf200(name, spec)) != 0
 				rejected := x.batchOf200(name, spec) != 0
 				if rejected != (unknown && inBlocks) || refused != (unknown && !inBlocks) {

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/protocol"
 )
 
 func TestKeyOfVersion1CanBeReplaced(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/verdict"
@@ -20,6 +19,7 @@ import (
 	"weir/client/verify/refusal"
 	"weir/node/evidence"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/lineage"
 	"weir/stream/oracle"
@@ -106,7 +106,7 @@ func eventsNetwork(t *testing.T, version uint32, options string, views ...string
 // node has no blocks.
 func (x *Script) why(text string, complete, pruned bool) (*api.Lineage, *verify.Evidence, error) {
 	snap := x.Snapshot()
-	st := queryAs(x.t, snap, text, sql.Options{Features: sql.AllFeatures(), Schemas: true})
+	st := queryAs(x.t, snap, text, sql.Options{})
 	w := &evidence.Why{
 		WhyOptions: api.WhyOptions{Complete: complete}, Snapshot: snap, Select: st,
 		MayRead: func(uint32) error { return nil },

@@ -13,10 +13,10 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/engine"
 )
 

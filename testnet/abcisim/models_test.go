@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/training"
 	"weir/app/units"
 	"weir/client"
 	"weir/internal/longtest"
+	"weir/protocol"
 	"weir/stream/blob"
 	"weir/stream/model"
 )

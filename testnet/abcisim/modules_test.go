@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"weir/app/ddl"
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/stream/wasm"
 	w "weir/stream/wasm/wasmtest"
 )

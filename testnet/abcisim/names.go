@@ -7,6 +7,7 @@ import (
 
 	"weir/app"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -14,7 +15,7 @@ import (
 // Protocol version 1 has no name index.
 func checkNames(snap *app.Snapshot) error {
 	var want, got [][]byte
-	if snap.Rules().Names {
+	if snap.Rules().Supports(feature.Names) {
 		for _, r := range append(snap.Catalog.All(), snap.Catalog.Types()...) {
 			want = append(want, units.NameKey(units.RelationNames, r.Named(), r.ID))
 		}

@@ -26,7 +26,7 @@ func TestNamesAreProven(t *testing.T) {
 	snap := x.nodes[0].app.Snapshot()
 	file := func(text string, path []string, change func(e *verify.Evidence)) error {
 		t.Helper()
-		e, err := evidence.Of(snap, queryAs(t, snap, text, sql.Options{Path: path, Schemas: true}), text)
+		e, err := evidence.Of(snap, queryAs(t, snap, text, sql.Options{Path: path}), text)
 		if err != nil {
 			t.Fatal(err)
 		}

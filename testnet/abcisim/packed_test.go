@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/stream/value"

@@ -15,11 +15,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/longtest"
 	"weir/ledger/eventlog"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/stream/value"

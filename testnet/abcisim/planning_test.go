@@ -7,10 +7,11 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // doubling returns a condition on the column b whose expression tree doubles with each level.
@@ -46,7 +47,7 @@ func TestExpensivePlanning(t *testing.T) {
 		x.Block(nil)
 		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
 			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
-		a, metered := x.nodes[0].app, protocol.For(version).MeteredPlanning
+		a, metered := x.nodes[0].app, protocol.For(version).Supports(feature.MeteredPlanning)
 		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
 		if err != nil || checked.IsOK() != metered ||
 			!metered && !strings.Contains(checked.Log, "2000000 units of work to plan") {

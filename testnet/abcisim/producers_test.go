@@ -10,10 +10,10 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/stream/value"

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/node/evidence"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -25,7 +25,7 @@ func bindAlone(t *testing.T, text string, def catalog.Relation) *sql.Select {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q, err := sql.Query(text, cat, sql.Options{Features: sql.AllFeatures()})
+	q, err := sql.Query(text, cat, sql.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

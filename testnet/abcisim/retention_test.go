@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/stream/sql"
 )
 

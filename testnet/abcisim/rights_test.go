@@ -156,9 +156,7 @@ func (x *Script) attempt(who, text string, seen map[string]bool) string {
 	if err != nil {
 		x.t.Fatalf("%s: %v", text, err)
 	}
-	st, err := sql.Bind(raws[0], x.nodes[0].app.Snapshot().Catalog, sql.Options{
-		Role: x.actor.role, Members: true, Schemas: true, Programs: true,
-	})
+	st, err := sql.Bind(raws[0], x.nodes[0].app.Snapshot().Catalog, sql.Options{Role: x.actor.role})
 	if err != nil {
 		x.t.Fatalf("%s: %v", text, err)
 	}
@@ -208,7 +206,7 @@ func kinds(t *testing.T) (out []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range append(files, "../../stream/sql/govern/call.go") {
+	for _, f := range append(files, "../../stream/sql/bind/govern_call.go") {
 		text, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)

@@ -15,11 +15,13 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/entries"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/node/pgwire"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -136,7 +138,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 	}
 	rng := rand.New(rand.NewPCG(3, 17))
 	x := &Script{
-		sim: &sim{rng: rng, now: start}, t: t, metered: protocol.For(version).MeteredExecution,
+		sim: &sim{rng: rng, now: start}, t: t, metered: protocol.For(version).Supports(feature.MeteredExecution),
 		seqs: map[tx.Lane]*scriptedSeq{}, positionLanes: map[uint32]scriptedSeq{},
 	}
 	var err error
@@ -367,7 +369,7 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 // reading returns the options with which a session of the script's role binds a query.
 func (x *Script) reading() sql.Options {
 	o := x.binding()
-	o.Features = sql.AllFeatures()
+	o.Rules = protocol.Rules{}
 	snap := x.nodes[0].app.Snapshot()
 	o.RowSecurity = &entries.Readers{Catalog: snap.Catalog, Grants: snap.Reader(units.KindAuth)}
 	return o
@@ -380,7 +382,7 @@ func (x *Script) binding() sql.Options {
 	if snap == nil {
 		return o
 	}
-	if o.Schemas = snap.Rules().Schemas; x.actor != nil {
+	if o.Rules = snap.Rules().Without(legacy.Screened); x.actor != nil {
 		o.Role = x.actor.role
 	}
 	if o.Path == nil {
@@ -463,7 +465,7 @@ func (x *Script) declared(ops []*weirv1.Operation) uint64 {
 	if snap == nil && x.metered && ops[len(ops)-1].GetStatement() != nil {
 		return firstBlockWork
 	}
-	if snap == nil || !snap.Rules().DeclaredWork ||
+	if snap == nil || !snap.Rules().Supports(feature.DeclaredWork) ||
 		ops[len(ops)-1].GetStatement() == nil && ops[0].GetImport() == nil {
 		return 0
 	}

@@ -10,9 +10,9 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/row"

@@ -15,9 +15,7 @@ func (x *Script) explain(text string) string {
 		return describe(err)
 	}
 	snap := x.nodes[0].app.Snapshot()
-	o := x.binding()
-	o.Programs = snap.Rules().Programs
-	st, err := sql.Bind(raws[0], snap.Catalog, o)
+	st, err := sql.Bind(raws[0], snap.Catalog, x.binding())
 	if err != nil {
 		return describe(err)
 	}

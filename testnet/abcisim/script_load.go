@@ -44,9 +44,7 @@ func (x *Script) stage(d *datadriven.TestData) string {
 		d.MaybeScanArgs(x.t, "version", &p.SchemaVersion)
 	} else {
 		p.Table, text, _ = strings.Cut(d.Input, ";")
-		o := x.binding()
-		o.Programs = true
-		def = x.bound(p.Table, snap.Catalog, o).(*sql.CreateTable).Relation
+		def = x.bound(p.Table, snap.Catalog, x.reading()).(*sql.CreateTable).Relation
 	}
 	rows, err := snap.Query(x.bound(text, snap.Catalog, x.binding()).(*sql.Select).Plan)
 	if err != nil {

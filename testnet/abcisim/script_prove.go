@@ -41,7 +41,7 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	set, hash := s.set.Hash(), snap.AppHash()
 	h := comet.Header{
 		VersionBlock: comet.BlockProtocol, ChainID: s.chain, Height: snap.Height() + 1,
-		VersionApp:     uint64(snap.Rules().Version),
+		VersionApp:     uint64(snap.Rules().Version()),
 		Time:           comet.Time{Seconds: max(snap.TimeMicros/1e6, 1_700_000_000) + snap.Height()},
 		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
 	}

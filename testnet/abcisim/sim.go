@@ -15,8 +15,8 @@ import (
 
 	"weir/app"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/ledger/store"
+	"weir/protocol"
 )
 
 // Options say how a walk goes.

@@ -10,8 +10,9 @@ import (
 	"weir/app"
 	"weir/app/ddl"
 	"weir/app/dml"
-	"weir/app/protocol"
 	"weir/app/units"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -107,10 +108,10 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			"SELECT id, length(string_agg(body, ',') OVER (ORDER BY id)) AS n FROM d": "SELECT i, " +
 				"repeat('x', 20000) || i FROM generate_series(1, 60) i",
 		} {
-			if protocol.For(version).LongKeys && !strings.Contains(query, "string_agg") {
+			if protocol.For(version).Supports(feature.LongKeys) && !strings.Contains(query, "string_agg") {
 				continue // these rows fit
 			}
-			if protocol.For(version).LargeValues { // a key holds the sort columns and the row
+			if protocol.For(version).Supports(feature.LargeValues) { // a key holds the sort columns and the row
 				query = "SELECT id, row_number() OVER (ORDER BY body || 1, body || 2, body || 3) AS n FROM d"
 				rows = "VALUES (1, repeat('x', 800000))"
 			}

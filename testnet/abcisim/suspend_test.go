@@ -11,7 +11,7 @@ import (
 	"weir/stream/row"
 	"weir/stream/value"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // suspender is one node with a stream, a view over it, and a view over that view; every block

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/members"
-	"weir/app/protocol"
+	"weir/protocol"
 	"weir/stream/row"
 )
 

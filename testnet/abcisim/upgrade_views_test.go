@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 // TestViewsAfterUpgrade backs the table in docs/operations/upgrade.md. Its scenario has two more
@@ -57,7 +57,7 @@ func TestAllowedLatenessAfterUpgrade(t *testing.T) {
 	}
 	insert("08:30", 1)
 	insert("09:05", 20)
-	if out := x.upgradeToVersion3(); x.nodes[0].app.Snapshot().Rules().Version != 3 {
+	if out := x.upgradeToVersion3(); x.nodes[0].app.Snapshot().Rules().Version() != 3 {
 		t.Fatal(out)
 	}
 	x.SignAs("alpha")

@@ -10,9 +10,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -54,7 +55,7 @@ type pending struct {
 // streamID is the first relation of the walk: ids are counters, and the system tables have the
 // first ones where there are any.
 func streamID(version uint32) uint32 {
-	if protocol.For(version).Members {
+	if protocol.For(version).Supports(feature.Members) {
 		return catalog.FirstUserID + uint32(len(members.Tables))
 	}
 	return catalog.FirstUserID
@@ -94,7 +95,7 @@ func newWorldOf(rng *rand.Rand, version uint32, writers int) (*world, error) {
 		stream: streamID(version),
 		domain: tx.Domain{ChainID: "abcisim", GenesisHash: sha256.Sum256([]byte("abcisim"))},
 	}
-	if protocol.For(version).MeteredExecution {
+	if protocol.For(version).Supports(feature.MeteredExecution) {
 		w.work = 20_000
 	}
 	w.setup = w.richer()

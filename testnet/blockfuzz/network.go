@@ -14,10 +14,10 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/ledger/store"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 )
 
 // network is one application with one member, driven without consensus.

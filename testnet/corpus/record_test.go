@@ -17,11 +17,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/client/verdict"
 	"weir/internal/porttest"
+	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 	"weir/stream/streamtest/sqlfuzz"
 	"weir/testnet/sqldiff"

@@ -11,11 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/zstd"
 	"weir/client"
 	"weir/client/api"
+	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
 )

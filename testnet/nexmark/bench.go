@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/app/replicated"
-	"weir/app/statement"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -52,7 +52,7 @@ const eventBytes = 116
 // Queries run under the newest protocol version with its default parameters.
 var (
 	rules  = protocol.For(protocol.Drafted)
-	params = auth.ParametersOf(rules.Version)
+	params = auth.ParametersOf(rules.Version())
 )
 
 // run is one query under way.
@@ -227,9 +227,9 @@ func Open(q Query) (*machine.Machine, error) { return open(q, state.NewMem()) }
 
 func open(q Query, rows machine.Store) (*machine.Machine, error) {
 	m := machine.NewOver(engine.Limits{StepRows: noLimit, MaxStepRows: noLimit}, rows)
-	m.Features, m.CallWork = statement.Features(rules), replicated.CallWork(rules, &params)
+	m.Rules, m.CallWork = rules, replicated.CallWork(rules, &params)
 	m.Configure = func(s *engine.Segment) {
-		s.Wide, s.Metered, s.SkipIdle = rules.WideRows, rules.MeteredExecution, rules.BudgetsByUse
+		s.Wide, s.Metered, s.SkipIdle = rules.Supports(feature.WideRows), rules.Supports(feature.MeteredExecution), rules.Supports(feature.BudgetsByUse)
 		s.Budget = unlimited{}
 	}
 	if err := m.Exec(Schema()); err != nil {

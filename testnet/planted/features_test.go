@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 var chains = flag.String("chains", "", "directory of chains for TestChainsUseEveryFeature")
@@ -24,7 +24,7 @@ func features() (names []string) {
 
 // withoutFeature turns off the feature that has the name of the bug.
 var withoutFeature = func() edit {
-	e := edit{file: "app/protocol/rules.go", old: "	return r\n}", new: "switch planted {\n"}
+	e := edit{file: "protocol/rules.go", old: "	return r\n}", new: "switch planted {\n"}
 	for _, name := range features() {
 		e.new += `case "` + name + `": r.` + name + " = false\n"
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"weir/app/protocol"
+	"weir/protocol"
 )
 
 var chains = flag.String("chains", "", "directory of chains for TestChains")

@@ -43,7 +43,7 @@ func replayAllKinds(t *testing.T, files []string, version uint32) {
 		}
 		var last *catalog.Catalog
 		err = c.Replay(t.Context(), func(b Block, s *app.Snapshot) {
-			if blocks++; s.Rules().Version != version {
+			if blocks++; s.Rules().Version() != version {
 				return
 			}
 			seen.block(t, b, s)

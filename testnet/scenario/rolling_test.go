@@ -118,7 +118,7 @@ func next(t *testing.T) string {
 	t.Helper()
 	to := filepath.Join(programs.dir, "next")
 	programs.next.Do(func() {
-		run(t, "go", "build", "-ldflags=-X weir/app/protocol.further=yes", "-o", to, "weir/cmd/weir")
+		run(t, "go", "build", "-ldflags=-X weir/protocol.further=yes", "-o", to, "weir/cmd/weir")
 	})
 	return to
 }

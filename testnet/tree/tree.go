@@ -10,10 +10,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/client/networks"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
 	"weir/testnet"

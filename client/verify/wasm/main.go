@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"os"
 
-	"weir/app/protocol"
 	"weir/client/verify"
+	"weir/protocol"
 	"weir/stream/plan"
 )
 

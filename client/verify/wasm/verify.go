@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
+	"weir/protocol"
 )
 
 // response is the JSON result. Exactly one field is set.

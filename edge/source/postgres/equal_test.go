@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/protocol"
 	"weir/internal/longtest"
+	"weir/protocol"
 )
 
 // hazards lists tables @, and changes that logical replication does not convey row by row.

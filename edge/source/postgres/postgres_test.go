@@ -15,12 +15,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/protocol"
 	"weir/client"
 	"weir/edge/settings"
 	"weir/edge/source"
 	"weir/edge/source/postgres"
 	"weir/node/nodetest"
+	"weir/protocol"
 	server "weir/stream/streamtest/postgres"
 )
 

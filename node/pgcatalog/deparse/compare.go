@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -23,9 +24,8 @@ type boundView struct {
 
 // statement binds text as the definition of a new view.
 func (v *view) statement(text string, opts sql.Options) (st sql.Statement, err error) {
-	opts.Path, opts.PlanCodec = v.path, plan.NewestCodec
-	opts.Programs, opts.Schemas, opts.Temporary = true, true, true
-	for _, opts.Features = range []sql.Features{sql.AllFeatures(), {}} {
+	opts.Path, opts.Temporary = v.path, true
+	for _, opts.Rules = range []protocol.Rules{{}, protocol.For(2)} { // the view may be that old
 		raws, unparsed := sql.Parse(text)
 		if unparsed != nil {
 			return nil, unparsed

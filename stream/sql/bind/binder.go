@@ -1,25 +1,318 @@
 package bind
 
 import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/internal/invariant"
+	"weir/protocol"
 	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql/alter"
-	"weir/stream/sql/ddl"
-	"weir/stream/sql/dml"
-	"weir/stream/sql/govern"
+	"weir/stream/sql/order"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/query"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
-// Binder binds statements of every kind.
-type Binder struct{ *govern.Binder }
+// Complexity limits of one statement, in addition to the parser's limits on its text. Exceeding
+// MaxParams is SQLSTATE 54000, and exceeding any other is 54001.
+const (
+	MaxFromItems  = 64      // relations read; those in a CTE count once per use
+	MaxParams     = 65535   // parameters
+	MaxSubqueries = 64      // subqueries in expressions
+	maxCopied     = 4096    // plan nodes duplicated by subqueries
+	MaxFieldBytes = 1 << 20 // size of record types, summed over all expression nodes
+	MaxRepeated   = 65536   // expression nodes duplicated by expanding BETWEEN, IN and CASE x
+)
+
+// SQLSTATEs that the binder returns, with PostgreSQL's condition names.
+const (
+	stateUnsupported     = "0A000" // feature_not_supported
+	StateInternal        = "XX000" // internal_error
+	stateNoTable         = "42P01" // undefined_table
+	stateNoColumn        = "42703" // undefined_column
+	stateNoParameter     = "42P02" // undefined_parameter
+	stateNoObject        = "42704" // undefined_object
+	stateAmbiguousColumn = "42702" // ambiguous_column
+	stateDuplicateColumn = "42701" // duplicate_column
+	stateDuplicateAlias  = "42712" // duplicate_alias
+	stateDuplicateTable  = "42P07" // duplicate_table
+	stateMismatch        = "42804" // datatype_mismatch
+	stateGrouping        = "42803" // grouping_error
+	stateSyntax          = "42601" // syntax_error
+	stateWrongObject     = "42809" // wrong_object_type
+	stateBadTable        = "42P16" // invalid_table_definition
+	stateBadReference    = "42P10" // invalid_column_reference
+	stateBadColumnCount  = "42P10"
+	stateBadParameter    = "22023" // invalid_parameter_value
+	stateBadLimit        = "2201W" // invalid_row_count_in_limit_clause
+	stateBadOffset       = "2201X" // invalid_row_count_in_result_offset_clause
+	stateTooComplex      = "54001" // statement_too_complex
+	stateProgramLimit    = "54000" // program_limit_exceeded
+	stateDependents      = "2BP01" // dependent_objects_still_exist
+	stateIndeterminate   = "42P18" // indeterminate_datatype
+	stateBadRecursion    = "42P19" // invalid_recursion
+	stateWindowing       = "42P20" // windowing_error
+	stateBadFrame        = "22013" // invalid_preceding_or_following_size
+)
+
+// binder holds the state of binding one statement.
+type binder struct {
+	*cost.Meter // the planning meter from Options
+
+	raw        *parse.Raw
+	catalog    *catalog.Catalog
+	opts       statement.Options
+	rules      protocol.Rules // of opts
+	params     []value.Type
+	notices    []statement.Notice
+	missesRows error            // see statement.Info
+	roundsKey  bool             // see statement.Info
+	ctids      []statement.CTID // see statement.Info
+	converts   bool             // see statement.Info
+	// consumed contains the byte offsets of the streaming clauses of Raw that have been bound.
+	consumed map[int]bool
+
+	rewriter     func(plan.Node) plan.Node // optimises finished plans; may be nil
+	inView       bool                      // binding the query of a materialized view
+	inInsert     bool                      // binding INSERT's VALUES, which allow DEFAULT
+	usesNow      bool                      // the statement reads block time
+	hasVolatile  bool                      // it calls a volatile function
+	callsSetval  bool                      // it calls setval
+	callsCurrval bool                      // it calls currval or lastval
+	newSequences []*statement.Numbered     // columns that get a new sequence
+	atCommit     statement.AtCommit        // see statement.Info
+	viewNows     []int                     // byte offsets of now() in a view's query
+	lateness     int64                     // the view's allowed_lateness in µs, or 0
+	logical      plan.Node                 // the last validated plan, before rewriting
+	pads         bool                      // Padded has left a call for resolvePadding
+	callsUDF     bool                      // a user-defined function was called
+	runsBlobs    bool                      // a model or module was called
+	callable     []catalog.Name            // see Overloads
+	views        []uint32                  // IDs of the plain views and enums used
+	enums        map[int]*catalog.Relation // enums used so far, by type number
+	listedEnums  []int                     // see catalog.OptionListsEnum; with repetitions
+	inPlainView  bool                      // binding a plain view; others are not expanded
+	function     *catalog.Function         // the function whose body is being bound, or nil
+	expansion    *expansion                // the call of a table function being bound, or nil
+	depth        int                       // nesting depth of the current expression
+	numRelations int                       // relations read so far
+	repeated     int                       // expression nodes duplicated so far
+	with         *withQuery
+
+	// topWith is the top-level WITH clause of the statement, the only one that may contain
+	// data-modifying statements.
+	topWith  *ast.WithClause
+	forProof bool               // see Query
+	inBody   bool               // binding the body of a function, which cannot contain such statements
+	override ast.OverridingKind // the OVERRIDING clause of the current INSERT
+	// volatileRows maps the volatile subquery of the SET (a, b) = (SELECT ...) being bound to its
+	// result, as a record.
+	volatileRows map[*ast.SubLink]expr.Expr
+	// enclosing holds the contexts in which the subqueries currently being bound appear, outermost
+	// first.
+	enclosing []*exprContext
+	parts     []*statement.Part // data-modifying statements bound so far
+	givens    int
+	onces     int   // last number assigned to a plan.Once node
+	lets      int64 // last ID passed to expr.NewLet
+	// volatileArgs contains the volatile arguments of the aggregate and window calls bound so far.
+	volatileArgs exprSet
+
+	outer      *scope     // enclosing scope of the next query to be bound
+	outerRefs  []outerRef // indexed by the ID of an expr.Outer
+	copied     int        // plan nodes duplicated so far
+	subqueries int        // subqueries in expressions so far
+	recursion  *recursion // the recursive query being bound, or nil
+
+	markers        []string // FROM items that get a marker column (see addMarker)
+	missingMarkers []string // FROM items that need a marker column and have none
+
+	rereads, ranksEnums, lacksEnum bool // see statement.Info
+
+	collations []string // names of linguistic collations, in order of their numbers
+	sorting    bool     // order.ByRanks is running
+	sortErr    error    // set if a sort is over values that have no sort key
+
+	locks         []statement.Locking // locking clauses bound so far
+	volatileReads []volatileRead
+
+	// exactModifiers is set if type modifiers matter, because the columns define a table. A merge with
+	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
+	exactModifiers bool
+
+	inDefault   bool                   // binding a column default
+	settingUses []statement.SettingUse // see statement.Info
+	syntax      map[syntaxKey]ast.Node // see recordSyntax
+
+	noLateRows map[uint32]bool // views already found to read no late rows
+
+	bindings     []catalog.Binding // the objects that names have resolved to so far
+	placeholders *[]placeholder    // nil unless a template is being bound
+	templates    []template        // for the defaults and checks bound so far
+
+	// tables that temporal joins read through their history
+	histories  map[*ast.RangeVar]*catalog.Relation
+	bases      []uint32 // see statement.Info
+	boundTimes []int    // indexes of the bound Clauses.SystemTimes
+	usesRole   bool     // the statement reads current_user
+	restricted string   // see statement.Info
+}
 
 func newBinder(
 	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, rewriter func(plan.Node) plan.Node,
-) *Binder {
-	q := query.New(raw, cat, opts, rewriter)
-	changes := &dml.Binder{Binder: &ddl.Binder{Binder: q}}
-	q.BindDMLInWith = changes.ModifyingCTE
-	return &Binder{&govern.Binder{Binder: &alter.Binder{Binder: changes}}}
+) *binder {
+	return &binder{
+		Meter: opts.Meter, raw: raw, catalog: cat, opts: opts, rules: opts.Rules, rewriter: rewriter,
+		noLateRows: map[uint32]bool{},
+		params:     append([]value.Type(nil), opts.ParamTypes...),
+	}
+}
+
+// bodyBinder returns a binder for the body of a function that the statement defines.
+func (b *binder) bodyBinder(raw *parse.Raw) *binder {
+	sub := newBinder(raw, b.catalog, b.bodyOptions(), b.rewriter)
+	sub.inBody = true
+	return sub
+}
+
+// enterSubquery pushes c onto enclosing until leave is called.
+func (b *binder) enterSubquery(c *exprContext) (leave func()) {
+	before := b.enclosing
+	b.enclosing = append(slices.Clip(before), c)
+	return func() { b.enclosing = before }
+}
+
+// errorf returns an error with the given SQLSTATE at a byte offset of the statement text. Offset 0
+// means that the error has no position.
+func (b *binder) errorf(at int, state, format string, args ...any) *parse.Error {
+	e := &parse.Error{SQLState: state, Message: fmt.Sprintf(format, args...)}
+	if at > 0 {
+		e.Position = b.position(at)
+	}
+	return e
+}
+
+// limitf is like Errorf for exceeding a fixed limit. Its hint says that the limit cannot be raised.
+func (b *binder) limitf(at int, state, format string, args ...any) *parse.Error {
+	e := b.errorf(at, state, format, args...)
+	e.Hint = "This limit is fixed and cannot be configured."
+	return e
+}
+
+// unsupported returns a 0A000 error for an SQL feature that Weir lacks. The subject includes its
+// verb, as in "MATCH PARTIAL is".
+func (b *binder) unsupported(at int, subject, hint string) error {
+	e := b.errorf(at, stateUnsupported, "%s not supported", subject)
+	e.Hint = hint
+	return e
+}
+
+// positioned attaches a byte offset to an error from a lower-level package. A *parse.Error is returned
+// unchanged.
+func (b *binder) positioned(offset int, err error) error {
+	var positioned *parse.Error
+	if errors.As(err, &positioned) {
+		return err
+	}
+	e := b.asError(err)
+	if offset > 0 {
+		e.Position = b.position(offset)
+	}
+	return e
+}
+
+// asError converts any error to a *parse.Error. Errors without an SQLSTATE become 54001.
+func (b *binder) asError(err error) *parse.Error {
+	var parseErr *parse.Error
+	var val *value.Error
+	var cat *catalog.Error
+	switch {
+	case errors.As(err, &parseErr):
+		return parseErr
+	case errors.As(err, &val):
+		return &parse.Error{SQLState: val.SQLState, Message: val.Msg}
+	case errors.As(err, &cat):
+		return &parse.Error{SQLState: cat.SQLState, Message: cat.Message, Hint: cat.Hint}
+	default:
+		return &parse.Error{SQLState: stateTooComplex, Message: err.Error()}
+	}
+}
+
+// notice records a notice for the client.
+func (b *binder) notice(state, message, hint string) {
+	b.Pay(2 * cost.Unit)
+	b.notices = append(b.notices, statement.Notice{SQLState: state, Message: message, Hint: hint})
+}
+
+// checkPlan validates a plan. A plan that the binder has built can fail only by exceeding a limit.
+func (b *binder) checkPlan(n plan.Node) error {
+	b.PayCheck(n)
+	if err := plan.Check(n); errors.Is(err, plan.ErrColumns) {
+		return b.limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+	} else if err != nil {
+		return b.errorf(0, stateTooComplex, "the statement cannot be planned: %v", err)
+	}
+	if err := b.checkFrames(n); err != nil {
+		return err
+	}
+	b.logical = n
+	return b.checkRecordTypes(n)
+}
+
+// finishPlan validates and rewrites a plan whose row order does not matter.
+func (b *binder) finishPlan(n plan.Node) (plan.Node, error) {
+	return b.finishPlanFor(n, order.Unordered)
+}
+
+// finishPlanFor is like finishPlan, but first makes the row order explicit as far as use requires.
+func (b *binder) finishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
+	n, err := b.resolvePadding(n)
+	if err == nil {
+		n, err = b.resolveOrder(n, use)
+	}
+	if err == nil {
+		n, err = b.withPolicies(n)
+	}
+	if err == nil && !b.inView && !b.inPlainView {
+		n, err = b.withoutRetracted(n)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if b.rewriter == nil {
+		return n, nil
+	}
+	var readings []plan.Reading
+	if len(b.views) > 0 {
+		readings = plan.Readings(n)
+	}
+	if n = b.narrowCorrections(b.rewriter(n)); readings != nil {
+		plan.KeepReadings(readings, n)
+	}
+	if split := b.sortBeforeVolatile(n); split != n { // rewriting has merged the projections
+		if n = split; plan.Check(n) != nil {
+			return nil, b.limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+		}
+	}
+	b.PayCompile(n)
+	if err := b.checkRecordTypes(n); err != nil {
+		return nil, err
+	}
+	err = plan.Check(n)
+	invariant.Check(err == nil, "rewriting broke a plan: %v", err)
+	return n, nil
+}
+
+// consume records that the streaming clause at a byte offset has been bound.
+func (b *binder) consume(at int) {
+	if b.consumed == nil {
+		b.consumed = map[int]bool{}
+	}
+	b.consumed[at] = true
 }

@@ -24,7 +24,7 @@ func inBerlin(t *testing.T) explicit.Bind {
 		if err != nil {
 			return nil, err
 		}
-		return sql.Bind(raws[0], cat, sql.Options{Role: "r", Programs: true, Settings: s, Syntax: true})
+		return sql.Bind(raws[0], cat, sql.Options{Role: "r", Settings: s, Syntax: true})
 	}
 	stmt, err := bind(
 		"CREATE TABLE t (id int PRIMARY KEY, tz timestamptz, ts timestamp DEFAULT now())")

@@ -24,12 +24,7 @@ func (n *network) bind(text string) (sql.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	features := sql.AllFeatures()
-	features.RowOrder = !n.unordered
-	return sql.Bind(raws[0], n.cat, sql.Options{
-		Role: "weir", Features: features, PlanCodec: 2,
-		LateRows: true, Members: true, Schemas: true, Programs: true,
-	})
+	return sql.Bind(raws[0], n.cat, sql.Options{Role: "weir", Unordered: n.unordered})
 }
 
 // add appends a statement to the script. It returns the relation that it creates, if any.

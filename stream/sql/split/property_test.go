@@ -14,7 +14,6 @@ import (
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/oracle"
-	"weir/stream/sql"
 	"weir/stream/sql/parse"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
@@ -127,7 +126,7 @@ func start(t *testing.T, name string, script ...string) *engineNetwork {
 	n := &engineNetwork{
 		Machine: machine.New(engine.Limits{}), t: t, name: name, sent: map[string]multiset{},
 	}
-	n.Features, n.KeepHistory = sql.AllFeatures(), true
+	n.KeepHistory = true
 	for _, text := range script {
 		if m := linkSyntax.FindStringSubmatch(text); m != nil {
 			text, n.links = m[1], append(n.links, m)

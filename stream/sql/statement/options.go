@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -12,7 +13,8 @@ type Options struct {
 	// LoadModules lets CREATE FUNCTION run WebAssembly, which it must do to give the function a body.
 	// It is set only where the statement is executed, and only for a role that may create one.
 	LoadModules bool
-	Features
+	// Rules select the protocol version. The zero value is the newest.
+	Rules protocol.Rules
 	// ParamTypes holds the declared types of $1, $2, ... Types that are missing or of kind Null are
 	// inferred.
 	ParamTypes []value.Type
@@ -32,28 +34,12 @@ type Options struct {
 	// Barrier keeps the statement's expressions away from hidden rows. It must be nil in a block,
 	// because no protocol version has it.
 	Barrier *Barrier
-	// LateRows makes a stream that the statement creates include its late rows in query results.
-	LateRows bool
-	// PlanCodec is the plan codec version for the definitions that the statement creates. Zero means
-	// the first version.
-	PlanCodec uint32
-	// Former selects the semantics of protocol version 1, including its known bugs.
-	Former bool
-	// IgnoreJoinConditions makes UPDATE ... FROM and DELETE ... USING ignore the conditions of inner
-	// joins, as protocol versions 1 and 2 do. It is needed to replay their blocks (see
-	// parse.CheckWriteJoins).
-	IgnoreJoinConditions bool
-	// Members enables the statements that govern the members of the network.
-	Members bool
-	// Schemas enables schemas other than public, and the statements that manage them.
-	Schemas bool
-	// Programs enables the statements that PostgreSQL applications send and protocol version 1 lacks,
-	// such as those for sequences, foreign keys and plain views. Without it they are rejected as in
-	// version 1.
-	Programs bool
 	// Collations enables linguistic collations, and encodings other than UTF-8. It is only for queries
 	// that are neither replayed nor proven.
 	Collations bool
+	// Unordered omits the sort keys that make implicit row orders explicit. The plan is only for
+	// comparison with the real one.
+	Unordered bool
 	// Temporary enables temporary relations. It is set when a session binds the statement.
 	Temporary bool
 	// Path is the search path for unqualified names. If it is nil, they are looked up in public.

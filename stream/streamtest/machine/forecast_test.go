@@ -28,7 +28,6 @@ var forecastSeed = flag.Uint64("forecast.seed", 1, "seed of TestForecastsUnderCh
 
 func forecastMachine(t *testing.T, schema string) *machine.Machine {
 	m := machine.New(engine.Limits{})
-	m.Features = sql.AllFeatures()
 	if err := m.Exec(schema); err != nil {
 		t.Fatal(err)
 	}

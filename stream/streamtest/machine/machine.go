@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -33,8 +34,8 @@ type Machine struct {
 	Reads   Reads
 	// Now is block time: microseconds since 1970-01-01 UTC.
 	Now int64
-	// Features are those with which statements are bound.
-	Features sql.Features
+	// Rules are those under which statements are bound.
+	Rules protocol.Rules
 	// CallWork is that of each step; 0: calls are not counted.
 	CallWork int64
 	// Configure, if set, adjusts each segment before its step.
@@ -72,12 +73,13 @@ func (m *Machine) Exec(text string) error {
 		return err
 	}
 	for _, raw := range raws {
-		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r", PlanCodec: 2, Features: m.Features})
+		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r", Rules: m.Rules})
 		if err != nil {
 			return err
 		}
 		switch st := st.(type) {
 		case *sql.CreateStream:
+			st.Relation.ShowsLate = false // a machine is given only the rows that are on time
 			err = m.create(st.Relation, nil)
 		case *sql.CreateTable:
 			err = m.create(st.Relation, nil)
@@ -208,7 +210,7 @@ func (m *Machine) Bind(query string) (plan.Node, error) {
 	if len(raws) != 1 {
 		return nil, fmt.Errorf("machine: %d statements for a query", len(raws))
 	}
-	st, err := sql.Bind(raws[0], m.Cat, sql.Options{Role: "r", Features: m.Features})
+	st, err := sql.Bind(raws[0], m.Cat, sql.Options{Role: "r", Rules: m.Rules})
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/engine"
-	"weir/stream/sql"
 	"weir/stream/state"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
@@ -47,7 +46,6 @@ func TestQueriesReserveBeforeTheyAllocate(t *testing.T) {
 			" JOIN generate_series(1, 300) u(g) ON t.g <> u.g",
 	} {
 		m := machine.New(engine.Limits{})
-		m.Features = sql.AllFeatures()
 		p, err := m.Bind(query)
 		if err != nil {
 			t.Fatal(name, err)
@@ -80,7 +78,6 @@ func TestCraftedNeedleDoesNotStallFunctions(t *testing.T) {
 		"cardinality(string_to_array(%s, %s))":   1,
 	} {
 		m := machine.New(engine.Limits{})
-		m.Features = sql.AllFeatures()
 		p, err := m.Bind("SELECT " + fmt.Sprintf(call, text, needle))
 		if err != nil {
 			t.Fatal(call, err)

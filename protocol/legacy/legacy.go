@@ -1,0 +1,36 @@
+// Package legacy is the table of the bugs that frozen protocol versions preserve.
+//
+// Each constant is one row. Its name and comment give the symptom, and its value the version that
+// fixed it. The test that shows both behaviours is the script of the same name in
+// testnet/abcisim/testdata/legacy, unless the comment names another after "Test:".
+//
+// This package must never contain the old code, which belongs in a legacy*.go file beside today's.
+package legacy
+
+// Bug is a behaviour that a later protocol version has corrected.
+type Bug uint32
+
+const (
+	fixedIn2 Bug = 2
+	fixedIn3 Bug = 3
+)
+
+// Group is a set of bugs that nodes switch off while they bind a statement for an older network, in
+// order to refuse or rewrite what its validators would get wrong. Blocks never use a group.
+type Group uint32
+
+// The groups.
+const (
+	Screened  Group = 1 << (iota + 16) // sessions bind all writes without these
+	RowOrder                           // the order of rows is lost
+	EnumOrder                          // enums are sorted as text
+)
+
+// A row of the table joins a group with one of these.
+const screened, rowOrder, enumOrder = Bug(Screened), Bug(RowOrder), Bug(EnumOrder)
+
+// FixedIn returns the first protocol version without the bug.
+func (b Bug) FixedIn() uint32 { return uint32(b) % uint32(Screened) }
+
+// In reports whether the bug belongs to one of the groups g.
+func (b Bug) In(g Group) bool { return Group(b)&g != 0 }

@@ -1,0 +1,45 @@
+package protocol
+
+import (
+	"cmp"
+
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
+)
+
+// Rules selects the behaviour of a protocol version. The zero value is the newest version: it
+// supports every feature and has no preserved bug.
+type Rules struct {
+	version uint32 // 0 for the newest, so that equal rules are equal values
+	without legacy.Group
+}
+
+// For returns the rules of a version that Known accepts.
+func For(version uint32) Rules {
+	if version == Newest {
+		return Rules{}
+	}
+	return Rules{version: max(version, First)}
+}
+
+// Version returns the protocol version.
+func (r Rules) Version() uint32 { return cmp.Or(r.version, Newest) }
+
+// Supports reports whether the version has an addition.
+func (r Rules) Supports(f feature.Since) bool { return r.version == 0 || r.version >= uint32(f) }
+
+// Has reports whether the version preserves a bug.
+func (r Rules) Has(b legacy.Bug) bool {
+	return r.version != 0 && r.version < b.FixedIn() && !b.In(r.without)
+}
+
+// Without returns the rules without the bugs of some groups. No block is executed under the result.
+func (r Rules) Without(g legacy.Group) Rules {
+	if r.version != 0 {
+		r.without |= g
+	}
+	return r
+}
+
+// PlanCodec returns the version of the encoding of plans in views and proof files.
+func (r Rules) PlanCodec() uint32 { return min(r.Version(), 2) }

@@ -1,0 +1,290 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql/parse"
+	"weir/stream/value"
+)
+
+func (c *alteration) addColumn(cmd *ast.AlterTableCmd) error {
+	def, ok := cmd.Def.(*ast.ColumnDef)
+	if !ok {
+		return c.unsupported(c.at, "this form of ADD COLUMN is", "")
+	}
+	if columnNamed(c.next.Columns, def.Colname) >= 0 {
+		if !cmd.MissingOk {
+			return c.errorf(c.at, stateDuplicateColumn, "column %q of relation %q already exists",
+				def.Colname, c.next.Name)
+		}
+		c.notice(stateDuplicateColumn, "column \""+def.Colname+"\" of relation \""+c.next.Name+
+			"\" already exists, skipping", "")
+		return nil
+	}
+	c.payDefinition(c.next)
+	fill, validate, err := c.addTableColumn(c.next, def)
+	if err != nil {
+		return err
+	}
+	last := len(c.next.Columns) - 1
+	if c.added[last] = c.next.Columns[last]; fill != nil {
+		c.set[last] = fill
+	}
+	c.st.Judged = c.st.Judged || validate
+	return nil
+}
+
+func (c *alteration) setDefault(cmd *ast.AlterTableCmd) error {
+	i, err := c.column(cmd.Name)
+	if err != nil {
+		return err
+	}
+	if err := c.checkNotGenerated(i, parse.IsNil(cmd.Def)); err != nil {
+		return err
+	}
+	if parse.IsNil(cmd.Def) {
+		c.next.Columns[i].Default = nil
+		c.forgetTemplate(cmd.Name)
+		return nil
+	}
+	c.next.Columns[i].Default, err = c.alteredDefault(cmd.Def, c.next.Columns[i])
+	return err
+}
+
+// dropColumn hides a column, and drops the indexes and constraints that include it. A table that
+// loses its primary key is stored by row number from then on.
+func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
+	if cmd.MissingOk && columnNamed(c.next.Columns, cmd.Name) < 0 {
+		c.notice("00000", "column \""+cmd.Name+"\" of relation \""+c.next.Name+
+			"\" does not exist, skipping", "")
+		return nil
+	}
+	i, err := c.column(cmd.Name)
+	if err != nil {
+		return err
+	}
+	if c.rules.Supports(feature.Histories) && c.old.Versioned && c.next.Versioned && slices.Contains(c.next.Key, i) {
+		return c.unsupported(c.at, "dropping a column of the primary key of a table with history is",
+			"The versions of a row are found by that key. Drop the history first.")
+	}
+	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
+	if err := c.dropSelfReferences(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
+	if err := c.dropPolicies(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
+	if err := c.dropGenerated(i, cmd.Behavior == ast.DropCascade); err != nil {
+		return err
+	}
+	for _, x := range c.catalog.Indexes(c.old.ID) {
+		if !c.rules.Has(legacy.LaxStatements) && slices.Contains(c.st.Indexes, x.ID) {
+			continue // already dropped with an earlier column
+		}
+		u := c.old.UniqueBy(x.ID)
+		if u != nil && slices.Contains(u.Columns, i) || c.predicateReads(x, i) ||
+			slices.ContainsFunc(x.Columns, func(k catalog.IndexColumn) bool { return k.Column == i }) {
+			c.st.Indexes = append(c.st.Indexes, x.ID)
+		}
+	}
+	c.next.Checks = slices.DeleteFunc(c.next.Checks, func(k catalog.Check) bool {
+		return slices.Contains(expr.Columns(checkOf(k)), i)
+	})
+	c.next.Uniques = slices.DeleteFunc(c.next.Uniques, func(u catalog.Unique) bool {
+		return slices.Contains(u.Columns, i) || reads(u.Where, i)
+	})
+	c.next.References = slices.DeleteFunc(c.next.References, func(f catalog.Reference) bool {
+		return slices.Contains(f.Columns, i)
+	})
+	keyed := slices.Contains(c.next.Key, i)
+	c.next.DropColumn(i)
+	delete(c.set, i)
+	c.next.Oldest = c.next.Version
+	if keyed {
+		c.next.NumberRows()
+		last := len(c.next.Columns) - 1
+		c.next.Columns[last].Since, c.next.KeyName = c.next.Version, ""
+		c.set[last] = expr.Const{T: c.next.Columns[last].Type} // assigned when the rows are rewritten
+	}
+	return nil
+}
+
+// setSequenceType changes the type of a column. Existing rows are rewritten unless only the length changes.
+func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
+	i, err := c.column(cmd.Name)
+	if err != nil {
+		return err
+	}
+	if !c.rules.Has(legacy.LaxStatements) && c.set[i] != nil && i < len(c.old.Columns) {
+		return c.alteredTwice()
+	}
+	def := cmd.Def.(*ast.ColumnDef)
+	if err := c.checkNoPolicyReads(i); err != nil {
+		return err
+	}
+	if err := c.checkRetype(i, def.RawDefault); err != nil {
+		return err
+	}
+	for _, x := range c.catalog.Indexes(c.old.ID) {
+		if c.predicateReads(x, i) {
+			return c.unsupported(c.at, "changing the type of a column used in an index predicate is",
+				"Drop the index "+parse.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
+		}
+	}
+	length, name := c.varchar(def.TypeName)
+	t, err := c.columnType(name)
+	if err == nil {
+		t, length, err = c.columnCollation(t, length, def.Collclause)
+	}
+	if err != nil {
+		return err
+	}
+	if err := c.checkColumnUnread(c.old, i, "alter the type of"); err != nil {
+		return err
+	}
+	col := &c.next.Columns[i]
+	checks := c.dropLengthChecks(i)
+	// Enums and network addresses are stored as text, but not every text is a valid value.
+	parsed := !c.rules.Has(legacy.LaxStatements) && (col.Type.Read() || t.Read() || t.EnumNumber() != 0)
+	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
+		if u := c.users(i); len(u) > 0 {
+			return c.usedByViewError(i, u[0])
+		}
+		col.Type = t
+	} else if t != col.Type || !parse.IsNil(def.RawDefault) {
+		if err := c.convert(i, t, def.RawDefault); err != nil {
+			return err
+		}
+		if err := c.retype(i, t); err != nil {
+			return err
+		}
+	}
+	c.st.Judged = c.st.Judged || length > 0
+	c.retyped = append(c.retyped, retyped{i, checks})
+	return c.addLengthCheck(c.next, i, length)
+}
+
+// retyped is a column whose type has changed, with the names of the CHECK constraints that read it.
+type retyped struct {
+	column int
+	checks []string
+}
+
+// rebindRetyped binds the indexes and constraints over the columns in c.retyped again.
+func (c *alteration) rebindRetyped() error {
+	for _, r := range c.retyped {
+		if err := c.rebindIndexes(r.column); err != nil {
+			return err
+		}
+		if err := c.rebind(r.checks, r.column); err != nil {
+			return err
+		}
+	}
+	c.retyped = nil
+	return nil
+}
+
+// widens reports whether every stored value of the text type old is also a valid stored value of
+// the text type now.
+func widens(old, now value.Type) bool {
+	from, padded := old.Length()
+	to, padding := now.Length()
+	return old != now && old.Kind == value.Text && now.Kind == value.Text && !padded && !padding &&
+		!old.IsJSON() && !now.IsJSON() && (to == 0 || from > 0 && from <= to)
+}
+
+// usedByViewError returns the error for changing the type of a column that a view reads.
+func (c *alteration) usedByViewError(i int, by *catalog.Relation) error {
+	e := c.errorf(c.at, stateUnsupported, "cannot alter type of a column used by a view or rule")
+	e.Detail = c.dependent(by) + " depends on column \"" + c.old.Columns[i].Name + "\""
+	return e
+}
+
+func (c *alteration) alteredTwice() error {
+	return c.unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
+}
+
+// convert binds the expression that converts the existing values of column i to type t.
+func (c *alteration) convert(i int, t value.Type, using ast.Node) error {
+	if i >= len(c.old.Columns) || c.set[i] != nil {
+		return c.alteredTwice()
+	}
+	if c.old.Versioned {
+		return c.unsupported(c.at, "changing the type of a column in a table with history is",
+			"Add a column of that type, and drop the old one.")
+	}
+	s := scalar{expr: ColumnAt(i, c.old.Columns[i].Type)}
+	if !parse.IsNil(using) {
+		var err error
+		ctx := &exprContext{scope: c.rowScope(c.old), clause: "transform expression"}
+		if s, err = c.bindExpr(using, ctx); err != nil {
+			return err
+		}
+	}
+	e, err := c.coerceAssign(s, t)
+	if err != nil {
+		name := c.old.Columns[i].Name
+		e := c.errorf(c.at, stateMismatch,
+			"column %q cannot be cast automatically to type %s", name, c.typeText(t))
+		e.Hint = "You might need to specify \"USING " + parse.QuoteIdent(name) + "::" + t.String() + "\"."
+		if !parse.IsNil(using) {
+			e.Message = "result of USING clause for column \"" + name +
+				"\" cannot be cast automatically to type " + t.String()
+			e.Hint = "You might need to add an explicit cast."
+		}
+		return e
+	}
+	if u := c.users(i); len(u) > 0 {
+		return c.usedByViewError(i, u[0])
+	}
+	c.set[i] = e
+	return c.checkAssignedConstants(e)
+}
+
+// retype changes the type of a column and coerces its default to the new type.
+func (c *alteration) retype(i int, t value.Type) error {
+	col := &c.next.Columns[i]
+	was := *col
+	source, err := c.writtenDefault(c.next, i)
+	if c.inDefault = false; err != nil {
+		return err
+	}
+	col.Type, col.Fill, col.Default = t, nil, nil
+	c.next.Oldest = c.next.Version
+	if len(was.Default) == 0 {
+		return nil
+	}
+	exprOf := c.storedDefault
+	if was.Computed {
+		exprOf = generationExpr
+	}
+	if source == nil {
+		source = exprOf(was)
+		c.keepUncast(was)
+	}
+	if seq := c.ownedSequence(c.old, i); seq != nil && !c.rules.Has(legacy.LaxStatements) &&
+		bytes.Equal(was.Default, expr.AppendExpr(nil, NextNumber(seq.ID, was.Type))) {
+		source = NextNumber(seq.ID, value.Of(value.Int8)) // without the cast to the old type
+	}
+	c.inDefault = !was.Computed
+	e, err := c.coerceAssign(scalar{expr: source}, t)
+	c.inDefault = false
+	if err != nil {
+		return c.errorf(c.at, stateMismatch,
+			"default for column %q cannot be cast automatically to type %s", col.Name, t)
+	}
+	if d, ok := c.constantOf(e); ok {
+		e = expr.Const{D: d, T: t}
+	}
+	col.Default, err = c.encodeExpr(e)
+	return err
+}

@@ -1,0 +1,86 @@
+package bind
+
+import (
+	"slices"
+
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// relationsOver returns the relations that depend on an enum. One may be listed more than once.
+func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
+	out := slices.Concat(b.catalog.TypedBy(enum), b.catalog.Users(enum.ID))
+	if b.rules.Has(legacy.EnumOrderBugs) {
+		return out
+	}
+	out = append(out, b.catalog.Next().Users(enum.ID)...)
+	for _, r := range b.catalog.All() {
+		b.PaySearch(1 + len(r.Columns))
+		if r.Of == 0 && slices.ContainsFunc(storedExprs(r), func(code []byte) bool {
+			return len(code) > 0 && mentions(b.storedExpr(code), enum)
+		}) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// storedExprs returns the encoded expressions of a table or stream, some of which may be empty.
+// Unlike a view, these do not record the types that they name.
+func storedExprs(r *catalog.Relation) (out [][]byte) {
+	for _, c := range r.Columns {
+		if len(c.Default) > 0 && !c.Dropped() {
+			out = append(out, c.Default)
+		}
+	}
+	for _, k := range r.Checks {
+		out = append(out, k.Expr)
+	}
+	for _, u := range r.Uniques {
+		out = append(out, u.Where)
+		for _, k := range u.Keys {
+			out = append(out, []byte(k.Expr))
+		}
+	}
+	for _, p := range r.RowSecurity().Policies {
+		out = append(out, p.Using, p.Check)
+	}
+	return out
+}
+
+// mentions reports whether any part of an expression has the type of an enum.
+func mentions(e expr.Expr, enum *catalog.Relation) (found bool) {
+	expr.Walk(e, func(e expr.Expr) bool {
+		found = found || holdsEnum(e.Type(), enum)
+		return !found
+	})
+	return found
+}
+
+// holdsEnum reports whether t is the type of an enum, or an array of it.
+func holdsEnum(t value.Type, enum *catalog.Relation) bool {
+	return t == enum.Type() || t == value.ArrayOf(enum.Type())
+}
+
+// functionOver returns a function that takes, returns or names an enum, or nil.
+func (b *binder) functionOver(enum *catalog.Relation, except ...uint32) *catalog.Function {
+	if b.rules.Has(legacy.EnumOrderBugs) {
+		return nil
+	}
+	takes := func(a catalog.Argument) bool { return holdsEnum(a.Type, enum) }
+	for _, f := range b.catalog.Functions("") {
+		if b.PaySearch(len(f.SQL) + len(except)); slices.Contains(except, f.ID) {
+			continue
+		}
+		names, _ := f.Options.Bindings()
+		if holdsEnum(f.Result, enum) || slices.ContainsFunc(slices.Concat(f.Args, f.Columns()), takes) ||
+			slices.ContainsFunc(names, func(o catalog.Binding) bool {
+				return o.Class == catalog.ClassType && o.ID == enum.ID
+			}) {
+			return f
+		}
+	}
+	return nil
+}

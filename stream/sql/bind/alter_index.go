@@ -1,0 +1,81 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+)
+
+// rebindIndexes replaces the indexes on expressions that read column col, after its type has
+// changed.
+func (c *alteration) rebindIndexes(col int) error {
+	for i := range c.next.Uniques {
+		u := &c.next.Uniques[i]
+		if u.OnColumns() || !slices.Contains(u.Columns, col) {
+			continue
+		}
+		keys := slices.Clone(u.Keys)
+		for k := range keys {
+			if err := c.rebindKey(&keys[k]); err != nil {
+				e := c.asError(err)
+				e.Position = 0
+				e.Detail = "The index " + strconv.Quote(u.Name) + " reads the column " +
+					strconv.Quote(c.next.Columns[col].Name) + "."
+				return e
+			}
+		}
+		if slices.Equal(keys, u.Keys) && c.set[col] == nil {
+			continue
+		}
+		if u.ID != 0 {
+			c.st.Indexes = append(c.st.Indexes, u.ID)
+		}
+		u.ID, u.Entries = 0, 0
+		c.setKeys(u, keys)
+	}
+	return nil
+}
+
+// rebindKey binds the text of an index expression again.
+func (c *alteration) rebindKey(k *catalog.IndexColumn) error {
+	if k.Expr == "" {
+		return nil
+	}
+	raw, err := parse.Query("SELECT "+c.retypedSQL(c.storedExpr([]byte(k.Expr))), c.Meter)
+	if err != nil {
+		return err
+	}
+	target := raw.Tree.(*ast.SelectStmt).TargetList.Items[0].(*ast.ResTarget)
+	now, err := c.indexExpression(c.next, target.Val)
+	if k.Column, k.Expr = now.Column, now.Expr; k.Expr == "" {
+		k.Name = ""
+	}
+	return err
+}
+
+// isIndex reports whether a name refers to an index, which may be that of a primary key.
+func (b *binder) isIndex(n *ast.RangeVar) bool {
+	in, name, err := b.resolveName(n)
+	if err != nil || in.Lookup(name) != nil {
+		return false
+	}
+	if in.LookupIndex(name) != nil {
+		return true
+	}
+	return slices.ContainsFunc(in.All(), func(r *catalog.Relation) bool {
+		return r.Kind == catalog.Table && catalog.KeyName(r) == name && in.Visible(r)
+	})
+}
+
+// tunesIndex reports whether a statement only changes the statistics or storage of an index.
+func (b *binder) tunesIndex(s *ast.AlterTableStmt) bool {
+	return b.rules.Supports(feature.MoreDDL) && !slices.ContainsFunc(Items(s.Cmds), func(n ast.Node) bool {
+		cmd, ok := n.(*ast.AlterTableCmd)
+		return !ok || cmd.Subtype != ast.AT_SetStatistics
+	}) && b.isIndex(s.Relation)
+}

@@ -1,0 +1,76 @@
+package bind
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/sql/statement"
+)
+
+// alterOwner binds OWNER TO for types, functions and schemas, which pg_dump emits after each of them. It
+// returns nil for any other object.
+func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
+	at := b.raw.Offset
+	owner, err := b.newOwner(at, s.Newowner)
+	if err != nil {
+		return nil, err
+	}
+	switch o := s.Object.(type) {
+	case *ast.NodeList:
+		if s.ObjectType == ast.OBJECT_TYPE {
+			return b.typeOwner(o, owner)
+		}
+	case *ast.ObjectWithArgs:
+		if b.namesFunction(s.ObjectType) {
+			f, err := b.functionNamed(o, false)
+			if err != nil {
+				return nil, err
+			}
+			return b.sameOwner("ALTER FUNCTION", "function", f.Owner, owner)
+		}
+	case *ast.String:
+		if s.ObjectType == ast.OBJECT_SCHEMA {
+			id, err := b.schema(o.SVal, at)
+			if err != nil {
+				return nil, err
+			}
+			if schema := b.catalog.SchemaByID(id); schema != nil {
+				return b.sameOwner("ALTER SCHEMA", "schema", schema.Owner, owner)
+			}
+		}
+	}
+	return nil, nil
+}
+
+// newOwner returns the role that OWNER TO names.
+func (b *binder) newOwner(at int, n *ast.RoleSpec) (string, error) {
+	switch n.Roletype {
+	case ast.ROLESPEC_PUBLIC:
+		return "", b.errorf(at, stateNoObject, "role \"public\" does not exist")
+	case ast.ROLESPEC_CSTRING:
+		return n.Rolename, nil
+	}
+	return b.opts.Role, nil
+}
+
+func (b *binder) typeOwner(list *ast.NodeList, owner string) (statement.Statement, error) {
+	_, name, old, err := b.typeNamed(list)
+	if err != nil {
+		return nil, err
+	}
+	if old == nil {
+		return nil, b.errorf(b.raw.Offset, stateNoObject, "type %q does not exist", name)
+	}
+	next := *old
+	next.Owner = owner
+	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
+}
+
+// sameOwner accepts OWNER TO only if it names the current owner. That changes nothing and, as in
+// PostgreSQL, requires no privilege.
+func (b *binder) sameOwner(tag, kind, current, named string) (statement.Statement, error) {
+	if current != named {
+		return nil, b.unsupported(b.raw.Offset, "changing the owner of a "+kind+" is",
+			"Create it as its owner, or restore a dump with --no-owner.")
+	}
+	return &statement.Alter{What: tag}, nil
+}

@@ -1,0 +1,60 @@
+package bind
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/expr"
+	"weir/stream/fn/times"
+	"weir/stream/value"
+)
+
+// tumbleExpr binds TUMBLE(ts, size) as an expression, which is the older syntax for grouping by
+// windows:
+//
+//	SELECT TUMBLE_START(ts, INTERVAL '1' MINUTE), count(*) FROM s
+//	GROUP BY TUMBLE(ts, INTERVAL '1' MINUTE)
+//
+// A window is identified by its start, which equals window_start of the table function TUMBLE.
+func (b *binder) tumbleExpr(
+	f *ast.FuncCall, name string, c *exprContext,
+) (scalar, error) {
+	args, err := b.exprs(f.Args, c)
+	if err != nil {
+		return scalar{}, err
+	}
+	at, size, time := f.Location(), args[1], args[0]
+	if time, err = b.coerceUntyped(time, value.Of(value.TimestampTZ)); err != nil {
+		return scalar{}, err
+	}
+	origin := value.NewTimestamp(0)
+	switch time.typ().Kind {
+	case value.Timestamp:
+	case value.TimestampTZ:
+		origin = value.NewTimestampTZ(0)
+	default:
+		return scalar{}, b.errorf(at, value.StateUndefined, "function %s(%s, %s) does not exist",
+			name, time.typ(), size.typ())
+	}
+	if b.rules.Supports(feature.EventTime) {
+		if size, err = b.coerceUntyped(size, value.Of(value.Interval)); err != nil {
+			return scalar{}, err
+		}
+		d, ok := b.constantOf(size.expr)
+		if shape := (tumble{size: d.V}); ok && b.byCalendar(shape, origin.Kind) {
+			e, err := b.calendarBound(times.WindowStart, shape, time.expr, at)
+			if err == nil && name == "tumble_end" { // computed from the start, which is the grouping key
+				e, err = b.calendarBound(times.WindowEnd, shape, e, at)
+			}
+			return scalar{expr: e, at: at}, err
+		} else if ok {
+			origin.I = int64(b.weekOffset(d.V).Days) * value.MicrosPerDay
+		}
+	}
+	start, err := b.apply(at, "date_bin", size, time,
+		scalar{expr: expr.Const{D: origin, T: value.Of(origin.Kind)}, at: at})
+	if err != nil || name != "tumble_end" {
+		return start, err
+	}
+	return b.apply(at, "+", start, size)
+}

@@ -1,0 +1,127 @@
+package bind
+
+import (
+	"crypto/sha256"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// definePlainView binds CREATE [OR REPLACE] VIEW ... AS SELECT. The view stores its plan, with
+// names resolved now, so the relations that it reads can be renamed later.
+func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
+	at := s.View.Location()
+	q, ok := s.Query.(*ast.SelectStmt)
+	if !ok {
+		return nil, b.unsupported(at, "this query of a view is", "")
+	}
+	if s.WithCheckOption != ast.NO_CHECK_OPTION {
+		return nil, b.unsupported(at, "WITH CHECK OPTION is", "Views cannot be written to.")
+	}
+	for _, n := range Items(s.Options) {
+		if d, ok := n.(*ast.DefElem); !ok || d.Defname != "security_barrier" {
+			return nil, b.unsupported(n.Location(), "this option of a view is", "")
+		}
+	}
+	r, _, err := b.newDefinition(s.View, catalog.PlainView, false)
+	if err != nil {
+		return nil, err
+	}
+	if s.Replace {
+		if err := b.replacesPlain(r, at); err != nil {
+			return nil, err
+		}
+	}
+	b.inPlainView = true
+	n, names, err := b.rows(q)
+	if err != nil {
+		return nil, err
+	}
+	if names, err = b.columnAliases(r.Name, names, s.Aliases, at); err != nil {
+		return nil, err
+	}
+	n = b.storedTypes(n, r)
+	for i, f := range n.Schema() {
+		if f.Type.Kind == value.Record {
+			return nil, b.pseudoTypeError(names[i], at)
+		}
+		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: f.Type})
+	}
+	if len(b.params) > 0 {
+		return nil, b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
+	}
+	if n, err = b.finishPlan(n); err != nil {
+		return nil, err
+	}
+	r.Uses = append(plan.Inputs(n), b.views...) // the relations and enums that it depends on
+	if r.Schema != catalog.Temporary && slices.ContainsFunc(r.Uses, catalog.IsTemporary) {
+		if r.Schema, r.ID = catalog.Temporary, 0; s.Replace {
+			return nil, b.unsupported(at, "replacing a view by one over temporary relations is", "")
+		}
+		b.notice("00000", "view \""+r.Name+"\" will be a temporary view", "")
+	}
+	slices.Sort(r.Uses)
+	r.Uses = slices.Compact(r.Uses)
+	if b.rules.Supports(feature.CompleteViews) {
+		r.Options = b.withBindings(r.Options, b.bindings)
+	}
+	r.Plan = plan.EncodeAs(r.PlanCodec, n)
+	r.PlanHash = sha256.Sum256(r.Plan)
+	if err := b.checkDefinition(r, at); err != nil {
+		return nil, err
+	}
+	if r.ID != 0 {
+		if err := b.checkReplacePlain(r, at); err != nil {
+			return nil, err
+		}
+	}
+	return &statement.CreatePlainView{Relation: r}, nil
+}
+
+// replacesPlain makes r the next version of the existing plain view with the same name, if there is
+// one.
+func (b *binder) replacesPlain(r *catalog.Relation, at int) error {
+	old := b.catalog.Named(r.Named())
+	if old == nil {
+		return nil
+	}
+	if old.Kind != catalog.PlainView {
+		return b.errorf(at, stateWrongObject, "%q is not a view", r.Name)
+	}
+	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
+	if b.rules.Supports(feature.CompleteViews) {
+		r.Comments = old.Comments
+	}
+	return nil
+}
+
+// checkReplacePlain checks that r may replace the plain view with the same ID. Plain views over it
+// pick up the new query. Without MoreDDL, materialized views over it prevent a change, since their
+// rows were computed by the old query.
+func (b *binder) checkReplacePlain(r *catalog.Relation, at int) error {
+	old := b.catalog.ByID(r.ID)
+	if err := b.keepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
+		return err
+	}
+	// including pending ones
+	users := slices.Concat(b.catalog.Users(r.ID), b.catalog.Next().Users(r.ID))
+	for _, d := range append(users, old) {
+		readsErrors := b.rules.Supports(feature.MoreDDL) && slices.ContainsFunc(b.catalog.Derived(d.ID),
+			func(o *catalog.Relation) bool { return slices.Contains(r.Uses, o.ID) })
+		if slices.Contains(r.Uses, d.ID) || readsErrors {
+			return b.errorf(at, "42P17", "infinite recursion detected in rules for relation %q", r.Name)
+		}
+		if d.Kind == catalog.View && !b.rules.Supports(feature.MoreDDL) {
+			e := b.asError(b.needsVersion3(at, "replacing a view that a materialized view reads"))
+			e.Detail = b.dependent(d) + " depends on it."
+			return e
+		}
+	}
+	return nil
+}

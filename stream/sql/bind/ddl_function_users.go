@@ -1,0 +1,148 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/statement"
+)
+
+// Calls reports whether the definition of a relation records a call of the given function.
+func Calls(r *catalog.Relation, function uint32) bool {
+	return r.Options.Calls(function) || indexCalling(r, function) != nil ||
+		slices.ContainsFunc(r.Options, func(o catalog.Option) bool { return templateCalls(o, function) })
+}
+
+// functionUsers returns the relations that call any of the functions, in ascending order of ID,
+// followed by the pending definitions of views that are being replaced. Temporary relations are
+// omitted, since validators do not know them.
+func (b *binder) functionUsers(functions []uint32) (out []*catalog.Relation) {
+	for _, r := range append(slices.Clip(b.catalog.All()), b.catalog.Successors()...) {
+		b.payOptions(r.Options, len(functions))
+		if !catalog.IsTemporary(r.ID) &&
+			slices.ContainsFunc(functions, func(id uint32) bool { return Calls(r, id) }) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// withCallers returns the functions and all their direct and indirect callers, in topological
+// order: each function follows those that it calls.
+func (b *binder) withCallers(functions []uint32) (out []uint32) {
+	all, seen := b.catalog.Functions(""), map[uint32]bool{}
+	var visit func(id uint32)
+	visit = func(id uint32) {
+		if seen[id] {
+			return
+		}
+		seen[id] = true
+		for _, f := range all {
+			if b.Pay(1 + f.Options.BindingBytes()/8); f.Options.Calls(id) {
+				visit(f.ID)
+			}
+		}
+		out = append(out, id)
+	}
+	for _, id := range functions {
+		visit(id)
+	}
+	slices.Reverse(out)
+	return out
+}
+
+// payOptions charges for decoding options the given number of times.
+func (b *binder) payOptions(options catalog.Options, times int) {
+	for _, o := range options {
+		b.Pay(times * (1 + len(o.Value)/8))
+	}
+}
+
+// dropFunctionUsers adds to st the functions and views that call the dropped functions. Without
+// cascade, any caller is an error.
+func (b *binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
+	return b.dropOtherUsers(st, cascade, nil)
+}
+
+// dropOtherUsers is dropFunctionUsers for a statement that drops the relations in gone anyway.
+func (b *binder) dropOtherUsers(
+	st *statement.DropFunction, cascade bool, gone map[uint32]*catalog.Relation,
+) error {
+	reject := func(user, hint string) error {
+		e := b.errorf(b.raw.Offset, stateDependents,
+			"cannot drop function %s because other objects depend on it",
+			b.catalog.FunctionByID(st.Functions[0]).Signature())
+		if len(st.Functions) > 1 {
+			e.Message = "cannot drop desired object(s) because other objects depend on them"
+		}
+		e.Detail, e.Hint = user+" depends on it.", hint
+		return e
+	}
+	const useCascade = "Use DROP ... CASCADE to drop the dependent objects too."
+	var cascaded []string
+	all := b.withCallers(st.Functions)
+	for _, id := range all {
+		name := "function " + b.catalog.FunctionByID(id).Signature()
+		if !slices.Contains(st.Functions, id) {
+			if cascaded = append(cascaded, name); !cascade {
+				return reject(name, useCascade)
+			}
+		}
+	}
+	drop := map[uint32]bool{}
+	for _, r := range b.functionUsers(all) {
+		if r.Kind == catalog.Successor {
+			r = b.catalog.ByID(r.Of)
+		}
+		switch name := b.dependent(r); {
+		case gone[r.ID] != nil:
+		case indexCalling(r, all...) != nil:
+			return reject("index "+strconv.Quote(indexCalling(r, all...).Name), "Drop the index first.")
+		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
+			return reject(name, "Drop the default, generated column or check that calls it first.")
+		case !cascade:
+			return reject(name, useCascade)
+		}
+		for _, user := range append(b.catalog.Users(r.ID), r) {
+			drop[user.ID] = true
+		}
+	}
+	order, _ := b.catalog.InOrder()
+	for _, r := range slices.Backward(order) {
+		if drop[r.ID] && gone[r.ID] == nil {
+			st.Relations, cascaded = append(st.Relations, r.ID), append(cascaded, b.dependent(r))
+		}
+	}
+	st.Functions = all
+	b.cascadeNotice(cascaded)
+	return nil
+}
+
+// moveFunction binds ALTER FUNCTION ... RENAME TO or SET SCHEMA. Exactly one of schema and name is
+// set.
+func (b *binder) moveFunction(object ast.Node, schema, name string) (statement.Statement, error) {
+	o, ok := object.(*ast.ObjectWithArgs)
+	if !ok {
+		return nil, b.errorf(b.raw.Offset, stateSyntax, "malformed ALTER FUNCTION")
+	}
+	old, err := b.functionNamed(o, false)
+	if err != nil {
+		return nil, err
+	}
+	f := *old
+	if name != "" {
+		f.Rename(name)
+	} else if f.Schema, err = b.creationSchema(schema, b.raw.Offset); err != nil {
+		return nil, err
+	}
+	if err := b.catalog.CheckNewFunction(&f, name == "" && f.Schema == old.Schema); err != nil {
+		return nil, b.positioned(b.raw.Offset, err)
+	}
+	if err := b.checkNotBuiltin(&f); err != nil {
+		return nil, err
+	}
+	return &statement.CreateFunction{Function: &f, Replaces: old.ID, Moves: true}, nil
+}

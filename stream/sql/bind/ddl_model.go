@@ -1,0 +1,198 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/fn/embedded"
+	"weir/stream/fn/library"
+	"weir/stream/model"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// defineModel binds CREATE MODEL. query is nil for an imported model.
+func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
+	*statement.CreateModel, error,
+) {
+	if !b.rules.Supports(feature.Models) {
+		return nil, b.needsVersion3(b.raw.Offset, "CREATE MODEL")
+	}
+	schema, err := b.creationSchema(s.Name.Schema, s.Name.At)
+	if err != nil {
+		return nil, err
+	}
+	if schema == catalog.Temporary {
+		return nil, b.unsupported(s.Name.At, "a temporary model is", "")
+	}
+	f := &catalog.Function{
+		Schema: schema, Name: s.Name.Name, Owner: b.opts.Role, SQL: b.raw.Canonical,
+		Result: value.Of(value.Bytea), Functions: library.Version,
+	}
+	st := &statement.CreateModel{CreateFunction: statement.CreateFunction{Function: f}}
+	if err := b.catalog.CheckNewFunction(f, true); err != nil {
+		return nil, b.positioned(s.Name.At, err)
+	}
+	switch old := b.catalog.SameFunction(f); {
+	case old == nil:
+	case !old.IsModel():
+		return nil, b.errorf(s.Name.At, "42723", "function %s already exists", old.Signature())
+	case s.IfNotExists:
+		b.notice(stateDuplicateTable, "model \""+f.Name+"\" already exists, skipping", "")
+		st.Exists = true
+		return st, nil
+	case !s.Replace:
+		return nil, b.errorf(s.Name.At, "42710", "model %q already exists", f.Name)
+	default:
+		st.Replaces = old.ID
+	}
+	var m *catalog.Model
+	if query != nil {
+		m, err = b.trainedModel(s, query, st)
+	} else {
+		m, err = b.importedModel(s)
+	}
+	if err != nil {
+		return nil, err
+	}
+	f.Options = b.withBindings(f.Options, nil)
+	SetModel(f, m)
+	return st, nil
+}
+
+// SetModel stores m in f, whose body becomes the reference that keeps the model's blob.
+func SetModel(f *catalog.Function, m *catalog.Model) {
+	f.SetModel(m)
+	if f.Body = expr.AppendExpr(nil, expr.Const{T: f.Result}); m.Ready() {
+		f.Body = expr.AppendExpr(nil, &expr.Blob{Hash: m.Hash})
+	}
+}
+
+func (b *binder) importedModel(s *parse.CreateModel) (*catalog.Model, error) {
+	if len(s.Options) > 0 {
+		return nil, b.errorf(s.Options[0].Name.At, stateBadParameter,
+			"an imported model has no option %q", s.Options[0].Name.Name)
+	}
+	data, err := b.blob(s.Hash.Name, s.Hash.At)
+	if err != nil {
+		return nil, err
+	}
+	b.Pay(cost.Unit * int(model.DecodeWork(len(data.Bytes()))))
+	decoded, err := embedded.Model(data)
+	if err != nil {
+		e := b.errorf(s.Hash.At, stateBadParameter, "blob %s is not a model: %v", data.Hash(), err)
+		e.Hint = "weir model import converts the files of XGBoost, LightGBM and ONNX."
+		return nil, e
+	}
+	m := new(catalog.Model)
+	m.Describe(decoded)
+	if err := b.nameModelInputs(m, s.Inputs); err != nil {
+		return nil, err
+	}
+	return m, b.modelOutputs(m, s.Outputs)
+}
+
+// nameModelInputs applies the names that INPUT declares, and checks that all names are distinct.
+func (b *binder) nameModelInputs(m *catalog.Model, declared []parse.ModelColumn) error {
+	if declared != nil && len(declared) != len(m.Inputs) {
+		return b.errorf(declared[0].Name.At, "42P13", "the model has %d inputs, but INPUT declares %d",
+			len(m.Inputs), len(declared))
+	}
+	positions := map[string]int{}
+	for i, in := range m.Inputs {
+		positions[in.Name] = i
+	}
+	for i, c := range declared {
+		t, err := b.typeName(c.Type)
+		if err != nil {
+			return err
+		}
+		in := &m.Inputs[i]
+		if at, named := positions[c.Name.Name]; named && c.Name.Name != in.Name {
+			return b.errorf(c.Name.At, "42P13", "%q is input %d of the model, but is declared as input %d",
+				c.Name.Name, at+1, i+1)
+		}
+		numeric := isFeature(t)
+		if numeric != (in.Type.Kind == value.Float8) || !numeric && t.Kind != value.Text {
+			return b.errorf(c.Name.At, stateMismatch, "input %d of the model has type %s, not %s",
+				i+1, in.Type, t)
+		}
+		in.Name = c.Name.Name
+	}
+	seen := map[string]bool{embedded.BaseKey: true}
+	for _, in := range m.Inputs {
+		if seen[in.Name] {
+			e := b.errorf(0, stateDuplicateColumn, "the input name %q is not unique", in.Name)
+			e.Hint = "Name the inputs with INPUT (...)."
+			return e
+		}
+		seen[in.Name] = true
+	}
+	return nil
+}
+
+// modelOutputs records the columns that OUTPUT declares: one for the result of predict, an array of
+// all outputs, or one for each output.
+func (b *binder) modelOutputs(m *catalog.Model, declared []parse.ModelColumn) error {
+	if len(declared) > 1 && len(declared) != len(m.Outputs) {
+		return b.errorf(declared[0].Name.At, "42P13", "the model has %d outputs, but OUTPUT declares %d",
+			len(m.Outputs), len(declared))
+	}
+	for _, c := range declared {
+		t, err := b.typeName(c.Type)
+		if err != nil {
+			return err
+		}
+		kind, single := t.Kind, len(declared) == 1
+		if kind == value.Array && single {
+			kind = t.Elem
+		}
+		index := single && (m.Task == model.Multiclass || m.Task == model.Clustering)
+		if kind != value.Float8 && kind != value.Float4 && !(index && t.Kind.IsInteger()) {
+			return b.errorf(c.Name.At, stateMismatch,
+				"output %q must be a float8 or float4, not %s", c.Name.Name, t)
+		}
+		if b.PaySearch(len(m.Columns)); slices.ContainsFunc(m.Columns,
+			func(o catalog.Argument) bool { return o.Name == c.Name.Name }) {
+			return b.errorf(c.Name.At, stateDuplicateColumn, "output %q is declared twice",
+				c.Name.Name)
+		}
+		m.Columns = append(m.Columns, catalog.Argument{Name: c.Name.Name, Type: b.plainType(t)})
+	}
+	return nil
+}
+
+// dropModel binds DROP MODEL.
+func (b *binder) dropModel(s *parse.DropModel) (statement.Statement, error) {
+	if !b.rules.Supports(feature.Models) {
+		return nil, b.needsVersion3(b.raw.Offset, "DROP MODEL")
+	}
+	st := new(statement.DropModel)
+	for _, n := range s.Names {
+		switch f, err := b.findModel(n.Schema, n.Name, n.At); {
+		case err != nil:
+			return nil, err
+		case f != nil:
+			st.Functions = append(st.Functions, f.ID)
+		case !s.IfExists:
+			return nil, b.noModel(n.Name, n.At)
+		default:
+			b.notice("00000", "model \""+n.Name+"\" does not exist, skipping", "")
+		}
+	}
+	if len(st.Functions) == 0 {
+		return st, nil
+	}
+	err := b.dropFunctionUsers(&st.DropFunction, s.Cascade)
+	if err != nil && len(st.Functions) == 1 {
+		b.asError(err).Message = "cannot drop model \"" + b.catalog.FunctionByID(st.Functions[0]).Name +
+			"\" because other objects depend on it"
+	}
+	return st, err
+}

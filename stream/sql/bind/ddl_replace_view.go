@@ -1,0 +1,146 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/sql/statement"
+)
+
+// createPlainView binds CREATE VIEW. If it replaces the query of an existing view, it also rebinds
+// the materialized views whose plans contain the old query.
+func (b *binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
+	bound, err := b.definePlainView(s)
+	if err != nil {
+		return nil, err
+	}
+	st := bound.(*statement.CreatePlainView)
+	old := b.catalog.ByID(st.Relation.ID)
+	if old == nil || !b.rules.Supports(feature.MoreDDL) || bytes.Equal(old.Plan, st.Relation.Plan) {
+		return st, nil
+	}
+	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(old))
+	return st, err
+}
+
+// createView is like createPlainView for CREATE MATERIALIZED VIEW.
+func (b *binder) createView(s *ast.CreateTableAsStmt) (statement.Statement, error) {
+	bound, err := b.defineView(s)
+	if err != nil {
+		return nil, err
+	}
+	st := bound.(*statement.CreateView)
+	if !st.Replaces || !b.rules.Supports(feature.CompleteViews) ||
+		bytes.Equal(b.catalog.ByID(st.Relation.ID).Plan, st.Relation.Plan) {
+		return st, nil
+	}
+	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(st.Relation))
+	for _, view := range st.Rebuilt {
+		view.Retained = st.Retained
+	}
+	return st, err
+}
+
+// rebindViews returns the statements that replace those views whose plans a new definition changes.
+func (b *binder) rebindViews(def *catalog.Relation, views []*catalog.Relation) (
+	out []*statement.CreateView, _ error,
+) {
+	b.Pay(b.catalog.Len())
+	next := b.catalog.Next().Clone()
+	if err := b.replaceAcyclic(next, def); err != nil {
+		return nil, err
+	}
+	for _, view := range views {
+		now, err := b.rebindView(next, view)
+		if err != nil {
+			e := *b.asError(err)
+			e.Position, e.Detail = 0, "The statement would rebuild "+b.dependent(view)+"."
+			return nil, &e
+		}
+		if !bytes.Equal(now.Relation.Plan, view.Plan) {
+			if err := b.replaceAcyclic(next, now.Relation); err != nil {
+				return nil, err
+			}
+			out = append(out, now)
+		}
+	}
+	return out, nil
+}
+
+// replaceAcyclic replaces a definition in cat, unless that would close a cycle.
+func (b *binder) replaceAcyclic(cat *catalog.Catalog, def *catalog.Relation) error {
+	if cat.DependsOnItself(def) {
+		return b.errorf(0, "42P17", "infinite recursion detected in rules for relation %q", def.Name)
+	}
+	cat.Replace(def)
+	return nil
+}
+
+// expanders returns the materialized views whose plans may contain the query of a view, in
+// dependency order. Every view expands plain views, and one that excludes late rows also inlines
+// the materialized views that include them. Of a view that is being replaced it considers the new
+// definition.
+func (b *binder) expanders(view *catalog.Relation) (out []*catalog.Relation) {
+	expanded := map[uint32]bool{view.ID: view.Kind == catalog.PlainView}
+	inlined := map[uint32]bool{} // views that bring the query into a plan if they are inlined
+	late := map[uint32]bool{}    // relations that include late rows
+	anyOf := func(ids []uint32, set map[uint32]bool) bool {
+		return slices.ContainsFunc(ids, func(id uint32) bool { return set[id] })
+	}
+	all, _ := b.catalog.Next().InOrder()
+	b.Pay(len(all))
+	for _, r := range all {
+		late[r.ID] = r.ShowsLate || anyOf(r.Inputs, late)
+		expands, inlines := anyOf(r.Uses, expanded), anyOf(r.Uses, inlined)
+		switch {
+		case r.ID == view.ID:
+			inlined[r.ID] = late[r.ID]
+		case r.Kind == catalog.PlainView:
+			expanded[r.ID], inlined[r.ID] = expands, inlines
+		case r.Kind == catalog.View:
+			inlined[r.ID] = late[r.ID] && (expands || anyOf(r.Inputs, inlined))
+			if expands || inlines && !late[r.ID] {
+				out = append(out, r)
+			}
+		}
+	}
+	return out
+}
+
+// rebindView returns the statement that replaces a materialized view by its own text, bound against
+// cat.
+func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
+	*statement.CreateView, error,
+) {
+	bindings, recorded := old.Options.Bindings()
+	if !recorded {
+		return nil, b.unsupported(0, "rebuilding a materialized view from before protocol version 3 is",
+			"Define it again with CREATE OR REPLACE MATERIALIZED VIEW first.")
+	}
+	bound, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (statement.Statement, error) {
+		s := sub.raw.Tree.(*ast.CreateTableAsStmt)
+		sub.raw.Clauses.OrReplace, s.IfNotExists = true, false
+		s.Into.Rel = &ast.RangeVar{SchemaName: cat.SchemaName(old.Schema), RelName: old.Name}
+		s.Into.ColNames = ast.NewNodeList()
+		for _, i := range old.ShownColumns() {
+			s.Into.ColNames.Append(ast.NewString(old.Columns[i].Name))
+		}
+		for i := range min(len(sub.raw.Clauses.Key), len(old.Key)) { // columns may have been renamed
+			sub.raw.Clauses.Key[i].Name = old.Columns[old.Key[i]].Name
+		}
+		return sub.ignoringStorage()
+	})
+	if err != nil {
+		return nil, err
+	}
+	st := bound.(*statement.CreateView)
+	r := st.Relation
+	r.SQL, r.Comments, st.Retained = old.SQL, old.Comments, false
+	r.Options = r.Options.WithBindings(bindings).
+		With(catalog.OptionOnError, old.Options.Get(catalog.OptionOnError))
+	return st, nil
+}

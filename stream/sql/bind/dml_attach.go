@@ -1,0 +1,60 @@
+package bind
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
+)
+
+// attach binds COPY ... FROM 'load:...'.
+func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
+	st := &statement.Attach{Name: s.Relation.RelName}
+	valid := !HasItems(s.Options) || b.rules.Supports(feature.LargeChanges) && loadOptions(s.Options, st)
+	if st.Statement == "" {
+		r, err := b.writeTarget(s.Relation, "copy to", catalog.Table)
+		if err != nil {
+			return nil, err
+		}
+		st.Table = r.ID
+	}
+	id, err := strconv.ParseUint(strings.TrimPrefix(s.Filename, statement.LoadPrefix), 10, 64)
+	if err != nil || id == 0 || !valid || HasItems(s.Attlist) || !parse.IsNil(s.WhereClause) {
+		return nil, b.errorf(b.raw.Offset, stateSyntax,
+			"attaching a load requires the form COPY table FROM 'load:number'")
+	}
+	st.Load = id
+	return st, nil
+}
+
+// loadOptions reads the options of COPY ... FROM 'load:...' into st, and reports whether they are
+// valid.
+func loadOptions(list *ast.NodeList, st *statement.Attach) bool {
+	for _, n := range Items(list) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			return false
+		}
+		text, given := settingText(d.Arg)
+		switch {
+		case d.Defname == "statement" && st.Statement == "" && text != "":
+			st.Statement = text
+		case d.Defname == "step" && st.Step == 0:
+			rows, err := strconv.ParseInt(text, 10, 32)
+			if err != nil || rows < 1 {
+				return false
+			}
+			st.Step = int(rows)
+		case d.Defname == "patch" && !st.Patch && !given:
+			st.Patch = true
+		default:
+			return false
+		}
+	}
+	return !st.Patch || st.Statement != ""
+}

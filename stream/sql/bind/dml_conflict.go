@@ -1,0 +1,273 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// excluded is the table name of the row proposed for insertion.
+const excluded = "excluded"
+
+// onConflict binds ON CONFLICT, and returns nil if the clause is absent. sc contains the target
+// row.
+func (b *binder) onConflict(
+	c *ast.OnConflictClause, r *catalog.Relation, sc *scope,
+) (*statement.Conflict, error) {
+	if c == nil || c.Action == ast.ONCONFLICT_NONE {
+		return nil, nil
+	}
+	at := b.raw.Offset
+	if r.Kind != catalog.Table {
+		return nil, b.unsupported(at, "ON CONFLICT on a stream is",
+			"The rows of a stream have no key that could conflict.")
+	}
+	out, err := b.inferArbiter(c, r)
+	if err != nil || c.Action == ast.ONCONFLICT_NOTHING {
+		return out, err
+	}
+	if c.Infer == nil {
+		e := b.errorf(at, stateSyntax,
+			"ON CONFLICT DO UPDATE requires inference specification or constraint name")
+		e.Hint = "For example, ON CONFLICT (column_name)."
+		return nil, e
+	}
+	both := &scope{
+		cols: slices.Clone(sc.cols), tables: append(slices.Clone(sc.tables), excluded),
+	}
+	for i, col := range r.Columns {
+		both.cols = append(both.cols, scopeColumn{
+			table: excluded, name: col.Name, typ: col.Type, index: len(r.Columns) + i,
+			hidden: col.Hidden,
+		})
+	}
+	types := plan.Types(targetFields(r))
+	types = append(types, types...)
+	both = b.withSubqueries(both, len(types))
+	if out.Set, _, err = b.assignments(c.TargetList, r, both); err != nil {
+		return nil, err
+	}
+	if !parse.IsNil(c.WhereClause) {
+		out.Where, err = b.bindCondition(c.WhereClause, &exprContext{scope: both, clause: "WHERE"})
+		if err != nil {
+			return nil, err
+		}
+	}
+	if both.space != nil && both.space.subqueries > 0 {
+		return out, b.planConflict(out, types, both.space)
+	}
+	return out, b.checkExprs(types, append(slices.Clone(out.Set), out.Where))
+}
+
+// planConflict plans a DO UPDATE clause that contains subqueries as a query over the conflicting
+// rows.
+func (b *binder) planConflict(
+	c *statement.Conflict, types []value.Type, s *space,
+) (err error) {
+	if c.Where == nil {
+		c.Where = boolConst(true)
+	} else if !b.rules.Has(legacy.RowOrderBugs) && !expr.Draws(c.Where) {
+		for i, e := range c.Set { // a row that WHERE skips must not fail or take a sequence value
+			if expr.CanFail(e) || expr.Draws(e) {
+				b.PayExpr(c.Where)
+				c.Set[i] = &expr.Case{Whens: []expr.Expr{c.Where}, Thens: []expr.Expr{e}, T: e.Type()}
+			}
+		}
+	}
+	if c.Asked, err = b.planOverRows(types, s, append([]expr.Expr{c.Where}, c.Set...)); err != nil {
+		return err
+	}
+	c.Where = ColumnAt(0, boolType)
+	for i := range c.Set {
+		c.Set[i] = ColumnAt(i+1, types[i])
+	}
+	return nil
+}
+
+// inferArbiter finds the arbiter of ON CONFLICT: the named constraint, a unique key on the named
+// columns or, without a conflict target, any unique key.
+func (b *binder) inferArbiter(
+	c *ast.OnConflictClause, r *catalog.Relation,
+) (*statement.Conflict, error) {
+	if c.Infer == nil {
+		return &statement.Conflict{Any: true}, nil
+	}
+	rowKey := r.RowNumber() < 0
+	if name := c.Infer.Conname; name != "" {
+		if rowKey && name == catalog.KeyName(r) {
+			return &statement.Conflict{}, nil
+		}
+		for _, u := range r.Uniques {
+			if u.Name == name && !u.Index {
+				return b.arbiter(&u)
+			}
+		}
+		return nil, b.errorf(b.raw.Offset, stateNoObject,
+			"constraint %q for table %q does not exist", name, r.Name)
+	}
+	var cols []int
+	var keys []catalog.IndexColumn
+	for _, n := range Items(c.Infer.IndexElems) {
+		e, ok := n.(*ast.IndexElem)
+		if !ok {
+			continue
+		}
+		i := -1
+		if e.Name != "" {
+			if i = columnNamed(r.Columns, e.Name); i < 0 {
+				return nil, b.errorf(b.raw.Offset, stateNoColumn, "column %q does not exist", e.Name)
+			}
+		}
+		key := catalog.IndexColumn{Column: i}
+		if e.Name == "" && b.rules.Supports(feature.MoreDDL) {
+			var err error
+			if key, err = b.indexExpression(r, e.Expr); err != nil {
+				return nil, err
+			}
+		}
+		cols, keys = append(cols, key.Column), append(keys, key)
+	}
+	slices.Sort(cols)
+	cols = slices.Compact(cols)
+	same := func(columns []int) bool {
+		return slices.Equal(cols, slices.Sorted(slices.Values(columns)))
+	}
+	if rowKey && same(r.Key) {
+		return &statement.Conflict{}, nil
+	}
+	where, err := b.arbiterPredicate(c.Infer, r)
+	if err != nil {
+		return nil, err
+	}
+	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
+		if u.AllowsDuplicates || u.Where != nil && !bytes.Equal(u.Where, where) {
+			return true
+		}
+		if u.OnColumns() {
+			return !same(u.Columns)
+		}
+		return !containsKeys(keys, u.Keys) || !containsKeys(u.Keys, keys)
+	}))
+}
+
+// containsKeys reports whether all of some are among all, in any position and sort order.
+func containsKeys(all, some []catalog.IndexColumn) bool {
+	return !slices.ContainsFunc(some, func(k catalog.IndexColumn) bool {
+		return !slices.ContainsFunc(all, func(o catalog.IndexColumn) bool {
+			return o.Column == k.Column && o.Expr == k.Expr
+		})
+	})
+}
+
+// strongestArbiter chooses, among unique indexes on the same columns, one that detects the
+// conflicts of all of them. PostgreSQL checks each index instead.
+func (b *binder) strongestArbiter(matching []catalog.Unique) (*statement.Conflict, error) {
+	if len(matching) == 0 {
+		return nil, b.errorf(b.raw.Offset, stateBadReference,
+			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	}
+	for _, u := range matching {
+		missed := func(other catalog.Unique) bool {
+			return other.NullsNotDistinct && !u.NullsNotDistinct || other.Where == nil && u.Where != nil
+		}
+		if b.rules.Has(legacy.LaxStatements) || !slices.ContainsFunc(matching, missed) {
+			return b.arbiter(&u)
+		}
+	}
+	return nil, b.unsupported(b.raw.Offset,
+		"ON CONFLICT over unique indexes that differ in both WHERE and NULLS NOT DISTINCT is",
+		"Leave out the WHERE of ON CONFLICT, or drop one of the indexes.")
+}
+
+// arbiterPredicate binds and encodes the index predicate of a conflict target. It returns nil if
+// there is none.
+func (b *binder) arbiterPredicate(c *ast.InferClause, r *catalog.Relation) ([]byte, error) {
+	if parse.IsNil(c.WhereClause) {
+		return nil, nil
+	}
+	e, err := b.bindCondition(c.WhereClause, &exprContext{
+		scope: rowScope(r), clause: "index predicate", noTime: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return b.encodeExpr(e)
+}
+
+// arbiter returns the Conflict for a unique constraint, which must not be deferrable.
+func (b *binder) arbiter(u *catalog.Unique) (*statement.Conflict, error) {
+	if u.Timing != catalog.Immediate {
+		return nil, b.errorf(b.raw.Offset, "55000",
+			"ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+	}
+	return &statement.Conflict{Constraint: u.ID}, nil
+}
+
+// returning binds a RETURNING list over a row of sc with the given column types. It returns nil if
+// the list is empty.
+func (b *binder) returning(
+	list *ast.NodeList, types []value.Type, sc *scope,
+) (*statement.Returning, error) {
+	if !HasItems(list) {
+		return nil, nil
+	}
+	sc = b.withSubqueries(sc, len(types))
+	blk := &block{scope: sc, seen: map[int]int{}}
+	c := &exprContext{scope: sc, clause: "RETURNING"}
+	for _, n := range Items(list) {
+		t, ok := n.(*ast.ResTarget)
+		if !ok {
+			return nil, b.errorf(n.Location(), stateSyntax, "malformed RETURNING list")
+		}
+		val := t.Val
+		if b.rules.Supports(feature.ExactValues) {
+			val = StripParens(val)
+		}
+		if ref, ok := val.(*ast.ColumnRef); ok {
+			if parts, star := NameParts(ref.Fields); star {
+				if err := b.star(blk, ref, parts); err != nil {
+					return nil, err
+				}
+				continue
+			}
+		}
+		s, err := b.bindExpr(t.Val, c)
+		if err != nil {
+			return nil, err
+		}
+		name := t.Name
+		if name == "" {
+			name = OutputName(t.Val)
+		}
+		blk.outs, blk.names = append(blk.outs, s), append(blk.names, name)
+	}
+	out := &statement.Returning{}
+	for i, s := range blk.outs {
+		s, err := b.defaultToText(s)
+		if err != nil {
+			return nil, err
+		}
+		out.Exprs = append(out.Exprs, b.forOutput(s.expr))
+		out.Columns = append(out.Columns, plan.Field{Name: blk.names[i], Type: s.expr.Type()})
+	}
+	if len(out.Exprs) > plan.MaxColumns {
+		return nil, b.limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+	}
+	if sc.space == nil || sc.space.subqueries == 0 {
+		return out, b.checkExprs(types, out.Exprs)
+	}
+	var err error
+	out.Asked, err = b.planOverRows(types, sc.space, out.Exprs)
+	out.Exprs = nil
+	return out, err
+}

@@ -1,0 +1,208 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
+)
+
+// copyRows binds COPY. Rows are transferred over the client's connection, and files on the server
+// are never accessible.
+func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
+	at := b.raw.Offset
+	if b.rules.Supports(feature.Programs) && s.IsFrom && !s.IsProgram &&
+		strings.HasPrefix(s.Filename, statement.LoadPrefix) {
+		return b.attach(s)
+	}
+	switch {
+	case s.Filename != "" || s.IsProgram:
+		return nil, b.unsupported(at, "COPY with a file on the server is",
+			"Use STDIN or STDOUT, or psql's \\copy.")
+	case !parse.IsNil(s.WhereClause):
+		return nil, b.unsupported(at, "COPY ... WHERE is", "")
+	}
+	out := &statement.Copy{Delimiter: '\t', Null: `\N`}
+	if err := b.copyOptions(s, out); err != nil {
+		return nil, err
+	}
+	if err := b.checkCopyColumns(s); err != nil {
+		return nil, err
+	}
+	if s.IsFrom {
+		return out, b.copyFrom(s, out)
+	}
+	q, ok := s.Query.(*ast.SelectStmt)
+	if s.Relation != nil {
+		q, ok = ast.NewSelectStmt(), true
+		q.FromClause = ast.NewNodeList(s.Relation)
+		for _, c := range Items(s.Attlist) {
+			q.TargetList.Items = append(q.TargetList.Items, ast.NewResTarget("", ast.NewColumnRef(c)))
+		}
+		if len(q.TargetList.Items) == 0 {
+			q.TargetList.Items = b.copiedColumns(s.Relation)
+		}
+	}
+	if !ok {
+		return nil, b.unsupported(at, "COPY of a statement other than a query is", "")
+	}
+	st, err := b.selectStatement(q)
+	if err != nil {
+		return nil, err
+	}
+	out.Query = st.(*statement.Select)
+	return out, nil
+}
+
+// checkCopyColumns rejects a column list that names a column twice.
+func (b *binder) checkCopyColumns(s *ast.CopyStmt) error {
+	seen := map[string]bool{}
+	for _, n := range Items(s.Attlist) {
+		name := LastPart(ast.NewNodeList(n))
+		if seen[name] && !b.rules.Has(legacy.LaxStatements) {
+			return b.errorf(b.raw.Offset, stateDuplicateColumn,
+				"column %q specified more than once", name)
+		}
+		seen[name] = true
+	}
+	return nil
+}
+
+// copiedColumns returns the select list for COPY relation TO, which omits generated columns.
+func (b *binder) copiedColumns(n *ast.RangeVar) (out []ast.Node) {
+	all := []ast.Node{ast.NewResTarget("", ast.NewColumnRef(&ast.A_Star{}))}
+	computed := func(c catalog.Column) bool { return c.Computed }
+	r, err := b.relation(n)
+	if err != nil || !slices.ContainsFunc(r.Columns, computed) {
+		return all
+	}
+	for _, i := range r.ShownColumns() {
+		if c := r.Columns[i]; !c.Computed {
+			out = append(out, ast.NewResTarget("", ast.NewColumnRef(ast.NewString(c.Name))))
+		}
+	}
+	return out
+}
+
+// copyFrom resolves the target and the column list of COPY FROM.
+func (b *binder) copyFrom(s *ast.CopyStmt, out *statement.Copy) error {
+	r, err := b.relation(s.Relation)
+	if err != nil {
+		return err
+	}
+	if r.Kind != catalog.Table && r.Kind != catalog.Stream {
+		return b.errorf(s.Relation.Location(), stateWrongObject, "cannot copy to %q", r.Name)
+	}
+	out.Name, out.Table, out.Into = r.Name, r.ID, QualifiedName(b.catalog, r)
+	out.Identity = slices.ContainsFunc(r.Columns, func(c catalog.Column) bool {
+		return c.Identity == catalog.IdentityAlways
+	})
+	for _, n := range Items(s.Attlist) {
+		i, err := b.targetColumn(r, LastPart(ast.NewNodeList(n)), n.Location())
+		if err != nil {
+			return err
+		}
+		if r.Columns[i].Computed {
+			e := b.errorf(n.Location(), stateBadReference, "column %q is a generated column",
+				r.Columns[i].Name)
+			e.Detail = "Generated columns cannot be used in COPY."
+			return e
+		}
+		out.Columns = append(out.Columns, r.Columns[i].Name)
+		out.Types = append(out.Types, r.Columns[i].Type)
+	}
+	for _, c := range r.Columns {
+		if !HasItems(s.Attlist) && !c.Hidden && !c.Computed {
+			out.Columns, out.Types = append(out.Columns, c.Name), append(out.Types, c.Type)
+		}
+	}
+	return nil
+}
+
+// copyOptions binds the format options.
+func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
+	given := map[string]string{}
+	for _, n := range Items(s.Options) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			continue
+		}
+		name := strings.ToLower(d.Defname)
+		if _, twice := given[name]; twice {
+			return b.errorf(b.raw.Offset, stateSyntax, "conflicting or redundant options")
+		}
+		text, ok := settingText(d.Arg)
+		if !ok {
+			text = "true"
+		}
+		given[name] = text
+		switch {
+		case name == "format" && text == "binary" && (s.IsFrom || !b.rules.Has(legacy.Version1Bugs)):
+			out.Binary = true
+		case name == "format" && (text == "csv" || text == "text"):
+			out.CSV = text == "csv"
+		case name == "format":
+			return b.unsupported(b.raw.Offset, "COPY in format "+text+" is", "Use text, csv or binary.")
+		case name == "header":
+			if err := b.copyHeader(s, text, out); err != nil {
+				return err
+			}
+		case name == "encoding":
+			out.Encoding = text
+		case name == "freeze" && (b.opts.Temporary || b.rules.Supports(feature.MoreDDL)): // rows need no freezing
+		case name == "delimiter", name == "null",
+			(name == "quote" || name == "escape") && text == `"`:
+		case name == "quote", name == "escape", name == "freeze", strings.HasPrefix(name, "force_"):
+			return b.unsupported(b.raw.Offset, "COPY with "+name+" '"+text+"' is", "")
+		default:
+			return b.errorf(b.raw.Offset, stateSyntax, "option %q not recognized", name)
+		}
+	}
+	return b.copyDelimiters(given, out)
+}
+
+// copyHeader binds the option HEADER.
+func (b *binder) copyHeader(s *ast.CopyStmt, text string, out *statement.Copy) error {
+	switch strings.ToLower(text) {
+	case "true", "on", "1":
+		out.Header = true
+	case "false", "off", "0":
+	case "match":
+		if !s.IsFrom {
+			return b.errorf(b.raw.Offset, stateUnsupported,
+				`cannot use "match" with HEADER in COPY TO`)
+		}
+		out.Header, out.Match = true, true
+	default:
+		return b.errorf(b.raw.Offset, stateSyntax,
+			`header requires a Boolean value or "match"`)
+	}
+	return nil
+}
+
+// copyDelimiters sets the delimiter and the text that represents NULL.
+func (b *binder) copyDelimiters(given map[string]string, out *statement.Copy) error {
+	if out.CSV {
+		out.Delimiter, out.Null = ',', ""
+	}
+	if delimiter, ok := given["delimiter"]; ok {
+		if len(delimiter) != 1 || strings.ContainsAny(delimiter, "\"\\\r\n") {
+			return b.errorf(b.raw.Offset, stateBadParameter,
+				"COPY delimiter must be a single one-byte character")
+		}
+		out.Delimiter = delimiter[0]
+	}
+	if null, ok := given["null"]; ok {
+		out.Null = null
+	}
+	if out.Binary && out.Header {
+		return b.errorf(b.raw.Offset, stateUnsupported, "cannot specify HEADER in BINARY mode")
+	}
+	return nil
+}

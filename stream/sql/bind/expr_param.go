@@ -1,0 +1,35 @@
+package bind
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// param binds $n, which is a parameter of the statement or, in a function body, an argument.
+func (b *binder) param(p *ast.ParamRef) (scalar, error) {
+	at := p.Location()
+	if f := b.function; f != nil && p.Number >= 1 && p.Number <= len(f.Args) {
+		return scalar{expr: expr.Column{Index: p.Number - 1, T: f.Args[p.Number-1].Type}, at: at}, nil
+	}
+	if x := b.expansion; x != nil && p.Number >= 1 && p.Number <= len(x.args) {
+		return b.argument(p.Number-1, at)
+	}
+	if p.Number < 1 || b.function != nil || b.expansion != nil {
+		return scalar{}, b.errorf(at, stateNoParameter, "there is no parameter $%d", p.Number)
+	}
+	if p.Number > MaxParams {
+		return scalar{}, b.limitf(at, stateProgramLimit, "a statement can have at most %d parameters",
+			MaxParams)
+	}
+	for len(b.params) < p.Number {
+		b.params = append(b.params, value.Type{})
+	}
+	t := b.params[p.Number-1]
+	if t.Kind == value.Null {
+		return scalar{expr: expr.Const{}, param: p.Number, at: at}, nil
+	}
+	e, err := b.typedParam(p.Number, t, at)
+	return scalar{expr: e, at: at, textParam: ElementOf(t) == textType}, err
+}

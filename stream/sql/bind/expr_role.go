@@ -1,0 +1,35 @@
+package bind
+
+import (
+	"weir/stream/expr"
+)
+
+// needsVersion3 returns the error for a feature that protocol versions 1 and 2 lack.
+func (b *binder) needsVersion3(at int, what string) error {
+	e := b.errorf(at, stateUnsupported, "%s needs protocol version 3", what)
+	e.Hint = "Upgrade the network by a vote."
+	return e
+}
+
+// withRole replaces calls of current_user in e with the current role. An expression that is being
+// stored keeps the call. clause is the clause that contains e, and name is the function name as
+// written.
+func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, error) {
+	if !expr.ReadsRole(e) {
+		return e, nil
+	}
+	switch {
+	case clause == "DEFAULT" || clause == "CHECK" || clause == "POLICY" ||
+		b.function != nil || b.inPlainView:
+		return e, nil
+	case b.inView:
+		return nil, b.unsupported(at, name+" in a materialized view is",
+			"Its rows are the same for all roles. Store the role in a column with DEFAULT current_user.")
+	case clause == "index predicate" || clause == "column generation expressions":
+		return nil, b.errorf(at, "42P17", "%s is not immutable and cannot be used in %s", name, clause)
+	case b.opts.Role == "":
+		return nil, b.unsupported(at, name+" without a role is", "")
+	}
+	b.usesRole = true
+	return expr.WithRole(e, b.opts.Role), nil
+}

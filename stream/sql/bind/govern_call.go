@@ -1,0 +1,134 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
+	"weir/stream/expr"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// stateNoFunction is the SQLSTATE undefined_function, which also covers a call with the wrong
+// arguments.
+const stateNoFunction = "42883"
+
+// procedure is the signature of a procedure for CALL. Optional parameters come last.
+type procedure struct {
+	parameters []procedureParameter
+	optional   int // number of optional parameters, which default to NULL
+}
+
+type procedureParameter struct {
+	name string
+	kind value.Kind
+}
+
+// procedures lists all procedures by name. Package app/members implements them.
+var procedures = map[string]procedure{
+	"add_key": {optional: 2, parameters: []procedureParameter{
+		{"role", value.Text}, {"key", value.Text}, {"writers", value.Text}, {"admin", value.Bool},
+	}},
+	"drop_key": {optional: 1, parameters: []procedureParameter{
+		{"role", value.Text}, {"key", value.Text}, {"since", value.Int8},
+	}},
+	"replace_key": {parameters: []procedureParameter{
+		{"role", value.Text}, {"old", value.Text}, {"new", value.Text},
+	}},
+	"add_node": {optional: 1, parameters: []procedureParameter{
+		{"node", value.Text}, {"key", value.Text}, {"address", value.Text},
+	}},
+	"drop_node": {parameters: []procedureParameter{{"node", value.Text}}},
+	"propose":   {parameters: []procedureParameter{{"statement", value.Text}}},
+	"vote":      {parameters: []procedureParameter{{"proposal", value.Int8}, {"yes", value.Bool}}},
+	"ready": {parameters: []procedureParameter{
+		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
+	}},
+	"leave":  {parameters: []procedureParameter{{"validator", value.Text}}},
+	"bond":   {parameters: []procedureParameter{{"validator", value.Text}, {"units", value.Int8}}},
+	"unbond": {parameters: []procedureParameter{{"validator", value.Text}, {"units", value.Int8}}},
+	"transfer": {parameters: []procedureParameter{
+		{"holder", value.Text}, {"units", value.Int8},
+	}},
+	"upgrade": {optional: 2, parameters: []procedureParameter{
+		{"version", value.Int4}, {"height", value.Int8}, {"name", value.Text}, {"binaries", value.Text},
+	}},
+	"supports": {parameters: []procedureParameter{{"version", value.Int4}}},
+}
+
+// callProcedure binds CALL name(arguments).
+func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
+	f := s.Funccall
+	name := strings.ToLower(LastPart(f.Funcname))
+	p, known := procedures[name]
+	if !known {
+		e := b.errorf(f.Location(), stateNoFunction, "procedure %s does not exist", name)
+		return nil, e
+	}
+	if err := b.checkCallSyntax(f); err != nil {
+		return nil, err
+	}
+	out := &statement.Call{Name: name, Args: make([]expr.Expr, len(p.parameters))}
+	for i, n := range Items(f.Args) {
+		at := i
+		if named, ok := n.(*ast.NamedArgExpr); ok {
+			at = slices.IndexFunc(p.parameters, func(q procedureParameter) bool { return q.name == named.Name })
+			n = named.Arg
+		}
+		if at < 0 || at >= len(p.parameters) || out.Args[at] != nil {
+			return nil, b.errorf(f.Location(), stateNoFunction, "CALL %s", p.usage(name))
+		}
+		s, err := b.bindExpr(n, &exprContext{scope: &scope{}, clause: "CALL"})
+		if err != nil {
+			return nil, err
+		}
+		if out.Args[at], err = b.coerceAssign(s, value.Of(p.parameters[at].kind)); err != nil {
+			return nil, err
+		}
+		if err := b.checkExpr(out.Args[at], nil); err != nil {
+			return nil, b.positioned(n.Location(), err)
+		}
+	}
+	for i := range out.Args {
+		if out.Args[i] != nil {
+			continue
+		}
+		if i < len(p.parameters)-p.optional {
+			return nil, b.errorf(f.Location(), stateNoFunction, "CALL %s", p.usage(name))
+		}
+		out.Args[i] = expr.Const{T: value.Of(p.parameters[i].kind)}
+	}
+	return out, nil
+}
+
+// checkCallSyntax rejects the parts of a function call that have no meaning for a procedure.
+func (b *binder) checkCallSyntax(f *ast.FuncCall) error {
+	parts, _ := NameParts(f.Funcname)
+	switch {
+	case b.rules.Has(legacy.LaxStatements):
+	case len(parts) > 1 && !slices.Contains([]string{"pg_catalog", "public"}, parts[len(parts)-2]):
+		return b.errorf(f.Location(), stateNoFunction, "procedure %s does not exist",
+			strings.Join(parts, "."))
+	case f.AggDistinct || f.FuncVariadic || HasItems(f.AggOrder):
+		return b.errorf(f.Location(), stateWrongObject,
+			"a procedure cannot be called with DISTINCT, ORDER BY or VARIADIC")
+	}
+	return nil
+}
+
+// usage describes the signature of a procedure for error messages.
+func (p procedure) usage(name string) string {
+	var list []string
+	for i, q := range p.parameters {
+		text := q.name + " " + value.Of(q.kind).String()
+		if i >= len(p.parameters)-p.optional {
+			text = "[" + text + "]"
+		}
+		list = append(list, text)
+	}
+	return name + "(" + strings.Join(list, ", ") + ") takes " + strconv.Itoa(len(list)) + " arguments"
+}

@@ -1,0 +1,177 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/sql/statement"
+)
+
+// grant binds GRANT ... ON relation, ... TO role, ... [WRITERS (...)], and REVOKE ... FROM.
+func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
+	if s.Grantor != nil && !b.rules.Has(legacy.LaxStatements) {
+		return nil, b.unsupported(b.raw.Offset, "GRANTED BY is",
+			"The grantor is always the role that signs the statement.")
+	}
+	if s.Objtype == ast.OBJECT_SCHEMA && b.rules.Supports(feature.Schemas) {
+		return b.grantSchema(s)
+	}
+	if err := b.checkGrant(s); err != nil {
+		return nil, err
+	}
+	privileges, err := b.privileges(s.Privileges)
+	if err != nil {
+		return nil, err
+	}
+	relations, err := b.grantTargets(s)
+	if err != nil {
+		return nil, err
+	}
+	if n := len(relations) * len(s.Grantees.Items); n > b.maxGrants() {
+		return nil, b.limitf(b.raw.Offset, stateProgramLimit,
+			"a statement can change at most %d grants", b.maxGrants())
+	} else if n == 0 {
+		return &statement.Grant{Revoke: !s.IsGrant}, nil
+	}
+	var all []*statement.Grant
+	for _, r := range relations {
+		granted := privileges
+		if b.rules.Supports(feature.Programs) {
+			if granted, err = b.applicablePrivileges(s, r, privileges); err != nil {
+				return nil, err
+			}
+		}
+		for _, n := range s.Grantees.Items {
+			role, err := b.grantee(n)
+			if err != nil {
+				return nil, err
+			}
+			st := &statement.Grant{
+				Relation: r.ID, Name: r.Name, Role: role, Privileges: granted, Revoke: !s.IsGrant,
+			}
+			if err := b.writers(st, r); err != nil {
+				return nil, err
+			}
+			all = append(all, st)
+		}
+	}
+	all[0].Also = all[1:]
+	return all[0], nil
+}
+
+func (b *binder) maxGrants() int {
+	if b.rules.Supports(feature.Programs) {
+		return statement.MaxGrants
+	}
+	return statement.MaxFormerGrants
+}
+
+// checkGrant rejects the forms of GRANT and REVOKE that are not supported.
+func (b *binder) checkGrant(s *ast.GrantStmt) error {
+	at := b.raw.Offset
+	several := len(Items(s.Objects)) != 1 || len(Items(s.Grantees)) != 1
+	switch {
+	case !s.IsGrant && !b.rules.Supports(feature.Members):
+		return b.unsupported(at, "REVOKE is", "")
+	case s.GrantOption:
+		return b.unsupported(at, "WITH GRANT OPTION is", "")
+	case !b.supportedTarget(s) || !HasItems(s.Objects) || !HasItems(s.Grantees):
+		return b.unsupported(at, "this kind of GRANT is", "")
+	case several && !b.rules.Supports(feature.Members):
+		return b.unsupported(at, "GRANT on several relations or to several roles is",
+			"Write one GRANT for each.")
+	case !s.IsGrant && b.raw.Clauses.Writers != nil:
+		return b.unsupported(at, "REVOKE with WRITERS is",
+			"REVOKE INSERT closes all producers of the role.")
+	}
+	return nil
+}
+
+// supportedTarget reports whether a GRANT is on a kind of object that has privileges.
+func (b *binder) supportedTarget(s *ast.GrantStmt) bool {
+	if !b.rules.Supports(feature.Programs) {
+		return s.Targtype == ast.ACL_TARGET_OBJECT && s.Objtype == ast.OBJECT_TABLE
+	}
+	return (s.Objtype == ast.OBJECT_TABLE || s.Objtype == ast.OBJECT_SEQUENCE) &&
+		s.Targtype != ast.ACL_TARGET_DEFAULTS
+}
+
+// grantee returns the role that a GRANT names, or "" for PUBLIC.
+func (b *binder) grantee(n ast.Node) (string, error) {
+	role, ok := n.(*ast.RoleSpec)
+	switch {
+	case ok && role.Roletype == ast.ROLESPEC_CSTRING:
+		return role.Rolename, nil
+	case !b.rules.Supports(feature.Members):
+		return "", b.unsupported(n.Location(), "GRANT to PUBLIC or CURRENT_USER is", "Name the role.")
+	case ok && role.Roletype == ast.ROLESPEC_PUBLIC && b.raw.Clauses.Writers == nil:
+		return "", nil
+	case ok && role.Roletype == ast.ROLESPEC_PUBLIC:
+		return "", b.unsupported(n.Location(), "GRANT to PUBLIC with WRITERS is",
+			"Name the role whose producers the stream waits for.")
+	}
+	return b.opts.Role, nil
+}
+
+var privilegeNames = map[string]statement.Privilege{
+	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
+	"delete": statement.PrivDelete,
+}
+
+// programPrivileges maps the names of the privileges that exist with Options.Programs.
+var programPrivileges = map[string]statement.Privilege{
+	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
+	"delete": statement.PrivDelete, "references": statement.PrivReferences,
+	"usage": statement.PrivUsage,
+}
+
+// privileges binds a privilege list. ALL yields every privilege, or nil if the set depends on the
+// relation.
+func (b *binder) privileges(list *ast.NodeList) ([]statement.Privilege, error) {
+	names, hint := privilegeNames, "The privileges are INSERT, SELECT, UPDATE and DELETE."
+	if b.rules.Supports(feature.Programs) {
+		names = programPrivileges
+		hint = "The privileges are INSERT, SELECT, UPDATE, DELETE and REFERENCES, for sequences USAGE, " +
+			"SELECT and UPDATE."
+	}
+	if !HasItems(list) && b.rules.Supports(feature.Programs) {
+		return nil, nil
+	}
+	if !HasItems(list) {
+		return []statement.Privilege{
+			statement.PrivInsert, statement.PrivSelect, statement.PrivUpdate, statement.PrivDelete,
+		}, nil
+	}
+	var out []statement.Privilege
+	for _, n := range list.Items {
+		p, ok := n.(*ast.AccessPriv)
+		if !ok {
+			continue
+		}
+		priv, known := names[strings.ToLower(p.PrivName)]
+		if !known || HasItems(p.Cols) {
+			return nil, b.unsupported(b.raw.Offset, "this privilege is", hint)
+		}
+		out = append(out, priv)
+	}
+	slices.Sort(out)
+	return slices.Compact(out), nil
+}
+
+// writers binds WRITERS (...), which opens the lanes of the named producers on a stream.
+func (b *binder) writers(st *statement.Grant, r *catalog.Relation) error {
+	for _, w := range b.raw.Clauses.Writers {
+		if r.Kind != catalog.Stream || !slices.Contains(st.Privileges, statement.PrivInsert) {
+			return b.errorf(w.At, stateBadTable, "WRITERS belongs to GRANT INSERT on a stream")
+		}
+		st.Writers = append(st.Writers, w.Name)
+	}
+	slices.Sort(st.Writers)
+	st.Writers = slices.Compact(st.Writers)
+	return nil
+}

@@ -1,0 +1,91 @@
+package bind
+
+import (
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/sql/statement"
+)
+
+// createRole binds CREATE ROLE name [IN ROLE organisation] [ADMIN 'KEY', ...].
+func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) {
+	out := &statement.CreateRole{Name: s.Role}
+	for _, key := range b.raw.Clauses.Admins {
+		out.Admins = append(out.Admins, key.Name)
+	}
+	for _, n := range Items(s.Options) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			continue
+		}
+		list, _ := d.Arg.(*ast.NodeList)
+		names, ok := roleNames(list)
+		switch {
+		case ok && d.Defname == "addroleto" && len(names) == 1:
+			out.In = names[0]
+		default:
+			return nil, b.unsupported(d.Location(), "this option of CREATE ROLE is",
+				`The options are IN ROLE organisation and ADMIN 'KEY'.`)
+		}
+	}
+	return out, nil
+}
+
+// roleNames returns the names in a list of roles. ok is false if the list is empty or contains a
+// keyword such as CURRENT_USER.
+func roleNames(list *ast.NodeList) (out []string, ok bool) {
+	for _, n := range Items(list) {
+		r, named := n.(*ast.RoleSpec)
+		if !named || r.Roletype != ast.ROLESPEC_CSTRING {
+			return nil, false
+		}
+		out = append(out, r.Rolename)
+	}
+	return out, len(out) > 0
+}
+
+// alterRole binds ALTER ROLE name SET setting = value, and RESET.
+func (b *binder) alterRole(s *ast.AlterRoleSetStmt) (statement.Statement, error) {
+	name, value, err := b.setting(s.Setstmt)
+	if err != nil {
+		return nil, err
+	}
+	if s.Role == nil || s.Role.Roletype != ast.ROLESPEC_CSTRING || s.Database != "" {
+		return nil, b.unsupported(b.raw.Offset, "this form of ALTER ROLE is", "Name one role.")
+	}
+	return &statement.AlterRole{Name: s.Role.Rolename, Setting: name, Value: value}, nil
+}
+
+// alterSystem binds ALTER SYSTEM SET parameter = value.
+func (b *binder) alterSystem(s *ast.AlterSystemStmt) (statement.Statement, error) {
+	name, value, err := b.setting(s.Setstmt)
+	if err != nil {
+		return nil, err
+	}
+	return &statement.AlterSystem{Name: name, Value: value}, nil
+}
+
+// setting binds SET name = value. For RESET, the value is empty.
+func (b *binder) setting(s *ast.VariableSetStmt) (name, value string, err error) {
+	switch {
+	case s.Kind == ast.VAR_RESET || s.Kind == ast.VAR_SET_DEFAULT:
+		return strings.ToLower(s.Name), "", nil
+	case s.Kind != ast.VAR_SET_VALUE || len(Items(s.Args)) != 1:
+		return "", "", b.unsupported(b.raw.Offset, "this setting is", "Write SET name = value.")
+	}
+	value, ok := settingText(s.Args.Items[0])
+	if !ok || value == "" {
+		return "", "", b.unsupported(b.raw.Offset, "this value of a setting is", "")
+	}
+	return strings.ToLower(s.Name), value, nil
+}
+
+// dropRole binds DROP ROLE [IF EXISTS] name, ...
+func (b *binder) dropRole(s *ast.DropRoleStmt) (statement.Statement, error) {
+	names, ok := roleNames(s.Roles)
+	if !ok {
+		return nil, b.unsupported(b.raw.Offset, "DROP ROLE of CURRENT_USER is", "Name the role.")
+	}
+	return &statement.DropRole{Names: names, Exists: s.MissingOk}, nil
+}

@@ -1,0 +1,148 @@
+package bind
+
+import (
+	"cmp"
+	"slices"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/policy"
+)
+
+// A policy becomes a filter directly above the scan. That is a security barrier, because neither
+// the rewriter nor the optimiser evaluates a condition that can fail before a filter below it.
+
+// restricting returns the definition whose policies restrict access to a relation through the given
+// plain views, and those of its policies that apply. def is nil if access is unrestricted. Stored
+// plans contain no policies.
+func (b *binder) restricting(
+	relation uint32, through []plan.PlainView,
+) (def *catalog.Relation, set policy.Set) {
+	if b.opts.RowSecurity == nil || b.inView || b.inPlainView {
+		return nil, set
+	}
+	role := b.opts.Role
+	if len(through) > 0 {
+		role = through[len(through)-1].Owner
+	}
+	if def = b.opts.RowSecurity.Restricting(relation, role); def == nil {
+		return nil, set
+	}
+	b.Pay(2 * len(def.ActivePolicies()))
+	b.restricted = def.Name
+	return def, policy.For(def, role, b.opts.Role)
+}
+
+// selectPolicy returns the condition for the visible rows of r, and the value for
+// plan.Scan.Policies. The condition is nil if all rows are visible.
+func (b *binder) selectPolicy(
+	r *catalog.Relation, through []plan.PlainView,
+) (cond expr.Expr, policies string, err error) {
+	def, set := b.restricting(r.ID, through)
+	if def == nil {
+		return nil, "", nil
+	}
+	cond = set.Using(catalog.ForSelect)
+	if len(b.locks) > 0 && !slices.Equal(expr.AppendExpr(nil, cond),
+		expr.AppendExpr(nil, set.Using(catalog.ForUpdate))) {
+		return nil, "", b.unsupported(0,
+			"a locking clause over a relation whose policies for SELECT and UPDATE differ is", "")
+	}
+	expr.Walk(cond, func(e expr.Expr) bool { // r may be a past definition
+		if c, ok := e.(expr.Column); ok && (c.Index >= len(r.Columns) ||
+			r.Columns[c.Index].Hidden || r.Columns[c.Index].Type != def.Columns[c.Index].Type) {
+			err = b.errorf(0, "42501", "the policies of %q need a column that it did not have then", r.Name)
+		}
+		return err == nil
+	})
+	return cond, def.ActivePolicies(), err
+}
+
+// withPolicies filters the scans of a plan by the policies for SELECT.
+func (b *binder) withPolicies(n plan.Node) (_ plan.Node, err error) {
+	if b.opts.RowSecurity == nil {
+		return n, nil
+	}
+	out := plan.Transform(n, func(n plan.Node) plan.Node {
+		s, ok := n.(*plan.Scan)
+		if ok && err == nil && s.Policies == "" {
+			n, err = b.restrictScan(s)
+		}
+		return n
+	})
+	if err != nil || out == n {
+		return n, err
+	}
+	return out, b.checkPlan(out)
+}
+
+// restrictScan applies the policies of a relation, or of the relation from which it derives.
+func (b *binder) restrictScan(s *plan.Scan) (plan.Node, error) {
+	r := b.catalog.ByID(s.Relation)
+	if r == nil || r.Kind == catalog.Errors { // no policy fits its rows, so it is denied
+		return s, nil
+	}
+	parent := b.catalog.ByID(cmp.Or(r.Of, r.ID))
+	cond, policies, err := b.selectPolicy(parent, s.Through)
+	if cond == nil || err != nil {
+		return s, err
+	}
+	switch r.Kind {
+	case catalog.Corrections:
+		cond = expr.Shift(cond, parent.CorrectionColumns())
+	case catalog.History:
+		// Hiding some versions of a row would make an older one appear current.
+		outside := func(c int) bool { return !slices.Contains(parent.Key, c) }
+		if slices.ContainsFunc(expr.Columns(cond), outside) {
+			return s, b.unsupported(0,
+				"reading a history under a policy on columns outside the primary key is", "")
+		}
+		cond = expr.Shift(cond, parent.HistoryColumns())
+	}
+	b.payDefinition(r)
+	scan, all := *s, ScanOf(r)
+	scan.Policies, scan.Columns, scan.Fields = policies, slices.Clip(s.Columns), slices.Clip(s.Fields)
+	at := map[int]int{}
+	for i, c := range s.Columns {
+		at[c] = i
+	}
+	for _, c := range expr.Columns(cond) {
+		if _, read := at[c]; !read {
+			at[c] = len(scan.Columns)
+			scan.Columns, scan.Fields = append(scan.Columns, c), append(scan.Fields, all.Fields[c])
+		}
+	}
+	f := &plan.Filter{Input: &scan, Pred: expr.Remap(cond, func(c int) int { return at[c] })}
+	if len(scan.Columns) > len(s.Columns) {
+		return projectFirst(f, len(s.Columns)), nil
+	}
+	return f, nil
+}
+
+// withReaderPolicies filters a scan in a plain view by the policies for the reader, who then needs
+// SELECT too. Those for the view's owner are applied later, as for any scan.
+func (b *binder) withReaderPolicies(s *plan.Scan) (plan.Node, error) {
+	direct := *s
+	direct.Through = nil
+	n, err := b.restrictScan(&direct)
+	if err != nil {
+		return nil, err
+	}
+	plan.Walk(n, func(n plan.Node) {
+		if own, ok := n.(*plan.Scan); ok {
+			own.Merged = []plan.Reading{{Relation: s.Relation, Policies: own.Policies}}
+			own.Through, own.Policies = s.Through, ""
+		}
+	})
+	return n, nil
+}
+
+// defaultFollowsSession reports whether an expression that was bound with inDefault depends on the
+// settings of the session that evaluates it.
+func defaultFollowsSession(e expr.Expr) bool {
+	return !walkWhile(e, func(e expr.Expr) bool {
+		call, ok := e.(*expr.Call)
+		return !ok || len(call.Args) == 0 || !followsSession(call.Args)
+	})
+}

@@ -1,0 +1,115 @@
+package bind
+
+import (
+	"slices"
+
+	"weir/protocol/feature"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/texttype"
+	"weir/stream/value"
+)
+
+// This file gives operands the types that they have in PostgreSQL, where overload resolution in
+// Weir's smaller function library would choose others.
+
+// correctedCall binds the calls whose usual overload has another meaning. ok is false for others.
+func (b *binder) correctedCall(
+	at int, name string, args []scalar,
+) (s scalar, ok bool, err error) {
+	if !b.rules.Supports(feature.ExactValues) || len(args) == 0 {
+		return s, false, nil
+	}
+	spelling := args[0].typ().Spelling()
+	bits := spelling == texttype.Bits
+	switch {
+	case (name == "substr" || name == "substring" && bits) && len(args) > 1 && args[1].untyped():
+		args = slices.Clone(args) // only substring of a text takes a pattern
+		if args[1], err = b.coerceUntyped(args[1], int4Type); err == nil {
+			s, err = b.apply(at, name, args...)
+		}
+	case len(args) > 1:
+		return s, false, nil
+	case name == "length" && (spelling == texttype.LSeg || spelling == texttype.Path):
+		err = b.unsupported(at, "the length of a "+args[0].typ().String()+" is", "")
+	case name == "bit_length" && bits:
+		s, err = b.apply(at, "length", args...)
+	case name == "octet_length" && bits:
+		if s, err = b.apply(at, "length", args...); err == nil {
+			s.expr = libraryCall("/", int4Type, libraryCall("+", int4Type, s.expr, int4(7)), int4(8))
+		}
+	case (name == "quote_literal" || name == "quote_nullable") && spelling == texttype.Inet:
+		s, err = b.apply(at, name, b.networkText(args[0], textType))
+	default:
+		return s, false, nil
+	}
+	return s, true, err
+}
+
+func int4(n int32) expr.Expr { return expr.Const{D: value.NewInt4(n), T: int4Type} }
+
+// withoutModifier returns t without its length, precision or collation. Unlike its kind, this keeps
+// the types that are stored as text apart, except in arrays of char and varchar.
+func withoutModifier(t value.Type) value.Type {
+	switch elem := ElementOf(t); {
+	case elem.Bits() > 0:
+		return withElement(t, value.Spelled(texttype.Bits))
+	case elem.Read() || plan.HasEnum(t) || t.Kind == value.Record:
+		return t
+	case t.IsChar():
+		return value.UnboundedChar()
+	case (scalar{expr: expr.Const{T: t}}).isVarchar():
+		return value.UnboundedVarchar()
+	}
+	return value.Type{Kind: t.Kind, Elem: t.Elem}
+}
+
+// coerceOperand coerces an untyped scalar that is compared with a value of type t. The modifier of
+// t must not round or truncate it.
+func (b *binder) coerceOperand(s scalar, t value.Type) (scalar, error) {
+	if b.rules.Supports(feature.ExactValues) {
+		t = withoutModifier(t)
+	}
+	return b.coerceUntyped(s, t)
+}
+
+// coerceRepeatedOperand is like coerceOperand for a scalar that is compared with several values,
+// the first of which has type t. A literal stays untyped, so that each comparison parses it.
+func (b *binder) coerceRepeatedOperand(s scalar, t value.Type) (scalar, error) {
+	if b.rules.Supports(feature.ExactValues) && s.param == 0 {
+		return s, nil
+	}
+	return b.coerceOperand(s, t)
+}
+
+// leftOperand casts l to the type that it has in PostgreSQL's l = r, which is that of NULLIF(l, r).
+// eq is the bound comparison.
+func (b *binder) leftOperand(l, r scalar, eq expr.Expr) (scalar, error) {
+	call, ok := eq.(*expr.Call)
+	if !ok || !b.rules.Supports(feature.ExactValues) {
+		return l, nil
+	}
+	have, other, t := l.typ(), r.typ(), call.Args[0].Type()
+	switch {
+	case have.Kind != t.Kind && !have.IsJSON() && !keepsLeft(have.Kind, other.Kind):
+		t = value.Of(t.Kind)
+	case have.IsChar() && other == textType && !r.isVarchar():
+		t = textType
+	case l.isVarchar() && other.IsChar():
+		t = value.UnboundedChar()
+	default:
+		return b.asInet(l)
+	}
+	e, err := b.castTo(l, t, true)
+	return scalar{expr: e, at: l.at}, err
+}
+
+// keepsLeft reports whether PostgreSQL compares two kinds by an operator that takes the left one
+// as it is.
+func keepsLeft(left, right value.Kind) bool {
+	both := func(family ...value.Kind) bool {
+		return slices.Contains(family, left) && slices.Contains(family, right)
+	}
+	return left == value.Float4 || both(value.Int2, value.Int4, value.Int8) ||
+		both(value.Date, value.Timestamp, value.TimestampTZ)
+}
