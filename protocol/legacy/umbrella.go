@@ -10,7 +10,4 @@ const (
 	EnumOrderBugs = fixedIn3 | enumOrder
 	// LaxStatements: clauses are ignored, and writes and ALTER TABLE are validated less.
 	LaxStatements = fixedIn3 | screened
-	// WritesIgnoreJoinConditions: UPDATE ... FROM and DELETE ... USING ignore the conditions of inner
-	// joins, and change the wrong rows.
-	WritesIgnoreJoinConditions = fixedIn3 | screened
 )

@@ -106,6 +106,8 @@ type scriptedSeq struct {
 //	  Sends a notification.
 //	version
 //	  Prints the protocol version in the first node's state and in the next header.
+//	work
+//	  Prints the metered work of the last block.
 //	restart
 //	  Crashes and restarts the second node.
 //	blocks n=3 [wait=60]
@@ -200,9 +202,15 @@ func (x *Script) command(d *datadriven.TestData) string {
 	if err := x.crash(x.nodes[1]); err != nil {
 		x.t.Fatal(err)
 	}
+	return x.dispatch(d)
+}
+
+func (x *Script) dispatch(d *datadriven.TestData) string {
 	switch d.Cmd {
 	case "network":
 		return ""
+	case "work":
+		return fmt.Sprintf("transactions %d, views %d\n", x.LastBlock.TxWork, x.LastBlock.Work)
 	case "exec":
 		x.options(d)
 		return x.abbreviateKeys(x.Exec(x.expandNames(d.Input), d.HasArg("atomic")))

@@ -1,0 +1,6 @@
+// Package feature names the additions to the protocol that no table declares, such as formats and
+// clauses. A statement, function, type, option or parameter needs no name here: its row in the
+// table that declares it has a [Since].
+//
+// This package must never contain code.
+package feature
