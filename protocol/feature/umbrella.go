@@ -2,15 +2,8 @@ package feature
 
 // Groups of changes that have not been given their own names yet.
 const (
-	// PackedBodies: a payload may be compressed as a Zstandard frame, and may use row format 2. The
-	// uncompressed sizes of a transaction and of a block are limited.
-	PackedBodies Since = 2
-	// CountedParameters: the stored parameters are preceded by their count, so that more can be added.
-	CountedParameters Since = 2
 	// Storage: definitions have storage ids, which identify the units that hold their rows.
 	Storage Since = 2
-	// LateRows: streams include their late rows.
-	LateRows Since = 2
 	// Names: the catalog unit has keys that map names to ids, in addition to the definitions.
 	Names Since = 2
 	// BoundedState: a view whose state exceeds the parameter view_entries is suspended.
@@ -18,10 +11,6 @@ const (
 	// LargeStates: a row that enters an operator with more than ten million entries counts as eight
 	// rows.
 	LargeStates Since = 2
-	// WholeAppends: an Append can be marked as whole, so that one invalid row rejects the transaction.
-	WholeAppends Since = 2
-	// IdleCheckpoints: a checkpoint is taken at most idle_blocks blocks after the previous one.
-	IdleCheckpoints Since = 2
 	// WideRows: a row costs one more unit of work for each full KiB of its size.
 	WideRows Since = 2
 	// JudgedSteps: a view that exceeds its budget is suspended after that step, not at the end of the
@@ -32,21 +21,8 @@ const (
 	CallWork Since = 2
 	// LargeBodies: a transaction may have 16,384 operations, and a longer header.
 	LargeBodies Since = 2
-	// DeclaredWork: a transaction with SQL declares its maximum work, which counts towards its block's
-	// limit. Block proposals take transactions from the roles in turn.
-	DeclaredWork Since = 2
-	// Successors: a view whose query is replaced keeps running the old query until the new one has
-	// been backfilled.
-	Successors Since = 2
-	// Members: the network has system tables. Organisations, keys and validators are changed by SQL
-	// and by votes. Only its owner can drop, alter or suspend a relation.
-	Members Since = 2
-	// Schemas: relations belong to schemas, and statements are bound with a search path.
-	Schemas Since = 2
 	// OldHeaders: a checkpoint contains the peaks of a Merkle mountain range over all header hashes.
 	OldHeaders Since = 2
-	// ReadRights: GRANT SELECT is stored, and enforced for the relations that statements read.
-	ReadRights Since = 2
 	// Programs: statements and transactions work as PostgreSQL clients expect. A transaction carries
 	// result digests for conflict detection, and can mix DDL with data changes. There are tables
 	// without a primary key, constraints, sequences and everything else that sql.Options.Programs
@@ -72,9 +48,6 @@ const (
 	VotedSuspensions Since = 3
 	// SafeParameters: no accepted parameter value can prevent the vote that would undo it.
 	SafeParameters Since = 3
-	// SessionZones: a statement carries its session's time zone and date style, and times can be
-	// infinite.
-	SessionZones Since = 3
 	// Unicode: case mapping and character classes follow the pinned Unicode tables.
 	Unicode Since = 3
 	// ExactValues: grouping and keys preserve values, json preserves its text, and jsonb its trailing
@@ -85,11 +58,6 @@ const (
 	// CompleteViews: views report the rows that they omit, are not rebuilt from inputs whose rows have
 	// expired, and follow renames and replaced functions.
 	CompleteViews Since = 3
-	// Histories: a history has one version for each transaction, with its signer, and writes can
-	// read current_user.
-	Histories Since = 3
-	// Corrections: the owner of a stream can retract a row.
-	Corrections Since = 3
 	// EventTime: a row is late only for a window that has been emitted, and watermarks can be
 	// advanced.
 	EventTime Since = 3
@@ -98,12 +66,6 @@ const (
 	// MoreDDL: there are indexes on expressions and storage options, and a plain view can be replaced
 	// while materialized views read it.
 	MoreDDL Since = 3
-	// FlinkSQL: statements may use the syntax, types and functions of Flink SQL.
-	FlinkSQL Since = 3
-	// Models: there are models, which are imported or trained, and functions that evaluate them.
-	Models Since = 3
-	// Modules: functions can be written in WebAssembly, if the parameter wasm allows it.
-	Modules Since = 3
 	// MoreFunctions: users can define aggregates and table functions, and defaults for parameters.
 	MoreFunctions Since = 3
 	// LargeChanges: validators execute a statement that is too large for one block in steps, and a
@@ -111,18 +73,12 @@ const (
 	LargeChanges Since = 3
 	// Forecasts: there are aggregates and window functions for regression, smoothing and anomalies.
 	Forecasts Since = 3
-	// Lineage: a stream with the option lineage keeps the signing key and header of each batch.
-	Lineage Since = 3
 	// AccessPaths: keys and indexes serve lists, OR, prefixes, joins, min, max and backward order, and
 	// UPDATE and DELETE read only ranges of the key.
 	AccessPaths Since = 3
 	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
 	// limited only by the work and bytes of its rows.
 	LargeValues Since = 3
-	// Links: a stream or a table can import the proven rows of views in other networks.
-	Links Since = 3
-	// Policies: a policy restricts a role to its own rows, which can be proven in a blinded tree.
-	Policies Since = 3
 	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
 	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
 	BoundedLeaves Since = 3
