@@ -6,8 +6,6 @@ const (
 	Storage Since = 2
 	// Names: the catalog unit has keys that map names to ids, in addition to the definitions.
 	Names Since = 2
-	// BoundedState: a view whose state exceeds the parameter view_entries is suspended.
-	BoundedState Since = 2
 	// LargeStates: a row that enters an operator with more than ten million entries counts as eight
 	// rows.
 	LargeStates Since = 2
@@ -79,9 +77,6 @@ const (
 	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
 	// limited only by the work and bytes of its rows.
 	LargeValues Since = 3
-	// BoundedLeaves: a leaf of a tree is limited in bytes, so that a write does not copy long rows
-	// that it is not charged for. Copied pages count as work, and towards the next checkpoint.
-	BoundedLeaves Since = 3
 	// FairElections: power is capped for each organisation instead of each validator. A member
 	// cannot escape slashing, keep validators out, or make its own removal fail.
 	FairElections Since = 3

@@ -1,0 +1,11 @@
+package feature
+
+// Views and their storage.
+const (
+	// BoundedState: a view whose state exceeds the parameter view_entries is suspended.
+	BoundedState Since = 2
+	// BoundedLeaves: a leaf of a tree is limited in bytes, and not only in entries.
+	BoundedLeaves Since = 3
+	// LateRowCounts: a view reads <stream>_late too, and counts the rows that its closed windows miss.
+	LateRowCounts Since = 3
+)

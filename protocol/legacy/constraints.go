@@ -1,0 +1,40 @@
+package legacy
+
+// Constraints, referential actions, generated columns and sequences.
+const (
+	// KeyLookupHidesErrors: UPDATE and DELETE by primary key treat a condition that fails as false.
+	KeyLookupHidesErrors = fixedIn2
+	// CascadesMoveChildrenTwice: if an UPDATE gives one row the former key of another, ON UPDATE
+	// CASCADE merges their children.
+	CascadesMoveChildrenTwice = fixedIn3
+	// CascadesIgnoreModifiers: ON UPDATE CASCADE stores a key that does not fit the child's column.
+	CascadesIgnoreModifiers = fixedIn3
+	// EqualKeysSkipActions: changing a referenced key from 1.5 to 1.50 triggers no action.
+	EqualKeysSkipActions = fixedIn3
+	// SetDefaultEvaluatedOnce: the action SET DEFAULT gives all children one value of a volatile
+	// default.
+	SetDefaultEvaluatedOnce = fixedIn3 | rowOrder
+	// SetDefaultAsSigner: the action SET DEFAULT has the privileges of the signer, and not those of
+	// the table's owner.
+	SetDefaultAsSigner = fixedIn3
+	// SelfReferenceCheckedEarly: a new foreign key to a new unique constraint of the same table misses
+	// the parents that follow their children.
+	SelfReferenceCheckedEarly = fixedIn3
+	// DeferredChecksKeepOldTypes: a deferred foreign key check looks for a key in the integer type that
+	// its column had before an ALTER TABLE.
+	DeferredChecksKeepOldTypes = fixedIn3
+	// UpdatesRewriteEntries: an UPDATE rewrites, and pays for, the entries of constraints whose columns
+	// it does not change.
+	UpdatesRewriteEntries = fixedIn3
+	// GeneratedColumnsRecomputed: every UPDATE and ALTER TABLE computes all generated columns again,
+	// which changes them if a function has been replaced.
+	GeneratedColumnsRecomputed = fixedIn3
+	// TableWritersSetSequences: UPDATE on a table is enough to call setval on its sequences.
+	TableWritersSetSequences = fixedIn3
+	// RejectionKeepsSetval: a rejected transaction still restarts or sets a sequence.
+	RejectionKeepsSetval = fixedIn3
+	// PanicAdvancesSequences: a transaction that panics still advances its sequences.
+	PanicAdvancesSequences = fixedIn3
+	// StaleCurrval: currval ignores the values that a session took in statements that it did not send.
+	StaleCurrval = fixedIn3
+)
