@@ -17,8 +17,6 @@ const (
 	// CallWork: function calls are metered, and a view's step is aborted as soon as the view, or all
 	// views in the block together, exceed their budget.
 	CallWork Since = 2
-	// LargeBodies: a transaction may have 16,384 operations, and a longer header.
-	LargeBodies Since = 2
 	// OldHeaders: a checkpoint contains the peaks of a Merkle mountain range over all header hashes.
 	OldHeaders Since = 2
 	// Programs: statements and transactions work as PostgreSQL clients expect. A transaction carries

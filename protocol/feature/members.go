@@ -1,0 +1,9 @@
+package feature
+
+// Votes.
+const (
+	// RoleAdoption: a vote can assign a role that has no organisation to one.
+	RoleAdoption Since = 3
+	// VotedDrops: a vote can drop the objects that the network has inherited from a former member.
+	VotedDrops Since = 3
+)
