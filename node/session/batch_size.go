@@ -2,7 +2,7 @@ package session
 
 import (
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -30,7 +30,7 @@ func maxPartRows(def *catalog.Relation, lim tx.Limits) int {
 // which can get half of a block's work.
 func fittingRows(writes int, lim tx.Limits) int {
 	rows := uint64(lim.BatchRows)
-	if lim.Rules.Supports(feature.BoundedLeaves) {
+	if !lim.Rules.Has(legacy.UnmeteredPages) {
 		rows = max(1, min(rows, lim.Work/2/uint64(writes*scatteredWork)))
 	}
 	return int(rows)
@@ -40,7 +40,7 @@ func fittingRows(writes int, lim tx.Limits) int {
 func insertRowWork(state State, table uint32) uint64 {
 	const unindexed = 64
 	def := state.Catalog().ByID(table)
-	if def == nil || !state.TxLimits().Rules.Supports(feature.BoundedLeaves) {
+	if def == nil || state.TxLimits().Rules.Has(legacy.UnmeteredPages) {
 		return unindexed
 	}
 	return unindexed + scatteredWork*uint64(secondaryTrees(state.Catalog(), def))

@@ -23,7 +23,7 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 	to, ok := s.Sender.(BulkSender)
 	now, err := s.newest(ctx)
 	if err != nil || !ok || s.status == pgwire.TxBlock && !s.optimistic ||
-		!now.TxLimits().Rules.Supports(feature.Programs) {
+		!now.TxLimits().Rules.Supports(feature.Loads) {
 		return nil, err
 	}
 	committed, err := s.Latest(ctx)
@@ -41,7 +41,8 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 	if t == nil {
 		return nil, nil
 	}
-	t.Fill, t.Settings, t.Finite = fill, st.Settings, !now.TxLimits().Rules.Supports(feature.SessionZones)
+	t.Fill, t.Settings = fill, st.Settings
+	t.Finite = !now.TxLimits().Rules.Supports(feature.InfiniteTimes)
 	return newBulkLoad(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
 		_, err := s.checkLargeLoad(ctx, t.Def, t.part.Relation != 0)
 		return err

@@ -56,7 +56,8 @@ var errNoPatch = errors.New("too many rows for a patch")
 // state to attach their loads, which it cannot do if it reads from a single snapshot.
 func (s *session) mayRunJobs(state State) bool {
 	_, ok := s.Sender.(BulkSender)
-	return ok && state.TxLimits().Rules.Supports(feature.LargeChanges) && !(s.inOptimisticTxn() && s.txn.usesSnapshot())
+	return ok && state.TxLimits().Rules.Supports(feature.Jobs) &&
+		!(s.inOptimisticTxn() && s.txn.usesSnapshot())
 }
 
 // jobTarget returns the table of a statement for which a job is worth trying after the given
@@ -109,7 +110,7 @@ func (s *session) retryAsJob(
 	cat := b.state.Catalog()
 	def := jobTarget(cat, b.stmt, tx.AsReject(refused))
 	to, ok := s.Sender.(BulkSender)
-	if def == nil || !ok || !b.state.TxLimits().Rules.Supports(feature.LargeChanges) {
+	if def == nil || !ok || !b.state.TxLimits().Rules.Supports(feature.Jobs) {
 		return s.retryAsBulkLoad(ctx, b, refused, out)
 	}
 	if err := s.checkJob(ctx, b, one.Text); err != nil {

@@ -12,7 +12,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -293,7 +293,7 @@ func (l *bulkLoad) Work() uint64 {
 		return min(uint64(parents*dml.ParentWork), l.limits.Work)
 	}
 	perRow := 4 + 2*len(l.target.Def.Uniques) + 2*len(l.target.Def.References)
-	if l.limits.Rules.Supports(feature.MeteredExecution) {
+	if !l.limits.Rules.Has(legacy.UnmeteredBytes) {
 		perRow *= 4
 	}
 	return uint64(l.Rows) * uint64(perRow)

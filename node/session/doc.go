@@ -163,7 +163,7 @@
 //	activity.go, errors.go            pg_stat_activity and the slow statement log; client errors
 //	host.go, anonymous.go             entry points for other packages and for HTTP requests
 //	continuous.go                     INSERT ... SELECT from a stream, and statement sets
-//	compat_*.go                       checks for networks with protocol version 1 or 2
+//	legacy_*.go                       checks for networks with protocol version 1 or 2
 //
 // # Invariants
 //

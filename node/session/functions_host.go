@@ -85,7 +85,7 @@ func (s *session) sendSideEffects(ctx context.Context, effects tx.Beside) error 
 	if err != nil {
 		return err
 	}
-	if s.Channels == nil || !state.TxLimits().Rules.Supports(feature.Programs) {
+	if s.Channels == nil || !state.TxLimits().Rules.Supports(feature.Notifications) {
 		return &pgwire.Error{
 			SQLState: "0A000", Message: "NOTIFY and advisory locks are not supported here",
 			Hint: "They require a full node and protocol version 2 or later.",

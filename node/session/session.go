@@ -222,7 +222,7 @@ func (s *session) bindOver(
 		}
 	}
 	o.Role, o.Rules = s.role, rules.Without(legacy.Screened)
-	o.Temporary = rules.Supports(feature.Programs) && s.role != ""
+	o.Temporary = rules.Supports(feature.TemporaryTables) && s.role != ""
 	if raw.ReadOnly() { // validators that replay a query bind its text themselves
 		o.Rules, o.Collations = protocol.Rules{}, true
 	}

@@ -88,5 +88,5 @@ type RunResult struct {
 // version does not support optimistic concurrency.
 func asOptimistic(state State) (OptimisticState, bool) {
 	g, ok := state.(OptimisticState)
-	return g, ok && state.TxLimits().Rules.Supports(feature.Programs)
+	return g, ok && state.TxLimits().Rules.Supports(feature.ConflictDetection)
 }

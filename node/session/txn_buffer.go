@@ -103,7 +103,7 @@ func (q *txnBuffer) Clone() txnBuffer {
 // AddRows adds rows for a stream. Rows for the same stream are merged into one batch, because a
 // transaction may use each lane only once.
 func (q *txnBuffer) AddRows(r Rows) error {
-	if q.ddl && !q.Limits.Rules.Supports(feature.Programs) {
+	if q.ddl && !q.Limits.Rules.Supports(feature.MixedTransactions) {
 		return mixedDDLError()
 	}
 	q.dml = true
@@ -154,7 +154,7 @@ func (q *txnBuffer) Add(s bufferedStatement, ddl bool) error {
 		q.Statements = append(q.Statements, s)
 		return nil
 	}
-	if (ddl && q.dml || !ddl && q.ddl) && !q.Limits.Rules.Supports(feature.Programs) {
+	if (ddl && q.dml || !ddl && q.ddl) && !q.Limits.Rules.Supports(feature.MixedTransactions) {
 		return mixedDDLError()
 	}
 	if n := len(q.Statements); n > 0 && q.Statements[n-1].coalescesWith(s) &&

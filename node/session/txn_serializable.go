@@ -15,7 +15,7 @@ import (
 // sendsSavepoints reports whether the transaction sends everything that the client has seen,
 // including statements that were rolled back.
 func (txn *transaction) sendsSavepoints() bool {
-	return txn.Buffer.Limits.Rules.Supports(feature.Programs) &&
+	return txn.Buffer.Limits.Rules.Supports(feature.Savepoints) &&
 		txn.session.Variables().Isolation() == serializable
 }
 
