@@ -1,0 +1,32 @@
+package feature
+
+// Expressions and calls.
+const (
+	// VolatileFunctions: there are random, gen_random_uuid and the functions of sequences.
+	VolatileFunctions Since = 2
+	// CalendarWindows: a tumbling window can be months or local days long, and have a time zone.
+	CalendarWindows Since = 3
+	// ClockFunctions: there is clock_timestamp, and current_timestamp and its relatives take a
+	// precision.
+	ClockFunctions Since = 3
+	// Collations: COLLATE gives a text value or a column a collation.
+	Collations Since = 3
+	// CTID: tables have the column ctid, of the type tid.
+	CTID Since = 3
+	// CurrentUser: writes and definitions can read current_user.
+	CurrentUser Since = 3
+	// FunctionCasts: a cast can be written as a call, such as date(x).
+	FunctionCasts Since = 3
+	// FunctionKinds: a user-defined function can be an aggregate or a table function.
+	FunctionKinds Since = 3
+	// HostFunction: host returns the address of an inet or cidr.
+	HostFunction Since = 3
+	// ManyRelations: a statement may have 1,024 relations and 1,024 subqueries instead of 64.
+	ManyRelations Since = 3
+	// NowInHaving: a temporal filter can be in HAVING.
+	NowInHaving Since = 3
+	// ParameterDefaults: a parameter of a user-defined function can have a default.
+	ParameterDefaults Since = 3
+	// StoredBindings: a definition records the object that each name in its text resolved to.
+	StoredBindings Since = 3
+)
