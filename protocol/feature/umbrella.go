@@ -49,8 +49,6 @@ const (
 	// ExactValues: grouping and keys preserve values, json preserves its text, and jsonb its trailing
 	// zeros.
 	ExactValues Since = 3
-	// LongKeys: a row of a view may have a key of any length.
-	LongKeys Since = 3
 	// CompleteViews: views report the rows that they omit, are not rebuilt from inputs whose rows have
 	// expired, and follow renames and replaced functions.
 	CompleteViews Since = 3

@@ -1,0 +1,17 @@
+package feature
+
+// INSERT, UPDATE, DELETE, MERGE and COPY.
+const (
+	// OrderedInserts: INSERT ... SELECT inserts its rows in the order of its ORDER BY.
+	OrderedInserts Since = 2
+	// WritesInWith: WITH can contain statements that change data.
+	WritesInWith Since = 2
+	// ReturningSubqueries: RETURNING and ON CONFLICT can contain subqueries.
+	ReturningSubqueries Since = 2
+	// ExplainWrites: EXPLAIN accepts UPDATE and DELETE.
+	ExplainWrites Since = 2
+	// Merge: the statement MERGE.
+	Merge Since = 3
+	// SubscriptAssignment: SET can assign to a part of an array or of jsonb.
+	SubscriptAssignment Since = 3
+)

@@ -1,0 +1,96 @@
+package legacy
+
+// FROM.
+const (
+	// AliasCountsHiddenColumns: the column list of an alias also renames dropped and hidden columns.
+	AliasCountsHiddenColumns = fixedIn3
+	// AliasRenamesValue: the alias of a function such as jsonb_array_elements renames its column
+	// value.
+	AliasRenamesValue = fixedIn3
+	// BadNamesPanic: too many column aliases for a join, and a whole row as the time of a window, are
+	// internal errors.
+	BadNamesPanic = fixedIn3 | screened
+	// UsingKeepsOneType: a column that USING merges has the type of one side, and not their common
+	// type.
+	UsingKeepsOneType = fixedIn3
+	// RecordFieldsLoseJSON: jsonb_to_record reads its fields with -> and ->>, which loses the quotes
+	// of a string for json, and does not check a length.
+	RecordFieldsLoseJSON = fixedIn3
+	// ColumnListIgnoresCollation: COLLATE in a column definition list is ignored.
+	ColumnListIgnoresCollation = fixedIn3
+	// PlainViewHidesVolatility: a materialized view can call volatile functions through a plain view.
+	PlainViewHidesVolatility = fixedIn3 | rowOrder
+	// PlainViewKeepsOldLabels: a plain view does not see the labels that are later added to an enum.
+	PlainViewKeepsOldLabels = fixedIn3 | enumOrder
+	// InlinedViewReadsOldSchema: an inlined view reads a stream under the schema version that it was
+	// created with.
+	InlinedViewReadsOldSchema = fixedIn3
+	// AsofComputedKeysFail: UPDATE and DELETE fail on an as-of join with computed keys.
+	AsofComputedKeysFail = fixedIn3 | screened
+	// TemporalJoinPicksAnyVersion: among versions with one time, a temporal join does not take the
+	// last, and it accepts a view that keeps one version for each key.
+	TemporalJoinPicksAnyVersion = fixedIn3
+)
+
+// Windows and row patterns.
+const (
+	// WindowCallSyntaxIgnored: DISTINCT, FILTER and the like are ignored in TUMBLE and its relatives,
+	// and in the functions of row patterns, and so is an argument of CLASSIFIER.
+	WindowCallSyntaxIgnored = fixedIn3 | screened
+	// UnboundedIntervals: a window's size or a watermark's delay can be so long that times overflow.
+	UnboundedIntervals = fixedIn3 | screened
+	// SessionIgnoresRowKey: a whole row as the key of a session is ignored.
+	SessionIgnoresRowKey = fixedIn3 | screened
+	// PatternAfterAliasIgnored: MATCH_RECOGNIZE is ignored after an alias.
+	PatternAfterAliasIgnored = fixedIn3 | screened
+	// PatternIgnoresAliases: the outputs of MATCH_RECOGNIZE do not have the column aliases of its
+	// input.
+	PatternIgnoresAliases = fixedIn3
+	// MatchNumberInDefine: DEFINE accepts MATCH_NUMBER(), which has no value yet.
+	MatchNumberInDefine = fixedIn3 | screened
+	// NavigationModifiesTree: binding PREV(FIRST(x)) destroys the syntax tree, so that binding it
+	// again fails.
+	NavigationModifiesTree = fixedIn3 | screened
+)
+
+// EMIT ON WINDOW CLOSE.
+const (
+	// EmitGroupsByAnyEnd: grouping by the start of a window adds its end, even if the start does not
+	// determine it.
+	EmitGroupsByAnyEnd = fixedIn3
+	// EmitByNullableTime: groups are emitted by a time that an outer join makes NULL, so that some
+	// never are.
+	EmitByNullableTime = fixedIn3
+	// EmitIgnoresWatermarkReach: a view records watermarks that do not reach it, does not pass on
+	// that of a window's start, and is accepted even if it can never emit.
+	EmitIgnoresWatermarkReach = fixedIn3
+)
+
+// Grouping, sorting and subqueries.
+const (
+	// GroupingSetsMergeOutputs: a grouping set makes NULL every output that equals one that it omits.
+	GroupingSetsMergeOutputs = fixedIn3
+	// AddedKeyDeterminesNothing: grouping by a primary key that ALTER TABLE added does not allow the
+	// other columns.
+	AddedKeyDeterminesNothing = fixedIn3
+	// TiesIgnoreArrival: window functions order the rows of one block by their values, and not by
+	// arrival.
+	TiesIgnoreArrival = fixedIn3
+	// SortKeyInParenthesesMisread: ORDER BY (1) and ORDER BY (name) do not refer to an output.
+	SortKeyInParenthesesMisread = fixedIn3 | rowOrder
+	// DistinctOnAfterSets: DISTINCT ON keeps only one row of a set-returning function.
+	DistinctOnAfterSets = fixedIn3 | rowOrder
+	// RecursionDropsBranch: a branch of a recursive term that does not read the recursion is added
+	// once, and not in every round.
+	RecursionDropsBranch = fixedIn3 | rowOrder
+	// UnionIgnoresClauses: FOR UPDATE and INTO are ignored on a set operation.
+	UnionIgnoresClauses = fixedIn2 | screened
+	// UnionSkipsRounding: a chain of UNION casts all branches directly to their common type, and not
+	// in pairs from the left.
+	UnionSkipsRounding = fixedIn3
+	// InSubqueryLeavesUntyped: an untyped operand of IN (SELECT ...) does not take the type of the
+	// subquery's column.
+	InSubqueryLeavesUntyped = fixedIn2 | screened
+	// SubqueryLeftOfInFails: in VALUES, a subquery on the left of IN or ANY cannot be planned.
+	SubqueryLeftOfInFails = fixedIn3 | screened
+)
