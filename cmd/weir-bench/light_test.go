@@ -6,7 +6,7 @@ import (
 	"os"
 	"testing"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/longtest"
 	"weir/testnet/bench"
 )

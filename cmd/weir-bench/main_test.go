@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/testnet/consensussim"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/testnet/bench"
 )
 

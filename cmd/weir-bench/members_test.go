@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/longtest"
 	"weir/testnet/bench"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/cmd/internal/cli"
 	"weir/consensus"
-	"weir/internal/cli"
 	"weir/testnet/bench"
 )
 

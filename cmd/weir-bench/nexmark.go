@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/testnet/nexmark"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/testnet/nexmark"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/longtest"
 	"weir/testnet/bench"
 	"weir/testnet/consensussim"

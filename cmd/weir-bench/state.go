@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/node/home"
 	"weir/testnet/bench"

@@ -11,9 +11,9 @@ import (
 
 	"weir/client"
 	"weir/client/keys"
+	"weir/cmd/internal/cli"
 	"weir/cmd/weir/edge"
 	"weir/edge/settings"
-	"weir/internal/cli"
 )
 
 func main() {

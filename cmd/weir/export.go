@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/sink"
 	"weir/edge/sink/format"
-	"weir/internal/cli"
 )
 
 // exportFlags holds the flags and the argument of weir export.

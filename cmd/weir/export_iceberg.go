@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"weir/client/api"
-	"weir/internal/cli"
-	"weir/internal/export"
-	"weir/internal/iceberg"
+	"weir/cmd/internal/cli"
 	"weir/internal/objstore"
 	"weir/internal/term"
+	"weir/lake/export"
+	"weir/lake/iceberg"
 )
 
 // icebergFlags holds the flags of weir export that apply only to Iceberg tables.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"weir/internal/export"
+	"weir/lake/export"
 	"weir/node/nodetest"
 )
 

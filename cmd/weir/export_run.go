@@ -12,8 +12,8 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/changes"
+	"weir/cmd/internal/cli"
 	"weir/edge/sink"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/sink/files"
 	"weir/edge/sink/format"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/sink/sinktest"
-	"weir/internal/cli"
 	"weir/node/subscribe/feedtest"
 	"weir/stream/value"
 )

@@ -13,9 +13,9 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
-	"weir/internal/export"
 	"weir/internal/objstore"
 	"weir/internal/term"
+	"weir/lake/export"
 )
 
 // verifyExportFlags holds the flags of weir verify that apply only to Iceberg tables.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/api"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/stream/wasm"
 	"weir/stream/wasm/instrument"
 )

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/node"
 	"weir/node/maintenance"
 	"weir/testnet"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/consensus"
-	"weir/internal/cli"
 	"weir/internal/tlspin"
 	"weir/node/maintenance"
 	"weir/node/setup"

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/keys"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 func (sh *shell) keysCommand() *cobra.Command {

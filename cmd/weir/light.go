@@ -14,7 +14,7 @@ import (
 
 	"weir/client/lightclient"
 	"weir/client/verify/comet"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/light"
 	"weir/node"
 )

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/light/write"
 	"weir/node/config"
 )

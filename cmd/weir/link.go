@@ -10,7 +10,7 @@ import (
 	"weir/client"
 	"weir/client/networks"
 	"weir/client/verdict"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/light/deep"
 )

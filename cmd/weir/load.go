@@ -12,7 +12,7 @@ import (
 	"weir/client"
 	"weir/client/detect"
 	"weir/client/load"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 // loadFlags holds the flags of weir load.

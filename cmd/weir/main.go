@@ -4,7 +4,7 @@ import (
 	"os"
 
 	"weir/client/keys"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 func main() {

@@ -14,7 +14,7 @@ import (
 
 	"weir/client/api"
 	"weir/client/modelimport"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/stream/model"
 )

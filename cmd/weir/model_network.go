@@ -15,7 +15,7 @@ import (
 	"weir/client/api"
 	"weir/client/modelimport"
 	"weir/client/verify"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/stream/model"
 	"weir/stream/sql/parse"

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/keys"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/tlspin"
 	"weir/node/authn"
 	"weir/node/setup"

@@ -11,7 +11,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/node/config"
 	"weir/node/setup"
 )

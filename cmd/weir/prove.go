@@ -10,7 +10,7 @@ import (
 
 	"weir/client"
 	"weir/client/verdict"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 // proveFlags are the flags of weir prove.

@@ -12,7 +12,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/node/config"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/keys"
+	"weir/cmd/internal/cli"
 	"weir/cmd/weir/edge"
-	"weir/internal/cli"
 )
 
 // The exit statuses.

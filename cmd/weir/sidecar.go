@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"weir/internal/sidecar"
+	"weir/light/sidecar"
 )
 
 // sidecarCommand returns weir sidecar, which only the Python package runs.

@@ -13,7 +13,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/keys"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/node/config"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"weir/client/keys"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 // newTestShell returns a shell with a unique home under parent. The home is created only if a

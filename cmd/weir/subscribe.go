@@ -10,7 +10,7 @@ import (
 
 	"weir/client/api"
 	"weir/client/changes"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 )
 

@@ -8,8 +8,8 @@ import (
 	"unicode"
 
 	"weir/client/api"
+	"weir/cmd/internal/cli"
 	"weir/edge/sink/format"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

@@ -11,7 +11,7 @@ import (
 	"weir/client/changes"
 	"weir/client/lightclient"
 	"weir/client/verify/comet"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/light/changefeed"
 )
 

@@ -14,7 +14,7 @@ import (
 	"weir/client/api"
 	"weir/client/load"
 	"weir/client/sealed"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/light"
 	"weir/stream/value"
 )

@@ -16,7 +16,7 @@ import (
 	"weir/node/home"
 	"weir/node/setup"
 
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 )
 
 func (sh *shell) validatorCommand() *cobra.Command {

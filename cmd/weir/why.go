@@ -11,7 +11,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/verdict"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 )
 

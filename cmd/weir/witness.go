@@ -16,7 +16,7 @@ import (
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/witness"
-	"weir/internal/cli"
+	"weir/cmd/internal/cli"
 	"weir/node/headerlog"
 	"weir/node/home"
 )

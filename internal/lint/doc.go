@@ -2,6 +2,7 @@
 // compiler's nor a vet analyzer's.
 //
 //	layers_test.go  every package imports only what layers.txt lets it
+//	folders_test.go imports between top-level folders point one way
 //	client_test.go  client packages do not depend on server code, even indirectly
 //	tidy_test.go    sizes of files, functions and lines, a doc.go per package, forbidden words
 //	pins_test.go    versions that must not move by themselves

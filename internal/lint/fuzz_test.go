@@ -20,7 +20,7 @@ var notFuzzed = map[string]string{
 	"edge/serialserver": "checks the options of an address that edge/settings has parsed",
 	"edge/sink":         "splits a setting, and calls strconv",
 	"edge/sink/files":   "splits a setting, and calls strconv",
-	"internal/scan":     "calls the decoders of stream/row, for rows that a proof covers",
+	"lake/scan":         "calls the decoders of stream/row, for rows that a proof covers",
 	"internal/tlspin":   "calls encoding/pem and crypto/x509",
 	"node/answers":      "calls the parsers of stream/value",
 	"node/commands":     "calls the parser of stream/sql/parse",

@@ -23,7 +23,7 @@ import (
 	"time"
 )
 
-// The behaviour that both stores share is tested in internal/export, which starts an S3 server.
+// The behaviour that both stores share is tested in lake/export, which starts an S3 server.
 
 type variables = map[string]string
 

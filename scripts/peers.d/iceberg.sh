@@ -3,4 +3,4 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common"
 
 debian maven openjdk-17-jdk-headless
-jars iceberg internal/export/testdata/java/pom.xml
+jars iceberg lake/export/testdata/java/pom.xml

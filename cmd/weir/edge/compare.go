@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/gateway"
 	"weir/edge/settings"
 	"weir/edge/source"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

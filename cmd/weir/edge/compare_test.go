@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/cmd/internal/cli"
 	"weir/edge/gateway"
 	"weir/edge/source"
 	"weir/edge/source/postgres"
-	"weir/internal/cli"
 	"weir/node/nodetest"
 	server "weir/stream/streamtest/postgres"
 )

@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/cmd/internal/cli"
 	"weir/edge/gateway"
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/source"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/cmd/internal/cli"
 	"weir/edge/source"
-	"weir/internal/cli"
 	"weir/node/nodetest"
 )
 

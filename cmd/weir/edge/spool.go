@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/spool"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

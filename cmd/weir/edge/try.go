@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/edge/gateway"
-	"weir/internal/cli"
 	"weir/internal/term"
 )
 

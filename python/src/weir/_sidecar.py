@@ -1,4 +1,4 @@
-"""The child process that signs and verifies. internal/sidecar/doc.go describes the protocol."""
+"""The child process that signs and verifies. light/sidecar/doc.go describes the protocol."""
 
 import contextlib
 import itertools

@@ -1,4 +1,4 @@
-"""Changefeeds. The sidecar follows, reconnects and verifies; see internal/sidecar/feed.go."""
+"""Changefeeds. The sidecar follows, reconnects and verifies; see light/sidecar/feed.go."""
 
 import time
 import weakref

@@ -1,4 +1,4 @@
-"""Signed writes. The sidecar queues, signs, sends and retries; see internal/sidecar/sender.go."""
+"""Signed writes. The sidecar queues, signs, sends and retries; see light/sidecar/sender.go."""
 
 import atexit
 import contextlib

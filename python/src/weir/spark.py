@@ -4,7 +4,7 @@
     spark.read.format("weir").options(url=url, trust="genesis.json", relation="usage").load()
 
 The driver only plans. Each task starts a sidecar on its executor, which verifies the task's rows
-from the trust root; see internal/sidecar/scan.go.
+from the trust root; see light/sidecar/scan.go.
 """
 
 import contextlib

@@ -16,9 +16,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"weir/internal/iceberg"
 	"weir/internal/longtest"
 	"weir/internal/objstore"
+	"weir/lake/iceberg"
 	"weir/protocol"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
-	"weir/internal/iceberg"
 	"weir/internal/objstore"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/stream/catalog"

@@ -19,9 +19,9 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/internal/backoff"
-	"weir/internal/iceberg"
 	"weir/internal/objstore"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )

@@ -15,8 +15,8 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/client/verify/wire"
-	"weir/internal/iceberg"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/ledger/proof"
 	"weir/stream/row"
 )

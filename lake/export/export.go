@@ -13,9 +13,9 @@ import (
 	"weir/client/api"
 	"weir/client/ranges"
 	"weir/client/verify/comet"
-	"weir/internal/iceberg"
 	"weir/internal/objstore"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/stream/value"
 )
 

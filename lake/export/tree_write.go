@@ -7,8 +7,8 @@ import (
 	"errors"
 	"slices"
 
-	"weir/internal/iceberg"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/ledger/proof"
 	"weir/stream/row"
 )

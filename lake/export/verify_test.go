@@ -14,8 +14,8 @@ import (
 	"weir/app/zstd"
 	"weir/client/verify"
 	"weir/client/verify/comet"
-	"weir/internal/iceberg"
 	"weir/internal/objstore"
+	"weir/lake/iceberg"
 	"weir/protocol"
 	"weir/stream/value"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"weir/internal/iceberg"
-	"weir/internal/scan"
+	"weir/lake/iceberg"
+	"weir/lake/scan"
 	"weir/stream/value"
 )
 

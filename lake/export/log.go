@@ -11,7 +11,7 @@ import (
 
 	"weir/app/leaf"
 	"weir/client/verify/wire"
-	"weir/internal/scan"
+	"weir/lake/scan"
 	"weir/ledger/proof"
 	"weir/stream/value"
 )

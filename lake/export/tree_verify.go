@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"weir/client/verify/wire"
-	"weir/internal/scan"
+	"weir/lake/scan"
 	"weir/ledger/multisha"
 	"weir/ledger/proof"
 	"weir/stream/row"
