@@ -30,7 +30,7 @@ const maxBlockTime = 5 * time.Second
 var statementFiles = []string{
 	"testdata/sql/*", "../../app/members/testdata/*", "../../app/writeset/testdata/*",
 	"../../app/execute/testdata/*", "../../stream/streamtest/testdata/scenarios/*",
-	"../../stream/sql/testdata/bind/*", "../../stream/sql/testdata/postgres/*",
+	"../../stream/sql/bind/testdata/bind/*", "../../stream/sql/bind/testdata/postgres/*",
 }
 
 // recordedStatements returns the statements of the scenarios and golden files, grouped by file.

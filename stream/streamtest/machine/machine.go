@@ -82,6 +82,10 @@ func (m *Machine) Exec(text string) error {
 			st.Relation.ShowsLate = false // a machine is given only the rows that are on time
 			err = m.create(st.Relation, nil)
 		case *sql.CreateTable:
+			r := st.Relation
+			if r.Seeding() { // a new table has no rows to seed its history with
+				r.SetHistorySince(0)
+			}
 			err = m.create(st.Relation, nil)
 		case *sql.CreateView:
 			err = m.create(st.Relation, st.Plan)

@@ -51,7 +51,7 @@ func textsOfTests(t *testing.T) (texts []string) {
 				}
 				return true
 			})
-		case strings.Contains(filepath.ToSlash(name), "stream/sql/testdata/"):
+		case strings.Contains(filepath.ToSlash(name), "stream/sql/bind/testdata/"):
 			b, err := os.ReadFile(name)
 			if err != nil {
 				return err
