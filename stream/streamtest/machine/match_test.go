@@ -96,7 +96,7 @@ func matchRun(t *testing.T, pattern string, seed uint64) {
 func compare(t *testing.T, m *machine.Machine, view string) {
 	t.Helper()
 	def := m.Cat.Lookup(view)
-	want := oracle.EvalView(m.Plan(view), def.Key, m.OracleInput())
+	want := oracle.EvalViewOf(def, m.Plan(view), m.OracleInput())
 	if got, w := show(m.View(view)), show(want.Rows); got != w {
 		t.Fatalf("the view holds\n%sthe oracle says\n%s", got, w)
 	}

@@ -173,7 +173,7 @@ func (ch Change) row() []value.Datum {
 
 func (w *world) compare(c *Case, step []Change, peers []Peer) *Failure {
 	got, p := w.view(), w.m.Plan("v")
-	naive := oracle.EvalView(p, w.m.Cat.Lookup("v").Key, w.m.OracleInput())
+	naive := oracle.EvalViewOf(w.m.Cat.Lookup("v"), p, w.m.OracleInput())
 	if f := differ("oracle", got, lines(w, naive.Rows)); f != nil {
 		return f
 	}
