@@ -15,6 +15,7 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/internal/backoff"
+	"weir/internal/sqlquote"
 	"weir/protocol"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -107,7 +108,7 @@ func (w *Writer) PositionOf(source string) (Position, error) {
 		var found []storedPosition
 		height, err := w.readHeads()
 		if err == nil {
-			found, err = w.page("source = "+quote(source), height)
+			found, err = w.page("source = "+sqlquote.Literal(source), height)
 		}
 		switch {
 		case errors.Is(err, errBehind):
@@ -156,7 +157,7 @@ func (w *Writer) readPositions() (list []Position, greatest uint64, err error) {
 		return nil, 0, err
 	}
 	for last, more := "", true; more; {
-		page, err := w.page("source > "+quote(last), height)
+		page, err := w.page("source > "+sqlquote.Literal(last), height)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -211,7 +212,8 @@ type storedPosition struct {
 func (w *Writer) page(condition string, height int64) ([]storedPosition, error) {
 	text := fmt.Sprintf("SELECT source, next, rows, mark, seq, storage FROM %s WHERE role = %s AND "+
 		"writer = %s AND relation = %d AND %s ORDER BY source LIMIT %d", PositionsTable,
-		quote(w.config.Role), quote(w.config.Writer), w.schema.Relation.ID, condition, positionsPage)
+		sqlquote.Literal(w.config.Role), sqlquote.Literal(w.config.Writer), w.schema.Relation.ID,
+		condition, positionsPage)
 	res, err := w.signer.client.Query(w.ctx, text)
 	if err != nil {
 		return nil, err
@@ -248,9 +250,6 @@ func readPosition(r []*string) (p storedPosition, err error) {
 	p.Mark, err = hex.DecodeString(strings.TrimPrefix(texts[3], `\x`))
 	return p, err
 }
-
-// quote returns text as an SQL string literal.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 // WriteAt is Write for rows from a replayable source. Rows that do not fit into one transaction are
 // split over several, each of which carries the position after its last row. at(n) must return the

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strings"
 	"sync"
 	"time"
 
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/internal/backoff"
+	"weir/internal/sqlquote"
 	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -124,8 +124,8 @@ func (c *Client) NewWriter(ctx context.Context, cfg WriterConfig) (*Writer, erro
 
 // Producer is the name under which a key writes for a role: its own for a visitor, else name.
 func (c *Client) Producer(ctx context.Context, key *Key, role, name string) string {
-	own, err := c.Query(ctx, fmt.Sprintf("SELECT 1 FROM weir_keys WHERE role = '%s' AND key = '%x'",
-		strings.ReplaceAll(role, "'", "''"), []byte(key.Public())))
+	own, err := c.Query(ctx, fmt.Sprintf("SELECT 1 FROM weir_keys WHERE role = %s AND key = '%x'",
+		sqlquote.Literal(role), []byte(key.Public())))
 	if err != nil || len(own.Rows) > 0 { // networks of version 1 have no such table
 		return name
 	}

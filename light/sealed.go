@@ -11,6 +11,7 @@ import (
 
 	"weir/client/lightclient"
 	"weir/client/sealed"
+	"weir/internal/sqlquote"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/batch"
@@ -151,7 +152,8 @@ func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error
 	if err != nil {
 		return err
 	}
-	rows, err := u.read(ctx, fmt.Sprintf("SELECT %s FROM %s %s", quoted(c.Column), c.Relation, some))
+	rows, err := u.read(ctx,
+		fmt.Sprintf("SELECT %s FROM %s %s", sqlquote.Ident(c.Column), c.Relation, some))
 	if err != nil || rows.Len == 0 {
 		return err
 	}
@@ -164,8 +166,6 @@ func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error
 	return err
 }
 
-func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
-
 // sample returns an SQL clause that selects learnRows rows: the last of a stream, or the first of a
 // table.
 func (s *state) sample(ctx context.Context, def *catalog.Relation) (string, error) {
@@ -175,7 +175,7 @@ func (s *state) sample(ctx context.Context, def *catalog.Relation) (string, erro
 	}
 	var key []string
 	for _, k := range def.Key {
-		key = append(key, quoted(def.Columns[k].Name))
+		key = append(key, sqlquote.Ident(def.Columns[k].Name))
 	}
 	return fmt.Sprintf("ORDER BY %s LIMIT %d", strings.Join(key, ", "), learnRows), nil
 }

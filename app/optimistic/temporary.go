@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/sqlquote"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -147,7 +148,7 @@ func (t *Txn) rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 			}
 		}
 		text := value.AppendText(nil, value.NewArray(value.Of(value.Text), list))
-		arrays = append(arrays, "'"+strings.ReplaceAll(string(text), "'", "''")+"'::text[]")
+		arrays = append(arrays, sqlquote.Literal(string(text))+"::text[]")
 	}
 	names := strings.Join(cols, ", ")
 	return " (" + names + ") AS (SELECT " + strings.Join(casts, ", ") + " FROM unnest(" +

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"weir/client/rows"
+	"weir/internal/sqlquote"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -122,8 +123,8 @@ func keyQuery(
 ) (query string, byKey map[string][]int) {
 	key := schema.Relation.Key
 	literal := func(column, row int) string {
-		text := strings.ReplaceAll(value.Format(cols[column].Datum(row)), "'", "''")
-		return "'" + text + "'::" + typeName(schema.Types[column])
+		text := value.Format(cols[column].Datum(row))
+		return sqlquote.Literal(text) + "::" + typeName(schema.Types[column])
 	}
 	names, tuples := make([]string, len(key)), make([]string, len(sorted))
 	for i, column := range key {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/internal/sqlquote"
 	"weir/stream/wasm"
 	"weir/stream/wasm/instrument"
 )
@@ -79,7 +79,7 @@ func (sh *shell) fnCreateCommand() *cobra.Command {
 			}
 			text += args[1] + " LANGUAGE wasm AS '" + base64.StdEncoding.EncodeToString(code) + "'"
 			if export != "" {
-				text += ", '" + strings.ReplaceAll(export, "'", "''") + "'"
+				text += ", " + sqlquote.Literal(export)
 			}
 			if len(splitStatements(text)) != 1 {
 				return usagef("write the signature as in \"f(bigint) RETURNS text STRICT\"")

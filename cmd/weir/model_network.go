@@ -16,6 +16,7 @@ import (
 	"weir/client/modelimport"
 	"weir/client/verify"
 	"weir/cmd/internal/cli"
+	"weir/internal/sqlquote"
 	"weir/internal/term"
 	"weir/stream/model"
 	"weir/stream/sql/parse"
@@ -66,10 +67,10 @@ func queryModel(ctx context.Context, c *client.Client, name, columns string) ([]
 	if err != nil {
 		return nil, err
 	}
-	literal := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
-	query := "SELECT " + columns + " FROM weir_models WHERE name = " + literal(parts[len(parts)-1])
+	query := "SELECT " + columns + " FROM weir_models WHERE name = " +
+		sqlquote.Literal(parts[len(parts)-1])
 	if len(parts) == 2 {
-		query += " AND schema = " + literal(parts[0])
+		query += " AND schema = " + sqlquote.Literal(parts[0])
 	}
 	res, err := c.Query(ctx, query)
 	switch {

@@ -12,6 +12,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/internal/sqlquote"
 	"weir/node/config"
 	"weir/node/setup"
 )
@@ -64,7 +65,7 @@ func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
 	if c, err := config.Load(home); err == nil {
 		name = c.Name
 	}
-	res, err := v.client.Query(ctx, "SELECT org FROM weir_nodes WHERE node = "+quoteLiteral(name))
+	res, err := v.client.Query(ctx, "SELECT org FROM weir_nodes WHERE node = "+sqlquote.Literal(name))
 	if err != nil {
 		return "", err
 	}
@@ -96,12 +97,6 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 	}
 	return signer.Exec(ctx, statement)
 }
-
-// quoteLiteral returns s as an SQL string literal.
-func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
-
-// quoteIdent returns s as a quoted SQL identifier.
-func quoteIdent(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
 
 // queryStrings runs a query and returns its rows as strings, with "" for NULL.
 func (v *orgAdmin) queryStrings(ctx context.Context, query string) (out [][]string, err error) {

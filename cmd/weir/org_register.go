@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/internal/sqlquote"
 	"weir/node/setup"
 )
 
@@ -41,9 +42,9 @@ func (sh *shell) orgRegisterCommand() *cobra.Command {
 // organisations have these from genesis.
 func (v *orgAdmin) register(ctx context.Context, o *setup.Organisation) error {
 	for _, s := range []string{
-		fmt.Sprintf("CALL add_key(%s, '%x', '*')", quoteLiteral(o.Name), o.Role),
-		fmt.Sprintf("CALL add_node(%s, '%x', %s)", quoteLiteral(o.Node), o.Gateway,
-			quoteLiteral(o.Peer())),
+		fmt.Sprintf("CALL add_key(%s, '%x', '*')", sqlquote.Literal(o.Name), o.Role),
+		fmt.Sprintf("CALL add_node(%s, '%x', %s)", sqlquote.Literal(o.Node), o.Gateway,
+			sqlquote.Literal(o.Peer())),
 	} {
 		if _, err := v.run(ctx, s); err != nil {
 			return err

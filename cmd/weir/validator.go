@@ -12,6 +12,7 @@ import (
 
 	"weir/app/members"
 	"weir/consensus"
+	"weir/internal/sqlquote"
 	"weir/node/config"
 	"weir/node/home"
 	"weir/node/setup"
@@ -89,7 +90,7 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 		return err
 	}
 	_, err = v.run(ctx, fmt.Sprintf("CALL ready('%x', %s, 0, '%x')", key,
-		quoteLiteral(cmp.Or(c.Name, setup.NodeName(0))), vote))
+		sqlquote.Literal(cmp.Or(c.Name, setup.NodeName(0))), vote))
 	if err != nil {
 		return err
 	}
@@ -131,7 +132,7 @@ func (sh *shell) validatorLeaveCommand() *cobra.Command {
 			}
 			address = members.AddressOf([32]byte(key.Public))
 		}
-		if _, err := v.run(cmd.Context(), "CALL leave("+quoteLiteral(address)+")"); err != nil {
+		if _, err := v.run(cmd.Context(), "CALL leave("+sqlquote.Literal(address)+")"); err != nil {
 			return err
 		}
 		return sh.print(map[string]string{"validator": address, "state": members.Leaving}, func() {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/internal/sqlquote"
 	"weir/node/setup"
 )
 
@@ -24,8 +25,8 @@ func (sh *shell) voteAdmitCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return v.propose(cmd.Context(), fmt.Sprintf("CREATE ROLE %s ADMIN %s", quoteIdent(o.Name),
-			quoteLiteral(fmt.Sprintf("%x", o.Admin))))
+		return v.propose(cmd.Context(), fmt.Sprintf("CREATE ROLE %s ADMIN %s", sqlquote.Ident(o.Name),
+			sqlquote.Literal(fmt.Sprintf("%x", o.Admin))))
 	}
 	return cmd
 }

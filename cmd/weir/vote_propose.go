@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/cmd/internal/cli"
+	"weir/internal/sqlquote"
 	"weir/protocol"
 )
 
@@ -37,11 +38,11 @@ func (v *orgAdmin) propose(ctx context.Context, statement string) error {
 		return err
 	}
 	defer v.client.Close()
-	if _, err := v.run(ctx, "CALL propose("+quoteLiteral(statement)+")"); err != nil {
+	if _, err := v.run(ctx, "CALL propose("+sqlquote.Literal(statement)+")"); err != nil {
 		return err
 	}
 	rows, err := v.queryStrings(ctx,
-		"SELECT max(id) FROM weir_proposals WHERE org = "+quoteLiteral(v.org))
+		"SELECT max(id) FROM weir_proposals WHERE org = "+sqlquote.Literal(v.org))
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (sh *shell) voteRemoveCommand() *cobra.Command {
 	}
 	v := sh.newOrgAdmin(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return v.propose(cmd.Context(), "DROP ROLE "+quoteIdent(args[0]))
+		return v.propose(cmd.Context(), "DROP ROLE "+sqlquote.Ident(args[0]))
 	}
 	return cmd
 }
@@ -96,8 +97,8 @@ func (sh *shell) voteUpgradeCommand() *cobra.Command {
 				"a later release may refuse a network that runs it\n", draft, version)
 		}
 		return v.propose(cmd.Context(), fmt.Sprintf("CALL upgrade(%d, %d, %s, %s)", version, height,
-			quoteLiteral(protocol.UpgradeName(name, uint32(version))),
-			quoteLiteral(strings.Join(binaries, "\n"))))
+			sqlquote.Literal(protocol.UpgradeName(name, uint32(version))),
+			sqlquote.Literal(strings.Join(binaries, "\n"))))
 	}
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/internal/sqlquote"
 )
 
 // Enrolled describes a source's key and the SQL that authorises it in one network.
@@ -120,8 +121,8 @@ func (g *Gateway) enrol(
 
 // addKeySQL returns the statement that allows a key to write as the given producers of a role.
 func addKeySQL(role string, key *client.Key, producers []string) string {
-	return fmt.Sprintf("CALL add_key(%s, '%s', %s);", quoteLiteral(role), key.Public(),
-		quoteLiteral(strings.Join(producers, ",")))
+	return fmt.Sprintf("CALL add_key(%s, '%s', %s);", sqlquote.Literal(role), key.Public(),
+		sqlquote.Literal(strings.Join(producers, ",")))
 }
 
 // isTable asks the network whether a relation is a table. If the network does not respond or the
@@ -174,7 +175,7 @@ func quoteIdent(s string) string {
 	if plainIdent.MatchString(s) {
 		return s
 	}
-	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+	return sqlquote.Ident(s)
 }
 
 // quoteRelation quotes a relation name, which may be qualified by a schema.
@@ -185,7 +186,5 @@ func quoteRelation(relation string) string {
 	}
 	return strings.Join(parts, ".")
 }
-
-func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 var errNoRelation = errors.New("the source has no target relation, so there are no rows to show")

@@ -9,6 +9,7 @@ import (
 	"weir/client"
 	"weir/edge/record"
 	"weir/internal/backoff"
+	"weir/internal/sqlquote"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -166,13 +167,11 @@ func (p *ingester) keyCondition(values []value.Datum) string {
 	rel := p.w.Schema().Relation
 	terms := make([]string, len(rel.Key))
 	for i, k := range rel.Key {
-		terms[i] = quoteName(rel.Columns[k].Name) + " = '" +
-			strings.ReplaceAll(value.Format(values[k]), "'", "''") + "'"
+		terms[i] = sqlquote.Ident(rel.Columns[k].Name) + " = " +
+			sqlquote.Literal(value.Format(values[k]))
 	}
 	return strings.Join(terms, " AND ")
 }
-
-func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
 // selectRows reads some columns of the table from a node that has all acknowledged rows. The other
 // columns of the result are NULL.
@@ -182,11 +181,11 @@ func (p *ingester) selectRows(
 	schema := p.w.Schema()
 	names := make([]string, len(columns))
 	for i, c := range columns {
-		names[i] = quoteName(schema.Relation.Columns[c].Name)
+		names[i] = sqlquote.Ident(schema.Relation.Columns[c].Name)
 	}
 	table := strings.Split(p.Writer.Relation, ".")
 	for i := range table {
-		table[i] = quoteName(table[i])
+		table[i] = sqlquote.Ident(table[i])
 	}
 	sql := fmt.Sprintf("SELECT %s FROM %s %s", strings.Join(names, ", "), strings.Join(table, "."),
 		clause)

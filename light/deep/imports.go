@@ -11,6 +11,7 @@ import (
 	"weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/internal/sqlquote"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 	"weir/stream/lineage"
@@ -90,8 +91,8 @@ func (m *imported) query() string {
 			if t := columns[i].Type; v.IsNull() {
 				conditions = append(conditions, names[i]+" IS NULL")
 			} else if !t.IsJSON() && !t.ElemType().IsJSON() { // json has no equality
-				text := strings.ReplaceAll(value.Settings{}.Format(v), "'", "''")
-				conditions = append(conditions, names[i]+" = '"+text+"'")
+				text := sqlquote.Literal(value.Settings{}.Format(v))
+				conditions = append(conditions, names[i]+" = "+text)
 			}
 		}
 		alternatives = append(alternatives, cmp.Or(strings.Join(conditions, " AND "), "true"))

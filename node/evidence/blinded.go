@@ -14,6 +14,7 @@ import (
 	"weir/client/api"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/internal/sqlquote"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -68,9 +69,8 @@ func (own OwnKeys) narrow(cat *catalog.Catalog, path []string, text string) (str
 	for _, id := range own.relations() {
 		if def := cat.ByID(id); cat.Visible(def) {
 			name := expr.QuoteIdent(def.Name)
-			list = append(list, fmt.Sprintf("%s AS (SELECT * FROM %s WHERE %s = '%s')", name, name,
-				expr.QuoteIdent(def.Columns[def.Key[0]].Name),
-				strings.ReplaceAll(value.Format(own[id]), "'", "''")))
+			list = append(list, fmt.Sprintf("%s AS (SELECT * FROM %s WHERE %s = %s)", name, name,
+				expr.QuoteIdent(def.Columns[def.Key[0]].Name), sqlquote.Literal(value.Format(own[id]))))
 		}
 	}
 	return sql.With(text, strings.Join(list, ", "))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -57,7 +58,7 @@ func dumpedChecks(r *catalog.Relation) []catalog.Check {
 		rest += " WITH (" + strings.Join(options, ", ") + ")"
 	}
 	marker := catalog.Check{
-		Name: name, SQL: "('" + strings.ReplaceAll(rest, "'", "''") + "' IS NOT NULL)",
+		Name: name, SQL: "(" + sqlquote.Literal(rest) + " IS NOT NULL)",
 		Expr: expr.AppendExpr(nil, textOf(rest)),
 	}
 	written := slices.DeleteFunc(slices.Clone(r.Checks), func(c catalog.Check) bool {

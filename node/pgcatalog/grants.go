@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 )
 
@@ -75,7 +76,7 @@ func aclName(role string) string {
 	if plain {
 		return role
 	}
-	return `"` + strings.ReplaceAll(role, `"`, `""`) + `"`
+	return sqlquote.Ident(role)
 }
 
 // infoGrants returns an information_schema row for each privilege of each role on each relation

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"weir/internal/invariant"
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -75,7 +76,7 @@ func Literal(d value.Datum, t value.Type) string {
 		return "NULL"
 	}
 	text := string(value.AppendText(nil, d))
-	return "'" + strings.ReplaceAll(text, "'", "''") + "'::" + t.String()
+	return sqlquote.Literal(text) + "::" + t.String()
 }
 
 // defaultText formats the default of a column of type t as PostgreSQL does.
@@ -97,7 +98,7 @@ func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
 		r, call := cat.ByID(id), *e.(*expr.Call)
 		call.Args = append([]expr.Expr{expr.Column{Index: len(literals), T: call.T}}, call.Args[1:]...)
 		name := displayName(cat, r, r.Name, cat.Visible(r))
-		literals = append(literals, "'"+quoted(name)+"'::regclass")
+		literals = append(literals, sqlquote.Literal(name)+"::regclass")
 		return &call
 	})
 	return expr.PrintSQL(e, literals, bind.EnumsOf(cat))
@@ -120,13 +121,11 @@ func constantText(cat *catalog.Catalog, d value.Datum, t value.Type) string {
 	case t.EnumNumber() > 0:
 		name, _ = bind.EnumsOf(cat)(t.EnumNumber())
 	case bind.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema
-		return "'" + quoted(text) + "'"
+		return sqlquote.Literal(text)
 	case padded:
 		name = "bpchar"
 	case length > 0 || t == value.UnboundedVarchar():
 		name = "character varying"
 	}
-	return "'" + quoted(text) + "'::" + name
+	return sqlquote.Literal(text) + "::" + name
 }
-
-func quoted(text string) string { return strings.ReplaceAll(text, "'", "''") }

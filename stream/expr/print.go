@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/fn/texts"
@@ -91,7 +92,7 @@ func (p printer) constant(e Const) {
 	case k == value.Int4 || k == value.Numeric:
 		p.WriteString(value.Format(e.D))
 	default:
-		p.WriteString("'" + strings.ReplaceAll(value.Format(e.D), "'", "''") + "'")
+		p.WriteString(sqlquote.Literal(value.Format(e.D)))
 		if k != value.Text {
 			p.WriteString("::" + e.T.String())
 		}

@@ -17,6 +17,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/consensus"
+	"weir/internal/sqlquote"
 	"weir/node/setup"
 	"weir/testnet"
 )
@@ -44,12 +45,12 @@ func (n *churnNetwork) Ready(ctx context.Context, i int, home string) (address s
 		return "", err
 	}
 	return members.AddressOf([32]byte(key)), n.Exec(ctx, fmt.Sprintf("CALL ready('%x', %s, %d, '%x')",
-		key, quoted(testnet.NodeName(i)), st.Height, vote))
+		key, sqlquote.Literal(testnet.NodeName(i)), st.Height, vote))
 }
 
 // Leave removes a validator at the next election.
 func (n *churnNetwork) Leave(ctx context.Context, address string) error {
-	return n.Exec(ctx, "CALL leave("+quoted(address)+")")
+	return n.Exec(ctx, "CALL leave("+sqlquote.Literal(address)+")")
 }
 
 // Join adds a node, which fetches a snapshot from the others, and waits until it has caught up.
@@ -96,7 +97,7 @@ func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	err = n.Exec(ctx, fmt.Sprintf("CALL add_node(%s, '%s')", quoted(testnet.NodeName(i)),
+	err = n.Exec(ctx, fmt.Sprintf("CALL add_node(%s, '%s')", sqlquote.Literal(testnet.NodeName(i)),
 		gateway.Public()))
 	if err != nil {
 		return 0, err

@@ -7,12 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"weir/app/members"
 	"weir/client"
 	"weir/client/api"
+	"weir/internal/sqlquote"
 	"weir/node/config"
 	"weir/testnet"
 )
@@ -104,7 +104,7 @@ func (n *churnNetwork) Exec(ctx context.Context, sql string) error {
 
 // Decide proposes a governance statement, and checks that the vote has passed.
 func (n *churnNetwork) Decide(ctx context.Context, sql string) error {
-	if err := n.Exec(ctx, "CALL propose("+quoted(sql)+")"); err != nil {
+	if err := n.Exec(ctx, "CALL propose("+sqlquote.Literal(sql)+")"); err != nil {
 		return err
 	}
 	rows, err := n.table(ctx, "SELECT state FROM weir_proposals ORDER BY id DESC LIMIT 1")
@@ -113,9 +113,6 @@ func (n *churnNetwork) Decide(ctx context.Context, sql string) error {
 	}
 	return err
 }
-
-// quoted returns s as an SQL string literal.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // table runs a query and returns its values as text, with "" for NULL.
 func (n *churnNetwork) table(ctx context.Context, query string) (out [][]string, err error) {

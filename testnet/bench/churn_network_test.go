@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"weir/internal/longtest"
+	"weir/internal/sqlquote"
 	"weir/testnet"
 )
 
@@ -75,7 +76,7 @@ func elect(t *testing.T, net *churnNetwork, powers ...int64) {
 		want[address] = p
 	}
 	policy += " ELSE 0 END::bigint FROM weir_validators WHERE state = 'ready'"
-	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET policy = "+quoted(policy)))
+	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET policy = "+sqlquote.Literal(policy)))
 	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 1000"))
 	must(t, net.Until(t.Context(), fmt.Sprint("they have the powers ", powers),
 		func(all map[string]validator) bool {

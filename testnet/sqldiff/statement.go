@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"weir/internal/sqlquote"
 )
 
 // node is a node of a derivation tree.
@@ -37,7 +39,7 @@ func (n *node) render(b *strings.Builder, params *[][]byte) {
 		*params = append(*params, []byte(n.text))
 		b.WriteString("$" + strconv.Itoa(len(*params)))
 	case n.quoted:
-		b.WriteString("'" + strings.ReplaceAll(n.text, "'", "''") + "'")
+		b.WriteString(sqlquote.Literal(n.text))
 	default:
 		b.WriteString(n.text)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"weir/edge/source"
+	"weir/internal/sqlquote"
 )
 
 // cleanup implements source.Instance.Cleanup. Sources with the same name share their publication
@@ -23,7 +24,8 @@ func (f *replicator) cleanup(
 	}
 	defer s.conn.Close(context.WithoutCancel(ctx))
 	slots, err := query(ctx, s.conn, "SELECT slot_name FROM pg_replication_slots WHERE database = "+
-		"current_database() AND slot_name ~ "+literal("^"+f.ownName()+"_[0-9a-f]{8}$")+" ORDER BY 1")
+		"current_database() AND slot_name ~ "+sqlquote.Literal("^"+f.ownName()+"_[0-9a-f]{8}$")+
+		" ORDER BY 1")
 	if err != nil {
 		return nil, fmt.Errorf("read the slots: %w", err)
 	}
@@ -36,7 +38,7 @@ func (f *replicator) cleanup(
 		if _, err := s.awaitSlot(ctx); err != nil {
 			return removed, err
 		}
-		_, err := query(ctx, s.conn, "SELECT pg_drop_replication_slot("+literal(s.slot)+")")
+		_, err := query(ctx, s.conn, "SELECT pg_drop_replication_slot("+sqlquote.Literal(s.slot)+")")
 		if err != nil {
 			return removed, explain(err)
 		}
@@ -61,14 +63,14 @@ func (s *session) dropOwnObjects(ctx context.Context) (removed []string, err err
 			"DROP EVENT TRIGGER %[1]s; DROP FUNCTION %[1]s.guard(); DROP SCHEMA %[1]s",
 		},
 	} {
-		rows, err := query(ctx, s.conn, "SELECT 1 FROM "+fmt.Sprintf(o.exists, literal(name)))
+		rows, err := query(ctx, s.conn, "SELECT 1 FROM "+fmt.Sprintf(o.exists, sqlquote.Literal(name)))
 		if err != nil {
 			return removed, err
 		}
 		if len(rows) == 0 || o.kind == "publication" && s.publication == name { // the user's own
 			continue
 		}
-		drop := fmt.Sprintf(o.drop, ident(name))
+		drop := fmt.Sprintf(o.drop, sqlquote.Ident(name))
 		if _, err := query(ctx, s.conn, drop); err != nil {
 			return removed, fmt.Errorf("%w. Its owner has to run: %s", err, drop)
 		}

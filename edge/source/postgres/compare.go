@@ -12,6 +12,7 @@ import (
 
 	"weir/client"
 	"weir/edge/source"
+	"weir/internal/sqlquote"
 	"weir/stream/value"
 )
 
@@ -262,7 +263,8 @@ func (s *session) readVersions(
 			var all []string
 			for _, c := range t.columns {
 				if c.inKey {
-					all = append(all, ident(c.Name)+" = "+literal(value.Format(one.key[c.at])))
+					all = append(all,
+						sqlquote.Ident(c.Name)+" = "+sqlquote.Literal(value.Format(one.key[c.at])))
 				}
 			}
 			conditions[i] = strings.Join(all, " AND ")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/sqlquote"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -136,7 +137,7 @@ func (s *session) generate(ctx context.Context, t *table, changes []*change) err
 func (c *column) constant(d value.Datum) string {
 	sql := "NULL"
 	if !d.IsNull() {
-		sql = literal(value.Format(d))
+		sql = sqlquote.Literal(value.Format(d))
 	}
 	if sql += "::" + c.Type; c.Collation != "" {
 		sql += " COLLATE " + c.Collation

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/client"
+	"weir/internal/sqlquote"
 	"weir/stream/value"
 )
 
@@ -12,7 +13,7 @@ import (
 func (t *table) createTable() string {
 	var lines []string
 	for _, c := range t.columns {
-		line := ident(c.Name) + " " + weirType(c.Type)
+		line := sqlquote.Ident(c.Name) + " " + weirType(c.Type)
 		if c.NotNull {
 			line += " NOT NULL"
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"weir/internal/sqlquote"
 	"weir/stream/value"
 )
 
@@ -76,9 +77,9 @@ func (r *tableCursor) read(ctx context.Context) error {
 // encoded keys, and a constant for d to compare it with. Types such as inet are stored as text, but
 // have an order of their own.
 func (t *table) sortKey(column int, d value.Datum) (expression, constant string) {
-	name, typ := ident(t.schema.Relation.Columns[column].Name), t.schema.Types[column]
+	name, typ := sqlquote.Ident(t.schema.Relation.Columns[column].Name), t.schema.Types[column]
 	if typ.Read() || typ.EnumNumber() > 0 || typ.Collation() > 0 {
-		return "concat(" + name + `) COLLATE "C"`, literal(value.Format(d))
+		return "concat(" + name + `) COLLATE "C"`, sqlquote.Literal(value.Format(d))
 	}
 	return name, t.constant(column, d)
 }
@@ -87,7 +88,7 @@ func (t *table) sortKey(column int, d value.Datum) (expression, constant string)
 func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Datum, error) {
 	names := make([]string, len(t.schema.Types))
 	for i, c := range t.schema.Relation.Columns {
-		names[i] = ident(c.Name)
+		names[i] = sqlquote.Ident(c.Name)
 	}
 	height := s.height
 	if t.w != nil {
@@ -142,13 +143,13 @@ func (t *table) keyAfter(vals []value.Datum) string {
 func (t *table) keyEquals(vals []value.Datum) string {
 	var all []string
 	for _, k := range t.schema.Relation.Key {
-		all = append(all, ident(t.schema.Relation.Columns[k].Name)+" = "+t.constant(k, vals[k]))
+		all = append(all, sqlquote.Ident(t.schema.Relation.Columns[k].Name)+" = "+t.constant(k, vals[k]))
 	}
 	return strings.Join(all, " AND ")
 }
 
 func (t *table) constant(column int, d value.Datum) string {
-	return literal(value.Format(d)) + "::" + t.schema.Types[column].String()
+	return sqlquote.Literal(value.Format(d)) + "::" + t.schema.Types[column].String()
 }
 
 // fetchConcurrency is the number of rows that are fetched from the network concurrently.

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/internal/sqlquote"
 )
 
 // describeQuery describes the tables c that meet a condition, as objects of type description.
@@ -94,7 +96,7 @@ func (s *session) selected() string {
 	}
 	names := make([]string, len(s.dest.Relations))
 	for i, name := range s.dest.Relations {
-		names[i] = literal(name)
+		names[i] = sqlquote.Literal(name)
 	}
 	return where + ` AND concat((SELECT nullif(nspname, 'public') || '.' FROM pg_namespace
   WHERE oid = c.relnamespace), c.relname) IN (` + strings.Join(names, ", ") + ")"
@@ -165,7 +167,7 @@ func (s *session) checkNames(tables, omitted []string) error {
 
 func newTable(d *description, l layout, serverVersion int) *table {
 	t := &table{
-		name: d.Name, sql: ident(d.Schema) + "." + ident(d.Name), oid: d.OID,
+		name: d.Name, sql: sqlquote.Ident(d.Schema) + "." + sqlquote.Ident(d.Name), oid: d.OID,
 		partitioned: d.Partitioned, columns: d.Columns, keys: d.Keys, leaves: d.Leaves, layout: l,
 	}
 	if d.Schema != "public" {
@@ -248,7 +250,7 @@ FROM pg_publication p JOIN pg_publication_tables t USING (pubname)
   JOIN pg_namespace n ON n.nspname = t.schemaname
   JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename
   LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = c.oid
-WHERE pubname = `+literal(s.publication))
+WHERE pubname = `+sqlquote.Literal(s.publication))
 	if err != nil {
 		return nil, fmt.Errorf("read the publication: %w", err)
 	}
@@ -261,10 +263,11 @@ WHERE pubname = `+literal(s.publication))
 		case p.Partition:
 			return nil, fmt.Errorf("publication %q sends the changes of partition %s: run ALTER "+
 				"PUBLICATION %s SET (publish_via_partition_root = true)", s.publication, p.SQL,
-				ident(s.publication))
+				sqlquote.Ident(s.publication))
 		case !p.Complete:
 			return nil, fmt.Errorf("publication %q omits some kinds of changes: run ALTER PUBLICATION %s "+
-				"SET (publish = 'insert, update, delete, truncate')", s.publication, ident(s.publication))
+				"SET (publish = 'insert, update, delete, truncate')", s.publication,
+				sqlquote.Ident(s.publication))
 		}
 		out[p.OID] = p
 	}

@@ -3,6 +3,8 @@ package postgres
 import (
 	"context"
 	"fmt"
+
+	"weir/internal/sqlquote"
 )
 
 // guardBody is the body of an event trigger that does what withdraw does, but in the transaction
@@ -26,7 +28,8 @@ func (s *session) installGuard(ctx context.Context) error {
 		return nil
 	}
 	name := s.ownName()
-	rows, err := query(ctx, s.conn, "SELECT 1 FROM pg_event_trigger WHERE evtname = "+literal(name))
+	rows, err := query(ctx, s.conn,
+		"SELECT 1 FROM pg_event_trigger WHERE evtname = "+sqlquote.Literal(name))
 	if err != nil || len(rows) > 0 {
 		return err
 	}
@@ -35,13 +38,13 @@ func (s *session) installGuard(ctx context.Context) error {
 			"notices. To prevent that with an event trigger, start the source once as a superuser")
 		return nil
 	}
-	body := fmt.Sprintf(guardBody, identityFaults(s.isMember()), literal(name))
+	body := fmt.Sprintf(guardBody, identityFaults(s.isMember()), sqlquote.Literal(name))
 	// CREATE SCHEMA fails if another role has made the schema, and could thus replace the function.
 	_, err = query(ctx, s.conn, fmt.Sprintf(`CREATE SCHEMA %[1]s;
 CREATE FUNCTION %[1]s.guard() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
   SET search_path = pg_catalog, pg_temp SET jit = off SET standard_conforming_strings = on AS %[2]s;
 CREATE EVENT TRIGGER %[1]s ON ddl_command_end WHEN TAG IN ('ALTER TABLE', 'DROP INDEX')
-  EXECUTE FUNCTION %[1]s.guard()`, ident(name), literal(body)))
+  EXECUTE FUNCTION %[1]s.guard()`, sqlquote.Ident(name), sqlquote.Literal(body)))
 	if err != nil {
 		return fmt.Errorf("create event trigger %s: %w. To run without it, add guard=false to the "+
 			"address", name, err)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"weir/internal/sqlquote"
 )
 
 // layout is the part of the catalog whose changes can alter a table's rows without sending them. It
@@ -67,7 +69,7 @@ func (s *session) readLayouts(ctx context.Context, where string) (map[uint32]lay
 			"WHERE pnpubid = p.oid AND pnnspid = c.relnamespace)"
 	}
 	list, err := queryJSON[layout](ctx, s.conn,
-		fmt.Sprintf(layoutQuery, schemas, literal(s.publicationName()), where))
+		fmt.Sprintf(layoutQuery, schemas, sqlquote.Literal(s.publicationName()), where))
 	if err != nil {
 		return nil, fmt.Errorf("read the definitions of the tables: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/sqlquote"
 	"weir/stream/value"
 )
 
@@ -53,7 +54,7 @@ func (t *table) orderBy() string {
 	var by []string
 	for _, k := range t.schema.Relation.Key {
 		c, typ := t.column(t.schema.Relation.Columns[k].Name), t.schema.Types[k]
-		sql := ident(c.Name)
+		sql := sqlquote.Ident(c.Name)
 		switch _, padded := typ.Length(); {
 		case padded:
 			sql = "convert_to(rtrim(concat(" + sql + ")), 'UTF8')"

@@ -10,6 +10,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/internal/sqlquote"
 )
 
 // sourcePrefix returns the start of the source in the position of every table of the database.
@@ -67,7 +68,7 @@ func (t *table) forgetCopy() error {
 func (s *session) checkPositions(ctx context.Context, slot slotState) error {
 	res, err := s.queryAtLeast(ctx, s.tables[0].w.Height(), fmt.Sprintf(
 		"SELECT source, relation, next FROM %s WHERE role = %s AND writer = %s", client.PositionsTable,
-		literal(s.dest.Writer.Role), literal(s.dest.Writer.Writer)))
+		sqlquote.Literal(s.dest.Writer.Role), sqlquote.Literal(s.dest.Writer.Writer)))
 	if err != nil {
 		return fmt.Errorf("read the positions: %w", err)
 	}

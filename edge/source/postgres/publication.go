@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/internal/sqlquote"
 )
 
 // checkInterval is how often a running source checks the replica identities and the layouts of its
@@ -34,7 +36,7 @@ func (f *replicator) members(ctx context.Context, conn *pgconn.PgConn) (map[uint
   quote_ident(n.nspname) || '.' || quote_ident(c.relname)
 FROM pg_publication p LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid
   LEFT JOIN pg_class c ON c.oid = r.prrelid LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE p.pubname = `+literal(f.ownName()))
+WHERE p.pubname = `+sqlquote.Literal(f.ownName()))
 	if err != nil {
 		return nil, fmt.Errorf("read the publication: %w", err)
 	}
@@ -71,7 +73,7 @@ func (s *session) publish(ctx context.Context) error {
 	if err := s.installGuard(ctx); err != nil {
 		return err
 	}
-	name, tables := ident(s.ownName()), strings.Join(list, ", ")
+	name, tables := sqlquote.Ident(s.ownName()), strings.Join(list, ", ")
 	var sql string
 	switch {
 	case members == nil && list == nil:
@@ -114,7 +116,7 @@ func (t *table) members() []leaf {
 // isMember returns the condition that a table c is in the source's own publication.
 func (f *replicator) isMember() string {
 	return "c.oid IN (SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p " +
-		"ON p.oid = r.prpubid WHERE pubname = " + literal(f.ownName()) + ")"
+		"ON p.oid = r.prpubid WHERE pubname = " + sqlquote.Literal(f.ownName()) + ")"
 }
 
 // withdraw drops the tables that are unpublishable from the source's own publication, so that the
@@ -136,7 +138,7 @@ func (f *replicator) withdraw(ctx context.Context, conn *pgconn.PgConn) error {
 			continue
 		}
 		err := asOwner(ctx, conn,
-			"ALTER PUBLICATION "+ident(f.ownName())+" DROP TABLE ONLY "+members[oid])
+			"ALTER PUBLICATION "+sqlquote.Ident(f.ownName())+" DROP TABLE ONLY "+members[oid])
 		if err != nil {
 			return fmt.Errorf("table %s must leave the publication, since %s: %w", members[oid],
 				unsafe[oid], err)

@@ -16,6 +16,7 @@ import (
 
 	"weir/client/api"
 	"weir/edge/source"
+	"weir/internal/sqlquote"
 )
 
 // errRestart ends a session so that the next one starts at once, with a new view of the catalog.
@@ -236,7 +237,7 @@ func (s *session) create(ctx context.Context, t *table) error {
 	}
 	run := []string{t.createTable()}
 	if schema, _, ok := strings.Cut(t.name, "."); ok {
-		run = append([]string{"CREATE SCHEMA IF NOT EXISTS " + ident(schema)}, run...)
+		run = append([]string{"CREATE SCHEMA IF NOT EXISTS " + sqlquote.Ident(schema)}, run...)
 	}
 	for _, sql := range run {
 		if _, err := signer.Exec(ctx, sql); err != nil {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pglogrepl"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/internal/sqlquote"
 )
 
 // slotState describes a replication slot. The zero value means that it does not exist.
@@ -23,8 +25,8 @@ func (s slotState) usable() bool { return s.Exists && !s.Lost }
 func (s *session) readSlot(ctx context.Context, lsn string) (slotState, error) {
 	slots, err := queryJSON[slotState](ctx, s.conn, `SELECT json_build_object('Exists', true,
   'Lost', wal_status = 'lost', 'Active', active, 'Elsewhere', database <> current_database(),
-  'CaughtUp', confirmed_flush_lsn >= `+literal(lsn)+`)
-FROM pg_replication_slots WHERE slot_name = `+literal(s.slot))
+  'CaughtUp', confirmed_flush_lsn >= `+sqlquote.Literal(lsn)+`)
+FROM pg_replication_slots WHERE slot_name = `+sqlquote.Literal(s.slot))
 	if err != nil {
 		return slotState{}, fmt.Errorf("read the slots: %w", err)
 	}

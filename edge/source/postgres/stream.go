@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"weir/internal/sqlquote"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -90,7 +91,8 @@ func (s *session) startReplication(ctx context.Context, conn *pgconn.PgConn) err
 		pglogrepl.StartReplicationOptions{
 			Mode: pglogrepl.LogicalReplication,
 			PluginArgs: []string{
-				"proto_version '1'", "publication_names " + literal(ident(s.publicationName())),
+				"proto_version '1'",
+				"publication_names " + sqlquote.Literal(sqlquote.Ident(s.publicationName())),
 			},
 		})
 	if err != nil {

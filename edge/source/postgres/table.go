@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/client"
+	"weir/internal/sqlquote"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -80,8 +81,8 @@ func (s *session) bind(t *table, schema *client.Schema) error {
 	var bound []*column
 	for _, c := range t.columns {
 		c.at = schema.Column(c.Name)
-		add := fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s %s", relationSQL(t.name), ident(c.Name),
-			weirType(c.Type))
+		add := fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s %s", relationSQL(t.name),
+			sqlquote.Ident(c.Name), weirType(c.Type))
 		switch {
 		case c.at < 0 && c.generated():
 			s.logOnce("generated column %s of table %s is left out, since the network's table lacks it. To "+
@@ -106,7 +107,7 @@ func (s *session) bind(t *table, schema *client.Schema) error {
 		if t.column(c.Name) != nil {
 			continue
 		}
-		drop := "ALTER TABLE " + relationSQL(t.name) + " DROP COLUMN " + ident(c.Name)
+		drop := "ALTER TABLE " + relationSQL(t.name) + " DROP COLUMN " + sqlquote.Ident(c.Name)
 		if c.NotNull {
 			return fmt.Errorf("column %s of the network's table %s is NOT NULL, but the database does not "+
 				"send it: run %s there", c.Name, t.name, drop)
@@ -154,21 +155,16 @@ func (t *table) id(vals []value.Datum) string { return t.name + "\x00" + string(
 func identList(names []string) string {
 	quoted := make([]string, len(names))
 	for i, name := range names {
-		quoted[i] = ident(name)
+		quoted[i] = sqlquote.Ident(name)
 	}
 	return strings.Join(quoted, ", ")
 }
-
-// ident quotes an SQL identifier.
-func ident(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
 // relationSQL quotes the name of a table in the network, which may be qualified by a schema.
 func relationSQL(name string) string {
 	parts := strings.SplitN(name, ".", 2)
 	for i := range parts {
-		parts[i] = ident(parts[i])
+		parts[i] = sqlquote.Ident(parts[i])
 	}
 	return strings.Join(parts, ".")
 }
-
-func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }

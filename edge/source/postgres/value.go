@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -47,7 +48,7 @@ func (t *table) parse(c *column, text []byte) (value.Datum, error) {
 
 // valueError adds the row and the remedies to an error of parse.
 func (t *table) valueError(vals []value.Datum, c *column, cause error) error {
-	name, has, wider := ident(c.Name), t.schema.Types[c.at], weirType(c.Type)
+	name, has, wider := sqlquote.Ident(c.Name), t.schema.Types[c.at], weirType(c.Type)
 	if c.source == has {
 		wider = "text"
 	}
@@ -130,7 +131,7 @@ func (t *table) checkRow(vals []value.Datum) error {
 		if vals[c.at].IsNull() && t.schema.Relation.Columns[c.at].NotNull {
 			return fmt.Errorf("column %s of table %s is NULL in the row %s. Correct the row in the "+
 				"database, or run ALTER TABLE %s ALTER COLUMN %s DROP NOT NULL in the network", c.Name, t.name,
-				t.keyText(vals), relationSQL(t.name), ident(c.Name))
+				t.keyText(vals), relationSQL(t.name), sqlquote.Ident(c.Name))
 		}
 		if len(vals[c.at].S) > len(vals[largest.at].S) {
 			largest = c

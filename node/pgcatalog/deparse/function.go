@@ -3,6 +3,7 @@ package deparse
 import (
 	"slices"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
 )
@@ -57,7 +58,7 @@ func Function(f *catalog.Function, cat *catalog.Catalog) string {
 		if i := t.find(open, func(i int) bool {
 			return t.toks[i].Kind == parse.String && t.is(i-1, "as")
 		}); i >= 0 {
-			t.replace(i, i, literal(body))
+			t.replace(i, i, sqlquote.Literal(body))
 		}
 	}
 	return t.String()

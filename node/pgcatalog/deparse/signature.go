@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -128,12 +129,10 @@ func definition(f *catalog.Function, cat *catalog.Catalog) string {
 	if f.Strict {
 		traits += " STRICT"
 	}
-	language, as := "sql", literal(FunctionBody(f, cat))
+	language, as := "sql", sqlquote.Literal(FunctionBody(f, cat))
 	if m := f.Module(); m != nil {
-		language, as = "wasm", literal(m.Hash.String())+", "+literal(m.Export)
+		language, as = "wasm", sqlquote.Literal(m.Hash.String())+", "+sqlquote.Literal(m.Export)
 	}
 	return "CREATE " + word + functionName(f, cat) + "(" + Arguments(f, cat, true) + ") RETURNS " +
 		Result(f, cat) + " LANGUAGE " + language + traits + " AS " + as
 }
-
-func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -152,7 +153,7 @@ func (t *text) objectAt(
 	case r.Kind == catalog.Numbers && t.toks[i].Kind == parse.String && t.is(i-1, "("):
 		parts := append([]string{""}, catalog.Dotted(t.toks[i].Text)...)
 		if n := len(parts); n > 1 && parts[n-1] == b.Name && parts[n-2] == b.Schema {
-			return "'" + strings.ReplaceAll(relationName(r, cat), "'", "''") + "'"
+			return sqlquote.Literal(relationName(r, cat))
 		}
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/internal/sqlquote"
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -250,7 +251,7 @@ func TextOf(d value.Datum) string {
 }
 
 func quoteLiteral(s string) string {
-	out := "'" + strings.ReplaceAll(strings.ReplaceAll(s, `\`, `\\`), "'", "''") + "'"
+	out := sqlquote.Literal(strings.ReplaceAll(s, `\`, `\\`))
 	if strings.Contains(s, `\`) {
 		return "E" + out
 	}
@@ -264,7 +265,7 @@ func QuoteIdent(s string) string {
 	if plain && !strings.Contains(keywords, " "+s+" ") {
 		return s
 	}
-	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+	return sqlquote.Ident(s)
 }
 
 // keywords are those of PostgreSQL 15 that are reserved in some place, between spaces.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/sqlquote"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
@@ -30,7 +31,7 @@ func zoneText(s value.Settings) string {
 	if _, shadowed := zone.Abbreviation(name); shadowed || zone.Find(name) == nil {
 		return ""
 	}
-	return quoted(name)
+	return sqlquote.Literal(name)
 }
 
 // LocalNow recognises an expression that converts now() to the local date or time in some zone, and

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -119,11 +120,10 @@ func (e *editor) literal(use statement.SettingUse) {
 		i++
 	}
 	if i < len(e.toks) && e.toks[i].Text == use.Literal {
-		e.edits = append(e.edits, edit{lo: e.toks[i].Start, hi: e.toks[i].End, text: quoted(use.Value)})
+		e.edits = append(e.edits,
+			edit{lo: e.toks[i].Start, hi: e.toks[i].End, text: sqlquote.Literal(use.Value)})
 	}
 }
-
-func quoted(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 // apply returns the edited text. Duplicate edits, which arise when the binder uses an operand
 // twice, are applied once. If edits overlap, the text is returned unchanged.

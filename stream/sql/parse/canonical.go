@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/internal/sqlquote"
 )
 
 // canonical writes tokens in one spelling: one space between words, none around punctuation that
@@ -29,9 +31,7 @@ func writeToken(b *strings.Builder, t token, syntax bool) {
 	case t.kind == parser.IDENT:
 		b.WriteString(QuoteIdent(t.str))
 	case t.kind == parser.SCONST:
-		b.WriteByte('\'')
-		b.WriteString(strings.ReplaceAll(t.str, "'", "''"))
-		b.WriteByte('\'')
+		b.WriteString(sqlquote.Literal(t.str))
 	default:
 		b.WriteString(t.str)
 	}
@@ -69,5 +69,5 @@ func QuoteIdent(name string) string {
 	if bare {
 		return name
 	}
-	return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
+	return sqlquote.Ident(name)
 }
