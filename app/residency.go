@@ -100,7 +100,8 @@ func (s *residency) Evict() residencyUsage {
 func (s *residency) nearLimit(entries map[uint32]uint64) (names []string) {
 	//weir:unordered the result is sorted
 	for id, n := range entries {
-		if s.x.Rules.Supports(feature.BoundedState) && 5*n >= 4*replicated.StateLimit(s.x.Relations[id].Def, s.x.Params) {
+		if s.x.Rules.Supports(feature.BoundedState) &&
+			5*n >= 4*replicated.StateLimit(s.x.Relations[id].Def, s.x.Params) {
 			names = append(names, s.x.Relations[catalog.Succeeds(id)].Def.Name)
 		}
 	}

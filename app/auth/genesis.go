@@ -137,12 +137,13 @@ func (g *Genesis) Check() error {
 	if err := g.Parameters.checkVersion(g.ProtocolVersion); err != nil {
 		return err
 	}
-	if r := protocol.For(g.ProtocolVersion); r.Supports(feature.SafeParameters) && g.Predecessor == nil {
-		if err := g.Parameters.CheckSafe(r); err != nil {
+	rules := protocol.For(g.ProtocolVersion)
+	if g.Predecessor == nil && !rules.Has(legacy.UnsafeParameters) {
+		if err := g.Parameters.CheckSafe(rules); err != nil {
 			return err
 		}
 	}
-	lim := g.Parameters.TxLimits(protocol.For(g.ProtocolVersion))
+	lim := g.Parameters.TxLimits(rules)
 	nodes, keys := map[string]bool{}, map[Key]bool{}
 	if len(g.Gateways) > MaxGateways {
 		return bad("there are %d gateways, more than %d", len(g.Gateways), MaxGateways)

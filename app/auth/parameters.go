@@ -1,6 +1,8 @@
 package auth
 
 import (
+	"slices"
+
 	"weir/app/tx"
 	"weir/protocol"
 	"weir/protocol/feature"
@@ -54,14 +56,14 @@ func DefaultParameters() Parameters { return ParametersOf(protocol.Newest) }
 
 // ParametersOf returns those of a new network that begins with a version of the rules.
 func ParametersOf(version uint32) Parameters {
-	p := firstDefaults()
-	if version > 1 {
+	p, rules := firstDefaults(), protocol.For(version)
+	if !rules.Has(legacy.UnmeteredCalls) {
 		p.ViewWork = 8_000_000
 	}
-	if protocol.For(version).Supports(feature.BudgetsByUse) {
+	if !rules.Has(legacy.IdleViewsReserveWork) {
 		p.Views, p.ViewWork = 4096, 6_000_000
 	}
-	if rules := protocol.For(version); rules.Supports(feature.LargeValues) {
+	if rules.Supports(feature.LargeValues) {
 		p.TxBytes, p.BlockBytes = uint32(tx.LimitsOf(rules).TxBytes), 2<<20
 	}
 	return p
@@ -107,78 +109,67 @@ func firstDefaults() Parameters {
 	}
 }
 
-// The numbers of parameters of protocol versions 1 and 2. Later ones are appended.
-const (
-	firstParameters  = 22
-	secondParameters = 34
-)
-
 // bound is the range of one parameter, both ends allowed.
 type bound struct {
+	since feature.Since
 	name     string
 	value    uint64
 	min, max uint64
 }
 
-// bounds lists the parameters in the order of their encoding.
+// bounds lists the parameters in the order of their encoding. New ones are appended.
 func (p *Parameters) bounds() []bound {
 	const day = 24 * 60 * 60 * 1000
 	return []bound{
-		{"tx_bytes", uint64(p.TxBytes), 4 << 10, 4 << 20},
-		{"block_bytes", uint64(p.BlockBytes), 4 << 10, 64 << 20},
-		{"block_work", p.BlockWork, 8192, 1 << 40},
-		{"step_rows", p.StepRows, 8192, 1 << 40},
-		{"views", uint64(p.Views), 1, 1 << 16},
-		{"batch_rows", uint64(p.BatchRows), 1, 1 << 20},
-		{"valid_until_ahead", p.ValidUntilAhead, 1, 1 << 20},
-		{"signer_records", uint64(p.SignerRecords), 1, 1 << 20},
-		{"checkpoint_work", p.CheckpointWork, 1, 1 << 40},
-		{"checkpoint_blocks", p.CheckpointBlocks, 1, 1 << 20},
-		{"idle_timeout_ms", p.IdleTimeoutMS, 1, 365 * day},
-		{"gateway_idle_ms", p.GatewayIdleMS, 1, 365 * day},
-		{"max_ahead_ms", p.MaxAheadMS, 1, 365 * day},
-		{"drain_rows", uint64(p.DrainRows), 1, 1 << 24},
-		{"raw_payload_bytes", uint64(p.RawPayloadBytes), 4 << 10, 64 << 20},
-		{"block_transactions", uint64(p.BlockTxs), 1, 1 << 20},
-		{"backfill_rows", p.BackfillRows, 1, 1 << 40},
-		{"view_work", p.ViewWork, 1, 1 << 50},
-		{"step_debt", p.StepDebt, 0, 1 << 50},
-		{"segment_leaves", uint64(p.SegmentLeaves), 1, 1 << 20},
-		{"segment_bytes", p.SegmentBytes, 1, 1 << 40},
-		{"segment_ms", p.SegmentMS, 1, 365 * day},
-		{"view_entries", p.ViewEntries, 1, 1 << 50},
-		{"idle_blocks", p.IdleBlocks, 1, 1 << 30},
-		{"call_work", p.CallWork, 1, 1 << 40},
-		{"epoch_ms", p.EpochMS, 1000, 365 * day},
-		{"evidence_ms", p.EvidenceMS, 1000, 365 * day},
-		{"power_unit", p.PowerUnit, 1, 1 << 60},
-		{"seats", p.Seats, 0, 10_000},
-		{"pass", p.Pass, 3, 5},
-		{"great_pass", p.GreatPass, 4, 5},
-		{"ready_power", p.ReadyPower, 4, 5},
-		{"open_loads", p.OpenLoads, 0, 1 << 10},
-		{"load_bytes", p.LoadBytes, 0, 1 << 50},
-		{"wasm", p.Wasm, 0, 1},
+		{1, "tx_bytes", uint64(p.TxBytes), 4 << 10, 4 << 20},
+		{1, "block_bytes", uint64(p.BlockBytes), 4 << 10, 64 << 20},
+		{1, "block_work", p.BlockWork, 8192, 1 << 40},
+		{1, "step_rows", p.StepRows, 8192, 1 << 40},
+		{1, "views", uint64(p.Views), 1, 1 << 16},
+		{1, "batch_rows", uint64(p.BatchRows), 1, 1 << 20},
+		{1, "valid_until_ahead", p.ValidUntilAhead, 1, 1 << 20},
+		{1, "signer_records", uint64(p.SignerRecords), 1, 1 << 20},
+		{1, "checkpoint_work", p.CheckpointWork, 1, 1 << 40},
+		{1, "checkpoint_blocks", p.CheckpointBlocks, 1, 1 << 20},
+		{1, "idle_timeout_ms", p.IdleTimeoutMS, 1, 365 * day},
+		{1, "gateway_idle_ms", p.GatewayIdleMS, 1, 365 * day},
+		{1, "max_ahead_ms", p.MaxAheadMS, 1, 365 * day},
+		{1, "drain_rows", uint64(p.DrainRows), 1, 1 << 24},
+		{1, "raw_payload_bytes", uint64(p.RawPayloadBytes), 4 << 10, 64 << 20},
+		{1, "block_transactions", uint64(p.BlockTxs), 1, 1 << 20},
+		{1, "backfill_rows", p.BackfillRows, 1, 1 << 40},
+		{1, "view_work", p.ViewWork, 1, 1 << 50},
+		{1, "step_debt", p.StepDebt, 0, 1 << 50},
+		{1, "segment_leaves", uint64(p.SegmentLeaves), 1, 1 << 20},
+		{1, "segment_bytes", p.SegmentBytes, 1, 1 << 40},
+		{1, "segment_ms", p.SegmentMS, 1, 365 * day},
+		{2, "view_entries", p.ViewEntries, 1, 1 << 50},
+		{2, "idle_blocks", p.IdleBlocks, 1, 1 << 30},
+		{2, "call_work", p.CallWork, 1, 1 << 40},
+		{2, "epoch_ms", p.EpochMS, 1000, 365 * day},
+		{2, "evidence_ms", p.EvidenceMS, 1000, 365 * day},
+		{2, "power_unit", p.PowerUnit, 1, 1 << 60},
+		{2, "seats", p.Seats, 0, 10_000},
+		{2, "pass", p.Pass, 3, 5},
+		{2, "great_pass", p.GreatPass, 4, 5},
+		{2, "ready_power", p.ReadyPower, 4, 5},
+		{2, "open_loads", p.OpenLoads, 0, 1 << 10},
+		{2, "load_bytes", p.LoadBytes, 0, 1 << 50},
+		{3, "wasm", p.Wasm, 0, 1},
 	}
 }
 
 // boundsOf are those that a version of the rules has.
 func (p *Parameters) boundsOf(r protocol.Rules) []bound {
-	if !r.Supports(feature.CountedParameters) {
-		return p.bounds()[:firstParameters]
-	}
-	if !r.Supports(feature.Modules) {
-		return p.bounds()[:secondParameters]
-	}
-	return p.bounds()
+	return slices.DeleteFunc(p.bounds(), func(b bound) bool { return !r.Supports(b.since) })
 }
 
 // checkVersion refuses a parameter that the rules of a version do not have.
 func (p *Parameters) checkVersion(version uint32) error {
 	usual := DefaultParameters()
-	all, known := p.bounds(), len(p.boundsOf(protocol.For(version)))
+	all := p.bounds()
 	for i, b := range usual.bounds() {
-		if i >= known && all[i].value != b.value {
+		if !protocol.For(version).Supports(b.since) && all[i].value != b.value {
 			return bad("the parameter %s requires protocol_version %d", b.name, protocol.Newest)
 		}
 	}

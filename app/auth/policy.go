@@ -37,7 +37,7 @@ const MinVotedAhead = 1000
 
 // Set returns a copy of p with one parameter changed, after validating the parameters together.
 func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
-	return p.SetUnder(protocol.For(protocol.Newest), name, value)
+	return p.SetUnder(protocol.Rules{}, name, value)
 }
 
 // SetUnder is like Set, but knows only the parameters of the given rules.

@@ -26,8 +26,8 @@ const (
 	Insert Rights = 1 << iota
 	Update
 	Delete
-	Select     // only where Rules.ReadRights has it
-	References // let foreign keys refer to it; only where Rules.Programs has it
+	Select     // only with feature.ReadRights
+	References // let foreign keys refer to it; from protocol version 2
 )
 
 // Owner is what the creator of a relation has.

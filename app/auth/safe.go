@@ -55,13 +55,12 @@ func safeRange(b bound, standard uint64, defaults *Parameters) (lo, hi uint64) {
 	return b.min, Headroom * standard
 }
 
-// safeVersion is the first protocol version with SafeParameters. Its defaults determine the safe
-// ranges.
+// safeVersion is the first protocol version with safe ranges. Its defaults determine them.
 const safeVersion = 3
 
 // SafeRanges returns the safe range of each parameter of a protocol version. No value in these
-// ranges can prevent the vote that would undo it. Block execution enforces them under
-// protocol.Rules.SafeParameters; in earlier versions only mempool admission does.
+// ranges can prevent the vote that would undo it. Under legacy.UnsafeParameters, only
+// mempool admission enforces them.
 func (p *Parameters) SafeRanges(r protocol.Rules) []Range {
 	defaults := ParametersOf(safeVersion)
 	standard := defaults.bounds()

@@ -208,7 +208,14 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 	if !found || len(v) != 8*len(p.boundsOf(by)) {
 		return Parameters{}, errCodec
 	}
-	at := func(i int) uint64 { return binary.BigEndian.Uint64(v[8*i:]) }
+	defaults := DefaultParameters()
+	later := defaults.bounds()
+	at := func(i int) uint64 {
+		if 8*i >= len(v) { // the version does not have the parameter
+			return later[i].value
+		}
+		return binary.BigEndian.Uint64(v[8*i:])
+	}
 	p = Parameters{
 		TxBytes: uint32(at(0)), BlockBytes: uint32(at(1)), BlockWork: at(2), StepRows: at(3),
 		Views: uint32(at(4)), BatchRows: uint32(at(5)), ValidUntilAhead: at(6),
@@ -217,30 +224,14 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 		DrainRows: uint32(at(13)), RawPayloadBytes: uint32(at(14)), BlockTxs: uint32(at(15)),
 		BackfillRows: at(16), ViewWork: at(17), StepDebt: at(18),
 		SegmentLeaves: uint32(at(19)), SegmentBytes: at(20), SegmentMS: at(21),
-	}
-	p.setLater(DefaultParameters())
-	if by.Supports(feature.CountedParameters) {
-		p.setLater(Parameters{
-			ViewEntries: at(22), IdleBlocks: at(23), CallWork: at(24), EpochMS: at(25),
-			EvidenceMS: at(26), PowerUnit: at(27), Seats: at(28), Pass: at(29), GreatPass: at(30),
-			ReadyPower: at(31), OpenLoads: at(32), LoadBytes: at(33),
-		})
-	}
-	if by.Supports(feature.Modules) {
-		p.Wasm = at(secondParameters)
+		ViewEntries: at(22), IdleBlocks: at(23), CallWork: at(24), EpochMS: at(25),
+		EvidenceMS: at(26), PowerUnit: at(27), Seats: at(28), Pass: at(29), GreatPass: at(30),
+		ReadyPower: at(31), OpenLoads: at(32), LoadBytes: at(33), Wasm: at(34),
 	}
 	if string(p.encode(by)) != string(whole) || p.Check() != nil {
 		return Parameters{}, errCodec
 	}
 	return p, nil
-}
-
-// setLater takes from o what version 1 does not have.
-func (p *Parameters) setLater(o Parameters) {
-	p.ViewEntries, p.IdleBlocks, p.CallWork = o.ViewEntries, o.IdleBlocks, o.CallWork
-	p.EpochMS, p.EvidenceMS, p.PowerUnit, p.Seats = o.EpochMS, o.EvidenceMS, o.PowerUnit, o.Seats
-	p.Pass, p.GreatPass, p.ReadyPower = o.Pass, o.GreatPass, o.ReadyPower
-	p.OpenLoads, p.LoadBytes = o.OpenLoads, o.LoadBytes
 }
 
 // LoadProtocol returns the protocol version in state. The error says what to do where this code

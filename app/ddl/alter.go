@@ -70,10 +70,10 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
 			return rej
 		}
-		if storage := d.s.NextStorage(old.Schema); d.s.X.Rules.Supports(feature.LargeChanges) {
-			s.Relation.MoveRows(storage)
-		} else {
+		if storage := d.s.NextStorage(old.Schema); d.s.X.Rules.Has(legacy.RewriteLosesPositions) {
 			s.Relation.ReplaceRows(storage)
+		} else {
+			s.Relation.MoveRows(storage)
 		}
 		indexes = d.takeIndexes(old.ID)
 	}
@@ -125,7 +125,7 @@ func (d *Runner) alterRows(
 		return rej
 	}
 	rej := dml.Fill(d.s, old, d.s.Relation(old.ID))
-	if rej != nil || s.Set == nil || d.s.X.Rules.Has(legacy.LaxStatements) {
+	if rej != nil || s.Set == nil || d.s.X.Rules.Has(legacy.RewriteOrphansChildren) {
 		return rej
 	}
 	return dml.CheckChildren(d.s, old.ID, func(c int) bool {
@@ -140,7 +140,7 @@ func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 	if rej := d.dropHistory(old, def); rej != nil {
 		return rej
 	}
-	if !d.s.X.Rules.Has(legacy.LaxStatements) && len(def.Comments) > 0 {
+	if !d.s.X.Rules.Has(legacy.ConstraintCommentsStayBehind) && len(def.Comments) > 0 {
 		dropOrphanedComments(def)
 	}
 	cat := d.s.Define()
@@ -225,7 +225,7 @@ func (d *Runner) makeIndexes(list []*catalog.Index) *tx.Reject {
 		if unique != nil {
 			unique.ID = x.ID
 		}
-		if !d.s.X.Rules.Has(legacy.LaxStatements) {
+		if !d.s.X.Rules.Has(legacy.RebuiltIndexLosesComment) {
 			d.renumberIndex(def, was, x.ID)
 		}
 		d.addStep(func(b Block) { b.DefineIndex(x) })
@@ -268,7 +268,7 @@ func (d *Runner) renameIndex(s *sql.RenameIndex) *tx.Reject {
 		next := *of
 		next.Uniques = slices.Clone(of.Uniques)
 		next.Uniques[i].Name = s.Name
-		if u := of.Uniques[i]; !u.Index && !d.s.X.Rules.Has(legacy.LaxStatements) {
+		if u := of.Uniques[i]; !u.Index && !d.s.X.Rules.Has(legacy.ConstraintCommentsStayBehind) {
 			next.Comments = of.Comments.With(catalog.Comment{
 				On: catalog.OnConstraint, Name: s.Name,
 				Text: of.Comments.On(catalog.OnConstraint, 0, u.Name),

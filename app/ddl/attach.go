@@ -39,7 +39,8 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	}
 	def := rel.Def
 	uniques, ok := dml.LoadFits(l.Def, def)
-	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID || d.s.X.Rules.Supports(feature.LargeChanges) && !l.Generates(def) {
+	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID ||
+!d.s.X.Rules.Has(legacy.LoadKeepsOldGeneration) && !l.Generates(def) {
 		return dml.DefinitionChanged(def.Name)
 	}
 	merged, rej := l.FinishInsert(d.s, def)

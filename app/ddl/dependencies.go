@@ -22,7 +22,8 @@ func maxDependencies(views uint32) uint64 { return 32 * uint64(max(views, 4096))
 // checkDependencies rejects a statement that raises an organisation's dependencies above its share.
 func (d *Runner) checkDependencies(before *catalog.Catalog) *tx.Reject {
 	after, together := d.s.Catalog(), func(string) string { return "" }
-	if !d.s.X.Rules.Supports(feature.MeteredExecution) || after.Dependencies(together)[""] <= minDependencies {
+	if d.s.X.Rules.Has(legacy.UnlimitedDependencies) ||
+after.Dependencies(together)[""] <= minDependencies {
 		return nil
 	}
 	d.s.ChargeCatalog(1)

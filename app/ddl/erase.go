@@ -76,7 +76,7 @@ func (d *Runner) checkRetained(view *catalog.Relation, fromRetained bool, hint s
 	x := d.s.X
 	rej := x.CheckRetained(view, fromRetained, hint)
 	erased := func(in uint32) bool { return len(d.s.ErasedFrom(x.Source(in))) > 0 }
-	if rej != nil || fromRetained || !x.Rules.Supports(feature.CompleteViews) ||
+	if rej != nil || fromRetained || x.Rules.Has(legacy.NewViewMissesErasure) ||
 		!slices.ContainsFunc(view.Inputs, erased) {
 		return rej
 	}

@@ -58,7 +58,7 @@ func (d *Runner) warnOfCopies(functions []*catalog.Function) {
 			break
 		}
 	}
-	if d.s.X.Rules.Supports(feature.CompleteViews) {
+	if !d.s.X.Rules.Has(legacy.UnmeteredCopySearch) {
 		d.s.Budget.Take(int64(copiesSearched-left) >> 10)
 	}
 	if len(names) > copiesNamed || left <= 0 {

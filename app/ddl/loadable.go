@@ -14,7 +14,7 @@ import (
 // entries in memory, so one that does not decode would otherwise stop each node at its restart.
 // The panic rejects only the transaction.
 func (d *Runner) assertLoadable(before *catalog.Catalog) {
-	if d.s.X.Rules.Has(legacy.LaxStatements) {
+	if d.s.X.Rules.Has(legacy.UnloadableDefinitions) {
 		return
 	}
 	must := func(_ any, err error) {

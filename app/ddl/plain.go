@@ -59,7 +59,8 @@ func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
 		return tx.RejectSQL("42P17", "infinite recursion detected in rules for relation "+
 			strconv.Quote(def.Name))
 	}
-	if now := d.s.Catalog(); d.s.X.Rules.Supports(feature.CompleteViews) && now != next && mayCycle(def, now, next) {
+	if now := d.s.Catalog(); !d.s.X.Rules.Has(legacy.CycleThroughOldQuery) &&
+now != next && mayCycle(def, now, next) {
 		rej := tx.RejectSQL("55000", strconv.Quote(def.Name)+
 			" would depend on itself through the old query of a view that is being replaced")
 		rej.Hint = "Try again when its new query has been backfilled."

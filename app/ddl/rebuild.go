@@ -20,7 +20,7 @@ const clearRows = 1024
 func (d *Runner) beforeRebuild(view *catalog.Relation) (*catalog.Relation, *tx.Reject) {
 	view = d.s.Catalog().ByID(view.ID)
 	switch {
-	case !d.s.X.Rules.Supports(feature.MeteredExecution):
+	case d.s.X.Rules.Has(legacy.UnmeteredRebuilds):
 		return view, nil
 	case d.checkNoSuccessor(view) != nil: // its successor is rebuilt, and already has new storage
 		d.s.ChargeRebuild(d.s.Catalog().ByID(catalog.SuccessorOf(view.ID)), -1)
@@ -59,18 +59,17 @@ func IsDryRunGuard(rej *tx.Reject) bool {
 }
 
 // checkLossyRebuild refuses to rebuild the views over a table if one of them, or a view downstream,
-// also reads a stream whose rows have expired. Blocks of protocol version 2 rebuild them
-// regardless.
+// also reads a stream whose rows have expired. Sessions check this on every version.
 func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Reject {
 	x := d.s.X
-	if !x.Rules.Supports(feature.CompleteViews) && !d.s.InSession() {
+	if x.Rules.Has(legacy.RebuildsLoseExpiredRows) && !d.s.InSession() {
 		return nil
 	}
 	for _, r := range d.readers(table.ID) {
 		if d.staysSuspended(r) {
 			continue
 		}
-		if x.Rules.Supports(feature.CompleteViews) {
+		if !x.Rules.Has(legacy.RebuildsLoseExpiredRows) {
 			d.s.ChargeCatalog(1)
 		}
 		for _, v := range append(d.s.Catalog().Dependents(r.ID), r) {
@@ -90,8 +89,8 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 // staysSuspended reports whether a rebuild skips the view. RESUME will backfill it later, and
 // require FROM RETAINED.
 func (d *Runner) staysSuspended(view *catalog.Relation) bool {
-	return d.s.X.Rules.Supports(feature.CompleteViews) && view.Kind == catalog.View && d.checkNoSuccessor(view) == nil &&
-		d.suspended(view)
+	return !d.s.X.Rules.Has(legacy.RebuildsLoseExpiredRows) && view.Kind == catalog.View &&
+		d.checkNoSuccessor(view) == nil && d.suspended(view)
 }
 
 // suspended reports whether a view is suspended, taking the statements so far into account.

@@ -36,7 +36,7 @@ func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rej
 	if err != nil {
 		return statement.Refused(err)
 	}
-	if d.s.X.Rules.Supports(feature.Storage) {
+	if d.s.X.Rules.Supports(feature.StorageIDs) {
 		for _, r := range made {
 			r.Storage = d.s.NextStorage(def.Schema)
 		}
@@ -228,14 +228,14 @@ func (d *Runner) warnOfIdleGrant(s *sql.Grant, def *catalog.Relation) {
 	}
 }
 
-// checkRevokedRoles rejects a REVOKE from a role that does not exist. Version 2 only warns.
+// checkRevokedRoles rejects a REVOKE from a role that does not exist.
 func (d *Runner) checkRevokedRoles(roles ...string) *tx.Reject {
 	for _, role := range roles {
 		rej := d.s.Members().CheckRole(role)
 		if rej == nil {
 			continue
 		}
-		if !d.s.X.Rules.Has(legacy.LaxStatements) {
+		if !d.s.X.Rules.Has(legacy.RevokeIgnoresUnknownRole) {
 			return rej
 		}
 		d.Notices = append(d.Notices, tx.Notice{SQLState: "01006", Message: rej.Message})

@@ -17,7 +17,7 @@ import (
 // also names a plain view. Inputs alone does not show whose privileges an input is read with;
 // see entries.Readers.
 func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
-	if !d.s.X.Rules.Supports(feature.ViewRights) || len(def.Uses) == 0 {
+	if d.s.X.Rules.Has(legacy.ViewsBypassPrivileges) || len(def.Uses) == 0 {
 		return
 	}
 	var named []uint32
@@ -48,7 +48,7 @@ func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 // table function reads with the privileges of the view's owner, so it is part of the view's query.
 func (d *Runner) mayFollow(view *catalog.Relation, f *catalog.Function) *tx.Reject {
 	old := d.s.Catalog().ByID(view.ID)
-	if !d.s.X.Rules.Supports(feature.ViewRights) || f.Kind() != catalog.TableFunction || old.PlanHash == view.PlanHash {
+	if f.Kind() != catalog.TableFunction || old.PlanHash == view.PlanHash {
 		return nil
 	}
 	return d.s.MayOwn(old)
@@ -81,7 +81,7 @@ func Unauthorized(s *writeset.State, changed []uint32) []uint32 {
 }
 
 func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (out []uint32) {
-	if !s.X.Rules.Supports(feature.ViewRights) || len(changed) == 0 {
+	if s.X.Rules.Has(legacy.ViewsBypassPrivileges) || len(changed) == 0 {
 		return nil
 	}
 	now, next := s.Catalog(), s.Catalog().Next()
@@ -133,7 +133,7 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) []tx.Notice {
 func affectedViews(
 	s *writeset.State, changed, stopped []uint32, budget *batch.Budget,
 ) (out []tx.Notice) {
-	if !s.X.Rules.Supports(feature.ViewRights) || len(changed) == 0 {
+	if s.X.Rules.Has(legacy.ViewsBypassPrivileges) || len(changed) == 0 {
 		return nil
 	}
 	cat := s.Catalog()

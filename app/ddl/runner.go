@@ -141,7 +141,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
 			d.checkDependencies(before))
 	}
-	if rej == nil && !d.s.X.Rules.Has(legacy.LaxStatements) {
+	if rej == nil && !d.s.X.Rules.Has(legacy.IDsReachTemporaryRange) {
 		rej = checkNewIDs(before.NextID(), d.s.Catalog().NextID())
 	}
 	if rej == nil {

@@ -19,7 +19,7 @@ func (d *Runner) createColumnSequences(stmt sql.Statement) *tx.Reject {
 		}
 		c := &n.Of.Columns[n.Column]
 		e := sql.NextNumber(n.Sequence.ID, c.Type)
-		if len(c.Default) == 0 || d.s.X.Rules.Has(legacy.LaxStatements) { // SET DEFAULT may follow ADD COLUMN
+		if len(c.Default) == 0 || d.s.X.Rules.Has(legacy.SerialOverridesSetDefault) {
 			c.Default = expr.AppendExpr(nil, e)
 		}
 		if st, ok := stmt.(*sql.Alter); ok && !n.Later &&
@@ -110,7 +110,8 @@ func (d *Runner) createSequence(s *sql.CreateSequence) *tx.Reject {
 // moveSequences moves the sequences of a table's columns along with it, if its next definition is
 // in another schema or has another owner.
 func (d *Runner) moveSequences(old, table *catalog.Relation) *tx.Reject {
-	if d.s.X.Rules.Has(legacy.LaxStatements) || old.Schema == table.Schema && old.Owner == table.Owner {
+	if d.s.X.Rules.Has(legacy.SequencesStayBehind) ||
+old.Schema == table.Schema && old.Owner == table.Owner {
 		return nil
 	}
 	for _, seq := range d.s.Catalog().Owned(table.ID) {

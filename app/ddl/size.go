@@ -26,7 +26,7 @@ const (
 // checkLeafSize rejects a statement that has added a catalog entry too large for a leaf.
 func (d *Runner) checkLeafSize(before *catalog.Catalog) *tx.Reject {
 	limit := MaxLeafBytes
-	if !d.s.X.Rules.Supports(feature.Storage) {
+	if !d.s.X.Rules.Supports(feature.StorageIDs) {
 		limit = firstLeafBytes
 	}
 	name, size := longest(d.s.Catalog(), before)

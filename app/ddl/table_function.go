@@ -12,7 +12,7 @@ import (
 // table function names. Checking the outcome covers every statement that can drop something.
 func (d *Runner) checkTableFunctions(before *catalog.Catalog) *tx.Reject {
 	now := d.s.Catalog()
-	if !d.s.X.Rules.Supports(feature.MoreFunctions) || now.Includes(before) {
+	if now.Includes(before) {
 		return nil // anybody's functions raise the price, which must not stop REVOKE or a vote
 	}
 	for _, f := range now.Functions("") {

@@ -64,7 +64,8 @@ func (d *Runner) propagateTruncate(def *catalog.Relation) *tx.Reject {
 	few, rej := w.Clear(limit)
 	var lossy *tx.Reject
 	if !few && rej == nil && !def.Versioned {
-		if lossy = d.checkLossyRebuild(def, HintTruncate); lossy != nil && d.s.X.Rules.Supports(feature.CompleteViews) {
+		lossy = d.checkLossyRebuild(def, HintTruncate)
+if lossy != nil && !d.s.X.Rules.Has(legacy.RebuildsLoseExpiredRows) {
 			limit = MaxTruncatedRows
 			few, rej = w.Clear(limit)
 		}

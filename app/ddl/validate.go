@@ -35,7 +35,7 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	case !bytes.Equal(catalog.AppendDefinition(nil, before), catalog.AppendDefinition(nil, old)):
 		rej.Hint = "Add constraints to a large table in a statement that does nothing else."
 		return false, rej
-	case !d.s.X.Rules.Has(legacy.LaxStatements) && c.Filler(d.s, now).RefersToNewKey():
+	case !d.s.X.Rules.Has(legacy.SelfReferenceCheckedEarly) && c.Filler(d.s, now).RefersToNewKey():
 		rej.Hint = "Add the foreign key in a later statement than the key that it references."
 		return false, rej
 	case !d.Alone:
@@ -69,9 +69,8 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	rel := d.s.Relation(id)
 	calls := d.s.NewCalls(replicated.CallWork(d.s.X.Rules, &d.s.X.Params), 0)
 	d.s.Calls = calls
-	// Under metered execution, all the work and bytes of a row are charged like its calls.
 	spent := func() int64 { return calls.Units }
-	if d.s.X.Rules.Supports(feature.MeteredExecution) {
+	if !d.s.X.Rules.Has(legacy.UnmeteredBytes) { // work and bytes are charged like calls
 		const plenty = 1 << 40 // a chunk ends only between rows
 		budget := (&batch.Budget{Left: plenty}).Meter()
 		d.s.Budget = budget

@@ -205,17 +205,13 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	if d.resumed == nil {
 		d.resumed = map[uint32]bool{}
 	}
-	x := d.s.X
 	for _, v := range cat.Next().ReadBy(def.ID) {
-		st := x.Status[x.Upcoming(v.ID)]
-		resumes := st != nil && st.State == catalog.Suspended && !d.resumed[v.ID]
-		if x.Rules.Supports(feature.CompleteViews) {
-			resumes = d.suspended(v)
-		} else if !resumes && d.s.InSession() && d.suspended(v) {
-			rej := tx.RejectSQL("55000", "cannot resume "+strconv.Quote(v.Name)+
-				" in the transaction that suspends it")
-			rej.Hint = HintResumeLater
-			return rej
+		resumes := d.suspended(v)
+		if d.s.X.Rules.Has(legacy.ResumeMissesSuspend) {
+			var rej *tx.Reject
+			if resumes, rej = d.legacyResumes(v); rej != nil {
+				return rej
+			}
 		}
 		if !resumes {
 			continue

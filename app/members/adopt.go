@@ -22,9 +22,9 @@ func (s *State) adopt(role *auth.Info, org string) *tx.Reject {
 }
 
 // gatewaysOf returns the nodes that replace auth.AnyWriter in the roles of org when the network
-// admits a member. In protocol version 2, a role without an organisation loses its nodes.
+// admits a member. A role without an organisation keeps all present nodes.
 func (s *State) gatewaysOf(org string) (nodes []string) {
-	if org != "" || !s.Rules.Supports(feature.FairElections) {
+	if org != "" || s.Rules.Has(legacy.AdmissionCutsOffRoles) {
 		return s.nodesOf(org)
 	}
 	for _, row := range s.Rows(&Nodes) {

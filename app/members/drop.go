@@ -111,7 +111,7 @@ func (s *State) deleteRoles(names ...string) {
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
 	// The organisation could otherwise add keys until its removal exceeds any budget.
-	if s.Rules.Supports(feature.FairElections) && s.Budget != nil {
+	if !s.Rules.Has(legacy.KeysPreventRemoval) && s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}
 	}
@@ -138,13 +138,13 @@ func (s *State) expel(org string) *tx.Reject {
 		stays := v[validatorState].S == Ready || v[validatorState].S == Jailed
 		switch {
 		case !stays || v[validatorOrg].S != org:
-		case s.Rules.Supports(feature.FairElections) && v[validatorPower].I == 0:
+		case !s.Rules.Has(legacy.RemovedValidatorNeverLeaves) && v[validatorPower].I == 0:
 			s.setState(v, Gone)
 		default:
 			s.setState(v, Leaving)
 		}
 	}
-	if s.Rules.Supports(feature.FairElections) {
+	if !s.Rules.Has(legacy.RemovedMemberKeepsBonds) {
 		s.unbondAll(gone)
 	}
 	s.Put(&Orgs, text(org), text(Gone), number(s.Height))

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"encoding/hex"
 	"slices"
 	"strings"
@@ -31,15 +32,11 @@ var policies = map[string]string{
 		"WHERE v.state = 'ready' AND b.holder = v.org GROUP BY b.validator",
 	auth.Delegated: "SELECT b.validator, sum(b.units)::bigint AS weight " +
 		"FROM weir_bonds b JOIN weir_validators v ON v.validator = b.validator " +
-		"WHERE v.state = 'ready' GROUP BY b.validator" + topDelegates,
+		"WHERE v.state = 'ready' GROUP BY b.validator",
 }
 
-// topDelegates lets one organisation displace all others with a hundred keys, so version 3 applies
-// the limit as a number of seats.
-const (
-	topDelegates = " ORDER BY weight DESC, b.validator LIMIT 100"
-	maxDelegates = 100
-)
+// maxDelegates is the number of seats under the policy "delegated".
+const maxDelegates = 100
 
 // Elect returns the validator updates of this block. At the end of an epoch, it takes one step
 // towards the policy's result. Otherwise it only removes ousted validators.
@@ -50,9 +47,7 @@ func (s *State) Elect() []Update {
 	if !due && !s.Agenda.Ousted {
 		return nil
 	}
-	o := ElectionOptions{
-		Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Fair: s.Rules.Supports(feature.FairElections),
-	}
+	o := ElectionOptions{Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats), Rules: s.Rules}
 	var wanted []Candidate
 	reason, fault := "misbehaviour", ""
 	if due {
@@ -60,7 +55,8 @@ func (s *State) Elect() []Update {
 		s.reviewAttendance()
 		policy, err := auth.LoadPolicy(s.Auth)
 		invariant.Check(err == nil, "the policy cannot be read: %v", err)
-		if o.Fair && policy == auth.Delegated && (o.Seats == 0 || o.Seats > maxDelegates) {
+		if policy == auth.Delegated && (o.Seats == 0 || o.Seats > maxDelegates) &&
+!s.Rules.Has(legacy.KeysTakeAllSeats) {
 			o.Seats = maxDelegates
 		}
 		if wanted, fault = s.Candidates(policy); fault == "" {
@@ -161,12 +157,11 @@ func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 // plan binds the query of a policy. It must return validators and weights, and read only system
 // tables.
 func (s *State) plan(policy string) (plan.Node, *tx.Reject) {
-	if known := policies[policy]; known != "" {
-		if policy = known; s.Rules.Supports(feature.FairElections) {
-			policy = strings.TrimSuffix(known, topDelegates)
-		}
+	query := cmp.Or(policies[policy], policy)
+	if policy == auth.Delegated && s.Rules.Has(legacy.KeysTakeAllSeats) {
+		query += legacyTopDelegates
 	}
-	stmt, rej := s.Bind(policy)
+	stmt, rej := s.Bind(query)
 	if rej != nil {
 		return nil, rej
 	}

@@ -51,7 +51,7 @@ type Candidate struct {
 type ElectionOptions struct {
 	Unit  int64 // weight per unit of power, at least 1
 	Seats int   // maximum number of validators; 0 means unlimited
-	Fair  bool  // protocol.Rules.FairElections
+	Rules protocol.Rules
 }
 
 // Update sets the power of a validator. A power of 0 removes it.
@@ -84,8 +84,8 @@ func electionStep(present []Validator, wanted []Candidate, o ElectionOptions) []
 			admitNewcomers(seats, o)
 		}
 	}
-	if o.Fair {
-		limitSeats(seats)
+	limitSeats(seats, o.Rules)
+	if !o.Rules.Has(legacy.MinorityBackdatesBlocks) {
 		protectMedian(seats)
 	}
 	return updates(seats, gone)
@@ -215,7 +215,8 @@ func moveProven(seats []seat) {
 // or organisation.
 func admitNewcomers(seats []seat, o ElectionOptions) {
 	var proven, greatest, asked, newcomers int64
-	byOrg := o.Fair && slices.ContainsFunc(seats, func(s seat) bool { return s.org != seats[0].org })
+	byOrg := !o.Rules.Has(legacy.PowerCappedPerKey) &&
+slices.ContainsFunc(seats, func(s seat) bool { return s.org != seats[0].org })
 	held, goals := map[string]int64{}, map[string]int64{} // by organisation
 	for _, s := range seats {
 		if goals[s.org] += s.goal; s.proven {
@@ -235,7 +236,7 @@ func admitNewcomers(seats []seat, o ElectionOptions) {
 	}
 	// A share that is rounded down to 0 could never sign, and so never become proven.
 	var least int64
-	if o.Fair && newcomers <= (proven-1)/2 {
+	if newcomers <= (proven-1)/2 && !o.Rules.Has(legacy.NewcomerRoundedOut) {
 		least = 1
 		available = min(available, (proven-1)/2-(newcomers-1))
 	}
@@ -254,7 +255,10 @@ func admitNewcomers(seats []seat, o ElectionOptions) {
 
 // limitSeats keeps new keys waiting while MaxCandidates have power, which is the most votes that
 // CometBFT accepts from a peer. Departing validators come on top of the policy's.
-func limitSeats(seats []seat) {
+func limitSeats(seats []seat, rules protocol.Rules) {
+	if rules.Has(legacy.ValidatorSetOverfills) {
+		return
+	}
 	seated := 0
 	for i := range seats { // new keys are last
 		if s := &seats[i]; s.current == 0 && seated >= MaxCandidates {
@@ -293,7 +297,8 @@ func Arrived(present []Validator, wanted []Candidate, o ElectionOptions) func(Ke
 	seats, gone := removeOusted(present)
 	seats = assignGoals(seats, targetPowers(wanted, gone, o))
 	current, goal := sums(seats)
-	if o.Fair && (onlyNewcomersLag(seats, 1) || onlyNewcomersLag(seats, 2)) {
+	if !o.Rules.Has(legacy.OfflineNewcomerLocksStake) &&
+(onlyNewcomersLag(seats, 1) || onlyNewcomersLag(seats, 2)) {
 		return func(Key) bool { return true }
 	}
 	return func(k Key) bool {

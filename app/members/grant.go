@@ -104,7 +104,7 @@ func (s *State) RevokedWriters(g *sql.Grant, def *catalog.Relation) (roles []str
 		return nil
 	}
 	s.Budget.Charge(s.ProducerSearchWork(def.ID), 0)
-	if g.Role != "" || !s.Rules.Supports(feature.EventTime) || len(def.Watermarks) == 0 {
+	if g.Role != "" || s.Rules.Has(legacy.RevokeFromPublicKeepsProducers) || len(def.Watermarks) == 0 {
 		return []string{g.Role}
 	}
 	all, err := auth.List(s.Auth)

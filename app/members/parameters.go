@@ -40,7 +40,7 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 // checkAlterSystem rejects a change that could not be applied now. It tests a policy by running it.
 func (s *State) checkAlterSystem(st *sql.AlterSystem) *tx.Reject {
 	if st.Name != "policy" {
-		if s.Rules.Supports(feature.SafeParameters) {
+		if !s.Rules.Has(legacy.UnsafeParameters) {
 			if rej := auth.CheckSafeValue(s.Rules, st.Name, st.Value); rej != nil {
 				return rej
 			}

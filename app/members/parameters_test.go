@@ -265,7 +265,7 @@ func TestUnsafeGenesis(t *testing.T) {
 		}
 		_, err = auth.Parse(text)
 		if refused := err != nil && strings.Contains(err.Error(), "signer_records"); refused !=
-			protocol.For(version).Supports(feature.SafeParameters) || !refused && err != nil {
+			!protocol.For(version).Has(legacy.UnsafeParameters) || !refused && err != nil {
 			t.Errorf("version %d: %v", version, err)
 		}
 	}

@@ -98,7 +98,7 @@ func (s *State) markReady(org string, key [32]byte, node value.Datum) *tx.Reject
 			number(0), value.NewBool(false), value.Datum{}, number(s.Height))
 		return nil
 	}
-	moved := s.Rules.Supports(feature.FairElections) && v[validatorNode].S != node.S
+	moved := !s.Rules.Has(legacy.ValidatorKeepsOldNode) && v[validatorNode].S != node.S
 	if moved { // the new node announces its own version
 		v[validatorNode], v[validatorVersion] = node, value.Datum{}
 	}

@@ -168,8 +168,8 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		return rej
 	}
 	switch {
-	case who.Network && a.Setting == "organisation" && s.Rules.Supports(feature.FairElections) && i.Org == "" &&
-		i.Name != who.Role:
+	case who.Network && a.Setting == "organisation" && i.Org == "" && i.Name != who.Role &&
+		s.Rules.Supports(feature.RoleAdoption):
 		return s.adopt(i, a.Value)
 	case who.Network && !i.Organisation():
 		return foreignRole(i)
@@ -184,8 +184,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		}
 	}
 	set, known := settings[a.Setting]
-	known = known && (a.Setting != mayCreateWasm || s.Rules.Supports(feature.Modules))
-	if !known || set.network != who.Network && !set.both {
+	if !known || !s.Rules.Supports(set.since) || set.network != who.Network && !set.both {
 		rej := tx.RejectSQL("42704", "role "+strconv.Quote(a.Name)+" has no setting "+
 			strconv.Quote(a.Setting))
 		rej.Hint = "A sub-role has rows_per_minute, stamp_bits and may_create, an organisation " +
@@ -207,13 +206,12 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 
 // setting is an attribute of a role. Its value is a number, and 0 after RESET.
 type setting struct {
+	since feature.Since
 	network bool // set by the network on organisations, rather than on sub-roles
 	both    bool
 	limit   uint64
 	write   func(i *auth.Info, n uint64)
 }
-
-const mayCreateWasm = "may_create_wasm"
 
 var settings = map[string]setting{
 	"rows_per_minute": {
@@ -232,8 +230,8 @@ var settings = map[string]setting{
 			i.Rights = i.Rights&auth.Modules | auth.Rights(n)*auth.Create
 		},
 	},
-	mayCreateWasm: {
-		limit: 1,
+	"may_create_wasm": {
+		since: feature.Modules, limit: 1,
 		write: func(i *auth.Info, n uint64) {
 			i.Rights = i.Rights&^auth.Modules | auth.Rights(n)*auth.Modules
 		},

@@ -41,7 +41,7 @@ func (s *State) checkStakeCall(who auth.Member, args []value.Datum) *tx.Reject {
 	switch {
 	case who.Gateway != "":
 		return tx.RejectSQL("42501", "permission denied: a gateway cannot move units of its organisation")
-	case who.Stamp > 0 && !s.Rules.Has(legacy.LaxStatements): // anybody can make a stamp
+	case who.Stamp > 0 && !s.Rules.Has(legacy.StampMovesStake): // anybody can make a stamp
 		return tx.RejectSQL("42501", "permission denied: only a key of the role can move its units")
 	case args[0].IsNull() || args[1].IsNull() || args[1].I < 1:
 		return tx.RejectSQL("22023", "the number of units must be greater than 0")
@@ -149,8 +149,8 @@ func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // stake that the validator set no longer includes.
 func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	var arrived func(Key) bool
-	if len(wanted) == 0 && s.Rules.Supports(feature.SafeParameters) { // the policy has failed, so all keep their power
-		arrived = func(Key) bool { return false }
+	if len(wanted) == 0 && !s.Rules.Has(legacy.FailedPolicyFreesStake) {
+		arrived = func(Key) bool { return false } // all validators keep their power
 	}
 	for _, r := range s.Rows(&Unbonding) {
 		switch free := r[unbondingFree]; {
@@ -172,42 +172,10 @@ func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	}
 }
 
-// liable reports whether unbonding stake is slashed for an offence at the given time. Only the
-// first evidence counts, so under version 2 a validator can save its stake by offending again.
-func (s *State) liable(r []value.Datum, at int64) bool {
-	free := r[unbondingFree]
-	return s.Rules.Supports(feature.FairElections) || free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
-}
-
-// slash confiscates a fraction of the stake behind a validator that misbehaved. The stake
-// goes to the network, so the total never changes.
-func (s *State) slash(f Fault) {
-	taken := int64(0)
-	for _, r := range s.Rows(&Bonds) {
-		if r[bondValidator].S == f.Validator {
-			part := r[bondUnits].I / slashDivisor
-			taken += part
-			s.Put(&Bonds, r[bondHolder], r[bondValidator], number(r[bondUnits].I-part))
-		}
-	}
-	for _, r := range s.Rows(&Unbonding) {
-		if r[bondValidator].S == f.Validator && s.liable(r, f.Time) {
-			part := r[unbondingUnits].I / slashDivisor
-			taken += part
-			r = slices.Clone(r)
-			r[unbondingUnits] = number(r[unbondingUnits].I - part)
-			s.Put(&Unbonding, r...)
-		}
-	}
-	if taken > 0 {
-		s.mustSucceed(s.addFreeStake(s.Catalog.Lookup(Units.Name).Owner, taken))
-	}
-}
-
 // returnStake moves the free stake of a sub-role that is being dropped to its organisation. It
 // rejects a role with other stake, which nobody could withdraw any more.
 func (s *State) returnStake(role, org string) *tx.Reject {
-	if s.Rules.Has(legacy.LaxStatements) {
+	if s.Rules.Has(legacy.DroppedRoleStrandsStake) {
 		return nil
 	}
 	if len(s.Rows(&Bonds, text(role)))+len(s.Rows(&Unbonding, text(role))) > 0 {

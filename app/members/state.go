@@ -105,7 +105,7 @@ func (s *State) Rows(t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 		out = append(out, s.decode(t, entry))
 		return true
 	})
-	if s.Rules.Supports(feature.MeteredExecution) {
+	if !s.Rules.Has(legacy.UnmeteredSystemScans) {
 		s.Budget.Take(int64(len(out)))
 	}
 	return out

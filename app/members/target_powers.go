@@ -21,13 +21,14 @@ func targetPowers(wanted []Candidate, gone []Validator, o ElectionOptions) []Can
 	}
 	slices.SortFunc(goals, byWeight)
 	if o.Seats > 0 && len(goals) > o.Seats {
-		if o.Fair {
+		if !o.Rules.Has(legacy.KeysTakeAllSeats) {
 			goals = leadersFirst(goals)
 		}
 		goals = goals[:o.Seats]
 		slices.SortFunc(goals, byWeight)
 	}
-	if o.Fair && slices.ContainsFunc(goals, func(c Candidate) bool { return c.Org != goals[0].Org }) {
+	if !o.Rules.Has(legacy.PowerCappedPerKey) &&
+slices.ContainsFunc(goals, func(c Candidate) bool { return c.Org != goals[0].Org }) {
 		return powersByOrganisation(goals, o.Unit)
 	}
 	toPowers(goals, o.Unit, len(goals))

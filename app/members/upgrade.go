@@ -70,7 +70,7 @@ func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	for _, v := range s.Rows(&Validators) {
 		if v[validatorNode].S == who.Gateway && v[validatorPower].I > 0 &&
-			(v[validatorOrg].S == who.Org || !s.Rules.Supports(feature.FairElections)) && // a node's name can be reused
+			(v[validatorOrg].S == who.Org || s.Rules.Has(legacy.NodeNameSpeaksForValidator)) &&
 			(v[validatorVersion].IsNull() || v[validatorVersion].I != args[0].I) {
 			v[validatorVersion] = args[0]
 			s.Put(&Validators, v...)

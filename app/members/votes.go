@@ -174,7 +174,7 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 	case *sql.CreateRole, *sql.AlterRole:
 		return subject{stmt: st, great: true}, nil
 	case *sql.Drop, *sql.DropFunction, *sql.DropModel: // of what the network has inherited
-		if s.Rules.Supports(feature.FairElections) {
+		if s.Rules.Supports(feature.VotedDrops) {
 			return subject{stmt: st, great: true}, nil
 		}
 	case *sql.DropRole:

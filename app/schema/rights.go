@@ -114,9 +114,9 @@ func CheckOrganisation(cat *catalog.Catalog, name string, rules protocol.Rules) 
 		rej.Hint = "Choose another name, or ask the owner to drop the schema."
 		return rej
 	}
-	check := cat.CheckNewSchema
-	if rules.Supports(feature.FairElections) { // or one member could use up the schemas, and so prevent all admissions
-		check = cat.CheckSchemaName
+	check := cat.CheckSchemaName // the limit on schemas does not apply
+	if rules.Has(legacy.SchemasPreventAdmission) {
+		check = cat.CheckNewSchema
 	}
 	if err := check(name); err != nil {
 		return statement.Refused(err)

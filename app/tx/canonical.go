@@ -49,33 +49,28 @@ func checkCanonical(md protoreflect.MessageDescriptor, b []byte, by protocol.Rul
 	return nil
 }
 
-// hasField reports whether the rules know a field of the schema, which has those of all versions.
-func hasField(by protocol.Rules, fd protoreflect.FieldDescriptor) bool {
-	switch fd.FullName() {
-	case wholeField:
-		return by.Supports(feature.WholeAppends)
-	case "weir.v1.Append.hold":
-		return by.Supports(feature.EventTime)
-	case "weir.v1.Operation.import":
-		return by.Supports(feature.Links)
-	case pathField:
-		return by.Supports(feature.Schemas)
-	case "weir.v1.Header.began", "weir.v1.Header.repeatable", "weir.v1.Statement.shown",
-		"weir.v1.Statement.numbers", "weir.v1.Header.texts", "weir.v1.Statement.length",
-		"weir.v1.Operation.lease", "weir.v1.Operation.stage",
-		"weir.v1.Operation.notify", "weir.v1.Operation.lock":
-		return by.Supports(feature.Programs)
-	case "weir.v1.Operation.run":
-		return false
-	}
-	return true
+// laterFields lists the fields of the schema that protocol version 1 does not have.
+var laterFields = map[protoreflect.FullName]feature.Since{
+	"weir.v1.Append.hold":       feature.WatermarkHolds,
+	"weir.v1.Append.whole":      feature.WholeAppends,
+	"weir.v1.Header.began":      feature.ConflictDetection,
+	"weir.v1.Header.repeatable": feature.ConflictDetection,
+	"weir.v1.Header.texts":      feature.PackedStatements,
+	"weir.v1.Operation.import":  feature.Links,
+	"weir.v1.Operation.lease":   feature.VolatileFunctions,
+	"weir.v1.Operation.lock":    feature.AdvisoryLocks,
+	"weir.v1.Operation.notify":  feature.Notifications,
+	"weir.v1.Operation.stage":   feature.Loads,
+	"weir.v1.Statement.length":  feature.PackedStatements,
+	"weir.v1.Statement.numbers": feature.VolatileFunctions,
+	"weir.v1.Statement.path":    feature.Schemas,
+	"weir.v1.Statement.shown":   feature.ConflictDetection,
 }
 
-// The fields that not all versions have.
-const (
-	wholeField = "weir.v1.Append.whole"
-	pathField  = "weir.v1.Statement.path"
-)
+// hasField reports whether a protocol version has a field of the schema. None has Operation.run.
+func hasField(by protocol.Rules, fd protoreflect.FieldDescriptor) bool {
+	return by.Supports(laterFields[fd.FullName()]) && fd.FullName() != "weir.v1.Operation.run"
+}
 
 // checkField checks the value at the start of b and returns its size.
 func checkField(md protoreflect.MessageDescriptor, fd protoreflect.FieldDescriptor,

@@ -38,7 +38,7 @@ const (
 )
 
 // DefaultLimits returns the limits of a new network, and the newest rules.
-func DefaultLimits() Limits { return LimitsOf(protocol.For(protocol.Newest)) }
+func DefaultLimits() Limits { return LimitsOf(protocol.Rules{}) }
 
 // LimitsOf returns the limits of a network that has set no others, under the rules of a version.
 func LimitsOf(by protocol.Rules) Limits {

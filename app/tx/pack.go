@@ -54,7 +54,7 @@ func RowFormat(rules protocol.Rules) row.Format {
 // RefusesNumbers reports whether cols has a jsonb number with trailing zeros and the protocol
 // version rejects those. Versions 1 and 2 treat such a payload as malformed.
 func RefusesNumbers(rules protocol.Rules, cols []*value.Vec) bool {
-	return !rules.Supports(feature.ExactValues) && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
+	return rules.Has(legacy.JSONBLosesZeros) && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
 }
 
 // RefusesArrays reports whether cols has an array with more elements than the protocol version can

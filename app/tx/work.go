@@ -1,11 +1,10 @@
 package tx
 
 import (
+	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/feature"
 )
-
-import weirv1 "weir/proto/weir/v1"
 
 // UndeclaredWork is the work limit of a transaction with SQL that declares none.
 const UndeclaredWork = 1000
@@ -20,8 +19,8 @@ func (t *Tx) Work() uint64 {
 	return uint64(len(t.Header.GetOperations())) + t.Rows() + t.tableWork + t.Declared
 }
 
-// TableRowWork is what a table row counts towards its block under metered execution. Writing to a
-// tree costs more than appending to a log.
+// TableRowWork is what a table row counts towards its block. Writing to a tree costs more than
+// appending to a log.
 const TableRowWork = 16
 
 // tableRows returns how many of the transaction's rows are for tables.
@@ -48,12 +47,12 @@ func (t *Tx) Rows() (n uint64) {
 	return n
 }
 
-// QuotaRows is Rows for the quota of a role. From protocol version 3, an empty batch that starts a
-// lane counts as a row, since the lane is stored forever.
+// QuotaRows is Rows for the quota of a role. An empty batch that starts a lane counts as a row,
+// since the lane is stored forever.
 func (t *Tx) QuotaRows(r protocol.Rules) uint64 {
 	n := t.Rows()
 	for i := range t.Batches {
-		if b := &t.Batches[i]; r.Supports(feature.MeteredExecution) && b.Rows == 0 && b.FirstSeq == 1 {
+		if b := &t.Batches[i]; b.Rows == 0 && b.FirstSeq == 1 && !r.Has(legacy.EmptyLanesAreFree) {
 			n++
 		}
 	}
@@ -77,7 +76,7 @@ func (t *Tx) readWork(lim Limits) *Reject {
 		return Rejectf(CodeBlockWork,
 			"the transaction declares more than %d units of work, the limit of a block", lim.Work)
 	}
-	if lim.Rules.Supports(feature.MeteredExecution) { // a valid transaction must fit into an empty block
+	if !lim.Rules.Has(legacy.CheapTableRows) { // a valid transaction must fit into an empty block
 		t.tableWork = min((TableRowWork-1)*t.tableRows(), lim.Work-t.Work())
 	}
 	return nil
@@ -105,10 +104,9 @@ func DeclareMore(work *uint64, limit uint64) bool {
 // whose rows are literals; others may need more.
 func FirstWork(r protocol.Rules, statements []string) (work uint64) {
 	for _, text := range statements {
-		if r.Supports(feature.MeteredPlanning) {
-			work += 100 + 3*uint64(len(text))
-		} else {
-			work += uint64(len(text))
+		work += uint64(len(text))
+		if !r.Has(legacy.UnmeteredPlanning) {
+			work += 100 + 2*uint64(len(text))
 		}
 	}
 	return work

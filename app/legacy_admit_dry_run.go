@@ -17,7 +17,7 @@ const dryRunWork = 16_000
 // PrepareProposal: it takes as long as the transaction itself, and a block proposal contains only
 // transactions that have passed CheckTx.
 func (a *App) admitByDryRun(s *Snapshot, t *tx.Tx) error {
-	if r := s.Rules(); r.Supports(feature.MeteredExecution) || !r.Supports(feature.Programs) {
+	if r := s.Rules(); !r.Has(legacy.UnmeteredBytes) || !r.Supports(feature.ConflictDetection) {
 		return nil
 	}
 	if t.Declared <= dryRunWork && !mayCostMore(t) && !a.planned.result(s, t).mayCollide {

@@ -50,7 +50,7 @@ func (p *planningCache) work(s *Snapshot, t *tx.Tx) (int64, error) {
 }
 
 func (p *planningCache) result(s *Snapshot, t *tx.Tx) planningResult {
-	if s.Rules().Supports(feature.MeteredPlanning) || !hasStatement(t) {
+	if !s.Rules().Has(legacy.UnmeteredPlanning) || !hasStatement(t) {
 		return planningResult{}
 	}
 	p.mu.Lock()

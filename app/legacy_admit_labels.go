@@ -16,7 +16,7 @@ import (
 // stores such a text in a stream or in an array.
 func admitLabels(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
-	if !s.Rules().Has(legacy.EnumOrderBugs) || mayAlterTypes(t) {
+	if !s.Rules().Has(legacy.EnumLabelsUnchecked) || mayAlterTypes(t) {
 		return nil
 	}
 	for i := range t.Batches {

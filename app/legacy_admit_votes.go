@@ -21,7 +21,8 @@ const callParts = 10_000
 // from voting to undo it.
 func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	r, text := s.Rules(), st.GetSql()
-	if r.Supports(feature.SafeParameters) || !r.Supports(feature.Members) || !strings.Contains(strings.ToLower(text), "call") {
+	if !r.Has(legacy.UnsafeParameters) || !r.Supports(feature.Members) ||
+		!strings.Contains(strings.ToLower(text), "call") {
 		return nil
 	}
 	o := sql.Options{Role: t.Header.GetRole(), Rules: r}

@@ -24,7 +24,8 @@ import (
 // version 3 closes that gap.
 func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
-	if r := s.Rules(); !r.Supports(feature.ReadRights) || r.Supports(feature.ViewRights) && r.Supports(feature.VotedSuspensions) {
+	if r := s.Rules(); !r.Supports(feature.ReadRights) ||
+		!r.Has(legacy.ViewsBypassPrivileges) && !r.Has(legacy.OwnerLiftsVotedSuspension) {
 		return nil
 	}
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
