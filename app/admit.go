@@ -5,7 +5,6 @@ import (
 
 	"weir/app/statement"
 	"weir/app/tx"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -45,7 +44,7 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 // misread. A statement that does not parse is admitted; block execution rejects it.
 func admitStatement(s *Snapshot, text string) error {
 	r := s.Rules()
-	if !r.Supports(feature.ExactValues) {
+	if r.Has(legacy.ByteEscapesMisread) {
 		if err := parse.CheckFrozenEscapes(text); err != nil {
 			return err
 		}

@@ -7,7 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // StateUsage reports how much operator state this node holds in memory and on disk.
@@ -36,7 +36,8 @@ func (a *App) postponeEviction(committed *tx.Committed) bool {
 	a.unsettled.blocks++
 	a.unsettled.work += committed.Work
 	checkpoint := a.state.Work.Height == 0
-	if a.state.Rules.Supports(feature.MeteredExecution) && len(a.state.Relations) > evictRelations && !checkpoint &&
+	if len(a.state.Relations) > evictRelations && !checkpoint &&
+		!a.state.Rules.Has(legacy.UnmeteredBytes) && // work must bound the growth of state
 		a.unsettled.blocks < evictBlocks && a.unsettled.work < evictWork {
 		return true
 	}

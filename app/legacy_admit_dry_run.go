@@ -6,6 +6,7 @@ import (
 	"weir/app/optimistic"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // dryRunWork is the declared work above which a transaction gets a dry run. Below it, the costs

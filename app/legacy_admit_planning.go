@@ -10,7 +10,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"

@@ -12,6 +12,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/plan"

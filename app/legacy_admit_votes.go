@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/sql"

@@ -7,7 +7,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -191,7 +191,7 @@ func (s *federatedState) Query(p plan.Node, watch func(held int64) error) (*engi
 	}
 	first := s.states[0]
 	env := &engine.Env{BlockTime: s.Now(), Wide: true, MaxRows: QueryRows}
-	if first.rules.Supports(feature.CallWork) {
+	if !first.rules.Has(legacy.UnmeteredCalls) {
 		env.CallWork = int64(first.params.CallWork)
 	}
 	return first.answer(p, env, q.watch())

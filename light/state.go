@@ -17,6 +17,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -258,10 +259,10 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		return nil, err
 	}
 	env := &engine.Env{
-		BlockTime: s.Now(), Wide: s.rules.Supports(feature.WideRows),
+		BlockTime: s.Now(), Wide: !s.rules.Has(legacy.CheapWideRows),
 		Relations: rows, History: history, Indexes: rows, MaxRows: QueryRows,
 	}
-	if s.rules.Supports(feature.CallWork) {
+	if !s.rules.Has(legacy.UnmeteredCalls) {
 		env.CallWork = int64(s.params.CallWork)
 	}
 	return env, join.fetchRest(ctx, env)

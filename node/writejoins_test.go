@@ -93,7 +93,7 @@ func TestWritesKeepJoinConditions(t *testing.T) {
 		c, routes := writeRoutes(t, version)
 		must(c, writeJoinTables...)
 		before, forms := must(c, reset...), writeJoinForms
-		if !protocol.For(version).Supports(feature.Programs) {
+		if !protocol.For(version).Supports(feature.WritesInWith) {
 			forms = forms[:2]
 		}
 		for i, j := range writeJoins {

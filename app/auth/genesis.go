@@ -13,6 +13,7 @@ import (
 	"weir/app/tx"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // ProtocolVersion is the version with which local and test networks begin; it may be a draft.

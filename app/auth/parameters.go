@@ -6,6 +6,7 @@ import (
 	"weir/app/tx"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // Parameters are the agreed numbers of a network. In genesis each may be left out for its
@@ -111,7 +112,7 @@ func firstDefaults() Parameters {
 
 // bound is the range of one parameter, both ends allowed.
 type bound struct {
-	since feature.Since
+	since    feature.Since
 	name     string
 	value    uint64
 	min, max uint64

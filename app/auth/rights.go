@@ -27,7 +27,7 @@ const (
 	Update
 	Delete
 	Select     // only with feature.ReadRights
-	References // let foreign keys refer to it; from protocol version 2
+	References // let foreign keys refer to it; only with feature.PrivilegesByKind
 )
 
 // Owner is what the creator of a relation has.

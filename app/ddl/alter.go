@@ -10,7 +10,6 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -112,7 +111,9 @@ func (d *Runner) alterRows(
 	case s.Set != nil:
 		writer := dml.Writer(d.s, now, d.s.Budget)
 		writer.KeptChecks = s.KeptChecks
-		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set, d.s.X.Rules.Supports(feature.Histories)) }
+		w = func() *tx.Reject {
+			return writer.Rewrite(rows, s.Set, !d.s.X.Rules.Has(legacy.RewriteSkipsHistory))
+		}
 		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
 		writer := dml.Writer(d.s, now, d.s.Budget)

@@ -9,7 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -40,7 +40,7 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	def := rel.Def
 	uniques, ok := dml.LoadFits(l.Def, def)
 	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID ||
-!d.s.X.Rules.Has(legacy.LoadKeepsOldGeneration) && !l.Generates(def) {
+		!d.s.X.Rules.Has(legacy.LoadKeepsOldGeneration) && !l.Generates(def) {
 		return dml.DefinitionChanged(def.Name)
 	}
 	merged, rej := l.FinishInsert(d.s, def)

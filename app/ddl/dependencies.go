@@ -8,7 +8,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -23,7 +23,7 @@ func maxDependencies(views uint32) uint64 { return 32 * uint64(max(views, 4096))
 func (d *Runner) checkDependencies(before *catalog.Catalog) *tx.Reject {
 	after, together := d.s.Catalog(), func(string) string { return "" }
 	if d.s.X.Rules.Has(legacy.UnlimitedDependencies) ||
-after.Dependencies(together)[""] <= minDependencies {
+		after.Dependencies(together)[""] <= minDependencies {
 		return nil
 	}
 	d.s.ChargeCatalog(1)

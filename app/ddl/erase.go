@@ -9,7 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )

@@ -37,7 +37,8 @@ func (d *Runner) beginHistory(def *catalog.Relation) {
 // scheduleMaintenance records whether a table's history needs background maintenance. A change of
 // retention restarts the pruning pass.
 func (d *Runner) scheduleMaintenance(def *catalog.Relation) {
-	if def.Kind != catalog.Table || def.Schema == catalog.Temporary || !d.s.X.Rules.Supports(feature.Histories) {
+	if def.Kind != catalog.Table || def.Schema == catalog.Temporary ||
+		!d.s.X.Rules.Supports(feature.Histories) {
 		return
 	}
 	meta, key := d.s.System(units.KindMeta), units.MaintenanceKey(def.ID)

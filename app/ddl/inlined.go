@@ -7,7 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/substr"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )

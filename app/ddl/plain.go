@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -60,7 +60,7 @@ func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
 			strconv.Quote(def.Name))
 	}
 	if now := d.s.Catalog(); !d.s.X.Rules.Has(legacy.CycleThroughOldQuery) &&
-now != next && mayCycle(def, now, next) {
+		now != next && mayCycle(def, now, next) {
 		rej := tx.RejectSQL("55000", strconv.Quote(def.Name)+
 			" would depend on itself through the old query of a view that is being replaced")
 		rej.Hint = "Try again when its new query has been backfilled."

@@ -5,7 +5,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )

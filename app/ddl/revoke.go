@@ -7,7 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"

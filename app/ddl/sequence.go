@@ -111,7 +111,7 @@ func (d *Runner) createSequence(s *sql.CreateSequence) *tx.Reject {
 // in another schema or has another owner.
 func (d *Runner) moveSequences(old, table *catalog.Relation) *tx.Reject {
 	if d.s.X.Rules.Has(legacy.SequencesStayBehind) ||
-old.Schema == table.Schema && old.Owner == table.Owner {
+		old.Schema == table.Schema && old.Owner == table.Owner {
 		return nil
 	}
 	for _, seq := range d.s.Catalog().Owned(table.ID) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"weir/app/tx"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 

@@ -10,7 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -65,7 +65,7 @@ func (d *Runner) propagateTruncate(def *catalog.Relation) *tx.Reject {
 	var lossy *tx.Reject
 	if !few && rej == nil && !def.Versioned {
 		lossy = d.checkLossyRebuild(def, HintTruncate)
-if lossy != nil && !d.s.X.Rules.Has(legacy.RebuildsLoseExpiredRows) {
+		if lossy != nil && !d.s.X.Rules.Has(legacy.RebuildsLoseExpiredRows) {
 			limit = MaxTruncatedRows
 			few, rej = w.Clear(limit)
 		}

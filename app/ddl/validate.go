@@ -10,7 +10,6 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -78,7 +77,7 @@ func (d *Runner) Validate(c *dml.Validation, id uint32, limit int) (
 	}
 	defer func() { n = max(n, int(spent()/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
-	if !d.s.X.Rules.Has(legacy.LaxStatements) {
+	if !d.s.X.Rules.Has(legacy.AlterRevalidatesChecks) {
 		env := d.s.Env()
 		env.Role = rel.Def.Owner // with NULL, every row would pass a check on current_user
 		w.SetEnv(env)

@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"

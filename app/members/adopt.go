@@ -5,7 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // A network of several organisations can have roles that belong to none, from protocol version 1.

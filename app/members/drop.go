@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/sql"
 )

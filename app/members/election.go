@@ -9,7 +9,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -56,7 +56,7 @@ func (s *State) Elect() []Update {
 		policy, err := auth.LoadPolicy(s.Auth)
 		invariant.Check(err == nil, "the policy cannot be read: %v", err)
 		if policy == auth.Delegated && (o.Seats == 0 || o.Seats > maxDelegates) &&
-!s.Rules.Has(legacy.KeysTakeAllSeats) {
+			!s.Rules.Has(legacy.KeysTakeAllSeats) {
 			o.Seats = maxDelegates
 		}
 		if wanted, fault = s.Candidates(policy); fault == "" {

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"math/bits"
 	"slices"
+
+	"weir/protocol"
+	"weir/protocol/legacy"
 )
 
 // This file computes one election step, which moves the current validator set towards the set that
@@ -216,7 +219,7 @@ func moveProven(seats []seat) {
 func admitNewcomers(seats []seat, o ElectionOptions) {
 	var proven, greatest, asked, newcomers int64
 	byOrg := !o.Rules.Has(legacy.PowerCappedPerKey) &&
-slices.ContainsFunc(seats, func(s seat) bool { return s.org != seats[0].org })
+		slices.ContainsFunc(seats, func(s seat) bool { return s.org != seats[0].org })
 	held, goals := map[string]int64{}, map[string]int64{} // by organisation
 	for _, s := range seats {
 		if goals[s.org] += s.goal; s.proven {
@@ -298,7 +301,7 @@ func Arrived(present []Validator, wanted []Candidate, o ElectionOptions) func(Ke
 	seats = assignGoals(seats, targetPowers(wanted, gone, o))
 	current, goal := sums(seats)
 	if !o.Rules.Has(legacy.OfflineNewcomerLocksStake) &&
-(onlyNewcomersLag(seats, 1) || onlyNewcomersLag(seats, 2)) {
+		(onlyNewcomersLag(seats, 1) || onlyNewcomersLag(seats, 2)) {
 		return func(Key) bool { return true }
 	}
 	return func(k Key) bool {

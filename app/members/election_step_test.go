@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	_ "weir/internal/fixedseed"
+	"weir/protocol"
 )
 
 // key returns the nth test key.
@@ -95,7 +96,8 @@ func TestNewcomersCannotStopTheChain(t *testing.T) {
 	defer func() { t.Logf("%d epochs", epochs) }()
 	rapid.Check(t, func(rt *rapid.T) {
 		w := begin(rapid.SliceOfN(rapid.Int64Range(1, 1e15), 1, 10).Draw(rt, "powers")...)
-		fair, orgs := rapid.Bool().Draw(rt, "fair"), rapid.IntRange(1, 24).Draw(rt, "organisations")
+		rules := protocol.For(rapid.Uint32Range(2, protocol.Newest).Draw(rt, "version"))
+		orgs := rapid.IntRange(1, 24).Draw(rt, "organisations")
 		for range rapid.IntRange(1, 30).Draw(rt, "epochs") {
 			var wanted []Candidate
 			for i := range 24 {
@@ -110,7 +112,7 @@ func TestNewcomersCannotStopTheChain(t *testing.T) {
 			w.step(rt, wanted, ElectionOptions{
 				Unit:  rapid.Int64Range(1, 1000).Draw(rt, "unit"),
 				Seats: rapid.IntRange(0, 21).Draw(rt, "seats"),
-				Fair:  fair,
+				Rules: rules,
 			})
 			epochs++
 			proven, _, all := w.power()
@@ -135,7 +137,7 @@ func TestExchange(t *testing.T) {
 			powers[i] = 10
 		}
 		w, steps := begin(powers...), 0
-		for w.step(t, equal(n, 2*n), ElectionOptions{}) > 0 {
+		for w.step(t, equal(n, 2*n), ElectionOptions{Rules: version2}) > 0 {
 			w.prove()
 			if steps++; steps > 8 {
 				t.Fatalf("%d validators: not done after %d steps: %v", n, steps, w.present)
@@ -153,14 +155,14 @@ func TestExchange(t *testing.T) {
 // their individual power, so that one of the four can fail before the newcomer has signed.
 func TestOneMoreIsSmallAtFirst(t *testing.T) {
 	w := begin(1000, 1000, 1000, 1000)
-	if w.step(t, equal(0, 5), ElectionOptions{}); w.present[4].Power != 499 {
+	if w.step(t, equal(0, 5), ElectionOptions{Rules: version2}); w.present[4].Power != 499 {
 		t.Errorf("it enters with %d", w.present[4].Power)
 	}
-	if n := w.step(t, equal(0, 5), ElectionOptions{}); n != 0 {
+	if n := w.step(t, equal(0, 5), ElectionOptions{Rules: version2}); n != 0 {
 		t.Errorf("%d changes while it has not signed an epoch", n)
 	}
 	w.prove()
-	if w.step(t, equal(0, 5), ElectionOptions{}); w.present[4].Power != 1000 {
+	if w.step(t, equal(0, 5), ElectionOptions{Rules: version2}); w.present[4].Power != 1000 {
 		t.Errorf("then it has %d", w.present[4].Power)
 	}
 }
@@ -168,10 +170,10 @@ func TestOneMoreIsSmallAtFirst(t *testing.T) {
 // TestNothingToDo checks that a set with the right proportions is left unchanged, whatever the
 // power unit.
 func TestNothingToDo(t *testing.T) {
-	if n := begin(10, 10, 10, 10).step(t, equal(0, 4), ElectionOptions{}); n != 0 {
+	if n := begin(10, 10, 10, 10).step(t, equal(0, 4), ElectionOptions{Rules: version2}); n != 0 {
 		t.Errorf("%d updates of equal validators who stay equal", n)
 	}
-	if n := begin(10, 20).step(t, nil, ElectionOptions{}); n != 0 {
+	if n := begin(10, 20).step(t, nil, ElectionOptions{Rules: version2}); n != 0 {
 		t.Errorf("%d updates by a policy that names nobody", n)
 	}
 }
@@ -183,7 +185,7 @@ func TestPowerIsCapped(t *testing.T) {
 	wanted[0].Weight, wanted[1].Weight = 1<<62, 1<<40
 	w := begin(1, 1, 1, 1, 1)
 	for range 10 {
-		w.step(t, wanted, ElectionOptions{})
+		w.step(t, wanted, ElectionOptions{Rules: version2})
 	}
 	if _, greatest, all := w.power(); 10*greatest > 3*all || 10*greatest < 3*all-10*3 {
 		t.Errorf("the greatest has %d of %d, want three tenths", greatest, all)
@@ -199,7 +201,7 @@ func TestTheLastOneStays(t *testing.T) {
 	for i := range 3 {
 		w.present[i].Ousted = true
 	}
-	w.step(t, equal(9, 10), ElectionOptions{})
+	w.step(t, equal(9, 10), ElectionOptions{Rules: version2})
 	if i := slices.IndexFunc(w.present, func(v Validator) bool { return v.Key == key(1) }); i < 0 {
 		t.Errorf("the greatest has gone: %v", w.present)
 	}

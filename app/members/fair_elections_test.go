@@ -9,6 +9,8 @@ import (
 	"github.com/cometbft/cometbft/types"
 	cmttime "github.com/cometbft/cometbft/types/time"
 	"pgregory.net/rapid"
+
+	"weir/protocol"
 )
 
 // candidates returns one organisation for each list of weights.
@@ -33,6 +35,8 @@ func shareOf(org string, wanted []Candidate, o ElectionOptions) float64 {
 	return float64(own) / float64(total(goals))
 }
 
+var version2 = protocol.For(2)
+
 func TestMinorityCannotTakeOverWithMoreKeys(t *testing.T) {
 	for name, c := range map[string]struct {
 		weights [][]int64
@@ -43,8 +47,9 @@ func TestMinorityCannotTakeOverWithMoreKeys(t *testing.T) {
 		"seats":    {[][]int64{{8, 8, 8, 8}, {7}, {7}, {7}, {7}}, ElectionOptions{Seats: 4}},
 	} {
 		wanted := candidates(c.weights...)
-		before := shareOf("0", wanted, c.o)
-		c.o.Fair = true
+		old := c.o
+		old.Rules = version2
+		before := shareOf("0", wanted, old)
 		if now := shareOf("0", wanted, c.o); before <= 2.0/3 || now > 0.3 {
 			t.Errorf("%s: it gets %.2f in version 2, and %.2f in version 3", name, before, now)
 		}
@@ -59,7 +64,7 @@ func TestDividingAWeightChangesNoShare(t *testing.T) {
 		for _, weights := range divided {
 			joined = append(joined, []int64{total(candidates(weights))})
 		}
-		o := ElectionOptions{Unit: rapid.Int64Range(1, 1e6).Draw(rt, "unit"), Fair: true}
+		o := ElectionOptions{Unit: rapid.Int64Range(1, 1e6).Draw(rt, "unit")}
 		got, want := shareOf("0", candidates(divided...), o), shareOf("0", candidates(joined...), o)
 		if got != want || got >= 1.0/3 {
 			rt.Fatalf("the share is %v, and %v with one key each", got, want)
@@ -69,7 +74,7 @@ func TestDividingAWeightChangesNoShare(t *testing.T) {
 
 func TestOneUnitDoesNotBuyAThird(t *testing.T) {
 	wanted := candidates([]int64{1}, []int64{500, 500}, []int64{500, 500})
-	if got := shareOf("0", wanted, ElectionOptions{Fair: true}); got > 0.001 {
+	if got := shareOf("0", wanted, ElectionOptions{}); got > 0.001 {
 		t.Errorf("the share is %v", got)
 	}
 }
@@ -86,7 +91,7 @@ func TestChangeOfKeysDoesNotGiveAThird(t *testing.T) {
 				present = append(present, Validator{Key: v.Key, Power: v.Weight, Proven: true, Org: v.Org})
 			}
 		}
-		for _, u := range electionStep(present, candidates(c[1]...), ElectionOptions{Fair: true}) {
+		for _, u := range electionStep(present, candidates(c[1]...), ElectionOptions{}) {
 			set[u.Key[1]].Weight = u.Power
 		}
 		if own := total(set[:2]); 3*own >= total(set) {
@@ -96,22 +101,22 @@ func TestChangeOfKeysDoesNotGiveAThird(t *testing.T) {
 }
 
 func TestOfflineNewcomerDoesNotLockUnbondingStake(t *testing.T) {
-	for _, fair := range []bool{false, true} {
-		w, o := begin(1200, 1000, 1000, 1000), ElectionOptions{Fair: fair}
+	for rules, want := range map[protocol.Rules]bool{version2: false, {}: true} {
+		w, o := begin(1200, 1000, 1000, 1000), ElectionOptions{Rules: rules}
 		before := Arrived(w.present, equal(0, 5), o)(key(0))
 		w.step(t, equal(0, 5), o)
-		if after := Arrived(w.present, equal(0, 5), o)(key(0)); before || after != fair {
-			t.Errorf("fair: %v: arrived before: %v, after: %v", fair, before, after)
+		if after := Arrived(w.present, equal(0, 5), o)(key(0)); before || after != want {
+			t.Errorf("version %d: arrived before: %v, after: %v", rules.Version(), before, after)
 		}
 	}
 }
 
 func TestNewcomerIsNotRoundedOutForever(t *testing.T) {
-	for fair, want := range map[bool]int{false: 4, true: 6} {
+	for rules, want := range map[protocol.Rules]int{version2: 4, {}: 6} {
 		w := begin(1000, 1000, 1000, 3)
 		wanted := candidates([]int64{1000}, []int64{1000}, []int64{1000}, []int64{3, 1}, []int64{1000})
-		if w.step(t, wanted, ElectionOptions{Fair: fair}); len(w.present) != want {
-			t.Errorf("fair: %v: %v", fair, w.present)
+		if w.step(t, wanted, ElectionOptions{Rules: rules}); len(w.present) != want {
+			t.Errorf("version %d: %v", rules.Version(), w.present)
 		}
 	}
 }
@@ -145,25 +150,29 @@ func TestLessThanAThirdCannotBackdateBlocks(t *testing.T) {
 	exposed := 0
 	for n := range int64(6 * 6 * 6 * 6) {
 		w := begin(1+n%6, 1+n/6%6, 1+n/36%6, 1+n/216, 2)
-		if w.backdates() {
+		if w.step(t, nil, ElectionOptions{Rules: version2}); w.backdates() {
 			exposed++
 		}
-		if w.step(t, nil, ElectionOptions{Fair: true}); w.backdates() {
+		if w.step(t, nil, ElectionOptions{}); w.backdates() {
 			t.Fatal(w.present)
 		}
-		if w.step(t, nil, ElectionOptions{Fair: true}) > 0 {
+		if w.step(t, nil, ElectionOptions{}) > 0 {
 			t.Fatalf("the powers keep changing: %v", w.present)
 		}
 	}
 	if exposed == 0 {
-		t.Error("no set was exposed before its election: has CometBFT corrected its median?")
+		t.Error("no set was exposed in version 2: has CometBFT corrected its median?")
 	}
 }
 
 func TestDepartingValidatorsDoNotOverfillTheSet(t *testing.T) {
 	seats := slices.Repeat([]seat{{current: 2, next: 1}}, types.MaxVotesCount-1)
 	seats = append(seats, seat{current: 1}, seat{next: 1}, seat{next: 1})
-	if limitSeats(seats); seats[len(seats)-2].next != 1 || seats[len(seats)-1].next != 0 {
+	if limitSeats(seats, version2); seats[len(seats)-1].next != 1 {
+		t.Error("version 2 keeps a newcomer waiting")
+	}
+	limitSeats(seats, protocol.Rules{})
+	if seats[len(seats)-2].next != 1 || seats[len(seats)-1].next != 0 {
 		t.Errorf("the newcomers get %v", seats[len(seats)-2:])
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )

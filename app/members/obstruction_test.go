@@ -68,6 +68,18 @@ func TestUsingUpTheSchemasDoesNotPreventAdmission(t *testing.T) {
 	x.SignAs("gamma")
 	x.ExecAndRestart("CREATE TABLE gamma.t (n int)", "ok")
 	x.ExecAndRestart("CREATE SCHEMA more", "54000")
+
+	x = abcisim.NewScript(t, "members version=2")
+	x.Block(nil)
+	x.SignAs("alpha")
+	repeat(x, catalog.MaxSchemas-2, func(i int) string { return fmt.Sprint("CREATE SCHEMA s", i) })
+	x.SignAs("alpha/alpha-admin")
+	x.MustExec(x.ExpandKeys("CALL propose($$CREATE ROLE gamma ADMIN '<gamma>'$$)"))
+	x.SignAs("beta/beta-admin")
+	x.MustExec("CALL vote(1, true)")
+	if got := x.Query("SELECT state, code FROM weir_proposals"); got != "  failed | 54000\n" {
+		t.Errorf("version 2: %s", got)
+	}
 }
 
 type countingScanner struct {

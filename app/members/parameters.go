@@ -5,7 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
 

@@ -15,7 +15,7 @@ import (
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/testnet/abcisim"
 )
 

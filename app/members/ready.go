@@ -10,7 +10,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 

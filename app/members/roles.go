@@ -206,7 +206,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 
 // setting is an attribute of a role. Its value is a number, and 0 after RESET.
 type setting struct {
-	since feature.Since
+	since   feature.Since
 	network bool // set by the network on organisations, rather than on sub-roles
 	both    bool
 	limit   uint64

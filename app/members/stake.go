@@ -7,7 +7,6 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/value"
 )
@@ -169,6 +168,32 @@ func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 			rej := s.addFreeStake(r[bondHolder].S, r[unbondingUnits].I)
 			s.mustSucceed(rej)
 		}
+	}
+}
+
+// slash confiscates a fraction of the stake behind a validator that misbehaved. The stake
+// goes to the network, so the total never changes.
+func (s *State) slash(f Fault) {
+	taken := int64(0)
+	for _, r := range s.Rows(&Bonds) {
+		if r[bondValidator].S == f.Validator {
+			part := r[bondUnits].I / slashDivisor
+			taken += part
+			s.Put(&Bonds, r[bondHolder], r[bondValidator], number(r[bondUnits].I-part))
+		}
+	}
+	for _, r := range s.Rows(&Unbonding) {
+		if r[bondValidator].S == f.Validator &&
+			(!s.Rules.Has(legacy.SecondOffenceSavesStake) || s.legacyLiable(r, f.Time)) {
+			part := r[unbondingUnits].I / slashDivisor
+			taken += part
+			r = slices.Clone(r)
+			r[unbondingUnits] = number(r[unbondingUnits].I - part)
+			s.Put(&Unbonding, r...)
+		}
+	}
+	if taken > 0 {
+		s.mustSucceed(s.addFreeStake(s.Catalog.Lookup(Units.Name).Owner, taken))
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"weir/protocol/legacy"
 )
 
 // maxWeights bounds a sum of weights, so that capPowers cannot overflow.
@@ -28,7 +30,7 @@ func targetPowers(wanted []Candidate, gone []Validator, o ElectionOptions) []Can
 		slices.SortFunc(goals, byWeight)
 	}
 	if !o.Rules.Has(legacy.PowerCappedPerKey) &&
-slices.ContainsFunc(goals, func(c Candidate) bool { return c.Org != goals[0].Org }) {
+		slices.ContainsFunc(goals, func(c Candidate) bool { return c.Org != goals[0].Org }) {
 		return powersByOrganisation(goals, o.Unit)
 	}
 	toPowers(goals, o.Unit, len(goals))

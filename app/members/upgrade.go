@@ -8,7 +8,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 

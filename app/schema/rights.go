@@ -9,7 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 

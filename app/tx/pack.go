@@ -10,6 +10,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/row"
 	"weir/stream/value"
 )

@@ -4,6 +4,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // UndeclaredWork is the work limit of a transaction with SQL that declares none.

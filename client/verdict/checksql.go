@@ -11,6 +11,7 @@ import (
 	"weir/client/verify/refusal"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -57,7 +58,8 @@ func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
 	}
 	// Some built-in functions, such as year, give way to a user's, so the file must show that there
 	// is none. Version 1 cannot prove names, and the releases before these functions did not need to.
-	optional := !q.Functions && (!rules.Supports(feature.MoreFunctions) || rep.Protocol < 2)
+	optional := !q.Functions && (rules.Has(legacy.FlinkNamesUnknown) ||
+		!protocol.For(uint32(rep.Protocol)).Supports(feature.NameKeys))
 	if (!optional || rep.Callable != nil) && !slices.Equal(q.Callable, rep.Callable) {
 		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"weir/client/verify/refusal"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -72,8 +74,9 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 
 // NeedsLiveParent reports whether a file that reads def must prove that the view def.Of is live. An
 // error relation has no state of its own, and is incomplete while its view is not maintained.
-func NeedsLiveParent(def *catalog.Relation, protocol uint64) bool {
-	return def.Kind == catalog.Errors && protocol >= 3
+func NeedsLiveParent(def *catalog.Relation, version uint64) bool {
+	return def.Kind == catalog.Errors &&
+		protocol.For(uint32(version)).Supports(feature.LiveParentProofs)
 }
 
 // liveParents returns the views whose error relations the plan reads, which must be live.

@@ -146,7 +146,7 @@ func (s *Sender) operations(
 			FirstSeq: head.LastSeq + 1, Rows: uint32(r.N), Previous: head.LastHash,
 			Close: jobs[0].closes, Whole: v.Rules().Supports(feature.WholeAppends) && !jobs[0].closes,
 		}
-		if v.Rules().Supports(feature.EventTime) && r.N > 0 {
+		if v.Rules().Supports(feature.WatermarkHolds) && r.N > 0 {
 			spec.Hold = s.lane(jobs[0].Role, r.Relation).hold(jobs)
 		}
 		if r.N > 0 {
@@ -178,7 +178,7 @@ func writable(v light.Verified, r session.Rows) error {
 		return err
 	}
 	for _, c := range r.Cols {
-		if v.Rules().Has(legacy.Version1Bugs) && c.Type.Kind == value.JSONB && c.HasWideJSON() {
+		if v.Rules().Has(legacy.JSONBRoundsNumbers) && c.Type.Kind == value.JSONB && c.HasWideJSON() {
 			return tx.RejectSQL("22003",
 				"a number in a jsonb value has more digits than this network allows")
 		}

@@ -78,7 +78,7 @@ func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, e
 			texts = append(texts, statementText{st.GetSql(), st.GetPath()})
 		}
 	}
-	if v.Rules().Supports(feature.Programs) {
+	if v.Rules().Supports(feature.ConflictDetection) {
 		return nil, s.retrace(ctx, v, t.Header.GetRole(), texts)
 	}
 	return s.run(ctx, v, t.Header.GetRole(), texts, true)

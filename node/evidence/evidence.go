@@ -70,7 +70,8 @@ func of(
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
-	paths := choosePaths(e, provable{snap, e}, st.Plan, l == nil && snap.Rules().Supports(feature.AccessPaths))
+	paths := choosePaths(e, provable{snap, e}, st.Plan,
+		l == nil && snap.Rules().Supports(feature.AccessPaths))
 	if !own.cover(snap.Catalog, paths) {
 		return nil, errForeignRange
 	}

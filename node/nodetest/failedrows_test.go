@@ -63,7 +63,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 			n.warns("INSERT INTO bill TABLE total", totalWarning)
 			n.warns("INSERT INTO sent TABLE total", totalWarning)
 			n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
-			if protocol.For(version).Supports(feature.Programs) {
+			if protocol.For(version).Supports(feature.ConflictDetection) {
 				n.run("CREATE VIEW plain AS TABLE total")
 				n.warns("COPY (TABLE plain) TO STDOUT", totalWarning)
 				n.warns("CREATE TABLE copied AS TABLE plain", totalWarning)

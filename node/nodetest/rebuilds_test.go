@@ -13,7 +13,7 @@ import (
 	"weir/app/ddl"
 	"weir/app/table"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // TestRefillKeepsForgottenRows uses a view over a stream whose rows retention has removed. TRUNCATE
@@ -48,7 +48,7 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 			n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 			n.run("DELETE FROM shops WHERE id = 0")
 			n.expect("TABLE totals", "1|110|2")
-			if !protocol.For(version).Supports(feature.CompleteViews) {
+			if protocol.For(version).Has(legacy.RebuildsLoseExpiredRows) {
 				n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 				return
 			}

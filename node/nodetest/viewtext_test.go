@@ -10,6 +10,7 @@ import (
 
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -90,7 +91,7 @@ func TestViewTextFollowsRenames(t *testing.T) {
 				}
 			}
 			steps := renames
-			if protocol.For(version).Supports(feature.CompleteViews) {
+			if protocol.For(version).Supports(feature.FunctionDependencies) {
 				steps = append(steps[:len(steps):len(steps)], renamesOfVersion3)
 			}
 			for i, step := range steps {
@@ -109,12 +110,12 @@ func TestViewTextFollowsRenames(t *testing.T) {
 						"SELECT id, net_2025 AS net, tax, note FROM price;")
 				}
 			}
-			if !protocol.For(version).Supports(feature.CompleteViews) {
+			if protocol.For(version).Has(legacy.AddedKeyDeterminesNothing) {
 				// older versions do not track dependencies on a key that was added later
 				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}
-			if protocol.For(version).Supports(feature.CompleteViews) {
+			if protocol.For(version).Supports(feature.FunctionDependencies) {
 				n.expect("SELECT pg_get_functiondef(oid) ~ 'other.four.*double_it[(]double_it' "+
 					"FROM pg_proc WHERE proname = 'four'", "t")
 			}

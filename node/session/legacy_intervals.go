@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -15,7 +15,7 @@ import (
 // refused.
 func warnOfIntervals(b *bound, out pgwire.RowWriter) error {
 	view, ok := b.stmt.(*sql.CreateView)
-	if !ok || view.Plan == nil || b.state.TxLimits().Rules.Supports(feature.ExactValues) {
+	if !ok || view.Plan == nil || !b.state.TxLimits().Rules.Has(legacy.GroupingNormalisesValues) {
 		return nil
 	}
 	rewrites := hasInterval(view.Plan.Schema(), view.Relation.Key)

@@ -39,7 +39,8 @@ func (b *bound) checkRowOrder(raw *plancache.Raw, o sql.Options) error {
 		return needsVersion3("comparing a primary key with a value that its type would round",
 			"No row can match. Round the value, or cast it to the type of the key.")
 	}
-	if raw.LosesClauses() && (o.Rules.Has(legacy.RowOrderBugs) || b.stmt.Common().Draws) {
+	if raw.LosesClauses() && (o.Rules.Has(legacy.ParenthesesLoseClauses) ||
+		b.stmt.Common().Draws) {
 		return needsVersion3("a clause after a query in parentheses that has ORDER BY or LIMIT",
 			"Remove the parentheses.")
 	}

@@ -8,17 +8,18 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
 // declaredType returns the type of a parameter that the client has declared, or the zero type if it
-// must be inferred. Before the feature ExactValues, the operators of jsonb do not take json, and
-// bpchar is text.
-func declaredType(oid uint32, exactValues bool) value.Type {
+// must be inferred.
+func declaredType(oid uint32, rules protocol.Rules) value.Type {
 	for _, t := range []value.Type{value.JSONText(), value.UnboundedChar()} {
 		switch {
-		case !exactValues:
+		case rules.Has(legacy.JSONIsJSONB) || rules.Has(legacy.CharBecomesText):
 		case oid == format.OID(t):
 			return t
 		case oid == format.OID(value.ArrayOf(t)):

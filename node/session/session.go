@@ -262,7 +262,7 @@ func (s *session) bindOver(
 		b.stmt = &sql.Release{What: "ALTER TABLE"}
 		return b, nil
 	}
-	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && rules.Has(legacy.RowOrderBugs) {
+	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && rules.Has(legacy.RowsLoseOrder) {
 		err = b.checkRowOrder(raw, o)
 	}
 	if err == nil {
@@ -290,7 +290,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
-		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumOrderBugs),
+		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),
 		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.role, relations) },
 	}
 	if s.role != "" { // not for an Anonymous session

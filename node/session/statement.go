@@ -10,7 +10,6 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -90,7 +89,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	for _, oid := range oids {
-		declared = append(declared, declaredType(oid, state.TxLimits().Rules.Supports(feature.ExactValues)))
+		declared = append(declared, declaredType(oid, state.TxLimits().Rules))
 	}
 	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {

@@ -131,7 +131,7 @@ func (p *pipeline) appendOp(r session.Rows) (
 	op *weirv1.Operation, payload []byte, end lanePosition,
 ) {
 	rules := p.g.sub.app.Snapshot().Rules()
-	if rules.Has(legacy.Version1Bugs) {
+	if rules.Has(legacy.JSONBRoundsNumbers) {
 		r.Cols = roundJSONNumbers(r.Cols)
 	}
 	spec := tx.Spec{
@@ -139,7 +139,7 @@ func (p *pipeline) appendOp(r session.Rows) (
 		FirstSeq: p.end.seq + 1, Rows: uint32(r.N), Previous: p.end.hash,
 		Whole: rules.Supports(feature.WholeAppends),
 	}
-	if rules.Supports(feature.EventTime) {
+	if rules.Supports(feature.WatermarkHolds) {
 		spec.Hold = p.Holds.Time()
 	}
 	spec.SetRows(rules, r.Cols, r.N)

@@ -45,7 +45,7 @@ const (
 	// KeysPreventRemoval: an organisation can add keys until its removal exceeds the vote's budget.
 	KeysPreventRemoval = fixedIn3
 	// SchemasPreventAdmission: a member that uses up the schemas prevents all admissions.
-	// Test: app/members.TestUsingUpTheSchemasPreventsAdmissionOnlyInVersion2
+	// Test: app/members.TestUsingUpTheSchemasDoesNotPreventAdmission
 	SchemasPreventAdmission = fixedIn3
 	// AdmissionCutsOffRoles: when a member is admitted, a role without an organisation, for which
 	// any node could sign, loses all nodes.

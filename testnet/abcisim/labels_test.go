@@ -32,7 +32,8 @@ func TestSignedRowsStoreNoUnknownLabel(t *testing.T) {
 				if name == "t" {
 					spec.Payload = row.EncodeChanges(slices.Repeat([]row.Op{row.OpUpsert}, 200), cols, 200)
 				}
-				inBlocks, unknown := !protocol.For(version).Has(legacy.EnumOrderBugs), label == "angry"
+				inBlocks := !protocol.For(version).Has(legacy.EnumLabelsUnchecked)
+				unknown := label == "angry"
 				refused := unknown && !inBlocks && x.CheckTx(x.signedBatchOf200(name, spec)) != 0
 				rejected := x.batchOf200(name, spec) != 0
 				if rejected != (unknown && inBlocks) || refused != (unknown && !inBlocks) {

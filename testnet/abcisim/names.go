@@ -15,7 +15,7 @@ import (
 // Protocol version 1 has no name index.
 func checkNames(snap *app.Snapshot) error {
 	var want, got [][]byte
-	if snap.Rules().Supports(feature.Names) {
+	if snap.Rules().Supports(feature.NameKeys) {
 		for _, r := range append(snap.Catalog.All(), snap.Catalog.Types()...) {
 			want = append(want, units.NameKey(units.RelationNames, r.Named(), r.ID))
 		}

@@ -7,7 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -28,7 +28,7 @@ func TestTrailingZerosInPayloads(t *testing.T) {
 				}
 				cols := []*value.Vec{value.FromDatums(typ, slices.Repeat([]value.Datum{d}, 200)...)}
 				want := uint32(0)
-				if text == "1.50" && !protocol.For(version).Supports(feature.ExactValues) {
+				if text == "1.50" && protocol.For(version).Has(legacy.JSONBLosesZeros) {
 					want = tx.CodeBadPayload
 				}
 				if got := x.batchOf200(name, tx.Spec{Payload: row.EncodePayload(cols, 200)}); got != want {

@@ -11,7 +11,7 @@ import (
 	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // doubling returns a condition on the column b whose expression tree doubles with each level.
@@ -47,7 +47,7 @@ func TestExpensivePlanning(t *testing.T) {
 		x.Block(nil)
 		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
 			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
-		a, metered := x.nodes[0].app, protocol.For(version).Supports(feature.MeteredPlanning)
+		a, metered := x.nodes[0].app, !protocol.For(version).Has(legacy.UnmeteredPlanning)
 		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
 		if err != nil || checked.IsOK() != metered ||
 			!metered && !strings.Contains(checked.Log, "2000000 units of work to plan") {

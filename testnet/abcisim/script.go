@@ -140,8 +140,9 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 	}
 	rng := rand.New(rand.NewPCG(3, 17))
 	x := &Script{
-		sim: &sim{rng: rng, now: start}, t: t, metered: protocol.For(version).Supports(feature.MeteredExecution),
-		seqs: map[tx.Lane]*scriptedSeq{}, positionLanes: map[uint32]scriptedSeq{},
+		sim: &sim{rng: rng, now: start}, t: t,
+		metered: !protocol.For(version).Has(legacy.UnmeteredBytes),
+		seqs:    map[tx.Lane]*scriptedSeq{}, positionLanes: map[uint32]scriptedSeq{},
 	}
 	var err error
 	if x.world, err = newWorld(rng, version); err != nil {

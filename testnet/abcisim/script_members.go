@@ -11,6 +11,8 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 // actor is a signer: a role, a key and a writer.
@@ -32,12 +34,13 @@ func (x *Script) setUpOrgs(d *datadriven.TestData, g *auth.Genesis) {
 	x.council = newCommittee(arg.Vals)
 	g.Roles, g.Gateways = nil, nil
 	d.MaybeScanArgs(x.t, "policy", &g.Policy)
+	admins := protocol.For(g.ProtocolVersion).Supports(feature.Members)
 	for _, org := range arg.Vals {
 		g.Gateways = append(g.Gateways, auth.Gateway{Node: org, Key: publicKey(GatewayKey(org))})
 		g.Roles = append(g.Roles, auth.Role{
 			Name: org, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{org},
 			Keys: []auth.RoleKey{
-				{Key: publicKey(OrgKey(org)), Writers: []string{"*"}, Admin: g.ProtocolVersion > 1},
+				{Key: publicKey(OrgKey(org)), Writers: []string{"*"}, Admin: admins},
 			},
 		})
 		if g.Policy == auth.Stake || g.Policy == auth.Delegated {

@@ -14,6 +14,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -95,7 +96,7 @@ func newWorldOf(rng *rand.Rand, version uint32, writers int) (*world, error) {
 		stream: streamID(version),
 		domain: tx.Domain{ChainID: "abcisim", GenesisHash: sha256.Sum256([]byte("abcisim"))},
 	}
-	if protocol.For(version).Supports(feature.MeteredExecution) {
+	if !protocol.For(version).Has(legacy.UnmeteredBytes) {
 		w.work = 20_000
 	}
 	w.setup = w.richer()

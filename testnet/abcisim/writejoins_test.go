@@ -22,7 +22,8 @@ func TestIgnoredJoinConditionReplays(t *testing.T) {
 		raw := x.Sign([]*weirv1.Operation{
 			tx.StatementOp("DELETE FROM t USING t a JOIN t b ON a.id = b.id + 2 WHERE t.id = a.id"),
 		}, nil)
-		a, height, correct := x.nodes[0].app, int64(len(x.history)+1), !protocol.For(version).Has(legacy.WritesIgnoreJoinConditions)
+		a, height := x.nodes[0].app, int64(len(x.history)+1)
+		correct := !protocol.For(version).Has(legacy.WritesIgnoreJoinConditions)
 		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
 		if err != nil || checked.IsOK() != correct {
 			t.Errorf("version %d: CheckTx: %v, %v", version, checked, err)

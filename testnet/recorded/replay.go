@@ -14,7 +14,7 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/ledger/store"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // Replay executes the chain, and fails at the first block whose response differs from the recorded
@@ -81,7 +81,7 @@ func (c *Chain) execute(
 		}
 		if err == nil {
 			got := agreed(res)
-			if a.Snapshot().Rules().Supports(feature.MeteredExecution) {
+			if !a.Snapshot().Rules().Has(legacy.UnmeteredBytes) {
 				got.Events = []abci.Event{workOf(last)}
 			}
 			err = check(b, got, a.Snapshot())
