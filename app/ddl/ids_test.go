@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/catalog"
 )
 
@@ -27,13 +28,17 @@ func TestIDsRunOut(t *testing.T) {
 }
 
 func TestIDsNeverReachThoseOfTemporaryTables(t *testing.T) {
-	if rej := checkNewIDs(MaxIDs-1, MaxIDs); rej != nil || catalog.IsTemporary(MaxIDs) {
+	if rej := checkNewIDs(protocol.For(2), MaxIDs, catalog.Temporary+1); rej != nil {
+		t.Errorf("version 2: %v", rej)
+	}
+	var today protocol.Rules
+	if rej := checkNewIDs(today, MaxIDs-1, MaxIDs); rej != nil || catalog.IsTemporary(MaxIDs) {
 		t.Errorf("at the limit: %v", rej)
 	}
-	if rej := checkNewIDs(MaxIDs, MaxIDs+1); rej == nil || rej.SQLState != "54000" {
+	if rej := checkNewIDs(today, MaxIDs, MaxIDs+1); rej == nil || rej.SQLState != "54000" {
 		t.Errorf("above the limit: %v", rej)
 	}
-	if rej := checkNewIDs(MaxIDs+1, MaxIDs+1); rej != nil {
+	if rej := checkNewIDs(today, MaxIDs+1, MaxIDs+1); rej != nil {
 		t.Errorf("a statement that allocates none: %v", rej)
 	}
 }

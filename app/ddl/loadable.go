@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -13,14 +14,13 @@ import (
 // assertLoadable decodes the catalog entries that a statement has written. Running nodes use the
 // entries in memory, so one that does not decode would otherwise stop each node at its restart.
 // The panic rejects only the transaction.
-func (d *Runner) assertLoadable(before *catalog.Catalog) {
-	if d.s.X.Rules.Has(legacy.UnloadableDefinitions) {
+func assertLoadable(rules protocol.Rules, before, now *catalog.Catalog) {
+	if rules.Has(legacy.UnloadableDefinitions) {
 		return
 	}
 	must := func(_ any, err error) {
 		invariant.Check(err == nil, "a new catalog entry does not decode: %v", err)
 	}
-	now := d.s.Catalog()
 	for _, r := range slices.Concat(now.All(), now.Types(), now.Successors()) {
 		old := before.ByID(r.ID)
 		if old == r || catalog.IsTemporary(r.ID) {

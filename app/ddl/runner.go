@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -141,11 +142,11 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
 			d.checkDependencies(before))
 	}
-	if rej == nil && !d.s.X.Rules.Has(legacy.IDsReachTemporaryRange) {
-		rej = checkNewIDs(before.NextID(), d.s.Catalog().NextID())
+	if rej == nil {
+		rej = checkNewIDs(d.s.X.Rules, before.NextID(), d.s.Catalog().NextID())
 	}
 	if rej == nil {
-		d.assertLoadable(before)
+		assertLoadable(d.s.X.Rules, before, d.s.Catalog())
 	}
 	return d.steps, rej
 }
@@ -226,8 +227,8 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 const MaxIDs = catalog.Temporary - 1<<16
 
 // checkNewIDs rejects a statement that has advanced the counter of ids beyond MaxIDs.
-func checkNewIDs(before, after uint32) *tx.Reject {
-	if after == before || after <= MaxIDs {
+func checkNewIDs(rules protocol.Rules, before, after uint32) *tx.Reject {
+	if after == before || after <= MaxIDs || rules.Has(legacy.IDsReachTemporaryRange) {
 		return nil
 	}
 	return tx.RejectSQL("54000", fmt.Sprintf("the network has used up its %d ids for objects", MaxIDs))

@@ -112,7 +112,7 @@ func (s *State) deleteRoles(names ...string) {
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
 	// The organisation could otherwise add keys until its removal exceeds any budget.
-	if !s.Rules.Has(legacy.KeysPreventRemoval) && s.Budget != nil {
+	if s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}
 	}

@@ -67,7 +67,8 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 		return err
 	}
 	if f.wasm {
-		if f.protocol = cmp.Or(f.protocol, protocol.Newest); !protocol.For(f.protocol).Supports(feature.Modules) {
+		f.protocol = cmp.Or(f.protocol, protocol.Newest)
+		if !protocol.For(f.protocol).Supports(feature.Modules) {
 			return usagef("--wasm needs protocol version 3")
 		}
 	}

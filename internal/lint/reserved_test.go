@@ -37,7 +37,7 @@ var registries = map[string]registry{
 	"keys of unit `02`":       {"app/auth/*.go", "", `kind\w+ += (0x\w+)`, nil},
 	"keys of unit `03`":       {"app/l*/*.go", "", `kind\w+ += (0x\w+)`, nil},
 	"parameters": {
-		"app/auth/parameters.go", `(?s)return \[\]bound\{.*?\n\t\}`, `\{"\w+",()`,
+		"app/auth/parameters.go", `(?s)return \[\]bound\{.*?\n\t\}`, `\{\d+, "\w+",()`,
 		func(n int, _ uint64) uint64 { return uint64(n) + 1 },
 	},
 	"rights on the network": {

@@ -12,6 +12,7 @@ const (
 	// RebuiltIndexLosesComment: a rebuilt index loses its comment, and the effect of SET CONSTRAINTS.
 	RebuiltIndexLosesComment = fixedIn3
 	// ConstraintCommentsStayBehind: a comment keeps the name of a dropped or renamed constraint.
+	// Test: testnet/abcisim.TestCommentIsDroppedWithItsConstraintFromVersion3
 	ConstraintCommentsStayBehind = fixedIn3
 	// SequencesStayBehind: the sequences of a table keep its former schema and owner.
 	SequencesStayBehind = fixedIn3
@@ -28,8 +29,9 @@ const (
 	NewViewMissesErasure = fixedIn3
 	// ResumeMissesSuspend: RESUME has no effect on a view that its own transaction has suspended.
 	ResumeMissesSuspend = fixedIn3
-	// CycleThroughOldQuery: a plain view can form a cycle with the old query of a view that is being
-	// replaced.
+	// CycleThroughOldQuery: a view can depend on itself through a plain view and the old query of a
+	// view that is being replaced.
+	// Test: app/execute.TestCycleThroughAnOldQueryDoesNotPreventRestart
 	CycleThroughOldQuery = fixedIn3
 	// LoadKeepsOldGeneration: a load is attached to a table whose generated columns have other
 	// expressions than those that computed its rows.
@@ -41,13 +43,17 @@ const (
 	// UnmeteredRebuilds: emptying a view for a rebuild is free, however many rows it has.
 	UnmeteredRebuilds = fixedIn3
 	// UnmeteredCopySearch: the search for the inlined copies of a changed function is free.
+	// Test: testnet/abcisim.TestSearchForInlinedCopiesIsMeteredFromVersion3
 	UnmeteredCopySearch = fixedIn3
 	// UnlimitedDependencies: nothing limits the dependencies among an organisation's relations.
+	// Test: testnet/abcisim.TestDependenciesAreLimitedFromVersion3
 	UnlimitedDependencies = fixedIn3
 	// IDsReachTemporaryRange: a statement can allocate the ids of temporary relations, which have no
 	// privileges.
+	// Test: app/ddl.TestIDsNeverReachThoseOfTemporaryTables
 	IDsReachTemporaryRange = fixedIn3
 	// UnloadableDefinitions: a catalog entry that does not decode is accepted, and stops each node at
 	// its restart.
+	// Test: app/ddl.TestPlanThatDoesNotDecodeIsRejectedFromVersion3
 	UnloadableDefinitions = fixedIn3
 )

@@ -42,13 +42,12 @@ const (
 const (
 	// UnsafeParameters: a parameter can get a value under which no vote can undo it.
 	UnsafeParameters = fixedIn3
-	// KeysPreventRemoval: an organisation can add keys until its removal exceeds the vote's budget.
-	KeysPreventRemoval = fixedIn3
 	// SchemasPreventAdmission: a member that uses up the schemas prevents all admissions.
 	// Test: app/members.TestUsingUpTheSchemasDoesNotPreventAdmission
 	SchemasPreventAdmission = fixedIn3
 	// AdmissionCutsOffRoles: when a member is admitted, a role without an organisation, for which
 	// any node could sign, loses all nodes.
+	// Test: testnet/abcisim.TestAdmissionKeepsTheNodesOfARoleWithoutOrganisation
 	AdmissionCutsOffRoles = fixedIn3
 	// RemovedValidatorNeverLeaves: a removed member's validator without power is "leaving" forever.
 	// Test: app/members.TestRemovedValidatorWithoutPowerIsGone

@@ -28,9 +28,11 @@ func TestKeyOfVersion1CanBeReplaced(t *testing.T) {
 	x.MustExec(replace)
 }
 
-// withLegacyRole upgrades a network from version 1 to version 3, so that the role old belongs to
+// withLegacyRole upgrades a network from version 1 to a later one, so that the role old belongs to
 // neither alpha nor beta. vote puts a statement to their vote, and checks the outcome.
-func withLegacyRole(t *testing.T, args string) (x *Script, vote func(statement, want string)) {
+func withLegacyRole(t *testing.T, version int, args string) (
+	x *Script, vote func(statement, want string),
+) {
 	x = NewScript(t, "version=1 orgs=(old, alpha)", args)
 	x.SignAs("old")
 	x.MustExec(fmt.Sprintf(`
@@ -50,6 +52,9 @@ func withLegacyRole(t *testing.T, args string) (x *Script, vote func(statement, 
 		x.expect(x.Query(fmt.Sprint("SELECT * FROM weir_proposals WHERE id = ", proposals)), want)
 	}
 	vote("ALTER ROLE old SET organisation = 'alpha'", "42501")
+	if version == 2 {
+		return x, vote
+	}
 	name := protocol.UpgradeName("", 3)
 	vote(fmt.Sprintf("CALL upgrade(3, %d, '%s')", x.Height()+14, name), "passed")
 	x.supports("alpha")
@@ -60,20 +65,24 @@ func withLegacyRole(t *testing.T, args string) (x *Script, vote func(statement, 
 }
 
 func TestAdmissionKeepsTheNodesOfARoleWithoutOrganisation(t *testing.T) {
-	x, vote := withLegacyRole(t, "any_gateway")
-	vote(fmt.Sprintf("CREATE ROLE gamma ADMIN '%x'", OrgKey("gamma").Public()), "passed")
-	x.SignAs("gamma")
-	x.MustExec(fmt.Sprintf("CALL add_node('gamma', '%x')", GatewayKey("gamma").Public()))
-	for node, want := range map[string]uint32{"old": 0, "alpha": 0, "gamma": tx.CodeKeyNotInRole} {
-		x.actor = &actor{role: "old", key: GatewayKey(node)}
-		if code := x.CheckTx(x.SignSQL("CREATE TABLE t (n int)")); code != want {
-			t.Errorf("node %s gets code %d, want %d", node, code, want)
+	for version, kept := range map[int]uint32{2: tx.CodeKeyNotInRole, 3: 0} {
+		x, vote := withLegacyRole(t, version, "any_gateway")
+		vote(fmt.Sprintf("CREATE ROLE gamma ADMIN '%x'", OrgKey("gamma").Public()), "passed")
+		x.SignAs("gamma")
+		x.MustExec(fmt.Sprintf("CALL add_node('gamma', '%x')", GatewayKey("gamma").Public()))
+		for node, want := range map[string]uint32{
+			"old": kept, "alpha": kept, "gamma": tx.CodeKeyNotInRole,
+		} {
+			x.actor = &actor{role: "old", key: GatewayKey(node)}
+			if code := x.CheckTx(x.SignSQL("CREATE TABLE t (n int)")); code != want {
+				t.Errorf("version %d: node %s gets code %d, want %d", version, node, code, want)
+			}
 		}
 	}
 }
 
 func TestKeyOfARoleWithoutOrganisationCanBeDropped(t *testing.T) {
-	x, vote := withLegacyRole(t, "")
+	x, vote := withLegacyRole(t, 3, "")
 	drop := fmt.Sprintf("CALL drop_key('old', '%x')", OrgKey("old").Public())
 	x.expect(x.Command("exec as=alpha", drop), "42501")
 	vote("ALTER ROLE network SET organisation = 'alpha'", "42501")
