@@ -47,14 +47,16 @@ const (
 const (
 	// AlterAppliesAsWritten: subcommands apply in the written order, and not in PostgreSQL's passes.
 	AlterAppliesAsWritten = fixedIn3 | screened
-	// AlterIgnoresKind: ALTER STREAM and ALTER SEQUENCE rename relations of other kinds.
+	// AlterIgnoresKind: ALTER STREAM and ALTER SEQUENCE change relations of other kinds.
 	AlterIgnoresKind = fixedIn3 | screened
-	// AlterRevalidatesChecks: ALTER TABLE validates all checks, even those that are NOT VALID.
+	// AlterRevalidatesChecks: ALTER TABLE evaluates all checks again, also those that it does not
+	// affect.
 	AlterRevalidatesChecks = fixedIn3 | screened
 	// AddedColumnTakesLaterDefault: existing rows get the value of a SET DEFAULT that follows ADD
 	// COLUMN.
 	AddedColumnTakesLaterDefault = fixedIn3 | screened
-	// AddIdentityNumbersRows: existing rows get sequence values if ADD IDENTITY follows ADD COLUMN.
+	// AddIdentityNumbersRows: ADD IDENTITY after ADD COLUMN tries to number the existing rows, which
+	// is an internal error.
 	AddIdentityNumbersRows = fixedIn3 | screened
 	// IdentityUnprotected: an identity column can become nullable, or get another default or a type
 	// that is no integer.
@@ -63,8 +65,11 @@ const (
 	IdentityUsesOldSequence = fixedIn3 | screened
 	// CheckNameCollides: a new check can take the name of a unique constraint or foreign key.
 	CheckNameCollides = fixedIn3 | screened
-	// RetypeTwiceAccepted: a second change of a column's type in one statement discards the first
-	// conversion.
+	// RenameLosesComment: the comment on a constraint does not follow it to a new name.
+	// Test: testnet/abcisim.TestLegacyComments
+	RenameLosesComment = fixedIn3 | screened
+	// RetypeTwiceAccepted: a statement can change a column's type twice, if the second change
+	// converts nothing.
 	RetypeTwiceAccepted = fixedIn3 | screened
 	// RetypeSkipsValidation: a change of type to an enum or a text-backed type does not validate the
 	// values.
@@ -72,8 +77,8 @@ const (
 	// RetypeRebindsEarly: a check is bound again after each change of type, and fails if it needs
 	// both.
 	RetypeRebindsEarly = fixedIn3 | screened
-	// RetypeRebindsOldText: a change of type binds a check from its stored text, which may have old
-	// names or a whole row, and fails.
+	// RetypeRebindsOldText: a change of type binds a check from its stored text, which has the casts
+	// for the old type.
 	RetypeRebindsOldText = fixedIn3 | screened
 	// RetypeDropsLengthCheck: a user's check on the length of a column is taken for the limit of a
 	// varchar.
@@ -120,6 +125,7 @@ const (
 	// StateEntriesRejected: a view cannot have the option state_entries.
 	StateEntriesRejected = fixedIn2 | screened
 	// ReplacedViewLosesComments: replacing a view discards its comments.
+	// Test: testnet/abcisim.TestLegacyComments
 	ReplacedViewLosesComments = fixedIn3
 	// ReplaceMovesHiddenColumns: a new query can move the hidden columns that a plain view reads.
 	ReplaceMovesHiddenColumns = fixedIn3

@@ -20,8 +20,6 @@ const (
 	ColumnListIgnoresCollation = fixedIn3
 	// PlainViewHidesVolatility: a materialized view can call volatile functions through a plain view.
 	PlainViewHidesVolatility = fixedIn3 | rowOrder
-	// PlainViewKeepsOldLabels: a plain view does not see the labels that are later added to an enum.
-	PlainViewKeepsOldLabels = fixedIn3 | enumOrder
 	// InlinedViewReadsOldSchema: an inlined view reads a stream under the schema version that it was
 	// created with.
 	InlinedViewReadsOldSchema = fixedIn3
@@ -48,8 +46,8 @@ const (
 	PatternIgnoresAliases = fixedIn3
 	// MatchNumberInDefine: DEFINE accepts MATCH_NUMBER(), which has no value yet.
 	MatchNumberInDefine = fixedIn3 | screened
-	// NavigationModifiesTree: binding PREV(FIRST(x)) destroys the syntax tree, so that binding it
-	// again fails.
+	// NavigationModifiesTree: binding PREV(FIRST(x)) destroys the syntax tree, so that it is misread
+	// if it is bound again.
 	NavigationModifiesTree = fixedIn3 | screened
 )
 

@@ -1,8 +1,6 @@
 package sql
 
 import (
-	"weir/protocol/feature"
-	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -142,7 +140,7 @@ func Temporary(cat *catalog.Catalog, stmt Statement) (all, some bool) {
 }
 
 // How many pairs of a relation and a role one GRANT or REVOKE can name; MaxFormerGrants without
-// Options.Programs.
+// feature.BulkGrants.
 const (
 	MaxGrants       = statement.MaxGrants
 	MaxFormerGrants = statement.MaxFormerGrants
@@ -185,13 +183,7 @@ func Parse(text string) ([]Raw, error) {
 
 // ParseAs is Parse by the rules under which the statements are bound.
 func ParseAs(text string, opts Options) ([]Raw, error) {
-	dialect := parse.Newest
-	if opts.Rules.Has(legacy.Version1Bugs) {
-		dialect = parse.Former
-	} else if !opts.Rules.Supports(feature.SessionZones) {
-		dialect = parse.NoSettings
-	}
-	return parse.ParseAs(text, dialect, metered(opts).Meter)
+	return parse.ParseAs(text, opts.Rules, metered(opts).Meter)
 }
 
 // OpensStatementSet reports whether a text begins a statement set; see parse.OpensStatementSet.

@@ -9,9 +9,10 @@ import (
 	"weir/stream/value"
 )
 
-// addTableColumn binds a new column and its constraints, and appends it to the table definition r. fill
-// is the column's value in existing rows. It is nil if the definition records a constant instead,
-// so that no row has to be rewritten. validate reports whether the existing rows must be scanned.
+// addTableColumn binds a new column and its constraints, and appends it to the table definition r.
+// fill is the column's value in existing rows. It is nil if the definition records a constant
+// instead, so that no row has to be rewritten. validate reports whether the existing rows must be
+// scanned.
 func (b *binder) addTableColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	fill expr.Expr, validate bool, err error,
 ) {

@@ -49,7 +49,7 @@ func (c *alteration) rebind(names []string, col int) error {
 		if !slices.Contains(names, k.Name) {
 			continue
 		}
-		if !c.rules.Has(legacy.LaxStatements) {
+		if !c.rules.Has(legacy.RetypeRebindsOldText) {
 			k.SQL = c.retypedSQL(checkOf(*k))
 		}
 		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
@@ -114,7 +114,7 @@ func (c *alteration) withoutWidening(e expr.Expr) expr.Expr {
 
 // keptChecks returns the value of statement.Alter.KeptChecks.
 func (c *alteration) keptChecks() (kept []bool) {
-	if c.rules.Has(legacy.LaxStatements) {
+	if c.rules.Has(legacy.AlterRevalidatesChecks) {
 		return nil
 	}
 	old := map[string][]byte{}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -70,7 +69,8 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	if c.rules.Supports(feature.Histories) && c.old.Versioned && c.next.Versioned && slices.Contains(c.next.Key, i) {
+	if !c.rules.Has(legacy.HistoryLosesKeyColumn) && c.old.Versioned && c.next.Versioned &&
+		slices.Contains(c.next.Key, i) {
 		return c.unsupported(c.at, "dropping a column of the primary key of a table with history is",
 			"The versions of a row are found by that key. Drop the history first.")
 	}
@@ -87,7 +87,7 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 		return err
 	}
 	for _, x := range c.catalog.Indexes(c.old.ID) {
-		if !c.rules.Has(legacy.LaxStatements) && slices.Contains(c.st.Indexes, x.ID) {
+		if !c.rules.Has(legacy.DropColumnRepeatsIndex) && slices.Contains(c.st.Indexes, x.ID) {
 			continue // already dropped with an earlier column
 		}
 		u := c.old.UniqueBy(x.ID)
@@ -118,13 +118,13 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	return nil
 }
 
-// setSequenceType changes the type of a column. Existing rows are rewritten unless only the length changes.
+// setType changes the type of a column. Existing rows are rewritten unless only the length changes.
 func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	i, err := c.column(cmd.Name)
 	if err != nil {
 		return err
 	}
-	if !c.rules.Has(legacy.LaxStatements) && c.set[i] != nil && i < len(c.old.Columns) {
+	if !c.rules.Has(legacy.RetypeTwiceAccepted) && c.set[i] != nil && i < len(c.old.Columns) {
 		return c.alteredTwice()
 	}
 	def := cmd.Def.(*ast.ColumnDef)
@@ -154,7 +154,8 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	col := &c.next.Columns[i]
 	checks := c.dropLengthChecks(i)
 	// Enums and network addresses are stored as text, but not every text is a valid value.
-	parsed := !c.rules.Has(legacy.LaxStatements) && (col.Type.Read() || t.Read() || t.EnumNumber() != 0)
+	parsed := !c.rules.Has(legacy.RetypeSkipsValidation) &&
+		(col.Type.Read() || t.Read() || t.EnumNumber() != 0)
 	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
 		if u := c.users(i); len(u) > 0 {
 			return c.usedByViewError(i, u[0])
@@ -271,7 +272,7 @@ func (c *alteration) retype(i int, t value.Type) error {
 		source = exprOf(was)
 		c.keepUncast(was)
 	}
-	if seq := c.ownedSequence(c.old, i); seq != nil && !c.rules.Has(legacy.LaxStatements) &&
+	if seq := c.ownedSequence(c.old, i); seq != nil && !c.rules.Has(legacy.RetypeKeepsSerialCast) &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, NextNumber(seq.ID, was.Type))) {
 		source = NextNumber(seq.ID, value.Of(value.Int8)) // without the cast to the old type
 	}

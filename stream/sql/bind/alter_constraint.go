@@ -99,11 +99,11 @@ func (b *binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error
 func (b *binder) checkUnreferenced(
 	r *catalog.Relation, u *catalog.Unique, what string, cascade bool,
 ) error {
-	if !b.rules.Has(legacy.LaxStatements) && !servesReferences(r, u) {
+	if !b.rules.Has(legacy.UnusedUniqueUndroppable) && !servesReferences(r, u) {
 		return nil
 	}
 	for _, child := range b.catalog.ReferredBy(r.ID) {
-		if child.ID == r.ID && !b.rules.Has(legacy.LaxStatements) {
+		if child.ID == r.ID && !b.rules.Has(legacy.UnusedUniqueUndroppable) {
 			child = r // without the foreign keys that the statement has dropped
 		}
 		for _, f := range child.References {

@@ -89,7 +89,8 @@ func (b *binder) alterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	st := &statement.Alter{What: "ALTER TYPE"}
 	next := *old
 	next.Columns, next.SQL = slices.Clone(old.Columns), old.SQL+"; "+b.raw.Canonical
-	if !b.rules.Has(legacy.EnumOrderBugs) && s.NewVal != "" && hasEmptyString(b.raw.Canonical) {
+	if !b.rules.Has(legacy.AlterTypeAcceptsBadLabels) && s.NewVal != "" &&
+		hasEmptyString(b.raw.Canonical) {
 		return nil, b.errorf(at, stateBadParameter, `"" is not an existing enum label`)
 	}
 	if s.OldVal != "" {
@@ -104,7 +105,7 @@ func (b *binder) alterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 				"Add a value, and UPDATE the rows.")
 		}
 		next.Columns[i].Name = s.NewVal
-		if !b.rules.Has(legacy.EnumOrderBugs) { // validates the label
+		if !b.rules.Has(legacy.AlterTypeAcceptsBadLabels) { // validates the label
 			next.Columns = slices.Delete(next.Columns, i, i+1)
 			if err := b.addLabel(&next, i, s.NewVal); err != nil {
 				return nil, err
@@ -147,7 +148,7 @@ func hasEmptyString(text string) bool {
 // comparisons or casts, since that list would lack the new label. Plain views are exempt, because
 // they look the labels up at each use.
 func (b *binder) checkAddLabel(enum *catalog.Relation) error {
-	if b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.EnumUsersIgnored) {
 		return nil
 	}
 	labels := expr.AppendExpr(nil, b.labelArray(enum))
@@ -181,7 +182,7 @@ func (b *binder) checkAddLabel(enum *catalog.Relation) error {
 // checkRenameLabel rejects a new name for a label while a stored plan or expression may contain the
 // old one.
 func (b *binder) checkRenameLabel(enum *catalog.Relation) error {
-	if b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.EnumUsersIgnored) {
 		return nil
 	}
 	user := ""
@@ -202,7 +203,8 @@ func (b *binder) dropTypes(s *ast.DropStmt) (statement.Statement, error) {
 	for _, n := range Items(s.Objects) {
 		list, ok := n.(*ast.NodeList)
 		if t, isName := n.(*ast.TypeName); isName {
-			if list, ok = t.Names, true; !b.rules.Has(legacy.EnumOrderBugs) && HasItems(t.ArrayBounds) {
+			list, ok = t.Names, true
+			if !b.rules.Has(legacy.DropTypeMisreadsNames) && HasItems(t.ArrayBounds) {
 				return nil, b.errorf(b.raw.Offset, stateDependents,
 					"cannot drop an array type because its element type requires it")
 			}
@@ -212,7 +214,7 @@ func (b *binder) dropTypes(s *ast.DropStmt) (statement.Statement, error) {
 		}
 		_, name, r, err := b.typeNamed(list)
 		switch {
-		case err != nil && s.MissingOk && !b.rules.Has(legacy.EnumOrderBugs) &&
+		case err != nil && s.MissingOk && !b.rules.Has(legacy.DropTypeMisreadsNames) &&
 			b.asError(err).SQLState == stateNoSchema:
 			b.notice("00000", b.asError(err).Message+", skipping", "")
 			continue
@@ -223,7 +225,7 @@ func (b *binder) dropTypes(s *ast.DropStmt) (statement.Statement, error) {
 			continue
 		case r == nil:
 			return nil, b.errorf(b.raw.Offset, stateNoObject, "type %q does not exist", name)
-		case !b.rules.Has(legacy.EnumOrderBugs) && slices.Contains(st.Relations, r.ID):
+		case !b.rules.Has(legacy.DropTypeMisreadsNames) && slices.Contains(st.Relations, r.ID):
 			continue
 		}
 		if err := b.checkEnumUnused(r, nil, nil); err != nil {

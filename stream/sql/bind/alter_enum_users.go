@@ -12,7 +12,7 @@ import (
 // relationsOver returns the relations that depend on an enum. One may be listed more than once.
 func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 	out := slices.Concat(b.catalog.TypedBy(enum), b.catalog.Users(enum.ID))
-	if b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.EnumUsersIgnored) {
 		return out
 	}
 	out = append(out, b.catalog.Next().Users(enum.ID)...)
@@ -66,7 +66,7 @@ func holdsEnum(t value.Type, enum *catalog.Relation) bool {
 
 // functionOver returns a function that takes, returns or names an enum, or nil.
 func (b *binder) functionOver(enum *catalog.Relation, except ...uint32) *catalog.Function {
-	if b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.EnumUsersIgnored) {
 		return nil
 	}
 	takes := func(a catalog.Argument) bool { return holdsEnum(a.Type, enum) }

@@ -13,7 +13,8 @@ import (
 // column's sequence.
 func (c *alteration) checkIdentity(cmd *ast.AlterTableCmd) error {
 	i := columnNamed(c.next.Columns, cmd.Name)
-	if c.rules.Has(legacy.LaxStatements) || i < 0 || c.next.Columns[i].Identity == catalog.NoIdentity {
+	if c.rules.Has(legacy.IdentityUnprotected) || i < 0 ||
+		c.next.Columns[i].Identity == catalog.NoIdentity {
 		return nil
 	}
 	switch cmd.Subtype {
@@ -68,7 +69,7 @@ func (c *alteration) identity(cmd *ast.AlterTableCmd) error {
 		if err := c.addIdentity(c.next, i, def); err != nil {
 			return err
 		}
-		c.newSequences[len(c.newSequences)-1].Later = !c.rules.Has(legacy.LaxStatements)
+		c.newSequences[len(c.newSequences)-1].Later = !c.rules.Has(legacy.AddIdentityNumbersRows)
 		return nil
 	}
 	if col.Identity == catalog.NoIdentity {

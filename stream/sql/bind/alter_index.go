@@ -74,8 +74,10 @@ func (b *binder) isIndex(n *ast.RangeVar) bool {
 
 // tunesIndex reports whether a statement only changes the statistics or storage of an index.
 func (b *binder) tunesIndex(s *ast.AlterTableStmt) bool {
-	return b.rules.Supports(feature.MoreDDL) && !slices.ContainsFunc(Items(s.Cmds), func(n ast.Node) bool {
+	other := func(n ast.Node) bool {
 		cmd, ok := n.(*ast.AlterTableCmd)
 		return !ok || cmd.Subtype != ast.AT_SetStatistics
-	}) && b.isIndex(s.Relation)
+	}
+	return b.rules.Supports(feature.StorageParameters) &&
+		!slices.ContainsFunc(Items(s.Cmds), other) && b.isIndex(s.Relation)
 }

@@ -6,8 +6,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// alterOwner binds OWNER TO for types, functions and schemas, which pg_dump emits after each of them. It
-// returns nil for any other object.
+// alterOwner binds OWNER TO for types, functions and schemas, which pg_dump emits after each of
+// them. It returns nil for any other object.
 func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	owner, err := b.newOwner(at, s.Newowner)

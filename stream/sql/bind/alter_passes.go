@@ -18,7 +18,7 @@ func (b *binder) commands(s *ast.AlterTableStmt) (cmds []*ast.AlterTableCmd) {
 			cmds = append(cmds, cmd)
 		}
 	}
-	if !b.rules.Has(legacy.LaxStatements) {
+	if !b.rules.Has(legacy.AlterAppliesAsWritten) {
 		slices.SortStableFunc(cmds, func(x, y *ast.AlterTableCmd) int {
 			return cmp.Compare(pass(x), pass(y))
 		})

@@ -13,33 +13,16 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// policyStatement binds the statements about policies. It returns nil for all others.
-func (b *binder) policyStatement(tree ast.Stmt) (statement.Statement, error) {
-	switch s := tree.(type) {
-	case *ast.CreatePolicyStmt:
-		return b.editPolicies("CREATE POLICY", s.Table, false, func(p *policies) error {
-			return p.create(s)
-		})
-	case *ast.AlterPolicyStmt:
-		return b.editPolicies("ALTER POLICY", s.Table, false, func(p *policies) error {
-			return p.alter(s)
-		})
-	case *ast.RenameStmt:
-		if s.RenameType == ast.OBJECT_POLICY {
-			return b.editPolicies("ALTER POLICY", s.Relation, s.MissingOk, func(p *policies) error {
-				return p.rename(s.Subname, s.Newname)
-			})
-		}
-	case *ast.DropStmt:
-		if s.RemoveType == ast.OBJECT_POLICY {
-			return b.dropPolicy(s)
-		}
-	case *ast.AlterTableStmt:
-		if b.raw.Clauses.Stream && slices.ContainsFunc(b.commands(s), setsRowSecurity) {
-			return b.alterRelation(s)
-		}
-	}
-	return nil, nil
+func (b *binder) createPolicy(s *ast.CreatePolicyStmt) (statement.Statement, error) {
+	return b.editPolicies("CREATE POLICY", s.Table, false, func(p *policies) error {
+		return p.create(s)
+	})
+}
+
+func (b *binder) alterPolicy(s *ast.AlterPolicyStmt) (statement.Statement, error) {
+	return b.editPolicies("ALTER POLICY", s.Table, false, func(p *policies) error {
+		return p.alter(s)
+	})
 }
 
 // policies is a change to the policies of a relation.

@@ -23,11 +23,19 @@ func (b *binder) renameObject(s *ast.RenameStmt) (statement.Statement, error) {
 	case ast.OBJECT_COLUMN:
 		return b.applyRename(s, s.RelationType, func(c *alteration) error { return c.renameColumn(s) })
 	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE:
-		if b.rules.Supports(feature.CompleteViews) && b.namesFunction(s.RenameType) {
+		if b.rules.Supports(feature.FunctionDependencies) {
 			return b.moveFunction(s.Object, "", s.Newname)
 		}
+	case ast.OBJECT_POLICY:
+		if b.rules.Supports(feature.Policies) {
+			return b.editPolicies("ALTER POLICY", s.Relation, s.MissingOk, func(p *policies) error {
+				return p.rename(s.Subname, s.Newname)
+			})
+		}
 	case ast.OBJECT_TABCONSTRAINT:
-		return b.applyRename(s, ast.OBJECT_TABLE, func(c *alteration) error { return c.renameConstraint(s) })
+		return b.applyRename(s, ast.OBJECT_TABLE, func(c *alteration) error {
+			return c.renameConstraint(s)
+		})
 	}
 	return nil, b.unsupported(b.raw.Offset, "this kind of RENAME is", "")
 }
@@ -66,7 +74,9 @@ func (b *binder) renameIndex(s *ast.RenameStmt) (statement.Statement, error) {
 	for _, r := range in.All() { // a primary key's index is named after the constraint
 		if r.Kind == catalog.Table && catalog.KeyName(r) == name && in.Visible(r) {
 			s.Relation, s.Subname = &ast.RangeVar{SchemaName: s.Relation.SchemaName, RelName: r.Name}, name
-			return b.applyRename(s, ast.OBJECT_INDEX, func(c *alteration) error { return c.renameConstraint(s) })
+			return b.applyRename(s, ast.OBJECT_INDEX, func(c *alteration) error {
+				return c.renameConstraint(s)
+			})
 		}
 	}
 	if s.MissingOk {
@@ -127,7 +137,7 @@ func (c *alteration) renameConstraint(s *ast.RenameStmt) error {
 
 // setSchema binds ALTER ... SET SCHEMA.
 func (b *binder) setSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, error) {
-	if b.namesFunction(s.ObjectType) && b.rules.Supports(feature.CompleteViews) {
+	if b.namesFunction(s.ObjectType) && b.rules.Supports(feature.FunctionDependencies) {
 		return b.moveFunction(s.Object, s.NewSchema, "")
 	}
 	switch s.ObjectType {

@@ -46,8 +46,13 @@ func (b *binder) alterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 			continue
 		}
 		def, isColumn := columnOf(c, ok)
-		if !isColumn {
-			return nil, b.unsupported(at, "this form of ALTER is", b.alterHint())
+		if !isColumn && !b.rules.Supports(feature.AlterTable) {
+			return nil, b.unsupported(at, "this form of ALTER is",
+				"Only ADD COLUMN and, for a stream, SET (retention = ...) are supported.")
+		} else if !isColumn {
+			return nil, b.unsupported(at, "this form of ALTER is",
+				"ALTER STREAM supports ADD COLUMN, SET (...), RESET (...), RENAME and SET SCHEMA. "+
+					"To change the owner of a stream, use ALTER TABLE ... OWNER TO.")
 		}
 		if err := b.addColumnVersion(&next, def, c.MissingOk); err != nil {
 			return nil, err
@@ -70,16 +75,6 @@ func (b *binder) alterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 	return st, nil
 }
 
-// alterHint returns the hint for an unsupported subcommand. With Options.Programs, package alter
-// binds ALTER TABLE, so only ALTER STREAM gets here.
-func (b *binder) alterHint() string {
-	if !b.rules.Supports(feature.Programs) {
-		return "Only ADD COLUMN and, for a stream, SET (retention = ...) are supported."
-	}
-	return "ALTER STREAM supports ADD COLUMN, SET (...), RESET (...), RENAME and SET SCHEMA. " +
-		"To change the owner of a stream, use ALTER TABLE ... OWNER TO."
-}
-
 // missing reports whether a name means no relation.
 func (b *binder) missing(n *ast.RangeVar) bool {
 	if !b.rules.Supports(feature.Schemas) {
@@ -98,8 +93,8 @@ func columnOf(c *ast.AlterTableCmd, ok bool) (*ast.ColumnDef, bool) {
 	return def, ok
 }
 
-// addColumnVersion adds one column to the next version. Rows that there are have its default, which is
-// evaluated now.
+// addColumnVersion adds one column to the next version. Rows that there are have its default, which
+// is evaluated now.
 func (b *binder) addColumnVersion(r *catalog.Relation, n *ast.ColumnDef, missingOK bool) error {
 	at := n.Location()
 	if columnNamed(r.Columns, n.Colname) >= 0 {

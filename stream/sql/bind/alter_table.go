@@ -14,8 +14,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// alteration is an ALTER statement that is being bound. Its subcommands are applied to next one at a
-// time.
+// alteration is an ALTER statement that is being bound. Its subcommands are applied to next one at
+// a time.
 type alteration struct {
 	*binder
 	old, next *catalog.Relation
@@ -57,7 +57,7 @@ func (b *binder) alterRelation(s *ast.AlterTableStmt) (statement.Statement, erro
 		if err := c.subcommand(cmd); err != nil {
 			return nil, err
 		}
-		if !b.rules.Has(legacy.LaxStatements) && i+1 < len(cmds) && pass(cmds[i+1]) == passType {
+		if !b.rules.Has(legacy.RetypeRebindsEarly) && i+1 < len(cmds) && pass(cmds[i+1]) == passType {
 			continue // an expression may be valid only once all its columns have their new types
 		}
 		if err := c.rebindRetyped(); err != nil {
@@ -94,9 +94,10 @@ func (b *binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*a
 		return nil, b.errorf(c.at, stateWrongObject,
 			"%q belongs to %q and cannot be altered separately",
 			old.Name, b.catalog.ByID(old.Of).Name)
-	case kind == ast.OBJECT_SEQUENCE && old.Kind != catalog.Numbers && !b.rules.Has(legacy.LaxStatements):
+	case kind == ast.OBJECT_SEQUENCE && old.Kind != catalog.Numbers &&
+		!b.rules.Has(legacy.AlterIgnoresKind):
 		return nil, b.errorf(c.at, stateWrongObject, "%q is not a sequence", old.Name)
-	case b.raw.Clauses.Stream && old.Kind != catalog.Stream && !b.rules.Has(legacy.LaxStatements):
+	case b.raw.Clauses.Stream && old.Kind != catalog.Stream && !b.rules.Has(legacy.AlterIgnoresKind):
 		return nil, b.errorf(c.at, stateWrongObject, "%q is not a stream", old.Name)
 	case !fits && kind == ast.OBJECT_VIEW:
 		return nil, b.errorf(c.at, stateWrongObject, "%q is not a view", old.Name)
@@ -134,7 +135,7 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_ChangeOwner:
 		return c.owner(cmd.Newowner)
 	case ast.AT_SetStatistics, ast.AT_SetStorage, ast.AT_SetCompression:
-		if !c.rules.Supports(feature.MoreDDL) {
+		if !c.rules.Supports(feature.StorageParameters) {
 			return nil
 		}
 		_, err := c.column(cmd.Name)
@@ -227,7 +228,7 @@ func (c *alteration) end() (statement.Statement, error) {
 			e = ColumnAt(i, c.old.Columns[i].Type)
 		}
 		if e == nil {
-			if !c.rules.Has(legacy.LaxStatements) {
+			if !c.rules.Has(legacy.AddedColumnTakesLaterDefault) {
 				col = c.added[i] // a later SET DEFAULT does not apply to existing rows
 			}
 			e = c.defaultOf(c.next, col)

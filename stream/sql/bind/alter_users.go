@@ -98,7 +98,7 @@ func (c *alteration) dropUsers(col int, cascade bool) error {
 // checkWholeRowKept requires cascade to drop a constraint or index on the whole row along with a
 // column. PostgreSQL would keep it.
 func (c *alteration) checkWholeRowKept(col int, cascade bool) error {
-	if cascade || c.rules.Has(legacy.LaxStatements) {
+	if cascade || c.rules.Has(legacy.DropColumnDropsRowChecks) {
 		return nil
 	}
 	name := c.wholeRowUser(c.next, col)
@@ -115,8 +115,8 @@ func (c *alteration) checkWholeRowKept(col int, cascade bool) error {
 // not include the column itself is an error.
 func (c *alteration) dropSelfReferences(col int, cascade bool) error {
 	refers := func(f catalog.Reference) bool {
-		return !c.rules.Has(legacy.LaxStatements) && f.Parent == c.old.ID && slices.Contains(f.To, col) &&
-			!slices.Contains(f.Columns, col)
+		return !c.rules.Has(legacy.DropColumnIgnoresSelfReference) && f.Parent == c.old.ID &&
+			slices.Contains(f.To, col) && !slices.Contains(f.Columns, col)
 	}
 	if i := slices.IndexFunc(c.next.References, refers); i >= 0 && !cascade {
 		e := c.errorf(c.at, stateDependents,
@@ -131,7 +131,8 @@ func (c *alteration) dropSelfReferences(col int, cascade bool) error {
 
 // checkOwnedSequencesUnused rejects dropping the sequence of a column while another table uses it.
 func (c *alteration) checkSequencesUnused() error {
-	if c.rules.Has(legacy.LaxStatements) || len(c.st.Drops) == 0 && c.next.Oldest == c.old.Oldest {
+	if c.rules.Has(legacy.UsedSequenceDropped) ||
+		len(c.st.Drops) == 0 && c.next.Oldest == c.old.Oldest {
 		return nil
 	}
 	own := map[uint32]*catalog.Relation{c.old.ID: c.old}
@@ -150,7 +151,8 @@ func (c *alteration) checkRetypedKeys() error {
 	retyped := func(i int) bool {
 		return i < len(c.old.Columns) && c.old.Columns[i].Type != c.next.Columns[i].Type
 	}
-	if c.rules.Has(legacy.LaxStatements) || !slices.ContainsFunc(c.next.ShownColumns(), retyped) {
+	if c.rules.Has(legacy.ReferenceTypesUnchecked) ||
+		!slices.ContainsFunc(c.next.ShownColumns(), retyped) {
 		return nil
 	}
 	for _, child := range append(c.catalog.ReferredBy(c.old.ID), c.next) {

@@ -9,7 +9,7 @@ import (
 
 // setsViewOptions reports whether a subcommand is SET (...) or RESET (...) on a materialized view.
 func (c *alteration) setsViewOptions(cmd *ast.AlterTableCmd) bool {
-	return c.rules.Supports(feature.CompleteViews) && c.old.Kind == catalog.View &&
+	return c.rules.Supports(feature.OnError) && c.old.Kind == catalog.View &&
 		(cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions)
 }
 

@@ -14,7 +14,7 @@ import (
 
 // alterWatermark binds ALTER STREAM ... SET WATERMARK and ADVANCE WATERMARK.
 func (b *binder) alterWatermark(a *parse.AlterWatermark) (statement.Statement, error) {
-	if !b.rules.Supports(feature.EventTime) {
+	if !b.rules.Supports(feature.AlterWatermark) {
 		return nil, b.errorf(a.Stream.At, stateSyntax,
 			"SET WATERMARK and ADVANCE WATERMARK need protocol version 3")
 	}
@@ -109,7 +109,8 @@ func (b *binder) advanceWatermark(r *catalog.Relation, a *parse.AlterWatermark) 
 func (b *binder) idleOption(r *catalog.Relation, d *ast.DefElem, reset bool) (known bool, _ error) {
 	// Imports do not restart the idle timeout, so for a linked stream it is a fixed lag.
 	wait := d.Defname == "wait" && (r.Linked() || b.raw.Clauses.Link != nil)
-	if d.Defname != catalog.IdleTimeout && !wait || r.Kind != catalog.Stream || !b.rules.Supports(feature.EventTime) {
+	if d.Defname != catalog.IdleTimeout && !wait || r.Kind != catalog.Stream ||
+		!b.rules.Supports(feature.IdleTimeout) {
 		return false, nil
 	}
 	if reset {

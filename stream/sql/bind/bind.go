@@ -52,7 +52,7 @@ func bindBy(
 	if raw.Settings != nil {
 		opts.Settings = *raw.Settings
 	}
-	if !opts.Rules.Has(legacy.RowOrderBugs) {
+	if !opts.Rules.Has(legacy.ParenthesesLoseClauses) {
 		var err error
 		if raw, err = raw.Merged(); err != nil {
 			return nil, err
@@ -96,7 +96,8 @@ func bindBy(
 	if _, ok := st.(*statement.Select); ok && len(b.parts) > 0 {
 		info.Draws, info.Sets = true, true
 	}
-	if q, ok := st.(*statement.Select); ok && q.AsOf != nil && q.Sets && !b.rules.Has(legacy.LaxStatements) {
+	if q, ok := st.(*statement.Select); ok && q.AsOf != nil && q.Sets &&
+		!b.rules.Has(legacy.UnusedClausesIgnored) {
 		return nil, b.unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
 	}
 	slices.Sort(b.views)
@@ -142,11 +143,57 @@ func (b *binder) checkBound(st statement.Statement) error {
 func usesPendingCatalog(raw *parse.Raw, opts statement.Options) bool {
 	switch s := raw.Tree.(type) {
 	case *ast.CreateTableAsStmt: // the query of a table runs now, over the current views
-		return s.ObjType == ast.OBJECT_MATVIEW || !opts.Rules.Supports(feature.CompleteViews)
+		return s.ObjType == ast.OBJECT_MATVIEW || opts.Rules.Has(legacy.TableAsReadsPendingView)
 	case *ast.IndexStmt, *ast.DropStmt, *ast.AlterTableStmt:
 		return true
 	}
 	return raw.Clauses.Alter != nil
+}
+
+// since returns the first protocol version that has a kind of statement. MERGE and the statements
+// of servers and models test their feature themselves, in order to name the version that they need.
+func (b *binder) since(tree ast.Stmt) feature.Since {
+	switch s := tree.(type) {
+	case *ast.CreatePolicyStmt, *ast.AlterPolicyStmt:
+		return feature.Policies
+	case *ast.CreateSchemaStmt:
+		return feature.Schemas
+	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
+		*ast.CallStmt:
+		return feature.Members
+	case *ast.ViewStmt, *ast.CreateSeqStmt, *ast.AlterSeqStmt, *ast.CreateEnumStmt,
+		*ast.AlterEnumStmt, *ast.RenameStmt, *ast.AlterObjectSchemaStmt, *ast.AlterOwnerStmt,
+		*ast.CommentStmt, *ast.TruncateStmt, *ast.ConstraintsSetStmt, *ast.RefreshMatViewStmt,
+		*ast.VacuumStmt, *ast.ReindexStmt, *ast.ClusterStmt, *ast.CheckPointStmt,
+		*ast.CreateForeignServerStmt, *ast.AlterForeignServerStmt:
+		return 2
+	case *ast.SelectStmt:
+		if s.IntoClause != nil {
+			return 2
+		}
+	case *ast.CreateTableAsStmt:
+		if s.ObjType != ast.OBJECT_MATVIEW {
+			return 2
+		}
+	case *ast.AlterTableStmt:
+		if !b.raw.Clauses.Stream {
+			return feature.AlterTable
+		}
+	case *ast.DropStmt:
+		return objectSince[s.RemoveType]
+	}
+	return 0
+}
+
+// objectSince has the first protocol version with each kind of object that version 1 lacks.
+var objectSince = map[ast.ObjectType]feature.Since{
+	ast.OBJECT_SCHEMA:         feature.Schemas,
+	ast.OBJECT_SEQUENCE:       feature.Sequences,
+	ast.OBJECT_TYPE:           2,
+	ast.OBJECT_VIEW:           2,
+	ast.OBJECT_AGGREGATE:      feature.FunctionKinds,
+	ast.OBJECT_FOREIGN_SERVER: feature.Links,
+	ast.OBJECT_POLICY:         feature.Policies,
 }
 
 // bindStatement dispatches on the kind of statement.
@@ -161,13 +208,14 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 	if c.CreateModel != nil {
 		return b.createModel(c.CreateModel)
 	}
-	if b.rules.Supports(feature.Programs) {
-		if st, err := b.compatStatement(b.raw.Tree); st != nil || err != nil {
-			return st, err
-		}
+	if !b.rules.Supports(b.since(b.raw.Tree)) {
+		return b.legacyStatement(b.raw.Tree)
 	}
 	switch s := b.raw.Tree.(type) {
 	case *ast.SelectStmt:
+		if s.IntoClause != nil {
+			return b.selectInto(s)
+		}
 		b.topWith = s.WithClause
 		return b.selectStatement(s)
 	case *ast.InsertStmt:
@@ -182,40 +230,93 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 	case *ast.MergeStmt:
 		b.topWith = s.WithClause
 		return b.merge(s)
+	case *ast.TruncateStmt:
+		return b.truncate(s)
+	case *ast.CopyStmt:
+		return b.copyRows(s)
+	case *ast.ConstraintsSetStmt:
+		return b.setConstraints(s)
+	case *ast.ExplainStmt:
+		return b.explain(s)
+	case *ast.GrantStmt:
+		return b.grant(s)
+	case *ast.CreateRoleStmt:
+		return b.createRole(s)
+	case *ast.AlterRoleSetStmt:
+		return b.alterRole(s)
+	case *ast.DropRoleStmt:
+		return b.dropRole(s)
+	case *ast.AlterSystemStmt:
+		return b.alterSystem(s)
+	case *ast.CallStmt:
+		return b.callProcedure(s)
+	case *ast.RefreshMatViewStmt:
+		if b.opts.Temporary {
+			return b.refresh(s)
+		}
+	case *ast.VacuumStmt, *ast.ReindexStmt, *ast.ClusterStmt, *ast.CheckPointStmt:
+		if b.opts.Temporary {
+			return b.maintenance(s)
+		}
+	}
+	return b.definitionStatement(b.raw.Tree)
+}
+
+// definitionStatement continues bindStatement with the statements that change the catalog.
+func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error) {
+	switch s := tree.(type) {
+	case *ast.CreateSchemaStmt:
+		return b.createSchema(s)
 	case *ast.CreateStmt:
-		if c.Stream {
+		if b.raw.Clauses.Stream {
 			return b.createStream(s)
 		}
 		return b.createTable(s)
 	case *ast.CreateTableAsStmt:
-		return b.createView(s)
+		if s.ObjType == ast.OBJECT_MATVIEW {
+			return b.createView(s)
+		}
+		return b.createTableAs(s)
 	case *ast.ViewStmt:
-		return nil, b.unsupported(b.raw.Offset, "CREATE VIEW is",
-			"Use CREATE MATERIALIZED VIEW: its rows are kept up to date and can be proven.")
-	case *ast.CreateFunctionStmt:
-		return b.createFunction(s)
-	case *ast.AlterTableStmt:
-		return b.alterTable(s)
+		return b.createPlainView(s)
 	case *ast.IndexStmt:
 		return b.createIndex(s)
+	case *ast.CreateFunctionStmt:
+		return b.createFunction(s)
+	case *ast.CreateSeqStmt:
+		return b.createSequence(s)
+	case *ast.CreateEnumStmt:
+		return b.createEnum(s)
+	case *ast.CreatePolicyStmt:
+		return b.createPolicy(s)
+	case *ast.CreateForeignServerStmt:
+		return b.createServer(s)
+	case *ast.AlterTableStmt:
+		if !b.raw.Clauses.Stream ||
+			b.rules.Supports(feature.Policies) && slices.ContainsFunc(b.commands(s), setsRowSecurity) {
+			return b.alterRelation(s)
+		}
+		return b.alterTable(s)
+	case *ast.AlterSeqStmt:
+		return b.alterSequence(s)
+	case *ast.AlterEnumStmt:
+		return b.alterEnum(s)
+	case *ast.AlterPolicyStmt:
+		return b.alterPolicy(s)
+	case *ast.AlterForeignServerStmt:
+		return b.alterServer(s)
+	case *ast.RenameStmt:
+		return b.renameObject(s)
+	case *ast.AlterObjectSchemaStmt:
+		return b.setSchema(s)
+	case *ast.AlterOwnerStmt:
+		return b.alterOwner(s)
+	case *ast.CommentStmt:
+		return b.comment(s)
 	case *ast.DropStmt:
 		return b.drop(s)
-	case *ast.ExplainStmt:
-		return b.explain(s)
-	case *ast.CopyStmt:
-		return b.copyRows(s)
-	case *ast.GrantStmt:
-		return b.grant(s)
 	}
-	if s, ok := b.raw.Tree.(*ast.CreateSchemaStmt); ok && (b.rules.Supports(feature.Schemas) || b.ensuresPublic(s)) {
-		return b.createSchema(s)
-	}
-	if b.rules.Supports(feature.Members) {
-		if st, err := b.memberStatement(b.raw.Tree); st != nil || err != nil {
-			return st, err
-		}
-	}
-	return b.sessionStatement(b.raw.Tree)
+	return b.sessionStatement(tree)
 }
 
 // extensionStatement binds the statements that PostgreSQL's grammar does not have.
@@ -255,93 +356,21 @@ func (b *binder) extensionStatement(c *parse.Clauses) (statement.Statement, erro
 
 // drop dispatches on the kind of object that DROP names.
 func (b *binder) drop(s *ast.DropStmt) (statement.Statement, error) {
-	switch {
-	case s.RemoveType == ast.OBJECT_SCHEMA && b.rules.Supports(feature.Schemas):
+	switch s.RemoveType {
+	case ast.OBJECT_SCHEMA:
 		return b.dropSchema(s)
-	case s.RemoveType == ast.OBJECT_TYPE && b.rules.Supports(feature.Programs):
+	case ast.OBJECT_TYPE:
 		return b.dropTypes(s)
+	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE:
+		return b.dropFunction(s)
+	case ast.OBJECT_INDEX:
+		return b.dropIndex(s)
+	case ast.OBJECT_POLICY:
+		return b.dropPolicy(s)
+	case ast.OBJECT_FOREIGN_SERVER:
+		return b.dropServers(s)
 	}
 	return b.dropRelations(s)
-}
-
-// ensuresPublic reports whether s is CREATE SCHEMA IF NOT EXISTS public. Applications send it, and
-// it is accepted even without schemas, since every network has that schema.
-func (b *binder) ensuresPublic(s *ast.CreateSchemaStmt) bool {
-	return !b.rules.Has(legacy.Version1Bugs) && s.IfNotExists && s.Schemaname == catalog.PublicName
-}
-
-// compatStatement binds the statements that Options.Programs enables. It returns nil for all
-// others.
-func (b *binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
-	if b.rules.Supports(feature.Policies) {
-		if st, err := b.policyStatement(tree); st != nil || err != nil {
-			return st, err
-		}
-	}
-	switch s := tree.(type) {
-	case *ast.SelectStmt:
-		if s.IntoClause != nil {
-			return b.selectInto(s)
-		}
-	case *ast.CreateTableAsStmt:
-		if s.ObjType != ast.OBJECT_MATVIEW {
-			return b.createTableAs(s)
-		}
-	case *ast.ViewStmt:
-		return b.createPlainView(s)
-	case *ast.AlterTableStmt:
-		if !b.raw.Clauses.Stream {
-			return b.alterRelation(s)
-		}
-	case *ast.RenameStmt:
-		return b.renameObject(s)
-	case *ast.AlterObjectSchemaStmt:
-		return b.setSchema(s)
-	case *ast.RefreshMatViewStmt:
-		if b.opts.Temporary {
-			return b.refresh(s)
-		}
-	case *ast.VacuumStmt, *ast.ReindexStmt, *ast.ClusterStmt, *ast.CheckPointStmt:
-		if b.opts.Temporary {
-			return b.maintenance(s)
-		}
-	case *ast.TruncateStmt:
-		return b.truncate(s)
-	case *ast.CommentStmt:
-		return b.comment(s)
-	case *ast.CreateSeqStmt:
-		return b.createSequence(s)
-	case *ast.AlterSeqStmt:
-		return b.alterSequence(s)
-	case *ast.CreateEnumStmt:
-		return b.createEnum(s)
-	case *ast.AlterEnumStmt:
-		return b.alterEnum(s)
-	case *ast.AlterOwnerStmt:
-		return b.alterOwner(s)
-	}
-	return b.serverStatement(tree)
-}
-
-// memberStatement binds the statements that Options.Members enables. It returns nil for all others.
-func (b *binder) memberStatement(tree ast.Stmt) (statement.Statement, error) {
-	switch s := tree.(type) {
-	case *ast.CreateRoleStmt:
-		return b.createRole(s)
-	case *ast.AlterRoleSetStmt:
-		return b.alterRole(s)
-	case *ast.DropRoleStmt:
-		return b.dropRole(s)
-	case *ast.AlterSystemStmt:
-		return b.alterSystem(s)
-	case *ast.CallStmt:
-		return b.callProcedure(s)
-	case *ast.ConstraintsSetStmt:
-		if b.rules.Supports(feature.Programs) {
-			return b.setConstraints(s)
-		}
-	}
-	return nil, nil
 }
 
 // checkClausePlacement rejects streaming clauses on statements that do not allow them.
@@ -373,7 +402,7 @@ func (b *binder) checkClausePlacement() error {
 		return b.errorf(c.Link.At, stateSyntax, "a linked relation cannot have a query")
 	case c.Writers != nil && !isGrant:
 		return b.errorf(c.Writers[0].At, stateSyntax, "WRITERS belongs to GRANT")
-	case b.rules.Has(legacy.LaxStatements):
+	case b.rules.Has(legacy.UnusedClausesIgnored): // lacks the checks below
 	case isView && (c.Stream || c.Versioned):
 		return b.unsupported(0, "creating a stream or a table with history from a query is",
 			"Create it with a column list and use INSERT ... SELECT, or use CREATE MATERIALIZED VIEW.")
@@ -432,7 +461,7 @@ func (b *binder) unknownStatement() error {
 		name = strings.Join(words[:min(2, len(words))], " ")
 	}
 	hint := insteadOf[name]
-	if name == "CREATE AGGREGATE" && b.rules.Supports(feature.MoreFunctions) {
+	if name == "CREATE AGGREGATE" && b.rules.Supports(feature.FunctionKinds) {
 		return b.unsupported(b.raw.Offset, "CREATE AGGREGATE with SFUNC is", aggregateHint)
 	}
 	if name == "REFRESH MATERIALIZED" {

@@ -213,8 +213,8 @@ func (b *binder) unsupported(at int, subject, hint string) error {
 	return e
 }
 
-// positioned attaches a byte offset to an error from a lower-level package. A *parse.Error is returned
-// unchanged.
+// positioned attaches a byte offset to an error from a lower-level package. A *parse.Error is
+// returned unchanged.
 func (b *binder) positioned(offset int, err error) error {
 	var positioned *parse.Error
 	if errors.As(err, &positioned) {

@@ -145,7 +145,7 @@ func (b *binder) unique(r *catalog.Relation, c constraintDecl, first int) error 
 		return slices.Equal(o.Columns, columns) && o.Timing == u.Timing &&
 			o.NullsNotDistinct == u.NullsNotDistinct
 	}
-	if !b.rules.Has(legacy.LaxStatements) && !u.Primary && c.Conname == "" &&
+	if !b.rules.Has(legacy.DuplicateUniqueKept) && !u.Primary && c.Conname == "" &&
 		slices.ContainsFunc(r.Uniques[first:], duplicate) {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (b *binder) namesNewTable(n *ast.RangeVar, r *catalog.Relation) bool {
 	}
 	other, path := in.Lookup(name), in.Path()
 	switch {
-	case b.rules.Has(legacy.LaxStatements):
+	case b.rules.Has(legacy.ReferenceSkipsNewTable):
 		return other == nil
 	case n.SchemaName != "":
 		return path[0] == r.Schema
@@ -242,7 +242,7 @@ func (b *binder) namesNewTable(n *ast.RangeVar, r *catalog.Relation) bool {
 // checkReference rejects a foreign key that would set other columns than its own, or whose parents
 // need not be unique within a transaction.
 func (b *binder) checkReference(parent *catalog.Relation, f *catalog.Reference, at int) error {
-	if b.rules.Has(legacy.LaxStatements) {
+	if b.rules.Has(legacy.ReferenceClausesUnchecked) {
 		return nil
 	}
 	if slices.ContainsFunc(f.Set, func(c int) bool { return !slices.Contains(f.Columns, c) }) {
@@ -300,7 +300,7 @@ func (b *binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 			"number of referencing and referenced columns for foreign key disagree")
 	}
 	i := r.Strange(f, parent)
-	for k := 0; i < 0 && k < len(f.To) && !b.rules.Has(legacy.LaxStatements); k++ {
+	for k := 0; i < 0 && k < len(f.To) && !b.rules.Has(legacy.ReferenceTypesUnchecked); k++ {
 		if !sameSubtype(r.Columns[f.Columns[k]].Type, parent.Columns[f.To[k]].Type) {
 			i = k
 		}
@@ -348,8 +348,8 @@ func (b *binder) bindConstraints(r *catalog.Relation, list []constraintDecl) err
 	return nil
 }
 
-// columnConstraints returns the constraints of a column. With StrictStatements, each attribute such
-// as DEFERRABLE is merged into the constraint directly before it.
+// columnConstraints returns the constraints of a column. Each attribute such as DEFERRABLE
+// is merged into the constraint directly before it.
 func (b *binder) columnConstraints(n *ast.ColumnDef) (out []*ast.Constraint, _ error) {
 	for _, item := range Items(n.Constraints) {
 		c, ok := item.(*ast.Constraint)
@@ -357,7 +357,8 @@ func (b *binder) columnConstraints(n *ast.ColumnDef) (out []*ast.Constraint, _ e
 			continue
 		}
 		deferred := c.Contype == ast.CONSTR_ATTR_DEFERRED
-		if b.rules.Has(legacy.LaxStatements) || !deferred && c.Contype != ast.CONSTR_ATTR_DEFERRABLE {
+		if b.rules.Has(legacy.DeferrableMisapplied) ||
+			!deferred && c.Contype != ast.CONSTR_ATTR_DEFERRABLE {
 			out = append(out, c)
 			continue
 		}

@@ -22,7 +22,8 @@ import (
 func (b *binder) newDefinition(
 	n *ast.RangeVar, kind catalog.Kind, ifNotExists bool,
 ) (r *catalog.Relation, exists bool, err error) {
-	if !b.rules.Supports(feature.Programs) && (n.RelPersistence == 't' || n.RelPersistence == 'u') {
+	if !b.rules.Supports(feature.TemporaryTables) &&
+		(n.RelPersistence == 't' || n.RelPersistence == 'u') {
 		if _, _, err := b.resolveNewName(n); err != nil {
 			return nil, false, err
 		}
@@ -121,7 +122,7 @@ func (b *binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 			return b.unknownOption(r, d)
 		}
 		if d.Defname == "history" && !r.Versioned && b.raw.Clauses.Versioned &&
-			!b.rules.Has(legacy.LaxStatements) {
+			!b.rules.Has(legacy.ConflictingDeclarations) {
 			return b.errorf(d.Location(), stateSyntax, "conflicting or redundant options")
 		}
 	}
@@ -231,7 +232,7 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	}
 	length, typeName := b.varchar(n.TypeName)
 	serial := false
-	if b.rules.Supports(feature.Programs) && r.Kind == catalog.Table {
+	if b.rules.Supports(feature.Sequences) && r.Kind == catalog.Table {
 		typeName, serial = serialType(typeName)
 	}
 	t, err := b.declaredOrInferred(n, typeName, out, len(r.Columns))
@@ -244,7 +245,8 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if length > 0 {
 		out.checks = append(out.checks, check{lengthCheck(n, length), len(r.Columns)})
 	}
-	if !b.rules.Supports(feature.Unicode) && n.Collclause != nil && LastPart(n.Collclause.Collname) != "C" {
+	if !b.rules.Supports(feature.Collations) && n.Collclause != nil &&
+		LastPart(n.Collclause.Collname) != "C" {
 		return b.unsupported(at, `collations other than "C" are`, "")
 	}
 	b.Pay(2*columnTicks + len(r.Columns)/4)
@@ -267,7 +269,7 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if err != nil {
 		return err
 	}
-	if !b.rules.Has(legacy.LaxStatements) && hasConstraint(constraints, ast.CONSTR_NULL) &&
+	if !b.rules.Has(legacy.ConflictingDeclarations) && hasConstraint(constraints, ast.CONSTR_NULL) &&
 		(n.IsNotNull || hasConstraint(constraints, ast.CONSTR_NOTNULL)) {
 		return b.errorf(at, stateSyntax, "conflicting NULL/NOT NULL declarations for column %q",
 			n.Colname)
@@ -293,13 +295,13 @@ func (b *binder) constraint(
 ) error {
 	b.PaySearch(len(out.defaults) + len(out.computed))
 	at := c.Location()
-	if b.rules.Supports(feature.Programs) && r.Kind == catalog.Table {
+	if b.rules.Supports(feature.Constraints) && r.Kind == catalog.Table {
 		if ok, err := b.attribute(c, out); ok || err != nil {
 			return err
 		}
 		// Rows cannot be stored by a key that may have duplicates.
 		deferrableKey := c.Contype == ast.CONSTR_PRIMARY && timingOf(c) != catalog.Immediate &&
-			!b.rules.Has(legacy.LaxStatements)
+			!b.rules.Has(legacy.DeferrableMisapplied)
 		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey {
 			out.constraints = append(out.constraints, constraintDecl{c, col})
 			return nil
@@ -308,8 +310,8 @@ func (b *binder) constraint(
 			return b.addIdentity(r, col, c)
 		}
 	}
-	if c.Contype == ast.CONSTR_GENERATED &&
-		(b.rules.Supports(feature.Programs) && r.Kind == catalog.Table || b.rules.Supports(feature.EventTime)) {
+	if c.Contype == ast.CONSTR_GENERATED && b.rules.Supports(feature.GeneratedColumns) &&
+		(r.Kind == catalog.Table || b.rules.Supports(feature.GeneratedStreamColumns)) {
 		if slices.ContainsFunc(out.computed, func(d columnDefault) bool { return d.col == col }) {
 			return b.errorf(at, stateSyntax,
 				"multiple generation clauses specified for column %q of table %q",
@@ -468,7 +470,7 @@ func (b *binder) bindExprs(r *catalog.Relation, sh *tableShape) error {
 func (b *binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, error) {
 	taken := func(name string) bool {
 		b.payName(r)
-		if !b.rules.Has(legacy.LaxStatements) && r.ID != 0 && !r.TakesConstraint(name) {
+		if !b.rules.Has(legacy.CheckNameCollides) && r.ID != 0 && !r.TakesConstraint(name) {
 			return true
 		}
 		return name == catalog.KeyName(r) || slices.ContainsFunc(r.Checks,

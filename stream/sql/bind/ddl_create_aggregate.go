@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -69,9 +68,6 @@ func (b *binder) aggregateBody(
 
 // checkKind checks the name of a function against those of other kinds.
 func (b *binder) checkKind(f *catalog.Function) error {
-	if !b.rules.Supports(feature.MoreFunctions) {
-		return nil
-	}
 	taken := f.Kind() != catalog.ScalarFunction && b.isBuiltin(f.Name)
 	for _, o := range b.catalog.Within(f.Schema).Functions(f.Name) {
 		taken = taken || o.Kind() != f.Kind()
@@ -85,9 +81,9 @@ func (b *binder) checkKind(f *catalog.Function) error {
 	return e
 }
 
-// namesFunction reports whether DROP or ALTER of this type of object names a function.
+// namesFunction reports whether ALTER of this type of object names a function.
 func (b *binder) namesFunction(t ast.ObjectType) bool {
-	return t == ast.OBJECT_FUNCTION || t == ast.OBJECT_AGGREGATE && b.rules.Supports(feature.MoreFunctions)
+	return (t == ast.OBJECT_FUNCTION || t == ast.OBJECT_AGGREGATE) && b.rules.Supports(objectSince[t])
 }
 
 // checkAggregate rejects DROP AGGREGATE or ALTER AGGREGATE of another kind of function. The reverse

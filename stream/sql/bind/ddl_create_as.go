@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -37,12 +36,12 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	if err := b.onCommit(s.Into.OnCommit, r, at); err != nil {
 		return nil, err
 	}
-	b.exactModifiers = b.rules.Supports(feature.ExactValues)
+	b.exactModifiers = !b.rules.Has(legacy.TableAsKeepsModifiers)
 	n, err := b.rootQuery(q)
 	if err != nil {
 		return nil, err
 	}
-	if b.rules.Supports(feature.ExactValues) {
+	if b.exactModifiers {
 		n = b.withoutComputedModifiers(n)
 	}
 	n = b.storedTypes(n, r)
@@ -68,10 +67,10 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	st := &statement.CreateTableAs{Relation: r}
 	switch {
 	case s.Into.SkipData:
-	case !b.rules.Has(legacy.RowOrderBugs):
-		st.Source, err = b.finishPlanFor(n, order.Inserted)
-	default:
+	case b.rules.Has(legacy.RowsLoseOrder):
 		st.Source, err = b.finishPlan(n)
+	default:
+		st.Source, err = b.finishPlanFor(n, order.Inserted)
 	}
 	return st, err
 }

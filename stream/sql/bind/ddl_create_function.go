@@ -36,11 +36,12 @@ func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	if s.IsProcedure {
 		return nil, b.unsupported(at, "CREATE PROCEDURE is", useViews)
 	}
-	if b.raw.Clauses.Aggregate && !b.rules.Supports(feature.MoreFunctions) {
+	if b.raw.Clauses.Aggregate && !b.rules.Supports(feature.FunctionKinds) {
 		return nil, b.needsVersion3(at, "CREATE AGGREGATE")
 	}
 	for _, n := range Items(s.Options) { // before the signature, which may name its own types
-		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" && !b.rules.Has(legacy.LaxStatements) {
+		if d, ok := n.(*ast.DefElem); ok && d.Defname == "language" &&
+			!b.rules.Has(legacy.LanguageCheckedLate) {
 			language, _ := settingText(d.Arg)
 			if !strings.EqualFold(language, "sql") && !b.isWasm(language) {
 				return nil, b.noLanguage(language)
@@ -112,7 +113,7 @@ func (b *binder) checkReplacement(old, f *catalog.Function) error {
 // not tell apart, such as text and json. Modules and functions from before protocol version 3 have
 // not kept these types.
 func (b *binder) declaresOtherTypes(old, f *catalog.Function) bool {
-	if !b.rules.Supports(feature.ExactValues) || old.Module() != nil || old.IsModel() {
+	if b.rules.Has(legacy.SignaturesLoseTextTypes) || old.Module() != nil || old.IsModel() {
 		return false
 	}
 	_, kept := old.Options.Bindings()
@@ -125,7 +126,8 @@ func (b *binder) declaresOtherTypes(old, f *catalog.Function) bool {
 func (b *binder) functionSchema(parts []string) (uint32, error) {
 	at := b.raw.Offset
 	switch {
-	case len(parts) > 2 || !b.rules.Supports(feature.Schemas) && len(parts) == 2 && parts[0] != catalog.PublicName:
+	case len(parts) > 2,
+		!b.rules.Supports(feature.Schemas) && len(parts) == 2 && parts[0] != catalog.PublicName:
 		return 0, b.unsupported(at, "names with a schema are", "")
 	case !b.rules.Supports(feature.Schemas):
 		return catalog.Public, nil
@@ -135,13 +137,13 @@ func (b *binder) functionSchema(parts []string) (uint32, error) {
 	return b.creationSchema("", at)
 }
 
-// plainType returns t without its type modifier. Protocol version 1 also drops the element type of
-// an array.
+// plainType returns t without its type modifier. An enum keeps it, since the body and its callers
+// need the order of its labels.
 func (b *binder) plainType(t value.Type) value.Type {
-	if !b.rules.Has(legacy.EnumOrderBugs) && plan.HasEnum(t) { // the body and its callers need the label order
+	if !b.rules.Has(legacy.SignaturesLoseEnums) && plan.HasEnum(t) {
 		return t
 	}
-	if !b.rules.Supports(feature.Programs) {
+	if !b.rules.Supports(feature.ArrayParameters) {
 		return value.Of(t.Kind)
 	}
 	return value.Type{Kind: t.Kind, Elem: t.Elem}
@@ -183,7 +185,7 @@ func (b *binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 			if table && d.Defname == "rows" { // an estimate, like COST
 				continue
 			}
-			if table || !b.rules.Supports(feature.MoreFunctions) || !marksAggregate(d) {
+			if table || !b.rules.Supports(feature.FunctionKinds) || !marksAggregate(d) {
 				what := strings.ToUpper(d.Defname) + " of a function is"
 				return "", nil, b.unsupported(at, what, "")
 			}
@@ -215,8 +217,8 @@ func (b *binder) checkNotBuiltin(f *catalog.Function) error {
 	for i := range casts {
 		exact = exact && casts[i] == types[i]
 	}
-	aggregate := aggregates.ByName(f.Name) != nil ||
-		b.rules.Supports(feature.MoreFunctions) && (f.Name == "json_agg" || f.Name == "json_object_agg")
+	aggregate := aggregates.ByName(f.Name) != nil || !b.rules.Has(legacy.JSONAggregatesNotReserved) &&
+		(f.Name == "json_agg" || f.Name == "json_object_agg")
 	switch f.Name {
 	case "now", "transaction_timestamp", "statement_timestamp", "tumble", "hop", "cumulate",
 		"session", "timezone":
@@ -271,7 +273,7 @@ func (b *binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		return perr
 	}
 	b.settingUses = append(b.settingUses, sub.settingUses...)
-	if b.rules.Supports(feature.CompleteViews) {
+	if b.rules.Supports(feature.StoredBindings) {
 		f.Options = b.withBindings(f.Options, append(b.bindings, sub.bindings...))
 	}
 	if c.aggregates != nil {
@@ -305,18 +307,12 @@ func (b *binder) checkFunctionSize(nodes int) error {
 
 // selectBody parses a body given as a string, which must be a single SELECT of a single expression.
 func (b *binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.Raw, error) {
-	dialect := parse.NoSettings
-	if b.rules.Has(legacy.Version1Bugs) {
-		dialect = parse.Former
-	} else if b.rules.Supports(feature.ExactValues) {
-		dialect = parse.Untranslated
-	}
-	raws, err := parse.ParseAs(text, dialect, b.Meter)
+	raws, err := parse.FunctionBody(text, b.rules, b.Meter)
 	if err != nil {
 		return nil, nil, b.bodyError(f, err)
 	}
-	if len(raws) != 1 ||
-		!b.rules.Has(legacy.LaxStatements) && (raws[0].Clauses.AsOf != nil || raws[0].Clauses.EmitOnClose) {
+	if len(raws) != 1 || !b.rules.Has(legacy.UnusedClausesIgnored) &&
+		(raws[0].Clauses.AsOf != nil || raws[0].Clauses.EmitOnClose) {
 		return nil, nil, b.unsupported(b.raw.Offset, "a function body other than a single SELECT is", "")
 	}
 	q, ok := raws[0].Tree.(*ast.SelectStmt)
@@ -352,8 +348,8 @@ func (b *binder) bodyError(f *catalog.Function, err error) error {
 	return &e
 }
 
-// dropFunction binds DROP FUNCTION. Before protocol version 3, nothing depends on a function,
-// because callers keep their inlined copy of its body.
+// dropFunction binds DROP FUNCTION. Without feature.FunctionDependencies, callers keep their
+// inlined copy of the body.
 func (b *binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.DropFunction{Aggregates: s.RemoveType == ast.OBJECT_AGGREGATE}
 	for _, n := range Items(s.Objects) {
@@ -369,7 +365,7 @@ func (b *binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 			st.Functions = append(st.Functions, f.ID)
 		}
 	}
-	if b.rules.Supports(feature.CompleteViews) && len(st.Functions) > 0 {
+	if b.rules.Supports(feature.FunctionDependencies) && len(st.Functions) > 0 {
 		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade)
 	}
 	return st, nil
@@ -398,7 +394,7 @@ func (b *binder) functionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 			return nil, err
 		}
 		arg := catalog.Argument{Type: value.Of(t.Kind)}
-		if b.rules.Supports(feature.MoreFunctions) { // earlier versions cannot name a function that takes an array
+		if !b.rules.Has(legacy.ArrayFunctionsNotFound) {
 			arg.Type = withoutModifier(t)
 		}
 		want.Args = append(want.Args, arg)

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -61,7 +62,7 @@ func (b *binder) createIndex(s *ast.IndexStmt) (statement.Statement, error) {
 	if err := b.catalog.CheckNewIndex(x); err != nil {
 		return nil, b.positioned(at, err)
 	}
-	if s.Unique && r.Kind == catalog.View && b.rules.Supports(feature.MoreDDL) {
+	if s.Unique && r.Kind == catalog.View && b.rules.Supports(feature.UniqueViewIndexes) {
 		if x.CoversKey = true; !coversKey(x, r) {
 			return nil, b.uncoveredKey(at, r)
 		}
@@ -86,7 +87,7 @@ func (b *binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 		return nil, err
 	}
 	rest := expr.Rewrite(e, castConstant)
-	if b.rules.Supports(feature.MoreDDL) {
+	if !b.rules.Has(legacy.PredicateRejectsWidening) {
 		rest = expr.Rewrite(rest, withoutWidening)
 	}
 	if expr.CanFail(rest) || expr.Draws(e) {
@@ -125,14 +126,14 @@ func castConstant(e expr.Expr) expr.Expr {
 func (b *binder) checkIndexKind(s *ast.IndexStmt) error {
 	at := b.raw.Offset
 	switch {
-	case s.Unique && !b.rules.Supports(feature.Programs):
+	case s.Unique && !b.rules.Supports(feature.Constraints):
 		return b.unsupported(at, "a unique index is", "The primary key of a table is unique.")
 	case s.AccessMethod != "" && s.AccessMethod != "btree":
 		return b.unsupported(at, "access method "+strconv.Quote(s.AccessMethod)+" is",
 			"Every index is a btree.")
-	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.Programs):
+	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.IndexClauses):
 		return b.unsupported(at, "a partial index is", "Index a materialized view of those rows.")
-	case HasItems(s.IndexIncludingParams) && !b.rules.Supports(feature.Programs):
+	case HasItems(s.IndexIncludingParams) && !b.rules.Supports(feature.IndexClauses):
 		return b.unsupported(at, "INCLUDE is", "Every index already includes all columns.")
 	case HasItems(s.Options):
 		return b.unsupported(at, "an option of an index is", "")
@@ -155,11 +156,12 @@ func (b *binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 	e, ok := n.(*ast.IndexElem)
 	at := n.Location()
 	switch {
-	case !ok || e.Name == "" && !b.rules.Supports(feature.MoreDDL):
+	case !ok || e.Name == "" && !b.rules.Supports(feature.ExpressionIndexes):
 		return c, b.needsVersion3(at, "an index on an expression")
 	case HasItems(e.Collation):
 		return c, b.unsupported(at, "COLLATE is", "Text sorts by its bytes.")
-	case HasItems(e.Opclass) && !(b.rules.Supports(feature.Programs) && bytewise(LastPart(e.Opclass))):
+	case HasItems(e.Opclass) &&
+		!(b.rules.Supports(feature.IndexClauses) && bytewise(LastPart(e.Opclass))):
 		return c, b.unsupported(at, "an operator class is", "")
 	}
 	c.Column = -1

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/statement"
@@ -68,7 +69,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	slices.Sort(r.Uses)
 	r.Uses = slices.Compact(r.Uses)
-	if b.rules.Supports(feature.CompleteViews) {
+	if b.rules.Supports(feature.StoredBindings) {
 		r.Options = b.withBindings(r.Options, b.bindings)
 	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
@@ -95,15 +96,15 @@ func (b *binder) replacesPlain(r *catalog.Relation, at int) error {
 		return b.errorf(at, stateWrongObject, "%q is not a view", r.Name)
 	}
 	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
-	if b.rules.Supports(feature.CompleteViews) {
+	if !b.rules.Has(legacy.ReplacedViewLosesComments) {
 		r.Comments = old.Comments
 	}
 	return nil
 }
 
 // checkReplacePlain checks that r may replace the plain view with the same ID. Plain views over it
-// pick up the new query. Without MoreDDL, materialized views over it prevent a change, since their
-// rows were computed by the old query.
+// pick up the new query. Without feature.ViewRebuilds, materialized views over it prevent a change,
+// since their rows were computed by the old query.
 func (b *binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	old := b.catalog.ByID(r.ID)
 	if err := b.keepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
@@ -112,12 +113,13 @@ func (b *binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	// including pending ones
 	users := slices.Concat(b.catalog.Users(r.ID), b.catalog.Next().Users(r.ID))
 	for _, d := range append(users, old) {
-		readsErrors := b.rules.Supports(feature.MoreDDL) && slices.ContainsFunc(b.catalog.Derived(d.ID),
-			func(o *catalog.Relation) bool { return slices.Contains(r.Uses, o.ID) })
+		readsErrors := b.rules.Supports(feature.ViewRebuilds) &&
+			slices.ContainsFunc(b.catalog.Derived(d.ID),
+				func(o *catalog.Relation) bool { return slices.Contains(r.Uses, o.ID) })
 		if slices.Contains(r.Uses, d.ID) || readsErrors {
 			return b.errorf(at, "42P17", "infinite recursion detected in rules for relation %q", r.Name)
 		}
-		if d.Kind == catalog.View && !b.rules.Supports(feature.MoreDDL) {
+		if d.Kind == catalog.View && !b.rules.Supports(feature.ViewRebuilds) {
 			e := b.asError(b.needsVersion3(at, "replacing a view that a materialized view reads"))
 			e.Detail = b.dependent(d) + " depends on it."
 			return e

@@ -23,7 +23,7 @@ func (b *binder) createStream(s *ast.CreateStmt) (statement.Statement, error) {
 	if err := b.tableOptions(s, r); err != nil {
 		return nil, err
 	}
-	if r.AppendOnly = true; b.rules.Supports(feature.LargeValues) {
+	if r.AppendOnly = true; b.rules.Supports(feature.LargeRows) {
 		r.Options = r.Options.With(catalog.OptionLargeRows, "on")
 	}
 	sh, err := b.shape(s, r)
@@ -65,7 +65,7 @@ func (b *binder) checkTableFeatures(s *ast.CreateStmt, r *catalog.Relation, sh *
 		return len(c.Default) > 0 && expr.Draws(b.storedExpr(c.Default))
 	}
 	switch {
-	case b.rules.Has(legacy.LaxStatements):
+	case b.rules.Has(legacy.StreamTakesTableFeatures):
 		return nil
 	case len(sh.constraints)+len(sh.indexes)+len(r.Uniques) > 0:
 		return b.unsupported(at, "indexes and unique constraints on a stream are",

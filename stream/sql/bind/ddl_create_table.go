@@ -27,14 +27,14 @@ func (b *binder) createTable(s *ast.CreateStmt) (statement.Statement, error) {
 	switch {
 	case sh.key != nil:
 		r.Key = sh.key
-		if b.rules.Supports(feature.Programs) && sh.keyName != r.Name+"_pkey" {
+		if b.rules.Supports(feature.Constraints) && sh.keyName != r.Name+"_pkey" {
 			r.KeyName = sh.keyName
 		}
-	case b.rules.Supports(feature.Programs):
-		r.NumberRows()
-	default:
+	case !b.rules.Supports(feature.KeylessTables):
 		return nil, b.unsupported(s.Relation.Location(), "a table without PRIMARY KEY is",
 			"Declare a PRIMARY KEY, or use CREATE STREAM for rows that are only ever added.")
+	default:
+		r.NumberRows()
 	}
 	if err := b.bindExprs(r, sh); err != nil {
 		return nil, err

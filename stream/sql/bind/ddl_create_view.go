@@ -84,7 +84,7 @@ func (b *binder) recordViewOptions(r *catalog.Relation) {
 	if b.rules.Supports(feature.LongKeys) {
 		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
 	}
-	if b.rules.Supports(feature.CompleteViews) {
+	if b.rules.Supports(feature.StoredBindings) {
 		b.catalog.NoteInputViews(r)
 		r.Options = r.Options.WithBindings(b.bindings)
 	}
@@ -146,9 +146,9 @@ func (b *binder) materializedViewOptions(r *catalog.Relation, into *ast.IntoClau
 		switch {
 		case d.Defname == "allowed_lateness":
 			err = b.allowedLateness(d)
-		case d.Defname == "state_entries" && !b.rules.Has(legacy.Version1Bugs):
+		case d.Defname == "state_entries" && !b.rules.Has(legacy.StateEntriesRejected):
 			r.StateEntries, err = b.stateEntries(d)
-		case d.Defname == catalog.OptionOnError && b.rules.Supports(feature.CompleteViews):
+		case d.Defname == catalog.OptionOnError && b.rules.Supports(feature.OnError):
 			err = b.onError(r, d)
 		case slices.Contains(value.SettingNames(), d.Defname) && b.rules.Supports(feature.SessionZones):
 			err = b.viewSetting(r, d)
@@ -171,7 +171,7 @@ func (b *binder) materializedViewOptions(r *catalog.Relation, into *ast.IntoClau
 // viewKey sets the key of a view to the key derived from its plan. WITH (key = (...)) may reorder
 // its columns.
 func (b *binder) viewKey(r *catalog.Relation, p plan.Props) error {
-	if b.rules.Supports(feature.ExactValues) {
+	if !b.rules.Has(legacy.GroupingNormalisesValues) {
 		r.Options = r.Options.With(catalog.OptionExactValues, "on")
 	}
 	r.AppendOnly = p.AppendOnly

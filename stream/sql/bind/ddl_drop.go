@@ -31,15 +31,9 @@ func (b *binder) dependent(r *catalog.Relation) string {
 	return kindWords[r.Kind] + " " + b.catalog.Describe(r)
 }
 
-// dropRelations binds DROP of relations, indexes and functions.
+// dropRelations binds DROP of relations.
 func (b *binder) dropRelations(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.Drop{}
-	if b.namesFunction(s.RemoveType) {
-		return b.dropFunction(s)
-	}
-	if s.RemoveType == ast.OBJECT_INDEX {
-		return b.dropIndex(s)
-	}
 	switch {
 	case s.RemoveType == ast.OBJECT_TABLE && b.raw.Clauses.Stream:
 		st.Kind = catalog.Stream
@@ -47,9 +41,9 @@ func (b *binder) dropRelations(s *ast.DropStmt) (statement.Statement, error) {
 		st.Kind = catalog.Table
 	case s.RemoveType == ast.OBJECT_MATVIEW:
 		st.Kind = catalog.View
-	case s.RemoveType == ast.OBJECT_VIEW && b.rules.Supports(feature.Programs):
+	case s.RemoveType == ast.OBJECT_VIEW:
 		st.Kind = catalog.PlainView
-	case s.RemoveType == ast.OBJECT_SEQUENCE && b.rules.Supports(feature.Programs):
+	case s.RemoveType == ast.OBJECT_SEQUENCE:
 		st.Kind = catalog.Numbers
 	default:
 		return nil, b.unsupported(b.raw.Offset, "this kind of DROP is", "")
@@ -122,7 +116,7 @@ func (b *binder) cascadeSchema(
 // checkOwnedSequencesUnused rejects dropping a table whose sequence another table still uses in a
 // default, as one created with LIKE ... INCLUDING DEFAULTS does.
 func (b *binder) checkOwnedSequencesUnused(drop map[uint32]*catalog.Relation) error {
-	if b.rules.Has(legacy.LaxStatements) {
+	if b.rules.Has(legacy.UsedSequenceDropped) {
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(drop)) {

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -14,7 +15,7 @@ import (
 
 // functionSignature binds the parameters and the result type.
 func (b *binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Function) error {
-	at, more := b.raw.Offset, b.rules.Supports(feature.MoreFunctions)
+	at := b.raw.Offset
 	set := s.ReturnType != nil && s.ReturnType.Setof
 	var columns []catalog.Argument
 	var defaults [][]byte
@@ -23,12 +24,12 @@ func (b *binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 		p, ok := n.(*ast.FunctionParameter)
 		list := &f.Args
 		switch {
-		case ok && more && set && (p.Mode == ast.FUNC_PARAM_TABLE || p.Mode == ast.FUNC_PARAM_OUT) &&
-			p.Name != "" && parse.IsNil(p.DefExpr):
+		case ok && set && (p.Mode == ast.FUNC_PARAM_TABLE || p.Mode == ast.FUNC_PARAM_OUT) &&
+			p.Name != "" && parse.IsNil(p.DefExpr) && b.rules.Supports(feature.FunctionKinds):
 			list = &columns
 		case ok && (p.Mode == ast.FUNC_PARAM_IN || p.Mode == ast.FUNC_PARAM_DEFAULT) &&
-			(more || parse.IsNil(p.DefExpr)):
-		case more:
+			(parse.IsNil(p.DefExpr) || b.rules.Supports(feature.ParameterDefaults)):
+		case b.rules.Supports(feature.FunctionKinds):
 			return b.unsupported(at, "this mode of a parameter is",
 				"Use IN parameters, and RETURNS TABLE (...) for several results.")
 		default:
@@ -58,7 +59,7 @@ func (b *binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 	switch {
 	case s.ReturnType == nil:
 		return b.errorf(at, "42P13", "function result type must be specified")
-	case set && !more:
+	case set && !b.rules.Supports(feature.FunctionKinds):
 		return b.unsupported(at, "a function that returns rows is", "")
 	case set:
 		return b.resultColumns(f, s.ReturnType, columns)
@@ -86,10 +87,10 @@ func (b *binder) signatureTypes(s *ast.CreateFunctionStmt) func(*ast.TypeName) (
 	}
 	return func(name *ast.TypeName) (value.Type, error) {
 		t, err := b.signatureType(name)
-		if b.rules.Supports(feature.ExactValues) {
-			return withoutModifier(t), err
+		if b.rules.Has(legacy.SignaturesLoseTextTypes) {
+			return b.plainType(t), err
 		}
-		return b.plainType(t), err
+		return withoutModifier(t), err
 	}
 }
 

@@ -19,7 +19,7 @@ func (b *binder) checkGenerated(r *catalog.Relation, at int) error {
 		names[i], types[i] = c.Name, c.Type
 	}
 	for i, c := range r.Columns {
-		if !c.Computed || !b.rules.Supports(feature.EventTime) {
+		if !c.Computed || !b.rules.Supports(feature.GeneratedStreamColumns) {
 			continue
 		}
 		same, err := b.apply(at, "is_not_distinct", scalar{expr: ColumnAt(i, c.Type)},

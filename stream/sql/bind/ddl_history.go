@@ -19,7 +19,8 @@ func (b *binder) historyOption(r *catalog.Relation, d *ast.DefElem, reset bool) 
 			on, err = b.boolOption(d)
 		}
 		b.setHistory(r, on)
-	case d.Defname != "history_retention" || !b.rules.Supports(feature.Histories) || r.Kind != catalog.Table:
+	case d.Defname != "history_retention" || !b.rules.Supports(feature.Histories) ||
+		r.Kind != catalog.Table:
 		return false, nil
 	case reset:
 		r.Retention.Micros = 0

@@ -13,14 +13,13 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
 // like binds a LIKE clause. It copies the columns of another relation, and the properties that
 // INCLUDING selects.
 func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableShape) error {
-	if !b.rules.Supports(feature.Programs) {
+	if !b.rules.Supports(feature.TableLike) {
 		return b.unsupported(n.Location(), "LIKE in a column list is", "")
 	}
 	src, err := b.relation(n.Relation)
@@ -30,8 +29,7 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	options := b.likeOptions(n, out.likes)
 	out.likes++
 	has := func(o ast.TableLikeOption) bool { return options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
-	strict := !b.rules.Has(legacy.LaxStatements)
-	if strict && b.copiesRowNumber(src, has) {
+	if !b.rules.Has(legacy.LikeCopiesRowNumber) && b.copiesRowNumber(src, has) {
 		return b.unsupported(n.Relation.Location(), "copying an expression that reads weir_rowid is",
 			"Exclude it, and add it afterwards.")
 	}
@@ -44,8 +42,8 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 		}
 		to[i] = len(r.Columns)
 		column := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull}
-		if !c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS) &&
-			!(strict && c.Identity != catalog.NoIdentity) {
+		identity := c.Identity != catalog.NoIdentity && !b.rules.Has(legacy.LikeSharesIdentity)
+		if !c.Computed && !identity && has(ast.CREATE_TABLE_LIKE_DEFAULTS) {
 			column.Default = c.Default
 		}
 		if c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) {
@@ -62,7 +60,7 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 			table: r.Name, name: c.Name, typ: c.Type, index: len(r.Columns),
 		})
 		r.Columns = append(r.Columns, column)
-		if strict && c.Identity != catalog.NoIdentity && has(ast.CREATE_TABLE_LIKE_IDENTITY) {
+		if identity && has(ast.CREATE_TABLE_LIKE_IDENTITY) {
 			if err := b.likeIdentity(src, i, r); err != nil {
 				return err
 			}
@@ -110,7 +108,7 @@ var likeWords = map[string]ast.TableLikeOption{
 // likeOptions reads INCLUDING and EXCLUDING from the statement text. The grammar represents ALL as
 // a separate bit, and so loses any exclusions that follow it.
 func (b *binder) likeOptions(n *ast.TableLikeClause, index int) (options ast.TableLikeOption) {
-	if b.rules.Has(legacy.LaxStatements) {
+	if b.rules.Has(legacy.LikeIgnoresExcluding) {
 		return n.Options
 	}
 	words := b.raw.LikeWords(index, b.Meter)
@@ -181,7 +179,7 @@ func (b *binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) 
 func (b *binder) likeIndexes(
 	n *ast.TableLikeClause, src, r *catalog.Relation, to map[int]int, out *tableShape,
 ) error {
-	deferrable := !b.rules.Has(legacy.LaxStatements) && slices.ContainsFunc(src.Uniques,
+	deferrable := !b.rules.Has(legacy.DeferrableMisapplied) && slices.ContainsFunc(src.Uniques,
 		func(u catalog.Unique) bool { return u.Primary && u.Timing != catalog.Immediate })
 	if _, key := src.PrimaryKey(); len(key) > 0 && !deferrable {
 		if out.key != nil {
@@ -197,18 +195,18 @@ func (b *binder) likeIndexes(
 		case u.Primary && !deferrable:
 		case !u.OnColumns():
 			b.likeExpressionIndex(u, r, to)
-		case !b.rules.Has(legacy.LaxStatements) && u.Where != nil:
-			return b.unsupported(n.Relation.Location(), "copying a unique index with a condition is",
-				"Write EXCLUDING INDEXES, and create the indexes afterwards.")
-		case !b.rules.Has(legacy.LaxStatements):
-			out.constraints = append(out.constraints, likeUnique(src, u))
-		default:
+		case b.rules.Has(legacy.LikeSkipsUniques):
 			b.notice("01000", "the unique constraint \""+u.Name+"\" is not copied",
 				"Add it to the new table.")
+		case u.Where != nil:
+			return b.unsupported(n.Relation.Location(), "copying a unique index with a condition is",
+				"Write EXCLUDING INDEXES, and create the indexes afterwards.")
+		default:
+			out.constraints = append(out.constraints, likeUnique(src, u))
 		}
 	}
 	for _, x := range b.catalog.Indexes(src.ID) {
-		if !b.rules.Has(legacy.LaxStatements) && src.UniqueBy(x.ID) != nil {
+		if !b.rules.Has(legacy.LikeSkipsUniques) && src.UniqueBy(x.ID) != nil {
 			continue // created by its unique constraint
 		}
 		index := catalog.Index{SQL: x.SQL, Columns: slices.Clone(x.Columns)}
@@ -230,22 +228,11 @@ func (b *binder) likeIndexes(
 	return nil
 }
 
-// isLengthCheck reports whether a CHECK constraint enforces the length of a varchar, and so is part
+// limitsVarchar reports whether a CHECK constraint enforces the length of a varchar, and so is part
 // of a column's type.
-func isLengthCheck(r *catalog.Relation, k catalog.Check) bool {
-	e, _, err := expr.DecodeExpr(k.Expr)
-	if err != nil || !strings.HasSuffix(k.Name, "_check") {
-		return false
-	}
-	cols := expr.Columns(e)
-	return len(cols) == 1 && strings.HasPrefix(k.SQL,
-		"(length("+parse.QuoteIdent(r.Columns[cols[0]].Name)+") <= ")
-}
-
-// limitsVarchar is like isLengthCheck, but tells such a constraint from a user's of the same form.
 func (b *binder) limitsVarchar(r *catalog.Relation, k catalog.Check) bool {
-	if b.rules.Has(legacy.LaxStatements) {
-		return isLengthCheck(r, k)
+	if b.rules.Has(legacy.RetypeDropsLengthCheck) {
+		return legacyLimitsVarchar(r, k)
 	}
 	cols := expr.Columns(b.storedExpr(k.Expr))
 	if len(cols) != 1 || !strings.HasSuffix(k.Name, "_check") {

@@ -13,28 +13,21 @@ import (
 	"weir/stream/value"
 )
 
-// serverStatement binds CREATE, ALTER and DROP SERVER. It returns nil for other statements.
-func (b *binder) serverStatement(tree ast.Stmt) (statement.Statement, error) {
-	switch s := tree.(type) {
-	case *ast.CreateForeignServerStmt:
-		if s.Fdwname != "weir" || s.Servertype != "" || s.Version != "" {
-			return nil, b.unsupported(b.raw.Offset, "this kind of server is", serverHint)
-		}
-		return b.serverOptions(s.Options, &statement.Server{
-			Action: statement.CreateServer, Names: []string{s.Servername}, Optional: s.IfNotExists,
-		})
-	case *ast.AlterForeignServerStmt:
-		if s.HasVersion || s.Version != "" {
-			return nil, b.unsupported(b.raw.Offset, "the VERSION of a server is", "")
-		}
-		return b.serverOptions(s.Options,
-			&statement.Server{Action: statement.AlterServer, Names: []string{s.Servername}})
-	case *ast.DropStmt:
-		if s.RemoveType == ast.OBJECT_FOREIGN_SERVER && b.rules.Supports(feature.Links) {
-			return b.dropServers(s)
-		}
+func (b *binder) createServer(s *ast.CreateForeignServerStmt) (statement.Statement, error) {
+	if s.Fdwname != "weir" || s.Servertype != "" || s.Version != "" {
+		return nil, b.unsupported(b.raw.Offset, "this kind of server is", serverHint)
 	}
-	return nil, nil
+	return b.serverOptions(s.Options, &statement.Server{
+		Action: statement.CreateServer, Names: []string{s.Servername}, Optional: s.IfNotExists,
+	})
+}
+
+func (b *binder) alterServer(s *ast.AlterForeignServerStmt) (statement.Statement, error) {
+	if s.HasVersion || s.Version != "" {
+		return nil, b.unsupported(b.raw.Offset, "the VERSION of a server is", "")
+	}
+	return b.serverOptions(s.Options,
+		&statement.Server{Action: statement.AlterServer, Names: []string{s.Servername}})
 }
 
 const serverHint = "Write CREATE SERVER name FOREIGN DATA WRAPPER weir OPTIONS (trust " +

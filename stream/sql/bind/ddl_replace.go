@@ -5,7 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -24,7 +24,7 @@ func (b *binder) replaces(n *ast.RangeVar, r *catalog.Relation, ifNotExists bool
 		return b.errorf(n.Location(), stateWrongObject, "%q is not a materialized view", r.Name)
 	}
 	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
-	if b.rules.Supports(feature.CompleteViews) {
+	if !b.rules.Has(legacy.ReplacedViewLosesComments) {
 		r.Comments = old.Comments
 	}
 	return nil
@@ -129,7 +129,7 @@ func keepsHidden(old, r *catalog.Relation) bool {
 // checkHiddenUnread rejects a new query that moves the hidden columns of a view while a plain view
 // reads one of them.
 func (b *binder) checkHiddenUnread(old, r *catalog.Relation, at int) (err error) {
-	if !b.rules.Supports(feature.CompleteViews) || keepsHidden(old, r) {
+	if b.rules.Has(legacy.ReplaceMovesHiddenColumns) || keepsHidden(old, r) {
 		return nil
 	}
 	shown := shownColumns(old)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -31,7 +32,7 @@ func (b *binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 func (b *binder) rebindCallers(st *statement.CreateFunction) error {
 	old, f := b.catalog.FunctionByID(st.Replaces), *st.Function
 	unloaded := st.Module != nil && f.Body == nil // see Options.LoadModules
-	if old == nil || !b.rules.Supports(feature.CompleteViews) || unloaded {
+	if old == nil || !b.rules.Supports(feature.FunctionDependencies) || unloaded {
 		return nil
 	}
 	changed := b.withCallers([]uint32{old.ID})
@@ -79,7 +80,9 @@ func (b *binder) callerError(err error, user string) error {
 func (b *binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 	*catalog.Function, error,
 ) {
-	st, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (statement.Statement, error) {
+	st, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (
+		statement.Statement, error,
+	) {
 		s := sub.raw.Tree.(*ast.CreateFunctionStmt)
 		if old.Kind() == catalog.TableFunction || old.Module() != nil {
 			return sub.rebindDefaults(s, *old)
@@ -117,7 +120,9 @@ func (b *binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 		}
 		return r, sub.rejectBlobs()
 	}
-	st, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (statement.Statement, error) {
+	st, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (
+		statement.Statement, error,
+	) {
 		s := sub.raw.Tree.(*ast.ViewStmt)
 		s.Replace, s.Aliases = true, ast.NewNodeList()
 		s.View = &ast.RangeVar{SchemaName: cat.SchemaName(old.Schema), RelName: old.Name}
@@ -130,7 +135,7 @@ func (b *binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 		return nil, err
 	}
 	r, now := *old, st.(*statement.CreatePlainView).Relation
-	if b.rules.Supports(feature.MoreDDL) && !bytes.Equal(old.Plan, now.Plan) && len(b.expanders(old)) > 0 {
+	if !bytes.Equal(old.Plan, now.Plan) && len(b.expanders(old)) > 0 {
 		return nil, errExpanded
 	}
 	r.Version, r.Plan, r.PlanHash, r.Uses = now.Version, now.Plan, now.PlanHash, now.Uses
@@ -151,13 +156,13 @@ func (b *binder) calledByView() error {
 			"that in CREATE OR REPLACE MATERIALIZED VIEW.")
 }
 
-// rebindDefinition binds the text of a stored definition with the function by, under its recorded settings
-// and name bindings.
+// rebindDefinition binds the text of a stored definition with the function by, under its recorded
+// settings and name bindings.
 func (b *binder) rebindDefinition(
 	cat *catalog.Catalog, text string, stored catalog.Options,
 	by func(*binder) (statement.Statement, error),
 ) (statement.Statement, error) {
-	raws, err := parse.ParseAs(text, parse.Newest, b.Meter)
+	raws, err := parse.ParseAs(text, protocol.Rules{}, b.Meter)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -20,7 +21,8 @@ func (b *binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	st := bound.(*statement.CreatePlainView)
 	old := b.catalog.ByID(st.Relation.ID)
-	if old == nil || !b.rules.Supports(feature.MoreDDL) || bytes.Equal(old.Plan, st.Relation.Plan) {
+	if old == nil || !b.rules.Supports(feature.ViewRebuilds) ||
+		bytes.Equal(old.Plan, st.Relation.Plan) {
 		return st, nil
 	}
 	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(old))
@@ -34,7 +36,7 @@ func (b *binder) createView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return nil, err
 	}
 	st := bound.(*statement.CreateView)
-	if !st.Replaces || !b.rules.Supports(feature.CompleteViews) ||
+	if !st.Replaces || b.rules.Has(legacy.InlinedViewsUntracked) ||
 		bytes.Equal(b.catalog.ByID(st.Relation.ID).Plan, st.Relation.Plan) {
 		return st, nil
 	}
@@ -121,7 +123,9 @@ func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
 		return nil, b.unsupported(0, "rebuilding a materialized view from before protocol version 3 is",
 			"Define it again with CREATE OR REPLACE MATERIALIZED VIEW first.")
 	}
-	bound, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (statement.Statement, error) {
+	bound, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (
+		statement.Statement, error,
+	) {
 		s := sub.raw.Tree.(*ast.CreateTableAsStmt)
 		sub.raw.Clauses.OrReplace, s.IfNotExists = true, false
 		s.Into.Rel = &ast.RangeVar{SchemaName: cat.SchemaName(old.Schema), RelName: old.Name}

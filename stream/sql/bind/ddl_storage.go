@@ -16,8 +16,8 @@ import (
 // PostgreSQL's storage parameters tune its pages, its planner and its vacuuming, none of which
 // affect results. They are validated and removed from a statement before it is bound.
 
-// storageParameter describes the values of a storage parameter: numbers from least to most, or Booleans if
-// the two are equal.
+// storageParameter describes the values of a storage parameter: numbers from least to most, or
+// Booleans if the two are equal.
 type storageParameter struct{ least, most float64 }
 
 // tableParameter looks up a storage parameter of tables and materialized views.
@@ -56,7 +56,8 @@ func indexParameter(name string) (storageParameter, bool) {
 
 // columnParameter looks up a parameter of ALTER COLUMN ... SET.
 func columnParameter(name string) (storageParameter, bool) {
-	return storageParameter{-1, math.MaxFloat64}, name == "n_distinct" || name == "n_distinct_inherited"
+	return storageParameter{-1, math.MaxFloat64},
+		name == "n_distinct" || name == "n_distinct_inherited"
 }
 
 // ignoringStorage binds a statement without its storage parameters.
@@ -64,14 +65,8 @@ func (b *binder) ignoringStorage() (statement.Statement, error) {
 	f := storageFilter{binder: b}
 	tree := f.statement(b.raw.Tree)
 	switch {
-	case !b.rules.Supports(feature.MoreDDL):
-		st, err := b.bindStatement()
-		if err == nil || !f.found {
-			return st, err
-		}
-		e := b.asError(err)
-		e.Hint = "Storage parameters need protocol version 3. Omit them: they have no effect."
-		return nil, e
+	case !b.rules.Supports(feature.StorageParameters):
+		return b.legacyWithStorage(f.found)
 	case f.err != nil:
 		return nil, f.err
 	case f.found:
@@ -182,7 +177,7 @@ func (f *storageFilter) subcommand(
 
 // checkElement validates the storage clauses of a column or constraint, which the binder ignores.
 func (f *storageFilter) checkElement(n ast.Node) {
-	if !f.rules.Supports(feature.MoreDDL) || f.err != nil {
+	if !f.rules.Supports(feature.StorageParameters) || f.err != nil {
 		return
 	}
 	switch n := n.(type) {

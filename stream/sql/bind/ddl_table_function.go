@@ -5,7 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -56,7 +56,7 @@ func (b *binder) resultColumns(
 	}
 	for _, i := range r.ShownColumns() {
 		c := &r.Columns[i]
-		if c.Type.Elem == value.Text && c.Type.HasChar() && b.rules.Supports(feature.ExactValues) {
+		if c.Type.Elem == value.Text && c.Type.HasChar() {
 			return b.unsupported(at, "SETOF a relation with an array of char(n) is",
 				"Write RETURNS TABLE (...), with text[] for that column.")
 		}
@@ -126,7 +126,7 @@ func (b *binder) rebindDefaults(s *ast.CreateFunctionStmt, f catalog.Function) (
 
 // tableQuery parses the body of a table function.
 func (b *binder) tableQuery(f *catalog.Function, text string) (*parse.Raw, error) {
-	raws, err := parse.ParseAs(text, parse.Newest, b.Meter)
+	raws, err := parse.ParseAs(text, protocol.Rules{}, b.Meter)
 	if err != nil {
 		return nil, b.bodyError(f, err)
 	}
@@ -150,9 +150,6 @@ func (b *binder) bodyOptions() statement.Options {
 
 // readers returns the table functions whose text names a relation for which is holds.
 func (b *binder) readers(is func(id uint32) bool) (out []*catalog.Function) {
-	if !b.rules.Supports(feature.MoreFunctions) {
-		return nil
-	}
 	for _, f := range b.catalog.Functions("") {
 		if f.Kind() != catalog.TableFunction {
 			continue
@@ -225,7 +222,7 @@ func (b *binder) checkColumnUnread(r *catalog.Relation, col int, verb string) er
 // relation without naming them.
 func (b *binder) mayRead(f *catalog.Function, relation, column string) bool {
 	b.Pay(len(f.Body))
-	raws, err := parse.ParseAs(string(f.Body), parse.Newest, b.Meter)
+	raws, err := parse.ParseAs(string(f.Body), protocol.Rules{}, b.Meter)
 	toks, _ := parse.Tokens(string(f.Body))
 	found := err != nil || slices.ContainsFunc(toks, func(t parse.Token) bool {
 		return t.Text == column && (t.Kind == parse.Word || t.Kind == parse.Quoted)

@@ -11,6 +11,7 @@ import (
 	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -37,7 +38,7 @@ const (
 // user-defined functions. It records a template even if that has no expression, so that any earlier
 // one is replaced.
 func (b *binder) noteTemplate(t template, n ast.Node, to value.Type, c *exprContext) {
-	if !b.rules.Supports(feature.CompleteViews) {
+	if !b.rules.Supports(feature.FunctionDependencies) {
 		return
 	}
 	if b.callsUDF {
@@ -60,7 +61,7 @@ func (b *binder) noteTemplate(t template, n ast.Node, to value.Type, c *exprCont
 // not to change it. cast is the default with that cast.
 func (b *binder) uncast(s scalar, cast expr.Expr) expr.Expr {
 	t := cast.Type()
-	if !b.rules.Supports(feature.CompleteViews) || t.Read() || plan.HasEnum(t) || s.typ() == t {
+	if b.rules.Has(legacy.RetypeCastsStoredDefault) || t.Read() || plan.HasEnum(t) || s.typ() == t {
 		return nil
 	}
 	s, err := b.coerceUntyped(s, fn.PlainType(fn.ShapeOf(t)))
@@ -95,7 +96,7 @@ func (b *binder) writtenDefault(r *catalog.Relation, i int) (expr.Expr, error) {
 // keepUncast records the default or generation expression of a column without a template as its
 // template, before a change of the column's type casts it.
 func (b *binder) keepUncast(c catalog.Column) {
-	if b.rules.Supports(feature.CompleteViews) && !c.Type.Read() && !plan.HasEnum(c.Type) {
+	if !b.rules.Has(legacy.RetypeCastsStoredDefault) && !c.Type.Read() && !plan.HasEnum(c.Type) {
 		b.templates = append(b.templates, template{name: c.Name, root: b.storedExpr(c.Default)})
 	}
 }
@@ -110,7 +111,7 @@ func (b *binder) templateContext(isDefault bool) *exprContext {
 
 // forgetTemplate records that the default of a column has been dropped.
 func (b *binder) forgetTemplate(column string) {
-	if b.rules.Supports(feature.CompleteViews) {
+	if b.rules.Supports(feature.FunctionDependencies) {
 		b.templates = append(b.templates, template{name: column})
 	}
 }

@@ -3,7 +3,6 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -35,9 +34,6 @@ func (b *binder) uncoveredKey(at int, view *catalog.Relation) error {
 // checkUniqueIndexes rejects a new query for a view if it does not guarantee the view's unique
 // indexes.
 func (b *binder) checkUniqueIndexes(view *catalog.Relation, at int) error {
-	if !b.rules.Supports(feature.MoreDDL) {
-		return nil
-	}
 	for _, x := range b.catalog.Indexes(view.ID) {
 		if x.CoversKey && !coversKey(x, view) {
 			e := b.errorf(at, stateBadTable,

@@ -15,7 +15,7 @@ import (
 // attach binds COPY ... FROM 'load:...'.
 func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 	st := &statement.Attach{Name: s.Relation.RelName}
-	valid := !HasItems(s.Options) || b.rules.Supports(feature.LargeChanges) && loadOptions(s.Options, st)
+	valid := !HasItems(s.Options) || b.rules.Supports(feature.Jobs) && loadOptions(s.Options, st)
 	if st.Statement == "" {
 		r, err := b.writeTarget(s.Relation, "copy to", catalog.Table)
 		if err != nil {

@@ -13,8 +13,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// changedRows is an UPDATE or DELETE that is being bound. Its expressions refer to the columns of the
-// target table, followed by those of the items in FROM or USING.
+// changedRows is an UPDATE or DELETE that is being bound. Its expressions refer to the columns of
+// the target table, followed by those of the items in FROM or USING.
 type changedRows struct {
 	b     *binder
 	r     *catalog.Relation
@@ -29,8 +29,8 @@ type changedRows struct {
 	rescans bool
 }
 
-// bindChangedRows binds the target table, FROM or USING, and WHERE. The FROM items cannot refer to the
-// target table.
+// bindChangedRows binds the target table, FROM or USING, and WHERE. The FROM items cannot refer to
+// the target table.
 func (b *binder) bindChangedRows(
 	target *ast.RangeVar, verb string, from *ast.NodeList, where ast.Node,
 ) (*changedRows, error) {
@@ -254,7 +254,7 @@ func (b *binder) multiSetValue(m *ast.MultiAssignRef, c *exprContext) (scalar, e
 		return scalar{}, b.errorf(at, stateSyntax,
 			"number of columns does not match number of values")
 	}
-	if !b.rules.Has(legacy.RowOrderBugs) && plan.Draws(n) {
+	if !b.rules.Has(legacy.VolatileEvaluatedTwice) && plan.Draws(n) {
 		return b.volatileSetValue(m, sub, n)
 	}
 	f := fields[m.Colno-1]

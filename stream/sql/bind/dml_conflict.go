@@ -76,7 +76,7 @@ func (b *binder) planConflict(
 ) (err error) {
 	if c.Where == nil {
 		c.Where = boolConst(true)
-	} else if !b.rules.Has(legacy.RowOrderBugs) && !expr.Draws(c.Where) {
+	} else if !b.rules.Has(legacy.ConflictSetIgnoresWhere) && !expr.Draws(c.Where) {
 		for i, e := range c.Set { // a row that WHERE skips must not fail or take a sequence value
 			if expr.CanFail(e) || expr.Draws(e) {
 				b.PayExpr(c.Where)
@@ -129,7 +129,7 @@ func (b *binder) inferArbiter(
 			}
 		}
 		key := catalog.IndexColumn{Column: i}
-		if e.Name == "" && b.rules.Supports(feature.MoreDDL) {
+		if e.Name == "" && b.rules.Supports(feature.ExpressionIndexes) {
 			var err error
 			if key, err = b.indexExpression(r, e.Expr); err != nil {
 				return nil, err
@@ -180,7 +180,7 @@ func (b *binder) strongestArbiter(matching []catalog.Unique) (*statement.Conflic
 		missed := func(other catalog.Unique) bool {
 			return other.NullsNotDistinct && !u.NullsNotDistinct || other.Where == nil && u.Where != nil
 		}
-		if b.rules.Has(legacy.LaxStatements) || !slices.ContainsFunc(matching, missed) {
+		if b.rules.Has(legacy.ConflictUsesFirstIndex) || !slices.ContainsFunc(matching, missed) {
 			return b.arbiter(&u)
 		}
 	}
@@ -230,7 +230,7 @@ func (b *binder) returning(
 			return nil, b.errorf(n.Location(), stateSyntax, "malformed RETURNING list")
 		}
 		val := t.Val
-		if b.rules.Supports(feature.ExactValues) {
+		if !b.rules.Has(legacy.ReturningStarNotExpanded) {
 			val = StripParens(val)
 		}
 		if ref, ok := val.(*ast.ColumnRef); ok {

@@ -17,7 +17,7 @@ import (
 // are never accessible.
 func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	at := b.raw.Offset
-	if b.rules.Supports(feature.Programs) && s.IsFrom && !s.IsProgram &&
+	if b.rules.Supports(feature.Loads) && s.IsFrom && !s.IsProgram &&
 		strings.HasPrefix(s.Filename, statement.LoadPrefix) {
 		return b.attach(s)
 	}
@@ -65,7 +65,7 @@ func (b *binder) checkCopyColumns(s *ast.CopyStmt) error {
 	seen := map[string]bool{}
 	for _, n := range Items(s.Attlist) {
 		name := LastPart(ast.NewNodeList(n))
-		if seen[name] && !b.rules.Has(legacy.LaxStatements) {
+		if seen[name] && !b.rules.Has(legacy.CopyRepeatsColumn) {
 			return b.errorf(b.raw.Offset, stateDuplicateColumn,
 				"column %q specified more than once", name)
 		}
@@ -143,7 +143,8 @@ func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 		}
 		given[name] = text
 		switch {
-		case name == "format" && text == "binary" && (s.IsFrom || !b.rules.Has(legacy.Version1Bugs)):
+		case name == "format" && text == "binary" &&
+			(s.IsFrom || !b.rules.Has(legacy.BinaryCopyOutRejected)):
 			out.Binary = true
 		case name == "format" && (text == "csv" || text == "text"):
 			out.CSV = text == "csv"
@@ -155,7 +156,8 @@ func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 			}
 		case name == "encoding":
 			out.Encoding = text
-		case name == "freeze" && (b.opts.Temporary || b.rules.Supports(feature.MoreDDL)): // rows need no freezing
+		case name == "freeze" && (b.opts.Temporary || b.rules.Supports(feature.StorageParameters)):
+			// Rows need no freezing.
 		case name == "delimiter", name == "null",
 			(name == "quote" || name == "escape") && text == `"`:
 		case name == "quote", name == "escape", name == "freeze", strings.HasPrefix(name, "force_"):

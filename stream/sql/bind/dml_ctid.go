@@ -168,5 +168,5 @@ func withoutRelabelling(e expr.Expr) expr.Expr {
 
 // hasCTID reports whether the name ctid refers to the system column of r.
 func (b *binder) hasCTID(r *catalog.Relation) bool {
-	return b.rules.Supports(feature.MoreDML) && !r.Corrected() && !slices.Contains(columnNames(r), ctid)
+	return b.rules.Supports(feature.CTID) && !r.Corrected() && !slices.Contains(columnNames(r), ctid)
 }

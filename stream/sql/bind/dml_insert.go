@@ -270,7 +270,7 @@ func (b *binder) assignTo(s scalar, c catalog.Column) (expr.Expr, error) {
 func (b *binder) insertQuery(
 	q *ast.SelectStmt, r *catalog.Relation, cols []int, listed bool,
 ) (plan.Node, error) {
-	if b.rules.Supports(feature.Programs) && HasItems(q.SortClause) {
+	if b.rules.Supports(feature.OrderedInserts) && HasItems(q.SortClause) {
 		return b.insertOrdered(q, r, cols, listed)
 	}
 	src, err := b.subquery(q)

@@ -27,7 +27,7 @@ type merge struct {
 // merge binds MERGE.
 func (b *binder) merge(s *ast.MergeStmt) (statement.Statement, error) {
 	switch {
-	case !b.rules.Supports(feature.MoreDML):
+	case !b.rules.Supports(feature.Merge):
 		return nil, b.needsVersion3(b.raw.Offset, "MERGE")
 	case HasItems(s.ReturningList):
 		return nil, b.unsupported(b.raw.Offset, "RETURNING in MERGE is",

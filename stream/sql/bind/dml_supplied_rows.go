@@ -13,7 +13,7 @@ import (
 // time.
 func (b *binder) withSubqueries(sc *scope, width int) *scope {
 	out := *sc
-	if out.space = nil; b.rules.Supports(feature.Programs) {
+	if out.space = nil; b.rules.Supports(feature.ReturningSubqueries) {
 		out.space = &space{width: width}
 	}
 	return &out

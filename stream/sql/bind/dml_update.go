@@ -130,7 +130,7 @@ func (b *binder) assignments(
 			continue
 		}
 		part := HasItems(t.Indirection)
-		if part && !b.rules.Supports(feature.MoreDML) {
+		if part && !b.rules.Supports(feature.SubscriptAssignment) {
 			return nil, nil, b.needsVersion3(n.Location(), "assigning to a part of a column")
 		}
 		i, err := b.targetColumn(r, t.Name, n.Location())
@@ -193,14 +193,15 @@ func (b *binder) byKey(
 				i = k
 			}
 		}
-		if i < 0 || b.rules.Supports(feature.ExactValues) && !b.matchesOneKey(r.Columns[col].Type, c, v) {
+		if i < 0 ||
+			!b.rules.Has(legacy.CastKeyMissesRows) && !b.matchesOneKey(r.Columns[col].Type, c, v) {
 			other = append(other, c)
 			continue
 		}
 		t := r.Columns[col].Type
-		misses = misses || !b.rules.Supports(feature.ExactValues) && b.lookupMisses(t, c, v)
+		misses = misses || b.rules.Has(legacy.CastKeyMissesRows) && b.legacyLookupMisses(t, c, v)
 		key[i], err = b.coerceAssign(scalar{expr: v, at: at}, t)
-		if !b.rules.Has(legacy.LaxStatements) {
+		if !b.rules.Has(legacy.KeyLookupRounds) {
 			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
 		}
 		if err != nil {
@@ -215,18 +216,16 @@ func (b *binder) byKey(
 			if len(conds) == 0 {
 				return nil, nil, nil
 			}
-			if b.rules.Supports(feature.ExactValues) { // only constants select a range, and 5::bigint is a call
-				return nil, b.foldCalls(allOf(conds)), nil
+			if b.rules.Has(legacy.KeyRangesNotFolded) {
+				return nil, allOf(conds), nil
 			}
-			return nil, allOf(conds), nil
+			// Only constants select a range, and 5::bigint is a call.
+			return nil, b.foldCalls(allOf(conds)), nil
 		}
 	}
 	if misses {
-		e := b.errorf(at, stateUnsupported, "a write that casts its primary key, or compares it "+
-			"with a volatile value, requires protocol version 3")
-		e.Hint = "Cast the value to the type of the key, or write the condition as (a = b) IS TRUE."
-		if b.missesRows = e; !b.rules.Has(legacy.LaxStatements) { // a session; validators must go on
-			return nil, nil, e
+		if err := b.legacyMissedRows(at); err != nil {
+			return nil, nil, err
 		}
 	}
 	if len(other) > 0 {
@@ -263,27 +262,6 @@ func (b *binder) matchesOneKey(t value.Type, equality, v expr.Expr) bool {
 func keyOperand(equality expr.Expr) expr.Expr {
 	sides := expr.Children(equality)
 	return sides[slices.IndexFunc(sides, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 })]
-}
-
-// exactFloatDigits is the number of decimal digits that survive a round trip through float8.
-const exactFloatDigits = 15
-
-// lookupMisses reports whether protocol versions 1 and 2 may miss rows by looking up the one key v.
-// It accepts more than matchesOneKey, because the alternative is an error rather than a scan.
-func (b *binder) lookupMisses(t value.Type, equality, v expr.Expr) bool {
-	_, literal := v.(expr.Const)
-	switch to := keyOperand(equality).Type(); {
-	case !b.sameForAllRows(v):
-		return true
-	case to == value.Of(t.Kind) && !t.Read(), // the cast only drops a modifier
-		t.Kind == value.Int2 && to.Kind == value.Float4,
-		t.Kind == value.Numeric && to.Kind == value.Float8 &&
-			t.Precision > 0 && t.Precision <= exactFloatDigits:
-		return false
-	case t.Kind == value.Int8 && to.Kind == value.Float8 && !literal && b.rules.Has(legacy.LaxStatements):
-		return false // evaluating v would change the work that validators count
-	}
-	return !b.matchesOneKey(t, equality, v)
 }
 
 // strictKey checks the conversion of a compared value v to the key type t, which gave key or err. A

@@ -14,7 +14,7 @@ import (
 // rows.
 func (b *binder) modifyingCTE(c *ast.CommonTableExpr, s *withQuery) error {
 	switch {
-	case !b.rules.Supports(feature.Programs):
+	case !b.rules.Supports(feature.WritesInWith):
 		return b.unsupported(c.Location(), "statements that change data in WITH are", "")
 	case b.topWith == nil || !slices.Contains(b.topWith.Ctes.Items, ast.Node(c)):
 		return b.errorf(c.Location(), stateUnsupported,

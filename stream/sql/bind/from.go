@@ -130,7 +130,7 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	}
 	if b.excludesLateRows() {
 		node = b.onTime(s)
-		if node != plan.Node(s) && r.Kind == catalog.View && b.rules.Supports(feature.CompleteViews) {
+		if node != plan.Node(s) && r.Kind == catalog.View && !b.rules.Has(legacy.InlinedViewsUntracked) {
 			b.views = append(b.views, r.ID) // inlined, so it is not among the inputs
 		}
 		return node, names, nil
@@ -169,7 +169,7 @@ func (b *binder) fromTable(f *fromList, n *ast.RangeVar) (*scope, error) {
 		return nil, err
 	}
 	sc, err := b.addAliased(f, node, n.RelName, names, n.Alias, n.Location())
-	if s, ok := node.(*plan.Scan); ok && err == nil && b.rules.Supports(feature.MoreDML) {
+	if s, ok := node.(*plan.Scan); ok && err == nil && b.rules.Supports(feature.CTID) {
 		b.markTable(sc, n, s)
 	}
 	if s, ok := node.(*plan.Scan); (ok || b.isPlainView(n)) && err == nil && n.Alias == nil {
@@ -224,7 +224,7 @@ func (b *binder) addAliased(
 			return nil, err
 		}
 	}
-	if a != nil && !b.rules.Has(legacy.LaxStatements) && a.Location() != at {
+	if a != nil && !b.rules.Has(legacy.PatternAfterAliasIgnored) && a.Location() != at {
 		if m := b.matchAt(a.Location()); m != nil { // the clause follows the alias
 			var err error
 			if n, names, err = b.matchRecognize(m, n, table, names); err != nil {
@@ -241,7 +241,7 @@ func (b *binder) addAliased(
 // aliasColumns applies the column list of an alias to the names of n's columns. It skips the hidden
 // ones, such as dropped columns and the row number, which can precede visible columns.
 func (b *binder) aliasColumns(n plan.Node, names []string, a *ast.Alias, at int) ([]string, error) {
-	if !b.rules.Supports(feature.ExactValues) || !HasItems(a.ColNames) {
+	if b.rules.Has(legacy.AliasCountsHiddenColumns) || !HasItems(a.ColNames) {
 		return b.columnAliases(a.AliasName, names, a.ColNames, at)
 	}
 	var positions []int

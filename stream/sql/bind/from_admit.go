@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -34,7 +34,7 @@ func (c closeKey) through(col int, f expr.Expr) closeKey {
 // each stream, composes the functions along the way, and puts a plan.Admit node over the scan. The
 // rewrite rules never see that node, because a view that contains one is not inlined into another.
 func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
-	if !b.rules.Supports(feature.EventTime) || !b.excludesLateRows() {
+	if b.rules.Has(legacy.LateByOwnWatermark) || !b.excludesLateRows() {
 		return n, nil
 	}
 	a := &admission{binder: b}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -73,7 +72,7 @@ func (b *binder) asofJoin(
 		it.cols = append(it.cols, -1)
 	}
 	it.cols = append(it.cols, r.cols...)
-	for width := plan.Width(n); !b.rules.Has(legacy.LaxStatements) && len(it.cols) < width; {
+	for width := plan.Width(n); !b.rules.Has(legacy.AsofComputedKeysFail) && len(it.cols) < width; {
 		it.cols = append(it.cols, -1) // computed keys
 	}
 	f.items = append(f.items, it)
@@ -88,7 +87,7 @@ func (m *asofMatch) bind(
 	if !parse.IsNil(j.Quals) {
 		at = j.Quals.Location()
 	}
-	if !m.b.rules.Has(legacy.RowOrderBugs) && slices.ContainsFunc(conds, expr.Draws) {
+	if !m.b.rules.Has(legacy.VolatileJoinConditions) && slices.ContainsFunc(conds, expr.Draws) {
 		return nil, m.b.unsupported(at, "a volatile function in a join condition is",
 			"Compute the value in a subquery in FROM.")
 	}
@@ -112,7 +111,7 @@ func (m *asofMatch) bind(
 	if table != nil {
 		return m.versionJoin(n, table, conds)
 	}
-	if m.clause.Temporal() && m.b.rules.Supports(feature.EventTime) {
+	if m.clause.Temporal() && !m.b.rules.Has(legacy.TemporalJoinPicksAnyVersion) {
 		return m.rowVersions(n, right)
 	}
 	return n, nil

@@ -3,7 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/plan"
 )
 
@@ -94,8 +94,7 @@ func (b *binder) setCallsOf(n *ast.RangeFunction) ([]*ast.FuncCall, error) {
 }
 
 // setNames names the columns. A single one takes the name of the alias, unless the function has a
-// name for it (value of jsonb_array_elements). Without ExactValues the alias takes precedence.
-// The other name is hidden.
+// name for it (value of jsonb_array_elements). The other name is hidden.
 func (b *binder) setNames(
 	f *fromList, n *ast.RangeFunction, node *plan.Flatten, fn string,
 ) (*scope, error) {
@@ -112,7 +111,7 @@ func (b *binder) setNames(
 	if node.Ordinality {
 		width--
 	}
-	hidden, keepsName := own, b.rules.Supports(feature.ExactValues) && own == "value"
+	hidden, keepsName := own, !b.rules.Has(legacy.AliasRenamesValue) && own == "value"
 	if keepsName {
 		hidden = table
 	} else if width == 1 && n.Alias != nil {

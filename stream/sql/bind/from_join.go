@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -67,7 +66,7 @@ func (b *binder) aliasJoin(sc *scope, j *ast.JoinExpr) (*scope, error) {
 		names = append(names, c.name)
 	}
 	names, err := b.columnAliases(j.Alias.AliasName, names, j.Alias.ColNames, j.Location())
-	if err != nil && !b.rules.Has(legacy.LaxStatements) { // earlier versions return an internal error
+	if err != nil && !b.rules.Has(legacy.BadNamesPanic) {
 		return nil, err
 	}
 	for i := range out.cols {
@@ -347,7 +346,7 @@ func (b *binder) mergeBoth(f *fromList, s *joinSides, it *fromItem) error {
 // coalesceColumns returns COALESCE(l, r) in the common type of the two columns.
 func (b *binder) coalesceColumns(l, r scopeColumn, pos []int, at int) (expr.Expr, error) {
 	le, re := ColumnAt(pos[l.index], l.typ), ColumnAt(pos[r.index], r.typ)
-	if b.rules.Supports(feature.ExactValues) && (l.typ.HasChar() || r.typ.HasChar() || l.typ.Read()) {
+	if !b.rules.Has(legacy.UsingKeepsOneType) && (l.typ.HasChar() || r.typ.HasChar() || l.typ.Read()) {
 		args, t, err := b.unify([]scalar{{expr: le, at: at}, {expr: re, at: at}}, at)
 		return &expr.Coalesce{Args: args, T: t}, err
 	}

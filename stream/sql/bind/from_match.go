@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -88,10 +87,10 @@ type matchBinder struct {
 
 // name returns the name of an input column, which an alias or a WITH query may have changed.
 func (mb *matchBinder) name(col int) string {
-	if mb.b.rules.Supports(feature.ExactValues) {
-		return mb.scope.cols[col].name
+	if mb.b.rules.Has(legacy.PatternIgnoresAliases) {
+		return mb.in[col].Name
 	}
-	return mb.in[col].Name
+	return mb.scope.cols[col].name
 }
 
 // pattern numbers the symbols in the order in which they come.
@@ -190,7 +189,7 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 		if err != nil {
 			return err
 		}
-		if mb.b.rules.Supports(feature.ExactValues) && mb.in[c].Type.Kind == value.Interval {
+		if !mb.b.rules.Has(legacy.GroupingNormalisesValues) && mb.in[c].Type.Kind == value.Interval {
 			return mb.b.unsupported(e.Location(), "an interval in this PARTITION BY is",
 				"Partition by its text, or by extract(epoch FROM ...).")
 		}
@@ -239,7 +238,7 @@ func (mb *matchBinder) defines(n *plan.Match, list []parse.NamedExpr) error {
 		}
 		numbered := slices.ContainsFunc(mb.navs,
 			func(v plan.Nav) bool { return v.Kind == plan.NavNumber })
-		if numbered && !mb.b.rules.Has(legacy.LaxStatements) {
+		if numbered && !mb.b.rules.Has(legacy.MatchNumberInDefine) {
 			return mb.b.unsupported(d.Name.At, "MATCH_NUMBER() in DEFINE is",
 				"Make it a measure, and filter the result.")
 		}
@@ -360,7 +359,7 @@ func (mb *matchBinder) call(f *ast.FuncCall) (s scalar, ok bool, err error) {
 // that only MATCH_RECOGNIZE has.
 func (mb *matchBinder) checkCall(f *ast.FuncCall, most int) error {
 	switch {
-	case mb.b.rules.Has(legacy.LaxStatements):
+	case mb.b.rules.Has(legacy.WindowCallSyntaxIgnored):
 		return nil
 	case len(Items(f.Args)) > most:
 		return mb.b.unsupported(f.Location(), "an argument of "+LastPart(f.Funcname)+" is", "")
@@ -377,7 +376,7 @@ func (mb *matchBinder) navigation(f *ast.FuncCall, name string) (plan.Nav, error
 	if err := mb.checkCall(f, 2); err != nil {
 		return plan.Nav{}, err
 	}
-	if !mb.b.rules.Has(legacy.LaxStatements) { // earlier versions modify the tree, which may be bound again
+	if !mb.b.rules.Has(legacy.NavigationModifiesTree) { // the tree may be bound again
 		args = slices.Clone(args)
 	}
 	count := 0

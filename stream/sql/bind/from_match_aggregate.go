@@ -86,7 +86,8 @@ func (mb *matchBinder) fold(f *ast.FuncCall, name string) (v plan.Nav, err error
 		return v, mb.b.unsupported(f.Location(), name+" of a column that needs a cast is",
 			"Cast it in a subquery.")
 	}
-	if t := sig.Result; !mb.b.rules.Has(legacy.EnumOrderBugs) && t.Kind != value.Text && plan.HasRank(t) {
+	if t := sig.Result; !mb.b.rules.Has(legacy.EnumsSortAsText) && t.Kind != value.Text &&
+		plan.HasRank(t) {
 		return v, mb.b.unsupported(f.Location(), name+" of this array or row in MATCH_RECOGNIZE is",
 			"Aggregate one of its elements or fields, computed in a subquery.")
 	}

@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -61,7 +61,7 @@ func (b *binder) onTimeScan(s *plan.Scan) plan.Node {
 // withCurrentVersions converts the scans of a stored plan to the current schema versions. A view
 // reads each relation under one version, and added columns move the system columns of a stream.
 func (b *binder) withCurrentVersions(n plan.Node) plan.Node {
-	if !b.rules.Supports(feature.EventTime) {
+	if b.rules.Has(legacy.InlinedViewReadsOldSchema) {
 		return n
 	}
 	return plan.Transform(n, func(n plan.Node) plan.Node {

@@ -87,10 +87,11 @@ func (b *binder) expandView(
 	return b.resolveScans(n, append(slices.Clip(through), view), invoked, at)
 }
 
-// instantiateView prepares the stored plan of a plain view for one use. It fills in the current labels
-// of enums, and gives plan.Once nodes fresh numbers. onces maps the stored numbers to the new ones.
+// instantiateView prepares the stored plan of a plain view for one use. It fills in the current
+// labels of enums, and gives plan.Once nodes fresh numbers. onces maps the stored numbers to the
+// new ones.
 func (b *binder) instantiateView(n plan.Node, onces map[int]int, at int) (plan.Node, error) {
-	if b.rules.Has(legacy.RowOrderBugs) && b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.PlainViewHidesVolatility) && b.rules.Has(legacy.ViewsCannotListLabels) {
 		return n, nil
 	}
 	kids, es := slices.Clone(n.Children()), slices.Clone(n.Scalars())

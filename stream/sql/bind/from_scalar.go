@@ -3,7 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -64,7 +64,7 @@ func (b *binder) fromRecords(
 	}
 	_, literal := arg.(*ast.A_Const)
 	_, param := arg.(*ast.ParamRef)
-	if literal || b.rules.Supports(feature.ExactValues) && (param || document == "jsonb") {
+	if literal || !b.rules.Has(legacy.RecordFieldsLoseJSON) && (param || document == "jsonb") {
 		arg = ast.NewTypeCast(arg, ast.NewTypeName([]string{document}), at)
 	}
 	source.TargetList = ast.NewNodeList(ast.NewResTarget(object, arg))
@@ -86,7 +86,7 @@ func (b *binder) fromRecords(
 		if err != nil {
 			return nil, err
 		}
-		if d.Collclause != nil && b.rules.Supports(feature.Unicode) {
+		if d.Collclause != nil && !b.rules.Has(legacy.ColumnListIgnoresCollation) {
 			return nil, b.unsupported(at, "COLLATE in a column definition list is",
 				"Apply it to the column.")
 		}
@@ -107,16 +107,12 @@ func (b *binder) fromRecords(
 // recordField is the member of an object that is cast to a column of type t.
 func (b *binder) recordField(object ast.Node, name string, t value.Type, at int) ast.Node {
 	key := ast.NewA_Const(ast.NewString(name), at)
-	if b.rules.Supports(feature.ExactValues) {
-		asJSON := ast.NewA_Const(ast.NewBoolean(t.Kind == value.JSONB || t.IsJSON()), at)
-		length, _ := t.Length()
-		object = ast.NewTypeCast(object, ast.NewTypeName([]string{"json"}), at)
-		return ast.NewFuncCall(ast.NewNodeList(ast.NewString(recordField)),
-			ast.NewNodeList(object, key, asJSON, ast.NewA_Const(ast.NewInteger(length), at)), at)
+	if b.rules.Has(legacy.RecordFieldsLoseJSON) {
+		return legacyRecordField(object, key, t, at)
 	}
-	op := "->>"
-	if t.Kind == value.JSONB {
-		op = "->"
-	}
-	return ast.NewA_Expr(ast.AEXPR_OP, ast.NewNodeList(ast.NewString(op)), object, key, at)
+	asJSON := ast.NewA_Const(ast.NewBoolean(t.Kind == value.JSONB || t.IsJSON()), at)
+	length, _ := t.Length()
+	object = ast.NewTypeCast(object, ast.NewTypeName([]string{"json"}), at)
+	return ast.NewFuncCall(ast.NewNodeList(ast.NewString(recordField)),
+		ast.NewNodeList(object, key, asJSON, ast.NewA_Const(ast.NewInteger(length), at)), at)
 }

@@ -125,7 +125,7 @@ var (
 // timeBounds solves a condition for now(): it holds while from <= now() < until.
 func (b *binder) timeBounds(cond expr.Expr, at int) (from, until expr.Expr, err error) {
 	c, ok := comparisonOf(cond)
-	if !ok || c.op != "eq" || !b.rules.Supports(feature.EventTime) || !byCalendar(c.left) {
+	if !ok || c.op != "eq" || !b.rules.Supports(feature.CalendarFilters) || !byCalendar(c.left) {
 		return b.solve(c, ok, at)
 	}
 	c.op = "ge"
@@ -141,7 +141,7 @@ func (b *binder) timeBounds(cond expr.Expr, at int) (from, until expr.Expr, err 
 func (b *binder) solve(c comparison, ok bool, at int) (from, until expr.Expr, err error) {
 	c.step = value.IntervalValue{Micros: 1}
 	for ok && !isNow(c.left) {
-		if b.rules.Supports(feature.EventTime) {
+		if b.rules.Supports(feature.CalendarFilters) {
 			next, done, err := b.unwindCalendar(c, at)
 			if err != nil {
 				return nil, nil, err

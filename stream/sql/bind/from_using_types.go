@@ -5,7 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/texttype"
@@ -21,7 +21,7 @@ type mergedCast struct {
 // mergedType returns the type of the column that merges kept and other. ok is false if kept can
 // represent it.
 func (b *binder) mergedType(kept, other value.Type) (_ value.Type, ok bool) {
-	if !b.rules.Supports(feature.ExactValues) {
+	if b.rules.Has(legacy.UsingKeepsOneType) {
 		return kept, false
 	}
 	if inet := value.Spelled(texttype.Inet); kept.Spelling() == texttype.CIDR && other == inet {
@@ -42,10 +42,11 @@ func (b *binder) mergeSides(s *joinSides, l, r int) (kept int) {
 		kept, other = r, l
 	}
 	switch t, ok := b.mergedType(cols[kept].typ, cols[other].typ); {
-	case b.rules.Supports(feature.ExactValues) && kept == r && cols[r].typ.IsChar() && !cols[l].typ.IsChar():
+	case b.rules.Has(legacy.UsingKeepsOneType):
+	case kept == r && cols[r].typ.IsChar() && !cols[l].typ.IsChar():
 		s.casts = append(s.casts, mergedCast{r, textType}) // the left type decides
-	case b.rules.Supports(feature.ExactValues) && s.kind == ast.JOIN_INNER && cols[r].typ == t &&
-		cols[l].typ != t && ElementOf(t).Kind == value.Numeric:
+	case s.kind == ast.JOIN_INNER && cols[r].typ == t && cols[l].typ != t &&
+		ElementOf(t).Kind == value.Numeric:
 		kept, other = r, l // the sides can differ in their trailing zeros
 	case !ok:
 	case s.kind == ast.JOIN_INNER && cols[r].typ == t:

@@ -37,11 +37,11 @@ func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error)
 		return nil, b.unsupported(call.Location(), "function "+name+" in FROM is",
 			"The functions in FROM are TUMBLE, HOP, CUMULATE and SESSION.")
 	}
-	if err := b.checkPlainCall(call); err != nil && !b.rules.Has(legacy.LaxStatements) {
+	if err := b.checkPlainCall(call); err != nil && !b.rules.Has(legacy.WindowCallSyntaxIgnored) {
 		return nil, err
 	}
 	args := Items(call.Args)
-	zoned := name == "tumble" && b.rules.Supports(feature.EventTime) // it may have a zone as its last argument
+	zoned := name == "tumble" && b.rules.Supports(feature.CalendarWindows) // a zone may come last
 	switch {
 	case zoned && len(args) == 5:
 	case ok && (len(args) < 2+spec.intervals || len(args) > 3+spec.intervals):
@@ -142,7 +142,7 @@ func (b *binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 			return err
 		}
 		col, ok := c.expr.(expr.Column)
-		if !ok && !b.rules.Has(legacy.LaxStatements) {
+		if !ok && !b.rules.Has(legacy.SessionIgnoresRowKey) {
 			return b.errorf(k.Location(), stateMismatch, "the key of a session must be a column")
 		}
 		if !ok || slices.Contains(s.PartitionBy, col.Index) {
@@ -197,7 +197,8 @@ func (b *binder) windowTable(n ast.Node, fn string) (*ast.RangeVar, error) {
 		"Name the query with WITH.")
 }
 
-// windowTimeArgument reads the second argument, a column or DESCRIPTOR(column), as a timestamp column.
+// windowTimeArgument reads the second argument, a column or DESCRIPTOR(column), as a timestamp
+// column.
 func (b *binder) windowTimeArgument(
 	n ast.Node, table string, node plan.Node, names []string,
 ) (int, error) {
@@ -226,10 +227,9 @@ func (b *binder) windowTimeArgument(
 	return c.Index, nil
 }
 
-// asColumn returns the column that a name has resolved to. A name can also stand for a whole row,
-// which is an internal error in protocol versions 1 and 2.
+// asColumn returns the column that a name has resolved to. A name can also stand for a whole row.
 func (b *binder) asColumn(s scalar, at int, what string) (expr.Column, error) {
-	if c, ok := s.expr.(expr.Column); !ok && !b.rules.Has(legacy.LaxStatements) {
+	if c, ok := s.expr.(expr.Column); !ok && !b.rules.Has(legacy.BadNamesPanic) {
 		return c, b.errorf(at, stateMismatch, "%s must be a column", what)
 	}
 	return s.expr.(expr.Column), nil
@@ -255,7 +255,7 @@ func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 	}
 	if len(args) > intervals {
 		w.OffsetMicros = ((sizes[intervals] % w.SizeMicros) + w.SizeMicros) % w.SizeMicros
-	} else if b.rules.Supports(feature.EventTime) {
+	} else if !b.rules.Has(legacy.WeeksBeginOnThursday) {
 		size, err := b.constantInterval(args[intervals-1], "the size of a window")
 		w.OffsetMicros = int64(b.weekOffset(size).Days) * value.MicrosPerDay
 		if size.Days > 0 && w.Kind != plan.Tumble && b.opts.Settings.Zone() != nil &&
@@ -301,7 +301,7 @@ func (b *binder) fixedInterval(n ast.Node, what string) (int64, error) {
 		return 0, b.errorf(n.Location(), stateBadParameter,
 			"%s must have a fixed length: no months and no years", what)
 	}
-	if !b.rules.Has(legacy.LaxStatements) && micros > maxIntervalDays*value.MicrosPerDay {
+	if !b.rules.Has(legacy.UnboundedIntervals) && micros > maxIntervalDays*value.MicrosPerDay {
 		return 0, b.errorf(n.Location(), stateBadParameter, "%s can be at most %d days", what,
 			maxIntervalDays)
 	}

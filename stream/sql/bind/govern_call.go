@@ -76,7 +76,9 @@ func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	for i, n := range Items(f.Args) {
 		at := i
 		if named, ok := n.(*ast.NamedArgExpr); ok {
-			at = slices.IndexFunc(p.parameters, func(q procedureParameter) bool { return q.name == named.Name })
+			at = slices.IndexFunc(p.parameters, func(q procedureParameter) bool {
+				return q.name == named.Name
+			})
 			n = named.Arg
 		}
 		if at < 0 || at >= len(p.parameters) || out.Args[at] != nil {
@@ -109,7 +111,7 @@ func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 func (b *binder) checkCallSyntax(f *ast.FuncCall) error {
 	parts, _ := NameParts(f.Funcname)
 	switch {
-	case b.rules.Has(legacy.LaxStatements):
+	case b.rules.Has(legacy.CallIgnoresSyntax):
 	case len(parts) > 1 && !slices.Contains([]string{"pg_catalog", "public"}, parts[len(parts)-2]):
 		return b.errorf(f.Location(), stateNoFunction, "procedure %s does not exist",
 			strings.Join(parts, "."))

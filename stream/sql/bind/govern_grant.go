@@ -14,7 +14,7 @@ import (
 
 // grant binds GRANT ... ON relation, ... TO role, ... [WRITERS (...)], and REVOKE ... FROM.
 func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
-	if s.Grantor != nil && !b.rules.Has(legacy.LaxStatements) {
+	if s.Grantor != nil && !b.rules.Has(legacy.GrantedByIgnored) {
 		return nil, b.unsupported(b.raw.Offset, "GRANTED BY is",
 			"The grantor is always the role that signs the statement.")
 	}
@@ -41,7 +41,7 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	var all []*statement.Grant
 	for _, r := range relations {
 		granted := privileges
-		if b.rules.Supports(feature.Programs) {
+		if b.rules.Supports(feature.PrivilegesByKind) {
 			if granted, err = b.applicablePrivileges(s, r, privileges); err != nil {
 				return nil, err
 			}
@@ -65,10 +65,10 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 }
 
 func (b *binder) maxGrants() int {
-	if b.rules.Supports(feature.Programs) {
-		return statement.MaxGrants
+	if !b.rules.Supports(feature.BulkGrants) {
+		return statement.MaxFormerGrants
 	}
-	return statement.MaxFormerGrants
+	return statement.MaxGrants
 }
 
 // checkGrant rejects the forms of GRANT and REVOKE that are not supported.
@@ -94,7 +94,7 @@ func (b *binder) checkGrant(s *ast.GrantStmt) error {
 
 // supportedTarget reports whether a GRANT is on a kind of object that has privileges.
 func (b *binder) supportedTarget(s *ast.GrantStmt) bool {
-	if !b.rules.Supports(feature.Programs) {
+	if !b.rules.Supports(feature.BulkGrants) {
 		return s.Targtype == ast.ACL_TARGET_OBJECT && s.Objtype == ast.OBJECT_TABLE
 	}
 	return (s.Objtype == ast.OBJECT_TABLE || s.Objtype == ast.OBJECT_SEQUENCE) &&
@@ -120,35 +120,24 @@ func (b *binder) grantee(n ast.Node) (string, error) {
 
 var privilegeNames = map[string]statement.Privilege{
 	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
-	"delete": statement.PrivDelete,
-}
-
-// programPrivileges maps the names of the privileges that exist with Options.Programs.
-var programPrivileges = map[string]statement.Privilege{
-	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
 	"delete": statement.PrivDelete, "references": statement.PrivReferences,
 	"usage": statement.PrivUsage,
 }
 
-// privileges binds a privilege list. ALL yields every privilege, or nil if the set depends on the
-// relation.
+// privileges binds a privilege list. ALL yields nil, since its meaning depends on the relation.
 func (b *binder) privileges(list *ast.NodeList) ([]statement.Privilege, error) {
-	names, hint := privilegeNames, "The privileges are INSERT, SELECT, UPDATE and DELETE."
-	if b.rules.Supports(feature.Programs) {
-		names = programPrivileges
-		hint = "The privileges are INSERT, SELECT, UPDATE, DELETE and REFERENCES, for sequences USAGE, " +
-			"SELECT and UPDATE."
+	if !b.rules.Supports(feature.PrivilegesByKind) {
+		return b.privilegesV1(list)
 	}
-	if !HasItems(list) && b.rules.Supports(feature.Programs) {
-		return nil, nil
-	}
-	if !HasItems(list) {
-		return []statement.Privilege{
-			statement.PrivInsert, statement.PrivSelect, statement.PrivUpdate, statement.PrivDelete,
-		}, nil
-	}
+	return b.namedPrivileges(list, privilegeNames, "The privileges are INSERT, SELECT, UPDATE, "+
+		"DELETE and REFERENCES, for sequences USAGE, SELECT and UPDATE.")
+}
+
+func (b *binder) namedPrivileges(
+	list *ast.NodeList, names map[string]statement.Privilege, hint string,
+) ([]statement.Privilege, error) {
 	var out []statement.Privilege
-	for _, n := range list.Items {
+	for _, n := range Items(list) {
 		p, ok := n.(*ast.AccessPriv)
 		if !ok {
 			continue

@@ -83,7 +83,7 @@ func (b *binder) applicablePrivileges(
 
 func privilegeName(p statement.Privilege) string {
 	//weir:unordered each privilege has one name
-	for name, known := range programPrivileges {
+	for name, known := range privilegeNames {
 		if known == p {
 			return name
 		}

@@ -23,7 +23,7 @@ func (b *binder) createSchema(s *ast.CreateSchemaStmt) (statement.Statement, err
 	}
 	st := &statement.CreateSchema{Name: s.Schemaname}
 	if s.Authrole != nil {
-		if s.Authrole.Roletype == ast.ROLESPEC_PUBLIC && !b.rules.Has(legacy.LaxStatements) {
+		if s.Authrole.Roletype == ast.ROLESPEC_PUBLIC && !b.rules.Has(legacy.PublicMeansSigner) {
 			return nil, b.errorf(at, stateNoObject, `role "public" does not exist`)
 		}
 		if st.Owner = s.Authrole.Rolename; s.Authrole.Roletype != ast.ROLESPEC_CSTRING {
@@ -136,7 +136,7 @@ func (b *binder) dropContents(st *statement.DropSchema, cascade bool) error {
 func (b *binder) dropOutside(
 	st *statement.DropSchema, drop map[uint32]*catalog.Relation,
 ) (err error) {
-	if b.rules.Has(legacy.LaxStatements) {
+	if b.rules.Has(legacy.DropSchemaIgnoresUsers) {
 		return nil
 	}
 	st.Functions, err = b.cascadeSchema(drop, st.Functions)

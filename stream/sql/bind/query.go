@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/plan"
 	"weir/stream/sql/order"
@@ -54,13 +53,12 @@ func relOf(n plan.Node) *rows {
 func (b *binder) withVarchars(from *rows, n plan.Node) *rows {
 	r := relOf(n)
 	for i := range r.outs {
-		r.outs[i].varchar = b.rules.Supports(feature.ExactValues) && from.outs[i].varchar
+		r.outs[i].varchar = !b.rules.Has(legacy.VarcharBecomesText) && from.outs[i].varchar
 	}
 	return r
 }
 
-// subquery binds a query below the root. Without the feature RowOrder, its ORDER BY only determines
-// which rows LIMIT keeps.
+// subquery binds a query below the root.
 func (b *binder) subquery(q *ast.SelectStmt) (*rows, error) {
 	leave, err := b.withClause(q.WithClause)
 	if err != nil {
@@ -92,7 +90,8 @@ func (b *binder) rows(q *ast.SelectStmt) (plan.Node, []string, error) {
 
 // applyLimit applies ORDER BY, LIMIT and OFFSET to a query below the root.
 func (b *binder) applyLimit(o *ordering) (*rows, error) {
-	if !b.rules.Has(legacy.RowOrderBugs) && len(o.sort.Keys) > 0 && (!o.hasLimit() || o.changesSequence()) {
+	if !b.rules.Has(legacy.RowsLoseOrder) && len(o.sort.Keys) > 0 &&
+		(!o.hasLimit() || o.changesSequence()) {
 		return b.sortBeforeProject(o)
 	}
 	if !o.hasLimit() {

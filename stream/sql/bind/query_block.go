@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
@@ -112,7 +113,7 @@ func (b *binder) unsupportedClauses(q *ast.SelectStmt) error {
 	switch {
 	case q.IntoClause != nil:
 		return b.unsupported(at, "SELECT INTO is", "Use CREATE MATERIALIZED VIEW ... AS.")
-	case HasItems(q.LockingClause) && (!b.rules.Supports(feature.Programs) || b.inView || b.forProof):
+	case HasItems(q.LockingClause) && (!b.rules.Supports(feature.RowLocks) || b.inView || b.forProof):
 		return b.unsupported(at, "FOR UPDATE is",
 			"Reads take no locks. A transaction is validated against the current state when it commits.")
 	}
@@ -203,7 +204,8 @@ func (b *binder) groupItem(blk *block, n ast.Node) (scalar, error) {
 func (b *binder) groupByOutput(blk *block, i int) (scalar, error) {
 	b.Times(3, func() { b.PayExpr(blk.outs[i].expr) })
 	s, err := b.defaultToText(blk.outs[i])
-	if err == nil && b.rules.Supports(feature.ExactValues) && (blk.hasSets || expr.Draws(s.expr)) {
+	if err == nil && !b.rules.Has(legacy.GroupingSetsMergeOutputs) &&
+		(blk.hasSets || expr.Draws(s.expr)) {
 		s.expr = b.distinguish(blk, i, s.expr)
 	}
 	blk.outs[i] = s

@@ -126,7 +126,8 @@ func (b *binder) firstRows(blk *block, r *rows) (*rows, error) {
 // unless it depends on them. PostgreSQL calls them after sorting, so all their rows are returned.
 func (b *binder) firstRowsBeforeSets(blk *block, r *rows) (*rows, error) {
 	on := blk.on
-	if on == nil || !on.sorted || len(blk.calls.calls) == 0 || b.rules.Has(legacy.RowOrderBugs) {
+	if on == nil || !on.sorted || len(blk.calls.calls) == 0 ||
+		b.rules.Has(legacy.DistinctOnAfterSets) {
 		return r, nil
 	}
 	o := &ordering{rows: r, sort: plan.Sort{Keys: slices.Clone(on.keys)}}

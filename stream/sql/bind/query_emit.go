@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -121,7 +122,7 @@ func (b *binder) addWindowEnd(blk *block) {
 		if other, side := windowOf(blk.in, c.index); other != n || side != windowEnd {
 			continue
 		}
-		if !b.rules.Supports(feature.EventTime) ||
+		if b.rules.Has(legacy.EmitGroupsByAnyEnd) ||
 			b.windowLength(blk.in, blk.group.list[start].(expr.Column).Index, c.index) != "" {
 			blk.group.add(ColumnAt(c.index, c.typ))
 			return
@@ -208,7 +209,7 @@ func (b *binder) emitGroups(blk *block, n plan.Node) (plan.Node, error) {
 func (b *binder) groupMarks(n plan.Node) (frozen []bool, absent bool) {
 	frozen = slices.Clone(plan.Derive(n).Frozen)
 	for i := range frozen {
-		if frozen[i] && b.rules.Supports(feature.EventTime) && b.mayBeAbsent(n, i) {
+		if frozen[i] && !b.rules.Has(legacy.EmitByNullableTime) && b.mayBeAbsent(n, i) {
 			frozen[i], absent = false, true
 		}
 	}
@@ -217,12 +218,12 @@ func (b *binder) groupMarks(n plan.Node) (frozen []bool, absent bool) {
 
 // closable reports whether rows can be emitted by a column of a type.
 func (b *binder) closable(t value.Type) bool {
-	return isTime(t) || b.rules.Supports(feature.EventTime) && t.Kind == value.Date
+	return isTime(t) || b.rules.Supports(feature.CalendarWindows) && t.Kind == value.Date
 }
 
 // localDays lets watermarks pass through the days and months of local times in a plan.
 func (b *binder) localDays(n plan.Node) plan.Node {
-	if !b.rules.Supports(feature.EventTime) {
+	if !b.rules.Supports(feature.CalendarWindows) {
 		return n
 	}
 	kids := slices.Clone(n.Children())
@@ -307,11 +308,12 @@ func (b *binder) emitsOnce(n plan.Node) error {
 // mayBeAbsent reports whether an outer join can leave a column NULL: such rows would never leave.
 func (b *binder) mayBeAbsent(n plan.Node, col int) bool {
 	b.PayPlan(n)
-	for n != nil && !(b.rules.Supports(feature.EventTime) && dropsNulls(n, col)) {
+	for n != nil && !(!b.rules.Has(legacy.EmitByNullableTime) && dropsNulls(n, col)) {
 		switch j := n.(type) {
 		case *plan.Scan:
 			r := b.scannedView(j)
-			return r != nil && b.rules.Supports(feature.EventTime) && b.mayBeAbsent(b.decode(r.Plan), j.Columns[col])
+			return r != nil && !b.rules.Has(legacy.EmitByNullableTime) &&
+				b.mayBeAbsent(b.decode(r.Plan), j.Columns[col])
 		case *plan.Join:
 			right := col >= len(j.Left.Schema())
 			if j.Kind == plan.FullJoin || j.Kind == plan.LeftJoin && right {

@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -14,7 +14,7 @@ import (
 // processing time. All rows of a block share that time, so Flink's deduplication would otherwise
 // keep the row with the least values instead of the first or the last.
 func (b *binder) orderByArrival(blk *block) {
-	if !b.rules.Supports(feature.FlinkSQL) || blk.isGrouped() {
+	if b.rules.Has(legacy.TiesIgnoreArrival) || blk.isGrouped() {
 		return
 	}
 	for i := range blk.overs.calls {

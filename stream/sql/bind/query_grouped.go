@@ -47,7 +47,7 @@ func (b *binder) overGroupNode(blk *block, r *rows) error {
 		}
 		blk.emit = false // done
 	}
-	if blk.sets != nil && !b.rules.Has(legacy.RowOrderBugs) { // their UNION ALL implies no order
+	if blk.sets != nil && !b.rules.Has(legacy.RowsLoseOrder) { // their UNION ALL has no order
 		r.in = &plan.Sort{Input: r.in, Limit: -1}
 	}
 	if blk.having != nil {
@@ -56,7 +56,8 @@ func (b *binder) overGroupNode(blk *block, r *rows) error {
 			return err
 		}
 		r.in = Filtered(r.in, Conjuncts(having))
-		if nows := b.viewNows; len(nows) > 0 && ReadsNow(having) && b.rules.Supports(feature.EventTime) {
+		if nows := b.viewNows; len(nows) > 0 && ReadsNow(having) &&
+			b.rules.Supports(feature.NowInHaving) {
 			if r.in, err = b.temporalFilters(r.in, nows[len(nows)-1]); err != nil {
 				return err
 			}
@@ -125,7 +126,7 @@ func (b *binder) directArgs(blk *block) error {
 			e.Detail = "Direct arguments of an ordered-set aggregate must use only grouped columns."
 			return e
 		}
-		if b.rules.Supports(feature.ExactValues) &&
+		if !b.rules.Has(legacy.DirectArgumentsUnchecked) &&
 			slices.ContainsFunc(expr.Columns(grouped), func(i int) bool { return !blk.inEverySet(i) }) {
 			return b.unsupported(a.at, "a direct argument that some grouping set omits is",
 				"Write one query for each set, and combine them with UNION ALL.")
@@ -242,8 +243,8 @@ func (b *binder) depends(blk *block, col int) bool {
 		return false
 	}
 	key := scan.Key
-	if r := b.catalog.ByID(scan.Relation); b.rules.Supports(feature.CompleteViews) && r != nil &&
-		r.Kind == catalog.Table && len(scan.Columns) == len(r.Columns) {
+	if r := b.catalog.ByID(scan.Relation); !b.rules.Has(legacy.AddedKeyDeterminesNothing) &&
+		r != nil && r.Kind == catalog.Table && len(scan.Columns) == len(r.Columns) {
 		key = r.ShownKey() // a dump adds the primary key after the table
 	}
 	have := map[int]bool{}

@@ -208,7 +208,7 @@ func (b *binder) checkLinear(n plan.Node, all bool, at int) error {
 		switch n := n.(type) {
 		case *plan.Filter, *plan.Project, *plan.Flatten, *plan.Window, *plan.Sort:
 		case *plan.UnionAll:
-			if all && !b.rules.Has(legacy.RowOrderBugs) {
+			if all && !b.rules.Has(legacy.RecursionDropsBranch) {
 				return b.unsupported(at, "a branch of a recursive term that does not read the recursion is",
 					"With UNION ALL its rows would be added in every round. Move it to the non-recursive term.")
 			}

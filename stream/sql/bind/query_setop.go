@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
@@ -12,7 +11,7 @@ import (
 
 // setOperation binds UNION, INTERSECT and EXCEPT. A chain of UNION ALL is one node.
 func (b *binder) setOperation(q *ast.SelectStmt) (*rows, error) {
-	if !b.rules.Has(legacy.Version1Bugs) {
+	if !b.rules.Has(legacy.UnionIgnoresClauses) {
 		if err := b.unsupportedClauses(q); err != nil {
 			return nil, err
 		}
@@ -137,7 +136,7 @@ func (b *binder) unified(rels []*rows, word string, at int) ([]plan.Node, error)
 // rounds them. PostgreSQL resolves the types of two branches at a time, from the left.
 func (b *binder) unifyPrefixes(column []scalar, at int) error {
 	t := column[0].typ()
-	for i := 1; i < len(column) && b.rules.Supports(feature.ExactValues); i++ {
+	for i := 1; i < len(column) && !b.rules.Has(legacy.UnionSkipsRounding); i++ {
 		if column[i].untyped() || column[i].typ().Kind == t.Kind {
 			continue
 		}

@@ -71,7 +71,8 @@ func (b *binder) ordered(q *ast.SelectStmt) (o *ordering, leave func(), err erro
 	if leave, err = b.withClause(q.WithClause); err != nil {
 		return nil, nil, err
 	}
-	if o, err = b.orderedBody(q, false); err == nil && !b.rules.Has(legacy.RowOrderBugs) && o.volatileKey() {
+	if o, err = b.orderedBody(q, false); err == nil && !b.rules.Has(legacy.VolatileEvaluatedTwice) &&
+		o.volatileKey() {
 		_, err = b.keyColumns(o) // the caller uses a key both for sorting and as an output
 	}
 	if err != nil {
@@ -135,7 +136,7 @@ func (b *binder) sortNames(q *ast.SelectStmt, o *ordering) error {
 // sortOutput interprets a sort key as the position or name of an output column. The boolean result
 // is false if it is neither.
 func (b *binder) sortOutput(n ast.Node, outs []scalar, names []string) (int, bool, error) {
-	if !b.rules.Has(legacy.RowOrderBugs) {
+	if !b.rules.Has(legacy.SortKeyInParenthesesMisread) {
 		n = StripParens(n)
 	}
 	if i, ok, err := b.ordinal(n, len(outs), "ORDER BY"); ok || err != nil {
@@ -212,7 +213,7 @@ func (b *binder) sortColumn(blk *block, by *ast.SortBy, visible int) (int, error
 func (b *binder) sortRank(blk *block, col int) (int, error) {
 	s := blk.outs[col]
 	if blk.distinct || s.untyped() || s.typ().EnumNumber() == 0 ||
-		!b.rules.Has(legacy.EnumOrderBugs) && expr.Draws(s.expr) { // left to order.ByRanks
+		!b.rules.Has(legacy.EnumsSortAsText) && expr.Draws(s.expr) { // left to order.ByRanks
 		return col, nil
 	}
 	b.PayExpr(s.expr)

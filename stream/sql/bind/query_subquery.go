@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -125,7 +124,7 @@ func (b *binder) arrayQuery(
 		return scalar{}, err
 	}
 	t := n.Schema()[0].Type
-	if t.Kind == value.Array && b.rules.Has(legacy.Version1Bugs) {
+	if t.Kind == value.Array && b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return scalar{}, b.unsupported(at, "an array of arrays is", "")
 	}
 	if t.Kind == value.Record {
@@ -215,7 +214,7 @@ func (b *binder) comparison(
 	outer := make([]scalar, len(operands))
 	fields := n.Schema()
 	for i, t := range operands {
-		if !b.rules.Has(legacy.Version1Bugs) {
+		if !b.rules.Has(legacy.InSubqueryLeavesUntyped) {
 			if t, err = b.coerceOperand(t, fields[i].Type); err != nil {
 				return nil, nil, err
 			}
@@ -226,7 +225,7 @@ func (b *binder) comparison(
 			if _, known := e.(expr.Outer); !known || b.outerRefs[e.(expr.Outer).ID].sub != nil {
 				e = b.newOuterRef(outerRef{space: c.scope.space, expr: t.expr, at: t.at}, t.typ())
 			}
-			t = scalar{expr: e, at: t.at, varchar: t.varchar && b.rules.Supports(feature.ExactValues)}
+			t = scalar{expr: e, at: t.at, varchar: t.varchar && !b.rules.Has(legacy.VarcharBecomesText)}
 		}
 		values, outer[i] = append(values, t.expr), t
 	}
@@ -386,8 +385,7 @@ func (b *binder) joinSubqueriesInSets(blk *block, n *plan.UnionAll) (plan.Node, 
 func (b *binder) joinSubqueriesInRow(
 	row []expr.Expr, s *space,
 ) (plan.Node, []expr.Expr, error) {
-	if b.rules.Has(legacy.LaxStatements) {
-		// earlier versions cannot plan a subquery on the left of IN or ANY
+	if b.rules.Has(legacy.SubqueryLeftOfInFails) {
 		s = &space{}
 	}
 	l := b.linker(oneRow(), s, func(e expr.Expr) (expr.Expr, error) { return e, nil })

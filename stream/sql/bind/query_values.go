@@ -6,7 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -114,7 +114,7 @@ func (b *binder) linkedValues(
 func (b *binder) unionOfRows(fields []plan.Field, parts []plan.Node) plan.Node {
 	for _, part := range parts {
 		p, ok := part.(*plan.Project)
-		if !ok || !b.rules.Supports(feature.ExactValues) {
+		if !ok || b.rules.Has(legacy.VarcharBecomesText) {
 			continue
 		}
 		p.Exprs = slices.Clone(p.Exprs)

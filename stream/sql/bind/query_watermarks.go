@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -12,7 +12,7 @@ import (
 // closeWindows completes EMIT ON WINDOW CLOSE in the finished plan of a view. It passes on the
 // watermark of the window's start, and rejects a view that would never emit a row.
 func (b *binder) closeWindows(n plan.Node) (_ plan.Node, err error) {
-	if !b.rules.Supports(feature.EventTime) || !b.raw.Clauses.EmitOnClose {
+	if b.rules.Has(legacy.EmitIgnoresWatermarkReach) || !b.raw.Clauses.EmitOnClose {
 		return n, nil
 	}
 	n = plan.Transform(n, func(n plan.Node) plan.Node {
@@ -54,10 +54,10 @@ func (b *binder) sameWindow(n plan.Node, start, end int) bool {
 		b.sameWindow(below, startAt, endAt)
 }
 
-// watermarked returns the columns of a finished plan that a watermark reaches. Protocol versions 1
-// and 2 also count those whose watermarks EMIT ON WINDOW CLOSE holds back.
+// watermarked returns the columns of a finished plan that a watermark reaches. EMIT ON WINDOW
+// CLOSE holds some back.
 func (b *binder) watermarked(n plan.Node) []int {
-	if !b.rules.Supports(feature.EventTime) {
+	if b.rules.Has(legacy.EmitIgnoresWatermarkReach) {
 		return plan.FrozenColumns(n)
 	}
 	return plan.FrozenColumns(plan.Transform(n, func(n plan.Node) plan.Node {

@@ -93,8 +93,8 @@ func (b *binder) addIdentity(r *catalog.Relation, column int, n *ast.Constraint)
 	return b.addSequence(r, column, n.Options)
 }
 
-// freeSequenceName generates the name table_column_seq, with a number appended if it is taken. If it is too
-// long, the longer of the two names is truncated first.
+// freeSequenceName generates the name table_column_seq, with a number appended if it is taken. If
+// it is too long, the longer of the two names is truncated first.
 func (b *binder) freeSequenceName(r *catalog.Relation, column string) string {
 	in := b.catalog.Within(r.Schema)
 	for i := 0; ; i++ {
@@ -120,13 +120,12 @@ func (b *binder) freeSequenceName(r *catalog.Relation, column string) string {
 	}
 }
 
-// ownedSequence returns the sequence of a serial or identity column, or nil. A serial column that became an
-// identity column owns two, so the one in its default has precedence.
+// ownedSequence returns the sequence of a serial or identity column, or nil. A serial column that
+// became an identity column owns two, so the one in its default has precedence.
 func (b *binder) ownedSequence(r *catalog.Relation, column int) (out *catalog.Relation) {
 	for _, seq := range b.catalog.Owned(r.ID) {
-		if seq.Sequence.Column == column && (out == nil ||
-			!b.rules.Has(legacy.LaxStatements) && r.Columns[column].Identity != catalog.NoIdentity &&
-				usedByDefault(r.Columns[column], seq.ID)) {
+		if seq.Sequence.Column == column && (out == nil || !b.rules.Has(legacy.IdentityUsesOldSequence) &&
+			r.Columns[column].Identity != catalog.NoIdentity && usedByDefault(r.Columns[column], seq.ID)) {
 			out = seq
 		}
 	}

@@ -17,7 +17,8 @@ import (
 func (b *binder) createSequence(s *ast.CreateSeqStmt) (statement.Statement, error) {
 	at := s.Sequence.Location()
 	named := *s.Sequence
-	if (b.opts.Temporary || !b.rules.Has(legacy.LaxStatements)) && hasTempKeyword(b.raw.Canonical) {
+	if (b.opts.Temporary || !b.rules.Has(legacy.TemporarySequenceIsPermanent)) &&
+		hasTempKeyword(b.raw.Canonical) {
 		named.RelPersistence = 't'
 	}
 	schema, name, err := b.resolveNewName(&named)
@@ -80,9 +81,11 @@ func (b *binder) alterSequence(s *ast.AlterSeqStmt) (statement.Statement, error)
 	return &statement.AlterSequence{Relation: &next, Restart: given.restart}, nil
 }
 
-// checkSequenceUnused rejects dropping a sequence that a column default uses, unless its table is among
-// those being dropped.
-func (b *binder) checkSequenceUnused(seq *catalog.Relation, dropped map[uint32]*catalog.Relation) error {
+// checkSequenceUnused rejects dropping a sequence that a column default uses, unless its table is
+// among those being dropped.
+func (b *binder) checkSequenceUnused(
+	seq *catalog.Relation, dropped map[uint32]*catalog.Relation,
+) error {
 	for _, r := range b.catalog.All() {
 		if dropped != nil {
 			b.Pay(len(r.Columns))

@@ -16,7 +16,8 @@ type extraSequenceOptions struct {
 	owned   bool // OWNED BY was specified
 }
 
-// sequenceOptions applies a list of options to s. If isNew is set, omitted options get their defaults.
+// sequenceOptions applies a list of options to s. If isNew is set, omitted options get their
+// defaults.
 func (b *binder) sequenceOptions(
 	list *ast.NodeList, s *catalog.Sequence, isNew bool,
 ) (out extraSequenceOptions, err error) {
@@ -98,8 +99,8 @@ func (b *binder) sequenceOptionsByName(list *ast.NodeList) (map[string]*ast.DefE
 	return given, nil
 }
 
-// setSequenceType binds AS type. A bound that was the limit of the old type becomes the limit of the new
-// one.
+// setSequenceType binds AS type. A bound that was the limit of the old type becomes the limit of
+// the new one.
 func (b *binder) setSequenceType(d *ast.DefElem, s *catalog.Sequence) error {
 	if d == nil {
 		return nil

@@ -80,14 +80,14 @@ func (b *binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		}
 		return nil, err
 	case *ast.UpdateStmt:
-		if analyze || !b.rules.Supports(feature.Programs) {
+		if analyze || !b.rules.Supports(feature.ExplainWrites) {
 			break
 		}
 		b.topWith = q.WithClause
 		st, err := b.update(q)
 		return b.finds(st, err)
 	case *ast.DeleteStmt:
-		if analyze || !b.rules.Supports(feature.Programs) {
+		if analyze || !b.rules.Supports(feature.ExplainWrites) {
 			break
 		}
 		b.topWith = q.WithClause
@@ -141,7 +141,7 @@ func (b *binder) explainOption(d *ast.DefElem, out *statement.Explain) error {
 		"text": statement.FormatText, "dot": statement.FormatDOT, "json": statement.FormatJSON,
 	}
 	name := strings.ToLower(d.Defname)
-	if !b.rules.Has(legacy.LaxStatements) && (name == "settings" || name == "wal") {
+	if !b.rules.Has(legacy.ExplainRejectsSettings) && (name == "settings" || name == "wal") {
 		return nil
 	}
 	switch name {

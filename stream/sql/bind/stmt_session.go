@@ -29,7 +29,7 @@ func (b *binder) sessionStatement(tree ast.Stmt) (statement.Statement, error) {
 	case *ast.DeallocateStmt:
 		return &statement.Deallocate{Name: s.Name, All: s.IsAll}, nil
 	}
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.DriverStatementsRejected) {
 		return nil, b.unknownStatement()
 	}
 	return b.release(tree)

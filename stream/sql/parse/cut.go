@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/cost"
 )
 
@@ -14,23 +16,52 @@ type cutter struct {
 	toks    []token
 	text    []byte // the whole text up to the end of the statement
 	clauses Clauses
-	former  bool // version 1 of the rules: see ParseAs
-	newest  bool // the dialect Newest
+	rules   protocol.Rules
 	meter   *cost.Meter
 }
 
-// cutAll runs every cutter. Each looks for one clause and leaves others alone.
+// cutAll runs the cutters of the protocol version. Each looks for one clause and leaves others
+// alone.
 func (c *cutter) cutAll() error {
-	for _, cut := range []func() error{
-		c.cutUpload, c.cutStatementSet, c.cutComments, c.cutAggregate,
-		c.cutCreateModel, c.cutDropModel, c.cutModelFunctions,
-		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
-		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
-		c.cutDropStream, c.cutLink,
-		c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,
-		c.cutLateness, c.cutMatch, c.cutAsofJoin, c.cutAdmins, c.cutExcept, c.cutNulls, c.cutFlush,
+	for _, clause := range []struct {
+		cut   func() error
+		since feature.Since
+	}{
+		{c.cutUpload, feature.Models},
+		{c.cutStatementSet, feature.FlinkSQL},
+		{c.cutComments, feature.FlinkSQL},
+		{c.cutAggregate, feature.FunctionKinds},
+		{c.cutCreateModel, feature.Models},
+		{c.cutDropModel, feature.Models},
+		{c.cutModelFunctions, feature.Models},
+		{c.cutAlter, 0},
+		{c.cutErase, 0},
+		{c.cutReplace, 0},
+		{c.cutRetained, 0},
+		{c.cutAlterWatermark, 0},
+		{c.cutExplain, 0},
+		{c.cutAsOf, 0},
+		{c.cutEmit, 0},
+		{c.cutStream, 0},
+		{c.cutDropStream, 0},
+		{c.cutLink, feature.Links},
+		{c.cutVersioning, 0},
+		{c.cutWatermark, 0},
+		{c.cutTableFunctions, 0},
+		{c.cutWriters, 0},
+		{c.cutViewKey, 0},
+		{c.cutLateness, 0},
+		{c.cutMatch, 0},
+		{c.cutAsofJoin, 0},
+		{c.cutAdmins, 0},
+		{c.cutExcept, 0},
+		{c.cutNulls, 0},
+		{c.cutFlush, 0},
 	} {
-		if err := cut(); err != nil {
+		if !c.rules.Supports(clause.since) {
+			continue
+		}
+		if err := clause.cut(); err != nil {
 			return err
 		}
 		if c.clauses.Whole() {

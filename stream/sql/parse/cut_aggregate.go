@@ -9,7 +9,7 @@ func (c *cutter) cutAggregate() error {
 	if c.words(1, "or", "replace") {
 		at = 3
 	}
-	if !c.newest || !c.words(0, "create") || !c.words(at, "aggregate") {
+	if !c.words(0, "create") || !c.words(at, "aggregate") {
 		return nil
 	}
 	open := at + 2

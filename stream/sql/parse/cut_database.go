@@ -7,6 +7,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // Database is the name of the only database, as used in three-part names.
@@ -27,7 +29,7 @@ type longName struct {
 // statement is first parsed with a placeholder for each long name.
 func (r *reading) parseQualified(toks []token) (Raw, error) {
 	source, names := r.source, longNames(toks)
-	if len(names) == 0 {
+	if len(names) == 0 || r.rules.Has(legacy.ThreePartNamesMisread) {
 		return r.statement(toks)
 	}
 	r.meter.PaySearch(len(names) * len(toks) / 4) // each name is deleted from the tokens

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol"
 )
 
 // TestThreePartsNameOneRelation checks that a three-part name refers to the relation in its last
@@ -36,7 +38,8 @@ func TestThreePartsNameOneRelation(t *testing.T) {
 		if len(raws[0].Text) != len(c.text) {
 			t.Errorf("%s: positions moved: %q", c.text, raws[0].Text)
 		}
-		if sent, err := ParseAs(raws[0].Text, Former, nil); err != nil || sent[0].Canonical != c.plain {
+		sent, err := ParseAs(raws[0].Text, protocol.For(1), nil)
+		if err != nil || sent[0].Canonical != c.plain {
 			t.Errorf("%s: sent to a network of version 1 it is %v, %v", c.text, sent, err)
 		}
 	}
@@ -78,7 +81,7 @@ func TestEscapedV(t *testing.T) {
 // TestVersion1ReadsAsTheGrammar checks that protocol version 1 still parses statements exactly as
 // the unmodified grammar does.
 func TestVersion1ReadsAsTheGrammar(t *testing.T) {
-	raws, err := ParseAs(`DELETE FROM n1.public.n2 WHERE a = E'\v'`, Former, nil)
+	raws, err := ParseAs(`DELETE FROM n1.public.n2 WHERE a = E'\v'`, protocol.For(1), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

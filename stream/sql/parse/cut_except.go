@@ -1,12 +1,16 @@
 package parse
 
-import "github.com/multigres/multigres/go/common/parser/ast"
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
+)
 
 // cutExcept removes EXCEPT (a, t.b) from * EXCEPT (a, t.b), RisingWave's syntax for all columns but
 // some. The set operation EXCEPT is distinguishable because a query follows it, which never begins
 // with a name.
 func (c *cutter) cutExcept() error {
-	if c.former {
+	if c.rules.Has(legacy.RisingWaveSyntaxRejected) {
 		return nil
 	}
 	for i := 1; i+2 < len(c.toks); i++ {

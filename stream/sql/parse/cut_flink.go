@@ -14,7 +14,7 @@ type Comment struct {
 
 // cutStatementSet reads BEGIN STATEMENT SET as BEGIN. The END that closes it is PostgreSQL's.
 func (c *cutter) cutStatementSet() error {
-	if c.newest && len(c.toks) == 3 && c.words(0, "begin", "statement", "set") {
+	if len(c.toks) == 3 && c.words(0, "begin", "statement", "set") {
 		c.clauses.StatementSet = true
 		c.cut(1, 3)
 	}
@@ -24,7 +24,7 @@ func (c *cutter) cutStatementSet() error {
 // cutComments takes COMMENT 'text' off the columns of a CREATE TABLE, and off the place behind
 // them.
 func (c *cutter) cutComments() error {
-	if !c.newest || !c.words(0, "create") || !c.words(1, "table") && !c.words(1, "stream") &&
+	if !c.words(0, "create") || !c.words(1, "table") && !c.words(1, "stream") &&
 		!c.words(1, "source") && !c.words(1, "temporary", "table") {
 		return nil
 	}

@@ -1,6 +1,10 @@
 package parse
 
-import "github.com/multigres/multigres/go/common/parser"
+import (
+	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/protocol/legacy"
+)
 
 // JoinClause is what was cut out of a join: ASOF [LEFT] JOIN, or FOR SYSTEM_TIME AS OF column
 // behind its right side. It belongs to the join whose word JOIN is at a byte offset.
@@ -98,8 +102,8 @@ func (c *cutter) joinBefore(i int) int {
 			depth--
 		case depth == 0 && c.toks[i].kind == parser.JOIN:
 			return i
-		case depth == 0 && c.newest && (c.punct(i, ',') || c.words(i, "select") ||
-			c.words(i, "where") || c.words(i, "table")):
+		case depth == 0 && !c.rules.Has(legacy.SystemTimeMisattached) &&
+			(c.punct(i, ',') || c.words(i, "select") || c.words(i, "where") || c.words(i, "table")):
 			return len(c.toks) // any earlier join has ended
 		}
 	}
@@ -110,7 +114,7 @@ func (c *cutter) joinBefore(i int) int {
 func (c *cutter) joinClause(i int, clause JoinClause) error {
 	for ; i < len(c.toks); i++ {
 		if c.toks[i].kind == parser.JOIN {
-			if c.newest && c.clauses.Joins[c.toks[i].start] != nil {
+			if c.clauses.Joins[c.toks[i].start] != nil && !c.rules.Has(legacy.SystemTimeMisattached) {
 				return syntaxAt(c.source, c.toks[i], "more than one ASOF or FOR SYSTEM_TIME in the join")
 			}
 			if c.clauses.Joins == nil {

@@ -20,7 +20,7 @@ type AlterLink struct {
 // cutLink parses Link and AlterLink. It runs after STREAM has been replaced by TABLE.
 func (c *cutter) cutLink() error {
 	create := c.words(0, "create", "table")
-	if !c.newest || !create && !c.words(0, "alter", "table") {
+	if !create && !c.words(0, "alter", "table") {
 		return nil
 	}
 	at := 2

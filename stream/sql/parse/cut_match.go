@@ -3,6 +3,8 @@ package parse
 import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // cutMatch takes MATCH_RECOGNIZE (...) out, wherever it stands; the item of FROM before it stays.
@@ -190,11 +192,13 @@ func (r *matchReader) piece() int {
 	for i := r.at; i < r.end; i++ {
 		t := r.c.toks[i]
 		switch {
-		case t.punct('(') || r.c.newest && t.punct('['):
+		case r.c.rules.Has(legacy.ClauseExpressionsCutShort) && (t.punct('[') || t.punct(']')):
+		case t.punct('(') || t.punct('['):
 			depth++
-		case t.punct(')') || r.c.newest && t.punct(']'):
+		case t.punct(')') || t.punct(']'):
 			depth--
-		case depth > 0, r.c.newest && t.is("all") && r.c.punct(i+1, '('):
+		case depth > 0:
+		case t.is("all") && r.c.punct(i+1, '(') && !r.c.rules.Has(legacy.ClauseExpressionsCutShort):
 		case t.punct(','):
 			return i
 		default:

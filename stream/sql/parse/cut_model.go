@@ -44,7 +44,7 @@ func (c *cutter) cutCreateModel() (err error) {
 	if m.Replace {
 		word = 3
 	}
-	if !c.newest || !c.words(0, "create") || !c.words(word, "model") {
+	if !c.words(0, "create") || !c.words(word, "model") {
 		return nil
 	}
 	at := word + 1
@@ -186,7 +186,7 @@ func (c *cutter) modelOption(i, end int) (o ModelOption, err error) {
 }
 
 func (c *cutter) cutDropModel() error {
-	if !c.newest || !c.words(0, "drop", "model") {
+	if !c.words(0, "drop", "model") {
 		return nil
 	}
 	d, at := &DropModel{IfExists: c.words(2, "if", "exists")}, 1
@@ -213,7 +213,7 @@ func (c *cutter) cutDropModel() error {
 // cutModelFunctions turns [TABLE(]ML_PREDICT(TABLE t, MODEL m, ...)[)] into ML_PREDICT(t, m, ...),
 // an ordinary function in FROM, and likewise ML_EVALUATE. The arguments may be named.
 func (c *cutter) cutModelFunctions() error {
-	for i := 0; c.newest && i+1 < len(c.toks); i++ {
+	for i := 0; i+1 < len(c.toks); i++ {
 		if !c.toks[i].is("ml_predict") && !c.toks[i].is("ml_evaluate") || !c.punct(i+1, '(') {
 			continue
 		}

@@ -1,9 +1,11 @@
 package parse
 
+import "weir/protocol/legacy"
+
 // cutNulls removes IGNORE NULLS and RESPECT NULLS from calls. They may follow the call, as in the
 // SQL standard, or end its argument list, as in RisingWave.
 func (c *cutter) cutNulls() error {
-	if c.former {
+	if c.rules.Has(legacy.RisingWaveSyntaxRejected) {
 		return nil
 	}
 	for i := 2; i+1 < len(c.toks); i++ {
@@ -55,7 +57,7 @@ func (c *cutter) enclosingParen(i int) int {
 // cutFlush recognises FLUSH, with which RisingWave applications wait for their writes to become
 // visible.
 func (c *cutter) cutFlush() error {
-	if !c.former && len(c.toks) == 1 && c.words(0, "flush") {
+	if len(c.toks) == 1 && c.words(0, "flush") && !c.rules.Has(legacy.RisingWaveSyntaxRejected) {
 		c.clauses.Flush = true
 	}
 	return nil

@@ -10,7 +10,7 @@ type Upload struct {
 
 // cutUpload parses an Upload statement, which PostgreSQL's grammar does not have.
 func (c *cutter) cutUpload() (err error) {
-	if !c.newest || !c.words(0, "upload", "blob") {
+	if !c.words(0, "upload", "blob") {
 		return nil
 	}
 	u := new(Upload)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // cutWatermark takes each WATERMARK FOR column AS expression [GLOBAL] out of the column list of a
@@ -110,7 +112,8 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 		return nil, syntaxAt(c.source, toks[0], "syntax error")
 	}
 	// Outside a query, FROM belongs to EXTRACT, IS DISTINCT FROM or the like.
-	allowsFrom := c.newest && (sel.FromClause == nil || len(sel.FromClause.Items) == 0) &&
+	allowsFrom := !c.rules.Has(legacy.ClauseExpressionsCutShort) &&
+		(sel.FromClause == nil || len(sel.FromClause.Items) == 0) &&
 		!slices.ContainsFunc(toks, func(t token) bool { return t.kind == parser.SELECT })
 	for _, t := range toks { // an expression, not the rest of a query
 		if t.kind == parser.FROM && allowsFrom {
@@ -123,7 +126,8 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 		}
 	}
 	target, ok := sel.TargetList.Items[0].(*ast.ResTarget)
-	if !ok || target.Name != "" || c.newest && hasQueryClauses(sel) {
+	if !ok || target.Name != "" ||
+		!c.rules.Has(legacy.WatermarkIgnoresClauses) && hasQueryClauses(sel) {
 		return nil, syntaxAt(c.source, toks[len(toks)-1], "syntax error")
 	}
 	c.locate(target.Val, toks)

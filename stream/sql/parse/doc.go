@@ -12,7 +12,11 @@
 // The grammar's trees carry no positions; the last stage walks them in source order beside the
 // tokens and gives every node the byte offset of its first own token.
 //
-// Only this package and bind know the grammar's types. Nothing here knows a catalog.
+// Raw.Tree has the grammar's types. The binder reads it, and so does other code that inspects a
+// statement without binding it, such as sessions. Nothing here knows a catalog.
+//
+// protocol.Rules selects the syntax. Stored checks and the bodies of scalar functions keep that of
+// version 2 (PlainQuery and FunctionBody).
 //
 // Invariants: limits hold before the grammar sees a byte; equal token sequences give equal trees
 // and equal canonical text; no input panics.

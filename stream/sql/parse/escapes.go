@@ -99,8 +99,8 @@ func checkDecoded(text string, toks []token) error {
 	return nil
 }
 
-// CheckFrozenEscapes rejects the escapes that protocol versions 1 and 2 would store as other
-// characters or as undecodable text, also in the body of a function. It ignores other errors.
+// CheckFrozenEscapes rejects the escapes that legacy.ByteEscapesMisread affects, also in the body
+// of a function. It ignores other errors.
 func CheckFrozenEscapes(text string) (err error) {
 	meter := cost.New(cost.MaxWork)
 	if over := meter.Run(func() { err = checkFrozenEscapes(text, true, meter) }); over != nil {
@@ -113,7 +113,7 @@ func checkFrozenEscapes(text string, bodies bool, meter *cost.Meter) error {
 	if !strings.Contains(text, `\`) && !strings.Contains(text, "&") { // U& can choose another sign
 		return nil
 	}
-	toks, _ := lexWithin(text, frozenSize, meter)
+	toks, _ := lexWithin(text, maxSize(plainSyntax), meter)
 	if plain, _, _ := plainEscapes(text, toks, byteEscape, meter); plain != text {
 		return &Error{
 			SQLState: stateBadUTF8, Message: "an escaped byte outside ASCII needs protocol version 3",

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"weir/stream/cost"
+	"weir/protocol"
 )
 
 // The syntax of Flink and RisingWave that has an equivalent in Weir is translated to it before the
@@ -41,7 +41,7 @@ type translator struct {
 // callers that sign statements themselves. Validators of every protocol version understand the
 // result, as far as they have the features that it uses.
 func Translate(text string) (string, []Notice, error) {
-	text, toks, err := lexNewest(text, nil)
+	text, toks, err := lexAs(text, protocol.Rules{}, protocol.Rules{}, nil)
 	if err != nil {
 		return "", nil, err
 	}
@@ -54,21 +54,6 @@ func Translate(text string) (string, []Notice, error) {
 		notices = append(notices, t.notices[i]...)
 	}
 	return t.apply(), notices, nil
-}
-
-// lexNewest returns the tokens of a text, and the text without backticks.
-func lexNewest(text string, meter *cost.Meter) (string, []token, error) {
-	var err error
-	if len(text) <= MaxTextBytes {
-		if text, err = plainBackticks(text); err != nil {
-			return "", nil, err
-		}
-	}
-	toks, err := lexWithin(text, anySize, meter)
-	if err != nil {
-		return "", nil, err
-	}
-	return correct(text, toks, meter)
 }
 
 // translate collects the edits that rules makes to each statement of a text.

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"weir/protocol"
 )
 
 func canonicalOf(t *testing.T, text string) string {
@@ -85,16 +87,16 @@ func TestPostgreSQLIsNotTranslated(t *testing.T) {
 	}
 }
 
-func TestFrozenDialectsRejectFlinkSyntax(t *testing.T) {
+func TestFrozenVersionsRejectFlinkSyntax(t *testing.T) {
 	for _, text := range []string{
 		"SELECT 1 FROM `t`", "SELECT f(INTERVAL '5' SECONDS)", "CREATE TABLE t (a AS 1)",
 		"CREATE TABLE t (a int COMMENT 'x')", "CREATE TABLE t (a int) WITH ('connector' = 'print')",
 		"BEGIN STATEMENT SET", "SELECT FLOOR(t TO DAY)",
 	} {
-		for _, d := range []Dialect{Former, NoSettings} {
+		for _, d := range []protocol.Rules{protocol.For(1), protocol.For(2)} {
 			_, err := ParseAs(text, d, nil)
 			if e, ok := errors.AsType[*Error](err); !ok || e.SQLState != stateSyntax {
-				t.Errorf("%s in dialect %d: %v", text, d, err)
+				t.Errorf("%s in version %d: %v", text, d.Version(), err)
 			}
 		}
 	}

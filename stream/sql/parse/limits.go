@@ -4,6 +4,10 @@ import (
 	"fmt"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // Limits of a text, judged before the grammar sees it: a stack overflow cannot be recovered.
@@ -17,11 +21,18 @@ const (
 // size is how long a text may be.
 type size struct{ bytes, tokens int }
 
-var (
-	anySize    = size{MaxTextBytes, MaxTokens}
-	frozenSize = size{1 << 20, MaxTokens} // of version 2
-	formerSize = size{64 << 10, 16384}    // of version 1 of the rules
-)
+var anySize = size{MaxTextBytes, MaxTokens}
+
+// maxSize returns how long a text may be under a protocol version.
+func maxSize(rules protocol.Rules) size {
+	switch {
+	case rules.Has(legacy.ShortStatements):
+		return size{64 << 10, 16384}
+	case !rules.Supports(feature.LongStatements):
+		return size{1 << 20, MaxTokens}
+	}
+	return anySize
+}
 
 // level is one open parenthesis, bracket or CASE, or the statement itself.
 type level struct {

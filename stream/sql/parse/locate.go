@@ -6,6 +6,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/cost"
 )
 
@@ -17,25 +19,25 @@ type locator struct {
 	toks  []token
 	at    int
 	meter *cost.Meter // pays for searches that find nothing
-	exact bool        // false in protocol versions 1 and 2: see locate_syntax.go
+	rules protocol.Rules
 }
 
 // locate sets the location of every node below n to a byte offset of the whole text.
 func (c *cutter) locate(n ast.Node, toks []token) {
-	l := locator{toks: toks, meter: c.meter, exact: c.newest}
+	l := locator{toks: toks, meter: c.meter, rules: c.rules}
 	l.node(n)
 }
 
 // leading visits the WITH clause of an UPDATE or DELETE.
 func (l *locator) leading(with *ast.WithClause) {
-	if l.exact {
+	if !l.rules.Has(legacy.StreamingClausesLost) {
 		l.node(with)
 	}
 }
 
 // rest visits the last clauses of a statement that changes rows.
 func (l *locator) rest(on *ast.OnConflictClause, returning *ast.NodeList) {
-	if !l.exact {
+	if l.rules.Has(legacy.StreamingClausesLost) {
 		return
 	}
 	if on != nil && on.TargetList != nil {
@@ -109,7 +111,8 @@ func (l *locator) node(n ast.Node) {
 	if IsNil(n) {
 		return
 	}
-	if l.exact && l.special(n) || l.expression(n) || l.query(n) || l.statement(n) {
+	if !l.rules.Has(legacy.StreamingClausesLost) && l.special(n) ||
+		l.expression(n) || l.query(n) || l.statement(n) {
 		return
 	}
 	n.SetLocation(l.here())
@@ -143,7 +146,7 @@ func (l *locator) call(f *ast.FuncCall) {
 }
 
 func (l *locator) callArgs(f *ast.FuncCall) {
-	if l.exact && f.AggStar {
+	if !l.rules.Has(legacy.StreamingClausesLost) && f.AggStar {
 		l.text("*")
 	}
 	l.list(f.Args)

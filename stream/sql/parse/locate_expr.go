@@ -5,6 +5,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // IsNil reports whether n is no node: the grammar leaves typed nil pointers in interfaces.
@@ -70,10 +72,11 @@ func (l *locator) columnRef(e *ast.ColumnRef) {
 			at = l.name(f.SVal)
 		case *ast.A_Star:
 			at = l.find(func(t token) bool { // TABLE t has an implied star
-				return t.str == "*" && t.kind != parser.SCONST || l.exact && i == 0 && t.is("table")
+				return t.str == "*" && t.kind != parser.SCONST ||
+					!l.rules.Has(legacy.StreamingClausesLost) && i == 0 && t.is("table")
 			})
 		default:
-			if l.exact {
+			if !l.rules.Has(legacy.StreamingClausesLost) {
 				l.node(f)
 				continue
 			}

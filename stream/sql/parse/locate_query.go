@@ -1,6 +1,10 @@
 package parse
 
-import "github.com/multigres/multigres/go/common/parser/ast"
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
+)
 
 // query visits the nodes of queries and reports whether n is one.
 func (l *locator) query(n ast.Node) bool {
@@ -83,7 +87,8 @@ func (l *locator) resTarget(t *ast.ResTarget) {
 	t.SetLocation(l.here())
 	l.node(t.Val)
 	if t.Name != "" && l.at < len(l.toks) &&
-		(l.exact || l.toks[l.at].str == t.Name || l.toks[l.at].is("as")) {
+		(!l.rules.Has(legacy.StreamingClausesLost) || l.toks[l.at].str == t.Name ||
+			l.toks[l.at].is("as")) {
 		l.name(t.Name)
 	}
 }

@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // For some syntax, the grammar reorders operands or adds nodes that have no token. A search for
-// these runs past the tokens of later nodes, which then lose clauses such as ASOF. Protocol
-// versions 1 and 2 depend on that.
+// these runs past the tokens of later nodes, which then lose clauses such as ASOF. That is
+// legacy.StreamingClausesLost.
 
-// special visits such syntax, and the nodes that those versions skip. It reports whether n is one.
+// special visits such syntax, and the nodes that the bug skips. It reports whether n is one.
 func (l *locator) special(n ast.Node) bool {
 	switch e := n.(type) {
 	case *ast.A_Expr:
@@ -116,15 +118,15 @@ func separatesArguments(toks []token, i int) bool {
 
 // offsetComesFirst reports whether a query has OFFSET before LIMIT or FETCH.
 func (l *locator) offsetComesFirst(q *ast.SelectStmt) bool {
-	if !l.exact || IsNil(q.LimitCount) || IsNil(q.LimitOffset) {
+	if l.rules.Has(legacy.StreamingClausesLost) || IsNil(q.LimitCount) || IsNil(q.LimitOffset) {
 		return false
 	}
 	l.find(func(t token) bool { return t.is("limit") || t.is("fetch") || t.is("offset") })
 	return l.at > 0 && l.toks[l.at-1].is("offset")
 }
 
-// CheckClausesLocated rejects a statement in which protocol versions 1 and 2 would ignore a
-// streaming clause, because no node has its location.
+// CheckClausesLocated rejects a statement that legacy.StreamingClausesLost affects: a streaming
+// clause would be ignored, because no node has its location.
 func CheckClausesLocated(raw *Raw) error {
 	c := raw.Clauses
 	wanted := slices.Concat(slices.Sorted(maps.Keys(c.Joins)),

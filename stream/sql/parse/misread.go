@@ -5,19 +5,30 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/cost"
 )
 
 // correct rewrites, in as many bytes, or rejects whatever the lexer or the grammar would give
 // another meaning than PostgreSQL does.
-func correct(text string, toks []token, meter *cost.Meter) (_ string, _ []token, err error) {
-	if text, toks, err = plainEscapes(text, toks, anyEscape, meter); err == nil {
+func correct(text string, toks []token, rules protocol.Rules, meter *cost.Meter) (
+	_ string, _ []token, err error,
+) {
+	unescape := anyEscape
+	if rules.Has(legacy.ByteEscapesMisread) {
+		unescape = letterEscape
+	}
+	if !rules.Has(legacy.VerticalTabEscape) {
+		text, toks, err = plainEscapes(text, toks, unescape, meter)
+	}
+	if err == nil && !rules.Has(legacy.ShortFloatIsDouble) {
 		text, toks, err = plainFloats(text, toks, meter)
 	}
-	if err == nil {
+	if err == nil && !rules.Has(legacy.ByteEscapesMisread) {
 		err = checkDecoded(text, toks)
 	}
-	if err == nil {
+	if err == nil && !rules.Has(legacy.SubstringSwapsArguments) {
 		err = checkSubstrings(text, toks)
 	}
 	return text, toks, err

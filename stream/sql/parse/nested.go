@@ -4,11 +4,13 @@ import (
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 )
 
 // In (SELECT ... ORDER BY x) LIMIT 2, PostgreSQL merges the clauses inside and outside the
-// parentheses. Weir's grammar overwrites the inner ones instead. Protocol versions 1 and 2 depend
-// on that, so such a statement is parsed a second time, without these parentheses.
+// parentheses. Weir's grammar overwrites the inner ones instead. legacy.ParenthesesLoseClauses
+// needs that tree, so such a statement is parsed a second time, without these parentheses.
 
 // merged holds the result of the second parse.
 type merged struct {
@@ -98,7 +100,8 @@ func (c *cutter) startsLimit(i int) bool {
 // and the clause at token next would overwrite one of its clauses.
 func (c *cutter) overridden(g group, next int) bool {
 	if c.words(next, "order", "by") {
-		return g.sorts && (g.open == 0 || c.newest && c.enclosesQuery(g.open) && c.beginsQuery(g.open))
+		return g.sorts && (g.open == 0 || !c.rules.Has(legacy.InnerOrderByOverwritten) &&
+			c.enclosesQuery(g.open) && c.beginsQuery(g.open))
 	}
 	locks := slices.ContainsFunc([]string{"update", "share", "no", "key", "read"},
 		func(word string) bool { return c.words(next, "for", word) })

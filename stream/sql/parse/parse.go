@@ -8,25 +8,20 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/cost"
 )
 
 // Parse splits a text into its statements and parses each. Empty statements are left out. The
 // error is an *Error: 42601, 54000, 54001, 22021, or 0A000 for a relation of another database.
 func Parse(text string) ([]Raw, error) {
-	return ParseAs(text, Newest, cost.New(cost.MaxWork))
+	return ParseAs(text, protocol.Rules{}, cost.New(cost.MaxWork))
 }
 
-// Dialect is the syntax of some protocol versions.
-type Dialect uint8
-
-// The dialects.
-const (
-	Newest       Dialect = iota
-	NoSettings           // version 2: without SET STATEMENT and the syntax of Flink
-	Former               // version 1: what the grammar misreads stays so, and the text is shorter
-	Untranslated         // NoSettings with the corrections of Newest, for the bodies of functions
-)
+// plainSyntax is the syntax of stored checks and of the bodies of scalar functions. It is that of
+// protocol version 2 in all later versions too, so it has neither SET STATEMENT nor Flink SQL.
+var plainSyntax = protocol.For(2)
 
 // What parsing charges, in ticks: see package cost.
 const (
@@ -36,20 +31,33 @@ const (
 	startTicks   = 160 // the grammar is started
 )
 
-// ParseAs is Parse of a dialect, within a budget.
-func ParseAs(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
-	return parseWith(text, d, (*translator).statement, meter)
+// ParseAs is like Parse under the rules of a protocol version, and within a budget.
+func ParseAs(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
+	return parseWith(text, rules, rules, (*translator).statement, meter)
 }
 
-// parseWith is ParseAs with the given rules for translating the syntax of Flink.
+// FunctionBody is like ParseAs for the body of a scalar function, which has at most plainSyntax.
+func FunctionBody(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
+	syntax := plainSyntax
+	if !rules.Supports(feature.FlinkSQL) {
+		syntax = rules
+	}
+	return parseWith(text, syntax, rules, nil, meter)
+}
+
+// parseWith parses a text of a syntax. literals selects the corrections of the lexer, and edit
+// translates each statement if the syntax has Flink SQL.
 func parseWith(
-	text string, d Dialect, rules func(*translator) error, meter *cost.Meter,
+	text string, syntax, literals protocol.Rules, edit func(*translator) error, meter *cost.Meter,
 ) (out []Raw, err error) {
 	if over := meter.Run(func() {
-		if d == Newest {
-			out, err = parseNewest(text, rules, meter)
-		} else {
-			out, err = parseFrozen(text, d, meter)
+		var toks []token
+		switch text, toks, err = lexAs(text, syntax, literals, meter); {
+		case err != nil:
+		case !syntax.Supports(feature.FlinkSQL):
+			out, err = parseAll(text, toks, syntax, meter)
+		default:
+			out, err = parseTranslated(text, toks, syntax, edit, meter)
 		}
 	}); over != nil {
 		return nil, TooMuchWork(over)
@@ -57,31 +65,26 @@ func parseWith(
 	return out, err
 }
 
-// parseFrozen parses a text as validators of protocol version 1 or 2 do.
-func parseFrozen(text string, d Dialect, meter *cost.Meter) ([]Raw, error) {
-	limit := frozenSize
-	if d == Former {
-		limit = formerSize
+// lexAs returns a text without backticks and with the corrections of literals, and its tokens.
+func lexAs(text string, syntax, literals protocol.Rules, meter *cost.Meter) (
+	_ string, toks []token, err error,
+) {
+	if syntax.Supports(feature.FlinkSQL) && len(text) <= MaxTextBytes {
+		if text, err = plainBackticks(text); err != nil {
+			return "", nil, err
+		}
 	}
-	toks, err := lexWithin(text, limit, meter)
-	if err == nil && d == Untranslated {
-		text, toks, err = correct(text, toks, meter)
-	} else if err == nil && d == NoSettings {
-		text, toks, err = plainEscapes(text, toks, letterEscape, meter)
+	if toks, err = lexWithin(text, maxSize(syntax), meter); err != nil {
+		return "", nil, err
 	}
-	if err != nil {
-		return nil, err
-	}
-	return parseAll(text, toks, d, meter)
+	return correct(text, toks, literals, meter)
 }
 
-// parseNewest translates a text and parses the result.
-func parseNewest(text string, rules func(*translator) error, meter *cost.Meter) ([]Raw, error) {
-	text, toks, err := lexNewest(text, meter)
-	if err != nil {
-		return nil, err
-	}
-	t, err := translate(text, toks, rules)
+// parseTranslated translates a text and parses the result.
+func parseTranslated(
+	text string, toks []token, rules protocol.Rules, edit func(*translator) error, meter *cost.Meter,
+) ([]Raw, error) {
+	t, err := translate(text, toks, edit)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +94,7 @@ func parseNewest(text string, rules func(*translator) error, meter *cost.Meter) 
 			return nil, t.relocate(text, err)
 		}
 	}
-	out, err := parseAll(text, toks, Newest, meter)
+	out, err := parseAll(text, toks, rules, meter)
 	for i := range out {
 		if out[i].Notices = t.notices[i]; len(t.edits) > 0 {
 			out[i].translation = t
@@ -100,17 +103,16 @@ func parseNewest(text string, rules func(*translator) error, meter *cost.Meter) 
 	return out, t.relocate(text, err)
 }
 
-func parseAll(text string, toks []token, d Dialect, meter *cost.Meter) (out []Raw, err error) {
-	r := reading{
-		source: text, text: []byte(text), former: d == Former, newest: d == Newest, meter: meter,
-	}
+func parseAll(text string, toks []token, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
+	r := reading{source: text, text: []byte(text), rules: rules, meter: meter}
+	var out []Raw
 	for len(toks) > 0 {
 		n := 0
 		for n < len(toks) && !toks[n].punct(';') {
 			n++
 		}
 		if n > 0 {
-			raw, err := r.in(d, toks[:n:n])
+			raw, err := r.withSettings(toks[:n:n])
 			if err != nil {
 				return nil, err
 			}
@@ -135,23 +137,19 @@ type reading struct {
 	source string
 	text   []byte // a copy of source, in which cutters overwrite what the grammar must not see
 	done   int    // where the last statement ended; the grammar does not read the text before
-	former bool   // version 1 of the rules: see ParseAs
-	newest bool   // the dialect Newest
+	rules  protocol.Rules
 	meter  *cost.Meter
 }
 
 // over returns the reading of another text of the same length.
 func (r *reading) over(text []byte) *reading {
 	r.meter.Pay(len(text) / 8)
-	return &reading{source: string(text), text: text, done: r.done, newest: r.newest, meter: r.meter}
+	return &reading{source: string(text), text: text, done: r.done, rules: r.rules, meter: r.meter}
 }
 
-// in parses one statement of a dialect.
-func (r *reading) in(d Dialect, toks []token) (Raw, error) {
-	switch d {
-	case Former:
-		return r.statement(toks)
-	case NoSettings, Untranslated:
+// withSettings parses one statement, which may begin with SET STATEMENT.
+func (r *reading) withSettings(toks []token) (Raw, error) {
+	if !r.rules.Supports(feature.SessionZones) {
 		return r.parseQualified(toks)
 	}
 	settings, toks, err := cutSettings(r.source, toks)
@@ -176,10 +174,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 	if err := checkNesting(r.source, toks); err != nil {
 		return Raw{}, err
 	}
-	c := cutter{
-		source: r.source, toks: toks, text: r.text[:end], former: r.former, newest: r.newest,
-		meter: r.meter,
-	}
+	c := cutter{source: r.source, toks: toks, text: r.text[:end], rules: r.rules, meter: r.meter}
 	blank(c.text[r.done:start])
 	if err := c.cutAll(); err != nil {
 		return Raw{}, err

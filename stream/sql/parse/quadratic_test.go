@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/cost"
 )
 
@@ -27,7 +28,7 @@ func TestQuadraticParsingIsCharged(t *testing.T) {
 	} {
 		work := func(n int) int64 {
 			meter := cost.New(cost.MaxWork)
-			_, _ = ParseAs(c.before+strings.Repeat(c.repeated, n)+c.after, Newest, meter)
+			_, _ = ParseAs(c.before+strings.Repeat(c.repeated, n)+c.after, protocol.Rules{}, meter)
 			return meter.Used()
 		}
 		if small, large := work(300), work(1200); large > 5*small != c.quadratic {

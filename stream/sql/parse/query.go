@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
 	"weir/stream/cost"
 )
 
@@ -19,27 +20,28 @@ var (
 func Query(text string, meter *cost.Meter) (Raw, error) {
 	var toks []token
 	var err error
+	var newest protocol.Rules
 	bound := cost.New(cost.MaxWork) // the caller's meter pays when the text is read again
-	if over := bound.Run(func() { text, toks, err = lexNewest(text, bound) }); over != nil {
+	over := bound.Run(func() { text, toks, err = lexAs(text, newest, newest, bound) })
+	if over != nil {
 		err = TooMuchWork(over)
 	}
 	if err != nil {
 		return Raw{}, err
 	}
-	return oneQuery(text, toks, Newest, meter)
+	return oneQuery(text, toks, newest, meter)
 }
 
-// PlainQuery is like Query without the syntax of Flink, as validators of every protocol version
-// need it.
+// PlainQuery is like Query in plainSyntax, so that every protocol version reads a text alike.
 func PlainQuery(text string, meter *cost.Meter) (Raw, error) {
 	toks, err := lex(text)
 	if err != nil {
 		return Raw{}, err
 	}
-	return oneQuery(text, toks, NoSettings, meter)
+	return oneQuery(text, toks, plainSyntax, meter)
 }
 
-func oneQuery(text string, toks []token, d Dialect, meter *cost.Meter) (Raw, error) {
+func oneQuery(text string, toks []token, rules protocol.Rules, meter *cost.Meter) (Raw, error) {
 	var first []token
 	for i, t := range toks {
 		if !t.punct(';') && (i == 0 || toks[i-1].punct(';')) {
@@ -60,7 +62,7 @@ func oneQuery(text string, toks []token, d Dialect, meter *cost.Meter) (Raw, err
 		!t.is("table") {
 		return Raw{}, errNotQuery
 	}
-	raws, err := parseWith(text, d, (*translator).expressions, meter)
+	raws, err := parseWith(text, rules, rules, (*translator).expressions, meter)
 	if err != nil {
 		return Raw{}, err
 	}

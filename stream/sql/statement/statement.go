@@ -37,15 +37,15 @@ type Info struct {
 	Draws, Sets bool
 	Recalls     bool // it asks what the session has drawn before
 	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
-	// enums in a way that needs the feature EnumOrder. Sessions on older networks refuse both.
+	// enums in a way that legacy.EnumsSortAsText breaks. Sessions on older networks refuse both.
 	Rereads, RanksEnums bool
 	// LacksEnum is set if the catalog, such as that of a proof file, lacks an enum that the statement
 	// needs. The plan then treats its values as text.
 	LacksEnum bool
 	// RoundsKey: it compares the primary key with a value that the key's type would round.
 	RoundsKey bool
-	// MissesRows is set if protocol versions 1 and 2 look up one key although others may match. It is
-	// the error with which nodes refuse to admit the statement.
+	// MissesRows is set if legacy.CastKeyMissesRows affects the statement. It is the error with
+	// which nodes refuse to admit it.
 	MissesRows error
 	// Collates: it has the collation of a language, so it cannot be proven.
 	Collates bool
@@ -331,7 +331,7 @@ const (
 )
 
 // MaxGrants is how many pairs of a relation and a role one GRANT or REVOKE can name; else 54000.
-// MaxFormerGrants is that of networks without Options.Programs.
+// MaxFormerGrants is the limit without feature.BulkGrants.
 const (
 	MaxGrants       = 4096
 	MaxFormerGrants = 256
