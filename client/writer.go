@@ -209,7 +209,7 @@ func (w *Writer) Hold(micros int64) {
 }
 
 // Holds reports whether Hold has an effect, as it does from protocol version 3 on.
-func (w *Writer) Holds() bool { return w.signer.rules.Supports(feature.EventTime) }
+func (w *Writer) Holds() bool { return w.signer.rules.Supports(feature.WatermarkHolds) }
 
 // WriteClose says that this producer sends no more: windows need not wait for it any longer.
 // Nothing waits for the producers of a table.

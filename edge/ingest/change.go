@@ -10,6 +10,8 @@ import (
 	"weir/edge/record"
 	"weir/internal/backoff"
 	"weir/internal/sqlquote"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -125,7 +127,8 @@ func (p *ingester) checkInfinite(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.hasInfinity = status.ProtocolVersion >= 3; !p.hasInfinity {
+	p.hasInfinity = protocol.For(uint32(status.ProtocolVersion)).Supports(feature.InfiniteTimes)
+	if !p.hasInfinity {
 		return &record.DecodeError{Reason: value.ErrInfinite.Msg}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"weir/client"
 	"weir/edge/source"
 	"weir/internal/sqlquote"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -168,7 +169,7 @@ func (t *table) diff(database, network []value.Datum) string {
 	var names []string
 	for _, c := range t.columns {
 		a, b := database[c.at], network[c.at]
-		if !t.version3 {
+		if t.rules.Has(legacy.JSONBLosesZeros) {
 			a = a.TrimJSON()
 		}
 		if a.IsNull() != b.IsNull() || value.Format(a) != value.Format(b) {

@@ -17,6 +17,7 @@ import (
 	"weir/client/api"
 	"weir/edge/source"
 	"weir/internal/sqlquote"
+	"weir/protocol"
 )
 
 // errRestart ends a session so that the next one starts at once, with a new view of the catalog.
@@ -34,7 +35,7 @@ type session struct {
 	system    string         // system identifier of the database cluster
 	database  string
 	slot      string
-	version3  bool // the network runs protocol version 3 or later
+	rules     protocol.Rules
 	tables    []*table
 	unusable  []*table             // tables that "*" leaves out
 	relations map[uint32]*relation // the tables and their partitions, by OID
@@ -201,7 +202,7 @@ func (s *session) identifyNetwork(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.version3 = status.ProtocolVersion >= 3
+	s.rules = protocol.For(uint32(status.ProtocolVersion))
 	s.slot = fmt.Sprintf("%s_%.8s", s.ownName(), status.GenesisHash)
 	return nil
 }

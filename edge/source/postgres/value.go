@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/internal/sqlquote"
+	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -38,7 +39,7 @@ func (t *table) parse(c *column, text []byte) (value.Datum, error) {
 	switch {
 	case invalid != nil:
 		return value.NullDatum, fmt.Errorf("%.60q: %s", text, invalid.Msg)
-	case !t.version3 && d.HasInfinite():
+	case !t.rules.Supports(feature.InfiniteTimes) && d.HasInfinite():
 		return value.NullDatum, fmt.Errorf("%.60q: infinite values need protocol version 3", text)
 	case !exact(string(text), d, c.source, typ):
 		return value.NullDatum, fmt.Errorf("%.60q would be stored as %.60q", text, value.Format(d))

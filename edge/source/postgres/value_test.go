@@ -36,7 +36,7 @@ func FuzzValue(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, from, to uint8, text []byte) {
 		typ := all[int(to)%len(all)]
-		target := &table{schema: &client.Schema{Types: []value.Type{typ}}, version3: true}
+		target := &table{schema: &client.Schema{Types: []value.Type{typ}}}
 		fuzztest.Bounded(t, len(text), func() {
 			d, err := target.parse(&column{source: all[int(from)%len(all)]}, append([]byte{}, text...))
 			if err != nil {
