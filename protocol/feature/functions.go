@@ -21,6 +21,9 @@ const (
 	FunctionKinds Since = 3
 	// HostFunction: host returns the address of an inet or cidr.
 	HostFunction Since = 3
+	// LargeValues: a write may compute larger values and arrays, and a set-returning function is
+	// limited only by the work and bytes of its rows.
+	LargeValues Since = 3
 	// ManyRelations: a statement may have 1,024 relations and 1,024 subqueries instead of 64.
 	ManyRelations Since = 3
 	// NowInHaving: a temporal filter can be in HAVING.

@@ -70,9 +70,6 @@ const (
 	// AccessPaths: keys and indexes serve lists, OR, prefixes, joins, min, max and backward order, and
 	// UPDATE and DELETE read only ranges of the key.
 	AccessPaths Since = 3
-	// LargeValues: values, rows, arrays and statements may be larger, and a set-returning function is
-	// limited only by the work and bytes of its rows.
-	LargeValues Since = 3
 	// FairElections: power is capped for each organisation instead of each validator. A member
 	// cannot escape slashing, keep validators out, or make its own removal fail.
 	FairElections Since = 3

@@ -59,7 +59,7 @@ const (
 
 // Volatile functions.
 const (
-	// VolatileCalledBeforeSort: volatile functions in the select list are called before ORDER BY.
+	// VolatileCalledBeforeSort: a volatile sort key makes the select list's calls precede the sort.
 	VolatileCalledBeforeSort = fixedIn3 | rowOrder
 	// VolatileEvaluatedTwice: a volatile operand, FILTER or subquery is evaluated for each use.
 	VolatileEvaluatedTwice = fixedIn3 | rowOrder

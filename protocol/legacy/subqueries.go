@@ -9,8 +9,8 @@ const (
 	AggregateLevelIgnoresSubqueries = fixedIn3
 	// DroppedColumnNullsRow: the whole row of a table with a dropped column is NULL in an outer join.
 	DroppedColumnNullsRow = fixedIn3
-	// NullKeyHasWrongScale: in a join on IS NOT DISTINCT FROM, the zero that stands for NULL in the
-	// right side's numeric key has the scale of the left side.
+	// NullKeyHasWrongScale: in a join on IS NOT DISTINCT FROM, NULL in a numeric key is stored with
+	// the scale of the other side, which suspends a view.
 	NullKeyHasWrongScale = fixedIn3
 	// OuterValuesSurviveOuterJoin: an outer join in a nested subquery does not make the values of
 	// enclosing queries NULL in its unmatched rows.

@@ -9,7 +9,7 @@ const (
 	DeclaredTypesMissing = fixedIn2 | screened
 	// JSONBRoundsNumbers: jsonb rounds or rejects a number that does not fit a numeric.
 	JSONBRoundsNumbers = fixedIn2 | screened
-	// WideLiteralsRejected: a literal that does not fit a numeric, such as 1e40, fails or becomes 0.
+	// WideLiteralsRejected: a literal that does not fit a numeric, such as 1e40, is an error.
 	WideLiteralsRejected = fixedIn2 | screened
 )
 
@@ -36,15 +36,15 @@ const (
 	// NullifKeepsType: NULLIF has the type that its first operand had before the comparison.
 	NullifKeepsType = fixedIn3
 	// ParameterSkipsModifier: the first use of a parameter is not cast to its numeric(p, s).
-	// Test: none.
+	// Test: stream/sql/bind.TestFirstUseOfParameterIsCast.
 	ParameterSkipsModifier = fixedIn3 | screened
 	// ParenthesesHideOperands: ARRAY[...] in parentheses does not take the type of its cast, and
 	// a literal in parentheses does not take a minus sign.
 	ParenthesesHideOperands = fixedIn3
 	// PercentTypeIgnored: %TYPE after the name of a type is ignored.
 	PercentTypeIgnored = fixedIn3 | screened
-	// RowInListComparedWhole: an IN list that mixes row constructors with other records fails, or
-	// takes NULL fields for equal.
+	// RowInListComparedWhole: an IN list that mixes row constructors with other records takes NULL
+	// fields for equal.
 	RowInListComparedWhole = fixedIn3
 	// TimestampTiesRoundUp: timestamp(n) rounds a tie between 1970 and 2000 up instead of down.
 	TimestampTiesRoundUp = fixedIn3
@@ -90,8 +90,8 @@ const (
 	JSONIsJSONB = fixedIn3
 	// NetworkTypesActAsText: inet and cidr are compared, assigned and cast by their stored text.
 	NetworkTypesActAsText = fixedIn3
-	// TextBackedBecomesText: CASE, COALESCE, unnest and array functions turn json and the text-backed
-	// types into text.
+	// TextBackedBecomesText: unnest and array functions turn json and the text-backed types into text,
+	// and CASE and COALESCE do not find their common type.
 	TextBackedBecomesText = fixedIn3
 	// TextBackedSortsAsText: <, greatest and their relatives order text-backed values by their text.
 	TextBackedSortsAsText = fixedIn3

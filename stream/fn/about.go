@@ -1,6 +1,10 @@
 package fn
 
-import "slices"
+import (
+	"slices"
+
+	"weir/protocol/feature"
+)
 
 // Example is a call in SQL syntax together with its result in text form.
 type Example struct {
@@ -33,14 +37,11 @@ func (t Topic) String() string {
 	}[t]
 }
 
-// Since2 marks f as introduced in protocol version 2.
-func (f *Form) Since2() *Form {
-	f.about().Later = true
+// Added sets the protocol version that introduced f.
+func (f *Form) Added(since feature.Since) *Form {
+	f.about().Since = since
 	return f
 }
-
-// InVersion1 reports whether f exists in protocol version 1.
-func (f *Form) InVersion1() bool { return f.About == nil || !f.Later }
 
 // Under assigns topic t to those of the given functions that have no topic yet, and returns all of
 // them.
@@ -66,7 +67,8 @@ type About struct {
 	Written string
 	Unnamed bool // available only as an operator, not by name
 	Own     bool // PostgreSQL has no such function to compare with
-	Later   bool // not available in protocol version 1
+	// Since is the first protocol version that has the function. Every overload must carry it.
+	Since feature.Since
 }
 
 // about returns f.About, allocating it on first use, since most overloads have none.

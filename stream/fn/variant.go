@@ -4,8 +4,8 @@ import "strings"
 
 // Stored plans refer to functions by permanent names, so a function whose results change in a later
 // protocol version must be a new overload. Such a variant is named by one of these prefixes
-// followed by the original name. SQL cannot call a variant directly; the binder selects it if the
-// protocol version has the feature.
+// followed by the original name. SQL cannot call a variant directly; the binder selects it unless
+// the protocol version has the bug that it corrects. Versions 1 and 2 stored only the originals.
 const (
 	UnicodeVariant = "unicode." // uses Unicode's letters and case mappings
 	ExactVariant   = "exact."   // jsonb preserves trailing zeros, and edge cases follow PostgreSQL

@@ -40,8 +40,8 @@ type Function struct {
 	// Mergeable is set if applying the function to its own partial results yields the result over all
 	// rows.
 	Mergeable bool
-	// Forecast is set for the functions of the feature Forecasts. Users may define functions with
-	// their names, so Forecast finds them and ByName does not.
+	// Forecast is set for the forecasting functions. Users may define functions with their
+	// names, so Forecast finds them and ByName does not.
 	Forecast bool
 	// Recurrence is set if the function is exponential smoothing, which reads a window frame in the
 	// order of the partition.

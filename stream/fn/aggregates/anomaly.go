@@ -13,7 +13,7 @@ var _ = declare(Function{
 	About: fn.About{
 		Doc: "Computes the [z-score](forecasting.md#anomaly) of the last value against the earlier " +
 			"ones; with `OVER`, of the current row against the other rows of its frame.",
-		Own: true, Later: true,
+		Own: true, Since: 3,
 		Examples: []fn.Example{
 			{Call: "anomaly(y ORDER BY x)", Want: "4", Over: "(1, 8), (2, 12), (3, 10), (4, 18)"},
 		},

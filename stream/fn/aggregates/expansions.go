@@ -36,7 +36,7 @@ const ranks = "(1), (2), (2), (5)"
 func hypothetical(name, doc, want string, result value.Kind) Expansion {
 	return Expansion{
 		About: fn.About{
-			Doc: doc, Later: true,
+			Doc: doc, Since: 2,
 			Examples: []fn.Example{
 				{Call: name + "(3) WITHIN GROUP (ORDER BY x)", Want: want, Over: ranks},
 			},
@@ -63,7 +63,7 @@ var Expansions = []Expansion{
 			Doc: "Computes an approximate discrete percentile. The second argument is the maximum " +
 				"relative " +
 				"error, 0.01 by default. The state has one counter for each range of values " +
-				"within that error.", Own: true, Later: true,
+				"within that error.", Own: true, Since: 2,
 			Examples: []fn.Example{
 				{
 					Call: "approx_percentile(0.5, 0.01) WITHIN GROUP (ORDER BY x)", Want: "2",

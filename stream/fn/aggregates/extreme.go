@@ -50,7 +50,7 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "Returns one of the input values. It is always the smallest, so that all nodes agree.",
-			Own: true, Later: true,
+			Own: true, Since: 2,
 			Examples: []fn.Example{{Call: "any_value(x)", Want: "1", Over: "(3), (1), (NULL)"}},
 		},
 		Name: "any_value", ID: AnyValue, Family: Extreme, ByValue: true, IgnoresDuplicates: true,
@@ -60,7 +60,7 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "Returns the first argument from the row in which the second is smallest.", Own: true,
-			Later: true,
+			Since: 2,
 			Examples: []fn.Example{
 				{Call: "min_by(x, y)", Want: "b", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},
@@ -71,7 +71,7 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "Returns the first argument from the row in which the second is greatest.", Own: true,
-			Later: true,
+			Since: 2,
 			Examples: []fn.Example{
 				{Call: "max_by(x, y)", Want: "a", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},

@@ -21,7 +21,7 @@ const (
 var _ = declare(Function{
 	About: fn.About{
 		Doc: "Fits the first argument to the others by [least squares](forecasting.md#linreg), and " +
-			"returns the intercept followed by the coefficients.", Own: true, Later: true,
+			"returns the intercept followed by the coefficients.", Own: true, Since: 3,
 		Examples: []fn.Example{
 			{Call: "linreg(y, x, x * x)", Want: "{1,0,2}", Over: "(-1, 3), (0, 1), (1, 3)"},
 		},

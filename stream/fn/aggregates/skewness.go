@@ -11,7 +11,7 @@ import (
 var _ = declare(Function{
 	About: fn.About{
 		Doc: "Computes the skewness: the third central moment, divided by the cube of the " +
-			"population standard deviation.", Own: true, Later: true,
+			"population standard deviation.", Own: true, Since: 2,
 		Examples: []fn.Example{
 			{Call: "skewness(x)", Want: "1.1547005383792515", Over: "(1), (1), (1), (5)"},
 		},

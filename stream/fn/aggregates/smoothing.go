@@ -34,7 +34,7 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "Computes the [exponentially weighted moving average](forecasting.md#ewma). The " +
-				"second argument is the weight of each new value.", Own: true, Later: true,
+				"second argument is the weight of each new value.", Own: true, Since: 3,
 			Examples: []fn.Example{
 				{Call: "ewma(y, 0.5 ORDER BY x)", Want: "25", Over: "(1, 10), (2, 30), (3, 30)"},
 			},
@@ -46,7 +46,7 @@ var (
 		About: fn.About{
 			Doc: "Forecasts a value by [additive Holt-Winters smoothing](forecasting.md#holt_winters)" +
 				", given alpha, beta, and optionally gamma, the period and the horizon.",
-			Own: true, Later: true,
+			Own: true, Since: 3,
 			Examples: []fn.Example{{
 				Call: "holt_winters(y, 0.5, 0.5, 0.5, 2 ORDER BY x)", Want: "23",
 				Over: "(1, 10), (2, 20), (3, 14)",

@@ -12,7 +12,7 @@ var _ = declare(Function{
 	About: fn.About{
 		Doc: "Computes the mean of the values, weighting each by the interval from its time (the " +
 			"second " + "argument) to the " +
-			"next row's. The last value counts only if all rows have the same time.", Own: true, Later: true,
+			"next row's. The last value counts only if all rows have the same time.", Own: true, Since: 2,
 		Examples: []fn.Example{
 			{
 				Call: "time_weighted_avg(x, y::timestamptz)", Want: "12.5",

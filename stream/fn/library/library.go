@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/fn"
 	"weir/stream/fn/embedded"
 	"weir/stream/fn/flink"
@@ -44,6 +45,14 @@ func Find(id fn.Func) (*fn.Form, []fn.Shape) { return library.find(id) }
 func Has(name string) bool {
 	lib, _ := library.meant(name, 1)
 	return library.byName[lib] != nil
+}
+
+// Since returns the first protocol version that has a scalar function.
+func Since(id fn.Func) feature.Since {
+	if f, _ := Find(id); f != nil && f.About != nil {
+		return f.Since
+	}
+	return 0
 }
 
 // Exact maps a function that has a known defect, retained for the sake of stored plans, to the

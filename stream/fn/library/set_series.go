@@ -33,7 +33,7 @@ func seriesFunctions() []*fn.SetForm {
 	}
 	open := series{name: "range", open: true}.forms()
 	for _, f := range open {
-		f.Own, f.Later = true, true
+		f.Own, f.Since = true, 2
 		f.Describe("Generates a series like `generate_series`, but excludes the end value.",
 			"range(2, 4)", "2\n3")
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/protocol/feature"
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/texts"
@@ -32,10 +33,7 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 			t.forms = append(t.forms, f)
 			shadow := fn.Define(f.Name, value.Bool, nil, f.Args...)
 			shadow.ExactArrays = true
-			if f.Later {
-				shadow.Since2()
-			}
-			shadows = append(shadows, shadow)
+			shadows = append(shadows, shadow.Added(f.Since))
 		}
 	}
 	t.scalars = newTable(shadows)
@@ -48,9 +46,13 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 // IsSet reports whether name is a set-returning function.
 func IsSet(name string) bool { return len(setLibrary.scalars.byName[name]) > 0 }
 
-// IsSetInVersion1 reports whether name is a set-returning function in protocol version 1.
-func IsSetInVersion1(name string) bool {
-	return IsSet(name) && setLibrary.scalars.byName[name][0].InVersion1()
+// SetSince returns the first protocol version in which name is a set-returning function. ok is
+// false if there is none.
+func SetSince(name string) (_ feature.Since, ok bool) {
+	if !IsSet(name) {
+		return 0, false
+	}
+	return setLibrary.scalars.byName[name][0].Since, true
 }
 
 // ResolveSet selects the overload of a set-returning function by the same rules as Resolve, and

@@ -16,7 +16,7 @@ func arrayShapes() []*fn.Form {
 		fs = append(fs, filled(k)...)
 	}
 	for _, f := range fs {
-		f.Since2()
+		f.Added(2)
 	}
 	return fs
 }

@@ -17,7 +17,7 @@ func laxFunctions() []*fn.Form {
 	args := []fn.Shape{j, fn.ArrayOf(value.Text), j, value.Bool, value.Text}
 	var fs []*fn.Form
 	for n := 3; n <= len(args); n++ {
-		fs = append(fs, fn.Define("jsonb_set_lax", j, setLax, args[:n]...).Callable().Since2().
+		fs = append(fs, fn.Define("jsonb_set_lax", j, setLax, args[:n]...).Callable().Added(2).
 			Describe(
 				"Behaves like `jsonb_set`. The fifth argument specifies how to treat a NULL new value: "+
 					"`use_json_null`, `delete_key`, `return_target` or `raise_exception`.",

@@ -54,7 +54,7 @@ func degreeAndHyperbolicFunctions() []*fn.Form {
 			Describe("Returns the inverse hyperbolic tangent.", "atanh(1)", "Infinity"),
 	}
 	for _, f := range fs {
-		f.Costs(fn.Units(150)).Since2()
+		f.Costs(fn.Units(150)).Added(2)
 	}
 	return fs
 }

@@ -30,7 +30,7 @@ func roundRelative() *fn.Form {
 				r = x
 			}
 			return value.NewFloat(f8, r), nil
-		}, f8, f8).Since2().
+		}, f8, f8).Added(2).
 		Describe("Rounds a number within a given relative error, so that few distinct values remain.",
 			"round_relative(12345.678, 0.01)", "12288")
 	f.Own = true

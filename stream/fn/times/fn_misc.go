@@ -47,7 +47,7 @@ func miscFunctions() []*fn.Form {
 				"time zone or by default that of the session.",
 				"make_timestamptz(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5+00"),
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8,
-			value.Text).Since2().
+			value.Text).Added(2).
 			Example("make_timestamptz(2013, 7, 15, 8, 15, 23.5, 'Europe/Berlin')",
 				"2013-07-15 06:15:23.5+00"))
 	return append(append(fs, zoneFunctions()...), overlapsFunctions()...)

@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
@@ -33,7 +32,8 @@ func (b *binder) aggregate(
 	if err != nil {
 		return scalar{}, err
 	}
-	if len(b.enclosing) > 0 && b.rules.Supports(feature.ExactValues) && hasSubLink(f) { // outerAggregate skips these
+	// outerAggregate has skipped a call with a subquery.
+	if len(b.enclosing) > 0 && !b.rules.Has(legacy.AggregateLevelIgnoresSubqueries) && hasSubLink(f) {
 		if s, ok, err := b.bindInOwner(f, name, &call, c); ok {
 			return s, err
 		}
@@ -49,7 +49,8 @@ func (b *binder) aggregate(
 	return s, err
 }
 
-// keepDistinctUnlessCopied applies keepDistinct, unless the arguments are copies that an expansion has made.
+// keepDistinctUnlessCopied applies keepDistinct, unless the arguments are copies that an expansion
+// has made.
 func (b *binder) keepDistinctUnlessCopied(c *exprContext, args ...*expr.Expr) {
 	if !c.inExpansion {
 		b.keepDistinct(c.clause, args...)
@@ -93,7 +94,7 @@ func (b *binder) aggregateCall(
 		if call.filter, err = b.bindCondition(f.AggFilter, &filter); err != nil {
 			return call, err
 		}
-		call.volatileFilter = !b.rules.Has(legacy.RowOrderBugs) && expr.Draws(call.filter)
+		call.volatileFilter = !b.rules.Has(legacy.VolatileEvaluatedTwice) && expr.Draws(call.filter)
 	}
 	if f.AggStar {
 		call.function, call.typ = plan.CountStar, Int8Type
@@ -180,7 +181,8 @@ func (b *binder) aggregateArgs(
 	if err := b.checkWithinGroup(f, call.name); err != nil {
 		return err
 	}
-	if sig.Func == plan.ArrayAgg && types[0].Kind == value.Array && b.rules.Has(legacy.Version1Bugs) {
+	if sig.Func == plan.ArrayAgg && types[0].Kind == value.Array &&
+		b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return b.overloadError(f, value.Errorf(value.StateUnsupported,
 			"arrays of more than one dimension are not supported"))
 	}
@@ -217,7 +219,7 @@ func (b *binder) keepEnum(
 	last := len(args) - 1
 	t := args[last].typ()
 	switch {
-	case b.rules.Has(legacy.EnumOrderBugs) || !plan.HasEnum(t):
+	case b.rules.Has(legacy.EnumsSortAsText) || !plan.HasEnum(t):
 	case f.AggWithinGroup && t.EnumNumber() == 0:
 		return b.unsupported(f.Location(), call.name+" over arrays or rows with enums is", "")
 	case f.AggWithinGroup || call.function == plan.Min || call.function == plan.Max:
@@ -230,7 +232,7 @@ func (b *binder) keepEnum(
 func (b *binder) keepChar(call *aggCall, args []scalar, es []expr.Expr) {
 	last := len(args) - 1
 	t := args[last].typ()
-	if !b.rules.Supports(feature.ExactValues) || !t.HasChar() || t.Kind == value.Record {
+	if b.rules.Has(legacy.CharBecomesText) || !t.HasChar() || t.Kind == value.Record {
 		return
 	}
 	switch call.function {

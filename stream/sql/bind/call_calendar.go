@@ -2,6 +2,7 @@ package bind
 
 import (
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/times"
 	"weir/stream/value"
@@ -21,7 +22,8 @@ const mondayDays = 4
 // weekOffset returns the default offset for windows of the given size. Windows of whole weeks begin
 // on a Monday, as in date_trunc.
 func (b *binder) weekOffset(size value.IntervalValue) value.IntervalValue {
-	if b.rules.Supports(feature.EventTime) && size.Months == 0 && size.Micros == 0 && size.Days%7 == 0 {
+	if !b.rules.Has(legacy.WeeksBeginOnThursday) && size.Months == 0 && size.Micros == 0 &&
+		size.Days%7 == 0 {
 		return value.IntervalValue{Days: mondayDays}
 	}
 	return value.IntervalValue{}
@@ -31,7 +33,8 @@ func (b *binder) weekOffset(size value.IntervalValue) value.IntervalValue {
 // and local days do. All other windows have a fixed length and use a faster operator.
 func (b *binder) byCalendar(t tumble, kind value.Kind) bool {
 	localDays := t.size.Days > 0 && t.size.Micros == 0 && kind == value.TimestampTZ && b.mayBeZoned()
-	return b.rules.Supports(feature.EventTime) && (t.size.Months != 0 || t.zone != "" || localDays)
+	return b.rules.Supports(feature.CalendarWindows) &&
+		(t.size.Months != 0 || t.zone != "" || localDays)
 }
 
 // calendarBound returns the start or end of the calendar window that contains the time of. name is

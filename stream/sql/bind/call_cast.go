@@ -25,7 +25,8 @@ func (b *binder) functionCast(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (s scalar, ok bool, err error) {
 	args := Items(f.Args)
-	if !b.rules.Supports(feature.MoreDML) || len(args) != 1 || !slices.Contains(castNames, name) ||
+	if !b.rules.Supports(feature.FunctionCasts) || len(args) != 1 ||
+		!slices.Contains(castNames, name) ||
 		slices.ContainsFunc(b.candidates(b.catalog, "", name), func(f *catalog.Function) bool {
 			return len(f.Args) == 1
 		}) {
@@ -41,7 +42,8 @@ func (b *binder) functionCast(
 
 // withCastHint explains why a function-style cast is missing on an older network.
 func (b *binder) withCastHint(err error, name string, args int) error {
-	if err == nil || b.rules.Supports(feature.MoreDML) || args != 1 || !slices.Contains(castNames, name) {
+	if err == nil || b.rules.Supports(feature.FunctionCasts) || args != 1 ||
+		!slices.Contains(castNames, name) {
 		return err
 	}
 	e := b.asError(err)
@@ -78,7 +80,7 @@ func (b *binder) otherClock(
 	switch {
 	case b.inView:
 		return scalar{}, b.unsupported(at, name+" in a materialized view is", "Use now().")
-	case !b.rules.Supports(feature.MoreDML):
+	case !b.rules.Supports(feature.ClockFunctions):
 		return scalar{}, b.needsVersion3(at, name+" in a write or a definition")
 	}
 	return b.blockTime(kind, at, c)

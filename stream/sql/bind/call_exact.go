@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
@@ -13,21 +14,20 @@ import (
 )
 
 // exactAggregate switches a bound call to the variant of its function that preserves the
-// representation of values, if the feature ExactValues is on.
+// representation of values.
 func (b *binder) exactAggregate(
 	call *aggCall, f *ast.FuncCall, args []scalar,
 ) error {
-	if !b.rules.Supports(feature.ExactValues) {
-		return nil
-	}
 	t := call.arg.Type()
-	if f.AggWithinGroup && plan.HasSortKey(t) && t.Kind != value.Text {
+	if f.AggWithinGroup && plan.HasSortKey(t) && t.Kind != value.Text &&
+		!b.rules.Has(legacy.TextBackedSortsAsText) {
 		return b.unsupported(call.at, call.name+" over these arrays or rows is", "")
 	}
-	if call.function == plan.StringAgg {
+	if call.function == plan.StringAgg && b.rules.Supports(feature.Collations) {
 		call.typ = collatedType(call.typ, t.Collation())
 	}
-	forms := call.distinct && t.Variable() && t.Kind.Class() != value.ClassFloat
+	forms := call.distinct && t.Variable() && t.Kind.Class() != value.ClassFloat &&
+		!b.rules.Has(legacy.GroupingNormalisesValues)
 	switch {
 	case call.function == plan.Min || call.function == plan.Max:
 		inet, err := b.asInet(scalar{expr: call.arg, at: call.at})
@@ -51,8 +51,8 @@ func (b *binder) exactAggregate(
 // collectsAsJSON reports whether a call of jsonb_agg is bound as json_agg and a cast. jsonb_agg
 // takes these types only as jsonb, but DISTINCT must compare and sort them as they are.
 func (b *binder) collectsAsJSON(f *ast.FuncCall, args []scalar) bool {
-	if !b.rules.Supports(feature.ExactValues) || !f.AggDistinct || f.Over != nil || len(args) != 1 ||
-		calledName(f) != "jsonb_agg" {
+	if b.rules.Has(legacy.DistinctJSONAggSortsAsJSON) || !f.AggDistinct || f.Over != nil ||
+		len(args) != 1 || calledName(f) != "jsonb_agg" {
 		return false
 	}
 	t := args[0].typ()
@@ -105,7 +105,7 @@ func (b *binder) jsonbArgs(
 	if err == nil {
 		out, err = b.asJSON(calledName(f), out)
 	}
-	if err != nil || !f.AggDistinct || !b.rules.Supports(feature.ExactValues) {
+	if err != nil || !f.AggDistinct || b.rules.Has(legacy.DistinctJSONAggSortsAsJSON) {
 		return out, err
 	}
 	for k, o := range order {

@@ -183,8 +183,8 @@ func (b *binder) flinkTimestamp(at int, args []scalar) (_ scalar, ok bool, _ err
 	return s, true, err
 }
 
-// flinkExpansion builds the expression for a call of a Flink function. It keeps the first error, after
-// which its methods do nothing.
+// flinkExpansion builds the expression for a call of a Flink function. It keeps the first error,
+// after which its methods do nothing.
 type flinkExpansion struct {
 	b    *binder
 	at   int

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/library"
 	"weir/stream/sql/parse"
@@ -16,7 +15,7 @@ import (
 // functions were free in earlier releases, so a user's function keeps every call that it could
 // have: one with neither the syntax of an aggregate nor the schema pg_catalog.
 func (b *binder) callsAggregate(f *ast.FuncCall, name string) bool {
-	if !b.rules.Supports(feature.Forecasts) || aggregates.Forecast(name) == nil {
+	if def := aggregates.Forecast(name); def == nil || !b.knows(def.Since) {
 		return b.isAggregate(name)
 	}
 	return f.Over != nil || HasItems(f.AggOrder) || !parse.IsNil(f.AggFilter) ||

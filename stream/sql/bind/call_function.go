@@ -62,7 +62,7 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 func (b *binder) variadic(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (scalar, error) {
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.VariadicRejected) {
 		return scalar{}, b.unsupported(f.Location(), "VARIADIC is", "")
 	}
 	args, err := b.exprs(f.Args, c)
@@ -80,7 +80,8 @@ func (b *binder) scalarCall(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (scalar, error) {
 	at := f.Location()
-	if name == "uuid_generate_v4" && b.rules.Supports(feature.MoreFunctions) && b.userDefined(name) {
+	if name == "uuid_generate_v4" && !b.rules.Has(legacy.BuiltinHidesUserFunction) &&
+		b.userDefined(name) {
 		return b.userFunctionCall(f, b.catalog, "", c) // PostgreSQL has it only in an extension
 	}
 	if s, ok, err := b.volatileCall(f, name, c); ok {
@@ -101,7 +102,7 @@ func (b *binder) scalarCall(
 			return b.blockTime(value.TimestampTZ, at, c)
 		}
 	case "clock_timestamp":
-		if !HasItems(f.Args) || !b.rules.Supports(feature.MoreDML) {
+		if !HasItems(f.Args) || !b.rules.Supports(feature.ClockFunctions) {
 			return b.otherClock(name+"()", value.TimestampTZ, at, c)
 		}
 	case "timeofday", "random", "gen_random_uuid", "setseed":
@@ -136,11 +137,10 @@ func (b *binder) scalarCall(
 	if err == nil {
 		return s, b.checkNotOutranked(f, args)
 	}
-	if b.rules.Supports(feature.MoreFunctions) {
-		name = LastPart(f.Funcname) // not the jsonb counterpart of a json function
-	} else if name == "age" && len(args) == 1 {
-		return s, err
+	if b.rules.Has(legacy.BuiltinHidesUserFunction) {
+		return b.legacyOrUserCall(err, at, name, args, c)
 	}
+	name = LastPart(f.Funcname) // not the jsonb counterpart of a json function
 	s, err = b.orUserCall(err, at, name, args, c)
 	return s, b.withCastHint(err, name, len(args))
 }
@@ -153,7 +153,8 @@ func (b *binder) builtinCall(
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
-	if name == "like" && b.rules.Supports(feature.ExactValues) && len(args) == 2 && args[0].typ().IsChar() {
+	if name == "like" && !b.rules.Has(legacy.CharLosesPadding) && len(args) == 2 &&
+		args[0].typ().IsChar() {
 		// Unlike the operator, PostgreSQL's function has no overload for char.
 		if args[0].expr, err = b.castTo(args[0], textType, true); err != nil {
 			return scalar{}, err
@@ -206,15 +207,8 @@ func (b *binder) valueFunction(
 	case ast.SVFOP_LOCALTIME:
 		kind = value.Time
 	case ast.SVFOP_CURRENT_TIME:
-		if !b.rules.Has(legacy.Version1Bugs) {
-			if kind = value.Time; b.rules.Supports(feature.SessionZones) && !b.inView {
-				kind = value.TimestampTZ // so that the result has the session's offset
-			}
-			s, err := b.blockTime(kind, f.Location(), c)
-			if err == nil {
-				s.expr, err = b.castTo(s, value.TimeTZ(), true)
-			}
-			return s, err
+		if !b.rules.Has(legacy.DeclaredTypesMissing) {
+			return b.currentTime(f.Location(), c)
 		}
 		fallthrough
 	default:
@@ -242,6 +236,19 @@ func (b *binder) blockTime(kind value.Kind, at int, c *exprContext) (scalar, err
 	}
 	e, err := b.castTo(s, value.Type{Kind: kind}, true)
 	return scalar{expr: e, at: at}, err
+}
+
+// currentTime binds CURRENT_TIME, which is a timetz.
+func (b *binder) currentTime(at int, c *exprContext) (scalar, error) {
+	kind := value.Time
+	if b.rules.Supports(feature.SessionZones) && !b.inView {
+		kind = value.TimestampTZ // so that the result has the session's offset
+	}
+	s, err := b.blockTime(kind, at, c)
+	if err == nil {
+		s.expr, err = b.castTo(s, value.TimeTZ(), true)
+	}
+	return s, err
 }
 
 // atTimeZone binds x AT TIME ZONE. For UTC it only changes the type, so that watermarks propagate
@@ -294,7 +301,7 @@ func (b *binder) systemValue(
 	system := ok && len(b.catalog.SystemFunctions(name)) > 0
 	switch f.Op {
 	case ast.SVFOP_CURRENT_USER, ast.SVFOP_CURRENT_ROLE, ast.SVFOP_SESSION_USER, ast.SVFOP_USER:
-		if b.rules.Supports(feature.Histories) && (!system || b.opts.Role != "") {
+		if b.rules.Supports(feature.CurrentUser) && (!system || b.opts.Role != "") {
 			call := &expr.Call{Fn: library.CurrentUser, T: textType}
 			e, err := b.withRole(call, name, c.clause, f.Location())
 			return scalar{expr: e, at: f.Location()}, true, err

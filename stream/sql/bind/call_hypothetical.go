@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -26,7 +25,8 @@ func (b *binder) bindExpansion(
 	f *ast.FuncCall, e ast.Node, c *exprContext,
 ) (scalar, error) {
 	s, err := b.bindExpr(e, c.expanding())
-	if err != nil || !f.AggWithinGroup || c.aggregates == nil || !b.rules.Supports(feature.ExactValues) {
+	if err != nil || !f.AggWithinGroup || c.aggregates == nil ||
+		b.rules.Has(legacy.DirectArgumentsUnchecked) {
 		return s, err
 	}
 	args, err := b.exprs(f.Args, c)
@@ -42,7 +42,7 @@ func (b *binder) bindExpansion(
 // isHypothetical reports whether f calls a hypothetical-set aggregate, such as rank(v) WITHIN GROUP
 // (ORDER BY x), or approx_percentile.
 func (b *binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
-	if b.rules.Has(legacy.Version1Bugs) || f.Over != nil {
+	if b.rules.Has(legacy.BuiltinsMissing) || f.Over != nil {
 		return false, nil
 	}
 	args, keys := len(Items(f.Args)), len(Items(f.AggOrder))
@@ -52,7 +52,8 @@ func (b *binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
 			return false, nil
 		}
 		for _, n := range Items(f.AggOrder) {
-			if by := n.(*ast.SortBy); by.SortbyDir == ast.SORTBY_USING && !b.rules.Has(legacy.LaxStatements) {
+			if by := n.(*ast.SortBy); by.SortbyDir == ast.SORTBY_USING &&
+				!b.rules.Has(legacy.HypotheticalIgnoresUsing) {
 				return false, b.unsupported(by.Location(), "ORDER BY ... USING is", "")
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -46,7 +47,7 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 	*catalog.Function, error,
 ) {
 	b.Pay(len(list) * (1 + len(args)))
-	if b.rules.Supports(feature.MoreFunctions) && len(list) > 1 {
+	if !b.rules.Has(legacy.OverloadsResolvedByKind) && len(list) > 1 {
 		list = b.closestTypes(list, args)
 	}
 	var fits *catalog.Function
@@ -63,9 +64,9 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 			ok = ok && (a.at != omitted || i >= f.Required())
 			exact = exact && (a.at == omitted || same || a.untyped() && t.Kind == value.Text)
 			ok = ok && (same || a.untyped() || library.ImplicitlyCastable(a.typ(), t) ||
-				b.rules.Supports(feature.ExactValues) && a.typ().IsJSON() && t.Kind == value.JSONB)
+				!b.rules.Has(legacy.JSONIsJSONB) && a.typ().IsJSON() && t.Kind == value.JSONB)
 		}
-		if exact && ok && !b.rules.Supports(feature.MoreFunctions) {
+		if exact && ok && !b.rules.Supports(feature.ParameterDefaults) {
 			return f, nil
 		}
 		if exact && ok { // defaults can make several candidates exact

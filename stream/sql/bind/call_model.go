@@ -102,7 +102,8 @@ func (b *binder) modelCall(f *ast.FuncCall, name string, c *exprContext) (
 	s scalar, ok bool, err error,
 ) {
 	list := Items(f.Args)
-	if _, ok := modelResults[embedded.ModelPrefix+name]; !ok || !b.rules.Supports(feature.Models) || len(list) == 0 {
+	if _, ok := modelResults[embedded.ModelPrefix+name]; !ok || !b.rules.Supports(feature.Models) ||
+		len(list) == 0 {
 		return s, false, nil
 	}
 	if len(f.Funcname.Items) == 1 && slices.ContainsFunc(b.candidates(b.catalog, "", name),

@@ -7,7 +7,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/fn"
@@ -69,7 +68,7 @@ var namedParameters = map[string][]namedParameter{
 	"jsonb_path_query_first": pathParameters,
 }
 
-// laterParameters are those of functions that version 1 of the rules does not call by names.
+// laterParameters are those of the functions that version 2 added.
 var laterParameters = map[string][]namedParameter{
 	"jsonb_set_lax": {
 		{"jsonb_in", ""},
@@ -118,10 +117,10 @@ func (b *binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 		return f.Args, nil
 	}
 	params, ok := namedParameters[strings.ToLower(name)]
-	if user := b.namesUserParameters(f); user || !ok && !b.rules.Has(legacy.Version1Bugs) {
+	if user := b.namesUserParameters(f); user || !ok && !b.rules.Has(legacy.NamedArgumentsRejected) {
 		if params, ok = laterParameters[strings.ToLower(name)]; user || !ok {
 			in, schema := b.catalog, ""
-			if b.rules.Supports(feature.MoreFunctions) {
+			if !b.rules.Has(legacy.OverloadsResolvedByKind) {
 				in, schema, _ = b.calledIn(f)
 			}
 			params, ok = parametersOf(b.candidates(cmp.Or(in, b.catalog), schema, name), f.Args.Items)
@@ -173,7 +172,8 @@ func isNamed(n ast.Node) bool {
 // namesUserParameters reports whether a call has named arguments that no built-in function takes.
 func (b *binder) namesUserParameters(f *ast.FuncCall) bool {
 	name := calledName(f)
-	return b.rules.Supports(feature.MoreFunctions) && slices.ContainsFunc(Items(f.Args), isNamed) &&
+	return !b.rules.Has(legacy.OverloadsResolvedByKind) &&
+		slices.ContainsFunc(Items(f.Args), isNamed) &&
 		(inUserSchema(f.Funcname) || namedParameters[name] == nil && laterParameters[name] == nil)
 }
 

@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -15,7 +14,7 @@ import (
 func (b *binder) outerAggregate(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (s scalar, ok bool, err error) {
-	if len(b.enclosing) == 0 || b.rules.Has(legacy.Version1Bugs) || hasSubLink(f) {
+	if len(b.enclosing) == 0 || b.rules.Has(legacy.OuterAggregateIsLocal) || hasSubLink(f) {
 		return s, false, nil
 	}
 	call, err := b.aggregateCall(f, name, &exprContext{
@@ -60,10 +59,10 @@ func (b *binder) ownerOf(call *aggCall, current *space) int {
 			local = true
 		case expr.Outer:
 			switch o := b.outerRefs[e.ID]; {
-			case o.sub != nil && b.rules.Supports(feature.ExactValues):
-				b.eachOuter(o.sub.node, visitOuter)
+			case o.sub != nil && b.rules.Has(legacy.AggregateLevelIgnoresSubqueries):
 			case o.sub != nil:
-			case o.space == current && b.rules.Supports(feature.ExactValues):
+				b.eachOuter(o.sub.node, visitOuter)
+			case o.space == current && !b.rules.Has(legacy.AggregateLevelIgnoresSubqueries):
 				b.PayExpr(o.expr)
 				expr.Walk(o.expr, visit)
 			default:

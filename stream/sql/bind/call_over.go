@@ -17,7 +17,7 @@ func (b *binder) overCall(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (scalar, error) {
 	at := f.Location()
-	if e := regression(f, name); e != nil && !b.rules.Has(legacy.Version1Bugs) {
+	if e := regression(f, name); e != nil && !b.rules.Has(legacy.BuiltinsMissing) {
 		return b.bindExpr(e, c.expanding())
 	}
 	rule := windows.ByName(name)
@@ -46,7 +46,8 @@ func (b *binder) overCall(
 		if err == nil && library.AggregateNamed(name).Recurrence && len(w.order) == 0 {
 			err = b.needsOrder(at, name)
 		}
-		if !b.rules.Has(legacy.Version1Bugs) && err == nil && library.AggregateNamed(name).OrderSensitive {
+		if !b.rules.Has(legacy.WindowListsUnordered) && err == nil &&
+			library.AggregateNamed(name).OrderSensitive {
 			call.agg.order = w.order // the rows of a frame are in window order
 		}
 	}

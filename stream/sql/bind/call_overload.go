@@ -5,7 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/fn/library"
 	"weir/stream/value"
@@ -75,7 +75,7 @@ func (b *binder) closestTypes(list []*catalog.Function, args []scalar) []*catalo
 // omitting the function, because a proof lists no overloads for a call of a built-in function.
 func (b *binder) checkNotOutranked(f *ast.FuncCall, args []scalar) error {
 	name, types := LastPart(f.Funcname), typesOf(args)
-	if !b.rules.Supports(feature.MoreFunctions) || len(f.Funcname.Items) > 1 || b.inStoredText() ||
+	if b.rules.Has(legacy.BuiltinHidesUserFunction) || len(f.Funcname.Items) > 1 || b.inStoredText() ||
 		!library.Outranked(name, types, bestParameters(types)) { // avoids searching the catalog
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -22,7 +23,7 @@ func (b *binder) qualifiedCall(f *ast.FuncCall, parts []string, c *exprContext) 
 	if err != nil {
 		return scalar{}, err
 	}
-	if b.rules.Supports(feature.MoreFunctions) {
+	if !b.rules.Has(legacy.QualifiedCallIgnoresClauses) {
 		if err := b.checkPlainCall(f); err != nil {
 			return scalar{}, err
 		}

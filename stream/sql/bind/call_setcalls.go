@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
@@ -167,14 +166,14 @@ func (b *binder) resolveSet(
 			"You might need to add explicit type casts."
 		return call, nil, e
 	}
-	if name == "unnest" && b.rules.Supports(feature.ExactValues) && types[0].HasChar() {
-		cols[0].Type, casts = types[0].ElemType(), types
-	}
-	if !b.rules.Has(legacy.EnumOrderBugs) && name == "unnest" && plan.HasEnum(types[0]) {
-		cols[0].Type = types[0].ElemType()
-	}
-	if name == "unnest" && b.rules.Supports(feature.ExactValues) && types[0].ElemType().Read() {
-		cols[0].Type = types[0].ElemType()
+	if name == "unnest" { // its overloads would return these elements as text
+		switch t := types[0]; {
+		case t.HasChar() && !b.rules.Has(legacy.CharBecomesText):
+			cols[0].Type, casts = t.ElemType(), types
+		case plan.HasEnum(t) && !b.rules.Has(legacy.EnumsSortAsText),
+			!b.rules.Has(legacy.TextBackedBecomesText) && t.ElemType().Read():
+			cols[0].Type = t.ElemType()
+		}
 	}
 	if err := b.rejectCollation(name, args); err != nil {
 		return call, nil, err

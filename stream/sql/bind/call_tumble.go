@@ -36,7 +36,7 @@ func (b *binder) tumbleExpr(
 		return scalar{}, b.errorf(at, value.StateUndefined, "function %s(%s, %s) does not exist",
 			name, time.typ(), size.typ())
 	}
-	if b.rules.Supports(feature.EventTime) {
+	if b.rules.Supports(feature.CalendarWindows) {
 		if size, err = b.coerceUntyped(size, value.Of(value.Interval)); err != nil {
 			return scalar{}, err
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
@@ -41,7 +42,7 @@ func (b *binder) calledIn(f *ast.FuncCall) (in *catalog.Catalog, schema, name st
 
 // callsKind reports whether a call names a user-defined function of the given kind.
 func (b *binder) callsKind(f *ast.FuncCall, kind catalog.FunctionKind) bool {
-	if !b.rules.Supports(feature.MoreFunctions) || b.isBuiltin(LastPart(f.Funcname)) {
+	if !b.rules.Supports(feature.FunctionKinds) || b.isBuiltin(LastPart(f.Funcname)) {
 		return false
 	}
 	in, schema, name := b.calledIn(f)
@@ -158,7 +159,7 @@ func (b *binder) instantiateFunction(
 // records its volatile calls as if the statement had made them itself.
 func (b *binder) checkStable(at int, e expr.Expr, c *exprContext) (err error) {
 	// The functions of a session are volatile too, but validators never see them.
-	if b.rules.Supports(feature.MoreFunctions) && expr.Draws(e) && !expr.Calls(e, volatile.Ask) {
+	if !b.rules.Has(legacy.VolatileBodyUnnoticed) && expr.Draws(e) && !expr.Calls(e, volatile.Ask) {
 		if b.inView && !b.inPlainView {
 			return b.unsupported(at, "a volatile function in a materialized view is",
 				"Every validator must get the same value.")

@@ -18,7 +18,7 @@ import (
 func (b *binder) volatileCall(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (s scalar, ok bool, err error) {
-	if !b.rules.Supports(feature.Programs) || b.forProof {
+	if !b.rules.Supports(feature.VolatileFunctions) || b.forProof {
 		return s, false, nil
 	}
 	at, args := f.Location(), Items(f.Args)
@@ -86,8 +86,8 @@ func volatileScalar(at int, id fn.Func, result value.Kind, args ...expr.Expr) sc
 
 func number(n int64) expr.Expr { return expr.Const{D: value.NewInt8(n), T: Int8Type} }
 
-// sequenceID binds a sequence name, given as text or as 'name'::regclass, and returns the sequence's
-// ID as a constant.
+// sequenceID binds a sequence name, given as text or as 'name'::regclass, and returns the
+// sequence's ID as a constant.
 func (b *binder) sequenceID(n ast.Node, c *exprContext) (expr.Expr, error) {
 	n = StripParens(n)
 	for {

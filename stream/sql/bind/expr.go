@@ -45,8 +45,8 @@ func (c *exprContext) expanding() *exprContext {
 	return &out
 }
 
-// bindExpr binds an expression. It charges the meter for the expanded size of the result, since many
-// constructs duplicate their operands.
+// bindExpr binds an expression. It charges the meter for the expanded size of the result, since
+// many constructs duplicate their operands.
 func (b *binder) bindExpr(n ast.Node, c *exprContext) (s scalar, err error) {
 	if parse.IsNil(n) {
 		return s, b.errorf(0, stateSyntax, "an expression is missing")
@@ -162,8 +162,8 @@ func (b *binder) columnRef(e *ast.ColumnRef, c *exprContext) (scalar, error) {
 	return s, err
 }
 
-// windowTimeColumn binds Flink's column window_time, which it derives from window_end. It returns missing
-// if there is no window.
+// windowTimeColumn binds Flink's column window_time, which it derives from window_end. It returns
+// missing if there is no window.
 func (b *binder) windowTimeColumn(e *ast.ColumnRef, c *exprContext, missing error) (scalar, error) {
 	qualifier := slices.Clip(e.Fields.Items[:len(e.Fields.Items)-1])
 	ref := ast.NewColumnRef(append(qualifier, ast.NewString(plan.WindowEndName))...)
@@ -410,21 +410,17 @@ func (b *binder) when(arg *scalar, w *ast.CaseWhen, c *exprContext) (expr.Expr, 
 	return eq.expr, err
 }
 
-// collate binds COLLATE. Without the feature Unicode there is only one collation.
+// collate binds COLLATE.
 func (b *binder) collate(e *ast.CollateClause, c *exprContext) (scalar, error) {
-	if b.rules.Supports(feature.Unicode) {
-		s, err := b.bindExpr(e.Arg, c)
-		if err == nil {
-			s, err = b.applyCollation(s, e)
-		}
-		if err == nil && c.match != nil {
-			err = b.rejectCollation("MATCH_RECOGNIZE", []scalar{s})
-		}
-		return s, err
+	if !b.rules.Supports(feature.Collations) {
+		return b.collateV2(e, c)
 	}
-	if name := LastPart(e.Collname); name != "C" && name != "POSIX" &&
-		name != "ucs_basic" && name != "default" {
-		return scalar{}, b.unsupported(e.Location(), `collations other than "C" are`, "")
+	s, err := b.bindExpr(e.Arg, c)
+	if err == nil {
+		s, err = b.applyCollation(s, e)
 	}
-	return b.bindExpr(e.Arg, c)
+	if err == nil && c.match != nil {
+		err = b.rejectCollation("MATCH_RECOGNIZE", []scalar{s})
+	}
+	return s, err
 }

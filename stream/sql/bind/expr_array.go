@@ -20,7 +20,7 @@ func (b *binder) array(e *ast.ArrayExpr, to *value.Type, c *exprContext) (scalar
 	if err != nil {
 		return scalar{}, err
 	}
-	if !b.rules.Has(legacy.Version1Bugs) && slices.ContainsFunc(items, isArray) {
+	if !b.rules.Has(legacy.ArraysHaveOneDimension) && slices.ContainsFunc(items, isArray) {
 		return b.nestedArray(items, to, at)
 	}
 	for _, s := range items {
@@ -111,7 +111,7 @@ func (b *binder) applyIndirection(
 		if err != nil {
 			return scalar{}, err
 		}
-		if s.typ().Kind == value.Array && !b.rules.Has(legacy.Version1Bugs) {
+		if s.typ().Kind == value.Array && !b.rules.Has(legacy.ArraysHaveOneDimension) {
 			if several := subscriptsOf(path); len(several) > 1 {
 				s, err = b.subscripts(s, several, at, c)
 				path = path[len(several):]
@@ -155,7 +155,7 @@ func (b *binder) subscript(
 		return b.withModifier(out, s), err
 	}
 	least := int32(math.MinInt32)
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.ArraysHaveOneDimension) {
 		least = 1
 	}
 	lo, err := b.subscriptBound(idx.Lidx, least, at, c)

@@ -18,7 +18,7 @@ func isArray(s scalar) bool { return s.typ().Kind == value.Array }
 // elements binds the elements of ARRAY[...]. The target type of an enclosing cast also applies to
 // nested array constructors.
 func (b *binder) elements(e *ast.ArrayExpr, to *value.Type, c *exprContext) ([]scalar, error) {
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return b.exprs(e.Elements, c)
 	}
 	var out []scalar

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
@@ -31,7 +30,7 @@ func (b *binder) typeCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 		return scalar{}, err
 	}
 	name, plain := LastPart(e.TypeName.Names), t == withElement(t, textType)
-	if plain && name == "bpchar" && b.rules.Supports(feature.ExactValues) {
+	if plain && name == "bpchar" && !b.rules.Has(legacy.CharBecomesText) {
 		t = withElement(t, value.UnboundedChar())
 	}
 	varchar := plain && name == "varchar"
@@ -76,7 +75,7 @@ func (b *binder) shortCast(e *ast.TypeCast, c *exprContext) (_ scalar, ok bool, 
 	} else if name != "char" {
 		return scalar{}, false, nil
 	}
-	if !b.rules.Supports(feature.ExactValues) || HasItems(e.TypeName.Typmods) ||
+	if b.rules.Has(legacy.CharCastKeepsText) || HasItems(e.TypeName.Typmods) ||
 		inUserSchema(e.TypeName.Names) {
 		return scalar{}, false, nil
 	}
@@ -120,7 +119,7 @@ func (b *binder) recordCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 // number of one unit has no fields that the type modifier would truncate.
 func (b *binder) withoutUnit(e *ast.TypeCast, t *ast.TypeName) *ast.TypeName {
 	literal, ok := e.Arg.(*ast.A_Const)
-	if !ok || b.rules.Has(legacy.LaxStatements) || len(Items(t.Typmods)) != 1 {
+	if !ok || b.rules.Has(legacy.IntervalFieldsIgnored) || len(Items(t.Typmods)) != 1 {
 		return t
 	}
 	parts, _ := NameParts(t.Names)

@@ -31,11 +31,9 @@ func (b *binder) flinkType(k value.Kind, name string, t *ast.TypeName) (value.Ty
 	return b.withTypmod(value.Of(k), name, t)
 }
 
-// knowsFlink reports whether the binder recognises Flink's names. Validators of protocol versions 1
-// and 2 do not. Sessions of such networks do, but only for needsFlink to refuse them.
-func (b *binder) knowsFlink() bool {
-	return b.rules.Supports(feature.FlinkSQL) || !b.rules.Has(legacy.LaxStatements)
-}
+// knowsFlink reports whether the binder recognises Flink's names, if only for needsFlink to refuse
+// them.
+func (b *binder) knowsFlink() bool { return !b.rules.Has(legacy.FlinkNamesUnknown) }
 
 // needsFlink returns an error about what unless the feature FlinkSQL is on.
 func (b *binder) needsFlink(at int, what string) error {

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -19,7 +18,8 @@ const floatDigits = 17
 // double precision.
 func (b *binder) number(text string, at int) (scalar, error) {
 	if i, err := strconv.ParseInt(text, 10, 64); err == nil {
-		if i == math.MinInt32 && b.rules.Supports(feature.ExactValues) { // only its absolute value overflows an integer
+		// Of this number, only the absolute value overflows an integer.
+		if i == math.MinInt32 && !b.rules.Has(legacy.MinIntegerIsBigint) {
 			return scalar{expr: expr.Const{D: value.NewInt4(int32(i)), T: int4Type}, at: at}, nil
 		}
 		return scalar{expr: expr.Const{D: value.NewInt8(i), T: Int8Type}, at: at}, nil
@@ -27,11 +27,11 @@ func (b *binder) number(text string, at int) (scalar, error) {
 	text = strings.ReplaceAll(text, "_", "")
 	out := scalar{at: at}
 	t := value.Of(value.Numeric)
-	if !b.rules.Has(legacy.Version1Bugs) {
+	if !b.rules.Has(legacy.WideLiteralsRejected) {
 		out.literal = text
 		if digits, exact := numericDigits(text); !exact && digits <= floatDigits {
 			t = value.Of(value.Float8)
-		} else if digits == 0 && b.rules.Supports(feature.ExactValues) {
+		} else if digits == 0 && !b.rules.Has(legacy.NegativeZeroLiteral) {
 			out.literal = "" // a numeric has no negative zero
 		}
 	}

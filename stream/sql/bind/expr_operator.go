@@ -6,7 +6,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -17,7 +16,7 @@ import (
 
 // operator binds an A_Expr, the grammar's node for all operator syntax.
 func (b *binder) operator(e *ast.A_Expr, c *exprContext) (scalar, error) {
-	if parts, _ := NameParts(e.Name); len(parts) > 1 && !b.rules.Has(legacy.Version1Bugs) &&
+	if parts, _ := NameParts(e.Name); len(parts) > 1 && !b.rules.Has(legacy.OperatorSchemaIgnored) &&
 		(len(parts) > 2 || parts[0] != "pg_catalog") {
 		return scalar{}, b.errorf(e.Location(), "42883", "operator does not exist: %s",
 			strings.Join(parts, "."))
@@ -25,7 +24,7 @@ func (b *binder) operator(e *ast.A_Expr, c *exprContext) (scalar, error) {
 	if hasRowOperand(e) {
 		return b.rowOperator(e, c)
 	}
-	if split := splitRowList(e); split != nil && b.rules.Supports(feature.ExactValues) {
+	if split := splitRowList(e); split != nil && !b.rules.Has(legacy.RowInListComparedWhole) {
 		return b.bindExpr(split, c)
 	}
 	switch e.Kind {
@@ -84,7 +83,8 @@ func (b *binder) unary(e *ast.A_Expr, name string, c *exprContext) (scalar, erro
 		}
 	}
 	s, err := b.bindExpr(e.Rexpr, c)
-	if err == nil && name == "|/" && s.typ().Kind == value.Numeric && b.rules.Supports(feature.ExactValues) {
+	if err == nil && name == "|/" && s.typ().Kind == value.Numeric &&
+		!b.rules.Has(legacy.WrongOverloads) {
 		s.expr, err = b.coerceImplicit(s, value.Of(value.Float8)) // unlike sqrt, it has one overload
 		s.literal = ""
 	}
@@ -97,10 +97,10 @@ func (b *binder) unary(e *ast.A_Expr, name string, c *exprContext) (scalar, erro
 // bare removes the parentheses around an operand whose syntax has a meaning. PostgreSQL's grammar
 // drops them, but Weir's keeps them.
 func (b *binder) bare(n ast.Node) ast.Node {
-	if b.rules.Supports(feature.ExactValues) {
-		return StripParens(n)
+	if b.rules.Has(legacy.ParenthesesHideOperands) {
+		return n
 	}
-	return n
+	return StripParens(n)
 }
 
 // negated returns the literal with a minus sign in front.
@@ -253,23 +253,24 @@ func (b *binder) listConstants(l scalar, items []scalar) ([]scalar, error) {
 	var consts []int
 	types := []value.Type{l.typ()}
 	for i, s := range items {
-		if _, ok := s.expr.(expr.Const); ok || b.rules.Supports(feature.ExactValues) && readsNoColumn(s.expr) {
+		if _, ok := s.expr.(expr.Const); ok ||
+			!b.rules.Has(legacy.InListKeepsTypes) && readsNoColumn(s.expr) {
 			consts, types = append(consts, i), append(types, s.typ())
 		}
 	}
-	if b.rules.Supports(feature.ExactValues) && l.typ().IsChar() && len(consts) >= 2 {
+	if !b.rules.Has(legacy.CharBecomesText) && l.typ().IsChar() && len(consts) >= 2 {
 		for _, i := range consts {
 			items[i].varchar = items[i].typ() == textType || items[i].varchar
 		}
 	}
-	if b.rules.Supports(feature.ExactValues) && l.isVarchar() && len(consts) >= 2 {
+	if !b.rules.Has(legacy.VarcharBecomesText) && l.isVarchar() && len(consts) >= 2 {
 		for _, i := range consts {
 			if items[i].typ().IsChar() {
 				items[i].expr = relabel(items[i].expr, textType)
 			}
 		}
 	}
-	untyped := b.rules.Supports(feature.ExactValues) && slices.Contains(types, noType)
+	untyped := !b.rules.Has(legacy.InListKeepsTypes) && slices.Contains(types, noType)
 	if l.typ().Kind != value.Float4 && !untyped || len(consts) < 2 {
 		return items, nil
 	}

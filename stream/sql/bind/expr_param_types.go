@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -29,7 +28,7 @@ func (b *binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 	}
 	b.params[n-1] = paramType
 	c, err := b.paramConst(n, paramType, at)
-	if err != nil || b.rules.Has(legacy.LaxStatements) ||
+	if err != nil || b.rules.Has(legacy.ParameterSkipsModifier) ||
 		t.Kind != value.Numeric && t.Elem != value.Numeric {
 		return c, err
 	}
@@ -46,7 +45,7 @@ func (b *binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 	if n > len(b.opts.Args) {
 		return nil, b.errorf(at, stateNoParameter, "there is no parameter $%d", n)
 	}
-	if c.D = b.opts.Args[n-1]; !b.rules.Supports(feature.ExactValues) {
+	if c.D = b.opts.Args[n-1]; b.rules.Has(legacy.JSONBLosesZeros) {
 		c.D = c.D.TrimJSON()
 	}
 	if !c.D.IsNull() && c.D.Kind != t.Kind {

@@ -15,9 +15,9 @@ func rowOf(n ast.Node) *ast.RowExpr {
 	return row
 }
 
-// hasRowOperand reports whether e compares row constructors. These are compared field by field, so a NULL
-// field can make the result unknown. Other records are compared as values, in which NULL equals
-// NULL.
+// hasRowOperand reports whether e compares row constructors. These are compared field by field, so
+// a NULL field can make the result unknown. Other records are compared as values, in which NULL
+// equals NULL.
 func hasRowOperand(e *ast.A_Expr) bool {
 	if e.Kind == ast.AEXPR_NULLIF || e.Lexpr == nil || e.Rexpr == nil || rowOf(e.Lexpr) == nil {
 		return false

@@ -27,7 +27,8 @@ func (b *binder) followsSession() bool { return b.inPlainView || b.inDefault || 
 
 // mayBeZoned reports whether the expression being bound can run in a time zone other than UTC.
 func (b *binder) mayBeZoned() bool {
-	return b.rules.Supports(feature.SessionZones) && (b.followsSession() || b.opts.Settings.Zone() != nil)
+	return b.rules.Supports(feature.SessionZones) &&
+		(b.followsSession() || b.opts.Settings.Zone() != nil)
 }
 
 // tracing reports whether uses of the settings are recorded, which is the case if any setting
@@ -75,9 +76,9 @@ func (b *binder) readsLocally(t value.Type) bool {
 	return t.InputAspects() != 0 && (b.rules.Supports(feature.SessionZones) || b.tracing())
 }
 
-// checkFinite rejects an infinite date or timestamp unless the feature SessionZones is on.
+// checkFinite rejects an infinite date or timestamp unless the protocol version has them.
 func (b *binder) checkFinite(d value.Datum) error {
-	if b.rules.Supports(feature.SessionZones) || !d.HasInfinite() {
+	if b.rules.Supports(feature.InfiniteTimes) || !d.HasInfinite() {
 		return nil
 	}
 	return value.ErrInfinite
@@ -98,7 +99,7 @@ func (b *binder) localize(call *expr.Call, args ...scalar) expr.Expr {
 		return call
 	}
 	settings, ok := b.settingsArg(d.Aspects, call, args)
-	if !ok && !(d.Infinity && b.rules.Supports(feature.SessionZones)) {
+	if !ok && !(d.Infinity && b.rules.Supports(feature.InfiniteTimes)) {
 		return call
 	}
 	return &expr.Call{

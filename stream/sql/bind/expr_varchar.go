@@ -6,15 +6,13 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
 
-// In protocol version 1, varchar(n) is text: a column of that type has a CHECK constraint on its
-// length, and a cast to it truncates. Later versions do the same if n is too large for a type
-// modifier.
+// If n is too large for a type modifier, varchar(n) is text: a column of that type has a CHECK
+// constraint on its length, and a cast to it truncates.
 
 // varchar returns n and the type name without its modifier if t is a varchar(n) that is implemented
 // as text. For other types it returns 0 and t.
@@ -24,7 +22,7 @@ func (b *binder) varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 	}
 	mods, err := b.typmods(t)
 	if err != nil || len(mods) != 1 || mods[0] < 1 || mods[0] > 10485760 ||
-		!b.rules.Has(legacy.Version1Bugs) && mods[0] <= value.MaxLength {
+		!b.rules.Has(legacy.DeclaredTypesMissing) && mods[0] <= value.MaxLength {
 		return 0, t
 	}
 	out := *t
@@ -39,7 +37,7 @@ func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
 	if err == nil && t == withElement(t, textType) {
 		b.warnOfChar(name, "a column", "bpchar", "char")
 	}
-	if b.rules.Supports(feature.ExactValues) && t == textType && LastPart(name.Names) == "varchar" {
+	if !b.rules.Has(legacy.VarcharBecomesText) && t == textType && LastPart(name.Names) == "varchar" {
 		t = value.UnboundedVarchar()
 	}
 	return t, err
@@ -49,7 +47,7 @@ func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
 // char(n) and varchar(n) lose their lengths, but do not become text.
 func (b *binder) signatureType(name *ast.TypeName) (value.Type, error) {
 	t, err := b.typeName(name)
-	if err != nil || !b.rules.Supports(feature.ExactValues) || t.EnumNumber() > 0 {
+	if err != nil || b.rules.Has(legacy.CharBecomesText) || t.EnumNumber() > 0 {
 		return t, err
 	}
 	switch last := LastPart(name.Names); {
@@ -68,7 +66,8 @@ func (b *binder) signatureType(name *ast.TypeName) (value.Type, error) {
 // warnOfChar warns of the given types of the char family in a place that treats them as text. They
 // are not refused, because version 2 accepts them.
 func (b *binder) warnOfChar(t *ast.TypeName, place string, names ...string) {
-	if name := LastPart(t.Names); b.rules.Supports(feature.ExactValues) && slices.Contains(names, name) {
+	if name := LastPart(t.Names); !b.rules.Has(legacy.CharBecomesText) &&
+		slices.Contains(names, name) {
 		b.notice("01000", place+" of type "+strconv.Quote(name)+" is treated as text: its values are "+
 			"not truncated, and their trailing spaces count", "Use text, or char(n) for a column.")
 	}

@@ -22,7 +22,7 @@ func (b *binder) changesSequence(n plan.Node) bool {
 // mayBeVolatile is a fast path that avoids the search for volatile calls in most statements. Any
 // user-defined function may be volatile.
 func (b *binder) mayBeVolatile() bool {
-	return !b.rules.Has(legacy.RowOrderBugs) && (b.hasVolatile || b.callsUDF)
+	return !b.rules.Has(legacy.VolatileEvaluatedTwice) && (b.hasVolatile || b.callsUDF)
 }
 
 // anyUncovered reports whether test holds for an expression in n that is not below a plan.Once.
@@ -78,9 +78,9 @@ func (b *binder) share(s scalar) (ref scalar, bind func(expr.Expr) expr.Expr) {
 		func(e expr.Expr) expr.Expr { return expr.NewLet(id, s.expr, e) }
 }
 
-// keepDistinctUnlessCopied prevents equal volatile arguments of aggregates and window functions from being
-// merged, as in corr(random(), random()). Calls in ORDER BY and DISTINCT ON are exempt, because
-// they are meant to match those in the select list.
+// keepDistinct prevents equal volatile arguments of aggregates and window functions
+// from being merged, as in corr(random(), random()). Calls in ORDER BY and DISTINCT ON are exempt,
+// because they are meant to match those in the select list.
 func (b *binder) keepDistinct(clause string, args ...*expr.Expr) {
 	if !b.mayBeVolatile() || clause == "ORDER BY" || clause == "DISTINCT ON" {
 		return

@@ -15,10 +15,10 @@ const (
 
 // limit returns the one of two limits that applies to the statement.
 func (b *binder) limit(unmetered, metered int) int {
-	if b.rules.Supports(feature.MeteredPlanning) {
-		return metered
+	if !b.rules.Supports(feature.ManyRelations) {
+		return unmetered
 	}
-	return unmetered
+	return metered
 }
 
 // countFrom counts n more relations that the statement reads against its limits. Each join is

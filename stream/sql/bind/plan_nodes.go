@@ -184,7 +184,7 @@ func (b *binder) evalConstant(e expr.Expr) (d value.Datum, constant bool, err *v
 // PostgreSQL raises it while planning, so the statement fails even if it changes no row.
 func (b *binder) checkAssignedConstants(row ...expr.Expr) error {
 	describing := b.opts.Args == nil && len(b.params) > 0 // all parameters are NULL
-	if b.rules.Has(legacy.LaxStatements) || describing {
+	if b.rules.Has(legacy.AssignedConstantsUnchecked) || describing {
 		return nil
 	}
 	for _, e := range row {

@@ -70,7 +70,7 @@ func (b *binder) findColumn(sc *scope, ref *ast.ColumnRef) (scalar, error) {
 			continue
 		}
 		found, err := b.findIn(level, at, table, name)
-		if err == nil && found < 0 && name == ctid && b.rules.Supports(feature.MoreDML) {
+		if err == nil && found < 0 && name == ctid && b.rules.Supports(feature.CTID) {
 			if s, ok, err := b.findCTID(sc, level, table, at); ok {
 				return s, err
 			}
@@ -164,7 +164,7 @@ func (b *binder) noColumn(sc *scope, at int, table, name string) error {
 			best, dist = c.table+"."+c.name, d
 		}
 	}
-	if name == ctid && !b.rules.Supports(feature.MoreDML) {
+	if name == ctid && !b.rules.Supports(feature.CTID) {
 		e.Hint = "In a write, ctid needs protocol version 3. Use the primary key or weir_rowid."
 	} else if name == catalog.SigningKeyColumn {
 		e.Hint = "Only a stream created WITH (lineage = true) has it, from protocol version 3 on."

@@ -16,7 +16,7 @@ import (
 // noteBinding records the object that a name resolved to. It returns the new binding, or nil if
 // nothing was added.
 func (b *binder) noteBinding(class catalog.Class, schema, name string, id uint32) *catalog.Binding {
-	if !b.rules.Supports(feature.CompleteViews) {
+	if !b.rules.Supports(feature.StoredBindings) {
 		return nil
 	}
 	b.PaySearch(len(b.bindings))

@@ -11,18 +11,22 @@ import (
 	"weir/stream/fn/library"
 )
 
+// knows reports whether the statement can use a function or a type that a version added.
+func (b *binder) knows(since feature.Since) bool {
+	return b.rules.Supports(since) || b.sessionKnowsV1(since)
+}
+
 // isSet reports whether f calls a set-returning function.
 func (b *binder) isSet(f *ast.FuncCall) bool {
-	if b.rules.Has(legacy.Version1Bugs) {
-		return library.IsSetInVersion1(calledName(f))
-	}
-	return library.IsSet(calledName(f)) && !(b.rules.Supports(feature.MoreFunctions) && inUserSchema(f.Funcname))
+	since, ok := library.SetSince(calledName(f))
+	return ok && b.knows(since) &&
+		(!inUserSchema(f.Funcname) || b.rules.Has(legacy.BuiltinHidesUserFunction))
 }
 
 // isAggregate reports whether name is an aggregate function whose name is reserved.
 func (b *binder) isAggregate(name string) bool {
 	f := library.AggregateNamed(name)
-	return f != nil && !f.Forecast && !(f.Later && b.rules.Has(legacy.Version1Bugs))
+	return f != nil && !f.Forecast && b.knows(f.Since)
 }
 
 // namesUserFunction reports whether an unqualified name refers to user-defined functions. A stored
@@ -40,14 +44,14 @@ func (b *binder) overloads(cat *catalog.Catalog, name string) []*catalog.Functio
 	for _, schema := range cat.Path() {
 		b.callable = append(b.callable, catalog.Name{Schema: schema, Name: name})
 	}
-	if b.rules.Supports(feature.MoreFunctions) { // f(json) does not hide f(text); overload resolution decides
-		return cat.FunctionsWithHidden(name)
+	if b.rules.Has(legacy.OverloadsResolvedByKind) {
+		return cat.Functions(name)
 	}
-	return cat.Functions(name)
+	return cat.FunctionsWithHidden(name) // f(json) does not hide f(text); overload resolution decides
 }
 
 // calledName returns the name of the function that f calls. A json function is mapped to its jsonb
-// counterpart, which implements it unless the feature ExactValues is on (see JSONName).
+// counterpart, which implements it under legacy.JSONIsJSONB (see jsonName).
 func calledName(f *ast.FuncCall) string {
 	name := LastPart(f.Funcname)
 	switch name {

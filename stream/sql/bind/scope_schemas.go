@@ -126,7 +126,8 @@ func (b *binder) schema(name string, at int) (uint32, error) {
 	return 0, b.errorf(at, stateNoSchema, "schema %q does not exist", name)
 }
 
-// qualifyingSchema returns the name of a relation's schema, which may qualify references to its columns.
+// qualifyingSchema returns the name of a relation's schema, which may qualify references to its
+// columns.
 func (b *binder) schemaOf(r *catalog.Relation) string {
 	if r != nil && r.ID < catalog.FirstUserID {
 		return "pg_catalog"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -60,7 +60,7 @@ func (b *binder) rowOfTable(sc, level *scope, table string, at int) (scalar, err
 	s, err := b.record(fields, names, at)
 	nullable, marker := false, -1
 	// A dropped column is unnamed too, but a real marker follows it.
-	marked := !b.rules.Supports(feature.ExactValues) || slices.Contains(b.markers, table)
+	marked := b.rules.Has(legacy.DroppedColumnNullsRow) || slices.Contains(b.markers, table)
 	for i, c := range level.cols {
 		switch {
 		case c.table != table:

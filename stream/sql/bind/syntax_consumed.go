@@ -14,7 +14,7 @@ func (b *binder) checkConsumed() error {
 	skipped := slices.ContainsFunc(b.notices, func(n statement.Notice) bool {
 		return n.SQLState == stateDuplicateTable // IF NOT EXISTS skipped the query
 	})
-	if b.rules.Has(legacy.LaxStatements) || skipped {
+	if b.rules.Has(legacy.UnusedClausesIgnored) || skipped {
 		return nil
 	}
 	c, unused := &b.raw.Clauses, map[int]string{}

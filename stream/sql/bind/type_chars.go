@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/texts"
@@ -12,9 +12,9 @@ import (
 )
 
 // PostgreSQL stores the trailing spaces of a char value, and ignores them in comparisons and casts
-// to text. Weir removes them, so that operators need no special case, and with the feature
-// ExactValues restores them wherever they can be seen (see padding.go). This file keeps the types
-// char(n), bpchar and varchar through the constructs that combine values.
+// to text. Weir removes them, so that operators need no special case, and restores them wherever
+// they can be seen (see type_padding.go). This file keeps the types char(n), bpchar and varchar
+// through the constructs that combine values.
 
 // withElement returns t, or the array type t, with elem in place of its element type.
 func withElement(t, elem value.Type) value.Type {
@@ -76,7 +76,7 @@ func (b *binder) castToChar(s scalar, t value.Type, explicit bool) (expr.Expr, e
 // beforeCast prepares a value that contains char for a cast to t, which is not a declared type.
 func (b *binder) beforeCast(s scalar, t value.Type) scalar {
 	switch have := s.typ(); {
-	case !b.rules.Supports(feature.ExactValues) || !have.HasChar():
+	case b.rules.Has(legacy.CharLosesPadding) || !have.HasChar():
 	case t.Kind == value.Text && have.Kind != value.Text, t.Kind == value.Bytea:
 		s = scalar{expr: b.withSpaces(s.expr), at: s.at}
 	case have.HasUnboundedChar() && !t.HasChar():
@@ -90,7 +90,7 @@ func (b *binder) beforeCast(s scalar, t value.Type) scalar {
 // charType returns the type that PostgreSQL gives to a list of strings, or of arrays of them, if
 // that is not text. The first typed scalar decides, unless the one at index first has a type.
 func (b *binder) charType(list []scalar, first int) (elem value.Type, ok bool) {
-	if !b.rules.Supports(feature.ExactValues) || len(list) == 0 {
+	if b.rules.Has(legacy.CharBecomesText) || len(list) == 0 {
 		return elem, false
 	}
 	if list[first].untyped() {
@@ -205,7 +205,7 @@ func selectsStrings(name string, result value.Type) bool {
 func (b *binder) charFunction(
 	at int, name string, args []scalar, id fn.Func, casts []value.Type, result value.Type,
 ) (_ scalar, ok bool, err error) {
-	if !b.rules.Supports(feature.ExactValues) || !selectsStrings(name, result) {
+	if b.rules.Has(legacy.CharBecomesText) || !selectsStrings(name, result) {
 		return scalar{}, false, nil
 	}
 	var sources []scalar
@@ -240,7 +240,7 @@ func (b *binder) charFunction(
 
 // keepVarchar gives the result of a cast to varchar that type, for use as a column of a subquery.
 func (b *binder) keepVarchar(s scalar) scalar {
-	if s.varchar && b.rules.Supports(feature.ExactValues) && ElementOf(s.typ()) == textType {
+	if s.varchar && !b.rules.Has(legacy.VarcharBecomesText) && ElementOf(s.typ()) == textType {
 		s.expr = relabel(s.expr, withElement(s.typ(), value.UnboundedVarchar()))
 	}
 	return s
@@ -249,7 +249,7 @@ func (b *binder) keepVarchar(s scalar) scalar {
 // padChars restores the trailing spaces of char arguments for the functions that see them in
 // PostgreSQL.
 func (b *binder) padChars(name string, args []scalar) ([]scalar, error) {
-	if !b.rules.Supports(feature.ExactValues) {
+	if b.rules.Has(legacy.CharLosesPadding) {
 		return args, nil
 	}
 	from, to := 0, 0

@@ -65,8 +65,8 @@ func (b *binder) coerceUntyped(s scalar, t value.Type) (scalar, error) {
 	}
 	if s.param > 0 {
 		e, err := b.typedParam(s.param, t, s.at)
-		if err == nil && !b.rules.Has(legacy.EnumOrderBugs) && plan.HasEnum(t) { // the parameter itself is a text[]
-			return b.asEnum(scalar{expr: e, at: s.at}, t)
+		if err == nil && !b.rules.Has(legacy.EnumsSortAsText) && plan.HasEnum(t) {
+			return b.asEnum(scalar{expr: e, at: s.at}, t) // the parameter itself is a text[]
 		}
 		return scalar{expr: e, at: s.at}, err
 	}
@@ -95,15 +95,15 @@ func (b *binder) literal(text string, t value.Type, at int) (value.Datum, error)
 		return parseDatum(text, t)
 	}
 	b.Pay(exprTicks + len(text))
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.JSONBRoundsNumbers) {
 		return parseDatum(text, t)
 	}
 	if err := b.checkArrayLiteral(text, t); err != nil {
 		return value.Datum{}, err
 	}
-	parse := value.ParseWide
-	if b.rules.Supports(feature.ExactValues) {
-		parse = value.ParseExact
+	parse := value.ParseExact
+	if b.rules.Has(legacy.JSONBLosesZeros) {
+		parse = value.ParseWide
 	}
 	d, err := parse(text, t)
 	b.Pay(len(d.S)) // jsonb expands numbers with exponents
@@ -118,7 +118,8 @@ const textBytesPerTick = 16
 
 // checkArrayLiteral refuses an array with more elements than the protocol version can store.
 func (b *binder) checkArrayLiteral(text string, t value.Type) *value.Error {
-	return value.CheckArrayInput(text, t, fn.LimitsFor(b.rules.Supports(feature.LargeValues)).MaxArray())
+	limits := fn.LimitsFor(b.rules.Supports(feature.LargeValues))
+	return value.CheckArrayInput(text, t, limits.MaxArray())
 }
 
 // parseDatum parses a literal with the input function of t.
@@ -176,9 +177,9 @@ func (b *binder) coerceDeclared(s scalar, t value.Type, explicit bool) (scalar, 
 		}
 		return scalar{expr: expr.Const{D: d, T: t}, at: s.at}, nil
 	} else if ok {
-		fit := t.Fit
-		if b.rules.Supports(feature.ExactValues) {
-			fit = t.FitExact
+		fit := t.FitExact
+		if b.rules.Has(legacy.TimestampTiesRoundUp) {
+			fit = t.Fit
 		}
 		d, err := fit(c.D, explicit)
 		if err != nil {
@@ -195,7 +196,7 @@ func (b *binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr
 	if n, _ := t.Length(); n > 0 && explicit {
 		fn = library.CutID
 	}
-	if id, ok := library.RoundID(t); ok && b.rules.Supports(feature.ExactValues) {
+	if id, ok := library.RoundID(t); ok && !b.rules.Has(legacy.TimestampTiesRoundUp) {
 		fn = id
 	}
 	return b.localize(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
@@ -205,7 +206,7 @@ func (b *binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr
 func (b *binder) castDeclared(s scalar, t value.Type, explicit bool) (expr.Expr, error) {
 	// the types differ at most in length, or are inet and cidr
 	same := t.Spelling() > 0 && s.typ().Spelling() == t.Spelling() ||
-		b.rules.Supports(feature.ExactValues) && isNetwork(t) && isNetwork(s.typ())
+		!b.rules.Has(legacy.NetworkTypesActAsText) && isNetwork(t) && isNetwork(s.typ())
 	if from := s.typ(); t.Read() && from.Kind == value.Text && !explicit && !same {
 		return nil, b.errorf(s.at, stateMismatch, "a value of type %s cannot be assigned to %s", from, t)
 	}
@@ -216,7 +217,7 @@ func (b *binder) castDeclared(s scalar, t value.Type, explicit bool) (expr.Expr,
 		}
 		return b.castToEnum(s.expr, r, s.at)
 	}
-	if b.rules.Supports(feature.ExactValues) && s.typ().Spelling() == texttype.Box &&
+	if !b.rules.Has(legacy.BoxCastReadsText) && s.typ().Spelling() == texttype.Box &&
 		t.Spelling() == texttype.Polygon { // their texts list different corners
 		return nil, b.unsupported(s.at, "a cast of a box to a polygon is", "")
 	}
@@ -224,8 +225,8 @@ func (b *binder) castDeclared(s scalar, t value.Type, explicit bool) (expr.Expr,
 		return b.castTimeTZ(s)
 	}
 	e := s.expr
-	if b.rules.Supports(feature.ExactValues) && s.typ().IsChar() && t.Read() { // it is parsed with its spaces
-		e = b.withSpaces(e)
+	if !b.rules.Has(legacy.CharLosesPadding) && s.typ().IsChar() && t.Read() {
+		e = b.withSpaces(e) // it is parsed with its spaces
 	}
 	if s.typ().Kind != t.Kind {
 		var err error
@@ -248,7 +249,7 @@ func (b *binder) castTo(s scalar, t value.Type, explicit bool) (expr.Expr, error
 		}
 		return expr.Const{D: d, T: t}, nil
 	}
-	if isWide(s) && t.Kind == value.Text && b.rules.Supports(feature.ExactValues) {
+	if isWide(s) && t.Kind == value.Text && !b.rules.Has(legacy.WideLiteralsLoseDigits) {
 		return nil, b.wideLiteralError(s)
 	}
 	if ElementOf(t) == value.UnboundedChar() {
@@ -261,21 +262,23 @@ func (b *binder) castTo(s scalar, t value.Type, explicit bool) (expr.Expr, error
 		return e, err
 	}
 	s = b.beforeCast(s, t)
-	if id, ok := library.RoundID(t); ok && b.rules.Supports(feature.ExactValues) { // an array of timestamp(n)
+	if id, ok := library.RoundID(t); ok && !b.rules.Has(legacy.TimestampTiesRoundUp) {
+		// t is an array of timestamp(n).
 		e, err := b.castTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
 		return &expr.Call{Fn: id, Args: []expr.Expr{e}, T: t}, err
 	}
-	if b.rules.Supports(feature.ExactValues) && skipsModifier(s.typ(), t) {
+	if !b.rules.Has(legacy.ArrayCastsSkipElements) && skipsModifier(s.typ(), t) {
 		e, err := b.castTo(s, fn.PlainType(fn.ShapeOf(t)), explicit)
 		if err != nil {
 			return nil, err
 		}
 		return b.castTo(scalar{expr: e, at: s.at}, t, explicit)
 	}
-	if !b.rules.Has(legacy.EnumOrderBugs) && t.Kind == value.Array && plan.HasEnum(t) && s.typ().Elem == t.Elem {
+	if !b.rules.Has(legacy.EnumLabelsUnchecked) && t.Kind == value.Array && plan.HasEnum(t) &&
+		s.typ().Elem == t.Elem {
 		return b.castToEnumArray(s, t)
 	}
-	if !b.rules.Has(legacy.LaxStatements) && !explicit && mayTruncate(s.typ(), t) {
+	if !b.rules.Has(legacy.ArrayAssignmentTruncates) && !explicit && mayTruncate(s.typ(), t) {
 		return b.assignTextArray(s, t)
 	}
 	if s.typ().IsJSON() && t.Kind == value.JSONB {
@@ -330,7 +333,7 @@ func (b *binder) applyBuiltin(at int, name string, args []scalar) (scalar, error
 	if s, ok, err := b.correctedCall(at, name, args); ok {
 		return s, err
 	}
-	if name == "pg_typeof" && len(args) == 1 && b.rules.Supports(feature.ExactValues) &&
+	if name == "pg_typeof" && len(args) == 1 && !b.rules.Has(legacy.TypeofSaysText) &&
 		args[0].typ().Kind == value.Text && args[0].typ().Declared() {
 		t, _, _ := strings.Cut(b.typeText(args[0].typ()), "(")
 		if args[0].typ().IsChar() {
@@ -371,10 +374,8 @@ func (b *binder) applyBuiltin(at int, name string, args []scalar) (scalar, error
 func (b *binder) resolveCall(at int, name string, args []scalar) (scalar, error) {
 	types := typesOf(args)
 	fn, casts, result, err := library.Resolve(name, types)
-	if err == nil && b.rules.Has(legacy.Version1Bugs) {
-		if f, _ := library.Find(fn); !f.InVersion1() {
-			err = library.NoFunction(name, types)
-		}
+	if err == nil && !b.knows(library.Since(fn)) {
+		err = library.NoFunction(name, types)
 	}
 	if err == nil {
 		if s, ok, err := b.charFunction(at, name, args, fn, casts, result); ok {
@@ -486,15 +487,16 @@ func (b *binder) unifyFrom(list []scalar, first, at int) ([]expr.Expr, value.Typ
 		types[i] = s.typ()
 	}
 	t, err := library.CommonType(types)
-	if err == nil && t.Kind == value.Record && b.rules.Supports(feature.ExactValues) {
+	if err == nil && t.Kind == value.Record && !b.rules.Has(legacy.CharBecomesText) {
 		t, err = b.withCharFields(t, types)
 	}
 	if err != nil {
 		return nil, t, b.positioned(at, err)
 	}
 	rounds := t.Kind == value.Numeric || t.Kind == value.Array && t.Elem != value.Text
-	if b.rules.Supports(feature.ExactValues) && rounds && (slices.ContainsFunc(list, isUntypedValue) ||
-		b.exactModifiers && slices.ContainsFunc(list, scalar.untyped)) {
+	if !b.rules.Has(legacy.MergedLiteralIsRounded) && rounds &&
+		(slices.ContainsFunc(list, isUntypedValue) ||
+			b.exactModifiers && slices.ContainsFunc(list, scalar.untyped)) {
 		t.Precision, t.Scale = 0, 0 // a literal may have more digits than the modifier allows
 	}
 	out := make([]expr.Expr, len(list))

@@ -14,9 +14,8 @@ import (
 	"weir/stream/value"
 )
 
-// With the feature Unicode, COLLATE gives a text value a distinct type (value.Collated), which
-// propagates through functions and subqueries. Comparisons and sorts of such values use sort keys
-// (see sortkey.go).
+// COLLATE gives a text value a distinct type (value.Collated), which propagates through functions
+// and subqueries. Comparisons and sorts of such values use sort keys (see sortkey.go).
 
 // collationNamed returns the number of a collation, or 0 for the default. Linguistic collations are
 // numbered per statement.
@@ -138,7 +137,7 @@ func (b *binder) notCollatable(t value.Type, c *ast.CollateClause) error {
 func (b *binder) columnCollation(
 	t value.Type, length int, c *ast.CollateClause,
 ) (value.Type, int, error) {
-	if c == nil || !b.rules.Supports(feature.Unicode) {
+	if c == nil || !b.rules.Supports(feature.Collations) {
 		return t, length, nil
 	}
 	n, err := b.collationNamed(c)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -26,15 +25,15 @@ func sharesElements(name string) bool {
 // restrictsText reports whether t is stored as text, but not every text is a stored value of it.
 func (b *binder) restrictsText(t value.Type) bool {
 	_, padded := t.Length()
-	return !b.rules.Has(legacy.EnumOrderBugs) && t.EnumNumber() > 0 ||
-		b.rules.Supports(feature.ExactValues) && (padded || t.Spelling() > 0 && t.Bits() == 0)
+	return !b.rules.Has(legacy.EnumLabelsUnchecked) && t.EnumNumber() > 0 ||
+		!b.rules.Has(legacy.ArrayOperandsNotNormalised) && (padded || t.Spelling() > 0 && t.Bits() == 0)
 }
 
 // firstStringDecides prepares the arguments of a function that converts its arrays and elements to
 // a common type. Trailing spaces are then ignored if and only if the first string is a char.
 func (b *binder) firstStringDecides(name string, args []scalar) []scalar {
 	hasChar := func(s scalar) bool { return ElementOf(s.typ()).IsChar() }
-	if !b.rules.Supports(feature.ExactValues) || name != "||" && !strings.HasPrefix(name, "array_") ||
+	if b.rules.Has(legacy.CharBecomesText) || name != "||" && !strings.HasPrefix(name, "array_") ||
 		!slices.ContainsFunc(args, hasChar) ||
 		!slices.ContainsFunc(args, func(s scalar) bool { return s.typ().Kind == value.Array }) {
 		return args
@@ -116,7 +115,8 @@ func skipsModifier(from, to value.Type) bool {
 func (b *binder) castElements(
 	s scalar, t value.Type, explicit bool,
 ) (e expr.Expr, ok bool, err error) {
-	if !b.rules.Supports(feature.ExactValues) || s.typ().Kind != value.Array || t.Kind != value.Array {
+	if b.rules.Has(legacy.ArrayCastsSkipElements) || s.typ().Kind != value.Array ||
+		t.Kind != value.Array {
 		return nil, false, nil
 	}
 	switch from, to := s.typ().ElemType(), t.ElemType(); {

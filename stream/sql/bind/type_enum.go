@@ -44,7 +44,7 @@ func (b *binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 // PostgreSQL searches pg_catalog first. A name that pg_catalog lacks, such as string, does so only
 // in stored text, which would have recorded the enum.
 func (b *binder) hidesEnum(name string) bool {
-	if b.rules.Has(legacy.EnumOrderBugs) {
+	if b.rules.Has(legacy.EnumHidesBuiltinType) {
 		return false
 	}
 	_, alias := typeAliases[name]
@@ -108,10 +108,9 @@ func (b *binder) castToEnum(e expr.Expr, r *catalog.Relation, at int) (expr.Expr
 	return &expr.Call{Fn: texts.EnumLabel, Args: []expr.Expr{e, list, name}, T: r.Type()}, nil
 }
 
-// labels returns the labels of an enum as an array. A view would keep a stale copy when labels are
-// added, so protocol versions 1 and 2 reject this in views.
+// labels returns the labels of an enum as an array.
 func (b *binder) labels(r *catalog.Relation, at int) (expr.Expr, error) {
-	if (b.inView || b.inPlainView) && b.rules.Has(legacy.EnumOrderBugs) {
+	if (b.inView || b.inPlainView) && b.rules.Has(legacy.ViewsCannotListLabels) {
 		return nil, b.unsupported(at, "the order of an enum, or a cast to it, in a view is",
 			"Use it in the query over the view.")
 	}
@@ -129,7 +128,7 @@ func (b *binder) labelList(r *catalog.Relation) expr.Expr {
 
 // noteListed records that the statement depends on the list of an enum's labels.
 func (b *binder) noteListed(enum *catalog.Relation) {
-	if !b.rules.Has(legacy.EnumOrderBugs) {
+	if !b.rules.Has(legacy.ViewsCannotListLabels) {
 		b.listedEnums = append(b.listedEnums, int(enum.Number))
 	}
 }
@@ -182,34 +181,10 @@ func (b *binder) enumPosition(s scalar) (scalar, error) {
 
 // rankOperands rewrites the operands of a comparison so that enum values compare by label position.
 func (b *binder) rankOperands(name string, args []scalar) ([]scalar, error) {
-	if !b.rules.Has(legacy.EnumOrderBugs) {
-		return b.enumOperands(name, args)
+	if b.rules.Has(legacy.EnumsSortAsText) {
+		return b.legacyRankOperands(name, args)
 	}
-	if len(args) != 2 || !isOrdering(name) {
-		return args, nil
-	}
-	r := b.enumOf(args[0].typ())
-	if r == nil {
-		r = b.enumOf(args[1].typ())
-	}
-	if r == nil {
-		return args, nil
-	}
-	out := slices.Clone(args)
-	for i, s := range out {
-		if s.untyped() {
-			e, err := b.coerceAssign(s, r.Type())
-			if err != nil {
-				return nil, err
-			}
-			s = scalar{expr: e, at: s.at}
-		}
-		var err error
-		if out[i], err = b.enumPosition(s); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
+	return b.enumOperands(name, args)
 }
 
 // EnumsOf returns the enums of a catalog, by names that are valid under its search path.

@@ -13,9 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// Enum values are stored as text. With the feature EnumOrder, expressions keep their enum type, and
-// comparisons use the rank of a value, which is the position of its label. Package order does the
-// same for sorts.
+// Enum values are stored as text. Expressions keep their enum type, and comparisons use the rank of
+// a value, which is the position of its label. Package order does the same for sorts.
 
 // rank returns an expression that comparisons order as SQL orders e.
 func (b *binder) rank(e expr.Expr) expr.Expr {
@@ -91,7 +90,7 @@ func ElementOf(t value.Type) value.Type {
 // enumAmong returns the first type in list that is an enum or an array of enums.
 func (b *binder) enumAmong(list []scalar) (value.Type, bool) {
 	for _, s := range list {
-		if !b.rules.Has(legacy.EnumOrderBugs) && b.enumOf(ElementOf(s.typ())) != nil {
+		if !b.rules.Has(legacy.EnumsSortAsText) && b.enumOf(ElementOf(s.typ())) != nil {
 			return s.typ(), true
 		}
 	}
@@ -100,7 +99,7 @@ func (b *binder) enumAmong(list []scalar) (value.Type, bool) {
 
 // checkLabels rejects a constant enum value, or array of them, that is not a label of its type.
 func (b *binder) checkLabels(d value.Datum, t value.Type, at int) error {
-	if b.rules.Has(legacy.EnumOrderBugs) || d.IsNull() {
+	if b.rules.Has(legacy.EnumLabelsUnchecked) || d.IsNull() {
 		return nil
 	}
 	r, elems := b.enumOf(ElementOf(t)), []value.Datum{d}
@@ -249,7 +248,7 @@ func (b *binder) enumQuantified(op string, x, array scalar) (_, _ scalar, err er
 // enumFunction binds the functions whose result has the enum type of an argument. ok is false for
 // other calls.
 func (b *binder) enumFunction(at int, name string, args []scalar) (s scalar, ok bool, err error) {
-	if b.rules.Has(legacy.EnumOrderBugs) ||
+	if b.rules.Has(legacy.EnumsSortAsText) ||
 		!slices.ContainsFunc(args, func(s scalar) bool { return plan.HasEnum(s.typ()) }) {
 		return s, false, nil
 	}

@@ -6,26 +6,24 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
-// With the feature ExactValues, the type json has separate functions that preserve its text.
-// Without the feature, and for jsonb arguments, the jsonb functions are used (see calledName and
-// coerceJSONArgs).
+// The type json has separate functions that preserve its text. For jsonb arguments, the jsonb
+// functions are used (see calledName and coerceJSONArgs).
 
 // recordField is the name of the function that extracts one column for json_to_record.
 const recordField = "json_record_field"
 
-// jsonName returns the name of the json function that f calls, or "" if it calls none or the
-// feature ExactValues is off.
+// jsonName returns the name of the json function that f calls, or "" if it calls none.
 func (b *binder) jsonName(f *ast.FuncCall) string {
 	name := LastPart(f.Funcname)
 	isJSON := name != calledName(f) || name == "row_to_json" || name == recordField
-	if isJSON && b.rules.Supports(feature.ExactValues) {
+	if isJSON && !b.rules.Has(legacy.JSONIsJSONB) {
 		return name
 	}
 	return ""
@@ -76,7 +74,7 @@ func (b *binder) applyVariadicJSON(f *ast.FuncCall, args []scalar) (s scalar, ok
 	name, at := b.jsonName(f), f.Location()
 	rest, binary := strings.CutPrefix(LastPart(f.Funcname), "jsonb_build_")
 	switch {
-	case binary && b.rules.Supports(feature.ExactValues):
+	case binary && !b.rules.Has(legacy.JSONBLosesZeros):
 		name = "json_build_" + rest
 	case name == "":
 		return s, false, nil
@@ -102,7 +100,7 @@ var nonJSONResults = []string{
 
 // jsonOperator applies an extraction operator to a json value. ok is false for other calls.
 func (b *binder) jsonOperator(at int, name string, args []scalar) (s scalar, ok bool, err error) {
-	if !b.rules.Supports(feature.ExactValues) || len(args) != 2 || !args[0].typ().IsJSON() ||
+	if b.rules.Has(legacy.JSONIsJSONB) || len(args) != 2 || !args[0].typ().IsJSON() ||
 		!slices.Contains([]string{"->", "->>", "#>", "#>>"}, name) {
 		return s, false, nil
 	}
@@ -115,9 +113,9 @@ func (b *binder) jsonOperator(at int, name string, args []scalar) (s scalar, ok 
 func (b *binder) coercesToJSONB(name string, args []scalar) bool {
 	switch name {
 	case "@>", "<@", "?", "?|", "?&", "@?", "@@", "-", "#-":
-		return b.rules.Supports(feature.ExactValues)
+		return !b.rules.Has(legacy.JSONIsJSONB)
 	case "||", "=", "<>", "<", "<=", ">", ">=", "is_distinct", "is_not_distinct":
-		return b.rules.Supports(feature.ExactValues) && !slices.ContainsFunc(args, func(s scalar) bool {
+		return !b.rules.Has(legacy.JSONIsJSONB) && !slices.ContainsFunc(args, func(s scalar) bool {
 			// PostgreSQL accepts json || text as text concatenation.
 			return !s.typ().IsJSON() && s.typ().Kind != value.JSONB && (name == "||" || !s.untyped())
 		})

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -44,12 +44,12 @@ func (b *binder) jsonToJSONB(args []scalar) ([]scalar, error) {
 // PostgreSQL coerces that operand to char too, so its trailing blanks are ignored.
 func (b *binder) trimCharOperand(name string, args []scalar) ([]scalar, error) {
 	compares := slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) ||
-		b.rules.Supports(feature.ExactValues) && isEqualityOperator(name)
+		!b.rules.Has(legacy.DistinctFromCountsSpaces) && isEqualityOperator(name)
 	if len(args) != 2 || !compares {
 		return args, nil
 	}
 	for i, s := range args {
-		varchar := b.rules.Supports(feature.ExactValues) && args[1-i].isVarchar()
+		varchar := !b.rules.Has(legacy.VarcharBecomesText) && args[1-i].isVarchar()
 		if _, padded := s.typ().Length(); !padded || !args[1-i].untyped() && !varchar {
 			continue
 		}

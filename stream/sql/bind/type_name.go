@@ -27,7 +27,10 @@ var typeKinds = map[string]value.Kind{
 }
 
 // typeAliases are RisingWave's additional names for types.
-var typeAliases = map[string]value.Kind{"string": value.Text, "double": value.Float8}
+var typeAliases = map[string]struct {
+	kind  value.Kind
+	since feature.Since
+}{"string": {value.Text, 2}, "double": {value.Float8, 2}}
 
 // typeName resolves a type name and its type modifier.
 func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
@@ -37,12 +40,13 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 	if r := b.enumNamed(t); r != nil {
 		return r.Type(), nil
 	}
-	enumArray := !b.rules.Has(legacy.EnumOrderBugs) && HasItems(t.ArrayBounds) // its element may have a schema
+	// The element of an array may be an enum with a schema.
+	enumArray := !b.rules.Has(legacy.EnumArrayNeedsBareName) && HasItems(t.ArrayBounds)
 	if !enumArray && (len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog") {
 		return value.Type{}, b.errorf(at, stateNoObject, "type %q does not exist",
 			strings.Join(parts, "."))
 	}
-	if t.PctType && !b.rules.Has(legacy.LaxStatements) {
+	if t.PctType && !b.rules.Has(legacy.PercentTypeIgnored) {
 		return value.Type{}, b.unsupported(at, "%TYPE is", "Name the type.")
 	}
 	if t.Setof {
@@ -69,8 +73,8 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 		return value.Type{}, b.unsupported(at, "type character(n) is", "Use text.")
 	}
 	k, ok := typeKinds[name]
-	if !ok && !b.rules.Has(legacy.Version1Bugs) {
-		k, ok = typeAliases[name]
+	if alias, found := typeAliases[name]; found && b.knows(alias.since) {
+		k, ok = alias.kind, true
 	}
 	if !ok {
 		return value.Type{}, b.errorf(at, stateNoObject, "type %q does not exist", name)
@@ -78,10 +82,10 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 	return b.withTypmod(value.Type{Kind: k}, name, t)
 }
 
-// declaredType resolves the types that protocol version 1 lacks: json, the text-backed types, and
-// types with a length or precision. ok is false for other types.
+// declaredType resolves json, the text-backed types, and types with a length or precision.
+// ok is false for other types.
 func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok bool, err error) {
-	if b.rules.Has(legacy.Version1Bugs) {
+	if b.rules.Has(legacy.DeclaredTypesMissing) {
 		return out, false, nil
 	}
 	mods, err := b.typmods(t)
@@ -89,7 +93,7 @@ func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 		return out, true, err
 	}
 	at := t.Location()
-	if s, ok := texttype.Named(name); s == texttype.TID && !b.rules.Supports(feature.MoreDML) {
+	if s, ok := texttype.Named(name); s == texttype.TID && !b.rules.Supports(feature.CTID) {
 		return out, false, nil
 	} else if ok && s == texttype.TimeTZ && len(mods) == 1 && mods[0] < 6 {
 		return out, true, b.unsupported(at, "timetz with fewer digits is", "Use timetz.")
@@ -131,11 +135,11 @@ func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 				strings.ToUpper(name), mods[0])
 		}
 		return value.Rounded(k, int(min(mods[0], 6))), true, nil
-	case k == value.Interval && !b.rules.Has(legacy.LaxStatements) && cutsFields(mods):
+	case k == value.Interval && !b.rules.Has(legacy.IntervalFieldsIgnored) && cutsFields(mods):
 		return out, true, b.unsupported(at, "an interval type that drops fields is",
 			"Use interval with date_trunc, and write the units into literals: INTERVAL '90 minutes'.")
 	case k == value.Interval && len(mods) == 2 &&
-		(mods[0] == ast.INTERVAL_FULL_RANGE || !b.rules.Has(legacy.LaxStatements)):
+		(mods[0] == ast.INTERVAL_FULL_RANGE || !b.rules.Has(legacy.IntervalFieldsIgnored)):
 		return value.Rounded(k, int(min(max(mods[1], 0), 6))), true, nil
 	}
 	return out, false, nil
@@ -155,7 +159,7 @@ func (b *binder) pseudoTypeError(column string, at int) error {
 // arrayType resolves type[]. As in PostgreSQL, the declared bounds and the number of dimensions are
 // ignored.
 func (b *binder) arrayType(t *ast.TypeName) (value.Type, error) {
-	if len(t.ArrayBounds.Items) > 1 && b.rules.Has(legacy.Version1Bugs) {
+	if len(t.ArrayBounds.Items) > 1 && b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return value.Type{}, b.unsupported(t.Location(),
 			"arrays of more than one dimension are", "Use jsonb.")
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/texttype"
@@ -14,8 +15,8 @@ import (
 // length.
 func (b *binder) networkText(s scalar, t value.Type) scalar {
 	have, to := s.typ(), ElementOf(t)
-	if !b.rules.Supports(feature.ExactValues) || ElementOf(have).Spelling() != texttype.Inet || have.Kind != t.Kind ||
-		to.Kind != value.Text || to.Read() {
+	if b.rules.Has(legacy.NetworkTypesActAsText) || ElementOf(have).Spelling() != texttype.Inet ||
+		have.Kind != t.Kind || to.Kind != value.Text || to.Read() {
 		return s
 	}
 	id := texts.NetworkText
@@ -33,7 +34,7 @@ func isNetwork(t value.Type) bool {
 // asInet casts a cidr to inet, for the functions and operators that PostgreSQL has only for inet.
 // It returns other expressions unchanged.
 func (b *binder) asInet(s scalar) (_ scalar, err error) {
-	if b.rules.Supports(feature.ExactValues) && s.typ().Spelling() == texttype.CIDR {
+	if !b.rules.Has(legacy.NetworkTypesActAsText) && s.typ().Spelling() == texttype.CIDR {
 		s.expr, err = b.castTo(s, value.Spelled(texttype.Inet), true)
 	}
 	return s, err
@@ -41,7 +42,8 @@ func (b *binder) asInet(s scalar) (_ scalar, err error) {
 
 // networkFunction binds the function host. ok is false for other calls.
 func (b *binder) networkFunction(at int, name string, args []scalar) (_ scalar, ok bool, _ error) {
-	if name != "host" || len(args) != 1 || !isNetwork(args[0].typ()) || !b.rules.Supports(feature.ExactValues) {
+	if name != "host" || len(args) != 1 || !isNetwork(args[0].typ()) ||
+		!b.rules.Supports(feature.HostFunction) {
 		return scalar{}, false, nil
 	}
 	s, err := b.apply(at, "split_part", args[0], scalar{expr: expr.Const{D: value.NewText("/")}},
@@ -53,7 +55,7 @@ func (b *binder) networkFunction(at int, name string, args []scalar) (_ scalar, 
 // and || produces the same text as a cast.
 func (b *binder) textBackedOperands(op string, args []scalar) (out []scalar, err error) {
 	i := slices.IndexFunc(args, func(s scalar) bool { return s.typ().Spelling() > 0 })
-	if i < 0 || len(args) != 2 || !b.rules.Supports(feature.ExactValues) {
+	if i < 0 || len(args) != 2 || b.rules.Has(legacy.NetworkTypesActAsText) {
 		return args, nil
 	}
 	out = slices.Clone(args)

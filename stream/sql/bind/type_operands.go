@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/texttype"
@@ -17,7 +17,7 @@ import (
 func (b *binder) correctedCall(
 	at int, name string, args []scalar,
 ) (s scalar, ok bool, err error) {
-	if !b.rules.Supports(feature.ExactValues) || len(args) == 0 {
+	if b.rules.Has(legacy.WrongOverloads) || len(args) == 0 {
 		return s, false, nil
 	}
 	spelling := args[0].typ().Spelling()
@@ -67,7 +67,7 @@ func withoutModifier(t value.Type) value.Type {
 // coerceOperand coerces an untyped scalar that is compared with a value of type t. The modifier of
 // t must not round or truncate it.
 func (b *binder) coerceOperand(s scalar, t value.Type) (scalar, error) {
-	if b.rules.Supports(feature.ExactValues) {
+	if !b.rules.Has(legacy.ComparedLiteralIsCut) {
 		t = withoutModifier(t)
 	}
 	return b.coerceUntyped(s, t)
@@ -76,7 +76,7 @@ func (b *binder) coerceOperand(s scalar, t value.Type) (scalar, error) {
 // coerceRepeatedOperand is like coerceOperand for a scalar that is compared with several values,
 // the first of which has type t. A literal stays untyped, so that each comparison parses it.
 func (b *binder) coerceRepeatedOperand(s scalar, t value.Type) (scalar, error) {
-	if b.rules.Supports(feature.ExactValues) && s.param == 0 {
+	if !b.rules.Has(legacy.ComparedLiteralIsCut) && s.param == 0 {
 		return s, nil
 	}
 	return b.coerceOperand(s, t)
@@ -86,7 +86,7 @@ func (b *binder) coerceRepeatedOperand(s scalar, t value.Type) (scalar, error) {
 // eq is the bound comparison.
 func (b *binder) leftOperand(l, r scalar, eq expr.Expr) (scalar, error) {
 	call, ok := eq.(*expr.Call)
-	if !ok || !b.rules.Supports(feature.ExactValues) {
+	if !ok || b.rules.Has(legacy.NullifKeepsType) {
 		return l, nil
 	}
 	have, other, t := l.typ(), r.typ(), call.Args[0].Type()

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
@@ -99,7 +99,7 @@ func unpadded(e expr.Expr) expr.Expr {
 
 // forOutput returns e as a client must see it. A char(n) is padded when it is sent.
 func (b *binder) forOutput(e expr.Expr) expr.Expr {
-	if n, _ := e.Type().Length(); n > 0 || !b.rules.Supports(feature.ExactValues) {
+	if n, _ := e.Type().Length(); n > 0 || b.rules.Has(legacy.CharLosesPadding) {
 		return e
 	}
 	return b.padded(e)
@@ -383,7 +383,7 @@ func (b *binder) paddedUnnest(n *plan.Flatten, i int) (plan.Node, error) {
 // A bpchar is stored as text. A view that is replaced keeps its text columns, because earlier
 // protocol versions inferred text for more expressions.
 func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) plan.Node {
-	if !b.rules.Supports(feature.ExactValues) {
+	if b.rules.Has(legacy.CharBecomesText) {
 		return n
 	}
 	if s, ok := n.(*plan.Sort); ok {

@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/nested"
@@ -12,22 +12,25 @@ import (
 )
 
 // Operators that group rows return a canonical representation of equal values: 12.5 for 12.50, and
-// 1 month 15 days for 45 days. With the feature ExactValues, the binder builds plans that return a
-// representation that occurs in the input instead.
+// 1 month 15 days for 45 days. The binder builds plans that return a representation
+// that occurs in the input instead.
 
 // preserves reports whether the representation of values of type t must be preserved. Floats have
 // two representations only for zero, which is not worth losing the append-only property for, so
 // they are exempt if appendOnly is set.
 func (b *binder) preserves(t value.Type, appendOnly bool) bool {
 	float := t.Kind.Class() == value.ClassFloat || t.Elem.Class() == value.ClassFloat
-	return b.rules.Supports(feature.ExactValues) && t.Variable() && !(float && appendOnly)
+	return !b.rules.Has(legacy.GroupingNormalisesValues) && t.Variable() && !(float && appendOnly)
 }
 
 // needsAppendOnly reports whether consumers of the distinct rows of n may rely on no row being
 // retracted.
 func (b *binder) needsAppendOnly(n plan.Node) bool {
-	if !b.rules.Supports(feature.ExactValues) || !plan.Closed(n) {
-		return b.rules.Supports(feature.ExactValues)
+	if b.rules.Has(legacy.GroupingNormalisesValues) {
+		return false
+	}
+	if !plan.Closed(n) {
+		return true
 	}
 	b.PayPlan(n)
 	p := plan.Derive(n)
@@ -37,7 +40,7 @@ func (b *binder) needsAppendOnly(n plan.Node) bool {
 // preserveGroups rewrites an aggregation so that its grouping columns return representations that
 // occur in its input.
 func (b *binder) preserveGroups(a *plan.Aggregate) plan.Node {
-	if !b.rules.Supports(feature.ExactValues) {
+	if b.rules.Has(legacy.GroupingNormalisesValues) {
 		return a
 	}
 	fields := a.Schema()

@@ -3,7 +3,6 @@ package bind
 import (
 	"strings"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -117,10 +116,10 @@ func (b *binder) asJSON(name string, args []scalar) ([]scalar, error) {
 	for i, s := range out {
 		k := s.typ().Kind
 		key := strings.Contains(name, "object") && i%2 == 0
-		if key && b.rules.Supports(feature.ExactValues) && s.typ().IsChar() {
+		if key && !b.rules.Has(legacy.CharLosesPadding) && s.typ().IsChar() {
 			out[i] = scalar{expr: b.withSpaces(s.expr), at: s.at}
 		}
-		if k != value.Record && (b.rules.Has(legacy.Version1Bugs) || k != value.Array) &&
+		if k != value.Record && (b.rules.Has(legacy.JSONAggQuotesArrays) || k != value.Array) &&
 			(key || !b.losesValue(s.typ())) {
 			continue
 		}
@@ -140,10 +139,15 @@ func (b *binder) losesValue(t value.Type) bool {
 	if t.Kind == value.Array {
 		t = t.ElemType()
 	}
-	if _, padded := t.Length(); padded || t.IsJSON() || t.Kind == value.Numeric {
-		return b.rules.Supports(feature.ExactValues)
+	switch _, padded := t.Length(); {
+	case padded:
+		return !b.rules.Has(legacy.CharLosesPadding)
+	case t.IsJSON():
+		return !b.rules.Has(legacy.JSONIsJSONB)
+	case t.Kind == value.Numeric:
+		return !b.rules.Has(legacy.JSONBLosesZeros)
 	}
-	return !b.rules.Has(legacy.Version1Bugs) && t.Kind.Class() == value.ClassFloat
+	return t.Kind.Class() == value.ClassFloat && !b.rules.Has(legacy.JSONBRoundsNumbers)
 }
 
 // checkRecordTypes limits the total size of the record types in a plan, whose encoding repeats the

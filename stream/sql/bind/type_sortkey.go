@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/fn/texts"
@@ -30,7 +30,7 @@ func (r sortRanks) Unrank(rank expr.Expr, t value.Type) expr.Expr {
 }
 
 func (r sortRanks) ranksBounds(t value.Type) bool {
-	return r.b.rules.Supports(feature.ExactValues) && plan.HasArray(t)
+	return !r.b.rules.Has(legacy.ArrayOrderIgnoresBounds) && plan.HasArray(t)
 }
 
 func (r sortRanks) mapBounds(function string, e expr.Expr) expr.Expr {
@@ -102,7 +102,7 @@ func (b *binder) applyToSortKeys(
 	at int, name string, args []scalar,
 ) (s scalar, ok bool, err error) {
 	i := slices.IndexFunc(args, func(s scalar) bool { return plan.HasSortKey(s.typ()) })
-	if i < 0 || !b.rules.Supports(feature.ExactValues) || args[i].typ().IsJSON() {
+	if i < 0 || b.rules.Has(legacy.TextBackedSortsAsText) || args[i].typ().IsJSON() {
 		return s, false, nil
 	}
 	t, extreme := args[i].typ(), name == "greatest" || name == "least"
@@ -155,11 +155,12 @@ func (b *binder) operandKey(s scalar, t value.Type, at int) (e expr.Expr, err er
 	return b.sortKeyOf(e, at)
 }
 
-// quantifiedOperands prepares text-backed and char(n) operands of x op ANY (array) and x op ALL (array).
+// quantifiedOperands prepares text-backed and char(n) operands of x op ANY (array) and x op ALL
+// (array).
 func (b *binder) quantifiedOperands(op string, x, array scalar) (_, _ scalar, err error) {
 	for _, s := range []scalar{x, array} {
 		_, language := b.language(s.typ())
-		if b.rules.Supports(feature.ExactValues) && plan.HasSortKey(s.typ()) &&
+		if !b.rules.Has(legacy.TextBackedSortsAsText) && plan.HasSortKey(s.typ()) &&
 			(isOrdering(op) || language && (op == "~~*" || op == "!~~*")) {
 			return x, array, b.unsupported(s.at, op+" ANY or ALL over an array of these values is",
 				"Write the comparisons out, or use a subquery.")
@@ -167,7 +168,8 @@ func (b *binder) quantifiedOperands(op string, x, array scalar) (_, _ scalar, er
 	}
 	t := x.typ()
 	_, blanks := t.Length()
-	if b.rules.Supports(feature.ExactValues) && isEqualityOperator(op) && t.Spelling() > 0 && t.Bits() == 0 {
+	if !b.rules.Has(legacy.ArrayOperandsNotNormalised) && isEqualityOperator(op) && t.Spelling() > 0 &&
+		t.Bits() == 0 {
 		array, err = b.coerceUntyped(array, value.ArrayOf(t))
 	}
 	if err != nil || !blanks {

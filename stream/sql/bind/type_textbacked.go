@@ -3,7 +3,7 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/texttype"
@@ -56,7 +56,7 @@ func (b *binder) commonTextBacked(list []scalar) (elem value.Type, ok bool) {
 	if elem.Bits() > 0 && slices.ContainsFunc(list, isUntypedValue) { // a literal may be longer
 		elem = value.Spelled(texttype.Bits)
 	}
-	return elem, ok && b.rules.Supports(feature.ExactValues)
+	return elem, ok && !b.rules.Has(legacy.TextBackedBecomesText)
 }
 
 // unifyTextBacked coerces the branches of a CASE, COALESCE or UNION to their json or text-backed
@@ -65,7 +65,7 @@ func (b *binder) unifyTextBacked(list []scalar) ([]scalar, error) {
 	has := func(test func(value.Type) bool) bool {
 		return slices.ContainsFunc(list, func(s scalar) bool { return test(s.typ()) })
 	}
-	if b.rules.Supports(feature.ExactValues) && has(value.Type.Read) &&
+	if !b.rules.Has(legacy.JSONIsJSONB) && has(value.Type.Read) &&
 		has(func(t value.Type) bool { return t.Kind == value.JSONB }) {
 		return b.jsonToJSONB(list)
 	}

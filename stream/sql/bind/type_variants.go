@@ -3,7 +3,6 @@ package bind
 import (
 	"slices"
 
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -12,13 +11,13 @@ import (
 	"weir/stream/value"
 )
 
-// variant returns the implementation of function id that the statement's features select for the
+// variant returns the implementation of function id that the protocol version selects for the
 // given argument types.
 func (b *binder) variant(id expr.Func, args ...value.Type) expr.Func {
-	if !b.rules.Has(legacy.Version1Bugs) {
+	if !b.rules.Has(legacy.JSONBRoundsNumbers) {
 		id = library.Exact(id)
 	}
-	if b.rules.Supports(feature.ExactValues) {
+	if !b.rules.Has(legacy.InexactFunctions) {
 		id = library.Variant(fn.ExactVariant, id)
 	}
 	if b.unicodeFor(args) {
@@ -29,7 +28,7 @@ func (b *binder) variant(id expr.Func, args ...value.Type) expr.Func {
 
 // setVariant is like Variant for set-returning functions.
 func (b *binder) setVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
-	if b.rules.Supports(feature.ExactValues) {
+	if !b.rules.Has(legacy.InexactFunctions) {
 		id = library.SetVariant(fn.ExactVariant, id)
 	}
 	if b.unicodeFor(args) {
@@ -41,9 +40,8 @@ func (b *binder) setVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
 // unicodeFor reports whether functions treat non-ASCII letters as letters for these argument types.
 // Under COLLATE "C" they do not.
 func (b *binder) unicodeFor(args []value.Type) bool {
-	return b.rules.Supports(feature.Unicode) && !slices.ContainsFunc(args, func(t value.Type) bool {
-		return t.Collation() == value.CollationC
-	})
+	isC := func(t value.Type) bool { return t.Collation() == value.CollationC }
+	return !b.rules.Has(legacy.ASCIICaseMapping) && !slices.ContainsFunc(args, isC)
 }
 
 // typesOf returns the type of each scalar.
@@ -63,7 +61,7 @@ func isWide(s scalar) bool { return s.literal != "" && s.typ().Kind == value.Flo
 // too.
 func (b *binder) checkWide(op string, args []scalar) error {
 	i := slices.IndexFunc(args, isWide)
-	if i < 0 || len(args) != 2 || !b.rules.Supports(feature.ExactValues) ||
+	if i < 0 || len(args) != 2 || b.rules.Has(legacy.WideLiteralsLoseDigits) ||
 		!slices.Contains([]string{"+", "-", "*", "/", "%", "^", "||"}, op) ||
 		!isWide(args[1-i]) && args[1-i].typ().Kind.Class() == value.ClassFloat {
 		return nil

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
@@ -536,11 +536,11 @@ func (u *unnester) shared(l, r *flat, width int) (on, rest []expr.Expr, ok bool)
 }
 
 // materialized computes outputs that are no columns, so that an outer join can make them NULL.
-// Protocol versions 1 and 2 omit those that read only a query further out.
 func (u *unnester) materialized(f *flat) *flat {
 	bare := func(e expr.Expr) bool {
 		_, ok := e.(expr.Column)
-		return ok || !u.l.b.rules.Supports(feature.ExactValues) && len(expr.Outers(e)) > 0 && len(expr.Columns(e)) == 0
+		return ok || u.l.b.rules.Has(legacy.OuterValuesSurviveOuterJoin) &&
+			len(expr.Outers(e)) > 0 && len(expr.Columns(e)) == 0
 	}
 	if !slices.ContainsFunc(f.outs, func(e expr.Expr) bool { return !bare(e) }) {
 		return f

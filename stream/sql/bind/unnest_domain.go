@@ -203,7 +203,7 @@ func (d *domain) filter(n *plan.Filter) (plan.Node, error) {
 	if !d.depends(n.Input) {
 		var on, after []expr.Expr // a join cannot call volatile functions
 		for _, c := range conds {
-			if !d.l.b.rules.Has(legacy.RowOrderBugs) && expr.Draws(c) {
+			if !d.l.b.rules.Has(legacy.VolatileJoinConditions) && expr.Draws(c) {
 				after = append(after, c)
 			} else {
 				on = append(on, c)

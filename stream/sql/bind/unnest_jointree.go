@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -332,7 +332,7 @@ func (b *binder) pairKeys(cond expr.Expr, width int) [][2]expr.Expr {
 		return nil
 	}
 	value := func(e expr.Expr) expr.Expr {
-		if b.rules.Supports(feature.ExactValues) && e.Type().Kind == value.Numeric {
+		if !b.rules.Has(legacy.NullKeyHasWrongScale) && e.Type().Kind == value.Numeric {
 			zero, _ = zeroOf(e.Type()) // a stored value must have the scale of its type
 		}
 		return &expr.Coalesce{Args: []expr.Expr{e, zero}, T: e.Type()}

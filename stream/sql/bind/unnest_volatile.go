@@ -76,7 +76,7 @@ func splitColumns(cols []int, width int) (left, right []int) {
 // evaluated for each row instead of each pair.
 func (b *binder) checkJoinKeys(conds []expr.Expr, width, at int) error {
 	volatile := func(c expr.Expr) bool { return expr.Draws(c) && b.pairKeys(c, width) != nil }
-	if b.rules.Has(legacy.RowOrderBugs) || !slices.ContainsFunc(conds, volatile) {
+	if b.rules.Has(legacy.VolatileJoinConditions) || !slices.ContainsFunc(conds, volatile) {
 		return nil
 	}
 	return b.unsupported(at, "a volatile function in a join condition is",
