@@ -52,7 +52,7 @@ func (s *resultSize) raise(paid *int64, n int64) {
 // fits reports whether the result may grow to n bytes.
 func (s *resultSize) fits(n int) bool {
 	s.raise(&s.short, int64(min(n, MaxResult)-fn.FreeBytes)/value.ElementBytes)
-	if n <= s.paid || s.limits == nil {
+	if n <= s.paid || !s.limits.Large() {
 		return n <= s.max
 	}
 	next := n + n/4
@@ -76,7 +76,7 @@ func (s *resultSize) fitsArray(n int64) bool {
 
 // tooLarge returns the error for a result that does not fit.
 func (s *resultSize) tooLarge() *value.Error {
-	if s.limits == nil {
+	if !s.limits.Large() {
 		return ErrResultTooLarge
 	}
 	return resultTooLarge(s.limits.MaxValue())
@@ -84,7 +84,7 @@ func (s *resultSize) tooLarge() *value.Error {
 
 // tooManyElements returns the error for an array that does not fit.
 func (s *resultSize) tooManyElements() *value.Error {
-	if s.limits == nil {
+	if !s.limits.Large() {
 		return ErrResultTooLarge
 	}
 	return value.ArrayTooLong(s.limits.MaxArray())

@@ -38,7 +38,7 @@ func (r *run) holdResults(x *fn.Context, out *value.Vec) {
 
 // holdCopies reserves memory for n copies of a single value.
 func (r *run) holdCopies(o fn.Operand, n int) {
-	if o.Mask == 0 && r.env.Limits != nil && o.Vec.Type.Kind.Class() == value.ClassBytes {
+	if o.Mask == 0 && r.env.Limits.Large() && o.Vec.Type.Kind.Class() == value.ClassBytes {
 		r.hold(int64(len(o.Text(0))) * int64(n))
 	}
 }

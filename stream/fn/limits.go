@@ -7,8 +7,9 @@ import (
 	"weir/stream/value"
 )
 
-// Limits bounds the values and rows that functions produce. A nil *Limits has the limits of
-// protocol versions 1 and 2: MaxTextResult, value.MaxArrayLen and MaxSetRows.
+// Limits bounds the values and rows that functions produce. A nil *Limits has the defaults,
+// which are safe without a meter or a memory limit: MaxTextResult, value.MaxArrayLen and
+// MaxSetRows. Constants are folded under them in every protocol version.
 type Limits struct {
 	// ValueBytes is the maximum size of one value.
 	ValueBytes int
@@ -27,12 +28,16 @@ var StoredLimits = &Limits{
 	ValueBytes: row.MaxLargeRowBytes, ArrayLen: value.MaxStoredArrayLen, SetRows: math.MaxInt64,
 }
 
-// LimitsFor returns StoredLimits if large is set, and otherwise nil.
+// LimitsV2 are the limits in the writes of protocol versions 1 and 2, and in the views and streams
+// that they created. These have the default sizes, and also let weights and times overflow.
+var LimitsV2 = &Limits{ValueBytes: MaxTextResult, ArrayLen: value.MaxArrayLen, SetRows: MaxSetRows}
+
+// LimitsFor returns StoredLimits if large is set, and otherwise LimitsV2.
 func LimitsFor(large bool) *Limits {
 	if large {
 		return StoredLimits
 	}
-	return nil
+	return LimitsV2
 }
 
 // QueryLimits returns the limits of an ad hoc query, whose memory is bounded by reserve. The other
@@ -50,6 +55,9 @@ func (l *Limits) Reserving(reserve func(bytes int64)) *Limits {
 		ValueBytes: l.MaxValue(), ArrayLen: l.MaxArray(), SetRows: l.MaxSetRows(), Reserve: reserve,
 	}
 }
+
+// Large reports whether results may be so large that their size must be charged or reserved.
+func (l *Limits) Large() bool { return l != nil && l != LimitsV2 }
 
 // Reserves reports whether Hold has any effect, so that its argument is worth computing.
 func (l *Limits) Reserves() bool { return l != nil && l.Reserve != nil }
@@ -87,7 +95,7 @@ func (l *Limits) Hold(bytes int64) {
 
 // TooLong returns the error for a value that exceeds MaxValue.
 func (l *Limits) TooLong() *value.Error {
-	if l == nil {
+	if !l.Large() {
 		return ErrTextResult
 	}
 	return value.Errorf(value.StateTooLarge, "a value may not be longer than %d bytes", l.ValueBytes)

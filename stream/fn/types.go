@@ -197,7 +197,7 @@ type Env struct {
 	Role  string         // the role that signs the write, or "" if there is none
 	Meter *Meter         // charged for calls; nil if they are not metered
 	Draws VolatileSource // nil if volatile functions are not allowed
-	// Limits bounds the results of functions; nil stands for the limits of versions 1 and 2.
+	// Limits bounds the results of functions; nil for the defaults.
 	Limits *Limits
 	// Watermarks is set if the time arguments are watermarks. These may be outside the range of their
 	// type, and no value represents infinity.

@@ -168,10 +168,10 @@ func (x *Context) steps() int {
 	return int(min(x.most(), x.Env.Meter.Left, math.MaxInt32)+1) * stepsUnit
 }
 
-// sizeCall records the size of the current call's arguments and result. With Env.Limits, the limit
-// per call applies to each MaxTextResult bytes of them, so that large values remain usable.
+// sizeCall records the size of the current call's arguments and result. With large limits, the
+// limit per call applies to each MaxTextResult bytes of them, so that large values remain usable.
 func (x *Context) sizeCall(bytes int) {
-	if x.scale = 0; x.Env.Limits != nil {
+	if x.scale = 0; x.Env.Limits.Large() {
 		x.scale = int64(bytes / MaxTextResult)
 	}
 }

@@ -187,7 +187,7 @@ func (m *AggregateMeter) Parse(elements int64) {
 // Limits implements agg.Meter.
 func (m *AggregateMeter) Limits() *fn.Limits {
 	if m.ctx == nil {
-		return nil
+		return fn.LimitsV2 // between steps, no result may fail that an older version has stored
 	}
 	return m.ctx.Env.Limits
 }

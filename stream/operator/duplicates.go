@@ -4,13 +4,14 @@ import (
 	"encoding/binary"
 
 	"weir/stream/batch"
+	"weir/stream/fn"
 	"weir/stream/state"
 )
 
 // ChecksOverflow is false in the blocks of protocol versions 1 and 2, where weights and times wrap
 // around.
 func (c *Context) ChecksOverflow() bool {
-	return c.Metered() || c.Watch != nil || c.Env.Limits != nil
+	return c.Metered() || c.Watch != nil || c.Env.Limits != fn.LimitsV2
 }
 
 // TooManyDuplicates is the panic value of a step that exceeds batch.MaxDuplicates.

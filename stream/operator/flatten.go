@@ -131,7 +131,7 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 			if s.rows[c] = append(s.rows[c], r); ctx.Metered() {
 				ctx.Afford(int64(len(s.rows[c])))
 				ctx.Charge(0, setRowBytes(r))
-			} else if ctx.Env.Limits != nil { // the function does not bound its rows
+			} else if ctx.Env.Limits.Large() { // the function does not bound its rows
 				ctx.Bound(len(s.rows[c]))
 				before := s.held
 				s.held, s.texts = before+setRowBytes(r), s.texts+int64(value.TextBytes(r))

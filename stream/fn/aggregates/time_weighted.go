@@ -57,9 +57,9 @@ var _ = declare(Function{
 })
 
 // CheckTimeSpan refuses times that are infinite or more than 292,000 years apart, since they give
-// no weights. The writes and views of protocol version 2, whose limits are nil, accept them.
+// no weights.
 func CheckTimeSpan(first, last value.Datum, limits *fn.Limits) *value.Error {
-	if limits != nil && (first.Infinite() != 0 || last.Infinite() != 0 || last.I-first.I < 0) {
+	if limits != fn.LimitsV2 && (first.Infinite() != 0 || last.Infinite() != 0 || last.I-first.I < 0) {
 		return value.Errorf("22008", "the times are infinite or too far apart")
 	}
 	return nil

@@ -1,6 +1,7 @@
 package windowfunc
 
 import (
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -127,7 +128,7 @@ func (w *overWalk) rangeKey() rangeKey {
 	if len(w.o.spec.Keys) == 0 {
 		return rangeKey{}
 	}
-	return rangeKey{w.o.spec.Keys[0], w.ctx.Env.Limits == nil}
+	return rangeKey{w.o.spec.Keys[0], w.ctx.Env.Limits == fn.LimitsV2}
 }
 
 // compareShifted compares v, in the direction of an order, with base moved by an offset of at
