@@ -197,7 +197,7 @@ func (p *policies) condition(n ast.Node) ([]byte, error) {
 		return nil, err
 	case p.callsUDF || p.runsBlobs:
 		return nil, p.unsupported(n.Location(), "a user-defined function or a model in a policy is", "")
-	case p.ranksEnums:
+	case p.info.RanksEnums:
 		return nil, p.unsupported(n.Location(), "the order of an enum in a policy is", "Use = or IN.")
 	case defaultFollowsSession(e):
 		return nil, p.unsupported(n.Location(), "a policy that depends on session settings is",

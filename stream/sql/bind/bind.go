@@ -80,41 +80,45 @@ func bindBy(
 	if err != nil {
 		return nil, b.asError(err)
 	}
-	for _, n := range raw.Notices {
-		b.notices = append(b.notices,
-			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
-	}
-	info := st.Common()
-	slices.Sort(b.bases)
-	info.Role, info.Bases, info.Restricted = b.usesRole, slices.Compact(b.bases), b.restricted
-	info.Now, info.Notices, info.Functions = b.usesNow, b.notices, b.callsUDF
-	info.Draws, info.Sets, info.Numbered = b.hasVolatile, b.callsSetval, b.newSequences
-	info.AtCommit, info.Rereads, info.RanksEnums = b.atCommit, b.rereads, b.ranksEnums
-	info.Settings, info.SettingUses, info.MissesRows = b.opts.Settings, b.settingUses, b.missesRows
-	info.Collates, info.Converts, info.RoundsKey = b.collates(), b.converts, b.roundsKey
-	info.Recalls, info.Parts, info.CTIDs = b.callsCurrval, b.parts, b.ctids
-	if _, ok := st.(*statement.Select); ok && len(b.parts) > 0 {
-		info.Draws, info.Sets = true, true
-	}
-	if q, ok := st.(*statement.Select); ok && q.AsOf != nil && q.Sets &&
-		!b.rules.Has(legacy.UnusedClausesIgnored) {
-		return nil, b.unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
-	}
-	slices.Sort(b.views)
-	info.Views, info.LacksEnum = slices.Compact(b.views), b.lacksEnum
-	slices.SortFunc(b.callable, catalog.Name.Compare)
-	info.Callable, info.Bindings = slices.Compact(b.callable), b.bindings
-	for i, t := range b.params {
-		if t.Kind == value.Null {
-			return nil, b.errorf(0, stateIndeterminate,
-				"could not determine data type of parameter $%d", i+1)
-		}
+	if err := b.completeInfo(st); err != nil {
+		return nil, err
 	}
 	slices.SortFunc(missing, catalog.Name.Compare)
-	info.Path, info.Missing = opts.Path, slices.Compact(missing)
-	info.Params = b.params
-	info.Unbound = len(b.params) > 0 && opts.Args == nil
+	b.info.Missing = slices.Compact(missing)
+	*st.Common() = b.info
 	return st, nil
+}
+
+// completeInfo adds the other results to b.info, and sorts its lists.
+func (b *binder) completeInfo(st statement.Statement) error {
+	info := &b.info
+	for _, n := range b.raw.Notices {
+		info.Notices = append(info.Notices,
+			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
+	}
+	info.Now, info.Role, info.Draws = b.usesNow, b.usesRole, b.hasVolatile
+	info.Functions, info.Numbered, info.Collates = b.callsUDF, b.newSequences, b.collates()
+	info.Settings, info.Path = b.opts.Settings, b.opts.Path
+	if q, ok := st.(*statement.Select); ok {
+		if len(info.Parts) > 0 {
+			info.Draws, info.Sets = true, true
+		}
+		if q.AsOf != nil && info.Sets && !b.rules.Has(legacy.UnusedClausesIgnored) {
+			return b.unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
+		}
+	}
+	slices.Sort(info.Bases)
+	slices.Sort(info.Views)
+	slices.SortFunc(info.Callable, catalog.Name.Compare)
+	info.Bases, info.Views = slices.Compact(info.Bases), slices.Compact(info.Views)
+	info.Callable = slices.Compact(info.Callable)
+	for i, t := range b.params {
+		if t.Kind == value.Null {
+			return b.errorf(0, stateIndeterminate, "could not determine data type of parameter $%d", i+1)
+		}
+	}
+	info.Params, info.Unbound = b.params, len(b.params) > 0 && b.opts.Args == nil
+	return nil
 }
 
 // checkBound makes the checks that need the entire statement.
@@ -127,8 +131,8 @@ func (b *binder) checkBound(st statement.Statement) error {
 	}
 	if len(b.volatileReads) > 0 {
 		err := b.checkVolatileReads(statement.Target(st))
-		for i := 0; i < len(b.parts) && err == nil; i++ {
-			err = b.checkVolatileReads(statement.Target(b.parts[i].Statement))
+		for i := 0; i < len(b.info.Parts) && err == nil; i++ {
+			err = b.checkVolatileReads(statement.Target(b.info.Parts[i].Statement))
 		}
 		if err != nil {
 			return err

@@ -61,107 +61,94 @@ const (
 	stateBadFrame        = "22013" // invalid_preceding_or_following_size
 )
 
-// binder holds the state of binding one statement.
+// binder holds the state of binding one statement. It is used once: binding the statement again, or
+// the text of a stored definition, takes a new binder.
 type binder struct {
-	*cost.Meter // the planning meter from Options
+	// Inputs. Callers bind the same tree and catalog again, so binding must not change their meaning.
 
-	raw        *parse.Raw
-	catalog    *catalog.Catalog
-	opts       statement.Options
-	rules      protocol.Rules // of opts
-	params     []value.Type
-	notices    []statement.Notice
-	missesRows error            // see statement.Info
-	roundsKey  bool             // see statement.Info
-	ctids      []statement.CTID // see statement.Info
-	converts   bool             // see statement.Info
-	// consumed contains the byte offsets of the streaming clauses of Raw that have been bound.
-	consumed map[int]bool
+	*cost.Meter // the planning meter from opts
+	raw         *parse.Raw
+	catalog     *catalog.Catalog
+	opts        statement.Options
+	rules       protocol.Rules            // of opts
+	rewriter    func(plan.Node) plan.Node // optimises finished plans; may be nil
+	markers     []string                  // FROM items that get a marker column (see addMarker)
+	forProof    bool                      // see Query
+	inBody      bool                      // raw is the body of a function, which cannot change data
 
-	rewriter     func(plan.Node) plan.Node // optimises finished plans; may be nil
-	inView       bool                      // binding the query of a materialized view
-	inInsert     bool                      // binding INSERT's VALUES, which allow DEFAULT
-	usesNow      bool                      // the statement reads block time
-	hasVolatile  bool                      // it calls a volatile function
-	callsSetval  bool                      // it calls setval
-	callsCurrval bool                      // it calls currval or lastval
-	newSequences []*statement.Numbered     // columns that get a new sequence
-	atCommit     statement.AtCommit        // see statement.Info
-	viewNows     []int                     // byte offsets of now() in a view's query
-	lateness     int64                     // the view's allowed_lateness in µs, or 0
-	logical      plan.Node                 // the last validated plan, before rewriting
-	pads         bool                      // Padded has left a call for resolvePadding
-	callsUDF     bool                      // a user-defined function was called
-	runsBlobs    bool                      // a model or module was called
-	callable     []catalog.Name            // see Overloads
-	views        []uint32                  // IDs of the plain views and enums used
-	enums        map[int]*catalog.Relation // enums used so far, by type number
-	listedEnums  []int                     // see catalog.OptionListsEnum; with repetitions
-	inPlainView  bool                      // binding a plain view; others are not expanded
-	function     *catalog.Function         // the function whose body is being bound, or nil
-	expansion    *expansion                // the call of a table function being bound, or nil
-	depth        int                       // nesting depth of the current expression
-	numRelations int                       // relations read so far
-	repeated     int                       // expression nodes duplicated so far
-	with         *withQuery
+	// Results. They accumulate, and mean nothing after an error. They describe what executing the
+	// statement does, so code that binds an expression only to store it resets usesNow and
+	// hasVolatile.
 
-	// topWith is the top-level WITH clause of the statement, the only one that may contain
-	// data-modifying statements.
-	topWith  *ast.WithClause
-	forProof bool               // see Query
-	inBody   bool               // binding the body of a function, which cannot contain such statements
-	override ast.OverridingKind // the OVERRIDING clause of the current INSERT
-	// volatileRows maps the volatile subquery of the SET (a, b) = (SELECT ...) being bound to its
-	// result, as a record.
-	volatileRows map[*ast.SubLink]expr.Expr
-	// enclosing holds the contexts in which the subqueries currently being bound appear, outermost
-	// first.
-	enclosing []*exprContext
-	parts     []*statement.Part // data-modifying statements bound so far
-	givens    int
-	onces     int   // last number assigned to a plan.Once node
-	lets      int64 // last ID passed to expr.NewLet
-	// volatileArgs contains the volatile arguments of the aggregate and window calls bound so far.
-	volatileArgs exprSet
+	// info is the statement's Info, without what completeInfo adds from the fields below. Its lists
+	// are unsorted until then.
+	info           statement.Info
+	params         []value.Type          // of kind Null until declared or inferred
+	usesNow        bool                  // the statement reads block time
+	usesRole       bool                  // it reads current_user
+	hasVolatile    bool                  // it calls a volatile function
+	callsUDF       bool                  // it calls a user-defined function
+	newSequences   []*statement.Numbered // columns that get a new sequence
+	missingMarkers []string              // if not empty, the result is void: bind again with markers
 
-	outer      *scope     // enclosing scope of the next query to be bound
-	outerRefs  []outerRef // indexed by the ID of an expr.Outer
-	copied     int        // plan nodes duplicated so far
-	subqueries int        // subqueries in expressions so far
-	recursion  *recursion // the recursive query being bound, or nil
+	// Private state: the position in the statement. A function that enters a nested construct
+	// restores these fields when it leaves; one that describes the whole statement is set once.
 
-	markers        []string // FROM items that get a marker column (see addMarker)
-	missingMarkers []string // FROM items that need a marker column and have none
-
-	rereads, ranksEnums, lacksEnum bool // see statement.Info
-
-	collations []string // names of linguistic collations, in order of their numbers
-	sorting    bool     // order.ByRanks is running
-	sortErr    error    // set if a sort is over values that have no sort key
-
-	locks         []statement.Locking // locking clauses bound so far
-	volatileReads []volatileRead
-
+	inView      bool               // binding the query of a materialized view
+	inPlainView bool               // binding a plain view; others are not expanded
+	inInsert    bool               // binding INSERT's VALUES, which allow DEFAULT
+	inDefault   bool               // binding a column default
+	sorting     bool               // order.ByRanks is running
+	lateness    int64              // the view's allowed_lateness in µs, or 0
+	override    ast.OverridingKind // the OVERRIDING clause of the current INSERT
 	// exactModifiers is set if type modifiers matter, because the columns define a table. A merge with
 	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
 	exactModifiers bool
+	function       *catalog.Function // the function whose body is being bound, or nil
+	expansion      *expansion        // the call of a table function being bound, or nil
+	recursion      *recursion        // the recursive query being bound, or nil
+	placeholders   *[]placeholder    // nil unless a template is being bound
+	topWith        *ast.WithClause   // the only WITH clause that may contain data-modifying statements
+	with           *withQuery        // the innermost WITH query in scope
+	outer          *scope            // enclosing scope of the next query to be bound
+	enclosing      []*exprContext    // contexts of the subqueries being bound, outermost first
+	depth          int               // nesting depth of the current expression
 
-	inDefault   bool                   // binding a column default
-	settingUses []statement.SettingUse // see statement.Info
-	syntax      map[syntaxKey]ast.Node // see recordSyntax
+	// Private state: counters. They only grow, so that limits hold for the whole statement and numbers
+	// are unique within it.
 
-	noLateRows map[uint32]bool // views already found to read no late rows
+	numRelations int   // relations read
+	subqueries   int   // subqueries in expressions
+	copied       int   // plan nodes duplicated
+	repeated     int   // expression nodes duplicated
+	givens       int   // last number assigned by newGiven
+	onces        int   // last number assigned to a plan.Once node
+	lets         int64 // last ID passed to expr.NewLet
 
-	bindings     []catalog.Binding // the objects that names have resolved to so far
-	placeholders *[]placeholder    // nil unless a template is being bound
-	templates    []template        // for the defaults and checks bound so far
+	// Private state: what one phase of binding records for a later one. None of it outlives the
+	// binder.
 
-	// tables that temporal joins read through their history
-	histories  map[*ast.RangeVar]*catalog.Relation
-	bases      []uint32 // see statement.Info
-	boundTimes []int    // indexes of the bound Clauses.SystemTimes
-	usesRole   bool     // the statement reads current_user
-	restricted string   // see statement.Info
+	consumed      map[int]bool        // byte offsets of the streaming clauses that have been bound
+	boundTimes    []int               // indexes of the bound Clauses.SystemTimes
+	viewNows      []int               // byte offsets of now() in a view's query
+	outerRefs     []outerRef          // indexed by the ID of an expr.Outer
+	collations    []string            // names of linguistic collations, in order of their numbers
+	locks         []statement.Locking // locking clauses
+	templates     []template          // for defaults and checks
+	logical       plan.Node           // the last validated plan, before rewriting
+	pads          bool                // a call is left for resolvePadding
+	runsBlobs     bool                // a model or module was called
+	sortErr       error               // set if a sort is over values that have no sort key
+	listedEnums   []int               // see catalog.OptionListsEnum; with repetitions
+	volatileArgs  exprSet             // the volatile arguments of aggregate and window calls
+	volatileReads []volatileRead      // see checkVolatileReads
+	// volatileRows maps the volatile subquery of the SET (a, b) = (SELECT ...) being bound to its
+	// result, as a record.
+	volatileRows map[*ast.SubLink]expr.Expr
+	histories    map[*ast.RangeVar]*catalog.Relation // tables read through their history
+	enums        map[int]*catalog.Relation           // enums used, by type number
+	syntax       map[syntaxKey]ast.Node              // see recordSyntax
+	noLateRows   map[uint32]bool                     // views already found to read no late rows
 }
 
 func newBinder(
@@ -247,7 +234,8 @@ func (b *binder) asError(err error) *parse.Error {
 // notice records a notice for the client.
 func (b *binder) notice(state, message, hint string) {
 	b.Pay(2 * cost.Unit)
-	b.notices = append(b.notices, statement.Notice{SQLState: state, Message: message, Hint: hint})
+	b.info.Notices = append(b.info.Notices,
+		statement.Notice{SQLState: state, Message: message, Hint: hint})
 }
 
 // checkPlan validates a plan. A plan that the binder has built can fail only by exceeding a limit.
@@ -289,7 +277,7 @@ func (b *binder) finishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
 		return n, nil
 	}
 	var readings []plan.Reading
-	if len(b.views) > 0 {
+	if len(b.info.Views) > 0 {
 		readings = plan.Readings(n)
 	}
 	if n = b.narrowCorrections(b.rewriter(n)); readings != nil {

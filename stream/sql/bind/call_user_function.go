@@ -49,10 +49,10 @@ func (b *binder) callsKind(f *ast.FuncCall, kind catalog.FunctionKind) bool {
 	if in == nil {
 		return false
 	}
-	callable := b.callable // the call itself records the names that a proof must cover
+	callable := b.info.Callable // the call itself records the names that a proof must cover
 	list := b.candidates(in, schema, name)
 	if aggregates.Forecast(name) == nil { // these can bind without another lookup
-		b.callable = callable
+		b.info.Callable = callable
 	}
 	b.PaySearch(len(list) * (len(list) - 1))
 	return slices.ContainsFunc(list, func(f *catalog.Function) bool {
@@ -167,8 +167,8 @@ func (b *binder) checkStable(at int, e expr.Expr, c *exprContext) (err error) {
 		b.hasVolatile = true
 		expr.Walk(e, func(e expr.Expr) bool {
 			if call, ok := e.(*expr.Call); ok {
-				b.callsSetval = b.callsSetval || call.Fn == volatile.Set
-				b.callsCurrval = b.callsCurrval || call.Fn == volatile.Last
+				b.info.Sets = b.info.Sets || call.Fn == volatile.Set
+				b.info.Recalls = b.info.Recalls || call.Fn == volatile.Last
 			}
 			return true
 		})

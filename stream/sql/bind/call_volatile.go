@@ -38,7 +38,7 @@ func (b *binder) volatileCall(
 		return s, true, b.unsupported(at, name+"() in "+c.clause+" is", "")
 	}
 	b.hasVolatile = true
-	b.callsCurrval = b.callsCurrval || name == "currval" || name == "lastval"
+	b.info.Recalls = b.info.Recalls || name == "currval" || name == "lastval"
 	switch name {
 	case "random":
 		return volatileScalar(at, volatile.Random, value.Float8), true, nil
@@ -57,7 +57,7 @@ func (b *binder) volatileCall(
 	case "currval":
 		return volatileScalar(at, volatile.Last, value.Int8, seq), true, nil
 	}
-	b.callsSetval = true
+	b.info.Sets = true
 	list := []expr.Expr{seq, nil, expr.Const{D: value.NewBool(true), T: boolType}}
 	for i, n := range args[1:] {
 		v, err := b.bindExpr(n, c)

@@ -272,9 +272,9 @@ func (b *binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		perr.Detail = "Actual return type is " + s.typ().String() + "."
 		return perr
 	}
-	b.settingUses = append(b.settingUses, sub.settingUses...)
+	b.info.SettingUses = append(b.info.SettingUses, sub.info.SettingUses...)
 	if b.rules.Supports(feature.StoredBindings) {
-		f.Options = b.withBindings(f.Options, append(b.bindings, sub.bindings...))
+		f.Options = b.withBindings(f.Options, append(b.info.Bindings, sub.info.Bindings...))
 	}
 	if c.aggregates != nil {
 		return b.aggregateBody(f, e, c.aggregates, argumentTypes(f))

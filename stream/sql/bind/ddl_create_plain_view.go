@@ -60,7 +60,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if n, err = b.finishPlan(n); err != nil {
 		return nil, err
 	}
-	r.Uses = append(plan.Inputs(n), b.views...) // the relations and enums that it depends on
+	r.Uses = append(plan.Inputs(n), b.info.Views...) // the relations and enums that it depends on
 	if r.Schema != catalog.Temporary && slices.ContainsFunc(r.Uses, catalog.IsTemporary) {
 		if r.Schema, r.ID = catalog.Temporary, 0; s.Replace {
 			return nil, b.unsupported(at, "replacing a view by one over temporary relations is", "")
@@ -70,7 +70,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	slices.Sort(r.Uses)
 	r.Uses = slices.Compact(r.Uses)
 	if b.rules.Supports(feature.StoredBindings) {
-		r.Options = b.withBindings(r.Options, b.bindings)
+		r.Options = b.withBindings(r.Options, b.info.Bindings)
 	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)

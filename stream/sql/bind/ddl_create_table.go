@@ -59,9 +59,9 @@ func (b *binder) onCommit(do ast.OnCommitAction, r *catalog.Relation, at int) er
 	}
 	switch do {
 	case ast.ONCOMMIT_DELETE_ROWS:
-		b.atCommit = statement.DeleteRows
+		b.info.AtCommit = statement.DeleteRows
 	case ast.ONCOMMIT_DROP:
-		b.atCommit = statement.DropTable
+		b.info.AtCommit = statement.DropTable
 	}
 	return nil
 }

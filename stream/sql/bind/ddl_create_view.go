@@ -60,8 +60,8 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if len(b.params) > 0 {
 		return nil, b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
 	}
-	slices.Sort(b.views)
-	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.views)), b.watermarked(n)
+	slices.Sort(b.info.Views)
+	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.info.Views)), b.watermarked(n)
 	r.Inputs, r.EmitOnClose = plan.Inputs(n), b.raw.Clauses.EmitOnClose
 	b.recordViewOptions(r)
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
@@ -86,7 +86,7 @@ func (b *binder) recordViewOptions(r *catalog.Relation) {
 	}
 	if b.rules.Supports(feature.StoredBindings) {
 		b.catalog.NoteInputViews(r)
-		r.Options = r.Options.WithBindings(b.bindings)
+		r.Options = r.Options.WithBindings(b.info.Bindings)
 	}
 	for _, number := range b.listedEnums {
 		b.Pay(columnTicks + len(r.Options))

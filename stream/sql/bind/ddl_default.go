@@ -49,10 +49,10 @@ func (b *binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 // defaultOf returns the value of a column that a statement does not assign. For a generated column
 // it is NULL, since the value is computed when the row is written.
 func (b *binder) defaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
-	stored, uses := b.storedDefault(c), len(b.settingUses)
+	stored, uses := b.storedDefault(c), len(b.info.SettingUses)
 	e := b.applySettings(stored, r.SQL)
-	for i := uses; i < len(b.settingUses); i++ {
-		b.settingUses[i].Column, b.settingUses[i].Default = c.Name, stored
+	for i := uses; i < len(b.info.SettingUses); i++ {
+		b.info.SettingUses[i].Column, b.info.SettingUses[i].Default = c.Name, stored
 	}
 	if expr.ReadsRole(e) {
 		return expr.WithRole(e, b.opts.Role)

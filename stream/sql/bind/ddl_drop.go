@@ -247,7 +247,7 @@ func (b *binder) cascadeNotice(list []string) {
 		b.notice("00000", "drop cascades to "+list[0], "")
 	default:
 		b.notice("00000", fmt.Sprintf("drop cascades to %d other objects", len(list)), "")
-		b.notices[len(b.notices)-1].Detail = "drop cascades to " +
+		b.info.Notices[len(b.info.Notices)-1].Detail = "drop cascades to " +
 			strings.Join(list, "\ndrop cascades to ")
 	}
 }

@@ -33,13 +33,13 @@ func (b *binder) inferTypes(r *catalog.Relation, sh *tableShape) error {
 		if !sh.inferred[d.col] {
 			continue
 		}
-		notices := b.notices // the expression is bound again later
+		notices := b.info.Notices // the expression is bound again later
 		s, err := b.bindExpr(d.expr,
 			&exprContext{scope: sh.scope, clause: "column generation expressions"})
 		if err == nil {
 			s, err = b.defaultToText(s)
 		}
-		if b.notices = notices; err != nil {
+		if b.info.Notices = notices; err != nil {
 			return err
 		}
 		if s.typ().Kind == value.Record {

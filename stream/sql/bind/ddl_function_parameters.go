@@ -126,7 +126,7 @@ func (b *binder) parameterDefault(f *catalog.Function, n ast.Node) ([]byte, erro
 	if expr.Draws(e) {
 		return nil, b.unsupported(s.at, "a volatile default of a parameter is", "")
 	}
-	b.bindings = append(b.bindings, sub.bindings...)
-	b.settingUses = append(b.settingUses, sub.settingUses...)
+	b.info.Bindings = append(b.info.Bindings, sub.info.Bindings...)
+	b.info.SettingUses = append(b.info.SettingUses, sub.info.SettingUses...)
 	return expr.AppendExpr(nil, e), b.checkFunctionSize(sizeOf(e, maxFunctionNodes))
 }

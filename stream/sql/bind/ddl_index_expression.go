@@ -142,7 +142,7 @@ func (b *binder) setKeys(u *catalog.Unique, keys []catalog.IndexColumn) {
 
 // calledFunctions returns the user-defined functions that the statement has called so far.
 func (b *binder) calledFunctions() (ids []uint32) {
-	for _, o := range b.bindings {
+	for _, o := range b.info.Bindings {
 		if o.Class == catalog.ClassFunction {
 			ids = append(ids, o.ID)
 		}

@@ -49,7 +49,7 @@ func (b *binder) moduleBody(
 	if before, after, found := substr.Cut(f.SQL, as[0]); found {
 		f.SQL = before + m.Hash.String() + after
 	}
-	f.Options = b.withBindings(f.Options, b.bindings)
+	f.Options = b.withBindings(f.Options, b.info.Bindings)
 	if b.opts.LoadModules {
 		if err := b.loadModule(f, code, &m); err != nil {
 			return b.positioned(at, err)

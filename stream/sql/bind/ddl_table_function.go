@@ -103,13 +103,13 @@ func (b *binder) tableBody(f *catalog.Function, text string, tree ast.Node) erro
 	if len(sub.locks) > 0 {
 		return b.unsupported(b.raw.Offset, "FOR UPDATE in a function is", "")
 	}
-	for _, o := range sub.bindings {
+	for _, o := range sub.info.Bindings {
 		if catalog.IsTemporary(o.ID) {
 			return b.unsupported(b.raw.Offset, "a function that reads a temporary relation is", "")
 		}
 	}
 	f.Body = []byte(raw.Canonical)
-	f.Options = b.withBindings(f.Options, append(b.bindings, sub.bindings...))
+	f.Options = b.withBindings(f.Options, append(b.info.Bindings, sub.info.Bindings...))
 	return nil
 }
 

@@ -42,13 +42,13 @@ func (b *binder) noteTemplate(t template, n ast.Node, to value.Type, c *exprCont
 		return
 	}
 	if b.callsUDF {
-		notices := b.notices
+		notices := b.info.Notices
 		b.placeholders = &t.calls
 		s, err := b.bindExpr(n, c)
 		if err == nil {
 			s, err = b.coerceUntyped(s, to)
 		}
-		if b.placeholders, b.notices = nil, notices; err != nil {
+		if b.placeholders, b.info.Notices = nil, notices; err != nil {
 			t.calls = nil // the call is in a position that requires a constant
 		} else if t.calls != nil {
 			t.root = s.expr

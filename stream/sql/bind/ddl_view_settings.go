@@ -27,7 +27,7 @@ func (b *binder) viewSetting(r *catalog.Relation, d *ast.DefElem) error {
 // recordSettings stores the non-default settings in the options of a view whose query depends on
 // them.
 func (b *binder) recordSettings(r *catalog.Relation) {
-	if !b.rules.Supports(feature.SessionZones) || len(b.settingUses) == 0 {
+	if !b.rules.Supports(feature.SessionZones) || len(b.info.SettingUses) == 0 {
 		return
 	}
 	for _, name := range b.opts.Settings.Changed() {
@@ -42,7 +42,7 @@ const settingOption = "weir.setting."
 // withBindings returns o extended with the settings and name bindings that are needed to bind the
 // statement's text again.
 func (b *binder) withBindings(o catalog.Options, list []catalog.Binding) catalog.Options {
-	if len(b.settingUses) > 0 {
+	if len(b.info.SettingUses) > 0 {
 		for _, name := range b.opts.Settings.Changed() {
 			o = o.With(settingOption+name, b.opts.Settings.Get(name))
 		}

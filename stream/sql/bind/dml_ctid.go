@@ -104,7 +104,7 @@ func (ch *changedRows) keyColumns(table string) (out []ast.Node) {
 // constants that contain their keys.
 func (ch *changedRows) addKeysOfCTIDs() error {
 	b, column := ch.b, ch.r.IntegerKey()
-	if column < 0 || ch.joins || len(b.ctids) == 0 {
+	if column < 0 || ch.joins || len(b.info.CTIDs) == 0 {
 		return nil
 	}
 	for _, c := range ch.where {

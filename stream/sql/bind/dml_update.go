@@ -284,7 +284,7 @@ func (b *binder) strictKey(v, key expr.Expr, t value.Type, exact bool, err error
 	}
 	if exact && modified && stored.Kind == given.Kind &&
 		value.CompareNulls(stored, given, false) != 0 {
-		b.roundsKey = true
+		b.info.RoundsKey = true
 		return key, false, nil
 	}
 	return key, exact, nil

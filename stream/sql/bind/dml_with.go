@@ -37,7 +37,7 @@ func (b *binder) modifyingCTE(c *ast.CommonTableExpr, s *withQuery) error {
 		return err
 	}
 	part := &statement.Part{Statement: st}
-	b.parts = append(b.parts, part)
+	b.info.Parts = append(b.info.Parts, part)
 	s.pending = nil
 	r := statement.Returns(st)
 	if s.noReturning = r == nil; s.noReturning {
@@ -58,7 +58,7 @@ func (b *binder) modifyingCTE(c *ast.CommonTableExpr, s *withQuery) error {
 // data-modifying CTEs. Stream rows are sent as signed batches, not as statements.
 func (b *binder) checkStreamInsert(st statement.Statement, with string, at int) error {
 	ins, ok := st.(*statement.Insert)
-	if !ok || ins.Kind != catalog.Stream || with == "" && len(b.parts) == 0 {
+	if !ok || ins.Kind != catalog.Stream || with == "" && len(b.info.Parts) == 0 {
 		return nil
 	}
 	return b.unsupported(at, "INSERT into a stream combined with a data-modifying WITH is",

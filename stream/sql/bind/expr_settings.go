@@ -64,7 +64,7 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	}
 	if b.opts.Settings.Only(t.InputAspects()) != (value.Settings{}) {
 		if plain, err := (value.Settings{}).Parse(text, t); err != nil || plain != d {
-			b.settingUses = append(b.settingUses,
+			b.info.SettingUses = append(b.info.SettingUses,
 				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
 		}
 	}
@@ -121,7 +121,7 @@ func (b *binder) settingsArg(
 		for _, a := range args {
 			use.Args = append(use.Args, b.syntax[syntaxKey{a.at, a.expr}])
 		}
-		b.settingUses = append(b.settingUses, use)
+		b.info.SettingUses = append(b.info.SettingUses, use)
 	}
 	return expr.Const{D: value.NewText(text), T: textType}, ok
 }
@@ -298,7 +298,8 @@ func (b *binder) inUTC(s scalar, to value.Kind) (expr.Expr, error) {
 		return e, err
 	}
 	if !b.followsSession() {
-		b.settingUses = b.settingUses[:len(b.settingUses)-1] // undo the use that the cast recorded
+		// Undo the use that the cast recorded.
+		b.info.SettingUses = b.info.SettingUses[:len(b.info.SettingUses)-1]
 	}
 	return call.WithoutSettings(), nil
 }

@@ -131,7 +131,7 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	if b.excludesLateRows() {
 		node = b.onTime(s)
 		if node != plan.Node(s) && r.Kind == catalog.View && !b.rules.Has(legacy.InlinedViewsUntracked) {
-			b.views = append(b.views, r.ID) // inlined, so it is not among the inputs
+			b.info.Views = append(b.info.Views, r.ID) // inlined, so it is not among the inputs
 		}
 		return node, names, nil
 	}

@@ -65,7 +65,7 @@ func scanPlain(r *catalog.Relation) *plan.Scan {
 func (b *binder) expandView(
 	r *catalog.Relation, through []plan.PlainView, at int,
 ) (plan.Node, error) {
-	b.views = append(b.views, r.ID)
+	b.info.Views = append(b.info.Views, r.ID)
 	n, err := b.instantiateView(b.decode(r.Plan), map[int]int{}, at)
 	if err != nil {
 		return nil, err
@@ -110,7 +110,7 @@ func (b *binder) instantiateView(n plan.Node, onces map[int]int, at int) (plan.N
 			"Every validator must get the same value.")
 	}
 	b.hasVolatile = b.hasVolatile || volatile
-	b.callsSetval = b.callsSetval || slices.ContainsFunc(es, setsSequence)
+	b.info.Sets = b.info.Sets || slices.ContainsFunc(es, setsSequence)
 	if once == nil {
 		return n.With(kids).WithScalars(es), nil
 	}

@@ -31,7 +31,7 @@ func (b *binder) systemTime(n *ast.RangeVar) *parse.SystemTime {
 // checkSystemTimes rejects a statement with a FOR SYSTEM_TIME AS OF clause that does not follow a
 // table that it reads.
 func (b *binder) checkSystemTimes() error {
-	if len(b.notices) > 0 && b.notices[0].SQLState == stateDuplicateTable {
+	if len(b.info.Notices) > 0 && b.info.Notices[0].SQLState == stateDuplicateTable {
 		return nil // IF NOT EXISTS skipped the query
 	}
 	for i, t := range b.raw.Clauses.SystemTimes {
@@ -62,7 +62,7 @@ func (b *binder) historyOf(r *catalog.Relation, at int) (*catalog.Relation, erro
 		e.Hint = "Try again when weir_histories.since has a value."
 		return nil, e
 	}
-	b.bases = append(b.bases, r.ID)
+	b.info.Bases = append(b.info.Bases, r.ID)
 	return h, nil
 }
 
@@ -186,7 +186,7 @@ func (b *binder) withCurrentBounds(n plan.Node, at int) (_ plan.Node, err error)
 				err = b.errorf(at, stateNoTable, "relation %d does not exist", id.D.I)
 				return e
 			}
-			b.bases = append(b.bases, table.ID)
+			b.info.Bases = append(b.info.Bases, table.ID)
 			if table.Options.Get(catalog.OptionGap) == "" {
 				return e
 			}

@@ -82,21 +82,21 @@ func (b *binder) expandCall(f *catalog.Function, args []scalar, at int) (plan.No
 		switch callee := b.catalog.FunctionByID(o.ID); {
 		case o.Class == catalog.ClassRelation:
 		case o.Class == catalog.ClassFunction && callee != nil:
-			b.callable = append(b.callable, callee.Named())
+			b.info.Callable = append(b.info.Callable, callee.Named())
 		case o.Class == catalog.ClassType && b.catalog.ByID(o.ID) != nil:
-			b.views = append(b.views, o.ID)
+			b.info.Views = append(b.info.Views, o.ID)
 		default:
 			return nil, b.errorf(at, stateNoObject, "%q, which function %s uses, does not exist",
 				o.Name, f.Name)
 		}
 	}
-	recorded, noted, nows := b.opts.Bindings, b.bindings, len(b.viewNows)
-	b.opts.Bindings, b.bindings = names, nil
+	recorded, noted, nows := b.opts.Bindings, b.info.Bindings, len(b.viewNows)
+	b.opts.Bindings, b.info.Bindings = names, nil
 	outer := b.outerValues(args)
 	x := &expansion{function: f, args: args, stored: true}
 	x.perRow = len(outer) > 0 || b.expansion != nil && b.expansion.perRow
 	node, err := b.expandQuery(x, &raws[0])
-	b.opts.Bindings, b.bindings = recorded, noted
+	b.opts.Bindings, b.info.Bindings = recorded, noted
 	for i := nows; i < len(b.viewNows); i++ {
 		b.viewNows[i] = at
 	}

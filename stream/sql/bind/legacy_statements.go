@@ -104,7 +104,7 @@ func (b *binder) legacyMissedRows(at int) error {
 	e := b.errorf(at, stateUnsupported, "a write that casts its primary key, or compares it "+
 		"with a volatile value, requires protocol version 3")
 	e.Hint = "Cast the value to the type of the key, or write the condition as (a = b) IS TRUE."
-	if b.missesRows = e; b.rules.Has(legacy.MissedRowsUnreported) {
+	if b.info.MissesRows = e; b.rules.Has(legacy.MissedRowsUnreported) {
 		return nil
 	}
 	return e

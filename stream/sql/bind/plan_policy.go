@@ -30,7 +30,7 @@ func (b *binder) restricting(
 		return nil, set
 	}
 	b.Pay(2 * len(def.ActivePolicies()))
-	b.restricted = def.Name
+	b.info.Restricted = def.Name
 	return def, policy.For(def, role, b.opts.Role)
 }
 

@@ -19,14 +19,15 @@ func (b *binder) noteBinding(class catalog.Class, schema, name string, id uint32
 	if !b.rules.Supports(feature.StoredBindings) {
 		return nil
 	}
-	b.PaySearch(len(b.bindings))
-	if slices.ContainsFunc(b.bindings, func(o catalog.Binding) bool {
+	b.PaySearch(len(b.info.Bindings))
+	if slices.ContainsFunc(b.info.Bindings, func(o catalog.Binding) bool {
 		return o.ID == id && o.Schema == schema && o.Name == name
 	}) {
 		return nil
 	}
-	b.bindings = append(b.bindings, catalog.Binding{Class: class, Schema: schema, Name: name, ID: id})
-	return &b.bindings[len(b.bindings)-1]
+	b.info.Bindings = append(b.info.Bindings,
+		catalog.Binding{Class: class, Schema: schema, Name: name, ID: id})
+	return &b.info.Bindings[len(b.info.Bindings)-1]
 }
 
 // noteRelation records the relation that a name in a view or function resolved to, with its current

@@ -42,7 +42,7 @@ func (b *binder) namesUserFunction(name string) bool {
 // Callable.
 func (b *binder) overloads(cat *catalog.Catalog, name string) []*catalog.Function {
 	for _, schema := range cat.Path() {
-		b.callable = append(b.callable, catalog.Name{Schema: schema, Name: name})
+		b.info.Callable = append(b.info.Callable, catalog.Name{Schema: schema, Name: name})
 	}
 	if b.rules.Has(legacy.OverloadsResolvedByKind) {
 		return cat.Functions(name)

@@ -54,7 +54,7 @@ func (b *binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 	case *ast.SelectStmt:
 		b.topWith = q.WithClause
 		st, err := b.selectStatement(q)
-		if st, ok := st.(*statement.Select); ok && err == nil && (!analyze || b.parts == nil) {
+		if st, ok := st.(*statement.Select); ok && err == nil && (!analyze || b.info.Parts == nil) {
 			out.Select = st
 			return st.Plan, nil
 		} else if err != nil {

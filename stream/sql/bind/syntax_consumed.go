@@ -11,7 +11,7 @@ import (
 // checkConsumed rejects a statement with a streaming clause that the binder has not used. The
 // parser removes these clauses wherever they occur, so the grammar cannot check their position.
 func (b *binder) checkConsumed() error {
-	skipped := slices.ContainsFunc(b.notices, func(n statement.Notice) bool {
+	skipped := slices.ContainsFunc(b.info.Notices, func(n statement.Notice) bool {
 		return n.SQLState == stateDuplicateTable // IF NOT EXISTS skipped the query
 	})
 	if b.rules.Has(legacy.UnusedClausesIgnored) || skipped {

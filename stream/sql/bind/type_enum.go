@@ -35,7 +35,7 @@ func (b *binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	}
 	if r != nil {
 		b.noteBinding(catalog.ClassType, written, name, r.ID)
-		b.views = append(b.views, r.ID)
+		b.info.Views = append(b.info.Views, r.ID)
 	}
 	return r
 }
@@ -70,14 +70,14 @@ func (b *binder) enumOf(t value.Type) *catalog.Relation {
 	r := b.enums[n]
 	if r == nil {
 		if r = b.catalog.TypeNumbered(n); r == nil {
-			b.lacksEnum = true
+			b.info.LacksEnum = true
 			return nil
 		}
 		if b.enums == nil {
 			b.enums = map[int]*catalog.Relation{}
 		}
 		b.enums[n] = r
-		b.views = append(b.views, r.ID)
+		b.info.Views = append(b.info.Views, r.ID)
 	}
 	return r
 }

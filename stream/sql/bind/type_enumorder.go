@@ -25,7 +25,7 @@ func (b *binder) rank(e expr.Expr) expr.Expr {
 	if plan.HasSortKey(t) {
 		return b.sortKey(e)
 	}
-	b.ranksEnums = b.ranksEnums || b.sorting && plan.HasEnum(t)
+	b.info.RanksEnums = b.info.RanksEnums || b.sorting && plan.HasEnum(t)
 	r := b.enumOf(ElementOf(t))
 	switch {
 	case r == nil:
@@ -282,7 +282,7 @@ func (b *binder) enumFunction(at int, name string, args []scalar) (s scalar, ok 
 
 // extremeLabel binds greatest and least over enums.
 func (b *binder) extremeLabel(at int, name string, args []scalar, t value.Type) (scalar, error) {
-	b.ranksEnums = true
+	b.info.RanksEnums = true
 	ranks := make([]scalar, len(args))
 	for i, a := range args {
 		var err error

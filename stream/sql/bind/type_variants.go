@@ -84,6 +84,6 @@ func (b *binder) anyEncoding(c *expr.Call) {
 		return
 	}
 	if name, ok := c.Args[1].(expr.Const); !ok || !texts.IsUTF8(name.D.S) {
-		c.Fn, b.converts = fn.CollateVariant+c.Fn, true
+		c.Fn, b.info.Converts = fn.CollateVariant+c.Fn, true
 	}
 }

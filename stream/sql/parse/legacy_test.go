@@ -55,7 +55,8 @@ func TestLegacySyntax(t *testing.T) {
 		},
 		{
 			legacy.StreamingClausesLost,
-			"SELECT nullif(u.ts, 0) AS n FROM t ASOF JOIN u ON t.k = u.k AND t.ts >= u.ts", located, "lost", "located",
+			"SELECT nullif(u.ts, 0) AS n FROM t ASOF JOIN u ON t.k = u.k AND t.ts >= u.ts",
+			located, "lost", "located",
 		},
 		{
 			legacy.SystemTimeMisattached,
