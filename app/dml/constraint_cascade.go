@@ -15,12 +15,36 @@ const HintCascade = "Move the rows to unused keys first, and then to their new k
 
 // orderCascades handles an UPDATE that gives one row the former key of another, as SET id = id + 1
 // does. An action finds children by value, so those of 2 must move on to 3 before those of 1 become
-// children of 2. A change collides if the keys form a cycle. Protocol version 2 keeps the order of
-// the rows, so outside its blocks every change that comes too early collides.
+// children of 2. A change collides if the keys form a cycle.
 func (ck *Checker) orderCascades() {
-	changes, reorder := ck.parentChanges, !ck.s.X.Rules.Has(legacy.LaxStatements)
-	if len(changes) < 2 || !reorder && !ck.s.InSession() {
+	if ck.s.X.Rules.Has(legacy.CascadesMoveChildrenTwice) {
+		ck.legacyMarkCollisions()
 		return
+	}
+	changes, previous := ck.parentChanges, previousHolders(ck.parentChanges)
+	if previous == nil {
+		return
+	}
+	ordered, seen := make([]parentChange, 0, len(changes)), make([]bool, len(changes))
+	for first := range changes {
+		start := len(ordered)
+		for i := first; !seen[i]; {
+			c := changes[i]
+			if seen[i] = true; previous[i] != i {
+				c.collides, i = previous[i] == first, previous[i]
+			}
+			ordered = append(ordered, c)
+		}
+		slices.Reverse(ordered[start:])
+	}
+	ck.parentChanges = ordered
+}
+
+// previousHolders returns, for each change, the cascading change that vacates its new key, or else
+// its own index. It returns nil if fewer than two keys are vacated.
+func previousHolders(changes []parentChange) []int {
+	if len(changes) < 2 {
+		return nil
 	}
 	type parent struct {
 		child, id uint32
@@ -34,28 +58,18 @@ func (ck *Checker) orderCascades() {
 		}
 	}
 	if len(vacatedBy) < 2 {
-		return
+		return nil
 	}
-	ordered, seen := make([]parentChange, 0, len(changes)), make([]bool, len(changes))
-	for first := range changes {
-		start := len(ordered)
-		for i := first; !seen[i]; {
-			c := changes[i]
-			if seen[i] = true; c.cascades {
-				j, ok := vacatedBy[parent{c.child, c.id, c.batch, string(entryKey(c.next))}]
-				switch {
-				case !ok || j == i:
-				case reorder:
-					c.collides, i = j == first, j
-				default:
-					c.collides = j > i
-				}
-			}
-			ordered = append(ordered, c)
+	previous := make([]int, len(changes))
+	for i, c := range changes {
+		if previous[i] = i; !c.cascades {
+			continue
 		}
-		slices.Reverse(ordered[start:])
+		if j, ok := vacatedBy[parent{c.child, c.id, c.batch, string(entryKey(c.next))}]; ok {
+			previous[i] = j
+		}
 	}
-	ck.parentChanges = ordered
+	return previous
 }
 
 // cascadeCollision returns the rejection for a colliding change that has children. PostgreSQL

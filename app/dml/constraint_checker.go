@@ -10,7 +10,6 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -171,16 +170,12 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 	if f == nil {
 		return nil
 	}
-	parent, child := c.vals, c.vals
+	// An ALTER TABLE may have changed either type since the check was deferred.
 	mine, theirs := typesOf(rel.Def, f.Columns), typesOf(s.Relation(f.Parent).Def, f.To)
-	fits := true
-	if s.X.Rules.Supports(feature.LargeChanges) { // a job may have changed either type since the check was deferred
-		child, fits = coerceInts(c.vals, mine)
-		parent, _ = coerceInts(c.vals, theirs)
-	} else if c.parent {
-		child, fits = coerceInts(c.vals, mine)
-	} else if parent, fits = coerceInts(c.vals, theirs); !fits {
-		parent, fits = nil, true
+	child, fits := coerceInts(c.vals, mine)
+	parent, _ := coerceInts(c.vals, theirs)
+	if s.X.Rules.Has(legacy.DeferredChecksKeepOldTypes) {
+		parent, child, fits = c.legacyKeys(mine, theirs)
 	}
 	if !fits || parent != nil && hasParent(s, f, parent) ||
 		len(childrenOf(s, rel.Def, f, child, 1)) == 0 {
@@ -319,7 +314,7 @@ func (ck *Checker) updateChildren(
 		return rej
 	}
 	var volatile map[int]expr.Expr
-	if action == catalog.SetDefault && !ck.s.X.Rules.Has(legacy.RowOrderBugs) {
+	if action == catalog.SetDefault && !ck.s.X.Rules.Has(legacy.SetDefaultEvaluatedOnce) {
 		volatile = volatileDefaults(def, next)
 	}
 	used := false // next has gone to a row
@@ -373,7 +368,7 @@ func (ck *Checker) newChildValues(
 			return nil, tx.RejectSQL("22003", "integer out of range")
 		}
 		for i, c := range f.Columns {
-			if !ck.s.X.Rules.Has(legacy.LaxStatements) {
+			if !ck.s.X.Rules.Has(legacy.CascadesIgnoreModifiers) {
 				if rej := ck.fit(def, f, c, &vals[i]); rej != nil {
 					return nil, rej
 				}

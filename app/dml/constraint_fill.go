@@ -33,7 +33,7 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 	if len(f.uniques)+len(f.references) == 0 {
 		return nil
 	}
-	if !s.X.Rules.Has(legacy.LaxStatements) && f.RefersToNewKey() {
+	if !s.X.Rules.Has(legacy.SelfReferenceCheckedEarly) && f.RefersToNewKey() {
 		keys := Filler{s: s, def: f.def, uniques: f.uniques}
 		if rej := keys.scan(rel); rej != nil {
 			return rej

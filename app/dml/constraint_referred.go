@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/row"
@@ -94,7 +94,7 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 // 1.5 to 1.50 triggers the referential actions.
 func (w *watcher) sameKey(old, next value.Datum) bool {
 	identical := old == next && math.Signbit(old.F) == math.Signbit(next.F) // == equates -0 and 0
-	if identical || !w.checker.s.X.Rules.Supports(feature.ExactValues) {
+	if identical || w.checker.s.X.Rules.Has(legacy.EqualKeysSkipActions) {
 		return same(old, next)
 	}
 	return bytes.Equal(row.AppendRowDatums(nil, []value.Datum{old}),

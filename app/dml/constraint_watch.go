@@ -10,7 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/index"
@@ -198,10 +198,9 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 }
 
 // keepsEntry reports whether an update leaves the row's key and the given columns unchanged, so
-// that its entry need not be rewritten. Without metered execution it returns false, because earlier
-// protocol versions charge for the rewrite.
+// that its entry need not be rewritten.
 func (w *watcher) keepsEntry(columns []int, old, next []value.Datum) bool {
-	if old == nil || next == nil || !w.checker.s.X.Rules.Supports(feature.MeteredExecution) {
+	if old == nil || next == nil || w.checker.s.X.Rules.Has(legacy.UpdatesRewriteEntries) {
 		return false
 	}
 	changed := func(c int) bool { return !same(old[c], next[c]) }

@@ -10,7 +10,6 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
-	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -165,8 +164,7 @@ func writer(
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
 	w.IndexedColumns = s.IndexedColumns(rel.Def)
-	w.Lenient, w.Budget, w.Wide, w.Digest = s.X.Rules.Has(legacy.Version1Bugs), budget, s.Budget, s.Digest
-	w.KeepGenerated = s.X.Rules.Supports(feature.CompleteViews)
+	w.Rules, w.Budget, w.Wide, w.Digest = s.X.Rules, budget, s.Budget, s.Digest
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
@@ -180,7 +178,7 @@ func writer(
 		w.KeepHistory(history, s.Rows(def.ID), by)
 	}
 	w.SetEnv(s.Env())
-	if ck != nil && s.X.Rules.Supports(feature.Programs) {
+	if ck != nil && s.X.Rules.Supports(feature.Constraints) {
 		w.Watch = ck.Watch(rel)
 	}
 	return w
@@ -212,7 +210,8 @@ func (r *run) findRows(
 ) ([]table.Row, *tx.Reject) {
 	s := r.s
 	if source == nil && len(r.parts) == 0 && s.Restricting(def.ID, s.Member.Role) == nil &&
-		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Supports(feature.Programs)) {
+		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||
+			!s.X.Rules.Supports(feature.IndexedWrites)) {
 		if key == nil && where != nil && s.X.Rules.Supports(feature.AccessPaths) {
 			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
 		}

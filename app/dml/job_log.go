@@ -93,7 +93,7 @@ func (l *Load) stopLogging(s *writeset.State) {
 // written, or nil if the table has none. The writer pays for the entries.
 func logChanges(s *writeset.State, def *catalog.Relation) func(key []byte) {
 	_, light := s.Base.(writeset.Remote) // it neither runs jobs nor may read their logs
-	if !s.X.Rules.Supports(feature.LargeChanges) || light || catalog.IsTemporary(def.ID) {
+	if !s.X.Rules.Supports(feature.Jobs) || light || catalog.IsTemporary(def.ID) {
 		return nil
 	}
 	budget := s.Budget

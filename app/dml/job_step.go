@@ -10,7 +10,6 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -127,7 +126,7 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	s.Budget.Charge(rel.OpenWork, 0)
 	r := &step{s: s, l: l, job: l.Job, p: p, staged: s.Overlay(units.RowsOf(l.Def))}
 	r.w = table.NewWriter(rel, r.staged, s.Now)
-	r.w.KeepGenerated, r.w.Named = s.X.Rules.Supports(feature.CompleteViews), p.named
+	r.w.Rules, r.w.Named = s.X.Rules, p.named
 	r.w.NoDeltas, r.w.Budget, r.w.Wide = true, s.Budget, s.Budget
 	if st, ok := p.stmt.(*sql.Alter); ok {
 		r.w.KeptChecks = st.KeptChecks

@@ -4,7 +4,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/index"
 	"weir/stream/value"
@@ -15,7 +15,7 @@ import (
 type lateCopy func(key []byte, vals []value.Datum)
 
 func lateCopies(s *writeset.State, def *catalog.Relation) (out []lateCopy) {
-	if _, light := s.Base.(writeset.Remote); light || !s.X.Rules.Supports(feature.BoundedLeaves) {
+	if _, light := s.Base.(writeset.Remote); light || s.X.Rules.Has(legacy.UnmeteredPages) {
 		return nil
 	}
 	for _, x := range s.PartlyFilledIndexes(def.ID) {

@@ -53,7 +53,7 @@ type Load struct {
 	Next  uint64 // one past the highest row number
 	Begun uint64 // height of the first part
 	Seen  uint64 // height of the latest part
-	// Signer is the key that began the load. It is zero without protocol.Rules.LargeChanges.
+	// Signer is the key that began the load. It is zero without feature.LoadSigners.
 	Signer auth.Key
 	// Job is set if validators compute rows of the load.
 	Job *Job

@@ -12,7 +12,9 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -55,7 +57,7 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	if l.Job != nil {
 		return nil, tx.RejectSQL("55000", "a load that validators compute accepts no parts")
 	}
-	if s.X.Rules.Supports(feature.LargeChanges) && op.GetFirst() > l.Rows+MaxRowsAhead {
+	if op.GetFirst() > l.Rows+MaxRowsAhead && !s.X.Rules.Has(legacy.LoadsSkipRowNumbers) {
 		return nil, tx.RejectSQL("54000", fmt.Sprintf(
 			"a part can begin at most %d rows ahead of its load: send the earlier parts first",
 			MaxRowsAhead))
@@ -78,7 +80,7 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 // newLoad returns an empty load of the signer, for rows with the given definition.
 func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Reject) {
 	l := &Load{ID: id, Role: s.Member.Role, Org: loadOrg(s), Begun: uint64(s.Height), Next: 1}
-	if s.X.Rules.Supports(feature.LargeChanges) {
+	if s.X.Rules.Supports(feature.LoadSigners) {
 		l.Signer = s.Signer
 	}
 	if rej := checkLoadLimits(s, l.Org, 1, 0); rej != nil {
@@ -172,8 +174,7 @@ func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
 		types[i] = def.Columns[c].Type
 	}
 	cols, n, err := row.DecodePayload(types, payload, int(p.op.GetRows()))
-	if err != nil || tx.RefusesArrays(s.X.Rules, cols) || tx.RefusesNumbers(s.X.Rules, cols) ||
-		!s.X.Rules.Supports(feature.SessionZones) && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
+	if err != nil || Unsupported(s.X.Rules, cols) {
 		return tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q", def.Name)
 	}
 	if n != int(p.op.GetRows()) {
@@ -185,6 +186,13 @@ func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
 		p.Cols[c] = cols[i]
 	}
 	return nil
+}
+
+// Unsupported reports whether decoded columns have a value that the protocol version cannot store.
+func Unsupported(r protocol.Rules, cols []*value.Vec) bool {
+	return tx.RefusesArrays(r, cols) || tx.RefusesNumbers(r, cols) ||
+		r.Has(legacy.JSONBRoundsNumbers) && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
+		!r.Supports(feature.InfiniteTimes) && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
 }
 
 // payloadColumns returns the indexes of the columns in the payload.

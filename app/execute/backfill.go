@@ -6,6 +6,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -32,13 +33,12 @@ func (b *Block) backfill() {
 }
 
 // beginFill starts the backfill of a view that a statement has created or rebuilt. The backfill
-// waits for the end of the transaction (see applyAll), except in protocol version 1, where a
-// transaction with DDL has no rows.
+// waits for the end of the transaction (see applyAll), if that can have rows too.
 func (b *Block) beginFill(id uint32) {
 	if b.x.Engine.CountsLate(id) {
 		b.recountLeftOut(id)
 	}
-	if b.x.Rules.Supports(feature.Programs) {
+	if b.x.Rules.Supports(feature.MixedTransactions) {
 		b.started = append(b.started, id)
 	} else {
 		b.fill(id)
@@ -121,17 +121,17 @@ func (b *Block) chunkRows(def *catalog.Relation) int64 {
 	switch {
 	case def.Options.Blobs() != nil:
 		return blobFillChunk
-	case b.x.Rules.Supports(feature.BoundedLeaves): // each row can copy a leaf of each tree
-		return max(1, fillChunk/int64(1+b.copiesOf(def.ID)))
+	case b.x.Rules.Has(legacy.UnmeteredPages):
+		return fillChunk
 	}
-	return fillChunk
+	return max(1, fillChunk/int64(1+b.copiesOf(def.ID))) // each row can copy a leaf of each tree
 }
 
-// fillEnv returns the environment and limits for one backfill chunk. Under metered execution,
-// reading the input is charged to a budget that temporarily replaces the transaction's.
+// fillEnv returns the environment and limits for one backfill chunk. Reading the input is
+// charged to a budget that temporarily replaces the transaction's.
 func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	b.s.Budget = nil
-	if b.x.Rules.Supports(feature.MeteredExecution) {
+	if !b.x.Rules.Has(legacy.UnmeteredBackfills) {
 		b.s.Budget = &batch.Budget{Left: work, Metered: true, Bytes: work * engine.ViewUnitBytes}
 	}
 	env := b.s.QueryEnv(nil)
@@ -139,7 +139,7 @@ func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	env.KeptFrom = func(stream uint32) int64 {
 		return int64(b.ledger.Log(units.Log(stream)).Kept().Offset)
 	}
-	if b.x.Rules.Supports(feature.CallWork) {
+	if !b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		env.Work, env.Freeing = work, &b.freeing
 	}
 	return env

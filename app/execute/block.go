@@ -16,7 +16,9 @@ import (
 	"weir/app/zstd"
 	"weir/internal/invariant"
 	"weir/ledger"
+	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 )
@@ -35,7 +37,8 @@ type Block struct {
 	height   int64
 	now      int64 // block time, in Unix microseconds
 	head     members.Head
-	evidence uint64 // evidence_ms at the start of the block
+	proposed protocol.Rules // of the previous block, under which this one was proposed
+	evidence uint64         // evidence_ms at the start of the block
 	ledger   *ledger.Block
 
 	meta, auth, lanes, catalogLeaves, producers, retentionUnit *replicated.Overlay
@@ -46,8 +49,7 @@ type Block struct {
 	rows     uint64                    // rows towards a checkpoint; see replicated.Work
 	written  int                       // bytes of all entries written to trees; see writtenPerByte
 	changed  bool                      // replicated state was written
-	upgraded bool                      // first block of a protocol version
-	applying bool                      // a transaction is being applied (EventTime only)
+	applying bool                      // a transaction is being applied
 	loading  bool                      // the block contains load parts
 	metered  map[uint32]uint64         // work towards each view's debt
 	costs    map[uint32]uint64         // work of each view towards view_work
@@ -88,7 +90,7 @@ func Begin(
 	x *replicated.State, led *ledger.Ledger, head members.Head, wants func(hash [32]byte) bool,
 ) *Block {
 	b := &Block{
-		x: x, height: head.Height, now: head.Now, head: head, wants: wants,
+		x: x, height: head.Height, now: head.Now, head: head, wants: wants, proposed: x.Rules,
 		evidence: x.Params.EvidenceMS, ledger: led.Begin(),
 		fillLeft: int64(x.Params.BackfillRows),
 		freeing:  replicated.FreedEntries * int64(x.Params.DrainRows),
@@ -132,9 +134,7 @@ func (b *Block) Finish() {
 	if len(b.results) > 0 {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)
 		invariant.Check(err == nil, "expired records cannot be forgotten: %v", err)
-		if b.x.Rules.Supports(feature.Programs) {
-			sweepLocks(b.lanes, b.now)
-		}
+		sweepLocks(b.lanes, b.now)
 	}
 	b.applyLoads()
 	for _, id := range slices.Sorted(maps.Keys(b.s.AllWritten())) {
@@ -179,7 +179,7 @@ const writtenPerByte, entryOverhead = 4, 32
 // Seal ends the block. It takes a checkpoint if one is due and computes the app hash, hashing each
 // dirty page once. It cannot be undone.
 func (b *Block) Seal() {
-	if b.x.Rules.Supports(feature.BoundedLeaves) {
+	if !b.x.Rules.Has(legacy.LateCheckpoints) {
 		b.payload = max(b.payload, b.written/writtenPerByte-replicated.RowReplayBytes*int(b.rows))
 		b.x.Work.Payload += uint64(b.ledger.Replaced() / replacedPerByte)
 	}
@@ -188,12 +188,12 @@ func (b *Block) Seal() {
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++
 	}
-	if b.x.Rules.Supports(feature.OldHeaders) && !b.recovery {
+	if b.x.Rules.Supports(feature.HeaderTree) && !b.recovery {
 		b.x.Headers.Add(uint64(b.height), [32]byte(b.head.Hash))
 	}
 	b.x.JournalStates(b.ledger)
 	b.x.Work.Journal = uint64(b.ledger.JournalBytes())
-	checkpoint := b.x.Work.Due(b.x.Params) || b.retention().Overdue() || b.upgraded ||
+	checkpoint := b.x.Work.Due(b.x.Params) || b.retention().Overdue() || b.upgraded() ||
 		b.needsCheckpoint || b.idleCheckpointDue()
 	if checkpoint {
 		b.retention().AdvanceErasures()

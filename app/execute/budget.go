@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"weir/app/replicated"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -16,22 +16,20 @@ func (b *Block) charge(v *engine.ViewResult, indexed int) {
 	if b.metered == nil {
 		b.metered, b.costs = map[uint32]uint64{}, map[uint32]uint64{}
 	}
-	index := b.indexWork(indexed)
+	index := engine.SinkWork * int64(indexed) // an entry costs as much as a row of the view
+	if b.x.Rules.Has(legacy.UnmeteredBytes) { // otherwise Meter.Cost includes the indexes
+		index = b.legacyChargeIndexes(v.ID, indexed)
+	}
 	b.metered[v.ID] += uint64(v.Meter.Rows + index)
 	b.rows += uint64(v.Meter.Rows + index)
-	if b.x.Rules.Supports(feature.MeteredExecution) { // the engine has already charged for the indexes
-		index = 0
-	} else if b.x.Rules.Supports(feature.CallWork) {
-		b.viewWork.Spent(v.ID, uint64(index))
-	}
-	b.costs[v.ID] += uint64(v.Meter.Cost + index)
+	b.costs[v.ID] += uint64(v.Meter.Cost)
 }
 
 // suspendOverBudget suspends the views of a step whose debt already exceeds step_debt, so that
 // later transactions in the block cause no more work for them. If the views together have exceeded
 // view_work, it also suspends the most expensive one.
 func (b *Block) suspendOverBudget(res *engine.Result) {
-	if !b.x.Rules.Supports(feature.JudgedSteps) {
+	if b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		return
 	}
 	stopped := slices.ContainsFunc(res.Suspensions, func(s engine.Suspension) bool {
@@ -46,7 +44,7 @@ func (b *Block) suspendOverBudget(res *engine.Result) {
 			stopped = true
 		}
 	}
-	if !b.x.Rules.Supports(feature.CallWork) || !b.viewWork.Over() {
+	if !b.viewWork.Over() {
 		return
 	}
 	live := slices.DeleteFunc(slices.Sorted(maps.Keys(b.metered)), func(id uint32) bool {

@@ -8,7 +8,6 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
-	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -50,7 +49,7 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	// Check privileges before the effects, so that no row of the transaction reaches an unauthorized
 	// view, and again afterwards for the views that it creates or restarts.
 	stopped := b.stopUnauthorized(regranted)
-	b.applying = b.x.Rules.Supports(feature.EventTime)
+	b.applying = true
 	for i, e := range effects {
 		res[i] = e.apply(b, index)
 	}

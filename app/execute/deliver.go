@@ -14,6 +14,7 @@ import (
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -111,7 +112,8 @@ func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
 // leavesSequences reports whether a rejected transaction keeps its sequence advances. It does not
 // if it declared too little work, because it will be signed and sent again, or if it panicked.
 func (b *Block) leavesSequences(rej *tx.Reject) bool {
-	return rej.Code != tx.CodeBlockWork && (rej.Code != tx.CodeInternal || !b.x.Rules.Supports(feature.MeteredExecution))
+	return rej.Code != tx.CodeBlockWork &&
+		(rej.Code != tx.CodeInternal || b.x.Rules.Has(legacy.PanicAdvancesSequences))
 }
 
 // check validates an entire transaction. It may write to the write set, which the caller rolls back
@@ -163,11 +165,11 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 }
 
 // checkSigner checks the privileges that a transaction's batches need. The rejection of a member is
-// recorded, so from protocol version 3 the limits on records take precedence.
+// recorded, so the limits on records take precedence.
 func (b *Block) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 	m, err := auth.CheckBody(b.auth, t)
 	rej := writeset.Refusal(err)
-	if rej == nil || !b.x.Rules.Supports(feature.MeteredExecution) ||
+	if rej == nil || b.x.Rules.Has(legacy.UnlimitedRejectionRecords) ||
 		rej.Code != tx.CodeNoInsertRight && rej.Code != tx.CodeWriterNotGranted {
 		return m, rej
 	}
@@ -249,7 +251,8 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	if rej := dml.CheckDeferred(b.s); rej != nil {
 		return nil, rej
 	}
-	if definitions > 0 && definitions != len(effects) && !b.x.Rules.Supports(feature.Programs) {
+	mixed := definitions > 0 && definitions != len(effects)
+	if mixed && !b.x.Rules.Supports(feature.MixedTransactions) {
 		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
 			"a transaction with DDL can contain only DDL statements")
 	}

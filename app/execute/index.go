@@ -10,7 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -94,12 +94,13 @@ func (b *Block) fillIndexes() {
 func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	var rows []state.Change
 	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)
-	metered := b.x.Rules.Supports(feature.MeteredExecution)
 	k.Filling = false
 	from := slices.Concat(k.Read, []byte{0})
 	b.ledger.Reader(b.x.RowsOf(k.Def.Of)).Scan(from, nil, func(key, value []byte) bool {
-		if k.Filling = len(rows) == limit || metered && size >= engine.PieceBytes; !k.Filling {
-			size += int64(len(key)+len(value)) + padding + b.keyBytes(k.Def, value)
+		if k.Filling = len(rows) == limit || size >= engine.PieceBytes; !k.Filling {
+			if !b.x.Rules.Has(legacy.UnmeteredBackfills) {
+				size += int64(len(key)+len(value)) + padding + b.keyBytes(k.Def, value)
+			}
 			rows = append(rows, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 		}
 		return !k.Filling
@@ -107,10 +108,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	def := b.x.Relations[k.Def.Of].Def
 	entries := index.Fill(def, k.Def, b.x.Decoder(def.ID), rows)
 	b.applyFilled(treeWrite{units.Index(k.Def.ID), entries}, int64(len(rows)))
-	b.fillLeft -= int64(limit)
-	if metered {
-		b.fillLeft -= size / replicated.FillRowBytes
-	}
+	b.fillLeft -= int64(limit) + size/replicated.FillRowBytes
 	if !k.Filling {
 		b.fillLeft += int64(limit - len(rows))
 		k.Read = nil
@@ -127,7 +125,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 func (b *Block) keyBytes(x *catalog.Index, entry []byte) (size int64) {
 	rel := b.x.Relations[x.Of]
 	nested := slices.ContainsFunc(rel.Types, func(t value.Type) bool { return t.Kind >= value.JSONB })
-	if !b.x.Rules.Supports(feature.MeteredExecution) || !nested && !catalog.HasExpression(x.Columns) {
+	if !nested && !catalog.HasExpression(x.Columns) {
 		return 0
 	}
 	row := batch.NewBuilder(rel.Types, 1)

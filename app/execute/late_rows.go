@@ -50,7 +50,7 @@ func (e *appendEffect) chargeExcluded(b *Block) {
 }
 
 // countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that
-// its allowed_lateness does not admit. Views created under protocol version 3 do their own
+// its allowed_lateness does not admit. Views created with feature.LateRowCounts do their own
 // counting.
 func (e *appendEffect) countExcluded(b *Block, lf *leaf.Leaf) {
 	if e.rel.Marked == e.rel.Def.ID || len(lf.Late) == 0 {
@@ -79,7 +79,7 @@ func (b *Block) countLeftOut(view uint32, n uint64) {
 
 // recountLeftOut resets the count of excluded late rows for a view that is about to be backfilled.
 func (b *Block) recountLeftOut(view uint32) {
-	if b.x.Rules.Supports(feature.EventTime) {
+	if b.x.Rules.Supports(feature.LateRowCounts) {
 		b.meta.Set(units.LeftOutKey(view), nil)
 	}
 }

@@ -41,7 +41,7 @@ func (b *Block) inheritWatermark(view, successor uint32) {
 // markFailedInputs records in the status of each live view whether a view below it has failed rows.
 // A network that imports the view learns this without the definitions of those views.
 func (b *Block) markFailedInputs() {
-	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded {
+	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded() {
 		return
 	}
 	memo := map[uint32]bool{}
@@ -82,7 +82,8 @@ func (b *Block) saveLinks() {
 		b.rows += uint64(len(net))
 		b.apply(link.Unit(id), net)
 	}
-	if !b.x.Rules.Supports(feature.Links) || !b.linksChanged && len(b.x.Touched) == 0 || !b.hasServers() {
+	if !b.x.Rules.Supports(feature.Links) || !b.linksChanged && len(b.x.Touched) == 0 ||
+		!b.hasServers() {
 		return
 	}
 	all := map[uint32]catalog.Imports{}

@@ -10,6 +10,7 @@ import (
 	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 )
@@ -94,12 +95,12 @@ func (b *Block) runProposal(text string) *tx.Reject {
 	return nil
 }
 
-// checkProposal validates the statement of a proposal. Under metered execution, the proposals that
-// pass in a block share the remainder of its work pool.
+// checkProposal validates the statement of a proposal. The proposals that pass in a block share
+// the remainder of its work pool.
 func (b *Block) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
-	if b.x.Rules.Supports(feature.MeteredExecution) {
+	if !b.x.Rules.Has(legacy.UnmeteredProposals) {
 		left := max(ProposalWork, b.pool()-b.poolUsed)
 		b.s.Budget = &batch.Budget{Left: left}
 		defer func(budget *batch.Budget) { b.poolUsed += left - budget.Left }(b.s.Budget)
@@ -134,7 +135,7 @@ func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
 // make an idle network produce blocks continuously.
 func (b *Block) saveCounts() {
 	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
-	if b.x.Rules.Supports(feature.OldHeaders) && !b.recovery {
+	if b.x.Rules.Supports(feature.HeaderTree) && !b.recovery {
 		meta.Set(units.MetaHeaders, b.x.Headers.Append(nil))
 	}
 	if b.x.Rules.Supports(feature.Members) {

@@ -51,7 +51,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej
 	}
-	if !b.x.Rules.Has(legacy.EnumOrderBugs) {
+	if !b.x.Rules.Has(legacy.EnumLabelsUnchecked) {
 		if rej = b.checkEnumLabels(rel.Def, e.cols); rej != nil {
 			return nil, rej
 		}
@@ -90,10 +90,10 @@ func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 // classify marks the rows that are late or rejected.
 func (e *appendEffect) classify(b *Block) {
 	n := int(e.batch.Rows)
-	if b.x.Rules.Supports(feature.EventTime) {
-		e.verdict = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
+	if b.x.Rules.Has(legacy.LateByOwnWatermark) {
+		e.verdict = e.rel.Producers.ClassifyV2(e.producer(), e.times(), b.now, b.aheadMicros())
 	} else {
-		e.verdict = e.rel.Producers.Judge(e.producer(), e.times(), b.now, b.aheadMicros())
+		e.verdict = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
 	}
 	e.rejected = append(value.Bitmap(nil), e.verdict.Rejected...)
 	env := b.s.Env()
@@ -169,14 +169,14 @@ func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 // fewRows is the number of rows up to which a leaf fits, whichever rows are late or rejected.
 const fewRows = 2 * eventlog.LeafMax
 
-// firstPayloadBytes limits the stored payload of a batch in protocol versions 1 and 2.
+// firstPayloadBytes limits the stored payload of a batch without feature.LargeValues.
 const firstPayloadBytes = 1 << 20
 
 // fits rejects a batch that is too large for a log, although tx_bytes and batch_rows allow it.
 func (e *appendEffect) fits(b *Block) *tx.Reject {
-	limit := firstPayloadBytes
-	if b.x.Rules.Supports(feature.LargeValues) {
-		limit = eventlog.PayloadMax
+	limit := eventlog.PayloadMax
+	if !b.x.Rules.Supports(feature.LargeValues) {
+		limit = firstPayloadBytes
 	}
 	if len(e.payload) > limit {
 		return tx.Rejectf(tx.CodePayloadTooLarge, "the payload has %d bytes, but a stream keeps only %d",
@@ -242,22 +242,22 @@ func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.B
 		return &batch.Batch{}
 	}
 	log := e.rel.Log
-	if kind == catalog.Rejected && b.x.Rules.Supports(feature.MeteredExecution) { // a meter compiles each pattern once
-		log = log.Metered(b.s.NewCalls(math.MaxInt64, math.MaxInt64))
+	if kind == catalog.Rejected && !b.x.Rules.Has(legacy.UnmeteredBytes) {
+		log = log.Metered(b.s.NewCalls(math.MaxInt64, math.MaxInt64)) // compiles each pattern once
 	}
 	return log.Rows(e.cols, lf, kind, sel)
 }
 
 // advance advances the watermarks of the producer and the stream.
 func (e *appendEffect) advance(b *Block) {
-	idle := b.x.IdleMicros(e.batch.Lane.Writer)
 	b.x.Advanced = append(b.x.Advanced, e.rel.Def.ID)
-	if b.x.Rules.Supports(feature.EventTime) {
-		e.rel.Producers.Accept(window.Append{
-			Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,
-			IdleMicros: idle, Hold: e.batch.Hold, Closes: e.batch.Close,
-		})
+	a := window.Append{
+		Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,
+		IdleMicros: b.x.IdleMicros(e.batch.Lane.Writer), Hold: e.batch.Hold, Closes: e.batch.Close,
+	}
+	if b.x.Rules.Has(legacy.LateByOwnWatermark) {
+		e.rel.Producers.AcceptV2(a)
 		return
 	}
-	e.rel.Producers.Advance(e.producer(), e.times(), e.rejected, b.now, idle, e.batch.Close)
+	e.rel.Producers.Accept(a)
 }

@@ -5,7 +5,6 @@ import (
 	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -110,7 +109,7 @@ func (b *Block) DropChangeLogs(l *dml.Load) {
 // applyLoads writes the rows of load parts to the ledger. It also drops at most one expired load
 // per block, because the ledger drops a unit at once, whatever its size.
 func (b *Block) applyLoads() {
-	if !b.x.Rules.Supports(feature.Programs) || len(b.results) == 0 {
+	if len(b.results) == 0 {
 		return
 	}
 	for _, l := range dml.Loads(b.meta) {

@@ -70,7 +70,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 		}
 		return queryEffect{int64(len(rows)), rows, b.s.LastValues(), b.warnings()}, rej
 	}
-	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Supports(feature.Programs) {
+	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Supports(feature.Savepoints) {
 		return savepoint{st: st}, nil
 	}
 	if st, ok := stmt.(*sql.Attach); ok && st.Step > 0 && defs.Alone {

@@ -3,7 +3,7 @@ package execute
 import (
 	"weir/app/ddl"
 	"weir/app/replicated"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -24,7 +24,7 @@ func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
 // a reason overrides all others and survives a rebuild.
 func (b *Block) imposed(reason string) bool {
 	return reason == replicated.ReasonRevoked ||
-		reason == replicated.ReasonVoted && b.x.Rules.Supports(feature.VotedSuspensions)
+		reason == replicated.ReasonVoted && !b.x.Rules.Has(legacy.OwnerLiftsVotedSuspension)
 }
 
 // impose records an imposed reason for a view that the engine has suspended, possibly earlier and

@@ -6,7 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/ledger/eventlog"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -21,16 +21,13 @@ func (b *Block) flush() {
 		return
 	}
 	seg := engine.Segment{
-		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.Supports(feature.MeteredPatterns),
-		Wide: b.x.Rules.Supports(feature.WideRows), Deltas: b.segment, Relations: b.x.BlockRows(b.ledger),
-		Watermarks: b.pendingMarks,
-		CallWork:   replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
+		Height: b.height, BlockTime: b.now, Rules: b.x.Rules, Deltas: b.segment,
+		Relations: b.x.BlockRows(b.ledger), Watermarks: b.pendingMarks, Indexes: b.copiesOf,
+		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
-	if b.x.Rules.Supports(feature.CallWork) {
+	if !b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
-	seg.Metered, seg.SkipIdle = b.x.Rules.Supports(feature.MeteredExecution), b.x.Rules.Supports(feature.BudgetsByUse)
-	seg.Indexes = b.copiesOf
 	writes := map[uint32]rowWrites{}
 	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
 		writes[v.ID] = b.viewWrites(v)
@@ -88,8 +85,8 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	err := b.ledger.Apply(u, net)
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
-	if b.x.Rules.Supports(feature.MeteredExecution) { // large entries stay in memory until the checkpoint, like payloads
-		for i := range net {
+	if !b.x.Rules.Has(legacy.LateCheckpoints) {
+		for i := range net { // large entries stay in memory until the checkpoint, like payloads
 			size := len(net[i].Key) + len(net[i].Value)
 			b.payload += max(0, size-rowBytes)
 			b.written += size + entryOverhead

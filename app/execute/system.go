@@ -38,7 +38,7 @@ func (b *Block) MakeSystemTables() bool {
 		}
 		def := definition(s, b.s.Binding(owner))
 		b.x.Catalog.CreateSystem(def)
-		if b.x.Rules.Supports(feature.Storage) {
+		if b.x.Rules.Supports(feature.StorageIDs) {
 			def.Storage = b.s.NextStorage(def.Schema)
 		}
 		b.Define(def)

@@ -36,15 +36,17 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 
 // checkEnumLabels rejects signed rows with a text that is not a label of its enum.
 func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
-	return replicated.CheckLabels(b.s.Catalog(), def, cols, !b.x.Rules.Has(legacy.EnumOrderBugs), b.s.Budget)
+	arrays := !b.x.Rules.Has(legacy.EnumLabelsUnchecked)
+	return replicated.CheckLabels(b.s.Catalog(), def, cols, arrays, b.s.Budget)
 }
 
 // checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier
-// statement of the transaction, because it was encoded for the previous definition. Protocol
-// version 1 rejects such a transaction anyway, with a different code.
+// statement of the transaction, because it was encoded for the previous definition.
 func (b *Block) checkNotRedefined(def *catalog.Relation) *tx.Reject {
 	switch now := b.s.Catalog().ByID(def.ID); {
-	case !b.x.Rules.Supports(feature.Programs) || b.s.Relation(def.ID) == b.x.Relations[def.ID]:
+	case !b.x.Rules.Supports(feature.MixedTransactions): // checkOps rejects it, with another code
+		return nil
+	case b.s.Relation(def.ID) == b.x.Relations[def.ID]:
 		return nil
 	case now == nil:
 		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", def.ID)

@@ -7,7 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/index"
@@ -66,7 +66,7 @@ func (b *Block) applyWrites(w rowWrites) {
 // pageWork returns the work of copying the pages that the writes change, or any amount above limit
 // if it exceeds that.
 func (b *Block) pageWork(limit int64, writes ...treeWrite) (work int64) {
-	if !b.x.Rules.Supports(feature.BoundedLeaves) {
+	if b.x.Rules.Has(legacy.UnmeteredPages) {
 		return 0
 	}
 	for _, t := range writes {

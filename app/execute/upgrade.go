@@ -42,31 +42,39 @@ func (b *Block) Upgrade() error {
 	if b.beginsAt(next) != b.height {
 		return nil
 	}
-	before, draft := b.x.Rules, uint32(0)
-	if before.Supports(feature.Members) {
+	draft := uint32(0)
+	if b.x.Rules.Supports(feature.Members) {
 		draft = b.s.Members().PlannedDraft(next)
 	}
 	if err := protocol.Known(next, draft); err != nil {
 		return fmt.Errorf("block %d: %w", b.height, err)
 	}
 	auth.SetProtocol(b.auth, next, b.x.Params)
-	b.x.Rules, b.upgraded = protocol.For(next), true
+	b.x.Rules = protocol.For(next)
 	b.ledger.SetShape(replicated.TreeShape(b.x.Rules))
-	if !before.Supports(feature.Names) {
+	if b.gains(feature.NameKeys) {
 		b.s.Names().AddAll(b.x.Catalog)
 	}
-	if b.MakeSystemTables() && !before.Supports(feature.Members) {
+	if b.MakeSystemTables() && b.gains(feature.Members) {
 		s := b.s.Members()
 		s.Migrate()
 		s.Deltas(b.stage)
 		b.syncOrgSchemas()
 	}
-	if b.x.Rules.Supports(feature.SafeParameters) && !before.Supports(feature.SafeParameters) {
+	if b.gains(feature.ListedLegacyKeys) {
 		s := b.s.Members()
 		s.ListLegacyKeys()
 		s.Deltas(b.stage)
 	}
 	return nil
+}
+
+// upgraded reports whether this is the first block of a protocol version.
+func (b *Block) upgraded() bool { return b.x.Rules != b.proposed }
+
+// gains reports whether this is the first block with a feature.
+func (b *Block) gains(f feature.Since) bool {
+	return b.x.Rules.Supports(f) && !b.proposed.Supports(f)
 }
 
 // beginsAt returns the height at which a protocol version is scheduled to begin, or 0.

@@ -7,15 +7,11 @@ import (
 	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/protocol/feature"
 )
 
 // validateConstraints validates existing rows of large tables against newly added constraints,
 // using the backfill budget that views have left.
 func (b *Block) validateConstraints() {
-	if !b.x.Rules.Supports(feature.Programs) {
-		return
-	}
 	for _, key := range b.meta.Keys(units.ValidationPrefix) {
 		id := binary.BigEndian.Uint32(key[len(units.ValidationPrefix):])
 		c := dml.ReadValidation(b.meta, id)

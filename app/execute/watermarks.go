@@ -7,7 +7,7 @@ import (
 	"weir/app/entries"
 	"weir/app/replicated"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/window"
 )
@@ -32,13 +32,13 @@ func (b *Block) updateWatermarks() (moved bool) {
 	advanced, before := b.x.Advanced, b.x.Used
 	b.x.Advanced = nil
 	switch {
+	case b.x.Rules.Has(legacy.WatermarksAdvanceMidTransaction):
+		return b.recomputeWatermarks()
 	case b.applying: // the rest of the transaction was classified against the earlier watermarks
 		b.x.Used, b.pendingMarks, b.marksCatalog = nil, nil, nil
 		return len(before) > 0
-	case b.marksCatalog != b.x.Catalog || !b.x.Rules.Supports(feature.EventTime): // older versions step within DDL
-		b.x.Used, b.marksCatalog = b.watermarks(), b.x.Catalog
-		b.pendingMarks = b.x.Used
-		return !maps.EqualFunc(before, b.x.Used, slices.Equal)
+	case b.marksCatalog != b.x.Catalog:
+		return b.recomputeWatermarks()
 	}
 	for _, id := range advanced {
 		r := b.x.Relations[id]
@@ -54,6 +54,14 @@ func (b *Block) updateWatermarks() (moved bool) {
 			"a watermark has changed without an entry in Advanced")
 	}
 	return moved
+}
+
+// recomputeWatermarks is updateWatermarks for all streams.
+func (b *Block) recomputeWatermarks() (moved bool) {
+	before := b.x.Used
+	b.x.Used, b.marksCatalog = b.watermarks(), b.x.Catalog
+	b.pendingMarks = b.x.Used
+	return !maps.EqualFunc(before, b.x.Used, slices.Equal)
 }
 
 // watermarks returns the effective watermarks of all streams.

@@ -8,6 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -19,32 +20,22 @@ import (
 // order of rows, so all validators reject the same transactions. docs/spec/header.md lists the
 // charges of protocol version 2, and docs/spec/metering.md those of version 3.
 
-// ChangeWork limits the work of unique constraints and foreign keys in a transaction without SQL,
-// which cannot declare work.
-const ChangeWork = 1_000_000
-
-// newBudget returns the work budget of a transaction, or nil if the protocol version has none.
+// newBudget returns the work budget of a transaction.
 func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
-	if !b.x.Rules.Supports(feature.DeclaredWork) {
-		return nil
-	}
-	left := int64(min(t.Declared, math.MaxInt64))
 	switch {
-	case !b.x.Rules.Supports(feature.MeteredExecution) && left == 0: // no SQL
-		left = ChangeWork
-	case left == 0:
-		left = b.bodyLimit(t)
-	case b.x.Rules.Supports(feature.MeteredExecution):
-		left += b.ownAllowance(t) // batches add their own allowance
+	case b.x.Rules.Has(legacy.UnmeteredBytes):
+		return b.legacyBudget(t)
+	case t.Declared == 0: // no SQL
+		return &batch.Budget{Left: b.bodyLimit(t)}
 	}
-	return &batch.Budget{Left: left}
+	return &batch.Budget{Left: int64(min(t.Declared, math.MaxInt64)) + b.ownAllowance(t)}
 }
 
-// withinBudget runs the operations of a transaction. Under metered execution, the first charge that
-// exceeds the budget aborts them, wherever it occurs.
+// withinBudget runs the operations of a transaction. The first charge that exceeds the budget
+// aborts them, wherever it occurs.
 func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	budget := b.s.Budget
-	if budget == nil || !b.x.Rules.Supports(feature.MeteredExecution) {
+	if budget == nil || b.x.Rules.Has(legacy.UnmeteredBytes) {
 		return run()
 	}
 	initial := budget.Left
@@ -69,25 +60,25 @@ func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	return run()
 }
 
-// bodyLimit returns the most work that a metered transaction without SQL can get, which it does as
-// the first in its block.
+// bodyLimit returns the most work that a transaction without SQL can get, which it does as the
+// first in its block.
 func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() }
 
 // pool returns the work that all transactions without SQL in a block share, beyond their own
 // allowances.
 func (b *Block) pool() int64 {
-	if b.x.Rules.Supports(feature.MeteredExecution) {
-		return int64(b.x.Params.BlockWork / poolShare)
+	if b.x.Rules.Has(legacy.UnmeteredBytes) {
+		return int64(b.x.Params.BlockWork)
 	}
-	return int64(b.x.Params.BlockWork)
+	return int64(b.x.Params.BlockWork / poolShare)
 }
 
 // ownAllowance returns the work that a transaction's rows may use without drawing on the pool.
 func (b *Block) ownAllowance(t *tx.Tx) int64 {
-	if b.x.Rules.Supports(feature.MeteredExecution) {
-		return int64(t.Work()-t.Declared)/ownShare + table.KiBWork*int64(t.Unpacked>>10)
+	if b.x.Rules.Has(legacy.UnmeteredBytes) {
+		return legacyAllowance(t)
 	}
-	return OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
+	return int64(t.Work()-t.Declared)/ownShare + table.KiBWork*int64(t.Unpacked>>10)
 }
 
 // meter returns the meter for a transaction's function calls. Calls in SQL count towards the
@@ -100,14 +91,9 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 	return b.s.NewCalls(replicated.CallWork(b.x.Rules, &b.x.Params), all)
 }
 
-// OwnWork is the work that a transaction without SQL may use for each unit that it counts towards
-// its block. Beyond that, all such transactions in a block, including rejected ones, share
-// block_work. Otherwise a single-row transaction could cost as much as an entire block.
-const OwnWork = 16
-
-// ownShare replaces OwnWork under metered execution, where a table row counts tx.TableRowWork
-// towards its block. A transaction's own allowance is what it counts, divided by ownShare. The pool
-// is block_work divided by poolShare.
+// A transaction's own allowance is the work that it counts towards its block, divided by ownShare.
+// Beyond that, all transactions without SQL, including rejected ones, share a pool of block_work
+// divided by poolShare. Otherwise a single row could cost as much as an entire block.
 const ownShare, poolShare = 2, 2
 
 // allowance holds the limits of a transaction without SQL, on its constraints and on their function
@@ -135,7 +121,7 @@ func (b *Block) chargePool(a allowance) {
 		return
 	}
 	took := a.rows - b.s.Budget.Left
-	if !b.x.Rules.Supports(feature.MeteredExecution) { // which charges calls to the budget
+	if b.x.Rules.Has(legacy.UnmeteredBytes) { // otherwise the budget has paid for the calls
 		took += a.calls - b.s.Calls.Left
 	}
 	b.poolUsed += max(0, took-a.own)
@@ -159,16 +145,20 @@ func (b *Block) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 // checkOverrun returns a rejection if the transaction exceeded its declared or allowed work. That
 // takes precedence over any other error at the point where it stopped.
 func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
-	exhausted, initial := b.s.Budget.Gone(), a.rows
-	limit := min(ChangeWork, a.own+b.pool())
-	if b.x.Rules.Supports(feature.MeteredExecution) {
-		limit = b.bodyLimit(t)
-	} else if !exhausted && a.limit != 0 && a.calls < replicated.BodyCalls {
-		exhausted, initial = b.s.Calls.Out(), a.calls
+	if b.x.Rules.Has(legacy.UnmeteredBytes) {
+		return b.legacyCheckOverrun(t, a)
 	}
-	switch {
-	case !exhausted:
+	if !b.s.Budget.Gone() {
 		return nil
+	}
+	return overrun(t, a.rows, b.bodyLimit(t),
+		"Send fewer rows in each batch, or raise block_work by a vote.")
+}
+
+// overrun returns the rejection for a transaction that has used up its initial work. limit is what
+// it would get in an empty block, and hint is for the case that this is too little.
+func overrun(t *tx.Tx, initial, limit int64, hint string) *tx.Reject {
+	switch {
 	case t.Declared != 0:
 		return tx.Rejectf(tx.CodeBlockWork,
 			"the transaction needs more than the %d units of work that it declares", t.Declared)
@@ -180,8 +170,6 @@ func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	}
 	rej := tx.RejectSQL("54000", fmt.Sprintf(
 		"the rows and their constraints need more than %d units of work, the limit", initial))
-	if b.x.Rules.Supports(feature.MeteredExecution) {
-		rej.Hint = "Send fewer rows in each batch, or raise block_work by a vote."
-	}
+	rej.Hint = hint
 	return rej
 }

@@ -161,7 +161,7 @@ func (t *Txn) typeName(of value.Type) string {
 	if of.Kind == value.Array {
 		element, suffix = of.ElemType(), "[]"
 	}
-	if element.EnumNumber() == 0 || t.on.X.Rules.Has(legacy.EnumOrderBugs) {
+	if element.EnumNumber() == 0 || t.on.X.Rules.Has(legacy.EnumsSortAsText) {
 		return of.String()
 	}
 	return sql.Written(t.Catalog(), t.Catalog().TypeNumbered(element.EnumNumber())) + suffix

@@ -14,7 +14,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -82,7 +82,7 @@ func Begin(
 // budget returns the work budget for all statements of a transaction.
 func (t *Txn) budget() *batch.Budget {
 	b := &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
-	if t.on.X.Rules.Supports(feature.MeteredExecution) {
+	if !t.on.X.Rules.Has(legacy.UnmeteredBytes) {
 		b.Meter()
 	}
 	return b

@@ -9,6 +9,7 @@ import (
 	"weir/ledger/tree"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -69,7 +70,7 @@ func JournalStates(b *ledger.Block, e *engine.Engine) {
 // JournalStates is like the function of that name, but identifies operators by the storage ids of
 // their relations, which change when a view is replaced.
 func (x *State) JournalStates(b *ledger.Block) {
-	if x.Rules.Supports(feature.LargeStates) {
+	if !x.Rules.Has(legacy.CheapLargeStates) {
 		x.Engine.WeighChanged()
 	}
 	journalStates(b, x.Engine, x.droppedStates, x.StorageOf)
@@ -81,7 +82,7 @@ func (x *State) StorageOf(relation uint32) uint64 { return x.Relations[relation]
 
 // Weigh determines, between two blocks, which operators count as large in the next one.
 func (x *State) Weigh() {
-	if x.Rules.Supports(feature.LargeStates) {
+	if !x.Rules.Has(legacy.CheapLargeStates) {
 		x.Engine.Weigh()
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -81,7 +82,7 @@ func (w *SharedWork) of(view uint32) *orgWork {
 	org := w.org(view)
 	o := w.by[org]
 	if o == nil {
-		o = &orgWork{ViewWork: ViewWork{ByUse: w.x.Rules.Supports(feature.BudgetsByUse)}, params: w.x.Params}
+		o = &orgWork{ViewWork: ViewWork{rules: w.x.Rules}, params: w.x.Params}
 		o.share = w.parts().Of(org, w.x.Params.ViewWork)
 		o.params.BackfillRows = w.parts().Of(org, w.x.Params.BackfillRows)
 		w.by[org] = o
@@ -95,7 +96,7 @@ func (w *SharedWork) of(view uint32) *orgWork {
 const SpareShare = 2
 
 func (w *SharedWork) spare() uint64 {
-	if !w.x.Rules.Supports(feature.BudgetsByUse) || !w.parts().Several() {
+	if w.x.Rules.Has(legacy.IdleViewsReserveWork) || !w.parts().Several() {
 		return 0
 	}
 	return w.x.Params.ViewWork / SpareShare
@@ -126,13 +127,13 @@ func (w *SharedWork) Spent(view uint32, work uint64) {
 // remaining rows it may read. If rows is 0, it must wait for the next block.
 func (w *SharedWork) BackfillLimits(view uint32, left int64) (work, rows int64) {
 	o := w.of(view)
-	if w.x.Rules.Supports(feature.CallWork) && o.Full(&o.params) {
+	if o.Full(&o.params) && !w.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		return 0, 0
 	}
 	if w.parts().Several() {
 		left = min(left, int64(o.params.BackfillRows-min(o.params.BackfillRows, o.filled)))
 	}
-	if !w.x.Rules.Supports(feature.MeteredExecution) {
+	if w.x.Rules.Has(legacy.UnmeteredBackfills) {
 		return int64(o.params.ViewWork), left
 	}
 	if o.Done > o.params.ViewWork/2 { // a chunk gets at least half, and live views the rest
@@ -192,31 +193,6 @@ func tooManyViews(message string, limit uint32) *tx.Reject {
 	rej := tx.RejectSQL("53400", message)
 	rej.Hint = "The parameter views is " + strconv.FormatUint(uint64(limit), 10) +
 		". Drop a view, or raise it by a vote."
-	return rej
-}
-
-// CheckRunningViews rejects starting more views if view_work, or the organisation's share of it,
-// does not allow that many to run.
-func (w *SharedWork) CheckRunningViews(
-	cat *catalog.Catalog, org string, more int, resumed map[uint32]bool,
-) *tx.Reject {
-	if w.x.Rules.Supports(feature.BudgetsByUse) {
-		return nil
-	}
-	all, own := w.count(cat, org, func(r *catalog.Relation) bool {
-		st := w.x.Status[r.ID]
-		return st == nil || st.State != catalog.Suspended || resumed[r.ID]
-	})
-	total, allowed := w.x.RunningViews(), w.parts().Of(org, w.x.RunningViews())
-	if all+uint64(more) <= total && (own+uint64(more) <= allowed || !w.parts().Several()) {
-		return nil
-	}
-	who := "the network's limit for the work of views"
-	if all+uint64(more) <= total {
-		who = "of which organisation " + strconv.Quote(org) + " has a share"
-	}
-	rej := tx.RejectSQL("54000", "another view would exceed view_work, "+who)
-	rej.Hint = "Drop or suspend a view."
 	return rej
 }
 

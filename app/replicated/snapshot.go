@@ -9,7 +9,7 @@ import (
 	"weir/app/units"
 	"weir/ledger"
 	"weir/protocol"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -141,7 +141,7 @@ func (s *Snapshot) Progress(stream uint32) []window.Progress { return s.marks[st
 // Env returns the environment for an ad hoc query over this snapshot.
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
-		BlockTime: s.TimeMicros, Wide: s.rules.Supports(feature.WideRows), Watermarks: s.Marks(),
+		BlockTime: s.TimeMicros, Rules: s.rules, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
 		Indexes: s, Pieces: s.pieces(), MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Vectorized: s.Executor(),
@@ -172,7 +172,7 @@ func (s *Snapshot) history() History {
 
 // CallWork returns the work limit of one function call, or 0 if calls are not metered.
 func CallWork(r protocol.Rules, p *auth.Parameters) int64 {
-	if !r.Supports(feature.CallWork) {
+	if r.Has(legacy.UnmeteredCalls) {
 		return 0
 	}
 	return int64(p.CallWork)

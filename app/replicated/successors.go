@@ -4,29 +4,8 @@ import (
 	"strconv"
 
 	"weir/app/tx"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
-
-// RunningViews returns the maximum number of running views, such that their budgets and the
-// backfill budget fit into view_work.
-func (x *State) RunningViews() uint64 {
-	return (x.Params.ViewWork - x.Params.BackfillRows) / x.Params.StepRows
-}
-
-// CanRunMore reports whether n more views can run in addition to the running ones.
-func (x *State) CanRunMore(n int) bool {
-	if x.Rules.Supports(feature.BudgetsByUse) {
-		return true
-	}
-	for _, r := range append(x.Catalog.All(), x.Catalog.Successors()...) {
-		if st := x.Status[r.ID]; (r.Kind == catalog.View || r.Kind == catalog.Successor) &&
-			st != nil && st.State != catalog.Suspended {
-			n++
-		}
-	}
-	return uint64(n) <= x.RunningViews()
-}
 
 // Ready reports whether a group of successors can replace their views. That is the case once all
 // are backfilled, or if none of the views is live anyway. A successor that was suspended during its

@@ -111,9 +111,8 @@ func (r *Relation) ValidateRows(
 	version := r.Def.Version
 	var out value.Bitmap
 	for _, wm := range r.Def.Watermarks {
-		times := cols[wm.Column]
-		j := window.New(window.Config{}).Judge("", times.Ints, times.Nulls, now, ahead)
-		out = out.Or(j.Rejected)
+		times := cols[wm.Column : wm.Column+1]
+		out = out.Or(window.NewWatermarks(window.Config{}).Classify(times, now, ahead).Rejected)
 	}
 	r.Reject(&out, cols, n, version, expr.Env{Now: now})
 	for i := range n {

@@ -1,6 +1,10 @@
 package replicated
 
-import "weir/app/auth"
+import (
+	"weir/app/auth"
+	"weir/protocol"
+	"weir/protocol/legacy"
+)
 
 // BodyCalls limits the work of function calls in the constraints of a transaction without SQL. A
 // transaction that exceeds it is rejected.
@@ -16,13 +20,10 @@ const FreedEntries = 100
 const ReserveShare = 8
 
 // ViewWork tracks the total work of views in a block. Once that reaches view_work, the busiest view
-// is suspended, and each of the others may use step_rows more in this block. No block therefore
-// does more than twice view_work, whatever its transactions are.
-//
-// That bound depends on a limit on the number of views. With ByUse there is no such limit. Instead
-// the other views share a reserve, and each may use half of its remainder.
+// is suspended. The others then share a reserve: each may use half of its remainder, but at most
+// step_rows. That bounds the work of a block, whatever its transactions are.
 type ViewWork struct {
-	ByUse   bool
+	rules   protocol.Rules
 	Done    uint64
 	beyond  map[uint32]uint64 // work of each view after view_work was reached
 	stopped bool              // the busiest view has been suspended
@@ -32,7 +33,7 @@ type ViewWork struct {
 // live view.
 func (w *ViewWork) Left(p *auth.Parameters, id uint32, live bool, owes uint64) int64 {
 	left := p.StepRows - min(p.StepRows, w.beyond[id])
-	if w.ByUse {
+	if !w.rules.Has(legacy.IdleViewsReserveWork) { // which needs no reserve
 		end := p.ViewWork + p.ViewWork/ReserveShare
 		left = min(left, (end-min(end, max(w.Done, p.ViewWork)))/2)
 	}

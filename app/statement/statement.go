@@ -13,7 +13,7 @@ import (
 )
 
 // Bind parses and binds a text that must contain exactly one statement. If o has no meter, the work
-// is unlimited, as in blocks without MeteredPlanning.
+// is unlimited, as under legacy.UnmeteredPlanning.
 func Bind(text string, cat *catalog.Catalog, o sql.Options) (sql.Statement, *tx.Reject) {
 	if o.Meter == nil {
 		o.Meter = cost.Off

@@ -6,6 +6,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -31,10 +32,12 @@ func computed(def *catalog.Relation) (out map[int]expr.Expr) {
 // compute evaluates the generated columns of a new row.
 func (w *Writer) compute(vals []value.Datum) *tx.Reject { return w.computeSince(0, vals) }
 
-// recompute evaluates the generated columns of an updated row. With KeepGenerated, as in
-// PostgreSQL, one keeps its old value unless it reads a column that is named or has changed.
+// recompute evaluates the generated columns of an updated row. As in PostgreSQL 15, one keeps its
+// value, which a replaced function may not reproduce, unless it reads a column that is named or has
+// changed. MERGE and ON CONFLICT compute them all.
 func (w *Writer) recompute(vals, old []value.Datum) *tx.Reject {
-	if !w.KeepGenerated || old == nil || w.computed == nil {
+	if old == nil || w.computed == nil || w.merging ||
+		w.Rules.Has(legacy.GeneratedColumnsRecomputed) {
 		return w.compute(vals)
 	}
 	updated := make([]bool, len(vals))
@@ -81,10 +84,9 @@ func sameValue(a, b value.Datum) bool {
 		math.Float64bits(a.F) == math.Float64bits(b.F)
 }
 
-// computeAdded evaluates the generated columns of a row that ALTER TABLE rewrites or validates.
-// With KeepGenerated these are only the columns that the statement adds.
+// computeAdded evaluates the generated columns that ALTER TABLE adds to a row.
 func (w *Writer) computeAdded(vals []value.Datum) *tx.Reject {
-	if !w.KeepGenerated {
+	if w.Rules.Has(legacy.GeneratedColumnsRecomputed) {
 		return w.compute(vals)
 	}
 	return w.computeSince(w.rel.Def.Version, vals)

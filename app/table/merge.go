@@ -14,9 +14,8 @@ const actionsPerUnit = 8
 // all rows first, and then deletes, updates and inserts in that order, so that a key which the
 // statement frees can be reused whatever the order of the source.
 func (w *Writer) Merge(rows [][]value.Datum, actions []sql.MergeAction) *tx.Reject {
-	// In PostgreSQL 15, MERGE computes all generated columns, as ON CONFLICT does.
-	defer func(keep bool) { w.KeepGenerated = keep }(w.KeepGenerated)
-	w.KeepGenerated = false
+	w.merging = true
+	defer func() { w.merging = false }()
 	m := merger{w: w, affected: map[string]bool{}}
 	for _, r := range rows {
 		a, rej := w.chooseAction(r, actions)

@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -335,7 +336,7 @@ func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int, rang
 		if entry := w.overlay.Get(key); entry != nil {
 			take(key, entry)
 		}
-		if w.Lenient {
+		if w.Rules.Has(legacy.KeyLookupHidesErrors) {
 			return out, nil
 		}
 		return out, fault

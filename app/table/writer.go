@@ -8,6 +8,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -31,17 +32,15 @@ type Writer struct {
 	// computed holds the expressions of GENERATED ALWAYS AS ... STORED columns, by column index.
 	computed map[int]expr.Expr
 	inputs   map[int][]int // see inputsOf
+	merging  bool          // a MERGE is running
 
 	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
 	Watch Watcher
 	// Number returns the next hidden row number, for a table created without a primary key.
 	Number func() int64
-	// Lenient makes a lookup by full key treat a predicate that fails with an error as false.
-	Lenient bool
-	// KeepGenerated makes ALTER TABLE, and an UPDATE of other columns, keep the stored values of
-	// generated columns. They can differ from their expressions after a function has been replaced.
-	KeepGenerated bool
+	// Rules are those of the block.
+	Rules protocol.Rules
 	// KeptChecks is true for each CHECK constraint that ALTER TABLE does not evaluate again. An old
 	// row can fail one that reads current_user, or calls a function that has been replaced.
 	KeptChecks []bool

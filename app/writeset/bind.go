@@ -11,7 +11,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -19,9 +19,6 @@ import (
 	"weir/stream/sql"
 	"weir/stream/value"
 )
-
-// PartsPerUnit is the number of expression nodes bound per unit of work, without MeteredPlanning.
-const PartsPerUnit = 10
 
 // Bind binds a statement for the signer, within the transaction's budget. If searchPath is nil, the
 // role's default applies.
@@ -52,29 +49,9 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 func (s *State) bindCharged(text string, cat *catalog.Catalog, o sql.Options) (
 	sql.Statement, *tx.Reject,
 ) {
-	if s.X.Rules.Supports(feature.MeteredPlanning) {
-		return s.bindMetered(text, cat, o)
+	if s.X.Rules.Has(legacy.UnmeteredPlanning) {
+		return s.legacyBind(text, cat, o)
 	}
-	if s.session { // no block replays this
-		o.Meter = cost.New(cost.MaxWork)
-	}
-	if s.Budget == nil {
-		return statement.Bind(text, cat, o)
-	}
-	allowed := int(min(s.Budget.Left, math.MaxInt32)) * PartsPerUnit
-	left := allowed
-	o.Parts, o.Calls = &left, expr.NewMeter(math.MaxInt64, s.Budget.Left)
-	stmt, rej := statement.Bind(text, cat, o)
-	if left < 0 || o.Calls.Out() {
-		s.Budget.Spent = true
-	}
-	s.Budget.Take(int64((allowed-left)/PartsPerUnit) + o.Calls.Units)
-	return stmt, rej
-}
-
-func (s *State) bindMetered(text string, cat *catalog.Catalog, o sql.Options) (
-	sql.Statement, *tx.Reject,
-) {
 	left := s.Budget.Within(cost.MaxWork)
 	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
 	o.Calls.Detailed, o.Calls.Patterns = true, true
@@ -98,12 +75,11 @@ func (s *State) chargeMeter(m *cost.Meter) {
 // Planning runs planning work that follows the binding of a statement, and rejects the statement if
 // that exceeds the budget.
 func (s *State) Planning(do func(m *cost.Meter)) (rej *tx.Reject) {
-	m := cost.Off
-	if s.X.Rules.Supports(feature.MeteredPlanning) {
-		m = cost.New(s.Budget.Within(cost.MaxWork))
+	m := cost.New(s.Budget.Within(cost.MaxWork))
+	if s.X.Rules.Has(legacy.UnmeteredPlanning) {
+		m = s.legacyMeter()
+	} else {
 		defer s.chargeMeter(m)
-	} else if s.session {
-		m = cost.New(cost.MaxWork)
 	}
 	if err := m.Run(func() { do(m) }); err != nil {
 		return tx.RejectSQL("54001", err.Error())
@@ -117,7 +93,7 @@ const restartScans = 2
 // PayRestart charges for decoding and compiling the views among relations, which a statement
 // suspends or restarts.
 func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
-	if !s.X.Rules.Supports(feature.MeteredPlanning) {
+	if s.X.Rules.Has(legacy.UnmeteredPlanning) {
 		return nil
 	}
 	return s.Planning(func(m *cost.Meter) {

@@ -1,13 +1,12 @@
 package writeset
 
 import (
-	"slices"
 	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -89,31 +88,27 @@ func (s *State) Engine() *engine.Engine {
 // readsStaged reports whether queries read a relation under the definition that the transaction
 // gave it.
 func (s *State) readsStaged(def *catalog.Relation) bool {
-	if s.X.Rules.Supports(feature.StagedReads) && (def.Log() || def.Grows()) {
+	if (def.Log() || def.Grows()) && !s.X.Rules.Has(legacy.StaleLogDefinitions) {
 		return true
 	}
 	return def.Kind == catalog.Table || def.Kind == catalog.Stream
 }
 
-// logRelation returns the definition with which the batches of a log are decoded. Without
-// StagedReads this is the definition from before the transaction, whichever one the query was bound
-// against; see refuseStale.
+// logRelation returns the definition with which the batches of a log are decoded.
 func (s *State) logRelation(id uint32) *replicated.Relation {
-	if s.X.Rules.Supports(feature.StagedReads) {
-		return s.Relation(id)
+	if s.X.Rules.Has(legacy.StaleLogDefinitions) {
+		return s.X.Relations[id]
 	}
-	return s.X.Relations[id]
+	return s.Relation(id)
 }
 
 // HintStale is the hint in the rejections of refuseStale.
 const HintStale = "Commit the definition first."
 
 // refuseStale rejects a query over a relation that the transaction has created or altered, if the
-// relation cannot be read under that definition before the transaction is applied. Without
-// StagedReads only sessions reject it, because validators must reproduce the original result, even
-// if it is wrong.
+// relation cannot be read under that definition before the transaction is applied.
 func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
-	if len(s.relations) == 0 || !s.session && !s.X.Rules.Supports(feature.StagedReads) {
+	if len(s.relations) == 0 || !s.session && s.X.Rules.Has(legacy.StaleLogDefinitions) {
 		return nil
 	}
 	plan.Walk(p, func(n plan.Node) {
@@ -128,19 +123,8 @@ func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
 }
 
 func (s *State) stale(scan *plan.Scan) bool {
-	def, old := s.Relation(scan.Relation).Def, s.X.Relations[scan.Relation]
-	switch {
-	case def.Kind == catalog.Errors:
-		return old == nil
-	case s.X.Rules.Supports(feature.StagedReads) || !def.Log() && def.Kind != catalog.History:
-		return false
-	case old == nil:
-		return def.Kind != catalog.Stream
+	if s.Relation(scan.Relation).Def.Kind == catalog.Errors {
+		return s.X.Relations[scan.Relation] == nil
 	}
-	kept := len(old.Def.Columns) // the hidden columns of a log follow the added ones, and have moved
-	if def.Kind == catalog.Late || def.Kind == catalog.Rejected {
-		kept = len(s.X.Relations[def.Of].Def.Columns)
-	}
-	return len(def.Columns) > len(old.Def.Columns) &&
-		slices.ContainsFunc(scan.Columns, func(c int) bool { return c >= kept })
+	return s.X.Rules.Has(legacy.StaleLogDefinitions) && s.legacyStaleLog(scan)
 }

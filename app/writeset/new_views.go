@@ -3,7 +3,7 @@ package writeset
 import (
 	"slices"
 
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -35,7 +35,8 @@ func (s *State) expandNewView(m *cost.Meter, n *plan.Scan) plan.Node {
 	if r == nil || r.Def.Kind != catalog.View || s.X.Status[n.Relation] != nil {
 		return n
 	}
-	if s.X.Rules.Supports(feature.StagedReads) && slices.ContainsFunc(r.Def.Inputs, s.changesColumns) {
+	if !s.X.Rules.Has(legacy.NewViewReadsReplacedColumns) &&
+		slices.ContainsFunc(r.Def.Inputs, s.changesColumns) {
 		return n // it is reported as being backfilled
 	}
 	query := m.Decode(r.Def.Plan)

@@ -6,7 +6,7 @@ import (
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -42,9 +42,9 @@ func (s *State) ChargeStatement() {
 
 // NewCalls returns a meter for function calls, with limits per call and in total.
 func (s *State) NewCalls(perCall, total int64) *expr.Meter {
-	m := expr.NewMeter(perCall, total).WithPatterns(s.X.Rules.Supports(feature.MeteredPatterns))
+	m := expr.NewMeter(perCall, total).WithPatterns(!s.X.Rules.Has(legacy.UnmeteredPatterns))
 	if m != nil {
-		m.Detailed = s.X.Rules.Supports(feature.MeteredExecution)
+		m.Detailed = !s.X.Rules.Has(legacy.UnmeteredBytes)
 	}
 	return m
 }

@@ -14,6 +14,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -64,21 +65,22 @@ func ReadOnlyLink(def *catalog.Relation) *tx.Reject {
 
 // MayRead rejects a query over relations that the role may not read.
 func (s *State) MayRead(p plan.Node) *tx.Reject {
-	if s.frozenRights() {
+	if s.legacyRights() {
 		return s.mayRead(plan.UnmergedReadings(p))
 	}
 	return s.mayRead(plan.Readings(p))
 }
 
-// frozenRights reports whether privileges are checked as in blocks of protocol version 2. Sessions
-// apply the newest checks in every version.
-func (s *State) frozenRights() bool { return !s.X.Rules.Supports(feature.ViewRights) && !s.session }
+// legacyRights reports whether a block checks fewer privileges. Sessions always check them all.
+func (s *State) legacyRights() bool {
+	return s.X.Rules.Has(legacy.ViewsBypassPrivileges) && !s.session
+}
 
 // Readers returns a checker of SELECT privileges over cat, with the transaction's grants.
 func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
 	return &entries.Readers{
-		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.frozenRights(),
-		ImpliedLate: s.X.Rules.Supports(feature.EventTime),
+		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.legacyRights(),
+		ImpliedLate: s.X.Rules.Supports(feature.LateRowCounts),
 	}
 }
 
@@ -87,7 +89,7 @@ const rightsPerUnit = 10
 
 // payRights charges the transaction for the privilege lookups of r.
 func (s *State) payRights(r *entries.Readers) {
-	if s.X.Rules.Supports(feature.ViewRights) {
+	if !s.X.Rules.Has(legacy.ViewsBypassPrivileges) {
 		s.Budget.Take(r.Visited / rightsPerUnit)
 	}
 }
@@ -109,7 +111,8 @@ func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
 
 // Reads reports whether the role may read all rows of a table.
 func (s *State) Reads(def *catalog.Relation) bool {
-	if !s.X.Rules.Supports(feature.ReadRights) || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
+	if !s.X.Rules.Supports(feature.ReadRights) || s.Member.Network ||
+		s.session && catalog.IsTemporary(def.ID) {
 		return true
 	}
 	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
@@ -184,7 +187,7 @@ func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 		rej = s.MayOwn(def)
 	}
 	networks := s.Member.Network && def.Owner == s.Member.Role // the network can read everything
-	if rej != nil || !resume || !s.X.Rules.Supports(feature.ViewRights) || networks {
+	if rej != nil || !resume || s.X.Rules.Has(legacy.ViewsBypassPrivileges) || networks {
 		return rej
 	}
 	r := s.Readers(s.Catalog().Next())
@@ -194,7 +197,8 @@ func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 
 // MayReplace checks that the role may replace a view's query, which would restart the view.
 func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
-	if rej := s.MayOwn(def); rej != nil || !s.X.Rules.Supports(feature.VotedSuspensions) && !s.session {
+	rej := s.MayOwn(def)
+	if rej != nil || s.X.Rules.Has(legacy.OwnerLiftsVotedSuspension) && !s.session {
 		return rej
 	}
 	return s.Members().MayStop(s.Member, def, true)
@@ -235,7 +239,7 @@ func (s *State) MayCreate(id uint32) *tx.Reject {
 // InheritReaders makes a new view readable only by the roles that can read its inputs.
 func (s *State) InheritReaders(def *catalog.Relation) {
 	view := def.Kind == catalog.View || def.Kind == catalog.PlainView
-	if view && s.X.Rules.Supports(feature.ViewRights) && def.Schema != catalog.Temporary {
+	if view && !s.X.Rules.Has(legacy.ViewsBypassPrivileges) && def.Schema != catalog.Temporary {
 		auth.InheritReaders(s.System(units.KindAuth), def.ID)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/barrier"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -31,16 +32,15 @@ func (s *State) Env() expr.Env {
 // QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
-		BlockTime: s.Began, Wide: s.X.Rules.Supports(feature.WideRows), WatermarksOf: s.Base.WatermarksOf,
+		BlockTime: s.Began, Rules: s.X.Rules, Replayed: true, WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
 		Limits:    fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
-		Relations: rows{s}, MeteredPatterns: s.X.Rules.Supports(feature.MeteredPatterns),
-		History: history{s.logs()},
+		Relations: rows{s}, History: history{s.logs()},
 	}
 	if r, ok := s.Base.(Remote); ok {
 		env.History = r.History(p)
 	}
-	if s.X.Rules.Supports(feature.Programs) {
+	if s.X.Rules.Supports(feature.IndexedWrites) {
 		env.Indexes = indexes{s}
 	}
 	return env
@@ -150,7 +150,7 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 		}
 		return s.status(id)
 	})
-	if s.X.Rules.Supports(feature.CompleteViews) {
+	if !s.X.Rules.Has(legacy.UnmeteredPlanning) {
 		s.Budget.Take(visited / statusesPerUnit)
 	}
 	return p, rej

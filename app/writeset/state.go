@@ -14,6 +14,7 @@ import (
 	"weir/ledger"
 	"weir/ledger/eventlog"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -161,7 +162,7 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 }
 
 func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
-	if s.X.Rules.Supports(feature.BoundedLeaves) && u != units.System(u[0]) {
+	if !s.X.Rules.Has(legacy.UnmeteredPages) && u != units.System(u[0]) {
 		o.MeterPages()
 	}
 }
@@ -281,7 +282,7 @@ func ClearPrefix(o *replicated.Overlay, prefix []byte) {
 
 // Names returns the writer for the name keys of the catalog unit.
 func (s *State) Names() schema.Names {
-	if !s.X.Rules.Supports(feature.Names) {
+	if !s.X.Rules.Supports(feature.NameKeys) {
 		return schema.Names{}
 	}
 	return schema.Names{Leaves: s.System(units.KindCatalog)}
@@ -291,7 +292,7 @@ func (s *State) Names() schema.Names {
 func (s *State) Binding(role string) sql.Options {
 	o := sql.Options{Rules: s.X.Rules, Role: role}
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
-	o.Temporary = s.session && s.X.Rules.Supports(feature.Programs)
+	o.Temporary = s.session && s.X.Rules.Supports(feature.TemporaryTables)
 	if s.X.Rules.Supports(feature.Policies) {
 		o.RowSecurity = s
 	}

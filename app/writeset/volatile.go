@@ -41,7 +41,7 @@ type draws struct{ s *State }
 // EvalAs evaluates a default for a referential action. As in PostgreSQL, that has the privileges of
 // the table's owner, who could otherwise call setval with the signer's privileges.
 func (s *State) EvalAs(owner string, e expr.Expr) ([]value.Datum, *tx.Reject) {
-	if !s.X.Rules.Has(legacy.LaxStatements) && owner != s.Member.Role {
+	if !s.X.Rules.Has(legacy.SetDefaultAsSigner) && owner != s.Member.Role {
 		defer func(signer auth.Member) { s.Member = signer }(s.Member)
 		s.Member = auth.Member{Role: owner}
 	}
@@ -66,7 +66,8 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
 		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
 		// The writers of a table may call nextval on its sequences, but not setval.
-		if want == auth.Update && !s.X.Rules.Has(legacy.LaxStatements) && s.MayOwn(def) != nil {
+		if want == auth.Update && !s.X.Rules.Has(legacy.TableWritersSetSequences) &&
+			s.MayOwn(def) != nil {
 			rights = 0
 		}
 	}
@@ -244,7 +245,8 @@ func (s *State) RestoreSequences(moved map[uint32]Counter) {
 		}
 		// A restart is undone together with the deletion of the rows that had the earlier values.
 		was := s.Counter(def)
-		if moved[id] != was && (moved[id].Epoch == was.Epoch || s.X.Rules.Has(legacy.LaxStatements)) {
+		if moved[id] != was && (moved[id].Epoch == was.Epoch ||
+			s.X.Rules.Has(legacy.RejectionKeepsSetval)) {
 			s.SetCounter(def, moved[id])
 		}
 	}
@@ -257,7 +259,7 @@ func (s *State) RestoreSequences(moved map[uint32]Counter) {
 // current means that the session has run the earlier statements itself. Its values then prevail,
 // because they include those of statements that it has rolled back or not sent.
 func (s *State) Remember(list []tx.Numbers, current bool) {
-	current = current && !s.X.Rules.Has(legacy.LaxStatements)
+	current = current && !s.X.Rules.Has(legacy.StaleCurrval)
 	for _, n := range list {
 		if n.Count != 0 {
 			continue

@@ -186,7 +186,7 @@ func (f *changefeed) step(p *rawChunk) (*batch.Batch, error) {
 	defer func() { <-s.steps }()
 	made, err := f.query.Step(p.def, p.rows, engine.Env{
 		Limits: expr.StoredLimits, Watch: f.reserve,
-		MaxRows: MaxOutputRows, Wide: true, CallWork: s.app.Snapshot().Env().CallWork,
+		MaxRows: MaxOutputRows, CallWork: s.app.Snapshot().Env().CallWork,
 	})
 	if err != nil {
 		return nil, err

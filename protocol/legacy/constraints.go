@@ -35,6 +35,9 @@ const (
 	RejectionKeepsSetval = fixedIn3
 	// PanicAdvancesSequences: a transaction that panics still advances its sequences.
 	PanicAdvancesSequences = fixedIn3
+	// LoadsSkipRowNumbers: a part of a load can take so many row numbers that its table's counter
+	// wraps.
+	LoadsSkipRowNumbers = fixedIn3
 	// StaleCurrval: currval ignores the values that a session took in statements that it did not send.
 	StaleCurrval = fixedIn3
 )

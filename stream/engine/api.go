@@ -2,6 +2,7 @@ package engine
 
 import (
 	"weir/internal/invariant"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/fn"
 	"weir/stream/optimize"
@@ -48,24 +49,17 @@ type Segment struct {
 	// space: the visible columns, then, for logs, the hidden ones. Logs are append-only and
 	// hold what their relation shows; tables come as +/- rows.
 	Deltas map[uint32][]*batch.Batch
-	// Wide makes wide rows count as several in all limits and meters: see batch.Work.
-	Wide bool
-	// MeteredPatterns makes all that MATCH_RECOGNIZE does count as work.
-	MeteredPatterns bool
+	// Rules select the prices of work.
+	Rules protocol.Rules
 	// CallWork is how many units of work one call of a function may take; 0: calls are not counted.
 	CallWork int64
-	// Metered counts bytes, state entries and rows that time moves too: see Meter.Cost. It needs a
-	// Budget and CallWork.
-	Metered bool
 	// Indexes returns how many indexes a view has, each of which stores its rows again; nil: none.
 	Indexes func(view uint32) int
 	// Storage, if set, is called with each view's result, and returns the work of storing it. That is
 	// the minimum of Meter.Cost. If it exceeds limit, the view's remaining budget, the view fails.
 	Storage func(v *ViewResult, limit int64) int64
-	// SkipIdle leaves out the views that the segment cannot change. They do no work, and free no
-	// state.
-	SkipIdle bool
-	// Budget says what each view may do in the step; nil: whatever Limits allow.
+	// Budget says what each view may do in the step, and needs CallWork. If it is nil, only Limits
+	// apply, bytes are not metered, and idle views run too.
 	Budget Budget
 	// Freeing, if set, is how many entries of state may be forgotten in this step and others, and is
 	// lowered by it; as many as are written may go beside them.
@@ -77,6 +71,8 @@ type Segment struct {
 	Watermarks map[uint32][]int64
 	// Relations are the stored relations at the end of the last accepted step.
 	Relations state.Relations
+
+	metered bool // bytes, state entries and rows that time moves count too: see Meter.Cost
 }
 
 // Budget is asked before each view steps, one view after the other, and told what it did: a view
@@ -178,10 +174,10 @@ type Env struct {
 	// bound. For Vectorized it bounds only the rows read without Pieces, and those that one step of a
 	// circuit adds to its input.
 	MaxRows  int64
-	Wide     bool  // as in Segment
-	CallWork int64 // as in Segment
-	// MeteredPatterns is as in Segment.
-	MeteredPatterns bool
+	Rules    protocol.Rules // as in Segment
+	CallWork int64          // as in Segment
+	// Replayed is set if validators execute the query too. Compiling a pattern then counts as a call.
+	Replayed bool
 	// Limits bounds the results of functions in a query that has a Budget or no Watch.
 	Limits *fn.Limits
 	// Calls counts the calls of a query with others; nil: it has a meter of its own.

@@ -240,8 +240,8 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 		deltas[in] = operator.Delta{Rows: emptyOr(rows)}
 	}
 	seg := Segment{
-		BlockTime: env.BlockTime, Relations: env.Relations, Wide: env.Wide, CallWork: env.CallWork,
-		Freeing: env.Freeing, Metered: env.Budget.Meters(), MeteredPatterns: env.MeteredPatterns,
+		BlockTime: env.BlockTime, Relations: env.Relations, Rules: env.Rules, CallWork: env.CallWork,
+		Freeing: env.Freeing, metered: env.Budget.Meters(),
 		Indexes: func(uint32) int { return env.FillIndexes },
 	}
 	tooMuch := int64(0)

@@ -91,7 +91,7 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 ) {
 	ctx := &operator.Context{
 		Env:    fn.Env{Meter: fn.NewMeter(env.CallWork, math.MaxInt64), Limits: env.Limits},
-		Errors: operator.NewErrors(), MaxRows: env.MaxRows, Wide: env.Wide, Watch: env.Watch,
+		Errors: operator.NewErrors(), MaxRows: env.MaxRows, Rules: env.Rules, Watch: env.Watch,
 	}
 	if env.Watch != nil {
 		ctx.Env.Limits = env.Limits.Reserving(ctx.Hold)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -47,7 +48,7 @@ func (e *Engine) Query(p plan.Node, env Env) (*Rows, error) {
 // must close the answer if env.Vectorized can spill.
 func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 	if env.Calls == nil {
-		env.Calls = fn.NewMeter(env.CallWork, math.MaxInt64).WithPatterns(env.MeteredPatterns)
+		env.Calls = env.ownMeter()
 	}
 	defer func() {
 		switch r := recover().(type) {
@@ -79,6 +80,12 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 	return e.query(p, env)
 }
 
+// ownMeter returns a meter that limits each call, but not their total.
+func (env *Env) ownMeter() *fn.Meter {
+	patterns := env.Replayed && !env.Rules.Has(legacy.UnmeteredPatterns)
+	return fn.NewMeter(env.CallWork, math.MaxInt64).WithPatterns(patterns)
+}
+
 // pay makes the budget of a query pay for what its operators put out.
 func (env *Env) pay(c *circuit.Circuit, ctx *operator.Context) {
 	if env.Budget == nil {
@@ -98,8 +105,8 @@ func (env *Env) pay(c *circuit.Circuit, ctx *operator.Context) {
 func (env *Env) context() *operator.Context {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: env.BlockTime, Meter: env.Calls},
-		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Wide: env.Wide,
-		Watch: env.Watch, MeteredPatterns: env.MeteredPatterns,
+		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Rules: env.Rules,
+		Watch: env.Watch,
 	}
 	// Polling would divide the work of a metered query differently, and its meter outlives it.
 	if env.limit(ctx); env.Watch != nil && env.Budget == nil {

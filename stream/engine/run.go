@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/fn"
 	"weir/stream/operator"
@@ -61,27 +62,27 @@ func (e *Engine) guard(a *attempt, seg Segment, tooMuch int64) (o outcome) {
 func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, []*batch.Batch) {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
-		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Wide: seg.Wide,
-		Freeing: seg.Freeing, MeteredPatterns: seg.MeteredPatterns,
+		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Rules: seg.Rules,
+		Freeing: seg.Freeing,
 	}
 	ctx.Env.Limits = fn.LimitsFor(v.sink.LongKeys) // as in catalog.Relation.Limits
-	if seg.Metered {
+	patterns := !seg.Rules.Has(legacy.UnmeteredPatterns)
+	if seg.metered {
 		ctx.TooMuch = tooMuch
 		ctx.Cost = operator.Cost{
 			MaxBytes: max(1, (tooMuch-1)*ViewUnitBytes), CallWeight: ViewCallWeight, Work: StepWork,
 		}
-		ctx.Env.Meter = fn.NewMeter(seg.CallWork, (tooMuch-1)/ViewCallWeight).
-			WithPatterns(seg.MeteredPatterns)
+		ctx.Env.Meter = fn.NewMeter(seg.CallWork, (tooMuch-1)/ViewCallWeight).WithPatterns(patterns)
 		ctx.Env.Meter.Detailed = true
 		ctx.Errors.ChargeTo(ctx)
 		return ctx, e.drain(v, ctx)
 	}
-	moved := e.drain(v, ctx)
+	moved := e.drain(v, ctx) // free of charge
 	ctx.Inner, ctx.Done, ctx.TooMuch = 0, 0, tooMuch
 	if tooMuch == 0 {
 		tooMuch = math.MaxInt64
 	}
-	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1).WithPatterns(seg.MeteredPatterns)
+	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1).WithPatterns(patterns)
 	return ctx, moved
 }
 
@@ -100,7 +101,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		}
 		rows = batch.Concat(v.prog.Circuit.Types(), moved...)
 	}
-	if seg.Metered {
+	if seg.metered {
 		ctx.CountDuplicates(ctx.Errors.Rows())
 		ctx.StoreDuplicates(v.prog.Duplicates)
 		sunk = ctx.Count(rows)
@@ -128,7 +129,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		RowsIn: work.In, RowsOut: int64(w.Delta.Len), Rows: drained + work.Rows + ctx.Inner + sunk,
 		StateEntries: ctx.Entries, StateBytes: ctx.Bytes, Large: work.Large,
 	}
-	if m.Cost = m.Rows; seg.Metered {
+	if m.Cost = m.Rows; seg.metered {
 		m.Cost = max(cost, ctx.Cost.Bytes/ViewUnitBytes)
 	}
 	return outcome{freed: ctx.Forgotten, res: ViewResult{

@@ -5,13 +5,14 @@ import (
 	"maps"
 	"slices"
 
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 )
 
 // schedule decides which views run in a step, level by level, and which rows each receives.
 //
-// With Segment.SkipIdle, a view runs only if it receives rows, a watermark that it reads advances,
-// some of its rows are due, or one of its inputs fails. Nothing else can change its rows.
+// Under a Budget, a view runs only if it receives rows, a watermark that it reads advances, some
+// of its rows are due, or one of its inputs fails. Nothing else can change its rows.
 type schedule struct {
 	e       *Engine
 	all     bool                    // run every view, even idle ones
@@ -30,8 +31,8 @@ type delivery struct {
 // schedule creates the schedule for a step from the deltas of the base relations. Their new
 // watermarks must already be in e.next.
 func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule {
-	s := &schedule{e: e, all: !seg.SkipIdle, deltas: deltas}
-	if s.all {
+	s := &schedule{e: e, deltas: deltas}
+	if s.all = seg.Budget == nil || seg.Rules.Has(legacy.IdleViewsReserveWork); s.all {
 		s.waiting = e.views()
 		return s
 	}

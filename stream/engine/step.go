@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/operator"
 )
@@ -16,7 +17,7 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 	if e.busy {
 		return nil, ErrOpen
 	}
-	e.busy = true
+	e.busy, seg.metered = true, seg.Budget != nil && !seg.Rules.Has(legacy.UnmeteredBytes)
 	g := e.graph()
 	deltas, moves := e.baseDeltas(seg, g.columns)
 	if seg.Freeing != nil && !moves {

@@ -1,10 +1,7 @@
 package engine
 
 import (
-	"math"
-
 	"weir/stream/batch"
-	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/optimize"
 	"weir/stream/plan"
@@ -59,7 +56,7 @@ func (e *Engine) runVectorized(p plan.Node, env *Env) (*Answer, error) {
 	job := &Job{Plan: p, Statistics: env.Statistics, Clock: env.clock}
 	job.Context = func(watch func(int64) error) *operator.Context {
 		own := *env
-		own.Calls = fn.NewMeter(env.CallWork, math.MaxInt64).WithPatterns(env.MeteredPatterns)
+		own.Calls = env.ownMeter()
 		if env.Watch != nil {
 			own.Watch = watch
 		}

@@ -7,7 +7,7 @@ import (
 )
 
 // Cost meters the work and bytes of a step that row counts do not capture. The zero value disables
-// it, which is the case in protocol versions 1 and 2 and for queries outside blocks.
+// it, which is the case under legacy.UnmeteredBytes and for queries outside blocks.
 type Cost struct {
 	// MaxBytes is the step's byte budget. If it is 0, nothing is counted.
 	MaxBytes int64

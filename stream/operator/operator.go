@@ -3,6 +3,8 @@ package operator
 import (
 	"fmt"
 
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/fn"
 	"weir/stream/state"
@@ -61,10 +63,8 @@ type Context struct {
 	TooMuch int64
 	// Done is the work of the operators that are through.
 	Done int64
-	// Wide makes wide rows count as several: see batch.Work.
-	Wide bool
-	// MeteredPatterns makes all that MATCH_RECOGNIZE does count as work.
-	MeteredPatterns bool
+	// Rules select the prices of work.
+	Rules protocol.Rules
 	// DrainRows bounds the rows that a Timed operator moves in the step because time passed; 0: it
 	// moves all that are due.
 	DrainRows int
@@ -80,7 +80,7 @@ type Context struct {
 	Entries, Bytes int64
 	// LeftOut are the late rows that the step has not given to all of their windows.
 	LeftOut map[LateRow]struct{}
-	// Cost counts what protocol version 3 meters beside rows and calls.
+	// Cost counts what is metered beside rows and calls.
 	Cost Cost
 	// Watch follows a query: see engine.Env. Steps of views have none.
 	Watch func(held int64) error
@@ -104,10 +104,10 @@ func (c *Context) Count(b *batch.Batch) int64 {
 	switch {
 	case b == nil:
 		return 0
-	case c.Wide:
-		return b.Work()
+	case c.Rules.Has(legacy.CheapWideRows):
+		return int64(b.Len)
 	}
-	return int64(b.Len)
+	return b.Work()
 }
 
 // Bound panics with TooManyRows if n rows of one operator are too many, or too much behind what was

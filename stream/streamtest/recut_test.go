@@ -115,7 +115,7 @@ func (d *drawing) judge(p *window.Producers, u upload) []transaction {
 	for i, r := range u.rows {
 		ts[i] = r.Vals[0].I
 	}
-	j := p.Judge(u.producer, ts, nil, farFuture, window.DefaultMaxAheadMicros)
+	j := p.ClassifyV2(u.producer, ts, nil, farFuture, window.DefaultMaxAheadMicros)
 	onTime, tooLate := transaction{relation: events}, transaction{relation: late}
 	for i, r := range u.rows {
 		vals := d.place(append([]value.Datum{}, r.Vals...))
@@ -126,6 +126,6 @@ func (d *drawing) judge(p *window.Producers, u upload) []transaction {
 		}
 		onTime.rows = append(onTime.rows, oracle.Row{Vals: vals, Weight: 1})
 	}
-	p.Advance(u.producer, ts, j.Rejected, farFuture, farFuture, u.closes)
+	p.AcceptV2(u.producer, ts, j.Rejected, farFuture, farFuture, u.closes)
 	return []transaction{onTime, tooLate}
 }

@@ -168,7 +168,7 @@ func (s *scenario) judge(def *catalog.Relation, producer string, rows [][]value.
 			times[k].AppendDatum(r[w.Column])
 		}
 	}
-	j := p.Judge(producer, times, farFuture, farFuture)
+	j := p.ClassifyV2(producer, times, farFuture, farFuture)
 	for i, r := range rows {
 		vals := append(slices.Clone(r), value.NewInt8(s.offset), value.NewInt8(1),
 			value.NewTimestampTZ(s.now), value.NewText("r/"+producer))
@@ -186,7 +186,10 @@ func (s *scenario) judge(def *catalog.Relation, producer string, rows [][]value.
 		}
 		s.buffer(s.cat.Lookup(def.Name+catalog.LateSuffix).ID, vals, 1)
 	}
-	p.Advance(producer, times, j.Rejected, farFuture, farFuture, false)
+	p.AcceptV2(window.Append{
+		Producer: producer, Times: times, Rejected: j.Rejected, BlockTime: farFuture,
+		IdleMicros: farFuture,
+	})
 }
 
 func keyOf(def *catalog.Relation, vals []value.Datum) []value.Datum {

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"weir/protocol"
 	"weir/stream/engine"
 )
 
@@ -41,7 +42,7 @@ func TestViewsSideBySideChangeNothing(t *testing.T) {
 // traced runs a step and describes every outcome that validators must agree on.
 func (w *world) traced(s step, work, freeing int64) string {
 	seg, budget := w.segment(s), &sharedBudget{work}
-	seg.Budget, seg.Freeing, seg.CallWork = budget, &freeing, 10_000
+	seg.Rules, seg.Budget, seg.Freeing, seg.CallWork = protocol.For(2), budget, &freeing, 10_000
 	res, err := w.eng.Step(seg)
 	must(err)
 	var out strings.Builder

@@ -1,17 +1,16 @@
 // Package window is event time: the watermarks of a stream's producers, which rows are late,
 // and which windows a row falls into.
 //
-//	rows of one transaction ──► Judge ──► late, rejected bitmaps
+//	rows of one transaction ─► Classify ─► late, rejected bitmaps
 //	                              │
-//	                         Advance ──► producer's watermark ──► min over open producers
+//	                          Accept ──► producer's watermark ──► min over open producers
 //	                                                                      │
 //	                                          Used(block time) = min(that, block time)
 //
 // Each producer has a watermark of its own, the maximum of (event time - delay) over its rows.
 // The stream's watermark is the minimum over the open producers. A row is late when it lies
-// below a watermark as it stood before the row's transaction: the stream's from protocol version 3
-// on (Classify, Accept), its producer's before (Judge, Advance). In version 3 the stream's
-// watermark can also be raised by hand, and follow block time while the stream is idle.
+// below the stream's watermark as it stood before the row's transaction. That watermark can also be
+// raised by hand, and follow block time while the stream is idle.
 //
 // Invariants: the watermark that readers use never moves back; no row that is judged on time
 // lies below it; an open producer's watermark is never below their minimum; time that passes

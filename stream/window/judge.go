@@ -13,17 +13,6 @@ type Judgement struct {
 	ProducerBefore, StreamBefore int64
 }
 
-// Judge judges the event times of one transaction's rows against the state before it and
-// changes nothing. A NULL or a time beyond block time + max_ahead is rejected; any other time
-// below the producer's watermark is late; a rejected row is never late too.
-func (p *Producers) Judge(
-	producer string, ts []int64, nulls value.Bitmap, blockTime, maxAheadMicros int64,
-) Judgement {
-	j := Judgement{ProducerBefore: p.Bound(producer, blockTime), StreamBefore: p.stream}
-	j.mark(ts, nulls, satAdd(blockTime, maxAheadMicros))
-	return j
-}
-
 // minusInfinity is no event time, and neither is infinity, which lies beyond every limit.
 const minusInfinity = value.MinTimestamp - 1
 
@@ -39,24 +28,6 @@ func (j *Judgement) mark(ts []int64, nulls value.Bitmap, limit int64) {
 			j.NumLate++
 		}
 	}
-}
-
-// Advance takes over one append: it opens the producer if it is not open, raises its watermark
-// by the rows that are not rejected (out holds every rejected row, whatever the reason), and
-// closes it if the append says so. An append with zero rows opens and keeps alive like any
-// other. It must be called once per append, after Judge.
-func (p *Producers) Advance(producer string, ts []int64, out value.Bitmap, blockTime,
-	idleMicros int64, closes bool,
-) {
-	top := int64(None)
-	for i, t := range ts {
-		if t > top && !bit(out, i) {
-			top = t
-		}
-	}
-	p.advance(Append{
-		Producer: producer, BlockTime: blockTime, IdleMicros: idleMicros, Closes: closes,
-	}, top)
 }
 
 // advance takes over an append whose rows reach the time top, None if it has none.

@@ -2,10 +2,6 @@ package window
 
 import "weir/stream/value"
 
-// This file implements the event-time rules of protocol version 3. A row is late only if it is
-// below the stream's watermark, a producer can hold back its own watermark, and the stream's
-// watermark can advance without rows.
-
 // MaxSkewMicros is how far a row's time may be ahead of block time and still advance the watermark
 // by its own value. Block time trails real time by about one block. A row that is further ahead is
 // assumed to come from a faulty clock, and counts as block time instead.
@@ -28,8 +24,9 @@ type Append struct {
 	Closes bool
 }
 
-// Classify determines which rows of a batch are late or must be rejected. It compares them with the
-// stream's watermarks, whereas Judge, the rule of earlier protocol versions, uses the producer's.
+// Classify determines which rows of a batch are late or must be rejected, and changes nothing. A
+// NULL, or a time more than maxAheadMicros after block time, is rejected. Any other time below one
+// of the stream's watermarks is late.
 func (w Watermarks) Classify(times []*value.Vec, blockTime, maxAheadMicros int64) Verdict {
 	return w.verdict(times, func(p *Producers, ts *value.Vec) Judgement {
 		j := Judgement{ProducerBefore: p.Used(blockTime), StreamBefore: p.At(blockTime)}
@@ -38,8 +35,8 @@ func (w Watermarks) Classify(times []*value.Vec, blockTime, maxAheadMicros int64
 	})
 }
 
-// Accept advances the watermarks for a batch that Classify has checked. It is the version 3
-// counterpart of Advance.
+// Accept advances the watermarks by the rows of a batch that are not rejected. It opens the
+// producer, even for an empty batch. It must be called once for each batch, after Classify.
 func (w Watermarks) Accept(a Append) {
 	for k, p := range w {
 		p.Configure(p.cfg, a.BlockTime)

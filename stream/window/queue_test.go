@@ -132,7 +132,7 @@ func TestQueuesChangeNothing(t *testing.T) {
 			switch k := rapid.IntRange(0, 11).Draw(t, "step"); k {
 			default:
 				ts := rapid.SliceOfN(rapid.Int64Range(now-20, now+20), 0, 2).Draw(t, "ts")
-				p.Advance(name, ts, nil, now, idle, k == 5)
+				p.AcceptV2(name, ts, nil, now, idle, k == 5)
 				if m.advance(name, ts, now, idle); k == 5 {
 					m.close(name)
 				}
@@ -168,7 +168,7 @@ func TestManyProducers(t *testing.T) {
 	p, began := New(Config{}), cputime.Now()
 	for i := range int64(2 * n) {
 		p.Tick(i)
-		p.Advance(fmt.Sprint(i%n), []int64{i}, nil, i, 2*n, false)
+		p.AcceptV2(fmt.Sprint(i%n), []int64{i}, nil, i, 2*n, false)
 		if dirty, _ := p.TakeDirty(); len(dirty) != 1 || p.Uncapped() != max(0, i-n+1) {
 			t.Fatalf("append %d: %d entries changed, the stream is at %d", i, len(dirty), p.Uncapped())
 		}

@@ -22,15 +22,6 @@ type Verdict struct {
 	ProducerBefore, StreamBefore []int64
 }
 
-// Judge judges rows by Producers.Judge for each watermark; times has the column of each. A row
-// that one rejects is not late.
-func (w Watermarks) Judge(producer string, times []*value.Vec, blockTime, maxAheadMicros int64,
-) Verdict {
-	return w.verdict(times, func(p *Producers, ts *value.Vec) Judgement {
-		return p.Judge(producer, ts.Ints, ts.Nulls, blockTime, maxAheadMicros)
-	})
-}
-
 // verdict combines what each watermark says of its column.
 func (w Watermarks) verdict(times []*value.Vec, of func(*Producers, *value.Vec) Judgement) Verdict {
 	var v Verdict
@@ -58,15 +49,6 @@ func joined(a, b value.Bitmap) value.Bitmap {
 		a[i] |= b[i]
 	}
 	return a
-}
-
-// Advance takes over one append by Producers.Advance for each watermark.
-func (w Watermarks) Advance(producer string, times []*value.Vec, out value.Bitmap, blockTime,
-	idleMicros int64, closes bool,
-) {
-	for k, p := range w {
-		p.Advance(producer, times[k].Ints, out, blockTime, idleMicros, closes)
-	}
 }
 
 // Grant opens a producer by a grant, before its first row.

@@ -36,14 +36,14 @@ func TestSeveralWatermarksJudgeAlone(t *testing.T) {
 					}
 					times[k].AppendInt(now - 90 + rapid.Int64Range(0, 120).Draw(t, "time"))
 				}
-				judged[k] = alone[k].Judge(name, times[k].Ints, times[k].Nulls, now, 20)
+				judged[k] = alone[k].ClassifyV2(name, times[k].Ints, times[k].Nulls, now, 20)
 			}
 			for i := range n {
 				out := judged[0].Rejected.Get(i) || judged[1].Rejected.Get(i)
 				rejected = append(rejected, out)
 				late = append(late, !out && (judged[0].Late.Get(i) || judged[1].Late.Get(i)))
 			}
-			v := both.Judge(name, times, now, 20)
+			v := both.ClassifyV2(name, times, now, 20)
 			for i := range n {
 				if v.Late.Get(i) != late[i] || v.Rejected.Get(i) != rejected[i] {
 					t.Fatalf("row %d: late %t rejected %t, want %t %t", i, v.Late.Get(i),
@@ -51,9 +51,12 @@ func TestSeveralWatermarksJudgeAlone(t *testing.T) {
 				}
 			}
 			closes := rapid.IntRange(0, 5).Draw(t, "close") == 0
-			both.Advance(name, times, v.Rejected, now, 40, closes)
+			both.AcceptV2(Append{
+				Producer: name, Times: times, Rejected: v.Rejected, BlockTime: now, IdleMicros: 40,
+				Closes: closes,
+			})
 			for k := range times {
-				alone[k].Advance(name, times[k].Ints, v.Rejected, now, 40, closes)
+				alone[k].AcceptV2(name, times[k].Ints, v.Rejected, now, 40, closes)
 			}
 			want := []int64{alone[0].Uncapped(), alone[1].Uncapped()}
 			if got := both.Uncapped(); !slices.Equal(got, want) {

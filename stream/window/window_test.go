@@ -41,13 +41,13 @@ func send(t *rapid.T, files [][][]int64, order []int) (late [][]int, watermark i
 		ts := files[i][next[i]]
 		next[i]++
 		before := p.Uncapped()
-		j := p.Judge(fmt.Sprint(i), ts, nil, 1000, 100)
+		j := p.ClassifyV2(fmt.Sprint(i), ts, nil, 1000, 100)
 		for k, x := range ts {
 			if !bit(j.Late, k) && x < before {
 				t.Fatalf("an on-time row at %d lies below the stream's watermark %d", x, before)
 			}
 		}
-		p.Advance(fmt.Sprint(i), ts, j.Rejected, 1000, DefaultIdleMicros, false)
+		p.AcceptV2(fmt.Sprint(i), ts, j.Rejected, 1000, DefaultIdleMicros, false)
 		late[i] = append(late[i], j.NumLate)
 		if p.Uncapped() < before {
 			t.Fatal("the stream's watermark moved back")
@@ -61,14 +61,14 @@ func TestIdleAndMaxAhead(t *testing.T) {
 	p := New(Config{})
 	p.Grant("a", 0, 100)
 	p.Grant("b", 0, 100)
-	p.Advance("a", []int64{50}, nil, 60, 100, false)
+	p.AcceptV2("a", []int64{50}, nil, 60, 100, false)
 	if p.Tick(99) || p.Uncapped() != None {
 		t.Error("a timer fired one microsecond early")
 	}
 	if !p.Tick(100) || p.Uncapped() != 50 {
 		t.Errorf("idle producer still holds the stream at %d", p.Uncapped())
 	}
-	j := p.Judge("b", []int64{49, 50, 200, 201}, nil, 100, 100)
+	j := p.ClassifyV2("b", []int64{49, 50, 200, 201}, nil, 100, 100)
 	if j.NumLate != 1 || !bit(j.Late, 0) || j.NumRejected != 1 || !bit(j.Rejected, 3) {
 		t.Errorf("judgement %+v", j)
 	}
@@ -77,8 +77,8 @@ func TestIdleAndMaxAhead(t *testing.T) {
 // TestCodec checks that entries restore the state, and that others are refused.
 func TestCodec(t *testing.T) {
 	p := New(Config{})
-	p.Advance("a", []int64{50}, nil, 60, 100, false)
-	p.Advance("b", []int64{70}, nil, 60, 100, true)
+	p.AcceptV2("a", []int64{50}, nil, 60, 100, false)
+	p.AcceptV2("b", []int64{70}, nil, 60, 100, true)
 	q := New(Config{})
 	if err := q.LoadStream(p.StreamEntry()); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,6 @@ import (
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -50,10 +49,7 @@ const DefaultSegment = 10_000
 const eventBytes = 116
 
 // Queries run under the newest protocol version with its default parameters.
-var (
-	rules  = protocol.For(protocol.Drafted)
-	params = auth.ParametersOf(rules.Version())
-)
+var params = auth.ParametersOf(protocol.Newest)
 
 // run is one query under way.
 type run struct {
@@ -227,11 +223,8 @@ func Open(q Query) (*machine.Machine, error) { return open(q, state.NewMem()) }
 
 func open(q Query, rows machine.Store) (*machine.Machine, error) {
 	m := machine.NewOver(engine.Limits{StepRows: noLimit, MaxStepRows: noLimit}, rows)
-	m.Rules, m.CallWork = rules, replicated.CallWork(rules, &params)
-	m.Configure = func(s *engine.Segment) {
-		s.Wide, s.Metered, s.SkipIdle = rules.Supports(feature.WideRows), rules.Supports(feature.MeteredExecution), rules.Supports(feature.BudgetsByUse)
-		s.Budget = unlimited{}
-	}
+	m.CallWork = int64(params.CallWork)
+	m.Configure = func(s *engine.Segment) { s.Budget = unlimited{} }
 	if err := m.Exec(Schema()); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/value"
@@ -18,7 +19,7 @@ func boundWide(
 			ctx.Intermediate(len(own), size)
 		}
 	}
-	if !ctx.Wide {
+	if ctx.Rules.Has(legacy.CheapWideRows) {
 		return
 	}
 	l, r := batch.Extra(left), batch.Extra(right)

@@ -1,11 +1,12 @@
 package pattern
 
 import (
+	"weir/protocol/legacy"
 	"weir/stream/operator"
 	"weir/stream/value"
 )
 
-// The costs of MATCH_RECOGNIZE if Context.MeteredPatterns is set, in 64ths of a unit of work. They
+// The costs of MATCH_RECOGNIZE, in 64ths of a unit of work. They
 // are part of the protocol.
 const (
 	moveWork         = 1   // one transition of the search within the pattern
@@ -34,7 +35,7 @@ func sizeOf(row []value.Datum) (n int) {
 
 // charge counts work, and aborts the step if its budget is exceeded.
 func charge(ctx *operator.Context, work int64) {
-	if ctx.MeteredPatterns {
+	if !ctx.Rules.Has(legacy.UnmeteredPatterns) {
 		ctx.Env.Meter.Calls(work)
 		ctx.Afford(0)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/state"
@@ -73,7 +74,7 @@ func newOverWalk(ctx *operator.Context, o *Over, l *laid) *overWalk {
 // they are work before they take the memory.
 func (w *overWalk) grow(bytes int) {
 	w.ctx.Allocate(int64(bytes)) // Reserve counts its copy in the output or the state
-	if w.bytes += bytes; w.ctx.Wide && bytes > 0 {
+	if w.bytes += bytes; bytes > 0 && !w.ctx.Rules.Has(legacy.CheapWideRows) {
 		w.ctx.Bound(w.bytes >> 10)
 		w.ctx.Reserve(int64(w.bytes))
 		w.ctx.Copy(bytes)

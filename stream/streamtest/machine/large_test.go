@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/circuit"
 	"weir/stream/engine"
@@ -79,7 +80,7 @@ func TestRowsIntoLargeState(t *testing.T) {
 // One input row makes a recursion probe its state in every round.
 func TestRoundsOfLargeRecursionAreSurcharged(t *testing.T) {
 	const rounds = 50
-	surcharge := func(metered bool) int64 {
+	surcharge := func(version uint32) int64 {
 		m := machine.New(engine.Limits{})
 		err := m.Exec(fmt.Sprintf("CREATE TABLE t (k bigint PRIMARY KEY); CREATE MATERIALIZED VIEW v "+
 			"AS WITH RECURSIVE r AS (SELECT k, 0 AS d FROM t UNION SELECT k, d + 1 FROM r WHERE d < %d) "+
@@ -88,8 +89,8 @@ func TestRoundsOfLargeRecursionAreSurcharged(t *testing.T) {
 			t.Fatal(err)
 		}
 		fillStates(m)
-		m.CallWork = 1000
-		m.Configure = func(s *engine.Segment) { s.Metered, s.Budget = metered, ampleBudget{} }
+		m.Rules, m.CallWork = protocol.For(version), 1000
+		m.Configure = func(s *engine.Segment) { s.Budget = ampleBudget{} }
 		var costs [2]int64
 		for i := range costs {
 			k := value.NewVec(value.Of(value.Int8), 1)
@@ -104,10 +105,10 @@ func TestRoundsOfLargeRecursionAreSurcharged(t *testing.T) {
 		}
 		return costs[1] - costs[0]
 	}
-	if got, want := surcharge(true), int64((1+rounds)*circuit.LargeWork); got != want {
+	if got, want := surcharge(3), int64((1+rounds)*circuit.LargeWork); got != want {
 		t.Errorf("version 3: a surcharge of %d, want %d", got, want)
 	}
-	if got := surcharge(false); got != circuit.LargeWork {
+	if got := surcharge(2); got != circuit.LargeWork {
 		t.Errorf("version 2: a surcharge of %d, want %d", got, circuit.LargeWork)
 	}
 }

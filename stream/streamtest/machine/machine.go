@@ -34,7 +34,7 @@ type Machine struct {
 	Reads   Reads
 	// Now is block time: microseconds since 1970-01-01 UTC.
 	Now int64
-	// Rules are those under which statements are bound.
+	// Rules are those under which statements are bound and steps are metered.
 	Rules protocol.Rules
 	// CallWork is that of each step; 0: calls are not counted.
 	CallWork int64
@@ -143,7 +143,7 @@ type Input struct {
 func (m *Machine) Step(in map[string]Input) (*engine.Result, error) {
 	m.height++
 	seg := engine.Segment{
-		Height: m.height, BlockTime: m.Now, Relations: m.store, CallWork: m.CallWork,
+		Height: m.height, BlockTime: m.Now, Relations: m.store, Rules: m.Rules, CallWork: m.CallWork,
 		Deltas: map[uint32][]*batch.Batch{}, Watermarks: map[uint32][]int64{},
 	}
 	for _, name := range slices.Sorted(maps.Keys(in)) {

@@ -37,7 +37,7 @@ func (s search) run(t *testing.T, units int64) (rows int, work int64, err error)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	start := cputime.Now()
-	got, err := m.Eng.Answer(p, engine.Env{Calls: calls, MeteredPatterns: true})
+	got, err := m.Eng.Answer(p, engine.Env{Calls: calls})
 	took := cputime.Now() - start
 	runtime.ReadMemStats(&after)
 	bytes := int64(after.TotalAlloc - before.TotalAlloc)

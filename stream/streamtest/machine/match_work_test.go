@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/protocol"
 	"weir/stream/engine"
 	"weir/stream/fn"
 	"weir/stream/oracle"
@@ -56,7 +57,7 @@ func randomMatch(r *rand.Rand) string {
 }
 
 // TestRandomPatterns compares random patterns with the oracle. Their results, and their work
-// without MeteredPatterns, are part of protocol version 2, so the digest of both must never change.
+// with UnmeteredPatterns, are part of protocol version 2, so the digest of both must never change.
 func TestRandomPatterns(t *testing.T) {
 	const frozen = "b9ababf46e329258"
 	r, m, digest := rand.New(rand.NewPCG(1, 2)), machine.New(engine.Limits{}), sha256.New()
@@ -67,7 +68,7 @@ func TestRandomPatterns(t *testing.T) {
 			t.Fatalf("%s: %v", text, err)
 		}
 		calls := fn.NewMeter(10_000, math.MaxInt64)
-		got, err := m.Eng.Query(p, engine.Env{Calls: calls, MaxRows: 5000})
+		got, err := m.Eng.Query(p, engine.Env{Calls: calls, MaxRows: 5000, Rules: protocol.For(2)})
 		fmt.Fprintln(digest, calls.Units, err)
 		if errors.Is(err, engine.ErrTooManyRows) {
 			continue
