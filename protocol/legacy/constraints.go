@@ -7,7 +7,8 @@ const (
 	// CascadesMoveChildrenTwice: if an UPDATE gives one row the former key of another, ON UPDATE
 	// CASCADE merges their children.
 	CascadesMoveChildrenTwice = fixedIn3
-	// CascadesIgnoreModifiers: ON UPDATE CASCADE stores a key that does not fit the child's column.
+	// CascadesIgnoreModifiers: ON UPDATE CASCADE stores a key that does not fit the child's column,
+	// which can make the row unreadable.
 	CascadesIgnoreModifiers = fixedIn3
 	// EqualKeysSkipActions: changing a referenced key from 1.5 to 1.50 triggers no action.
 	EqualKeysSkipActions = fixedIn3
@@ -20,24 +21,26 @@ const (
 	// SelfReferenceCheckedEarly: a new foreign key to a new unique constraint of the same table misses
 	// the parents that follow their children.
 	SelfReferenceCheckedEarly = fixedIn3
-	// DeferredChecksKeepOldTypes: a deferred foreign key check looks for a key in the integer type that
-	// its column had before an ALTER TABLE.
+	// DeferredChecksKeepOldTypes: a deferred foreign key check fails to find a parent if an ALTER
+	// TABLE has since changed the integer type of its key.
 	DeferredChecksKeepOldTypes = fixedIn3
 	// UpdatesRewriteEntries: an UPDATE rewrites, and pays for, the entries of constraints whose columns
 	// it does not change.
 	UpdatesRewriteEntries = fixedIn3
-	// GeneratedColumnsRecomputed: every UPDATE and ALTER TABLE computes all generated columns again,
-	// which changes them if a function has been replaced.
+	// GeneratedColumnsRecomputed: UPDATE and ALTER TABLE compute, and pay for, all generated columns,
+	// even those whose inputs have not changed.
 	GeneratedColumnsRecomputed = fixedIn3
 	// TableWritersSetSequences: UPDATE on a table is enough to call setval on its sequences.
 	TableWritersSetSequences = fixedIn3
 	// RejectionKeepsSetval: a rejected transaction still restarts or sets a sequence.
 	RejectionKeepsSetval = fixedIn3
 	// PanicAdvancesSequences: a transaction that panics still advances its sequences.
+	// Test: testnet/abcisim.TestPanicAdvancesSequences
 	PanicAdvancesSequences = fixedIn3
 	// LoadsSkipRowNumbers: a part of a load can take so many row numbers that its table's counter
 	// wraps.
 	LoadsSkipRowNumbers = fixedIn3
 	// StaleCurrval: currval ignores the values that a session took in statements that it did not send.
+	// Test: testnet/abcisim.TestStaleCurrval
 	StaleCurrval = fixedIn3
 )

@@ -12,6 +12,7 @@ const (
 	CheapLargeStates = fixedIn2
 	// ViewsOverrunBudgets: a view that exceeds its budget runs until the end of the block, and nothing
 	// limits the work of all views together, or the state that they free.
+	// Test: testnet/abcisim.TestViewsOverrunBudgets
 	ViewsOverrunBudgets = fixedIn2
 
 	// UnmeteredBytes: budgets count only rows and calls, at older prices. Bytes, access to state and
@@ -32,11 +33,13 @@ const (
 	UnmeteredProposals = fixedIn3
 	// LateCheckpoints: large entries and copied pages fill memory without bringing the next checkpoint
 	// forward.
+	// Test: testnet/abcisim.TestLateCheckpoints
 	LateCheckpoints = fixedIn3
 	// IdleViewsReserveWork: every view runs in every step and reserves step_rows, so that view_work
 	// limits the number of views.
 	IdleViewsReserveWork = fixedIn3
 	// UnlimitedRejectionRecords: a batch without the INSERT privilege is recorded as rejected, even if
 	// it has expired, expires too late, or its signer has too many records.
+	// Test: testnet/abcisim.TestUnlimitedRejectionRecords
 	UnlimitedRejectionRecords = fixedIn3
 )
