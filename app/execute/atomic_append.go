@@ -7,7 +7,7 @@ import (
 )
 
 // checkAtomic rejects an atomic Append if any of its rows is rejected.
-func (e *appendEffect) checkAtomic(b *Block) *tx.Reject {
+func (e *appendEffect) checkAtomic(b *blockExecutor) *tx.Reject {
 	if !e.batch.Whole || !e.rejected.Any() {
 		return nil
 	}
@@ -24,7 +24,7 @@ func (e *appendEffect) checkAtomic(b *Block) *tx.Reject {
 }
 
 // aheadMicros returns how far an event time may be after block time.
-func (b *Block) aheadMicros() int64 { return int64(b.x.Params.MaxAheadMS) * 1000 }
+func (b *blockExecutor) aheadMicros() int64 { return int64(b.x.Params.MaxAheadMS) * 1000 }
 
 // overtakenEffect is an Append from a new or returning producer, whose rows are late because other
 // producers have already advanced the watermark.
@@ -34,7 +34,7 @@ type overtakenEffect struct {
 }
 
 // apply implements effect.
-func (e overtakenEffect) apply(b *Block, txIndex int) tx.OpResult {
+func (e overtakenEffect) apply(b *blockState, txIndex int) tx.OpResult {
 	res := e.appendEffect.apply(b, txIndex)
 	res.OnTimeFrom = &e.onTime
 	return res
@@ -43,7 +43,7 @@ func (e overtakenEffect) apply(b *Block, txIndex int) tx.OpResult {
 // withLateHint returns the effect of a classified Append, wrapped in an overtakenEffect if that
 // applies. It does so only for a stream with one watermark, because each of several could make
 // different rows late.
-func (e *appendEffect) withLateHint(b *Block) effect {
+func (e *appendEffect) withLateHint(b *blockExecutor) effect {
 	if !e.verdict.Late.Any() {
 		return e
 	}

@@ -21,7 +21,7 @@ const blobFillChunk = 128
 
 // backfill advances the backfills of all views, in dependency order, until the block's budget (the
 // parameter backfill_rows) is used up. It runs after the block's last segment.
-func (b *Block) backfill() {
+func (b *blockMaintenance) backfill() {
 	if b.fillLeft <= 0 || !b.x.Engine.AnyFilling() {
 		return
 	}
@@ -34,7 +34,7 @@ func (b *Block) backfill() {
 
 // beginFill starts the backfill of a view that a statement has created or rebuilt. The backfill
 // waits for the end of the transaction (see applyAll), if that can have rows too.
-func (b *Block) beginFill(id uint32) {
+func (b *blockState) beginFill(id uint32) {
 	if b.x.Engine.CountsLate(id) {
 		b.recountLeftOut(id)
 	}
@@ -46,7 +46,7 @@ func (b *Block) beginFill(id uint32) {
 }
 
 // fillStarted backfills the views that a transaction has started and not suspended again.
-func (b *Block) fillStarted() {
+func (b *blockState) fillStarted() {
 	if len(b.started) > 0 && len(b.segment) > 0 {
 		b.flush()
 	}
@@ -61,7 +61,7 @@ func (b *Block) fillStarted() {
 // fill advances the backfill of one view, unless one of its inputs is still being backfilled. Every
 // chunk but the last is charged in full, because it may have scanned rows that the view does not
 // receive.
-func (b *Block) fill(id uint32) {
+func (b *blockState) fill(id uint32) {
 	def := b.relation(id)
 	for _, in := range def.Inputs {
 		if b.x.Engine.Filling(b.x.InputOf(def, in)) {
@@ -117,7 +117,7 @@ func (b *Block) fill(id uint32) {
 }
 
 // chunkRows returns the number of rows in a backfill chunk of a view.
-func (b *Block) chunkRows(def *catalog.Relation) int64 {
+func (b *blockState) chunkRows(def *catalog.Relation) int64 {
 	switch {
 	case def.Options.Blobs() != nil:
 		return blobFillChunk
@@ -129,7 +129,7 @@ func (b *Block) chunkRows(def *catalog.Relation) int64 {
 
 // fillEnv returns the environment and limits for one backfill chunk. Reading the input is
 // charged to a budget that temporarily replaces the transaction's.
-func (b *Block) fillEnv(view uint32, work int64) engine.Env {
+func (b *blockState) fillEnv(view uint32, work int64) engine.Env {
 	b.s.Budget = nil
 	if !b.x.Rules.Has(legacy.UnmeteredBackfills) {
 		b.s.Budget = &batch.Budget{Left: work, Metered: true, Bytes: work * engine.ViewUnitBytes}

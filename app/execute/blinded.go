@@ -30,7 +30,7 @@ const progressKey = "\x01"
 
 // blindedTree is the blinded tree of a relation in the block in progress.
 type blindedTree struct {
-	b      *Block
+	b      *blockState
 	def    *catalog.Relation
 	unit   ledger.Unit
 	secret blind.Secret
@@ -42,7 +42,7 @@ type blindedTree struct {
 
 // blindedTree loads the tree of a relation. exists is false until the end of the block in which the
 // relation gets a new secret or new storage.
-func (b *Block) blindedTree(def *catalog.Relation) (t *blindedTree, exists bool) {
+func (b *blockState) blindedTree(def *catalog.Relation) (t *blindedTree, exists bool) {
 	t = &blindedTree{b: b, def: def, unit: units.Blinded(def)}
 	t.secret = replicated.SecretOf(b.ledger.Reader(units.System(units.KindSecrets)), def)
 	entry := replicated.NewOverlay(b.ledger.Reader(t.unit)).Get([]byte(progressKey))
@@ -61,7 +61,7 @@ func (t *blindedTree) progress() []byte {
 
 // blindedWrite converts the net changes of a relation's rows into those of its blinded tree, if it
 // has one. rows is the number of changes that the tree's backfill has reached.
-func (b *Block) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows int) {
+func (b *blockState) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows int) {
 	r := b.x.Relations[id]
 	if r == nil || r.Def.Blinding() == 0 {
 		return w, 0
@@ -81,7 +81,7 @@ func (b *Block) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows i
 
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
 // runs after the block's last write to rows.
-func (b *Block) maintainBlinded() {
+func (b *blockMaintenance) maintainBlinded() {
 	if !b.x.Rules.Supports(feature.Policies) {
 		return
 	}
@@ -104,7 +104,7 @@ func (b *Block) maintainBlinded() {
 
 // updateSecrets drops obsolete trees and secrets, writes the unit of secrets, and returns the
 // blinded relations.
-func (b *Block) updateSecrets() (blinded []*catalog.Relation) {
+func (b *blockMaintenance) updateSecrets() (blinded []*catalog.Relation) {
 	secrets := b.s.System(units.KindSecrets)
 	for _, key := range secrets.Keys([]byte{units.Tag}) {
 		r, def := blind.RecordOf(secrets.Get(key)), b.x.Catalog.ByID(binary.BigEndian.Uint32(key[1:]))

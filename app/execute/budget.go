@@ -12,10 +12,7 @@ import (
 
 // charge adds the work of a view's step, and of its changed index entries, to the view's totals for
 // this block.
-func (b *Block) charge(v *engine.ViewResult, indexed int) {
-	if b.metered == nil {
-		b.metered, b.costs = map[uint32]uint64{}, map[uint32]uint64{}
-	}
+func (b *blockState) charge(v *engine.ViewResult, indexed int) {
 	index := engine.SinkWork * int64(indexed) // an entry costs as much as a row of the view
 	if b.x.Rules.Has(legacy.UnmeteredBytes) { // otherwise Meter.Cost includes the indexes
 		index = b.legacyChargeIndexes(v.ID, indexed)
@@ -28,7 +25,7 @@ func (b *Block) charge(v *engine.ViewResult, indexed int) {
 // suspendOverBudget suspends the views of a step whose debt already exceeds step_debt, so that
 // later transactions in the block cause no more work for them. If the views together have exceeded
 // view_work, it also suspends the most expensive one.
-func (b *Block) suspendOverBudget(res *engine.Result) {
+func (b *blockState) suspendOverBudget(res *engine.Result) {
 	if b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		return
 	}
@@ -59,7 +56,7 @@ func (b *Block) suspendOverBudget(res *engine.Result) {
 // updateDebts updates the debt of each view at the end of the block. Work beyond the parameter
 // step_rows adds to the debt, and unused work pays it off. A view whose debt exceeds step_debt is
 // suspended with the reason BUDGET, together with its dependents.
-func (b *Block) updateDebts() {
+func (b *blockMaintenance) updateDebts() {
 	ids := slices.Sorted(maps.Keys(b.metered))
 	if !b.x.DebtFree {
 		ids = slices.Sorted(maps.Keys(b.x.Status))
@@ -81,4 +78,18 @@ func (b *Block) updateDebts() {
 			b.suspend(id, replicated.ReasonBudget)
 		}
 	}
+}
+
+// viewBudget gives the engine the work limit of each view in a step.
+type viewBudget struct{ b *blockState }
+
+// Left implements engine.Budget.
+func (v viewBudget) Left(id uint32) int64 {
+	st := v.b.x.Status[id]
+	return v.b.viewWork.Left(id, st.State == catalog.Live, st.Debt+v.b.metered[id])
+}
+
+// Spent implements engine.Budget.
+func (v viewBudget) Spent(id uint32, work int64) {
+	v.b.viewWork.Spent(id, uint64(work))
 }

@@ -25,7 +25,7 @@ func constraintUnits(def *catalog.Relation) map[ledger.Unit]bool {
 
 // updateConstraintUnits creates and drops constraint units when the definition old is replaced by
 // now.
-func (b *Block) updateConstraintUnits(old, now *catalog.Relation) {
+func (b *blockState) updateConstraintUnits(old, now *catalog.Relation) {
 	before, after := constraintUnits(old), constraintUnits(now)
 	for _, u := range sortedUnits(after) {
 		if !before[u] {
@@ -47,7 +47,7 @@ func sortedUnits(of map[ledger.Unit]bool) []ledger.Unit {
 }
 
 // applyConstraintEntries writes the changed constraint entries to the ledger.
-func (b *Block) applyConstraintEntries() {
+func (b *blockMaintenance) applyConstraintEntries() {
 	for _, u := range b.s.ConstraintUnits() {
 		b.apply(u, b.s.Overlay(u).Net())
 	}

@@ -13,7 +13,7 @@ import (
 	"weir/stream/plan"
 )
 
-var _ ddl.Block = (*Block)(nil)
+var _ ddl.Block = (*blockState)(nil)
 
 // defineEffect is a validated DDL statement. All DDL statements of a transaction share one runner.
 type defineEffect struct {
@@ -25,18 +25,23 @@ type defineEffect struct {
 	validating uint32 // see ddl.Runner.Validating
 }
 
-func (e *defineEffect) apply(b *Block, _ int) tx.OpResult {
-	for _, s := range e.steps {
+func (e *defineEffect) apply(b *blockState, _ int) tx.OpResult {
+	b.applySteps(e.steps)
+	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.validating, Notices: e.warnings}
+}
+
+// applySteps applies DDL, each step under the catalog at which it was validated.
+func (b *blockState) applySteps(steps []ddl.Step) {
+	for _, s := range steps {
 		b.x.Catalog = s.Catalog
 		s.Do(b)
 	}
-	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.validating, Notices: e.warnings}
 }
 
 // applyAll applies the operations of an accepted transaction in order. Views that it starts are
 // backfilled after all of them. Tables already contain all rows of the transaction, so a view that
 // read them earlier would receive them a second time as deltas.
-func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
+func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	res := make([]tx.OpResult, len(effects))
 	first := slices.IndexFunc(effects, func(e effect) bool {
 		_, ok := e.(*defineEffect)
@@ -51,7 +56,7 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	stopped := b.stopUnauthorized(regranted)
 	b.applying = true
 	for i, e := range effects {
-		res[i] = e.apply(b, index)
+		res[i] = e.apply(b.blockState, index)
 	}
 	b.applying = false
 	stopped = append(stopped, b.stopUnauthorized(regranted)...)
@@ -70,24 +75,24 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 }
 
 // AwaitView implements ddl.Block. The view is backfilled once its inputs have been replaced.
-func (b *Block) AwaitView(def *catalog.Relation, p plan.Node) {
+func (b *blockState) AwaitView(def *catalog.Relation, p plan.Node) {
 	b.defineView(def, p)
 	b.x.SetState(def.ID, catalog.Backfilling, "")
 }
 
 // Granted implements ddl.Block.
-func (b *Block) Granted(relation uint32, role string, writers []string) {
+func (b *blockState) Granted(relation uint32, role string, writers []string) {
 	b.x.OpenWriters(relation, role, writers, b.now)
 }
 
 // Revoked implements ddl.Block.
-func (b *Block) Revoked(relation uint32, roles []string) { b.x.CloseProducers(relation, roles) }
+func (b *blockState) Revoked(relation uint32, roles []string) { b.x.CloseProducers(relation, roles) }
 
 // Stage implements ddl.Block.
-func (b *Block) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }
+func (b *blockState) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }
 
 // DropGrants implements ddl.Block.
-func (b *Block) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
+func (b *blockState) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
 
 // Erase implements ddl.Block.
-func (b *Block) Erase(def *catalog.Relation, e replicated.Erased) { b.retention().Erase(def, e) }
+func (b *blockState) Erase(def *catalog.Relation, e replicated.Erased) { b.retention.Erase(def, e) }

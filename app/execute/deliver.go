@@ -11,6 +11,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/app/zstd"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
@@ -18,26 +19,39 @@ import (
 	"weir/stream/value"
 )
 
+// blockExecutor validates and applies the transactions and proposals of a block, one at a time.
+type blockExecutor struct {
+	*blockState
+	// Failpoint, if set, is called in each phase of a transaction, so that tests can inject panics.
+	Failpoint func(phase string, hash [32]byte)
+
+	results  []tx.Result              // one for each transaction so far, in block order
+	txWork   uint64                   // work used by transactions; only reported
+	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
+	frames   zstd.Decoder             // holds the payload that was decompressed last
+	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
+}
+
 // effect is a validated operation. Applying it cannot fail.
 type effect interface {
-	apply(b *Block, txIndex int) tx.OpResult
+	apply(b *blockState, txIndex int) tx.OpResult
 }
 
 // Refuse records the rejection of a transaction that could not be decoded or authenticated. It
 // changes no state.
-func (b *Block) Refuse(hash [32]byte, rej *tx.Reject) {
-	b.results = append(b.results, tx.Result{Hash: hash, Rejected: rej})
+func (b *blockExecutor) Refuse(hash [32]byte, rej *tx.Reject) {
+	b.results, b.delivered = append(b.results, tx.Result{Hash: hash, Rejected: rej}), true
 }
 
 // Deliver validates the next transaction and applies it atomically. A rejected transaction changes
 // only the rejection records and sequences. skip is nil unless the block is being executed again
 // after a panic.
-func (b *Block) Deliver(t *tx.Tx, skip *Exclusion) {
-	b.results = append(b.results, b.run(t, len(b.results), skip))
+func (b *blockExecutor) Deliver(t *tx.Tx, skip *Exclusion) {
+	b.results, b.delivered = append(b.results, b.run(t, len(b.results), skip)), true
 }
 
 // run implements Deliver for the transaction at the given index in the block.
-func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
+func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	res := tx.Result{Hash: t.Hash}
 	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
@@ -98,7 +112,7 @@ func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 
 // recordRejection records the hash of a rejected body until it expires, so that it cannot be
 // applied later. It skips bodies that can never be replayed, and those of unauthorised signers.
-func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
+func (b *blockExecutor) recordRejection(t *tx.Tx, rej *tx.Reject) {
 	switch rej.Code {
 	case tx.CodeAlreadyRejected, tx.CodeExpired, tx.CodeValidUntilTooFar, tx.CodeNonceUsed,
 		tx.CodeTooManyNonces, tx.CodeUnknownRole, tx.CodeKeyNotInRole, tx.CodeStamp,
@@ -111,14 +125,14 @@ func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
 
 // leavesSequences reports whether a rejected transaction keeps its sequence advances. It does not
 // if it declared too little work, because it will be signed and sent again, or if it panicked.
-func (b *Block) leavesSequences(rej *tx.Reject) bool {
+func (b *blockExecutor) leavesSequences(rej *tx.Reject) bool {
 	return rej.Code != tx.CodeBlockWork &&
 		(rej.Code != tx.CodeInternal || b.x.Rules.Has(legacy.PanicAdvancesSequences))
 }
 
 // check validates an entire transaction. It may write to the write set, which the caller rolls back
 // on rejection. before is set if the transaction was already applied.
-func (b *Block) check(t *tx.Tx, skip *Exclusion) (
+func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 	effects []effect, before *lane.Outcome, rej *tx.Reject,
 ) {
 	m, rej := b.checkSigner(t)
@@ -166,7 +180,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 
 // checkSigner checks the privileges that a transaction's batches need. The rejection of a member is
 // recorded, so the limits on records take precedence.
-func (b *Block) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
+func (b *blockExecutor) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 	m, err := auth.CheckBody(b.auth, t)
 	rej := writeset.Refusal(err)
 	if rej == nil || b.x.Rules.Has(legacy.UnlimitedRejectionRecords) ||
@@ -180,7 +194,7 @@ func (b *Block) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 }
 
 // rowsWritten returns the number of rows that a transaction's batches and statements write.
-func (b *Block) rowsWritten(t *tx.Tx, effects []effect) uint64 {
+func (b *blockExecutor) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 	n := t.QuotaRows(b.x.Rules)
 	for _, e := range effects {
 		switch e := e.(type) {
@@ -201,7 +215,7 @@ func (b *Block) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil && t.Import == nil }
 
 // checkOps validates the operations in order, and then the deferred constraints.
-func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
+func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	effects := make([]effect, 0, len(t.Header.GetOperations()))
 	defs, definitions := ddl.New(b.s), 0
 	defs.Alone = len(t.Header.GetOperations()) == 1
@@ -261,9 +275,11 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 
 // checkLogLimits rejects a transaction with a batch that is too large for a log. It runs last, so
 // that a transaction that also fails another check gets the same code in every protocol version.
-func (b *Block) checkLogLimits(effects []effect) *tx.Reject {
+func (b *blockExecutor) checkLogLimits(effects []effect) *tx.Reject {
 	for _, e := range effects {
-		if a, ok := e.(interface{ fits(b *Block) *tx.Reject }); ok {
+		if a, ok := e.(interface {
+			fits(b *blockExecutor) *tx.Reject
+		}); ok {
 			if rej := a.fits(b); rej != nil {
 				return rej
 			}

@@ -7,7 +7,8 @@
 //
 // The inputs are the replicated state (package replicated) and transactions whose signatures have
 // been verified. The outputs are the next version of the ledger and the result of each transaction.
-// docs/spec/blocks.md specifies the phases of a [Block].
+// docs/spec/blocks.md specifies the phases of a [Block]. Its blockExecutor (deliver.go) runs the
+// transactions, and its blockMaintenance (maintenance.go) everything before and after them.
 //
 // Each kind of operation has a file op_*.go. Its check function writes only to the write set and
 // returns an effect, which is applied once the entire transaction has been accepted. Packages dml

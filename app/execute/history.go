@@ -20,7 +20,7 @@ const (
 )
 
 // maintainHistories seeds and prunes the histories that are due, longest overdue first.
-func (b *Block) maintainHistories() {
+func (b *blockMaintenance) maintainHistories() {
 	if !b.x.Rules.Supports(feature.Histories) {
 		return
 	}
@@ -54,18 +54,15 @@ func (b *Block) maintainHistories() {
 }
 
 // fillsFrom reports whether any view is being backfilled from a relation.
-func (b *Block) fillsFrom(relation uint32) bool {
+func (b *blockMaintenance) fillsFrom(relation uint32) bool {
 	_, ok := b.x.Engine.Unread(relation)
 	return ok
 }
 
-func (b *Block) maintainHistory(id uint32, quota *table.Quota) {
+func (b *blockMaintenance) maintainHistory(id uint32, quota *table.Quota) {
 	b.s.Begin()
 	defer b.s.Begin()
 	steps, rej := ddl.New(b.s).MaintainHistory(id, quota)
 	invariant.Check(rej == nil, "history maintenance of table %d was rejected: %v", id, rej)
-	for _, s := range steps {
-		b.x.Catalog = s.Catalog
-		s.Do(b)
-	}
+	b.applySteps(steps)
 }

@@ -20,10 +20,10 @@ import (
 )
 
 // DefineIndex implements ddl.Block. The backfill starts at the end of the block.
-func (b *Block) DefineIndex(x *catalog.Index) { b.defineIndex(x, true) }
+func (b *blockState) DefineIndex(x *catalog.Index) { b.defineIndex(x, true) }
 
 // defineIndex adds an index. fill specifies whether it needs a backfill.
-func (b *Block) defineIndex(x *catalog.Index, fill bool) {
+func (b *blockState) defineIndex(x *catalog.Index, fill bool) {
 	k := &replicated.Index{Def: x, Filling: fill}
 	b.x.Indexes[x.Of] = append(b.x.Indexes[x.Of], k)
 	b.ledger.Create(units.Index(x.ID))
@@ -31,7 +31,7 @@ func (b *Block) defineIndex(x *catalog.Index, fill bool) {
 }
 
 // putIndex writes the catalog leaves of an index.
-func (b *Block) putIndex(k *replicated.Index) {
+func (b *blockState) putIndex(k *replicated.Index) {
 	b.catalogLeaves.Set(units.CatalogKey(k.Def.ID, catalog.LeafIndex),
 		catalog.AppendIndex(nil, k.Def))
 	if b.relation(k.Def.Of).Kind != catalog.Successor {
@@ -41,7 +41,7 @@ func (b *Block) putIndex(k *replicated.Index) {
 }
 
 // ForgetIndex implements ddl.Block. It removes an index with its entries and catalog leaves.
-func (b *Block) ForgetIndex(x *catalog.Index) {
+func (b *blockState) ForgetIndex(x *catalog.Index) {
 	b.x.Indexes[x.Of] = slices.DeleteFunc(b.x.Indexes[x.Of], func(k *replicated.Index) bool {
 		return k.Def.ID == x.ID
 	})
@@ -55,14 +55,14 @@ func (b *Block) ForgetIndex(x *catalog.Index) {
 }
 
 // forgetIndexes removes the indexes of a dropped relation.
-func (b *Block) forgetIndexes(relation uint32) {
+func (b *blockState) forgetIndexes(relation uint32) {
 	for _, k := range slices.Clone(b.x.Indexes[relation]) {
 		b.ForgetIndex(k.Def)
 	}
 }
 
 // saveIndex writes the backfill cursor of an index.
-func (b *Block) saveIndex(k *replicated.Index) {
+func (b *blockState) saveIndex(k *replicated.Index) {
 	var leaf []byte
 	if k.Filling {
 		leaf = catalog.AppendIndexFill(nil, k.Read)
@@ -73,7 +73,7 @@ func (b *Block) saveIndex(k *replicated.Index) {
 // fillIndexes advances the backfills of indexes in id order, using the backfill budget that views
 // have left. It runs after the block's last write to rows. Every chunk but the last is charged in
 // full.
-func (b *Block) fillIndexes() {
+func (b *blockMaintenance) fillIndexes() {
 	var list []*replicated.Index
 	for _, id := range slices.Sorted(maps.Keys(b.x.Indexes)) {
 		for _, k := range b.x.Indexes[id] {
@@ -91,7 +91,7 @@ func (b *Block) fillIndexes() {
 }
 
 // fillIndex backfills up to limit rows into an index.
-func (b *Block) fillIndex(k *replicated.Index, limit int) {
+func (b *blockMaintenance) fillIndex(k *replicated.Index, limit int) {
 	var rows []state.Change
 	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)
 	k.Filling = false
@@ -122,7 +122,7 @@ func (b *Block) fillIndex(k *replicated.Index, limit int) {
 // keyBytes returns the number of bytes that a backfill is charged for a stored row beyond its size:
 // for its documents and arrays, and for the expressions of the index. Both are processed once here
 // and once for the key.
-func (b *Block) keyBytes(x *catalog.Index, entry []byte) (size int64) {
+func (b *blockMaintenance) keyBytes(x *catalog.Index, entry []byte) (size int64) {
 	rel := b.x.Relations[x.Of]
 	nested := slices.ContainsFunc(rel.Types, func(t value.Type) bool { return t.Kind >= value.JSONB })
 	if !nested && !catalog.HasExpression(x.Columns) {

@@ -20,7 +20,7 @@ type catalogEdges struct {
 }
 
 // edges returns the edges of the current catalog. A change replaces that, and never modifies it.
-func (b *Block) edges() *catalogEdges {
+func (b *blockState) edges() *catalogEdges {
 	e := &b.cachedEdges
 	if e.of == b.x.Catalog {
 		return e
@@ -42,7 +42,7 @@ func (b *Block) edges() *catalogEdges {
 const readersPerUnit, excludedRows = 2, 256
 
 // chargeExcluded charges for countExcluded.
-func (e *appendEffect) chargeExcluded(b *Block) {
+func (e *appendEffect) chargeExcluded(b *blockExecutor) {
 	if b.s.Budget.Meters() && e.rel.Marked != e.rel.Def.ID && e.verdict.Late.Count() > 0 {
 		readers := int64(len(b.edges().readers[e.rel.Marked]))
 		b.s.Budget.Charge(readers*(1+int64(e.batch.Rows)/excludedRows)/readersPerUnit, 0)
@@ -52,7 +52,7 @@ func (e *appendEffect) chargeExcluded(b *Block) {
 // countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that
 // its allowed_lateness does not admit. Views created with feature.LateRowCounts do their own
 // counting.
-func (e *appendEffect) countExcluded(b *Block, lf *leaf.Leaf) {
+func (e *appendEffect) countExcluded(b *blockState, lf *leaf.Leaf) {
 	if e.rel.Marked == e.rel.Def.ID || len(lf.Late) == 0 {
 		return
 	}
@@ -70,7 +70,7 @@ func (e *appendEffect) countExcluded(b *Block, lf *leaf.Leaf) {
 	}
 }
 
-func (b *Block) countLeftOut(view uint32, n uint64) {
+func (b *blockState) countLeftOut(view uint32, n uint64) {
 	if n > 0 {
 		sum := replicated.LeftOut(b.meta, view) + n
 		b.meta.Set(units.LeftOutKey(view), binary.BigEndian.AppendUint64(nil, sum))
@@ -78,21 +78,21 @@ func (b *Block) countLeftOut(view uint32, n uint64) {
 }
 
 // recountLeftOut resets the count of excluded late rows for a view that is about to be backfilled.
-func (b *Block) recountLeftOut(view uint32) {
+func (b *blockState) recountLeftOut(view uint32) {
 	if b.x.Rules.Supports(feature.LateRowCounts) {
 		b.meta.Set(units.LeftOutKey(view), nil)
 	}
 }
 
 // inheritLeftOut moves the count of excluded late rows from a promoted successor to its view.
-func (b *Block) inheritLeftOut(view, successor uint32) {
+func (b *blockState) inheritLeftOut(view, successor uint32) {
 	b.recountLeftOut(view)
 	b.countLeftOut(view, replicated.LeftOut(b.meta, successor))
 	b.recountLeftOut(successor)
 }
 
 // leftOutNotices reports how many late rows the views created by a transaction exclude.
-func (b *Block) leftOutNotices(views []uint32) (out []tx.Notice) {
+func (b *blockExecutor) leftOutNotices(views []uint32) (out []tx.Notice) {
 	for _, id := range views {
 		filled := b.x.Upcoming(id)
 		n := replicated.LeftOut(b.meta, filled)

@@ -21,7 +21,7 @@ const ChangeWork = 1_000_000
 // OwnWork is the allowance of a transaction for each unit that it counts towards its block.
 const OwnWork = 16
 
-func (b *Block) legacyBudget(t *tx.Tx) *batch.Budget {
+func (b *blockExecutor) legacyBudget(t *tx.Tx) *batch.Budget {
 	if !b.x.Rules.Supports(feature.DeclaredWork) {
 		return nil
 	}
@@ -33,7 +33,7 @@ func legacyAllowance(t *tx.Tx) int64 {
 }
 
 // legacyCheckOverrun also checks the function calls, which have an allowance of their own.
-func (b *Block) legacyCheckOverrun(t *tx.Tx, a allowance) *tx.Reject {
+func (b *blockExecutor) legacyCheckOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	limit := min(ChangeWork, a.own+b.pool())
 	switch {
 	case b.s.Budget.Gone():
@@ -45,7 +45,7 @@ func (b *Block) legacyCheckOverrun(t *tx.Tx, a allowance) *tx.Reject {
 }
 
 // legacyChargeIndexes charges a view for index entries, which the engine omits, and returns that.
-func (b *Block) legacyChargeIndexes(view uint32, entries int) (work int64) {
+func (b *blockState) legacyChargeIndexes(view uint32, entries int) (work int64) {
 	if work = int64(entries); !b.x.Rules.Has(legacy.UnmeteredCalls) {
 		work *= engine.SinkWork
 		b.viewWork.Spent(view, uint64(work))

@@ -13,7 +13,7 @@ import (
 )
 
 // recordWatermark stores the watermark of a view that other networks may import.
-func (b *Block) recordWatermark(v *engine.ViewResult) {
+func (b *blockState) recordWatermark(v *engine.ViewResult) {
 	if !b.x.Rules.Supports(feature.Links) {
 		return
 	}
@@ -22,7 +22,7 @@ func (b *Block) recordWatermark(v *engine.ViewResult) {
 		return
 	}
 	// A watermark that merely follows block time would change the app hash in every empty block.
-	if key := def.Key[0]; v.Marks != nil && !v.Filling && len(v.Changes)+len(b.results) == 0 &&
+	if key := def.Key[0]; v.Marks != nil && !v.Filling && len(v.Changes) == 0 && !b.delivered &&
 		def.Columns[key].Type.Kind != value.Date &&
 		(v.Marks[key] == b.now || v.Marks[key]%1_000_000 != 0) {
 		return
@@ -31,7 +31,7 @@ func (b *Block) recordWatermark(v *engine.ViewResult) {
 }
 
 // inheritWatermark moves the recorded watermark from a promoted successor to its view.
-func (b *Block) inheritWatermark(view, successor uint32) {
+func (b *blockState) inheritWatermark(view, successor uint32) {
 	if b.x.Rules.Supports(feature.Links) {
 		b.producers.Set(units.ViewMarkKey(view), b.producers.Get(units.ViewMarkKey(successor)))
 		b.producers.Delete(units.ViewMarkKey(successor))
@@ -40,7 +40,7 @@ func (b *Block) inheritWatermark(view, successor uint32) {
 
 // markFailedInputs records in the status of each live view whether a view below it has failed rows.
 // A network that imports the view learns this without the definitions of those views.
-func (b *Block) markFailedInputs() {
+func (b *blockMaintenance) markFailedInputs() {
 	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded() {
 		return
 	}
@@ -65,7 +65,7 @@ func (b *Block) markFailedInputs() {
 }
 
 // dropLinks deletes the links of a relation that is being dropped.
-func (b *Block) dropLinks(def *catalog.Relation) {
+func (b *blockState) dropLinks(def *catalog.Relation) {
 	if def.Linked() {
 		writeset.ClearPrefix(b.links, link.Key(def.ID, ""))
 		b.s.Overlay(link.Unit(def.ID)).Undo(0)
@@ -75,7 +75,7 @@ func (b *Block) dropLinks(def *catalog.Relation) {
 
 // saveLinks writes the positions of the block's imports, and updates the summary of links in the
 // status of each relation that depends on one.
-func (b *Block) saveLinks() {
+func (b *blockMaintenance) saveLinks() {
 	slices.Sort(b.imported)
 	for _, id := range slices.Compact(b.imported) {
 		net := b.s.Overlay(link.Unit(id)).Net()
@@ -103,7 +103,7 @@ func (b *Block) saveLinks() {
 	}
 }
 
-func (b *Block) hasServers() (found bool) {
+func (b *blockMaintenance) hasServers() (found bool) {
 	b.links.Scan(link.ServerKey(""), link.Key(0, ""), func(_, _ []byte) bool {
 		found = true
 		return false
@@ -112,7 +112,7 @@ func (b *Block) hasServers() (found bool) {
 }
 
 // imports returns the summary of the links that a relation depends on.
-func (b *Block) imports(def *catalog.Relation, memo map[uint32]catalog.Imports) catalog.Imports {
+func (b *blockMaintenance) imports(def *catalog.Relation, memo map[uint32]catalog.Imports) catalog.Imports {
 	if def == nil {
 		return catalog.Imports{}
 	}

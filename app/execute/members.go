@@ -16,7 +16,7 @@ import (
 )
 
 // inherit transfers the objects of dropped roles to the network's own role.
-func (b *Block) inherit(gone []string) {
+func (b *blockState) inherit(gone []string) {
 	cat := b.x.Catalog.Clone()
 	relations, functions := cat.Inherit(gone, b.s.Network())
 	b.x.Catalog = cat
@@ -33,51 +33,35 @@ func (b *Block) inherit(gone []string) {
 	b.stopUnauthorized(ids)
 }
 
+// changeMembers runs a change to the system tables, and passes its rows to the views.
+func (b *blockState) changeMembers(change func(*members.State)) {
+	s := b.s.Members()
+	change(s)
+	s.Deltas(b.stage)
+}
+
 // SeatFounders records the founding members of a network whose first protocol version has members.
-func (b *Block) SeatFounders(g *auth.Genesis) {
+func (b *blockMaintenance) SeatFounders(g *auth.Genesis) {
 	if b.x.Rules.Supports(feature.Members) {
-		s := b.s.Members()
-		members.InstallGenesis(s, g, b.x.Founders)
-		s.Deltas(b.stage)
+		b.changeMembers(func(s *members.State) { members.InstallGenesis(s, g, b.x.Founders) })
 		b.syncOrgSchemas()
 	}
 }
 
 // RecordAttendance records the votes and the misbehaviour that consensus reports with this block.
-func (b *Block) RecordAttendance() {
+func (b *blockMaintenance) RecordAttendance() {
 	if b.x.Rules.Supports(feature.Members) {
-		s := b.s.Members()
-		s.Attend(&b.head)
-		s.Deltas(b.stage)
+		b.changeMembers(func(s *members.State) { s.Attend(&b.head) })
 	}
-}
-
-// RunGovernance executes the proposals that passed in this block, holds an election if one is due,
-// and returns the validator updates. It runs after the last transaction.
-func (b *Block) RunGovernance() []members.Update {
-	if !b.x.Rules.Supports(feature.Members) {
-		return nil
-	}
-	for _, id := range b.s.Agenda.Passed {
-		rej := b.runProposal(b.s.Members().Statement(id))
-		s := b.s.Members()
-		s.RecordOutcome(id, rej)
-		s.Deltas(b.stage)
-	}
-	s := b.s.Members()
-	updates := s.Elect()
-	s.PrepareUpgrade()
-	s.Deltas(b.stage)
-	return updates
 }
 
 // EvidenceAgeChanged reports whether the block changed evidence_ms, the time for which misbehaviour
 // can be punished.
-func (b *Block) EvidenceAgeChanged() bool { return b.evidence != b.x.Params.EvidenceMS }
+func (b *blockMaintenance) EvidenceAgeChanged() bool { return b.evidence != b.x.Params.EvidenceMS }
 
 // runProposal executes the statement of a passed proposal on behalf of the network. Panics are
 // contained as for a transaction.
-func (b *Block) runProposal(text string) *tx.Reject {
+func (b *blockExecutor) runProposal(text string) *tx.Reject {
 	b.flush()
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
@@ -97,7 +81,7 @@ func (b *Block) runProposal(text string) *tx.Reject {
 
 // checkProposal validates the statement of a proposal. The proposals that pass in a block share
 // the remainder of its work pool.
-func (b *Block) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
+func (b *blockExecutor) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
 	if !b.x.Rules.Has(legacy.UnmeteredProposals) {
@@ -125,7 +109,7 @@ const ProposalWork = 100_000
 // memberEffect is a validated membership statement, whose rows are in the write set.
 type memberEffect struct{ state *members.State }
 
-func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
+func (e memberEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.state.Deltas(b.stage)
 	return tx.OpResult{Height: b.height, Notices: e.state.Notices}
 }
@@ -133,7 +117,7 @@ func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
 // saveCounts writes the header tree and the attendance counts at a checkpoint. They change with
 // every block and are otherwise kept in memory, because changing the app hash in every block would
 // make an idle network produce blocks continuously.
-func (b *Block) saveCounts() {
+func (b *blockMaintenance) saveCounts() {
 	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
 	if b.x.Rules.Supports(feature.HeaderTree) && !b.recovery {
 		meta.Set(units.MetaHeaders, b.x.Headers.Append(nil))
@@ -142,4 +126,16 @@ func (b *Block) saveCounts() {
 		meta.Set(units.MetaAttendance, b.x.Attendance.Encode())
 	}
 	b.apply(units.System(units.KindMeta), meta.Net())
+}
+
+// syncOrgSchemas updates the schemas of organisations at the end of a block that has written to
+// weir_orgs.
+func (b *blockMaintenance) syncOrgSchemas() {
+	def := b.x.Catalog.Lookup(members.Orgs.Name)
+	if !b.x.Rules.Supports(feature.Schemas) || def == nil || !b.s.Written(def.ID) {
+		return
+	}
+	cat := b.x.Catalog.Clone()
+	b.s.Schemas().SyncOrgSchemas(cat, b.s.Names(), b.x.Rules)
+	b.x.Catalog = cat
 }

@@ -7,7 +7,7 @@ import (
 
 // move updates the name and storage of a relation, and the names of its indexes, to match its next
 // definition. The rows for new storage are already in its overlay.
-func (b *Block) move(old, now *catalog.Relation) {
+func (b *blockState) move(old, now *catalog.Relation) {
 	if old.Named() != now.Named() {
 		b.s.Names().Remove(units.RelationNames, old.Named(), old.ID)
 	}

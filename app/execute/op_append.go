@@ -35,7 +35,7 @@ type appendEffect struct {
 // checkAppend validates an Append against the state before its transaction. An invalid row is
 // marked as rejected, unless the Append is atomic (whole). In that case it rejects the transaction,
 // as an invalid batch always does.
-func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
+func (b *blockExecutor) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Stream)
 	if rej == nil {
 		rej = b.chargePadding(rel.Def, in)
@@ -68,7 +68,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 }
 
 // decodeRows decompresses and decodes the columns of a batch.
-func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
+func (b *blockExecutor) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 	[]*value.Vec, *tx.Reject,
 ) {
 	raw, rej := b.unpack(t, in)
@@ -88,7 +88,7 @@ func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 }
 
 // classify marks the rows that are late or rejected.
-func (e *appendEffect) classify(b *Block) {
+func (e *appendEffect) classify(b *blockExecutor) {
 	n := int(e.batch.Rows)
 	if b.x.Rules.Has(legacy.LateByOwnWatermark) {
 		e.verdict = e.rel.Producers.ClassifyV2(e.producer(), e.times(), b.now, b.aheadMicros())
@@ -130,7 +130,7 @@ func (e *appendEffect) producer() string {
 }
 
 // leaf returns the log leaf for the batch.
-func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
+func (e *appendEffect) leaf(b *blockState, txIndex int) leaf.Leaf {
 	id, n := e.rel.Def.ID, int(e.batch.Rows)
 	lf := leaf.Leaf{
 		Relation: id, Schema: e.batch.SchemaVersion,
@@ -173,7 +173,7 @@ const fewRows = 2 * eventlog.LeafMax
 const firstPayloadBytes = 1 << 20
 
 // fits rejects a batch that is too large for a log, although tx_bytes and batch_rows allow it.
-func (e *appendEffect) fits(b *Block) *tx.Reject {
+func (e *appendEffect) fits(b *blockExecutor) *tx.Reject {
 	limit := eventlog.PayloadMax
 	if !b.x.Rules.Supports(feature.LargeValues) {
 		limit = firstPayloadBytes
@@ -185,7 +185,7 @@ func (e *appendEffect) fits(b *Block) *tx.Reject {
 	if e.batch.Rows <= fewRows {
 		return nil
 	}
-	if lf := e.leaf(b, 0); len(lf.Append(nil)) <= eventlog.LeafMax {
+	if lf := e.leaf(b.blockState, 0); len(lf.Append(nil)) <= eventlog.LeafMax {
 		return nil
 	}
 	rej := tx.Rejectf(tx.CodeBatchRows, "a batch with late or rejected rows cannot have %d rows",
@@ -195,11 +195,11 @@ func (e *appendEffect) fits(b *Block) *tx.Reject {
 }
 
 // apply appends the batch to the log, adds its rows to the segment and advances the watermarks.
-func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
+func (e *appendEffect) apply(b *blockState, txIndex int) tx.OpResult {
 	id, n, lf := e.rel.Def.ID, int(e.batch.Rows), e.leaf(b, txIndex)
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
-	b.retention().Grow(id, index, lf.FirstOffset, len(e.payload))
+	b.retention.Grow(id, index, lf.FirstOffset, len(e.payload))
 	b.payload += int(e.batch.RawLength) // a replay must decompress and decode all of it
 	b.rows += uint64(n)
 	b.changed = true
@@ -216,7 +216,7 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 
 // stageRows adds the batch's rows to the segment, for the stream and for each relation derived from
 // it.
-func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
+func (e *appendEffect) stageRows(b *blockState, lf *leaf.Leaf) {
 	def := e.rel.Def
 	if lf.Late.Count()+lf.Rejected.Count() < int(lf.Rows) && !hasStatement(e.t) && !b.isRead(def.ID) {
 		b.stageUnread(def.ID)
@@ -236,7 +236,7 @@ func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
 }
 
 // rows returns the rows of the batch that belong to a relation of the given kind.
-func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
+func (e *appendEffect) rows(b *blockState, lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
 	sel := logrows.Select(lf, kind, -1, int(lf.Rows))
 	if len(sel) == 0 {
 		return &batch.Batch{}
@@ -249,7 +249,7 @@ func (e *appendEffect) rows(b *Block, lf *leaf.Leaf, kind catalog.Kind) *batch.B
 }
 
 // advance advances the watermarks of the producer and the stream.
-func (e *appendEffect) advance(b *Block) {
+func (e *appendEffect) advance(b *blockState) {
 	b.x.Advanced = append(b.x.Advanced, e.rel.Def.ID)
 	a := window.Append{
 		Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,
@@ -260,4 +260,16 @@ func (e *appendEffect) advance(b *Block) {
 		return
 	}
 	e.rel.Producers.Accept(a)
+}
+
+// checkPolicies rejects an Append with a row that the signer's policies do not allow. Marking the
+// row as rejected would show it to another role, in <stream>_rejected.
+func (e *appendEffect) checkPolicies(b *blockExecutor) *tx.Reject {
+	p := b.s.Policies(e.rel.Def.ID, false)
+	for i := 0; p != nil && i < int(e.batch.Rows); i++ {
+		if rej := p.CheckNew(catalog.ForInsert, logrows.Values(e.cols, i)); rej != nil {
+			return rej
+		}
+	}
+	return nil
 }

@@ -23,7 +23,8 @@ func TestVersion1RefusesWideNumbers(t *testing.T) {
 		plain.AppendDatum(d)
 		array.AppendDatum(value.NewArray(json, []value.Datum{value.NullDatum, d}))
 		for version := protocol.First; version <= protocol.Newest; version++ {
-			b := &Block{x: replicated.NewState(version, auth.Parameters{})}
+			x := replicated.NewState(version, auth.Parameters{})
+			b := &blockExecutor{blockState: &blockState{x: x, proposed: x.Rules}}
 			for _, v := range []*value.Vec{plain, array} {
 				if got := b.unsupportedPayload(nil, []*value.Vec{v}); got != (wide && version == 1) {
 					t.Errorf("version %d, %s %s: %v", version, v.Type, text, got)

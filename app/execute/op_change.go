@@ -19,7 +19,7 @@ type changeEffect struct{ *dml.Change }
 
 // checkChange applies typed inserts, upserts and deletes to a keyed table in the write set, in row
 // order.
-func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
+func (b *blockExecutor) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Table)
 	if rej == nil {
 		rej = b.chargePadding(rel.Def, in)
@@ -89,7 +89,7 @@ var neededFor = map[row.Op]auth.Rights{
 // changeRights returns the privileges of a lane's role on a table. It returns all privileges in
 // protocol version 1, which requires only the INSERT privilege checked earlier, and for system
 // tables, which are checked row by row.
-func (b *Block) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, *tx.Reject) {
+func (b *blockExecutor) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, *tx.Reject) {
 	if !b.x.Rules.Supports(feature.Members) || def.System() {
 		return auth.Owner, nil
 	}
@@ -97,7 +97,7 @@ func (b *Block) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, 
 	return rights, writeset.Refusal(err)
 }
 
-func (e *changeEffect) apply(b *Block, _ int) tx.OpResult {
+func (e *changeEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{Rows: e.Rows(), Height: b.height}
 }

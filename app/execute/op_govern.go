@@ -11,16 +11,16 @@ import (
 )
 
 // governEffect is a validated governance operation.
-type governEffect struct{ step func(b *Block) }
+type governEffect struct{ step func(b *blockState) }
 
-func (e governEffect) apply(b *Block, _ int) tx.OpResult {
+func (e governEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.step(b)
 	return tx.OpResult{Height: b.height}
 }
 
 // checkGovern validates an operation that suspends or resumes a view. Protocol version 1 requires
 // the GOVERN privilege, and later versions require ownership of the view.
-func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
+func (b *blockExecutor) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 	if !b.x.Rules.Supports(feature.Members) {
 		if rej := writeset.Refusal(b.s.Member.CheckGovern()); rej != nil {
 			return nil, rej
@@ -29,7 +29,7 @@ func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 	switch k := g.GetKind().(type) {
 	case *weirv1.Govern_SuspendView:
 		id := k.SuspendView.GetRelation()
-		return b.governView(id, false, func(b *Block) { b.Halt(id, replicated.ReasonGoverned) })
+		return b.governView(id, false, func(b *blockState) { b.Halt(id, replicated.ReasonGoverned) })
 	case *weirv1.Govern_ResumeView:
 		id := k.ResumeView.GetRelation()
 		if def := b.x.Catalog.ByID(id); def != nil && def.Kind == catalog.View {
@@ -37,14 +37,14 @@ func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 				return nil, rej
 			}
 		}
-		return b.governView(id, true, func(b *Block) { b.Restart(id) })
+		return b.governView(id, true, func(b *blockState) { b.Restart(id) })
 	default:
 		return nil, tx.Rejectf(tx.CodeUnknownField, "unknown governance operation")
 	}
 }
 
-func (b *Block) governView(
-	id uint32, resume bool, step func(b *Block),
+func (b *blockExecutor) governView(
+	id uint32, resume bool, step func(b *blockState),
 ) (effect, *tx.Reject) {
 	def := b.x.Catalog.ByID(id)
 	if def == nil || def.Kind != catalog.View {

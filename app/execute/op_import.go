@@ -23,7 +23,7 @@ type importEffect struct {
 }
 
 // checkImport verifies rows from another network. Any registered key may relay them.
-func (b *Block) checkImport(t *tx.Tx) (effect, *tx.Reject) {
+func (b *blockExecutor) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 	if rej := b.requireRegistered("relay imports"); rej != nil {
 		return nil, rej
 	}
@@ -62,7 +62,7 @@ func (b *Block) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 }
 
 // changeTable deletes and inserts the rows of a linked table, and records their origins.
-func (e *importEffect) changeTable(b *Block, rel *replicated.Relation) (rej *tx.Reject) {
+func (e *importEffect) changeTable(b *blockExecutor, rel *replicated.Relation) (rej *tx.Reject) {
 	c, origins := dml.Open(b.s, rel, b.s.Budget, true), b.s.Overlay(link.Unit(rel.Def.ID))
 	w := c.Writer()
 	for _, o := range e.Removed {
@@ -96,7 +96,7 @@ func (e *importEffect) changeTable(b *Block, rel *replicated.Relation) (rej *tx.
 // appendRows turns imported rows into as many batches as a log needs. It decodes them again, as it
 // would a producer's, so that whatever the log stores is certain to be readable.
 func (e *importEffect) appendRows(
-	b *Block, rel *replicated.Relation, t *tx.Tx, rows *batch.Batch,
+	b *blockExecutor, rel *replicated.Relation, t *tx.Tx, rows *batch.Batch,
 ) *tx.Reject {
 	b.s.Budget.Charge(rel.OpenWork+int64(rows.Len), rows.MeteredBytes())
 	if half := rows.Len / 2; half > 0 &&
@@ -124,7 +124,7 @@ func (e *importEffect) appendRows(
 	return a.fits(b)
 }
 
-func (e *importEffect) apply(b *Block, txIndex int) tx.OpResult {
+func (e *importEffect) apply(b *blockState, txIndex int) tx.OpResult {
 	for _, rows := range e.rows {
 		rows.apply(b, txIndex)
 	}

@@ -17,7 +17,7 @@ type leaseEffect struct {
 }
 
 // apply returns the lease to the requesting node as one row: first, count, epoch.
-func (e leaseEffect) apply(b *Block, _ int) tx.OpResult {
+func (e leaseEffect) apply(b *blockState, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height, Returned: [][]value.Datum{{
 		value.NewInt8(e.first), value.NewInt8(int64(e.count)), value.NewInt8(int64(e.epoch)),
 	}}}
@@ -25,7 +25,7 @@ func (e leaseEffect) apply(b *Block, _ int) tx.OpResult {
 
 // checkLease reserves a range of sequence values for optimistic transactions, whose clients see
 // those values before the transaction is submitted.
-func (b *Block) checkLease(op *weirv1.Lease) (effect, *tx.Reject) {
+func (b *blockExecutor) checkLease(op *weirv1.Lease) (effect, *tx.Reject) {
 	def, err := b.s.Sequence(op.GetSequence(), auth.Insert)
 	if err != nil {
 		return nil, tx.RejectSQL(err.SQLState, err.Msg)

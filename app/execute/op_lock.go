@@ -12,7 +12,7 @@ import (
 // or held it until this release.
 type lockEffect struct{ held bool }
 
-func (e lockEffect) apply(b *Block, _ int) tx.OpResult {
+func (e lockEffect) apply(b *blockState, _ int) tx.OpResult {
 	r := tx.OpResult{Height: b.height}
 	if e.held {
 		r.Rows = 1
@@ -21,7 +21,7 @@ func (e lockEffect) apply(b *Block, _ int) tx.OpResult {
 }
 
 // checkLock takes, renews, releases or asserts an advisory lock for a session.
-func (b *Block) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
+func (b *blockExecutor) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
 	if rej := b.requireRegistered("take advisory locks"); rej != nil {
 		return nil, rej
 	}

@@ -9,12 +9,12 @@ import (
 // listeners.
 type notifyEffect struct{ *tx.Said }
 
-func (e notifyEffect) apply(b *Block, _ int) tx.OpResult {
+func (e notifyEffect) apply(b *blockState, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height, Said: e.Said}
 }
 
 // checkNotify accepts a NOTIFY message from a registered key.
-func (b *Block) checkNotify(t *tx.Tx, n *weirv1.Notify) (effect, *tx.Reject) {
+func (b *blockExecutor) checkNotify(t *tx.Tx, n *weirv1.Notify) (effect, *tx.Reject) {
 	if rej := b.requireRegistered("send messages"); rej != nil {
 		return nil, rej
 	}
@@ -24,7 +24,7 @@ func (b *Block) checkNotify(t *tx.Tx, n *weirv1.Notify) (effect, *tx.Reject) {
 }
 
 // requireRegistered rejects an unregistered key that signs for an open role with a stamp.
-func (b *Block) requireRegistered(what string) *tx.Reject {
+func (b *blockExecutor) requireRegistered(what string) *tx.Reject {
 	if b.s.Member.Stamp == 0 {
 		return nil
 	}

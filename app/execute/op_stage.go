@@ -17,14 +17,14 @@ type stageEffect struct {
 	drawn      []tx.Drawn
 }
 
-func (e stageEffect) apply(b *Block, _ int) tx.OpResult {
+func (e stageEffect) apply(b *blockState, _ int) tx.OpResult {
 	b.payload += e.size
 	b.rows += uint64(e.rows)
 	return tx.OpResult{Rows: int64(e.rows), Height: b.height, Part: true, Drawn: e.drawn}
 }
 
 // checkStage validates the rows of a load part. A part without rows drops the load.
-func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
+func (b *blockExecutor) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 	if t.Stage.GetRows() == 0 {
 		l, rej := dml.FindLoad(b.s, t.Stage.GetLoad())
 		if rej != nil {
@@ -62,7 +62,7 @@ var stepColumns = []tx.Column{
 	{Name: "work", Type: value.Of(value.Int8)},
 }
 
-func (e stepEffect) apply(b *Block, _ int) tx.OpResult {
+func (e stepEffect) apply(b *blockState, _ int) tx.OpResult {
 	b.rows += uint64(e.Written)
 	return tx.OpResult{
 		Rows: e.Affected, Height: b.height, Part: true, Drawn: e.drawn, Columns: stepColumns,
@@ -73,7 +73,7 @@ func (e stepEffect) apply(b *Block, _ int) tx.OpResult {
 }
 
 // checkStep executes one step of a load's job.
-func (b *Block) checkStep(st *sql.Attach, defs *ddl.Runner) (effect, *tx.Reject) {
+func (b *blockExecutor) checkStep(st *sql.Attach, defs *ddl.Runner) (effect, *tx.Reject) {
 	b.loading = true
 	before := b.s.Budget.Remaining()
 	p, rej := defs.Advance(st)
@@ -84,7 +84,7 @@ func (b *Block) checkStep(st *sql.Attach, defs *ddl.Runner) (effect, *tx.Reject)
 // dropLoadEffect drops an abandoned load.
 type dropLoadEffect struct{ *dml.Load }
 
-func (e dropLoadEffect) apply(b *Block, _ int) tx.OpResult {
+func (e dropLoadEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.Forget(b.s)
 	b.DropLoad(e.Def)
 	b.DropChangeLogs(e.Load)
@@ -92,14 +92,14 @@ func (e dropLoadEffect) apply(b *Block, _ int) tx.OpResult {
 }
 
 // DropLoad implements ddl.Block.
-func (b *Block) DropLoad(def *catalog.Relation) {
+func (b *blockState) DropLoad(def *catalog.Relation) {
 	b.s.Overlay(units.RowsOf(def)).Undo(0)
 	b.ledger.Drop(units.RowsOf(def))
 	b.updateConstraintUnits(def, nil)
 }
 
 // DropChangeLogs implements ddl.Block.
-func (b *Block) DropChangeLogs(l *dml.Load) {
+func (b *blockState) DropChangeLogs(l *dml.Load) {
 	for _, u := range l.ChangeLogs() {
 		b.s.Overlay(u).Undo(0)
 		b.ledger.Drop(u)
@@ -108,13 +108,13 @@ func (b *Block) DropChangeLogs(l *dml.Load) {
 
 // applyLoads writes the rows of load parts to the ledger. It also drops at most one expired load
 // per block, because the ledger drops a unit at once, whatever its size.
-func (b *Block) applyLoads() {
-	if len(b.results) == 0 {
+func (b *blockMaintenance) applyLoads() {
+	if !b.delivered {
 		return
 	}
 	for _, l := range dml.Loads(b.meta) {
 		if l.Expired(uint64(b.height)) {
-			dropLoadEffect{l}.apply(b, 0)
+			dropLoadEffect{l}.apply(b.blockState, 0)
 			break
 		}
 	}

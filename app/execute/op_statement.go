@@ -23,7 +23,7 @@ type dmlEffect struct {
 	columns  []tx.Column // of RETURNING
 }
 
-func (e dmlEffect) apply(b *Block, _ int) tx.OpResult {
+func (e dmlEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{
 		Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn, Notices: e.warnings,
@@ -33,7 +33,7 @@ func (e dmlEffect) apply(b *Block, _ int) tx.OpResult {
 
 // checkStatement parses, binds and executes one SQL statement in the write set. If the statement
 // carries a result digest, it also performs conflict detection.
-func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner) (
+func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner) (
 	effect, *tx.Reject,
 ) {
 	stmt, rej := b.s.Bind(op.GetSql(), op.GetPath())
@@ -92,7 +92,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner)
 
 // warnings returns the warnings of the last statement, unless its session has already run it on a
 // snapshot and reported them.
-func (b *Block) warnings() []tx.Notice {
+func (b *blockExecutor) warnings() []tx.Notice {
 	if b.s.Digest != nil {
 		return nil
 	}
@@ -122,7 +122,7 @@ type queryEffect struct {
 	warnings []tx.Notice
 }
 
-func (e queryEffect) apply(b *Block, _ int) tx.OpResult {
+func (e queryEffect) apply(b *blockState, _ int) tx.OpResult {
 	return tx.OpResult{
 		Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
 	}
@@ -131,7 +131,7 @@ func (e queryEffect) apply(b *Block, _ int) tx.OpResult {
 // detectConflict performs conflict detection for optimistic concurrency control. It rejects the
 // transaction if the statement's result digest differs from the digest of the result that the
 // client saw.
-func (b *Block) detectConflict(op *weirv1.Statement, rows int64) *tx.Reject {
+func (b *blockExecutor) detectConflict(op *weirv1.Statement, rows int64) *tx.Reject {
 	if b.s.Digest == nil || bytes.Equal(b.s.Digest.Sum(rows), op.GetShown()) {
 		return nil
 	}
@@ -143,7 +143,7 @@ const maxTxAgeMicros = 3600 * 1_000_000
 
 // setStartTime sets the transaction's now(). It rejects a transaction that started too long ago or
 // after block time.
-func (b *Block) setStartTime(t *tx.Tx) *tx.Reject {
+func (b *blockExecutor) setStartTime(t *tx.Tx) *tx.Reject {
 	began := int64(t.Header.GetBegan())
 	if began == 0 {
 		return nil

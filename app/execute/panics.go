@@ -31,7 +31,7 @@ const (
 	PhaseFinish   = "finish"   // the block is finished; called for each accepted transaction
 )
 
-func (b *Block) failpoint(phase string, hash [32]byte) {
+func (b *blockExecutor) failpoint(phase string, hash [32]byte) {
 	if b.Failpoint != nil {
 		b.Failpoint(phase, hash)
 	}
@@ -39,7 +39,7 @@ func (b *Block) failpoint(phase string, hash [32]byte) {
 
 // contain runs validate and converts a panic into a rejection. validate must write only state that
 // Undo can roll back.
-func (b *Block) contain(name func() string, validate func() *tx.Reject) (rej *tx.Reject) {
+func (b *blockState) contain(name func() string, validate func() *tx.Reject) (rej *tx.Reject) {
 	defer func() {
 		if p := invariant.Contain(recover()); p != nil {
 			rej = InternalError()
@@ -55,12 +55,12 @@ func (b *Block) contain(name func() string, validate func() *tx.Reject) (rej *tx
 
 func nameOf(t *tx.Tx) string { return hex.EncodeToString(t.Hash[:]) }
 
-func (b *Block) viewsPanicked(panics map[uint32]*invariant.Panic) {
+func (b *blockState) viewsPanicked(panics map[uint32]*invariant.Panic) {
 	for _, id := range slices.Sorted(maps.Keys(panics)) {
 		b.notePanic(tx.InView, b.x.Relations[id].Def.Name, panics[id])
 	}
 }
 
-func (b *Block) notePanic(in, name string, p *invariant.Panic) {
+func (b *blockState) notePanic(in, name string, p *invariant.Panic) {
 	b.panics = append(b.panics, tx.Panic{In: in, Name: name, Message: p.Error(), Stack: p.Stack})
 }

@@ -13,7 +13,7 @@ import (
 //
 // The successor's genesis file contains the resulting app hash, so that state cannot contain the
 // file's hash. BindGenesis adds it one block later.
-func (b *Block) Recover(
+func (b *blockMaintenance) Recover(
 	chainID string, g *auth.Genesis, founders []members.Founder,
 ) ([]string, error) {
 	s := b.s.Members()
@@ -31,7 +31,7 @@ func (b *Block) Recover(
 
 // BindGenesis records the genesis hash in the first block of a successor. The block ends with a
 // checkpoint, since nodes can join only from a snapshot.
-func (b *Block) BindGenesis(domain tx.Domain) {
+func (b *blockMaintenance) BindGenesis(domain tx.Domain) {
 	b.meta.Set(units.MetaGenesis, domain.GenesisHash[:])
 	b.needsCheckpoint = true
 }

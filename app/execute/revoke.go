@@ -9,7 +9,7 @@ import (
 
 // stopUnauthorized suspends the views downstream of the changed relations whose owners may no
 // longer read their inputs. It returns those that were not already suspended for that reason.
-func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
+func (b *blockState) stopUnauthorized(changed []uint32) (stopped []uint32) {
 	for _, id := range ddl.Unauthorized(b.s, changed) {
 		st := b.x.Status[b.x.Upcoming(id)]
 		if st != nil && !b.imposed(st.Reason) { // nil if the transaction has yet to create it
@@ -22,14 +22,14 @@ func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
 
 // imposed reports whether the owner of a view cannot lift a suspension with this reason alone. Such
 // a reason overrides all others and survives a rebuild.
-func (b *Block) imposed(reason string) bool {
+func (b *blockState) imposed(reason string) bool {
 	return reason == replicated.ReasonRevoked ||
 		reason == replicated.ReasonVoted && !b.x.Rules.Has(legacy.OwnerLiftsVotedSuspension)
 }
 
 // impose records an imposed reason for a view that the engine has suspended, possibly earlier and
 // for another reason. VOTED overrides REVOKED, since RESUME checks privileges in any case.
-func (b *Block) impose(id uint32, reason string) {
+func (b *blockState) impose(id uint32, reason string) {
 	if b.imposed(reason) && b.x.Status[id].Reason != replicated.ReasonVoted {
 		b.x.SetState(id, catalog.Suspended, reason)
 	}

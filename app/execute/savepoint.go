@@ -23,7 +23,7 @@ type savepoint struct {
 
 // checkWithSavepoints validates a statement that follows the given effects. It accepts an error
 // that the client saw and caught, and cancels the effects that a ROLLBACK TO undoes.
-func (b *Block) checkWithSavepoints(
+func (b *blockExecutor) checkWithSavepoints(
 	t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner, effects []effect,
 ) (effect, *tx.Reject) {
 	var before writeset.Mark

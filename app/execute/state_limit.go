@@ -13,7 +13,7 @@ import (
 // boundStates suspends every view, live or backfilling, whose operator state exceeds its entry
 // limit at the end of the block, together with its dependents. The count depends only on the
 // content of the state, so it is the same on nodes that have restarted or newly joined.
-func (b *Block) boundStates() {
+func (b *blockMaintenance) boundStates() {
 	if !b.x.Rules.Supports(feature.BoundedState) {
 		return
 	}
@@ -32,7 +32,7 @@ func (b *Block) boundStates() {
 
 // boundEntries suspends every view with a state entry that is too long for a checkpoint. It must
 // run after the last step of a block, in every protocol version.
-func (b *Block) boundEntries() {
+func (b *blockMaintenance) boundEntries() {
 	for _, id := range b.x.Engine.TooLong() {
 		if b.x.Status[id].State != catalog.Suspended {
 			b.suspend(id, entries.ReasonEntry)

@@ -16,7 +16,7 @@ import (
 // flush ends the current segment. The engine runs one step over its deltas, and the net changes of
 // each view are written to the ledger. It does nothing if there are no deltas, no watermark has
 // advanced and no row of a temporal filter is due.
-func (b *Block) flush() {
+func (b *blockState) flush() {
 	if moved := b.updateWatermarks(); !moved && len(b.segment) == 0 && !b.x.Engine.Due(b.now) {
 		return
 	}
@@ -52,12 +52,12 @@ func (b *Block) flush() {
 }
 
 // copiesOf returns the number of index entries that a row of a view is charged for.
-func (b *Block) copiesOf(view uint32) int {
+func (b *blockState) copiesOf(view uint32) int {
 	return len(b.x.Indexes[view]) + blind.WeightOf(b.x.Catalog.ByID(view))
 }
 
 // stage adds a relation's delta to the segment.
-func (b *Block) stage(relation uint32, delta *batch.Batch) {
+func (b *blockState) stage(relation uint32, delta *batch.Batch) {
 	if delta.Len > 0 {
 		b.segment[relation] = append(b.segment[relation], delta)
 		b.inputRows[relation] += uint64(delta.Len)
@@ -66,7 +66,7 @@ func (b *Block) stage(relation uint32, delta *batch.Batch) {
 
 // stageUnread records that a stream which no view reads has received rows. The engine still runs a
 // step, so that omitting the rows does not affect replicated state.
-func (b *Block) stageUnread(stream uint32) {
+func (b *blockState) stageUnread(stream uint32) {
 	if _, ok := b.segment[stream]; !ok {
 		b.segment[stream] = nil
 	}
@@ -75,10 +75,10 @@ func (b *Block) stageUnread(stream uint32) {
 // isRead reports whether any view or successor, in any state, reads a stream or a relation derived
 // from it. The result is valid until the end of the segment, except in a transaction with
 // statements.
-func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
+func (b *blockState) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
 // apply writes the net changes of a unit to the ledger.
-func (b *Block) apply(u ledger.Unit, net []state.Change) {
+func (b *blockState) apply(u ledger.Unit, net []state.Change) {
 	if len(net) == 0 {
 		return
 	}
@@ -98,7 +98,7 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 const rowBytes = 256
 
 // inBlock is the base of a block's write set: the ledger block in progress.
-type inBlock struct{ b *Block }
+type inBlock struct{ b *blockState }
 
 // Reader implements writeset.Base.
 func (i inBlock) Reader(u ledger.Unit) ledger.Reader { return i.b.ledger.Reader(u) }

@@ -12,7 +12,7 @@ import (
 
 // Succeed implements ddl.Block. It starts the backfill of successors in dependency order. Live
 // views keep running if the network's view limit allows both versions, and are paused otherwise.
-func (b *Block) Succeed(made []*catalog.Relation) {
+func (b *blockState) Succeed(made []*catalog.Relation) {
 	for _, s := range slices.Backward(made) {
 		if r := b.x.Relations[s.ID]; r != nil { // an earlier successor, which this one replaces
 			b.Forget(r.Def)
@@ -49,7 +49,7 @@ func (b *Block) Succeed(made []*catalog.Relation) {
 }
 
 // promote replaces views with their successors wherever those are ready.
-func (b *Block) promote() {
+func (b *blockState) promote() {
 	for _, group := range b.x.Catalog.Replacements() {
 		if b.x.Ready(group) {
 			b.takeOver(group)
@@ -59,7 +59,7 @@ func (b *Block) promote() {
 
 // takeOver replaces a group of views with their successors. Rows, states and indexes are not moved,
 // because the definitions refer to their storage.
-func (b *Block) takeOver(group []*catalog.Relation) {
+func (b *blockState) takeOver(group []*catalog.Relation) {
 	cat := b.x.Catalog.Clone()
 	var now []*catalog.Relation
 	for _, s := range group {
@@ -91,7 +91,7 @@ func (b *Block) takeOver(group []*catalog.Relation) {
 }
 
 // Halt implements ddl.Block. It suspends a view and its successor, if any.
-func (b *Block) Halt(id uint32, reason string) {
+func (b *blockState) Halt(id uint32, reason string) {
 	b.suspend(id, reason)
 	if s := b.x.Upcoming(id); s != id {
 		b.suspend(s, reason)
@@ -100,7 +100,7 @@ func (b *Block) Halt(id uint32, reason string) {
 
 // Restart implements ddl.Block. It starts to rebuild a suspended view, or its successor if it has
 // one.
-func (b *Block) Restart(id uint32) {
+func (b *blockState) Restart(id uint32) {
 	s := b.x.Upcoming(id)
 	if s != id && b.x.Status[id].State == catalog.Suspended {
 		b.x.SetState(id, catalog.Backfilling, "")

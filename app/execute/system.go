@@ -21,7 +21,7 @@ const SystemRole = "network"
 
 // MakeSystemTables creates the system tables of the protocol version that do not exist yet, and
 // reports whether there were any. It runs at the start of a version's first block.
-func (b *Block) MakeSystemTables() bool {
+func (b *blockMaintenance) MakeSystemTables() bool {
 	owner := ""
 	if !b.x.Rules.Supports(feature.Members) {
 		return false
@@ -62,7 +62,7 @@ func definition(s *members.Table, o sql.Options) *catalog.Relation {
 }
 
 // mayChange authorises a change to a row of a system table. Other tables are governed by grants.
-func (b *Block) mayChange(
+func (b *blockExecutor) mayChange(
 	t *tx.Tx, in *tx.Batch, def *catalog.Relation, op row.Op, vals []value.Datum,
 ) *tx.Reject {
 	if !def.System() {

@@ -11,7 +11,7 @@ import (
 )
 
 // target returns the relation that a batch writes to, after checking its kind and schema version.
-func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *tx.Reject) {
+func (b *blockExecutor) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *tx.Reject) {
 	rel := b.x.Relations[in.Lane.Relation]
 	if rel == nil {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist",
@@ -35,14 +35,14 @@ func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *
 }
 
 // checkEnumLabels rejects signed rows with a text that is not a label of its enum.
-func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
+func (b *blockExecutor) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
 	arrays := !b.x.Rules.Has(legacy.EnumLabelsUnchecked)
 	return replicated.CheckLabels(b.s.Catalog(), def, cols, arrays, b.s.Budget)
 }
 
 // checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier
 // statement of the transaction, because it was encoded for the previous definition.
-func (b *Block) checkNotRedefined(def *catalog.Relation) *tx.Reject {
+func (b *blockExecutor) checkNotRedefined(def *catalog.Relation) *tx.Reject {
 	switch now := b.s.Catalog().ByID(def.ID); {
 	case !b.x.Rules.Supports(feature.MixedTransactions): // checkOps rejects it, with another code
 		return nil

@@ -20,7 +20,7 @@ const storingWork = 250_000
 // train advances one of the models that are being trained, using the backfill budget that is left.
 // Some steps of training cannot be divided. What they use beyond the budget is a debt, and training
 // pauses while that amounts to the budget of a block.
-func (b *Block) train() {
+func (b *blockMaintenance) train() {
 	if !b.x.Rules.Supports(feature.Models) || b.fillLeft <= 0 {
 		return
 	}
@@ -41,7 +41,7 @@ func (b *Block) train() {
 
 // trainModel advances one job, and returns the work that took. The model's status counts its
 // finished passes in Rows.
-func (b *Block) trainModel(id uint32) int64 {
+func (b *blockMaintenance) trainModel(id uint32) int64 {
 	b.s.Begin()
 	defer b.s.Begin()
 	f := b.x.Catalog.FunctionByID(id)
@@ -65,14 +65,11 @@ func (b *Block) trainModel(id uint32) int64 {
 	b.s.Budget = &batch.Budget{Left: storingWork}
 	steps := ddl.New(b.s).FinishTraining(id, p.Passes, p.Model, failure)
 	p.Work, b.s.Budget = p.Work+storingWork-b.s.Budget.Left, nil
-	for _, s := range steps {
-		b.x.Catalog = s.Catalog
-		s.Do(b)
-	}
+	b.applySteps(steps)
 	return p.Work + b.endTraining(id)
 }
 
-func (b *Block) endTraining(id uint32) int64 {
+func (b *blockMaintenance) endTraining(id uint32) int64 {
 	delete(b.x.Status, id)
 	b.catalogLeaves.Set(units.CatalogKey(id, catalog.LeafStatus), nil)
 	return training.End(b.training, id)

@@ -28,7 +28,7 @@ type rowWrites struct {
 }
 
 // writesOf returns the writes for the net changes of a stored relation.
-func (b *Block) writesOf(id uint32, net []state.Change) (w rowWrites) {
+func (b *blockState) writesOf(id uint32, net []state.Change) (w rowWrites) {
 	if len(net) == 0 {
 		return w
 	}
@@ -49,7 +49,7 @@ func (b *Block) writesOf(id uint32, net []state.Change) (w rowWrites) {
 }
 
 // viewWrites returns the writes for the rows and errors of a view's step.
-func (b *Block) viewWrites(v *engine.ViewResult) rowWrites {
+func (b *blockState) viewWrites(v *engine.ViewResult) rowWrites {
 	w := b.writesOf(v.ID, v.Changes)
 	if v.ErrorsID != 0 {
 		w.trees = append(w.trees, b.writesOf(v.ErrorsID, v.ErrorChanges).trees...)
@@ -57,7 +57,7 @@ func (b *Block) viewWrites(v *engine.ViewResult) rowWrites {
 	return w
 }
 
-func (b *Block) applyWrites(w rowWrites) {
+func (b *blockState) applyWrites(w rowWrites) {
 	for _, t := range w.trees {
 		b.apply(t.unit, t.net)
 	}
@@ -65,7 +65,7 @@ func (b *Block) applyWrites(w rowWrites) {
 
 // pageWork returns the work of copying the pages that the writes change, or any amount above limit
 // if it exceeds that.
-func (b *Block) pageWork(limit int64, writes ...treeWrite) (work int64) {
+func (b *blockState) pageWork(limit int64, writes ...treeWrite) (work int64) {
 	if b.x.Rules.Has(legacy.UnmeteredPages) {
 		return 0
 	}
@@ -77,7 +77,7 @@ func (b *Block) pageWork(limit int64, writes ...treeWrite) (work int64) {
 
 // applyFilled writes a chunk of the backfill of an index or a blinded tree. The chunk has already
 // been charged as the given number of rows, and is charged more if its pages cost more.
-func (b *Block) applyFilled(w treeWrite, charged int64) {
+func (b *blockState) applyFilled(w treeWrite, charged int64) {
 	b.fillLeft -= max(0, b.pageWork(math.MaxInt32, w)/replicated.FillRowWork-charged)
 	b.apply(w.unit, w.net)
 }

@@ -16,7 +16,7 @@ import (
 //
 // It is called after Finish. Headers are checked against the state of the previous block, so
 // consensus must learn of an upgrade at height H with block H-1.
-func (b *Block) Next() (version uint32, upgrades bool) {
+func (b *blockMaintenance) Next() (version uint32, upgrades bool) {
 	next := b.x.Rules.Version() + 1
 	return next, b.beginsAt(next) == b.height+1
 }
@@ -37,7 +37,7 @@ func NextVersion(x *replicated.State, led *ledger.Ledger, height int64) uint32 {
 //
 // An error is local to this node: it does not support the version or its draft, and must not
 // execute the block.
-func (b *Block) Upgrade() error {
+func (b *blockMaintenance) Upgrade() error {
 	next := b.x.Rules.Version() + 1
 	if b.beginsAt(next) != b.height {
 		return nil
@@ -56,29 +56,25 @@ func (b *Block) Upgrade() error {
 		b.s.Names().AddAll(b.x.Catalog)
 	}
 	if b.MakeSystemTables() && b.gains(feature.Members) {
-		s := b.s.Members()
-		s.Migrate()
-		s.Deltas(b.stage)
+		b.changeMembers((*members.State).Migrate)
 		b.syncOrgSchemas()
 	}
 	if b.gains(feature.ListedLegacyKeys) {
-		s := b.s.Members()
-		s.ListLegacyKeys()
-		s.Deltas(b.stage)
+		b.changeMembers((*members.State).ListLegacyKeys)
 	}
 	return nil
 }
 
 // upgraded reports whether this is the first block of a protocol version.
-func (b *Block) upgraded() bool { return b.x.Rules != b.proposed }
+func (b *blockMaintenance) upgraded() bool { return b.x.Rules != b.proposed }
 
 // gains reports whether this is the first block with a feature.
-func (b *Block) gains(f feature.Since) bool {
+func (b *blockMaintenance) gains(f feature.Since) bool {
 	return b.x.Rules.Supports(f) && !b.proposed.Supports(f)
 }
 
 // beginsAt returns the height at which a protocol version is scheduled to begin, or 0.
-func (b *Block) beginsAt(version uint32) int64 {
+func (b *blockMaintenance) beginsAt(version uint32) int64 {
 	if b.x.Rules.Supports(feature.Members) {
 		return b.s.Members().Planned(version)
 	}

@@ -11,7 +11,7 @@ import (
 
 // validateConstraints validates existing rows of large tables against newly added constraints,
 // using the backfill budget that views have left.
-func (b *Block) validateConstraints() {
+func (b *blockMaintenance) validateConstraints() {
 	for _, key := range b.meta.Keys(units.ValidationPrefix) {
 		id := binary.BigEndian.Uint32(key[len(units.ValidationPrefix):])
 		c := dml.ReadValidation(b.meta, id)
@@ -26,7 +26,7 @@ func (b *Block) validateConstraints() {
 }
 
 // validateChunk validates one chunk of a table. It returns nil after the last chunk.
-func (b *Block) validateChunk(c *dml.Validation, id uint32) *dml.Validation {
+func (b *blockMaintenance) validateChunk(c *dml.Validation, id uint32) *dml.Validation {
 	b.s.Begin()
 	defer b.s.Begin()
 	d := ddl.New(b.s)
@@ -45,10 +45,7 @@ func (b *Block) validateChunk(c *dml.Validation, id uint32) *dml.Validation {
 	}
 	if rej != nil {
 		c.Fault, c.Until, c.Read = rej, b.height+dml.FaultBlocks, nil
-		for _, s := range d.RevertConstraints(c, id) {
-			b.x.Catalog = s.Catalog
-			s.Do(b)
-		}
+		b.applySteps(d.RevertConstraints(c, id))
 		b.x.Relations[id].Fault = rej // the Relation is new, so no reader shares it yet
 	}
 	c.Save(b.meta, id)

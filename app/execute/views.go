@@ -15,7 +15,7 @@ import (
 )
 
 // Define implements ddl.Block. It adds a relation to the in-memory state and to the catalog unit.
-func (b *Block) Define(def *catalog.Relation) {
+func (b *blockState) Define(def *catalog.Relation) {
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	b.configureWatermarks(def)
@@ -39,7 +39,7 @@ func (b *Block) Define(def *catalog.Relation) {
 
 // Redefine implements ddl.Block. It installs the next schema version of a relation. Stored rows are
 // not rewritten; readers supply the new columns.
-func (b *Block) Redefine(def *catalog.Relation) {
+func (b *blockState) Redefine(def *catalog.Relation) {
 	if len(b.segment[def.ID]) > 0 { // rows of the previous version
 		b.flush()
 	}
@@ -60,7 +60,7 @@ func (b *Block) Redefine(def *catalog.Relation) {
 
 // Forget implements ddl.Block. It removes a relation with its rows and catalog leaves. Its id is
 // never reused.
-func (b *Block) Forget(def *catalog.Relation) {
+func (b *blockState) Forget(def *catalog.Relation) {
 	if b.x.Relations[def.ID] == nil {
 		return // created by the same transaction
 	}
@@ -81,7 +81,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 	writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
 	b.DropGrants(def.ID)
 	b.dropLinks(def)
-	b.retention().Drop(def.ID)
+	b.retention.Drop(def.ID)
 	b.forgetIndexes(def.ID)
 	b.updateConstraintUnits(def, nil)
 	switch {
@@ -93,7 +93,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 }
 
 // forgetDefinition removes the definition, status and plan of a relation.
-func (b *Block) forgetDefinition(id uint32) {
+func (b *blockState) forgetDefinition(id uint32) {
 	delete(b.x.Relations, id)
 	delete(b.x.Status, id)
 	delete(b.x.Touched, id)
@@ -106,7 +106,7 @@ func (b *Block) forgetDefinition(id uint32) {
 
 // StartView implements ddl.Block. It builds a view's circuit and starts its backfill. The view
 // becomes live in this block if the backfill budget suffices.
-func (b *Block) StartView(def *catalog.Relation, p plan.Node) {
+func (b *blockState) StartView(def *catalog.Relation, p plan.Node) {
 	b.defineView(def, p)
 	if reason := b.x.Engine.Suspended(def.ID); reason != "" {
 		b.x.SetState(def.ID, catalog.Suspended, reason) // an earlier statement suspended an input
@@ -120,7 +120,7 @@ func (b *Block) StartView(def *catalog.Relation, p plan.Node) {
 }
 
 // defineView builds the circuit of a view.
-func (b *Block) defineView(def *catalog.Relation, p plan.Node) {
+func (b *blockState) defineView(def *catalog.Relation, p plan.Node) {
 	err := b.x.Engine.Define(def, p)
 	invariant.Check(err == nil, "the engine refused view %d: %v", def.ID, err)
 	for _, r := range b.x.Catalog.Derived(def.ID) {
@@ -131,7 +131,7 @@ func (b *Block) defineView(def *catalog.Relation, p plan.Node) {
 
 // ReplaceView implements ddl.Block. It replaces a view's definition, and rebuilds the view and its
 // dependents. Dependents that were suspended for a reason other than their input stay suspended.
-func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
+func (b *blockState) ReplaceView(def *catalog.Relation, p plan.Node) {
 	var dependents []*catalog.Relation
 	for _, r := range b.x.Catalog.Dependents(def.ID) {
 		dependents = append(dependents, r)
@@ -159,7 +159,7 @@ func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
 }
 
 // unload removes a view from the engine and deletes its rows, but keeps its definition.
-func (b *Block) unload(def *catalog.Relation) {
+func (b *blockState) unload(def *catalog.Relation) {
 	for _, r := range append(b.x.Catalog.Derived(def.ID), def) {
 		err := b.x.Engine.Drop(r.ID)
 		invariant.Check(err == nil, "the engine cannot drop relation %d: %v", r.ID, err)
@@ -169,7 +169,7 @@ func (b *Block) unload(def *catalog.Relation) {
 }
 
 // putDefinition writes the catalog leaves that only DDL changes.
-func (b *Block) putDefinition(def *catalog.Relation) {
+func (b *blockState) putDefinition(def *catalog.Relation) {
 	if b.x.Catalog.Named(def.Named()).ID == def.ID { // successors have no names
 		b.s.Names().Add(units.RelationNames, def.Named(), def.ID)
 	}
@@ -181,7 +181,7 @@ func (b *Block) putDefinition(def *catalog.Relation) {
 }
 
 // applyView writes the net changes of one view to the ledger. w is its viewWrites.
-func (b *Block) applyView(v *engine.ViewResult, w rowWrites) {
+func (b *blockState) applyView(v *engine.ViewResult, w rowWrites) {
 	b.applyWrites(w)
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
@@ -198,7 +198,7 @@ func (b *Block) applyView(v *engine.ViewResult, w rowWrites) {
 }
 
 // suspend suspends a view and its dependents. Their rows are kept.
-func (b *Block) suspend(id uint32, reason string) {
+func (b *blockState) suspend(id uint32, reason string) {
 	all, err := b.x.Engine.Suspend(id, reason)
 	invariant.Check(err == nil, "the engine cannot suspend view %d: %v", id, err)
 	for _, s := range all {
@@ -208,7 +208,7 @@ func (b *Block) suspend(id uint32, reason string) {
 }
 
 // resume starts to rebuild a suspended view, provided that none of its inputs is suspended.
-func (b *Block) resume(id uint32) {
+func (b *blockState) resume(id uint32) {
 	if b.x.Status[id].State != catalog.Suspended {
 		return
 	}
@@ -227,14 +227,14 @@ func (b *Block) resume(id uint32) {
 }
 
 // clear deletes all stored rows of a relation.
-func (b *Block) clear(id uint32) {
+func (b *blockState) clear(id uint32) {
 	o := replicated.NewOverlay(b.ledger.Reader(b.x.RowsOf(id)))
 	writeset.ClearPrefix(o, []byte{units.Tag})
 	b.applyWrites(b.writesOf(id, o.Net()))
 }
 
 // saveStatuses writes the status leaves that the block has changed.
-func (b *Block) saveStatuses() {
+func (b *blockMaintenance) saveStatuses() {
 	for _, id := range slices.Sorted(maps.Keys(b.x.Touched)) {
 		b.catalogLeaves.Set(units.CatalogKey(id, catalog.LeafStatus),
 			catalog.AppendStatus(nil, b.x.Status[id]))

@@ -13,13 +13,13 @@ import (
 )
 
 // AdvanceWatermark implements ddl.Block. Views see the new watermark in the next step.
-func (b *Block) AdvanceWatermark(stream uint32, k int, to int64) {
+func (b *blockState) AdvanceWatermark(stream uint32, k int, to int64) {
 	b.x.Relations[stream].Producers[k].Raise(to)
 	b.x.Advanced = append(b.x.Advanced, stream)
 }
 
 // configureWatermarks applies the delays and the idle timeout of a stream's new definition.
-func (b *Block) configureWatermarks(def *catalog.Relation) {
+func (b *blockState) configureWatermarks(def *catalog.Relation) {
 	for k, p := range b.x.Relations[def.ID].Producers {
 		p.Configure(entries.WatermarkConfig(def, k), b.now)
 	}
@@ -28,7 +28,7 @@ func (b *Block) configureWatermarks(def *catalog.Relation) {
 // updateWatermarks brings State.Used and pendingMarks up to date, and reports whether a watermark
 // has changed. It runs before every transaction with a statement, so it visits all streams only
 // once for each block and catalog.
-func (b *Block) updateWatermarks() (moved bool) {
+func (b *blockState) updateWatermarks() (moved bool) {
 	advanced, before := b.x.Advanced, b.x.Used
 	b.x.Advanced = nil
 	switch {
@@ -57,7 +57,7 @@ func (b *Block) updateWatermarks() (moved bool) {
 }
 
 // recomputeWatermarks is updateWatermarks for all streams.
-func (b *Block) recomputeWatermarks() (moved bool) {
+func (b *blockState) recomputeWatermarks() (moved bool) {
 	before := b.x.Used
 	b.x.Used, b.marksCatalog = b.watermarks(), b.x.Catalog
 	b.pendingMarks = b.x.Used
@@ -65,7 +65,7 @@ func (b *Block) recomputeWatermarks() (moved bool) {
 }
 
 // watermarks returns the effective watermarks of all streams.
-func (b *Block) watermarks() map[uint32][]int64 {
+func (b *blockState) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
 	b.x.Marked(func(r *replicated.Relation) { out[r.Marked] = b.watermarksOf(r) })
 	return out
@@ -74,7 +74,7 @@ func (b *Block) watermarks() map[uint32][]int64 {
 // watermarksOf returns the effective watermarks of a stream, capped at block time. An idle stream's
 // watermark follows block time only if a view reads the stream, because only the steps of views are
 // metered.
-func (b *Block) watermarksOf(r *replicated.Relation) []int64 {
+func (b *blockState) watermarksOf(r *replicated.Relation) []int64 {
 	if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
 		return window.Capped(r.Producers.At(b.now), b.now)
 	}
@@ -83,6 +83,6 @@ func (b *Block) watermarksOf(r *replicated.Relation) []int64 {
 
 // Tick fires the idle timeouts that are due at this block's time. It runs before the first
 // transaction, so that results do not depend on how transactions were divided into blocks.
-func (b *Block) Tick() {
+func (b *blockMaintenance) Tick() {
 	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
 }

@@ -21,7 +21,7 @@ import (
 // charges of protocol version 2, and docs/spec/metering.md those of version 3.
 
 // newBudget returns the work budget of a transaction.
-func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
+func (b *blockExecutor) newBudget(t *tx.Tx) *batch.Budget {
 	switch {
 	case b.x.Rules.Has(legacy.UnmeteredBytes):
 		return b.legacyBudget(t)
@@ -33,7 +33,7 @@ func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
 
 // withinBudget runs the operations of a transaction. The first charge that exceeds the budget
 // aborts them, wherever it occurs.
-func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
+func (b *blockExecutor) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	budget := b.s.Budget
 	if budget == nil || b.x.Rules.Has(legacy.UnmeteredBytes) {
 		return run()
@@ -62,11 +62,11 @@ func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 
 // bodyLimit returns the most work that a transaction without SQL can get, which it does as the
 // first in its block.
-func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() }
+func (b *blockExecutor) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() }
 
 // pool returns the work that all transactions without SQL in a block share, beyond their own
 // allowances.
-func (b *Block) pool() int64 {
+func (b *blockExecutor) pool() int64 {
 	if b.x.Rules.Has(legacy.UnmeteredBytes) {
 		return int64(b.x.Params.BlockWork)
 	}
@@ -74,7 +74,7 @@ func (b *Block) pool() int64 {
 }
 
 // ownAllowance returns the work that a transaction's rows may use without drawing on the pool.
-func (b *Block) ownAllowance(t *tx.Tx) int64 {
+func (b *blockExecutor) ownAllowance(t *tx.Tx) int64 {
 	if b.x.Rules.Has(legacy.UnmeteredBytes) {
 		return legacyAllowance(t)
 	}
@@ -83,7 +83,7 @@ func (b *Block) ownAllowance(t *tx.Tx) int64 {
 
 // meter returns the meter for a transaction's function calls. Calls in SQL count towards the
 // declared work.
-func (b *Block) meter(t *tx.Tx) *expr.Meter {
+func (b *blockExecutor) meter(t *tx.Tx) *expr.Meter {
 	all := int64(replicated.BodyCalls)
 	if b.s.Budget != nil && hasStatement(t) {
 		all = b.s.Budget.Left
@@ -104,7 +104,7 @@ type allowance struct {
 }
 
 // limitToPool limits a transaction without SQL to its own allowance plus the remainder of the pool.
-func (b *Block) limitToPool(t *tx.Tx) (a allowance) {
+func (b *blockExecutor) limitToPool(t *tx.Tx) (a allowance) {
 	if !b.x.Rules.Supports(feature.DeclaredWork) || t.Declared != 0 {
 		return a
 	}
@@ -116,7 +116,7 @@ func (b *Block) limitToPool(t *tx.Tx) (a allowance) {
 }
 
 // chargePool charges the pool for the work that a transaction used beyond its own allowance.
-func (b *Block) chargePool(a allowance) {
+func (b *blockExecutor) chargePool(a allowance) {
 	if a.limit == 0 {
 		return
 	}
@@ -129,7 +129,7 @@ func (b *Block) chargePool(a allowance) {
 
 // chargePadding charges for the columns that are added to a batch with an older schema version,
 // before their memory is allocated.
-func (b *Block) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
+func (b *blockExecutor) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 	size, rows := engine.FillBytes(def, in.SchemaVersion), int64(in.Rows)
 	if b.s.Budget.Meters() { // a NULL takes one bit in the payload, but a full value once decoded
 		types := b.s.Relation(def.ID).Types
@@ -144,7 +144,7 @@ func (b *Block) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 
 // checkOverrun returns a rejection if the transaction exceeded its declared or allowed work. That
 // takes precedence over any other error at the point where it stopped.
-func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
+func (b *blockExecutor) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	if b.x.Rules.Has(legacy.UnmeteredBytes) {
 		return b.legacyCheckOverrun(t, a)
 	}
