@@ -190,7 +190,7 @@ func (s *federatedState) Query(p plan.Node, watch func(held int64) error) (*engi
 		return nil, err
 	}
 	first := s.states[0]
-	env := &engine.Env{BlockTime: s.Now(), Wide: true, MaxRows: QueryRows}
+	env := &engine.Env{BlockTime: s.Now(), MaxRows: QueryRows}
 	if !first.rules.Has(legacy.UnmeteredCalls) {
 		env.CallWork = int64(first.params.CallWork)
 	}

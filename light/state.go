@@ -259,7 +259,7 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		return nil, err
 	}
 	env := &engine.Env{
-		BlockTime: s.Now(), Wide: !s.rules.Has(legacy.CheapWideRows),
+		BlockTime: s.Now(), Rules: s.rules,
 		Relations: rows, History: history, Indexes: rows, MaxRows: QueryRows,
 	}
 	if !s.rules.Has(legacy.UnmeteredCalls) {

@@ -86,7 +86,7 @@ func (b *blockState) Granted(relation uint32, role string, writers []string) {
 }
 
 // Revoked implements ddl.Block.
-func (b *blockState) Revoked(relation uint32, roles []string) { b.x.CloseProducers(relation, roles) }
+func (b *blockState) Revoked(id uint32, roles []string) { b.x.CloseProducers(id, roles) }
 
 // Stage implements ddl.Block.
 func (b *blockState) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }

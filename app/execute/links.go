@@ -112,7 +112,9 @@ func (b *blockMaintenance) hasServers() (found bool) {
 }
 
 // imports returns the summary of the links that a relation depends on.
-func (b *blockMaintenance) imports(def *catalog.Relation, memo map[uint32]catalog.Imports) catalog.Imports {
+func (b *blockMaintenance) imports(
+	def *catalog.Relation, memo map[uint32]catalog.Imports,
+) catalog.Imports {
 	if def == nil {
 		return catalog.Imports{}
 	}

@@ -89,7 +89,9 @@ var neededFor = map[row.Op]auth.Rights{
 // changeRights returns the privileges of a lane's role on a table. It returns all privileges in
 // protocol version 1, which requires only the INSERT privilege checked earlier, and for system
 // tables, which are checked row by row.
-func (b *blockExecutor) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, *tx.Reject) {
+func (b *blockExecutor) changeRights(in *tx.Batch, def *catalog.Relation) (
+	auth.Rights, *tx.Reject,
+) {
 	if !b.x.Rules.Supports(feature.Members) || def.System() {
 		return auth.Owner, nil
 	}

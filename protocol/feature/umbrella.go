@@ -67,9 +67,6 @@ const (
 	LargeChanges Since = 3
 	// Forecasts: there are aggregates and window functions for regression, smoothing and anomalies.
 	Forecasts Since = 3
-	// AccessPaths: keys and indexes serve lists, OR, prefixes, joins, min, max and backward order, and
-	// UPDATE and DELETE read only ranges of the key.
-	AccessPaths Since = 3
 	// FairElections: power is capped for each organisation instead of each validator. A member
 	// cannot escape slashing, keep validators out, or make its own removal fail.
 	FairElections Since = 3

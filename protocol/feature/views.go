@@ -9,15 +9,3 @@ const (
 	// LateRowCounts: a view reads <stream>_late too, and counts the rows that its closed windows miss.
 	LateRowCounts Since = 3
 )
-
-// Blocks.
-const (
-	// HeaderTree: a checkpoint contains the peaks of a Merkle mountain range over all header hashes.
-	HeaderTree Since = 2
-	// IndexedWrites: the statements of transactions find their rows through indexes.
-	IndexedWrites Since = 2
-	// LoadSigners: a load records the key that began it.
-	LoadSigners Since = 3
-	// ListedLegacyKeys: weir_keys also lists the keys that roles had under protocol version 1.
-	ListedLegacyKeys Since = 3
-)

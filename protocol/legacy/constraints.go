@@ -24,8 +24,8 @@ const (
 	// DeferredChecksKeepOldTypes: a deferred foreign key check fails to find a parent if an ALTER
 	// TABLE has since changed the integer type of its key.
 	DeferredChecksKeepOldTypes = fixedIn3
-	// UpdatesRewriteEntries: an UPDATE rewrites, and pays for, the entries of constraints whose columns
-	// it does not change.
+	// UpdatesRewriteEntries: an UPDATE rewrites, and pays for, the entries of constraints whose
+	// columns it does not change.
 	UpdatesRewriteEntries = fixedIn3
 	// GeneratedColumnsRecomputed: UPDATE and ALTER TABLE compute, and pay for, all generated columns,
 	// even those whose inputs have not changed.
