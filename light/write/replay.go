@@ -14,7 +14,6 @@ import (
 	"weir/light"
 	"weir/node/session"
 	"weir/protocol/feature"
-	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -221,7 +220,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	}
 	r.read(id)
 	w := table.NewWriter(rel, r.over[id], r.v.Now())
-	w.Lenient = r.v.Rules().Has(legacy.Version1Bugs)
+	w.Rules = r.v.Rules()
 	w.SetEnv(r.env)
 	return w, nil
 }
