@@ -64,8 +64,6 @@ const (
 	ReasonGoverned = replicated.ReasonGoverned
 	// ReasonBudget means that the view exceeded its work budget for too long.
 	ReasonBudget = replicated.ReasonBudget
-	// ReasonState means that the view's operator state exceeded the network's limit.
-	ReasonState = replicated.ReasonState
 )
 
 // ErrProofTooLarge reports a range proof that exceeds the size limit of a proof file.

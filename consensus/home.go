@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -127,15 +126,6 @@ func InitNetwork(
 		}
 	}
 	return homes, nil
-}
-
-// GenesisHash is SHA-256 of the exact bytes of a home's genesis.json.
-func GenesisHash(home string) ([32]byte, error) {
-	b, err := os.ReadFile(filepath.Join(home, "config", "genesis.json"))
-	if err != nil {
-		return [32]byte{}, fmt.Errorf("consensus: genesis: %w", err)
-	}
-	return sha256.Sum256(b), nil
 }
 
 func initKeys(o InitOptions) (Home, error) {

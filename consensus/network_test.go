@@ -3,6 +3,8 @@ package consensus
 import (
 	"bytes"
 	"net"
+	"os"
+	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
@@ -42,7 +44,10 @@ func TestNetworkOfFour(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, err := GenesisHash(homes[0].Dir)
+	genesis := func(home string) ([]byte, error) {
+		return os.ReadFile(filepath.Join(home, "config", "genesis.json"))
+	}
+	first, err := genesis(homes[0].Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +55,7 @@ func TestNetworkOfFour(t *testing.T) {
 	var apps []*chainApp
 	var records []*recorder
 	for _, h := range homes {
-		if got, err := GenesisHash(h.Dir); err != nil || got != first {
+		if got, err := genesis(h.Dir); err != nil || !bytes.Equal(got, first) {
 			t.Fatalf("genesis of %s differs: %v", h.Dir, err)
 		}
 		app := &chainApp{}

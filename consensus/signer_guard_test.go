@@ -68,7 +68,7 @@ func copiedKey(t *testing.T, home string) {
 	defer n.Stop()
 	select {
 	case <-n.Failed():
-		if !errors.Is(n.Err(), ErrSignedElsewhere) {
+		if !errors.Is(n.Err(), errElsewhere) {
 			t.Error(n.Err())
 		}
 	case <-time.After(2 * time.Minute):

@@ -7,13 +7,8 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// Errors concerning a validator's signatures.
-var (
-	// ErrSigning means that the signing state differs from what the validator wrote.
-	ErrSigning = ErrDamaged
-	// ErrSignedElsewhere means that another node signs with this validator's key.
-	ErrSignedElsewhere = errElsewhere
-)
+// ErrSigning means that the signing state differs from what the validator wrote.
+var ErrSigning = ErrDamaged
 
 // CheckSigning verifies that a home's validator key and signing state are intact.
 //

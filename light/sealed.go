@@ -35,10 +35,9 @@ const learnRows = 1000
 
 // unsealer decrypts sealed columns. A column remains bytea until its type is known.
 type unsealer struct {
-	genesis    [32]byte
-	identities []age.Identity
-	plain      *Light            // reads ciphertexts without decrypting them
-	reads      *session.Sessions // sessions on plain
+	genesis [32]byte
+	plain   *Light            // reads ciphertexts without decrypting them
+	reads   *session.Sessions // sessions on plain
 
 	mu      sync.Mutex
 	columns []Sealed
@@ -54,7 +53,7 @@ func (l *Light) Open(columns []Sealed, identities []age.Identity) error {
 		return fmt.Errorf("sealed columns need the genesis file: a header does not identify the network")
 	}
 	u := &unsealer{
-		genesis: l.Root.Genesis.Origin(), identities: identities, columns: slices.Clone(columns),
+		genesis: l.Root.Genesis.Origin(), columns: slices.Clone(columns),
 		plain: New(l.Follower, l.MaxLag), openers: map[string]*sealed.Opener{},
 	}
 	u.reads = &session.Sessions{Node: u.plain, Sender: readOnlySender{}}

@@ -119,13 +119,6 @@ func (p *Pool) Len() (transactions, bytes int) {
 	return len(p.order), p.bytes
 }
 
-// Content returns the transactions in the order of arrival, in which every lane is in sequence.
-func (p *Pool) Content() []*tx.Tx {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.Clone(p.order)
-}
-
 // Remove removes transactions, and all that depend on them. Each call validates the rest again.
 func (p *Pool) Remove(hashes ...[tx.HashSize]byte) error {
 	p.mu.Lock()

@@ -36,13 +36,8 @@ func (s *Snapshot) circuitEnv() engine.Env {
 	return env
 }
 
-// Answer evaluates a plan with the vectorized executor. watch is called as described for
-// engine.Env. The caller must close the answer.
-func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	return s.Stream(p, watch, nil)
-}
-
-// Stream is like Answer, but may pass the leading rows to emit, as described for engine.Env.
+// Stream evaluates a plan with the vectorized executor. watch and emit, which may receive the
+// leading rows, are called as described for engine.Env. The caller must close the answer.
 func (s *Snapshot) Stream(
 	p plan.Node, watch func(held int64) error, emit func(*batch.Batch) error,
 ) (a *engine.Answer, err error) {
@@ -54,7 +49,7 @@ func (s *Snapshot) Stream(
 }
 
 // Find answers a query by a point lookup, after checking that it is Readable. It returns nil if
-// the query needs another executor, and the caller then uses Answer.
+// the query needs another executor, and the caller then uses Stream.
 func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
 	q, ok := s.queries.Lookup(p)
 	if !ok {

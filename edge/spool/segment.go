@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// DefaultMax is the default limit on the total size of a gateway's spools.
-	DefaultMax = 1 << 30
 	// DefaultSegment is the default size of a segment file.
 	DefaultSegment = 16 << 20
 	// Spools leave 1/reserveDivisor of the disk free, but at most maxReserve bytes, because a tenth of

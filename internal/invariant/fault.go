@@ -13,12 +13,3 @@ func (f Fault) Unwrap() error { return f.Err }
 
 // Raise panics with a Fault.
 func Raise(err error) { panic(Fault{err}) }
-
-// Passes reports whether a recovered value is a Violation or a Fault.
-func Passes(p any) bool {
-	switch p.(type) {
-	case Violation, Fault:
-		return true
-	}
-	return false
-}

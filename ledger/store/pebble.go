@@ -288,17 +288,9 @@ func (p *pebbleDB) DiskSize(lo, hi []byte) (uint64, error) {
 
 // Totals describe a store as a whole, in bytes.
 type Totals struct {
-	Disk        uint64 // all files
-	Tables      uint64 // sorted tables in use
-	Log         uint64 // write-ahead log
-	Obsolete    uint64 // files that wait to be removed
-	Memory      uint64 // tables in memory
-	Cache       int64
-	CacheHits   int64 // numbers, not bytes
-	CacheMisses int64
-	Debt        uint64 // estimate of what compaction has still to write
-	Compacted   uint64 // written by compactions since the store was opened
-	Written     uint64 // in all since then: log, tables, compactions
+	Disk    uint64 // all files
+	Tables  uint64 // sorted tables in use
+	Written uint64 // since the store was opened: log, tables, compactions
 }
 
 // Totals describes the store as a whole.
@@ -310,17 +302,9 @@ func (p *pebbleDB) Totals() (t Totals, err error) {
 		return t, err
 	}
 	return Totals{
-		Disk:        m.DiskSpaceUsage(),
-		Tables:      uint64(m.Total().Size),
-		Log:         m.WAL.PhysicalSize,
-		Obsolete:    m.Table.ObsoleteSize + m.Table.ZombieSize + m.WAL.ObsoletePhysicalSize,
-		Memory:      m.MemTable.Size,
-		Cache:       m.BlockCache.Size,
-		CacheHits:   m.BlockCache.Hits,
-		CacheMisses: m.BlockCache.Misses,
-		Debt:        m.Compact.EstimatedDebt,
-		Compacted:   m.Total().BytesCompacted,
-		Written:     m.WAL.BytesWritten + m.Total().BytesFlushed + m.Total().BytesCompacted,
+		Disk:    m.DiskSpaceUsage(),
+		Tables:  uint64(m.Total().Size),
+		Written: m.WAL.BytesWritten + m.Total().BytesFlushed + m.Total().BytesCompacted,
 	}, nil
 }
 

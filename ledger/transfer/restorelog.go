@@ -16,7 +16,6 @@ type logRestore struct {
 	base  *eventlog.Log // what the ledger has of it, nil for nothing of use
 	first uint64        // leaf of the part that comes next
 	size  int           // bytes since the last save
-	next  uint64        // offset that the next leaf has to have
 }
 
 // OpenLog begins a log, with what the ledger has of it.
@@ -25,7 +24,7 @@ func (r *Restore) openLog(u *snapshot.Unit) (*logRestore, error) {
 		return nil, fmt.Errorf("%w: %w: log %x: %w", snapshot.ErrInvalid, snapshot.ErrManifest,
 			u.Unit[:], err)
 	}
-	l := &logRestore{r: r, u: u, log: eventlog.New(r.opener.LogSource(u.Unit)), next: u.Kept.Offset}
+	l := &logRestore{r: r, u: u, log: eventlog.New(r.opener.LogSource(u.Unit))}
 	c := layout.FindContent(r.old.Contents, u.Unit)
 	if c == nil || c.Log == nil || c.Log.Size() > u.Log.Size || c.Log.Kept().From > u.Kept.From {
 		return l, nil

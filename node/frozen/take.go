@@ -25,7 +25,6 @@ type Copy struct {
 	Home   string        // a home like any other, but without keys
 	Height int64         // of CometBFT's state in it
 	Held   time.Duration // how long the node's stores took no writes
-	Took   time.Duration // how long the making took in all
 
 	conn net.Conn
 	held io.Closer
@@ -88,7 +87,7 @@ func ask(conn net.Conn, home string) (*Copy, error) {
 	}
 	return &Copy{
 		Home: copyPath(home, a.Copy), Height: a.Height, Held: time.Duration(a.Held),
-		Took: time.Duration(a.Took), conn: conn,
+		conn: conn,
 	}, nil
 }
 

@@ -212,8 +212,5 @@ func recoverQuery(f func() (*engine.Answer, error)) (a *engine.Answer, err error
 	return f()
 }
 
-// MemoryInUse returns the number of bytes that all queries hold.
-func (q *QueryRunner) MemoryInUse() int64 { return q.InUse() }
-
 // Wait returns when no query is running.
 func (q *QueryRunner) Wait() { q.running.Wait() }

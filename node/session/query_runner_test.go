@@ -46,7 +46,7 @@ func TestCanceledQueryEnds(t *testing.T) {
 		}
 		cancel()
 		n.Queries.Wait() // blocks if the query is still running
-		if held := n.Queries.MemoryInUse(); held != 0 {
+		if held := n.Queries.InUse(); held != 0 {
 			t.Errorf("%s: %d bytes are still held", what, held)
 		}
 	}
@@ -91,12 +91,12 @@ func TestMemoryOfQueries(t *testing.T) {
 	if _, got := answer(); got != "54000" {
 		t.Errorf("with a byte less: %q", got)
 	}
-	n.Queries.Each, n.Queries.All = 0, n.Queries.MemoryInUse()+most
+	n.Queries.Each, n.Queries.All = 0, n.Queries.InUse()+most
 	second, got := answer()
 	if got != "" {
 		t.Errorf("two that fit together: %s", got)
 	}
-	n.Queries.All = n.Queries.MemoryInUse() + most - 1
+	n.Queries.All = n.Queries.InUse() + most - 1
 	if _, got := answer(); got != "53200" {
 		t.Errorf("a third that does not fit: %q", got)
 	}
@@ -107,7 +107,7 @@ func TestMemoryOfQueries(t *testing.T) {
 		third.Free()
 	}
 	second.Free()
-	if held := n.Queries.MemoryInUse(); held != 0 {
+	if held := n.Queries.InUse(); held != 0 {
 		t.Errorf("%d bytes are held by nobody", held)
 	}
 }
@@ -181,8 +181,8 @@ func TestFoundAnswers(t *testing.T) {
 
 	q := &QueryRunner{Pool: memory.Pool{Each: a.Size()}}
 	held, err := q.Answer(t.Context(), found, nil)
-	if err != nil || held.Len() != 1 || q.MemoryInUse() != a.Size() {
-		t.Fatalf("%v, holding %d bytes", err, q.MemoryInUse())
+	if err != nil || held.Len() != 1 || q.InUse() != a.Size() {
+		t.Fatalf("%v, holding %d bytes", err, q.InUse())
 	}
 	held.Free()
 
@@ -201,7 +201,7 @@ func TestFoundAnswers(t *testing.T) {
 	q.Each--
 	_, err = q.Answer(t.Context(), found, nil)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" ||
-		q.MemoryInUse() != 0 {
-		t.Errorf("a byte too many: %v, holding %d bytes", err, q.MemoryInUse())
+		q.InUse() != 0 {
+		t.Errorf("a byte too many: %v, holding %d bytes", err, q.InUse())
 	}
 }

@@ -293,23 +293,6 @@ func (c *Circuit) String() string {
 	return b.String()
 }
 
-// DOT draws the circuit in Graphviz's language.
-func (c *Circuit) DOT() string {
-	var b strings.Builder
-	b.WriteString("digraph circuit {\n\trankdir=LR\n")
-	for i, n := range c.Nodes {
-		fmt.Fprintf(&b, "\tn%d [label=%q]\n", i, n.label())
-		for _, in := range n.In {
-			fmt.Fprintf(&b, "\tn%d -> n%d\n", in, i)
-		}
-	}
-	b.WriteString("}\n")
-	return b.String()
-}
-
-// Label is what a drawing says of a node.
-func (n Node) Label() string { return n.label() }
-
 func (n Node) label() string {
 	if n.Relation != 0 {
 		return fmt.Sprintf("%s %d", n.Op.Name(), n.Relation)

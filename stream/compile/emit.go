@@ -48,9 +48,9 @@ func (c *compiler) scan(n *plan.Scan) built {
 		key, _ := c.subtrees.Number(n)
 		source, ok := c.rows.shared[key]
 		if !ok {
-			source = c.add(operator.NewSource(n.Relation, n.Columns, types), n.Relation, timed)
+			source = c.add(operator.NewSource(n.Columns, types), n.Relation, timed)
 		}
 		return c.add(operator.NewClock(types), 0, timed, source.at)
 	}
-	return c.add(operator.NewSource(n.Relation, n.Columns, types), n.Relation, timed)
+	return c.add(operator.NewSource(n.Columns, types), n.Relation, timed)
 }

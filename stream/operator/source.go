@@ -9,14 +9,13 @@ import (
 // by all views of a step; picking columns copies nothing.
 type Source struct {
 	stateless
-	Relation uint32
-	Columns  []int // of the relation's row space
-	types    []value.Type
+	Columns []int // of the relation's row space
+	types   []value.Type
 }
 
 // NewSource returns a source; types are those of the picked columns.
-func NewSource(relation uint32, columns []int, types []value.Type) *Source {
-	return &Source{Relation: relation, Columns: columns, types: types}
+func NewSource(columns []int, types []value.Type) *Source {
+	return &Source{Columns: columns, types: types}
 }
 
 // Name implements Operator.

@@ -120,9 +120,6 @@ const (
 // RefreshTag is the tag of REFRESH MATERIALIZED VIEW.
 const RefreshTag = statement.RefreshTag
 
-// LoadPrefix opens the name of a load in COPY ... FROM 'load:...'.
-const LoadPrefix = statement.LoadPrefix
-
 // AtCommit is what becomes of a temporary table at the end of each transaction.
 type AtCommit = statement.AtCommit
 
@@ -139,12 +136,8 @@ func Temporary(cat *catalog.Catalog, stmt Statement) (all, some bool) {
 	return statement.Temporary(cat, stmt)
 }
 
-// How many pairs of a relation and a role one GRANT or REVOKE can name; MaxFormerGrants without
-// feature.BulkGrants.
-const (
-	MaxGrants       = statement.MaxGrants
-	MaxFormerGrants = statement.MaxFormerGrants
-)
+// MaxGrants is how many pairs of a relation and a role one GRANT or REVOKE can name.
+const MaxGrants = statement.MaxGrants
 
 // LockStrength says what others may still do with rows that a query gives with FOR UPDATE.
 type LockStrength = statement.LockStrength

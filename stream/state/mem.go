@@ -37,13 +37,3 @@ func (m *Mem) Apply(id uint32, changes []Change) {
 
 // Drop forgets a relation.
 func (m *Mem) Drop(id uint32) { delete(m.rels, id) }
-
-// Clone returns an independent store; versions are shared.
-func (m *Mem) Clone() *Mem {
-	c := NewMem()
-	//weir:unordered copies a map into a map
-	for id, r := range m.rels {
-		c.rels[id] = &Runs{cur: r.cur, accepted: r.accepted}
-	}
-	return c
-}

@@ -66,7 +66,6 @@ func unitByWord(s string) unit { return unitWords[s[:min(len(s), unitWordLength)
 type intervalParser struct {
 	months, days, micros int64
 	seen                 map[unit]bool
-	fault                *Error
 }
 
 func intervalSyntax(text string) *Error {

@@ -12,16 +12,8 @@ import (
 // None is the watermark of something that has not seen a row: below every time.
 const None = math.MinInt64
 
-// Defaults of agreed parameters, in microseconds.
-const (
-	// DefaultIdleMicros is idle_timeout: the block time without an append after which an
-	// open producer is left out of the stream's minimum.
-	DefaultIdleMicros = 10 * 60 * 1_000_000
-	// GatewayIdleMicros is the idle timeout of a gateway's lane.
-	GatewayIdleMicros = 10 * 1_000_000
-	// DefaultMaxAheadMicros is max_ahead: how far beyond block time an event time may lie.
-	DefaultMaxAheadMicros = 60 * 60 * 1_000_000
-)
+// DefaultMaxAheadMicros is max_ahead: how far beyond block time an event time may lie.
+const DefaultMaxAheadMicros = 60 * 60 * 1_000_000
 
 // Config is the event-time part of a stream's definition.
 type Config struct {

@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
+const idleMicros = 10 * 60 * 1_000_000
+
 // TestInterleavingChangesNothing lets granted producers send the same transactions in two random
 // orders: which rows are late, and the final watermark, must be equal.
 func TestInterleavingChangesNothing(t *testing.T) {
@@ -35,7 +37,7 @@ func send(t *rapid.T, files [][][]int64, order []int) (late [][]int, watermark i
 	next := make([]int, len(files))
 	late = make([][]int, len(files))
 	for i := range files {
-		p.Grant(fmt.Sprint(i), 1000, DefaultIdleMicros)
+		p.Grant(fmt.Sprint(i), 1000, idleMicros)
 	}
 	for _, i := range order {
 		ts := files[i][next[i]]
@@ -47,7 +49,7 @@ func send(t *rapid.T, files [][][]int64, order []int) (late [][]int, watermark i
 				t.Fatalf("an on-time row at %d lies below the stream's watermark %d", x, before)
 			}
 		}
-		p.AcceptV2(fmt.Sprint(i), ts, j.Rejected, 1000, DefaultIdleMicros, false)
+		p.AcceptV2(fmt.Sprint(i), ts, j.Rejected, 1000, idleMicros, false)
 		late[i] = append(late[i], j.NumLate)
 		if p.Uncapped() < before {
 			t.Fatal("the stream's watermark moved back")

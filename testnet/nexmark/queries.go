@@ -14,9 +14,8 @@ const NumQueries = 23
 
 // Query is one query of the benchmark.
 type Query struct {
-	Name  string // "q0"
-	Title string // what it asks
-	SQL   string // a SELECT without the comment
+	Name string // "q0"
+	SQL  string // a SELECT without the comment
 }
 
 // Schema is the DDL of the streams and of the one table.
@@ -27,8 +26,8 @@ func Queries() []Query {
 	out := make([]Query, NumQueries)
 	for i := range out {
 		name := fmt.Sprintf("q%d", i)
-		title, text, _ := strings.Cut(read(name), "\n")
-		out[i] = Query{Name: name, Title: strings.TrimPrefix(title, "-- "), SQL: text}
+		_, text, _ := strings.Cut(read(name), "\n") // after the title
+		out[i] = Query{Name: name, SQL: text}
 	}
 	return out
 }

@@ -74,10 +74,6 @@ func (r Result) SinceMicros() float64 { return micros(r.Since, r.SinceEvents) }
 // GenerateMicros is processor time of making an event, since the result before.
 func (r Result) GenerateMicros() float64 { return micros(r.GenerateSince, r.SinceEvents) }
 
-// Relative is SinceMicros in units of GenerateMicros: it compares figures of times in which other
-// processes slowed the machine by different amounts.
-func (r Result) Relative() float64 { return r.SinceMicros() / max(r.GenerateMicros(), 1e-3) }
-
 func micros(c Cost, events int) float64 {
 	return float64(c.CPU.Nanoseconds()) / 1e3 / float64(max(events, 1))
 }

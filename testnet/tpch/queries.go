@@ -13,7 +13,7 @@ var files embed.FS
 const NumQueries = 22
 
 // Query is one query of the benchmark.
-type Query struct{ Name, Title, SQL string }
+type Query struct{ Name, SQL string }
 
 // Schema is the DDL of the eight tables.
 func Schema() string { return read("schema") }
@@ -23,8 +23,8 @@ func Queries() []Query {
 	out := make([]Query, NumQueries)
 	for i := range out {
 		name := fmt.Sprintf("q%d", i+1)
-		title, text, _ := strings.Cut(read(name), "\n")
-		out[i] = Query{Name: name, Title: strings.TrimPrefix(title, "-- "), SQL: text}
+		_, text, _ := strings.Cut(read(name), "\n") // after the title
+		out[i] = Query{Name: name, SQL: text}
 	}
 	return out
 }

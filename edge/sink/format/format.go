@@ -71,9 +71,6 @@ type Options struct {
 	ExcelSafe bool
 }
 
-// Names returns the formats that New supports. They are also the file extensions.
-func Names() []string { return []string{"csv", "ndjson", "parquet"} }
-
 // Of returns the format that a file name's extension implies, or "".
 func Of(name string) string {
 	switch ext := strings.ToLower(strings.TrimPrefix(path.Ext(name), ".")); ext {

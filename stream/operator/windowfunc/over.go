@@ -14,18 +14,16 @@ type OverFunc = windows.ID
 
 // The functions.
 const (
-	OverAggregate   = windows.Aggregate
-	OverRowNumber   = windows.RowNumber
-	OverRank        = windows.Rank
-	OverDenseRank   = windows.DenseRank
-	OverPercentRank = windows.PercentRank
-	OverCumeDist    = windows.CumeDist
-	OverNtile       = windows.Ntile
-	OverLag         = windows.Lag
-	OverLead        = windows.Lead
-	OverFirst       = windows.First
-	OverLast        = windows.Last
-	OverNth         = windows.Nth
+	OverAggregate = windows.Aggregate
+	OverRowNumber = windows.RowNumber
+	OverRank      = windows.Rank
+	OverDenseRank = windows.DenseRank
+	OverCumeDist  = windows.CumeDist
+	OverNtile     = windows.Ntile
+	OverLag       = windows.Lag
+	OverLead      = windows.Lead
+	OverFirst     = windows.First
+	OverLast      = windows.Last
 )
 
 // OverCall is one window function.

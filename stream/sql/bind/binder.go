@@ -48,7 +48,6 @@ const (
 	stateWrongObject     = "42809" // wrong_object_type
 	stateBadTable        = "42P16" // invalid_table_definition
 	stateBadReference    = "42P10" // invalid_column_reference
-	stateBadColumnCount  = "42P10"
 	stateBadParameter    = "22023" // invalid_parameter_value
 	stateBadLimit        = "2201W" // invalid_row_count_in_limit_clause
 	stateBadOffset       = "2201X" // invalid_row_count_in_result_offset_clause

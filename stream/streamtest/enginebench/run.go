@@ -23,7 +23,6 @@ type Result struct {
 	NsPerEvent     float64
 	CPUNsPerEvent  float64 // processor time of the process, collector included; 0: unknown
 	AllocsPerEvent float64
-	BytesPerEvent  float64
 	Rows           int     // of the view at the end
 	Stages         []Stage // of a second run over the same events, in order of the data
 }
@@ -80,7 +79,6 @@ func measure(v view, segs []segment) Result {
 	n := float64(max(r.Events, 1))
 	r.NsPerEvent, r.CPUNsPerEvent = r.Seconds*1e9/n, float64(cpu.Nanoseconds())/n
 	r.AllocsPerEvent = float64(after.Mallocs-before.Mallocs) / n
-	r.BytesPerEvent = float64(after.TotalAlloc-before.TotalAlloc) / n
 	mem.Relation(viewID).Scan(nil, nil, func(_, _ []byte) bool {
 		r.Rows++
 		return true
