@@ -56,13 +56,13 @@ var bugs = []struct {
 		`,
 	}, slowBlocks, `(?s)(seed \d+: block \d+: load|a program runs away).*(pattern|per match)`},
 	{"dropped-join-condition", edit{
-		"app/statement/options.go", "IgnoreJoinConditions: !r.JoinsInWrites",
-		`IgnoreJoinConditions: !r.JoinsInWrites || planted == "dropped-join-condition"`,
+		"stream/sql/bind/dml_change.go", "b.rules.Has(legacy.WritesIgnoreJoinConditions)",
+		`b.rules.Has(legacy.WritesIgnoreJoinConditions) || planted == "dropped-join-condition"`,
 	}, postgres, `(?s)seed \d+: .*(UPDATE|DELETE) [^\n]* JOIN `},
 }
 
-func allEdits() []edit {
-	edits := []edit{withoutFeature}
+func allEdits(t *testing.T) []edit {
+	_, edits := features(t)
 	for _, bug := range bugs {
 		edits = append(edits, bug.edit)
 	}
@@ -70,13 +70,13 @@ func allEdits() []edit {
 }
 
 // TestEditsApply keeps the edits in step with the sources.
-func TestEditsApply(t *testing.T) { editedSources(t, allEdits()) }
+func TestEditsApply(t *testing.T) { editedSources(t, allEdits(t)) }
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	if !*long {
 		t.Skip("it compiles the repository again: pass -planted")
 	}
-	b := newBuild(t, allEdits())
+	b := newBuild(t, allEdits(t))
 	for _, bug := range bugs {
 		t.Run(bug.name, func(t *testing.T) {
 			failure := b.test(t, bug.name, bug.pkg, strings.Fields(bug.args)...)
