@@ -12,7 +12,7 @@ import (
 
 // TestVisit checks that Visit visits the same nodes as the grammar's Rewrite, in the same order.
 func TestVisit(t *testing.T) {
-	names, err := filepath.Glob("../testdata/*/*")
+	names, err := filepath.Glob("../bind/testdata/*/*")
 	if err != nil {
 		t.Fatal(err)
 	}
