@@ -1,9 +1,10 @@
-package client
+package client_test
 
 import (
 	"strings"
 	"testing"
 
+	"weir/client"
 	"weir/client/api"
 	"weir/stream/value"
 )
@@ -12,18 +13,19 @@ import (
 // inserted one. Relations of protocol version 1 cannot represent such numbers.
 func TestSmallNumbersInDocuments(t *testing.T) {
 	for storage, want := range map[uint64]string{1 << 32: "1e-40", 0: "0"} {
-		schema, err := NewSchema(&api.Relation{
+		schema, err := client.NewSchema(&api.Relation{
 			Name: "t", Storage: storage, Columns: []api.RelationColumn{{Name: "j", Type: "jsonb"}},
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		table, err := NewCSV(strings.NewReader("j\n1e-40\n"), schema)
+		table, err := client.NewCSV(strings.NewReader("j\n1e-40\n"), schema)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for name, source := range map[string]Source{
-			"CSV": table, "NDJSON": NewNDJSON(strings.NewReader("{\"j\": 1e-40}\n"), schema),
+		for name, source := range map[string]client.Source{
+			"CSV":    table,
+			"NDJSON": client.NewNDJSON(strings.NewReader("{\"j\": 1e-40}\n"), schema),
 		} {
 			cols := []*value.Vec{value.NewVec(schema.Types[0], 0)}
 			if n, err := source.Fill(cols, 10); n != 1 || err != nil {

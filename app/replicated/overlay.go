@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/google/btree"
-
 	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/state"
@@ -31,9 +29,9 @@ type Overlay struct {
 	// ascending is set while journal is empty and the keys in queued ascend; see ExpectAscending.
 	ascending bool
 
-	keys    *btree.BTreeG[string] // keys of cur written by journal[:indexed]; nil until a scan
+	keys    orderedSet[string] // keys of cur written by journal[:indexed]; nil until a scan
 	indexed int
-	gaps    *btree.BTreeG[gap] // disjoint; may be nil
+	gaps    orderedSet[gap] // disjoint; may be nil
 
 	budget **batch.Budget // see ChargeTo
 	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget

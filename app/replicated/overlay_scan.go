@@ -16,6 +16,16 @@ const gapKeys = 16
 // degree is the degree of an overlay's B-trees.
 const degree = 32
 
+// orderedSet is a *btree.BTreeG. With that type in a field of Overlay, every package that can reach
+// an Overlay would compile the B-tree again.
+type orderedSet[T any] interface {
+	ReplaceOrInsert(T) (T, bool)
+	Delete(T) (T, bool)
+	Max() (T, bool)
+	AscendGreaterOrEqual(T, btree.ItemIteratorG[T])
+	DescendLessOrEqual(T, btree.ItemIteratorG[T])
+}
+
 // gap is a range of keys, lo <= key < hi, without a live entry.
 type gap struct{ lo, hi string }
 
@@ -139,7 +149,7 @@ func (o *Overlay) splitGap(key string) {
 
 // keyCursor iterates over ordered keys in growing chunks, so that a short scan reads few of them.
 type keyCursor struct {
-	keys  *btree.BTreeG[string]
+	keys  orderedSet[string]
 	from  string // start of the next chunk
 	hi    []byte
 	chunk []string

@@ -26,8 +26,17 @@ type Temporaries struct {
 
 // tree holds the entries of one unit in a copy-on-write B-tree.
 type tree struct {
-	*btree.BTreeG[leaf]
+	leaves
 	size int64
+}
+
+// leaves is a *btree.BTreeG[leaf], which importers would compile again if a field had that type.
+type leaves interface {
+	Get(leaf) (leaf, bool)
+	ReplaceOrInsert(leaf) (leaf, bool)
+	Delete(leaf) (leaf, bool)
+	AscendGreaterOrEqual(from leaf, visit btree.ItemIteratorG[leaf])
+	AscendRange(from, to leaf, visit btree.ItemIteratorG[leaf])
 }
 
 type leaf struct {
@@ -43,11 +52,11 @@ const (
 )
 
 func newTree() *tree {
-	return &tree{BTreeG: btree.NewG(degree, func(a, b leaf) bool { return a.key < b.key })}
+	return &tree{leaves: btree.NewG(degree, func(a, b leaf) bool { return a.key < b.key })}
 }
 
 // next returns a writable copy.
-func (t *tree) next() *tree { return &tree{t.Clone(), t.size} }
+func (t *tree) next() *tree { return &tree{t.leaves.(*btree.BTreeG[leaf]).Clone(), t.size} }
 
 func (t *tree) put(key string, v []byte) {
 	l := leaf{key, v}

@@ -17,8 +17,14 @@ const (
 // LogCache is an LRU cache of immutable log data: full blocks of hashes and the heads of leaf
 // records. It does not verify them, because the log verifies everything that it reads.
 type LogCache struct {
-	blocks *lru.Cache[logCacheKey, []byte]
-	heads  *lru.Cache[logCacheKey, eventlog.Head]
+	blocks lruCache[[]byte]
+	heads  lruCache[eventlog.Head]
+}
+
+// lruCache is an *lru.Cache, which importers would compile again if a field had that type.
+type lruCache[V any] interface {
+	Get(logCacheKey) (V, bool)
+	Add(logCacheKey, V) (evicted bool)
 }
 
 type logCacheKey struct {

@@ -48,8 +48,8 @@ type window struct {
 // throttle limits failed logins with fixed windows.
 type throttle struct {
 	mu      sync.Mutex
-	windows *simplelru.LRU[digest, window]
-	logins  *simplelru.LRU[digest, time.Time] // successes, which failures therefore cannot evict
+	windows simplelru.LRUCache[digest, window]
+	logins  simplelru.LRUCache[digest, time.Time] // successes, which failures therefore cannot evict
 }
 
 func newThrottle() *throttle {
