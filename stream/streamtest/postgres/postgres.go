@@ -2,11 +2,15 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -55,14 +59,47 @@ func StartVersion(t testing.TB, major int, settings ...string) *Server {
 		}
 	}
 	s := &Server{Dir: dir, bin: bin, data: filepath.Join(dir, "data"), settings: settings}
-	initdb := s.command("initdb", "-D", s.data, "-U", "weir", "-A", "trust", "--locale=C",
-		"--encoding=UTF8", "--no-sync")
-	if out, err := initdb.CombinedOutput(); err != nil {
-		t.Skipf("initdb: %v\n%s", err, out)
-	}
+	s.createCluster(t)
 	t.Cleanup(func() { s.stop(syscall.SIGQUIT) }) // immediate shutdown, which frees shared memory
 	s.Start(t)
 	return s
+}
+
+// emptyClusters has a tar file of a new data directory for each installation. Unpacking one takes
+// a tenth of the processor time of initdb. The files are unlinked, and vanish with the process.
+var emptyClusters = struct {
+	sync.Mutex
+	byBin map[string]*os.File
+}{byBin: map[string]*os.File{}}
+
+// createCluster creates the data directory. Servers of one process share their system identifier.
+func (s *Server) createCluster(t testing.TB) {
+	t.Helper()
+	emptyClusters.Lock()
+	defer emptyClusters.Unlock()
+	if archive := emptyClusters.byBin[s.bin]; archive != nil {
+		unpack := s.command("tar", "-xf", "-")
+		unpack.Stdin = io.NewSectionReader(archive, 0, math.MaxInt64)
+		if out, err := unpack.CombinedOutput(); err != nil {
+			t.Fatalf("tar: %v\n%s", err, out)
+		}
+		return
+	}
+	initdb := s.command(filepath.Join(s.bin, "initdb"), "-D", s.data, "-U", "weir", "-A", "trust",
+		"--locale=C", "--encoding=UTF8", "--no-sync")
+	if out, err := initdb.CombinedOutput(); err != nil {
+		t.Skipf("initdb: %v\n%s", err, out)
+	}
+	archive, err := os.CreateTemp("", "weirpg")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pack := s.command("tar", "-cf", "-", filepath.Base(s.data))
+	pack.Stdout = archive
+	if err := errors.Join(os.Remove(archive.Name()), pack.Run()); err != nil {
+		t.Fatalf("tar: %v", err)
+	}
+	emptyClusters.byBin[s.bin] = archive
 }
 
 // Start restarts the server after Kill, and waits until it accepts connections.
@@ -77,7 +114,7 @@ func (s *Server) Start(t testing.TB) {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd := s.command("postgres", args...)
+	cmd := s.command(filepath.Join(s.bin, "postgres"), args...)
 	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -121,7 +158,7 @@ func (s *Server) logPath() string { return filepath.Join(s.Dir, "log") }
 const nobody = 65534
 
 func (s *Server) command(name string, args ...string) *exec.Cmd {
-	cmd := exec.Command(filepath.Join(s.bin, name), args...)
+	cmd := exec.Command(name, args...)
 	cmd.Dir = s.Dir
 	if os.Getuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{
