@@ -17,6 +17,7 @@ import (
 	"weir/app/entries"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/longtest"
 	"weir/node/pgwire"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
@@ -32,7 +33,8 @@ import (
 
 // Script is a network of two nodes that a test drives with SQL. Both nodes must agree after each
 // block, and every live view must equal the oracle's result over its inputs. In scenario files the
-// second node also crashes before every command, and replays the blocks after its last checkpoint.
+// second node also crashes before every eighth command, or every command in the long suite, and
+// replays the blocks after its last checkpoint.
 type Script struct {
 	// LastBlock is the result of the last block on the first node.
 	LastBlock *app.Committed
@@ -119,11 +121,15 @@ type scriptedSeq struct {
 func RunScripts(t *testing.T, dir string) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		var x *Script
+		commands := 0
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if x == nil || d.Cmd == "network" {
 				x = newScript(t, d)
 			}
 			x.t = t
+			if commands++; commands%longtest.Choose(8, 1) != 0 {
+				return x.dispatch(d)
+			}
 			return x.command(d)
 		})
 	})
