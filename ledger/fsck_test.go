@@ -9,13 +9,15 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/fixedseed"
 	"weir/internal/longtest"
 	"weir/ledger/check"
 	"weir/ledger/layout"
 	"weir/ledger/store"
 	"weir/ledger/tree"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 // checkPayload binds payloads to leaves as play makes them.
 func checkPayload(_ Unit, leaf, payload []byte) error {

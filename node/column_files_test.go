@@ -15,6 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"weir/internal/longtest"
 	"weir/protocol"
 )
 
@@ -249,6 +250,7 @@ func TestLongDefaultsDoNotInflateChunks(t *testing.T) {
 
 // The size of a chunk is estimated from a few of its rows, which here are all short.
 func TestUnderestimatedChunkIsSplitInTheBackground(t *testing.T) {
+	longtest.Require(t, "writes large column files")
 	n, c := startNewest(t)
 	execAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, v text)",
 		"INSERT INTO t SELECT generate_series(1, 60000)")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/node"
 )
 
@@ -57,6 +58,7 @@ func TestDumpRestores(t *testing.T) {
 }
 
 func TestDumpKeepsDefinitions(t *testing.T) {
+	longtest.Require(t, "dumps and restores after each statement")
 	address := node.ServeWithoutConsensus(t, newestVersion)
 	tester := newTester(t, address, referenceDatabase(t))
 	tester.RestoreWith(restoreSchema(t, address))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/internal/longtest"
 	"weir/app/replicated"
 	"weir/protocol"
 	"weir/stream/batch"
@@ -79,6 +80,7 @@ func TestIndexEntriesAreWork(t *testing.T) {
 // TestRowsAdmittedByTimeAreWork is a regression test: rows that entered through a temporal filter
 // were free, so one block could take minutes.
 func TestRowsAdmittedByTimeAreWork(t *testing.T) {
+	longtest.Require(t, "uses up the work of a view")
 	x := abcisim.Restarting(t, protocol.Newest)
 	x.MustExec(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
 		CREATE MATERIALIZED VIEW small AS SELECT id FROM jobs WHERE due <= now();
@@ -99,6 +101,7 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 // TestIdleViewsCostNothing is a regression test: the 40th view was rejected, or an organisation's
 // eighth view in a network of five.
 func TestIdleViewsCostNothing(t *testing.T) {
+	longtest.Require(t, "creates 1,000 views")
 	orgs := []string{"a", "b", "c", "d", "e"}
 	x := abcisim.NewScript(t, "orgs=("+strings.Join(orgs, ", ")+")", "backfill_rows=100000")
 	x.KeepOneNode()

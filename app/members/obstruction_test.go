@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/ddl"
 	"weir/app/replicated"
@@ -47,6 +48,7 @@ func pass(x *abcisim.Script, statement string, voters ...string) {
 }
 
 func TestManyKeysDoNotPreventRemoval(t *testing.T) {
+	longtest.Require(t, "adds 20,000 keys")
 	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma) block_work=100000 batch_rows=512")
 	x.Block(nil)
 	x.SkipChecks = true

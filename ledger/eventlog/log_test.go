@@ -10,9 +10,12 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/longtest"
+	"weir/internal/fixedseed"
 	"weir/ledger/proof"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 func naiveMTH(leaves [][]byte) proof.Hash {
 	switch len(leaves) {

@@ -12,8 +12,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/longtest"
+	"weir/internal/fixedseed"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 // shelf is a keeper in memory. What one Apply does is pending until commit or drop.
 type shelf struct {
@@ -325,6 +328,7 @@ func panics(t *testing.T, what string, f func()) {
 
 // TestPackedLongKeys: keys so long that an inner page holds few still make a tree.
 func TestPackedLongKeys(t *testing.T) {
+	longtest.Require(t, "packs keys of the greatest length")
 	var changes []Change
 	for i := range 40 {
 		k := append(fmt.Appendf(nil, "%03d", i), bytes.Repeat([]byte{'k'}, StateKeyMax-3)...)

@@ -7,8 +7,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/longtest"
+	"weir/internal/fixedseed"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 // TestDiff compares two trees with a common past with what their entries say.
 func TestDiff(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/dml"
 	"weir/app/table"
@@ -132,6 +133,7 @@ func TestCopyInParts(t *testing.T) {
 // References are checked when the rows enter the table: parents from the same transaction count,
 // and parents that were deleted in the meantime do not.
 func TestLargeCopyWithForeignKeys(t *testing.T) {
+	longtest.Require(t, "copies 100,000 rows four times")
 	c := large(t)
 	const rows = dml.MaxParents + 1
 	children := func(parents int) io.Reader {
@@ -167,6 +169,7 @@ func TestLargeCopyWithForeignKeys(t *testing.T) {
 // Tables can be created and filled from queries that read or return more rows than validators would
 // compute.
 func TestLargeSelects(t *testing.T) {
+	longtest.Require(t, "copies 100,000 rows three times")
 	c := large(t)
 	const rows = table.StatementRows + 1
 	c.run("CREATE TABLE source (id int PRIMARY KEY, v text)", "CREATE TYPE side AS ENUM ('a', 'b')",

@@ -8,13 +8,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 )
 
 func TestLargeDefinitionsAreRefusedBeforeTheyEndTheNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "compiles definitions up to the limit of memory")
 	conn, err := pgx.Connect(t.Context(), nodetest.StartSmall(t, 4).DSN("weir"))
 	if err != nil {
 		t.Fatal(err)

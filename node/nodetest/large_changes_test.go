@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/table"
 	"weir/node/nodetest"
@@ -63,9 +64,7 @@ func sqlState(err error) string {
 // TestChangesLargerThanABlock checks that sessions spread statements over blocks, inside and
 // outside transactions.
 func TestChangesLargerThanABlock(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "rewrites 20,000 rows many times")
 	n := nodetest.Start(t, smallBlocks)
 	c, other := connectTo(t, n), connectTo(t, n)
 	c.run("CREATE TABLE t (id int PRIMARY KEY, v int, w int)", "CREATE INDEX ON t (w)")
@@ -140,6 +139,7 @@ func TestRestartDropsUnfinishedJob(t *testing.T) {
 
 // TestLargeCopyIntoTableWithRows checks that a large COPY keeps the rows that its table has.
 func TestLargeCopyIntoTableWithRows(t *testing.T) {
+	longtest.Require(t, "copies 100,000 rows")
 	c := large(t)
 	const rows = table.StatementRows + 1
 	c.run("CREATE TABLE t (id int, v text)", "BEGIN", "INSERT INTO t VALUES (0, 'first')")
@@ -153,9 +153,7 @@ func TestLargeCopyIntoTableWithRows(t *testing.T) {
 // TestFewRowsThatExceedABlockAreMerged adds fewer rows than one statement may insert, but more than
 // the work of a block allows.
 func TestFewRowsThatExceedABlockAreMerged(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "merges 40,000 rows in small blocks")
 	c := connectTo(t, nodetest.Start(t, smallBlocks))
 	c.run("CREATE TABLE t (id int PRIMARY KEY, v text UNIQUE)", "CREATE INDEX ON t (v)",
 		"CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM t", "INSERT INTO t VALUES (0)")
@@ -180,9 +178,7 @@ func TestFewRowsThatExceedABlockAreMerged(t *testing.T) {
 
 // The series first pays for the leaves, and is then refunded because it becomes a load.
 func TestSeriesOfScatteredInsertsCommits(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "writes 12 MB in small blocks")
 	c := connectTo(t, nodetest.Start(t, smallBlocks))
 	c.run("CREATE TABLE t (id int PRIMARY KEY, v text)")
 	c.tagged("INSERT 0 12000",

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/node/config"
 	"weir/node/nodetest"
 )
@@ -38,9 +39,7 @@ func (c *copier) ids(text string) (n int, err error) {
 }
 
 func TestQueriesLargerThanTheirMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "sorts and joins 200,000 rows")
 	n := nodetest.StartWithQueries(t, config.Queries{QueryMiB: 8, QueriesMiB: 16, SpillMiB: 64})
 	conn, err := pgx.Connect(t.Context(), n.DSN("weir"))
 	if err != nil {

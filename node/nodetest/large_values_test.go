@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/node/nodetest"
 	"weir/stream/value"
@@ -112,6 +113,7 @@ func valuesList(into, rowFormat string, first, last int) string {
 
 // A small block_work makes a few thousand rows too many for one transaction.
 func TestManyInsertsCommitAtomically(t *testing.T) {
+	longtest.Require(t, "inserts 50,000 rows")
 	c := startWith(t, func(g *auth.Genesis) { g.Parameters.BlockWork = 200_000 })
 	const wide = "(%d, 'a text that makes the series long enough')"
 	fill := func(into, format string, first, last int) {
@@ -145,6 +147,7 @@ func TestManyInsertsCommitAtomically(t *testing.T) {
 }
 
 func TestLongValuesListIsOneStatement(t *testing.T) {
+	longtest.Require(t, "parses 30,000 rows three times")
 	c := large(t)
 	c.run("CREATE TABLE t (id int PRIMARY KEY, v text)",
 		"CREATE TABLE chain (id int PRIMARY KEY, next int REFERENCES chain, pad text)")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/protocol"
 	rowcodec "weir/stream/row"
@@ -29,6 +30,7 @@ var longViews = []string{
 // TestLongKeysDropNoRow compares views with PostgreSQL through scans, ranges, indexes and proofs,
 // with key lengths around every limit.
 func TestLongKeysDropNoRow(t *testing.T) {
+	longtest.Require(t, "proves many queries over long keys")
 	pg := &viewSession{t: t, conn: postgres.Start(t)}
 	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) { g.Parameters.BackfillRows = 16 })
 	both := func(text string) { t.Helper(); pg.run(text); n.run(text) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 )
 
@@ -29,6 +30,7 @@ func TestVersion2RefusesMoreDML(t *testing.T) {
 
 // The table has more rows than a statement can read.
 func TestMergeAndCTIDReadRangesOfALargeTable(t *testing.T) {
+	longtest.Require(t, "fills a table with 100,000 rows")
 	n := startViewNet(t, 3)
 	n.run("CREATE TABLE t (id int PRIMARY KEY, n int)",
 		"INSERT INTO t SELECT 1000 * a + b, 0 FROM generate_series(0, 100) a, generate_series(1, 1000) b")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/streamtest/postgres"
@@ -18,7 +19,7 @@ import (
 var (
 	diffSeed  = flag.Uint64("diff.seed", 1, "seed of the expressions asked of PostgreSQL")
 	diffOnly  = flag.String("diff.only", "", "ask only for functions of these names, with commas")
-	diffCount = flag.Int("diff.n", 8000, "how many expressions to ask PostgreSQL")
+	diffCount = flag.Int("diff.n", longtest.Choose(2000, 8000), "expressions to ask PostgreSQL")
 )
 
 // pools are texts that literals of a kind are read from; some are refused.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/ctype"
 	"weir/stream/regex"
 	"weir/stream/streamtest/postgres"
@@ -13,6 +14,7 @@ import (
 // TestEveryCharacterEqualsPostgres compares case mappings and classes with PostgreSQL for all
 // Unicode planes that have assigned characters.
 func TestEveryCharacterEqualsPostgres(t *testing.T) {
+	longtest.Require(t, "compares 200,000 characters")
 	pg := postgres.Start(t)
 	patterns := strings.Fields(`[[:upper:]] [[:lower:]] [[:alpha:]] [[:alnum:]] [[:punct:]] [[:graph:]]
 		[[:print:]] [[:cntrl:]] [[:blank:]] [[:xdigit:]] \d \s [^\W_] \y (?i)[ā-ǆ] (?i)[^K-Ω] (?i)[ϐ-Ⅿ]`)

@@ -8,7 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/longtest"
+	"weir/internal/fixedseed"
 	functions "weir/stream/agg"
 	"weir/stream/compile"
 	"weir/stream/operator"
@@ -17,6 +18,8 @@ import (
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 // drawTable draws rows of a few columns of any kinds, the first boolean.
 func drawTable(t *rapid.T) *plan.Values {

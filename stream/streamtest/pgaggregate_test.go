@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	functions "weir/stream/agg"
 	"weir/stream/compile"
 	"weir/stream/fn/aggregates"
@@ -24,7 +25,7 @@ import (
 
 var (
 	aggSeed  = flag.Uint64("agg.seed", 1, "seed of the aggregates asked of PostgreSQL")
-	aggCount = flag.Int("agg.n", 4000, "how many aggregates to ask PostgreSQL")
+	aggCount = flag.Int("agg.n", longtest.Choose(1000, 4000), "how many aggregates to ask PostgreSQL")
 )
 
 // aggPools are texts of values; floats have exact sums, so that PostgreSQL's order does not show.

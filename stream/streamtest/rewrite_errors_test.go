@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"weir/internal/longtest"
 	"weir/stream/expr"
 	"weir/stream/oracle"
 	"weir/stream/plan"
@@ -114,7 +115,7 @@ func TestRewritingDoesNotMultiplyErrors(t *testing.T) {
 			t.Fatalf("%s->\n%s", plan.Print(n), plan.Print(changed))
 		}
 	})
-	if testing.Short() { // which draws fewer
+	if testing.Short() || !longtest.Enabled() { // which draw fewer
 		return
 	}
 	if failed < 20 || kept < 20 {

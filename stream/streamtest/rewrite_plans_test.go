@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"weir/internal/longtest"
 	"weir/stream/expr"
 	"weir/stream/oracle"
 	"weir/stream/plan"
@@ -43,7 +44,7 @@ func TestRewritingDrawnPlans(t *testing.T) {
 			}
 		}
 	})
-	if testing.Short() { // which draws fewer
+	if testing.Short() || !longtest.Enabled() { // which draw fewer
 		return
 	}
 	for _, rule := range []string{"top_n", "top1_on_max", "prune_columns", "push_filters"} {

@@ -5,10 +5,13 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "weir/internal/fixedseed"
+	"weir/internal/longtest"
+	"weir/internal/fixedseed"
 	"weir/stream/streamtest/machine"
 	"weir/stream/vectorized"
 )
+
+func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }
 
 func TestClusteredAggregationEqualsCircuit(t *testing.T) {
 	w := newWorld(t)

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/client"
 	"weir/edge/settings"
@@ -282,6 +283,7 @@ func (w *fixture) inNetwork(sql string) {
 }
 
 func TestIndexesOfAReplicaDoNotStopItsCopy(t *testing.T) {
+	longtest.Require(t, "fills ten indexes in small blocks")
 	w := newFixtureOf(t, 15, 3, func(g *auth.Genesis) { g.Parameters.BlockWork = 150_000 })
 	const create = "CREATE TABLE t (id int PRIMARY KEY, v text);"
 	w.exec(create + "INSERT INTO t SELECT i, md5(i::text) FROM generate_series(1, 9000) i")
@@ -293,6 +295,7 @@ func TestIndexesOfAReplicaDoNotStopItsCopy(t *testing.T) {
 // TestKills repeatedly kills the database, the network and the gateway while transactions transfer
 // amounts between two tables. Transactions must always appear atomic, and none may be lost.
 func TestKills(t *testing.T) {
+	longtest.Require(t, "restarts PostgreSQL and the source many times")
 	w := newFixture(t)
 	w.exec(`CREATE TABLE stock (id int PRIMARY KEY, pieces int, note text);
 		CREATE TABLE sold (id int PRIMARY KEY, pieces int);

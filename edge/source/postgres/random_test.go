@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/internal/longtest"
 )
 
 var (
@@ -249,6 +251,7 @@ func (r *randomRun) step() {
 // restarts the source. The application's writes must never fail, and the rows must become equal,
 // if necessary after following the source's advice. Use -seeds to run more seeds.
 func TestRandomChanges(t *testing.T) {
+	longtest.Require(t, "makes and awaits dozens of changes")
 	eachVersion(t, func(w *fixture, _ int) {
 		for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 			runSeed(w, seed)

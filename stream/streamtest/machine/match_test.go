@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -14,7 +15,7 @@ import (
 	"weir/stream/value"
 )
 
-var seeds = flag.Uint64("machine.n", 16, "how many runs of random rows each test makes")
+var seeds = flag.Uint64("machine.n", uint64(longtest.Choose(4, 16)), "random runs of each test")
 
 // runs is how many runs of random rows a test makes.
 func runs() uint64 {

@@ -4,25 +4,22 @@ import (
 	"flag"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/streamtest/postgres"
 	"weir/stream/streamtest/sqlfuzz"
 )
 
 var (
 	seed  = flag.Uint64("sqlfuzz.seed", 1, "seed of the first case")
-	cases = flag.Int("sqlfuzz.n", 1_500, "how many cases to compare with SQLite")
+	cases = flag.Int("sqlfuzz.n", longtest.Choose(500, 1_500), "cases to compare with SQLite")
 	asked = flag.Int("sqlfuzz.pg", 400, "how many cases to compare with PostgreSQL")
-	meta  = flag.Int("sqlfuzz.laws", 150, "how many cases to run under the laws")
+	meta  = flag.Int("sqlfuzz.laws", longtest.Choose(50, 150), "cases to run under the laws")
 	keep  = flag.Bool("sqlfuzz.all", false, "go on after a failure")
 )
 
 // TestAgainstSQLite compares views with the batch and the naive evaluation and with SQLite.
 func TestAgainstSQLite(t *testing.T) {
-	n := *cases
-	if testing.Short() {
-		n = min(n, 500)
-	}
-	compare(t, n, newLite(t))
+	compare(t, *cases, newLite(t))
 }
 
 // TestAgainstPostgres compares views with PostgreSQL too.
@@ -33,9 +30,6 @@ func TestAgainstPostgres(t *testing.T) {
 // TestLaws runs cases under laws that need no other system to compare with.
 func TestLaws(t *testing.T) {
 	n, refused := *meta, 0
-	if testing.Short() {
-		n = min(n, 50)
-	}
 	for i := range uint64(n) {
 		c := sqlfuzz.Generate(*seed + i)
 		skip, f := sqlfuzz.CheckLaws(c)
