@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/longtest"
 	"weir/app/replicated"
+	"weir/internal/longtest"
 	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/ddl"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 	"weir/testnet/abcisim"

@@ -10,8 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"weir/internal/longtest"
 	"weir/internal/fixedseed"
+	"weir/internal/longtest"
 	"weir/ledger/proof"
 )
 

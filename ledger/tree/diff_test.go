@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"weir/internal/longtest"
 	"weir/internal/fixedseed"
+	"weir/internal/longtest"
 )
 
 func init() { fixedseed.SetCases(longtest.Choose(20, 100)) }

@@ -11,10 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/dml"
 	"weir/app/table"
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 )
 

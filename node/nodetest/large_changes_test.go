@@ -11,9 +11,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/table"
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 	"weir/stream/value"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
+	"weir/internal/longtest"
 	"weir/protocol"
 	rowcodec "weir/stream/row"
 	"weir/stream/streamtest/postgres"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
+	"weir/internal/longtest"
 )
 
 func TestVersion2RefusesMoreDML(t *testing.T) {

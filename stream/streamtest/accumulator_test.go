@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"weir/internal/longtest"
 	"weir/internal/fixedseed"
+	"weir/internal/longtest"
 	functions "weir/stream/agg"
 	"weir/stream/compile"
 	"weir/stream/operator"

@@ -5,8 +5,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"weir/internal/longtest"
 	"weir/internal/fixedseed"
+	"weir/internal/longtest"
 	"weir/stream/streamtest/machine"
 	"weir/stream/vectorized"
 )

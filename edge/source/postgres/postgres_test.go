@@ -14,12 +14,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/client"
 	"weir/edge/settings"
 	"weir/edge/source"
 	"weir/edge/source/postgres"
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 	"weir/protocol"
 	server "weir/stream/streamtest/postgres"

@@ -1,4 +1,4 @@
-package link_test
+package execute_test
 
 import (
 	"bytes"
@@ -185,7 +185,7 @@ func TestUnknownVersionPauses(t *testing.T) {
 	}
 }
 
-func TestLimits(t *testing.T) {
+func TestLimitsOfLinkMessages(t *testing.T) {
 	for over := range 2 {
 		check := func(limit string, exceeded bool) {
 			if exceeded != (over == 1) {
@@ -220,7 +220,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-func FuzzDecode(f *testing.F) {
+func FuzzLinkMessage(f *testing.F) {
 	v := newValidators(0, 2)
 	h := v.sign(comet.Header{ChainID: "a", Height: 1})
 	f.Add((&link.Message{

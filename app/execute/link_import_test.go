@@ -1,4 +1,4 @@
-package link_test
+package execute_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package ddl_test
+package execute_test
 
 import (
 	"strings"
