@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"weir/app/execute"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/testnet/abcisim"
 )
@@ -13,6 +14,7 @@ import (
 // transaction declares no work, which once caused every change to a table with a unique constraint
 // or a foreign key to be rejected.
 func TestTypedRowsUnderConstraints(t *testing.T) {
+	longtest.Require(t, "uses up the work of two transactions")
 	x := abcisim.Restarting(t, 2)
 	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 		CREATE TABLE child (id int PRIMARY KEY, n int REFERENCES t)`, "ok")

@@ -7,12 +7,14 @@ import (
 
 	"weir/app"
 	"weir/app/table"
+	"weir/internal/longtest"
 	"weir/testnet/abcisim"
 )
 
 // TestLateConstraints adds constraints to a table with one row more than a statement may read. They
 // are validated over several blocks, and removed again if a row violates one.
 func TestLateConstraints(t *testing.T) {
+	longtest.Require(t, "validates 100,000 rows seven times")
 	x := abcisim.NewScript(t, "backfill_rows=25000 checkpoint_blocks=4")
 	x.SkipChecks = true
 	must := func(text, want string) {

@@ -139,6 +139,7 @@ func TestTableFunctionsDoNotMakeOtherDDLUnaffordable(t *testing.T) {
 }
 
 func TestLargeFunctionsCanStillBeDropped(t *testing.T) {
+	longtest.Require(t, "creates the most functions of the greatest size")
 	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma)")
 	x.Block(nil)
 	x.KeepOneNode()
@@ -194,6 +195,7 @@ func TestRemovedValidatorWithoutPowerIsGone(t *testing.T) {
 }
 
 func TestManyDelegatesDoNotDisplaceASmallOrganisation(t *testing.T) {
+	longtest.Require(t, "elects 100 validators")
 	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma, delta) policy=delegated evidence_ms=3600000")
 	x.Block(nil)
 	x.SkipChecks = true

@@ -17,14 +17,6 @@ import (
 
 var seeds = flag.Uint64("machine.n", uint64(longtest.Choose(4, 16)), "random runs of each test")
 
-// runs is how many runs of random rows a test makes.
-func runs() uint64 {
-	if testing.Short() {
-		return min(*seeds, 4)
-	}
-	return *seeds
-}
-
 // patterns cover quantifiers, alternation, skips, bounds in time, and definitions that fail.
 var patterns = []string{
 	`AFTER MATCH SKIP PAST LAST ROW PATTERN (A B+) DEFINE B AS B.v > PREV(B.v)`,
@@ -47,7 +39,7 @@ var patterns = []string{
 // compares with the naive evaluation after every step.
 func TestMatch(t *testing.T) {
 	for i, p := range patterns {
-		for seed := range runs() {
+		for seed := range *seeds {
 			if !t.Run(fmt.Sprintf("%d/%d", i, seed), func(t *testing.T) { matchRun(t, p, seed) }) {
 				return
 			}

@@ -99,7 +99,7 @@ func drawChanges(r *rand.Rand) (out []change) {
 // evaluation after each step. Cut into other segments, with restarts, and filled from the history
 // at the end, the views hold the same rows.
 func TestTemporalJoin(t *testing.T) {
-	for seed := range runs() {
+	for seed := range *seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 17))
 			changes := drawChanges(r)
