@@ -8,6 +8,8 @@ import (
 	_ "time/tzdata"
 
 	"github.com/cockroachdb/datadriven"
+
+	"weir/internal/longtest"
 )
 
 // TUMBLE yields the same days, weeks and months as Go's time package, including across daylight
@@ -74,6 +76,7 @@ func (x *Script) wantRows(query, want string) {
 // A view that filters on the day or month of now() equals its query at all times, before and after
 // each boundary.
 func TestViewsFollowTheCalendar(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	for _, zone := range []string{"UTC", "Europe/Berlin", "Asia/Tokyo"} {
 		t.Run(zone, func(t *testing.T) { followCalendar(t, inZone(zone)) })
 	}

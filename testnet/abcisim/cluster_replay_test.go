@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"testing"
 	"time"
+
+	"weir/internal/longtest"
 )
 
 // replays selects runReplays, in the place of a planted bug.
 const replays = "replays"
 
 func TestRestartedValidatorsKeepTheirLocks(t *testing.T) {
+	longtest.Require(t, "runs three clusters")
 	first := cmp.Or(*seed, 14) // which loses a lock if a replay counts other votes than the validator
 	for s := first; s < first+*clusters; s++ {
 		if _, err := spawnCluster(t, s, replays); err != nil {
@@ -22,6 +25,7 @@ func TestRestartedValidatorsKeepTheirLocks(t *testing.T) {
 // In this seed, a validator locks on a proposal that depends on an equivocator's second vote in an
 // earlier round.
 func TestLockOnAReproposedBlockSurvivesARestart(t *testing.T) {
+	longtest.Require(t, "runs a cluster")
 	if _, err := spawnCluster(t, 61422, ""); err != nil {
 		t.Error(err)
 	}

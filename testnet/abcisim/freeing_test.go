@@ -33,6 +33,7 @@ func TestRestartWhileRowsWait(t *testing.T) {
 }
 
 func TestWideStateIsFreedBySize(t *testing.T) {
+	longtest.Require(t, "restarts many times")
 	for name, view := range map[string]string{
 		"joined": "SELECT a.x, b.at FROM s_on_time a " +
 			"JOIN s_on_time b ON a.k = b.k AND b.at BETWEEN a.at AND a.at + INTERVAL '1 second'",

@@ -244,6 +244,7 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 
 // A late row joins its session unless that session has been emitted.
 func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	x := newScript(t, &datadriven.TestData{})
 	x.MustExec("CREATE STREAM s (k text, ts timestamptz, v int, WATERMARK FOR ts AS ts)")
 	const sessions = "SESSION(%s, ts, INTERVAL '10 minutes', k)"

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/sql"
@@ -61,6 +62,7 @@ func TestWalk(t *testing.T) {
 // TestWalkWithHistory walks with a table that keeps its versions: temporal joins, on time and late,
 // live and filled, give the same rows after restarts and with other block cuts.
 func TestWalkWithHistory(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
 	held := 0
 	for i := range min(*walks, 8) {
 		o := Options{Seed: uint64(i + 501), Blocks: 60, Nodes: 2, History: true}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"weir/internal/longtest"
 )
 
 // lastBlock executes each text in a block with a tenth of the default budgets. The table t has
@@ -49,6 +51,7 @@ func TestLargeValuesAreNotCopiedBeforeTheyAreCharged(t *testing.T) {
 }
 
 func TestShortWritesDoNotCopyLongNeighbours(t *testing.T) {
+	longtest.Require(t, "stores 30 MB four times")
 	const rows, megabytes = 120, 30
 	for name, ddl := range map[string]string{
 		"table": "",

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -58,6 +59,7 @@ func TestScatteredWritesPayForTheirLeaves(t *testing.T) {
 }
 
 func TestScatteredWritesStopBeforeTheirLeavesAreCopied(t *testing.T) {
+	longtest.Require(t, "fills 32 indexes of a large table")
 	const indexes, n = 16, storedRows / 24
 	const copied = (1 + indexes) * n * 8 << 10
 	r := newRun(t, 12)
@@ -84,6 +86,7 @@ func TestScatteredWritesStopBeforeTheirLeavesAreCopied(t *testing.T) {
 
 // Without checkpoints, a backfill would have to fit in memory.
 func TestBackfillsLeadToCheckpoints(t *testing.T) {
+	longtest.Require(t, "fills 16 indexes of a large table")
 	const indexes = 16
 	r := newRun(t, 1)
 	r.must(t, "CREATE TABLE t (id int PRIMARY KEY, x text)",

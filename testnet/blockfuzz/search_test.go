@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"weir/internal/cputime"
+	"weir/internal/longtest"
 )
 
 var (
@@ -53,7 +54,7 @@ func watch(t *testing.T) (trying func(Program)) {
 
 // TestSearch fails if it finds a block that takes more time or memory than its metered work allows.
 func TestSearch(t *testing.T) {
-	scale, seeds, mutations := 10, uint64(12), 4
+	scale, seeds, mutations := 10, uint64(longtest.Choose(4, 12)), 4
 	if *searchFor > 0 {
 		scale, mutations = 1, 8
 	}
