@@ -12,7 +12,9 @@ import (
 const replays = "replays"
 
 func TestRestartedValidatorsKeepTheirLocks(t *testing.T) {
-	longtest.Require(t, "runs three clusters")
+	if *seed == 0 {
+		longtest.Require(t, "runs three clusters")
+	}
 	first := cmp.Or(*seed, 14) // which loses a lock if a replay counts other votes than the validator
 	for s := first; s < first+*clusters; s++ {
 		if _, err := spawnCluster(t, s, replays); err != nil {

@@ -244,7 +244,6 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 
 // A late row joins its session unless that session has been emitted.
 func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
-	longtest.Require(t, "executes many blocks")
 	x := newScript(t, &datadriven.TestData{})
 	x.MustExec("CREATE STREAM s (k text, ts timestamptz, v int, WATERMARK FOR ts AS ts)")
 	const sessions = "SESSION(%s, ts, INTERVAL '10 minutes', k)"
@@ -297,7 +296,7 @@ func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
 
 	// After each block, the views are compared with the oracle.
 	rng, clock := rand.New(rand.NewPCG(5, 31)), 100
-	for v := range 150 {
+	for v := range longtest.Choose(50, 150) {
 		clock += rng.IntN(5)
 		insert(string(rune('a'+rng.IntN(3))), clock-rng.IntN(1<<rng.IntN(6)), v+1)
 	}
