@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/cputime"
@@ -25,6 +26,7 @@ type slowBlock struct {
 // twice view_work. A view that would do more is suspended mid-step, and the statements are still
 // applied. The limits are a tenth of the defaults, to keep the test fast.
 func TestNobodyMakesBlocksLong(t *testing.T) {
+	longtest.Require(t, "fills blocks with work")
 	thousand := many(5, "INSERT INTO a SELECT n, 1, 'a' FROM generate_series(%d000, %[1]d999) AS n")
 	for _, l := range []slowBlock{
 		{

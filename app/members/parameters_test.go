@@ -11,6 +11,7 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
+	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
@@ -196,6 +197,7 @@ func TestEveryParameterCanBeVotedBack(t *testing.T) {
 // TestExtremeParametersTogetherCanBeVotedBack sets all parameters to their minimum, their maximum
 // and a mix of both, and restores them.
 func TestExtremeParametersTogetherCanBeVotedBack(t *testing.T) {
+	longtest.Require(t, "holds hundreds of votes")
 	eachVotingVersion(t, func(_ *testing.T, a *assembly, all []auth.Range) {
 		for mix := range 4 {
 			var undo []auth.Range
