@@ -36,7 +36,8 @@ func TestViewsOverrunBudgets(t *testing.T) {
 }
 
 func TestLateCheckpoints(t *testing.T) {
-	aroundVersion(t, 3, "checkpoint_work=100000", "false", "true", func(x *Script) any {
+	const args = "checkpoint_work=100000 checkpoint_blocks=500"
+	aroundVersion(t, 3, args, "false", "true", func(x *Script) any {
 		headers := func() []byte { return x.Snapshot().Reader(units.KindMeta).Get(units.MetaHeaders) }
 		x.MustExec("CREATE TABLE t (s text)")
 		before := bytes.Clone(headers())
@@ -56,16 +57,17 @@ func TestUnlimitedRejectionRecords(t *testing.T) {
 }
 
 func TestWatermarksAdvanceMidTransaction(t *testing.T) {
-	aroundVersion(t, 3, "", "  0\n", "  1\n", func(x *Script) any {
+	aroundVersion(t, 3, "", "true", "false", func(x *Script) any {
 		x.MustExec(`CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at); CREATE TABLE t (n int);
 			CREATE MATERIALIZED VIEW v AS SELECT window_start, count(*) FROM
 			TUMBLE(s, at, INTERVAL '1 hour') GROUP BY window_start EMIT ON WINDOW CLOSE`)
 		var ops []*weirv1.Operation
 		var payloads [][]byte
-		for i, age := range []time.Duration{time.Hour, 5 * time.Hour} {
+		early := []value.Datum{value.NewTimestampTZ(x.now.Add(-5 * time.Hour).UnixMicro())}
+		later := []value.Datum{value.NewTimestampTZ(x.now.Add(-time.Hour).UnixMicro())}
+		for i, rows := range [][][]value.Datum{{early, later}, {early}} {
 			x.UseWriter(fmt.Sprint("w", i))
-			row := []value.Datum{value.NewTimestampTZ(x.now.Add(-age).UnixMicro())}
-			op, payload, _ := x.AppendOp(x.Snapshot().Catalog.Lookup("s"), [][]value.Datum{row})
+			op, payload, _ := x.AppendOp(x.Snapshot().Catalog.Lookup("s"), rows)
 			ops, payloads = append(ops, op), append(payloads, payload)
 		}
 		h := &weirv1.Header{
@@ -75,12 +77,12 @@ func TestWatermarksAdvanceMidTransaction(t *testing.T) {
 				tx.StatementOp("ALTER TABLE t ADD m int"), ops[1], // the ALTER ends the segment
 			},
 		}
-		raw, err := tx.Sign(x.world.owner, x.Domain(), h, [][]byte{payloads[0], payloads[1]})
+		raw, err := tx.Sign(x.world.owner, x.Domain(), h, payloads)
 		if err != nil {
 			t.Fatal(err)
 		}
 		x.ExpectResults("ok", raw)
-		return x.Query("SELECT count(*) FROM v") // the window of the second row, which is on time
+		return x.LastBlock.Changes[x.RelationID("v")] > 1 // the early window was emitted twice
 	})
 }
 
