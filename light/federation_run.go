@@ -8,6 +8,7 @@ import (
 
 	"weir/client/api"
 	"weir/node/commands"
+	"weir/node/dispatch"
 	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe"
@@ -31,12 +32,12 @@ func (o *Options) runFederation(ctx context.Context) error {
 	for i, l := range f.members {
 		tasks = append(tasks, func(ctx context.Context) error { return f.failed(i, l.Run(ctx)) })
 	}
-	backend := commands.Backend{
-		Backend: &subscribe.Backend{Sessions: sessions, Source: f, Stopping: ctx},
-		Trace: func(context.Context, *session.Query, string) (*api.Lineage, error) {
+	backend := &dispatch.Backend{Sessions: sessions, Stopping: ctx, Extensions: []dispatch.Extension{
+		commands.Extension{Trace: func(context.Context, *session.Query, string) (*api.Lineage, error) {
 			return nil, needsOneNetwork("lineage")
-		},
-	}
+		}},
+		subscribe.Extension{Source: f},
+	}}
 	// Queries use only the sessions of the backend.
 	server := httpapi.New(f.members[0].newHTTPBackend(sessions), httpapi.Options{
 		Log: o.Log, Guard: o.onlyQueries, Origins: o.Origins,

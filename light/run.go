@@ -17,6 +17,7 @@ import (
 	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/commands"
+	"weir/node/dispatch"
 	"weir/node/httpapi"
 	"weir/node/memory"
 	"weir/node/pgwire"
@@ -119,17 +120,17 @@ func Run(ctx context.Context, o Options) error {
 	if l.replicas != nil {
 		tasks = append(tasks, l.runReplicas)
 	}
-	backend := commands.Backend{
-		Backend: &subscribe.Backend{Sessions: sessions, Source: feedSource{l}, Stopping: ctx},
-		Trace:   l.newHTTPBackend(sessions).explainRow,
-	}
+	backend := &dispatch.Backend{Sessions: sessions, Stopping: ctx, Extensions: []dispatch.Extension{
+		commands.Extension{Trace: l.newHTTPBackend(sessions).explainRow},
+		subscribe.Extension{Source: feedSource{l}},
+	}}
 	defer sessions.Queries.Wait()
 	return o.serve(ctx, cancel, sessions, backend, o.httpServer(l.newHTTPBackend(sessions)), tasks)
 }
 
 // serve runs the servers and the tasks until ctx is done. It calls cancel if one of them fails.
 func (o *Options) serve(
-	ctx context.Context, cancel func(), sessions *session.Sessions, backend commands.Backend,
+	ctx context.Context, cancel func(), sessions *session.Sessions, backend pgwire.Backend,
 	api *httpapi.Server, tasks []func(context.Context) error,
 ) error {
 	failures := make(chan error, len(tasks)+2)

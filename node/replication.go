@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"weir/node/commands"
+	"weir/node/dispatch"
 	"weir/node/monitor"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -13,24 +14,21 @@ import (
 	"weir/node/subscribe"
 )
 
-// wire returns the backend for PostgreSQL connections: sessions, wrapped in the layers for
-// subscriptions, logical replication and session-local commands.
+// wire returns the backend for PostgreSQL connections.
 func (n *assembly) wire(stopping context.Context) pgwire.Backend {
-	inner := &replication.Backend{
-		Backend: &subscribe.Backend{
-			Sessions: n.sessions, Source: n.meteredSource(monitor.PostgreSQL), Stopping: stopping,
+	extensions := []dispatch.Extension{
+		commands.Extension{Trace: n.backend().explainRow, AddColumns: n.relay.AddColumns},
+		&replication.Extension{
+			Store: n.store, Changes: n.changes(),
+			System: binary.BigEndian.Uint64(n.gen.Domain.GenesisHash[:8]) >> 1,
+			Time:   n.blockTime,
+			Reader: func(after int64) replication.Reader {
+				return n.count.Feed(monitor.PostgreSQL, after)
+			},
 		},
-		Store: n.store, Changes: n.changes(),
-		System: binary.BigEndian.Uint64(n.gen.Domain.GenesisHash[:8]) >> 1,
-		Time:   n.blockTime,
-		Reader: func(after int64) replication.Reader {
-			return n.count.Feed(monitor.PostgreSQL, after)
-		},
+		subscribe.Extension{Source: n.meteredSource(monitor.PostgreSQL)},
 	}
-	return commands.Backend{
-		Backend: inner, Trace: n.backend().explainRow,
-		AddColumns: n.relay.AddColumns,
-	}
+	return &dispatch.Backend{Sessions: n.sessions, Stopping: stopping, Extensions: extensions}
 }
 
 // blockTime returns the timestamp of a block in microseconds since the Unix epoch.

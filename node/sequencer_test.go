@@ -23,6 +23,7 @@ import (
 	"weir/ledger/store"
 	"weir/node/answers"
 	"weir/node/commands"
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/submit"
 	"weir/node/subscribe"
@@ -118,7 +119,9 @@ func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App
 	o := &Options{Log: slog.New(slog.DiscardHandler)}
 	all := sessions(o, &states{app: a, hub: hub, key: gate.Key()}, sender{a, gate, count, hub})
 	srv := pgwire.New(pgwire.Config{
-		Backend:   commands.Backend{Backend: &subscribe.Backend{Sessions: all}},
+		Backend: &dispatch.Backend{
+			Sessions: all, Extensions: []dispatch.Extension{commands.Extension{}, subscribe.Extension{}},
+		},
 		ParseText: answers.ParseText, Version: Version, Logger: o.Log,
 	})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

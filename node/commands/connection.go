@@ -2,59 +2,44 @@ package commands
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
-	"weir/node/session"
-	"weir/node/subscribe"
 	"weir/stream/sql/parse"
-	"weir/stream/value"
 )
 
-// Backend wraps another backend and adds this package's statements to its sessions.
-type Backend struct {
-	pgwire.Backend
+// Extension adds this package's statements to sessions. subscribe.Extension must follow it.
+type Extension struct {
 	Trace Trace // answers EXPLAIN ROW
 	// AddColumns, if set, completes the statements of a text that have FROM NETWORK.
 	AddColumns func(text string) (string, error)
 }
 
-// NewSession implements pgwire.Backend.
-func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire.Session, error) {
-	s, err := b.Backend.NewSession(ctx, p)
-	if err != nil {
-		return nil, err
+// Open implements dispatch.Extension.
+func (e Extension) Open(
+	ctx context.Context, _ pgwire.StartupParams, next dispatch.Session,
+) dispatch.Grammar {
+	s := &connection{next, pgwire.ConnectionOf(ctx), e.Trace}
+	return dispatch.Grammar{
+		Concerns: func(text string) bool { return dispatch.MayBeginWith(text, firstKeywords) },
+		Parse:    s.statement,
+		Rewrite: func(text string) (string, error) {
+			if e.AddColumns == nil || !hasLink(text) {
+				return text, nil
+			}
+			return e.AddColumns(text)
+		},
 	}
-	in := s.(inner)
-	return &connection{in, in.Host(), pgwire.ConnectionOf(ctx), b.Trace, b.AddColumns}, nil
 }
 
-// inner is the wrapped session.
-type inner interface {
-	pgwire.Session
-	pgwire.Joiner
-	pgwire.ImplicitTxnSession
-	Host() session.Host
-	// Follows reports whether a changefeed cursor with the given name exists.
-	Follows(cursor string) bool
-}
-
-// connection is a session that handles this package's statements.
+// connection is the state of the extension in one session.
 type connection struct {
-	inner
-	host  session.Host
+	inner dispatch.Session
 	names *pgwire.Connection
 	trace Trace
-
-	addColumns func(text string) (string, error)
 }
-
-var (
-	_ pgwire.Session = (*connection)(nil)
-	_ pgwire.Joiner  = (*connection)(nil)
-)
 
 // firstKeywords lists the keywords with which this package's statements begin.
 var firstKeywords = []string{
@@ -62,48 +47,12 @@ var firstKeywords = []string{
 	"discard", "listen", "unlisten", "notify", "explain",
 }
 
-// mayHaveCommand reports whether text may contain a statement of this package. It is a cheap
-// prefilter that avoids tokenising in the common case of a single ordinary statement.
-func mayHaveCommand(text string) bool {
-	text = strings.TrimLeft(text, " \t\r\n")
-	end := strings.IndexFunc(text, func(r rune) bool { return r|0x20 < 'a' || r|0x20 > 'z' })
-	if end < 0 {
-		end = len(text)
-	}
-	if end == 0 || slices.Contains(firstKeywords, strings.ToLower(text[:end])) {
-		// 0: possibly a comment
-		return true
-	}
-	at := strings.IndexByte(text, ';')
-	return at >= 0 && strings.TrimSpace(text[at+1:]) != ""
-}
-
-// Parse implements pgwire.Session.
-func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
-	if !mayHaveCommand(text) {
-		return s.inner.Parse(text)
-	}
-	toks, err := parse.Tokens(text)
-	if err != nil {
-		return s.inner.Parse(text) // let the inner session report the error
-	}
-	if s.addColumns != nil && hasLink(toks) {
-		if completed, err := s.addColumns(text); err != nil {
-			return nil, session.ClientError(err)
-		} else if toks, err = parse.Tokens(completed); err != nil {
-			return s.inner.Parse(completed)
-		} else {
-			text = completed
-		}
-	}
-	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
-		st, err := s.statement(&reader{subscribe.Reader{Text: text, Tokens: one}})
-		return st, session.ClientError(err)
-	}, s.inner.Parse)
-}
-
 // hasLink reports whether the words FROM NETWORK occur.
-func hasLink(toks []parse.Token) bool {
+func hasLink(text string) bool {
+	if !strings.Contains(strings.ToLower(text), "network") {
+		return false
+	}
+	toks, _ := parse.Tokens(text) // the dispatcher has tokenised the text before
 	for i := 1; i < len(toks); i++ {
 		if toks[i].Text == "network" && toks[i-1].Text == "from" {
 			return true
@@ -113,7 +62,7 @@ func hasLink(toks []parse.Token) bool {
 }
 
 // statement parses a statement of this package. It returns nil for any other statement.
-func (s *connection) statement(r *reader) (pgwire.Statement, error) {
+func (s *connection) statement(r *dispatch.Reader) (pgwire.Statement, error) {
 	switch {
 	case r.Word("prepare") && !r.Word("transaction"):
 		return s.prepare(r)
@@ -150,77 +99,11 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 	return nil, nil
 }
 
-// reader is a parser over the tokens of one statement.
-type reader struct{ subscribe.Reader }
-
-// statementText returns the text of the statement.
-func (r *reader) statementText() string { return r.textFrom(0) }
-
-// textFrom returns the text of the statement, starting at a token.
-func (r *reader) textFrom(at int) string {
-	return r.Text[r.Tokens[at].Start:r.Tokens[len(r.Tokens)-1].End]
-}
-
-// paddedTextFrom is like textFrom, but replaces the preceding text with spaces so that error
-// positions refer to the original query string.
-func (r *reader) paddedTextFrom(at int) string {
-	before := r.Text[:r.Tokens[at].Start]
-	return strings.Repeat(" ", utf8.RuneCountInString(before)) + r.textFrom(at)
-}
-
-// end returns a syntax error if any tokens remain.
-func (r *reader) end() error {
-	if r.Done() {
-		return nil
-	}
-	return r.Syntax()
-}
-
-// parentheses consumes a parenthesised group, if one starts at the current token, and returns the
-// text inside it.
-func (r *reader) parentheses() (inside string, ok bool, err error) {
-	if !r.Sign("(") {
-		return "", false, nil
-	}
-	first := r.At
-	for depth := 1; !r.Done(); r.At++ {
-		if t := r.Tokens[r.At]; t.Kind != parse.Sign {
-			continue
-		} else if t.Text == "(" {
-			depth++
-		} else if t.Text == ")" {
-			depth--
-		}
-		if depth == 0 {
-			r.At++
-			return r.Text[r.Tokens[first].Start:r.Tokens[r.At-1].Start], true, nil
-		}
-	}
-	return "", false, r.Syntax()
-}
-
-// action is a statement that has no parameters and returns no rows.
-type action struct {
-	s    *connection
-	text string
-	tag  string
-	do   func(ctx context.Context, out pgwire.RowWriter) error
-}
-
-// Prepare implements pgwire.Statement.
-func (a *action) Prepare(context.Context, []uint32) (pgwire.Prepared, error) { return a, nil }
-
-// Params implements pgwire.Prepared.
-func (*action) Params() []value.Type { return nil }
-
-// Columns implements pgwire.Prepared.
-func (*action) Columns() []pgwire.Column { return nil }
-
-// Execute implements pgwire.Prepared.
-func (a *action) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
-	string, error,
-) {
-	return a.tag, a.s.host.Run(ctx, a.text, func(ctx context.Context) error { return a.do(ctx, out) })
+// paddedRest returns the rest of a statement, with spaces in place of the preceding text so that
+// error positions refer to the original query string.
+func paddedRest(r *dispatch.Reader) string {
+	before := r.Text[:r.Tokens[r.At].Start]
+	return strings.Repeat(" ", utf8.RuneCountInString(before)) + r.SourceFrom(r.At)
 }
 
 // lazyStatement is a statement that is resolved when it is prepared rather than when it is parsed,
@@ -230,15 +113,4 @@ type lazyStatement func(ctx context.Context, oids []uint32) (pgwire.Prepared, er
 // Prepare implements pgwire.Statement.
 func (l lazyStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	return l(ctx, oids)
-}
-
-// prepareInner prepares one statement in the wrapped session.
-func (s *connection) prepareInner(ctx context.Context, text string, oids []uint32) (
-	pgwire.Prepared, error,
-) {
-	all, err := s.inner.Parse(text)
-	if err != nil {
-		return nil, err
-	}
-	return all[0].Prepare(ctx, oids)
 }

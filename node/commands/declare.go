@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -29,12 +29,12 @@ type declaration struct {
 
 // declare parses DECLARE name [options] CURSOR [WITH HOLD] FOR query. It returns nil for a cursor
 // over SUBSCRIBE, which the inner session handles.
-func (s *connection) declare(r *reader) (pgwire.Statement, error) {
+func (s *connection) declare(r *dispatch.Reader) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	d := declaration{s: s, text: r.statementText(), name: name, scroll: true}
+	d := declaration{s: s, text: r.Source(), name: name, scroll: true}
 	for {
 		switch {
 		case r.Word("insensitive"), r.Word("asensitive"), r.Word("scroll"): // true of every cursor
@@ -43,7 +43,7 @@ func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 			d.scroll = false
 			continue
 		case r.Word("binary"):
-			return nil, errorAt(r, r.At-1, "0A000", "BINARY cursors are not supported",
+			return nil, r.Refuse(r.At-1, "0A000", "BINARY cursors are not supported",
 				"Request binary results through the extended query protocol.")
 		}
 		break
@@ -63,9 +63,9 @@ func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 	case !slices.Contains([]string{"select", "with", "values", "table", "("}, first.Text):
 		return nil, r.Syntax()
 	}
-	query := r.paddedTextFrom(r.At)
+	query := paddedRest(r)
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		p, err := s.prepareInner(ctx, query, oids)
+		p, err := s.inner.Prepare(ctx, query, oids)
 		if err != nil {
 			return nil, err
 		}
@@ -73,13 +73,6 @@ func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 		one.Prepared = p
 		return &one, nil
 	}), nil
-}
-
-// errorAt returns an error that points at a token.
-func errorAt(r *reader, at int, state, message, hint string) error {
-	e := parse.SyntaxError(r.Text, r.Tokens, at)
-	e.SQLState, e.Message, e.Hint = state, message, hint
-	return e
 }
 
 // Columns implements pgwire.Prepared.
@@ -97,14 +90,14 @@ func (d *declaration) ParamsAs() []uint32 {
 func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
-	return "DECLARE CURSOR", d.s.host.Run(ctx, d.text, func(ctx context.Context) error {
-		if !d.hold && d.s.TxStatus() == pgwire.TxIdle {
+	return "DECLARE CURSOR", d.s.inner.Run(ctx, d.text, func(ctx context.Context) error {
+		if !d.hold && d.s.inner.TxStatus() == pgwire.TxIdle {
 			return &pgwire.Error{
 				SQLState: "25P01", Message: "DECLARE CURSOR can only be used in transaction blocks",
 				Hint: "Use BEGIN first, or declare it WITH HOLD.",
 			}
 		}
-		of, ok := d.s.host.(materializer)
+		of, ok := d.s.inner.Host.(materializer)
 		if !ok {
 			return &pgwire.Error{SQLState: "0A000", Message: "cursors are not supported here"}
 		}

@@ -2,9 +2,8 @@
 // and that validators never parse: PREPARE, EXECUTE and DEALLOCATE, cursors over queries, LISTEN
 // and NOTIFY, DISCARD ALL, LOCK TABLE, CREATE EXTENSION and EXPLAIN ROW.
 //
-// Backend wraps another pgwire.Backend. It splits a query string into statements, handles those
-// listed above, and passes all others to the inner session. The inner session also runs the queries
-// that its own statements contain.
+// It is an extension of node/dispatch. The inner session, which consists of the later extensions
+// and the session itself, runs the queries that these statements contain.
 //
 // Prepared statements and cursors share their namespaces with those of the wire protocol
 // (pgwire.Connection), because drivers may prepare a statement through the protocol and deallocate

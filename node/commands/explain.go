@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
-	"weir/node/subscribe"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
 // explain parses EXPLAIN [options] EXECUTE name [(values)]. It returns nil for any other EXPLAIN,
 // which the inner session handles.
-func (s *connection) explain(r *reader) (pgwire.Statement, error) {
-	if _, _, err := r.parentheses(); err != nil {
+func (s *connection) explain(r *dispatch.Reader) (pgwire.Statement, error) {
+	if _, _, err := r.Parentheses(); err != nil {
 		return nil, nil // the inner session reports the syntax error
 	}
 	for _, option := range []string{"analyze", "analyse", "verbose"} {
@@ -34,7 +34,7 @@ func (s *connection) explain(r *reader) (pgwire.Statement, error) {
 			oids[i] = pgwire.OID(t)
 		}
 		var err error
-		if e.Prepared, err = s.prepareInner(ctx, prefix+" "+s.preparedText(e.name), oids); err != nil {
+		if e.Prepared, err = s.inner.Prepare(ctx, prefix+" "+s.preparedText(e.name), oids); err != nil {
 			return nil, withoutPosition(err)
 		}
 		if json {
@@ -54,10 +54,9 @@ func (s *connection) preparedText(name string) string {
 		if !p.SQL || err != nil {
 			return p.Text
 		}
-		r := &reader{subscribe.Reader{Text: p.Text, Tokens: toks}}
-		r.At = 2 // after PREPARE name
-		_, _, _ = r.parentheses()
-		return r.textFrom(r.At + 1) // after AS
+		r := dispatch.Reader{Text: p.Text, Tokens: toks, At: 2} // after PREPARE name
+		_, _, _ = r.Parentheses()
+		return r.SourceFrom(r.At + 1) // after AS
 	}
 	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/client/api"
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/value"
@@ -16,13 +17,13 @@ import (
 type Trace func(ctx context.Context, q *session.Query, text string) (*api.Lineage, error)
 
 // explainRow parses EXPLAIN ROW query.
-func (s *connection) explainRow(r *reader) (pgwire.Statement, error) {
+func (s *connection) explainRow(r *dispatch.Reader) (pgwire.Statement, error) {
 	if r.Done() {
 		return nil, r.Syntax()
 	}
-	padded, text := r.paddedTextFrom(r.At), r.statementText()
+	padded, text := paddedRest(r), r.Source()
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		p, err := s.prepareInner(ctx, padded, oids)
+		p, err := s.inner.Prepare(ctx, padded, oids)
 		if err != nil {
 			return nil, err
 		}
@@ -56,8 +57,8 @@ func (*rowExplanation) Columns() []pgwire.Column {
 func (e *rowExplanation) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
-	return "EXPLAIN", e.s.host.Run(ctx, e.text, func(ctx context.Context) error {
-		q, err := e.s.host.Bound(ctx, e.Prepared, args)
+	return "EXPLAIN", e.s.inner.Run(ctx, e.text, func(ctx context.Context) error {
+		q, err := e.s.inner.Bound(ctx, e.Prepared, args)
 		if err == session.ErrNotStoredQuery {
 			return &pgwire.Error{
 				SQLState: "0A000", Message: "EXPLAIN ROW needs a query over a materialized view",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 )
 
@@ -22,7 +23,7 @@ var skippedExtensions = map[string]string{
 }
 
 // extension parses CREATE EXTENSION [IF NOT EXISTS] name ...
-func (s *connection) extension(r *reader) (pgwire.Statement, error) {
+func (s *connection) extension(r *dispatch.Reader) (pgwire.Statement, error) {
 	missing := r.Word("if", "not", "exists")
 	name, err := r.Name()
 	if err != nil {
@@ -54,5 +55,5 @@ func (s *connection) extension(r *reader) (pgwire.Statement, error) {
 			SQLState: "0A000", Message: fmt.Sprintf("extension %q is not available", name), Hint: lacks,
 		}
 	}
-	return &action{s, r.statementText(), "CREATE EXTENSION", create}, nil
+	return s.inner.Action(r.Source(), "CREATE EXTENSION", create), nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -25,8 +26,8 @@ type direction struct {
 
 // fetch parses FETCH and MOVE [direction] [FROM | IN] name. Changefeed cursors are left to the
 // inner session. The kind of the cursor is only known when the statement is prepared.
-func (s *connection) fetch(r *reader, move bool) (pgwire.Statement, error) {
-	st, err := r.direction()
+func (s *connection) fetch(r *dispatch.Reader, move bool) (pgwire.Statement, error) {
+	st, err := parseDirection(r)
 	if err != nil {
 		return nil, nil // the inner session has further directions, or reports the error
 	}
@@ -42,28 +43,29 @@ func (s *connection) fetch(r *reader, move bool) (pgwire.Statement, error) {
 		c, ok := s.names.Cursor(name).(*cursor)
 		switch {
 		case ok && plain:
-		case !move && plain && !s.names.Bound(name) && !s.inner.Follows(name): // it may still be declared
-			return &fetchStatement{s: s, text: r.statementText(), name: name, direction: st}, nil
+		case !move && plain && !s.names.Bound(name) && s.names.Cursor(name) == nil:
+			// It may still be declared.
+			return &fetchStatement{s: s, text: r.Source(), name: name, direction: st}, nil
 		case !move:
-			return s.prepareInner(ctx, r.statementText(), oids)
+			return s.inner.Prepare(ctx, r.Source(), oids)
 		case plain && st.count > 0 && !st.relative && !st.absolute && s.names.Bound(name):
-			return &movePortal{action{s: s, text: r.statementText()}, name, st.count}, nil
+			return &movePortal{s.inner.Action(r.Source(), "", nil), s.names, name, st.count}, nil
 		default:
-			_, err := s.prepareInner(ctx, "FETCH 0 FROM "+parse.QuoteIdent(name), nil)
+			_, err := s.inner.Prepare(ctx, "FETCH 0 FROM "+parse.QuoteIdent(name), nil)
 			if err == nil {
-				err = errorAt(r, 0, "0A000", "MOVE is not supported for cursors over changes", "Use FETCH.")
+				err = r.Refuse(0, "0A000", "MOVE is not supported for cursors over changes", "Use FETCH.")
 			}
 			return nil, withoutPosition(err)
 		}
 		return &fetchStatement{
-			s: s, text: r.statementText(), name: name, direction: st, move: move,
+			s: s, text: r.Source(), name: name, direction: st, move: move,
 			columns: c.columns,
 		}, nil
 	}), nil
 }
 
-// direction parses a direction clause.
-func (r *reader) direction() (direction, error) {
+// parseDirection parses a direction clause.
+func parseDirection(r *dispatch.Reader) (direction, error) {
 	// The last token is the cursor's name, even if it is next, all or forward.
 	if last := r.At+1 >= len(r.Tokens); last {
 		return direction{count: 1}, nil
@@ -80,22 +82,22 @@ func (r *reader) direction() (direction, error) {
 	case r.Word("all"):
 		return direction{count: all}, nil
 	case r.Word("absolute"):
-		n, _, err := r.count()
+		n, _, err := parseCount(r)
 		return direction{count: n, absolute: true}, err
 	case r.Word("relative"):
-		n, _, err := r.count()
+		n, _, err := parseCount(r)
 		return direction{count: n, relative: true}, err
 	case r.Word("backward"):
-		n, _, err := r.count()
+		n, _, err := parseCount(r)
 		return direction{count: -n}, err
 	}
 	r.Word("forward")
-	n, _, err := r.count()
+	n, _, err := parseCount(r)
 	return direction{count: n}, err
 }
 
-// count parses a signed number or ALL. It returns 1 if there is neither.
-func (r *reader) count() (n int64, given bool, err error) {
+// parseCount parses a signed number or ALL. It returns 1 if there is neither.
+func parseCount(r *dispatch.Reader) (n int64, given bool, err error) {
 	if r.Word("all") {
 		return all, true, nil
 	}
@@ -156,7 +158,7 @@ func (f *fetchStatement) Columns() []pgwire.Column {
 func (f *fetchStatement) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	err = f.s.host.Run(ctx, f.text, func(context.Context) error {
+	err = f.s.inner.Run(ctx, f.text, func(context.Context) error {
 		c, ok := f.s.names.Cursor(f.name).(*cursor)
 		if !ok {
 			return unknownCursor(f.name)
@@ -191,7 +193,8 @@ func (f *fetchStatement) Execute(ctx context.Context, _ []value.Datum, out pgwir
 
 // movePortal is a MOVE over a portal that was bound through the wire protocol.
 type movePortal struct {
-	action
+	*dispatch.Action
+	names *pgwire.Connection
 	name  string
 	count int64
 }
@@ -201,8 +204,8 @@ func (m *movePortal) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowW
 	string, error,
 ) {
 	n := 0
-	err := m.s.host.Run(ctx, m.text, func(context.Context) (err error) {
-		n, err = m.s.names.Skip(m.name, int(m.count%all))
+	err := m.Host.Run(ctx, m.Text, func(context.Context) (err error) {
+		n, err = m.names.Skip(m.name, int(m.count%all))
 		return err
 	})
 	return "MOVE " + strconv.Itoa(n), err
@@ -285,7 +288,7 @@ func (f *fetchStatement) writeRows(c *cursor, from, n int, out pgwire.RowWriter)
 }
 
 // close parses CLOSE name and CLOSE ALL.
-func (s *connection) close(r *reader) (pgwire.Statement, error) {
+func (s *connection) close(r *dispatch.Reader) (pgwire.Statement, error) {
 	everyCursor := r.Word("all")
 	name := ""
 	if !everyCursor {
@@ -294,20 +297,18 @@ func (s *connection) close(r *reader) (pgwire.Statement, error) {
 			return nil, err
 		}
 	}
-	if err := r.end(); err != nil {
+	if err := r.End(); err != nil {
 		return nil, err
 	}
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 		if _, isQueryCursor := s.names.Cursor(name).(*cursor); !everyCursor && isQueryCursor {
-			return &action{
-				s, r.statementText(), "CLOSE CURSOR",
+			return s.inner.Action(r.Source(), "CLOSE CURSOR",
 				func(context.Context, pgwire.RowWriter) error {
 					s.names.CloseCursor(name)
 					return nil
-				},
-			}, nil
+				}), nil
 		}
-		p, err := s.prepareInner(ctx, r.statementText(), oids)
+		p, err := s.inner.Prepare(ctx, r.Source(), oids)
 		if err != nil || !everyCursor {
 			return p, err
 		}

@@ -3,12 +3,13 @@ package commands
 import (
 	"context"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/stream/sql/parse"
 )
 
 // listen parses LISTEN channel and UNLISTEN { channel | * }.
-func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
+func (s *connection) listen(r *dispatch.Reader, on bool) (pgwire.Statement, error) {
 	tag, channel := "UNLISTEN", ""
 	if on {
 		tag = "LISTEN"
@@ -20,16 +21,16 @@ func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
 		}
 		channel = name
 	}
-	if err := r.end(); err != nil {
+	if err := r.End(); err != nil {
 		return nil, err
 	}
-	return &action{s, r.statementText(), tag, func(context.Context, pgwire.RowWriter) error {
-		return s.host.Resources().Listen(channel, on)
-	}}, nil
+	return s.inner.Action(r.Source(), tag, func(context.Context, pgwire.RowWriter) error {
+		return s.inner.Resources().Listen(channel, on)
+	}), nil
 }
 
 // notify parses NOTIFY channel [, 'payload'].
-func (s *connection) notify(r *reader) (pgwire.Statement, error) {
+func (s *connection) notify(r *dispatch.Reader) (pgwire.Statement, error) {
 	channel, err := r.Name()
 	if err != nil {
 		return nil, err
@@ -41,13 +42,11 @@ func (s *connection) notify(r *reader) (pgwire.Statement, error) {
 			return nil, r.Syntax()
 		}
 	}
-	if err := r.end(); err != nil {
+	if err := r.End(); err != nil {
 		return nil, err
 	}
-	return &action{
-		s, r.statementText(), "NOTIFY",
+	return s.inner.Action(r.Source(), "NOTIFY",
 		func(ctx context.Context, _ pgwire.RowWriter) error {
-			return s.host.Resources().Host.Notify(ctx, channel, payload)
-		},
-	}, nil
+			return s.inner.Resources().Host.Notify(ctx, channel, payload)
+		}), nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 )
 
@@ -24,21 +25,16 @@ var modes = [][]string{
 // reads from a snapshot, which already provides what ACCESS SHARE guarantees. The stronger modes
 // would block concurrent writers; instead the transaction becomes SERIALIZABLE, so that COMMIT
 // fails if a concurrent write conflicts with it.
-func (s *connection) lock(r *reader) (pgwire.Statement, error) {
+func (s *connection) lock(r *dispatch.Reader) (pgwire.Statement, error) {
 	r.Word("table")
 	var names []string
 	for {
 		r.Word("only")
-		from := r.At
-		if _, err := r.Name(); err != nil {
+		name, err := r.QualifiedName()
+		if err != nil {
 			return nil, err
 		}
-		for r.Sign(".") {
-			if _, err := r.Name(); err != nil {
-				return nil, err
-			}
-		}
-		names = append(names, r.Text[r.Tokens[from].Start:r.Tokens[r.At-1].End])
+		names = append(names, name)
 		r.Sign("*")
 		if !r.Sign(",") {
 			break
@@ -52,18 +48,17 @@ func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 		}
 	}
 	r.Word("nowait")
-	return &action{
-		s, r.statementText(), "LOCK TABLE",
+	return s.inner.Action(r.Source(), "LOCK TABLE",
 		func(ctx context.Context, _ pgwire.RowWriter) error {
-			if s.TxStatus() == pgwire.TxIdle {
+			if s.inner.TxStatus() == pgwire.TxIdle {
 				return &pgwire.Error{
 					SQLState: "25P01", Message: "LOCK TABLE can only be used in transaction blocks",
 				}
 			}
 			for _, name := range names {
-				p, err := s.prepareInner(ctx, "TABLE "+name, nil)
+				p, err := s.inner.Prepare(ctx, "TABLE "+name, nil)
 				if err == nil {
-					_, err = s.host.Bound(ctx, p, nil) // checks the SELECT privilege
+					_, err = s.inner.Bound(ctx, p, nil) // checks the SELECT privilege
 				}
 				if err != nil {
 					return withoutPosition(err)
@@ -72,7 +67,7 @@ func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 			if mode == 0 {
 				return nil
 			}
-			p, err := s.prepareInner(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", nil)
+			p, err := s.inner.Prepare(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", nil)
 			if err == nil {
 				_, err = p.Execute(ctx, nil, new(oneRow))
 			}
@@ -80,6 +75,5 @@ func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 				return fmt.Errorf("lock: %w", err)
 			}
 			return nil
-		},
-	}, r.end()
+		}), r.End()
 }

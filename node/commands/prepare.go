@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/batch"
@@ -19,21 +20,20 @@ var preparable = []string{
 }
 
 // prepare parses PREPARE name [(types)] AS statement.
-func (s *connection) prepare(r *reader) (pgwire.Statement, error) {
+func (s *connection) prepare(r *dispatch.Reader) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	types, typed, err := r.parentheses()
+	types, typed, err := r.Parentheses()
 	if err != nil {
 		return nil, err
 	}
 	if !r.Word("as") || r.Done() || !slices.Contains(preparable, r.Tokens[r.At].Text) {
 		return nil, r.Syntax()
 	}
-	text := r.paddedTextFrom(r.At)
-	return &action{
-		s, r.statementText(), "PREPARE",
+	text := paddedRest(r)
+	return s.inner.Action(r.Source(), "PREPARE",
 		func(ctx context.Context, _ pgwire.RowWriter) error {
 			var oids []uint32
 			if typed {
@@ -41,13 +41,12 @@ func (s *connection) prepare(r *reader) (pgwire.Statement, error) {
 					return err
 				}
 			}
-			p, err := s.prepareInner(ctx, text, oids)
+			p, err := s.inner.Prepare(ctx, text, oids)
 			if err != nil {
 				return err
 			}
-			return s.names.Prepare(name, r.statementText(), p)
-		},
-	}, nil
+			return s.names.Prepare(name, r.Source(), p)
+		}), nil
 }
 
 // typeOIDs resolves a comma-separated list of type names to OIDs.
@@ -59,7 +58,7 @@ func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, e
 	for i := range parts {
 		parts[i] = "NULL::" + parts[i]
 	}
-	p, err := s.prepareInner(ctx, "SELECT "+strings.Join(parts, ", "), nil)
+	p, err := s.inner.Prepare(ctx, "SELECT "+strings.Join(parts, ", "), nil)
 	if err != nil {
 		return nil, withoutPosition(err)
 	}
@@ -106,7 +105,7 @@ func withoutPosition(err error) error {
 }
 
 // execute parses EXECUTE name [(values)].
-func (s *connection) execute(r *reader) (pgwire.Statement, error) {
+func (s *connection) execute(r *dispatch.Reader) (pgwire.Statement, error) {
 	return s.withPrepared(r, func(_ context.Context, e *execution) (pgwire.Prepared, error) {
 		return e, nil
 	})
@@ -115,15 +114,15 @@ func (s *connection) execute(r *reader) (pgwire.Statement, error) {
 // withPrepared parses name [(values)]. The statement that it returns looks the name up when it is
 // prepared, and passes the execution to finish.
 func (s *connection) withPrepared(
-	r *reader, finish func(context.Context, *execution) (pgwire.Prepared, error),
+	r *dispatch.Reader, finish func(context.Context, *execution) (pgwire.Prepared, error),
 ) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	list, _, err := r.parentheses()
+	list, _, err := r.Parentheses()
 	if err == nil {
-		err = r.end()
+		err = r.End()
 	}
 	if err != nil {
 		return nil, err
@@ -131,7 +130,7 @@ func (s *connection) withPrepared(
 	return lazyStatement(func(ctx context.Context, _ []uint32) (pgwire.Prepared, error) {
 		p, err := s.names.Statement(name)
 		if err != nil {
-			return nil, s.host.Run(ctx, r.statementText(), func(context.Context) error { return err })
+			return nil, s.inner.Run(ctx, r.Source(), func(context.Context) error { return err })
 		}
 		return finish(ctx, &execution{p, s, name, list})
 	}), nil
@@ -193,7 +192,7 @@ func (e *execution) values(ctx context.Context) ([]value.Datum, error) {
 			list[i] = "(" + list[i] + ")::" + t.String()
 		}
 	}
-	p, err := e.s.prepareInner(ctx, "SELECT "+strings.Join(list, ", "), nil)
+	p, err := e.s.inner.Prepare(ctx, "SELECT "+strings.Join(list, ", "), nil)
 	if err != nil {
 		return nil, withoutPosition(err)
 	}
@@ -225,35 +224,34 @@ func (o *oneRow) Batch(b *batch.Batch) error {
 func (*oneRow) Notice(*pgwire.Error) error { return nil }
 
 // deallocate parses DEALLOCATE [PREPARE] name and DEALLOCATE ALL.
-func (s *connection) deallocate(r *reader) (pgwire.Statement, error) {
+func (s *connection) deallocate(r *dispatch.Reader) (pgwire.Statement, error) {
 	if r.At+1 < len(r.Tokens) {
 		r.Word("prepare")
 	}
-	a := &action{s: s, text: r.statementText(), tag: "DEALLOCATE"}
 	if r.Word("all") {
-		a.tag = "DEALLOCATE ALL"
-		a.do = func(context.Context, pgwire.RowWriter) error {
-			s.names.DeallocateAll()
-			return nil
-		}
-		return a, r.end()
+		return s.inner.Action(r.Source(), "DEALLOCATE ALL",
+			func(context.Context, pgwire.RowWriter) error {
+				s.names.DeallocateAll()
+				return nil
+			}), r.End()
 	}
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	a.do = func(context.Context, pgwire.RowWriter) error { return s.names.Deallocate(name) }
-	return a, r.end()
+	return s.inner.Action(r.Source(), "DEALLOCATE", func(context.Context, pgwire.RowWriter) error {
+		return s.names.Deallocate(name)
+	}), r.End()
 }
 
 // discard handles DISCARD ALL. The inner session executes it, and then all prepared statements and
 // cursors are dropped.
-func (s *connection) discard(r *reader) (pgwire.Statement, error) {
-	if err := r.end(); err != nil {
+func (s *connection) discard(r *dispatch.Reader) (pgwire.Statement, error) {
+	if err := r.End(); err != nil {
 		return nil, err
 	}
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		p, err := s.prepareInner(ctx, r.statementText(), oids)
+		p, err := s.inner.Prepare(ctx, r.Source(), oids)
 		return &discardAllStatement{p, s}, err
 	}), nil
 }
@@ -273,7 +271,7 @@ func (d *discardAllStatement) Execute(
 	if err == nil {
 		d.s.names.DeallocateAll()
 		d.s.closeAll()
-		err = d.s.host.Resources().Discard()
+		err = d.s.inner.Resources().Discard()
 	}
 	return tag, err
 }

@@ -19,7 +19,7 @@ const plugin = "pgoutput"
 func (s *connection) command(r *reader) (*action, error) {
 	switch {
 	case r.Word("identify_system"):
-		return s.identify(), r.end()
+		return s.identify(), r.End()
 	case r.Word("create_replication_slot"):
 		return s.create(r)
 	case r.Word("drop_replication_slot"):
@@ -62,7 +62,7 @@ func (s *connection) identify() *action {
 	a := &action{tag: "IDENTIFY_SYSTEM", columns: columns("systemid", "timeline", "xlogpos", "dbname")}
 	a.columns[1].Type = value.Of(value.Int4)
 	a.run = func(ctx context.Context, out pgwire.RowWriter) error {
-		now, err := s.Sessions.Node.Newest(ctx, 0)
+		now, err := s.host.Node.Newest(ctx, 0)
 		if err != nil {
 			return err
 		}
@@ -143,7 +143,7 @@ func (s *connection) create(r *reader) (*action, error) {
 	a.run = func(ctx context.Context, out pgwire.RowWriter) error {
 		return s.createSlot(ctx, one, snapshot, out)
 	}
-	return a, r.end()
+	return a, r.End()
 }
 
 func (s *connection) plugin(r *reader) error {
@@ -162,7 +162,7 @@ func (s *connection) plugin(r *reader) error {
 func (s *connection) createSlot(
 	ctx context.Context, one Slot, snapshot string, out pgwire.RowWriter,
 ) error {
-	now, err := s.Sessions.Node.Newest(ctx, 0)
+	now, err := s.host.Node.Newest(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (s *connection) drop(r *reader) (*action, error) {
 	r.Word("wait") // ignored: a slot is free as soon as its client disconnects
 	return &action{tag: "DROP_REPLICATION_SLOT", run: func(context.Context, pgwire.RowWriter) error {
 		return s.Store.dropSlot(name, s.role, s.pid)
-	}}, r.end()
+	}}, r.End()
 }
 
 // read parses READ_REPLICATION_SLOT, which returns the position of a slot. PostgreSQL supports it
@@ -211,7 +211,7 @@ func (s *connection) read(r *reader) (*action, error) {
 		}
 		return out.Row(row)
 	}
-	return a, r.end()
+	return a, r.End()
 }
 
 func (s *connection) start(r *reader) (*action, error) {
@@ -269,7 +269,7 @@ func (s *connection) start(r *reader) (*action, error) {
 		stream: func(ctx context.Context, begin func() (pgwire.Peer, error)) error {
 			return s.follow(ctx, begin, name, from, of)
 		},
-	}, r.end()
+	}, r.End()
 }
 
 // checkVersion accepts the pgoutput protocol versions of PostgreSQL 15. They are equivalent here,

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/replication"
 	"weir/node/session"
@@ -80,10 +81,12 @@ func (n *served) start(t *testing.T) {
 		t.Fatal(err)
 	}
 	stopping, stop := context.WithCancel(context.Background())
-	srv := pgwire.New(pgwire.Config{Backend: &replication.Backend{
-		Backend: &subscribe.Backend{
-			Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: n, Stopping: stopping,
-		}, Store: store, Changes: &n.turns, System: 7,
+	srv := pgwire.New(pgwire.Config{Backend: &dispatch.Backend{
+		Sessions: &session.Sessions{Node: n, Sender: sender{}}, Stopping: stopping,
+		Extensions: []dispatch.Extension{
+			&replication.Extension{Store: store, Changes: &n.turns, System: 7},
+			subscribe.Extension{Source: n},
+		},
 	}})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
-	"weir/node/subscribe"
 	"weir/stream/sql/parse"
 )
 
 // reader parses one statement.
-type reader struct{ subscribe.Reader }
+type reader struct{ *dispatch.Reader }
 
 func newReader(text string, toks []parse.Token) *reader {
-	return &reader{subscribe.Reader{Text: text, Tokens: toks}}
+	return &reader{&dispatch.Reader{Text: text, Tokens: toks}}
 }
 
 // command matches one token of the replication protocol's grammar, which includes LSN literals.
@@ -59,16 +59,6 @@ func (r *reader) value(kinds ...parse.TokenKind) (string, error) {
 		return "", r.Syntax()
 	}
 	return text, nil
-}
-
-// end returns a syntax error if anything but semicolons follows the statement.
-func (r *reader) end() error {
-	for r.Sign(";") {
-	}
-	if r.Done() {
-		return nil
-	}
-	return r.Syntax()
 }
 
 // options parses an optional list of the form (name [value], ...).

@@ -23,12 +23,17 @@ const publicationTablesQuery = `$1$2(SELECT c.oid AS relid, ` +
 	`JOIN pg_catalog.pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename ` +
 	`WHERE t.pubname = $3)`
 
-// rewritePublicationTables replaces the calls of pg_get_publication_tables in text. It uses toks,
-// the tokens of text, to skip matches inside strings and comments.
-func rewritePublicationTables(text string, toks []parse.Token) string {
+// rewritePublicationTables replaces the calls of pg_get_publication_tables in text. It skips
+// matches inside strings and comments.
+func rewritePublicationTables(text string) (string, error) {
+	matches := publicationTablesCall.FindAllStringSubmatchIndex(text, -1)
+	if matches == nil {
+		return text, nil
+	}
+	toks, err := parse.Tokens(text)
 	var out []byte
 	at := 0
-	for _, m := range publicationTablesCall.FindAllStringSubmatchIndex(text, -1) {
+	for _, m := range matches {
 		_, found := slices.BinarySearchFunc(toks, m[0], func(t parse.Token, at int) int {
 			return cmp.Compare(t.Start, at)
 		})
@@ -38,5 +43,5 @@ func rewritePublicationTables(text string, toks []parse.Token) string {
 			at = m[1]
 		}
 	}
-	return string(append(out, text[at:]...))
+	return string(append(out, text[at:]...)), err
 }

@@ -58,7 +58,7 @@ func (s *connection) transact(run func() error, names ...string) error {
 		_ = end(false) // cannot fail
 		return err
 	}
-	if s.TxStatus() == pgwire.TxIdle {
+	if s.host.TxStatus() == pgwire.TxIdle {
 		return end(true)
 	}
 	s.host.Resources().AtEnd(func(committed bool) {

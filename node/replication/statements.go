@@ -65,7 +65,7 @@ func (s *connection) createPublication(r *reader) (*action, error) {
 		}
 		return s.transact(func() error { return s.Store.createPublication(p) }, p.Name)
 	}
-	return &action{tag: "CREATE PUBLICATION", run: create}, r.end()
+	return &action{tag: "CREATE PUBLICATION", run: create}, r.End()
 }
 
 func (s *connection) alterPublication(r *reader) (*action, error) {
@@ -92,7 +92,7 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 		}
 		return &action{tag: "ALTER PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
 			return s.alter(name, func(p *Publication) error { set(p); return nil })
-		}}, r.end()
+		}}, r.End()
 	}
 	tables, err := r.tables()
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 			p.Relations = change(p.Relations, named)
 			return nil
 		})
-	}}, r.end()
+	}}, r.End()
 }
 
 func (s *connection) alter(name string, change func(*Publication) error) error {
@@ -143,7 +143,7 @@ func (s *connection) dropPublication(r *reader) (*action, error) {
 	}
 	return &action{tag: "DROP PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
 		return s.transact(func() error { return s.Store.dropPublications(all, s.role, missing) }, all...)
-	}}, r.end()
+	}}, r.End()
 }
 
 // tables parses a list of relations, and returns their names as written.
@@ -151,16 +151,11 @@ func (r *reader) tables() (out []string, err error) {
 	for {
 		r.Word("table")
 		r.Word("only")
-		first := r.At
-		for {
-			if _, err := r.Name(); err != nil {
-				return nil, err
-			}
-			if !r.Sign(".") {
-				break
-			}
+		name, err := r.QualifiedName()
+		if err != nil {
+			return nil, err
 		}
-		out = append(out, r.Text[r.Tokens[first].Start:r.Tokens[r.At-1].End])
+		out = append(out, name)
 		r.Sign("*")
 		if r.Sign("(") || r.Word("where") {
 			return nil, unsupported("row filters and column lists are not supported in publications",
@@ -205,11 +200,7 @@ func (r *reader) parameters(word string) (set func(*Publication), err error) {
 // checks that its role may read the relation.
 func (s *connection) relations(ctx context.Context, tables []string) (out []uint32, err error) {
 	for _, name := range tables {
-		all, err := s.host.Parse("TABLE " + name)
-		if err != nil {
-			return nil, err
-		}
-		p, err := all[0].Prepare(ctx, nil)
+		p, err := s.host.Prepare(ctx, "TABLE "+name, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -252,7 +243,7 @@ func (s *connection) setSnapshot(r *reader) (*action, error) {
 	}
 	return &action{tag: "SET", run: func(ctx context.Context, _ pgwire.RowWriter) error {
 		return s.host.ReadAsOf(ctx, height)
-	}}, r.end()
+	}}, r.End()
 }
 
 // arguments parses the n arguments of a function, which must be string literals.
@@ -279,7 +270,7 @@ func (r *reader) arguments(n int) (out []string, err error) {
 	if !r.Sign(")") {
 		return nil, r.Syntax()
 	}
-	return out, r.end()
+	return out, r.End()
 }
 
 func (s *connection) advance(r *reader) (*action, error) {
@@ -294,7 +285,7 @@ func (s *connection) advance(r *reader) (*action, error) {
 	return &action{
 		tag: "SELECT 1", columns: columns("pg_replication_slot_advance"),
 		run: func(ctx context.Context, out pgwire.RowWriter) error {
-			now, err := s.Sessions.Node.Newest(ctx, 0)
+			now, err := s.host.Node.Newest(ctx, 0)
 			if err != nil {
 				return err
 			}

@@ -71,7 +71,7 @@ func (s *connection) follow(
 		lastReceived: time.Now(), lastPing: time.Now(),
 	}
 	pos := max(confirmed, from)
-	if f.state, err = subscribe.StateAt(ctx, s.Sessions.Node, pos.after()); err != nil {
+	if f.state, err = subscribe.StateAt(ctx, s.host.Node, pos.after()); err != nil {
 		return s.removed(ctx, pos, err)
 	}
 	if f.peer, err = begin(); err != nil {
@@ -101,11 +101,11 @@ func (noopReader) End(string) {}
 // removed WAL segment, from which Debezium concludes that it needs a new snapshot. One block
 // corresponds to one WAL segment of 16 MiB.
 func (s *connection) removed(ctx context.Context, pos LSN, err error) error {
-	now, failed := s.Sessions.Node.Newest(ctx, 0)
+	now, failed := s.host.Node.Newest(ctx, 0)
 	if failed != nil || pos.after() > now.Height() {
 		return err
 	}
-	if _, gone := s.Sessions.Node.At(ctx, pos.after()); gone == nil {
+	if _, gone := s.host.Node.At(ctx, pos.after()); gone == nil {
 		return err
 	}
 	return &pgwire.Error{
@@ -120,7 +120,7 @@ func (s *connection) removed(ctx context.Context, pos LSN, err error) error {
 // next returns a channel that delivers the newest state once a block after the last one sent has
 // been committed.
 func (s *stream) next(ctx context.Context) <-chan session.State {
-	out, node, height := make(chan session.State, 1), s.Sessions.Node, s.state.Height()+1
+	out, node, height := make(chan session.State, 1), s.host.Node, s.state.Height()+1
 	go func() {
 		if now, err := node.Newest(ctx, height); err == nil {
 			out <- now
@@ -131,8 +131,8 @@ func (s *stream) next(ctx context.Context) <-chan session.State {
 
 func (s *stream) run(ctx context.Context, reader Reader) error {
 	stopping := (<-chan struct{})(nil)
-	if s.Stopping != nil {
-		stopping = s.Stopping.Done()
+	if s.host.Stopping != nil {
+		stopping = s.host.Stopping.Done()
 	}
 	ticks := time.NewTicker(KeepaliveInterval)
 	defer ticks.Stop()
@@ -265,7 +265,7 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 	}
 	from, to := s.state.Height(), newest
 	if to.Height() > from+blocksPerRound {
-		if to, err = s.Sessions.Node.At(ctx, from+blocksPerRound); err != nil {
+		if to, err = s.host.Node.At(ctx, from+blocksPerRound); err != nil {
 			return err
 		}
 	}
@@ -279,7 +279,7 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		if to.Height() == from+1 || slices.EqualFunc(was, now, publishedRelation.same) {
 			return s.blocks(ctx, was, now, to)
 		}
-		if to, err = s.Sessions.Node.At(ctx, from+(to.Height()-from)/2); err != nil {
+		if to, err = s.host.Node.At(ctx, from+(to.Height()-from)/2); err != nil {
 			return err
 		}
 	}
@@ -397,7 +397,7 @@ func (s *stream) blockTime(ctx context.Context, height int64, to session.State) 
 	if s.Time != nil {
 		return s.Time(height)
 	}
-	at, err := s.Sessions.Node.At(ctx, height)
+	at, err := s.host.Node.At(ctx, height)
 	if err != nil {
 		return 0, err
 	}

@@ -38,8 +38,8 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 			return err
 		}
 		c := &cursor{
-			form: p.form, source: s.source, node: s.node, request: r, hold: p.st.Hold,
-			inTxn: s.TxStatus() != pgwire.TxIdle,
+			form: p.form, source: s.source, node: s.host.Node, request: r, hold: p.st.Hold,
+			inTxn: s.host.TxStatus() != pgwire.TxIdle,
 			at:    position{after: r.After, snapshot: r.Snapshot}, live: live,
 		}
 		if s.wire != nil {

@@ -44,7 +44,7 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 				Hint: "The cursor has been declared again. Prepare the statement again.",
 			}
 		}
-		now, err := p.s.node.Newest(ctx, 0)
+		now, err := p.s.host.Node.Newest(ctx, 0)
 		if err == nil {
 			err = p.s.source.checkAccess(now, c.request.Query) // also covers the rows read ahead
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/node/pgwire"
-	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/node/subscribe/feedtest"
 	"weir/stream/batch"
@@ -250,7 +249,7 @@ func TestFailedFetch(t *testing.T) {
 	n.put(t, "a", 1, 2, 3, 4, 5, 6, 7, 8)
 	n.Block(t, "", change(-1, 1, "a"), change(-1, 2, "a"), change(1, 9, "b"))
 	n.put(t, "b", 10)
-	b := &subscribe.Backend{Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: n}
+	b := n.backend(n)
 	for pieces := 1; pieces < 5; pieces++ {
 		n.ChunkRows = pieces
 		s, err := b.NewSession(t.Context(), pgwire.StartupParams{User: "ann"})
@@ -323,9 +322,7 @@ func (f *earlyProgressFeed) Next(ctx context.Context) (*subscribe.Chunk, error) 
 func TestPartOfBlock(t *testing.T) {
 	n := &served{Network: feedtest.New(t, tables)}
 	n.put(t, "a", 1, 2, 3, 4, 5, 6)
-	b := &subscribe.Backend{
-		Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: earlyProgressSource{n},
-	}
+	b := n.backend(earlyProgressSource{n})
 	s, err := b.NewSession(t.Context(), pgwire.StartupParams{User: "ann"})
 	if err != nil {
 		t.Fatal(err)

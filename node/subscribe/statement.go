@@ -29,7 +29,13 @@ func (t *statement) Prepare(ctx context.Context, oids []uint32) (p pgwire.Prepar
 			c, err = t.s.cursor(st.Name)
 			p = &fetch{t.s, t.part.Text, st, c}
 		case *closeStmt:
-			p = &preparedClose{t.s, t.part.Text, st}
+			tag := "CLOSE CURSOR"
+			if st.All {
+				tag += " ALL"
+			}
+			p = t.s.host.Action(t.part.Text, tag, func(context.Context, pgwire.RowWriter) error {
+				return t.s.close(st)
+			})
 		}
 		return err
 	})
@@ -40,10 +46,10 @@ func (t *statement) Prepare(ctx context.Context, oids []uint32) (p pgwire.Prepar
 func (t *statement) subscribe(ctx context.Context, st *subscribeStmt, oids []uint32) (
 	*prepared, error,
 ) {
-	if _, err := StateAt(ctx, t.s.node, st.AsOf); err != nil {
+	if _, err := StateAt(ctx, t.s.host.Node, st.AsOf); err != nil {
 		return nil, err
 	}
-	p, err := t.prepare(ctx, st.Query, oids)
+	p, err := t.s.host.Prepare(ctx, st.Query, oids)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +63,7 @@ func (t *statement) subscribe(ctx context.Context, st *subscribeStmt, oids []uin
 	}
 	out := &prepared{s: t.s, Prepared: p, st: st, text: t.part.Text, form: f}
 	if st.Copy != "" {
-		p, err := t.prepare(ctx, st.Copy, nil)
+		p, err := t.s.host.Prepare(ctx, st.Copy, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -66,47 +72,14 @@ func (t *statement) subscribe(ctx context.Context, st *subscribeStmt, oids []uin
 	return out, nil
 }
 
-// prepare prepares one statement through the session.
-func (t *statement) prepare(ctx context.Context, text string, oids []uint32) (
-	pgwire.Prepared, error,
-) {
-	all, err := t.s.host.Parse(text)
-	if err != nil {
-		return nil, err
-	}
-	return all[0].Prepare(ctx, oids)
-}
-
-// preparedClose is a prepared CLOSE.
-type preparedClose struct {
-	s    *connection
-	text string
-	st   *closeStmt
-}
-
-// Params implements pgwire.Prepared.
-func (*preparedClose) Params() []value.Type { return nil }
-
-// Columns implements pgwire.Prepared.
-func (*preparedClose) Columns() []pgwire.Column { return nil }
-
-// Execute implements pgwire.Prepared.
-func (p *preparedClose) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWriter) (
-	string, error,
-) {
-	if p.st.All {
-		return "CLOSE CURSOR ALL", p.s.run(ctx, p.text, func(context.Context) error {
-			p.s.closeAll(func(*cursor) bool { return true })
-			return nil
-		})
-	}
-	return "CLOSE CURSOR", p.s.run(ctx, p.text, func(context.Context) error {
-		c, err := p.s.cursor(p.st.Name)
-		if err == nil {
-			p.s.closeAll(func(one *cursor) bool { return one == c })
-		}
+// close executes CLOSE.
+func (s *connection) close(st *closeStmt) error {
+	c, err := s.cursor(st.Name)
+	if err != nil && !st.All {
 		return err
-	})
+	}
+	s.closeAll(func(one *cursor) bool { return st.All || one == c })
+	return nil
 }
 
 // txnEnd wraps a statement of the session that may end an explicit transaction, or DISCARD ALL, in
@@ -116,6 +89,9 @@ type txnEnd struct {
 	pgwire.Statement
 	discards bool
 }
+
+// Wrap implements dispatch.Wrapper.
+func (t *txnEnd) Wrap(inner pgwire.Statement) { t.Statement = inner }
 
 // Prepare implements pgwire.Statement.
 func (t *txnEnd) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
@@ -139,12 +115,12 @@ func (p *preparedTxnEnd) EndsTxn() bool { return !p.t.discards }
 func (p *preparedTxnEnd) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
-	s, inside := p.t.s, p.t.s.TxStatus() != pgwire.TxIdle
+	s, inside := p.t.s, p.t.s.host.TxStatus() != pgwire.TxIdle
 	tag, err := p.Prepared.Execute(ctx, args, out)
 	switch {
 	case p.t.discards && err == nil:
 		s.closeAll(func(*cursor) bool { return true })
-	case inside && s.TxStatus() == pgwire.TxIdle:
+	case inside && s.host.TxStatus() == pgwire.TxIdle:
 		undone := err != nil || tag == "ROLLBACK"
 		s.closeAll(func(c *cursor) bool { return c.inTxn && (undone || !c.hold) })
 		for _, c := range s.cursors {
@@ -153,9 +129,6 @@ func (p *preparedTxnEnd) Execute(ctx context.Context, args []value.Datum, out pg
 	}
 	return tag, err
 }
-
-// Follows reports whether the named cursor exists.
-func (s *connection) Follows(name string) bool { return s.cursors[name] != nil }
 
 // cursor returns the named cursor.
 func (s *connection) cursor(name string) (*cursor, error) {

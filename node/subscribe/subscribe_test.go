@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/subscribe"
@@ -33,9 +34,9 @@ func serve(t *testing.T) *served {
 	t.Helper()
 	stopping, stop := context.WithCancel(context.Background())
 	n := &served{Network: feedtest.New(t, tables), stop: stop}
-	srv := pgwire.New(pgwire.Config{Backend: &subscribe.Backend{
-		Sessions: &session.Sessions{Node: n, Sender: sender{}}, Source: n, Stopping: stopping,
-	}, Limits: pgwire.Limits{Write: 200 * time.Millisecond}})
+	b := n.backend(n)
+	b.Stopping = stopping
+	srv := pgwire.New(pgwire.Config{Backend: b, Limits: pgwire.Limits{Write: 200 * time.Millisecond}})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -55,6 +56,14 @@ func serve(t *testing.T) *served {
 		}
 	})
 	return n
+}
+
+// backend returns sessions over the network whose changefeeds come from a source.
+func (n *served) backend(from subscribe.Source) *dispatch.Backend {
+	return &dispatch.Backend{
+		Sessions:   &session.Sessions{Node: n, Sender: sender{}},
+		Extensions: []dispatch.Extension{subscribe.Extension{Source: from}},
+	}
 }
 
 // sender is a stub, since these tests submit no transactions.

@@ -19,9 +19,9 @@ func (r *reader) declare() (*declareStmt, error) {
 	}
 	switch {
 	case r.Word("binary"), r.Word("scroll"):
-		return nil, r.refuse(r.At-1, "0A000", "BINARY and SCROLL cursors are not supported", "")
+		return nil, r.Refuse(r.At-1, "0A000", "BINARY and SCROLL cursors are not supported", "")
 	case r.Word("subscription", "cursor"):
-		return nil, r.refuse(r.At-2, "0A000", "SUBSCRIPTION CURSOR is not supported",
+		return nil, r.Refuse(r.At-2, "0A000", "SUBSCRIPTION CURSOR is not supported",
 			"Use DECLARE c CURSOR FOR SUBSCRIBE v.")
 	case !r.Word("cursor"):
 		return nil, r.Syntax()
@@ -37,7 +37,7 @@ func (r *reader) declare() (*declareStmt, error) {
 		return nil, r.Syntax()
 	}
 	if t := r.Tokens[r.At]; t.Kind != parse.Word || t.Text != "subscribe" {
-		return nil, r.refuse(r.At, "0A000", "a cursor can only be declared for SUBSCRIBE",
+		return nil, r.Refuse(r.At, "0A000", "a cursor can only be declared for SUBSCRIBE",
 			"Run the query directly. Its rows are sent as the client reads them.")
 	}
 	st.Of, err = r.subscribe()
@@ -49,7 +49,7 @@ func (r *reader) fetch() (*fetchStmt, error) {
 	r.At++
 	st := &fetchStmt{Count: 1}
 	if r.backward() {
-		return nil, r.refuse(r.At, "55000", "cursor can only scan forward", "")
+		return nil, r.Refuse(r.At, "55000", "cursor can only scan forward", "")
 	}
 	// A cursor may be named next, all or forward.
 	if last := r.At+1 >= len(r.Tokens) || r.Tokens[r.At+1].Text == "with"; !last && !r.Word("next") {
@@ -58,7 +58,7 @@ func (r *reader) fetch() (*fetchStmt, error) {
 		n, err := strconv.ParseInt(text, 10, 64)
 		switch {
 		case number && err != nil:
-			return nil, r.refuse(r.At-1, "22003", "the count of FETCH is out of range", "")
+			return nil, r.Refuse(r.At-1, "22003", "the count of FETCH is out of range", "")
 		case number:
 			st.Count = n
 		case r.Word("all"):
@@ -90,7 +90,7 @@ func (r *reader) fetch() (*fetchStmt, error) {
 	if err != nil {
 		return nil, err
 	}
-	return st, r.end()
+	return st, r.End()
 }
 
 // backward reports whether the next token starts a direction other than forward.
@@ -114,11 +114,11 @@ func (r *reader) backward() bool {
 func (r *reader) close() (*closeStmt, error) {
 	r.At++
 	if r.Word("all") {
-		return &closeStmt{All: true}, r.end()
+		return &closeStmt{All: true}, r.End()
 	}
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	return &closeStmt{Name: name}, r.end()
+	return &closeStmt{Name: name}, r.End()
 }

@@ -5,61 +5,21 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"weir/node/dispatch"
 	"weir/stream/sql/parse"
 )
 
-// This file finds SUBSCRIBE, DECLARE, FETCH and CLOSE among the statements of a query text. Parsing
-// needs no catalog, session or changefeed.
+// This file recognises SUBSCRIBE, DECLARE, FETCH and CLOSE. Parsing needs no catalog, session or
+// changefeed.
 
 // firstWords lists the first keywords of the statements that this package must inspect.
 var firstWords = []string{
 	"subscribe", "declare", "fetch", "close", "move", "copy", "create", "alter", "drop", "explain",
-	"begin", "start", "commit", "end", "rollback", "abort", "discard",
+	"commit", "end", "rollback", "abort", "discard",
 }
 
-// mayConcern reports whether text may contain a statement that this package must inspect. It is
-// nearly free for the common case of a single statement.
-func mayConcern(text string) bool {
-	text = strings.TrimLeft(text, " \t\r\n")
-	end := strings.IndexFunc(text, func(r rune) bool { return r|0x20 < 'a' || r|0x20 > 'z' })
-	if end < 0 {
-		end = len(text)
-	}
-	if end == 0 || slices.Contains(firstWords, strings.ToLower(text[:end])) {
-		// end is 0 if the text starts with a comment
-		return true
-	}
-	at := strings.IndexByte(text, ';')
-	return at >= 0 && strings.TrimSpace(text[at+1:]) != ""
-}
-
-// parseSyntax splits text into statements, and parses those that belong to this package. rest is
-// the text with those statements blanked out, or "" if there are none. Errors are of type
-// *parse.Error.
-func parseSyntax(text string) (parts []part, rest string, err error) {
-	toks, err := parse.Tokens(text)
-	if err != nil {
-		return nil, "", err
-	}
-	var others []span
-	at := 0 // end of the last statement of this package
-	for one := range statements(toks) {
-		r := &reader{Reader{Text: text, Tokens: one}}
-		part, err := r.part()
-		if err != nil {
-			return nil, "", err
-		}
-		parts = append(parts, part)
-		if part.Statement != nil {
-			others = append(others, span{from: at, to: one[0].Start})
-			at = one[len(one)-1].End
-		}
-	}
-	if len(others) == 0 {
-		return parts, "", nil
-	}
-	return parts, blankExcept(text, append(others, span{from: at, to: len(text)})...), nil
-}
+// mayConcern reports whether text may contain a statement that this package must inspect.
+func mayConcern(text string) bool { return dispatch.MayBeginWith(text, firstWords) }
 
 // span is a byte range of a text that is kept, or replaced by instead, which must have the same
 // number of characters.
@@ -86,7 +46,7 @@ func blankExcept(text string, keep ...span) string {
 
 // part classifies a statement, and parses it if it belongs to this package.
 func (r *reader) part() (p part, err error) {
-	p.Text = r.Text[r.Tokens[0].Start:r.Tokens[len(r.Tokens)-1].End]
+	p.Text = r.Source()
 	switch first := r.Tokens[0]; {
 	case first.Kind != parse.Word:
 	case first.Text == "subscribe":
@@ -119,12 +79,12 @@ func (r *reader) rejectAlternatives() error {
 	}
 	switch first := r.Tokens[0].Text; {
 	case second == "subscription" && (first == "create" || first == "alter" || first == "drop"):
-		return r.refuse(0, "0A000", strings.ToUpper(first)+" SUBSCRIPTION is not supported",
+		return r.Refuse(0, "0A000", strings.ToUpper(first)+" SUBSCRIPTION is not supported",
 			"A relation needs no subscription object. "+use)
 	case first == "explain" && second == "subscribe":
-		return r.refuse(0, "0A000", "EXPLAIN SUBSCRIBE is not supported", "EXPLAIN its query.")
+		return r.Refuse(0, "0A000", "EXPLAIN SUBSCRIBE is not supported", "EXPLAIN its query.")
 	case first == "move":
-		return r.refuse(0, "0A000", "MOVE is not supported", "Use FETCH.")
+		return r.Refuse(0, "0A000", "MOVE is not supported", "Use FETCH.")
 	}
 	return nil
 }

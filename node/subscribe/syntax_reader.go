@@ -4,26 +4,12 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/node/dispatch"
 	"weir/stream/sql/parse"
 )
 
 // reader parses one statement.
-type reader struct{ Reader }
-
-// end returns a syntax error if any token follows the statement.
-func (r *reader) end() error {
-	if r.Done() {
-		return nil
-	}
-	return r.Syntax()
-}
-
-// refuse returns an error that points at the token with index at.
-func (r *reader) refuse(at int, state, message, hint string) error {
-	e := parse.SyntaxError(r.Text, r.Tokens, at)
-	e.SQLState, e.Message, e.Hint = state, message, hint
-	return e
-}
+type reader struct{ *dispatch.Reader }
 
 // height parses a height.
 func (r *reader) height() (int64, error) {
@@ -33,7 +19,7 @@ func (r *reader) height() (int64, error) {
 	}
 	h, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return 0, r.refuse(r.At-1, "22023", "invalid height: "+text, "")
+		return 0, r.Refuse(r.At-1, "22023", "invalid height: "+text, "")
 	}
 	return h, nil
 }
@@ -84,5 +70,5 @@ func (r *reader) options(read func(name string) error) error {
 
 // unknown returns the error for an unrecognised option, whose name was just consumed.
 func (r *reader) unknown(name, known string) error {
-	return r.refuse(r.At-1, "42601", "unrecognized option "+strconv.Quote(name), known)
+	return r.Refuse(r.At-1, "42601", "unrecognized option "+strconv.Quote(name), known)
 }

@@ -10,7 +10,7 @@ import (
 func (r *reader) subscribe() (*subscribeStmt, error) {
 	st, query, err := r.changes()
 	if err == nil {
-		err = r.end()
+		err = r.End()
 	}
 	if err != nil {
 		return nil, err
@@ -52,54 +52,26 @@ func (r *reader) changes() (st *subscribeStmt, query []span, err error) {
 	begin := r.Tokens[r.At]
 	r.At++
 	r.Word("to")
-	if r.Sign("(") {
-		query, err = r.query()
-	} else {
-		query, err = r.relation()
-		table := span{from: begin.Start, to: begin.End, instead: "TABLE    "} // same length as SUBSCRIBE
-		query = append([]span{table}, query...)
+	first := r.At
+	inside, isQuery, err := r.Parentheses()
+	if err == nil && !isQuery {
+		_, err = r.QualifiedName()
+	}
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case !isQuery:
+		query = []span{
+			{from: begin.Start, to: begin.End, instead: "TABLE    "}, // same length as SUBSCRIBE
+			{from: r.Tokens[first].Start, to: r.Tokens[r.At-1].End},
+		}
+	case inside == "":
+		return nil, nil, parse.SyntaxError(r.Text, r.Tokens, r.At-1)
+	default:
+		query = []span{{from: r.Tokens[first+1].Start, to: r.Tokens[r.At-2].End}}
 	}
 	st = &subscribeStmt{AsOf: -1, UpTo: -1}
-	if err == nil {
-		err = r.clauses(st)
-	}
-	return st, query, err
-}
-
-// query skips to the parenthesis that closes the query, and returns the query's span.
-func (r *reader) query() ([]span, error) {
-	first := r.At
-	for depth := 1; !r.Done(); r.At++ {
-		if t := r.Tokens[r.At]; t.Kind != parse.Sign {
-			continue
-		} else if t.Text == "(" {
-			depth++
-		} else if t.Text == ")" {
-			depth--
-		}
-		if depth > 0 {
-			continue
-		}
-		if r.At == first {
-			break
-		}
-		r.At++
-		return []span{{from: r.Tokens[first].Start, to: r.Tokens[r.At-2].End}}, nil
-	}
-	return nil, r.Syntax()
-}
-
-// relation parses the name of a relation, which may be qualified by a schema.
-func (r *reader) relation() ([]span, error) {
-	first := r.At
-	for {
-		if _, err := r.Name(); err != nil {
-			return nil, err
-		}
-		if !r.Sign(".") {
-			return []span{{from: r.Tokens[first].Start, to: r.Tokens[r.At-1].End}}, nil
-		}
-	}
+	return st, query, r.clauses(st)
 }
 
 // clauses parses the clauses after the query, in any order.
@@ -120,7 +92,7 @@ func (r *reader) clauses(st *subscribeStmt) (err error) {
 			err = r.options(st.option(r))
 		default:
 			if st.AsOf >= 0 && st.UpTo >= 0 && st.UpTo < st.AsOf {
-				return r.refuse(r.At-1, "22023", "UP TO HEIGHT is below AS OF HEIGHT", "")
+				return r.Refuse(r.At-1, "22023", "UP TO HEIGHT is below AS OF HEIGHT", "")
 			}
 			return nil
 		}

@@ -7,9 +7,24 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/stream/sql/parse"
 )
+
+// parseSyntax classifies the statements of a text. rest is what is left for the session.
+func parseSyntax(text string) (parts []part, rest string, err error) {
+	toks, err := parse.Tokens(text)
+	if err != nil {
+		return nil, "", err
+	}
+	rest, err = dispatch.Split(text, toks, func(r dispatch.Reader) (bool, error) {
+		p, err := (&reader{&r}).part()
+		parts = append(parts, p)
+		return p.Statement != nil, err
+	})
+	return parts, rest, err
+}
 
 // describe parses text, and renders the result for comparison.
 func describe(text string) string {
@@ -35,7 +50,7 @@ func describe(text string) string {
 			out = append(out, fmt.Sprintf("other ends=%v discards=%v", p.Ends, p.Discards))
 		}
 	}
-	if rest != "" && strings.TrimSpace(rest) != "" {
+	if rest != text && strings.TrimSpace(rest) != "" {
 		out = append(out, "rest "+strings.Join(strings.Fields(rest), " "))
 	}
 	return strings.Join(out, "; ")

@@ -1,4 +1,4 @@
-package subscribe
+package dispatch
 
 import (
 	"iter"
@@ -89,3 +89,60 @@ func (r *Reader) Done() bool { return r.At == len(r.Tokens) }
 
 // Syntax returns a syntax error at the next token.
 func (r *Reader) Syntax() error { return parse.SyntaxError(r.Text, r.Tokens, r.At) }
+
+// Refuse returns an error that points at the token with index at.
+func (r *Reader) Refuse(at int, state, message, hint string) error {
+	e := parse.SyntaxError(r.Text, r.Tokens, at)
+	e.SQLState, e.Message, e.Hint = state, message, hint
+	return e
+}
+
+// End returns a syntax error if anything but semicolons follows.
+func (r *Reader) End() error {
+	for r.Sign(";") {
+	}
+	if r.Done() {
+		return nil
+	}
+	return r.Syntax()
+}
+
+// QualifiedName consumes identifiers that are separated by dots, and returns them as written.
+func (r *Reader) QualifiedName() (string, error) {
+	for first := r.At; ; {
+		if _, err := r.Name(); err != nil {
+			return "", err
+		}
+		if !r.Sign(".") {
+			return r.Text[r.Tokens[first].Start:r.Tokens[r.At-1].End], nil
+		}
+	}
+}
+
+// Parentheses consumes a parenthesised group, if one comes next, and returns the text inside it.
+func (r *Reader) Parentheses() (inside string, ok bool, err error) {
+	if !r.Sign("(") {
+		return "", false, nil
+	}
+	for first, depth := r.At, 1; !r.Done(); {
+		switch {
+		case r.Sign("("):
+			depth++
+		case r.Sign(")"):
+			if depth--; depth == 0 {
+				return r.Text[r.Tokens[first].Start:r.Tokens[r.At-1].Start], true, nil
+			}
+		default:
+			r.At++
+		}
+	}
+	return "", false, r.Syntax()
+}
+
+// Source returns the statement as written.
+func (r *Reader) Source() string { return r.SourceFrom(0) }
+
+// SourceFrom returns the statement as written, starting at the token with index at.
+func (r *Reader) SourceFrom(at int) string {
+	return r.Text[r.Tokens[at].Start:r.Tokens[len(r.Tokens)-1].End]
+}
