@@ -3,7 +3,6 @@ package session
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"weir/app/dml"
@@ -12,13 +11,172 @@ import (
 	"weir/node/pgwire"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/sql"
-	"weir/stream/value"
 )
 
-// prepareBulkLoad returns the bulk load to use if a COPY turns out to be too large for one
-// transaction. It returns nil if a bulk load is not possible.
+// This file plans writes that are too large for one transaction. Validators have two mechanisms for
+// them (see app/dml). In a load (bulk_load.go), this node sends the rows in parts. In a job
+// (bulk_job.go), validators compute the rows in steps. Either stages its rows, and ends with one
+// statement that attaches them atomically.
+//
+//	write                         mechanism             chosen
+//	----------------------------  --------------------  -----------------------------------------
+//	COPY into a table             load                  by its size, or by retryCopyAsLoad
+//	INSERT ... VALUES, or a       load                  by its size: needsBulkLoad, and
+//	series of them                                      insertInSeries in a transaction
+//	INSERT ... SELECT, CREATE     job, or else a load   by retryInBulk
+//	TABLE AS                      of the query's rows
+//	UPDATE, DELETE, ALTER TABLE   job                   by retryInBulk
+//
+// The choice cannot be made at one moment. The size of a client's rows is known as they arrive, but
+// the work of a statement only once it has been rejected. A write must be retried only after a
+// rejection, since no other error guarantees that it had no effect.
+
+// needsBulkLoad reports whether a statement is a plain insert outside a transaction that is too
+// large to be sent directly.
+func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool {
+	st := plainInsert(stmt)
+	if _, ok := s.Sender.(BulkSender); !ok || s.status != 0 || st == nil ||
+		bytes < minBulkSeriesBytes {
+		return false
+	}
+	q := txnBuffer{Limits: state.TxLimits()}
+	return len(st.Rows) > 1 && q.exceedsTxn(state, st, bytes, 0)
+}
+
+// retryCopyAsLoad reports whether a COPY that failed as a number of INSERT statements may succeed
+// as a load. A load can take several blocks. It also checks all rows together, so a row may refer
+// to one in a later statement.
+func (s *session) retryCopyAsLoad(l *bulkLoad, statements int, refused error) bool {
+	rej := tx.AsReject(refused)
+	return rej != nil && s.status == 0 && l != nil && (dml.TooLarge(rej) ||
+		rej.SQLState == "23503" && statements > 1 && hasReference(l.target.Def, l.target.Def.ID))
+}
+
+// retryInBulk handles a statement that failed with refused, and returns that error unless the
+// statement was too large for one block. one is empty if the statement has no text for validators.
+func (s *session) retryInBulk(
+	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+) (string, error) {
+	if _, ok := s.Sender.(BulkSender); !ok {
+		return "", refused
+	}
+	cat, rej := b.state.Catalog(), tx.AsReject(refused)
+	if def := jobTarget(cat, b.stmt, rej); def != nil && one.Text != "" &&
+		b.state.TxLimits().Rules.Supports(feature.Jobs) {
+		if err := s.checkJob(ctx, b, one.Text); err == nil {
+			n, computed, err := s.runJob(ctx, b, one, def, out)
+			if computed {
+				return commandTag(b.stmt, n), err
+			}
+			refused = err
+		} else if dml.TooLarge(rej) {
+			refused = err // it says why no job is possible
+		}
+	}
+	// Validators cannot validate what a query on this node has read, which SERIALIZABLE requires.
+	sel := selectLoadFor(b.stmt, cat, refused)
+	if sel == nil || s.vars.Isolation() == serializable {
+		return "", refused
+	}
+	return s.withinTxn(ctx, func() (string, error) { return s.loadSelect(ctx, b, sel, refused, out) })
+}
+
+// mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
+// state to attach their loads, which it cannot do if it reads from a single snapshot.
+func (s *session) mayRunJobs(state State) bool {
+	_, ok := s.Sender.(BulkSender)
+	return ok && state.TxLimits().Rules.Supports(feature.Jobs) &&
+		!(s.inOptimisticTxn() && s.txn.usesSnapshot())
+}
+
+// jobTarget returns the table of a statement for which a job is worth trying after the given
+// rejection, or nil.
+func jobTarget(cat *catalog.Catalog, stmt sql.Statement, rej *tx.Reject) *catalog.Relation {
+	if inserts(stmt) && rej != nil && rej.SQLState == "54000" {
+		if st, ok := stmt.(*sql.Insert); ok {
+			return cat.ByID(st.Target)
+		}
+		return stmt.(*sql.CreateTableAs).Relation
+	}
+	if !dml.TooLarge(rej) {
+		return nil
+	}
+	switch st := stmt.(type) {
+	case *sql.Update:
+		if st.Key == nil {
+			return cat.ByID(st.Target)
+		}
+	case *sql.Delete:
+		if st.Key == nil {
+			return cat.ByID(st.Target)
+		}
+	case *sql.Alter:
+		if st.Relation == nil {
+			return nil
+		}
+		old := cat.ByID(st.Relation.ID)
+		sameType := func(a, b catalog.Column) bool { return a.Type == b.Type }
+		if st.Set != nil ||
+			!slices.EqualFunc(old.Columns, st.Relation.Columns[:len(old.Columns)], sameType) {
+			return old
+		}
+	}
+	return nil
+}
+
+// inserts reports whether a statement inserts the result of a query.
+func inserts(stmt sql.Statement) bool {
+	st, isInsert := stmt.(*sql.Insert)
+	_, creates := stmt.(*sql.CreateTableAs)
+	return creates || isInsert && st.Rows == nil
+}
+
+// checkJob returns an error if a job cannot execute a statement for this session. Its steps see
+// only committed state.
+func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
+	own, rej := dml.Fingerprint(b.state.Catalog(), b.stmt)
+	if rej != nil {
+		return rej
+	}
+	inputs := dml.JobInputs(b.stmt)
+	switch {
+	case !s.mayRunJobs(b.state):
+		return dml.NotInSteps("It is in a REPEATABLE READ or SERIALIZABLE transaction block.")
+	case len(inputs) > 0 && s.vars.Isolation() == serializable:
+		return dml.NotInSteps("It reads other relations under SERIALIZABLE.")
+	case !s.inOptimisticTxn() || s.txn.Buffer.Empty():
+		return nil
+	}
+	depends := dml.NotInSteps("It depends on earlier changes of its transaction.")
+	depends.Hint = "Commit those first."
+	local, _ := s.txn.Local.(LoadImporter)
+	if local == nil || slices.ContainsFunc(inputs, func(id uint32) bool {
+		return local.Changed(&plan.Scan{Relation: id})
+	}) {
+		return depends
+	}
+	committed, err := s.Latest(ctx)
+	if err != nil {
+		return err
+	}
+	for i, state := range []State{b.state, committed} { // the text may differ from b.stmt in form
+		stmt, err := s.bindText(state, text)
+		if err != nil {
+			return depends
+		}
+		now, rej := dml.Fingerprint(state.Catalog(), stmt)
+		if rej != nil || i > 0 && now != own {
+			return depends
+		}
+		own = now
+	}
+	return nil
+}
+
+// prepareBulkLoad returns a load for the table and the columns of a COPY, or nil if none is
+// possible. It sends nothing.
 func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad, error) {
 	to, ok := s.Sender.(BulkSender)
 	now, err := s.newest(ctx)
@@ -49,36 +207,6 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 	}), nil
 }
 
-// localDefaults adds to a COPY the columns whose defaults depend on the session's settings, and
-// returns their values. The node must compute them because parts do not carry settings. ok is false
-// if the values would differ between rows.
-func (s *session) localDefaults(state State, st *sql.Copy) (
-	filled *sql.Copy, values []value.Datum, ok bool,
-) {
-	def := state.Catalog().ByID(st.Table)
-	if st.Settings == (value.Settings{}) || def == nil || def.Kind != catalog.Table {
-		return st, nil, true
-	}
-	stmt, err := s.bindText(state, "INSERT INTO "+st.Into+" DEFAULT VALUES")
-	if err != nil {
-		return nil, nil, false
-	}
-	out := *st
-	for _, use := range stmt.Common().SettingUses {
-		if use.Column == "" || slices.Contains(out.Columns, use.Column) {
-			continue
-		}
-		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == use.Column })
-		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, expr.Env{Now: state.Now()})
-		if fault != nil { // includes defaults that call a volatile function
-			return nil, nil, false
-		}
-		out.Columns = append(slices.Clip(out.Columns), use.Column)
-		out.Types, values = append(slices.Clip(out.Types), def.Columns[at].Type), append(values, d)
-	}
-	return &out, values, true
-}
-
 // checkLargeLoad returns an error if a table cannot accept more rows than one statement inserts.
 // merge reports whether it has rows, which must then be merged into the load.
 func (s *session) checkLargeLoad(ctx context.Context, def *catalog.Relation, known bool) (
@@ -104,88 +232,6 @@ func (s *session) checkLargeLoad(ctx context.Context, def *catalog.Relation, kno
 	return !empty, nil
 }
 
-// bulkCopy sends the rows of a COPY in parts and attaches them to their table.
-func (s *session) bulkCopy(
-	ctx context.Context, st *sql.Copy, l *bulkLoad, data []byte, more pgwire.CopyData,
-	out pgwire.RowWriter,
-) (string, error) {
-	err := s.finishLoad(ctx, l, l.Copy(copyFormat(st), data, more), out)
-	return fmt.Sprintf("COPY %d", l.Rows), withCopyLine(err, st, nil)
-}
-
-// finishLoad attaches a load if err, the result of sending its parts, is nil. If anything fails, it
-// drops the load.
-func (s *session) finishLoad(
-	ctx context.Context, l *bulkLoad, err error, out pgwire.RowWriter,
-) error {
-	s.Sequences.DiscardForTable(l.Table())
-	s.recordLastValues(l.LastValues)
-	if s.lastWrite = max(s.lastWrite, l.Height); err == nil {
-		err = s.attach(ctx, l, out)
-	}
-	if err != nil {
-		l.Drop()
-	}
-	return err
-}
-
-// retryAsBulkLoad handles a statement that was refused because its query is too large for
-// validators, even as a job. It evaluates the query on this node and bulk-loads the result.
-// Validators cannot validate what the query read, so under SERIALIZABLE the original error is
-// returned, as it is for any other refusal.
-func (s *session) retryAsBulkLoad(
-	ctx context.Context, b *bound, refused error, out pgwire.RowWriter,
-) (
-	tag string, err error,
-) {
-	sel := selectLoadFor(b.stmt, b.state.Catalog(), refused)
-	if sel == nil || s.vars.Isolation() == serializable {
-		return "", refused
-	}
-	if s.BeginImplicit(ctx) {
-		defer func() { err = cmp.Or(err, s.EndImplicit(ctx, err != nil)) }()
-	}
-	if _, ok := s.Sender.(BulkSender); !ok || !s.inOptimisticTxn() {
-		return "", refused
-	}
-	state, err := s.newest(ctx)
-	if err != nil {
-		return "", err
-	}
-	a, err := s.runQuery(ctx, &Query{Select: &sql.Select{Plan: sel.Source}, State: state}, out)
-	if err != nil {
-		return "", err
-	}
-	defer a.Free()
-	if sel.Create != "" {
-		if _, err := s.runInTxn(ctx, bufferedStatement{Text: sel.Create}, &sql.CreateTable{},
-			out); err != nil {
-			return "", err
-		}
-		state = s.txn.Local
-	}
-	into, err := s.bindText(state, sel.Copy)
-	if err != nil || a.Len() == 0 {
-		return commandTag(b.stmt, 0), err
-	}
-	l, err := s.prepareBulkLoad(ctx, into.(*sql.Copy))
-	if l == nil {
-		return "", cmp.Or(err, refused)
-	}
-	if err := out.Notice(evaluatedLocally()); err != nil {
-		return "", err
-	}
-	return commandTag(b.stmt, int64(a.Len())), s.finishLoad(ctx, l, l.Select(ctx, sel, a), out)
-}
-
-// attach attaches the rows of a load to their table, as part of the open transaction if there is
-// one.
-func (s *session) attach(ctx context.Context, l *bulkLoad, out pgwire.RowWriter) error {
-	j := &job{s: s, to: l.to, id: l.id, def: l.Table(), into: l.target.Into, opened: true}
-	return j.attachOrMerge(ctx, l.Rows, l.target.part.Relation != 0, out,
-		func() error { return s.attachUnmerged(ctx, l, out) })
-}
-
 // attachOrMerge calls attach for a load of new rows. If they are too many for their table, or too
 // much work for a block, it merges the table's rows into the load and attaches that instead.
 func (j *job) attachOrMerge(
@@ -208,23 +254,4 @@ func (j *job) attachOrMerge(
 		return cmp.Or(refused, err)
 	}
 	return attach()
-}
-
-func (s *session) attachUnmerged(ctx context.Context, l *bulkLoad, out pgwire.RowWriter) error {
-	one := bufferedStatement{Text: l.AttachStatement()}
-	if s.inOptimisticTxn() {
-		if err := s.txn.ImportLoad(ctx, l.ID(), l.Drop); err != nil {
-			return err
-		}
-		_, err := s.runInTxn(ctx, one, &sql.Attach{}, out)
-		return err
-	}
-	done, err := s.send(ctx, Write{
-		Statements: []string{one.Text}, IgnoreCounts: true,
-		LocalRun: &LocalRun{Digests: [][]byte{nil}, Work: l.Work()},
-	})
-	if err != nil {
-		return err
-	}
-	return sendNotices(done.Notices, out)
 }

@@ -5,17 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"weir/app/dml"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/internal/sqlquote"
 	"weir/node/pgwire"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
-	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -52,83 +50,21 @@ type job struct {
 // errNoPatch ends a patch that affects more rows than one transaction can change.
 var errNoPatch = errors.New("too many rows for a patch")
 
-// mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
-// state to attach their loads, which it cannot do if it reads from a single snapshot.
-func (s *session) mayRunJobs(state State) bool {
-	_, ok := s.Sender.(BulkSender)
-	return ok && state.TxLimits().Rules.Supports(feature.Jobs) &&
-		!(s.inOptimisticTxn() && s.txn.usesSnapshot())
-}
-
-// jobTarget returns the table of a statement for which a job is worth trying after the given
-// rejection, or nil.
-func jobTarget(cat *catalog.Catalog, stmt sql.Statement, rej *tx.Reject) *catalog.Relation {
-	if inserts(stmt) && rej != nil && rej.SQLState == "54000" {
-		if st, ok := stmt.(*sql.Insert); ok {
-			return cat.ByID(st.Target)
-		}
-		return stmt.(*sql.CreateTableAs).Relation
-	}
-	if !dml.TooLarge(rej) {
-		return nil
-	}
-	switch st := stmt.(type) {
-	case *sql.Update:
-		if st.Key == nil {
-			return cat.ByID(st.Target)
-		}
-	case *sql.Delete:
-		if st.Key == nil {
-			return cat.ByID(st.Target)
-		}
-	case *sql.Alter:
-		if st.Relation == nil {
-			return nil
-		}
-		old := cat.ByID(st.Relation.ID)
-		sameType := func(a, b catalog.Column) bool { return a.Type == b.Type }
-		if st.Set != nil ||
-			!slices.EqualFunc(old.Columns, st.Relation.Columns[:len(old.Columns)], sameType) {
-			return old
-		}
-	}
-	return nil
-}
-
-// inserts reports whether a statement inserts the result of a query.
-func inserts(stmt sql.Statement) bool {
-	st, isInsert := stmt.(*sql.Insert)
-	_, creates := stmt.(*sql.CreateTableAs)
-	return creates || isInsert && st.Rows == nil
-}
-
-// retryAsJob handles a statement that failed with refused. If it was too large for one block, it is
-// executed as a job or, failing that, as a bulk load.
-func (s *session) retryAsJob(
-	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
-) (string, error) {
-	cat := b.state.Catalog()
-	def := jobTarget(cat, b.stmt, tx.AsReject(refused))
-	to, ok := s.Sender.(BulkSender)
-	if def == nil || !ok || !b.state.TxLimits().Rules.Supports(feature.Jobs) {
-		return s.retryAsBulkLoad(ctx, b, refused, out)
-	}
-	if err := s.checkJob(ctx, b, one.Text); err != nil {
-		if !dml.TooLarge(tx.AsReject(refused)) {
-			err = refused
-		}
-		return s.retryAsBulkLoad(ctx, b, err, out)
-	}
+// runJob executes a statement as a job on the table def, and returns its row count. Unless computed
+// is set, the job has failed in its own steps, before anything was attached.
+func (s *session) runJob(
+	ctx context.Context, b *bound, one bufferedStatement, def *catalog.Relation, out pgwire.RowWriter,
+) (n int64, computed bool, err error) {
+	to := s.Sender.(BulkSender)
 	_, alters := b.stmt.(*sql.Alter)
 	patch := !alters && !inserts(b.stmt)
 	for attempt := 1; ; {
 		j := &job{
 			s: s, to: to, id: to.NewLoadID(), def: def, text: one.Text, path: one.Path, patch: patch,
-			into: expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name),
+			into: qualifiedName(b.state.Catalog(), def),
 		}
-		n, computed, err := j.run(ctx, b.stmt, out)
-		if err == nil {
-			return commandTag(b.stmt, n), nil
+		if n, computed, err = j.run(ctx, b.stmt, out); err == nil {
+			return n, true, nil
 		}
 		rej := tx.AsReject(err)
 		j.drop(ctx, rej != nil || errors.Is(err, errNoPatch))
@@ -137,54 +73,10 @@ func (s *session) retryAsJob(
 			patch = false
 		case rej != nil && rej.SQLState == "40001" && !s.inOptimisticTxn() && attempt < jobAttempts:
 			attempt++
-		case computed:
-			return "", err
 		default:
-			return s.retryAsBulkLoad(ctx, b, err, out)
+			return 0, computed, err
 		}
 	}
-}
-
-// checkJob returns an error if a job cannot execute a statement for this session. Its steps see
-// only committed state.
-func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
-	own, rej := dml.Fingerprint(b.state.Catalog(), b.stmt)
-	if rej != nil {
-		return rej
-	}
-	inputs := dml.JobInputs(b.stmt)
-	switch {
-	case !s.mayRunJobs(b.state):
-		return dml.NotInSteps("It is in a REPEATABLE READ or SERIALIZABLE transaction block.")
-	case len(inputs) > 0 && s.vars.Isolation() == serializable:
-		return dml.NotInSteps("It reads other relations under SERIALIZABLE.")
-	case !s.inOptimisticTxn() || s.txn.Buffer.Empty():
-		return nil
-	}
-	depends := dml.NotInSteps("It depends on earlier changes of its transaction.")
-	depends.Hint = "Commit those first."
-	local, _ := s.txn.Local.(LoadImporter)
-	if local == nil || slices.ContainsFunc(inputs, func(id uint32) bool {
-		return local.Changed(&plan.Scan{Relation: id})
-	}) {
-		return depends
-	}
-	committed, err := s.Latest(ctx)
-	if err != nil {
-		return err
-	}
-	for i, state := range []State{b.state, committed} { // the text may differ from b.stmt in form
-		stmt, err := s.bindText(state, text)
-		if err != nil {
-			return depends
-		}
-		now, rej := dml.Fingerprint(state.Catalog(), stmt)
-		if rej != nil || i > 0 && now != own {
-			return depends
-		}
-		own = now
-	}
-	return nil
 }
 
 // run executes the job of a statement and returns its row count. computed reports whether its own
@@ -216,7 +108,7 @@ func (j *job) statement(rows int) string {
 		options = append(options, "patch")
 	}
 	if j.text != "" {
-		options = append(options, "statement '"+strings.ReplaceAll(j.text, "'", "''")+"'")
+		options = append(options, "statement "+sqlquote.Literal(j.text))
 	}
 	text := fmt.Sprintf("COPY %s FROM 'load:%d'", j.into, j.id)
 	if options != nil {

@@ -13,15 +13,14 @@ import (
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
 	"weir/protocol/legacy"
-	"weir/stream/catalog"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
-// This file implements bulk loads, for a COPY into a table that is too large for one transaction.
+// This file implements bulk loads, whose rows come from a COPY, a series of inserts or a query.
 //
-// The rows are parsed as they arrive and are sent in parts, each in its own transaction. Validators
-// stage the parts (see app/dml). Finally the session executes COPY t FROM 'load:...', which
-// attaches all staged rows to the table atomically.
+// The rows are sent in parts, each in its own transaction. Validators stage the parts (see
+// app/dml). Finally the session executes COPY t FROM 'load:...', which attaches them atomically.
 //
 // The client is read only as fast as parts are committed, so memory use does not grow with the
 // data. The first error ends the load and drops it. If the node fails, it drops the load when it
@@ -80,6 +79,7 @@ type bulkLoad struct {
 	cols     []*value.Vec // the rows of the next part
 	lines    []int32      // the line number of each of those rows, relative to first
 	first    int
+	hasLines bool // the rows come from a client, whose errors name their lines
 	inFlight []bulkPart
 	staged   bool // at least one part has been committed
 }
@@ -123,7 +123,7 @@ func newBulkLoad(
 	return l
 }
 
-// Copy loads the data of a COPY. head is the data that the session has already read, and more
+// Copy adds the data of a COPY. head is the data that the session has already read, and more
 // returns the rest.
 func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
 	n := len(l.target.columns) - len(l.target.Fill)
@@ -131,6 +131,7 @@ func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) 
 	for i := range parsed {
 		parsed[i] = l.cols[l.target.payloadIndex[i]]
 	}
+	l.hasLines = true
 	rows := format.NewCopyStream(f, l.target.columns[:n], parsed)
 	rows.Settings, rows.Finite = l.target.Settings, l.target.Finite
 	add := func() error { return l.add(l.target.Fill, rows.Line) }
@@ -142,7 +143,7 @@ func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) 
 			return err
 		}
 		if last {
-			return l.finish()
+			return nil
 		}
 		var err error
 		if head, err = more(); errors.Is(err, pgwire.ErrCopyDone) {
@@ -158,6 +159,20 @@ func (l *bulkLoad) isAbort(err error) bool {
 	_, bad := errors.AsType[*value.Error](err)
 	_, wrong := errors.AsType[*pgwire.Error](err)
 	return !bad && !wrong
+}
+
+// addColumns adds n rows, given as the columns of the target.
+func (l *bulkLoad) addColumns(cols []*value.Vec, n int) error {
+	vals := make([]value.Datum, len(cols))
+	for r := range n {
+		for i, v := range cols {
+			vals[i] = v.Datum(r)
+		}
+		if err := l.add(vals, 0); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // add completes a row with the values of its last columns, and sends the part if it is full.
@@ -264,7 +279,8 @@ func (l *bulkLoad) await() error {
 	}
 	l.pace.observe(done.took, l.to.HasOtherWriters(), maxPartRows(l.target.Def, l.limits))
 	err := done.err
-	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
+	if rej := tx.AsReject(err); l.hasLines && rej != nil && rej.Row > 0 &&
+		int(rej.Row) <= len(one.lines) {
 		return &lineError{one.first + int(one.lines[rej.Row-1]), err}
 	}
 	l.staged = l.staged || err == nil
@@ -280,9 +296,48 @@ func (l *bulkLoad) finish() error {
 	return err
 }
 
-// AttachStatement returns the statement that attaches the staged rows to the table.
-func (l *bulkLoad) AttachStatement() string {
-	return fmt.Sprintf("COPY %s FROM 'load:%d'", l.target.Into, l.id)
+// finishLoad sends the remaining rows of a load and attaches it, unless adding its rows has failed
+// with err. If anything fails, it drops the load.
+func (s *session) finishLoad(
+	ctx context.Context, l *bulkLoad, err error, out pgwire.RowWriter,
+) error {
+	if err == nil {
+		err = l.finish()
+	}
+	s.Sequences.DiscardForTable(l.target.Def)
+	s.recordLastValues(l.LastValues)
+	if s.lastWrite = max(s.lastWrite, l.Height); err == nil {
+		j := &job{s: s, to: l.to, id: l.id, def: l.target.Def, into: l.target.Into, opened: true}
+		err = j.attachOrMerge(ctx, l.Rows, l.target.part.Relation != 0, out, func() error {
+			return s.attachLoad(ctx, l, bufferedStatement{Text: j.statement(0)}, out)
+		})
+	}
+	if err != nil {
+		l.Drop()
+	}
+	return err
+}
+
+// attachLoad executes the statement that attaches a load, in the open transaction if there is one.
+// Unlike job.attach, it leaves that transaction on its snapshot: the rows depend on no state.
+func (s *session) attachLoad(
+	ctx context.Context, l *bulkLoad, one bufferedStatement, out pgwire.RowWriter,
+) error {
+	if s.inOptimisticTxn() {
+		if err := s.txn.ImportLoad(ctx, l.id, l.Drop); err != nil {
+			return err
+		}
+		_, err := s.runInTxn(ctx, one, &sql.Attach{}, out)
+		return err
+	}
+	done, err := s.send(ctx, Write{
+		Statements: []string{one.Text}, IgnoreCounts: true,
+		LocalRun: &LocalRun{Digests: [][]byte{nil}, Work: l.Work()},
+	})
+	if err != nil {
+		return err
+	}
+	return sendNotices(done.Notices, out)
 }
 
 // Work returns an upper bound on the work of that statement. A small load is inserted row by row.
@@ -298,12 +353,6 @@ func (l *bulkLoad) Work() uint64 {
 	}
 	return uint64(l.Rows) * uint64(perRow)
 }
-
-// Table returns the target table.
-func (l *bulkLoad) Table() *catalog.Relation { return l.target.Def }
-
-// ID returns the ID of the load.
-func (l *bulkLoad) ID() uint64 { return l.id }
 
 // Drop discards a failed load in the background. It first waits for the parts in flight, because a
 // part that committed later would start the load again.

@@ -1,13 +1,13 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -48,7 +48,7 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	if _, temporary := sql.Temporary(cat, stmt); s.Source == nil || temporary {
 		return nil
 	}
-	name := expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name)
+	name := qualifiedName(cat, def)
 	var typed []string
 	s.columns = make([]string, len(def.Columns))
 	for _, i := range def.ShownColumns() {
@@ -63,26 +63,51 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	return s
 }
 
-// evaluatedLocally returns the notice that validators have not executed a statement's query.
-func evaluatedLocally() *pgwire.Error {
-	return &pgwire.Error{
+// loadSelect evaluates the query of sel and loads its rows, in the open transaction. It returns
+// refused if no load is possible.
+func (s *session) loadSelect(
+	ctx context.Context, b *bound, sel *selectLoad, refused error, out pgwire.RowWriter,
+) (string, error) {
+	if !s.inOptimisticTxn() {
+		return "", refused
+	}
+	state, err := s.newest(ctx)
+	if err != nil {
+		return "", err
+	}
+	a, err := s.runQuery(ctx, &Query{Select: &sql.Select{Plan: sel.Source}, State: state}, out)
+	if err != nil {
+		return "", err
+	}
+	defer a.Free()
+	if sel.Create != "" {
+		_, err := s.runInTxn(ctx, bufferedStatement{Text: sel.Create}, &sql.CreateTable{}, out)
+		if err != nil {
+			return "", err
+		}
+		state = s.txn.Local
+	}
+	tag := commandTag(b.stmt, int64(a.Len()))
+	into, err := s.bindText(state, sel.Copy)
+	if err != nil || a.Len() == 0 {
+		return tag, err
+	}
+	l, err := s.prepareBulkLoad(ctx, into.(*sql.Copy))
+	if l == nil {
+		return "", cmp.Or(err, refused)
+	}
+	if err := out.Notice(&pgwire.Error{
 		Severity: "NOTICE", SQLState: "00000",
 		Message: "this node evaluated the query, and validators accept its rows as those of a COPY",
+	}); err != nil {
+		return "", err
 	}
+	return tag, s.finishLoad(ctx, l, sel.addRows(ctx, l, a), out)
 }
 
-// rowSource provides the rows of a query result, in order.
-type rowSource interface {
-	Len() int
-	Part(lo, hi int) (*batch.Batch, error) // see HeldAnswer
-}
-
-// Select loads the result of the statement's query.
-func (l *bulkLoad) Select(ctx context.Context, s *selectLoad, a rowSource) error {
-	at, vals := make([]int, len(l.target.columns)), make([]value.Datum, len(l.target.columns))
-	for i, name := range l.target.columns {
-		at[i] = slices.Index(s.columns, name)
-	}
+// addRows adds the result of the query to a load.
+func (s *selectLoad) addRows(ctx context.Context, l *bulkLoad, a *HeldAnswer) error {
+	cols := make([]*value.Vec, len(l.target.columns))
 	for lo := 0; lo < a.Len(); {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -91,24 +116,13 @@ func (l *bulkLoad) Select(ctx context.Context, s *selectLoad, a rowSource) error
 		if err != nil {
 			return err
 		}
-		for r := range b.Len {
-			for i, c := range at {
-				vals[i] = b.Cols[c].Datum(r)
-			}
-			if err := l.add(vals, lo+r); err != nil {
-				return withoutLine(err)
-			}
+		for i, name := range l.target.columns {
+			cols[i] = b.Cols[slices.Index(s.columns, name)]
+		}
+		if err := l.addColumns(cols, b.Len); err != nil {
+			return err
 		}
 		lo += b.Len
 	}
-	return withoutLine(l.finish())
-}
-
-// withoutLine removes the line number from a row's error, because the rows did not come from the
-// client.
-func withoutLine(err error) error {
-	if rej := tx.AsReject(err); rej != nil {
-		return rej
-	}
-	return err
+	return nil
 }

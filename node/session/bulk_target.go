@@ -92,13 +92,6 @@ func newBulkTarget(
 // table's staged rows are validated.
 func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 	var parts []string
-	names := func(columns []int) string {
-		list := make([]string, len(columns))
-		for i, c := range columns {
-			list[i] = expr.QuoteIdent(def.Columns[c].Name)
-		}
-		return " (" + strings.Join(list, ", ") + ")"
-	}
 	for _, c := range def.Columns {
 		if c.Hidden {
 			continue
@@ -110,7 +103,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		parts = append(parts, one)
 	}
 	if def.RowNumber() < 0 {
-		parts = append(parts, "PRIMARY KEY"+names(def.Key))
+		parts = append(parts, "PRIMARY KEY"+columnList(def, def.Key))
 	}
 	for _, u := range def.Uniques {
 		if !u.OnColumns() {
@@ -120,7 +113,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		if u.NullsNotDistinct {
 			one += " NULLS NOT DISTINCT"
 		}
-		parts = append(parts, one+names(u.Columns))
+		parts = append(parts, one+columnList(def, u.Columns))
 	}
 	for _, c := range def.Checks {
 		parts = append(parts, "CHECK ("+c.SQL+")")
@@ -136,4 +129,53 @@ func typeText(t value.Type, cat *catalog.Catalog) string {
 		return sql.Written(cat, cat.TypeNumbered(n))
 	}
 	return t.String()
+}
+
+// localDefaults adds to a COPY the columns whose defaults depend on the session's settings, and
+// returns their values. The node must compute them because parts do not carry settings. ok is false
+// if the values would differ between rows.
+func (s *session) localDefaults(state State, st *sql.Copy) (
+	filled *sql.Copy, values []value.Datum, ok bool,
+) {
+	def := state.Catalog().ByID(st.Table)
+	if st.Settings == (value.Settings{}) || def == nil || def.Kind != catalog.Table {
+		return st, nil, true
+	}
+	stmt, err := s.bindText(state, "INSERT INTO "+st.Into+" DEFAULT VALUES")
+	if err != nil {
+		return nil, nil, false
+	}
+	out := *st
+	for _, use := range stmt.Common().SettingUses {
+		if use.Column == "" || slices.Contains(out.Columns, use.Column) {
+			continue
+		}
+		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == use.Column })
+		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, expr.Env{Now: state.Now()})
+		if fault != nil { // includes defaults that call a volatile function
+			return nil, nil, false
+		}
+		out.Columns = append(slices.Clip(out.Columns), use.Column)
+		out.Types, values = append(slices.Clip(out.Types), def.Columns[at].Type), append(values, d)
+	}
+	return &out, values, true
+}
+
+// qualifiedName returns the name of a relation with its schema, as written in a statement.
+func qualifiedName(cat *catalog.Catalog, def *catalog.Relation) string {
+	return expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name)
+}
+
+// insertableColumns returns the columns of a table to which an INSERT can give values.
+func insertableColumns(def *catalog.Relation) []int {
+	return slices.DeleteFunc(def.ShownColumns(), func(i int) bool { return def.Columns[i].Computed })
+}
+
+// columnList returns a space and the names of columns in parentheses.
+func columnList(def *catalog.Relation, columns []int) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = expr.QuoteIdent(def.Columns[c].Name)
+	}
+	return " (" + strings.Join(names, ", ") + ")"
 }

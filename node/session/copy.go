@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"weir/app/dml"
-	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
@@ -110,10 +108,7 @@ func (p *prepared) copyIn(
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
 	}
-	if rej := tx.AsReject(err); rej != nil && p.s.status == 0 && load != nil && (dml.TooLarge(rej) ||
-		rej.SQLState == "23503" && len(texts) > 1 && hasReference(load.Table(), st.Table)) {
-		// A load can take several blocks. It also checks all rows together, so a row may refer to one in
-		// a later statement.
+	if p.s.retryCopyAsLoad(load, len(texts), err) {
 		done := func() ([]byte, error) { return nil, pgwire.ErrCopyDone }
 		return p.s.bulkCopy(ctx, st, load, data, done, out)
 	}
@@ -124,6 +119,15 @@ func (p *prepared) copyIn(
 		return "", withCopyLine(err, st, rows)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
+}
+
+// bulkCopy loads the rows of a COPY. data is what has been read already, and more returns the rest.
+func (s *session) bulkCopy(
+	ctx context.Context, st *sql.Copy, l *bulkLoad, data []byte, more pgwire.CopyData,
+	out pgwire.RowWriter,
+) (string, error) {
+	err := s.finishLoad(ctx, l, l.Copy(copyFormat(st), data, more), out)
+	return fmt.Sprintf("COPY %d", l.Rows), withCopyLine(err, st, nil)
 }
 
 // badText is the error of a statement from insertTexts that cannot be bound, with the statement's

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/node/pgwire"
 	"weir/protocol/feature"
 	"weir/stream/expr"
@@ -55,7 +56,7 @@ func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends 
 				one.WriteString("NULL")
 				continue
 			}
-			one.WriteString("'" + strings.ReplaceAll(*v, "'", "''") + "'")
+			one.WriteString(sqlquote.Literal(*v))
 		}
 		need := 2*len(row) + 2
 		full := b.Len()+one.Len() > scale*copyTextBytes || tokens+need > scale*copyTextTokens

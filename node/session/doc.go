@@ -132,9 +132,9 @@
 // row. It enforces query_mib for one query (SQLSTATE 54000) and queries_mib for all of them
 // (53200). [TxnMemory] limits the write set of one transaction to 64 MiB, and those of all open
 // transactions to 1 GiB (53200). The buffer of a transaction must also fit the protocol's limits on
-// operations and bytes (54000). A COPY into a table that exceeds them becomes a bulk load, which
-// stages its rows in parts and attaches them atomically. So does a long series of INSERT ... VALUES
-// statements; see txn_buffer_bulk.go.
+// operations and bytes (54000). A write that exceeds them, or the work of a block, is staged over
+// several blocks and attached atomically; bulk.go chooses how. Two things only resemble that, and
+// stage nothing: a small COPY is sent as INSERT statements, and a large text is parsed in pieces.
 //
 // # Files
 //
@@ -155,7 +155,7 @@
 //	xactid.go                         pg_current_xact_id and pg_xact_status
 //	rowlock.go, skip_locked.go        the lock table and deadlock detection; SKIP LOCKED in writes
 //	sequence*.go                      the sequence cache and volatile values
-//	copy*.go, bulk*.go                COPY FROM; bulk loads
+//	copy*.go, bulk*.go                COPY FROM; writes that take several blocks
 //	functions*.go, resources.go       functions with side effects, such as pg_notify and pg_sleep
 //	advisory_*.go, notify_*.go        advisory locks; LISTEN and NOTIFY
 //	settings*.go                      SET, SHOW and set_config

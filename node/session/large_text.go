@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +16,7 @@ import (
 
 // A syntax tree takes many times the memory of its text, so a large query string is never parsed as
 // a whole. Its statements are parsed one at a time, and a long INSERT ... VALUES is executed as a
-// series of shorter ones in one transaction (see txn_buffer_bulk.go).
+// series of shorter ones in one transaction (see bulk_series.go).
 const (
 	// largeTextBytes is the size above which a query string is parsed in pieces.
 	largeTextBytes = 1 << 20
@@ -170,13 +169,4 @@ func (t largeInsert) run(ctx context.Context, out pgwire.RowWriter) (string, err
 		rows += len(st.Rows)
 	}
 	return fmt.Sprintf("INSERT 0 %d", rows), nil
-}
-
-// withinTxn calls run in the open transaction, or else in an implicit one if that is possible.
-func (s *session) withinTxn(ctx context.Context, run func() (string, error)) (string, error) {
-	if !s.BeginImplicit(ctx) {
-		return run()
-	}
-	tag, err := run()
-	return tag, cmp.Or(err, s.EndImplicit(ctx, err != nil))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
@@ -82,7 +83,7 @@ func (q *Query) Inlined(text string) (string, error) {
 	for i, d := range q.args {
 		literals[i] = "NULL"
 		if !d.IsNull() {
-			literals[i] = "'" + strings.ReplaceAll(value.Format(d), "'", "''") + "'"
+			literals[i] = sqlquote.Literal(value.Format(d))
 		}
 		// The name of an enum is not at hand, so its type is inferred, as the parameter's was.
 		t := q.Params[i]

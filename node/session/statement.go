@@ -227,8 +227,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err != nil {
 		return "", err
 	}
-	if s.status == 0 && s.needsBulkLoad(b.state, b.stmt, insertBytes(p.raw.Text, args)) &&
-		s.BeginImplicit(ctx) {
+	if s.needsBulkLoad(b.state, b.stmt, insertBytes(p.raw.Text, args)) && s.BeginImplicit(ctx) {
 		tag, err := p.run(ctx, args, out)
 		return tag, cmp.Or(err, s.EndImplicit(ctx, err != nil))
 	}

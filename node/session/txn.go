@@ -51,7 +51,7 @@ type transaction struct {
 	withTemporaries LocalTxn           // caches the result of WithTemporaries
 	nodeMemory      *TxnMemory
 	cleanups        []func()      // run after the transaction has ended
-	series          insertSeries  // see txn_buffer_bulk.go
+	series          insertSeries  // see bulk_series.go
 	seriesMemory    memoryAccount // the memory of its rows
 	sawRowNumbers   bool          // see noteCTIDs
 }

@@ -1,9 +1,9 @@
 package session
 
 import (
-	"slices"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -40,21 +40,18 @@ func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	if def == nil {
 		return nil
 	}
-	columns := slices.DeleteFunc(def.ShownColumns(),
-		func(i int) bool { return def.Columns[i].Computed })
+	columns := insertableColumns(def)
 	if len(columns) == 0 {
 		return nil
 	}
-	values := ") VALUES "
-	names := make([]string, len(columns))
-	for i, at := range columns {
-		c := def.Columns[at]
-		if names[i] = expr.QuoteIdent(c.Name); c.Identity == catalog.IdentityAlways {
-			values = ") OVERRIDING SYSTEM VALUE VALUES "
+	values := " VALUES "
+	for _, at := range columns {
+		if def.Columns[at].Identity == catalog.IdentityAlways {
+			values = " OVERRIDING SYSTEM VALUE VALUES "
 		}
 	}
 	out := &simpleInsert{
-		into: "INSERT INTO " + sql.Written(cat, def) + " (" + strings.Join(names, ", ") + values,
+		into: "INSERT INTO " + sql.Written(cat, def) + columnList(def, columns) + values,
 		N:    int64(len(st.Rows)),
 	}
 	rows := make([]string, len(st.Rows))
@@ -97,7 +94,7 @@ func untypedLiteral(d value.Datum) string {
 	if d.IsNull() {
 		return "NULL"
 	}
-	return "'" + strings.ReplaceAll(string(value.AppendText(nil, d)), "'", "''") + "'"
+	return sqlquote.Literal(string(value.AppendText(nil, d)))
 }
 
 // Coalesce returns the statements to send, with consecutive simple inserts merged. at maps the

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -92,4 +93,13 @@ func (c *resultCollector) Batch(b *batch.Batch) error {
 func (c *resultCollector) Notice(n *pgwire.Error) error {
 	c.Notices = append(c.Notices, n)
 	return nil
+}
+
+// withinTxn calls run in the open transaction, or else in an implicit one if that is possible.
+func (s *session) withinTxn(ctx context.Context, run func() (string, error)) (string, error) {
+	if !s.BeginImplicit(ctx) {
+		return run()
+	}
+	tag, err := run()
+	return tag, cmp.Or(err, s.EndImplicit(ctx, err != nil))
 }

@@ -32,7 +32,7 @@ func (p *prepared) write(
 	s := p.s
 	text, err := s.validatorText(ctx, p, b, args)
 	if err != nil {
-		return s.retryAsBulkLoad(ctx, b, err, out)
+		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
 	one := bufferedStatement{
 		Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
@@ -40,7 +40,7 @@ func (p *prepared) write(
 		Independent: isIndependent(b.stmt, b.state.Catalog()),
 	}
 	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
-		return s.retryAsJob(ctx, b, one, err, out)
+		return s.retryInBulk(ctx, b, one, err, out)
 	}
 	return tag, nil
 }

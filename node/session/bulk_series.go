@@ -2,9 +2,7 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
@@ -95,17 +93,6 @@ func (q *txnBuffer) exceedsTxn(state State, st *sql.Insert, bytes int, work uint
 	return q.size+bytes > q.Limits.HeaderBytes-headerReserve ||
 		q.operations > q.Limits.Operations*3/4 ||
 		work+uint64(len(st.Rows))*insertRowWork(state, st.Target) > q.Limits.Work*3/4
-}
-
-// needsBulkLoad reports whether a statement is a plain insert that is too large to be a transaction
-// of its own.
-func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool {
-	st := plainInsert(stmt)
-	if _, ok := s.Sender.(BulkSender); !ok || st == nil || bytes < minBulkSeriesBytes {
-		return false
-	}
-	q := txnBuffer{Limits: state.TxLimits()}
-	return len(st.Rows) > 1 && q.exceedsTxn(state, st, bytes, 0)
 }
 
 // insertInSeries executes a plain insert of an open transaction, by run unless its rows are kept
@@ -239,18 +226,13 @@ func (d *VolatileSource) rewoundCopy() *VolatileSource {
 // newBulkRows returns an empty bulkRows for a table, or nil if it has no columns to load.
 func newBulkRows(cat *catalog.Catalog, table uint32) *bulkRows {
 	r := &bulkRows{def: cat.ByID(table)}
-	var names []string
-	for _, at := range r.def.ShownColumns() {
-		if c := r.def.Columns[at]; !c.Computed {
-			r.columns, r.cols = append(r.columns, at), append(r.cols, value.NewVec(c.Type, 0))
-			names = append(names, expr.QuoteIdent(c.Name))
-		}
-	}
-	if names == nil {
+	if r.columns = insertableColumns(r.def); len(r.columns) == 0 {
 		return nil
 	}
-	r.copy = fmt.Sprintf("COPY %s.%s (%s) FROM STDIN", expr.QuoteIdent(cat.SchemaName(r.def.Schema)),
-		expr.QuoteIdent(r.def.Name), strings.Join(names, ", "))
+	for _, at := range r.columns {
+		r.cols = append(r.cols, value.NewVec(r.def.Columns[at].Type, 0))
+	}
+	r.copy = "COPY " + qualifiedName(cat, r.def) + columnList(r.def, r.columns) + " FROM STDIN"
 	return r
 }
 
@@ -300,20 +282,7 @@ func (s *session) loadRows(ctx context.Context, r *bulkRows, out pgwire.RowWrite
 	if l == nil { // a concurrent transaction has changed the table
 		return tx.ShownDiffers()
 	}
-	vals := make([]value.Datum, len(r.cols))
-	for i := 0; i < r.cols[0].Len() && err == nil; i++ {
-		for c, v := range r.cols {
-			vals[c] = v.Datum(i)
-		}
-		err = l.add(vals, i)
-	}
-	if err == nil {
-		err = l.finish()
-	}
-	if rej := tx.AsReject(err); rej != nil {
-		err = rej // without its line, which the client would not recognise
-	}
-	return s.finishLoad(ctx, l, err, out)
+	return s.finishLoad(ctx, l, l.addColumns(r.cols, r.cols[0].Len()), out)
 }
 
 // endsSeries reports whether a statement needs the rows of the series to be in their tables. The
