@@ -5,4 +5,7 @@
 //
 // Its Source computes changes by comparing query results at consecutive heights. It is thus
 // independent of the ledger, and a reference that a node's Source must agree with.
+//
+// It fakes what lies below a session, and accepts no transactions. testnet/memnet fakes what lies
+// behind the HTTP API, for clients that write, and runs no SQL. They share no interface.
 package feedtest
