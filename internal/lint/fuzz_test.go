@@ -23,7 +23,7 @@ var notFuzzed = map[string]string{
 	"lake/scan":         "calls the decoders of stream/row, for rows that a proof covers",
 	"internal/tlspin":   "calls encoding/pem and crypto/x509",
 	"node/answers":      "calls the parsers of stream/value",
-	"node/commands":     "calls the parser of stream/sql/parse",
+	"node/dispatch":     "calls the parser of stream/sql/parse; node/subscribe fuzzes Split",
 	"node/plancache":    "calls the parser of stream/sql/parse",
 	"node/session":      "calls the parsers of stream/sql/parse and stream/value, and strconv",
 	"stream/blob":       "calls encoding/hex",

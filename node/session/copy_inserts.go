@@ -28,7 +28,8 @@ const (
 // row may refer to a later one of its table, which must then be in the same statement.
 func copyTextScale(state State, st *sql.Copy) int {
 	def := state.Catalog().ByID(st.Table)
-	if def != nil && hasReference(def, def.ID) && state.TxLimits().Rules.Supports(feature.LargeValues) {
+	if def != nil && hasReference(def, def.ID) &&
+		state.TxLimits().Rules.Supports(feature.LargeValues) {
 		return 32 // below the limits of 4 MiB and 524,288 tokens
 	}
 	return 1
