@@ -181,7 +181,7 @@ func fetchLimitError(asked []*rangeFetch) error {
 		narrow = fmt.Sprintf("column %q of %q", w.def.Columns[w.def.Key[0]].Name, w.def.Name)
 	}
 	if w.def != nil && w.def.Stored() {
-		keep = fmt.Sprintf(" Or start weir light with --keep %s to replicate all its rows locally.",
+		keep = fmt.Sprintf(" Or start weir light with --replicate %s to replicate all its rows locally.",
 			w.def.Name)
 	}
 	return &pgwire.Error{

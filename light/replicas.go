@@ -19,7 +19,7 @@ import (
 // KeepBytes is the default memory limit for local replicas.
 const KeepBytes = 1 << 30
 
-// replicaSet maintains the local replicas of the relations named by --keep.
+// replicaSet maintains the local replicas of the relations named by --replicate.
 type replicaSet struct {
 	*replica.Keeper
 	names   []string

@@ -104,7 +104,7 @@ func testReplicas(t *testing.T, w *world) {
 	}
 	before := len(h.log.String())
 	h.check(t, h.start(t, 10_000))
-	if !strings.Contains(h.log.String()[before:], "--keep-memory") {
+	if !strings.Contains(h.log.String()[before:], "--replica-memory") {
 		t.Errorf("no word of the limit: %s", h.log.String()[before:])
 	}
 }

@@ -19,27 +19,29 @@ func (sh *shell) auditCommand() *cobra.Command {
 		Use:   "audit",
 		Short: "Re-execute a node's blocks and compare every app hash",
 		Long: "Re-executes the blocks stored in --home, starting at the newest checkpoint at or below\n" +
-			"--from, without changing anything. It compares the hashes of each block with the next\n" +
-			"header, and each checkpoint with the recomputed state. Exit status 0 means that all of\n" +
+			"--from-height, without changing anything. It compares the hashes of each block with the\n" +
+			"next header, and each checkpoint with the recomputed state. Exit status 0 means that all of\n" +
 			"them match. It also works on a home that was restored from a backup. Blocks that read\n" +
 			"rows which were later erased cannot be re-executed: it lists them and continues from the\n" +
 			"next checkpoint.\n" + runningNodeHelp + "\n\n" +
 			"With --archive, it re-executes the ranges between the backups of weir backup --blocks,\n" +
 			"and verifies the signatures of every block. --part divides the ranges between machines.",
-		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000\n" +
+		Example: "  weir audit --home /srv/weir\n" +
+			"  weir audit --home /srv/weir --from-height 1200 --to-height 5000\n" +
 			"  weir audit --archive /backups/weir --trust genesis.json --part 3/100",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case archive.dir != "" && (o.From != 0 || o.To != 0):
-				return usagef("--from and --to apply to a home: use --part with --archive")
+				return usagef("--from-height and --to-height apply to a home: use --part with --archive")
 			case archive.dir != "":
 				return sh.auditArchive(cmd.Context(), archive)
 			case archive.part != "" || archive.trust != "":
 				return usagef("--part and --trust require --archive")
 			}
 			if o.From < 0 || o.To < 0 || o.To > 0 && o.To < o.From {
-				return usagef("--from and --to must not be negative, and --to must not be lower than --from")
+				return usagef("--from-height and --to-height must not be negative, and " +
+					"--to-height must not be lower than --from-height")
 			}
 			dir, err := sh.homeDir()
 			if err != nil {
@@ -50,9 +52,11 @@ func (sh *shell) auditCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().Int64Var(&o.From, "from", 0, "first height (0: the oldest retained checkpoint)")
-	cmd.Flags().Int64Var(&o.To, "to", 0, "last height (0: the last block)")
+	cmd.Flags().Int64Var(&o.From, "from-height", 0, "first height (0: the oldest retained checkpoint)")
+	cmd.Flags().Int64Var(&o.To, "to-height", 0, "last height (0: the last block)")
 	archive.add(cmd)
+	cli.Formerly(cmd, "from-height", "from")
+	cli.Formerly(cmd, "to-height", "to")
 	return cmd
 }
 

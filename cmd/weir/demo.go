@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/verdict"
+	"weir/cmd/internal/cli"
 	"weir/testnet/demo"
 )
 
@@ -29,10 +30,10 @@ func (sh *shell) demoCommand() *cobra.Command {
 		Long: "Runs the validators of four organisations as processes, loads 20,000 real flight\n" +
 			"records signed by five producers, kills a validator during the load and lets it catch\n" +
 			"up, compares the app hashes, reads three views, and proves an answer that is then\n" +
-			"checked offline. Everything is stopped and removed at the end, unless --keep leaves it\n" +
-			"up. A background process then sends flights and simulated ticket sales until the\n" +
-			"network stops.",
-		Example: "  weir demo\n  weir demo --keep",
+			"checked offline. Everything is stopped and removed at the end, unless --keep-running\n" +
+			"leaves it up. A background process then sends flights and simulated ticket sales until\n" +
+			"the network stops.",
+		Example: "  weir demo\n  weir demo --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Run),
 	}
@@ -43,8 +44,8 @@ func (sh *shell) demoCommand() *cobra.Command {
 			"supplier. A view turns records signed by meters, some of them real, into bills. The\n" +
 			"provider checks every record on its bill, finds one that was altered, and disputes it.\n" +
 			"The bill is then proven and verified offline. Everything is removed at the end, unless\n" +
-			"--keep is given.",
-		Example: "  weir demo charging\n  weir demo charging --keep",
+			"--keep-running is given.",
+		Example: "  weir demo charging\n  weir demo charging --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Charging),
 	}
@@ -54,14 +55,16 @@ func (sh *shell) demoCommand() *cobra.Command {
 		Long: "Runs four validators, which train a model on signed checks of real phishing and\n" +
 			"legitimate websites, and score new sites as their checks arrive. One score is explained,\n" +
 			"proven with its model and input events, and verified offline. Proofs with another model\n" +
-			"are refused. Everything is removed at the end, unless --keep is given.",
-		Example: "  weir demo fraud\n  weir demo fraud --keep",
+			"are refused. Everything is removed at the end, unless --keep-running is given.",
+		Example: "  weir demo fraud\n  weir demo fraud --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Fraud),
 	}
 	marketplace := marketplaceCommand(run(demo.Marketplace))
 	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace} {
-		c.Flags().BoolVar(&keep, "keep", false, "keep the network running and print how to use it")
+		c.Flags().BoolVar(&keep, "keep-running", false,
+			"keep the network running and print how to use it")
+		cli.Formerly(c, "keep-running", "keep")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
@@ -75,29 +78,31 @@ func marketplaceCommand(run func(*cobra.Command, []string) error) *cobra.Command
 		Short: "Settle between two sellers whose prices stay in their private networks",
 		Long: "Runs a private network for each of two simulated sellers, and a common network that\n" +
 			"imports their proven daily totals and settles between them. One seller then follows a\n" +
-			"settlement down to its own orders. Everything is removed at the end, unless --keep is given.",
-		Example: "  weir demo marketplace\n  weir demo marketplace --keep",
+			"settlement down to its own orders. Everything is removed at the end, unless\n" +
+			"--keep-running is given.",
+		Example: "  weir demo marketplace\n  weir demo marketplace --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run,
 	}
 }
 
-// demoSendCommand is the process that weir demo --keep leaves behind.
+// demoSendCommand is the process that weir demo --keep-running leaves behind.
 func (sh *shell) demoSendCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "send",
 		Short: "Send events to a kept demo network",
 		Long: "Sends flights and simulated ticket sales every second, until the network stops.\n" +
-			"weir demo --keep starts it in the background. Run it yourself after you have stopped\n" +
-			"and restarted the whole network.",
+			"weir demo --keep-running starts it in the background. Run it yourself after you have\n" +
+			"stopped and restarted the whole network.",
 		Example: "  weir demo send --dir /tmp/weir-demo-123/network",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return demo.Send(cmd.Context(), dir, cmd.ErrOrStderr())
 		},
 	}
-	cmd.Flags().StringVar(&dir, "dir", "", "directory of the network, as weir demo --keep printed it")
+	cmd.Flags().StringVar(&dir, "dir", "",
+		"directory of the network, as weir demo --keep-running printed it")
 	_ = cmd.MarkFlagRequired("dir") // the flag exists
 	return cmd
 }

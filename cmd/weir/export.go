@@ -87,6 +87,8 @@ func (sh *shell) exportCommand() *cobra.Command {
 	flags.BoolVar(&f.jsonbText, "jsonb-as-text", false,
 		"write jsonb columns as text, so that JSON can tell a jsonb null from NULL")
 	f.iceberg.register(flags)
+	cli.Heading(cmd, "CSV", "bom", "separator", "decimal", "excel-safe")
+	cli.Heading(cmd, "Iceberg", "trust", "catalog", "every", "file-mib", "snapshots")
 	return cmd
 }
 

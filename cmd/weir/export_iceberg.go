@@ -29,15 +29,15 @@ type icebergFlags struct {
 
 func (f *icebergFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&f.trust, "trust", "",
-		"for Iceberg: verify headers from this genesis.json or HEIGHT:HASH while exporting")
+		"verify headers from this genesis.json or HEIGHT:HASH while exporting")
 	flags.StringVar(&f.catalog, "catalog", "",
-		"for Iceberg: also commit to this REST catalog, as in https://HOST/PATH?table=lake.usage")
+		"also commit to this REST catalog, as in https://HOST/PATH?table=lake.usage")
 	flags.DurationVar(&f.every, "every", time.Minute,
-		"for Iceberg with --follow: time between two snapshots")
+		"with --follow: time between two snapshots")
 	flags.IntVar(&f.fileMiB, "file-mib", export.DefaultFileBytes>>20,
-		"for Iceberg: approximate size of a data file before compression")
+		"approximate size of a data file before compression")
 	flags.IntVar(&f.snapshots, "snapshots", export.DefaultSnapshots,
-		"for Iceberg: number of snapshots to keep")
+		"number of snapshots to keep")
 }
 
 func (f *exportFlags) isIceberg() bool {

@@ -27,11 +27,11 @@ type verifyExportFlags struct {
 
 func (f *verifyExportFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&f.part, "part", "",
-		"for an export: verify only this share of the data files, as in 3/100")
+		"verify only this share of the data files, as in 3/100")
 	flags.Int64Var(&f.asOf, "as-of", 0,
-		"for an export: verify the snapshot of this block (default: the current one)")
+		"verify the snapshot of this block (default: the current one)")
 	flags.BoolVar(&f.moved, "moved", false,
-		"for an export: accept a copy whose metadata names another location")
+		"accept a copy whose metadata names another location")
 }
 
 // selects reports whether weir verify is to treat its argument as an export.

@@ -33,11 +33,11 @@ func (sh *shell) keysAddCommand() *cobra.Command {
 		Short: "Generate an Ed25519 key and print its public key",
 		Long: "Generates an Ed25519 key, stores it in keys/NAME.json in the home, readable only by\n" +
 			"you, and prints the public key, which must then be added to a role in the network. The\n" +
-			"file is the only copy, so keep it safe. With --pkcs11 or --command, the file refers to\n" +
-			"an existing key in a token or behind a signing command instead.",
+			"file is the only copy, so keep it safe. With --pkcs11 or --signing-command, the file\n" +
+			"refers to an existing key in a token or behind a signing command instead.",
 		Example: "  weir keys add alice\n  weir keys add alice --encrypt\n" +
 			"  weir keys add admin --pkcs11 /usr/lib/softhsm/libsofthsm2.so --token-label weir --id 01\n" +
-			"  weir keys add meter --command kms --id alias/meter",
+			"  weir keys add meter --signing-command kms --id alias/meter",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			home, err := sh.homeDir()
@@ -59,8 +59,10 @@ func (sh *shell) keysAddCommand() *cobra.Command {
 	flags.BoolVar(&f.encrypt, "encrypt", false, "encrypt the file with a passphrase")
 	flags.StringVar(&f.module, "pkcs11", "", "path of the PKCS#11 module of a token that has the key")
 	flags.StringVar(&f.token, "token-label", "", "label of that token")
-	flags.StringVar(&f.command, "command", "", "NAME of a program weir-signer-NAME that has the key")
+	flags.StringVar(&f.command, "signing-command", "",
+		"NAME of a program weir-signer-NAME that has the key")
 	flags.StringVar(&f.id, "id", "", "id of the key for the command, or in the token (hexadecimal)")
+	cli.Formerly(cmd, "signing-command", "command")
 	return cmd
 }
 
@@ -74,9 +76,9 @@ func (f *addKeyFlags) add(ctx context.Context, ks keys.Keys, name string) (err e
 	token, command := f.module != "", f.command != ""
 	switch {
 	case token && command || f.encrypt && (token || command):
-		return usagef("give only one of --encrypt, --pkcs11 and --command")
+		return usagef("give only one of --encrypt, --pkcs11 and --signing-command")
 	case token != (f.token != "") || (token || command) != (f.id != ""):
-		return usagef("--pkcs11 goes with --token-label and --id, and --command with --id")
+		return usagef("--pkcs11 goes with --token-label and --id, and --signing-command with --id")
 	case ks.Has(name):
 		return fmt.Errorf("key %s already exists", name)
 	case command:

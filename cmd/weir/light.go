@@ -74,12 +74,16 @@ func (sh *shell) lightCommand() *cobra.Command {
 	f.networks.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
 		"refuse queries if the newest verified block is older than this")
-	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
+	cmd.Flags().StringArrayVar(&f.keep, "replicate", nil,
 		"table or view to replicate locally; can be repeated")
-	cmd.Flags().Int64Var(&f.keepMiB, "keep-memory", light.KeepBytes>>20,
-		"memory limit for the relations of --keep, in MiB")
+	cmd.Flags().Int64Var(&f.keepMiB, "replica-memory", light.KeepBytes>>20,
+		"memory limit for the relations of --replicate, in MiB")
 	f.open.add(cmd)
 	f.write.add(cmd)
+	cli.Formerly(cmd, "replicate", "keep")
+	cli.Formerly(cmd, "replica-memory", "keep-memory")
+	cli.Heading(cmd, "Verification", "trust", "witness", "witnesses", "max-lag", "network")
+	cli.Heading(cmd, "Listeners", "pg", "http", "allow-host", "origin", "metrics")
 	return cmd
 }
 
@@ -88,7 +92,7 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 		return sh.runLightNetworks(cmd, f)
 	}
 	if f.keepMiB <= 0 {
-		return cli.Usagef("--keep-memory must be at least 1 MiB")
+		return cli.Usagef("--replica-memory must be at least 1 MiB")
 	}
 	if f.trust == "" {
 		return cli.Usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

@@ -94,7 +94,7 @@ func (sh *shell) loadCommand() *cobra.Command {
 	set.BoolVar(&f.follow, "follow", false,
 		"keep loading rows that are appended to the files, until Ctrl-C")
 	dialectFlags(cmd, &f)
-	set.BoolVar(&f.complete, "complete", false,
+	set.BoolVar(&f.complete, "finished", false,
 		"load an unterminated last line even if the file was just modified")
 	set.BoolVar(&f.resume.Again, "again", false, "load the file a second time")
 	set.BoolVar(&f.resume.New, "new", false,
@@ -104,7 +104,18 @@ func (sh *shell) loadCommand() *cobra.Command {
 		"as a total (default: none, but refuse a file that seems to end with a total)")
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
+	cli.Formerly(cmd, "finished", "complete")
+	loadHeadings(cmd)
 	return cmd
+}
+
+func loadHeadings(cmd *cobra.Command) {
+	cli.Heading(cmd, "File format", "format", "encoding", "separator", "header", "sheet",
+		"skip-first", "skip-last", "empty-rows", "trust-formulas", "ignore")
+	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "exact", "seal")
+	cli.Heading(cmd, "Bad rows", "bad", "max-bad", "on-conflict")
+	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "yes")
+	cli.Heading(cmd, "Signing and sending", "key", "role", "writer", "batch", "in-flight")
 }
 
 // createFlags adds the flags that create a relation for a file.
@@ -369,7 +380,7 @@ func (sh *shell) printLoadResult(res *load.Result) {
 	fmt.Fprintln(sh.out)
 	if res.Waits > 0 {
 		fmt.Fprintf(sh.out, "line %d was not loaded: it has no line end and may be incomplete; load "+
-			"the file again later, or use --complete\n", res.Waits)
+			"the file again later, or use --finished\n", res.Waits)
 	}
 	for _, line := range res.LateRows(res.Relation) {
 		fmt.Fprintln(sh.out, line)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/cmd/internal/cli"
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/setup"
@@ -27,6 +28,7 @@ func (sh *shell) nodeFlag(cmd *cobra.Command, to *[]string) {
 		"PEM file of the certificates to trust at https:// URLs (default: $"+trustVariable+
 			", else those of the home)")
 	sh.tokens.add(cmd)
+	cli.Heading(cmd, "Connection", "node", "tls-ca", "token")
 }
 
 // connect returns a client for the given nodes. For https:// URLs it trusts the certificates that

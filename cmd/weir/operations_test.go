@@ -106,7 +106,7 @@ func (o *operated) lines(lines map[string][][]string, beside bool, names ...stri
 				args[i] = o.names.Replace(line[i])
 			}
 			want := exitDone
-			if strings.Contains(strings.Join(args, " "), "--height") {
+			if name == "diff-state" && strings.Contains(strings.Join(args, " "), "--height") {
 				want = exitFailed // two heights differ
 			}
 			status, out := o.weir(args...)

@@ -88,6 +88,8 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 	flags.StringVar(&node, "node-name", "", "name of the node (default: the organisation's name)")
 	flags.StringVarP(&file, "file", "o", "", "file to write (default: NAME.org.json)")
 	keyFlags.add(cmd)
+	cli.Heading(cmd, "Keys", "admin-key", "gateway-key", "role-key", "encrypt", "signer",
+		"validator-key")
 	return cmd
 }
 

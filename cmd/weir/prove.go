@@ -37,7 +37,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 		Example: "  weir prove \"SELECT * FROM routes WHERE origin = 'ATL'\" -o atl.weir\n" +
 			"  weir prove \"SELECT * FROM flights WHERE weir_offset BETWEEN 1200 AND 1260\" -o f.weir\n" +
 			"  weir prove --deep \"SELECT * FROM totals WHERE item = 7\" -o total.weir\n" +
-			"  weir prove --consistency flights --from 1200 -o flights.weir\n" +
+			"  weir prove --consistency flights --from-height 1200 -o flights.weir\n" +
 			"  weir prove --renew atl.weir --trust 8811204:9C..41 -o atl-today.weir",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,8 +69,8 @@ func (sh *shell) proveCommand() *cobra.Command {
 	}
 	sh.nodeFlag(cmd, &f.nodes)
 	cmd.Flags().StringVar(&f.stream, "consistency", "",
-		"prove that this stream has only grown since --from")
-	cmd.Flags().Int64Var(&f.from, "from", 0, "earlier height, for --consistency")
+		"prove that this stream has only grown since --from-height")
+	cmd.Flags().Int64Var(&f.from, "from-height", 0, "earlier height, for --consistency")
 	cmd.Flags().StringVar(&f.renew, "renew", "", "proof file to re-anchor to another trust root")
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
@@ -79,6 +79,7 @@ func (sh *shell) proveCommand() *cobra.Command {
 	f.path.add(cmd)
 	f.witness.register(cmd,
 		"also fetch the cosignatures that this `policy` requires, as FILE"+cosignaturesExt)
+	cli.Formerly(cmd, "from-height", "from")
 	return cmd
 }
 
@@ -93,7 +94,7 @@ func (f *proveFlags) check(query bool) error {
 	case f.file == "":
 		return usagef("-o is required: the file to write, such as -o answer.weir")
 	case asked != 1 || (f.stream != "") != (f.from != 0):
-		return usagef("give either a query, or both --consistency STREAM and --from HEIGHT, or " +
+		return usagef("give either a query, or both --consistency STREAM and --from-height HEIGHT, or " +
 			"--renew FILE")
 	case f.witness.Policy != nil && (f.deep.on || f.stream != ""):
 		return usagef("--witness cannot be combined with --deep or --consistency")

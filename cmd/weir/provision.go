@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/consensus"
 	"weir/node/authn"
 	"weir/node/config"
@@ -71,7 +72,8 @@ func (sh *shell) provisionCommand() *cobra.Command {
 	flags.StringVar(&f.consensus, "consensus-settings", "", "TOML file to merge into config.toml")
 	flags.StringSliceVar(&f.hosts, "tls", nil,
 		"generate a certificate for these host names, if there is none")
-	flags.BoolVar(&f.wait, "wait", false, "only make keys private, and idle until stopped")
+	flags.BoolVar(&f.wait, "idle", false, "only make keys private, and idle until stopped")
+	cli.Formerly(cmd, "idle", "wait")
 	return cmd
 }
 

@@ -36,6 +36,7 @@ func checkPage(t *testing.T, name, text string) {
 const cliIntroduction = `# Command line
 
 This page lists every command and flag of ~weir~; ~weir COMMAND --help~ prints the same text.
+A flag has the same meaning in every command that takes it, and its former name still works.
 A flag without a default is off, empty or zero. The settings of a node are in
 [weir.toml](configuration.md). The benchmarks are a separate program, which
 ~weir-bench --help~ describes.
@@ -49,6 +50,9 @@ func TestReferenceOfCommands(t *testing.T) {
 	walk(root(), func(c *cobra.Command) {
 		var out bytes.Buffer
 		args := append(strings.Fields(c.CommandPath())[1:], "--help")
+		if !c.HasParent() {
+			args = []string{"help", "--all"}
+		}
 		status := run(t.Context(), args, nil, &out, &out, parts())
 		if status != exitDone || !strings.Contains(out.String(), c.Example) {
 			t.Errorf("%v: exit status %d\n%s", args, status, &out)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/node/maintenance"
 )
 
@@ -14,18 +15,18 @@ func (sh *shell) rollbackCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rollback",
 		Short: "Roll a stopped node back to an earlier checkpoint",
-		Long: "Rolls the ledger in --home back to the newest checkpoint at or below --to, or by\n" +
+		Long: "Rolls the ledger in --home back to the newest checkpoint at or below --height, or by\n" +
 			"default to the second newest. The next start re-executes the stored blocks above it. Use\n" +
 			"it if only this node has a wrong app hash, after replacing the faulty binary or disk.\n" +
-			"With --hard, the blocks above --to are also removed and fetched from peers again; use\n" +
+			"With --hard, the blocks above --height are also removed and fetched from peers again; use\n" +
 			"that if a stored block is damaged. Never use --hard on more than a third of the\n" +
 			"validators at once, or on a single-validator network.",
-		Example: "  weir rollback --home /srv/weir\n  weir rollback --home /srv/weir --to 1200\n" +
-			"  weir rollback --home /srv/weir --to 1200 --hard",
+		Example: "  weir rollback --home /srv/weir\n  weir rollback --home /srv/weir --height 1200\n" +
+			"  weir rollback --home /srv/weir --height 1200 --hard",
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if hard && to == 0 {
-				return usagef("--hard requires --to")
+				return usagef("--hard requires --height")
 			}
 			dir, err := sh.homeDir()
 			if err != nil {
@@ -45,7 +46,9 @@ func (sh *shell) rollbackCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().Uint64Var(&to, "to", 0, "height to go back to (0: the checkpoint before the newest)")
-	cmd.Flags().BoolVar(&hard, "hard", false, "remove the blocks above --to as well")
+	cmd.Flags().Uint64Var(&to, "height", 0,
+		"height to go back to (0: the checkpoint before the newest)")
+	cmd.Flags().BoolVar(&hard, "hard", false, "remove the blocks above --height as well")
+	cli.Formerly(cmd, "height", "to")
 	return cmd
 }

@@ -85,24 +85,47 @@ func (sh *shell) root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVar(&sh.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&sh.home, "home", defaultHome(), "directory of configuration, keys and data")
-	root.AddCommand(
-		sh.demoCommand(), sh.devCommand(), sh.initCommand(), sh.startCommand(),
-		sh.statusCommand(), sh.testnetCommand(), sh.keysCommand(), sh.sqlCommand(),
-		sh.exportCommand(), sh.proveCommand(), sh.whyCommand(), sh.verifyCommand(), sh.reportCommand(),
-		sh.benchCommand(),
-		sh.backupCommand(), sh.restoreCommand(), sh.versionCommand(), sh.fsckCommand(),
-		sh.diffStateCommand(), sh.rollbackCommand(), sh.blockCommand(),
-		sh.auditCommand(), sh.pruneCommand(), sh.doctorCommand(), sh.completionCommand(),
-		sh.splitCommand(), sh.witnessCommand(), sh.provisionCommand(),
-		sh.lightCommand(), sh.loadCommand(), sh.subscribeCommand(), sh.edgeCommand(),
-		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
-		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
-		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.sidecarCommand(),
-		sh.tlsCommand(), sh.fnCommand(), sh.linkCommand(),
-		sh.modelCommand(),
-	)
+	addTasks(root, sh.tasks())
+	root.AddCommand(sh.sidecarCommand())
 	sh.auditCommands(root, false)
 	return root
+}
+
+// tasks returns the commands, grouped as weir --help shows them.
+func (sh *shell) tasks() []task {
+	type commands = []*cobra.Command
+	return []task{
+		{"Try Weir", commands{
+			sh.demoCommand(), sh.devCommand(), sh.testnetCommand(), sh.benchCommand(),
+		}},
+		{"Query and define", commands{
+			sh.sqlCommand(), sh.subscribeCommand(), sh.fnCommand(), sh.modelCommand(),
+		}},
+		{"Move data", commands{sh.loadCommand(), sh.exportCommand(), sh.edgeCommand()}},
+		{"Prove and verify", commands{
+			sh.proveCommand(), sh.whyCommand(), sh.verifyCommand(), sh.lightCommand(),
+			sh.witnessCommand(), sh.reportCommand(),
+		}},
+		{"Run a node", commands{
+			sh.initCommand(), sh.provisionCommand(), sh.startCommand(), sh.statusCommand(),
+			sh.doctorCommand(),
+		}},
+		{"Manage access", commands{
+			sh.keysCommand(), sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.tlsCommand(),
+		}},
+		{"Govern a network", commands{
+			sh.orgCommand(), sh.foundCommand(), sh.joinCommand(), sh.membersCommand(),
+			sh.validatorCommand(), sh.voteCommand(),
+		}},
+		{"Connect networks", commands{sh.linkCommand(), sh.splitCommand()}},
+		{"Manage stored data", commands{
+			sh.backupCommand(), sh.restoreCommand(), sh.pruneCommand(), sh.rollbackCommand(),
+		}},
+		{"Inspect stored data", commands{
+			sh.auditCommand(), sh.fsckCommand(), sh.blockCommand(), sh.diffStateCommand(),
+		}},
+		{"Other", commands{sh.versionCommand(), sh.completionCommand()}},
+	}
 }
 
 // edgeCommand returns weir edge, with all sources and sinks.

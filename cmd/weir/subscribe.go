@@ -54,16 +54,16 @@ func (sh *shell) subscribeCommand() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed
-			if !f.prove && (changed("trust") || changed("every")) {
-				return cli.Usagef("--trust and --every can only be used with --prove")
+			if !f.prove && (changed("trust") || changed("blocks-per-proof")) {
+				return cli.Usagef("--trust and --blocks-per-proof can only be used with --prove")
 			}
-			return sh.runSubscribe(cmd.Context(), args[0], &f, changed("from"))
+			return sh.runSubscribe(cmd.Context(), args[0], &f, changed("from-height"))
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
-	cmd.Flags().Int64Var(&f.from, "from", 0,
+	cmd.Flags().Int64Var(&f.from, "from-height", 0,
 		"print the changes after this block (default: the newest)")
-	cmd.Flags().Int64Var(&f.to, "to", 0, "stop after this block (default: never)")
+	cmd.Flags().Int64Var(&f.to, "to-height", 0, "stop after this block (default: never)")
 	cmd.Flags().BoolVar(&f.once, "once", false,
 		"stop after the newest block instead of waiting for more")
 	cmd.Flags().BoolVar(&f.snapshot, "snapshot", false, "print the existing rows first")
@@ -73,8 +73,12 @@ func (sh *shell) subscribeCommand() *cobra.Command {
 		"verify locally that the changes are correct and complete")
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"with --prove: genesis.json that you trust, or HEIGHT:HASH of a header")
-	cmd.Flags().Int64Var(&f.every, "every", 1,
+	cmd.Flags().Int64Var(&f.every, "blocks-per-proof", 1,
 		"with --prove: prove the net change of this many blocks at a time")
+	cli.Formerly(cmd, "from-height", "from")
+	cli.Formerly(cmd, "to-height", "to")
+	cli.Formerly(cmd, "blocks-per-proof", "every")
+	cli.Heading(cmd, "Verification", "prove", "trust", "blocks-per-proof")
 	return cmd
 }
 
@@ -88,11 +92,11 @@ func (sh *shell) runSubscribe(
 	case strings.TrimSpace(what) == "":
 		return cli.Usagef("a relation or a query is required")
 	case from && f.from < 1 || f.to < 0:
-		return cli.Usagef("--from and --to must be block heights of at least 1")
+		return cli.Usagef("--from-height and --to-height must be block heights of at least 1")
 	case f.to > 0 && f.to < f.from:
-		return cli.Usagef("--to is below --from")
+		return cli.Usagef("--to-height is below --from-height")
 	case f.to > 0 && f.once:
-		return cli.Usagef("--to and --once cannot be used together")
+		return cli.Usagef("--to-height and --once cannot be used together")
 	case f.prove:
 		if err := f.checkProof(what); err != nil {
 			return err
@@ -156,7 +160,7 @@ func (sh *shell) finishSubscribe(
 		return err
 	}
 	if f.file == "" && out.lastHeight > 0 {
-		fmt.Fprintf(sh.err, "stopped after block %d; resume with --from %d\n", out.lastHeight,
+		fmt.Fprintf(sh.err, "stopped after block %d; resume with --from-height %d\n", out.lastHeight,
 			out.lastHeight)
 	}
 	return nil

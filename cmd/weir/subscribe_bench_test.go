@@ -26,7 +26,7 @@ func BenchmarkCatchUp(b *testing.B) {
 		status := runSubscribeCommand(b.Context(), w.url, io.Discard, os.Stderr, "big", "--prove",
 			"--trust",
 			w.genesis,
-			"--from", fmt.Sprint(first), "--to", fmt.Sprint(first+blocks))
+			"--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(first+blocks))
 		if status != 0 {
 			b.Fatal(status)
 		}

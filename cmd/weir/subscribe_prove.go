@@ -31,7 +31,7 @@ func (f *subscribeFlags) checkProof(what string) error {
 	case f.trust == "":
 		return cli.Usagef("--prove needs --trust: the genesis file or the HEIGHT:HASH that you trust")
 	case f.every < 1 || f.every > changefeed.EveryMax:
-		return cli.Usagef("--every must be from 1 to %d blocks", changefeed.EveryMax)
+		return cli.Usagef("--blocks-per-proof must be from 1 to %d blocks", changefeed.EveryMax)
 	}
 	return nil
 }

@@ -37,7 +37,9 @@ func TestSubscribeProve(t *testing.T) {
 	last := w.run(t, "UPDATE t SET more = 6 WHERE id = 1", "INSERT INTO t VALUES (0, NULL, 1)",
 		"DELETE FROM t WHERE id > 2", "DELETE FROM t", "INSERT INTO t VALUES (5, 'c', 1)",
 		"TRUNCATE t", "INSERT INTO t VALUES (6, 'd', 1)", "INSERT INTO s VALUES ('2026-01-05', 4)")
-	span := []string{"--from", fmt.Sprint(first), "--to", fmt.Sprint(last), "--output", "csv"}
+	span := []string{
+		"--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last), "--output", "csv",
+	}
 	prove := append([]string{"--prove", "--trust", w.genesis}, span...)
 	for _, relation := range []string{
 		"t", "never", "s", "s_late", "s_on_time", "s_rejected", "counts", "several",
@@ -87,11 +89,12 @@ func testSum(t *testing.T, w *singleNode, first, last int64) {
 			end := first + (last-first)/every*every
 			from := func(h, to int64) []string {
 				return []string{
-					relation, "--snapshot", "--output", "csv", "--from", fmt.Sprint(h), "--to", fmt.Sprint(to),
+					relation, "--snapshot", "--output", "csv",
+					"--from-height", fmt.Sprint(h), "--to-height", fmt.Sprint(to),
 				}
 			}
 			add(w.printed(t, append(from(first, last),
-				"--prove", "--trust", w.genesis, "--every", fmt.Sprint(every))...), 1)
+				"--prove", "--trust", w.genesis, "--blocks-per-proof", fmt.Sprint(every))...), 1)
 			add(w.printed(t, from(end, end)...), -1)
 			for row, n := range sum {
 				if n != 0 {
@@ -263,7 +266,7 @@ func testTampering(t *testing.T, w *singleNode) {
 		"INSERT INTO e VALUES ('event 2')", "INSERT INTO e VALUES ('event 3')")
 	for _, l := range tamperings() {
 		t.Run(l.name, func(t *testing.T) {
-			args := []string{l.relation, "--from", fmt.Sprint(first), "--to", fmt.Sprint(last)}
+			args := []string{l.relation, "--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last)}
 			want := w.printed(t, args...)
 			var told atomic.Int32
 			bad := l.proxy(t, w, &told)
@@ -307,7 +310,7 @@ func testProvenKills(t *testing.T, w *singleNode) {
 		defer out.Close()
 		cmd := exec.CommandContext(t.Context(), self, append([]string{
 			"k", "--prove", "--trust", w.genesis, "--output", "json", "--state", state,
-			"--from", fmt.Sprint(first),
+			"--from-height", fmt.Sprint(first),
 		}, more...)...)
 		cmd.Env = append(os.Environ(), nodeVariable+"="+w.url)
 		cmd.Stdout, cmd.Stderr = out, os.Stderr
@@ -341,7 +344,7 @@ func testProvenKills(t *testing.T, w *singleNode) {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	}
-	if err := start("--to", fmt.Sprint(last)).Wait(); err != nil {
+	if err := start("--to-height", fmt.Sprint(last)).Wait(); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(name)
@@ -349,7 +352,7 @@ func testProvenKills(t *testing.T, w *singleNode) {
 		t.Fatal(err)
 	}
 	want := w.printed(t, "k", "--prove", "--trust", w.genesis, "--output", "json",
-		"--from", fmt.Sprint(first), "--to", fmt.Sprint(last))
+		"--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last))
 	if string(got) != want || len(want) == 0 {
 		t.Errorf("it wrote\n%s\nwant\n%s", got, want)
 	}
@@ -364,7 +367,7 @@ func testProvenKills(t *testing.T, w *singleNode) {
 func testFar(t *testing.T, w *singleNode, first, last int64) {
 	for _, relation := range []string{"t", "s", "counts", "never"} {
 		span := []string{
-			relation, "--from", fmt.Sprint(first), "--to", fmt.Sprint(last), "--output", "csv",
+			relation, "--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last), "--output", "csv",
 		}
 		want := w.printed(t, span...)
 		if got := w.printed(t, append(span, "--prove", "--trust", w.genesis)...); got != want {
@@ -389,7 +392,9 @@ func testEarlier(t *testing.T, w *singleNode, first, last int64) {
 		pass.ServeHTTP(rw, r)
 	}))
 	defer srv.Close()
-	span := []string{"t", "--from", fmt.Sprint(first), "--to", fmt.Sprint(last), "--output", "csv"}
+	span := []string{
+		"t", "--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last), "--output", "csv",
+	}
 	want := w.printed(t, span...)
 	got := w.printed(t, append(span, "--prove", "--trust", w.genesis, "--node", srv.URL)...)
 	if got != want || refused != 1 {
@@ -429,7 +434,7 @@ func testEnds(t *testing.T, w *singleNode) {
 		go func() {
 			ended <- runSubscribeCommand(ctx, w.url, &out, &errOut, relation, "--prove", "--trust",
 				w.genesis,
-				"--from", fmt.Sprint(first))
+				"--from-height", fmt.Sprint(first))
 		}()
 		w.run(t, changes...)
 		if status := <-ended; status == 0 || !strings.Contains(errOut.String(), c.want) ||

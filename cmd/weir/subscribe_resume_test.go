@@ -46,9 +46,10 @@ func TestResumedFeedDoesNotShiftColumnsUnderTheOldHeader(t *testing.T) {
 		!strings.Contains(messages, "from (id, net, tax) to (id, gross, tax)") {
 		t.Fatalf("status %d: %s%s", status, written, messages)
 	}
-	_, from, _ := strings.Cut(messages, "--from ")
+	_, from, _ := strings.Cut(messages, "--from-height ")
 	from, _, _ = strings.Cut(from, ",")
-	_, written, _ = appendFeed(t, w, filepath.Join(dir, "new"), "t", "--from", from, "--output", "csv")
+	_, written, _ = appendFeed(t, w, filepath.Join(dir, "new"), "t", "--from-height", from,
+		"--output", "csv")
 	want := fmt.Sprintf("weir_height,weir_diff,id,gross,tax\n%d,1,2,238,38\n", last)
 	if written != want {
 		t.Errorf("the advised command writes %q, want %q", written, want)

@@ -112,7 +112,7 @@ func (s *subscribeSink) checkColumns() error {
 			"them, and run the command again", change, s.skip)
 	case st.Headed && st.Format == "csv":
 		return fmt.Errorf("%s, which the header of the output does not have: continue in a new file, "+
-			"with --from %d, a new --state and no --snapshot", change, st.Height)
+			"with --from-height %d, a new --state and no --snapshot", change, st.Height)
 	}
 	fmt.Fprintln(s.warnings, "WARNING:", change)
 	return nil

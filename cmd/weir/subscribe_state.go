@@ -58,8 +58,8 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 		return nil, fmt.Errorf("%s was written with a different setting of --prove: name another "+
 			"file", path)
 	default:
-		return nil, fmt.Errorf("%s was written with --every %d: use that value, or name another "+
-			"file", path, saved.Every)
+		return nil, fmt.Errorf("%s was written with --blocks-per-proof %d: use that value, or "+
+			"name another file", path, saved.Every)
 	}
 	return saved, nil
 }

@@ -102,16 +102,17 @@ func TestSubscribeFormats(t *testing.T) {
 		feedtest.Change{Table: "t", Weight: 1, Row: []value.Datum{value.NewInt8(4), {}}})
 	node := serveFeed(t, n)
 	for args, want := range map[string]string{
-		"t --from 2 --snapshot --to 3": `block 2 + id=1 v\u202E,x=a\x1B[2J\n\u202Eb` + "\n" +
+		"t --from-height 2 --snapshot --to-height 3": `block 2 + id=1 ` +
+			`v\u202E,x=a\x1B[2J\n\u202Eb` + "\n" +
 			`block 2 + id=2 v\u202E,x=say "x", y` + "\n" + `block 2 + id=3 v\u202E,x=` + "\n" +
 			`block 3 - id=3 v\u202E,x=` + "\n" + `block 3 + id=4 v\u202E,x=NULL` + "\n",
-		"t --from 1 --to 2 --output json": `{"height":2,"diff":1,"row":{"id":"1",` +
+		"t --from-height 1 --to-height 2 --output json": `{"height":2,"diff":1,"row":{"id":"1",` +
 			`"v\u202e,x":"a\u001b[2J\n\u202eb"}}` + "\n" +
 			`{"height":2,"diff":1,"row":{"id":"2","v\u202e,x":"say \"x\", y"}}` + "\n" +
 			`{"height":2,"diff":1,"row":{"id":"3","v\u202e,x":""}}` + "\n",
-		"t --from 2 --to 3 --output csv": "weir_height,weir_diff,id,\"v\u202e,x\"\n" +
+		"t --from-height 2 --to-height 3 --output csv": "weir_height,weir_diff,id,\"v\u202e,x\"\n" +
 			"3,-1,3,\"\"\n3,1,4,\n",
-		"SELECT+id+FROM+t+WHERE+id=2 --from 1 --once": "block 2 + id=2\n",
+		"SELECT+id+FROM+t+WHERE+id=2 --from-height 1 --once": "block 2 + id=2\n",
 		"t --once": "",
 	} {
 		var out, errOut bytes.Buffer
@@ -123,12 +124,14 @@ func TestSubscribeFormats(t *testing.T) {
 		}
 	}
 	for args, want := range map[string]string{
-		"t --output xml":        `2 weir: --output must be text, csv or json, not "xml"`,
-		"t --from 0":            "2 weir: --from and --to must be block heights of at least 1",
-		"t --from 5 --to 4":     "2 weir: --to is below --from",
-		"t --to 4 --once":       "2 weir: --to and --once cannot be used together",
-		"x --to 3":              `1 weir: relation "x" does not exist (SQLSTATE 42P01)`,
-		"t --node x":            `2 weir: "x" is not the URL of a node, such as http://127.0.0.1:9348`,
+		"t --output xml": `2 weir: --output must be text, csv or json, not "xml"`,
+		"t --from-height 0": "2 weir: --from-height and --to-height must be block " +
+			"heights of at least 1",
+		"t --from-height 5 --to-height 4": "2 weir: --to-height is below --from-height",
+		"t --to-height 4 --once":          "2 weir: --to-height and --once cannot be used together",
+		"x --to-height 3":                 `1 weir: relation "x" does not exist (SQLSTATE 42P01)`,
+		"t --node x": `2 weir: "x" is not the URL of a node, such as ` +
+			"http://127.0.0.1:9348",
 		"t --state /no/such/it": "1 weir: open /no/such/",
 	} {
 		var out, errOut bytes.Buffer
@@ -157,7 +160,7 @@ func TestSubscribeStop(t *testing.T) {
 		"--snapshot"); status != 0 {
 		t.Errorf("status %d", status)
 	}
-	if got := errOut.String(); got != "stopped after block 2; resume with --from 2\n" {
+	if got := errOut.String(); got != "stopped after block 2; resume with --from-height 2\n" {
 		t.Error(got)
 	}
 }
@@ -226,7 +229,7 @@ func TestSubscribeSurvivesKills(t *testing.T) {
 			}
 		}
 	}
-	if err := start("--to", fmt.Sprint(last)).Wait(); err != nil {
+	if err := start("--to-height", fmt.Sprint(last)).Wait(); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(name)
@@ -238,7 +241,7 @@ func TestSubscribeSurvivesKills(t *testing.T) {
 	var want, errOut bytes.Buffer
 	if status := runSubscribeCommand(t.Context(), node, &want, &errOut, "t", "--output", "csv",
 		"--snapshot",
-		"--from", string(from), "--to", fmt.Sprint(last)); status != 0 {
+		"--from-height", string(from), "--to-height", fmt.Sprint(last)); status != 0 {
 		t.Fatal(errOut.String())
 	}
 	if !bytes.Equal(got, want.Bytes()) {
@@ -246,14 +249,14 @@ func TestSubscribeSurvivesKills(t *testing.T) {
 	}
 }
 
-// TestSubscribeEvery checks that --every must be 1 to changefeed.EveryMax.
+// TestSubscribeEvery checks that --blocks-per-proof must be 1 to changefeed.EveryMax.
 func TestSubscribeEvery(t *testing.T) {
 	for every, ok := range map[int64]bool{
 		0: false, 1: true, changefeed.EveryMax: true, changefeed.EveryMax + 1: false,
 	} {
 		f := subscribeFlags{trust: "genesis.json", every: every}
 		if err := f.checkProof("usage"); (err == nil) != ok {
-			t.Errorf("--every %d: %v", every, err)
+			t.Errorf("--blocks-per-proof %d: %v", every, err)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/keys"
+	"weir/cmd/internal/cli"
 	"weir/consensus"
 	"weir/node/setup"
 )
@@ -29,14 +30,14 @@ func (sh *shell) validatorSignerCommand() *cobra.Command {
 		Use:   "signer",
 		Short: "Sign blocks through a remote signer, such as tmkms",
 		Long: "With --listen, configures --home to wait for a remote signer from its next start, and\n" +
-			"moves its private validator key to the file --export. With or without it, prints what\n" +
+			"moves its private validator key to the file --export-key. With or without it, prints what\n" +
 			"the signer's configuration needs.",
 		Example: "  weir validator signer --home /srv/weir --listen tcp://3f..a1@10.0.0.7:26659 " +
-			"--export key.json\n  weir validator signer --home /srv/weir",
+			"--export-key key.json\n  weir validator signer --home /srv/weir",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Listen == "" && public+o.Export+o.Org != "" {
-				return usagef("--export, --validator-key and --org need --listen")
+				return usagef("--export-key, --validator-key and --org need --listen")
 			}
 			dir, err := sh.validatorHome()
 			if err != nil {
@@ -53,9 +54,10 @@ func (sh *shell) validatorSignerCommand() *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&o.Listen, "listen", "", signerUsage)
-	flags.StringVar(&o.Export, "export", "", "new file to which the home's private key is moved")
+	flags.StringVar(&o.Export, "export-key", "", "new file to which the home's private key is moved")
 	flags.StringVar(&public, "validator-key", "", "public key in the signer (default: the home's)")
 	flags.StringVar(&o.Org, "org", "", "the node's organisation, unless it is a founder")
+	cli.Formerly(cmd, "export-key", "export")
 	return cmd
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"weir/client/verdict"
 	"weir/client/verify/comet"
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/node"
 	"weir/web/verify"
@@ -83,6 +84,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 		},
 	}
 	f.register(cmd)
+	cli.Heading(cmd, "Iceberg exports", "part", "as-of", "moved")
 	return cmd
 }
 

@@ -56,7 +56,7 @@ func (sh *shell) witnessInitCommand() *cobra.Command {
 			}
 			o := witness.Origin{ChainID: g.Domain.ChainID, First: cmp.Or(from, g.Initial)}
 			if o.First < g.Initial {
-				return usagef("--from must be at least %d, the chain's first height", g.Initial)
+				return usagef("--from-height must be at least %d, the chain's first height", g.Initial)
 			}
 			key, err := headerlog.Init(dir, o)
 			if err != nil {
@@ -67,7 +67,9 @@ func (sh *shell) witnessInitCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().Int64Var(&from, "from", 0, "first height of the log (default: that of the chain)")
+	cmd.Flags().Int64Var(&from, "from-height", 0,
+		"first height of the log (default: that of the chain)")
+	cli.Formerly(cmd, "from-height", "from")
 	return cmd
 }
 

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -43,7 +44,8 @@ func main() {
 type help struct {
 	about    string            // the description at the top
 	sections map[string]string // by title
-	subs     []string          // names of the subcommands
+	flags    []string          // titles of the sections that list the command's own flags
+	commands []string          // titles of the sections that list subcommands
 }
 
 // title matches the first line of a section.
@@ -64,21 +66,34 @@ func parseHelp(text string) help {
 		case l != "" && !strings.HasPrefix(l, " "):
 			in = "more" // the closing line about how to get more help
 		case l != "":
+			if h.sections[in] == "" {
+				h.classify(in, l)
+			}
 			h.sections[in] += strings.TrimPrefix(l, "  ") + "\n"
-		}
-	}
-	for l := range strings.Lines(h.sections["Available Commands"]) {
-		if name := strings.Fields(l)[0]; name != "help" {
-			h.subs = append(h.subs, name)
 		}
 	}
 	h.about = strings.TrimSpace(h.about)
 	return h
 }
 
+// classify records what a section lists, given its first line.
+func (h *help) classify(title, line string) {
+	switch {
+	case h.sections["Usage"] == "": // Usage itself, or part of the description
+	case title == "Aliases", title == "Examples", title == "Global Flags":
+	case strings.HasPrefix(strings.TrimSpace(line), "-"):
+		h.flags = append(h.flags, title)
+	default:
+		h.commands = append(h.commands, title)
+	}
+}
+
 // page returns the manual page of a program. run executes the program with the given arguments.
 func page(name, date, source string, run func(args ...string) (string, error)) (string, error) {
 	text, err := run("--help")
+	if strings.Contains(text, name+" help --all") { // --help is only an overview
+		text, err = run("help", "--all")
+	}
 	if err != nil {
 		return "", err
 	}
@@ -93,12 +108,14 @@ func page(name, date, source string, run func(args ...string) (string, error)) (
 		escape(name), escape(strings.TrimSuffix(does, ".")))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n%s", verbatim(top.sections["Usage"]))
 	fmt.Fprintf(&b, ".SH DESCRIPTION\n%s\n", escape(top.about))
-	fmt.Fprintf(&b, ".SH OPTIONS\n%s", options(top.sections["Flags"]))
-	if len(top.subs) > 0 {
-		b.WriteString(".SH COMMANDS\n")
-	}
-	for _, sub := range top.subs {
-		if err := command(&b, []string{sub}, run); err != nil {
+	fmt.Fprintf(&b, ".SH OPTIONS\n%s", top.options())
+	for _, title := range top.commands {
+		heading := "COMMANDS"
+		if len(top.commands) > 1 {
+			heading += ": " + strings.ToUpper(title)
+		}
+		fmt.Fprintf(&b, ".SH %s\n", heading)
+		if err := commands(&b, nil, top.sections[title], run); err != nil {
 			return "", err
 		}
 	}
@@ -108,21 +125,26 @@ func page(name, date, source string, run func(args ...string) (string, error)) (
 	return b.String(), nil
 }
 
-// command writes the subsections for a command and its subcommands.
-func command(b *strings.Builder, path []string, run func(args ...string) (string, error)) error {
-	text, err := run(append(path[:len(path):len(path)], "--help")...)
-	if err != nil {
-		return err
-	}
-	h := parseHelp(text)
-	usage, _, _ := strings.Cut(h.sections["Usage"], "\n")
-	fmt.Fprintf(b, ".SS %s\n%s\n", escape(usage), escape(h.about))
-	b.WriteString(options(h.sections["Flags"]))
-	if examples := h.sections["Examples"]; examples != "" {
-		fmt.Fprintf(b, ".PP\nExamples:\n%s", verbatim(examples))
-	}
-	for _, sub := range h.subs {
-		if err := command(b, append(path[:len(path):len(path)], sub), run); err != nil {
+// commands writes a subsection for each command of a list, and for its subcommands.
+func commands(
+	b *strings.Builder, parent []string, list string, run func(args ...string) (string, error),
+) error {
+	for l := range strings.Lines(list) {
+		path := slices.Concat(parent, strings.Fields(l)[:1])
+		if path[len(parent)] == "help" {
+			continue
+		}
+		text, err := run(append(slices.Clip(path), "--help")...)
+		if err != nil {
+			return err
+		}
+		h := parseHelp(text)
+		usage, _, _ := strings.Cut(h.sections["Usage"], "\n")
+		fmt.Fprintf(b, ".SS %s\n%s\n%s", escape(usage), escape(h.about), h.options())
+		if examples := h.sections["Examples"]; examples != "" {
+			fmt.Fprintf(b, ".PP\nExamples:\n%s", verbatim(examples))
+		}
+		if err := commands(b, path, h.sections["Available Commands"], run); err != nil {
 			return err
 		}
 	}
@@ -132,14 +154,19 @@ func command(b *strings.Builder, path []string, run func(args ...string) (string
 // option matches a flag with its argument, and its description.
 var option = regexp.MustCompile(`^ *(-\S.*?)  +(\S.*)$`)
 
-func options(text string) string {
+func (h *help) options() string {
 	var b strings.Builder
-	for l := range strings.Lines(text) {
-		l = strings.TrimSuffix(l, "\n")
-		if m := option.FindStringSubmatch(l); m == nil {
-			b.WriteString(escape(strings.TrimSpace(l)) + "\n") // continuation line
-		} else if !strings.HasPrefix(m[1], "-h, ") {
-			fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", escape(m[1]), escape(m[2]))
+	for _, title := range h.flags {
+		if title != "Flags" {
+			fmt.Fprintf(&b, ".PP\n%s:\n", title)
+		}
+		for l := range strings.Lines(h.sections[title]) {
+			l = strings.TrimSuffix(l, "\n")
+			if m := option.FindStringSubmatch(l); m == nil {
+				b.WriteString(escape(strings.TrimSpace(l)) + "\n") // continuation line
+			} else if !strings.HasPrefix(m[1], "-h, ") {
+				fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", escape(m[1]), escape(m[2]))
+			}
 		}
 	}
 	return b.String()

@@ -6,15 +6,17 @@ import (
 	"testing"
 )
 
-// TestPage generates the page of a program with one subcommand.
+// TestPage generates the page of a program that groups its commands and flags.
 func TestPage(t *testing.T) {
 	says := map[string]string{
-		"--help": "Pump moves water. It needs some.\n\nUsage:\n  pump [command]\n\n" +
-			"Available Commands:\n  help   Help about any command\n  start  Begin\n\n" +
+		"--help": "See pump help --all.\n",
+		"help --all": "Pump moves water. It needs some.\n\nUsage:\n  pump [command]\n\n" +
+			"Run:\n  start  Begin\n\nOther:\n  help   Help about any command\n\n" +
 			"Flags:\n  -h, --help        help for pump\n      --home string   its place\n\n" +
 			"Use \"pump [command] --help\" for more information about a command.\n",
 		"start --help": "Begins.\n.1 seconds pass.\n\nUsage:\n  pump start [flags]\n\n" +
-			"Examples:\n  pump start --home ~/a\\b\n\nFlags:\n  -f, --fast   hurry\n",
+			"Examples:\n  pump start --home ~/a\\b\n\nFlags:\n  -f, --fast   hurry\n\n" +
+			"Water:\n      --cold   unheated\n\nGlobal Flags:\n      --home string   its place\n",
 	}
 	got, err := page("pump", "2026-01-31", "Pump 1", func(args ...string) (string, error) {
 		text, ok := says[strings.Join(args, " ")]
@@ -37,7 +39,7 @@ Pump moves water. It needs some.
 .TP
 .B \-\-home string
 its place
-.SH COMMANDS
+.SH COMMANDS: RUN
 .SS pump start [flags]
 Begins.
 \&.1 seconds pass.
@@ -45,11 +47,17 @@ Begins.
 .B \-f, \-\-fast
 hurry
 .PP
+Water:
+.TP
+.B \-\-cold
+unheated
+.PP
 Examples:
 .PP
 .nf
 pump start \-\-home \(ti/a\eb
 .fi
+.SH COMMANDS: OTHER
 `
 	if err != nil || got != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, got, want)

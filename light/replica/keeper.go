@@ -242,7 +242,7 @@ func (u *Unit) giveUp() {
 	u.views = nil
 	u.mu.Unlock()
 	u.k.Log.Warn(fmt.Sprintf("%s is not replicated: its rows would take more than %d MiB, the "+
-		"limit of --keep-memory", u.about, u.k.MaxBytes>>20))
+		"limit of --replica-memory", u.about, u.k.MaxBytes>>20))
 }
 
 // publish makes the current rows readable at their height.

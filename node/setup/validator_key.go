@@ -112,7 +112,7 @@ func UseSigner(ctx context.Context, dir string, o SignerOptions) error {
 	switch {
 	case err != nil:
 	case k.Private != nil && o.Export == "":
-		err = errors.New("the home has a private validator key: name a file for it with --export")
+		err = errors.New("the home has a private validator key: name a file for it with --export-key")
 	case k.Private == nil && o.Export != "":
 		err = errors.New("the home has no private validator key to export")
 	case o.Public != nil && !o.Public.Equal(k.Public):

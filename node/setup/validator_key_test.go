@@ -20,7 +20,7 @@ func TestUseSignerNeverLosesTheKey(t *testing.T) {
 	for want, o := range map[string]SignerOptions{
 		"anyone could":   {Listen: "tcp://127.0.0.1:1", Export: export},
 		"not an address": {Listen: "26659", Export: export},
-		"--export":       {Listen: "unix://s"},
+		"--export-key":   {Listen: "unix://s"},
 		"--org":          {Listen: "unix://s", Export: export},
 		"exists":         {Listen: "unix://s", Export: dir, Org: "alpha"},
 	} {

@@ -77,6 +77,7 @@ func (s *Shell) Begin() error {
 // Run executes a command line and returns its exit status.
 func (s *Shell) Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SilenceErrors, root.SilenceUsage = true, true
+	useHeadings(root)
 	root.SetArgs(args)
 	root.SetOut(s.Out)
 	root.SetErr(s.Err)

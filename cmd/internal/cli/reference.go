@@ -13,13 +13,19 @@ import (
 // the same content as its --help. Tests compare the pages under docs/reference with it.
 func Reference(root *cobra.Command) string {
 	var index, sections strings.Builder
-	index.WriteString("| command | purpose |\n|---|---|\n")
+	index.WriteString("| task | command | purpose |\n|---|---|---|\n")
+	for _, group := range root.Groups() {
+		task := group.ID
+		for _, c := range root.Commands() {
+			if path := c.CommandPath(); c.GroupID == group.ID && c.IsAvailableCommand() {
+				fmt.Fprintf(&index, "| %s | [`%s`](#%s) | %s |\n", task, path,
+					strings.ReplaceAll(path, " ", "-"), EscapeMarkdown(c.Short))
+				task = ""
+			}
+		}
+	}
 	var visit func(c *cobra.Command)
 	visit = func(c *cobra.Command) {
-		if path := c.CommandPath(); c.Parent() == root {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", path, strings.ReplaceAll(path, " ", "-"),
-				EscapeMarkdown(c.Short))
-		}
 		writeCommand(&sections, c)
 		for _, sub := range c.Commands() {
 			if sub.Name() != "help" && !sub.Hidden {
@@ -56,7 +62,9 @@ func writeCommand(b *strings.Builder, c *cobra.Command) {
 	if len(c.Aliases) > 0 {
 		fmt.Fprintf(b, "\nAliases: `%s`.\n", strings.Join(c.Aliases, "`, `"))
 	}
-	writeFlags(b, c)
+	for _, list := range FlagLists(c) {
+		writeFlags(b, c, list)
+	}
 	if c.Example != "" {
 		examples := strings.ReplaceAll("\n"+strings.Trim(c.Example, "\n"), "\n  ", "\n")
 		b.WriteString("\nExamples:\n\n" + fenced(examples[1:]))
@@ -66,10 +74,13 @@ func writeCommand(b *strings.Builder, c *cobra.Command) {
 // zeroDefaults are the default values that --help omits.
 var zeroDefaults = []string{"", "false", "0", "0s", "[]"}
 
-func writeFlags(b *strings.Builder, c *cobra.Command) {
+func writeFlags(b *strings.Builder, c *cobra.Command, list FlagList) {
 	header := "\n| flag | default | meaning |\n|---|---|---|\n"
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" {
+	if list.Title != "" {
+		header = "\n" + list.Title + ":\n" + header
+	}
+	list.Flags.VisitAll(func(f *pflag.Flag) {
+		if f.Name == "help" {
 			return
 		}
 		argument, usage := pflag.UnquoteUsage(f)

@@ -81,6 +81,8 @@ func (sh Shell) addSourceFlags(cmd *cobra.Command, l *sourceFlags) {
 	flags.StringVar(&l.source.OnConflict, "on-conflict", settings.OnConflictReplace,
 		"action for a duplicate key: replace the existing row, or refuse the new one")
 	flags.StringVar(&l.source.Gaps, "gaps", "", "relation that receives a row for each gap")
+	cli.Heading(cmd, "A single source", "to", "name", "frame", "match", "time", "create",
+		"on-conflict", "gaps", "key", "role")
 }
 
 // loadSettings reads a configuration file, or builds the settings from an address and flags.
