@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/node/maintenance"
 )
@@ -49,7 +50,7 @@ func (sh *shell) printBlock(r *maintenance.BlockReport) {
 		state = "not executed by this node"
 	}
 	fmt.Fprintf(sh.out, "block %d of %s, protocol version %d: %s, %s\n", r.Height,
-		r.Time.Format(time.RFC3339), r.Protocol, count(len(r.Transactions), "transaction"), state)
+		r.Time.Format(time.RFC3339), r.Protocol, cli.Count(len(r.Transactions), "transaction"), state)
 	for _, t := range r.Transactions {
 		fmt.Fprintf(sh.out, "\ntransaction %d, hash %s, %d bytes\n", t.Index, t.Hash, t.Bytes)
 		if t.Malformed != "" {
@@ -73,7 +74,7 @@ func (sh *shell) printBlock(r *maintenance.BlockReport) {
 func (sh *shell) printOperation(op maintenance.BlockOperation) {
 	fmt.Fprintf(sh.out, "  %s", op.Kind)
 	if op.Relation != 0 {
-		fmt.Fprintf(sh.out, ": %s for relation %d", count(int(op.Rows), "row"), op.Relation)
+		fmt.Fprintf(sh.out, ": %s for relation %d", cli.Count(int(op.Rows), "row"), op.Relation)
 	}
 	fmt.Fprintln(sh.out)
 	for line := range strings.Lines(op.SQL) {

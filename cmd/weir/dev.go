@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/cmd/internal/sqlshell"
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/maintenance"
@@ -180,7 +181,7 @@ func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
 
 // enableWasm votes for the parameter wasm with the owner's key in dir.
 func (sh *shell) enableWasm(ctx context.Context, node, dir string) error {
-	key, err := client.HomeKeys(dir).Load(ownersKey)
+	key, err := client.HomeKeys(dir).Load(sqlshell.OwnersKey)
 	if err != nil {
 		return err
 	}

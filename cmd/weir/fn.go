@@ -11,6 +11,7 @@ import (
 
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/sqlquote"
 	"weir/stream/wasm"
 	"weir/stream/wasm/instrument"
@@ -51,7 +52,7 @@ func (sh *shell) fnCommand() *cobra.Command {
 }
 
 func (sh *shell) fnCreateCommand() *cobra.Command {
-	var f sqlFlags
+	var f sqlshell.Options
 	var export string
 	var aggregate, replace bool
 	cmd := &cobra.Command{
@@ -81,12 +82,12 @@ func (sh *shell) fnCreateCommand() *cobra.Command {
 			if export != "" {
 				text += ", " + sqlquote.Literal(export)
 			}
-			if len(splitStatements(text)) != 1 {
+			if len(sqlshell.Split(text)) != 1 {
 				return usagef("write the signature as in \"f(bigint) RETURNS text STRICT\"")
 			}
-			r := &runner{sh: sh, f: f}
-			defer r.close()
-			return r.run(cmd.Context(), text)
+			r := sh.sqlRunner(f)
+			defer r.Close()
+			return r.Run(cmd.Context(), text)
 		},
 	}
 	sh.sessionFlags(cmd, &f)
@@ -97,16 +98,16 @@ func (sh *shell) fnCreateCommand() *cobra.Command {
 }
 
 func (sh *shell) fnListCommand() *cobra.Command {
-	var f sqlFlags
+	var f sqlshell.Options
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List the user-defined functions, with the hashes of their modules",
 		Example: "  weir fn list\n  weir fn list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			r := &runner{sh: sh, f: f}
-			defer r.close()
-			return r.run(cmd.Context(), listFunctions)
+			r := sh.sqlRunner(f)
+			defer r.Close()
+			return r.Run(cmd.Context(), listFunctions)
 		},
 	}
 	sh.sessionFlags(cmd, &f)

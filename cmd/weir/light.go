@@ -10,11 +10,14 @@ import (
 	"strings"
 	"time"
 
+	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"weir/client/lightclient"
+	"weir/client/sealed"
 	"weir/client/verify/comet"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/light"
 	"weir/node"
 )
@@ -25,7 +28,7 @@ type lightFlags struct {
 	witnesses int
 	pg, http  string
 	lag       time.Duration
-	open      unsealFlags
+	open      sqlshell.Unseal
 	write     lightWriteFlags
 	keep      []string
 	keepMiB   int64
@@ -78,7 +81,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"table or view to replicate locally; can be repeated")
 	cmd.Flags().Int64Var(&f.keepMiB, "replica-memory", light.KeepBytes>>20,
 		"memory limit for the relations of --replicate, in MiB")
-	f.open.add(cmd)
+	unsealFlags(cmd, &f.open)
 	f.write.add(cmd)
 	cli.Formerly(cmd, "replicate", "keep")
 	cli.Formerly(cmd, "replica-memory", "keep-memory")
@@ -110,7 +113,7 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 		return cli.Usagef("--witnesses %d needs %d nodes, and --node names %d", f.witnesses,
 			f.witnesses+1, n)
 	}
-	columns, identities, err := f.open.forLightNode()
+	columns, identities, err := sealedColumns(f.open)
 	if err != nil {
 		return err
 	}
@@ -198,4 +201,26 @@ func readRoot(trust string) (root comet.Root, genesis []byte, err error) {
 	}
 	root.Genesis, err = comet.ParseGenesis(genesis)
 	return root, genesis, err
+}
+
+// sealedColumns returns the unresolved columns and the identities for a light node, which resolves
+// the columns itself.
+func sealedColumns(f sqlshell.Unseal) (
+	columns []light.Sealed, identities []age.Identity, err error,
+) {
+	if (len(f.Columns) == 0) != (f.Identity == "") {
+		return nil, nil, cli.Usagef("--open and --identity must be used together, as in --open " +
+			"bills.price --identity alice.txt")
+	}
+	for _, text := range f.Columns {
+		relation, name, as, err := sqlshell.SplitColumn(text)
+		if err != nil {
+			return nil, nil, err
+		}
+		columns = append(columns, light.Sealed{Relation: relation, Column: name, As: as})
+	}
+	if f.Identity != "" {
+		identities, err = sealed.ReadIdentities(f.Identity)
+	}
+	return columns, identities, err
 }

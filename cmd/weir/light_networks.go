@@ -57,7 +57,7 @@ func (sh *shell) runLightNetworks(cmd *cobra.Command, f *lightFlags) error {
 	if f.policy.Policy != nil {
 		return usagef("--witness applies to one network, and cannot be combined with --network")
 	}
-	sealed, _, err := f.open.forLightNode()
+	sealed, _, err := sealedColumns(f.open)
 	if err != nil || len(sealed) > 0 || len(f.keep) > 0 || cmd.Flags().Changed("key") {
 		return usagef("with --network, a light node cannot write, decrypt or keep replicas")
 	}

@@ -11,6 +11,7 @@ import (
 	"weir/client/networks"
 	"weir/client/verdict"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/term"
 	"weir/light/deep"
 )
@@ -23,37 +24,23 @@ func (sh *shell) linkCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.withClient(sh.linkTrust, &cobra.Command{
+	cmd.AddCommand(sh.nodeCommand(&cobra.Command{
 		Use:   "trust",
 		Short: "Print the newest header of a network, for CREATE SERVER in another",
 		Long: "Prints HEIGHT:HASH of the newest header that a node has. All that a link imports\n" +
 			"rests on this header, so take it from your own node, or compare it with others.",
 		Example: "  weir link trust --node https://north.example:9348",
-	}), sh.withClient(sh.linkStatus, &cobra.Command{
+		Args:    cobra.NoArgs,
+	}, sh.linkTrust), sh.nodeCommand(&cobra.Command{
 		Use:     "status",
 		Short:   "Show what this network imports from others",
 		Example: "  weir link status --output json",
-	}))
+		Args:    cobra.NoArgs,
+	}, sh.linkStatus))
 	return cmd
 }
 
-// withClient completes a command without arguments that talks to a node.
-func (sh *shell) withClient(
-	run func(context.Context, *client.Client) error, cmd *cobra.Command,
-) *cobra.Command {
-	var nodes []string
-	sh.nodeFlag(cmd, &nodes)
-	cmd.Args, cmd.RunE = cobra.NoArgs, func(cmd *cobra.Command, _ []string) error {
-		c, err := sh.connect(nodes...)
-		if err != nil {
-			return cli.Usage(err)
-		}
-		return run(cmd.Context(), c)
-	}
-	return cmd
-}
-
-func (sh *shell) linkTrust(ctx context.Context, c *client.Client) error {
+func (sh *shell) linkTrust(ctx context.Context, c *client.Client, _ []string) error {
 	root, err := networks.NewestHeader(ctx, c)
 	if err != nil {
 		return err
@@ -62,13 +49,13 @@ func (sh *shell) linkTrust(ctx context.Context, c *client.Client) error {
 	return sh.print(map[string]string{"trust": trust}, func() { fmt.Fprintln(sh.out, trust) })
 }
 
-func (sh *shell) linkStatus(ctx context.Context, c *client.Client) error {
+func (sh *shell) linkStatus(ctx context.Context, c *client.Client, _ []string) error {
 	res, err := c.Query(ctx, `SELECT schema, name, server, state, "rows", source_height, watermark,
 		coalesce(detail, relay_error) AS problem FROM weir_links ORDER BY 1, 2, 3`)
 	if err != nil {
 		return err
 	}
-	return sh.print(res, func() { printResult(sh.out, res) })
+	return sh.print(res, func() { sqlshell.PrintResult(sh.out, res) })
 }
 
 // deepFlags are the flags with which weir prove and weir why follow links.
@@ -138,7 +125,7 @@ func (sh *shell) printParts(parts []verdict.Part, path string, verified bool) {
 			fmt.Fprintln(sh.out, "not followed: these rows rest on the validators of both networks")
 			continue
 		case v.Lineage == nil:
-			printResult(sh.out, &v.Answer)
+			sqlshell.PrintResult(sh.out, &v.Answer)
 		case !verified:
 			v.Lineage.Checked = nil
 			fallthrough

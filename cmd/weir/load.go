@@ -344,7 +344,7 @@ func (sh *shell) reportLoad(res *load.Result, file string) error {
 		return err
 	}
 	if res.Rejected > 0 {
-		return cli.Silent(fmt.Errorf("%s were rejected", count(int(res.Rejected), "row")))
+		return cli.Silent(fmt.Errorf("%s were rejected", cli.Count(int(res.Rejected), "row")))
 	}
 	return nil
 }
@@ -353,7 +353,7 @@ func (sh *shell) printLoadResult(res *load.Result) {
 	switch {
 	case res.Rows > 0:
 		fmt.Fprintf(sh.out, "%s committed by block %d in %.1f s",
-			count(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
+			cli.Count(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
 	case res.Skipped == 1:
 		fmt.Fprint(sh.out, "its only row is already loaded")
 	case res.Skipped > 0:
@@ -372,10 +372,10 @@ func (sh *shell) printLoadResult(res *load.Result) {
 		fmt.Fprintf(sh.out, "; %d %s already loaded", res.Skipped, were)
 	}
 	if res.Rounded > 0 {
-		fmt.Fprintf(sh.out, "; %s rounded", count(res.Rounded, "value"))
+		fmt.Fprintf(sh.out, "; %s rounded", cli.Count(res.Rounded, "value"))
 	}
 	if res.Aside > 0 {
-		fmt.Fprintf(sh.out, "; %s put into %s", count(res.Aside, "bad row"), res.BadFile)
+		fmt.Fprintf(sh.out, "; %s put into %s", cli.Count(res.Aside, "bad row"), res.BadFile)
 	}
 	fmt.Fprintln(sh.out)
 	if res.Waits > 0 {

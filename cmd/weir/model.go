@@ -15,6 +15,7 @@ import (
 	"weir/client/api"
 	"weir/client/modelimport"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/term"
 	"weir/stream/model"
 )
@@ -56,7 +57,7 @@ func (sh *shell) modelCommand() *cobra.Command {
 
 // modelImportFlags are the flags of weir model import.
 type modelImportFlags struct {
-	sqlFlags
+	session             sqlshell.Options
 	options             modelimport.Options
 	out, name, examples string
 	replace             bool
@@ -92,7 +93,7 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 		"for XGBoost: keep the rounds after the best iteration, as Booster.predict does")
 	cmd.Flags().StringSliceVar(&f.options.Classes, "classes", nil,
 		"labels of all classes, in the library's order")
-	sh.sessionFlags(cmd, &f.sqlFlags)
+	sh.sessionFlags(cmd, &f.session)
 	return cmd
 }
 
@@ -153,7 +154,7 @@ func (sh *shell) createModel(ctx context.Context, m *model.Model, f modelImportF
 	if f.replace {
 		create = "CREATE OR REPLACE MODEL "
 	}
-	return sh.uploadAndRun(ctx, f.sqlFlags, m.Bytes(), func(hash string) string {
+	return sh.uploadAndRun(ctx, f.session, m.Bytes(), func(hash string) string {
 		return create + name + " FROM '" + hash + "'"
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"weir/client/modelimport"
 	"weir/client/verify"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/sqlquote"
 	"weir/internal/term"
 	"weir/stream/model"
@@ -27,16 +28,15 @@ const trainingPoll = 200 * time.Millisecond
 
 // uploadAndRun uploads a model or module, and runs the statement that define returns for its hash.
 func (sh *shell) uploadAndRun(
-	ctx context.Context, f sqlFlags, data []byte, define func(hash string) string,
+	ctx context.Context, f sqlshell.Options, data []byte, define func(hash string) string,
 ) error {
-	quiet := *sh
-	quiet.out, quiet.Out = io.Discard, io.Discard
-	r := &runner{sh: &quiet, f: f}
-	defer r.close()
+	r := sh.sqlRunner(f)
+	r.Shell.Out = io.Discard
+	defer r.Close()
 	hash, statements := client.UploadStatements(data)
 	bar := term.NewProgress(sh.err, "chunks", uint64(len(statements)))
 	for _, s := range statements {
-		if err := r.run(ctx, s); err != nil {
+		if err := r.Run(ctx, s); err != nil {
 			return err
 		}
 		bar.Add(1)
@@ -44,7 +44,7 @@ func (sh *shell) uploadAndRun(
 	if len(statements) > 1 {
 		bar.Finish()
 	}
-	return r.run(ctx, define(hash))
+	return r.Run(ctx, define(hash))
 }
 
 // objectName parses a name, which may have a schema, by the rules of SQL.
@@ -118,7 +118,7 @@ func (sh *shell) modelListCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return sh.print(res, func() { printResult(sh.out, res) })
+		return sh.print(res, func() { sqlshell.PrintResult(sh.out, res) })
 	})
 }
 

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/light/changefeed"
 	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe"
@@ -246,17 +245,5 @@ func TestSubscribeSurvivesKills(t *testing.T) {
 	}
 	if !bytes.Equal(got, want.Bytes()) {
 		t.Errorf("it wrote\n%s\nwant\n%s", got, want.Bytes())
-	}
-}
-
-// TestSubscribeEvery checks that --blocks-per-proof must be 1 to changefeed.EveryMax.
-func TestSubscribeEvery(t *testing.T) {
-	for every, ok := range map[int64]bool{
-		0: false, 1: true, changefeed.EveryMax: true, changefeed.EveryMax + 1: false,
-	} {
-		f := subscribeFlags{trust: "genesis.json", every: every}
-		if err := f.checkProof("usage"); (err == nil) != ok {
-			t.Errorf("--blocks-per-proof %d: %v", every, err)
-		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/cli"
 	"weir/stream/sql/split"
 	"weir/testnet/tree"
 )
@@ -94,7 +95,7 @@ func (f *treeFlags) create(ctx context.Context, cmd *cobra.Command, dir string, 
 }
 
 func (sh *shell) printTree(t *tree.Tree) {
-	fmt.Fprintf(sh.out, "a parent and %s run in %s\n", count(len(t.Parts), "part"), t.Dir)
+	fmt.Fprintf(sh.out, "a parent and %s run in %s\n", cli.Count(len(t.Parts), "part"), t.Dir)
 	for _, n := range t.Networks() {
 		fmt.Fprintf(sh.out, "  %-8s psql -h 127.0.0.1 -p %d -U weir weir    %s\n", n.ChainID,
 			n.Nodes[0].Ports.PG, n.Nodes[0].HTTP())

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/api"
+	"weir/cmd/internal/cli"
 	"weir/protocol"
 	"weir/testnet"
 )
@@ -130,5 +131,5 @@ func (sh *shell) printConnect(net *testnet.Network) {
 	fmt.Fprintf(sh.out, "%s run in %s\n"+
 		"  psql -h 127.0.0.1 -p %d -U weir weir\n"+
 		"  weir sql --home %s --node %s -c \"SELECT 1\"\n",
-		count(len(net.Nodes), "validator"), net.Dir, n.Ports.PG, net.Dir, n.HTTP())
+		cli.Count(len(net.Nodes), "validator"), net.Dir, n.Ports.PG, net.Dir, n.HTTP())
 }

@@ -14,6 +14,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify/comet"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/term"
 	"weir/node"
 	"weir/web/verify"
@@ -231,7 +232,7 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 	}
 	if v.Consistency == nil {
 		fmt.Fprintf(sh.out, "%s\n\n", term.Exact(v.SQL))
-		printResult(sh.out, &v.Answer)
+		sqlshell.PrintResult(sh.out, &v.Answer)
 		if at := v.StateHeader.Time; !at.IsZero() {
 			fmt.Fprintf(sh.out, "signed at %s\n", at.Format(time.RFC3339))
 		}

@@ -116,8 +116,8 @@ func (sh *shell) printLineage(l *api.Lineage) {
 		}
 	}
 	sh.printInputs(l.Rows, 0, map[string]bool{})
-	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", count(asked, "row"),
-		count(len(l.Rows)-asked, "input"), l.Height)
+	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", cli.Count(asked, "row"),
+		cli.Count(len(l.Rows)-asked, "input"), l.Height)
 	for _, s := range signers {
 		fmt.Fprintf(sh.out, "signing key %s\n", term.Printable(s))
 	}

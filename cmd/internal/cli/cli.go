@@ -139,3 +139,27 @@ func (s *Shell) printError(err error) {
 	errors.As(err, &e)
 	_ = json.NewEncoder(s.Err).Encode(e) // there is nowhere else to report an error
 }
+
+// Logf prints a line on standard error.
+func (s *Shell) Logf(format string, args ...any) { fmt.Fprintf(s.Err, format+"\n", args...) }
+
+// Count formats a number with a noun, as in "1 row" or "2 rows".
+func Count[N int | int64](n N, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// IsQuery distinguishes a query from the name of a relation.
+func IsQuery(what string) bool {
+	words := strings.Fields(what)
+	if len(words) < 2 {
+		return false
+	}
+	switch strings.ToUpper(strings.TrimLeft(words[0], "(")) {
+	case "SELECT", "WITH", "TABLE", "VALUES":
+		return true
+	}
+	return false
+}

@@ -1,4 +1,4 @@
-package main
+package subscriber
 
 import (
 	"encoding/json"
@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// subscribeState is the content of the state file of weir subscribe.
-type subscribeState struct {
+// state is the content of the state file of weir subscribe.
+type state struct {
 	Feed   string `json:"feed"`   // relation or query
 	Format string `json:"format"` // of the output
 	Height int64  `json:"height"` // 0 if the feed has not started
@@ -33,10 +33,10 @@ type subscribeState struct {
 	path string
 }
 
-// loadSubscribeState reads a state file, or returns a new state if there is none. every is 0
+// loadState reads a state file, or returns a new state if there is none. every is 0
 // without --prove.
-func loadSubscribeState(path, feed, format string, every int64) (*subscribeState, error) {
-	s := &subscribeState{Feed: feed, Format: format, Every: every, path: path}
+func loadState(path, feed, format string, every int64) (*state, error) {
+	s := &state{Feed: feed, Format: format, Every: every, path: path}
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
@@ -44,7 +44,7 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 	if err != nil {
 		return nil, err
 	}
-	saved := &subscribeState{path: path}
+	saved := &state{path: path}
 	if err := json.Unmarshal(b, saved); err != nil || saved.Height < 1 {
 		return nil, fmt.Errorf("%s is not a state file of weir subscribe", path)
 	}
@@ -65,7 +65,7 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 }
 
 // begin saves the output file, the columns and, for a new feed, the starting height.
-func (s *subscribeState) begin(height int64, snapshot bool, columns []string) error {
+func (s *state) begin(height int64, snapshot bool, columns []string) error {
 	s.Columns = columns
 	if s.Height == 0 {
 		s.Height, s.Snapshot = height, snapshot
@@ -74,7 +74,7 @@ func (s *subscribeState) begin(height int64, snapshot bool, columns []string) er
 }
 
 // advance records that all changes up to a height have been written.
-func (s *subscribeState) advance(height, bytes int64) error {
+func (s *state) advance(height, bytes int64) error {
 	s.Height, s.Snapshot, s.Headed = height, false, true
 	if s.Output != "" {
 		s.Bytes = bytes
@@ -83,7 +83,7 @@ func (s *subscribeState) advance(height, bytes int64) error {
 }
 
 // write replaces the state file atomically.
-func (s *subscribeState) write() error {
+func (s *state) write() error {
 	b, err := json.Marshal(s)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package subscriber
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ import (
 // with a single write.
 const maxBufferedBytes = 1 << 20
 
-// subscribeSink writes changes as lines, and records its position in the state file.
-type subscribeSink struct {
+// sink writes changes as lines, and records its position in the state file.
+type sink struct {
 	to         io.Writer
-	format     subscribeFormat
+	format     lineFormat
 	terminal   bool
 	warnings   io.Writer
 	names      []string
@@ -27,14 +27,14 @@ type subscribeSink struct {
 	proof      string // proofInfo of the next changes as JSON, or empty
 	lastHeight int64  // the last height that is completely written
 
-	state    *subscribeState // nil without --state
-	snapshot bool            // a new feed starts with a snapshot
-	size     int64           // size of the output, if it is a file
-	skip     int64           // bytes of upcoming output that the file already contains
+	state    *state // nil without --state
+	snapshot bool   // a new feed starts with a snapshot
+	size     int64  // size of the output, if it is a file
+	skip     int64  // bytes of upcoming output that the file already contains
 }
 
 // resume continues from a saved state.
-func (s *subscribeSink) resume(st *subscribeState) error {
+func (s *sink) resume(st *state) error {
 	s.state = st
 	file, ok := s.to.(*os.File)
 	if !ok {
@@ -59,7 +59,7 @@ func (s *subscribeSink) resume(st *subscribeState) error {
 }
 
 // handle writes an event.
-func (s *subscribeSink) handle(e *api.Changes) error {
+func (s *sink) handle(e *api.Changes) error {
 	for _, w := range e.Warnings {
 		fmt.Fprintln(s.warnings, "WARNING:", term.Printable(w))
 	}
@@ -99,7 +99,7 @@ func (s *subscribeSink) handle(e *api.Changes) error {
 
 // checkColumns refuses to resume if the output could not tell the new columns from the old ones. A
 // line of text or JSON names its own columns, and a new file gets a new header.
-func (s *subscribeSink) checkColumns() error {
+func (s *sink) checkColumns() error {
 	st := s.state
 	if st.Columns == nil || slices.Equal(st.Columns, s.names) {
 		return nil
@@ -119,7 +119,7 @@ func (s *subscribeSink) checkColumns() error {
 }
 
 // flush writes the buffered lines, skipping bytes that the file already contains.
-func (s *subscribeSink) flush() error {
+func (s *sink) flush() error {
 	b := s.buf.Bytes()
 	s.size += int64(len(b))
 	skipped := min(s.skip, int64(len(b)))

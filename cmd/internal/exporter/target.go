@@ -1,8 +1,8 @@
-package main
+package exporter
 
 import (
 	"context"
-	"fmt"
+	"io"
 	"maps"
 	"os"
 	"regexp"
@@ -21,78 +21,78 @@ import (
 var schemePrefix = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
 
 // openExportTarget opens the target named by --to, and returns a description of it for messages.
-func (sh *shell) openExportTarget(
-	ctx context.Context, f *exportFlags,
+func (x *Export) openExportTarget(
+	ctx context.Context,
 ) (to sink.Target, what string, err error) {
 	switch {
-	case f.to == "-":
-		to, err = sh.stdoutTarget(f)
+	case x.To == "-":
+		to, err = x.stdoutTarget()
 		return to, "", err
-	case schemePrefix.MatchString(f.to):
-		return sh.openSink(ctx, f)
+	case schemePrefix.MatchString(x.To):
+		return x.openSink(ctx)
 	}
-	if info, err := os.Stat(f.to); strings.HasSuffix(f.to, "/") || err == nil && info.IsDir() {
-		name, err := f.targetName()
+	if info, err := os.Stat(x.To); strings.HasSuffix(x.To, "/") || err == nil && info.IsDir() {
+		name, err := x.targetName()
 		if err != nil {
 			return nil, "", err
 		}
-		into := &files.Folder{Dir: f.to, Name: name, Format: f.format, Options: f.csv}
-		if f.format == "" {
+		into := &files.Folder{Dir: x.To, Name: name, Format: x.Format, Options: x.CSV}
+		if x.Format == "" {
 			into.Format = "parquet"
 		}
-		return into, f.to, asUsageError(into.Check())
+		return into, x.To, asUsageError(into.Check())
 	}
-	if f.follow {
+	if x.Follow {
 		return nil, "", cli.Usagef("--follow cannot write to a single file: use a directory, as in "+
-			"--to %s/, or omit --to and append standard output to the file", f.to)
+			"--to %s/, or omit --to and append standard output to the file", x.To)
 	}
-	if f.format == "" {
-		f.format = format.Of(f.to)
+	if x.Format == "" {
+		x.Format = format.Of(x.To)
 	}
-	if f.format == "" {
+	if x.Format == "" {
 		return nil, "", cli.Usagef("cannot tell the format from the name %q: use the extension .csv, "+
-			".ndjson or .parquet, or --format", f.to)
+			".ndjson or .parquet, or --format", x.To)
 	}
-	if err := f.csv.Check(f.format); err != nil {
+	if err := x.CSV.Check(x.Format); err != nil {
 		return nil, "", cli.Usage(err)
 	}
-	return &files.File{Name: f.to, Format: f.format, Options: f.csv}, f.to, nil
+	return &files.File{Name: x.To, Format: x.Format, Options: x.CSV}, x.To, nil
 }
 
 // stdoutTarget returns the target that writes to standard output.
-func (sh *shell) stdoutTarget(f *exportFlags) (sink.Target, error) {
-	if f.format == "" {
-		f.format = "csv"
-		if sh.json() {
-			f.format = "ndjson"
+func (x *Export) stdoutTarget() (sink.Target, error) {
+	if x.Format == "" {
+		x.Format = "csv"
+		if x.Shell.Output == cli.JSON {
+			x.Format = "ndjson"
 		}
 	}
-	if err := f.csv.Check(f.format); err != nil {
+	if err := x.CSV.Check(x.Format); err != nil {
 		return nil, cli.Usage(err)
 	}
-	out := sh.out
+	out := x.Shell.Out
 	if term.IsTerminal(out) {
-		if f.format == "parquet" {
+		if x.Format == "parquet" {
 			return nil, cli.Usagef("Parquet cannot be written to a terminal: name a file, as in --to " +
 				"usage.parquet")
 		}
 		out = sanitisingWriter{out}
 	}
-	if !f.changes() {
-		return &files.File{Out: out, Format: f.format, Options: f.csv}, nil
+	if !x.changes() {
+		return &files.File{Out: out, Format: x.Format, Options: x.CSV}, nil
 	}
-	if f.format == "parquet" {
+	if x.Format == "parquet" {
 		return nil, cli.Usagef("changes cannot be written to standard output as Parquet: use --format " +
 			"ndjson, or name a directory with --to")
 	}
-	return &files.Lines{Out: out, Format: f.format, Options: f.csv, At: f.position}, nil
+	return &files.Lines{Out: out, Format: x.Format, Options: x.CSV, At: x.position}, nil
 }
 
 // openSink opens the sink for an address such as postgres://... or kafka:....
-func (sh *shell) openSink(
-	ctx context.Context, f *exportFlags,
+func (x *Export) openSink(
+	ctx context.Context,
 ) (to sink.Target, what string, err error) {
-	at, err := settings.Parse(f.to)
+	at, err := settings.Parse(x.To)
 	if err != nil {
 		return nil, "", cli.Usage(err)
 	}
@@ -100,19 +100,19 @@ func (sh *shell) openSink(
 		return nil, "", cli.Usagef("only a gateway posts to webhooks: add a [[sink]] with this address " +
 			"to its configuration, such as edge.toml, and start it with weir edge run edge.toml")
 	}
-	open := sinks[at.Kind]
+	open := x.Sinks[at.Kind]
 	if open == nil {
 		return nil, "", cli.Usagef("unknown target type %q: the supported types are %s", at.Kind,
-			strings.Join(slices.Sorted(maps.Keys(sinks)), ", "))
+			strings.Join(slices.Sorted(maps.Keys(x.Sinks)), ", "))
 	}
-	if f.format != "" {
+	if x.Format != "" {
 		return nil, "", cli.Usagef("--format applies only to files, directories and standard output")
 	}
-	name, err := f.targetName()
+	name, err := x.targetName()
 	if err != nil {
 		return nil, "", err
 	}
-	to, err = open(ctx, name, at, sink.Env{Log: sh.logf})
+	to, err = open(ctx, name, at, sink.Env{Log: x.Shell.Logf})
 	return to, at.Kind, asUsageError(err)
 }
 
@@ -124,6 +124,21 @@ func asUsageError(err error) error {
 	return cli.Usage(err)
 }
 
-func (sh *shell) logf(format string, args ...any) {
-	fmt.Fprintf(sh.err, format+"\n", args...)
+// sanitisingWriter keeps control characters in untrusted text from reaching a terminal. It
+// preserves newlines and tabs.
+type sanitisingWriter struct{ to io.Writer }
+
+func (t sanitisingWriter) Write(b []byte) (int, error) {
+	lines := strings.Split(string(b), "\n")
+	for i, l := range lines {
+		fields := strings.Split(l, "\t")
+		for at, f := range fields {
+			fields[at] = term.Printable(f)
+		}
+		lines[i] = strings.Join(fields, "\t")
+	}
+	if _, err := io.WriteString(t.to, strings.Join(lines, "\n")); err != nil {
+		return 0, err
+	}
+	return len(b), nil
 }

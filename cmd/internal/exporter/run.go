@@ -1,4 +1,4 @@
-package main
+package exporter
 
 import (
 	"context"
@@ -25,77 +25,75 @@ type exportResult struct {
 	Seconds float64 `json:"seconds"`
 }
 
-func (sh *shell) runExport(ctx context.Context, f *exportFlags) error {
-	to, what, err := sh.openExportTarget(ctx, f)
+func (x *Export) runExport(ctx context.Context) error {
+	to, what, err := x.openExportTarget(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = to.Close() }() // everything that matters is already committed
-	c, err := sh.connect(f.nodes...)
+	c, err := x.Connect(x.Nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
 	defer c.Close()
-	feed := changes.Feed{Relation: f.source}
-	if isQuery(f.source) {
-		feed.Relation, feed.Query = "", f.source
+	feed := changes.Feed{Relation: x.Source}
+	if cli.IsQuery(x.Source) {
+		feed.Relation, feed.Query = "", x.Source
 	}
 	st, err := c.Status(ctx) // fail fast on a wrong address; later errors are retried
 	if err != nil {
 		return err
 	}
-	newest := f.asOf
+	newest := x.AsOf
 	if newest == 0 {
-		newest = max(st.Height, f.position.Height)
+		newest = max(st.Height, x.position.Height)
 	}
 	feed.From = changes.Position{Height: newest, Snapshot: true}
-	if !f.follow {
+	if !x.Follow {
 		feed.UpTo = newest
 	}
 	start, res := time.Now(), exportResult{To: what}
 	o := sink.Options{
-		Retry: f.follow, Log: sh.logf, JSONBAsText: f.jsonbText,
+		Retry: x.Follow, Log: x.Shell.Logf, JSONBAsText: x.JSONBAsText,
 		Committed: func(at sink.Position, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
-	bar := exportProgress{to: sh.err}
-	if what != "" && !f.follow {
+	bar := exportProgress{to: x.Shell.Err}
+	if what != "" && !x.Follow {
 		bar.total = func() uint64 { return estimateRows(ctx, c, feed.Relation) }
 		o.Written = bar.add
 	}
 	err = sink.Run(ctx, c, feed, to, o)
-	if apiErr, ok := errors.AsType[*api.Error](err); ok && apiErr.SQLState == "0A000" && !f.changes() {
+	if apiErr, ok := errors.AsType[*api.Error](err); ok && apiErr.SQLState == "0A000" && !x.changes() {
 		feed.UpTo = newest
 		err = sink.Put(ctx, c, feed, to, o)
 	}
 	bar.finish()
 	res.Seconds = time.Since(start).Seconds()
-	return sh.finishExport(ctx, err, f, &res)
+	return x.finishExport(ctx, err, &res)
 }
 
 // finishExport prints the summary. Ctrl-C is the normal way to stop --follow, so it is no error.
-func (sh *shell) finishExport(
-	ctx context.Context, err error, f *exportFlags, res *exportResult,
+func (x *Export) finishExport(
+	ctx context.Context, err error, res *exportResult,
 ) error {
-	if stopped := ctx.Err() != nil && f.follow; err != nil && !stopped {
+	if stopped := ctx.Err() != nil && x.Follow; err != nil && !stopped {
 		return err
 	} else if stopped && res.To == "" {
 		if res.Height > 0 {
-			sh.logf("stopped after block %d; resume with --after %d", res.Height, res.Height)
+			x.Shell.Logf("stopped after block %d; resume with --after %d", res.Height, res.Height)
 		}
 		return nil
 	}
 	if res.To == "" {
 		return nil
 	}
-	return sh.print(res, func() {
-		switch {
-		case res.Rows == 0:
-			fmt.Fprintf(sh.out, "no new rows for %s\n", res.To)
-		case res.Rows == 1:
-			fmt.Fprintf(sh.out, "1 row written to %s, as of block %d\n", res.To, res.Height)
-		default:
-			fmt.Fprintf(sh.out, "%d rows written to %s, as of block %d\n", res.Rows, res.To, res.Height)
+	return x.Shell.Print(res, func() {
+		if res.Rows == 0 {
+			fmt.Fprintf(x.Shell.Out, "no new rows for %s\n", res.To)
+			return
 		}
+		fmt.Fprintf(x.Shell.Out, "%s written to %s, as of block %d\n", cli.Count(res.Rows, "row"), res.To,
+			res.Height)
 	})
 }
 

@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"cmp"
@@ -19,14 +19,12 @@ import (
 	"weir/node/pgwire"
 )
 
-// openSession opens a session for a role on the first of the nodes that accepts it. A node is given
+// openSession opens a session on the first of the nodes that accepts it. A node is given
 // either as the URL of its HTTP API or as postgres://host:port.
-func (sh *shell) openSession(ctx context.Context, nodes []string, role string) (
-	s *sqlSession, err error,
-) {
-	for _, node := range nodes {
+func (r *Runner) openSession(ctx context.Context) (s *session, err error) {
+	for _, node := range r.Nodes {
 		var c *pgconn.Config
-		if c, err = sh.sessionConfig(ctx, node, role); err != nil {
+		if c, err = r.sessionConfig(ctx, node); err != nil {
 			return nil, err
 		}
 		if s, err = dialSession(ctx, c); err == nil {
@@ -42,16 +40,16 @@ func (sh *shell) openSession(ctx context.Context, nodes []string, role string) (
 
 // sessionConfig returns the address and the credentials for a session. Passwords come from libpq's
 // usual sources, except on the home's own node.
-func (sh *shell) sessionConfig(ctx context.Context, node, role string) (*pgconn.Config, error) {
+func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config, error) {
 	u, err := url.Parse(node)
 	if err != nil {
 		return nil, fmt.Errorf("invalid node address: %w", err)
 	}
-	to := url.URL{Scheme: "postgres", User: url.User(role), Path: "weir"}
+	to := url.URL{Scheme: "postgres", User: url.User(r.Role), Path: "weir"}
 	params := url.Values{"application_name": {"weir sql"}, "sslmode": {"disable"}}
 	var encrypted *tls.Config
 	if strings.HasPrefix(u.Scheme, "http") {
-		to.Host, encrypted, err = sh.locatePG(ctx, node, u)
+		to.Host, encrypted, err = r.locatePG(ctx, node, u)
 	} else {
 		params.Del("sslmode")
 		for name, values := range u.Query() {
@@ -67,7 +65,7 @@ func (sh *shell) sessionConfig(ctx context.Context, node, role string) (*pgconn.
 	if err != nil {
 		return nil, fmt.Errorf("invalid session address: %w", err)
 	}
-	if password := sh.operatorPassword(node); password != "" {
+	if password := r.operatorPassword(node); password != "" {
 		c.Password, c.RuntimeParams[pgwire.OperatorParam] = password, "on"
 		c.RequireAuth = "none,scram-sha-256" // never send it in the clear
 	}
@@ -79,8 +77,8 @@ func (sh *shell) sessionConfig(ctx context.Context, node, role string) (*pgconn.
 }
 
 // operatorPassword returns the password for a node if that is the home's own node, or else "".
-func (sh *shell) operatorPassword(node string) string {
-	home, err := sh.homeDir()
+func (r *Runner) operatorPassword(node string) string {
+	home, err := r.HomeDir()
 	if err != nil {
 		return ""
 	}
@@ -94,10 +92,10 @@ func (sh *shell) operatorPassword(node string) string {
 // locatePG returns the address of the PostgreSQL listener of the node with an HTTP API at u, and
 // the TLS configuration for it, if any. It asks the node, and falls back to pgAddress for older
 // releases.
-func (sh *shell) locatePG(ctx context.Context, node string, u *url.URL) (
+func (r *Runner) locatePG(ctx context.Context, node string, u *url.URL) (
 	address string, encrypted *tls.Config, err error,
 ) {
-	c, err := sh.connect(node)
+	c, err := r.Connect(node)
 	if err != nil {
 		return "", nil, err
 	}

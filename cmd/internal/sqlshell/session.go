@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"context"
@@ -19,18 +19,18 @@ import (
 // cancelWait is how long a cancelled statement may take to finish before the connection is closed.
 const cancelWait = 5 * time.Second
 
-// sqlSession is a PostgreSQL wire connection to a node, which weir sql uses for scripts and for the
+// session is a PostgreSQL wire connection to a node, which weir sql uses for scripts and for the
 // prompt. It runs one statement at a time. The node executes the statements like those of any
 // PostgreSQL client and signs their changes, so this path is not used for statements signed with
 // the user's own key.
-type sqlSession struct {
+type session struct {
 	config  *pgconn.Config
 	conn    *pgconn.PgConn
 	notices []string
 }
 
-// sqlResult is the result of a statement.
-type sqlResult struct {
+// result is the result of a statement.
+type result struct {
 	Tag     string       `json:"tag,omitempty"` // the command tag, such as INSERT 0 1
 	Columns []api.Column `json:"columns,omitempty"`
 	Rows    [][]*string  `json:"rows,omitempty"` // text, nil for NULL
@@ -57,8 +57,8 @@ func pgAddress(node string) (string, error) {
 }
 
 // dialSession opens a session.
-func dialSession(ctx context.Context, c *pgconn.Config) (*sqlSession, error) {
-	s := &sqlSession{config: c}
+func dialSession(ctx context.Context, c *pgconn.Config) (*session, error) {
+	s := &session{config: c}
 	c.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {
 		s.notices = append(s.notices, n.Severity+": "+n.Message)
 	}
@@ -71,7 +71,7 @@ func dialSession(ctx context.Context, c *pgconn.Config) (*sqlSession, error) {
 	return s, nil
 }
 
-func (s *sqlSession) connect(ctx context.Context) error {
+func (s *session) connect(ctx context.Context) error {
 	conn, err := pgconn.ConnectConfig(ctx, s.config)
 	if err != nil {
 		return toAPIError(err)
@@ -82,7 +82,7 @@ func (s *sqlSession) connect(ctx context.Context) error {
 
 // Reconnect connects again if the connection was lost, and reports whether it did. Settings and any
 // open transaction are then lost.
-func (s *sqlSession) Reconnect(ctx context.Context) (bool, error) {
+func (s *session) Reconnect(ctx context.Context) (bool, error) {
 	if !s.conn.IsClosed() {
 		return false, nil
 	}
@@ -90,25 +90,25 @@ func (s *sqlSession) Reconnect(ctx context.Context) (bool, error) {
 }
 
 // Close ends the session.
-func (s *sqlSession) Close() {
+func (s *session) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), cancelWait)
 	defer cancel()
 	_ = s.conn.Close(ctx) // the node cleans up after a broken connection too
 }
 
 // TxStatus reports whether an explicit transaction is open, and whether it has failed.
-func (s *sqlSession) TxStatus() (open, failed bool) {
+func (s *session) TxStatus() (open, failed bool) {
 	status := s.conn.TxStatus()
 	return status == 'T' || status == 'E', status == 'E'
 }
 
 // Run runs one statement. COPY FROM STDIN reads from in, and COPY TO STDOUT writes to out. Errors
 // from the node are of type *api.Error.
-func (s *sqlSession) Run(ctx context.Context, text string, in io.Reader, out io.Writer) (
-	*sqlResult, error,
+func (s *session) Run(ctx context.Context, text string, in io.Reader, out io.Writer) (
+	*result, error,
 ) {
 	s.notices = nil
-	a := &sqlResult{}
+	a := &result{}
 	switch copyStream(text) {
 	case "stdin":
 		tag, err := s.conn.CopyFrom(ctx, in, text)

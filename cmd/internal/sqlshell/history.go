@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 // maxHistory is the number of lines in the input history.
 const maxHistory = 1000

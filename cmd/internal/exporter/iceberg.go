@@ -1,4 +1,4 @@
-package main
+package exporter
 
 import (
 	"context"
@@ -10,8 +10,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"weir/client/api"
 	"weir/cmd/internal/cli"
 	"weir/internal/objstore"
@@ -20,39 +18,26 @@ import (
 	"weir/lake/iceberg"
 )
 
-// icebergFlags holds the flags of weir export that apply only to Iceberg tables.
-type icebergFlags struct {
-	trust, catalog     string
-	every              time.Duration
-	fileMiB, snapshots int
+// Iceberg holds the flags that apply only to Iceberg tables.
+type Iceberg struct {
+	Trust, Catalog     string
+	Every              time.Duration
+	FileMiB, Snapshots int
 }
 
-func (f *icebergFlags) register(flags *pflag.FlagSet) {
-	flags.StringVar(&f.trust, "trust", "",
-		"verify headers from this genesis.json or HEIGHT:HASH while exporting")
-	flags.StringVar(&f.catalog, "catalog", "",
-		"also commit to this REST catalog, as in https://HOST/PATH?table=lake.usage")
-	flags.DurationVar(&f.every, "every", time.Minute,
-		"with --follow: time between two snapshots")
-	flags.IntVar(&f.fileMiB, "file-mib", export.DefaultFileBytes>>20,
-		"approximate size of a data file before compression")
-	flags.IntVar(&f.snapshots, "snapshots", export.DefaultSnapshots,
-		"number of snapshots to keep")
-}
-
-func (f *exportFlags) isIceberg() bool {
-	return f.format == "iceberg" || f.format == "" && objstore.IsS3(f.to)
+func (x *Export) isIceberg() bool {
+	return x.Format == "iceberg" || x.Format == "" && objstore.IsS3(x.To)
 }
 
 // checkIceberg validates the flags that depend on whether the target is an Iceberg table.
-func (f *exportFlags) checkIceberg(changed func(string) bool) error {
-	if !f.isIceberg() {
+func (x *Export) checkIceberg(changed func(string) bool) error {
+	if !x.isIceberg() {
 		for _, name := range []string{"trust", "catalog", "every", "file-mib", "snapshots"} {
 			if changed(name) {
 				return cli.Usagef("--%s applies only to --format iceberg", name)
 			}
 		}
-		if objstore.IsS3(f.to) {
+		if objstore.IsS3(x.To) {
 			return cli.Usagef("only --format iceberg can be written to S3")
 		}
 		return nil
@@ -64,59 +49,59 @@ func (f *exportFlags) checkIceberg(changed func(string) bool) error {
 			return cli.Usagef("--%s does not apply to --format iceberg", name)
 		}
 	}
-	switch o := f.iceberg; {
-	case isQuery(f.source):
+	switch o := x.Iceberg; {
+	case cli.IsQuery(x.Source):
 		return cli.Usagef("the app hash does not cover the result of a query: create a materialized " +
 			"view, and export that")
-	case f.to == "-", schemePrefix.MatchString(f.to) && !objstore.IsS3(f.to):
+	case x.To == "-", schemePrefix.MatchString(x.To) && !objstore.IsS3(x.To):
 		return cli.Usagef("--format iceberg needs --to with a directory or s3://BUCKET/PREFIX")
-	case o.every <= 0, changed("every") && !f.follow:
+	case o.Every <= 0, changed("every") && !x.Follow:
 		return cli.Usagef("--every needs --follow and a positive duration, such as 30s")
-	case o.fileMiB < 1 || o.fileMiB > export.MaxFileBytes>>20:
+	case o.FileMiB < 1 || o.FileMiB > export.MaxFileBytes>>20:
 		return cli.Usagef("--file-mib must be between 1 and %d", export.MaxFileBytes>>20)
-	case o.snapshots < 1 || o.snapshots > export.MaxSnapshots:
+	case o.Snapshots < 1 || o.Snapshots > export.MaxSnapshots:
 		return cli.Usagef("--snapshots must be between 1 and %d", export.MaxSnapshots)
-	case f.follow && f.asOf > 0:
+	case x.Follow && x.AsOf > 0:
 		return cli.Usagef("export with --as-of first, and then with --follow")
 	}
 	return nil
 }
 
-func (sh *shell) exportIceberg(ctx context.Context, f *exportFlags) (err error) {
+func (x *Export) exportIceberg(ctx context.Context) (err error) {
 	e := &export.Exporter{
-		Relation: f.source, FileBytes: f.iceberg.fileMiB << 20, Snapshots: f.iceberg.snapshots,
+		Relation: x.Source, FileBytes: x.Iceberg.FileMiB << 20, Snapshots: x.Iceberg.Snapshots,
 	}
-	if e.Store, err = objstore.Open(f.to); err != nil {
+	if e.Store, err = objstore.Open(x.To); err != nil {
 		return cli.Usage(err)
 	}
-	if f.iceberg.catalog != "" {
-		if e.Catalog, err = iceberg.OpenCatalog(f.iceberg.catalog, os.Getenv); err != nil {
+	if x.Iceberg.Catalog != "" {
+		if e.Catalog, err = iceberg.OpenCatalog(x.Iceberg.Catalog, os.Getenv); err != nil {
 			return cli.Usagef("--catalog: %v", err)
 		}
 	}
-	if f.iceberg.trust != "" {
-		if e.Trust, err = exportTrust(f.iceberg.trust); err != nil {
+	if x.Iceberg.Trust != "" {
+		if e.Trust, err = x.TrustRoot(x.Iceberg.Trust); err != nil {
 			return err
 		}
 	}
-	if e.Client, err = sh.connect(f.nodes...); err != nil {
+	if e.Client, err = x.Connect(x.Nodes...); err != nil {
 		return cli.Usage(err)
 	}
 	defer e.Client.Close()
 	for first := true; ; first = false {
-		switch err := sh.syncIceberg(ctx, e, f, first); {
-		case !f.follow:
+		switch err := x.syncIceberg(ctx, e, first); {
+		case !x.Follow:
 			return err
 		case err == nil, ctx.Err() != nil:
 		case first || !isTransientExport(err): // fail fast on a wrong address
 			return err
 		default:
-			sh.logf("%s; trying again in %s", term.Printable(err.Error()), f.iceberg.every)
+			x.Shell.Logf("%s; trying again in %s", term.Printable(err.Error()), x.Iceberg.Every)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(f.iceberg.every):
+		case <-time.After(x.Iceberg.Every):
 		}
 	}
 }
@@ -133,41 +118,34 @@ func isTransientExport(err error) bool {
 }
 
 // syncIceberg brings the table up to date, and reports that if it is news.
-func (sh *shell) syncIceberg(
-	ctx context.Context, e *export.Exporter, f *exportFlags, first bool,
+func (x *Export) syncIceberg(
+	ctx context.Context, e *export.Exporter, first bool,
 ) error {
 	start := time.Now()
 	done, shown := uint64(0), start
 	e.Progress = func(rows uint64) { // no bar, because the size of a table is unknown
 		if done += rows; time.Since(shown) >= 2*time.Second {
-			sh.logf("%d rows so far", done)
+			x.Shell.Logf("%d rows so far", done)
 			shown = time.Now()
 		}
 	}
-	res, err := e.Sync(ctx, f.asOf)
+	res, err := e.Sync(ctx, x.AsOf)
 	if err != nil || !first && !res.Committed {
 		return err
 	}
-	return sh.print(struct {
+	return x.Shell.Print(struct {
 		To string `json:"to"`
 		*export.Result
 		Seconds float64 `json:"seconds"`
-	}{f.to, res, time.Since(start).Seconds()}, func() {
+	}{x.To, res, time.Since(start).Seconds()}, func() {
 		if res.Committed {
-			fmt.Fprintf(sh.out, "%s written to %s, which has %s as of block %d\n", countRows(res.Rows), f.to,
-				countRows(res.TotalRows), res.Height)
+			fmt.Fprintf(x.Shell.Out, "%s written to %s, which has %s as of block %d\n",
+				cli.Count(res.Rows, "row"), x.To, cli.Count(res.TotalRows, "row"), res.Height)
 		} else {
-			fmt.Fprintf(sh.out, "no changes for %s since block %d\n", f.to, res.Height)
+			fmt.Fprintf(x.Shell.Out, "no changes for %s since block %d\n", x.To, res.Height)
 		}
 		for _, w := range res.Warnings {
-			sh.logf("WARNING: %s", term.Printable(w))
+			x.Shell.Logf("WARNING: %s", term.Printable(w))
 		}
 	})
-}
-
-func countRows(n int64) string {
-	if n == 1 {
-		return "1 row"
-	}
-	return fmt.Sprintf("%d rows", n)
 }

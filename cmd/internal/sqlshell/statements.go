@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"regexp"
@@ -7,8 +7,8 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// splitStatements splits a text into statements. The last one need not end with a semicolon.
-func splitStatements(text string) []string {
+// Split splits a text into statements. The last one need not end with a semicolon.
+func Split(text string) []string {
 	list, rest, _ := parse.Split(text)
 	if rest != "" {
 		list = append(list, rest)

@@ -1,4 +1,4 @@
-package main
+package subscriber
 
 import (
 	"bytes"
@@ -13,16 +13,16 @@ import (
 	"weir/internal/term"
 )
 
-// subscribeFormat formats changes as lines. Each line depends only on its own change. Control
+// lineFormat formats changes as lines. Each line depends only on its own change. Control
 // characters are never written to a terminal.
-type subscribeFormat struct {
+type lineFormat struct {
 	head func(b *bytes.Buffer, names []string, terminal bool)
 	row  func(b *bytes.Buffer, names []string, height int64, c *api.RowChange, terminal bool)
 	// proof adds the proof reference to the last line. It is nil if the format has no field for that.
 	proof func(b *bytes.Buffer, text string)
 }
 
-var subscribeFormats = map[string]subscribeFormat{
+var lineFormats = map[string]lineFormat{
 	cli.Text: {func(*bytes.Buffer, []string, bool) {}, textRow, nil},
 	cli.JSON: {func(*bytes.Buffer, []string, bool) {}, jsonRow, jsonProof},
 	"csv":    {csvHead, csvRow, nil},

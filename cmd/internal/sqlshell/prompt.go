@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"context"
@@ -30,7 +30,7 @@ func isInteractive(in io.Reader, out io.Writer) bool {
 
 // Prompt runs a read-eval-print loop on a terminal until the user quits or ctx is done. run
 // executes a statement and writes its result or error to out.
-func (s *sqlSession) Prompt(ctx context.Context, in, screen *os.File,
+func (s *session) Prompt(ctx context.Context, in, screen *os.File,
 	run func(ctx context.Context, statement string, out io.Writer),
 ) error {
 	before, err := term.MakeRaw(int(in.Fd()))

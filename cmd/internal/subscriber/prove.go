@@ -1,4 +1,4 @@
-package main
+package subscriber
 
 import (
 	"context"
@@ -16,21 +16,21 @@ import (
 )
 
 // blocksPerProof returns the number of blocks that each proof covers, or 0 without --prove.
-func (f *subscribeFlags) blocksPerProof() int64 {
-	if !f.prove {
+func (f *Subscription) blocksPerProof() int64 {
+	if !f.Prove {
 		return 0
 	}
-	return f.every
+	return f.Every
 }
 
-func (f *subscribeFlags) checkProof(what string) error {
+func (f *Subscription) checkProof() error {
 	switch {
-	case isSubscribeQuery(what):
+	case cli.IsQuery(f.Source):
 		return cli.Usagef("--prove requires a relation, not a query: create a materialized view for " +
 			"the query")
-	case f.trust == "":
+	case f.Trust == "":
 		return cli.Usagef("--prove needs --trust: the genesis file or the HEIGHT:HASH that you trust")
-	case f.every < 1 || f.every > changefeed.EveryMax:
+	case f.Every < 1 || f.Every > changefeed.EveryMax:
 		return cli.Usagef("--blocks-per-proof must be from 1 to %d blocks", changefeed.EveryMax)
 	}
 	return nil
@@ -44,35 +44,36 @@ type proofInfo struct {
 	ReliedOn string `json:"relied_on"`
 }
 
-// subscribeWithProofs follows a relation, and prints only verified changes.
-func (sh *shell) subscribeWithProofs(
-	ctx context.Context, what string, f *subscribeFlags, position changes.Position, out *subscribeSink,
+// followWithProofs follows a relation, and prints only verified changes.
+func (f *Subscription) followWithProofs(
+	ctx context.Context, position changes.Position, out *sink,
 ) error {
-	root, _, dir, err := sh.openTrustRoot(f.trust)
+	root, _, dir, err := f.OpenTrustRoot(f.Trust)
 	if err != nil {
 		return err
 	}
 	relied := describeRoot(root)
 	feed := changefeed.Feed{
-		Relation: what, From: position.Height, Snapshot: position.Snapshot, Every: f.every, UpTo: f.to,
+		Relation: f.Source, From: position.Height, Snapshot: position.Snapshot, Every: f.Every,
+		UpTo: f.To,
 	}
 	if s := out.state; s != nil {
-		if out.skip > 0 && s.Trust != relied && f.output == cli.JSON {
+		if out.skip > 0 && s.Trust != relied && f.Output == cli.JSON {
 			return fmt.Errorf("the output ends within a block that was verified from %s: first resume "+
 				"with that trust root and --once", s.Trust)
 		}
 		feed.Header, s.Trust = s.Header, relied
 	}
-	log := slog.New(slog.NewTextHandler(sh.err, nil))
-	nodes, err := lightclient.Dial(f.nodes, sh.connect, dir, log)
+	log := slog.New(slog.NewTextHandler(f.Shell.Err, nil))
+	nodes, err := lightclient.Dial(f.Nodes, f.Connect, dir, log)
 	if err != nil {
 		return cli.Usage(err)
 	}
 	follower, err := lightclient.New(lightclient.Options{
 		Root: root, Nodes: nodes, Dir: dir, Log: log,
 		Again: func(root string) string {
-			return fmt.Sprintf("weir subscribe %s --prove --trust %s --node %s", what, root,
-				strings.Join(f.nodes, " --node "))
+			return fmt.Sprintf("weir subscribe %s --prove --trust %s --node %s", f.Source, root,
+				strings.Join(f.Nodes, " --node "))
 		},
 	})
 	if err != nil {
@@ -81,7 +82,7 @@ func (sh *shell) subscribeWithProofs(
 	running, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() { ended <- follower.Run(running) }()
-	err = sh.followVerified(ctx, follower, feed, f.once, relied, out)
+	err = followVerified(ctx, follower, feed, f.Once, relied, out)
 	stop()
 	if why := <-ended; why != nil { // a fork or an expired trust root
 		return why
@@ -89,9 +90,9 @@ func (sh *shell) subscribeWithProofs(
 	return err
 }
 
-func (sh *shell) followVerified(
+func followVerified(
 	ctx context.Context, f *lightclient.Follower, feed changefeed.Feed, once bool, relied string,
-	out *subscribeSink,
+	out *sink,
 ) error {
 	if once {
 		newest, err := f.Newest(ctx, 0, 0)

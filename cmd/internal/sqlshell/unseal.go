@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"context"
@@ -7,31 +7,18 @@ import (
 	"fmt"
 	"strings"
 
-	"filippo.io/age"
-	"github.com/spf13/cobra"
-
 	"weir/client"
 	"weir/client/api"
 	"weir/client/load"
 	"weir/client/sealed"
 	"weir/cmd/internal/cli"
-	"weir/light"
 	"weir/stream/value"
 )
 
-// unsealFlags holds --open and --identity, which select the sealed columns to decrypt and the
-// reader's key.
-type unsealFlags struct {
-	columns  []string
-	identity string
-}
-
-// add adds the flags to a command.
-func (f *unsealFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.columns, "open", nil,
-		"show a sealed column in clear text, such as bills.price")
-	cmd.Flags().StringVar(&f.identity, "identity", "",
-		"file with the identity that opens sealed values")
+// Unseal selects the sealed columns to decrypt, and the reader's key.
+type Unseal struct {
+	Columns  []string // relation.column or relation.column=type
+	Identity string   // a file
 }
 
 // unsealer decrypts the result columns that have the name of a sealed column.
@@ -48,18 +35,18 @@ type sealedColumn struct {
 }
 
 // newUnsealer resolves the columns named by --open, of which there may be none.
-func (f *unsealFlags) newUnsealer(ctx context.Context, c *client.Client) (*unsealer, error) {
+func (f *Unseal) newUnsealer(ctx context.Context, c *client.Client) (*unsealer, error) {
 	switch {
-	case len(f.columns) == 0 && f.identity == "":
+	case len(f.Columns) == 0 && f.Identity == "":
 		return &unsealer{}, nil
-	case len(f.columns) == 0:
+	case len(f.Columns) == 0:
 		return nil, cli.Usagef("--identity requires --open, such as --open bills.price")
-	case f.identity == "":
+	case f.Identity == "":
 		return nil, cli.Usagef("--open needs the file of an identity: use --identity FILE")
 	case c == nil:
 		return nil, cli.Usagef("--open needs the HTTP API of the node: use --node http://host:port")
 	}
-	identities, err := sealed.ReadIdentities(f.identity)
+	identities, err := sealed.ReadIdentities(f.Identity)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +56,7 @@ func (f *unsealFlags) newUnsealer(ctx context.Context, c *client.Client) (*unsea
 	}
 	r := &unsealer{}
 	openers := map[string]*sealed.Opener{} // by key table
-	for _, text := range f.columns {
+	for _, text := range f.Columns {
 		var col sealedColumn
 		relation, err := col.resolve(ctx, c, text)
 		if err != nil {
@@ -86,8 +73,8 @@ func (f *unsealFlags) newUnsealer(ctx context.Context, c *client.Client) (*unsea
 	return r, nil
 }
 
-// parseOpenFlag parses relation.column or relation.column=type.
-func parseOpenFlag(text string) (relation, name string, as *value.Type, err error) {
+// SplitColumn parses relation.column or relation.column=type.
+func SplitColumn(text string) (relation, name string, as *value.Type, err error) {
 	text, typeName, typed := strings.Cut(text, "=")
 	if typed {
 		t, err := load.ParseType(typeName)
@@ -103,33 +90,11 @@ func parseOpenFlag(text string) (relation, name string, as *value.Type, err erro
 	return text[:dot], text[dot+1:], as, nil
 }
 
-// forLightNode returns the unresolved columns and the identities for a light node, which resolves
-// the columns itself.
-func (f *unsealFlags) forLightNode() (
-	columns []light.Sealed, identities []age.Identity, err error,
-) {
-	if (len(f.columns) == 0) != (f.identity == "") {
-		return nil, nil, cli.Usagef("--open and --identity must be used together, as in --open " +
-			"bills.price --identity alice.txt")
-	}
-	for _, text := range f.columns {
-		relation, name, as, err := parseOpenFlag(text)
-		if err != nil {
-			return nil, nil, err
-		}
-		columns = append(columns, light.Sealed{Relation: relation, Column: name, As: as})
-	}
-	if f.identity != "" {
-		identities, err = sealed.ReadIdentities(f.identity)
-	}
-	return columns, identities, err
-}
-
 // resolve looks up the column that a value of --open names, and returns the name of its relation.
 func (col *sealedColumn) resolve(
 	ctx context.Context, c *client.Client, text string,
 ) (string, error) {
-	relation, name, as, err := parseOpenFlag(text)
+	relation, name, as, err := SplitColumn(text)
 	if err != nil {
 		return "", err
 	}

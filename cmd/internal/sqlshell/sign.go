@@ -1,4 +1,4 @@
-package main
+package sqlshell
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 
 // sign runs a statement as a transaction of its own, signed with the key of the home. The
 // statements of a statement set are collected, and signed together at its END.
-func (r *runner) sign(ctx context.Context, verb, statement string) error {
+func (r *Runner) sign(ctx context.Context, verb, statement string) error {
 	// Translating here serves every protocol version, and keeps a connector's password off the chain.
 	text, notices, err := parse.Translate(statement)
 	if e, ok := errors.AsType[*parse.Error](err); ok {
@@ -21,7 +21,7 @@ func (r *runner) sign(ctx context.Context, verb, statement string) error {
 	for _, n := range notices {
 		r.notice(strings.TrimSpace(n.Message + ". " + n.Hint))
 	}
-	for _, one := range splitStatements(text) {
+	for _, one := range Split(text) {
 		raw := &parse.Raw{} // the node reports syntax errors: it may know a newer syntax
 		if raws, err := parse.Parse(one); err == nil {
 			raw = &raws[0]
@@ -48,7 +48,7 @@ func (r *runner) sign(ctx context.Context, verb, statement string) error {
 
 // checkContinuous does for a signed INSERT what a session does: it warns if the INSERT reads a
 // stream, which in Flink would keep running, and refuses it within a statement set.
-func (r *runner) checkContinuous(ctx context.Context, raw *parse.Raw) error {
+func (r *Runner) checkContinuous(ctx context.Context, raw *parse.Raw) error {
 	for _, n := range raw.InsertReads() {
 		name := strings.TrimPrefix(n.Schema+"."+n.Name, ".")
 		input, err := r.client.Relation(ctx, name)
@@ -67,16 +67,16 @@ func (r *runner) checkContinuous(ctx context.Context, raw *parse.Raw) error {
 	return nil
 }
 
-func (r *runner) notice(text string) { fmt.Fprintln(r.sh.err, "NOTICE: "+text) }
+func (r *Runner) notice(text string) { fmt.Fprintln(r.Shell.Err, "NOTICE: "+text) }
 
 // submit signs statements as one transaction, and prints its block.
-func (r *runner) submit(ctx context.Context, verb string, statements []string) error {
+func (r *Runner) submit(ctx context.Context, verb string, statements []string) error {
 	if r.signer == nil {
-		key, err := r.sh.loadKey(r.f.key)
+		key, err := r.LoadKey(r.Key)
 		if err != nil {
 			return err
 		}
-		if r.signer, err = r.client.NewSigner(ctx, key, r.f.role); err != nil {
+		if r.signer, err = r.client.NewSigner(ctx, key, r.Role); err != nil {
 			return err
 		}
 	}
@@ -84,7 +84,7 @@ func (r *runner) submit(ctx context.Context, verb string, statements []string) e
 	if err != nil {
 		return err
 	}
-	return r.sh.print(done, func() {
-		fmt.Fprintf(r.sh.out, "%s: committed in block %d\n", verb, done.Height)
+	return r.Shell.Print(done, func() {
+		fmt.Fprintf(r.Shell.Out, "%s: committed in block %d\n", verb, done.Height)
 	})
 }
