@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -12,7 +13,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) auditCommand() *cobra.Command {
+func auditCommand(sh *shell) *cobra.Command {
 	var o maintenance.AuditOptions
 	var archive archiveFlags
 	cmd := &cobra.Command{
@@ -35,7 +36,7 @@ func (sh *shell) auditCommand() *cobra.Command {
 			case archive.dir != "" && (o.From != 0 || o.To != 0):
 				return usagef("--from-height and --to-height apply to a home: use --part with --archive")
 			case archive.dir != "":
-				return sh.auditArchive(cmd.Context(), archive)
+				return auditArchive(cmd.Context(), sh, archive)
 			case archive.part != "" || archive.trust != "":
 				return usagef("--part and --trust require --archive")
 			}
@@ -47,8 +48,8 @@ func (sh *shell) auditCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.beside(cmd.Context(), dir, func(dir string) error {
-				return sh.audit(cmd.Context(), dir, o)
+			return beside(cmd.Context(), sh.err, dir, func(dir string) error {
+				return runAudit(cmd.Context(), sh, dir, o)
 			})
 		},
 	}
@@ -60,7 +61,7 @@ func (sh *shell) auditCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) audit(ctx context.Context, dir string, o maintenance.AuditOptions) error {
+func runAudit(ctx context.Context, sh *shell, dir string, o maintenance.AuditOptions) error {
 	bar := &bar{out: sh.err, unit: "blocks"}
 	o.Progress = bar.set
 	r, err := maintenance.Audit(ctx, dir, o)
@@ -68,7 +69,7 @@ func (sh *shell) audit(ctx context.Context, dir string, o maintenance.AuditOptio
 	if err != nil {
 		return err
 	}
-	if err := sh.print(r, func() { sh.printAudit(r) }); err != nil {
+	if err := sh.print(r, func() { printAudit(sh.out, r) }); err != nil {
 		return err
 	}
 	if r.Fault != nil {
@@ -77,25 +78,25 @@ func (sh *shell) audit(ctx context.Context, dir string, o maintenance.AuditOptio
 	return nil
 }
 
-func (sh *shell) printAudit(r *maintenance.AuditReport) {
-	fmt.Fprintf(sh.out, "executed %d blocks after height %d: %d transactions, %d bytes, %.1f s\n",
+func printAudit(out io.Writer, r *maintenance.AuditReport) {
+	fmt.Fprintf(out, "executed %d blocks after height %d: %d transactions, %d bytes, %.1f s\n",
 		r.Blocks, r.From, r.Txs, r.Bytes, r.Seconds)
 	for _, gap := range r.Skipped {
-		fmt.Fprintf(sh.out, "could not recompute blocks %d to %d: %s\n", gap.From, gap.To,
+		fmt.Fprintf(out, "could not recompute blocks %d to %d: %s\n", gap.From, gap.To,
 			term.Printable(gap.Reason))
 	}
 	switch {
 	case r.Fault == nil && len(r.Skipped) > 0:
-		fmt.Fprintln(sh.out, "all other hashes agree")
+		fmt.Fprintln(out, "all other hashes agree")
 		return
 	case r.Fault == nil:
-		fmt.Fprintln(sh.out, "all hashes agree")
+		fmt.Fprintln(out, "all hashes agree")
 		return
 	}
 	f := r.Fault
-	fmt.Fprintf(sh.out, "height %d: %s is %s, should be %s\n", f.Height, f.What, f.Got, f.Want)
+	fmt.Fprintf(out, "height %d: %s is %s, should be %s\n", f.Height, f.What, f.Got, f.Want)
 	for _, d := range f.Differences {
-		fmt.Fprintf(sh.out, "%s, key %s: %s\n", term.Printable(d.Unit), d.Key, d.Note)
+		fmt.Fprintf(out, "%s, key %s: %s\n", term.Printable(d.Unit), d.Key, d.Note)
 		for _, side := range []struct {
 			name string
 			text *string
@@ -104,7 +105,7 @@ func (sh *shell) printAudit(r *maintenance.AuditReport) {
 			if side.text != nil {
 				text = term.Printable(*side.text)
 			}
-			fmt.Fprintf(sh.out, "  %s: %s\n", side.name, text)
+			fmt.Fprintf(out, "  %s: %s\n", side.name, text)
 		}
 	}
 }

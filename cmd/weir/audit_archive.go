@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strconv"
@@ -27,7 +28,7 @@ func (f *archiveFlags) add(cmd *cobra.Command) {
 		"genesis.json that you trust (default: the one in the archive)")
 }
 
-func (sh *shell) auditArchive(ctx context.Context, f archiveFlags) (err error) {
+func auditArchive(ctx context.Context, sh *shell, f archiveFlags) (err error) {
 	bar := &bar{out: sh.err, unit: "blocks"}
 	o := backup.AuditOptions{Archive: f.dir, Progress: bar.set}
 	if f.part != "" {
@@ -50,8 +51,8 @@ func (sh *shell) auditArchive(ctx context.Context, f archiveFlags) (err error) {
 	if f.trust == "" {
 		fmt.Fprintln(sh.err, "warning: this trusts the archive's own genesis file; use --trust")
 	}
-	sh.warnOfErasures(r.Erasures)
-	if err := sh.print(r, func() { sh.printArchiveAudit(r) }); err != nil {
+	warnOfErasures(sh.err, r.Erasures)
+	if err := sh.print(r, func() { printArchiveAudit(sh.out, r) }); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(r.Ranges, func(r backup.AuditRange) bool { return r.Fault != nil }) {
@@ -60,22 +61,22 @@ func (sh *shell) auditArchive(ctx context.Context, f archiveFlags) (err error) {
 	return nil
 }
 
-func (sh *shell) printArchiveAudit(r *backup.AuditReport) {
-	fmt.Fprintf(sh.out, "the archive covers heights %d to %d; ranges in this part: %d of %d\n",
+func printArchiveAudit(out io.Writer, r *backup.AuditReport) {
+	fmt.Fprintf(out, "the archive covers heights %d to %d; ranges in this part: %d of %d\n",
 		r.From, r.To, len(r.Ranges), r.AllRanges)
 	for _, one := range r.Ranges {
 		if one.Fault != nil {
-			fmt.Fprintf(sh.out, "%d to %d: FAILED: %s\n", one.From, one.To,
+			fmt.Fprintf(out, "%d to %d: FAILED: %s\n", one.From, one.To,
 				term.Printable(one.Fault.Error()))
 			continue
 		}
-		fmt.Fprintf(sh.out, "%d to %d: %d transactions, all hashes agree up to header %s\n",
+		fmt.Fprintf(out, "%d to %d: %d transactions, all hashes agree up to header %s\n",
 			one.From, one.To, one.Txs, one.Header)
 	}
 }
 
-func (sh *shell) warnOfErasures(list []backup.Erasure) {
+func warnOfErasures(errOut io.Writer, list []backup.Erasure) {
 	for _, e := range list {
-		fmt.Fprintf(sh.err, "warning: the archive has %v; weir backup --erased drop deletes them\n", e)
+		fmt.Fprintf(errOut, "warning: the archive has %v; weir backup --erased drop deletes them\n", e)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"weir/node/config"
 )
 
-func (sh *shell) backupCommand() *cobra.Command {
+func backupCommand(sh *shell) *cobra.Command {
 	var o backup.Options
 	cmd := &cobra.Command{
 		Use:   "backup",
@@ -27,7 +27,7 @@ func (sh *shell) backupCommand() *cobra.Command {
 			"  weir backup --home /srv/weir --to s3://backups/alpha --identity backup.key --keep 30",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := sh.backupDefaults(&o.To, &o.Identity); err != nil {
+			if err := backupDefaults(sh, &o.To, &o.Identity); err != nil {
 				return err
 			}
 			if o.Keep < 0 {
@@ -47,8 +47,8 @@ func (sh *shell) backupCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.beside(cmd.Context(), home, func(home string) error {
-				return sh.backup(cmd.Context(), home, o)
+			return beside(cmd.Context(), sh.err, home, func(home string) error {
+				return runBackup(cmd.Context(), sh, home, o)
 			})
 		},
 	}
@@ -59,7 +59,7 @@ func (sh *shell) backupCommand() *cobra.Command {
 		"delete all but this many encrypted backups (default: keep all)")
 	cmd.Flags().BoolVar(&o.Repair, "repair", false,
 		"read back the stored chunks of this backup, and replace damaged ones")
-	cmd.AddCommand(sh.backupListCommand(), sh.backupVerifyCommand())
+	cmd.AddCommand(backupListCommand(sh), backupVerifyCommand(sh))
 	cmd.Flags().BoolVar(&o.Blocks, "blocks", false,
 		"archive all blocks between backups, now and in later backups to this directory")
 	cmd.Flags().StringVar(&o.Erased, "erased", "",
@@ -67,7 +67,7 @@ func (sh *shell) backupCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) backup(ctx context.Context, home string, o backup.Options) error {
+func runBackup(ctx context.Context, sh *shell, home string, o backup.Options) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
@@ -76,9 +76,9 @@ func (sh *shell) backup(ctx context.Context, home string, o backup.Options) erro
 		fmt.Fprintf(sh.err, "WARNING: this backup is not encrypted. The identity in weir.toml applies "+
 			"only to %s; add --identity to use it here.\n", term.Printable(c.Backup.To))
 	}
-	parts, blocks := sh.byteBar(), &bar{out: sh.err, unit: "blocks"}
+	parts, blocks := &bar{out: sh.err, unit: "bytes"}, &bar{out: sh.err, unit: "blocks"}
 	finishParts := sync.OnceFunc(parts.finish)
-	o.Home, o.Window, o.Progress = home, c.Ledger.HistoryBlocks, parts.done
+	o.Home, o.Window, o.Progress = home, c.Ledger.HistoryBlocks, parts.setOf
 	o.BlockProgress = func(done, total uint64) {
 		finishParts()
 		blocks.set(done, total)
@@ -90,7 +90,7 @@ func (sh *shell) backup(ctx context.Context, home string, o backup.Options) erro
 		return err
 	}
 	if res.Archive != nil {
-		sh.warnOfErasures(res.Archive.Erasures)
+		warnOfErasures(sh.err, res.Archive.Erasures)
 	}
 	return sh.print(res, func() {
 		if a := res.Archive; a != nil {
@@ -112,27 +112,4 @@ func (sh *shell) backup(ctx context.Context, home string, o backup.Options) erro
 		fmt.Fprintf(sh.out, "height %d: %d of %d parts written, %d of %d bytes; blocks since: %d bytes\n",
 			res.Height, res.PartsWritten, res.Parts, res.BytesWritten, res.Bytes, res.Blocks)
 	})
-}
-
-// byteBar is a bar whose length is known when the first bytes are done.
-type byteBar struct {
-	sh   *shell
-	bar  *term.Progress
-	have uint64
-}
-
-func (sh *shell) byteBar() *byteBar { return &byteBar{sh: sh} }
-
-func (b *byteBar) done(total, done uint64) {
-	if b.bar == nil {
-		b.bar = term.NewProgress(b.sh.err, "bytes", total)
-	}
-	b.bar.Add(done - b.have)
-	b.have = done
-}
-
-func (b *byteBar) finish() {
-	if b.bar != nil {
-		b.bar.Finish()
-	}
 }

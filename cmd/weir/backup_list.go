@@ -9,7 +9,7 @@ import (
 	"weir/node/backup"
 )
 
-func (sh *shell) backupListCommand() *cobra.Command {
+func backupListCommand(sh *shell) *cobra.Command {
 	var s backup.Source
 	cmd := &cobra.Command{
 		Use:   "list [LOCATION]",
@@ -19,7 +19,7 @@ func (sh *shell) backupListCommand() *cobra.Command {
 		Example: "  weir backup list s3://backups/alpha --identity backup.key",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := sh.locateBackups(&s, args); err != nil {
+			if err := locateBackups(sh, &s, args); err != nil {
 				return err
 			}
 			all, err := backup.List(cmd.Context(), s)

@@ -33,7 +33,7 @@ func backupSourceFlags(cmd *cobra.Command, s *backup.Source) {
 }
 
 // backupDefaults fills in the location and its identity from [backup] in the home's weir.toml.
-func (sh *shell) backupDefaults(location, identity *string) error {
+func backupDefaults(sh *shell, location, identity *string) error {
 	home, err := sh.homeDir()
 	if err != nil {
 		return err
@@ -65,11 +65,11 @@ func sameLocation(a, b string) bool {
 }
 
 // locateBackups sets the location from a command's optional argument, or else from weir.toml.
-func (sh *shell) locateBackups(s *backup.Source, args []string) error {
+func locateBackups(sh *shell, s *backup.Source, args []string) error {
 	if len(args) > 0 {
 		s.Location = args[0]
 	}
-	if err := sh.backupDefaults(&s.Location, &s.Identity); err != nil || s.Location != "" {
+	if err := backupDefaults(sh, &s.Location, &s.Identity); err != nil || s.Location != "" {
 		return err
 	}
 	return usagef("name the location of the backups, or set to under [backup] in weir.toml")
@@ -78,16 +78,16 @@ func (sh *shell) locateBackups(s *backup.Source, args []string) error {
 // withBackup calls use with a backup as a plain directory. An encrypted one is downloaded into
 // parent/backup.fetching, and removed afterwards. The name is fixed so that the next run removes
 // the plain text that a killed one has left.
-func (sh *shell) withBackup(
-	ctx context.Context, s backup.Source, parent string, use func(*backup.Fetched) error,
+func withBackup(
+	ctx context.Context, sh *shell, s backup.Source, parent string, use func(*backup.Fetched) error,
 ) (err error) {
 	scratch := filepath.Join(parent, "backup.fetching")
 	if err := os.RemoveAll(scratch); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	bar := sh.byteBar()
-	s.Progress = bar.done
+	bar := &bar{out: sh.err, unit: "bytes"}
+	s.Progress = bar.setOf
 	f, err := backup.Fetch(ctx, s, scratch)
 	if bar.finish(); err != nil {
 		return err

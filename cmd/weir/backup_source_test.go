@@ -21,7 +21,7 @@ func TestBackupIdentityAppliesToEverySpellingOfItsLocation(t *testing.T) {
 		b: true, b + "/": true, "./b": true, "link": true, "file://" + b: true, b + "2": false,
 	} {
 		var identity string
-		err := (&shell{home: home}).backupDefaults(&location, &identity)
+		err := backupDefaults(&shell{home: home}, &location, &identity)
 		if err != nil || (identity != "") != want {
 			t.Errorf("%s: identity %q, %v", location, identity, err)
 		}

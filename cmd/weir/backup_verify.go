@@ -13,7 +13,7 @@ import (
 	"weir/node/backup"
 )
 
-func (sh *shell) backupVerifyCommand() *cobra.Command {
+func backupVerifyCommand(sh *shell) *cobra.Command {
 	var s backup.Source
 	cmd := &cobra.Command{
 		Use:   "verify [LOCATION]",
@@ -24,15 +24,15 @@ func (sh *shell) backupVerifyCommand() *cobra.Command {
 		Example: "  weir backup verify s3://backups/alpha --identity backup.key",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := sh.locateBackups(&s, args); err != nil {
+			if err := locateBackups(sh, &s, args); err != nil {
 				return err
 			}
 			scratch, err := os.MkdirTemp("", "weir-verify")
 			if err != nil {
 				return err
 			}
-			err = sh.withBackup(cmd.Context(), s, scratch, func(f *backup.Fetched) error {
-				return sh.verifyBackup(cmd.Context(), f, filepath.Join(scratch, "home"))
+			err = withBackup(cmd.Context(), sh, s, scratch, func(f *backup.Fetched) error {
+				return verifyBackup(cmd.Context(), sh, f, filepath.Join(scratch, "home"))
 			})
 			return errors.Join(err, os.RemoveAll(scratch))
 		},
@@ -41,11 +41,11 @@ func (sh *shell) backupVerifyCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) verifyBackup(ctx context.Context, f *backup.Fetched, scratch string) error {
-	parts, blocks := sh.byteBar(), &bar{out: sh.err, unit: "blocks"}
+func verifyBackup(ctx context.Context, sh *shell, f *backup.Fetched, scratch string) error {
+	parts, blocks := &bar{out: sh.err, unit: "bytes"}, &bar{out: sh.err, unit: "blocks"}
 	finishParts := sync.OnceFunc(parts.finish)
 	res, err := backup.Verify(ctx, backup.VerifyOptions{
-		Backup: f, Scratch: scratch, Progress: parts.done,
+		Backup: f, Scratch: scratch, Progress: parts.setOf,
 		BlockProgress: func(done, total uint64) {
 			finishParts()
 			blocks.set(done, total)

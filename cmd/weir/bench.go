@@ -15,7 +15,7 @@ import (
 )
 
 // benchCommand runs weir-bench, from where this program is or from the PATH.
-func (sh *shell) benchCommand() *cobra.Command {
+func benchCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "bench [command] [flags]",
 		Short: "Benchmark the engine, the ledger or a network",

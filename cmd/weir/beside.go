@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"weir/node/frozen"
@@ -15,7 +16,9 @@ const runningNodeHelp = "While the node runs, the command reads a temporary copy
 
 // beside calls f with a home that f only reads. If the node of the home runs, that is a frozen copy
 // of it, which goes when f returns.
-func (sh *shell) beside(ctx context.Context, dir string, f func(dir string) error) (err error) {
+func beside(
+	ctx context.Context, errOut io.Writer, dir string, f func(dir string) error,
+) (err error) {
 	c, err := frozen.Take(ctx, dir)
 	if errors.Is(err, frozen.ErrNobody) {
 		if err = f(dir); errors.Is(err, home.ErrRunning) {
@@ -29,7 +32,7 @@ func (sh *shell) beside(ctx context.Context, dir string, f func(dir string) erro
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	fmt.Fprintf(sh.err, "The node is running, so this reads a copy of its home as of block %d. "+
+	fmt.Fprintf(errOut, "The node is running, so this reads a copy of its home as of block %d. "+
 		"Writes waited %v for the copy.\n", c.Height, c.Held.Round(time.Millisecond))
 	return f(c.Home)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) blockCommand() *cobra.Command {
+func blockCommand(sh *shell) *cobra.Command {
 	var height int64
 	cmd := &cobra.Command{
 		Use:   "block",
@@ -31,12 +32,12 @@ func (sh *shell) blockCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.beside(cmd.Context(), dir, func(dir string) error {
+			return beside(cmd.Context(), sh.err, dir, func(dir string) error {
 				r, err := maintenance.Block(dir, height)
 				if err != nil {
 					return err
 				}
-				return sh.print(r, func() { sh.printBlock(r) })
+				return sh.print(r, func() { printBlock(sh.out, r) })
 			})
 		},
 	}
@@ -44,41 +45,41 @@ func (sh *shell) blockCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) printBlock(r *maintenance.BlockReport) {
+func printBlock(out io.Writer, r *maintenance.BlockReport) {
 	state := "executed"
 	if !r.Executed {
 		state = "not executed by this node"
 	}
-	fmt.Fprintf(sh.out, "block %d of %s, protocol version %d: %s, %s\n", r.Height,
+	fmt.Fprintf(out, "block %d of %s, protocol version %d: %s, %s\n", r.Height,
 		r.Time.Format(time.RFC3339), r.Protocol, cli.Count(len(r.Transactions), "transaction"), state)
 	for _, t := range r.Transactions {
-		fmt.Fprintf(sh.out, "\ntransaction %d, hash %s, %d bytes\n", t.Index, t.Hash, t.Bytes)
+		fmt.Fprintf(out, "\ntransaction %d, hash %s, %d bytes\n", t.Index, t.Hash, t.Bytes)
 		if t.Malformed != "" {
-			fmt.Fprintf(sh.out, "  malformed: %s\n", term.Printable(t.Malformed))
+			fmt.Fprintf(out, "  malformed: %s\n", term.Printable(t.Malformed))
 		} else {
-			fmt.Fprintf(sh.out, "  role %s, signer %s\n", term.Printable(t.Role), t.Signer)
+			fmt.Fprintf(out, "  role %s, signer %s\n", term.Printable(t.Role), t.Signer)
 		}
 		for _, op := range t.Operations {
-			sh.printOperation(op)
+			printOperation(out, op)
 		}
 		switch {
 		case t.Result == nil:
 		case t.Result.Code == 0:
-			fmt.Fprintln(sh.out, "  applied")
+			fmt.Fprintln(out, "  applied")
 		default:
-			fmt.Fprintf(sh.out, "  rejected: %s\n", term.Printable(t.Result.Message))
+			fmt.Fprintf(out, "  rejected: %s\n", term.Printable(t.Result.Message))
 		}
 	}
 }
 
-func (sh *shell) printOperation(op maintenance.BlockOperation) {
-	fmt.Fprintf(sh.out, "  %s", op.Kind)
+func printOperation(out io.Writer, op maintenance.BlockOperation) {
+	fmt.Fprintf(out, "  %s", op.Kind)
 	if op.Relation != 0 {
-		fmt.Fprintf(sh.out, ": %s for relation %d", cli.Count(int(op.Rows), "row"), op.Relation)
+		fmt.Fprintf(out, ": %s for relation %d", cli.Count(int(op.Rows), "row"), op.Relation)
 	}
-	fmt.Fprintln(sh.out)
+	fmt.Fprintln(out)
 	for line := range strings.Lines(op.SQL) {
 		line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  ")
-		fmt.Fprintf(sh.out, "    %s\n", term.Printable(line))
+		fmt.Fprintf(out, "    %s\n", term.Printable(line))
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"weir/node/authn"
 )
 
-func (sh *shell) clientsCommand() *cobra.Command {
+func clientsCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clients",
 		Short: "Manage client certificates for authentication",
@@ -21,7 +21,7 @@ func (sh *shell) clientsCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.clientsAddCommand(), sh.clientsListCommand(), sh.clientsDropCommand())
+	cmd.AddCommand(clientsAddCommand(sh), clientsListCommand(sh), clientsDropCommand(sh))
 	return cmd
 }
 
@@ -30,7 +30,7 @@ type clientInfo struct {
 	Role string `json:"role"`
 }
 
-func (sh *shell) clientsAddCommand() *cobra.Command {
+func clientsAddCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "add ROLE CERTIFICATE",
 		Short: "Register a client certificate for a role",
@@ -39,7 +39,7 @@ func (sh *shell) clientsAddCommand() *cobra.Command {
 		Example: "  weir clients add alice alice.pem",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func (sh *shell) clientsAddCommand() *cobra.Command {
 	}
 }
 
-func (sh *shell) clientsListCommand() *cobra.Command {
+func clientsListCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the registered client keys",
@@ -63,7 +63,7 @@ func (sh *shell) clientsListCommand() *cobra.Command {
 		Example: "  weir clients list\n  weir clients list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -82,7 +82,7 @@ func (sh *shell) clientsListCommand() *cobra.Command {
 	}
 }
 
-func (sh *shell) clientsDropCommand() *cobra.Command {
+func clientsDropCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "drop KEY",
 		Short: "Remove a registered client key",
@@ -91,7 +91,7 @@ func (sh *shell) clientsDropCommand() *cobra.Command {
 		Example: "  weir clients drop 9c3e11f0",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}

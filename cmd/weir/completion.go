@@ -2,7 +2,7 @@ package main
 
 import "github.com/spf13/cobra"
 
-func (sh *shell) completionCommand() *cobra.Command {
+func completionCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a completion script for a shell",

@@ -11,7 +11,7 @@ import (
 	"weir/testnet/demo"
 )
 
-func (sh *shell) demoCommand() *cobra.Command {
+func demoCommand(sh *shell) *cobra.Command {
 	var keep bool
 	var basePort int
 	run := func(story func(context.Context, demo.Options) error) func(*cobra.Command, []string) error {
@@ -68,7 +68,7 @@ func (sh *shell) demoCommand() *cobra.Command {
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging, fraud, marketplace, sh.demoSendCommand())
+	cmd.AddCommand(charging, fraud, marketplace, demoSendCommand(sh))
 	return cmd
 }
 
@@ -87,7 +87,7 @@ func marketplaceCommand(run func(*cobra.Command, []string) error) *cobra.Command
 }
 
 // demoSendCommand is the process that weir demo --keep-running leaves behind.
-func (sh *shell) demoSendCommand() *cobra.Command {
+func demoSendCommand(sh *shell) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "send",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -36,7 +37,7 @@ type devFlags struct {
 	origins   originsFlag
 }
 
-func (sh *shell) devCommand() *cobra.Command {
+func devCommand(sh *shell) *cobra.Command {
 	var f devFlags
 	cmd := &cobra.Command{
 		Use:   "dev",
@@ -48,7 +49,7 @@ func (sh *shell) devCommand() *cobra.Command {
 		Example: "  weir dev\n  weir dev --memory\n" +
 			"  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return sh.dev(cmd, f) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return startDev(sh, cmd, f) },
 	}
 	d := testnet.DefaultPorts()
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "delete the network in the home and start a new one")
@@ -63,7 +64,7 @@ func (sh *shell) devCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
+func startDev(sh *shell, cmd *cobra.Command, f devFlags) error {
 	if err := checkProtocol(f.protocol); err != nil {
 		return err
 	}
@@ -74,10 +75,10 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 		}
 	}
 	if f.stopAtEOF {
-		cmd.SetContext(sh.untilEOF(cmd.Context()))
+		cmd.SetContext(untilEOF(cmd.Context(), sh))
 	}
 	if f.memory {
-		return sh.devInMemory(cmd, f)
+		return devInMemory(sh, cmd, f)
 	}
 	base, err := sh.homeDir()
 	if err != nil {
@@ -89,12 +90,12 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 			return err
 		}
 	}
-	return sh.runDev(cmd, f, home)
+	return runDev(sh, cmd, f, home)
 }
 
 // devInMemory runs a new network whose stores are in memory. Its keys, its configuration and the
 // consensus log are files, so it has a temporary home, which is removed when the node stops.
-func (sh *shell) devInMemory(cmd *cobra.Command, f devFlags) (err error) {
+func devInMemory(sh *shell, cmd *cobra.Command, f devFlags) (err error) {
 	if f.fresh {
 		return usagef("--memory always starts a new network and leaves the home alone: omit --fresh")
 	}
@@ -103,15 +104,15 @@ func (sh *shell) devInMemory(cmd *cobra.Command, f devFlags) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(base)) }()
-	return sh.runDev(cmd, f, filepath.Join(base, "dev"))
+	return runDev(sh, cmd, f, filepath.Join(base, "dev"))
 }
 
 // runDev runs the network in home. If its ports for metrics or CometBFT turn out to be in use, it
 // moves them, since the user has not chosen them.
-func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
+func runDev(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 	const attempts = 4
 	for attempt := 1; ; attempt++ {
-		err := sh.runDevOnce(cmd, f, home)
+		err := runDevOnce(sh, cmd, f, home)
 		// CometBFT does not wrap the error.
 		inUse := err != nil && strings.Contains(err.Error(), syscall.EADDRINUSE.Error())
 		if !inUse || attempt == attempts {
@@ -131,7 +132,7 @@ func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 }
 
 // runDevOnce runs the network in home, and creates it first if necessary.
-func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
+func runDevOnce(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 	run, data := sh.parts.run, "the data stay in "+home
 	if f.memory {
 		data = "the data are in memory and will be lost"
@@ -161,11 +162,11 @@ func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
 	defer cancel(nil)
 	go func() {
 		if node := "http://" + loopback(ports.HTTP); f.protocol == 0 {
-			sh.upgradeToStable(ctx, node, home)
-		} else if err := sh.upgradeTo(ctx, node, home, f.protocol); err != nil {
+			upgradeToStable(ctx, sh.err, node, home)
+		} else if err := upgradeTo(ctx, sh.err, node, home, f.protocol); err != nil {
 			cancel(err)
 		} else if f.wasm {
-			if err := sh.enableWasm(ctx, node, home); err != nil {
+			if err := enableWasm(ctx, sh.err, node, home); err != nil {
 				cancel(err)
 			}
 		}
@@ -180,7 +181,7 @@ func (sh *shell) runDevOnce(cmd *cobra.Command, f devFlags, home string) error {
 }
 
 // enableWasm votes for the parameter wasm with the owner's key in dir.
-func (sh *shell) enableWasm(ctx context.Context, node, dir string) error {
+func enableWasm(ctx context.Context, errOut io.Writer, node, dir string) error {
 	key, err := client.HomeKeys(dir).Load(sqlshell.OwnersKey)
 	if err != nil {
 		return err
@@ -195,7 +196,7 @@ func (sh *shell) enableWasm(ctx context.Context, node, dir string) error {
 		_, err = signer.Exec(ctx, "CALL propose('ALTER SYSTEM SET wasm = 1')")
 	}
 	if err == nil {
-		fmt.Fprintln(sh.err, "wasm:     functions in WebAssembly are enabled")
+		fmt.Fprintln(errOut, "wasm:     functions in WebAssembly are enabled")
 	}
 	return err
 }

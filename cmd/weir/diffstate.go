@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -15,7 +16,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) diffStateCommand() *cobra.Command {
+func diffStateCommand(sh *shell) *cobra.Command {
 	heights, most := "", 1
 	cmd := &cobra.Command{
 		Use:   "diff-state HOME [HOME]",
@@ -47,12 +48,12 @@ func (sh *shell) diffStateCommand() *cobra.Command {
 				}
 				dirs = append(dirs, dir)
 			}
-			return sh.beside(cmd.Context(), dirs[0], func(first string) error {
+			return beside(cmd.Context(), sh.err, dirs[0], func(first string) error {
 				if len(dirs) == 1 || dirs[0] == dirs[1] {
-					return sh.diffState(cmd.Context(), first, first, a, b, most)
+					return runDiffState(cmd.Context(), sh, first, first, a, b, most)
 				}
-				return sh.beside(cmd.Context(), dirs[1], func(second string) error {
-					return sh.diffState(cmd.Context(), first, second, a, b, most)
+				return beside(cmd.Context(), sh.err, dirs[1], func(second string) error {
+					return runDiffState(cmd.Context(), sh, first, second, a, b, most)
 				})
 			})
 		},
@@ -62,14 +63,14 @@ func (sh *shell) diffStateCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) diffState(
-	ctx context.Context, first, second string, a, b uint64, most int,
+func runDiffState(
+	ctx context.Context, sh *shell, first, second string, a, b uint64, most int,
 ) error {
 	r, err := maintenance.Differ(ctx, first, second, a, b, most)
 	if err != nil {
 		return err
 	}
-	if err := sh.print(r, func() { sh.printDiff(r) }); err != nil {
+	if err := sh.print(r, func() { printDiff(sh.out, r) }); err != nil {
 		return err
 	}
 	if r.AppHashA != r.AppHashB {
@@ -95,21 +96,21 @@ func parseHeights(text string) (a, b uint64, err error) {
 	return a, b, nil
 }
 
-func (sh *shell) printDiff(r *maintenance.DiffReport) {
-	fmt.Fprintf(sh.out, "A: height %d, app hash %s\nB: height %d, app hash %s\n", r.HeightA,
+func printDiff(out io.Writer, r *maintenance.DiffReport) {
+	fmt.Fprintf(out, "A: height %d, app hash %s\nB: height %d, app hash %s\n", r.HeightA,
 		r.AppHashA, r.HeightB, r.AppHashB)
 	if r.AppHashA == r.AppHashB {
-		fmt.Fprintln(sh.out, "equal")
+		fmt.Fprintln(out, "equal")
 	}
 	for _, d := range r.Differences {
-		fmt.Fprintf(sh.out, "%s", term.Printable(d.Unit))
+		fmt.Fprintf(out, "%s", term.Printable(d.Unit))
 		if d.Key != "" {
-			fmt.Fprintf(sh.out, ", key %s", d.Key)
+			fmt.Fprintf(out, ", key %s", d.Key)
 		}
 		if d.Note != "" {
-			fmt.Fprintf(sh.out, ": %s", d.Note)
+			fmt.Fprintf(out, ": %s", d.Note)
 		}
-		fmt.Fprintln(sh.out)
+		fmt.Fprintln(out)
 		if d.A == nil && d.B == nil {
 			continue
 		}
@@ -121,7 +122,7 @@ func (sh *shell) printDiff(r *maintenance.DiffReport) {
 			if side.text != nil {
 				text = term.Printable(*side.text)
 			}
-			fmt.Fprintf(sh.out, "  %s: %s\n", side.name, text)
+			fmt.Fprintf(out, "  %s: %s\n", side.name, text)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) doctorCommand() *cobra.Command {
+func doctorCommand(sh *shell) *cobra.Command {
 	var mend, production bool
 	cmd := &cobra.Command{
 		Use:   "doctor",

@@ -14,7 +14,7 @@ import (
 // exportCommand returns weir export, which writes rows and changes to a target of edge/sink.
 // Without --follow, it writes the state at one height and exits. The packages of the targets
 // document their delivery guarantees.
-func (sh *shell) exportCommand() *cobra.Command {
+func exportCommand(sh *shell) *cobra.Command {
 	f := exporter.Export{Shell: &sh.Shell, Connect: sh.connect, TrustRoot: exportTrust, Sinks: sinks}
 	cmd := &cobra.Command{
 		Use:   "export RELATION|QUERY",

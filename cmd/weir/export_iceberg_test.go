@@ -71,7 +71,7 @@ func TestExportIceberg(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		sh := newTestShell(t.TempDir(), &out, &out)
-		sh.Run(t.Context(), sh.verifyCommand(),
+		sh.Run(t.Context(), verifyCommand(sh),
 			[]string{dir, "--trust", n.GenesisFile(), "--remember=false", flag})
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%s: %s", flag, &out)

@@ -22,7 +22,7 @@ import (
 // runExportCommand runs weir export with the given arguments.
 func runExportCommand(ctx context.Context, node string, out, errOut io.Writer, args ...string) int {
 	sh := newTestShell(os.TempDir(), out, errOut)
-	cmd := sh.exportCommand()
+	cmd := exportCommand(sh)
 	cmd.Flags().StringVar(&sh.Output, "output", cli.Text, "")
 	return runSubcommand(ctx, sh, cmd, node, args)
 }

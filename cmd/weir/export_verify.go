@@ -50,7 +50,7 @@ func exportTrust(text string) (*comet.Root, error) {
 	return &root, err
 }
 
-func (sh *shell) verifyExport(ctx context.Context, location string, f *verifyFlags) error {
+func verifyExport(ctx context.Context, sh *shell, location string, f *verifyFlags) error {
 	if info, err := os.Stat(location); err == nil && !info.IsDir() {
 		return usagef("--part, --as-of and --moved apply only to exports, not to proof files")
 	}
@@ -73,7 +73,7 @@ func (sh *shell) verifyExport(ctx context.Context, location string, f *verifyFla
 		Trust: *root, Height: f.export.asOf, Moved: f.export.moved, Now: time.Now(), MaxAge: f.maxAge,
 	}, sh.err)
 	if err == nil && f.remember {
-		err = sh.remember(root.Genesis, v.Header)
+		err = remember(sh, root.Genesis, v.Header)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", location, err)

@@ -38,7 +38,7 @@ const listFunctions = `SELECT n.nspname AS schema, p.proname AS name,
 FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
 WHERE n.nspname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1, 2, 3`
 
-func (sh *shell) fnCommand() *cobra.Command {
+func fnCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fn",
 		Short: "Create functions from WebAssembly modules, and list functions",
@@ -47,11 +47,11 @@ func (sh *shell) fnCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.fnCreateCommand(), sh.fnListCommand(), sh.fnInspectCommand())
+	cmd.AddCommand(fnCreateCommand(sh), fnListCommand(sh), fnInspectCommand(sh))
 	return cmd
 }
 
-func (sh *shell) fnCreateCommand() *cobra.Command {
+func fnCreateCommand(sh *shell) *cobra.Command {
 	var f sqlshell.Options
 	var export string
 	var aggregate, replace bool
@@ -97,7 +97,7 @@ func (sh *shell) fnCreateCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) fnListCommand() *cobra.Command {
+func fnListCommand(sh *shell) *cobra.Command {
 	var f sqlshell.Options
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -114,7 +114,7 @@ func (sh *shell) fnListCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) fnInspectCommand() *cobra.Command {
+func fnInspectCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "inspect FILE",
 		Short: "Check a WebAssembly module, and print its hash, cost and exports",

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -38,7 +39,7 @@ type foundedOrg struct {
 	Peer string `json:"peer"`
 }
 
-func (sh *shell) foundCommand() *cobra.Command {
+func foundCommand(sh *shell) *cobra.Command {
 	var check, example bool
 	var successor successorFlags
 	cmd := &cobra.Command{
@@ -68,14 +69,14 @@ func (sh *shell) foundCommand() *cobra.Command {
 				}
 			}
 			if successor.from.Location != "" {
-				return sh.foundSuccessor(cmd.Context(), &successor, args, home)
+				return foundSuccessor(cmd.Context(), sh, &successor, args, home)
 			}
 			for _, name := range []string{"trust", "replace", "identity", "height", "allow-erased"} {
 				if cmd.Flags().Changed(name) {
 					return cli.Usagef("--%s needs --from", name)
 				}
 			}
-			return sh.found(cmd.Context(), args, home)
+			return runFound(cmd.Context(), sh, args, home)
 		},
 	}
 	successor.register(cmd)
@@ -84,8 +85,8 @@ func (sh *shell) foundCommand() *cobra.Command {
 	return cmd
 }
 
-// found founds a network without a predecessor. It installs nothing if home is empty.
-func (sh *shell) found(ctx context.Context, files []string, home string) error {
+// runFound founds a network without a predecessor. It installs nothing if home is empty.
+func runFound(ctx context.Context, sh *shell, files []string, home string) error {
 	if len(files) < 2 {
 		return cli.Usagef("network.toml and the files of all organisations are required; " +
 			"--example prints a network.toml")
@@ -103,7 +104,7 @@ func (sh *shell) found(ctx context.Context, files []string, home string) error {
 		}
 		res.Home, res.Organisation = home, own.Name
 	}
-	return sh.print(res, func() { sh.printFoundResult(res) })
+	return sh.print(res, func() { printFoundResult(sh.out, res) })
 }
 
 // readNetwork reads network.toml and the files of all organisations, and computes the network.
@@ -143,26 +144,26 @@ func newFoundResult(n *setup.Network) *foundResult {
 }
 
 // printFoundResult prints the result as text.
-func (sh *shell) printFoundResult(res *foundResult) {
-	fmt.Fprintf(sh.out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
+func printFoundResult(out io.Writer, res *foundResult) {
+	fmt.Fprintf(out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
 		res.GenesisTime.Format(time.RFC3339), res.Policy)
 	for _, o := range res.Organisations {
-		fmt.Fprintf(sh.out, "organisation %s, node %s\n", o.Name, o.Peer)
+		fmt.Fprintf(out, "organisation %s, node %s\n", o.Name, o.Peer)
 	}
 	switch n := len(res.Organisations); {
 	case res.Stoppers == 1:
-		fmt.Fprintln(sh.out, "can stop it  each organisation")
+		fmt.Fprintln(out, "can stop it  each organisation")
 	default:
-		fmt.Fprintf(sh.out, "can stop it  %d of the %d organisations together\n", res.Stoppers, n)
+		fmt.Fprintf(out, "can stop it  %d of the %d organisations together\n", res.Stoppers, n)
 	}
 	for _, w := range res.Warnings {
-		fmt.Fprintf(sh.out, "warning      %s\n", w)
+		fmt.Fprintf(out, "warning      %s\n", w)
 	}
-	fmt.Fprintf(sh.out, "fingerprint  %s\n", res.Fingerprint)
+	fmt.Fprintf(out, "fingerprint  %s\n", res.Fingerprint)
 	if res.Home == "" {
 		return
 	}
-	fmt.Fprintf(sh.out, "installed in %s, the home of %s\n"+
+	fmt.Fprintf(out, "installed in %s, the home of %s\n"+
 		"Compare the fingerprint by voice with all organisations. If it is the same everywhere, run:\n"+
 		"weir start --home %[1]s\n", res.Home, res.Organisation)
 }

@@ -33,8 +33,8 @@ func (f *successorFlags) register(cmd *cobra.Command) {
 }
 
 // foundSuccessor runs weir found --from. It installs nothing if home is empty.
-func (sh *shell) foundSuccessor(
-	ctx context.Context, f *successorFlags, files []string, home string,
+func foundSuccessor(
+	ctx context.Context, sh *shell, f *successorFlags, files []string, home string,
 ) error {
 	if len(files) == 0 || filepath.Ext(files[0]) == ".toml" {
 		return usagef("--from takes the files of the surviving organisations, and no network.toml: " +
@@ -44,7 +44,7 @@ func (sh *shell) foundSuccessor(
 	if err != nil {
 		return err
 	}
-	r, err := sh.recoverFrom(ctx, f, all, home)
+	r, err := recoverFrom(ctx, sh, f, all, home)
 	if err != nil {
 		return err
 	}
@@ -67,14 +67,14 @@ func (sh *shell) foundSuccessor(
 		if r.OldData != "" {
 			fmt.Fprintf(sh.out, "old data     %s\n", term.Printable(r.OldData))
 		}
-		sh.printFoundResult(res)
+		printFoundResult(sh.out, res)
 	})
 }
 
-func (sh *shell) recoverFrom(
-	ctx context.Context, f *successorFlags, all []*setup.Organisation, home string,
+func recoverFrom(
+	ctx context.Context, sh *shell, f *successorFlags, all []*setup.Organisation, home string,
 ) (r *recovery.Result, err error) {
-	if err := sh.locateBackups(&f.from, nil); err != nil {
+	if err := locateBackups(sh, &f.from, nil); err != nil {
 		return nil, err
 	}
 	scratch := home
@@ -84,12 +84,12 @@ func (sh *shell) recoverFrom(
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	}
-	err = sh.withBackup(ctx, f.from, scratch, func(b *backup.Fetched) (err error) {
-		bar := sh.byteBar()
+	err = withBackup(ctx, sh, f.from, scratch, func(b *backup.Fetched) (err error) {
+		bar := &bar{out: sh.err, unit: "bytes"}
 		defer bar.finish()
 		r, err = recovery.Found(ctx, recovery.Options{
 			Backup: b, Organisations: all, Trust: f.trust, Home: home, Replace: f.replace,
-			AllowErased: f.from.AllowErased, Progress: bar.done,
+			AllowErased: f.from.AllowErased, Progress: bar.setOf,
 		})
 		return err
 	})

@@ -12,7 +12,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) fsckCommand() *cobra.Command {
+func fsckCommand(sh *shell) *cobra.Command {
 	problems := 20
 	cmd := &cobra.Command{
 		Use:   "fsck",
@@ -30,8 +30,8 @@ func (sh *shell) fsckCommand() *cobra.Command {
 			if problems < 1 {
 				return usagef("--problems must be at least 1")
 			}
-			return sh.beside(cmd.Context(), dir, func(copied string) error {
-				return sh.fsck(cmd.Context(), copied, dir, problems)
+			return beside(cmd.Context(), sh.err, dir, func(copied string) error {
+				return runFsck(cmd.Context(), sh, copied, dir, problems)
 			})
 		},
 	}
@@ -39,7 +39,7 @@ func (sh *shell) fsckCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) fsck(ctx context.Context, dir, named string, problems int) error {
+func runFsck(ctx context.Context, sh *shell, dir, named string, problems int) error {
 	bar := &bar{out: sh.err, unit: "entries"}
 	r, err := maintenance.Fsck(ctx, dir, named, problems, bar.set)
 	bar.finish()
@@ -72,6 +72,9 @@ func (b *bar) set(done, total uint64) {
 		b.done = done
 	}
 }
+
+// setOf is set for the callbacks that pass the total first.
+func (b *bar) setOf(total, done uint64) { b.set(done, total) }
 
 func (b *bar) finish() {
 	if b.p != nil {

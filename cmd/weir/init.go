@@ -23,7 +23,7 @@ type initResult struct {
 	Genesis string `json:"genesis"`
 }
 
-func (sh *shell) initCommand() *cobra.Command {
+func initCommand(sh *shell) *cobra.Command {
 	var chainID, host string
 	var unlessThere bool
 	var protocolVersion uint32
@@ -51,7 +51,7 @@ func (sh *shell) initCommand() *cobra.Command {
 				return usagef("--storage is %q, but must be pebble or goleveldb", storage.Backend)
 			}
 			if unlessThere {
-				there, err := sh.keepHome(home, chainID)
+				there, err := keepHome(sh, home, chainID)
 				if there && err == nil && host != "" {
 					err = certify(home, host)
 				}
@@ -69,7 +69,7 @@ func (sh *shell) initCommand() *cobra.Command {
 			if err := configure(home, host, storage); err != nil {
 				return err
 			}
-			sh.warnOfDraft(protocolVersion)
+			warnOfDraft(sh.err, protocolVersion)
 			res := initResult{home, chainID, net.Genesis()}
 			return sh.print(res, func() {
 				fmt.Fprintf(sh.out, "made %s for chain %s\nrun it with: weir start --home %s\n",
@@ -132,7 +132,7 @@ func configure(home, host string, storage config.Storage) error {
 }
 
 // keepHome reports whether home is that of the network's first validator already, and says so.
-func (sh *shell) keepHome(home, chainID string) (bool, error) {
+func keepHome(sh *shell, home, chainID string) (bool, error) {
 	net, err := testnet.Open(home)
 	if err != nil {
 		return false, nil // what else may lie there, making the home finds out

@@ -33,7 +33,7 @@ type joinResult struct {
 	Height int64  `json:"trusted_height"`
 }
 
-func (sh *shell) joinCommand() *cobra.Command {
+func joinCommand(sh *shell) *cobra.Command {
 	var f joinFlags
 	cmd := &cobra.Command{
 		Use:   "join",

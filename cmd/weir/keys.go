@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -11,7 +12,7 @@ import (
 	"weir/cmd/internal/cli"
 )
 
-func (sh *shell) keysCommand() *cobra.Command {
+func keysCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "keys",
 		Short:   "Manage signing keys and identities for sealed values",
@@ -20,13 +21,13 @@ func (sh *shell) keysCommand() *cobra.Command {
 		RunE:    cli.NeedSubcommand,
 	}
 	cmd.AddCommand(
-		sh.keysAddCommand(), sh.keysListCommand(), identityCommand(sh.out, sh.print),
-		sh.keysEncryptCommand(), sh.keysDecryptCommand(), sh.keysCheckCommand(), sh.keysPublicCommand(),
+		keysAddCommand(sh), keysListCommand(sh), identityCommand(sh.out, sh.print),
+		keysEncryptCommand(sh), keysDecryptCommand(sh), keysCheckCommand(sh), keysPublicCommand(sh),
 	)
 	return cmd
 }
 
-func (sh *shell) keysAddCommand() *cobra.Command {
+func keysAddCommand(sh *shell) *cobra.Command {
 	var f addKeyFlags
 	cmd := &cobra.Command{
 		Use:   "add NAME",
@@ -52,7 +53,7 @@ func (sh *shell) keysAddCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.print(info, func() { sh.printKey(info) })
+			return sh.print(info, func() { printKey(sh.out, info) })
 		},
 	}
 	flags := cmd.Flags()
@@ -106,15 +107,15 @@ func (f *addKeyFlags) add(ctx context.Context, ks keys.Keys, name string) (err e
 }
 
 // printKey prints a key's name and public key, and its protection if it has any.
-func (sh *shell) printKey(k keys.Info) {
+func printKey(out io.Writer, k keys.Info) {
 	if k.Protection == keys.Plain {
-		fmt.Fprintln(sh.out, k.Name, k.Public)
+		fmt.Fprintln(out, k.Name, k.Public)
 	} else {
-		fmt.Fprintln(sh.out, k.Name, k.Public, k.Protection)
+		fmt.Fprintln(out, k.Name, k.Public, k.Protection)
 	}
 }
 
-func (sh *shell) keysListCommand() *cobra.Command {
+func keysListCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the keys in the home, with their public keys",
@@ -131,7 +132,7 @@ func (sh *shell) keysListCommand() *cobra.Command {
 			}
 			return sh.print(list, func() {
 				for _, k := range list {
-					sh.printKey(k)
+					printKey(sh.out, k)
 				}
 			})
 		},

@@ -11,8 +11,8 @@ import (
 	"weir/node/setup"
 )
 
-func (sh *shell) keysEncryptCommand() *cobra.Command {
-	return sh.rewriteCommand(keys.Encrypted, &cobra.Command{
+func keysEncryptCommand(sh *shell) *cobra.Command {
+	return rewriteCommand(sh, keys.Encrypted, &cobra.Command{
 		Use:   "encrypt [NAME]",
 		Short: "Encrypt a key file with a passphrase, or change the passphrase",
 		Long: "Encrypts a key of the home, or a key file. The passphrase is typed at the terminal,\n" +
@@ -22,8 +22,8 @@ func (sh *shell) keysEncryptCommand() *cobra.Command {
 	})
 }
 
-func (sh *shell) keysDecryptCommand() *cobra.Command {
-	return sh.rewriteCommand(keys.Plain, &cobra.Command{
+func keysDecryptCommand(sh *shell) *cobra.Command {
+	return rewriteCommand(sh, keys.Plain, &cobra.Command{
 		Use:     "decrypt [NAME]",
 		Short:   "Remove the passphrase from a key file",
 		Example: "  weir keys decrypt alice",
@@ -31,7 +31,7 @@ func (sh *shell) keysDecryptCommand() *cobra.Command {
 }
 
 // rewriteCommand completes a command that stores a key with another protection.
-func (sh *shell) rewriteCommand(to keys.Protection, cmd *cobra.Command) *cobra.Command {
+func rewriteCommand(sh *shell, to keys.Protection, cmd *cobra.Command) *cobra.Command {
 	validator := cmd.Flags().Bool("validator", false, "the home's validator key, instead of NAME")
 	cmd.Args = cobra.MaximumNArgs(1)
 	cmd.RunE = func(_ *cobra.Command, args []string) (err error) {
@@ -40,19 +40,19 @@ func (sh *shell) rewriteCommand(to keys.Protection, cmd *cobra.Command) *cobra.C
 		case *validator == (len(args) == 1):
 			return usagef("give either the name of a key or --validator")
 		case *validator:
-			info, err = sh.rewriteValidatorKey(to)
+			info, err = rewriteValidatorKey(sh, to)
 		default:
-			info, err = sh.rewriteKey(args[0], to)
+			info, err = rewriteKey(sh, args[0], to)
 		}
 		if info.Protection = to; err != nil {
 			return err
 		}
-		return sh.print(info, func() { sh.printKey(info) })
+		return sh.print(info, func() { printKey(sh.out, info) })
 	}
 	return cmd
 }
 
-func (sh *shell) rewriteKey(name string, to keys.Protection) (info keys.Info, err error) {
+func rewriteKey(sh *shell, name string, to keys.Protection) (info keys.Info, err error) {
 	ks, name, err := sh.findKey(name)
 	if err != nil {
 		return info, err
@@ -77,8 +77,8 @@ func (sh *shell) rewriteKey(name string, to keys.Protection) (info keys.Info, er
 	return info, ks.Encrypt(key, passphrase)
 }
 
-func (sh *shell) rewriteValidatorKey(to keys.Protection) (keys.Info, error) {
-	dir, err := sh.validatorHome()
+func rewriteValidatorKey(sh *shell, to keys.Protection) (keys.Info, error) {
+	dir, err := validatorHome(sh)
 	if err != nil {
 		return keys.Info{}, err
 	}
@@ -110,7 +110,7 @@ func newPassphrase(now keys.Protection) (string, error) {
 	return keys.ChoosePassphrase(keys.PassphraseVariable)
 }
 
-func (sh *shell) keysCheckCommand() *cobra.Command {
+func keysCheckCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check NAME",
 		Short: "Make a test signature with a key",
@@ -136,7 +136,7 @@ func (sh *shell) keysCheckCommand() *cobra.Command {
 	}
 }
 
-func (sh *shell) keysPublicCommand() *cobra.Command {
+func keysPublicCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "public KEY",
 		Short: "Print the public key of a key or key file",

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/hex"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -40,7 +41,7 @@ type lightFlags struct {
 }
 
 // lightCommand returns weir light, which runs a light node.
-func (sh *shell) lightCommand() *cobra.Command {
+func lightCommand(sh *shell) *cobra.Command {
 	var f lightFlags
 	cmd := &cobra.Command{
 		Use:   "light",
@@ -57,7 +58,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 			"  weir light --network north=north.json,http://n.example:9348 " +
 			"--network south=south.json,http://s.example:9348",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return sh.runLight(cmd, &f) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return runLight(sh, cmd, &f) },
 	}
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
@@ -90,9 +91,9 @@ func (sh *shell) lightCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
+func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	if len(f.networks.list) > 0 {
-		return sh.runLightNetworks(cmd, f)
+		return runLightNetworks(sh, cmd, f)
 	}
 	if f.keepMiB <= 0 {
 		return cli.Usagef("--replica-memory must be at least 1 MiB")
@@ -135,10 +136,10 @@ func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	if signs != nil {
 		o.Sender = signs.Sender
 	}
-	return sh.serveLight(cmd, f, o)
+	return serveLight(sh.out, cmd, f, o)
 }
 
-func (sh *shell) serveLight(cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
+func serveLight(out io.Writer, cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
 	if o.Hosts, o.Metrics = f.hosts, f.metrics; o.Metrics != "" && len(o.Networks) > 0 {
 		return usagef("--metrics cannot be combined with --network")
 	}
@@ -149,10 +150,10 @@ func (sh *shell) serveLight(cmd *cobra.Command, f *lightFlags, o light.Options) 
 		return err
 	}
 	if o.PG != nil {
-		fmt.Fprintf(sh.out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
+		fmt.Fprintf(out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
 	}
 	if o.HTTP != nil {
-		fmt.Fprintf(sh.out, "http://%s\n", o.HTTP.Addr())
+		fmt.Fprintf(out, "http://%s\n", o.HTTP.Addr())
 	}
 	return light.Run(cmd.Context(), o)
 }

@@ -50,7 +50,7 @@ func (f *networksFlag) Set(text string) error {
 }
 
 // runLightNetworks runs a light node for the networks of --network.
-func (sh *shell) runLightNetworks(cmd *cobra.Command, f *lightFlags) error {
+func runLightNetworks(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	if f.trust != "" || len(f.nodes) != f.networks.urls {
 		return usagef("--network replaces --trust and --node: give every network with --network")
 	}
@@ -91,5 +91,5 @@ func (sh *shell) runLightNetworks(cmd *cobra.Command, f *lightFlags) error {
 			},
 		}})
 	}
-	return sh.serveLight(cmd, f, o)
+	return serveLight(sh.out, cmd, f, o)
 }

@@ -14,7 +14,7 @@ func TestLightWitnesses(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel() // no node is contacted
 	for witnesses, ok := range map[string]bool{"0": true, "1": true, "2": false} {
-		cmd := (&shell{out: io.Discard, err: io.Discard, home: home}).lightCommand()
+		cmd := lightCommand(&shell{out: io.Discard, err: io.Discard, home: home})
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs([]string{
 			"--trust", "7:" + strings.Repeat("ab", 32), "--pg", "", "--http", "", "--witnesses", witnesses,

@@ -16,7 +16,7 @@ import (
 	"weir/light/deep"
 )
 
-func (sh *shell) linkCommand() *cobra.Command {
+func linkCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "link",
 		Short:   "Prepare and inspect links between networks",
@@ -72,8 +72,8 @@ func (f *deepFlags) add(cmd *cobra.Command) {
 }
 
 // proveDeep fetches a deep proof, and reports the sources that it leaves out.
-func (sh *shell) proveDeep(
-	ctx context.Context, c *client.Client, q verdict.Question, f deepFlags,
+func proveDeep(
+	ctx context.Context, sh *shell, c *client.Client, q verdict.Question, f deepFlags,
 ) ([]byte, *verdict.Verdict, error) {
 	home, err := sh.homeDir()
 	if f.file == "" {
@@ -92,16 +92,16 @@ func (sh *shell) proveDeep(
 	}
 	file, v, err := p.Prove(ctx, c, q.SQL)
 	if q.Lineage = true; err == nil {
-		err = sh.checkAnswers(v, q)
+		err = checkAnswers(sh, v, q)
 	}
 	return file, v, err
 }
 
 // whyDeep prints a lineage with those of its imported rows, and writes its proof if file is set.
-func (sh *shell) whyDeep(
-	ctx context.Context, c *client.Client, q verdict.Question, f deepFlags, file string,
+func whyDeep(
+	ctx context.Context, sh *shell, c *client.Client, q verdict.Question, f deepFlags, file string,
 ) error {
-	proof, v, err := sh.proveDeep(ctx, c, q, f)
+	proof, v, err := proveDeep(ctx, sh, c, q, f)
 	if err == nil && file != "" {
 		err = os.WriteFile(file, proof, 0o644)
 	}
@@ -110,13 +110,13 @@ func (sh *shell) whyDeep(
 	}
 	v.Lineage.Checked = nil // only weir verify has a trust root
 	return sh.print(map[string]any{"lineage": v.Lineage, "parts": v.Parts}, func() {
-		sh.printLineage(v.Lineage)
-		sh.printParts(v.Parts, "", false)
+		printLineage(sh, v.Lineage)
+		printParts(sh, v.Parts, "", false)
 	})
 }
 
 // printParts writes what a deep proof shows of each source.
-func (sh *shell) printParts(parts []verdict.Part, path string, verified bool) {
+func printParts(sh *shell, parts []verdict.Part, path string, verified bool) {
 	for _, p := range parts {
 		fmt.Fprintf(sh.out, "\n%s\n", term.Printable(fmt.Sprintf(
 			"%s, imported into %s up to its height %d:", path+p.Server, p.Relation, p.Height)))
@@ -130,7 +130,7 @@ func (sh *shell) printParts(parts []verdict.Part, path string, verified bool) {
 			v.Lineage.Checked = nil
 			fallthrough
 		default:
-			sh.printLineage(v.Lineage)
+			printLineage(sh, v.Lineage)
 		}
 		for _, s := range p.Verdict.Warnings {
 			fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(s))
@@ -140,6 +140,6 @@ func (sh *shell) printParts(parts []verdict.Part, path string, verified bool) {
 				fmt.Fprintf(sh.out, "relying on: %s\n", term.Printable(s))
 			}
 		}
-		sh.printParts(p.Verdict.Parts, path+p.Server+"/", verified)
+		printParts(sh, p.Verdict.Parts, path+p.Server+"/", verified)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -39,7 +40,7 @@ type loadFlags struct {
 
 // loadCommand returns weir load. It converts its flags to a load.Job, which reads the files, and
 // prints the results.
-func (sh *shell) loadCommand() *cobra.Command {
+func loadCommand(sh *shell) *cobra.Command {
 	var f loadFlags
 	cmd := &cobra.Command{
 		Use:   "load RELATION FILE...",
@@ -72,7 +73,7 @@ func (sh *shell) loadCommand() *cobra.Command {
 			"  weir load bills bills.csv --seal \"price numeric(12,2)=recipients.txt\"",
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return sh.runLoad(cmd, f, args[0], args[1:])
+			return runLoad(sh, cmd, f, args[0], args[1:])
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
@@ -199,9 +200,7 @@ func (f *loadFlags) check(files []string) error {
 	return nil
 }
 
-func (sh *shell) runLoad(
-	cmd *cobra.Command, f loadFlags, relation string, patterns []string,
-) error {
+func runLoad(sh *shell, cmd *cobra.Command, f loadFlags, relation string, patterns []string) error {
 	if err := f.check(patterns); err != nil {
 		return err
 	}
@@ -209,13 +208,13 @@ func (sh *shell) runLoad(
 	if err != nil && (!f.follow || f.create) { // with --follow, files may appear later
 		return err
 	}
-	job, err := sh.loadJob(cmd, f, relation)
+	job, err := loadJob(sh, cmd, f, relation)
 	if err != nil {
 		return err
 	}
 	defer job.Client.Close()
 	if f.create {
-		if err := sh.createRelation(cmd, job, names[0], f.yes); err != nil {
+		if err := createRelation(sh, cmd, job, names[0], f.yes); err != nil {
 			return fmt.Errorf("%s: %w", names[0], err)
 		}
 	}
@@ -224,7 +223,7 @@ func (sh *shell) runLoad(
 		if err != nil {
 			return err
 		}
-		return sh.reportLoad(res, "")
+		return reportLoad(sh, res, "")
 	}
 	if len(names) > 1 {
 		job.Progress = load.NewProgress(sh.err, load.SizeOf(names))
@@ -244,14 +243,14 @@ func (sh *shell) runLoad(
 		if len(names) > 1 {
 			name = file
 		}
-		rejected = errors.Join(rejected, sh.reportLoad(res, name))
+		rejected = errors.Join(rejected, reportLoad(sh, res, name))
 	}
 	return rejected
 }
 
 // loadJob converts the flags to a job.
-func (sh *shell) loadJob(
-	cmd *cobra.Command, f loadFlags, relation string,
+func loadJob(
+	sh *shell, cmd *cobra.Command, f loadFlags, relation string,
 ) (job load.Job, err error) {
 	var maxBad load.Tolerance
 	if f.maxBad != "" {
@@ -298,7 +297,7 @@ func (sh *shell) loadJob(
 }
 
 // createRelation creates a stream or table for a file unless it exists, after confirmation.
-func (sh *shell) createRelation(cmd *cobra.Command, job load.Job, file string, yes bool) error {
+func createRelation(sh *shell, cmd *cobra.Command, job load.Job, file string, yes bool) error {
 	if file == load.Stdin {
 		return cli.Usagef("--create cannot read standard input: save it as a file first")
 	}
@@ -336,11 +335,11 @@ func (sh *shell) createRelation(cmd *cobra.Command, job load.Job, file string, y
 
 // reportLoad prints the result of loading a file, prefixed by its name unless that is empty. It
 // returns an error if rows were rejected.
-func (sh *shell) reportLoad(res *load.Result, file string) error {
+func reportLoad(sh *shell, res *load.Result, file string) error {
 	if file != "" && !sh.json() {
 		fmt.Fprintf(sh.out, "%s: ", file)
 	}
-	if err := sh.print(res, func() { sh.printLoadResult(res) }); err != nil {
+	if err := sh.print(res, func() { printLoadResult(sh.out, res) }); err != nil {
 		return err
 	}
 	if res.Rejected > 0 {
@@ -349,40 +348,40 @@ func (sh *shell) reportLoad(res *load.Result, file string) error {
 	return nil
 }
 
-func (sh *shell) printLoadResult(res *load.Result) {
+func printLoadResult(out io.Writer, res *load.Result) {
 	switch {
 	case res.Rows > 0:
-		fmt.Fprintf(sh.out, "%s committed by block %d in %.1f s",
+		fmt.Fprintf(out, "%s committed by block %d in %.1f s",
 			cli.Count(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
 	case res.Skipped == 1:
-		fmt.Fprint(sh.out, "its only row is already loaded")
+		fmt.Fprint(out, "its only row is already loaded")
 	case res.Skipped > 0:
-		fmt.Fprintf(sh.out, "all %d rows are already loaded", res.Skipped)
+		fmt.Fprintf(out, "all %d rows are already loaded", res.Skipped)
 	default:
-		fmt.Fprint(sh.out, "no rows to load")
+		fmt.Fprint(out, "no rows to load")
 	}
 	if rejected := res.RejectedRows(res.Relation); rejected != "" {
-		fmt.Fprint(sh.out, "; ", rejected)
+		fmt.Fprint(out, "; ", rejected)
 	}
 	if res.Rows > 0 && res.Skipped > 0 {
 		were := "were"
 		if res.Skipped == 1 {
 			were = "was"
 		}
-		fmt.Fprintf(sh.out, "; %d %s already loaded", res.Skipped, were)
+		fmt.Fprintf(out, "; %d %s already loaded", res.Skipped, were)
 	}
 	if res.Rounded > 0 {
-		fmt.Fprintf(sh.out, "; %s rounded", cli.Count(res.Rounded, "value"))
+		fmt.Fprintf(out, "; %s rounded", cli.Count(res.Rounded, "value"))
 	}
 	if res.Aside > 0 {
-		fmt.Fprintf(sh.out, "; %s put into %s", cli.Count(res.Aside, "bad row"), res.BadFile)
+		fmt.Fprintf(out, "; %s put into %s", cli.Count(res.Aside, "bad row"), res.BadFile)
 	}
-	fmt.Fprintln(sh.out)
+	fmt.Fprintln(out)
 	if res.Waits > 0 {
-		fmt.Fprintf(sh.out, "line %d was not loaded: it has no line end and may be incomplete; load "+
+		fmt.Fprintf(out, "line %d was not loaded: it has no line end and may be incomplete; load "+
 			"the file again later, or use --finished\n", res.Waits)
 	}
 	for _, line := range res.LateRows(res.Relation) {
-		fmt.Fprintln(sh.out, line)
+		fmt.Fprintln(out, line)
 	}
 }

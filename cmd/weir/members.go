@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -19,7 +20,7 @@ type memberRow struct {
 	Percent      string `json:"percent"`
 }
 
-func (sh *shell) membersCommand() *cobra.Command {
+func membersCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "List the organisations of the network and their validators",
@@ -28,7 +29,7 @@ func (sh *shell) membersCommand() *cobra.Command {
 		Example: "  weir members\n  weir members --output json",
 		Args:    cobra.NoArgs,
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := v.connect(); err != nil {
 			return err
@@ -48,12 +49,12 @@ func (sh *shell) membersCommand() *cobra.Command {
 			power, _ := strconv.ParseInt(r[4], 10, 64)
 			members[i] = memberRow{r[0], r[1], r[2], r[3], power, r[5]}
 		}
-		return sh.print(members, func() { sh.printMembers(members) })
+		return sh.print(members, func() { printMembers(sh.out, members) })
 	}
 	return cmd
 }
 
-func (sh *shell) printMembers(members []memberRow) {
+func printMembers(out io.Writer, members []memberRow) {
 	cells := make([][]string, len(members))
 	for i, s := range members {
 		cells[i] = []string{
@@ -61,10 +62,10 @@ func (sh *shell) printMembers(members []memberRow) {
 			strconv.FormatInt(s.Power, 10), s.Percent + " %",
 		}
 	}
-	term.Table(sh.out, []string{"organisation", "node", "validator", "state", "power", "part"}, cells,
+	term.Table(out, []string{"organisation", "node", "validator", "state", "power", "part"}, cells,
 		[]bool{false, false, false, false, true, true})
 	if who := minHaltingOrgs(members); who > 0 {
-		fmt.Fprintf(sh.out, "%s could stop the network.\n",
+		fmt.Fprintf(out, "%s could stop the network.\n",
 			plural(int64(who), "organisation", "organisations together"))
 	}
 }

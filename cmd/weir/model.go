@@ -42,7 +42,7 @@ type modelInput struct {
 	Vocabulary []string `json:"vocabulary,omitempty"`
 }
 
-func (sh *shell) modelCommand() *cobra.Command {
+func modelCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "model",
 		Short:   "Import, train and inspect machine learning models",
@@ -50,8 +50,8 @@ func (sh *shell) modelCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.modelImportCommand(), sh.modelShowCommand(), sh.modelListCommand(),
-		sh.modelWaitCommand(), sh.modelExportCommand())
+	cmd.AddCommand(modelImportCommand(sh), modelShowCommand(sh), modelListCommand(sh),
+		modelWaitCommand(sh), modelExportCommand(sh))
 	return cmd
 }
 
@@ -63,7 +63,7 @@ type modelImportFlags struct {
 	replace             bool
 }
 
-func (sh *shell) modelImportCommand() *cobra.Command {
+func modelImportCommand(sh *shell) *cobra.Command {
 	var f modelImportFlags
 	cmd := &cobra.Command{
 		Use:   "import FILE",
@@ -79,7 +79,7 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 			"  weir model import pipeline.onnx -o churn.model --output json",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return sh.importModel(cmd.Context(), args[0], f)
+			return importModel(cmd.Context(), sh, args[0], f)
 		},
 	}
 	cmd.Flags().StringVar(&f.name, "name", "", "create the model under this name in the network")
@@ -97,7 +97,7 @@ func (sh *shell) modelImportCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlags) error {
+func importModel(ctx context.Context, sh *shell, path string, f modelImportFlags) error {
 	switch {
 	case f.out == "" && f.name == "":
 		return usagef("name the model to create with --name, or the file to write with -o")
@@ -113,27 +113,27 @@ func (sh *shell) importModel(ctx context.Context, path string, f modelImportFlag
 	if err != nil {
 		return err
 	}
-	sh.printNotes(r.Notes...)
+	printNotes(sh, r.Notes...)
 	outcome, err := checkExamples(r, f.examples)
 	if err != nil {
 		return err
 	}
-	sh.printNotes(outcome)
+	printNotes(sh, outcome)
 	m := r.Model
 	if f.out != "" {
 		err = os.WriteFile(f.out, m.Bytes(), 0o644)
 	}
 	if err == nil && f.name != "" {
-		err = sh.createModel(ctx, m, f)
+		err = createModel(ctx, sh, m, f)
 	}
 	if err != nil {
 		return err
 	}
-	return sh.printModel(m, r.Format)
+	return printModel(sh, m, r.Format)
 }
 
 // printNotes prints a part of a model's description before the model is signed.
-func (sh *shell) printNotes(notes ...string) {
+func printNotes(sh *shell, notes ...string) {
 	out := sh.out
 	if sh.Output == cli.JSON {
 		out = sh.err
@@ -145,7 +145,7 @@ func (sh *shell) printNotes(notes ...string) {
 	}
 }
 
-func (sh *shell) createModel(ctx context.Context, m *model.Model, f modelImportFlags) error {
+func createModel(ctx context.Context, sh *shell, m *model.Model, f modelImportFlags) error {
 	_, name, err := objectName(f.name)
 	if err != nil {
 		return err
@@ -154,12 +154,12 @@ func (sh *shell) createModel(ctx context.Context, m *model.Model, f modelImportF
 	if f.replace {
 		create = "CREATE OR REPLACE MODEL "
 	}
-	return sh.uploadAndRun(ctx, f.session, m.Bytes(), func(hash string) string {
+	return uploadAndRun(ctx, sh, f.session, m.Bytes(), func(hash string) string {
 		return create + name + " FROM '" + hash + "'"
 	})
 }
 
-func (sh *shell) modelShowCommand() *cobra.Command {
+func modelShowCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show FILE",
 		Short: "Print the version, inputs, outputs and cost of a model",
@@ -172,8 +172,8 @@ func (sh *shell) modelShowCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sh.printNotes(r.Notes...)
-			return sh.printModel(r.Model, r.Format)
+			printNotes(sh, r.Notes...)
+			return printModel(sh, r.Model, r.Format)
 		},
 	}
 }
@@ -209,7 +209,7 @@ func readModel[T any](
 	return result, err
 }
 
-func (sh *shell) printModel(m *model.Model, format modelimport.Format) error {
+func printModel(sh *shell, m *model.Model, format modelimport.Format) error {
 	spec, hash := m.Spec(), m.Hash()
 	info := modelInfo{
 		Version: hash[:], Format: string(format), Bytes: len(m.Bytes()), Task: spec.Task.String(),

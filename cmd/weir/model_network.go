@@ -27,8 +27,8 @@ import (
 const trainingPoll = 200 * time.Millisecond
 
 // uploadAndRun uploads a model or module, and runs the statement that define returns for its hash.
-func (sh *shell) uploadAndRun(
-	ctx context.Context, f sqlshell.Options, data []byte, define func(hash string) string,
+func uploadAndRun(
+	ctx context.Context, sh *shell, f sqlshell.Options, data []byte, define func(hash string) string,
 ) error {
 	r := sh.sqlRunner(f)
 	r.Shell.Out = io.Discard
@@ -107,7 +107,7 @@ func (sh *shell) nodeCommand(
 	return cmd
 }
 
-func (sh *shell) modelListCommand() *cobra.Command {
+func modelListCommand(sh *shell) *cobra.Command {
 	return sh.nodeCommand(&cobra.Command{
 		Use:     "list",
 		Short:   "List the models of a network",
@@ -122,7 +122,7 @@ func (sh *shell) modelListCommand() *cobra.Command {
 	})
 }
 
-func (sh *shell) modelWaitCommand() *cobra.Command {
+func modelWaitCommand(sh *shell) *cobra.Command {
 	return sh.nodeCommand(&cobra.Command{
 		Use:   "wait NAME",
 		Short: "Show the progress of training until a model is ready",
@@ -175,7 +175,7 @@ func waitForModel(ctx context.Context, c *client.Client, name string, out io.Wri
 	}
 }
 
-func (sh *shell) modelExportCommand() *cobra.Command {
+func modelExportCommand(sh *shell) *cobra.Command {
 	var out string
 	cmd := sh.nodeCommand(&cobra.Command{
 		Use:   "export NAME",
@@ -195,7 +195,7 @@ func (sh *shell) modelExportCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return sh.printModel(m, modelimport.Weir)
+		return printModel(sh, m, modelimport.Weir)
 	})
 	cmd.Flags().StringVarP(&out, "out", "o", "", "file to write the model to")
 	return cmd

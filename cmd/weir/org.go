@@ -26,7 +26,7 @@ type orgResult struct {
 	Certificate string `json:"certificate_sha256"`
 }
 
-func (sh *shell) orgCommand() *cobra.Command {
+func orgCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "org",
 		Short:   "Set up an organisation to found or join a network",
@@ -34,11 +34,11 @@ func (sh *shell) orgCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.orgNewCommand(), sh.orgRegisterCommand(), sh.orgTrustCommand())
+	cmd.AddCommand(orgNewCommand(sh), orgRegisterCommand(sh), orgTrustCommand(sh))
 	return cmd
 }
 
-func (sh *shell) orgNewCommand() *cobra.Command {
+func orgNewCommand(sh *shell) *cobra.Command {
 	var name, node, address, file string
 	var keyFlags orgKeyFlags
 	cmd := &cobra.Command{

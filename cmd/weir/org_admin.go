@@ -32,7 +32,7 @@ const adminKey = "admin"
 
 // newOrgAdmin adds --node, --key and --org to a command, and returns the orgAdmin that they
 // configure.
-func (sh *shell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
+func newOrgAdmin(sh *shell, cmd *cobra.Command) *orgAdmin {
 	v := &orgAdmin{sh: sh}
 	sh.nodeFlag(cmd, &v.nodes)
 	cmd.Flags().StringVar(&v.key, "key", "",

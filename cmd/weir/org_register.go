@@ -11,7 +11,7 @@ import (
 )
 
 // orgRegisterCommand returns weir org register.
-func (sh *shell) orgRegisterCommand() *cobra.Command {
+func orgRegisterCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register FILE",
 		Short: "Register the node and keys of an admitted organisation",
@@ -22,7 +22,7 @@ func (sh *shell) orgRegisterCommand() *cobra.Command {
 			"--node https://alpha.example:9348",
 		Args: cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o, err := setup.ReadOrganisation(args[0])
 		if err != nil {

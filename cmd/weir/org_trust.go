@@ -9,7 +9,7 @@ import (
 	"weir/node/setup"
 )
 
-func (sh *shell) orgTrustCommand() *cobra.Command {
+func orgTrustCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:   "trust FILE",
 		Short: "Trust the node of an organisation that has joined",

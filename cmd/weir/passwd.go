@@ -15,7 +15,7 @@ import (
 	"weir/node/authn"
 )
 
-func (sh *shell) passwdCommand() *cobra.Command {
+func passwdCommand(sh *shell) *cobra.Command {
 	var drop bool
 	cmd := &cobra.Command{
 		Use:   "passwd ROLE",
@@ -26,7 +26,7 @@ func (sh *shell) passwdCommand() *cobra.Command {
 		Example: "  weir passwd alice\n  weir passwd alice < password.txt\n  weir passwd alice --drop",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -40,7 +40,7 @@ func (sh *shell) passwdCommand() *cobra.Command {
 					return fmt.Errorf("role %q has no password here", args[0])
 				}
 			} else {
-				secret, err := sh.readPassword()
+				secret, err := readPassword(sh)
 				if err == nil {
 					err = authn.SetPassword(home, args[0], secret)
 				}
@@ -58,7 +58,7 @@ func (sh *shell) passwdCommand() *cobra.Command {
 }
 
 // readPassword prompts twice on a terminal, and otherwise reads one line of standard input.
-func (sh *shell) readPassword() (string, error) {
+func readPassword(sh *shell) (string, error) {
 	f, ok := sh.in.(*os.File)
 	if !ok || !xterm.IsTerminal(int(f.Fd())) {
 		line, err := bufio.NewReader(sh.in).ReadString('\n')

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path/filepath"
 	"time"
@@ -60,13 +61,13 @@ func predates(dir string, version uint32) bool {
 
 // upgradeToStable upgrades a local network to the newest frozen protocol version. It is used when
 // --protocol is not given. If the upgrade fails, the network keeps running unchanged.
-func (sh *shell) upgradeToStable(ctx context.Context, node, dir string) {
+func upgradeToStable(ctx context.Context, errOut io.Writer, node, dir string) {
 	if !predates(dir, protocol.Stable) {
 		return
 	}
-	err := sh.upgradeTo(ctx, node, dir, protocol.Stable)
+	err := upgradeTo(ctx, errOut, node, dir, protocol.Stable)
 	if err != nil && !errors.Is(err, errDowngrade) && ctx.Err() == nil {
-		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
+		fmt.Fprintf(errOut, "protocol: the network was not upgraded: %v\n", err)
 	}
 }
 
@@ -82,7 +83,7 @@ func localGenesis(dir string) (*home.Genesis, error) {
 // upgradeTo upgrades a node's network to a protocol version, and returns once that is in effect. It
 // signs with the network owner's key in dir. This also works on an idle network, because each
 // statement produces a block.
-func (sh *shell) upgradeTo(ctx context.Context, node, dir string, version uint32) error {
+func upgradeTo(ctx context.Context, errOut io.Writer, node, dir string, version uint32) error {
 	key, err := client.HomeKeys(dir).Load("weir")
 	if err != nil {
 		return err
@@ -117,17 +118,17 @@ func (sh *shell) upgradeTo(ctx context.Context, node, dir string, version uint32
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(sh.err, "protocol: version %d since block %d\n", next, at)
+		fmt.Fprintf(errOut, "protocol: version %d since block %d\n", next, at)
 	}
-	fmt.Fprintln(sh.err, "protocol: existing views keep their old meaning until you replace them; "+
+	fmt.Fprintln(errOut, "protocol: existing views keep their old meaning until you replace them; "+
 		"see Upgrading in the manual")
-	sh.warnOfDraft(version)
+	warnOfDraft(errOut, version)
 	return nil
 }
 
-func (sh *shell) warnOfDraft(version uint32) {
+func warnOfDraft(errOut io.Writer, version uint32) {
 	if protocol.DraftOf(version) != 0 {
-		fmt.Fprintf(sh.err, "protocol: version %d is a draft: a later release may refuse this network\n",
+		fmt.Fprintf(errOut, "protocol: version %d is a draft: a later release may refuse this network\n",
 			version)
 	}
 }

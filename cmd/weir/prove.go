@@ -23,7 +23,7 @@ type proveFlags struct {
 	path                       searchPathFlag
 }
 
-func (sh *shell) proveCommand() *cobra.Command {
+func proveCommand(sh *shell) *cobra.Command {
 	var f proveFlags
 	cmd := &cobra.Command{
 		Use:   "prove [QUERY]",
@@ -118,7 +118,7 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 	switch {
 	case err != nil:
 	case f.deep.on:
-		file, _, err = sh.proveDeep(ctx, c, q, f.deep)
+		file, _, err = proveDeep(ctx, sh, c, q, f.deep)
 	case f.stream != "":
 		if file, err = c.Consistency(ctx, f.stream, f.from); err == nil {
 			err = verdict.CheckConsistency(file, f.stream, f.from)
@@ -127,7 +127,7 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 		file, err = os.ReadFile(f.renew)
 	default:
 		if file, err = c.Prove(ctx, q.SQL); err == nil {
-			_, err = sh.checkFetched(ctx, file, q)
+			_, err = checkFetched(ctx, sh, file, q)
 		}
 	}
 	if err != nil || f.renew == "" && f.trust == "" {

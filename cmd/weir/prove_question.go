@@ -39,8 +39,8 @@ func (f searchPathFlag) ask(ctx context.Context, query string) (
 
 // checkFetched checks that a proof file answers the question. The verdict is nil for a file that
 // this program cannot decode, which is left to a newer weir verify.
-func (sh *shell) checkFetched(
-	ctx context.Context, file []byte, q verdict.Question,
+func checkFetched(
+	ctx context.Context, sh *shell, file []byte, q verdict.Question,
 ) (*verdict.Verdict, error) {
 	e, err := verify.Decode(file)
 	if err != nil {
@@ -53,12 +53,12 @@ func (sh *shell) checkFetched(
 	if err != nil {
 		return nil, err
 	}
-	return v, sh.checkAnswers(v, q)
+	return v, checkAnswers(sh, v, q)
 }
 
 // checkAnswers is Question.Check, except that without --search-path the node may use the default
 // path of an organisation. Nothing here proves which one is the caller's, so the user is told.
-func (sh *shell) checkAnswers(v *verdict.Verdict, q verdict.Question) error {
+func checkAnswers(sh *shell, v *verdict.Verdict, q verdict.Question) error {
 	path := v.SearchPath
 	chosen := q.SearchPath == nil && len(path) == 2 && path[1] == "public"
 	if chosen {

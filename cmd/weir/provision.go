@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -24,7 +25,7 @@ type provisionFlags struct {
 	wait                             bool
 }
 
-func (sh *shell) provisionCommand() *cobra.Command {
+func provisionCommand(sh *shell) *cobra.Command {
 	var f provisionFlags
 	cmd := &cobra.Command{
 		Use:   "provision",
@@ -49,14 +50,14 @@ func (sh *shell) provisionCommand() *cobra.Command {
 			}
 			unpack := f.from != "" && !provision.Founded(home)
 			if unpack {
-				if err := sh.unpackHome(home, f.from); err != nil {
+				if err := unpackHome(sh, home, f.from); err != nil {
 					return err
 				}
 			}
 			if err := f.apply(home); err != nil {
 				return err
 			}
-			sh.warnOfMissingNames(home, f.hosts)
+			warnOfMissingNames(sh.err, home, f.hosts)
 			return sh.print(map[string]any{"home": home, "unpacked": unpack}, func() {
 				if f.from != "" && !unpack {
 					fmt.Fprintln(sh.out, "the home exists, so the archive was not read")
@@ -77,7 +78,7 @@ func (sh *shell) provisionCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) unpackHome(home, from string) error {
+func unpackHome(sh *shell, home, from string) error {
 	archive := sh.in
 	if from != "-" {
 		file, err := os.Open(from)
@@ -144,7 +145,7 @@ func certifyJoined(home string, hosts []string) error {
 
 // warnOfMissingNames reports the hosts that the served certificate is not valid for. It cannot be
 // replaced here, because the other members pin it.
-func (sh *shell) warnOfMissingNames(home string, hosts []string) {
+func warnOfMissingNames(errOut io.Writer, home string, hosts []string) {
 	c, err := config.Load(home)
 	if err != nil || !c.Encrypted() {
 		return
@@ -154,7 +155,7 @@ func (sh *shell) warnOfMissingNames(home string, hosts []string) {
 		return // the node reports it
 	}
 	if missing := strings.Join(authn.MissingNames(certs[0], hosts), ","); missing != "" {
-		fmt.Fprintf(sh.err, "warning: clients that verify host names cannot connect to %s; to add "+
+		fmt.Fprintf(errOut, "warning: clients that verify host names cannot connect to %s; to add "+
 			"those to a self-signed certificate, run weir tls renew --tls-name %[1]s\n", missing)
 	}
 }

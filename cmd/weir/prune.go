@@ -9,7 +9,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) pruneCommand() *cobra.Command {
+func pruneCommand(sh *shell) *cobra.Command {
 	var keep uint64
 	cmd := &cobra.Command{
 		Use:   "prune",

@@ -9,7 +9,7 @@ import (
 	"weir/cmd/internal/cli"
 )
 
-func (sh *shell) reportCommand() *cobra.Command {
+func reportCommand(sh *shell) *cobra.Command {
 	var nodes []string
 	cmd := &cobra.Command{
 		Use:   "report FILE",

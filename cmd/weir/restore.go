@@ -9,7 +9,7 @@ import (
 	"weir/node/backup"
 )
 
-func (sh *shell) restoreCommand() *cobra.Command {
+func restoreCommand(sh *shell) *cobra.Command {
 	var o backup.RestoreOptions
 	var s backup.Source
 	cmd := &cobra.Command{
@@ -27,11 +27,11 @@ func (sh *shell) restoreCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := sh.locateBackups(&s, args); err != nil {
+			if err := locateBackups(sh, &s, args); err != nil {
 				return err
 			}
 			o.Home, o.AllowErased = home, s.AllowErased
-			res, err := sh.restore(cmd.Context(), s, o)
+			res, err := runRestore(cmd.Context(), sh, s, o)
 			if err != nil {
 				return err
 			}
@@ -58,15 +58,15 @@ func (sh *shell) restoreCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) restore(
-	ctx context.Context, s backup.Source, o backup.RestoreOptions,
+func runRestore(
+	ctx context.Context, sh *shell, s backup.Source, o backup.RestoreOptions,
 ) (res *backup.Result, err error) {
 	if err := o.CheckHome(); err != nil {
 		return nil, err
 	}
-	err = sh.withBackup(ctx, s, o.Home, func(f *backup.Fetched) (err error) {
-		bar := sh.byteBar()
-		o.Progress = bar.done
+	err = withBackup(ctx, sh, s, o.Home, func(f *backup.Fetched) (err error) {
+		bar := &bar{out: sh.err, unit: "bytes"}
+		o.Progress = bar.setOf
 		res, err = f.Restore(ctx, o)
 		if bar.finish(); err == nil && res.Warning != "" && res.Warning != f.Warning {
 			fmt.Fprintln(sh.err, "warning:", res.Warning)

@@ -9,7 +9,7 @@ import (
 	"weir/node/maintenance"
 )
 
-func (sh *shell) rollbackCommand() *cobra.Command {
+func rollbackCommand(sh *shell) *cobra.Command {
 	var to uint64
 	var hard bool
 	cmd := &cobra.Command{

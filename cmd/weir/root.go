@@ -85,51 +85,51 @@ func (sh *shell) root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVar(&sh.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&sh.home, "home", defaultHome(), "directory of configuration, keys and data")
-	addTasks(root, sh.tasks())
-	root.AddCommand(sh.sidecarCommand())
+	addTasks(root, tasks(sh))
+	root.AddCommand(sidecarCommand(sh))
 	sh.auditCommands(root, false)
 	return root
 }
 
 // tasks returns the commands, grouped as weir --help shows them.
-func (sh *shell) tasks() []task {
+func tasks(sh *shell) []task {
 	type commands = []*cobra.Command
 	return []task{
 		{"Try Weir", commands{
-			sh.demoCommand(), sh.devCommand(), sh.testnetCommand(), sh.benchCommand(),
+			demoCommand(sh), devCommand(sh), testnetCommand(sh), benchCommand(sh),
 		}},
 		{"Query and define", commands{
-			sh.sqlCommand(), sh.subscribeCommand(), sh.fnCommand(), sh.modelCommand(),
+			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh),
 		}},
-		{"Move data", commands{sh.loadCommand(), sh.exportCommand(), sh.edgeCommand()}},
+		{"Move data", commands{loadCommand(sh), exportCommand(sh), edgeCommand(sh)}},
 		{"Prove and verify", commands{
-			sh.proveCommand(), sh.whyCommand(), sh.verifyCommand(), sh.lightCommand(),
-			sh.witnessCommand(), sh.reportCommand(),
+			proveCommand(sh), whyCommand(sh), verifyCommand(sh), lightCommand(sh),
+			witnessCommand(sh), reportCommand(sh),
 		}},
 		{"Run a node", commands{
-			sh.initCommand(), sh.provisionCommand(), sh.startCommand(), sh.statusCommand(),
-			sh.doctorCommand(),
+			initCommand(sh), provisionCommand(sh), startCommand(sh), statusCommand(sh),
+			doctorCommand(sh),
 		}},
 		{"Manage access", commands{
-			sh.keysCommand(), sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(), sh.tlsCommand(),
+			keysCommand(sh), passwdCommand(sh), tokenCommand(sh), clientsCommand(sh), tlsCommand(sh),
 		}},
 		{"Govern a network", commands{
-			sh.orgCommand(), sh.foundCommand(), sh.joinCommand(), sh.membersCommand(),
-			sh.validatorCommand(), sh.voteCommand(),
+			orgCommand(sh), foundCommand(sh), joinCommand(sh), membersCommand(sh),
+			validatorCommand(sh), voteCommand(sh),
 		}},
-		{"Connect networks", commands{sh.linkCommand(), sh.splitCommand()}},
+		{"Connect networks", commands{linkCommand(sh), splitCommand(sh)}},
 		{"Manage stored data", commands{
-			sh.backupCommand(), sh.restoreCommand(), sh.pruneCommand(), sh.rollbackCommand(),
+			backupCommand(sh), restoreCommand(sh), pruneCommand(sh), rollbackCommand(sh),
 		}},
 		{"Inspect stored data", commands{
-			sh.auditCommand(), sh.fsckCommand(), sh.blockCommand(), sh.diffStateCommand(),
+			auditCommand(sh), fsckCommand(sh), blockCommand(sh), diffStateCommand(sh),
 		}},
-		{"Other", commands{sh.versionCommand(), sh.completionCommand()}},
+		{"Other", commands{versionCommand(sh), completionCommand(sh)}},
 	}
 }
 
 // edgeCommand returns weir edge, with all sources and sinks.
-func (sh *shell) edgeCommand() *cobra.Command {
+func edgeCommand(sh *shell) *cobra.Command {
 	return edge.Shell{
 		In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json,
 		HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect, LoadKey: sh.loadKey,

@@ -7,7 +7,7 @@ import (
 )
 
 // sidecarCommand returns weir sidecar, which only the Python package runs.
-func (sh *shell) sidecarCommand() *cobra.Command {
+func sidecarCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "sidecar",
 		Short:   "Sign and verify for the Python package",

@@ -26,7 +26,7 @@ type splitFlags struct {
 	force bool
 }
 
-func (sh *shell) splitCommand() *cobra.Command {
+func splitCommand(sh *shell) *cobra.Command {
 	var f splitFlags
 	cmd := &cobra.Command{
 		Use:   "split FILE",
@@ -45,7 +45,7 @@ func (sh *shell) splitCommand() *cobra.Command {
 			if err := f.resolve(cmd); err != nil {
 				return err
 			}
-			return sh.split(args[0], &f)
+			return runSplit(sh, args[0], &f)
 		},
 	}
 	f.addPartFlags(cmd)
@@ -98,7 +98,7 @@ func foldName(arg string) string {
 	return strings.TrimSpace(arg)
 }
 
-func (sh *shell) split(file string, f *splitFlags) error {
+func runSplit(sh *shell, file string, f *splitFlags) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"weir/cmd/internal/sqlshell"
 )
 
-func (sh *shell) sqlCommand() *cobra.Command {
+func sqlCommand(sh *shell) *cobra.Command {
 	var f sqlshell.Options
 	var command string
 	cmd := &cobra.Command{

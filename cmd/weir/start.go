@@ -15,7 +15,7 @@ import (
 	"weir/testnet"
 )
 
-func (sh *shell) startCommand() *cobra.Command {
+func startCommand(sh *shell) *cobra.Command {
 	var stopAtEOF, emulateLinks bool
 	cmd := &cobra.Command{
 		Use:   "start",
@@ -42,9 +42,9 @@ func (sh *shell) startCommand() *cobra.Command {
 			}
 			ctx := cmd.Context()
 			if stopAtEOF {
-				ctx = sh.untilEOF(ctx)
+				ctx = untilEOF(ctx, sh)
 			}
-			return maintenance.Explain(home, sh.runOnSharedMachine(ctx, home))
+			return maintenance.Explain(home, runOnSharedMachine(ctx, sh, home))
 		},
 	}
 	stopAtEOFFlag(cmd, &stopAtEOF)
@@ -60,7 +60,7 @@ func stopAtEOFFlag(cmd *cobra.Command, to *bool) {
 }
 
 // untilEOF returns a context that is cancelled when standard input ends.
-func (sh *shell) untilEOF(ctx context.Context) context.Context {
+func untilEOF(ctx context.Context, sh *shell) context.Context {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
 		_, _ = io.Copy(io.Discard, sh.in) // whatever ends it, the starter is gone
@@ -72,7 +72,7 @@ func (sh *shell) untilEOF(ctx context.Context) context.Context {
 // runOnSharedMachine runs a node. If this is its first start and another member on this machine has
 // taken the default ports, the node moves to others. That is decided here rather than when the home
 // is created, because homes are often edited or copied elsewhere before they run.
-func (sh *shell) runOnSharedMachine(ctx context.Context, home string) (err error) {
+func runOnSharedMachine(ctx context.Context, sh *shell, home string) (err error) {
 	slot := setup.SharedMachineSlot(home)
 	if slot == 0 {
 		return sh.parts.run(ctx, home)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"strings"
 	"time"
@@ -20,7 +21,7 @@ import (
 //
 // The command displays the problems that the node reports, and diagnoses none itself. Names are
 // user input, so they are sanitised before they reach the terminal.
-func (sh *shell) statusCommand() *cobra.Command {
+func statusCommand(sh *shell) *cobra.Command {
 	var nodes []string
 	var watch bool
 	cmd := &cobra.Command{
@@ -38,7 +39,7 @@ func (sh *shell) statusCommand() *cobra.Command {
 				return cli.Usage(err)
 			}
 			if watch {
-				return sh.watchStatus(cmd.Context(), c)
+				return watchStatus(cmd.Context(), sh, c)
 			}
 			st, err := c.Status(cmd.Context())
 			if err != nil {
@@ -48,7 +49,7 @@ func (sh *shell) statusCommand() *cobra.Command {
 			if n, err := c.Network(cmd.Context()); err == nil { // older releases lack this endpoint
 				all.Problem = n.Problem
 			}
-			return sh.print(all, func() { sh.printStatus(&all) })
+			return sh.print(all, func() { printStatus(sh.out, &all) })
 		},
 	}
 	sh.nodeFlag(cmd, &nodes)
@@ -63,7 +64,7 @@ type statusResult struct {
 }
 
 // printStatus prints a status as text.
-func (sh *shell) printStatus(st *statusResult) {
+func printStatus(out io.Writer, st *statusResult) {
 	state := "synced"
 	if st.CatchingUp {
 		state = "catching up"
@@ -106,16 +107,16 @@ func (sh *shell) printStatus(st *statusResult) {
 		{"warning", nearLimit(st.ViewState)},
 	} {
 		if l.value != "" { // empty if there is no problem, or the node is too old to report it
-			fmt.Fprintf(sh.out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
+			fmt.Fprintf(out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
 		}
 	}
 	total := uint64(0)
 	for _, d := range st.Disk {
 		total += d.Bytes
 	}
-	fmt.Fprintf(sh.out, "%-13s %s\n", "disk", size(total))
+	fmt.Fprintf(out, "%-13s %s\n", "disk", size(total))
 	for _, d := range st.Disk {
-		fmt.Fprintf(sh.out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
+		fmt.Fprintf(out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
 	}
 }
 

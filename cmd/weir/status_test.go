@@ -52,8 +52,7 @@ func TestNamesStayText(t *testing.T) {
 func TestStatusStaysText(t *testing.T) {
 	const evil = "\x1b[2J\r\u202e"
 	var out bytes.Buffer
-	sh := &shell{out: &out}
-	sh.printStatus(&statusResult{Problem: evil, Status: &api.Status{
+	printStatus(&out, &statusResult{Problem: evil, Status: &api.Status{
 		ChainID: evil, Moniker: evil, Version: evil, Joining: &api.Joining{Waits: evil},
 		Disk: []api.DiskPart{{Part: evil}},
 	}})

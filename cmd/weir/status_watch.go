@@ -42,7 +42,7 @@ type receivedBlock struct {
 const rateWindow = 10 * time.Second
 
 // watchStatus follows the blocks of a node until ctx is done.
-func (sh *shell) watchStatus(ctx context.Context, c *client.Client) error {
+func watchStatus(ctx context.Context, sh *shell, c *client.Client) error {
 	v := &watchView{out: sh.out, node: c.Node()}
 	if _, err := c.Status(ctx); err != nil { // otherwise a wrong URL would look like an idle network
 		return err

@@ -8,7 +8,7 @@ import (
 )
 
 // subscribeCommand returns weir subscribe.
-func (sh *shell) subscribeCommand() *cobra.Command {
+func subscribeCommand(sh *shell) *cobra.Command {
 	f := subscriber.Subscription{
 		Shell: &sh.Shell, Connect: sh.connect, OpenTrustRoot: sh.openTrustRoot,
 	}

@@ -42,7 +42,7 @@ func runSubscribeCommand(
 	ctx context.Context, node string, out, errOut io.Writer, args ...string,
 ) int {
 	sh := newTestShell(cmp.Or(os.Getenv(homeVariable), os.TempDir()), out, errOut)
-	return runSubcommand(ctx, sh, sh.subscribeCommand(), node, args)
+	return runSubcommand(ctx, sh, subscribeCommand(sh), node, args)
 }
 
 // subscribeNode is a fake node that reports its height.

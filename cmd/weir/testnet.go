@@ -14,7 +14,7 @@ import (
 // testnetFlags are the flags that the commands of weir testnet share.
 type testnetFlags struct{ dir string }
 
-func (sh *shell) testnetCommand() *cobra.Command {
+func testnetCommand(sh *shell) *cobra.Command {
 	f := new(testnetFlags)
 	cmd := &cobra.Command{
 		Use:   "testnet",
@@ -27,16 +27,16 @@ func (sh *shell) testnetCommand() *cobra.Command {
 	cmd.PersistentFlags().StringVar(&f.dir, "dir", "",
 		"directory of the network (default: testnet in the home)")
 	cmd.AddCommand(
-		sh.testnetUpCommand(f), sh.testnetStatusCommand(f), sh.testnetDownCommand(f),
-		sh.testnetTreeCommand(f), sh.testnetChaosCommand(f), sh.testnetSoakCommand(f),
-		sh.testnetCorruptCommand(f), sh.testnetOverloadCommand(f),
-		sh.testnetFault(f, "kill", "Kill a node, as a crash would",
+		testnetUpCommand(sh, f), testnetStatusCommand(sh, f), testnetDownCommand(sh, f),
+		testnetTreeCommand(sh, f), testnetChaosCommand(sh, f), testnetSoakCommand(sh, f),
+		testnetCorruptCommand(sh, f), testnetOverloadCommand(sh, f),
+		testnetFault(sh, f, "kill", "Kill a node, as a crash would",
 			func(n *testnet.Network, i int) error { return n.Kill(i) }),
-		sh.testnetFault(f, "pause", "Pause the process of a node",
+		testnetFault(sh, f, "pause", "Pause the process of a node",
 			func(n *testnet.Network, i int) error { return n.Pause(i) }),
-		sh.testnetFault(f, "resume", "Resume a paused node",
+		testnetFault(sh, f, "resume", "Resume a paused node",
 			func(n *testnet.Network, i int) error { return n.Resume(i) }),
-		sh.testnetFault(f, "restart", "Start a node, or stop and start it if it is running",
+		testnetFault(sh, f, "restart", "Start a node, or stop and start it if it is running",
 			func(n *testnet.Network, i int) error { return n.Restart(i, false) }),
 	)
 	return cmd
@@ -64,8 +64,8 @@ func (f *testnetFlags) open(sh *shell) (*testnet.Network, error) {
 }
 
 // testnetFault makes a command that does something to one node.
-func (sh *shell) testnetFault(
-	f *testnetFlags, name, short string, do func(*testnet.Network, int) error,
+func testnetFault(
+	sh *shell, f *testnetFlags, name, short string, do func(*testnet.Network, int) error,
 ) *cobra.Command {
 	return &cobra.Command{
 		Use:     name + " NODE",

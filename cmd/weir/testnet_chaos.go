@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ type chaosFlags struct {
 	plot     string
 }
 
-func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
+func testnetChaosCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 	var f chaosFlags
 	cmd := &cobra.Command{
 		Use:   "chaos",
@@ -47,7 +48,7 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 				}
 			}
 			f.Kinds = slices.Compact(slices.Sorted(slices.Values(f.Kinds)))
-			return sh.runChaos(cmd.Context(), shared.dir, &f)
+			return runChaos(cmd.Context(), sh, shared.dir, &f)
 		},
 	}
 	cmd.Flags().IntVar(&f.Faults, "faults", 12, "number of faults")
@@ -59,7 +60,7 @@ func (sh *shell) testnetChaosCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) error {
+func runChaos(ctx context.Context, sh *shell, dir string, f *chaosFlags) error {
 	net, err := createTested(fourValidators(dir, "chaos", f.protocol))
 	if err != nil {
 		return err
@@ -84,7 +85,7 @@ func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) error 
 	history, err := json.Marshal(report.History)
 	err = errors.Join(err, os.WriteFile(filepath.Join(net.Dir, "history.json"), history, 0o644),
 		os.WriteFile(f.plot, report.Timeline(), 0o644),
-		sh.print(report, func() { sh.printChaos(report, f.plot) }))
+		sh.print(report, func() { printChaos(sh.out, report, f.plot) }))
 	switch {
 	case !report.Passed:
 		return errors.Join(err,
@@ -95,10 +96,10 @@ func (sh *shell) runChaos(ctx context.Context, dir string, f *chaosFlags) error 
 	return err
 }
 
-func (sh *shell) printChaos(r *chaos.Report, plot string) {
-	sh.printChecks(r.Checks)
+func printChaos(out io.Writer, r *chaos.Report, plot string) {
+	printChecks(out, r.Checks)
 	if r.Skipped != "" {
-		fmt.Fprintf(sh.out, "NOT TESTED: %s\n", r.Skipped)
+		fmt.Fprintf(out, "NOT TESTED: %s\n", r.Skipped)
 	}
-	fmt.Fprintf(sh.out, "%d operations; the timeline is in %s\n", len(r.History), plot)
+	fmt.Fprintf(out, "%d operations; the timeline is in %s\n", len(r.History), plot)
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"os"
 
 	"weir/consensus"
@@ -46,12 +47,12 @@ func openTested(o testnet.Options) (*testnet.Network, error) {
 	return net, nil
 }
 
-func (sh *shell) printChecks(checks []chaos.Check) {
+func printChecks(out io.Writer, checks []chaos.Check) {
 	for _, c := range checks {
 		if c.Passed() {
-			fmt.Fprintf(sh.out, "ok     %s (%d cases)\n", c.Name, c.Cases)
+			fmt.Fprintf(out, "ok     %s (%d cases)\n", c.Name, c.Cases)
 		} else {
-			fmt.Fprintf(sh.out, "WRONG  %s: %s\n", c.Name, term.Printable(cmp.Or(c.Violation, "not tested")))
+			fmt.Fprintf(out, "WRONG  %s: %s\n", c.Name, term.Printable(cmp.Or(c.Violation, "not tested")))
 		}
 	}
 }

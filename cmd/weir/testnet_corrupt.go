@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -15,7 +16,7 @@ import (
 	"weir/testnet/chaos"
 )
 
-func (sh *shell) testnetCorruptCommand(shared *testnetFlags) *cobra.Command {
+func testnetCorruptCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 	var o chaos.CorruptOptions
 	cmd := &cobra.Command{
 		Use:   "corrupt",
@@ -32,7 +33,7 @@ func (sh *shell) testnetCorruptCommand(shared *testnetFlags) *cobra.Command {
 			if o.Cases < 1 {
 				return usagef("--cases must be positive")
 			}
-			return sh.runCorrupt(cmd.Context(), cmp.Or(shared.dir, "weir-corrupt"), o)
+			return runCorrupt(cmd.Context(), sh, cmp.Or(shared.dir, "weir-corrupt"), o)
 		},
 	}
 	cmd.Flags().IntVar(&o.Cases, "cases", 50, "total number of damaged files")
@@ -40,7 +41,7 @@ func (sh *shell) testnetCorruptCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runCorrupt(ctx context.Context, dir string, o chaos.CorruptOptions) error {
+func runCorrupt(ctx context.Context, sh *shell, dir string, o chaos.CorruptOptions) error {
 	net, err := openTested(testnet.Options{
 		Dir: dir, ChainID: "corrupt", Nodes: 1, Protocol: 3, Homes: chaos.FrequentCheckpoints,
 	})
@@ -63,7 +64,7 @@ func (sh *shell) runCorrupt(ctx context.Context, dir string, o chaos.CorruptOpti
 	if err != nil {
 		return err
 	}
-	err = sh.print(report, func() { sh.printCorrupt(report) })
+	err = sh.print(report, func() { printCorrupt(sh.out, report) })
 	switch {
 	case len(report.Cases) > 0 && !report.Passed:
 		return errors.Join(err, fmt.Errorf("a check failed: see %s and the logs beside it",
@@ -74,7 +75,7 @@ func (sh *shell) runCorrupt(ctx context.Context, dir string, o chaos.CorruptOpti
 	return err
 }
 
-func (sh *shell) printCorrupt(r *chaos.CorruptReport) {
+func printCorrupt(out io.Writer, r *chaos.CorruptReport) {
 	remedies := map[string]map[string]int{}
 	for _, c := range r.Cases {
 		if remedies[c.Class] == nil {
@@ -83,10 +84,10 @@ func (sh *shell) printCorrupt(r *chaos.CorruptReport) {
 		remedies[c.Class][c.Remedy]++
 	}
 	const row = "%-32s %9v %7v %8v\n"
-	fmt.Fprintf(sh.out, row, "file", "no repair", "mended", "restored")
+	fmt.Fprintf(out, row, "file", "no repair", "mended", "restored")
 	for _, class := range slices.Sorted(maps.Keys(remedies)) {
 		n := remedies[class]
-		fmt.Fprintf(sh.out, row, class, n[""], n["mend"], n["restore"])
+		fmt.Fprintf(out, row, class, n[""], n["mend"], n["restore"])
 	}
-	sh.printChecks(r.Checks)
+	printChecks(out, r.Checks)
 }

@@ -7,7 +7,7 @@ import (
 	"weir/testnet/tree"
 )
 
-func (sh *shell) testnetDownCommand(f *testnetFlags) *cobra.Command {
+func testnetDownCommand(sh *shell, f *testnetFlags) *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
 		Use:     "down",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"slices"
@@ -14,7 +15,7 @@ import (
 	"weir/testnet/chaos"
 )
 
-func (sh *shell) testnetOverloadCommand(shared *testnetFlags) *cobra.Command {
+func testnetOverloadCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 	var o chaos.OverloadOptions
 	var plot string
 	cmd := &cobra.Command{
@@ -32,7 +33,7 @@ func (sh *shell) testnetOverloadCommand(shared *testnetFlags) *cobra.Command {
 			if o.Duration < time.Second {
 				return usagef("--duration must be at least 1s")
 			}
-			return sh.runOverload(cmd.Context(), shared.dir, plot, o)
+			return runOverload(cmd.Context(), sh, shared.dir, plot, o)
 		},
 	}
 	cmd.Flags().DurationVar(&o.Duration, "duration", 30*time.Second, "duration of the overload")
@@ -40,7 +41,7 @@ func (sh *shell) testnetOverloadCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runOverload(ctx context.Context, dir, plot string, o chaos.OverloadOptions) error {
+func runOverload(ctx context.Context, sh *shell, dir, plot string, o chaos.OverloadOptions) error {
 	net, err := createTested(fourValidators(dir, "overload", 3))
 	if err != nil {
 		return err
@@ -49,7 +50,7 @@ func (sh *shell) runOverload(ctx context.Context, dir, plot string, o chaos.Over
 	report, err := chaos.Overload(ctx, net, o)
 	if err == nil {
 		err = errors.Join(os.WriteFile(plot, report.Plot(), 0o644),
-			sh.print(report, func() { sh.printOverload(report, plot) }))
+			sh.print(report, func() { printOverload(sh.out, report, plot) }))
 		if !report.Passed {
 			return errors.Join(err, fmt.Errorf("a check failed: the logs are in %s", net.Dir))
 		}
@@ -60,18 +61,18 @@ func (sh *shell) runOverload(ctx context.Context, dir, plot string, o chaos.Over
 	return err
 }
 
-func (sh *shell) printOverload(r *chaos.OverloadReport, plot string) {
-	fmt.Fprintf(sh.out, "rows per second: %.0f at saturation; under overload %.0f offered (%.1fx), "+
+func printOverload(out io.Writer, r *chaos.OverloadReport, plot string) {
+	fmt.Fprintf(out, "rows per second: %.0f at saturation; under overload %.0f offered (%.1fx), "+
 		"%.0f acknowledged (%.2fx)\n", r.Saturation, r.Offered, r.Offered/r.Saturation, r.Acknowledged,
 		r.Acknowledged/r.Saturation)
 	for _, outcome := range slices.Sorted(maps.Keys(r.Outcomes)) {
-		fmt.Fprintf(sh.out, "%7d requests: %s\n", r.Outcomes[outcome], outcome)
+		fmt.Fprintf(out, "%7d requests: %s\n", r.Outcomes[outcome], outcome)
 	}
-	fmt.Fprintf(sh.out, "peak resident memory of a node: %.0f MiB; longest time without a block: %v\n",
+	fmt.Fprintf(out, "peak resident memory of a node: %.0f MiB; longest time without a block: %v\n",
 		r.PeakResident/(1<<20), r.LongestGap.Round(100*time.Millisecond))
-	fmt.Fprintf(sh.out, "latency of a write: %v before, and %v from %v after the overload\n",
+	fmt.Fprintf(out, "latency of a write: %v before, and %v from %v after the overload\n",
 		r.LatencyBefore.Round(time.Millisecond), r.LatencyAfter.Round(time.Millisecond),
 		r.Recovery.Round(100*time.Millisecond))
-	sh.printChecks(r.Checks)
-	fmt.Fprintf(sh.out, "the plot is in %s\n", plot)
+	printChecks(out, r.Checks)
+	fmt.Fprintf(out, "the plot is in %s\n", plot)
 }

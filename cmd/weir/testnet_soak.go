@@ -13,7 +13,7 @@ import (
 	"weir/testnet/chaos"
 )
 
-func (sh *shell) testnetSoakCommand(shared *testnetFlags) *cobra.Command {
+func testnetSoakCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 	var o chaos.SoakOptions
 	var plot string
 	cmd := &cobra.Command{
@@ -32,7 +32,7 @@ func (sh *shell) testnetSoakCommand(shared *testnetFlags) *cobra.Command {
 			if o.Duration < time.Second {
 				return usagef("--duration must be at least 1s")
 			}
-			return sh.runSoak(cmd.Context(), cmp.Or(shared.dir, "weir-soak"), plot, o)
+			return runSoak(cmd.Context(), sh, cmp.Or(shared.dir, "weir-soak"), plot, o)
 		},
 	}
 	cmd.Flags().DurationVar(&o.Duration, "duration", 2*time.Hour, "total time under load")
@@ -40,7 +40,7 @@ func (sh *shell) testnetSoakCommand(shared *testnetFlags) *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) runSoak(ctx context.Context, dir, plot string, o chaos.SoakOptions) error {
+func runSoak(ctx context.Context, sh *shell, dir, plot string, o chaos.SoakOptions) error {
 	net, err := openTested(fourValidators(dir, "soak", 3))
 	if err != nil {
 		return err
@@ -64,7 +64,7 @@ func (sh *shell) runSoak(ctx context.Context, dir, plot string, o chaos.SoakOpti
 			fmt.Fprintf(sh.out, "node %d  %-24s %5.0f, grew by %5.1f (tolerance %.0f)\n", t.Node,
 				t.Resource, t.Level, t.Growth, t.Tolerance)
 		}
-		sh.printChecks(report.Checks)
+		printChecks(sh.out, report.Checks)
 		fmt.Fprintf(sh.out, "the plot is in %s\n", plot)
 	}))
 	switch {

@@ -22,7 +22,7 @@ type nodeStatus struct {
 	Status *api.Status `json:"status,omitempty"`
 }
 
-func (sh *shell) testnetStatusCommand(f *testnetFlags) *cobra.Command {
+func testnetStatusCommand(sh *shell, f *testnetFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "status",
 		Short:   "Show whether each node is running, and its last block",

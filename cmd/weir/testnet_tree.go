@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -19,7 +20,7 @@ type treeFlags struct {
 	validators, basePort int
 }
 
-func (sh *shell) testnetTreeCommand(dir *testnetFlags) *cobra.Command {
+func testnetTreeCommand(sh *shell, dir *testnetFlags) *cobra.Command {
 	var f treeFlags
 	cmd := &cobra.Command{
 		Use:   "tree [FILE]",
@@ -47,7 +48,7 @@ func (sh *shell) testnetTreeCommand(dir *testnetFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.print(t, func() { sh.printTree(t) })
+			return sh.print(t, func() { printTree(sh.out, t) })
 		},
 	}
 	f.addPartFlags(cmd)
@@ -94,12 +95,12 @@ func (f *treeFlags) create(ctx context.Context, cmd *cobra.Command, dir string, 
 	return t, nil
 }
 
-func (sh *shell) printTree(t *tree.Tree) {
-	fmt.Fprintf(sh.out, "a parent and %s run in %s\n", cli.Count(len(t.Parts), "part"), t.Dir)
+func printTree(out io.Writer, t *tree.Tree) {
+	fmt.Fprintf(out, "a parent and %s run in %s\n", cli.Count(len(t.Parts), "part"), t.Dir)
 	for _, n := range t.Networks() {
-		fmt.Fprintf(sh.out, "  %-8s psql -h 127.0.0.1 -p %d -U weir weir    %s\n", n.ChainID,
+		fmt.Fprintf(out, "  %-8s psql -h 127.0.0.1 -p %d -U weir weir    %s\n", n.ChainID,
 			n.Nodes[0].Ports.PG, n.Nodes[0].HTTP())
 	}
-	fmt.Fprintf(sh.out, "  weir link status --home %s --node %s\n",
+	fmt.Fprintf(out, "  weir link status --home %s --node %s\n",
 		filepath.Join(t.Dir, tree.ParentName), t.Parent.Nodes[0].HTTP())
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"time"
 
@@ -19,7 +20,7 @@ import (
 // upWait is how long a network may take to answer.
 const upWait = time.Minute
 
-func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
+func testnetUpCommand(sh *shell, f *testnetFlags) *cobra.Command {
 	var o testnet.Options
 	var basePort int
 	cmd := &cobra.Command{
@@ -38,7 +39,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			if err := checkProtocol(o.Protocol); err != nil {
 				return err
 			}
-			net, err := sh.openOrCreate(f, o, basePort)
+			net, err := openOrCreate(sh, f, o, basePort)
 			if err != nil {
 				return err
 			}
@@ -62,13 +63,13 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 				return errors.Join(err, net.Down())
 			}
 			if o.Protocol != 0 {
-				if err := sh.upgradeTo(ctx, net.Nodes[0].HTTP(), net.Dir, o.Protocol); err != nil {
+				if err := upgradeTo(ctx, sh.err, net.Nodes[0].HTTP(), net.Dir, o.Protocol); err != nil {
 					return err
 				}
 			} else if moves {
-				sh.upgradeToStable(ctx, net.Nodes[0].HTTP(), net.Dir)
+				upgradeToStable(ctx, sh.err, net.Nodes[0].HTTP(), net.Dir)
 			}
-			return sh.print(net, func() { sh.printConnect(net) })
+			return sh.print(net, func() { printConnect(sh.out, net) })
 		},
 	}
 	cmd.Flags().IntVarP(&o.Nodes, "nodes", "n", 4, "number of validators of a new network, 1 to 32")
@@ -80,7 +81,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 }
 
 // openOrCreate finds the network of the directory or makes a new one.
-func (sh *shell) openOrCreate(f *testnetFlags, o testnet.Options, basePort int) (
+func openOrCreate(sh *shell, f *testnetFlags, o testnet.Options, basePort int) (
 	*testnet.Network, error,
 ) {
 	if err := o.Deployment.Check(); err != nil {
@@ -126,9 +127,9 @@ func startAll(ctx context.Context, net *testnet.Network) error {
 }
 
 // printConnect says how to use a network.
-func (sh *shell) printConnect(net *testnet.Network) {
+func printConnect(out io.Writer, net *testnet.Network) {
 	n := net.Nodes[0]
-	fmt.Fprintf(sh.out, "%s run in %s\n"+
+	fmt.Fprintf(out, "%s run in %s\n"+
 		"  psql -h 127.0.0.1 -p %d -U weir weir\n"+
 		"  weir sql --home %s --node %s -c \"SELECT 1\"\n",
 		cli.Count(len(net.Nodes), "validator"), net.Dir, n.Ports.PG, net.Dir, n.HTTP())

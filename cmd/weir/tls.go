@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/x509"
 	"fmt"
+	"io"
 	"path/filepath"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 
 const tlsNameUsage = "further host names or IP addresses for the certificate"
 
-func (sh *shell) tlsCommand() *cobra.Command {
+func tlsCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tls",
 		Short: "List, renew and trust TLS certificates",
@@ -32,39 +33,39 @@ func (sh *shell) tlsCommand() *cobra.Command {
 	renew := &cobra.Command{
 		Use: "renew", Short: "Prepare the node's next key and certificate",
 		Example: "  weir tls renew --valid 8760h", Args: cobra.NoArgs,
-		RunE: sh.inHome(func(home string, _ []string) error {
-			return sh.renewCertificate(home, valid, names)
+		RunE: inHome(sh, func(home string, _ []string) error {
+			return renewCertificate(sh, home, valid, names)
 		}),
 	}
 	renew.Flags().DurationVar(&valid, "valid", 0, "how long it is valid (default: 20 years)")
 	renew.Flags().StringSliceVar(&names, "tls-name", nil, tlsNameUsage)
 	cmd.AddCommand(renew, &cobra.Command{
 		Use: "list", Short: "List the certificates that the home serves and trusts",
-		Example: "  weir tls list", Args: cobra.NoArgs, RunE: sh.inHome(sh.listCertificates),
+		Example: "  weir tls list", Args: cobra.NoArgs, RunE: inHome(sh, sh.listCertificates),
 	}, &cobra.Command{
 		Use: "activate", Short: "Serve the certificate that weir tls renew has prepared",
 		Example: "  weir tls activate", Args: cobra.NoArgs,
-		RunE: sh.inHome(func(home string, _ []string) error {
+		RunE: inHome(sh, func(home string, _ []string) error {
 			c, err := authn.ActivateCertificate(home)
-			return sh.printCertificates(err, "server", "New connections get this certificate.", c)
+			return printCertificates(sh, err, "server", "New connections get this certificate.", c)
 		}),
 	}, &cobra.Command{
 		Use: "trust FILE", Short: "Trust a member's next certificate",
 		Example: "  weir tls trust tls.next.pem", Args: cobra.ExactArgs(1),
-		RunE: sh.inHome(func(home string, args []string) error {
+		RunE: inHome(sh, func(home string, args []string) error {
 			certs, err := authn.ReadCertificates(args[0])
 			if err == nil {
 				err = authn.TrustCertificates(home, certs)
 			}
-			return sh.printCertificates(err, "member", "Trusted. Compare the fingerprint with its owner.",
+			return printCertificates(sh, err, "member", "Trusted. Compare the fingerprint with its owner.",
 				certs...)
 		}),
 	}, &cobra.Command{
 		Use: "distrust FINGERPRINT", Short: "Stop trusting a certificate that was replaced",
 		Example: "  weir tls distrust 3F:A2:09:C4", Args: cobra.ExactArgs(1),
-		RunE: sh.inHome(func(home string, args []string) error {
+		RunE: inHome(sh, func(home string, args []string) error {
 			c, err := authn.DistrustCertificate(home, args[0])
-			return sh.printCertificates(err, "member", "It is no longer trusted.", c)
+			return printCertificates(sh, err, "member", "It is no longer trusted.", c)
 		}),
 	})
 	return cmd
@@ -72,7 +73,7 @@ func (sh *shell) tlsCommand() *cobra.Command {
 
 type runFunc = func(*cobra.Command, []string) error
 
-func (sh *shell) inHome(run func(home string, args []string) error) runFunc {
+func inHome(sh *shell, run func(home string, args []string) error) runFunc {
 	return func(_ *cobra.Command, args []string) error {
 		home, err := sh.homeDir()
 		if err != nil {
@@ -82,7 +83,7 @@ func (sh *shell) inHome(run func(home string, args []string) error) runFunc {
 	}
 }
 
-func (sh *shell) renewCertificate(home string, valid time.Duration, names []string) error {
+func renewCertificate(sh *shell, home string, valid time.Duration, names []string) error {
 	if valid < 0 {
 		return usagef("--valid must be positive")
 	}
@@ -96,7 +97,7 @@ func (sh *shell) renewCertificate(home string, valid time.Duration, names []stri
 			"instead, which it reloads", authn.CertFile)
 	}
 	next, err := authn.PrepareCertificate(home, valid, names...)
-	return sh.printCertificates(err, "next", "Send "+filepath.Join(home, authn.NextCertFile)+
+	return printCertificates(sh, err, "next", "Send "+filepath.Join(home, authn.NextCertFile)+
 		" to the other members and to clients.\nnext: weir tls activate, once they trust it", next)
 }
 
@@ -109,11 +110,12 @@ func (sh *shell) listCertificates(home string, _ []string) error {
 	if err != nil {
 		return err
 	}
-	return sh.print(append([]authn.CertificateInfo{}, all...), func() { sh.writeCertificates(all) })
+	return sh.print(append([]authn.CertificateInfo{}, all...),
+		func() { writeCertificates(sh.out, all) })
 }
 
 // printCertificates prints the outcome of a change, or returns its error.
-func (sh *shell) printCertificates(err error, use, note string, certs ...*x509.Certificate) error {
+func printCertificates(sh *shell, err error, use, note string, certs ...*x509.Certificate) error {
 	if err != nil {
 		return err
 	}
@@ -122,14 +124,14 @@ func (sh *shell) printCertificates(err error, use, note string, certs ...*x509.C
 		all = append(all, authn.Describe(use, c))
 	}
 	return sh.print(all, func() {
-		sh.writeCertificates(all)
+		writeCertificates(sh.out, all)
 		fmt.Fprintln(sh.out, note)
 	})
 }
 
-func (sh *shell) writeCertificates(all []authn.CertificateInfo) {
+func writeCertificates(out io.Writer, all []authn.CertificateInfo) {
 	if len(all) == 0 {
-		fmt.Fprintln(sh.out, "the home has no certificates")
+		fmt.Fprintln(out, "the home has no certificates")
 	}
 	for _, c := range all {
 		state := "valid until"
@@ -138,7 +140,7 @@ func (sh *shell) writeCertificates(all []authn.CertificateInfo) {
 		} else if c.Expiring {
 			state = "EXPIRES SOON, on"
 		}
-		fmt.Fprintf(sh.out, "%s %q, %s %s\n  %s\n", c.Use, c.Name, state, c.Expires.Format(time.DateOnly),
+		fmt.Fprintf(out, "%s %q, %s %s\n  %s\n", c.Use, c.Name, state, c.Expires.Format(time.DateOnly),
 			c.Fingerprint)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"weir/node/config"
 )
 
-func (sh *shell) tokenCommand() *cobra.Command {
+func tokenCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
 		Short: "Create, list and revoke tokens for the HTTP API of a node",
@@ -24,11 +24,11 @@ func (sh *shell) tokenCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.tokenCreateCommand(), sh.tokenListCommand(), sh.tokenRevokeCommand())
+	cmd.AddCommand(tokenCreateCommand(sh), tokenListCommand(sh), tokenRevokeCommand(sh))
 	return cmd
 }
 
-func (sh *shell) tokenCreateCommand() *cobra.Command {
+func tokenCreateCommand(sh *shell) *cobra.Command {
 	var t authn.Token
 	var valid time.Duration
 	cmd := &cobra.Command{
@@ -54,7 +54,7 @@ func (sh *shell) tokenCreateCommand() *cobra.Command {
 			if valid > 0 {
 				t.Expires = time.Now().Add(valid).UTC().Truncate(time.Second)
 			}
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -93,7 +93,7 @@ func describeToken(t authn.Token) tokenInfo {
 	return s
 }
 
-func (sh *shell) tokenListCommand() *cobra.Command {
+func tokenListCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the tokens of a node",
@@ -101,7 +101,7 @@ func (sh *shell) tokenListCommand() *cobra.Command {
 		Example: "  weir token list\n  weir token list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -124,7 +124,7 @@ func (sh *shell) tokenListCommand() *cobra.Command {
 	}
 }
 
-func (sh *shell) tokenRevokeCommand() *cobra.Command {
+func tokenRevokeCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "revoke ID",
 		Short:   "Revoke a token",
@@ -132,7 +132,7 @@ func (sh *shell) tokenRevokeCommand() *cobra.Command {
 		Example: "  weir token revoke 5f0c1a2b",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := sh.accessHome()
+			home, err := accessHome(sh)
 			if err != nil {
 				return err
 			}
@@ -148,7 +148,7 @@ func (sh *shell) tokenRevokeCommand() *cobra.Command {
 
 // accessHome returns the home whose credentials a command manages. It warns if the node does not
 // require authentication.
-func (sh *shell) accessHome() (string, error) {
+func accessHome(sh *shell) (string, error) {
 	home, err := sh.homeDir()
 	if err != nil {
 		return "", err

@@ -20,7 +20,7 @@ import (
 	"weir/cmd/internal/cli"
 )
 
-func (sh *shell) validatorCommand() *cobra.Command {
+func validatorCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validator",
 		Short: "Add your node to the validator set, or remove it",
@@ -30,12 +30,12 @@ func (sh *shell) validatorCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.validatorReadyCommand(), sh.validatorLeaveCommand(), sh.validatorSignerCommand(),
-		sh.validatorProveCommand())
+	cmd.AddCommand(validatorReadyCommand(sh), validatorLeaveCommand(sh), validatorSignerCommand(sh),
+		validatorProveCommand(sh))
 	return cmd
 }
 
-func (sh *shell) validatorReadyCommand() *cobra.Command {
+func validatorReadyCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready",
 		Short: "Declare that the node of a home is ready to validate",
@@ -46,7 +46,7 @@ func (sh *shell) validatorReadyCommand() *cobra.Command {
 		Example: "  weir validator ready --home /srv/weir",
 		Args:    cobra.NoArgs,
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := v.connect(); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (sh *shell) validatorReadyCommand() *cobra.Command {
 
 // nodeHome returns the home of the node, which is either --home itself or the directory that weir
 // dev creates in it.
-func (sh *shell) nodeHome() (dir string, g *home.Genesis, err error) {
+func nodeHome(sh *shell) (dir string, g *home.Genesis, err error) {
 	top, err := sh.homeDir()
 	if err != nil {
 		return "", nil, err
@@ -73,7 +73,7 @@ func (sh *shell) nodeHome() (dir string, g *home.Genesis, err error) {
 }
 
 func (v *orgAdmin) ready(ctx context.Context) error {
-	dir, gen, err := v.sh.nodeHome()
+	dir, gen, err := nodeHome(v.sh)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 	})
 }
 
-func (sh *shell) validatorLeaveCommand() *cobra.Command {
+func validatorLeaveCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave [VALIDATOR]",
 		Short: "Remove a validator at the next election",
@@ -112,7 +112,7 @@ func (sh *shell) validatorLeaveCommand() *cobra.Command {
 		Example: "  weir validator leave --home /srv/weir",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := v.connect(); err != nil {
 			return err
@@ -122,7 +122,7 @@ func (sh *shell) validatorLeaveCommand() *cobra.Command {
 		if len(args) == 1 {
 			address = args[0]
 		} else {
-			dir, _, err := sh.nodeHome()
+			dir, _, err := nodeHome(sh)
 			if err != nil {
 				return err
 			}

@@ -23,7 +23,7 @@ type signerResult struct {
 	NodeID  string `json:"node_id"`
 }
 
-func (sh *shell) validatorSignerCommand() *cobra.Command {
+func validatorSignerCommand(sh *shell) *cobra.Command {
 	var o setup.SignerOptions
 	var public string
 	cmd := &cobra.Command{
@@ -39,7 +39,7 @@ func (sh *shell) validatorSignerCommand() *cobra.Command {
 			if o.Listen == "" && public+o.Export+o.Org != "" {
 				return usagef("--export-key, --validator-key and --org need --listen")
 			}
-			dir, err := sh.validatorHome()
+			dir, err := validatorHome(sh)
 			if err != nil {
 				return err
 			}
@@ -49,7 +49,7 @@ func (sh *shell) validatorSignerCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.printSigner(dir, o.Export)
+			return printSigner(sh, dir, o.Export)
 		},
 	}
 	flags := cmd.Flags()
@@ -64,10 +64,10 @@ func (sh *shell) validatorSignerCommand() *cobra.Command {
 const signerUsage = "where to wait for the signer: tcp://SIGNER@HOST:PORT or unix://PATH"
 
 // validatorHome is nodeHome, but also accepts a home whose network does not exist yet.
-func (sh *shell) validatorHome() (string, error) {
+func validatorHome(sh *shell) (string, error) {
 	dir, err := sh.homeDir()
 	if err == nil && !consensus.Prepared(dir) {
-		dir, _, err = sh.nodeHome()
+		dir, _, err = nodeHome(sh)
 	}
 	return dir, err
 }
@@ -84,7 +84,7 @@ func parseValidatorKey(text string) ([]byte, error) {
 	return key, nil
 }
 
-func (sh *shell) printSigner(dir, exported string) (err error) {
+func printSigner(sh *shell, dir, exported string) (err error) {
 	var res signerResult
 	if res.ValidatorKeyInfo, err = setup.DescribeValidatorKey(dir); err != nil {
 		return err
@@ -92,7 +92,7 @@ func (sh *shell) printSigner(dir, exported string) (err error) {
 	if res.NodeID, err = consensus.CheckNodeKey(dir); err != nil {
 		return err
 	}
-	if _, g, err := sh.nodeHome(); err == nil {
+	if _, g, err := nodeHome(sh); err == nil {
 		res.ChainID = g.Domain.ChainID
 	}
 	return sh.print(res, func() {
@@ -118,7 +118,7 @@ func (sh *shell) printSigner(dir, exported string) (err error) {
 	})
 }
 
-func (sh *shell) validatorProveCommand() *cobra.Command {
+func validatorProveCommand(sh *shell) *cobra.Command {
 	var genesis, org string
 	cmd := &cobra.Command{
 		Use:   "prove KEYFILE",

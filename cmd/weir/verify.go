@@ -44,7 +44,7 @@ type verifyFlags struct {
 	witness        policyFlag
 }
 
-func (sh *shell) verifyCommand() *cobra.Command {
+func verifyCommand(sh *shell) *cobra.Command {
 	var f verifyFlags
 	cmd := &cobra.Command{
 		Use:   "verify FILE|DIR",
@@ -79,9 +79,9 @@ func (sh *shell) verifyCommand() *cobra.Command {
 				return usagef("--witness applies to a single proof file")
 			}
 			if f.export.selects(args[0]) {
-				return sh.verifyExport(cmd.Context(), args[0], &f)
+				return verifyExport(cmd.Context(), sh, args[0], &f)
 			}
-			return sh.verifyFile(cmd.Context(), args[0], &f)
+			return verifyFile(cmd.Context(), sh, args[0], &f)
 		},
 	}
 	f.register(cmd)
@@ -89,7 +89,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) verifyFile(ctx context.Context, name string, f *verifyFlags) error {
+func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) error {
 	o, err := f.options()
 	if err != nil {
 		return err
@@ -102,7 +102,7 @@ func (sh *shell) verifyFile(ctx context.Context, name string, f *verifyFlags) er
 	before := debug.SetMemoryLimit(-1)
 	debug.SetMemoryLimit(min(before, o.MaxMemory+o.MaxMemory/4+baseMemory))
 	defer debug.SetMemoryLimit(before)
-	v, err := sh.judge(name, o, f.witness)
+	v, err := judge(sh, name, o, f.witness)
 	if err != nil {
 		return err
 	}
@@ -110,19 +110,19 @@ func (sh *shell) verifyFile(ctx context.Context, name string, f *verifyFlags) er
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if f.against != "" {
-		return sh.compare(name, f.against, o)
+		return compare(sh, name, f.against, o)
 	}
 	if f.remember && v.Header.Height > 0 {
 		g, _ := comet.ParseGenesis(o.Genesis) // nil if the trust root is a header
-		if err := sh.remember(g, v.StateHeader, v.Header); err != nil {
+		if err := remember(sh, g, v.StateHeader, v.Header); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return sh.print(v, func() { sh.printVerdict(v) })
+	return sh.print(v, func() { printVerdict(sh, v) })
 }
 
 // remember compares a trust root and verified headers with those of earlier runs, and records them.
-func (sh *shell) remember(g *comet.Genesis, headers ...verdict.Header) error {
+func remember(sh *shell, g *comet.Genesis, headers ...verdict.Header) error {
 	err := checkSuccessor(g, sh.note)
 	for _, h := range headers {
 		if err == nil {
@@ -167,8 +167,8 @@ func (f *verifyFlags) options() (o verdict.Options, err error) {
 }
 
 // judge verifies a file.
-func (sh *shell) judge(
-	name string, o verdict.Options, witness policyFlag,
+func judge(
+	sh *shell, name string, o verdict.Options, witness policyFlag,
 ) (*verdict.Verdict, error) {
 	evidence, err := os.ReadFile(name)
 	if err != nil {
@@ -192,8 +192,8 @@ type compared struct {
 }
 
 // compare says whether two files that are both proven can be true together.
-func (sh *shell) compare(a, b string, o verdict.Options) error {
-	if _, err := sh.judge(b, o, policyFlag{}); err != nil {
+func compare(sh *shell, a, b string, o verdict.Options) error {
+	if _, err := judge(sh, b, o, policyFlag{}); err != nil {
 		return err
 	}
 	var files [2][]byte
@@ -226,7 +226,7 @@ func (sh *shell) compare(a, b string, o verdict.Options) error {
 }
 
 // printVerdict writes what was proven for people.
-func (sh *shell) printVerdict(v *verdict.Verdict) {
+func printVerdict(sh *shell, v *verdict.Verdict) {
 	for _, s := range v.Consistency {
 		fmt.Fprintln(sh.out, term.Printable(s))
 	}
@@ -242,9 +242,9 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 	}
 	if v.Lineage != nil {
 		fmt.Fprintln(sh.out)
-		sh.printLineage(v.Lineage)
+		printLineage(sh, v.Lineage)
 	}
-	sh.printParts(v.Parts, "", true)
+	printParts(sh, v.Parts, "", true)
 	if v.Errors > 0 {
 		fmt.Fprintf(sh.out, "%d rows that raised errors are in error relations, not in the answer\n",
 			v.Errors)

@@ -43,7 +43,7 @@ proven, relying on:
 		},
 	} {
 		var out bytes.Buffer
-		(&shell{out: &out}).printVerdict(v)
+		printVerdict(&shell{out: &out}, v)
 		if out.String() != want {
 			t.Errorf("%s\nwant\n%s", out.String(), want)
 		}

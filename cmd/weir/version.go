@@ -50,7 +50,7 @@ func (v versionInfo) String() string {
 	return fmt.Sprintf("weir %s%s, %s, %s", v.Version, of, v.Go, v.Platform)
 }
 
-func (sh *shell) versionCommand() *cobra.Command {
+func versionCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "version",
 		Short:   "Print the version of weir",

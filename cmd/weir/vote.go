@@ -9,7 +9,7 @@ import (
 	"weir/cmd/internal/cli"
 )
 
-func (sh *shell) voteCommand() *cobra.Command {
+func voteCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote",
 		Short: "Propose changes to the network, and vote on them",
@@ -19,14 +19,14 @@ func (sh *shell) voteCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.voteListCommand(), sh.voteOnCommand(true), sh.voteOnCommand(false),
-		sh.voteProposeCommand(), sh.voteAdmitCommand(), sh.voteRemoveCommand(),
-		sh.voteUpgradeCommand(), sh.voteCheckCommand())
+	cmd.AddCommand(voteListCommand(sh), voteOnCommand(sh, true), voteOnCommand(sh, false),
+		voteProposeCommand(sh), voteAdmitCommand(sh), voteRemoveCommand(sh),
+		voteUpgradeCommand(sh), voteCheckCommand(sh))
 	return cmd
 }
 
 // voteOnCommand returns weir vote yes or weir vote no.
-func (sh *shell) voteOnCommand(yes bool) *cobra.Command {
+func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 	word, short := "yes", "Vote for a proposal"
 	if !yes {
 		word, short = "no", "Vote against a proposal"
@@ -38,7 +38,7 @@ func (sh *shell) voteOnCommand(yes bool) *cobra.Command {
 		Example: "  weir vote " + word + " 7",
 		Args:    cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		id, err := strconv.ParseInt(args[0], 10, 64)
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 	"weir/node/setup"
 )
 
-func (sh *shell) voteAdmitCommand() *cobra.Command {
+func voteAdmitCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "admit FILE",
 		Short: "Propose to admit an organisation, given its public file",
@@ -19,7 +19,7 @@ func (sh *shell) voteAdmitCommand() *cobra.Command {
 		Example: "  weir vote admit epsilon.org.json",
 		Args:    cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o, err := setup.ReadOrganisation(args[0])
 		if err != nil {

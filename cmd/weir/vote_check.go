@@ -21,7 +21,7 @@ type binaryCheck struct {
 	Height   string `json:"height"`
 }
 
-func (sh *shell) voteCheckCommand() *cobra.Command {
+func voteCheckCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check that a binary is the one that an upgrade vote approved",
@@ -30,7 +30,7 @@ func (sh *shell) voteCheckCommand() *cobra.Command {
 		Example: "  weir vote check\n  weir vote check weir-0.3.0/weir",
 		Args:    cobra.MaximumNArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		file, err := os.Executable()
 		if len(args) == 1 {

@@ -27,7 +27,7 @@ type proposal struct {
 	NotVoted  []string `json:"not_voted"`
 }
 
-func (sh *shell) voteListCommand() *cobra.Command {
+func voteListCommand(sh *shell) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -37,7 +37,7 @@ func (sh *shell) voteListCommand() *cobra.Command {
 		Example: "  weir vote list\n  weir vote list --all --output json",
 		Args:    cobra.NoArgs,
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.Flags().BoolVar(&all, "all", false, "include decided proposals")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := v.connect(); err != nil {

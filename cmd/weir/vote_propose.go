@@ -13,7 +13,7 @@ import (
 	"weir/protocol"
 )
 
-func (sh *shell) voteProposeCommand() *cobra.Command {
+func voteProposeCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "propose STATEMENT",
 		Short: "Propose a statement that the network runs if enough organisations agree",
@@ -25,7 +25,7 @@ func (sh *shell) voteProposeCommand() *cobra.Command {
 			"  weir vote propose \"ALTER MATERIALIZED VIEW heavy SUSPEND\"",
 		Args: cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return v.propose(cmd.Context(), args[0])
 	}
@@ -49,7 +49,7 @@ func (v *orgAdmin) propose(ctx context.Context, statement string) error {
 	return v.show(ctx, "id = "+rows[0][0])
 }
 
-func (sh *shell) voteRemoveCommand() *cobra.Command {
+func voteRemoveCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove ORGANISATION",
 		Short: "Propose to remove an organisation",
@@ -59,14 +59,14 @@ func (sh *shell) voteRemoveCommand() *cobra.Command {
 		Example: "  weir vote remove epsilon",
 		Args:    cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return v.propose(cmd.Context(), "DROP ROLE "+sqlquote.Ident(args[0]))
 	}
 	return cmd
 }
 
-func (sh *shell) voteUpgradeCommand() *cobra.Command {
+func voteUpgradeCommand(sh *shell) *cobra.Command {
 	var height int64
 	var name string
 	var binaries []string
@@ -79,7 +79,7 @@ func (sh *shell) voteUpgradeCommand() *cobra.Command {
 		Example: "  weir vote upgrade 3 --height 250000 --binary linux/amd64=9c41...",
 		Args:    cobra.ExactArgs(1),
 	}
-	v := sh.newOrgAdmin(cmd)
+	v := newOrgAdmin(sh, cmd)
 	cmd.Flags().Int64Var(&height, "height", 0, "first block of the version")
 	cmd.Flags().StringVar(&name, "name", "", "a name for the upgrade")
 	cmd.Flags().StringArrayVar(&binaries, "binary", nil,

@@ -15,7 +15,7 @@ import (
 	"weir/internal/term"
 )
 
-func (sh *shell) whyCommand() *cobra.Command {
+func whyCommand(sh *shell) *cobra.Command {
 	var nodes []string
 	var file string
 	var o api.WhyOptions
@@ -49,9 +49,9 @@ func (sh *shell) whyCommand() *cobra.Command {
 			}
 			sh.shortLineage = !all
 			if q.Lineage, q.Complete = true, o.Complete; deep.on {
-				return sh.whyDeep(ctx, c, q, deep, file)
+				return whyDeep(ctx, sh, c, q, deep, file)
 			}
-			return sh.why(ctx, c, q, file)
+			return runWhy(ctx, sh, c, q, file)
 		},
 	}
 	sh.nodeFlag(cmd, &nodes)
@@ -64,15 +64,17 @@ func (sh *shell) whyCommand() *cobra.Command {
 	return cmd
 }
 
-// why prints a lineage, and writes its proof if file is set.
-func (sh *shell) why(ctx context.Context, c *client.Client, q verdict.Question, file string) error {
+// runWhy prints a lineage, and writes its proof if file is set.
+func runWhy(
+	ctx context.Context, sh *shell, c *client.Client, q verdict.Question, file string,
+) error {
 	l, err := c.Why(ctx, q.SQL, api.WhyOptions{Proof: file != "", Complete: q.Complete})
 	if err != nil {
 		return err
 	}
 	proof := l.Proof
 	if l.Proof = nil; file != "" {
-		v, err := sh.checkFetched(ctx, proof, q)
+		v, err := checkFetched(ctx, sh, proof, q)
 		if err != nil {
 			return err
 		}
@@ -84,7 +86,7 @@ func (sh *shell) why(ctx context.Context, c *client.Client, q verdict.Question, 
 		}
 	}
 	return sh.print(l, func() {
-		sh.printLineage(l)
+		printLineage(sh, l)
 		for _, n := range l.Notices {
 			fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(n))
 		}
@@ -101,7 +103,7 @@ const shortKeyBytes = 4
 const shownInputs = 10
 
 // printLineage writes each row on a line, indented below the row that was computed from it.
-func (sh *shell) printLineage(l *api.Lineage) {
+func printLineage(sh *shell, l *api.Lineage) {
 	var signers []string
 	listed, asked := map[string]bool{}, 0
 	for i := range l.Rows {
@@ -115,7 +117,7 @@ func (sh *shell) printLineage(l *api.Lineage) {
 			asked++
 		}
 	}
-	sh.printInputs(l.Rows, 0, map[string]bool{})
+	printInputs(sh, l.Rows, 0, map[string]bool{})
 	fmt.Fprintf(sh.out, "(%s with %s, at height %d)\n", cli.Count(asked, "row"),
 		cli.Count(len(l.Rows)-asked, "input"), l.Height)
 	for _, s := range signers {
@@ -131,7 +133,7 @@ func (sh *shell) printLineage(l *api.Lineage) {
 
 // printInputs prints the inputs of one row, each followed by its own. printed has the rows of views
 // that are printed so far.
-func (sh *shell) printInputs(rows []api.LineageRow, depth int, printed map[string]bool) {
+func printInputs(sh *shell, rows []api.LineageRow, depth int, printed map[string]bool) {
 	indent, seen := strings.Repeat("  ", depth), map[string]int{}
 	var cut []string
 	for len(rows) > 0 {
@@ -141,7 +143,7 @@ func (sh *shell) printInputs(rows []api.LineageRow, depth int, printed map[strin
 		}
 		if seen[r.Relation]++; !sh.shortLineage || depth == 0 || seen[r.Relation] <= shownInputs {
 			fmt.Fprintln(sh.out, indent+term.Printable(lineageLine(r, printed)))
-			sh.printInputs(rows[1:end], depth+1, printed)
+			printInputs(sh, rows[1:end], depth+1, printed)
 		} else if seen[r.Relation] == shownInputs+1 {
 			cut = append(cut, r.Relation)
 		}

@@ -24,7 +24,7 @@ import (
 // cosignaturesExt is appended to the name of a proof file for that of its cosignatures.
 const cosignaturesExt = ".tlog-proof"
 
-func (sh *shell) witnessCommand() *cobra.Command {
+func witnessCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "witness",
 		Short: "Let outside parties cosign the network's headers",
@@ -34,11 +34,11 @@ func (sh *shell) witnessCommand() *cobra.Command {
 		Example: "  weir witness init --home /srv/weir\n" +
 			"  weir witness check answer.weir --witness witness.policy --home /srv/weir",
 	}
-	cmd.AddCommand(sh.witnessInitCommand(), sh.witnessCheckCommand())
+	cmd.AddCommand(witnessInitCommand(sh), witnessCheckCommand(sh))
 	return cmd
 }
 
-func (sh *shell) witnessInitCommand() *cobra.Command {
+func witnessInitCommand(sh *shell) *cobra.Command {
 	var from int64
 	cmd := &cobra.Command{
 		Use:     "init",
@@ -73,7 +73,7 @@ func (sh *shell) witnessInitCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) witnessCheckCommand() *cobra.Command {
+func witnessCheckCommand(sh *shell) *cobra.Command {
 	var nodes []string
 	var policy policyFlag
 	cmd := &cobra.Command{

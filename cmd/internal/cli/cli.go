@@ -32,8 +32,13 @@ const (
 
 type usageError struct{ error }
 
-// Usage marks err as a usage error, which is printed with the usage line and exits with Misuse.
-func Usage(err error) error { return usageError{err} }
+// Usage marks a non-nil err as a usage error, which is printed with the usage line.
+func Usage(err error) error {
+	if err == nil {
+		return nil
+	}
+	return usageError{err}
+}
 
 // NeedSubcommand is the RunE function of a command that only groups subcommands.
 func NeedSubcommand(cmd *cobra.Command, _ []string) error {

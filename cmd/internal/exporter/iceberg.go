@@ -118,9 +118,7 @@ func isTransientExport(err error) bool {
 }
 
 // syncIceberg brings the table up to date, and reports that if it is news.
-func (x *Export) syncIceberg(
-	ctx context.Context, e *export.Exporter, first bool,
-) error {
+func (x *Export) syncIceberg(ctx context.Context, e *export.Exporter, first bool) error {
 	start := time.Now()
 	done, shown := uint64(0), start
 	e.Progress = func(rows uint64) { // no bar, because the size of a table is unknown

@@ -21,9 +21,7 @@ import (
 var schemePrefix = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
 
 // openExportTarget opens the target named by --to, and returns a description of it for messages.
-func (x *Export) openExportTarget(
-	ctx context.Context,
-) (to sink.Target, what string, err error) {
+func (x *Export) openExportTarget(ctx context.Context) (to sink.Target, what string, err error) {
 	switch {
 	case x.To == "-":
 		to, err = x.stdoutTarget()
@@ -40,7 +38,7 @@ func (x *Export) openExportTarget(
 		if x.Format == "" {
 			into.Format = "parquet"
 		}
-		return into, x.To, asUsageError(into.Check())
+		return into, x.To, cli.Usage(into.Check())
 	}
 	if x.Follow {
 		return nil, "", cli.Usagef("--follow cannot write to a single file: use a directory, as in "+
@@ -89,9 +87,7 @@ func (x *Export) stdoutTarget() (sink.Target, error) {
 }
 
 // openSink opens the sink for an address such as postgres://... or kafka:....
-func (x *Export) openSink(
-	ctx context.Context,
-) (to sink.Target, what string, err error) {
+func (x *Export) openSink(ctx context.Context) (to sink.Target, what string, err error) {
 	at, err := settings.Parse(x.To)
 	if err != nil {
 		return nil, "", cli.Usage(err)
@@ -113,15 +109,7 @@ func (x *Export) openSink(
 		return nil, "", err
 	}
 	to, err = open(ctx, name, at, sink.Env{Log: x.Shell.Logf})
-	return to, at.Kind, asUsageError(err)
-}
-
-// asUsageError marks a non-nil error as a usage error.
-func asUsageError(err error) error {
-	if err == nil {
-		return nil
-	}
-	return cli.Usage(err)
+	return to, at.Kind, cli.Usage(err)
 }
 
 // sanitisingWriter keeps control characters in untrusted text from reaching a terminal. It

@@ -64,7 +64,10 @@ func (s *sink) handle(e *api.Changes) error {
 		fmt.Fprintln(s.warnings, "WARNING:", term.Printable(w))
 	}
 	if e.Columns != nil {
-		s.names = columnsOf(e)
+		s.names = make([]string, len(e.Columns))
+		for i, c := range e.Columns {
+			s.names[i] = c.Name
+		}
 		if s.state != nil {
 			if err := s.checkColumns(); err != nil {
 				return err
