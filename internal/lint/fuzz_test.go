@@ -31,6 +31,7 @@ var notFuzzed = map[string]string{
 	"stream/engine":     "calls the decoders of stream/row",
 	"stream/fn":         "only charges for parsing",
 	"stream/operator":   "only charges for parsing",
+	"stream/sql":        "calls the parser of stream/sql/parse",
 	"stream/policy":     "calls the decoder of stream/expr",
 }
 

@@ -109,7 +109,10 @@ func (s *Sender) run(
 	}
 	r := &replay{
 		ctx: ctx, v: v, s: s, role: role, effects: e,
-		env:  expr.Env{Now: v.Now(), Role: role, Limits: fn.LimitsFor(v.TxLimits().Rules.Supports(feature.LargeValues))},
+		env: expr.Env{
+			Now: v.Now(), Role: role,
+			Limits: fn.LimitsFor(v.TxLimits().Rules.Supports(feature.LargeValues)),
+		},
 		over: map[uint32]*replicated.Overlay{}, base: map[uint32]*light.Rows{},
 	}
 	for _, stmt := range stmts {

@@ -338,7 +338,7 @@ func (s *scenario) input() oracle.Input {
 func (s *scenario) compare() error {
 	in := s.input()
 	for _, id := range sortedKeys(s.plans) {
-		want := oracle.EvalView(s.plans[id], s.cat.ByID(id).Key, in)
+		want := oracle.EvalViewOf(s.cat.ByID(id), s.plans[id], in)
 		in.Marks[id] = want.Marks
 		got := lines(oracle.Consolidate(in.Rows[id]))
 		if b := lines(want.Rows); got != b {

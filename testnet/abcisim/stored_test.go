@@ -111,7 +111,8 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			if protocol.For(version).Supports(feature.LongKeys) && !strings.Contains(query, "string_agg") {
 				continue // these rows fit
 			}
-			if protocol.For(version).Supports(feature.LargeValues) { // a key holds the sort columns and the row
+			// A key holds the sort columns and the row.
+			if protocol.For(version).Supports(feature.LargeValues) {
 				query = "SELECT id, row_number() OVER (ORDER BY body || 1, body || 2, body || 3) AS n FROM d"
 				rows = "VALUES (1, repeat('x', 800000))"
 			}

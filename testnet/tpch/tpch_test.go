@@ -185,7 +185,7 @@ func checkQuery(t *testing.T, q tpch.Query) {
 		w.compare(t, q)
 	}
 	p := w.m.Plan("result")
-	want := oracle.EvalView(p, w.m.Cat.Lookup("result").Key, w.m.OracleInput())
+	want := oracle.EvalViewOf(w.m.Cat.Lookup("result"), p, w.m.OracleInput())
 	if got := sorted(shownRows(w.m.View("result"))); !slices.Equal(got, sorted(shownRows(want.Rows))) {
 		t.Fatalf("the view holds\n%s\nthe oracle says\n%s", strings.Join(got, "\n"),
 			strings.Join(sorted(shownRows(want.Rows)), "\n"))

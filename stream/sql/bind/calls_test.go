@@ -134,7 +134,8 @@ func callOutcome(cat *catalog.Catalog, text string) string {
 	raws, err := sql.Parse(text)
 	if err == nil {
 		var st sql.Statement
-		if st, err = sql.Bind(raws[0], cat, sql.Options{Role: "weir", Rules: protocol.For(1)}); err == nil {
+		o := sql.Options{Role: "weir", Rules: protocol.For(1)}
+		if st, err = sql.Bind(raws[0], cat, o); err == nil {
 			node := st.(*sql.Select).Plan
 			return fmt.Sprintf("%v %x", node.Schema()[0].Type, plan.Hash(node))
 		}
