@@ -7,7 +7,7 @@ import (
 )
 
 func TestSearchForInlinedCopiesIsMeteredFromVersion3(t *testing.T) {
-	const kib = 400
+	const kib = 300
 	for version, metered := range map[int]bool{2: false, 3: true} {
 		x := SingleNode(t, fmt.Sprint("version=", version))
 		replace := func() int {
@@ -15,10 +15,11 @@ func TestSearchForInlinedCopiesIsMeteredFromVersion3(t *testing.T) {
 			x.MustExec("CREATE OR REPLACE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 2'")
 			return int(x.LastBlock.TxWork)
 		}
+		x.MustExec("CREATE TABLE t (s text)")
 		before := replace()
-		x.MustExec("CREATE VIEW v AS SELECT '" + strings.Repeat("x", kib<<10) + "'")
+		x.MustExec("CREATE INDEX ON t (s) WHERE s <> '" + strings.Repeat("x", kib<<10) + "'")
 		if more := replace() - before; metered && more < kib || !metered && more != 0 {
-			t.Errorf("version %d: the view adds %d units", version, more)
+			t.Errorf("version %d: the index adds %d units", version, more)
 		}
 	}
 }
