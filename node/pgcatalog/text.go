@@ -52,7 +52,7 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	if c.Computed {
 		return bind.StoredSQL(cat, r, e)
 	}
-	if bind.ConvertsToUTC(r.SQL) { // see ApplySettings
+	if bind.ConvertsToUTC(r.SQL) { // see applySettings in package bind
 		e = expr.SpellUTC(e)
 	}
 	return defaultText(cat, e, c.Type)
