@@ -2,6 +2,7 @@ package client
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"weir/app/tx"
@@ -37,11 +38,7 @@ func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 		return format.Payload(cols, rows)
 	}
 	if ops == nil {
-		put := w.Put()
-		ops = make([]row.Op, rows)
-		for i := range ops {
-			ops[i] = put
-		}
+		ops = slices.Repeat([]row.Op{w.Put()}, rows)
 	}
 	return format.Changes(ops, cols, rows)
 }

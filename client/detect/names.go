@@ -1,6 +1,7 @@
 package detect
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -90,9 +91,7 @@ func Fold(name string) string {
 // FindColumn returns the index of the column that a name refers to, or -1 if there is none or the
 // name is ambiguous.
 func FindColumn(cols []Column, name string) int {
-	if name == "" {
-		name = UnnamedMember
-	}
+	name = cmp.Or(name, UnnamedMember)
 	if c := matchColumn(cols, name, Fold); c >= 0 {
 		return c
 	}

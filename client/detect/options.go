@@ -2,6 +2,7 @@ package detect
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/stream/value"
@@ -75,7 +76,7 @@ func (o *Options) Check() error {
 		{"dates", o.Dates, "dmy mdy ymd"},
 		{"empty-rows", o.EmptyRows, "skip null"},
 	} {
-		if c.given != "" && !contains(strings.Fields(c.known), c.given) {
+		if c.given != "" && !slices.Contains(strings.Fields(c.known), c.given) {
 			return refuse("--%s must be %s, not %q", c.flag,
 				strings.Join(strings.Fields(c.known), " or "), c.given)
 		}
@@ -92,13 +93,4 @@ func (o *Options) Check() error {
 		return err
 	}
 	return nil
-}
-
-func contains(list []string, s string) bool {
-	for _, l := range list {
-		if l == s {
-			return true
-		}
-	}
-	return false
 }

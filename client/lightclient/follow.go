@@ -1,6 +1,7 @@
 package lightclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -174,9 +175,7 @@ func (f *Follower) root() comet.Root {
 // Newest waits until the latest header commits to the state of the given height or a later one, and
 // returns that header. It fails if the header is older than lag.
 func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (*Head, error) {
-	if lag == 0 {
-		lag = MaxLag
-	}
+	lag = cmp.Or(lag, MaxLag)
 	for {
 		f.mu.Lock()
 		moved, ended := f.advanced, f.fatalErr

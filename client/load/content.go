@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -236,9 +237,7 @@ func (f *File) openText(c *content) error {
 
 // openParquet reads the schema of a Parquet file.
 func (f *File) openParquet(c *content) error {
-	if f.config.EmptyRows == "" {
-		f.config.EmptyRows = "null"
-	}
+	f.config.EmptyRows = cmp.Or(f.config.EmptyRows, "null")
 	size, err := fileio.Size(c.in)
 	if err != nil {
 		return err
@@ -355,9 +354,7 @@ func (g *growingReader) completeEnd() (int64, error) {
 
 // Format determines from --format or from the file name whether a text file is JSON or CSV.
 func Format(format, file string) (json bool, err error) {
-	if format == "" {
-		format = filepath.Ext(trimCompressedExt(file))
-	}
+	format = cmp.Or(format, filepath.Ext(trimCompressedExt(file)))
 	switch strings.ToLower(strings.TrimPrefix(format, ".")) {
 	case "csv", "tsv", "txt", "tab":
 		return false, nil

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -158,9 +159,7 @@ func OpenFile(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 }
 
 func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, error) {
-	if config.Checked == 0 {
-		config.Checked = maxChecked
-	}
+	config.Checked = cmp.Or(config.Checked, maxChecked)
 	if err := config.Check(); err != nil {
 		return nil, err
 	}

@@ -30,26 +30,12 @@ const (
 // line is loaded once it is terminated. After a log rotation the old file is finished first; see
 // package fileio.
 func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
-	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher(), start: time.Now()}
+	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher()}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
 	defer f.watch.Close()
 	f.badRows = &badFile{name: trimCompressedExt(patterns[0])}
 	defer f.badRows.close()
-	for left := Attempts; ; left-- {
-		before := f.res.Rows
-		err := f.attempt(ctx)
-		f.res.Seconds = time.Since(f.start).Seconds()
-		switch {
-		case f.startIsolating(err):
-			left++
-		case !isConflict(err):
-			return &f.res, err
-		case left == 0:
-			return &f.res, writerInUseError(j.Writer.Writer, err)
-		case f.res.Rows > before:
-			left = Attempts
-		}
-	}
+	return f.retry(func() error { return f.attempt(ctx) })
 }
 
 // follower loads several files through one writer.
@@ -57,7 +43,6 @@ type follower struct {
 	run
 	patterns     []string
 	watch        *fileio.Watcher
-	start        time.Time
 	reportedAt   time.Time // time of the last progress message
 	reportedRows uint64    // row count in that message
 

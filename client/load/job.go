@@ -81,43 +81,31 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 		r.Progress = NewProgress(r.Out, 0)
 		defer r.Progress.Finish()
 	}
-	start := time.Now()
 	badRows := r.badRows()
 	defer badRows.close()
+	return r.retry(func() error { return r.attempt(ctx, in, badRows) })
+}
+
+// retry repeats an attempt after a conflict on the lane, and once to isolate a rejected row.
+func (r *run) retry(attempt func() error) (*Result, error) {
+	start := time.Now()
 	for left := Attempts; ; left-- {
 		before := r.res.Rows
-		err := r.attempt(ctx, in, badRows)
+		err := attempt()
 		r.res.Seconds = time.Since(start).Seconds()
-		if r.startIsolating(err) {
+		switch {
+		case !r.isolating && client.IsRowError(err):
+			r.isolating = true
 			left++
-			continue
-		}
-		if !isConflict(err) {
+		case !isConflict(err):
 			return &r.res, err
-		}
-		if left == 0 {
-			return &r.res, writerInUseError(r.Writer.Writer, err)
-		}
-		if r.res.Rows > before {
+		case left == 0:
+			return &r.res, fmt.Errorf("another program is sending rows as producer %s: run this command "+
+				"again when it has ended, or choose another --writer (%w)", r.Writer.Writer, err)
+		case r.res.Rows > before:
 			left = Attempts
 		}
 	}
-}
-
-// startIsolating reports whether err is the first rejection of a batch because of a row, after
-// which the load reopens the file to search for that row.
-func (r *run) startIsolating(err error) bool {
-	if r.isolating || !client.IsRowError(err) {
-		return false
-	}
-	r.isolating = true
-	return true
-}
-
-// writerInUseError returns the error for a producer whose lane another client keeps writing to.
-func writerInUseError(writer string, err error) error {
-	return fmt.Errorf("another program is sending rows as producer %s: run this command again when "+
-		"it has ended, or choose another --writer (%w)", writer, err)
 }
 
 func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {

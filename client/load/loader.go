@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -29,9 +30,7 @@ type loader struct {
 func newLoader(
 	f *File, w *lane, batch int, seal func([]*value.Vec) ([]*value.Vec, error),
 ) (*loader, error) {
-	if batch == 0 {
-		batch = client.DefaultBatchRows
-	}
+	batch = cmp.Or(batch, client.DefaultBatchRows)
 	if batch < 1 || batch > client.MaxBatchRows {
 		return nil, fmt.Errorf("the batch size is %d rows, but it must be 1 to %d", batch,
 			client.MaxBatchRows)

@@ -348,14 +348,6 @@ func appendQuoted(dst []byte, s string) []byte {
 
 // quoteFrom quotes dst[start:] as a CSV field.
 func quoteFrom(dst []byte, start int) []byte {
-	text := string(dst[start:])
-	dst = append(dst[:start], '"')
-	for {
-		before, after, more := strings.Cut(text, `"`)
-		dst = append(dst, before...)
-		if !more {
-			return append(dst, '"')
-		}
-		dst, text = append(dst, '"', '"'), after
-	}
+	text := strings.ReplaceAll(string(dst[start:]), `"`, `""`)
+	return append(append(append(dst[:start], '"'), text...), '"')
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"math/big"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/parquet-go/parquet-go"
@@ -112,9 +113,7 @@ func decimalFormatter(k parquet.Kind, scale int) valueFormatter {
 		if scale < 0 || scale > widestDecimal { // the file's scale must not determine the length
 			return strconv.AppendInt(append(append(dst, digits...), 'e'), -int64(scale), 10)
 		}
-		for len(digits) <= scale {
-			digits = "0" + digits
-		}
+		digits = strings.Repeat("0", max(0, scale+1-len(digits))) + digits
 		dst = append(dst, digits[:len(digits)-scale]...)
 		if scale > 0 {
 			dst = append(append(dst, '.'), digits[len(digits)-scale:]...)

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"slices"
 	"strings"
 
 	"weir/client/detect"
@@ -28,12 +29,10 @@ func (f *File) refuseTotalRow() error {
 		}
 		text := string(c.Text(row))
 		first := strings.ToLower(strings.TrimRight(strings.TrimSpace(text), ": "))
-		for _, word := range totalLabels {
-			if first == word && !f.isCommon(i, text) {
-				return &detect.Refusal{Reason: "the last row begins like a total: column " +
-					f.schema.Relation.Columns[i].Name + " has \"" + text + "\"; use --skip-last 1 to leave it " +
-					"out, or --skip-last 0 to load it"}
-			}
+		if slices.Contains(totalLabels, first) && !f.isCommon(i, text) {
+			return &detect.Refusal{Reason: "the last row begins like a total: column " +
+				f.schema.Relation.Columns[i].Name + " has \"" + text + "\"; use --skip-last 1 to leave it " +
+				"out, or --skip-last 0 to load it"}
 		}
 	}
 	return nil

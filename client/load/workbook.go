@@ -170,7 +170,6 @@ func (p *xmlParser) token() (xml.Token, error) {
 
 // text returns the character data up to the end of the current element.
 func (p *xmlParser) text() (string, error) {
-	var first string
 	var b strings.Builder
 	for {
 		t, err := p.token()
@@ -179,18 +178,9 @@ func (p *xmlParser) text() (string, error) {
 		}
 		switch t := t.(type) {
 		case xml.CharData:
-			if first == "" && b.Len() == 0 {
-				first = string(t)
-				continue
-			}
-			b.WriteString(first)
-			first = ""
 			b.Write(t)
 		case xml.EndElement:
-			if b.Len() == 0 {
-				return first, nil
-			}
-			return b.String() + first, nil
+			return b.String(), nil
 		}
 	}
 }

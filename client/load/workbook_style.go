@@ -2,6 +2,7 @@ package load
 
 import (
 	"encoding/xml"
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -135,13 +136,7 @@ func formatClock(millis, hours int64) string {
 	if millis < 0 {
 		sign, millis, hours = "-", -millis, -hours
 	}
-	two := func(n int64) string {
-		if n < 10 {
-			return "0" + strconv.FormatInt(n, 10)
-		}
-		return strconv.FormatInt(n, 10)
-	}
-	out := sign + two(hours) + ":" + two(millis/60_000%60) + ":" + two(millis/1000%60)
+	out := fmt.Sprintf("%s%02d:%02d:%02d", sign, hours, millis/60_000%60, millis/1000%60)
 	if part := millis % 1000; part > 0 {
 		out += "." + strings.TrimRight(strconv.FormatInt(1000+part, 10)[1:], "0")
 	}

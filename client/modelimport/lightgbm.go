@@ -1,6 +1,7 @@
 package modelimport
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"math"
@@ -94,9 +95,7 @@ func importLightGBM(b *builder, text string) {
 // lightGBMObjective parses a line such as "binary sigmoid:1".
 func lightGBMObjective(line string) (l link, scale float64) {
 	name, options, _ := strings.Cut(line, " ")
-	if name == "" {
-		name = "custom"
-	}
+	name = cmp.Or(name, "custom")
 	l, ok := lightGBMLinks[name]
 	if !ok {
 		unsupported("objective %q", name)

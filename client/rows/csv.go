@@ -128,12 +128,7 @@ func (s *CSV) Record() ([]detect.Field, error) {
 }
 
 func empty(record []detect.Field) bool {
-	for _, f := range record {
-		if f.Text != "" || f.Quoted {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(record, func(f detect.Field) bool { return f.Text != "" || f.Quoted })
 }
 
 // SkipRow implements Reader.

@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -42,12 +43,8 @@ func (s *Schema) IsTable() bool { return s.Relation.Kind == "table" }
 
 // Column returns the index of the named column, -1 if there is none.
 func (s *Schema) Column(name string) int {
-	for i, c := range s.Relation.Columns {
-		if c.Name == name {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(s.Relation.Columns,
+		func(c api.RelationColumn) bool { return c.Name == name })
 }
 
 // HasNotNull reports whether a column must have a value.
@@ -96,9 +93,7 @@ func ParseType(text string) (value.Type, error) {
 		return t, nil
 	}
 	p, s, _ := strings.Cut(strings.TrimSuffix(mods, ")"), ",")
-	if s == "" {
-		s = "0"
-	}
+	s = cmp.Or(s, "0")
 	precision, err1 := strconv.ParseUint(strings.TrimSpace(p), 10, 8)
 	scale, err2 := strconv.ParseUint(strings.TrimSpace(s), 10, 8)
 	t.Precision, t.Scale = uint8(precision), uint8(scale)
