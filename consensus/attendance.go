@@ -3,6 +3,7 @@ package consensus
 import (
 	"bytes"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -122,15 +123,9 @@ func (b *Attendance) record(r *abci.RequestFinalizeBlock, now time.Time) (fresh 
 // sameValidators reports whether votes lists the same validators as the previous commit, in the
 // same order.
 func (b *Attendance) sameValidators(votes []abci.VoteInfo) bool {
-	if len(votes) != len(b.validators) {
-		return false
-	}
-	for i, v := range votes {
-		if !bytes.Equal(v.Validator.Address, b.validators[i].address) {
-			return false
-		}
-	}
-	return true
+	return slices.EqualFunc(votes, b.validators, func(v abci.VoteInfo, m validatorRecord) bool {
+		return bytes.Equal(v.Validator.Address, m.address)
+	})
 }
 
 // setValidators switches to a new validator set, keeping the records of the validators that remain.

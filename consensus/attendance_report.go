@@ -138,12 +138,9 @@ func leftBehind(r *AttendanceReport, peers []peer, before int64) bool {
 	if r.Height == 0 || r.StalledFor < leftAfter { // a node in state sync has no height yet
 		return false
 	}
-	for _, p := range peers {
-		if p.connected >= leftAfter && p.height > max(before, r.Height) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(peers, func(p peer) bool {
+		return p.connected >= leftAfter && p.height > max(before, r.Height)
+	})
 }
 
 // roundValidators returns the validators of the current round, with their last signatures taken

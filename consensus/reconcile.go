@@ -99,11 +99,7 @@ func (s *Stores) ForgetBlocks(height int64) (err error) {
 // removed.
 func (s *Stores) Reconcile(home string) (height int64, err error) {
 	defer caught(&err)
-	conf, err := loadSettings(home)
-	if err != nil {
-		return 0, err
-	}
-	signer, err := loadSigner(conf)
+	conf, signer, err := signerOf(home)
 	if err != nil && !errors.Is(err, ErrSigning) { // only the key is needed
 		return 0, err
 	}

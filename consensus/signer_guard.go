@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -131,13 +130,8 @@ func signedAbove(b *blocks.BlockStore, address types.Address, height, last int64
 		if commit == nil {
 			commit = b.LoadBlockCommit(h)
 		}
-		if commit == nil {
-			continue
-		}
-		for _, s := range commit.Signatures {
-			if s.BlockIDFlag == types.BlockIDFlagCommit && bytes.Equal(s.ValidatorAddress, address) {
-				return h
-			}
+		if commit != nil && hasSignature(commit, address) {
+			return h
 		}
 	}
 	return 0

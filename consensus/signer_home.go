@@ -29,11 +29,7 @@ type ValidatorKey struct {
 
 // ReadValidatorKey describes the validator key of a home.
 func ReadValidatorKey(home string) (ValidatorKey, error) {
-	c, err := loadSettings(home)
-	if err != nil {
-		return ValidatorKey{}, err
-	}
-	s, err := loadSigner(c)
+	c, s, err := signerOf(home)
 	if s == nil {
 		return ValidatorKey{}, err
 	}
@@ -72,11 +68,7 @@ func CheckSignerAddress(text string) error {
 // CheckKeyChange fails if a home's validator key has signed anything, so that it cannot be
 // replaced.
 func CheckKeyChange(home string) error {
-	c, err := loadSettings(home)
-	if err != nil {
-		return err
-	}
-	s, err := loadSigner(c)
+	_, s, err := signerOf(home)
 	if err == nil && s.state.Signature != nil {
 		return errors.New("this home has signed blocks with another key: a new key needs a new home")
 	}

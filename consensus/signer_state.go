@@ -71,6 +71,16 @@ func loadSigner(c *cfg.Config) (*signer, error) {
 	return s, nil
 }
 
+// signerOf returns the settings of a home, and the results of loadSigner.
+func signerOf(home string) (*cfg.Config, *signer, error) {
+	c, err := loadSettings(home)
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := loadSigner(c)
+	return c, s, err
+}
+
 // checkKey verifies the key file. It has only the public key if the private one is in a remote
 // signer or encrypted.
 func (s *signer) checkKey(c *cfg.Config) error {

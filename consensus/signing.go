@@ -14,22 +14,14 @@ var ErrSigning = ErrDamaged
 //
 // Errors: ErrSigning.
 func CheckSigning(home string) error {
-	c, err := loadSettings(home)
-	if err != nil {
-		return err
-	}
-	_, err = loadSigner(c)
+	_, _, err := signerOf(home)
 	return err
 }
 
 // RepairSigning rebuilds a damaged signing state from the consensus WAL. The node must be stopped.
 func RepairSigning(home string) error {
-	c, err := loadSettings(home)
-	if err != nil {
-		return err
-	}
-	s, err := loadSigner(c)
-	if err == nil || !errors.Is(err, ErrSigning) {
+	c, s, err := signerOf(home)
+	if !errors.Is(err, ErrSigning) {
 		return err
 	}
 	g, err := types.GenesisDocFromFile(c.GenesisFile())
@@ -63,11 +55,7 @@ func RepairSigning(home string) error {
 
 // SignReady signs a statement of readiness with a home's validator key; see signer.Ready.
 func SignReady(home, chainID string, height int64, block [32]byte) (key, vote []byte, err error) {
-	c, err := loadSettings(home)
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err := loadSigner(c)
+	_, s, err := signerOf(home)
 	if s == nil {
 		return nil, nil, err
 	}

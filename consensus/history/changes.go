@@ -107,15 +107,7 @@ func (t *Store) Add(c *Changes) error {
 			return fmt.Errorf("consensus: transitions: %w", err)
 		}
 	}
-	err = batch.Set([]byte{trustRange}, rangeRecord(from, to, last))
-	if err == nil {
-		err = batch.WriteSync()
-	}
-	if err != nil {
-		return fmt.Errorf("consensus: transitions: %w", err)
-	}
-	t.from, t.to, t.last = from, to, last
-	return nil
+	return t.commit(batch, from, to, last)
 }
 
 // keys returns all keys with the given prefix byte.
@@ -159,17 +151,10 @@ func (t *Store) Forget(height int64) error {
 	}
 	batch := t.db.NewBatch()
 	defer batch.Close()
-	last := meta.Header.ValidatorsHash
-	err := batch.Set([]byte{trustRange}, rangeRecord(t.from, height-1, last))
-	for h := height; err == nil && h <= t.to; h++ {
-		err = batch.Delete(transitionKey(h))
+	for h := height; h <= t.to; h++ {
+		if err := batch.Delete(transitionKey(h)); err != nil {
+			return fmt.Errorf("consensus: transitions: %w", err)
+		}
 	}
-	if err == nil {
-		err = batch.WriteSync()
-	}
-	if err != nil {
-		return fmt.Errorf("consensus: transitions: %w", err)
-	}
-	t.to, t.last = height-1, last
-	return nil
+	return t.commit(batch, t.from, height-1, meta.Header.ValidatorsHash)
 }

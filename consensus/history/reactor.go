@@ -80,15 +80,6 @@ func (r *Reactor) GetChannels() []*conn.ChannelDescriptor {
 	}}
 }
 
-// InitPeer implements p2p.Reactor.
-func (r *Reactor) InitPeer(p p2p.Peer) p2p.Peer { return p }
-
-// AddPeer implements p2p.Reactor.
-func (r *Reactor) AddPeer(p2p.Peer) {}
-
-// RemovePeer implements p2p.Reactor.
-func (r *Reactor) RemovePeer(p2p.Peer, any) {}
-
 // Receive implements p2p.Reactor.
 func (r *Reactor) Receive(e p2p.Envelope) {
 	switch m := e.Message.(type) {

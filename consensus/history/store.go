@@ -67,12 +67,6 @@ func Open(db cmtdb.DB, b *blocks.BlockStore, states sm.Store) (*Store, error) {
 	return t, nil
 }
 
-// rangeRecord says which blocks were compared, and the hash of the set of the last.
-func rangeRecord(from, to int64, last []byte) []byte {
-	r := binary.BigEndian.AppendUint64(nil, uint64(from))
-	return append(binary.BigEndian.AppendUint64(r, uint64(to)), last...)
-}
-
 func transitionKey(h int64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{trustTransition}, uint64(h))
 }
@@ -108,7 +102,14 @@ func (t *Store) Advance(to int64) error {
 		}
 		last = now
 	}
-	err := batch.Set([]byte{trustRange}, rangeRecord(from, to, last))
+	return t.commit(batch, from, to, last)
+}
+
+// commit writes a batch durably, together with the range of heights that the store then covers and
+// the hash of the validator set at its end.
+func (t *Store) commit(batch cmtdb.Batch, from, to int64, last []byte) error {
+	r := binary.BigEndian.AppendUint64(nil, uint64(from))
+	err := batch.Set([]byte{trustRange}, append(binary.BigEndian.AppendUint64(r, uint64(to)), last...))
 	if err == nil {
 		err = batch.WriteSync()
 	}
