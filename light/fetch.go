@@ -81,10 +81,7 @@ func (f *fetcher) fetch(ctx context.Context, wants []*rangeFetch) error {
 		if err := ctx.Err(); err != nil {
 			return context.Cause(ctx)
 		}
-		if len(open) > ranges.MaxQuestions {
-			open = open[:ranges.MaxQuestions]
-		}
-		if err := f.request(ctx, open); err != nil {
+		if err := f.request(ctx, open[:min(len(open), ranges.MaxQuestions)]); err != nil {
 			return err
 		}
 	}

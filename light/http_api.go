@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"strings"
 	"time"
 
+	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/verdict"
@@ -19,22 +21,11 @@ import (
 	"weir/node/httpapi"
 	"weir/node/memory"
 	"weir/node/session"
-	"weir/node/subscribe"
-	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
-
-// httpState is a verified state.
-type httpState interface {
-	txStatusState
-	Head() *lightclient.Head
-	Rules() protocol.Rules
-	// Ends returns the next offset of each stream.
-	Ends(ctx context.Context) (map[uint32]uint64, error)
-}
 
 // httpBackend serves a node's HTTP API and console from verified states. It has no state of its
 // own.
@@ -43,15 +34,13 @@ type httpState interface {
 // node and verified here before they are returned. Information that cannot be proven is fetched
 // from a node and attributed to it.
 type httpBackend struct {
-	Follower    *lightclient.Follower
-	Node        session.Node // its states must implement httpState
-	MaxLag      time.Duration
-	Sessions    *session.Sessions
-	Changes     subscribe.Source
-	Version     string
-	PG          int                   // port of the PostgreSQL listener, or 0
-	Genesis     []byte                // the trusted genesis file; nil if the trust root is a header
-	ClientError func(err error) error // converts the failure of all nodes into a client error
+	Follower *lightclient.Follower
+	Node     *Light
+	MaxLag   time.Duration
+	Sessions *session.Sessions
+	Version  string
+	PG       int    // port of the PostgreSQL listener, or 0
+	Genesis  []byte // the trusted genesis file; nil if the trust root is a header
 
 	MaxProofMemory int64 // as in Light
 }
@@ -88,13 +77,32 @@ func (d *httpBackend) origin() api.Hex {
 	return nil
 }
 
-func (d *httpBackend) newest(ctx context.Context) (httpState, error) {
+func (d *httpBackend) newest(ctx context.Context) (*state, error) {
 	s, err := d.Node.Newest(ctx, 0)
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	return s.(httpState), nil
+	return stateOf(s), nil
 }
+
+// find returns the newest state, and the relation that a request names in it.
+func (d *httpBackend) find(ctx context.Context, name string) (*state, *catalog.Relation, error) {
+	s, err := d.newest(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	def, err := session.Find(ctx, s, name)
+	if err == nil && def == nil {
+		return nil, nil, &api.Error{
+			Code: tx.CodeUnknownRelation, SQLState: "42P01",
+			Message: fmt.Sprintf("relation %q does not exist", name), Status: http.StatusNotFound,
+		}
+	}
+	return s, def, answers.Error(err)
+}
+
+// httpError converts the failure of a request to the nodes into an error for HTTP clients.
+func httpError(err error) error { return answers.Error(toSQLError(noNodeError(err))) }
 
 // AppHash implements httpapi.Inspector.
 func (d *httpBackend) AppHash(ctx context.Context, height int64) (*api.AppHash, error) {
@@ -106,25 +114,18 @@ func (d *httpBackend) AppHash(ctx context.Context, height int64) (*api.AppHash, 
 		head, err = d.Follower.At(ctx, height)
 	}
 	if err != nil {
-		return nil, answers.Error(d.ClientError(err))
+		return nil, httpError(err)
 	}
 	return &api.AppHash{Height: head.State(), AppHash: head.Header.AppHash}, nil
 }
 
 // Relation implements httpapi.Inspector.
 func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation, error) {
-	s, err := d.newest(ctx)
+	s, def, err := d.find(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	def, err := session.Find(ctx, s, name)
-	if err != nil {
-		return nil, answers.Error(err)
-	}
-	if def == nil {
-		return nil, unknownRelation(name)
-	}
-	if stored := stateOf(s).stored[def.ID]; stored != nil {
+	if stored := s.stored[def.ID]; stored != nil {
 		def = stored // writers must send ciphertext
 	}
 	out := answers.Relation(def)
@@ -243,16 +244,9 @@ func searchPathOf(q *session.Query) api.SearchPath {
 
 // Consistency implements httpapi.Querier.
 func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64) ([]byte, error) {
-	s, err := d.newest(ctx)
+	s, def, err := d.find(ctx, stream)
 	if err != nil {
 		return nil, err
-	}
-	def, err := session.Find(ctx, s, stream)
-	if err != nil {
-		return nil, answers.Error(err)
-	}
-	if def == nil {
-		return nil, unknownRelation(stream)
 	}
 	var rep *verify.ConsistencyReport
 	fetch := func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
@@ -313,7 +307,7 @@ func (d *httpBackend) verified(
 		return nil, &api.Error{SQLState: "58000", Message: err.Error()}
 	}
 	if err != nil {
-		return nil, answers.Error(d.ClientError(err))
+		return nil, httpError(err)
 	}
 	return file, nil
 }

@@ -22,7 +22,7 @@ import (
 // Routes returns the routes of the console, of the endpoints that its pages call, and of
 // changefeeds.
 func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
-	feeds := subscribe.Endpoint{Sessions: d.Sessions, Source: d.Changes, Log: log}
+	feeds := subscribe.Endpoint{Sessions: d.Sessions, Source: feedSource{d.Node}, Log: log}
 	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(), subscribe.TicketRoute(),
 		httpapi.Route{Pattern: "GET " + api.PathGenesis, Handle: d.sendGenesis},
 		httpapi.Route{
@@ -119,7 +119,7 @@ func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations
 func (d *httpBackend) network(ctx context.Context) (*api.Network, error) {
 	h, err := d.Follower.Newest(ctx, 0, math.MaxInt64)
 	if err != nil {
-		return nil, answers.Error(d.ClientError(err))
+		return nil, httpError(err)
 	}
 	var reported api.Network
 	out := &api.Network{

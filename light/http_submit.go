@@ -13,7 +13,6 @@ import (
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/node/answers"
-	"weir/node/session"
 )
 
 // Submit implements httpapi.Submitter. It does not trust a node's claim that the transaction was
@@ -68,7 +67,7 @@ func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, err
 	case errors.Is(err, context.DeadlineExceeded), ctx.Err() != nil:
 		return nil, context.DeadlineExceeded
 	}
-	return nil, answers.Error(d.ClientError(err))
+	return nil, httpError(err)
 }
 
 func outcomeUnknown(why, hint string) error {
@@ -123,7 +122,7 @@ func (d *httpBackend) checkStamp(ctx context.Context, t *tx.Tx) error {
 	if err != nil {
 		return err
 	}
-	v := Verified{stateOf(s)}
+	v := Verified{s}
 	domain, err := v.Domain(ctx)
 	if err != nil {
 		return err
@@ -177,16 +176,9 @@ func (d *httpBackend) recordedAsRejected(ctx context.Context, t *tx.Tx, r *api.R
 
 // Lane implements httpapi.Inspector.
 func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
-	s, err := d.newest(ctx)
+	s, def, err := d.find(ctx, id.Relation)
 	if err != nil {
 		return nil, err
-	}
-	def, err := session.Find(ctx, s, id.Relation)
-	if err != nil {
-		return nil, answers.Error(err)
-	}
-	if def == nil {
-		return nil, unknownRelation(id.Relation)
 	}
 	head, err := lane.Load(s.Lanes(ctx), tx.Lane{
 		Role: id.Role, Writer: id.Writer, Relation: def.ID,
@@ -199,11 +191,4 @@ func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error
 		out.LastPayloadHash = head.LastHash[:]
 	}
 	return out, nil
-}
-
-func unknownRelation(relation string) error {
-	return &api.Error{
-		Code: tx.CodeUnknownRelation, SQLState: "42P01",
-		Message: fmt.Sprintf("relation %q does not exist", relation), Status: http.StatusNotFound,
-	}
 }

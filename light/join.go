@@ -9,6 +9,7 @@ import (
 	"weir/ledger/proof"
 	"weir/protocol/feature"
 	"weir/stream/access"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/index"
@@ -178,10 +179,7 @@ func (j *joinFetcher) points(
 	}
 	paths, seen := []access.Path{}, map[string]bool{}
 	for b, i := a.Batch(0, a.Len()), 0; i < b.Len; i++ {
-		values := make([]value.Datum, len(b.Cols))
-		for k, c := range b.Cols {
-			values[k] = c.Datum(i)
-		}
+		values := b.Row(i)
 		if slices.ContainsFunc(values, value.Datum.IsNull) { // NULL matches nothing
 			continue
 		}
@@ -244,10 +242,7 @@ func (t *fetchedRows) markJoined(def *catalog.Relation) error {
 	for _, x := range t.Indexes(def.ID) {
 		for _, c := range t.indexes[x.ID] {
 			for _, e := range c.rows {
-				cols := make([]*value.Vec, len(def.RowSpace()))
-				for i, c := range def.RowSpace() {
-					cols[i] = value.NewVec(c.Type, 1)
-				}
+				cols := batch.NewBuilder(rowTypes(def), 1).Cols
 				if err := decode(cols, e.Value); err != nil {
 					return err
 				}

@@ -1,7 +1,10 @@
 package light
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,10 +50,7 @@ const requestTimeout = 30 * time.Second
 
 // Newest implements session.Node.
 func (l *Light) Newest(ctx context.Context, height int64) (session.State, error) {
-	lag := session.Lag(ctx)
-	if lag == 0 {
-		lag = l.MaxLag
-	}
+	lag := cmp.Or(session.Lag(ctx), l.MaxLag)
 	head, err := l.Follower.Newest(ctx, height, lag)
 	if err != nil {
 		return nil, toSQLError(err)
@@ -137,11 +137,8 @@ func (r *rootCache) put(height int64, u proof.Unit, root proof.Hash) {
 			r.at = map[int64]map[proof.Unit]proof.Hash{}
 		}
 		for len(r.at) >= rootCacheHeights {
-			least := height
-			for h := range r.at {
-				least = min(least, h)
-			}
-			if least == height { // older than every cached height
+			least := slices.Min(slices.Collect(maps.Keys(r.at)))
+			if height < least { // older than every cached height
 				return
 			}
 			delete(r.at, least)

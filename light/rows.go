@@ -3,7 +3,6 @@ package light
 import (
 	"bytes"
 	"context"
-	"slices"
 
 	"weir/app/units"
 	"weir/client/lightclient"
@@ -112,12 +111,6 @@ func (r *Rows) newFetch(lo, hi []byte) *rangeFetch {
 	}
 }
 
-func (r *Rows) covers(lo, hi []byte) bool {
-	return slices.ContainsFunc(r.have, func(o keyRange) bool {
-		return bytes.Compare(o.lo, lo) <= 0 && bytes.Compare(hi, o.hi) <= 0
-	})
-}
-
 // Scan implements stream/state.Reader.
 func (r *Rows) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	if lo == nil {
@@ -126,7 +119,7 @@ func (r *Rows) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	if hi == nil {
 		hi = []byte{proof.SentinelHigh}
 	}
-	if !r.covers(lo, hi) {
+	if !r.have.has(lo, hi) {
 		w := r.newFetch(lo, hi)
 		r.reader.get([]*rangeFetch{w})
 		r.have = r.have.add(lo, hi, w.got.rows)
@@ -139,7 +132,7 @@ func (r *Rows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	var wants []*rangeFetch
 	for _, key := range keys {
 		end := append(bytes.Clone(key), 0)
-		if _, ok := r.keys[string(key)]; !ok && !r.covers(key, end) {
+		if _, ok := r.keys[string(key)]; !ok && !r.have.has(key, end) {
 			wants = append(wants, r.newFetch(key, end))
 		}
 	}

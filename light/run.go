@@ -14,7 +14,6 @@ import (
 
 	"weir/client/lightclient"
 	"weir/internal/probes"
-	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/commands"
 	"weir/node/dispatch"
@@ -148,8 +147,7 @@ func (o *Options) serve(
 	}
 	if o.PG != nil {
 		srv := pgwire.New(pgwire.Config{
-			Backend:   backend,
-			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
+			Backend: backend, Version: o.Version, Logger: o.Log,
 			OpenAccount: func() pgwire.MemoryAccount { return sessions.Queries.Open() },
 		})
 		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })
@@ -165,10 +163,7 @@ func (o *Options) serve(
 	<-ctx.Done()
 	running.Wait()
 	close(failures)
-	for err := range failures {
-		return err // the first failure caused the others
-	}
-	return nil
+	return <-failures // the first failure, if any, caused the others
 }
 
 // Handler returns the HTTP API of the light node, for a program that calls it without a listener.
@@ -200,9 +195,7 @@ func (o *Options) httpServer(at *httpBackend) *httpapi.Server {
 // newHTTPBackend returns the backend of the HTTP API.
 func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 	return &httpBackend{
-		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: feedSource{l},
-		ClientError: func(err error) error { return toSQLError(noNodeError(err)) },
-
+		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions,
 		MaxProofMemory: l.MaxProofMemory,
 	}
 }

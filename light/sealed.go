@@ -76,8 +76,8 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 			for i, id := range some {
 				list[i] = `'\x` + id.String() + `'`
 			}
-			rows, err := u.read(ctx, fmt.Sprintf("SELECT key_id, envelope FROM %s WHERE key_id IN (%s)",
-				table, strings.Join(list, ", ")))
+			rows, err := u.reads.Read(ctx, fmt.Sprintf(
+				"SELECT key_id, envelope FROM %s WHERE key_id IN (%s)", table, strings.Join(list, ", ")))
 			if e, ok := session.ClientError(err).(*pgwire.Error); ok && e.SQLState == "42P01" {
 				return out, nil // no table, so nothing has been sealed
 			}
@@ -92,20 +92,6 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 		}
 		return out, nil
 	}
-}
-
-// read runs a query without decrypting any column.
-func (u *unsealer) read(ctx context.Context, text string) (*batch.Batch, error) {
-	q, err := u.reads.BindQuery(ctx, text)
-	if err != nil {
-		return nil, err
-	}
-	a, _, err := u.reads.Answer(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	defer a.Free()
-	return a.Batch(0, a.Len()), nil
 }
 
 // learn tries to infer the types that are still unknown, and returns the number inferred so far. A
@@ -151,7 +137,7 @@ func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error
 	if err != nil {
 		return err
 	}
-	rows, err := u.read(ctx,
+	rows, err := u.reads.Read(ctx,
 		fmt.Sprintf("SELECT %s FROM %s %s", sqlquote.Ident(c.Column), c.Relation, some))
 	if err != nil || rows.Len == 0 {
 		return err

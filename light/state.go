@@ -66,9 +66,7 @@ func (s *state) Keeps(uint32) (entries, limit, late uint64) { return 0, s.params
 // Members implements pgcatalog.Members.
 func (s *state) Members() (out []pgcatalog.Member) {
 	for _, r := range entries.Roles(s.roles) {
-		out = append(out, pgcatalog.Member{
-			Name: r.Name, Org: r.Org, Creates: r.Creates, Settings: r.Settings,
-		})
+		out = append(out, pgcatalog.Member(r))
 	}
 	return out
 }
@@ -76,7 +74,7 @@ func (s *state) Members() (out []pgcatalog.Member) {
 // Grants implements pgcatalog.Members.
 func (s *state) Grants() (out []pgcatalog.Grant) {
 	for _, g := range entries.Grants(s.roles, s.catalog, s.rules.Supports(feature.ReadRights)) {
-		out = append(out, pgcatalog.Grant{Relation: g.Relation, Role: g.Role, Rights: g.Rights})
+		out = append(out, pgcatalog.Grant(g))
 	}
 	return out
 }
@@ -123,7 +121,8 @@ func (s *state) ValidateRows(r session.Rows) (int, error) {
 }
 
 // Notices implements session.State.
-func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
+func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
+	var missing []tx.Notice
 	seen := map[uint32]bool{}
 	for _, id := range plan.Inputs(p) {
 		def := s.catalog.ByID(id)
@@ -136,14 +135,15 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 		if k := s.retained[def.ID]; k != nil && !seen[def.ID] {
 			seen[def.ID] = true
 			if _, from, ok := k.from(); ok && from > 0 {
-				out = append(out, notice(entries.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from))))
+				missing = append(missing,
+					entries.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from)))
 			}
 			if len(k.erased) > 0 {
-				out = append(out, notice(entries.ErasedNotice(def, k.erased)))
+				missing = append(missing, entries.ErasedNotice(def, k.erased))
 			}
 		}
 	}
-	out = append(append(out, s.failedRows(p)...), s.notices.take(s.at)...)
+	out := slices.Concat(session.Notices(missing), s.failedRows(p), s.notices.take(s.at))
 	if s.at.Witnesses == 0 {
 		out = append(out, &pgwire.Error{
 			Severity: "WARNING", SQLState: "01000",
@@ -156,17 +156,8 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 
 // failedRows returns a warning for each view read by a plan that has omitted rows because of
 // errors.
-func (s *state) failedRows(p plan.Node) (out []*pgwire.Error) {
-	for _, n := range entries.FailedRows(plan.Inputs(p), s.catalog, s.Status) {
-		out = append(out, notice(n))
-	}
-	return out
-}
-
-func notice(n tx.Notice) *pgwire.Error {
-	return &pgwire.Error{
-		Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
-	}
+func (s *state) failedRows(p plan.Node) []*pgwire.Error {
+	return session.Notices(entries.FailedRows(plan.Inputs(p), s.catalog, s.Status))
 }
 
 // Query implements session.State.

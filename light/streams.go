@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -191,12 +192,7 @@ type streamRows struct {
 
 func (l *streamRows) add(relation uint32, rows []logBatch) {
 	all := append(slices.Clip(l.by[relation]), rows...)
-	slices.SortStableFunc(all, func(a, b logBatch) int {
-		if a.Leaf < b.Leaf {
-			return -1
-		}
-		return int(min(a.Leaf-b.Leaf, 1))
-	})
+	slices.SortStableFunc(all, func(a, b logBatch) int { return cmp.Compare(a.Leaf, b.Leaf) })
 	l.by[relation] = slices.CompactFunc(all, func(a, b logBatch) bool { return a.Leaf == b.Leaf })
 }
 

@@ -57,18 +57,11 @@ func validators(
 	if s == nil || !s.Rules().Supports(feature.Members) {
 		return list
 	}
-	ctx := context.Background()
-	q, err := reads.BindQuery(ctx,
+	rows, err := reads.Read(context.Background(),
 		"SELECT validator, coalesce(node, ''), org FROM public.weir_validators")
 	if err != nil {
 		return list
 	}
-	a, _, err := reads.Answer(ctx, q)
-	if err != nil {
-		return list
-	}
-	defer a.Free()
-	rows := a.Batch(0, a.Len())
 	text := func(c, i int) string { return string(value.AppendText(nil, rows.Cols[c].Datum(i))) }
 	for i := range rows.Len {
 		if b, err := hex.DecodeString(text(0, i)); err == nil && len(b) == 20 {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"weir/consensus"
-	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/httpapi"
@@ -85,7 +84,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 	}
 	srv := pgwire.New(pgwire.Config{
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
-		ParseText: answers.ParseText, Version: Version, Logger: n.opts.Log,
+		Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
 		OpenAccount: func() pgwire.MemoryAccount { return n.sessions.Queries.Open() },
 	})

@@ -10,9 +10,7 @@ var _ pgcatalog.Members = (*state)(nil)
 // Members implements pgcatalog.Members.
 func (s *state) Members() (out []pgcatalog.Member) {
 	for _, r := range app.Roles(s.Snapshot) {
-		out = append(out, pgcatalog.Member{
-			Name: r.Name, Org: r.Org, Creates: r.Creates, Settings: r.Settings,
-		})
+		out = append(out, pgcatalog.Member(r))
 	}
 	return out
 }
@@ -20,7 +18,7 @@ func (s *state) Members() (out []pgcatalog.Member) {
 // Grants implements pgcatalog.Members.
 func (s *state) Grants() (out []pgcatalog.Grant) {
 	for _, g := range app.Grants(s.Snapshot) {
-		out = append(out, pgcatalog.Grant{Relation: g.Relation, Role: g.Role, Rights: g.Rights})
+		out = append(out, pgcatalog.Grant(g))
 	}
 	return out
 }

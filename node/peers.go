@@ -72,17 +72,11 @@ func (c *peerAllowlist) addresses() []string {
 	if s == nil || !s.Rules().Supports(feature.Members) {
 		return c.founders
 	}
-	ctx := context.Background()
-	q, err := c.reads.BindQuery(ctx, "SELECT address FROM weir_nodes WHERE address IS NOT NULL")
+	rows, err := c.reads.Read(context.Background(),
+		"SELECT address FROM weir_nodes WHERE address IS NOT NULL")
 	if err != nil {
 		return c.founders
 	}
-	a, _, err := c.reads.Answer(ctx, q)
-	if err != nil {
-		return c.founders
-	}
-	defer a.Free()
-	rows := a.Batch(0, a.Len())
 	list := make([]string, rows.Len)
 	for i := range list {
 		list[i] = string(value.AppendText(nil, rows.Cols[0].Datum(i)))

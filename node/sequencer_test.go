@@ -21,7 +21,6 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/ledger/store"
-	"weir/node/answers"
 	"weir/node/commands"
 	"weir/node/dispatch"
 	"weir/node/pgwire"
@@ -122,7 +121,7 @@ func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App
 		Backend: &dispatch.Backend{
 			Sessions: all, Extensions: []dispatch.Extension{commands.Extension{}, subscribe.Extension{}},
 		},
-		ParseText: answers.ParseText, Version: Version, Logger: o.Log,
+		Version: Version, Logger: o.Log,
 	})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	must(err)

@@ -147,7 +147,7 @@ func (s *state) Find(p plan.Node) (*engine.Answer, error) {
 // Notices implements session.State.
 func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	list, err := s.Snapshot.Notices(p)
-	return writepath.Notices(list), s.readError(err)
+	return session.Notices(list), s.readError(err)
 }
 
 // Analyze implements session.Inspector.
@@ -238,7 +238,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 		if len(op.Drawn) > 0 {
 			out.LastValues = op.Drawn
 		}
-		out.Notices = append(out.Notices, writepath.Notices(op.Notices)...)
+		out.Notices = append(out.Notices, session.Notices(op.Notices)...)
 		out.Notices = append(out.Notices, s.appendNotices(&op)...)
 		if op.Checking != 0 {
 			if err := s.awaitValidation(ctx, op.Checking, op.Height); err != nil {

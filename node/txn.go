@@ -76,7 +76,7 @@ func (t *txnState) MayRead(_ string, p plan.Node) error { return t.Txn.MayRead(p
 // Notices implements session.State.
 func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	list, err := t.Snapshot.NoticesOver(t.Catalog(), p)
-	return writepath.Notices(list), err
+	return session.Notices(list), err
 }
 
 // ImportLoad implements session.LoadImporter.

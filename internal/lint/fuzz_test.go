@@ -22,7 +22,6 @@ var notFuzzed = map[string]string{
 	"edge/sink/files":   "splits a setting, and calls strconv",
 	"lake/scan":         "calls the decoders of stream/row, for rows that a proof covers",
 	"internal/tlspin":   "calls encoding/pem and crypto/x509",
-	"node/answers":      "calls the parsers of stream/value",
 	"node/dispatch":     "calls the parser of stream/sql/parse; node/subscribe fuzzes Split",
 	"node/plancache":    "calls the parser of stream/sql/parse",
 	"node/session":      "calls the parsers of stream/sql/parse and stream/value, and strconv",

@@ -121,8 +121,7 @@ func text(d value.Datum) *string {
 	if d.IsNull() {
 		return nil
 	}
-	out := string(value.AppendText(nil, d))
-	return &out
+	return new(string(value.AppendText(nil, d)))
 }
 
 // texts formats the visible columns of row i.

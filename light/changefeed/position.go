@@ -58,12 +58,7 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position,
 			Hint:     "Follow a materialized view over the stream, or SUBSCRIBE to it at a light node.",
 		}
 	}
-	p := &position{head: head, def: def, base: def}
-	for i, c := range def.Columns {
-		if !c.Hidden {
-			p.visible = append(p.visible, i)
-		}
-	}
+	p := &position{head: head, def: def, base: def, visible: def.ShownColumns()}
 	if def.Of != 0 && def.Log() {
 		p.base = s.Catalog().ByID(def.Of)
 	}

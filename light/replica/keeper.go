@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -181,10 +182,7 @@ func (u *Unit) at(height int64) (v View, ok, later bool) {
 // Follow updates all units to a header.
 func (k *Keeper) Follow(ctx context.Context, head *lightclient.Head) error {
 	k.mu.Lock()
-	var all []*Unit
-	for _, u := range k.units {
-		all = append(all, u)
-	}
+	all := slices.Collect(maps.Values(k.units))
 	k.mu.Unlock()
 	var failed error
 	for _, u := range all {

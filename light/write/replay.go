@@ -2,7 +2,6 @@ package write
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"weir/app/auth"
@@ -10,7 +9,6 @@ import (
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
-	"weir/internal/invariant"
 	"weir/light"
 	"weir/node/session"
 	"weir/protocol/feature"
@@ -88,15 +86,7 @@ func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, e
 func (s *Sender) run(
 	ctx context.Context, v light.Verified, role string, texts []statementText, all bool,
 ) (e *effects, err error) {
-	defer func() { // a panic in a statement must not crash the process
-		switch p := recover().(type) {
-		case nil:
-		case invariant.Fault:
-			e, err = nil, p.Err
-		default:
-			e, err = nil, fmt.Errorf("internal error while evaluating the statement: %v", p)
-		}
-	}()
+	defer recoverError(&err)
 	e = &effects{fixed: !all, tables: true, reads: map[uint32]bool{}}
 	stmts := make([]sql.Statement, len(texts))
 	for i, t := range texts {

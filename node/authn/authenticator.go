@@ -44,7 +44,7 @@ type Authenticator struct {
 	passwords *file[password]
 	clients   *file[Client]
 	tokens    *file[Token]
-	members   *file[member] // certificates of members' nodes, which may connect anonymously
+	members   *file[*x509.Certificate] // certificates of members' nodes, which may connect anonymously
 }
 
 var _ pgwire.Authenticator = (*Authenticator)(nil)
@@ -66,7 +66,7 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 		passwords: lineFile(home, PasswordsFile, parsePassword, log),
 		clients:   lineFile(home, ClientsFile, parseClient, log),
 		tokens:    lineFile(home, TokensFile, parseToken, log),
-		members: &file[member]{
+		members: &file[*x509.Certificate]{
 			path: filepath.Join(home, MembersFile), load: loadMembers, log: log,
 		},
 	}
@@ -89,11 +89,8 @@ func secretOf(home string) []byte {
 	return h.Sum(nil)
 }
 
-// member is the certificate of a member's node.
-type member struct{ cert *x509.Certificate }
-
 // loadMembers reads the certificates of the members' nodes.
-func loadMembers(path string) (out []member, err error) {
+func loadMembers(path string) ([]*x509.Certificate, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -101,11 +98,7 @@ func loadMembers(path string) (out []member, err error) {
 	if err != nil {
 		return nil, err
 	}
-	certs, err := tlspin.Parse(text)
-	for _, c := range certs {
-		out = append(out, member{c})
-	}
-	return out, err
+	return tlspin.Parse(text)
 }
 
 // trusts reports whether a client at addr needs no credentials.

@@ -116,12 +116,5 @@ func MissingNames(c *x509.Certificate, names []string) []string {
 
 // Fingerprint returns the SHA-256 of a certificate, formatted as browsers and openssl display it.
 func Fingerprint(c *x509.Certificate) string {
-	text := ""
-	for i, b := range sha256.Sum256(c.Raw) {
-		if i > 0 {
-			text += ":"
-		}
-		text += fmt.Sprintf("%02X", b)
-	}
-	return text
+	return strings.ReplaceAll(fmt.Sprintf("% X", sha256.Sum256(c.Raw)), " ", ":")
 }

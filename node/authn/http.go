@@ -169,9 +169,7 @@ func (d *Authenticator) isMember(r *http.Request) bool {
 		checkValidity(r.TLS.PeerCertificates[0]) != nil {
 		return false
 	}
-	presented := r.TLS.PeerCertificates[0]
-	return slices.ContainsFunc(d.members.read(),
-		func(m member) bool { return m.cert.Equal(presented) })
+	return slices.ContainsFunc(d.members.read(), r.TLS.PeerCertificates[0].Equal)
 }
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists
@@ -190,7 +188,7 @@ func (d *Authenticator) RequestClientCerts(c *tls.Config) *tls.Config {
 		now = now.Clone()
 		now.ClientAuth, now.ClientCAs = tls.RequestClientCert, x509.NewCertPool()
 		for _, m := range d.members.read() {
-			now.ClientCAs.AddCert(m.cert)
+			now.ClientCAs.AddCert(m)
 		}
 		return now, nil
 	}

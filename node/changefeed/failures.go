@@ -6,6 +6,7 @@ import (
 	"weir/app/entries"
 	"weir/ledger"
 	"weir/node/pgwire"
+	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
 )
@@ -40,12 +41,7 @@ func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 			Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
 		}
 	}
-	var now []*pgwire.Error
-	for _, n := range entries.Warnings(list, f.schemas) {
-		now = append(now, &pgwire.Error{
-			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
-		})
-	}
+	now := session.Notices(entries.Warnings(list, f.schemas))
 	if l := f.states[f.view]; l.def != nil && len(l.imports.Problems) > 0 {
 		now = append(now, &pgwire.Error{
 			Severity: "WARNING", SQLState: catalog.StateLinkProblem, Message: l.imports.Warning(l.def.Name),

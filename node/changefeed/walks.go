@@ -58,11 +58,9 @@ func (w *walkPool) at(ctx context.Context, u ledger.Unit, height int64) (*ledger
 			}
 			continue // other subscribers have advanced the walk past height
 		}
-		wait := time.NewTimer(again)
 		select {
-		case <-wait.C:
+		case <-time.After(again):
 		case <-ctx.Done():
-			wait.Stop()
 			return nil, ctx.Err()
 		}
 	}
@@ -175,14 +173,8 @@ func (t *sharedWalk) reach(led *ledger.Ledger, height int64) (*ledger.Walk, erro
 func (w *walkPool) sweep() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	var left []*sharedWalk
-	for _, t := range w.all {
-		if t.idle(time.Now()) > 0 {
-			left = append(left, t)
-		}
-	}
-	w.all = left
-	if w.sweeps = len(left) > 0; w.sweeps {
+	w.all = slices.DeleteFunc(w.all, func(t *sharedWalk) bool { return t.idle(time.Now()) <= 0 })
+	if w.sweeps = len(w.all) > 0; w.sweeps {
 		time.AfterFunc(walkIdle, w.sweep)
 	}
 }

@@ -312,30 +312,31 @@ func (s *connection) close(r *dispatch.Reader) (pgwire.Statement, error) {
 		if err != nil || !everyCursor {
 			return p, err
 		}
-		return &closeAllStatement{p, s}, nil
+		return &closingAll{p, s, false}, nil
 	}), nil
 }
 
-// closeAllStatement is CLOSE ALL. It closes this package's cursors after the inner session has
-// closed its own.
-type closeAllStatement struct {
+// closingAll is CLOSE ALL or DISCARD ALL. After the inner session's part, it closes all cursors.
+type closingAll struct {
 	pgwire.Prepared
-	s *connection
+	s       *connection
+	discard bool // also release the prepared statements, advisory locks and channels
 }
 
 // Execute implements pgwire.Prepared.
-func (c *closeAllStatement) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
+func (c *closingAll) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
 	tag, err := c.Prepared.Execute(ctx, args, out)
-	if err == nil {
-		c.s.closeAll()
+	if err != nil {
+		return tag, err
+	}
+	for _, cursor := range c.s.names.Cursors() {
+		c.s.names.CloseCursor(cursor.Name)
+	}
+	if c.discard {
+		c.s.names.DeallocateAll()
+		err = c.s.inner.Resources().Discard()
 	}
 	return tag, err
-}
-
-func (s *connection) closeAll() {
-	for _, c := range s.names.Cursors() {
-		s.names.CloseCursor(c.Name)
-	}
 }

@@ -252,26 +252,6 @@ func (s *connection) discard(r *dispatch.Reader) (pgwire.Statement, error) {
 	}
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 		p, err := s.inner.Prepare(ctx, r.Source(), oids)
-		return &discardAllStatement{p, s}, err
+		return &closingAll{p, s, true}, err
 	}), nil
-}
-
-type discardAllStatement struct {
-	pgwire.Prepared
-	s *connection
-}
-
-// Execute implements pgwire.Prepared.
-func (d *discardAllStatement) Execute(
-	ctx context.Context, args []value.Datum, out pgwire.RowWriter,
-) (
-	string, error,
-) {
-	tag, err := d.Prepared.Execute(ctx, args, out)
-	if err == nil {
-		d.s.names.DeallocateAll()
-		d.s.closeAll()
-		err = d.s.inner.Resources().Discard()
-	}
-	return tag, err
 }

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"iter"
+	"slices"
 
 	"weir/stream/sql/parse"
 )
@@ -62,16 +63,11 @@ func (r *Reader) Sign(c string) bool {
 
 // Value consumes the next token if it is of one of the given kinds.
 func (r *Reader) Value(kinds ...parse.TokenKind) (text string, ok bool) {
-	if r.Done() {
+	if r.Done() || !slices.Contains(kinds, r.Tokens[r.At].Kind) {
 		return "", false
 	}
-	for _, k := range kinds {
-		if t := r.Tokens[r.At]; t.Kind == k {
-			r.At++
-			return t.Text, true
-		}
-	}
-	return "", false
+	r.At++
+	return r.Tokens[r.At-1].Text, true
 }
 
 // Name consumes an identifier.

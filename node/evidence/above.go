@@ -25,13 +25,7 @@ const maxBlocksAhead = 10
 //
 // Errors: *api.Error for headers that this node cannot prove.
 func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
-	defer func() {
-		if errors.Is(err, consensus.ErrNoBlock) {
-			err = &api.Error{
-				SQLState: "55000", Message: err.Error(), Hint: "Ask a node that has run for longer.",
-			}
-		}
-	}()
+	defer explainPruned(&err)
 	defer app.Recover(&err)
 	snap := p.App.Snapshot()
 	if snap == nil {
@@ -65,12 +59,7 @@ func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err 
 	if err := p.Heights.Reach(ctx, top); err != nil {
 		return nil, fmt.Errorf("waiting for header %d: %w", top, err)
 	}
-	if trust > 0 {
-		a.Chain, err = p.chainFrom(trust, top)
-	} else {
-		a.Chain, err = p.chainFromGenesis(top)
-	}
-	if err != nil {
+	if a.Chain, err = p.chainFrom(trust, top); err != nil {
 		return nil, err
 	}
 	return a.Append(nil), nil
@@ -103,4 +92,13 @@ func (p *Prover) proveHeader(
 	}
 	a.Leaf, err = snap.Version.ProveKey(unit, units.MetaHeaders)
 	return a, err
+}
+
+// explainPruned, when deferred, converts the lack of a block into an error for clients.
+func explainPruned(err *error) {
+	if errors.Is(*err, consensus.ErrNoBlock) {
+		*err = &api.Error{
+			SQLState: "55000", Message: (*err).Error(), Hint: "Ask a node that has run for longer.",
+		}
+	}
 }

@@ -77,7 +77,7 @@ func (p *Prover) prove(
 	if err := p.awaitHeader(ctx, snap.Height()); err != nil {
 		return nil, err
 	}
-	if e.Chain, err = p.chainFromGenesis(snap.Height() + 1); err != nil {
+	if e.Chain, err = p.chainFrom(0, snap.Height()+1); err != nil {
 		return nil, err
 	}
 	return verify.Build(e)
@@ -130,33 +130,27 @@ func tooLarge(err error) error {
 	}
 }
 
-// chainFromGenesis returns the chain of trust from genesis to the header at height, with the fewest
-// links through the validator set changes.
-func (p *Prover) chainFromGenesis(height int64) (comet.Chain, error) {
-	var c comet.Chain
-	final, err := p.Chain.LightBlock(height)
-	if err != nil {
-		return c, err
-	}
-	c.Final = cometSigned(final.SignedHeader)
-	changes, err := p.Chain.Transitions(p.Initial, height)
-	if errors.Is(err, consensus.ErrNoBlock) && p.isGenesisSet(final.ValidatorsHash) {
-		return c, nil // this node joined later, but the genesis validators signed this header
-	}
-	if err != nil {
-		return c, err
-	}
+// linksFromGenesis returns the fewest links that lead from genesis to a header through the
+// validator set changes.
+func (p *Prover) linksFromGenesis(final *types.Header) ([]comet.Link, error) {
 	g, err := comet.ParseGenesis(p.Genesis)
 	if err != nil {
-		return c, err
+		return nil, err
+	}
+	first := g.Set.Hash()
+	changes, err := p.Chain.Transitions(p.Initial, final.Height)
+	if errors.Is(err, consensus.ErrNoBlock) && bytes.Equal(first[:], final.ValidatorsHash) {
+		return nil, nil // this node joined later, but the genesis validators signed this header
+	}
+	if err != nil {
+		return nil, err
 	}
 	list, err := setChanges(changes)
-	c.Links = link(g.Set, list, final.Header)
-	return c, err
+	return link(g.Set, list, final), err
 }
 
-// chainFrom returns the chain of trust from the header at from to the one at height. from must not
-// exceed height.
+// chainFrom returns the chain of trust from the header at from, or from genesis if that is 0, to
+// the one at height. from must not exceed height.
 func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 	var c comet.Chain
 	final, err := p.Chain.LightBlock(height)
@@ -164,6 +158,10 @@ func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 		return c, err
 	}
 	c.Final = cometSigned(final.SignedHeader)
+	if from == 0 {
+		c.Links, err = p.linksFromGenesis(final.Header)
+		return c, err
+	}
 	if from == height {
 		return c, nil
 	}
@@ -187,16 +185,6 @@ func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 	list, err := setChanges(changes)
 	c.Links = link(set, list, final.Header)
 	return c, err
-}
-
-// isGenesisSet reports whether hash is the hash of the genesis validator set.
-func (p *Prover) isGenesisSet(hash []byte) bool {
-	g, err := comet.ParseGenesis(p.Genesis)
-	if err != nil {
-		return false
-	}
-	set := g.Set.Hash()
-	return bytes.Equal(set[:], hash)
 }
 
 // cometSigned converts CometBFT's signed header to the verifier's type.

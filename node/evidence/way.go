@@ -1,13 +1,12 @@
 package evidence
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"weir/client/api"
 	"weir/client/ranges"
-	"weir/consensus"
 )
 
 // Way returns the chain of trust to the header at height, starting from the header at height trust,
@@ -16,21 +15,12 @@ import (
 //
 // Errors: *api.Error for headers that this node does not have; ctx.Err().
 func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.HeaderChain, err error) {
-	defer func() {
-		if errors.Is(err, consensus.ErrNoBlock) {
-			err = &api.Error{
-				SQLState: "55000", Message: err.Error(), Hint: "Ask a node that has run for longer.",
-			}
-		}
-	}()
-	least := max(trust, p.Initial) + 1 // the first header signs no state
+	defer explainPruned(&err)
+	least := cmp.Or(height, max(trust, p.Initial)+1) // the first header signs no state
 	if height != 0 && (height < trust || height <= p.Initial) {
 		return nil, &api.Error{
 			SQLState: "22023", Message: fmt.Sprintf("no chain of trust leads to header %d", height),
 		}
-	}
-	if height != 0 {
-		least = height
 	}
 	if err := p.Heights.Reach(ctx, least); err != nil {
 		return nil, err
@@ -43,12 +33,7 @@ func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.Header
 		height = st.Height
 	}
 	w = &ranges.HeaderChain{}
-	if trust > 0 {
-		w.Chain, err = p.chainFrom(trust, height)
-	} else {
-		w.Chain, err = p.chainFromGenesis(height)
-	}
-	if err != nil {
+	if w.Chain, err = p.chainFrom(trust, height); err != nil {
 		return nil, err
 	}
 	before, err := p.Chain.LightBlock(height - 1)

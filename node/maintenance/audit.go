@@ -82,14 +82,15 @@ func Audit(ctx context.Context, dir string, o AuditOptions) (r *AuditReport, err
 
 // audit is an audit under way.
 type audit struct {
-	home  string
-	o     AuditOptions
-	r     AuditReport
-	chain *consensus.Stores
-	base  *store.Store
-	live  *ledger.Ledger // of the home
-	kept  []uint64       // its checkpoints
-	app   *app.App       // executes
+	home    string
+	o       AuditOptions
+	r       AuditReport
+	genesis *home.Genesis
+	chain   *consensus.Stores
+	base    *store.Store
+	live    *ledger.Ledger // of the home
+	kept    []uint64       // its checkpoints
+	app     *app.App       // executes
 
 	stores, scratch closers // of the home; of app
 }
@@ -125,6 +126,9 @@ func (a *audit) open() (err error) {
 	if a.kept, err = ledger.Checkpoints(a.base); err != nil {
 		return err
 	}
+	if a.genesis, err = home.ReadGenesis(a.home); err != nil {
+		return err
+	}
 	if err := a.span(); err != nil {
 		return err
 	}
@@ -146,12 +150,8 @@ func (a *audit) startAt(height int64) error {
 		return err
 	}
 	a.scratch = append(a.scratch, top.Close)
-	gen, err := home.ReadGenesis(a.home)
-	if err != nil {
-		return err
-	}
 	a.app, err = app.New(app.Config{
-		Domain: gen.Domain, Founders: gen.Founders, Store: store.NewOverlay(a.base, top),
+		Domain: a.genesis.Domain, Founders: a.genesis.Founders, Store: store.NewOverlay(a.base, top),
 		Below:      uint64(height) + 1,
 		CacheBytes: toolCache, Beside: func(f func()) { go f() }, Each: home.Each,
 		StateBytes: config.StateBytes(config.DefaultLedger(), config.Available()),
@@ -168,10 +168,6 @@ func (a *audit) startAt(height int64) error {
 
 // span chooses the heights: from a checkpoint, or from genesis if all blocks are stored.
 func (a *audit) span() error {
-	gen, err := home.ReadGenesis(a.home)
-	if err != nil {
-		return err
-	}
 	if a.o.From == 0 && len(a.kept) > 0 {
 		a.r.From = int64(a.kept[0])
 	}
@@ -184,8 +180,8 @@ func (a *audit) span() error {
 	if a.r.To = a.chain.Height(); a.o.To > 0 {
 		a.r.To = min(a.r.To, a.o.To)
 	}
-	switch first := max(a.r.From+1, gen.Initial); {
-	case !found && a.chain.Base() > gen.Initial:
+	switch first := max(a.r.From+1, a.genesis.Initial); {
+	case !found && a.chain.Base() > a.genesis.Initial:
 		return fmt.Errorf(
 			"there is no checkpoint at or below height %d, and blocks are stored only from %d on",
 			a.o.From, a.chain.Base())

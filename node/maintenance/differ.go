@@ -1,6 +1,7 @@
 package maintenance
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -55,12 +56,7 @@ func Differ(ctx context.Context, homeA, homeB string, heightA, heightB uint64, m
 		defer func() { err = errors.Join(err, closeB()) }()
 	}
 	common := min(a.Durable(), b.Durable())
-	if heightA == 0 {
-		heightA = common
-	}
-	if heightB == 0 {
-		heightB = common
-	}
+	heightA, heightB = cmp.Or(heightA, common), cmp.Or(heightB, common)
 	found, err := ledger.Diff(a, b, heightA, heightB, most)
 	if errors.Is(err, ledger.ErrOutside) {
 		return nil, fmt.Errorf("%w; the highest height that can be compared is %d", err, common)

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,10 +89,7 @@ func (t *tables) infoGrants() (out []row) {
 			continue
 		}
 		for _, g := range grants[r.ID] {
-			grantee, also := g.Role, "NO"
-			if grantee == "" {
-				grantee = "PUBLIC"
-			}
+			grantee, also := cmp.Or(g.Role, "PUBLIC"), "NO"
 			if g.Role == r.Owner {
 				also = "YES"
 			}

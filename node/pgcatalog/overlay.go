@@ -46,23 +46,21 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 	text = strings.ToLower(text)
 	s.Text = text
 	cat, out := s.Catalog(), Views{}
-	if strings.Contains(text, viewsName) {
-		def := Relation()
-		streams, _ := s.State.(Watermarked)
-		rows := func() [][]value.Datum { return viewRows(s, streams) }
-		cat, out[def.ID] = cat.With(def), View{def, rows}
-	}
-	if strings.Contains(text, modelsName) {
-		def := modelsRelation()
-		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return modelRows(s) }}
-	}
-	cat = addLinks(cat, s, out)
-	for _, l := range listings {
-		if strings.Contains(text, l.name) {
-			def := l.define()
-			rows := func() [][]value.Datum { return l.rows(s.Catalog()) }
+	add := func(name string, define func() *catalog.Relation, rows func() [][]value.Datum) {
+		if strings.Contains(text, name) {
+			def := define()
 			cat, out[def.ID] = cat.With(def), View{def, rows}
 		}
+	}
+	streams, _ := s.State.(Watermarked)
+	add(viewsName, Relation, func() [][]value.Datum { return viewRows(s, streams) })
+	add(modelsName, modelsRelation, func() [][]value.Datum { return modelRows(s) })
+	if linked, ok := s.State.(Linked); ok {
+		add(serversName, serversRelation, func() [][]value.Datum { return serverRows(linked) })
+		add(linksName, linksRelation, func() [][]value.Datum { return linkRows(linked, s.Catalog()) })
+	}
+	for _, l := range listings {
+		add(l.name, l.define, func() [][]value.Datum { return l.rows(s.Catalog()) })
 	}
 	if MayUseSystemCatalog(text) {
 		with, all := Over(cat, s)

@@ -25,20 +25,6 @@ type Linked interface {
 	RelayProblem(relation uint32, server string) string
 }
 
-// addLinks adds the relations of this file that a query text mentions.
-func addLinks(cat *catalog.Catalog, s Source, out Views) *catalog.Catalog {
-	linked, ok := s.State.(Linked)
-	if ok && strings.Contains(s.Text, serversName) {
-		def := serversRelation()
-		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return serverRows(linked) }}
-	}
-	if ok && strings.Contains(s.Text, linksName) {
-		def, rows := linksRelation(), func() [][]value.Datum { return linkRows(linked, s.Catalog()) }
-		cat, out[def.ID] = cat.With(def), View{def, rows}
-	}
-	return cat
-}
-
 func serversRelation() *catalog.Relation {
 	text := value.Of(value.Text)
 	return &catalog.Relation{

@@ -10,7 +10,6 @@ type (
 	Column     = format.Column
 	CopyFormat = format.CopyFormat
 	Error      = format.Error
-	ParseText  = format.ParseText
 )
 
 // The OIDs of the types that occur only in the system catalogs.

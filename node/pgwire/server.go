@@ -11,22 +11,19 @@ import (
 	"net"
 	"sync"
 	"time"
-
-	"weir/node/pgwire/format"
 )
 
-// Config says what a server serves. A nil ParseText is value.ParseExact; Version follows "Weir" in
-// server_version; a nil Logger discards.
+// Config says what a server serves. Version follows "Weir" in server_version; a nil Logger
+// discards.
 type Config struct {
-	Backend   Backend
-	TLS       *tls.Config   // nil: encryption is refused
-	Keeper    Authenticator // nil: whoever names a role of the backend is let in
-	Tokens    TokenVerifier // nil: tokens are not accepted
-	Logins    LoginMonitor  // may be nil
-	ParseText ParseText
-	Version   string
-	Limits    Limits
-	Logger    *slog.Logger
+	Backend Backend
+	TLS     *tls.Config   // nil: encryption is refused
+	Keeper  Authenticator // nil: whoever names a role of the backend is let in
+	Tokens  TokenVerifier // nil: tokens are not accepted
+	Logins  LoginMonitor  // may be nil
+	Version string
+	Limits  Limits
+	Logger  *slog.Logger
 	// OpenAccount, if set, returns an account for the prepared statements of a session.
 	OpenAccount func() MemoryAccount
 }
@@ -52,9 +49,7 @@ func New(c Config) *Server {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.ParseText == nil {
-		c.ParseText = format.ParseValue
-	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Server{
 		config: c, ctx: ctx, cancel: cancel, stop: make(chan struct{}),

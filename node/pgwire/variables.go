@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"weir/node/pgwire/format"
 	"weir/stream/value"
 )
 
@@ -87,7 +88,7 @@ func (c *conn) settings() value.Settings {
 // parseText parses a parameter in text format.
 func (c *conn) parseText(t value.Type, text string) (value.Datum, error) {
 	if c.formats == nil || t.InputAspects() == 0 {
-		return c.server.config.ParseText(t, text)
+		return format.ParseValue(t, text)
 	}
 	d, err := c.formats().Parse(text, t)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -87,7 +88,7 @@ func (r *Raw) cachePlan(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 	k := &cachedPlan{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}
 	k.options.Args, k.options.Barrier, k.options.Path = nil, nil, slices.Clone(o.Path)
 	k.options.ParamTypes, k.options.RowSecurity = slices.Clone(o.ParamTypes), nil
-	if k.terms = termsOf(filter.Pred, nil); len(k.terms) != len(r.template.terms) {
+	if k.terms = bind.Conjuncts(filter.Pred); len(k.terms) != len(r.template.terms) {
 		return
 	}
 	for i, t := range r.template.terms {
@@ -114,17 +115,6 @@ func filterOf(n plan.Node) (*plan.Filter, *plan.Scan) {
 		}
 	}
 	return nil, nil
-}
-
-func termsOf(e expr.Expr, out []expr.Expr) []expr.Expr {
-	and, ok := e.(*expr.And)
-	if !ok {
-		return append(out, e)
-	}
-	for _, a := range and.Args {
-		out = termsOf(a, out)
-	}
-	return out
 }
 
 // matches reports whether a term was bound as a comparison of its column with its value.

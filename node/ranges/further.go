@@ -114,14 +114,14 @@ func (p *prover) next(q *ranges.Request) *ranges.Request {
 	out := &ranges.Request{Height: q.Height + 1, Further: q.Further}
 	for _, t := range q.Trees {
 		t.Known = nil
-		if root, ok := p.root(t.Unit); ok {
+		if root, ok := p.v.Root(t.Unit); ok {
 			t.Known = &ranges.Known{Height: q.Height, Root: root}
 		}
 		out.Trees = append(out.Trees, t)
 	}
 	for _, l := range q.Logs {
 		l.Known = nil
-		if root, ok := p.root(units.Log(l.Stream)); ok {
+		if root, ok := p.v.Root(units.Log(l.Stream)); ok {
 			l.Known = &ranges.Known{Height: q.Height, Root: root}
 		}
 		l.Bounds[0], l.Bounds[1] = 0, math.MaxInt64

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"net/http"
-	"slices"
 	"time"
 
 	"weir/app"
@@ -117,18 +116,6 @@ func (p *prover) height(q *ranges.Request) (*ranges.Answer, error) {
 	return a, err
 }
 
-// root returns the root of a unit. ok is false if the unit does not exist.
-func (p *prover) root(u proof.Unit) (root proof.Hash, ok bool) {
-	all := p.v.Units()
-	i, ok := slices.BinarySearchFunc(all, u, func(r proof.UnitRoot, u proof.Unit) int {
-		return r.Unit.Compare(u)
-	})
-	if ok {
-		root = all[i].Root
-	}
-	return root, ok
-}
-
 // absent proves that a unit does not exist.
 func (p *prover) absent(u proof.Unit) (*ranges.Part, error) {
 	b, err := p.v.ProveUnitRange(u[:], append(u[:len(u):len(u)], 0))
@@ -137,7 +124,7 @@ func (p *prover) absent(u proof.Unit) (*ranges.Part, error) {
 
 // tree proves a key range, or as long a prefix of it as fits.
 func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
-	root, ok := p.root(q.Unit)
+	root, ok := p.v.Root(q.Unit)
 	switch {
 	case !ok:
 		return p.absent(q.Unit)

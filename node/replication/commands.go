@@ -113,20 +113,18 @@ func (s *connection) create(r *reader) (*action, error) {
 		break
 	}
 	err = r.options(func(name, value string) error {
-		known := true
 		switch name {
 		case "snapshot":
 			snapshot = value
-			known = value == snapshotExport || value == snapshotUse || value == snapshotNothing
+			if value != snapshotExport && value != snapshotUse && value != snapshotNothing {
+				return &pgwire.Error{
+					SQLState: "42601", Message: fmt.Sprintf(
+						"unrecognized value for CREATE_REPLICATION_SLOT option %q: %q", name, value),
+				}
+			}
 		case "two_phase", "failover", "reserve_wal": // ignored: they concern features that Weir lacks
 		default:
 			return &pgwire.Error{SQLState: "42601", Message: fmt.Sprintf("unrecognized option: %s", name)}
-		}
-		if !known {
-			return &pgwire.Error{
-				SQLState: "42601", Message: fmt.Sprintf(
-					"unrecognized value for CREATE_REPLICATION_SLOT option %q: %q", name, value),
-			}
 		}
 		return nil
 	})

@@ -53,9 +53,8 @@ type AdvisoryLockInfo struct {
 // AdvisoryLocks manages the advisory locks of a node's sessions, and renews them while they are
 // held.
 type AdvisoryLocks struct {
-	Network       AdvisoryNetwork
-	Local         *RowLockTable // the lock table in which this node's sessions wait for each other
-	RenewInterval time.Duration // 0 means advisoryRenewInterval
+	Network AdvisoryNetwork
+	Local   *RowLockTable // the lock table in which this node's sessions wait for each other
 
 	mu       sync.Mutex
 	sessions map[*AdvisorySession]bool    // the sessions that hold locks
@@ -111,11 +110,7 @@ func (n *AdvisoryLocks) setHolder(s *AdvisorySession, holdsLocks bool) {
 
 // renewLoop periodically renews all locks until ctx is done.
 func (n *AdvisoryLocks) renewLoop(ctx context.Context) {
-	every := n.RenewInterval
-	if every == 0 {
-		every = advisoryRenewInterval
-	}
-	ticks := time.NewTicker(every)
+	ticks := time.NewTicker(advisoryRenewInterval)
 	defer ticks.Stop()
 	for {
 		select {

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -64,12 +65,8 @@ func (s *AdvisorySession) step(l tx.Lock, do weirv1.LockAction) tx.LockStep {
 }
 
 // sorted returns the session's locks in a deterministic order.
-func (s *AdvisorySession) sorted() (out []tx.Lock) {
-	for l := range s.locks {
-		out = append(out, l)
-	}
-	slices.SortFunc(out, compareLocks)
-	return out
+func (s *AdvisorySession) sorted() []tx.Lock {
+	return slices.SortedFunc(maps.Keys(s.locks), compareLocks)
 }
 
 func (s *AdvisorySession) all() (out []sessionLock) {

@@ -136,12 +136,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 		if err := checkSealedSource(state, st.Source); err != nil {
 			return nil, err
 		}
-		a, err := s.Queries.Answer(ctx, state, st.Source)
-		if err != nil {
-			return nil, evaluationError(err)
-		}
-		defer a.Free()
-		res, err := a.AllRows()
+		res, err := s.evaluate(ctx, state, st.Source)
 		if err != nil {
 			return nil, err
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/tx"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -232,7 +233,8 @@ func newBulkRows(cat *catalog.Catalog, table uint32) *bulkRows {
 	for _, at := range r.columns {
 		r.cols = append(r.cols, value.NewVec(r.def.Columns[at].Type, 0))
 	}
-	r.copy = "COPY " + qualifiedName(cat, r.def) + columnList(r.def, r.columns) + " FROM STDIN"
+	r.copy = "COPY " + qualifiedName(cat, r.def) + " " + pgcatalog.Columns(r.def, r.columns) +
+		" FROM STDIN"
 	return r
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -103,7 +104,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		parts = append(parts, one)
 	}
 	if def.RowNumber() < 0 {
-		parts = append(parts, "PRIMARY KEY"+columnList(def, def.Key))
+		parts = append(parts, "PRIMARY KEY "+pgcatalog.Columns(def, def.Key))
 	}
 	for _, u := range def.Uniques {
 		if !u.OnColumns() {
@@ -113,7 +114,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		if u.NullsNotDistinct {
 			one += " NULLS NOT DISTINCT"
 		}
-		parts = append(parts, one+columnList(def, u.Columns))
+		parts = append(parts, one+" "+pgcatalog.Columns(def, u.Columns))
 	}
 	for _, c := range def.Checks {
 		parts = append(parts, "CHECK ("+c.SQL+")")
@@ -169,13 +170,4 @@ func qualifiedName(cat *catalog.Catalog, def *catalog.Relation) string {
 // insertableColumns returns the columns of a table to which an INSERT can give values.
 func insertableColumns(def *catalog.Relation) []int {
 	return slices.DeleteFunc(def.ShownColumns(), func(i int) bool { return def.Columns[i].Computed })
-}
-
-// columnList returns a space and the names of columns in parentheses.
-func columnList(def *catalog.Relation, columns []int) string {
-	names := make([]string, len(columns))
-	for i, c := range columns {
-		names[i] = expr.QuoteIdent(def.Columns[c].Name)
-	}
-	return " (" + strings.Join(names, ", ") + ")"
 }

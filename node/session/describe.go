@@ -41,7 +41,7 @@ func (p *prepared) EndsTxn() bool { return endsTxn(p.raw) }
 func (p *prepared) Constant() bool {
 	st, ok := p.stmt.(*sql.Select)
 	if !ok || st.Sets {
-		return returning(p.stmt) != nil || ok
+		return sql.Returns(p.stmt) != nil || ok
 	}
 	n := st.Plan
 	for {

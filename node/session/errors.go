@@ -54,3 +54,13 @@ func evaluationError(err error) error {
 	}
 	return err
 }
+
+// Notices converts notices of the application to messages of the PostgreSQL protocol.
+func Notices(list []tx.Notice) (out []*pgwire.Error) {
+	for _, n := range list {
+		out = append(out, &pgwire.Error{
+			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
+		})
+	}
+	return out
+}

@@ -213,10 +213,8 @@ func sleep(ctx context.Context, name, arg string) error {
 		}
 		d = time.Until(time.UnixMicro(at.I))
 	}
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)

@@ -30,8 +30,8 @@ func (s *session) initResources() {
 }
 
 // evaluate evaluates a plan that calls no session functions.
-func (s *session) evaluate(ctx context.Context, state State, p plan.Node) (*engine.Rows, error) {
-	a, err := s.Queries.Answer(ctx, state, p)
+func (n *Sessions) evaluate(ctx context.Context, state State, p plan.Node) (*engine.Rows, error) {
+	a, err := n.Queries.Answer(ctx, state, p)
 	if err != nil {
 		return nil, evaluationError(err)
 	}

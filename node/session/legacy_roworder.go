@@ -93,16 +93,12 @@ func (s *session) numbersOutOfOrder(ctx context.Context, b *bound) bool {
 	}
 	var rows [2][][]value.Datum
 	for i, p := range []plan.Node{st.Source, b.ordered} {
-		a, err := s.Queries.Answer(ctx, b.state, withoutVolatile(p))
+		all, err := s.evaluate(ctx, b.state, withoutVolatile(p))
 		if err != nil {
 			return false // executing the statement reports the error
 		}
-		all, err := a.AllRows()
-		if a.Free(); err != nil {
-			return false
-		}
 		for _, r := range all.Rows {
-			rows[i] = append(rows[i], r[:len(a.Visible)])
+			rows[i] = append(rows[i], r[:len(all.Visible)])
 		}
 	}
 	return !slices.EqualFunc(rows[0], rows[1], sameRow)

@@ -89,6 +89,20 @@ func (n *Sessions) Answer(ctx context.Context, q *Query) (*HeldAnswer, []*pgwire
 	return a, missing, nil
 }
 
+// Read returns all rows of a small query that the node itself asks, without its notices.
+func (n *Sessions) Read(ctx context.Context, text string) (*batch.Batch, error) {
+	q, err := n.BindQuery(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	a, _, err := n.Answer(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	defer a.Free()
+	return a.Batch(0, a.Len()), nil
+}
+
 // resultBatchRows is the maximum number of rows in one batch sent to the client.
 const resultBatchRows = 1024
 

@@ -21,14 +21,7 @@ func (n *Sessions) AnswerVolatile(ctx context.Context, q *Query) (
 ) {
 	h := engine.VolatileEvaluator{
 		Env: expr.Env{Draws: randomOnly{}, Now: q.State.Now()},
-		Run: func(p plan.Node) (*engine.Rows, error) {
-			a, err := n.Queries.Answer(ctx, q.State, p)
-			if err != nil {
-				return nil, err
-			}
-			defer a.Free()
-			return a.AllRows()
-		},
+		Run: func(p plan.Node) (*engine.Rows, error) { return n.evaluate(ctx, q.State, p) },
 	}
 	rows, err := h.Answer(q.Plan)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"strings"
 
+	"weir/app/auth"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 )
@@ -80,7 +81,7 @@ func (p varScope) set(st *sql.Set) error {
 			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed", name),
 		}
 	}
-	if isNetworkParameter(name) {
+	if auth.IsVoted(name) {
 		return &pgwire.Error{
 			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed now", name),
 			Hint: fmt.Sprintf("A vote changes it: CALL propose($$ALTER SYSTEM SET %s = ...$$).", name),

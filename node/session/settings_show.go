@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/auth"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -23,7 +24,7 @@ func writeSettings(vars Vars, st *sql.Show, out pgwire.RowWriter) error {
 		}
 		return nil
 	}
-	if voted, ok := strings.CutPrefix(name, "weir."); ok && isNetworkParameter(voted) {
+	if voted, ok := strings.CutPrefix(name, "weir."); ok && auth.IsVoted(voted) {
 		name = voted // the prefix is needed for views, since SHOW VIEWS lists the views
 	}
 	v, ok := vars[name]

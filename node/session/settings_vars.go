@@ -37,7 +37,7 @@ func newSettings(p pgwire.StartupParams) (Vars, error) {
 	scope, given := varScope{Vars: defaultSettings(), Role: p.User}, startupSettings(p.Options)
 	scope.Vars["application_name"] = p.ApplicationName
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		if isProtocolParameter(name) || isReadOnlySetting(name) || isNetworkParameter(name) ||
+		if isProtocolParameter(name) || isReadOnlySetting(name) || auth.IsVoted(name) ||
 			name == searchPath && given[name] == "" {
 			continue
 		}
@@ -135,10 +135,6 @@ var (
 	}
 	onOff = map[bool]string{true: "on", false: "off"}
 )
-
-// isNetworkParameter reports whether a name is a parameter of the network, which only a vote can
-// change.
-func isNetworkParameter(name string) bool { return auth.IsVoted(name) }
 
 // With returns a copy of the settings that includes the network's parameters.
 func (v Vars) With(voted map[string]string) Vars {

@@ -181,7 +181,7 @@ func (p *prepared) Columns() []pgwire.Column {
 		}
 		return showColumns(st)
 	}
-	if r := returning(p.stmt); r != nil {
+	if r := sql.Returns(p.stmt); r != nil {
 		return fieldColumns(r.Columns)
 	}
 	return nil

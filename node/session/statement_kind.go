@@ -54,19 +54,6 @@ func commandTag(stmt sql.Statement, n int64) string {
 	}
 }
 
-// returning returns the RETURNING clause of a statement, or nil.
-func returning(stmt sql.Statement) *sql.Returning {
-	switch st := stmt.(type) {
-	case *sql.Insert:
-		return st.Returning
-	case *sql.Update:
-		return st.Returning
-	case *sql.Delete:
-		return st.Returning
-	}
-	return nil
-}
-
 // onlyTemporary reports whether a statement changes only temporary relations.
 func onlyTemporary(stmt sql.Statement) bool {
 	all, _ := sql.Temporary(nil, stmt)

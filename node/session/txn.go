@@ -7,6 +7,7 @@ import (
 	"weir/app/tx"
 	"weir/node/memory"
 	"weir/node/pgwire"
+	"weir/stream/sql"
 )
 
 // This file implements the node's side of optimistic concurrency control. See the package
@@ -77,7 +78,7 @@ func (txn *transaction) Reset() {
 // has inserted into a table without a primary key. A replay can give such a row another number, and
 // the client's ctid would then refer to a different row.
 func (txn *transaction) noteCTIDs(b *bound) {
-	if txn.Buffer.Empty() || queryOf(b.stmt) == nil && returning(b.stmt) == nil {
+	if txn.Buffer.Empty() || queryOf(b.stmt) == nil && sql.Returns(b.stmt) == nil {
 		return
 	}
 	for _, c := range b.stmt.Common().CTIDs {

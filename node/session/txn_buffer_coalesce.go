@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"weir/internal/sqlquote"
+	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -51,7 +52,7 @@ func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 		}
 	}
 	out := &simpleInsert{
-		into: "INSERT INTO " + sql.Written(cat, def) + columnList(def, columns) + values,
+		into: "INSERT INTO " + sql.Written(cat, def) + " " + pgcatalog.Columns(def, columns) + values,
 		N:    int64(len(st.Rows)),
 	}
 	rows := make([]string, len(st.Rows))

@@ -117,7 +117,7 @@ func (s *session) writeImplicitTxn(
 func (s *session) writeBuffered(
 	ctx context.Context, one bufferedStatement, stmt sql.Statement, _ pgwire.RowWriter,
 ) (string, error) {
-	if returning(stmt) != nil {
+	if sql.Returns(stmt) != nil {
 		return "", &pgwire.Error{
 			SQLState: "0A000", Message: "RETURNING in a transaction block is not supported",
 			Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",

@@ -13,6 +13,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -157,11 +158,10 @@ func checkName(what, name string) error {
 		return fmt.Errorf("%q is not a valid name of %s: use 1 to %d characters a to z, 0 to 9 and _, "+
 			"the first a letter", name, what, maxNameBytes)
 	}
-	for _, r := range reserved {
-		if name == r || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "weir_") {
-			return fmt.Errorf("%s cannot be called %s: the name has another meaning. Choose another one",
-				what, name)
-		}
+	if slices.Contains(reserved, name) || strings.HasPrefix(name, "pg_") ||
+		strings.HasPrefix(name, "weir_") {
+		return fmt.Errorf("%s cannot be called %s: the name has another meaning. Choose another one",
+			what, name)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"weir/app/tx"
 	"weir/client/keys"
 	"weir/consensus"
+	"weir/internal/atomicfile"
 )
 
 // Remote is the protection of a validator key that only a remote signer has.
@@ -155,8 +156,6 @@ func exportKey(k consensus.ValidatorKey, path string) error {
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("export the validator key: %w", err)
 	}
-	if parent, err := os.Open(filepath.Dir(path)); err == nil {
-		_ = errors.Join(parent.Sync(), parent.Close()) // not every system can sync a directory
-	}
+	_ = atomicfile.SyncDir(filepath.Dir(path)) // not every system can sync a directory
 	return nil
 }

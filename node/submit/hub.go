@@ -125,12 +125,8 @@ func (h *Hub) expect(hash [32]byte, until uint64) (result <-chan app.TxResult, f
 	return w, func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		for i, other := range h.waiting[hash] {
-			if other.result == w {
-				h.waiting[hash] = append(h.waiting[hash][:i], h.waiting[hash][i+1:]...)
-				break
-			}
-		}
+		h.waiting[hash] = slices.DeleteFunc(h.waiting[hash],
+			func(o waiter) bool { return o.result == w })
 		if len(h.waiting[hash]) == 0 {
 			delete(h.waiting, hash)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/value"
@@ -38,7 +39,7 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 		if err != nil {
 			return err
 		}
-		if !sameColumns(c.form.columns, p.Columns()) {
+		if !slices.Equal(c.form.columns, p.Columns()) {
 			return &pgwire.Error{
 				SQLState: "0A000", Message: "cached plan must not change result type",
 				Hint: "The cursor has been declared again. Prepare the statement again.",
@@ -163,16 +164,4 @@ func (f *fetchRun) emit(ch *resultChunk) error {
 		f.to = next
 	}
 	return nil
-}
-
-func sameColumns(a, b []pgwire.Column) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			return false
-		}
-	}
-	return true
 }

@@ -1,6 +1,7 @@
 package subscribe
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -48,12 +49,8 @@ type Endpoint struct {
 // Route returns the endpoint's route in the HTTP API.
 func (d Endpoint) Route() httpapi.Route {
 	defaults := httpapi.DefaultLimits()
-	if d.Readers == 0 {
-		d.Readers = defaults.EventStreams
-	}
-	if d.Write == 0 {
-		d.Write = defaults.EventWrite
-	}
+	d.Readers = cmp.Or(d.Readers, defaults.EventStreams)
+	d.Write = cmp.Or(d.Write, defaults.EventWrite)
 	if d.Log == nil {
 		d.Log = slog.New(slog.DiscardHandler)
 	}

@@ -1,6 +1,8 @@
 package subscribe
 
 import (
+	"slices"
+
 	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -95,10 +97,7 @@ func (f *resultFormat) rows(height int64, changes *batch.Batch) *batch.Batch {
 
 // head returns the leading columns, which are constant within a height.
 func (f *resultFormat) head(height int64, n int) []*value.Vec {
-	heights := make([]int64, n)
-	for i := range heights {
-		heights[i] = height
-	}
+	heights := slices.Repeat([]int64{height}, n)
 	cols := append(make([]*value.Vec, 0, len(f.columns)),
 		value.NewVecInts(value.Of(value.Int8), heights, nil))
 	if f.progress {

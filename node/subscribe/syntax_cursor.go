@@ -1,6 +1,7 @@
 package subscribe
 
 import (
+	"slices"
 	"strconv"
 
 	"weir/node/session"
@@ -30,10 +31,7 @@ func (r *reader) declare() (*declareStmt, error) {
 	if !st.Hold {
 		r.Word("without", "hold")
 	}
-	if !r.Word("for") {
-		return nil, r.Syntax()
-	}
-	if r.Done() {
+	if !r.Word("for") || r.Done() {
 		return nil, r.Syntax()
 	}
 	if t := r.Tokens[r.At]; t.Kind != parse.Word || t.Text != "subscribe" {
@@ -102,10 +100,9 @@ func (r *reader) backward() bool {
 	if t.Kind == parse.Sign {
 		return t.Text == "-"
 	}
-	for _, w := range []string{"prior", "first", "last", "absolute", "relative", "backward"} {
-		if t.Kind == parse.Word && t.Text == w {
-			return true
-		}
+	directions := []string{"prior", "first", "last", "absolute", "relative", "backward"}
+	if t.Kind == parse.Word && slices.Contains(directions, t.Text) {
+		return true
 	}
 	return r.Tokens[r.At].Text == "forward" && r.Tokens[r.At+1].Text == "-"
 }

@@ -1,6 +1,7 @@
 package subscribe
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -35,10 +36,7 @@ func blankExcept(text string, keep ...span) string {
 	at := 0
 	for _, s := range keep {
 		b.WriteString(strings.Repeat(" ", utf8.RuneCountInString(text[at:s.from])))
-		if s.instead == "" {
-			s.instead = text[s.from:s.to]
-		}
-		b.WriteString(s.instead)
+		b.WriteString(cmp.Or(s.instead, text[s.from:s.to]))
 		at = s.to
 	}
 	return b.String()

@@ -60,13 +60,3 @@ func Retryable(rej *tx.Reject) bool {
 	}
 	return rej.Crowded()
 }
-
-// Notices converts notices of the application to messages of the PostgreSQL protocol.
-func Notices(list []tx.Notice) (out []*pgwire.Error) {
-	for _, n := range list {
-		out = append(out, &pgwire.Error{
-			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
-		})
-	}
-	return out
-}

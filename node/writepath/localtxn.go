@@ -59,9 +59,9 @@ func (t *LocalTxn) Run(
 			return rej
 		}
 		ran = &session.RunResult{
-			Count: done.Rows, Returned: done.Returned, Notices: Notices(done.Notices), Digest: done.Digest,
+			Count: done.Rows, Returned: done.Returned, Notices: session.Notices(done.Notices),
 			Locks: session.RowLockSet{Exclusive: done.Written, Shared: done.Needed}, LastValues: done.Drawn,
-			Text: done.Text, Unvalidated: done.Unvalidated,
+			Digest: done.Digest, Text: done.Text, Unvalidated: done.Unvalidated,
 		}
 		return nil
 	})

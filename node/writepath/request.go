@@ -1,6 +1,7 @@
 package writepath
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -119,10 +120,7 @@ func (r *Request[R]) isCanceled() bool {
 // The limit is counted down in steps of a second, so a process that was suspended can read the
 // blocks that it missed before it gives up.
 func (r *Request[R]) Await(ctx context.Context, stop <-chan struct{}) (value R, err error) {
-	limit := r.Wait
-	if limit == 0 {
-		limit = CommitWait
-	}
+	limit := cmp.Or(r.Wait, CommitWait)
 	timer := time.NewTimer(min(limit, time.Second))
 	defer timer.Stop()
 	canceled := ctx.Done()

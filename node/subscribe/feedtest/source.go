@@ -1,6 +1,7 @@
 package feedtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -94,10 +95,7 @@ func (f *changefeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 			f.at++
 			continue
 		}
-		most := f.n.ChunkRows
-		if most == 0 {
-			most = 3
-		}
+		most := cmp.Or(f.n.ChunkRows, 3)
 		end := min(f.returned+most, len(rows))
 		p := &subscribe.Chunk{
 			Height: f.at + 1, Complete: end == len(rows),
