@@ -26,9 +26,10 @@ const (
 	dryRunFactor = 32
 )
 
-// DryRun executes the statements of a transaction on a snapshot of a protocol version without
-// MeteredExecution and StagedReads. It returns a rejection if that version would execute them too
-// slowly or incorrectly, and leaves all other failures to block execution. It changes no state.
+// DryRun executes the statements of a transaction on a snapshot of a protocol version that has
+// legacy.UnmeteredBytes and legacy.StaleLogDefinitions. It returns a rejection if that version
+// would execute them too slowly or incorrectly, and leaves all other failures to block execution.
+// It changes no state.
 func DryRun(snap *replicated.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
 	defer replicated.Recover(&err)
 	tr, err := Begin(FromSnapshot(snap), t.Signer(), t.Header.GetRole(), 0, false, nil)

@@ -21,7 +21,7 @@ func outcome(t *testing.T, s *scenario, text string) string {
 	raws, err := sql.Parse(text)
 	if err == nil {
 		var st sql.Statement
-		if st, err = sql.Bind(raws[0], s.cat, sql.Options{Role: "r"}); err == nil {
+		if st, err = sql.Bind(raws[0], s.cat, scenarioOptions); err == nil {
 			got, failed := s.eng.Query(st.(*sql.Select).Plan, s.env())
 			switch {
 			case failed != nil:
@@ -132,7 +132,7 @@ func TestExplodingJoin(t *testing.T) {
 	ask := func(text string, limit int64) (int, error) {
 		raws, err := sql.Parse(text)
 		must(err)
-		st, err := sql.Bind(raws[0], s.cat, sql.Options{})
+		st, err := sql.Bind(raws[0], s.cat, scenarioOptions)
 		must(err)
 		env := s.env()
 		env.MaxRows = limit

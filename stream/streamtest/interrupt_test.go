@@ -63,7 +63,7 @@ func TestQueryEndsWhenAsked(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		st, err := sql.Bind(raws[0], s.cat, sql.Options{})
+		st, err := sql.Bind(raws[0], s.cat, scenarioOptions)
 		if err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}

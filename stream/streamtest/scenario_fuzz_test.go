@@ -83,7 +83,7 @@ func (s *scenario) ask(text string) error {
 		return refusal(err)
 	}
 	for _, raw := range raws {
-		st, err := sql.Bind(raw, s.cat, sql.Options{Role: "r"})
+		st, err := sql.Bind(raw, s.cat, scenarioOptions)
 		if err != nil {
 			return refusal(err)
 		}

@@ -126,7 +126,7 @@ func (s *scenario) blockTime(t *testing.T, d *datadriven.TestData) {
 	}
 	raws, err := sql.Parse("SELECT timestamptz '" + text + "'")
 	must(err)
-	st, err := sql.Bind(raws[0], s.cat, sql.Options{})
+	st, err := sql.Bind(raws[0], s.cat, scenarioOptions)
 	must(err)
 	got, err := s.eng.Query(st.(*sql.Select).Plan, s.env())
 	must(err)

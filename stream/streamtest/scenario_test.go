@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -71,7 +72,7 @@ func (s *scenario) run(text, producer string) (out string, err error) {
 		return "", err
 	}
 	for _, raw := range raws {
-		st, err := sql.Bind(raw, s.cat, sql.Options{Role: "r"})
+		st, err := sql.Bind(raw, s.cat, scenarioOptions)
 		if err != nil {
 			return "", err
 		}
@@ -84,9 +85,14 @@ func (s *scenario) run(text, producer string) (out string, err error) {
 	return out, nil
 }
 
+// scenarioOptions bind under version 2, whose plans need nothing of the application, such as the
+// admission of late rows or the seeding of histories.
+var scenarioOptions = sql.Options{Role: "r", Rules: protocol.For(2)}
+
 func (s *scenario) statement(st sql.Statement, producer string) (string, error) {
 	switch st := st.(type) {
 	case *sql.CreateStream:
+		st.Relation.ShowsLate = false // the engine is given only the rows that are on time
 		return "", s.create(st.Relation, nil)
 	case *sql.CreateTable:
 		return "", s.create(st.Relation, nil)

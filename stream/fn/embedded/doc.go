@@ -9,7 +9,7 @@
 //
 // A blob gets into the catalog by the statement UPLOAD BLOB (see client.UploadStatements), and
 // stays while the body of a function or the plan of a view contains its hash. The statement that
-// creates a model or a function names the hash, which scope.Binder.Blob resolves, and pays for
+// creates a model or a function names the hash, which the binder resolves, and pays for
 // compiling the blob. Decoded plans are linked by plan.Link, and the binder links what it inlines.
 //
 // A proof file can pair any function with any blob and any arguments, so a function must fail its

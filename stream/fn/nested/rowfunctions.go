@@ -27,9 +27,8 @@ func rowFunctions() []*fn.Form {
 			Describe("Tests whether no field of a record is NULL.", "ROW(1, NULL) IS NOT NULL", "f"),
 		fn.Define("to_jsonb", value.JSONB, toJSON, value.Record).Typed(),
 		fn.Define("row_to_json", value.JSONB, toJSON, value.Record).Typed().
-			Describe("Converts a record to a JSON object.",
-				"row_to_json(ROW(1, 'foo'))", `{"f1": 1, "f2": "foo"}`).
-			Unlike("without spaces"),
+			Describe("Converts a record to an object, which is returned as json.",
+				"row_to_json(ROW(1, 'foo'))", `{"f1":1,"f2":"foo"}`),
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // viewTime binds now() in the query of a materialized view. It is allowed only in conditions, which
-// package from later turns into temporal filters.
+// later become temporal filters.
 func (b *binder) viewTime(kind value.Kind, at int, c *exprContext) (scalar, error) {
 	having := c.clause == "HAVING" && b.rules.Supports(feature.NowInHaving)
 	if c.clause != "WHERE" && c.clause != "JOIN/ON" && !having || kind == value.Time {

@@ -26,7 +26,7 @@ type setCall struct {
 	function fn.SetFunc
 	args     []expr.Expr
 	columns  []fn.SetColumn
-	first    int // index in SetCalls.Columns of its first column
+	first    int // index in setCalls.columns of its first column
 	used     bool
 }
 

@@ -13,9 +13,9 @@ import (
 // block.
 type windowCalls struct {
 	calls  []windowCall
-	at     map[string]int // maps WindowCall.id to an index in Calls
+	at     map[string]int // maps windowCall.id to an index in calls
 	specs  []windowSpec
-	specAt map[string]int // maps an encoded WindowSpec to an index in Specs
+	specAt map[string]int // maps an encoded windowSpec to an index in specs
 	named  []namedWindow  // the WINDOW clause
 }
 

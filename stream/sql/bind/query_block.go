@@ -13,7 +13,7 @@ import (
 )
 
 // block is one query block: SELECT ... FROM ... GROUP BY ... HAVING. Its expressions refer to the
-// columns of in, until Binder.grouped rewrites them to refer to the output of the aggregation.
+// columns of in, until binder.grouped rewrites them to refer to the output of the aggregation.
 // Aggregate, window and set-returning calls are placeholder columns that start at aggBase,
 // overBase and setBase.
 type block struct {

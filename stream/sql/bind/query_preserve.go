@@ -10,7 +10,7 @@ import (
 )
 
 // This file plans set operations and recursive queries so that their results preserve the
-// representation of input values (see scope.Binder.Preserves).
+// representation of input values (see preserves).
 
 // preservedSetOp returns n unless a column can have several representations of equal values. In
 // that case it returns an equivalent aggregation over both sides, which counts the rows of each

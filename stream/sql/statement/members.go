@@ -31,7 +31,7 @@ type AlterSystem struct {
 	Name, Value string
 }
 
-// Call runs one of the procedures that package govern lists.
+// Call runs one of the procedures that package bind lists.
 type Call struct {
 	Info
 	Name string
