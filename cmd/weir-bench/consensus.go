@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"crypto/ed25519"
 	"fmt"
 	"time"
@@ -26,19 +27,16 @@ func (sh *shell) consensusCommand() *cobra.Command {
 		Example: "  weir bench consensus\n  weir bench consensus --repeat 3 --plot consensus.svg",
 		Args:    cobra.NoArgs,
 	}
-	repeat := repeatFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if o.Blocks < 100 {
 			return cli.Usagef("--blocks must be at least 100")
 		}
-		runs, err := repeated(cmd.Context(), *repeat, func(run int) ([]consensussim.Result, error) {
-			return simulate(o, run), nil
-		})
-		if err != nil {
-			return err
-		}
-		return sh.printFamilies(runs, file)
+		return nil
 	}
+	print := func(runs [][]consensussim.Result) error { return sh.printFamilies(runs, file) }
+	setRepeated(cmd, print, func(_ context.Context, run int) ([]consensussim.Result, error) {
+		return simulate(o, run), nil
+	})
 	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "random seed; the same seed gives the same times")
 	cmd.Flags().IntVar(&o.Blocks, "blocks", 10_000, "blocks to simulate per family")
 	cmd.Flags().StringVar(&file, "plot", "", "plot the results to this file (.svg, .png)")
@@ -96,10 +94,7 @@ func familyCells(r consensussim.Result) []string {
 // verifyTime measures the time to verify a signature on this machine.
 func verifyTime() time.Duration {
 	const n = 2000
-	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		panic(err) // the system's random source does not fail
-	}
+	public, private, _ := ed25519.GenerateKey(nil) // the system's random source does not fail
 	text := make([]byte, 128)
 	signature := ed25519.Sign(private, text)
 	began := time.Now()

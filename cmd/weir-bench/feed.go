@@ -27,9 +27,8 @@ func (sh *shell) feedCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+246*cfg.Batch))
 		cfg.Progress = func(n int) { bar.Add(uint64(n)) }
-		figures, err := bench.Changefeeds(ctx, cfg)
-		bar.Finish()
-		return figures, err
+		defer bar.Finish()
+		return bench.Changefeeds(ctx, cfg)
 	})
 	cmd.Flags().StringVar(&cfg.Dir, "dir", "",
 		"directory of the temporary store (default: the system's)")

@@ -16,19 +16,15 @@ import (
 func (sh *shell) setBenchmark(
 	cmd *cobra.Command, measure func(context.Context) ([]bench.Figure, error),
 ) {
-	repeat := repeatFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Figure, error) {
-			stolen := bench.Stolen()
-			figures, err := measure(cmd.Context())
-			return slices.Concat(figures, stolen(), []bench.Figure{bench.Machine()}), err
-		})
-		if err != nil {
-			return err
-		}
+	print := func(runs [][]bench.Figure) error {
 		figures := bench.MediansOf(runs)
-		return sh.Print(figures, func() { sh.writeMedians(figures, *repeat > 1) })
+		return sh.Print(figures, func() { sh.writeMedians(figures, len(runs) > 1) })
 	}
+	setRepeated(cmd, print, func(ctx context.Context, _ int) ([]bench.Figure, error) {
+		stolen := bench.Stolen()
+		figures, err := measure(ctx)
+		return slices.Concat(figures, stolen(), []bench.Figure{bench.Machine()}), err
+	})
 }
 
 func (sh *shell) writeMedians(figures []bench.Median, spread bool) {

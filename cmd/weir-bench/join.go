@@ -32,10 +32,7 @@ func (sh *shell) joinCommand() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		figures, err := bench.Join(ctx, bench.JoinConfig{
-			Bytes: mib << 20, Weir: weir, Out: sh.Err,
-		})
-		return figures, err
+		return bench.Join(ctx, bench.JoinConfig{Bytes: mib << 20, Weir: weir, Out: sh.Err})
 	})
 	cmd.Flags().Uint64Var(&mib, "mib", 1024, "payload in MiB")
 	return cmd

@@ -31,9 +31,8 @@ func (sh *shell) largeCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
 		cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
-		figures, err := bench.LargeState(ctx, cfg)
-		bar.Finish()
-		return figures, err
+		defer bar.Finish()
+		return bench.LargeState(ctx, cfg)
 	})
 	f := cmd.Flags()
 	f.StringVar(&cfg.Dir, "dir", "", "directory of the temporary stores (default: the system's)")

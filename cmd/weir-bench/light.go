@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -22,22 +23,13 @@ func (sh *shell) lightCommand() *cobra.Command {
 		Example: "  weir bench light --panels 10\n  weir bench light --runs 3 --repeat 3 --output json",
 		Args:    cobra.NoArgs,
 	}
-	repeat := repeatFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := cfg.Check(); err != nil {
-			return cli.Usage(err)
+	cmd.PreRunE = func(*cobra.Command, []string) error { return cli.Usage(cfg.Check()) }
+	setRepeated(cmd, sh.printSpreads, func(ctx context.Context, _ int) (_ []bench.Spread, err error) {
+		if cfg.Weir, err = sh.weirBinary(); err != nil {
+			return nil, err
 		}
-		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ []bench.Spread, err error) {
-			if cfg.Weir, err = sh.weirBinary(); err != nil {
-				return nil, err
-			}
-			return bench.Light(cmd.Context(), cfg)
-		})
-		if err != nil {
-			return err
-		}
-		return sh.printSpreads(runs)
-	}
+		return bench.Light(ctx, cfg)
+	})
 	cmd.Flags().IntVar(&cfg.Rows, "rows", 100_000, "rows of the table")
 	cmd.Flags().IntVar(&cfg.Panels, "panels", 10, "panels, 1 to 100")
 	cmd.Flags().IntVar(&cfg.Runs, "runs", 10, "number of light nodes to measure in sequence")

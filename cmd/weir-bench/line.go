@@ -37,10 +37,7 @@ func (sh *shell) lineCommand() *cobra.Command {
 			return nil, err
 		}
 		records, err := bench.SerialRecording(ctx, cfg)
-		if err != nil {
-			return nil, err
-		}
-		return append(figures, records...), nil
+		return append(figures, records...), err
 	})
 	cmd.Flags().IntVar(&cfg.Messages, "messages", 2000, "number of 32-byte messages per server")
 	cmd.Flags().IntVar(&cfg.Lines, "lines", 64, "number of lines to record")

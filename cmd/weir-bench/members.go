@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -23,22 +24,13 @@ func (sh *shell) membersCommand() *cobra.Command {
 		Example: "  weir bench members\n  weir bench members --short --repeat 3 --output json",
 		Args:    cobra.NoArgs,
 	}
-	repeat := repeatFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := cfg.Check(); err != nil {
-			return cli.Usage(err)
+	cmd.PreRunE = func(*cobra.Command, []string) error { return cli.Usage(cfg.Check()) }
+	setRepeated(cmd, sh.printChurn, func(ctx context.Context, _ int) (_ *bench.ChurnResult, err error) {
+		if cfg.Weir, err = sh.weirBinary(); err != nil {
+			return nil, err
 		}
-		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ *bench.ChurnResult, err error) {
-			if cfg.Weir, err = sh.weirBinary(); err != nil {
-				return nil, err
-			}
-			return bench.Churn(cmd.Context(), cfg)
-		})
-		if err != nil {
-			return err
-		}
-		return sh.printChurn(runs)
-	}
+		return bench.Churn(ctx, cfg)
+	})
 	cmd.Flags().IntVar(&cfg.Validators, "validators", bench.MaxValidators,
 		fmt.Sprintf("initial number of validators, at least %d", bench.MinValidators))
 	cmd.Flags().DurationVar(&cfg.Epoch, "epoch", 10*time.Second, "time between two elections")

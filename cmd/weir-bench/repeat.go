@@ -12,9 +12,20 @@ import (
 	"weir/testnet/bench"
 )
 
-// repeatFlag adds --repeat to a command.
-func repeatFlag(cmd *cobra.Command) *int {
-	return cmd.Flags().Int("repeat", 1, "number of runs; the median, minimum and maximum are reported")
+// setRepeated adds --repeat to a command, and makes it print the results of that many runs.
+func setRepeated[T any](
+	cmd *cobra.Command, print func([]T) error, measure func(ctx context.Context, run int) (T, error),
+) {
+	repeat := cmd.Flags().Int("repeat", 1,
+		"number of runs; the median, minimum and maximum are reported")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		ctx := cmd.Context()
+		runs, err := repeated(ctx, *repeat, func(run int) (T, error) { return measure(ctx, run) })
+		if err != nil {
+			return err
+		}
+		return print(runs)
+	}
 }
 
 // repeated calls measure repeat times and returns the results.

@@ -32,9 +32,8 @@ func (sh *shell) stateCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+cfg.Blocks*cfg.Batch))
 		cfg.Progress = func(changes int) { bar.Add(uint64(changes)) }
-		figures, err := statebench.State(ctx, cfg)
-		bar.Finish()
-		return figures, err
+		defer bar.Finish()
+		return statebench.State(ctx, cfg)
 	})
 	cmd.Flags().StringVar(&cfg.Dir, "dir", "",
 		"directory of the temporary store (default: the system's)")

@@ -27,25 +27,18 @@ func (sh *shell) steadyCommand() *cobra.Command {
 	nodes := loadFlags(cmd, &cfg)
 	cmd.Flags().DurationVar(&cfg.Phase, "duration", 10*time.Minute, "how long rows are sent, up to 1h")
 	cmd.Flags().BoolVar(&views, "views", false, "maintain three views over the rows")
-	repeat := repeatFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Part, error) {
-			weir, err := sh.validatorFor(cfg)
-			if err != nil {
-				return nil, err
-			}
-			bar := term.NewProgress(sh.Err, "tenths", bench.SteadyParts)
-			defer bar.Finish()
-			return bench.Local(cmd.Context(), *nodes, weir, cfg,
-				func(ctx context.Context, cfg bench.Config) ([]bench.Part, error) {
-					return bench.Steady(ctx, cfg, views, func() { bar.Add(1) })
-				})
-		})
+	setRepeated(cmd, sh.printParts, func(ctx context.Context, _ int) ([]bench.Part, error) {
+		weir, err := sh.validatorFor(cfg)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		return sh.printParts(runs)
-	}
+		bar := term.NewProgress(sh.Err, "tenths", bench.SteadyParts)
+		defer bar.Finish()
+		return bench.Local(ctx, *nodes, weir, cfg,
+			func(ctx context.Context, cfg bench.Config) ([]bench.Part, error) {
+				return bench.Steady(ctx, cfg, views, func() { bar.Add(1) })
+			})
+	})
 	return cmd
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,9 +44,7 @@ func backupDefaults(sh *shell, location, identity *string) error {
 		return err
 	}
 	scheduled := config.Resolve(home, c.Backup.To)
-	if *location == "" {
-		*location = scheduled
-	}
+	*location = cmp.Or(*location, scheduled)
 	if *identity == "" && sameLocation(*location, scheduled) {
 		*identity = config.Resolve(home, c.Backup.Identity)
 	}

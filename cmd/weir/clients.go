@@ -12,17 +12,13 @@ import (
 )
 
 func clientsCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "clients",
 		Short: "Manage client certificates for authentication",
 		Long: "A client that presents a certificate with a registered public key needs no password or\n" +
 			"token. Only the key is checked, not the certificate's name or issuer.",
 		Example: "  weir clients add alice alice.pem\n  weir clients list",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(clientsAddCommand(sh), clientsListCommand(sh), clientsDropCommand(sh))
-	return cmd
+	}, clientsAddCommand(sh), clientsListCommand(sh), clientsDropCommand(sh))
 }
 
 type clientInfo struct {
@@ -38,11 +34,7 @@ func clientsAddCommand(sh *shell) *cobra.Command {
 			"the same key remains valid.",
 		Example: "  weir clients add alice alice.pem",
 		Args:    cobra.ExactArgs(2),
-		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, args []string) error {
 			c, err := authn.AddClient(home, args[0], args[1])
 			if err != nil {
 				return err
@@ -51,7 +43,7 @@ func clientsAddCommand(sh *shell) *cobra.Command {
 			return sh.print(made, func() {
 				fmt.Fprintf(sh.out, "%s authenticates as %s\n", made.Key, term.Printable(made.Role))
 			})
-		},
+		}),
 	}
 }
 
@@ -62,11 +54,7 @@ func clientsListCommand(sh *shell) *cobra.Command {
 		Long:    "Lists the SHA-256 of each registered public key, with its role.",
 		Example: "  weir clients list\n  weir clients list --output json",
 		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, _ []string) error {
 			all, err := authn.Clients(home)
 			if err != nil {
 				return err
@@ -78,7 +66,7 @@ func clientsListCommand(sh *shell) *cobra.Command {
 				cells = append(cells, []string{key, term.Printable(c.Role)})
 			}
 			return sh.print(list, func() { term.Table(sh.out, []string{"key", "role"}, cells, nil) })
-		},
+		}),
 	}
 }
 
@@ -90,17 +78,13 @@ func clientsDropCommand(sh *shell) *cobra.Command {
 			"weir clients list.",
 		Example: "  weir clients drop 9c3e11f0",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, args []string) error {
 			if err := authn.DropClient(home, args[0]); err != nil {
 				return err
 			}
 			return sh.print(map[string]string{"dropped": args[0]}, func() {
 				fmt.Fprintf(sh.out, "key %s dropped\n", args[0])
 			})
-		},
+		}),
 	}
 }

@@ -39,16 +39,12 @@ FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l 
 WHERE n.nspname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1, 2, 3`
 
 func fnCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "fn",
 		Short: "Create functions from WebAssembly modules, and list functions",
 		Example: "  weir fn inspect cards.wasm\n" +
 			"  weir fn create cards.wasm \"luhn(bigint) RETURNS boolean STRICT\"\n  weir fn list",
-		Args: cobra.NoArgs,
-		RunE: cli.NeedSubcommand,
-	}
-	cmd.AddCommand(fnCreateCommand(sh), fnListCommand(sh), fnInspectCommand(sh))
-	return cmd
+	}, fnCreateCommand(sh), fnListCommand(sh), fnInspectCommand(sh))
 }
 
 func fnCreateCommand(sh *shell) *cobra.Command {

@@ -17,14 +17,11 @@ import (
 )
 
 func linkCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:     "link",
 		Short:   "Prepare and inspect links between networks",
 		Example: "  weir link trust --node https://north.example:9348\n  weir link status",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(sh.nodeCommand(&cobra.Command{
+	}, sh.nodeCommand(&cobra.Command{
 		Use:   "trust",
 		Short: "Print the newest header of a network, for CREATE SERVER in another",
 		Long: "Prints HEIGHT:HASH of the newest header that a node has. All that a link imports\n" +
@@ -37,7 +34,6 @@ func linkCommand(sh *shell) *cobra.Command {
 		Example: "  weir link status --output json",
 		Args:    cobra.NoArgs,
 	}, sh.linkStatus))
-	return cmd
 }
 
 func (sh *shell) linkTrust(ctx context.Context, c *client.Client, _ []string) error {

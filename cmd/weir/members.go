@@ -1,8 +1,11 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -21,21 +24,15 @@ type memberRow struct {
 }
 
 func membersCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "members",
 		Short: "List the organisations of the network and their validators",
 		Long: "Lists the validators with their shares of the voting power, and shows how many\n" +
 			"organisations could halt the network. A block needs more than two thirds of the power.",
 		Example: "  weir members\n  weir members --output json",
 		Args:    cobra.NoArgs,
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := v.connect(); err != nil {
-			return err
-		}
-		defer v.client.Close()
-		rows, err := v.queryStrings(cmd.Context(), "SELECT o.org, v.node, v.validator, "+
+	}, func(ctx context.Context, v *orgAdmin, _ []string) error {
+		rows, err := v.queryStrings(ctx, "SELECT o.org, v.node, v.validator, "+
 			"coalesce(v.state, 'no validator'), coalesce(v.power, 0), coalesce(round("+
 			"100.0 * v.power / nullif((SELECT sum(power) FROM weir_validators), 0), 1), 0) "+
 			"FROM weir_orgs o LEFT JOIN weir_validators v "+
@@ -50,8 +47,7 @@ func membersCommand(sh *shell) *cobra.Command {
 			members[i] = memberRow{r[0], r[1], r[2], r[3], power, r[5]}
 		}
 		return sh.print(members, func() { printMembers(sh.out, members) })
-	}
-	return cmd
+	})
 }
 
 func printMembers(out io.Writer, members []memberRow) {
@@ -78,16 +74,9 @@ func minHaltingOrgs(members []memberRow) int {
 		of[s.Organisation] += s.Power
 		all += s.Power
 	}
-	n := 0
+	powers, n := slices.Sorted(maps.Values(of)), 0
 	for have := int64(0); all > 0 && have*3 < all; n++ {
-		most := ""
-		for org, p := range of {
-			if most == "" || p > of[most] {
-				most = org
-			}
-		}
-		have += of[most]
-		delete(of, most)
+		have += powers[len(powers)-1-n]
 	}
 	return n
 }

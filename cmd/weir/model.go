@@ -43,16 +43,12 @@ type modelInput struct {
 }
 
 func modelCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:     "model",
 		Short:   "Import, train and inspect machine learning models",
 		Example: "  weir model import fraud.json --name fraud\n  weir model list",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(modelImportCommand(sh), modelShowCommand(sh), modelListCommand(sh),
+	}, modelImportCommand(sh), modelShowCommand(sh), modelListCommand(sh),
 		modelWaitCommand(sh), modelExportCommand(sh))
-	return cmd
 }
 
 // modelImportFlags are the flags of weir model import.

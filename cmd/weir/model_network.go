@@ -81,13 +81,7 @@ func queryModel(ctx context.Context, c *client.Client, name, columns string) ([]
 	case len(res.Rows) > 1:
 		return nil, fmt.Errorf("several schemas have a model %s: write schema.name", name)
 	}
-	row := make([]string, len(res.Rows[0]))
-	for i, v := range res.Rows[0] {
-		if v != nil {
-			row[i] = *v
-		}
-	}
-	return row, nil
+	return sqlshell.Texts(res.Rows)[0], nil
 }
 
 // nodeCommand returns a command that runs with a client for the nodes of its flag --node.

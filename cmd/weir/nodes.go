@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -49,10 +50,7 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 		!strings.Contains(strings.Join(nodes, " "), " https://") {
 		return c, err
 	}
-	file := sh.trust
-	if file == "" {
-		file = os.Getenv(trustVariable)
-	}
+	file := cmp.Or(sh.trust, os.Getenv(trustVariable))
 	return c, authn.ConfigureClient(c, home, file)
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,15 +28,11 @@ type orgResult struct {
 }
 
 func orgCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:     "org",
 		Short:   "Set up an organisation to found or join a network",
 		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(orgNewCommand(sh), orgRegisterCommand(sh), orgTrustCommand(sh))
-	return cmd
+	}, orgNewCommand(sh), orgRegisterCommand(sh), orgTrustCommand(sh))
 }
 
 func orgNewCommand(sh *shell) *cobra.Command {
@@ -54,12 +51,8 @@ func orgNewCommand(sh *shell) *cobra.Command {
 				return cli.Usagef("--org and --address are required: the organisation's name, and the " +
 					"HOST:PORT at which other nodes reach its node")
 			}
-			if node == "" {
-				node = name
-			}
-			if file == "" {
-				file = name + ".org.json"
-			}
+			node = cmp.Or(node, name)
+			file = cmp.Or(file, name+".org.json")
 			home, err := sh.homeDir()
 			if err != nil {
 				return err

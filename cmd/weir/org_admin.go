@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"weir/client"
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/cmd/internal/sqlshell"
 	"weir/internal/sqlquote"
 	"weir/node/config"
 	"weir/node/setup"
@@ -30,26 +29,32 @@ type orgAdmin struct {
 // key instead.
 const adminKey = "admin"
 
-// newOrgAdmin adds --node, --key and --org to a command, and returns the orgAdmin that they
-// configure.
-func newOrgAdmin(sh *shell, cmd *cobra.Command) *orgAdmin {
+// adminCommand completes a command that acts for an organisation.
+func (sh *shell) adminCommand(
+	cmd *cobra.Command, run func(context.Context, *orgAdmin, []string) error,
+) *cobra.Command {
 	v := &orgAdmin{sh: sh}
 	sh.nodeFlag(cmd, &v.nodes)
 	cmd.Flags().StringVar(&v.key, "key", "",
 		"admin key: its name in the home, or its file (default: admin, else weir)")
 	cmd.Flags().StringVar(&v.org, "org", "",
 		"organisation to act for (default: the owner of the home's node)")
-	return v
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		err := run(cmd.Context(), v, args)
+		if v.client != nil {
+			v.client.Close()
+		}
+		return err
+	}
+	return cmd
 }
 
-// connect creates the client.
-func (v *orgAdmin) connect() error {
-	c, err := v.sh.connect(v.nodes...)
-	if err != nil {
-		return cli.Usage(err)
+// connect creates the client on first use, so that a command reports its own mistakes first.
+func (v *orgAdmin) connect() (err error) {
+	if v.client == nil {
+		v.client, err = v.sh.connect(v.nodes...)
 	}
-	v.client = c
-	return nil
+	return cli.Usage(err)
 }
 
 // organisation returns the organisation given by --org, or else the one that owns the home's node.
@@ -79,6 +84,9 @@ func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
 
 // run signs a statement on behalf of the organisation and executes it.
 func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, error) {
+	if err := v.connect(); err != nil {
+		return nil, err
+	}
 	org, err := v.organisation(ctx)
 	if err != nil {
 		return nil, err
@@ -99,30 +107,15 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 }
 
 // queryStrings runs a query and returns its rows as strings, with "" for NULL.
-func (v *orgAdmin) queryStrings(ctx context.Context, query string) (out [][]string, err error) {
+func (v *orgAdmin) queryStrings(ctx context.Context, query string) ([][]string, error) {
+	if err := v.connect(); err != nil {
+		return nil, err
+	}
 	res, err := v.client.Query(ctx, query)
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range res.Rows {
-		line := make([]string, len(r))
-		for i, t := range r {
-			if t != nil {
-				line[i] = *t
-			}
-		}
-		out = append(out, line)
-	}
-	return out, nil
-}
-
-// joinNames sorts names and joins them with commas.
-func joinNames(names []string) string {
-	if len(names) == 0 {
-		return "nobody"
-	}
-	slices.Sort(names)
-	return strings.Join(names, ", ")
+	return sqlshell.Texts(res.Rows), nil
 }
 
 // plural formats a count with the singular or plural noun.

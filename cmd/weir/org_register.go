@@ -12,7 +12,7 @@ import (
 
 // orgRegisterCommand returns weir org register.
 func orgRegisterCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "register FILE",
 		Short: "Register the node and keys of an admitted organisation",
 		Long: "Registers the keys and the node listed in the file that weir org new created, signed\n" +
@@ -21,21 +21,14 @@ func orgRegisterCommand(sh *shell) *cobra.Command {
 		Example: "  weir org register epsilon.org.json --home /srv/weir " +
 			"--node https://alpha.example:9348",
 		Args: cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		o, err := setup.ReadOrganisation(args[0])
 		if err != nil {
 			return err
 		}
-		if err := v.connect(); err != nil {
-			return err
-		}
-		defer v.client.Close()
 		v.org = o.Name
-		return v.register(cmd.Context(), o)
-	}
-	return cmd
+		return v.register(ctx, o)
+	})
 }
 
 // register adds the signing key and the node of a newly admitted organisation. Founding

@@ -25,11 +25,7 @@ func passwdCommand(sh *shell) *cobra.Command {
 			"only on this node.",
 		Example: "  weir passwd alice\n  weir passwd alice < password.txt\n  weir passwd alice --drop",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, args []string) error {
 			done := "changed"
 			if drop {
 				had, err := authn.DropPassword(home, args[0])
@@ -51,7 +47,7 @@ func passwdCommand(sh *shell) *cobra.Command {
 			return sh.print(map[string]string{"role": args[0], "password": done}, func() {
 				fmt.Fprintf(sh.out, "password of %s %s\n", term.Printable(args[0]), done)
 			})
-		},
+		}),
 	}
 	cmd.Flags().BoolVar(&drop, "drop", false, "remove the password")
 	return cmd

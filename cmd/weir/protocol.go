@@ -191,9 +191,8 @@ func upgradeTables(ctx context.Context, signer *client.Signer, dir string, key *
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)",
 		"CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text)",
 	} {
-		var refused *api.Error
 		_, err := signer.Exec(ctx, s)
-		if err != nil && !(errors.As(err, &refused) && refused.SQLState == "42P07") {
+		if e, ok := errors.AsType[*api.Error](err); err != nil && (!ok || e.SQLState != "42P07") {
 			return err
 		}
 	}

@@ -1,17 +1,17 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
 
-	"weir/cmd/internal/cli"
+	"weir/client"
 )
 
 func reportCommand(sh *shell) *cobra.Command {
-	var nodes []string
-	cmd := &cobra.Command{
+	return sh.nodeCommand(&cobra.Command{
 		Use:   "report FILE",
 		Short: "Report conflicting headers that weir verify --against has found",
 		Long: "Sends a node the file that weir verify --against wrote. The node compares the two\n" +
@@ -21,27 +21,20 @@ func reportCommand(sh *shell) *cobra.Command {
 		Example: "  weir verify a.weir --against b.weir --trust genesis.json\n" +
 			"  weir report attack.weir --node http://10.0.0.7:9348",
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := sh.connect(nodes...)
-			if err != nil {
-				return cli.Usage(err)
+	}, func(ctx context.Context, c *client.Client, args []string) error {
+		attack, err := os.ReadFile(args[0])
+		if err != nil {
+			return err
+		}
+		res, err := c.Report(ctx, attack)
+		if err != nil {
+			return err
+		}
+		return sh.print(res, func() {
+			fmt.Fprintln(sh.out, "submitted evidence against the validators")
+			for _, address := range res.Guilty {
+				fmt.Fprintf(sh.out, "  %X\n", []byte(address))
 			}
-			attack, err := os.ReadFile(args[0])
-			if err != nil {
-				return err
-			}
-			res, err := c.Report(cmd.Context(), attack)
-			if err != nil {
-				return err
-			}
-			return sh.print(res, func() {
-				fmt.Fprintln(sh.out, "submitted evidence against the validators")
-				for _, address := range res.Guilty {
-					fmt.Fprintf(sh.out, "  %X\n", []byte(address))
-				}
-			})
-		},
-	}
-	sh.nodeFlag(cmd, &nodes)
-	return cmd
+		})
+	})
 }

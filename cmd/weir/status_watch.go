@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -160,10 +161,7 @@ func (v *watchView) lines(now time.Time) []string {
 }
 
 func validatorCells(v *api.Validator, now time.Time) []string {
-	name, seen, state := v.Name, "never", ""
-	if name == "" {
-		name = v.Address.String()
-	}
+	name, seen, state := cmp.Or(v.Name, v.Address.String()), "never", ""
 	if v.LastSeen != nil {
 		seen = ago(now.Sub(*v.LastSeen))
 	}

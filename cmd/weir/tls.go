@@ -33,7 +33,7 @@ func tlsCommand(sh *shell) *cobra.Command {
 	renew := &cobra.Command{
 		Use: "renew", Short: "Prepare the node's next key and certificate",
 		Example: "  weir tls renew --valid 8760h", Args: cobra.NoArgs,
-		RunE: inHome(sh, func(home string, _ []string) error {
+		RunE: inHome(sh.homeDir, func(home string, _ []string) error {
 			return renewCertificate(sh, home, valid, names)
 		}),
 	}
@@ -41,18 +41,18 @@ func tlsCommand(sh *shell) *cobra.Command {
 	renew.Flags().StringSliceVar(&names, "tls-name", nil, tlsNameUsage)
 	cmd.AddCommand(renew, &cobra.Command{
 		Use: "list", Short: "List the certificates that the home serves and trusts",
-		Example: "  weir tls list", Args: cobra.NoArgs, RunE: inHome(sh, sh.listCertificates),
+		Example: "  weir tls list", Args: cobra.NoArgs, RunE: inHome(sh.homeDir, sh.listCertificates),
 	}, &cobra.Command{
 		Use: "activate", Short: "Serve the certificate that weir tls renew has prepared",
 		Example: "  weir tls activate", Args: cobra.NoArgs,
-		RunE: inHome(sh, func(home string, _ []string) error {
+		RunE: inHome(sh.homeDir, func(home string, _ []string) error {
 			c, err := authn.ActivateCertificate(home)
 			return printCertificates(sh, err, "server", "New connections get this certificate.", c)
 		}),
 	}, &cobra.Command{
 		Use: "trust FILE", Short: "Trust a member's next certificate",
 		Example: "  weir tls trust tls.next.pem", Args: cobra.ExactArgs(1),
-		RunE: inHome(sh, func(home string, args []string) error {
+		RunE: inHome(sh.homeDir, func(home string, args []string) error {
 			certs, err := authn.ReadCertificates(args[0])
 			if err == nil {
 				err = authn.TrustCertificates(home, certs)
@@ -63,7 +63,7 @@ func tlsCommand(sh *shell) *cobra.Command {
 	}, &cobra.Command{
 		Use: "distrust FINGERPRINT", Short: "Stop trusting a certificate that was replaced",
 		Example: "  weir tls distrust 3F:A2:09:C4", Args: cobra.ExactArgs(1),
-		RunE: inHome(sh, func(home string, args []string) error {
+		RunE: inHome(sh.homeDir, func(home string, args []string) error {
 			c, err := authn.DistrustCertificate(home, args[0])
 			return printCertificates(sh, err, "member", "It is no longer trusted.", c)
 		}),
@@ -73,9 +73,9 @@ func tlsCommand(sh *shell) *cobra.Command {
 
 type runFunc = func(*cobra.Command, []string) error
 
-func inHome(sh *shell, run func(home string, args []string) error) runFunc {
+func inHome(find func() (string, error), run func(home string, args []string) error) runFunc {
 	return func(_ *cobra.Command, args []string) error {
-		home, err := sh.homeDir()
+		home, err := find()
 		if err != nil {
 			return err
 		}

@@ -15,17 +15,13 @@ import (
 )
 
 func tokenCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "token",
 		Short: "Create, list and revoke tokens for the HTTP API of a node",
 		Long: "A token authenticates a client as a role to the HTTP API of this home's node. The home\n" +
 			"stores only its SHA-256.",
 		Example: "  weir token create --role alice\n  weir token list",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(tokenCreateCommand(sh), tokenListCommand(sh), tokenRevokeCommand(sh))
-	return cmd
+	}, tokenCreateCommand(sh), tokenListCommand(sh), tokenRevokeCommand(sh))
 }
 
 func tokenCreateCommand(sh *shell) *cobra.Command {
@@ -54,7 +50,7 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 			if valid > 0 {
 				t.Expires = time.Now().Add(valid).UTC().Truncate(time.Second)
 			}
-			home, err := accessHome(sh)
+			home, err := sh.accessHome()
 			if err != nil {
 				return err
 			}
@@ -100,11 +96,7 @@ func tokenListCommand(sh *shell) *cobra.Command {
 		Long:    "Lists the tokens in the home with their IDs, roles, relations and expiry times.",
 		Example: "  weir token list\n  weir token list --output json",
 		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, _ []string) error {
 			all, err := authn.Tokens(home)
 			if err != nil {
 				return err
@@ -120,7 +112,7 @@ func tokenListCommand(sh *shell) *cobra.Command {
 			return sh.print(list, func() {
 				term.Table(sh.out, []string{"id", "role", "relations", "expires"}, cells, nil)
 			})
-		},
+		}),
 	}
 }
 
@@ -131,24 +123,20 @@ func tokenRevokeCommand(sh *shell) *cobra.Command {
 		Long:    "Revokes a token by its ID, as shown by weir token list. It takes effect immediately.",
 		Example: "  weir token revoke 5f0c1a2b",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			home, err := accessHome(sh)
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.accessHome, func(home string, args []string) error {
 			if err := authn.RevokeToken(home, args[0]); err != nil {
 				return err
 			}
 			return sh.print(map[string]string{"revoked": args[0]}, func() {
 				fmt.Fprintf(sh.out, "token %s revoked\n", args[0])
 			})
-		},
+		}),
 	}
 }
 
 // accessHome returns the home whose credentials a command manages. It warns if the node does not
 // require authentication.
-func accessHome(sh *shell) (string, error) {
+func (sh *shell) accessHome() (string, error) {
 	home, err := sh.homeDir()
 	if err != nil {
 		return "", err

@@ -21,22 +21,18 @@ import (
 )
 
 func validatorCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "validator",
 		Short: "Add your node to the validator set, or remove it",
 		Long: "The network's policy elects the validators at the end of each epoch. These commands\n" +
 			"submit your organisation's request; weir members shows the result.",
 		Example: "  weir validator ready --home /srv/weir\n  weir validator leave --home /srv/weir",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(validatorReadyCommand(sh), validatorLeaveCommand(sh), validatorSignerCommand(sh),
+	}, validatorReadyCommand(sh), validatorLeaveCommand(sh), validatorSignerCommand(sh),
 		validatorProveCommand(sh))
-	return cmd
 }
 
 func validatorReadyCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "ready",
 		Short: "Declare that the node of a home is ready to validate",
 		Long: "Signs a readiness statement with the validator key of --home, and submits it with the\n" +
@@ -45,16 +41,12 @@ func validatorReadyCommand(sh *shell) *cobra.Command {
 			"of an epoch. This command also reinstates a validator that was silent for an epoch.",
 		Example: "  weir validator ready --home /srv/weir",
 		Args:    cobra.NoArgs,
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	}, func(ctx context.Context, v *orgAdmin, _ []string) error {
 		if err := v.connect(); err != nil {
 			return err
 		}
-		defer v.client.Close()
-		return v.ready(cmd.Context())
-	}
-	return cmd
+		return v.ready(ctx)
+	})
 }
 
 // nodeHome returns the home of the node, which is either --home itself or the directory that weir
@@ -103,7 +95,7 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 }
 
 func validatorLeaveCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "leave [VALIDATOR]",
 		Short: "Remove a validator at the next election",
 		Long: "Removes the validator of --home, or another of your organisation's validators given by\n" +
@@ -111,13 +103,10 @@ func validatorLeaveCommand(sh *shell) *cobra.Command {
 			"be used as a validator again.",
 		Example: "  weir validator leave --home /srv/weir",
 		Args:    cobra.MaximumNArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		if err := v.connect(); err != nil {
 			return err
 		}
-		defer v.client.Close()
 		var address string
 		if len(args) == 1 {
 			address = args[0]
@@ -132,13 +121,12 @@ func validatorLeaveCommand(sh *shell) *cobra.Command {
 			}
 			address = members.AddressOf([32]byte(key.Public))
 		}
-		if _, err := v.run(cmd.Context(), "CALL leave("+sqlquote.Literal(address)+")"); err != nil {
+		if _, err := v.run(ctx, "CALL leave("+sqlquote.Literal(address)+")"); err != nil {
 			return err
 		}
 		return sh.print(map[string]string{"validator": address, "state": members.Leaving}, func() {
 			fmt.Fprintf(sh.out, "validator %s leaves: keep its node running until weir members does not "+
 				"list it\n", address)
 		})
-	}
-	return cmd
+	})
 }

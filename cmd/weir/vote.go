@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"strconv"
 
@@ -10,19 +11,15 @@ import (
 )
 
 func voteCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "vote",
 		Short: "Propose changes to the network, and vote on them",
 		Long: "Changes to the membership, the network's parameters and its protocol version require a\n" +
 			"vote. Votes are signed with your organisation's admin key.",
 		Example: "  weir vote list\n  weir vote yes 7\n  weir vote admit epsilon.org.json",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(voteListCommand(sh), voteOnCommand(sh, true), voteOnCommand(sh, false),
+	}, voteListCommand(sh), voteOnCommand(sh, true), voteOnCommand(sh, false),
 		voteProposeCommand(sh), voteAdmitCommand(sh), voteRemoveCommand(sh),
 		voteUpgradeCommand(sh), voteCheckCommand(sh))
-	return cmd
 }
 
 // voteOnCommand returns weir vote yes or weir vote no.
@@ -31,27 +28,20 @@ func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 	if !yes {
 		word, short = "no", "Vote against a proposal"
 	}
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:     word + " PROPOSAL",
 		Short:   short,
 		Long:    short + ". You can change your vote until the proposal is decided.",
 		Example: "  weir vote " + word + " 7",
 		Args:    cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		id, err := strconv.ParseInt(args[0], 10, 64)
 		if err != nil {
 			return cli.Usagef("%q is not the number of a proposal: see weir vote list", args[0])
 		}
-		if err := v.connect(); err != nil {
+		if _, err := v.run(ctx, fmt.Sprintf("CALL vote(%d, %t)", id, yes)); err != nil {
 			return err
 		}
-		defer v.client.Close()
-		if _, err := v.run(cmd.Context(), fmt.Sprintf("CALL vote(%d, %t)", id, yes)); err != nil {
-			return err
-		}
-		return v.show(cmd.Context(), fmt.Sprintf("id = %d", id))
-	}
-	return cmd
+		return v.show(ctx, fmt.Sprintf("id = %d", id))
+	})
 }

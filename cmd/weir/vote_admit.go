@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -10,7 +11,7 @@ import (
 )
 
 func voteAdmitCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "admit FILE",
 		Short: "Propose to admit an organisation, given its public file",
 		Long: "Proposes to admit the organisation that created FILE with weir org new. The proposal\n" +
@@ -18,15 +19,12 @@ func voteAdmitCommand(sh *shell) *cobra.Command {
 			"it registers its node and its validator with weir org register.",
 		Example: "  weir vote admit epsilon.org.json",
 		Args:    cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		o, err := setup.ReadOrganisation(args[0])
 		if err != nil {
 			return err
 		}
-		return v.propose(cmd.Context(), fmt.Sprintf("CREATE ROLE %s ADMIN %s", sqlquote.Ident(o.Name),
+		return v.propose(ctx, fmt.Sprintf("CREATE ROLE %s ADMIN %s", sqlquote.Ident(o.Name),
 			sqlquote.Literal(fmt.Sprintf("%x", o.Admin))))
-	}
-	return cmd
+	})
 }

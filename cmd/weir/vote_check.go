@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -22,16 +23,14 @@ type binaryCheck struct {
 }
 
 func voteCheckCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check that a binary is the one that an upgrade vote approved",
 		Long: "Compares the SHA-256 of FILE, or of this binary, with the hash that the vote on the\n" +
 			"next protocol version lists for this platform.",
 		Example: "  weir vote check\n  weir vote check weir-0.3.0/weir",
 		Args:    cobra.MaximumNArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		file, err := os.Executable()
 		if len(args) == 1 {
 			file, err = args[0], nil
@@ -39,11 +38,7 @@ func voteCheckCommand(sh *shell) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := v.connect(); err != nil {
-			return err
-		}
-		defer v.client.Close()
-		plans, err := v.queryStrings(cmd.Context(), "SELECT version, height, binaries FROM weir_upgrade "+
+		plans, err := v.queryStrings(ctx, "SELECT version, height, binaries FROM weir_upgrade "+
 			"WHERE height > 0 ORDER BY version DESC LIMIT 1")
 		if err != nil {
 			return err
@@ -62,8 +57,7 @@ func voteCheckCommand(sh *shell) *cobra.Command {
 			fmt.Fprintf(sh.out, "%s is the binary for protocol version %s, which starts at block %s\n",
 				c.File, c.Version, c.Height)
 		})
-	}
-	return cmd
+	})
 }
 
 // compare hashes the file, and returns an error unless the upgrade lists that hash for this

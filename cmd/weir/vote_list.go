@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,26 +30,20 @@ type proposal struct {
 
 func voteListCommand(sh *shell) *cobra.Command {
 	var all bool
-	cmd := &cobra.Command{
+	cmd := sh.adminCommand(&cobra.Command{
 		Use:   "list",
 		Short: "List proposals and their votes",
 		Long: "Lists the open proposals with the votes that they have and need, and any upgrade\n" +
 			"that an earlier proposal has scheduled.",
 		Example: "  weir vote list\n  weir vote list --all --output json",
 		Args:    cobra.NoArgs,
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.Flags().BoolVar(&all, "all", false, "include decided proposals")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := v.connect(); err != nil {
-			return err
-		}
-		defer v.client.Close()
+	}, func(ctx context.Context, v *orgAdmin, _ []string) error {
 		if all {
-			return v.show(cmd.Context(), "true")
+			return v.show(ctx, "true")
 		}
-		return v.show(cmd.Context(), "state = 'open'")
-	}
+		return v.show(ctx, "state = 'open'")
+	})
+	cmd.Flags().BoolVar(&all, "all", false, "include decided proposals")
 	return cmd
 }
 
@@ -142,4 +137,10 @@ func (v *orgAdmin) print(p *proposal) {
 	fmt.Fprintln(v.sh.out)
 }
 
-func printableList(names []string) string { return term.Printable(joinNames(names)) }
+func printableList(names []string) string {
+	if len(names) == 0 {
+		return "nobody"
+	}
+	slices.Sort(names)
+	return term.Printable(strings.Join(names, ", "))
+}

@@ -14,7 +14,7 @@ import (
 )
 
 func voteProposeCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "propose STATEMENT",
 		Short: "Propose a statement that the network runs if enough organisations agree",
 		Long: "Proposes a statement, and votes for it. The network runs it at the end of the block\n" +
@@ -24,20 +24,13 @@ func voteProposeCommand(sh *shell) *cobra.Command {
 		Example: "  weir vote propose \"ALTER SYSTEM SET block_bytes = 2097152\"\n" +
 			"  weir vote propose \"ALTER MATERIALIZED VIEW heavy SUSPEND\"",
 		Args: cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return v.propose(cmd.Context(), args[0])
-	}
-	return cmd
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
+		return v.propose(ctx, args[0])
+	})
 }
 
 // propose submits a proposal and prints it.
 func (v *orgAdmin) propose(ctx context.Context, statement string) error {
-	if err := v.connect(); err != nil {
-		return err
-	}
-	defer v.client.Close()
 	if _, err := v.run(ctx, "CALL propose("+sqlquote.Literal(statement)+")"); err != nil {
 		return err
 	}
@@ -50,7 +43,7 @@ func (v *orgAdmin) propose(ctx context.Context, statement string) error {
 }
 
 func voteRemoveCommand(sh *shell) *cobra.Command {
-	cmd := &cobra.Command{
+	return sh.adminCommand(&cobra.Command{
 		Use:   "remove ORGANISATION",
 		Short: "Propose to remove an organisation",
 		Long: "Proposes to remove an organisation with its roles and validators. Its objects then\n" +
@@ -58,19 +51,16 @@ func voteRemoveCommand(sh *shell) *cobra.Command {
 			"towards the total number of votes.",
 		Example: "  weir vote remove epsilon",
 		Args:    cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return v.propose(cmd.Context(), "DROP ROLE "+sqlquote.Ident(args[0]))
-	}
-	return cmd
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
+		return v.propose(ctx, "DROP ROLE "+sqlquote.Ident(args[0]))
+	})
 }
 
 func voteUpgradeCommand(sh *shell) *cobra.Command {
 	var height int64
 	var name string
 	var binaries []string
-	cmd := &cobra.Command{
+	cmd := sh.adminCommand(&cobra.Command{
 		Use:   "upgrade VERSION",
 		Short: "Propose to upgrade the network to the next protocol version",
 		Long: "Proposes that a later protocol version takes effect at a given block. Install a\n" +
@@ -78,13 +68,7 @@ func voteUpgradeCommand(sh *shell) *cobra.Command {
 			"it at that block, the network continues with the current version and retries later.",
 		Example: "  weir vote upgrade 3 --height 250000 --binary linux/amd64=9c41...",
 		Args:    cobra.ExactArgs(1),
-	}
-	v := newOrgAdmin(sh, cmd)
-	cmd.Flags().Int64Var(&height, "height", 0, "first block of the version")
-	cmd.Flags().StringVar(&name, "name", "", "a name for the upgrade")
-	cmd.Flags().StringArrayVar(&binaries, "binary", nil,
-		"platform=SHA-256 of the release's binary; once for each platform")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		if height == 0 {
 			return cli.Usagef("--height is required: the first block of the version")
 		}
@@ -93,12 +77,16 @@ func voteUpgradeCommand(sh *shell) *cobra.Command {
 			return cli.Usagef("the version must be a number, not %q", args[0])
 		}
 		if draft := protocol.DraftOf(uint32(version)); draft != 0 {
-			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this release has draft %d of version %d: "+
+			fmt.Fprintf(sh.err, "warning: this release has draft %d of version %d: "+
 				"a later release may refuse a network that runs it\n", draft, version)
 		}
-		return v.propose(cmd.Context(), fmt.Sprintf("CALL upgrade(%d, %d, %s, %s)", version, height,
+		return v.propose(ctx, fmt.Sprintf("CALL upgrade(%d, %d, %s, %s)", version, height,
 			sqlquote.Literal(protocol.UpgradeName(name, uint32(version))),
 			sqlquote.Literal(strings.Join(binaries, "\n"))))
-	}
+	})
+	cmd.Flags().Int64Var(&height, "height", 0, "first block of the version")
+	cmd.Flags().StringVar(&name, "name", "", "a name for the upgrade")
+	cmd.Flags().StringArrayVar(&binaries, "binary", nil,
+		"platform=SHA-256 of the release's binary; once for each platform")
 	return cmd
 }

@@ -45,11 +45,7 @@ func witnessInitCommand(sh *shell) *cobra.Command {
 		Short:   "Create the key with which a node submits headers, and print its policy line",
 		Example: "  weir witness init --home /srv/weir > witness.policy",
 		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			dir, err := sh.homeDir()
-			if err != nil {
-				return err
-			}
+		RunE: inHome(sh.homeDir, func(dir string, _ []string) error {
 			g, err := home.ReadGenesis(dir)
 			if err != nil {
 				return err
@@ -65,7 +61,7 @@ func witnessInitCommand(sh *shell) *cobra.Command {
 			return sh.print(map[string]string{"origin": o.String(), "key": key}, func() {
 				fmt.Fprintln(sh.out, "log", key)
 			})
-		},
+		}),
 	}
 	cmd.Flags().Int64Var(&from, "from-height", 0,
 		"first height of the log (default: that of the chain)")

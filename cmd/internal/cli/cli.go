@@ -168,3 +168,10 @@ func IsQuery(what string) bool {
 	}
 	return false
 }
+
+// Group makes cmd a command that only has subcommands, and returns it.
+func Group(cmd *cobra.Command, subcommands ...*cobra.Command) *cobra.Command {
+	cmd.Args, cmd.RunE = cobra.NoArgs, NeedSubcommand
+	cmd.AddCommand(subcommands...)
+	return cmd
+}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,10 +49,7 @@ func writeCommand(b *strings.Builder, c *cobra.Command) {
 		usage += "\n" + c.CommandPath() + " [command]"
 	}
 	b.WriteString(fenced(usage))
-	about := c.Long
-	if about == "" {
-		about = strings.TrimSuffix(c.Short, ".") + "."
-	}
+	about := cmp.Or(c.Long, strings.TrimSuffix(c.Short, ".")+".")
 	for paragraph := range strings.SplitSeq(strings.Trim(about, "\n"), "\n\n") {
 		if strings.Contains(paragraph, "  ") { // an indented or aligned list
 			b.WriteString("\n" + fenced(paragraph))

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -129,10 +130,7 @@ func (x *Export) runExport(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	newest := x.AsOf
-	if newest == 0 {
-		newest = max(st.Height, x.position.Height)
-	}
+	newest := cmp.Or(x.AsOf, max(st.Height, x.position.Height))
 	feed.From = changes.Position{Height: newest, Snapshot: true}
 	if !x.Follow {
 		feed.UpTo = newest

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"maps"
@@ -34,19 +35,14 @@ func (x *Export) openExportTarget(ctx context.Context) (to sink.Target, what str
 		if err != nil {
 			return nil, "", err
 		}
-		into := &files.Folder{Dir: x.To, Name: name, Format: x.Format, Options: x.CSV}
-		if x.Format == "" {
-			into.Format = "parquet"
-		}
+		into := &files.Folder{Dir: x.To, Name: name, Format: cmp.Or(x.Format, "parquet"), Options: x.CSV}
 		return into, x.To, cli.Usage(into.Check())
 	}
 	if x.Follow {
 		return nil, "", cli.Usagef("--follow cannot write to a single file: use a directory, as in "+
 			"--to %s/, or omit --to and append standard output to the file", x.To)
 	}
-	if x.Format == "" {
-		x.Format = format.Of(x.To)
-	}
+	x.Format = cmp.Or(x.Format, format.Of(x.To))
 	if x.Format == "" {
 		return nil, "", cli.Usagef("cannot tell the format from the name %q: use the extension .csv, "+
 			".ndjson or .parquet, or --format", x.To)

@@ -39,16 +39,21 @@ func printRows(out io.Writer, columns []api.Column, values [][]*string) {
 	for i, c := range columns {
 		header[i], right[i] = c.Name, isNumber(c.Type)
 	}
+	term.Table(out, header, Texts(values), right)
+}
+
+// Texts returns rows with "" in place of NULL.
+func Texts(values [][]*string) [][]string {
 	rows := make([][]string, len(values))
 	for i, r := range values {
-		rows[i] = make([]string, len(header))
+		rows[i] = make([]string, len(r))
 		for j, v := range r {
 			if v != nil {
 				rows[i][j] = *v
 			}
 		}
 	}
-	term.Table(out, header, rows, right)
+	return rows
 }
 
 // isNumber reports whether values of a type are aligned at their right end.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 
 	"golang.org/x/term"
 
@@ -115,15 +116,12 @@ func (p *prompt) text(within bool) string {
 // runStatement runs a statement, and returns false if Ctrl-C cancelled it.
 func (p *prompt) runStatement(ctx context.Context, statement string, out io.Writer) bool {
 	ctx, cancel := context.WithCancel(ctx)
-	watched := make(chan struct{})
-	go func() {
-		defer close(watched)
-		p.keys.watch(ctx, cancel)
-	}()
+	var watching sync.WaitGroup
+	watching.Go(func() { p.keys.watch(ctx, cancel) })
 	p.run(ctx, statement, out)
 	completed := ctx.Err() == nil
 	cancel()
-	<-watched
+	watching.Wait()
 	return completed
 }
 

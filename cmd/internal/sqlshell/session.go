@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/url"
 	"strconv"
@@ -135,8 +136,7 @@ func (s *session) Run(ctx context.Context, text string, in io.Reader, out io.Wri
 			row := make([]*string, len(a.Columns))
 			for i, v := range r.Values() {
 				if v != nil {
-					text := string(v)
-					row[i] = &text
+					row[i] = new(string(v))
 				}
 			}
 			a.Rows = append(a.Rows, row)
@@ -174,10 +174,7 @@ func pgTypeName(oid uint32) string {
 		1114: "timestamp without time zone", 1184: "timestamp with time zone", 1186: "interval",
 		1700: "numeric", 2950: "uuid", 3802: "jsonb",
 	}
-	if name := names[oid]; name != "" {
-		return name
-	}
-	return "text"
+	return cmp.Or(names[oid], "text")
 }
 
 // openSession opens a session on the first of the nodes that accepts it. A node is given
@@ -213,9 +210,7 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 		to.Host, encrypted, err = r.locatePG(ctx, node, u)
 	} else {
 		params.Del("sslmode")
-		for name, values := range u.Query() {
-			params[name] = values
-		}
+		maps.Copy(params, u.Query())
 		to.Host, err = pgAddress(node)
 	}
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/client"
@@ -128,9 +129,7 @@ func (col *sealedColumn) resolve(
 func envelopeLookup(c *client.Client, table string) sealed.Envelopes {
 	return func(ctx context.Context, ids []sealed.KeyID) (map[sealed.KeyID][]byte, error) {
 		out := map[sealed.KeyID][]byte{}
-		for len(ids) > 0 {
-			some := ids[:min(len(ids), 100)]
-			ids = ids[len(some):]
+		for some := range slices.Chunk(ids, 100) {
 			list := make([]string, len(some))
 			for i, id := range some {
 				list[i] = `'\x` + id.String() + `'`
@@ -202,8 +201,7 @@ func (r *unsealer) Open(ctx context.Context, columns []api.Column, rows [][]*str
 		for i, row := range rows {
 			row[at] = nil
 			if !values.IsNull(i) {
-				text := value.Format(values.Datum(i))
-				row[at] = &text
+				row[at] = new(value.Format(values.Datum(i)))
 			}
 		}
 	}

@@ -67,10 +67,7 @@ func jsonProof(b *bytes.Buffer, text string) {
 
 // jsonText writes a JSON string or null, with control and bidirectional characters escaped.
 func jsonText(b *bytes.Buffer, text *string) {
-	out, err := json.Marshal(text)
-	if err != nil {
-		panic(err) // encoding a string cannot fail
-	}
+	out, _ := json.Marshal(text) // encoding a string cannot fail
 	for _, r := range string(out) {
 		if r > 0x7e && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
 			fmt.Fprintf(b, `\u%04x`, r)

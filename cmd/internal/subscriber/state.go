@@ -84,10 +84,7 @@ func (s *state) advance(height, bytes int64) error {
 
 // write replaces the state file atomically.
 func (s *state) write() error {
-	b, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
+	b, _ := json.Marshal(s) // cannot fail
 	tmp, err := os.CreateTemp(filepath.Dir(s.path), filepath.Base(s.path)+"-*.tmp")
 	if err != nil {
 		return err

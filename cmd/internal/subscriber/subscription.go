@@ -1,6 +1,7 @@
 package subscriber
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -202,16 +203,12 @@ func followVerified(
 		if err != nil {
 			return err
 		}
-		if feed.From == 0 {
-			feed.From = newest.State()
-		}
+		feed.From = cmp.Or(feed.From, newest.State())
 		feed.UpTo = max(newest.State(), feed.From)
 	}
 	return changefeed.Follow(ctx, f, feed, func(e *api.Changes, p *changefeed.Proof) error {
-		text, err := json.Marshal(proofInfo{Since: p.Since, Header: p.Header, ReliedOn: relied})
-		if err != nil {
-			return err
-		}
+		// Encoding strings and a number cannot fail.
+		text, _ := json.Marshal(proofInfo{Since: p.Since, Header: p.Header, ReliedOn: relied})
 		out.proof = string(text)
 		if out.state != nil && (e.Whole || e.Columns != nil) {
 			out.state.Header = p.Header

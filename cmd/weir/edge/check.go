@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -18,17 +19,13 @@ func (sh Shell) checkCommand() *cobra.Command {
 			"prints what would run and the delivery guarantee of each source.",
 		Example: "  weir edge check edge.toml",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &sourceFlags{})
-			if err != nil {
-				return err
-			}
-			p, err := g.Plan(cmd.Context())
+		RunE: sh.withGateway(&sourceFlags{}, func(ctx context.Context, g *gateway.Gateway) error {
+			p, err := g.Plan(ctx)
 			if err != nil {
 				return err
 			}
 			return sh.Print(p, func() { sh.printPlan(p) })
-		},
+		}),
 	}
 }
 

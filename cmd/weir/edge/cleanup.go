@@ -2,10 +2,12 @@ package edge
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"weir/edge/gateway"
 	"weir/internal/term"
 )
 
@@ -21,12 +23,8 @@ func (sh Shell) cleanupCommand() *cobra.Command {
 		Example: "  weir edge cleanup shop.toml\n" +
 			"  weir edge cleanup postgres://shop@db.example/shop --name shop",
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &l)
-			if err != nil {
-				return err
-			}
-			all, err := g.Cleanup(cmd.Context(), l.source.Name, allNetworks)
+		RunE: sh.withGateway(&l, func(ctx context.Context, g *gateway.Gateway) error {
+			all, err := g.Cleanup(ctx, l.source.Name, allNetworks)
 			if len(all) == 0 {
 				return err
 			}
@@ -40,7 +38,7 @@ func (sh Shell) cleanupCommand() *cobra.Command {
 					}
 				}
 			}))
-		},
+		}),
 	}
 	sh.addDatabaseFlags(cmd, &l)
 	cmd.Flags().BoolVar(&allNetworks, "all-networks", false,

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -38,12 +39,8 @@ func (sh Shell) compareCommand() *cobra.Command {
 		Example: "  weir edge compare shop.toml\n" +
 			"  weir edge compare postgres://shop@db.example/shop --name shop --to orders --output json",
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &l)
-			if err != nil {
-				return err
-			}
-			all, err := g.Compare(cmd.Context(), l.source.Name)
+		RunE: sh.withGateway(&l, func(ctx context.Context, g *gateway.Gateway) error {
+			all, err := g.Compare(ctx, l.source.Name)
 			if err != nil {
 				return err
 			}
@@ -54,7 +51,7 @@ func (sh Shell) compareCommand() *cobra.Command {
 				}
 			}
 			return err
-		},
+		}),
 	}
 	sh.addDatabaseFlags(cmd, &l)
 	return cmd

@@ -1,6 +1,8 @@
 package edge
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -38,7 +40,7 @@ type Shell struct {
 
 // Command returns weir edge.
 func (sh Shell) Command() *cobra.Command {
-	cmd := &cobra.Command{
+	return cli.Group(&cobra.Command{
 		Use:   "edge",
 		Short: "Ingest data from serial lines, ports, queues and files, and export changes",
 		Long: "Runs a gateway, which signs incoming data, spools it to disk until it is committed,\n" +
@@ -46,14 +48,10 @@ func (sh Shell) Command() *cobra.Command {
 			"single source can also be given on the command line. docs/guides/edge.md describes the\n" +
 			"source types and their delivery guarantees.",
 		Example: "  weir edge run stdin: --to notes\n  weir edge run edge.toml\n  weir edge status",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
-	cmd.AddCommand(
+	},
 		sh.runCommand(), sh.checkCommand(), sh.tryCommand(), sh.statusCommand(), sh.enrolCommand(),
 		sh.spoolCommand(), sh.compareCommand(), sh.cleanupCommand(),
 	)
-	return cmd
 }
 
 // sourceFlags holds the flags that configure a single-source gateway without a file.
@@ -97,9 +95,7 @@ func (sh Shell) loadSettings(
 	}
 	in := l.source
 	in.From, in.Key = fileOrAddress, l.key
-	if in.Name == "" {
-		in.Name = at.Kind
-	}
+	in.Name = cmp.Or(in.Name, at.Kind)
 	s, err = settings.SingleSource(settings.Network{Nodes: l.nodes, Role: l.role}, in)
 	return s, false, err
 }
@@ -152,4 +148,17 @@ func Connect(n settings.Network) (*client.Client, error) {
 // log prints a one-line message for the operator.
 func (sh Shell) log(format string, args ...any) {
 	fmt.Fprintf(sh.Err, "weir edge: %s\n", term.Printable(fmt.Sprintf(format, args...)))
+}
+
+// withGateway returns the action of a command whose argument is a file or an address.
+func (sh Shell) withGateway(
+	l *sourceFlags, run func(context.Context, *gateway.Gateway) error,
+) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		g, err := sh.gateway(args[0], l)
+		if err != nil {
+			return err
+		}
+		return run(cmd.Context(), g)
+	}
 }

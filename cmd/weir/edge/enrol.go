@@ -1,9 +1,12 @@
 package edge
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"weir/edge/gateway"
 )
 
 func (sh Shell) enrolCommand() *cobra.Command {
@@ -14,12 +17,8 @@ func (sh Shell) enrolCommand() *cobra.Command {
 			"owner of the relations must run. The private keys stay on this machine.",
 		Example: "  weir edge enrol edge.toml",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &sourceFlags{})
-			if err != nil {
-				return err
-			}
-			all, err := g.Enrol(cmd.Context())
+		RunE: sh.withGateway(&sourceFlags{}, func(ctx context.Context, g *gateway.Gateway) error {
+			all, err := g.Enrol(ctx)
 			if err != nil {
 				return err
 			}
@@ -35,6 +34,6 @@ func (sh Shell) enrolCommand() *cobra.Command {
 					}
 				}
 			})
-		},
+		}),
 	}
 }

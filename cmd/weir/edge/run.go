@@ -1,8 +1,11 @@
 package edge
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
+	"weir/edge/gateway"
 	"weir/internal/probes"
 )
 
@@ -19,18 +22,14 @@ func (sh Shell) runCommand() *cobra.Command {
 			"  weir edge run serial:/dev/ttyUSB0?9600,8n1 --frame line --to readings\n" +
 			"  weir edge run tcp:127.0.0.1:4001 --frame json --to readings",
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &l)
-			if err != nil {
-				return err
-			}
+		RunE: sh.withGateway(&l, func(ctx context.Context, g *gateway.Gateway) error {
 			stop, err := probes.Start(metrics, g.Collect)
 			if err != nil {
 				return err
 			}
 			defer stop()
-			return g.Run(cmd.Context())
-		},
+			return g.Run(ctx)
+		}),
 	}
 	sh.addSourceFlags(cmd, &l)
 	cmd.Flags().StringVar(&metrics, "metrics", "", "address for Prometheus and health checks")

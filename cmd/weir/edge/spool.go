@@ -11,13 +11,6 @@ import (
 )
 
 func (sh Shell) spoolCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "spool",
-		Short:   "Maintain the on-disk queue of uncommitted input",
-		Example: "  weir edge spool check ~/.weir/spool/scale1",
-		Args:    cobra.NoArgs,
-		RunE:    cli.NeedSubcommand,
-	}
 	var repair bool
 	check := &cobra.Command{
 		Use:   "check DIR",
@@ -41,8 +34,11 @@ func (sh Shell) spoolCommand() *cobra.Command {
 		},
 	}
 	check.Flags().BoolVar(&repair, "mend", false, "replace damaged records with a gap")
-	cmd.AddCommand(check)
-	return cmd
+	return cli.Group(&cobra.Command{
+		Use:     "spool",
+		Short:   "Maintain the on-disk queue of uncommitted input",
+		Example: "  weir edge spool check ~/.weir/spool/scale1",
+	}, check)
 }
 
 func (sh Shell) printReport(r *spool.Report, repaired bool) {
