@@ -32,7 +32,7 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 		}
 		return s.literal(string(text), t)
 	}
-	if untyped && s.rule.Debezium && isNumber(t.Kind) && len(v.Names) == 2 &&
+	if untyped && s.rule.Debezium && t.Kind.IsNumber() && len(v.Names) == 2 &&
 		v.Field("scale").Kind != record.Null && v.Field("value").Kind != record.Null {
 		v = variableDecimalSchema.apply(original)
 	}
@@ -56,8 +56,6 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 	return s.convertScalar(from, t, untyped)
 }
 
-func isNumber(k value.Kind) bool { return k >= value.Int2 && k <= value.Float8 }
-
 func isTemporal(k value.Kind) bool { return k >= value.Date && k <= value.Interval }
 
 // convertScalar implements convert for a scalar. untyped is true for JSON without a schema.
@@ -70,9 +68,9 @@ func (s *Decoder) convertScalar(from scalar, t value.Type, untyped bool) (value.
 	case from.kind == value.Bytea || t.Kind == value.Array:
 	case from.kind == value.Text:
 		return s.convertString(from.text, t, untyped)
-	case isNumber(from.kind) && isNumber(t.Kind):
+	case from.kind.IsNumber() && t.Kind.IsNumber():
 		return s.convertLiteral(from.text, t)
-	case isNumber(from.kind) && isTemporal(t.Kind):
+	case from.kind.IsNumber() && isTemporal(t.Kind):
 		counted, err := s.countedTime(from.text, t)
 		if err != nil {
 			return value.NullDatum, err
@@ -105,7 +103,7 @@ func (s *Decoder) convertString(text string, t value.Type, untyped bool) (value.
 	if t.Kind == value.Bytea && !strings.HasPrefix(text, `\x`) {
 		return s.convertBinary(text)
 	}
-	if isNumber(t.Kind) && untyped && s.rule.Debezium && s.rule.Decimal == "" && text != "Infinity" {
+	if t.Kind.IsNumber() && untyped && s.rule.Debezium && s.rule.Decimal == "" && text != "Infinity" {
 		if _, err := base64.StdEncoding.DecodeString(text); err == nil { // even 1234 is base64
 			return value.NullDatum, fmt.Errorf("%.40q may be a decimal in base64, whose scale is only in "+
 				"the schema: enable schemas in the converter, or set decimal.handling.mode=string in "+
@@ -113,7 +111,7 @@ func (s *Decoder) convertString(text string, t value.Type, untyped bool) (value.
 		}
 	}
 	switch _, ok := parseNumber(text); {
-	case ok && isNumber(t.Kind) && (s.rule.Decimal == "." || s.rule.Debezium):
+	case ok && t.Kind.IsNumber() && (s.rule.Decimal == "." || s.rule.Debezium):
 		return s.convertLiteral(text, t)
 	case ok && isTimestamp(t) && s.rule.Epoch != "":
 		return s.convertScalar(scalar{value.Numeric, text}, t, untyped)
@@ -248,7 +246,7 @@ func appendJSON(out []byte, v record.Value) ([]byte, error) {
 		}
 		return append(out, from.text...), nil
 	}
-	if from.kind == value.Bool || isNumber(from.kind) && scanNumber(from.text, 0) == len(from.text) {
+	if from.kind == value.Bool || from.kind.IsNumber() && scanNumber(from.text, 0) == len(from.text) {
 		return append(out, from.text...), nil
 	}
 	return appendString(out, from.text)

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -20,10 +21,7 @@ type csvFormat struct {
 }
 
 func newCSVFormat(s *Decoder) (format, error) {
-	f := &csvFormat{separator: s.rule.Separator, names: s.rule.Columns}
-	if f.separator == 0 {
-		f.separator = ','
-	}
+	f := &csvFormat{separator: cmp.Or(s.rule.Separator, ','), names: s.rule.Columns}
 	f.separatorText = string([]byte{f.separator})
 	if f.names == nil {
 		for i, c := range s.cols {

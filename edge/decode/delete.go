@@ -70,12 +70,7 @@ func (s *Decoder) decodeKey(r *record.Record, key []int, row []value.Datum) erro
 	if !ok && len(text) > 0 && text[0] == '{' {
 		return newJSONFormat(s).fill(s, string(text), row)
 	}
-	var unfilled []int // key columns that are not filled from metadata
-	for _, k := range key {
-		if s.isFromBody(k) {
-			unfilled = append(unfilled, k)
-		}
-	}
+	unfilled := slices.DeleteFunc(slices.Clone(key), s.isMetadata)
 	switch {
 	case len(unfilled) == 0:
 		return nil

@@ -103,13 +103,12 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 		s.warn(warnFlattened, name)
 		return s.keepUnchanged(c)
 	}
+	s.filled[c] = true
 	t := s.schema.Types[c]
 	switch {
 	case raw == "null":
-		s.filled[c] = true
 		return nil
 	case t.Kind == value.JSONB:
-		s.filled[c] = true
 		return s.parse(c, raw, row)
 	case raw[0] == '"':
 		text := raw[1 : len(raw)-1]
@@ -123,7 +122,6 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 	case isTimestamp(t):
 		return s.set(c, raw, row)
 	case t.Kind == value.Array && raw[0] == '[':
-		s.filled[c] = true
 		d, rounded, err := parseArray(s, raw, t.ElemType())
 		if err != nil {
 			return s.columnError(c, err.Msg)
@@ -133,7 +131,6 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 		}
 		return nil
 	}
-	s.filled[c] = true
 	if d, ok := parseFast(raw, t); ok {
 		row[c] = d
 		return nil

@@ -147,12 +147,10 @@ func (f *ocmfFormat) check(r *Record) error {
 	if key == nil {
 		return fmt.Errorf("no public key of meter %q: add it to the file of keys", serial)
 	}
-	if err := r.Verify(key); err != nil {
-		if errors.Is(err, errSignature) {
-			return fmt.Errorf("meter %s has not signed this record: it was altered, or another meter "+
-				"signed it", serial)
-		}
-		return err
+	err := r.Verify(key)
+	if errors.Is(err, errSignature) {
+		return fmt.Errorf("meter %s has not signed this record: it was altered, or another meter "+
+			"signed it", serial)
 	}
-	return nil
+	return err
 }

@@ -5,8 +5,8 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
-	_ "crypto/sha256" // hashes of signatures
-	_ "crypto/sha512"
+	"crypto/sha256"
+	_ "crypto/sha512" // hashes of signatures
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/base64"
@@ -126,9 +126,8 @@ func Sign(payload string, key *ecdsa.PrivateKey) (string, error) {
 	if strings.Contains(payload, "|") || key.Curve != elliptic.P256() {
 		return "", errors.New("the payload must not contain |, and the key must be on the curve P-256")
 	}
-	h := crypto.SHA256.New()
-	h.Write([]byte(payload))
-	der, err := ecdsa.SignASN1(rand.Reader, key, h.Sum(nil))
+	hash := sha256.Sum256([]byte(payload))
+	der, err := ecdsa.SignASN1(rand.Reader, key, hash[:])
 	if err != nil {
 		return "", fmt.Errorf("sign a record: %w", err)
 	}

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -95,15 +96,9 @@ func checkMeterKeys(payload string) error {
 }
 
 func (r *Reading) inherit(before *Reading) {
-	for _, f := range []struct{ now, then *string }{
-		{&r.Time, &before.Time},
-		{&r.Reason, &before.Reason},
-		{&r.Unit, &before.Unit},
-	} {
-		if *f.now == "" {
-			*f.now = *f.then
-		}
-	}
+	r.Time = cmp.Or(r.Time, before.Time)
+	r.Reason = cmp.Or(r.Reason, before.Reason)
+	r.Unit = cmp.Or(r.Unit, before.Unit)
 }
 
 // At returns the time at which the reading was taken.
@@ -121,9 +116,4 @@ func (r *Reading) Ends() bool {
 }
 
 // Meter returns the serial number that identifies the record's public key.
-func (p *Payload) Meter() string {
-	if p.MeterSerial != "" {
-		return p.MeterSerial
-	}
-	return p.GatewaySerial
-}
+func (p *Payload) Meter() string { return cmp.Or(p.MeterSerial, p.GatewaySerial) }

@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -242,12 +243,8 @@ func (r *Rule) check() error {
 		r.Format = JSON
 	}
 	if r.Framing == Length {
-		if l.Size == 0 {
-			l.Size = 2
-		}
-		if l.Order == "" {
-			l.Order = "big"
-		}
+		l.Size = cmp.Or(l.Size, 2)
+		l.Order = cmp.Or(l.Order, "big")
 	}
 	switch {
 	case (r.Chars > 0 || r.Quiet > 0) && r.Framing != Idle && r.Framing != Fixed &&

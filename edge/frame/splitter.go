@@ -2,6 +2,7 @@ package frame
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"time"
@@ -54,9 +55,7 @@ type Splitter struct {
 // NewSplitter returns a Splitter that passes each frame to emit. char is the transmission time of
 // one character, or 0 if the source has no baud rate.
 func (r Rule) NewSplitter(char time.Duration, emit func(Frame)) *Splitter {
-	if r.Framing == "" {
-		r.Framing = Line
-	}
+	r.Framing = cmp.Or(r.Framing, Line)
 	c := &Splitter{rule: r, maxBuffered: MaxFrame + 1, emit: emit}
 	if r.Framing == Delim {
 		c.maxBuffered = MaxFrame + len(r.Delim)
@@ -64,15 +63,12 @@ func (r Rule) NewSplitter(char time.Duration, emit func(Frame)) *Splitter {
 	if r.Framing == Line || r.Framing == Delim || r.Framing == None {
 		return c
 	}
-	switch chars := r.Chars; {
+	switch chars := cmp.Or(r.Chars, defaultSilenceChars); {
 	case r.Quiet > 0:
 		c.silence = r.Quiet
 	case char == 0:
 		c.silence = networkSilence
 	default:
-		if chars == 0 {
-			chars = defaultSilenceChars
-		}
 		c.silence = max(minSilence, time.Duration(chars*float64(char)))
 	}
 	return c
@@ -114,7 +110,7 @@ func (c *Splitter) Idle() {
 		c.flush(c.lost)
 		return
 	}
-	c.flush(c.orElse("the line fell quiet in the middle of a frame"))
+	c.flush(cmp.Or(c.lost, "the line fell quiet in the middle of a frame"))
 }
 
 // End notifies the Splitter that the stream has ended. broken is true unless the sender closed it
@@ -122,19 +118,12 @@ func (c *Splitter) Idle() {
 func (c *Splitter) End(broken bool) {
 	switch {
 	case broken:
-		c.flush(c.orElse("the connection broke in the middle of a frame"))
+		c.flush(cmp.Or(c.lost, "the connection broke in the middle of a frame"))
 	case c.rule.Framing == Fixed || c.rule.Framing == Length:
-		c.flush(c.orElse("the stream ended in the middle of a frame"))
+		c.flush(cmp.Or(c.lost, "the stream ended in the middle of a frame"))
 	default:
 		c.flush(c.lost)
 	}
-}
-
-func (c *Splitter) orElse(cause string) string {
-	if c.lost != "" {
-		return c.lost
-	}
-	return cause
 }
 
 // flush emits all buffered bytes, with the given cause if they are an incomplete frame.
@@ -163,9 +152,7 @@ func (c *Splitter) split() {
 		c.seen, c.lost, from = 0, "", from+size
 	}
 	if from == 0 && len(c.buf) == c.maxBuffered {
-		if c.lost == "" {
-			c.lost = tooLong
-		}
+		c.lost = cmp.Or(c.lost, tooLong)
 		c.emit(Frame{Body: c.buf[:MaxFrame], Incomplete: c.lost, Continued: true})
 		from, c.seen = MaxFrame, max(0, c.seen-MaxFrame)
 	}
@@ -226,9 +213,7 @@ func (c *Splitter) length(data []byte) int {
 		n = int64(binary.BigEndian.Uint32(wide[:]))
 	}
 	if n += int64(l.Add); n < int64(l.At+l.Size) || n > MaxFrame {
-		if c.lost == "" {
-			c.lost = fmt.Sprintf("the frame declares an invalid length of %d bytes", n)
-		}
+		c.lost = cmp.Or(c.lost, fmt.Sprintf("the frame declares an invalid length of %d bytes", n))
 		return 0
 	}
 	return int(n)

@@ -70,10 +70,8 @@ func (g *Gateway) checkClock(ctx context.Context) (err error) {
 		if clockErr == nil && time.Since(at).Abs() < maxClockSkew {
 			return nil
 		}
-		if clockErr == nil {
-			clockErr = fmt.Errorf("network %q reports the time %s", network, at.UTC().Format(time.RFC3339))
-		}
-		err = clockErr
+		err = cmp.Or(clockErr,
+			fmt.Errorf("network %q reports the time %s", network, at.UTC().Format(time.RFC3339)))
 	}
 	return cmp.Or(err, errors.New("the system is not synchronised with a time server"))
 }

@@ -57,9 +57,7 @@ func (g *Gateway) eachDatabase(
 			continue
 		}
 		o, err := in.openDryRun(ctx)
-		if o != nil && o.Close != nil {
-			defer func() { in.logError(o.Close()) }()
-		}
+		defer in.closeSource(o)
 		if err == nil && in.replicates {
 			found = true
 			d := source.Destination{Relations: in.tables()}

@@ -81,9 +81,6 @@ func openDeadLetterFile(dir, name string) (*deadLetterFile, error) {
 	return f, nil
 }
 
-// Path returns the path of the current file.
-func (f *deadLetterFile) Path() string { return f.path }
-
 func (f *deadLetterFile) rotatedPath() string { return f.path + ".old" }
 
 // readDeadLetters adds the records in a file to keys, and returns the offset after its last

@@ -20,7 +20,7 @@ func TestDeadLetterBeforeALaterOneIsNotLost(t *testing.T) {
 			_, failed := f.Add("t", "source", &record.Record{Next: next}, errors.New("bad"))
 			err = errors.Join(err, failed)
 		}
-		lines, failed := os.ReadFile(f.Path())
+		lines, failed := os.ReadFile(f.path)
 		if err := errors.Join(err, failed, f.Close()); err != nil {
 			t.Fatal(err)
 		}

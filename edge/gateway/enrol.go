@@ -31,13 +31,8 @@ func (g *Gateway) Enrol(ctx context.Context) ([]Enrolled, error) {
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
-		parts := o.Partitions
-		if o.Find != nil {
-			parts, err = o.Find(ctx)
-		}
-		if o.Close != nil {
-			in.logError(o.Close())
-		}
+		parts, err := findPartitions(ctx, o)
+		in.closeSource(o)
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
@@ -93,14 +88,11 @@ func (g *Gateway) enrol(
 	}
 	e.Public = key.Public().String()
 	e.SQL = append(e.SQL, addKeySQL(n.Role, key, producers))
-	if in.settings.Gaps != "" {
-		if at, relation := g.Settings.Relation(in.settings.Gaps); at == network {
-			e.SQL = append(e.SQL, fmt.Sprintf(gapsStream, quoteRelation(relation)))
-		}
-	}
-	if in.settings.Record != "" {
-		if at, relation := g.Settings.Relation(in.settings.Record); at == network {
-			e.SQL = append(e.SQL, fmt.Sprintf(recordStream, quoteRelation(relation)))
+	for _, s := range []struct{ to, create string }{
+		{in.settings.Gaps, gapsStream}, {in.settings.Record, recordStream},
+	} {
+		if at, relation := g.Settings.Relation(s.to); s.to != "" && at == network {
+			e.SQL = append(e.SQL, fmt.Sprintf(s.create, quoteRelation(relation)))
 		}
 	}
 	if in.replicates {

@@ -226,7 +226,7 @@ func (f *flow) addDeadLetter(r *record.Record, cause error) error {
 	n := f.deadLetters.Add(1)
 	if n == f.nextLogCount {
 		f.in.log("%s: %s not fit and went to %s. The last one: %v", f.to,
-			records(n, "does", "do"), f.in.deadLetters.Path(), cause)
+			records(n, "does", "do"), f.in.deadLetters.path, cause)
 		f.nextLogCount *= 10
 	}
 	return nil

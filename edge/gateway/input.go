@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,10 +83,7 @@ func (in *input) log(format string, args ...any) {
 // spoolDir returns the directory of a spool. For a source given on the command line, the name
 // includes the targets, so that a later command with other targets does not pick up its records.
 func (in *input) spoolDir(name string) string {
-	dir := in.g.Settings.Spool.Dir
-	if dir == "" {
-		dir = filepath.Join(in.g.Home, settings.DefaultSpool)
-	}
+	dir := cmp.Or(in.g.Settings.Spool.Dir, filepath.Join(in.g.Home, settings.DefaultSpool))
 	if !in.g.Retry && len(in.settings.To) > 0 {
 		name += "." + url.PathEscape(strings.Join(in.settings.To, ","))
 	}
@@ -188,11 +186,9 @@ func (in *input) find(ctx context.Context, r *replay) (flows []*flow, err error)
 		defer in.mu.Unlock()
 		in.flows, r.found, r.failed = append(in.flows, flows...), err == nil, err
 	}()
-	parts := r.source.Partitions
-	if r.source.Find != nil {
-		if parts, err = r.source.Find(ctx); err != nil {
-			return nil, err
-		}
+	parts, err := findPartitions(ctx, r.source)
+	if err != nil {
+		return nil, err
 	}
 	origins := new(ingest.KeyOrigins)
 	for _, p := range parts {
@@ -257,7 +253,7 @@ func (in *input) logDeadLetterTotal() {
 		total += f.deadLetters.Load()
 	}
 	if total > 1 {
-		in.log("%d records in total did not fit and went to %s", total, in.deadLetters.Path())
+		in.log("%d records in total did not fit and went to %s", total, in.deadLetters.path)
 	}
 }
 
@@ -328,14 +324,9 @@ func (discard) Sync() error             { return nil }
 
 // close releases everything that open acquired.
 func (in *input) close() {
-	opened := []*source.Instance{in.source}
+	in.closeSource(in.source)
 	for i := 1; i < len(in.replays); i++ {
-		opened = append(opened, in.replays[i].source)
-	}
-	for _, o := range opened {
-		if o != nil && o.Close != nil {
-			in.logError(o.Close())
-		}
+		in.closeSource(in.replays[i].source)
 	}
 	for _, s := range []*spool.Spool{in.spool, in.record} {
 		if s != nil {
@@ -351,4 +342,17 @@ func (in *input) logError(err error) {
 	if err != nil {
 		in.log("%v", err)
 	}
+}
+
+func (in *input) closeSource(o *source.Instance) {
+	if o != nil && o.Close != nil {
+		in.logError(o.Close())
+	}
+}
+
+func findPartitions(ctx context.Context, o *source.Instance) ([]source.Partition, error) {
+	if o.Find == nil {
+		return o.Partitions, nil
+	}
+	return o.Find(ctx)
 }

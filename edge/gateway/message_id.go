@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -68,10 +69,7 @@ func idField(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, err
 		if field < 0 {
 			return nil, fmt.Errorf("id names %q, which is not in the frame's columns=", s.ID)
 		}
-		separator := rule.Separator
-		if separator == 0 {
-			separator = ','
-		}
+		separator := cmp.Or(rule.Separator, ',')
 		return func(body []byte) []byte {
 			if !bytes.ContainsRune(body, '"') {
 				for range field {

@@ -70,9 +70,7 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 			of.Promise = promiseRedelivered
 		}
 		p.Sources = append(p.Sources, of)
-		if o.Close != nil {
-			in.logError(o.Close())
-		}
+		in.closeSource(o)
 	}
 	for _, s := range g.Settings.Sink {
 		p.Sinks = append(p.Sinks, PlannedSink{s.Name, s.From, s.To})
@@ -86,22 +84,16 @@ func (in *input) openDryRun(ctx context.Context) (*source.Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := open(ctx, in.settings, at,
-		source.Env{Log: in.log, Record: in.dryRunRecorder(), DryRun: true})
+	env := source.Env{Log: in.log, DryRun: true}
+	if in.settings.Record != "" {
+		env.Record = discard{}
+	}
+	o, err := open(ctx, in.settings, at, env)
 	if err != nil {
 		return nil, err
 	}
 	in.replicates = o.Replicate != nil
 	return o, checkReplicationSettings(in.settings, in.replicates)
-}
-
-// dryRunRecorder returns a receiver that discards recorded traffic, or nil if the source records
-// none.
-func (in *input) dryRunRecorder() source.Receiver {
-	if in.settings.Record == "" {
-		return nil
-	}
-	return discard{}
 }
 
 // producers returns the sorted producer names under which the source writes.

@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"weir/internal/atomicfile"
@@ -131,11 +130,8 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 	}
 	dir := filepath.Join(g.Home, runningDir)
 	path := filepath.Join(dir, fmt.Sprintf("edge-%d.json", os.Getpid()))
-	text, err := json.Marshal(d)
-	if err == nil {
-		err = os.MkdirAll(dir, 0o700)
-	}
-	if err == nil {
+	text, _ := json.Marshal(d) // encoding strings cannot fail
+	if err = os.MkdirAll(dir, 0o700); err == nil {
 		err = atomicfile.Write(path, text)
 	}
 	if err != nil {
@@ -156,9 +152,6 @@ func QueryStatus(ctx context.Context, home string) ([]Status, error) {
 	}
 	out := []Status{}
 	for _, file := range files {
-		if strings.HasSuffix(file, ".tmp") {
-			continue
-		}
 		text, err := os.ReadFile(file)
 		if errors.Is(err, os.ErrNotExist) {
 			continue

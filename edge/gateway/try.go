@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/client/api"
 	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/source"
@@ -35,11 +34,11 @@ type TryCell struct {
 // Try is a dry run. It reads the sources and passes the rows that they would produce to show, until
 // the sources end or ctx is done. It signs and stores nothing. Because there is no spool, it never
 // acknowledges a message to its sender.
-func (g *Gateway) Try(ctx context.Context, show func(TryResult)) (err error) {
+func (g *Gateway) Try(ctx context.Context, show func(TryResult)) error {
 	var running sync.WaitGroup
 	var mu sync.Mutex
 
-	errs := make(chan error, len(g.inputs))
+	var failed errorList
 	for _, in := range g.inputs {
 		t := &dryRun{in: in, show: func(t TryResult) {
 			mu.Lock()
@@ -49,14 +48,10 @@ func (g *Gateway) Try(ctx context.Context, show func(TryResult)) (err error) {
 		if err := t.open(ctx); err != nil {
 			return fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
-		running.Go(func() { errs <- t.run(ctx) })
+		running.Go(func() { failed.add(t.run(ctx)) })
 	}
 	running.Wait()
-	close(errs)
-	for e := range errs {
-		err = errors.Join(err, e)
-	}
-	return err
+	return failed.err
 }
 
 // dryRun decodes and shows the records of one source.
@@ -93,8 +88,8 @@ func (t *dryRun) open(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		var rel *api.Relation
-		if rel, err = c.Relation(ctx, relation); err != nil {
+		rel, err := c.Relation(ctx, relation)
+		if err != nil {
 			return err
 		}
 		at := &dryRunTarget{name: to}
@@ -126,12 +121,10 @@ func (t *dryRun) run(ctx context.Context) (err error) {
 	return err
 }
 
-func (t *dryRun) readAll(ctx context.Context) (err error) {
-	parts := t.opened.Partitions
-	if t.opened.Find != nil {
-		if parts, err = t.opened.Find(ctx); err != nil {
-			return err
-		}
+func (t *dryRun) readAll(ctx context.Context) error {
+	parts, err := findPartitions(ctx, t.opened)
+	if err != nil {
+		return err
 	}
 	var running sync.WaitGroup
 	var failed errorList
@@ -185,8 +178,7 @@ func (t *dryRun) Add(r record.Record) error {
 			for i, d := range to.row {
 				cell := TryCell{Column: to.schema.Relation.Columns[i].Name}
 				if !d.IsNull() {
-					text := string(value.AppendText(nil, d))
-					cell.Value = &text
+					cell.Value = new(string(value.AppendText(nil, d)))
 				}
 				out.Row = append(out.Row, cell)
 			}

@@ -97,12 +97,8 @@ var ErrProducerInUse = errors.New("the producer is in use elsewhere")
 // Run ingests the records of a source until the source ends, ctx is done or an error occurs that
 // Run cannot recover from.
 func Run(ctx context.Context, from Reader, cfg Config) error {
-	if cfg.Wait == 0 {
-		cfg.Wait = DefaultWait
-	}
-	if cfg.Batch == 0 {
-		cfg.Batch = client.DefaultBatchRows
-	}
+	cfg.Wait = cmp.Or(cfg.Wait, DefaultWait)
+	cfg.Batch = cmp.Or(cfg.Batch, client.DefaultBatchRows)
 	p := &ingester{Config: cfg, from: from}
 	p.Writer.Committed = func(at client.Position) {
 		from.Committed(at.Next)

@@ -77,9 +77,8 @@ func (t *target) fenceAndRead(ctx context.Context) (at sink.Position, err error)
 	if err := t.client.Ping(ctx); err != nil {
 		return at, err
 	}
-	clean, least := "compact", "0.1"
 	_, err = t.ensureTopic(ctx, positionsTopic, 1, map[string]*string{
-		"cleanup.policy": &clean, "min.cleanable.dirty.ratio": &least,
+		"cleanup.policy": new("compact"), "min.cleanable.dirty.ratio": new("0.1"),
 	})
 	if err != nil {
 		return at, err

@@ -56,8 +56,7 @@ func (t *target) Begin(ctx context.Context, rel *api.Relation) error {
 	t.columns = rel.Key
 	settings := map[string]*string{}
 	if len(rel.Key) > 0 {
-		clean := "compact"
-		settings["cleanup.policy"] = &clean
+		settings["cleanup.policy"] = new("compact")
 	}
 	id, err := t.ensureTopic(ctx, t.Topic, -1, settings)
 	if err = cmp.Or(err, t.checkTopicID(id)); err != nil {
@@ -177,9 +176,7 @@ func (t *target) sent(r *kgo.Record, err error) {
 			"the row %.200s has %d bytes, more than topic %q accepts: raise its setting "+
 				"max.message.bytes", r.Key, len(r.Value), r.Topic)
 	}
-	if t.failed == nil {
-		t.failed = err
-	}
+	t.failed = cmp.Or(t.failed, err)
 }
 
 // Commit writes the position and commits the transaction.
@@ -201,10 +198,7 @@ func (t *target) Commit(ctx context.Context, at sink.Position) error {
 	if err := t.checkTopicID(id); err != nil {
 		return err
 	}
-	value, err := json.Marshal(storedPosition{at.Height, at.Index, at.Of, t.topicID})
-	if err != nil {
-		return err
-	}
+	value, _ := json.Marshal(storedPosition{at.Height, at.Index, at.Of, t.topicID}) // cannot fail
 	here := &kgo.Record{Topic: positionsTopic, Key: []byte(t.positionKey()), Value: value}
 	if err := t.write(ctx, here); err != nil {
 		return err

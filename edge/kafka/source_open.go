@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -19,11 +20,9 @@ func OpenSource(
 		return nil, err
 	}
 	t := &topic{
-		Address: address, name: s.Name, log: env.Log, group: address.Option("group"),
+		Address: address, name: s.Name, log: env.Log,
+		group:   cmp.Or(address.Option("group"), "weir-"+s.Name),
 		refresh: metadataAge, offsets: map[int32]int64{}, wake: make(chan struct{}, 1),
-	}
-	if t.group == "" {
-		t.group = "weir-" + s.Name
 	}
 	if t.acceptGap, err = address.Flag("accept-gap"); err != nil {
 		return nil, err

@@ -56,15 +56,11 @@ func RunIfChild(open source.Open) {
 func (g *Gateway) Start(t testing.TB) {
 	t.Helper()
 	text, err := json.Marshal(g)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	g.cmd = exec.Command(os.Args[0])
 	g.cmd.Env = append(os.Environ(), childVar+"="+string(text))
 	g.cmd.Stderr = os.Stderr
-	if err := g.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, g.cmd.Start())
 }
 
 // Kill kills the child process with SIGKILL.

@@ -55,16 +55,12 @@ func run(t testing.TB, dir, address string, args ...string) *java {
 	}, args...)
 	j := &java{cmd: exec.Command("sh", args...)}
 	var err error
-	if j.log, err = os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	j.log, err = os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	must(t, err)
 	j.cmd.Stdout, j.cmd.Stderr = j.log, j.log
-	if j.in, err = j.cmd.StdinPipe(); err != nil {
-		t.Fatal(err)
-	}
-	if err := j.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	j.in, err = j.cmd.StdinPipe()
+	must(t, err)
+	must(t, j.cmd.Start())
 	for end := time.Now().Add(startTimeout); ; time.Sleep(20 * time.Millisecond) {
 		c, err := net.Dial("tcp", address)
 		if err == nil {
@@ -123,3 +119,10 @@ func ports(t testing.TB) int {
 }
 
 func loopback(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -43,13 +43,12 @@ func StartKafka(t testing.TB) *Kafka {
 	}
 	k := &Kafka{classes: classpath(t, "kafka")}
 	var err error
-	if k.dir, err = os.MkdirTemp("", "kafka"); err != nil {
-		t.Fatal(err)
-	}
+	k.dir, err = os.MkdirTemp("", "kafka")
+	must(t, err)
 	port := ports(t)
 	k.Address, k.Secure = loopback(port), loopback(port+2)
 	k.CA = filepath.Join(k.dir, "secure.pem")
-	k.write(t, "secure.pem", certificate(t))
+	writeFile(t, k.dir, "secure.pem", certificate(t))
 	// The last settings let a killed broker restart quickly. A new instance is refused until the
 	// session of the old one has expired.
 	settings := fmt.Sprintf(`process.roles=broker,controller
@@ -79,9 +78,9 @@ controller.quorum.election.timeout.ms=100
 broker.heartbeat.interval.ms=200
 broker.session.timeout.ms=2000
 `, port+1, port, filepath.Join(k.dir, "data"), port+2, k.CA, "org.apache.kafka.common.security")
-	k.write(t, "server.properties", settings)
+	writeFile(t, k.dir, "server.properties", settings)
 	// Write the file that Kafka's storage tool would create, which saves a second of JVM startup.
-	k.write(t, "data/meta.properties", fmt.Sprintf(
+	writeFile(t, k.dir, "data/meta.properties", fmt.Sprintf(
 		"version=1\nnode.id=1\ncluster.id=%s\ndirectory.id=%s\n", uuid(), uuid()))
 	k.Start(t)
 	// Clusters of this release use transaction protocol version 2, but a broker that was not formatted
@@ -92,9 +91,7 @@ broker.session.timeout.ms=2000
 	_, err = kadm.NewClient(c).UpdateFeatures(ctx, false, kadm.FeatureUpdate{
 		Feature: "transaction.version", MaxVersionLevel: 2,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	cluster = k
 	return k
 }
@@ -104,22 +101,16 @@ broker.session.timeout.ms=2000
 func certificate(t testing.TB) string {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	c := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "kafka"}, IsCA: true,
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, BasicConstraintsValid: true,
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
 	}
 	signed, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	secret, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})) +
 		string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}))
 }
@@ -133,15 +124,11 @@ func uuid() string {
 	return base64.RawURLEncoding.EncodeToString(id)
 }
 
-func (k *Kafka) write(t testing.TB, name, text string) {
+func writeFile(t testing.TB, dir, name, text string) {
 	t.Helper()
-	path := filepath.Join(k.dir, name)
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := filepath.Join(dir, name)
+	must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	must(t, os.WriteFile(path, []byte(text), 0o600))
 }
 
 // Start restarts the broker after Kill.
@@ -165,9 +152,7 @@ func (k *Kafka) Client(t testing.TB, opts ...kgo.Opt) *kgo.Client {
 	c, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(k.Address), kgo.MetadataMinAge(50 * time.Millisecond),
 	}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(c.Close)
 	return c
 }
@@ -183,9 +168,7 @@ func (k *Kafka) Topic(t testing.TB, name string, partitions int32, settings map[
 	defer cancel()
 	admin := kadm.NewClient(k.Client(t))
 	created, err := admin.CreateTopic(ctx, partitions, 1, values, name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
 		if m, err := admin.Metadata(ctx, name); err != nil || m.Topics[name].ID != created.ID {
 			continue

@@ -30,9 +30,8 @@ func StartRocketMQ(t testing.TB) *RocketMQ {
 	}
 	r := &RocketMQ{classes: classpath(t, "rocketmq")}
 	var err error
-	if r.dir, err = os.MkdirTemp("", "rocketmq"); err != nil {
-		t.Fatal(err)
-	}
+	r.dir, err = os.MkdirTemp("", "rocketmq")
+	must(t, err)
 	port := ports(t)
 	r.Address, r.Broker = loopback(port), loopback(port+3)
 	for name, text := range map[string]string{
@@ -51,13 +50,7 @@ mappedFileSizeConsumeQueue=600000
 timerWheelEnable=false
 `, port+3, port+2, r.Address),
 	} {
-		path := filepath.Join(r.dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, r.dir, name, text)
 	}
 	r.server = r.run(t, "server", r.Address, "org.apache.rocketmq.namesrv.NamesrvStartup")
 	r.Start(t)

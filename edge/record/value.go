@@ -2,6 +2,7 @@ package record
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -39,10 +40,8 @@ type Value struct {
 
 // Field returns the named field of a Struct, or Null if there is none.
 func (v *Value) Field(name string) Value {
-	for i, n := range v.Names {
-		if n == name {
-			return v.Items[i]
-		}
+	if i := slices.Index(v.Names, name); i >= 0 {
+		return v.Items[i]
 	}
 	return Value{}
 }

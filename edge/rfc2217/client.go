@@ -1,6 +1,7 @@
 package rfc2217
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -287,9 +288,7 @@ func (r *remote) Close() error {
 	err := r.conn.Close()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.err == nil {
-		r.err = io.ErrClosedPipe
-	}
+	r.err = cmp.Or(r.err, io.ErrClosedPipe)
 	r.changed.Broadcast()
 	if errors.Is(err, os.ErrClosed) || errors.Is(err, net.ErrClosed) {
 		return nil

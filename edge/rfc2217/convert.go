@@ -17,8 +17,6 @@ const parities = "noems"
 
 func parityCode(p serialport.Parity) byte { return byte(1 + strings.IndexByte(parities, byte(p))) }
 
-func baud(speed int) []byte { return binary.BigEndian.AppendUint32(nil, uint32(speed)) }
-
 func flowCode(f serialport.Flow) byte {
 	switch f {
 	case serialport.RTSCTS:
@@ -62,7 +60,7 @@ func withSetting(m serialport.Mode, e Event) serialport.Mode {
 func setting(m serialport.Mode, code Code) []byte {
 	switch code {
 	case SetBaud:
-		return baud(m.Speed)
+		return binary.BigEndian.AppendUint32(nil, uint32(m.Speed))
 	case SetBits:
 		return []byte{byte(m.Bits)}
 	case SetParity:
@@ -73,11 +71,12 @@ func setting(m serialport.Mode, code Code) []byte {
 	return []byte{flowCode(m.Flow)}
 }
 
-func modemBits(in serialport.Inputs) (b byte) {
-	for bit, on := range map[byte]bool{
-		ModemCTS: in.CTS, ModemDSR: in.DSR, ModemRI: in.RI,
-		ModemCD: in.CD,
-	} {
+func modemBits(in serialport.Inputs) byte {
+	return setBits(map[byte]bool{ModemCTS: in.CTS, ModemDSR: in.DSR, ModemRI: in.RI, ModemCD: in.CD})
+}
+
+func setBits(bits map[byte]bool) (b byte) {
+	for bit, on := range bits {
 		if on {
 			b |= bit
 		}

@@ -290,15 +290,10 @@ func (s *server) notifyModem() error {
 }
 
 func (s *server) notifyLine(before, now serialport.Errors) error {
-	var state byte
-	for bit, more := range map[byte]bool{
+	state := setBits(map[byte]bool{
 		LineOverrun: now.Overrun > before.Overrun, LineParity: now.Parity > before.Parity,
 		LineFraming: now.Framing > before.Framing, LineBreak: now.Breaks > before.Breaks,
-	} {
-		if more {
-			state |= bit
-		}
-	}
+	})
 	s.mu.Lock()
 	state &= s.lineMask
 	s.mu.Unlock()

@@ -53,12 +53,10 @@ func (l *Line) awaitSpace() {
 		if left <= 0 || !open {
 			return
 		}
-		timer := time.NewTimer(left)
 		select {
 		case <-l.drained:
-		case <-timer.C:
+		case <-time.After(left):
 		}
-		timer.Stop()
 	}
 }
 
@@ -67,8 +65,13 @@ func (l *Line) signalSpace(p *pressure, size, capacity int) {
 	if p.since.IsZero() || size > capacity/2 {
 		return
 	}
+	notify(l.drained)
+}
+
+// notify wakes the receiver of a channel with a buffer of one, unless it is already due to wake.
+func notify(wake chan<- struct{}) {
 	select {
-	case l.drained <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }

@@ -2,6 +2,7 @@ package serialport
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -89,9 +90,7 @@ type boundary struct {
 
 // Join adds a client to the line.
 func (l *Line) Join(name string, opt Options) *Client {
-	if opt.MaxSize == 0 {
-		opt.MaxSize = MaxPacket
-	}
+	opt.MaxSize = cmp.Or(opt.MaxSize, MaxPacket)
 	c := &Client{
 		name: name, line: l, opt: opt,
 		wake: make(chan struct{}, 1), done: make(chan struct{}),
@@ -188,7 +187,7 @@ func (c *Client) push(at time.Time, data []byte) {
 	}
 	c.buf, c.last = append(c.buf, data...), at
 	if !c.timerArmed || len(c.buf) >= c.opt.MaxSize || c.opt.HasEnd {
-		c.notify()
+		notify(c.wake)
 	}
 }
 
@@ -216,14 +215,7 @@ func (c *Client) markArrival(at time.Time) {
 func (c *Client) gap(g record.Gap, discontinuity bool) {
 	c.boundaries = append(c.boundaries,
 		boundary{at: len(c.buf), gap: &g, discontinuity: discontinuity})
-	c.notify()
-}
-
-func (c *Client) notify() {
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	notify(c.wake)
 }
 
 func (c *Client) quiet() time.Duration {

@@ -1,6 +1,7 @@
 package serialport
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,13 +90,11 @@ type Status struct {
 
 // New returns a line. Clients may join it before Run is called.
 func New(cfg Config) *Line {
-	if cfg.Write == "" {
-		cfg.Write = Turns
-	}
+	cfg.Write = cmp.Or(cfg.Write, Turns)
 	l := &Line{cfg: cfg, mode: cfg.Mode, drained: make(chan struct{}, 1)}
 	l.status.Since, l.status.Cause = time.Now(), "it was not opened yet"
 	if cfg.Record != nil {
-		l.recorder = newRecorder(l)
+		l.recorder = &recorder{line: l, wake: make(chan struct{}, 1)}
 	}
 	l.turn.changed = make(chan struct{})
 	return l

@@ -53,8 +53,6 @@ func (p *chunk) record() record.Record {
 	}
 }
 
-func newRecorder(l *Line) *recorder { return &recorder{line: l, wake: make(chan struct{}, 1)} }
-
 // quiet returns the silence that ends a record. The line's mutex must be held.
 func (r *recorder) quiet() time.Duration {
 	if r.line.cfg.RecordFirst { // clients are waiting for the bytes
@@ -91,14 +89,7 @@ func (r *recorder) add(at time.Time, client string, toDevice bool, data []byte) 
 		p.data, p.last, data = append(p.data, data[:n]...), at, data[n:]
 	}
 	if !r.timerArmed || len(r.queue) > 1 {
-		r.notify()
-	}
-}
-
-func (r *recorder) notify() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
+		notify(r.wake)
 	}
 }
 
@@ -111,7 +102,7 @@ func (r *recorder) addGap(g record.Gap) {
 		return
 	}
 	r.queue = append(r.queue, &chunk{first: g.Until, gap: &g})
-	r.notify()
+	notify(r.wake)
 }
 
 // recordOutput records bytes before they are written to the device. With RecordFirst, it waits
@@ -232,7 +223,7 @@ func (r *recorder) store(ctx context.Context, p *chunk) {
 		l.broadcast(p.last, p.data)
 		l.durable += int64(len(p.data))
 		for _, c := range l.clients {
-			c.notify()
+			notify(c.wake)
 		}
 	}
 }

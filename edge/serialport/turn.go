@@ -151,9 +151,7 @@ func (l *Line) await(c *Client, left time.Duration) {
 	defer l.mu.Lock()
 	var late <-chan time.Time
 	if left > 0 {
-		timer := time.NewTimer(left)
-		defer timer.Stop()
-		late = timer.C
+		late = time.After(left)
 	}
 	select {
 	case <-changed:

@@ -1,11 +1,11 @@
 package serialserver
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"io"
-	"net"
 	"slices"
 	"sync"
 	"time"
@@ -38,9 +38,7 @@ type modbusBridge struct {
 }
 
 func parseModbus(at settings.Address, o *settings.OptionReader) Endpoint {
-	if at.Target == "" {
-		at.Target = "502"
-	}
+	at.Target = cmp.Or(at.Target, "502")
 	g := &modbusBridge{
 		timeout: o.Duration("timeout", DefaultTimeout), late: o.Duration("late", rtu.DefaultLate),
 	}
@@ -64,7 +62,7 @@ func parseModbus(at settings.Address, o *settings.OptionReader) Endpoint {
 }
 
 func (g *modbusBridge) handleConn(
-	ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client,
+	ctx context.Context, conn io.ReadWriter, l *serialport.Line, c *serialport.Client,
 ) error {
 	for frame := make([]byte, mbapHeader+rtu.MaxPDU); ; {
 		if _, err := io.ReadFull(conn, frame[:mbapHeader]); err != nil {

@@ -37,31 +37,8 @@ func (p *pair) run(ctx context.Context, cfg *Config) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() { far.Close(); client.Close() })()
-	go func() {
-		for {
-			packet, err := client.Next(ctx)
-			if err == nil {
-				_, err = far.Write(packet.Data)
-			}
-			if err != nil {
-				cancel(err)
-				return
-			}
-		}
-	}()
-	go func() {
-		buf := make([]byte, 4096)
-		for {
-			n, err := far.Read(buf)
-			if n > 0 {
-				err = errors.Join(err, rfc2217.FatalWriteError(client.Write(buf[:n])))
-			}
-			if err != nil {
-				cancel(err)
-				return
-			}
-		}
-	}()
+	go func() { cancel(copyPackets(ctx, far, client)) }()
+	go func() { cancel(errors.Join(copyToLine(client, far))) }()
 	cancel(p.mirrorControls(ctx, cfg.Line, client, far))
 	return context.Cause(ctx)
 }
@@ -134,13 +111,9 @@ func (e *cableEnd) forward(to *cableEnd) error {
 // fatalPairError returns err unless it only means that a port lacks control lines, is disconnected
 // or is read-only.
 func fatalPairError(err error) error {
-	for _, tolerated := range []error{
-		errors.ErrUnsupported, serialport.ErrDisconnected,
-		serialport.ErrReadOnly,
-	} {
-		if errors.Is(err, tolerated) {
-			return nil
-		}
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, serialport.ErrDisconnected) ||
+		errors.Is(err, serialport.ErrReadOnly) {
+		return nil
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package serialserver
 
 import (
+	"cmp"
 	"path/filepath"
 	"strconv"
 
@@ -17,10 +18,7 @@ type terminal struct {
 const DefaultPermissions = "660"
 
 func parsePTY(at settings.Address, o *settings.OptionReader) Endpoint {
-	text := o.Text("mode")
-	if text == "" {
-		text = DefaultPermissions
-	}
+	text := cmp.Or(o.Text("mode"), DefaultPermissions)
 	mode, err := strconv.ParseUint(text, 8, 9)
 	if err != nil {
 		o.Fail("mode=%s: it must be octal file permissions, such as 660 or 666", text)

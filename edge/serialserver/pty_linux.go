@@ -88,17 +88,7 @@ func (t *terminal) reset(name string, m serialport.Mode) error {
 func (t *terminal) serveProgram(ctx context.Context, cfg *Config, master *os.File) error {
 	client := cfg.Line.Join("pty "+t.link, serialport.Options{})
 	var writing, watching sync.WaitGroup
-	writing.Go(func() {
-		for {
-			p, err := client.Next(ctx)
-			if err == nil {
-				_, err = master.Write(p.Data)
-			}
-			if err != nil {
-				return
-			}
-		}
-	})
+	writing.Go(func() { _ = copyPackets(ctx, master, client) })
 	over := make(chan struct{})
 	watching.Go(func() {
 		select {

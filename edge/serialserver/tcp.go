@@ -1,6 +1,7 @@
 package serialserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -40,7 +41,7 @@ type server struct {
 	onOpen  []byte
 	onClose []byte
 	kind    string // endpoint kind, for recordings and logs
-	handle  func(ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client) error
+	handle  func(context.Context, io.ReadWriter, *serialport.Line, *serialport.Client) error
 
 	mu    sync.Mutex
 	conns []*connection // oldest first
@@ -65,11 +66,7 @@ func parseTCP(at settings.Address, o *settings.OptionReader) Endpoint {
 func parseRFC2217(at settings.Address, o *settings.OptionReader) Endpoint {
 	s := parseTCP(at, o).(*server)
 	s.kind = "rfc2217"
-	s.handle = func(ctx context.Context, conn net.Conn, l *serialport.Line,
-		c *serialport.Client,
-	) error {
-		return rfc2217.Serve(ctx, conn, l, c)
-	}
+	s.handle = rfc2217.Serve
 	return s
 }
 
@@ -174,34 +171,30 @@ func (s *server) serveConn(ctx context.Context, cfg *Config, c *connection) {
 }
 
 // relayRaw copies bytes unchanged in both directions.
-func relayRaw(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport.Client) error {
+func relayRaw(
+	ctx context.Context, conn io.ReadWriter, _ *serialport.Line, c *serialport.Client,
+) error {
 	go func() {
-		for {
-			p, err := c.Next(ctx)
-			if err == nil {
-				_, err = conn.Write(p.Data)
-			}
-			if err != nil {
-				c.Close() // unblock the loop below, which may be waiting for the line
-				return
-			}
-		}
+		_ = copyPackets(ctx, conn, c)
+		c.Close() // unblock copyToLine, which may be waiting for the line
 	}()
+	read, write := copyToLine(c, conn)
+	if write == nil && errors.Is(read, io.EOF) {
+		return errHalfClosed
+	}
+	return cmp.Or(write, read)
+}
+
+// copyToLine writes what it reads from r to the line, until reading or writing fails.
+func copyToLine(c *serialport.Client, r io.Reader) (read, write error) {
 	buf := make([]byte, 4096)
-	for {
-		n, err := conn.Read(buf)
-		if n > 0 {
-			if err := rfc2217.FatalWriteError(c.Write(buf[:n])); err != nil {
-				return err
-			}
-		}
-		if errors.Is(err, io.EOF) {
-			return errHalfClosed
-		}
-		if err != nil {
-			return err
+	for read == nil && write == nil {
+		var n int
+		if n, read = r.Read(buf); n > 0 {
+			write = rfc2217.FatalWriteError(c.Write(buf[:n]))
 		}
 	}
+	return read, write
 }
 
 // idleConn fails reads once there has been no traffic in either direction for the idle time.
@@ -228,3 +221,14 @@ func (c *idleConn) extend() {
 
 // errHalfClosed reports that the peer has stopped sending. It may still be reading.
 var errHalfClosed = errors.New("the program has ended the connection")
+
+// copyPackets writes the packets of a client to w until either fails.
+func copyPackets(ctx context.Context, w io.Writer, c *serialport.Client) (err error) {
+	for err == nil {
+		var p serialport.Packet
+		if p, err = c.Next(ctx); err == nil {
+			_, err = w.Write(p.Data)
+		}
+	}
+	return err
+}

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net"
@@ -25,9 +26,7 @@ func NewOptionReader(at Address) *OptionReader { return &OptionReader{values: at
 
 // Fail records an error, unless one has already been recorded.
 func (o *OptionReader) Fail(format string, args ...any) {
-	if o.err == nil {
-		o.err = fmt.Errorf(format, args...)
-	}
+	o.err = cmp.Or(o.err, fmt.Errorf(format, args...))
 }
 
 // Text returns an option's value, or "" if it is not set.
@@ -134,14 +133,10 @@ func (o *OptionReader) Host(target string) string {
 	if err != nil || host == "" {
 		o.Fail("%q is not an address: write it as host:4001", target)
 	}
-	o.port(port)
-	return target
-}
-
-func (o *OptionReader) port(text string) {
-	if n, err := strconv.Atoi(text); err != nil || n < 0 || n > 65535 {
-		o.Fail("%q is not a port", text)
+	if n, err := strconv.Atoi(port); err != nil || n < 0 || n > 65535 {
+		o.Fail("%q is not a port", port)
 	}
+	return target
 }
 
 // End returns the first recorded error, or an error for an unknown or repeated option.

@@ -53,33 +53,21 @@ func Decode(text []byte) (*Settings, error) {
 
 // applyDefaults fills in the settings that were omitted.
 func (s *Settings) applyDefaults() {
-	if s.Spool.Max == 0 {
-		s.Spool.Max = DefaultMax
-	}
-	if s.ClockWait == 0 {
-		s.ClockWait = DefaultClockWait
-	}
+	s.Spool.Max = cmp.Or(s.Spool.Max, DefaultMax)
+	s.ClockWait = cmp.Or(s.ClockWait, DefaultClockWait)
 	if len(s.Network) == 0 {
 		s.Network = map[string]Network{"": {Nodes: []string{DefaultNode}}}
 	}
 	for name, n := range s.Network {
-		if n.Role == "" {
-			n.Role = DefaultRole
-		}
-		if n.Required == nil {
-			yes := true
-			n.Required = &yes
-		}
+		n.Role = cmp.Or(n.Role, DefaultRole)
+		n.Required = cmp.Or(n.Required, new(true))
 		s.Network[name] = n
 	}
 	for i := range s.Source {
 		in := &s.Source[i]
 		in.Key = cmp.Or(in.Key, in.Name)
 		in.OnConflict = cmp.Or(in.OnConflict, OnConflictReplace)
-		if in.Wait == nil {
-			wait := DefaultWait
-			in.Wait = &wait
-		}
+		in.Wait = cmp.Or(in.Wait, new(DefaultWait))
 	}
 }
 

@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -12,10 +13,7 @@ import (
 // 3f2a9c0d41e8b57a". The suffix is the start of the genesis hash, which distinguishes a recreated
 // network from its predecessor of the same name.
 func origin(of *api.Status, f changes.Feed) string {
-	what := f.Relation
-	if what == "" {
-		what = strings.Join(strings.Fields(f.Query), " ")
-	}
+	what := cmp.Or(f.Relation, strings.Join(strings.Fields(f.Query), " "))
 	return fmt.Sprintf("%s of %s %.16s", what, of.ChainID, of.GenesisHash)
 }
 

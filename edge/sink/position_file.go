@@ -22,16 +22,20 @@ type PositionFile struct {
 // positionWidth is the fixed length of the file's first line.
 const positionWidth = 40
 
-// OpenPositionFile opens and locks a position file, creating an empty one if necessary.
-func OpenPositionFile(name string) (*PositionFile, error) {
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0o644)
+// Open opens and locks a position file unless f is open, creating an empty one if necessary.
+func (f *PositionFile) Open(name string) error {
+	if f.f != nil {
+		return nil
+	}
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
-		return nil, Permanent("%w", err)
+		return Permanent("%w", err)
 	}
-	if err := lockFile(f); err != nil {
-		return nil, errors.Join(err, f.Close())
+	if err := lockFile(file); err != nil {
+		return errors.Join(err, file.Close())
 	}
-	return &PositionFile{f: f}, nil
+	f.f = file
+	return nil
 }
 
 // Load returns the position that was saved last, or the zero Position.
@@ -71,4 +75,10 @@ func (f *PositionFile) Save(at Position) error {
 }
 
 // Close closes the file and releases the lock.
-func (f *PositionFile) Close() error { return f.f.Close() }
+func (f *PositionFile) Close() (err error) {
+	if f.f != nil {
+		err = f.f.Close()
+	}
+	*f = PositionFile{}
+	return err
+}

@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -24,10 +25,7 @@ func Put(ctx context.Context, c *client.Client, f changes.Feed, to Target, o Opt
 	if at.Height > 0 {
 		return Permanent("the target already has rows as of block %d: use a new target", at.Height)
 	}
-	query := f.Query
-	if query == "" {
-		query = "SELECT * FROM " + f.Relation
-	}
+	query := cmp.Or(f.Query, "SELECT * FROM "+f.Relation)
 	answer, err := c.Query(ctx, fmt.Sprintf("%s\nAS OF HEIGHT %d", query, f.UpTo))
 	if err != nil {
 		return err

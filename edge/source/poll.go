@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -133,10 +134,8 @@ func addOrDrop(to Receiver, r record.Record) error {
 func awaitNextPoll(ctx context.Context, now time.Time, every time.Duration) (time.Time, error) {
 	wait := now.Truncate(every).Add(every).Sub(now)
 	at := now.Add(wait) // keeps the monotonic reading, in case the clock is set
-	timer := time.NewTimer(time.Until(at))
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(time.Until(at)):
 		return at, nil
 	case <-ctx.Done():
 		return at, ctx.Err()
@@ -148,11 +147,8 @@ type Object struct{ text []byte }
 
 // Number adds a number that is given as text. An empty text becomes null.
 func (o *Object) Number(name, text string) {
-	if text == "" {
-		text = "null"
-	}
 	o.name(name)
-	o.text = append(o.text, text...)
+	o.text = append(o.text, cmp.Or(text, "null")...)
 }
 
 // Text adds a string.

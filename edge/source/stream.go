@@ -16,8 +16,6 @@ const readSize = 32 << 10
 // streamConfig specifies how a byte stream becomes records.
 type streamConfig struct {
 	Rule frame.Rule
-	// Char is the transmission time of one character, or 0 if there is no baud rate.
-	Char time.Duration
 	// Ack, if set, is called after the complete records of each read have been added, with their
 	// number.
 	Ack func(records int) error
@@ -39,7 +37,7 @@ type deadlineReader interface{ SetReadDeadline(t time.Time) error }
 // a Receiver. It returns nil at EOF.
 func receiveStream(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) error {
 	records, failed, broken := 0, error(nil), false
-	splitter := cfg.Rule.NewSplitter(cfg.Char, func(f frame.Frame) {
+	splitter := cfg.Rule.NewSplitter(0, func(f frame.Frame) {
 		if failed != nil || broken && cfg.Ack != nil {
 			return
 		}

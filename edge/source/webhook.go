@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -16,7 +17,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"weir/edge/frame"
 	"weir/edge/record"
 	"weir/edge/settings"
 )
@@ -38,7 +38,6 @@ const (
 // httpSource is the http: source.
 type httpSource struct {
 	env      Env
-	rule     frame.Rule
 	messages MessageSplitter
 	address  string
 	token    []byte
@@ -83,9 +82,6 @@ func newHTTPSource(s *settings.Source, at settings.Address, env Env) (*httpSourc
 		key: at.Options.Get("key"), slots: make(chan struct{}, maxSenders),
 	}
 	var err error
-	if h.rule, err = frame.Parse(s.Frame); err != nil {
-		return nil, err
-	}
 	if h.messages, err = NewMessageSplitter(s.Frame); err != nil {
 		return nil, err
 	}
@@ -98,9 +94,7 @@ func newHTTPSource(s *settings.Source, at settings.Address, env Env) (*httpSourc
 	if h.secret, err = readSecret(at.Options.Get("hmac")); err != nil {
 		return nil, err
 	}
-	if h.header == "" {
-		h.header = "X-Hub-Signature-256"
-	}
+	h.header = cmp.Or(h.header, "X-Hub-Signature-256")
 	if (h.cert == "") != (h.key == "") {
 		return nil, errors.New("options cert and key must be used together")
 	}

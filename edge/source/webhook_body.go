@@ -61,7 +61,7 @@ func decompress(coding string, sent []byte) ([]byte, error) {
 
 // split splits a message into records.
 func (h *httpSource) split(contentType string, body []byte) (out []record.Record, err error) {
-	if h.rule.Format == frame.JSON {
+	if h.messages.rule.Format == frame.JSON {
 		if strings.HasPrefix(strings.ToLower(contentType), "multipart/") {
 			return nil, &refusal{
 				http.StatusUnsupportedMediaType,
@@ -154,9 +154,6 @@ func formToJSON(contentType string, body []byte) []byte {
 			members[name] = texts[0]
 		}
 	}
-	text, err := json.Marshal(members)
-	if err != nil {
-		return nil
-	}
+	text, _ := json.Marshal(members) // encoding strings cannot fail
 	return text
 }

@@ -94,10 +94,8 @@ func (c *Clock) Confirm() error {
 	if c.path == "" {
 		return nil
 	}
-	text, err := json.Marshal(c.boots)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(c.path), 0o700)
-	}
+	text, _ := json.Marshal(c.boots) // encoding integers cannot fail
+	err := os.MkdirAll(filepath.Dir(c.path), 0o700)
 	if err == nil {
 		err = atomicfile.Write(c.path, text)
 	}

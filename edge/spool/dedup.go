@@ -28,10 +28,9 @@ type dedupSet struct {
 	unsynced int
 }
 
-func sumOf(key []byte) (out [sumSize]byte) {
+func sumOf(key []byte) [sumSize]byte {
 	h := sha256.Sum256(key)
-	copy(out[:], h[:])
-	return out
+	return [sumSize]byte(h[:])
 }
 
 func (s *dedupSet) has(key []byte) bool {

@@ -3,6 +3,7 @@ package spool
 import (
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 
 	"weir/internal/atomicfile"
@@ -163,10 +164,8 @@ func (s *Spool) trim(needSpace bool) {
 // minCommitted returns the entry number before which no reader needs any entry. With needSpace, it
 // ignores the readers that are not required, unless no reader is required.
 func (s *Spool) minCommitted(needSpace bool) int64 {
-	committed, required := s.next, false
-	for _, r := range s.readers {
-		required = required || r.required
-	}
+	committed := s.next
+	required := slices.ContainsFunc(s.readers, func(r *Reader) bool { return r.required })
 	for _, r := range s.readers {
 		if r.required || !needSpace || !required {
 			committed = min(committed, r.committed)

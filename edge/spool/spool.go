@@ -155,13 +155,13 @@ func (s *Spool) add(r *record.Record, hasSpace bool) error {
 	if id != nil && s.seen.has(id) {
 		return nil
 	}
-	e := entry{at: stamp(s.Clock, r.At), kind: kindGap}
+	e, lost := entry{at: stamp(s.Clock, r.At), kind: kindGap}, int64(1)
 	if r.Gap != nil {
 		g := gap{
 			since: stamp(s.Clock, r.Gap.Since), until: stamp(s.Clock, r.Gap.Until),
 			missing: r.Gap.Missing, cause: r.Gap.Cause,
 		}
-		e.body = g.append(s.body[:0])
+		e.body, lost = g.append(s.body[:0]), max(1, g.missing)
 	} else {
 		var ok bool
 		if e.kind, e.body, ok = pack(r, s.body[:0]); !ok {
@@ -172,7 +172,7 @@ func (s *Spool) add(r *record.Record, hasSpace bool) error {
 	s.body = e.body[:0]
 	if !hasSpace || !s.put(&e) {
 		if !s.Redelivers {
-			s.recordLoss(&e, max(1, missing(r)))
+			s.recordLoss(&e, lost)
 		}
 		return source.ErrFull
 	}
@@ -181,13 +181,6 @@ func (s *Spool) add(r *record.Record, hasSpace bool) error {
 		s.seen.unsynced++
 	}
 	return nil
-}
-
-func missing(r *record.Record) int64 {
-	if r.Gap == nil {
-		return 0
-	}
-	return r.Gap.Missing
 }
 
 // put assigns the entry its number and queues it for writing. It returns false if there is no

@@ -1,9 +1,11 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -35,7 +37,7 @@ type Folder struct {
 	Size  int64
 	Every time.Duration
 
-	positionFile *sink.PositionFile
+	positionFile sink.PositionFile
 	at           sink.Position // position after the last finished file
 	rel          *api.Relation
 	file         *os.File // the file being written, or nil
@@ -93,18 +95,10 @@ func (f *Folder) Check() error {
 	if !portableName.MatchString(f.Name) {
 		return fmt.Errorf("files cannot be named after %q: give the sink another name", f.Name)
 	}
-	if f.Size == 0 {
-		f.Size = DefaultSize
-	}
-	if f.Every == 0 {
-		f.Every = DefaultEvery
-	}
+	f.Size = cmp.Or(f.Size, DefaultSize)
+	f.Every = cmp.Or(f.Every, DefaultEvery)
 	return f.Options.Check(f.Format)
 }
-
-type discard struct{}
-
-func (discard) Write(b []byte) (int, error) { return len(b), nil }
 
 // CommitPolicy implements sink.Target.
 func (f *Folder) CommitPolicy() sink.CommitPolicy {
@@ -119,12 +113,8 @@ func (f *Folder) Position(context.Context) (sink.Position, error) {
 	if err := os.MkdirAll(f.Dir, 0o755); err != nil {
 		return sink.Position{}, sink.Permanent("%w", err)
 	}
-	if f.positionFile == nil {
-		file, err := sink.OpenPositionFile(filepath.Join(f.Dir, "."+f.Name+".place"))
-		if err != nil {
-			return sink.Position{}, err
-		}
-		f.positionFile = file
+	if err := f.positionFile.Open(filepath.Join(f.Dir, "."+f.Name+".place")); err != nil {
+		return sink.Position{}, err
 	}
 	var err error
 	if f.at, err = f.positionFile.Load(); err != nil {
@@ -180,7 +170,7 @@ func digits(text string) bool {
 func (f *Folder) Begin(_ context.Context, rel *api.Relation) error {
 	f.rel = rel
 	f.Changes = rel.Kind != "stream" || rel.Corrections
-	_, err := format.New(f.Format, discard{}, rel.Columns, f.Options)
+	_, err := format.New(f.Format, io.Discard, rel.Columns, f.Options)
 	if err != nil {
 		return sink.Permanent("%w", err)
 	}
@@ -249,10 +239,5 @@ func (f *Folder) abort() {
 // Close implements sink.Target.
 func (f *Folder) Close() error {
 	f.abort()
-	if f.positionFile == nil {
-		return nil
-	}
-	err := f.positionFile.Close()
-	f.positionFile = nil
-	return err
+	return f.positionFile.Close()
 }

@@ -13,8 +13,7 @@ import (
 // csv writes CSV as COPY does: NULL is an empty field, and an empty string is quoted.
 type csv struct {
 	Options
-	to     io.Writer
-	buf    []byte
+	lineBuffer
 	types  []value.Type
 	quoted string // characters that require quoting
 }
@@ -22,7 +21,8 @@ type csv struct {
 func newCSV(
 	w io.Writer, columns []api.RelationColumn, types []value.Type, o Options,
 ) (*csv, error) {
-	f := &csv{Options: o, to: w, types: types, quoted: string(o.Separator) + "\"\r\n"}
+	f := &csv{Options: o, types: types, quoted: string(o.Separator) + "\"\r\n"}
+	f.to = w
 	if o.NoHeader {
 		return f, nil
 	}
@@ -79,11 +79,7 @@ func (f *csv) Write(r *Row) error {
 			f.text(*v)
 		}
 	}
-	f.buf = append(f.buf, '\n')
-	if len(f.buf) < flushThreshold {
-		return nil
-	}
-	return f.Flush()
+	return f.endLine()
 }
 
 // text appends a text field. It quotes values that a spreadsheet would take for a formula or a
@@ -99,23 +95,5 @@ func (f *csv) text(text string) {
 	if formula && f.ExcelSafe {
 		f.buf = append(f.buf, '\'')
 	}
-	for {
-		i := strings.IndexByte(text, '"')
-		if i < 0 {
-			break
-		}
-		f.buf = append(append(f.buf, text[:i+1]...), '"')
-		text = text[i+1:]
-	}
-	f.buf = append(append(f.buf, text...), '"')
+	f.buf = append(append(f.buf, strings.ReplaceAll(text, `"`, `""`)...), '"')
 }
-
-func (f *csv) Flush() error {
-	_, err := f.to.Write(f.buf)
-	f.buf = f.buf[:0]
-	return err
-}
-
-func (f *csv) Close() error { return f.Flush() }
-
-func (f *csv) Pending() int64 { return int64(len(f.buf)) }

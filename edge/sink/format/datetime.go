@@ -1,6 +1,6 @@
 package format
 
-import "weir/stream/value"
+import "weir/client/detect"
 
 // parseTimestamp parses the usual SQL output form of a timestamp: 2026-03-04 05:06:07, with an
 // optional fraction and +00. It is a fast path, many times faster than value.Parse, which handles
@@ -10,20 +10,8 @@ func parseTimestamp(text string) (micros int64, ok bool) {
 	if len(text) < len(form) {
 		return 0, false
 	}
-	var parts [6]int64
-	at := 0
-	for i := range len(form) {
-		switch c := text[i]; {
-		case form[i] != '0':
-			if c != form[i] {
-				return 0, false
-			}
-			at++
-		case c-'0' > 9:
-			return 0, false
-		default:
-			parts[at] = parts[at]*10 + int64(c-'0')
-		}
+	if micros, ok = detect.PlainTime(text[:len(form)]); !ok {
+		return 0, false
 	}
 	rest := text[len(form):]
 	fraction := int64(0)
@@ -43,7 +31,5 @@ func parseTimestamp(text string) (micros int64, ok bool) {
 	if rest != "" && rest != "+00" {
 		return 0, false // for example, BC
 	}
-	days := value.DaysFromCivil(parts[0], int(parts[1]), int(parts[2]))
-	seconds := (parts[3]*60+parts[4])*60 + parts[5]
-	return (days*86_400+seconds)*1_000_000 + fraction, true
+	return micros + fraction, true
 }

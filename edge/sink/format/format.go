@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path"
@@ -110,12 +111,8 @@ func New(format string, w io.Writer, columns []api.RelationColumn, o Options) (W
 
 // Check validates the options for a format and fills in defaults.
 func (o *Options) Check(format string) error {
-	if o.Separator == 0 {
-		o.Separator = ','
-	}
-	if o.Decimal == 0 {
-		o.Decimal = '.'
-	}
+	o.Separator = cmp.Or(o.Separator, ',')
+	o.Decimal = cmp.Or(o.Decimal, '.')
 	switch {
 	case format != "csv" && format != "ndjson" && format != "parquet":
 		return fmt.Errorf("%q is not a supported format: choose csv, ndjson or parquet", format)
@@ -134,3 +131,28 @@ func (o *Options) Check(format string) error {
 
 // flushThreshold is the number of buffered bytes that triggers a flush.
 const flushThreshold = 64 << 10
+
+// lineBuffer collects the lines of a text format.
+type lineBuffer struct {
+	to  io.Writer
+	buf []byte
+}
+
+// endLine ends a row, and writes the buffer once it is large enough.
+func (f *lineBuffer) endLine() error {
+	f.buf = append(f.buf, '\n')
+	if len(f.buf) < flushThreshold {
+		return nil
+	}
+	return f.Flush()
+}
+
+func (f *lineBuffer) Flush() error {
+	_, err := f.to.Write(f.buf)
+	f.buf = f.buf[:0]
+	return err
+}
+
+func (f *lineBuffer) Close() error { return f.Flush() }
+
+func (f *lineBuffer) Pending() int64 { return int64(len(f.buf)) }

@@ -16,15 +16,14 @@ import (
 // unchanged, and arrays become JSON arrays, or strings if that would change them.
 type ndjson struct {
 	Options
-	to     io.Writer
-	buf    []byte
+	lineBuffer
 	types  []value.Type
 	names  []string // encoded member names, with their comma and colon
 	change []string // likewise, for the height, the index and the sign
 }
 
 func newNDJSON(w io.Writer, columns []api.RelationColumn, types []value.Type, o Options) *ndjson {
-	f := &ndjson{Options: o, to: w, types: types}
+	f := &ndjson{Options: o, lineBuffer: lineBuffer{to: w}, types: types}
 	for _, name := range changeColumns(columns) {
 		f.change = append(f.change, `,"`+name+`":`)
 	}
@@ -70,11 +69,8 @@ func (f *ndjson) Write(r *Row) error {
 			f.buf = appendJSON(f.buf, *v)
 		}
 	}
-	f.buf = append(f.buf, "}\n"...)
-	if len(f.buf) < flushThreshold {
-		return nil
-	}
-	return f.Flush()
+	f.buf = append(f.buf, '}')
+	return f.endLine()
 }
 
 // fitsJSON reports whether a JSON array can represent an array unambiguously.
@@ -129,22 +125,9 @@ func appendValue(to []byte, text string, kind value.Kind) []byte {
 func appendJSON(to []byte, text string) []byte {
 	for i := range len(text) {
 		if c := text[i]; c < ' ' || c >= 0x7f || c == '"' || c == '\\' {
-			b, err := json.Marshal(text)
-			if err != nil {
-				panic(err) // encoding a string cannot fail
-			}
+			b, _ := json.Marshal(text) // encoding a string cannot fail
 			return append(to, b...)
 		}
 	}
 	return append(append(append(to, '"'), text...), '"')
 }
-
-func (f *ndjson) Flush() error {
-	_, err := f.to.Write(f.buf)
-	f.buf = f.buf[:0]
-	return err
-}
-
-func (f *ndjson) Close() error { return f.Flush() }
-
-func (f *ndjson) Pending() int64 { return int64(len(f.buf)) }

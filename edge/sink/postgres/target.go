@@ -219,12 +219,7 @@ func (t *Target) keyOf(rel *api.Relation) (key []int, err error) {
 		return nil, nil
 	}
 	for _, name := range t.key {
-		at := -1
-		for i, c := range rel.Columns {
-			if c.Name == name {
-				at = i
-			}
-		}
+		at := slices.IndexFunc(rel.Columns, func(c api.RelationColumn) bool { return c.Name == name })
 		if at < 0 {
 			return nil, sink.Permanent("key=%s: there is no such column", name)
 		}

@@ -21,9 +21,7 @@ func Foreign(t *testing.T, open sink.Open, address, dir string) {
 	}
 	run := func(n *feedtest.Network, f changes.Feed) error {
 		to, err := Open(t.Context(), open, address, dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		defer func() {
 			if err := to.Close(); err != nil {
 				t.Error(err)
@@ -31,9 +29,7 @@ func Foreign(t *testing.T, open sink.Open, address, dir string) {
 		}()
 		return sink.Run(t.Context(), Client(t, n), f, to, sink.Options{Retry: true})
 	}
-	if err := run(one, changes.Feed{Relation: "t", UpTo: 2}); err != nil {
-		t.Fatal(err)
-	}
+	must(t, run(one, changes.Feed{Relation: "t", UpTo: 2}))
 	for _, c := range []struct {
 		n *feedtest.Network
 		f changes.Feed

@@ -81,13 +81,9 @@ func Kills(t *testing.T, n *feedtest.Network, rows *Rows, address, dir string, t
 	r := rand.New(rand.NewPCG(11, 12))
 	node := Serve(t, n)
 	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	commits, out, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer commits.Close()
 	defer out.Close()
 	start := func(upTo int64) *exec.Cmd {
@@ -95,9 +91,7 @@ func Kills(t *testing.T, n *feedtest.Network, rows *Rows, address, dir string, t
 		cmd.Env = append(os.Environ(), nodeVariable+"="+node, toVariable+"="+address,
 			dirVariable+"="+dir, fmt.Sprint(upToVariable, "=", upTo))
 		cmd.Stdout, cmd.Stderr = out, os.Stderr
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
+		must(t, cmd.Start())
 		return cmd
 	}
 	last := n.Block(t, "", rows.Change(r)...)
@@ -129,8 +123,6 @@ func Kills(t *testing.T, n *feedtest.Network, rows *Rows, address, dir string, t
 		_ = commits.SetReadDeadline(time.Now().Add(time.Millisecond)) // drain the killed process's output
 		_, _ = commits.Read(make([]byte, 4096))
 	}
-	if err := start(last).Wait(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, start(last).Wait())
 	return last
 }

@@ -108,9 +108,7 @@ func Serve(t testing.TB, n *feedtest.Network) string {
 func Client(t testing.TB, n *feedtest.Network) *client.Client {
 	t.Helper()
 	c, err := client.New(Serve(t, n))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(c.Close)
 	return c
 }
@@ -122,4 +120,11 @@ func Many(count int) (all []feedtest.Change) {
 		all = append(all, feedtest.Change{Table: "t", Weight: 1, Row: d})
 	}
 	return all
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -35,10 +35,7 @@ func (b *body) begin(name string, rel *api.Relation) (err error) {
 }
 
 func quoted(text string) []byte {
-	out, err := json.Marshal(text)
-	if err != nil {
-		panic(err) // encoding a string cannot fail
-	}
+	out, _ := json.Marshal(text) // encoding a string cannot fail
 	return out
 }
 
@@ -64,8 +61,6 @@ func (b *body) add(p *sink.Chunk, i int) error {
 	b.buf.WriteByte('}')
 	return nil
 }
-
-func (b *body) size() int { return b.buf.Len() }
 
 // bytes returns the complete body.
 func (b *body) bytes() []byte {

@@ -29,8 +29,7 @@ func (t *Target) post(ctx context.Context, id string, body []byte) error {
 		if err == nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
-		var rejected *rejection
-		if errors.As(err, &rejected) {
+		if _, rejected := errors.AsType[*rejection](err); rejected {
 			return sink.Permanent("%w for request %s: the sink has stopped there and skips nothing",
 				err, id)
 		}
@@ -38,11 +37,9 @@ func (t *Target) post(ctx context.Context, id string, body []byte) error {
 			t.log("%s for request %s; trying again", text, id)
 			logged = text
 		}
-		timer := time.NewTimer(max(pause, wait))
 		select {
-		case <-timer.C:
+		case <-time.After(max(pause, wait)):
 		case <-ctx.Done():
-			timer.Stop()
 			return ctx.Err()
 		}
 	}

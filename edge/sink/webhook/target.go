@@ -34,7 +34,7 @@ type Target struct {
 	now           func() time.Time
 
 	key          *keys.Key
-	positionFile *sink.PositionFile
+	positionFile sink.PositionFile
 	body         body
 }
 
@@ -77,12 +77,8 @@ func (t *Target) Position(context.Context) (at sink.Position, err error) {
 			return at, sink.Permanent("%w", err)
 		}
 	}
-	if t.positionFile == nil {
-		file, err := sink.OpenPositionFile(filepath.Join(t.dir, t.name+".place"))
-		if err != nil {
-			return at, err
-		}
-		t.positionFile = file
+	if err := t.positionFile.Open(filepath.Join(t.dir, t.name+".place")); err != nil {
+		return at, err
 	}
 	return t.positionFile.Load()
 }
@@ -98,7 +94,7 @@ func (t *Target) Write(ctx context.Context, p *sink.Chunk) error {
 		if err := t.body.add(p, i); err != nil {
 			return sink.Permanent("%w", err)
 		}
-		if t.body.changes == RequestChanges || t.body.size() >= RequestBytes {
+		if t.body.changes == RequestChanges || t.body.buf.Len() >= RequestBytes {
 			if err := t.send(ctx); err != nil {
 				return err
 			}
@@ -137,12 +133,7 @@ func (t *Target) send(ctx context.Context) error {
 // Close implements sink.Target.
 func (t *Target) Close() error {
 	t.http.CloseIdleConnections()
-	if t.positionFile == nil {
-		return nil
-	}
-	err := t.positionFile.Close()
-	t.positionFile = nil
-	return err
+	return t.positionFile.Close()
 }
 
 // excerpt quotes the start of a response body for an error message.

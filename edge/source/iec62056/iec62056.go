@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"weir/edge/rfc2217"
@@ -106,12 +107,9 @@ func (m *meter) pick(values []Value) ([]byte, error) {
 	var o source.Object
 	var missing []string
 	for _, r := range m.registers {
-		i := 0
-		for i < len(values) && !values[i].matches(r.Code) {
-			i++
-		}
+		i := slices.IndexFunc(values, func(v Value) bool { return v.matches(r.Code) })
 		switch {
-		case i == len(values):
+		case i < 0:
 			missing = append(missing, r.Code)
 			o.Number(r.Name, "")
 		case r.Scale != 0:

@@ -1,6 +1,7 @@
 package modbus
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -51,12 +52,8 @@ func parseRegisters(all []settings.Register) ([]register, error) {
 }
 
 func (r *register) parse() error {
-	if r.Type == "" {
-		r.Type = "u16"
-	}
-	if r.Order == "" {
-		r.Order = "abcd"
-	}
+	r.Type = cmp.Or(r.Type, "u16")
+	r.Order = cmp.Or(r.Order, "abcd")
 	r.words = typeWords[r.Type]
 	switch {
 	case r.Name == "":

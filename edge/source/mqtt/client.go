@@ -1,6 +1,7 @@
 package mqtt
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -72,10 +73,7 @@ func reason(code byte) string {
 		0x8f: "the filter is not valid", 0x97: "over quota",
 		0x9e: "no shared subscriptions", 0xa2: "no wildcards",
 	}[code]
-	if text == "" {
-		return fmt.Sprintf("code %#02x", code)
-	}
-	return text
+	return cmp.Or(text, fmt.Sprintf("code %#02x", code))
 }
 
 // connect connects with MQTT 5, or else with 3.1.1. Older brokers refuse version 5 in many ways,

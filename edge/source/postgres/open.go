@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -61,16 +62,14 @@ func Open(
 		return nil, errors.New("invalid address of a PostgreSQL database: write it as " +
 			"postgres://user@host:5432/database; put the password in PGPASSWORD or ~/.pgpass")
 	}
-	for name, value := range map[string]string{
+	maps.Copy(f.config.RuntimeParams, map[string]string{
 		"application_name": "weir " + s.Name, "client_encoding": "UTF8", "timezone": "UTC",
 		"datestyle": "ISO", "intervalstyle": "postgres", "extra_float_digits": "3",
 		"bytea_output": "hex", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0",
 		"standard_conforming_strings": "on", "default_transaction_read_only": "off", "jit": "off",
 		"default_transaction_isolation": "read committed",
 		"row_security":                  "off", // a query fails instead of omitting rows
-	} {
-		f.config.RuntimeParams[name] = value
-	}
+	})
 	return &source.Instance{
 		Replicate: f.run, Compare: f.compare, Cleanup: f.cleanup,
 		Counters: func() map[string]int64 {

@@ -1,6 +1,7 @@
 package rocketmq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,17 +30,15 @@ func Open(
 		return nil, fmt.Errorf("%q names no topic: write rocketmq:nameserver1:9876/topic", at.Target)
 	}
 	t := &topic{
-		name: name, source: s.Name, log: env.Log, group: at.Options.Get("group"),
-		anew: at.Options.Get("anew"),
+		name: name, source: s.Name, log: env.Log,
+		group: cmp.Or(at.Options.Get("group"), "weir-"+s.Name),
+		anew:  at.Options.Get("anew"),
 	}
 	for server := range strings.SplitSeq(servers, ",") {
 		if _, _, err := net.SplitHostPort(server); err != nil {
 			server = net.JoinHostPort(strings.Trim(server, "[]"), defaultPort)
 		}
 		t.servers = append(t.servers, server)
-	}
-	if t.group == "" {
-		t.group = "weir-" + s.Name
 	}
 	switch value := at.Options.Get("accept-gap"); {
 	case at.Options.Has("accept-gap") && (value == "" || value == "true"):

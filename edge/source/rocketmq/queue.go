@@ -2,6 +2,7 @@ package rocketmq
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +71,7 @@ func (q *queue) Mark(next int64) []byte {
 		return startMark
 	}
 	i, found := slices.BinarySearchFunc(q.marks, next, func(m mark, next int64) int {
-		return int(min(max(m.next-next, -1), 1))
+		return cmp.Compare(m.next, next)
 	})
 	if !found {
 		return nil
@@ -353,8 +354,7 @@ func (p *puller) deliver(ctx context.Context, body []byte) error {
 	for len(body) > 0 {
 		r, s, rest, err := parseMessage(body)
 		if err != nil {
-			return permanent("read queue %d of topic %q on broker %s at offset %d: %w", p.id.number, p.name,
-				p.id.broker, p.next, err)
+			return permanent("read %s at offset %d: %w", p.description(), p.next, err)
 		}
 		body = rest
 		if r.Next <= p.next {

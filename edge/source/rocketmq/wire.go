@@ -105,12 +105,9 @@ func (c *conn) roundTrip(
 		c.login.sign(fields)
 	}
 	c.last++
-	text, err := json.Marshal(header{
+	text, _ := json.Marshal(header{ // cannot fail
 		Code: code, Language: "GO", Version: 431, Opaque: c.last, Fields: fields,
 	})
-	if err != nil {
-		return nil, nil, err
-	}
 	frame := binary.BigEndian.AppendUint32(nil, uint32(4+len(text)))
 	frame = binary.BigEndian.AppendUint32(frame, uint32(len(text)))
 	if _, err := c.Write(append(frame, text...)); err != nil {

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,10 +35,7 @@ type framer struct {
 func (p *port) join(l *serialport.Line, to source.Receiver) (run func(context.Context) error) {
 	f := &framer{rule: p.rule, line: l, to: to, prompted: len(p.line.OnOpen) > 0}
 	splitter := p.rule.NewSplitter(l.Mode().Char(), f.addFrame)
-	quiet := splitter.IdleTimeout()
-	if quiet == 0 {
-		quiet = serialport.Immediate
-	}
+	quiet := cmp.Or(splitter.IdleTimeout(), serialport.Immediate)
 	c := l.Join("weir", serialport.Options{Source: true, Quiet: quiet})
 	return func(ctx context.Context) error {
 		defer c.Close()
