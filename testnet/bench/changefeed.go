@@ -6,15 +6,22 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"runtime"
 	"slices"
 	"sync"
 	"time"
 
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/tx"
 	"weir/internal/cputime"
+	"weir/node/changefeed"
+	"weir/node/submit"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/value"
 )
 
 // The changefeed benchmark runs an application with its ledger on disk, without consensus or
@@ -46,15 +53,12 @@ const nearBlocks = 50
 
 // changefeedRun is the state of a running changefeed benchmark.
 type changefeedRun struct {
-	*changefeedChain
-	cfg          ChangefeedConfig
-	rng          *rand.Rand
-	events, idle uint32 // stream ids
-	out          []Figure
-}
-
-func (r *changefeedRun) add(name string, value float64, unit string) {
-	r.out = append(r.out, Figure{Name: name, Value: value, Unit: unit})
+	chain
+	app    *app.App
+	source *changefeed.Source
+	cfg    ChangefeedConfig
+	rng    *rand.Rand
+	figureList
 }
 
 // Changefeeds runs the changefeed benchmark.
@@ -62,18 +66,31 @@ func Changefeeds(ctx context.Context, cfg ChangefeedConfig) (figures []Figure, e
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
-	c, err := newChangefeedChain(cfg.Dir)
+	dir, err := os.MkdirTemp(cfg.Dir, "weir-feed-")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, c.close()) }()
-	r := &changefeedRun{changefeedChain: c, cfg: cfg, rng: rand.New(rand.NewPCG(1, 2))}
+	hub := submit.NewHub()
+	n := &appNode{dir: dir, cfg: app.Config{
+		Domain: domainOf("feedbench"), OnCommit: hub.Committed, Window: 100_000, CacheBytes: 256 << 20,
+	}}
+	defer func() { err = errors.Join(err, n.close(), os.RemoveAll(dir)) }()
+	if err := n.open(); err != nil {
+		return nil, err
+	}
+	r := &changefeedRun{
+		chain: chain{nodes: []*appNode{n}, lanes: map[string]lane{}, interval: time.Second},
+		app:   n.app, source: changefeed.New(n.app, hub), cfg: cfg, rng: rand.New(rand.NewPCG(1, 2)),
+	}
+	if err := n.initChain(auth.DefaultParameters()); err != nil {
+		return nil, err
+	}
 	for _, step := range []func(context.Context) error{r.fill, r.changes, r.readers, r.blocks} {
 		if err := errors.Join(step(ctx), ctx.Err()); err != nil {
 			return nil, err
 		}
 	}
-	return r.out, nil
+	return r.figureList, nil
 }
 
 // fill creates the view and populates it with all keys.
@@ -83,16 +100,17 @@ func (r *changefeedRun) fill(ctx context.Context) error {
 		"CREATE MATERIALIZED VIEW totals AS SELECT k, count(*) AS n, sum(amount) AS total " +
 			"FROM events GROUP BY k",
 	} {
-		if err := r.exec(sql); err != nil {
+		if err := r.send(tx.StatementOp(sql)); err != nil {
+			return err
+		}
+		if _, err := r.advance(context.Background()); err != nil {
 			return err
 		}
 	}
-	cat := r.app.Snapshot().Catalog
-	r.events, r.idle = cat.Lookup("events").ID, cat.Lookup("idle").ID
 	next := int64(0)
 	for left := r.cfg.Keys; left > 0 && ctx.Err() == nil; {
 		n := min(left, 50_000)
-		if _, err := r.insert(r.events, n, func() int64 { next++; return next }); err != nil {
+		if _, err := r.write("events", n, func() int64 { next++; return next }); err != nil {
 			return err
 		}
 		left -= n
@@ -104,7 +122,7 @@ func (r *changefeedRun) fill(ctx context.Context) error {
 // change commits a block that changes random rows of the view.
 func (r *changefeedRun) change() (time.Duration, error) {
 	r.cfg.Progress(r.cfg.Batch)
-	return r.insert(r.events, r.cfg.Batch, func() int64 { return 1 + r.rng.Int64N(int64(r.cfg.Keys)) })
+	return r.write("events", r.cfg.Batch, func() int64 { return 1 + r.rng.Int64N(int64(r.cfg.Keys)) })
 }
 
 // open opens a changefeed on all columns of a relation.
@@ -183,7 +201,7 @@ func (r *changefeedRun) readers(ctx context.Context) error {
 		ctx, cancel := context.WithCancel(ctx)
 		wait, err := r.subscribe(ctx, "totals", n)
 		for i := 0; i < 3 && err == nil; i++ {
-			_, err = r.insert(r.idle, 1, func() int64 { return 0 })
+			_, err = r.write("idle", 1, func() int64 { return 0 })
 		}
 		with := memoryInUse()
 		cancel()
@@ -291,4 +309,25 @@ func (r *changefeedRun) blocks(ctx context.Context) error {
 		r.add("block "+who, float64(took[who][len(took[who])/2].Microseconds())/1000, "ms")
 	}
 	return nil
+}
+
+// write executes a block with n rows for a stream, and returns how long the block took.
+func (r *changefeedRun) write(stream string, n int, next func() int64) (time.Duration, error) {
+	for n > 0 {
+		part := min(n, 8000)
+		n -= part
+		key, amount := value.NewVec(value.Of(value.Int8), part), value.NewVec(value.Of(value.Int8), part)
+		for range part {
+			key.AppendInt(next())
+			amount.AppendInt(1)
+		}
+		if err := r.insert(stream, part, key, amount); err != nil {
+			return 0, err
+		}
+	}
+	if _, err := r.advance(context.Background()); err != nil {
+		return 0, err
+	}
+	took := r.nodes[0].took
+	return took[len(took)-1], nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"weir/client"
@@ -25,11 +26,11 @@ const (
 
 // churnLoad writes rows until it is stopped.
 type churnLoad struct {
-	net  *churnNetwork
-	rate float64 // bytes per second of the bulk load
-	fail context.CancelCauseFunc
-	end  chan struct{}
-	wg   sync.WaitGroup
+	net   *churnNetwork
+	rate  float64 // bytes per second of the bulk load
+	fail  context.CancelCauseFunc
+	ended atomic.Bool
+	wg    sync.WaitGroup
 
 	mu      sync.Mutex
 	inserts []sample
@@ -50,7 +51,7 @@ func newChurnLoad(
 			return nil, err
 		}
 	}
-	return &churnLoad{net: net, rate: rate, fail: fail, end: make(chan struct{})}, nil
+	return &churnLoad{net: net, rate: rate, fail: fail}, nil
 }
 
 // begin starts all writers. They send to the first two nodes, which never leave.
@@ -67,7 +68,7 @@ func (l *churnLoad) begin(ctx context.Context) {
 
 // stop stops the writers, and waits until all their rows are acknowledged.
 func (l *churnLoad) stop() {
-	close(l.end)
+	l.ended.Store(true)
 	l.wg.Wait()
 }
 
@@ -106,19 +107,9 @@ func (l *churnLoad) acknowledged(writer, rows int) {
 	}
 }
 
-// ended reports whether stop has been called.
-func (l *churnLoad) ended() bool {
-	select {
-	case <-l.end:
-		return true
-	default:
-		return false
-	}
-}
-
 // insert writes single rows, and waits for each to be committed.
 func (l *churnLoad) insert(w *client.Writer, writer int) error {
-	for id := 0; !l.ended(); id++ {
+	for id := 0; !l.ended.Load(); id++ {
 		began := time.Now()
 		if err := w.Write(churnRows(w.Schema(), writer, id, 1, 8)); err != nil {
 			return err
@@ -137,7 +128,7 @@ func (l *churnLoad) insert(w *client.Writer, writer int) error {
 func (l *churnLoad) fill(w *client.Writer) error {
 	pause := time.Duration(bulkBatch * churnRowBytes / l.rate * float64(time.Second))
 	next := time.Now()
-	for id := 0; !l.ended(); id += bulkBatch {
+	for id := 0; !l.ended.Load(); id += bulkBatch {
 		if err := w.Write(churnRows(w.Schema(), 0, id, bulkBatch, churnNoteBytes)); err != nil {
 			return err
 		}

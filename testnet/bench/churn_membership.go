@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,7 +16,6 @@ import (
 	"weir/client/api"
 	"weir/consensus"
 	"weir/internal/sqlquote"
-	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -71,10 +68,6 @@ func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	genesis, err := os.ReadFile(n.Genesis())
-	if err != nil {
-		return 0, err
-	}
 	peers, err := n.peers()
 	if err != nil {
 		return 0, err
@@ -82,17 +75,10 @@ func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 	node := &testnet.Node{
 		Index: i, Home: filepath.Join(n.Dir, testnet.NodeName(i)), Ports: n.ports.Node(i),
 	}
-	_, err = setup.Join(setup.Node{
-		Home: node.Home, Name: testnet.NodeName(i), PG: node.Ports.PG, HTTP: node.Ports.HTTP,
-		Metrics: node.Ports.Metrics,
-		P2P:     node.Ports.P2P,
-	}, genesis, peers, &consensus.Join{
-		RPC: []string{rpc}, Height: st.CheckpointHeight, Hash: c.ID.Hash,
-	}, setup.Members{})
-	if err != nil {
+	join := &consensus.Join{RPC: []string{rpc}, Height: st.CheckpointHeight, Hash: c.ID.Hash}
+	if err := addNode(n.Network, node, testnet.NodeName(i), peers, join); err != nil {
 		return 0, err
 	}
-	n.Nodes = append(n.Nodes, node)
 	gateway, err := client.HomeKeys(node.Home).Load(testnet.GatewayKey)
 	if err != nil {
 		return 0, err
@@ -162,6 +148,13 @@ type commit struct {
 	} `json:"signatures"`
 }
 
+// commitAnswer is CometBFT's answer to /commit. It is empty if there is no such block.
+type commitAnswer struct {
+	Result struct {
+		Header struct{ Commit commit } `json:"signed_header"`
+	}
+}
+
 // flagCommit marks a signature for the block, as opposed to a nil vote.
 const flagCommit = 2
 
@@ -171,33 +164,18 @@ var errNoCommit = errors.New("there is no such block yet")
 // commitOf fetches the commit of a height from a node's CometBFT RPC.
 func commitOf(ctx context.Context, rpc string, height int64) (*commit, error) {
 	url := fmt.Sprintf("http://%s/commit?height=%d", rpc, height)
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, err
-	}
-	res, err := http.DefaultClient.Do(req)
+	text, err := fetch(ctx, url)
 	if err != nil {
 		return nil, fmt.Errorf("ask for a commit: %w", err)
 	}
-	defer res.Body.Close()
-	text, err := io.ReadAll(res.Body)
-	if err != nil {
-		return nil, fmt.Errorf("ask for a commit: %w", err)
-	}
-	var answer struct {
-		Result struct {
-			Header struct {
-				Commit *commit `json:"commit"`
-			} `json:"signed_header"`
-		} `json:"result"`
-	}
-	if err := json.Unmarshal(text, &answer); err != nil {
+	var answer commitAnswer
+	if err := json.Unmarshal([]byte(text), &answer); err != nil {
 		return nil, fmt.Errorf("ask for a commit: %w in %.200s", err, text)
 	}
-	if answer.Result.Header.Commit == nil {
+	if len(answer.Result.Header.Commit.ID.Hash) == 0 {
 		return nil, errNoCommit
 	}
-	return answer.Result.Header.Commit, nil
+	return &answer.Result.Header.Commit, nil
 }
 
 // FirstSigned waits for the first block above a height that a validator signs, and returns the time

@@ -13,7 +13,6 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/sqlquote"
-	"weir/node/config"
 	"weir/testnet"
 )
 
@@ -48,7 +47,7 @@ func startChurn(
 		}
 	}()
 	for i, node := range net.Nodes {
-		if err := churnSnapshotOften(node.Home); err != nil {
+		if err := snapshotOften(node.Home); err != nil {
 			return nil, err
 		}
 		if err := net.Start(i, true); err != nil {
@@ -76,16 +75,6 @@ func (n *churnNetwork) End() error {
 		n.Client.Close()
 	}
 	return n.Down()
-}
-
-// churnSnapshotOften configures a node to offer every checkpoint as a snapshot.
-func churnSnapshotOften(home string) error {
-	c, err := config.Load(home)
-	if err != nil {
-		return err
-	}
-	c.Ledger.SnapshotBlocks = 1
-	return c.Write(home)
 }
 
 // synced waits until a node has caught up.

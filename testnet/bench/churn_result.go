@@ -62,7 +62,7 @@ func phases(spans []span, blocks, inserts, bulk []sample) (out []Phase) {
 		slices.Sort(took)
 		p.Blocks, p.Inserts = float64(len(in))/p.Seconds, float64(len(took))/p.Seconds
 		p.Written = float64(batches*bulkBatch*churnRowBytes) / 1e6 / p.Seconds
-		p.P50, p.P99 = ms(churnQuantile(took, 50)), ms(churnQuantile(took, 99))
+		p.P50, p.P99 = ms(quantile(took, 0.50)), ms(quantile(took, 0.99))
 		if len(in) > 0 {
 			p.Pause = ms(slices.Max(in))
 		}
@@ -79,12 +79,4 @@ func within(all []sample, s span) (took []time.Duration) {
 		}
 	}
 	return took
-}
-
-// churnQuantile returns the nearest-rank percentile of sorted durations, or 0 if there are none.
-func churnQuantile(sorted []time.Duration, percent int) time.Duration {
-	if len(sorted) == 0 {
-		return 0
-	}
-	return sorted[(len(sorted)*percent+99)/100-1]
 }

@@ -2,12 +2,10 @@ package bench
 
 import (
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"time"
@@ -147,21 +145,28 @@ func joinBeside(ctx context.Context, net *testnet.Network) (*timedNode, error) {
 	if err != nil {
 		return nil, err
 	}
-	genesis, err := os.ReadFile(net.Genesis())
-	if err != nil {
-		return nil, err
-	}
 	peer := id + "@" + fmt.Sprint("127.0.0.1:", net.Nodes[0].Ports.P2P)
 	join := &consensus.Join{RPC: []string{rpc}, Height: st.CheckpointHeight, Hash: hash}
-	_, err = setup.Join(setup.Node{
-		Home: home, Name: "joined", PG: ports.PG, HTTP: ports.HTTP, P2P: ports.P2P,
-		Metrics: ports.Metrics,
-	}, genesis, []string{peer}, join, setup.Members{})
+	node := &testnet.Node{Index: 1, Home: home, Ports: ports}
+	return &timedNode{net: net, index: 1}, addNode(net, node, "joined", []string{peer}, join)
+}
+
+// addNode creates the home of a node that joins a network by state sync.
+func addNode(
+	net *testnet.Network, node *testnet.Node, name string, peers []string, join *consensus.Join,
+) error {
+	genesis, err := os.ReadFile(net.Genesis())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	net.Nodes = append(net.Nodes, &testnet.Node{Index: 1, Home: home, Ports: ports})
-	return &timedNode{net: net, index: 1}, nil
+	_, err = setup.Join(setup.Node{
+		Home: node.Home, Name: name, PG: node.Ports.PG, HTTP: node.Ports.HTTP, P2P: node.Ports.P2P,
+		Metrics: node.Ports.Metrics,
+	}, genesis, peers, join, setup.Members{})
+	if err == nil {
+		net.Nodes = append(net.Nodes, node)
+	}
+	return err
 }
 
 // trusted asks a node's CometBFT for its id and the hash of a header.
@@ -174,36 +179,20 @@ func trusted(ctx context.Context, rpc string, height int64) (id string, hash []b
 	if err := getJSON(ctx, "http://"+rpc+"/status", &status); err != nil {
 		return "", nil, err
 	}
-	var commit struct {
-		Result struct {
-			Header struct {
-				Commit struct {
-					ID struct{ Hash string } `json:"block_id"`
-				}
-			} `json:"signed_header"`
-		}
-	}
+	var answer commitAnswer
 	url := fmt.Sprintf("http://%s/commit?height=%d", rpc, height)
-	if err := getJSON(ctx, url, &commit); err != nil {
+	if err := getJSON(ctx, url, &answer); err != nil {
 		return "", nil, err
 	}
-	if hash, err = hex.DecodeString(commit.Result.Header.Commit.ID.Hash); err != nil {
-		return "", nil, fmt.Errorf("the hash of a header: %w", err)
-	}
-	return status.Result.Node.ID, hash, nil
+	return status.Result.Node.ID, answer.Result.Header.Commit.ID.Hash, nil
 }
 
 func getJSON(ctx context.Context, url string, to any) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
+	text, err := fetch(ctx, url)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), to)
 	}
-	res, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return fmt.Errorf("ask the node: %w", err)
-	}
-	defer res.Body.Close()
-	if err := json.NewDecoder(res.Body).Decode(to); err != nil {
 		return fmt.Errorf("ask the node: %w", err)
 	}
 	return nil

@@ -11,7 +11,10 @@ import (
 	"slices"
 	"time"
 
+	abci "github.com/cometbft/cometbft/abci/types"
+
 	"weir/app"
+	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	"weir/stream/value"
@@ -108,16 +111,27 @@ var traffics = []traffic{
 
 // largeRun is the state of a running large-state benchmark.
 type largeRun struct {
-	largeChain
+	chain
 	cfg   LargeConfig
 	bytes *rand.ChaCha8
 	rng   *rand.Rand
 	next  int64 // id of the next order
-	out   []Figure
+	figureList
+	// since holds the blocks after the first node's last durable checkpoint.
+	since []*abci.RequestFinalizeBlock
 }
 
-func (r *largeRun) add(name string, value float64, unit string) {
-	r.out = append(r.out, Figure{Name: name, Value: value, Unit: unit})
+// block executes the next block, and keeps it until a restart no longer needs it.
+func (r *largeRun) block(ctx context.Context) error {
+	b, err := r.advance(ctx)
+	if err != nil {
+		return err
+	}
+	r.since = append(r.since, b)
+	for len(r.since) > 0 && r.since[0].Height <= r.nodes[0].app.Durable() {
+		r.since[0], r.since = nil, r.since[1:]
+	}
+	return nil
 }
 
 // LargeState fills the state, sends each kind of traffic, and restarts the node that has the memory
@@ -132,7 +146,7 @@ func LargeState(ctx context.Context, cfg LargeConfig) (figures []Figure, err err
 		return nil, err
 	}
 	r := &largeRun{
-		cfg: cfg, largeChain: largeChain{lanes: map[string]lane{}},
+		cfg: cfg, chain: chain{lanes: map[string]lane{}, interval: blockTime},
 		bytes: rand.NewChaCha8([32]byte{}),
 	}
 	r.rng = rand.New(r.bytes)
@@ -142,18 +156,23 @@ func LargeState(ctx context.Context, cfg LargeConfig) (figures []Figure, err err
 		}
 		err = errors.Join(err, os.RemoveAll(dir))
 	}()
+	params := auth.DefaultParameters()
+	params.CheckpointBlocks = uint64(cfg.Checkpoint)
+	params.ViewEntries = 2 * (maxMiB << 20) / rowMemory // the default allows only 22 GiB
 	for i, budget := range []int{cfg.StateMiB << 20, 0} {
 		if budget == 0 && cfg.Alone {
 			break
 		}
-		n := &largeNode{dir: filepath.Join(dir, fmt.Sprint(i)), cfg: app.Config{
+		n := &appNode{dir: filepath.Join(dir, fmt.Sprint(i)), cfg: app.Config{
 			StateBytes: budget, Each: cfg.Each, Now: func() int64 { return time.Now().UnixMicro() },
+			// The page cache is small, so that it does not hide reads of operator state.
+			Domain: domainOf("largebench"), CacheBytes: 16 << 20,
 		}}
 		r.nodes = append(r.nodes, n)
 		if err := n.open(); err != nil {
 			return nil, err
 		}
-		if err := n.initChain(cfg.Checkpoint); err != nil {
+		if err := n.initChain(params); err != nil {
 			return nil, err
 		}
 	}
@@ -162,7 +181,7 @@ func LargeState(ctx context.Context, cfg LargeConfig) (figures []Figure, err err
 	}
 	if cfg.Start {
 		err := r.restart(ctx, "filling")
-		return r.out, err
+		return r.figureList, err
 	}
 	for i, t := range traffics {
 		if err := r.traffic(ctx, t); err != nil {
@@ -174,7 +193,7 @@ func LargeState(ctx context.Context, cfg LargeConfig) (figures []Figure, err err
 			}
 		}
 	}
-	return r.out, nil
+	return r.figureList, nil
 }
 
 // rows sends n rows to a stream.

@@ -39,3 +39,9 @@ func Machine() Figure {
 	}
 	return Figure{"machine", float64(runtime.GOMAXPROCS(0)), "cores: " + what}
 }
+
+type figureList []Figure
+
+func (l *figureList) add(name string, value float64, unit string) {
+	*l = append(*l, Figure{Name: name, Value: value, Unit: unit})
+}

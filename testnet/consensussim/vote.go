@@ -1,6 +1,7 @@
 package consensussim
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -44,12 +45,7 @@ func (n *network) gather(sent []float64) []float64 {
 		for from, at := range sent {
 			votes[from] = vote{at + n.delay(from, to), n.powers[from]}
 		}
-		slices.SortFunc(votes, func(a, b vote) int {
-			if a.at < b.at {
-				return -1
-			}
-			return 1
-		})
+		slices.SortFunc(votes, func(a, b vote) int { return cmp.Compare(a.at, b.at) })
 		sum := 0.0
 		all[to] = math.Inf(1)
 		for _, v := range votes {

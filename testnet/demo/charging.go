@@ -47,10 +47,7 @@ func Charging(ctx context.Context, o Options) (err error) {
 		}
 		err = errors.Join(err, c.cleanUp(dir))
 	}()
-	for _, step := range []struct {
-		title string
-		do    func(context.Context) error
-	}{
+	return c.tell(ctx, []step{
 		{"An operator of charging points, a roaming provider and an energy supplier start a validator " +
 			"each", c.start},
 		{"Each creates its own tables and the billing views", c.declare},
@@ -62,13 +59,7 @@ func Charging(ctx context.Context, o Options) (err error) {
 			c.forge,
 		},
 		{"Prove the bills for November, and verify them without a server", c.proveBill},
-	} {
-		if err := c.step(ctx, step.title, step.do); err != nil {
-			return err
-		}
-	}
-	c.say("\nDone in %.1f s.\n", time.Since(c.began).Seconds())
-	return nil
+	})
 }
 
 // charging is one run of the example.

@@ -57,10 +57,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 		err = errors.Join(err, d.cleanUp(dir))
 	}()
-	for _, step := range []struct {
-		title string
-		do    func(context.Context) error
-	}{
+	steps := []step{
 		{"Four organisations start a validator each", d.startNetwork},
 		{"Create a stream and three views, and admit five producers", d.declare},
 		{"Five producers load 20,000 signed flight records, and a validator crashes", d.loadFlights},
@@ -68,18 +65,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		{"All validators have the same app hash", d.compareHashes},
 		{"Query the views", d.readViews},
 		{"Prove an answer, and verify it without a server", d.prove},
-	} {
-		if err := d.step(ctx, step.title, step.do); err != nil {
-			return err
-		}
 	}
 	if o.Keep {
-		if err := d.step(ctx, "Go on sending events", d.keepSending); err != nil {
-			return err
-		}
+		steps = append(steps, step{"Go on sending events", d.keepSending})
 	}
-	d.say("\nDone in %.1f s.\n", time.Since(d.began).Seconds())
-	return nil
+	return d.tell(ctx, steps)
 }
 
 // story is one run of the demo.
@@ -87,7 +77,6 @@ type story struct {
 	Options
 	dir    string
 	began  time.Time
-	steps  int
 	net    *testnet.Network
 	keys   []*client.Key // of the producers
 	client *client.Client
@@ -95,15 +84,22 @@ type story struct {
 
 func (d *story) say(format string, args ...any) { fmt.Fprintf(d.Out, format, args...) }
 
-// step runs one step under its heading and tells how long it took.
-func (d *story) step(ctx context.Context, title string, do func(context.Context) error) error {
-	d.steps++
-	d.say("\n%d. %s\n", d.steps, title)
-	start := time.Now()
-	if err := do(ctx); err != nil {
-		return fmt.Errorf("step %d (%s): %w", d.steps, title, err)
+type step struct {
+	title string
+	do    func(context.Context) error
+}
+
+// tell runs each step under its heading and tells how long it took.
+func (d *story) tell(ctx context.Context, steps []step) error {
+	for i, s := range steps {
+		d.say("\n%d. %s\n", i+1, s.title)
+		start := time.Now()
+		if err := s.do(ctx); err != nil {
+			return fmt.Errorf("step %d (%s): %w", i+1, s.title, err)
+		}
+		d.say("   (%.1f s)\n", time.Since(start).Seconds())
 	}
-	d.say("   (%.1f s)\n", time.Since(start).Seconds())
+	d.say("\nDone in %.1f s.\n", time.Since(d.began).Seconds())
 	return nil
 }
 

@@ -43,10 +43,7 @@ func Fraud(ctx context.Context, o Options) (err error) {
 		}
 		err = errors.Join(err, f.cleanUp(dir))
 	}()
-	for _, step := range []struct {
-		title string
-		do    func(context.Context) error
-	}{
+	return f.tell(ctx, []step{
 		{"Start four validators", f.start},
 		{"Create a stream of checks on websites, and a view of their features", f.declare},
 		{"Three scanners sign their checks of 1,000 labelled sites", f.loadHistory},
@@ -56,13 +53,7 @@ func Fraud(ctx context.Context, o Options) (err error) {
 		{"Explain the highest score", f.explain},
 		{"Prove that score down to the signed checks, and verify it without a server", f.proveScore},
 		{"Refuse proofs with another model", f.refuseOtherModel},
-	} {
-		if err := f.step(ctx, step.title, step.do); err != nil {
-			return err
-		}
-	}
-	f.say("\nDone in %.1f s.\n", time.Since(f.began).Seconds())
-	return nil
+	})
 }
 
 // fraud is one run of the example. The story's keys are those of the scanners.

@@ -93,10 +93,7 @@ func Marketplace(ctx context.Context, o Options) (err error) {
 func (m *marketplace) run(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*readyWait)
 	defer cancel()
-	for _, step := range []struct {
-		title string
-		do    func(context.Context) error
-	}{
+	return m.tell(ctx, []step{
 		{"Two sellers start a private network each, and a common one with a marketplace", m.start},
 		{"Each records three days of orders, at prices that the other must not learn", m.sell},
 		{"The common network links one view of each: what each shop owes the seller per day", m.link},
@@ -105,13 +102,7 @@ func (m *marketplace) run(ctx context.Context) error {
 			m.settle,
 		},
 		{"acme follows a settlement down to its own orders, and verifies that offline", m.proveDeep},
-	} {
-		if err := m.step(ctx, step.title, step.do); err != nil {
-			return err
-		}
-	}
-	m.say("\nDone in %.1f s.\n", time.Since(m.began).Seconds())
-	return nil
+	})
 }
 
 func (m *marketplace) start(ctx context.Context) (err error) {

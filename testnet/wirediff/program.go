@@ -1,6 +1,7 @@
 package wirediff
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -75,10 +76,6 @@ func concat(steps ...string) (out []message) {
 
 // endsExchange reports whether a client waits for the replies after a step.
 func endsExchange(step string) bool {
-	for _, prefix := range []string{"flush", "sync", "query", "copy query", "cancel"} {
-		if strings.HasPrefix(step, prefix) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc([]string{"flush", "sync", "query", "copy query", "cancel"},
+		func(prefix string) bool { return strings.HasPrefix(step, prefix) })
 }

@@ -25,17 +25,18 @@ import (
 	"weir/stream/value"
 )
 
+// chainKey and genesisTime are those of the chains that run without consensus.
 var (
-	largeDomain = tx.Domain{ChainID: "largebench", GenesisHash: sha256.Sum256([]byte("largebench"))}
-	largeKey    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	chainKey    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	genesisTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
-// largeCacheBytes is the size of a node's page cache. It is small, so that it does not hide reads
-// of operator state.
-const largeCacheBytes = 16 << 20
+func domainOf(chainID string) tx.Domain {
+	return tx.Domain{ChainID: chainID, GenesisHash: sha256.Sum256([]byte(chainID))}
+}
 
-// largeNode is one application of the large-state benchmark.
-type largeNode struct {
+// appNode is an application on disk, without consensus.
+type appNode struct {
 	app *app.App
 	cfg app.Config
 	dir string
@@ -46,13 +47,12 @@ type largeNode struct {
 	peak int             // peak memory of operator state after those blocks
 }
 
-func (n *largeNode) open() error {
+func (n *appNode) open() error {
 	kv, err := store.OpenPebble("state", n.dir)
 	if err != nil {
 		return err
 	}
-	n.cfg.Domain, n.cfg.Store, n.cfg.CacheBytes = largeDomain, kv, largeCacheBytes
-	n.kv, n.cfg.Beside = kv, func(f func()) { go f() }
+	n.kv, n.cfg.Store, n.cfg.Beside = kv, kv, func(f func()) { go f() }
 	if n.app, err = app.New(n.cfg); err != nil {
 		n.app = nil
 		return errors.Join(err, kv.Close())
@@ -60,7 +60,7 @@ func (n *largeNode) open() error {
 	return nil
 }
 
-func (n *largeNode) close() error {
+func (n *appNode) close() error {
 	a := n.app
 	if n.app = nil; a == nil {
 		return nil
@@ -69,7 +69,7 @@ func (n *largeNode) close() error {
 }
 
 // evictFiles evicts the files of a closed node from the operating system's cache.
-func (n *largeNode) evictFiles() error {
+func (n *appNode) evictFiles() error {
 	return filepath.WalkDir(n.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -79,29 +79,26 @@ func (n *largeNode) evictFiles() error {
 }
 
 // initChain initialises a new node with the genesis state.
-func (n *largeNode) initChain(checkpointBlocks int) error {
-	params := auth.DefaultParameters()
-	params.CheckpointBlocks = uint64(checkpointBlocks)
-	params.ViewEntries = 2 * (maxMiB << 20) / rowMemory // the default allows only 22 GiB
+func (n *appNode) initChain(params auth.Parameters) error {
 	genesis, err := json.Marshal(auth.Genesis{
 		ProtocolVersion: auth.ProtocolVersion, Parameters: params,
 		Gateways: []auth.Gateway{}, Roles: []auth.Role{{
 			Name: "weir", Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
 			Keys: []auth.RoleKey{{
-				Key: auth.Key(largeKey.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
+				Key: auth.Key(chainKey.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
 			}},
 		}},
 	})
 	if err == nil {
 		_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
-			ChainId: largeDomain.ChainID, AppStateBytes: genesis, Time: genesisTime, InitialHeight: 1,
+			ChainId: n.cfg.Domain.ChainID, AppStateBytes: genesis, Time: genesisTime, InitialHeight: 1,
 		})
 	}
 	return err
 }
 
 // execute executes a block and returns its app hash.
-func (n *largeNode) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byte, error) {
+func (n *appNode) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byte, error) {
 	start, used := time.Now(), cputime.Now()
 	r, err := n.app.FinalizeBlock(ctx, b)
 	if err == nil {
@@ -120,21 +117,26 @@ func (n *largeNode) execute(ctx context.Context, b *abci.RequestFinalizeBlock) (
 	return r.AppHash, ctx.Err()
 }
 
-// largeChain builds the blocks of one client, and executes them on its nodes.
-type largeChain struct {
-	nodes  []*largeNode
-	height int64
-	nonce  uint64
-	lanes  map[string]lane // by stream
-	txs    [][]byte        // transactions of the next block
-	// since holds the blocks after the first node's last durable checkpoint.
-	since []*abci.RequestFinalizeBlock
+// chain builds the blocks of one client, and executes them on its nodes.
+type chain struct {
+	nodes    []*appNode
+	height   int64
+	nonce    uint64
+	lanes    map[string]lane // by stream
+	txs      [][]byte        // transactions of the next block
+	interval time.Duration   // between the times of two blocks
+}
+
+// lane is the client's position in its lane of a stream.
+type lane struct {
+	rows uint64
+	last [32]byte // hash of the previous batch's payload
 }
 
 // send adds a transaction with one operation to the next block.
-func (c *largeChain) send(op *weirv1.Operation, payloads ...[]byte) error {
+func (c *chain) send(op *weirv1.Operation, payloads ...[]byte) error {
 	c.nonce++
-	raw, err := tx.Sign(largeKey, largeDomain, &weirv1.Header{
+	raw, err := tx.Sign(chainKey, c.nodes[0].cfg.Domain, &weirv1.Header{
 		Role: "weir", ValidUntil: uint64(c.height) + 100, Nonce: c.nonce,
 		Operations: []*weirv1.Operation{op},
 	}, payloads)
@@ -143,7 +145,7 @@ func (c *largeChain) send(op *weirv1.Operation, payloads ...[]byte) error {
 }
 
 // insert sends rows to a stream.
-func (c *largeChain) insert(stream string, n int, cols ...*value.Vec) error {
+func (c *chain) insert(stream string, n int, cols ...*value.Vec) error {
 	at, payload := c.lanes[stream], row.EncodePayload(cols, n)
 	c.lanes[stream] = lane{at.rows + uint64(n), sha256.Sum256(payload)}
 	return c.send(tx.AppendOp(tx.Spec{
@@ -152,12 +154,12 @@ func (c *largeChain) insert(stream string, n int, cols ...*value.Vec) error {
 	}), payload)
 }
 
-// block executes the pending transactions on all nodes, and rotates which node goes first.
-func (c *largeChain) block(ctx context.Context) error {
+// advance executes the pending transactions on all nodes, and rotates which node goes first.
+func (c *chain) advance(ctx context.Context) (*abci.RequestFinalizeBlock, error) {
 	c.height++
 	hash := sha256.Sum256(fmt.Append(nil, c.height))
 	b := &abci.RequestFinalizeBlock{
-		Txs: c.txs, Height: c.height, Time: genesisTime.Add(time.Duration(c.height) * blockTime),
+		Txs: c.txs, Height: c.height, Time: genesisTime.Add(time.Duration(c.height) * c.interval),
 		Hash: hash[:],
 	}
 	c.txs = nil
@@ -165,16 +167,12 @@ func (c *largeChain) block(ctx context.Context) error {
 	for i := range c.nodes {
 		got, err := c.nodes[(i+int(c.height))%len(c.nodes)].execute(ctx, b)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if first != nil && !bytes.Equal(first, got) {
-			return fmt.Errorf("the nodes have different app hashes at height %d", c.height)
+			return nil, fmt.Errorf("the nodes have different app hashes at height %d", c.height)
 		}
 		first = got
 	}
-	c.since = append(c.since, b)
-	for len(c.since) > 0 && c.since[0].Height <= c.nodes[0].app.Durable() {
-		c.since[0], c.since = nil, c.since[1:]
-	}
-	return nil
+	return b, nil
 }
