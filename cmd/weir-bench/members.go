@@ -25,7 +25,8 @@ func (sh *shell) membersCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	cmd.PreRunE = func(*cobra.Command, []string) error { return cli.Usage(cfg.Check()) }
-	setRepeated(cmd, sh.printChurn, func(ctx context.Context, _ int) (_ *bench.ChurnResult, err error) {
+	setRepeated(cmd, sh.printChurn, func(ctx context.Context, _ int) (*bench.ChurnResult, error) {
+		var err error
 		if cfg.Weir, err = sh.weirBinary(); err != nil {
 			return nil, err
 		}
