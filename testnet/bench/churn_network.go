@@ -43,7 +43,7 @@ func startChurn(
 	net = &churnNetwork{Network: processes, ports: ports}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, net.End())
+			err = errors.Join(err, processes.End())
 		}
 	}()
 	for i, node := range net.Nodes {
