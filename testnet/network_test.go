@@ -200,6 +200,17 @@ func TestAttachedNodeEndsWithItsParent(t *testing.T) {
 	}
 }
 
+func TestDownAcceptsANodeThatIsEnding(t *testing.T) {
+	net := create(t, 1)
+	for range 50 {
+		must(t, net.Start(0, true))
+		p, err := os.FindProcess(net.Nodes[0].PID)
+		must(t, err)
+		must(t, p.Kill())
+		must(t, net.Down())
+	}
+}
+
 // The id of a process that is not the node is never used.
 func TestForeignProcessIsLeftAlone(t *testing.T) {
 	if _, err := os.Stat("/proc/self/cmdline"); err != nil {

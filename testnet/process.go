@@ -126,21 +126,28 @@ func (n *Network) Resume(i int) error {
 
 // Stop asks node i to end, and kills it if it does not.
 func (n *Network) Stop(i int) error {
-	if !n.Running(i) {
-		return n.ended(i)
-	}
+	n.askToStop(i)
+	return n.awaitStop(i)
+}
+
+// askToStop ignores a signal that fails, because a node may end by itself at any moment. awaitStop
+// reports one that stays.
+func (n *Network) askToStop(i int) {
 	if n.Nodes[i].Paused {
-		if err := n.Resume(i); err != nil {
-			return err
-		}
+		_ = n.signal(i, signalResume)
 	}
-	if err := n.signal(i, signalStop); err != nil {
-		return err
-	}
+	_ = n.signal(i, signalStop)
+}
+
+// awaitStop waits for a node that was asked to stop, and kills it if it does not.
+func (n *Network) awaitStop(i int) error {
 	if n.awaitEnd(i, stopWait) == nil {
 		return nil
 	}
-	return n.Kill(i)
+	if err := n.signal(i, signalKill); err != nil && n.Running(i) {
+		return err
+	}
+	return n.awaitEnd(i, stopWait)
 }
 
 // Restart stops node i if it runs and starts it again.
@@ -156,22 +163,12 @@ func (n *Network) Restart(i int, attached bool) error {
 
 // Down stops every node. It asks all of them before it waits for any.
 func (n *Network) Down() error {
-	var all error
-	for i, node := range n.Nodes {
-		if !n.Running(i) {
-			continue
-		}
-		if node.Paused {
-			all = errors.Join(all, n.Resume(i))
-		}
-		all = errors.Join(all, n.signal(i, signalStop))
-	}
 	for i := range n.Nodes {
-		if n.Running(i) && n.awaitEnd(i, stopWait) != nil {
-			all = errors.Join(all, n.Kill(i))
-			continue
-		}
-		all = errors.Join(all, n.ended(i))
+		n.askToStop(i)
+	}
+	var all error
+	for i := range n.Nodes {
+		all = errors.Join(all, n.awaitStop(i))
 	}
 	return all
 }

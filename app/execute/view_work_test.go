@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/cputime"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/stream/catalog"

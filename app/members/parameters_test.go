@@ -11,9 +11,9 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/internal/longtest"
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/legacy"

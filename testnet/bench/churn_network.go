@@ -41,11 +41,11 @@ func startChurn(
 		return nil, err
 	}
 	net = &churnNetwork{Network: processes, ports: ports}
-	defer func() {
+	defer func(net *churnNetwork) { // the result is nil on failure
 		if err != nil {
-			err = errors.Join(err, processes.End())
+			err = errors.Join(err, net.End())
 		}
-	}()
+	}(net)
 	for i, node := range net.Nodes {
 		if err := snapshotOften(node.Home); err != nil {
 			return nil, err
