@@ -46,7 +46,9 @@ func (x *Script) stage(d *datadriven.TestData) string {
 		p.Table, text, _ = strings.Cut(d.Input, ";")
 		def = x.bound(p.Table, snap.Catalog, x.reading()).(*sql.CreateTable).Relation
 	}
-	rows, err := snap.Query(x.bound(text, snap.Catalog, x.binding()).(*sql.Select).Plan)
+	o := x.binding()
+	o.Unordered = true // so that the rows have no hidden sort keys
+	rows, err := snap.Query(x.bound(text, snap.Catalog, o).(*sql.Select).Plan)
 	if err != nil {
 		return describe(err)
 	}
