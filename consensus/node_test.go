@@ -43,7 +43,7 @@ func (a *chainApp) InitChain(
 // gives to connections, or one of them might take it before the node does.
 func freePort(t *testing.T) int {
 	t.Helper()
-	for port := 10_000 + 10*(os.Getpid()%100); port < 12_000; port += 2 {
+	for port := 4_000 + 10*(os.Getpid()%50); port < 5_000; port += 2 {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err != nil {
 			continue

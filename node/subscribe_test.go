@@ -38,7 +38,9 @@ func TestSubscribe(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := newNetwork(t)
+	n := makeNetwork(t, func(*parameters) {})
+	n.history = 100_000 // every height is compared at the end, however many a slow run makes
+	n.start(t)
 	c := n.connect(t)
 	run(t, c, "CREATE TABLE", "CREATE TABLE sold (id bigint PRIMARY KEY, item text, n int)")
 	run(t, c, "CREATE MATERIALIZED VIEW",

@@ -273,4 +273,4 @@ func TestFreePortsAvoidsOneInUse(t *testing.T) {
 
 // testPorts is the start of this package's port range. Like the ranges of other packages' tests, it
 // is below those of RandomPorts, which tests that run at the same time use.
-const testPorts = 17_000
+const testPorts = 20_650

@@ -17,7 +17,7 @@ import (
 )
 
 // testPorts is the start of a port range that the tests of other packages do not use.
-const testPorts = 18_000
+const testPorts = 6_100
 
 // testNetworks counts the test networks, which run in parallel.
 var testNetworks atomic.Int32

@@ -23,7 +23,7 @@ func TestKeptDemo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports, err := testnet.FreePortsFrom(12_000, 4)
+	ports, err := testnet.FreePortsFrom(8_200, 4)
 	if err != nil {
 		t.Fatal(err)
 	}

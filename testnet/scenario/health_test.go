@@ -52,7 +52,7 @@ func start(home string) error {
 }
 
 // testPorts is the start of this package's port range.
-const testPorts = 16_000
+const testPorts = 7_100
 
 // TestHealth checks that an idle network is live and ready. With two of four nodes stopped, the
 // others are not ready but still live, since a restart would not help, and they report which
