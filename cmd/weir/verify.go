@@ -102,7 +102,7 @@ func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) err
 	before := debug.SetMemoryLimit(-1)
 	debug.SetMemoryLimit(min(before, o.MaxMemory+o.MaxMemory/4+baseMemory))
 	defer debug.SetMemoryLimit(before)
-	v, err := judge(sh, name, o, f.witness)
+	v, err := verifyBytes(sh, name, o, f.witness)
 	if err != nil {
 		return err
 	}
@@ -166,8 +166,8 @@ func (f *verifyFlags) options() (o verdict.Options, err error) {
 	return o, err
 }
 
-// judge verifies a file.
-func judge(
+// verifyBytes verifies the contents of a file.
+func verifyBytes(
 	sh *shell, name string, o verdict.Options, witness policyFlag,
 ) (*verdict.Verdict, error) {
 	evidence, err := os.ReadFile(name)
@@ -193,7 +193,7 @@ type compared struct {
 
 // compare says whether two files that are both proven can be true together.
 func compare(sh *shell, a, b string, o verdict.Options) error {
-	if _, err := judge(sh, b, o, policyFlag{}); err != nil {
+	if _, err := verifyBytes(sh, b, o, policyFlag{}); err != nil {
 		return err
 	}
 	var files [2][]byte
