@@ -6,6 +6,7 @@ type Bug uint32
 const (
 	fixedIn2 Bug = 2
 	fixedIn3 Bug = 3
+	fixedIn4 Bug = 4
 )
 
 // Group is a set of bugs that nodes switch off while they bind a statement for an older network, in
