@@ -171,7 +171,7 @@ func (p *Parameters) checkVersion(version uint32) error {
 	all := p.bounds()
 	for i, b := range usual.bounds() {
 		if !protocol.For(version).Supports(b.since) && all[i].value != b.value {
-			return bad("the parameter %s requires protocol_version %d", b.name, protocol.Newest)
+			return bad("the parameter %s requires protocol_version %d", b.name, b.since)
 		}
 	}
 	return nil

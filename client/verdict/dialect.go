@@ -1,12 +1,15 @@
 package verdict
 
 import (
+	"bytes"
 	"slices"
 
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/protocol"
+	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -15,6 +18,23 @@ import (
 var dialects = map[verify.Dialect]protocol.Rules{
 	verify.Dialect01: protocol.For(2),
 	verify.Dialect02: protocol.For(3),
+	verify.Dialect03: protocol.For(4),
+}
+
+// DialectOf returns the dialect for a proof of q, which is text bound under the newest rules. It is
+// that of release 0.2 if its verifiers know the network's version and read the text alike.
+func DialectOf(q *sql.Select, text string, cat *catalog.Catalog, r protocol.Rules) verify.Dialect {
+	older := dialects[verify.Dialect02]
+	if r.Version() > older.Version() {
+		return verify.NewestDialect
+	}
+	encode := func(q *sql.Select) []byte { return plan.EncodeAs(plan.NewestCodec, q.Plan) }
+	old, err := sql.Query(text, cat, sql.Options{Rules: older, Path: q.Path})
+	if err != nil || !bytes.Equal(encode(old), encode(q)) ||
+		!slices.Equal(old.Callable, q.Callable) || !slices.Equal(old.Missing, q.Missing) {
+		return verify.NewestDialect
+	}
+	return verify.Dialect02
 }
 
 // lastProtocolOf01 is the newest protocol version that release 0.1 can serve.
@@ -29,7 +49,7 @@ func verifyQuery(file []byte, root comet.Root, o verify.Options) (*verify.Report
 		return rep, err
 	}
 	now, err := verifyInNewestDialect(file, root, o, rep)
-	if err == nil && now.Dialect == verify.NewestDialect && sameRows(&now.Answer, &rep.Answer) {
+	if err == nil && sameRows(&now.Answer, &rep.Answer) {
 		rep.Ambiguities = now.Ambiguities
 	} else {
 		rep.Ambiguities = append(rep.Ambiguities, "the query is read as release "+rep.Dialect.String()+
@@ -51,7 +71,11 @@ func verifyInNewestDialect(file []byte, root comet.Root, o verify.Options, old *
 	if err != nil {
 		return nil, err
 	}
-	e.Dialect, e.Plan = verify.NewestDialect, plan.EncodeAs(e.PlanCodec, q.Plan)
+	today := plan.EncodeAs(e.PlanCodec, q.Plan)
+	if bytes.Equal(today, e.Plan) {
+		return old, nil
+	}
+	e.Dialect, e.Plan = verify.NewestDialect, today
 	if file, err = verify.Build(e); err != nil {
 		return nil, err
 	}

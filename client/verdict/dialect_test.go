@@ -9,7 +9,7 @@ import (
 	"weir/protocol"
 )
 
-// Nodes bind queries under the newest rules, and name the newest dialect in their files.
+// Nodes bind queries under the newest rules, so the newest dialect must have them.
 func TestANewVersionNeedsANewDialect(t *testing.T) {
 	if dialects[verify.NewestDialect] != (protocol.Rules{}) {
 		t.Error("add a dialect: see docs/design/proofs.md")

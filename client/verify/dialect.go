@@ -7,10 +7,12 @@ import "fmt"
 type Dialect uint16
 
 const (
-	// Dialect02 is that of the releases from 0.2.0 on.
+	// Dialect02 is that of release 0.2.
 	Dialect02 Dialect = 0
-	// NewestDialect is the dialect of the files that this release writes.
-	NewestDialect = Dialect02
+	// Dialect03 is that of protocol version 4, and can change while that is a draft.
+	Dialect03 Dialect = 1
+	// NewestDialect is the dialect in which this release binds queries.
+	NewestDialect = Dialect03
 	// Dialect01 is that of release 0.1, whose files carry the number of Dialect02. It occurs only in
 	// reports.
 	Dialect01 Dialect = 1<<16 - 1
@@ -23,6 +25,8 @@ func (d Dialect) String() string {
 		return "0.1"
 	case Dialect02:
 		return "0.2"
+	case Dialect03:
+		return "0.3"
 	}
 	return fmt.Sprint("number ", uint16(d))
 }

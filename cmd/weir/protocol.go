@@ -38,7 +38,7 @@ var errDowngrade = errors.New("cannot go back")
 // protocolFlag adds --protocol to a command that runs a local network.
 func protocolFlag(cmd *cobra.Command, version *uint32) {
 	cmd.Flags().Uint32Var(version, "protocol", 0,
-		"protocol version to start with or upgrade to (0: the newest)")
+		"protocol version to start with or upgrade to (0: a new network has the newest)")
 }
 
 // checkProtocol refuses a version that this release does not support.

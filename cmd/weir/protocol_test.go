@@ -15,7 +15,7 @@ import (
 )
 
 // TestDevUpgradesItsNetwork restarts an idle network of version 1. It upgrades to the version that
-// --protocol names, or else to the newest, and refuses to downgrade.
+// --protocol names, or else to the newest frozen one, and refuses to downgrade.
 func TestDevUpgradesItsNetwork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -48,6 +48,10 @@ func TestDevUpgradesItsNetwork(t *testing.T) {
 	}
 	if status, out = dev.until("connect:"); status != exitDone || strings.Contains(out, "protocol:") {
 		t.Errorf("the start after that ends with %d: %s", status, out)
+	}
+	status, out = dev.until("is a draft", "--protocol", "4")
+	if status != exitDone || !strings.Contains(out, "protocol: version 4 since block") {
+		t.Errorf("--protocol 4 ends with %d: %s", status, out)
 	}
 	status, out = dev.until("never", "--protocol", "99")
 	if status != exitUsage || !strings.Contains(out, "this release supports protocol versions 1 to") {

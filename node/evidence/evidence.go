@@ -45,8 +45,9 @@ func of(
 	}
 	codec := snap.Rules().PlanCodec()
 	e := &verify.Evidence{
-		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion, Dialect: verify.NewestDialect,
-		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(), Lineage: l,
+		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion, Lineage: l,
+		Dialect: verdict.DialectOf(st, text, snap.Catalog, snap.Rules()),
+		Plan:    plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(),
 	}
 	e.AddBlobs(plan.Blobs(st.Plan), snap.Catalog.Blob)
 	if l != nil {

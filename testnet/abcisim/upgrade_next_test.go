@@ -46,14 +46,15 @@ func TestCrashesAroundVote(t *testing.T) {
 	}
 }
 
-// TestOtherDraftIsNotExecuted checks that a node announces version 3 only for the draft that it
+// TestOtherDraftIsNotExecuted checks that a node announces a version only for the draft that it
 // implements, and stops before the first block if the network upgrades to a different draft.
 func TestOtherDraftIsNotExecuted(t *testing.T) {
+	previous := protocol.Newest - 1
 	for name, want := range map[string]uint32{
-		protocol.UpgradeName("ours", 3):                   protocol.Newest,
-		fmt.Sprintf("later (draft %d)", protocol.Draft+1): 2,
+		protocol.UpgradeName("ours", protocol.Newest):     protocol.Newest,
+		fmt.Sprintf("later (draft %d)", protocol.Draft+1): previous,
 	} {
-		x := votedUpgrade(t, name, "")
+		x := votedUpgradeFrom(t, previous, name, "")
 		n := x.nodes[0]
 		if _, got := members.Supports(n.app.Snapshot(), "alpha"); got != want {
 			t.Errorf("%s: the node announces version %d, want %d", name, got, want)
@@ -65,7 +66,7 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 			x.Block(nil)
 		}
 		_, err := n.app.FinalizeBlock(t.Context(), x.history[12].request(14))
-		if _, stops := errors.AsType[protocol.Unsupported](err); stops != (want == 2) {
+		if _, stops := errors.AsType[protocol.Unsupported](err); stops != (want == previous) {
 			t.Errorf("%s: block 14: %v", name, err)
 		}
 	}

@@ -42,7 +42,7 @@ import {
 } from "./value.js";
 
 /** The newest protocol version that this release knows. */
-export const LATEST_PROTOCOL = 3;
+export const LATEST_PROTOCOL = 4;
 
 /**
  * Converts input to a value of a type, or throws a ValueError. Only floats are ever rounded.
