@@ -15,13 +15,16 @@ type Group uint32
 
 // The groups.
 const (
-	Screened  Group = 1 << (iota + 16) // sessions bind all writes without these
-	RowOrder                           // the order of rows is lost
-	EnumOrder                          // enums are sorted as text
+	Screened     Group = 1 << (iota + 16) // sessions bind all writes without these
+	RowOrder                              // the order of rows is lost
+	EnumOrder                             // enums are sorted as text
+	ArrivalOrder                          // the arrival order of streams is lost
 )
 
 // A row of the table joins a group with one of these.
 const screened, rowOrder, enumOrder = Bug(Screened), Bug(RowOrder), Bug(EnumOrder)
+
+const arrivalOrder = Bug(ArrivalOrder)
 
 // FixedIn returns the first protocol version without the bug.
 func (b Bug) FixedIn() uint32 { return uint32(b) % uint32(Screened) }
