@@ -1,0 +1,8 @@
+package legacy
+
+// Suspended views.
+const (
+	// SuspensionDiscardsState: a suspended view loses its operator state and can only be rebuilt,
+	// without what it has computed from expired rows. Another role can cause that with REVOKE.
+	SuspensionDiscardsState = fixedIn4
+)
