@@ -1,0 +1,11 @@
+package legacy
+
+// Late rows and corrections.
+const (
+	// LateRowsMissOpenResults: a view judges a late row or a correction by the watermark of its own
+	// stream alone, and so leaves it out of joins, unions, sessions and window functions whose results
+	// are still open. A temporal join keeps using a retracted version.
+	LateRowsMissOpenResults = fixedIn4
+	// DeleteMissesOwnRows: DELETE on a stream silently skips the rows that its transaction appends.
+	DeleteMissesOwnRows = fixedIn4
+)
