@@ -132,7 +132,8 @@ public final class Peer {
         for (String statement : part(text, "schema").split(";")) {
             if (!statement.isBlank()) tables.executeSql(statement);
         }
-        var result = tables.sqlQuery(part(text, query)).executeInsert(TableDescriptor.forConnector("blackhole").build());
+        var result = tables.sqlQuery(part(text, query))
+                .executeInsert(TableDescriptor.forConnector("blackhole").build());
         job.complete(result.getJobClient().get());
         var outcome = job.get().getJobExecutionResult();
         CompletableFuture.anyOf(ended, outcome).get();
