@@ -261,6 +261,13 @@ func (c *compiler) window(op int, n *plan.Window) (built, error) {
 	if !c.former {
 		assign.CheckRange(op)
 	}
+	if n.Calendar != nil {
+		grid, err := n.Calendar.Grid()
+		if err != nil {
+			return in, err
+		}
+		assign.FollowCalendar(op, grid)
+	}
 	return c.add(assign, 0, timed, in.at), nil
 }
 

@@ -246,14 +246,17 @@ func (t *tracer) appendAll(out []*item, rows []oracle.Row, from ...*item) []*ite
 // windowConds turns conditions on the bounds of windows into bounds on the time of their rows.
 func windowConds(n *plan.Window, conds []cond) []cond {
 	width := plan.Width(n.Input)
-	out := between(conds, 0, width)
+	out, longest := between(conds, 0, width), n.SizeMicros
+	if n.Calendar != nil { // a clock change adds less than the size, and less than a step
+		longest *= 3
+	}
 	for _, c := range conds {
 		time := cond{e: columnOf(n.Input, n.TimeCol)}
 		switch c.column() {
 		case width:
-			time.lo, time.hi = c.lo, shifted(c.hi, n.SizeMicros-1)
+			time.lo, time.hi = c.lo, shifted(c.hi, longest-1)
 		case width + 1:
-			time.lo, time.hi = shifted(c.lo, -n.SizeMicros), shifted(c.hi, -1)
+			time.lo, time.hi = shifted(c.lo, -longest), shifted(c.hi, -1)
 		default:
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/stream/batch"
+	"weir/stream/fn/times"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -31,6 +32,7 @@ type Assign struct {
 	stateless
 	time  int
 	shape WindowShape
+	grid  *times.Grid // replaces shape if the windows vary in length
 	types []value.Type
 
 	checked bool // see CheckRange
@@ -42,6 +44,9 @@ func NewAssign(shape WindowShape, time int, in []value.Type) *Assign {
 	types := append(append([]value.Type{}, in...), in[time], in[time])
 	return &Assign{time: time, shape: shape, types: types}
 }
+
+// FollowCalendar replaces the shape with windows that vary in length. It implies CheckRange.
+func (a *Assign) FollowCalendar(op int, g *times.Grid) { a.grid, a.op = g, op }
 
 // CheckRange makes a row fail, as an error of operator op, if one of its windows has a bound that
 // is not a timestamp. It has no effect in the blocks of protocol versions 1 and 2.
@@ -60,9 +65,15 @@ func (a *Assign) Step(ctx *Context, in []Delta) Delta {
 	if b == nil {
 		return out
 	}
-	b = a.assignable(ctx, b)
-	ctx.Bound(a.shape.most(b.Cols[a.time].Ints[:b.Len]))
-	sel, starts, ends := a.assign(b.Cols[a.time].Ints[:b.Len])
+	var sel []int32
+	var starts, ends []int64
+	if a.grid != nil {
+		sel, starts, ends = a.assignByCalendar(ctx, b)
+	} else {
+		b = a.assignable(ctx, b)
+		ctx.Bound(a.shape.most(b.Cols[a.time].Ints[:b.Len]))
+		sel, starts, ends = a.assign(b.Cols[a.time].Ints[:b.Len])
+	}
 	if sel != nil {
 		ctx.ReserveGather(b.Cols, sel)
 		b = b.Select(sel)
@@ -121,16 +132,55 @@ func (a *Assign) assign(ts []int64) (sel []int32, starts, ends []int64) {
 	return sel, starts, ends
 }
 
+// calendarWork is the work of finding the calendar windows of a row.
+const calendarWork = 2
+
+// assignByCalendar is assignable and assign for windows that vary in length.
+func (a *Assign) assignByCalendar(ctx *Context, b *batch.Batch) (sel []int32, starts, ends []int64) {
+	ctx.Charge(calendarWork*int64(b.Len), 0)
+	ts, sel := b.Cols[a.time], make([]int32, 0, b.Len)
+	var run times.Run
+	first := 0 // index of the first window of run
+	for i, t := range ts.Ints[:b.Len] {
+		if ts.IsNull(i) || ts.Datum(i).Infinite() != 0 {
+			continue
+		}
+		repeats := run.From <= t && t < run.Until
+		if !repeats {
+			next, err := a.grid.Containing(t)
+			if err != nil {
+				ctx.Errors.Add(a.op, "window_end", err.SQLState, b.Cols, i, b.Weight(i))
+				continue
+			}
+			run, first = next, len(sel)
+		}
+		rows := int64(len(sel)) + min(run.Len, math.MaxInt32)
+		ctx.Bound(int(min(rows, math.MaxInt)))
+		ctx.Reserve(rows * 16)
+		for k := range int(run.Len) {
+			ctx.Tick()
+			var start, end int64
+			if repeats {
+				start, end = starts[first+k], ends[first+k]
+			} else {
+				start, end = run.At(int64(k))
+			}
+			sel, starts, ends = append(sel, int32(i)), append(starts, start), append(ends, end)
+		}
+	}
+	return sel, starts, ends
+}
+
 // most bounds the total number of windows that hold the times. It saturates instead of overflowing.
-func (w WindowShape) most(times []int64) int {
+func (w WindowShape) most(ts []int64) int {
 	if w.Kind == Tumble {
-		return len(times)
+		return len(ts)
 	}
 	total := int64(0)
 	if each := window.HopCount(w.Size, w.Slide); each > 0 {
-		total = int64(len(times)) * min(each, math.MaxInt32)
+		total = int64(len(ts)) * min(each, math.MaxInt32)
 	} else { // it has overflowed, for a size that only protocol versions 1 and 2 accept
-		for _, t := range times {
+		for _, t := range ts {
 			_, _, n := w.first(t)
 			total += min(n, math.MaxInt32)
 		}
@@ -172,8 +222,14 @@ func (a *Assign) outMarks(in []int64) []int64 {
 		return nil
 	}
 	start, end := int64(window.None), int64(window.None)
-	if w := in[a.time]; w != window.None {
+	switch w := in[a.time]; {
+	case w == window.None:
+	case a.grid == nil:
 		start, end = a.shape.Mark(w)
+	default:
+		if run, err := a.grid.Containing(w); err == nil {
+			start, end = run.At(0)
+		}
 	}
 	return append(append(make([]int64, 0, len(in)+2), in...), start, end)
 }

@@ -294,6 +294,9 @@ func (e *evaluator) window(op int, n *plan.Window) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
 	t := n.Schema()[n.TimeCol].Type.Kind
 	marks := append(slices.Clone(m), window.None, window.None)
+	if n.Calendar != nil {
+		return e.calendarWindow(op, n, rows, marks)
+	}
 	if w := m[n.TimeCol]; w != window.None {
 		first := windows(n, w)[0]
 		marks[len(m)], marks[len(m)+1] = first[0], first[1]
@@ -312,6 +315,35 @@ func (e *evaluator) window(op int, n *plan.Window) ([]Row, []int64) {
 		}
 		for _, w := range all {
 			vals := append(slices.Clone(r.Vals), value.NewInt(t, w[0]), value.NewInt(t, w[1]))
+			out = append(out, e.row(vals, r.Weight))
+		}
+	}
+	return out, marks
+}
+
+// calendarWindow is window for windows that vary in length. It sets the last two marks.
+func (e *evaluator) calendarWindow(
+	op int, n *plan.Window, rows []Row, marks []int64,
+) (out []Row, _ []int64) {
+	grid, _ := n.Calendar.Grid() // the plan has been checked
+	if w := marks[n.TimeCol]; w != window.None {
+		if run, err := grid.Containing(w); err == nil {
+			marks[len(marks)-2], marks[len(marks)-1] = run.At(0)
+		}
+	}
+	for _, r := range rows {
+		t := r.Vals[n.TimeCol]
+		if t.IsNull() || t.Infinite() != 0 {
+			continue
+		}
+		run, err := grid.Containing(t.I)
+		if err != nil {
+			e.fail(op, "window_end", err.SQLState, r)
+			continue
+		}
+		for i := range run.Len {
+			start, end := run.At(i)
+			vals := append(slices.Clone(r.Vals), value.NewInt(t.Kind, start), value.NewInt(t.Kind, end))
 			out = append(out, e.row(vals, r.Weight))
 		}
 	}

@@ -50,6 +50,8 @@ const (
 	tagAdmit       = 28
 	tagLateSession = 29
 	tagEmitWindows = 30 // an EmitOnClose with PassesStart
+
+	tagCalendarWindow = 38 // a Window with a Calendar
 )
 
 var (
@@ -181,7 +183,8 @@ func (r *reader) node(depth int) Node {
 func (r *reader) decoder(tag byte) func(depth int) Node {
 	return [...]func(int) Node{
 		tagScan: r.scan, tagFilter: r.filter, tagProject: r.project, tagWindow: r.window,
-		tagAggregate: r.aggregate, tagEmitOnClose: r.emit, tagJoin: r.join,
+		tagCalendarWindow: r.calendarWindow,
+		tagAggregate:      r.aggregate, tagEmitOnClose: r.emit, tagJoin: r.join,
 		tagUnionAll: r.union, tagValues: r.values, tagSort: r.sort, tagSetOp: r.setOp,
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,

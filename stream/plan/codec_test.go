@@ -9,6 +9,7 @@ import (
 	_ "weir/internal/fixedseed"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
+	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -93,6 +94,10 @@ func samples(t *testing.T) []plan.Node {
 func moreSamples(t *testing.T, keyless plan.Node) []plan.Node {
 	t.Helper()
 	return []plan.Node{
+		(&plan.Window{Input: scan(), Kind: plan.Cumulate, TimeCol: 2}).WithCalendar(times.Windows{
+			Step: value.IntervalValue{Days: 1}, Size: value.IntervalValue{Months: 1},
+			Offset: value.IntervalValue{Micros: -5}, Cumulative: true, Zone: "Europe/Berlin",
+		}),
 		&plan.Join{
 			Left: scan(), Right: keyless, Kind: plan.AntiJoin, LeftKeys: []int{0},
 			RightKeys: []int{1}, Residual: greater(t, 5, 3),

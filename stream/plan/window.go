@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,8 @@ import (
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
+	"weir/stream/value"
 )
 
 // Names of the columns that a Window appends.
@@ -35,6 +38,43 @@ type Window struct {
 	SizeMicros   int64
 	SlideMicros  int64 // Hop: hop size; Cumulate: step; Tumble: equals SizeMicros
 	OffsetMicros int64
+	// Calendar defines the windows if they vary in length, and is nil otherwise. The size and the slide
+	// are then nominal, with months of 30 days, and the offset is 0.
+	Calendar *times.Windows
+}
+
+// WithCalendar returns a copy that has the windows w, which must be valid. It has no Calendar if
+// they have a fixed length, which is faster.
+func (n *Window) WithCalendar(w times.Windows) *Window {
+	c := Window{Input: n.Input, Kind: n.Kind, TimeCol: n.TimeCol, Calendar: &w}
+	c.SizeMicros, _ = w.Size.Span().Int64()
+	c.SlideMicros, _ = w.Step.Span().Int64()
+	if g, err := w.Grid(); err == nil && w.Zone != times.SessionZone {
+		if offset, fixed := g.Fixed(); fixed {
+			c.OffsetMicros, c.Calendar = offset, nil
+		}
+	}
+	return &c
+}
+
+// Panes returns the tumbling windows of one step over the same input. All rows of a pane are in the
+// same windows of n.
+func (n *Window) Panes() *Window {
+	c := *n
+	if c.Kind = Tumble; n.Calendar != nil {
+		return c.WithCalendar(n.Calendar.Panes())
+	}
+	c.SizeMicros, c.OffsetMicros = n.SlideMicros, n.OffsetMicros%n.SlideMicros
+	return &c
+}
+
+// SameWindows reports whether two nodes divide time alike.
+func (n *Window) SameWindows(m *Window) bool {
+	if n.Calendar != nil || m.Calendar != nil {
+		return n.Calendar != nil && m.Calendar != nil && n.Kind == m.Kind && *n.Calendar == *m.Calendar
+	}
+	return n.Kind == m.Kind && n.SizeMicros == m.SizeMicros && n.SlideMicros == m.SlideMicros &&
+		n.OffsetMicros == m.OffsetMicros
 }
 
 // Schema implements Node.
@@ -84,6 +124,16 @@ func (n *Window) props(inputs []Props) Props {
 }
 
 func (n *Window) check() error {
+	if w := n.Calendar; w != nil {
+		if _, err := w.Grid(); err != nil {
+			return err
+		}
+		if n.Kind < Tumble || n.Kind > Cumulate || w.Cumulative != (n.Kind == Cumulate) ||
+			n.Kind == Tumble && w.Step != w.Size {
+			return errors.New("calendar does not fit the window kind")
+		}
+		return timeColumn(n.Input.Schema(), n.TimeCol)
+	}
 	if n.SizeMicros <= 0 || n.SlideMicros <= 0 || n.SlideMicros > n.SizeMicros ||
 		n.OffsetMicros < 0 || n.OffsetMicros >= n.SizeMicros {
 		return errors.New("window size, slide or offset out of range")
@@ -105,6 +155,12 @@ func (n *Window) check() error {
 
 func (n *Window) describe() string {
 	kind := map[WindowKind]string{Tumble: "tumble", Hop: "hop", Cumulate: "cumulate"}[n.Kind]
+	if w := n.Calendar; w != nil {
+		interval := func(v value.IntervalValue) string { return value.Format(value.NewInterval(v)) }
+		return fmt.Sprintf("Window %s(%s, size %s, step %s, offset %s, zone %s)", kind,
+			n.Input.Schema()[n.TimeCol].Name, interval(w.Size), interval(w.Step), interval(w.Offset),
+			cmp.Or(strings.TrimPrefix(w.Zone, value.TimeZone+"="), "UTC"))
+	}
 	text := fmt.Sprintf("Window %s(%s, size %s", kind, n.Input.Schema()[n.TimeCol].Name,
 		seconds(n.SizeMicros))
 	if n.Kind != Tumble {
@@ -127,6 +183,13 @@ func seconds(micros int64) string {
 }
 
 func (n *Window) encode(b []byte) []byte {
+	if w := n.Calendar; w != nil {
+		b = canon.AppendUvarint(append(b, tagCalendarWindow, byte(n.Kind)), uint64(n.TimeCol))
+		for _, v := range [...]value.IntervalValue{w.Size, w.Step, w.Offset} {
+			b = appendExpr(b, expr.Const{D: value.NewInterval(v), T: value.Of(value.Interval)})
+		}
+		return canon.AppendString(b, w.Zone)
+	}
 	b = append(b, tagWindow, byte(n.Kind))
 	b = canon.AppendUvarint(b, uint64(n.TimeCol))
 	b = canon.AppendUvarint(b, uint64(n.SizeMicros))
@@ -139,4 +202,18 @@ func (r *reader) window(depth int) Node {
 	n.SizeMicros, n.SlideMicros, n.OffsetMicros = r.int64(), r.int64(), r.int64()
 	n.Input = r.node(depth + 1)
 	return n
+}
+
+// calendarWindow reads a Window with a Calendar. Decode rejects anything but intervals, and windows
+// of a fixed length, because they encode differently.
+func (r *reader) calendarWindow(depth int) Node {
+	n := &Window{Kind: WindowKind(r.Byte()), TimeCol: r.col()}
+	w := times.Windows{Cumulative: n.Kind == Cumulate}
+	for _, v := range [...]*value.IntervalValue{&w.Size, &w.Step, &w.Offset} {
+		c, _ := r.expr().(expr.Const)
+		*v = c.D.V
+	}
+	w.Zone = r.String()
+	n.Input = r.node(depth + 1)
+	return n.WithCalendar(w)
 }

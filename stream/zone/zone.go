@@ -118,6 +118,24 @@ func (z *Zone) SteadySince(utc int64) bool {
 	return !z.summer && (len(z.at) == 0 || z.at[len(z.at)-1] < utc)
 }
 
+// Winter returns the lower of the offsets that the zone has after its last transition.
+func (z *Zone) Winter() int32 {
+	if z.summer {
+		return min(z.std, z.dst)
+	}
+	return z.std
+}
+
+// OffsetsSince returns every offset that the zone has from a time on. They may repeat.
+func (z *Zone) OffsetsSince(utc int64) []int32 {
+	i, _ := slices.BinarySearch(z.at, utc)
+	out := append([]int32{z.At(utc), z.std}, z.offset[i:]...)
+	if z.summer {
+		out = append(out, z.dst)
+	}
+	return out
+}
+
 // Local is the seconds east of UTC that a local time has, in seconds since 1970 as if it were UTC.
 func (z *Zone) Local(local int64) int32 {
 	const day = 24 * 3600

@@ -8,11 +8,12 @@ import (
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/texts"
+	"weir/stream/fn/times"
 	"weir/stream/value"
 )
 
 // setLibrary is never modified after initialisation.
-var setLibrary = newSetTable(seriesFunctions(), texts.Sets(), nested.Sets())
+var setLibrary = newSetTable(seriesFunctions(), texts.Sets(), nested.Sets(), times.Sets())
 
 type setTable struct {
 	forms []*fn.SetForm

@@ -65,9 +65,7 @@ func matchScans(a, b *plan.Scan) []int {
 
 func (r rewriter) matchWindows(a, b *plan.Window) []int {
 	in := r.matchRows(a.Input, b.Input)
-	if in == nil || in[b.TimeCol] != a.TimeCol || a.Kind != b.Kind ||
-		a.SizeMicros != b.SizeMicros || a.SlideMicros != b.SlideMicros ||
-		a.OffsetMicros != b.OffsetMicros {
+	if in == nil || in[b.TimeCol] != a.TimeCol || !a.SameWindows(b) {
 		return nil
 	}
 	width := plan.Width(a.Input)

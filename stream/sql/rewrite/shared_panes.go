@@ -188,11 +188,7 @@ func (p *panes) addAverage(part plan.AggCall, name string) {
 
 // plan puts the nodes together.
 func (p *panes) plan() plan.Node {
-	tumble := &plan.Window{
-		Input: p.w.Input, Kind: plan.Tumble, TimeCol: p.w.TimeCol, SizeMicros: p.w.SlideMicros,
-		SlideMicros: p.w.SlideMicros, OffsetMicros: p.w.OffsetMicros % p.w.SlideMicros,
-	}
-	p.inner.Input = p.paneInput(tumble)
+	p.inner.Input = p.paneInput(p.w.Panes())
 	hop := *p.w
 	hop.Input, hop.TimeCol = p.inner, 0
 	p.outer.Input = &hop
