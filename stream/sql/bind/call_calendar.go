@@ -43,18 +43,21 @@ func (b *binder) calendarBound(name string, t tumble, of expr.Expr, at int) (exp
 	if !t.hasOffset {
 		t.offset = b.weekOffset(t.size)
 	}
-	if err := times.CheckWindow(t.size, t.offset); err != nil {
-		return nil, b.positioned(at, err)
+	fault := times.CheckWindow(t.size, t.offset)
+	if t.size.Micros != 0 && !b.rules.Has(legacy.WindowsIgnoreZone) {
+		_, fault = times.Windows{Step: t.size, Size: t.size, Offset: t.offset}.Grid()
+	}
+	if fault != nil {
+		return nil, b.positioned(at, fault)
+	}
+	if err := b.checkWindowZone(t, of.Type().Kind, at); err != nil {
+		return nil, err
 	}
 	interval := func(v value.IntervalValue) expr.Expr {
 		return expr.Const{D: value.NewInterval(v), T: value.Of(value.Interval)}
 	}
 	call := &expr.Call{Args: []expr.Expr{interval(t.size), of, interval(t.offset)}, T: of.Type()}
 	switch {
-	case of.Type().Kind == value.Timestamp && t.zone != "":
-		e := b.errorf(at, stateMismatch, "a window in a time zone needs a timestamptz")
-		e.Hint = "A timestamp is a local time already."
-		return nil, e
 	case of.Type().Kind == value.Timestamp:
 		call.Fn = expr.Func(name + "(interval,timestamp,interval)")
 	case t.zone == "":
@@ -63,9 +66,22 @@ func (b *binder) calendarBound(name string, t tumble, of expr.Expr, at int) (exp
 	default:
 		call.Fn = expr.Func(name + "(interval,timestamptz,interval,text)")
 		call.Args = append(call.Args, expr.Const{D: value.NewText(t.zone), T: textType})
-		if err := times.CheckZone(t.zone); err != nil {
-			return nil, b.positioned(at, err)
-		}
 	}
 	return call, nil
+}
+
+// checkWindowZone validates the time zone that windows over a time of the given kind name, if any.
+func (b *binder) checkWindowZone(t tumble, kind value.Kind, at int) error {
+	if t.zone == "" {
+		return nil
+	}
+	if kind == value.Timestamp {
+		e := b.errorf(at, stateMismatch, "a window in a time zone needs a timestamptz")
+		e.Hint = "A timestamp is a local time already."
+		return e
+	}
+	if err := times.CheckZone(t.zone); err != nil {
+		return b.positioned(at, err)
+	}
+	return nil
 }

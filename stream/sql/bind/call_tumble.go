@@ -4,8 +4,10 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/times"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -41,14 +43,31 @@ func (b *binder) tumbleExpr(
 			return scalar{}, err
 		}
 		d, ok := b.constantOf(size.expr)
-		if shape := (tumble{size: d.V}); ok && b.byCalendar(shape, origin.Kind) {
+		shape := tumble{size: d.V, offset: b.weekOffset(d.V)}
+		byCalendar := ok && b.byCalendar(shape, origin.Kind)
+		if ok {
+			origin.I = int64(shape.offset.Days) * value.MicrosPerDay
+		}
+		switch {
+		case byCalendar || origin.Kind != value.TimestampTZ || !b.mayBeZoned():
+		case b.rules.Has(legacy.WindowsIgnoreZone):
+			b.warnOfUTCWindows(plan.Tumble, d.V, d.V, origin.Kind)
+		case size.typ().Kind != value.Interval: // date_bin reports it
+		case !ok || d.IsNull():
+			return scalar{expr: b.tumbleByRow(name, size.expr, time.expr), at: at}, nil
+		default:
+			b.Pay(calendarTicks)
+			w := (&plan.Window{}).WithCalendar(times.Windows{
+				Step: d.V, Size: d.V, Offset: shape.offset, Zone: b.windowZone(shape, origin.Kind),
+			})
+			byCalendar, origin.I = w.Calendar != nil, w.OffsetMicros
+		}
+		if byCalendar {
 			e, err := b.calendarBound(times.WindowStart, shape, time.expr, at)
 			if err == nil && name == "tumble_end" { // computed from the start, which is the grouping key
 				e, err = b.calendarBound(times.WindowEnd, shape, e, at)
 			}
 			return scalar{expr: e, at: at}, err
-		} else if ok {
-			origin.I = int64(b.weekOffset(d.V).Days) * value.MicrosPerDay
 		}
 	}
 	start, err := b.apply(at, "date_bin", size, time,
@@ -57,4 +76,19 @@ func (b *binder) tumbleExpr(
 		return start, err
 	}
 	return b.apply(at, "+", start, size)
+}
+
+// tumbleByRow binds tumbleExpr in a time zone for a size that is not a constant.
+func (b *binder) tumbleByRow(name string, size, time expr.Expr) expr.Expr {
+	bound := func(name string, of expr.Expr) expr.Expr {
+		return b.localize(&expr.Call{
+			Fn:   expr.Func(name + "(interval,timestamptz,interval)"),
+			Args: []expr.Expr{size, of, span(0)}, T: of.Type(),
+		})
+	}
+	start := bound(times.WindowStart, time)
+	if name == "tumble_end" {
+		return bound(times.WindowEnd, start)
+	}
+	return start
 }

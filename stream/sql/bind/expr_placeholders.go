@@ -5,11 +5,12 @@ import (
 )
 
 // Base indexes of placeholder columns. Until the nodes that compute them are built, aggregate
-// calls, GROUPING calls, window function calls and the columns of set-returning functions are
-// represented by column references with an index at or above their base.
+// calls, GROUPING calls, calls of locf and interpolate, window function calls and the columns of
+// set-returning functions are represented by column references with an index from their base on.
 const (
 	aggBase      = 1 << 30
 	groupingBase = aggBase + 1<<28
+	fillBase     = groupingBase + 1<<27
 	overBase     = aggBase + 1<<29
 	setBase      = overBase + 1<<28
 )

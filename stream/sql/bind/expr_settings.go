@@ -248,6 +248,7 @@ func (b *binder) applySettingsToPlan(n plan.Node, definition string) plan.Node {
 		}
 		n = n.WithScalars(es)
 	}
+	n = b.inSessionZone(n)
 	f, ok := n.(*plan.Flatten)
 	if !ok {
 		return n

@@ -211,6 +211,7 @@ func (b *binder) addAliased(
 ) (*scope, error) {
 	b.PayPlan(n)
 	b.Pay(columnTicks * len(names))
+	n = b.keepWindowTimes(n)
 	if m := b.matchAt(at); m != nil {
 		var err error
 		if n, names, err = b.matchRecognize(m, n, table, names); err != nil {

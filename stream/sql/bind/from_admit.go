@@ -180,6 +180,8 @@ func (a *admission) partner(by closeKey, side plan.Node, col int, shift int64) c
 // that time.
 func (a *admission) firstWindow(w *plan.Window, end bool) expr.Expr {
 	switch {
+	case w.Calendar != nil:
+		return firstCalendarWindow(w, *w.Calendar, end)
 	case end:
 		return a.plus(a.roundDown(w, w.SlideMicros), w.SlideMicros)
 	case w.Kind == plan.Cumulate:
@@ -191,6 +193,9 @@ func (a *admission) firstWindow(w *plan.Window, end bool) expr.Expr {
 // roundDown returns a function that rounds a time down to a multiple of step, counted from the
 // offset of w.
 func (a *admission) roundDown(w *plan.Window, step int64) expr.Expr {
+	if w.Calendar != nil { // only the slide is asked for
+		return firstCalendarWindow(w, w.Calendar.Panes(), false)
+	}
 	t := w.Input.Schema()[w.TimeCol].Type
 	origin := expr.Const{D: value.NewInt(t.Kind, w.OffsetMicros), T: t}
 	return a.call("date_bin", span(step), ColumnAt(0, t), origin)

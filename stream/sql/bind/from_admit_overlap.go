@@ -142,8 +142,7 @@ func (a *admission) overPanes(w *plan.Window, panes *plan.Aggregate, bucket, ear
 		}
 	}
 	tumble, ok := pre.Input.(*plan.Window)
-	if !ok || tumble.Kind != plan.Tumble || tumble.SizeMicros != w.SlideMicros ||
-		tumble.OffsetMicros != w.OffsetMicros%w.SlideMicros {
+	if !ok || !tumble.SameWindows(w.Panes()) {
 		return nil
 	}
 	width, pane := plan.Width(tumble.Input), panes.GroupBy[w.TimeCol]

@@ -22,9 +22,9 @@ var windowFunctions = map[string]struct {
 	"tumble": {plan.Tumble, 1}, "hop": {plan.Hop, 2}, "cumulate": {plan.Cumulate, 2},
 }
 
-// fromFunction binds TUMBLE(t, ts, size [, offset]), HOP(t, ts, slide, size [, offset]),
-// CUMULATE(t, ts, step, size [, offset]) and SESSION(t, ts, gap [, key, ...]). The result goes by
-// the name of t unless it has an alias.
+// fromFunction binds TUMBLE(t, ts, size), HOP(t, ts, slide, size) and CUMULATE(t, ts, step, size),
+// each with an optional offset and time zone, and SESSION(t, ts, gap [, key, ...]). The result goes
+// by the name of t unless it has an alias.
 func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error) {
 	at := n.Location()
 	call := functionOf(n)
@@ -43,7 +43,7 @@ func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error)
 	args := Items(call.Args)
 	zoned := name == "tumble" && b.rules.Supports(feature.CalendarWindows) // a zone may come last
 	switch {
-	case zoned && len(args) == 5:
+	case ok && (zoned || b.rules.Supports(feature.CalendarSteps)) && len(args) == 4+spec.intervals:
 	case ok && (len(args) < 2+spec.intervals || len(args) > 3+spec.intervals):
 		return nil, b.errorf(call.Location(), "42883", "%s takes %d or %d arguments, not %d",
 			strings.ToUpper(name), 2+spec.intervals, 3+spec.intervals, len(args))
@@ -75,8 +75,11 @@ func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error)
 	if err != nil {
 		return nil, err
 	}
-	names := append(slices.Clone(in.names), plan.WindowStartName, plan.WindowEndName)
-	return b.addAliased(f, out, in.table, names, n.Alias, at)
+	sc, err := b.addAliased(f, out, in.table, b.windowNames(in), n.Alias, at)
+	if err == nil && in.names[col] == windowTimeName {
+		markInputWindowTime(sc)
+	}
+	return sc, err
 }
 
 // windowInput is what a window table function reads.
@@ -235,8 +238,13 @@ func (b *binder) asColumn(s scalar, at int, what string) (expr.Column, error) {
 	return s.expr.(expr.Column), nil
 }
 
-// windowSizes reads the intervals.
+// windowSizes reads the intervals and the time zone.
 func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) error {
+	if !b.rules.Has(legacy.WindowsIgnoreZone) {
+		if ok, err := b.zonedWindow(w, args, intervals); ok || err != nil {
+			return err
+		}
+	}
 	sizes := make([]int64, len(args))
 	for i, n := range args {
 		micros, err := b.fixedInterval(n, "the size of a window")
@@ -253,18 +261,24 @@ func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 		return b.errorf(args[1].Location(), stateBadParameter,
 			"the size of a window must be a multiple of its step")
 	}
+	kind := w.Input.Schema()[w.TimeCol].Type.Kind
 	if len(args) > intervals {
 		w.OffsetMicros = ((sizes[intervals] % w.SizeMicros) + w.SizeMicros) % w.SizeMicros
 	} else if !b.rules.Has(legacy.WeeksBeginOnThursday) {
 		size, err := b.constantInterval(args[intervals-1], "the size of a window")
 		w.OffsetMicros = int64(b.weekOffset(size).Days) * value.MicrosPerDay
 		if size.Days > 0 && w.Kind != plan.Tumble && b.opts.Settings.Zone() != nil &&
-			w.Input.Schema()[w.TimeCol].Type.Kind == value.TimestampTZ {
+			kind == value.TimestampTZ {
 			b.notice("01000", "HOP and CUMULATE count days in UTC, not in the session's time zone",
 				"Give them an offset, or use TUMBLE.")
+			return err
 		}
-		return err
+		if err != nil {
+			return err
+		}
 	}
+	b.warnOfUTCWindows(w.Kind, value.IntervalValue{Micros: w.SlideMicros},
+		value.IntervalValue{Micros: w.SizeMicros}, kind)
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -139,6 +140,9 @@ func (b *binder) windowLength(n plan.Node, start, end int) string {
 	switch n := n.(type) {
 	case *plan.Window:
 		if below == nil && end == start+1 && n.Kind != plan.Cumulate {
+			if n.Calendar != nil {
+				return fmt.Sprint(*n.Calendar)
+			}
 			return strconv.FormatInt(n.SizeMicros, 10)
 		}
 	case *plan.Project:
@@ -164,7 +168,9 @@ func (b *binder) windowLength(n plan.Node, start, end int) string {
 
 // emitsGroups reports whether the groups of a block are what is held back: nothing above them
 // takes rows away again.
-func (blk *block) emitsGroups() bool { return len(blk.overs.calls) == 0 && blk.on == nil }
+func (blk *block) emitsGroups() bool {
+	return len(blk.overs.calls) == 0 && blk.on == nil && !blk.fillsGaps()
+}
 
 // emitGroups holds the groups of a block back until they are final: until their window closes, or
 // the time that they are grouped by has passed.
@@ -375,7 +381,7 @@ func (b *binder) unreached(column string) *parse.Error {
 // noWatermark refuses to emit a plan, naming the inputs that have no watermark.
 func (b *binder) noWatermark(n plan.Node, column string) error {
 	e := b.unreached(column)
-	var without []string
+	var without, others []string
 	timed, table := false, false
 	plan.Walk(n, func(n plan.Node) {
 		s, ok := n.(*plan.Scan)
@@ -384,8 +390,13 @@ func (b *binder) noWatermark(n plan.Node, column string) error {
 		case frozenTime(s) >= 0:
 			timed = true
 		default:
-			without = append(without, "\""+s.Name+"\"")
 			r := b.catalog.ByID(s.Relation)
+			if r != nil && r.Kind == catalog.View && len(r.Frozen) > 0 &&
+				!b.rules.Has(legacy.WindowTimeLosesWatermark) {
+				others = append(others, "\""+s.Name+"\".\""+r.Columns[r.Frozen[0]].Name+"\"")
+				return
+			}
+			without = append(without, "\""+s.Name+"\"")
 			table = table || r != nil && r.Kind == catalog.Table
 		}
 	})
@@ -395,6 +406,8 @@ func (b *binder) noWatermark(n plan.Node, column string) error {
 	if slices.Sort(without); len(without) > 0 {
 		e.Detail = "Rows of " + strings.Join(slices.Compact(without), ", ") +
 			" can change at any time: it has no watermark."
+	} else if len(others) > 0 {
+		e.Detail = "The query does not use " + others[0] + ", which has a watermark."
 	}
 	return e
 }

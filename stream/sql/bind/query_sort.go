@@ -57,8 +57,11 @@ func (b *binder) rootQuery(q *ast.SelectStmt) (plan.Node, error) {
 		return nil, err
 	}
 	n, err := o.node(b)
-	if err != nil || len(o.sort.Keys) == 0 && !o.hasLimit() {
-		return n, err
+	if err != nil {
+		return nil, err
+	}
+	if n = b.keepWindowTimes(n); len(o.sort.Keys) == 0 && !o.hasLimit() {
+		return n, nil
 	}
 	s := o.sort
 	s.Input = n

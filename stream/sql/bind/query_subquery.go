@@ -331,6 +331,9 @@ func (b *binder) joinSubqueriesIn(
 		out, err = b.joinSubqueriesInSets(blk, u)
 		return out, true, err
 	}
+	if blk.fillsGaps() && n == blk.scope.gaps.node {
+		return n, true, nil
+	}
 	if n == blk.in || len(n.Children()) != 1 {
 		return n, false, nil
 	}

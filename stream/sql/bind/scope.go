@@ -24,6 +24,8 @@ type scopeColumn struct {
 	joined   bool // belongs to a join with an alias, whose row is never NULL
 	sole     bool // the result of a scalar function in FROM, which is also its whole row
 
+	ambiguous bool // see markInputWindowTime
+
 	// castOf is the Index of the column that this one converts to the common type of USING, or nil.
 	castOf *int
 
@@ -37,6 +39,7 @@ type scope struct {
 	star   []int    // indexes into Cols of the columns that * expands to, in order
 	outer  *scope   // scope of the enclosing query, or nil
 	space  *space   // numbering of the columns; nil if subqueries are not allowed here
+	gaps   *gapFill // nil outside the clauses of a block that follow WHERE
 }
 
 // space identifies a numbering of columns: that of the concatenated items of a FROM clause, or of
@@ -104,7 +107,7 @@ func (b *binder) findIn(sc *scope, at int, table, name string) (int, error) {
 			continue
 		}
 		// Hidden columns of several streams are ambiguous like any others.
-		if found >= 0 {
+		if found >= 0 || c.ambiguous && !b.legacyInputWindowTime() {
 			return 0, b.errorf(at, stateAmbiguousColumn, "column reference %q is ambiguous", name)
 		}
 		found = i
