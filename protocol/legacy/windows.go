@@ -11,7 +11,7 @@ const (
 	// WindowTimeLosesWatermark: window_time has no watermark after EMIT ON WINDOW CLOSE, a join or a
 	// window function, so a view cannot close windows over it.
 	WindowTimeLosesWatermark = fixedIn4
-	// InputHidesWindowTime: in windows over a column that is named window_time, that name refers to the
-	// input instead of the new windows.
+	// InputHidesWindowTime: in windows over a column that is named window_time, that name refers to
+	// the input instead of the new windows.
 	InputHidesWindowTime = fixedIn4
 )

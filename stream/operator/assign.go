@@ -136,7 +136,9 @@ func (a *Assign) assign(ts []int64) (sel []int32, starts, ends []int64) {
 const calendarWork = 2
 
 // assignByCalendar is assignable and assign for windows that vary in length.
-func (a *Assign) assignByCalendar(ctx *Context, b *batch.Batch) (sel []int32, starts, ends []int64) {
+func (a *Assign) assignByCalendar(
+	ctx *Context, b *batch.Batch,
+) (sel []int32, starts, ends []int64) {
 	ctx.Charge(calendarWork*int64(b.Len), 0)
 	ts, sel := b.Cols[a.time], make([]int32, 0, b.Len)
 	var run times.Run

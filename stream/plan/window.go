@@ -38,8 +38,8 @@ type Window struct {
 	SizeMicros   int64
 	SlideMicros  int64 // Hop: hop size; Cumulate: step; Tumble: equals SizeMicros
 	OffsetMicros int64
-	// Calendar defines the windows if they vary in length, and is nil otherwise. The size and the slide
-	// are then nominal, with months of 30 days, and the offset is 0.
+	// Calendar defines the windows if they vary in length, and is nil otherwise. The size and the
+	// slide are then nominal, with months of 30 days, and the offset is 0.
 	Calendar *times.Windows
 }
 

@@ -36,7 +36,8 @@ func (c wallClock) bounds(step time.Duration) (out []time.Time) {
 		window, east := read(t)
 		_, before := read(t.Add(-2 * time.Hour))
 		seconds := int64(step.Seconds())
-		if window > latest || before > east && (before-east)%seconds == 0 && (t.Unix()+east)%seconds == 0 {
+		repeats := before > east && (before-east)%seconds == 0 && (t.Unix()+east)%seconds == 0
+		if window > latest || repeats {
 			out = append(out, t)
 		}
 		latest = max(latest, window)

@@ -190,7 +190,9 @@ func (b *binder) gapBucket(args []ast.Node, at int, c *exprContext) (_ scalar, e
 	bucket := *bound.(*expr.Call)
 	bucket.T = t // without the precision of the time
 	g := c.scope.gaps
-	same := func(x, y expr.Expr) bool { return x == nil && y == nil || x != nil && y != nil && b.equal(x, y) }
+	same := func(x, y expr.Expr) bool {
+		return x == nil && y == nil || x != nil && y != nil && b.equal(x, y)
+	}
 	if g.bucket != nil && !(same(g.bucket, &bucket) && same(g.start, call.start) &&
 		same(g.finish, call.finish)) {
 		return scalar{}, b.errorf(at, stateGrouping,

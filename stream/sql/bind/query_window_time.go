@@ -11,8 +11,8 @@ import (
 )
 
 // keepWindowTimes lets windows cascade over window_time in a query that depends on watermarks.
-// Several operators keep only the watermark of a window's end, so the projections above them compute
-// window_time from that end again.
+// Several operators keep only the watermark of a window's end, so the projections above them
+// compute window_time from that end again.
 func (b *binder) keepWindowTimes(n plan.Node) plan.Node {
 	if !b.excludesLateRows() || b.rules.Has(legacy.WindowTimeLosesWatermark) {
 		return n
@@ -36,8 +36,8 @@ func (b *binder) keepWindowTimes(n plan.Node) plan.Node {
 	return n
 }
 
-// fromWindowEnd returns an equivalent of an expression over in that reads the end of a window, or nil
-// unless the expression is a window_time that may have lost its watermark.
+// fromWindowEnd returns an equivalent of an expression over in that reads the end of a window, or
+// nil unless the expression is a window_time that may have lost its watermark.
 func (b *binder) fromWindowEnd(in plan.Node, e expr.Expr) expr.Expr {
 	time, ok := e.(expr.Column)
 	if !ok || !isTime(time.T) || !b.isWindowTime(in, time.Index, time.Index, false) {
