@@ -50,6 +50,9 @@ func check(e Expr, input []value.Type, depth int) *value.Error {
 		if e.Fn == volatile.Let || e.Fn == volatile.LetValue {
 			return checkLet(e)
 		}
+		if e.Fn == library.Try {
+			return checkTry(e)
+		}
 		return checkCall(e)
 	case *And:
 		return checkArgs(e.Args, value.Bool)

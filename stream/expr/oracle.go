@@ -22,6 +22,9 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 		if e.Fn == volatile.Let {
 			return evalLet(e, row, env)
 		}
+		if e.Fn == library.Try {
+			return evalTry(e, row, env)
+		}
 		return evalCall(e, row, env)
 	case *And:
 		return evalAnd(e, row, env)

@@ -127,6 +127,9 @@ func (p printer) call(e *Call) {
 		name = fn.CastName
 	}
 	switch name {
+	case "try":
+		p.format("TRY_CAST(% AS ", e.Args[0])
+		p.WriteString(p.typeName(e.T) + ")")
 	case "current_user":
 		p.WriteString("CURRENT_USER")
 	case "array", "array_nest":

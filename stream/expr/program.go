@@ -160,6 +160,9 @@ func (c *compiler) form(e Expr) node {
 		if e.Fn == volatile.Let { // for EXPLAIN: programs never evaluate volatile functions
 			return c.compile(e.Args[2])
 		}
+		if e.Fn == library.Try {
+			return &tryNode{c.compile(e.Args[0]), c.compile(e.Args[1]), e.T}
+		}
 		f, _ := library.Find(e.Fn)
 		n := &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),

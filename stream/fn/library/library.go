@@ -90,6 +90,9 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.byID[id]; f != nil {
 		return f, f.Args
 	}
+	if id == Try {
+		return tryForm, nil
+	}
 	if base, ok := BaseOf(id); ok {
 		return t.local(base)
 	}

@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -52,7 +53,7 @@ func (c *alteration) rebind(names []string, col int) error {
 		if !c.b.rules.Has(legacy.RetypeRebindsOldText) {
 			k.SQL = c.retypedSQL(checkOf(*k))
 		}
-		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.b.Meter)
+		raw, err := c.parseCheck(k)
 		if err != nil {
 			return err
 		}
@@ -72,6 +73,13 @@ func (c *alteration) rebind(names []string, col int) error {
 		c.st.Judged, c.recheck[k.Name] = true, true
 	}
 	return nil
+}
+
+func (c *alteration) parseCheck(k *catalog.Check) (parse.Raw, error) {
+	if expr.Calls(checkOf(*k), library.Try) { // which the plain syntax lacks
+		return parse.Query("SELECT "+k.SQL, c.b.rules, c.b.Meter)
+	}
+	return parse.PlainQuery("SELECT "+k.SQL, c.b.Meter)
 }
 
 // reprint regenerates the SQL text of a CHECK constraint with the current column names.

@@ -111,6 +111,7 @@ type binder struct {
 	placeholders   *[]placeholder    // nil unless a template is being bound
 	topWith        *ast.WithClause   // the only WITH clause that may contain data-modifying statements
 	with           *withQuery        // the innermost WITH query in scope
+	qualifying     *block            // the block whose QUALIFY is being bound, or nil
 	outer          *scope            // enclosing scope of the next query to be bound
 	enclosing      []*exprContext    // contexts of the subqueries being bound, outermost first
 	depth          int               // nesting depth of the current expression

@@ -112,9 +112,14 @@ func (b *binder) aggregateCall(
 	return call, nil
 }
 
-// withoutNulls rewrites IGNORE NULLS on an aggregate call as a FILTER condition.
+// withoutNulls rewrites IGNORE NULLS on an aggregate call as a FILTER condition. As in Flink, it is
+// the default of first_value and last_value without ORDER BY.
 func (b *binder) withoutNulls(f *ast.FuncCall, name string) (*ast.FuncCall, error) {
 	ignore, err := b.ignoresNulls(f, name)
+	if (name == "first_value" || name == "last_value") && !HasItems(f.AggOrder) &&
+		!b.raw.Clauses.RespectNulls[f.Location()] && !b.rules.Has(legacy.LastValueIsGreatest) {
+		ignore = true
+	}
 	if err != nil || !ignore || len(Items(f.Args)) != 1 {
 		return f, err
 	}

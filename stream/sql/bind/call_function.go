@@ -12,6 +12,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/fn/windows"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -20,6 +21,13 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	parts, _ := NameParts(f.Funcname)
 	name := calledName(f)
 	at := f.Location()
+	if cast := parse.TryCast(f); cast != nil &&
+		(b.raw.Clauses.TryCast || b.rules.Supports(feature.TryCast)) {
+		return b.tryCast(f, cast, c)
+	}
+	if len(parts) == 1 && b.callsListAgg(f, name) {
+		return b.funcCall(asStringAgg(f), c)
+	}
 	if b.callsKind(f, catalog.AggregateFunction) {
 		return b.userAggregate(f, c)
 	}

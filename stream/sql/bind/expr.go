@@ -91,6 +91,8 @@ func (b *binder) dispatch(n ast.Node, c *exprContext) (scalar, error) {
 		return b.param(e)
 	case *ast.TypeCast:
 		return b.typeCast(e, c)
+	case *boundOperand:
+		return e.scalar, nil
 	case *ast.BoolExpr:
 		return b.boolExpr(e, c)
 	case *ast.A_Expr:
@@ -150,6 +152,11 @@ func (b *binder) columnRef(e *ast.ColumnRef, c *exprContext) (scalar, error) {
 		return b.starRow(e, parts[0], c)
 	}
 	s, err := b.findColumn(c.scope, e)
+	if err != nil && b.qualifying != nil {
+		if s, err = b.qualifyOutput(e, c, err); err == nil {
+			return s, nil
+		}
+	}
 	if err != nil && b.expansion != nil {
 		s, err = b.argumentNamed(e, err)
 	}

@@ -206,7 +206,7 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 	}
 	if len(m.OrderBy) > 1 {
 		return mb.b.unsupported(m.OrderBy[1].Location(), "a second column in this ORDER BY is",
-			"Rows of equal time are ordered by their whole contents.")
+			"Rows with equal times are ordered by arrival, or else by their contents.")
 	}
 	n.TimeCol = c
 	for _, c := range n.Lead()[len(n.PartitionBy):] {

@@ -69,6 +69,9 @@ func (b *binder) historyOf(r *catalog.Relation, at int) (*catalog.Relation, erro
 // tableAsOf plans a read of a table as of a time: the latest version of each key up to that time,
 // unless that version is a deletion.
 func (b *binder) tableAsOf(n *ast.RangeVar, clause *parse.SystemTime) (plan.Node, []string, error) {
+	if clause.Period != parse.AsOf {
+		return b.tableDuring(n, clause)
+	}
 	r, err := b.relation(n)
 	if err != nil {
 		return nil, nil, err
@@ -111,27 +114,13 @@ func (b *binder) pointInTime(r *catalog.Relation, clause *parse.SystemTime) (exp
 	if b.inView && !b.inPlainView {
 		return nil, b.timeInView(clause.At)
 	}
-	hadVolatile := b.hasVolatile
-	b.hasVolatile = false
-	s, err := b.bindExpr(clause.Time, &exprContext{scope: &scope{}, clause: "AS OF"})
+	t, at, err := b.systemTimeBound(clause.Time)
 	if err != nil {
 		return nil, err
 	}
-	if b.hasVolatile {
-		return nil, b.unsupported(s.at, "a volatile function in AS OF is", "")
-	}
-	b.hasVolatile = hadVolatile
-	t, err := b.coerceImplicit(s, timeType)
-	if err != nil {
-		return nil, b.positioned(s.at, err)
-	}
 	d, constant := b.constantOf(t)
-	since, bounded := r.HistorySince()
-	if constant && !d.IsNull() && bounded && d.I < since {
-		e := b.errorf(s.at, value.StateNotCovered, "the history of %q does not cover %s", r.Name,
-			value.Format(d))
-		e.Detail = "It is complete since " + value.Format(value.NewTimestampTZ(since)) + "."
-		return nil, e
+	if err := b.checkCovered(r, d, at); constant && err != nil {
+		return nil, err
 	}
 	if constant && !d.IsNull() {
 		return expr.Const{D: d, T: timeType}, nil
@@ -139,6 +128,25 @@ func (b *binder) pointInTime(r *catalog.Relation, clause *parse.SystemTime) (exp
 	// replaces a NULL time
 	never := expr.Const{D: value.NewTimestampTZ(value.MaxTimestamp), T: timeType}
 	return &expr.Coalesce{Args: []expr.Expr{t, never}, T: timeType}, nil
+}
+
+// systemTimeBound binds a time of FOR SYSTEM_TIME, and returns it with its byte offset.
+func (b *binder) systemTimeBound(n ast.Node) (_ expr.Expr, at int, _ error) {
+	hadVolatile := b.hasVolatile
+	b.hasVolatile = false
+	s, err := b.bindExpr(n, &exprContext{scope: &scope{}, clause: "AS OF"})
+	if err != nil {
+		return nil, 0, err
+	}
+	if b.hasVolatile {
+		return nil, 0, b.unsupported(s.at, "a volatile function in AS OF is", "")
+	}
+	b.hasVolatile = hadVolatile
+	t, err := b.coerceImplicit(s, timeType)
+	if err != nil {
+		return nil, 0, b.positioned(s.at, err)
+	}
+	return t, s.at, nil
 }
 
 func (b *binder) timeInView(at int) error {

@@ -27,13 +27,24 @@ func (b *binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 			return nil, err
 		}
 	}
-	if !b.opts.Unordered && !b.rules.Has(legacy.RowsLoseOrder) {
-		out = order.Resolve(out, use, b.Meter, b.addKeyColumns)
+	if !b.rules.Has(legacy.RowsLoseOrder) {
+		out = order.Resolve(out, use, b.Meter, b.orderOptions())
 	}
 	if out == n {
 		return n, nil
 	}
 	return out, b.checkPlan(out)
+}
+
+func (b *binder) orderOptions() order.Options {
+	o := order.Options{Keyed: b.addKeyColumns, ExplicitOnly: b.opts.Unordered}
+	if !b.rules.Has(legacy.EqualTimesOrderedByValue) {
+		o.Locate = b.locateArrival
+	}
+	if !b.rules.Has(legacy.LastValueIsGreatest) {
+		o.Unordered = b.warnUnordered
+	}
+	return o
 }
 
 func (b *binder) sortBeforeVolatile(n plan.Node) plan.Node {

@@ -141,12 +141,13 @@ func (b *binder) body(q *ast.SelectStmt) (*rows, error) {
 	return r.shown(blk), nil
 }
 
-// finish builds the plan of a block: aggregation, subqueries, window functions, set-returning
-// functions, DISTINCT and EMIT ON WINDOW CLOSE, in that order.
+// finish builds the plan of a block: aggregation, subqueries, window functions, QUALIFY,
+// set-returning functions, DISTINCT and EMIT ON WINDOW CLOSE, in that order.
 func (b *binder) finish(blk *block) (*rows, error) {
 	for i := range blk.outs { // Fields refer to input columns, which grouping replaces
 		blk.outs[i].fields = nil
 	}
+	blk.holdQualify()
 	r, err := b.grouped(blk)
 	if err != nil {
 		return nil, err
@@ -154,7 +155,7 @@ func (b *binder) finish(blk *block) (*rows, error) {
 	if r, err = b.joinSubqueries(blk, r); err != nil {
 		return nil, err
 	}
-	if r, err = b.firstRowsBeforeSets(blk, b.windows(blk, r)); err != nil {
+	if r, err = b.firstRowsBeforeSets(blk, blk.applyQualify(b.windows(blk, r))); err != nil {
 		return nil, err
 	}
 	b.PayPlan(r.in)

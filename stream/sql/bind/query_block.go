@@ -29,6 +29,7 @@ type block struct {
 	groupOuts  []int     // the outputs that GROUP BY refers to by position or name
 	windowEnd  expr.Expr // the end of the window of HOP or SESSION in GROUP BY, or nil
 	having     expr.Expr
+	qualify    expr.Expr
 	outs       []scalar
 	names      []string
 	visible    int // length of the select list; any further outputs are sort keys
@@ -72,6 +73,9 @@ func (b *binder) block(q *ast.SelectStmt) (*block, error) {
 		if blk.having, err = b.bindCondition(q.HavingClause, c); err != nil {
 			return nil, err
 		}
+	}
+	if err := b.qualifyClause(blk, q); err != nil {
+		return nil, err
 	}
 	if HasItems(q.DistinctClause) {
 		if err := b.distinctOn(blk, q); err != nil {

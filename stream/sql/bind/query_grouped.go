@@ -14,7 +14,9 @@ import (
 // stand the expressions that its set-returning and its window functions read, for setRows and
 // windows to take.
 func (b *binder) grouped(blk *block) (*rows, error) {
-	b.orderByArrival(blk)
+	if b.rules.Has(legacy.ProctimeTiesStopAtUnion) {
+		b.legacyProctimeTies(blk)
+	}
 	r := &rows{in: blk.in, outs: blk.outs, names: blk.names}
 	if blk.isGrouped() {
 		if err := b.overGroupNode(blk, r); err != nil {

@@ -27,7 +27,7 @@ func (r *resolver) advancesSequence(n *plan.Project) bool {
 
 // limitsByOrder reports whether the order of its input determines which rows a TopN keeps.
 func (r *resolver) limitsByOrder(n *plan.TopN) bool {
-	if n.Kind != plan.RowNumber {
+	if n.Kind != plan.RowNumber || r.settled[n] {
 		return false
 	}
 	least := byKey
@@ -67,6 +67,23 @@ func isList(c plan.AggCall) bool {
 	return f.Family == aggregates.Ordered && f.OrderSensitive && !c.Distinct
 }
 
+// isEnd reports whether a call returns the value of the first or the last row of its input.
+func isEnd(c plan.AggCall) bool { return c.Func == plan.FirstValue || c.Func == plan.LastValue }
+
+// orderEnd adds the order of the input to such a call, and reports whether it has changed.
+func (r *resolver) orderEnd(c *plan.AggCall, in orderedNode) bool {
+	r.PaySearch(16 * (len(in.keys) + len(c.OrderBy)))
+	single := in.unique && len(in.keys) == 0
+	if len(c.OrderBy) == 0 && !single && (in.strength == byKey || c.Distinct) {
+		r.Unordered(*c)
+	}
+	if c.Distinct || len(in.keys) == 0 || len(c.OrderBy) > 0 && in.strength != stated {
+		return false
+	}
+	c.OrderBy = breakTies(c.OrderBy, in.keys)
+	return true
+}
+
 // orderLists adds the order of the input to list aggregates, and reports whether any call changed.
 // Several list aggregates get the same total order, so that their elements stay aligned.
 func (r *resolver) orderLists(lists []*plan.AggCall, in orderedNode) (changed bool) {
@@ -90,12 +107,17 @@ func (r *resolver) aggregate(n *plan.Aggregate) plan.Node {
 	a := *n
 	a.Calls = slices.Clone(n.Calls)
 	var lists []*plan.AggCall
+	changed := false
 	for i, c := range a.Calls {
-		if isList(c) {
+		switch {
+		case r.settled[n] && !c.Distinct:
+		case isList(c):
 			lists = append(lists, &a.Calls[i])
+		case isEnd(c) && r.Unordered != nil:
+			changed = r.orderEnd(&a.Calls[i], r.ordered(n.Input)) || changed
 		}
 	}
-	if len(lists) == 0 || !r.orderLists(lists, r.ordered(n.Input)) {
+	if (len(lists) == 0 || !r.orderLists(lists, r.ordered(n.Input))) && !changed {
 		return withInputs(n, r.plain)
 	}
 	a.Input = r.ordered(n.Input).node
@@ -132,6 +154,9 @@ func (r *resolver) windowCalls(n *plan.Over, in orderedNode) (
 	calls []plan.OverCall, byRow []bool, affected bool,
 ) {
 	calls, byRow = slices.Clone(n.Calls), make([]bool, len(n.Calls))
+	if r.settled[n] {
+		return calls, byRow, false
+	}
 	breaksTies := len(in.keys) > 0 && (len(n.Keys) == 0 || in.strength == stated)
 	var lists []*plan.AggCall
 	for i := range calls {
@@ -172,10 +197,10 @@ func (r *resolver) over(n *plan.Over) orderedNode {
 			out.node = o
 		}
 	}
-	if sorts(n) && !sorts(n.Input) { // with several windows, PostgreSQL sorts by the first one last
+	if r.sorts(n) && !r.sorts(n.Input) { // of several windows, PostgreSQL sorts by the first last
 		out.keys = concatKeys(ascending(n.PartitionBy), keysOf(n.Keys), out.keys)
 	}
-	if sorts(n) || slices.Contains(byRow, true) { // row_number() OVER () must follow the result order
+	if r.sorts(n) || slices.Contains(byRow, true) { // row_number() OVER () follows the result order
 		out.strength = max(out.strength, incidental)
 	}
 	return out.arrange(cols)
@@ -183,7 +208,10 @@ func (r *resolver) over(n *plan.Over) orderedNode {
 
 // sorts reports whether n is a window node with PARTITION BY or ORDER BY, or is stacked directly on
 // such a node.
-func sorts(n plan.Node) bool {
+func (r *resolver) sorts(n plan.Node) bool {
+	if p, ok := n.(*plan.Project); ok && r.settled[n] {
+		return r.sorts(p.Input)
+	}
 	o, ok := n.(*plan.Over)
-	return ok && (len(o.PartitionBy)+len(o.Keys) > 0 || sorts(o.Input))
+	return ok && (len(o.PartitionBy)+len(o.Keys) > 0 || r.sorts(o.Input))
 }

@@ -53,21 +53,40 @@ type orderedNode struct {
 	unique   bool // no two rows have equal keys; without keys there is at most one row
 }
 
+// Options connect Resolve to the catalog and the protocol version.
+type Options struct {
+	// Keyed must append the key columns to a scan that lacks them, if it can.
+	Keyed func(*plan.Scan) *plan.Scan
+	// Locate is nil if streams have no arrival order.
+	Locate Locate
+	// Unordered is told of each first_value and last_value that has neither an ORDER BY nor an input
+	// with a meaningful order. If it is nil, these aggregates observe no order.
+	Unordered func(plan.AggCall)
+	// ExplicitOnly adds no order where the query has no sort keys, and none to the result.
+	ExplicitOnly bool
+}
+
 // resolver rewrites one plan. Its results are memoized, so subtrees that were shared stay shared.
 type resolver struct {
 	*cost.Meter
-	keyed  func(*plan.Scan) *plan.Scan
-	top    plan.Node // the input of the root's Sort
-	plains map[plan.Node]plan.Node
-	orders map[plan.Node]orderedNode
+	Options
+	top     plan.Node          // the input of the root's Sort
+	settled map[plan.Node]bool // see arrivals
+	plains  map[plan.Node]plan.Node
+	orders  map[plan.Node]orderedNode
 }
 
-// Resolve makes the row order explicit in a plan that has passed plan.Check. keyed must append the
-// key columns to a scan that lacks them, if it can.
-func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.Scan) plan.Node {
+// Resolve makes the row order explicit in a plan that has passed plan.Check.
+func Resolve(n plan.Node, use Use, m *cost.Meter, o Options) plan.Node {
 	r := &resolver{
-		Meter: m, keyed: keyed,
+		Meter: m, Options: o,
 		plains: map[plan.Node]plan.Node{}, orders: map[plan.Node]orderedNode{},
+	}
+	if o.Locate != nil {
+		n, r.settled = byArrival(n, m, o)
+	}
+	if o.ExplicitOnly {
+		return n
 	}
 	root := plan.Sort{Input: n, Limit: -1, Implied: true}
 	if s, ok := n.(*plan.Sort); ok {
@@ -82,7 +101,8 @@ func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.S
 	} else if use == Inserted {
 		least = byKey
 	}
-	if in := r.ordered(r.top); !root.Ties && in.strength >= least && len(in.keys) > 0 {
+	if in := r.ordered(r.top); !root.Ties && !r.settled[n] && in.strength >= least &&
+		len(in.keys) > 0 {
 		root.Input, root.Keys = in.node, breakTies(root.Keys, in.keys)
 		return &root
 	}

@@ -5,6 +5,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
@@ -14,7 +15,7 @@ import (
 // This file handles the nodes that create or propagate an order.
 
 func (r *resolver) scan(n *plan.Scan) orderedNode {
-	n = r.keyed(n)
+	n = r.Keyed(n)
 	out := orderedNode{node: n, keys: ascending(n.Key), unique: len(n.Key) > 0}
 	if len(n.Key) == 1 && n.Fields[n.Key[0]].Name == catalog.RowNumberColumn {
 		out.strength = incidental // row numbers are the actual insertion order
@@ -72,7 +73,11 @@ func (r *resolver) sort(n *plan.Sort) orderedNode {
 }
 
 func (r *resolver) flatten(n *plan.Flatten) orderedNode {
-	in := r.ordered(n.Input).total()
+	return flattened(n, r.ordered(n.Input))
+}
+
+func flattened(n *plan.Flatten, in orderedNode) orderedNode {
+	in = in.total()
 	first := plan.Width(in.node)
 	f := *n
 	if f.Input = in.node; !f.Ordinality {
@@ -89,15 +94,22 @@ type slot struct {
 	desc, nullsFirst bool
 }
 
-// union orders by the index of the branch, then by the keys of that branch. Branches share a key
-// column if type and direction agree, and a branch is NULL in the columns that it does not use.
 func (r *resolver) union(n *plan.UnionAll) orderedNode {
+	branches := make([]orderedNode, len(n.Inputs))
+	for i, branch := range n.Inputs {
+		branches[i] = r.ordered(branch)
+	}
+	return united(r.Meter, n, branches)
+}
+
+// united orders by the index of the branch, then by the keys of that branch. Branches share a key
+// column if type and direction agree, and a branch is NULL in the columns that it does not use.
+func united(m *cost.Meter, n *plan.UnionAll, branches []orderedNode) orderedNode {
 	width := plan.Width(n)
 	out := orderedNode{strength: stated, unique: true, keys: ascending([]int{width})}
 	var slots []slot
 	filled := make([]map[int]expr.Expr, len(n.Inputs))
-	for i, branch := range n.Inputs {
-		in := r.ordered(branch)
+	for i, in := range branches {
 		out.unique = out.unique && in.unique
 		fields, next := in.node.Schema(), 0
 		filled[i] = map[int]expr.Expr{}
@@ -113,10 +125,10 @@ func (r *resolver) union(n *plan.UnionAll) orderedNode {
 			next++
 		}
 	}
-	r.Pay(len(n.Inputs) * (width + len(slots)*(1+(width+len(slots))/16)))
+	m.Pay(len(n.Inputs) * (width + len(slots)*(1+(width+len(slots))/16)))
 	u := &plan.UnionAll{}
-	for i, branch := range n.Inputs {
-		p := projectColumns(r.ordered(branch).node, span(0, width))
+	for i, in := range branches {
+		p := projectColumns(in.node, span(0, width))
 		appendHidden(p, number(i), "branch")
 		for j, s := range slots {
 			e, ok := filled[i][j]
@@ -145,10 +157,15 @@ func (r *resolver) join(n *plan.Join) orderedNode {
 			out = out.outerOf(right)
 		}
 	}
+	return joined(r.Meter, n, out, right)
+}
+
+// joined rebuilds a join over two ordered sides, and orders it by the first, then by the second.
+func joined(m *cost.Meter, n *plan.Join, out, right orderedNode) orderedNode {
 	width, first := plan.Width(n.Left), plan.Width(out.node)
 	j := *n
 	if j.Left, j.Right = out.node, right.node; j.Residual != nil {
-		r.PayExpr(j.Residual)
+		m.PayExpr(j.Residual)
 		j.Residual = expr.Remap(j.Residual, func(c int) int {
 			if c >= width {
 				c += first - width

@@ -18,6 +18,8 @@ type cutter struct {
 	clauses Clauses
 	rules   protocol.Rules
 	meter   *cost.Meter
+	// tryCasts is set if the protocol version has TRY_CAST, which rules may lack: see FunctionBody.
+	tryCasts bool
 }
 
 // cutAll runs the cutters of the protocol version. Each looks for one clause and leaves others
@@ -48,10 +50,12 @@ func (c *cutter) cutAll() error {
 		{c.cutVersioning, 0},
 		{c.cutWatermark, 0},
 		{c.cutTableFunctions, 0},
+		{c.cutLateralTable, feature.LateralTable},
 		{c.cutWriters, 0},
 		{c.cutViewKey, 0},
 		{c.cutLateness, 0},
 		{c.cutMatch, 0},
+		{c.cutPeriods, feature.SystemTimePeriods},
 		{c.cutAsofJoin, 0},
 		{c.cutAdmins, 0},
 		{c.cutExcept, 0},

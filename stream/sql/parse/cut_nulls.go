@@ -25,12 +25,14 @@ func (c *cutter) cutNulls() error {
 		if open < 1 || !c.toks[open-1].word() {
 			continue
 		}
+		calls := &c.clauses.RespectNulls
 		if ignore {
-			if c.clauses.IgnoreNulls == nil {
-				c.clauses.IgnoreNulls = map[int]bool{}
-			}
-			c.clauses.IgnoreNulls[c.toks[open-1].start] = true
+			calls = &c.clauses.IgnoreNulls
 		}
+		if *calls == nil {
+			*calls = map[int]bool{}
+		}
+		(*calls)[c.toks[open-1].start] = true
 		c.cut(i, i+2)
 		i--
 	}

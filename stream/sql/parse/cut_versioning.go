@@ -3,13 +3,27 @@ package parse
 import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
 )
 
-// SystemTime is FOR SYSTEM_TIME AS OF Time behind a table, where Time is no column.
+// Period is the form of a FOR SYSTEM_TIME clause.
+type Period uint8
+
+// The forms.
+const (
+	AsOf     Period = iota // AS OF Time
+	AllTimes               // ALL
+	Between                // BETWEEN Time AND End
+	FromTo                 // FROM Time TO End
+)
+
+// SystemTime is a FOR SYSTEM_TIME clause behind a table, other than that of a temporal join.
 type SystemTime struct {
-	At       int // byte offset of FOR
-	Relation int // byte offset of the name of the table
-	Time     ast.Node
+	At        int // byte offset of FOR
+	Relation  int // byte offset of the name of the table
+	Period    Period
+	Time, End ast.Node
 }
 
 // cutVersioning takes WITH SYSTEM VERSIONING, which SQL:2011 has, off the end of a CREATE TABLE,
@@ -46,15 +60,7 @@ func (c *cutter) cutSystemTime(i int) error {
 	if name < 0 {
 		return c.syntax(i)
 	}
-	end := c.endOfTime(from)
-	if end == from {
-		return c.syntax(from)
-	}
-	time, err := c.expression(c.toks[from:end])
-	if err != nil && end > from+1 && c.toks[end-1].word() { // an alias without AS
-		end--
-		time, err = c.expression(c.toks[from:end])
-	}
+	time, end, err := c.lastTime(from)
 	if err != nil {
 		return err
 	}
@@ -63,6 +69,65 @@ func (c *cutter) cutSystemTime(i int) error {
 	})
 	c.cut(i, end)
 	return nil
+}
+
+// lastTime parses the time at token from that ends a clause, and returns the token behind it.
+func (c *cutter) lastTime(from int) (time ast.Node, end int, err error) {
+	if end = c.endOfTime(from); end == from {
+		return nil, end, c.syntax(from)
+	}
+	time, err = c.expression(c.toks[from:end])
+	if err != nil && end > from+1 && c.toks[end-1].word() { // an alias without AS
+		end--
+		time, err = c.expression(c.toks[from:end])
+	}
+	return time, end, err
+}
+
+// cutPeriods takes FOR SYSTEM_TIME ALL, BETWEEN a AND b and FROM a TO b away.
+func (c *cutter) cutPeriods() (err error) {
+	period := map[string]Period{"all": AllTimes, "between": Between, "from": FromTo}
+	for i := 1; i+2 < len(c.toks); i++ {
+		if !c.words(i, "for", "system_time") || c.toks[i+2].quoted || !c.toks[i+2].word() ||
+			period[c.toks[i+2].str] == AsOf {
+			continue
+		}
+		name, end := c.tableBefore(i), i+3
+		if name < 0 {
+			return c.syntax(i)
+		}
+		t := SystemTime{At: c.toks[i].start, Relation: c.toks[name].start}
+		if t.Period = period[c.toks[i+2].str]; t.Period != AllTimes {
+			if end, err = c.periodBounds(end, &t); err != nil {
+				return err
+			}
+		}
+		c.clauses.SystemTimes = append(c.clauses.SystemTimes, t)
+		c.cut(i, end)
+		i--
+	}
+	return nil
+}
+
+// periodBounds parses a AND b, or a TO b, at token from, and returns the token behind it.
+func (c *cutter) periodBounds(from int, t *SystemTime) (end int, err error) {
+	separator := "to"
+	if t.Period == Between {
+		separator = "and"
+	}
+	at, limit := from, c.endOfTime(from)
+	for ; at < limit && !c.words(at, separator); at++ {
+		if c.punct(at, '(') {
+			at = max(at, c.closing(at))
+		}
+	}
+	if at == from || at >= limit {
+		return 0, c.syntax(at)
+	}
+	if t.Time, err = c.expression(c.toks[from:at]); err == nil {
+		t.End, end, err = c.lastTime(at + 1)
+	}
+	return end, err
 }
 
 // tableBefore finds the name of the table that stands before token i, with or without an alias; -1
@@ -95,7 +160,8 @@ func (c *cutter) endOfTime(i int) int {
 			if t.punct(')') {
 				depth--
 			}
-		case t.punct(')'), t.punct(','), t.is("with") && !c.words(i+1, "time"):
+		case t.punct(')'), t.punct(','), t.is("with") && !c.words(i+1, "time"),
+			c.rules.Supports(feature.Qualify) && c.beginsQualify(i):
 			return i
 		default:
 			switch t.kind {

@@ -7,7 +7,8 @@
 //	text ─ limits ─ tokens ─ split at ; ─ depth ─ cut streaming clauses ─ grammar ─ locate ─ Raw
 //
 // Before the text is split, the syntax of Flink and RisingWave that has an equivalent in Weir is
-// translated to it (flink.go). Errors still point into the text as written.
+// translated to it (flink.go). Errors still point into the text as written. QUALIFY and TRY_CAST
+// are spliced into forms that the grammar knows (splice.go).
 //
 // The grammar's trees carry no positions; the last stage walks them in source order beside the
 // tokens and gives every node the byte offset of its first own token.

@@ -45,7 +45,8 @@ func ParseAs(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error
 	return parseWith(text, rules, rules, (*translator).statement, meter)
 }
 
-// FunctionBody is like ParseAs for the body of a scalar function, which has at most plainSyntax.
+// FunctionBody is like ParseAs for the body of a scalar function, which has at most plainSyntax
+// and TRY_CAST.
 func FunctionBody(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
 	syntax := plainSyntax
 	if !rules.Supports(feature.FlinkSQL) {
@@ -64,7 +65,7 @@ func parseWith(
 		switch text, toks, err = lexAs(text, syntax, literals, meter); {
 		case err != nil:
 		case !syntax.Supports(feature.FlinkSQL):
-			out, err = parseAll(text, toks, syntax, meter)
+			out, err = parseAll(text, toks, syntax, literals, meter)
 		default:
 			out, err = parseTranslated(text, toks, syntax, edit, meter)
 		}
@@ -103,7 +104,7 @@ func parseTranslated(
 			return nil, t.relocate(text, err)
 		}
 	}
-	out, err := parseAll(text, toks, rules, meter)
+	out, err := parseAll(text, toks, rules, rules, meter)
 	for i := range out {
 		if out[i].Notices = t.notices[i]; len(t.edits) > 0 {
 			out[i].translation = t
@@ -112,8 +113,11 @@ func parseTranslated(
 	return out, t.relocate(text, err)
 }
 
-func parseAll(text string, toks []token, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
-	r := reading{source: text, text: []byte(text), rules: rules, meter: meter}
+func parseAll(
+	text string, toks []token, syntax, version protocol.Rules, meter *cost.Meter,
+) ([]Raw, error) {
+	r := reading{source: text, text: []byte(text), rules: syntax, meter: meter}
+	r.tryCasts = version.Supports(feature.TryCast)
 	var out []Raw
 	for len(toks) > 0 {
 		n := 0
@@ -148,12 +152,16 @@ type reading struct {
 	done   int    // where the last statement ended; the grammar does not read the text before
 	rules  protocol.Rules
 	meter  *cost.Meter
+
+	tryCasts bool // see cutter
 }
 
 // over returns the reading of another text of the same length.
 func (r *reading) over(text []byte) *reading {
 	r.meter.Pay(len(text) / 8)
-	return &reading{source: string(text), text: text, done: r.done, rules: r.rules, meter: r.meter}
+	out := *r
+	out.source, out.text = string(text), text
+	return &out
 }
 
 // withSettings parses one statement, which may begin with SET STATEMENT.
@@ -184,6 +192,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 		return Raw{}, err
 	}
 	c := cutter{source: r.source, toks: toks, text: r.text[:end], rules: r.rules, meter: r.meter}
+	c.tryCasts, c.clauses.TryCast = r.tryCasts, r.tryCasts
 	blank(c.text[r.done:start])
 	if err := c.cutAll(); err != nil {
 		return Raw{}, err
@@ -204,6 +213,13 @@ func (r *reading) statement(toks []token) (Raw, error) {
 
 // tree returns the syntax tree of a text that stands at an offset of the source.
 func (c *cutter) tree(text string, offset int, toks []token) (ast.Stmt, error) {
+	if c.tryCasts || c.rules.Supports(feature.Qualify) {
+		return c.spliced(text, offset, toks)
+	}
+	return c.plainTree(text, offset, toks)
+}
+
+func (c *cutter) plainTree(text string, offset int, toks []token) (ast.Stmt, error) {
 	c.meter.Pay(startTicks + len(text)/lexBytes)
 	payGrammar(toks, offset, c.meter)
 	tree, err := grammar(c.source, text, offset, toks)

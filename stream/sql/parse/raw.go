@@ -75,8 +75,11 @@ type Clauses struct {
 	// name of a table stands in Schema.
 	Except map[int][]Name
 	// IgnoreNulls are the calls with IGNORE NULLS, by the byte offsets of their names.
-	IgnoreNulls map[int]bool
-	Flush       bool // FLUSH
+	IgnoreNulls  map[int]bool
+	RespectNulls map[int]bool // likewise
+	// TryCast is set if the statement was parsed in a syntax with TRY_CAST.
+	TryCast bool
+	Flush   bool // FLUSH
 	// Comments are the COMMENT clauses of CREATE TABLE.
 	Comments []Comment
 	// StatementSet is BEGIN STATEMENT SET, which Tree has as BEGIN.

@@ -25,9 +25,14 @@ type block struct {
 
 var setOperators = []string{"union", "intersect", "except"}
 
-// parseBlock divides a valid query. It returns nil unless the query is a single SELECT with FROM.
+// parseBlock divides a valid query. It returns nil unless the query is a single SELECT with FROM
+// and without QUALIFY.
 func parseBlock(q tokens) *block {
 	if q.find(setOperators...) < len(q) || q.find("from") == len(q) {
+		return nil
+	}
+	if raws, err := parse.Parse(q.String()); err != nil ||
+		parse.Qualify(raws[0].Tree.(*ast.SelectStmt)) != nil {
 		return nil
 	}
 	cut := func(skip int, words ...string) (tail tokens) {

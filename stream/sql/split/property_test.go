@@ -62,7 +62,7 @@ var grammar = map[string]string{
 		var_pop(d) | variance(x) | stddev(d) | stddev_pop(x * 1013) | max_by(g, x) | min_by(x, d) |
 		sum(i) | avg(i) | any_value(g) | @hard`,
 	"hard": `sum(f) | string_agg(g, ',') | mode() WITHIN GROUP (ORDER BY x) | regr_count(x, x)`,
-	"top": `ORDER BY 2 DESC LIMIT 3 | ORDER BY (b) NULLS FIRST, (1) LIMIT 2 OFFSET 1 |
+	"top": `ORDER BY 2 DESC, 1 LIMIT 3 | ORDER BY (b) NULLS FIRST, (1) LIMIT 2 OFFSET 1 |
 		ORDER BY b FETCH FIRST 2 ROWS WITH TIES`,
 	"tail": `| | HAVING count(*) > 2 | @top | ORDER BY count(*) LIMIT 2`,
 	"total": `SELECT @key AS c, @agg AS b FROM @from GROUP BY 1 @tail |
@@ -74,8 +74,8 @@ var grammar = map[string]string{
 	"over": `rank() | sum(sum(x)) | row_number() | lag(max(d))`,
 	"query": `SELECT g, @agg b, @agg c, @agg e, count(DISTINCT @key) n FROM @from GROUP BY @sets |
 		@total | SELECT @key AS c, @num AS b FROM @from @top | SELECT g, x FROM @from |
-		SELECT g FROM @from ORDER BY x DESC LIMIT 4 | SELECT DISTINCT @key AS c, x AS b FROM @from |
-		SELECT DISTINCT ON (g) g, d FROM @from ORDER BY g, x |
+		SELECT g FROM @from ORDER BY x DESC, g LIMIT 4 | SELECT DISTINCT @key AS c, x AS b FROM @from |
+		SELECT DISTINCT ON (g) g, d FROM @from ORDER BY g, x, d |
 		SELECT DISTINCT g, x AS b FROM @from @top | SELECT DISTINCT count(*) FROM @from GROUP BY x |
 		SELECT count(*) FROM @from UNION ALL SELECT sum(x) FROM @from |
 		SELECT a.k, x FROM @from @setop SELECT k, z FROM o |

@@ -10,10 +10,10 @@ import (
 	"weir/stream/value"
 )
 
-// orderByArrival breaks ties by the order of arrival in the windows whose last sort key is
+// legacyProctimeTies breaks ties by the order of arrival in the windows whose last sort key is
 // processing time. All rows of a block share that time, so Flink's deduplication would otherwise
 // keep the row with the least values instead of the first or the last.
-func (b *binder) orderByArrival(blk *block) {
+func (b *binder) legacyProctimeTies(blk *block) {
 	if b.rules.Has(legacy.TiesIgnoreArrival) || blk.isGrouped() {
 		return
 	}
