@@ -143,7 +143,7 @@ var readers = []struct {
 	{
 		"timekeeper",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/event-time.md"},
+		[]string{"docs/sql/event-time.md", "docs/sql/gap-filling.md"},
 		[]string{"psql"},
 	},
 	{

@@ -101,6 +101,9 @@ func (b *binder) scalarCall(
 	if s, ok, err := b.modelCall(f, name, c); ok {
 		return s, err
 	}
+	if b.fillsGapsWith(name) {
+		return b.gapCall(f, name, c)
+	}
 	if b.callsFlink(f) {
 		return b.flinkCall(f, name, c)
 	}

@@ -55,6 +55,7 @@ func (b *binder) block(q *ast.SelectStmt) (*block, error) {
 			return nil, err
 		}
 	}
+	blk.scope.gaps = &gapFill{where: q.WhereClause}
 	if err := b.groupWindow(blk, q.GroupClause); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,9 @@ import (
 // stand the expressions that its set-returning and its window functions read, for setRows and
 // windows to take.
 func (b *binder) grouped(blk *block) (*rows, error) {
+	if err := b.checkGaps(blk); err != nil {
+		return nil, err
+	}
 	if b.rules.Has(legacy.ProctimeTiesStopAtUnion) {
 		b.legacyProctimeTies(blk)
 	}
@@ -63,6 +66,11 @@ func (b *binder) overGroupNode(blk *block, r *rows) error {
 			if r.in, err = b.temporalFilters(r.in, nows[len(nows)-1]); err != nil {
 				return err
 			}
+		}
+	}
+	if blk.fillsGaps() {
+		if r.in, err = b.fillGaps(blk, r.in); err != nil {
+			return err
 		}
 	}
 	r.outs = nil
@@ -169,6 +177,8 @@ func (b *binder) overGroups(blk *block, e expr.Expr) (expr.Expr, error) {
 		case !ok:
 			return nil, false
 		case c.Index >= overBase:
+		case c.Index >= fillBase:
+			return ColumnAt(groups+calls+c.Index-fillBase, c.T), true
 		case c.Index >= groupingBase && blk.sets == nil:
 			return expr.Const{D: zero4, T: int4Type}, true
 		case c.Index >= groupingBase:
