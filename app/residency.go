@@ -54,7 +54,7 @@ type residencyUsage struct {
 	Reads        uint64
 	WaitedMicros int64
 	// NearLimit names the views whose state has reached 80% of their entry limit. A view that exceeds
-	// the limit is suspended, which discards its state.
+	// the limit is suspended.
 	NearLimit []string
 }
 
@@ -80,7 +80,9 @@ func (s *residency) Evict() residencyUsage {
 		all = append(all, state.PooledState{Runs: r, Store: &residencyStore{s, s.unit(id)}})
 		n := state.Entries([]state.Operator{r})
 		inner += innerBytes(r, int(n))
-		entries[id.Relation] += n
+		if !s.x.Engine.Behind(id.Relation) { // a backlog has a limit of its own
+			entries[id.Relation] += n
+		}
 	})
 	inner += min(s.definitions.excess(s.x.Catalog), definitionShare(s.limit))
 	// Keep a positive limit positive: a limit of 0 evicts even the chunks that every block needs.

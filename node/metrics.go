@@ -70,12 +70,19 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 	}
 	now.Height, now.BlockTime = s.Height(), time.UnixMicro(s.TimeMicros)
 	now.Links = n.linkMetrics(s)
+	backlogs := s.Backlogs()
 	for _, def := range s.Catalog.All() {
 		if st, ok := s.Status(def.ID); ok && def.Kind == catalog.View {
 			now.Views = append(now.Views, monitor.View{
 				Name: labelOf(s.Catalog, def), State: pgcatalog.StateName(st.State),
 				Errors: st.ErrorCount, Debt: st.Debt, Lag: lag(s, def),
 			})
+			if b, ok := backlogs[def.ID]; ok {
+				now.Views[len(now.Views)-1].Backlog = &monitor.Backlog{
+					Age:  float64(s.TimeMicros-*st.Watermark) / float64(max(1, b.Deadline-*st.Watermark)),
+					Size: float64(b.Used) / float64(max(1, b.Limit)),
+				}
+			}
 		}
 	}
 	return now

@@ -151,9 +151,13 @@ func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 	}
 	d.addStep(func(b Block) { c.Deltas(b.Stage) })
 	quota := &table.Quota{Rows: EraseVersions, Bytes: HistoryBytes}
-	n, more, rej := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget).Erase(s.Key, s.Where, quota)
+	w := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget)
+	n, more, rej := w.Erase(s.Key, s.Where, quota)
 	if rej != nil {
 		return rej
+	}
+	if history := d.s.Catalog().HistoryOf(def).ID; w.ErasedKey != nil {
+		d.addStep(func(b Block) { b.EraseKey(history, w.ErasedKey) })
 	}
 	d.Notices = append(d.Notices, d.erasedNotice(def, n, more))
 	if n == 0 || def.ErasedHeight() == d.s.Height {

@@ -66,6 +66,9 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 		return nil
 	}
 	for _, r := range d.readers(table.ID) {
+		if rej := d.checkBacklogsKept(r, table, false); rej != nil {
+			return rej
+		}
 		if d.staysSuspended(r) {
 			continue
 		}

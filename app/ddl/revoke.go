@@ -103,6 +103,18 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 	return out
 }
 
+// Authorized returns the views downstream of the changed relations that are not among unauthorized,
+// which is the result of Unauthorized.
+func Authorized(s *writeset.State, changed, unauthorized []uint32) (out []uint32) {
+	unauthorized = slices.Sorted(slices.Values(unauthorized))
+	for _, v := range downstreamViews(s.Catalog(), changed) {
+		if _, found := slices.BinarySearch(unauthorized, v.ID); !found {
+			out = append(out, v.ID)
+		}
+	}
+	return out
+}
+
 // downstreamViews returns the materialized views that are among ids or read one of them, directly
 // or indirectly, in dependency order.
 func downstreamViews(cat *catalog.Catalog, ids []uint32) (out []*catalog.Relation) {

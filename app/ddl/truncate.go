@@ -104,7 +104,8 @@ func (d *Runner) readers(table uint32) []*catalog.Relation {
 // rebuildReaders rebuilds the views that read a table whose rows are all replaced at once.
 func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(def.ID) {
-		if d.staysSuspended(r) {
+		if d.noteEmptied(r); d.staysSuspended(r) {
+			d.addStep(func(b Block) { b.DropBacklog(r.ID) })
 			continue
 		}
 		cat := d.s.Catalog()

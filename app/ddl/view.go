@@ -175,7 +175,8 @@ func (d *Runner) checkOldReaders(old *catalog.Relation, s *sql.Alter) *tx.Reject
 // from it, because the backfill cursor is a key.
 func (d *Runner) checkNoBackfill(table *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(table.ID) {
-		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling {
+		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling &&
+			st.Watermark == nil { // a view that is catching up has no such cursor
 			rej := tx.RejectSQL("55000",
 				"materialized view "+d.s.Catalog().Describe(r)+" is being filled")
 			rej.Hint = "Try again when it has read the rows of the table."
@@ -201,6 +202,9 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	if reason := members.StopReason(d.s.Member); !s.Resume {
 		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)
 		d.addStep(func(b Block) { b.Halt(def.ID, reason) })
+		if s.NoBacklog {
+			return d.dropBacklog(def)
+		}
 		return nil
 	}
 	if d.resumed == nil {
@@ -225,18 +229,11 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 		if rej := d.s.MayStop(v, true); rej != nil {
 			return rej
 		}
-		if rej := d.checkRetained(v, s.Retained, HintResume); rej != nil {
-			return rej
-		}
-		if rej := d.s.PayRestart(v); rej != nil {
-			return rej
-		}
-		if _, rej := d.beforeRebuild(v); rej != nil {
+		if rej := d.resume(v, s.Retained); rej != nil {
 			return rej
 		}
 		d.resumed[v.ID] = true
 		d.noteHalted(false, v)
-		d.addStep(func(b Block) { b.Restart(v.ID) })
 		d.Created = append(d.Created, v.ID)
 	}
 	return d.s.ViewWork.CheckRunningViews(cat, d.s.Member.Org, 0, d.resumed)

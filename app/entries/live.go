@@ -18,6 +18,9 @@ func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject 
 			continue // the errors may explain why the view is suspended
 		}
 		if st, _ := status(id); st.State != catalog.Live {
+			if st.Watermark != nil {
+				return behind(def, st, cat, status)
+			}
 			if st.State == catalog.Backfilling {
 				rej := tx.Rejectf(tx.CodeSuspended,
 					"materialized view %q is still being filled", def.Name)

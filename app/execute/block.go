@@ -42,9 +42,12 @@ type blockState struct {
 	// What the views have yet to see. A step empties segment and pendingMarks.
 	segment      map[uint32][]*batch.Batch // deltas of base relations
 	pendingMarks map[uint32][]int64
-	marksCatalog *catalog.Catalog // under which all watermarks were last computed
-	applying     bool             // a transaction is being applied, so watermarks must wait
-	started      []uint32         // views that it has started; empty between transactions
+	marksCatalog *catalog.Catalog  // under which all watermarks were last computed
+	unstepped    map[uint32]uint64 // the first offset that the segment has of each stream
+	applying     bool              // a transaction is being applied, so watermarks must wait
+	started      []uint32          // views that it has started; empty between transactions
+	stopped      []uint32          // views that it has suspended, for its notices
+	continued    bool              // it has let a view catch up, or given one its privileges back
 
 	// Budgets, which transactions and maintenance use up in the order in which they run.
 	viewWork *replicated.SharedWork
@@ -83,7 +86,7 @@ func Begin(
 		fillLeft: int64(x.Params.BackfillRows),
 		freeing:  replicated.FreedEntries * int64(x.Params.DrainRows),
 		metered:  map[uint32]uint64{}, costs: map[uint32]uint64{}, inputRows: map[uint32]uint64{},
-		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{},
+		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{}, unstepped: map[uint32]uint64{},
 	}
 	b.ledger.SetShape(replicated.TreeShape(x.Rules))
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)

@@ -53,13 +53,16 @@ func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	}
 	// Check privileges before the effects, so that no row of the transaction reaches an unauthorized
 	// view, and again afterwards for the views that it creates or restarts.
+	b.stopped = nil
 	stopped := b.stopUnauthorized(regranted)
 	b.applying = true
 	for i, e := range effects {
 		res[i] = e.apply(b.blockState, index)
 	}
 	b.applying = false
-	stopped = append(stopped, b.stopUnauthorized(regranted)...)
+	unauthorized := ddl.Unauthorized(b.s, regranted)
+	stopped = append(stopped, b.stopViews(unauthorized)...)
+	b.continueWaiting(regranted, unauthorized)
 	b.fillStarted()
 	if first < 0 {
 		return res
@@ -70,7 +73,7 @@ func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
 		b.x.BackfillNotices(runner.Created),
 		b.leftOutNotices(runner.Created), b.x.FailedRows(runner.Created),
-		ddl.AffectedViews(b.s, regranted, stopped))
+		ddl.AffectedViews(b.s, regranted, stopped), b.x.SuspensionNotices(b.stopped))
 	return res
 }
 
@@ -95,4 +98,7 @@ func (b *blockState) Stage(relation uint32, delta *batch.Batch) { b.stage(relati
 func (b *blockState) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
 
 // Erase implements ddl.Block.
-func (b *blockState) Erase(def *catalog.Relation, e replicated.Erased) { b.retention.Erase(def, e) }
+func (b *blockState) Erase(def *catalog.Relation, e replicated.Erased) {
+	b.eraseFromBacklogs(def, e)
+	b.retention.Erase(def, e)
+}

@@ -48,6 +48,7 @@ func (b *blockMaintenance) InstallGenesis(domain tx.Domain, g *auth.Genesis) err
 
 // Retain expires old rows of streams and histories. It runs before the block's first transaction.
 func (b *blockMaintenance) Retain() {
+	b.expireBacklogs()
 	b.retention.Retain()
 	b.maintainHistories()
 }
@@ -57,8 +58,10 @@ func (b *blockMaintenance) Retain() {
 func (b *blockMaintenance) finish() {
 	b.flush()
 	b.updateDebts()
+	b.catchUpAll()
 	b.backfill()
 	b.boundStates()
+	b.boundBacklogs()
 	b.boundEntries() // such a successor must not be promoted
 	b.promote()
 	b.boundEntries()

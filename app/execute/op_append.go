@@ -200,6 +200,9 @@ func (e *appendEffect) apply(b *blockState, txIndex int) tx.OpResult {
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
 	b.retention.Grow(id, index, lf.FirstOffset, len(e.payload))
+	if _, ok := b.unstepped[id]; !ok {
+		b.unstepped[id] = lf.FirstOffset
+	}
 	b.payload += int(e.batch.RawLength) // a replay must decompress and decode all of it
 	b.rows += uint64(n)
 	b.changed = true

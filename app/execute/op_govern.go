@@ -32,6 +32,9 @@ func (b *blockExecutor) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 		return b.governView(id, false, func(b *blockState) { b.Halt(id, replicated.ReasonGoverned) })
 	case *weirv1.Govern_ResumeView:
 		id := k.ResumeView.GetRelation()
+		if b.keepsState(id) {
+			return b.governView(id, true, func(b *blockState) { b.Continue(id) })
+		}
 		if def := b.x.Catalog.ByID(id); def != nil && def.Kind == catalog.View {
 			if rej := b.x.CheckRetained(def, false, ddl.HintResume); rej != nil {
 				return nil, rej

@@ -10,9 +10,13 @@ import (
 // stopUnauthorized suspends the views downstream of the changed relations whose owners may no
 // longer read their inputs. It returns those that were not already suspended for that reason.
 func (b *blockState) stopUnauthorized(changed []uint32) (stopped []uint32) {
-	for _, id := range ddl.Unauthorized(b.s, changed) {
-		st := b.x.Status[b.x.Upcoming(id)]
-		if st != nil && !b.imposed(st.Reason) { // nil if the transaction has yet to create it
+	return b.stopViews(ddl.Unauthorized(b.s, changed))
+}
+
+func (b *blockState) stopViews(unauthorized []uint32) (stopped []uint32) {
+	for _, id := range unauthorized {
+		st := b.x.Status[b.x.Upcoming(id)] // nil if the transaction has yet to create it
+		if st != nil && !b.imposed(st.Reason) && !b.awaitsResume(id) {
 			b.Halt(id, replicated.ReasonRevoked)
 			stopped = append(stopped, id)
 		}
@@ -32,5 +36,8 @@ func (b *blockState) imposed(reason string) bool {
 func (b *blockState) impose(id uint32, reason string) {
 	if b.imposed(reason) && b.x.Status[id].Reason != replicated.ReasonVoted {
 		b.x.SetState(id, catalog.Suspended, reason)
+	}
+	if reason == replicated.ReasonGoverned && b.x.Engine.Behind(id) && !b.awaitsResume(id) {
+		b.x.SetState(id, catalog.Suspended, reason) // or it would continue by itself
 	}
 }

@@ -37,5 +37,6 @@ func (b *blockMaintenance) boundEntries() {
 		if b.x.Status[id].State != catalog.Suspended {
 			b.suspend(id, entries.ReasonEntry)
 		}
+		b.dropBacklog(id, entries.ReasonEntry) // such a state cannot be kept
 	}
 }

@@ -23,7 +23,7 @@ func (b *blockState) flush() {
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now, Rules: b.x.Rules, Deltas: b.segment,
 		Relations: b.x.BlockRows(b.ledger), Watermarks: b.pendingMarks, Indexes: b.copiesOf,
-		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
+		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger, Backlogs: b.backlogs(),
 	}
 	if !b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
@@ -42,8 +42,10 @@ func (b *blockState) flush() {
 		}
 	}
 	b.x.Engine.Accept()
-	for _, s := range res.Suspensions { // the engine has already stopped them and their dependents
-		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
+	clear(b.unstepped)
+	b.noteSuspended(res.Suspensions) // the engine has already stopped them and their dependents
+	for _, id := range res.Overflown {
+		b.dropBacklog(id, replicated.ReasonBudget)
 	}
 	b.viewsPanicked(res.Panics)
 	b.suspendOverBudget(res)

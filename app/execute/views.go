@@ -197,13 +197,11 @@ func (b *blockState) applyView(v *engine.ViewResult, w rowWrites) {
 	}
 }
 
-// suspend suspends a view and its dependents. Their rows are kept.
+// suspend suspends a view and its dependents. They keep their rows; see backlog.go for their state.
 func (b *blockState) suspend(id uint32, reason string) {
-	all, err := b.x.Engine.Suspend(id, reason)
+	all, err := b.x.Engine.Pause(id, reason, b.backlogs())
 	invariant.Check(err == nil, "the engine cannot suspend view %d: %v", id, err)
-	for _, s := range all {
-		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
-	}
+	b.noteSuspended(all)
 	b.impose(id, reason)
 }
 
@@ -212,6 +210,7 @@ func (b *blockState) resume(id uint32) {
 	if b.x.Status[id].State != catalog.Suspended {
 		return
 	}
+	b.DropBacklog(id)
 	if err := b.x.Engine.Resume(id); err != nil {
 		return // an input is still suspended
 	}

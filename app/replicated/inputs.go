@@ -126,16 +126,22 @@ func (x *State) RaiseCompleteFrom(id uint32, from uint64) {
 	}
 }
 
-// Unread returns, for each stream that a backfill has yet to read, the smallest such offset.
+// Unread returns, for each stream that a backfill or a backlog has yet to read, the smallest such
+// offset.
 func (x *State) Unread() map[uint32]uint64 {
 	least := map[uint32]uint64{}
-	x.Engine.EachUnread(func(id uint32, offset int64) {
-		if def := x.Catalog.ByID(id); def != nil && def.Of != 0 {
-			id = def.Of
-		}
+	note := func(id uint32, offset int64) {
+		id = x.Source(id)
 		if at, ok := least[id]; !ok || uint64(offset) < at {
 			least[id] = uint64(offset)
 		}
-	})
+	}
+	x.Engine.EachUnread(note)
+	for _, view := range x.Engine.AllBehind() {
+		//weir:unordered a minimum does not depend on order
+		for id, offset := range x.Engine.Backlog(view).Unread {
+			note(id, offset)
+		}
+	}
 	return least
 }

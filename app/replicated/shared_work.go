@@ -31,6 +31,7 @@ type orgWork struct {
 	ViewWork
 	params auth.Parameters
 	filled uint64 // rows read by backfills
+	logged uint64 // work on backlogs: see AffordBacklog
 	// share is its portion of view_work, and borrowed is the spare work that it has used.
 	share, borrowed uint64
 }

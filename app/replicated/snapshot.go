@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/columns"
+	"weir/app/entries"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
@@ -30,6 +31,7 @@ type Snapshot struct {
 	statuses map[uint32]catalog.Status
 	marks    map[uint32][]window.Progress // by stream
 	entries  map[uint32]uint64            // state entries, by view
+	backlogs map[uint32]entries.BacklogSize
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // fully backfilled indexes, by relation
 	columns  *columns.Cache              // may be nil
@@ -63,7 +65,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 		Version: v, Catalog: x.Catalog, TimeMicros: v.Time(), rules: x.Rules, params: x.Params,
 		queries: x.Engine.Frozen(), rels: x.shared.rels, statuses: x.shared.statuses,
 		marks: map[uint32][]window.Progress{}, entries: x.Engine.SavedEntries(),
-		erased: map[uint32][]Erased{}, indexes: x.liveIndexes(),
+		erased: map[uint32][]Erased{}, indexes: x.liveIndexes(), backlogs: x.Backlogs,
 	}
 	//weir:unordered copies one map into another
 	for id, l := range x.Segments {

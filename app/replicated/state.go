@@ -43,6 +43,9 @@ type State struct {
 	// DroppedErasures holds the erasures of the streams that the block has dropped, for the node's
 	// ErasureLog. Commit consumes them. They are not replicated state.
 	DroppedErasures map[uint32][]Erased
+	// Backlogs is the result of MeasureBacklogs for the last block. Snapshots share it, and it is not
+	// replicated state.
+	Backlogs map[uint32]entries.BacklogSize
 
 	// These caches let a block skip relations that it has not touched. Their zero values force the
 	// full computation, so a restarted node cannot diverge.

@@ -39,6 +39,12 @@ func (x *State) backfillNotice(id uint32) *tx.Notice {
 	}
 	name, pace := strconv.Quote(x.Catalog.ByID(id).Name), strconv.FormatUint(x.Params.BackfillRows, 10)
 	switch {
+	case st.State == catalog.Backfilling && st.Watermark != nil:
+		return &tx.Notice{
+			SQLState: "00000",
+			Message:  "materialized view " + name + " is catching up",
+			Hint:     "It can be queried once it has read what it has missed, " + pace + " rows a block.",
+		}
 	case st.State == catalog.Backfilling:
 		return &tx.Notice{
 			SQLState: "00000",

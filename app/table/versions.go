@@ -163,6 +163,7 @@ func (w *Writer) Erase(key []expr.Expr, where expr.Expr, q *Quota) (
 	}
 	var removed [][]byte
 	prefix := row.AppendKeyDatums(nil, parts)
+	w.ErasedKey = prefix
 	w.history.overlay.Scan(prefix, nil, func(key, entry []byte) bool {
 		if !bytes.HasPrefix(key, prefix) {
 			return false

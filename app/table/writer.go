@@ -44,6 +44,8 @@ type Writer struct {
 	// KeptChecks is true for each CHECK constraint that ALTER TABLE does not evaluate again. An old
 	// row can fail one that reads current_user, or calls a function that has been replaced.
 	KeptChecks []bool
+	// ErasedKey is the encoded key whose versions Erase has removed, or nil.
+	ErasedKey []byte
 	// Named lists the columns that the SET clause of an UPDATE names.
 	Named []int
 	// Budget is charged for the entries that statements read, write and remove. A statement is

@@ -92,6 +92,8 @@ type TxState struct {
 	// Halted is true for the views that the transaction has suspended, and false for those that it has
 	// restarted. Savepoints share the map, so it is copy-on-write.
 	Halted map[uint32]bool
+	// Emptied lists the views whose state the transaction discards. It is copy-on-write too.
+	Emptied []uint32
 	// Erasures lists the transaction's erasures, which take effect when it commits. It is
 	// copy-on-write too.
 	Erasures []Erasure

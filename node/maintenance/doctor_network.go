@@ -89,6 +89,7 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 		{"validator", c.validator},
 		{"protocol", c.protocol},
 		{"evidence", c.evidence},
+		{"views", c.views},
 	} {
 		detail, err := check.run()
 		add(check.name, detail, err)
@@ -158,6 +159,19 @@ func (c *networkChecker) clock() (string, error) {
 			word)
 	}
 	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
+}
+
+// views reports the suspended views that are about to lose their backlogs.
+func (c *networkChecker) views() (string, error) {
+	res, err := c.node.Query(c.ctx,
+		"SELECT schema, name, owner, warning FROM weir_views WHERE warning IS NOT NULL")
+	if err != nil {
+		return "", err
+	}
+	for _, r := range res.Rows {
+		err = errors.Join(err, fmt.Errorf("%s.%s of %s is behind, and %s", *r[0], *r[1], *r[2], *r[3]))
+	}
+	return "no suspended view is about to lose its state", err
 }
 
 func (c *networkChecker) timeouts() (string, error) {

@@ -39,8 +39,12 @@ type View struct {
 	Errors, Debt uint64
 	// Lag is the last block time minus the watermark of the view's input streams, or nil if they have
 	// no watermark.
-	Lag *time.Duration
+	Lag     *time.Duration
+	Backlog *Backlog // nil if the view has none
 }
+
+// Backlog is how much of its two limits the backlog of a view has used, from 0 to 1.
+type Backlog struct{ Age, Size float64 }
 
 // scrape is a prometheus.Collector that reads a MetricsState on demand.
 type scrape struct {
@@ -73,13 +77,16 @@ var (
 	viewErrors = desc("weir_view_errors", "Rows in <view>_errors.", "view")
 	viewDebt   = desc("weir_view_debt_rows", "Work by which a view has exceeded its budget, in rows.",
 		"view")
+	viewBacklog = desc("weir_view_backlog_ratio",
+		"How much of a limit, age or size, the backlog of a view has used. At 1 it cannot catch up.",
+		"view", "limit")
 )
 
 // Describe implements prometheus.Collector.
 func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
-		viewErrors, viewDebt, stateBytes, stateBudget, stateReads, stateWait,
+		viewErrors, viewDebt, viewBacklog, stateBytes, stateBudget, stateReads, stateWait,
 		linkState, linkRows, linkCurrent, linkRelayed,
 	} {
 		out <- d
@@ -118,6 +125,10 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 		gauge(viewState, 1, v.Name, v.State)
 		gauge(viewErrors, float64(v.Errors), v.Name)
 		gauge(viewDebt, float64(v.Debt), v.Name)
+		if v.Backlog != nil {
+			gauge(viewBacklog, v.Backlog.Age, v.Name, "age")
+			gauge(viewBacklog, v.Backlog.Size, v.Name, "size")
+		}
 		if v.Lag != nil {
 			gauge(viewLag, v.Lag.Seconds(), v.Name)
 		}

@@ -2,9 +2,11 @@ package pgcatalog
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
+	"weir/app/entries"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -50,6 +52,9 @@ func Relation() *catalog.Relation {
 			{Name: "waiting_for", Type: text},
 			{Name: "schema", Type: text, NotNull: true},
 			{Name: "protocol_version", Type: number, NotNull: true},
+			{Name: "catch_up_until", Type: value.Of(value.TimestampTZ)},
+			{Name: "backlog", Type: number},
+			{Name: "warning", Type: text},
 		},
 	}
 }
@@ -64,6 +69,10 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 			cmp.Compare(s.Catalog().SchemaName(a.Schema), s.Catalog().SchemaName(b.Schema)))
 	})
 	stepRows, stepDebt := s.StepLimits()
+	var backlogs map[uint32]entries.BacklogStatus
+	if b, ok := s.State.(backlogged); ok {
+		backlogs = b.Backlogs()
+	}
 	for _, def := range all {
 		st, ok := s.Status(def.ID)
 		if def.Kind != catalog.View || !ok {
@@ -79,13 +88,14 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 				waiting = value.NewText(text)
 			}
 		}
-		entries, limit, late := s.Keeps(def.ID)
+		count, limit, late := s.Keeps(def.ID)
 		if def.StateEntries > 0 {
 			limit = min(limit, def.StateEntries)
 		}
-		kept, excluded := value.NewInt8(int64(entries)), value.NewInt8(int64(late))
+		kept, excluded := value.NewInt8(int64(count)), value.NewInt8(int64(late))
+		until, backlog, warning := backlogColumns(backlogs, def.ID)
 		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
-			kept, excluded = value.NullDatum, value.NullDatum
+			kept, excluded, backlog = value.NullDatum, value.NullDatum, value.NullDatum
 		}
 		out = append(out, []value.Datum{
 			value.NewText(def.Name), value.NewText(def.Owner), value.NewText(StateName(st.State)),
@@ -93,10 +103,33 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			kept, value.NewInt8(int64(limit)), excluded,
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
-			value.NewInt8(definedUnder(def)),
+			value.NewInt8(definedUnder(def)), until, backlog, warning,
 		})
 	}
 	return out
+}
+
+// backlogged is implemented by a State that knows the backlogs of views.
+type backlogged interface {
+	Backlogs() map[uint32]entries.BacklogStatus
+}
+
+// backlogColumns returns catch_up_until, backlog and warning.
+func backlogColumns(all map[uint32]entries.BacklogStatus, view uint32) (
+	until, size, warning value.Datum,
+) {
+	until, size, warning = value.NullDatum, value.NullDatum, value.NullDatum
+	b, ok := all[view]
+	if ok && b.Deadline != math.MaxInt64 {
+		until = value.NewTimestampTZ(b.Deadline)
+	}
+	if b.Limit > 0 {
+		size = value.NewInt8(int64(b.Entries))
+	}
+	if b.Warning != "" {
+		warning = value.NewText(b.Warning)
+	}
+	return until, size, warning
 }
 
 // definedUnder returns the protocol version under which a view's query was bound, and whose meaning

@@ -159,8 +159,8 @@ type Status struct {
 	CompleteFrom []uint64
 	ErrorCount   uint64
 	Rows         uint64
-	// Watermark is the stored watermark of a stream in microseconds, before the cap by block
-	// time; nil: none yet.
+	// Watermark is set only for a view that has a backlog: the block time, in microseconds, up to
+	// which it has received all changes of its inputs.
 	Watermark *int64
 	// Debt is by how many metered rows a view has gone beyond its budget and not made up for yet.
 	Debt uint64

@@ -168,7 +168,7 @@ func (e *Engine) streams(id uint32) (out []savedStream) {
 		}
 	}
 	v := r.view
-	if v != nil && v.reason == "" {
+	if v != nil {
 		for i, s := range v.prog.Circuit.States() {
 			some(i, s.Accepted(), state.RunsOf(s))
 		}

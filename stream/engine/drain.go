@@ -29,6 +29,9 @@ func (e *Engine) drain(v *view, ctx *operator.Context) (out []*batch.Batch) {
 			if v.fill != nil {
 				return operator.Delta{}
 			}
+			if v.held != nil {
+				return operator.Delta{Marks: v.held[id]}
+			}
 			return operator.Delta{Marks: e.marks[e.input(v, id).def.ID]}
 		})
 		if d.Rows != nil {

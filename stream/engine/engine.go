@@ -30,6 +30,7 @@ type Engine struct {
 	scratch scratchQuota
 	// isFrozen: it is a result of Frozen. mayFill is false only if no view is being filled.
 	isFrozen, mayFill bool
+	lastPiece         int64 // the rows that the last CatchUp has read: see Narrow
 
 	saved   savedStates       // what the last Saved found: see SaveChanges
 	base    savedStates       // saved as it was then, if Unsave or Promote have changed it since
@@ -63,6 +64,9 @@ type view struct {
 	reason  string              // why suspended, "" when it is not
 	admits  bool                // see plan.AdmitsLateRows
 	next    bool                // it is the successor of a view: see input
+
+	backlog *state.Runs        // a state of the circuit; empty unless the view is behind
+	held    map[uint32][]int64 // during CatchUp: the watermarks that it has received, by input
 
 	// These are computed once, since no budget pays for walking the plan again.
 	retracts bool  // its plan has a plan.Retract
@@ -171,7 +175,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 		return nil, &compile.Unsupported{Message: "ORDER BY and LIMIT in a view cannot run"}
 	}
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
-	v.next = def.Kind == catalog.Successor
+	v.next, v.backlog = def.Kind == catalog.Successor, prog.Circuit.AddState()
 	v.uses, v.retracts, v.timed = usesOf(p), retracts(p), prog.Circuit.Timed()
 	plan.Walk(p, func(n plan.Node) {
 		v.admits = v.admits || plan.AdmitsLateRows(n)
@@ -239,6 +243,11 @@ func (e *Engine) Drop(id uint32) error {
 // Suspend stops a view and its dependents, drops their state, and returns all of them, inputs
 // before dependents. It may not be called while a step is under way.
 func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
+	return e.Pause(id, reason, nil)
+}
+
+// Pause is like Suspend, but if k is set, the views keep their state and get backlogs.
+func (e *Engine) Pause(id uint32, reason string, k *Backlogs) ([]Suspension, error) {
 	if e.busy {
 		return nil, ErrOpen
 	}
@@ -258,7 +267,7 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 			why = ReasonInput
 		}
 		if v.reason == "" && (v.id == id || e.inputSuspended(v)) {
-			e.suspend(v, why)
+			e.stop(v, why, k)
 			out = append(out, Suspension{v.id, why})
 		}
 	}
@@ -289,6 +298,7 @@ func (e *Engine) restart(v *view) {
 	fresh, err := compile.View(v.plan, v.codec, !v.sink.ExactValues)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog, v.fill, e.mayFill = fresh, newFill(), true
+	v.backlog = fresh.Circuit.AddState()
 	v.buffers = buffersOf(v)
 }
 

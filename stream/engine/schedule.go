@@ -20,6 +20,7 @@ type schedule struct {
 	routed  map[delivery]selection
 	waiting []*view
 	woken   map[*view]bool
+	missing []*view // views that receive rows but do not run, since they fail or are behind
 }
 
 // delivery identifies one input of one view.
@@ -31,12 +32,11 @@ type delivery struct {
 // schedule creates the schedule for a step from the deltas of the base relations. Their new
 // watermarks must already be in e.next.
 func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule {
-	s := &schedule{e: e, deltas: deltas}
+	s := e.newSchedule(deltas)
 	if s.all = seg.Budget == nil || seg.Rules.Has(legacy.IdleViewsReserveWork); s.all {
 		s.waiting = e.views()
 		return s
 	}
-	s.routed, s.woken = map[delivery]selection{}, map[*view]bool{}
 	for _, id := range slices.Sorted(maps.Keys(e.next)) {
 		if deltas[id] == nil {
 			s.changed(id, nil)
@@ -51,6 +51,10 @@ func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule
 		}
 	}
 	return s
+}
+
+func (e *Engine) newSchedule(deltas map[uint32]*batch.Batch) *schedule {
+	return &schedule{e: e, deltas: deltas, routed: map[delivery]selection{}, woken: map[*view]bool{}}
 }
 
 // next returns the waiting views of the lowest level in order of id. The result is empty when the
@@ -72,9 +76,15 @@ func (s *schedule) next() []*view {
 
 func (s *schedule) wake(views ...*view) {
 	for _, v := range views {
-		if v.reason == "" && !s.woken[v] {
-			s.woken[v], s.waiting = true, append(s.waiting, v)
+		if !v.behind() {
+			s.enqueue(v)
 		}
+	}
+}
+
+func (s *schedule) enqueue(v *view) {
+	if v.reason == "" && !s.woken[v] {
+		s.woken[v], s.waiting = true, append(s.waiting, v)
 	}
 }
 
@@ -101,9 +111,12 @@ func (s *schedule) changed(id uint32, rows *batch.Batch) {
 }
 
 func (s *schedule) deliver(v *view, id uint32, rows selection) {
-	if v.reason == "" {
+	switch {
+	case !v.behind() && v.reason == "":
 		s.routed[delivery{v, id}] = rows
-		s.wake(v)
+		s.enqueue(v)
+	case v.behind() && s.e.rels[id].def.Stored(): // it will read a log from its cursor
+		s.routed[delivery{v, id}], s.missing = rows, append(s.missing, v)
 	}
 }
 
@@ -111,7 +124,9 @@ func (s *schedule) deliver(v *view, id uint32, rows selection) {
 func (s *schedule) failed(v *view) {
 	for _, id := range []uint32{v.id, v.errors} {
 		if r := s.e.graph().readers[id]; r != nil && !s.all {
-			s.wake(r.all...)
+			for _, reader := range r.all {
+				s.enqueue(reader) // even if it is catching up
+			}
 		}
 	}
 }

@@ -8,13 +8,19 @@ import (
 )
 
 // StateEntries returns the number of entries in a view's operator state, as counted by
-// state.Entries.
+// state.Entries. Its backlog does not count.
 func (e *Engine) StateEntries(id uint32) uint64 {
 	r := e.rels[id]
 	if r == nil || r.view == nil {
 		return 0
 	}
-	return state.Entries(r.view.prog.Circuit.States())
+	states := r.view.prog.Circuit.States()
+	if r.view.behind() {
+		states = slices.DeleteFunc(slices.Clone(states), func(s state.Operator) bool {
+			return state.RunsOf(s) == r.view.backlog
+		})
+	}
+	return state.Entries(states)
 }
 
 // SavedEntries returns StateEntries as of the last call of Saved, for each view that had any state.

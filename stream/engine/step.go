@@ -28,6 +28,9 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 	for views := plan.next(); len(views) > 0; views = plan.next() {
 		e.stepLevel(views, seg, plan, res)
 	}
+	if seg.Backlogs != nil {
+		res.Overflown = e.recordAll(plan, seg.Backlogs.Afford)
+	}
 	slices.SortFunc(res.Views, func(a, b ViewResult) int { return cmp.Compare(a.ID, b.ID) })
 	return res, nil
 }
@@ -148,7 +151,7 @@ func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Resu
 		}
 	}
 	for i := range all {
-		e.settle(all[i].view, all[i].out, plan, res)
+		e.settle(all[i].view, all[i].out, seg.Backlogs, plan, res)
 	}
 }
 
@@ -170,6 +173,9 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 	default:
 		a.out = e.guard(a, seg, tooMuch)
 	}
+	if seg.Backlogs != nil {
+		a.out = a.view.checkEntries(a.out)
+	}
 	if seg.Storage != nil && a.out.failed == "" {
 		work := seg.Storage(&a.out.res, left)
 		if a.out.res.Meter.Cost = max(a.out.res.Meter.Cost, work); work > left {
@@ -186,13 +192,14 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 }
 
 // settle takes the outcome of one view over into the step.
-func (e *Engine) settle(v *view, o outcome, plan *schedule, res *Result) {
+func (e *Engine) settle(v *view, o outcome, k *Backlogs, plan *schedule, res *Result) {
 	switch {
 	case v.reason != "":
 		return
 	case o.failed != "":
 		v.prog.Circuit.Discard()
-		e.suspend(v, o.failed)
+		e.stop(v, o.failed, k)
+		plan.missing = append(plan.missing, v)
 		res.Suspensions = append(res.Suspensions, Suspension{v.id, o.failed})
 		if o.panicked != nil {
 			if res.Panics == nil {

@@ -22,14 +22,14 @@ func (r *Runs) noteLong(key, value []byte) {
 }
 
 // TooLong reports whether any entry is too long for a checkpoint. long selects the larger limits.
-// It examines only the entries written since its previous call.
+// It examines only the entries written since its previous call, whether or not they are accepted.
 func (r *Runs) TooLong(long bool) (found bool) {
 	maxKey, maxValue := MaxKey, MaxValue
 	if long {
 		maxKey, maxValue = MaxLongKey, MaxLongValue
 	}
 	for _, key := range r.long {
-		r.accepted.ProbeSorted([][]byte{key}, func(_ int, value []byte) {
+		r.cur.ProbeSorted([][]byte{key}, func(_ int, value []byte) {
 			found = found || value != nil && (len(key) > maxKey || len(value) > maxValue)
 		})
 	}

@@ -94,8 +94,8 @@ type scriptedSeq struct {
 //	  Changes a row of weir_positions. Columns that are not named get their correct values.
 //	paths, explain
 //	  Print the access paths of a SELECT, and the output of EXPLAIN on the first node.
-//	indexes, status, erasures, loads
-//	  List all indexes, the states of views, the erasures, and the staged loads.
+//	indexes, status, erasures, loads, backlogs
+//	  List all indexes, the states of views, the erasures, the staged loads, and the backlogs.
 //	ready as=alpha validator=name
 //	  Registers a validator of an organisation.
 //	unbond as=alpha units=n
@@ -268,6 +268,8 @@ func (x *Script) dispatch(d *datadriven.TestData) string {
 			x.t.Fatal(err)
 		}
 		return ""
+	case "backlogs":
+		return x.backlogs()
 	case "erasures":
 		return x.erasures()
 	}

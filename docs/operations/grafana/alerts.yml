@@ -58,6 +58,13 @@ groups:
           summary: The view {{ $labels.view }} is suspended.
           description: Query weir_views for the reason.
           runbook_url: docs/operations/runbooks.md#weirviewsuspended
+      - alert: WeirViewBacklog
+        expr: max by (network, view) (weir_view_backlog_ratio) >= 0.8
+        labels: {severity: critical}
+        annotations:
+          summary: The view {{ $labels.view }} will soon be unable to catch up.
+          description: It would lose what it has computed from expired rows. Tell its owner.
+          runbook_url: docs/operations/runbooks.md#weirviewbacklog
       - alert: WeirInternalError
         expr: sum by (network, instance) (increase(weir_contained_panics_total[1h])) > 0
         labels: {severity: warning}

@@ -7,7 +7,7 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// alterView binds ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED].
+// alterView binds ALTER MATERIALIZED VIEW v SUSPEND or RESUME.
 func (b *binder) alterView(a *parse.Alter) (statement.Statement, error) {
 	r, err := b.relationNamed(a.View)
 	if err != nil {
@@ -18,6 +18,7 @@ func (b *binder) alterView(a *parse.Alter) (statement.Statement, error) {
 	}
 	return &statement.AlterView{
 		View: r.ID, Name: r.Name, Resume: a.Resume, Cascade: a.Cascade, Retained: a.Retained,
+		NoBacklog: a.NoBacklog,
 	}, nil
 }
 

@@ -131,6 +131,10 @@ func (b *binder) isMissing(n *ast.RangeVar) bool {
 
 // subcommand binds one subcommand of ALTER TABLE.
 func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
+	cmd, err := c.backlogOptions(cmd)
+	if cmd == nil {
+		return err
+	}
 	switch cmd.Subtype {
 	case ast.AT_ChangeOwner:
 		return c.owner(cmd.Newowner)

@@ -19,6 +19,14 @@ func (c *alteration) viewOptions(cmd *ast.AlterTableCmd) error {
 	for _, n := range Items(list) {
 		d, ok := n.(*ast.DefElem)
 		switch {
+		case ok && d.Defname == "state_entries" && c.b.rules.Supports(feature.BacklogOptions):
+			// A view that is suspended for its state can catch up only with a higher limit.
+			if c.next.StateEntries = 0; cmd.Subtype == ast.AT_SetRelOptions {
+				var err error
+				if c.next.StateEntries, err = c.b.stateEntries(d); err != nil {
+					return err
+				}
+			}
 		case !ok || d.Defname != catalog.OptionOnError:
 			return c.b.unsupported(c.at,
 				"changing an option of a materialized view other than on_error is",

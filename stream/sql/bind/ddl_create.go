@@ -98,6 +98,12 @@ func (b *binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 			return b.unsupported(n.Location(), "WITH (connector = ...) is",
 				"Producers sign their batches: send the rows with `weir load`.")
 		}
+		if b.isBacklogOption(d) {
+			if err := b.backlogOption(r, d, false); err != nil {
+				return err
+			}
+			continue
+		}
 		if known, err := b.streamFlag(r, d); err != nil {
 			return err
 		} else if known {

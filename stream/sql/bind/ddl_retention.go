@@ -122,6 +122,8 @@ func (b *binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		}
 		known, err := b.idleOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		switch {
+		case b.isBacklogOption(d):
+			known, err = true, b.backlogOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		case known || r.Kind != catalog.Stream:
 		case d.Defname == catalog.OptionCorrections:
 			err = b.unsupported(d.Location(), "changing the option corrections is",

@@ -1,7 +1,9 @@
 package parse
 
-// cutAlter reads ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED], which is
-// no statement of PostgreSQL's at all.
+import "weir/protocol/feature"
+
+// cutAlter reads ALTER MATERIALIZED VIEW v SUSPEND [WITHOUT BACKLOG] | RESUME [CASCADE] [FROM
+// RETAINED], which is no statement of PostgreSQL's at all.
 func (c *cutter) cutAlter() error {
 	if !c.words(0, "alter", "materialized", "view") || len(c.toks) < 5 {
 		return nil
@@ -16,6 +18,10 @@ func (c *cutter) cutAlter() error {
 	}
 	a := &Alter{View: view, Resume: verb.is("resume")}
 	rest := at + 1
+	if !a.Resume && c.words(rest, "without", "backlog") && c.rules.Supports(feature.BacklogOptions) {
+		a.NoBacklog = true
+		rest += 2
+	}
 	if a.Resume && c.words(rest, "cascade") {
 		a.Cascade = true
 		rest++

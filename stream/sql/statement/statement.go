@@ -356,7 +356,9 @@ type AlterView struct {
 	Name     string
 	Resume   bool // false: suspend
 	Cascade  bool // RESUME ... CASCADE: suspended inputs first
-	Retained bool // RESUME ... FROM RETAINED: its inputs may have forgotten rows
+	Retained bool // RESUME ... FROM RETAINED: rebuild it, although its inputs may have lost rows
+	// NoBacklog is SUSPEND WITHOUT BACKLOG, which discards the view's state.
+	NoBacklog bool
 }
 
 // Erase takes rows out of a stream for good, or one key out of a table and its history.

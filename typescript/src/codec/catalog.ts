@@ -203,8 +203,10 @@ export function decodeStatus(bytes: Uint8Array): Status {
       completeFrom: r.list(() => r.bigVarint()),
       failedRows: r.bigVarint(),
     };
-    const unused = r.u16() & ~0x100; // that bit says that a view below has failed rows
+    const flags = r.u16();
+    const unused = flags & ~0x101; // 0x100: a view below has failed rows; 1: the view has a backlog
     if (unused !== 0) unknown("fields of a status", unused);
+    if ((flags & 1) !== 0) r.bigVarint(); // the time at which the backlog begins
     r.bigVarint(); // debt
     return status;
   });

@@ -1,0 +1,148 @@
+package ddl
+
+import (
+	"fmt"
+	"slices"
+
+	"weir/app/entries"
+	"weir/app/tx"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+)
+
+// backlogBlock is the part of Block that concerns the backlogs of suspended views.
+type backlogBlock interface {
+	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
+	Continue(view uint32)
+	// DropBacklog discards the state of a suspended view, and of the views above it.
+	DropBacklog(view uint32)
+	// EraseKey removes the versions of an encoded primary key from all backlogs.
+	EraseKey(history uint32, key []byte)
+}
+
+// resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
+// says FROM RETAINED, which is how erased rows are purged from a view.
+func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
+	if !fromRetained && d.canCatchUp(view) {
+		d.warnOfErasures(view)
+		d.addStep(func(b Block) { b.Continue(view.ID) })
+		return nil
+	}
+	hint := HintResume
+	if !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
+		hint = "It can no longer catch up. " + hint + " What it has computed from the others is lost."
+	}
+	if rej := d.checkRetained(view, fromRetained, hint); rej != nil {
+		return rej
+	}
+	if rej := d.s.PayRestart(view); rej != nil {
+		return rej
+	}
+	if rej := d.checkBacklogsKept(view, view, true); rej != nil {
+		return rej
+	}
+	if _, rej := d.beforeRebuild(view); rej != nil {
+		return rej
+	}
+	d.noteEmptied(view)
+	d.addStep(func(b Block) { b.Restart(view.ID) })
+	return nil
+}
+
+// dropBacklog is the rest of SUSPEND WITHOUT BACKLOG.
+func (d *Runner) dropBacklog(view *catalog.Relation) *tx.Reject {
+	if rej := d.checkBacklogsKept(view, view, true); rej != nil {
+		return rej
+	}
+	d.noteEmptied(view)
+	d.addStep(func(b Block) { b.DropBacklog(view.ID) })
+	return nil
+}
+
+// canCatchUp reports whether a view is suspended and has a backlog, taking the statements so far into
+// account.
+func (d *Runner) canCatchUp(view *catalog.Relation) bool {
+	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) || d.checkNoSuccessor(view) != nil {
+		return false
+	}
+	deadlines := entries.CatchUpDeadlines{Catalog: d.s.Catalog(), Status: d.backlogStatus}
+	deadline, ok := deadlines.Of(view.ID)
+	return ok && deadline > d.s.Now
+}
+
+// backlogStatus returns the state and the watermark that a view has after the statements so far.
+func (d *Runner) backlogStatus(id uint32) (catalog.Status, bool) {
+	st, ok := d.s.X.StatusOf(id)
+	if halted, changed := d.s.Halted[id]; changed && !halted {
+		st.State = catalog.Backfilling
+	} else if halted {
+		if st.State == catalog.Live {
+			st.Watermark = &d.s.Now
+		}
+		st.State = catalog.Suspended
+	}
+	if slices.Contains(d.s.Emptied, id) {
+		st.Watermark = nil
+	}
+	return st, ok
+}
+
+// noteEmptied records that a view and those above it lose their state.
+func (d *Runner) noteEmptied(view *catalog.Relation) {
+	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
+		return
+	}
+	d.s.ChargeCatalog(1)
+	d.s.Emptied = append(slices.Clip(d.s.Emptied), view.ID)
+	for _, v := range d.s.Catalog().Dependents(view.ID) {
+		d.s.Emptied = append(d.s.Emptied, v.ID)
+	}
+}
+
+// checkBacklogsKept refuses to empty a view because of a statement about cause, if that would cost it
+// or a view above it a backlog that a rebuild cannot replace. If consent is set, the signer accepts
+// that for its own views.
+func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	cat := d.s.Catalog()
+	for _, v := range append(cat.Dependents(view.ID), view) {
+		if !d.suspended(v) {
+			continue
+		}
+		if d.s.ChargeCatalog(1); !d.canCatchUp(v) || !d.s.X.Irreplaceable(cat, v) ||
+			consent && (d.s.Member.Network || d.s.MayOwn(v) == nil) {
+			continue
+		}
+		rej := tx.RejectSQL("55000", fmt.Sprintf("materialized view %s is suspended, and could no "+
+			"longer catch up", cat.Describe(v)))
+		rej.Hint = fmt.Sprintf("It would lose what it has computed from expired rows. To accept that, "+
+			"its owner can SUSPEND it WITHOUT BACKLOG, or the owner of %s can SET (backlog_retention = "+
+			"'0').", cat.Describe(cause))
+		return rej
+	}
+	return nil
+}
+
+// warnOfErasures says that catching up is no way to purge erased rows.
+func (d *Runner) warnOfErasures(view *catalog.Relation) {
+	cat := d.s.Catalog()
+	if !slices.ContainsFunc(view.Inputs, func(in uint32) bool {
+		def, source := cat.ByID(in), d.s.X.Source(in)
+		if def.Kind == catalog.History {
+			return cat.ByID(source).ErasedHeight() > 0
+		}
+		s := d.s.X.Segments[source]
+		return s != nil && len(s.Erased) > 0 || len(d.s.ErasedFrom(source)) > 0
+	}) {
+		return
+	}
+	d.Notices = append(d.Notices, tx.Notice{
+		SQLState: "01000",
+		Message: fmt.Sprintf("materialized view %s keeps what it has computed from erased rows, and "+
+			"skips those that it had not read", cat.Describe(view)),
+		Hint: "SUSPEND and RESUME FROM RETAINED rebuild it without erased or expired rows.",
+	})
+}

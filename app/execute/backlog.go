@@ -1,0 +1,321 @@
+package execute
+
+import (
+	"errors"
+	"slices"
+
+	"weir/app/ddl"
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/internal/invariant"
+	"weir/protocol/legacy"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+)
+
+// A view that is suspended keeps its state, and the engine keeps a backlog of what it misses.
+//
+//	live ──► suspended with a backlog ──► catching up (catalog.Backfilling) ──► live
+//	                   │ the backlog is too old or too large
+//	                   ▼
+//	         suspended without one ──► rebuilt by RESUME
+//
+// The status of a view has a watermark exactly while it has a backlog, because sessions validate
+// statements without the engine.
+
+// backlogs returns what the engine needs to keep backlogs, or nil if it keeps none.
+func (b *blockState) backlogs() *engine.Backlogs {
+	if b.x.Rules.Has(legacy.SuspensionDiscardsState) {
+		return nil
+	}
+	return &engine.Backlogs{
+		Now: b.now,
+		Stepped: func(stream uint32) int64 {
+			if offset, ok := b.unstepped[stream]; ok {
+				return int64(offset)
+			}
+			return int64(b.nextOffset(stream))
+		},
+		Afford: func(view uint32, work int64) bool {
+			ok := b.viewWork.AffordBacklog(view, work)
+			if ok {
+				b.rows += uint64(work)
+				b.changed = true
+			}
+			return ok
+		},
+	}
+}
+
+func (b *blockState) nextOffset(stream uint32) uint64 {
+	return b.ledger.Log(units.Log(stream)).Next()
+}
+
+// noteSuspended updates the statuses of views that the engine has suspended.
+func (b *blockState) noteSuspended(views []engine.Suspension) {
+	for _, s := range views {
+		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
+		b.noteBacklog(s.ID)
+		b.stopped = append(b.stopped, s.ID)
+	}
+}
+
+// noteBacklog updates the watermark in the status of a view.
+func (b *blockState) noteBacklog(id uint32) {
+	switch st := b.x.Status[id]; {
+	case b.x.Engine.Behind(id):
+		st.Watermark, b.x.Touched[id] = new(b.x.Engine.Backlog(id).Since), true
+	case st.Watermark != nil:
+		st.Watermark, b.x.Touched[id] = nil, true
+	}
+}
+
+// DropBacklog implements ddl.Block.
+func (b *blockState) DropBacklog(id uint32) { b.dropBacklog(id, replicated.ReasonGoverned) }
+
+// dropBacklog discards the state of a view that has a backlog, and of the views above it. One that is
+// catching up is suspended with the given reason.
+func (b *blockState) dropBacklog(id uint32, reason string) {
+	if !b.x.Engine.Behind(id) {
+		return
+	}
+	if b.x.Status[id].State != catalog.Suspended {
+		b.suspend(id, reason)
+	}
+	for _, v := range b.x.Engine.DropBacklog(id) {
+		b.noteBacklog(v)
+	}
+	b.changed = true
+}
+
+// keepsState reports whether a view has a backlog, or would get one if it were suspended now.
+func (b *blockState) keepsState(id uint32) bool {
+	def := b.x.Catalog.ByID(id)
+	return b.backlogs() != nil && def != nil && def.Kind == catalog.View && b.x.Upcoming(id) == id &&
+		(b.x.Engine.Behind(id) || b.x.Status[id].State == catalog.Live)
+}
+
+// awaitsResume reports whether a view with a backlog stays suspended until a statement resumes it.
+// One that has lost a privilege or an input continues by itself.
+func (b *blockState) awaitsResume(id uint32) bool {
+	st := b.x.Status[id]
+	return b.x.Engine.Behind(id) && st.State == catalog.Suspended &&
+		st.Reason != engine.ReasonInput && st.Reason != replicated.ReasonRevoked
+}
+
+// Continue implements ddl.Block.
+func (b *blockState) Continue(id uint32) {
+	st := b.x.Status[id]
+	if st.State == catalog.Suspended && b.x.Upcoming(id) == id && b.x.Engine.Continue(id) {
+		st.Debt, b.continued = 0, true
+		b.x.SetState(id, catalog.Backfilling, "")
+	}
+}
+
+// continueWaiting ends a transaction that has changed privileges or resumed a view. The views that
+// were suspended only for the lack of these begin to catch up.
+func (b *blockState) continueWaiting(regranted, unauthorized []uint32) {
+	if b.backlogs() == nil || len(regranted) == 0 && !b.continued {
+		return
+	}
+	for _, id := range ddl.Authorized(b.s, regranted, unauthorized) {
+		if b.x.Engine.Behind(id) && b.x.Status[id].Reason == replicated.ReasonRevoked {
+			b.x.SetState(id, catalog.Suspended, engine.ReasonInput)
+		}
+	}
+	for _, id := range b.x.Engine.AllBehind() {
+		if b.x.Status[id].Reason == engine.ReasonInput {
+			b.Continue(id)
+		}
+	}
+	if b.continued {
+		b.catchUpAll()
+	}
+	b.continued = false
+}
+
+// catchUpAll lets views catch up, inputs first, until the budget of backfills is used up.
+func (b *blockState) catchUpAll() {
+	if b.fillLeft <= 0 || b.backlogs() == nil {
+		return
+	}
+	running := func(id uint32) bool {
+		return b.x.Engine.Behind(id) && b.x.Engine.Suspended(id) == ""
+	}
+	views := b.x.Engine.AllBehind()
+	if !slices.ContainsFunc(views, running) {
+		return
+	}
+	b.flush()
+	defer func(of *batch.Budget) { b.s.Budget = of }(b.s.Budget)
+	for _, id := range views {
+		def := b.relation(id)
+		if slices.ContainsFunc(def.Inputs, func(in uint32) bool {
+			return b.x.Engine.Behind(b.x.InputOf(def, in))
+		}) {
+			continue
+		}
+		for running(id) && b.catchUp(def) {
+		}
+	}
+}
+
+// pieceWork is the work of a piece of a catch-up for each input, whatever its rows are.
+const pieceWork = 64
+
+// catchUp runs one piece of a view's backlog, and reports whether the budget has allowed that.
+func (b *blockState) catchUp(def *catalog.Relation) bool {
+	id := def.ID
+	work, left := b.viewWork.BackfillLimits(id, b.fillLeft)
+	if left <= 0 {
+		return false
+	}
+	// Limits on state are checked after each block, so every RESUME could otherwise add to it.
+	if b.x.Engine.StateEntries(id) > b.x.Params.ViewEntries+b.x.Params.ViewWork {
+		b.suspend(id, replicated.ReasonState)
+		return false
+	}
+	env := b.fillEnv(id, work)
+	res, err := b.x.Engine.CatchUp(id, env, min(b.chunkRows(def), left), b.backlogs())
+	b.s.Budget, b.changed = nil, true
+	if stopped, ok := errors.AsType[*engine.FillError](err); ok {
+		if stopped.Panic != nil {
+			b.viewsPanicked(map[uint32]*invariant.Panic{id: stopped.Panic})
+		}
+		b.failPiece(id, work, stopped.Reason)
+		return true
+	}
+	replicated.OrFault(err)
+	writes := b.viewWrites(&res.ViewResult)
+	pages := b.pageWork(work, writes.trees...)
+	if pages > work {
+		b.x.Engine.Discard()
+		b.failPiece(id, work, engine.ReasonBudget)
+		return true
+	}
+	b.applyView(&res.ViewResult, writes)
+	b.x.Engine.Accept()
+	if b.noteBacklog(id); res.Done {
+		b.caughtUp(def)
+	}
+	reading := max(work-env.Budget.Left, work-env.Budget.Bytes/engine.ViewUnitBytes)
+	cost := max(res.Meter.Cost, pages) + reading + pieceWork*int64(1+len(def.Inputs))
+	rows := int64(res.RowsRead) + res.Meter.Large
+	b.viewWork.SpentOnBackfill(id, cost, rows)
+	b.fillLeft -= rows
+	return true
+}
+
+// failPiece charges a piece that has failed with its whole limit. The view tries again with smaller
+// pieces if they may help, and is otherwise suspended, with its backlog.
+func (b *blockState) failPiece(id uint32, work int64, reason string) {
+	b.viewWork.SpentOnBackfill(id, work, 0)
+	if reason != engine.ReasonBudget || !b.x.Engine.Narrow(id) {
+		b.suspend(id, reason)
+	}
+}
+
+// caughtUp makes a view live. It lacks the erased rows that the views below it have missed.
+func (b *blockState) caughtUp(def *catalog.Relation) {
+	b.x.SetState(def.ID, catalog.Live, "")
+	b.failuresChanged, b.linksChanged = true, true
+	for i, in := range def.Inputs {
+		if below := b.x.InputOf(def, in); b.relation(b.x.Source(in)).Kind == catalog.View {
+			b.x.RaiseInputCompleteFrom(def, i, slices.Max(append(
+				slices.Clip(b.x.Status[below].CompleteFrom), 0)))
+		}
+	}
+}
+
+// expireBacklogs drops the backlogs of suspended views that have reached the backlog_retention of an
+// input.
+func (b *blockMaintenance) expireBacklogs() {
+	for _, id := range b.x.Engine.AllBehind() {
+		st := b.x.Status[id]
+		if st.State == catalog.Suspended && st.Watermark != nil &&
+			b.x.Catalog.BacklogDeadline(b.relation(id), *st.Watermark) <= b.now {
+			b.DropBacklog(id)
+		}
+	}
+}
+
+// boundBacklogs adds milestones to the backlogs, and drops the largest backlog of each organisation
+// that has exceeded its limit. It runs after the last step of a block.
+func (b *blockMaintenance) boundBacklogs() {
+	views, k := b.x.Engine.AllBehind(), b.backlogs()
+	if b.x.Backlogs = nil; len(views) == 0 {
+		return
+	}
+	for _, id := range views {
+		b.x.Engine.AddMilestone(id, k)
+	}
+	sizes := b.viewWork.MeasureBacklogs(views, b.now, b.nextOffset)
+	largest := map[string]uint32{}
+	for _, id := range views {
+		if s := sizes[id]; s.Used > s.Limit && s.Entries >= sizes[largest[s.Org]].Entries {
+			largest[s.Org] = id
+		}
+	}
+	for _, id := range views {
+		if largest[sizes[id].Org] == id {
+			b.dropBacklog(id, replicated.ReasonState)
+		}
+	}
+	b.x.Backlogs = sizes
+}
+
+// eraseFromBacklogs makes the views with backlogs skip erased rows that they have yet to read.
+func (b *blockState) eraseFromBacklogs(stream *catalog.Relation, e replicated.Erased) {
+	b.eachBehind(stream.ID, func(view *catalog.Relation, in uint32) (missed uint64, ok bool) {
+		found, ok := false, true
+		if b.relation(in).Kind == catalog.Corrections {
+			found, ok = b.x.Engine.ForgetCorrections(view.ID, in, int64(e.Offset), int64(e.Last),
+				b.backlogs())
+		} else {
+			found = uint64(b.x.Engine.Backlog(view.ID).Unread[in]) < e.Last
+		}
+		if !found {
+			return 0, ok
+		}
+		return e.Last, ok
+	})
+}
+
+// EraseKey implements ddl.Block. The rows of the table need nothing: their insertions and deletions
+// cancel in a backlog.
+func (b *blockState) EraseKey(history uint32, key []byte) {
+	b.eachBehind(b.x.Source(history), func(view *catalog.Relation, in uint32) (uint64, bool) {
+		if in != history {
+			return 0, true
+		}
+		found, ok := b.x.Engine.ForgetVersions(view.ID, in, key, b.backlogs())
+		if !found {
+			return 0, ok
+		}
+		return catalog.PrunedHistory, ok
+	})
+}
+
+// eachBehind calls erase for each input of a view with a backlog that belongs to source. That returns
+// the offset from which the view is then complete, and false if it has exhausted the budget.
+func (b *blockState) eachBehind(
+	source uint32, erase func(view *catalog.Relation, in uint32) (completeFrom uint64, ok bool),
+) {
+	if len(b.x.Engine.AllBehind()) == 0 {
+		return
+	}
+	b.flush() // the transaction may have written rows that it now erases
+	for _, id := range b.x.Engine.AllBehind() {
+		view := b.relation(id)
+		for i, in := range view.Inputs {
+			if b.x.Source(in) != source || !b.x.Engine.Behind(id) {
+				continue
+			}
+			from, ok := erase(view, in)
+			if b.x.RaiseInputCompleteFrom(view, i, from); !ok {
+				b.dropBacklog(id, replicated.ReasonBudget)
+			}
+		}
+	}
+}

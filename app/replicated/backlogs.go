@@ -1,0 +1,152 @@
+package replicated
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+
+	"weir/app/entries"
+	"weir/app/tx"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/state"
+)
+
+// AffordBacklog charges the organisation of a view for work on its backlog, and reports whether that
+// was within its budget. This is a second share of view_work, because views are suspended when the
+// first is exhausted.
+func (w *SharedWork) AffordBacklog(view uint32, work int64) bool {
+	o := w.of(view)
+	if o.logged+uint64(work) > o.share {
+		return false
+	}
+	o.logged += uint64(work)
+	return true
+}
+
+// MeasureBacklogs returns the sizes of the backlogs of views at block time now. next returns the next
+// offset of a stream.
+func (w *SharedWork) MeasureBacklogs(
+	views []uint32, now int64, next func(stream uint32) uint64,
+) map[uint32]entries.BacklogSize {
+	type pin struct {
+		org    string
+		stream uint32
+	}
+	x, out := w.x, map[uint32]entries.BacklogSize{}
+	used, pinned, overdue := map[string]uint64{}, map[pin]uint64{}, map[uint32]overdueSegments{}
+	for _, id := range views {
+		backlog, org, own := x.Engine.Backlog(id), w.org(id), map[uint32]uint64{}
+		size := backlog.Entries
+		used[org] += size
+		//weir:unordered sums of maxima do not depend on order
+		for in, offset := range backlog.Unread {
+			stream := x.Source(in)
+			if _, ok := overdue[stream]; !ok {
+				overdue[stream] = x.overdue(stream, now, next(stream))
+			}
+			n, p := overdue[stream].from(uint64(offset))/state.EntryCost, pin{org, stream}
+			size, own[stream] = size+max(n, own[stream])-own[stream], max(n, own[stream])
+			used[org], pinned[p] = used[org]+max(n, pinned[p])-pinned[p], max(n, pinned[p])
+		}
+		out[id] = entries.BacklogSize{Entries: size, Org: org}
+	}
+	for _, id := range views {
+		s := out[id]
+		s.Used, s.Limit = used[s.Org], w.parts().Of(s.Org, x.Params.ViewEntries)
+		out[id] = s
+	}
+	return out
+}
+
+// overdueSegments are the log segments of a stream that have left its retention, oldest first.
+type overdueSegments []overdueSegment
+
+type overdueSegment struct {
+	end   uint64 // the offset after its last row
+	bytes uint64 // of this segment and the later ones
+}
+
+func (x *State) overdue(stream uint32, now int64, next uint64) overdueSegments {
+	s, retention := x.Segments[stream], x.Catalog.ByID(stream).Retention
+	if s == nil {
+		return nil
+	}
+	out, bytes := make(overdueSegments, s.Due(retention, now, math.MaxUint64, next)), uint64(0)
+	for i := range slices.Backward(out) {
+		bytes += s.List[i].Bytes
+		if out[i] = (overdueSegment{next, bytes}); i+1 < len(s.List) {
+			out[i].end = s.List[i+1].Offset
+		}
+	}
+	return out
+}
+
+// from returns the bytes of the segments that have a row at or after an offset.
+func (o overdueSegments) from(offset uint64) uint64 {
+	if i := sort.Search(len(o), func(i int) bool { return o[i].end > offset }); i < len(o) {
+		return o[i].bytes
+	}
+	return 0
+}
+
+// Irreplaceable reports whether a rebuild of a view would lack input rows, now or once they expire.
+func (x *State) Irreplaceable(cat *catalog.Catalog, view *catalog.Relation) bool {
+	return cat.ReadsExpiring(view) || x.CheckRetained(view, false, "") != nil
+}
+
+// StatusOf is an entries.StatusFunc.
+func (x *State) StatusOf(id uint32) (catalog.Status, bool) {
+	if st := x.Status[id]; st != nil {
+		return *st, true
+	}
+	return catalog.Status{}, false
+}
+
+// SuspensionNotices warns of those among views that are suspended and Irreplaceable.
+func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
+	deadlines := entries.CatchUpDeadlines{Catalog: x.Catalog, Status: x.StatusOf}
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(views))) {
+		def, st := x.Catalog.ByID(id), x.Status[id]
+		if def == nil || def.Kind != catalog.View || st.State != catalog.Suspended ||
+			!x.Irreplaceable(x.Catalog, def) {
+			continue
+		}
+		n := tx.Notice{
+			SQLState: "01000",
+			Message: fmt.Sprintf("materialized view %s can only be rebuilt, without the rows that "+
+				"have expired", x.Catalog.Describe(def)),
+		}
+		if deadline, ok := deadlines.Of(id); ok {
+			n.Message = "materialized view " + x.Catalog.Describe(def) + " keeps its state for now"
+			n.Hint = entries.CatchUpHint(st.Reason, deadline)
+		} else if x.Rules.Has(legacy.SuspensionDiscardsState) {
+			n.Hint = "From protocol version 4 on, a suspended view keeps its state and catches up."
+		}
+		out = append(out, n)
+	}
+	return out
+}
+
+// Backlogs returns the status of each backlog, by view.
+func (s *Snapshot) Backlogs() map[uint32]entries.BacklogStatus {
+	out := map[uint32]entries.BacklogStatus{}
+	deadlines := entries.CatchUpDeadlines{Catalog: s.Catalog, Status: s.Status}
+	//weir:unordered fills a map
+	for id, st := range s.statuses {
+		if st.Watermark == nil {
+			continue
+		}
+		b := entries.BacklogStatus{BacklogSize: s.backlogs[id]}
+		b.Deadline, _ = deadlines.Of(id)
+		switch {
+		case b.Limit > 0 && b.Used >= b.Limit-b.Limit/5:
+			b.Warning = "the backlogs of its organisation have reached 80% of their limit"
+		case b.Deadline-s.TimeMicros <= (b.Deadline-*st.Watermark)/5:
+			b.Warning = "it cannot catch up after " + entries.TimeText(b.Deadline)
+		}
+		out[id] = b
+	}
+	return out
+}
