@@ -23,6 +23,7 @@ const psqlDeadline = 2 * time.Minute
 var (
 	millis = regexp.MustCompile(`[0-9.]+ ms`)
 	place  = regexp.MustCompile(`psql:<stdin>:\d+: `)
+	expiry = regexp.MustCompile(`before \S+ \S+\. After`)
 )
 
 // TestPsql runs scripts of statements, a file a feature, through the real psql against a validator
@@ -89,7 +90,7 @@ func (n *network) psql(t *testing.T, path, script string) string {
 		t.Errorf("%s: %v\n%s", script, err, out.String())
 	}
 	text := place.ReplaceAllString(millis.ReplaceAllString(out.String(), "T ms"), "")
-	lines := strings.Split(text, "\n")
+	lines := strings.Split(expiry.ReplaceAllString(text, "before T. After"), "\n")
 	for i, l := range lines {
 		lines[i] = strings.TrimRight(l, " ")
 	}

@@ -10,8 +10,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// backlogBlock is the part of Block that concerns the backlogs of suspended views.
-type backlogBlock interface {
+// BacklogBlock has the methods of a Block that concern the backlogs of suspended views.
+type BacklogBlock interface {
 	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
 	Continue(view uint32)
 	// DropBacklog discards the state of a suspended view, and of the views above it.
@@ -20,12 +20,16 @@ type backlogBlock interface {
 	EraseKey(history uint32, key []byte)
 }
 
+func (d *Runner) addBacklogStep(do func(b BacklogBlock)) {
+	d.addStep(func(b Block) { do(b.(BacklogBlock)) })
+}
+
 // resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
 // says FROM RETAINED, which is how erased rows are purged from a view.
 func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
 	if !fromRetained && d.canCatchUp(view) {
 		d.warnOfErasures(view)
-		d.addStep(func(b Block) { b.Continue(view.ID) })
+		d.addBacklogStep(func(b BacklogBlock) { b.Continue(view.ID) })
 		return nil
 	}
 	hint := HintResume
@@ -55,12 +59,12 @@ func (d *Runner) dropBacklog(view *catalog.Relation) *tx.Reject {
 		return rej
 	}
 	d.noteEmptied(view)
-	d.addStep(func(b Block) { b.DropBacklog(view.ID) })
+	d.addBacklogStep(func(b BacklogBlock) { b.DropBacklog(view.ID) })
 	return nil
 }
 
-// canCatchUp reports whether a view is suspended and has a backlog, taking the statements so far into
-// account.
+// canCatchUp reports whether a view is suspended and has a backlog, taking the statements so far
+// into account.
 func (d *Runner) canCatchUp(view *catalog.Relation) bool {
 	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) || d.checkNoSuccessor(view) != nil {
 		return false
@@ -99,9 +103,9 @@ func (d *Runner) noteEmptied(view *catalog.Relation) {
 	}
 }
 
-// checkBacklogsKept refuses to empty a view because of a statement about cause, if that would cost it
-// or a view above it a backlog that a rebuild cannot replace. If consent is set, the signer accepts
-// that for its own views.
+// checkBacklogsKept refuses to empty a view because of a statement about cause, if that would cost
+// it or a view above it a backlog that a rebuild cannot replace. If consent is set, the signer
+// accepts that for its own views.
 func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) *tx.Reject {
 	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
 		return nil
@@ -119,8 +123,8 @@ func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) 
 		rej := tx.RejectSQL("55000", fmt.Sprintf("materialized view %s is suspended, and could no "+
 			"longer catch up", cat.Describe(v)))
 		rej.Hint = fmt.Sprintf("It would lose what it has computed from expired rows. To accept that, "+
-			"its owner can SUSPEND it WITHOUT BACKLOG, or the owner of %s can SET (backlog_retention = "+
-			"'0').", cat.Describe(cause))
+			"its owner can SUSPEND it WITHOUT BACKLOG, or the owner of %q can SET (backlog_retention = "+
+			"'0').", cause.Name)
 		return rej
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -25,7 +26,8 @@ func (d *Runner) alteredRowSecurity(old *catalog.Relation, s *sql.Alter) *tx.Rej
 		}
 	}
 	def := s.Relation
-	if old.ActivePolicies() == "" && def.ActivePolicies() != "" {
+	was, is := old.ActivePolicies() != "", def.ActivePolicies() != ""
+	if is && !was || was && !is && !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
 		d.Regranted = append(d.Regranted, def.ID)
 	}
 	if def.Blinding() == 0 || def.Blinding() == old.Blinding() {

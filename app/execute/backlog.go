@@ -24,6 +24,8 @@ import (
 // The status of a view has a watermark exactly while it has a backlog, because sessions validate
 // statements without the engine.
 
+var _ ddl.BacklogBlock = (*blockState)(nil)
+
 // backlogs returns what the engine needs to keep backlogs, or nil if it keeps none.
 func (b *blockState) backlogs() *engine.Backlogs {
 	if b.x.Rules.Has(legacy.SuspensionDiscardsState) {
@@ -71,11 +73,11 @@ func (b *blockState) noteBacklog(id uint32) {
 	}
 }
 
-// DropBacklog implements ddl.Block.
+// DropBacklog implements ddl.BacklogBlock.
 func (b *blockState) DropBacklog(id uint32) { b.dropBacklog(id, replicated.ReasonGoverned) }
 
-// dropBacklog discards the state of a view that has a backlog, and of the views above it. One that is
-// catching up is suspended with the given reason.
+// dropBacklog discards the state of a view that has a backlog, and of the views above it. One that
+// is catching up is suspended with the given reason.
 func (b *blockState) dropBacklog(id uint32, reason string) {
 	if !b.x.Engine.Behind(id) {
 		return
@@ -104,7 +106,7 @@ func (b *blockState) awaitsResume(id uint32) bool {
 		st.Reason != engine.ReasonInput && st.Reason != replicated.ReasonRevoked
 }
 
-// Continue implements ddl.Block.
+// Continue implements ddl.BacklogBlock.
 func (b *blockState) Continue(id uint32) {
 	st := b.x.Status[id]
 	if st.State == catalog.Suspended && b.x.Upcoming(id) == id && b.x.Engine.Continue(id) {
@@ -150,13 +152,7 @@ func (b *blockState) catchUpAll() {
 	b.flush()
 	defer func(of *batch.Budget) { b.s.Budget = of }(b.s.Budget)
 	for _, id := range views {
-		def := b.relation(id)
-		if slices.ContainsFunc(def.Inputs, func(in uint32) bool {
-			return b.x.Engine.Behind(b.x.InputOf(def, in))
-		}) {
-			continue
-		}
-		for running(id) && b.catchUp(def) {
+		for running(id) && b.catchUp(b.relation(id)) {
 		}
 	}
 }
@@ -228,8 +224,8 @@ func (b *blockState) caughtUp(def *catalog.Relation) {
 	}
 }
 
-// expireBacklogs drops the backlogs of suspended views that have reached the backlog_retention of an
-// input.
+// expireBacklogs drops the backlogs of suspended views that have reached the backlog_retention of
+// an input.
 func (b *blockMaintenance) expireBacklogs() {
 	for _, id := range b.x.Engine.AllBehind() {
 		st := b.x.Status[id]
@@ -282,8 +278,8 @@ func (b *blockState) eraseFromBacklogs(stream *catalog.Relation, e replicated.Er
 	})
 }
 
-// EraseKey implements ddl.Block. The rows of the table need nothing: their insertions and deletions
-// cancel in a backlog.
+// EraseKey implements ddl.BacklogBlock. The rows of the table need nothing: their insertions and
+// deletions cancel in a backlog.
 func (b *blockState) EraseKey(history uint32, key []byte) {
 	b.eachBehind(b.x.Source(history), func(view *catalog.Relation, in uint32) (uint64, bool) {
 		if in != history {
@@ -297,8 +293,9 @@ func (b *blockState) EraseKey(history uint32, key []byte) {
 	})
 }
 
-// eachBehind calls erase for each input of a view with a backlog that belongs to source. That returns
-// the offset from which the view is then complete, and false if it has exhausted the budget.
+// eachBehind calls erase for each input of a view with a backlog that belongs to source. That
+// returns the offset from which the view is then complete, and false if it has exhausted the
+// budget.
 func (b *blockState) eachBehind(
 	source uint32, erase func(view *catalog.Relation, in uint32) (completeFrom uint64, ok bool),
 ) {

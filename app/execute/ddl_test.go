@@ -25,7 +25,7 @@ func TestViewKeepsItsRowsInTheTransactionThatRebuildsIt(t *testing.T) {
 	x := network(t, `CREATE TABLE t AS SELECT generate_series(1, 1100) i;
 		CREATE MATERIALIZED VIEW v AS TABLE t`, "backfill_rows=100000")
 	x.ExpectResults("ok", x.SignSQL(`ALTER MATERIALIZED VIEW v SUSPEND;
-		ALTER MATERIALIZED VIEW v RESUME; CREATE TABLE c AS SELECT count(*) FROM v`))
+		ALTER MATERIALIZED VIEW v RESUME FROM RETAINED; CREATE TABLE c AS SELECT count(*) FROM v`))
 	expectValue(x, "TABLE c", "1100")
 }
 

@@ -197,7 +197,7 @@ func TestRebuildingALargeViewIsCheap(t *testing.T) {
 		CREATE MATERIALIZED VIEW v AS SELECT id, count(*) AS n, 10 / (id % 700) AS q FROM t GROUP BY id;
 		CREATE INDEX ON v (n); CREATE MATERIALIZED VIEW above AS SELECT id FROM v;
 		INSERT INTO t SELECT generate_series(1, 1500)`)
-	const rebuild = "ALTER MATERIALIZED VIEW v SUSPEND"
+	const rebuild = "ALTER MATERIALIZED VIEW v SUSPEND WITHOUT BACKLOG"
 	measure := func() uint64 {
 		x.DeclaredWork = 100_000
 		x.ExpectResults("ok ok", x.SignSQL(rebuild),

@@ -23,10 +23,14 @@ func (b *blockState) flush() {
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now, Rules: b.x.Rules, Deltas: b.segment,
 		Relations: b.x.BlockRows(b.ledger), Watermarks: b.pendingMarks, Indexes: b.copiesOf,
-		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger, Backlogs: b.backlogs(),
+		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
 	if !b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
+	}
+	backlogs := b.backlogs()
+	if backlogs != nil {
+		seg.Budget = engine.BacklogBudget{Budget: seg.Budget, Backlogs: backlogs}
 	}
 	writes := map[uint32]rowWrites{}
 	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
@@ -44,8 +48,10 @@ func (b *blockState) flush() {
 	b.x.Engine.Accept()
 	clear(b.unstepped)
 	b.noteSuspended(res.Suspensions) // the engine has already stopped them and their dependents
-	for _, id := range res.Overflown {
-		b.dropBacklog(id, replicated.ReasonBudget)
+	if backlogs != nil {
+		for _, id := range backlogs.Overflown {
+			b.dropBacklog(id, replicated.ReasonBudget)
+		}
 	}
 	b.viewsPanicked(res.Panics)
 	b.suspendOverBudget(res)

@@ -13,9 +13,9 @@ import (
 	"weir/stream/state"
 )
 
-// AffordBacklog charges the organisation of a view for work on its backlog, and reports whether that
-// was within its budget. This is a second share of view_work, because views are suspended when the
-// first is exhausted.
+// AffordBacklog charges the organisation of a view for work on its backlog, and reports whether
+// that was within its budget. This is a second share of view_work, because views are suspended when
+// the first is exhausted.
 func (w *SharedWork) AffordBacklog(view uint32, work int64) bool {
 	o := w.of(view)
 	if o.logged+uint64(work) > o.share {
@@ -25,8 +25,17 @@ func (w *SharedWork) AffordBacklog(view uint32, work int64) bool {
 	return true
 }
 
-// MeasureBacklogs returns the sizes of the backlogs of views at block time now. next returns the next
-// offset of a stream.
+// readsBehind reports whether an input of a view has a backlog. Its rows are not current, and its
+// changes do not pass through steps.
+func (x *State) readsBehind(view uint32) bool {
+	def := x.Catalog.ByID(view)
+	return def != nil && slices.ContainsFunc(def.Inputs, func(in uint32) bool {
+		return x.Engine.Behind(x.InputOf(def, in))
+	})
+}
+
+// MeasureBacklogs returns the sizes of the backlogs of views at block time now. next returns the
+// next offset of a stream.
 func (w *SharedWork) MeasureBacklogs(
 	views []uint32, now int64, next func(stream uint32) uint64,
 ) map[uint32]entries.BacklogSize {
@@ -119,7 +128,8 @@ func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
 				"have expired", x.Catalog.Describe(def)),
 		}
 		if deadline, ok := deadlines.Of(id); ok {
-			n.Message = "materialized view " + x.Catalog.Describe(def) + " keeps its state for now"
+			n.Message = "materialized view " + x.Catalog.Describe(def) + " keeps its state until " +
+				entries.TimeText(deadline)
 			n.Hint = entries.CatchUpHint(st.Reason, deadline)
 		} else if x.Rules.Has(legacy.SuspensionDiscardsState) {
 			n.Hint = "From protocol version 4 on, a suspended view keeps its state and catches up."

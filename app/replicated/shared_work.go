@@ -128,6 +128,9 @@ func (w *SharedWork) Spent(view uint32, work uint64) {
 // remaining rows it may read. If rows is 0, it must wait for the next block.
 func (w *SharedWork) BackfillLimits(view uint32, left int64) (work, rows int64) {
 	o := w.of(view)
+	if w.x.readsBehind(view) {
+		return 0, 0
+	}
 	if o.Full(&o.params) && !w.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		return 0, 0
 	}

@@ -56,6 +56,13 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 			n.expect("TABLE totals", "1|110|0")
 
 			n.run("ALTER MATERIALIZED VIEW known SUSPEND")
+			if !protocol.For(version).Has(legacy.SuspensionDiscardsState) {
+				_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
+				if err == nil || !strings.Contains(err.Error(), "could no longer catch up") {
+					t.Errorf("COPY under a suspended view: %v", err)
+				}
+				n.run("ALTER MATERIALIZED VIEW known SUSPEND WITHOUT BACKLOG")
+			}
 			_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
 			if err != nil {
 				t.Fatal(err)
@@ -81,7 +88,8 @@ func TestSuspendAndResumeInOneTransaction(t *testing.T) {
 	n.run(setup...)
 	for _, c := range []struct{ text, states string }{
 		{alter + "w SUSPEND;" + alter + "w RESUME", "live;live"},
-		{alter + "v SUSPEND;" + alter + "v RESUME", "live;suspended"},
+		{alter + "v SUSPEND;" + alter + "v RESUME", "live;live"},
+		{alter + "w SUSPEND", "live;suspended"},
 		{alter + "w RESUME;" + alter + "w SUSPEND;" + alter + "w RESUME", "live;live"},
 		{alter + "v SUSPEND; INSERT INTO t VALUES (2);" + alter + "w RESUME CASCADE", "live;live"},
 		{"SAVEPOINT s;" + alter + "v SUSPEND; ROLLBACK TO s;" + alter + "w RESUME", "live;live"},

@@ -43,7 +43,25 @@ type Backlogs struct {
 	// Afford charges the owner of a view for work on its backlog, and reports whether that was
 	// within the budget. If not, it charges nothing.
 	Afford func(view uint32, work int64) bool
+	// Overflown receives the views whose backlogs could not take a step, and must be dropped.
+	Overflown []uint32
 }
+
+// BacklogBudget is a Budget under which a view that fails keeps its state. Such a step must be
+// accepted.
+type BacklogBudget struct {
+	Budget
+	*Backlogs
+}
+
+// backlogs returns nil unless the segment has a BacklogBudget.
+func (s *Segment) backlogs() *Backlogs {
+	b, _ := s.Budget.(BacklogBudget)
+	return b.Backlogs
+}
+
+// reasonEntry suspends a view with an entry of state that is too long for a checkpoint.
+const reasonEntry = "ENTRY"
 
 // position is a point in the history of a view's inputs. Its slices are parallel to those.
 type position struct {

@@ -31,8 +31,8 @@ func storeWork(entries, size int64) int64 {
 	return max(operator.EntryWork*entries, batch.StoredByteWeight*size/ViewUnitBytes)
 }
 
-// recordAll adds the rows of a step to the backlogs of the views that miss it, and returns the views
-// for which afford refuses that. The writes are not accepted yet.
+// recordAll adds the rows of a step to the backlogs of the views that miss it, and returns the
+// views for which afford refuses that. The writes are not accepted yet.
 func (e *Engine) recordAll(plan *schedule, afford func(view uint32, work int64) bool) []uint32 {
 	// If the budget is short, it goes to the views whose input rows may expire.
 	slices.SortFunc(plan.missing, func(a, b *view) int {

@@ -38,9 +38,9 @@ type catchUp struct {
 }
 
 // CatchUp runs the next piece of the backlog of a view that has been continued. The view's inputs
-// must be live, and have no rows that are waiting for a step. A result must be followed by Accept or
-// Discard, and the view is live after one with Done. Its cost includes the backlogs of the view's
-// readers.
+// must be live, and have no rows that are waiting for a step. A result must be followed by Accept
+// or Discard, and the view is live after one with Done. Its cost includes the backlogs of the
+// view's readers.
 //
 // After a FillError nothing has changed: the caller must suspend the view, unless Narrow succeeds.
 func (e *Engine) CatchUp(id uint32, env Env, maxRows int64, k *Backlogs) (*FillResult, error) {
@@ -63,8 +63,8 @@ func (e *Engine) CatchUp(id uint32, env Env, maxRows int64, k *Backlogs) (*FillR
 	return &FillResult{ViewResult: o.res, RowsRead: int(c.read), Done: c.done}, nil
 }
 
-// Narrow makes the pieces of a view smaller, after the last call of CatchUp has exceeded the budget.
-// It reports whether that is possible.
+// Narrow makes the pieces of a view smaller, after the last call of CatchUp has exceeded the
+// budget. It reports whether that is possible.
 func (e *Engine) Narrow(id uint32) bool {
 	v := e.rels[id].view
 	c := v.cursor()
@@ -152,7 +152,7 @@ func (v *view) checkEntries(o outcome) outcome {
 		long = state.RunsOf(s).TooLong(v.sink.LongKeys) || long
 	}
 	if long && o.failed == "" {
-		return outcome{failed: ReasonEntry}
+		return outcome{failed: reasonEntry}
 	}
 	return o
 }
@@ -184,8 +184,8 @@ func (c *catchUp) readRows(to position) error {
 	return nil
 }
 
-// readChanges takes the next entries of one kind from the backlog: the corrections up to a position,
-// or if that is nil, the changes of the other stored inputs.
+// readChanges takes the next entries of one kind from the backlog: the corrections up to a
+// position, or if that is nil, the changes of the other stored inputs.
 func (c *catchUp) readChanges(kind byte, correctionsTo *position) {
 	size := int64(0)
 	for _, in := range slices.Sorted(slices.Values(c.v.prog.Inputs)) {

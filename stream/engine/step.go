@@ -28,8 +28,8 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 	for views := plan.next(); len(views) > 0; views = plan.next() {
 		e.stepLevel(views, seg, plan, res)
 	}
-	if seg.Backlogs != nil {
-		res.Overflown = e.recordAll(plan, seg.Backlogs.Afford)
+	if k := seg.backlogs(); k != nil {
+		k.Overflown = e.recordAll(plan, k.Afford)
 	}
 	slices.SortFunc(res.Views, func(a, b ViewResult) int { return cmp.Compare(a.ID, b.ID) })
 	return res, nil
@@ -151,7 +151,7 @@ func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Resu
 		}
 	}
 	for i := range all {
-		e.settle(all[i].view, all[i].out, seg.Backlogs, plan, res)
+		e.settle(all[i].view, all[i].out, seg.backlogs(), plan, res)
 	}
 }
 
@@ -173,7 +173,7 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 	default:
 		a.out = e.guard(a, seg, tooMuch)
 	}
-	if seg.Backlogs != nil {
+	if seg.backlogs() != nil {
 		a.out = a.view.checkEntries(a.out)
 	}
 	if seg.Storage != nil && a.out.failed == "" {

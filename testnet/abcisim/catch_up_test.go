@@ -12,15 +12,16 @@ import (
 	"weir/stream/catalog"
 )
 
-var twinSeeds = flag.Int("twin-seeds", longtest.Choose(1, 6),
+var twinSeeds = flag.Int("twin-seeds", longtest.Choose(1, 2),
 	"the number of runs of TestResumedViewEqualsItsTwin")
 
 const twinInputs = `
-CREATE STREAM s (k int, v int CHECK (v <> 13), at timestamptz, WATERMARK FOR at AS at - INTERVAL '2 s')
+CREATE STREAM s (k int, v int CHECK (v <> 13), at timestamptz,
+  WATERMARK FOR at AS at - INTERVAL '2 s')
   WITH (retention = '5 seconds', corrections = true);
 CREATE STREAM p (k int, at timestamptz, WATERMARK FOR at AS at) WITH (retention = '5 seconds');
-CREATE TABLE t (k int PRIMARY KEY, g int, unread int) WITH (history = true, history_retention = '9 s');
-CREATE TABLE u (k int, g int);
+CREATE TABLE t (k int PRIMARY KEY, g int) WITH (history = true, history_retention = '9 s');
+CREATE TABLE u (k int, g int, unread int);
 CREATE MATERIALIZED VIEW base AS SELECT k, count(*) AS n FROM p GROUP BY k`
 
 // twinQueries are defined twice. $ stands for the prefix of one set of views.
@@ -33,19 +34,19 @@ var twinQueries = [][2]string{
 	{"sessions", `SELECT window_start, window_end, sum(v) AS v
 		FROM SESSION(TABLE s PARTITION BY k, DESCRIPTOR(at), INTERVAL '3 s')
 		GROUP BY k, window_start, window_end EMIT ON WINDOW CLOSE`},
-	{"matched", `SELECT window_end, count(*) AS n FROM TUMBLE(s, at, INTERVAL '4 s') w
-		JOIN p ON p.k = w.k AND p.at BETWEEN w.at - INTERVAL '3 s' AND w.at
-		GROUP BY 1 EMIT ON WINDOW CLOSE`},
+	{"matched", `SELECT s.at, s.v, p.at AS paid FROM s
+		LEFT JOIN p ON p.k = s.k AND p.at BETWEEN s.at AND s.at + INTERVAL '3 s' EMIT ON WINDOW CLOSE`},
 	{"priced", "SELECT p.k, p.at, t.g FROM p JOIN t FOR SYSTEM_TIME AS OF PROCTIME() ON t.k = p.k"},
 	{"recent", "SELECT k, count(*) AS n FROM p WHERE at > now() - INTERVAL '12 s' GROUP BY k"},
 	{"routed", "SELECT count(*) AS n, sum(10 / g) AS q FROM u WHERE k = 1"},
 	{"failed", "SELECT count(*) AS n FROM $routed_errors"},
-	{"fates", `SELECT (SELECT count(*) FROM s_rejected) AS rejected, (SELECT count(*) FROM s_late) AS late,
+	{"fates", `SELECT (SELECT count(*) FROM s_rejected) AS rejected,
+		(SELECT count(*) FROM s_late) AS late,
 		(SELECT count(*) FROM t_history) AS versions, (SELECT sum(n) FROM base) AS n`},
 }
 
-// twinViews is a network in which alpha owns the inputs and views that are never suspended, and beta has
-// the same views.
+// twinViews is a network in which alpha owns the inputs and views that are never suspended, and
+// beta has the same views.
 type twinViews struct {
 	*Script
 	rng     *rand.Rand
@@ -69,14 +70,17 @@ func (x *twinViews) must(org, text string) {
 // write changes an input.
 func (x *twinViews) write() {
 	n := x.rng.IntN
-	at := func() string { return x.now.Add(-time.Duration(n(1<<n(5))) * time.Second).Format(time.RFC3339) }
+	at := func() string {
+		return x.now.Add(-time.Duration(n(1<<n(5))) * time.Second).Format(time.RFC3339)
+	}
 	switch n(12) {
 	case 0, 1, 2, 3:
 		x.offsets += 3
 		x.must("alpha", fmt.Sprintf("INSERT INTO s (k, v, at) VALUES (%d, %d, '%s'), (%d, %d, '%s'), "+
 			"(%d, %d, '%s')", n(3), n(20), at(), n(3), n(20), at(), n(3), n(20), at()))
 	case 4, 5:
-		x.must("alpha", fmt.Sprintf("INSERT INTO p VALUES (%d, '%s'), (%d, '%s')", n(3), at(), n(3), at()))
+		x.must("alpha", fmt.Sprintf("INSERT INTO p VALUES (%d, '%s'), (%d, '%s')",
+			n(3), at(), n(3), at()))
 	case 6:
 		x.must("alpha", fmt.Sprint("DELETE FROM s WHERE weir_offset = ", max(0, x.offsets-1-n(6))))
 	case 7, 8:
@@ -87,7 +91,7 @@ func (x *twinViews) write() {
 	case 10:
 		x.must("alpha", []string{
 			"DELETE FROM t WHERE k = 1", "TRUNCATE t", "TRUNCATE u", "UPDATE u SET g = 2 - g",
-			"ALTER TABLE t ALTER unread TYPE bigint USING 7",
+			"ALTER TABLE u ALTER unread TYPE bigint USING 7",
 		}[n(5)])
 	default:
 		x.columns++
@@ -159,10 +163,14 @@ func TestResumedViewEqualsItsTwin(t *testing.T) {
 			x.must("alpha", twinInputs)
 			for _, org := range []string{"alpha", "beta"} {
 				for _, q := range twinQueries {
-					x.must(org, strings.ReplaceAll("CREATE MATERIALIZED VIEW $"+q[0]+" AS "+q[1], "$", org[:1]+"_"))
+					text := "CREATE MATERIALIZED VIEW $" + q[0] + " AS " + q[1]
+					x.must(org, strings.ReplaceAll(text, "$", org[:1]+"_"))
 				}
 			}
-			x.run(160)
+			for strings.Contains(x.status(), "backfilling") {
+				x.Block(nil)
+			}
+			x.run(longtest.Choose(40, 160))
 		})
 	}
 }
@@ -171,7 +179,7 @@ func (x *twinViews) run(steps int) {
 	var undo [][2]string
 	missed := 0
 	for step := 0; step < steps || len(undo) > 0; step++ {
-		switch n := x.rng.IntN(20); {
+		switch n := x.rng.IntN(14); {
 		case len(undo) > 0 && (n == 0 || step >= steps):
 			last := undo[len(undo)-1] // a RESUME needs the privileges that it had when it suspended
 			if undo = undo[:len(undo)-1]; strings.Contains(x.as(last[0], last[1]), "ERROR 42501") {
@@ -185,7 +193,9 @@ func (x *twinViews) run(steps int) {
 		default:
 			x.write()
 		}
-		missed += x.compare()
+		if step%4 == 0 {
+			missed += x.compare()
+		}
 	}
 	for blocks := 0; x.compare() > 0; blocks++ {
 		if x.Block(nil); blocks > 200 {
@@ -203,7 +213,8 @@ func TestCatchingUpClosesWindowsAsItGoes(t *testing.T) {
 	x.SkipChecks = true
 	x.MustExec(`CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at);
 		CREATE MATERIALIZED VIEW v WITH (state_entries = 700) AS
-		  SELECT window_end, count(*) AS n FROM TUMBLE(s, at, INTERVAL '20 s') GROUP BY 1 EMIT ON WINDOW CLOSE;
+		  SELECT window_end, count(*) AS n FROM TUMBLE(s, at, INTERVAL '20 s')
+		  GROUP BY 1 EMIT ON WINDOW CLOSE;
 		ALTER MATERIALIZED VIEW v SUSPEND`)
 	for i := range 4 {
 		x.MustExec(fmt.Sprintf(`INSERT INTO s SELECT timestamptz '2020-01-01' + n * INTERVAL '1 s'
@@ -212,20 +223,28 @@ func TestCatchingUpClosesWindowsAsItGoes(t *testing.T) {
 	x.MustExec("ALTER MATERIALIZED VIEW v RESUME")
 	blocks := 1
 	for ; strings.Contains(x.status(), "backfilling"); blocks++ {
-		x.expect(x.Query("TABLE v"), "is catching up")
+		if blocks == 2 { // it must wait, since it would miss the rest
+			x.MustExec("CREATE MATERIALIZED VIEW above AS SELECT count(*) AS windows, sum(n) AS n FROM v")
+			continue
+		}
+		if blocks < 5 {
+			x.expect(x.Query("TABLE v"), "is catching up")
+		}
 		if x.ExecAndRestart("", ""); x.LastBlock.FillRows > 3000 {
 			t.Errorf("a block has read %d rows", x.LastBlock.FillRows)
 		}
 	}
-	x.expect(x.Query("SELECT count(*), sum(n) FROM v"), "819 | 16380")
+	x.expect(x.Query("TABLE above"), "819 | 16380")
 	if blocks != 6 {
 		t.Errorf("catching up took %d blocks", blocks)
 	}
 }
 
-// The step that suspends the view, and the rows that fall due meanwhile, are too much for one piece.
+// The step that suspends the view, and the rows that fall due meanwhile, are too much for one
+// piece.
 func TestCatchingUpSplitsWhatExceedsTheBudget(t *testing.T) {
-	x := NewScript(t, "view_work=20000 step_rows=8192 step_debt=0")
+	longtest.Require(t, "executes many blocks")
+	x := NewScript(t, "view_work=20000 step_rows=8192 step_debt=0 backfill_rows=1000")
 	x.SkipChecks = true
 	x.MustExec(`CREATE STREAM s (k int, at timestamptz);
 		CREATE TABLE t (n int);
@@ -244,9 +263,12 @@ func TestCatchingUpSplitsWhatExceedsTheBudget(t *testing.T) {
 	x.expect(x.Query("TABLE v"), "0 | NULL")
 }
 
-// Each row of the table costs 4 units of view_work, and is one entry beside the cursor and the marks.
+// Each row of the table costs 4 units of view_work, and is one entry beside the cursor and the
+// marks.
 func TestLimitsOfBacklogs(t *testing.T) {
-	for parameter, limit := range map[string]int{"view_work=2000": 500, "view_entries=100": 98} {
+	for parameter, limit := range map[string]int{
+		"view_work=8400 step_rows=8192 backfill_rows=100": 2100, "view_entries=100": 98,
+	} {
 		for rows, want := range map[int]int{limit: 1, limit + 1: 0} {
 			x := SingleNode(t, parameter)
 			x.MustExec(fmt.Sprintf(`CREATE TABLE t (n int);

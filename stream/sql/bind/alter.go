@@ -17,8 +17,8 @@ func (b *binder) alterView(a *parse.Alter) (statement.Statement, error) {
 		return nil, b.errorf(a.View.At, stateWrongObject, "%q is not a materialized view", r.Name)
 	}
 	return &statement.AlterView{
-		View: r.ID, Name: r.Name, Resume: a.Resume, Cascade: a.Cascade, Retained: a.Retained,
-		NoBacklog: a.NoBacklog,
+		View: r.ID, Name: r.Name, Resume: a.Resume, Cascade: a.Cascade,
+		Retained: a.Resume && a.Retained, NoBacklog: !a.Resume && a.Retained,
 	}, nil
 }
 

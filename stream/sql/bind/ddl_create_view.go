@@ -144,6 +144,8 @@ func (b *binder) materializedViewOptions(r *catalog.Relation, into *ast.IntoClau
 		}
 		var err error
 		switch {
+		case b.isBacklogOption(d):
+			err = b.backlogOption(r, d, false)
 		case d.Defname == "allowed_lateness":
 			err = b.allowedLateness(d)
 		case d.Defname == "state_entries" && !b.rules.Has(legacy.StateEntriesRejected):
