@@ -77,6 +77,7 @@ var schema = []string{
 
 const (
 	match   = "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts MEASURES "
+	view    = "CREATE MATERIALIZED VIEW z AS SELECT count(*) FROM "
 	outer   = "(SELECT x.b, y.a FROM t x LEFT JOIN t y ON x.id = y.a) q"
 	emitted = "CREATE MATERIALIZED VIEW z AS SELECT window_end, count(*) FROM " +
 		"TUMBLE(%s, ts, INTERVAL '1 minute') GROUP BY window_end EMIT ON WINDOW CLOSE"
@@ -163,6 +164,11 @@ var families = []family{
 	long("WITH queries", "WITH «q# AS (SELECT 1)|,» SELECT 1"),
 	long("join keys", "SELECT 1 FROM t x JOIN t y ON «x.a+#=y.a| AND »"),
 	long("join conditions", "SELECT 1 FROM "+list(60, "t x#", ",")+" WHERE «x0.a<x59.a+#| AND »"),
+	long("factored joins", view+"t x, t y WHERE «x.a=y.a AND x.id=# AND y.s='#'| OR »"),
+	long("implied filters", view+list(12, "t x#", ",")+" WHERE «"+list(12, "x#.a=1", " AND ")+"| OR »"),
+	long("copied filters", view+"w x, w y WHERE «x.c0=y.c# AND x.c0<#| AND »"),
+	long("derived keys", view+"w x, w y WHERE "+list(2, "(«coalesce(x.c0,#)=y.c0| AND »)", " OR ")),
+	long("postponed joins", view+"(SELECT «x#.a AS a#|,» FROM «t x#|,») p, t WHERE «a#=t.a| AND »"),
 	long("bands", "SELECT 1 FROM t x JOIN t y ON «x.ts<y.ts| AND »"),
 	long("conditions in a subquery",
 		"SELECT 1 FROM t WHERE EXISTS (SELECT FROM t x WHERE x.id=t.id AND «x.a<>#| AND »)"),

@@ -26,6 +26,7 @@ func (g *graph) findClasses() {
 }
 
 func (g *graph) unite(a, b int) {
+	g.meter.Pay(8 + len(g.cols)/2)
 	x, y := g.classOf(a), g.classOf(b)
 	if slices.Contains(x.ids, b) {
 		return
@@ -49,6 +50,7 @@ func (g *graph) classOf(id int) class {
 // restrictions returns the filters that compare a column with constants.
 func (g *graph) restrictions(id int) (out []expr.Expr) {
 	for _, f := range g.leaves[g.cols[id].leaf].filters {
+		g.meter.Times(4, func() { g.meter.PayExpr(f) })
 		if slices.Equal(expr.Columns(f), []int{id}) && dependsOnOrderOnly(f) {
 			out = append(out, f)
 		}
@@ -60,6 +62,8 @@ func (g *graph) restrictions(id int) (out []expr.Expr) {
 func (g *graph) restrict(id int, filters []expr.Expr) {
 	l := g.leaves[g.cols[id].leaf]
 	for _, f := range filters {
+		g.meter.Times(2+2*len(l.filters), func() { g.meter.PayExpr(f) })
+		g.meter.PayExpr(l.filters...)
 		f = expr.Rewrite(f, func(e expr.Expr) expr.Expr {
 			if _, ok := e.(expr.Column); ok {
 				return g.column(id)
@@ -67,7 +71,7 @@ func (g *graph) restrict(id int, filters []expr.Expr) {
 			return e
 		})
 		if !slices.ContainsFunc(l.filters, func(has expr.Expr) bool { return expr.Equal(has, f) }) {
-			l.filters = append(l.filters, f)
+			l.filters, g.derived = append(l.filters, f), true
 		}
 	}
 }
@@ -103,6 +107,7 @@ func (g *graph) filterDependents() {
 func (g *graph) equateWithinLeaves(c class) {
 	for i, id := range c.ids {
 		at := g.cols[id].leaf
+		g.meter.Pay(8 + i/8)
 		if j := slices.IndexFunc(c.ids[:i], func(k int) bool { return g.cols[k].leaf == at }); j >= 0 {
 			g.leaves[at].filters = append(g.leaves[at].filters, g.equality(c.ids[j], id))
 		}

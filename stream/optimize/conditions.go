@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"weir/stream/access"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -120,10 +119,12 @@ func compare(op string, a, b expr.Expr) expr.Expr {
 
 // normalized returns conjuncts that are true for the same rows as pred. They fail for no other
 // rows.
-func normalized(pred expr.Expr) (out []expr.Expr) {
+func (g *graph) normalized(pred expr.Expr) (out []expr.Expr) {
+	g.meter.Times(24, func() { g.meter.PayExpr(pred) }) // also for the caller's passes
 	for _, c := range conjuncts(expr.Rewrite(pred, compareAsDate)) {
-		out = append(out, factored(c)...)
+		out = append(out, factored(c, g.pinned)...)
 	}
+	g.derived = g.derived || !slices.EqualFunc(out, conjuncts(pred), expr.Equal)
 	return out
 }
 
@@ -150,8 +151,8 @@ func isComparison(op string) bool {
 }
 
 // factored moves the conjuncts that all branches of a disjunction share in front of it:
-// (a AND b) OR (a AND c) becomes a, (b OR c). Conjuncts that can fail stay where they are.
-func factored(e expr.Expr) []expr.Expr {
+// (a AND b) OR (a AND c) becomes a, (b OR c). Pinned conjuncts stay where they are.
+func factored(e expr.Expr, pinned func(expr.Expr) bool) []expr.Expr {
 	or := disjuncts(e)
 	if len(or) < 2 {
 		return []expr.Expr{e}
@@ -160,7 +161,7 @@ func factored(e expr.Expr) []expr.Expr {
 	for i, b := range or {
 		branches[i] = conjuncts(b)
 		for _, c := range branches[i] {
-			if id := identity(c); shared[id] == i && !access.CanFail(c) {
+			if id := identity(c); shared[id] == i && !pinned(c) {
 				shared[id]++
 			}
 		}
@@ -172,7 +173,7 @@ func factored(e expr.Expr) []expr.Expr {
 			out = append(out, c)
 		}
 	}
-	if len(out) == 0 || access.CanFail(e) {
+	if len(out) == 0 || pinned(e) {
 		return append(out, e)
 	}
 	for i, b := range branches {

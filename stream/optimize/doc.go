@@ -1,5 +1,5 @@
-// Package optimize is the cost-based optimizer of ad hoc queries. Plan is a pure function from a
-// rewritten plan and statistics to an equivalent plan.
+// Package optimize plans joins. Plan, the cost-based optimizer of ad hoc queries, is a pure function
+// from a rewritten plan and statistics to an equivalent plan.
 //
 // It flattens each tree of joins and filters into a join graph (graph.go), and then
 //
@@ -21,6 +21,8 @@
 // in package rewrite, no row fails that did not fail before, but a row may be dropped before it
 // fails. Plans with volatile functions are left alone.
 //
-// Statistics are local to a node, so the package must never be used for views, writes or proofs, or
-// for anything else that validators compute.
+// Statistics are local to a node, so Plan must never be used for views, writes or proofs, or for
+// anything else that validators compute. Views and writes get Static instead. It derives the same
+// keys and filters, and orders joins by their keys alone (written_order.go). What it reaches,
+// including graph.go, conditions.go, classes.go and build.go, is therefore part of the protocol.
 package optimize

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/stream/access"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -42,12 +43,23 @@ func (s set) leaves() iter.Seq[int] {
 // graph is the join graph of a tree of joins, filters and simple projections. Its expressions refer
 // to columns by their index in cols.
 type graph struct {
+	meter *cost.Meter // nil for ad hoc queries
+	// pinned reports whether an expression must not be evaluated for rows that did not reach it. It
+	// holds at least for those that can fail, which is how the comments below call them.
+	pinned func(expr.Expr) bool
+	// movesComputed is set if computed columns may move to the leaves. That frees the join order, but
+	// a view would keep them in the state of each join.
+	movesComputed bool
+
 	leaves []*leaf
 	cols   []graphColumn
 	conds  []condition
 	// classes are the equivalence classes of the columns of inner leaves that equalities connect.
 	classes []class
 	stages  int
+	written [][2]set // the sides of the tree's joins, from the bottom up
+	// derived is set once the graph has a key or a filter that package rewrite does not find.
+	derived bool
 }
 
 type graphColumn struct {
@@ -61,7 +73,8 @@ type graphColumn struct {
 // its left side on its own, so it commutes with inner joins and filters, and can be applied to any
 // set of leaves that includes those that it needs.
 type leaf struct {
-	node    plan.Node
+	written plan.Node   // the input of the tree
+	node    plan.Node   // the same, with the columns that columnFor has added
 	ids     []int       // the graph's column for each column of node
 	filters []expr.Expr // conditions on this leaf alone; none can fail
 
@@ -90,13 +103,14 @@ type class struct {
 
 // newGraph returns the graph of a tree, and the graph's column for each output column of the tree.
 func newGraph(n plan.Node) (*graph, []int) {
-	g := &graph{}
+	g := &graph{pinned: access.CanFail, movesComputed: true}
 	return g, g.add(n, maxLeaves)
 }
 
 // add adds a tree as at most room leaves, and returns its columns.
 func (g *graph) add(n plan.Node, room int) []int {
 	first := len(g.leaves)
+	g.meter.Pay(8)
 	switch n := n.(type) {
 	case *plan.Filter:
 		ids := g.add(n.Input, room)
@@ -111,10 +125,14 @@ func (g *graph) add(n plan.Node, room int) []int {
 			break
 		}
 		left := g.add(n.Left, room-1)
+		scope := g.since(first)
 		if n.Kind != plan.InnerJoin {
-			return g.addDependent(n, left, g.since(first))
+			g.written = append(g.written, [2]set{scope, only(len(g.leaves))})
+			return g.addDependent(n, left, scope)
 		}
-		right := g.add(n.Right, room-(len(g.leaves)-first))
+		right := g.add(n.Right, room-scope.size())
+		g.written = append(g.written, [2]set{scope, g.since(first) &^ scope})
+		g.meter.PaySearch(4 * (len(left) + len(right)))
 		for i, k := range n.LeftKeys {
 			g.addPredicate(g.equality(left[k], right[n.RightKeys[i]]), g.since(first))
 		}
@@ -131,7 +149,8 @@ func (g *graph) add(n plan.Node, room int) []int {
 func (g *graph) since(first int) set { return below(len(g.leaves)) &^ below(first) }
 
 func (g *graph) addLeaf(n plan.Node) *leaf {
-	l := &leaf{node: n}
+	g.meter.PayPlan(n)
+	l := &leaf{written: n, node: n}
 	for _, f := range n.Schema() {
 		l.ids = append(l.ids, len(g.cols))
 		g.cols = append(g.cols, graphColumn{len(g.leaves), f.Type})
@@ -143,12 +162,14 @@ func (g *graph) addLeaf(n plan.Node) *leaf {
 // addProject adds the input of a projection, if its expressions can move to the leaves.
 func (g *graph) addProject(n *plan.Project, room int) (ids []int, ok bool) {
 	var computed []expr.Expr
+	g.meter.Pay(2 * len(n.Exprs))
 	for _, e := range n.Exprs {
 		if _, plain := e.(expr.Column); !plain {
 			computed = append(computed, e)
 		}
 	}
-	if len(computed) > maxComputed || slices.ContainsFunc(computed, access.CanFail) {
+	if len(computed) > maxComputed || len(computed) > 0 && !g.movesComputed ||
+		slices.ContainsFunc(computed, g.pinned) {
 		return nil, false
 	}
 	before := *g
@@ -171,23 +192,27 @@ func (g *graph) addProject(n *plan.Project, room int) (ids []int, ok bool) {
 func (g *graph) addDependent(n *plan.Join, left []int, scope set) []int {
 	l := g.addLeaf(n.Right)
 	self, ids := only(len(g.leaves)-1), slices.Concat(left, l.ids)
-	l.kind = n.Kind
+	g.meter.PaySearch(4 * len(ids))
 	var on []expr.Expr
 	for i, k := range n.LeftKeys {
 		on = append(on, g.equality(left[k], l.ids[n.RightKeys[i]]))
 	}
 	if n.Residual != nil {
-		on = append(on, normalized(g.over(n.Residual, ids))...)
+		for _, c := range g.normalized(g.over(n.Residual, ids)) {
+			on = append(on, g.asKey(c)) // while the leaf still counts as inner
+		}
 	}
+	l.kind = n.Kind
 	for _, c := range on {
+		g.meter.Times(8, func() { g.meter.PayExpr(c) })
 		reads := g.leavesOf(c)
 		l.needs |= g.closure(reads &^ self)
 		a, b, isKey := equatedColumns(c)
 		switch {
-		case access.CanFail(c):
+		case g.pinned(c):
 			l.needs, l.residual = scope, append(l.residual, c)
 		case reads == self:
-			l.filters = append(l.filters, c)
+			l.filters, g.derived = append(l.filters, c), g.derived || expr.CanFail(c)
 		case isKey && reads.has(self): // the leaf's own columns are the newest
 			l.keys = append(l.keys, [2]int{min(a, b), max(a, b)})
 		default:
@@ -206,19 +231,18 @@ func (g *graph) addDependent(n *plan.Join, left []int, scope set) []int {
 // addPredicate adds a predicate that stood above the leaves in scope.
 func (g *graph) addPredicate(pred expr.Expr, scope set) {
 	g.stages++
-	for _, c := range normalized(pred) {
-		if access.CanFail(c) {
+	for _, c := range g.normalized(pred) {
+		if g.pinned(c) {
 			g.conds = append(g.conds, condition{c, scope, g.stages})
 			g.addImplied(c)
 			continue
 		}
 		if at := g.innerLeaf(c); at >= 0 {
 			g.leaves[at].filters = append(g.leaves[at].filters, c)
+			g.derived = g.derived || scope.size() > 1 && expr.CanFail(c) // such as LIKE
 			continue
 		}
-		if a, b, ok := equated(c); ok && g.innerLeaf(a) >= 0 && g.innerLeaf(b) >= 0 {
-			c = compare("eq", g.columnFor(a), g.columnFor(b))
-		}
+		c = g.asKey(c)
 		needs := g.closure(g.leavesOf(c))
 		if needs == 0 {
 			needs = only(scope.first())
@@ -228,12 +252,28 @@ func (g *graph) addPredicate(pred expr.Expr, scope set) {
 	}
 }
 
+// asKey turns an equality between expressions over two inner leaves into one between columns. It
+// returns any other condition as it is.
+func (g *graph) asKey(c expr.Expr) expr.Expr {
+	a, b, ok := equated(c)
+	if _, _, plain := equatedColumns(c); !ok || plain || g.pinned(c) ||
+		g.innerLeaf(a) < 0 || g.innerLeaf(b) < 0 || g.innerLeaf(c) >= 0 {
+		return c
+	}
+	g.derived = true
+	return compare("eq", g.columnFor(a), g.columnFor(b))
+}
+
 // addImplied adds the filters on single leaves that follow from a disjunction.
 func (g *graph) addImplied(c expr.Expr) {
 	for at := range g.leavesOf(c).leaves() {
-		weaker := implied(c, func(e expr.Expr) bool { return g.innerLeaf(e) == at && !access.CanFail(e) })
+		g.meter.PayExpr(c)
+		weaker := implied(c, func(e expr.Expr) bool {
+			g.meter.Times(6, func() { g.meter.PayExpr(e) })
+			return g.innerLeaf(e) == at && !g.pinned(e)
+		})
 		if weaker != nil {
-			g.leaves[at].filters = append(g.leaves[at].filters, weaker)
+			g.leaves[at].filters, g.derived = append(g.leaves[at].filters, weaker), true
 		}
 	}
 }
@@ -278,6 +318,8 @@ func (g *graph) columnFor(e expr.Expr) expr.Column {
 	}
 	at := g.innerLeaf(e)
 	l := g.leaves[at]
+	g.meter.Pay(8 * len(l.ids))
+	g.meter.Times(2+len(l.ids)/16, func() { g.meter.PayExpr(e) })
 	p := pick(l.node, upTo(len(l.ids)))
 	p.Exprs, p.Names = append(p.Exprs, within(e, l.ids)), append(p.Names, "key")
 	l.node, l.ids = p, append(l.ids, len(g.cols))

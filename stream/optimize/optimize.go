@@ -108,6 +108,11 @@ func withInputs(n plan.Node, transform func(plan.Node) plan.Node) plan.Node {
 	default:
 		return n
 	}
+	return mapInputs(n, transform)
+}
+
+// mapInputs transforms the inputs of a node. It returns n itself if none changes.
+func mapInputs(n plan.Node, transform func(plan.Node) plan.Node) plan.Node {
 	inputs := slices.Clone(n.Children())
 	for i, in := range inputs {
 		inputs[i] = transform(in)

@@ -282,7 +282,7 @@ func (b *binder) finishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
 	if len(b.info.Views) > 0 {
 		readings = plan.Readings(n)
 	}
-	if n = b.narrowCorrections(b.rewriter(n)); readings != nil {
+	if n = b.planJoins(b.narrowCorrections(b.rewriter(n)), use); readings != nil {
 		plan.KeepReadings(readings, n)
 	}
 	if split := b.sortBeforeVolatile(n); split != n { // rewriting has merged the projections

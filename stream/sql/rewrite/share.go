@@ -31,6 +31,14 @@ type part struct {
 	settled bool
 }
 
+// InParts applies a transformation that keeps the schema to a plan, so that its equal parts that can
+// fail stay equal.
+func InParts(n plan.Node, meter *cost.Meter, transform func(plan.Node) plan.Node) plan.Node {
+	meter.Times(4, func() { meter.PayPlan(n) })
+	meter.PayDerive(n)
+	return (&sharing{Meter: meter}).apply(n, transform)
+}
+
 // apply rewrites a plan by settle, part by part.
 func (s *sharing) apply(n plan.Node, settle func(plan.Node) plan.Node) plan.Node {
 	s.count, s.ids = map[int]int{}, map[int]uint32{}
