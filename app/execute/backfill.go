@@ -75,8 +75,7 @@ func (b *blockState) fill(id uint32) {
 			return
 		}
 		env := b.fillEnv(id, work)
-		chunk := min(b.chunkRows(def), left)
-		res, err := b.x.Engine.Fill(id, env, int(chunk))
+		res, err := b.x.Engine.Fill(id, env, int(min(b.chunkRows(def), left)))
 		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {
 			if stopped.Panic != nil {
@@ -103,6 +102,7 @@ func (b *blockState) fill(id uint32) {
 		b.applyView(&res.ViewResult, writes)
 		b.x.Engine.Accept()
 		b.changed = true
+		chunk := int64(res.RowsUsed)
 		if res.Done {
 			chunk = int64(res.RowsRead)
 			b.x.SetState(id, catalog.Live, "")
@@ -116,7 +116,7 @@ func (b *blockState) fill(id uint32) {
 	}
 }
 
-// chunkRows returns the number of rows in a backfill chunk of a view.
+// chunkRows returns the maximum number of rows in a backfill chunk of a view.
 func (b *blockState) chunkRows(def *catalog.Relation) int64 {
 	switch {
 	case def.Options.Blobs() != nil:

@@ -206,6 +206,7 @@ type Env struct {
 type FillResult struct {
 	ViewResult
 	RowsRead int
+	RowsUsed int  // what the chunk counts as, unless it is the last
 	Done     bool // all inputs are read: the view is LIVE from the next step on
 }
 

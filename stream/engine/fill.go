@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/operator"
@@ -28,6 +29,8 @@ type cursor struct {
 	offset int64  // logs: the greatest offset read, -1 at first
 	key    []byte // stored relations: the greatest key read, nil at first
 	done   bool   // the end was reached once: everything live passes
+	// doublings is how often the size of chunks has doubled. It is the same for all inputs of a view.
+	doublings int
 }
 
 func newFill() *fill { return &fill{at: map[uint32]cursor{}} }
@@ -216,13 +219,13 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 	if o.res.Marks != nil {
 		e.next[id] = o.res.Marks
 	}
-	return &FillResult{ViewResult: o.res, RowsRead: read.rows, Done: read.done}, nil
+	return &FillResult{ViewResult: o.res, RowsRead: read.rows, RowsUsed: read.used, Done: read.done}, nil
 }
 
 // piece is what a piece of a backfill has read.
 type piece struct {
-	rows int
-	done bool
+	rows, used int // see FillResult
+	done       bool
 }
 
 // fillPiece reads a piece and runs it through the circuit of a view.
@@ -230,12 +233,18 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 	defer o.contain()
 	deltas := map[uint32]operator.Delta{}
 	v.fill.pending, read.done = map[uint32]cursor{}, true
+	k, adaptive := e.newChunk(v, maxRows), env.Rules.Supports(feature.AdaptiveBackfill)
 	for _, in := range v.prog.Inputs {
-		rows, c, err := e.readInput(v, in, env, maxRows, read.rows)
+		source, from, limit := sourceOf(e.input(v, in).def), v.fill.get(in), maxRows
+		if adaptive {
+			limit = read.rows + k.share(source)
+		}
+		rows, c, err := e.readInput(v, in, env, limit, read.rows)
 		if err != nil {
 			return read, o, err
 		}
-		read = piece{read.rows + rows.Len, read.done && c.done}
+		k.record(source, from, c, rows.Len)
+		read = piece{read.rows + rows.Len, maxRows, read.done && c.done}
 		v.fill.pending[in] = c
 		deltas[in] = operator.Delta{Rows: emptyOr(rows)}
 	}
@@ -259,7 +268,15 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 		return v.scans.adapt(in, r, d)
 	}
 	defer e.keepScratch(v)
-	return read, e.run(a, seg, tooMuch), nil
+	if o = e.run(a, seg, tooMuch); adaptive {
+		read.used = max(k.used, 1)
+		for _, in := range v.prog.Inputs {
+			c := v.fill.pending[in]
+			c.doublings = k.next(o.res.Meter.Cost, env.Work)
+			v.fill.pending[in] = c
+		}
+	}
+	return read, o, nil
 }
 
 // FillError says that a backfill failed and suspended its view. No step is under way after it.
@@ -366,9 +383,10 @@ func (r *relation) add(b *batch.Builder, entry []byte) int64 {
 	return int64(weight)
 }
 
-// append encodes a cursor: done, offset, then the key behind a presence byte.
+// append encodes a cursor: flags, offset and key. The flags are 1 if it is done, 2 if it has a key,
+// and four times its doublings.
 func (c cursor) append(dst []byte) []byte {
-	flags := byte(0)
+	flags := byte(c.doublings << 2)
 	if c.done {
 		flags |= 1
 	}
@@ -381,10 +399,11 @@ func (c cursor) append(dst []byte) []byte {
 }
 
 func decodeCursor(b []byte) (cursor, error) {
-	if len(b) < 9 || b[0] > 3 || b[0]&2 == 0 && len(b) > 9 {
+	if len(b) < 9 || b[0]>>2 > maxDoublings || b[0]&2 == 0 && len(b) > 9 {
 		return cursor{}, ErrState
 	}
 	c := cursor{done: b[0]&1 != 0, offset: int64(binary.BigEndian.Uint64(b[1:]))}
+	c.doublings = int(b[0] >> 2)
 	if b[0]&2 != 0 {
 		c.key = append([]byte{}, b[9:]...)
 	}
