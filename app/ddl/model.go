@@ -8,6 +8,7 @@ import (
 	"weir/app/units"
 	"weir/stream/blob"
 	"weir/stream/model"
+	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
@@ -37,6 +38,14 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	if len(answer.Rows) == 0 {
 		return tx.RejectSQL("22023", "the query returns no rows to train on")
 	}
+	types := plan.Types(s.Source.Schema())
+	if work := training.EncodeWork(len(answer.Rows), types); work > 0 {
+		d.s.Budget.Take(work)
+	}
+	options, err := training.Encode(s.Training, types, answer.Rows)
+	if err != nil {
+		return tx.RejectSQL("22023", err.Error())
+	}
 	m := s.Function.Model()
 	m.Height, m.Rows = d.s.Height, int64(len(answer.Rows))
 	sql.SetModel(s.Function, m)
@@ -44,7 +53,7 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 		return rej
 	}
 	d.s.Budget.Take(training.BeginWork(len(answer.Rows), len(answer.Rows[0])))
-	training.Begin(unit, s.Function.ID, s.Training, answer.Rows)
+	training.Begin(unit, s.Function.ID, options, answer.Rows)
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
 		Message:  fmt.Sprintf("model %q is being trained in the background", s.Function.Name),

@@ -82,8 +82,8 @@ func Numbering(m *model.Model) (text string, plain bool) {
 			numbers, names = append(numbers, strconv.Itoa(i)), append(names, out.Name)
 			pairs = append(pairs, fmt.Sprintf("%d for %q", i, out.Name))
 		}
-		return "predict returns the number of the class, not its label: " + strings.Join(pairs, ", "),
-			slices.Equal(numbers, names)
+		return "predict returns the label of the class; before protocol version 4, its number: " +
+			strings.Join(pairs, ", "), slices.Equal(numbers, names)
 	}
 	return "", true
 }

@@ -19,6 +19,9 @@ type Model struct {
 	Outputs []string
 	// Margin is set if the output of a binary classifier is a score around 0, not a probability.
 	Margin bool
+	// Labels is the type in which predict returns the names of Outputs: Float8 or Text. If it is
+	// Null, predict returns the number of the class.
+	Labels value.Kind
 	// Columns are the declared outputs of ML_PREDICT, if any.
 	Columns []Argument
 
@@ -74,7 +77,10 @@ func (f *Function) SetModel(m *Model) {
 	for _, n := range [...]int64{m.Height, m.Rows, m.Passes, m.MaxPasses} {
 		b = canon.AppendVarint(b, n)
 	}
-	f.Options = f.Options.With(optionModel, string(canon.AppendString(b, m.Failure)))
+	if b = canon.AppendString(b, m.Failure); m.Labels != value.Null {
+		b = canon.AppendBool(b, m.Labels == value.Text)
+	}
+	f.Options = f.Options.With(optionModel, string(b))
 }
 
 // Model returns the description stored by SetModel, or nil.
@@ -99,7 +105,12 @@ func (f *Function) Model() *Model {
 	for _, n := range [...]*int64{&m.Height, &m.Rows, &m.Passes, &m.MaxPasses} {
 		*n = rd.Varint()
 	}
-	if m.Failure = rd.String(); rd.Close() != nil || m.Task > model.Clustering {
+	if m.Failure = rd.String(); rd.Len() > 0 {
+		if m.Labels = value.Float8; rd.Bool() {
+			m.Labels = value.Text
+		}
+	}
+	if rd.Close() != nil || m.Task > model.Clustering {
 		return nil
 	}
 	return m

@@ -45,6 +45,11 @@ const (
 type Options struct {
 	Kind     Kind
 	Features []string // names
+	// Vocabularies is empty, or lists the values of each feature that is a text. Its column holds
+	// indexes into that list, and is one-hot encoded.
+	Vocabularies [][]string
+	// Classes has the names of the labels 0, 1 and so on, if they are texts.
+	Classes []string
 	// Classify makes BoostedTrees a classifier. The labels of a classifier are the integers from 0.
 	Classify bool
 	// L2 is the penalty on squared weights or leaf values: scikit-learn's alpha, 1/C or
@@ -84,6 +89,7 @@ func (o *Options) validate() error {
 		value, least, most int
 	}{
 		{"the number of features", len(o.Features), 1, MaxFeatures},
+		{"the number of numeric features and different texts", o.width(), 1, MaxFeatures},
 		{"iterations", o.Iterations, 1, MaxIterations},
 		{"clusters", o.Clusters, 1, MaxClusters},
 		{"restarts", o.Restarts, 1, MaxRestarts},
@@ -100,6 +106,10 @@ func (o *Options) validate() error {
 		return fmt.Errorf("%w: l2 must be from 0 to %g", ErrOptions, MaxMagnitude)
 	case !(o.LearningRate > 0 && o.LearningRate <= 1):
 		return fmt.Errorf("%w: learning_rate must be above 0 and at most 1", ErrOptions)
+	case len(o.Classes) > 0 && !o.classifies():
+		return fmt.Errorf("%w: only a classifier can have a text label", ErrOptions)
+	case len(o.Vocabularies) > len(o.Features):
+		return fmt.Errorf("%w: there are more vocabularies than features", ErrOptions)
 	case o.Classify && (o.Kind == Linear || o.Kind == KMeans):
 		return fmt.Errorf("%w: kind %s cannot classify", ErrOptions, o.Kind)
 	}

@@ -8,7 +8,11 @@ import (
 	"weir/internal/canon"
 )
 
-const stateFormat = 1
+// The formats of the state. Only options with texts have the second.
+const (
+	stateFormat     = 1
+	textStateFormat = 2
+)
 
 // codec writes the fields that it is shown, or reads them if it has a reader. One description of
 // the state thus serves both directions.
@@ -101,8 +105,17 @@ func codeList[T any](c *codec, list *[]T, most int, item func(*T)) {
 
 func (o *Options) code(c *codec) {
 	format := stateFormat
-	c.int(&format, stateFormat)
-	c.require(format == stateFormat)
+	if len(o.Vocabularies)+len(o.Classes) > 0 {
+		format = textStateFormat
+	}
+	c.int(&format, textStateFormat)
+	if c.require(format >= stateFormat); format == textStateFormat {
+		codeList(c, &o.Vocabularies, MaxFeatures, func(v *[]string) {
+			codeList(c, v, MaxFeatures, c.text)
+		})
+		codeList(c, &o.Classes, MaxClasses, c.text)
+		c.require(len(o.Vocabularies)+len(o.Classes) > 0)
+	}
 	c.text((*string)(&o.Kind))
 	codeList(c, &o.Features, MaxFeatures, c.text)
 	c.bool(&o.Classify)

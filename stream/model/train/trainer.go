@@ -73,7 +73,7 @@ func Start(options Options) (*Trainer, error) {
 		return nil, err
 	}
 	options.Features = slices.Clone(options.Features)
-	n := len(options.Features) + 1
+	n := options.width() + 1
 	return &Trainer{options: options, columns: make([]column, n), row: make([]float64, n)}, nil
 }
 
@@ -118,7 +118,7 @@ func (t *Trainer) FinishWork() int64 {
 // and, except for KMeans, a last one for the label. A row whose label is NULL is skipped, and NaN
 // counts as NULL. FinishPass reports invalid values.
 func (t *Trainer) Add(columns []model.Column, n int) {
-	want := len(t.columns)
+	want := len(t.options.Features) + 1
 	if t.options.Kind == KMeans {
 		want--
 	}
@@ -126,8 +126,9 @@ func (t *Trainer) Add(columns []model.Column, n int) {
 		panic("train: Add needs an unfinished trainer, and one column for each feature and label")
 	}
 	for i := range n {
+		row := t.row[:0]
 		for j := range columns {
-			t.row[j] = columns[j].At(i)
+			row = t.options.appendEncoded(row, j, columns[j].At(i))
 		}
 		if t.admit() {
 			t.addRow()
@@ -247,16 +248,17 @@ func (t *Trainer) margins() int {
 	return 1
 }
 
-// Model returns the finished model. The baseline of each input is its mean.
+// Model returns the finished model.
 func (t *Trainer) Model() (*model.Model, error) {
 	if !t.done {
 		return nil, fmt.Errorf("%w: training has not finished", ErrState)
 	}
 	var spec model.Spec
-	for j, name := range t.options.Features {
-		spec.Inputs = append(spec.Inputs, model.Input{Name: name, Baseline: t.columns[j].mean})
-	}
 	t.learner.describe(&spec)
+	t.describeInputs(&spec)
+	if err := t.options.nameClasses(&spec); err != nil {
+		return nil, err
+	}
 	return model.New(spec)
 }
 

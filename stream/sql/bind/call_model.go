@@ -2,6 +2,7 @@ package bind
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -12,6 +13,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/embedded"
+	"weir/stream/model"
 	"weir/stream/value"
 )
 
@@ -114,47 +116,72 @@ func (b *binder) modelCall(f *ast.FuncCall, name string, c *exprContext) (
 	if err != nil {
 		return s, true, err
 	}
-	if err := b.checkInputOrder(m, list[1:]); err != nil {
+	inputs, err := b.arrangeInputs(m, list[1:])
+	if err != nil {
 		return s, true, err
 	}
-	args, err := b.exprs(&ast.NodeList{Items: list[1:]}, c)
+	args, err := b.exprs(&ast.NodeList{Items: inputs}, c)
 	if err != nil {
 		return s, true, err
 	}
 	e, err := b.callModel(embedded.ModelPrefix+name, m, args, f.Location())
+	if err == nil && embedded.ModelPrefix+name == embedded.Predict {
+		e, err = b.classLabel(e, labelValues(m.Model), f.Location())
+	}
 	return scalar{expr: e, at: f.Location()}, true, err
 }
 
-// checkInputOrder rejects a column that has the name of another of the model's inputs than the one
-// in its position, since swapped features would give wrong scores without an error.
-func (b *binder) checkInputOrder(m *namedModel, args []ast.Node) error {
-	if len(args) == 1 {
-		if array, ok := withoutCasts(args[0]).(*ast.ArrayExpr); ok {
-			args = Items(array.Elements)
+// labelKind returns the type of the labels of a classifier, or Null if predict need not look them
+// up. A label is a number only if it prints as itself, unlike 007.
+func labelKind(m *catalog.Model) (kind value.Kind) {
+	if m.Task != model.Multiclass && m.Task != model.Binary {
+		return value.Null
+	}
+	for i, name := range m.Outputs {
+		f, err := strconv.ParseFloat(name, 64)
+		switch {
+		case err != nil || !(math.Abs(f) <= 1<<53) || strconv.FormatFloat(f, 'f', -1, 64) != name:
+			return value.Text
+		case f != float64(i) && m.Task == model.Multiclass:
+			kind = value.Float8
 		}
 	}
-	if len(args) != len(m.Inputs) {
+	return kind
+}
+
+// labelValues returns the results of predict by the number of the class, or nil if it returns what
+// the model computes.
+func labelValues(m *catalog.Model) (values []value.Datum) {
+	if m.Labels == value.Null || m.Task != model.Multiclass {
 		return nil
 	}
-	positions := map[string]int{}
-	for i, in := range m.Inputs {
-		positions[foldASCII(in.Name)] = i // a model file keeps the case that SQL folds
-	}
-	for i, n := range args {
-		ref, ok := withoutCasts(n).(*ast.ColumnRef)
-		if !ok {
-			continue
+	for _, name := range m.Outputs {
+		d := value.NewText(name)
+		if m.Labels == value.Float8 {
+			f, _ := strconv.ParseFloat(name, 64) // labelKind has accepted it
+			d = value.NewFloat(value.Float8, f)
 		}
-		name := LastPart(ref.Fields)
-		at, named := positions[foldASCII(name)]
-		if named && foldASCII(name) != foldASCII(m.Inputs[i].Name) {
-			e := b.errorf(n.Location(), stateBadParameter,
-				"%q is input %d of model %q, but is passed as input %d", name, at+1, m.name, i+1)
-			e.Hint = "Pass the inputs in the order that weir_models shows, or rename the column."
-			return e
-		}
+		values = append(values, d)
 	}
-	return nil
+	return values
+}
+
+// classLabel returns the label of the class with the given number, or that itself if labels is nil.
+func (b *binder) classLabel(number expr.Expr, labels []value.Datum, at int) (expr.Expr, error) {
+	if labels == nil {
+		return number, nil
+	}
+	position, err := b.apply(at, "+", scalar{expr: number},
+		scalar{expr: expr.Const{D: value.NewFloat(value.Float8, 1), T: float8Type}})
+	if err != nil {
+		return nil, err
+	}
+	index, err := b.castTo(position, int4Type, true)
+	if err != nil {
+		return nil, err
+	}
+	t := value.Of(labels[0].Kind)
+	return b.element(expr.Const{D: value.NewArray(t, labels), T: value.ArrayOf(t)}, index, at)
 }
 
 func withoutCasts(n ast.Node) ast.Node {
@@ -233,9 +260,7 @@ func (b *binder) modelInputs(m *namedModel, args []scalar, at int) ([]expr.Expr,
 		return []expr.Expr{e}, err
 	}
 	if len(args) != len(m.Inputs) {
-		e := b.errorf(at, "42883", "model %q has %d inputs, not %d", m.name, len(m.Inputs), len(args))
-		e.Hint = "SELECT inputs FROM weir_models lists them."
-		return nil, e
+		return nil, b.inputsError(at, "model %q has %d inputs, not %d", m.name, len(m.Inputs), len(args))
 	}
 	out := make([]expr.Expr, len(args))
 	for i, a := range args {

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -56,7 +57,7 @@ func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
 	if query != nil {
 		m, err = b.trainedModel(s, query, st)
 	} else {
-		m, err = b.importedModel(s)
+		m, err = b.importedModel(s, b.catalog.SameFunction(f))
 	}
 	if err != nil {
 		return nil, err
@@ -74,7 +75,10 @@ func SetModel(f *catalog.Function, m *catalog.Model) {
 	}
 }
 
-func (b *binder) importedModel(s *parse.CreateModel) (*catalog.Model, error) {
+// importedModel binds CREATE MODEL ... FROM. old is the model that it replaces, or nil.
+func (b *binder) importedModel(s *parse.CreateModel, old *catalog.Function) (
+	*catalog.Model, error,
+) {
 	if len(s.Options) > 0 {
 		return nil, b.errorf(s.Options[0].Name.At, stateBadParameter,
 			"an imported model has no option %q", s.Options[0].Name.Name)
@@ -92,10 +96,32 @@ func (b *binder) importedModel(s *parse.CreateModel) (*catalog.Model, error) {
 	}
 	m := new(catalog.Model)
 	m.Describe(decoded)
+	b.chooseLabels(m, old)
 	if err := b.nameModelInputs(m, s.Inputs); err != nil {
 		return nil, err
 	}
 	return m, b.modelOutputs(m, s.Outputs)
+}
+
+// chooseLabels decides whether predict returns the labels of an imported model. It does not if the
+// model replaces one that hid its labels, because the callers of that one expect numbers.
+func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
+	hidesLabels := func(m *catalog.Model) bool {
+		return m != nil && m.Task == model.Multiclass && m.Labels == value.Null &&
+			labelKind(m) != value.Null
+	}
+	const message = "predict returns the number of a class of this model, from 0, and not its label"
+	switch {
+	case !hidesLabels(m):
+	case b.rules.Has(legacy.PredictReturnsClassNumber):
+		b.warnUnmetered(message, "Look the label up in the column outputs of weir_models.")
+	case old != nil && hidesLabels(old.Model()):
+		b.notice("01000", message, "So did the model that it replaces. A new model returns labels.")
+		return
+	}
+	if !b.rules.Has(legacy.PredictReturnsClassNumber) {
+		m.Labels = labelKind(m)
+	}
 }
 
 // nameModelInputs applies the names that INPUT declares, and checks that all names are distinct.
@@ -154,7 +180,9 @@ func (b *binder) modelOutputs(m *catalog.Model, declared []parse.ModelColumn) er
 			kind = t.Elem
 		}
 		index := single && (m.Task == model.Multiclass || m.Task == model.Clustering)
-		if kind != value.Float8 && kind != value.Float4 && !(index && t.Kind.IsInteger()) {
+		integer := index && t.Kind.IsInteger() && (m.Labels != value.Float8 || classValues(m) != nil)
+		text := index && t.Kind == value.Text && m.Labels == value.Text
+		if kind != value.Float8 && kind != value.Float4 && !integer && !text {
 			return b.errorf(c.Name.At, stateMismatch,
 				"output %q must be a float8 or float4, not %s", c.Name.Name, t)
 		}

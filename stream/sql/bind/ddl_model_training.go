@@ -7,7 +7,9 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/fn/embedded"
 	"weir/stream/model/train"
 	"weir/stream/plan"
@@ -52,7 +54,8 @@ func (b *binder) trainedModel(s *parse.CreateModel, q *ast.SelectStmt, st *state
 		features = features[:len(features)-1]
 	}
 	st.Training = train.Defaults(train.Kind(given["kind"].Value), features)
-	st.Training.Classify = st.Training.Kind == train.BoostedTrees && labelType.Kind == value.Bool
+	st.Training.Classify = st.Training.Kind == train.BoostedTrees &&
+		(labelType.Kind == value.Bool || labelType.Kind == value.Text)
 	for _, o := range s.Options {
 		if !setTrainingOption(&st.Training, o) {
 			return nil, b.errorf(o.Name.At, stateBadParameter, "invalid value for option %q: %q",
@@ -65,8 +68,12 @@ func (b *binder) trainedModel(s *parse.CreateModel, q *ast.SelectStmt, st *state
 	}
 	_, most := trainer.Progress()
 	m := &catalog.Model{Kind: string(st.Training.Kind), MaxPasses: int64(most)}
-	for _, name := range features {
-		m.Inputs = append(m.Inputs, catalog.Argument{Name: name, Type: value.Of(value.Float8)})
+	if labelType.Kind == value.Text {
+		m.Labels = value.Text
+	}
+	for i, name := range features {
+		m.Inputs = append(m.Inputs,
+			catalog.Argument{Name: name, Type: value.Of(source.Exprs[i].Type().Kind)})
 	}
 	st.Source, err = b.finishPlan(source)
 	return m, err
@@ -102,7 +109,8 @@ func (b *binder) trainingOptions(s *parse.CreateModel) (map[string]parse.ModelOp
 	return given, nil
 }
 
-// trainingRows converts the columns of a query to float8, and moves the label, if any, to the end.
+// trainingRows converts the columns of a query to float8 or text, and moves the label, if any, to
+// the end.
 func (b *binder) trainingRows(rows plan.Node, label parse.ModelOption) (
 	_ *plan.Project, labelType value.Type, _ error,
 ) {
@@ -124,19 +132,28 @@ func (b *binder) trainingRows(rows plan.Node, label parse.ModelOption) (
 			return nil, labelType, b.errorf(0, stateDuplicateColumn,
 				"column %q specified more than once", f.Name)
 		}
-		if !isFeature(f.Type) {
-			e := b.errorf(0, stateMismatch,
-				"column %q has type %s, but training needs numbers or booleans", f.Name, f.Type)
-			e.Hint = "Encode it in the query, for example as colour = 'red' AS is_red."
-			return nil, labelType, e
-		}
-		e, err := b.feature(scalar{expr: ColumnAt(c, f.Type)})
+		e, err := b.trainingColumn(f.Name, scalar{expr: ColumnAt(c, f.Type)})
 		if err != nil {
 			return nil, labelType, err
 		}
 		out.Exprs, out.Names = append(out.Exprs, e), append(out.Names, f.Name)
 	}
 	return out, labelType, nil
+}
+
+func (b *binder) trainingColumn(name string, column scalar) (expr.Expr, error) {
+	t, accepted := column.typ(), "numbers or booleans"
+	if isFeature(t) {
+		return b.feature(column)
+	}
+	if b.rules.Supports(feature.TextTraining) {
+		if accepted = "numbers, booleans or texts"; t.Kind == value.Text {
+			return b.castTo(column, textType, true)
+		}
+	}
+	e := b.errorf(0, stateMismatch, "column %q has type %s, but training needs %s", name, t, accepted)
+	e.Hint = "Encode it in the query, for example as colour = 'red' AS is_red."
+	return nil, e
 }
 
 // setTrainingOption reports whether the value has the right form. train.Start checks its range.

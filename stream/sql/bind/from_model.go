@@ -132,6 +132,8 @@ func (b *binder) predictions(q *modelQuery) (plan.Node, []string, error) {
 		columns = []catalog.Argument{{Name: "prediction", Type: value.Of(value.Float8)}}
 		if q.model.Task == model.Regression && len(q.model.Outputs) > 1 {
 			columns[0].Type = value.ArrayOf(columns[0].Type)
+		} else if q.model.Task == model.Multiclass && q.model.Labels == value.Text {
+			columns[0].Type = textType
 		}
 	}
 	p, names := projectFirst(q.node, len(q.names)), slices.Clone(q.names)
@@ -141,6 +143,11 @@ func (b *binder) predictions(q *modelQuery) (plan.Node, []string, error) {
 			function = embedded.PredictAll
 		}
 		e, err := b.callModel(function, q.model, q.features, q.at)
+		// A numeric column cannot hold a text label, and gets the number of its class.
+		if err == nil && function == embedded.Predict &&
+			(q.model.Labels != value.Text || c.Type.Kind == value.Text) {
+			e, err = b.classLabel(e, labelValues(q.model.Model), q.at)
+		}
 		if err == nil && len(columns) > 1 {
 			e, err = b.element(e, expr.Const{D: value.NewInt4(int32(i + 1)), T: int4Type}, q.at)
 		}
@@ -221,7 +228,7 @@ func (b *binder) metrics(q *modelQuery, label, task ast.Node) (plan.Node, []stri
 	if err != nil {
 		return nil, nil, err
 	}
-	p, err := b.predictedLabel(q)
+	p, err := b.predictedLabel(q, y.Type())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -254,6 +261,8 @@ func (b *binder) label(q *modelQuery, descriptor ast.Node) (expr.Expr, error) {
 		return nil, b.errorf(at, stateBadParameter, "clustering has no label: write DESCRIPTOR()")
 	case q.model.Task == model.Regression && len(q.model.Outputs) > 1:
 		return nil, b.unsupported(at, "ML_EVALUATE of a model with several targets is", "")
+	case len(columns) == 1 && columns[0].typ().Kind == value.Text && q.model.Labels == value.Text:
+		return b.textLabel(q, columns[0])
 	case len(columns) != 1 || !isFeature(columns[0].typ()):
 		return nil, b.errorf(at, stateMismatch,
 			"the label must be one column with a number or a boolean")
@@ -285,21 +294,30 @@ func classValues(m *catalog.Model) (values []value.Datum) {
 	return values
 }
 
-// predictedLabel returns the result of predict, but the label of a class instead of its position.
-func (b *binder) predictedLabel(q *modelQuery) (expr.Expr, error) {
+// predictedLabel returns the prediction that a label of the given type is compared with. A number
+// is the position of the class only if the classes are not numbers themselves.
+func (b *binder) predictedLabel(q *modelQuery, label value.Type) (expr.Expr, error) {
 	p, err := b.callModel(embedded.Predict, q.model, q.features, q.at)
-	classes := classValues(q.model.Model)
-	if err != nil || q.model.Task != model.Multiclass || classes == nil {
+	if err != nil || q.model.Task != model.Multiclass {
 		return p, err
 	}
-	t := p.Type()
-	position, err := b.apply(q.at, "+", scalar{expr: p},
-		scalar{expr: expr.Const{D: value.NewFloat(value.Float8, 1), T: t}})
-	if err == nil {
-		p, err = b.castTo(position, int4Type, true)
+	classes := classValues(q.model.Model)
+	if label.Kind == q.model.Labels {
+		classes = labelValues(q.model.Model)
 	}
+	return b.classLabel(p, classes, q.at)
+}
+
+// textLabel is like label for a column of texts. Only a classifier's outputs can be named by those.
+func (b *binder) textLabel(q *modelQuery, column scalar) (expr.Expr, error) {
+	y, err := b.castTo(column, textType, true)
+	if err != nil || q.model.Task == model.Multiclass {
+		return y, err
+	}
+	second, err := b.apply(q.at, "=", scalar{expr: y},
+		scalar{expr: expr.Const{D: value.NewText(q.model.Outputs[0]), T: textType}})
 	if err != nil {
 		return nil, err
 	}
-	return b.element(expr.Const{D: value.NewArray(t, classes), T: value.ArrayOf(t)}, p, q.at)
+	return b.feature(second)
 }
