@@ -165,7 +165,8 @@ var families = []family{
 	long("join keys", "SELECT 1 FROM t x JOIN t y ON «x.a+#=y.a| AND »"),
 	long("join conditions", "SELECT 1 FROM "+list(60, "t x#", ",")+" WHERE «x0.a<x59.a+#| AND »"),
 	long("factored joins", view+"t x, t y WHERE «x.a=y.a AND x.id=# AND y.s='#'| OR »"),
-	long("implied filters", view+list(12, "t x#", ",")+" WHERE «"+list(12, "x#.a=1", " AND ")+"| OR »"),
+	long("implied filters", view+list(12, "t x#", ",")+" WHERE «"+
+		list(12, "x#.a=1", " AND ")+"| OR »"),
 	long("copied filters", view+"w x, w y WHERE «x.c0=y.c# AND x.c0<#| AND »"),
 	long("derived keys", view+"w x, w y WHERE "+list(2, "(«coalesce(x.c0,#)=y.c0| AND »)", " OR ")),
 	long("postponed joins", view+"(SELECT «x#.a AS a#|,» FROM «t x#|,») p, t WHERE «a#=t.a| AND »"),

@@ -219,7 +219,9 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 	if o.res.Marks != nil {
 		e.next[id] = o.res.Marks
 	}
-	return &FillResult{ViewResult: o.res, RowsRead: read.rows, RowsUsed: read.used, Done: read.done}, nil
+	return &FillResult{
+		ViewResult: o.res, RowsRead: read.rows, RowsUsed: read.used, Done: read.done,
+	}, nil
 }
 
 // piece is what a piece of a backfill has read.

@@ -1,5 +1,5 @@
-// Package optimize plans joins. Plan, the cost-based optimizer of ad hoc queries, is a pure function
-// from a rewritten plan and statistics to an equivalent plan.
+// Package optimize plans joins. Plan, the cost-based optimizer of ad hoc queries, is a pure
+// function from a rewritten plan and statistics to an equivalent plan.
 //
 // It flattens each tree of joins and filters into a join graph (graph.go), and then
 //

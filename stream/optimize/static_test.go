@@ -102,7 +102,8 @@ func TestViewsJoinByKey(t *testing.T) {
 		"SELECT s.id FROM sale s WHERE NOT EXISTS (SELECT FROM item i WHERE " + either + ")",
 		"SELECT s.id FROM sale s LEFT JOIN item i ON i.id = s.id AND qty = 1 OR i.id = s.id AND qty = 2",
 		"SELECT s.id FROM item i, day d, sale s WHERE d.id = s.day AND " + either,
-		"SELECT x FROM (SELECT i.id AS x, d.id AS y FROM item i, day d) p, sale WHERE x = item AND y = day",
+		`SELECT x FROM (SELECT i.id AS x, d.id AS y FROM item i, day d) p, sale
+			WHERE x = item AND y = day`,
 		`SELECT s.id FROM sale s, stock k WHERE s.ts BETWEEN k.ts AND k.ts + interval '1 hour'
 			AND (s.item = k.item AND s.qty = 1 OR s.item = k.item AND k.qty = 2)`,
 	} {

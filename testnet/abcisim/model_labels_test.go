@@ -97,7 +97,8 @@ func TestInputsArePassedByName(t *testing.T) {
 
 func TestTrainingOnTexts(t *testing.T) {
 	x := Restarting(t, protocol.Newest, "backfill_rows=2000")
-	x.MustExec(`CREATE TABLE t AS SELECT g % 5 AS km, (ARRAY['red', 'green', 'blue'])[g % 3 + 1] AS colour,
+	x.MustExec(`CREATE TABLE t AS SELECT g % 5 AS km,
+			(ARRAY['red', 'green', 'blue'])[g % 3 + 1] AS colour,
 			2 * (g % 5) + 10 * (g % 3) AS fare, (ARRAY['low', 'mid', 'high'])[g % 3 + 1] AS band
 		FROM generate_series(1, 60) g;
 		CREATE MODEL fare WITH (kind = 'linear', label = 'fare') AS SELECT colour, km, fare FROM t;
@@ -126,15 +127,18 @@ func TestLimitsOfTrainingOnTexts(t *testing.T) {
 		want             string
 	}{
 		{"'kmeans'", "g::text FROM generate_series(1, %d) g", train.MaxFeatures, "different texts"},
-		{"'kmeans'", "g::text, 1 AS n FROM generate_series(2, %d) g", train.MaxFeatures, "numeric features"},
+		{"'kmeans'", "g::text, 1 AS n FROM generate_series(2, %d) g", train.MaxFeatures, "numeric"},
 		{"'kmeans'", "repeat('x', %d)", model.MaxNameLength, "bytes"},
-		{"'logistic', label = 'y'", "g, g::text AS y FROM generate_series(1, %d) g", train.MaxClasses, "label"},
+		{
+			"'logistic', label = 'y'", "g, g::text AS y FROM generate_series(1, %d) g",
+			train.MaxClasses, "label",
+		},
 	} {
 		create := "CREATE OR REPLACE MODEL m WITH (kind = " + c.options + ") AS SELECT " + c.columns
 		x.MustExec(fmt.Sprintf(create, c.limit))
 		x.expect(x.Exec(fmt.Sprintf(create, c.limit+1), false), c.want)
 	}
-	x.expect(x.Exec("CREATE MODEL bad WITH (kind = 'linear', label = 'y') AS SELECT 1, 'a' AS y", false),
-		"only a classifier")
+	x.expect(x.Exec("CREATE MODEL bad WITH (kind = 'linear', label = 'y') AS SELECT 1, 'a' AS y",
+		false), "only a classifier")
 	x.expect(x.Exec("CREATE MODEL bad WITH (kind = 'kmeans') AS SELECT NULL::text", false), "is NULL")
 }

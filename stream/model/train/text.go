@@ -78,7 +78,7 @@ func (t *Trainer) describeInputs(spec *model.Spec) {
 		}
 	}
 	moveSlots(spec, slots, n+encodingSteps*len(texts))
-	// The code of an unknown text is -1. Its root is NULL, like that of NULL, and so are its indicators.
+	// An unknown text has the code -1. Its root is NULL, and so are its indicators.
 	spec.Steps = append([]model.Step{
 		{Op: model.Constant, Values: codes},
 		{Op: model.Equal, In: slices.Concat(texts, results(0))},

@@ -31,8 +31,8 @@ type part struct {
 	settled bool
 }
 
-// InParts applies a transformation that keeps the schema to a plan, so that its equal parts that can
-// fail stay equal.
+// InParts applies a transformation that keeps the schema to a plan, so that its equal parts that
+// can fail stay equal.
 func InParts(n plan.Node, meter *cost.Meter, transform func(plan.Node) plan.Node) plan.Node {
 	meter.Times(4, func() { meter.PayPlan(n) })
 	meter.PayDerive(n)
