@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/dml"
@@ -181,22 +180,10 @@ func (d *Runner) mayAlter(old, now *catalog.Relation) *tx.Reject {
 	if old.Owner == now.Owner {
 		return nil
 	}
-	roles := d.s.System(units.KindAuth)
-	exists, err := auth.RoleExists(roles, now.Owner)
-	if rej := writeset.Refusal(err); rej != nil {
+	if rej := d.mayGiveTo(now.Owner); rej != nil {
 		return rej
 	}
-	if !exists {
-		return tx.RejectSQL("42704", "role "+strconv.Quote(now.Owner)+" does not exist")
-	}
-	owns, err := d.s.Member.Owns(roles, now.Owner)
-	if rej := writeset.Refusal(err); rej != nil {
-		return rej
-	}
-	if !owns {
-		return tx.RejectSQL("42501", "must be member of role "+strconv.Quote(now.Owner))
-	}
-	err = auth.RevokeGrant(roles, old.ID, old.Owner, auth.Owner|auth.Select)
+	err := auth.RevokeGrant(d.s.System(units.KindAuth), old.ID, old.Owner, auth.Owner|auth.Select)
 	if rej := writeset.Refusal(err); rej != nil {
 		return rej
 	}

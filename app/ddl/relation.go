@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"weir/app/dml"
 	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
@@ -218,13 +217,24 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 func (d *Runner) warnOfIdleGrant(s *sql.Grant, def *catalog.Relation) {
 	has := func(p sql.Privilege) bool { return slices.Contains(s.Privileges, p) }
 	all := has(sql.PrivSelect) && has(sql.PrivInsert) && has(sql.PrivUpdate) && has(sql.PrivDelete)
-	idle := has(sql.PrivUpdate) || has(sql.PrivDelete)
-	if def.Kind == catalog.Stream && !s.Revoke && idle && !all {
+	if def.Kind != catalog.Stream || s.Revoke || all {
+		return
+	}
+	warn := func(privilege, hint string) {
 		d.Notices = append(d.Notices, tx.Notice{
-			SQLState: "01007",
-			Message:  "UPDATE and DELETE privileges have no effect on stream " + strconv.Quote(def.Name),
-			Hint:     dml.HintRetract,
+			SQLState: "01007", Hint: hint,
+			Message: "the privilege " + privilege + " has no effect on stream " + strconv.Quote(def.Name),
 		})
+	}
+	if has(sql.PrivUpdate) {
+		warn("UPDATE", "The rows of a stream do not change.")
+	}
+	switch {
+	case !has(sql.PrivDelete):
+	case !def.Corrected():
+		warn("DELETE", "Only a stream created WITH (corrections = true) can retract rows.")
+	case d.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
+		warn("DELETE", "It takes effect with protocol version 4.")
 	}
 }
 

@@ -214,12 +214,20 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 		rej = d.alterView(s)
 	case *sql.Erase:
 		rej = d.erase(s)
-	case *sql.CreateSchema, *sql.DropSchema, *sql.GrantSchema:
-		rej = d.schema(stmt)
 	default:
-		rej = tx.RejectSQL("0A000", stmt.Tag()+" cannot be part of a transaction")
+		rej = d.defineSchemaOrOwner(stmt)
 	}
 	return rej
+}
+
+func (d *Runner) defineSchemaOrOwner(stmt sql.Statement) *tx.Reject {
+	switch s := stmt.(type) {
+	case *sql.CreateSchema, *sql.DropSchema, *sql.GrantSchema:
+		return d.schema(stmt)
+	case *sql.AlterOwner:
+		return d.alterOwner(s)
+	}
+	return tx.RejectSQL("0A000", stmt.Tag()+" cannot be part of a transaction")
 }
 
 // MaxIDs bounds the ids that statements allocate. They must stay below those of temporary

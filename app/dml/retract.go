@@ -3,21 +3,18 @@ package dml
 import (
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
-// HintRetract is the hint for a role that expects the privilege DELETE to apply to a stream.
-const HintRetract = "Only the owner of a stream with corrections can retract its rows."
-
-// retract executes DELETE on a stream with corrections. Only the stream's owner may do so.
+// retract executes DELETE on a stream with corrections.
 func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible bool) (
 	*Change, *tx.Reject,
 ) {
 	s := r.s
-	if rej := s.MayOwn(stream.Def); rej != nil {
-		rej.Hint = HintRetract
+	if rej := r.mayRetract(stream.Def); rej != nil {
 		return nil, rej
 	}
 	found, rej := s.AnswerAll(st.Source)
@@ -33,6 +30,20 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		marks = s.Base.WatermarksOf(committed.Marked)
 	}
 	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
+}
+
+// mayRetract rejects a signer that neither owns a stream nor has DELETE on it. The binder has
+// applied the stream's policies to the source of the rows.
+func (r *run) mayRetract(stream *catalog.Relation) *tx.Reject {
+	rej := r.s.MayOwn(stream)
+	switch {
+	case rej == nil:
+	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
+		rej.Hint = "Before protocol version 4, only the owner of a stream can retract its rows."
+	default:
+		_, rej = r.s.TargetUnderPolicies(stream.ID, sql.PrivDelete)
+	}
+	return rej
 }
 
 // checkNotErased rejects the retraction of rows that the transaction has erased, since their

@@ -62,7 +62,7 @@ func (n *Network) SyncOrgSchemas(cat *catalog.Catalog, names Names, rules protoc
 
 // Change validates CREATE SCHEMA, DROP SCHEMA, GRANT or REVOKE, and applies it to cat and the
 // grants. The caller must call write, which updates the catalog unit, once the transaction is
-// accepted. Dropped schemas must already be empty.
+// accepted. Dropped schemas must already be empty, and OWNER TO must already be validated.
 func (n *Network) Change(cat *catalog.Catalog, stmt sql.Statement, lim tx.Limits) (
 	write func(Names), rej *tx.Reject,
 ) {
@@ -83,6 +83,10 @@ func (n *Network) Change(cat *catalog.Catalog, stmt sql.Statement, lim tx.Limits
 				names.forget(s)
 			}
 		}, nil
+	case *sql.AlterOwner:
+		def := &catalog.Schema{ID: s.Schema, Name: cat.SchemaName(s.Schema), Owner: s.Owner}
+		cat.ReplaceSchema(def)
+		return func(names Names) { names.put(def) }, nil
 	case *sql.GrantSchema:
 		for _, id := range s.Schemas {
 			if rej := n.grant(cat, id, s, lim); rej != nil {
@@ -132,6 +136,16 @@ func (n *Network) MayDrop(cat *catalog.Catalog, schemas []uint32) *tx.Reject {
 		}
 	}
 	return nil
+}
+
+// MayTransfer is like MayDrop for a change of the owner.
+func (n *Network) MayTransfer(cat *catalog.Catalog, id uint32) *tx.Reject {
+	rej := n.mayOwn(cat, id)
+	if name := cat.SchemaName(id); rej == nil && n.several() && slices.Contains(n.Orgs, name) {
+		return tx.RejectSQL("2BP01", "cannot change the owner of schema "+name+
+			" because the organisation of its name requires it")
+	}
+	return rej
 }
 
 func (n *Network) grant(

@@ -96,6 +96,7 @@ type (
 	CreateSchema    = statement.CreateSchema
 	DropSchema      = statement.DropSchema
 	GrantSchema     = statement.GrantSchema
+	AlterOwner      = statement.AlterOwner
 )
 
 // What EXPLAIN shows, and how.

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/sql/statement"
 )
 
@@ -25,7 +26,7 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 			if err != nil {
 				return nil, err
 			}
-			return b.sameOwner("ALTER FUNCTION", "function", f.Owner, owner)
+			return b.transfer(&statement.AlterOwner{Function: f.ID, Owner: owner}, "function", f.Owner)
 		}
 	case *ast.String:
 		if s.ObjectType == ast.OBJECT_SCHEMA {
@@ -34,7 +35,7 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 				return nil, err
 			}
 			if schema := b.catalog.SchemaByID(id); schema != nil {
-				return b.sameOwner("ALTER SCHEMA", "schema", schema.Owner, owner)
+				return b.transfer(&statement.AlterOwner{Schema: id, Owner: owner}, "schema", schema.Owner)
 			}
 		}
 	}
@@ -65,12 +66,17 @@ func (b *binder) typeOwner(list *ast.NodeList, owner string) (statement.Statemen
 	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
 }
 
-// sameOwner accepts OWNER TO only if it names the current owner. That changes nothing and, as in
-// PostgreSQL, requires no privilege.
-func (b *binder) sameOwner(tag, kind, current, named string) (statement.Statement, error) {
-	if current != named {
+// transfer completes OWNER TO for an object of the given kind. Naming the current owner changes
+// nothing and, as in PostgreSQL, requires no privilege.
+func (b *binder) transfer(
+	st *statement.AlterOwner, kind, current string,
+) (statement.Statement, error) {
+	switch {
+	case current == st.Owner:
+		return &statement.Alter{What: st.Tag()}, nil
+	case !b.rules.Supports(feature.OwnerChanges):
 		return nil, b.unsupported(b.raw.Offset, "changing the owner of a "+kind+" is",
-			"Create it as its owner, or restore a dump with --no-owner.")
+			"It needs protocol version 4. Create it as its owner.")
 	}
-	return &statement.Alter{What: tag}, nil
+	return st, nil
 }

@@ -48,6 +48,7 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 		if len(q.TargetList.Items) == 0 {
 			q.TargetList.Items = b.copiedColumns(s.Relation)
 		}
+		q.SortClause = b.copyOrder(s.Relation)
 	}
 	if !ok {
 		return nil, b.unsupported(at, "COPY of a statement other than a query is", "")
@@ -88,6 +89,19 @@ func (b *binder) copiedColumns(n *ast.RangeVar) (out []ast.Node) {
 		}
 	}
 	return out
+}
+
+// copyOrder returns the ORDER BY clause for COPY relation TO. The rows of a stream are written in
+// their order of arrival, which COPY FROM then reproduces.
+func (b *binder) copyOrder(n *ast.RangeVar) *ast.NodeList {
+	if !b.rules.Supports(feature.OrderedCopies) {
+		return nil
+	}
+	if r, err := b.relation(n); err != nil || !r.Events() && r.Kind != catalog.Late {
+		return nil
+	}
+	offset := ast.NewColumnRef(ast.NewString(catalog.HiddenNames[catalog.HiddenOffset]))
+	return ast.NewNodeList(ast.NewSortBy(offset, ast.SORTBY_DEFAULT, ast.SORTBY_NULLS_DEFAULT, -1))
 }
 
 // copyFrom resolves the target and the column list of COPY FROM.

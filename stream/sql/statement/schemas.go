@@ -9,6 +9,13 @@ type CreateSchema struct {
 	Exists bool
 }
 
+// AlterOwner transfers a function or, if Function is 0, a schema.
+type AlterOwner struct {
+	Info
+	Schema, Function uint32
+	Owner            string
+}
+
 // DropSchema drops schemas and, with CASCADE, their contents.
 type DropSchema struct {
 	Info
@@ -36,6 +43,14 @@ const (
 func (*CreateSchema) Tag() string { return "CREATE SCHEMA" }
 
 // Tag implements Statement.
+func (s *AlterOwner) Tag() string {
+	if s.Function != 0 {
+		return "ALTER FUNCTION"
+	}
+	return "ALTER SCHEMA"
+}
+
+// Tag implements Statement.
 func (*DropSchema) Tag() string { return "DROP SCHEMA" }
 
 // Tag implements Statement.
@@ -47,5 +62,6 @@ func (s *GrantSchema) Tag() string {
 }
 
 func (*CreateSchema) isStatement() {}
+func (*AlterOwner) isStatement()   {}
 func (*DropSchema) isStatement()   {}
 func (*GrantSchema) isStatement()  {}
