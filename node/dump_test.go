@@ -42,7 +42,7 @@ func TestDumpRestores(t *testing.T) {
 		INSERT INTO parent VALUES (1, 'x'); INSERT INTO child VALUES (1, 'n');`)
 	const look = "TABLE pair; SELECT twice(21), 'ok'::mood; \\d child"
 	before := n.psql(t, psql, look)
-	out, err := exec.CommandContext(t.Context(), dump, "-d", n.url()).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), dump, "-d", n.url()).Output()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -78,7 +78,7 @@ func restoreSchema(t *testing.T, address string) func(context.Context) error {
 	}
 	url := "postgres://weir@" + address + "/weir"
 	return func(ctx context.Context) error {
-		out, err := exec.CommandContext(ctx, "pg_dump", "-O", "-n", "p", url).CombinedOutput()
+		out, err := exec.CommandContext(ctx, "pg_dump", "-O", "-n", "p", url).Output()
 		if err == nil {
 			psql := exec.CommandContext(ctx, "psql", "-Xqb", "-o", os.DevNull, "-v", "ON_ERROR_STOP=1",
 				"-c", "DROP SCHEMA p CASCADE", "-f", "-", url)

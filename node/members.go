@@ -5,7 +5,10 @@ import (
 	"weir/node/pgcatalog"
 )
 
-var _ pgcatalog.Members = (*state)(nil)
+var (
+	_ pgcatalog.Members    = (*state)(nil)
+	_ pgcatalog.RowCounter = (*state)(nil)
+)
 
 // Members implements pgcatalog.Members.
 func (s *state) Members() (out []pgcatalog.Member) {
@@ -21,4 +24,16 @@ func (s *state) Grants() (out []pgcatalog.Grant) {
 		out = append(out, pgcatalog.Grant(g))
 	}
 	return out
+}
+
+// StoredRows implements pgcatalog.RowCounter. A relation that cannot be read counts as having rows.
+func (s *state) StoredRows(relation uint32) (stored, erased int64) {
+	stored = 1
+	defer s.recoverRead(new(error))
+	for _, e := range s.Snapshot.Erasures() {
+		if e.Stream == relation {
+			erased += int64(e.Last - e.First + 1)
+		}
+	}
+	return int64(s.Env().Statistics.Rows(relation)), erased
 }

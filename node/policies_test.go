@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -361,7 +362,9 @@ func TestDumpRestoresPolicies(t *testing.T) {
 	from, to := start(), start()
 	psql(from, blindedBills+`; CREATE POLICY "Odd" ON bills AS RESTRICTIVE FOR UPDATE TO alice, bob
 		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9)`)
-	psql(to, run("", "pg_dump", from))
+	file := filepath.Join(t.TempDir(), "dump") // the output of run includes the warnings
+	run("", "pg_dump", "--file", file, from)
+	psql(to, `\i `+file)
 	before, after := psql(from, look), psql(to, look)
 	if before != after || strings.Count(after, "blinded=true") != 2 ||
 		!strings.Contains(after, `POLICY "Odd" AS RESTRICTIVE FOR UPDATE`) {

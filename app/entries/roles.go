@@ -43,12 +43,22 @@ func Roles(r auth.Lister) (out []Role) {
 	return out
 }
 
-// Grant lists a role's privileges on a relation, by their SQL names.
+// Grant lists a role's privileges on a relation or a schema, by their SQL names.
 type Grant struct {
-	Relation uint32
+	Relation uint32 // or the id of a schema
 	Role     string // "" means PUBLIC
 	Rights   []string
+	Granted  []string // Rights without the implicit SELECT
+	Writers  []string // the producers that GRANT ... WRITERS has named
+	// Restricted is set if GRANT or REVOKE has ended public read access to the relation.
+	Restricted bool
 }
+
+// The privileges on a schema.
+const (
+	SchemaCreate auth.Rights = 1 << iota
+	SchemaUsage
+)
 
 // AuthUnit reads the unit that stores roles and grants.
 type AuthUnit interface {
@@ -56,30 +66,31 @@ type AuthUnit interface {
 	auth.Scanner
 }
 
-// Grants returns all privileges, sorted by relation and role. It includes implicit SELECT
-// privileges, such as those of PUBLIC or the owner. reading specifies whether the protocol version
-// has SELECT privileges.
+// Grants returns all privileges on relations and then on schemas, sorted by object and role. It
+// includes implicit SELECT privileges, such as those of PUBLIC or the owner. reading specifies
+// whether the protocol version has SELECT privileges.
 func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
-	given, named := map[uint32]map[string]auth.Rights{}, map[string]bool{}
+	given, named := map[uint32]map[string]auth.Grant{}, map[string]bool{}
 	auth.EachGrant(r, func(relation uint32, role string, g auth.Grant) {
 		named[role] = true
 		if given[relation] == nil {
-			given[relation] = map[string]auth.Rights{}
+			given[relation] = map[string]auth.Grant{}
 		}
-		given[relation][role] = g.Rights
+		given[relation][role] = g
 	})
 	readers, roles := &Readers{Catalog: cat, Grants: r}, slices.Sorted(maps.Keys(named))
 	for _, def := range cat.All() {
-		all := maps.Clone(given[def.ID])
-		if all == nil {
-			all = map[string]auth.Rights{}
+		all := map[string]auth.Rights{}
+		//weir:unordered each role gets its own rights
+		for role, g := range given[def.ID] {
+			all[role] = g.Rights
 		}
 		main := def
 		if of := cat.ByID(def.Of); of != nil { // a derived relation has its parent's readers
 			main = of
 			//weir:unordered each role gets its own rights
-			for role, has := range given[of.ID] {
-				all[role] |= has & auth.Select
+			for role, g := range given[of.ID] {
+				all[role] |= g.Rights & auth.Select
 			}
 		}
 		if main != def && def.Kind == catalog.Errors { // also needs SELECT on the view's inputs
@@ -88,8 +99,20 @@ func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
 		for _, role := range implicitReaders(readers, def, main, roles, reading) {
 			all[role] |= auth.Select
 		}
+		list := rights
+		if def.Kind == catalog.Numbers {
+			list = sequenceRights
+		}
+		open, _ := auth.MayRead(r, def.ID, "", "")
 		for _, role := range slices.Sorted(maps.Keys(all)) {
-			out = append(out, grantOf(def, role, all[role]))
+			g := grantOf(def.ID, role, given[def.ID][role], list)
+			g.Rights, g.Restricted = rightNames(all[role], list), !open
+			out = append(out, g)
+		}
+	}
+	for _, s := range append([]*catalog.Schema{{ID: catalog.Public}}, cat.Schemas()...) {
+		for _, role := range slices.Sorted(maps.Keys(given[s.ID])) {
+			out = append(out, grantOf(s.ID, role, given[s.ID][role], schemaRights))
 		}
 	}
 	return out
@@ -119,7 +142,7 @@ type right struct {
 	name  string
 }
 
-// The privileges on relations and on sequences.
+// The privileges on relations, sequences and schemas.
 var (
 	rights = []right{
 		{auth.Insert, "INSERT"},
@@ -133,23 +156,24 @@ var (
 		{auth.Update, "UPDATE"},
 		{auth.Insert, "USAGE"},
 	}
+	schemaRights = []right{{SchemaUsage, "USAGE"}, {SchemaCreate, "CREATE"}}
 )
 
-func grantOf(def *catalog.Relation, role string, has auth.Rights) Grant {
-	one := Grant{Relation: def.ID, Role: role}
+func grantOf(id uint32, role string, g auth.Grant, list []right) Grant {
 	if role == auth.Everybody {
-		one.Role = ""
+		role = ""
 	}
-	list := rights
-	if def.Kind == catalog.Numbers {
-		list = sequenceRights
-	}
+	names := rightNames(g.Rights, list)
+	return Grant{Relation: id, Role: role, Rights: names, Granted: names, Writers: g.Writers}
+}
+
+func rightNames(has auth.Rights, list []right) (out []string) {
 	for _, r := range list {
 		if has.Has(r.right) {
-			one.Rights = append(one.Rights, r.name)
+			out = append(out, r.name)
 		}
 	}
-	return one
+	return out
 }
 
 // Path returns the search path of a statement: named if that is not empty, and otherwise the role's

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/auth"
+	"weir/app/entries"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -15,10 +16,7 @@ import (
 
 // Privileges on a schema. Usage is stored but has no effect, because schemas do not restrict
 // reading.
-const (
-	Create auth.Rights = 1 << iota
-	Usage
-)
+const Create, Usage = entries.SchemaCreate, entries.SchemaUsage
 
 // Network is the context for privilege checks on schemas: the organisations, and the signer of the
 // statement.

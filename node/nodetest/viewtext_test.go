@@ -138,7 +138,7 @@ func (n *viewNet) restored(version uint32) *viewNet {
 			n.t.Skip(err)
 		}
 	}
-	dump, err := exec.CommandContext(n.t.Context(), "pg_dump", "-d", n.DSN("weir")).CombinedOutput()
+	dump, err := exec.CommandContext(n.t.Context(), "pg_dump", "-d", n.DSN("weir")).Output()
 	if err != nil {
 		n.t.Fatalf("%v: %s", err, dump)
 	}

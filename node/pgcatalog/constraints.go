@@ -18,6 +18,9 @@ type constraint struct {
 	columns []int  // the constrained columns, or those that a CHECK mentions
 	index   int    // the OID of the supporting index
 	check   string // the CHECK condition, in parentheses
+	comment string // precedes it in a dump; see settingsComment
+	// separate makes pg_dump add the CHECK with a statement of its own, as if it were not validated.
+	separate bool
 
 	deferrable, deferred bool
 
@@ -43,9 +46,10 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 			})
 		}
 		for i, c := range t.checks(r) {
+			comment, separate := t.checkSettings(r, c)
 			visit(constraint{
 				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
-				check: checkText(t.alongPath(), r, c),
+				check: checkText(t.alongPath(), r, c), comment: comment, separate: separate,
 			})
 		}
 		for _, u := range r.Uniques {
@@ -99,7 +103,7 @@ func (t *tables) constraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		line := row{
 			"oid": c.id, "conname": c.name, "connamespace": schemaID(c.of.Schema), "contype": c.kind,
-			"condeferrable": c.deferrable, "condeferred": c.deferred, "convalidated": true,
+			"condeferrable": c.deferrable, "condeferred": c.deferred, "convalidated": !c.separate,
 			"conrelid": int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
 		}
@@ -137,7 +141,7 @@ var (
 // text returns the constraint in the syntax of ALTER TABLE ... ADD.
 func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.kind == "c" {
-		return "CHECK " + c.check
+		return "CHECK " + c.comment + c.check
 	}
 	out := constraintKinds[c.kind] + " "
 	if c.nullsEqual {

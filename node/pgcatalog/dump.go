@@ -1,28 +1,42 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/multigres/multigres/go/common/parser/ast"
+
 	"weir/internal/sqlquote"
-	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/plan"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
+	"weir/stream/window"
 )
 
-// pg_dump writes every stream and table as CREATE TABLE. Whatever that statement cannot express is
-// presented to pg_dump as a marker: a CHECK constraint that is always true, whose literal holds the
-// missing table elements and options. PostgreSQL restores it as a harmless constraint, and a Weir
-// session expands it; see restore.go.
+// pg_dump knows only PostgreSQL's objects. The catalogs show it everything else in three forms that
+// PostgreSQL restores harmlessly, and that a Weir session translates (see restore.go):
+//
+//   - A marker is a CHECK constraint that is always true. Its literal holds the table elements and
+//     options that CREATE TABLE lacks.
+//   - A directive is a SET of the custom setting weir.restore, whose value is a statement that must
+//     follow the rows. pg_dump sees directives as the definition of a rule, which it copies.
+//   - A comment names the time zone and styles of a definition; see dump_settings.go.
+//
+// What none of them can carry is listed in dump_warnings.go.
 const (
 	streamMarker  = "weir_stream"
 	historyMarker = "weir_history"
 	keyMarker     = "weir_key"
+	// heldComment ends the marker of a stream whose watermarks are set by directives.
+	heldComment = " /* watermarks follow the rows */"
+
+	directivePrefix = "SET weir.restore = "
+	postDataRule    = "weir_post_data"
+	postDataOf      = 13 << 28 // added to the ID of a relation to form the OID of that rule
 )
 
 // Dumping reports whether a session with the given settings belongs to pg_dump. The application
@@ -31,8 +45,12 @@ func Dumping(settings map[string]string) bool {
 	return settings["application_name"] == "pg_dump" || settings["synchronize_seqscans"] == "off"
 }
 
+// AsksForRows reports whether a query of pg_dump is the one for the order in which to refresh
+// views. pg_dump omits it with --schema-only, and sends it before it reads any rule.
+func AsksForRows(text string) bool { return strings.Contains(text, " AS refrelkind ") }
+
 // dumpedChecks returns the CHECK constraints of a relation as pg_dump must see them.
-func dumpedChecks(r *catalog.Relation) []catalog.Check {
+func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 	var name string
 	var elements, options []string
 	switch {
@@ -48,7 +66,7 @@ func dumpedChecks(r *catalog.Relation) []catalog.Check {
 		if r.Retention.Micros != 0 {
 			options = append(options, "history_retention = "+intervalLiteral(r.Retention.Micros))
 		}
-	case r.Kind == catalog.Table && r.Blinding() != 0: // the same holds for a blinded tree
+	case r.Kind == catalog.Table && r.RowNumber() < 0: // nor would a later key organise the rows
 		name, elements = keyMarker, []string{keyClause(r)}
 	default:
 		return r.Checks
@@ -56,6 +74,9 @@ func dumpedChecks(r *catalog.Relation) []catalog.Check {
 	rest := "(" + strings.Join(elements, ", ") + ")"
 	if len(options) > 0 {
 		rest += " WITH (" + strings.Join(options, ", ") + ")"
+	}
+	if t.dumpsWatermarks(r) {
+		rest += heldComment
 	}
 	marker := catalog.Check{
 		Name: name, SQL: "(" + sqlquote.Literal(rest) + " IS NOT NULL)",
@@ -85,7 +106,7 @@ func verifiesGenerated(r *catalog.Relation, c catalog.Check) bool {
 // checks returns the CHECK constraints that the catalogs show for a relation.
 func (t *tables) checks(r *catalog.Relation) []catalog.Check {
 	if Dumping(t.Settings) {
-		return dumpedChecks(r)
+		return t.dumpedChecks(r)
 	}
 	return r.Checks
 }
@@ -105,7 +126,20 @@ func watermarkClauses(r *catalog.Relation) (out []string) {
 	return out
 }
 
+// streamOptions returns the options with which a stream is created.
 func streamOptions(r *catalog.Relation) (out []string) {
+	if r.Corrected() {
+		out = append(out, catalog.OptionCorrections+" = true")
+	}
+	if r.KeepsSigners() {
+		out = append(out, catalog.OptionLineage+" = true")
+	}
+	return out
+}
+
+// timedOptions returns the other options of a stream. They are set after its rows and views have
+// been restored, which takes time: rows would expire, or fall behind an idle stream's watermark.
+func timedOptions(r *catalog.Relation) (out []string) {
 	if r.Retention.Micros != 0 {
 		out = append(out, "retention = "+intervalLiteral(r.Retention.Micros))
 	}
@@ -115,13 +149,100 @@ func streamOptions(r *catalog.Relation) (out []string) {
 	if r.IdleMicros() != 0 {
 		out = append(out, catalog.IdleTimeout+" = "+intervalLiteral(r.IdleMicros()))
 	}
-	if r.Corrected() {
-		out = append(out, catalog.OptionCorrections+" = true")
+	return out
+}
+
+func (t *tables) qualified(r *catalog.Relation) string {
+	return displayName(t.Catalog(), r, r.Name, false)
+}
+
+// postData returns the statements that a dump runs after the rows of a relation, or "".
+func (t *tables) postData(r *catalog.Relation) string {
+	if !Dumping(t.Settings) {
+		return ""
 	}
-	if r.KeepsSigners() {
-		out = append(out, catalog.OptionLineage+" = true")
+	list := t.dumpedSecurity(r)
+	if r.Kind == catalog.Stream && !autoCreated(r) {
+		clauses := t.advanceClauses(r)
+		if options := timedOptions(r); options != nil {
+			clauses = append(clauses, "SET ("+strings.Join(options, ", ")+")")
+		}
+		for _, c := range clauses {
+			list = append(list, directivePrefix+sqlquote.Literal("ALTER STREAM "+t.qualified(r)+" "+c)+";")
+		}
+	}
+	return strings.Join(list, "\n")
+}
+
+func (t *tables) dumpsWatermarks(r *catalog.Relation) bool {
+	_, known := t.State.(Watermarked)
+	return known && r.Kind == catalog.Stream && len(r.Watermarks) > 0
+}
+
+// advanceClauses returns the clauses of ALTER STREAM that restore the watermarks of a stream. Each
+// watermark gets one, even without a value, since it also ends the hold of the restoring session.
+func (t *tables) advanceClauses(r *catalog.Relation) (out []string) {
+	if !t.dumpsWatermarks(r) {
+		return nil
+	}
+	var progress []window.Progress
+	if t.DumpsRows && t.readsAll(r.ID) { // a watermark reveals a value of a row
+		progress = t.State.(Watermarked).Progress(r.ID)
+	}
+	for k, w := range r.Watermarks {
+		column, to := r.Columns[w.Column], "'-infinity'"
+		if k < len(progress) && progress[k].Watermark >= value.MinTimestamp {
+			now := "now()" // the target's block time may be behind
+			if column.Type.Kind == value.Timestamp {
+				now += " AT TIME ZONE 'UTC'"
+			}
+			at := value.NewInt(column.Type.Kind, progress[k].Watermark)
+			to = "least(" + Literal(at, value.Of(column.Type.Kind)) + ", " + now + ")"
+		}
+		out = append(out, "ADVANCE WATERMARK FOR "+expr.QuoteIdent(column.Name)+" TO "+to)
 	}
 	return out
+}
+
+func (t *tables) readsAll(relations ...uint32) bool {
+	return t.ReadsAll == nil || t.ReadsAll(relations)
+}
+
+// ruleFunctions returns the overloads of pg_get_ruledef.
+func (t *tables) ruleFunctions() []*catalog.Function {
+	texts := map[string]string{}
+	for _, r := range t.Catalog().All() {
+		if text := t.postData(r); text != "" {
+			texts[digitsOf(postDataOf+int(r.ID))] = text
+		}
+	}
+	body := lookup(texts, argument(0, number))
+	return []*catalog.Function{
+		function("pg_get_ruledef", body, number), function("pg_get_ruledef", body, number, truth),
+	}
+}
+
+// exportSnapshot returns the function pg_export_snapshot, with which the workers of a parallel dump
+// read the same height.
+func (t *tables) exportSnapshot() []*catalog.Function {
+	return []*catalog.Function{function("pg_export_snapshot", textOf(fmt.Sprint("h", t.Height)))}
+}
+
+var dumpCursor = regexp.MustCompile(`(?s)^SELECT .* FROM ONLY `)
+
+// InArrivalOrder adds ORDER BY to the query with which pg_dump --inserts reads a stream. It returns
+// other statements unchanged.
+func InArrivalOrder(raw *parse.Raw, cat *catalog.Catalog) string {
+	q, ok := raw.Tree.(*ast.SelectStmt)
+	if !ok || !dumpCursor.MatchString(raw.Text) || len(bind.Items(q.FromClause)) != 1 ||
+		bind.HasItems(q.SortClause) {
+		return raw.Text
+	}
+	from, _ := q.FromClause.Items[0].(*ast.RangeVar)
+	if r := relationOf(cat, from); r == nil || r.Kind != catalog.Stream {
+		return raw.Text
+	}
+	return raw.Text + " ORDER BY " + catalog.HiddenNames[catalog.HiddenOffset]
 }
 
 func intervalLiteral(micros int64) string {
@@ -152,35 +273,3 @@ func viewOptions(r *catalog.Relation) (out []string) {
 }
 
 func isWord(t parse.Token, word string) bool { return t.Kind == parse.Word && t.Text == word }
-
-// DumpWarnings returns warnings about what a dump of the relations that a plan reads will lose.
-// pg_dump prints them with --verbose.
-func DumpWarnings(s State, p plan.Node) (out []*pgwire.Error) {
-	warn := func(format string, args ...any) {
-		out = append(out, &pgwire.Error{
-			Severity: "WARNING", SQLState: "01000", Message: fmt.Sprintf(format, args...),
-			Hint: "weir backup preserves everything.",
-		})
-	}
-	for _, id := range plan.Inputs(p) {
-		r := s.Catalog().ByID(id)
-		if r != nil && r.Kind == catalog.Table && r.Versioned {
-			warn("the dump has the current rows of %q, but not their history", r.Name)
-		}
-		if r == nil || r.Kind != catalog.Stream && r.Kind != catalog.OnTime {
-			continue
-		}
-		stream := cmp.Or(r.Of, r.ID)
-		for _, view := range s.Catalog().All() {
-			if view.Kind != catalog.View || !slices.ContainsFunc(view.Inputs, func(in uint32) bool {
-				return in == stream || s.Catalog().ByID(in).Of == stream
-			}) {
-				continue
-			}
-			if _, _, late := s.Keeps(view.ID); late > 0 {
-				warn("%q has left out late rows, which it will include after a restore", view.Name)
-			}
-		}
-	}
-	return out
-}

@@ -33,6 +33,7 @@ func (t *tables) functions() []*catalog.Function {
 	}{
 		{[]string{"pg_get_", "pg_has_role", "weir_statement"}, t.aboutCatalog},
 		{[]string{"pg_get_ruledef"}, t.ruleFunctions},
+		{[]string{"pg_export_snapshot"}, t.exportSnapshot},
 		{[]string{"has_"}, t.tableRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
@@ -187,7 +188,9 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		}
 	})
 	for _, r := range t.Catalog().All() {
-		statements[strconv.Itoa(int(r.ID))] = r.SQL
+		if t.mentions("weir_statement") {
+			statements[strconv.Itoa(int(r.ID))] = createStatement(r)
+		}
 		if r.Kind == catalog.View || r.Kind == catalog.PlainView {
 			views[strconv.Itoa(int(r.ID))] = t.viewQuery(r)
 		}

@@ -11,13 +11,19 @@ import (
 )
 
 // aclLetters lists the privileges with their letters in pg_class.relacl, in PostgreSQL's order.
-var aclLetters = []string{"INSERT a", "SELECT r", "UPDATE w", "DELETE d", "REFERENCES x", "USAGE U"}
+var aclLetters = []string{
+	"INSERT a", "SELECT r", "UPDATE w", "DELETE d", "REFERENCES x", "USAGE U", "CREATE C",
+}
 
-// grants returns the network's grants by relation ID.
+// grants returns the network's grants by relation or schema. pg_dump sees only those that were
+// made, because granting an implicit SELECT would change who else can read the relation.
 func (t *tables) grants() map[uint32][]Grant {
 	out := map[uint32][]Grant{}
 	if m, ok := t.State.(Members); ok {
 		for _, g := range m.Grants() {
+			if Dumping(t.Settings) {
+				g.Rights = g.Granted
+			}
 			out[g.Relation] = append(out[g.Relation], g)
 		}
 	}
@@ -38,18 +44,43 @@ func accessList(grants []Grant, owner string) (out []string) {
 	return out
 }
 
+// schemaAccess returns the access list of a schema, or nil if it has the default.
+func schemaAccess(grants []Grant, owner string, public bool) any {
+	if len(grants) == 0 {
+		return nil
+	}
+	list := []Grant{{Role: owner, Rights: ownerRights["n"]}}
+	if public { // as pg_dump expects
+		list = append(list, Grant{Rights: []string{"USAGE"}})
+	}
+	for _, g := range grants {
+		if g.Role != owner {
+			list = append(list, g)
+		}
+	}
+	return accessList(list, owner)
+}
+
+// ownerRights lists the privileges that the owner of a new relation, sequence or schema is granted,
+// by the letters of acldefault.
+var ownerRights = map[string][]string{
+	"r": {"INSERT", "UPDATE", "DELETE"}, "s": {"UPDATE", "USAGE"}, "n": {"USAGE", "CREATE"},
+}
+
+var publicSelect = Grant{Rights: []string{"SELECT"}}
+
 // defaultAccess returns the function acldefault. By default a relation can be changed by its owner
-// and read by everyone. Other objects have no access lists.
+// and read by everyone. Functions and types have no access lists.
 func (t *tables) defaultAccess() []*catalog.Function {
 	const between = "\x01" // a separator that occurs in no name
 	lists := map[string]string{}
 	for i, name := range t.roles() {
-		for kind, own := range map[string][]string{
-			"r": {"INSERT", "UPDATE", "DELETE"}, "s": {"UPDATE", "USAGE"},
-		} {
-			lists[kind+strconv.Itoa(firstRole+i)] = strings.Join(accessList([]Grant{
-				{Role: name, Rights: own}, {Rights: []string{"SELECT"}},
-			}, name), between)
+		for kind, own := range ownerRights {
+			list := []Grant{{Role: name, Rights: own}}
+			if kind != "n" && !Dumping(t.Settings) {
+				list = append(list, publicSelect)
+			}
+			lists[kind+strconv.Itoa(firstRole+i)] = strings.Join(accessList(list, name), between)
 		}
 	}
 	key := call("||", argument(0, text), cast(argument(1, number), text))
@@ -57,16 +88,28 @@ func (t *tables) defaultAccess() []*catalog.Function {
 		call("string_to_array", lookup(lists, key), textOf(between)), text, number)}
 }
 
-// initialPrivileges returns the rows of pg_init_privs. They list the privileges on automatically
-// created relations, which a dump need not restore.
+// initialPrivileges returns the rows of pg_init_privs. pg_dump writes the difference between these
+// and the current privileges. That is nothing for an automatically created relation, and includes
+// REVOKE SELECT FROM PUBLIC for a restricted one.
 func (t *tables) initialPrivileges() (out []row) {
 	grants := t.grants()
 	for _, r := range t.Catalog().All() {
-		if list := accessList(grants[r.ID], r.Owner); autoCreated(r) && len(list) > 0 {
-			out = append(out, row{
-				"objoid": int(r.ID), "classoid": classTable, "privtype": "i", "initprivs": list,
-			})
+		list := grants[r.ID]
+		switch {
+		case len(list) == 0:
+			continue
+		case autoCreated(r):
+		case !list[0].Restricted || !Dumping(t.Settings):
+			continue
+		case r.Kind == catalog.Numbers:
+			list = []Grant{{Role: r.Owner, Rights: ownerRights["s"]}, publicSelect}
+		default:
+			list = []Grant{{Role: r.Owner, Rights: ownerRights["r"]}, publicSelect}
 		}
+		out = append(out, row{
+			"objoid": int(r.ID), "classoid": classTable, "privtype": "i",
+			"initprivs": accessList(list, r.Owner),
+		})
 	}
 	return out
 }

@@ -19,11 +19,15 @@ type Member struct {
 	Settings []string // set by ALTER ROLE, as name=value
 }
 
-// Grant lists the privileges of a role on a relation.
+// Grant lists the privileges of a role on a relation or a schema.
 type Grant struct {
-	Relation uint32
+	Relation uint32   // or the ID of a schema
 	Role     string   // "" means PUBLIC
-	Rights   []string // SELECT, INSERT, UPDATE, DELETE
+	Rights   []string // such as SELECT
+	Granted  []string // Rights without the implicit SELECT
+	Writers  []string // the producers that GRANT ... WRITERS has named
+	// Restricted is set if GRANT or REVOKE has ended public read access to the relation.
+	Restricted bool
 }
 
 // Members is implemented by a State that knows the network's roles and grants.

@@ -11,11 +11,7 @@ import (
 	"weir/stream/sql/bind"
 )
 
-const (
-	firstPolicy = 7 << 29 // the OID of the first row of pg_policy
-	// securityRuleOf is added to the ID of a relation to form the OID of its rule; see dumpedSecurity.
-	securityRuleOf = 13 << 28
-)
+const firstPolicy = 7 << 29 // the OID of the first row of pg_policy
 
 // policyText returns the SQL of an expression of a policy, or nil if there is none.
 func (t *tables) policyText(r *catalog.Relation, code []byte) any {
@@ -86,15 +82,10 @@ func (t *tables) policyRows() (out []row) {
 	return out
 }
 
-// dumpedSecurity returns the statements that pg_dump cannot derive from the catalogs: the policies
-// of a view, and the option blinded. pg_dump sees them as the definition of a rule, which it
-// copies.
-func (t *tables) dumpedSecurity(r *catalog.Relation) string {
-	if !Dumping(t.Settings) {
-		return ""
-	}
-	var list []string
-	name := expr.QuoteIdent(schemaOf(t.Catalog(), r)) + "." + expr.QuoteIdent(r.Name)
+// dumpedSecurity returns the statements for the policies of a view and for the option blinded,
+// which pg_dump cannot derive from the catalogs.
+func (t *tables) dumpedSecurity(r *catalog.Relation) (list []string) {
+	name := t.qualified(r)
 	if r.Kind == catalog.View || r.Kind == catalog.PlainView {
 		if r.ActivePolicies() != "" {
 			list = append(list, "ALTER TABLE "+name+" ENABLE ROW LEVEL SECURITY;")
@@ -106,7 +97,7 @@ func (t *tables) dumpedSecurity(r *catalog.Relation) string {
 	if r.Blinding() != 0 {
 		list = append(list, "ALTER TABLE "+name+" SET (blinded = true);")
 	}
-	return strings.Join(list, "\n")
+	return list
 }
 
 func (t *tables) createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
@@ -123,18 +114,4 @@ func (t *tables) createPolicy(r *catalog.Relation, name string, p catalog.Policy
 		out += fmt.Sprintf(" WITH CHECK (%s)", t.policyText(r, p.Check))
 	}
 	return out + ";"
-}
-
-// ruleFunctions returns the overloads of pg_get_ruledef.
-func (t *tables) ruleFunctions() []*catalog.Function {
-	texts := map[string]string{}
-	for _, r := range t.Catalog().All() {
-		if text := t.dumpedSecurity(r); text != "" {
-			texts[digitsOf(securityRuleOf+int(r.ID))] = text
-		}
-	}
-	body := lookup(texts, argument(0, number))
-	return []*catalog.Function{
-		function("pg_get_ruledef", body, number), function("pg_get_ruledef", body, number, truth),
-	}
 }

@@ -4,10 +4,12 @@ import (
 	"encoding/base64"
 	"slices"
 	"strconv"
+	"strings"
 
 	"weir/node/pgcatalog/deparse"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -67,6 +69,9 @@ func (t *tables) signatures() (arguments, identities, results map[string]string)
 		id := strconv.Itoa(int(f.ID))
 		arguments[id], identities[id] = deparse.Arguments(f, cat, true), deparse.Arguments(f, cat, false)
 		results[id] = deparse.Result(f, cat)
+		if comment := t.settingsComment(bind.RecordedSettings(f.Options)); comment != "" {
+			results[id] += " " + strings.TrimSpace(comment)
+		}
 	}
 	return arguments, identities, results
 }

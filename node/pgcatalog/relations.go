@@ -29,6 +29,7 @@ type State interface {
 // Source is what a session knows about itself and its node.
 type Source struct {
 	State
+	Height    int64 // of the state
 	Role      string
 	Database  string
 	Version   string // what version() says
@@ -46,6 +47,8 @@ type Source struct {
 	ReadsAll func(relations []uint32) bool
 	// EnumArrays is set if the network can restore an array of an enum that is named with its schema.
 	EnumArrays bool
+	// DumpsRows is set once the session's pg_dump has shown that it dumps rows; see AsksForRows.
+	DumpsRows bool
 	Transactions
 }
 

@@ -7,19 +7,38 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
+	"weir/stream/value"
 )
+
+// Restoring reports whether a session has run the preamble of a dump.
+func Restoring(settings map[string]string) bool {
+	checks := settings["check_function_bodies"]
+	return (checks == "false" || checks == "off") && settings["xmloption"] == "content"
+}
+
+// IsDirective reports whether a statement is a directive of a dump; see dump.go.
+func IsDirective(text string) bool { return strings.HasPrefix(text, directivePrefix) }
 
 // Restored translates a statement of pg_dump into the one that recreates the dumped object. It
 // returns other statements unchanged.
 func Restored(text string) string {
+	if IsDirective(text) {
+		toks, _ := parse.Tokens(text[len(directivePrefix):])
+		if len(toks) == 1 && toks[0].Kind == parse.String {
+			if list, rest, _ := parse.Split(toks[0].Text); len(list) == 0 && rest != "" {
+				return rest
+			}
+		}
+	}
 	if strings.Contains(text, "CONSTRAINT weir_") {
 		return expandMarker(text)
 	}
 	if strings.HasPrefix(text, "CREATE MATERIALIZED VIEW ") ||
 		strings.HasPrefix(text, "CREATE OR REPLACE MATERIALIZED VIEW ") {
-		text = withKeyList(text)
+		text = withViewOptions(text)
 	}
 	return withData(text)
 }
@@ -55,13 +74,18 @@ func EmitWithData(text string) string {
 	return string(out)
 }
 
-// withKeyList unquotes the view option key = '(b, a)', because pg_dump writes options as strings.
-func withKeyList(text string) string {
+// withViewOptions rewrites the options of a view from pg_dump's spelling. That has a string for the
+// list in key = '(b, a)', and no quotes around a setting that looks like a name.
+func withViewOptions(text string) string {
 	toks, _ := parse.Tokens(text)
-	for i := 0; i+2 < len(toks) && !isWord(toks[i], "as"); i++ {
-		if list := toks[i+2]; toks[i].Text == "key" && toks[i+1].Text == "=" &&
-			list.Kind == parse.String {
-			return text[:toks[i].Start] + "key = " + list.Text + text[list.End:]
+	end := slices.IndexFunc(toks, func(t parse.Token) bool { return isWord(t, "as") })
+	for i := end - 3; i >= 0; i-- { // backwards, so that the offsets stay valid
+		switch name, to := toks[i], toks[i+2]; {
+		case toks[i+1].Text != "=":
+		case name.Text == "key" && to.Kind == parse.String:
+			text = text[:name.Start] + "key = " + to.Text + text[to.End:]
+		case to.Kind == parse.Word && slices.Contains(value.SettingNames(), name.Text):
+			text = text[:to.Start] + sqlquote.Literal(to.Text) + text[to.End:]
 		}
 	}
 	return text
@@ -117,29 +141,51 @@ func splitMarker(literal string) (elements, options string, ok bool) {
 	return "", "", false
 }
 
-// RestatesKey reports whether a statement is pg_dump's ALTER TABLE ONLY ... ADD CONSTRAINT for the
-// primary key that a table already has, because its marker has declared it. A table without
-// history qualifies only under the settings of a dump.
-func RestatesKey(raw *parse.Raw, cat *catalog.Catalog, settings map[string]string) bool {
-	s, ok := raw.Tree.(*ast.AlterTableStmt)
-	if !ok || s.Relation == nil || s.Relation.Inh || s.Cmds == nil || len(s.Cmds.Items) != 1 {
-		return false
+// MarkedStream returns the name of the stream that a statement of a dump creates. held is set if
+// the dump restores its watermarks after its rows.
+func MarkedStream(raw *parse.Raw, cat *catalog.Catalog) (name catalog.Name, held, ok bool) {
+	s, ok := raw.Tree.(*ast.CreateStmt)
+	if !ok || !strings.Contains(raw.Text, "CONSTRAINT "+streamMarker+" ") {
+		return name, false, false
 	}
-	cmd, ok := s.Cmds.Items[0].(*ast.AlterTableCmd)
-	if !ok || cmd.Subtype != ast.AT_AddConstraint {
-		return false
+	name.Name = s.Relation.RelName
+	name.Schema, ok = cat.SchemaNamed(s.Relation.SchemaName)
+	return name, strings.Contains(raw.Text, heldComment), ok
+}
+
+// SetSequence returns the sequence that a dump's call of setval sets, or nil for another statement.
+func SetSequence(text string, cat *catalog.Catalog) *catalog.Relation {
+	rest, ok := strings.CutPrefix(text, "SELECT pg_catalog.setval(")
+	if !ok {
+		return nil
 	}
-	c, ok := cmd.Def.(*ast.Constraint)
-	if !ok || c.Contype != ast.CONSTR_PRIMARY || c.Deferrable || c.Keys == nil {
-		return false
+	if toks, _ := parse.Tokens(rest); len(toks) > 0 && toks[0].Kind == parse.String {
+		if parts := catalog.Dotted(toks[0].Text); len(parts) == 2 {
+			return relationOf(cat, &ast.RangeVar{SchemaName: parts[0], RelName: parts[1]})
+		}
 	}
-	return slices.ContainsFunc(cat.All(), func(r *catalog.Relation) bool {
-		marked := r.Versioned || r.Kind == catalog.Table && settings["row_security"] == "off"
-		return marked && r.Name == s.Relation.RelName && catalog.KeyName(r) == c.Conname &&
-			cat.SchemaName(r.Schema) == s.Relation.SchemaName &&
-			slices.EqualFunc(r.Key, c.Keys.Items, func(column int, n ast.Node) bool {
-				name, ok := n.(*ast.String)
-				return ok && name.SVal == r.Columns[column].Name
-			})
-	})
+	return nil
+}
+
+// MayGrantItself reports whether a role lacks a privilege on a relation of one of its sub-roles.
+func MayGrantItself(state State, role, privilege string, r *catalog.Relation) bool {
+	m, ok := state.(Members)
+	isOwner := func(o Member) bool { return o.Name == r.Owner && o.Org == role }
+	return ok && r.Owner != role && slices.ContainsFunc(m.Members(), isOwner) &&
+		!slices.ContainsFunc(m.Grants(), func(g Grant) bool {
+			return g.Relation == r.ID && (g.Role == role || g.Role == "") &&
+				slices.Contains(g.Rights, privilege)
+		})
+}
+
+// relationOf returns the relation with a schema-qualified name, as dumps write it, or nil.
+func relationOf(cat *catalog.Catalog, name *ast.RangeVar) *catalog.Relation {
+	if name == nil {
+		return nil
+	}
+	schema, ok := cat.SchemaNamed(name.SchemaName)
+	if !ok {
+		return nil
+	}
+	return cat.Within(schema).Lookup(name.RelName)
 }

@@ -285,6 +285,9 @@ func (t *tables) defaults() (out []row) {
 	for _, r := range t.Catalog().All() {
 		for n, i := range visible(r) {
 			if text := DefaultText(t.alongPath(), r, i); text != "" {
+				if c := r.Columns[i]; c.Computed && dependenceOf(c.Default).aspects != 0 {
+					text = t.settingsComment(tableSettings(r).Settings) + text
+				}
 				out = append(out, row{
 					"oid": defaultID(r, n), "adrelid": int(r.ID), "adnum": n + 1, "adbin": text,
 				})

@@ -11,9 +11,9 @@ const (
 // clients such as dbt derive the dependencies of views from pg_rewrite and pg_depend.
 func (t *tables) rules() (out []row) {
 	for _, r := range t.Catalog().All() {
-		if t.dumpedSecurity(r) != "" {
+		if t.postData(r) != "" {
 			out = append(out, row{
-				"oid": securityRuleOf + int(r.ID), "rulename": "weir_row_security", "ev_class": int(r.ID),
+				"oid": postDataOf + int(r.ID), "rulename": postDataRule, "ev_class": int(r.ID),
 				"ev_type": "3", "ev_enabled": "O", "is_instead": false,
 			})
 		}

@@ -26,9 +26,13 @@ func schemaID(id uint32) int {
 }
 
 func (t *tables) namespaces() []row {
+	grants := t.grants()
 	out := []row{
 		{"oid": schemaCatalog, "nspname": "pg_catalog", "nspowner": firstRole},
-		{"oid": schemaPublic, "nspname": "public", "nspowner": databaseOwner},
+		{
+			"oid": schemaPublic, "nspname": "public", "nspowner": databaseOwner,
+			"nspacl": schemaAccess(grants[catalog.Public], "pg_database_owner", true),
+		},
 		{"oid": schemaInfo, "nspname": "information_schema", "nspowner": firstRole},
 	}
 	if t.Catalog().HasTemporaries() {
@@ -37,7 +41,10 @@ func (t *tables) namespaces() []row {
 		})
 	}
 	for _, s := range t.Catalog().Schemas() {
-		out = append(out, row{"oid": int(s.ID), "nspname": s.Name, "nspowner": t.owner(s.Owner)})
+		out = append(out, row{
+			"oid": int(s.ID), "nspname": s.Name, "nspowner": t.owner(s.Owner),
+			"nspacl": schemaAccess(grants[s.ID], s.Owner, false),
+		})
 	}
 	return out
 }

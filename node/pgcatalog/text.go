@@ -37,7 +37,7 @@ func (t *tables) viewQuery(def *catalog.Relation) string {
 	if c.texts[def.ID] == "" {
 		c.texts[def.ID] = strings.TrimRight(deparse.View(def, t.Catalog(), t.Path), "; \n") + ";"
 	}
-	return c.texts[def.ID]
+	return t.settingsComment(bind.RecordedSettings(def.Options)) + c.texts[def.ID]
 }
 
 // DefaultText writes the default of column i of a relation: a literal, unless it is not constant,

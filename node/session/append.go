@@ -5,10 +5,13 @@ import (
 	"fmt"
 
 	"weir/app/tx"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -42,7 +45,7 @@ func (s *session) appendToStream(ctx context.Context, state State, st *sql.Inser
 			Hint: "Split the statement, or use weir load.",
 		}
 	}
-	r, err := streamRows(state, st, given)
+	r, err := s.streamRows(state, st, given)
 	if err != nil {
 		return "", err
 	}
@@ -74,19 +77,25 @@ func (s *session) ensureStreamCommitted(ctx context.Context, st *sql.Insert) err
 	if s.implicit {
 		return s.commitAndContinue(ctx)
 	}
+	hint := "Create it in a separate transaction."
+	if pgcatalog.Restoring(s.vars) {
+		hint = "Restore the dump without --single-transaction."
+	}
 	return &pgwire.Error{
-		SQLState: "55000", Message: fmt.Sprintf(
+		SQLState: "55000", Hint: hint, Message: fmt.Sprintf(
 			"cannot insert into stream %q in the transaction that creates it", st.Name),
-		Hint: "Create it in a separate transaction.",
 	}
 }
 
 // streamRows converts rows to a batch for their stream and validates it. If a row is invalid, it
 // returns a *badRow and none are inserted.
-func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error) {
+func (s *session) streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error) {
 	def := state.Catalog().ByID(st.Target)
 	if def == nil {
 		return Rows{}, tx.Rejectf(tx.CodeUnknownRelation, "%q does not exist", st.Name)
+	}
+	if err := s.checkNotRestoredTwice(def); err != nil {
+		return Rows{}, err
 	}
 	types := make([]value.Type, len(def.Columns))
 	for i, c := range def.Columns {
@@ -97,6 +106,7 @@ func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error
 	}
 	b := batch.FromRows(types, given, nil)
 	r := Rows{Relation: def.ID, Version: def.Version, Cols: b.Cols, N: b.Len}
+	r.Hold = s.dump.holds[def.Named()].WatermarkHold
 	if at, err := state.ValidateRows(r); err != nil {
 		return Rows{}, &badRow{At: at, Err: err}
 	}
@@ -125,10 +135,22 @@ func computeGenerated(def *catalog.Relation, rows [][]value.Datum) error {
 }
 
 // insertRows returns the rows of an INSERT: those of VALUES in written order, or those of its query
-// in result order.
+// in result order. For a stream this node chooses the random values, since it signs the rows.
 func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 	[][]value.Datum, error,
 ) {
+	env := expr.Env{Now: state.Now(), Limits: expr.StoredLimits}
+	evaluate := func(p plan.Node) (*engine.Rows, error) { return s.evaluate(ctx, state, p) }
+	if st.Kind == catalog.Stream && plan.Draws(st.Source) {
+		if !onlyRandom(st.Source) {
+			return nil, &pgwire.Error{
+				SQLState: "0A000", Message: "sequences in INSERT into a stream are not supported",
+				Hint: "Use gen_random_uuid(). The column weir_offset numbers the rows.",
+			}
+		}
+		env.Draws = randomOnly{}
+		evaluate = (&engine.VolatileEvaluator{Env: env, Run: evaluate}).Answer
+	}
 	if st.Rows == nil {
 		if err := state.MayRead(s.role, st.Source); err != nil {
 			return nil, err
@@ -136,9 +158,9 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 		if err := checkSealedSource(state, st.Source); err != nil {
 			return nil, err
 		}
-		res, err := s.evaluate(ctx, state, st.Source)
+		res, err := evaluate(st.Source)
 		if err != nil {
-			return nil, err
+			return nil, evaluationError(err)
 		}
 		for i, r := range res.Rows { // drop the hidden columns, which come last
 			res.Rows[i] = r[:len(res.Visible)]
@@ -148,7 +170,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 	out := make([][]value.Datum, len(st.Rows))
 	for i, list := range st.Rows {
 		for _, e := range list {
-			d, fault := expr.EvalRow(e, nil, expr.Env{Now: state.Now(), Limits: expr.StoredLimits})
+			d, fault := expr.EvalRow(e, nil, env)
 			if fault != nil {
 				return nil, fault
 			}

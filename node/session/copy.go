@@ -65,7 +65,9 @@ func (p *prepared) CopyIn(
 		}
 		return next, err
 	}
-	tag, err = p.copyIn(ctx, more, out)
+	tag, err = p.withRestoreRights(ctx, func() (string, error) {
+		return p.copyInParts(ctx, more, out)
+	})
 	return tag, ClientError(err)
 }
 

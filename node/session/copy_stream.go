@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,7 +21,7 @@ import (
 func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Insert,
 	given [][]value.Datum, out pgwire.RowWriter,
 ) error {
-	all, err := streamRows(state, st, given)
+	all, err := s.streamRows(state, st, given)
 	if err != nil {
 		return err
 	}
@@ -39,6 +40,7 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 	setWatermarkHolds(statement, state.Catalog().ByID(all.Relation), parts)
 	sent := 0
 	for _, r := range parts {
+		r.Hold = cmp.Or(all.Hold, r.Hold) // that of a restore is lower
 		done, err := s.send(ctx, Write{Rows: []Rows{r}})
 		if err != nil {
 			return withProgress(err, sent, r.N, all.N)

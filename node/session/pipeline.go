@@ -183,7 +183,7 @@ func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []v
 			return err
 		}
 		if rows, at = int64(len(given)), -1; rows > 0 {
-			r, err := streamRows(b.state, st, given)
+			r, err := m.s.streamRows(b.state, st, given)
 			if err != nil {
 				return err
 			}

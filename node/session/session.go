@@ -106,6 +106,7 @@ type session struct {
 	client    *pgwire.Connection // nil without a connection
 	activity  *activityEntry     // its row of pg_stat_activity
 	resources *Resources         // nil without a connection
+	dump      dumpState
 
 	status       byte        // pgwire's transaction status, or 0 if no transaction is open
 	asOf         State       // the transaction's fixed read snapshot, if it has one
@@ -137,6 +138,7 @@ func (s *session) TxStatus() byte {
 // Close implements pgwire.Session. It rolls back any open transaction.
 func (s *session) Close() {
 	s.resources.Close()
+	s.dump.releaseAll()
 	s.releaseTxnID()
 	s.txn.Reset()
 	s.txn.Release()
@@ -157,6 +159,8 @@ type bound struct {
 
 	ordered plan.Node      // the source of an INSERT in its written order; see checkRowOrder
 	formats value.Settings // the session's format settings at bind time
+
+	substitute *pgcatalog.Substitute // what runs in place of a statement of a dump
 }
 
 // bind chooses the state that a statement reads and binds the statement against that state's
@@ -258,12 +262,18 @@ func (s *session) bindOver(
 			}
 		}
 	}
-	if pgcatalog.RestatesKey(&raw.Raw, state.Catalog(), s.vars) {
-		b.stmt = &sql.Release{What: "ALTER TABLE"}
+	written := s.txn.Local != nil || !s.txn.Buffer.Empty() // the state's row counts are then too low
+	if sub := pgcatalog.SubstituteFor(&raw.Raw, state, rules, s.vars); sub != nil &&
+		(sub.Reloads == nil || !written) {
+		b.stmt, b.substitute = &sql.Release{What: sub.Tag}, sub
 		return b, nil
 	}
 	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && rules.Has(legacy.RowsLoseOrder) {
 		err = b.checkRowOrder(raw, o)
+	}
+	if tag, skips := pgcatalog.SkipsDrop(&raw.Raw, err, s.vars); skips {
+		b.stmt = &sql.Release{What: tag}
+		return b, nil
 	}
 	if err == nil {
 		err = checkLateBinding(b.stmt, state.Catalog())
@@ -289,7 +299,9 @@ func queryOf(stmt sql.Statement) *sql.Select {
 func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
+		Height:     state.Height(),
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
+		DumpsRows:  s.dump.dumpsRows,
 		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),
 		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.role, relations) },
 	}

@@ -67,7 +67,11 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	}
 	var declared []value.Type
 	raw := t.raw
-	text, oids := pgcatalog.WithoutVoid(pgcatalog.Restored(raw.Text), oids)
+	text, err := t.s.translateDump(ctx, raw)
+	if err != nil {
+		return nil, err
+	}
+	text, oids = pgcatalog.WithoutVoid(text, oids)
 	if text != raw.Text {
 		again, err := plancache.Parse(text)
 		if err != nil {
@@ -96,6 +100,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	p := &prepared{s: t.s, raw: raw, stmt: b.stmt, wireTypes: b.wireTypes}
+	p.directive = pgcatalog.IsDirective(t.raw.Text)
 	if !b.system {
 		p.cat, p.bound = b.state.Catalog(), b
 	}
@@ -112,6 +117,7 @@ type prepared struct {
 
 	wireTypes []pgwire.Column // see bound.wireTypes
 	partial   bool            // it is a piece of a largeInsert
+	directive bool            // it was a directive of a dump
 }
 
 var _ pgwire.CatalogParams = (*prepared)(nil)
@@ -200,10 +206,11 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 	tag string, err error,
 ) {
 	defer p.s.trackStatement(p.raw.Text)(&err)
-	if tag, err = p.run(ctx, args, out); err != nil {
+	tag, err = p.withRestoreRights(ctx, func() (string, error) { return p.run(ctx, args, out) })
+	if err != nil {
 		return "", ClientError(err)
 	}
-	return tag, nil
+	return tag, ClientError(p.s.resumeRestoredViews(ctx, p.stmt, out))
 }
 
 func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
@@ -226,6 +233,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	b, err := p.rebind(ctx, args)
 	if err != nil {
 		return "", err
+	}
+	if tag, done, err := p.runInstead(ctx, b, out); done {
+		return tag, err
 	}
 	if s.needsBulkLoad(b.state, b.stmt, insertBytes(p.raw.Text, args)) && s.BeginImplicit(ctx) {
 		tag, err := p.run(ctx, args, out)
@@ -351,10 +361,8 @@ func (s *session) beginResult(raw *plancache.Raw, b *bound, out pgwire.RowWriter
 		return err
 	}
 	checkOnResume(b.state, q, out)
-	if _, copies := b.stmt.(*sql.Copy); copies && pgcatalog.Dumping(s.vars) {
-		if err := sendNotices(pgcatalog.DumpWarnings(b.state, q.Plan), out); err != nil {
-			return err
-		}
+	if err := s.warnOfDump(b.state, out); err != nil {
+		return err
 	}
 	return sendNotices(s.lagNotices(raw), out)
 }

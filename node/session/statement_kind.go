@@ -21,7 +21,7 @@ func isWrite(stmt sql.Statement) bool {
 		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
 		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
 		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem, *sql.Call,
-		*sql.DropSchema, *sql.GrantSchema, *sql.SetConstraints, *sql.CreateSequence,
+		*sql.DropSchema, *sql.GrantSchema, *sql.AlterOwner, *sql.SetConstraints, *sql.CreateSequence,
 		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel:
 		return true
 	}

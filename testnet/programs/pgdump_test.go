@@ -70,11 +70,15 @@ func requirePsql(t *testing.T) {
 	}
 }
 
+func isWarning(line string) bool {
+	return strings.HasPrefix(line, "WARNING: ") || strings.HasPrefix(line, "HINT: ")
+}
+
 // schemaDump returns the definitions in a dump, without the lines that differ between runs.
 func (d *dev) schemaDump(t *testing.T) string {
 	var out strings.Builder
 	for line := range strings.Lines(d.run(t, "", "pg_dump", "--schema-only")) {
-		if !strings.HasPrefix(line, `\`) {
+		if !strings.HasPrefix(line, `\`) && !isWarning(line) {
 			out.WriteString(line)
 		}
 	}
@@ -94,8 +98,8 @@ func TestDumpRestoresStreamsAndViews(t *testing.T) {
 				from.exec(t, statement)
 			}
 			file := filepath.Join(t.TempDir(), "dump")
-			warnings := from.run(t, "", "pg_dump", "--verbose", "--format", name, "--file", file)
-			if !strings.Contains(warnings, `"tariff", but not their history`) ||
+			warnings := from.run(t, "", "pg_dump", "--format", name, "--file", file)
+			if !strings.Contains(warnings, "but not their history: z.tariff") ||
 				strings.Contains(warnings, "late rows") || strings.Contains(warnings, "pg_dump: warning") {
 				t.Errorf("pg_dump printed %q", warnings)
 			}
@@ -117,8 +121,8 @@ func TestDumpRestoresStreamsAndViews(t *testing.T) {
 			to.expect(t, "SELECT meter, sum FROM d_hourly ORDER BY window_start, meter",
 				"1|1.50\n2|2.00\n1|4.00")
 			to.expect(t, "SELECT weir_offset FROM z.plain ORDER BY 1", "0\n1\n2")
-			warnings = from.run(t, "", "pg_dump", "--verbose", "--file", file)
-			if !strings.Contains(warnings, `"d_hourly" has left out late rows`) {
+			warnings = from.run(t, "", "pg_dump", "--file", file)
+			if !strings.Contains(warnings, "will include them after a restore: public.d_hourly") {
 				t.Errorf("pg_dump printed %q", warnings)
 			}
 		})

@@ -16,4 +16,6 @@
 // TestSearchPrograms runs for as long as its flags specify, and TestCombinationsEqualPostgres
 // crosses types with constructs. TestSearchSessions compares the state of sessions; see session.go.
 // With -sqldiff.restore, programs continue on a restored dump after each change of the schema.
+// TestSearchRestores compares a network with its restored dump, for what PostgreSQL lacks; see
+// restore.go.
 package sqldiff

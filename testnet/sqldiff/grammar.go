@@ -72,7 +72,11 @@ var (
 )
 
 // The files of each grammar.
-const programGrammar, sessionGrammar = "grammar/*.txt", "grammar/session/*.txt"
+const (
+	programGrammar = "grammar/*.txt"
+	sessionGrammar = "grammar/session/*.txt"
+	restoreGrammar = "grammar/restore/*.txt"
+)
 
 func loadGrammar(pattern string) (grammar, error) {
 	names, err := fs.Glob(grammarFiles, pattern)

@@ -1,0 +1,271 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"weir/app/link"
+	"weir/node/pgwire"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/bind"
+	"weir/stream/value"
+	"weir/stream/window"
+)
+
+// RowCounter is implemented by a State that can count rows without reading them.
+type RowCounter interface {
+	// StoredRows returns the number of rows in the log of a stream, and how many of them are erased.
+	// For a large stored relation it returns an estimate.
+	StoredRows(relation uint32) (stored, erased int64)
+}
+
+// MayHaveRows reports whether a relation stores rows, or the state cannot tell.
+func MayHaveRows(s State, relation uint32) bool {
+	counter, ok := s.(RowCounter)
+	if !ok {
+		return true
+	}
+	stored, _ := counter.StoredRows(relation)
+	return stored > 0
+}
+
+// relationLosses lists what a dump cannot carry, each with the test for the relations affected.
+var relationLosses = []struct {
+	message string
+	affects func(*tables, *catalog.Relation) bool
+}{
+	{"a dump omits what these views computed from expired or erased rows", (*tables).readsLostRows},
+	{
+		"these views have left out late rows or corrections, and will include them after a restore",
+		func(t *tables, r *catalog.Relation) bool {
+			if r.Kind != catalog.View || !t.readsAll(r.Inputs...) {
+				return false
+			}
+			_, _, late := t.Keeps(r.ID)
+			return late > 0
+		},
+	},
+	{
+		"these views depend on how or when rows arrived, and can have other rows after a restore",
+		(*tables).readsArrival,
+	},
+	{
+		"these views are suspended or being replaced, and will be computed anew after a restore",
+		func(t *tables, r *catalog.Relation) bool {
+			status, _ := t.Status(r.ID)
+			_, replaced := t.Status(catalog.SuccessorOf(r.ID))
+			return r.Kind == catalog.View && (status.State == catalog.Suspended || replaced)
+		},
+	},
+	{
+		"a dump has the rows of these streams in order, but not their arrival times, producers, " +
+			"signatures, lateness or rejected rows",
+		func(t *tables, r *catalog.Relation) bool {
+			return r.Kind == catalog.Stream && MayHaveRows(t.State, r.ID)
+		},
+	},
+	{
+		"a dump omits the retracted rows of these streams, and the record of their corrections",
+		func(t *tables, r *catalog.Relation) bool {
+			corrections := t.Catalog().CorrectionsOf(r)
+			return corrections != nil && MayHaveRows(t.State, corrections.ID)
+		},
+	},
+	{"a dump omits the watermarks of these streams", (*tables).losesWatermark},
+	{
+		"a dump has the current rows of these tables, but not their history",
+		func(_ *tables, r *catalog.Relation) bool { return r.Kind == catalog.Table && r.Versioned },
+	},
+	{
+		"a dump omits the links of these relations, which will import no more rows",
+		func(_ *tables, r *catalog.Relation) bool { return r.Linked() },
+	},
+	{
+		"a dump has copies of the functions that these relations call, which will not follow " +
+			"CREATE OR REPLACE FUNCTION",
+		func(t *tables, r *catalog.Relation) bool {
+			return r.Kind == catalog.Table && slices.ContainsFunc(userFunctions(t.Catalog()),
+				func(f *catalog.Function) bool { return bind.Calls(r, f.ID) })
+		},
+	},
+}
+
+// DumpWarnings returns a warning for each kind of thing that a dump of the database would lose.
+// Each names all objects that are affected, since pg_dump does not reveal which it will dump.
+func DumpWarnings(s Source) (out []*pgwire.Error) {
+	t := &tables{Source: s}
+	warn := func(message string, names []string) {
+		if len(names) > 0 {
+			out = append(out, &pgwire.Error{
+				Severity: "WARNING", SQLState: "01000", Message: message + ": " + strings.Join(names, ", "),
+			})
+		}
+	}
+	dumped, _ := t.Catalog().InOrder()
+	dumped = slices.DeleteFunc(dumped, autoCreated)
+	for _, loss := range relationLosses {
+		warn(loss.message, t.affected(dumped, loss.affects))
+	}
+	var columns, writers []string
+	grants := t.grants()
+	for _, r := range dumped {
+		list, _ := otherSettings(r)
+		for _, c := range list {
+			columns = append(columns, t.qualified(r)+"."+c)
+		}
+		if slices.ContainsFunc(grants[r.ID], func(g Grant) bool { return len(g.Writers) > 0 }) {
+			writers = append(writers, t.qualified(r))
+		}
+	}
+	warn("a restore computes these generated columns under the settings of their table's other "+
+		"columns, not their own", columns)
+	warn("a dump omits the WRITERS of the grants on these streams", writers)
+	warn("a dump omits these models, which must be imported before the restore", t.modelNames())
+	warn("a dump omits these servers", t.serverNames())
+	if owners := t.owningOrganisations(dumped); len(owners) > 1 {
+		warn("no role can restore the objects of all these organisations, so each must dump and "+
+			"restore its own schemas", owners)
+	}
+	if len(out) > 0 {
+		out[len(out)-1].Hint = "weir backup preserves everything."
+	}
+	return out
+}
+
+// affected returns the names of the relations that pass a test, and of the views that depend on a
+// view that does. The relations must be in the order of their dependencies.
+func (t *tables) affected(
+	relations []*catalog.Relation, test func(*tables, *catalog.Relation) bool,
+) (names []string) {
+	views := map[uint32]bool{}
+	for _, r := range relations {
+		if test(t, r) || slices.ContainsFunc(t.dependenciesOf(r), func(id uint32) bool {
+			return views[id]
+		}) {
+			views[r.ID] = r.Kind == catalog.View || r.Kind == catalog.PlainView
+			names = append(names, t.qualified(r))
+		}
+	}
+	return names
+}
+
+// source returns the relation that holds the rows of r: its stream or table, or r itself.
+func (t *tables) source(r *catalog.Relation) *catalog.Relation {
+	return t.Catalog().ByID(cmp.Or(r.Of, r.ID))
+}
+
+// isIncomplete reports whether r is a stream or a history that has lost rows.
+func (t *tables) isIncomplete(r *catalog.Relation) bool {
+	of := t.source(r)
+	if r.Kind == catalog.History {
+		return of.Options.Get(catalog.OptionGap) == catalog.GapPruned || of.ErasedHeight() > 0
+	}
+	status, _ := t.Status(of.ID)
+	return of.Kind == catalog.Stream && len(status.CompleteFrom) > 0
+}
+
+// readsLostRows reports whether r is a materialized view over an incomplete relation.
+func (t *tables) readsLostRows(r *catalog.Relation) bool {
+	return r.Kind == catalog.View && slices.ContainsFunc(r.Inputs, func(id uint32) bool {
+		return t.isIncomplete(t.Catalog().ByID(id))
+	})
+}
+
+// readsArrival reports whether r is a view that reads a history, names a companion of a stream, or
+// reads a system column that a restore changes. Offsets change only if rows are missing.
+func (t *tables) readsArrival(r *catalog.Relation) (found bool) {
+	if r.Kind != catalog.View && r.Kind != catalog.PlainView {
+		return false
+	}
+	bindings, _ := r.Options.Bindings()
+	for _, b := range bindings {
+		in := t.Catalog().ByID(b.ID)
+		found = found || b.Class == catalog.ClassRelation && in != nil && in.Of != 0 &&
+			in.Kind != catalog.Errors
+	}
+	p, err := plan.Decode(r.Plan)
+	if found || err != nil {
+		return found
+	}
+	plan.Walk(p, func(n plan.Node) {
+		scan, ok := n.(*plan.Scan)
+		if !ok || t.Catalog().ByID(scan.Relation) == nil {
+			return
+		}
+		in := t.Catalog().ByID(scan.Relation)
+		found = found || in.Kind == catalog.History
+		for _, f := range scan.Fields {
+			// Scans have columns that the query does not use: all of them in a plain view, and the offset
+			// as the key.
+			named := strings.Contains(r.SQL, f.Name)
+			switch {
+			case !in.Events() || !strings.HasPrefix(f.Name, "weir_"):
+			case f.Name == catalog.HiddenNames[catalog.HiddenOffset]:
+				found = found || named && (t.isIncomplete(in) || t.source(in).Corrected())
+			default:
+				found = found || named || r.Kind == catalog.View
+			}
+		}
+	})
+	return found
+}
+
+// losesWatermark reports whether r has a watermark that a restore does not set. A restore leaves
+// that of an empty stream alone, because its rows may be loaded later.
+func (t *tables) losesWatermark(r *catalog.Relation) bool {
+	if r.Kind != catalog.Stream || len(r.Watermarks) == 0 {
+		return false
+	}
+	if !t.dumpsWatermarks(r) || !t.readsAll(r.ID) {
+		return true
+	}
+	counter, ok := t.State.(RowCounter)
+	if !ok {
+		return true
+	}
+	rows, gone := counter.StoredRows(r.ID)
+	if corrections := t.Catalog().CorrectionsOf(r); corrections != nil {
+		retracted, _ := counter.StoredRows(corrections.ID)
+		gone += retracted
+	}
+	return rows <= gone && slices.ContainsFunc(t.State.(Watermarked).Progress(r.ID),
+		func(p window.Progress) bool { return p.Watermark > value.MinTimestamp })
+}
+
+func (t *tables) modelNames() (out []string) {
+	for _, f := range t.Catalog().Functions("") {
+		if f.IsModel() {
+			out = append(out, expr.QuoteIdent(t.Catalog().SchemaName(f.Schema))+"."+expr.QuoteIdent(f.Name))
+		}
+	}
+	return out
+}
+
+func (t *tables) serverNames() (out []string) {
+	if linked, ok := t.State.(Linked); ok {
+		for _, server := range link.Servers(linked.Links()) {
+			out = append(out, server.Name)
+		}
+	}
+	return out
+}
+
+// owningOrganisations returns the organisations that own the relations, or any function or type.
+func (t *tables) owningOrganisations(relations []*catalog.Relation) (out []string) {
+	owners := map[string]bool{}
+	for _, r := range slices.Concat(relations, t.Catalog().Types()) {
+		owners[r.Owner] = true
+	}
+	for _, f := range t.Catalog().Functions("") {
+		owners[f.Owner] = true
+	}
+	for _, m := range t.members() {
+		if owners[m.Name] && m.Org != "" && !slices.Contains(out, m.Org) {
+			out = append(out, m.Org)
+		}
+	}
+	return out
+}

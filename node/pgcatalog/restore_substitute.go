@@ -1,0 +1,179 @@
+package pgcatalog
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol"
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql/bind"
+	"weir/stream/sql/parse"
+)
+
+// Substitute is what a session does in place of a statement of a dump that Weir would refuse.
+type Substitute struct {
+	Tag        string
+	Statements []string // to run in one transaction; often none
+	Warning    string
+	// Reloads is the empty relation that a worker of pg_restore --jobs is about to fill, or nil.
+	Reloads *catalog.Relation
+}
+
+// dropsPostData matches the statement of --clean for the rule of postData, or its former name.
+var dropsPostData = regexp.MustCompile(
+	`^DROP RULE (IF EXISTS )?"?(` + postDataRule + `|weir_row_security)"? ON `)
+
+// SubstituteFor returns the substitute for a statement, or nil if it runs as written.
+func SubstituteFor(
+	raw *parse.Raw, state State, rules protocol.Rules, settings map[string]string,
+) *Substitute {
+	cat, restoring := state.Catalog(), Restoring(settings)
+	if s, ok := raw.Tree.(*ast.AlterTableStmt); ok && concernsMarkedKey(s, cat, restoring) {
+		return &Substitute{Tag: "ALTER TABLE"}
+	}
+	if !restoring {
+		return nil
+	}
+	switch s := raw.Tree.(type) {
+	case *ast.DropStmt:
+		if dropsPostData.MatchString(raw.Text) {
+			return &Substitute{Tag: "DROP RULE"}
+		}
+		if len(bind.Items(s.Objects)) == 1 && s.Behavior != ast.DropCascade && !raw.Clauses.Stream {
+			return substituteDrop(s, state)
+		}
+	case *ast.CreateSchemaStmt:
+		if s.Authrole == nil && !bind.HasItems(s.SchemaElts) && isOrganisation(state, s.Schemaname) {
+			return &Substitute{Tag: "CREATE SCHEMA"}
+		}
+	case *ast.AlterOwnerStmt:
+		if !rules.Supports(feature.OwnerChanges) && s.Newowner.Roletype == ast.ROLESPEC_CSTRING {
+			return legacyOwnerChange(s, cat)
+		}
+	case *ast.TruncateStmt:
+		if list := bind.Items(s.Relations); len(list) == 1 {
+			name, _ := list[0].(*ast.RangeVar)
+			r := relationOf(cat, name)
+			if r != nil && (r.Kind == catalog.Stream || r.Kind == catalog.Table) && !name.Inh &&
+				!s.RestartSeqs && s.Behavior != ast.DropCascade && !MayHaveRows(state, r.ID) {
+				return &Substitute{Tag: "TRUNCATE TABLE", Reloads: r}
+			}
+		}
+	case *ast.RefreshMatViewStmt: // it is refused after a write of the same transaction
+		if r := relationOf(cat, s.Relation); r != nil && r.Kind == catalog.View && !s.SkipData {
+			return &Substitute{Tag: "REFRESH MATERIALIZED VIEW"}
+		}
+	}
+	return nil
+}
+
+// concernsMarkedKey reports whether a statement is pg_dump's ALTER TABLE ONLY that adds or drops a
+// primary key that the table's marker declares. Such a key comes and goes with its table.
+func concernsMarkedKey(s *ast.AlterTableStmt, cat *catalog.Catalog, restoring bool) bool {
+	r := relationOf(cat, s.Relation)
+	if r == nil || r.Kind != catalog.Table || r.RowNumber() >= 0 || s.Relation.Inh ||
+		len(bind.Items(s.Cmds)) != 1 {
+		return false
+	}
+	cmd, ok := s.Cmds.Items[0].(*ast.AlterTableCmd)
+	if ok && cmd.Subtype == ast.AT_DropConstraint {
+		return restoring && cmd.Name == catalog.KeyName(r)
+	}
+	if !ok || cmd.Subtype != ast.AT_AddConstraint || !r.Versioned && !restoring {
+		return false
+	}
+	c, ok := cmd.Def.(*ast.Constraint)
+	return ok && c.Contype == ast.CONSTR_PRIMARY && !c.Deferrable && c.Conname == catalog.KeyName(r) &&
+		slices.EqualFunc(r.Key, bind.Items(c.Keys), func(column int, n ast.Node) bool {
+			name, ok := n.(*ast.String)
+			return ok && name.SVal == r.Columns[column].Name
+		})
+}
+
+// substituteDrop handles the statements of --clean.
+func substituteDrop(s *ast.DropStmt, state State) *Substitute {
+	list, ok := s.Objects.Items[0].(*ast.NodeList)
+	if !ok {
+		list = s.Objects
+	}
+	parts, _ := bind.NameParts(list)
+	switch cat := state.Catalog(); {
+	case s.RemoveType == ast.OBJECT_SCHEMA && len(parts) == 1 && isOrganisation(state, parts[0]):
+		return &Substitute{Tag: "DROP SCHEMA"}
+	case s.RemoveType == ast.OBJECT_TABLE && len(parts) == 2:
+		r := relationOf(cat, &ast.RangeVar{SchemaName: parts[0], RelName: parts[1]})
+		if r != nil && r.Kind == catalog.Stream {
+			drop := "DROP STREAM " + displayName(cat, r, r.Name, false)
+			return &Substitute{Tag: "DROP TABLE", Statements: []string{drop}}
+		}
+	}
+	return nil
+}
+
+// SkipsDrop reports whether a DROP ... IF EXISTS of a dump has failed to bind only because it names
+// a schema or a type that does not exist, so that its object cannot exist either.
+func SkipsDrop(raw *parse.Raw, err error, settings map[string]string) (tag string, skips bool) {
+	s, ok := raw.Tree.(*ast.DropStmt)
+	if err == nil || !ok || !s.MissingOk || len(bind.Items(s.Objects)) != 1 || !Restoring(settings) {
+		return "", false
+	}
+	e, ok := errors.AsType[*parse.Error](err)
+	tag, _, _ = strings.Cut(raw.Text, " IF EXISTS ")
+	return tag, ok && (e.SQLState == "3F000" || e.SQLState == "42704")
+}
+
+// organisations returns the names of the network's organisations.
+func organisations(state State) (out []string) {
+	if m, ok := state.(Members); ok {
+		for _, role := range m.Members() {
+			if role.Name == role.Org {
+				out = append(out, role.Name)
+			}
+		}
+	}
+	return out
+}
+
+// isOrganisation reports whether a schema is one that the network maintains for an organisation.
+func isOrganisation(state State, schema string) bool {
+	all := organisations(state)
+	return len(all) > 1 && slices.Contains(all, schema)
+}
+
+// legacyOwnerChange restores an owner on a network that cannot transfer schemas and functions. A
+// schema is still empty at that point, so it is created again.
+func legacyOwnerChange(s *ast.AlterOwnerStmt, cat *catalog.Catalog) *Substitute {
+	owner := s.Newowner.Rolename
+	switch o := s.Object.(type) {
+	case *ast.String:
+		id, _ := cat.SchemaNamed(o.SVal)
+		if old := cat.SchemaByID(id); s.ObjectType == ast.OBJECT_SCHEMA && old != nil &&
+			old.Owner != owner {
+			name := expr.QuoteIdent(old.Name)
+			return &Substitute{Tag: "ALTER SCHEMA", Statements: []string{
+				"DROP SCHEMA " + name, "CREATE SCHEMA " + name + " AUTHORIZATION " + expr.QuoteIdent(owner),
+			}}
+		}
+	case *ast.ObjectWithArgs:
+		parts, _ := bind.NameParts(o.Objname)
+		var last *catalog.Function // the overload that the dump has just created
+		for _, f := range userFunctions(cat) {
+			if slices.Equal(parts, []string{cat.SchemaName(f.Schema), f.Name}) {
+				last = f
+			}
+		}
+		if last != nil && last.Owner != owner {
+			return &Substitute{Tag: "ALTER FUNCTION", Warning: fmt.Sprintf(
+				"function %s belongs to %q: transferring it to %q needs protocol version 4",
+				last.Signature(), last.Owner, owner)}
+		}
+	}
+	return nil
+}

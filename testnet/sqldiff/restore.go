@@ -1,0 +1,274 @@
+package sqldiff
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// A restore program tests dumps of what PostgreSQL lacks, so it compares Weir with itself. Its
+// statements come from grammar/restore. It builds a database, copies it with the real pg_dump and
+// psql or pg_restore, and continues on both networks. They must be alike throughout, except for the
+// views that pg_dump has warned of.
+
+// RestoreRoles are the roles that a restore program needs. The first is the others' organisation.
+var RestoreRoles = []string{"weir", "beta", "gamma"}
+
+// The numbers of statements that a restore program tries before the dump and after the restore.
+const statementsBeforeDump, statementsAfterRestore = 70, 30
+
+// RestoreTester runs restore programs, and counts what they compared.
+type RestoreTester struct {
+	Programs, Statements, Accepted int
+	Views, Warned                  int // the views that were compared, and those that were not
+}
+
+// network is one side of a restore program, with a session for each role.
+type network struct {
+	address  string
+	sessions map[string]*server
+}
+
+func (n *network) url(role string) string {
+	return "postgres://" + role + "@" + n.address + "/weir"
+}
+
+// exec runs a statement as the role that precedes it, or else as the organisation.
+func (n *network) exec(ctx context.Context, sql string) *result {
+	role, rest, _ := strings.Cut(sql, ": ")
+	if !slices.Contains(RestoreRoles, role) {
+		role, rest = RestoreRoles[0], sql
+	}
+	if n.sessions[role] == nil {
+		c, err := pgconn.Connect(ctx, n.url(role))
+		if err != nil {
+			return &result{err: err}
+		}
+		n.sessions[role] = &server{PgConn: c}
+	}
+	return n.sessions[role].exec(ctx, rest)
+}
+
+func (n *network) disconnect(ctx context.Context) {
+	for _, s := range n.sessions {
+		_ = s.Close(ctx) // nothing is pending
+	}
+	n.sessions = map[string]*server{}
+}
+
+// restoreRun is a restore program in progress.
+type restoreRun struct {
+	*RestoreTester
+	original, restored network
+	g                  *generator
+	program            []string // the accepted statements and the commands so far
+	warnings           string   // what pg_dump has printed
+}
+
+// Run runs the program for a seed on two empty networks, given by the addresses of their nodes. It
+// writes the dump into dir.
+func (t *RestoreTester) Run(ctx context.Context, seed uint64, from, to, dir string) error {
+	rules, err := loadGrammar(restoreGrammar)
+	if err != nil {
+		return err
+	}
+	r := &restoreRun{
+		RestoreTester: t,
+		original:      network{from, map[string]*server{}},
+		restored:      network{to, map[string]*server{}},
+	}
+	r.g = &generator{grammar: rules, rand: rand.New(rand.NewPCG(seed, 0)), schema: &schema{}}
+	defer r.original.disconnect(ctx)
+	defer r.restored.disconnect(ctx)
+	t.Programs++
+	if err := r.run(ctx, filepath.Join(dir, "dump")); err != nil {
+		return fmt.Errorf("%w\n%s\n%s", err, strings.Join(r.program, ";\n"), r.warnings)
+	}
+	return nil
+}
+
+func (r *restoreRun) generate(rule string, n int) (out []string) {
+	for range n {
+		s, _ := r.g.statement(rule)
+		out = append(out, strings.Split(s.request().sql, "; ")...)
+	}
+	r.Statements += len(out)
+	return out
+}
+
+func (r *restoreRun) run(ctx context.Context, file string) error {
+	setup := r.generate("setup", 1)
+	for _, sql := range append(setup, r.generate("before_dump", statementsBeforeDump)...) {
+		switch got := r.original.exec(ctx, sql); got.state() {
+		case "":
+			r.program, r.Accepted = append(r.program, sql), r.Accepted+1
+		case connectionFailure, "XX000", "42601":
+			return fmt.Errorf("%s: %w", sql, got.err)
+		}
+	}
+	r.original.disconnect(ctx) // both sides continue with the default settings
+	if err := r.dumpAndRestore(ctx, file); err != nil {
+		return err
+	}
+	if strings.Contains(r.warnings, "generated columns") {
+		return nil // their rows differ
+	}
+	if err := r.compare(ctx); err != nil || strings.Contains(r.warnings, "omits the watermarks") {
+		return err
+	}
+	for _, sql := range r.generate("after_restore", statementsAfterRestore) {
+		if r.mentionsWarnedView(sql) && strings.Contains(sql, "SELECT count") {
+			continue
+		}
+		r.program = append(r.program, sql)
+		if err := r.same(ctx, sql); err != nil {
+			return err
+		}
+	}
+	return r.compare(ctx)
+}
+
+// command runs a client program in a time zone, and returns its standard error.
+func (r *restoreRun) command(ctx context.Context, zone string, args ...string) (string, error) {
+	r.program = append(r.program, "-- PGTZ="+zone+" "+strings.Join(args, " "))
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "PGTZ="+zone), &stderr
+	if err := cmd.Run(); err != nil {
+		return stderr.String(), fmt.Errorf("%s: %w: %s", args[0], err, &stderr)
+	}
+	return stderr.String(), nil
+}
+
+// dumpAndRestore copies the database in one of the ways that the programs offer.
+func (r *restoreRun) dumpAndRestore(ctx context.Context, file string) (err error) {
+	g, zones := r.g, []string{"UTC", "Asia/Tokyo", "America/Lima"}
+	dump := []string{"pg_dump", "--file", file, "-d", r.original.url("weir")}
+	restore := []string{"pg_restore", "--exit-on-error", "-d", r.restored.url("weir"), file}
+	clean, rounds, parallel := []string(nil), 1, false
+	if g.oneIn(3) { // the second round finds everything in place
+		clean, rounds = []string{"--clean", "--if-exists"}, 2
+	}
+	switch g.rand.IntN(4) {
+	case 0:
+		dump, restore = append(dump, "-Fc"), append(restore, clean...)
+	case 1:
+		dump, restore = append(dump, "-Fd", "-j2"), append(append(restore, "-j2"), clean...)
+		parallel = true
+	default:
+		dump = append(dump, clean...)
+		restore = []string{"psql", "-Xq", "-vON_ERROR_STOP=1", "-d", r.restored.url("weir"), "-f", file}
+	}
+	if g.oneIn(3) {
+		dump = append(dump, pick(g, []string{"--inserts", "--column-inserts", "--rows-per-insert=2"}))
+	}
+	if r.warnings, err = r.command(ctx, pick(g, zones), dump...); err != nil {
+		return err
+	}
+	if !parallel && g.oneIn(4) {
+		// A transaction cannot create a stream and append to it. The refusal must leave nothing behind.
+		atomic := append(slices.Clip(restore), "--single-transaction")
+		out, err := r.command(ctx, pick(g, zones), atomic...)
+		if err == nil {
+			rounds--
+		} else if !strings.Contains(out, "without --single-transaction") {
+			return err
+		}
+	}
+	for ; rounds > 0 && err == nil; rounds-- {
+		_, err = r.command(ctx, pick(g, zones), restore...)
+	}
+	return err
+}
+
+// mentionsWarnedView reports whether a text names a view that a warning about views lists.
+func (r *restoreRun) mentionsWarnedView(text string) bool {
+	for line := range strings.Lines(r.warnings) {
+		if strings.Contains(line, "these views") && slices.ContainsFunc(viewName.FindAllString(line, -1),
+			func(name string) bool { return strings.Contains(text, name) }) {
+			return true
+		}
+	}
+	return false
+}
+
+var viewName = regexp.MustCompile(`\b[pq]\.[vw]\d`)
+
+// restoreProbes read the definitions, independently of pg_dump's queries.
+var restoreProbes = []string{
+	`SELECT relname, relkind, pg_get_userbyid(relowner), relrowsecurity FROM pg_class
+	WHERE relnamespace IN (SELECT oid FROM pg_namespace WHERE nspname IN ('p', 'q'))`,
+	`SELECT nspname, pg_get_userbyid(nspowner) FROM pg_namespace`,
+	`SELECT proname, pg_get_userbyid(proowner) FROM pg_proc WHERE proname = 'day'`,
+	`SELECT typname, pg_get_userbyid(typowner) FROM pg_type WHERE typtype = 'e'`,
+	`SELECT table_name, grantee, privilege_type FROM information_schema.table_privileges
+	WHERE table_schema IN ('p', 'q')`,
+	`SELECT schemaname, tablename, policyname, roles, qual FROM pg_policies`,
+	`SELECT name, state_limit FROM weir_views`, `SELECT name, retention FROM weir_histories`,
+	`TABLE weir_streams`, `TABLE weir_watermarks`,
+}
+
+const restoredRelations = `SELECT nspname || '.' || relname, weir_kind(c.oid, relkind)
+	FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+	WHERE nspname IN ('p', 'q') AND relname ~ '^[stvw][0-9]$'`
+
+// compare compares the definitions and the rows of the two networks.
+func (r *restoreRun) compare(ctx context.Context) error {
+	relations := r.original.exec(ctx, restoredRelations)
+	if relations.err != nil {
+		return relations.err
+	}
+	for _, sql := range restoreProbes {
+		if err := r.same(ctx, sql); err != nil {
+			return err
+		}
+	}
+	for _, row := range relations.rows {
+		sql := "SELECT * FROM " + row[0]
+		switch {
+		case r.mentionsWarnedView(row[0]):
+			r.Warned++
+			continue
+		case row[1] == "stream":
+			sql = "SELECT row_number() OVER (ORDER BY weir_offset), * FROM " + row[0]
+		case row[1] != "table":
+			r.Views++
+		}
+		if err := r.same(ctx, sql); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// same runs a statement on both networks, and returns an error unless the results are equal.
+func (r *restoreRun) same(ctx context.Context, sql string) error {
+	want, got := r.original.exec(ctx, sql), r.restored.exec(ctx, sql)
+	if want.state() == "42601" || want.state() == connectionFailure {
+		return fmt.Errorf("%s: %w", sql, want.err)
+	}
+	lines := func(x *result) (out []string) {
+		for _, row := range x.rows {
+			out = append(out, strings.Join(row, " | "))
+		}
+		return slices.Sorted(slices.Values(append(out, x.state()+x.tag)))
+	}
+	a, b := lines(want), lines(got)
+	if slices.Equal(a, b) {
+		return nil
+	}
+	only := func(a, b []string) []string {
+		return slices.DeleteFunc(slices.Clone(a), func(s string) bool { return slices.Contains(b, s) })
+	}
+	return fmt.Errorf("%s\n  only the original: %q %v\n  only the copy: %q %v", sql, only(a, b),
+		want.err, only(b, a), got.err)
+}
